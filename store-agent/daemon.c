@@ -273,10 +273,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	if (r == 0)
 		r = open_agent(s, settings, err);
 	if (r == 0)
-		r = uplink_open(s,
-				settings->relay[0] != '\0' ? settings->relay :
-							     s->identity.relay_endpoint,
-				err);
+		r = uplink_open(s, settings->relay, err);
 	if (r == 0 && (r = pin_worker_create(loop, &d->api.pins)) < 0)
 		snprintf(err, STORE_ERROR_BYTES, "cannot start a thread");
 	if (r == 0) {

@@ -97,6 +97,8 @@ static void measure(void *ctx, struct metrics *m)
 	struct daemon *d = ctx;
 	const struct store *s = &d->store;
 
+	/* The shop may have been moved. */
+	snprintf(d->metrics.region, sizeof(d->metrics.region), "%d", s->agent->region);
 	metrics_gauge(m, "tributary_store_online",
 		      "1 while the link to the relay is open and headquarters books.",
 		      agent_is_online(s->agent, clock_monotonic_ms()), 0);
@@ -117,7 +119,7 @@ void daemon_metrics_init(struct daemon *d)
 						 .measure = measure,
 						 .ctx = d };
 
-	snprintf(m->region, sizeof(m->region), "%d", s->identity.agent.region);
+	snprintf(m->region, sizeof(m->region), "%d", s->agent->region);
 	m->labels[0] = (struct metrics_label){ "store", s->identity.agent.store };
 	m->labels[1] = (struct metrics_label){ "region", m->region };
 	monitor_init(&d->api.monitor, s->data_dir, &handler);

@@ -18,6 +18,7 @@ agent_core_sources = files(
   'core/agent_verbs.c',
   'core/agent_wants.c',
   'core/agent_witness.c',
+  'core/seek.c',
 )
 agent_core_lib = static_library('agentcore', agent_core_sources, dependencies: common_core)
 agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_core)
@@ -67,6 +68,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/turn/store.c',
     'io/turn/turn.c',
     'io/uplink/down_apply.c',
+    'io/uplink/place.c',
     'io/uplink/uplink.c',
     'io/uplink/uplink_receive.c',
     'io/uplink/uplink_want.c',

@@ -76,7 +76,7 @@ static struct till_context context_of(const struct reprice_by *by, const Trib__V
 		.utc_offset_min = e->utc_offset_min,
 		.business_day = e->business_day,
 		.store = by->store,
-		.region = by->region,
+		.region = e->has_region ? e->region : by->region,
 		.rules = by->rules,
 		.book = by->book,
 	};
@@ -299,6 +299,16 @@ static bool top_up_agrees(const struct till_context *t, const Trib__V1__Entry *e
 	return false;
 }
 
+/* A shop that is cut off rightly sells by the rules of a region that it has left. */
+static bool was_in_region(const struct reprice_by *by, int32_t region)
+{
+	for (size_t i = 0; i < by->n_moves; i++) {
+		if (by->moved_to[i] == region)
+			return true;
+	}
+	return region == by->region;
+}
+
 bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struct arena *scratch,
 		    char ret_why[REPRICE_WHY_BYTES])
 {
@@ -306,6 +316,12 @@ bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struc
 	size_t mark = scratch->used;
 	bool agrees = true;
 
+	if (!was_in_region(by, t.region)) {
+		static const char why[] = "the entry names a region that its store was never in";
+
+		memcpy(ret_why, why, sizeof(why));
+		return false;
+	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		agrees = sale_agrees(&t, e, scratch, ret_why);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)

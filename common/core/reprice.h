@@ -12,7 +12,9 @@ struct reprice_by {
 	const Trib__V1__RuleSet *rules;
 	const struct rule_book *book;
 	const char *store;
-	int32_t region;
+	int32_t region; /* of its certificate */
+	const int32_t *moved_to; /* the regions that its entries may name instead */
+	size_t n_moves;
 };
 
 /* True if rules decide what entries of this kind give. */

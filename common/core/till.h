@@ -41,7 +41,7 @@ struct till_context {
 	int32_t today; /* the store's calendar day, days since 1970-01-01; for expiry */
 	int32_t business_day;
 	int32_t utc_offset_min; /* of the store's wall clock */
-	const char *store; /* its code, and its region, as in its certificate */
+	const char *store; /* its code, and the region that it is in */
 	int32_t region;
 	const Trib__V1__RuleSet *rules;
 	/* The same set, compiled for pricing. NULL: it is a plain set, which has no prices,

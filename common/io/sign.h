@@ -16,6 +16,7 @@
 #define SIGN_DOMAIN_HELLO "trib.hello.v1"
 #define SIGN_DOMAIN_HEALTH "trib.health.v1"
 #define SIGN_DOMAIN_ROSTER "trib.roster.v1"
+#define SIGN_DOMAIN_PLACE "trib.place.v1"
 #define SIGN_DOMAIN_RULES "trib.rules.v1"
 #define SIGN_DOMAIN_WANT "trib.want.v1"
 #define SIGN_DOMAIN_VERDICT "trib.verdict.v1"

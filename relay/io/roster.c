@@ -110,9 +110,13 @@ int relayd_apply_roster(struct relayd *d, const Trib__V1__Signed *roster, bool f
 		list_store(d, r->certificates[i], a);
 	for (size_t i = 0; i < d->peers.n; i++) {
 		struct peer *p = &d->peers.list[i];
+		struct relay_store_view v;
 
 		if (p->is_listed)
 			continue;
+		if (relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
+		    v.link != RELAY_STORE_OFFLINE)
+			relayd_refuse_store(d, p, "not_listed"); /* so it seeks its relay at once */
 		(void)!announce(d, p, 0);
 		link_server_forget(d->stores, p->user_id);
 	}

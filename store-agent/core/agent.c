@@ -46,6 +46,7 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 	a->days.last = r->business_day;
 	a->durable_days = a->days;
 	a->cutoff_min = r->cutoff_min;
+	a->region = a->id.region;
 	a->relayed_seq = r->relayed_seq < r->journal.seq ? r->relayed_seq : r->journal.seq;
 	a->is_rolled_back = !agent_claim_fits(a, &r->booked) || !agent_claim_fits(a, &r->proof);
 	if (r->booked.present && agent_claim_fits(a, &r->booked))
@@ -139,6 +140,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 	case AGENT_EV_SETTINGS:
 		a->cutoff_min = ev->settings.cutoff_min;
 		a->kinds = ev->settings.kinds;
+		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
 		break;
 	case AGENT_EV_LINK_UP:
 	case AGENT_EV_LINK_LOST:

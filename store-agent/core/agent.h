@@ -157,6 +157,7 @@ struct agent_event {
 		} rules;
 		struct {
 			int32_t cutoff_min;
+			int32_t region; /* 0: not told */
 			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not told */
 		} settings;
 		struct {
@@ -393,6 +394,7 @@ struct agent {
 	size_t n_rule_sets;
 	const Trib__V1__RuleSet *rule_sets[AGENT_MAX_RULE_SETS]; /* borrowed; rising versions */
 	const struct rule_book *rule_books[AGENT_MAX_RULE_SETS]; /* borrowed; NULL: a plain set */
+	int32_t region; /* that of the certificate, until the shop is moved */
 	int32_t cutoff_min;
 	uint64_t kinds; /* as in the event SETTINGS */
 	char held_store[STORE_CODE_MAX]; /* of the answer under way */

@@ -25,6 +25,8 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 	e->has_utc_offset_min = 1;
 	e->utc_offset_min = c->utc_offset_min;
 	e->business_day = t->business_day;
+	e->has_region = a->region != a->id.region;
+	e->region = e->has_region ? a->region : 0;
 	e->operator_ = borrow(c->operator_name);
 	e->has_lane = !is_own;
 	e->lane = c->lane;

@@ -133,7 +133,7 @@ void agent_context(struct agent *a, const struct agent_command *c, struct till_c
 		.business_day = agent_entry_day(a, wall_ms, c->utc_offset_min),
 		.utc_offset_min = c->utc_offset_min,
 		.store = a->id.store,
-		.region = a->id.region,
+		.region = a->region,
 		.rules = agent_rules_at(a, wall_ms),
 		.book = agent_book_at(a, wall_ms),
 		.has_hq = a->booked_seq > 0,

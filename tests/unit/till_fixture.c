@@ -149,7 +149,7 @@ void shop_put_points(struct shop *s, int64_t lot, int64_t points)
 
 bool shop_reprices(struct shop *s, char ret_why[REPRICE_WHY_BYTES])
 {
-	const struct reprice_by by = { s->t.rules, s->t.book, s->t.store, s->t.region };
+	const struct reprice_by by = { s->t.rules, s->t.book, s->t.store, s->t.region, NULL, 0 };
 
 	return reprice_agrees(&by, s->entry, &s->unpacked, ret_why);
 }

@@ -34,6 +34,8 @@
 #define REFUSE_CODE_MAX 32
 #define REFUSE_DETAIL_MAX 256
 #define ENDPOINT_MAX 255
+#define DOORS_MAX 4 /* in one message */
+#define PLACE_NONCE_BYTES 32
 
 /* Packed bytes, reused from message to message; zero is empty. */
 struct send_buffer {
@@ -88,6 +90,8 @@ int MUST_CHECK payload_unpack_health(struct arena *a, const void *data, size_t l
 				     const Trib__V1__Health **ret);
 int MUST_CHECK payload_unpack_roster(struct arena *a, const void *data, size_t len,
 				     const Trib__V1__Roster **ret);
+int MUST_CHECK payload_unpack_place(struct arena *a, const void *data, size_t len,
+				    const Trib__V1__Place **ret);
 int MUST_CHECK payload_unpack_want(struct arena *a, const void *data, size_t len,
 				   const Trib__V1__Want **ret);
 int MUST_CHECK payload_unpack_verdict(struct arena *a, const void *data, size_t len,

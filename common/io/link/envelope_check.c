@@ -158,6 +158,17 @@ bool roster_is_sound(const Trib__V1__Roster *r)
 	return true;
 }
 
+bool door_is_sound(const Trib__V1__Door *d)
+{
+	return is_text(d->endpoint, ENDPOINT_MAX) && has_len(d->curve_key, CURVE_KEY_BYTES);
+}
+
+bool place_is_sound(const Trib__V1__Place *p)
+{
+	return is_node(p->node, p->incarnation) && has_len(p->nonce, PLACE_NONCE_BYTES) &&
+	       door_is_sound(p->relay);
+}
+
 /* ---- wants ---- */
 
 static bool receipt_name_is_sound(const Trib__V1__ReceiptName *n)

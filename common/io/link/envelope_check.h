@@ -14,6 +14,8 @@ bool booked_ack_is_sound(const Trib__V1__BookedAck *a);
 bool hello_payload_is_sound(const Trib__V1__HelloPayload *h);
 bool health_is_sound(const Trib__V1__Health *h);
 bool roster_is_sound(const Trib__V1__Roster *r);
+bool door_is_sound(const Trib__V1__Door *d);
+bool place_is_sound(const Trib__V1__Place *p);
 bool want_is_sound(const Trib__V1__Want *w);
 bool verdict_is_sound(const Trib__V1__Verdict *v);
 bool enroll_request_is_sound(const Trib__V1__EnrollRequest *r);

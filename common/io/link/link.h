@@ -159,6 +159,7 @@ struct link_client_config { /* zero is the default where one is named */
 	unsigned backoff_max_ms; /* 10000 */
 	unsigned handshake_ms; /* 5000: for connection and handshake together */
 	unsigned stable_ms; /* 10000 */
+	bool is_quiet; /* the log does not tell when it comes up and ends */
 };
 
 struct link_client_handler { /* each but on_message may be NULL */

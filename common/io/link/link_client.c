@@ -17,7 +17,6 @@
  * neither, and close the socket long before it would reconnect by itself (NEVER_MS). */
 #include "common/io/link/link_internal.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -57,6 +56,7 @@ struct link_client {
 	unsigned backoff_max_ms;
 	unsigned handshake_ms;
 	unsigned stable_ms;
+	bool is_quiet;
 
 	enum state state;
 	bool was_up; /* in CLOSING: on_down is due, else on_failed */
@@ -192,6 +192,8 @@ static unsigned next_backoff_ms(const struct link_client *c)
 
 static void log_end(struct link_client *c, bool was_up, enum link_end why)
 {
+	if (c->is_quiet)
+		return;
 	if (was_up) {
 		c->has_logged = false;
 		log_event(LOG_LEVEL_NOTICE, "link_down", "endpoint=%s why=%s", c->endpoint,
@@ -348,7 +350,8 @@ static void on_handshake_done(struct link_client *c)
 	move(c, UP);
 	arm(c, c->stable_ms);
 	c->stats.ups++;
-	log_event(LOG_LEVEL_INFO, "link_up", "endpoint=%s", log_quote(&v, c->endpoint));
+	if (!c->is_quiet)
+		log_event(LOG_LEVEL_INFO, "link_up", "endpoint=%s", log_quote(&v, c->endpoint));
 	if (c->handler.on_up != NULL)
 		c->handler.on_up(c->handler.ctx);
 }
@@ -509,43 +512,6 @@ const struct link_client_stats *link_client_stats(const struct link_client *c)
 	return &c->stats;
 }
 
-/* The length of a host: a name, an address, or an IPv6 address in brackets. 0: it is none. */
-static size_t host_length(const char *host)
-{
-	char address[INET6_ADDRSTRLEN];
-	struct in6_addr in6;
-	size_t len;
-
-	if (host[0] != '[')
-		return strspn(host, "0123456789abcdefghijklmnopqrstuvwxyz"
-				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-_");
-	len = strcspn(host + 1, "]");
-	if (host[1 + len] == '\0' || len >= sizeof(address))
-		return 0;
-	memcpy(address, host + 1, len);
-	address[len] = '\0';
-	return inet_pton(AF_INET6, address, &in6) == 1 ? len + 2 : 0;
-}
-
-/* Accept only tcp://host:port, so that we refuse a wrong configuration at the start and do not fail
- * in every attempt. */
-static bool endpoint_is_valid(const char *endpoint)
-{
-	const char *host = endpoint + 6;
-	size_t host_len;
-	unsigned long port;
-	char *end;
-
-	if (strlen(endpoint) >= LINK_ENDPOINT_BYTES || strncmp(endpoint, "tcp://", 6) != 0)
-		return false;
-	host_len = host_length(host);
-	if (host_len == 0 || host[host_len] != ':' || host[host_len + 1] < '0' ||
-	    host[host_len + 1] > '9')
-		return false;
-	port = strtoul(host + host_len + 1, &end, 10);
-	return *end == '\0' && port >= 1 && port <= 65535;
-}
-
 static unsigned or_default(unsigned value, unsigned standard)
 {
 	return value > 0 ? value : standard;
@@ -557,7 +523,7 @@ int link_client_create(struct link_context *ctx, const struct link_client_config
 	struct link_client *c;
 	uint8_t pub[LINK_KEY_BYTES];
 
-	if (config->endpoint == NULL || !endpoint_is_valid(config->endpoint) ||
+	if (config->endpoint == NULL || !link_name_is_valid(config->endpoint) ||
 	    sodium_is_zero(config->server_key, LINK_KEY_BYTES) ||
 	    crypto_scalarmult_curve25519_base(pub, config->secret_key) != 0 ||
 	    memcmp(pub, config->public_key, LINK_KEY_BYTES) != 0)
@@ -581,6 +547,7 @@ int link_client_create(struct link_context *ctx, const struct link_client_config
 	c->backoff_max_ms = or_default(config->backoff_max_ms, 10000);
 	c->handshake_ms = or_default(config->handshake_ms, 5000);
 	c->stable_ms = or_default(config->stable_ms, 10000);
+	c->is_quiet = config->is_quiet;
 	c->state = WAITING;
 	ev_timer_init(&c->timer, on_timer, 0., 0.);
 	ev_timer_init(&c->writable, on_writable, 0., 0.);

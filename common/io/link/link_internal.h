@@ -63,6 +63,10 @@ struct link_server *link_server_find(struct link_context *ctx, const char *domai
 int link_server_admit(struct link_server *s, const uint8_t key[LINK_KEY_BYTES],
 		      char ret_label[LINK_LABEL_BYTES]);
 
+/* Accept only tcp://host:port, so that we refuse a wrong configuration at the start and do not fail
+ * in every attempt. */
+bool link_name_is_valid(const char *endpoint);
+
 /* Whether the endpoint, tcp://host:port, has an address and no name. */
 bool link_name_is_address(const char *endpoint);
 

@@ -89,3 +89,38 @@ struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint,
 	l->ctx = ctx;
 	return background_start(loop, &how, l);
 }
+
+/* The length of a host: a name, an address, or an IPv6 address in brackets. 0: it is none. */
+static size_t host_length(const char *host)
+{
+	char address[INET6_ADDRSTRLEN];
+	struct in6_addr in6;
+	size_t len;
+
+	if (host[0] != '[')
+		return strspn(host, "0123456789abcdefghijklmnopqrstuvwxyz"
+				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-_");
+	len = strcspn(host + 1, "]");
+	if (host[1 + len] == '\0' || len >= sizeof(address))
+		return 0;
+	memcpy(address, host + 1, len);
+	address[len] = '\0';
+	return inet_pton(AF_INET6, address, &in6) == 1 ? len + 2 : 0;
+}
+
+bool link_name_is_valid(const char *endpoint)
+{
+	const char *host = endpoint + 6;
+	size_t host_len;
+	unsigned long port;
+	char *end;
+
+	if (strlen(endpoint) >= LINK_ENDPOINT_BYTES || strncmp(endpoint, "tcp://", 6) != 0)
+		return false;
+	host_len = host_length(host);
+	if (host_len == 0 || host[host_len] != ':' || host[host_len + 1] < '0' ||
+	    host[host_len + 1] > '9')
+		return false;
+	port = strtoul(host + host_len + 1, &end, 10);
+	return *end == '\0' && port >= 1 && port <= 65535;
+}

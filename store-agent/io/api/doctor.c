@@ -59,7 +59,7 @@ static void check_clocks(const struct store *s, json_t *f, bool is_own_told)
 	char region[16];
 	size_t n = 1;
 
-	snprintf(region, sizeof(region), "%d", s->identity.agent.region);
+	snprintf(region, sizeof(region), "%d", s->agent->region);
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_RELAY, region, u->relay_ms, u);
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_HQ, "", u->hq_ms, u);
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_DATABASE, "", u->database_ms, u);

@@ -60,23 +60,30 @@ void store_load_rules(struct store *s)
 	malloc_trim(0); /* reading a rule file takes several times what stays of it */
 }
 
+Trib__V1__StoreSettings *store_read_settings(struct store *s)
+{
+	uint8_t packed[SETTINGS_BYTES];
+	size_t len;
+
+	if (!journal_get(s->journal, "settings", packed, sizeof(packed), &len))
+		return NULL;
+	return trib__v1__store_settings__unpack(NULL, len, packed);
+}
+
 void store_load_settings(struct store *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
-	uint8_t packed[SETTINGS_BYTES];
-	Trib__V1__StoreSettings *m = NULL;
+	Trib__V1__StoreSettings *m = store_read_settings(s);
 	struct log_value v;
 	const char *zone;
-	size_t len;
 
-	if (journal_get(s->journal, "settings", packed, sizeof(packed), &len))
-		m = trib__v1__store_settings__unpack(NULL, len, packed);
 	zone = m != NULL ? m->time_zone : DEFAULT_ZONE;
 	s->unknown_zone[0] = '\0';
 	if (clock_set_zone(zone) < 0) {
 		log_event(LOG_LEVEL_ERROR, "time_zone_unknown", "zone=%s", log_quote(&v, zone));
 		snprintf(s->unknown_zone, sizeof(s->unknown_zone), "%s", zone);
 	}
+	ev.settings.region = m != NULL ? m->region : 0;
 	ev.settings.cutoff_min = m != NULL ? m->cutoff_min : 0;
 	for (size_t i = 0; m != NULL && i < m->n_kinds; i++)
 		ev.settings.kinds |= m->kinds[i] < 64 ? UINT64_C(1) << m->kinds[i] : 0;

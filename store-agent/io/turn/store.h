@@ -73,6 +73,9 @@ struct entry_date store_entry_date(struct journal *j, uint64_t seq);
 /* Read the rule sets from the journal and give them to the core. */
 void store_load_rules(struct store *s);
 
+/* HQ's newest StoreSettings, for trib__v1__store_settings__free_unpacked(); NULL: none. */
+Trib__V1__StoreSettings *store_read_settings(struct store *s);
+
 /* Read HQ's StoreSettings from the journal: set the time zone, and give the core the cut-off and
  * the kinds of entries that HQ books. */
 void store_load_settings(struct store *s);

@@ -1,5 +1,6 @@
 #include "store-agent/io/uplink/uplink.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -139,6 +140,7 @@ void uplink_heartbeat(struct store *s)
 	p.whys = (char **)(uintptr_t)whys;
 	p.has_mode_since_ms = 1;
 	p.mode_since_ms = store_since_ms(s, &a->mode_since);
+	p.has_follows_place = p.follows_place = 1;
 	p.has_relay_faults = 1;
 	p.relay_faults = s->uplink->n_faults;
 	p.has_disk_free_bytes = a->disk.free_bytes != AGENT_DISK_UNKNOWN;
@@ -301,7 +303,21 @@ static void on_failed(void *ctx, enum link_end why)
 	log_event(LOG_LEVEL_DEBUG, "uplink_failed", "why=%s", link_end_name(why));
 }
 
-int uplink_open(struct store *s, const char *endpoint, char *err)
+int uplink_dial(struct store *s, const struct address *to, struct link_client_config config,
+		const struct link_client_handler *handler, struct link_client **ret)
+{
+	int r;
+
+	config.endpoint = to->endpoint;
+	memcpy(config.server_key, to->key, LINK_KEY_BYTES);
+	memcpy(config.public_key, s->identity.keys.curve_pub, LINK_KEY_BYTES);
+	memcpy(config.secret_key, s->identity.keys.curve_secret, LINK_KEY_BYTES);
+	r = link_client_create(s->uplink->context, &config, handler, ret);
+	sodium_memzero(config.secret_key, sizeof(config.secret_key));
+	return r;
+}
+
+int uplink_connect(struct store *s, const struct address *to)
 {
 	const struct link_client_handler handler = {
 		.on_up = on_up,
@@ -311,8 +327,23 @@ int uplink_open(struct store *s, const char *endpoint, char *err)
 		.on_failed = on_failed,
 		.ctx = s,
 	};
-	struct link_client_config config = { .endpoint = endpoint };
 	struct uplink *u = s->uplink;
+	struct link_client *old = u->client;
+	int r = uplink_dial(s, to, (struct link_client_config){ 0 }, &handler, &u->client);
+
+	if (r < 0 || old == NULL)
+		return r;
+	link_client_destroy(old, 0);
+	u->refused[0] = '\0';
+	if (s->agent->link != AGENT_LINK_DOWN)
+		on_down(s, LINK_END_RESTART);
+	return 0;
+}
+
+int uplink_open(struct store *s, const char *configured, char *err)
+{
+	struct uplink *u = s->uplink;
+	struct address relay;
 	int r;
 
 	u->memory = malloc(ARENA_BYTES);
@@ -325,14 +356,11 @@ int uplink_open(struct store *s, const char *endpoint, char *err)
 		snprintf(err, STORE_ERROR_BYTES, "cannot start ZeroMQ");
 		return r;
 	}
-	memcpy(config.server_key, s->identity.relay_key, LINK_KEY_BYTES);
-	memcpy(config.public_key, s->identity.keys.curve_pub, LINK_KEY_BYTES);
-	memcpy(config.secret_key, s->identity.keys.curve_secret, LINK_KEY_BYTES);
-	r = link_client_create(u->context, &config, &handler, &u->client);
-	memset(config.secret_key, 0, sizeof(config.secret_key));
+	relay = place_open(s, configured);
+	r = uplink_connect(s, &relay);
 	if (r < 0)
 		snprintf(err, STORE_ERROR_BYTES, "the relay's endpoint %s cannot be used",
-			 endpoint);
+			 relay.endpoint);
 	return r;
 }
 
@@ -340,6 +368,7 @@ void uplink_close(struct store *s)
 {
 	struct uplink *u = s->uplink;
 
+	place_close(s);
 	if (u->client != NULL)
 		link_client_destroy(u->client, 200);
 	if (u->context != NULL)

@@ -9,12 +9,14 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
+#include "store-agent/io/uplink/place.h"
 
 struct store;
 
 struct uplink {
 	struct link_context *context;
 	struct link_client *client;
+	struct place place;
 	struct envelope_reader reader;
 	struct send_buffer buffer;
 	struct arena arena; /* of the message under construction, over memory */
@@ -41,8 +43,9 @@ struct uplink {
 	uint64_t clocks_at_ms; /* when that was, by our monotonic clock */
 };
 
-/* Start connecting to the relay. ERR_IO, ERR_INVALID, with one line in err (STORE_ERROR_BYTES). */
-int MUST_CHECK uplink_open(struct store *s, const char *endpoint, char *err);
+/* Start connecting to the relay; `configured` is the setting `relay`, or "".
+ * ERR_IO, ERR_INVALID, with one line in err (STORE_ERROR_BYTES). */
+int MUST_CHECK uplink_open(struct store *s, const char *configured, char *err);
 void uplink_close(struct store *s);
 
 /* Send batches that the core asked for, a bounded number per call. True: there are more. */

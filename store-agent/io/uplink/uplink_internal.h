@@ -4,6 +4,14 @@
 
 #include "store-agent/io/uplink/uplink.h"
 
+/* Make a client with this store's keys; errors as of link_client_create(). */
+int MUST_CHECK uplink_dial(struct store *s, const struct address *to,
+			   struct link_client_config config,
+			   const struct link_client_handler *handler, struct link_client **ret);
+
+/* Use this relay from now on. If that fails, the link stays as it is. */
+int MUST_CHECK uplink_connect(struct store *s, const struct address *to);
+
 /* Pack and send a message. It is dropped if the link's queue is full. */
 void uplink_send(struct store *s, Trib__V1__Envelope *e);
 
