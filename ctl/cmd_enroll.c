@@ -103,7 +103,7 @@ static size_t digits_in_common(const json_t *stores, const char *code)
 }
 
 /* Any code is allowed, but 101 beside 0101 and 0102 is probably a typo. We refuse it, because a
- * shop can never be removed. */
+ * shop that has had a box can never be removed. */
 static int refuse_typo(const struct ctl *ctl, const char *code)
 {
 	json_t *answer = NULL;
@@ -183,6 +183,31 @@ int store_enroll(struct ctl *ctl, const struct args *args)
 	return enroll(ctl, path, body);
 }
 
+int store_move(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	int64_t region;
+
+	if (args_int(args, "--region", args_value(args, "region"), 1, REGION_MAX, &region) !=
+	    EXIT_OK)
+		return EXIT_USAGE;
+	snprintf(path, sizeof(path), "/v1/stores/%s/move",
+		 client_segment(args->positions[0], code));
+	return ask_and_print(ctl, TARGET_HQ, "POST", path,
+			     json_pack("{s:I, s:s}", "region", (json_int_t)region, "reason",
+				       args_value(args, "reason")));
+}
+
+int store_remove(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+
+	snprintf(path, sizeof(path), "/v1/stores/%s/remove",
+		 client_segment(args->positions[0], code));
+	return ask_and_print(ctl, TARGET_HQ, "POST", path,
+			     json_pack("{s:s}", "reason", args_value(args, "reason")));
+}
+
 int region_list(struct ctl *ctl, const struct args *args)
 {
 	(void)args;
@@ -226,4 +251,13 @@ int region_enroll(struct ctl *ctl, const struct args *args)
 	return enroll(ctl, path,
 		      json_pack("{s:s*, s:s}", "name", args_value(args, "name"), "reason",
 				args_value(args, "reason")));
+}
+
+int region_replace(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+
+	if (region_path(args, "/replace", path) != EXIT_OK)
+		return EXIT_USAGE;
+	return enroll(ctl, path, json_pack("{s:s}", "reason", args_value(args, "reason")));
 }

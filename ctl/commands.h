@@ -14,6 +14,9 @@ int region_list(struct ctl *ctl, const struct args *args);
 int region_show(struct ctl *ctl, const struct args *args);
 int region_show_stores(struct ctl *ctl, const struct args *args); /* region show --relay */
 int region_enroll(struct ctl *ctl, const struct args *args);
+int region_replace(struct ctl *ctl, const struct args *args);
+int store_move(struct ctl *ctl, const struct args *args);
+int store_remove(struct ctl *ctl, const struct args *args);
 int lane_pair(struct ctl *ctl, const struct args *args);
 int lane_list(struct ctl *ctl, const struct args *args);
 int lane_revoke(struct ctl *ctl, const struct args *args);

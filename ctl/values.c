@@ -22,6 +22,7 @@ static const struct {
 	{ "online", "在线" },
 	{ "offline", "离线" },
 	{ "silent", "离线" },
+	{ "removed", "已删除" },
 	{ "revoked", "已吊销" },
 	{ "fenced", "已停用" },
 	{ "normal", "正常" },

@@ -26,14 +26,16 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	hq_incarnation_sql,
 	"SELECT chain, hq_epoch, hq_sign_key, roster_version FROM trib.chain",
 	"SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, ''),"
-	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region ORDER BY region",
+	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region"
+	" UNION ALL SELECT region, 'replaced', sign_key, curve_key, '', '', ''"
+	" FROM trib.replaced_relay ORDER BY 1, 2",
 	"SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state = 'active',"
 	" i.certificate, i.sign_key, coalesce(i.curve_key, ''), i.booked_seq, i.booked_head,"
 	" i.down_seq, i.down_head, i.down_applied, i.stored_seq, i.relayed_seq,"
 	" coalesce(i.rules_version, 0), coalesce(i.software, ''),"
 	" coalesce((extract(epoch FROM now() - i.last_seen) * 1000)::int8, -1), i.is_forked,"
 	" coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),"
-	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest"
+	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to"
 	" FROM trib.incarnation i JOIN trib.store s USING (store) LEFT JOIN (SELECT store,"
 	" (evidence->>'incarnation')::int AS incarnation, count(*) AS n FROM trib.exception"
 	" WHERE kind = 'quarantined' AND state = 'open' GROUP BY 1, 2) q USING (store, incarnation)"
@@ -103,6 +105,10 @@ static int load_regions(struct hqd *h, const PGresult *r)
 	for (int i = 0; i < PQntuples(r); i++) {
 		int32_t number = atoi(PQgetvalue(r, i, 0));
 		struct hq_region *region = streams_find_region(h, number);
+		const char *state = PQgetvalue(r, i, 1);
+		uint8_t sign_key[32], curve_key[32];
+		bool has_keys = get_bytes(r, i, 2, sign_key, 32) &&
+				get_bytes(r, i, 3, curve_key, 32);
 
 		for (size_t k = 0; region == NULL && k < HQ_MAX_REGIONS; k++) {
 			if (h->regions[k].region == 0)
@@ -111,10 +117,15 @@ static int load_regions(struct hqd *h, const PGresult *r)
 		if (region == NULL)
 			return ERR_FULL;
 		region->region = number;
-		region->is_enrolled = strcmp(PQgetvalue(r, i, 1), "enrolled") == 0;
-		if (region->is_enrolled && (!get_bytes(r, i, 2, region->sign_key, 32) ||
-					    !get_bytes(r, i, 3, region->curve_key, 32)))
+		if (has_keys && strcmp(state, "replaced") == 0) {
+			streams_add_replaced(h, number, sign_key, curve_key);
+			continue;
+		}
+		region->is_enrolled = strcmp(state, "enrolled") == 0;
+		if (region->is_enrolled && !has_keys)
 			return ERR_INVALID;
+		if (region->is_enrolled)
+			streams_set_relay(h, region, sign_key, curve_key);
 		if (region->is_up)
 			continue; /* what the relay said itself is newer */
 		snprintf(region->listen_endpoint, sizeof(region->listen_endpoint), "%s",
@@ -178,6 +189,7 @@ static int reload_stream(struct hqd *h, struct hq_stream *s, const struct hq_str
 	s->rules.sent = row->rules.sent;
 	s->quarantined = row->quarantined;
 	sync_out_extend(&s->down, s->down_end.seq);
+	relays_move_stream(h, s, row->region);
 	return 0;
 }
 
@@ -224,6 +236,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	unseen_ms = strtoll(PQgetvalue(r, i, 17), NULL, 10);
 	row.last_seen_ms = unseen_ms >= 0 ? hq_wall_ms() - unseen_ms : 0;
 	row.is_loaded = true;
+	row.moved_to = pg_ints_dup(PQgetvalue(r, i, PQfnumber(r, "moved_to")), &row.n_moves);
 	if (streams_add(h, &row, &booked, &s) < 0)
 		return ERR_FULL;
 	ingest_set_rules_used(h->ingest, s->index, &used);

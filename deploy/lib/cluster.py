@@ -270,6 +270,7 @@ class Chain:
             self._start_node(relay)
 
         def start(store):
+            store["region"] = self.tribctl("store", "show", store["store"])["region"]  # if moved
             self._start_link(store, self.relay(store["region"]))
             self._start_node(store)
 

@@ -38,6 +38,17 @@ struct hq_delivery {
 	uint64_t ready, refused;
 };
 
+/* A relay that has presented a stream which it does not serve: see relays_guests.c. */
+struct hq_guest {
+	struct hq_guest *next;
+	struct hq_region *relay;
+	uint32_t connection; /* on which it did so; with a later one, this record is void */
+	uint64_t spooled_seq, down_seq; /* where its spool ends, as far as we know */
+	uint64_t told_seq; /* of the last ack that became due */
+	unsigned due; /* these two as in struct hq_stream */
+	int64_t acked_ms;
+};
+
 /* One incarnation of a store. Lives as long as the process. */
 struct hq_stream {
 	uint32_t index; /* in hqd.streams and in ingest */
@@ -79,6 +90,11 @@ struct hq_stream {
 	struct store_health health; /* what that Health says */
 	int64_t health_ms; /* when we heard it, by hq_mono_ms(); 0: not heard in this process */
 	char software[SOFTWARE_MAX + 1];
+	int32_t first_region; /* of its certificate */
+	int32_t *moved_to; /* the regions that it has been in since; owned */
+	size_t n_moves;
+	bool is_immovable; /* its Health says that its program cannot find another relay */
+	struct hq_guest *guests; /* owned */
 	bool is_status_dirty; /* reported state not written to the database yet */
 };
 
@@ -95,9 +111,13 @@ struct enroll_bucket {
 	unsigned under_way;
 };
 
+/* A region with its relay, or a relay that was replaced. */
 struct hq_region {
 	int32_t region; /* 0: unused */
 	bool is_enrolled;
+	bool is_replaced;
+	struct hq_region *next; /* in hqd.relays */
+	char user_id[LINK_USER_ID_BYTES]; /* on the link; it follows from the CURVE key */
 	uint8_t sign_key[32];
 	uint8_t curve_key[32];
 	bool is_up; /* welcomed on its present connection */
@@ -182,6 +202,7 @@ struct hqd {
 	struct hq_stream **by_node; /* newest incarnation of each node; NODE_MAX + 1 of room */
 	uint32_t n_streams;
 	struct hq_region regions[HQ_MAX_REGIONS];
+	struct hq_region *relays; /* all that may link: those of regions, and replaced ones (owned) */
 
 	struct rule_sets rule_sets;
 	uint64_t rules_version; /* the newest; 0 before the first */

@@ -1,6 +1,7 @@
 #include "hq/io/streams.h"
 
 #include <assert.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,6 +14,20 @@
 #define ONLINE_MS 30000
 #define RELAY_OVERDUE_MS 7000 /* a relay sends a heartbeat every 5 s */
 #define STORE_OVERDUE_MS 12000 /* a store's heartbeat, also every 5 s, comes with its relay's */
+
+static int32_t region_of_certificate(const struct hq_stream *s)
+{
+	_Alignas(16) uint8_t memory[4096];
+	const Trib__V1__Certificate *c;
+	const Trib__V1__Signed *m;
+	struct arena a;
+
+	arena_init(&a, memory, sizeof(memory));
+	if (payload_unpack_signed(&a, s->certificate, s->certificate_len, &m) < 0 ||
+	    payload_unpack_certificate(&a, m->payload.data, m->payload.len, &c) < 0)
+		return s->region; /* books check reports such a certificate */
+	return c->region;
+}
 
 int streams_add(struct hqd *h, const struct hq_stream *proto, const struct position *booked,
 		struct hq_stream **ret)
@@ -29,6 +44,7 @@ int streams_add(struct hqd *h, const struct hq_stream *proto, const struct posit
 		abort();
 	*s = *proto;
 	s->index = (uint32_t)index;
+	s->first_region = region_of_certificate(s);
 	sync_in_init(&s->up, booked);
 	s->up.is_forked = proto->up.is_forked;
 	sync_out_init(&s->down, s->down_end.seq);
@@ -88,6 +104,58 @@ struct hq_region *streams_find_region(struct hqd *h, int32_t region)
 			return &h->regions[i];
 	}
 	return NULL;
+}
+
+struct hq_region *streams_find_relay(const struct hqd *h, const uint8_t curve_key[32])
+{
+	struct hq_region *r = h->relays;
+
+	while (r != NULL && memcmp(r->curve_key, curve_key, sizeof(r->curve_key)) != 0)
+		r = r->next;
+	return r;
+}
+
+static void set_keys(struct hqd *h, struct hq_region *r, const uint8_t *sign_key,
+		     const uint8_t *curve_key)
+{
+	if (r->user_id[0] == '\0') {
+		r->next = h->relays;
+		h->relays = r;
+	}
+	r->is_enrolled = true;
+	memcpy(r->sign_key, sign_key, sizeof(r->sign_key));
+	memcpy(r->curve_key, curve_key, sizeof(r->curve_key));
+	sodium_bin2base64(r->user_id, sizeof(r->user_id), curve_key, sizeof(r->curve_key),
+			  sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+}
+
+void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[32],
+			  const uint8_t curve_key[32])
+{
+	struct hq_region *r;
+
+	if (streams_find_relay(h, curve_key) != NULL)
+		return;
+	r = calloc(1, sizeof(*r));
+	if (r == NULL)
+		abort();
+	r->region = region;
+	r->is_replaced = true;
+	set_keys(h, r, sign_key, curve_key);
+}
+
+void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_key[32],
+		       const uint8_t curve_key[32])
+{
+	const struct hq_region old = *r;
+
+	set_keys(h, r, sign_key, curve_key);
+	if (old.user_id[0] == '\0' || strcmp(old.user_id, r->user_id) == 0)
+		return;
+	r->is_up = false; /* if the old one is linked, it is told to say hello again */
+	r->connection = 0;
+	r->listen_endpoint[0] = r->enroll_endpoint[0] = '\0';
+	streams_add_replaced(h, r->region, old.sign_key, old.curve_key);
 }
 
 /* ---- signs of life ---- */

@@ -20,6 +20,23 @@ int MUST_CHECK streams_seed(struct hqd *h, int32_t node, uint32_t incarnation,
 			    uint8_t ret[HEAD_BYTES]);
 struct hq_region *streams_find_region(struct hqd *h, int32_t region);
 
+/* Whether r is the relay that serves the stream now. */
+static inline bool streams_is_served_by(const struct hq_stream *s, const struct hq_region *r)
+{
+	return s->region == r->region && !r->is_replaced;
+}
+
+/* These are the keys of the region's relay. If it had another one, that is replaced. */
+void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_key[32],
+		       const uint8_t curve_key[32]);
+
+/* These were once the keys of the region's relay. Does nothing if they are known. */
+void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[32],
+			  const uint8_t curve_key[32]);
+
+/* The relay with this CURVE key, also a replaced one; or NULL. */
+struct hq_region *streams_find_relay(const struct hqd *h, const uint8_t curve_key[32]);
+
 /* Note that the store has just given a sign of life. */
 void streams_heard(struct hq_stream *s);
 

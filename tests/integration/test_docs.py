@@ -55,6 +55,8 @@ def places_of(directory):
         with open(os.path.join(store["data"], "endpoints.json"), encoding="ascii") as f:
             endpoints = json.load(f)
         places += [("/var/lib/trib-store", store["data"]),
+                   ("/etc/tributary/relay.conf", chain.relay(1)["config"]),
+                   ("tcp://hq.example.cn:7402", chain.hq()["endpoints"]["enroll_listen"]),
                    ("http://127.0.0.1:7311", endpoints["http"]),
                    ("https://192.168.1.5:7312", endpoints.get("https", ""))]
     return places

@@ -81,6 +81,9 @@ void api_set_store(struct hqd *h, struct http_request *req, const struct http_ma
 void api_list_regions(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_region(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_enroll_region(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_replace_region(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_move_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_remove_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_account(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_search_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);

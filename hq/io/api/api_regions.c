@@ -115,35 +115,63 @@ static void on_issued(void *ctx, int err, const char *message, const char *code,
 				    "command", command));
 		sodium_memzero(command, sizeof(command));
 	} else if (err == ERR_STATE) {
-		api_reply_conflict(c->req, "already_enrolled",
-				   "该区域已有中继入网，不能再加入第二个。",
-				   "This region has its relay already; a second one cannot join.");
+		api_reply_conflict(
+			c->req, "already_enrolled",
+			"该区域已有中继入网，不能再加入第二个。如需更换，请执行 tribctl region replace。",
+			"This region has its relay already; a second one cannot join. "
+			"To put another in its place, run tribctl region replace.");
 	} else {
 		api_reply_failed(c->req, err, message);
 	}
 	free(c);
 }
 
-void api_enroll_region(struct hqd *h, struct http_request *req, const struct http_match *m)
+static bool has_relay(struct hqd *h, int32_t region)
+{
+	const struct hq_region *r = streams_find_region(h, region);
+
+	return r != NULL && r->is_enrolled;
+}
+
+static void issue(struct hqd *h, struct http_request *req, const struct http_match *m, bool is_next)
 {
 	int32_t region = path_region(req, m->arg[0]);
 	struct json_body b;
-	const char *text, *name, *reason;
+	const char *text, *name = NULL, *reason;
 	size_t len;
 
 	if (region == 0)
 		return;
 	text = http_body(req, &len);
 	body_init(&b, text, len);
-	name = body_text(&b.top, "name", BODY_OPTIONAL, &(struct body_text){ 1, 64, BODY_ANY });
+	if (!is_next)
+		name = body_text(&b.top, "name", BODY_OPTIONAL,
+				 &(struct body_text){ 1, 64, BODY_ANY });
 	reason = api_body_reason(&b);
 	if (body_result(&b) != CODE_OK) {
 		api_reply_error(req, b.code, b.param, body_facts(&b));
+	} else if (is_next && !has_relay(h, region)) {
+		api_reply_conflict(req, "relay_not_enrolled",
+				   "该区域还没有中继，请执行 tribctl region enroll。",
+				   "This region has no relay yet: run tribctl region enroll.");
 	} else {
 		struct api_call *c = api_call_create(h, req);
 
 		c->number = region;
-		enroll_issue(h, region, name, NULL, reason, on_issued, c);
+		if (is_next)
+			enroll_issue_next_relay(h, region, reason, on_issued, c);
+		else
+			enroll_issue(h, region, name, NULL, reason, on_issued, c);
 	}
 	body_finish(&b);
+}
+
+void api_enroll_region(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	issue(h, req, m, false);
+}
+
+void api_replace_region(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	issue(h, req, m, true);
 }

@@ -10,6 +10,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/sign.h"
 #include "hq/io/check/check_run.h"
+#include "hq/io/db/sqltext.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 #define EXIT_DIFFERENT 5
@@ -181,6 +182,7 @@ static void read_incarnation(struct check_run *c, const struct pgcursor *rows,
 	read_position(rows, 4, &i->booked);
 	read_position(rows, 6, &i->down);
 	i->unpriced_seq = (uint64_t)pgc_int(rows, 8);
+	i->moved_to = pg_ints_dup(pgc_text(rows, 9), &i->n_moves);
 	if (i->store == 0) {
 		hq_chain_seed(c->chain, i->incarnation, i->up_seed);
 		hq_chain_seed(c->chain, i->incarnation, i->down_seed);
@@ -199,7 +201,7 @@ static void load_incarnations(struct check_run *c)
 
 	pgcursor_open(&rows, c->conn, "incarnations",
 		      "SELECT store, incarnation, certificate, sign_key, booked_seq, booked_head,"
-		      " down_seq, down_head, unpriced_seq"
+		      " down_seq, down_head, unpriced_seq, moved_to::text"
 		      " FROM trib.incarnation ORDER BY store, incarnation");
 	while (pgcursor_next(&rows)) {
 		if (c->n_incarnations == cap) {
@@ -322,6 +324,8 @@ int check_main(const char *postgres, const char *data_dir)
 	rule_sets_finish(&c.rule_sets);
 	json_decref(c.differences);
 	free(c.stores);
+	for (size_t i = 0; i < c.n_incarnations; i++)
+		free(c.incarnations[i].moved_to);
 	free(c.incarnations);
 	free(c.memory);
 	return r;

@@ -72,7 +72,10 @@ static const struct rule_version *find(struct check_run *c, uint64_t version)
 
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e)
 {
-	struct reprice_by by = { .store = i->code, .region = i->region };
+	struct reprice_by by = { .store = i->code,
+				 .region = i->region,
+				 .moved_to = i->moved_to,
+				 .n_moves = i->n_moves };
 	char why[REPRICE_WHY_BYTES];
 
 	if (!reprice_is_needed(e) || e->seq <= i->unpriced_seq)

@@ -30,6 +30,8 @@ struct check_incarnation {
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
 	char code[STORE_CODE_MAX]; /* these two as its certificate says */
 	int32_t region;
+	int32_t *moved_to; /* as in struct reprice_by; owned */
+	size_t n_moves;
 	uint64_t unpriced_seq; /* entries up to here were booked before HQ priced them again */
 	bool is_walked;
 };

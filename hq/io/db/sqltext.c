@@ -172,3 +172,18 @@ void pg_wipe(const PGresult *r, int row, int col)
 {
 	sodium_memzero(PQgetvalue(r, row, col), (size_t)PQgetlength(r, row, col));
 }
+
+int32_t *pg_ints_dup(const char *text, size_t *ret_n)
+{
+	int32_t *list = NULL;
+	size_t n = 0;
+
+	for (const char *p = strchr(text, '{'); p != NULL && p[1] != '}'; p = strchr(p + 1, ',')) {
+		list = reallocarray(list, n + 1, sizeof(*list));
+		if (list == NULL)
+			abort();
+		list[n++] = atoi(p + 1);
+	}
+	*ret_n = n;
+	return list;
+}

@@ -53,6 +53,9 @@ int MUST_CHECK pg_uuid(const PGresult *r, int row, int col, uint8_t ret[16]);
 /* Read a bytea of any length; the caller frees *ret. ERR_INVALID. */
 int MUST_CHECK pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, size_t *ret_len);
 
+/* Read the text of an integer[], such as "{1,2}". The caller frees the result; NULL: it is empty. */
+int32_t *pg_ints_dup(const char *text, size_t *ret_n);
+
 /* Overwrite a secret in the result's own memory. */
 void pg_wipe(const PGresult *r, int row, int col);
 

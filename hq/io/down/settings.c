@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "hq/io/down/doors.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
 
@@ -50,6 +51,17 @@ void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *ent
 	m->exponent = 2;
 	m->kinds = kinds;
 	m->n_kinds = kinds_from_stores(kinds);
+}
+
+void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region)
+{
+	static struct doors doors;
+
+	doors_choose(h, region, &doors);
+	m->has_region = 1;
+	m->region = region;
+	m->n_doors = doors.n;
+	m->doors = doors.list;
 }
 
 const char *settings_kinds(void)
@@ -100,6 +112,7 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 
 	settings_init(&body, s->code, pg_text(r, row, ENTITY), pg_text(r, row, TIME_ZONE),
 		      (int32_t)pg_int(r, row, CUTOFF));
+	settings_set_region(announcement.h, &body, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
 	return down_op_add(op, s, &m);

@@ -23,6 +23,9 @@
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
 		   const char *time_zone, int32_t cutoff_min);
 
+/* Add the store's region, and its doors, which are valid until the next call. */
+void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region);
+
 /* This HQ's kinds as the text of an integer[]; static. */
 const char *settings_kinds(void);
 

@@ -107,8 +107,8 @@ enum {
 static const char look_up_sql[] =
 	"SELECT c.secret, c.region, coalesce(c.store, 0), c.used_at IS NOT NULL,"
 	" c.expires_at <= now(), c.request_hash, c.grant_sealed, s.code, s.entity, s.time_zone,"
-	" s.cutoff_min, coalesce(s.state, r.state) FROM trib.enroll_code c JOIN trib.region r"
-	" USING (region) LEFT JOIN trib.store s ON s.store = c.store WHERE c.code_id = $1::bytea";
+	" s.cutoff_min, coalesce(s.state, 'new') FROM trib.enroll_code c"
+	" LEFT JOIN trib.store s ON s.store = c.store WHERE c.code_id = $1::bytea";
 
 /* If the same request was granted before, its reply was lost: answer with the same grant. */
 static bool answer_again(struct request *q, const PGresult *rows)
@@ -241,6 +241,10 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 	}
 	if (e->request.len > REQUEST_MAX_BYTES || e->mac.len > 64) {
 		refuse(e, "bad_code", reply, ctx);
+		return;
+	}
+	if (e->is_for_place) {
+		enroll_tell_place(h, e, reply, ctx);
 		return;
 	}
 	q = calloc(1, sizeof(*q));

@@ -86,6 +86,7 @@ static int first_messages(struct enroll_op *e)
 	int r;
 
 	settings_init(&settings, s->store, s->entity, s->time_zone, s->cutoff_min);
+	settings_set_region(e->h, &settings, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &settings;
 	r = down_rows_add(e->h, &e->rows, s->node, FIRST_INCARNATION, &e->down_end, &m, NULL);
@@ -158,8 +159,9 @@ static void common_params(struct enroll_op *e)
 	add(e,
 	    "UPDATE trib.enroll_code SET used_at = now(), request_hash = $2::bytea,"
 	    " grant_sealed = $3::bytea WHERE code_id = $1::bytea AND used_at IS NULL"
-	    " AND expires_at > now()",
-	    1, 3, (const char *const[]){ e->code_id.data, e->hash.data, e->grant.data });
+	    " AND expires_at > now() AND region = $4::int", /* the store may have been moved */
+	    1, 4,
+	    (const char *const[]){ e->code_id.data, e->hash.data, e->grant.data, e->region.data });
 }
 
 /* Whether a node of the chain has one of the box's keys: then both were cloned from one image that
@@ -173,31 +175,43 @@ static bool are_keys_in_use(const struct enroll_op *e)
 		if (memcmp(h->streams[i]->sign_key, x->sign_pub, SIGN_KEY_BYTES) == 0 ||
 		    memcmp(h->streams[i]->curve_key, x->curve_pub, CURVE_KEY_BYTES) == 0)
 			return true;
-	for (size_t i = 0; i < HQ_MAX_REGIONS; i++)
-		if (h->regions[i].is_enrolled &&
-		    (memcmp(h->regions[i].sign_key, x->sign_pub, SIGN_KEY_BYTES) == 0 ||
-		     memcmp(h->regions[i].curve_key, x->curve_pub, CURVE_KEY_BYTES) == 0))
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next)
+		if (memcmp(r->sign_key, x->sign_pub, SIGN_KEY_BYTES) == 0 ||
+		    memcmp(r->curve_key, x->curve_pub, CURVE_KEY_BYTES) == 0)
 			return true;
 	return memcmp(h->keys.sign_pub, x->sign_pub, SIGN_KEY_BYTES) == 0 ||
 	       memcmp(h->keys.curve_pub, x->curve_pub, CURVE_KEY_BYTES) == 0;
+}
+
+/* The relay that the region has so far is replaced. Its next roster, which is empty, needs a higher
+ * version than its last. */
+static void replace_relay(struct enroll_op *e)
+{
+	e->roster_version = e->h->roster_version + 1;
+	add(e, ROSTER_RAISE_VERSION, 1, 0, NULL);
+	add(e,
+	    "INSERT INTO trib.replaced_relay (curve_key, sign_key, region)"
+	    " SELECT curve_key, sign_key, region FROM trib.region WHERE region = $1::int",
+	    1, 1, (const char *const[]){ e->region.data });
 }
 
 static int prepare_relay(struct enroll_op *e)
 {
 	const struct hq_region *r = streams_find_region(e->h, e->subject->region);
 
-	if (r != NULL && r->is_enrolled)
-		e->refused = "already_enrolled";
-	else if (are_keys_in_use(e))
+	if (are_keys_in_use(e)) {
 		e->refused = "keys_in_use";
-	if (e->refused != NULL)
 		return ERR_STATE;
+	}
 	if (seal(e) < 0)
 		return ERR_STATE;
 	common_params(e);
+	if (r != NULL && r->is_enrolled)
+		replace_relay(e);
 	add(e,
 	    "UPDATE trib.region SET state = 'enrolled', certificate = $2::bytea,"
-	    " sign_key = $3::bytea, curve_key = $4::bytea WHERE region = $1::int AND state = 'new'",
+	    " sign_key = $3::bytea, curve_key = $4::bytea, listen_endpoint = NULL,"
+	    " enroll_endpoint = NULL WHERE region = $1::int",
 	    1, 4,
 	    (const char *const[]){ e->region.data, e->cert.data, e->sign_key.data,
 				   e->curve_key.data });
@@ -271,9 +285,9 @@ static void relay_enrolled(struct enroll_op *e)
 		return;
 	}
 	r->region = e->subject->region;
-	r->is_enrolled = true;
-	memcpy(r->sign_key, e->subject->exchange.sign_pub, sizeof(r->sign_key));
-	memcpy(r->curve_key, e->subject->exchange.curve_pub, sizeof(r->curve_key));
+	streams_set_relay(h, r, e->subject->exchange.sign_pub, e->subject->exchange.curve_pub);
+	if (h->roster_version < e->roster_version)
+		h->roster_version = e->roster_version;
 	log_event(LOG_LEVEL_NOTICE, "relay_enrolled", "region=%d", r->region);
 }
 

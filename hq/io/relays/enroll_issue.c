@@ -63,9 +63,10 @@ static void add_store(struct issue *i)
 
 	add(i, SETTINGS_CHECK_ZONE, -1, 1, (const char *const[]){ i->time_zone });
 	add(i,
-	    "INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)"
-	    " SELECT (SELECT min(c.n) FROM (SELECT 1 AS n UNION ALL SELECT store + 1 FROM trib.store) c"
-	    " WHERE NOT EXISTS (SELECT 1 FROM trib.store s WHERE s.store = c.n)), $1, $2::int,"
+	    "WITH used AS (SELECT store FROM trib.store UNION SELECT store FROM trib.removed_store)"
+	    " INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)"
+	    " SELECT (SELECT min(c.n) FROM (SELECT 1 AS n UNION ALL SELECT store + 1 FROM used) c"
+	    " WHERE NOT EXISTS (SELECT 1 FROM used s WHERE s.store = c.n)), $1, $2::int,"
 	    " coalesce($3, 'default'), coalesce($4, 'Asia/Shanghai'), coalesce($5::int, 0), 'new'"
 	    " ON CONFLICT (code) DO UPDATE SET region = excluded.region,"
 	    " entity = coalesce($3, t.entity), time_zone = coalesce($4, t.time_zone),"
@@ -91,11 +92,10 @@ static void add_code(struct issue *i)
 	    1, 6, values);
 }
 
-void enroll_issue(struct hqd *h, int32_t region, const char *name,
-		  const struct enroll_issue_store *store, const char *reason,
-		  void (*done)(void *ctx, int err, const char *message, const char *code,
-			       int64_t expires_ms),
-		  void *ctx)
+static struct issue *issue_create(struct hqd *h, int32_t region, const char *reason,
+				  void (*done)(void *ctx, int err, const char *message,
+					       const char *code, int64_t expires_ms),
+				  void *ctx)
 {
 	struct issue *i = calloc(1, sizeof(*i));
 	uint8_t id[ENROLL_CODE_ID_BYTES];
@@ -113,11 +113,35 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 	sqltext_addf(&i->life, "%lld", (long long)ENROLL_CODE_LIFE_MS);
 	sqltext_addf(&i->region, "%d", region);
 	i->reason = dup_or_null(reason);
-	i->name = dup_or_null(name);
 	i->done = done;
 	i->ctx = ctx;
 	i->op.done = on_done;
 	i->op.ctx = i;
+	return i;
+}
+
+void enroll_issue_next_relay(struct hqd *h, int32_t region, const char *reason,
+			     void (*done)(void *ctx, int err, const char *message, const char *code,
+					  int64_t expires_ms),
+			     void *ctx)
+{
+	struct issue *i = issue_create(h, region, reason, done, ctx);
+
+	add(i, "SELECT 1 FROM trib.region WHERE region = $1::int AND state = 'enrolled'", 1, 1,
+	    (const char *const[]){ i->region.data });
+	add_code(i);
+	book_submit(h->book, &i->op);
+}
+
+void enroll_issue(struct hqd *h, int32_t region, const char *name,
+		  const struct enroll_issue_store *store, const char *reason,
+		  void (*done)(void *ctx, int err, const char *message, const char *code,
+			       int64_t expires_ms),
+		  void *ctx)
+{
+	struct issue *i = issue_create(h, region, reason, done, ctx);
+
+	i->name = dup_or_null(name);
 	if (store != NULL) {
 		i->store = dup_or_null(store->code);
 		i->entity = dup_or_null(store->entity);

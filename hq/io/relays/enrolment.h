@@ -20,6 +20,10 @@
 void enroll_request(struct hqd *h, struct enroll_bucket *from, const Trib__V1__Enroll *e,
 		    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 
+/* enroll_place.c: answer a store that asks where its relay is. reply is called once, at once. */
+void enroll_tell_place(struct hqd *h, const Trib__V1__Enroll *e,
+		       void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
+
 /* ---- issuing (enroll_issue.c) ---- */
 
 struct enroll_issue_store { /* NULL fields: as the store has them; for a new store, the default */
@@ -39,6 +43,13 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 		  void (*done)(void *ctx, int err, const char *message, const char *code,
 			       int64_t expires_ms),
 		  void *ctx);
+
+/* Issue a code for another relay of a region that has one; ERR_STATE: it has none. Nothing else
+ * changes until the code is used, so a mistyped number does no harm. */
+void enroll_issue_next_relay(struct hqd *h, int32_t region, const char *reason,
+			     void (*done)(void *ctx, int err, const char *message, const char *code,
+					  int64_t expires_ms),
+			     void *ctx);
 
 /* ---- granting (enroll_grant.c) ---- */
 

@@ -29,23 +29,21 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 			       char ret_user_id[LINK_USER_ID_BYTES])
 {
 	struct hqd *h = ctx;
+	const struct hq_region *r = streams_find_relay(h, key);
 
-	if (!h->is_ready)
+	if (!h->is_ready || r == NULL || !r->is_enrolled)
 		return LINK_NOT_YET;
-	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
-		const struct hq_region *r = &h->regions[i];
-
-		if (r->region != 0 && r->is_enrolled && memcmp(r->curve_key, key, 32) == 0) {
-			snprintf(ret_user_id, LINK_USER_ID_BYTES, "r%d", r->region);
-			return LINK_ADMIT;
-		}
-	}
-	return LINK_NOT_YET;
+	memcpy(ret_user_id, r->user_id, LINK_USER_ID_BYTES);
+	return LINK_ADMIT;
 }
 
 static struct hq_region *region_of(struct hqd *h, const struct link_peer *peer)
 {
-	return peer->user_id[0] == 'r' ? streams_find_region(h, atoi(peer->user_id + 1)) : NULL;
+	struct hq_region *r = h->relays;
+
+	while (r != NULL && strcmp(r->user_id, peer->user_id) != 0)
+		r = r->next;
+	return r;
 }
 
 /* ---- clocks ---- */
@@ -102,7 +100,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		struct hq_stream *s = h->streams[i];
 
-		if (s->region != r->region)
+		if (!streams_is_served_by(s, r))
 			continue;
 		s->is_presented = false;
 		s->due = 0;
@@ -125,9 +123,25 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 		r->is_up = false; /* the relay says hello again after its own time-out */
 		return;
 	}
-	log_event(LOG_LEVEL_NOTICE, "relay_up", "region=%d software=%s", r->region, r->software);
+	log_event(LOG_LEVEL_NOTICE, r->is_replaced ? "replaced_relay_up" : "relay_up",
+		  "region=%d software=%s", r->region, r->software);
 	r->is_roster_due = true;
 	relays_flush();
+}
+
+void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq)
+{
+	s->is_presented = true;
+	h->up->stream_presented(s);
+	sync_out_close(&s->down);
+	s->is_set_back = sync_out_open(&s->down, down_seq) < 0;
+	if (s->is_set_back) {
+		log_event(LOG_LEVEL_CRITICAL, "down_log_behind",
+			  "store=%s incarnation=%u relay_has=%llu end=%llu", s->code,
+			  s->incarnation, (unsigned long long)down_seq,
+			  (unsigned long long)s->down_end.seq);
+	}
+	s->due |= HQ_DUE_RESUME;
 }
 
 static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Present *m)
@@ -143,23 +157,16 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 		return;
 	}
 	s = streams_find(h, c->node, c->incarnation);
-	if (s == NULL || s->region != r->region) {
+	if (s == NULL) {
 		relays_refuse(r, NULL, "not_listed", c->store);
 		return;
 	}
-	s->is_presented = true;
-	h->up->stream_presented(s);
-	sync_out_close(&s->down);
-	s->is_set_back = sync_out_open(&s->down, m->down->seq) < 0;
-	if (s->is_set_back) {
-		log_event(LOG_LEVEL_CRITICAL, "down_log_behind",
-			  "store=%s incarnation=%u relay_has=%llu end=%llu", s->code,
-			  s->incarnation, (unsigned long long)m->down->seq,
-			  (unsigned long long)s->down_end.seq);
-	}
-	if (m->spooled->seq > s->relayed_seq)
+	if (streams_is_served_by(s, r))
+		relays_open_stream(h, s, m->down->seq);
+	else
+		relays_guest_presents(s, r, m->spooled->seq, m->down->seq);
+	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq)
 		s->relayed_seq = m->spooled->seq;
-	relays_due(s, HQ_DUE_RESUME);
 	relays_flush();
 	relays_send_down(s);
 }
@@ -170,7 +177,7 @@ static void on_ack(struct hqd *h, struct hq_region *r, const Trib__V1__Ack *m)
 {
 	struct hq_stream *s = streams_find(h, m->stream->node, m->stream->incarnation);
 
-	if (s == NULL || s->region != r->region ||
+	if (s == NULL || !streams_is_served_by(s, r) ||
 	    m->stream->direction != TRIB__V1__DIRECTION__DOWN)
 		return;
 	if (m->stage == TRIB__V1__STAGE__RELAYED)
@@ -190,7 +197,7 @@ static void on_pull(struct hqd *h, struct hq_region *r, const Trib__V1__Pull *m)
 {
 	struct hq_stream *s = streams_find(h, m->stream->node, m->stream->incarnation);
 
-	if (s == NULL || s->region != r->region ||
+	if (s == NULL || !streams_is_served_by(s, r) ||
 	    m->stream->direction != TRIB__V1__DIRECTION__DOWN)
 		return;
 	if (sync_out_pull(&s->down, m->from_seq))
@@ -223,7 +230,7 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 				  signed_health->payload.len, &p) < 0)
 		return;
 	s = streams_find(h, p->node, p->incarnation);
-	if (s == NULL || s->region != r->region ||
+	if (s == NULL || !streams_is_served_by(s, r) ||
 	    verify_signed(signed_health, SIGN_DOMAIN_HEALTH, s->sign_key) < 0) {
 		log_event(LOG_LEVEL_WARNING, "health_refused", "region=%d node=%d", r->region,
 			  p->node);
@@ -241,6 +248,7 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 	s->stored_seq = p->stored_seq;
 	s->relayed_seq = p->relayed_seq;
 	s->rules_version = p->rules_version;
+	s->is_immovable = !p->follows_place;
 	s->rules.has_format = true;
 	s->rules.format = p->rules_format < INT32_MAX ? p->rules_format : INT32_MAX;
 	s->rules.ready = p->rules_ready;
@@ -353,7 +361,8 @@ static void dispatch(struct hqd *h, struct hq_region *r, const Trib__V1__Envelop
 		h->up->want_came(r, e->want, &relays.reader.arena);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ENROLL:
-		on_enroll(h, r, e->enroll);
+		if (!r->is_replaced)
+			on_enroll(h, r, e->enroll);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
 		on_refuse(r, e->refuse);
@@ -467,10 +476,7 @@ static void watch_down(struct hqd *h, struct hq_stream *s)
 /* Whether a long message of the relay is coming in. */
 static bool is_sending(const struct hq_region *r)
 {
-	char user_id[LINK_USER_ID_BYTES];
-
-	snprintf(user_id, sizeof(user_id), "r%d", r->region);
-	return link_server_is_receiving(relays.h->relay_server, user_id, STREAMS_SILENCE_MS);
+	return link_server_is_receiving(relays.h->relay_server, r->user_id, STREAMS_SILENCE_MS);
 }
 
 static void on_tick(struct ev_loop *loop, struct ev_timer *w, int revents)
@@ -480,9 +486,7 @@ static void on_tick(struct ev_loop *loop, struct ev_timer *w, int revents)
 	(void)loop;
 	(void)w;
 	(void)revents;
-	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
-		struct hq_region *r = &h->regions[i];
-
+	for (struct hq_region *r = h->relays; r != NULL; r = r->next) {
 		if (r->is_up && hq_mono_ms() - r->heard_ms > STREAMS_SILENCE_MS && !is_sending(r)) {
 			r->is_up = false;
 			log_event(LOG_LEVEL_WARNING, "relay_silent", "region=%d", r->region);

@@ -5,12 +5,13 @@
  *     └── 20 s of silence, a newer connection, a broken rule ──┘
  *
  * Invariants
- *   L1  who a peer is follows from its key (user id "r<region>"), never from a field
+ *   L1  who a peer is follows from its key, never from a field
  *   L2  an ack is sent only after the commit that it reports
  *   L3  a store gets at most one ack in 10 ms
  *   L4  of what a relay has sent, at most its window and one batch are not booked yet; batches of
  *       stores that ingest has set apart do not count, so that they hold up no others. Of these,
- *       at most PARKED_MAX_BYTES wait for each store */
+ *       at most PARKED_MAX_BYTES wait for each store
+ *   L5  a journal is taken from any relay; all else of a store goes through its own one only */
 #ifndef TRIB_HQ_RELAYS_H
 #define TRIB_HQ_RELAYS_H
 
@@ -33,6 +34,9 @@ void relays_apart(struct hqd *h, uint32_t stream, bool is_stopped);
 
 /* The region's set of certificates changed: send its relay the roster. */
 void relays_roster_changed(struct hqd *h, int32_t region);
+
+/* The database says that the stream's store is in this region. Sends nothing. */
+void relays_move_stream(struct hqd *h, struct hq_stream *s, int32_t region);
 
 /* See hq_up.down_extended. */
 void relays_down_extended(struct hqd *h, struct hq_stream *s, const struct down_fresh *first);

@@ -63,9 +63,21 @@ static size_t item_bytes(const Trib__V1__Batch *m)
 
 /* ---- windows ---- */
 
-static void credit(struct hq_region *r, uint32_t connection, uint64_t bytes)
+/* NULL: that connection has ended. */
+static struct hq_region *relay_on(uint32_t connection)
 {
-	if (r == NULL || r->connection != connection)
+	struct hq_region *r = relays.h->relays;
+
+	while (r != NULL && r->connection != connection)
+		r = r->next;
+	return r;
+}
+
+static void credit(uint32_t connection, uint64_t bytes)
+{
+	struct hq_region *r = relay_on(connection);
+
+	if (r == NULL)
 		return;
 	sync_window_credit(&r->in, r->in.granted + bytes);
 	r->is_credit_due = true;
@@ -79,7 +91,7 @@ static void park(struct hqd *h, struct ingest_batch *b)
 
 	if (b->link == 0)
 		return;
-	credit(streams_find_region(h, s->region), b->link, b->bytes);
+	credit(b->link, b->bytes);
 	b->link = 0; /* connections count from 1 */
 	s->parked += b->bytes;
 }
@@ -89,7 +101,7 @@ void relays_release(struct hqd *h, const struct ingest_batch *b)
 	struct hq_stream *s = h->streams[b->stream];
 
 	if (b->link != 0) {
-		credit(streams_find_region(h, s->region), b->link, b->bytes);
+		credit(b->link, b->bytes);
 		return;
 	}
 	s->parked -= b->bytes;
@@ -142,16 +154,16 @@ static const Trib__V1__SignedHead *verified_head(struct hqd *h, const struct hq_
 	return head;
 }
 
-static void open_exception(struct hqd *h, const char *kind, const struct hq_stream *s,
-			   const Trib__V1__Batch *m)
+static void open_exception(struct hqd *h, const struct hq_region *r, const char *kind,
+			   const struct hq_stream *s, const Trib__V1__Batch *m)
 {
 	char evidence[256];
 
 	snprintf(evidence, sizeof(evidence),
 		 "{\"incarnation\":%u,\"first_seq\":%llu,\"items\":%zu,\"region\":%d}",
-		 s->incarnation, (unsigned long long)m->first_seq, m->n_items, s->region);
+		 s->incarnation, (unsigned long long)m->first_seq, m->n_items, r->region);
 	log_event(LOG_LEVEL_CRITICAL, kind, "store=%s incarnation=%u first_seq=%llu region=%d",
-		  s->code, s->incarnation, (unsigned long long)m->first_seq, s->region);
+		  s->code, s->incarnation, (unsigned long long)m->first_seq, r->region);
 	exception_open(h, kind, s->node, evidence);
 }
 
@@ -187,7 +199,8 @@ static void on_fork_kept(struct book_op *op, int err, const char *message)
 
 /* The store has signed two different histories. Keep this batch, of the one that we do not book, as
  * evidence. Mark the stream as forked, so that we take nothing more of it, even after a restart. */
-static void keep_fork(struct hqd *h, struct hq_stream *s, const Trib__V1__Batch *m)
+static void keep_fork(struct hqd *h, const struct hq_region *r, struct hq_stream *s,
+		      const Trib__V1__Batch *m)
 {
 	size_t len = trib__v1__batch__get_packed_size(m);
 	struct fork_op *f = calloc(1, sizeof(*f));
@@ -201,7 +214,7 @@ static void keep_fork(struct hqd *h, struct hq_stream *s, const Trib__V1__Batch 
 	sqltext_addf(&f->store, "%d", s->node);
 	sqltext_addf(&f->incarnation, "%u", s->incarnation);
 	sqltext_addf(&f->first_seq, "%llu", (unsigned long long)m->first_seq);
-	sqltext_addf(&f->region, "%d", s->region);
+	sqltext_addf(&f->region, "%d", r->region);
 	f->s = s;
 	f->op = (struct book_op){
 		.done = on_fork_kept,
@@ -247,12 +260,12 @@ static void act(struct hqd *h, struct hq_region *r, struct hq_stream *s, const T
 		relays_due(s, HQ_DUE_PULL);
 		break;
 	case SYNC_FORK:
-		open_exception(h, "fork", s, m);
-		keep_fork(h, s, m);
+		open_exception(h, r, "fork", s, m);
+		keep_fork(h, r, s, m);
 		relays_refuse(r, s, "fork", NULL);
 		break;
 	case SYNC_TAMPERED:
-		open_exception(h, "tampered", s, m);
+		open_exception(h, r, "tampered", s, m);
 		relays_refuse(r, s, "tampered", NULL);
 		break;
 	case SYNC_STOPPED:
@@ -268,7 +281,6 @@ static void act(struct hqd *h, struct hq_region *r, struct hq_stream *s, const T
  * read our own head from the database; we keep the message until then. */
 struct compare {
 	struct hq_stream *s;
-	int32_t region;
 	uint32_t connection;
 	uint8_t *data;
 	size_t len;
@@ -278,7 +290,7 @@ static void on_compared(void *ctx, int err, const PGresult *rows, const char *me
 {
 	struct compare *c = ctx;
 	struct hqd *h = relays.h;
-	struct hq_region *r = streams_find_region(h, c->region);
+	struct hq_region *r = relay_on(c->connection);
 	const Trib__V1__Envelope *e;
 	uint8_t seed[HEAD_BYTES], own[HEAD_BYTES];
 	bool has_own = false;
@@ -290,8 +302,7 @@ static void on_compared(void *ctx, int err, const PGresult *rows, const char *me
 			  log_quote(&v, message));
 	if (err == 0 && streams_seed(h, c->s->node, c->s->incarnation, seed) == 0)
 		has_own = journal_head(rows, seed, own) == 0;
-	if (r != NULL && r->is_up && r->connection == c->connection &&
-	    envelope_unpack(&relays.reader, c->data, c->len, &e) == 0) {
+	if (r != NULL && r->is_up && envelope_unpack(&relays.reader, c->data, c->len, &e) == 0) {
 		const Trib__V1__Batch *m = e->batch;
 		const Trib__V1__SignedHead *head = verified_head(h, c->s, m);
 
@@ -323,7 +334,6 @@ static void start_compare(struct hqd *h, struct hq_region *r, struct hq_stream *
 	memcpy(c->data, data, len);
 	c->len = len;
 	c->s = s;
-	c->region = r->region;
 	c->connection = r->connection;
 	relays.n_compares++;
 	snprintf(store, sizeof(store), "%d", s->node);
@@ -352,11 +362,12 @@ void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *
 	s = m->stream->direction == TRIB__V1__DIRECTION__UP ?
 		    streams_find(h, m->stream->node, m->stream->incarnation) :
 		    NULL;
-	if (s == NULL || s->region != r->region) {
+	if (s == NULL) {
 		relays_refuse(r, NULL, "not_listed", "batch");
 		give_back(r, m);
 		return;
 	}
+	relays_guest_sent(s, r, m->first_seq + m->n_items - 1);
 	if (s->parked > PARKED_MAX_BYTES) {
 		s->is_pull_due = true;
 		give_back(r, m);
@@ -364,7 +375,7 @@ void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *
 	}
 	head = verified_head(h, s, m);
 	if (head == NULL) {
-		open_exception(h, "bad_signature", s, m);
+		open_exception(h, r, "bad_signature", s, m);
 		relays_refuse(r, s, "signature", "batch");
 		give_back(r, m);
 		return;

@@ -25,6 +25,24 @@ struct relays {
 };
 extern struct relays relays;
 
+/* The stream's own relay has presented it, and has its down log up to down_seq. Sends nothing. */
+void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
+
+/* ---- relays_guests.c ---- */
+
+/* A relay that does not serve the stream has presented it: a Resume is due. */
+void relays_guest_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
+			   uint64_t down_seq);
+
+/* A batch came from r, which may be a guest. */
+void relays_guest_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq);
+
+/* As relays_due(), for the guests that wait for entries to be booked. */
+void relays_guests_due(struct hq_stream *s, unsigned due);
+
+/* False also for NULL. */
+bool relays_guest_is_linked(const struct hq_guest *g);
+
 /* ---- relays_batch.c ---- */
 
 /* Handle a batch of a journal. data is the whole message: we keep it while the batch must be

@@ -14,13 +14,12 @@
 
 int relays_send(struct hq_region *r, const Trib__V1__Envelope *e)
 {
-	char user_id[LINK_USER_ID_BYTES];
 	int err = envelope_pack(&relays.out, e);
 
 	if (err < 0)
 		return err;
-	snprintf(user_id, sizeof(user_id), "r%d", r->region);
-	return link_server_send(relays.h->relay_server, user_id, relays.out.data, relays.out.len);
+	return link_server_send(relays.h->relay_server, r->user_id, relays.out.data,
+				relays.out.len);
 }
 
 static Trib__V1__Stream stream_of(const struct hq_stream *s, Trib__V1__Direction direction)
@@ -124,27 +123,28 @@ static int send_pull(struct hq_region *r, struct hq_stream *s)
 }
 
 /* Send what is due for one stream. False when the relay's queue is full. */
-static bool flush_stream(struct hq_region *r, struct hq_stream *s, struct arena *a)
+static bool flush_stream(struct hq_region *r, struct hq_stream *s, unsigned *due, int64_t *acked_ms,
+			 struct arena *a)
 {
 	int64_t now = hq_mono_ms();
 
 	arena_reset(a);
-	if (s->due & HQ_DUE_RESUME) {
+	if (*due & HQ_DUE_RESUME) {
 		if (send_resume(r, s, a) == ERR_AGAIN)
 			return false;
-		s->due = 0; /* a Resume also acks, and the relay then sends from there */
-		s->acked_ms = now;
+		*due = 0; /* a Resume also acks, and the relay then sends from there */
+		*acked_ms = now;
 	}
-	if ((s->due & HQ_DUE_ACK) && now - s->acked_ms >= ACK_INTERVAL_MS) { /* L3 */
+	if ((*due & HQ_DUE_ACK) && now - *acked_ms >= ACK_INTERVAL_MS) { /* L3 */
 		if (send_ack(r, s, a) == ERR_AGAIN)
 			return false;
-		s->due &= ~(unsigned)HQ_DUE_ACK;
-		s->acked_ms = now;
+		*due &= ~(unsigned)HQ_DUE_ACK;
+		*acked_ms = now;
 	}
-	if (s->due & HQ_DUE_PULL) {
+	if (*due & HQ_DUE_PULL) {
 		if (send_pull(r, s) == ERR_AGAIN)
 			return false;
-		s->due &= ~(unsigned)HQ_DUE_PULL;
+		*due &= ~(unsigned)HQ_DUE_PULL;
 	}
 	return true;
 }
@@ -158,7 +158,7 @@ static void flush_region(struct hq_region *r, struct arena *a)
 	if (r->is_roster_due) {
 		arena_reset(a);
 		e.body_case = TRIB__V1__ENVELOPE__BODY_ROSTER;
-		err = roster_build(relays.h, r->region, a, &e.roster);
+		err = roster_build(relays.h, r, a, &e.roster);
 		if (err == 0)
 			err = relays_send(r, &e);
 		if (err == ERR_AGAIN)
@@ -185,6 +185,7 @@ void relays_due(struct hq_stream *s, unsigned due)
 {
 	if (s->is_presented)
 		s->due |= due;
+	relays_guests_due(s, due);
 }
 
 void relays_flush_soon(void)
@@ -205,20 +206,25 @@ void relays_flush(void)
 	if (h == NULL)
 		return; /* nobody can be linked yet */
 	arena_init(&a, memory, sizeof(memory));
-	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
-		if (h->regions[i].region != 0 && h->regions[i].is_up)
-			flush_region(&h->regions[i], &a);
+	for (struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_up)
+			flush_region(r, &a);
 	}
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		struct hq_stream *s = h->streams[i];
 		struct hq_region *r;
 
+		for (struct hq_guest *g = s->guests; g != NULL; g = g->next) {
+			if (g->due != 0 && relays_guest_is_linked(g) &&
+			    flush_stream(g->relay, s, &g->due, &g->acked_ms, &a))
+				is_waiting = is_waiting || g->due != 0;
+		}
 		if (s->due == 0)
 			continue;
 		r = streams_find_region(h, s->region);
 		if (r == NULL || !r->is_up)
 			s->due = 0; /* its relay is told again after the next hello */
-		else if (flush_stream(r, s, &a))
+		else if (flush_stream(r, s, &s->due, &s->acked_ms, &a))
 			is_waiting = is_waiting || s->due != 0;
 	}
 	if (is_waiting)
@@ -258,8 +264,6 @@ void relays_reset(struct hqd *h)
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		struct hq_stream *s = h->streams[i];
 
-		if (!s->is_presented)
-			continue;
 		relays_due(s, HQ_DUE_RESUME);
 		relays_send_down(s);
 	}

@@ -3,9 +3,9 @@
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "hq/io/streams.h"
 
 #define ROSTER_HEADER_BYTES 512 /* more than roster, signature and envelope take besides items */
-#define ITEM_HEADER_BYTES 4
 
 static int add_stream(Trib__V1__Roster *roster, struct arena *a, const struct hq_stream *s)
 {
@@ -33,35 +33,37 @@ static int add_stream(Trib__V1__Roster *roster, struct arena *a, const struct hq
 
 bool roster_has_room(const struct hqd *h, int32_t region, size_t certificate_len)
 {
-	size_t len = ROSTER_HEADER_BYTES + certificate_len + ITEM_HEADER_BYTES;
+	size_t len = ROSTER_HEADER_BYTES + certificate_len + ROSTER_ITEM_HEADER_BYTES;
 
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		const struct hq_stream *s = h->streams[i];
 
 		if (s->region == region)
-			len += ITEM_HEADER_BYTES +
+			len += ROSTER_ITEM_HEADER_BYTES +
 			       (s->is_active ? s->certificate_len : sizeof(s->curve_key));
 	}
 	return len <= ENVELOPE_MAX_BYTES;
 }
 
-int roster_build(struct hqd *h, int32_t region, struct arena *a, Trib__V1__Signed **ret)
+int roster_build(struct hqd *h, const struct hq_region *to, struct arena *a, Trib__V1__Signed **ret)
 {
 	Trib__V1__Roster roster = TRIB__V1__ROSTER__INIT;
 	uint8_t *payload;
 	size_t n = 0, len;
 
 	for (uint32_t i = 0; i < h->n_streams; i++)
-		n += h->streams[i]->region == region;
+		n += streams_is_served_by(h->streams[i], to);
 	roster.chain = (ProtobufCBinaryData){ sizeof(h->chain), h->chain };
-	roster.region = region;
+	roster.region = to->region;
 	roster.version = h->roster_version;
 	roster.certificates = arena_alloc(a, (n + 1) * sizeof(*roster.certificates));
 	roster.revoked = arena_alloc(a, (n + 1) * sizeof(*roster.revoked));
 	if (roster.certificates == NULL || roster.revoked == NULL)
 		return ERR_FULL;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		int r = h->streams[i]->region == region ? add_stream(&roster, a, h->streams[i]) : 0;
+		int r = streams_is_served_by(h->streams[i], to) ?
+				add_stream(&roster, a, h->streams[i]) :
+				0;
 
 		if (r < 0)
 			return r;

@@ -6,10 +6,13 @@
 #include "hq/io/hqd.h"
 
 #define ROSTER_ARENA_BYTES (8u << 20) /* what the largest one needs while it is built */
+#define ROSTER_ITEM_HEADER_BYTES 4
+#define ROSTER_RAISE_VERSION "UPDATE trib.chain SET roster_version = roster_version + 1"
 
-/* Build the signed Roster of a region as of hqd.roster_version, in the arena. It has the
+/* Build the signed Roster of a relay as of hqd.roster_version, in the arena. It has the
  * certificates of active incarnations, and the CURVE keys of closed ones. ERR_FULL. */
-int MUST_CHECK roster_build(struct hqd *h, int32_t region, struct arena *a, Trib__V1__Signed **ret);
+int MUST_CHECK roster_build(struct hqd *h, const struct hq_region *to, struct arena *a,
+			    Trib__V1__Signed **ret);
 
 /* True if the region's roster still fits into one message with one more certificate of that length
  * (Signed, packed). */

@@ -134,7 +134,7 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 		return;
 	}
 	s = streams_find(h, w->node, w->incarnation);
-	if (s == NULL || s->region != r->region || !s->is_active) {
+	if (s == NULL || !streams_is_served_by(s, r) || !s->is_active) {
 		relays_refuse(r, NULL, "not_listed", "want");
 		return;
 	}

@@ -1,0 +1,84 @@
+/* Keeps track of relays that have a spool of a stream which they do not serve: the store was moved,
+ * or the relay replaced. Such a spool may hold the only copy of entries, and the store has signed
+ * them, so we take them from anybody. A guest hears how far they are booked, and nothing else (L5).
+ * Called by the other files of the links. */
+#include <stdlib.h>
+
+#include "hq/io/relays/relays_private.h"
+#include "hq/io/streams.h"
+
+static struct hq_guest *find(const struct hq_stream *s, const struct hq_region *r)
+{
+	struct hq_guest *g = s->guests;
+
+	while (g != NULL && g->relay != r)
+		g = g->next;
+	return g;
+}
+
+bool relays_guest_is_linked(const struct hq_guest *g)
+{
+	return g != NULL && g->relay->is_up && g->connection == g->relay->connection;
+}
+
+void relays_guest_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
+			   uint64_t down_seq)
+{
+	struct hq_guest *g = find(s, r);
+
+	if (g == NULL) {
+		g = calloc(1, sizeof(*g));
+		if (g == NULL)
+			abort();
+		g->next = s->guests;
+		s->guests = g;
+	}
+	*g = (struct hq_guest){ .next = g->next,
+				.relay = r,
+				.connection = r->connection,
+				.spooled_seq = spooled_seq,
+				.down_seq = down_seq,
+				.told_seq = s->up.durable.seq,
+				.due = HQ_DUE_RESUME };
+}
+
+void relays_guest_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq)
+{
+	struct hq_guest *g = find(s, r);
+
+	if (g != NULL && g->spooled_seq < last_seq)
+		g->spooled_seq = last_seq;
+}
+
+void relays_guests_due(struct hq_stream *s, unsigned due)
+{
+	for (struct hq_guest *g = s->guests; g != NULL; g = g->next) {
+		if (!relays_guest_is_linked(g) || g->told_seq >= g->spooled_seq)
+			continue;
+		g->due |= due;
+		if (due != HQ_DUE_PULL)
+			g->told_seq = s->up.durable.seq;
+	}
+}
+
+void relays_move_stream(struct hqd *h, struct hq_stream *s, int32_t region)
+{
+	struct hq_region *from = streams_find_region(h, s->region);
+	struct hq_guest *g = find(s, streams_find_region(h, region));
+
+	if (s->region == region)
+		return;
+	s->moved_to = reallocarray(s->moved_to, s->n_moves + 1, sizeof(*s->moved_to));
+	if (s->moved_to == NULL)
+		abort();
+	s->moved_to[s->n_moves++] = s->region = region;
+	if (s->is_presented && from != NULL)
+		relays_guest_presents(s, from, s->up.accepted.seq, s->down.acked_seq);
+	s->is_presented = false;
+	s->due = 0;
+	sync_out_close(&s->down);
+	if (!relays_guest_is_linked(g))
+		return;
+	g->connection = 0; /* the store returns to a relay that will not present it again */
+	relays_open_stream(h, s, g->down_seq);
+}

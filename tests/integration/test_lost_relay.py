@@ -1,0 +1,65 @@
+"""`tribctl region replace`: a relay is lost with its keys."""
+
+import shutil
+import unittest
+
+from harness import wait_until
+from place_case import WHY, PlaceCase
+from ports import free_port
+
+
+class LostRelay(PlaceCase):
+    """Shops 0101 and 0201, each with a relay."""
+
+    def setUp(self):
+        self.begin(stores=2, regions=2)
+        self.open_card("0101", 10000)
+
+    def test_shops_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
+        self.refused("no relay yet", "region", "replace", "3")
+        self.refused("region replace", "region", "enroll", "1")
+        self.chain.tribctl("region", "replace", "2", *WHY)  # a code that is not used does no harm
+        for keeps_address in (True, False):
+            self.fill_spool("0101", 10)
+            self.chain.kill(self.chain.relay(1))
+            shutil.rmtree(self.chain.relay(1)["data"])
+            self.chain.replace_relay(1, keeps_address)
+            self.chain.wait_booked()
+        self.order("0201", "sales", amount=11500)
+        self.chain.wait_booked()
+        self.prove(500)
+
+    def test_a_shop_that_cannot_reach_headquarters_asks_another_relay(self):
+        self.chain.tribctl("store", "set", "0101", "--cutoff", "00:00", *WHY)
+        self.wait_told()  # of relay 2, too, which may have linked after the shop enrolled
+        self.chain.restart_with(self.chain.hq(), f"enroll_listen = tcp://127.0.0.1:{free_port()}")
+        self.chain.kill(self.chain.relay(1))
+        self.chain.replace_relay(1)
+        self.wait_at("0101", 1)
+        self.prove(10000)
+
+    def test_a_relay_that_is_replaced_while_it_runs_sends_its_shops_away(self):
+        old = self.chain.replace_relay(1)
+        self.wait_at("0101", 1)
+        before = self.seen_by(old)["0101"]
+        self.order("0201", "sales", amount=4000)
+        self.chain.wait_booked()
+        after = self.seen_by(old)["0101"]
+        self.assertEqual((after["listed"], after["down_seq"]), (False, before["down_seq"]))
+        self.prove(6000)
+
+    def test_the_old_relay_comes_back_with_entries_of_a_box_that_has_died_since(self):
+        self.fill_spool("0101", 20)
+        self.chain.kill(self.chain.store("0101"))
+        old = self.chain.replace_relay(1)
+        self.chain.restart(self.chain.hq())
+        self.chain.heal(old)
+        self.wait_delivered(old)
+        wait_until(lambda: self.chain.tribctl("region", "show", "1")["state"] == "online")
+        self.assertEqual(self.chain.tribctl("region", "show", "1")["listen_endpoint"],
+                         self.chain.relay(1)["endpoints"]["listen"])
+        self.prove(12000)
+
+
+if __name__ == "__main__":
+    unittest.main()
