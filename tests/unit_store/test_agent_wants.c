@@ -663,7 +663,7 @@ static size_t ask_from(struct shop *s, uint32_t lane, struct order *orders, size
 	for (size_t i = 0; i < n; i++) {
 		struct order *o = &orders[i];
 
-		snprintf(o->no, sizeof(o->no), "%u-%zu", lane, i);
+		snprintf(o->no, sizeof(o->no), "%u-%u", (uint16_t)lane, (uint16_t)i);
 		o->command = shop_sale(s, o->no, o->no, 100);
 		o->command.lane = lane;
 		if (shop_take(s, &o->command)->is_decided)
