@@ -51,9 +51,16 @@ static void on_gone(struct relay *r)
 	r->sweep_ms = 0; /* sweep at once: waiting stores need not wait for HQ any longer */
 }
 
-static void keep_booked(struct relay *r, struct relay_store *s, uint64_t seq,
+/* Keep HQ's ack if it says something new. After a repair, that is only its count. */
+static void keep_booked(struct relay *r, struct relay_store *s, const struct relay_event *ev,
 			struct relay_effects *fx)
 {
+	uint64_t seq = ev->booked.at.seq;
+
+	if (seq < s->booked_seq ||
+	    (seq == s->booked_seq && ev->booked.quarantined == s->quarantined))
+		return;
+	s->quarantined = ev->booked.quarantined;
 	s->booked_seq = seq;
 	relay_mark_dirty(r, s);
 	relay_effect_add(fx, RELAY_DO_KEEP_BOOKED, s);
@@ -95,8 +102,7 @@ static void on_resume(struct relay *r, struct relay_store *s, const struct relay
 		return;
 	}
 	relay_effect_calm(fx, s, RELAY_ALARM_BOOKS_DIFFER);
-	if (at->seq > s->booked_seq)
-		keep_booked(r, s, at->seq, fx);
+	keep_booked(r, s, ev, fx);
 	if (at->seq > s->up_in.durable.seq) {
 		if (relay_store_is_empty(s))
 			rebase(r, s, at, fx);
@@ -120,8 +126,7 @@ static void on_ack(struct relay *r, struct relay_store *s, const struct relay_ev
 	}
 	if (sync_out_ack(&s->up_out, at->seq))
 		s->moved_ms = ev->now_ms;
-	if (at->seq > s->booked_seq)
-		keep_booked(r, s, at->seq, fx);
+	keep_booked(r, s, ev, fx);
 }
 
 static void on_pull(struct relay *r, struct relay_store *s, uint64_t from_seq)

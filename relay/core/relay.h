@@ -171,6 +171,7 @@ struct relay_booked {
 	struct position at;
 	const uint8_t *own_head; /* the spool's head at at.seq, or NULL */
 	uint64_t down_seq; /* Resume only: end of HQ's down log */
+	uint64_t quarantined; /* entries that HQ keeps unbooked */
 };
 
 struct relay_credit {

@@ -58,6 +58,7 @@ struct relay_store {
 	struct sync_in up_in;
 	struct sync_out up_out;
 	uint64_t booked_seq;
+	uint64_t quarantined; /* as that ack says; 0 after a restart */
 	uint64_t moved_ms; /* since when we wait for HQ to book more: see RELAY_STALL_MS */
 	bool has_resume; /* HQ sent a Resume on this connection */
 	uint64_t ahead_seq; /* end of HQ's books where that is beyond the spool; else 0 */

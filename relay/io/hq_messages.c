@@ -98,6 +98,7 @@ static int open_booked(struct relayd *d, struct peer *p, const Trib__V1__Signed 
 	ev->node = p->node;
 	ev->incarnation = p->incarnation;
 	ev->booked.at.seq = b->seq;
+	ev->booked.quarantined = b->quarantined;
 	memcpy(ev->booked.at.head, b->head.data, HEAD_BYTES);
 	if (spool_head(d->spool, &p->up, b->seq, own) == 0)
 		ev->booked.own_head = own;
