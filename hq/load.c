@@ -13,6 +13,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"
+#include "hq/io/people/users.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 
@@ -37,13 +38,15 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	" coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),"
 	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to"
 	" FROM trib.incarnation i JOIN trib.store s USING (store) LEFT JOIN (SELECT store,"
-	" (evidence->>'incarnation')::int AS incarnation, count(*) AS n FROM trib.exception"
-	" WHERE kind = 'quarantined' AND state = 'open' GROUP BY 1, 2) q USING (store, incarnation)"
+	" incarnation, count(*) AS n FROM trib.unbooked"
+	" GROUP BY 1, 2) q USING (store, incarnation)"
 	" ORDER BY 1, 2",
 	rule_rows_sql,
-	"SELECT DISTINCT store, account FROM trib.quarantine WHERE account IS NOT NULL",
+	"SELECT store, account, incarnation, count(*) FROM trib.unbooked WHERE account IS NOT NULL"
+	" GROUP BY 1, 2, 3",
 	"SELECT store, incarnation, seq, account, lot, unit, principal, bonus FROM trib.transit"
 	" ORDER BY store, incarnation, seq",
+	users_sql,
 };
 
 void load_prepare(const struct hqd *h)
@@ -245,12 +248,14 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 
 static int load_blocked(struct hqd *h, const PGresult *r)
 {
+	ingest_forget_blocks(h->ingest);
 	for (int i = 0; i < PQntuples(r); i++) {
 		uint8_t account[ACCOUNT_ID_BYTES];
 
 		if (pg_uuid(r, i, 1, account) < 0)
 			return ERR_INVALID;
-		ingest_block(h->ingest, atoi(PQgetvalue(r, i, 0)), account);
+		ingest_block(h->ingest, atoi(PQgetvalue(r, i, 0)), (uint32_t)get_u64(r, i, 2),
+			     account, get_u64(r, i, 3));
 	}
 	return 0;
 }
@@ -298,6 +303,8 @@ int load_state(struct hqd *h, PGresult *const *results)
 		r = load_blocked(h, results[4]);
 	if (r == 0)
 		r = load_transits(h, results[5]);
+	if (r == 0)
+		r = users_load(results[6]);
 	if (r < 0)
 		log_event(LOG_LEVEL_CRITICAL, "state_unusable", "error=%d", r);
 	return r;

@@ -23,6 +23,7 @@
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/review.h"
 #include "hq/io/down/settings.h"
+#include "hq/io/people/proposals.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/wants/hq_wants.h"
 #include "hq/load.h"
@@ -179,6 +180,7 @@ static void on_books_opened(struct hqd *h)
 	review_start(h);
 	db_clock_start(h);
 	book_pack_start(h);
+	proposals_resume(h);
 }
 
 static void on_books_grew(struct hqd *h, const struct ingest_group *g,
@@ -293,6 +295,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	daemon_metrics_init(&hq);
 	if (link_context_create(hq.loop, 0, &hq.links) < 0 || start_http(c, http) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.db) < 0 ||
+	    db_create(hq.loop, hq.postgres, &hq.decisions) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.reviews) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || book_create(&hq, &hq.book) < 0)
@@ -306,8 +309,9 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	ev_run(hq.loop, 0);
 	status = hq.has_failed ? 1 : 0;
 	hq_wants_destroy();
-	/* These four end first: callbacks of their queries still answer relays and requests, may
+	/* These end first: callbacks of their queries still answer relays and requests, may
 	 * submit to the book, and may query again. */
+	db_destroy(hq.decisions);
 	db_destroy(hq.live);
 	db_destroy(hq.patient);
 	db_destroy(hq.reviews);

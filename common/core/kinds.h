@@ -35,6 +35,7 @@
 	X(RULE_SET_PUBLISHED, rule_set_published)   \
 	X(GRANTED, granted)                         \
 	X(TIER_CHANGED, tier_changed)               \
+	X(REPAIRED, repaired)                       \
 	X(REVIVED, revived)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain

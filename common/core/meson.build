@@ -26,6 +26,7 @@ common_core_sources = files(
   'refund.c',
   'refund_lines.c',
   'refund_to_card.c',
+  'repaired.c',
   'reprice.c',
   'reversal.c',
   'rules.c',

@@ -50,9 +50,8 @@ static void room_init(struct ingest_room *r)
 	cells_init(&out->receipts, r->receipt_rows, sizeof(struct receipt_sum),
 		   sizeof(struct receipt_key), RECEIPT_CELLS, r->receipt_slots, 2 * RECEIPT_CELLS,
 		   r->receipt_order);
-	cells_init(&r->blocked, r->blocked_rows, sizeof(struct blocked_key),
-		   sizeof(struct blocked_key), INGEST_MAX_ENTRIES, r->blocked_slots,
-		   2 * INGEST_MAX_ENTRIES, r->blocked_order);
+	cells_init(&r->blocked, r->blocked_rows, sizeof(struct blocked), sizeof(struct blocked_key),
+		   INGEST_MAX_ENTRIES, r->blocked_slots, 2 * INGEST_MAX_ENTRIES, r->blocked_order);
 }
 
 struct ingest *ingest_init(void *memory, uint32_t hq_epoch, const struct position *hq_journal,
@@ -65,9 +64,8 @@ struct ingest *ingest_init(void *memory, uint32_t hq_epoch, const struct positio
 	memcpy(g->account_key, account_key, ACCOUNT_KEY_BYTES);
 	g->group_max = INGEST_MAX_ENTRIES;
 	ingest_queue_init(&g->shared);
-	cells_init(&g->blocked, g->blocked_rows, sizeof(struct blocked_key),
-		   sizeof(struct blocked_key), INGEST_MAX_BLOCKED, g->blocked_slots,
-		   2 * INGEST_MAX_BLOCKED, g->blocked_order);
+	cells_init(&g->blocked, g->blocked_rows, sizeof(struct blocked), sizeof(struct blocked_key),
+		   INGEST_MAX_BLOCKED, g->blocked_slots, 2 * INGEST_MAX_BLOCKED, g->blocked_order);
 	room_init(&g->rooms[0]);
 	room_init(&g->rooms[1]);
 	g->now = &g->rooms[0];
@@ -92,21 +90,6 @@ const struct ingest_stream *ingest_stream_at(const struct ingest *g, uint32_t st
 {
 	assert(stream < g->n_streams);
 	return &g->streams[stream];
-}
-
-void ingest_block(struct ingest *g, int32_t store, const uint8_t account[ACCOUNT_ID_BYTES])
-{
-	struct blocked_key key = ingest_blocked_key(store, account);
-
-	(void)cells_at(&g->blocked, &key);
-}
-
-bool ingest_is_blocked(const struct ingest *g, int32_t store,
-		       const uint8_t account[ACCOUNT_ID_BYTES])
-{
-	struct blocked_key key = ingest_blocked_key(store, account);
-
-	return cells_find(&g->blocked, &key) != NULL;
 }
 
 void ingest_push(struct ingest *g, struct ingest_batch *b)
@@ -300,7 +283,7 @@ static void add_own_entries(struct ingest *g, int64_t wall_ms)
 								      .to = *end };
 }
 
-static void clear_room(struct ingest_room *r)
+void ingest_clear_room(struct ingest_room *r)
 {
 	struct ingest_group *out = &r->group;
 
@@ -317,12 +300,21 @@ static void clear_room(struct ingest_room *r)
 	arena_reset(&r->arena);
 }
 
+void ingest_sort(struct ingest_group *out)
+{
+	cells_sort(&out->holdings, holding_less);
+	cells_sort(&out->postings, posting_less);
+	cells_sort(&out->totals, total_less);
+	cells_sort(&out->owed, owed_less);
+	cells_sort(&out->receipts, receipt_less);
+}
+
 /* Build a group in the room `now`, of entries of the queue that no other group has. */
 static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q, int64_t wall_ms)
 {
 	struct ingest_group *out = &g->now->group;
 
-	clear_room(g->now);
+	ingest_clear_room(g->now);
 	g->now->no = ++g->group_no;
 	g->now->queue = q;
 	g->n_since = q == &g->shared ? g->n_since + 1 : 0;
@@ -337,11 +329,7 @@ static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q
 		return NULL;
 	g->now->n_store_rows = out->n_rows;
 	add_own_entries(g, wall_ms);
-	cells_sort(&out->holdings, holding_less);
-	cells_sort(&out->postings, posting_less);
-	cells_sort(&out->totals, total_less);
-	cells_sort(&out->owed, owed_less);
-	cells_sort(&out->receipts, receipt_less);
+	ingest_sort(out);
 	g->n_out++;
 	return out;
 }
@@ -416,7 +404,7 @@ void ingest_booked(struct ingest *g, struct ingest_batch **ret_released)
 	}
 	g->hq_journal = r->hq_end;
 	for (size_t i = 0; i < r->blocked.n; i++)
-		(void)cells_at(&g->blocked, r->blocked.rows + i * r->blocked.row_bytes);
+		ingest_add_blocked(&g->blocked, &r->blocked_rows[i].key, r->blocked_rows[i].n);
 	for (struct ingest_batch *b = r->queue->first; b != NULL && n_booked(g, b) > b->done;
 	     b = b->next) {
 		r->queue->backlog -= n_booked(g, b) - b->done;

@@ -15,7 +15,7 @@
  *       fails, the second is forgotten, so nothing of it may have been committed
  *   G3  entries of one store are booked in the order of their seq, each exactly once
  *   G4  a quarantined entry is in the journal, and in no sum; all later entries of its
- *       (store, account) are quarantined too, until somebody resolves it
+ *       life and account are quarantined too, until the last one is repaired (ingest_repair.h)
  *   G5  each quarantined entry has an entry of HQ's own journal in the same group
  *   G6  sums of a group are in key order
  *   G7  the verdict on an entry does not depend on how entries were grouped
@@ -54,7 +54,7 @@
 #define INGEST_MAX_ENTRIES 8192u /* of one group */
 #define INGEST_MAX_RUN 1024u /* entries of a stream in a row; then other streams have their turn */
 #define INGEST_MAX_STREAMS 16384u
-#define INGEST_MAX_BLOCKED 65536u /* (store, account) pairs in quarantine */
+#define INGEST_MAX_BLOCKED 65536u /* pairs of a life and an account in quarantine */
 #define INGEST_MAX_TRANSITS 131072u /* slices under way */
 #define INGEST_MAX_COVERED 4096u /* slices under way to one store */
 #define INGEST_APART_EVERY 4u /* groups of all others, at most, between two of stores set apart */
@@ -359,13 +359,21 @@ void ingest_forget_transits(struct ingest *g);
  * the store held and what was under way to it. Late entries of the stream then move that (G9). */
 void ingest_fence(struct ingest *g, uint32_t stream);
 
-/* Tell at start that (store, account) is in quarantine. Pairs beyond INGEST_MAX_BLOCKED are
+/* Forget what is in quarantine: the caller reads it from the books again. */
+void ingest_forget_blocks(struct ingest *g);
+
+/* Tell that n entries of a life and an account are in quarantine. Pairs beyond INGEST_MAX_BLOCKED are
  * ignored: their later entries are then judged one by one, and the books are still the fold of all
  * entries that are not quarantined. */
-void ingest_block(struct ingest *g, int32_t store, const uint8_t account[ACCOUNT_ID_BYTES]);
+void ingest_block(struct ingest *g, int32_t store, uint32_t incarnation,
+		  const uint8_t account[ACCOUNT_ID_BYTES], uint64_t n);
+
+/* One of them has been repaired. The block ends with the last one. No group may be out. */
+void ingest_unblock(struct ingest *g, int32_t store, uint32_t incarnation,
+		    const uint8_t account[ACCOUNT_ID_BYTES]);
 
 /* True if the pair is in quarantine in the books. */
-bool ingest_is_blocked(const struct ingest *g, int32_t store,
+bool ingest_is_blocked(const struct ingest *g, int32_t store, uint32_t incarnation,
 		       const uint8_t account[ACCOUNT_ID_BYTES]);
 
 /* Queue a batch that sync_in accepted, so that it follows the stream's last one. Takes b. The batch

@@ -13,16 +13,6 @@ _Static_assert(INGEST_MAX_COVERED + 2 * ENTRY_MAX_EFFECTS <= HOLDING_CELLS,
 /* No PIN's verifier is longer. HQ sends it with all facts of the account, so it must be bounded. */
 #define PIN_SEALED_MAX 256u
 
-struct blocked_key ingest_blocked_key(int32_t store, const uint8_t account[ACCOUNT_ID_BYTES])
-{
-	struct blocked_key key;
-
-	memset(&key, 0, sizeof(key));
-	key.store = store;
-	memcpy(key.account, account, ACCOUNT_ID_BYTES);
-	return key;
-}
-
 static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e)
 {
 	const ProtobufCBinaryData *card;
@@ -392,11 +382,12 @@ static void quarantine(struct ingest *g, const struct journal_row *row, const ch
 				      .reason = reason,
 				      .detail = detail };
 	if (row->entry != NULL && row->entry->has_account) {
-		struct blocked_key key = ingest_blocked_key(row->store, row->entry->account.data);
+		struct blocked_key key =
+			ingest_blocked_key(row->store, row->incarnation, row->entry->account.data);
 
 		q->has_account = true;
 		memcpy(q->account, row->entry->account.data, ACCOUNT_ID_BYTES);
-		(void)cells_at(&g->now->blocked, &key);
+		ingest_add_blocked(&g->now->blocked, &key, 1);
 	}
 }
 
@@ -407,8 +398,8 @@ static bool is_blocked(const struct ingest *g, const struct journal_row *row)
 
 	if (!row->entry->has_account)
 		return false;
-	key = ingest_blocked_key(row->store, row->entry->account.data);
-	return cells_find(&g->blocked, &key) != NULL ||
+	key = ingest_blocked_key(row->store, row->incarnation, row->entry->account.data);
+	return ingest_is_blocked(g, row->store, row->incarnation, key.account) ||
 	       cells_find(&g->now->blocked, &key) != NULL ||
 	       (before != NULL && cells_find(&before->blocked, &key) != NULL);
 }
@@ -425,10 +416,15 @@ static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 	if (g->must_quarantine && row->seq == g->culprit_seq &&
 	    of == &g->streams[g->culprit_stream])
 		return "refused";
-	*ret_detail = entry_fault(g, of, row->entry);
-	return *ret_detail != NULL || fold_entry(row->entry, &g->fold, ret_detail) < 0 ?
-		       "inconsistent" :
-		       NULL;
+	return ingest_fold(g, of, row->entry, ret_detail);
+}
+
+const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const Trib__V1__Entry *e,
+			const char **ret_detail)
+{
+	*ret_detail = entry_fault(g, of, e);
+	return *ret_detail != NULL || fold_entry(e, &g->fold, ret_detail) < 0 ? "inconsistent" :
+										NULL;
 }
 
 bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journal_row *row)
@@ -464,6 +460,15 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		quarantine(g, row, reason, why);
 		return true;
 	}
+	ingest_add_sums(g, of, row);
+	return true;
+}
+
+void ingest_add_sums(struct ingest *g, const struct ingest_stream *of, struct journal_row *row)
+{
+	struct ingest_group *out = &g->now->group;
+	const Trib__V1__Entry *e = row->entry;
+
 	row->amount = entry_amount(e);
 	add_holdings(out, of, e);
 	add_sums(out, e, &g->fold);
@@ -478,5 +483,4 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 					     .store = e->node,
 					     .is_link = e->body_case ==
 							TRIB__V1__ENTRY__BODY_CARD_LINKED };
-	return true;
 }

@@ -13,7 +13,12 @@
 
 struct blocked_key {
 	int32_t store;
+	uint32_t incarnation;
 	uint8_t account[ACCOUNT_ID_BYTES];
+};
+struct blocked {
+	struct blocked_key key;
+	uint64_t n; /* entries in quarantine */
 };
 
 /* The memory of one group. There are two: one group can be built while another is written. */
@@ -38,7 +43,7 @@ struct ingest_room {
 	uint32_t owed_slots[2 * OWED_CELLS], owed_order[2 * OWED_CELLS];
 	struct receipt_sum receipt_rows[RECEIPT_CELLS];
 	uint32_t receipt_slots[2 * RECEIPT_CELLS], receipt_order[2 * RECEIPT_CELLS];
-	struct blocked_key blocked_rows[INGEST_MAX_ENTRIES];
+	struct blocked blocked_rows[INGEST_MAX_ENTRIES];
 	uint32_t blocked_slots[2 * INGEST_MAX_ENTRIES], blocked_order[2 * INGEST_MAX_ENTRIES];
 	uint8_t arena_memory[INGEST_ARENA_BYTES];
 };
@@ -70,7 +75,7 @@ struct ingest {
 	uint32_t n_streams;
 	struct ingest_stream streams[INGEST_MAX_STREAMS];
 	struct cells blocked; /* pairs in quarantine in the books */
-	struct blocked_key blocked_rows[INGEST_MAX_BLOCKED];
+	struct blocked blocked_rows[INGEST_MAX_BLOCKED];
 	uint32_t blocked_slots[2 * INGEST_MAX_BLOCKED], blocked_order[2 * INGEST_MAX_BLOCKED];
 
 	ingest_rules_finder *find_rules;
@@ -87,6 +92,17 @@ struct ingest {
 
 /* While a group is being built: the group before it, which is still out; NULL: there is none. */
 const struct ingest_room *ingest_before(const struct ingest *g);
+
+void ingest_clear_room(struct ingest_room *r);
+
+/* Bring the group's sums into key order (G6). */
+void ingest_sort(struct ingest_group *out);
+
+/* ---- ingest_blocked.c ---- */
+
+struct blocked_key ingest_blocked_key(int32_t store, uint32_t incarnation,
+				      const uint8_t account[ACCOUNT_ID_BYTES]);
+void ingest_add_blocked(struct cells *to, const struct blocked_key *key, uint64_t n);
 
 /* ---- ingest_queue.c ---- */
 
@@ -125,7 +141,12 @@ void ingest_drop_covered(struct ingest *g, const struct cursor_row *c);
 struct holding_delta *ingest_add_holding(struct ingest_group *out, const struct holding_key *key,
 					 int64_t principal, int64_t bonus);
 
-struct blocked_key ingest_blocked_key(int32_t store, const uint8_t account[ACCOUNT_ID_BYTES]);
+/* Compute the entry's postings and totals into g->fold. Returns why it can't be booked, or NULL. */
+const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const Trib__V1__Entry *e,
+			const char **ret_detail);
+
+/* Add the entry that was just folded to the group's sums. */
+void ingest_add_sums(struct ingest *g, const struct ingest_stream *of, struct journal_row *row);
 
 /* Judge one entry, and add it to the group's sums or quarantine. False: it must wait for the next
  * group. */

@@ -2,7 +2,8 @@
 
 void lapse_note(struct lapse *l, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s)
 {
-	if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED || s->unit != TRIB__V1__UNIT__UNIT_VALUE)
+	if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED ||
+	    s->unit != TRIB__V1__UNIT__UNIT_VALUE || s->terms == NULL)
 		return;
 	if (!l->is_claimed)
 		*l = (struct lapse){ true, LOT_NEVER, LOT_NEVER };

@@ -4,6 +4,7 @@
 
 #include "common/core/entry.h"
 #include "hq/core/refold_private.h"
+#include "hq/core/write_off.h"
 
 void refold_init(struct refold *r, const struct grower *grower)
 {
@@ -200,13 +201,12 @@ void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES]
 	copy_tier(a->found_tier, tier);
 }
 
-int refold_entry(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking,
-		 const char **ret_why)
+/* Add the entry whose postings are in r->fold. */
+static int add_entry(struct refold *r, const Trib__V1__Entry *e,
+		     const struct refold_booking *booking, bool has_receipt, const char **ret_why)
 {
 	struct refold_account *a;
 
-	if (fold_entry(e, &r->fold, ret_why) < 0)
-		return ERR_INVALID;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_GRANTED) {
 		refold_granted(r, e, booking);
 		return 0;
@@ -223,7 +223,7 @@ int refold_entry(struct refold *r, const Trib__V1__Entry *e, const struct refold
 		refold_pool_changed(r, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		refold_returned(r, e);
-	if (add_refund(r, e, booking, ret_why) < 0)
+	if (has_receipt && add_refund(r, e, booking, ret_why) < 0)
 		return ERR_INVALID;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_TIER_CHANGED) {
 		a = growing_at(&r->accounts, e->account.data);
@@ -238,6 +238,23 @@ int refold_entry(struct refold *r, const Trib__V1__Entry *e, const struct refold
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED && e->has_account)
 		refold_name_card(r, &e->card_linked->card_no, &e->account, booking);
 	return 0;
+}
+
+int refold_entry(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking,
+		 const char **ret_why)
+{
+	if (fold_entry(e, &r->fold, ret_why) < 0)
+		return ERR_INVALID;
+	return add_entry(r, e, booking, true, ret_why);
+}
+
+int refold_written_off(struct refold *r, Trib__V1__Entry *e, const Trib__V1__WriteOff *w,
+		       const struct refold_booking *booking, const char **ret_why)
+{
+	if (fold_entry(e, &r->fold, ret_why) < 0)
+		return ERR_INVALID;
+	write_off_apply(w, e);
+	return add_entry(r, e, booking, !w->has_refunded, ret_why);
 }
 
 struct refold_liability *refold_liability_at(struct refold *r, int32_t issuer, int32_t unit)

@@ -94,6 +94,7 @@ struct refold_quarantine {
 	const char *reason; /* from `grower`; owned */
 	bool is_seen; /* the journal has the entry */
 	bool is_found; /* the table has it */
+	bool is_booked, is_void; /* by a repair */
 };
 
 struct refold_receipt { /* a sale or top-up that was refunded, in part or whole, or that moved */
@@ -198,6 +199,10 @@ void refold_begin(struct refold *r);
  * undoes what was never refunded, or it refunds one receipt both as a sale and as a top-up. */
 int MUST_CHECK refold_entry(struct refold *r, const Trib__V1__Entry *e,
 			    const struct refold_booking *booking, const char **ret_why);
+
+/* The same for an entry of which w was written off. Changes e. */
+int MUST_CHECK refold_written_off(struct refold *r, Trib__V1__Entry *e, const Trib__V1__WriteOff *w,
+				  const struct refold_booking *booking, const char **ret_why);
 
 /* Add the grants that the entry covers to the store's holdings (X4). Call it before refold_entry(),
  * and also for entries in quarantine. */

@@ -23,8 +23,8 @@
 #include "hq/io/rule_sets.h"
 
 #define HQ_MAX_REGIONS 256
-#define HQ_LOAD_SQLS 9
-#define HQ_LOAD_RESULTS 6
+#define HQ_LOAD_SQLS 10
+#define HQ_LOAD_RESULTS 7
 
 /* How far rule sets have got on their way to a store: see rules_deliver.c. */
 struct hq_delivery {
@@ -214,6 +214,7 @@ struct hqd {
 	struct db *live; /* reads that a till may wait for: wants, and down logs with grants */
 	struct db *patient; /* reads of accounts that may take long */
 	struct db *reviews; /* reads of histories, for tiers */
+	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
 	struct link_context *links;
 	struct link_server *relay_server, *enroll_server;
 	struct http_server *http; /* for this machine */

@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/clock.h"
+#include "hq/io/people/users.h"
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req)
 {
@@ -29,6 +30,21 @@ static json_t *error_json(struct http_request *req, const char *type, const char
 void api_reply_conflict(struct http_request *req, const char *code, const char *zh, const char *en)
 {
 	api_reply(req, 409, error_json(req, "conflict_error", code, zh, en, false));
+}
+
+void api_reply_forbidden(struct http_request *req, const char *code, const char *zh, const char *en)
+{
+	api_reply(req, 403, error_json(req, "authentication_error", code, zh, en, false));
+}
+
+bool api_check_id(struct http_request *req, const char *text)
+{
+	size_t n = strspn(text, "0123456789");
+
+	if (n > 0 && n <= 18 && text[n] == '\0')
+		return true;
+	api_reply_error(req, CODE_BAD_VALUE, "id", NULL);
+	return false;
 }
 
 void api_reply_failed(struct http_request *req, int err, const char *message)
@@ -198,6 +214,13 @@ static const struct route routes[] = {
 	{ "GET", "/v1/journal/{}", api_list_journal, false, true },
 	{ "POST", "/v1/journal/{}/verify", api_verify_journal, false, true },
 	{ "POST", "/v1/books/check", api_check_books, false, false },
+	{ "POST", "/v1/users", api_add_user, false, true },
+	{ "GET", "/v1/exceptions", api_list_exceptions, false, true },
+	{ "GET", "/v1/exceptions/{}", api_show_exception, false, true },
+	{ "POST", "/v1/proposals", api_propose, false, true },
+	{ "GET", "/v1/proposals/{}", api_show_proposal, false, true },
+	{ "POST", "/v1/proposals/{}/approve", api_approve, false, true },
+	{ "POST", "/v1/proposals/{}/reject", api_reject, false, true },
 	{ "GET", "/v1/receipts", api_list_receipt_runs, false, true },
 	{ "GET", "/v1/receipts/{}", api_list_receipts, false, true },
 	{ "GET", "/v1/rules", api_list_rules, false, true },
@@ -218,17 +241,25 @@ static bool is_admin(const struct hqd *h, const struct http_request *req)
 	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
 }
 
+/* People read, and change things only by proposals. Whoever could add a person could approve alone. */
+static bool is_for_people(const struct route *r)
+{
+	return strcmp(r->method, "GET") == 0 || r->handler == api_check_books ||
+	       r->handler == api_propose || r->handler == api_approve || r->handler == api_reject;
+}
+
 void api_on_request(void *ctx, struct http_request *req)
 {
 	struct hqd *h = ctx;
 	const char *path = http_path(req);
 	const struct route *found = NULL;
 	struct http_match m;
-	bool is_path = false, is_known;
+	bool is_path = false, is_person, is_known;
 
 	if (monitor_on_request(&h->monitor, req))
 		return;
-	is_known = is_admin(h, req);
+	is_person = users_find(http_bearer(req)) != NULL;
+	is_known = is_person || is_admin(h, req);
 	http_set_known(req, is_known);
 	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]) && found == NULL; i++) {
 		if (!http_path_match(path, routes[i].pattern, &m))
@@ -242,6 +273,8 @@ void api_on_request(void *ctx, struct http_request *req)
 	else if (found == NULL)
 		api_reply_error(req, is_path ? CODE_METHOD_NOT_ALLOWED : CODE_NOT_FOUND, NULL,
 				NULL);
+	else if (is_person && !is_for_people(found))
+		api_reply_error(req, CODE_FORBIDDEN, NULL, NULL);
 	else if (found->needs_books && !h->is_ready)
 		api_reply_failed(req, ERR_IO, "the books are not connected");
 	else

@@ -28,6 +28,13 @@ struct api_call *api_call_create(struct hqd *h, struct http_request *req);
  * what to do, in Chinese and in English. */
 void api_reply_conflict(struct http_request *req, const char *code, const char *zh, const char *en);
 
+/* The same with 403. */
+void api_reply_forbidden(struct http_request *req, const char *code, const char *zh,
+			 const char *en);
+
+/* True if a path's argument is a number that a row may have. Else the request has been answered. */
+bool api_check_id(struct http_request *req, const char *text);
+
 /* Answer for a failed db_query or book op: 503 for ERR_IO and ERR_AGAIN, else 500; logged. */
 void api_reply_failed(struct http_request *req, int err, const char *message);
 
@@ -64,6 +71,16 @@ void api_reply_list(struct api_call *c, int err, const PGresult *rows, const cha
 #define API_TIME(column) \
 	"to_char(" column " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"')"
 
+/* SQL of the row p of trib.proposal as JSON. */
+#define API_PROPOSED_AT API_TIME("p.proposed_at")
+#define API_DECIDED_AT API_TIME("p.decided_at")
+#define API_PROPOSAL                                                                       \
+	"p.terms || jsonb_strip_nulls(jsonb_build_object('id', p.id, 'subject',"           \
+	" jsonb_build_object('kind', p.kind, 'id', p.subject), 'action', p.action,"        \
+	" 'reason', p.reason, 'by', p.proposed_by, 'at', " API_PROPOSED_AT ","             \
+	" 'state', p.state, 'decided_by', p.decided_by, 'decided_at', " API_DECIDED_AT "," \
+	" 'decided_reason', p.decided_reason, 'outcome', p.outcome))"
+
 /* ---- handlers; arg as matched in the path ---- */
 
 typedef void (*api_handler)(struct hqd *h, struct http_request *req, const struct http_match *m);
@@ -94,6 +111,13 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 void api_list_journal(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_verify_journal(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_check_books(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_add_user(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_list_exceptions(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_exception(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_propose(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_proposal(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_approve(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_reject(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_receipt_runs(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_receipts(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_rules(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -103,8 +103,8 @@ static void on_roles(void *ctx, int err, const PGresult *rows, const char *messa
 		doctor_check_roles(c->e->findings, pg_text(rows, 0, 0));
 	ask(c,
 	    "SELECT s.code, count(*), " API_TIME(
-		    "min(e.opened_at)") " FROM trib.exception e"
-					" JOIN trib.store s USING (store) WHERE e.state = 'open' AND e.kind = 'quarantined'"
+		    "min(e.opened_at)") " FROM trib.unbooked e"
+					" JOIN trib.store s USING (store)"
 					" GROUP BY s.code ORDER BY count(*) DESC, s.code LIMIT 5",
 	    on_quarantine);
 }

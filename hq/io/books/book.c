@@ -195,6 +195,8 @@ const char *book_refusal(const struct book *b)
 {
 	bool is_long = b->refused_us != 0 && metrics_now_us() - b->refused_us > REFUSAL_US;
 
+	if (b->state > BOOK_IDLE && b->state_us + HANG_US < metrics_now_us())
+		return "a transaction does not end: it waits for a lock, the disk or a standby";
 	return is_long && !book_is_idle(b) ? b->detail : NULL;
 }
 

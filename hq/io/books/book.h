@@ -53,6 +53,7 @@ struct book_op {
 	void *ctx;
 	int n_statements;
 	struct book_statement statements[BOOK_OP_STATEMENTS];
+	const struct ingest_group *sums; /* are booked after the statements; or NULL */
 };
 
 /* Queue an op, which must stay in place until its done(). */
@@ -83,7 +84,7 @@ bool book_is_idle(const struct book *b);
 bool book_is_stuck(const struct book *b);
 
 /* What the server said if it has refused everything for some seconds, though the books are open, for
- * example because its disk is full; else NULL. */
+ * example because its disk is full; or that it does not answer. Else NULL. */
 const char *book_refusal(const struct book *b);
 
 /* NULL while the books are open; else the server's last message, or "" if there was none yet. */

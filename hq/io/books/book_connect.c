@@ -29,6 +29,7 @@ void book_set_state(struct book *b, enum book_state to)
 {
 	assert(to == BOOK_DOWN || (next_states[b->state] >> to & 1) != 0);
 	b->state = to;
+	b->state_us = metrics_now_us();
 	ev_timer_stop(b->h->loop, &b->watchdog);
 	if (to == BOOK_DOWN || to == BOOK_CONNECTING || to == BOOK_IDLE)
 		return;

@@ -32,6 +32,7 @@ enum book_work {
 #define RESUME_S 10.0 /* then the entries of stopped stores are tried again */
 #define HOLD_S 0.005 /* some times what reading an account takes */
 #define REFUSAL_US 5000000 /* a deadlock or a server's restart is over by then */
+#define HANG_US 10000000 /* no answer takes so long while the server works */
 #define GROUP_SHORT_US 5000 /* how long a group may take while a grant is likely to wait for it */
 #define GROUP_SHORT_MIN 128u /* entries; still smaller groups only add cost */
 
@@ -89,6 +90,7 @@ struct book {
 	struct ev_timer rules_retry;
 	struct book_prefetch prefetch;
 	enum book_state state;
+	uint64_t state_us; /* since when */
 	enum book_work work;
 	struct ev_io io; /* active while there is a connection */
 	struct ev_timer retry;

@@ -154,13 +154,13 @@ void book_note_failure(struct book *b, const PGresult *r)
 		b->is_data_failure = false;
 }
 
-static int send_group_statements(struct book *b)
+static int send_group_statements(struct book *b, const struct ingest_group *g)
 {
 	int ok = 1;
 
 	for (size_t i = 0; ok && i < book_n_sqls; i++) {
 		b->params.n = 0;
-		b->runs[i] = book_sqls[i].fill(b->group, &b->params);
+		b->runs[i] = book_sqls[i].fill(g, &b->params);
 		if (!b->runs[i])
 			continue;
 		pg_params_seal(&b->params);
@@ -207,7 +207,7 @@ static int send_op_statements(struct book *b)
 	b->preparing = 0;
 	for (int i = 0; ok && i < b->op->n_statements; i++, n++)
 		ok = send_op_statement(b, &b->op->statements[i], &n);
-	return ok;
+	return ok && (b->op->sums == NULL || send_group_statements(b, b->op->sums));
 }
 
 void book_forget_prepared(struct book *b)
@@ -221,7 +221,7 @@ void book_start_pipeline(struct book *b)
 	int ok = PQenterPipelineMode(b->conn);
 
 	if (ok && b->work == WORK_GROUP)
-		ok = send_group_statements(b);
+		ok = send_group_statements(b, b->group);
 	else if (ok)
 		ok = send_op_statements(b);
 	if (b->work == WORK_GROUP)
@@ -264,7 +264,7 @@ static void check_rows(struct book *b, const PGresult *r)
 		return;
 	i -= (size_t)__builtin_popcountll(b->preparing & ((UINT64_C(1) << i) - 1));
 	if (i == 0 || i > (size_t)b->op->n_statements)
-		return; /* BEGIN */
+		return; /* BEGIN, or sums */
 	want = b->op->statements[i - 1].want_rows;
 	got = PQresultStatus(r) == PGRES_TUPLES_OK ? PQntuples(r) :
 						     atoi(PQcmdTuples((PGresult *)(uintptr_t)r));

@@ -305,6 +305,7 @@ int check_main(const char *postgres, const char *data_dir)
 	c.memory = alloc_zeroed(ARENA_BYTES);
 	arena_init(&c.arena, c.memory, ARENA_BYTES);
 	refold_init(&c.refold, &grower);
+	check_repairs_init(&c);
 	if (load_hq_key(&c, data_dir) < 0)
 		return 1;
 	connect_snapshot(&c, postgres);
@@ -320,6 +321,7 @@ int check_main(const char *postgres, const char *data_dir)
 	r = code != NULL && code[0] != '\0' ? check_one_journal(&c, code) :
 					      check_books(&c, started);
 	PQfinish(c.conn);
+	check_repairs_finish(&c);
 	refold_finish(&c.refold);
 	rule_sets_finish(&c.rule_sets);
 	json_decref(c.differences);

@@ -100,7 +100,7 @@ static void check_quarantine(struct check_run *c)
 	struct pgcursor rows;
 
 	pgcursor_open(&rows, c->conn, "quarantined",
-		      "SELECT store, incarnation, seq, reason FROM trib.quarantine");
+		      "SELECT store, incarnation, seq, reason, is_void FROM trib.quarantine");
 	while (pgcursor_next(&rows)) {
 		struct refold_quarantine *q;
 		struct refold_place key;
@@ -110,6 +110,8 @@ static void check_quarantine(struct check_run *c)
 		key.incarnation = (uint32_t)pgc_int(&rows, 1);
 		key.seq = (uint64_t)pgc_int(&rows, 2);
 		q = growing_find(&c->refold.quarantine, &key);
+		if (q != NULL && (q->is_booked || q->is_void != (pgc_int(&rows, 4) != 0)))
+			q = NULL;
 		if (q != NULL)
 			q->is_found = true;
 		if (q == NULL || strcmp(q->reason, pgc_text(&rows, 3)) != 0)
@@ -121,7 +123,7 @@ static void check_quarantine(struct check_run *c)
 	for (size_t i = 0; i < growing_n(&c->refold.quarantine); i++) {
 		const struct refold_quarantine *q = growing_row(&c->refold.quarantine, i);
 
-		if (!q->is_found || !q->is_seen)
+		if ((!q->is_found && !q->is_booked) || !q->is_seen)
 			check_differ(c, "quarantine", q->reason,
 				     q->is_seen ? "nothing" : "no such entry",
 				     "store %s, incarnation %u, entry %" PRIu64,

@@ -245,7 +245,9 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	if (r < 0)
 		e = NULL;
 	want.entry = e;
-	want.amount = e != NULL && !is_quarantined ? entry_amount(e) : 0;
+	if (e != NULL &&
+	    (!is_quarantined || check_repairs_keep(c, j->i, seq, bytes->data, bytes->len)))
+		want.amount = entry_amount(e);
 	journal_compare(&j->entries, &want, differ, j);
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_DAY_SEALED)
 		check_seal(j, e);
@@ -256,6 +258,8 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_QUARANTINED && j->i->store == 0)
 		refold_quarantined(&c->refold, e->quarantined->node, e->quarantined->incarnation,
 				   e->quarantined->seq, e->quarantined->reason);
+	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_REPAIRED && j->i->store == 0)
+		check_repairs_note(c, bytes->data, bytes->len, &booking);
 	if (e == NULL || refold_entry(&c->refold, e, &booking, &why) < 0)
 		differ(j, "bytes", "a valid entry", why);
 	else
@@ -324,6 +328,7 @@ static void check_next(struct journal *j)
 			r->head_len);
 	check_signed(j);
 	check_entry(j, &bytes);
+	check_repairs_fold(j->c, j->i, r->seq);
 	j->c->n_entries++;
 }
 

@@ -46,6 +46,12 @@ struct check_bookings {
 	struct refold_booking booking;
 };
 
+/* What HQ's journal says of repairs. */
+struct check_repairs {
+	struct growing all; /* by the place of the repaired entry */
+	struct growing moments; /* by the place after which it was booked */
+};
+
 struct check_run {
 	PGconn *conn;
 	uint8_t chain[16], hq_key[32];
@@ -58,6 +64,7 @@ struct check_run {
 	struct pgcursor holdings; /* by node, the pool's last */
 	bool has_holding; /* it has a row at hand */
 	struct refold refold;
+	struct check_repairs repairs;
 	struct rule_sets rule_sets; /* those that entries have named so far */
 	struct arena arena;
 	void *memory; /* of the arena; owned */
@@ -116,6 +123,21 @@ struct check_incarnation *check_find_incarnation(struct check_run *c, int32_t st
 void check_journal(struct check_run *c, const struct check_store *s);
 void check_bookings_open(struct check_run *c);
 void check_bookings_end(struct check_run *c);
+
+/* check_repairs.c: fold repaired entries at the moment at which they were booked. */
+void check_repairs_init(struct check_run *c);
+void check_repairs_finish(struct check_run *c);
+
+/* Take in HQ's entry `repaired`, which has been unpacked from these bytes before. */
+void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
+			const struct refold_booking *booking);
+
+/* Keep a quarantined entry if a repair books it. True if so. */
+bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
+			const uint8_t *bytes, size_t len);
+
+/* Fold the entries that were repaired while the life was booked up to seq. */
+void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq);
 
 /* check_prices.c: price a booked entry again, after it was folded. */
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e);

@@ -322,11 +322,12 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 		if (stream == NULL)
 			continue; /* the pool; or stranded: nobody can be asked for it */
 		/* An account in quarantine at the store: what it returned would be, too. */
-		note_holder(ret, &(struct wants_holder){
-					 .stream = stream->index,
-					 .amount = part.wanted,
-					 .is_reachable =
-						 streams_is_reachable(v->h, stream) &&
-						 !ingest_is_blocked(v->h->ingest, part.node, id) });
+		note_holder(ret,
+			    &(struct wants_holder){
+				    .stream = stream->index,
+				    .amount = part.wanted,
+				    .is_reachable = streams_is_reachable(v->h, stream) &&
+						    !ingest_is_blocked(v->h->ingest, stream->node,
+								       stream->incarnation, id) });
 	}
 }

@@ -243,6 +243,11 @@ void down_op_statement(struct down_op *op, const struct book_statement *s)
 	}
 }
 
+void down_op_sums(struct down_op *op, const struct ingest_group *g)
+{
+	op->op.sums = g;
+}
+
 /* Move the down logs' ends. If one is not where this op found it, somebody else has written, and
  * the whole op fails. */
 static void add_update(struct down_op *op)

@@ -49,6 +49,9 @@ int MUST_CHECK down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__Do
 /* Add a statement, which runs before those of the down logs. Copies its values. */
 void down_op_statement(struct down_op *op, const struct book_statement *s);
 
+/* Book the sums of g after all statements; its rows are not written. Borrows g. */
+void down_op_sums(struct down_op *op, const struct ingest_group *g);
+
 /* Append messages to down logs in one transaction, then send them. fill() adds them when the op's
  * turn has come, from the state of that moment. If it returns a negative value, nothing is written
  * and done gets ERR_STATE. done (may be NULL) is called once, as book_op.done is. */

@@ -29,6 +29,9 @@ void relays_booked(struct hqd *h, const struct ingest_group *g, struct ingest_ba
  * end: they send again from there. */
 void relays_reset(struct hqd *h);
 
+/* An entry of s is in quarantine no more: tell its box. */
+void relays_repaired(struct hq_stream *s);
+
 /* See hq_up.stream_is_apart. */
 void relays_apart(struct hqd *h, uint32_t stream, bool is_stopped);
 

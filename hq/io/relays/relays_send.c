@@ -256,6 +256,13 @@ void relays_booked(struct hqd *h, const struct ingest_group *g, struct ingest_ba
 	relays_flush();
 }
 
+void relays_repaired(struct hq_stream *s)
+{
+	s->quarantined -= s->quarantined > 0;
+	relays_due(s, HQ_DUE_ACK);
+	relays_flush();
+}
+
 void relays_reset(struct hqd *h)
 {
 	/* The state that was read may have an enrolment whose outcome was unknown: send rosters. */

@@ -33,7 +33,8 @@ static void tell_account(const struct wants_read *x, const struct account_view *
 
 	account_view_wanted(view, x->account, &pool, &account);
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */
-	if (ingest_is_blocked(view->h->ingest, x->store, x->account))
+	if (ingest_is_blocked(view->h->ingest, x->store, view->h->by_node[x->store]->incarnation,
+			      x->account))
 		account.is_active = false;
 	hq_wants_step(&ev, view);
 }

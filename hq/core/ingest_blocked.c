@@ -1,0 +1,53 @@
+/* Counts the entries in quarantine of each life and account (G4); called by ingest and by io. */
+#include <string.h>
+
+#include "hq/core/ingest_private.h"
+
+struct blocked_key ingest_blocked_key(int32_t store, uint32_t incarnation,
+				      const uint8_t account[ACCOUNT_ID_BYTES])
+{
+	struct blocked_key key = { .store = store, .incarnation = incarnation };
+
+	memcpy(key.account, account, ACCOUNT_ID_BYTES);
+	return key;
+}
+
+void ingest_add_blocked(struct cells *to, const struct blocked_key *key, uint64_t n)
+{
+	struct blocked *b = cells_at(to, key);
+
+	if (b != NULL)
+		b->n += n;
+}
+
+void ingest_forget_blocks(struct ingest *g)
+{
+	cells_clear(&g->blocked);
+}
+
+void ingest_block(struct ingest *g, int32_t store, uint32_t incarnation,
+		  const uint8_t account[ACCOUNT_ID_BYTES], uint64_t n)
+{
+	struct blocked_key key = ingest_blocked_key(store, incarnation, account);
+
+	ingest_add_blocked(&g->blocked, &key, n);
+}
+
+void ingest_unblock(struct ingest *g, int32_t store, uint32_t incarnation,
+		    const uint8_t account[ACCOUNT_ID_BYTES])
+{
+	struct blocked_key key = ingest_blocked_key(store, incarnation, account);
+	struct blocked *b = cells_find(&g->blocked, &key);
+
+	if (b != NULL && b->n > 0)
+		b->n--;
+}
+
+bool ingest_is_blocked(const struct ingest *g, int32_t store, uint32_t incarnation,
+		       const uint8_t account[ACCOUNT_ID_BYTES])
+{
+	struct blocked_key key = ingest_blocked_key(store, incarnation, account);
+	const struct blocked *b = cells_find(&g->blocked, &key);
+
+	return b != NULL && b->n > 0;
+}

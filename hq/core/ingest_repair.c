@@ -1,0 +1,94 @@
+#include "hq/core/ingest_repair.h"
+
+#include <assert.h>
+
+#include "hq/core/ingest_private.h"
+
+/* The entry, with its postings in g->fold. NULL: it can't be booked, whatever the books hold. */
+static Trib__V1__Entry *read_entry(struct ingest *g, struct ingest_repair *x)
+{
+	const struct journal_row *row = &x->row;
+	Trib__V1__Entry *e;
+
+	x->reason = "malformed";
+	x->detail = "too large to unpack";
+	if (entry_unpack(row->bytes, row->len, row->store, row->incarnation, row->seq,
+			 &g->now->arena, &e, &x->detail) < 0)
+		return NULL;
+	if (x->write_off != NULL)
+		e->down_seq = 0; /* whatever it claims here, it covers nothing any more */
+	x->reason = ingest_fold(g, &g->streams[x->stream], e, &x->detail);
+	return x->reason == NULL ? e : NULL;
+}
+
+static void judge_anew(struct ingest *g, struct ingest_repair *x)
+{
+	const struct ingest_stream *of = &g->streams[x->stream];
+	struct ingest_group *out = &g->now->group;
+	struct cursor_row *c = &out->cursors[out->n_cursors++];
+
+	*c = (struct cursor_row){ .stream = x->stream,
+				  .store = of->store,
+				  .incarnation = of->incarnation };
+	/* The store may have gone on to newer rules since, which is no fault of this entry. */
+	if (x->had_wrong_rules)
+		c->rules = of->rules;
+	if (!ingest_price(g, c, x->row.entry, &x->reason, &x->detail)) {
+		x->lacking_rules = g->lacking_rules;
+		return;
+	}
+	c->replaced.seq = 0;
+	if (x->reason != NULL)
+		return;
+	ingest_add_sums(g, of, &x->row);
+	x->group = out;
+}
+
+static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry *e)
+{
+	struct ingest_group *out = &g->now->group;
+	int64_t amount = entry_amount(e);
+	int r = write_off_decide(e, &x->books, &g->now->arena, x->write_off);
+	size_t n = 0;
+
+	assert(r == 0); /* the arena is made for a whole group */
+	write_off_apply(x->write_off, e);
+	ingest_add_sums(g, &g->streams[x->stream], &x->row);
+	x->row.amount = amount;
+	if (x->write_off->has_refunded)
+		cells_clear(&out->receipts);
+	if (x->books.is_receipt_refused)
+		out->n_reversals = 0;
+	for (size_t i = 0; i < out->n_tiers; i++) {
+		if (out->tiers[i].is_given) /* its price stands, at whatever tier */
+			out->tiers[n++] = out->tiers[i];
+	}
+	out->n_tiers = n;
+	x->group = out;
+}
+
+void ingest_repair(struct ingest *g, struct ingest_repair *x)
+{
+	struct ingest_room *last = g->now;
+	Trib__V1__Entry *e;
+
+	assert(g->n_out == 0);
+	g->now = &g->rooms[last == &g->rooms[0]]; /* io may still be reading the last group */
+	ingest_clear_room(g->now);
+	x->group = NULL;
+	x->lacking_rules = 0;
+	x->row.amount = 0;
+	x->row.entry = e = read_entry(g, x);
+	if (e != NULL && x->write_off != NULL) {
+		write_off(g, x, e);
+	} else if (e != NULL) {
+		judge_anew(g, x);
+	} else if (x->write_off != NULL && g->streams[x->stream].is_fenced) {
+		/* Only now that its box sells no more may an entry be left out. */
+		x->write_off->has_is_void = x->write_off->is_void = 1;
+		x->reason = NULL;
+		x->group = &g->now->group;
+	}
+	ingest_sort(&g->now->group);
+	g->now = last;
+}

@@ -1,0 +1,26 @@
+/* Books an entry that is in quarantine, by a group of its own. The group has only sums: the entry is
+ * in the journal already, its cursor has moved, and it has covered its grants. */
+#ifndef TRIB_HQ_INGEST_REPAIR_H
+#define TRIB_HQ_INGEST_REPAIR_H
+
+#include "hq/core/ingest.h"
+#include "hq/core/write_off.h"
+
+struct ingest_repair {
+	uint32_t stream;
+	struct journal_row row; /* without `entry` and `amount`, which the verdict sets */
+	bool had_wrong_rules; /* that is why it was quarantined */
+	Trib__V1__WriteOff *write_off; /* the verdict fills it in; NULL: judge it anew */
+	struct write_off_books books; /* for a write-off */
+
+	/* The verdict is one of these three. It lasts until the next group is built. */
+	const struct ingest_group *group; /* write it; the database may still refuse it */
+	uint64_t lacking_rules; /* load this version, and ask again */
+	const char *reason, *detail; /* it stays in quarantine */
+};
+
+/* Judge the entry, which must be the first of its life and account in quarantine. No group may be out.
+ * The new one does not count as out: after its commit, only call ingest_unblock(). */
+void ingest_repair(struct ingest *g, struct ingest_repair *x);
+
+#endif

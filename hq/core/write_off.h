@@ -1,0 +1,40 @@
+/* Decides by how much the books cannot bear an entry, and takes that out of it.
+ *
+ * A box has counted its entry, so the entry is booked with all its postings. But no holding may fall
+ * below zero, and no lot may grow beyond what was issued. So its effects end at these bounds, and HQ's
+ * entry `repaired` posts the rest. */
+#ifndef TRIB_HQ_WRITE_OFF_H
+#define TRIB_HQ_WRITE_OFF_H
+
+#include <stdbool.h>
+
+#include "common/core/arena.h"
+#include "common/core/fold.h"
+
+struct write_off_lot { /* [0] is principal or points, [1] is bonus */
+	int64_t lot;
+	int64_t here[2]; /* what the entry's life holds */
+	int64_t all[2]; /* what all nodes hold, with what is under way */
+	int64_t issued[2];
+};
+
+/* What the books say of the entry's account. */
+struct write_off_books {
+	const struct write_off_lot *lots;
+	size_t n_lots;
+	int64_t points_owed;
+	bool is_receipt_refused; /* the receipt that the entry names cannot bear it */
+};
+
+/* Fill in *ret what e lacks; fold_entry() must have accepted e. ERR_FULL. */
+int MUST_CHECK write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *books,
+				struct arena *a, Trib__V1__WriteOff *ret);
+
+/* Make e what holdings get of it. Its postings must have been computed before. What it claims of the
+ * terms of older lots goes too, so that nobody compares them any more. */
+void write_off_apply(const Trib__V1__WriteOff *w, Trib__V1__Entry *e);
+
+/* The money that its ledger account bears, in fen. */
+int64_t write_off_amount(const Trib__V1__WriteOff *w);
+
+#endif

@@ -1,0 +1,115 @@
+/* Admin API: lists exceptions, and shows one with what people need to decide it. Called by api.c. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/api/api.h"
+#include "hq/io/people/exceptions.h"
+
+#define PAGE_MAX 1000
+
+#define OPENED_AT API_TIME("e.opened_at")
+#define ITS_PROPOSALS " FROM trib.proposal p WHERE p.kind = 'exception' AND p.subject = e.id::text"
+
+/* Two columns: the account, and all else. `behind` is the exception that must end first. */
+#define ITEM                                                                                    \
+	"e.account, jsonb_build_object('id', e.id, 'kind', e.kind, 'opened_at', " OPENED_AT "," \
+	" 'store', (SELECT code FROM trib.store s WHERE s.store = e.store), 'state',"           \
+	" CASE WHEN EXISTS (SELECT" ITS_PROPOSALS " AND p.state = 'waiting')"                   \
+	" THEN 'proposed' ELSE e.state END, 'reason', e.evidence->'reason',"                    \
+	" 'behind', CASE WHEN e.state = 'open' THEN nullif(u.exception, e.id) END)"
+
+static const char list_sql[] =
+	"SELECT e.id, " ITEM " FROM trib.exception e"
+	" LEFT JOIN LATERAL trib.first_unbooked(e) u ON true"
+	" WHERE e.id > $1::int8 AND $2 IN (e.state, 'all') ORDER BY e.id LIMIT $3::int4";
+
+static const char show_sql[] =
+	"SELECT " REPAIR_COLUMNS ", " ITEM " || jsonb_strip_nulls(jsonb_build_object("
+	"'owner', e.owner, 'evidence', (SELECT coalesce(jsonb_agg(jsonb_build_object('name', key,"
+	" 'value', value)), '[]') FROM jsonb_each_text(e.evidence)),"
+	" 'entry', CASE WHEN u.exception = e.id THEN jsonb_build_object('kind',"
+	" trib.kind_name(j.kind), 'order_no', j.order_no, 'business_day', j.business_day) END,"
+	" 'choices', CASE WHEN u.exception = e.id THEN ARRAY['judge_anew', 'write_off']"
+	" WHEN e.state = 'open' AND u.seq IS NULL THEN ARRAY['close'] ELSE '{}' END,"
+	" 'proposals', (SELECT coalesce(jsonb_agg(" API_PROPOSAL
+	" ORDER BY p.id), '[]')" ITS_PROPOSALS " OR p.id = e.closed_by)))" REPAIR_FROM
+	" WHERE e.id = $1::int8";
+
+static json_t *item_of(const PGresult *rows, int row, int col)
+{
+	json_t *item = json_loads(pg_text(rows, row, col + 1), 0, NULL);
+
+	(void)json_object_set_new(item, "account", api_account(rows, row, col));
+	return item;
+}
+
+static void on_listed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0) {
+		api_reply_failed(c->req, err, message);
+	} else {
+		json_t *items = json_array();
+		int n = PQntuples(rows);
+
+		for (int i = 0; i < n; i++)
+			api_items_add(&items, item_of(rows, i, 1));
+		api_reply(c->req, 200,
+			  json_pack("{s:o, s:s?}", "items", items, "next",
+				    n == c->number ? pg_text(rows, n - 1, 0) : NULL));
+	}
+	free(c);
+}
+
+void api_list_exceptions(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	static const char *const names[] = { "state", "limit", "cursor", NULL };
+	const char *unknown = http_query_unknown(req, names), *state = http_query(req, "state");
+	int64_t limit = api_query_number(req, "limit", 1, PAGE_MAX, PAGE_MAX);
+	int64_t cursor = api_query_number(req, "cursor", 0, INT64_MAX, 0);
+	char after[24], most[24];
+
+	(void)m;
+	if (state == NULL)
+		state = "open";
+	if (unknown != NULL) {
+		api_reply_error(req, CODE_UNKNOWN_FIELD, unknown, NULL);
+	} else if (limit < 0 || cursor < 0) {
+		api_reply_error(req, CODE_BAD_VALUE, limit < 0 ? "limit" : "cursor", NULL);
+	} else if (strcmp(state, "open") != 0 && strcmp(state, "all") != 0) {
+		api_reply_error(req, CODE_BAD_VALUE, "state", NULL);
+	} else {
+		struct api_call *c = api_call_create(h, req);
+
+		c->number = limit;
+		snprintf(after, sizeof(after), "%lld", (long long)cursor);
+		snprintf(most, sizeof(most), "%lld", (long long)limit);
+		db_query(h->db, list_sql, 3, (const char *const[]){ after, state, most }, on_listed,
+			 c);
+	}
+}
+
+static void on_shown(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct http_request *req = ctx;
+
+	if (err != 0) {
+		api_reply_failed(req, err, message);
+	} else if (PQntuples(rows) == 0) {
+		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
+	} else {
+		json_t *item = item_of(rows, 0, REPAIR_N_COLUMNS), *lacks = repair_lacks(rows);
+
+		if (lacks != NULL)
+			(void)json_object_set_new(item, "lacks", lacks);
+		api_reply(req, 200, item);
+	}
+}
+
+void api_show_exception(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	if (api_check_id(req, m->arg[0]))
+		db_query(h->db, show_sql, 1, (const char *const[]){ m->arg[0] }, on_shown, req);
+}

@@ -1,0 +1,139 @@
+/* Folds repaired entries. Called by check_journal.c.
+ *
+ * Such an entry was booked later than its place in the journal, and entries in between may have covered
+ * a grant that it needs. So it is kept until its life has been folded up to Repaired.after_seq. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "hq/io/check/check_run.h"
+
+struct repair {
+	struct refold_place key;
+	Trib__V1__Entry *own; /* HQ's entry; owned */
+	struct refold_booking booking;
+	uint8_t *bytes; /* the repaired entry; owned */
+	size_t len;
+	size_t next; /* of the same moment: row + 1 */
+};
+
+struct moment {
+	struct refold_place key;
+	size_t first, last; /* row + 1 */
+};
+
+void check_repairs_init(struct check_run *c)
+{
+	growing_init(&c->repairs.all, c->refold.grower, sizeof(struct repair),
+		     sizeof(struct refold_place));
+	growing_init(&c->repairs.moments, c->refold.grower, sizeof(struct moment),
+		     sizeof(struct refold_place));
+}
+
+static struct repair *repair_at(const struct check_run *c, size_t number)
+{
+	return number != 0 ? growing_row(&c->repairs.all, number - 1) : NULL;
+}
+
+void check_repairs_finish(struct check_run *c)
+{
+	for (size_t i = 0; i < growing_n(&c->repairs.all); i++) {
+		struct repair *x = growing_row(&c->repairs.all, i);
+
+		trib__v1__entry__free_unpacked(x->own, NULL);
+		c->refold.grower->release(x->bytes);
+	}
+	growing_finish(&c->repairs.all);
+	growing_finish(&c->repairs.moments);
+}
+
+static void differ(struct check_run *c, const struct refold_place *k, const char *expected,
+		   const char *found)
+{
+	check_differ(c, "repair", expected, found, "store %s, incarnation %u, entry %" PRIu64,
+		     check_code(c, k->store), k->incarnation, k->seq);
+}
+
+/* Mark the entry as repaired. True if it is to be folded. */
+static bool end_quarantine(struct check_run *c, const Trib__V1__Repaired *b)
+{
+	struct refold_place key = { b->node, b->incarnation, b->seq };
+	struct refold_quarantine *q = growing_find(&c->refold.quarantine, &key);
+
+	if (strcmp(b->proposed_by, b->approved_by) == 0)
+		differ(c, &key, "two people", "one");
+	if (q == NULL || q->is_booked || q->is_void) {
+		differ(c, &key, "an entry in quarantine", q == NULL ? "none" : "a repaired one");
+		return false;
+	}
+	q->is_void = b->write_off != NULL && b->write_off->is_void;
+	q->is_booked = !q->is_void;
+	return q->is_booked;
+}
+
+void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
+			const struct refold_booking *booking)
+{
+	Trib__V1__Entry *own = trib__v1__entry__unpack(NULL, len, bytes);
+	const Trib__V1__Repaired *b;
+	struct repair *x;
+	struct moment *m;
+
+	if (own == NULL)
+		pg_die(NULL, "memory");
+	b = own->repaired;
+	if (!end_quarantine(c, b)) {
+		trib__v1__entry__free_unpacked(own, NULL);
+		return;
+	}
+	x = growing_at(&c->repairs.all, &(struct refold_place){ b->node, b->incarnation, b->seq });
+	x->own = own;
+	x->booking = *booking;
+	m = growing_at(&c->repairs.moments,
+		       &(struct refold_place){ b->node, b->incarnation, b->after_seq });
+	if (m->last != 0)
+		repair_at(c, m->last)->next = growing_n(&c->repairs.all);
+	else
+		m->first = growing_n(&c->repairs.all);
+	m->last = growing_n(&c->repairs.all);
+}
+
+bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
+			const uint8_t *bytes, size_t len)
+{
+	struct repair *x = growing_find(&c->repairs.all,
+					&(struct refold_place){ i->store, i->incarnation, seq });
+
+	if (x == NULL)
+		return false;
+	x->bytes = memcpy(c->refold.grower->alloc(len + 1), bytes, len);
+	x->len = len;
+	return true;
+}
+
+static void fold(struct check_run *c, const struct check_incarnation *i, const struct repair *x)
+{
+	const Trib__V1__WriteOff *w = x->own->repaired->write_off;
+	const char *why = "no entry";
+	Trib__V1__Entry *e;
+
+	arena_reset(&c->arena);
+	if (x->bytes == NULL ||
+	    entry_unpack(x->bytes, x->len, i->store, i->incarnation, x->key.seq, &c->arena, &e,
+			 &why) < 0 ||
+	    (w != NULL ? refold_written_off(&c->refold, e, w, &x->booking, &why) :
+			 refold_entry(&c->refold, e, &x->booking, &why)) < 0)
+		differ(c, &x->key, "a valid entry", why);
+	else if (w == NULL)
+		check_price(c, i, e);
+}
+
+void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq)
+{
+	const struct moment *m = growing_find(
+		&c->repairs.moments, &(struct refold_place){ i->store, i->incarnation, seq });
+
+	if (m == NULL)
+		return;
+	for (const struct repair *x = repair_at(c, m->first); x != NULL; x = repair_at(c, x->next))
+		fold(c, i, x);
+}

@@ -1,0 +1,71 @@
+#include "hq/io/people/exceptions.h"
+
+#include <string.h>
+
+static const char *const actions[] = { "judge_anew", "write_off", "close", NULL };
+
+/* The accounts that may bear a write-off. Others are compared with holdings, or with cash. */
+static const char *const bearers[] = { "chain_loss", "receivable", "promotion_cost", "rounding",
+				       NULL };
+
+static void read_terms(struct body_scope *s, const char *action, json_t *terms)
+{
+	int i = strcmp(action, "write_off") == 0 ?
+			body_word(s, "ledger_account", BODY_REQUIRED, bearers) :
+			-1;
+
+	if (i >= 0)
+		(void)json_object_set_new(terms, "ledger_account", json_string(bearers[i]));
+}
+
+static const char obstacle_sql[] =
+	"SELECT CASE WHEN u.seq IS NULL AND e.state <> 'open' OR e.closed_by IS NOT NULL"
+	" THEN 'already_decided'"
+	" WHEN u.seq IS NULL AND $2 <> 'close' THEN 'holds_no_entry'"
+	" WHEN u.seq IS NOT NULL AND $2 = 'close' THEN 'holds_an_entry'"
+	" WHEN u.exception <> e.id THEN 'not_first' END"
+	" FROM trib.exception e LEFT JOIN LATERAL trib.first_unbooked(e) u ON true"
+	" WHERE e.id = substring($1 FROM '^[1-9][0-9]{0,17}$')::int8";
+
+static const struct proposal_obstacle obstacles[] = {
+	{ "already_decided", "该异常已处理完毕。", "This exception is closed already." },
+	{ "holds_no_entry", "该异常没有待入账的流水，只能关闭（close）。",
+	  "This exception holds no entry that could be booked: propose to close it." },
+	{ "holds_an_entry", "该异常有一条流水尚未入账，不能直接关闭；请重新审核或核销。",
+	  "This exception holds an entry that is not booked: judge it anew, or write it off." },
+	{ "not_first", "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。",
+	  "An earlier entry of this account is in quarantine. Begin with that one: exception show names it." },
+	{ NULL, NULL, NULL },
+};
+
+/* The number of the ledger account that the proposal names; 0: none. */
+static uint32_t bearer_of(const struct proposal *p)
+{
+	const char *name = json_string_value(json_object_get(p->terms, "ledger_account"));
+
+	for (uint32_t i = 1; name != NULL && i <= LEDGER_ISSUED; i++) {
+		if (strcmp(ledger_account_name((enum ledger_account)i), name) == 0)
+			return i;
+	}
+	return 0;
+}
+
+static void carry_out(const struct proposal *p)
+{
+	if (strcmp(p->action, "close") != 0)
+		repair_run(p, bearer_of(p));
+	else
+		db_query(
+			p->h->decisions,
+			"SELECT '{\"closed\": 1}' FROM trib.close_exception($1::int8, $2::int8, 0), " SQL_DURABLY,
+			2, (const char *const[]){ p->subject, p->id }, proposals_carried_out, NULL);
+}
+
+const struct proposal_kind exception_proposals = {
+	.name = "exception",
+	.actions = actions,
+	.read_terms = read_terms,
+	.obstacle_sql = obstacle_sql,
+	.obstacles = obstacles,
+	.carry_out = carry_out,
+};

@@ -1,0 +1,28 @@
+/* The ways in which people end an exception. */
+#ifndef TRIB_HQ_EXCEPTIONS_H
+#define TRIB_HQ_EXCEPTIONS_H
+
+#include "hq/io/people/proposals.h"
+
+extern const struct proposal_kind exception_proposals;
+
+/* ---- repair.c ---- */
+
+/* These columns of REPAIR_FROM are the first unbooked entry `u` behind the exception `e`. */
+#define REPAIR_COLUMNS                                                              \
+	"u.exception, u.store, u.incarnation, u.seq, u.account, u.reason, j.bytes," \
+	" CASE WHEN u.exception = e.id THEN trib.held_of(u.store, u.incarnation, u.account) END"
+#define REPAIR_N_COLUMNS 8
+#define REPAIR_FROM                                                                 \
+	" FROM trib.exception e LEFT JOIN LATERAL trib.first_unbooked(e) u ON true" \
+	" LEFT JOIN LATERAL trib.entry_at(u.store, u.incarnation, u.seq) j ON true"
+
+/* By how much that entry exceeds what is held: {"principal", "bonus", "points"}. NULL: it is not the
+ * exception's own, or can't be read. */
+json_t *repair_lacks(const PGresult *rows);
+
+/* Book the quarantined entries of the exception's life and account, in order, up to the first that
+ * fails. Its own one is written off to `ledger_account`, unless that is 0. Ends as carry_out() does. */
+void repair_run(const struct proposal *p, uint32_t ledger_account);
+
+#endif

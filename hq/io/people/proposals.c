@@ -1,0 +1,160 @@
+#include "hq/io/people/proposals.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/people/exceptions.h"
+
+#define RETRY_S 2.0
+
+static const struct proposal_kind *const kinds[] = { &exception_proposals };
+
+struct waiter {
+	struct waiter *next;
+	void (*done)(void *ctx);
+	void *ctx;
+};
+
+static struct {
+	bool is_running;
+	bool is_stale; /* something was approved since we last looked */
+	PGresult *row; /* owned; `now` points into it */
+	struct proposal now;
+	struct waiter *waiters;
+	ev_timer retry;
+} run; /* a process has one HQ */
+
+const struct proposal_kind *proposals_kind(const char *name)
+{
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		if (strcmp(kinds[i]->name, name) == 0)
+			return kinds[i];
+	}
+	return NULL;
+}
+
+static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	proposals_resume(run.now.h);
+}
+
+static void rest(void)
+{
+	run.is_running = false;
+	while (run.waiters != NULL) {
+		struct waiter *w = run.waiters;
+
+		run.waiters = w->next;
+		w->done(w->ctx);
+		free(w);
+	}
+}
+
+static void fail(const char *message)
+{
+	struct log_value v;
+
+	log_event(LOG_LEVEL_WARNING, "proposals_put_off", "why=%s", log_quote(&v, message));
+	ev_timer_init(&run.retry, on_retry, RETRY_S, 0.);
+	ev_timer_start(run.now.h->loop, &run.retry);
+	rest();
+}
+
+static void begin(const PGresult *rows)
+{
+	const struct proposal_kind *kind = proposals_kind(pg_text(rows, 0, 0));
+	struct proposal *p = &run.now;
+
+	PQclear(run.row);
+	json_decref(p->terms);
+	run.row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
+	p->terms = json_loads(pg_text(rows, 0, 7), 0, NULL);
+	if (kind == NULL || run.row == NULL || p->terms == NULL) {
+		fail("this version cannot read the next proposal");
+		return;
+	}
+	p->id = pg_text(run.row, 0, 1);
+	p->subject = pg_text(run.row, 0, 2);
+	p->action = pg_text(run.row, 0, 3);
+	p->reason = pg_text(run.row, 0, 4);
+	p->proposed_by = pg_text(run.row, 0, 5);
+	p->approved_by = pg_text(run.row, 0, 6);
+	kind->carry_out(p);
+}
+
+static void look(void);
+
+static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	if (err != 0)
+		fail(message);
+	else if (PQntuples(rows) > 0)
+		begin(rows);
+	else if (run.is_stale)
+		look();
+	else
+		rest();
+}
+
+static void look(void)
+{
+	run.is_running = true;
+	run.is_stale = false;
+	db_query(run.now.h->decisions,
+		 "SELECT kind, id, subject, action, reason, proposed_by, decided_by, terms"
+		 " FROM trib.proposal WHERE state = 'approved' AND outcome IS NULL"
+		 " ORDER BY decided_at LIMIT 1",
+		 0, NULL, on_looked, NULL);
+}
+
+static void on_recorded(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)rows;
+	if (err != 0) {
+		fail(message);
+		return;
+	}
+	log_event(LOG_LEVEL_NOTICE, "proposal_carried_out", "proposal=%s action=%s", run.now.id,
+		  run.now.action);
+	look();
+}
+
+void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)
+{
+	(void)unused;
+	if (err != 0)
+		fail(message);
+	else
+		db_query(run.now.h->decisions,
+			 "UPDATE trib.proposal SET outcome = $2::jsonb FROM " SQL_DURABLY
+			 " WHERE id = $1::int8",
+			 2, (const char *const[]){ run.now.id, pg_text(rows, 0, 0) }, on_recorded,
+			 NULL);
+}
+
+void proposals_resume(struct hqd *h)
+{
+	run.now.h = h;
+	run.is_stale = true;
+	ev_timer_stop(h->loop, &run.retry);
+	if (!run.is_running)
+		look();
+}
+
+void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx)
+{
+	struct waiter *w = malloc(sizeof(*w));
+
+	if (w == NULL)
+		abort();
+	*w = (struct waiter){ run.waiters, done, ctx };
+	run.waiters = w;
+	proposals_resume(h);
+}

@@ -1,0 +1,54 @@
+/* Carries out what two people have decided. The states of a proposal are in its migration.
+ *
+ * An approval is committed first. Then the proposals that have no outcome yet are carried out, one after
+ * the other, also after a restart. To let people decide something new, write a `struct proposal_kind`,
+ * and name it in proposals.c. */
+#ifndef TRIB_HQ_PROPOSALS_H
+#define TRIB_HQ_PROPOSALS_H
+
+#include "common/io/http/json_body.h"
+#include "hq/io/hqd.h"
+
+/* Join this to a statement on hqd.decisions, so that its commit is as safe as those of the books. */
+#define SQL_DURABLY "set_config('synchronous_commit', 'on', true)"
+
+struct proposal { /* an approved one */
+	struct hqd *h;
+	const char *id, *subject, *action, *reason, *proposed_by, *approved_by;
+	json_t *terms;
+};
+
+struct proposal_obstacle {
+	const char *code, *zh, *en;
+};
+
+struct proposal_kind {
+	const char *name; /* of its subjects */
+	const char *const *actions; /* NULL ends them */
+
+	/* Read from a request what else the action needs, into the object `terms`. */
+	void (*read_terms)(struct body_scope *s, const char *action, json_t *terms);
+
+	/* A query of the subject $1 and the action $2. No row: there is no such subject. Else the code
+	 * of the obstacle that forbids the proposal, or null. */
+	const char *obstacle_sql;
+	const struct proposal_obstacle *obstacles; /* one without a code ends them */
+
+	/* Do it, and then call proposals_carried_out(). It is called again after a failure or a
+	 * restart, so it must not repeat what it has done. */
+	void (*carry_out)(const struct proposal *p);
+};
+
+/* NULL: there is no such kind. */
+const struct proposal_kind *proposals_kind(const char *name);
+
+/* Carry out all that is approved. Called whenever the books can be written again. */
+void proposals_resume(struct hqd *h);
+
+/* The same, and call done when nothing is left, or when something failed and will be tried again. */
+void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx);
+
+/* The end of carry_out(), as the callback of a query whose value is the outcome in JSON. */
+void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message);
+
+#endif
