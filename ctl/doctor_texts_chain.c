@@ -312,8 +312,8 @@ const struct finding_text doctor_texts_chain[] = {
 	{ "exceptions_none", "none open", "没有未处理的异常", NULL, NULL, NULL, NULL },
 	{ "exceptions_open", "{open} open: {kinds}", "未处理 {open} 项：{kinds}",
 	  "The books have cases that a person must check.", "账目中有需要人工查看的事项。",
-	  "List them in psql: select * from book.exception where state = 'open'.",
-	  "在 psql 中执行：select * from book.exception where state = 'open'。" },
+	  "Run tribctl exception list; two people can close each.",
+	  "执行 tribctl exception list 查看；每项经两人确认后即可关闭。" },
 
 	{ "store_set_back",
 	  "{stores} shops have messages that headquarters' database lacks: {names}",
@@ -329,8 +329,8 @@ const struct finding_text doctor_texts_chain[] = {
 	  "They contradict the books: the box's software is faulty, somebody changed its data, or "
 	  "headquarters' database was restored from an old copy. They are in no total.",
 	  "它们与账目矛盾：门店软件有故障、数据被改动，或总部数据库由旧备份恢复。这些流水不计入任何合计。",
-	  "Why, in psql: select * from book.exception where state = 'open'. Keep the box as it is.",
-	  "在 psql 中查看原因：select * from book.exception where state = 'open'。请勿改动该门店设备。" },
+	  "Run tribctl exception list; two people can have them booked. Keep the box as it is.",
+	  "执行 tribctl exception list 查看；经两人确认后即可入账。请勿改动该门店设备。" },
 
 	/* a relay's alarms */
 	{ "alarm_forged",

@@ -9,9 +9,9 @@
 #include "ctl/text.h"
 
 /* The columns that have codes. In other columns the same word may be somebody's name. */
-static const char *const coded[] = { "state",      "status",       "mode",   "trouble",
-				     "kind",       "verb",         "unit",   "tender",
-				     "sync_state", "uplink.state", "change", "section" };
+static const char *const coded[] = { "state",  "status",  "mode",      "trouble",    "kind",
+				     "verb",   "unit",    "tender",    "sync_state", "uplink.state",
+				     "change", "section", "entry.kind" };
 
 static const struct {
 	const char *code, *zh;
@@ -73,6 +73,17 @@ static const struct {
 	{ "applied", "已执行" },
 };
 
+/* Codes that have a meaning of their own in one column. */
+static const struct {
+	const char *field, *code, *zh;
+} own_words[] = {
+	{ "progress", "open", "待处理" },     { "progress", "proposed", "待审批" },
+	{ "progress", "closed", "已处理" },   { "decision", "waiting", "待审批" },
+	{ "decision", "approved", "已批准" }, { "decision", "rejected", "已驳回" },
+	{ "decision", "lapsed", "已失效" },   { "action", "judge_anew", "重新审核" },
+	{ "action", "write_off", "核销" },    { "action", "close", "关闭" },
+};
+
 static const char *word_of(const char *code)
 {
 	const char *kind = entry_kind_name_zh(code);
@@ -97,6 +108,9 @@ const char *output_value(const char *field, const char *value, char ret[OUTPUT_V
 {
 	size_t len = 0;
 
+	for (size_t i = 0; i < sizeof(own_words) / sizeof(own_words[0]); i++)
+		if (strcmp(own_words[i].field, field) == 0 && strcmp(own_words[i].code, value) == 0)
+			return T(value, own_words[i].zh);
 	if (text_lang() != LANG_ZH || !is_coded(field) || strlen(value) >= OUTPUT_VALUE_BYTES / 4)
 		return value;
 	ret[0] = '\0';

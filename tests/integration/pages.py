@@ -31,7 +31,7 @@ PLACEHOLDERS = {
     "ACCOUNT": r'"account":"([a-z2-7]{26})"|^(?:ACCOUNT|账户) +([a-z2-7]{26})',
     "CODE": r'"code":"([A-Z2-9]+)"|--code ([-A-Z2-7]+)',
     "KEY": r"-key '([^']+)'",
-    "TOKEN": r'"token":"([\w-]+)"',
+    "TOKEN": r'"token":"([\w-]+)"|^TOKEN +(\w+)',
     "TLS_PIN": r'"tls_pin":"([^"]+)"|--pinnedpubkey \'([^\']+)\'',
 }
 BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$|^<!-- (sh)\n(.*?)^-->$", re.M | re.S)
