@@ -7,6 +7,11 @@
 #include "ctl/commands.h"
 #include "ctl/text.h"
 
+#define RELEASE_NOW \
+	{ "release", NULL, false, "release what the box held at once", "立即释放该主机持有的余额" }
+#define EVEN_IF_HEARD                                                   \
+	{ "yes", NULL, false, "even if the box was heard a minute ago", \
+	  "即使一分钟内还收到过该主机的消息" }
 #define REASON { "reason", "TEXT", true, "the reason, which is recorded", "操作原因，会被记录" }
 
 static const struct command commands[] = {
@@ -51,6 +56,51 @@ static const struct command commands[] = {
 	  .en = "Move a store to another region; it finds its new relay by itself",
 	  .zh = "将门店调到其他区域，门店会自行连接新的中继",
 	  .run = store_move },
+	{ .noun = "store",
+	  .verb = "replace",
+	  .positions = { { "CODE", true } },
+	  .options = { RELEASE_NOW, EVEN_IF_HEARD, REASON },
+	  .en = "Stop a store's box, and make a code for a new one",
+	  .zh = "停用门店主机，并为新主机生成入网码",
+	  .more_en =
+		  "What the old box held is stranded: nobody can spend it until that box has sent its\n"
+		  "last entry, or you release it. If the code is lost or too old, run this again.",
+	  .more_zh =
+		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。",
+	  .run = store_replace },
+	{ .noun = "store",
+	  .verb = "lives",
+	  .positions = { { "CODE", true } },
+	  .en = "List the boxes that a store has had, and what each still holds",
+	  .zh = "列出门店历代主机及各自仍持有的余额",
+	  .run = store_lives },
+	{ .noun = "store",
+	  .verb = "release",
+	  .positions = { { "CODE", true } },
+	  .options = { { "life", "N", false, "only of this box, as store lives numbers it",
+			 "只释放这一代主机（代次见 store lives）" },
+		       REASON },
+	  .en = "Let customers spend what a store's old boxes held",
+	  .zh = "释放门店旧主机持有的余额，供顾客使用",
+	  .more_en =
+		  "If an old box has spent some of it without telling us, the chain bears that loss.",
+	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
+	  .run = store_release },
+	{ .noun = "store",
+	  .verb = "close",
+	  .positions = { { "CODE", true } },
+	  .options = { { "home", "CODE", false,
+			 "its cards' new home; default: the region's first store",
+			 "会员卡的新归属门店，默认为本区域第一家门店" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
+	  .en = "Close a store for good; its cards work on in the others",
+	  .zh = "永久闭店；其会员卡可在其他门店继续使用",
+	  .more_en =
+		  "Leave its box switched on and connected until store lives says that it has ended.",
+	  .more_zh = "在 store lives 显示“已退役”之前，请保持该店主机开机联网。",
+	  .run = store_close },
 	{ .noun = "store",
 	  .verb = "set",
 	  .positions = { { "CODE", true } },

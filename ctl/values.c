@@ -25,6 +25,8 @@ static const struct {
 	{ "removed", "已删除" },
 	{ "revoked", "已吊销" },
 	{ "fenced", "已停用" },
+	{ "ending", "待退役" },
+	{ "ended", "已退役" },
 	{ "normal", "正常" },
 	{ "degraded", "受限" },
 	{ "other", "其他" },

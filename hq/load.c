@@ -30,7 +30,7 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region"
 	" UNION ALL SELECT region, 'replaced', sign_key, curve_key, '', '', ''"
 	" FROM trib.replaced_relay ORDER BY 1, 2",
-	"SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state = 'active',"
+	"SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,"
 	" i.certificate, i.sign_key, coalesce(i.curve_key, ''), i.booked_seq, i.booked_head,"
 	" i.down_seq, i.down_head, i.down_applied, i.stored_seq, i.relayed_seq,"
 	" coalesce(i.rules_version, 0), coalesce(i.software, ''),"
@@ -196,12 +196,21 @@ static int reload_stream(struct hqd *h, struct hq_stream *s, const struct hq_str
 	return 0;
 }
 
+static enum life life_of(const PGresult *r, int row)
+{
+	enum life life = LIFE_ACTIVE;
+
+	while (life < LIFE_REVOKED && strcmp(life_name(life), pg_text(r, row, 4)) != 0)
+		life++;
+	return life;
+}
+
 static int load_stream(struct hqd *h, const PGresult *r, int i)
 {
 	struct hq_stream row = { .node = atoi(PQgetvalue(r, i, 0)),
 				 .incarnation = (uint32_t)get_u64(r, i, 1),
 				 .region = atoi(PQgetvalue(r, i, 3)),
-				 .is_active = PQgetvalue(r, i, 4)[0] == 't' };
+				 .is_active = life_of(r, i) == LIFE_ACTIVE };
 	struct position booked = { .seq = get_u64(r, i, 8) };
 	struct hq_stream *s;
 	const struct rules_used used = { .newest = get_u64(r, i, 23), .lowest = get_u64(r, i, 24) };
@@ -226,6 +235,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	if (s != NULL) {
 		s->is_loaded = true;
 		ingest_set_rules_used(h->ingest, s->index, &used);
+		ingest_set_life(h->ingest, s->index, life_of(r, i));
 		return reload_stream(h, s, &row, &booked);
 	}
 	if (!get_bytes(r, i, 7, row.curve_key, 32) || load_certificate(r, i, &row) < 0)
@@ -243,6 +253,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	if (streams_add(h, &row, &booked, &s) < 0)
 		return ERR_FULL;
 	ingest_set_rules_used(h->ingest, s->index, &used);
+	ingest_set_life(h->ingest, s->index, life_of(r, i));
 	return 0;
 }
 

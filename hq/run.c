@@ -23,6 +23,7 @@
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/review.h"
 #include "hq/io/down/settings.h"
+#include "hq/io/lives/lives.h"
 #include "hq/io/people/proposals.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/wants/hq_wants.h"
@@ -177,6 +178,7 @@ static void on_books_opened(struct hqd *h)
 	facts_send_due(h);
 	settings_announce_due(h);
 	expiry_start(h);
+	lives_release_due(h);
 	review_start(h);
 	db_clock_start(h);
 	book_pack_start(h);
@@ -191,6 +193,8 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 		hq_wants_booked(g);
 		review_booked(g);
 	}
+	if (g != NULL && g->late != NULL)
+		lives_release_due(h);
 	if (are_facts_due)
 		facts_send_due(h);
 }
@@ -202,6 +206,7 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .stream_is_apart = relays_apart,
 				       .is_grant_likely = hq_wants_are_about,
 				       .is_grant_due = hq_wants_are_due,
+				       .pool_grew = hq_wants_look_again,
 				       .down_extended = relays_down_extended,
 				       .want_came = hq_wants_on_message,
 				       .stream_presented = hq_wants_forgive };

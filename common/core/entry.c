@@ -21,6 +21,11 @@ int entry_kind(const Trib__V1__Entry *e)
 	return (int)e->body_case; /* the oneof's case equals the body's field number */
 }
 
+int32_t entry_holder(const Trib__V1__Entry *e)
+{
+	return holder_of(e->node, e->incarnation);
+}
+
 int entry_order_verb(const Trib__V1__Entry *e)
 {
 	const struct entry_kind *k = kind_of(e);

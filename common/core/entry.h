@@ -15,11 +15,15 @@
 #define ORDER_NO_MAX 64
 #define OPERATOR_MAX 64
 #define REASON_MAX 200 /* of a refund, bytes */
+#define DECISION_REASON_MAX 800 /* of a decision at HQ: 200 characters */
 #define SEAL_MAX_RANGES 64
 #define SEAL_MAX_TOTALS 4096
 
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
 int entry_kind(const Trib__V1__Entry *e);
+
+/* Whose holdings the entry changes: see holder_of(). */
+int32_t entry_holder(const Trib__V1__Entry *e);
 
 /* The enum order_verb of the order that succeeded by this entry; ORDER_NONE: none did. An entry
  * that cancels an order is never the success of one. */

@@ -187,9 +187,7 @@ static int add_effect(struct folding *f, size_t i)
 static int check_header(struct folding *f)
 {
 	const Trib__V1__Entry *e = f->e;
-	bool is_hq = e->body_case == TRIB__V1__ENTRY__BODY_GRANTED ||
-		     e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED ||
-		     e->body_case == TRIB__V1__ENTRY__BODY_REVIVED;
+	bool is_hq = !kind_of(e)->is_from_store || e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED;
 
 	if (e->node < (is_hq ? 0 : 1) || e->node > NODE_MAX || e->incarnation > INCARNATION_MAX ||
 	    e->seq < 1 || e->seq > LOT_SEQ_MAX)

@@ -22,6 +22,7 @@
 #include "common/core/draft.h"
 
 #define HOLDINGS_HQ "HQ" /* the pool's name among holders */
+#define HOLDINGS_STRANDED "stranded" /* and that of all boxes that were fenced */
 #define FACTS_MAX_HOLDERS 1024
 #define HOLDINGS_MAX_MOVES 512 /* slices moved at once: so many fit one entry or message */
 

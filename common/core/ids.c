@@ -17,6 +17,11 @@ int32_t lot_issuer(int64_t lot)
 	return (int32_t)((lot >> 42) & NODE_MAX);
 }
 
+int32_t lot_holder(int64_t lot)
+{
+	return holder_of(lot_issuer(lot), (uint32_t)(lot >> 32) & INCARNATION_MAX);
+}
+
 #define CREDIT_BIT (INT64_C(1) << 62) /* above the 62 bits of lot_id() */
 
 int64_t lot_credit(int64_t lot)

@@ -19,6 +19,26 @@
 #define INCARNATION_MAX ((1u << 10) - 1)
 #define LOT_SEQ_MAX UINT32_MAX
 
+/* Value, points debt and receipts belong to a life of a store. Its holder is a number for both; that of a
+ * first life is the store's node, and 0 is HQ's pool. */
+static inline int32_t holder_of(int32_t node, uint32_t incarnation)
+{
+	return node == 0 ? 0 : node + ((int32_t)incarnation - 1) * (NODE_MAX + 1);
+}
+
+static inline int32_t holder_node(int32_t holder)
+{
+	return holder & NODE_MAX;
+}
+
+static inline uint32_t holder_incarnation(int32_t holder)
+{
+	return (uint32_t)holder / (NODE_MAX + 1) + 1;
+}
+
+/* The life that issued a lot of value or uses. */
+int32_t lot_holder(int64_t lot);
+
 /* The lot of the value or uses that the entry (node, incarnation, seq) issues; 0: out of bounds. */
 int64_t lot_id(int32_t node, uint32_t incarnation, uint64_t seq);
 

@@ -30,13 +30,18 @@
 	X(DAY_SEALED, day_sealed)                   \
 	X(PIN_EVENT, pin_event)                     \
 	X(REVERSAL, reversal)                       \
+	X(LIFE_ENDED, life_ended)                   \
 	X(CERTIFICATE_ISSUED, certificate_issued)   \
 	X(QUARANTINED, quarantined)                 \
 	X(RULE_SET_PUBLISHED, rule_set_published)   \
 	X(GRANTED, granted)                         \
 	X(TIER_CHANGED, tier_changed)               \
 	X(REPAIRED, repaired)                       \
-	X(REVIVED, revived)
+	X(REVIVED, revived)                         \
+	X(FENCED, fenced)                           \
+	X(RELEASED, released)                       \
+	X(BOOKED_LATE, booked_late)                 \
+	X(STORE_CLOSED, store_closed)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain
  * these numbers: never reuse one. */

@@ -82,6 +82,11 @@ def make_parser():
             which.add_argument("--hq", action="store_true")
         if name == "cut":
             sub.add_argument("--mode", choices=("blackhole", "reset"), default="blackhole")
+    box = verb("new-box", "Set up a new box for a store, after `tribctl store replace`.",
+               "执行 tribctl store replace 之后，为门店装一台新主机。")
+    box.add_argument("--store", type=store_code, metavar="S", required=True)
+    box.add_argument("--code", metavar="CODE", required=True,
+                     help=tr("the code that tribctl printed", "tribctl 给出的入网码"))
     env = verb("env", "Print shell variables: a till's STORE and TOKEN; TRIB_HQ and TRIB_TOKEN for "
                "tribctl; PGHOST, PGPORT, PGUSER and PGDATABASE for psql. With --region: the relay's "
                "TRIB_RELAY and TRIB_TOKEN instead of a till's and head office's.",
@@ -229,6 +234,8 @@ def run(args):
     elif args.verb == "replay":
         argv = replay_command(chain, args)
         os.execv(argv[0], argv)
+    elif args.verb == "new-box":
+        chain.new_box(chain.store(args.store), args.code)
     elif args.verb == "cut":
         chain.cut(pick_node(chain, args), args.mode)
     elif args.verb == "heal":

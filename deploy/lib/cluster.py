@@ -434,15 +434,18 @@ class Chain:
         self.state["relays"].append(relay)
 
     def _create_store(self, code, region):
+        enrol = self.tribctl("store", "enroll", code, "--region", str(region), "--new-form",
+                             *REASON)["code"]
+        return self._create_box(f"store-{code}", code, region, enrol)
+
+    def _create_box(self, name, code, region, enrol):
         relay = self.relay(region)
-        store = self._new_node(f"store-{code}", "trib-store", "store")
+        store = self._new_node(name, "trib-store", "store")
         store.update(store=code, region=region)
         # Here one lane does the work of all of the shop's tills, so its rate is not limited.
         store["settings"] = {"http_listen": self._listen(), "lane_rate": 0,
                              **self.store_settings}
         self._start_link(store, relay)
-        enrol = self.tribctl("store", "enroll", code, "--region", str(region), "--new-form",
-                             *REASON)["code"]
         self._enroll(store, enrol, "relay", relay)
         self._start_node(store)
         store["admin_token"] = self._admin_token(store)
@@ -476,9 +479,9 @@ class Chain:
             raise ChainError(f"{store['name']}: pair: {status} {answer}")
         return answer["token"]
 
-    def _wait_online(self):
+    def _wait_online(self, stores=None):
         say("chain: waiting for the stores to come online", "chain：等待门店上线")
-        waiting = list(self.state["stores"])
+        waiting = list(stores or self.state["stores"])
         rules = call(f"{self.state['hq']['url']}/v1/health")[2]["rules_version"]
 
         def is_set(store):
@@ -561,6 +564,19 @@ class Chain:
                 raise ChainError(tr(f"{node['name']} runs already", f"{node['name']} 已在运行"))
             self._start_node(node)
             self._save()
+
+    def new_box(self, old, enrol):
+        """Put a new box in the place of a store's, with the code that `tribctl store replace`
+        printed. Returns it when it is online. The old one is left as it is."""
+        with self._lock():
+            life = 2
+            while os.path.exists(os.path.join(self.dir, f"store-{old['store']}-{life}")):
+                life += 1
+            box = self._create_box(f"store-{old['store']}-{life}", old["store"], old["region"], enrol)
+            self.state["stores"] = [box if s["store"] == box["store"] else s for s in self.stores()]
+            self._save()
+            self._wait_online([box])
+        return box
 
     def cut(self, node, mode="blackhole"):
         """Break the link of a relay or store upwards."""

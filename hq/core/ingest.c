@@ -181,7 +181,8 @@ void ingest_set_group_max(struct ingest *g, size_t entries)
 
 static bool is_group_full(const struct ingest *g)
 {
-	return g->now->group.n_rows >= g->now->queue->limit || g->now->group.n_rows >= g->group_max;
+	return g->now->group.n_rows >= g->now->queue->limit ||
+	       g->now->group.n_rows >= g->group_max || g->now->group.late != NULL;
 }
 
 /* Plan as much of one batch as fits. False when the group is full. */
@@ -223,7 +224,32 @@ static bool add_batch(struct ingest *g, struct ingest_batch *b)
 	return true;
 }
 
-/* Add an entry of HQ's own journal for each quarantined entry (G5). */
+void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms)
+{
+	struct ingest_group *out = &g->now->group;
+	struct position *end = &g->now->hq_end;
+	uint8_t *bytes, *head = arena_alloc(&g->now->arena, HEAD_BYTES);
+	size_t len;
+
+	e->incarnation = g->hq_epoch;
+	e->seq = ++end->seq;
+	e->wall_ms = wall_ms;
+	e->business_day = (int32_t)(wall_ms / 86400000);
+	bytes = arena_alloc(&g->now->arena, trib__v1__entry__get_packed_size(e));
+	assert(bytes != NULL && head != NULL); /* ARENA_RESERVE leaves room for them */
+	len = trib__v1__entry__pack(e, bytes);
+	chain_next(end->head, bytes, len, head);
+	memcpy(end->head, head, HEAD_BYTES);
+	out->rows[out->n_rows++] = (struct journal_row){ .store = 0,
+							 .incarnation = g->hq_epoch,
+							 .seq = e->seq,
+							 .entry = e,
+							 .head = head,
+							 .bytes = bytes,
+							 .len = len };
+}
+
+/* Add an entry of HQ's own journal for each quarantined entry (G5), or for a late one (G9). */
 static void add_own_entries(struct ingest *g, int64_t wall_ms)
 {
 	const struct ingest_room *before = ingest_before(g);
@@ -234,22 +260,11 @@ static void add_own_entries(struct ingest *g, int64_t wall_ms)
 	*end = from;
 	for (size_t i = 0; i < out->n_quarantined; i++) {
 		const struct quarantine_row *q = &out->quarantined[i];
-		struct journal_row *row = &out->rows[out->n_rows++];
 		Trib__V1__Quarantined *body = arena_alloc(&g->now->arena, sizeof(*body));
 		Trib__V1__Entry *e = arena_alloc(&g->now->arena, sizeof(*e));
-		uint8_t *bytes = arena_alloc(&g->now->arena, OWN_ENTRY_BYTES);
-		uint8_t *head = arena_alloc(&g->now->arena, HEAD_BYTES);
-		size_t len;
-		int r;
 
-		assert(e != NULL && body != NULL && bytes != NULL &&
-		       head != NULL); /* ARENA_RESERVE leaves room for them */
+		assert(e != NULL && body != NULL); /* ARENA_RESERVE leaves room for them */
 		trib__v1__entry__init(e);
-		e->node = 0;
-		e->incarnation = g->hq_epoch;
-		e->seq = end->seq + 1;
-		e->wall_ms = wall_ms;
-		e->business_day = (int32_t)(wall_ms / 86400000);
 		e->has_account = q->has_account;
 		e->account = (ProtobufCBinaryData){ q->has_account ? ACCOUNT_ID_BYTES : 0,
 						    (uint8_t *)(uintptr_t)q->account };
@@ -261,21 +276,10 @@ static void add_own_entries(struct ingest *g, int64_t wall_ms)
 		body->detail = (char *)(uintptr_t)q->detail;
 		e->body_case = TRIB__V1__ENTRY__BODY_QUARANTINED;
 		e->quarantined = body;
-		r = entry_pack(e, bytes, OWN_ENTRY_BYTES, &len);
-		assert(r == 0); /* reason and detail are our own texts, and bounded */
-		(void)r;
-		*row = (struct journal_row){ .store = 0,
-					     .incarnation = g->hq_epoch,
-					     .seq = e->seq,
-					     .entry = e,
-					     .head = head,
-					     .bytes = bytes,
-					     .len = len };
-		chain_next(end->head, bytes, len, head);
-		end->seq = row->seq;
-		memcpy(end->head, head, HEAD_BYTES);
+		ingest_add_own(g, e, wall_ms);
 	}
-	if (out->n_quarantined > 0)
+	ingest_add_verdict(g, wall_ms);
+	if (end->seq != from.seq)
 		out->cursors[out->n_cursors++] = (struct cursor_row){ .stream = UINT32_MAX,
 								      .store = 0,
 								      .incarnation = g->hq_epoch,
@@ -290,6 +294,7 @@ void ingest_clear_room(struct ingest_room *r)
 	out->n_reversals = 0;
 	out->n_rows = out->n_opened = out->n_cursors = out->n_quarantined = out->n_signed = 0;
 	out->n_tiers = 0;
+	out->late = NULL;
 	cells_clear(&out->holdings);
 	cells_clear(&out->lots);
 	cells_clear(&out->postings);
@@ -325,7 +330,7 @@ static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q
 		    out->n_cursors == INGEST_MAX_STREAMS - 1)
 			break;
 	}
-	if (out->n_rows == 0 && g->lacking_rules != 0)
+	if (out->n_rows == 0 && (g->lacking_rules != 0 || g->late.entry != NULL))
 		return NULL;
 	g->now->n_store_rows = out->n_rows;
 	add_own_entries(g, wall_ms);
@@ -336,20 +341,29 @@ static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q
 
 const struct ingest_group *ingest_build(struct ingest *g, int64_t wall_ms)
 {
-	struct ingest_queue *q = g->n_out == 0 ? ingest_next_queue(g) : NULL;
+	const struct ingest_group *group;
+	struct ingest_queue *q;
 
-	if (g->n_out == 0)
-		g->lacking_rules = 0;
-	return q != NULL ? build(g, q, wall_ms) : NULL;
+	if (g->n_out != 0)
+		return NULL;
+	q = g->late.facts != NULL ? &g->streams[g->late.stream].own : ingest_next_queue(g);
+	g->lacking_rules = 0;
+	g->late.entry = NULL;
+	group = q != NULL ? build(g, q, wall_ms) : NULL;
+	g->late.facts = NULL;
+	/* Late entries are booked one by one, so the other stores must not wait behind them. */
+	if (g->late.entry != NULL && !g->streams[g->late.stream].is_apart)
+		ingest_set_apart(g, g->late.stream);
+	return group;
 }
 
 const struct ingest_group *ingest_build_ahead(struct ingest *g, size_t min, int64_t wall_ms)
 {
 	const struct ingest_group *ahead;
 
-	/* After a try that lacked rules, the streams no longer lead to the cursors that are out. */
-	if (g->n_out != 1 || g->lacking_rules != 0 || g->now->queue != &g->shared ||
-	    g->shared.backlog - g->now->n_store_rows < min ||
+	/* After a try that lacked something, the streams no longer lead to the cursors that are out. */
+	if (g->n_out != 1 || g->lacking_rules != 0 || g->late.entry != NULL ||
+	    g->now->queue != &g->shared || g->shared.backlog - g->now->n_store_rows < min ||
 	    g->shared.limit < INGEST_MAX_ENTRIES || ingest_is_turn_apart(g))
 		return NULL;
 	g->now = other_room(g);
@@ -400,6 +414,8 @@ void ingest_booked(struct ingest *g, struct ingest_batch **ret_released)
 			continue;
 		g->streams[c->stream].booked = c->to;
 		g->streams[c->stream].rules = c->rules;
+		if (c->is_ended && g->streams[c->stream].life == LIFE_ENDING)
+			g->streams[c->stream].life = LIFE_ENDED;
 		ingest_drop_covered(g, c);
 	}
 	g->hq_journal = r->hq_end;

@@ -22,7 +22,8 @@
  *   G8  granted value is under way until an entry of the store covers it: the first entry whose
  *       down_seq is at or beyond the grant's message. From that entry on it is the store's. Only
  *       signed entries move value; a position that somebody just claims does not
- *   G9  late entries of a fenced incarnation move what was stranded, never what its successor holds
+ *   G9  late entries of a fenced incarnation move what was stranded, never what its successor holds.
+ *       Each has a group of its own, with an entry of HQ that says how it is booked (late.h)
  *   G10 all nodes together, with what is under way, hold at most what was issued of a lot. So a
  *       refund can't put value into another store's lot that nobody spent
  *   G11 if the database refused an entry, its store is set apart: its entries are in groups of
@@ -50,6 +51,7 @@
 #include "common/core/reprice.h"
 #include "hq/core/cells.h"
 #include "hq/core/lapse.h"
+#include "hq/core/late.h"
 
 #define INGEST_MAX_ENTRIES 8192u /* of one group */
 #define INGEST_MAX_RUN 1024u /* entries of a stream in a row; then other streams have their turn */
@@ -58,7 +60,16 @@
 #define INGEST_MAX_TRANSITS 131072u /* slices under way */
 #define INGEST_MAX_COVERED 4096u /* slices under way to one store */
 #define INGEST_APART_EVERY 4u /* groups of all others, at most, between two of stores set apart */
-#define NODE_STRANDED (NODE_MAX + 1) /* + node: holds what a fenced incarnation of the node held */
+
+enum life {
+	LIFE_ACTIVE,
+	LIFE_ENDING, /* it was fenced: its entries are late, and its value is stranded */
+	LIFE_ENDED, /* its last entry is booked */
+	LIFE_REVOKED,
+};
+
+/* "active" and so on, as in trib.incarnation; static. */
+const char *life_name(enum life life);
 
 /* One batch that waits to be booked. io allocates it, with all that it points to. ingest_push takes
  * it; ingest_booked and ingest_reset give it back in their list of released batches. */
@@ -95,7 +106,7 @@ struct holding_key {
 	uint8_t account[ACCOUNT_ID_BYTES];
 };
 struct holding_delta {
-	struct holding_key key; /* node: 0 is the pool; NODE_STRANDED + node: see G9 */
+	struct holding_key key; /* node: a holder, see holder_of() */
 	int64_t principal, bonus;
 	/* The lowest and highest values that the sums had while entries were added, beginning at 0.
 	 * With them the database refuses a group if it would refuse one of its entries (G7). */
@@ -151,6 +162,7 @@ struct total_sum {
 
 struct owed_key {
 	uint8_t account[ACCOUNT_ID_BYTES];
+	int32_t holder; /* that collects the debt */
 };
 struct owed_delta {
 	struct owed_key key;
@@ -169,10 +181,10 @@ struct receipt_sum { /* what was refunded of one sale or top-up, less what was u
 	int64_t min_refunded, max_refunded; /* while entries were added */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* that the receipt must belong to */
 	int16_t kind; /* that the receipt's entry must have */
-	int32_t by; /* the node that refunds; the receipt must be there */
+	int32_t by; /* the holder that refunds; the receipt must be there */
 	bool is_handed_over; /* by that node, after all refunds */
 	int64_t handed; /* then: the sum refunded so far, as that node says */
-	const Trib__V1__Returned *returned; /* and what of each line; or NULL */
+	const Trib__V1__Returned *returned; /* what has come back of each line; or NULL */
 	int64_t points, min_points, max_points; /* that had paid and came back; as above */
 };
 
@@ -209,6 +221,7 @@ struct tier_row {
 /* The keys of an entry's cells, with zeroed padding. */
 struct holding_key holding_key_of(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s);
 struct posting_key posting_key_of(const Trib__V1__Entry *e, const struct posting *p);
+struct owed_key owed_key_of(int32_t holder, const uint8_t account[ACCOUNT_ID_BYTES]);
 struct total_key total_key_of(const Trib__V1__Entry *e, const struct day_total *t);
 
 /* Tell what the entry changes of a receipt; a hand-over changes it by 0. False: it changes none. */
@@ -249,6 +262,7 @@ struct cursor_row {
 	struct position to;
 	uint64_t covered_seq; /* these entries cover the grants up to this message (G8) */
 	size_t n_covered; /* how many slices that are; 0: covered_seq is unset */
+	bool is_ended; /* the last of them is that of the life */
 	struct rules_used rules; /* after this group */
 	struct rules_note unpriced,
 		replaced; /* its first entries whose rules are lost, or replaced */
@@ -285,6 +299,8 @@ struct ingest_group {
 	struct signed_row signed_heads[INGEST_MAX_ENTRIES];
 	struct cells holdings, postings, totals, owed, receipts;
 	struct cells lots; /* not sorted */
+	const Trib__V1__Entry *late; /* the only entry, if that is late; else NULL */
+	Trib__V1__Entry *verdict; /* then: by late_judge() */
 };
 
 /* Batches that wait, the oldest first. */
@@ -300,7 +316,7 @@ struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	struct position booked;
 	struct rules_used rules; /* up to there */
 	struct ingest_batch *last; /* its last batch in the queue */
-	bool is_fenced; /* G9 */
+	enum life life;
 	uint64_t down_seq; /* end of its down log */
 	uint32_t transit, last_transit; /* oldest and newest slice under way; index + 1, 0: none */
 	uint32_t covering; /* the oldest of these that no group covers yet; index + 1 */
@@ -355,9 +371,16 @@ uint32_t ingest_transit_room(const struct ingest *g);
 /* Forget all slices under way: the caller reads them from the books again. */
 void ingest_forget_transits(struct ingest *g);
 
-/* Fence the stream: a new incarnation replaces it. In the same transaction, the caller strands what
- * the store held and what was under way to it. Late entries of the stream then move that (G9). */
-void ingest_fence(struct ingest *g, uint32_t stream);
+/* Tell the state of the stream's life. No group may be out. Nothing is under way to a life that is not
+ * active: the transaction that fenced it has added that to its holdings. */
+void ingest_set_life(struct ingest *g, uint32_t stream, enum life life);
+
+/* The late entry because of which the last build made no group, valid until the next one; or NULL. Read
+ * its facts, and tell them by ingest_set_late(). */
+const Trib__V1__Entry *ingest_lacking_late(const struct ingest *g);
+
+/* Borrows the facts for the next build, which must follow before anything else is written. */
+void ingest_set_late(struct ingest *g, const struct late_facts *facts);
 
 /* Forget what is in quarantine: the caller reads it from the books again. */
 void ingest_forget_blocks(struct ingest *g);

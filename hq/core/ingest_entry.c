@@ -93,6 +93,8 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 
+	if (ingest_life_fault(of, e) != NULL)
+		return ingest_life_fault(of, e);
 	if (e->down_seq > of->down_seq)
 		return "names a message from headquarters that was never sent";
 
@@ -114,29 +116,17 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 	return kind_fault(g, e);
 }
 
-/* The key of the holding that the effect changes; for a fenced stream, of a stranded one (G9). */
-static struct holding_key key_of(const struct ingest_stream *of, const Trib__V1__Entry *e,
-				 const Trib__V1__SliceEffect *s)
-{
-	struct holding_key key = holding_key_of(e, s);
-
-	if (of->is_fenced)
-		key.node += NODE_STRANDED;
-	return key;
-}
-
 /* Return why the entry contradicts earlier ones of the same group, or NULL. Here we check
  * the bounds of lots that the group itself issues, because their sums begin at 0. The
  * database checks all others (G7). */
-static const char *group_fault(const struct ingest_group *out, const struct ingest_stream *of,
-			       const Trib__V1__Entry *e)
+static const char *group_fault(const struct ingest_group *out, const Trib__V1__Entry *e)
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 	struct receipt_change c;
 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
-		struct holding_key key = key_of(of, e, s);
+		struct holding_key key = holding_key_of(e, s);
 		const struct holding_delta *d = cells_find(&out->holdings, &key);
 
 		if (d == NULL)
@@ -172,7 +162,7 @@ static bool is_contested(const struct ingest_group *out, const Trib__V1__Entry *
 	if (!receipt_change_of(e, &c))
 		return false;
 	r = cells_find(&out->receipts, &c.key);
-	return r != NULL && r->by != e->node;
+	return r != NULL && r->by != entry_holder(e);
 }
 
 static void note_way(int64_t sum, int64_t *min, int64_t *max)
@@ -255,14 +245,13 @@ static void note_earned(struct holding_delta *d)
 	d->is_earned = true;
 }
 
-static void add_holdings(struct ingest_group *out, const struct ingest_stream *of,
-			 const Trib__V1__Entry *e)
+static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e)
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
-		struct holding_key key = key_of(of, e, s);
+		struct holding_key key = holding_key_of(e, s);
 		struct holding_delta *d = ingest_add_holding(out, &key, s->principal, s->bonus);
 
 		lapse_note(&d->lapse, e, s);
@@ -287,11 +276,10 @@ static void add_holdings(struct ingest_group *out, const struct ingest_stream *o
 		d->bearers = bearers_of(s->terms);
 	}
 	if (e->points_owed != 0) {
-		struct owed_key key;
+		struct owed_key key = owed_key_of(entry_holder(e), e->account.data);
 		struct owed_delta *d;
 		int64_t unused = 0;
 
-		memcpy(key.account, e->account.data, ACCOUNT_ID_BYTES);
 		d = cells_at(&out->owed, &key);
 		assert(d != NULL);
 		d->points_owed += e->points_owed;
@@ -311,13 +299,16 @@ static void add_refund(struct ingest_group *out, const Trib__V1__Entry *e)
 	assert(sum != NULL);
 	memcpy(sum->account, e->account.data, ACCOUNT_ID_BYTES);
 	sum->kind = c.kind;
-	sum->by = e->node;
+	sum->by = entry_holder(e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER) {
 		sum->is_handed_over = true;
 		sum->handed = e->receipt_handed_over->refunded;
 		sum->returned = e->receipt_handed_over->returned;
 	}
 	if (refund != NULL) {
+		sum->returned = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
+					refund->returned :
+					refund->returned_before;
 		sum->points += e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
 				       refund->points_returned :
 				       -refund->points_returned;
@@ -337,13 +328,15 @@ static void add_tiers(struct ingest_group *out, const Trib__V1__Entry *e)
 		out->tiers[out->n_tiers++] = (struct tier_row){ e, given, true };
 }
 
-static void add_sums(struct ingest_group *out, const Trib__V1__Entry *e, const struct fold *f)
+void ingest_add_postings(struct ingest_group *out, const Trib__V1__Entry *e, const struct fold *f,
+			 int32_t posting_day)
 {
 	for (size_t i = 0; i < f->n_postings; i++) {
 		const struct posting *p = &f->postings[i];
 		struct posting_key key = posting_key_of(e, p);
 		struct posting_sum *sum;
 
+		key.business_day = posting_day;
 		sum = cells_at(&out->postings, &key);
 		assert(sum != NULL);
 		sum->debit += p->debit;
@@ -427,6 +420,27 @@ const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const 
 										NULL;
 }
 
+static bool is_late(const struct ingest_stream *of, const Trib__V1__Entry *e)
+{
+	(void)e;
+	return of->life != LIFE_ACTIVE;
+}
+
+/* Add what the entry moves and posts. For a late one, its verdict says how much, and on which day. */
+static void add_moves(struct ingest *g, const Trib__V1__Entry *e)
+{
+	struct ingest_group *out = &g->now->group;
+	const Trib__V1__BookedLate *late = out->late != NULL ? out->verdict->booked_late : NULL;
+
+	if (late != NULL)
+		e = late_net(e, out->verdict, &g->now->arena);
+	assert(e != NULL); /* the group's arena has nothing but this entry */
+	add_holdings(out, e);
+	ingest_add_postings(out, e, &g->fold, late != NULL ? late->posting_day : e->business_day);
+	if (late == NULL || !late->is_receipt_gone)
+		add_refund(out, e);
+}
+
 bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journal_row *row)
 {
 	const struct ingest_stream *of = &g->streams[cursor->stream];
@@ -450,9 +464,13 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		return false;
 	if (reason == NULL && !ingest_price(g, cursor, e, &reason, &why))
 		return false;
+	if (reason == NULL && is_late(of, e) && !ingest_has_late_facts(g, cursor, e)) {
+		cursor->rules = before;
+		return false;
+	}
 	ingest_cover(g, cursor, e->down_seq); /* G8: even if the entry itself is quarantined */
 	if (reason == NULL) {
-		why = group_fault(out, of, e);
+		why = group_fault(out, e);
 		reason = why != NULL ? "inconsistent" : NULL;
 	}
 	if (reason != NULL) {
@@ -460,19 +478,19 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		quarantine(g, row, reason, why);
 		return true;
 	}
-	ingest_add_sums(g, of, row);
+	if (is_late(of, e))
+		ingest_judge_late(g, cursor, e);
+	ingest_add_sums(g, row);
 	return true;
 }
 
-void ingest_add_sums(struct ingest *g, const struct ingest_stream *of, struct journal_row *row)
+void ingest_add_sums(struct ingest *g, struct journal_row *row)
 {
 	struct ingest_group *out = &g->now->group;
 	const Trib__V1__Entry *e = row->entry;
 
 	row->amount = entry_amount(e);
-	add_holdings(out, of, e);
-	add_sums(out, e, &g->fold);
-	add_refund(out, e);
+	add_moves(g, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;
 	add_tiers(out, e);

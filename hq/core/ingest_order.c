@@ -47,7 +47,10 @@ bool total_less(const void *a, const void *b)
 
 bool owed_less(const void *a, const void *b)
 {
-	return memcmp(a, b, ACCOUNT_ID_BYTES) < 0;
+	const struct owed_key *x = a, *y = b;
+	int c = memcmp(x->account, y->account, sizeof(x->account));
+
+	return c != 0 ? c < 0 : x->holder < y->holder;
 }
 
 bool receipt_less(const void *a, const void *b)
@@ -116,9 +119,17 @@ struct holding_key holding_key_of(const Trib__V1__Entry *e, const Trib__V1__Slic
 
 	memset(&key, 0, sizeof(key));
 	key.lot = s->lot;
-	key.node = e->node;
+	key.node = entry_holder(e);
 	key.unit = (int32_t)s->unit;
 	memcpy(key.account, e->account.data, ACCOUNT_ID_BYTES);
+	return key;
+}
+
+struct owed_key owed_key_of(int32_t holder, const uint8_t account[ACCOUNT_ID_BYTES])
+{
+	struct owed_key key = { .holder = holder };
+
+	memcpy(key.account, account, ACCOUNT_ID_BYTES);
 	return key;
 }
 

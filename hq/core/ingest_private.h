@@ -48,6 +48,13 @@ struct ingest_room {
 	uint8_t arena_memory[INGEST_ARENA_BYTES];
 };
 
+struct ingest_late {
+	const Trib__V1__Entry *entry; /* at which the last build ended; or NULL */
+	uint32_t stream;
+	uint64_t seq;
+	const struct late_facts *facts; /* borrowed; NULL: not read yet */
+};
+
 struct ingest {
 	uint32_t hq_epoch;
 	uint8_t account_key[ACCOUNT_KEY_BYTES];
@@ -81,6 +88,7 @@ struct ingest {
 	ingest_rules_finder *find_rules;
 	void *rules_ctx;
 	uint64_t lacking_rules;
+	struct ingest_late late;
 
 	struct fold fold; /* of the entry at hand */
 	unsigned n_out; /* groups that are out */
@@ -97,6 +105,23 @@ void ingest_clear_room(struct ingest_room *r);
 
 /* Bring the group's sums into key order (G6). */
 void ingest_sort(struct ingest_group *out);
+
+/* Number an entry of HQ's own, which is in the group's arena, and add it to the group's rows. */
+void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms);
+
+/* ---- ingest_late.c ---- */
+
+/* Why a life in this state cannot have the entry, or NULL. */
+const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e);
+
+/* False: the late entry must wait for the next group. */
+bool ingest_has_late_facts(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e);
+
+/* Make the group that of this late entry. */
+void ingest_judge_late(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry *e);
+
+/* Add the verdict on the group's late entry, if any, and what it posts. */
+void ingest_add_verdict(struct ingest *g, int64_t wall_ms);
 
 /* ---- ingest_blocked.c ---- */
 
@@ -146,7 +171,11 @@ const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const 
 			const char **ret_detail);
 
 /* Add the entry that was just folded to the group's sums. */
-void ingest_add_sums(struct ingest *g, const struct ingest_stream *of, struct journal_row *row);
+void ingest_add_sums(struct ingest *g, struct journal_row *row);
+
+/* Add an entry's postings, on that day, and its totals. */
+void ingest_add_postings(struct ingest_group *out, const Trib__V1__Entry *e, const struct fold *f,
+			 int32_t posting_day);
 
 /* Judge one entry, and add it to the group's sums or quarantine. False: it must wait for the next
  * group. */

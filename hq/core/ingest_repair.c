@@ -40,7 +40,7 @@ static void judge_anew(struct ingest *g, struct ingest_repair *x)
 	c->replaced.seq = 0;
 	if (x->reason != NULL)
 		return;
-	ingest_add_sums(g, of, &x->row);
+	ingest_add_sums(g, &x->row);
 	x->group = out;
 }
 
@@ -53,7 +53,7 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 
 	assert(r == 0); /* the arena is made for a whole group */
 	write_off_apply(x->write_off, e);
-	ingest_add_sums(g, &g->streams[x->stream], &x->row);
+	ingest_add_sums(g, &x->row);
 	x->row.amount = amount;
 	if (x->write_off->has_refunded)
 		cells_clear(&out->receipts);
@@ -83,7 +83,7 @@ void ingest_repair(struct ingest *g, struct ingest_repair *x)
 		write_off(g, x, e);
 	} else if (e != NULL) {
 		judge_anew(g, x);
-	} else if (x->write_off != NULL && g->streams[x->stream].is_fenced) {
+	} else if (x->write_off != NULL && g->streams[x->stream].life != LIFE_ACTIVE) {
 		/* Only now that its box sells no more may an entry be left out. */
 		x->write_off->has_is_void = x->write_off->is_void = 1;
 		x->reason = NULL;

@@ -29,7 +29,7 @@ int ingest_add_transit(struct ingest *g, uint32_t stream, const struct transit *
 	struct ingest_stream *s = &g->streams[stream];
 	uint32_t i = g->free_transit; /* index + 1 of a free place that was used before; 0: none */
 
-	assert(stream < g->n_streams && !s->is_fenced);
+	assert(stream < g->n_streams && s->life == LIFE_ACTIVE);
 	if (g->n_transits == INGEST_MAX_TRANSITS)
 		return ERR_FULL;
 	if (i != 0)
@@ -73,16 +73,6 @@ void ingest_forget_transits(struct ingest *g)
 	}
 }
 
-void ingest_fence(struct ingest *g, uint32_t stream)
-{
-	struct ingest_stream *s = &g->streams[stream];
-
-	assert(g->n_out == 0);
-	while (s->transit != 0)
-		drop_oldest(g, s);
-	s->is_fenced = true;
-}
-
 size_t ingest_count_covered(const struct ingest *g, const struct ingest_stream *s,
 			    uint64_t down_seq)
 {
@@ -104,7 +94,7 @@ void ingest_cover(struct ingest *g, struct cursor_row *c, uint64_t down_seq)
 		struct holding_key key;
 
 		memset(&key, 0, sizeof(key));
-		key.node = c->store;
+		key.node = holder_of(c->store, c->incarnation);
 		key.lot = t->lot;
 		key.unit = t->unit;
 		memcpy(key.account, t->account, ACCOUNT_ID_BYTES);

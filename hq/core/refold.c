@@ -31,6 +31,11 @@ void refold_init(struct refold *r, const struct grower *grower)
 		     sizeof(struct refold_grant_key));
 	growing_init(&r->streams, grower, sizeof(struct refold_stream),
 		     sizeof(struct refold_stream_key));
+	growing_init(&r->released, grower, sizeof(struct refold_released),
+		     sizeof(struct holding_key));
+	growing_init(&r->verdicts, grower, sizeof(struct refold_verdict),
+		     sizeof(struct refold_place));
+	growing_init(&r->debts, grower, sizeof(struct refold_debt), sizeof(struct owed_key));
 }
 
 void refold_finish(struct refold *r)
@@ -38,8 +43,10 @@ void refold_finish(struct refold *r)
 	struct growing *all[] = { &r->holdings,    &r->postings, &r->totals,     &r->balances,
 				  &r->accounts,    &r->cards,    &r->quarantine, &r->receipts,
 				  &r->liabilities, &r->lots,     &r->pool,       &r->grants,
-				  &r->streams };
+				  &r->streams,     &r->released, &r->verdicts,   &r->debts };
 
+	for (size_t i = 0; i < growing_n(&r->verdicts); i++)
+		r->grower->release(((struct refold_verdict *)growing_row(&r->verdicts, i))->bytes);
 	for (size_t i = 0; i < growing_n(&r->quarantine); i++) {
 		const struct refold_quarantine *q = growing_row(&r->quarantine, i);
 
@@ -98,7 +105,7 @@ void refold_begin(struct refold *r)
 }
 
 static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s,
-		      const char **ret_why)
+		      bool is_late, const char **ret_why)
 {
 	struct refold_holding *h;
 	struct holding_key key = holding_key_of(e, s);
@@ -119,6 +126,8 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 		h->issued_bonus = s->terms->bonus;
 		h->bearers = bearers_of(s->terms);
 	}
+	if (is_late) /* its life's cells are complete only with refold_end_lives() */
+		return 0;
 	if (h->principal < 0 || h->bonus < 0) {
 		*ret_why = "a holding falls below zero";
 		return ERR_INVALID;
@@ -127,7 +136,7 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 		return 0;
 	/* A node holds at most what was issued of a lot. If another node issued it, its journal may
 	 * come later, so X5 is checked at the end. */
-	if (lot_issuer(s->lot) != e->node || s->lot != lot_uncredit(s->lot))
+	if (lot_holder(s->lot) != key.node || s->lot != lot_uncredit(s->lot))
 		return 0;
 	if (!h->is_issued || h->principal > h->issued_principal || h->bonus > h->issued_bonus) {
 		*ret_why = h->is_issued ? "more is held of a lot than was issued of it" :
@@ -137,13 +146,15 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	return 0;
 }
 
-static void add_posting(struct refold *r, const Trib__V1__Entry *e, const struct posting *p)
+static void add_posting(struct refold *r, const Trib__V1__Entry *e, const struct posting *p,
+			int32_t day)
 {
 	struct refold_posting *sum;
 	struct refold_balance *balance;
-	struct refold_balance_key balance_key = { e->node, e->business_day, p->unit };
+	struct refold_balance_key balance_key = { e->node, day, p->unit };
 	struct posting_key key = posting_key_of(e, p);
 
+	key.business_day = day;
 	sum = growing_at(&r->postings, &key);
 	sum->debit += p->debit;
 	sum->credit += p->credit;
@@ -205,25 +216,35 @@ void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES]
 static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 		     const struct refold_booking *booking, bool has_receipt, const char **ret_why)
 {
+	const Trib__V1__BookedLate *late = NULL;
 	struct refold_account *a;
 
+	*ret_why = refold_decision(r, e, booking);
+	if (*ret_why == NULL && e->node != 0)
+		*ret_why = refold_late(r, &e, &late);
+	if (*ret_why != NULL)
+		return ERR_INVALID;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_GRANTED) {
 		refold_granted(r, e, booking);
 		return 0;
 	}
 	for (size_t i = 0; i < r->fold.n_postings; i++)
-		add_posting(r, e, &r->fold.postings[i]);
+		add_posting(r, e, &r->fold.postings[i],
+			    late != NULL ? late->posting_day : e->business_day);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE)
+		return 0; /* its effects count with those of the late entry */
 	for (size_t i = 0; i < r->fold.n_totals; i++)
 		add_total(r, e, &r->fold.totals[i]);
 	for (size_t i = 0; i < e->n_effects && e->node != 0; i++) {
-		if (add_effect(r, e, e->effects[i], ret_why) < 0)
+		if (add_effect(r, e, e->effects[i], late != NULL, ret_why) < 0)
 			return ERR_INVALID;
 	}
 	if (e->node == 0)
 		refold_pool_changed(r, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		refold_returned(r, e);
-	if (has_receipt && add_refund(r, e, booking, ret_why) < 0)
+	if (has_receipt && (late == NULL || !late->is_receipt_gone) &&
+	    add_refund(r, e, booking, ret_why) < 0)
 		return ERR_INVALID;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_TIER_CHANGED) {
 		a = growing_at(&r->accounts, e->account.data);
@@ -232,6 +253,7 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	if (e->points_owed != 0) {
 		a = growing_at(&r->accounts, e->account.data);
 		a->points_owed += e->points_owed;
+		refold_debt_at(r, entry_holder(e), e->account.data)->owed += e->points_owed;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		refold_open_account(r, e, booking);

@@ -132,6 +132,24 @@ struct refold_stream_key {
 struct refold_stream {
 	struct refold_stream_key key;
 	uint32_t covering, last; /* oldest grant that is not covered, and newest grant; row + 1 */
+	enum life state;
+	uint64_t fenced_seq; /* later entries are late */
+	int64_t ended_no; /* the booking of its last entry, */
+	int64_t released_no; /* and of its first release that no person decided; 0: none */
+	int32_t heir; /* only in a store's first life: the new home if the store is closed; else 0 */
+};
+struct refold_released {
+	struct holding_key key;
+	int64_t principal, bonus;
+};
+struct refold_verdict { /* HQ's entry about a late entry */
+	struct refold_place key;
+	uint8_t *bytes; /* from `grower`; owned */
+	size_t len;
+};
+struct refold_debt {
+	struct owed_key key;
+	int64_t owed, found; /* by the entries, and in the table */
 };
 
 struct refold_balance_key {
@@ -160,14 +178,17 @@ struct refold_lot { /* value or uses */
 	struct refold_lot_key key;
 	int64_t principal, bonus; /* held by all nodes, or under way */
 	int64_t issued_principal, issued_bonus;
+	int64_t excess; /* so much more may be held, because of losses: see late_excess() */
 };
 
 struct refold {
 	const struct grower *grower;
 	struct growing holdings, postings, totals, balances; /* of the store at hand */
 	struct growing accounts, cards, quarantine, receipts, liabilities, lots; /* of the chain */
-	struct growing pool, grants, streams; /* of HQ */
+	struct growing pool, grants, streams, released, verdicts; /* of HQ */
+	struct growing debts;
 	struct fold fold;
+	_Alignas(16) uint8_t memory[256 * ENTRY_MAX_EFFECTS]; /* for the verdict at hand */
 };
 
 void refold_init(struct refold *r, const struct grower *grower);
@@ -207,6 +228,14 @@ int MUST_CHECK refold_written_off(struct refold *r, Trib__V1__Entry *e, const Tr
 /* Add the grants that the entry covers to the store's holdings (X4). Call it before refold_entry(),
  * and also for entries in quarantine. */
 void refold_cover(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking);
+
+/* What is known of a life, and of the points debt that it collects. They add an empty row if there is
+ * none, which moves the others. */
+struct refold_stream *refold_stream_at(struct refold *r, int32_t store, uint32_t incarnation);
+struct refold_debt *refold_debt_at(struct refold *r, int32_t holder, const uint8_t *account);
+
+/* Before refold_end(): add to the store's cells what its fences stranded, and take what was released. */
+void refold_end_lives(struct refold *r, int32_t store);
 
 /* The store's entries are complete: add its cells to the chain's sums (X3, X5). */
 void refold_end(struct refold *r);

@@ -118,12 +118,12 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struc
 	if (is_new) {
 		a->first = *b;
 		a->is_opened = true;
-		a->home = e->node;
+		a->home = refold_home(r, e->node);
 		a->is_home_right = a->is_type_right = a->is_mask_right = a->is_pin_right = false;
 		copy_text(a->type, sizeof(a->type), e->account_opened->account_type);
 		copy_text(a->mask, sizeof(a->mask), mask);
 	}
-	is_home_right = a->found_home == e->node;
+	is_home_right = a->found_home == refold_home(r, e->node);
 	a->is_home_right |= is_home_right;
 	a->is_type_right |= is_home_right &&
 			    strcmp(a->found_type, e->account_opened->account_type) == 0;

@@ -54,7 +54,7 @@ static struct refold_grant_key grant_key(int32_t store, uint32_t incarnation, ui
 	return key;
 }
 
-static struct refold_stream *stream_at(struct refold *r, int32_t store, uint32_t incarnation)
+struct refold_stream *refold_stream_at(struct refold *r, int32_t store, uint32_t incarnation)
 {
 	struct refold_stream_key key = { store, incarnation };
 
@@ -67,7 +67,7 @@ static void add_grant(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	const Trib__V1__Granted *b = e->granted;
 	struct refold_grant_key key =
 		grant_key(b->node, b->incarnation, b->down_seq, &e->account, s);
-	struct refold_stream *stream = stream_at(r, b->node, b->incarnation);
+	struct refold_stream *stream = refold_stream_at(r, b->node, b->incarnation);
 	size_t n = growing_n(&r->grants);
 	struct refold_grant *g = growing_at(&r->grants, &key);
 	uint32_t at = (uint32_t)n + 1;
@@ -103,7 +103,8 @@ void refold_granted(struct refold *r, const Trib__V1__Entry *e,
 	if (!b->has_receipt_seq)
 		return;
 	key = refold_place(b->receipt_node, b->receipt_incarnation, b->receipt_seq);
-	refold_receipt_moved(growing_at(&r->receipts, &key), b->node, booking);
+	refold_receipt_moved(growing_at(&r->receipts, &key), holder_of(b->node, b->incarnation),
+			     booking);
 }
 
 void refold_cover(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking)
@@ -120,7 +121,7 @@ void refold_cover(struct refold *r, const Trib__V1__Entry *e, const struct refol
 			return;
 		memset(&at, 0, sizeof(at));
 		at.lot = g->key.lot;
-		at.node = e->node;
+		at.node = holder_of(e->node, e->incarnation);
 		at.unit = g->key.unit;
 		memcpy(at.account, g->key.account, ACCOUNT_ID_BYTES);
 		h = growing_at(&r->holdings, &at);

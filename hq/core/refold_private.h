@@ -19,6 +19,20 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 void refold_name_card(struct refold *r, const ProtobufCBinaryData *card_no,
 		      const ProtobufCBinaryData *account, const struct refold_booking *b);
 
+/* ---- refold_lives.c ---- */
+
+/* Take in what an entry decides about a life, if anything. Returns why it cannot be in the books, or NULL. */
+const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
+			    const struct refold_booking *booking);
+
+/* If a store's entry was booked late, *e becomes what late_net() makes of it, and *ret the verdict; both
+ * are valid until the next call. Else *ret is NULL. Returns as above. */
+const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
+			const Trib__V1__BookedLate **ret);
+
+/* The home of accounts that the store opened: itself, or its heir if it is closed. */
+int32_t refold_home(struct refold *r, int32_t store);
+
 /* ---- refold_moves.c ---- */
 
 /* Take in HQ's own entry of a grant: slices leave the pool, or a receipt goes to a store. */

@@ -170,6 +170,9 @@ struct hq_up {
 	/* True if it is being decided right now whether something is granted. */
 	bool (*is_grant_due)(void);
 
+	/* Stranded value was released: wants that wait may be served now. */
+	void (*pool_grew)(void);
+
 	/* The down log of s has grown, and s->down_end has moved: send the new messages. first is
 	 * the first of them, so that it need not be read again; or NULL. */
 	void (*down_extended)(struct hqd *h, struct hq_stream *s, const struct down_fresh *first);

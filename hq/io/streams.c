@@ -58,13 +58,18 @@ int streams_add(struct hqd *h, const struct hq_stream *proto, const struct posit
 	return 0;
 }
 
-struct hq_stream *streams_find(struct hqd *h, int32_t node, uint32_t incarnation)
+struct hq_stream *streams_find(const struct hqd *h, int32_t node, uint32_t incarnation)
 {
 	struct hq_stream *s = node > 0 && node <= NODE_MAX ? h->by_node[node] : NULL;
 
 	while (s != NULL && s->incarnation != incarnation)
 		s = s->older;
 	return s;
+}
+
+struct hq_stream *streams_of_holder(const struct hqd *h, int32_t holder)
+{
+	return streams_find(h, holder_node(holder), holder_incarnation(holder));
 }
 
 struct hq_stream *streams_find_active(struct hqd *h, const char *code)

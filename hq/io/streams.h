@@ -12,7 +12,8 @@ int MUST_CHECK streams_add(struct hqd *h, const struct hq_stream *proto,
 			   const struct position *booked, struct hq_stream **ret);
 
 /* NULL when there is none. */
-struct hq_stream *streams_find(struct hqd *h, int32_t node, uint32_t incarnation);
+struct hq_stream *streams_find(const struct hqd *h, int32_t node, uint32_t incarnation);
+struct hq_stream *streams_of_holder(const struct hqd *h, int32_t holder);
 struct hq_stream *streams_find_active(struct hqd *h, const char *code);
 
 /* Get head(0) of a journal, which may be HQ's own. ERR_NOT_FOUND: this HQ knows no such journal. */

@@ -83,7 +83,7 @@ static void check_clocks(struct relayd *d, json_t *f)
 		const struct peer *p = &d->peers.list[i];
 		struct relay_store_view v;
 
-		if (p->is_listed && p->health_at_ms != 0 &&
+		if (peer_is_shop(p) && p->health_at_ms != 0 &&
 		    relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
 		    v.link == RELAY_STORE_ONLINE)
 			list[n++] = (struct doctor_clock){
@@ -115,7 +115,7 @@ static void check_stores(struct relayd *d, json_t *f)
 			continue;
 		waits = v.spooled_seq > v.booked_seq ? v.spooled_seq - v.booked_seq : 0;
 		unbooked += waits;
-		if (p->is_listed)
+		if (peer_is_shop(p))
 			list[n++] =
 				(struct doctor_store){ .store = p->store,
 						       .is_online = v.link == RELAY_STORE_ONLINE,

@@ -40,7 +40,7 @@ static void add_holder(void *ctx, int32_t node, uint32_t incarnation, int64_t vi
 	struct relay_store_view link;
 
 	/* Skip former incarnations: what they held is not at the store any more. */
-	if (p == NULL || !p->is_listed || p->region.no != view ||
+	if (p == NULL || !peer_is_shop(p) || p->region.no != view ||
 	    relay_find(f->d->core, node, incarnation, &link) != 0)
 		return;
 	to->is_known = true;

@@ -21,6 +21,7 @@ struct peer {
 	uint8_t sign_pub[SIGN_KEY_BYTES];
 	uint8_t curve_pub[LINK_KEY_BYTES];
 	bool is_listed;
+	bool is_fenced; /* its box was replaced: it may still deliver, but is no shop any more */
 	uint8_t *certificate; /* Signed; owned */
 	size_t certificate_len;
 	uint8_t *health; /* newest, Signed; owned */
@@ -34,6 +35,12 @@ struct peer {
 	struct spool_stream up, down;
 	struct region_row region; /* what the region view counted of them */
 };
+
+/* Whether reports count it as a shop of the region. */
+static inline bool peer_is_shop(const struct peer *p)
+{
+	return p->is_listed && !p->is_fenced;
+}
 
 struct peers {
 	size_t n, cap;

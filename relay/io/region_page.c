@@ -95,7 +95,7 @@ static void show_stores(struct relayd *d, struct http_request *req)
 	if (list == NULL)
 		abort();
 	for (size_t i = 0; i < d->peers.n; i++) {
-		if (d->peers.list[i].is_listed)
+		if (peer_is_shop(&d->peers.list[i]))
 			list[n++] = &d->peers.list[i];
 	}
 	qsort(list, n, sizeof(*list), by_store);

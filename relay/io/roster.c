@@ -108,6 +108,13 @@ int relayd_apply_roster(struct relayd *d, const Trib__V1__Signed *roster, bool f
 		d->peers.list[i].is_listed = false;
 	for (size_t i = 0; i < r->n_certificates; i++)
 		list_store(d, r->certificates[i], a);
+	for (size_t i = 0; i < r->n_fenced; i++) {
+		struct peer *p = peers_find(&d->peers, holder_node(r->fenced[i]),
+					    holder_incarnation(r->fenced[i]));
+
+		if (p != NULL)
+			p->is_fenced = true;
+	}
 	for (size_t i = 0; i < d->peers.n; i++) {
 		struct peer *p = &d->peers.list[i];
 		struct relay_store_view v;

@@ -141,6 +141,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		a->cutoff_min = ev->settings.cutoff_min;
 		a->kinds = ev->settings.kinds;
 		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
+		a->is_fenced = ev->settings.is_fenced;
 		break;
 	case AGENT_EV_LINK_UP:
 	case AGENT_EV_LINK_LOST:
@@ -216,6 +217,8 @@ const char *agent_sync_state(const struct agent *a, uint64_t seq)
 
 const char *agent_mode(const struct agent *a)
 {
+	if (a->is_fenced)
+		return "fenced";
 	return agent_mode_why(a) != NULL ? "degraded" : "normal";
 }
 

@@ -50,6 +50,7 @@
  *       agent_gate.c. Replays are still answered, and the link goes on
  *   E16 value that HQ grants is here as soon as the grant's message is written. Each recall gets
  *       one entry as its answer, however often the process dies in between
+ *   E17 once HQ has fenced this life, it writes only one more entry, which says that it has ended
  *
  * relayed_seq is how much the relay says it holds; it falls if a later message, or a new Welcome,
  * says less. booked_seq is what HQ has signed, and never falls. */
@@ -159,6 +160,7 @@ struct agent_event {
 			int32_t cutoff_min;
 			int32_t region; /* 0: not told */
 			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not told */
+			bool is_fenced; /* the down log ends with Ended */
 		} settings;
 		struct {
 			struct agent_claim relayed;
@@ -403,6 +405,7 @@ struct agent {
 	bool is_blocked;
 	bool is_degraded; /* the relay or HQ disagreed with our journal or down log */
 	bool is_rolled_back; /* HQ's signature proved it: no entries (E10) */
+	bool is_fenced; /* E17 */
 	struct sync_out up;
 	struct sync_in down;
 	struct sync_window window; /* how much the relay lets us send */
@@ -462,7 +465,7 @@ bool agent_is_asking(const struct agent *a, uint64_t want);
 /* How far the entry at seq has come: "stored", "relayed" or "booked"; static. */
 const char *agent_sync_state(const struct agent *a, uint64_t seq);
 
-/* "normal" or "degraded"; static. */
+/* "normal", "degraded" or "fenced"; static. */
 const char *agent_mode(const struct agent *a);
 
 /* Set ret to the reasons for a degraded mode, the gravest first: "journal_rolled_back", "disk_low"

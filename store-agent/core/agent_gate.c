@@ -7,6 +7,7 @@
 /* Which state refuses which verbs, and with which code:
  *
  *   the journal was rolled back       all                  journal_rolled_back
+ *   the life was fenced               all                  store_fenced
  *   disk, level n (agent_disk.h)      ranks 1 to n         disk_low
  *   clock, level n (agent_clock.h)    ranks 1 to n         clock_untrusted
  *   the till's witness                spends and refunds   journal_rolled_back, store_fenced
@@ -32,6 +33,12 @@ static enum code judge_witness(const struct agent *a, const struct agent_command
 	return CODE_OK;
 }
 
+static bool is_last_word(const struct agent_command *c)
+{
+	return c->verb == AGENT_VERB_ANSWER_HQ &&
+	       c->own.down->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+}
+
 enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		     const struct agent_loaded *l)
 {
@@ -40,6 +47,8 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 	/* A rolled-back journal lacks entries, and HQ books nothing that follows in it. */
 	if (a->is_rolled_back)
 		return CODE_JOURNAL_ROLLED_BACK;
+	if (a->is_fenced != is_last_word(c)) /* E17 */
+		return CODE_STORE_FENCED;
 	if (rank <= a->disk.level)
 		return CODE_DISK_LOW;
 	if (rank <= a->clock.level)

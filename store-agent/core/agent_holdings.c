@@ -309,6 +309,16 @@ static void return_grant(struct agent *a, const struct agent_command *c, struct 
 	append_own(a, c, l, t, e, out);
 }
 
+static void end_life(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
+		     const struct till_context *t, Trib__V1__Entry *e, struct agent_effects *out)
+{
+	e->body_case = TRIB__V1__ENTRY__BODY_LIFE_ENDED;
+	e->life_ended = arena_alloc(&a->arena, sizeof(*e->life_ended));
+	assert(e->life_ended != NULL); /* the arena has only e */
+	trib__v1__life_ended__init(e->life_ended);
+	append_own(a, c, l, t, e, out);
+}
+
 void agent_settle(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		  struct agent_effects *out)
 {
@@ -332,6 +342,8 @@ void agent_settle(struct agent *a, const struct agent_command *c, struct agent_l
 		answer_receipt_recall(a, c, l, &t, e, out);
 	else if (c->own.down->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT)
 		return_grant(a, c, l, &t, e, out);
+	else if (c->own.down->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
+		end_life(a, c, l, &t, e, out);
 	else
 		agent_effect_add(out, AGENT_DO_SETTLE)->load = c;
 }

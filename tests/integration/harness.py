@@ -7,6 +7,7 @@
 """
 
 import atexit
+import contextlib
 import csv
 import gzip
 import json
@@ -120,6 +121,30 @@ class Chain(cluster.Chain):
         store = self.store(code)
         headers = {"Idempotency-Key": key} if key else {}
         return http(store["url"] + path, method, store["token"], body, headers, timeout)
+
+    def add_store(self, code, region):
+        """Enrol one more store; returns it when it is online."""
+        store = self._create_store(code, region)
+        self.state["stores"].append(store)
+        self._save()
+        self._wait_online([store])
+        return store
+
+    @contextlib.contextmanager
+    def fault(self, point):
+        """Daemons that are started meanwhile die at this fault point."""
+        os.environ["TRIB_FAULT"] = point
+        try:
+            yield
+        finally:
+            del os.environ["TRIB_FAULT"]
+
+    def replace(self, code, *options):
+        """Give a store a new box, as its admin does. Returns the old one, which is left as it is."""
+        old = self.store(code)
+        answer = self.tribctl("store", "replace", code, "--yes", "--reason", "it is broken", *options)
+        self.new_box(old, answer["code"])
+        return old
 
     def restart_with(self, node, setting):
         """Restart a daemon with this line in its configuration, in place of one with the same

@@ -29,7 +29,7 @@ JOURNAL_TO_VERSION_3 = """
     ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';
     ALTER TABLE account DROP COLUMN has_member;
     ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;
-    ALTER TABLE account DROP COLUMN has_bought;
+    ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;
     ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;
     DROP TABLE returned;
     ALTER TABLE account DROP COLUMN facts_down_seq;

@@ -265,7 +265,7 @@ class Link(Api, unittest.TestCase):
             "begin; insert into trib.store (store, code, region, entity, time_zone, cutoff_min,"
             " state) values (900, '0900', 1, 'x', 'UTC', 0, 'enrolled');"
             " insert into trib.incarnation (store, incarnation, state, certificate, sign_key,"
-            " curve_key, booked_head, down_head) select 900, 1, 'closed', certificate, sign_key,"
+            " curve_key, booked_head, down_head) select 900, 1, 'revoked', certificate, sign_key,"
             " '\\x" + "09" * 32 + "', booked_head, down_head from trib.incarnation"
             f" where store = {self.box.node};"
             " update trib.chain set roster_version = roster_version + 1; commit")

@@ -33,7 +33,7 @@ static void load_stream(struct hq *h, uint32_t i)
 	if (index != i)
 		world_fail(h->w, "ingest numbers streams in another way");
 	if (row->is_fenced)
-		ingest_fence(h->ingest, i);
+		ingest_set_life(h->ingest, i, LIFE_ENDING);
 	ingest_set_down(h->ingest, i, row->t->n_down);
 	h->links[i] = (struct hq_link){ 0 };
 	sync_in_init(&h->links[i].up, &booked);

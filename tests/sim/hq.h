@@ -104,6 +104,7 @@ uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation);
 struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key);
 
 /* hq_holdings.c */
+void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret);
 void hq_change_holdings(struct hq *h, const struct ingest_group *g);
 void hq_drop_transits(struct hq *h, const struct cursor_row *c);
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)

@@ -53,7 +53,7 @@ static void mark(struct world *w, const Trib__V1__Entry *e)
 
 void hq_wants_on_group(struct hq *h, const struct ingest_group *g)
 {
-	for (size_t i = 0; i < g->n_rows; i++) {
+	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++) {
 		const Trib__V1__Entry *e = g->rows[i].entry;
 		struct wants_event ev = { .kind = WANTS_RECALL_ANSWERED };
 

@@ -64,5 +64,5 @@ void hq_fence(struct world *w, struct box *b)
 		world_mark(w, MARK_FENCED_UNDER_WAY);
 	DISK_SET(&h->disk, h->t->streams[b->stream].is_fenced, true);
 	disk_commit(&h->disk);
-	ingest_fence(h->ingest, b->stream);
+	ingest_set_life(h->ingest, b->stream, LIFE_ENDING);
 }

@@ -24,10 +24,12 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 	for (size_t i = 0; i < g->n_cursors; i++) {
 		const struct cursor_row *c = &g->cursors[i];
 
+		if (c->stream == UINT32_MAX)
+			DISK_SET(&h->disk, h->t->journal, c->to);
 		if (c->stream != UINT32_MAX && c->from.seq != h->t->streams[c->stream].t->n_entries)
 			world_fail(h->w, "a cursor is not where ingest has it");
 	}
-	for (size_t i = 0; i < g->n_rows; i++) {
+	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++) {
 		const struct journal_row *row = &g->rows[i];
 		const struct stream_row *of =
 			&h->t->streams[hq_stream_of(h, row->store, row->incarnation)];
@@ -113,7 +115,7 @@ static void change_receipt(struct hq *h, const struct receipt_sum *r)
 
 	if (row == NULL)
 		row = add_receipt(h, &r->key);
-	if (row->is_at_hq || row->holder != r->by)
+	if (row->is_at_hq || row->holder != holder_node(r->by))
 		why = "refunds a receipt that is elsewhere";
 	else if (row->refunded + r->min_refunded < 0 ||
 		 row->refunded + r->max_refunded > row->amount)

@@ -31,14 +31,33 @@ int64_t hq_live(const struct slice *terms, int64_t principal, int64_t bonus, int
 	return live.principal + live.bonus;
 }
 
-/* The cell of a node as ingest names it: 0 is the pool, NODE_STRANDED + node is what is stranded of
- * that node. */
-static size_t cell_of(int32_t node)
+/* The cell of a holder. */
+static size_t cell_of(struct hq *h, int32_t holder)
 {
-	if (node == 0)
+	int32_t node = holder_node(holder);
+
+	if (holder == 0)
 		return HQ_POOL;
-	return node > NODE_MAX ? HQ_STRANDED(setup_store_of(node - NODE_STRANDED)) :
-				 HQ_STORE(setup_store_of(node));
+	return h->t->streams[hq_stream_of(h, node, holder_incarnation(holder))].is_fenced ?
+		       HQ_STRANDED(setup_store_of(node)) :
+		       HQ_STORE(setup_store_of(node));
+}
+
+void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret)
+{
+	struct hq_account *a =
+		e->has_account ? &h->t->accounts[world_member(h->w, e->account.data)] : NULL;
+
+	*ret = (struct late_facts){ .open_day = e->business_day,
+				    .points_owed = a != NULL ? a->points_owed : 0 };
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const struct lot_row *row = hq_find_lot(a, e->effects[i]->lot);
+
+		if (row == NULL)
+			continue;
+		ret->held[i].principal = row->cells[cell_of(h, entry_holder(e))].principal;
+		ret->held[i].bonus = row->cells[cell_of(h, entry_holder(e))].bonus;
+	}
 }
 
 /* Add the lot's row with its terms. Points never expire. */
@@ -100,7 +119,7 @@ static void change_holding(struct hq *h, const struct holding_delta *d)
 {
 	struct hq_account *a = &h->t->accounts[world_member(h->w, d->key.account)];
 	struct lot_row *row = hq_find_lot(a, d->key.lot);
-	size_t cell = cell_of(d->key.node);
+	size_t cell = cell_of(h, d->key.node);
 	const char *why;
 
 	if (!a->is_known)

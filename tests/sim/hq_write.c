@@ -207,6 +207,13 @@ void hq_kick(struct hq *h)
 							 dice_between(&h->w->dice, 1, 4) :
 							 INGEST_MAX_ENTRIES));
 	h->group = ingest_build(h->ingest, world_wall_ms(h->w));
+	if (h->group == NULL && ingest_lacking_late(h->ingest) != NULL) {
+		struct late_facts facts;
+
+		hq_read_late(h, ingest_lacking_late(h->ingest), &facts);
+		ingest_set_late(h->ingest, &facts);
+		h->group = ingest_build(h->ingest, world_wall_ms(h->w));
+	}
 	if (h->group == NULL)
 		return;
 	commit_later(h);

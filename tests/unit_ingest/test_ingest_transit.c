@@ -193,6 +193,7 @@ static void a_position_that_was_never_sent_is_quarantined(void **state)
 
 static void late_entries_of_a_fenced_life_move_what_was_stranded(void **state)
 {
+	static const struct late_facts facts = { .held = { { .principal = 150 } } };
 	struct fixture *f = *state;
 	struct transit t = grant_of(CARD, 1, 500, 0);
 	struct builder w = batch_of(f, 1);
@@ -200,12 +201,15 @@ static void late_entries_of_a_fenced_life_move_what_was_stranded(void **state)
 
 	ingest_set_down(f->g, 1, 1);
 	assert_int_equal(ingest_add_transit(f->g, 1, &t), 0);
-	ingest_fence(f->g, 1);
+	ingest_set_life(f->g, 1, LIFE_ENDING);
 	assert_int_equal(ingest_n_transits(f->g, 1), 0);
 	add_move(f, &w, 1, 200, false);
-	g = push(f, &w);
-	assert_null(holding_at(g, 102));
-	assert_int_equal(holding_at(g, NODE_STRANDED + 102)->principal, -200);
+	assert_null(push(f, &w));
+	assert_non_null(ingest_lacking_late(f->g));
+	ingest_set_late(f->g, &facts);
+	g = ingest_build(f->g, 0);
+	assert_int_equal(holding_at(g, 102)->principal, -150);
+	assert_int_equal(g->verdict->effects[0]->principal, 50);
 	book(f);
 }
 

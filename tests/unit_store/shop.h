@@ -28,20 +28,20 @@ struct shop_answer {
 };
 
 /* SQL that makes the tables of a journal what they were in version 4. */
-#define SHOP_TO_VERSION_4                                                                         \
-	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                  \
-	"ALTER TABLE receipt DROP COLUMN returned;"                                               \
-	"ALTER TABLE foreign_receipt DROP COLUMN returned;"                                       \
-	"ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;"            \
-	"ALTER TABLE slice DROP COLUMN principal_expires;"                                        \
-	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"      \
-	"ALTER TABLE account DROP COLUMN has_bought;"                                             \
-	"ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;"     \
-	"ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';"                \
-	"ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;"          \
-	"ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;"    \
-	"CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;" \
-	"INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;"           \
+#define SHOP_TO_VERSION_4                                                                            \
+	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                     \
+	"ALTER TABLE receipt DROP COLUMN returned;"                                                  \
+	"ALTER TABLE foreign_receipt DROP COLUMN returned;"                                          \
+	"ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;"               \
+	"ALTER TABLE slice DROP COLUMN principal_expires;"                                           \
+	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"         \
+	"ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;" \
+	"ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;"        \
+	"ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';"                   \
+	"ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;"             \
+	"ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;"       \
+	"CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;"    \
+	"INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;"              \
 	"DROP TABLE day_run; ALTER TABLE account DROP COLUMN has_member;"
 
 struct shop {

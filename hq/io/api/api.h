@@ -67,6 +67,10 @@ void api_reply_items(struct http_request *req, json_t *items);
 void api_reply_list(struct api_call *c, int err, const PGresult *rows, const char *message,
 		    json_t *(*item)(struct hqd *h, const PGresult *rows, int row));
 
+/* A code for a store's box, with the command that uses it. */
+json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
+		       int64_t expires_ms);
+
 /* SQL of a timestamptz as RFC 3339 in UTC. */
 #define API_TIME(column) \
 	"to_char(" column " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"')"
@@ -93,6 +97,10 @@ void api_examine_books(struct examination *e, void (*done)(struct examination *e
 void api_examine(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_stores(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_enroll_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_set_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_regions(struct hqd *h, struct http_request *req, const struct http_match *m);

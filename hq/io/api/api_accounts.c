@@ -26,7 +26,7 @@ static const char account_sql[] =
 		     " t.bonus, p.issuer, p.expires, true FROM trib.transit t JOIN trib.holding p ON p.node = 0"
 		     " AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit"
 		     " WHERE t.account = a.account) x ORDER BY principal + bonus DESC, lot LIMIT 1000) h ON true"
-		     " LEFT JOIN trib.store hs ON hs.store = h.node"
+		     " LEFT JOIN trib.store hs ON hs.store = trib.store_of(h.node)"
 		     " LEFT JOIN trib.store issuer ON issuer.store = h.issuer"
 		     " WHERE a.account = $1::uuid ORDER BY h.node <> 0, hs.code, h.is_under_way, h.unit, h.expires,"
 		     " h.lot";

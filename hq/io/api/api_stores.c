@@ -150,28 +150,36 @@ void api_show_store(struct hqd *h, struct http_request *req, const struct http_m
 
 /* ---- enrolment ---- */
 
+json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
+		       int64_t expires_ms)
+{
+	char key[Z85_TEXT_BYTES], command[512];
+	json_t *o;
+
+	z85_format_key(region->curve_key, key);
+	snprintf(command, sizeof(command),
+		 "trib-store enroll --config /etc/tributary/store.conf --code %s --relay %s"
+		 " --relay-key '%s'",
+		 code, region->enroll_endpoint, key);
+	o = json_pack("{s:s, s:s, s:o, s:s, s:s, s:s}", "store", store, "code", code, "expires_at",
+		      api_time(expires_ms), "relay_endpoint", region->enroll_endpoint, "relay_key",
+		      key, "command", command);
+	sodium_memzero(command, sizeof(command));
+	return o;
+}
+
 static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
 {
 	struct api_call *c = ctx;
 	struct hq_region *region = streams_find_region(c->h, (int32_t)c->number);
-	char key[Z85_TEXT_BYTES], command[512];
 
 	if (err == 0 && region != NULL) {
-		z85_format_key(region->curve_key, key);
-		snprintf(command, sizeof(command),
-			 "trib-store enroll --config /etc/tributary/store.conf --code %s --relay %s"
-			 " --relay-key '%s'",
-			 code, region->enroll_endpoint, key);
-		api_reply(c->req, 201,
-			  json_pack("{s:s, s:s, s:o, s:s, s:s, s:s}", "store", c->text, "code",
-				    code, "expires_at", api_time(expires_ms), "relay_endpoint",
-				    region->enroll_endpoint, "relay_key", key, "command", command));
-		sodium_memzero(command, sizeof(command));
+		api_reply(c->req, 201, api_store_code(region, c->text, code, expires_ms));
 	} else if (err == ERR_STATE) {
 		api_reply_conflict(c->req, "already_enrolled",
-				   "该门店已有设备入网，本版本不支持更换设备。",
-				   "This store has its box already; this version cannot put a new "
-				   "box in its place.");
+				   "该门店已有设备入网。更换主机请用 tribctl store replace。",
+				   "This store has its box already. To put a new box in its place, "
+				   "use tribctl store replace.");
 	} else if (err == ERR_INVALID) {
 		api_reply_error(c->req, CODE_BAD_VALUE, "time_zone",
 				json_pack("{s:s}", "detail", SETTINGS_ZONE_WRONG));

@@ -18,6 +18,7 @@
 #include <stdbool.h>
 
 #include "hq/core/ingest.h"
+#include "hq/io/db/sqltext.h"
 
 struct hqd;
 struct book;
@@ -49,6 +50,7 @@ struct book_statement {
 struct book_op {
 	struct book_op *next;
 	int (*prepare)(struct book_op *op);
+	void (*on_rows)(struct book_op *op, const PGresult *rows); /* of each statement; or NULL */
 	void (*done)(struct book_op *op, int err, const char *message);
 	void *ctx;
 	int n_statements;
@@ -58,6 +60,12 @@ struct book_op {
 
 /* Queue an op, which must stay in place until its done(). */
 void book_submit(struct book *b, struct book_op *op);
+
+/* Make the statement that reads the facts of a late entry. It borrows v, which the caller finishes. */
+#define BOOK_LATE_PARAMS 8
+void book_late_statement(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],
+			 struct book_statement *ret);
+void book_late_facts(const PGresult *rows, struct late_facts *ret);
 
 /* Join small rows of the journal whose day is over, now and from time to time. Called whenever the books
  * can be written again. */

@@ -269,19 +269,18 @@ bool book_fill_lapses(const struct ingest_group *g, struct pg_params *p)
 
 bool book_fill_owed(const struct ingest_group *g, struct pg_params *p)
 {
-	struct pg_buffer *b;
+	size_t n = g->owed.n;
+	struct pg_buffer *accounts = pg_array(p, PG_UUID, n), *holders = pg_array(p, PG_INT4, n);
+	struct pg_buffer *sums = pg_array(p, PG_INT8, n), *lowest = pg_array(p, PG_INT8, n);
 
-	b = pg_array(p, PG_UUID, g->owed.n);
-	for (size_t i = 0; i < g->owed.n; i++)
-		pg_field(b, cells_sorted(&g->owed, i), ACCOUNT_ID_BYTES);
-	b = pg_array(p, PG_INT8, g->owed.n);
-	for (size_t i = 0; i < g->owed.n; i++)
-		pg_field_i64(b,
-			     ((const struct owed_delta *)cells_sorted(&g->owed, i))->points_owed);
-	b = pg_array(p, PG_INT8, g->owed.n);
-	for (size_t i = 0; i < g->owed.n; i++)
-		pg_field_i64(
-			b, ((const struct owed_delta *)cells_sorted(&g->owed, i))->min_points_owed);
+	for (size_t i = 0; i < n; i++) {
+		const struct owed_delta *d = cells_sorted(&g->owed, i);
+
+		pg_field(accounts, d->key.account, ACCOUNT_ID_BYTES);
+		pg_field_i32(holders, d->key.holder);
+		pg_field_i64(sums, d->points_owed);
+		pg_field_i64(lowest, d->min_points_owed);
+	}
 	pg_value_i64(p, (int64_t)g->owed.n);
 	return g->owed.n > 0;
 }

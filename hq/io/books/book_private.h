@@ -88,6 +88,11 @@ struct book {
 	struct rule_version base_rules; /* version 0 */
 	uint64_t reading_rules; /* the version that ingest waits for; 0: none */
 	struct ev_timer rules_retry;
+	struct {
+		struct book_op op; /* that reads the facts of a late entry */
+		struct sqltext values[BOOK_LATE_PARAMS];
+		struct late_facts facts;
+	} late;
 	struct book_prefetch prefetch;
 	enum book_state state;
 	uint64_t state_us; /* since when */
@@ -111,7 +116,7 @@ struct book {
 	struct pg_buffer copy;
 	struct pg_params params;
 	/* of the pipeline under way */
-	bool runs[24]; /* which of book_sqls the group runs */
+	bool runs[32]; /* which of book_sqls the group runs */
 	size_t result_no; /* results seen */
 	bool has_failed;
 	bool is_data_failure;
@@ -187,6 +192,14 @@ void book_start_pipeline(struct book *b);
 void book_roll_back(struct book *b);
 void book_forget_prepared(struct book *b);
 void book_finish_work(struct book *b);
+
+/* Build the next group, and begin to write it. The connection must be idle. */
+void book_start_next_group(struct book *b);
+
+/* ---- book_late.c ---- */
+
+/* Read the facts of the late entry that ingest waits for, if any, and then write its group. */
+void book_late_read_lacking(struct book *b);
 
 /* ---- book_rules.c ---- */
 

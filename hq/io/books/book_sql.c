@@ -305,12 +305,18 @@ static bool fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 #define RECEIPT_KEY_IS_D "r.store = d.store AND r.incarnation = d.incarnation AND r.seq = d.seq"
 /* The issuer's row of d's lot, which has its terms and stays even when it holds nothing. A credit
  * lot has none: its terms are those of the lot that it belongs to, but for gift and last day. */
-#define TERMS_ARE_D                                                          \
-	"t.node = ((d.lot >> 42) & 1048575)::int4 AND t.account = d.account" \
+#define TERMS_ARE_D                                                 \
+	"t.node = trib.lot_holder(d.lot) AND t.account = d.account" \
 	" AND t.lot = d.lot & 4611686018427387903 AND t.unit = d.unit"
 #define TERMS_PRINCIPAL \
 	"(t.issued_principal + CASE WHEN t.lot = d.lot THEN 0 ELSE t.issued_bonus END)"
 #define TERMS_BONUS "CASE WHEN t.lot = d.lot THEN t.issued_bonus ELSE 0 END"
+#define EXCESS(of) " + coalesce(" of ".excess, 0)" /* B23 */
+#define MOST_PRINCIPAL TERMS_PRINCIPAL EXCESS("t")
+#define MOST_BONUS TERMS_BONUS EXCESS("t")
+#define IS_WITHIN_LOT                                                              \
+	" AND h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)" \
+	" AND h.bonus + d.min_b >= 0 AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)"
 /* A slice that arrived, and the next day after which a part of it has expired. */
 #define ARRIVED(of)                                                                               \
 	of "node, " of "account, " of "lot, " of "unit, least(CASE WHEN " of "bonus > 0 THEN " of \
@@ -349,7 +355,8 @@ const struct book_sql book_sqls[] = {
 	{ "account",
 	  "INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at,"
 	  " has_pin, pin_sealed, has_member)"
-	  " SELECT account, type, store, masked, at, has_pin, sealed, member"
+	  " SELECT account, type, coalesce((SELECT s.heir FROM trib.store s WHERE s.store = d.store),"
+	  " store), masked, at, has_pin, sealed, member"
 	  " FROM unnest($1::uuid[], $2::text[], $3::int4[], $4::text[], $5::timestamptz[], $6::bool[],"
 	  " $7::bytea[], $8::bool[]) WITH ORDINALITY"
 	  " AS d(account, type, store, masked, at, has_pin, sealed, member, n)"
@@ -369,6 +376,10 @@ const struct book_sql book_sqls[] = {
 	  "INSERT INTO trib.card SELECT * FROM unnest($1::text[], $2::uuid[])"
 	  " ON CONFLICT (card_no) DO NOTHING",
 	  fill_cards },
+	{ "holding_excess",
+	  "SELECT trib.raise_lot(account, lot, fen) FROM unnest($1::uuid[], $2::int8[], $3::int8[])"
+	  " AS d(account, lot, fen) WHERE fen > 0",
+	  book_fill_excess },
 	{ "holding_issue",
 	  "WITH i AS (INSERT INTO trib.holding (" TERMS_COLUMNS ", hq_bears, issuer_bears)"
 	  " SELECT d.* FROM"
@@ -383,9 +394,7 @@ const struct book_sql book_sqls[] = {
 	  "WITH u AS (UPDATE trib.holding h SET principal = h.principal + d.principal,"
 	  " bonus = h.bonus + d.bonus FROM unnest(" HOLDING_ARRAYS ", $7::int8[], $8::int8[],"
 	  " $9::int8[], $10::int8[]) AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b)"
-	  " WHERE " HOLDING_KEY_IS_D " AND h.principal + d.min_p >= 0"
-	  " AND h.principal + d.max_p <= h.issued_principal AND h.bonus + d.min_b >= 0"
-	  " AND h.bonus + d.max_b <= h.issued_bonus RETURNING 1)"
+	  " WHERE " HOLDING_KEY_IS_D " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING 1)"
 	  " SELECT trib.expect('TB002', count(*), $11::int8) FROM u",
 	  book_fill_changes },
 	{ "holding_arrival",
@@ -393,18 +402,17 @@ const struct book_sql book_sqls[] = {
 	  " $10::int8[]) AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b)),"
 	  " u AS (UPDATE trib.holding h SET principal = h.principal + d.principal,"
 	  " bonus = h.bonus + d.bonus FROM d WHERE " HOLDING_KEY_IS_D
-	  " AND h.principal + d.min_p >= 0"
-	  " AND h.principal + d.max_p <= h.issued_principal AND h.bonus + d.min_b >= 0"
-	  " AND h.bonus + d.max_b <= h.issued_bonus RETURNING " ARRIVED(
+	  " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING " ARRIVED(
 		  "h.") "),"
 			" i AS (INSERT INTO trib.holding (" TERMS_COLUMNS
-			") SELECT d.node, d.account, d.lot,"
+			", excess) SELECT d.node, d.account, d.lot,"
 			" d.unit, d.principal,"
 			" d.bonus, t.issuer, CASE WHEN t.lot = d.lot THEN t.expires END, t.issued_at,"
 			" " TERMS_PRINCIPAL ", " TERMS_BONUS ","
-			" CASE WHEN t.lot = d.lot THEN t.principal_expires END FROM d JOIN trib.holding t ON " TERMS_ARE_D
-			" WHERE d.min_p >= 0 AND d.max_p <= " TERMS_PRINCIPAL
-			" AND d.min_b >= 0 AND d.max_b <= " TERMS_BONUS
+			" CASE WHEN t.lot = d.lot THEN t.principal_expires END, t.excess"
+			" FROM d JOIN trib.holding t ON " TERMS_ARE_D
+			" WHERE d.min_p >= 0 AND d.max_p <= " MOST_PRINCIPAL
+			" AND d.min_b >= 0 AND d.max_b <= " MOST_BONUS
 			" AND NOT EXISTS (SELECT 1 FROM trib.holding h WHERE " HOLDING_KEY_IS_D
 			") RETURNING " ARRIVED(
 				"") "),"
@@ -424,7 +432,7 @@ const struct book_sql book_sqls[] = {
 	  " WHERE h.account = d.account AND h.lot = d.lot AND h.unit = d.unit UNION ALL"
 	  " SELECT w.principal, w.bonus FROM trib.transit w WHERE w.account = d.account"
 	  " AND w.lot = d.lot AND w.unit = d.unit) x) s"
-	  " WHERE s.p + d.more_p <= " TERMS_PRINCIPAL " AND s.b + d.more_b <= " TERMS_BONUS,
+	  " WHERE s.p + d.more_p <= " MOST_PRINCIPAL " AND s.b + d.more_b <= " MOST_BONUS,
 	  book_fill_raised },
 	/* Check G15. By now each slice has its row, with its issuer's terms. */
 	{ "holding_lapse",
@@ -457,16 +465,22 @@ const struct book_sql book_sqls[] = {
 	  " $9::int8)",
 	  book_fill_points },
 	{ "owed",
-	  "WITH u AS (UPDATE trib.account a SET points_owed = a.points_owed + d.owed"
-	  " FROM unnest($1::uuid[], $2::int8[], $3::int8[]) AS d(account, owed, min_owed)"
-	  " WHERE a.account = d.account AND a.points_owed + d.min_owed >= 0 RETURNING 1)"
-	  " SELECT trib.expect('TB003', count(*), $4::int8) FROM u",
+	  "WITH d AS (SELECT * FROM unnest($1::uuid[], $2::int4[], $3::int8[], $4::int8[])"
+	  " AS d(account, node, owed, min_owed)),"
+	  " u AS (UPDATE trib.account a SET points_owed = a.points_owed + s.owed FROM (SELECT account,"
+	  " sum(owed) AS owed FROM d GROUP BY account) s WHERE a.account = s.account),"
+	  " i AS (INSERT INTO trib.points_debt SELECT account, node, coalesce(x.owed, 0) + d.owed"
+	  " FROM d JOIN trib.account USING (account) LEFT JOIN trib.points_debt x USING (account, node)"
+	  " WHERE coalesce(x.owed, 0) + d.min_owed >= 0"
+	  " ON CONFLICT (account, node) DO UPDATE SET owed = excluded.owed RETURNING 1)"
+	  " SELECT trib.expect('TB003', count(*), $5::int8) FROM i",
 	  book_fill_owed },
 	/* The node `by` refunds the receipt, or hands it over after `handed` came back in all. What a
 	 * refund (kind 37) put onto the card is refunded like a top-up (35). No more points come back
 	 * than paid for the sale. */
 	{ "receipt",
-	  "WITH d AS (SELECT d.*, j.amount, j.order_no, CASE WHEN d.max_p > 0"
+	  "WITH d AS (SELECT d.*, j.amount, j.order_no,"
+	  " trib.holder_of(d.store, d.incarnation) AS sold_by, CASE WHEN d.max_p > 0"
 	  " THEN (trib.read_prices(j.prices) -> 'points' ->> 0)::int8 END AS points_used"
 	  " FROM unnest($1::int4[], $2::int4[], $3::int8[],"
 	  " $4::int2[], $5::uuid[], $6::int8[], $7::int8[], $8::int8[], $9::int4[], $10::int8[],"
@@ -477,10 +491,10 @@ const struct book_sql book_sqls[] = {
 	  " ON (j.kind = d.kind OR j.kind = 37 AND d.kind = 35) AND j.account = d.account),"
 	  " u AS (UPDATE trib.receipt r SET refunded = r.refunded + d.refunded,"
 	  " points_returned = r.points_returned + d.points,"
-	  " returned = coalesce(d.returned, r.returned),"
+	  " returned = d.returned,"
 	  " holder = CASE WHEN d.handed IS NULL THEN r.holder ELSE 0 END,"
 	  " order_no = CASE WHEN d.handed IS NULL THEN r.order_no ELSE d.order_no END FROM d"
-	  " WHERE " RECEIPT_KEY_IS_D " AND coalesce(r.holder, r.store) = d.by"
+	  " WHERE " RECEIPT_KEY_IS_D " AND coalesce(r.holder, d.sold_by) = d.by"
 	  " AND r.refunded + d.min_r >= 0 AND r.refunded + d.max_r <= r.amount"
 	  " AND r.points_returned + d.min_p >= 0"
 	  " AND (d.max_p = 0 OR r.points_returned + d.max_p <= d.points_used)"
@@ -488,7 +502,7 @@ const struct book_sql book_sqls[] = {
 	  " i AS (INSERT INTO trib.receipt SELECT d.store, d.incarnation, d.seq, d.amount, d.refunded,"
 	  " CASE WHEN d.handed IS NOT NULL THEN 0 END, CASE WHEN d.handed IS NOT NULL THEN d.order_no END,"
 	  " d.returned, d.points"
-	  " FROM d WHERE d.by = d.store AND d.min_r >= 0 AND d.max_r <= d.amount"
+	  " FROM d WHERE d.by = d.sold_by AND d.min_r >= 0 AND d.max_r <= d.amount"
 	  " AND d.min_p >= 0 AND (d.max_p = 0 OR d.max_p <= d.points_used)"
 	  " AND (d.handed IS NULL OR d.handed = d.refunded)"
 	  " AND NOT EXISTS (SELECT 1 FROM trib.receipt r WHERE " RECEIPT_KEY_IS_D ") RETURNING 1)"
@@ -535,6 +549,19 @@ const struct book_sql book_sqls[] = {
 	  " SELECT 'quarantined', store, account, jsonb_build_object('incarnation', incarnation,"
 	  " 'seq', seq, 'reason', reason, 'detail', detail) FROM q",
 	  fill_quarantine },
+	{ "late",
+	  "SELECT trib.note_late($1::int8::int4, $2::int8::int4, $3::int8, $4::int8::int4, $5::int8 = 1,"
+	  " nullif(jsonb_strip_nulls(jsonb_build_object('value', nullif($6::int8, 0),"
+	  " 'points', nullif($7::int8, 0), 'refunded', nullif($8::int8, 0))), '{}'))",
+	  book_fill_late },
+	{ "double_order",
+	  "INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'double_order', store,"
+	  " (SELECT account FROM trib.entry_at(store, d.life, d.seq)),"
+	  " jsonb_build_object('txn', trib.txn_name(store, o.incarnation, o.seq), 'order_no', order_no,"
+	  " 'other', trib.txn_name(store, d.life, d.seq)) FROM unnest($1::int4[], $2::int4[],"
+	  " $3::int8[], $4::int2[], $5::text[]) AS d(store, life, seq, kind, order_no)"
+	  " JOIN trib.late_order o USING (store, order_no, kind)",
+	  book_fill_later_orders },
 	{ "rules_note",
 	  "SELECT trib.note_rules(n[i]::int4, n[i + 1]::int4, n[i + 2], n[i + 3], n[i + 4] = 1)"
 	  " FROM (SELECT $1::int8[] AS n) d, generate_series(1, cardinality(n), 5) i",

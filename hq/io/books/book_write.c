@@ -272,6 +272,8 @@ static void check_rows(struct book *b, const PGresult *r)
 		b->has_failed = true;
 		book_copy_detail(b, "a statement changed an unexpected number of rows");
 	}
+	if (b->op->on_rows != NULL && !b->has_failed)
+		b->op->on_rows(b->op, r);
 }
 
 static void on_pipeline_end(struct book *b)
@@ -381,11 +383,23 @@ static bool must_hold(struct book *b)
 	return must;
 }
 
+void book_start_next_group(struct book *b)
+{
+	uint64_t began_us = metrics_now_us();
+	const struct ingest_group *g =
+		ingest_build(b->h->ingest, (int64_t)(ev_now(b->h->loop) * 1000));
+
+	book_rules_read_lacking(b);
+	if (g == NULL) {
+		book_late_read_lacking(b);
+		return;
+	}
+	book_begin_group(b, g, began_us);
+	start_group(b);
+}
+
 void book_kick(struct book *b)
 {
-	const struct ingest_group *g;
-	uint64_t began_us;
-
 	if (b->state == BOOK_PIPELINE)
 		prefetch_expect(b, false);
 	if (b->state != BOOK_IDLE || prefetch_take(b))
@@ -400,13 +414,7 @@ void book_kick(struct book *b)
 	b->was_held = false;
 	ingest_set_group_max(b->h->ingest,
 			     b->h->up->is_grant_likely() ? b->short_group : INGEST_MAX_ENTRIES);
-	began_us = metrics_now_us();
-	g = ingest_build(b->h->ingest, (int64_t)(ev_now(b->h->loop) * 1000));
-	book_rules_read_lacking(b);
-	if (g != NULL) {
-		book_begin_group(b, g, began_us);
-		start_group(b);
-	}
+	book_start_next_group(b);
 }
 
 bool book_is_idle(const struct book *b)

@@ -163,7 +163,7 @@ static void compare_place(struct check_run *c, const struct refold_receipt *r,
 {
 	bool has_moved = r != NULL && r->has_moved;
 	const char *order = has_moved ? pgc_text(row, R_SALE_ORDER) : "";
-	int32_t holder = has_moved ? r->holder : k->store;
+	int32_t holder = has_moved ? r->holder : holder_of(k->store, k->incarnation);
 
 	if (holder != pgc_int(row, R_HOLDER))
 		differ_receipt(c, k, "holder", holder, pgc_int(row, R_HOLDER));
@@ -187,7 +187,8 @@ static void check_receipts(struct check_run *c)
 
 	pgcursor_open(&rows, c->conn, "receipts",
 		      "SELECT r.store, r.incarnation, r.seq, r.amount, r.refunded,"
-		      " coalesce(j.amount, 0), coalesce(j.kind, 0), coalesce(r.holder, r.store),"
+		      " coalesce(j.amount, 0), coalesce(j.kind, 0),"
+		      " coalesce(r.holder, trib.holder_of(r.store, r.incarnation)),"
 		      " coalesce(r.order_no, ''), coalesce(j.order_no, '')"
 		      " FROM trib.receipt r LEFT JOIN LATERAL"
 		      " trib.entry_at(r.store, r.incarnation, r.seq) j ON true");
@@ -205,7 +206,7 @@ static void check_receipts(struct check_run *c)
 		if ((r != NULL ? r->refunded : 0) != pgc_int(&rows, R_REFUNDED))
 			differ_receipt(c, &key, "refunded", r != NULL ? r->refunded : 0,
 				       pgc_int(&rows, R_REFUNDED));
-		if (r != NULL && !is_kind_right(r, pgc_int(&rows, R_KIND)))
+		if (r != NULL && r->kind != 0 && !is_kind_right(r, pgc_int(&rows, R_KIND)))
 			differ_receipt(c, &key, "kind", r->kind, pgc_int(&rows, R_KIND));
 		if (pgc_int(&rows, R_SALE) != pgc_int(&rows, R_AMOUNT))
 			differ_receipt(c, &key, "amount", pgc_int(&rows, R_SALE),
@@ -227,14 +228,16 @@ static void check_receipts(struct check_run *c)
  * not ensure that. */
 static void check_lot(struct check_run *c, const struct refold_lot *l)
 {
-	int64_t issued_principal = l->issued_principal, issued_bonus = l->issued_bonus;
+	int64_t issued_principal = l->issued_principal + l->excess,
+		issued_bonus = l->issued_bonus + l->excess;
 	char expected[64], found[64];
 
 	if (l->key.lot != lot_uncredit(l->key.lot)) { /* bounded by all that was issued */
 		struct refold_lot_key key = { lot_uncredit(l->key.lot), l->key.unit };
 		const struct refold_lot *of = growing_find(&c->refold.lots, &key);
 
-		issued_principal = of != NULL ? of->issued_principal + of->issued_bonus : 0;
+		issued_principal =
+			of != NULL ? of->issued_principal + of->issued_bonus + of->excess : 0;
 		issued_bonus = 0;
 	}
 	if (l->principal <= issued_principal && l->bonus <= issued_bonus)

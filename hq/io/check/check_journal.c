@@ -365,5 +365,6 @@ void check_journal(struct check_run *c, const struct check_store *s)
 			end_incarnation(&j);
 		}
 	}
+	refold_end_lives(&c->refold, s->store);
 	refold_end(&c->refold);
 }

@@ -33,8 +33,8 @@ static void differ_holding(struct check_run *c, const struct holding_key *k, con
 	char account[ACCOUNT_TEXT_BYTES];
 
 	check_differ(c, check, expected, found, "store %s, account %s, lot %" PRId64 ", %s",
-		     check_code(c, k->node), check_account_text(k->account, account), k->lot,
-		     unit_text(k->unit));
+		     check_code(c, holder_node(k->node)), check_account_text(k->account, account),
+		     k->lot, unit_text(k->unit));
 }
 
 enum {
@@ -153,8 +153,9 @@ void check_holdings_open(struct check_run *c)
 	pgcursor_open(
 		&c->holdings, c->conn, "holdings",
 		"SELECT account, lot, unit, principal, bonus, issuer, expires, issued_at,"
-		" issued_principal, issued_bonus, moved, unit = 2 OR lot >> 42 = node OR EXISTS"
-		" (SELECT 1 FROM trib.holding t WHERE t.node = ((h.lot >> 42) & 1048575)::int4"
+		" issued_principal, issued_bonus, moved, unit = 2 OR "
+		"(lot >> 62 = 0 AND trib.lot_holder(lot) = node) OR EXISTS"
+		" (SELECT 1 FROM trib.holding t WHERE t.node = trib.lot_holder(h.lot)"
 		" AND t.account = h.account AND t.lot = h.lot & 4611686018427387903"
 		" AND t.unit = h.unit AND t.issuer = h.issuer"
 		" AND h.expires IS NOT DISTINCT FROM CASE WHEN t.lot = h.lot THEN t.expires END"
@@ -165,7 +166,7 @@ void check_holdings_open(struct check_run *c)
 		" + CASE WHEN t.lot = h.lot THEN 0 ELSE t.issued_bonus END AND h.issued_bonus"
 		" = CASE WHEN t.lot = h.lot THEN t.issued_bonus ELSE 0 END), principal_expires, node,"
 		" coalesce(hq_bears, 0), coalesce(issuer_bears, 0)"
-		" FROM trib.holding h ORDER BY node = 0, node");
+		" FROM trib.holding h ORDER BY trib.store_of(node) = 0, trib.store_of(node)");
 	c->has_holding = pgcursor_next(&c->holdings);
 }
 
@@ -187,9 +188,9 @@ void check_holdings(struct check_run *c, int32_t node, const struct growing *cel
 	while (c->has_holding) {
 		int32_t of = (int32_t)pgc_int(&c->holdings, H_NODE);
 
-		if (is_node_before(node, of))
+		if (is_node_before(node, holder_node(of)))
 			break;
-		compare_holding(c, of, of == node ? cells : NULL, &c->holdings);
+		compare_holding(c, of, holder_node(of) == node ? cells : NULL, &c->holdings);
 		c->has_holding = pgcursor_next(&c->holdings);
 	}
 	for (size_t i = 0; i < growing_n(cells); i++) {

@@ -168,6 +168,15 @@ int pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, size_t *ret
 	return 0;
 }
 
+PGresult *pg_copy(const PGresult *r)
+{
+	PGresult *copy = PQcopyResult(r, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
+
+	if (copy == NULL)
+		abort();
+	return copy;
+}
+
 void pg_wipe(const PGresult *r, int row, int col)
 {
 	sodium_memzero(PQgetvalue(r, row, col), (size_t)PQgetlength(r, row, col));

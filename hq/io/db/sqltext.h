@@ -56,6 +56,9 @@ int MUST_CHECK pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, 
 /* Read the text of an integer[], such as "{1,2}". The caller frees the result; NULL: it is empty. */
 int32_t *pg_ints_dup(const char *text, size_t *ret_n);
 
+/* A copy of the rows, for PQclear(). */
+PGresult *pg_copy(const PGresult *r);
+
 /* Overwrite a secret in the result's own memory. */
 void pg_wipe(const PGresult *r, int row, int col);
 

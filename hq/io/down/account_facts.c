@@ -53,13 +53,22 @@ static bool is_nothing(const Trib__V1__HolderFact *f)
 	return f->principal == 0 && f->bonus == 0 && f->points == 0 && !f->has_silent_since_ms;
 }
 
+/* The member still has what a fenced box held, so a till must not say that the card is empty. */
+static void add_stranded(Trib__V1__HolderFact *f, const struct hq_stream *of,
+			 const struct account_part *x)
+{
+	f->has_silent_since_ms = 1;
+	f->silent_since_ms = of->last_seen_ms;
+	add(f, x->unit, x->principal, x->bonus);
+}
+
 /* List all holders in new memory, which the caller frees. HQ is the first and `to` the second; the
  * account's home is always among them. */
 static Trib__V1__HolderFact *gather(const struct account_view *v, const struct hq_stream *to,
 				    size_t *ret_n)
 {
-	Trib__V1__HolderFact *all = calloc((size_t)(v->end - v->first) + 3, sizeof(*all)), *f;
-	size_t n = 2;
+	Trib__V1__HolderFact *all = calloc((size_t)(v->end - v->first) + 4, sizeof(*all)), *f;
+	size_t n = 3;
 	int32_t last = -1, home = (int32_t)pg_int(v->rows, v->first, VIEW_HOME_NODE);
 	bool is_home_there = home == to->node;
 	int row = v->first;
@@ -69,16 +78,24 @@ static Trib__V1__HolderFact *gather(const struct account_view *v, const struct h
 		abort();
 	account_facts_holder(v->h, 0, &all[0]);
 	account_facts_holder(v->h, to->node, &all[1]);
+	all[2] = all[0];
+	all[2].store = (char *)(uintptr_t)HOLDINGS_STRANDED;
 	f = all;
 	while (account_view_next(v, &row, &x)) {
-		if (x.principal + x.bonus == 0 || x.node > NODE_MAX)
+		const struct hq_stream *s = streams_of_holder(v->h, x.node);
+
+		if (x.principal + x.bonus == 0)
 			continue;
+		if (s != NULL && !s->is_active) {
+			add_stranded(&all[2], s, &x);
+			continue;
+		}
 		if (x.node != last)
-			f = x.node == 0 ? &all[0] : x.node == to->node ? &all[1] : &all[n++];
+			f = x.node == 0 ? &all[0] : s == to ? &all[1] : &all[n++];
 		if (x.node != last && f > &all[1])
-			account_facts_holder(v->h, x.node, f);
+			account_facts_holder(v->h, holder_node(x.node), f);
 		last = x.node;
-		is_home_there |= x.node == home;
+		is_home_there |= holder_node(x.node) == home;
 		add(f, x.unit, x.principal, x.bonus);
 	}
 	if (!is_home_there)
@@ -184,6 +201,8 @@ void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_I
 	m->tier_no = (uint64_t)pg_int(r, v->first, VIEW_TIER_NO);
 	m->has_has_bought = !pg_null(r, v->first, VIEW_HAS_BOUGHT);
 	m->has_bought = pg_bool(r, v->first, VIEW_HAS_BOUGHT);
+	m->has_points_passed = !pg_null(r, v->first, VIEW_POINTS_PASSED);
+	m->points_passed = pg_int(r, v->first, VIEW_POINTS_PASSED);
 	m->status = status_of(pg_text(r, v->first, VIEW_STATUS));
 	m->has_pin = pg_bool(r, v->first, VIEW_HAS_PIN);
 	m->has_has_member = !pg_null(r, v->first, VIEW_HAS_MEMBER);

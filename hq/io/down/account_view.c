@@ -49,7 +49,8 @@
 	" FROM (SELECT h.node, h.unit, h.lot,"                                                \
 	" h.principal, h.bonus, h.expires, h.principal_expires FROM trib.holding h"           \
 	" WHERE h.account = a.account AND (h.principal > 0 OR h.bonus > 0)"                   \
-	" UNION ALL SELECT t.store, t.unit, t.lot, t.principal, t.bonus, p.expires,"          \
+	" UNION ALL SELECT trib.holder_of(t.store, t.incarnation),"                           \
+	" t.unit, t.lot, t.principal, t.bonus, p.expires,"                                    \
 	" p.principal_expires FROM trib.transit t JOIN trib.holding p ON p.node = 0"          \
 	" AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit"                    \
 	" WHERE t.account = a.account) r CROSS JOIN LATERAL (SELECT CASE WHEN " IS_LIVE       \
@@ -57,14 +58,16 @@
 	" END AS b) s WHERE size.is_read GROUP BY r.node, r.unit"
 
 /* For a want: the pool's slices that can serve it. The largest ones are enough, however many tiny
- * ones there are: a grant has at most HOLDINGS_MAX_MOVES. */
-#define POOL                                                                                  \
-	" UNION ALL (SELECT 0, r.lot, r.unit, least(r.principal, " SQL_HELD_MAX "), r.bonus," \
-	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"     \
-	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0"    \
-	" AND r.account = a.account AND r.unit = w.unit AND (r.principal > 0 OR r.bonus > 0)" \
-	" AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE                          \
-	" OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                                           \
+ * ones there are: a grant has at most HOLDINGS_MAX_MOVES. After a loss the pool may have more of a lot
+ * than was issued (B23), but no box takes that much at once. */
+#define POOL                                                                                            \
+	" UNION ALL (SELECT 0, r.lot, r.unit, least(r.principal, CASE r.unit WHEN 2 THEN " SQL_HELD_MAX \
+	" ELSE r.issued_principal END), least(r.bonus, r.issued_bonus),"                                \
+	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"               \
+	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0"              \
+	" AND r.account = a.account AND r.unit = w.unit AND (r.principal > 0 OR r.bonus > 0)"           \
+	" AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE                                    \
+	" OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                                                     \
 	" ORDER BY r.principal + r.bonus DESC, r.lot LIMIT 1024)"
 _Static_assert(ACCOUNT_MAX_SLICES == 1024, "the statement above has the same bound");
 
@@ -88,7 +91,9 @@ static const char views_standing_sql[] =
 	" CASE WHEN st.has_bought THEN true";
 static const char views_sql[] =
 	" END, a.status, home.code, a.has_pin, a.pin_sealed,"
-	" a.has_member, home.store, reader.booked_seq, reader.down_seq, x.node,"
+	" a.has_member, home.store, (SELECT nullif(o.passed, 0) FROM trib.points_debt o"
+	" WHERE o.account = a.account AND o.node = trib.holder_of(reader.store, reader.incarnation)),"
+	" reader.booked_seq, reader.down_seq, x.node,"
 	" x.lot, x.unit, x.principal, x.bonus, x.expires - date '1970-01-01', x.issuer,"
 	" (extract(epoch FROM x.issued_at) * 1000)::int8, x.issued_principal, x.issued_bonus, x.moved,"
 	" x.entries, x.principal_expires - date '1970-01-01', NOT size.is_read,"
@@ -107,7 +112,8 @@ static const char views_slices_sql[] =
 	" LEFT JOIN LATERAL (" SUMS POOL;
 static const char views_end_sql[] =
 	") x ON true LEFT JOIN LATERAL (SELECT t.hq_bears, t.issuer_bears FROM trib.holding t"
-	" WHERE x.issued_bonus > 0 AND t.account = a.account AND t.lot = x.lot AND t.node = x.issuer"
+	" WHERE x.issued_bonus > 0 AND t.account = a.account AND t.lot = x.lot"
+	" AND t.node = trib.lot_holder(x.lot)"
 	" AND t.unit = x.unit OFFSET 0) terms ON true ORDER BY w.n, x.node";
 
 enum {
@@ -316,10 +322,9 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 		(void)!account_put(pool, &s); /* there is room for all that the query returns */
 	}
 	while (account_view_next(v, &row, &part)) {
-		const struct hq_stream *stream =
-			part.node > 0 && part.node <= NODE_MAX ? v->h->by_node[part.node] : NULL;
+		const struct hq_stream *stream = streams_of_holder(v->h, part.node);
 
-		if (stream == NULL)
+		if (stream == NULL || !stream->is_active)
 			continue; /* the pool; or stranded: nobody can be asked for it */
 		/* An account in quarantine at the store: what it returned would be, too. */
 		note_holder(ret,

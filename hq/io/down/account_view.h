@@ -50,6 +50,7 @@ enum account_view_column { /* of the account; the others are of a slice */
 	VIEW_PIN_SEALED,
 	VIEW_HAS_MEMBER, /* null: not told */
 	VIEW_HOME_NODE,
+	VIEW_POINTS_PASSED, /* null: none */
 	VIEW_BOOKED_SEQ, /* the slices include the reader's journal up to this entry, */
 	VIEW_DOWN_SEQ, /* and its down log up to this message */
 };
@@ -71,7 +72,8 @@ bool account_view_at(const struct hqd *h, const PGresult *rows, size_t i, int32_
 
 /* What one node holds of one unit, or has under way. No sum is above HELD_MAX. */
 struct account_part {
-	int32_t node, unit;
+	int32_t node; /* a holder: see holder_of() */
+	int32_t unit;
 	int64_t principal, bonus; /* that can be spent on the reader's day */
 	int64_t wanted; /* what of it the reader wants */
 };

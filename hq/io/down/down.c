@@ -1,6 +1,7 @@
 #include "hq/io/down/down.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -246,6 +247,18 @@ void down_op_statement(struct down_op *op, const struct book_statement *s)
 void down_op_sums(struct down_op *op, const struct ingest_group *g)
 {
 	op->op.sums = g;
+}
+
+void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *numbers)
+{
+	struct book_statement s = { .sql = sql, .n_params = n, .want_rows = -1 };
+	char texts[BOOK_OP_PARAMS][24];
+
+	for (int i = 0; i < n; i++) {
+		snprintf(texts[i], sizeof(texts[i]), "%lld", (long long)numbers[i]);
+		s.values[i] = texts[i];
+	}
+	down_op_statement(op, &s);
 }
 
 /* Move the down logs' ends. If one is not where this op found it, somebody else has written, and

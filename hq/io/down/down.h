@@ -52,6 +52,9 @@ void down_op_statement(struct down_op *op, const struct book_statement *s);
 /* Book the sums of g after all statements; its rows are not written. Borrows g. */
 void down_op_sums(struct down_op *op, const struct ingest_group *g);
 
+/* The same for a statement whose n parameters are numbers, with any number of rows. */
+void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *numbers);
+
 /* Append messages to down logs in one transaction, then send them. fill() adds them when the op's
  * turn has come, from the state of that moment. If it returns a negative value, nothing is written
  * and done gets ERR_STATE. done (may be NULL) is called once, as book_op.done is. */

@@ -36,7 +36,8 @@ static struct {
 static const char due_sql[] =
 	"SELECT e.account, e.lot, e.expires - date '1970-01-01', h.principal, h.bonus, h.issuer,"
 	" h.expires - date '1970-01-01', h.principal_expires - date '1970-01-01',"
-	" (extract(epoch FROM h.issued_at) * 1000)::int8, h.issued_principal, h.issued_bonus"
+	" (extract(epoch FROM h.issued_at) * 1000)::int8,"
+	" greatest(h.issued_principal, h.principal), greatest(h.issued_bonus, h.bonus)" /* B23 */
 	" FROM (SELECT * FROM trib.pool_expiry WHERE expires < date '1970-01-01' + $1::int4"
 	" ORDER BY expires, account, lot LIMIT $2::int4 OFFSET $3::int4) e"
 	" JOIN trib.holding h ON h.node = 0 AND h.account = e.account AND h.lot = e.lot AND h.unit = 1"

@@ -26,9 +26,11 @@ struct facts {
 
 static struct facts facts; /* a process has one HQ */
 
+/* Facts for a store without a box wait for its next one. */
 static const char due_sql[] =
 	"SELECT d.store, d.account, s.incarnation, d.turn FROM trib.facts_due d"
 	" LEFT JOIN trib.incarnation s ON s.store = d.store AND s.state = 'active'"
+	" WHERE d.store NOT IN (SELECT store FROM trib.store WHERE state = 'fenced')"
 	" ORDER BY d.store, d.account LIMIT $1::int4";
 
 enum {

@@ -46,9 +46,11 @@ static const char same_sql[] = "SELECT 1 WHERE (SELECT count(*) FROM " DECISIVE 
 /* A credit lot has its lot's issuer and time. All of the lot counts as its principal. */
 static const char put_sql[] =
 	"WITH i AS (INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, issuer,"
-	" issued_at, issued_principal, issued_bonus) SELECT 0, t.account, d.lot, t.unit, d.principal,"
-	" 0, t.issuer, t.issued_at, t.issued_principal + t.issued_bonus, 0 FROM unnest($2::int8[], $3::int8[])"
-	" AS d(lot, principal) JOIN trib.holding t ON t.node = ((d.lot >> 42) & 1048575)::int4"
+	" issued_at, issued_principal, issued_bonus, excess)"
+	" SELECT 0, t.account, d.lot, t.unit, d.principal,"
+	" 0, t.issuer, t.issued_at, t.issued_principal + t.issued_bonus, 0, t.excess"
+	" FROM unnest($2::int8[], $3::int8[])"
+	" AS d(lot, principal) JOIN trib.holding t ON t.node = trib.lot_holder(d.lot)"
 	" AND t.account = $1::uuid AND t.lot = d.lot & 4611686018427387903 AND t.unit = 1"
 	" ON CONFLICT (node, account, lot, unit)"
 	" DO UPDATE SET principal = h.principal + excluded.principal RETURNING 1),"

@@ -142,7 +142,8 @@ static void judge(struct request *q, const PGresult *rows)
 		answer(q, "expired_code", NULL, 0);
 		return;
 	}
-	if (strcmp(pg_text(rows, 0, STATE), "new") != 0) {
+	if (strcmp(pg_text(rows, 0, STATE), "new") != 0 &&
+	    strcmp(pg_text(rows, 0, STATE), "fenced") != 0) {
 		answer(q, "already_enrolled", NULL, 0);
 		return;
 	}

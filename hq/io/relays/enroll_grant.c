@@ -17,7 +17,6 @@
 #include "hq/io/streams.h"
 
 #define ARENA_BYTES (32u * 1024)
-#define FIRST_INCARNATION 1
 
 struct enroll_op {
 	struct book_op op;
@@ -29,13 +28,14 @@ struct enroll_op {
 	ProtobufCBinaryData sealed; /* in memory */
 	uint8_t *certificate; /* packed Signed; owned */
 	size_t certificate_len;
+	uint32_t incarnation; /* of a store */
 	struct position booked, down_end;
 	uint64_t roster_version, rules_sent;
 	struct rules_used rules_used;
 	struct down_rows rows;
 	/* parameters */
 	struct sqltext region, node, roster, code_id, hash, grant, cert, sign_key, curve_key,
-		booked_head, down_head, down_seq, rules, lowest;
+		booked_head, down_head, down_seq, rules, lowest, life;
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
@@ -44,6 +44,7 @@ size_t enroll_certificate_pack(const struct hqd *h, const struct enroll_subject 
 			       uint32_t incarnation, int64_t issued_ms, uint8_t *ret, size_t cap)
 {
 	Trib__V1__Certificate c = TRIB__V1__CERTIFICATE__INIT;
+	const struct hq_stream *before = streams_find(h, s->node, incarnation - 1);
 	size_t len;
 
 	c.chain = (ProtobufCBinaryData){ sizeof(h->chain), (uint8_t *)(uintptr_t)h->chain };
@@ -53,6 +54,14 @@ size_t enroll_certificate_pack(const struct hqd *h, const struct enroll_subject 
 		c.node = s->node;
 		c.incarnation = incarnation;
 		c.store = (char *)(uintptr_t)s->store;
+	}
+	if (before != NULL) {
+		const struct position *end = &ingest_stream_at(h->ingest, before->index)->booked;
+
+		c.has_prev_incarnation = c.has_prev_seq = c.has_prev_head = true;
+		c.prev_incarnation = before->incarnation;
+		c.prev_seq = end->seq;
+		c.prev_head = (ProtobufCBinaryData){ HEAD_BYTES, (uint8_t *)(uintptr_t)end->head };
 	}
 	c.region = s->region;
 	c.sign_key =
@@ -89,7 +98,7 @@ static int first_messages(struct enroll_op *e)
 	settings_set_region(e->h, &settings, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &settings;
-	r = down_rows_add(e->h, &e->rows, s->node, FIRST_INCARNATION, &e->down_end, &m, NULL);
+	r = down_rows_add(e->h, &e->rows, s->node, e->incarnation, &e->down_end, &m, NULL);
 	if (r < 0 || first == NULL || first->version != e->h->plain_version)
 		return r; /* rules_deliver() sends a set in parts */
 	e->rules_sent = first->version;
@@ -97,7 +106,7 @@ static int first_messages(struct enroll_op *e)
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET;
 	m.rule_set = e->h->plain_rules;
 	m.has_rules_wait_ms = 1; /* 0: at once */
-	return down_rows_add(e->h, &e->rows, s->node, FIRST_INCARNATION, &e->down_end, &m, NULL);
+	return down_rows_add(e->h, &e->rows, s->node, e->incarnation, &e->down_end, &m, NULL);
 }
 
 /* Make the certificate and the sealed grant. A store's grant names its relay's address: ERR_STATE
@@ -116,8 +125,7 @@ static int seal(struct enroll_op *e)
 
 	if (s->node > 0 && (region == NULL || !region->is_enrolled || !region->listen_endpoint[0]))
 		return ERR_STATE;
-	len = enroll_certificate_pack(h, s, FIRST_INCARNATION, hq_wall_ms(), payload,
-				      sizeof(payload));
+	len = enroll_certificate_pack(h, s, e->incarnation, hq_wall_ms(), payload, sizeof(payload));
 	chain_seed(TRIB__V1__DIRECTION__UP, payload, len, e->booked.head);
 	chain_seed(TRIB__V1__DIRECTION__DOWN, payload, len, e->down_end.head);
 	r = sign_payload(&e->arena, SIGN_DOMAIN_CERT, payload, len, h->keys.sign_secret,
@@ -221,8 +229,10 @@ static int prepare_relay(struct enroll_op *e)
 static int prepare_store(struct enroll_op *e)
 {
 	const struct enroll_subject *s = e->subject;
+	const struct hq_stream *last = e->h->by_node[s->node];
 
-	if (streams_find(e->h, s->node, FIRST_INCARNATION) != NULL)
+	e->incarnation = last != NULL ? last->incarnation + 1 : 1;
+	if (last != NULL && last->is_active)
 		e->refused = "already_enrolled";
 	else if (are_keys_in_use(e))
 		e->refused = "keys_in_use";
@@ -236,6 +246,7 @@ static int prepare_store(struct enroll_op *e)
 	}
 	common_params(e);
 	e->roster_version = e->h->roster_version + 1;
+	sqltext_addf(&e->life, "%u", e->incarnation);
 	sqltext_addf(&e->node, "%d", s->node);
 	sqltext_addf(&e->roster, "%llu", (unsigned long long)e->roster_version);
 	sqltext_addf(&e->down_seq, "%llu", (unsigned long long)e->down_end.seq);
@@ -248,18 +259,20 @@ static int prepare_store(struct enroll_op *e)
 	add(e,
 	    "UPDATE trib.chain SET roster_version = $1::bigint WHERE roster_version < $1::bigint",
 	    1, 1, (const char *const[]){ e->roster.data });
-	add(e, "UPDATE trib.store SET state = 'enrolled' WHERE store = $1::int AND state = 'new'",
+	add(e,
+	    "UPDATE trib.store SET state = 'enrolled' WHERE store = $1::int"
+	    " AND state IN ('new', 'fenced')",
 	    1, 1, (const char *const[]){ e->node.data });
 	add(e,
 	    "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
 	    " curve_key, booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest)"
-	    " VALUES ($1::int, 1,"
+	    " VALUES ($1::int, $11::int,"
 	    " 'active', $2::bytea, $3::bytea, $4::bytea, $5::bytea, $6::bigint, $7::bytea,"
 	    " $8::int[], $9::bigint, $10::bigint)",
-	    1, 10,
+	    1, 11,
 	    (const char *const[]){ e->node.data, e->cert.data, e->sign_key.data, e->curve_key.data,
 				   e->booked_head.data, e->down_seq.data, e->down_head.data,
-				   settings_kinds(), e->rules.data, e->lowest.data });
+				   settings_kinds(), e->rules.data, e->lowest.data, e->life.data });
 	down_rows_statement(&e->rows, &e->op.statements[e->op.n_statements++]);
 	return 0;
 }
@@ -297,7 +310,7 @@ static void store_enrolled(struct enroll_op *e)
 	struct hqd *h = e->h;
 	struct hq_stream proto = {
 		.node = s->node,
-		.incarnation = FIRST_INCARNATION,
+		.incarnation = e->incarnation,
 		.region = s->region,
 		.is_active = true,
 		.has_kinds = true,
@@ -324,6 +337,7 @@ static void store_enrolled(struct enroll_op *e)
 	relays_roster_changed(h, s->region);
 	relays_down_extended(h, stream, NULL);
 	rules_deliver(h, stream);
+	facts_send_due(h); /* they have waited for this box */
 }
 
 static void finish(struct enroll_op *e)
@@ -331,7 +345,7 @@ static void finish(struct enroll_op *e)
 	struct sqltext *all[] = { &e->region,    &e->node,        &e->roster,    &e->code_id,
 				  &e->hash,      &e->grant,       &e->cert,      &e->sign_key,
 				  &e->curve_key, &e->booked_head, &e->down_head, &e->down_seq,
-				  &e->rules,     &e->lowest };
+				  &e->rules,     &e->lowest,      &e->life };
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
 		sqltext_finish(all[i]);

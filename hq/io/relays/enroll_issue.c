@@ -142,7 +142,11 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 	struct issue *i = issue_create(h, region, reason, done, ctx);
 
 	i->name = dup_or_null(name);
-	if (store != NULL) {
+	if (store != NULL && store->is_next_box) {
+		i->store = dup_or_null(store->code);
+		add(i, "SELECT FROM trib.store WHERE code = $1 AND state = 'fenced'", 1, 1,
+		    (const char *const[]){ i->store });
+	} else if (store != NULL) {
 		i->store = dup_or_null(store->code);
 		i->entity = dup_or_null(store->entity);
 		i->time_zone = dup_or_null(store->time_zone);

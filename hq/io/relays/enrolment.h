@@ -9,7 +9,7 @@
 #include "common/io/enroll/enroll.h"
 #include "hq/io/hqd.h"
 
-#define ENROLL_CERTIFICATE_MAX 256 /* the most bytes of a store's certificate, signed */
+#define ENROLL_CERTIFICATE_MAX 320 /* the most bytes of a store's certificate, signed */
 #define ENROLL_CODE_LIFE_MS (24 * INT64_C(3600) * 1000)
 
 /* ---- requests (enroll.c) ---- */
@@ -28,6 +28,7 @@ void enroll_tell_place(struct hqd *h, const Trib__V1__Enroll *e,
 
 struct enroll_issue_store { /* NULL fields: as the store has them; for a new store, the default */
 	const char *code;
+	bool is_next_box; /* the store is fenced, and stays as it is */
 	const char *entity; /* "default" */
 	const char *time_zone; /* "Asia/Shanghai" */
 	int cutoff_min; /* -1: as it is, or 0 */

@@ -6,13 +6,15 @@
 #include "hq/io/streams.h"
 
 #define ROSTER_HEADER_BYTES 512 /* more than roster, signature and envelope take besides items */
+#define HOLDER_BYTES 5
 
-static int add_stream(Trib__V1__Roster *roster, struct arena *a, const struct hq_stream *s)
+static int add_stream(const struct hqd *h, Trib__V1__Roster *roster, struct arena *a,
+		      const struct hq_stream *s)
 {
 	const Trib__V1__Signed *certificate;
 	int r;
 
-	if (!s->is_active) {
+	if (ingest_stream_at(h->ingest, s->index)->life == LIFE_REVOKED) {
 		uint8_t *key = arena_memdup(a, s->curve_key, sizeof(s->curve_key));
 
 		if (key == NULL)
@@ -27,6 +29,8 @@ static int add_stream(Trib__V1__Roster *roster, struct arena *a, const struct hq
 			  s->code, s->incarnation);
 		return 0;
 	}
+	if (!s->is_active)
+		roster->fenced[roster->n_fenced++] = holder_of(s->node, s->incarnation);
 	roster->certificates[roster->n_certificates++] = (Trib__V1__Signed *)(uintptr_t)certificate;
 	return 0;
 }
@@ -39,8 +43,8 @@ bool roster_has_room(const struct hqd *h, int32_t region, size_t certificate_len
 		const struct hq_stream *s = h->streams[i];
 
 		if (s->region == region)
-			len += ROSTER_ITEM_HEADER_BYTES +
-			       (s->is_active ? s->certificate_len : sizeof(s->curve_key));
+			len += ROSTER_ITEM_HEADER_BYTES + s->certificate_len +
+			       (s->is_active ? 0 : HOLDER_BYTES);
 	}
 	return len <= ENVELOPE_MAX_BYTES;
 }
@@ -58,11 +62,12 @@ int roster_build(struct hqd *h, const struct hq_region *to, struct arena *a, Tri
 	roster.version = h->roster_version;
 	roster.certificates = arena_alloc(a, (n + 1) * sizeof(*roster.certificates));
 	roster.revoked = arena_alloc(a, (n + 1) * sizeof(*roster.revoked));
-	if (roster.certificates == NULL || roster.revoked == NULL)
+	roster.fenced = arena_alloc(a, (n + 1) * sizeof(*roster.fenced));
+	if (roster.certificates == NULL || roster.fenced == NULL || roster.revoked == NULL)
 		return ERR_FULL;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		int r = streams_is_served_by(h->streams[i], to) ?
-				add_stream(&roster, a, h->streams[i]) :
+				add_stream(h, &roster, a, h->streams[i]) :
 				0;
 
 		if (r < 0)

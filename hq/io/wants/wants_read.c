@@ -170,15 +170,13 @@ void hq_wants_read(const struct wants_effect *e)
 
 /* ---- receipts ---- */
 
-/* Find a receipt by the number of its entry, or by its order, which the books know only of receipts
- * that have moved. Each way has an index of its own. */
-#define LOCATE(is_it)                                                                         \
-	"SELECT s.store, r.incarnation, r.seq, coalesce(r.holder, s.store) FROM trib.store s" \
-	" LEFT JOIN trib.receipt r ON r.store = s.store AND " is_it                           \
-	" WHERE s.code = $1 AND s.store <> 0 LIMIT 1"
+/* Find a receipt by the number of its entry, or by its order. */
+#define LOCATE(name)                                                                    \
+	"SELECT s.store, r.* FROM trib.store s, trib.find_receipt(s.store, " name ") r" \
+	" WHERE s.code = $1 AND s.store <> 0"
 
-static const char by_number_sql[] = LOCATE("r.incarnation = $2::int4 AND r.seq = $3::int8");
-static const char by_order_sql[] = LOCATE("r.order_no = $2");
+static const char by_number_sql[] = LOCATE("$2::int4, $3::int8, NULL");
+static const char by_order_sql[] = LOCATE("NULL, NULL, $2");
 
 static void on_located(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -199,7 +197,7 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 	if (PQntuples(rows) == 1) {
 		int32_t holder = (int32_t)pg_int(rows, 0, 3);
 
-		s = holder > 0 && holder <= NODE_MAX ? h->by_node[holder] : NULL;
+		s = streams_of_holder(h, holder);
 		ev.located.incarnation = (uint32_t)pg_int(rows, 0, 1);
 		ev.located.seq = (uint64_t)pg_int(rows, 0, 2);
 		if (holder == 0)

@@ -16,9 +16,9 @@
 
 static const char receipt_sql[] =
 	"SELECT j.store, j.account, j.order_no, j.bytes, r.refunded, r.returned"
-	" FROM trib.store s JOIN trib.receipt r ON r.store = s.store"
-	" CROSS JOIN LATERAL trib.entry_at(r.store, r.incarnation, r.seq) j"
-	" WHERE s.code = $1 AND r.incarnation = $2::int4 AND r.seq = $3::int8 AND r.holder = 0";
+	" FROM trib.store s CROSS JOIN LATERAL trib.entry_at(s.store, $2::int4, $3::int8) j"
+	" LEFT JOIN trib.receipt r ON r.store = s.store AND r.incarnation = $2::int4 AND r.seq = $3::int8"
+	" WHERE s.code = $1 AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(s.store, $2::int4)))";
 
 enum {
 	STORE,

@@ -94,10 +94,11 @@ static void add_receipt(struct wants_rows *t, const struct wants_write *x)
 	body.receipt_incarnation = g->receipt->incarnation;
 	body.receipt_seq = g->receipt->seq;
 	own_entries_add(&t->own, &e);
-	add_int(t, RECEIPT_HOLDER, x->stream->node);
+	add_int(t, RECEIPT_HOLDER, holder_of(x->stream->node, x->stream->incarnation));
 	add_int(t, RECEIPT_STORE, x->receipt_node);
 	add_int(t, RECEIPT_INCARNATION, g->receipt->incarnation);
 	add_int(t, RECEIPT_SEQ, (int64_t)g->receipt->seq);
+	add_int(t, RECEIPT_REFUNDED, g->refunded);
 	t->n_receipts++;
 }
 
@@ -133,14 +134,19 @@ static void state_slices(const struct wants_rows *t, struct down_op *op)
 	down_op_statement(op, &s);
 }
 
+/* A receipt of a fenced life may have no row yet, and a late refund may have changed it since we read it. */
 static void state_receipts(const struct wants_rows *t, struct down_op *op)
 {
 	struct book_statement s = {
-		.sql = "UPDATE trib.receipt r SET holder = nullif(d.holder, r.store)"
-		       " FROM unnest($1::int4[], $2::int4[], $3::int4[], $4::int8[])"
-		       " AS d(holder, store, incarnation, seq) WHERE r.store = d.store"
-		       " AND r.incarnation = d.incarnation AND r.seq = d.seq AND r.holder = 0",
-		.n_params = 4,
+		.sql = "INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder,"
+		       " order_no) SELECT d.store, d.life, d.seq, j.amount, d.refunded,"
+		       " nullif(d.holder, trib.holder_of(d.store, d.life)), j.order_no"
+		       " FROM unnest($1::int4[], $2::int4[], $3::int4[], $4::int8[], $5::int8[])"
+		       " AS d(holder, store, life, seq, refunded), trib.entry_at(d.store, d.life, d.seq) j"
+		       " ON CONFLICT (store, incarnation, seq) DO UPDATE SET holder = excluded.holder,"
+		       " order_no = excluded.order_no WHERE r.refunded = excluded.refunded"
+		       " AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(r.store, r.incarnation)))",
+		.n_params = 5,
 		.want_rows = (int)t->n_receipts,
 	};
 

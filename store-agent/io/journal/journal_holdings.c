@@ -145,6 +145,16 @@ static int add_returned(struct journal *j, uint64_t booked_seq)
 	return is_any ? add_to_pool(j, &more) : 0;
 }
 
+/* Take over the points debt of earlier boxes. HQ tells all that ever passed, so none is added twice. */
+static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PASSED);
+
+	journal_bind_blob(st, 1, f->account.data, f->account.len);
+	journal_bind_int(st, 2, f->points_passed);
+	return journal_write(j, st);
+}
+
 int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *ret_known)
 {
 	sqlite3_stmt *st;
@@ -156,6 +166,8 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = make_account(j, f);
 		*ret_known = true;
 	}
+	if (r == 0 && f->points_passed > 0)
+		r = take_debt(j, f);
 	if (r == 0 && *ret_known && standing_learn(&j->account, f, j->store))
 		r = journal_put_standing(j, &j->account);
 	if (r < 0 || !*ret_known || !holdings_learn(&j->account, f, j->store))
@@ -345,6 +357,9 @@ int journal_settle(struct journal *j, const struct agent_append *x)
 		break;
 	case TRIB__V1__ENTRY__BODY_RECALL_REFUSED:
 		question = e->recall_refused->recall_seq;
+		break;
+	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+		question = e->down_seq; /* no message follows Ended */
 		break;
 	}
 	return r == 0 && question != 0 ? drop_question(j, question) : r;

@@ -90,6 +90,8 @@
 	X(MEMBER_BY_LAST4, "SELECT account FROM member m WHERE last4_index = ?1 " JOURNAL_RECENT)  \
 	X(OWNER_GET, "SELECT a.pin_verifier IS NOT NULL, m.sealed FROM account a "                 \
 		     "LEFT JOIN member m ON m.account = a.account WHERE a.account = ?1")           \
+	X(ACCOUNT_PASSED, "UPDATE account SET points_owed = points_owed + ?2 - points_passed, "    \
+			  "points_passed = ?2 WHERE account = ?1 AND points_passed < ?2")          \
 	X(ACCOUNT_OWED, "UPDATE account SET points_owed = ?2 WHERE account = ?1")                  \
 	X(ACCOUNT_FACTS, "UPDATE account SET type = ?2, tier = ?3, status = ?4, home_store = ?5, " \
 			 "facts_as_of_ms = ?6, elsewhere_principal = ?7, elsewhere_bonus = ?8, "   \

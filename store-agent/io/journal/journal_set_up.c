@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 6
+#define SCHEMA_VERSION 7
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -29,6 +29,9 @@ static const char schema_5_sql[] =
 	;
 static const char schema_6_sql[] =
 #include "schema_6.sql.h"
+	;
+static const char schema_7_sql[] =
+#include "schema_7.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -166,6 +169,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = fill_tables(j, version, err);
 	if (r == 0 && version < 6) /* it reads these tables */
 		r = exec(j, schema_6_sql, err);
+	if (r == 0 && version < 7)
+		r = exec(j, schema_7_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	return r == 0 ? exec(j, sql, err) : r;
 }

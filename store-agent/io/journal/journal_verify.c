@@ -70,11 +70,11 @@ static const struct {
 		   "SELECT * FROM (SELECT account, unit, lot, principal, bonus FROM slice "
 		   "EXCEPT SELECT account, unit, lot, principal, bonus FROM v_slice))" },
 	/* An account that HQ told of has no entry before a till uses it. */
-	{ "account",
-	  "SELECT hex(account) FROM (SELECT * FROM (SELECT account, owed FROM v_account "
-	  "EXCEPT SELECT account, points_owed FROM account) UNION "
-	  "SELECT * FROM (SELECT account, points_owed FROM account WHERE points_owed <> 0 "
-	  "EXCEPT SELECT account, owed FROM v_account))" },
+	{ "account", "SELECT hex(account) FROM (SELECT * FROM (SELECT account, owed FROM v_account "
+		     "EXCEPT SELECT account, points_owed - points_passed FROM account) UNION "
+		     "SELECT * FROM (SELECT account, points_owed - points_passed FROM account "
+		     "WHERE points_owed <> points_passed "
+		     "EXCEPT SELECT account, owed FROM v_account))" },
 	/* If a receipt was at other shops, the entries here don't tell all its refunds. */
 	{ "receipt",
 	  "SELECT 'seq ' || seq FROM (SELECT * FROM (SELECT seq, refunded FROM v_receipt "

@@ -70,6 +70,19 @@ Trib__V1__StoreSettings *store_read_settings(struct store *s)
 	return trib__v1__store_settings__unpack(NULL, len, packed);
 }
 
+static bool is_fenced(struct journal *j)
+{
+	Trib__V1__DownMessage *last;
+	struct position end;
+	bool is;
+
+	journal_down_end(j, &end);
+	last = journal_down_message(j, end.seq);
+	is = last != NULL && last->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+	trib__v1__down_message__free_unpacked(last, NULL);
+	return is;
+}
+
 void store_load_settings(struct store *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
@@ -84,6 +97,8 @@ void store_load_settings(struct store *s)
 		snprintf(s->unknown_zone, sizeof(s->unknown_zone), "%s", zone);
 	}
 	ev.settings.region = m != NULL ? m->region : 0;
+	ev.settings.is_fenced = is_fenced(s->journal);
+	s->holdings.has_questions |= ev.settings.is_fenced; /* the last entry waits for this */
 	ev.settings.cutoff_min = m != NULL ? m->cutoff_min : 0;
 	for (size_t i = 0; m != NULL && i < m->n_kinds; i++)
 		ev.settings.kinds |= m->kinds[i] < 64 ? UINT64_C(1) << m->kinds[i] : 0;

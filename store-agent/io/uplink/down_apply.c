@@ -134,7 +134,7 @@ static bool are_facts_sound(const Trib__V1__AccountFacts *f)
 {
 	if (f->account.len != ACCOUNT_ID_BYTES || !store_code_is_valid(f->home_store) ||
 	    f->as_of_ms <= 0 || !is_amount(f->principal) || !is_amount(f->bonus) ||
-	    !is_amount(f->points))
+	    !is_amount(f->points) || !is_amount(f->points_passed))
 		return false;
 	for (size_t i = 0; i < f->n_holders; i++) {
 		const Trib__V1__HolderFact *h = f->holders[i];
@@ -268,6 +268,10 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 		return apply_question(s, seq);
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
 		return apply_receipt(s, seq, m->receipt_grant);
+	case TRIB__V1__DOWN_MESSAGE__BODY_ENDED:
+		log_event(LOG_LEVEL_CRITICAL, "store_fenced", "seq=%llu", (unsigned long long)seq);
+		*ret_settings = true;
+		return apply_question(s, seq);
 	case TRIB__V1__DOWN_MESSAGE__BODY__NOT_SET:
 	case _TRIB__V1__DOWN_MESSAGE__BODY__CASE_IS_INT_SIZE:
 		break;

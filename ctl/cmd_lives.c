@@ -1,0 +1,85 @@
+/* The commands that end the life of a store's box: store lives, replace, release and close. */
+#include <stdio.h>
+
+#include "common/core/ids.h"
+#include "ctl/client.h"
+#include "ctl/commands.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+static int ask(const struct ctl *ctl, const struct args *args, json_t *body, json_t **ret)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/stores/%s/%s", client_segment(args->positions[0], code),
+		 args->command->verb);
+	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, ret);
+	return r == EXIT_OK ? output_print(ctl, *ret) : r;
+}
+
+int store_lives(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = ask(ctl, args, NULL, &answer);
+
+	json_decref(answer);
+	return r;
+}
+
+/* Make the call, and say what becomes of the old box's value. Takes body. */
+static int end_life(const struct ctl *ctl, const struct args *args, json_t *body)
+{
+	json_t *answer = NULL;
+	long long fen;
+	int r;
+
+	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
+	r = ask(ctl, args, body, &answer);
+	fen = json_integer_value(json_object_get(answer, "stranded"));
+	if (r != EXIT_OK || fen == 0 || ctl->format != FORMAT_TABLE)
+		;
+	else if (json_is_true(json_object_get(answer, "released")))
+		say(T("%lld.%02lld is being released. If the old box still sells, at most that much is spent twice.",
+		      "正在释放 %lld.%02lld 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
+		    fen / 100, fen % 100);
+	else
+		say(T("nobody can spend %lld.%02lld until the old box reports back. If it never will, run: tribctl "
+		      "store release %s. At most that much can then be spent twice.",
+		      "旧主机重新联网之前，有 %lld.%02lld 元无法使用。如果它不会再联网，请执行 tribctl store release %s，"
+		      "届时最多有这么多可能被重复消费。"),
+		    fen / 100, fen % 100, args->positions[0]);
+	json_decref(answer);
+	return r;
+}
+
+static json_t *flags(const struct args *args)
+{
+	return json_pack("{s:b, s:b}", "yes", args_value(args, "yes") != NULL, "release",
+			 args_value(args, "release") != NULL);
+}
+
+int store_replace(struct ctl *ctl, const struct args *args)
+{
+	return end_life(ctl, args, flags(args));
+}
+
+int store_close(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = flags(args);
+
+	if (args_value(args, "home") != NULL)
+		json_object_set_new(body, "home", json_string(args_value(args, "home")));
+	return end_life(ctl, args, body);
+}
+
+int store_release(struct ctl *ctl, const struct args *args)
+{
+	const char *text = args_value(args, "life");
+	int64_t life = 0;
+
+	if (text != NULL && args_int(args, "--life", text, 1, INCARNATION_MAX, &life) != EXIT_OK)
+		return EXIT_USAGE;
+	return end_life(ctl, args,
+			json_pack("{s:o*}", "incarnation", life != 0 ? json_integer(life) : NULL));
+}

@@ -1,0 +1,80 @@
+/* Has each late entry booked in a group of its own, by what the books hold then (G9); called by
+ * ingest.c and ingest_entry.c.
+ *
+ *   build meets it ──> no group ──ingest_lacking_late──> io reads ──ingest_set_late──> build */
+#include <assert.h>
+
+#include "hq/core/ingest_private.h"
+
+const char *life_name(enum life life)
+{
+	static const char *const names[] = { "active", "ending", "ended", "revoked" };
+
+	return names[life];
+}
+
+void ingest_set_life(struct ingest *g, uint32_t stream, enum life life)
+{
+	struct ingest_stream *s = &g->streams[stream];
+
+	assert(g->n_out == 0);
+	s->life = life;
+	if (life != LIFE_ACTIVE)
+		ingest_drop_covered(g, &(struct cursor_row){ .stream = stream,
+							     .n_covered = s->n_transits });
+}
+
+const Trib__V1__Entry *ingest_lacking_late(const struct ingest *g)
+{
+	return g->late.facts == NULL ? g->late.entry : NULL;
+}
+
+void ingest_set_late(struct ingest *g, const struct late_facts *facts)
+{
+	assert(ingest_lacking_late(g) != NULL && g->n_out == 0);
+	g->late.facts = facts;
+}
+
+const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e)
+{
+	if (of->life == LIFE_ENDED && e->seq > of->booked.seq)
+		return "follows the last entry of its life";
+	if (of->life == LIFE_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
+		return "ends a life that was not fenced";
+	return NULL;
+}
+
+bool ingest_has_late_facts(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e)
+{
+	if (g->now->group.n_rows > 0)
+		return false; /* the facts must include the entries before it */
+	if (g->late.facts != NULL && g->late.stream == c->stream && g->late.seq == e->seq)
+		return true;
+	g->late = (struct ingest_late){ .entry = e, .stream = c->stream, .seq = e->seq };
+	return false;
+}
+
+void ingest_judge_late(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry *e)
+{
+	struct ingest_group *out = &g->now->group;
+
+	c->is_ended = e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED;
+	out->late = e;
+	out->verdict = late_judge(e, g->late.facts, &g->now->arena);
+	assert(out->verdict != NULL); /* the group's arena has nothing but this entry */
+}
+
+void ingest_add_verdict(struct ingest *g, int64_t wall_ms)
+{
+	struct ingest_group *out = &g->now->group;
+	const char *why;
+	int r;
+
+	if (out->late == NULL || !out->late->has_account)
+		return; /* it posts nothing, and so lacks nothing */
+	ingest_add_own(g, out->verdict, wall_ms);
+	r = fold_entry(out->verdict, &g->fold, &why);
+	assert(r == 0); /* its amounts are at most those of an entry that was folded */
+	(void)r;
+	ingest_add_postings(out, out->verdict, &g->fold, out->verdict->business_day);
+}

@@ -1,0 +1,145 @@
+/* Follows what HQ decided about lives: fences, releases, late entries, closed stores. Called by
+ * refold.c and hq/io/check. */
+#include <string.h>
+
+#include "hq/core/refold_private.h"
+
+struct refold_debt *refold_debt_at(struct refold *r, int32_t holder, const uint8_t *account)
+{
+	struct owed_key key = owed_key_of(holder, account);
+
+	return growing_at(&r->debts, &key);
+}
+
+static const char *take_release(struct refold *r, const Trib__V1__Entry *e,
+				const struct refold_booking *booking)
+{
+	const Trib__V1__Released *b = e->released;
+	struct refold_stream *life = refold_stream_at(r, b->node, b->incarnation);
+	int32_t holder = holder_of(b->node, b->incarnation);
+
+	if (life->state == LIFE_ACTIVE)
+		return "releases the value of a life that was not fenced";
+	if (b->reason == NULL && life->released_no == 0)
+		life->released_no = booking->no;
+	for (size_t i = 0; i < e->n_effects; i++) {
+		struct holding_key key = holding_key_of(e, e->effects[i]);
+		struct refold_released *x;
+
+		key.node = holder;
+		x = growing_at(&r->released, &key);
+		x->principal += e->effects[i]->principal;
+		x->bonus += e->effects[i]->bonus;
+	}
+	if (b->points_owed != 0) {
+		refold_debt_at(r, holder, e->account.data)->owed -= b->points_owed;
+		refold_debt_at(r, b->heir, e->account.data)->owed += b->points_owed;
+	}
+	return NULL;
+}
+
+static const char *keep_verdict(struct refold *r, const Trib__V1__Entry *e)
+{
+	const Trib__V1__BookedLate *b = e->booked_late;
+	struct refold_place key = refold_place(b->node, b->incarnation, b->seq);
+	struct refold_verdict *v = growing_at(&r->verdicts, &key);
+
+	if (v->bytes != NULL)
+		return "books a late entry for the second time";
+	v->bytes = r->grower->alloc(trib__v1__entry__get_packed_size(e));
+	v->len = trib__v1__entry__pack(e, v->bytes);
+	return NULL;
+}
+
+const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
+			    const struct refold_booking *booking)
+{
+	struct refold_stream *life;
+
+	switch ((int)e->body_case) {
+	case TRIB__V1__ENTRY__BODY_FENCED:
+		life = refold_stream_at(r, e->fenced->node, e->fenced->incarnation);
+		life->state = LIFE_ENDING;
+		life->fenced_seq = e->fenced->seq;
+		return NULL;
+	case TRIB__V1__ENTRY__BODY_STORE_CLOSED:
+		if (refold_home(r, e->store_closed->heir) == e->store_closed->node)
+			return "makes a closed store its own heir";
+		refold_stream_at(r, e->store_closed->node, 1)->heir =
+			refold_home(r, e->store_closed->heir);
+		return NULL;
+	case TRIB__V1__ENTRY__BODY_RELEASED:
+		return take_release(r, e, booking);
+	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:
+		return keep_verdict(r, e);
+	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+		life = refold_stream_at(r, e->node, e->incarnation);
+		if (life->state == LIFE_ENDING)
+			life->state = LIFE_ENDED;
+		life->ended_no = booking->no;
+		return NULL;
+	}
+	return NULL;
+}
+
+int32_t refold_home(struct refold *r, int32_t store)
+{
+	while (refold_stream_at(r, store, 1)->heir != 0)
+		store = refold_stream_at(r, store, 1)->heir;
+	return store;
+}
+
+const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
+			const Trib__V1__BookedLate **ret)
+{
+	const Trib__V1__Entry *late = *e, *verdict;
+	const struct refold_stream *life = refold_stream_at(r, late->node, late->incarnation);
+	struct refold_place key = refold_place(late->node, late->incarnation, late->seq);
+	const struct refold_verdict *v = growing_find(&r->verdicts, &key);
+	struct arena a;
+
+	*ret = NULL;
+	if (v == NULL &&
+	    (life->state == LIFE_ACTIVE || late->seq <= life->fenced_seq || !late->has_account))
+		return NULL;
+	if (v == NULL) /* a repair has an entry of its own kind */
+		return growing_find(&r->quarantine, &key) != NULL ?
+			       NULL :
+			       "is late, but headquarters has no entry for it";
+	arena_init(&a, r->memory, sizeof(r->memory));
+	verdict = trib__v1__entry__unpack(&a.allocator, v->len, v->bytes);
+	*e = verdict != NULL ? late_net(late, verdict, &a) : NULL;
+	if (*e == NULL)
+		return "takes less than headquarters says that it lacked";
+	for (size_t i = 0; i < late->n_effects; i++) {
+		struct refold_lot_key lot = { lot_uncredit(late->effects[i]->lot),
+					      TRIB__V1__UNIT__UNIT_VALUE };
+		int64_t excess = late_excess(late, verdict, i);
+
+		if (excess > 0)
+			((struct refold_lot *)growing_at(&r->lots, &lot))->excess += excess;
+	}
+	*ret = verdict->booked_late;
+	return NULL;
+}
+
+void refold_end_lives(struct refold *r, int32_t store)
+{
+	Trib__V1__Entry all = TRIB__V1__ENTRY__INIT;
+
+	all.node = store;
+	all.down_seq = UINT64_MAX;
+	for (all.incarnation = 1; refold_stream_at(r, store, all.incarnation)->state != LIFE_ACTIVE;
+	     all.incarnation++)
+		refold_cover(r, &all, &(struct refold_booking){ 0 }); /* as the fence did */
+	for (size_t i = 0; all.incarnation > 1 && i < growing_n(&r->released); i++) {
+		const struct refold_released *x = growing_row(&r->released, i);
+		struct refold_holding *h;
+
+		if (holder_node(x->key.node) != store)
+			continue;
+		h = growing_at(&r->holdings, &x->key);
+		h->principal -= x->principal;
+		h->bonus -= x->bonus;
+	}
+}

@@ -1,0 +1,311 @@
+/* Admin API: shows a store's lives, replaces its box, closes it, and releases what is stranded. Called by
+ * api.c.
+ *
+ *   read the lives ──> fence ──> release, if it was asked for ──> a code for the next box ──> answer
+ *
+ * Each step can be repeated, so whoever got no answer just asks again. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/api/api.h"
+#include "hq/io/clock.h"
+#include "hq/io/lives/lives.h"
+#include "hq/io/relays/enrolment.h"
+#include "hq/io/streams.h"
+
+#define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */
+
+/* ---- the lives ---- */
+
+static const char lives_sql[] =
+	"WITH held AS (SELECT node, sum(principal + bonus) FILTER (WHERE unit = 1) AS value,"
+	" sum(principal) FILTER (WHERE unit = 2) AS points, count(DISTINCT account) AS accounts"
+	" FROM (SELECT node, account, unit, principal, bonus FROM trib.holding UNION ALL"
+	" SELECT trib.holder_of(store, incarnation), account, unit, principal, bonus FROM trib.transit) x"
+	" WHERE trib.store_of(node) = (SELECT store FROM trib.store WHERE code = $1)"
+	" AND principal + bonus > 0 GROUP BY node)"
+	" SELECT s.store, s.state, i.incarnation, i.state, " API_TIME(
+		"i.fenced_at") ", h.value, h.points, h.accounts"
+			       " FROM trib.store s LEFT JOIN trib.incarnation i USING (store)"
+			       " LEFT JOIN held h ON h.node = trib.holder_of(i.store, i.incarnation)"
+			       " WHERE s.code = $1 AND s.store > 0 ORDER BY i.incarnation";
+
+enum {
+	NODE,
+	STORE_STATE,
+	INCARNATION,
+	STATE,
+	FENCED_AT,
+	VALUE,
+	POINTS,
+	ACCOUNTS
+};
+
+static struct hq_stream *life_at(struct hqd *h, const PGresult *r, int row)
+{
+	return streams_find(h, (int32_t)pg_int(r, row, NODE),
+			    (uint32_t)pg_int(r, row, INCARNATION));
+}
+
+static json_t *life_json(struct hqd *h, const PGresult *r, int row)
+{
+	const struct hq_stream *s = life_at(h, r, row);
+
+	return json_pack("{s:s, s:i, s:s, s:I, s:o, s:o, s:I, s:I, s:I}", "store", s->code,
+			 "incarnation", (int)s->incarnation, "state", pg_text(r, row, STATE),
+			 "booked_seq", (json_int_t)s->up.durable.seq, "last_seen",
+			 api_time(s->last_seen_ms), "fenced_at", api_text(r, row, FENCED_AT),
+			 "held", (json_int_t)pg_int(r, row, VALUE), "points",
+			 (json_int_t)pg_int(r, row, POINTS), "accounts",
+			 (json_int_t)pg_int(r, row, ACCOUNTS));
+}
+
+/* False if the rows show no lives: the request is answered then. */
+static bool has_lives(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
+		      const char *message)
+{
+	if (err != 0)
+		api_reply_failed(req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
+	else if (life_at(h, rows, PQntuples(rows) - 1) == NULL)
+		api_reply_conflict(
+			req, "no_box",
+			"该门店还没有主机入网。生成入网码请用 tribctl store enroll，删除门店请用 tribctl store remove。",
+			"This store never had a box. Use tribctl store enroll for a code, or tribctl store remove.");
+	else
+		return true;
+	return false;
+}
+
+static void on_listed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (has_lives(c->h, c->req, err, rows, message))
+		api_reply_list(c, err, rows, message, life_json);
+	else
+		free(c);
+}
+
+void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_listed,
+		 api_call_create(h, req));
+}
+
+/* ---- their end ---- */
+
+enum verb {
+	REPLACE,
+	CLOSE,
+	RELEASE
+};
+
+struct ending {
+	struct hqd *h;
+	struct http_request *req;
+	enum verb verb;
+	struct json_body body; /* owns the texts */
+	struct fence fence;
+	const char *home; /* CLOSE; NULL: we choose one */
+	uint32_t incarnation; /* RELEASE; 0: all that are not active */
+	bool is_sure, releases;
+	json_t *answer; /* owned */
+};
+
+static void finish(struct ending *x)
+{
+	json_decref(x->answer);
+	body_finish(&x->body);
+	free(x);
+}
+
+static void refuse(struct ending *x, const char *code, const char *zh, const char *en)
+{
+	api_reply_conflict(x->req, code, zh, en);
+	finish(x);
+}
+
+static void answer(struct ending *x, int err, const char *message)
+{
+	if (err == ERR_STATE) {
+		refuse(x, "changed_meanwhile",
+		       "门店状态刚刚发生了变化，请用 tribctl store lives 查看后重试。",
+		       "The store has changed meanwhile. Look at tribctl store lives, and try again.");
+		return;
+	}
+	if (err != 0)
+		api_reply_failed(x->req, err, message);
+	else
+		api_reply(x->req, x->verb == REPLACE ? 201 : 200, json_incref(x->answer));
+	finish(x);
+}
+
+static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
+{
+	struct ending *x = ctx;
+	const struct hq_stream *s = x->fence.life;
+
+	if (err == 0)
+		json_object_update_new(x->answer,
+				       api_store_code(streams_find_region(x->h, s->region), s->code,
+						      code, expires_ms));
+	answer(x, err, message);
+}
+
+static void on_released(void *ctx, int err, const char *message)
+{
+	struct ending *x = ctx;
+	const struct enroll_issue_store store = { .code = x->fence.life->code,
+						  .is_next_box = true };
+
+	if (err == 0 && x->verb == REPLACE)
+		enroll_issue(x->h, x->fence.life->region, NULL, &store, x->fence.reason, on_issued,
+			     x);
+	else
+		answer(x, err, message);
+}
+
+static void on_fenced(void *ctx, int err, const char *message)
+{
+	struct ending *x = ctx;
+
+	if (err == 0 && x->releases)
+		lives_release(x->h, x->fence.life->node, x->incarnation, x->fence.reason,
+			      on_released, x);
+	else
+		on_released(x, err, message);
+}
+
+/* The store with that code; without one, the first other store of the region, or else of the chain. */
+static const struct hq_stream *find_heir(struct hqd *h, const struct hq_stream *of,
+					 const char *code)
+{
+	const struct hq_stream *best = NULL;
+
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+		int nearer =
+			best == NULL ? 1 : (s->region == of->region) - (best->region == of->region);
+
+		if (s->is_active && s->node != of->node &&
+		    (code == NULL || strcmp(s->code, code) == 0) &&
+		    (nearer > 0 || (nearer == 0 && strcmp(s->code, best->code) < 0)))
+			best = s;
+	}
+	return best;
+}
+
+/* Sum up the lives that are meant. Their value is the most that can be spent twice. NULL: there are none. */
+static json_t *sum_lives(const struct ending *x, const PGresult *r)
+{
+	json_int_t value = 0, points = 0, accounts = 0;
+	const struct hq_stream *last = NULL;
+
+	for (int i = 0; i < PQntuples(r); i++) {
+		const struct hq_stream *s = life_at(x->h, r, i);
+
+		if ((x->verb == RELEASE && s->is_active) ||
+		    (x->incarnation != 0 && x->incarnation != s->incarnation))
+			continue;
+		last = s;
+		value += pg_int(r, i, VALUE);
+		points += pg_int(r, i, POINTS);
+		accounts += pg_int(r, i, ACCOUNTS);
+	}
+	if (last == NULL)
+		return NULL;
+	return json_pack("{s:s, s:o, s:I, s:I, s:I, s:b, s:s*}", "store", last->code, "last_seen",
+			 api_time(last->last_seen_ms), "stranded", value, "points", points,
+			 "accounts", accounts, "released", x->releases, "home_store",
+			 x->fence.heir != NULL ? x->fence.heir->code : NULL);
+}
+
+static bool is_alive(const struct hq_stream *s)
+{
+	return s->is_active && (hq_wall_ms() - s->last_seen_ms < ALIVE_MS ||
+				(s->linked_ms != 0 && hq_mono_ms() - s->linked_ms < ALIVE_MS));
+}
+
+static void on_lives(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct ending *x = ctx;
+
+	if (!has_lives(x->h, x->req, err, rows, message)) {
+		finish(x);
+		return;
+	}
+	x->fence.life = life_at(x->h, rows, PQntuples(rows) - 1);
+	if (x->verb != RELEASE)
+		x->incarnation = x->fence.life->incarnation;
+	if (x->verb == CLOSE)
+		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
+	x->answer = sum_lives(x, rows);
+	if (x->answer == NULL)
+		refuse(x, "nothing_stranded",
+		       "没有这样一台已停用的主机，请用 tribctl store lives 查看。",
+		       "There is no such old box, so nothing is stranded. See tribctl store lives.");
+	else if (x->verb == RELEASE)
+		on_fenced(x, 0, NULL);
+	else if (strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)
+		refuse(x, "store_closed", "该门店已闭店。如重新开业，请用新的门店代码入网。",
+		       "This store is closed. If it opens again, enrol it with a new code.");
+	else if (x->verb == CLOSE && x->fence.heir == NULL)
+		refuse(x, "no_home", "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。",
+		       "The store's cards need a new home, which must be another store with a box.");
+	else if (is_alive(x->fence.life) && !x->is_sure)
+		refuse(x, "store_is_alive",
+		       "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要停用它，请加 --yes。",
+		       "This store's box was heard within the last minute. Check the code; if you do want to stop that box, add --yes.");
+	else
+		lives_fence(x->h, &x->fence, on_fenced, x);
+}
+
+static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
+		  enum verb verb)
+{
+	struct ending *x = malloc(sizeof(*x));
+	struct body_scope *top;
+	const char *text;
+	size_t len;
+
+	if (x == NULL)
+		abort();
+	*x = (struct ending){ .h = h, .req = req, .verb = verb, .releases = true };
+	text = http_body(req, &len);
+	body_init(&x->body, text, len);
+	top = &x->body.top;
+	x->fence.reason = api_body_reason(&x->body);
+	if (verb == RELEASE) {
+		x->incarnation = (uint32_t)body_int(top, "incarnation", BODY_OPTIONAL, 1,
+						    INCARNATION_MAX, 0);
+	} else {
+		x->is_sure = body_bool(top, "yes", BODY_OPTIONAL, false);
+		x->releases = body_bool(top, "release", BODY_OPTIONAL, false);
+	}
+	if (verb == CLOSE)
+		x->home = body_text(top, "home", BODY_OPTIONAL,
+				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
+	if (body_result(&x->body) == CODE_OK) {
+		db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_lives, x);
+		return;
+	}
+	api_reply_error(req, x->body.code, x->body.param, body_facts(&x->body));
+	finish(x);
+}
+
+void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, REPLACE);
+}
+
+void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, CLOSE);
+}
+
+void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, RELEASE);
+}

@@ -1,0 +1,78 @@
+/* Fills the parameters of the statements that late entries need. Called through book_sqls. */
+#include <stdio.h>
+#include <string.h>
+
+#include "hq/io/books/book_fill.h"
+
+bool book_fill_excess(const struct ingest_group *g, struct pg_params *p)
+{
+	size_t n = g->late != NULL ? g->late->n_effects : 0;
+	struct pg_buffer *accounts = pg_array(p, PG_UUID, n), *lots = pg_array(p, PG_INT8, n);
+	struct pg_buffer *fen = pg_array(p, PG_INT8, n);
+
+	for (size_t i = 0; i < n; i++) {
+		pg_field(accounts, g->late->account.data, ACCOUNT_ID_BYTES);
+		pg_field_i64(lots, g->late->effects[i]->lot);
+		pg_field_i64(fen, late_excess(g->late, g->verdict, i));
+	}
+	return n > 0;
+}
+
+static bool is_order(const Trib__V1__Entry *e)
+{
+	return e->order_no != NULL && entry_order_verb(e) != ORDER_NONE;
+}
+
+bool book_fill_late(const struct ingest_group *g, struct pg_params *p)
+{
+	const Trib__V1__Entry *e = g->late, *v = g->verdict;
+	int64_t value = 0, points = 0;
+
+	if (e == NULL)
+		return false;
+	for (size_t i = 0;
+	     i < v->n_effects && v->booked_late->missing == TRIB__V1__MISSING__MISSING_LOST; i++)
+		*(v->effects[i]->unit == TRIB__V1__UNIT__UNIT_POINTS ? &points : &value) +=
+			v->effects[i]->principal + v->effects[i]->bonus;
+	pg_value_i64(p, e->node);
+	pg_value_i64(p, e->incarnation);
+	pg_value_i64(p, (int64_t)e->seq);
+	pg_value_i64(p, entry_holder(e));
+	pg_value_i64(p, is_order(e));
+	pg_value_i64(p, value);
+	pg_value_i64(p, points);
+	pg_value_i64(p, v->booked_late->refunded_twice);
+	return true;
+}
+
+/* Only a later life can take an order again that a late entry has. */
+static bool may_be_double(const struct journal_row *row)
+{
+	return row->incarnation > 1 && row->entry != NULL && is_order(row->entry);
+}
+
+bool book_fill_later_orders(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *stores, *incarnations, *seqs, *kinds, *orders;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_rows && g->late == NULL; i++)
+		n += may_be_double(&g->rows[i]);
+	if (n == 0)
+		return false;
+	stores = pg_array(p, PG_INT4, n);
+	incarnations = pg_array(p, PG_INT4, n);
+	seqs = pg_array(p, PG_INT8, n);
+	kinds = pg_array(p, PG_INT2, n);
+	orders = pg_array(p, PG_TEXT, n);
+	for (const struct journal_row *row = g->rows; row < g->rows + g->n_rows; row++) {
+		if (!may_be_double(row))
+			continue;
+		pg_field_i32(stores, row->store);
+		pg_field_i32(incarnations, (int32_t)row->incarnation);
+		pg_field_i64(seqs, (int64_t)row->seq);
+		pg_field_i16(kinds, (int16_t)entry_kind(row->entry));
+		pg_field(orders, row->entry->order_no, strlen(row->entry->order_no));
+	}
+	return true;
+}

@@ -1,0 +1,34 @@
+/* Ends the lives of stores, and releases what they held. Each decision is an entry of HQ's journal.
+ *
+ *   active ──lives_fence──> ending ──its last entry is booked──> ended ──┐
+ *                             └──────── lives_release, by a person ──────┴──> the pool */
+#ifndef TRIB_HQ_LIVES_H
+#define TRIB_HQ_LIVES_H
+
+#include "hq/io/hqd.h"
+
+/* ---- fence.c ---- */
+
+struct fence {
+	struct hq_stream *life; /* the store's newest */
+	const struct hq_stream *heir; /* close the store too: its accounts' new home; or NULL */
+	const char *reason;
+};
+
+/* In one transaction: end the life at its booked position, unless it has ended before, tell its box, and
+ * close the store if it has an heir. Copies f, but borrows its texts until done(), which is called as
+ * book_op.done is. ERR_STATE: the store is closed or has a newer life, or the heir has no box. */
+void lives_fence(struct hqd *h, const struct fence *f,
+		 void (*done)(void *ctx, int err, const char *message), void *ctx);
+
+/* ---- release.c ---- */
+
+/* Note that a person releases what is stranded of a store's life, or with incarnation 0 of all its lives.
+ * Copies the reason. done() is called when that is committed; the value then follows in steps. */
+void lives_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
+		   void (*done)(void *ctx, int err, const char *message), void *ctx);
+
+/* Release what is due. Call it whenever the books were opened, or more may have become due. */
+void lives_release_due(struct hqd *h);
+
+#endif

@@ -1,0 +1,287 @@
+/* Moves what is stranded of a life into the pool, some hundred slices in a transaction, so that no till
+ * waits for long. Called by run.c and hq/io/api.
+ *
+ *   a life that is due ──query──> its next slices ──one op──> an entry `released` for each account
+ *                                      └── none: it is due no more
+ *
+ * The database says what is due, so a release goes on after a restart. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/fault.h"
+#include "common/io/log.h"
+#include "hq/io/down/own_entries.h"
+#include "hq/io/lives/lives.h"
+
+#define ROWS_AT_ONCE 256
+#define AGAIN_S 1.0
+#define FIRST_ACCOUNT "00000000-0000-0000-0000-000000000000"
+
+static struct {
+	struct hqd *h;
+	ev_timer timer;
+	bool is_running, is_wanted;
+	PGresult *life, *rows; /* copies; owned while they are released */
+	char from[sizeof(FIRST_ACCOUNT)]; /* the accounts before it are done */
+	struct position hq_end;
+} release; /* a process has one HQ */
+
+/* Points debt goes to the store's next life, which may not be enrolled yet, or to its heir. */
+static const char life_sql[] =
+	"SELECT trib.holder_of(i.store, i.incarnation), i.stranded_no, i.release_reason,"
+	" (SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::int4)"
+	" FROM trib.incarnation n WHERE n.store = coalesce(s.heir, s.store)"
+	" ORDER BY n.incarnation DESC LIMIT 1)"
+	" FROM trib.incarnation i JOIN trib.store s USING (store)"
+	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended' LIMIT 1";
+
+enum {
+	HOLDER,
+	STRANDED_NO,
+	REASON,
+	HEIR
+};
+
+/* Points debt has the lot 0. An account with entries in quarantine waits, since they may have spent
+ * what seems to be left. No effect is larger than AMOUNT_MAX; the next step takes the rest. */
+static const char rows_sql[] =
+	"SELECT account, lot, unit, least(principal, 1000000000000), least(bonus, 1000000000000)"
+	" FROM (SELECT account, lot, unit, principal, bonus, node FROM trib.holding UNION ALL"
+	" SELECT account, 0::int8, 0::int2, owed, 0::int8, node FROM trib.points_debt) x"
+	" WHERE node = $1::int4 AND account >= $2::uuid AND principal + bonus > 0"
+	" AND NOT EXISTS (SELECT FROM trib.quarantine q WHERE q.account = x.account AND NOT q.is_void"
+	" AND trib.holder_of(q.store, q.incarnation) = $1::int4) ORDER BY account LIMIT 256";
+_Static_assert(ROWS_AT_ONCE == 256 && ROWS_AT_ONCE <= JOURNAL_ROW_MAX, "as in the statement above");
+
+enum {
+	ACCOUNT,
+	LOT,
+	UNIT,
+	PRINCIPAL,
+	BONUS,
+	N_COLUMNS
+};
+
+static const char move_sql[] =
+	"SELECT trib.release($6::int4, $7::int4, account, lot, unit, p, b) FROM unnest($1::uuid[],"
+	" $2::int8[], $3::int2[], $4::int8[], $5::int8[]) AS d(account, lot, unit, p, b)";
+
+/* A person's release is over then. What late entries bring afterwards stays stranded, because their box
+ * may still spend it. */
+static const char done_sql[] =
+	"UPDATE trib.incarnation SET release_reason = NULL, is_stranded = stranded_no <> $2::int8"
+	" WHERE store = trib.store_of($1::int4) AND incarnation = ($1::int4 >> 20) + 1";
+
+/* Add the entry for the account whose rows begin at `row`. Returns the row behind them. */
+static int add_entry(struct own_entries *own, const PGresult *r, int row, struct sqltext *columns)
+{
+	static Trib__V1__SliceEffect effects[ROWS_AT_ONCE], *list[ROWS_AT_ONCE];
+	int32_t holder = (int32_t)pg_int(release.life, 0, HOLDER);
+	const char *account = pg_text(r, row, ACCOUNT);
+	Trib__V1__Released body = TRIB__V1__RELEASED__INIT;
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	uint8_t id[ACCOUNT_ID_BYTES];
+
+	if (pg_uuid(r, row, ACCOUNT, id) < 0)
+		abort(); /* the column is a uuid */
+	for (; row < PQntuples(r) && strcmp(pg_text(r, row, ACCOUNT), account) == 0; row++) {
+		Trib__V1__SliceEffect *s = &effects[e.n_effects];
+
+		sqltext_item_uuid(&columns[ACCOUNT], id);
+		for (int i = LOT; i < N_COLUMNS; i++)
+			sqltext_item_int(&columns[i], pg_int(r, row, i));
+		if (pg_int(r, row, LOT) == 0) {
+			body.has_points_owed = body.has_heir = 1;
+			body.points_owed = pg_int(r, row, PRINCIPAL);
+			body.heir = (int32_t)pg_int(release.life, 0, HEIR);
+			continue;
+		}
+		trib__v1__slice_effect__init(s);
+		s->lot = pg_int(r, row, LOT);
+		s->unit = (Trib__V1__Unit)pg_int(r, row, UNIT);
+		s->principal = pg_int(r, row, PRINCIPAL);
+		s->bonus = pg_int(r, row, BONUS);
+		s->has_bonus = s->bonus != 0;
+		list[e.n_effects++] = s;
+	}
+	body.node = holder_node(holder);
+	body.incarnation = holder_incarnation(holder);
+	body.reason = pg_null(release.life, 0, REASON) ? NULL : PQgetvalue(release.life, 0, REASON);
+	e.has_account = 1;
+	e.account = (ProtobufCBinaryData){ sizeof(id), id };
+	e.effects = list;
+	e.body_case = TRIB__V1__ENTRY__BODY_RELEASED;
+	e.released = &body;
+	own_entries_add(own, &e);
+	return row;
+}
+
+static int fill(void *ctx, struct down_op *op)
+{
+	struct book_statement move = { .sql = move_sql,
+				       .n_params = N_COLUMNS + 2,
+				       .want_rows = -1 };
+	struct sqltext columns[N_COLUMNS] = { 0 };
+	struct own_entries own;
+
+	(void)ctx;
+	own_entries_init(&own, release.h);
+	for (int row = 0; row < PQntuples(release.rows);)
+		row = add_entry(&own, release.rows, row, columns);
+	release.hq_end = own.at;
+	own_entries_state(&own, op);
+	own_entries_finish(&own);
+	for (int i = 0; i < N_COLUMNS; i++) {
+		sqltext_array_end(&columns[i]);
+		move.values[i] = columns[i].data;
+	}
+	move.values[N_COLUMNS] = pg_text(release.life, 0, HOLDER);
+	move.values[N_COLUMNS + 1] = pg_text(release.life, 0, HEIR);
+	down_op_statement(op, &move);
+	for (int i = 0; i < N_COLUMNS; i++)
+		sqltext_finish(&columns[i]);
+	if (PQntuples(release.rows) == 0)
+		down_op_numbers(op, done_sql, 2,
+				(const int64_t[]){ pg_int(release.life, 0, HOLDER),
+						   pg_int(release.life, 0, STRANDED_NO) });
+	return 0;
+}
+
+/* ---- rounds ---- */
+
+static void end_round(bool is_again, double seconds)
+{
+	PQclear(release.life);
+	release.life = NULL;
+	release.is_running = is_again || release.is_wanted;
+	if (!release.is_running)
+		return;
+	ev_timer_set(&release.timer, seconds, 0);
+	ev_timer_start(release.h->loop, &release.timer);
+}
+
+/* A copy of the rows; NULL if they were not read, and then the round has ended. */
+static PGresult *keep(int err, const PGresult *rows, const char *message)
+{
+	struct log_value v;
+
+	if (err == 0 && !release.h->is_stopping)
+		return pg_copy(rows);
+	if (err != 0)
+		log_event(LOG_LEVEL_WARNING, "release_unread", "why=%s", log_quote(&v, message));
+	end_round(true, AGAIN_S);
+	return NULL;
+}
+
+static void read_rows(void);
+
+static void on_written(void *ctx, int err, const char *message)
+{
+	int n = PQntuples(release.rows);
+
+	(void)ctx;
+	(void)message; /* logged by the op */
+	if (n > 0)
+		memcpy(release.from, pg_text(release.rows, n - 1, ACCOUNT), sizeof(release.from));
+	PQclear(release.rows);
+	if (err != 0 || n == 0) {
+		end_round(true, err != 0 ? AGAIN_S : 0.);
+		return;
+	}
+	FAULT_POINT("hq.after_release_step");
+	ingest_set_hq_journal(release.h->ingest, &release.hq_end);
+	facts_send_due(release.h);
+	release.h->up->pool_grew();
+	read_rows();
+}
+
+static void on_rows(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	release.rows = keep(err, rows, message);
+	if (release.rows != NULL)
+		down_append(release.h, fill, on_written, ctx);
+}
+
+static void read_rows(void)
+{
+	db_query(release.h->patient, rows_sql, 2,
+		 (const char *const[]){ pg_text(release.life, 0, HOLDER), release.from }, on_rows,
+		 NULL);
+}
+
+static void on_life(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	release.life = keep(err, rows, message);
+	memcpy(release.from, FIRST_ACCOUNT, sizeof(release.from));
+	if (release.life != NULL && PQntuples(release.life) == 0)
+		end_round(false, 0.);
+	else if (release.life != NULL)
+		read_rows();
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	release.is_wanted = false;
+	db_query(release.h->db, life_sql, 0, NULL, on_life, NULL);
+}
+
+void lives_release_due(struct hqd *h)
+{
+	if (release.h == NULL) {
+		release.h = h;
+		ev_init(&release.timer, on_timer);
+	}
+	release.is_wanted = true;
+	if (!release.is_running)
+		end_round(true, 0.);
+}
+
+/* ---- a person's decision ---- */
+
+struct decision {
+	struct book_op op;
+	struct hqd *h;
+	struct sqltext node, incarnation, reason;
+	void (*done)(void *ctx, int err, const char *message);
+	void *ctx;
+};
+
+static void on_decided(struct book_op *op, int err, const char *message)
+{
+	struct decision *d = op->ctx;
+
+	lives_release_due(d->h);
+	d->done(d->ctx, err, message);
+	sqltext_finish(&d->node);
+	sqltext_finish(&d->incarnation);
+	sqltext_finish(&d->reason);
+	free(d);
+}
+
+void lives_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
+		   void (*done)(void *ctx, int err, const char *message), void *ctx)
+{
+	struct decision *d = malloc(sizeof(*d));
+
+	if (d == NULL)
+		abort();
+	*d = (struct decision){ .op = { .done = on_decided, .ctx = d, .n_statements = 1 },
+				.h = h,
+				.done = done,
+				.ctx = ctx };
+	sqltext_addf(&d->node, "%d", node);
+	sqltext_addf(&d->incarnation, "%u", incarnation);
+	sqltext_add(&d->reason, reason);
+	d->op.statements[0] = (struct book_statement){
+		.sql = "UPDATE trib.incarnation SET release_reason = $3 WHERE store = $1::int4"
+		       " AND $2::int4 IN (0, incarnation) AND state <> 'active'",
+		.n_params = 3,
+		.values = { d->node.data, d->incarnation.data, d->reason.data },
+		.want_rows = -1,
+	};
+	book_submit(h->book, &d->op);
+}

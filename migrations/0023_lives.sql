@@ -1,0 +1,244 @@
+-- Value, points debt and receipts belong to a life of a store, not to the store. A life's *holder* is
+-- store + (incarnation - 1) * 2^20. All lives so far are first ones, so no row changes its holder.
+--
+--   active ──fenced──> ending ──its last entry is booked──> ended
+--                        └── what it holds is stranded, until that or a person releases it
+--
+-- Invariants
+--   B21 nothing is under way to a life that is not active, and the receipts that it held lie at headquarters
+--   B22 account.points_owed is the sum of the account's rows in points_debt
+--   B23 all rows of a lot and of its credit lot have the same excess; B3 and B10 allow so much more
+
+CREATE FUNCTION trib.holder_of(store integer, incarnation integer) RETURNS integer
+	LANGUAGE sql IMMUTABLE RETURN store + ((incarnation - 1) << 20);
+CREATE FUNCTION trib.store_of(holder integer) RETURNS integer
+	LANGUAGE sql IMMUTABLE RETURN holder & 1048575;
+-- The life that issued a lot. Its row has the lot's terms.
+CREATE FUNCTION trib.lot_holder(lot bigint) RETURNS integer LANGUAGE sql IMMUTABLE
+	RETURN trib.holder_of(((lot >> 42) & 1048575)::integer, ((lot >> 32) & 1023)::integer);
+
+-- A store that is fenced waits for its next box. heir: the home of a closed store's accounts.
+ALTER TABLE trib.store DROP CONSTRAINT store_state_check,
+	ADD CONSTRAINT store_state_check CHECK (state IN ('new', 'enrolled', 'fenced', 'closed')),
+	ADD heir integer REFERENCES trib.store;
+
+ALTER TABLE trib.incarnation DROP CONSTRAINT incarnation_state_check;
+UPDATE trib.incarnation SET state = 'revoked' WHERE state = 'closed';
+ALTER TABLE trib.incarnation
+	ADD CONSTRAINT incarnation_state_check CHECK (state IN ('active', 'ending', 'ended', 'revoked')),
+	ADD fenced_at timestamptz,
+	ADD is_stranded boolean NOT NULL DEFAULT false, -- it may hold something, though it is not active
+	ADD stranded_no bigint NOT NULL DEFAULT 0, -- rises whenever there may be more to release
+	ADD release_reason text;       -- a person has decided a release, which is not complete yet
+
+CREATE FUNCTION trib.is_active(holder integer) RETURNS boolean LANGUAGE sql STABLE
+	RETURN holder <> 0 AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = trib.store_of(holder)
+		AND i.incarnation = (holder >> 20) + 1 AND i.state = 'active');
+
+-- ---- value ----
+
+-- What was spent twice can also be refunded twice. So each loss lets its lot hold that much more.
+ALTER TABLE trib.holding ADD excess bigint, DROP CONSTRAINT holding_check,
+	ADD CONSTRAINT holding_check CHECK (unit = 2 OR (principal <= issued_principal + coalesce(excess, 0)
+		AND bonus <= issued_bonus + coalesce(excess, 0))) NOT VALID; -- the old rule was stricter
+
+CREATE FUNCTION trib.raise_lot(of uuid, raised bigint, fen bigint) RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.holding SET excess = coalesce(excess, 0) + fen
+	WHERE account = of AND lot IN (raised & ~(1::bigint << 62), raised | (1::bigint << 62))
+	$$;
+
+-- Add to a holder's slice. If it has no row yet, that gets the terms of the row of `like_holder`.
+CREATE FUNCTION trib.add_slice(holder integer, like_holder integer, of uuid, of_lot bigint, of_unit smallint,
+	p bigint, b bigint) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, issuer, expires, issued_at,
+		issued_principal, issued_bonus, principal_expires, excess)
+	SELECT holder, account, lot, unit, p, b, issuer, expires, issued_at, issued_principal, issued_bonus,
+		principal_expires, excess
+	FROM trib.holding WHERE node = like_holder AND account = of AND lot = of_lot AND unit = of_unit
+	ON CONFLICT (account, lot, node, unit) DO UPDATE SET principal = h.principal + p, bonus = h.bonus + b
+	$$;
+
+CREATE OR REPLACE VIEW book.holding WITH (security_barrier) AS
+	SELECT trib.party_name(h.node & 1048575) AS node, h.account, h.lot, trib.unit_name(h.unit) AS unit,
+		h.principal, h.bonus, trib.party_name(h.issuer) AS issuer, h.expires,
+		i.incarnation, coalesce(i.state <> 'active', false) AS stranded
+	FROM trib.holding h LEFT JOIN trib.incarnation i
+		ON h.node <> 0 AND i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
+	WHERE trib.sees_store(h.node & 1048575);
+SELECT trib.guard_view('holding');
+
+-- ---- points debt ----
+
+CREATE TABLE trib.points_debt (
+	account uuid NOT NULL,
+	node integer NOT NULL,         -- the holder that collects it
+	owed bigint NOT NULL CHECK (owed >= 0),
+	passed bigint NOT NULL DEFAULT 0, -- all that came from other lives; the box is told this sum
+	PRIMARY KEY (account, node)
+);
+INSERT INTO trib.points_debt SELECT e.of, e.store, greatest(sum((z.n >> 1) # -(z.n & 1)), 0)
+	FROM trib.account a JOIN trib.account_entry e ON e.of = a.account,
+		trib.number_of(trib.field_of(e.bytes, 16)) AS z(n) -- in zigzag form
+	WHERE a.points_owed > 0 AND z.n IS NOT NULL AND NOT EXISTS (SELECT FROM trib.quarantine q
+		WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq))
+	GROUP BY e.of, e.store;
+
+-- ---- fence and release ----
+
+-- End an active life at its booked position. What was under way to it is stranded with the rest, since nobody
+-- knows whether it has arrived.
+CREATE FUNCTION trib.fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	t trib.transit;
+BEGIN
+	UPDATE trib.incarnation SET state = 'ending', fenced_at = now(), is_stranded = true
+		WHERE store = node AND incarnation = life AND state = 'active' AND booked_seq = fence.seq;
+	PERFORM trib.expect('TB001', FOUND::integer, 1);
+	FOR t IN DELETE FROM trib.transit WHERE store = node AND incarnation = life RETURNING * LOOP
+		PERFORM trib.add_slice(trib.holder_of(node, life), 0, t.account, t.lot, t.unit, t.principal, t.bonus);
+	END LOOP;
+	UPDATE trib.store SET state = 'fenced' WHERE store = node;
+	UPDATE trib.chain SET roster_version = roster_version + 1;
+END
+$$;
+
+CREATE FUNCTION trib.close_store(node integer, home integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.store SET state = 'closed', heir = home WHERE store = node AND state = 'fenced';
+	PERFORM trib.expect('TB001', FOUND::integer, 1);
+	UPDATE trib.store SET heir = home WHERE heir = node;
+	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
+	WITH a AS (UPDATE trib.account SET home_store = home WHERE home_store = node RETURNING account)
+	INSERT INTO trib.facts_due SELECT home, account FROM a ON CONFLICT DO NOTHING;
+END
+$$;
+
+-- Move a stranded slice into the pool or, with lot 0, points debt to the holder `heir`. The tables' checks
+-- refuse it if a late entry has taken some of it meanwhile.
+CREATE FUNCTION trib.release(holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint,
+	b bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	told integer := (SELECT home_store FROM trib.account WHERE account = of);
+BEGIN
+	IF of_lot = 0 THEN
+		UPDATE trib.points_debt SET owed = owed - p WHERE account = of AND node = holder;
+		INSERT INTO trib.points_debt AS d VALUES (of, heir, p, p)
+			ON CONFLICT (account, node) DO UPDATE SET owed = d.owed + p, passed = d.passed + p;
+		told := trib.store_of(heir);
+	ELSE
+		WITH u AS (UPDATE trib.holding SET principal = principal - p, bonus = bonus - b
+			WHERE node = holder AND account = of AND lot = of_lot AND unit = of_unit RETURNING
+			least(CASE WHEN b > 0 THEN expires END, CASE WHEN p > 0 THEN principal_expires END) AS next)
+		INSERT INTO trib.pool_expiry SELECT next, of, of_lot FROM u WHERE of_unit = 1 AND next IS NOT NULL
+			ON CONFLICT DO NOTHING;
+		PERFORM trib.add_slice(0, holder, of, of_lot, of_unit, p, b);
+	END IF;
+	INSERT INTO trib.facts_due AS f VALUES (told, of) ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+END
+$$;
+
+-- ---- receipts ----
+
+-- receipt.holder is a holder now; null: the life that sold. A dead box hands no receipt over, so from now on
+-- each refund writes `returned`. For earlier ones we take it from the holder's last refund, or reversal of one.
+UPDATE trib.receipt r SET returned = (SELECT trib.field_of(x.body, CASE e.kind WHEN 37 THEN 11 ELSE 12 END)
+	FROM trib.entry_at(r.store, r.incarnation, r.seq) j JOIN trib.account_entry e ON e.of = j.account,
+	LATERAL (SELECT coalesce(trib.field_of(e.bytes, 37), trib.field_of(trib.field_of(e.bytes, 51), 3)) AS body) x
+	WHERE e.kind IN (37, 51) AND e.store = coalesce(r.holder, r.store)
+		AND trib.number_of(trib.field_of(x.body, 2)) = r.seq
+		AND coalesce(trib.number_of(trib.field_of(x.body, 3)), e.store) = r.store
+	ORDER BY e.seq DESC LIMIT 1)
+	WHERE r.returned IS NULL AND r.refunded > 0;
+
+-- Where a receipt lies that is named by its entry or else by its order: holder 0 is headquarters. If only the
+-- store's active box can tell which entry the order is, incarnation and seq are null. No row: there is none.
+CREATE FUNCTION trib.find_receipt(node integer, life integer, entry bigint, ordered text)
+	RETURNS TABLE (incarnation integer, seq bigint, holder integer) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	IF entry IS NULL THEN
+		SELECT r.incarnation, r.seq INTO life, entry FROM trib.receipt r
+			WHERE r.store = node AND r.order_no = ordered LIMIT 1;
+	END IF;
+	IF entry IS NULL AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = node AND i.state <> 'active') THEN
+		SELECT j.incarnation, j.first_seq + p - 1 INTO life, entry FROM (SELECT j.* FROM trib.journal j
+				WHERE j.store = node AND j.incarnation <= (SELECT max(i.incarnation) FROM trib.incarnation i
+					WHERE i.store = node AND i.state <> 'active')
+				ORDER BY j.incarnation DESC, j.first_seq DESC) j,
+			unnest(array_positions(j.order_no, ordered)) p WHERE j.kind[p] = 36 LIMIT 1;
+	END IF;
+	IF entry IS NULL THEN
+		RETURN QUERY SELECT NULL::integer, NULL::bigint, trib.holder_of(node, i.incarnation)
+			FROM trib.incarnation i WHERE i.store = node AND i.state = 'active';
+		RETURN;
+	END IF;
+	holder := coalesce((SELECT r.holder FROM trib.receipt r
+		WHERE (r.store, r.incarnation, r.seq) = (node, life, entry)), trib.holder_of(node, life));
+	IF trib.is_active(holder) OR holder = 0 THEN
+		RETURN QUERY SELECT life, entry, holder;
+	ELSE
+		RETURN QUERY SELECT life, entry, 0 FROM trib.entry_at(node, life, entry) e WHERE e.kind = 36
+			AND NOT EXISTS (SELECT FROM trib.quarantine q
+				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry));
+	END IF;
+END
+$$;
+
+-- ---- late entries ----
+
+-- The first day from `day` on that no other life of the store has sealed.
+CREATE FUNCTION trib.open_day(node integer, life integer, day date) RETURNS date LANGUAGE sql STABLE AS $$
+	WITH sealed AS (SELECT business_day AS d FROM trib.day_seal
+		WHERE store = node AND incarnation <> life AND business_day >= day)
+	SELECT min(d) FROM (SELECT day AS d UNION SELECT d + 1 FROM sealed EXCEPT SELECT d FROM sealed) x
+	$$;
+
+-- Orders of late entries. The next box did not know them, so it may have taken the same order again.
+CREATE TABLE trib.late_order (
+	store integer NOT NULL,
+	order_no text NOT NULL,
+	kind smallint NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (store, order_no, kind, incarnation, seq)
+);
+
+CREATE FUNCTION trib.txn_name(node integer, life integer, seq bigint) RETURNS text LANGUAGE sql STABLE
+	RETURN trib.party_name(node) || '-' || life || '-' || seq;
+
+-- A late entry is being booked, against what `holder` holds. `loss` is null if the chain loses nothing by it.
+CREATE FUNCTION trib.note_late(node integer, life integer, entry bigint, holder integer, is_order boolean,
+	loss jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	e trib.entry := (SELECT x FROM trib.entry_at(node, life, entry) x);
+	txn jsonb := jsonb_build_object('txn', trib.txn_name(node, life, entry), 'order_no', e.order_no);
+BEGIN
+	UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1,
+		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END
+		WHERE store = node AND incarnation = (holder >> 20) + 1;
+	IF loss IS NOT NULL THEN
+		INSERT INTO trib.exception (kind, store, account, evidence) VALUES (CASE WHEN loss ? 'refunded'
+			THEN 'refunded_twice' ELSE 'spent_twice' END, node, e.account, txn || loss);
+	END IF;
+	IF is_order THEN
+		INSERT INTO trib.late_order VALUES (node, e.order_no, e.kind, life, entry);
+		INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'double_order', node, e.account,
+			txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
+			FROM trib.account_entry o WHERE o.of = e.account AND o.store = node AND o.incarnation <> life
+			AND o.kind = e.kind AND o.order_no = e.order_no AND o.cancels IS NULL LIMIT 1;
+	END IF;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION trib.kind_name(kind smallint) RETURNS text LANGUAGE sql IMMUTABLE AS $$
+	SELECT CASE kind WHEN 32 THEN 'account_opened' WHEN 33 THEN 'card_linked'
+		WHEN 35 THEN 'top_up' WHEN 36 THEN 'sale' WHEN 37 THEN 'refund'
+		WHEN 38 THEN 'refund_top_up' WHEN 39 THEN 'points_redeemed' WHEN 41 THEN 'expired'
+		WHEN 42 THEN 'slices_returned' WHEN 43 THEN 'receipt_handed_over'
+		WHEN 44 THEN 'recall_refused'
+		WHEN 45 THEN 'order_cancelled' WHEN 47 THEN 'day_sealed' WHEN 50 THEN 'pin_event'
+		WHEN 51 THEN 'reversal' WHEN 52 THEN 'life_ended'
+		WHEN 100 THEN 'certificate_issued' WHEN 101 THEN 'quarantined'
+		WHEN 102 THEN 'rule_set_published' WHEN 103 THEN 'granted' WHEN 107 THEN 'tier_changed'
+		WHEN 109 THEN 'repaired' WHEN 110 THEN 'revived' WHEN 111 THEN 'fenced' WHEN 112 THEN 'released'
+		WHEN 113 THEN 'booked_late' WHEN 114 THEN 'store_closed' ELSE 'unknown' END
+	$$;

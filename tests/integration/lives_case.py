@@ -1,0 +1,111 @@
+"""What the tests of lost, copied and closed boxes share. Each test has a shop of its own in one chain,
+and ends with books that are proven and with exactly the exceptions that it expects."""
+
+import itertools
+import unittest
+
+from harness import Chain, http, wait_until
+
+REASON = ("--reason", "a test")
+
+
+class LivesCase(unittest.TestCase):
+    """self.box is the box of this test's shop, in region 1; self.other is a shop of region 2."""
+
+    numbers = itertools.count(1)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(Chain(stores=2, regions=2, online_wait_ms=5000))
+
+    def setUp(self):
+        self.code = f"9{next(self.numbers):03d}"
+        self.box = self.chain.add_store(self.code, 1)
+        self.other = self.chain.store("0201")
+
+    # The tills
+
+    def call(self, box, path, expect=201, headers=None, **body):
+        """POST as the box's till. `expect` is a status, or the code of an error."""
+        status, _, answer = http(f"{box['url']}/v1/{path}", "POST", box["token"], body, headers or {}, 30)
+        self.assertEqual(answer["error"]["code"] if "error" in answer else status, expect, answer)
+        return answer
+
+    def order(self, box, path, expect=201, order_no=None, **body):
+        order_no = order_no or f"o{next(self.numbers)}"
+        return self.call(box, path, expect, order_no=order_no, **body)
+
+    def card(self, box, paid):
+        """The number of a new card with so much on it."""
+        card = f"6000{next(self.numbers):06d}"
+        self.call(box, "cards", card_no=card)
+        self.top_up(box, card, paid)
+        return card
+
+    def top_up(self, box, card, paid, expect=201, **more):
+        return self.order(box, "top-ups", expect, card_no=card, paid=paid, tender="cash", **more)
+
+    def sell(self, box, card, amount, expect=201, **more):
+        return self.order(box, "sales", expect, card_no=card, amount=amount, **more)
+
+    def refund(self, box, sale, expect=201, **more):
+        return self.order(box, "refunds", expect, of={"txn": sale["txn"]}, **more)
+
+    # The boxes
+
+    def wait_for(self, box, stage="booked"):
+        """Wait until all entries of the box have come so far."""
+        def has_come():
+            health = self.chain.health(box)
+            return health and health["seq"][stage] >= health["seq"]["stored"]
+        wait_until(has_come, what=f"all of {box['name']} is {stage}, which")
+
+    def cut(self, box):
+        """Cut a box off, after all that it has so far is booked."""
+        self.wait_for(box)
+        self.chain.cut(box, "reset")
+        wait_until(lambda: not self.chain.is_online(box))
+
+    def replace(self, *options):
+        """Give this test's shop a new box, and return that."""
+        self.chain.replace(self.code, *options)
+        return self.chain.store(self.code)
+
+    def wait_lives(self, *expected):
+        """Wait until the shop's lives are these: (state, what it holds)."""
+        def lives():
+            return tuple((x["state"], x["held"]) for x in self.chain.tribctl("store", "lives", self.code))
+        try:
+            wait_until(lambda: lives() == expected)
+        except AssertionError:
+            self.chain.show_logs()
+            self.assertEqual(lives(), expected)
+
+    def release(self, *options):
+        return self.chain.tribctl("store", "release", self.code, *options, *REASON)
+
+    # The books
+
+    def of_card(self, card, what="principal + bonus + in_transit"):
+        return int(self.chain.sql(f"SELECT {what} FROM book.account_balance JOIN book.card"
+                                  f" USING (account) WHERE card_no = '{card}'")[0][0])
+
+    def exceptions(self):
+        """[(kind, evidence)] of this test's shop."""
+        return self.chain.sql(f"SELECT kind, evidence FROM book.exception WHERE store = '{self.code}'"
+                              " ORDER BY kind, id")
+
+    def prove(self, *exceptions, loss=0):
+        """The books are right, have just these exceptions of the shop, and it has cost so much."""
+        for box in (self.chain.store(self.code), self.other):
+            if self.chain.is_online(box):
+                self.wait_for(box)
+                self.assertTrue(self.chain.tribctl("journal", "verify", node=box)["ok"])
+        status, output = self.chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+        found = self.exceptions()
+        self.assertEqual([kind for kind, _ in found], sorted(exceptions), found)
+        self.assertEqual(self.chain.sql("SELECT * FROM book.exception WHERE store < '9'"), [])
+        self.assertEqual(self.chain.sql(
+            "SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance WHERE unit = 'money'"
+            f" AND ledger_account = 'chain_loss({self.code})'"), [[str(loss)]])
