@@ -98,6 +98,7 @@ static void start(struct box *b)
 	ev.rules.n = 1;
 	ev.rules.sets = &b->w->rules;
 	(void)box_step(b, &ev);
+	box_seek(b);
 	box_connect(b);
 	box_settle(b);
 }
@@ -121,8 +122,7 @@ void box_die(struct box *b)
 		if (b->requests[i].order != NULL)
 			order_lost(b->requests[i].order);
 	}
-	world_after(w, 0, hq_on_link_end, b, b->connection);
-	b->connection = 0;
+	b->line.connection = 0;
 	world_after(w, w->how.is_scene ? 100 : (uint64_t)dice_between(&w->dice, 1, DOWN_MS),
 		    switch_on, b, b->life);
 }
@@ -148,6 +148,9 @@ struct box *box_create(struct world *w, size_t store, uint32_t incarnation)
 	disk_init(&b->disk, &w->heap);
 	w->boxes[w->n_boxes++] = b;
 	b->stream = hq_enrol(w, b);
+	b->line.box = b;
+	b->line.station = hq_station_of(w->hq, b->stream);
+	snprintf(b->line.name, sizeof(b->line.name), "%s.%u", b->id.store, incarnation);
 	world_after(w, 0, switch_on, b, b->life);
 	return b;
 }

@@ -9,6 +9,7 @@
 #define TRIB_SIM_BOX_H
 
 #include "store-agent/core/agent.h"
+#include "store-agent/core/seek.h"
 #include "tests/sim/box_tables.h"
 #include "tests/sim/disk.h"
 #include "tests/sim/world.h"
@@ -61,11 +62,9 @@ struct box {
 	uint64_t seen_booked_seq;
 	uint64_t tick_ms; /* when the next tick is due; 0: none */
 
-	/* its link */
-	uint32_t connection; /* 0: none */
-	bool is_cut;
-	uint64_t cuts;
-	uint64_t last_ms[2]; /* when the latest message arrives: [0] from HQ, [1] to HQ */
+	struct seek seek;
+
+	struct line line; /* its station is on the disk too */
 };
 
 /* A new box for store number `store`, switched on. */
@@ -111,7 +110,10 @@ void box_send(struct box *b, struct message *m);
 void box_on_message(struct box *b, const struct message *m);
 void box_on_lost(struct box *b, uint32_t connection);
 
-/* box_on_lost() as an event. */
-void box_on_link_end(struct world *w, void *box, uint64_t connection);
+/* Whether the whole way between the box and HQ is open. Only for oracles. */
+bool box_is_served(const struct box *b);
+
+/* Begin to watch whether the relay serves the box, like place.c. */
+void box_seek(struct box *b);
 
 #endif

@@ -3,18 +3,16 @@
 #include <string.h>
 
 #include "tests/sim/box.h"
+#include "tests/sim/hq.h"
+#include "tests/sim/station.h"
 
 #define BATCH_MAX 40 /* entries */
-#define WINDOW_BYTES (UINT64_C(1) << 40)
 #define RETRY_MS 2000
 
 void box_send(struct box *b, struct message *m)
 {
-	if (b->connection == 0)
-		return;
-	m->is_up = true;
-	m->connection = b->connection;
-	net_send(b->w, b, m);
+	m->stream = b->stream;
+	net_send_up(b->w, &b->line, m);
 }
 
 void box_send_hello(struct box *b)
@@ -47,13 +45,13 @@ void box_connect(struct box *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
-	if (b->connection != 0)
+	if (b->line.connection != 0)
 		return;
-	if (b->is_cut) {
+	if (b->line.is_cut) {
 		connect_later(b);
 		return;
 	}
-	b->connection = ++b->w->net.connections;
+	b->line.connection = ++b->w->net.connections;
 	(void)box_step(b, &ev);
 	box_settle(b);
 }
@@ -62,9 +60,9 @@ void box_on_lost(struct box *b, uint32_t connection)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_LOST };
 
-	if (!b->is_on || b->connection != connection || connection == 0)
+	if (!b->is_on || b->line.connection != connection || connection == 0)
 		return;
-	b->connection = 0;
+	b->line.connection = 0;
 	b->has_send = false;
 	world_trouble(b->w);
 	connect_later(b);
@@ -72,10 +70,52 @@ void box_on_lost(struct box *b, uint32_t connection)
 	box_settle(b);
 }
 
-void box_on_link_end(struct world *w, void *box, uint64_t connection)
+bool box_is_served(const struct box *b)
 {
-	(void)w;
-	box_on_lost(box, (uint32_t)connection);
+	const struct station *s = b->line.station;
+	const struct hq *h = b->w->hq;
+
+	return b->is_on && !b->line.is_cut && agent_is_linked(b->agent, b->w->now_ms) && h->is_on &&
+	       s == hq_station_of(h, b->stream) && s == h->links[b->stream].home &&
+	       !s->line.is_cut && s->line.connection == h->relays[s->no].connection &&
+	       h->links[b->stream].down.is_open &&
+	       (b->is_replaced || hq_is_reachable(h, b->stream));
+}
+
+/* ---- another relay ---- */
+
+/* The question and HQ's answer take one step here. */
+static void ask_for_place(struct box *b)
+{
+	struct hq *h = b->w->hq;
+
+	if (b->line.is_cut || !h->is_on || h->links[b->stream].home == b->line.station)
+		return;
+	b->line.station = h->links[b->stream].home;
+	world_mark(b->w, b->is_replaced ? MARK_OLD_BOX_PLACED : MARK_PLACED);
+	seek_init(&b->seek, b->w->now_ms);
+	box_on_lost(b, b->line.connection);
+}
+
+static void look(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+	const struct seek_look l = { .now_ms = w->now_ms,
+				     .is_linked = agent_is_linked(b->agent, w->now_ms),
+				     .stored_seq = b->agent->durable.seq,
+				     .booked_seq = b->agent->booked_seq };
+
+	if (!b->is_on || b->life != n)
+		return;
+	world_after(w, SEEK_LOOK_MS, look, b, n);
+	if (seek_is_due(&b->seek, &l))
+		ask_for_place(b);
+}
+
+void box_seek(struct box *b)
+{
+	seek_init(&b->seek, b->w->now_ms);
+	world_after(b->w, SEEK_LOOK_MS, look, b, b->life);
 }
 
 /* ---- entries up ---- */
@@ -160,7 +200,7 @@ static void on_want_end(struct box *b, const struct message *m)
 
 	ev.ended.id = m->end.id;
 	ev.ended.verdict = m->end.verdict;
-	ev.ended.is_total_known = true;
+	ev.ended.is_total_known = m->end.verdict != AGENT_VERDICT_UNREACHED;
 	ev.ended.waited_ms = m->end.waited_ms;
 	if (m->end.facts != NULL && m->end.verdict == AGENT_VERDICT_HELD) {
 		ev.ended.holder = m->end.facts->holders[0]->store;
@@ -171,9 +211,9 @@ static void on_want_end(struct box *b, const struct message *m)
 	(void)box_step(b, &ev);
 }
 
-/* ---- what HQ says ---- */
+/* ---- what the relay says ---- */
 
-/* What HQ says of our journal, with our own head at that entry for comparison. */
+/* What HQ or the relay says of our journal, with our own head at that entry for comparison. */
 static struct agent_claim claim_of(struct box *b, const struct position *at)
 {
 	struct agent_claim c = { .present = true, .at = *at };
@@ -188,24 +228,25 @@ static void on_welcome(struct box *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WELCOME };
 
-	ev.welcome.booked = ev.welcome.relayed = claim_of(b, &m->own);
-	ev.welcome.window_bytes = WINDOW_BYTES;
+	ev.welcome.relayed = claim_of(b, &m->own);
+	if (m->peer.seq > 0)
+		ev.welcome.booked = claim_of(b, &m->peer);
+	ev.welcome.window_bytes = NET_WINDOW_BYTES;
 	ev.welcome.clock_ms = world_wall_ms(b->w);
 	ev.steady_ms = (uint64_t)world_wall_ms(b->w);
 	if (box_step(b, &ev) < 0) /* a second Welcome: give this connection up */
-		box_on_lost(b, b->connection);
+		box_on_lost(b, b->line.connection);
 }
 
-/* There is no relay in this model, so HQ's ack means both relayed and booked. */
 static void on_ack(struct box *b, const struct message *m)
 {
-	struct agent_event relayed = { .kind = AGENT_EV_ACK, .ack = { .seq = m->own.seq } };
-	struct agent_event booked = { .kind = AGENT_EV_ACK, .ack = { .is_booked = true } };
+	struct agent_event ev = { .kind = AGENT_EV_ACK, .ack = { .seq = m->own.seq } };
 
-	booked.ack.seq = m->own.seq;
-	booked.ack.booked = claim_of(b, &m->own);
-	if (box_step(b, &relayed) < 0 || box_step(b, &booked) < 0)
-		box_on_lost(b, b->connection);
+	ev.ack.is_booked = m->kind == MESSAGE_BOOKED;
+	if (ev.ack.is_booked)
+		ev.ack.booked = claim_of(b, &m->own);
+	if (box_step(b, &ev) < 0)
+		box_on_lost(b, b->line.connection);
 }
 
 static void on_batch(struct box *b, const struct message *m)
@@ -219,20 +260,21 @@ static void on_batch(struct box *b, const struct message *m)
 	r = box_step(b, &ev);
 	b->down = NULL;
 	if (r < 0)
-		box_on_lost(b, b->connection);
+		box_on_lost(b, b->line.connection);
 }
 
 void box_on_message(struct box *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_HEARD, .heard_clock_ms = world_wall_ms(b->w) };
 
-	if (!b->is_on || b->connection != m->connection)
+	if (!b->is_on || b->line.connection != m->connection)
 		return;
 	switch (m->kind) {
 	case MESSAGE_WELCOME:
 		on_welcome(b, m);
 		break;
 	case MESSAGE_ACK:
+	case MESSAGE_BOOKED:
 		on_ack(b, m);
 		break;
 	case MESSAGE_BATCH:
@@ -241,7 +283,7 @@ void box_on_message(struct box *b, const struct message *m)
 	case MESSAGE_PULL:
 		ev = (struct agent_event){ .kind = AGENT_EV_PULL, .pull_from = m->own.seq };
 		if (box_step(b, &ev) < 0)
-			box_on_lost(b, b->connection);
+			box_on_lost(b, b->line.connection);
 		break;
 	case MESSAGE_WANT_END:
 		on_want_end(b, m);
@@ -249,7 +291,10 @@ void box_on_message(struct box *b, const struct message *m)
 	case MESSAGE_HEARTBEAT:
 		(void)box_step(b, &ev);
 		break;
-	case MESSAGE_HELLO: /* these go up only */
+	case MESSAGE_HELLO: /* these are not for a box */
+	case MESSAGE_ROSTER:
+	case MESSAGE_PRESENT:
+	case MESSAGE_RESUME:
 	case MESSAGE_WANT:
 		break;
 	}

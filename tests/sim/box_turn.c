@@ -168,7 +168,7 @@ static void run(struct box *b, const struct agent_effect *e)
 	case AGENT_DO_RESTART_LINK:
 		world_say(b->w, "%s.%u begins its link anew: %s", b->id.store, b->id.incarnation,
 			  e->why);
-		world_after(b->w, 0, box_on_link_end, b, b->connection);
+		net_hang_up(b->w, &b->line, b->line.connection);
 		break;
 	case AGENT_DO_ALARM:
 		on_alarm(b, e);
@@ -267,18 +267,6 @@ static void on_tick(struct world *w, void *subject, uint64_t n)
 	box_settle(b);
 }
 
-static void arm_tick(struct box *b)
-{
-	uint64_t at = agent_deadline_ms(b->agent), now = b->w->now_ms;
-
-	if (at == AGENT_NEVER || (b->tick_ms != 0 && b->tick_ms <= at))
-		return;
-	if (at < now + 1)
-		at = now + 1;
-	b->tick_ms = at;
-	world_after(b->w, at - now, on_tick, b, at);
-}
-
 void box_settle(struct box *b)
 {
 	do {
@@ -287,5 +275,5 @@ void box_settle(struct box *b)
 		box_turn_end(b);
 		box_send_entries(b); /* this may end an order whose time is over */
 	} while (b->agent->n_pending > 0 || disk_has_writes(&b->disk));
-	arm_tick(b);
+	world_tick_at(b->w, agent_deadline_ms(b->agent), &b->tick_ms, on_tick, b);
 }

@@ -2,10 +2,11 @@
 
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
-#include "tests/sim/world.h"
+#include "tests/sim/station.h"
 
 #define CUT_MS 40000 /* at most: longer than either end of a link waits */
 #define LOST_MS 60000 /* at most, until a replaced box is found */
+#define AGAIN_MS 2000 /* until a person repeats a command that had no effect */
 #define MAX_DAYS 5 /* agents believe an unconfirmed clock for a week only */
 #define DAY_MS (UINT64_C(26) * 3600 * 1000)
 
@@ -20,6 +21,7 @@ void fault_begin(struct world *w)
 	w->faults.hq_deaths = deaths[dice_between(&w->dice, 0, 3)];
 	w->faults.cuts = dice_chance(&w->dice, 600) ? 30 : 0;
 	w->faults.fences = dice_chance(&w->dice, 300) ? 15 : 0;
+	w->faults.moves = dice_chance(&w->dice, 400) ? 8 : 0;
 	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
 }
 
@@ -57,6 +59,59 @@ void fault_point(struct world *w, struct box *b, enum mark m)
 	longjmp(w->power, 1);
 }
 
+/* ---- relays ---- */
+
+/* A relay commits far more often than a box, and takes a whole region with it. */
+void fault_station_point(struct station *s, enum mark m)
+{
+	if (!dice_chance(&s->w->dice, 100) || !fault_strikes(s->w, m))
+		return;
+	world_mark(s->w, m);
+	world_say(s->w, "%s: %s", s->line.name, mark_text(m));
+	station_die(s);
+	longjmp(s->w->power, 1);
+}
+
+/* Try until this machine, or a later one, is the region's relay. */
+static void enrol_relay(struct world *w, void *subject, uint64_t n)
+{
+	struct station *s = subject;
+
+	if (w->hq->t->relay_of[s->region]->no >= s->no)
+		return;
+	hq_command(w->hq, OP_NEW_RELAY, 0, s->no);
+	world_after(w, AGAIN_MS, enrol_relay, s, n);
+}
+
+void fault_replace_relay(struct world *w, size_t region)
+{
+	enrol_relay(w, station_create(w, region), 0);
+}
+
+/* A store leaves its relay, or all do. That is likelier while the relay is cut off, and its spool fills.
+ * The box may be lost at the same time: then the spool has the only copy. */
+static void draw_places(struct world *w, struct box *b)
+{
+	struct station *s = hq_station_of(w->hq, b->stream);
+
+	if (!s->line.is_cut && dice_chance(&w->dice, w->faults.cuts / 8 + w->faults.moves / 2))
+		net_cut(w, &s->line, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
+	if (!dice_chance(&w->dice, w->faults.moves * (s->line.is_cut ? 5 : 1)))
+		return;
+	if (w->faults.fences > 0 && dice_chance(&w->dice, 500))
+		fault_fence(w, b);
+	if (w->n_stations == WORLD_MAX_STATIONS || dice_chance(&w->dice, 600)) {
+		hq_command(w->hq, OP_MOVE, b->stream, (s->region + 1) % WORLD_REGIONS);
+		return;
+	}
+	if (dice_chance(&w->dice, 500)) {
+		world_mark(w, MARK_RELAY_DESTROYED);
+		s->is_destroyed = true;
+		station_die(s);
+	}
+	fault_replace_relay(w, s->region);
+}
+
 /* ---- replaced boxes ---- */
 
 static void come_back(struct world *w, void *subject, uint64_t n)
@@ -65,7 +120,7 @@ static void come_back(struct world *w, void *subject, uint64_t n)
 	(void)n;
 
 	world_say(w, "the old box of %s.%u is found", b->id.store, b->id.incarnation);
-	b->is_cut = false;
+	b->line.is_cut = false;
 }
 
 void fault_fence(struct world *w, struct box *b)
@@ -75,11 +130,11 @@ void fault_fence(struct world *w, struct box *b)
 	world_say(w, "%s.%u is replaced", b->id.store, b->id.incarnation);
 	world_mark(w, MARK_FENCED);
 	b->is_replaced = true;
-	b->is_cut = true;
-	b->cuts++; /* so that the end of an earlier cut does not link it */
+	b->line.is_cut = true;
+	b->line.cuts++; /* so that the end of an earlier cut does not link it */
 	hq_fence(w, b);
 	w->stores[b->store] = box_create(w, b->store, b->id.incarnation + 1);
-	if (!w->how.is_scene)
+	if (!w->how.is_scene && dice_chance(&w->dice, 700))
 		world_after(w, (uint64_t)dice_between(&w->dice, 0, LOST_MS), come_back, b, 0);
 }
 
@@ -104,10 +159,11 @@ void fault_draw(struct world *w)
 
 	if (b->is_on && dice_chance(&w->dice, w->faults.deaths))
 		die(w, b, MARK_DIED_IDLE);
-	if (!b->is_cut && dice_chance(&w->dice, w->faults.cuts))
-		net_cut(w, b, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
+	if (!b->line.is_cut && dice_chance(&w->dice, w->faults.cuts))
+		net_cut(w, &b->line, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
 	if (dice_chance(&w->dice, w->faults.fences))
 		fault_fence(w, b);
+	draw_places(w, w->stores[b->store]);
 	if (dice_chance(&w->dice, w->faults.idle))
 		pass_a_day(w);
 }

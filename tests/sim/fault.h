@@ -10,11 +10,12 @@
 
 struct world;
 struct box;
+struct station;
 
 struct faults {
 	unsigned deaths; /* permille, at each fault point that a box passes */
 	unsigned hq_deaths; /* the same for HQ */
-	unsigned cuts, fences, idle; /* permille, for each order of a till */
+	unsigned cuts, fences, moves, idle; /* permille, for each order of a till */
 	enum mark next; /* set by a scene: the point that strikes next; N_MARKS: none */
 };
 
@@ -25,6 +26,9 @@ void fault_begin(struct world *w);
  * this function does not return. */
 void fault_point(struct world *w, struct box *b, enum mark m);
 
+/* The same for a relay. */
+void fault_station_point(struct station *s, enum mark m);
+
 /* True if fault m happens now. The caller makes it happen. */
 bool fault_strikes(struct world *w, enum mark m);
 
@@ -33,5 +37,8 @@ void fault_draw(struct world *w);
 
 /* Give b's store a new box. The old box goes on alone until it is linked again. */
 void fault_fence(struct world *w, struct box *b);
+
+/* Give the region a new relay. */
+void fault_replace_relay(struct world *w, size_t region);
 
 #endif

@@ -6,9 +6,9 @@
 
 #include "tests/sim/box.h"
 #include "tests/sim/setup.h"
+#include "tests/sim/station.h"
 
 #define DOWN_MS 3000 /* at most, until a dead HQ starts again */
-#define DOWN_BATCH 20 /* messages */
 
 /* ---- a process's life ---- */
 
@@ -35,7 +35,7 @@ static void load_stream(struct hq *h, uint32_t i)
 	if (row->is_fenced)
 		ingest_set_life(h->ingest, i, LIFE_ENDING);
 	ingest_set_down(h->ingest, i, row->t->n_down);
-	h->links[i] = (struct hq_link){ 0 };
+	h->links[i] = (struct hq_link){ .home = hq_station_of(h, i) };
 	sync_in_init(&h->links[i].up, &booked);
 	sync_out_init(&h->links[i].down, row->t->n_down);
 }
@@ -75,6 +75,7 @@ static void start(struct hq *h)
 	for (uint32_t i = 0; i < h->t->n_streams; i++)
 		load_stream(h, i);
 	load_transits(h);
+	memset(h->relays, 0, sizeof(h->relays));
 	h->is_on = true;
 	h->life++;
 	h->is_writing = false;
@@ -94,7 +95,6 @@ void hq_load(struct hq *h)
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *row = &h->t->streams[i];
 		struct position booked = box_entry_at(row->t, row->t->n_entries);
-		struct message pull = { .kind = MESSAGE_PULL, .own.seq = booked.seq + 1 };
 
 		if (booked.seq < h->links[i].up.durable.seq ||
 		    row->t->n_down < h->links[i].down.end_seq)
@@ -106,11 +106,12 @@ void hq_load(struct hq *h)
 		ingest_set_booked(h->ingest, i, &booked);
 		ingest_set_down(h->ingest, i, row->t->n_down);
 		sync_out_extend(&h->links[i].down, row->t->n_down);
-		hq_send_ack(h, i); /* ack and pull are what a relay gets as a Resume */
-		hq_send(h, i, &pull);
+		for (size_t k = 0; k < h->w->n_stations; k++)
+			hq_resume(h, h->w->stations[k], i);
 		hq_send_down(h, i);
 	}
 	load_transits(h);
+	hq_follow_places(h);
 }
 
 static void switch_on(struct world *w, void *subject, uint64_t n)
@@ -128,8 +129,8 @@ void hq_die(struct world *w)
 
 	disk_roll_back(&h->disk);
 	h->is_on = false;
-	for (size_t i = 0; i < w->n_boxes; i++)
-		world_after(w, 0, box_on_link_end, w->boxes[i], w->boxes[i]->connection);
+	for (size_t i = 0; i < w->n_stations; i++)
+		net_hang_up(w, &w->stations[i]->line, w->stations[i]->line.connection);
 	world_after(w, w->how.is_scene ? 100 : (uint64_t)dice_between(&w->dice, 1, DOWN_MS),
 		    switch_on, h, h->life);
 }
@@ -143,6 +144,10 @@ void hq_create(struct world *w)
 	t->n_streams = t->n_transits = t->n_receipts = 0;
 	for (size_t i = 0; i < WORLD_MAX_ACCOUNTS; i++)
 		memset(&t->accounts[i], 0, offsetof(struct hq_account, lots));
+	for (size_t i = 0; i < WORLD_REGIONS; i++)
+		t->relay_of[i] = station_create(w, i);
+	for (size_t i = 0; i < WORLD_MAX_STORES; i++)
+		t->region_of[i] = i % WORLD_REGIONS;
 	h->w = w;
 	h->t = t;
 	disk_init(&h->disk, &w->heap);
@@ -158,78 +163,7 @@ uint32_t hq_enrol(struct world *w, struct box *b)
 	h->t->streams[i] =
 		(struct stream_row){ .box = b,
 				     .t = box_tables_create(w, b->id.node, b->id.incarnation) };
-	if (h->is_on)
-		load_stream(h, i);
+	load_stream(h, i);
+	hq_follow_places(h);
 	return i;
-}
-
-/* ---- links ---- */
-
-bool hq_is_reachable(const struct hq *h, uint32_t stream)
-{
-	const struct hq_link *l = &h->links[stream];
-
-	return !h->t->streams[stream].is_fenced && l->connection != 0 &&
-	       h->w->now_ms < l->heard_ms + HQ_REACH_MS;
-}
-
-void hq_send(struct hq *h, uint32_t stream, struct message *m)
-{
-	if (h->links[stream].connection == 0)
-		return;
-	m->is_up = false;
-	m->connection = h->links[stream].connection;
-	net_send(h->w, h->t->streams[stream].box, m);
-}
-
-void hq_send_ack(struct hq *h, uint32_t stream)
-{
-	struct message m = { .kind = MESSAGE_ACK, .own = h->links[stream].up.durable };
-
-	hq_send(h, stream, &m);
-}
-
-void hq_send_down(struct hq *h, uint32_t stream)
-{
-	struct hq_link *l = &h->links[stream];
-	const struct box_tables *t = h->t->streams[stream].t;
-	uint64_t first;
-
-	while (l->connection != 0 && (first = sync_out_next(&l->down)) != 0) {
-		struct message m = { .kind = MESSAGE_BATCH };
-		uint64_t n = l->down.end_seq - first + 1;
-		ProtobufCBinaryData *items;
-
-		n = n < DOWN_BATCH ? n : DOWN_BATCH;
-		items = heap_room(&h->w->heap, n * sizeof(*items));
-		for (uint64_t i = 0; i < n; i++) {
-			const struct down_row *row = &t->down[first + i];
-
-			items[i] =
-				(ProtobufCBinaryData){ row->len, (uint8_t *)(uintptr_t)row->bytes };
-		}
-		m.batch = (struct sync_batch){ .first_seq = first,
-					       .prev_head = t->down[first - 1].head,
-					       .n = n,
-					       .items = items,
-					       .signed_seq = first + n - 1,
-					       .signed_head = t->down[first + n - 1].head };
-		hq_send(h, stream, &m);
-		sync_out_sent(&l->down, m.batch.signed_seq);
-	}
-}
-
-void hq_on_lost(struct world *w, struct box *b, uint32_t connection)
-{
-	struct hq_link *l = &w->hq->links[b->stream];
-
-	if (!w->hq->is_on || l->connection != connection)
-		return;
-	l->connection = 0;
-	sync_out_close(&l->down);
-}
-
-void hq_on_link_end(struct world *w, void *box, uint64_t connection)
-{
-	hq_on_lost(w, box, (uint32_t)connection);
 }

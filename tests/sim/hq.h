@@ -20,8 +20,15 @@
 struct hq_link { /* what the process has in memory of a stream */
 	struct sync_in up;
 	struct sync_out down;
-	uint32_t connection; /* the one whose Hello has come; 0: none */
+	struct station *home; /* the relay that serves it */
 	uint64_t heard_ms;
+};
+
+struct hq_relay { /* and of a relay */
+	uint32_t connection; /* the one whose Hello has come; 0: none */
+	uint32_t roster, presented; /* on that connection; a bit for each stream */
+	uint64_t down_seq[WORLD_MAX_BOXES]; /* as presented */
+	uint64_t up_ms;
 };
 
 enum op_kind {
@@ -29,7 +36,9 @@ enum op_kind {
 	OP_RECALL,
 	OP_GRANT_RECEIPT,
 	OP_RECALL_RECEIPT,
-	OP_FACTS,
+	OP_FACTS, /* from here on, no want waits for it */
+	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
+	OP_NEW_RELAY,
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -40,6 +49,7 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	int64_t amount;
 	uint32_t ttl_ms;
 	size_t member; /* for OP_FACTS */
+	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the station */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
 	bool is_written;
@@ -57,6 +67,7 @@ struct hq {
 	struct ingest *ingest;
 	struct wants *wants;
 	struct hq_link links[WORLD_MAX_BOXES];
+	struct hq_relay relays[WORLD_MAX_STATIONS];
 	bool is_writing; /* a transaction is under way */
 	const struct ingest_group *group; /* the group that is being written, or NULL */
 	const struct ingest_group *ahead; /* built meanwhile; written next, before any op */
@@ -80,19 +91,32 @@ uint32_t hq_enrol(struct world *w, struct box *b);
  * to it. */
 void hq_fence(struct world *w, struct box *b);
 
-void hq_on_message(struct world *w, struct box *b, const struct message *m);
-void hq_on_lost(struct world *w, struct box *b, uint32_t connection);
-
-/* hq_on_lost() as an event. */
-void hq_on_link_end(struct world *w, void *box, uint64_t connection);
+/* hq_link.c */
+void hq_on_message(struct world *w, struct station *s, const struct message *m);
 
 /* hq.c */
 void hq_die(struct world *w);
 void hq_load(struct hq *h); /* read the state in memory again from the database */
+
+/* hq_send.c */
 bool hq_is_reachable(const struct hq *h, uint32_t stream);
-void hq_send(struct hq *h, uint32_t stream, struct message *m);
+void hq_send_to(struct hq *h, struct station *s, const struct message *m);
+void hq_send(struct hq *h, uint32_t stream, struct message *m); /* to the stream's own relay */
+void hq_send_all(struct hq *h, uint32_t stream,
+		 struct message *m); /* to all that have presented it */
 void hq_send_down(struct hq *h, uint32_t stream);
 void hq_send_ack(struct hq *h, uint32_t stream);
+void hq_resume(struct hq *h, struct station *s, uint32_t stream); /* if s has presented it */
+
+/* The stream's relay by the database. */
+struct station *hq_station_of(const struct hq *h, uint32_t stream);
+
+/* Let each stream use the relay that the database names, and send the rosters that have changed. */
+void hq_follow_places(struct hq *h);
+
+/* hq_decide.c: a person gives a command, which is lost if HQ is off; its transaction. */
+void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to);
+bool hq_write_decision(struct hq *h, struct hq_op *op);
 
 /* hq_write.c: the writing connection. */
 void hq_submit(struct hq *h, struct hq_op *op);

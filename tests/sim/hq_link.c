@@ -1,27 +1,29 @@
-/* Receives what stores send to HQ, like relays.c and relays_batch.c, but without a relay between.
- * Called by net.c. */
+/* Receives what relays send to HQ, like relays.c and relays_batch.c. Called by net.c. */
 #include <string.h>
 
-#include "tests/sim/box.h"
 #include "tests/sim/hq.h"
+#include "tests/sim/station.h"
 
-static void on_hello(struct hq *h, uint32_t stream, const struct message *m)
+static void on_hello(struct hq *h, struct station *s, const struct message *m)
 {
-	struct hq_link *l = &h->links[stream];
-	struct message welcome = { .kind = MESSAGE_WELCOME, .own = l->up.durable };
+	h->relays[s->no] = (struct hq_relay){ .connection = m->connection,
+					      .roster = UINT32_MAX,
+					      .up_ms = h->w->now_ms };
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (h->links[i].home == s)
+			sync_out_close(&h->links[i].down);
+	}
+	hq_send_to(h, s, &(struct message){ .kind = MESSAGE_WELCOME });
+	hq_follow_places(h);
+}
 
-	if (m->connection < l->connection)
-		return;
-	l->connection = m->connection;
-	sync_out_close(&l->down);
-	if (sync_out_open(&l->down, m->peer.seq) < 0)
-		world_fail(h->w, "%s.%u has down messages that HQ does not have: %llu of %llu",
-			   h->t->streams[stream].box->id.store,
-			   h->t->streams[stream].box->id.incarnation,
-			   (unsigned long long)m->peer.seq, (unsigned long long)l->down.end_seq);
-	wants_forgive(h->wants, stream);
-	hq_send(h, stream, &welcome);
-	hq_send_down(h, stream);
+static void on_present(struct hq *h, struct station *s, const struct message *m)
+{
+	h->relays[s->no].presented |= 1u << m->stream;
+	h->relays[s->no].down_seq[m->stream] = m->peer.seq;
+	if (h->links[m->stream].home == s)
+		sync_out_close(&h->links[m->stream].down);
+	hq_resume(h, s, m->stream);
 }
 
 /* We need not copy the batch's items: they live as long as the chain. */
@@ -45,7 +47,7 @@ static const uint8_t *own_head(const struct hq *h, uint32_t stream, uint64_t seq
 	return seq <= t->n_entries ? t->entries[seq].head : NULL;
 }
 
-static void on_batch(struct hq *h, uint32_t stream, const struct sync_batch *sent)
+static void on_batch(struct hq *h, uint32_t stream, bool is_home, const struct sync_batch *sent)
 {
 	struct sync_batch batch = *sent;
 	const struct sync_batch *b = &batch;
@@ -63,6 +65,8 @@ static void on_batch(struct hq *h, uint32_t stream, const struct sync_batch *sen
 			world_mark(h->w, MARK_UP_DUPLICATE);
 		if (h->t->streams[stream].is_fenced)
 			world_mark(h->w, MARK_LATE_ENTRY);
+		if (!is_home)
+			world_mark(h->w, MARK_OLD_SPOOL);
 		ingest_push(h->ingest, take_batch(h, stream, b, j.skip));
 		hq_kick(h);
 		break;
@@ -73,7 +77,7 @@ static void on_batch(struct hq *h, uint32_t stream, const struct sync_batch *sen
 	case SYNC_GAP:
 		world_mark(h->w, MARK_UP_GAP);
 		pull.own.seq = j.pull_from;
-		hq_send(h, stream, &pull);
+		hq_send_all(h, stream, &pull);
 		break;
 	case SYNC_COMPARE:
 	case SYNC_FORK:
@@ -106,41 +110,42 @@ static void on_want(struct hq *h, uint32_t stream, const struct wants_asked *ask
 	hq_want(h, &ev);
 }
 
-void hq_on_message(struct world *w, struct box *b, const struct message *m)
+/* What only the stream's own relay may say. */
+static void on_home_message(struct hq *h, const struct message *m)
+{
+	struct hq_link *l = &h->links[m->stream];
+
+	if (m->kind == MESSAGE_ACK)
+		(void)sync_out_ack(&l->down, m->own.seq);
+	if (m->kind == MESSAGE_PULL && sync_out_pull(&l->down, m->own.seq))
+		hq_send_down(h, m->stream);
+	if (m->kind == MESSAGE_WANT)
+		on_want(h, m->stream, &m->want);
+}
+
+void hq_on_message(struct world *w, struct station *s, const struct message *m)
 {
 	struct hq *h = w->hq;
-	struct hq_link *l = &h->links[b->stream];
-	struct message beat = { .kind = MESSAGE_HEARTBEAT };
+	uint32_t newest = h->relays[s->no].connection;
+	bool is_home = h->links[m->stream].home == s;
 
-	if (!h->is_on || (m->kind != MESSAGE_HELLO && m->connection != l->connection)) {
-		/* HQ is off, or the message came before its connection's Hello, or on an old
-		 * connection: end that connection. */
-		world_after(w, 0, box_on_link_end, b, m->connection);
+	if (!h->is_on ||
+	    (m->kind == MESSAGE_HELLO ? m->connection < newest : m->connection != newest)) {
+		net_hang_up(w, &s->line, m->connection);
 		return;
 	}
-	if (m->kind == MESSAGE_HELLO)
-		on_hello(h, b->stream, m);
-	l->heard_ms = w->now_ms;
-	switch (m->kind) {
-	case MESSAGE_BATCH:
-		on_batch(h, b->stream, &m->batch);
-		break;
-	case MESSAGE_ACK:
-		(void)sync_out_ack(&l->down, m->own.seq);
-		break;
-	case MESSAGE_PULL:
-		if (sync_out_pull(&l->down, m->own.seq))
-			hq_send_down(h, b->stream);
-		break;
-	case MESSAGE_WANT:
-		on_want(h, b->stream, &m->want);
-		break;
-	case MESSAGE_HEARTBEAT:
-		hq_send(h, b->stream, &beat);
-		break;
-	case MESSAGE_HELLO:
-	case MESSAGE_WELCOME: /* these go down only */
-	case MESSAGE_WANT_END:
-		break;
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if ((m->streams >> i & 1) != 0 && h->links[i].home == s)
+			h->links[i].heard_ms = w->now_ms;
 	}
+	if (m->kind == MESSAGE_HELLO)
+		on_hello(h, s, m);
+	else if (m->kind == MESSAGE_PRESENT)
+		on_present(h, s, m);
+	else if (m->kind == MESSAGE_HEARTBEAT)
+		hq_send_to(h, s, m);
+	else if (m->kind == MESSAGE_BATCH && (is_home || !world_has_plant(w, PLANT_SPOOL_REFUSED)))
+		on_batch(h, m->stream, is_home, &m->batch);
+	else if (is_home)
+		on_home_message(h, m);
 }

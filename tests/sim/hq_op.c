@@ -266,9 +266,11 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 
 bool hq_write_op(struct hq *h, struct hq_op *op)
 {
+	if (op->kind > OP_FACTS)
+		return hq_write_decision(h, op);
 	if (h->t->streams[op->stream].is_fenced)
 		return false; /* its down log is closed */
-	switch (op->kind) {
+	switch ((int)op->kind) {
 	case OP_GRANT:
 		return write_grant(h, op);
 	case OP_RECALL:

@@ -68,6 +68,8 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 
 struct hq_tables {
 	struct position journal; /* HQ's own */
+	size_t region_of[WORLD_MAX_STORES];
+	struct station *relay_of[WORLD_REGIONS];
 	size_t n_streams, n_transits, n_receipts;
 	struct stream_row streams[WORLD_MAX_BOXES];
 	struct hq_account accounts[WORLD_MAX_ACCOUNTS];

@@ -31,7 +31,7 @@ void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done)
 				  .want = op->want,
 				  .down_seq = op->down_seq };
 
-	if (op->kind == OP_FACTS)
+	if (op->kind >= OP_FACTS)
 		return;
 	for (size_t i = 0; i < HQ_EARLY_WANTS && op->kind == OP_GRANT && is_done; i++) {
 		if (h->early_wants[i] == op->asked.id)
@@ -136,15 +136,10 @@ static void on_tick(struct world *w, void *subject, uint64_t n)
 void hq_want(struct hq *h, struct wants_event *ev)
 {
 	struct wants_effects effects;
-	uint64_t at, now = h->w->now_ms;
 
-	ev->now_ms = now;
+	ev->now_ms = h->w->now_ms;
 	wants_step(h->wants, ev, &effects);
 	for (size_t i = 0; i < effects.n; i++)
 		run(h, &effects.list[i]);
-	at = wants_deadline_ms(h->wants);
-	if (at == UINT64_MAX || (h->tick_ms != 0 && h->tick_ms <= at))
-		return;
-	h->tick_ms = at > now ? at : now + 1;
-	world_after(h->w, h->tick_ms - now, on_tick, h, h->tick_ms);
+	world_tick_at(h->w, wants_deadline_ms(h->wants), &h->tick_ms, on_tick, h);
 }

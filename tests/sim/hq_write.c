@@ -42,7 +42,7 @@ static void on_op_done(struct hq *h)
 	const struct hq_op *op = h->op;
 
 	h->op = NULL;
-	if (op->is_written) {
+	if (op->is_written && op->down_seq != 0) {
 		for (size_t i = 0; i < h->t->n_transits; i++) {
 			const struct transit_row *row = &h->t->transits[i];
 
@@ -55,6 +55,8 @@ static void on_op_done(struct hq *h)
 		sync_out_extend(&h->links[op->stream].down, op->down_seq);
 		hq_send_down(h, op->stream);
 	}
+	if (op->kind > OP_FACTS)
+		hq_follow_places(h);
 	hq_wants_on_op(h, op, op->is_written);
 }
 
@@ -160,9 +162,10 @@ static void submit_facts(struct hq *h)
 static void ack_early(struct hq *h)
 {
 	for (size_t i = 0; i < h->group->n_cursors; i++) {
-		struct message m = { .kind = MESSAGE_ACK, .own = h->group->cursors[i].to };
+		struct message m = { .kind = MESSAGE_BOOKED, .own = h->group->cursors[i].to };
 
-		hq_send(h, h->group->cursors[i].stream, &m);
+		if (h->group->cursors[i].stream != UINT32_MAX)
+			hq_send_all(h, h->group->cursors[i].stream, &m);
 	}
 }
 
@@ -196,7 +199,8 @@ void hq_kick(struct hq *h)
 		if (h->ops == NULL)
 			h->ops_tail = &h->ops;
 		commit_later(h);
-		if (world_has_plant(h->w, PLANT_GRANT_UNWRITTEN) && hq_write_op(h, h->op)) {
+		if (world_has_plant(h->w, PLANT_GRANT_UNWRITTEN) && h->op->kind == OP_GRANT &&
+		    hq_write_op(h, h->op)) {
 			h->op->is_written = true;
 			sync_out_extend(&h->links[h->op->stream].down, h->op->down_seq);
 			hq_send_down(h, h->op->stream);

@@ -13,7 +13,10 @@
 	X(MESSAGE_DOUBLED, "a message came twice")                                             \
 	X(MESSAGE_OVERTAKEN, "a message overtook an earlier one")                              \
 	X(STORE_CUT, "a store was cut off")                                                    \
-	X(STORE_HEALED, "a cut store came back")                                               \
+	X(RELAY_CUT, "a relay was cut off")                                                    \
+	X(HEALED, "a line that was cut came back")                                             \
+	X(RELAY_DIED_BEFORE, "a relay died before a commit")                                   \
+	X(RELAY_DIED_AFTER, "a relay died after a commit, before its acks")                    \
 	X(DIED_BEFORE_COMMIT, "a box died before its turn's commit")                           \
 	X(DIED_AFTER_COMMIT, "a box died after its turn's commit, before the answers")         \
 	X(DIED_BEFORE_DOWN, "a box died before a down message was committed")                  \
@@ -34,6 +37,14 @@
 	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")               \
 	X(LATE_ENTRY, "a replaced box brought late entries")                                   \
 	X(LATE_COVER, "a late entry had applied a grant that was stranded")                    \
+	X(MOVED, "a store was moved to another region")                                        \
+	X(RELAY_REPLACED, "a relay was replaced")                                              \
+	X(RELAY_DESTROYED, "a relay was destroyed with its spool")                             \
+	X(PLACED, "a box found its new relay")                                                 \
+	X(OLD_BOX_PLACED, "a replaced box found its new relay")                                \
+	X(OLD_SPOOL, "HQ took entries from a relay that does not serve their store")           \
+	X(SPOOL_BEGUN, "an empty spool began where the books end")                             \
+	X(RELAY_ANSWERED, "a relay without HQ ended a want")                                   \
 	/* links */                                                                            \
 	X(BUILT_AHEAD, "HQ built a group while it wrote another one")                          \
 	X(UP_DUPLICATE, "HQ got entries again")                                                \

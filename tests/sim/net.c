@@ -2,67 +2,89 @@
 
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
-#include "tests/sim/world.h"
+#include "tests/sim/station.h"
 
 #define BREAKS_WITHIN_MS 3000 /* after a message was lost */
 #define SILENT_WITHIN_MS 30000 /* after a message met a cut; at times the ends give up earlier */
 
 struct parcel {
-	struct box *box;
+	struct line *line;
+	struct station *station; /* of the line, when the message left */
 	struct message m;
 };
 
-static void break_connection(struct world *w, void *subject, uint64_t n)
+static void on_hung_up(struct world *w, void *subject, uint64_t n)
 {
-	struct box *b = subject;
+	struct line *l = subject;
 
 	w->net.n_breaking--;
-	hq_on_lost(w, b, (uint32_t)n);
-	box_on_lost(b, (uint32_t)n);
+	if (l->box != NULL)
+		box_on_lost(l->box, (uint32_t)n);
+	else
+		station_on_lost(l->station, (uint32_t)n);
 }
 
 /* The connection lost a message: it breaks within within_ms. */
-static void break_soon(struct world *w, struct box *b, uint32_t connection, int64_t within_ms)
+static void break_soon(struct world *w, struct line *l, uint32_t connection, int64_t within_ms)
 {
 	w->net.n_breaking++;
 	world_trouble(w);
-	world_after(w, (uint64_t)dice_between(&w->dice, 0, within_ms), break_connection, b,
-		    connection);
+	world_after(w, (uint64_t)dice_between(&w->dice, 0, within_ms), on_hung_up, l, connection);
+}
+
+void net_hang_up(struct world *w, struct line *l, uint32_t connection)
+{
+	break_soon(w, l, connection, 0);
 }
 
 static void say(const struct world *w, const struct parcel *p)
 {
-	static const char *const names[] = { "hello", "welcome", "batch",    "ack",
-					     "pull",  "want",    "want_end", "heartbeat" };
+	static const char *const names[] = { "hello",     "welcome", "batch",   "ack",
+					     "booked",    "pull",    "want",    "want_end",
+					     "heartbeat", "roster",  "present", "resume" };
 	const struct message *m = &p->m;
 	uint64_t seq = m->kind == MESSAGE_BATCH ? m->batch.signed_seq : m->own.seq;
 
-	if (m->kind != MESSAGE_HEARTBEAT)
-		world_say(w, "%s.%u %s HQ: %s %llu", p->box->id.store, p->box->id.incarnation,
-			  m->is_up ? "->" : "<-", names[m->kind], (unsigned long long)seq);
+	if (w->how.is_verbose && m->kind != MESSAGE_HEARTBEAT)
+		world_say(w, "%s %s %s: %s %llu of stream %u", p->line->name,
+			  m->is_up ? "->" : "<-",
+			  p->line->box != NULL ? p->station->line.name : "HQ", names[m->kind],
+			  (unsigned long long)seq, m->stream);
 }
 
 static void deliver(struct world *w, void *subject, uint64_t n)
 {
 	const struct parcel *p = subject;
+	struct line *l = p->line;
 	(void)n;
 
 	say(w, p);
-	if (p->box->is_cut)
-		break_soon(w, p->box, p->m.connection, SILENT_WITHIN_MS);
+	if (l->is_cut)
+		break_soon(w, l, p->m.connection, SILENT_WITHIN_MS);
+	else if (l->box != NULL && p->m.is_up)
+		station_on_box_message(p->station, l->box, &p->m);
+	else if (l->box != NULL)
+		box_on_message(l->box, &p->m);
 	else if (p->m.is_up)
-		hq_on_message(w, p->box, &p->m);
+		hq_on_message(w, p->station, &p->m);
 	else
-		box_on_message(p->box, &p->m);
+		station_on_hq_message(p->station, &p->m);
+}
+
+/* Relay and HQ rely on the order of a connection, except for what a relay passes upwards. */
+static bool may_stray(const struct parcel *p)
+{
+	return p->line->box != NULL ||
+	       (p->m.is_up && (p->m.kind == MESSAGE_BATCH || p->m.kind == MESSAGE_WANT));
 }
 
 static void post(struct world *w, struct parcel *p)
 {
-	uint64_t *last = &p->box->last_ms[p->m.is_up];
+	uint64_t *last = &p->line->last_ms[p->m.is_up];
 	uint64_t at = w->now_ms +
 		      (uint64_t)(w->net.delay_ms + dice_between(&w->dice, 0, w->net.jitter_ms));
 
-	if (at < *last && dice_chance(&w->dice, w->net.overtaking))
+	if (at < *last && may_stray(p) && dice_chance(&w->dice, w->net.overtaking))
 		world_mark(w, MARK_MESSAGE_OVERTAKEN);
 	else if (at < *last)
 		at = *last;
@@ -71,42 +93,58 @@ static void post(struct world *w, struct parcel *p)
 	world_after(w, at - w->now_ms, deliver, p, 0);
 }
 
-void net_send(struct world *w, struct box *b, const struct message *m)
+static void send(struct world *w, struct line *l, bool is_up, uint32_t connection,
+		 const struct message *m)
 {
 	struct parcel *p = heap_room(&w->heap, sizeof(*p));
 
-	p->box = b;
-	p->m = *m;
-	if (w->is_resting || !dice_chance(&w->dice, w->net.lost)) {
+	*p = (struct parcel){ l, l->station, *m };
+	p->m.is_up = is_up;
+	p->m.connection = connection;
+	if (w->is_resting ||
+	    !dice_chance(&w->dice, l->box != NULL ? w->net.lost : w->net.lost / 5)) {
 		post(w, p);
 	} else {
 		world_mark(w, MARK_MESSAGE_LOST);
-		break_soon(w, b, m->connection, BREAKS_WITHIN_MS);
+		break_soon(w, l, connection, BREAKS_WITHIN_MS);
 	}
-	if (!w->is_resting && dice_chance(&w->dice, w->net.doubled)) {
+	if (!w->is_resting && may_stray(p) && dice_chance(&w->dice, w->net.doubled)) {
 		world_mark(w, MARK_MESSAGE_DOUBLED);
 		post(w, p);
 	}
 }
 
-static void heal(struct world *w, void *subject, uint64_t n)
+void net_send_up(struct world *w, struct line *l, const struct message *m)
 {
-	struct box *b = subject;
-
-	if (!b->is_cut || b->cuts != n)
-		return;
-	b->is_cut = false;
-	world_say(w, "%s.%u is linked again", b->id.store, b->id.incarnation);
-	world_mark(w, MARK_STORE_HEALED);
+	if (l->connection != 0)
+		send(w, l, true, l->connection, m);
 }
 
-void net_cut(struct world *w, struct box *b, uint64_t ms)
+void net_send_down(struct world *w, struct line *l, uint32_t connection, const struct message *m)
 {
-	b->is_cut = true;
-	b->cuts++;
-	world_say(w, "%s.%u is cut off", b->id.store, b->id.incarnation);
-	world_mark(w, MARK_STORE_CUT);
+	if (connection != 0 && connection == l->connection)
+		send(w, l, false, connection, m);
+}
+
+static void heal(struct world *w, void *subject, uint64_t n)
+{
+	struct line *l = subject;
+
+	if (!l->is_cut || l->cuts != n)
+		return;
+	l->is_cut = false;
+	world_say(w, "%s is linked again", l->name);
+	world_mark(w, MARK_HEALED);
+}
+
+void net_cut(struct world *w, struct line *l, uint64_t ms)
+{
+	l->is_cut = true;
+	l->cuts++;
+	world_trouble(w);
+	world_say(w, "%s is cut off", l->name);
+	world_mark(w, l->box != NULL ? MARK_STORE_CUT : MARK_RELAY_CUT);
 	if (dice_chance(&w->dice, 500)) /* otherwise the ends notice only the silence */
-		break_soon(w, b, b->connection, 0);
-	world_after(w, ms, heal, b, b->cuts);
+		net_hang_up(w, l, l->connection);
+	world_after(w, ms, heal, l, l->cuts);
 }

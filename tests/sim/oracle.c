@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "tests/sim/oracle_private.h"
+#include "tests/sim/station.h"
 #include "tests/sim/tills.h"
 
 void oracle_create(struct world *w)
@@ -172,6 +173,25 @@ void oracle_on_entry(struct box *b, const struct agent_append *x)
 			world_fail(b->w, "%s.%u gives away what an order waits with", b->id.store,
 				   b->id.incarnation);
 	}
+}
+
+void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m)
+{
+	uint64_t seq = 0;
+
+	if (is_up && m->kind == MESSAGE_BATCH)
+		seq = m->batch.signed_seq;
+	if (!is_up && (m->kind == MESSAGE_ACK || m->kind == MESSAGE_WELCOME))
+		seq = m->own.seq;
+	if (seq > s->safe_seq[m->stream])
+		world_fail(s->w, "%s tells of an entry that is not on its disk", s->line.name);
+}
+
+void oracle_on_hq_message(const struct station *to, const struct message *m)
+{
+	if (m->kind == MESSAGE_BATCH && to != to->w->hq->links[m->stream].home)
+		world_fail(to->w, "%s gets messages for a store that it does not serve",
+			   to->line.name);
 }
 
 /* This sum rises with each entry and message. Value moves only by these, so the oracle need not

@@ -14,8 +14,11 @@
  *   I7  what a store holds for a waiting order stays there while the order waits
  *   I8  a store never believes that more is booked than HQ has booked
  *   I9  in each group that HQ books, debits equal credits in each unit
+ *   I12 a relay acks and forwards only what is on its disk
+ *   I13 only a store's own relay gets its down messages
  * and at rest (rest.h)
- *   I10 everything is booked, no want and no question is left, the keep rules hold
+ *   I10 everything is booked that a box or a relay in reach has,
+ *       no want and no question is left, the keep rules hold
  *   I11 what HQ says of debts and receipts is what the booked journals add up to */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
@@ -29,6 +32,10 @@ void oracle_create(struct world *w);
 
 /* Call this when the box writes an entry, before the commit. Checks I7. */
 void oracle_on_entry(struct box *b, const struct agent_append *x);
+
+/* Call these when a relay sends a message, and when HQ sends it one. They check I12 and I13. */
+void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m);
+void oracle_on_hq_message(const struct station *to, const struct message *m);
 
 /* Check I1 to I6 and I8; fails the chain where one does not hold. */
 void oracle_check(struct world *w);

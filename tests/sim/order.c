@@ -112,8 +112,7 @@ static bool is_calm(const struct world *w)
 	if (w->net.n_breaking > 0 || !w->hq->is_on || w->n_boxes > w->n_stores)
 		return false;
 	for (size_t i = 0; i < w->n_stores; i++) {
-		if (!w->stores[i]->is_on || w->stores[i]->is_cut ||
-		    w->stores[i]->agent->link != AGENT_LINK_OPEN)
+		if (!box_is_served(w->stores[i]))
 			return false;
 	}
 	return true;

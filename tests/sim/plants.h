@@ -20,6 +20,10 @@
 	X(ANSWER_EARLY, "answer-early", "a till is answered though the disk has nothing yet")   \
 	X(TRANSIT_FORGOTTEN, "transit-forgotten", "a restarted HQ knows of no grant under way") \
 	X(ACK_EARLY, "ack-early", "HQ acks entries before they are committed")                  \
+	X(RELAYED_EARLY, "relayed-early", "a relay acks entries before they are committed")     \
+	X(SPOOL_REFUSED, "spool-refused", "HQ takes entries from a store's own relay only")     \
+	X(DOWN_TO_ALL, "down-to-all", "a store's former relay still gets its down log")         \
+	X(ENDING_UNLISTED, "ending-unlisted", "a replaced box is struck from the roster")       \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum plant {

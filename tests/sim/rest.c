@@ -6,6 +6,7 @@
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/station.h"
 #include "tests/sim/tills.h"
 
 #define LONGEST_MS 120000 /* at most, until the chain is at rest */
@@ -13,7 +14,7 @@
 
 static bool is_lost(const struct box *b)
 {
-	return b->is_replaced && b->is_cut;
+	return b->is_replaced && b->line.is_cut;
 }
 
 /* ---- I10 ---- */
@@ -23,7 +24,7 @@ static const char *box_unrest(const struct box *b)
 {
 	const struct box_tables *booked = b->w->hq->t->streams[b->stream].t;
 
-	if (!b->is_on || b->agent->link != AGENT_LINK_OPEN)
+	if (!box_is_served(b))
 		return "has no link";
 	if (b->agent->booked_seq != b->t->n_entries || booked->n_entries != b->t->n_entries)
 		return "has entries that are not booked";
@@ -53,6 +54,18 @@ static bool keeps_too_much(const struct box *b, size_t member)
 	return here.principal + here.bonus > keep;
 }
 
+static bool is_spooled(const struct world *w, uint32_t stream)
+{
+	for (size_t i = 0; i < w->n_stations; i++) {
+		const struct station *s = w->stations[i];
+
+		if (!s->is_destroyed &&
+		    s->safe_seq[stream] > w->hq->t->streams[stream].t->n_entries)
+			return true;
+	}
+	return false;
+}
+
 static const char *unrest(const struct world *w, const struct box **ret)
 {
 	const char *why = NULL;
@@ -62,10 +75,16 @@ static const char *unrest(const struct world *w, const struct box **ret)
 		return "has a link that breaks still";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
 		return "waits for HQ";
+	for (size_t i = 0; i < w->n_stations; i++) {
+		if (w->hq->t->relay_of[w->stations[i]->region]->no < i)
+			return "waits for a new relay";
+	}
 	for (size_t i = 0; i < w->n_boxes && why == NULL; i++) {
+		*ret = w->boxes[i];
+		if (is_spooled(w, w->boxes[i]->stream))
+			return "has entries in a relay's spool that are not booked";
 		if (is_lost(w->boxes[i]))
 			continue;
-		*ret = w->boxes[i];
 		why = box_unrest(w->boxes[i]);
 		for (size_t k = 0; k < w->n_members && why == NULL; k++) {
 			if (keeps_too_much(w->boxes[i], k))
@@ -179,10 +198,12 @@ void rest(struct world *w)
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		struct box *b = w->boxes[i];
 
-		if (b->is_replaced && b->is_cut && dice_chance(&w->dice, 300))
+		if (b->is_replaced && b->line.is_cut && dice_chance(&w->dice, 300))
 			continue; /* some replaced boxes are never found */
-		b->is_cut = false;
+		b->line.is_cut = false;
 	}
+	for (size_t i = 0; i < w->n_stations; i++)
+		w->stations[i]->line.is_cut = false;
 	wait_for_rest(w);
 	spend_all(w);
 	refund_one(w);

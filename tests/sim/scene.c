@@ -5,7 +5,6 @@
 #include "tests/sim/net.h"
 
 #define SETTLE_MS 15000
-#define CUT_MS (UINT64_C(1) << 40) /* until it is healed */
 
 struct world scene;
 
@@ -64,13 +63,13 @@ void scene_cut(size_t store)
 {
 	struct box *b = scene.stores[store];
 
-	net_cut(&scene, b, CUT_MS);
-	box_on_lost(b, b->connection);
+	net_cut(&scene, &b->line, NET_FOR_EVER);
+	box_on_lost(b, b->line.connection);
 }
 
 void scene_heal(size_t store)
 {
-	scene.stores[store]->is_cut = false;
+	scene.stores[store]->line.is_cut = false;
 	scene_settle();
 }
 

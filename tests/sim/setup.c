@@ -109,10 +109,10 @@ static void make_weather(struct world *w)
 {
 	static const unsigned rates[] = { 0, 0, 5, 20 };
 
-	w->net.delay_ms = w->how.is_scene ? 20 : dice_between(&w->dice, 2, 60);
+	w->net.delay_ms = w->how.is_scene ? 10 : dice_between(&w->dice, 1, 30);
 	if (w->how.is_scene)
 		return;
-	w->net.jitter_ms = dice_between(&w->dice, 0, 80);
+	w->net.jitter_ms = dice_between(&w->dice, 0, 40);
 	w->net.lost = rates[dice_between(&w->dice, 0, 3)];
 	w->net.doubled = rates[dice_between(&w->dice, 0, 3)];
 	w->net.overtaking = rates[dice_between(&w->dice, 0, 3)];

@@ -147,7 +147,7 @@ static void h8_late_entries_of_a_replaced_box_spend_what_was_stranded(void **sta
 	assert_int_equal(scene_books(HQ_STORE(STORE_A)), 0);
 	assert_int_equal(scene_held(scene.stores[STORE_A]), 0);
 
-	old->is_cut = false;
+	old->line.is_cut = false;
 	scene_settle();
 	assert_int_equal(scene.hq->t->streams[old->stream].t->n_entries, old->t->n_entries);
 	assert_int_equal(scene_books(HQ_STRANDED(STORE_A)), 500);
@@ -241,7 +241,7 @@ static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life(voi
 	scene_cut(STORE_A);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
 	fault_fence(&scene, old);
-	old->is_cut = false;
+	old->line.is_cut = false;
 	scene_settle();
 	assert_int_equal(scene_books(HQ_POOL), 1000);
 	sale = scene_order(STORE_B, AGENT_VERB_SALE, 1000);

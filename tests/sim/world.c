@@ -90,6 +90,17 @@ void world_after(struct world *w, uint64_t ms, void (*run)(struct world *, void 
 	w->events[i] = e;
 }
 
+void world_tick_at(struct world *w, uint64_t at_ms, uint64_t *tick_ms,
+		   void (*run)(struct world *, void *, uint64_t), void *subject)
+{
+	if (at_ms <= w->now_ms)
+		at_ms = w->now_ms + 1;
+	if (at_ms == UINT64_MAX || (*tick_ms != 0 && *tick_ms <= at_ms))
+		return;
+	*tick_ms = at_ms;
+	world_after(w, at_ms - w->now_ms, run, subject, at_ms);
+}
+
 static struct event take_event(struct world *w)
 {
 	const struct event first = w->events[0], last = w->events[--w->n_events];

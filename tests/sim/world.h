@@ -1,8 +1,8 @@
 /* A whole chain in one process, on virtual time, from one seed.
  *
- *   till ──command──> box ══ messages, late, lost, doubled ══> HQ
- *                     │ agent core                           │ ingest and wants cores
- *                     │ tables on a disk (box_tables.h)      │ tables in a database (hq_tables.h)
+ *   till ──command──> box ══════════════> station ════════> HQ     ══ late, lost, doubled
+ *                     │ agent core        │ relay core      │ ingest and wants cores
+ *                     │ box_tables.h      │ spool           │ hq_tables.h
  *
  * The cores are the product's own code. Their io is modelled here: what it writes in which
  * transaction, and what it tells whom after which commit. One event is one step: it runs to its
@@ -33,6 +33,8 @@
 
 #define WORLD_MAX_STORES 8
 #define WORLD_MAX_BOXES 12 /* with those that were replaced */
+#define WORLD_REGIONS 2
+#define WORLD_MAX_STATIONS 5 /* relays, with those that were replaced */
 #define WORLD_MAX_ACCOUNTS 3
 #define WORLD_WHY_BYTES 1024
 #define WORLD_STEPS 400 /* orders of a chain, unless n_steps says otherwise */
@@ -80,10 +82,11 @@ struct world {
 	struct event *events; /* the earliest first, as a binary heap */
 
 	const Trib__V1__RuleSet *rules;
-	size_t n_members, n_stores, n_boxes;
+	size_t n_members, n_stores, n_boxes, n_stations;
 	struct member members[WORLD_MAX_ACCOUNTS];
 	struct box *stores[WORLD_MAX_STORES]; /* each store's present box */
 	struct box *boxes[WORLD_MAX_BOXES];
+	struct station *stations[WORLD_MAX_STATIONS];
 	struct hq *hq;
 	struct tills *tills;
 	struct oracle *oracle;
@@ -112,6 +115,11 @@ uint64_t world_digest(const struct world *w);
 /* Call run(w, subject, n) as a step of its own, ms milliseconds from now. */
 void world_after(struct world *w, uint64_t ms, void (*run)(struct world *, void *, uint64_t),
 		 void *subject, uint64_t n);
+
+/* Call run(w, subject, *tick_ms) at a core's deadline, unless an earlier tick is due. *tick_ms is when
+ * the next one is; 0: none. */
+void world_tick_at(struct world *w, uint64_t at_ms, uint64_t *tick_ms,
+		   void (*run)(struct world *, void *, uint64_t), void *subject);
 
 /* The wall time, which all clocks show. */
 int64_t world_wall_ms(const struct world *w);

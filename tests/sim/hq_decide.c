@@ -1,0 +1,34 @@
+/* Writes what people decide, each in a transaction of the writing connection. Called by the faults,
+ * and by hq_op.c. */
+#include "tests/sim/hq.h"
+#include "tests/sim/station.h"
+
+void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to)
+{
+	const struct hq_op op = { .kind = kind, .stream = stream, .to = to };
+
+	if (h->is_on)
+		hq_submit(h, heap_copy(&h->w->heap, &op, sizeof(op)));
+}
+
+bool hq_write_decision(struct hq *h, struct hq_op *op)
+{
+	const struct box *b = h->t->streams[op->stream].box;
+	struct world *w = h->w;
+
+	world_trouble(w);
+	switch ((int)op->kind) {
+	case OP_MOVE:
+		world_say(w, "%s is moved to region %zu", b->id.store, op->to);
+		world_mark(w, MARK_MOVED);
+		DISK_SET(&h->disk, h->t->region_of[b->store], op->to);
+		break;
+	case OP_NEW_RELAY:
+		world_say(w, "relay %zu has region %zu now", op->to, w->stations[op->to]->region);
+		world_mark(w, MARK_RELAY_REPLACED);
+		DISK_SET(&h->disk, h->t->relay_of[w->stations[op->to]->region],
+			 w->stations[op->to]);
+		break;
+	}
+	return true;
+}
