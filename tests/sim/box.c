@@ -78,6 +78,22 @@ static void resume(struct box *b, struct agent_resume *ret)
 	}
 }
 
+bool box_is_replaced(const struct box *b)
+{
+	return hq_is_fenced(b->w->hq, b->stream);
+}
+
+void box_load_settings(struct box *b)
+{
+	const Trib__V1__DownMessage *last = b->t->down[b->t->n_down].message;
+	struct agent_event ev = { .kind = AGENT_EV_SETTINGS, .settings.is_fenced = true };
+
+	if (last == NULL || last->body_case != TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
+		return;
+	b->has_questions = true;
+	(void)box_step(b, &ev);
+}
+
 static void start(struct box *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_RULES };
@@ -98,6 +114,7 @@ static void start(struct box *b)
 	ev.rules.n = 1;
 	ev.rules.sets = &b->w->rules;
 	(void)box_step(b, &ev);
+	box_load_settings(b);
 	box_seek(b);
 	box_connect(b);
 	box_settle(b);

@@ -38,7 +38,7 @@ struct box {
 	size_t store; /* number of the store */
 	uint32_t stream; /* HQ's number for its journal */
 	struct agent_identity id;
-	bool is_replaced;
+	bool is_given_up; /* a person replaces it, or closes its store */
 
 	struct disk disk;
 	struct box_tables *t;
@@ -69,6 +69,17 @@ struct box {
 
 /* A new box for store number `store`, switched on. */
 struct box *box_create(struct world *w, size_t store, uint32_t incarnation);
+
+/* Whether HQ has fenced its life. The box itself may not know it. */
+bool box_is_replaced(const struct box *b);
+
+static inline int32_t box_holder(const struct box *b)
+{
+	return holder_of(b->id.node, b->id.incarnation);
+}
+
+/* Tell the core what the down log says of this life, like store_load_settings(). */
+void box_load_settings(struct box *b);
 
 /* The power fails: what was not committed is gone. The box starts again after a while. */
 void box_die(struct box *b);

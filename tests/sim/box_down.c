@@ -33,6 +33,11 @@ static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
 		account_init(&b->account, f->account.data, f->account_type);
 		world_mark(b->w, MARK_LOOKED_UP);
 	}
+	if (f->points_passed > row->points_passed) {
+		b->account.points_owed += f->points_passed - row->points_passed;
+		DISK_SET(&b->disk, row->points_passed, f->points_passed);
+		box_put_account(b, &b->account);
+	}
 	if (holdings_learn(&b->account, f, b->id.store) && f->n_lots > 0)
 		DISK_SET(&b->disk, row->lots_told, f);
 	return true;
@@ -130,6 +135,7 @@ static void apply(struct box *b, struct down_row *row, struct granted *g)
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECALL:
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL:
+	case TRIB__V1__DOWN_MESSAGE__BODY_ENDED:
 		ask(b, row);
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
@@ -197,6 +203,7 @@ void box_down_persist(struct box *b, size_t skip)
 		box_run_own(b);
 	fault_point(b->w, b, MARK_DIED_BEFORE_DOWN);
 	box_turn_end(b);
+	box_load_settings(b);
 }
 
 void box_down_compare(struct box *b, uint64_t seq)

@@ -79,7 +79,7 @@ bool box_is_served(const struct box *b)
 	       s == hq_station_of(h, b->stream) && s == h->links[b->stream].home &&
 	       !s->line.is_cut && s->line.connection == h->relays[s->no].connection &&
 	       h->links[b->stream].down.is_open &&
-	       (b->is_replaced || hq_is_reachable(h, b->stream));
+	       (box_is_replaced(b) || hq_is_reachable(h, b->stream));
 }
 
 /* ---- another relay ---- */
@@ -92,7 +92,7 @@ static void ask_for_place(struct box *b)
 	if (b->line.is_cut || !h->is_on || h->links[b->stream].home == b->line.station)
 		return;
 	b->line.station = h->links[b->stream].home;
-	world_mark(b->w, b->is_replaced ? MARK_OLD_BOX_PLACED : MARK_PLACED);
+	world_mark(b->w, box_is_replaced(b) ? MARK_OLD_BOX_PLACED : MARK_PLACED);
 	seek_init(&b->seek, b->w->now_ms);
 	box_on_lost(b, b->line.connection);
 }

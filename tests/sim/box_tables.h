@@ -30,6 +30,11 @@ struct entry_row {
 	enum box_place place;
 	int64_t refund_of; /* receipt number that the entry refunds; 0: none */
 	bool is_undone; /* a cancel undid that refund */
+
+	/* only at HQ: what its own entry about this one says */
+	int64_t lost; /* value and points that were spent twice */
+	int64_t points_forgiven; /* that it paid, though its life collected no such debt any more */
+	bool is_off_receipt;
 };
 
 struct down_row {
@@ -56,6 +61,7 @@ struct surplus_row {
 struct account_row {
 	bool is_known;
 	uint64_t used_ms; /* when a till last used it */
+	int64_t points_passed; /* debt that it has taken over from other lives */
 	struct surplus_row surplus;
 	/* HQ's last facts that tell what became of the account's lots; or NULL */
 	const Trib__V1__AccountFacts *lots_told;

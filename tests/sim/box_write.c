@@ -119,6 +119,9 @@ static void settle(struct box *b, const struct agent_append *x)
 		answer_question(b, e->receipt_handed_over->recall_seq);
 		send_receipt(b, b->loaded.receipt_no);
 		break;
+	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+		answer_question(b, e->down_seq);
+		break;
 	case TRIB__V1__ENTRY__BODY_RECALL_REFUSED:
 		answer_question(b, e->recall_refused->recall_seq);
 		break;

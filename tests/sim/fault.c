@@ -5,8 +5,6 @@
 #include "tests/sim/station.h"
 
 #define CUT_MS 40000 /* at most: longer than either end of a link waits */
-#define LOST_MS 60000 /* at most, until a replaced box is found */
-#define AGAIN_MS 2000 /* until a person repeats a command that had no effect */
 #define MAX_DAYS 5 /* agents believe an unconfirmed clock for a week only */
 #define DAY_MS (UINT64_C(26) * 3600 * 1000)
 
@@ -20,7 +18,7 @@ void fault_begin(struct world *w)
 	w->faults.deaths = deaths[dice_between(&w->dice, 0, 3)];
 	w->faults.hq_deaths = deaths[dice_between(&w->dice, 0, 3)];
 	w->faults.cuts = dice_chance(&w->dice, 600) ? 30 : 0;
-	w->faults.fences = dice_chance(&w->dice, 300) ? 15 : 0;
+	w->faults.fences = dice_chance(&w->dice, 400) ? 12 : 0;
 	w->faults.moves = dice_chance(&w->dice, 400) ? 8 : 0;
 	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
 }
@@ -80,7 +78,7 @@ static void enrol_relay(struct world *w, void *subject, uint64_t n)
 	if (w->hq->t->relay_of[s->region]->no >= s->no)
 		return;
 	hq_command(w->hq, OP_NEW_RELAY, 0, s->no);
-	world_after(w, AGAIN_MS, enrol_relay, s, n);
+	world_after(w, FAULT_AGAIN_MS, enrol_relay, s, n);
 }
 
 void fault_replace_relay(struct world *w, size_t region)
@@ -99,7 +97,7 @@ static void draw_places(struct world *w, struct box *b)
 	if (!dice_chance(&w->dice, w->faults.moves * (s->line.is_cut ? 5 : 1)))
 		return;
 	if (w->faults.fences > 0 && dice_chance(&w->dice, 500))
-		fault_fence(w, b);
+		fault_lose(w, b);
 	if (w->n_stations == WORLD_MAX_STATIONS || dice_chance(&w->dice, 600)) {
 		hq_command(w->hq, OP_MOVE, b->stream, (s->region + 1) % WORLD_REGIONS);
 		return;
@@ -110,32 +108,6 @@ static void draw_places(struct world *w, struct box *b)
 		station_die(s);
 	}
 	fault_replace_relay(w, s->region);
-}
-
-/* ---- replaced boxes ---- */
-
-static void come_back(struct world *w, void *subject, uint64_t n)
-{
-	struct box *b = subject;
-	(void)n;
-
-	world_say(w, "the old box of %s.%u is found", b->id.store, b->id.incarnation);
-	b->line.is_cut = false;
-}
-
-void fault_fence(struct world *w, struct box *b)
-{
-	if (w->n_boxes == WORLD_MAX_BOXES || !w->hq->is_on || w->hq->is_writing)
-		return;
-	world_say(w, "%s.%u is replaced", b->id.store, b->id.incarnation);
-	world_mark(w, MARK_FENCED);
-	b->is_replaced = true;
-	b->line.is_cut = true;
-	b->line.cuts++; /* so that the end of an earlier cut does not link it */
-	hq_fence(w, b);
-	w->stores[b->store] = box_create(w, b->store, b->id.incarnation + 1);
-	if (!w->how.is_scene && dice_chance(&w->dice, 700))
-		world_after(w, (uint64_t)dice_between(&w->dice, 0, LOST_MS), come_back, b, 0);
 }
 
 /* ---- between orders ---- */
@@ -161,8 +133,8 @@ void fault_draw(struct world *w)
 		die(w, b, MARK_DIED_IDLE);
 	if (!b->line.is_cut && dice_chance(&w->dice, w->faults.cuts))
 		net_cut(w, &b->line, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
-	if (dice_chance(&w->dice, w->faults.fences))
-		fault_fence(w, b);
+	if (dice_chance(&w->dice, w->faults.fences * (b->line.is_cut ? 4 : 1)))
+		fault_lose(w, b);
 	draw_places(w, w->stores[b->store]);
 	if (dice_chance(&w->dice, w->faults.idle))
 		pass_a_day(w);

@@ -12,10 +12,13 @@ struct world;
 struct box;
 struct station;
 
+#define FAULT_AGAIN_MS 500 /* until a person repeats a command that had no effect */
+
 struct faults {
 	unsigned deaths; /* permille, at each fault point that a box passes */
 	unsigned hq_deaths; /* the same for HQ */
 	unsigned cuts, fences, moves, idle; /* permille, for each order of a till */
+	size_t n_busy; /* people who have not ended what they began */
 	enum mark next; /* set by a scene: the point that strikes next; N_MARKS: none */
 };
 
@@ -35,8 +38,14 @@ bool fault_strikes(struct world *w, enum mark m);
 /* Call this between two orders: something may break. */
 void fault_draw(struct world *w);
 
-/* Give b's store a new box. The old box goes on alone until it is linked again. */
-void fault_fence(struct world *w, struct box *b);
+/* fault_lives.c: a person gives b's store a new box, closes it, or releases what b held. He tries until
+ * it is done. The old box goes on until it hears of it. */
+void fault_replace(struct world *w, struct box *b);
+void fault_close(struct world *w, struct box *b);
+void fault_release(struct world *w, struct box *b);
+
+/* The box is given up in one of the ways that the seed chooses. */
+void fault_lose(struct world *w, struct box *b);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);

@@ -32,8 +32,8 @@ static void load_stream(struct hq *h, uint32_t i)
 
 	if (index != i)
 		world_fail(h->w, "ingest numbers streams in another way");
-	if (row->is_fenced)
-		ingest_set_life(h->ingest, i, LIFE_ENDING);
+	if (row->life != LIFE_ACTIVE)
+		ingest_set_life(h->ingest, i, row->life);
 	ingest_set_down(h->ingest, i, row->t->n_down);
 	h->links[i] = (struct hq_link){ .home = hq_station_of(h, i) };
 	sync_in_init(&h->links[i].up, &booked);
@@ -111,7 +111,7 @@ void hq_load(struct hq *h)
 		hq_send_down(h, i);
 	}
 	load_transits(h);
-	hq_follow_places(h);
+	hq_follow_decisions(h);
 }
 
 static void switch_on(struct world *w, void *subject, uint64_t n)
@@ -119,8 +119,10 @@ static void switch_on(struct world *w, void *subject, uint64_t n)
 	struct hq *h = subject;
 	(void)w;
 
-	if (!h->is_on && h->life == n)
-		start(h);
+	if (h->is_on || h->life != n)
+		return;
+	start(h);
+	hq_kick(h);
 }
 
 void hq_die(struct world *w)
@@ -140,14 +142,15 @@ void hq_create(struct world *w)
 	struct hq *h = heap_alloc(&w->heap, sizeof(*h));
 	struct hq_tables *t = heap_room(&w->heap, sizeof(*t));
 
-	t->journal = (struct position){ 0 };
-	t->n_streams = t->n_transits = t->n_receipts = 0;
+	memset(t, 0, offsetof(struct hq_tables, streams));
 	for (size_t i = 0; i < WORLD_MAX_ACCOUNTS; i++)
 		memset(&t->accounts[i], 0, offsetof(struct hq_account, lots));
 	for (size_t i = 0; i < WORLD_REGIONS; i++)
 		t->relay_of[i] = station_create(w, i);
-	for (size_t i = 0; i < WORLD_MAX_STORES; i++)
+	for (size_t i = 0; i < WORLD_MAX_STORES; i++) {
 		t->region_of[i] = i % WORLD_REGIONS;
+		t->heir_of[i] = i;
+	}
 	h->w = w;
 	h->t = t;
 	disk_init(&h->disk, &w->heap);

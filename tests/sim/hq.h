@@ -39,6 +39,10 @@ enum op_kind {
 	OP_FACTS, /* from here on, no want waits for it */
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
 	OP_NEW_RELAY,
+	OP_FENCE,
+	OP_CLOSE,
+	OP_ALLOW_RELEASE,
+	OP_RELEASE,
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -48,8 +52,8 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	struct wants_asked asked;
 	int64_t amount;
 	uint32_t ttl_ms;
-	size_t member; /* for OP_FACTS */
-	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the station */
+	size_t member; /* for OP_FACTS and OP_RELEASE */
+	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the station; OP_CLOSE: the heir */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
 	bool is_written;
@@ -87,9 +91,22 @@ void hq_create(struct world *w);
 /* Enrol the box. Returns the number of its stream. */
 uint32_t hq_enrol(struct world *w, struct box *b);
 
-/* A new box takes the place of b: close b's journal, and strand what b held and what was under way
- * to it. */
-void hq_fence(struct world *w, struct box *b);
+static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
+{
+	return h->t->streams[stream].life != LIFE_ACTIVE;
+}
+
+/* hq_lives.c: end a life, close its store, and release what it held of an account. */
+void hq_write_fence(struct hq *h, struct hq_op *op);
+void hq_write_close(struct hq *h, size_t store, size_t heir);
+void hq_write_release(struct hq *h, uint32_t stream, size_t member);
+
+/* The same file: all that the life holds now is to be released. */
+void hq_note_release(struct hq *h, uint32_t stream);
+
+/* hq_late.c: ingest's next group, or NULL; what a late entry's group writes before its sums. */
+const struct ingest_group *hq_build(struct hq *h);
+void hq_write_late(struct hq *h, const struct ingest_group *g);
 
 /* hq_link.c */
 void hq_on_message(struct world *w, struct station *s, const struct message *m);
@@ -117,6 +134,7 @@ void hq_follow_places(struct hq *h);
 /* hq_decide.c: a person gives a command, which is lost if HQ is off; its transaction. */
 void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to);
 bool hq_write_decision(struct hq *h, struct hq_op *op);
+void hq_follow_decisions(struct hq *h); /* let the memory agree with the database */
 
 /* hq_write.c: the writing connection. */
 void hq_submit(struct hq *h, struct hq_op *op);
@@ -125,10 +143,12 @@ void hq_kick(struct hq *h);
 /* hq_group.c: what a group writes. */
 void hq_write_group(struct hq *h, const struct ingest_group *g);
 uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation);
+struct debt_row *hq_debt_of(struct hq_account *a, int32_t holder);
+struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key); /* may add it */
 struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key);
 
 /* hq_holdings.c */
-void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret);
+size_t hq_cell_of(const struct hq *h, int32_t holder);
 void hq_change_holdings(struct hq *h, const struct ingest_group *g);
 void hq_drop_transits(struct hq *h, const struct cursor_row *c);
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
@@ -136,6 +156,7 @@ void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lo
 
 /* hq_op.c: write what op asks for. False: it is not possible, and nothing was written. */
 bool hq_write_op(struct hq *h, struct hq_op *op);
+void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
 
 /* hq_facts.c: what HQ tells of an account, and of the store where a receipt is. */
 Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader);

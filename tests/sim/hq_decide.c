@@ -29,6 +29,29 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 		DISK_SET(&h->disk, h->t->relay_of[w->stations[op->to]->region],
 			 w->stations[op->to]);
 		break;
+	case OP_FENCE:
+		hq_write_fence(h, op);
+		break;
+	case OP_CLOSE:
+		if (box_is_replaced(w->stores[op->to]))
+			return false;
+		hq_write_fence(h, op);
+		hq_write_close(h, b->store, op->to);
+		break;
+	case OP_ALLOW_RELEASE:
+		hq_note_release(h, op->stream);
+		break;
+	case OP_RELEASE:
+		hq_write_release(h, op->stream, op->member);
+		break;
 	}
+	DISK_SET(&h->disk, h->t->n_decisions, h->t->n_decisions + 1);
 	return true;
+}
+
+void hq_follow_decisions(struct hq *h)
+{
+	for (uint32_t i = 0; i < h->t->n_streams; i++)
+		ingest_set_life(h->ingest, i, h->t->streams[i].life);
+	hq_follow_places(h);
 }

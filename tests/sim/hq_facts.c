@@ -47,7 +47,7 @@ static void count_store(struct hq *h, size_t member, size_t store, Trib__V1__Acc
 	const struct box *b = h->w->stores[store];
 	Trib__V1__HolderFact *x = add_holder(h, f, b->id.store);
 
-	count_cells(&h->t->accounts[member], HQ_STORE(store), f, x);
+	count_cells(&h->t->accounts[member], HQ_LIFE(b->stream), f, x);
 	for (size_t i = 0; i < h->t->n_transits; i++) {
 		const struct transit_row *row = &h->t->transits[i];
 
@@ -58,6 +58,19 @@ static void count_store(struct hq *h, size_t member, size_t store, Trib__V1__Acc
 	if (x->has_silent_since_ms)
 		x->silent_since_ms = world_wall_ms(h->w) -
 				     (int64_t)(h->w->now_ms - h->links[b->stream].heard_ms);
+}
+
+static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__AccountFacts *f)
+{
+	Trib__V1__HolderFact *x = add_holder(h, f, HOLDINGS_STRANDED);
+
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (hq_is_fenced(h, i))
+			count_cells(a, HQ_LIFE(i), f, x);
+	}
+	x->has_silent_since_ms = 1;
+	x->silent_since_ms = world_wall_ms(h->w);
+	f->n_holders -= x->principal + x->bonus + x->points == 0;
 }
 
 /* Tell what became of the account's lots by all journals but the reader's. */
@@ -97,7 +110,7 @@ static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1
 
 Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 {
-	const struct hq_account *a = &h->t->accounts[member];
+	struct hq_account *a = &h->t->accounts[member];
 	Trib__V1__AccountFacts *f;
 
 	if (!a->is_known)
@@ -113,10 +126,15 @@ Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 	f->has_bonus = f->has_points = f->has_has_member = 1;
 	f->has_member = a->has_member;
 	f->holders =
-		heap_room(&h->w->heap, (WORLD_MAX_STORES + 1) * sizeof(Trib__V1__HolderFact *));
+		heap_room(&h->w->heap, (WORLD_MAX_STORES + 2) * sizeof(Trib__V1__HolderFact *));
 	count_cells(a, HQ_POOL, f, add_holder(h, f, HOLDINGS_HQ));
-	for (size_t i = 0; i < h->w->n_stores; i++)
-		count_store(h, member, i, f);
+	for (size_t i = 0; i < h->w->n_stores; i++) {
+		if (!box_is_replaced(h->w->stores[i]))
+			count_store(h, member, i, f);
+	}
+	count_stranded(h, a, f);
+	f->points_passed = hq_debt_of(a, box_holder(h->t->streams[reader].box))->passed;
+	f->has_points_passed = f->points_passed > 0;
 	tell_lots(h, h->w->members[member].id, reader, f);
 	return f;
 }

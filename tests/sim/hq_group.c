@@ -24,10 +24,12 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 	for (size_t i = 0; i < g->n_cursors; i++) {
 		const struct cursor_row *c = &g->cursors[i];
 
-		if (c->stream == UINT32_MAX)
-			DISK_SET(&h->disk, h->t->journal, c->to);
 		if (c->stream != UINT32_MAX && c->from.seq != h->t->streams[c->stream].t->n_entries)
 			world_fail(h->w, "a cursor is not where ingest has it");
+		if (c->stream == UINT32_MAX && c->from.seq != h->t->journal.seq)
+			world_fail(h->w, "HQ's own journal does not end where ingest has it");
+		if (c->stream == UINT32_MAX)
+			DISK_SET(&h->disk, h->t->journal, c->to);
 	}
 	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++) {
 		const struct journal_row *row = &g->rows[i];
@@ -41,6 +43,7 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 		to->entry = trib__v1__entry__unpack(&world_arena(h->w)->allocator, row->len,
 						    row->bytes);
 		DISK_SET(&h->disk, t->n_entries, row->seq);
+		DISK_SET(&h->disk, h->t->last_booked, to);
 		if (of->stranded_seq != 0 && row->entry->down_seq >= of->stranded_seq)
 			world_mark(h->w, MARK_LATE_COVER);
 	}
@@ -54,19 +57,23 @@ static void open_accounts(struct hq *h, const struct ingest_group *g)
 		const struct opened_row *o = &g->opened[i];
 		size_t member = world_member(h->w, o->entry->account.data);
 		struct hq_account *a = &h->t->accounts[member];
-		uint32_t of = hq_stream_of(h, o->store, o->entry->incarnation);
 
 		if (!a->is_known) {
-			DISK_SET(&h->disk, a->home, setup_store_of(o->store));
+			DISK_SET(&h->disk, a->home, h->t->heir_of[setup_store_of(o->store)]);
 			DISK_SET(&h->disk, a->is_known, true);
 			strncpy(a->type, o->entry->account_opened->account_type,
 				sizeof(a->type) - 1);
 		} else if (a->home != setup_store_of(o->store)) {
-			DISK_SET(&h->disk, h->t->streams[of].are_facts_due[member], true);
+			DISK_SET(&h->disk, a->are_facts_due[setup_store_of(o->store)], true);
 		}
 		if (o->entry->account_opened->has_member)
 			DISK_SET(&h->disk, a->has_member, true);
 	}
+}
+
+struct debt_row *hq_debt_of(struct hq_account *a, int32_t holder)
+{
+	return &a->debts[setup_store_of(holder_node(holder))][holder_incarnation(holder)];
 }
 
 static void change_debts(struct hq *h, const struct ingest_group *g)
@@ -74,10 +81,11 @@ static void change_debts(struct hq *h, const struct ingest_group *g)
 	for (size_t i = 0; i < g->owed.n; i++) {
 		const struct owed_delta *d = cells_sorted(&g->owed, i);
 		struct hq_account *a = &h->t->accounts[world_member(h->w, d->key.account)];
+		struct debt_row *debt = hq_debt_of(a, d->key.holder);
 
-		if (!a->is_known || a->points_owed + d->min_points_owed < 0)
+		if (!a->is_known || debt->owed + d->min_points_owed < 0)
 			hq_refuse(h, "debt below nothing", d->key.account, 0, 0);
-		DISK_SET(&h->disk, a->points_owed, a->points_owed + d->points_owed);
+		DISK_SET(&h->disk, debt->owed, debt->owed + d->points_owed);
 	}
 }
 
@@ -103,19 +111,24 @@ static struct receipt_row *add_receipt(struct hq *h, const struct receipt_key *k
 		world_fail(h->w, "the books refuse a refund of what nobody sold");
 	*row = (struct receipt_row){ .key = *key,
 				     .amount = entry_amount(t->entries[key->seq].entry),
-				     .holder = key->store };
+				     .holder = holder_of(key->store, key->incarnation) };
 	DISK_SET(&h->disk, h->t->n_receipts, h->t->n_receipts + 1);
 	return row;
 }
 
+struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key)
+{
+	struct receipt_row *row = hq_find_receipt(h, key);
+
+	return row != NULL ? row : add_receipt(h, key);
+}
+
 static void change_receipt(struct hq *h, const struct receipt_sum *r)
 {
-	struct receipt_row *row = hq_find_receipt(h, &r->key);
+	struct receipt_row *row = hq_receipt_at(h, &r->key);
 	const char *why = NULL;
 
-	if (row == NULL)
-		row = add_receipt(h, &r->key);
-	if (row->is_at_hq || row->holder != holder_node(r->by))
+	if (row->is_at_hq || row->holder != r->by)
 		why = "refunds a receipt that is elsewhere";
 	else if (row->refunded + r->min_refunded < 0 ||
 		 row->refunded + r->max_refunded > row->amount)
@@ -163,6 +176,8 @@ void hq_write_group(struct hq *h, const struct ingest_group *g)
 	open_accounts(h, g);
 	for (size_t i = 0; i < g->n_cursors; i++)
 		hq_drop_transits(h, &g->cursors[i]);
+	if (g->late != NULL)
+		hq_write_late(h, g);
 	hq_change_holdings(h, g);
 	change_debts(h, g);
 	for (size_t i = 0; i < g->receipts.n; i++)

@@ -31,33 +31,16 @@ int64_t hq_live(const struct slice *terms, int64_t principal, int64_t bonus, int
 	return live.principal + live.bonus;
 }
 
-/* The cell of a holder. */
-static size_t cell_of(struct hq *h, int32_t holder)
+size_t hq_cell_of(const struct hq *h, int32_t holder)
 {
-	int32_t node = holder_node(holder);
+	uint32_t stream;
 
 	if (holder == 0)
 		return HQ_POOL;
-	return h->t->streams[hq_stream_of(h, node, holder_incarnation(holder))].is_fenced ?
-		       HQ_STRANDED(setup_store_of(node)) :
-		       HQ_STORE(setup_store_of(node));
-}
-
-void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret)
-{
-	struct hq_account *a =
-		e->has_account ? &h->t->accounts[world_member(h->w, e->account.data)] : NULL;
-
-	*ret = (struct late_facts){ .open_day = e->business_day,
-				    .points_owed = a != NULL ? a->points_owed : 0 };
-	for (size_t i = 0; i < e->n_effects; i++) {
-		const struct lot_row *row = hq_find_lot(a, e->effects[i]->lot);
-
-		if (row == NULL)
-			continue;
-		ret->held[i].principal = row->cells[cell_of(h, entry_holder(e))].principal;
-		ret->held[i].bonus = row->cells[cell_of(h, entry_holder(e))].bonus;
-	}
+	stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));
+	if (world_has_plant(h->w, PLANT_ONE_CELL) && hq_is_fenced(h, stream))
+		stream = hq_stream_of(h, holder_node(holder), 1);
+	return HQ_LIFE(stream);
 }
 
 /* Add the lot's row with its terms. Points never expire. */
@@ -87,6 +70,7 @@ static struct lot_row *add_credit(struct hq *h, struct hq_account *a, const stru
 {
 	const struct lot_row *of = hq_find_lot(a, lot_uncredit(d->key.lot));
 	struct holding_delta x = *d;
+	struct lot_row *row;
 
 	if (of == NULL)
 		return NULL;
@@ -95,7 +79,9 @@ static struct lot_row *add_credit(struct hq *h, struct hq_account *a, const stru
 	x.issued_ms = of->terms.issued_ms;
 	x.issued_principal = of->terms.issued_principal + of->terms.issued_bonus;
 	x.issued_bonus = 0;
-	return add_lot(h, a, &x);
+	row = add_lot(h, a, &x);
+	row->excess = of->excess;
+	return row;
 }
 
 static const char *fault_of(const struct lot_row *row, const struct holding_delta *d, size_t cell)
@@ -107,8 +93,9 @@ static const char *fault_of(const struct lot_row *row, const struct holding_delt
 		return "moves a slice that is not there";
 	if (c->principal + d->min_principal < 0 || c->bonus + d->min_bonus < 0)
 		return "takes more of a slice than there is";
-	if (!is_points && (c->principal + d->max_principal > row->terms.issued_principal ||
-			   c->bonus + d->max_bonus > row->terms.issued_bonus))
+	if (!is_points &&
+	    (c->principal + d->max_principal > row->terms.issued_principal + row->excess ||
+	     c->bonus + d->max_bonus > row->terms.issued_bonus + row->excess))
 		return "leaves more of a slice than was issued";
 	if (d->is_earned && c->principal + d->max_earned > HELD_MAX)
 		return "gives more points than an account may have";
@@ -119,7 +106,7 @@ static void change_holding(struct hq *h, const struct holding_delta *d)
 {
 	struct hq_account *a = &h->t->accounts[world_member(h->w, d->key.account)];
 	struct lot_row *row = hq_find_lot(a, d->key.lot);
-	size_t cell = cell_of(h, d->key.node);
+	size_t cell = hq_cell_of(h, d->key.node);
 	const char *why;
 
 	if (!a->is_known)
@@ -164,7 +151,8 @@ static void sum_lot(struct hq *h, const struct lot_sum *s)
 		principal += t->principal;
 		bonus += t->bonus;
 	}
-	if (principal > row->terms.issued_principal || bonus > row->terms.issued_bonus)
+	if (principal > row->terms.issued_principal + row->excess ||
+	    bonus > row->terms.issued_bonus + row->excess)
 		hq_refuse(h, "more comes back to a lot than was spent of it", s->key.account,
 			  s->key.lot, 0);
 }

@@ -63,8 +63,6 @@ static void on_batch(struct hq *h, uint32_t stream, bool is_home, const struct s
 	case SYNC_PERSIST:
 		if (j.skip > 0)
 			world_mark(h->w, MARK_UP_DUPLICATE);
-		if (h->t->streams[stream].is_fenced)
-			world_mark(h->w, MARK_LATE_ENTRY);
 		if (!is_home)
 			world_mark(h->w, MARK_OLD_SPOOL);
 		ingest_push(h->ingest, take_batch(h, stream, b, j.skip));
@@ -101,7 +99,7 @@ static void on_want(struct hq *h, uint32_t stream, const struct wants_asked *ask
 {
 	struct wants_event ev = { .kind = WANTS_ASKED, .asked = *asked };
 
-	if (h->t->streams[stream].is_fenced)
+	if (hq_is_fenced(h, stream))
 		return;
 	ev.asked.stream = stream;
 	if (!asked->is_receipt)

@@ -4,7 +4,6 @@
 
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
-#include "tests/sim/setup.h"
 
 static bool is_named(const Trib__V1__Entry *e, const struct wants_receipt *r)
 {
@@ -33,11 +32,11 @@ const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_recei
 	return NULL;
 }
 
-/* The receipt is at the node's present box. */
-static void set_place(struct hq *h, int32_t node, struct wants_located *ret)
+/* What a life held that is not active lies at HQ. */
+static void set_place(struct hq *h, int32_t holder, struct wants_located *ret)
 {
-	ret->place = WANTS_AT_STORE;
-	ret->stream = h->w->stores[setup_store_of(node)]->stream;
+	ret->stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));
+	ret->place = hq_is_fenced(h, ret->stream) ? WANTS_AT_HQ : WANTS_AT_STORE;
 	ret->is_reachable = hq_is_reachable(h, ret->stream);
 }
 
@@ -49,8 +48,11 @@ void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located
 
 	*ret = (struct wants_located){ .place = WANTS_NOWHERE };
 	for (size_t i = 0; i < h->w->n_stores; i++) {
-		if (strcmp(h->w->stores[i]->id.store, r->store) == 0)
-			set_place(h, setup_node(i), ret); /* only it knows what is not booked yet */
+		const struct box *b = h->w->stores[i];
+
+		if (strcmp(b->id.store, r->store) == 0 && !box_is_replaced(b) &&
+		    (r->seq == 0 || r->incarnation == b->id.incarnation))
+			set_place(h, box_holder(b), ret); /* only it knows what is not booked yet */
 	}
 	sale = hq_find_sale(h, r, &stream);
 	if (sale == NULL)
@@ -59,8 +61,7 @@ void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located
 	ret->seq = sale->seq;
 	row = hq_find_receipt(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 							sale->incarnation });
-	if (row != NULL)
-		set_place(h, row->holder, ret);
+	set_place(h, row != NULL ? row->holder : entry_holder(sale), ret);
 	if (row != NULL && row->is_at_hq)
 		ret->place = WANTS_AT_HQ;
 }

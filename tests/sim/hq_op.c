@@ -10,7 +10,7 @@
 
 /* ---- the down log ---- */
 
-static void put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m)
+void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m)
 {
 	struct box_tables *t = h->t->streams[op->stream].t;
 	uint64_t seq = t->n_down + 1;
@@ -163,7 +163,7 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 	set_slices(h, &d, &g);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	m.grant = &g;
-	put_message(h, op, &m);
+	hq_put_message(h, op, &m);
 	return true;
 }
 
@@ -185,7 +185,7 @@ static void write_recall(struct hq *h, struct hq_op *op)
 	r.ttl_ms = op->ttl_ms;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
 	m.recall = &r;
-	put_message(h, op, &m);
+	hq_put_message(h, op, &m);
 }
 
 static void write_facts(struct hq *h, struct hq_op *op)
@@ -194,8 +194,10 @@ static void write_facts(struct hq *h, struct hq_op *op)
 
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS;
 	m.account_facts = hq_facts(h, op->member, op->stream);
-	put_message(h, op, &m);
-	DISK_SET(&h->disk, h->t->streams[op->stream].are_facts_due[op->member], false);
+	hq_put_message(h, op, &m);
+	DISK_SET(&h->disk,
+		 h->t->accounts[op->member].are_facts_due[h->t->streams[op->stream].box->store],
+		 false);
 }
 
 /* ---- receipts ---- */
@@ -224,7 +226,7 @@ static void write_receipt_recall(struct hq *h, struct hq_op *op)
 	r.ttl_ms = op->ttl_ms;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL;
 	m.receipt_recall = &r;
-	put_message(h, op, &m);
+	hq_put_message(h, op, &m);
 }
 
 /* The grant brings the receipt's sale, and the sum that was refunded of it so far. */
@@ -235,14 +237,14 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__ReceiptGrant g = TRIB__V1__RECEIPT_GRANT__INIT;
 	Trib__V1__ReceiptName name = TRIB__V1__RECEIPT_NAME__INIT;
+	struct wants_located place;
 	struct receipt_row *row;
 
-	if (sale == NULL)
+	hq_locate(h, &op->asked.receipt, &place);
+	if (sale == NULL || place.place != WANTS_AT_HQ)
 		return false;
-	row = hq_find_receipt(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
-							sale->incarnation });
-	if (row == NULL || !row->is_at_hq)
-		return false;
+	row = hq_receipt_at(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
+						      sale->incarnation });
 	name.store = h->t->streams[stream].box->id.store;
 	name.has_incarnation = name.has_seq = 1;
 	name.incarnation = sale->incarnation;
@@ -257,9 +259,9 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	g.facts = hq_facts(h, world_member(h->w, sale->account.data), op->stream);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 	m.receipt_grant = &g;
-	put_message(h, op, &m);
+	hq_put_message(h, op, &m);
 	disk_touch(&h->disk, row, sizeof(*row));
-	row->holder = h->t->streams[op->stream].box->id.node;
+	row->holder = box_holder(h->t->streams[op->stream].box);
 	row->is_at_hq = world_has_plant(h->w, PLANT_RECEIPT_TWICE);
 	return true;
 }
@@ -268,7 +270,7 @@ bool hq_write_op(struct hq *h, struct hq_op *op)
 {
 	if (op->kind > OP_FACTS)
 		return hq_write_decision(h, op);
-	if (h->t->streams[op->stream].is_fenced)
+	if (hq_is_fenced(h, op->stream))
 		return false; /* its down log is closed */
 	switch ((int)op->kind) {
 	case OP_GRANT:

@@ -38,6 +38,11 @@ static void read_pool(struct hq *h, const struct hq_account *a, struct read *r)
 		to[r->n_slices] = row->terms;
 		to[r->n_slices].principal = pool->principal;
 		to[r->n_slices].bonus = pool->bonus;
+		if (row->terms.lot > 0 && pool->principal > row->terms.issued_principal)
+			to[r->n_slices].principal =
+				row->terms.issued_principal; /* no box takes more */
+		if (pool->bonus > row->terms.issued_bonus)
+			to[r->n_slices].bonus = row->terms.issued_bonus;
 		to[r->n_slices++].moved = row->moved;
 	}
 }
@@ -59,7 +64,7 @@ static int64_t held_by(struct hq *h, size_t member, const struct box *b,
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < a->n_lots; i++) {
-		const struct hq_cell *c = &a->rows[i].cells[HQ_STORE(b->store)];
+		const struct hq_cell *c = &a->rows[i].cells[HQ_LIFE(b->stream)];
 
 		sum += usable(asked, &a->rows[i].terms, c->principal, c->bonus);
 	}
@@ -156,7 +161,7 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 						.amount = held_by(h, member, b, e->asked),
 						.is_reachable = hq_is_reachable(h, b->stream) };
 
-		if (x.amount > 0)
+		if (x.amount > 0 && !box_is_replaced(b))
 			add_holder(&r->account, &x);
 	}
 	r->id = e->asked->id;

@@ -15,7 +15,7 @@ bool hq_is_reachable(const struct hq *h, uint32_t stream)
 	const struct hq_link *l = &h->links[stream];
 	uint64_t up_ms = h->relays[l->home->no].up_ms;
 
-	return !h->t->streams[stream].is_fenced && has_presented(h, l->home, stream) &&
+	return !hq_is_fenced(h, stream) && has_presented(h, l->home, stream) &&
 	       h->w->now_ms < (l->heard_ms > up_ms ? l->heard_ms : up_ms) + HQ_REACH_MS;
 }
 
@@ -111,7 +111,7 @@ static void send_roster(struct hq *h, struct station *s)
 	struct message m = { .kind = MESSAGE_ROSTER };
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (h->t->streams[i].is_fenced && world_has_plant(h->w, PLANT_ENDING_UNLISTED))
+		if (hq_is_fenced(h, i) && world_has_plant(h->w, PLANT_ENDING_UNLISTED))
 			continue;
 		m.streams |= (uint32_t)(h->links[i].home == s) << i;
 	}

@@ -17,11 +17,10 @@
 #define HQ_MAX_TRANSITS 1024
 #define HQ_MAX_RECEIPTS 1024
 
-/* Cells: the pool, each store, and what is stranded of each. */
+/* Cells: the pool, and each life. */
 #define HQ_POOL 0
-#define HQ_STORE(i) (1 + (i))
-#define HQ_STRANDED(i) (1 + WORLD_MAX_STORES + (i))
-#define HQ_CELLS (1 + 2 * WORLD_MAX_STORES)
+#define HQ_LIFE(stream) (1 + (stream))
+#define HQ_CELLS (1 + WORLD_MAX_BOXES)
 
 struct hq_cell {
 	int64_t principal, bonus;
@@ -30,8 +29,13 @@ struct hq_cell {
 struct lot_row {
 	struct slice terms; /* without what is held */
 	int64_t moved; /* out of the pool */
+	int64_t excess; /* so much more than was issued may be held, because of losses */
 	uint32_t has; /* bit i: cell i has a row */
 	struct hq_cell cells[HQ_CELLS];
+};
+
+struct debt_row {
+	int64_t owed, passed;
 };
 
 struct hq_account {
@@ -39,7 +43,8 @@ struct hq_account {
 	size_t home; /* index of the store */
 	char type[ACCOUNT_TYPE_MAX];
 	bool has_member;
-	int64_t points_owed;
+	struct debt_row debts[WORLD_MAX_STORES][WORLD_MAX_BOXES + 1]; /* by store and incarnation */
+	bool are_facts_due[WORLD_MAX_STORES];
 	size_t n_lots;
 	int64_t lots[HQ_MAX_LOTS]; /* their numbers */
 	struct lot_row rows[HQ_MAX_LOTS];
@@ -55,19 +60,24 @@ struct receipt_row {
 	int64_t amount, refunded;
 	bool is_at_hq;
 	unsigned n_moves; /* times that it was handed over to HQ */
-	int32_t holder; /* if not at HQ: the node that may refund from it */
+	int32_t holder; /* if not at HQ: the life that may refund from it */
 };
 
 struct stream_row { /* of one box: its journal as booked, its down log */
 	struct box *box; /* whose stream it is */
-	bool is_fenced;
+	enum life life;
+	uint64_t fenced_seq; /* later entries are late */
+	bool is_release_due[WORLD_MAX_ACCOUNTS];
+	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
 	uint64_t stranded_seq; /* the first grant under way when it was fenced; 0: none */
-	bool are_facts_due[WORLD_MAX_ACCOUNTS]; /* it opened an account that is at home elsewhere */
 	struct box_tables *t; /* only its entries and down messages are used */
 };
 
 struct hq_tables {
 	struct position journal; /* HQ's own */
+	uint64_t n_decisions; /* that move value without an entry or a message of a store */
+	const struct entry_row *last_booked;
+	size_t heir_of[WORLD_MAX_STORES]; /* itself, unless it is closed */
 	size_t region_of[WORLD_MAX_STORES];
 	struct station *relay_of[WORLD_REGIONS];
 	size_t n_streams, n_transits, n_receipts;

@@ -56,7 +56,7 @@ static void on_op_done(struct hq *h)
 		hq_send_down(h, op->stream);
 	}
 	if (op->kind > OP_FACTS)
-		hq_follow_places(h);
+		hq_follow_decisions(h);
 	hq_wants_on_op(h, op, op->is_written);
 }
 
@@ -138,22 +138,23 @@ static void on_commit(struct world *w, void *subject, uint64_t n)
 		world_after(w, (uint64_t)dice_between(&w->dice, 0, 15), on_done, h, h->life);
 }
 
-/* Queue a message for a store that opened an account whose home is another store. */
-static void submit_facts(struct hq *h)
+/* Queue facts or a release that the database has as due. One at a time: it is due until it is written. */
+static void submit_due(struct hq *h)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		for (size_t k = 0; k < WORLD_MAX_ACCOUNTS; k++) {
-			struct hq_op *op;
+		const struct stream_row *row = &h->t->streams[i];
+		bool is_active = row->life == LIFE_ACTIVE;
 
-			if (!h->t->streams[i].are_facts_due[k] || h->t->streams[i].is_fenced)
+		for (size_t k = 0; k < h->w->n_members; k++) {
+			if (is_active ? !h->t->accounts[k].are_facts_due[row->box->store] :
+					!row->is_release_due[k])
 				continue;
-			op = heap_alloc(&h->w->heap, sizeof(*op));
-			op->kind = OP_FACTS;
-			op->stream = i;
-			op->member = k;
-			h->ops = op;
-			h->ops_tail = &op->next;
-			return; /* one at a time: are_facts_due stays set until then */
+			h->ops = heap_alloc(&h->w->heap, sizeof(*h->ops));
+			*h->ops = (struct hq_op){ .kind = is_active ? OP_FACTS : OP_RELEASE,
+						  .stream = i,
+						  .member = k };
+			h->ops_tail = &h->ops->next;
+			return;
 		}
 	}
 }
@@ -192,7 +193,7 @@ void hq_kick(struct hq *h)
 		return;
 	}
 	if (h->ops == NULL)
-		submit_facts(h);
+		submit_due(h);
 	if (h->ops != NULL) {
 		h->op = h->ops;
 		h->ops = h->op->next;
@@ -210,14 +211,7 @@ void hq_kick(struct hq *h)
 	ingest_set_group_max(h->ingest, (size_t)(dice_chance(&h->w->dice, 300) ?
 							 dice_between(&h->w->dice, 1, 4) :
 							 INGEST_MAX_ENTRIES));
-	h->group = ingest_build(h->ingest, world_wall_ms(h->w));
-	if (h->group == NULL && ingest_lacking_late(h->ingest) != NULL) {
-		struct late_facts facts;
-
-		hq_read_late(h, ingest_lacking_late(h->ingest), &facts);
-		ingest_set_late(h->ingest, &facts);
-		h->group = ingest_build(h->ingest, world_wall_ms(h->w));
-	}
+	h->group = hq_build(h);
 	if (h->group == NULL)
 		return;
 	commit_later(h);

@@ -33,7 +33,15 @@
 	X(READ_FAILED, "HQ could not read what a want is about")                               \
 	/* and others */                                                                       \
 	X(FENCED, "a store was replaced")                                                      \
-	X(FENCED_HOLDING, "a store was replaced that held value")                              \
+	X(FENCED_AGAIN, "a store was replaced a second time")                                  \
+	X(CLOSED, "a store was closed")                                                        \
+	X(RELEASED, "value was released after a life's last entry")                            \
+	X(RELEASED_EARLY, "a person released what a silent box held")                          \
+	X(DEBT_PASSED, "points debt passed to another life")                                   \
+	X(SPENT_TWICE, "a late entry spent what had been released")                            \
+	X(RETURNED_TWICE, "a late entry returned what had been released")                      \
+	X(REFUNDED_TWICE, "a late entry refunded a receipt that another box had got")          \
+	X(REFUSED_FENCED, "a box refused an order since its life had ended")                   \
 	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")               \
 	X(LATE_ENTRY, "a replaced box brought late entries")                                   \
 	X(LATE_COVER, "a late entry had applied a grant that was stranded")                    \

@@ -13,11 +13,17 @@ void oracle_create(struct world *w)
 	memset(o, 0, offsetof(struct oracle, truths));
 	for (size_t i = 0; i < WORLD_MAX_ACCOUNTS; i++) {
 		o->truths[i].n = 0;
+		memset(o->truths[i].n_releases, 0, sizeof(o->truths[i].n_releases));
 		memset(o->truths[i].slots, 0, sizeof(o->truths[i].slots));
 	}
 	memset(o->seen, 0, sizeof(o->seen));
 	o->successes = heap_alloc(&w->heap, w->how.n_steps * 2 + 64);
 	w->oracle = o;
+}
+
+void oracle_allow_release(struct world *w, uint32_t stream)
+{
+	w->oracle->may_release[stream] = true;
 }
 
 /* ---- lots ---- */
@@ -32,7 +38,8 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot)
 		if (t->n == HQ_MAX_LOTS)
 			world_fail(w, "there is room for %d lots: fewer steps", HQ_MAX_LOTS);
 		t->lots[t->n] = lot;
-		t->left[t->n] = (struct sum){ 0 };
+		t->left[t->n] = t->twice[t->n] = (struct sum){ 0 };
+		memset(t->phantom[t->n], 0, sizeof(t->phantom[t->n]));
 		t->expires[t->n] = LOT_NEVER;
 		t->slots[i] = (uint16_t)++t->n;
 	}
@@ -49,7 +56,7 @@ int64_t oracle_total(const struct world *w, size_t member)
 			sum += t->left[i].principal +
 			       (t->expires[i] >= world_today(w) ? t->left[i].bonus : 0);
 	}
-	return sum;
+	return sum > 0 ? sum : 0;
 }
 
 int64_t oracle_points(const struct world *w, size_t member)
@@ -64,6 +71,25 @@ int64_t oracle_points(const struct world *w, size_t member)
 
 /* ---- journals ---- */
 
+/* What late entries have refunded of the receipt. Their boxes did not know that it had gone. */
+static int64_t refunded_late(const struct world *w, const struct receipt_key *key)
+{
+	struct receipt_change c;
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < w->n_boxes; i++) {
+		const struct box *b = w->boxes[i];
+		uint64_t seq = w->hq->t->streams[b->stream].fenced_seq;
+
+		while (box_is_replaced(b) && seq < b->t->n_entries) {
+			if (receipt_change_of(b->t->entries[++seq].entry, &c) && c.amount > 0 &&
+			    memcmp(&c.key, key, sizeof(*key)) == 0)
+				sum += c.amount;
+		}
+	}
+	return sum;
+}
+
 static void see_receipt(struct world *w, const Trib__V1__Entry *e)
 {
 	struct receipt_change c;
@@ -77,7 +103,8 @@ static void see_receipt(struct world *w, const Trib__V1__Entry *e)
 	t = w->boxes[i]->t;
 	refunded = &w->oracle->seen[i]->refunded[c.key.seq];
 	*refunded += c.amount;
-	if (*refunded < 0 || *refunded > entry_amount(t->entries[c.key.seq].entry)) /* I4 */
+	if (*refunded < 0 || *refunded - refunded_late(w, &c.key) >
+				     entry_amount(t->entries[c.key.seq].entry)) /* I4 */
 		world_fail(w, "of receipt %d.%u.%lld of %lld came back %lld", c.key.store,
 			   c.key.incarnation, (long long)c.key.seq,
 			   (long long)entry_amount(t->entries[c.key.seq].entry),
@@ -105,6 +132,16 @@ static bool is_wrong_receipt(const struct box *b, const Trib__V1__ReceiptHandedO
 	return n->has_seq && (n->seq != x->of_seq || n->incarnation != x->of_incarnation);
 }
 
+static bool is_overspent(const struct truth *t, size_t lot)
+{
+	struct sum most = t->left[lot];
+
+	sum_add(&most, t->twice[lot].principal, t->twice[lot].bonus);
+	for (size_t i = 0; i < WORLD_MAX_BOXES; i++)
+		sum_add(&most, t->phantom[lot][i].principal, t->phantom[lot][i].bonus);
+	return most.principal < 0 || most.bonus < 0;
+}
+
 static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 {
 	struct seen *seen = w->oracle->seen[b->stream];
@@ -120,6 +157,9 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 	    is_wrong_receipt(b, e->receipt_handed_over))
 		world_fail(w, "%s.%u hands over another receipt than HQ asked for", b->id.store,
 			   b->id.incarnation);
+	if (e->seq > 1 &&
+	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
+		world_fail(w, "%s writes an entry after its last one", b->line.name); /* I14 */
 	see_receipt(w, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		return; /* the member still has it */
@@ -132,7 +172,7 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 		if (f->lot > 0 && f->terms->has_expires)
 			t->expires[lot] = f->terms->expires;
 		sum_add(left, f->principal, f->bonus);
-		if (left->principal < 0 || left->bonus < 0) /* I3 */
+		if (is_overspent(t, lot)) /* I3 */
 			world_fail(w, "of lot %lld more is spent than came in", (long long)f->lot);
 	}
 }
@@ -198,7 +238,7 @@ void oracle_on_hq_message(const struct station *to, const struct message *m)
  * check anything while the sum stays the same. */
 static uint64_t count_changes(const struct world *w)
 {
-	uint64_t sum = w->n_boxes;
+	uint64_t sum = w->n_boxes + w->hq->t->n_decisions;
 
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		const struct box_tables *own = w->boxes[i]->t, *hq = w->hq->t->streams[i].t;
@@ -219,4 +259,5 @@ void oracle_check(struct world *w)
 		see_journal(w, w->boxes[i]);
 	for (size_t i = 0; i < w->n_members; i++)
 		oracle_check_value(w, i);
+	w->oracle->last_booked = w->hq->t->last_booked;
 }

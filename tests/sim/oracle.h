@@ -2,13 +2,15 @@
  *
  * Invariants, after each step
  *   I1  conservation: what is left of a lot by the journals of all stores is what stores hold, plus
- *       what is in HQ's pool, plus what is under way in either direction
+ *       what is in HQ's pool, plus what is under way in either direction. Only what was
+ *       released while a box still had it may be there twice
  *   I2  HQ's books: what HQ says a store holds, with what is under way to it, is what the store
- *       held by its booked entries, plus what it was sent since. For a replaced box the same is
- *       true of what is stranded
+ *       held by its booked entries, plus what it was sent since. This holds for each life, less what
+ *       was released of it
  *   I3  no holding is below 0, neither at stores nor in the pool; no more of a lot is spent than
  *       came in
- *   I4  the refunds of a receipt, wherever they are made, are never below 0 nor above the receipt
+ *   I4  the refunds of a receipt, wherever they are made, are never below 0 nor above the receipt,
+ *       but for late ones
  *   I5  one success for each (store, verb, order)
  *   I6  a question of HQ gets one answer, and a receipt handed over is the one that was asked for
  *   I7  what a store holds for a waiting order stays there while the order waits
@@ -16,10 +18,14 @@
  *   I9  in each group that HQ books, debits equal credits in each unit
  *   I12 a relay acks and forwards only what is on its disk
  *   I13 only a store's own relay gets its down messages
+ *   I14 a life's value is released only by a person's word, or after its last entry; none follows that
+ *   I15 the loss that HQ names for an entry is just what was spent twice by it
  * and at rest (rest.h)
  *   I10 everything is booked that a box or a relay in reach has,
  *       no want and no question is left, the keep rules hold
- *   I11 what HQ says of debts and receipts is what the booked journals add up to */
+ *   I11 what HQ says of debts and receipts is what the booked journals add up to
+ *   I16 nothing is stranded, each box collects the debts that HQ has for it, and no account is at home
+ *       in a closed store */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
@@ -40,7 +46,10 @@ void oracle_on_hq_message(const struct station *to, const struct message *m);
 /* Check I1 to I6 and I8; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
 
-/* Check I11. */
+/* A person says that the life's value shall be released. */
+void oracle_allow_release(struct world *w, uint32_t stream);
+
+/* Check I11 and I16. */
 void oracle_check_books(struct world *w);
 
 /* Print who holds what of each lot by HQ's books, if the chain is verbose. */

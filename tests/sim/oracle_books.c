@@ -7,19 +7,47 @@ struct sums {
 	int64_t refunded[HQ_MAX_RECEIPTS]; /* by row */
 };
 
-static void add_entry(struct world *w, const Trib__V1__Entry *e, struct sums *s)
+static void add_entry(struct world *w, const struct entry_row *booked, struct sums *s)
 {
+	const Trib__V1__Entry *e = booked->entry;
 	const struct receipt_row *row;
 	struct receipt_change c;
 
 	if (e->points_owed != 0)
-		s->owed[world_member(w, e->account.data)] += e->points_owed;
-	if (!receipt_change_of(e, &c))
+		s->owed[world_member(w, e->account.data)] +=
+			e->points_owed + booked->points_forgiven;
+	if (!receipt_change_of(e, &c) || booked->is_off_receipt)
 		return;
 	row = hq_find_receipt(w->hq, &c.key);
 	if (row == NULL)
 		world_fail(w, "HQ has no row of a receipt that was refunded");
 	s->refunded[row - w->hq->t->receipts] += c.amount;
+}
+
+/* I16. Returns what the member owes in all. */
+static int64_t check_lives(struct world *w, size_t member)
+{
+	struct hq_account *a = &w->hq->t->accounts[member];
+	int64_t sum = 0;
+
+	if (a->is_known && box_is_replaced(w->stores[a->home]))
+		world_fail(w, "member %zu is at home in a closed store", member);
+	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {
+		const struct box *b = w->hq->t->streams[i].box;
+		int64_t owed = hq_debt_of(a, box_holder(b))->owed;
+
+		if (owed != (box_is_replaced(b) ? 0 : b->t->accounts[member].account.points_owed))
+			world_fail(w, "HQ says wrongly that %s collects %lld points", b->line.name,
+				   (long long)owed);
+		for (size_t k = 0; k < a->n_lots && box_is_replaced(b); k++) {
+			const struct hq_cell *c = &a->rows[k].cells[HQ_LIFE(i)];
+
+			if (c->principal + c->bonus > 0)
+				world_fail(w, "something of %s stays stranded", b->line.name);
+		}
+		sum += owed;
+	}
+	return sum;
 }
 
 void oracle_check_books(struct world *w)
@@ -29,12 +57,14 @@ void oracle_check_books(struct world *w)
 
 	for (size_t i = 0; i < t->n_streams; i++) {
 		for (uint64_t seq = 1; seq <= t->streams[i].t->n_entries; seq++)
-			add_entry(w, t->streams[i].t->entries[seq].entry, s);
+			add_entry(w, &t->streams[i].t->entries[seq], s);
 	}
 	for (size_t i = 0; i < w->n_members; i++) {
-		if (s->owed[i] != t->accounts[i].points_owed)
+		int64_t owed = check_lives(w, i);
+
+		if (s->owed[i] != owed)
 			world_fail(w, "member %zu owes %lld points, and HQ says %lld", i,
-				   (long long)s->owed[i], (long long)t->accounts[i].points_owed);
+				   (long long)s->owed[i], (long long)owed);
 	}
 	for (size_t i = 0; i < t->n_receipts; i++) {
 		if (s->refunded[i] != t->receipts[i].refunded)

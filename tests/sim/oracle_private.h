@@ -16,6 +16,10 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 	size_t n;
 	int64_t lots[HQ_MAX_LOTS];
 	struct sum left[HQ_MAX_LOTS];
+	struct sum twice[HQ_MAX_LOTS]; /* spent by booked entries, though the member still has it */
+	/* by life: what its box counts, though the books have given it to the pool */
+	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_BOXES];
+	uint64_t n_releases[WORLD_MAX_BOXES];
 	int32_t expires[HQ_MAX_LOTS];
 	uint16_t slots[SLOTS]; /* hash table by lot: index + 1, or 0 */
 };
@@ -28,6 +32,8 @@ struct seen { /* what the oracle has read of one box's journal */
 
 struct oracle {
 	uint64_t changes; /* count_changes() at the last check */
+	const struct entry_row *last_booked; /* by then */
+	bool may_release[WORLD_MAX_BOXES];
 	uint8_t *successes; /* by order number */
 	struct truth truths[WORLD_MAX_ACCOUNTS];
 	struct seen *seen[WORLD_MAX_BOXES];
@@ -46,7 +52,7 @@ static inline void sum_add(struct sum *to, int64_t principal, int64_t bonus)
 /* The lot's index in *t. Adds the lot if it is not there yet. */
 size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 
-/* oracle_value.c: I1, I2 and I3 of one member. */
+/* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
 
 #endif

@@ -48,8 +48,7 @@ static void count_box(struct world *w, size_t member, const struct box *b)
 	struct truth *t = &w->oracle->truths[member];
 	const struct account_row *row = &b->t->accounts[member];
 	const struct box_tables *booked = w->hq->t->streams[b->stream].t;
-	size_t at = b->is_replaced ? HQ_STRANDED(b->store) : HQ_STORE(b->store);
-	struct sum *cell = w->oracle->cells[at];
+	struct sum *cell = w->oracle->cells[HQ_LIFE(b->stream)];
 
 	for (uint32_t i = 0; row->is_known && i < row->account.n_slices; i++) {
 		const struct slice *s = &row->account.slices[i];
@@ -74,12 +73,65 @@ static void take_transits(struct world *w, size_t member)
 
 	for (size_t i = 0; i < w->hq->t->n_transits; i++) {
 		const struct transit_row *row = &w->hq->t->transits[i];
-		const struct box *b = w->boxes[row->stream];
 
 		if (world_member(w, row->t.account) == member)
-			sum_add(&w->oracle->cells[HQ_STORE(b->store)][truth_index(w, t, row->t.lot)],
+			sum_add(&w->oracle->cells[HQ_LIFE(row->stream)]
+						 [truth_index(w, t, row->t.lot)],
 				-row->t.principal, -row->t.bonus);
 	}
+}
+
+/* After a release the books have nothing for the life, whatever its box counts. */
+static void see_release(struct world *w, size_t member, uint32_t stream)
+{
+	const struct stream_row *row = &w->hq->t->streams[stream];
+	const Trib__V1__Entry *last = row->t->entries[row->t->n_entries].entry;
+	struct truth *t = &w->oracle->truths[member];
+
+	if (t->n_releases[stream] == row->n_releases[member])
+		return;
+	t->n_releases[stream] = row->n_releases[member];
+	if (!w->oracle->may_release[stream] &&
+	    (last == NULL || last->body_case != TRIB__V1__ENTRY__BODY_LIFE_ENDED))
+		world_fail(w, "what %s may still spend is released, and nobody said so",
+			   row->box->line.name); /* I14 */
+	for (size_t i = 0; i < t->n; i++)
+		t->phantom[i][stream] = w->oracle->cells[HQ_LIFE(stream)][i];
+}
+
+static int64_t lack_of(int64_t counted, int64_t phantom)
+{
+	return counted >= 0 && phantom > counted ? phantom - counted : 0;
+}
+
+/* The entry was just booked. If its box has less left than is phantom, the entry has taken of that. */
+static void see_loss(struct world *w, size_t member, const struct entry_row *row)
+{
+	const Trib__V1__Entry *e = row->entry;
+	uint32_t stream = hq_stream_of(w->hq, e->node, e->incarnation);
+	struct truth *t = &w->oracle->truths[member];
+	int64_t lost = 0;
+
+	if (!e->has_account || world_member(w, e->account.data) != member)
+		return;
+	for (size_t i = 0; i < e->n_effects; i++) {
+		size_t lot = truth_index(w, t, e->effects[i]->lot);
+		const struct sum *counted = &w->oracle->cells[HQ_LIFE(stream)][lot];
+		struct sum *phantom = &t->phantom[lot][stream];
+		const struct sum lack = { lack_of(counted->principal, phantom->principal),
+					  lack_of(counted->bonus, phantom->bonus) };
+
+		sum_add(phantom, -lack.principal, -lack.bonus);
+		if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
+			continue;
+		sum_add(&t->twice[lot], lack.principal, lack.bonus);
+		if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED)
+			lost += lack.principal + lack.bonus;
+	}
+	if (lost != row->lost) /* I15 */
+		world_fail(w, "entry %d.%u.%llu loses %lld, and HQ says %lld", e->node,
+			   e->incarnation, (unsigned long long)e->seq, (long long)lost,
+			   (long long)row->lost);
 }
 
 static void compare(struct world *w, size_t member, const struct lot_row *row, size_t lot)
@@ -88,19 +140,19 @@ static void compare(struct world *w, size_t member, const struct lot_row *row, s
 	const struct truth *t = &o->truths[member];
 	const struct hq_cell none = { 0 };
 
-	for (size_t i = 1; i < HQ_CELLS; i++) {
-		const struct hq_cell *c = row != NULL ? &row->cells[i] : &none;
-		const struct sum *s = &o->cells[i][lot];
+	for (size_t i = 0; i < w->hq->t->n_streams; i++) {
+		const struct hq_cell *c = row != NULL ? &row->cells[HQ_LIFE(i)] : &none;
+		struct sum s = o->cells[HQ_LIFE(i)][lot];
 
-		if (c->principal != s->principal || c->bonus != s->bonus) /* I2 */
+		sum_add(&s, -t->phantom[lot][i].principal, -t->phantom[lot][i].bonus);
+		if (c->principal != s.principal || c->bonus != s.bonus) /* I2 */
 			world_fail(
 				w,
-				"HQ says that %s %zu holds %lld + %lld of lot %lld of member %zu, and "
+				"HQ says that %s holds %lld + %lld of lot %lld of member %zu, and "
 				"it is %lld + %lld",
-				i > WORLD_MAX_STORES ? "the replaced store" : "store",
-				(i - 1) % WORLD_MAX_STORES, (long long)c->principal,
+				w->hq->t->streams[i].box->line.name, (long long)c->principal,
 				(long long)c->bonus, (long long)t->lots[lot], member,
-				(long long)s->principal, (long long)s->bonus);
+				(long long)s.principal, (long long)s.bonus);
 	}
 }
 
@@ -112,17 +164,24 @@ void oracle_check_value(struct world *w, size_t member)
 
 	memset(o->rows, 0, t->n * sizeof(o->rows[0]));
 	memset(o->everywhere, 0, t->n * sizeof(o->everywhere[0]));
-	for (size_t i = 1; i < HQ_CELLS; i++)
+	for (size_t i = 1; i <= w->hq->t->n_streams; i++)
 		memset(o->cells[i], 0, t->n * sizeof(o->cells[i][0]));
 	for (size_t i = 0; i < w->n_boxes; i++)
 		count_box(w, member, w->boxes[i]);
 	take_transits(w, member);
+	for (uint32_t i = 0; i < w->hq->t->n_streams; i++)
+		see_release(w, member, i);
+	if (w->hq->t->last_booked != o->last_booked)
+		see_loss(w, member, w->hq->t->last_booked);
 	for (size_t i = 0; i < a->n_lots; i++)
 		o->rows[truth_index(w, t, a->lots[i])] = &a->rows[i];
 	for (size_t i = 0; i < t->n; i++) {
 		const struct lot_row *row = o->rows[i];
 		struct sum sum = o->everywhere[i];
 
+		sum_add(&sum, -t->twice[i].principal, -t->twice[i].bonus);
+		for (size_t k = 0; k < w->hq->t->n_streams; k++)
+			sum_add(&sum, -t->phantom[i][k].principal, -t->phantom[i][k].bonus);
 		if (row != NULL)
 			sum_add(&sum, row->cells[HQ_POOL].principal, row->cells[HQ_POOL].bonus);
 		if (sum.principal != t->left[i].principal || sum.bonus != t->left[i].bonus) /* I1 */
@@ -148,12 +207,10 @@ static void say_lot(const struct world *w, size_t member, const struct lot_row *
 		const struct hq_cell *c = &row->cells[i];
 
 		if (c->principal + c->bonus > 0)
-			n += (size_t)snprintf(text + n, sizeof(text) - n, " %s%zu: %lld + %lld",
-					      i == HQ_POOL       ? "pool " :
-					      i < HQ_STRANDED(0) ? "store " :
-								   "stranded ",
-					      (i + WORLD_MAX_STORES - 1) % WORLD_MAX_STORES,
-					      (long long)c->principal, (long long)c->bonus);
+			n += (size_t)snprintf(
+				text + n, sizeof(text) - n, " %s: %lld + %lld",
+				i == HQ_POOL ? "pool" : w->hq->t->streams[i - 1].box->line.name,
+				(long long)c->principal, (long long)c->bonus);
 	}
 	if (n > 0)
 		world_say(w, "%s, lot %lld%s:%s", w->members[member].card_no,

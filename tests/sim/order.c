@@ -109,10 +109,10 @@ void order_command(const struct order *o, struct agent_command *ret)
 /* True if nothing is in the way of an order that is sent now (J5). */
 static bool is_calm(const struct world *w)
 {
-	if (w->net.n_breaking > 0 || !w->hq->is_on || w->n_boxes > w->n_stores)
+	if (w->net.n_breaking > 0 || !w->hq->is_on)
 		return false;
-	for (size_t i = 0; i < w->n_stores; i++) {
-		if (!box_is_served(w->stores[i]))
+	for (size_t i = 0; i < w->n_boxes; i++) {
+		if (w->boxes[i]->is_given_up || !box_is_served(w->boxes[i]))
 			return false;
 	}
 	return true;
@@ -187,7 +187,7 @@ static void check_answer(struct world *w, const struct order *o, const struct bo
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
 
-	if (is_own_error(a->code))
+	if (is_own_error(a->code) && !(a->code == CODE_STORE_FENCED && box_is_replaced(o->box)))
 		fail(w, o, "is answered by a fault of the shop's own", a->code); /* J4 */
 	if (o->is_done && !is_over && a->code != CODE_ORDER_IN_PROGRESS &&
 	    (a->code != CODE_OK || a->seq != o->seq))
@@ -249,6 +249,8 @@ static void mark_answer(struct world *w, const struct order *o, const struct box
 		world_mark(w, MARK_REFUSED_HERE);
 	else if (a->code == CODE_INSUFFICIENT_BALANCE)
 		world_mark(w, MARK_REFUSED_IN_ALL);
+	else if (a->code == CODE_STORE_FENCED)
+		world_mark(w, MARK_REFUSED_FENCED);
 	else if (a->code == CODE_LIMIT_EXCEEDED)
 		world_mark(w, MARK_LIMITED);
 }

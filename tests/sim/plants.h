@@ -6,24 +6,28 @@
 #ifndef TRIB_SIM_PLANTS_H
 #define TRIB_SIM_PLANTS_H
 
-#define PLANTS(X)                                                                               \
-	X(NONE, "none", "")                                                                     \
-	X(DOWN_POSITION, "down-position", "an entry does not name the down messages before it") \
-	X(GRANT_UNWRITTEN, "grant-unwritten", "a grant is sent before it is committed")         \
-	X(FENCE_TO_POOL, "fence-to-pool", "a fence returns uncovered grants to the pool")       \
-	X(RECALL_TWICE, "recall-twice", "a recall's question outlives its answer")              \
-	X(SPLIT, "split", "the two ends of a move split it into other numbers")                 \
-	X(GRANT_APART, "grant-apart", "a grant and its position are committed apart")           \
-	X(PINS_IGNORED, "pins-ignored", "the keep rules take what an order waits with")         \
-	X(RECEIPT_TWICE, "receipt-twice", "a receipt stays at HQ when it is granted")           \
-	X(REFUNDED_FORGOTTEN, "refunded-forgotten", "a receipt travels without what came back") \
-	X(ANSWER_EARLY, "answer-early", "a till is answered though the disk has nothing yet")   \
-	X(TRANSIT_FORGOTTEN, "transit-forgotten", "a restarted HQ knows of no grant under way") \
-	X(ACK_EARLY, "ack-early", "HQ acks entries before they are committed")                  \
-	X(RELAYED_EARLY, "relayed-early", "a relay acks entries before they are committed")     \
-	X(SPOOL_REFUSED, "spool-refused", "HQ takes entries from a store's own relay only")     \
-	X(DOWN_TO_ALL, "down-to-all", "a store's former relay still gets its down log")         \
-	X(ENDING_UNLISTED, "ending-unlisted", "a replaced box is struck from the roster")       \
+#define PLANTS(X)                                                                                  \
+	X(NONE, "none", "")                                                                        \
+	X(DOWN_POSITION, "down-position", "an entry does not name the down messages before it")    \
+	X(GRANT_UNWRITTEN, "grant-unwritten", "a grant is sent before it is committed")            \
+	X(FENCE_TO_POOL, "fence-to-pool", "a fence returns uncovered grants to the pool")          \
+	X(RECALL_TWICE, "recall-twice", "a recall's question outlives its answer")                 \
+	X(SPLIT, "split", "the two ends of a move split it into other numbers")                    \
+	X(GRANT_APART, "grant-apart", "a grant and its position are committed apart")              \
+	X(PINS_IGNORED, "pins-ignored", "the keep rules take what an order waits with")            \
+	X(RECEIPT_TWICE, "receipt-twice", "a receipt stays at HQ when it is granted")              \
+	X(REFUNDED_FORGOTTEN, "refunded-forgotten", "a receipt travels without what came back")    \
+	X(ANSWER_EARLY, "answer-early", "a till is answered though the disk has nothing yet")      \
+	X(TRANSIT_FORGOTTEN, "transit-forgotten", "a restarted HQ knows of no grant under way")    \
+	X(ACK_EARLY, "ack-early", "HQ acks entries before they are committed")                     \
+	X(RELAYED_EARLY, "relayed-early", "a relay acks entries before they are committed")        \
+	X(SPOOL_REFUSED, "spool-refused", "HQ takes entries from a store's own relay only")        \
+	X(DOWN_TO_ALL, "down-to-all", "a store's former relay still gets its down log")            \
+	X(ENDING_UNLISTED, "ending-unlisted", "a replaced box is struck from the roster")          \
+	X(ONE_CELL, "one-cell", "two former lives of a store share one stranded cell")             \
+	X(WHOLE_RETURN, "whole-return", "a late return moves its whole sum")                       \
+	X(SILENT_RELEASED, "silent-released", "a silent box's value is released by nobody's word") \
+	X(HOME_CLOSED, "home-closed", "a closed store stays the home of its accounts")             \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum plant {

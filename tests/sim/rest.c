@@ -14,7 +14,7 @@
 
 static bool is_lost(const struct box *b)
 {
-	return b->is_replaced && b->line.is_cut;
+	return box_is_replaced(b) && b->line.is_cut;
 }
 
 /* ---- I10 ---- */
@@ -32,6 +32,8 @@ static const char *box_unrest(const struct box *b)
 		return "has not got all messages of HQ";
 	if (b->agent->wants.n > 0)
 		return "wants something still";
+	if (box_is_replaced(b))
+		return b->w->hq->t->streams[b->stream].life != LIFE_ENDED ? "has not ended" : NULL;
 	for (uint64_t i = 1; i <= b->t->n_down; i++) {
 		if (b->t->down[i].is_question)
 			return "has not answered HQ";
@@ -48,7 +50,7 @@ static bool keeps_too_much(const struct box *b, size_t member)
 							    type->offline_keep_away;
 	struct balance here;
 
-	if (!row->is_known)
+	if (!row->is_known || box_is_replaced(b))
 		return false;
 	account_balance(&row->account, world_today(b->w), &here);
 	return here.principal + here.bonus > keep;
@@ -73,6 +75,8 @@ static const char *unrest(const struct world *w, const struct box **ret)
 	*ret = w->stores[0];
 	if (w->net.n_breaking > 0)
 		return "has a link that breaks still";
+	if (w->faults.n_busy > 0)
+		return "waits for a person";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
 		return "waits for HQ";
 	for (size_t i = 0; i < w->n_stations; i++) {
@@ -130,8 +134,7 @@ static void must_succeed(struct world *w, struct order *o, const char *what)
 			   o->box->id.incarnation, what, code_name(o->answer.code));
 }
 
-/* What the member can spend: in the pool, at stores and under way. What is stranded does not
- * count. */
+/* What the member can spend: in the pool, at stores and under way. */
 static int64_t spendable(struct world *w, size_t member)
 {
 	struct hq_account *a = &w->hq->t->accounts[member];
@@ -141,7 +144,7 @@ static int64_t spendable(struct world *w, size_t member)
 	for (size_t i = 0; i < a->n_lots; i++) {
 		if (a->lots[i] > 0 && a->rows[i].terms.expires < today)
 			world_mark(w, MARK_EXPIRED);
-		for (size_t k = HQ_POOL; k < HQ_STRANDED(0) && a->lots[i] > 0; k++) {
+		for (size_t k = HQ_POOL; k < HQ_CELLS && a->lots[i] > 0; k++) {
 			sum += hq_live(&a->rows[i].terms, a->rows[i].cells[k].principal,
 				       a->rows[i].cells[k].bonus, today);
 		}
@@ -156,11 +159,19 @@ static int64_t spendable(struct world *w, size_t member)
 	return sum;
 }
 
+/* The box of the first store from this one on that is not closed. */
+static struct box *open_store(const struct world *w, size_t from)
+{
+	while (w->stores[from % w->n_stores]->is_given_up)
+		from++;
+	return w->stores[from % w->n_stores];
+}
+
 static void spend_all(struct world *w)
 {
 	for (size_t i = 0; i < w->n_members; i++) {
 		int64_t sum = spendable(w, i);
-		struct box *b = w->stores[dice_between(&w->dice, 0, (int64_t)w->n_stores - 1)];
+		struct box *b = open_store(w, (size_t)dice_between(&w->dice, 0, WORLD_MAX_STORES));
 
 		if (sum == 0)
 			continue;
@@ -179,11 +190,11 @@ static void refund_one(struct world *w)
 		const struct order *of = t->orders[i - 1];
 		struct order *o;
 
-		if (!of->is_done || of->verb != AGENT_VERB_SALE || of->box->is_replaced ||
+		if (!of->is_done || of->verb != AGENT_VERB_SALE || is_lost(of->box) ||
 		    of->is_cancelled || of->refunded_at != 0)
 			continue;
-		o = order_create(w, w->stores[(of->box->store + 1) % w->n_stores],
-				 AGENT_VERB_REFUND, of->member, 0);
+		o = order_create(w, open_store(w, of->box->store + 1), AGENT_VERB_REFUND,
+				 of->member, 0);
 		o->of = of;
 		must_succeed(w, o, "a refund of another store's sale");
 		world_mark(w, MARK_REFUNDED_AT_REST);
@@ -198,12 +209,18 @@ void rest(struct world *w)
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		struct box *b = w->boxes[i];
 
-		if (b->is_replaced && b->line.is_cut && dice_chance(&w->dice, 300))
+		b->line.cuts++; /* no cut ends by itself any more */
+		if (is_lost(b) && dice_chance(&w->dice, 500))
 			continue; /* some replaced boxes are never found */
 		b->line.is_cut = false;
 	}
 	for (size_t i = 0; i < w->n_stations; i++)
 		w->stations[i]->line.is_cut = false;
+	wait_for_rest(w);
+	for (size_t i = 0; i < w->n_boxes; i++) {
+		if (is_lost(w->boxes[i]))
+			fault_release(w, w->boxes[i]);
+	}
 	wait_for_rest(w);
 	spend_all(w);
 	refund_one(w);

@@ -73,6 +73,22 @@ void scene_heal(size_t store)
 	scene_settle();
 }
 
+struct box *scene_replace(size_t store)
+{
+	struct box *old = scene.stores[store];
+
+	scene_cut(store);
+	fault_replace(&scene, old);
+	scene_settle();
+	return old;
+}
+
+void scene_find(struct box *old)
+{
+	old->line.is_cut = false;
+	scene_settle();
+}
+
 int64_t scene_held(const struct box *b)
 {
 	struct balance here;

@@ -53,6 +53,10 @@ void scene_settle(void);
 void scene_cut(size_t store);
 void scene_heal(size_t store);
 
+/* Cut the store off, and give it a new box. Returns the old one, which scene_find() links again. */
+struct box *scene_replace(size_t store);
+void scene_find(struct box *old);
+
 /* Principal plus bonus: what a box really holds; in a cell of HQ's books; under way by those
  * books. */
 int64_t scene_held(const struct box *b);

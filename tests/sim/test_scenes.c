@@ -17,7 +17,7 @@ static void h1_the_home_shop_keeps_its_part_and_returns_the_rest(void **state)
 	SCENE_WATCH();
 	begin_h1();
 	assert_int_equal(scene_held(scene.stores[STORE_A]), 2000);
-	assert_int_equal(scene_books(HQ_STORE(STORE_A)), 2000);
+	assert_int_equal(scene_books(HQ_LIFE(STORE_A)), 2000);
 	assert_int_equal(scene_books(HQ_POOL), 8000);
 }
 
@@ -41,7 +41,7 @@ static struct order *begin_h3(void)
 
 	scene_begin(2, 2000);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 10000)->answer.code, CODE_OK);
-	while (scene_books(HQ_STORE(STORE_A)) == 0)
+	while (scene_books(HQ_LIFE(STORE_A)) == 0)
 		world_go_on(&scene, 1);
 	scene_cut(STORE_A);
 	world_go_on(&scene, 2 * HQ_REACH_MS);
@@ -141,17 +141,15 @@ static void h8_late_entries_of_a_replaced_box_spend_what_was_stranded(void **sta
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 700)->answer.code, CODE_OK);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 500)->answer.code, CODE_OK);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 300)->answer.code, CODE_OK);
-	fault_fence(&scene, old);
-	scene_settle();
-	assert_int_equal(scene_books(HQ_STRANDED(STORE_A)), 2000);
-	assert_int_equal(scene_books(HQ_STORE(STORE_A)), 0);
+	(void)scene_replace(STORE_A);
+	assert_int_equal(scene_books(HQ_LIFE(old->stream)), 2000);
+	assert_int_equal(scene_books(HQ_LIFE(scene.stores[STORE_A]->stream)), 0);
 	assert_int_equal(scene_held(scene.stores[STORE_A]), 0);
 
-	old->line.is_cut = false;
-	scene_settle();
+	scene_find(old);
 	assert_int_equal(scene.hq->t->streams[old->stream].t->n_entries, old->t->n_entries);
-	assert_int_equal(scene_books(HQ_STRANDED(STORE_A)), 500);
-	assert_int_equal(scene_books(HQ_POOL), 8000);
+	assert_int_equal(scene_books(HQ_LIFE(old->stream)), 0);
+	assert_int_equal(scene_books(HQ_POOL), 8500); /* its life has ended */
 }
 
 /* Another shop's sale may reach HQ before the top-up that it needs is booked. */
@@ -215,8 +213,7 @@ static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 5000)->answer.code, CODE_OK);
 	sale = scene_order(STORE_A, AGENT_VERB_SALE, 100);
 	scene_settle();
-	fault_fence(&scene, scene.stores[STORE_A]);
-	scene_settle();
+	(void)scene_replace(STORE_A);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 5000)->answer.code, CODE_OK);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 100)->answer.code, CODE_OK);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 100)->answer.seq, sale->seq);
@@ -225,7 +222,8 @@ static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
 	refund->of = sale;
 	refund->is_by_number = true;
 	scene_again(refund); /* I6 */
-	assert_int_equal(refund->answer.code, CODE_UNKNOWN_ORDER);
+	assert_int_equal(refund->answer.code, CODE_OK);
+	assert_int_equal(refund->box->t->entries[refund->seq].entry->refund->of_incarnation, 1);
 }
 
 /* The store's new box never held the lot, though its store issued it. */
@@ -240,9 +238,8 @@ static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life(voi
 	old = scene.stores[STORE_A];
 	scene_cut(STORE_A);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
-	fault_fence(&scene, old);
-	old->line.is_cut = false;
-	scene_settle();
+	(void)scene_replace(STORE_A);
+	scene_find(old);
 	assert_int_equal(scene_books(HQ_POOL), 1000);
 	sale = scene_order(STORE_B, AGENT_VERB_SALE, 1000);
 	assert_int_equal(sale->answer.code, CODE_OK);

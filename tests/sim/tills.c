@@ -15,8 +15,13 @@ static bool chance(struct world *w, unsigned permille)
 	return dice_chance(&w->dice, permille);
 }
 
+/* Some tills go on with a box that was replaced. */
 static struct box *some_box(struct world *w)
 {
+	struct box *b = w->boxes[roll(w, 0, (int64_t)w->n_boxes - 1)];
+
+	if (b->is_given_up && b->line.is_cut && chance(w, 600))
+		return b;
 	return w->stores[roll(w, 0, (int64_t)w->n_stores - 1)];
 }
 
@@ -78,6 +83,8 @@ static struct order *refund(struct world *w)
 	    (!is_sale && of->verb != AGENT_VERB_TOP_UP && !of->to_card))
 		return NULL;
 	b = !is_sale || chance(w, 300) ? w->stores[of->box->store] : some_box(w);
+	if (of->box->is_given_up && chance(w, 400))
+		b = of->box;
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member,
 			 !is_sale || chance(w, 400) ? 0 : roll(w, 1, of->amount));
 	o->of = of;
@@ -91,7 +98,7 @@ static struct order *cancel(struct world *w)
 	struct order *of = some_order(w);
 	struct order *o;
 
-	if (of == NULL || !agent_verb_has_orders(of->verb) || of->box->is_replaced)
+	if (of == NULL || !agent_verb_has_orders(of->verb))
 		return NULL;
 	o = order_create(w, of->box, AGENT_VERB_CANCEL, of->member, 0);
 	o->of = of;
@@ -105,7 +112,7 @@ static struct order *again(struct world *w)
 {
 	struct order *o = some_order(w);
 
-	if (o == NULL || o->box->is_replaced)
+	if (o == NULL)
 		return NULL;
 	if (o->is_under_way) { /* from another lane */
 		o = heap_copy(&w->heap, o, sizeof(*o));

@@ -1,0 +1,95 @@
+/* What people do when they give a box up: see fault.h. Called by fault.c, rest.c and scenes. */
+#include "tests/sim/box.h"
+#include "tests/sim/hq.h"
+#include "tests/sim/oracle.h"
+
+#define LOST_MS 90000 /* at most, until a lost box is found; and until its value is released */
+
+static void try_replace(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+
+	if (box_is_replaced(b) && w->hq->is_on) {
+		w->faults.n_busy--;
+		w->stores[b->store] = box_create(w, b->store, b->id.incarnation + 1);
+		hq_kick(w->hq);
+		return;
+	}
+	hq_command(w->hq, OP_FENCE, b->stream, 0);
+	world_after(w, FAULT_AGAIN_MS, try_replace, b, n);
+}
+
+static void try_close(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+	size_t heir = (b->store + 1 + n % (w->n_stores - 1)) % w->n_stores;
+
+	if (w->hq->t->heir_of[b->store] != b->store) {
+		w->faults.n_busy--;
+		return;
+	}
+	hq_command(w->hq, OP_CLOSE, b->stream, heir);
+	world_after(w, FAULT_AGAIN_MS, try_close, b, n + 1);
+}
+
+/* n: how often it had been released before. */
+static void try_release(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+
+	if (w->hq->t->streams[b->stream].n_releases[0] > n) {
+		w->faults.n_busy--;
+		return;
+	}
+	oracle_allow_release(w, b->stream);
+	if (box_is_replaced(b))
+		hq_command(w->hq, OP_ALLOW_RELEASE, b->stream, 0);
+	world_after(w, FAULT_AGAIN_MS, try_release, b, n);
+}
+
+void fault_replace(struct world *w, struct box *b)
+{
+	b->is_given_up = true;
+	w->faults.n_busy++;
+	try_replace(w, b, 0);
+}
+
+void fault_close(struct world *w, struct box *b)
+{
+	b->is_given_up = true;
+	w->faults.n_busy++;
+	try_close(w, b, 0);
+}
+
+void fault_release(struct world *w, struct box *b)
+{
+	w->faults.n_busy++;
+	try_release(w, b, w->hq->t->streams[b->stream].n_releases[0]);
+}
+
+static void lose_patience(struct world *w, void *subject, uint64_t n)
+{
+	(void)n;
+	if (!w->is_resting)
+		fault_release(w, subject);
+}
+
+void fault_lose(struct world *w, struct box *b)
+{
+	uint64_t lost_ms = (uint64_t)dice_between(&w->dice, 0, LOST_MS);
+	size_t n_open = 0;
+
+	if (b->is_given_up || w->n_boxes + w->faults.n_busy >= WORLD_MAX_BOXES)
+		return;
+	for (size_t i = 0; i < w->n_stores; i++)
+		n_open += !w->stores[i]->is_given_up;
+	if (dice_chance(&w->dice, 850))
+		net_cut(w, &b->line, dice_chance(&w->dice, 400) ? NET_FOR_EVER : lost_ms);
+	if (n_open > 2 && dice_chance(&w->dice, 200))
+		fault_close(w, b);
+	else
+		fault_replace(w, b);
+	if (dice_chance(&w->dice, 500))
+		world_after(w, dice_chance(&w->dice, 500) ? 0 : LOST_MS - lost_ms, lose_patience, b,
+			    0);
+}

@@ -1,0 +1,110 @@
+/* Reads what ingest must know of a late entry, and writes what its verdict says, like book_late.c and
+ * book_fill_late.c. Called by hq_write.c and hq_group.c. */
+#include "tests/sim/box.h"
+#include "tests/sim/hq.h"
+
+static void read_receipt(struct hq *h, const struct receipt_key *key, struct late_facts *ret)
+{
+	const struct box_tables *t = h->t->streams[hq_stream_of(h, key->store, key->incarnation)].t;
+	const struct receipt_row *row = hq_find_receipt(h, key);
+
+	ret->receipt.is_found = (uint64_t)key->seq <= t->n_entries;
+	if (!ret->receipt.is_found)
+		return;
+	ret->receipt.amount = entry_amount(t->entries[key->seq].entry);
+	ret->receipt.holder = holder_of(key->store, key->incarnation);
+	if (row == NULL)
+		return;
+	ret->receipt.holder = row->is_at_hq ? 0 : row->holder;
+	ret->receipt.refunded = row->refunded;
+}
+
+static void read_facts(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret)
+{
+	size_t cell = hq_cell_of(h, entry_holder(e));
+	struct receipt_change c;
+	struct hq_account *a;
+
+	*ret = (struct late_facts){ .open_day = e->business_day };
+	if (!e->has_account)
+		return;
+	a = &h->t->accounts[world_member(h->w, e->account.data)];
+	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const struct lot_row *row = hq_find_lot(a, e->effects[i]->lot);
+
+		ret->held[i].principal = row != NULL ? row->cells[cell].principal : 0;
+		ret->held[i].bonus = row != NULL ? row->cells[cell].bonus : 0;
+	}
+	if (receipt_change_of(e, &c))
+		read_receipt(h, &c.key, ret);
+}
+
+const struct ingest_group *hq_build(struct hq *h)
+{
+	const struct ingest_group *g = ingest_build(h->ingest, world_wall_ms(h->w));
+	static struct late_facts facts;
+
+	if (g != NULL || ingest_lacking_late(h->ingest) == NULL)
+		return g;
+	read_facts(h, ingest_lacking_late(h->ingest), &facts);
+	ingest_set_late(h->ingest, &facts);
+	return ingest_build(h->ingest, world_wall_ms(h->w));
+}
+
+static void raise_lot(struct hq *h, struct hq_account *a, int64_t lot, int64_t fen)
+{
+	for (size_t i = 0; i < a->n_lots && fen > 0; i++) {
+		if (a->lots[i] > 0 && lot_uncredit(a->lots[i]) == lot_uncredit(lot))
+			DISK_SET(&h->disk, a->rows[i].excess, a->rows[i].excess + fen);
+	}
+}
+
+static void note_missing(struct hq *h, const Trib__V1__Entry *verdict, struct entry_row *row)
+{
+	struct hq_account *a = &h->t->accounts[world_member(h->w, verdict->account.data)];
+	Trib__V1__Missing why = verdict->booked_late->missing;
+
+	for (size_t i = 0; i < verdict->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = verdict->effects[i];
+
+		if (why == TRIB__V1__MISSING__MISSING_LOST) {
+			row->lost += s->principal + s->bonus;
+			world_mark(h->w, MARK_SPENT_TWICE);
+		}
+		if (why == TRIB__V1__MISSING__MISSING_RETURNED) {
+			struct hq_cell *pool = &hq_find_lot(a, s->lot)->cells[HQ_POOL];
+
+			world_mark(h->w, MARK_RETURNED_TWICE);
+			if (world_has_plant(h->w, PLANT_WHOLE_RETURN))
+				DISK_SET(&h->disk, *pool,
+					 ((struct hq_cell){ pool->principal + s->principal,
+							    pool->bonus + s->bonus }));
+		}
+	}
+}
+
+void hq_write_late(struct hq *h, const struct ingest_group *g)
+{
+	const Trib__V1__Entry *e = g->late;
+	uint32_t stream = hq_stream_of(h, e->node, e->incarnation);
+	struct stream_row *of = &h->t->streams[stream];
+	struct entry_row *row = &of->t->entries[e->seq];
+
+	world_mark(h->w, MARK_LATE_ENTRY);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED) {
+		DISK_SET(&h->disk, of->life, LIFE_ENDED);
+		hq_note_release(h, stream);
+	}
+	if (!e->has_account)
+		return;
+	for (size_t i = 0; i < e->n_effects; i++)
+		raise_lot(h, &h->t->accounts[world_member(h->w, e->account.data)],
+			  e->effects[i]->lot, late_excess(e, g->verdict, i));
+	disk_touch(&h->disk, row, sizeof(*row));
+	note_missing(h, g->verdict, row);
+	row->points_forgiven = g->verdict->points_owed;
+	row->is_off_receipt = g->verdict->booked_late->is_receipt_gone;
+	if (g->verdict->booked_late->refunded_twice > 0)
+		world_mark(h->w, MARK_REFUNDED_TWICE);
+}
