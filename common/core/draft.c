@@ -213,6 +213,19 @@ int draft_undo_points(struct draft *d, const struct account *acc, int32_t today,
 			    draft_restore_points(d, acc, taken, points);
 }
 
+bool draft_overfills(const struct draft *d, const struct account *acc, struct till_facts *facts)
+{
+	for (size_t i = 0; i < d->n; i++) {
+		const Trib__V1__SliceEffect *f = d->effects[i];
+		const struct slice *s = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, f->lot);
+
+		if (s != NULL && (f->principal > s->issued_principal - s->principal ||
+				  f->bonus > s->issued_bonus - s->bonus))
+			facts->is_overfull = true;
+	}
+	return facts->is_overfull;
+}
+
 int draft_finish(const struct draft *d, const struct till_context *t, const struct account *acc,
 		 Trib__V1__Entry *ret_entry)
 {

@@ -81,6 +81,10 @@ int MUST_CHECK draft_restore_points(struct draft *d, const struct account *acc,
 int MUST_CHECK draft_undo_points(struct draft *d, const struct account *acc, int32_t today,
 				 const Trib__V1__Entry *taken, int64_t points);
 
+/* True if a slice would hold more than was issued of its lot (A5); then facts->is_overfull says so. That
+ * happens when a lost box has spent value a second time, and both sales come back to one shop. */
+bool draft_overfills(const struct draft *d, const struct account *acc, struct till_facts *facts);
+
 /* Put account, effects, points_owed and the rules version into *ret_entry, whose body is set.
  * Returns what account_check says of the entry (T2), or ERR_FULL if the arena is full. After an
  * error *ret_entry must not be used. */

@@ -198,8 +198,11 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	    pay_out(of->entry->sale, &p, a, e.refund, &others) < 0 ||
 	    put_back(of, &p, others, t->today, &d, e.refund) < 0 ||
 	    (cmd->to_card && refund_to_card(t, &d, e.refund) < 0) ||
-	    draft_undo_points(&d, acc, t->today, of->entry, points) < 0 ||
-	    draft_finish(&d, t, acc, &e) < 0)
+	    draft_undo_points(&d, acc, t->today, of->entry, points) < 0)
+		return CODE_INTERNAL;
+	if (draft_overfills(&d, acc, ret_facts))
+		return CODE_FORBIDDEN;
+	if (draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	*ret_entry = e;
 	return CODE_OK;

@@ -86,8 +86,11 @@ enum code reversal_decide(const struct till_context *t, const struct account *ac
 	if (ret_facts->need.amount > 0)
 		return draft_shortage(t, acc);
 	if (draft_init(&d, a, of->n_effects + acc->n_slices + 1) < 0 || add_opposite(of, &d) < 0 ||
-	    draft_undo_points(&d, acc, t->today, of, points) < 0 ||
-	    draft_finish(&d, t, acc, &e) < 0)
+	    draft_undo_points(&d, acc, t->today, of, points) < 0)
+		return CODE_INTERNAL;
+	if (draft_overfills(&d, acc, ret_facts))
+		return CODE_FORBIDDEN;
+	if (draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	*ret_entry = e;
 	return CODE_OK;

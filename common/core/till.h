@@ -153,6 +153,7 @@ struct till_facts {
 	struct top_up_limits limits; /* that a top-up would exceed */
 	int64_t principal; /* then: paid money of the whole account, as last known */
 	bool is_old_news; /* then: HQ may know that the top-up is within the limits */
+	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	const char *param, *detail; /* if there is more to say than the code; static, or NULL */
 };
 

@@ -149,6 +149,7 @@ struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key)
 
 /* hq_holdings.c */
 size_t hq_cell_of(const struct hq *h, int32_t holder);
+struct hq_cell hq_all_of(const struct hq *h, const struct lot_row *row); /* of a lot of value */
 void hq_change_holdings(struct hq *h, const struct ingest_group *g);
 void hq_drop_transits(struct hq *h, const struct cursor_row *c);
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)

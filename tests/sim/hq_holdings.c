@@ -131,28 +131,36 @@ static void change_holding(struct hq *h, const struct holding_delta *d)
 	row->cells[cell].bonus += d->bonus;
 }
 
+struct hq_cell hq_all_of(const struct hq *h, const struct lot_row *row)
+{
+	struct hq_cell sum = { 0 };
+
+	for (size_t i = 0; i < HQ_CELLS; i++) {
+		sum.principal += row->cells[i].principal;
+		sum.bonus += row->cells[i].bonus;
+	}
+	for (size_t i = 0; i < h->t->n_transits; i++) {
+		const struct transit *t = &h->t->transits[i].t;
+
+		if (t->lot != row->terms.lot)
+			continue;
+		sum.principal += t->principal;
+		sum.bonus += t->bonus;
+	}
+	return sum;
+}
+
 /* Check that all nodes together, with what is under way, hold no more of the lot than was issued,
  * not even between two entries of the group. */
 static void sum_lot(struct hq *h, const struct lot_sum *s)
 {
 	struct hq_account *a = &h->t->accounts[world_member(h->w, s->key.account)];
 	const struct lot_row *row = hq_find_lot(a, s->key.lot);
-	int64_t principal = s->max_principal - s->principal, bonus = s->max_bonus - s->bonus;
+	struct hq_cell all = hq_all_of(h, row);
 
-	for (size_t i = 0; i < HQ_CELLS; i++) {
-		principal += row->cells[i].principal;
-		bonus += row->cells[i].bonus;
-	}
-	for (size_t i = 0; i < h->t->n_transits; i++) {
-		const struct transit *t = &h->t->transits[i].t;
-
-		if (t->lot != s->key.lot || t->unit != s->key.unit)
-			continue;
-		principal += t->principal;
-		bonus += t->bonus;
-	}
-	if (principal > row->terms.issued_principal + row->excess ||
-	    bonus > row->terms.issued_bonus + row->excess)
+	if (all.principal + s->max_principal - s->principal >
+		    row->terms.issued_principal + row->excess ||
+	    all.bonus + s->max_bonus - s->bonus > row->terms.issued_bonus + row->excess)
 		hq_refuse(h, "more comes back to a lot than was spent of it", s->key.account,
 			  s->key.lot, 0);
 }

@@ -24,26 +24,31 @@ static uint64_t some_ms(struct hq *h, int64_t most)
 
 /* ---- reading an account ---- */
 
-static void read_pool(struct hq *h, const struct hq_account *a, struct read *r)
+/* After a loss the pool may have more of a lot than was issued, but no box holds that much. */
+static int64_t fitting(int64_t pooled, int64_t room)
+{
+	return room < 0 ? 0 : pooled < room ? pooled : room;
+}
+
+static void read_pool(struct hq *h, const struct hq_account *a, uint32_t stream, struct read *r)
 {
 	struct slice *to = heap_room(&h->w->heap, a->n_lots * sizeof(*to));
 
 	r->slices = to;
 	for (size_t i = 0; i < a->n_lots; i++) {
 		const struct lot_row *row = &a->rows[i];
-		const struct hq_cell *pool = &row->cells[HQ_POOL];
+		const struct hq_cell *own = &row->cells[HQ_LIFE(stream)];
+		struct slice s = row->terms;
 
-		if (pool->principal == 0 && pool->bonus == 0)
-			continue;
-		to[r->n_slices] = row->terms;
-		to[r->n_slices].principal = pool->principal;
-		to[r->n_slices].bonus = pool->bonus;
-		if (row->terms.lot > 0 && pool->principal > row->terms.issued_principal)
-			to[r->n_slices].principal =
-				row->terms.issued_principal; /* no box takes more */
-		if (pool->bonus > row->terms.issued_bonus)
-			to[r->n_slices].bonus = row->terms.issued_bonus;
-		to[r->n_slices++].moved = row->moved;
+		s.principal = row->cells[HQ_POOL].principal;
+		s.bonus = row->cells[HQ_POOL].bonus;
+		s.moved = row->moved;
+		if (row->excess > 0) {
+			s.principal = fitting(s.principal, s.issued_principal - own->principal);
+			s.bonus = fitting(s.bonus, s.issued_bonus - own->bonus);
+		}
+		if (s.principal + s.bonus > 0)
+			to[r->n_slices++] = s;
 	}
 }
 
@@ -154,7 +159,7 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 	struct read *r = new_read(h, e->want);
 
 	r->account.is_known = r->account.is_active = a->is_known;
-	read_pool(h, a, r);
+	read_pool(h, a, e->asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		const struct box *b = h->w->stores[i];
 		const struct wants_holder x = { .stream = b->stream,

@@ -1,6 +1,6 @@
 #include "tests/sim/rest.h"
 
-#include <string.h>
+#include <sys/param.h>
 
 #include "common/core/rules.h"
 #include "tests/sim/box.h"
@@ -134,27 +134,22 @@ static void must_succeed(struct world *w, struct order *o, const char *what)
 			   o->box->id.incarnation, what, code_name(o->answer.code));
 }
 
-/* What the member can spend: in the pool, at stores and under way. */
+/* What the member can spend at once. No box holds more of a lot than was issued. */
 static int64_t spendable(struct world *w, size_t member)
 {
 	struct hq_account *a = &w->hq->t->accounts[member];
-	int32_t today = world_today(w);
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < a->n_lots; i++) {
-		if (a->lots[i] > 0 && a->rows[i].terms.expires < today)
-			world_mark(w, MARK_EXPIRED);
-		for (size_t k = HQ_POOL; k < HQ_CELLS && a->lots[i] > 0; k++) {
-			sum += hq_live(&a->rows[i].terms, a->rows[i].cells[k].principal,
-				       a->rows[i].cells[k].bonus, today);
-		}
-	}
-	for (size_t i = 0; i < w->hq->t->n_transits; i++) {
-		const struct transit *t = &w->hq->t->transits[i].t;
+		const struct slice *terms = &a->rows[i].terms;
+		struct hq_cell all = hq_all_of(w->hq, &a->rows[i]);
 
-		if (t->lot > 0 && memcmp(t->account, w->members[member].id, ACCOUNT_ID_BYTES) == 0)
-			sum += hq_live(&hq_find_lot(a, t->lot)->terms, t->principal, t->bonus,
-				       today);
+		if (a->lots[i] < 0)
+			continue;
+		if (terms->expires < world_today(w))
+			world_mark(w, MARK_EXPIRED);
+		sum += hq_live(terms, MIN(all.principal, terms->issued_principal),
+			       MIN(all.bonus, terms->issued_bonus), world_today(w));
 	}
 	return sum;
 }

@@ -251,6 +251,66 @@ static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life(voi
 	assert_int_equal(scene_books(HQ_POOL), 1000);
 }
 
+static struct order *refund_at(size_t store, const struct order *sale)
+{
+	struct order *refund = order_create(&scene, scene.stores[store], AGENT_VERB_REFUND, 0, 0);
+
+	refund->of = sale;
+	scene_again(refund);
+	scene_settle();
+	return refund;
+}
+
+/* A's old box and B each sell all of one top-up of 1000. */
+static void spend_twice(struct order *ret[2])
+{
+	struct box *old;
+
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
+	scene_settle();
+	scene_cut(STORE_A);
+	ret[0] = scene_order(STORE_A, AGENT_VERB_SALE, 1000);
+	old = scene_replace(STORE_A);
+	fault_release(&scene, old);
+	scene_settle();
+	ret[1] = scene_order(STORE_B, AGENT_VERB_SALE, 1000);
+	scene_find(old);
+	assert_int_equal(scene.marks.count[MARK_SPENT_TWICE], 1);
+}
+
+static void a_box_that_has_a_whole_lot_is_granted_another_one(void **state)
+{
+	struct order *sales[2];
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	spend_twice(sales);
+	assert_int_equal(refund_at(STORE_B, sales[0])->answer.code, CODE_OK);
+	assert_int_equal(refund_at(STORE_A, sales[1])->answer.code, CODE_OK);
+	assert_int_equal(scene_order(STORE_B, AGENT_VERB_TOP_UP, 500)->answer.code, CODE_OK);
+	scene_settle();
+	assert_int_equal(scene_books(HQ_POOL), 1500);
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 1500)->answer.code, CODE_OK);
+	scene_settle();
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 1000)->answer.code, CODE_OK);
+}
+
+static void a_refund_that_overfills_a_lot_is_refused_until_there_is_room(void **state)
+{
+	struct order *sales[2];
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	scene_keep_away(5000);
+	spend_twice(sales);
+	assert_int_equal(refund_at(STORE_B, sales[0])->answer.code, CODE_OK);
+	assert_int_equal(refund_at(STORE_B, sales[1])->answer.code, CODE_FORBIDDEN);
+	assert_int_equal(scene_order(STORE_B, AGENT_VERB_SALE, 1000)->answer.code, CODE_OK);
+	assert_int_equal(refund_at(STORE_B, sales[1])->answer.code, CODE_OK);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -266,6 +326,8 @@ int main(void)
 		cmocka_unit_test(points_of_an_idle_account_stay_while_an_order_wants_more),
 		cmocka_unit_test(a_receipt_of_a_former_life_is_not_mistaken_for_another),
 		cmocka_unit_test(a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life),
+		cmocka_unit_test(a_box_that_has_a_whole_lot_is_granted_another_one),
+		cmocka_unit_test(a_refund_that_overfills_a_lot_is_refused_until_there_is_room),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -59,15 +59,20 @@
 
 /* For a want: the pool's slices that can serve it. The largest ones are enough, however many tiny
  * ones there are: a grant has at most HOLDINGS_MAX_MOVES. After a loss the pool may have more of a lot
- * than was issued (B23), but no box takes that much at once. */
-#define POOL                                                                                            \
-	" UNION ALL (SELECT 0, r.lot, r.unit, least(r.principal, CASE r.unit WHEN 2 THEN " SQL_HELD_MAX \
-	" ELSE r.issued_principal END), least(r.bonus, r.issued_bonus),"                                \
-	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"               \
-	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0"              \
-	" AND r.account = a.account AND r.unit = w.unit AND (r.principal > 0 OR r.bonus > 0)"           \
-	" AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE                                    \
-	" OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                                                     \
+ * than was issued (B23). No box holds that much, so it gets only what fits beside what it has. */
+#define FITTING(part)                                                                   \
+	"CASE WHEN r.excess IS NULL THEN r." part " ELSE least(r." part ", greatest(0," \
+	" r.issued_" part " - coalesce((SELECT o." part " FROM trib.holding o"          \
+	" WHERE o.account = r.account AND o.lot = r.lot AND o.unit = r.unit"            \
+	" AND o.node = trib.holder_of(reader.store, reader.incarnation)), 0))) END,"
+#define FITTING_PARTS FITTING("principal") FITTING("bonus")
+#define POOL                                                                                  \
+	" UNION ALL (SELECT 0, r.lot, r.unit, " FITTING_PARTS                                 \
+	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"     \
+	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0"    \
+	" AND r.account = a.account AND r.unit = w.unit AND (r.principal > 0 OR r.bonus > 0)" \
+	" AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE                          \
+	" OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                                           \
 	" ORDER BY r.principal + r.bonus DESC, r.lot LIMIT 1024)"
 _Static_assert(ACCOUNT_MAX_SLICES == 1024, "the statement above has the same bound");
 

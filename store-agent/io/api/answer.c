@@ -303,6 +303,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_tell_missing(x, json_object_get(error, "error"));
 	if (x->code == CODE_LIMIT_EXCEEDED)
 		answer_tell_limits(&x->facts, json_object_get(error, "error"));
+	else if (x->facts.is_overfull)
+		answer_tell_overfull(json_object_get(error, "error"));
 	else if (x->code == CODE_FORBIDDEN && x->command->verb == AGENT_VERB_REFUND)
 		answer_tell_credit_limit(&x->facts, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)

@@ -57,6 +57,9 @@ void answer_tell_limits(const struct till_facts *f, json_t *error);
 /* Say in the error's message how much a till that is no manager's may refund onto a card. */
 void answer_tell_credit_limit(const struct till_facts *f, json_t *error);
 
+/* The same for money that comes back to a top-up of which this shop holds all. */
+void answer_tell_overfull(json_t *error);
+
 /* For an order that lacks money or a receipt here: say in the refusal's message what to do, if the
  * code's own message would mislead. */
 void answer_tell_missing(const struct agent_answer *x, json_t *error);
