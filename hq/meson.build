@@ -112,6 +112,7 @@ hq_sources = hq_book_statements + files(
   'io/relays/roster.c',
   'io/wants/wants.c',
   'io/wants/wants_do.c',
+  'io/wants/wants_past.c',
   'io/wants/wants_read.c',
   'io/wants/wants_receipt_io.c',
   'io/wants/wants_rows.c',

@@ -64,18 +64,6 @@ CREATE FUNCTION trib.first_unbooked(e trib.exception) RETURNS SETOF trib.unbooke
 	ORDER BY u.seq LIMIT 1
 	$$;
 
--- What a write-off follows from: the points owed, then the numbers of each struct write_off_lot.
-CREATE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS text LANGUAGE sql STABLE AS $$
-	SELECT concat_ws(' ', coalesce((SELECT a.points_owed FROM trib.account a WHERE a.account = $3), 0),
-		string_agg(numbers, ' ' ORDER BY lot))
-	FROM (SELECT lot, concat_ws(' ', lot, sum(principal * here), sum(bonus * here), sum(principal),
-			sum(bonus), max(issued_principal), max(issued_bonus)) AS numbers
-		FROM (SELECT lot, (node = $1 + ($2 - 1) * 1048576)::integer AS here, principal, bonus,
-				issued_principal, issued_bonus FROM trib.holding h WHERE h.account = $3
-			UNION ALL SELECT lot, 0, principal, bonus, 0, 0 FROM trib.transit t WHERE t.account = $3) s
-		GROUP BY lot) l
-	$$;
-
 CREATE FUNCTION trib.close_exception(id bigint, proposal bigint, written_off bigint) RETURNS void
 	LANGUAGE sql AS $$
 	UPDATE trib.exception e SET state = 'closed', closed_at = now(), closed_by = $2, written_off = $3,

@@ -152,12 +152,14 @@ UPDATE trib.receipt r SET returned = (SELECT trib.field_of(x.body, CASE e.kind W
 
 -- Where a receipt lies that is named by its entry or else by its order: holder 0 is headquarters. If only the
 -- store's active box can tell which entry the order is, incarnation and seq are null. No row: there is none.
-CREATE FUNCTION trib.find_receipt(node integer, life integer, entry bigint, ordered text)
+-- What came onto a card (35, 37) is refunded only by the store that took it, which names it by its entry.
+CREATE FUNCTION trib.find_receipt(node integer, asker integer, life integer, entry bigint, ordered text)
 	RETURNS TABLE (incarnation integer, seq bigint, holder integer) LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	IF entry IS NULL THEN
 		SELECT r.incarnation, r.seq INTO life, entry FROM trib.receipt r
-			WHERE r.store = node AND r.order_no = ordered LIMIT 1;
+			WHERE r.store = node AND r.order_no = ordered
+				AND (SELECT e.kind FROM trib.entry_at(node, r.incarnation, r.seq) e) = 36 LIMIT 1;
 	END IF;
 	IF entry IS NULL AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = node AND i.state <> 'active') THEN
 		SELECT j.incarnation, j.first_seq + p - 1 INTO life, entry FROM (SELECT j.* FROM trib.journal j
@@ -176,7 +178,8 @@ BEGIN
 	IF trib.is_active(holder) OR holder = 0 THEN
 		RETURN QUERY SELECT life, entry, holder;
 	ELSE
-		RETURN QUERY SELECT life, entry, 0 FROM trib.entry_at(node, life, entry) e WHERE e.kind = 36
+		RETURN QUERY SELECT life, entry, 0 FROM trib.entry_at(node, life, entry) e
+			WHERE (e.kind = 36 OR e.kind IN (35, 37) AND asker = node)
 			AND NOT EXISTS (SELECT FROM trib.quarantine q
 				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry));
 	END IF;
@@ -241,4 +244,19 @@ CREATE OR REPLACE FUNCTION trib.kind_name(kind smallint) RETURNS text LANGUAGE s
 		WHEN 102 THEN 'rule_set_published' WHEN 103 THEN 'granted' WHEN 107 THEN 'tier_changed'
 		WHEN 109 THEN 'repaired' WHEN 110 THEN 'revived' WHEN 111 THEN 'fenced' WHEN 112 THEN 'released'
 		WHEN 113 THEN 'booked_late' WHEN 114 THEN 'store_closed' ELSE 'unknown' END
+	$$;
+
+-- ---- repairs ----
+
+-- What a write-off follows from: the points owed, then the numbers of each struct write_off_lot.
+CREATE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS text
+	LANGUAGE sql STABLE AS $$
+	SELECT concat_ws(' ', coalesce((SELECT d.owed FROM trib.points_debt d
+		WHERE d.account = $3 AND d.node = trib.holder_of($1, $2)), 0), string_agg(numbers, ' ' ORDER BY lot))
+	FROM (SELECT lot, concat_ws(' ', lot, sum(principal * here), sum(bonus * here), sum(principal), sum(bonus),
+			max(issued_principal + excess), max(issued_bonus + excess * (issued_bonus > 0)::integer)) AS numbers
+		FROM (SELECT lot, (node = trib.holder_of($1, $2))::integer AS here, principal, bonus, issued_principal,
+				issued_bonus, coalesce(excess, 0) AS excess FROM trib.holding h WHERE h.account = $3
+			UNION ALL SELECT lot, 0, principal, bonus, 0, 0, 0 FROM trib.transit t WHERE t.account = $3) s
+		GROUP BY lot) l
 	$$;

@@ -153,6 +153,12 @@ static int64_t stored_value_of(const struct fold *f)
 	return sum;
 }
 
+/* Entries of all lives of a shop in one row of numbers. */
+static uint64_t seq_of(uint32_t incarnation, uint64_t seq)
+{
+	return ((uint64_t)incarnation << 32) + seq;
+}
+
 /* Note that this entry is of the day. */
 static void add_seq(struct day_sum *s, uint64_t seq)
 {
@@ -199,7 +205,7 @@ static bool undoes_order(const struct day_sum *s, const Trib__V1__Entry *e)
 		incarnation = e->order_cancelled->of_incarnation;
 		break;
 	}
-	return has_seq(s, seq) && incarnation == e->incarnation;
+	return incarnation <= e->incarnation && has_seq(s, seq_of(incarnation, seq));
 }
 
 int day_sum_add(struct day_sum *s, const Trib__V1__Entry *e, int64_t *ret_stored_value)
@@ -210,7 +216,7 @@ int day_sum_add(struct day_sum *s, const Trib__V1__Entry *e, int64_t *ret_stored
 
 	if (r < 0)
 		return ERR_INVALID;
-	add_seq(s, e->seq);
+	add_seq(s, seq_of(e->incarnation, e->seq));
 	stored_value = stored_value_of(&s->fold);
 	r = add_totals(s, e);
 	if (r == 0)

@@ -51,7 +51,7 @@ struct day_sum_cell {
 };
 
 struct day_sum {
-	uint64_t first_seq, last_seq; /* of the entries added; 0: none was */
+	uint64_t first_seq, last_seq; /* of the entries added, with their lives; 0: none was */
 	size_t n_gaps; /* between them, where the entries of other days are */
 	struct {
 		uint64_t first_seq, last_seq;
@@ -68,8 +68,9 @@ struct day_sum {
 
 void day_sum_init(struct day_sum *s);
 
-/* Add the next entry of the day. *ret_stored_value is its share of the stored value. ERR_INVALID:
- * fold_entry() refuses it. ERR_OVERFLOW. After an error the sum must not be used any more. */
+/* Add the next entry of the day; those of earlier lives come first. *ret_stored_value is its share of
+ * the stored value. ERR_INVALID: fold_entry() refuses it, and nothing has changed. After ERR_OVERFLOW
+ * the sum must not be used any more. */
 int MUST_CHECK day_sum_add(struct day_sum *s, const Trib__V1__Entry *e, int64_t *ret_stored_value);
 
 /* Fill in the totals of a seal, in memory of `a`; the names stay in s, which must live as long. If

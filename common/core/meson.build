@@ -27,7 +27,7 @@ common_core_sources = files(
   'refund.c',
   'refund_lines.c',
   'refund_to_card.c',
-  'repaired.c',
+  'repaired.c', 'past_name.c',
   'reprice.c',
   'reversal.c',
   'rules.c',

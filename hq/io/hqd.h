@@ -72,6 +72,7 @@ struct hq_stream {
 	int64_t acked_ms; /* when the last ack was sent, by hq_mono_ms() */
 	bool is_reading; /* a query for its next down messages is under way */
 	uint64_t read_from; /* the seq at which that query begins */
+	unsigned n_past_reads; /* queries under way for the journals of its earlier lives */
 	uint64_t parked; /* bytes of its batches that wait, but count against no window */
 	bool is_pull_due; /* later batches were dropped: ask for them when none is parked */
 	uint64_t stored_seq, relayed_seq, down_applied; /* as reported */

@@ -7,6 +7,7 @@
 #include "common/core/holdings.h"
 #include "common/core/ids.h"
 #include "common/core/money.h"
+#include "common/core/past_name.h"
 #include "common/core/sync.h"
 #include "common/io/enroll/enroll.h"
 #include "common/io/link/envelope.h"
@@ -173,7 +174,7 @@ bool place_is_sound(const Trib__V1__Place *p)
 
 static bool receipt_name_is_sound(const Trib__V1__ReceiptName *n)
 {
-	if (!store_code_is_valid(n->store))
+	if (!store_code_is_valid(n->store) || (n->has_node && !is_node(n->node, 1)))
 		return false;
 	if (n->has_seq)
 		return n->has_incarnation && n->incarnation >= 1 &&
@@ -182,10 +183,38 @@ static bool receipt_name_is_sound(const Trib__V1__ReceiptName *n)
 	return !n->has_incarnation && n->order_no != NULL && is_text(n->order_no, ORDER_NO_MAX);
 }
 
+static bool past_ask_is_sound(const Trib__V1__PastAsk *p, uint32_t asker)
+{
+	return p->life < asker && p->n_indexed < asker && is_seq(p->first_seq) &&
+	       is_seq(p->last_seq) && p->max_bytes >= PAST_NAME_BYTES;
+}
+
+/* Whether there can be n entries from first_seq on. */
+static bool is_run(uint64_t first_seq, size_t n)
+{
+	return first_seq >= 1 && first_seq <= LOT_SEQ_MAX && first_seq - 1 + n <= LOT_SEQ_MAX;
+}
+
+static bool past_is_sound(const Trib__V1__Verdict *v)
+{
+	const Trib__V1__PastIndex *x = v->past_index;
+	const Trib__V1__PastEntries *e = v->past_entries;
+
+	if (x != NULL)
+		return e == NULL && x->life < v->incarnation &&
+		       x->names.len % PAST_NAME_BYTES == 0 &&
+		       is_run(x->first_seq, x->names.len / PAST_NAME_BYTES);
+	return e == NULL ||
+	       (e->life >= 1 && e->life < v->incarnation && is_run(e->first_seq, e->n_items) &&
+		e->n_items <= PAST_PAGE_MAX_ENTRIES && has_len(e->prev_head, HEAD_BYTES));
+}
+
 bool want_is_sound(const Trib__V1__Want *w)
 {
 	if (!has_len(w->chain, CHAIN_ID_BYTES) || !is_node(w->node, w->incarnation) ||
 	    !is_time(w->clock_ms) || w->steady_ms > COUNTER_MAX)
+		return false;
+	if (w->past != NULL && !past_ask_is_sound(w->past, w->incarnation))
 		return false;
 	if (w->receipt != NULL)
 		return !w->has_account && receipt_name_is_sound(w->receipt);
@@ -217,7 +246,7 @@ static bool facts_are_sound(const Trib__V1__AccountFacts *f)
 bool verdict_is_sound(const Trib__V1__Verdict *v)
 {
 	return has_len(v->chain, CHAIN_ID_BYTES) && is_node(v->node, v->incarnation) &&
-	       v->code != TRIB__V1__VERDICT_CODE__VERDICT_NONE &&
+	       v->code != TRIB__V1__VERDICT_CODE__VERDICT_NONE && past_is_sound(v) &&
 	       (v->facts == NULL || facts_are_sound(v->facts));
 }
 

@@ -67,6 +67,12 @@ void hq_wants_failed(uint32_t want);
 /* Start one effect of the core. Its result comes later, through hq_wants_step(). */
 void hq_wants_do(const struct wants_effect *e, const struct account_view *view);
 
+/* Address the verdict to the store, sign it and send it. */
+void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v);
+
+/* ---- wants_past.c: answer a want that has `past` ---- */
+void hq_wants_tell_past(struct hq_stream *s, const Trib__V1__Want *w);
+
 /* ---- wants_read.c ---- */
 
 void hq_wants_read(const struct wants_effect *e);

@@ -64,8 +64,11 @@ static void on_due(struct ev_loop *loop, struct ev_timer *w, int revents)
 
 static void copy_receipt(const Trib__V1__ReceiptName *from, struct wants_receipt *to)
 {
+	const struct hq_stream *s =
+		from->has_node ? streams_find(hq_wants.h, from->node, from->incarnation) : NULL;
+
 	/* payload_unpack_want() has bounded the texts */
-	snprintf(to->store, sizeof(to->store), "%s", from->store);
+	snprintf(to->store, sizeof(to->store), "%s", s != NULL ? s->code : from->store);
 	snprintf(to->order_no, sizeof(to->order_no), "%s",
 		 from->order_no != NULL ? from->order_no : "");
 	to->incarnation = from->incarnation;
@@ -148,6 +151,10 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 		return;
 	}
 	streams_heard(s);
+	if (w->past != NULL) {
+		hq_wants_tell_past(s, w);
+		return;
+	}
 	if (w->receipt != NULL || w->shortfall != 0)
 		hq_wants.moving_ms = hq_mono_ms();
 	ask(s, w);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/past_name.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
@@ -13,11 +14,11 @@
 #include "hq/io/down/review.h"
 #include "hq/io/wants/hq_wants_private.h"
 
-#define VERDICT_BYTES (32u * 1024) /* VIEW_MAX_HOLDERS take half of it */
+#define VERDICT_BYTES (2 * PAST_PAGE_MAX_BYTES) /* a page of the index has its days too */
 #define CLOCKS_APART_MS (INT64_C(5) * 60 * 1000) /* further off, a store does not sell */
 #define GRANT_ARENA_BYTES (256u * HOLDINGS_MAX_MOVES)
 
-static void send_verdict(struct hq_stream *s, const Trib__V1__Verdict *v)
+void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v)
 {
 	static _Alignas(16) uint8_t memory[2 * VERDICT_BYTES];
 	static uint8_t payload[VERDICT_BYTES];
@@ -29,6 +30,9 @@ static void send_verdict(struct hq_stream *s, const Trib__V1__Verdict *v)
 	arena_init(&a, memory, sizeof(memory));
 	if (r == NULL || !r->is_up)
 		return;
+	v->chain = (ProtobufCBinaryData){ sizeof(hq_wants.h->chain), hq_wants.h->chain };
+	v->node = s->node;
+	v->incarnation = s->incarnation;
 	if (trib__v1__verdict__get_packed_size(v) > sizeof(payload) ||
 	    sign_payload(&a, SIGN_DOMAIN_VERDICT, payload, trib__v1__verdict__pack(v, payload),
 			 hq_wants.h->keys.sign_secret, &end.verdict) < 0) {
@@ -88,9 +92,6 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	Trib__V1__AccountFacts held;
 	Trib__V1__HolderFact holder, *list;
 
-	v.chain = (ProtobufCBinaryData){ sizeof(hq_wants.h->chain), hq_wants.h->chain };
-	v.node = s->node;
-	v.incarnation = s->incarnation;
 	v.want = e->asked->id;
 	v.code = (Trib__V1__VerdictCode)e->verdict;
 	v.has_waited_ms = 1;
@@ -105,7 +106,7 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	}
 	if (v.facts != NULL)
 		mark_silent(e, v.facts);
-	send_verdict(s, &v);
+	hq_wants_send_verdict(s, &v);
 	counters_add_want(&hq_wants.h->counters, e->verdict, e->waited_ms);
 	account_facts_finish(&facts);
 }

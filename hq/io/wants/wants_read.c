@@ -171,12 +171,12 @@ void hq_wants_read(const struct wants_effect *e)
 /* ---- receipts ---- */
 
 /* Find a receipt by the number of its entry, or by its order. */
-#define LOCATE(name)                                                                    \
-	"SELECT s.store, r.* FROM trib.store s, trib.find_receipt(s.store, " name ") r" \
+#define LOCATE(name)                                                                              \
+	"SELECT s.store, r.* FROM trib.store s, trib.find_receipt(s.store, $2::int4, " name ") r" \
 	" WHERE s.code = $1 AND s.store <> 0"
 
-static const char by_number_sql[] = LOCATE("$2::int4, $3::int8, NULL");
-static const char by_order_sql[] = LOCATE("NULL, NULL, $2");
+static const char by_number_sql[] = LOCATE("$3::int4, $4::int8, NULL");
+static const char by_order_sql[] = LOCATE("NULL, NULL, $3");
 
 static void on_located(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -215,18 +215,19 @@ void hq_wants_locate(const struct wants_effect *e)
 {
 	const struct wants_receipt *r = &e->asked->receipt;
 	uint32_t *want = malloc(sizeof(*want));
-	char incarnation[16], seq[24];
+	char asker[16], incarnation[16], seq[24];
 
 	if (want == NULL)
 		abort();
 	*want = e->want;
+	snprintf(asker, sizeof(asker), "%d", hq_wants.h->streams[e->stream]->node);
 	if (r->seq == 0) {
-		db_query(hq_wants.h->live, by_order_sql, 2,
-			 (const char *const[]){ r->store, r->order_no }, on_located, want);
+		db_query(hq_wants.h->live, by_order_sql, 3,
+			 (const char *const[]){ r->store, asker, r->order_no }, on_located, want);
 		return;
 	}
 	snprintf(incarnation, sizeof(incarnation), "%u", r->incarnation);
 	snprintf(seq, sizeof(seq), "%llu", (unsigned long long)r->seq);
-	db_query(hq_wants.h->live, by_number_sql, 3,
-		 (const char *const[]){ r->store, incarnation, seq }, on_located, want);
+	db_query(hq_wants.h->live, by_number_sql, 4,
+		 (const char *const[]){ r->store, asker, incarnation, seq }, on_located, want);
 }

@@ -81,7 +81,12 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	if (r < 0)
 		return r;
 	e = trib__v1__entry__unpack(&a->allocator, len, bytes);
+	ret->entry = (ProtobufCBinaryData){ len, arena_memdup(a, bytes, len) };
 	free(bytes);
+	if (ret->entry.data == NULL)
+		return ERR_FULL;
+	if (e != NULL && e->node == to->node && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
+		return 0; /* a top-up of its earlier life, as it is */
 	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return ERR_INVALID;
 	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
@@ -94,9 +99,6 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 		l->category = NULL;
 		l->has_min_price = l->has_selling = 0;
 	}
-	ret->entry.data = arena_alloc(a, len);
-	if (ret->entry.data == NULL)
-		return ERR_FULL;
 	return entry_pack(e, ret->entry.data, len, &ret->entry.len);
 }
 
