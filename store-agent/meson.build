@@ -18,6 +18,7 @@ agent_core_sources = files(
   'core/agent_verbs.c',
   'core/agent_wants.c',
   'core/agent_witness.c',
+  'core/past.c',
   'core/seek.c',
 )
 agent_core_lib = static_library('agentcore', agent_core_sources, dependencies: common_core)
@@ -54,6 +55,8 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/journal/journal_holdings.c',
     'io/journal/journal_lots.c',
     'io/journal/journal_member.c',
+    'io/journal/journal_past.c',
+    'io/journal/journal_past_load.c',
     'io/journal/journal_read.c',
     'io/journal/journal_receipt.c',
     'io/journal/journal_rules.c',
@@ -68,6 +71,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/turn/store.c',
     'io/turn/turn.c',
     'io/uplink/down_apply.c',
+    'io/uplink/past_fetch.c',
     'io/uplink/place.c',
     'io/uplink/uplink.c',
     'io/uplink/uplink_receive.c',
@@ -77,6 +81,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/answer_entry.c',
     'io/api/answer_limits.c',
     'io/api/answer_missing.c',
+    'io/api/answer_past.c',
     'io/api/answer_sale.c',
     'io/api/clock_text.c',
     'io/api/command_reader.c',

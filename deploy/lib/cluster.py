@@ -487,7 +487,7 @@ class Chain:
         def is_set(store):
             health = self.health(store)
             return health is not None and health["uplink"]["state"] == "online" and \
-                health["rules_version"] >= rules
+                health["rules_version"] >= rules and health.get("history") != "awaited"
 
         def all_online():
             waiting[:] = [s for s in waiting if not is_set(s)]

@@ -77,6 +77,14 @@ static void on_rules(struct agent *a, const struct agent_event *ev)
 	a->n_rule_sets = ev->rules.n;
 }
 
+static void on_past(struct agent *a, const struct agent_event *ev)
+{
+	assert(a->head.seq == a->durable.seq);
+	a->is_past_awaited = ev->past.is_awaited;
+	memcpy(a->days.sealed, ev->past.sealed->sealed, sizeof(a->days.sealed));
+	a->durable_days = a->days;
+}
+
 static void on_disk(struct agent *a, const struct agent_event *ev, struct agent_effects *out)
 {
 	switch (agent_disk_judge(&a->disk, &ev->disk, ev->now_ms)) {
@@ -142,6 +150,9 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		a->kinds = ev->settings.kinds;
 		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
 		a->is_fenced = ev->settings.is_fenced;
+		break;
+	case AGENT_EV_PAST:
+		on_past(a, ev);
 		break;
 	case AGENT_EV_LINK_UP:
 	case AGENT_EV_LINK_LOST:
@@ -210,7 +221,7 @@ const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms)
 
 const char *agent_sync_state(const struct agent *a, uint64_t seq)
 {
-	if (seq <= a->booked_seq)
+	if (seq <= a->booked_seq || past_life(seq) != 0)
 		return "booked";
 	return seq <= a->relayed_seq ? "relayed" : "stored";
 }

@@ -112,6 +112,7 @@ enum agent_event_kind {
 	AGENT_EV_ROLLED_BACK,
 	AGENT_EV_RULES, /* the rule sets known now */
 	AGENT_EV_SETTINGS,
+	AGENT_EV_PAST, /* what the journal has of earlier lives; only between turns */
 	AGENT_EV_LINK_UP,
 	AGENT_EV_LINK_LOST,
 	AGENT_EV_WELCOME,
@@ -162,6 +163,10 @@ struct agent_event {
 			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not told */
 			bool is_fenced; /* the down log ends with Ended */
 		} settings;
+		struct {
+			bool is_awaited;
+			const struct agent_days *sealed; /* by any life */
+		} past;
 		struct {
 			struct agent_claim relayed;
 			struct agent_claim booked; /* HQ's signature verified */
@@ -292,6 +297,7 @@ struct agent_answer {
 	const char *held_store;
 	int64_t held_amount; /* of money */
 	int64_t held_since_ms; /* when that store fell silent; 0: it did not */
+	bool lacks_past; /* ORDER_IN_PROGRESS: by P1 or P2 */
 	bool is_held_for_good; /* it is in reach and keeps the receipt, which is a top-up's */
 	uint64_t cancel_seq; /* ORDER_CANCELLED: of the entry that reversed the order, or 0 */
 	uint64_t met_seq; /* ORDER_CONFLICT, KEY_REUSED: of the entry that is in the way, or 0 */
@@ -405,6 +411,7 @@ struct agent {
 	bool is_blocked;
 	bool is_degraded; /* the relay or HQ disagreed with our journal or down log */
 	bool is_rolled_back; /* HQ's signature proved it: no entries (E10) */
+	bool is_past_awaited; /* P1 */
 	bool is_fenced; /* E17 */
 	struct sync_out up;
 	struct sync_in down;
@@ -442,7 +449,7 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 int MUST_CHECK agent_step(struct agent *a, const struct agent_event *ev, struct agent_effects *ret);
 
 /* Set *ret to what the entry changes of a receipt. ret->no is 0 if it changes none, and -1 if the
- * receipt is another store's. */
+ * receipt is another store's or an earlier life's. */
 void agent_receipt_change_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret);
 
 /* Monotonic time at which AGENT_EV_TICK is due, or AGENT_NEVER. */

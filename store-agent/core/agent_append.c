@@ -41,28 +41,34 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 				AGENT_FINGERPRINT_BYTES);
 }
 
-/* The number of a receipt: its entry's seq, or -1 if it is another store's. */
-static int64_t receipt_no(bool has_of_node, uint64_t of_seq)
+/* The number of a receipt: its entry's seq, or -1 if it is another store's or an earlier life's. */
+static int64_t receipt_no(const Trib__V1__Entry *e, bool has_of_node, uint32_t of_life,
+			  uint64_t of_seq)
 {
-	return has_of_node ? -1 : (int64_t)of_seq;
+	return has_of_node || of_life != e->incarnation ? -1 : (int64_t)of_seq;
 }
 
-static void reversed_of(const Trib__V1__Reversal *r, struct agent_receipt_change *ret)
+static void reversed_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret)
 {
+	const Trib__V1__Reversal *r = e->reversal;
+
 	switch ((int)r->what_case) {
 	case TRIB__V1__REVERSAL__WHAT_REFUND:
-		ret->no = receipt_no(r->refund->has_of_node, r->refund->of_seq);
+		ret->no = receipt_no(e, r->refund->has_of_node, r->refund->of_incarnation,
+				     r->refund->of_seq);
 		ret->refunded = -r->refund->amount;
 		ret->returned = r->refund->returned_before;
 		break;
 	case TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP:
-		ret->no = (int64_t)r->refund_top_up->of_seq;
+		ret->no = receipt_no(e, false, r->refund_top_up->of_incarnation,
+				     r->refund_top_up->of_seq);
 		ret->refunded = -r->refund_top_up->amount;
 		break;
 	default: /* it refunds no receipt */
 		return;
 	}
-	ret->undone_seq = r->of_seq;
+	ret->undone_seq =
+		past_ref(r->of_incarnation != e->incarnation ? r->of_incarnation : 0, r->of_seq);
 }
 
 void agent_receipt_change_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret)
@@ -70,16 +76,18 @@ void agent_receipt_change_of(const Trib__V1__Entry *e, struct agent_receipt_chan
 	*ret = (struct agent_receipt_change){ 0 };
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_REFUND:
-		ret->no = receipt_no(e->refund->has_of_node, e->refund->of_seq);
+		ret->no = receipt_no(e, e->refund->has_of_node, e->refund->of_incarnation,
+				     e->refund->of_seq);
 		ret->refunded = e->refund->amount;
 		ret->returned = e->refund->returned;
 		break;
 	case TRIB__V1__ENTRY__BODY_REFUND_TOP_UP:
-		ret->no = (int64_t)e->refund_top_up->of_seq;
+		ret->no = receipt_no(e, false, e->refund_top_up->of_incarnation,
+				     e->refund_top_up->of_seq);
 		ret->refunded = e->refund_top_up->amount;
 		break;
 	case TRIB__V1__ENTRY__BODY_REVERSAL:
-		reversed_of(e->reversal, ret);
+		reversed_of(e, ret);
 		break;
 	}
 }

@@ -68,24 +68,38 @@ static bool differs(const struct agent_command *c)
 	       (c->close.has_count && c->close.count != sum->orders);
 }
 
-/* Name the day's entries: one range of this incarnation's journal. */
-static int fill_range(struct agent *a, const struct agent_day *day, Trib__V1__DaySealed *b)
+static int add_range(struct agent *a, uint32_t life, uint64_t first_seq, uint64_t last_seq,
+		     const uint8_t *head, Trib__V1__DaySealed *b)
 {
 	Trib__V1__SeqRange *x = arena_alloc(&a->arena, sizeof(*x));
-	Trib__V1__SeqRange **list = arena_alloc(&a->arena, sizeof(*list));
 
-	if (x == NULL || list == NULL)
+	if (x == NULL)
 		return ERR_FULL;
 	trib__v1__seq_range__init(x);
-	x->incarnation = a->id.incarnation;
-	x->first_seq = day->first_seq;
-	x->last_seq = day->last.seq;
-	x->head.data = arena_memdup(&a->arena, day->last.head, HEAD_BYTES);
+	x->incarnation = life;
+	x->first_seq = first_seq;
+	x->last_seq = last_seq;
+	x->head.data = arena_memdup(&a->arena, head, HEAD_BYTES);
 	x->head.len = HEAD_BYTES;
-	list[0] = x;
-	b->n_ranges = 1;
-	b->ranges = list;
+	b->ranges[b->n_ranges++] = x;
 	return x->head.data != NULL ? 0 : ERR_FULL;
+}
+
+/* Name the day's entries: a range for each earlier life that has some, and one of this life. */
+static int fill_ranges(struct agent *a, const struct past_day *past, const struct agent_day *day,
+		       Trib__V1__DaySealed *b)
+{
+	b->ranges = arena_alloc(&a->arena, SEAL_MAX_RANGES * sizeof(*b->ranges));
+	if (b->ranges == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; past != NULL && i < past->n; i++) {
+		const struct past_span *x = &past->parts[i].span;
+
+		if (add_range(a, past_life(x->last), past_seq(x->first), past_seq(x->last),
+			      past->parts[i].head, b) < 0)
+			return ERR_FULL;
+	}
+	return add_range(a, a->id.incarnation, day->first_seq, day->last.seq, day->last.head, b);
 }
 
 static enum code seal(struct agent *a, const struct agent_command *c, const struct agent_day *day,
@@ -97,7 +111,8 @@ static enum code seal(struct agent *a, const struct agent_command *c, const stru
 		return CODE_INTERNAL;
 	trib__v1__day_sealed__init(b);
 	b->day = c->close.day;
-	if (fill_range(a, day, b) < 0 || day_sum_fill(c->close.sum->sum, &a->arena, b) < 0)
+	if (fill_ranges(a, c->close.sum->past, day, b) < 0 ||
+	    day_sum_fill(c->close.sum->sum, &a->arena, b) < 0)
 		return CODE_INTERNAL;
 	b->has_pos_stored_value = c->close.has_stored_value;
 	b->pos_stored_value = c->close.stored_value;

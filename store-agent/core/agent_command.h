@@ -9,6 +9,7 @@
 #include "common/core/account.h"
 #include "common/core/chain.h"
 #include "common/core/till.h"
+#include "store-agent/core/past.h"
 
 #define AGENT_FINGERPRINT_BYTES 16
 #define AGENT_WITNESS_PREFIX_BYTES 8
@@ -21,7 +22,7 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 	AGENT_VERB_REDEMPTION = 5,
 	AGENT_VERB_CANCEL = 6,
 	AGENT_VERB_CLOSE_DAY = 7,
-	AGENT_VERB_LOOK_UP = 8, /* read an account; changes nothing */
+	AGENT_VERB_LOOK_UP = 8, /* read an account, or the orders of a number; changes nothing */
 	/* the shop's own commands: no till waits for them */
 	AGENT_VERB_RETURN = 9, /* give HQ the value that the keep rules don't let stay here */
 	AGENT_VERB_ANSWER_HQ = 10, /* answer a recall, or return a grant that did not fit */
@@ -53,6 +54,7 @@ struct agent_day {
 struct agent_day_sum {
 	struct agent_day of;
 	struct day_sum *sum; /* NULL: it failed */
+	const struct past_day *past; /* what it includes of earlier lives; or NULL */
 };
 
 /* The end of our journal as the till last heard it, in an answer's Trib-Witness. */
@@ -158,6 +160,7 @@ struct agent_receipt_name {
 	uint32_t incarnation;
 	uint64_t seq; /* 0: named by order_no */
 	const char *order_no;
+	int32_t node; /* of that store, if we do not know its code; else 0 */
 };
 
 struct agent_loaded {
@@ -177,6 +180,7 @@ struct agent_loaded {
 	 * the receipt that it refunded. */
 	int64_t receipt_no; /* seq of our own entry; another store's: io's number for it, below 0 */
 	bool is_receipt_away; /* it was handed over: only another node can refund it now */
+	bool is_receipt_left; /* away too: an earlier life has left it, and it was never here */
 	bool is_receipt_vague; /* NULL because orders of several days have that number */
 	struct agent_receipt_name receipt_name; /* by its entry's number */
 	int64_t receipt_refunded; /* sum of its refunds so far */
@@ -188,6 +192,9 @@ struct agent_loaded {
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct agent_day day; /* CLOSE_DAY: its entries so far */
+	struct past_span lacks; /* entries of earlier lives that must be here first (P2) */
+	const uint8_t *past_account; /* of the order, if an earlier life has made it; else NULL */
+	bool has_stranded; /* REFUND of an earlier life's receipt: a fenced box holds of its account */
 	const uint8_t *witness_head; /* our own head at witness.seq; NULL: there is none */
 };
 

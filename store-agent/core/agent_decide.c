@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/core/holdings.h"
 #include "common/core/refund_to_card.h"
 #include "common/core/sold.h"
 #include "common/core/top_up_limits.h"
@@ -79,14 +80,19 @@ enum code agent_refund(struct agent *a, const struct agent_command *c, const str
 				"of.day, or name the order by of.txn";
 		return CODE_MISSING_FIELD;
 	}
-	if (!is_own && l->receipt == NULL)
+	if ((!is_own && l->receipt == NULL) || l->is_receipt_left)
 		return w != NULL && w->state == AGENT_WANT_OVER &&
 				       w->verdict == AGENT_VERDICT_UNKNOWN ?
 			       CODE_UNKNOWN_ORDER :
 			       CODE_INSUFFICIENT_HERE;
-	if (is_own && c->refund.seq != 0 && c->refund.incarnation != a->id.incarnation)
+	if (is_own && c->refund.seq != 0 && c->refund.incarnation > a->id.incarnation)
 		return CODE_UNKNOWN_ORDER;
 	code = agent_refund_receipt(a, l, &c->refund.how, t, e, facts);
+	/* What is not here of a top-up counts as spent, but it may just be waiting for its release. */
+	if (l->has_stranded && l->receipt->body_case != TRIB__V1__ENTRY__BODY_SALE &&
+	    facts->need.lot != 0 && facts->need.amount > 0 &&
+	    (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE))
+		return CODE_INSUFFICIENT_HERE;
 	if (code == CODE_OK && c->refund.how.to_card)
 		code = check_credited(c, l->account, t, e->refund, facts);
 	return code;
@@ -256,7 +262,7 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	if (is_elsewhere && w->holder[0] != '\0') /* the relay knows who in the region has it */
 		tell_holder(a, w->holder, w, x);
 	else if (code == CODE_INSUFFICIENT_HERE && l->is_receipt_away)
-		tell_holder(a, l->receipt_name.store, w, x);
+		tell_holder(a, l->is_receipt_left ? HOLDINGS_HQ : l->receipt_name.store, w, x);
 	else if (code == CODE_INSUFFICIENT_HERE && c->verb == AGENT_VERB_REFUND &&
 		 l->receipt == NULL) {
 		tell_holder(a, c->refund.store, w, x);
@@ -266,7 +272,11 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	x->facts = *facts;
 	x->param = facts->param;
 	x->detail = facts->detail;
-	if (x->held_store != NULL && !is_elsewhere)
+	if (x->held_store != NULL && l->is_receipt_left)
+		x->detail =
+			"the receipt is from this shop's earlier box: it can be refunded once headquarters "
+			"has handed it over";
+	else if (x->held_store != NULL && !is_elsewhere)
 		x->detail = "the receipt is at another shop: a sale can be refunded here once both "
 			    "shops are online, a top-up only there";
 }
@@ -368,7 +378,7 @@ void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_
 	struct till_context t;
 
 	agent_context(a, c, &t);
-	if (l->has_account)
+	if (l->has_account || c->order_no != NULL)
 		agent_answer_add(out, c, AGENT_OUTCOME_FOUND);
 	else if (!agent_want_more(a, c, l, &t, code, &facts, out))
 		agent_refuse(out, c, code);

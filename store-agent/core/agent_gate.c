@@ -8,6 +8,7 @@
  *
  *   the journal was rolled back       all                  journal_rolled_back
  *   the life was fenced               all                  store_fenced
+ *   the past is awaited (past.h)      all                  order_in_progress
  *   disk, level n (agent_disk.h)      ranks 1 to n         disk_low
  *   clock, level n (agent_clock.h)    ranks 1 to n         clock_untrusted
  *   the till's witness                spends and refunds   journal_rolled_back, store_fenced
@@ -49,6 +50,8 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		return CODE_JOURNAL_ROLLED_BACK;
 	if (a->is_fenced != is_last_word(c)) /* E17 */
 		return CODE_STORE_FENCED;
+	if (a->is_past_awaited && !a->is_fenced) /* P1 */
+		return CODE_ORDER_IN_PROGRESS;
 	if (rank <= a->disk.level)
 		return CODE_DISK_LOW;
 	if (rank <= a->clock.level)

@@ -73,6 +73,10 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 		     const struct till_context *t, enum code code, const struct till_facts *facts,
 		     struct agent_effects *out);
 
+/* The same for entries of earlier lives, and for the account of an order that one of them made. */
+bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
+		     struct agent_effects *out);
+
 /* Whether an order that waits pins the account's slices of that unit (N3). */
 bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES], int32_t unit);
 void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct agent_effects *out);

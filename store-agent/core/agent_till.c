@@ -6,6 +6,7 @@
 
 /* The order in which a command is judged. If several lines apply, the till is told the first:
  *
+ *   entries of earlier lives lack   a want; if that fails, order_in_progress
  *   the order was cancelled         order_cancelled             a cancel: the cancel's answer
  *   record of the Idempotency-Key   same request: replay        another: key_reused
  *   record of (verb, order number)  same request: replay        another: order_conflict
@@ -138,6 +139,20 @@ static bool is_in_progress(const struct agent *a, const struct agent_command *c)
 	return false;
 }
 
+/* Ask HQ for what the command needs of earlier lives. False: it can be judged now. */
+static bool awaits_past(struct agent *a, const struct agent_command *c,
+			const struct agent_loaded *l, struct agent_effects *out)
+{
+	if (a->is_fenced || (c->verb == AGENT_VERB_LOOK_UP && c->order_no == NULL))
+		return false;
+	if (!a->is_past_awaited && agent_want_past(a, c, l, out))
+		return true;
+	if (!a->is_past_awaited && l->lacks.last == 0)
+		return false;
+	agent_refuse(out, c, CODE_ORDER_IN_PROGRESS)->lacks_past = true;
+	return true;
+}
+
 void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		     struct agent_effects *out)
 {
@@ -147,10 +162,12 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 		agent_settle(a, c, l, out);
 		return; /* nobody waits for an answer */
 	}
-	if (c->verb == AGENT_VERB_LOOK_UP)
-		agent_look_up(a, c, l, out);
-	else if (is_quote)
+	if (is_quote)
 		agent_quote(a, c, l, out);
+	else if (awaits_past(a, c, l, out))
+		;
+	else if (c->verb == AGENT_VERB_LOOK_UP)
+		agent_look_up(a, c, l, out);
 	else if (answer_known(c, l, out))
 		;
 	else if (is_in_progress(a, c))

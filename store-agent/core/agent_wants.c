@@ -66,7 +66,7 @@ static bool want_receipt(const struct agent_command *c, const struct agent_loade
 {
 	if (l->receipt != NULL && !l->is_receipt_away)
 		return false;
-	if (l->receipt != NULL)
+	if (l->is_receipt_away)
 		ret->receipt = l->receipt_name;
 	else if (c->verb == AGENT_VERB_REFUND)
 		ret->receipt = (struct agent_receipt_name){ .store = c->refund.store,
@@ -145,15 +145,12 @@ static uint32_t margin_ms(const struct agent *a)
 	return ms > AGENT_WANT_MARGIN_MS ? ms : AGENT_WANT_MARGIN_MS;
 }
 
-bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		     const struct till_context *t, enum code code, const struct till_facts *facts,
-		     struct agent_effects *out)
+static bool ask(struct agent *a, const struct agent_command *c, struct agent_want want,
+		struct agent_effects *out)
 {
-	struct agent_want want = { 0 };
 	struct agent_want *w;
 
-	if (a->link != AGENT_LINK_OPEN || !want_of(a, c, l, t, code, facts, &want) ||
-	    a->wants.wait_ms < margin_ms(a) + AGENT_WANT_MIN_TTL_MS)
+	if (a->link != AGENT_LINK_OPEN || a->wants.wait_ms < margin_ms(a) + AGENT_WANT_MIN_TTL_MS)
 		return false;
 	w = want_slot(a, c);
 	if (w == NULL || w->state == AGENT_WANT_OVER || w->rounds == AGENT_WANT_ROUNDS ||
@@ -162,14 +159,37 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 	want.state = AGENT_WANT_ASKED;
 	want.command = c;
 	want.id = ++a->wants.last_id; /* N1 */
-	want.today = t->today;
 	want.asked_ms = a->now_ms;
 	want.until_ms = w->until_ms;
-	want.rounds = w->rounds + 1;
+	want.rounds = w->rounds + (want.past.last == 0); /* a day may take many pages */
 	want.ttl_ms = (uint32_t)(w->until_ms - a->now_ms) - margin_ms(a);
 	*w = want;
 	agent_effect_add(out, AGENT_DO_ASK)->want = w;
 	return true;
+}
+
+bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
+		     const struct till_context *t, enum code code, const struct till_facts *facts,
+		     struct agent_effects *out)
+{
+	struct agent_want want = { .today = t->today };
+
+	return want_of(a, c, l, t, code, facts, &want) && ask(a, c, want, out);
+}
+
+bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
+		     struct agent_effects *out)
+{
+	struct agent_want want = { .past = l->lacks };
+
+	if (l->lacks.last != 0)
+		return ask(a, c, want, out);
+	if (l->past_account == NULL || l->has_account)
+		return false;
+	if (c->verb == AGENT_VERB_CANCEL && l->by_order.cancel_seq == 0 && l->is_receipt_left)
+		return false; /* the receipt will bring its account along */
+	memcpy(want.account, l->past_account, ACCOUNT_ID_BYTES);
+	return ask(a, c, want, out);
 }
 
 /* ---- what comes of it ---- */

@@ -57,6 +57,7 @@ struct agent_want {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* zeroes: a receipt is wanted */
 	struct till_need need; /* amount 0: a look-up */
 	struct agent_receipt_name receipt; /* store NULL: none */
+	struct past_span past; /* entries of an earlier life that are wanted instead */
 	bool is_pin_open; /* the shop doesn't know yet whether the account has a PIN */
 	int32_t today;
 	uint32_t ttl_ms;

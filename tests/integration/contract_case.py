@@ -34,6 +34,9 @@ ELSEWHERE = {
     **{(operation, "no_rule"): ("tests/unit_store/test_agent_till.c",
                                 "what_headquarters_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay")},
+    **{(operation, "order_in_progress"): ("tests/integration/test_new_box.py",
+                                          "test_it_takes_no_order_before_it_has_the_numbers")
+       for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder")},
     ("sell", "points_short"): ("tests/integration/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "card_blocked": ("tests/unit/test_till.c",

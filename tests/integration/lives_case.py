@@ -4,6 +4,7 @@ and ends with books that are proven and with exactly the exceptions that it expe
 import itertools
 import unittest
 
+from contract_case import CONTRACT
 from harness import Chain, http, wait_until
 
 REASON = ("--reason", "a test")
@@ -25,9 +26,16 @@ class LivesCase(unittest.TestCase):
 
     # The tills
 
+    @staticmethod
+    def ask(box, method, path, body=None, headers=None):
+        """Call as the box's till. The answer must be in the tills' contract."""
+        status, got, answer = http(f"{box['url']}/v1/{path}", method, box["token"], body, headers or {}, 30)
+        CONTRACT.check(CONTRACT.find(method, f"/v1/{path}"), status, got, answer)
+        return status, answer
+
     def call(self, box, path, expect=201, headers=None, **body):
         """POST as the box's till. `expect` is a status, or the code of an error."""
-        status, _, answer = http(f"{box['url']}/v1/{path}", "POST", box["token"], body, headers or {}, 30)
+        status, answer = self.ask(box, "POST", path, body, headers)
         self.assertEqual(answer["error"]["code"] if "error" in answer else status, expect, answer)
         return answer
 

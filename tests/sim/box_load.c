@@ -195,7 +195,7 @@ static void load_question(struct box *b, const Trib__V1__DownMessage *m)
 	} else if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL) {
 		n = m->receipt_recall->receipt;
 		load_refund(b, &(struct agent_receipt_name){ n->store, n->incarnation, n->seq,
-							     n->order_no });
+							     n->order_no, 0 });
 	}
 }
 
@@ -221,8 +221,9 @@ void box_load(struct box *b, const struct agent_command *c)
 	if (c->order_no != NULL)
 		l->by_order = b->t->orders[order_number(c->order_no)];
 	if (c->verb == AGENT_VERB_REFUND)
-		load_refund(b, &(struct agent_receipt_name){ c->refund.store, c->refund.incarnation,
-							     c->refund.seq, c->refund.order_no });
+		load_refund(b,
+			    &(struct agent_receipt_name){ c->refund.store, c->refund.incarnation,
+							  c->refund.seq, c->refund.order_no, 0 });
 	else if (c->verb == AGENT_VERB_ANSWER_HQ)
 		load_question(b, c->own.down);
 	else if (c->account != NULL)

@@ -192,7 +192,7 @@ static void set_txn(struct store *s, json_t *o, const char *name, uint64_t seq)
 {
 	char txn[TXN_TEXT_BYTES];
 
-	txn_format(s->identity.agent.store, s->identity.agent.incarnation, seq, txn);
+	answer_txn(s, seq, txn);
 	json_object_set_new(o, name, json_string(txn));
 }
 
@@ -299,7 +299,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	json_t *error = api_error_json(x->code, x->param, facts, trace_id);
 	char *dump;
 
-	if (x->code == CODE_INSUFFICIENT_HERE || x->code == CODE_INSUFFICIENT_BALANCE)
+	if (x->code == CODE_INSUFFICIENT_HERE || x->code == CODE_INSUFFICIENT_BALANCE ||
+	    x->lacks_past)
 		answer_tell_missing(x, json_object_get(error, "error"));
 	if (x->code == CODE_LIMIT_EXCEEDED)
 		answer_tell_limits(&x->facts, json_object_get(error, "error"));

@@ -19,6 +19,20 @@ struct store;
 typedef void (*answer_writer)(struct store *s, const struct agent_append *x, struct json_writer *w);
 
 void answer_of_sale(struct store *s, const struct agent_append *x, struct json_writer *w);
+void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w);
+void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w);
+void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w);
+void answer_of_cancel(struct store *s, const struct agent_append *x, struct json_writer *w);
+
+/* Write the answer to an earlier life's order or cancel into w (cleared first). Its balances are those
+ * that the box knows now. What the journal has loaded is gone afterwards. */
+void answer_of_past(struct store *s, uint64_t ref, struct json_writer *w);
+
+/* Write the list of what was done under an order's name into w (cleared first). False: nothing. */
+bool answer_of_orders(struct store *s, const char *name, struct json_writer *w);
+
+/* Name an entry of this life or of an earlier one (past.h). */
+void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 
 /* Write a quote into w (cleared first). */
 void answer_of_quote(const struct agent_answer *x, struct json_writer *w);

@@ -41,7 +41,7 @@ void answer_put_txn(struct store *s, const struct agent_append *x, struct json_w
 {
 	char txn[TXN_TEXT_BYTES];
 
-	txn_format(s->identity.agent.store, s->identity.agent.incarnation, x->at.seq, txn);
+	answer_txn(s, x->at.seq, txn);
 	writer_key_string(w, "txn", txn);
 	answer_put_order(w, x->command->order_no);
 }

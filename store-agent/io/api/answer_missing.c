@@ -1,6 +1,8 @@
 /* Says in words what an order lacks in this shop: money, or a receipt. Called by answer.c. */
 #include <stdio.h>
+#include <string.h>
 
+#include "common/core/holdings.h"
 #include "store-agent/io/api/answer_internal.h"
 
 static void set_message(json_t *error, const char *zh, const char *en)
@@ -56,7 +58,18 @@ void answer_tell_missing(const struct agent_answer *x, json_t *error)
 {
 	const struct agent_command *c = x->command;
 
-	if (x->held_store != NULL && x->detail != NULL)
+	if (x->lacks_past)
+		set_message(
+			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
+			"The new box is still getting this store's earlier orders from headquarters. "
+			"Make sure that it is online, and try again.");
+	else if (x->held_store != NULL && x->detail != NULL &&
+		 strcmp(x->held_store, HOLDINGS_HQ) == 0)
+		set_message(
+			error, "这是旧主机的小票，需要向总部调取，请等网络恢复后再试。",
+			"This receipt is from the earlier box, and headquarters has to hand it over. "
+			"Try again when the connection is back.");
+	else if (x->held_store != NULL && x->detail != NULL)
 		tell_receipt(x, error);
 	else if (c->verb == AGENT_VERB_CANCEL && c->cancel == AGENT_VERB_TOP_UP)
 		tell_top_up(x, error);

@@ -1,6 +1,7 @@
 #include "store-agent/io/api/day_close.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/day_sum.h"
@@ -38,8 +39,10 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 	if (journal_has_writes(s->journal)) /* what is summed must not be rolled back */
 		turn_end(s);
-	if (x->run == NULL)
+	if (x->run == NULL) {
 		x->run = day_run_start(s->journal, &s->identity.agent, c->close.day);
+		day_run_include(x->run, x->queue[0]->past_day);
+	}
 	if (day_run_step(x->run, STEP_ENTRIES)) {
 		x->is_asked_again = false;
 		c->close.sum = day_run_sum(x->run);
@@ -61,12 +64,19 @@ void day_close_sum_day(struct store *s, const struct agent_command *c)
 {
 	struct day_close *x = &s->api->day_close;
 	struct command_reader *r = command_reader_of(c);
+	const struct past_day *past = s->api->requests.loaded->past_day;
 
 	if (x->n > 0 && x->queue[0] == r) {
 		x->is_asked_again = true;
 		return;
 	}
 	assert(x->n < AGENT_MAX_CLOSES); /* the core asks for no more */
+	if (past != NULL) {
+		r->past_day = malloc(sizeof(*past));
+		if (r->past_day == NULL)
+			abort();
+		*r->past_day = *past;
+	}
 	r->is_held = true;
 	x->queue[x->n++] = r;
 	start_next(s);

@@ -16,6 +16,8 @@ struct day_run {
 	int32_t day;
 	struct agent_day_sum result;
 	struct agent_day seen; /* the day at the last step */
+	size_t n_parts; /* of result.past that are summed */
+	uint64_t past_ref; /* the last entry of them that is */
 	struct json_writer rows;
 	size_t n_rows;
 	bool has_more_rows;
@@ -64,7 +66,7 @@ static void put_row(struct day_run *r, const Trib__V1__Entry *e, int64_t stored_
 	if (r->has_more_rows)
 		return;
 	r->n_rows++;
-	txn_format(r->id->store, r->id->incarnation, e->seq, txn);
+	txn_format(r->id->store, e->incarnation, e->seq, txn);
 	writer_comma(w);
 	writer_raw(w, "{");
 	answer_put_order(w, e->order_no);
@@ -105,11 +107,52 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 	return true;
 }
 
+/* What HQ could not book of an earlier life is left out, or the day could never be closed. */
+static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+{
+	struct day_run *r = ctx;
+	int64_t stored_value;
+	Trib__V1__Entry *e;
+	const char *why;
+	int err;
+
+	arena_reset(&r->arena);
+	if (entry_unpack(bytes, len, r->id->node, past_life(at->seq), past_seq(at->seq), &r->arena,
+			 &e, &why) < 0 ||
+	    e->business_day != r->day)
+		return true;
+	err = day_sum_add(&r->sum, e, &stored_value);
+	if (err == 0)
+		put_row(r, e, stored_value);
+	else if (err != ERR_INVALID)
+		r->result.sum = NULL;
+	return r->result.sum != NULL;
+}
+
+static void step_past(struct day_run *r, size_t n)
+{
+	const struct past_span *x = &r->result.past->parts[r->n_parts].span;
+	uint64_t first = r->past_ref < x->first ? x->first : r->past_ref + 1;
+
+	r->past_ref = first + n < x->last ? first + n : x->last;
+	r->n_parts += r->past_ref == x->last;
+	journal_each_entry(r->journal, first, r->past_ref, take_past, r);
+}
+
+void day_run_include(struct day_run *r, const struct past_day *past)
+{
+	r->result.past = past;
+}
+
 bool day_run_step(struct day_run *r, size_t n)
 {
 	struct agent_day *of = &r->result.of, now;
 	uint64_t end;
 
+	if (r->result.past != NULL && r->n_parts < r->result.past->n) {
+		step_past(r, n);
+		return r->result.sum == NULL;
+	}
 	journal_day(r->journal, r->day, &now);
 	if (of->last.seq < of->first_seq) /* nothing yet: an empty day's place may have moved */
 		*of = (struct agent_day){ .first_seq = now.first_seq,

@@ -25,6 +25,9 @@ struct day_run;
 /* Borrows j, and id until it is finished. Aborts when out of memory. */
 struct day_run *day_run_start(struct journal *j, const struct agent_identity *id, int32_t day);
 
+/* Before the first step: begin with these entries of earlier lives. Borrows past, which may be NULL. */
+void day_run_include(struct day_run *r, const struct past_day *past);
+
 /* Sum about n more entries. True: the day's entries are all summed, or summing failed. Call this
  * outside of a transaction, so that no summed entry can be rolled back. */
 bool day_run_step(struct day_run *r, size_t n);

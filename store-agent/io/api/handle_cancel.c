@@ -63,7 +63,7 @@ static void put_reversing(struct store *s, const struct agent_append *x, struct 
 	answer_put_balances(x, w);
 }
 
-static void answer(struct store *s, const struct agent_append *x, struct json_writer *w)
+void answer_of_cancel(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	writer_raw(w, "{");
 	writer_key_string(w, "state", "cancelled");
@@ -78,7 +78,7 @@ static void answer(struct store *s, const struct agent_append *x, struct json_wr
 
 void handle_cancel(struct call *call)
 {
-	struct command_reader *r = command_begin(call, AGENT_VERB_CANCEL, answer);
+	struct command_reader *r = command_begin(call, AGENT_VERB_CANCEL, answer_of_cancel);
 	const char *words[AGENT_VERBS + 1] = { NULL }; /* of the verbs that have orders */
 	enum agent_verb verbs[AGENT_VERBS];
 	size_t n = 0;

@@ -8,19 +8,24 @@
 
 struct found {
 	struct store *store;
-	char name[ORDER_NAME_BYTES];
+	const char *name;
+	struct json_writer *w;
 };
 
 static void put_order(void *ctx, const struct journal_order *o)
 {
 	struct found *f = ctx;
 	struct store *s = f->store;
-	struct json_writer *w = &s->api->text;
+	struct json_writer *w = f->w, past = { 0 };
 	struct entry_date date = store_entry_date(s->journal, o->seq);
 	char txn[TXN_TEXT_BYTES];
 
 	writer_comma(w);
-	if (o->len > 0) {
+	if (o->answer == NULL) {
+		answer_of_past(s, o->seq, &past);
+		writer_bytes(w, past.data, past.len - 1);
+		writer_finish(&past);
+	} else if (o->len > 0) {
 		writer_bytes(w, o->answer, o->len - 1); /* without the closing brace */
 	} else {
 		writer_raw(w, "{");
@@ -29,8 +34,7 @@ static void put_order(void *ctx, const struct journal_order *o)
 	writer_key_string(w, "verb", agent_verb_name(o->verb));
 	writer_key_string(w, "state", o->cancel_seq != 0 ? "cancelled" : "done");
 	if (o->is_reversed) {
-		txn_format(s->identity.agent.store, s->identity.agent.incarnation, o->cancel_seq,
-			   txn);
+		answer_txn(s, o->cancel_seq, txn);
 		writer_key_string(w, "cancel_txn", txn);
 	}
 	answer_put_date(w, &date);
@@ -39,24 +43,32 @@ static void put_order(void *ctx, const struct journal_order *o)
 	writer_raw(w, "}");
 }
 
-void handle_order(struct call *call)
+bool answer_of_orders(struct store *s, const char *name, struct json_writer *w)
 {
-	struct store *s = call->store;
-	struct json_writer *w = &s->api->text;
-	struct found f = { .store = s };
 	size_t empty;
 
-	turn_end(s); /* commit first: we may read what this turn wrote */
-	if (!order_names_find(call, f.name))
-		return;
 	writer_clear(w);
 	writer_raw(w, "{\"orders\":[");
 	empty = w->len;
-	journal_each_order(s->journal, f.name, put_order, &f);
-	if (w->len == empty) {
-		answer_error(s, call->http, CODE_UNKNOWN_ORDER, NULL, NULL);
-		return;
-	}
+	journal_each_order(s->journal, name, put_order, &(struct found){ s, name, w });
+	if (w->len == empty)
+		return false;
 	writer_raw(w, "]}");
-	answer_text(s, call->http, 200, w);
+	return true;
+}
+
+void handle_order(struct call *call)
+{
+	struct store *s = call->store;
+	char name[ORDER_NAME_BYTES];
+
+	turn_end(s); /* commit first: we may read what this turn wrote */
+	if (!order_names_find(call, name))
+		return;
+	if (s->identity.fence.seq != 0)
+		look_up_order(call, name);
+	else if (answer_of_orders(s, name, &s->api->text))
+		answer_text(s, call->http, 200, &s->api->text);
+	else
+		answer_error(s, call->http, CODE_UNKNOWN_ORDER, NULL, NULL);
 }

@@ -4,7 +4,7 @@
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-static void answer(struct store *s, const struct agent_append *x, struct json_writer *w)
+void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	const Trib__V1__PointsRedeemed *b = x->entry->points_redeemed;
 
@@ -20,7 +20,7 @@ void handle_redemptions(struct call *call)
 {
 	static const struct body_text card_no = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 	static const struct body_text item = { 1, 64, BODY_ANY };
-	struct command_reader *r = command_begin(call, AGENT_VERB_REDEMPTION, answer);
+	struct command_reader *r = command_begin(call, AGENT_VERB_REDEMPTION, answer_of_redemption);
 	struct body_scope *top = &r->body.top;
 
 	command_order_no(r, BODY_REQUIRED);

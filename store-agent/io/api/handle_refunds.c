@@ -65,7 +65,7 @@ static void read_lines(struct command_reader *r, struct refund_command *how)
 	how->lines = r->refund_lines;
 }
 
-static void answer(struct store *s, const struct agent_append *x, struct json_writer *w)
+void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	writer_raw(w, "{");
 	answer_put_txn(s, x, w);
@@ -82,7 +82,7 @@ void handle_refunds(struct call *call)
 	static const struct body_text reason = { 1, 200, BODY_ANY };
 	static const char *const causes[] = { "customer", "merchant", NULL };
 	static const char *const places[] = { TENDER_STORED_VALUE, NULL };
-	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer);
+	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer_of_refund);
 	struct refund_command *how = &r->command.refund.how;
 	struct body_scope *top = &r->body.top;
 	int cause;

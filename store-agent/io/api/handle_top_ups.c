@@ -4,7 +4,7 @@
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-static void answer(struct store *s, const struct agent_append *x, struct json_writer *w)
+void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	const Trib__V1__TopUp *b = x->entry->top_up;
 	int64_t bonus = 0, points = 0, uses = 0;
@@ -39,7 +39,7 @@ void handle_top_ups(struct call *call)
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	static const char *const tenders[] = { "cash",     "bank_card", "alipay", "wechat",
 					       "unionpay", "other",     NULL };
-	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer);
+	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
 	struct top_up_command *t = &r->command.top_up;
 	struct body_scope *top = &r->body.top;
 	int tender;

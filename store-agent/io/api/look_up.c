@@ -10,14 +10,12 @@
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
 
-bool look_up_start(struct call *call, const uint8_t *account, const char *card_no)
+static struct command_reader *begin(struct call *call)
 {
 	struct store *s = call->store;
 	struct command_reader *r;
 	struct agent_command *c;
 
-	if (s->agent->link != AGENT_LINK_OPEN)
-		return false;
 	r = calloc(1, sizeof(*r));
 	if (r == NULL)
 		abort();
@@ -27,6 +25,34 @@ bool look_up_start(struct call *call, const uint8_t *account, const char *card_n
 	c->wall_ms = store_time_ms(s);
 	c->utc_offset_min = clock_utc_offset_min(c->wall_ms);
 	c->lane = call->who.lane;
+	return r;
+}
+
+static void finish(struct command_reader *r)
+{
+	requests_take(r->call.store, r->call.http, &r->command);
+	if (!r->is_held)
+		command_destroy(r);
+}
+
+void look_up_order(struct call *call, const char *name)
+{
+	struct command_reader *r = begin(call);
+
+	snprintf(r->order_name, sizeof(r->order_name), "%s", name);
+	r->command.order_no = r->order_name;
+	finish(r);
+}
+
+bool look_up_start(struct call *call, const uint8_t *account, const char *card_no)
+{
+	struct command_reader *r;
+	struct agent_command *c;
+
+	if (call->store->agent->link != AGENT_LINK_OPEN)
+		return false;
+	r = begin(call);
+	c = &r->command;
 	if (card_no != NULL) {
 		snprintf(r->card_no, sizeof(r->card_no), "%s", card_no);
 		c->card_no = r->card_no;
@@ -35,9 +61,7 @@ bool look_up_start(struct call *call, const uint8_t *account, const char *card_n
 		memcpy(r->account, account, sizeof(r->account));
 		c->account = r->account;
 	}
-	requests_take(s, call->http, c);
-	if (!r->is_held)
-		command_destroy(r);
+	finish(r);
 	return true;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "store-agent/io/clock.h"
+#include "store-agent/io/journal/journal_past.h"
 #include "store-agent/io/turn/store.h"
 
 static const struct body_text day_bounds = { DATE_TEXT_BYTES - 1, DATE_TEXT_BYTES - 1,
@@ -126,11 +127,64 @@ static bool is_recent(struct store *s, const struct agent_record *record)
 static bool stands_before(struct store *s, enum agent_verb verb, const char *name)
 {
 	int32_t before = journal_day_before(s->journal, day_at(s, store_time_ms(s)));
+	int32_t past = journal_past_day_before(s->journal, day_at(s, store_time_ms(s)));
+	char old[ORDER_NAME_BYTES];
 	struct agent_record record;
+	struct order_name n;
 
+	order_name_split(name, &n);
+	if (past != INT32_MIN && past >= before &&
+	    order_name_make(n.number, n.lane, past, old) == 0 &&
+	    journal_find_order(s->journal, verb, old, &record))
+		return record.cancel_seq == 0;
 	return journal_find_order_before(s->journal, verb, name, &record) &&
 	       record.cancel_seq == 0 &&
 	       store_entry_date(s->journal, record.seq).business_day >= before;
+}
+
+#define PAST_DAYS 3 /* an earlier life's last days, of which a till may still repeat an order */
+
+struct key_match {
+	const char *key;
+	bool is_same;
+};
+
+static bool match_key(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+{
+	struct key_match *m = ctx;
+	Trib__V1__Entry *e = trib__v1__entry__unpack(NULL, len, bytes);
+	(void)at;
+
+	m->is_same = e != NULL && e->idempotency_key != NULL &&
+		     strcmp(e->idempotency_key, m->key) == 0;
+	trib__v1__entry__free_unpacked(e, NULL);
+	return false;
+}
+
+/* A box died in the evening, and in the morning the till repeats its request to the new one. Only the
+ * key tells that it is not the new day's order of that number. */
+static bool find_past_key(struct command_reader *r, enum agent_verb verb)
+{
+	struct store *s = r->call.store;
+	struct key_match m = { .key = r->command.key };
+	int32_t day = day_at(s, store_time_ms(s));
+	char name[ORDER_NAME_BYTES];
+	struct agent_record record;
+
+	for (int i = 0; i < PAST_DAYS && !m.is_same; i++) {
+		uint64_t ref;
+
+		day = journal_past_day_before(s->journal, day);
+		if (day == INT32_MIN || order_name_make(r->number, r->call.who.lane, day, name) < 0)
+			return false;
+		if (!journal_find_order(s->journal, verb, name, &record))
+			continue;
+		ref = r->command.verb == AGENT_VERB_CANCEL ? record.cancel_seq : record.seq;
+		journal_each_entry(s->journal, ref, ref, match_key, &m);
+	}
+	if (m.is_same)
+		memcpy(r->order_name, name, sizeof(r->order_name));
+	return m.is_same;
 }
 
 void order_names_give(struct command_reader *r)
@@ -144,7 +198,8 @@ void order_names_give(struct command_reader *r)
 	int32_t today;
 
 	if (!r->is_day_assumed ||
-	    (c->key != NULL && journal_find_key(s->journal, c, r->order_name)))
+	    (c->key != NULL &&
+	     (journal_find_key(s->journal, c, r->order_name) || find_past_key(r, verb))))
 		return;
 	held = find_held(r);
 	if (held != NULL) {

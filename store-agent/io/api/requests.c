@@ -206,13 +206,18 @@ static void answer_replay(struct store *s, const struct agent_answer *x, struct 
 		q->status = 200;
 		q->seq = r->cancel_seq;
 	}
+	if (past_life(q->seq) != 0) {
+		answer_of_past(s, q->seq, &s->api->text);
+		answer = s->api->text.data;
+		len = s->api->text.len;
+	}
 	keep_answer(q, answer, len);
 	date = store_entry_date(s->journal, q->seq);
 	keep_date(q, x->command, &date);
 	if (x->command->verb == AGENT_VERB_OPEN_CARD && q->status == 201 && l->core.has_account)
 		keep_account(q, l->core.account->id);
 	q->is_replay = true;
-	if (x->keep_key &&
+	if (x->keep_key && past_life(q->seq) == 0 &&
 	    journal_keep_key(s->journal, x->command, q->status, q->seq, answer, len) < 0)
 		s->is_turn_broken = true;
 }
@@ -224,11 +229,16 @@ static void look_up(struct store *s, const struct agent_answer *x, struct reques
 	const struct command_reader *r = command_reader_of(x->command);
 	const struct agent_loaded *l = &s->api->requests.loaded->core;
 	bool is_found = x->outcome == AGENT_OUTCOME_FOUND;
+	const struct agent_answer none = { .command = x->command, .code = CODE_UNKNOWN_ORDER };
+	const char *order = x->command->order_no;
 
-	if (is_found || r->is_search) {
+	if (order != NULL && is_found && answer_of_orders(s, order, w)) {
+		q->status = 200;
+	} else if (order == NULL && (is_found || r->is_search)) {
 		look_up_answer(s, r, is_found ? l->account : NULL, w);
 		q->status = 200;
 	} else {
+		x = is_found ? &none : x;
 		answer_of_refusal(s, x, NULL, http_trace_id(q->http), w);
 		q->status = code_status(x->code);
 		q->code = x->code;

@@ -53,6 +53,7 @@ struct command_reader {
 	bool has_member; /* of a new card: */
 	struct member member;
 	char member_prints[3][MEMBER_PRINT_BYTES]; /* hashes of its fields, for `print` */
+	struct past_day *past_day; /* of a day that is being closed; owned, or NULL */
 	struct sale_line *lines; /* owned */
 	struct refund_line *refund_lines; /* owned */
 	const char *coupons[SALE_MAX_COUPONS];
@@ -80,6 +81,9 @@ void command_destroy(struct command_reader *r);
  * account is named by card_no or, if that is NULL, by its id. False: HQ cannot be asked now, and
  * nothing was done. */
 bool look_up_start(struct call *call, const uint8_t *account, const char *card_no);
+
+/* Answer with the orders of that name, after HQ has sent what earlier lives did under it. */
+void look_up_order(struct call *call, const char *name);
 
 /* Write the answer to a look-up into w (cleared first). a: the account; NULL: it was not found. */
 void look_up_answer(struct store *s, const struct command_reader *r, const struct account *a,

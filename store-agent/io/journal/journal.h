@@ -74,6 +74,7 @@ struct journal_loaded {
 	const char *cancel_answer; /* of the order's cancel */
 	size_t cancel_answer_len;
 	const char *pin_verifier; /* of the account; NULL: it has no PIN */
+	const struct past_day *past_day; /* CLOSE_DAY; NULL: there are no earlier lives */
 };
 
 /* Load what is needed to judge c. j owns the result, which is valid until the next call. */
@@ -136,7 +137,7 @@ size_t journal_read_lots(struct journal *j, const uint8_t account[ACCOUNT_ID_BYT
 struct journal_order {
 	enum agent_verb verb;
 	uint64_t seq; /* of the success; of an order that never arrived: of the cancel */
-	const char *answer; /* of the success; "" where there is none */
+	const char *answer; /* of the success; "" if there is none, NULL if an earlier life gave it */
 	size_t len;
 	uint64_t cancel_seq; /* or 0 */
 	bool is_reversed;
@@ -161,7 +162,7 @@ bool journal_find_key(struct journal *j, const struct agent_command *c,
 		      char ret_order[ORDER_NO_MAX + 1]);
 
 /* Call `each` for the entries from first_seq to last_seq, until it returns false. bytes are valid
- * during the call. */
+ * during the call. With refs (past.h) they are the entries of earlier lives that are here. */
 void journal_each_entry(struct journal *j, uint64_t first_seq, uint64_t last_seq,
 			bool (*each)(void *ctx, const struct position *at, const uint8_t *bytes,
 				     size_t len),
@@ -243,8 +244,8 @@ int MUST_CHECK journal_put_holders(struct journal *j, const Trib__V1__AccountFac
  * for the value or contradicts it: then no value was taken in. */
 int MUST_CHECK journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_taken);
 
-/* Take in a receipt that HQ granted: another shop's, or an own one that comes back. ERR_INVALID: it
- * cannot be read, or belongs to an earlier incarnation. ERR_FULL. */
+/* Take in a receipt that HQ granted: another shop's, an earlier life's, or an own one that comes back.
+ * ERR_INVALID: it cannot be read. ERR_FULL. */
 int MUST_CHECK journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g);
 
 /* Note that the down message at seq has to be answered by an entry: it is a question. */

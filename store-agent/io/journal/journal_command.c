@@ -51,7 +51,9 @@ static bool find_order(struct journal *j, enum journal_statement how, enum agent
 bool journal_find_order(struct journal *j, enum agent_verb verb, const char *order_no,
 			struct agent_record *ret)
 {
-	return find_order(j, JOURNAL_ORDER_GET, verb, order_no, ret);
+	(void)find_order(j, JOURNAL_ORDER_GET, verb, order_no, ret);
+	journal_past_order(j, verb, order_no, ret);
+	return ret->is_found;
 }
 
 bool journal_find_order_before(struct journal *j, enum agent_verb verb, const char *order_no,
@@ -222,11 +224,14 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_record_read(j, st, &l->core.by_key, &l->key_answer, &l->key_answer_len);
 	}
 	if (c->order_no != NULL) {
+		enum agent_verb verb = c->verb == AGENT_VERB_CANCEL ? c->cancel : c->verb;
+
 		st = journal_statement(j, JOURNAL_ORDER_GET);
-		journal_bind_int(st, 1, c->verb == AGENT_VERB_CANCEL ? c->cancel : c->verb);
+		journal_bind_int(st, 1, verb);
 		journal_bind_text(st, 2, c->order_no);
 		journal_record_read(j, st, &l->core.by_order, &l->order_answer,
 				    &l->order_answer_len);
+		journal_past_order(j, verb, c->order_no, &l->core.by_order);
 	}
 	if (c->verb == AGENT_VERB_CLOSE_DAY)
 		journal_load_day(j, c);
@@ -237,10 +242,11 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		load_question(j, c->own.down);
 	else if (c->account != NULL)
 		l->core.has_account = journal_account_read(j, c->account);
-	else if (c->verb != AGENT_VERB_CANCEL)
+	else if (c->verb != AGENT_VERB_CANCEL && c->card_no != NULL)
 		load_card(j, c);
 	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
 		journal_load_receipt(j, l->core.by_order.seq);
+	journal_load_past(j, c);
 	if (c->witness.present && journal_head_at(j, c->witness.seq, j->witness_head))
 		l->core.witness_head = j->witness_head;
 	return l;

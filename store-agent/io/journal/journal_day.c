@@ -42,9 +42,9 @@ void journal_day(struct journal *j, int32_t day, struct agent_day *ret)
 		journal_die(j, "day_end");
 }
 
-int32_t journal_day_before(struct journal *j, int32_t day)
+static int32_t read_day(struct journal *j, enum journal_statement s, int32_t day)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_DAY_BEFORE);
+	sqlite3_stmt *st = journal_statement(j, s);
 	int32_t before;
 
 	journal_bind_int(st, 1, day);
@@ -53,6 +53,16 @@ int32_t journal_day_before(struct journal *j, int32_t day)
 	before = sqlite3_column_int(st, 0);
 	journal_reset(st);
 	return before;
+}
+
+int32_t journal_day_before(struct journal *j, int32_t day)
+{
+	return read_day(j, JOURNAL_DAY_BEFORE, day);
+}
+
+int32_t journal_past_day_before(struct journal *j, int32_t day)
+{
+	return read_day(j, JOURNAL_PAST_DAY_BEFORE, day);
 }
 
 void journal_sealed_days(struct journal *j, struct agent_days *ret)

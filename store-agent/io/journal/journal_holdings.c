@@ -78,8 +78,9 @@ static int put_pin(struct journal *j, const Trib__V1__AccountFacts *f)
 	const char *now = j->loaded.pin_verifier;
 	char verifier[PIN_VERIFIER_BYTES] = "";
 
-	if (f->account_type == NULL || strcmp(f->home_store, j->store) == 0)
-		return 0; /* an older HQ knows no PINs; at home we set it ourselves */
+	/* An older HQ knows no PINs. At home we have set it ourselves, unless another box did. */
+	if (f->account_type == NULL || (strcmp(f->home_store, j->store) == 0 && now != NULL))
+		return 0;
 	if (!f->has_pin)
 		return now != NULL ? journal_set_pin(j, f->account.data, NULL) : 0;
 	if (f->has_pin_sealed && pin_unseal(j->account_key, f->account.data, f->pin_sealed.data,

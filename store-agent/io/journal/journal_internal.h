@@ -6,6 +6,7 @@
 
 #include "common/core/arena.h"
 #include "store-agent/io/journal/journal.h"
+#include "store-agent/io/journal/journal_past.h"
 
 #define JOURNAL_ARENA_BYTES (2u * 1024 * 1024)
 
@@ -177,7 +178,30 @@
 		    "VALUES (?1, ?2, ?3, ?4)")                                                     \
 	X(SEAL_GET, "SELECT 7, fingerprint, seq, 201, answer, NULL, 0, NULL, 0 "                   \
 		    "FROM day_seal WHERE day = ?1")                                                \
-	X(SEAL_ALL, "SELECT day FROM day_seal")                                                    \
+	X(SEAL_ALL, "SELECT day FROM day_seal UNION ALL SELECT day FROM past_seal")                \
+	X(PAST_LIVES, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")            \
+	X(PAST_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "               \
+			"ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")     \
+	X(PAST_FENCE, "INSERT INTO past_life VALUES (?1, 0, ?2, ?3) "                              \
+		      "ON CONFLICT (life) DO UPDATE SET fence_seq = ?2, fence_head = ?3")          \
+	X(PAST_NAME_PUT, "INSERT OR IGNORE INTO past_name VALUES (?1, ?2)")                        \
+	X(PAST_NAME_GET, "SELECT ref FROM past_name WHERE name = ?1 ORDER BY ref")                 \
+	X(PAST_DAY_PUT, "INSERT INTO past_day VALUES (?1, ?2, ?3, ?4) "                            \
+			"ON CONFLICT (day, life) DO UPDATE SET last_seq = max(last_seq, ?4)")      \
+	X(PAST_DAY_GET, "SELECT life, first_seq, last_seq FROM past_day "                          \
+			"WHERE day = ?1 ORDER BY life")                                            \
+	X(PAST_DAY_BEFORE, "SELECT day FROM past_day WHERE day < ?1 ORDER BY day DESC LIMIT 1")    \
+	X(PAST_SEAL_PUT, "INSERT OR REPLACE INTO past_seal SELECT ?1, ?2 << 32 | ?4 "              \
+			 "WHERE NOT EXISTS (SELECT 1 FROM day_run WHERE day = ?1)")                \
+	X(PAST_SEAL_GET, "SELECT ref FROM past_seal WHERE day = ?1")                               \
+	X(PAST_PUT, "INSERT INTO past_entry VALUES (-?1, ?2, ?3) "                                 \
+		    "ON CONFLICT (back) DO UPDATE SET bytes = ?2, head = ?3 WHERE ?4")             \
+	X(PAST_BYTES, "SELECT bytes FROM past_entry WHERE back = -?1")                             \
+	X(PAST_HEAD, "SELECT head FROM past_entry WHERE back = -?1")                               \
+	X(PAST_REFS, "SELECT -back FROM past_entry WHERE back BETWEEN -?2 AND -?1 "                \
+		     "ORDER BY back")                                                              \
+	X(PAST_RANGE, "SELECT -back, bytes, head FROM past_entry "                                 \
+		      "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                         \
 	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, ?2, ?3)")                     \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
 	X(DOWN_HEAD, "SELECT head FROM down WHERE seq = ?1")                                       \
@@ -225,6 +249,9 @@ struct journal {
 	bool is_card_new; /* the loaded account is known, but its card is not stored yet */
 	uint8_t account_key[ACCOUNT_KEY_BYTES]; /* of journal_know() */
 	char store[STORE_CODE_MAX];
+	int32_t node;
+	uint32_t life;
+	struct past_day past_day; /* of the last load */
 	uint8_t witness_head[HEAD_BYTES];
 	struct arena arena; /* over memory: what the last load points at */
 	void *memory; /* owned */
@@ -297,6 +324,24 @@ int MUST_CHECK journal_settle(struct journal *j, const struct agent_append *x);
 void journal_load_day(struct journal *j, const struct agent_command *c);
 int MUST_CHECK journal_put_seal(struct journal *j, const struct agent_append *x, const char *answer,
 				size_t len);
+
+/* journal_receipt.c: unpack an entry into j's arena and check it, at whatever place it names. NULL: it
+ * is unsound. */
+const Trib__V1__Entry *journal_entry_unpack(struct journal *j, const void *bytes, size_t len);
+
+/* journal_past.c: the part of the span that ends with the last entry that we lack. */
+struct past_span journal_past_lacking(struct journal *j, struct past_span span);
+
+/* Whether the entry of an earlier life is here, with this head. */
+bool journal_past_has_head(struct journal *j, uint64_t ref, const uint8_t head[HEAD_BYTES]);
+
+/* journal_past_load.c: add what earlier lives did under the name to this life's record of an order.
+ * An entry that is not here yet is noted in j->loaded. */
+void journal_past_order(struct journal *j, enum agent_verb verb, const char *order_no,
+			struct agent_record *r);
+
+/* Add to j->loaded what else the command needs of earlier lives. */
+void journal_load_past(struct journal *j, const struct agent_command *c);
 
 /* journal_read.c: read a lane from the statement's first four columns. */
 void journal_lane_read(sqlite3_stmt *st, struct journal_lane *ret);

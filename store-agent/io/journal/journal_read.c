@@ -39,7 +39,13 @@ static void each_order_of(struct journal *j, enum agent_verb verb, const char *o
 			  void (*each)(void *ctx, const struct journal_order *o), void *ctx)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ORDER_ALL);
+	struct agent_record r;
 
+	if (j->life > 1 && journal_find_order(j, verb, order_no, &r) && past_life(r.seq) != 0) {
+		each(ctx, &(struct journal_order){ verb, r.seq, r.status == 201 ? NULL : "", 0,
+						   r.cancel_seq, r.is_reversed });
+		return;
+	}
 	journal_bind_int(st, 1, verb);
 	journal_bind_text(st, 2, order_no);
 	while (journal_row(j, st)) {
@@ -70,7 +76,8 @@ void journal_each_entry(struct journal *j, uint64_t first_seq, uint64_t last_seq
 				     size_t len),
 			void *ctx)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ENTRY_RANGE);
+	sqlite3_stmt *st = journal_statement(j, past_life(first_seq) != 0 ? JOURNAL_PAST_RANGE :
+									    JOURNAL_ENTRY_RANGE);
 
 	journal_bind_int(st, 1, (int64_t)first_seq);
 	journal_bind_int(st, 2, (int64_t)last_seq);

@@ -2,10 +2,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/holdings.h"
+#include "common/core/refund_to_card.h"
 #include "common/core/sold.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* Receipts are of this shop's own sales and top-ups, or of other shops' sales that HQ granted.
+ * Those of earlier lives are foreign too: HQ has to grant them.
  *
  *   own       row in receipt, by the entry's seq; none while nothing was refunded and it never left
  *   foreign   row in foreign_receipt; the core knows it by its number times -1 */
@@ -13,17 +16,9 @@
 /* Seq of the success of (verb, order_no), or 0. */
 static uint64_t order_seq(struct journal *j, enum agent_verb verb, const char *order_no)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ORDER_GET);
-	uint64_t seq = 0;
+	struct agent_record r;
 
-	journal_bind_int(st, 1, verb);
-	journal_bind_text(st, 2, order_no);
-	if (!journal_row(j, st))
-		return 0;
-	if (sqlite3_column_int(st, 3) == 201)
-		seq = (uint64_t)sqlite3_column_int64(st, 2);
-	journal_reset(st);
-	return seq;
+	return journal_find_order(j, verb, order_no, &r) && r.status == 201 ? r.seq : 0;
 }
 
 /* Whether some till uses this number anew each day. False for an order's whole name. */
@@ -39,8 +34,7 @@ static bool is_daily_number(struct journal *j, enum agent_verb verb, const char 
 	return true;
 }
 
-/* Unpack an entry into j's arena and check it, at whatever place it names. NULL: it is unsound. */
-static const Trib__V1__Entry *entry_read_sound(struct journal *j, const void *bytes, size_t len)
+const Trib__V1__Entry *journal_entry_unpack(struct journal *j, const void *bytes, size_t len)
 {
 	Trib__V1__Entry *e = trib__v1__entry__unpack(&j->arena.allocator, len, bytes);
 	const char *why = "";
@@ -54,8 +48,8 @@ static const Trib__V1__Entry *entry_read_sound(struct journal *j, const void *by
 /* Read an entry from a column. It was checked before it was written, so damage ends the process. */
 static const Trib__V1__Entry *entry_of(struct journal *j, sqlite3_stmt *st, int column)
 {
-	const Trib__V1__Entry *e = entry_read_sound(j, sqlite3_column_blob(st, column),
-						    (size_t)sqlite3_column_bytes(st, column));
+	const Trib__V1__Entry *e = journal_entry_unpack(j, sqlite3_column_blob(st, column),
+							(size_t)sqlite3_column_bytes(st, column));
 
 	if (e == NULL)
 		journal_die(j, "receipt_unpack");
@@ -128,18 +122,12 @@ static uint64_t later_refund(struct journal *j, int64_t of_no, uint64_t seq)
 /* Whether the order of that entry was cancelled. */
 static bool is_order_cancelled(struct journal *j, const Trib__V1__Entry *e)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ORDER_GET);
-	bool is_cancelled;
+	struct agent_record r;
 
-	if (e == NULL || e->order_no == NULL)
-		return false;
-	journal_bind_int(st, 1, entry_order_verb(e));
-	journal_bind_text(st, 2, e->order_no);
-	if (!journal_row(j, st))
-		return false;
-	is_cancelled = sqlite3_column_int64(st, 5) != 0;
-	journal_reset(st);
-	return is_cancelled;
+	return e != NULL && e->order_no != NULL &&
+	       journal_find_order(j, (enum agent_verb)entry_order_verb(e), e->order_no, &r) &&
+	       r.cancel_seq != 0 &&
+	       r.seq == past_ref(e->incarnation != j->life ? e->incarnation : 0, e->seq);
 }
 
 /* Whether r is the receipt's last refund: what came back is still the same as after r. Later
@@ -196,21 +184,60 @@ static void load_foreign(struct journal *j, const char *store, uint32_t incarnat
 	journal_load_lots(j, l->receipt);
 }
 
-/* Load the receipt of a refund that was made here of another shop's sale. */
-static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e)
+/* Load a foreign receipt that an entry names. NULL: only an earlier life had it. */
+static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32_t life,
+					 uint64_t seq)
 {
 	struct agent_loaded *l = &j->loaded.core;
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_FOREIGN_BY_NODE);
-	const Trib__V1__Entry *sale;
+	const Trib__V1__Entry *of;
 
-	journal_bind_int(st, 1, e->refund->of_node);
-	journal_bind_int(st, 2, e->refund->of_incarnation);
-	journal_bind_int(st, 3, (int64_t)e->refund->of_seq);
-	sale = foreign_read(j, st);
-	if (sale == NULL)
-		journal_die(j, "receipt_of_a_refund");
-	l->later_refund_seq = later_refund(j, l->receipt_no, e->seq);
-	l->is_last_refund = is_last_of(e->refund, sale->sale->payable, l);
+	journal_bind_int(st, 1, node);
+	journal_bind_int(st, 2, life);
+	journal_bind_int(st, 3, (int64_t)seq);
+	of = foreign_read(j, st);
+	if (of == NULL) {
+		l->is_receipt_left = l->is_receipt_away = true;
+		l->receipt_name = (struct agent_receipt_name){ j->store, life, seq, NULL, node };
+	}
+	return of;
+}
+
+/* Load the foreign receipt of a refund that this shop has made. */
+static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e, int32_t node,
+				   uint32_t life, uint64_t seq)
+{
+	struct agent_loaded *l = &j->loaded.core;
+	const Trib__V1__Entry *of = load_named(j, node, life, seq);
+	int64_t amount;
+
+	if (of == NULL)
+		return;
+	l->is_receipt_cancelled = node == j->node && is_order_cancelled(j, of);
+	l->is_receipt_refund = of->body_case == TRIB__V1__ENTRY__BODY_REFUND;
+	l->later_refund_seq =
+		later_refund(j, l->receipt_no, e->incarnation == j->life ? e->seq : 0);
+	amount = l->is_receipt_refund ? refund_credited(of->refund) : entry_amount(of);
+	l->is_last_refund = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
+				    is_last_of(e->refund, amount, l) :
+				    l->later_refund_seq == 0 &&
+					    l->receipt_refunded == amount - e->refund_top_up->rest;
+}
+
+static void note_stranded(void *ctx, const struct journal_holder *h)
+{
+	*(bool *)ctx |= strcmp(h->store, HOLDINGS_STRANDED) == 0 && h->principal + h->bonus > 0;
+}
+
+static void load_past(struct journal *j, uint32_t life, uint64_t seq)
+{
+	load_foreign(j, j->store, life, seq, NULL);
+	if (j->loaded.core.receipt == NULL)
+		(void)load_named(j, j->node, life, seq);
+	else
+		journal_each_holder(j, j->loaded.core.receipt->account.data, note_stranded,
+				    &j->loaded.core.has_stranded);
+	j->loaded.core.is_receipt_cancelled = is_order_cancelled(j, j->loaded.core.receipt);
 }
 
 /* ---- own receipts ---- */
@@ -236,24 +263,44 @@ static void load_own(struct journal *j, const Trib__V1__Entry *e, uint64_t of_se
 		l->is_last_refund &= is_last_of(e->refund, entry_amount(of), l);
 }
 
+static void load_refund_of(struct journal *j, const Trib__V1__Entry *e, int32_t node, uint32_t life,
+			   uint64_t seq)
+{
+	if (node == j->node && life == j->life)
+		load_own(j, e, seq);
+	else
+		load_refund_of_foreign(j, e, node, life, seq);
+}
+
+/* Money that came onto a card is refunded only by the shop that took it. */
+static bool can_be_refunded(const Trib__V1__Entry *e, bool is_own)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+	       (is_own && (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ||
+			   e->body_case == TRIB__V1__ENTRY__BODY_REFUND));
+}
+
 void journal_load_receipt(struct journal *j, uint64_t seq)
 {
 	struct agent_loaded *l = &j->loaded.core;
-	const Trib__V1__Entry *e = seq != 0 ? entry_read(j, seq) : NULL;
+	const Trib__V1__Entry *e = past_life(seq) != 0 ? journal_past_entry(j, seq) :
+							 entry_read(j, seq);
 
 	l->receipt = e;
 	if (e == NULL)
 		return;
 	if (e->has_account)
 		l->has_account = journal_account_read(j, e->account.data);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND && e->refund->has_of_node)
-		load_refund_of_foreign(j, e);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-		load_own(j, e, e->refund->of_seq);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+		load_refund_of(j, e, e->refund->has_of_node ? e->refund->of_node : e->node,
+			       e->refund->of_incarnation, e->refund->of_seq);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
-		load_own(j, e, e->refund_top_up->of_seq);
-	else
+		load_refund_of(j, e, e->node, e->refund_top_up->of_incarnation,
+			       e->refund_top_up->of_seq);
+	else if (past_life(seq) == 0)
 		load_own(j, e, seq);
+	else if (can_be_refunded(e, true))
+		(void)load_named(j, e->node, e->incarnation, e->seq);
 	journal_load_lots(j, e);
 }
 
@@ -266,6 +313,10 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		load_foreign(j, store, incarnation, seq, order_no);
 		return;
 	}
+	if (past_life(seq) != 0) /* no entry has such a seq */
+		return;
+	if (seq != 0 && incarnation < j->life)
+		seq = past_ref(incarnation, seq);
 	/* The number alone could mean an order that had it before the till's numbers began to start
 	 * anew, and the customer has another one's receipt. */
 	if (seq == 0 && order_no != NULL &&
@@ -278,6 +329,10 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		seq = order_seq(j, AGENT_VERB_SALE, order_no);
 	if (seq == 0 && order_no != NULL)
 		seq = order_seq(j, AGENT_VERB_TOP_UP, order_no);
+	if (past_life(seq) != 0) {
+		load_past(j, past_life(seq), past_seq(seq));
+		return;
+	}
 	journal_load_receipt(j, seq);
 	/* What a refund put onto the card is refunded itself, not the refund's own receipt. */
 	if (l->receipt != NULL && l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND)
@@ -347,7 +402,7 @@ static int take_own(struct journal *j, const Trib__V1__ReceiptGrant *g)
 	const Trib__V1__Entry *e = entry_read(j, g->receipt->seq);
 
 	if (e == NULL || e->incarnation != g->receipt->incarnation)
-		return ERR_INVALID; /* of an earlier incarnation */
+		return ERR_INVALID;
 	journal_bind_int(st, 1, (int64_t)g->receipt->seq);
 	journal_bind_int(st, 2, g->refunded);
 	journal_bind_int(st, 3, JOURNAL_PLACE_BACK);
@@ -364,10 +419,10 @@ int journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g)
 	if (returned_fault(g->returned) != NULL)
 		return ERR_INVALID;
 	arena_reset(&j->arena);
-	if (strcmp(n->store, j->store) == 0)
+	if (strcmp(n->store, j->store) == 0 && n->incarnation >= j->life)
 		return take_own(j, g);
-	e = entry_read_sound(j, g->entry.data, g->entry.len);
-	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_SALE || !e->has_account)
+	e = journal_entry_unpack(j, g->entry.data, g->entry.len);
+	if (e == NULL || !can_be_refunded(e, e->node == j->node) || !e->has_account)
 		return ERR_INVALID;
 	st = journal_statement(j, JOURNAL_FOREIGN_PUT);
 	journal_bind_text(st, 1, n->store);

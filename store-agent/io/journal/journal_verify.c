@@ -121,6 +121,8 @@ struct journal_verify {
 	size_t n_chain; /* entries that break the chain or can't be read */
 	uint64_t chain[MAX_CHAIN_DIFFERENCES];
 	uint64_t end_seq;
+	struct position past_at; /* in the entries of earlier lives, which are checked first */
+	size_t past_left; /* of this step */
 };
 
 static void run(struct journal_verify *v, sqlite3_stmt *st)
@@ -145,6 +147,7 @@ struct journal_verify *journal_verify_start(struct journal *j, const struct agen
 	v->journal = j;
 	v->id = *id;
 	v->day = INT32_MIN;
+	v->past_at.seq = past_ref(1, 0);
 	memcpy(v->at.head, j->seed_up, HEAD_BYTES);
 	arena_init(&v->arena, v->memory, ARENA_BYTES);
 	exec(v, tables_sql);
@@ -175,7 +178,8 @@ static void add_receipt(struct journal_verify *v, const Trib__V1__Entry *e)
 		return;
 	if (c.no > 0)
 		add_pair(v, ADD_RECEIPT, c.no, c.refunded);
-	add_pair(v, ADD_REFUND, (int64_t)(c.undone_seq != 0 ? c.undone_seq : e->seq), c.no);
+	if (past_life(c.undone_seq) == 0)
+		add_pair(v, ADD_REFUND, (int64_t)(c.undone_seq != 0 ? c.undone_seq : e->seq), c.no);
 }
 
 static void add_order(struct journal_verify *v, const Trib__V1__Entry *e)
@@ -293,10 +297,44 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 	return true;
 }
 
+/* Entries of earlier lives must follow from each other, as far as they are here. */
+static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+{
+	struct journal_verify *v = ctx;
+	uint8_t head[HEAD_BYTES];
+
+	chain_next(v->past_at.head, bytes, len, head);
+	if (at->seq == v->past_at.seq + 1 && past_seq(at->seq) > 1 && !head_equal(head, at->head))
+		chain_differs(v, at->seq);
+	v->past_at = *at;
+	return --v->past_left > 0;
+}
+
+static void check_fences(struct journal_verify *v)
+{
+	struct journal *j = v->journal;
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_LIVES);
+	uint64_t unproven = journal_past_unproven(j, &(struct position){ 0 }).seq;
+
+	while (journal_row(j, st)) {
+		uint64_t ref = past_ref((uint32_t)sqlite3_column_int(st, 0),
+					(uint64_t)sqlite3_column_int64(st, 2));
+
+		if (past_seq(ref) > 0 && ref > unproven &&
+		    (sqlite3_column_bytes(st, 3) != HEAD_BYTES ||
+		     !journal_past_has_head(j, ref, sqlite3_column_blob(st, 3))))
+			chain_differs(v, ref);
+	}
+}
+
 bool journal_verify_step(struct journal_verify *v, size_t n)
 {
 	uint64_t last = v->at.seq + n;
 
+	v->past_left = n;
+	journal_each_entry(v->journal, v->past_at.seq + 1, INT64_MAX, take_past, v);
+	if (v->past_left == 0)
+		return false;
 	v->end_seq = v->journal->end.seq;
 	exec(v, "SAVEPOINT verify"); /* writes only temporary tables: no fsync */
 	journal_each_entry(v->journal, v->at.seq + 1, last, take, v);
@@ -325,11 +363,17 @@ size_t journal_verify_finish(struct journal_verify *v, size_t max,
 			     void *ctx, uint64_t *ret_entries)
 {
 	char where[WHERE_BYTES];
-	size_t n = v->n_chain;
+	size_t n;
 
+	check_fences(v);
+	n = v->n_chain;
 	add_grants(v);
 	for (size_t i = 0; i < v->n_chain && i < max && i < MAX_CHAIN_DIFFERENCES; i++) {
-		snprintf(where, sizeof(where), "seq %llu", (unsigned long long)v->chain[i]);
+		int len = snprintf(where, sizeof(where), "seq %u", (unsigned)past_seq(v->chain[i]));
+
+		if (past_life(v->chain[i]) != 0)
+			snprintf(where + len, sizeof(where) - (size_t)len, " of life %u",
+				 past_life(v->chain[i]));
 		each(ctx, "chain", where);
 	}
 	for (size_t i = 0; i < sizeof(comparisons) / sizeof(comparisons[0]); i++)

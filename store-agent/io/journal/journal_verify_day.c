@@ -25,8 +25,9 @@ static const char *const statement_sql[] = {
 	"INSERT OR REPLACE INTO v_run VALUES (?1, ?2, ?3, ?4, ?5)",
 	"SELECT seal, stored_value, orders, first_seq FROM v_run WHERE day = ?1",
 	"SELECT min(first_seq) FROM v_run WHERE day > ?1",
-	"SELECT 1 FROM v_seal WHERE day = ?1",
+	"SELECT 1 FROM v_seal WHERE day = ?1 UNION ALL SELECT 1 FROM past_seal WHERE day = ?1",
 	"SELECT seq, bytes FROM entry WHERE seq BETWEEN ?1 AND ?2 ORDER BY seq",
+	"SELECT -back & 4294967295, bytes FROM past_entry WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC",
 };
 enum statement {
 	PUT_SEAL,
@@ -36,6 +37,7 @@ enum statement {
 	NEXT_RUN,
 	GET_SEAL,
 	ENTRIES,
+	PAST_ENTRIES,
 	N_STATEMENTS
 };
 
@@ -55,6 +57,7 @@ struct verify_days {
 	uint64_t run_seq; /* first one of its entries that no other day's entry follows */
 	bool is_broken; /* an entry of the day could not be summed */
 	struct day_sum sum; /* of the day so far */
+	struct day_sum joined; /* of a day that earlier lives have begun */
 	struct arena arena; /* over memory */
 	void *memory; /* owned */
 	uint8_t want[ENTRY_MAX_BYTES], have[ENTRY_MAX_BYTES];
@@ -120,6 +123,34 @@ static void init_seal(const struct verify_days *v, int32_t day, uint64_t first_s
 	ret->ranges = list;
 }
 
+/* The next readable entry of the day that the statement finds; NULL: there are no more. */
+static Trib__V1__Entry *next_of_day(struct verify_days *v, sqlite3_stmt *st, uint32_t life,
+				    int32_t day)
+{
+	const char *why;
+	Trib__V1__Entry *e;
+
+	while (journal_row(v->journal, st)) {
+		arena_reset(&v->arena);
+		if (entry_unpack(sqlite3_column_blob(st, 1), (size_t)sqlite3_column_bytes(st, 1),
+				 v->node, life, (uint64_t)sqlite3_column_int64(st, 0), &v->arena,
+				 &e, &why) == 0 &&
+		    e->business_day == day)
+			return e;
+	}
+	return NULL;
+}
+
+/* Give the seal its totals and pack it into v->want. Returns its length; 0: it does not fit. */
+static size_t pack_seal(struct verify_days *v, struct day_sum *sum, Trib__V1__DaySealed *seal)
+{
+	arena_reset(&v->arena);
+	if (day_sum_fill(sum, &v->arena, seal) < 0 ||
+	    trib__v1__day_sealed__get_packed_size(seal) > sizeof(v->want))
+		return 0;
+	return trib__v1__day_sealed__pack(seal, v->want);
+}
+
 /* Pack the right seal for the present day into v->want. Returns its length; 0: there is none. */
 static size_t pack_run(struct verify_days *v, const struct position *last)
 {
@@ -127,12 +158,8 @@ static size_t pack_run(struct verify_days *v, const struct position *last)
 	Trib__V1__SeqRange range, *list[1];
 	Trib__V1__DaySealed seal;
 
-	arena_reset(&v->arena);
 	init_seal(v, v->day, v->first_seq, &end, &range, list, &seal);
-	if (v->is_broken || day_sum_fill(&v->sum, &v->arena, &seal) < 0 ||
-	    trib__v1__day_sealed__get_packed_size(&seal) > sizeof(v->want))
-		return 0;
-	return trib__v1__day_sealed__pack(&seal, v->want);
+	return v->is_broken ? 0 : pack_seal(v, &v->sum, &seal);
 }
 
 /* The day has no more entries for now: remember it for a later seal. */
@@ -209,6 +236,51 @@ static bool is_sound(struct verify_days *v, const Trib__V1__DaySealed *b, size_t
 	return memcmp(v->have, v->want, len) == 0;
 }
 
+/* Add the day's entries in a range to v->joined. False: an earlier life had another head there, or the
+ * sum overflows. */
+static bool join_range(struct verify_days *v, int32_t day, const Trib__V1__SeqRange *x)
+{
+	uint32_t life = x->incarnation != v->incarnation ? x->incarnation : 0;
+	sqlite3_stmt *st = v->statements[life != 0 ? PAST_ENTRIES : ENTRIES];
+	bool holds = life == 0 ||
+		     journal_past_has_head(v->journal, past_ref(life, x->last_seq), x->head.data);
+	int64_t stored_value;
+	Trib__V1__Entry *e;
+
+	journal_bind_int(st, 1, (int64_t)past_ref(life, x->first_seq));
+	journal_bind_int(st, 2, (int64_t)past_ref(life, x->last_seq));
+	while (holds && (e = next_of_day(v, st, x->incarnation, day)) != NULL)
+		holds = day_sum_add(&v->joined, e, &stored_value) != ERR_OVERFLOW;
+	journal_reset(st);
+	return holds;
+}
+
+/* v->want has the right seal for this life alone. Add the ranges of earlier lives that b names: only
+ * the seal knows which late entries had come by then. Returns the new length; 0: there is no seal. */
+static size_t join_lives(struct verify_days *v, const Trib__V1__DaySealed *b, size_t len,
+			 struct figures *ret)
+{
+	Trib__V1__DaySealed *own = trib__v1__day_sealed__unpack(NULL, len, v->want), all;
+	Trib__V1__SeqRange *ranges[SEAL_MAX_RANGES];
+	bool holds = true;
+
+	if (own == NULL)
+		return 0;
+	all = *own;
+	all.ranges = ranges;
+	all.n_ranges = b->n_ranges;
+	day_sum_init(&v->joined);
+	for (size_t i = 0; i < b->n_ranges && holds; i++) {
+		ranges[i] = i + 1 < b->n_ranges ? b->ranges[i] : own->ranges[0];
+		holds = (i == 0 || ranges[i - 1]->incarnation < ranges[i]->incarnation) &&
+			join_range(v, b->day, ranges[i]);
+	}
+	*ret = (struct figures){ v->joined.stored_value, v->joined.orders };
+	len = holds ? pack_seal(v, &v->joined, &all) : 0;
+	trib__v1__day_sealed__free_unpacked(own, NULL);
+	return len;
+}
+
 static void take_seal(struct verify_days *v, const struct position *before,
 		      const Trib__V1__Entry *e)
 {
@@ -227,6 +299,8 @@ static void take_seal(struct verify_days *v, const struct position *before,
 		f = (struct figures){ 0 };
 		len = pack_empty(v, b->day);
 	}
+	if (b->n_ranges > 1)
+		len = join_lives(v, b, len, &f);
 	if (b->day > e->business_day || !is_sound(v, b, len, &f))
 		put_fault(v, e->seq);
 	v->is_sealed |= b->day == v->day;
@@ -246,20 +320,13 @@ static void add_to_sum(struct verify_days *v, const Trib__V1__Entry *e)
 static void resume_day(struct verify_days *v, uint64_t first_seq, uint64_t last_seq)
 {
 	sqlite3_stmt *st = v->statements[ENTRIES];
-	const char *why;
 	Trib__V1__Entry *e;
 
 	v->first_seq = first_seq;
 	journal_bind_int(st, 1, (int64_t)first_seq);
 	journal_bind_int(st, 2, (int64_t)last_seq);
-	while (journal_row(v->journal, st)) {
-		arena_reset(&v->arena);
-		if (entry_unpack(sqlite3_column_blob(st, 1), (size_t)sqlite3_column_bytes(st, 1),
-				 v->node, v->incarnation, (uint64_t)sqlite3_column_int64(st, 0),
-				 &v->arena, &e, &why) == 0 &&
-		    e->business_day == v->day)
-			add_to_sum(v, e);
-	}
+	while ((e = next_of_day(v, st, v->incarnation, v->day)) != NULL)
+		add_to_sum(v, e);
 }
 
 static bool has_row(struct verify_days *v, enum statement s, int32_t day)

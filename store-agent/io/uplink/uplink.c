@@ -276,6 +276,7 @@ static void on_up(void *ctx)
 	struct store *s = ctx;
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
+	past_fetch_linked(s);
 	(void)store_step(s, &ev);
 }
 
@@ -356,6 +357,7 @@ int uplink_open(struct store *s, const char *configured, char *err)
 		snprintf(err, STORE_ERROR_BYTES, "cannot start ZeroMQ");
 		return r;
 	}
+	past_fetch_open(s);
 	relay = place_open(s, configured);
 	r = uplink_connect(s, &relay);
 	if (r < 0)
@@ -368,6 +370,7 @@ void uplink_close(struct store *s)
 {
 	struct uplink *u = s->uplink;
 
+	past_fetch_close(s);
 	place_close(s);
 	if (u->client != NULL)
 		link_client_destroy(u->client, 200);

@@ -9,6 +9,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
+#include "store-agent/io/uplink/past_fetch.h"
 #include "store-agent/io/uplink/place.h"
 
 struct store;
@@ -17,6 +18,7 @@ struct uplink {
 	struct link_context *context;
 	struct link_client *client;
 	struct place place;
+	struct past_fetch past;
 	struct envelope_reader reader;
 	struct send_buffer buffer;
 	struct arena arena; /* of the message under construction, over memory */

@@ -30,4 +30,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w);
 /* For link_client_handler: decode and verify a message, then tell the core. ctx is the store. */
 void uplink_on_message(void *ctx, const uint8_t *data, size_t len);
 
+/* uplink_want.c: fill in who asks and when, then sign and send the want. */
+void uplink_send_want(struct store *s, Trib__V1__Want *m);
+
 #endif

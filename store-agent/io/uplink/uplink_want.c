@@ -13,25 +13,40 @@ static void set_receipt(const struct agent_receipt_name *from, Trib__V1__Receipt
 	to->store = (char *)(uintptr_t)from->store;
 	to->has_seq = to->has_incarnation = from->seq != 0;
 	to->seq = from->seq;
+	to->has_node = from->node != 0;
+	to->node = from->node;
 	to->incarnation = from->incarnation;
 	to->order_no = from->seq != 0 ? NULL : (char *)(uintptr_t)from->order_no;
+}
+
+void uplink_send_want(struct store *s, Trib__V1__Want *m)
+{
+	Trib__V1__Envelope e;
+
+	arena_reset(&s->uplink->arena);
+	m->chain = uplink_bytes(s->identity.chain, sizeof(s->identity.chain));
+	m->node = s->identity.agent.node;
+	m->incarnation = s->identity.agent.incarnation;
+	m->clock_ms = store_time_ms(s); /* HQ refuses a want whose time is far off */
+	m->steady_ms = agent_steady_ms(s->agent, clock_monotonic_ms());
+	m->has_steady_ms = m->steady_ms != 0;
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_WANT;
+	e.want = uplink_sign(s, SIGN_DOMAIN_WANT, &m->base);
+	uplink_send(s, &e);
 }
 
 void uplink_want(struct store *s, const struct agent_want *w)
 {
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
 	Trib__V1__ReceiptName receipt;
-	Trib__V1__Envelope e;
 
-	arena_reset(&s->uplink->arena);
-	m.chain = uplink_bytes(s->identity.chain, sizeof(s->identity.chain));
-	m.node = s->identity.agent.node;
-	m.incarnation = s->identity.agent.incarnation;
+	if (w->past.last != 0) {
+		past_fetch_ask(s, w->id, w->past);
+		return;
+	}
 	m.id = w->id;
-	m.clock_ms = store_time_ms(s); /* HQ refuses a want whose time is far off */
 	m.ttl_ms = w->ttl_ms;
-	m.steady_ms = agent_steady_ms(s->agent, clock_monotonic_ms());
-	m.has_steady_ms = m.steady_ms != 0;
 	if (w->receipt.store != NULL) {
 		set_receipt(&w->receipt, &receipt);
 		m.receipt = &receipt;
@@ -51,10 +66,7 @@ void uplink_want(struct store *s, const struct agent_want *w)
 		m.has_today = 1;
 		m.today = w->today;
 	}
-	envelope_init(&e);
-	e.body_case = TRIB__V1__ENVELOPE__BODY_WANT;
-	e.want = uplink_sign(s, SIGN_DOMAIN_WANT, &m.base);
-	uplink_send(s, &e);
+	uplink_send_want(s, &m);
 }
 
 static enum agent_verdict verdict_of(Trib__V1__VerdictCode code)
@@ -137,7 +149,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		if (v == NULL)
 			return false;
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
-		ev.ended.verdict = verdict_of(v->code);
+		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
 		if (v->facts != NULL && v->code != TRIB__V1__VERDICT_CODE__VERDICT_HELD)
 			r = journal_put_facts(s->journal, v->facts, &is_known);
