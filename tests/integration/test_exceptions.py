@@ -10,6 +10,7 @@ from unittest import mock
 
 from harness import Chain, cluster, http, wait_until
 from hostile import NOW_MS, HostileCase
+from lives_case import LivesCase
 from people import People
 from prometheus import get
 from wire import entries
@@ -187,6 +188,27 @@ class Shop(unittest.TestCase):
         self.assertEqual(get(hq["url"] + "/readyz")[0], 200)
 
 
+class EarlierLife(LivesCase):
+    def test_its_quarantine_stops_no_new_box_and_can_be_judged_anew(self):
+        people, card = People(self.chain), self.card(self.box, 10000)
+        self.chain.sql("alter table trib.holding add constraint wrong check (principal <> 7000) not valid")
+        sale = self.sell(self.box, card, 3000)
+        self.cut(self.box)
+        self.chain.sql("alter table trib.holding drop constraint wrong")
+        self.sell(self.box, card, 500)  # late, and behind the other one
+        new = self.replace()
+        self.top_up(new, card, 100)
+        self.chain.heal(self.box)
+        self.wait_lives(("ended", 10000), ("active", 100))
+        self.assertTrue(self.sell(new, card, 3000, order_no=sale["order_no"])["replayed"])
+        self.assertEqual(people.decide(people.open()[0], "judge_anew"), {"closed": 2, "written_off": 0})
+        self.wait_lives(("ended", 0), ("active", 100))
+        self.refund(new, sale)
+        self.sell(new, card, 9600)
+        self.prove("quarantined", "quarantined")
+        self.assertEqual((people.open(), self.of_card(card)), ([], 0))
+
+
 class Lies(HostileCase):
     """Whatever a box has counted can be booked, as long as it can be read."""
 
@@ -231,6 +253,8 @@ class Lies(HostileCase):
         store.book(1)
         it, = self.people.open()
         self.assertEqual(self.people.write_off(it)["stopped_at"], it)
+        self.chain.tribctl("store", "replace", "0102", "--yes", "--reason", "it writes nonsense")
+        self.assertEqual(self.people.write_off(it), {"closed": 1, "written_off": 0})
         self.prove()
 
 

@@ -15,6 +15,7 @@
 #include "hq/io/db/rule_rows.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/down/review.h"
+#include "hq/io/lives/lives.h"
 #include "hq/io/people/exceptions.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
@@ -180,6 +181,11 @@ static int add_own_entry(struct repair *x, struct own_entries *own)
 	return own_entries_post(own, &e, &x->entry.detail);
 }
 
+/* A release has passed over the account while it had entries in quarantine. */
+static const char stranded_sql[] =
+	"UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1"
+	" WHERE store = $1::int4 AND incarnation = $2::int4";
+
 static void state_repair(const struct repair *x, struct down_op *op)
 {
 	char amount[24], written_off[24];
@@ -196,6 +202,9 @@ static void state_repair(const struct repair *x, struct down_op *op)
 	snprintf(written_off, sizeof(written_off), "%lld",
 		 (long long)write_off_amount(&x->write_off));
 	down_op_statement(op, &s);
+	if (!x->p->h->streams[x->entry.stream]->is_active)
+		down_op_numbers(op, stranded_sql, 2,
+				(const int64_t[]){ x->entry.row.store, x->entry.row.incarnation });
 }
 
 static int fill(void *ctx, struct down_op *op)
@@ -237,6 +246,8 @@ static void on_booked(struct repair *x)
 		ingest_unblock(h->ingest, s->node, s->incarnation, account);
 	review_booked(x->entry.group);
 	relays_repaired(s);
+	if (!s->is_active)
+		lives_release_due(h);
 	facts_send_due(h);
 	read_next(x);
 }
