@@ -41,6 +41,15 @@ def build():
     return os.path.join(TOP, BUILD_DIR)
 
 
+def load_harness(programs):
+    """The integration tests' harness, for chains of these programs."""
+    os.environ["TRIB_BUILD"] = programs
+    sys.path.insert(0, os.path.join(TOP, "tests/integration"))
+    import harness  # pylint: disable=import-outside-toplevel
+
+    return harness
+
+
 def run_program(*argv):
     """Run a program to its end. Returns its output, parsed as JSON."""
     done = subprocess.run(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,

@@ -8,7 +8,6 @@ for money that another shop holds."""
 import itertools
 import json
 import os
-import sys
 import time
 
 import bench
@@ -79,10 +78,7 @@ def deliver_slowly(chain, path):
 
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
-    os.environ["TRIB_BUILD"] = programs
-    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration"))
-    import harness  # pylint: disable=import-outside-toplevel
-
+    harness = bench.load_harness(programs)
     n, stores = (2500, 4) if quick else (50_000, 12)
     result = Result("delivery", f"rules on their way to {stores} shops", (
         "what", "seconds", "bytes a shop", "own MB", "peak MB", "longest wait of a till"))
