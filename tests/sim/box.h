@@ -39,6 +39,7 @@ struct box {
 	uint32_t stream; /* HQ's number for its journal */
 	struct agent_identity id;
 	bool is_given_up; /* a person replaces it, or closes its store */
+	uint64_t misjudged_ms; /* until then HQ takes its rules for wrong */
 
 	struct disk disk;
 	struct box_tables *t;

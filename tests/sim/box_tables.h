@@ -35,6 +35,9 @@ struct entry_row {
 	int64_t lost; /* value and points that were spent twice */
 	int64_t points_forgiven; /* that it paid, though its life collected no such debt any more */
 	bool is_off_receipt;
+	bool is_quarantined, was_quarantined;
+	size_t n_lacks; /* that were written off */
+	Trib__V1__SliceEffect *lacks;
 };
 
 struct down_row {

@@ -20,6 +20,7 @@ void fault_begin(struct world *w)
 	w->faults.cuts = dice_chance(&w->dice, 600) ? 30 : 0;
 	w->faults.fences = dice_chance(&w->dice, 400) ? 12 : 0;
 	w->faults.moves = dice_chance(&w->dice, 400) ? 8 : 0;
+	w->faults.doubts = dice_chance(&w->dice, 250) ? 15 : 0;
 	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
 }
 
@@ -136,6 +137,10 @@ void fault_draw(struct world *w)
 	if (dice_chance(&w->dice, w->faults.fences * (b->line.is_cut ? 4 : 1)))
 		fault_lose(w, b);
 	draw_places(w, w->stores[b->store]);
+	if (dice_chance(&w->dice, w->faults.doubts))
+		fault_misjudge(w, w->boxes[dice_between(&w->dice, 0, (int64_t)w->n_boxes - 1)]);
+	if (dice_chance(&w->dice, w->faults.doubts))
+		fault_damage(w, b, 0);
 	if (dice_chance(&w->dice, w->faults.idle))
 		pass_a_day(w);
 }

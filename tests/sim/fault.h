@@ -4,6 +4,7 @@
 #define TRIB_SIM_FAULT_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "tests/sim/marks.h"
@@ -17,7 +18,8 @@ struct station;
 struct faults {
 	unsigned deaths; /* permille, at each fault point that a box passes */
 	unsigned hq_deaths; /* the same for HQ */
-	unsigned cuts, fences, moves, idle; /* permille, for each order of a till */
+	unsigned cuts, fences, moves, doubts, idle; /* permille, for each order of a till */
+	bool has_doubts; /* about any member */
 	size_t n_busy; /* people who have not ended what they began */
 	enum mark next; /* set by a scene: the point that strikes next; N_MARKS: none */
 };
@@ -46,6 +48,11 @@ void fault_release(struct world *w, struct box *b);
 
 /* The box is given up in one of the ways that the seed chooses. */
 void fault_lose(struct world *w, struct box *b);
+
+/* fault_books.c: for some seconds HQ takes the box's rules for wrong; a slice on the box's disk holds
+ * more than its journal says. A person repairs what comes into quarantine from then on. */
+void fault_misjudge(struct world *w, struct box *b);
+void fault_damage(struct world *w, struct box *b, size_t member);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);

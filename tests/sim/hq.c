@@ -56,9 +56,10 @@ static struct ingest_rules find_rules(void *ctx, uint32_t stream, uint64_t versi
 {
 	const struct hq *h = ctx;
 	const struct box *b = h->t->streams[stream].box;
+	bool is_sent = version == h->w->rules->version && h->w->now_ms >= b->misjudged_ms;
 
 	return (struct ingest_rules){
-		.state = version == h->w->rules->version ? RULES_AT_HAND : RULES_NOT_SENT,
+		.state = is_sent ? RULES_AT_HAND : RULES_NOT_SENT,
 		.by = { .rules = h->w->rules, .store = b->id.store, .region = b->id.region },
 	};
 }
@@ -75,6 +76,7 @@ static void start(struct hq *h)
 	for (uint32_t i = 0; i < h->t->n_streams; i++)
 		load_stream(h, i);
 	load_transits(h);
+	hq_load_blocks(h);
 	memset(h->relays, 0, sizeof(h->relays));
 	h->is_on = true;
 	h->life++;
@@ -111,6 +113,7 @@ void hq_load(struct hq *h)
 		hq_send_down(h, i);
 	}
 	load_transits(h);
+	hq_load_blocks(h);
 	hq_follow_decisions(h);
 }
 

@@ -43,6 +43,7 @@ enum op_kind {
 	OP_CLOSE,
 	OP_ALLOW_RELEASE,
 	OP_RELEASE,
+	OP_REPAIR,
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -52,7 +53,7 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	struct wants_asked asked;
 	int64_t amount;
 	uint32_t ttl_ms;
-	size_t member; /* for OP_FACTS and OP_RELEASE */
+	size_t member; /* for OP_FACTS, OP_RELEASE and OP_REPAIR */
 	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the station; OP_CLOSE: the heir */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
@@ -78,6 +79,8 @@ struct hq {
 	struct hq_op *op; /* the op that is being written, or NULL */
 	struct hq_op *ops, **ops_tail; /* a queue of those that wait */
 	uint64_t tick_ms;
+	jmp_buf refused; /* hq_refuse() jumps here */
+	const char *refusal;
 
 	/* only for marks: the newest wants that the books could not meet when they were read, and
 	 * by member the stream that wanted last */
@@ -107,6 +110,17 @@ void hq_note_release(struct hq *h, uint32_t stream);
 /* hq_late.c: ingest's next group, or NULL; what a late entry's group writes before its sums. */
 const struct ingest_group *hq_build(struct hq *h);
 void hq_write_late(struct hq *h, const struct ingest_group *g);
+
+/* hq_repair.c: the quarantine. */
+void hq_quarantine(struct hq *h, const struct quarantine_row *q);
+void hq_load_blocks(struct hq *h);
+bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account);
+struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size_t member);
+
+/* The same file: book what is in quarantine of a life and a member, one transaction for each entry. */
+void hq_repair(struct hq *h, uint32_t stream, size_t member);
+bool hq_write_repair(struct hq *h, const struct hq_op *op);
+void hq_on_repaired(struct hq *h, const struct hq_op *op);
 
 /* hq_link.c */
 void hq_on_message(struct world *w, struct station *s, const struct message *m);
@@ -140,8 +154,9 @@ void hq_follow_decisions(struct hq *h); /* let the memory agree with the databas
 void hq_submit(struct hq *h, struct hq_op *op);
 void hq_kick(struct hq *h);
 
-/* hq_group.c: what a group writes. */
-void hq_write_group(struct hq *h, const struct ingest_group *g);
+/* hq_group.c: what a group writes; only its sums. False: the books refuse it, and all is rolled back. */
+bool hq_write_group(struct hq *h, const struct ingest_group *g);
+bool hq_write_sums(struct hq *h, const struct ingest_group *g);
 uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation);
 struct debt_row *hq_debt_of(struct hq_account *a, int32_t holder);
 struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key); /* may add it */

@@ -56,11 +56,16 @@ void hq_wants_on_group(struct hq *h, const struct ingest_group *g)
 	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++) {
 		const Trib__V1__Entry *e = g->rows[i].entry;
 		struct wants_event ev = { .kind = WANTS_RECALL_ANSWERED };
+		uint32_t stream = hq_stream_of(h, e->node, e->incarnation);
+		bool is_booked = !h->t->streams[stream].t->entries[e->seq].is_quarantined;
 
-		if (read_answer(hq_stream_of(h, e->node, e->incarnation), e, &ev.answer)) {
+		if (read_answer(stream, e, &ev.answer)) {
+			if (!is_booked)
+				ev.answer.outcome = WANTS_RECALL_REFUSED;
 			mark(h->w, e);
 			hq_want(h, &ev);
-		} else if (e->has_account && wants_is_waiting(h->wants, e->account.data)) {
+		} else if (is_booked && e->has_account &&
+			   wants_is_waiting(h->wants, e->account.data)) {
 			ev = (struct wants_event){ .kind = WANTS_BOOKED,
 						   .booked = e->account.data };
 			hq_want(h, &ev);

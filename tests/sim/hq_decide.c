@@ -41,6 +41,10 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 	case OP_ALLOW_RELEASE:
 		hq_note_release(h, op->stream);
 		break;
+	case OP_REPAIR:
+		if (!hq_write_repair(h, op))
+			return false;
+		break;
 	case OP_RELEASE:
 		hq_write_release(h, op->stream, op->member);
 		break;

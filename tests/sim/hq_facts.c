@@ -85,7 +85,8 @@ static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1
 		for (uint64_t k = 1; i != reader && k <= t->n_entries; k++) {
 			const Trib__V1__Entry *e = t->entries[k].entry;
 
-			if (e->has_account && memcmp(e->account.data, id, ACCOUNT_ID_BYTES) == 0 &&
+			if (!t->entries[k].is_quarantined && e->has_account &&
+			    memcmp(e->account.data, id, ACCOUNT_ID_BYTES) == 0 &&
 			    lot_records_add(list, MAX_LOTS, &n, e) < 0)
 				world_fail(h->w, "facts have room for %d lots", MAX_LOTS);
 		}

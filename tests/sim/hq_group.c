@@ -1,5 +1,5 @@
 /* Books a group, like the statements of book_sql.c. What those refuse, HQ quarantines; here a
- * refusal shows a bug and fails the chain. Called by hq_write.c. */
+ * refusal fails the chain, unless a fault explains it. Called by hq_write.c. */
 #include <string.h>
 
 #include "tests/sim/box.h"
@@ -43,7 +43,6 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 		to->entry = trib__v1__entry__unpack(&world_arena(h->w)->allocator, row->len,
 						    row->bytes);
 		DISK_SET(&h->disk, t->n_entries, row->seq);
-		DISK_SET(&h->disk, h->t->last_booked, to);
 		if (of->stranded_seq != 0 && row->entry->down_seq >= of->stranded_seq)
 			world_mark(h->w, MARK_LATE_COVER);
 	}
@@ -164,22 +163,51 @@ static void check_postings(struct hq *h, const struct ingest_group *g)
 	}
 }
 
-void hq_write_group(struct hq *h, const struct ingest_group *g)
+static void write_sums(struct hq *h, const struct ingest_group *g)
 {
-	if (g->n_quarantined > 0)
-		world_fail(h->w, "an entry is quarantined: %d.%u.%llu, %s, %s",
-			   g->quarantined[0].store, g->quarantined[0].incarnation,
-			   (unsigned long long)g->quarantined[0].seq, g->quarantined[0].reason,
-			   g->quarantined[0].detail);
 	check_postings(h, g);
-	put_entries(h, g);
 	open_accounts(h, g);
-	for (size_t i = 0; i < g->n_cursors; i++)
-		hq_drop_transits(h, &g->cursors[i]);
 	if (g->late != NULL)
 		hq_write_late(h, g);
 	hq_change_holdings(h, g);
 	change_debts(h, g);
 	for (size_t i = 0; i < g->receipts.n; i++)
 		change_receipt(h, cells_sorted(&g->receipts, i));
+}
+
+bool hq_write_sums(struct hq *h, const struct ingest_group *g)
+{
+	if (setjmp(h->refused) != 0) {
+		world_say(h->w, "the books refuse: %s", h->refusal);
+		disk_roll_back(&h->disk);
+		return false;
+	}
+	write_sums(h, g);
+	return true;
+}
+
+/* I17 of oracle.h */
+static void check_order(struct hq *h, const struct journal_row *row)
+{
+	uint32_t stream = hq_stream_of(h, row->store, row->incarnation);
+	const struct entry_row *first;
+
+	if (!row->entry->has_account || h->t->streams[stream].t->entries[row->seq].is_quarantined)
+		return;
+	first = hq_first_quarantined(h, stream, world_member(h->w, row->entry->account.data));
+	if (first != NULL && first->entry->seq < row->seq)
+		world_fail(h->w, "an entry of %s overtakes one in quarantine",
+			   h->t->streams[stream].box->line.name);
+}
+
+bool hq_write_group(struct hq *h, const struct ingest_group *g)
+{
+	put_entries(h, g);
+	for (size_t i = 0; i < g->n_quarantined; i++)
+		hq_quarantine(h, &g->quarantined[i]);
+	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++)
+		check_order(h, &g->rows[i]);
+	for (size_t i = 0; i < g->n_cursors; i++)
+		hq_drop_transits(h, &g->cursors[i]);
+	return hq_write_sums(h, g);
 }

@@ -7,6 +7,9 @@
 
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
 {
+	h->refusal = why;
+	if (h->w->members[world_member(h->w, account)].is_in_doubt)
+		longjmp(h->refused, 1);
 	world_fail(h->w, "the books refuse an entry: %s (member %zu, lot %lld, node %d)", why,
 		   world_member(h->w, account), (long long)lot, node);
 }

@@ -92,6 +92,7 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 	struct entry_row *row = &of->t->entries[e->seq];
 
 	world_mark(h->w, MARK_LATE_ENTRY);
+	DISK_SET(&h->disk, h->t->last_booked, row);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED) {
 		DISK_SET(&h->disk, of->life, LIFE_ENDED);
 		hq_note_release(h, stream);

@@ -132,6 +132,8 @@ void hq_write_release(struct hq *h, uint32_t stream, size_t member)
 	struct hq_account *a = &h->t->accounts[member];
 
 	DISK_SET(&h->disk, row->is_release_due[member], false);
+	if (row->n_quarantined[member] > 0 && !world_has_plant(h->w, PLANT_DOUBT_RELEASED))
+		return; /* those entries may have spent what seems to be left */
 	DISK_SET(&h->disk, row->n_releases[member], row->n_releases[member] + 1);
 	world_say(h->w, "what %s held of member %zu is released", row->box->line.name, member);
 	pass_debt(h, a, row->box);

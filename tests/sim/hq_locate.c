@@ -23,7 +23,7 @@ const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_recei
 		if (strcmp(h->t->streams[i].box->id.store, r->store) != 0)
 			continue;
 		for (uint64_t seq = 1; seq <= t->n_entries; seq++) {
-			if (!is_named(t->entries[seq].entry, r))
+			if (t->entries[seq].is_quarantined || !is_named(t->entries[seq].entry, r))
 				continue;
 			*ret_stream = i;
 			return t->entries[seq].entry;

@@ -158,13 +158,17 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 	const struct hq_account *a = &h->t->accounts[member];
 	struct read *r = new_read(h, e->want);
 
-	r->account.is_known = r->account.is_active = a->is_known;
+	r->account.is_known = a->is_known;
+	r->account.is_active = a->is_known &&
+			       !hq_is_blocked(h, e->asked->stream, e->asked->account);
 	read_pool(h, a, e->asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		const struct box *b = h->w->stores[i];
 		const struct wants_holder x = { .stream = b->stream,
 						.amount = held_by(h, member, b, e->asked),
-						.is_reachable = hq_is_reachable(h, b->stream) };
+						.is_reachable = hq_is_reachable(h, b->stream) &&
+								!hq_is_blocked(h, b->stream,
+									       e->asked->account) };
 
 		if (x.amount > 0 && !box_is_replaced(b))
 			add_holder(&r->account, &x);

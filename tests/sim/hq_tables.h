@@ -68,6 +68,7 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 	enum life life;
 	uint64_t fenced_seq; /* later entries are late */
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
+	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
 	uint64_t stranded_seq; /* the first grant under way when it was fenced; 0: none */
 	struct box_tables *t; /* only its entries and down messages are used */
@@ -76,7 +77,7 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 struct hq_tables {
 	struct position journal; /* HQ's own */
 	uint64_t n_decisions; /* that move value without an entry or a message of a store */
-	const struct entry_row *last_booked;
+	const struct entry_row *last_booked; /* of those that were late or repaired */
 	size_t heir_of[WORLD_MAX_STORES]; /* itself, unless it is closed */
 	size_t region_of[WORLD_MAX_STORES];
 	struct station *relay_of[WORLD_REGIONS];

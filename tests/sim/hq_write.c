@@ -34,6 +34,16 @@ static void on_group_done(struct hq *h)
 	hq_wants_on_group(h, g);
 }
 
+static void on_group_refused(struct hq *h)
+{
+	world_mark(h->w, MARK_GROUP_REFUSED);
+	if (ingest_failed(h->ingest, true, h->refusal).what == INGEST_STOPS)
+		world_fail(h->w, "not even a quarantine is possible: %s", h->refusal);
+	h->group = h->ahead = NULL;
+	h->is_writing = false;
+	hq_kick(h);
+}
+
 /* ---- ops ---- */
 
 /* First tell ingest what is under way, then send the message: the store may answer at once. */
@@ -57,6 +67,8 @@ static void on_op_done(struct hq *h)
 	}
 	if (op->kind > OP_FACTS)
 		hq_follow_decisions(h);
+	if (op->kind == OP_REPAIR && op->is_written)
+		hq_on_repaired(h, op);
 	hq_wants_on_op(h, op, op->is_written);
 }
 
@@ -127,8 +139,10 @@ static void on_commit(struct world *w, void *subject, uint64_t n)
 	}
 	if (is_op)
 		h->op->is_written = h->op->is_written || hq_write_op(h, h->op);
-	else
-		hq_write_group(h, h->group);
+	if (!is_op && !hq_write_group(h, h->group)) {
+		on_group_refused(h);
+		return;
+	}
 	fault_point(w, NULL, is_op ? MARK_HQ_DIED_BEFORE_OP : MARK_HQ_DIED_BEFORE_GROUP);
 	disk_commit(&h->disk);
 	fault_point(w, NULL, is_op ? MARK_HQ_DIED_AFTER_OP : MARK_HQ_DIED_AFTER_GROUP);

@@ -40,6 +40,12 @@
 	X(DEBT_PASSED, "points debt passed to another life")                                   \
 	X(SPENT_TWICE, "a late entry spent what had been released")                            \
 	X(RETURNED_TWICE, "a late entry returned what had been released")                      \
+	X(GROUP_REFUSED, "the books refused a group")                                          \
+	X(QUARANTINED, "an entry was quarantined")                                             \
+	X(BLOCKED, "an entry was quarantined behind another one")                              \
+	X(JUDGED_ANEW, "an entry was judged anew, and booked")                                 \
+	X(WRITTEN_OFF, "what an entry lacked was written off")                                 \
+	X(REFUND_WRITTEN_OFF, "a refund that its lot had no room for was written off")         \
 	X(REFUNDED_TWICE, "a late entry refunded a receipt that another box had got")          \
 	X(REFUSED_FENCED, "a box refused an order since its life had ended")                   \
 	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")               \

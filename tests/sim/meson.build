@@ -1,10 +1,11 @@
 sim_lib = static_library('sim',
   files('box.c', 'box_down.c', 'box_link.c', 'box_load.c', 'box_own.c', 'box_turn.c', 'box_write.c',
-    'dice.c', 'disk.c', 'fault.c', 'fault_lives.c', 'heap.c', 'hq.c', 'hq_answers.c', 'hq_decide.c',
-    'hq_facts.c', 'hq_group.c', 'hq_holdings.c', 'hq_late.c', 'hq_link.c', 'hq_lives.c',
-    'hq_locate.c', 'hq_op.c', 'hq_read.c', 'hq_send.c', 'hq_wants.c', 'hq_write.c', 'marks.c',
-    'net.c', 'oracle.c', 'oracle_books.c', 'oracle_value.c', 'order.c', 'plants.c', 'rest.c',
-    'setup.c', 'station.c', 'station_link.c', 'station_step.c', 'tills.c', 'world.c'),
+    'dice.c', 'disk.c', 'fault.c', 'fault_books.c', 'fault_lives.c', 'heap.c', 'hq.c',
+    'hq_answers.c', 'hq_decide.c', 'hq_facts.c', 'hq_group.c', 'hq_holdings.c', 'hq_late.c',
+    'hq_link.c', 'hq_lives.c', 'hq_locate.c', 'hq_op.c', 'hq_read.c', 'hq_repair.c', 'hq_send.c',
+    'hq_wants.c', 'hq_write.c', 'marks.c', 'net.c', 'oracle.c', 'oracle_books.c', 'oracle_value.c',
+    'order.c', 'plants.c', 'rest.c', 'setup.c', 'station.c', 'station_link.c', 'station_step.c',
+    'tills.c', 'world.c'),
   dependencies: [agent_core, relay_core, hq_core])
 sim = declare_dependency(link_with: sim_lib, dependencies: [agent_core, relay_core, hq_core])
 

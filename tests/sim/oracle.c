@@ -46,6 +46,24 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot)
 	return t->slots[i] - 1u;
 }
 
+void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t principal)
+{
+	struct truth *t = &b->w->oracle->truths[member];
+
+	t->phantom[truth_index(b->w, t, lot)][b->stream].principal += principal;
+}
+
+bool oracle_has_phantom(const struct box *b, size_t member)
+{
+	const struct truth *t = &b->w->oracle->truths[member];
+
+	for (size_t i = 0; i < t->n; i++) {
+		if (t->phantom[i][b->stream].principal + t->phantom[i][b->stream].bonus > 0)
+			return true;
+	}
+	return false;
+}
+
 int64_t oracle_total(const struct world *w, size_t member)
 {
 	const struct truth *t = &w->oracle->truths[member];
@@ -71,7 +89,7 @@ int64_t oracle_points(const struct world *w, size_t member)
 
 /* ---- journals ---- */
 
-/* What late entries have refunded of the receipt. Their boxes did not know that it had gone. */
+/* What entries have refunded of the receipt that were not booked when their life was fenced. */
 static int64_t refunded_late(const struct world *w, const struct receipt_key *key)
 {
 	struct receipt_change c;
@@ -79,10 +97,12 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		const struct box *b = w->boxes[i];
-		uint64_t seq = w->hq->t->streams[b->stream].fenced_seq;
+		const struct stream_row *of = &w->hq->t->streams[b->stream];
 
-		while (box_is_replaced(b) && seq < b->t->n_entries) {
-			if (receipt_change_of(b->t->entries[++seq].entry, &c) && c.amount > 0 &&
+		for (uint64_t seq = 1; box_is_replaced(b) && seq <= b->t->n_entries; seq++) {
+			if (seq <= of->fenced_seq && !of->t->entries[seq].was_quarantined)
+				continue;
+			if (receipt_change_of(b->t->entries[seq].entry, &c) && c.amount > 0 &&
 			    memcmp(&c.key, key, sizeof(*key)) == 0)
 				sum += c.amount;
 		}

@@ -18,11 +18,14 @@
  *   I9  in each group that HQ books, debits equal credits in each unit
  *   I12 a relay acks and forwards only what is on its disk
  *   I13 only a store's own relay gets its down messages
- *   I14 a life's value is released only by a person's word, or after its last entry; none follows that
+ *   I14 a life's value is released only by a person's word, or after its last entry; none follows that.
+ *       Nothing is released of an account that has entries of the life in quarantine
  *   I15 the loss that HQ names for an entry is just what was spent twice by it
+ *   I17 an entry is quarantined only after a fault that explains it, and no later one of its life and
+ *       account is booked before it
  * and at rest (rest.h)
  *   I10 everything is booked that a box or a relay in reach has,
- *       no want and no question is left, the keep rules hold
+ *       no want, question or quarantine is left, the keep rules hold
  *   I11 what HQ says of debts and receipts is what the booked journals add up to
  *   I16 nothing is stranded, each box collects the debts that HQ has for it, and no account is at home
  *       in a closed store */
@@ -48,6 +51,12 @@ void oracle_check(struct world *w);
 
 /* A person says that the life's value shall be released. */
 void oracle_allow_release(struct world *w, uint32_t stream);
+
+/* A fault gives the box's slice so much more principal. */
+void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t principal);
+
+/* Whether the box counts value of the member that the books do not have for it. */
+bool oracle_has_phantom(const struct box *b, size_t member);
 
 /* Check I11 and I16. */
 void oracle_check_books(struct world *w);

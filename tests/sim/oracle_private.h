@@ -17,7 +17,7 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 	int64_t lots[HQ_MAX_LOTS];
 	struct sum left[HQ_MAX_LOTS];
 	struct sum twice[HQ_MAX_LOTS]; /* spent by booked entries, though the member still has it */
-	/* by life: what its box counts, though the books have given it to the pool */
+	/* by life: what its box counts, though the books do not have it there */
 	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_BOXES];
 	uint64_t n_releases[WORLD_MAX_BOXES];
 	int32_t expires[HQ_MAX_LOTS];

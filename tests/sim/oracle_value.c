@@ -65,6 +65,11 @@ static void count_box(struct world *w, size_t member, const struct box *b)
 		count_grant(w, member, &booked->down[i], cell);
 	for (uint64_t i = booked->n_entries + 1; i <= b->t->n_entries; i++)
 		count_unbooked(w, member, b->t->entries[i].entry, cell);
+	for (const struct entry_row *q = hq_first_quarantined(w->hq, b->stream, member);
+	     q != NULL && q <= &booked->entries[booked->n_entries]; q++) {
+		if (q->is_quarantined)
+			count_unbooked(w, member, q->entry, cell);
+	}
 }
 
 static void take_transits(struct world *w, size_t member)
@@ -91,6 +96,9 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 	if (t->n_releases[stream] == row->n_releases[member])
 		return;
 	t->n_releases[stream] = row->n_releases[member];
+	if (row->n_quarantined[member] > 0)
+		world_fail(w, "what entries of %s in quarantine may have spent is released",
+			   row->box->line.name);
 	if (!w->oracle->may_release[stream] &&
 	    (last == NULL || last->body_case != TRIB__V1__ENTRY__BODY_LIFE_ENDED))
 		world_fail(w, "what %s may still spend is released, and nobody said so",
@@ -102,6 +110,18 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 static int64_t lack_of(int64_t counted, int64_t phantom)
 {
 	return counted >= 0 && phantom > counted ? phantom - counted : 0;
+}
+
+/* A write-off has found no room in the lot for what came back. Its box counts it all the same. */
+static void see_unbooked_refund(struct world *w, struct truth *t, uint32_t stream,
+				const Trib__V1__SliceEffect *lack)
+{
+	size_t lot = truth_index(w, t, lack->lot);
+
+	if (lack->principal + lack->bonus > 0)
+		return;
+	sum_add(&t->phantom[lot][stream], -lack->principal, -lack->bonus);
+	sum_add(&t->twice[lot], lack->principal, lack->bonus);
 }
 
 /* The entry was just booked. If its box has less left than is phantom, the entry has taken of that. */
@@ -128,6 +148,8 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 		if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED)
 			lost += lack.principal + lack.bonus;
 	}
+	for (size_t i = 0; i < row->n_lacks; i++)
+		see_unbooked_refund(w, t, stream, &row->lacks[i]);
 	if (lost != row->lost) /* I15 */
 		world_fail(w, "entry %d.%u.%llu loses %lld, and HQ says %lld", e->node,
 			   e->incarnation, (unsigned long long)e->seq, (long long)lost,

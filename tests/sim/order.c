@@ -109,7 +109,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 /* True if nothing is in the way of an order that is sent now (J5). */
 static bool is_calm(const struct world *w)
 {
-	if (w->net.n_breaking > 0 || !w->hq->is_on)
+	if (w->net.n_breaking > 0 || !w->hq->is_on || w->faults.has_doubts)
 		return false;
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		if (w->boxes[i]->is_given_up || !box_is_served(w->boxes[i]))

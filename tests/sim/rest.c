@@ -87,6 +87,10 @@ static const char *unrest(const struct world *w, const struct box **ret)
 		*ret = w->boxes[i];
 		if (is_spooled(w, w->boxes[i]->stream))
 			return "has entries in a relay's spool that are not booked";
+		for (size_t k = 0; k < w->n_members; k++) {
+			if (hq_first_quarantined(w->hq, w->boxes[i]->stream, k) != NULL)
+				return "has entries in quarantine";
+		}
 		if (is_lost(w->boxes[i]))
 			continue;
 		why = box_unrest(w->boxes[i]);
@@ -162,13 +166,23 @@ static struct box *open_store(const struct world *w, size_t from)
 	return w->stores[from % w->n_stores];
 }
 
+/* Such a box gives what the books refuse, and the order's time ends before that is written off. */
+static bool is_miscounted(const struct world *w, size_t member)
+{
+	for (size_t i = 0; i < w->n_stores; i++) {
+		if (!box_is_replaced(w->stores[i]) && oracle_has_phantom(w->stores[i], member))
+			return true;
+	}
+	return false;
+}
+
 static void spend_all(struct world *w)
 {
 	for (size_t i = 0; i < w->n_members; i++) {
 		int64_t sum = spendable(w, i);
 		struct box *b = open_store(w, (size_t)dice_between(&w->dice, 0, WORLD_MAX_STORES));
 
-		if (sum == 0)
+		if (sum == 0 || is_miscounted(w, i))
 			continue;
 		must_succeed(w, order_create(w, b, AGENT_VERB_SALE, i, sum),
 			     "a sale of all there is");
@@ -204,6 +218,7 @@ void rest(struct world *w)
 	for (size_t i = 0; i < w->n_boxes; i++) {
 		struct box *b = w->boxes[i];
 
+		b->misjudged_ms = 0;
 		b->line.cuts++; /* no cut ends by itself any more */
 		if (is_lost(b) && dice_chance(&w->dice, 500))
 			continue; /* some replaced boxes are never found */

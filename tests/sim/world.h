@@ -57,6 +57,7 @@ struct world_options {
 struct member { /* an account and its one card */
 	uint8_t id[ACCOUNT_ID_BYTES];
 	char card_no[16];
+	bool is_in_doubt; /* a fault has struck after which the books may refuse its entries */
 };
 
 /* At at_ms the world calls run(w, subject, n). n says for which life, connection or tick of the

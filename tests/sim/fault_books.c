@@ -1,0 +1,54 @@
+/* What brings entries into quarantine, and the person who gets them out. Called by fault.c. */
+#include "tests/sim/box.h"
+#include "tests/sim/hq.h"
+#include "tests/sim/oracle.h"
+
+#define MISJUDGED_MS 5000 /* at most */
+#define ROUND_MS 20000 /* at most, between two looks at the exceptions */
+
+static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
+{
+	int64_t most_ms = w->is_resting ? FAULT_AGAIN_MS : ROUND_MS;
+
+	world_after(w, (uint64_t)dice_between(&w->dice, FAULT_AGAIN_MS, most_ms),
+		    look_at_exceptions, subject, n);
+	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {
+		for (size_t k = 0; k < w->n_members; k++)
+			hq_repair(w->hq, i, k);
+	}
+}
+
+static void doubt(struct world *w, size_t member)
+{
+	if (!w->faults.has_doubts)
+		world_after(w, FAULT_AGAIN_MS, look_at_exceptions, NULL, 0);
+	w->faults.has_doubts = w->members[member].is_in_doubt = true;
+	world_trouble(w);
+}
+
+void fault_misjudge(struct world *w, struct box *b)
+{
+	world_say(w, "HQ forgets which rules %s has", b->line.name);
+	b->misjudged_ms = w->now_ms + (uint64_t)dice_between(&w->dice, 1, MISJUDGED_MS);
+	for (size_t i = 0; i < w->n_members; i++)
+		doubt(w, i);
+}
+
+void fault_damage(struct world *w, struct box *b, size_t member)
+{
+	struct account *a = &b->t->accounts[member].account;
+
+	for (uint32_t i = 0; i < a->n_slices; i++) {
+		struct slice *s = &a->slices[i];
+
+		if (s->lot < 0 || s->principal == s->issued_principal)
+			continue;
+		world_say(w, "a slice of lot %lld at %s is full again", (long long)s->lot,
+			  b->line.name);
+		oracle_on_damage(b, member, s->lot, s->issued_principal - s->principal);
+		s->principal = s->issued_principal;
+		b->t->accounts[member].surplus.is_there = b->has_surplus = true;
+		doubt(w, member);
+		return;
+	}
+}
