@@ -15,6 +15,9 @@ class LostRelay(PlaceCase):
         self.begin(stores=2, regions=2)
         self.open_card("0101", 10000)
 
+    def lives(self):
+        return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "lives", "0101")]
+
     def test_shops_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
         self.refused("no relay yet", "region", "replace", "3")
         self.refused("region replace", "region", "enroll", "1")
@@ -52,13 +55,33 @@ class LostRelay(PlaceCase):
         self.fill_spool("0101", 20)
         self.chain.kill(self.chain.store("0101"))
         old = self.chain.replace_relay(1)
+        self.chain.replace("0101")
         self.chain.restart(self.chain.hq())
         self.chain.heal(old)
         self.wait_delivered(old)
         wait_until(lambda: self.chain.tribctl("region", "show", "1")["state"] == "online")
         self.assertEqual(self.chain.tribctl("region", "show", "1")["listen_endpoint"],
                          self.chain.relay(1)["endpoints"]["listen"])
-        self.prove(12000)
+        self.assertEqual(self.lives(), [("ending", 12000), ("active", 0)])
+        self.chain.tribctl("store", "release", "0101", *WHY)
+        self.order("0101", "sales", amount=11900)
+        self.chain.wait_booked()
+        self.prove(100)
+
+    def test_a_replaced_box_finds_the_relay_that_its_shop_has_by_then(self):
+        self.wait_told()
+        self.fill_spool("0101", 5)
+        self.chain.kill(self.chain.store("0101"))
+        self.chain.kill(self.chain.relay(1))
+        self.chain.replace_relay(1)
+        old = self.chain.replace("0101")
+        self.wait_told()
+        self.chain.tribctl("store", "move", "0101", "--region", "2", *WHY)
+        self.chain.start(old)
+        wait_until(lambda: self.lives() == [("ended", 0), ("active", 0)], 120)
+        self.order("0201", "sales", amount=10400)
+        self.chain.wait_booked()
+        self.prove(100)
 
 
 if __name__ == "__main__":

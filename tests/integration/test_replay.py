@@ -1,15 +1,18 @@
 """trib-replay with simulated shops that fail on purpose, and with real history on a whole chain."""
 
+import contextlib
 import csv
 import json
 import os
 import shutil
+import signal
 import subprocess
 import threading
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from harness import DATA, Chain, program, read_rows, scratch_dir, wait_until
+from place_case import RelayChain
 
 HISTORY = os.path.join(DATA, "cdnow-home.csv.gz")
 TRAVELS = os.path.join(DATA, "cdnow-replay.csv.gz")  # one purchase in five is made elsewhere
@@ -329,6 +332,16 @@ class History(unittest.TestCase):
             self.check_books(chain, rows, summary)
 
 
+@contextlib.contextmanager
+def paused(running):
+    """The tills send nothing meanwhile."""
+    running.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        running.send_signal(signal.SIGCONT)
+
+
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Travels(unittest.TestCase):
     """The same history with customers who buy, and give back, at other stores too."""
@@ -353,6 +366,27 @@ class Travels(unittest.TestCase):
         status, output = chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
 
+    def check_what_succeeded(self, chain, summary):
+        """Each row was refused, or is in the books once."""
+        self.assertEqual(summary["unanswered"], 0)
+        chain.wait_booked()
+        done = {(kind, order) for kind, order in chain.sql(
+            "SELECT kind, order_no FROM book.journal_entry "
+            "WHERE kind IN ('top_up', 'sale', 'refund')")}
+        kinds = {"topup": "top_up", "spend": "sale", "refund": "refund"}
+        rows = [row for row in self.rows if (kinds[row["kind"]], row["order_no"]) in done]
+        self.assertEqual(len(self.rows) - len(rows), sum(summary["refused"].values()))
+        self.check_books(chain, rows)  # so no refusal changed a balance
+
+    def wait_for(self, chain, running, part):
+        """Wait until the replay has come so far. The shops that no test kills write about 1.1
+        entries for each row."""
+        others = [s for s in chain.stores() if s["store"] not in ("0101", "0202", "0303")]
+        wait_until(lambda: running.poll() is not None or
+                   sum(chain.health(s)["seq"]["stored"] for s in others) >= part * len(self.rows),
+                   600, "the replay goes on, which")
+        self.assertIsNone(running.poll(), "the replay ended too early")
+
     @staticmethod
     def tell(name, summary):
         """The figures, for whoever reads the run's output."""
@@ -370,36 +404,43 @@ class Travels(unittest.TestCase):
         with Chain(stores=12, regions=3) as chain:
             running = chain.start_replay(TRAVELS, *self.options)
             victims = [chain.store(code) for code in ("0101", "0202", "0303")]
-            others = [s for s in chain.stores() if s["store"] not in ("0101", "0202", "0303")]
-
-            def stored():
-                return sum(chain.health(store)["seq"]["stored"] for store in others)
-
-            def wait_for(part):  # they write about 1.1 entries for each row
-                wait_until(lambda: stored() >= part * len(self.rows) or running.poll() is not None,
-                           600, "the replay goes on, which")
-                self.assertIsNone(running.poll(), "the replay ended too early")
-
-            wait_for(0.35)
+            self.wait_for(chain, running, 0.35)
             chain.cut(chain.relay(2), "reset")
             for part, victim in zip((0.4, 0.5, 0.6), victims):
-                wait_for(part)
+                self.wait_for(chain, running, part)
                 chain.kill(victim)
                 chain.start(victim)
-            wait_for(0.7)
+            self.wait_for(chain, running, 0.7)
             chain.heal(chain.relay(2))
             summary = chain.finish_replay(running)
             self.tell("region 2 cut off", summary)
-            self.assertEqual(summary["unanswered"], 0)
             self.assertGreater(summary["refused"]["insufficient_here"], 0)
-            chain.wait_booked()
-            done = {(kind, order) for kind, order in chain.sql(
-                "SELECT kind, order_no FROM book.journal_entry "
-                "WHERE kind IN ('top_up', 'sale', 'refund')")}
-            kinds = {"topup": "top_up", "spend": "sale", "refund": "refund"}
-            rows = [row for row in self.rows if (kinds[row["kind"]], row["order_no"]) in done]
-            self.assertEqual(len(self.rows) - len(rows), sum(summary["refused"].values()))
-            self.check_books(chain, rows)  # so no refusal changed a balance
+            self.check_what_succeeded(chain, summary)
+
+    def test_a_lost_relay_and_a_lost_box_cost_nothing_that_a_till_was_told(self):
+        with RelayChain(stores=12, regions=3, online_wait_ms=10000) as chain:
+            running = chain.start_replay(TRAVELS, *self.options)
+            self.wait_for(chain, running, 0.2)
+            chain.kill(chain.relay(2))
+            shutil.rmtree(chain.relay(2)["data"])
+            with paused(running):  # or the other shops would be through before it is mended
+                chain.replace_relay(2)
+                chain.wait_booked()
+            self.wait_for(chain, running, 0.5)
+            box = chain.store("0101")
+            chain.kill(box)
+            with paused(running):  # it runs once more, and delivers orders whose answers were lost
+                chain.start(box)
+                chain.wait_booked()
+                chain.kill(box)
+                shutil.rmtree(box["data"])
+            chain.replace("0101", "--release")
+            summary = chain.finish_replay(running)
+            self.tell("a relay and a box lost", summary)
+            self.assertLess(sum(summary["refused"].values()), len(self.rows) / 20)
+            self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
+            self.check_what_succeeded(chain, summary)
+            self.assertEqual(chain.sql("SELECT kind, evidence FROM book.exception"), [])
 
 
 if __name__ == "__main__":
