@@ -164,6 +164,22 @@ class ComesBack(LivesCase):
         self.prove("refunded_twice", "spent_twice", loss=3500)
         self.assertEqual(json.loads(self.exceptions()[1][1])["value"], 1500)
 
+    def test_a_top_up_that_was_spent_twice_comes_back_twice_and_can_be_spent(self):
+        card = self.card(self.box, 1000)
+        self.cut(self.box)
+        late = self.sell(self.box, card, 1000)
+        new = self.replace("--release")
+        self.refund(new, self.sell(new, card, 1000))
+        self.chain.heal(self.box)
+        self.wait_lives(("ended", 0), ("active", 1000))
+        self.refund(new, late, "forbidden")
+        self.refund(self.other, late)
+        self.top_up(self.other, card, 500)
+        self.sell(new, card, 1500)
+        self.wait_for(new)
+        self.sell(new, card, 1000)
+        self.prove("spent_twice", loss=1000)
+
     def test_both_old_boxes_of_a_shop_come_back_and_none_takes_the_others_value(self):
         card = self.card(self.box, 5000)
         self.cut(self.box)
