@@ -115,6 +115,7 @@ static void start(struct box *b)
 	ev.rules.sets = &b->w->rules;
 	(void)box_step(b, &ev);
 	box_load_settings(b);
+	box_tell_past(b);
 	box_seek(b);
 	box_connect(b);
 	box_settle(b);

@@ -99,6 +99,14 @@ void box_settle(struct box *b);
 /* box_load.c: read from the tables what the core needs to judge c. */
 void box_load(struct box *b, const struct agent_command *c);
 
+/* box_past.c: get what HQ has of earlier lives, if it is in reach; tell the core whether that is here. */
+void box_fetch_past(struct box *b);
+void box_tell_past(struct box *b);
+
+/* The same file: an entry by its seq or past_ref(), or NULL; the record of an order of any life. */
+const Trib__V1__Entry *box_entry(const struct box *b, uint64_t ref);
+struct agent_record box_order(const struct box *b, const char *order_no);
+
 /* box_write.c: an entry and all that its transaction writes. */
 void box_append(struct box *b, const struct agent_append *x);
 void box_put_account(struct box *b, const struct account *a);

@@ -19,6 +19,15 @@ static void note_want(struct box *b, struct granted *g, uint64_t want)
 	g->wants[g->n++] = want;
 }
 
+static bool has_stranded(const Trib__V1__AccountFacts *f)
+{
+	for (size_t i = 0; i < f->n_holders; i++) {
+		if (strcmp(f->holders[i]->store, HOLDINGS_STRANDED) == 0)
+			return f->holders[i]->principal + f->holders[i]->bonus > 0;
+	}
+	return false;
+}
+
 /* Load the account into b->account, and add HQ's facts. False: the shop does not know the account,
  * and the facts are not enough to create it. */
 static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
@@ -38,6 +47,7 @@ static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
 		DISK_SET(&b->disk, row->points_passed, f->points_passed);
 		box_put_account(b, &b->account);
 	}
+	DISK_SET(&b->disk, row->has_stranded, has_stranded(f));
 	if (holdings_learn(&b->account, f, b->id.store) && f->n_lots > 0)
 		DISK_SET(&b->disk, row->lots_told, f);
 	return true;
@@ -85,10 +95,8 @@ static void take_receipt(struct box *b, const Trib__V1__ReceiptGrant *g)
 	Trib__V1__Entry *e;
 	size_t i = 0;
 
-	if (strcmp(g->receipt->store, b->id.store) == 0) {
-		if (g->receipt->incarnation != b->id.incarnation)
-			world_fail(b->w, "%s.%u gets a receipt of its former life", b->id.store,
-				   b->id.incarnation);
+	if (strcmp(g->receipt->store, b->id.store) == 0 &&
+	    g->receipt->incarnation == b->id.incarnation) {
 		DISK_SET(&b->disk, t->entries[g->receipt->seq].refunded, g->refunded);
 		DISK_SET(&b->disk, t->entries[g->receipt->seq].place, BOX_PLACE_BACK);
 		world_mark(b->w, MARK_RECEIPT_BACK);

@@ -4,6 +4,7 @@
 
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
+#include "tests/sim/setup.h"
 #include "tests/sim/station.h"
 
 #define BATCH_MAX 40 /* entries */
@@ -110,6 +111,7 @@ static void look(struct world *w, void *subject, uint64_t n)
 	world_after(w, SEEK_LOOK_MS, look, b, n);
 	if (seek_is_due(&b->seek, &l))
 		ask_for_place(b);
+	box_fetch_past(b);
 }
 
 void box_seek(struct box *b)
@@ -183,6 +185,8 @@ void box_send_want(struct box *b, const struct agent_want *want)
 	memcpy(x->account, want->account, ACCOUNT_ID_BYTES);
 	if (x->is_receipt) {
 		strncpy(x->receipt.store, want->receipt.store, sizeof(x->receipt.store) - 1);
+		if (want->receipt.node != 0)
+			setup_store_code(setup_store_of(want->receipt.node), x->receipt.store);
 		x->receipt.incarnation = want->receipt.incarnation;
 		x->receipt.seq = want->receipt.seq;
 		if (want->receipt.order_no != NULL)

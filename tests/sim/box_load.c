@@ -2,6 +2,7 @@
  * receipts, journal_receipt.c. Called by box_turn.c. */
 #include <string.h>
 
+#include "common/core/refund_to_card.h"
 #include "tests/sim/box.h"
 #include "tests/sim/tills.h"
 
@@ -65,7 +66,18 @@ static bool has_later_refund(const struct box *b, int64_t of_no, uint64_t seq)
 	return false;
 }
 
-/* ---- other stores' receipts ---- */
+static bool is_cancelled(const struct box *b, const Trib__V1__Entry *e)
+{
+	struct agent_record r;
+
+	if (e == NULL || e->order_no == NULL || e->node != b->id.node)
+		return false;
+	r = box_order(b, e->order_no);
+	return r.cancel_seq != 0 &&
+	       r.seq == past_ref(e->incarnation != b->id.incarnation ? e->incarnation : 0, e->seq);
+}
+
+/* ---- receipts of other stores and of earlier lives ---- */
 
 static void load_foreign_row(struct box *b, size_t i)
 {
@@ -105,18 +117,53 @@ static void load_foreign(struct box *b, const struct agent_receipt_name *n)
 	}
 }
 
-static void load_refund_of_foreign(struct box *b, const Trib__V1__Refund *r)
+/* NULL: only an earlier life had it. */
+static const Trib__V1__Entry *load_named(struct box *b, int32_t node, uint32_t life, uint64_t seq)
 {
 	for (size_t i = 0; i < b->t->n_foreign; i++) {
-		const Trib__V1__Entry *sale = b->t->foreign[i].entry;
+		const Trib__V1__Entry *of = b->t->foreign[i].entry;
 
-		if (sale->node != r->of_node || sale->incarnation != r->of_incarnation ||
-		    sale->seq != r->of_seq)
+		if (of->node != node || of->incarnation != life || of->seq != seq)
 			continue;
 		load_foreign_row(b, i);
-		b->loaded.is_last_refund =
-			is_last_of(r, sale->sale->payable, b->loaded.receipt_refunded);
+		return of;
 	}
+	b->loaded.is_receipt_left = b->loaded.is_receipt_away = true;
+	b->loaded.receipt_name = (struct agent_receipt_name){ b->id.store, life, seq, NULL, node };
+	return NULL;
+}
+
+static void load_refund_of_foreign(struct box *b, const Trib__V1__Entry *e,
+				   const Trib__V1__Entry *of)
+{
+	uint64_t seq = e->incarnation == b->id.incarnation ? e->seq : 0;
+	struct agent_loaded *l = &b->loaded;
+	int64_t amount;
+
+	if (of == NULL)
+		return;
+	l->is_receipt_cancelled = is_cancelled(b, of);
+	l->is_receipt_refund = of->body_case == TRIB__V1__ENTRY__BODY_REFUND;
+	amount = l->is_receipt_refund ? refund_credited(of->refund) : entry_amount(of);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+		l->is_last_refund = is_last_of(e->refund, amount, l->receipt_refunded);
+	else
+		l->is_last_refund = !has_later_refund(b, l->receipt_no, seq) &&
+				    l->receipt_refunded == amount - e->refund_top_up->rest;
+}
+
+static void load_past(struct box *b, uint64_t ref)
+{
+	const Trib__V1__Entry *e = load_named(b, b->id.node, past_life(ref), past_seq(ref));
+	struct agent_loaded *l = &b->loaded;
+
+	if (e == NULL)
+		return;
+	l->receipt = e;
+	l->has_account = load_account(b, e->account.data);
+	l->has_stranded = b->t->accounts[world_member(b->w, e->account.data)].has_stranded;
+	l->is_receipt_cancelled = is_cancelled(b, e);
+	load_lots(b, e);
 }
 
 /* ---- own receipts ---- */
@@ -125,7 +172,6 @@ static void load_own(struct box *b, const Trib__V1__Entry *e, uint64_t of_seq)
 {
 	const struct entry_row *of = entry_at(b, of_seq);
 	struct agent_loaded *l = &b->loaded;
-	const char *order_no = of->entry->order_no;
 
 	l->receipt_no = (int64_t)of_seq;
 	l->receipt_name = (struct agent_receipt_name){ .store = b->id.store,
@@ -139,44 +185,57 @@ static void load_own(struct box *b, const Trib__V1__Entry *e, uint64_t of_seq)
 	if (of->place != BOX_PLACE_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		l->is_last_refund &= is_last_of(e->refund, entry_amount(of->entry), of->refunded);
 	l->is_receipt_refund = of->entry->body_case == TRIB__V1__ENTRY__BODY_REFUND;
-	l->is_receipt_cancelled = order_no != NULL &&
-				  b->t->orders[order_number(order_no)].cancel_seq != 0;
+	l->is_receipt_cancelled = is_cancelled(b, of->entry);
+}
+
+static void load_refund_of(struct box *b, const Trib__V1__Entry *e, int32_t node, uint32_t life,
+			   uint64_t seq)
+{
+	if (holder_of(node, life) == box_holder(b))
+		load_own(b, e, seq);
+	else
+		load_refund_of_foreign(b, e, load_named(b, node, life, seq));
 }
 
 static void load_receipt(struct box *b, uint64_t seq)
 {
-	const struct entry_row *row = entry_at(b, seq);
-	const Trib__V1__Entry *e = row != NULL ? row->entry : NULL;
+	const Trib__V1__Entry *e = box_entry(b, seq);
 
 	b->loaded.receipt = e;
 	if (e == NULL)
 		return;
 	if (e->has_account)
 		b->loaded.has_account = load_account(b, e->account.data);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND && e->refund->has_of_node)
-		load_refund_of_foreign(b, e->refund);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-		load_own(b, e, e->refund->of_seq);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+		load_refund_of(b, e, e->refund->has_of_node ? e->refund->of_node : e->node,
+			       e->refund->of_incarnation, e->refund->of_seq);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
-		load_own(b, e, e->refund_top_up->of_seq);
-	else
+		load_refund_of(b, e, e->node, e->refund_top_up->of_incarnation,
+			       e->refund_top_up->of_seq);
+	else if (past_life(seq) == 0)
 		load_own(b, e, seq);
+	else if (entry_order_verb(e) != AGENT_VERB_REDEMPTION)
+		(void)load_named(b, e->node, e->incarnation, e->seq);
 	load_lots(b, e);
 }
 
 static void load_refund(struct box *b, const struct agent_receipt_name *n)
 {
-	const struct agent_record *order;
-	uint64_t seq = n->seq;
+	uint64_t seq = past_ref(n->incarnation < b->id.incarnation ? n->incarnation : 0, n->seq);
 
 	if (strcmp(n->store, b->id.store) != 0) {
 		load_foreign(b, n);
 		return;
 	}
-	if (seq == 0 && n->order_no != NULL) {
-		order = &b->t->orders[order_number(n->order_no)];
-		if (order->status == 201 && order->verb != AGENT_VERB_REFUND)
-			seq = order->seq;
+	if (n->seq == 0 && n->order_no != NULL) {
+		struct agent_record order = box_order(b, n->order_no);
+
+		if (order.status == 201 && order.verb != AGENT_VERB_REFUND)
+			seq = order.seq;
+	}
+	if (past_life(seq) != 0) {
+		load_past(b, seq);
+		return;
 	}
 	load_receipt(b, seq);
 	if (b->loaded.receipt != NULL &&
@@ -219,7 +278,7 @@ void box_load(struct box *b, const struct agent_command *c)
 	if (c->key != NULL)
 		l->by_key = b->t->keys[order_number(c->key)].record;
 	if (c->order_no != NULL)
-		l->by_order = b->t->orders[order_number(c->order_no)];
+		l->by_order = box_order(b, c->order_no);
 	if (c->verb == AGENT_VERB_REFUND)
 		load_refund(b,
 			    &(struct agent_receipt_name){ c->refund.store, c->refund.incarnation,
@@ -232,5 +291,9 @@ void box_load(struct box *b, const struct agent_command *c)
 		load_card(b, c);
 	else if (l->by_order.is_found && l->by_order.status == 201)
 		load_receipt(b, l->by_order.seq);
+	if (past_life(l->by_order.seq) != 0 && box_entry(b, l->by_order.seq)->has_account) {
+		l->past_account = box_entry(b, l->by_order.seq)->account.data;
+		l->has_account = load_account(b, l->past_account);
+	}
 	(void)box_step(b, &ev);
 }

@@ -49,7 +49,7 @@ struct down_row {
 	bool is_refused; /* a grant that the box could not take in */
 };
 
-struct foreign_row { /* another store's receipt that lies here; the core knows it as -(index + 1) */
+struct foreign_row { /* another life's receipt that lies here; the core knows it as -(index + 1) */
 	const Trib__V1__ReceiptName *name;
 	const Trib__V1__Entry *entry;
 	int64_t refunded;
@@ -64,6 +64,7 @@ struct surplus_row {
 struct account_row {
 	bool is_known;
 	uint64_t used_ms; /* when a till last used it */
+	bool has_stranded; /* as HQ last told */
 	int64_t points_passed; /* debt that it has taken over from other lives */
 	struct surplus_row surplus;
 	/* HQ's last facts that tell what became of the account's lots; or NULL */
@@ -79,6 +80,8 @@ struct key_row {
 struct box_tables {
 	uint64_t n_entries, n_down; /* row 0 of each holds only the chain's first head */
 	size_t n_foreign;
+	bool has_past;
+	uint64_t n_past[WORLD_MAX_BOXES]; /* entries, by earlier life */
 	struct position booked; /* end of what is booked, by HQ's newest ack on the disk */
 	uint64_t relayed_seq;
 	struct agent_record *orders; /* by order number; each number has one verb */

@@ -70,6 +70,8 @@ static void put_refunded(struct box *b, int64_t no, int64_t refunded)
 static void put_receipt(struct box *b, const struct agent_append *x)
 {
 	put_refunded(b, x->receipt.no, x->receipt_refunded);
+	if (past_life(x->receipt.undone_seq) != 0)
+		return;
 	if (x->receipt.undone_seq != 0)
 		DISK_SET(&b->disk, b->t->entries[x->receipt.undone_seq].is_undone, true);
 	else

@@ -138,7 +138,7 @@ void fault_draw(struct world *w)
 		fault_lose(w, b);
 	draw_places(w, w->stores[b->store]);
 	if (dice_chance(&w->dice, w->faults.doubts))
-		fault_misjudge(w, w->boxes[dice_between(&w->dice, 0, (int64_t)w->n_boxes - 1)]);
+		fault_misjudge(w, w->boxes[dice_between(&w->dice, 0, (int64_t)w->n_boxes - 1)], 0);
 	if (dice_chance(&w->dice, w->faults.doubts))
 		fault_damage(w, b, 0);
 	if (dice_chance(&w->dice, w->faults.idle))

@@ -51,8 +51,11 @@ void fault_lose(struct world *w, struct box *b);
 
 /* fault_books.c: for some seconds HQ takes the box's rules for wrong; a slice on the box's disk holds
  * more than its journal says. A person repairs what comes into quarantine from then on. */
-void fault_misjudge(struct world *w, struct box *b);
+void fault_misjudge(struct world *w, struct box *b, uint64_t least_ms);
 void fault_damage(struct world *w, struct box *b, size_t member);
+
+/* The same file: from now on the books may refuse entries of the member. */
+void fault_doubt(struct world *w, size_t member);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);

@@ -3,7 +3,7 @@
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"
 
-#define MISJUDGED_MS 5000 /* at most */
+#define MISJUDGED_MS 5000 /* at most, beyond what the caller wants */
 #define ROUND_MS 20000 /* at most, between two looks at the exceptions */
 
 static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
@@ -18,7 +18,7 @@ static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
 	}
 }
 
-static void doubt(struct world *w, size_t member)
+void fault_doubt(struct world *w, size_t member)
 {
 	if (!w->faults.has_doubts)
 		world_after(w, FAULT_AGAIN_MS, look_at_exceptions, NULL, 0);
@@ -26,12 +26,12 @@ static void doubt(struct world *w, size_t member)
 	world_trouble(w);
 }
 
-void fault_misjudge(struct world *w, struct box *b)
+void fault_misjudge(struct world *w, struct box *b, uint64_t least_ms)
 {
 	world_say(w, "HQ forgets which rules %s has", b->line.name);
-	b->misjudged_ms = w->now_ms + (uint64_t)dice_between(&w->dice, 1, MISJUDGED_MS);
+	b->misjudged_ms = w->now_ms + least_ms + (uint64_t)dice_between(&w->dice, 1, MISJUDGED_MS);
 	for (size_t i = 0; i < w->n_members; i++)
-		doubt(w, i);
+		fault_doubt(w, i);
 }
 
 void fault_damage(struct world *w, struct box *b, size_t member)
@@ -48,7 +48,7 @@ void fault_damage(struct world *w, struct box *b, size_t member)
 		oracle_on_damage(b, member, s->lot, s->issued_principal - s->principal);
 		s->principal = s->issued_principal;
 		b->t->accounts[member].surplus.is_there = b->has_surplus = true;
-		doubt(w, member);
+		fault_doubt(w, member);
 		return;
 	}
 }

@@ -85,6 +85,8 @@ void fault_lose(struct world *w, struct box *b)
 		n_open += !w->stores[i]->is_given_up;
 	if (dice_chance(&w->dice, 850))
 		net_cut(w, &b->line, dice_chance(&w->dice, 400) ? NET_FOR_EVER : lost_ms);
+	if (w->faults.doubts > 0 && dice_chance(&w->dice, 500))
+		fault_misjudge(w, b, lost_ms); /* until it is found */
 	if (n_open > 2 && dice_chance(&w->dice, 200))
 		fault_close(w, b);
 	else

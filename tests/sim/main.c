@@ -8,7 +8,7 @@
 static const char usage[] =
 	"usage: trib-sim --seeds A..B [--stores N] [--steps N] [--verbose] [--plant BUG] [--marks]\n"
 	"\n"
-	"Runs a whole chain for each seed: head office and 2 to 8 stores in one process, on virtual\n"
+	"Runs a whole chain for each seed: HQ, relays and 2 to 8 stores in one process, on virtual\n"
 	"time, with everything that may go wrong. A seed that fails prints itself, the step, and what\n"
 	"differed; the same seed does the same again. Status 1: one failed.\n"
 	"\n"

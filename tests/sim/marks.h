@@ -40,6 +40,9 @@
 	X(DEBT_PASSED, "points debt passed to another life")                                   \
 	X(SPENT_TWICE, "a late entry spent what had been released")                            \
 	X(RETURNED_TWICE, "a late entry returned what had been released")                      \
+	X(PAST_REPLAYED, "a new box repeated the answer of an old one")                        \
+	X(PAST_REFUNDED, "a new box refunded a receipt of an old one")                         \
+	X(DOUBLE_ORDER, "an order succeeded at a new box, and late at an old one")             \
 	X(GROUP_REFUSED, "the books refused a group")                                          \
 	X(QUARANTINED, "an entry was quarantined")                                             \
 	X(BLOCKED, "an entry was quarantined behind another one")                              \

@@ -17,7 +17,7 @@ void oracle_create(struct world *w)
 		memset(o->truths[i].slots, 0, sizeof(o->truths[i].slots));
 	}
 	memset(o->seen, 0, sizeof(o->seen));
-	o->successes = heap_alloc(&w->heap, w->how.n_steps * 2 + 64);
+	o->successes = heap_alloc(&w->heap, (w->how.n_steps * 2 + 64) * sizeof(*o->successes));
 	w->oracle = o;
 }
 
@@ -89,8 +89,9 @@ int64_t oracle_points(const struct world *w, size_t member)
 
 /* ---- journals ---- */
 
-/* What entries have refunded of the receipt that were not booked when their life was fenced. */
-static int64_t refunded_late(const struct world *w, const struct receipt_key *key)
+/* What entries have refunded of the receipt that were not booked when their life was fenced.
+ * With the sign -1: what such entries have taken back. */
+static int64_t refunded_late(const struct world *w, const struct receipt_key *key, int sign)
 {
 	struct receipt_change c;
 	int64_t sum = 0;
@@ -102,8 +103,8 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 		for (uint64_t seq = 1; box_is_replaced(b) && seq <= b->t->n_entries; seq++) {
 			if (seq <= of->fenced_seq && !of->t->entries[seq].was_quarantined)
 				continue;
-			if (receipt_change_of(b->t->entries[seq].entry, &c) && c.amount > 0 &&
-			    memcmp(&c.key, key, sizeof(*key)) == 0)
+			if (receipt_change_of(b->t->entries[seq].entry, &c) &&
+			    c.amount * sign > 0 && memcmp(&c.key, key, sizeof(*key)) == 0)
 				sum += c.amount;
 		}
 	}
@@ -123,8 +124,9 @@ static void see_receipt(struct world *w, const Trib__V1__Entry *e)
 	t = w->boxes[i]->t;
 	refunded = &w->oracle->seen[i]->refunded[c.key.seq];
 	*refunded += c.amount;
-	if (*refunded < 0 || *refunded - refunded_late(w, &c.key) >
-				     entry_amount(t->entries[c.key.seq].entry)) /* I4 */
+	if (*refunded < refunded_late(w, &c.key, -1) ||
+	    *refunded - refunded_late(w, &c.key, 1) >
+		    entry_amount(t->entries[c.key.seq].entry)) /* I4 */
 		world_fail(w, "of receipt %d.%u.%lld of %lld came back %lld", c.key.store,
 			   c.key.incarnation, (long long)c.key.seq,
 			   (long long)entry_amount(t->entries[c.key.seq].entry),
@@ -162,13 +164,43 @@ static bool is_overspent(const struct truth *t, size_t lot)
 	return most.principal < 0 || most.bonus < 0;
 }
 
+/* I5 */
+static void see_success(struct world *w, const struct box *b, const char *order_no)
+{
+	uint32_t *boxes = &w->oracle->successes[order_number(order_no)];
+
+	for (size_t i = 0; i < w->n_boxes; i++) {
+		const struct box *older = w->boxes[i]->stream < b->stream ? w->boxes[i] : b;
+
+		if ((*boxes >> i & 1) == 0)
+			continue;
+		if (w->boxes[i] == b || older->t->orders[order_number(order_no)].seq <=
+						w->hq->t->streams[older->stream].fenced_seq)
+			world_fail(w, "order %s succeeds twice", order_no);
+		world_mark(w, MARK_DOUBLE_ORDER);
+	}
+	*boxes |= 1u << b->stream;
+}
+
+/* If an old and a new box reverse the same entry, the books refuse the second one. */
+static void see_reversal(struct world *w, const Trib__V1__Entry *e)
+{
+	struct seen *of =
+		w->oracle->seen[hq_stream_of(w->hq, e->node, e->reversal->of_incarnation)];
+	uint32_t *by = &of->undone_by[e->reversal->of_seq];
+
+	if (*by != 0 && *by != e->incarnation)
+		fault_doubt(w, world_member(w, e->account.data));
+	*by = e->incarnation;
+}
+
 static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 {
 	struct seen *seen = w->oracle->seen[b->stream];
 	uint64_t question = question_of(e);
 
-	if (entry_order_verb(e) != 0 && w->oracle->successes[order_number(e->order_no)]++ > 0)
-		world_fail(w, "order %s succeeds twice", e->order_no); /* I5 */
+	if (entry_order_verb(e) != 0)
+		see_success(w, b, e->order_no);
 	if (question != 0 && seen->is_answered[question]) /* I6 */
 		world_fail(w, "%s.%u answers HQ's message %llu twice", b->id.store,
 			   b->id.incarnation, (unsigned long long)question);
@@ -181,6 +213,8 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
 		world_fail(w, "%s writes an entry after its last one", b->line.name); /* I14 */
 	see_receipt(w, e);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
+		see_reversal(w, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		return; /* the member still has it */
 	for (size_t i = 0; i < e->n_effects; i++) {

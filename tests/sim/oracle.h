@@ -11,7 +11,7 @@
  *       came in
  *   I4  the refunds of a receipt, wherever they are made, are never below 0 nor above the receipt,
  *       but for late ones
- *   I5  one success for each (store, verb, order)
+ *   I5  one success for each (store, verb, order) over all lives, but for late ones
  *   I6  a question of HQ gets one answer, and a receipt handed over is the one that was asked for
  *   I7  what a store holds for a waiting order stays there while the order waits
  *   I8  a store never believes that more is booked than HQ has booked

@@ -27,6 +27,7 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 struct seen { /* what the oracle has read of one box's journal */
 	uint64_t n_entries;
 	int64_t refunded[BOX_MAX_ENTRIES + 1]; /* of the receipt at that place */
+	uint32_t undone_by[BOX_MAX_ENTRIES + 1]; /* the life that has reversed that entry */
 	bool is_answered[BOX_MAX_DOWN + 1];
 };
 
@@ -34,7 +35,7 @@ struct oracle {
 	uint64_t changes; /* count_changes() at the last check */
 	const struct entry_row *last_booked; /* by then */
 	bool may_release[WORLD_MAX_BOXES];
-	uint8_t *successes; /* by order number */
+	uint32_t *successes; /* by order number, a bit for each life */
 	struct truth truths[WORLD_MAX_ACCOUNTS];
 	struct seen *seen[WORLD_MAX_BOXES];
 	/* of the account at hand, by lot */

@@ -228,6 +228,8 @@ static void mark_refund(struct world *w, const struct order *o)
 		world_mark(w, MARK_CREDIT_PAID_OUT);
 	if (of->box->store != o->box->store)
 		world_mark(w, MARK_REFUNDED_ELSEWHERE);
+	else if (of->box != o->box)
+		world_mark(w, MARK_PAST_REFUNDED);
 	of->refunded_at |= 1u << o->box->store;
 	if ((of->refunded_at & (of->refunded_at - 1)) != 0)
 		world_mark(w, MARK_REFUNDED_IN_PIECES);
@@ -236,7 +238,7 @@ static void mark_refund(struct world *w, const struct order *o)
 static void mark_answer(struct world *w, const struct order *o, const struct box_answer *a)
 {
 	if (a->is_replay)
-		world_mark(w, MARK_REPLAYED);
+		world_mark(w, past_life(a->seq) != 0 ? MARK_PAST_REPLAYED : MARK_REPLAYED);
 	else if (a->code == CODE_OK && o->verb == AGENT_VERB_SALE)
 		mark_sale(w, o, a);
 	else if (a->code == CODE_OK && o->verb == AGENT_VERB_REFUND)
@@ -283,7 +285,7 @@ void tills_check(const struct box *b)
 	for (size_t i = 0; t != NULL && i < t->n; i++) {
 		const struct order *o = t->orders[i];
 
-		if (o->box == b && o->is_done && o->seq > b->t->n_entries)
+		if (o->box == b && o->is_done && past_life(o->seq) == 0 && o->seq > b->t->n_entries)
 			fail(b->w, o, "succeeded, and is not in the journal any more", CODE_OK);
 	}
 }

@@ -28,6 +28,8 @@
 	X(WHOLE_RETURN, "whole-return", "a late return moves its whole sum")                       \
 	X(SILENT_RELEASED, "silent-released", "a silent box's value is released by nobody's word") \
 	X(HOME_CLOSED, "home-closed", "a closed store stays the home of its accounts")             \
+	X(PAST_UNAWAITED, "past-unawaited", "a new box sells before it has the old order numbers") \
+	X(ONE_PAST, "one-past", "a new box gets the orders of the last life only")                 \
 	X(BLOCK_FORGOTTEN, "block-forgotten", "a restarted HQ knows of nothing in quarantine")     \
 	X(WHOLE_WRITE_OFF, "whole-write-off", "a write-off takes also what the books can bear")    \
 	X(DOUBT_RELEASED, "doubt-released", "a release does not wait for the quarantine")          \

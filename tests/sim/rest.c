@@ -34,6 +34,8 @@ static const char *box_unrest(const struct box *b)
 		return "wants something still";
 	if (box_is_replaced(b))
 		return b->w->hq->t->streams[b->stream].life != LIFE_ENDED ? "has not ended" : NULL;
+	if (b->agent->is_past_awaited)
+		return "waits for its past";
 	for (uint64_t i = 1; i <= b->t->n_down; i++) {
 		if (b->t->down[i].is_question)
 			return "has not answered HQ";

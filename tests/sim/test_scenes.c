@@ -311,6 +311,26 @@ static void a_refund_that_overfills_a_lot_is_refused_until_there_is_room(void **
 	assert_int_equal(refund_at(STORE_B, sales[1])->answer.code, CODE_OK);
 }
 
+/* The cancel's entry names a higher number than its own, which is of the earlier life. */
+static void a_new_box_cancels_an_old_sale_of_which_nothing_is_left(void **state)
+{
+	struct order *sale, *cancel;
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
+	sale = scene_order(STORE_A, AGENT_VERB_SALE, 100);
+	assert_int_equal(refund_at(STORE_A, sale)->answer.code, CODE_OK);
+	(void)scene_replace(STORE_A);
+	cancel = order_create(&scene, scene.stores[STORE_A], AGENT_VERB_CANCEL, 0, 0);
+	cancel->of = sale;
+	cancel->cancel = AGENT_VERB_SALE;
+	scene_again(cancel);
+	assert_int_equal(cancel->answer.code, CODE_OK);
+	scene_settle();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -328,6 +348,7 @@ int main(void)
 		cmocka_unit_test(a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life),
 		cmocka_unit_test(a_box_that_has_a_whole_lot_is_granted_another_one),
 		cmocka_unit_test(a_refund_that_overfills_a_lot_is_refused_until_there_is_room),
+		cmocka_unit_test(a_new_box_cancels_an_old_sale_of_which_nothing_is_left),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

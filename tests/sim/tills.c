@@ -93,6 +93,12 @@ static struct order *refund(struct world *w)
 	return o;
 }
 
+/* Most tills of a replaced box go on with the new one. */
+static struct box *box_now(struct world *w, const struct order *o)
+{
+	return o->box->is_given_up && chance(w, 700) ? w->stores[o->box->store] : o->box;
+}
+
 static struct order *cancel(struct world *w)
 {
 	struct order *of = some_order(w);
@@ -100,10 +106,19 @@ static struct order *cancel(struct world *w)
 
 	if (of == NULL || !agent_verb_has_orders(of->verb))
 		return NULL;
-	o = order_create(w, of->box, AGENT_VERB_CANCEL, of->member, 0);
+	o = order_create(w, box_now(w, of), AGENT_VERB_CANCEL, of->member, 0);
 	o->of = of;
 	o->cancel = of->verb;
 	of->is_cancelled = true;
+	return o;
+}
+
+static struct order *at_new_box(struct world *w, const struct order *old)
+{
+	struct order *o = heap_copy(&w->heap, old, sizeof(*o));
+
+	o->box = w->stores[old->box->store];
+	o->is_under_way = o->is_done = o->is_key_told = false;
 	return o;
 }
 
@@ -114,6 +129,8 @@ static struct order *again(struct world *w)
 
 	if (o == NULL)
 		return NULL;
+	if (box_now(w, o) != o->box)
+		return at_new_box(w, o);
 	if (o->is_under_way) { /* from another lane */
 		o = heap_copy(&w->heap, o, sizeof(*o));
 		o->is_under_way = false;
@@ -126,7 +143,12 @@ static struct order *again(struct world *w)
 static struct order *choose(struct world *w)
 {
 	int64_t what = roll(w, 1, 100);
+	const struct order *old = some_order(w);
 
+	/* Tills repeat their orders as soon as there is a new box. */
+	if (old != NULL && old->box != w->stores[old->box->store] &&
+	    !w->stores[old->box->store]->t->has_past)
+		return at_new_box(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
 	if (what <= 24)
