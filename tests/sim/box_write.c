@@ -114,6 +114,7 @@ static void settle(struct box *b, const struct agent_append *x)
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_SLICES_RETURNED:
 		answer_question(b, e->slices_returned->recall_seq);
+		fault_on_return(b);
 		if (!e->slices_returned->has_recall_seq) /* more may be left than one entry holds */
 			put_surplus(b, x->account, x->at.seq);
 		break;

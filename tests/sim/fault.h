@@ -49,6 +49,9 @@ void fault_release(struct world *w, struct box *b);
 /* The box is given up in one of the ways that the seed chooses. */
 void fault_lose(struct world *w, struct box *b);
 
+/* The box has returned value. Its relay may keep that entry, while the box is lost and its store moves. */
+void fault_on_return(struct box *b);
+
 /* fault_books.c: for some seconds HQ takes the box's rules for wrong; a slice on the box's disk holds
  * more than its journal says. A person repairs what comes into quarantine from then on. */
 void fault_misjudge(struct world *w, struct box *b, uint64_t least_ms);

@@ -2,7 +2,9 @@
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/station.h"
 
+#define SPOOLED_MS 5000
 #define LOST_MS 90000 /* at most, until a lost box is found; and until its value is released */
 
 static void try_replace(struct world *w, void *subject, uint64_t n)
@@ -94,4 +96,25 @@ void fault_lose(struct world *w, struct box *b)
 	if (dice_chance(&w->dice, 500))
 		world_after(w, dice_chance(&w->dice, 500) ? 0 : LOST_MS - lost_ms, lose_patience, b,
 			    0);
+}
+
+static void lose_with_entry(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+	(void)n;
+
+	if (w->is_resting)
+		return;
+	fault_lose(w, b);
+	hq_command(w->hq, OP_MOVE, b->stream, (b->line.station->region + 1) % WORLD_REGIONS);
+}
+
+void fault_on_return(struct box *b)
+{
+	struct world *w = b->w;
+
+	if (w->is_resting || !dice_chance(&w->dice, w->faults.fences))
+		return;
+	net_cut(w, &b->line.station->line, SPOOLED_MS);
+	world_after(w, FAULT_AGAIN_MS, lose_with_entry, b, 0);
 }

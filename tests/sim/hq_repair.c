@@ -98,7 +98,7 @@ static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct ent
 
 		row->lacks[i] = *x->lacks[i];
 		row->lost += is_spent && lack > 0 ? lack : 0;
-		world_mark(h->w, lack > 0 ? MARK_WRITTEN_OFF : MARK_REFUND_WRITTEN_OFF);
+		world_mark(h->w, MARK_WRITTEN_OFF);
 	}
 }
 

@@ -48,7 +48,6 @@
 	X(BLOCKED, "an entry was quarantined behind another one")                              \
 	X(JUDGED_ANEW, "an entry was judged anew, and booked")                                 \
 	X(WRITTEN_OFF, "what an entry lacked was written off")                                 \
-	X(REFUND_WRITTEN_OFF, "a refund that its lot had no room for was written off")         \
 	X(REFUNDED_TWICE, "a late entry refunded a receipt that another box had got")          \
 	X(REFUSED_FENCED, "a box refused an order since its life had ended")                   \
 	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")               \

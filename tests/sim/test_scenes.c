@@ -331,6 +331,28 @@ static void a_new_box_cancels_an_old_sale_of_which_nothing_is_left(void **state)
 	scene_settle();
 }
 
+/* Seeds seldom come to the second write-off: the lot has no room for the refund. */
+static void a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund(void **state)
+{
+	const uint64_t repair_ms = 30000;
+	struct order *first, *second;
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
+	first = scene_order(STORE_A, AGENT_VERB_SALE, 600);
+	fault_damage(&scene, scene.stores[STORE_A], 0);
+	second = scene_order(STORE_A, AGENT_VERB_SALE, 1000);
+	world_go_on(&scene, repair_ms);
+	assert_int_equal(scene.hq->t->streams[STORE_A].t->entries[second->seq].lost, 600);
+	assert_int_equal(refund_at(STORE_B, first)->answer.code, CODE_OK);
+	assert_int_equal(refund_at(STORE_A, second)->answer.code, CODE_OK);
+	world_go_on(&scene, repair_ms);
+	assert_int_equal(scene.marks.count[MARK_WRITTEN_OFF], 2);
+	assert_int_equal(scene_books(HQ_POOL) + scene_books(HQ_LIFE(STORE_A)), 1000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -349,6 +371,7 @@ int main(void)
 		cmocka_unit_test(a_box_that_has_a_whole_lot_is_granted_another_one),
 		cmocka_unit_test(a_refund_that_overfills_a_lot_is_refused_until_there_is_room),
 		cmocka_unit_test(a_new_box_cancels_an_old_sale_of_which_nothing_is_left),
+		cmocka_unit_test(a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
