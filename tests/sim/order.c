@@ -183,6 +183,17 @@ static bool is_refused_wrongly(const struct order *o, enum code c)
 	       (c == CODE_INSUFFICIENT_HERE || c == CODE_UNKNOWN_ORDER);
 }
 
+static bool may_be_overfull(const struct world *w, const struct order *o)
+{
+	const struct hq_account *a = &w->hq->t->accounts[o->member];
+
+	for (size_t i = 0; i < a->n_lots; i++) {
+		if (a->rows[i].excess > 0)
+			return true;
+	}
+	return w->members[o->member].is_in_doubt;
+}
+
 static void check_answer(struct world *w, const struct order *o, const struct box_answer *a)
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
@@ -198,6 +209,8 @@ static void check_answer(struct world *w, const struct order *o, const struct bo
 		fail(w, o, "is answered before it is on the disk", a->code); /* J3 */
 	if (is_sure(w, o) && !a->is_replay && is_refused_wrongly(o, a->code))
 		fail(w, o, "is refused, and nothing is in its way", a->code); /* J5 */
+	if (a->facts.is_overfull && !may_be_overfull(w, o))
+		fail(w, o, "does not fit into its lot", a->code); /* J6 */
 }
 
 static void mark_sale(struct world *w, const struct order *o, const struct box_answer *a)

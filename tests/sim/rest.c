@@ -120,11 +120,12 @@ static void wait_for_rest(struct world *w)
 /* ---- and what can be done then ---- */
 
 /* True if the refund was refused for a good reason: its points are spent, and the rules refuse it
- * then; or there was an earlier refund, of which its till never heard. */
+ * then; or there was an earlier refund, of which its till never heard; or its lot is full (J6). */
 static bool is_kept_back(const struct order *o)
 {
 	return o->verb == AGENT_VERB_REFUND &&
-	       (o->answer.code == CODE_POINTS_SHORT || o->answer.code == CODE_REFUND_EXCEEDS_SALE);
+	       (o->answer.code == CODE_POINTS_SHORT || o->answer.code == CODE_REFUND_EXCEEDS_SALE ||
+		o->answer.facts.is_overfull);
 }
 
 /* Send an order that must succeed at the first try. */

@@ -6,7 +6,8 @@
  *   J3  a till is told of a success only when it is durable, and the success is never lost
  *   J4  no answer says that the shop itself made an error
  *   J5  every store can spend all that an account has, if nothing is in the way: all links are
- *       open, nothing broke since the order was sent, and no other order uses the account */
+ *       open, nothing broke since the order was sent, and no other order uses the account
+ *   J6  what comes back fits into its lot, unless a box has counted value that the books did not */
 #ifndef TRIB_SIM_TILLS_H
 #define TRIB_SIM_TILLS_H
 
@@ -63,7 +64,7 @@ bool order_send(struct order *o);
 /* The order as the core takes it. */
 void order_command(const struct order *o, struct agent_command *ret);
 
-/* The till gets this answer. Checks J1 to J5. */
+/* The till gets this answer. Checks J1 to J6. */
 void order_answered(struct world *w, struct order *o, const struct box_answer *a);
 
 /* The shop's box died: the till does not know what became of the order. */
