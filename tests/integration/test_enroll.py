@@ -62,7 +62,7 @@ class Enrolment(unittest.TestCase):
         self.assertIn("used_code", output)
         error = self.issue("0150", status=409)["error"]
         self.assertEqual(error["code"], "already_enrolled")
-        self.assertIn("cannot put a new box in its place", error["message"]["en"])
+        self.assertIn("use tribctl store replace", error["message"]["en"])
 
     def test_a_clone_of_an_enrolled_box_is_refused_until_it_has_keys_of_its_own(self):
         status, output = self.enroll("0157", self.issue("0157"))
