@@ -287,7 +287,7 @@ static int check_end(struct journal *j, enum journal_statement last, const char 
 	snprintf(
 		err, JOURNAL_ERROR_BYTES,
 		"%s is damaged: the hash of its last %s (seq %llu) does not follow from the one before; "
-		"this box cannot be used again, and this version cannot replace it",
+		"this box cannot be used again; ask head office to replace it",
 		JOURNAL_FILE, what, (unsigned long long)seq);
 	return ERR_CHAIN;
 }

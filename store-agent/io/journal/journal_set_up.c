@@ -179,7 +179,7 @@ int journal_gone(char *err)
 {
 	snprintf(err, JOURNAL_ERROR_BYTES,
 		 "the journal is gone: %s is missing or empty. Put the original file or disk back: "
-		 "the journal cannot be created again, and this version cannot replace the box",
+		 "the journal cannot be created again; ask head office to replace the box",
 		 JOURNAL_FILE);
 	return ERR_NOT_FOUND;
 }
