@@ -115,20 +115,25 @@ int exception_show(struct ctl *ctl, const struct args *args)
 int exception_propose(struct ctl *ctl, const struct args *args)
 {
 	const char *action = args->positions[1], *to = args_value(args, "to");
+	const char *last = args_value(args, "through");
 	json_t *answer = NULL;
-	int64_t id;
+	int64_t id, through = 0;
 	int r;
 
 	if (args_int(args, "ID", args->positions[0], 1, INT64_MAX, &id) != EXIT_OK)
+		return EXIT_USAGE;
+	if (last != NULL && args_int(args, "--through", last, id, INT64_MAX, &through) != EXIT_OK)
 		return EXIT_USAGE;
 	if ((strcmp(action, "write_off") == 0) != (to != NULL))
 		return say_usage("exception propose",
 				 T("write_off needs --to, and no other action takes it",
 				   "write_off 必须给出 --to，其他处理办法不能使用该选项"));
 	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/proposals",
-		       json_pack("{s:{s:s, s:I}, s:s, s:s*, s:s}", "subject", "kind", "exception",
-				 "id", (json_int_t)id, "action", action, "ledger_account", to,
-				 "reason", args_value(args, "reason")),
+		       json_pack("{s:{s:s, s:I}, s:s, s:s*, s:o*, s:s}", "subject", "kind",
+				 "exception", "id", (json_int_t)id, "action", action,
+				 "ledger_account", to, "through",
+				 through != 0 ? json_integer(through) : NULL, "reason",
+				 args_value(args, "reason")),
 		       &answer);
 	if (r == EXIT_OK)
 		(void)json_object_set_new(

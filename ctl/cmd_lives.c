@@ -1,4 +1,4 @@
-/* The commands that end the life of a store's box: store lives, replace, release and close. */
+/* The commands that end the life of a store's box: store lives, replace, revoke, release and close. */
 #include <stdio.h>
 
 #include "common/core/ids.h"
@@ -27,6 +27,12 @@ int store_lives(struct ctl *ctl, const struct args *args)
 	return r;
 }
 
+static bool is_stolen(const struct args *args)
+{
+	return args->command->run == store_revoke ||
+	       (args->command->run == store_replace && args_value(args, "stolen") != NULL);
+}
+
 /* Make the call, and say what becomes of the old box's value. Takes body. */
 static int end_life(const struct ctl *ctl, const struct args *args, json_t *body)
 {
@@ -43,6 +49,10 @@ static int end_life(const struct ctl *ctl, const struct args *args, json_t *body
 		say(T("%lld.%02lld is being released. If the old box still sells, at most that much is spent twice.",
 		      "正在释放 %lld.%02lld 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
 		    fen / 100, fen % 100);
+	else if (is_stolen(args))
+		say(T("nobody can spend %lld.%02lld until you run: tribctl store release %s",
+		      "有 %lld.%02lld 元暂时无法使用，释放请执行 tribctl store release %s"),
+		    fen / 100, fen % 100, args->positions[0]);
 	else
 		say(T("nobody can spend %lld.%02lld until the old box reports back. If it never will, run: tribctl "
 		      "store release %s. At most that much can then be spent twice.",
@@ -61,7 +71,11 @@ static json_t *flags(const struct args *args)
 
 int store_replace(struct ctl *ctl, const struct args *args)
 {
-	return end_life(ctl, args, flags(args));
+	json_t *body = flags(args);
+
+	if (is_stolen(args))
+		json_object_set_new(body, "stolen", json_true());
+	return end_life(ctl, args, body);
 }
 
 int store_close(struct ctl *ctl, const struct args *args)
@@ -73,13 +87,27 @@ int store_close(struct ctl *ctl, const struct args *args)
 	return end_life(ctl, args, body);
 }
 
-int store_release(struct ctl *ctl, const struct args *args)
+/* As end_life(), for the life that --life names. */
+static int end_named_life(const struct ctl *ctl, const struct args *args, json_t *body)
 {
 	const char *text = args_value(args, "life");
 	int64_t life = 0;
 
-	if (text != NULL && args_int(args, "--life", text, 1, INCARNATION_MAX, &life) != EXIT_OK)
+	if (text != NULL && args_int(args, "--life", text, 1, INCARNATION_MAX, &life) != EXIT_OK) {
+		json_decref(body);
 		return EXIT_USAGE;
-	return end_life(ctl, args,
-			json_pack("{s:o*}", "incarnation", life != 0 ? json_integer(life) : NULL));
+	}
+	if (life != 0)
+		json_object_set_new(body, "incarnation", json_integer(life));
+	return end_life(ctl, args, body);
+}
+
+int store_revoke(struct ctl *ctl, const struct args *args)
+{
+	return end_named_life(ctl, args, flags(args));
+}
+
+int store_release(struct ctl *ctl, const struct args *args)
+{
+	return end_named_life(ctl, args, json_object());
 }

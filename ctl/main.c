@@ -59,7 +59,11 @@ static const struct command commands[] = {
 	{ .noun = "store",
 	  .verb = "replace",
 	  .positions = { { "CODE", true } },
-	  .options = { RELEASE_NOW, EVEN_IF_HEARD, REASON },
+	  .options = { { "stolen", NULL, false, "shut the old box out, as store revoke does",
+			 "同时吊销旧主机，效果同 store revoke" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
 	  .en = "Stop a store's box, and make a code for a new one",
 	  .zh = "停用门店主机，并为新主机生成入网码",
 	  .more_en =
@@ -68,6 +72,20 @@ static const struct command commands[] = {
 	  .more_zh =
 		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。",
 	  .run = store_replace },
+	{ .noun = "store",
+	  .verb = "revoke",
+	  .positions = { { "CODE", true } },
+	  .options = { { "life", "N", false, "an earlier box, as store lives numbers it",
+			 "吊销更早的某一代主机（代次见 store lives）" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
+	  .en = "Shut out a store's box for ever, because it is stolen or lies",
+	  .zh = "永久吊销被盗或造假的门店主机",
+	  .more_en =
+		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
+	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
+	  .run = store_revoke },
 	{ .noun = "store",
 	  .verb = "lives",
 	  .positions = { { "CODE", true } },
@@ -336,6 +354,8 @@ static const struct command commands[] = {
 	  .positions = { { "ID", true }, { "ACTION", true } },
 	  .options = { { "to", "LEDGER", false, "the ledger account that bears a write-off",
 			 "承担核销金额的科目" },
+		       { "through", "ID", false, "all of this box's entries up to that exception",
+			 "一并处理这台主机的流水，直到该异常编号为止" },
 		       REASON },
 	  .en = "Propose how an exception ends, with your own token",
 	  .zh = "提议异常的处理办法（须用个人令牌）",
@@ -345,6 +365,7 @@ static const struct command commands[] = {
 		  "  judge_anew  book the account's entries in order, up to the first that still fails\n"
 		  "  write_off   book this entry as the shop made it, then judge the others anew. What it\n"
 		  "              lacks goes --to chain_loss, receivable, promotion_cost or rounding\n"
+		  "  discard     leave out an entry of a revoked box\n"
 		  "  close       for an exception that holds no entry",
 	  .more_zh =
 		  "ACTION 可以是：\n"
@@ -352,6 +373,7 @@ static const struct command commands[] = {
 		  "  judge_anew  重新审核：该账户的流水按顺序入账，遇到仍不通过的即停止\n"
 		  "  write_off   核销：本条按门店所记入账，其余重新审核。差额计入 --to 指定的科目：\n"
 		  "              chain_loss、receivable、promotion_cost 或 rounding\n"
+		  "  discard     作废已吊销主机的流水\n"
 		  "  close       关闭：用于没有待入账流水的异常",
 	  .run = exception_propose },
 	{ .noun = "exception",

@@ -83,7 +83,8 @@ static const struct {
 	{ "progress", "closed", "已处理" },   { "decision", "waiting", "待审批" },
 	{ "decision", "approved", "已批准" }, { "decision", "rejected", "已驳回" },
 	{ "decision", "lapsed", "已失效" },   { "action", "judge_anew", "重新审核" },
-	{ "action", "write_off", "核销" },    { "action", "close", "关闭" },
+	{ "action", "write_off", "核销" },    { "action", "discard", "作废" },
+	{ "action", "close", "关闭" },
 };
 
 static const char *word_of(const char *code)

@@ -46,6 +46,8 @@ static const struct config_key keys[] = {
 	  "the address that tribctl region enroll shows; default: the address of enroll_listen" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,
 	  "the chain's name, shown to people" },
+	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,
+	  "after so many days tribctl doctor reminds of what a silent old box still holds" },
 };
 #define N_KEYS (sizeof(keys) / sizeof(keys[0]))
 

@@ -85,6 +85,43 @@ INSERT INTO trib.points_debt SELECT e.of, e.store, greatest(sum((z.n >> 1) # -(z
 
 -- ---- fence and release ----
 
+-- What the box of a fenced life believes that it has, though it was released. Points debt has the lot 0. Late
+-- entries use it up; lost_* is the part of that which the chain has lost.
+CREATE TABLE trib.released (
+	account uuid NOT NULL,
+	lot bigint NOT NULL,
+	node integer NOT NULL,
+	principal bigint NOT NULL,
+	bonus bigint NOT NULL,
+	lost_principal bigint NOT NULL,
+	lost_bonus bigint NOT NULL,
+	PRIMARY KEY (account, lot, node)
+);
+
+-- is_lost is 1 or 0.
+CREATE FUNCTION trib.note_lacked(of uuid, of_lot bigint, holder integer, p bigint, b bigint, is_lost bigint)
+RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.released AS r VALUES (of, of_lot, holder, -p, -b, p * is_lost, b * is_lost)
+	ON CONFLICT (account, lot, node) DO UPDATE SET principal = r.principal - p, bonus = r.bonus - b,
+		lost_principal = r.lost_principal + p * is_lost, lost_bonus = r.lost_bonus + b * is_lost
+$$;
+
+-- Who collects the points debt of a store's old lives: its next life, which may not be enrolled yet, or that
+-- of its heir.
+CREATE FUNCTION trib.collector(node integer) RETURNS integer LANGUAGE sql STABLE
+	RETURN (SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::integer)
+		FROM trib.store s JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
+		WHERE s.store = node ORDER BY n.incarnation DESC LIMIT 1);
+
+CREATE FUNCTION trib.pass_debt(holder integer, heir integer, of uuid, points bigint) RETURNS void
+LANGUAGE sql AS $$
+	UPDATE trib.points_debt SET owed = owed - points WHERE account = of AND node = holder;
+	INSERT INTO trib.points_debt AS d VALUES (of, heir, points, points)
+		ON CONFLICT (account, node) DO UPDATE SET owed = d.owed + points, passed = d.passed + points;
+	INSERT INTO trib.facts_due AS f VALUES (trib.store_of(heir), of)
+		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+$$;
+
 -- End an active life at its booked position. What was under way to it is stranded with the rest, since nobody
 -- knows whether it has arrived.
 CREATE FUNCTION trib.fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE plpgsql AS $$
@@ -98,15 +135,29 @@ BEGIN
 		PERFORM trib.add_slice(trib.holder_of(node, life), 0, t.account, t.lot, t.unit, t.principal, t.bonus);
 	END LOOP;
 	UPDATE trib.store SET state = 'fenced' WHERE store = node;
+	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
 	UPDATE trib.chain SET roster_version = roster_version + 1;
 END
 $$;
 
+-- Shut out a life that was fenced. A code that waits for the next box may have been stolen too.
+CREATE FUNCTION trib.revoke(node integer, life integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.incarnation SET state = 'revoked' WHERE store = node AND incarnation = life AND state = 'ending';
+	PERFORM trib.expect('TB001', FOUND::integer, 1);
+	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
+	UPDATE trib.chain SET roster_version = roster_version + 1;
+END $$;
+
 CREATE FUNCTION trib.close_store(node integer, home integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	unborn integer := trib.collector(node);
 BEGIN
 	UPDATE trib.store SET state = 'closed', heir = home WHERE store = node AND state = 'fenced';
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 	UPDATE trib.store SET heir = home WHERE heir = node;
+	PERFORM trib.pass_debt(unborn, trib.collector(home), d.account, d.owed) FROM trib.points_debt d
+		WHERE d.node = unborn AND d.owed > 0;
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
 	WITH a AS (UPDATE trib.account SET home_store = home WHERE home_store = node RETURNING account)
 	INSERT INTO trib.facts_due SELECT home, account FROM a ON CONFLICT DO NOTHING;
@@ -120,11 +171,10 @@ CREATE FUNCTION trib.release(holder integer, heir integer, of uuid, of_lot bigin
 DECLARE
 	told integer := (SELECT home_store FROM trib.account WHERE account = of);
 BEGIN
+	PERFORM trib.note_lacked(of, of_lot, holder, -p, -b, 0);
 	IF of_lot = 0 THEN
-		UPDATE trib.points_debt SET owed = owed - p WHERE account = of AND node = holder;
-		INSERT INTO trib.points_debt AS d VALUES (of, heir, p, p)
-			ON CONFLICT (account, node) DO UPDATE SET owed = d.owed + p, passed = d.passed + p;
-		told := trib.store_of(heir);
+		PERFORM trib.expect('TB001', heir, trib.collector(trib.store_of(holder)));
+		PERFORM trib.pass_debt(holder, heir, of, p);
 	ELSE
 		WITH u AS (UPDATE trib.holding SET principal = principal - p, bonus = bonus - b
 			WHERE node = holder AND account = of AND lot = of_lot AND unit = of_unit RETURNING
@@ -188,42 +238,110 @@ $$;
 
 -- ---- late entries ----
 
+-- A receipt as the box of a fenced life counts it, after headquarters has given it to another one.
+CREATE TABLE trib.receipt_left (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	holder integer NOT NULL,
+	refunded bigint NOT NULL,
+	points bigint NOT NULL,
+	is_handed_over boolean NOT NULL DEFAULT false,
+	PRIMARY KEY (store, incarnation, seq, holder)
+);
+
+CREATE FUNCTION trib.note_refund(node bigint, life bigint, entry bigint, refunder bigint, fen bigint,
+	points_back bigint, hands_over boolean) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.receipt_left AS l VALUES (node, life, entry, refunder, fen, points_back, hands_over)
+	ON CONFLICT (store, incarnation, seq, holder) DO UPDATE
+		SET refunded = l.refunded + fen, points = l.points + points_back, is_handed_over = hands_over
+$$;
+
+CREATE VIEW trib.booked_seal AS SELECT d.* FROM trib.day_seal d WHERE NOT EXISTS (SELECT FROM trib.quarantine q
+	WHERE (q.store, q.incarnation, q.seq) = (d.store, d.incarnation, d.seq));
+
+-- If two boxes have sealed a day, the newer one counts: it has summed the day over both lives.
+CREATE OR REPLACE VIEW book.day_seal WITH (security_barrier) AS
+	SELECT s.code AS store, d.business_day, d.at, d.operator,
+		(SELECT coalesce(sum(CASE WHEN kind IN (4, 20) THEN -amount ELSE amount END), 0)::bigint
+			FROM trib.day_total t WHERE t.store = d.store AND t.business_day = d.business_day
+				AND tender = 1 AND kind IN (3, 4, 7, 20, 21)) AS stored_value,
+		d.pos_stored_value, d.pos_count, d.is_mismatch AS differs
+	FROM trib.booked_seal d JOIN trib.store s USING (store)
+	WHERE trib.sees_store(d.store) AND NOT EXISTS (SELECT FROM trib.booked_seal n
+		WHERE n.store = d.store AND n.incarnation > d.incarnation AND n.business_day = d.business_day);
+SELECT trib.guard_view('day_seal');
+
 -- The first day from `day` on that no other life of the store has sealed.
 CREATE FUNCTION trib.open_day(node integer, life integer, day date) RETURNS date LANGUAGE sql STABLE AS $$
-	WITH sealed AS (SELECT business_day AS d FROM trib.day_seal
+	WITH sealed AS (SELECT business_day AS d FROM trib.booked_seal
 		WHERE store = node AND incarnation <> life AND business_day >= day)
 	SELECT min(d) FROM (SELECT day AS d UNION SELECT d + 1 FROM sealed EXCEPT SELECT d FROM sealed) x
 	$$;
 
--- Orders of late entries. The next box did not know them, so it may have taken the same order again.
+-- Orders of late entries. The next box did not know them, so it may have taken the same order again. With a verb
+-- below 0, a box has cancelled an order that it did not know, and that may yet come late.
 CREATE TABLE trib.late_order (
 	store integer NOT NULL,
 	order_no text NOT NULL,
-	kind smallint NOT NULL,
+	verb smallint NOT NULL,
 	incarnation integer NOT NULL,
 	seq bigint NOT NULL,
-	PRIMARY KEY (store, order_no, kind, incarnation, seq)
+	PRIMARY KEY (store, order_no, verb, incarnation, seq)
 );
 
 CREATE FUNCTION trib.txn_name(node integer, life integer, seq bigint) RETURNS text LANGUAGE sql STABLE
 	RETURN trib.party_name(node) || '-' || life || '-' || seq;
 
--- A late entry is being booked, against what `holder` holds. `loss` is null if the chain loses nothing by it.
-CREATE FUNCTION trib.note_late(node integer, life integer, entry bigint, holder integer, is_order boolean,
-	loss jsonb) RETURNS void LANGUAGE plpgsql AS $$
+-- Entries of later lives take or cancel these orders.
+CREATE FUNCTION trib.note_orders(integer[], integer[], bigint[], smallint[], text[]) RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	WITH d AS (SELECT * FROM unnest($1, $2, $3, $4, $5) AS d(store, life, seq, verb, order_no)),
+	c AS (INSERT INTO trib.late_order SELECT store, order_no, verb, life, seq FROM d WHERE verb < 0)
+	INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT CASE WHEN d.verb < 0 THEN 'cancelled_order' ELSE 'double_order' END, store,
+			(SELECT account FROM trib.entry_at(store, o.incarnation, o.seq)),
+			jsonb_build_object('txn', trib.txn_name(store, o.incarnation, o.seq), 'order_no', order_no,
+				'other', trib.txn_name(store, d.life, d.seq))
+		FROM d JOIN trib.late_order o USING (store, order_no) WHERE o.verb = abs(d.verb);
+END $$;
+
+-- A late entry is being booked, against what `holder` holds. The chain loses `value` and `points` by it, or gets
+-- them back; it has `refunded` a receipt that is elsewhere, and `collected` points debt that has passed on.
+CREATE FUNCTION trib.note_late(node integer, life integer, entry bigint, holder integer, ordered smallint,
+	value bigint, points bigint, refunded bigint, collected bigint) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	e trib.entry := (SELECT x FROM trib.entry_at(node, life, entry) x);
 	txn jsonb := jsonb_build_object('txn', trib.txn_name(node, life, entry), 'order_no', e.order_no);
+	loss jsonb := jsonb_strip_nulls(jsonb_build_object('value', nullif(greatest(value, 0), 0),
+		'points', nullif(greatest(points, 0), 0), 'refunded', nullif(refunded, 0)));
 BEGIN
 	UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1,
 		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END
 		WHERE store = node AND incarnation = (holder >> 20) + 1;
-	IF loss IS NOT NULL THEN
+	IF loss <> '{}' THEN
 		INSERT INTO trib.exception (kind, store, account, evidence) VALUES (CASE WHEN loss ? 'refunded'
 			THEN 'refunded_twice' ELSE 'spent_twice' END, node, e.account, txn || loss);
 	END IF;
-	IF is_order THEN
-		INSERT INTO trib.late_order VALUES (node, e.order_no, e.kind, life, entry);
+	IF value < 0 THEN
+		UPDATE trib.exception SET evidence = evidence
+			|| jsonb_build_object('came_back', coalesce((evidence->>'came_back')::bigint, 0) - value)
+		WHERE id = (SELECT max(id) FROM trib.exception
+			WHERE kind = 'spent_twice' AND store = node AND account = e.account);
+	END IF;
+	IF collected > 0 THEN
+		INSERT INTO trib.exception (kind, store, account, evidence)
+			VALUES ('collected_twice', node, e.account, txn || jsonb_build_object('points', collected));
+	END IF;
+	IF ordered <> 0 THEN
+		INSERT INTO trib.late_order VALUES (node, e.order_no, ordered, life, entry) ON CONFLICT DO NOTHING;
+	END IF;
+	IF ordered > 0 THEN
+		INSERT INTO trib.exception (kind, store, account, evidence)
+			SELECT 'cancelled_order', node, e.account,
+				txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
+			FROM trib.late_order o WHERE (o.store, o.order_no, o.verb) = (node, e.order_no, -ordered) LIMIT 1;
 		INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'double_order', node, e.account,
 			txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
 			FROM trib.account_entry o WHERE o.of = e.account AND o.store = node AND o.incarnation <> life
@@ -247,6 +365,15 @@ CREATE OR REPLACE FUNCTION trib.kind_name(kind smallint) RETURNS text LANGUAGE s
 	$$;
 
 -- ---- repairs ----
+
+-- The exception behind which a proposal's next entry waits: see repair_run(). `through` may be 0.
+CREATE FUNCTION trib.next_to_repair(subject bigint, through bigint) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT CASE WHEN through = 0 AND i.state <> 'revoked' THEN subject ELSE (SELECT min(x.id) FROM trib.exception x
+		WHERE x.id BETWEEN subject AND greatest(subject, through) AND x.kind = e.kind AND x.store = e.store
+			AND x.evidence->'incarnation' = e.evidence->'incarnation' AND x.closed_by IS NULL) END
+	FROM trib.exception e JOIN trib.incarnation i
+		ON i.store = e.store AND i.incarnation = (e.evidence->>'incarnation')::integer WHERE e.id = subject
+$$;
 
 -- What a write-off follows from: the points owed, then the numbers of each struct write_off_lot.
 CREATE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS text

@@ -56,7 +56,11 @@ const struct entry_kind kind_released = {
 static int transfer(struct folding *f, enum ledger_unit unit, enum ledger_account debit,
 		    int32_t debtor, enum ledger_account credit, int32_t creditor, int64_t amount)
 {
-	int r = fold_debit(f, debit, unit, debtor, 0, amount);
+	int r;
+
+	if (amount < 0)
+		return transfer(f, unit, credit, creditor, debit, debtor, -amount);
+	r = fold_debit(f, debit, unit, debtor, 0, amount);
 
 	return r < 0 ? r : fold_credit(f, credit, unit, creditor, 0, amount);
 }
@@ -76,6 +80,8 @@ static int fold_missing(struct folding *f, const Trib__V1__SliceEffect *x)
 				x->principal);
 	r = transfer(f, LEDGER_UNIT_MONEY, is_lost ? LEDGER_CHAIN_LOSS : LEDGER_BREAKAGE, party,
 		     LEDGER_PRINCIPAL, issuer, x->principal);
+	if (r == 0 && !is_lost && x->principal > 0) /* the late entry's total has it as expired */
+		r = fold_total(f, TOTAL_REVIVED, TENDER_NONE, LEDGER_UNIT_MONEY, x->principal);
 	return r < 0 ? r :
 		       transfer(f, LEDGER_UNIT_BONUS, given, party, LEDGER_BONUS, issuer, x->bonus);
 }
@@ -86,17 +92,16 @@ static int fold_booked_late(struct folding *f)
 	int64_t twice = b->refunded_twice;
 	int r = 0;
 
-	if (f->value_out != 0 || f->points_out != 0 || f->e->points_owed < 0 ||
-	    !money_is_amount(twice, -AMOUNT_MAX))
+	if ((f->value_out + f->points_out != 0 && b->missing != TRIB__V1__MISSING__MISSING_LOST) ||
+	    f->e->points_owed < 0 || !money_is_amount(twice, -AMOUNT_MAX))
 		return fold_refuse(f, "what a late entry lacked is out of bounds");
 	for (size_t i = 0; i < f->e->n_effects && r == 0; i++) {
 		if (b->missing != TRIB__V1__MISSING__MISSING_RETURNED)
 			r = fold_missing(f, f->e->effects[i]);
 	}
-	f->is_undo = twice < 0;
 	return r < 0 ? r :
 		       transfer(f, LEDGER_UNIT_MONEY, LEDGER_CHAIN_LOSS, b->node, LEDGER_REVENUE,
-				b->node, twice < 0 ? -twice : twice);
+				b->node, twice);
 }
 
 static const char *booked_late_fault(const Trib__V1__Entry *e)

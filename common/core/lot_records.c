@@ -162,6 +162,10 @@ int lot_records_add(struct lot_record *list, size_t cap, size_t *n, const Trib__
 
 	if (e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED) {
 		add_expired(&x, e);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE) {
+		x.day = 0; /* it takes back what a late expiry lacked */
+		if (e->booked_late->missing == TRIB__V1__MISSING__MISSING_EXPIRED)
+			add_expired(&x, e);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REVIVED) {
 		add_revived(&x, e);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND) {

@@ -309,9 +309,7 @@ static void add_refund(struct ingest_group *out, const Trib__V1__Entry *e)
 		sum->returned = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
 					refund->returned :
 					refund->returned_before;
-		sum->points += e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
-				       refund->points_returned :
-				       -refund->points_returned;
+		sum->points += late_points_back(e);
 		note_way(sum->points, &sum->min_points, &sum->max_points);
 	}
 	sum->refunded += c.amount;
@@ -402,6 +400,9 @@ static bool is_blocked(const struct ingest *g, const struct journal_row *row)
 static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 			      const struct journal_row *row, const char **ret_detail)
 {
+	*ret_detail = "its box was shut out before it arrived";
+	if (of->life == LIFE_REVOKED)
+		return "revoked";
 	*ret_detail = "an earlier entry is in quarantine";
 	if (is_blocked(g, row))
 		return "account_blocked";
@@ -418,12 +419,6 @@ const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const 
 	*ret_detail = entry_fault(g, of, e);
 	return *ret_detail != NULL || fold_entry(e, &g->fold, ret_detail) < 0 ? "inconsistent" :
 										NULL;
-}
-
-static bool is_late(const struct ingest_stream *of, const Trib__V1__Entry *e)
-{
-	(void)e;
-	return of->life != LIFE_ACTIVE;
 }
 
 /* Add what the entry moves and posts. For a late one, its verdict says how much, and on which day. */
@@ -464,13 +459,13 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		return false;
 	if (reason == NULL && !ingest_price(g, cursor, e, &reason, &why))
 		return false;
-	if (reason == NULL && is_late(of, e) && !ingest_has_late_facts(g, cursor, e)) {
+	if (reason == NULL && ingest_is_late(of, e) && !ingest_has_late_facts(g, cursor, e)) {
 		cursor->rules = before;
 		return false;
 	}
 	ingest_cover(g, cursor, e->down_seq); /* G8: even if the entry itself is quarantined */
 	if (reason == NULL) {
-		why = group_fault(out, e);
+		why = ingest_is_late(of, e) ? late_fault(e, g->late.facts) : group_fault(out, e);
 		reason = why != NULL ? "inconsistent" : NULL;
 	}
 	if (reason != NULL) {
@@ -478,7 +473,7 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		quarantine(g, row, reason, why);
 		return true;
 	}
-	if (is_late(of, e))
+	if (ingest_is_late(of, e))
 		ingest_judge_late(g, cursor, e);
 	ingest_add_sums(g, row);
 	return true;

@@ -35,6 +35,12 @@ void ingest_set_late(struct ingest *g, const struct late_facts *facts)
 	g->late.facts = facts;
 }
 
+bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e)
+{
+	(void)e;
+	return of->life != LIFE_ACTIVE;
+}
+
 const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e)
 {
 	if (of->life == LIFE_ENDED && e->seq > of->booked.seq)

@@ -111,6 +111,8 @@ void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms);
 
 /* ---- ingest_late.c ---- */
 
+bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e);
+
 /* Why a life in this state cannot have the entry, or NULL. */
 const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e);
 

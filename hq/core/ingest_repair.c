@@ -21,6 +21,14 @@ static Trib__V1__Entry *read_entry(struct ingest *g, struct ingest_repair *x)
 	return x->reason == NULL ? e : NULL;
 }
 
+static void set_verdict(struct ingest_group *out, const Trib__V1__Entry *e,
+			Trib__V1__Entry *verdict)
+{
+	assert(verdict != NULL); /* the arena is made for a whole group */
+	out->late = e;
+	out->verdict = verdict;
+}
+
 static void judge_anew(struct ingest *g, struct ingest_repair *x)
 {
 	const struct ingest_stream *of = &g->streams[x->stream];
@@ -40,6 +48,14 @@ static void judge_anew(struct ingest *g, struct ingest_repair *x)
 	c->replaced.seq = 0;
 	if (x->reason != NULL)
 		return;
+	if (x->late != NULL) {
+		x->detail = late_fault(x->row.entry, x->late);
+		if (x->detail != NULL) {
+			x->reason = "inconsistent";
+			return;
+		}
+		set_verdict(out, x->row.entry, late_judge(x->row.entry, x->late, &g->now->arena));
+	}
 	ingest_add_sums(g, &x->row);
 	x->group = out;
 }
@@ -53,6 +69,8 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 
 	assert(r == 0); /* the arena is made for a whole group */
 	write_off_apply(x->write_off, e);
+	if (x->late != NULL)
+		set_verdict(out, e, late_pass(e, x->late->open_day, &g->now->arena));
 	ingest_add_sums(g, &x->row);
 	x->row.amount = amount;
 	if (x->write_off->has_refunded)
@@ -78,8 +96,11 @@ void ingest_repair(struct ingest *g, struct ingest_repair *x)
 	x->group = NULL;
 	x->lacking_rules = 0;
 	x->row.amount = 0;
-	x->row.entry = e = read_entry(g, x);
-	if (e != NULL && x->write_off != NULL) {
+	x->row.entry = e = x->is_discarded ? NULL : read_entry(g, x);
+	x->lacks_late = e != NULL && x->late == NULL && ingest_is_late(&g->streams[x->stream], e);
+	if (x->lacks_late) {
+		/* The caller asks again. */
+	} else if (e != NULL && x->write_off != NULL) {
 		write_off(g, x, e);
 	} else if (e != NULL) {
 		judge_anew(g, x);

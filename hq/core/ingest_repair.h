@@ -12,15 +12,19 @@ struct ingest_repair {
 	bool had_wrong_rules; /* that is why it was quarantined */
 	Trib__V1__WriteOff *write_off; /* the verdict fills it in; NULL: judge it anew */
 	struct write_off_books books; /* for a write-off */
+	bool is_discarded; /* the write-off leaves it out; only for a revoked life */
+	const struct late_facts *late; /* borrowed; NULL: not read yet */
 
-	/* The verdict is one of these three. It lasts until the next group is built. */
+	/* The verdict is one of these four. It lasts until the next group is built. */
 	const struct ingest_group *group; /* write it; the database may still refuse it */
 	uint64_t lacking_rules; /* load this version, and ask again */
+	bool lacks_late; /* read the facts of row.entry, and ask again */
 	const char *reason, *detail; /* it stays in quarantine */
 };
 
 /* Judge the entry, which must be the first of its life and account in quarantine. No group may be out.
- * The new one does not count as out: after its commit, only call ingest_unblock(). */
+ * The new one does not count as out: after its commit, only call ingest_unblock(). If the entry is
+ * late, the caller adds the group's verdict to HQ's journal, with what it posts. */
 void ingest_repair(struct ingest *g, struct ingest_repair *x);
 
 #endif

@@ -9,12 +9,19 @@ static int64_t lacking(int64_t held, int64_t change)
 }
 
 /* Whether the receipt is no longer as the entry's box knew it (LE3). */
-static bool is_receipt_gone(const Trib__V1__Entry *e, const struct receipt_change *c,
-			    const struct late_facts *f)
+static bool is_receipt_gone(const Trib__V1__Entry *e, const struct late_facts *f,
+			    struct receipt_change *ret)
 {
-	int64_t refunded = f->receipt.refunded + c->amount;
+	int64_t refunded;
 
-	if (f->receipt.holder != entry_holder(e) || refunded < 0 || refunded > f->receipt.amount)
+	if (!receipt_change_of(e, ret) || !f->receipt.is_found)
+		return false;
+	if (f->receipt.holder != entry_holder(e))
+		return true;
+	if (!f->is_of_other_branch)
+		return false;
+	refunded = f->receipt.refunded + ret->amount;
+	if (refunded < 0 || refunded > f->receipt.amount)
 		return true;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER)
 		return e->receipt_handed_over->refunded != refunded;
@@ -22,57 +29,141 @@ static bool is_receipt_gone(const Trib__V1__Entry *e, const struct receipt_chang
 	       refunded + e->refund->rest != f->receipt.amount;
 }
 
-static void set_body(const Trib__V1__Entry *e, const struct late_facts *f, Trib__V1__BookedLate *b)
+/* ---- bounds ---- */
+
+int64_t late_points_back(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Refund *b = entry_refund(e);
+
+	if (b == NULL)
+		return 0;
+	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND ? b->points_returned :
+							      -b->points_returned;
+}
+
+/* Another branch begins to count at 0, so it may undo what it has not counted. */
+static bool fits(const struct late_facts *f, int64_t sum, int64_t most)
+{
+	return sum <= most && sum >= (f->is_of_other_branch ? -most : 0);
+}
+
+static const char *receipt_fault(const Trib__V1__Entry *e, const struct late_facts *f)
 {
 	struct receipt_change c;
 
+	if (!is_receipt_gone(e, f, &c))
+		return NULL; /* the database checks it, as for any entry */
+	if (!f->receipt.has_left && !f->is_of_other_branch)
+		return "its box does not have this receipt";
+	if (!fits(f, f->receipt.own_refunded + c.amount, f->receipt.amount) ||
+	    !fits(f, f->receipt.own_points + late_points_back(e), f->receipt.points_used))
+		return "the refunds of its box do not fit the receipt";
+	return NULL;
+}
+
+static bool exceeds(int64_t lack, int64_t most)
+{
+	return lack > 0 && lack > most;
+}
+
+const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *f)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = e->effects[i];
+		const struct late_lot *l = &f->lots[i];
+		struct late_slice most = l->released;
+
+		if (f->is_of_other_branch) { /* points have no issue that could bound them */
+			most.principal += s->unit == TRIB__V1__UNIT__UNIT_POINTS ?
+						  HELD_MAX :
+						  l->issued.principal;
+			most.bonus += l->issued.bonus;
+		}
+		if (exceeds(lacking(l->held.principal, s->principal), most.principal) ||
+		    exceeds(lacking(l->held.bonus, s->bonus), most.bonus))
+			return "it takes more than its box can have held";
+	}
+	if (!f->is_of_other_branch &&
+	    exceeds(lacking(f->points_owed, e->points_owed), f->points_passed))
+		return "it collects points that the member did not owe to its box";
+	return receipt_fault(e, f);
+}
+
+/* ---- the verdict ---- */
+
+Trib__V1__Entry *late_pass(const Trib__V1__Entry *e, int32_t open_day, struct arena *a)
+{
+	Trib__V1__Entry *v = arena_alloc(a, sizeof(*v));
+	Trib__V1__BookedLate *b = arena_alloc(a, sizeof(*b));
+
+	if (v == NULL || b == NULL)
+		return NULL;
+	trib__v1__entry__init(v);
+	v->has_account = e->has_account;
+	v->account = e->account;
+	v->body_case = TRIB__V1__ENTRY__BODY_BOOKED_LATE;
+	v->booked_late = b;
 	trib__v1__booked_late__init(b);
 	b->node = e->node;
 	b->incarnation = e->incarnation;
 	b->seq = e->seq;
-	b->posting_day = f->open_day;
+	b->posting_day = open_day;
 	b->missing = TRIB__V1__MISSING__MISSING_LOST;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		b->missing = TRIB__V1__MISSING__MISSING_RETURNED;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED)
 		b->missing = TRIB__V1__MISSING__MISSING_EXPIRED;
-	if (!receipt_change_of(e, &c) || !f->receipt.is_found || !is_receipt_gone(e, &c, f))
-		return;
-	b->has_is_receipt_gone = b->is_receipt_gone = 1;
-	/* A top-up that was refunded twice lacks its value, and that is the loss. */
-	b->has_refunded_twice = entry_refund(e) != NULL;
-	b->refunded_twice = b->has_refunded_twice ? c.amount : 0;
+	return v;
+}
+
+/* What a change lacks or, below 0, what it makes up for (LE5). */
+static int64_t difference(int64_t held, int64_t lost, int64_t change)
+{
+	if (change <= 0)
+		return lacking(held, change);
+	return change < lost ? -change : -lost;
 }
 
 Trib__V1__Entry *late_judge(const Trib__V1__Entry *e, const struct late_facts *facts,
 			    struct arena *a)
 {
-	Trib__V1__Entry *v = arena_alloc(a, sizeof(*v));
-	Trib__V1__BookedLate *body = arena_alloc(a, sizeof(*body));
+	bool makes_up = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ||
+			e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+	Trib__V1__Entry *v = late_pass(e, facts->open_day, a);
+	struct receipt_change c;
 	struct draft d;
 
-	if (v == NULL || body == NULL || draft_init(&d, a, e->n_effects) < 0)
+	if (v == NULL || draft_init(&d, a, e->n_effects) < 0)
 		return NULL;
+	if (is_receipt_gone(e, facts, &c)) {
+		Trib__V1__BookedLate *b = v->booked_late;
+
+		b->has_is_receipt_gone = b->is_receipt_gone = 1;
+		/* A top-up that was refunded twice lacks its value, and that is the loss. */
+		b->has_refunded_twice = entry_refund(e) != NULL;
+		b->refunded_twice = b->has_refunded_twice ? c.amount : 0;
+	}
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
-		int64_t principal = lacking(facts->held[i].principal, s->principal);
-		int64_t bonus = lacking(facts->held[i].bonus, s->bonus);
+		const struct late_lot *l = &facts->lots[i];
+		struct late_slice lost = makes_up ? l->lost : (struct late_slice){ 0 };
+		int64_t principal = difference(l->held.principal, lost.principal, s->principal);
+		int64_t bonus = difference(l->held.bonus, lost.bonus, s->bonus);
 
-		if (principal + bonus > 0 &&
+		if (principal + bonus != 0 &&
 		    draft_add(&d, s->unit, s->lot, principal, bonus, NULL) < 0)
 			return NULL;
 	}
-	trib__v1__entry__init(v);
-	v->has_account = e->has_account;
-	v->account = e->account;
 	v->n_effects = d.n;
 	v->effects = d.effects;
 	v->points_owed = lacking(facts->points_owed, e->points_owed);
 	v->has_points_owed = v->points_owed != 0;
-	v->body_case = TRIB__V1__ENTRY__BODY_BOOKED_LATE;
-	v->booked_late = body;
-	set_body(e, facts, body);
 	return v;
+}
+
+static bool is_part_of(int64_t part, int64_t whole)
+{
+	return whole < 0 ? part >= whole && part <= 0 : part >= 0 && part <= whole;
 }
 
 static const Trib__V1__SliceEffect *missing_of(const Trib__V1__Entry *verdict,
@@ -106,7 +197,8 @@ Trib__V1__Entry *late_net(const Trib__V1__Entry *e, const Trib__V1__Entry *verdi
 			return NULL;
 		effects[i]->principal += missing->principal;
 		effects[i]->bonus += missing->bonus;
-		n_missing += effects[i]->principal <= 0 && effects[i]->bonus <= 0;
+		n_missing += is_part_of(effects[i]->principal, e->effects[i]->principal) &&
+			     is_part_of(effects[i]->bonus, e->effects[i]->bonus);
 	}
 	return n_missing == verdict->n_effects ? net : NULL;
 }
@@ -115,11 +207,13 @@ int64_t late_excess(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict, si
 {
 	const Trib__V1__SliceEffect *s = e->effects[i], *missing = missing_of(verdict, s);
 	const Trib__V1__BookedLate *b = verdict->booked_late;
+	int64_t fen = b->is_receipt_gone && s->principal + s->bonus > 0 ? s->principal + s->bonus :
+									  0;
 
 	if (s->unit != TRIB__V1__UNIT__UNIT_VALUE ||
 	    s->lot == lot_id(e->node, e->incarnation, e->seq))
 		return 0;
 	if (missing != NULL && b->missing == TRIB__V1__MISSING__MISSING_LOST)
-		return missing->principal + missing->bonus;
-	return b->is_receipt_gone && s->principal + s->bonus > 0 ? s->principal + s->bonus : 0;
+		fen += missing->principal + missing->bonus;
+	return fen;
 }

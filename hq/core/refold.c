@@ -231,10 +231,10 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	for (size_t i = 0; i < r->fold.n_postings; i++)
 		add_posting(r, e, &r->fold.postings[i],
 			    late != NULL ? late->posting_day : e->business_day);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE)
-		return 0; /* its effects count with those of the late entry */
 	for (size_t i = 0; i < r->fold.n_totals; i++)
 		add_total(r, e, &r->fold.totals[i]);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE)
+		return 0; /* its effects count with those of the late entry */
 	for (size_t i = 0; i < e->n_effects && e->node != 0; i++) {
 		if (add_effect(r, e, e->effects[i], late != NULL, ret_why) < 0)
 			return ERR_INVALID;

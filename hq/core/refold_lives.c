@@ -51,6 +51,35 @@ static const char *keep_verdict(struct refold *r, const Trib__V1__Entry *e)
 	return NULL;
 }
 
+/* The store's active life, or the one that it would get next. */
+static int32_t next_holder(struct refold *r, int32_t store)
+{
+	uint32_t life = 1;
+
+	while (refold_stream_at(r, store, life)->state != LIFE_ACTIVE)
+		life++;
+	return holder_of(store, life);
+}
+
+/* Points debt may have waited for a box that never comes now. */
+static const char *close_store(struct refold *r, int32_t store, int32_t heir)
+{
+	int32_t from = next_holder(r, store), to = next_holder(r, heir);
+
+	if (heir == store)
+		return "makes a closed store its own heir";
+	refold_stream_at(r, store, 1)->heir = heir;
+	for (size_t i = 0; i < growing_n(&r->debts); i++) {
+		const struct refold_debt d = *(struct refold_debt *)growing_row(&r->debts, i);
+
+		if (d.key.holder != from)
+			continue;
+		refold_debt_at(r, from, d.key.account)->owed = 0;
+		refold_debt_at(r, to, d.key.account)->owed += d.owed;
+	}
+	return NULL;
+}
+
 const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 			    const struct refold_booking *booking)
 {
@@ -59,15 +88,12 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_FENCED:
 		life = refold_stream_at(r, e->fenced->node, e->fenced->incarnation);
-		life->state = LIFE_ENDING;
-		life->fenced_seq = e->fenced->seq;
+		if (life->state == LIFE_ACTIVE)
+			life->fenced_seq = e->fenced->seq;
+		life->state = e->fenced->is_revoked ? LIFE_REVOKED : LIFE_ENDING;
 		return NULL;
 	case TRIB__V1__ENTRY__BODY_STORE_CLOSED:
-		if (refold_home(r, e->store_closed->heir) == e->store_closed->node)
-			return "makes a closed store its own heir";
-		refold_stream_at(r, e->store_closed->node, 1)->heir =
-			refold_home(r, e->store_closed->heir);
-		return NULL;
+		return close_store(r, e->store_closed->node, refold_home(r, e->store_closed->heir));
 	case TRIB__V1__ENTRY__BODY_RELEASED:
 		return take_release(r, e, booking);
 	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:
@@ -102,10 +128,8 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 	if (v == NULL &&
 	    (life->state == LIFE_ACTIVE || late->seq <= life->fenced_seq || !late->has_account))
 		return NULL;
-	if (v == NULL) /* a repair has an entry of its own kind */
-		return growing_find(&r->quarantine, &key) != NULL ?
-			       NULL :
-			       "is late, but headquarters has no entry for it";
+	if (v == NULL)
+		return "is late, but headquarters has no entry for it";
 	arena_init(&a, r->memory, sizeof(r->memory));
 	verdict = trib__v1__entry__unpack(&a.allocator, v->len, v->bytes);
 	*e = verdict != NULL ? late_net(late, verdict, &a) : NULL;
@@ -116,7 +140,7 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 					      TRIB__V1__UNIT__UNIT_VALUE };
 		int64_t excess = late_excess(late, verdict, i);
 
-		if (excess > 0)
+		if (excess != 0)
 			((struct refold_lot *)growing_at(&r->lots, &lot))->excess += excess;
 	}
 	*ret = verdict->booked_late;

@@ -17,16 +17,22 @@ static struct revival_lot *lot_at(struct revival *r, int64_t lot)
 
 int revival_add(struct revival *r, const Trib__V1__Entry *e)
 {
+	/* What a late expiry lacked has expired elsewhere, or will, and must not come back twice. */
+	if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE &&
+	    e->booked_late->missing != TRIB__V1__MISSING__MISSING_EXPIRED)
+		return 0;
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *x = e->effects[i];
 		struct revival_lot *lot;
 
-		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE || x->principal == 0 || x->terms == NULL)
+		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE || x->principal == 0)
 			continue;
 		lot = lot_at(r, lot_uncredit(x->lot));
 		if (lot == NULL)
 			return ERR_FULL;
 		lot->lapsed -= x->principal;
+		if (x->terms == NULL)
+			continue;
 		lot->issued_ms = x->terms->issued_ms;
 		lot->issued_principal = x->terms->principal + x->terms->bonus;
 	}

@@ -10,6 +10,12 @@ from harness import Chain, http, wait_until
 REASON = ("--reason", "a test")
 
 
+def findings(node):
+    """[(code, store)] of a daemon's doctor."""
+    found = http(node["url"] + "/v1/doctor", "GET", node.get("admin_token", node["token"]))[2]
+    return [(f["code"], f.get("store")) for f in found["findings"]]
+
+
 class LivesCase(unittest.TestCase):
     """self.box is the box of this test's shop, in region 1; self.other is a shop of region 2."""
 

@@ -7,7 +7,7 @@ import unittest
 from clock_box import HAS_FAKETIME
 from clock_chain import ClockChain
 from harness import http, wait_until
-from lives_case import LivesCase
+from lives_case import LivesCase, findings
 
 OF_TODAY = ("balance", "available_here", "points_owed", "replayed", "sync_state", "uplink")
 
@@ -105,6 +105,7 @@ class NewBox(LivesCase):
             db.executescript("DELETE FROM past_name; DELETE FROM past_life; DELETE FROM past_entry;"
                              " DELETE FROM meta WHERE name LIKE 'past%'")
         self.assertEqual(self.ask(new, "GET", "health")[1]["history"], "awaited")
+        self.assertIn(("journal_history_awaited", None), findings(new))
         self.assertIn("new box", self.top_up(new, card, 1, "order_in_progress")["error"]["message"]["en"])
         self.assertEqual(self.orders(new, "last"), "order_in_progress")
         self.sell(new, card, 700, "order_in_progress", order_no="last")

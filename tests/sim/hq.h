@@ -110,6 +110,7 @@ void hq_note_release(struct hq *h, uint32_t stream);
 /* hq_late.c: ingest's next group, or NULL; what a late entry's group writes before its sums. */
 const struct ingest_group *hq_build(struct hq *h);
 void hq_write_late(struct hq *h, const struct ingest_group *g);
+void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret);
 
 /* hq_repair.c: the quarantine. */
 void hq_quarantine(struct hq *h, const struct quarantine_row *q);

@@ -24,6 +24,8 @@ static bool move_all(struct hq *h, struct hq_account *a, size_t from, size_t to)
 			continue;
 		DISK_SET(&h->disk, a->rows[i].cells[from], (struct hq_cell){ 0 });
 		add_slice(h, &a->rows[i], to, held);
+		a->rows[i].released[from].principal += held.principal;
+		a->rows[i].released[from].bonus += held.bonus;
 		has_any = true;
 	}
 	return has_any;
@@ -122,6 +124,7 @@ static void pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
 	disk_touch(&h->disk, to, sizeof(*to));
 	to->owed += from->owed;
 	to->passed += from->owed;
+	DISK_SET(&h->disk, from->released, from->released + from->owed);
 	DISK_SET(&h->disk, from->owed, 0);
 	DISK_SET(&h->disk, a->are_facts_due[heir->store], true);
 }

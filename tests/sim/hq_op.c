@@ -261,6 +261,10 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	m.receipt_grant = &g;
 	hq_put_message(h, op, &m);
 	disk_touch(&h->disk, row, sizeof(*row));
+	if (!row->is_at_hq) {
+		row->has_left |= 1u << hq_cell_of(h, row->holder);
+		row->own_refunded[hq_cell_of(h, row->holder)] = row->refunded;
+	}
 	row->holder = box_holder(h->t->streams[op->stream].box);
 	row->is_at_hq = world_has_plant(h->w, PLANT_RECEIPT_TWICE);
 	return true;

@@ -104,9 +104,16 @@ static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct ent
 
 static bool try_repair(struct hq *h, struct ingest_repair *x)
 {
+	static struct late_facts facts;
+
 	if (x->write_off != NULL)
 		trib__v1__write_off__init(x->write_off);
 	ingest_repair(h->ingest, x);
+	if (x->lacks_late) {
+		hq_read_late(h, x->row.entry, &facts);
+		x->late = &facts;
+		ingest_repair(h->ingest, x);
+	}
 	return x->group != NULL && hq_write_sums(h, x->group);
 }
 
@@ -126,7 +133,7 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 		world_mark(h->w, MARK_JUDGED_ANEW);
 		return true;
 	}
-	if (x.group == NULL)
+	if (x.lacking_rules != 0)
 		return false; /* HQ lacks the rules still */
 	x.write_off = &write_off;
 	read_books(h, op, &x.books);

@@ -32,10 +32,11 @@ struct lot_row {
 	int64_t excess; /* so much more than was issued may be held, because of losses */
 	uint32_t has; /* bit i: cell i has a row */
 	struct hq_cell cells[HQ_CELLS];
+	struct late_slice released[HQ_CELLS], lost[HQ_CELLS]; /* as in trib.released */
 };
 
 struct debt_row {
-	int64_t owed, passed;
+	int64_t owed, passed, released;
 };
 
 struct hq_account {
@@ -61,6 +62,8 @@ struct receipt_row {
 	bool is_at_hq;
 	unsigned n_moves; /* times that it was handed over to HQ */
 	int32_t holder; /* if not at HQ: the life that may refund from it */
+	uint32_t has_left; /* bit i: cell i has a row in trib.receipt_left */
+	int64_t own_refunded[HQ_CELLS];
 };
 
 struct stream_row { /* of one box: its journal as booked, its down log */

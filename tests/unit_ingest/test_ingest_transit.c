@@ -193,7 +193,8 @@ static void a_position_that_was_never_sent_is_quarantined(void **state)
 
 static void late_entries_of_a_fenced_life_move_what_was_stranded(void **state)
 {
-	static const struct late_facts facts = { .held = { { .principal = 150 } } };
+	static const struct late_facts facts = { .lots = { { .held.principal = 150,
+							     .released.principal = 50 } } };
 	struct fixture *f = *state;
 	struct transit t = grant_of(CARD, 1, 500, 0);
 	struct builder w = batch_of(f, 1);

@@ -27,17 +27,18 @@ void doctor_check_link(json_t *findings, const struct doctor_uplink *u)
 {
 	enum doctor_state state = DOCTOR_PROBLEM;
 	const char *code = "link_starting";
-	enum link_end why;
-	bool was_reached;
+	enum link_end why = LINK_END_LOST;
+	bool was_reached = false;
+	bool has_ended = link_client_last_end(u->client, &why, &was_reached);
 
 	if (u->is_open && u->is_stalled) {
 		code = "link_takes_nothing";
 	} else if (u->is_open) {
 		state = DOCTOR_OK;
 		code = "link_ok";
-	} else if (u->refused[0] != '\0') {
+	} else if (u->refused[0] != '\0' && !(has_ended && why == LINK_END_REFUSED)) {
 		code = "link_refused";
-	} else if (link_client_last_end(u->client, &why, &was_reached)) {
+	} else if (has_ended) {
 		code = code_of_end(why, was_reached);
 	}
 	doctor_add(findings, state, "link", code, "{s:s, s:s, s:o, s:s}", "above", u->above,

@@ -100,6 +100,7 @@ void api_show_store(struct hqd *h, struct http_request *req, const struct http_m
 void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_enroll_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_set_store(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -1,13 +1,14 @@
 /* Examines headquarters' database, for api_doctor.c.
  *
- *   settings ──> a commit ──> schema ──> roles ──> quarantine ──> exceptions ──> done
- *       └── no database, or the limit is over ────────────────────────┘
+ *   settings ──> a commit ──> schema ──> roles ──> quarantine ──> exceptions ──> old boxes ──> done
+ *       └── no database, or the limit is over ──────────────────────────────────────┘
  *
  * It has a connection of its own: a commit that waits for a standby may never end, and would hold
  * up everything else on its connection. */
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/io/config/config.h"
 #include "common/io/doctor/doctor.h"
 #include "common/io/doctor/examination.h"
 #include "common/io/metrics.h"
@@ -60,6 +61,36 @@ static void ask(struct books_check *c, const char *sql, db_callback cb)
 	db_query(c->db, sql, 0, NULL, cb, c);
 }
 
+static const char stranded_sql[] = "SELECT s.code, i.incarnation, " API_TIME(
+	"i.fenced_at") " FROM trib.incarnation i"
+		       " JOIN trib.store s USING (store) WHERE i.is_stranded AND i.state <> 'ended'"
+		       " AND i.release_reason IS NULL AND i.fenced_at <= now() - make_interval(days => $1::int4)"
+		       " ORDER BY i.fenced_at LIMIT 5";
+
+static void on_stranded(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct books_check *c = ctx;
+
+	(void)message;
+	if (c->is_over)
+		return;
+	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
+		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_stranded",
+			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, 0), "incarnation",
+			   (json_int_t)pg_int(rows, i, 1), "since_at", pg_text(rows, i, 2));
+	end(c);
+}
+
+static void ask_stranded(struct books_check *c)
+{
+	const struct hqd *h = c->e->daemon;
+	char days[24];
+
+	snprintf(days, sizeof(days), "%lld",
+		 (long long)config_int(h->config, "hq", "dispute_days"));
+	db_query(c->db, stranded_sql, 1, (const char *const[]){ days }, on_stranded, c);
+}
+
 static void on_exceptions(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct books_check *c = ctx;
@@ -72,7 +103,7 @@ static void on_exceptions(void *ctx, int err, const PGresult *rows, const char *
 		doctor_add(c->e->findings, open > 0 ? DOCTOR_WARNING : DOCTOR_OK, "exceptions",
 			   open > 0 ? "exceptions_open" : "exceptions_none", "{s:I, s:s}", "open",
 			   (json_int_t)open, "kinds", pg_text(rows, 0, 1));
-	end(c);
+	ask_stranded(c);
 }
 
 static void on_quarantine(void *ctx, int err, const PGresult *rows, const char *message)

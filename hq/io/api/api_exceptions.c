@@ -31,6 +31,8 @@ static const char show_sql[] =
 	" 'entry', CASE WHEN u.exception = e.id THEN jsonb_build_object('kind',"
 	" trib.kind_name(j.kind), 'order_no', j.order_no, 'business_day', j.business_day) END,"
 	" 'choices', CASE WHEN u.exception = e.id THEN ARRAY['judge_anew', 'write_off']"
+	" || ARRAY(SELECT 'discard' FROM trib.incarnation i WHERE i.store = u.store"
+	" AND i.incarnation = u.incarnation AND i.state = 'revoked')"
 	" WHEN e.state = 'open' AND u.seq IS NULL THEN ARRAY['close'] ELSE '{}' END,"
 	" 'proposals', (SELECT coalesce(jsonb_agg(" API_PROPOSAL
 	" ORDER BY p.id), '[]')" ITS_PROPOSALS " OR p.id = e.closed_by)))" REPAIR_FROM

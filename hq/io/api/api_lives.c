@@ -1,4 +1,4 @@
-/* Admin API: shows a store's lives, replaces its box, closes it, and releases what is stranded. Called by
+/* Admin API: shows a store's lives, replaces or revokes its box, closes it, and releases what is stranded. Called by
  * api.c.
  *
  *   read the lives ──> fence ──> release, if it was asked for ──> a code for the next box ──> answer
@@ -98,6 +98,7 @@ void api_list_lives(struct hqd *h, struct http_request *req, const struct http_m
 
 enum verb {
 	REPLACE,
+	REVOKE,
 	CLOSE,
 	RELEASE
 };
@@ -109,7 +110,7 @@ struct ending {
 	struct json_body body; /* owns the texts */
 	struct fence fence;
 	const char *home; /* CLOSE; NULL: we choose one */
-	uint32_t incarnation; /* RELEASE; 0: all that are not active */
+	uint32_t incarnation; /* 0: the newest; for RELEASE, all that are not active */
 	bool is_sure, releases;
 	json_t *answer; /* owned */
 };
@@ -237,8 +238,10 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		return;
 	}
 	x->fence.life = life_at(x->h, rows, PQntuples(rows) - 1);
-	if (x->verb != RELEASE)
+	if (x->verb != RELEASE && x->incarnation == 0)
 		x->incarnation = x->fence.life->incarnation;
+	if (x->verb == REVOKE) /* NULL if there is none, and then the answer is NULL too */
+		x->fence.life = streams_find(x->h, x->fence.life->node, x->incarnation);
 	if (x->verb == CLOSE)
 		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
 	x->answer = sum_lives(x, rows);
@@ -248,7 +251,7 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		       "There is no such old box, so nothing is stranded. See tribctl store lives.");
 	else if (x->verb == RELEASE)
 		on_fenced(x, 0, NULL);
-	else if (strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)
+	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)
 		refuse(x, "store_closed", "该门店已闭店。如重新开业，请用新的门店代码入网。",
 		       "This store is closed. If it opens again, enrol it with a new code.");
 	else if (x->verb == CLOSE && x->fence.heir == NULL)
@@ -277,10 +280,12 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 	body_init(&x->body, text, len);
 	top = &x->body.top;
 	x->fence.reason = api_body_reason(&x->body);
-	if (verb == RELEASE) {
+	x->fence.is_revoked = verb == REVOKE ||
+			      (verb == REPLACE && body_bool(top, "stolen", BODY_OPTIONAL, false));
+	if (verb == RELEASE || verb == REVOKE)
 		x->incarnation = (uint32_t)body_int(top, "incarnation", BODY_OPTIONAL, 1,
 						    INCARNATION_MAX, 0);
-	} else {
+	if (verb != RELEASE) {
 		x->is_sure = body_bool(top, "yes", BODY_OPTIONAL, false);
 		x->releases = body_bool(top, "release", BODY_OPTIONAL, false);
 	}
@@ -298,6 +303,11 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	begin(h, req, m, REPLACE);
+}
+
+void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, REVOKE);
 }
 
 void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m)

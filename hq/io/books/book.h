@@ -61,11 +61,20 @@ struct book_op {
 /* Queue an op, which must stay in place until its done(). */
 void book_submit(struct book *b, struct book_op *op);
 
-/* Make the statement that reads the facts of a late entry. It borrows v, which the caller finishes. */
-#define BOOK_LATE_PARAMS 8
-void book_late_statement(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],
-			 struct book_statement *ret);
-void book_late_facts(const PGresult *rows, struct late_facts *ret);
+#define BOOK_LATE_PARAMS 9
+
+struct book_late {
+	struct book_op op;
+	struct sqltext values[BOOK_LATE_PARAMS];
+	struct late_facts facts;
+	void (*done)(void *ctx, int err, const char *message);
+	void *ctx;
+};
+
+/* Read the facts of a late entry into x, which must stay in place until done() is called, as book_op.done
+ * is. No group comes between the reading and what done() starts. */
+void book_late_read(struct book *b, const Trib__V1__Entry *e, struct book_late *x,
+		    void (*done)(void *ctx, int err, const char *message), void *ctx);
 
 /* Join small rows of the journal whose day is over, now and from time to time. Called whenever the books
  * can be written again. */

@@ -24,6 +24,8 @@ bool book_fill_totals(const struct ingest_group *g, struct pg_params *p);
 /* ---- book_fill_late.c ---- */
 
 bool book_fill_excess(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_lacked(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_receipt_left(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_late(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_later_orders(const struct ingest_group *g, struct pg_params *p);
 

@@ -1,5 +1,5 @@
 /* Reads what ingest must know to judge a late entry. The writing connection does it, right before the
- * entry's group, so nothing can change in between. Called by book_write.c. */
+ * entry's group, so nothing can change in between. Called by book_write.c, and for repairs. */
 #include <string.h>
 
 #include "common/io/log.h"
@@ -8,28 +8,45 @@
 
 /* One row for each effect, or one if there is none. */
 static const char facts_sql[] =
-	"SELECT h.principal, h.bonus, d.owed,"
+	"SELECT h.principal, h.bonus, f.principal, f.bonus, f.lost_principal, f.lost_bonus,"
+	" t.issued_principal + CASE WHEN t.lot = x.lot THEN 0 ELSE t.issued_bonus END, t.issued_bonus,"
+	" d.owed, p.principal,"
 	" trib.open_day(trib.store_of($1::int4), $2::int4, date '1970-01-01' + $3::int4) - date '1970-01-01',"
-	" coalesce(r.holder, trib.holder_of($6::int4, $7::int4)), j.amount, r.refunded"
+	" coalesce(r.holder, trib.holder_of($6::int4, $7::int4)), j.amount, r.refunded,"
+	" trib.read_prices(j.prices) -> 'points' ->> 0, NOT l.is_handed_over, l.refunded, l.points"
 	" FROM (SELECT) one LEFT JOIN unnest($5::int8[]) WITH ORDINALITY AS x(lot, n) ON true"
 	" LEFT JOIN trib.holding h ON h.account = ($4::uuid[])[1] AND h.lot = x.lot AND h.node = $1::int4"
+	" LEFT JOIN trib.holding t ON t.account = ($4::uuid[])[1] AND t.node = trib.lot_holder(x.lot)"
+	" AND t.lot = x.lot & 4611686018427387903"
+	" LEFT JOIN trib.released f ON f.account = ($4::uuid[])[1] AND f.lot = x.lot AND f.node = $1::int4"
+	" LEFT JOIN trib.released p ON p.account = ($4::uuid[])[1] AND p.lot = 0 AND p.node = $1::int4"
 	" LEFT JOIN trib.points_debt d ON d.account = ($4::uuid[])[1] AND d.node = $1::int4"
 	" LEFT JOIN trib.entry_at($6::int4, $7::int4, $8::int8) j ON j.account = ($4::uuid[])[1]"
+	" AND (j.kind = $9::int2 OR j.kind = 37 AND $9::int2 = 35)"
+	" LEFT JOIN trib.receipt_left l ON (l.store, l.incarnation, l.seq, l.holder)"
+	" = ($6::int4, $7::int4, $8::int8, $1::int4)"
 	" LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = ($6::int4, $7::int4, $8::int8)"
 	" ORDER BY x.n";
 
 enum {
-	PRINCIPAL,
-	BONUS,
-	OWED,
+	HELD = 0, /* these four have two columns each */
+	RELEASED = 2,
+	LOST = 4,
+	ISSUED = 6,
+	OWED = 8,
+	PASSED,
 	OPEN_DAY,
 	HOLDER,
 	AMOUNT,
-	REFUNDED
+	REFUNDED,
+	POINTS_USED,
+	HAS_LEFT,
+	OWN_REFUNDED,
+	OWN_POINTS
 };
 
-void book_late_statement(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],
-			 struct book_statement *ret)
+static void state_facts(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],
+			struct book_statement *ret)
 {
 	struct receipt_change c;
 
@@ -47,6 +64,7 @@ void book_late_statement(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PA
 	sqltext_addf(&v[6], "%u", c.key.incarnation);
 	sqltext_addf(&v[7], "%lld",
 		     (long long)(c.key.seq > 0 && c.key.seq <= LOT_SEQ_MAX ? c.key.seq : 0));
+	sqltext_addf(&v[8], "%d", c.kind);
 	*ret = (struct book_statement){ .sql = facts_sql,
 					.n_params = BOOK_LATE_PARAMS,
 					.want_rows = e->n_effects > 0 ? (int)e->n_effects : 1 };
@@ -54,32 +72,57 @@ void book_late_statement(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PA
 		ret->values[i] = v[i].data;
 }
 
-void book_late_facts(const PGresult *rows, struct late_facts *ret)
+static struct late_slice slice_at(const PGresult *rows, int row, int column)
 {
-	for (int i = 0; i < PQntuples(rows) && i < (int)ENTRY_MAX_EFFECTS; i++) {
-		ret->held[i].principal = pg_int(rows, i, PRINCIPAL);
-		ret->held[i].bonus = pg_int(rows, i, BONUS);
-	}
+	return (struct late_slice){ pg_int(rows, row, column), pg_int(rows, row, column + 1) };
+}
+
+static void on_rows(struct book_op *op, const PGresult *rows)
+{
+	struct late_facts *ret = &((struct book_late *)op->ctx)->facts;
+
+	for (int i = 0; i < PQntuples(rows) && i < (int)ENTRY_MAX_EFFECTS; i++)
+		ret->lots[i] = (struct late_lot){ .held = slice_at(rows, i, HELD),
+						  .released = slice_at(rows, i, RELEASED),
+						  .lost = slice_at(rows, i, LOST),
+						  .issued = slice_at(rows, i, ISSUED) };
+	ret->points_passed = pg_int(rows, 0, PASSED);
 	ret->points_owed = pg_int(rows, 0, OWED);
 	ret->open_day = (int32_t)pg_int(rows, 0, OPEN_DAY);
 	ret->receipt.is_found = !pg_null(rows, 0, AMOUNT);
 	ret->receipt.holder = (int32_t)pg_int(rows, 0, HOLDER);
 	ret->receipt.amount = pg_int(rows, 0, AMOUNT);
 	ret->receipt.refunded = pg_int(rows, 0, REFUNDED);
-}
-
-static void on_rows(struct book_op *op, const PGresult *rows)
-{
-	book_late_facts(rows, &((struct book *)op->ctx)->late.facts);
+	ret->receipt.points_used = pg_int(rows, 0, POINTS_USED);
+	ret->receipt.has_left = pg_bool(rows, 0, HAS_LEFT);
+	ret->receipt.own_refunded = pg_int(rows, 0, OWN_REFUNDED);
+	ret->receipt.own_points = pg_int(rows, 0, OWN_POINTS);
 }
 
 static void on_done(struct book_op *op, int err, const char *message)
 {
-	struct book *b = op->ctx;
-	struct log_value v;
+	struct book_late *x = op->ctx;
 
 	for (int i = 0; i < BOOK_LATE_PARAMS; i++)
-		sqltext_finish(&b->late.values[i]);
+		sqltext_finish(&x->values[i]);
+	x->done(x->ctx, err, message);
+}
+
+void book_late_read(struct book *b, const Trib__V1__Entry *e, struct book_late *x,
+		    void (*done)(void *ctx, int err, const char *message), void *ctx)
+{
+	x->op = (struct book_op){ .on_rows = on_rows, .done = on_done, .ctx = x, .n_statements = 1 };
+	x->done = done;
+	x->ctx = ctx;
+	state_facts(e, x->values, &x->op.statements[0]);
+	book_submit(b, &x->op);
+}
+
+static void on_lacking(void *ctx, int err, const char *message)
+{
+	struct book *b = ctx;
+	struct log_value v;
+
 	if (err == 0) {
 		ingest_set_late(b->h->ingest, &b->late.facts);
 		book_start_next_group(b);
@@ -93,11 +136,6 @@ void book_late_read_lacking(struct book *b)
 {
 	const Trib__V1__Entry *e = ingest_lacking_late(b->h->ingest);
 
-	if (e == NULL)
-		return;
-	b->late.op = (struct book_op){
-		.on_rows = on_rows, .done = on_done, .ctx = b, .n_statements = 1
-	};
-	book_late_statement(e, b->late.values, &b->late.op.statements[0]);
-	book_submit(b, &b->late.op);
+	if (e != NULL)
+		book_late_read(b, e, &b->late, on_lacking, b);
 }

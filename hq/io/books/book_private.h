@@ -88,11 +88,7 @@ struct book {
 	struct rule_version base_rules; /* version 0 */
 	uint64_t reading_rules; /* the version that ingest waits for; 0: none */
 	struct ev_timer rules_retry;
-	struct {
-		struct book_op op; /* that reads the facts of a late entry */
-		struct sqltext values[BOOK_LATE_PARAMS];
-		struct late_facts facts;
-	} late;
+	struct book_late late;
 	struct book_prefetch prefetch;
 	enum book_state state;
 	uint64_t state_us; /* since when */

@@ -378,7 +378,7 @@ const struct book_sql book_sqls[] = {
 	  fill_cards },
 	{ "holding_excess",
 	  "SELECT trib.raise_lot(account, lot, fen) FROM unnest($1::uuid[], $2::int8[], $3::int8[])"
-	  " AS d(account, lot, fen) WHERE fen > 0",
+	  " AS d(account, lot, fen) WHERE fen <> 0",
 	  book_fill_excess },
 	{ "holding_issue",
 	  "WITH i AS (INSERT INTO trib.holding (" TERMS_COLUMNS ", hq_bears, issuer_bears)"
@@ -550,17 +550,17 @@ const struct book_sql book_sqls[] = {
 	  " 'seq', seq, 'reason', reason, 'detail', detail) FROM q",
 	  fill_quarantine },
 	{ "late",
-	  "SELECT trib.note_late($1::int8::int4, $2::int8::int4, $3::int8, $4::int8::int4, $5::int8 = 1,"
-	  " nullif(jsonb_strip_nulls(jsonb_build_object('value', nullif($6::int8, 0),"
-	  " 'points', nullif($7::int8, 0), 'refunded', nullif($8::int8, 0))), '{}'))",
+	  "SELECT trib.note_late($1::int8::int4, $2::int8::int4, $3::int8, $4::int8::int4, $5::int8::int2,"
+	  " $6::int8, $7::int8, $8::int8, $9::int8)",
 	  book_fill_late },
-	{ "double_order",
-	  "INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'double_order', store,"
-	  " (SELECT account FROM trib.entry_at(store, d.life, d.seq)),"
-	  " jsonb_build_object('txn', trib.txn_name(store, o.incarnation, o.seq), 'order_no', order_no,"
-	  " 'other', trib.txn_name(store, d.life, d.seq)) FROM unnest($1::int4[], $2::int4[],"
-	  " $3::int8[], $4::int2[], $5::text[]) AS d(store, life, seq, kind, order_no)"
-	  " JOIN trib.late_order o USING (store, order_no, kind)",
+	{ "lacked",
+	  "SELECT trib.note_lacked(($4::uuid[])[1], lot, $5::int8::int4, p, b, $6::int8)"
+	  " FROM unnest($1::int8[], $2::int8[], $3::int8[]) AS d(lot, p, b) WHERE p + b <> 0",
+	  book_fill_lacked },
+	{ "receipt_left", "SELECT trib.note_refund($1, $2, $3, $4, $5, $6, $7::int8 = 1)",
+	  book_fill_receipt_left },
+	{ "later_order",
+	  "SELECT trib.note_orders($1::int4[], $2::int4[], $3::int8[], $4::int2[], $5::text[])",
 	  book_fill_later_orders },
 	{ "rules_note",
 	  "SELECT trib.note_rules(n[i]::int4, n[i + 1]::int4, n[i + 2], n[i + 3], n[i + 4] = 1)"

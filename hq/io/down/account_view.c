@@ -18,13 +18,13 @@
 
 /* If lots are asked for, a row of node -1 lists the entries from which lot_records.h learns something.
  * It is null if these are too many: then the store keeps to what it knows. */
-#define LOT_ENTRIES                                                                         \
-	" UNION ALL SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL," \
-	" (SELECT CASE WHEN count(*) <= 1000 AND sum(length(e.bytes)) < 4000000"            \
-	" THEN string_agg(encode(e.bytes, 'hex'), ',') END FROM (SELECT j.bytes FROM"       \
-	" trib.account_entry j WHERE j.of = a.account AND j.kind IN (37, 38, 41, 51, 110)"  \
-	" AND (j.store, j.incarnation) IS DISTINCT FROM (reader.store, reader.incarnation)" \
-	" AND NOT EXISTS (SELECT 1 FROM trib.quarantine q WHERE q.store = j.store"          \
+#define LOT_ENTRIES                                                                             \
+	" UNION ALL SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,"     \
+	" (SELECT CASE WHEN count(*) <= 1000 AND sum(length(e.bytes)) < 4000000"                \
+	" THEN string_agg(encode(e.bytes, 'hex'), ',') END FROM (SELECT j.bytes FROM"           \
+	" trib.account_entry j WHERE j.of = a.account AND j.kind IN (37, 38, 41, 51, 110, 113)" \
+	" AND (j.store, j.incarnation) IS DISTINCT FROM (reader.store, reader.incarnation)"     \
+	" AND NOT EXISTS (SELECT 1 FROM trib.quarantine q WHERE q.store = j.store"              \
 	" AND q.incarnation = j.incarnation AND q.seq = j.seq) LIMIT 1001) e), NULL WHERE w.needs_lots"
 
 /* Whether principal and bonus of slice r can still be spent on w.today, as slice_live() says. The

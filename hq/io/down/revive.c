@@ -33,7 +33,7 @@ struct revive {
 
 /* The account's entries from which the decision follows. */
 #define DECISIVE                                                                   \
-	"trib.account_entry j WHERE j.of = $1::uuid AND j.kind IN (41, 110)"       \
+	"trib.account_entry j WHERE j.of = $1::uuid AND j.kind IN (41, 110, 113)"  \
 	" AND NOT EXISTS (SELECT 1 FROM trib.quarantine q WHERE q.store = j.store" \
 	" AND q.incarnation = j.incarnation AND q.seq = j.seq)"
 

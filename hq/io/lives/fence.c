@@ -15,6 +15,12 @@ struct fencing {
 	void *ctx;
 };
 
+static bool must_fence(const struct hqd *h, const struct fence *f)
+{
+	return f->life->is_active ||
+	       (f->is_revoked && ingest_stream_at(h->ingest, f->life->index)->life == LIFE_ENDING);
+}
+
 static int add_fence(const struct fence *f, struct own_entries *own, struct down_op *op)
 {
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
@@ -26,11 +32,19 @@ static int add_fence(const struct fence *f, struct own_entries *own, struct down
 	body.incarnation = f->life->incarnation;
 	body.seq = ingest_stream_at(own->h->ingest, f->life->index)->booked.seq;
 	body.reason = (char *)(uintptr_t)f->reason;
+	body.has_is_revoked = body.is_revoked = f->is_revoked;
 	e.body_case = TRIB__V1__ENTRY__BODY_FENCED;
 	e.fenced = &body;
 	own_entries_add(own, &e);
-	down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3,
-			(const int64_t[]){ body.node, body.incarnation, (int64_t)body.seq });
+	if (f->life->is_active)
+		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3,
+				(const int64_t[]){ body.node, body.incarnation,
+						   (int64_t)body.seq });
+	if (f->is_revoked) {
+		down_op_numbers(op, "SELECT trib.revoke($1::int4, $2::int4)", 2,
+				(const int64_t[]){ body.node, body.incarnation });
+		return 0;
+	}
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
 	m.ended = &ended;
 	return down_op_add(op, f->life, &m);
@@ -58,10 +72,11 @@ static int fill(void *ctx, struct down_op *op)
 	struct own_entries own;
 	int r = 0;
 
-	if (x->h->by_node[f->life->node] != f->life || (f->heir != NULL && !f->heir->is_active))
+	if ((x->h->by_node[f->life->node] != f->life && !f->is_revoked) ||
+	    (f->heir != NULL && !f->heir->is_active))
 		return ERR_STATE;
 	own_entries_init(&own, x->h);
-	if (f->life->is_active)
+	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);
 	if (f->heir != NULL)
 		add_close(f, &own, op);
@@ -77,13 +92,13 @@ static void on_done(void *ctx, int err, const char *message)
 	struct hq_stream *s = x->f.life;
 	struct hqd *h = x->h;
 
-	if (err == 0 && s->is_active) {
+	if (err == 0 && must_fence(h, &x->f)) {
+		h->roster_version += (unsigned)s->is_active + x->f.is_revoked;
 		s->is_active = false;
-		ingest_set_life(h->ingest, s->index, LIFE_ENDING);
-		h->roster_version++;
+		ingest_set_life(h->ingest, s->index, x->f.is_revoked ? LIFE_REVOKED : LIFE_ENDING);
 		relays_roster_changed(h, s->region);
-		log_event(LOG_LEVEL_NOTICE, "life_fenced", "store=%s incarnation=%u", s->code,
-			  s->incarnation);
+		log_event(LOG_LEVEL_NOTICE, x->f.is_revoked ? "life_revoked" : "life_fenced",
+			  "store=%s incarnation=%u", s->code, s->incarnation);
 	}
 	if (err == 0) {
 		ingest_set_hq_journal(h->ingest, &x->hq_end);

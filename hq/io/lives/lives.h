@@ -10,9 +10,10 @@
 /* ---- fence.c ---- */
 
 struct fence {
-	struct hq_stream *life; /* the store's newest */
+	struct hq_stream *life; /* the store's newest, unless it is only revoked */
 	const struct hq_stream *heir; /* close the store too: its accounts' new home; or NULL */
 	const char *reason;
+	bool is_revoked; /* shut its box out, unless the life has ended; the box is told nothing */
 };
 
 /* In one transaction: end the life at its booked position, unless it has ended before, tell its box, and

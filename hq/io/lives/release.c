@@ -26,13 +26,9 @@ static struct {
 	struct position hq_end;
 } release; /* a process has one HQ */
 
-/* Points debt goes to the store's next life, which may not be enrolled yet, or to its heir. */
 static const char life_sql[] =
 	"SELECT trib.holder_of(i.store, i.incarnation), i.stranded_no, i.release_reason,"
-	" (SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::int4)"
-	" FROM trib.incarnation n WHERE n.store = coalesce(s.heir, s.store)"
-	" ORDER BY n.incarnation DESC LIMIT 1)"
-	" FROM trib.incarnation i JOIN trib.store s USING (store)"
+	" trib.collector(i.store) FROM trib.incarnation i"
 	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended' LIMIT 1";
 
 enum {

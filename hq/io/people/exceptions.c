@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-static const char *const actions[] = { "judge_anew", "write_off", "close", NULL };
+static const char *const actions[] = { "judge_anew", "write_off", "discard", "close", NULL };
 
 /* The accounts that may bear a write-off. Others are compared with holdings, or with cash. */
 static const char *const bearers[] = { "chain_loss", "receivable", "promotion_cost", "rounding",
@@ -16,6 +16,10 @@ static void read_terms(struct body_scope *s, const char *action, json_t *terms)
 
 	if (i >= 0)
 		(void)json_object_set_new(terms, "ledger_account", json_string(bearers[i]));
+	if (strcmp(action, "close") != 0 && body_has(s, "through"))
+		(void)json_object_set_new(
+			terms, "through",
+			json_integer(body_int(s, "through", BODY_REQUIRED, 1, INT64_MAX, 0)));
 }
 
 static const char obstacle_sql[] =
@@ -23,6 +27,8 @@ static const char obstacle_sql[] =
 	" THEN 'already_decided'"
 	" WHEN u.seq IS NULL AND $2 <> 'close' THEN 'holds_no_entry'"
 	" WHEN u.seq IS NOT NULL AND $2 = 'close' THEN 'holds_an_entry'"
+	" WHEN $2 = 'discard' AND NOT EXISTS (SELECT FROM trib.incarnation i WHERE i.store = u.store"
+	" AND i.incarnation = u.incarnation AND i.state = 'revoked') THEN 'not_revoked'"
 	" WHEN u.exception <> e.id THEN 'not_first' END"
 	" FROM trib.exception e LEFT JOIN LATERAL trib.first_unbooked(e) u ON true"
 	" WHERE e.id = substring($1 FROM '^[1-9][0-9]{0,17}$')::int8";
@@ -33,6 +39,8 @@ static const struct proposal_obstacle obstacles[] = {
 	  "This exception holds no entry that could be booked: propose to close it." },
 	{ "holds_an_entry", "该异常有一条流水尚未入账，不能直接关闭；请重新审核或核销。",
 	  "This exception holds an entry that is not booked: judge it anew, or write it off." },
+	{ "not_revoked", "只有已吊销主机的流水才能作废；请重新审核或核销。",
+	  "Only an entry of a revoked box can be discarded: judge this one anew, or write it off." },
 	{ "not_first", "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。",
 	  "An earlier entry of this account is in quarantine. Begin with that one: exception show names it." },
 	{ NULL, NULL, NULL },

@@ -22,7 +22,10 @@ extern const struct proposal_kind exception_proposals;
 json_t *repair_lacks(const PGresult *rows);
 
 /* Book the quarantined entries of the exception's life and account, in order, up to the first that
- * fails. Its own one is written off to `ledger_account`, unless that is 0. Ends as carry_out() does. */
+ * fails. Its own one is written off to `ledger_account`, unless that is 0. Ends as carry_out() does.
+ *
+ * With the term `through`, it is the life's entries of all accounts up to that exception. Of a revoked life
+ * nothing is booked or discarded that the proposal does not name. */
 void repair_run(const struct proposal *p, uint32_t ledger_account);
 
 #endif

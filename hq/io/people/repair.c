@@ -39,6 +39,7 @@ struct repair {
 	PGresult *row; /* of the entry at hand; owned */
 	struct ingest_repair entry; /* owns its bytes and lots */
 	Trib__V1__WriteOff write_off;
+	struct book_late late;
 	struct position hq_end;
 };
 
@@ -221,6 +222,8 @@ static int fill(void *ctx, struct down_op *op)
 		return ERR_STATE;
 	own_entries_init(&own, x->p->h);
 	r = add_own_entry(x, &own);
+	if (r == 0 && x->entry.group->late != NULL && x->entry.group->late->has_account)
+		r = own_entries_post(&own, x->entry.group->verdict, &x->entry.detail);
 	if (r == 0) {
 		state_repair(x, op);
 		own_entries_state(&own, op);
@@ -264,6 +267,19 @@ static void on_rules(void *ctx, int err, const PGresult *rows, const char *messa
 	read_next(x);
 }
 
+static void on_written(void *ctx, int err, const char *message);
+
+static void on_late(void *ctx, int err, const char *message)
+{
+	struct repair *x = ctx;
+
+	x->entry.late = &x->late.facts;
+	if (err != 0)
+		put_off(x, err, message);
+	else
+		down_append(x->p->h, fill, on_written, x);
+}
+
 static void on_written(void *ctx, int err, const char *message)
 {
 	struct repair *x = ctx;
@@ -271,6 +287,8 @@ static void on_written(void *ctx, int err, const char *message)
 
 	if (err == 0) {
 		on_booked(x);
+	} else if (x->entry.lacks_late) {
+		book_late_read(x->p->h->book, x->entry.row.entry, &x->late, on_late, x);
 	} else if (x->entry.lacking_rules != 0) {
 		snprintf(version, sizeof(version), "%llu",
 			 (unsigned long long)x->entry.lacking_rules);
@@ -312,16 +330,28 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 		end(x, "malformed", "the journal does not have this entry");
 		return;
 	}
+	if (pg_int(rows, 0, EXCEPTION) < strtoll(x->p->subject, NULL, 10)) {
+		end(x, pg_text(rows, 0, REASON), "it comes before an entry that was to be decided");
+		return;
+	}
 	x->entry.stream = s->index;
-	if (x->ledger_account != 0 && strcmp(pg_text(rows, 0, EXCEPTION), x->p->subject) == 0)
+	x->entry.is_discarded = strcmp(x->p->action, "discard") == 0;
+	if (x->entry.is_discarded ||
+	    (x->ledger_account != 0 && strcmp(pg_text(rows, 0, EXCEPTION), x->p->subject) == 0))
 		x->entry.write_off = &x->write_off;
 	down_append(x->p->h, fill, on_written, x);
 }
 
 static void read_next(struct repair *x)
 {
-	db_query(x->p->h->decisions, "SELECT " REPAIR_COLUMNS REPAIR_FROM " WHERE e.id = $1::int8",
-		 1, &x->p->subject, on_read, x);
+	char through[24];
+
+	snprintf(through, sizeof(through), "%lld",
+		 json_integer_value(json_object_get(x->p->terms, "through")));
+	db_query(x->p->h->decisions,
+		 "SELECT " REPAIR_COLUMNS REPAIR_FROM
+		 " WHERE e.id = (SELECT trib.next_to_repair($1::int8, $2::int8))",
+		 2, (const char *const[]){ x->p->subject, through }, on_read, x);
 }
 
 void repair_run(const struct proposal *p, uint32_t ledger_account)

@@ -26,7 +26,7 @@ static const struct hq_stream *asker(struct hqd *h, ProtobufCBinaryData bytes, s
 	if (s == NULL || s->certificate_len != bytes.len ||
 	    memcmp(s->certificate, bytes.data, bytes.len) != 0)
 		return NULL;
-	return s;
+	return ingest_stream_at(h->ingest, s->index)->life != LIFE_REVOKED ? s : NULL;
 }
 
 /* False: the store's relay has not told its address yet. */

@@ -14,6 +14,8 @@ static int add_stream(const struct hqd *h, Trib__V1__Roster *roster, struct aren
 	const Trib__V1__Signed *certificate;
 	int r;
 
+	if (!s->is_active)
+		roster->fenced[roster->n_fenced++] = holder_of(s->node, s->incarnation);
 	if (ingest_stream_at(h->ingest, s->index)->life == LIFE_REVOKED) {
 		uint8_t *key = arena_memdup(a, s->curve_key, sizeof(s->curve_key));
 
@@ -29,8 +31,6 @@ static int add_stream(const struct hqd *h, Trib__V1__Roster *roster, struct aren
 			  s->code, s->incarnation);
 		return 0;
 	}
-	if (!s->is_active)
-		roster->fenced[roster->n_fenced++] = holder_of(s->node, s->incarnation);
 	roster->certificates[roster->n_certificates++] = (Trib__V1__Signed *)(uintptr_t)certificate;
 	return 0;
 }

@@ -70,12 +70,16 @@ static void end(struct reading *x, int err, const char *message)
 
 /* ---- the index ---- */
 
+/* What a revoked box has sent since takes no order number, and belongs to no day. */
 static const char index_sql[] =
-	"SELECT e.seq, e.kind, e.cancels, e.order_no, CASE e.kind WHEN 32 THEN e.account END,"
+	"SELECT e.seq, x.* FROM trib.entries_of($1::int4, $2::int4, $3::int8, $4::int8) e"
+	" LEFT JOIN LATERAL (SELECT e.kind, e.cancels, e.order_no, CASE e.kind WHEN 32 THEN e.account END,"
 	" e.business_day - date '1970-01-01', CASE e.kind WHEN 47 THEN"
 	" (SELECT d.business_day - date '1970-01-01' FROM trib.day_seal d"
 	" WHERE (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, e.seq)) END"
-	" FROM trib.entries_of($1::int4, $2::int4, $3::int8, $4::int8) e WHERE e.seq >= $3 ORDER BY 1";
+	" WHERE e.seq NOT IN (SELECT q.seq FROM trib.quarantine q WHERE q.store = $1"
+	" AND q.incarnation = $2 AND q.seq BETWEEN $3 AND $4 AND q.reason = 'revoked')) x ON true"
+	" WHERE e.seq >= $3 ORDER BY 1";
 
 enum {
 	SEQ,

@@ -138,11 +138,17 @@ static void state_slices(const struct wants_rows *t, struct down_op *op)
 static void state_receipts(const struct wants_rows *t, struct down_op *op)
 {
 	struct book_statement s = {
-		.sql = "INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder,"
+		.sql = "WITH d AS (SELECT * FROM unnest($1::int4[], $2::int4[], $3::int4[], $4::int8[],"
+		       " $5::int8[]) AS d(holder, store, life, seq, refunded)),"
+		       " l AS (INSERT INTO trib.receipt_left SELECT d.store, d.life, d.seq,"
+		       " coalesce(r.holder, trib.holder_of(d.store, d.life)), d.refunded,"
+		       " coalesce(r.points_returned, 0) FROM d LEFT JOIN trib.receipt r"
+		       " ON (r.store, r.incarnation, r.seq) = (d.store, d.life, d.seq)"
+		       " WHERE r.holder IS DISTINCT FROM 0 ON CONFLICT DO NOTHING)"
+		       " INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder,"
 		       " order_no) SELECT d.store, d.life, d.seq, j.amount, d.refunded,"
 		       " nullif(d.holder, trib.holder_of(d.store, d.life)), j.order_no"
-		       " FROM unnest($1::int4[], $2::int4[], $3::int4[], $4::int8[], $5::int8[])"
-		       " AS d(holder, store, life, seq, refunded), trib.entry_at(d.store, d.life, d.seq) j"
+		       " FROM d, trib.entry_at(d.store, d.life, d.seq) j"
 		       " ON CONFLICT (store, incarnation, seq) DO UPDATE SET holder = excluded.holder,"
 		       " order_no = excluded.order_no WHERE r.refunded = excluded.refunded"
 		       " AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(r.store, r.incarnation)))",

@@ -197,12 +197,16 @@ static void check_journal(const struct store *s, json_t *f)
 	enum doctor_state state = DOCTOR_PROBLEM;
 	const char *code = "journal_ok";
 
-	if (a->is_rolled_back)
+	if (a->is_fenced)
+		code = "journal_fenced";
+	else if (a->is_rolled_back)
 		code = "journal_rolled_back";
 	else if (a->down.is_forked)
 		code = "journal_down_fork";
 	else if (a->is_degraded)
 		code = "journal_relay_disagrees";
+	else if (a->is_past_awaited)
+		code = "journal_history_awaited";
 	else
 		state = DOCTOR_OK;
 	doctor_add(f, state, "journal", code, "{s:I, s:i}", "stored", (json_int_t)a->durable.seq,
