@@ -23,7 +23,18 @@ int entry_kind(const Trib__V1__Entry *e)
 
 int32_t entry_holder(const Trib__V1__Entry *e)
 {
-	return holder_of(e->node, e->incarnation);
+	return holder_of(e->node, e->late_of != NULL ? e->late_of->incarnation : e->incarnation);
+}
+
+int32_t entry_holder_of(const Trib__V1__Entry *e, int32_t maker)
+{
+	return maker == holder_of(e->node, e->incarnation) ? maker : entry_holder(e);
+}
+
+int32_t entry_slice_holder(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s)
+{
+	return e->late_of != NULL && s->lot > 0 ? entry_holder_of(e, lot_holder(s->lot)) :
+						  entry_holder(e);
 }
 
 int entry_order_verb(const Trib__V1__Entry *e)
@@ -243,6 +254,9 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 		return "a date is out of range";
 	if (e->has_cancels && (!order_verb_is_known(e->cancels) || e->order_no == NULL))
 		return "cancels an unknown verb, or no order";
+	if (e->late_of != NULL &&
+	    (e->late_of->incarnation < 1 || e->late_of->incarnation >= e->incarnation))
+		return "is written again for a life that is no earlier one";
 	if (!effects_are_sound(e))
 		return "the slice effects are invalid";
 	k = kind_of(e);

@@ -25,6 +25,11 @@ int entry_kind(const Trib__V1__Entry *e);
 /* Whose holdings the entry changes: see holder_of(). */
 int32_t entry_holder(const Trib__V1__Entry *e);
 
+/* The same for a lot or receipt that the holder `maker` made, and for an effect. They differ only with
+ * `late_of`: what the branch itself made lies at the life that carries it, and all else at the old one. */
+int32_t entry_holder_of(const Trib__V1__Entry *e, int32_t maker);
+int32_t entry_slice_holder(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s);
+
 /* The enum order_verb of the order that succeeded by this entry; ORDER_NONE: none did. An entry
  * that cancels an order is never the success of one. */
 int entry_order_verb(const Trib__V1__Entry *e);

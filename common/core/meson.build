@@ -31,6 +31,7 @@ common_core_sources = files(
   'reprice.c',
   'reversal.c',
   'rules.c',
+  'run.c',
   'sale.c',
   'sale_price.c',
   'sold.c',

@@ -22,7 +22,7 @@ static int write_all(int fd, const char *p, size_t len)
 	return fsync(fd) == 0 ? 0 : ERR_IO;
 }
 
-static int sync_directory(const char *dir)
+int file_sync_dir(const char *dir)
 {
 	int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	int r;
@@ -54,7 +54,7 @@ int file_write(const char *dir, const char *name, const void *data, size_t len, 
 		(void)unlink(temporary);
 		return ERR_IO;
 	}
-	return sync_directory(dir);
+	return file_sync_dir(dir);
 }
 
 int file_read(const char *dir, const char *name, void *ret, size_t cap, size_t *ret_len)

@@ -12,6 +12,9 @@
 int MUST_CHECK file_write(const char *dir, const char *name, const void *data, size_t len,
 			  mode_t mode);
 
+/* Make the names in a directory durable. ERR_IO, with errno. */
+int MUST_CHECK file_sync_dir(const char *dir);
+
 /* Read at most cap bytes. ERR_NOT_FOUND, ERR_FULL (longer), ERR_IO. */
 int MUST_CHECK file_read(const char *dir, const char *name, void *ret, size_t cap, size_t *ret_len);
 

@@ -17,6 +17,8 @@
 #define SIGN_DOMAIN_HEALTH "trib.health.v1"
 #define SIGN_DOMAIN_ROSTER "trib.roster.v1"
 #define SIGN_DOMAIN_PLACE "trib.place.v1"
+#define SIGN_DOMAIN_LIFE "trib.life.v1"
+#define SIGN_DOMAIN_LIFE_ANSWER "trib.life-answer.v1"
 #define SIGN_DOMAIN_RULES "trib.rules.v1"
 #define SIGN_DOMAIN_WANT "trib.want.v1"
 #define SIGN_DOMAIN_VERDICT "trib.verdict.v1"

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "common/io/http/api_error.h"
+#include "common/io/link/envelope.h"
+#include "common/io/sign.h"
 
 #define MIB (UINT64_C(1) << 20)
 #define NAME_BYTES 80
@@ -209,4 +211,16 @@ void store_reports_measure(struct metrics *m, const char *prefix, size_t n,
 	family(&w, "commit_seconds",
 	       "The store's slowest commit of the last minutes: it shows how fast the disk syncs.",
 	       commit, 6);
+}
+
+struct run store_health_claim(ProtobufCBinaryData health, const uint8_t *sign_key, struct arena *a)
+{
+	const Trib__V1__Signed *m;
+	const Trib__V1__Health *h;
+
+	if (payload_unpack_signed(a, health.data, health.len, &m) < 0 ||
+	    verify_signed(m, SIGN_DOMAIN_HEALTH, sign_key) < 0 ||
+	    payload_unpack_health(a, m->payload.data, m->payload.len, &h) < 0)
+		return run_read(NULL);
+	return run_read(h->run);
 }

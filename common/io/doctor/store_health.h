@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "common/core/arena.h"
+#include "common/core/run.h"
 #include "common/io/metrics.h"
 #include "wire.pb-c.h"
 
@@ -52,5 +54,8 @@ struct store_report {
  * the i-th store; if it returns false, that store is left out. */
 void store_reports_measure(struct metrics *m, const char *prefix, size_t n,
 			   bool (*at)(void *ctx, size_t i, struct store_report *ret), void *ctx);
+
+/* The run that a packed, Signed Health claims; none if that key has not signed it. Uses the arena. */
+struct run store_health_claim(ProtobufCBinaryData health, const uint8_t *sign_key, struct arena *a);
 
 #endif

@@ -92,6 +92,10 @@ int MUST_CHECK payload_unpack_roster(struct arena *a, const void *data, size_t l
 				     const Trib__V1__Roster **ret);
 int MUST_CHECK payload_unpack_place(struct arena *a, const void *data, size_t len,
 				    const Trib__V1__Place **ret);
+int MUST_CHECK payload_unpack_life_request(struct arena *a, const void *data, size_t len,
+					   const Trib__V1__LifeRequest **ret);
+int MUST_CHECK payload_unpack_life_answer(struct arena *a, const void *data, size_t len,
+					  const Trib__V1__LifeAnswer **ret);
 int MUST_CHECK payload_unpack_want(struct arena *a, const void *data, size_t len,
 				   const Trib__V1__Want **ret);
 int MUST_CHECK payload_unpack_verdict(struct arena *a, const void *data, size_t len,

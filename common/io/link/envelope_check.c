@@ -8,6 +8,7 @@
 #include "common/core/ids.h"
 #include "common/core/money.h"
 #include "common/core/past_name.h"
+#include "common/core/run.h"
 #include "common/core/sync.h"
 #include "common/io/enroll/enroll.h"
 #include "common/io/link/envelope.h"
@@ -110,6 +111,12 @@ bool booked_ack_is_sound(const Trib__V1__BookedAck *a)
 	       a->quarantined <= a->seq;
 }
 
+static bool run_is_sound(const Trib__V1__Run *r)
+{
+	return r == NULL || (r->counter <= COUNTER_MAX && run_is_name(r->name) &&
+			     (r->twin == NULL || run_is_name(r->twin)));
+}
+
 bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
 {
 	if (!has_len(h->chain, CHAIN_ID_BYTES) || h->protocol_min < 1 ||
@@ -120,7 +127,7 @@ bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
 		return h->has_incarnation && is_node(h->node, h->incarnation) && !h->has_region &&
 		       h->listen_endpoint == NULL && h->enroll_endpoint == NULL &&
 		       h->journal != NULL && position_is_sound(h->journal) && h->down != NULL &&
-		       position_is_sound(h->down);
+		       position_is_sound(h->down) && run_is_sound(h->run);
 	return !h->has_incarnation && h->journal == NULL && h->down == NULL && h->has_region &&
 	       h->region >= 0 && is_optional_text(h->listen_endpoint, ENDPOINT_MAX) &&
 	       is_optional_text(h->enroll_endpoint, ENDPOINT_MAX);
@@ -130,7 +137,7 @@ bool health_is_sound(const Trib__V1__Health *h)
 {
 	if (h->n_whys > WHYS_MAX || !is_time(h->mode_since_ms) ||
 	    h->disk_free_bytes > COUNTER_MAX || h->clock_offset_ms > TIME_MAX_MS ||
-	    h->clock_offset_ms < -TIME_MAX_MS)
+	    h->clock_offset_ms < -TIME_MAX_MS || !run_is_sound(h->run))
 		return false;
 	for (size_t i = 0; i < h->n_whys; i++) {
 		if (!is_text(h->whys[i], MODE_MAX))
@@ -168,6 +175,20 @@ bool place_is_sound(const Trib__V1__Place *p)
 {
 	return is_node(p->node, p->incarnation) && has_len(p->nonce, PLACE_NONCE_BYTES) &&
 	       door_is_sound(p->relay);
+}
+
+bool life_request_is_sound(const Trib__V1__LifeRequest *r)
+{
+	return is_node(r->node, r->incarnation) && has_len(r->sign_key, SIGN_KEY_BYTES) &&
+	       has_len(r->curve_key, CURVE_KEY_BYTES) && run_is_sound(r->run) &&
+	       is_seq(r->unbooked) && is_seq(r->probe_seq);
+}
+
+bool life_answer_is_sound(const Trib__V1__LifeAnswer *a)
+{
+	return has_len(a->sign_key, SIGN_KEY_BYTES) && position_is_sound(a->booked) &&
+	       (a->probed == NULL || position_is_sound(a->probed)) &&
+	       (a->certificate == NULL || small_signed_is_sound(a->certificate));
 }
 
 /* ---- wants ---- */
@@ -415,6 +436,8 @@ bool envelope_is_sound(const Trib__V1__Envelope *e)
 		return signed_is_sound(e->roster);
 	case TRIB__V1__ENVELOPE__BODY_PRESENT:
 		return present_is_sound(e->present);
+	case TRIB__V1__ENVELOPE__BODY_TWIN:
+		return e->twin->newcomer == NULL || run_is_name(e->twin->newcomer);
 	case TRIB__V1__ENVELOPE__BODY_RESUME:
 		return resume_is_sound(e->resume);
 	case TRIB__V1__ENVELOPE__BODY_WANT:

@@ -16,6 +16,8 @@ bool health_is_sound(const Trib__V1__Health *h);
 bool roster_is_sound(const Trib__V1__Roster *r);
 bool door_is_sound(const Trib__V1__Door *d);
 bool place_is_sound(const Trib__V1__Place *p);
+bool life_request_is_sound(const Trib__V1__LifeRequest *r);
+bool life_answer_is_sound(const Trib__V1__LifeAnswer *a);
 bool want_is_sound(const Trib__V1__Want *w);
 bool verdict_is_sound(const Trib__V1__Verdict *v);
 bool enroll_request_is_sound(const Trib__V1__EnrollRequest *r);

@@ -78,6 +78,10 @@ struct link_server_handler {
 	/* A message of 1..max_message_bytes; borrowed. */
 	void (*on_message)(void *ctx, const struct link_peer *peer, const uint8_t *data,
 			   size_t len);
+	/* A message on a connection that would become the user's newest. True: it does, and on_message
+	 * follows. False: the older connection stays the user's. NULL is always true. */
+	bool (*on_newcomer)(void *ctx, const struct link_peer *peer, const uint8_t *data,
+			    size_t len);
 	/* Some sends found a full queue; try again now. Called about 10 ms after ERR_AGAIN, once
 	 * for all of them. May be NULL. */
 	void (*on_writable)(void *ctx);

@@ -88,21 +88,39 @@ int link_peers_admit(struct link_peers *p, const char *user_id, char ret_label[L
 	return 0;
 }
 
-enum link_heard link_peers_hear(struct link_peers *p, const char *label,
-				const struct link_route *route, int fd, const char **ret_user_id)
+static enum link_heard read_label(struct link_peers *p, const char *label,
+				  struct link_peer_slot **ret_slot, uint64_t *ret_serial)
 {
-	struct link_peer_slot *slot;
-	uint64_t serial;
 	uint32_t i;
 
 	/* We made the label ourselves; libzmq gives it back. */
-	if (sscanf(label, "%" SCNu32 ".%" SCNu64 ":", &i, &serial) != 2 || i >= p->n_slots)
+	if (sscanf(label, "%" SCNu32 ".%" SCNu64 ":", &i, ret_serial) != 2 || i >= p->n_slots)
 		return LINK_HEARD_MALFORMED;
-	slot = &p->slots[i];
-	if (slot->user_id[0] == '\0' || serial < slot->first_serial)
+	*ret_slot = &p->slots[i];
+	if (p->slots[i].user_id[0] == '\0' || *ret_serial < p->slots[i].first_serial)
 		return LINK_HEARD_FORGOTTEN;
-	if (serial < slot->newest_serial)
-		return LINK_HEARD_STALE;
+	return *ret_serial < p->slots[i].newest_serial ? LINK_HEARD_STALE : LINK_HEARD;
+}
+
+const struct link_peer_slot *link_peers_newcomer(struct link_peers *p, const char *label)
+{
+	struct link_peer_slot *slot = NULL;
+	uint64_t serial;
+
+	return read_label(p, label, &slot, &serial) == LINK_HEARD && serial > slot->newest_serial ?
+		       slot :
+		       NULL;
+}
+
+enum link_heard link_peers_hear(struct link_peers *p, const char *label,
+				const struct link_route *route, int fd, const char **ret_user_id)
+{
+	struct link_peer_slot *slot = NULL;
+	uint64_t serial;
+	enum link_heard heard = read_label(p, label, &slot, &serial);
+
+	if (heard != LINK_HEARD)
+		return heard;
 	if (serial > slot->newest_serial)
 		link_wire_note(&slot->wire, fd);
 	slot->newest_serial = serial;
