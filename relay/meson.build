@@ -10,6 +10,7 @@ relay_core_lib = static_library('tribrelaycore', files(
     'core/sweep.c',
     'core/table.c',
     'core/tickets.c',
+    'core/twins.c',
     'core/work.c',
   ),
   dependencies: common_core)
@@ -35,6 +36,7 @@ relay_io_lib = static_library('tribrelay', files(
     'io/holders.c',
     'io/hq_messages.c',
     'io/identity.c',
+    'io/newcomers.c',
     'io/outgoing.c',
     'io/peers.c',
     'io/region_count.c',

@@ -117,6 +117,7 @@ static void on_resume(struct relayd *d, const Trib__V1__Resume *m)
 		relayd_raise(d, RELAY_ALARM_BAD_SIGNATURE, p);
 		return;
 	}
+	relayd_learn_claim(d, p, m->claim);
 	ev.booked.down_seq = m->down_seq;
 	(void)!relayd_step(d, &ev, &(struct step_input){ .peer = p, .booked = m->booked });
 }

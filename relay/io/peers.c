@@ -33,6 +33,7 @@ void peers_finish(struct peers *p)
 	for (size_t i = 0; i < p->n; i++) {
 		free(p->list[i].certificate);
 		free(p->list[i].health);
+		free(p->list[i].claim.data);
 	}
 	free(p->list);
 	free(p->slots);
@@ -114,6 +115,12 @@ void peer_keep_health(struct peer *p, const Trib__V1__Health *health, const void
 	p->stored_seq = health->stored_seq;
 	p->rules_version = health->rules_version;
 	p->health_is_news = true;
+}
+
+void peer_keep_claim(struct peer *p, ProtobufCBinaryData health)
+{
+	free(p->claim.data);
+	p->claim = (ProtobufCBinaryData){ health.len, copy(health.data, health.len) };
 }
 
 void peers_set_revoked(struct peers *p, const ProtobufCBinaryData *keys, size_t n)

@@ -10,6 +10,7 @@
 #include "common/io/doctor/store_health.h"
 #include "common/io/link/link.h"
 #include "common/io/sign.h"
+#include "relay/core/twins.h"
 #include "relay/io/spool/region_rows.h"
 #include "relay/io/spool/spool.h"
 
@@ -31,6 +32,8 @@ struct peer {
 	bool health_is_news; /* not sent to HQ yet */
 	uint64_t health_at_ms; /* when it came, by relayd_now_ms(); 0: not since the start */
 	uint64_t heard_ms; /* the last time, by relayd_now_ms(); 0: not since the start */
+	struct twins twins;
+	ProtobufCBinaryData claim; /* the Signed Health with twins.known; owned */
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
 	struct spool_stream up, down;
 	struct region_row region; /* what the region view counted of them */
@@ -70,6 +73,9 @@ struct peer *peers_add(struct peers *p, const Trib__V1__Certificate *c,
  * whatever its time says: the store's clock may have been set back. */
 void peer_keep_health(struct peer *p, const Trib__V1__Health *health, const void *signed_bytes,
 		      size_t len);
+
+/* Keep a copy of the Health that claims its newest run. */
+void peer_keep_claim(struct peer *p, ProtobufCBinaryData health);
 
 void peers_set_revoked(struct peers *p, const ProtobufCBinaryData *keys, size_t n);
 bool peers_is_revoked(const struct peers *p, const uint8_t key[LINK_KEY_BYTES]);

@@ -143,6 +143,16 @@ bool relayd_run_want(struct relayd *d, const struct relay_effect *fx, const stru
 /* End a want with what the region view knows of its account. */
 void relayd_answer_want(struct relayd *d, const struct region_question *q);
 
+/* ---- newcomers.c; `health` is a packed, Signed Health ---- */
+bool relayd_on_newcomer(void *ctx, const struct link_peer *from, const uint8_t *data, size_t len);
+
+/* The linked box claims a run. False: that is old, and the box has lost the link. */
+bool relayd_take_claim(struct relayd *d, struct peer *p, const Trib__V1__Run *claimed,
+		       ProtobufCBinaryData health);
+
+/* HQ tells of the newest run that it knows. */
+void relayd_learn_claim(struct relayd *d, struct peer *p, ProtobufCBinaryData health);
+
 /* ---- doctor.c ---- */
 void relayd_on_doctor(struct relayd *d, struct http_request *req);
 
@@ -182,6 +192,10 @@ void relayd_on_enroll_message(void *ctx, const struct link_peer *from, const uin
 			      size_t len);
 void relayd_on_enroll_reply(struct relayd *d, const Trib__V1__EnrollReply *reply);
 void relayd_on_http(void *ctx, struct http_request *req);
+
+/* If the store's message asks for its next life, pass it to HQ and return true. */
+bool relayd_pass_life_request(struct relayd *d, const struct link_peer *from,
+			      const Trib__V1__Envelope *e);
 
 /* Check that the batch's head is signed by pub and belongs to the batch's stream. *ret: the head's
  * content, in the arena. ERR_SIGNATURE, ERR_INVALID. */

@@ -203,6 +203,8 @@ static void on_heartbeat(struct relayd *d, struct peer *p, const Trib__V1__Heart
 	if (bytes == NULL)
 		return;
 	trib__v1__signed__pack(s, bytes);
+	if (h->run != NULL && !relayd_take_claim(d, p, h->run, (ProtobufCBinaryData){ len, bytes }))
+		return;
 	peer_keep_health(p, h, bytes, len);
 	p->health_at_ms = relayd_now_ms();
 }
@@ -266,7 +268,7 @@ void relayd_on_store_message(void *ctx, const struct link_peer *from, const uint
 	} else if (err != 0) {
 		log_event(LOG_LEVEL_DEBUG, "malformed", "peer=%s len=%zu", p->user_id, len);
 		relayd_refuse_store(d, p, "malformed");
-	} else {
+	} else if (!relayd_pass_life_request(d, from, e)) {
 		on_body(d, p, e);
 	}
 }
