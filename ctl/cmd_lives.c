@@ -78,6 +78,11 @@ int store_replace(struct ctl *ctl, const struct args *args)
 	return end_life(ctl, args, body);
 }
 
+int store_accept(struct ctl *ctl, const struct args *args)
+{
+	return end_life(ctl, args, json_pack("{s:o*}", "box", json_string(args->positions[1])));
+}
+
 int store_close(struct ctl *ctl, const struct args *args)
 {
 	json_t *body = flags(args);

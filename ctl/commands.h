@@ -12,6 +12,7 @@ int store_lives(struct ctl *ctl, const struct args *args);
 int store_replace(struct ctl *ctl, const struct args *args);
 int store_revoke(struct ctl *ctl, const struct args *args);
 int store_release(struct ctl *ctl, const struct args *args);
+int store_accept(struct ctl *ctl, const struct args *args);
 int store_close(struct ctl *ctl, const struct args *args);
 int store_enroll(struct ctl *ctl, const struct args *args);
 int store_set(struct ctl *ctl, const struct args *args);

@@ -87,6 +87,17 @@ static const struct command commands[] = {
 	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
 	  .run = store_revoke },
 	{ .noun = "store",
+	  .verb = "accept",
+	  .positions = { { "CODE", true }, { "BOX", true } },
+	  .options = { REASON },
+	  .en = "Let a box that was stopped as a copy go on as the store's box",
+	  .zh = "认可一台被当作副本而停用的主机，由它继续营业",
+	  .more_en =
+		  "BOX is the name that tribctl doctor shows on that box. The store's other box stops for ever.",
+	  .more_zh =
+		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。",
+	  .run = store_accept },
+	{ .noun = "store",
 	  .verb = "lives",
 	  .positions = { { "CODE", true } },
 	  .en = "List the boxes that a store has had, and what each still holds",

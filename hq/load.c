@@ -36,7 +36,8 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	" coalesce(i.rules_version, 0), coalesce(i.software, ''),"
 	" coalesce((extract(epoch FROM now() - i.last_seen) * 1000)::int8, -1), i.is_forked,"
 	" coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),"
-	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to"
+	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to,"
+	" (SELECT health FROM trib.claim c WHERE (c.store, c.incarnation) = (i.store, i.incarnation))"
 	" FROM trib.incarnation i JOIN trib.store s USING (store) LEFT JOIN (SELECT store,"
 	" incarnation, count(*) AS n FROM trib.unbooked"
 	" GROUP BY 1, 2) q USING (store, incarnation)"
@@ -250,6 +251,9 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	row.last_seen_ms = unseen_ms >= 0 ? hq_wall_ms() - unseen_ms : 0;
 	row.is_loaded = true;
 	row.moved_to = pg_ints_dup(PQgetvalue(r, i, PQfnumber(r, "moved_to")), &row.n_moves);
+	if (!pg_null(r, i, PQfnumber(r, "health")) &&
+	    pg_bytes_dup(r, i, PQfnumber(r, "health"), &row.claim.data, &row.claim.len) < 0)
+		return ERR_INVALID;
 	if (streams_add(h, &row, &booked, &s) < 0)
 		return ERR_FULL;
 	ingest_set_rules_used(h->ingest, s->index, &used);

@@ -319,7 +319,7 @@ DECLARE
 BEGIN
 	UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1,
 		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END
-		WHERE store = node AND incarnation = (holder >> 20) + 1;
+		WHERE store = node AND incarnation IN (life, (holder >> 20) + 1);
 	IF loss <> '{}' THEN
 		INSERT INTO trib.exception (kind, store, account, evidence) VALUES (CASE WHEN loss ? 'refunded'
 			THEN 'refunded_twice' ELSE 'spent_twice' END, node, e.account, txn || loss);

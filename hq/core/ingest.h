@@ -195,6 +195,12 @@ struct receipt_change {
 	int16_t kind; /* that the receipt's entry must have */
 };
 
+/* The holder that must have the receipt for this change of e. */
+static inline int32_t receipt_changer(const Trib__V1__Entry *e, const struct receipt_change *c)
+{
+	return entry_holder_of(e, holder_of(c->key.store, c->key.incarnation));
+}
+
 /* A slice that was granted to a store, and is under way. */
 struct transit {
 	uint64_t down_seq; /* of the grant's message */
@@ -317,6 +323,7 @@ struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	struct rules_used rules; /* up to there */
 	struct ingest_batch *last; /* its last batch in the queue */
 	enum life life;
+	uint32_t branch_of; /* the life whose wrong branch it carries; 0: none */
 	uint64_t down_seq; /* end of its down log */
 	uint32_t transit, last_transit; /* oldest and newest slice under way; index + 1, 0: none */
 	uint32_t covering; /* the oldest of these that no group covers yet; index + 1 */
@@ -374,6 +381,9 @@ void ingest_forget_transits(struct ingest *g);
 /* Tell the state of the stream's life. No group may be out. Nothing is under way to a life that is not
  * active: the transaction that fenced it has added that to its holdings. */
 void ingest_set_life(struct ingest *g, uint32_t stream, enum life life);
+
+/* Note what the stream's certificate says in `branch_of`. */
+void ingest_set_branch_of(struct ingest *g, uint32_t stream, uint32_t incarnation);
 
 /* The late entry because of which the last build made no group, valid until the next one; or NULL. Read
  * its facts, and tell them by ingest_set_late(). */

@@ -162,7 +162,7 @@ static bool is_contested(const struct ingest_group *out, const Trib__V1__Entry *
 	if (!receipt_change_of(e, &c))
 		return false;
 	r = cells_find(&out->receipts, &c.key);
-	return r != NULL && r->by != entry_holder(e);
+	return r != NULL && r->by != receipt_changer(e, &c);
 }
 
 static void note_way(int64_t sum, int64_t *min, int64_t *max)
@@ -299,7 +299,7 @@ static void add_refund(struct ingest_group *out, const Trib__V1__Entry *e)
 	assert(sum != NULL);
 	memcpy(sum->account, e->account.data, ACCOUNT_ID_BYTES);
 	sum->kind = c.kind;
-	sum->by = entry_holder(e);
+	sum->by = receipt_changer(e, &c);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER) {
 		sum->is_handed_over = true;
 		sum->handed = e->receipt_handed_over->refunded;

@@ -24,6 +24,11 @@ void ingest_set_life(struct ingest *g, uint32_t stream, enum life life)
 							     .n_covered = s->n_transits });
 }
 
+void ingest_set_branch_of(struct ingest *g, uint32_t stream, uint32_t incarnation)
+{
+	g->streams[stream].branch_of = incarnation;
+}
+
 const Trib__V1__Entry *ingest_lacking_late(const struct ingest *g)
 {
 	return g->late.facts == NULL ? g->late.entry : NULL;
@@ -47,6 +52,9 @@ const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__En
 		return "follows the last entry of its life";
 	if (of->life == LIFE_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
 		return "ends a life that was not fenced";
+	if (e->late_of != NULL &&
+	    (of->life == LIFE_ACTIVE || e->late_of->incarnation != of->branch_of))
+		return "is of a branch that its life does not carry";
 	return NULL;
 }
 

@@ -119,7 +119,7 @@ struct holding_key holding_key_of(const Trib__V1__Entry *e, const Trib__V1__Slic
 
 	memset(&key, 0, sizeof(key));
 	key.lot = s->lot;
-	key.node = entry_holder(e);
+	key.node = entry_slice_holder(e, s);
 	key.unit = (int32_t)s->unit;
 	memcpy(key.account, e->account.data, ACCOUNT_ID_BYTES);
 	return key;

@@ -16,9 +16,9 @@ static bool is_receipt_gone(const Trib__V1__Entry *e, const struct late_facts *f
 
 	if (!receipt_change_of(e, ret) || !f->receipt.is_found)
 		return false;
-	if (f->receipt.holder != entry_holder(e))
+	if (f->receipt.holder != receipt_changer(e, ret))
 		return true;
-	if (!f->is_of_other_branch)
+	if (e->late_of == NULL)
 		return false;
 	refunded = f->receipt.refunded + ret->amount;
 	if (refunded < 0 || refunded > f->receipt.amount)
@@ -42,9 +42,9 @@ int64_t late_points_back(const Trib__V1__Entry *e)
 }
 
 /* Another branch begins to count at 0, so it may undo what it has not counted. */
-static bool fits(const struct late_facts *f, int64_t sum, int64_t most)
+static bool fits(const Trib__V1__Entry *e, int64_t sum, int64_t most)
 {
-	return sum <= most && sum >= (f->is_of_other_branch ? -most : 0);
+	return sum <= most && sum >= (e->late_of != NULL ? -most : 0);
 }
 
 static const char *receipt_fault(const Trib__V1__Entry *e, const struct late_facts *f)
@@ -53,10 +53,10 @@ static const char *receipt_fault(const Trib__V1__Entry *e, const struct late_fac
 
 	if (!is_receipt_gone(e, f, &c))
 		return NULL; /* the database checks it, as for any entry */
-	if (!f->receipt.has_left && !f->is_of_other_branch)
+	if (!f->receipt.has_left && e->late_of == NULL)
 		return "its box does not have this receipt";
-	if (!fits(f, f->receipt.own_refunded + c.amount, f->receipt.amount) ||
-	    !fits(f, f->receipt.own_points + late_points_back(e), f->receipt.points_used))
+	if (!fits(e, f->receipt.own_refunded + c.amount, f->receipt.amount) ||
+	    !fits(e, f->receipt.own_points + late_points_back(e), f->receipt.points_used))
 		return "the refunds of its box do not fit the receipt";
 	return NULL;
 }
@@ -73,7 +73,7 @@ const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *f)
 		const struct late_lot *l = &f->lots[i];
 		struct late_slice most = l->released;
 
-		if (f->is_of_other_branch) { /* points have no issue that could bound them */
+		if (e->late_of != NULL) { /* points have no issue that could bound them */
 			most.principal += s->unit == TRIB__V1__UNIT__UNIT_POINTS ?
 						  HELD_MAX :
 						  l->issued.principal;
@@ -83,7 +83,7 @@ const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *f)
 		    exceeds(lacking(l->held.bonus, s->bonus), most.bonus))
 			return "it takes more than its box can have held";
 	}
-	if (!f->is_of_other_branch &&
+	if (e->late_of == NULL &&
 	    exceeds(lacking(f->points_owed, e->points_owed), f->points_passed))
 		return "it collects points that the member did not owe to its box";
 	return receipt_fault(e, f);

@@ -12,7 +12,8 @@
  *       box that holds a receipt always knows what is left of it
  *   LE4 late entries together lack at most what was released of their life and lot, and they refund
  *       at most what was left of a receipt when it went from their life. So an old box can do
- *       nothing that it could not have done before the fence
+ *       nothing that it could not have done before the fence. An entry with `late_of` may spend or refund
+ *       again what the other branch did, so it is allowed the whole lot and receipt once more
  *   LE5 what a late refund puts back first makes up for what its life has lost of that lot */
 #ifndef TRIB_HQ_LATE_H
 #define TRIB_HQ_LATE_H
@@ -26,9 +27,6 @@ struct late_slice {
 
 /* What the books say just before the entry is booked. */
 struct late_facts {
-	/* The entry is of a journal that was rolled back, so it may spend or refund again what the true
-	 * journal did. LE4 then allows the whole lot once more, and the whole receipt. */
-	bool is_of_other_branch;
 	struct late_lot {
 		struct late_slice held; /* by its life */
 		struct late_slice released; /* of its life, less what late entries have lacked */

@@ -96,6 +96,11 @@ struct hq_stream {
 	size_t n_moves;
 	bool is_immovable; /* its Health says that its program cannot find another relay */
 	struct hq_guest *guests; /* owned */
+	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
+	struct run run; /* the newest that a box of it has claimed */
+	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
+	int64_t claimed_ms; /* when we last heard it, by hq_mono_ms(); 0: not in this process */
+	bool is_claim_unwritten;
 	bool is_status_dirty; /* reported state not written to the database yet */
 };
 
@@ -140,6 +145,9 @@ struct hq_region {
 
 struct down_fresh;
 
+/* Gets the code of a refusal, or else a Signed LifeAnswer. */
+typedef void life_answered(void *ctx, const char *refused, const void *answer, size_t len);
+
 /* Functions of higher folders that lower folders need. run.c fills this table before anything runs,
  * so that no folder calls one above it directly. */
 struct hq_up {
@@ -170,6 +178,10 @@ struct hq_up {
 
 	/* True if it is being decided right now whether something is granted. */
 	bool (*is_grant_due)(void);
+
+	/* Somebody sent a Signed LifeRequest. done() is called once, maybe later. */
+	void (*life_asked)(struct hqd *h, ProtobufCBinaryData request, life_answered *done,
+			   void *ctx);
 
 	/* Stranded value was released: wants that wait may be served now. */
 	void (*pool_grew)(void);

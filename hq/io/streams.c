@@ -15,7 +15,8 @@
 #define RELAY_OVERDUE_MS 7000 /* a relay sends a heartbeat every 5 s */
 #define STORE_OVERDUE_MS 12000 /* a store's heartbeat, also every 5 s, comes with its relay's */
 
-static int32_t region_of_certificate(const struct hq_stream *s)
+/* Fill in what follows from its claim and its certificate. */
+static void read_signed(struct hqd *h, struct hq_stream *s)
 {
 	_Alignas(16) uint8_t memory[4096];
 	const Trib__V1__Certificate *c;
@@ -23,10 +24,15 @@ static int32_t region_of_certificate(const struct hq_stream *s)
 	struct arena a;
 
 	arena_init(&a, memory, sizeof(memory));
+	s->run = store_health_claim(s->claim, s->sign_key, &a);
+	arena_reset(&a);
+	s->first_region = s->region;
 	if (payload_unpack_signed(&a, s->certificate, s->certificate_len, &m) < 0 ||
 	    payload_unpack_certificate(&a, m->payload.data, m->payload.len, &c) < 0)
-		return s->region; /* books check reports such a certificate */
-	return c->region;
+		return; /* books check reports such a certificate */
+	s->first_region = c->region;
+	s->branch_of = streams_find(h, s->node, c->branch_of);
+	ingest_set_branch_of(h->ingest, s->index, c->branch_of);
 }
 
 int streams_add(struct hqd *h, const struct hq_stream *proto, const struct position *booked,
@@ -44,7 +50,7 @@ int streams_add(struct hqd *h, const struct hq_stream *proto, const struct posit
 		abort();
 	*s = *proto;
 	s->index = (uint32_t)index;
-	s->first_region = region_of_certificate(s);
+	read_signed(h, s);
 	sync_in_init(&s->up, booked);
 	s->up.is_forked = proto->up.is_forked;
 	sync_out_init(&s->down, s->down_end.seq);

@@ -199,6 +199,7 @@ static const struct route routes[] = {
 	{ "GET", "/v1/stores/{}/lives", api_list_lives, false, true },
 	{ "POST", "/v1/stores/{}/replace", api_replace_store, false, true },
 	{ "POST", "/v1/stores/{}/revoke", api_revoke_store, false, true },
+	{ "POST", "/v1/stores/{}/accept", api_accept_box, false, true },
 	{ "POST", "/v1/stores/{}/release", api_release_store, false, true },
 	{ "POST", "/v1/stores/{}/close", api_close_store, false, true },
 	{ "POST", "/v1/stores/{}/enroll", api_enroll_store, false, true },

@@ -99,6 +99,7 @@ void api_list_stores(struct hqd *h, struct http_request *req, const struct http_
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m);

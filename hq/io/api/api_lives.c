@@ -99,6 +99,7 @@ void api_list_lives(struct hqd *h, struct http_request *req, const struct http_m
 enum verb {
 	REPLACE,
 	REVOKE,
+	ACCEPT,
 	CLOSE,
 	RELEASE
 };
@@ -111,6 +112,7 @@ struct ending {
 	struct fence fence;
 	const char *home; /* CLOSE; NULL: we choose one */
 	uint32_t incarnation; /* 0: the newest; for RELEASE, all that are not active */
+	uint8_t successor[32]; /* ACCEPT */
 	bool is_sure, releases;
 	json_t *answer; /* owned */
 };
@@ -265,21 +267,77 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		lives_fence(x->h, &x->fence, on_fenced, x);
 }
 
-static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
-		  enum verb verb)
+/* A box gives itself its name, so none is taken that two have. */
+static const char box_sql[] =
+	"SELECT r.sign_key, s.code FROM trib.life_request r JOIN trib.store s USING (store)"
+	" JOIN trib.incarnation i USING (store, incarnation) WHERE s.code = $1 AND r.box = $2"
+	" AND i.state <> 'revoked' AND NOT EXISTS (SELECT FROM trib.incarnation n WHERE n.sign_key = r.sign_key)";
+
+static void on_box(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct ending *x = ctx;
+
+	x->fence.successor = x->successor;
+	if (err != 0)
+		answer(x, err, message);
+	else if (PQntuples(rows) > 1)
+		refuse(x, "box_ambiguous",
+		       "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。",
+		       "Two boxes have that name, so we cannot tell which one you mean. Use tribctl store replace.");
+	else if (PQntuples(rows) == 0 ||
+		 pg_bytes(rows, 0, 0, x->successor, sizeof(x->successor)) < 0)
+		refuse(x, "no_such_box",
+		       "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。",
+		       "No box of that name waits to go on as this store. Run tribctl doctor on the box to see its name.");
+	else
+		db_query(x->h->patient, lives_sql, 1, (const char *const[]){ pg_text(rows, 0, 1) },
+			 on_lives, x);
+}
+
+static struct ending *ending_create(struct hqd *h, struct http_request *req, enum verb verb)
 {
 	struct ending *x = malloc(sizeof(*x));
-	struct body_scope *top;
 	const char *text;
 	size_t len;
 
 	if (x == NULL)
 		abort();
-	*x = (struct ending){ .h = h, .req = req, .verb = verb, .releases = true };
+	*x = (struct ending){
+		.h = h, .req = req, .verb = verb, .is_sure = true, .releases = verb == RELEASE
+	};
 	text = http_body(req, &len);
 	body_init(&x->body, text, len);
-	top = &x->body.top;
 	x->fence.reason = api_body_reason(&x->body);
+	return x;
+}
+
+/* False: the request is answered, and x is gone. */
+static bool is_body_valid(struct ending *x)
+{
+	if (body_result(&x->body) == CODE_OK)
+		return true;
+	api_reply_error(x->req, x->body.code, x->body.param, body_facts(&x->body));
+	finish(x);
+	return false;
+}
+
+void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct ending *x = ending_create(h, req, ACCEPT);
+	const char *box = body_text(&x->body.top, "box", BODY_REQUIRED,
+				    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
+
+	if (is_body_valid(x))
+		db_query(h->patient, box_sql, 2, (const char *const[]){ m->arg[0], box }, on_box,
+			 x);
+}
+
+static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
+		  enum verb verb)
+{
+	struct ending *x = ending_create(h, req, verb);
+	struct body_scope *top = &x->body.top;
+
 	x->fence.is_revoked = verb == REVOKE ||
 			      (verb == REPLACE && body_bool(top, "stolen", BODY_OPTIONAL, false));
 	if (verb == RELEASE || verb == REVOKE)
@@ -292,12 +350,8 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 	if (verb == CLOSE)
 		x->home = body_text(top, "home", BODY_OPTIONAL,
 				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
-	if (body_result(&x->body) == CODE_OK) {
+	if (is_body_valid(x))
 		db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_lives, x);
-		return;
-	}
-	api_reply_error(req, x->body.code, x->body.param, body_facts(&x->body));
-	finish(x);
 }
 
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)

@@ -15,7 +15,9 @@ static const char facts_sql[] =
 	" coalesce(r.holder, trib.holder_of($6::int4, $7::int4)), j.amount, r.refunded,"
 	" trib.read_prices(j.prices) -> 'points' ->> 0, NOT l.is_handed_over, l.refunded, l.points"
 	" FROM (SELECT) one LEFT JOIN unnest($5::int8[]) WITH ORDINALITY AS x(lot, n) ON true"
-	" LEFT JOIN trib.holding h ON h.account = ($4::uuid[])[1] AND h.lot = x.lot AND h.node = $1::int4"
+	" LEFT JOIN trib.holding h ON h.account = ($4::uuid[])[1] AND h.lot = x.lot AND h.node = CASE WHEN x.lot > 0"
+	" AND trib.lot_holder(x.lot) = trib.holder_of(trib.store_of($1::int4), $2::int4)"
+	" THEN trib.lot_holder(x.lot) ELSE $1::int4 END" /* as entry_slice_holder() */
 	" LEFT JOIN trib.holding t ON t.account = ($4::uuid[])[1] AND t.node = trib.lot_holder(x.lot)"
 	" AND t.lot = x.lot & 4611686018427387903"
 	" LEFT JOIN trib.released f ON f.account = ($4::uuid[])[1] AND f.lot = x.lot AND f.node = $1::int4"

@@ -11,7 +11,8 @@
 static struct ingest_rules find(void *ctx, uint32_t stream, uint64_t version)
 {
 	struct book *b = ctx;
-	const struct hq_stream *s = b->h->streams[stream];
+	const struct hq_stream *own = b->h->streams[stream];
+	const struct hq_stream *s = own->branch_of != NULL ? own->branch_of : own; /* that priced */
 	struct published_rules *p = rule_sets_find(&b->h->rule_sets, version);
 	struct ingest_rules r = { .state = RULES_AT_HAND,
 				  .is_replaced = version < b->h->rules_version,

@@ -70,12 +70,23 @@ static const struct rule_version *find(struct check_run *c, uint64_t version)
 	return p->is_lost ? NULL : &p->compiled;
 }
 
+static const struct check_incarnation *
+priced_by(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e)
+{
+	const struct check_incarnation *first =
+		e->late_of != NULL ? check_find_incarnation(c, i->store, e->late_of->incarnation) :
+				     NULL;
+
+	return first != NULL ? first : i;
+}
+
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e)
 {
-	struct reprice_by by = { .store = i->code,
-				 .region = i->region,
-				 .moved_to = i->moved_to,
-				 .n_moves = i->n_moves };
+	const struct check_incarnation *of = priced_by(c, i, e);
+	struct reprice_by by = { .store = of->code,
+				 .region = of->region,
+				 .moved_to = of->moved_to,
+				 .n_moves = of->n_moves };
 	char why[REPRICE_WHY_BYTES];
 
 	if (!reprice_is_needed(e) || e->seq <= i->unpriced_seq)

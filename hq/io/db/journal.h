@@ -91,4 +91,8 @@ typedef void journal_differs(void *ctx, const char *column, const char *expected
 void journal_compare(const struct journal_reader *r, const struct journal_row *want,
 		     journal_differs *differs, void *ctx);
 
+/* Reads the rows for journal_head(); its parameters are store, incarnation and seq. */
+#define JOURNAL_HEAD_SQL \
+	"SELECT head, bytes FROM trib.chain_to($1::int4, $2::int4, $3::int8) ORDER BY n"
+
 #endif

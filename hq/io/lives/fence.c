@@ -65,6 +65,28 @@ static void add_close(const struct fence *f, struct own_entries *own, struct dow
 			(const int64_t[]){ body.node, body.heir });
 }
 
+static void add_promise(const struct fence *f, struct down_op *op)
+{
+	struct sqltext node = { 0 }, key = { 0 }, before = { 0 };
+
+	sqltext_addf(&node, "%d", f->life->node);
+	if (f->successor != NULL)
+		sqltext_add_hex(&key, f->successor, sizeof(f->life->sign_key));
+	if (f->is_unattended && !f->life->is_active)
+		sqltext_add_hex(&before, f->life->sign_key, sizeof(f->life->sign_key));
+	down_op_statement(
+		op,
+		&(struct book_statement){
+			.sql = "UPDATE trib.store SET successor = $2::bytea WHERE store = $1::int4"
+			       " AND ($3::bytea IS NULL OR successor = $3::bytea)",
+			.n_params = 3,
+			.values = { node.data, key.data, before.data },
+			.want_rows = 1 });
+	sqltext_finish(&node);
+	sqltext_finish(&key);
+	sqltext_finish(&before);
+}
+
 static int fill(void *ctx, struct down_op *op)
 {
 	struct fencing *x = ctx;
@@ -75,6 +97,7 @@ static int fill(void *ctx, struct down_op *op)
 	if ((x->h->by_node[f->life->node] != f->life && !f->is_revoked) ||
 	    (f->heir != NULL && !f->heir->is_active))
 		return ERR_STATE;
+	add_promise(f, op);
 	own_entries_init(&own, x->h);
 	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);

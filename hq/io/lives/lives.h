@@ -14,6 +14,8 @@ struct fence {
 	const struct hq_stream *heir; /* close the store too: its accounts' new home; or NULL */
 	const char *reason;
 	bool is_revoked; /* shut its box out, unless the life has ended; the box is told nothing */
+	const uint8_t *successor; /* the signing key that is promised the next life; NULL: none is */
+	bool is_unattended; /* no person decides: ERR_STATE if one has ended the life meanwhile */
 };
 
 /* In one transaction: end the life at its booked position, unless it has ended before, tell its box, and
@@ -21,6 +23,11 @@ struct fence {
  * book_op.done is. ERR_STATE: the store is closed or has a newer life, or the heir has no box. */
 void lives_fence(struct hqd *h, const struct fence *f,
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
+
+/* ---- requests.c ---- */
+
+/* For hq_up.life_asked. */
+void lives_on_request(struct hqd *h, ProtobufCBinaryData bytes, life_answered *done, void *ctx);
 
 /* ---- release.c ---- */
 

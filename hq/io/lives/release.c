@@ -28,8 +28,9 @@ static struct {
 
 static const char life_sql[] =
 	"SELECT trib.holder_of(i.store, i.incarnation), i.stranded_no, i.release_reason,"
-	" trib.collector(i.store) FROM trib.incarnation i"
-	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended' LIMIT 1";
+	" trib.collector(i.store) FROM trib.incarnation i JOIN trib.store s USING (store)"
+	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended'"
+	" AND s.successor IS NULL LIMIT 1"; /* B30 */
 
 enum {
 	HOLDER,

@@ -70,6 +70,11 @@ static void answer(struct request *q, const char *refused, const void *sealed, s
 	request_free(q);
 }
 
+static void on_life_answered(void *ctx, const char *refused, const void *bytes, size_t len)
+{
+	answer(ctx, refused, bytes, len);
+}
+
 static void look_up(struct request *q);
 
 static void on_granted(void *ctx, int err, const char *refused, const ProtobufCBinaryData *sealed)
@@ -259,9 +264,10 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 	q->ctx = ctx;
 	q->has_ticket = e->has_ticket;
 	q->ticket = e->ticket;
-	if (request_open(q, e) < 0) {
+	if (e->is_for_life)
+		h->up->life_asked(h, e->request, on_life_answered, q);
+	else if (request_open(q, e) < 0)
 		answer(q, "bad_code", NULL, 0);
-		return;
-	}
-	look_up(q);
+	else
+		look_up(q);
 }

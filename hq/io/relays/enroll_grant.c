@@ -63,6 +63,8 @@ size_t enroll_certificate_pack(const struct hqd *h, const struct enroll_subject 
 		c.prev_seq = end->seq;
 		c.prev_head = (ProtobufCBinaryData){ HEAD_BYTES, (uint8_t *)(uintptr_t)end->head };
 	}
+	c.has_branch_of = s->branch_of != 0;
+	c.branch_of = s->branch_of;
 	c.region = s->region;
 	c.sign_key =
 		(ProtobufCBinaryData){ SIGN_KEY_BYTES, (uint8_t *)(uintptr_t)s->exchange.sign_pub };
@@ -137,6 +139,8 @@ static int seal(struct enroll_op *e)
 	if (e->certificate == NULL)
 		abort();
 	trib__v1__signed__pack(certificate, e->certificate);
+	if (s->is_successor)
+		return 0;
 	grant.chain = (ProtobufCBinaryData){ sizeof(h->chain), h->chain };
 	grant.hq_sign_key = (ProtobufCBinaryData){ sizeof(h->keys.sign_pub), h->keys.sign_pub };
 	grant.account_key = (ProtobufCBinaryData){ sizeof(h->account_key), h->account_key };
@@ -164,6 +168,12 @@ static void common_params(struct enroll_op *e)
 	sqltext_add_hex(&e->cert, e->certificate, e->certificate_len);
 	sqltext_add_hex(&e->sign_key, s->exchange.sign_pub, sizeof(s->exchange.sign_pub));
 	sqltext_add_hex(&e->curve_key, s->exchange.curve_pub, sizeof(s->exchange.curve_pub));
+	if (s->is_successor) {
+		add(e,
+		    "SELECT FROM trib.store WHERE code = $1 AND successor = $2::bytea AND region = $3::int",
+		    1, 3, (const char *const[]){ s->store, e->sign_key.data, e->region.data });
+		return;
+	}
 	add(e,
 	    "UPDATE trib.enroll_code SET used_at = now(), request_hash = $2::bytea,"
 	    " grant_sealed = $3::bytea WHERE code_id = $1::bytea AND used_at IS NULL"
@@ -252,7 +262,8 @@ static int prepare_store(struct enroll_op *e)
 	sqltext_addf(&e->down_seq, "%llu", (unsigned long long)e->down_end.seq);
 	sqltext_addf(&e->rules, "%llu", (unsigned long long)e->rules_sent);
 	/* Whatever our clock shows, it gets nothing older than the newest set that began at once. */
-	e->rules_used.lowest = rule_sets_due_version(&e->h->rule_sets, INT64_MIN);
+	if (s->branch_of == 0)
+		e->rules_used.lowest = rule_sets_due_version(&e->h->rule_sets, INT64_MIN);
 	sqltext_addf(&e->lowest, "%llu", (unsigned long long)e->rules_used.lowest);
 	sqltext_add_hex(&e->booked_head, e->booked.head, HEAD_BYTES);
 	sqltext_add_hex(&e->down_head, e->down_end.head, HEAD_BYTES);
@@ -260,9 +271,10 @@ static int prepare_store(struct enroll_op *e)
 	    "UPDATE trib.chain SET roster_version = $1::bigint WHERE roster_version < $1::bigint",
 	    1, 1, (const char *const[]){ e->roster.data });
 	add(e,
-	    "UPDATE trib.store SET state = 'enrolled' WHERE store = $1::int"
+	    "UPDATE trib.store SET state = 'enrolled', successor = $2::bytea WHERE store = $1::int"
 	    " AND state IN ('new', 'fenced')",
-	    1, 1, (const char *const[]){ e->node.data });
+	    1, 2,
+	    (const char *const[]){ e->node.data, s->branch_of != 0 ? e->sign_key.data : NULL });
 	add(e,
 	    "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
 	    " curve_key, booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest)"
@@ -337,7 +349,8 @@ static void store_enrolled(struct enroll_op *e)
 	relays_roster_changed(h, s->region);
 	relays_down_extended(h, stream, NULL);
 	rules_deliver(h, stream);
-	facts_send_due(h); /* they have waited for this box */
+	if (s->branch_of == 0)
+		facts_send_due(h); /* they have waited for this box */
 }
 
 static void finish(struct enroll_op *e)

@@ -243,6 +243,7 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 	memcpy(s->health_hash, hash, sizeof(hash));
 	streams_heard(s);
 	s->is_status_dirty = true;
+	relays_take_claim(h, s, p->run, signed_health);
 	store_health_read(p, &s->health);
 	s->health_ms = hq_mono_ms();
 	s->stored_seq = p->stored_seq;

@@ -339,9 +339,7 @@ static void start_compare(struct hqd *h, struct hq_region *r, struct hq_stream *
 	snprintf(store, sizeof(store), "%d", s->node);
 	snprintf(incarnation, sizeof(incarnation), "%u", s->incarnation);
 	snprintf(text, sizeof(text), "%llu", (unsigned long long)seq);
-	db_query(h->db,
-		 "SELECT head, bytes FROM trib.chain_to($1::int4, $2::int4, $3::int8) ORDER BY n",
-		 3, values, on_compared, c);
+	db_query(h->db, JOURNAL_HEAD_SQL, 3, values, on_compared, c);
 }
 
 void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *m,

@@ -85,6 +85,8 @@ static int send_resume(struct hq_region *r, struct hq_stream *s, struct arena *a
 	m.node = s->node;
 	m.incarnation = s->incarnation;
 	m.down_seq = s->down_end.seq;
+	m.has_claim = s->claim.len > 0;
+	m.claim = s->claim;
 	e.body_case = TRIB__V1__ENVELOPE__BODY_RESUME;
 	e.resume = &m;
 	return relays_send(r, &e);

@@ -1,0 +1,29 @@
+/* Decides whether a box whose journal is old or copied gets its shop's next life. A thief's copy can ask
+ * too, so HQ agrees by itself only where it looks like the shop's own box with a restored disk. */
+#ifndef TRIB_HQ_SUCCESSION_H
+#define TRIB_HQ_SUCCESSION_H
+
+#include "hq/core/ingest.h"
+
+#define SUCCESSION_SILENT_MS 20000 /* a linked box is heard more often than that */
+
+struct succession_facts {
+	enum life life; /* that asks */
+	bool is_promised; /* the next life, to the keys of this request */
+	bool is_carrier; /* the life that asks was promised, and carries a branch */
+	bool has_twin; /* another box was alive after this one had come */
+	bool is_same_machine; /* as the life's newest run */
+	int64_t silent_ms; /* for so long we would have heard a box of that life, but did not */
+	int64_t quiet_ms; /* the setting twin_quiet_s */
+};
+
+enum succession {
+	SUCCESSION_WAIT,
+	SUCCESSION_FOR_A_PERSON,
+	SUCCESSION_PROMISE, /* and fence the shop's active life, if it has one */
+	SUCCESSION_AGREED,
+};
+
+enum succession succession_judge(const struct succession_facts *f);
+
+#endif

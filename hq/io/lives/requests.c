@@ -1,0 +1,287 @@
+/* Answers a box that asks for its shop's next life, as core/succession.h decides. Called by
+ * hq/io/relays/enroll.c, through hq_up.
+ *
+ *   note it ──> promise and fence ──> tell heads ──> certify ──> fence, if it carries a branch
+ *
+ * The box asks until it has its certificate, and each request takes the next step that is due. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "common/io/fault.h"
+#include "common/io/sign.h"
+#include "hq/core/succession.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/journal.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/lives/lives.h"
+#include "hq/io/relays/enrolment.h"
+#include "hq/io/streams.h"
+
+#define ARENA_BYTES (32u * 1024)
+
+struct request {
+	struct hqd *h;
+	struct hq_stream *s; /* that asks */
+	const Trib__V1__LifeRequest *m; /* in memory */
+	Trib__V1__LifeAnswer answer;
+	struct enroll_subject subject; /* its texts lie in memory */
+	life_answered *done;
+	void *ctx;
+	struct arena arena;
+	_Alignas(16) uint8_t memory[ARENA_BYTES];
+};
+
+static void refuse(struct request *q, const char *code)
+{
+	q->done(q->ctx, code, NULL, 0);
+	free(q);
+}
+
+static Trib__V1__Position position_of(struct position *at)
+{
+	Trib__V1__Position p = TRIB__V1__POSITION__INIT;
+
+	p.seq = at->seq;
+	p.head = (ProtobufCBinaryData){ HEAD_BYTES, at->head };
+	return p;
+}
+
+static void answer(struct request *q, Trib__V1__LifeState state, Trib__V1__Position *probed)
+{
+	Trib__V1__Position booked = position_of(&q->s->up.durable);
+	Trib__V1__LifeAnswer a = q->answer;
+	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
+	Trib__V1__Signed *m;
+
+	a.node = q->m->node;
+	a.incarnation = q->m->incarnation;
+	a.sign_key = q->m->sign_key;
+	a.state = state;
+	a.booked = &booked;
+	a.is_final = q->s->up.is_forked && q->s->up.accepted.seq == booked.seq;
+	a.probed = probed;
+	if (sign_payload(&q->arena, SIGN_DOMAIN_LIFE_ANSWER, bytes,
+			 trib__v1__life_answer__pack(&a, bytes), q->h->keys.sign_secret, &m) < 0) {
+		refuse(q, "unavailable");
+		return;
+	}
+	q->done(q->ctx, NULL, bytes, trib__v1__signed__pack(m, bytes));
+	free(q);
+}
+
+/* Run a statement whose first two parameters name the life. Takes the others, v[2] to v[n - 1]. */
+static void query(struct request *q, const char *sql, struct sqltext *v, int n,
+		  void (*done)(void *ctx, int err, const PGresult *rows, const char *message))
+{
+	const char *values[8];
+
+	sqltext_addf(&v[0], "%d", q->s->node);
+	sqltext_addf(&v[1], "%u", q->s->incarnation);
+	for (int i = 0; i < n; i++)
+		values[i] = v[i].data;
+	db_query(q->h->db, sql, n, values, done, q);
+	for (int i = 0; i < n; i++)
+		sqltext_finish(&v[i]);
+}
+
+/* ---- once it is agreed ---- */
+
+static void on_probed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct request *q = ctx;
+	struct position at = { .seq = q->m->probe_seq };
+	Trib__V1__Position probed = position_of(&at);
+	uint8_t seed[HEAD_BYTES];
+
+	(void)message;
+	if (err < 0 || streams_seed(q->h, q->s->node, q->s->incarnation, seed) < 0 ||
+	    journal_head(rows, seed, at.head) < 0)
+		refuse(q, "unavailable");
+	else
+		answer(q, TRIB__V1__LIFE_STATE__LIFE_AGREED, &probed);
+}
+
+/* The life that has the request's keys already; or NULL. */
+static struct hq_stream *certified(const struct request *q)
+{
+	struct hq_stream *s = q->h->by_node[q->s->node];
+
+	while (s != q->s && memcmp(s->sign_key, q->m->sign_key.data, SIGN_KEY_BYTES) != 0)
+		s = s->older;
+	return s != q->s ? s : NULL;
+}
+
+static void look(struct request *q);
+
+static void on_step(void *ctx, int err, const char *message)
+{
+	(void)message;
+	FAULT_POINT("hq.mid_next_life");
+	if (err < 0)
+		refuse(ctx, "unavailable");
+	else
+		look(ctx);
+}
+
+static void on_certified(void *ctx, int err, const char *refused, const ProtobufCBinaryData *sealed)
+{
+	(void)sealed;
+	lives_release_due(((struct request *)ctx)->h); /* B30 */
+	on_step(ctx, err, refused);
+}
+
+static void promise(struct request *q, struct hq_stream *life, const char *reason)
+{
+	const struct fence f = { .life = life,
+				 .reason = reason,
+				 .successor = q->m->sign_key.data,
+				 .is_unattended = true };
+
+	lives_fence(q->h, &f, on_step, q);
+}
+
+static void go_on(struct request *q)
+{
+	struct hq_stream *next = certified(q);
+	struct sqltext v[3] = { 0 };
+
+	if (q->m->has_probe_seq && q->m->probe_seq <= q->s->up.durable.seq) {
+		sqltext_addf(&v[2], "%llu", (unsigned long long)q->m->probe_seq);
+		query(q, JOURNAL_HEAD_SQL, v, 3, on_probed);
+	} else if (next == NULL && q->m->has_has_branch) {
+		enroll_grant(q->h, &q->subject, on_certified, q);
+	} else if (next != NULL && next->branch_of != NULL && next->is_active) {
+		promise(q, next, "it only carries a wrong branch");
+	} else {
+		if (next != NULL)
+			q->answer.certificate = trib__v1__signed__unpack(
+				&q->arena.allocator, next->certificate_len, next->certificate);
+		answer(q, TRIB__V1__LIFE_STATE__LIFE_AGREED, NULL);
+	}
+}
+
+/* ---- the decision ---- */
+
+static const char look_sql[] =
+	"SELECT successor = $3::bytea, successor = $4::bytea, CASE WHEN successor IN ($3::bytea, $4::bytea)"
+	" OR $5::text IS NULL THEN true ELSE trib.note_life_request($1::int4, $2::int4, $3::bytea, $5, $6,"
+	" $7::int8, now() - $8::int8 * interval '1 millisecond') END, entity, time_zone, cutoff_min"
+	" FROM trib.store WHERE store = $1::int4";
+
+enum {
+	IS_PROMISED,
+	IS_CARRIER,
+	HAS_TWIN,
+	ENTITY,
+	TIME_ZONE,
+	CUTOFF
+};
+
+static bool read_subject(struct request *q, const PGresult *rows)
+{
+	struct enroll_subject *x = &q->subject;
+
+	*x = (struct enroll_subject){ .region = q->s->region,
+				      .node = q->s->node,
+				      .entity = arena_strdup(&q->arena, pg_text(rows, 0, ENTITY)),
+				      .time_zone =
+					      arena_strdup(&q->arena, pg_text(rows, 0, TIME_ZONE)),
+				      .cutoff_min = (int32_t)pg_int(rows, 0, CUTOFF),
+				      .is_successor = true,
+				      .branch_of = q->m->has_branch ? q->s->incarnation : 0 };
+	memcpy(x->store, q->s->code, sizeof(x->store));
+	memcpy(x->exchange.sign_pub, q->m->sign_key.data, SIGN_KEY_BYTES);
+	memcpy(x->exchange.curve_pub, q->m->curve_key.data, CURVE_KEY_BYTES);
+	return x->entity != NULL && x->time_zone != NULL;
+}
+
+/* Silence counts only while the shop's relay is linked, and is heard itself. */
+static int64_t silent_ms(struct hqd *h, const struct hq_stream *s)
+{
+	const struct hq_region *r = streams_find_region(h, s->region);
+
+	if (r == NULL || !r->is_up)
+		return 0;
+	return r->heard_ms - (s->claimed_ms > r->up_ms ? s->claimed_ms : r->up_ms);
+}
+
+static enum succession judge(const struct request *q, const PGresult *rows)
+{
+	const struct hq_stream *s = q->s;
+	const struct succession_facts f = {
+		.life = ingest_stream_at(q->h->ingest, s->index)->life,
+		.is_promised = pg_bool(rows, 0, IS_PROMISED) || certified(q) != NULL,
+		.is_carrier = pg_bool(rows, 0, IS_CARRIER),
+		.has_twin = pg_bool(rows, 0, HAS_TWIN),
+		.is_same_machine = s->run.counter != 0 && s->run.machine == q->m->run->machine,
+		.silent_ms = silent_ms(q->h, s),
+		.quiet_ms = config_int(q->h->config, "hq", "twin_quiet_s") * 1000,
+	};
+
+	return succession_judge(&f);
+}
+
+static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct request *q = ctx;
+
+	(void)message;
+	if (err < 0 || PQntuples(rows) != 1 || !read_subject(q, rows)) {
+		refuse(q, "unavailable");
+		return;
+	}
+	switch (judge(q, rows)) {
+	case SUCCESSION_WAIT:
+		answer(q, TRIB__V1__LIFE_STATE__LIFE_WAIT, NULL);
+		break;
+	case SUCCESSION_FOR_A_PERSON:
+		answer(q, TRIB__V1__LIFE_STATE__LIFE_FOR_A_PERSON, NULL);
+		break;
+	case SUCCESSION_PROMISE:
+		promise(q, q->s, "its box came back with an old journal");
+		break;
+	case SUCCESSION_AGREED:
+		go_on(q);
+		break;
+	}
+}
+
+static void look(struct request *q)
+{
+	const struct hq_stream *s = q->s;
+	struct sqltext v[8] = { 0 };
+
+	sqltext_add_hex(&v[2], q->m->sign_key.data, SIGN_KEY_BYTES);
+	sqltext_add_hex(&v[3], s->sign_key, SIGN_KEY_BYTES);
+	if (certified(q) == NULL)
+		sqltext_add(&v[4], q->m->run->name);
+	sqltext_add(&v[5], s->run.name);
+	sqltext_addf(&v[6], "%llu", (unsigned long long)q->m->unbooked);
+	if (strcmp(s->run.twin, q->m->run->name) == 0)
+		sqltext_add(&v[7], "0");
+	else if (s->claimed_ms != 0) /* a Health takes some time to come here */
+		sqltext_addf(&v[7], "%lld",
+			     (long long)(hq_mono_ms() - s->claimed_ms + SUCCESSION_SILENT_MS));
+	query(q, look_sql, v, 8, on_looked);
+}
+
+void lives_on_request(struct hqd *h, ProtobufCBinaryData bytes, life_answered *done, void *ctx)
+{
+	struct request *q = malloc(sizeof(*q));
+	const Trib__V1__Signed *m = NULL;
+
+	if (q == NULL)
+		abort();
+	*q = (struct request){
+		.h = h, .answer = TRIB__V1__LIFE_ANSWER__INIT, .done = done, .ctx = ctx
+	};
+	arena_init(&q->arena, q->memory, sizeof(q->memory));
+	if (payload_unpack_signed(&q->arena, bytes.data, bytes.len, &m) == 0 &&
+	    payload_unpack_life_request(&q->arena, m->payload.data, m->payload.len, &q->m) == 0)
+		q->s = streams_find(h, q->m->node, q->m->incarnation);
+	if (q->s == NULL || verify_signed(m, SIGN_DOMAIN_LIFE, q->s->sign_key) < 0)
+		refuse(q, "signature");
+	else
+		look(q);
+}

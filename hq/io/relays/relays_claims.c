@@ -1,0 +1,52 @@
+/* Keeps the newest run of each life (run.h), which relays forget when they restart. Called by relays.c. */
+#include <stdlib.h>
+
+#include "hq/io/clock.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/relays/relays_private.h"
+
+static const char keep_sql[] =
+	"WITH c AS (INSERT INTO trib.claim VALUES ($1::int4, $2::int4, $3::bytea)"
+	" ON CONFLICT (store, incarnation) DO UPDATE SET health = excluded.health)"
+	" SELECT trib.note_twin($1::int4, $2::int4, $4, $5, NULL) WHERE $4 <> ''";
+
+static void on_kept(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)rows;
+	(void)message;
+	if (err < 0) /* its next Health tries again */
+		((struct hq_stream *)ctx)->is_claim_unwritten = true;
+}
+
+static void keep(struct hqd *h, struct hq_stream *s, const Trib__V1__Signed *health)
+{
+	struct sqltext v[3] = { 0 };
+
+	s->claim.data = realloc(s->claim.data, trib__v1__signed__get_packed_size(health));
+	if (s->claim.data == NULL)
+		abort();
+	s->claim.len = trib__v1__signed__pack(health, s->claim.data);
+	s->is_claim_unwritten = false;
+	sqltext_addf(&v[0], "%d", s->node);
+	sqltext_addf(&v[1], "%u", s->incarnation);
+	sqltext_add_hex(&v[2], s->claim.data, s->claim.len);
+	db_query(h->db, keep_sql, 5,
+		 (const char *const[]){ v[0].data, v[1].data, v[2].data, s->run.twin, s->run.name },
+		 on_kept, s);
+	for (size_t i = 0; i < 3; i++)
+		sqltext_finish(&v[i]);
+}
+
+void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *claimed,
+		       const Trib__V1__Signed *health)
+{
+	struct run run = run_read(claimed);
+
+	if (run.counter == 0 || run_is_old(&run, &s->run))
+		return; /* our Resume has told the relay what is newer */
+	s->claimed_ms = hq_mono_ms();
+	if (run.counter == s->run.counter && !s->is_claim_unwritten)
+		return;
+	s->run = run;
+	keep(h, s, health);
+}
