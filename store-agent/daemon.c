@@ -10,6 +10,7 @@
 #include "store-agent/io/api/members.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/turn/next_dir.h"
 
 #define MAINTAIN_MS (10 * 60 * 1000)
 #define ZONE_MS (60 * 1000)
@@ -145,6 +146,10 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	} else {
 		arm_tick(d);
 	}
+	if (d->uplink.next.is_complete && !d->is_stopping) {
+		d->is_stopping = d->is_to_reopen = true;
+		listeners_drain(&d->api.listeners);
+	}
 	if (d->is_stopping)
 		stop_when_done(d);
 }
@@ -157,6 +162,7 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 
 	log_event(LOG_LEVEL_NOTICE, "stopping", "signal=%d", w->signum);
 	d->is_stopping = true;
+	d->is_to_reopen = false;
 	listeners_drain(&d->api.listeners);
 }
 
@@ -260,7 +266,9 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	verify_init(s);
 	day_close_init(s);
 	holdings_run_init(&s->holdings);
-	r = identity_load(s->data_dir, &s->identity, err);
+	r = next_dir_enter(s->data_dir, err);
+	if (r == 0)
+		r = identity_load(s->data_dir, &s->identity, err);
 	if (r == 0)
 		r = journal_open(s->data_dir, s->identity.payload, s->identity.payload_len,
 				 &s->journal, err);
@@ -284,6 +292,8 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 		daemon_close(d);
 		return r;
 	}
+	if (!agent_needs_next_life(s->agent))
+		next_dir_drop(s->data_dir);
 	d->maintained_ms = store_time_ms(s);
 	watch(d);
 	disk_start(s);

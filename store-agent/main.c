@@ -66,24 +66,34 @@ static void describe(void *ctx, char *ret, size_t cap)
 				i > 0 ? ", " : "; trouble: ", whys[i]);
 }
 
+static bool start(struct daemon *d, struct ev_loop *loop, const struct settings *settings)
+{
+	char err[STORE_ERROR_BYTES];
+	struct log_value v;
+
+	if (daemon_open(d, loop, settings, err) == 0)
+		return true;
+	log_event(LOG_LEVEL_CRITICAL, "not_started", "why=%s", log_quote(&v, err));
+	fprintf(stderr, "trib-store: %s\n", err);
+	return false;
+}
+
 static int serve(const struct settings *settings)
 {
 	static struct daemon daemon; /* large, and must not move */
 	static struct service service;
 	const struct service_daemon told = { prove, describe, &daemon.store };
-	char err[STORE_ERROR_BYTES];
 	struct ev_loop *loop = ev_default_loop(0);
 
 	signal(SIGPIPE, SIG_IGN);
-	if (daemon_open(&daemon, loop, settings, err) < 0) {
-		struct log_value v;
-
-		log_event(LOG_LEVEL_CRITICAL, "not_started", "why=%s", log_quote(&v, err));
-		fprintf(stderr, "trib-store: %s\n", err);
+	if (!start(&daemon, loop, settings))
 		return identity_exists(settings->data_dir) ? 1 : 3;
-	}
 	service_start(&service, loop, &told);
-	ev_run(loop, 0);
+	for (ev_run(loop, 0); daemon.is_to_reopen; ev_run(loop, 0)) {
+		daemon_close(&daemon);
+		if (!start(&daemon, loop, settings))
+			return 1;
+	}
 	service_stop(&service);
 	daemon_close(&daemon);
 	log_event(LOG_LEVEL_NOTICE, "stopped", NULL);

@@ -154,6 +154,9 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 	case AGENT_EV_PAST:
 		on_past(a, ev);
 		break;
+	case AGENT_EV_OUTRUN:
+		a->is_rolled_back = true;
+		break;
 	case AGENT_EV_LINK_UP:
 	case AGENT_EV_LINK_LOST:
 	case AGENT_EV_WELCOME:
@@ -226,9 +229,14 @@ const char *agent_sync_state(const struct agent *a, uint64_t seq)
 	return seq <= a->relayed_seq ? "relayed" : "stored";
 }
 
+bool agent_needs_next_life(const struct agent *a)
+{
+	return a->is_rolled_back || a->id.is_branch;
+}
+
 const char *agent_mode(const struct agent *a)
 {
-	if (a->is_fenced)
+	if (a->is_fenced && !agent_needs_next_life(a))
 		return "fenced";
 	return agent_mode_why(a) != NULL ? "degraded" : "normal";
 }
@@ -238,7 +246,7 @@ size_t agent_mode_whys(const struct agent *a, const char *ret[AGENT_MAX_WHYS])
 	bool is_clock_graver = a->clock.level > a->disk.level;
 	size_t n = 0;
 
-	if (a->is_rolled_back)
+	if (agent_needs_next_life(a))
 		ret[n++] = "journal_rolled_back";
 	if (is_clock_graver)
 		ret[n++] = "clock_untrusted";

@@ -37,8 +37,8 @@
  *   E7  an entry's business day is the clock's, or the next one that is not sealed (agent_days.h)
  *   E8  a down message is acked after DOWN_COMMITTED, never in the effects that persist it
  *   E9  the step after LOAD is its LOADED
- *   E10 once HQ's signature has proved that HQ booked another journal than this one, we decide no
- *       entry and open no link any more, not even after a restart
+ *   E10 once the signature of HQ or of a twin has proved that there is another journal than this
+ *       one, we decide no entry any more, not even after a restart. We send only if HQ asks for it
  *   E11 a command is not decided while its PIN is checked or its day is summed. Its second COMMAND
  *       loads and judges anew, and so sees what happened meanwhile: a cancel, a lock, a success
  *       from another lane
@@ -113,6 +113,7 @@ enum agent_event_kind {
 	AGENT_EV_RULES, /* the rule sets known now */
 	AGENT_EV_SETTINGS,
 	AGENT_EV_PAST, /* what the journal has of earlier lives; only between turns */
+	AGENT_EV_OUTRUN, /* a twin has signed a run that makes ours old (run.h) */
 	AGENT_EV_LINK_UP,
 	AGENT_EV_LINK_LOST,
 	AGENT_EV_WELCOME,
@@ -170,6 +171,7 @@ struct agent_event {
 		struct {
 			struct agent_claim relayed;
 			struct agent_claim booked; /* HQ's signature verified */
+			bool is_rest_wanted; /* HQ has fenced this life, and lacks its end (W1) */
 			uint64_t window_bytes;
 			bool tells_received; /* its credit says how many bytes arrived */
 			int64_t clock_ms; /* the relay's wall clock; 0: it vouches for none */
@@ -363,6 +365,7 @@ struct agent_identity {
 	char store[STORE_CODE_MAX];
 	int32_t region;
 	uint8_t account_key[ACCOUNT_KEY_BYTES];
+	bool is_branch; /* this life only carries a wrong branch (branch.h) */
 };
 
 /* What the agent starts with: its journal's state, its settings and the time. */
@@ -410,7 +413,7 @@ struct agent {
 	enum agent_link link;
 	bool is_blocked;
 	bool is_degraded; /* the relay or HQ disagreed with our journal or down log */
-	bool is_rolled_back; /* HQ's signature proved it: no entries (E10) */
+	bool is_rolled_back; /* a signature proved it: no entries (E10) */
 	bool is_past_awaited; /* P1 */
 	bool is_fenced; /* E17 */
 	struct sync_out up;
@@ -457,6 +460,17 @@ uint64_t agent_deadline_ms(const struct agent *a);
 
 /* Whether the link is open, and the relay was heard within AGENT_SILENCE_MS. */
 bool agent_is_linked(const struct agent *a, uint64_t now_ms);
+
+/* Whether our Health may say that our run is the life's newest. */
+bool agent_claims_run(const struct agent *a);
+
+/* Whether the box has to ask HQ for the next life before it can sell again. */
+bool agent_needs_next_life(const struct agent *a);
+
+/* Whether the till has seen a state of the shop's journal that this one does not lead to. own_head is ours
+ * at the witness's seq, or NULL. */
+bool agent_witness_objects(const struct agent *a, const struct agent_witness *w,
+			   const uint8_t *own_head);
 
 /* Whether the shop is linked, and headquarters signs for what it writes: for AGENT_STALL_MS at most,
  * entries may wait without any being booked. */

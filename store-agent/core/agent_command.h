@@ -181,6 +181,7 @@ struct agent_loaded {
 	int64_t receipt_no; /* seq of our own entry; another store's: io's number for it, below 0 */
 	bool is_receipt_away; /* it was handed over: only another node can refund it now */
 	bool is_receipt_left; /* away too: an earlier life has left it, and it was never here */
+	bool is_txn_ambiguous; /* tills were told it on a wrong branch (branch.h) */
 	bool is_receipt_vague; /* NULL because orders of several days have that number */
 	struct agent_receipt_name receipt_name; /* by its entry's number */
 	int64_t receipt_refunded; /* sum of its refunds so far */

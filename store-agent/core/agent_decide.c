@@ -74,6 +74,13 @@ enum code agent_refund(struct agent *a, const struct agent_command *c, const str
 	const struct agent_want *w = agent_want_find(a, c);
 	enum code code;
 
+	if (l->is_txn_ambiguous) {
+		facts->param = "of.order_no";
+		facts->detail =
+			"this box ran on an old copy of its journal, so two orders may have that txn: "
+			"name the order by of.store and of.order_no";
+		return CODE_MISSING_FIELD;
+	}
 	if (l->is_receipt_vague) {
 		facts->param = "of.day";
 		facts->detail = "order numbers start anew each day at that till: add of.lane and "

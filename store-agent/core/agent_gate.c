@@ -11,27 +11,29 @@
  *   the past is awaited (past.h)      all                  order_in_progress
  *   disk, level n (agent_disk.h)      ranks 1 to n         disk_low
  *   clock, level n (agent_clock.h)    ranks 1 to n         clock_untrusted
- *   the till's witness                spends and refunds   journal_rolled_back, store_fenced
+ *   the till's witness                all                  journal_rolled_back, store_fenced
  *
  * Spends are refused first, because the shop can take cash instead. Cancels and the day's close are
  * refused last: a customer disputes the order, or a manager waits for the close at night. */
 
-/* Refuse to pay out if the till has seen a later state of this journal, or another journal: the
- * same may have been paid out there already. A cancel may pay out too. Top-ups only bring money in,
- * so we do not check them. */
+bool agent_witness_objects(const struct agent *a, const struct agent_witness *w,
+			   const uint8_t *own_head)
+{
+	if (!w->present || w->incarnation != a->id.incarnation)
+		return w->present && w->incarnation > a->id.incarnation;
+	return w->seq > a->durable.seq || own_head == NULL ||
+	       memcmp(w->prefix, own_head, AGENT_WITNESS_PREFIX_BYTES) != 0;
+}
+
+/* What is paid out may have been paid out in the other journal already. What is paid in would be on a
+ * wrong branch, and be lost if somebody puts the right disk back. */
 static enum code judge_witness(const struct agent *a, const struct agent_command *c,
 			       const struct agent_loaded *l)
 {
-	const struct agent_witness *w = &c->witness;
-
-	if (!agent_verb_row(c->verb)->pays_out || !w->present || w->incarnation < a->id.incarnation)
+	if (!agent_witness_objects(a, &c->witness, l->witness_head))
 		return CODE_OK;
-	if (w->incarnation > a->id.incarnation)
-		return CODE_STORE_FENCED;
-	if (w->seq > a->durable.seq || l->witness_head == NULL ||
-	    memcmp(w->prefix, l->witness_head, AGENT_WITNESS_PREFIX_BYTES) != 0)
-		return CODE_JOURNAL_ROLLED_BACK;
-	return CODE_OK;
+	return c->witness.incarnation > a->id.incarnation ? CODE_STORE_FENCED :
+							    CODE_JOURNAL_ROLLED_BACK;
 }
 
 static bool is_last_word(const struct agent_command *c)
@@ -46,7 +48,7 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 	unsigned rank = agent_verb_row(c->verb)->rank;
 
 	/* A rolled-back journal lacks entries, and HQ books nothing that follows in it. */
-	if (a->is_rolled_back)
+	if (a->is_rolled_back || (a->id.is_branch && !is_last_word(c)))
 		return CODE_JOURNAL_ROLLED_BACK;
 	if (a->is_fenced != is_last_word(c)) /* E17 */
 		return CODE_STORE_FENCED;

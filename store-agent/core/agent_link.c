@@ -28,6 +28,11 @@ bool agent_is_linked(const struct agent *a, uint64_t now_ms)
 	return a->link == AGENT_LINK_OPEN && now_ms < a->heard_ms + AGENT_SILENCE_MS;
 }
 
+bool agent_claims_run(const struct agent *a)
+{
+	return a->link == AGENT_LINK_OPEN && !a->is_rolled_back;
+}
+
 bool agent_is_online(const struct agent *a, uint64_t now_ms)
 {
 	return agent_is_linked(a, now_ms) && !a->is_stalled;
@@ -210,7 +215,7 @@ static int on_welcome(struct agent *a, const struct agent_event *ev, struct agen
 	if (!judge_relayed(a, &ev->welcome.relayed, out))
 		fits = false;
 	a->heartbeat_ms = ev->now_ms; /* health at once, then every AGENT_HEARTBEAT_MS */
-	if (!fits || a->is_rolled_back) {
+	if (!fits || (a->is_rolled_back && !ev->welcome.is_rest_wanted)) {
 		a->is_degraded = true;
 		link_move(a, AGENT_LINK_HALTED);
 		return 0;

@@ -29,7 +29,6 @@ struct agent_verb_row {
 	const char *name; /* NULL: there is no such verb */
 	enum agent_rank rank;
 	bool has_orders; /* its orders can be cancelled; the verb's number is its enum order_verb */
-	bool pays_out; /* value may leave, so the till's witness must agree with our journal */
 	bool needs_account; /* if it is not known here, the card is refused as unknown */
 
 	/* CODE_OK: *e is complete. Else the command is refused with that code, unless *out already

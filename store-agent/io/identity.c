@@ -87,7 +87,9 @@ static int take_certificate(struct identity *id, struct arena *a, char *err)
 	snprintf(id->agent.store, sizeof(id->agent.store), "%s", c->store);
 	id->agent.region = c->region;
 	id->issued_ms = c->issued_ms;
-	id->fence = past_fence(c);
+	id->agent.is_branch = c->has_branch_of;
+	if (!id->agent.is_branch) /* else it decides no order, and needs no past */
+		id->fence = past_fence(c);
 	memcpy(id->payload, s->payload.data, s->payload.len); /* fits: part of certificate[] */
 	id->payload_len = s->payload.len;
 	return 0;

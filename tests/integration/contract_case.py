@@ -30,7 +30,7 @@ ELSEWHERE = {
     "journal_rolled_back": ("tests/integration/test_store_rollback.py",
                             "test_an_older_image_of_the_journal_sells_nothing"),
     "store_fenced": ("tests/unit_store/test_agent_till.c",
-                     "a_witness_of_another_history_stops_spends"),
+                     "a_witness_of_another_history_stops_orders"),
     **{(operation, "no_rule"): ("tests/unit_store/test_agent_till.c",
                                 "what_headquarters_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay")},

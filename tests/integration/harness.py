@@ -12,7 +12,9 @@ import csv
 import gzip
 import json
 import os
+import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -145,6 +147,26 @@ class Chain(cluster.Chain):
         answer = self.tribctl("store", "replace", code, "--yes", "--reason", "it is broken", *options)
         self.new_box(old, answer["code"])
         return old
+
+    @contextlib.contextmanager
+    def frozen(self, node):
+        """Meanwhile the daemon stands still."""
+        pid = self.process(node["name"]).pid
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            wait_until(lambda: ") T " in pathlib.Path(f"/proc/{pid}/stat").read_text("ascii"))
+            yield
+        finally:
+            os.kill(pid, signal.SIGCONT)
+
+    def clone(self, box, image):
+        """Start one more box from a copy of this one's data, with a line of its own; returns it."""
+        copy = {**box, **self._new_node(f"{box['name']}-copy", "trib-store", "store")}
+        copy["settings"] = {**box["settings"], "http_listen": self._listen()}
+        shutil.copytree(image, copy["data"])
+        self._start_link(copy, self.relay(box["region"]))
+        self._start_node(copy)
+        return copy
 
     def restart_with(self, node, setting):
         """Restart a daemon with this line in its configuration, in place of one with the same

@@ -310,7 +310,7 @@ static void days_before_1970_round_down(void **state)
 	assert_int_equal(agent_business_day(0, 480, 600), -1);
 }
 
-static void a_witness_of_another_history_stops_spends(void **state)
+static void a_witness_of_another_history_stops_orders(void **state)
 {
 	struct shop *s = *state;
 	struct agent_command c;
@@ -337,7 +337,7 @@ static void a_witness_of_another_history_stops_spends(void **state)
 	assert_true(shop_do(s, &c)->is_append);
 	c = shop_top_up(s, "t1", "4001", 100);
 	c.witness = (struct agent_witness){ .present = true, .incarnation = 1, .seq = 99 };
-	assert_true(shop_do(s, &c)->is_append); /* top-ups are still taken */
+	assert_int_equal(shop_do(s, &c)->code, CODE_JOURNAL_ROLLED_BACK);
 }
 
 static void witnesses_have_one_spelling(void **state)
@@ -481,7 +481,7 @@ int main(void)
 		T(the_business_day_turns_at_the_cutoff_and_never_back),
 		T(what_headquarters_does_not_book_yet_is_refused),
 		T(days_before_1970_round_down),
-		T(a_witness_of_another_history_stops_spends),
+		T(a_witness_of_another_history_stops_orders),
 		T(witnesses_have_one_spelling),
 		T(unknown_account_types_are_refused),
 		T(a_slow_clock_sells_by_the_lowest_rules_known),

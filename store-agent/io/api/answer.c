@@ -15,12 +15,24 @@
 
 #define RETRY_AFTER_S "60"
 
+static bool witness_objects(struct store *s, const char *text)
+{
+	struct agent_witness w;
+	uint8_t head[HEAD_BYTES];
+
+	return text != NULL && agent_witness_parse(text, &w) == 0 &&
+	       agent_witness_objects(s->agent, &w,
+				     journal_head_at(s->journal, w.seq, head) ? head : NULL);
+}
+
+/* A till keeps the last witness. So one that objects is given back, or the till's second try would pass. */
 void answer_headers(struct store *s, struct http_request *http)
 {
+	const char *sent = http_header(http, "Trib-Witness");
 	char witness[AGENT_WITNESS_BYTES];
 
 	agent_witness_format(s->agent, witness);
-	http_reply_header(http, "Trib-Witness", witness);
+	http_reply_header(http, "Trib-Witness", witness_objects(s, sent) ? sent : witness);
 }
 
 void answer_retry(struct http_request *http, enum code c)

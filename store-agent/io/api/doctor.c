@@ -197,10 +197,12 @@ static void check_journal(const struct store *s, json_t *f)
 	enum doctor_state state = DOCTOR_PROBLEM;
 	const char *code = "journal_ok";
 
-	if (a->is_fenced)
-		code = "journal_fenced";
-	else if (a->is_rolled_back)
+	if (s->uplink->next.state == TRIB__V1__LIFE_STATE__LIFE_FOR_A_PERSON)
+		code = "journal_for_a_person";
+	else if (agent_needs_next_life(a))
 		code = "journal_rolled_back";
+	else if (a->is_fenced)
+		code = "journal_fenced";
 	else if (a->down.is_forked)
 		code = "journal_down_fork";
 	else if (a->is_degraded)
@@ -209,8 +211,8 @@ static void check_journal(const struct store *s, json_t *f)
 		code = "journal_history_awaited";
 	else
 		state = DOCTOR_OK;
-	doctor_add(f, state, "journal", code, "{s:I, s:i}", "stored", (json_int_t)a->durable.seq,
-		   "incarnation", (int)a->id.incarnation);
+	doctor_add(f, state, "journal", code, "{s:s, s:I, s:i}", "box", s->uplink->run.name,
+		   "stored", (json_int_t)a->durable.seq, "incarnation", (int)a->id.incarnation);
 }
 
 static void check_lanes(const struct store *s, json_t *f)

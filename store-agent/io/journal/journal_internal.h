@@ -23,6 +23,8 @@
 	X(COMMIT, "COMMIT")                                                                        \
 	X(ROLLBACK, "ROLLBACK")                                                                    \
 	X(ENTRY_PUT, "INSERT INTO entry (seq, bytes, head) VALUES (?1, ?2, ?3)")                   \
+	X(BRANCH_PUT, "INSERT INTO branch (first_ref, last_ref) VALUES (?1, ?2)")                  \
+	X(BRANCH_GET, "SELECT 1 FROM branch WHERE ?1 BETWEEN first_ref AND last_ref")              \
 	X(ENTRY_LAST, "SELECT seq, bytes, head FROM entry ORDER BY seq DESC LIMIT 1")              \
 	X(ENTRY_HEAD, "SELECT head FROM entry WHERE seq = ?1")                                     \
 	X(ENTRY_BYTES, "SELECT bytes FROM entry WHERE seq = ?1")                                   \

@@ -304,6 +304,17 @@ void journal_load_receipt(struct journal *j, uint64_t seq)
 	journal_load_lots(j, e);
 }
 
+static bool is_of_branch(struct journal *j, uint64_t ref)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_BRANCH_GET);
+	bool is;
+
+	journal_bind_int(st, 1, (int64_t)ref);
+	is = journal_row(j, st);
+	journal_reset(st);
+	return is;
+}
+
 void journal_load_refund(struct journal *j, const char *store, uint32_t incarnation, uint64_t seq,
 			 const char *order_no)
 {
@@ -317,6 +328,9 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		return;
 	if (seq != 0 && incarnation < j->life)
 		seq = past_ref(incarnation, seq);
+	l->is_txn_ambiguous = past_life(seq) != 0 && is_of_branch(j, seq);
+	if (l->is_txn_ambiguous)
+		return;
 	/* The number alone could mean an order that had it before the till's numbers began to start
 	 * anew, and the customer has another one's receipt. */
 	if (seq == 0 && order_no != NULL &&

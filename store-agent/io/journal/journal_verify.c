@@ -258,6 +258,10 @@ static bool is_own(const Trib__V1__Entry *e)
 static void add_entry(struct journal_verify *v, const struct position *before,
 		      const Trib__V1__Entry *e)
 {
+	if (v->id.is_branch && e->late_of != NULL) { /* it is only carried, and is in no table */
+		v->day = e->business_day;
+		return;
+	}
 	add_slices(v, &e->account, e->effects, e->n_effects);
 	if (e->has_account && !is_own(e))
 		add_account(v, e);

@@ -35,3 +35,8 @@ CREATE TABLE past_entry (
   bytes BLOB NOT NULL,
   head BLOB NOT NULL CHECK (length(head) = 32)
 ) STRICT;
+-- branch: the refs that tills were told on a wrong branch (branch.h). Other entries have them in the books.
+CREATE TABLE branch (
+  first_ref INTEGER PRIMARY KEY,
+  last_ref INTEGER NOT NULL
+) STRICT;

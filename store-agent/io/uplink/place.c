@@ -40,7 +40,7 @@ static void add_doors(struct whereabouts *w, Trib__V1__Door *const *doors, size_
 	}
 }
 
-/* Read a Signed Place. False: HQ did not sign it for this life, or not for that question (if nonce
+/* Read a Signed Place. False: HQ did not sign it for this box, or not for that question (if nonce
  * is not NULL). */
 static bool read_place(struct store *s, const void *bytes, size_t len, const uint8_t *nonce,
 		       struct whereabouts *ret)
@@ -53,7 +53,7 @@ static bool read_place(struct store *s, const void *bytes, size_t len, const uin
 	if (payload_unpack_signed(a, bytes, len, &m) < 0 ||
 	    verify_signed(m, SIGN_DOMAIN_PLACE, s->identity.hq_key) < 0 ||
 	    payload_unpack_place(a, m->payload.data, m->payload.len, &p) < 0 ||
-	    p->node != s->identity.agent.node || p->incarnation != s->identity.agent.incarnation ||
+	    p->node != s->identity.agent.node || p->incarnation > s->identity.agent.incarnation ||
 	    (nonce != NULL && memcmp(p->nonce.data, nonce, PLACE_NONCE_BYTES) != 0))
 		return false;
 	memset(ret, 0, sizeof(*ret));

@@ -67,6 +67,7 @@ void uplink_hello(struct store *s)
 	Trib__V1__HelloPayload p = TRIB__V1__HELLO_PAYLOAD__INIT;
 	Trib__V1__Hello h = TRIB__V1__HELLO__INIT;
 	Trib__V1__Position journal, down;
+	Trib__V1__Run run = run_message(&u->run);
 	Trib__V1__Envelope e;
 
 	arena_reset(&u->arena);
@@ -79,6 +80,7 @@ void uplink_hello(struct store *s)
 	p.incarnation = s->identity.agent.incarnation;
 	p.journal = &journal;
 	p.down = &down;
+	p.run = s->agent->is_rolled_back ? NULL : &run; /* an old one would be turned away */
 	p.protocol_min = ENVELOPE_PROTOCOL_MIN;
 	p.protocol_max = ENVELOPE_PROTOCOL_MAX;
 	p.software = (char *)(uintptr_t)"trib-store " TRIB_VERSION;
@@ -116,6 +118,7 @@ void uplink_heartbeat(struct store *s)
 	const char *whys[AGENT_MAX_WHYS];
 	Trib__V1__Health p = TRIB__V1__HEALTH__INIT;
 	Trib__V1__Heartbeat b = TRIB__V1__HEARTBEAT__INIT;
+	Trib__V1__Run run = run_message(&s->uplink->run);
 	Trib__V1__Signed *health;
 	Trib__V1__Envelope e;
 
@@ -140,6 +143,7 @@ void uplink_heartbeat(struct store *s)
 	p.whys = (char **)(uintptr_t)whys;
 	p.has_mode_since_ms = 1;
 	p.mode_since_ms = store_since_ms(s, &a->mode_since);
+	p.run = agent_claims_run(a) && run.counter != 0 ? &run : NULL;
 	p.has_follows_place = p.follows_place = 1;
 	p.has_relay_faults = 1;
 	p.relay_faults = s->uplink->n_faults;
@@ -276,6 +280,8 @@ static void on_up(void *ctx)
 	struct store *s = ctx;
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
+	if (!next_life_linked(s))
+		return;
 	past_fetch_linked(s);
 	(void)store_step(s, &ev);
 }
@@ -357,6 +363,8 @@ int uplink_open(struct store *s, const char *configured, char *err)
 		snprintf(err, STORE_ERROR_BYTES, "cannot start ZeroMQ");
 		return r;
 	}
+	own_run_open(s);
+	next_life_review(s);
 	past_fetch_open(s);
 	relay = place_open(s, configured);
 	r = uplink_connect(s, &relay);
@@ -370,6 +378,7 @@ void uplink_close(struct store *s)
 {
 	struct uplink *u = s->uplink;
 
+	next_life_close(s);
 	past_fetch_close(s);
 	place_close(s);
 	if (u->client != NULL)

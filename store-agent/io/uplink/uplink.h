@@ -9,6 +9,8 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
+#include "store-agent/io/uplink/next_life.h"
+#include "store-agent/io/uplink/own_run.h"
 #include "store-agent/io/uplink/past_fetch.h"
 #include "store-agent/io/uplink/place.h"
 
@@ -19,6 +21,8 @@ struct uplink {
 	struct link_client *client;
 	struct place place;
 	struct past_fetch past;
+	struct run run;
+	struct next_life next;
 	struct envelope_reader reader;
 	struct send_buffer buffer;
 	struct arena arena; /* of the message under construction, over memory */

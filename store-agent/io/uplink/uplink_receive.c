@@ -83,6 +83,7 @@ static void on_welcome(struct store *s, const Trib__V1__Welcome *w)
 		memcpy(ev.welcome.relayed.at.head, w->relayed->head.data, HEAD_BYTES);
 		ev.welcome.relayed.own_head = own_head(s, w->relayed->seq, relayed_head);
 	}
+	ev.welcome.is_rest_wanted = next_life_wants_rest(s);
 	ev.welcome.window_bytes = w->window_bytes;
 	ev.welcome.clock_ms = w->clock_ms;
 	ev.clock_check = take_clocks(s, w->clock_ms, w->is_clock_disputed, w->clocks);
@@ -93,6 +94,8 @@ static void on_welcome(struct store *s, const Trib__V1__Welcome *w)
 		return;
 	}
 	s->uplink->refused[0] = '\0';
+	if (agent_claims_run(s->agent))
+		own_run_welcomed(s);
 	log_event(LOG_LEVEL_NOTICE, "uplink_up", "relayed=%llu booked=%llu stored=%llu",
 		  (unsigned long long)s->agent->relayed_seq,
 		  (unsigned long long)s->agent->booked_seq,
@@ -322,6 +325,14 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 	case TRIB__V1__ENVELOPE__BODY_HEARTBEAT:
 		on_heartbeat(s, e->heartbeat);
 		break;
+	case TRIB__V1__ENVELOPE__BODY_TWIN:
+		if (!own_run_on_twin(s, e->twin))
+			distrust(s, "twin_unproven");
+		break;
+	case TRIB__V1__ENVELOPE__BODY_ENROLL_REPLY:
+		if (!next_life_on_reply(s, e->enroll_reply))
+			distrust(s, "life_answer_invalid");
+		break;
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
 		on_refuse(s, e->refuse);
 		break;
@@ -330,6 +341,7 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 		break;
 	}
 	s->uplink->booked = NULL;
+	next_life_review(s);
 }
 
 /* Copy the ack being judged, if there is one that is not too large. */

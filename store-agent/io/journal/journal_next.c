@@ -1,0 +1,140 @@
+#include "store-agent/io/journal/journal_next.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "store-agent/core/branch.h"
+#include "store-agent/io/journal/journal_internal.h"
+
+#define OF_MEMBERS "WHERE account IN (SELECT account FROM member)"
+
+/* An account comes without value and debt, which stay with the old life. */
+static const struct table {
+	const char *name, *columns, *where;
+} tables[] = {
+	{ "lane", "*", "" },
+	{ "branch", "*", "" },
+	{ "account",
+	  "account, type, tier, status, 0 AS points_owed, home_store, pin_verifier, has_member",
+	  OF_MEMBERS },
+	{ "card", "*", OF_MEMBERS },
+	{ "member", "*", "" },
+};
+
+static sqlite3_stmt *prepare(struct journal *j, char *sql)
+{
+	sqlite3_stmt *st = NULL;
+
+	if (sql == NULL || sqlite3_prepare_v2(j->db, sql, -1, &st, NULL) != SQLITE_OK)
+		abort(); /* both journals have this program's tables, so memory has run out */
+	sqlite3_free(sql);
+	return st;
+}
+
+/* Each journal's connection locks its file, so one cannot attach the other. */
+static int copy_table(struct journal *j, const struct table *t, struct journal *next)
+{
+	sqlite3_stmt *put, *get = prepare(j, sqlite3_mprintf("SELECT %s FROM %s %s", t->columns,
+							     t->name, t->where));
+	sqlite3_str *sql = sqlite3_str_new(next->db);
+	int n = sqlite3_column_count(get), r = 0;
+
+	sqlite3_str_appendf(sql, "INSERT INTO %s", t->name);
+	for (int i = 0; i < n; i++)
+		sqlite3_str_appendf(sql, i == 0 ? " (%s" : ", %s", sqlite3_column_name(get, i));
+	for (int i = 0; i < n; i++)
+		sqlite3_str_appendall(sql, i == 0 ? ") VALUES (?" : ", ?");
+	sqlite3_str_appendall(sql, ")");
+	put = prepare(next, sqlite3_str_finish(sql));
+	while (r == 0 && journal_row(j, get)) {
+		for (int i = 0; i < n; i++) {
+			if (sqlite3_bind_value(put, i + 1, sqlite3_column_value(get, i)) !=
+			    SQLITE_OK)
+				abort();
+		}
+		r = journal_write(next, put);
+	}
+	sqlite3_finalize(get);
+	sqlite3_finalize(put);
+	return r;
+}
+
+struct walk {
+	struct journal *j, *next; /* without `next` it ends at the first entry that is kept */
+	struct branch branch;
+	uint64_t *seqs; /* the branch's, with room for all */
+	uint8_t head[HEAD_BYTES]; /* of the last entry read */
+	int err;
+};
+
+static int append(struct journal *j, const Trib__V1__Entry *e)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ENTRY_PUT);
+	uint8_t bytes[ENTRY_MAX_BYTES];
+	size_t len;
+
+	if (entry_pack(e, bytes, sizeof(bytes), &len) < 0)
+		return ERR_INVALID;
+	chain_next(j->end.head, bytes, len, j->end.head);
+	journal_bind_int(st, 1, (int64_t)++j->end.seq);
+	journal_bind_blob(st, 2, bytes, len);
+	journal_bind_blob(st, 3, j->end.head, HEAD_BYTES);
+	return journal_write(j, st);
+}
+
+/* The entry gets a new hash, so this is the last chance to see that it was damaged. */
+static bool on_entry(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+{
+	struct walk *w = ctx;
+	Trib__V1__LateOf late_of;
+	Trib__V1__Entry *e;
+	const char *why;
+
+	arena_reset(&w->j->arena);
+	chain_next(w->head, bytes, len, w->head);
+	w->err = entry_unpack(bytes, len, w->j->node, w->j->life, at->seq, &w->j->arena, &e, &why);
+	if (!head_equal(w->head, at->head))
+		w->err = ERR_INVALID;
+	if (w->err < 0 || !branch_keeps(e))
+		return w->err == 0;
+	w->branch.n++;
+	if (w->next == NULL)
+		return false;
+	w->seqs[w->branch.n - 1] = at->seq;
+	branch_rewrite(&w->branch, e, &late_of);
+	w->err = append(w->next, e);
+	return w->err == 0;
+}
+
+static int walk(struct walk *w, uint64_t common_seq)
+{
+	if (!journal_head_at(w->j, common_seq, w->head))
+		return ERR_INVALID;
+	journal_each_entry(w->j, common_seq + 1, w->j->end.seq, on_entry, w);
+	return w->err;
+}
+
+bool journal_has_branch(struct journal *j, uint64_t common_seq)
+{
+	struct walk w = { .j = j };
+
+	return walk(&w, common_seq) < 0 || w.branch.n > 0;
+}
+
+int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next, uint32_t life)
+{
+	sqlite3_stmt *st = journal_statement(next, JOURNAL_BRANCH_PUT);
+	uint64_t *seqs = calloc(j->end.seq - common_seq + 1, sizeof(*seqs));
+	struct walk w = { .j = j, .next = next, .branch = { life, 0, seqs }, .seqs = seqs };
+	int r = seqs != NULL ? walk(&w, common_seq) : ERR_FULL;
+
+	if (r == 0 && w.branch.n > 0) {
+		journal_bind_int(st, 1, (int64_t)past_ref(j->life, seqs[0]));
+		journal_bind_int(st, 2, (int64_t)past_ref(j->life, seqs[w.branch.n - 1]));
+		r = journal_write(next, st);
+	}
+	free(seqs);
+	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]) && r == 0; i++)
+		r = copy_table(j, &tables[i], next);
+	return r < 0 ? r : journal_commit(next);
+}
