@@ -1,7 +1,9 @@
-/* The commands that end the life of a store's box: store lives, replace, revoke, release and close. */
+/* The commands that bound or end a store's box: store limit, lives, replace, revoke, release and close. */
 #include <stdio.h>
+#include <string.h>
 
 #include "common/core/ids.h"
+#include "common/core/money.h"
 #include "ctl/client.h"
 #include "ctl/commands.h"
 #include "ctl/output.h"
@@ -12,8 +14,11 @@ static int ask(const struct ctl *ctl, const struct args *args, json_t *body, jso
 	char path[PATH_BYTES], code[PATH_BYTES / 2];
 	int r;
 
-	snprintf(path, sizeof(path), "/v1/stores/%s/%s", client_segment(args->positions[0], code),
-		 args->command->verb);
+	if (args->positions[0] == NULL)
+		snprintf(path, sizeof(path), "/v1/limits");
+	else
+		snprintf(path, sizeof(path), "/v1/stores/%s/%s",
+			 client_segment(args->positions[0], code), args->command->verb);
 	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, ret);
 	return r == EXIT_OK ? output_print(ctl, *ret) : r;
 }
@@ -23,6 +28,28 @@ int store_lives(struct ctl *ctl, const struct args *args)
 	json_t *answer = NULL;
 	int r = ask(ctl, args, NULL, &answer);
 
+	json_decref(answer);
+	return r;
+}
+
+int store_limit(struct ctl *ctl, const struct args *args)
+{
+	const char *set = args_value(args, "set"), *reason = args_value(args, "reason");
+	json_t *body = NULL, *answer = NULL;
+	int64_t fen;
+	int r;
+
+	if ((set == NULL) != (reason == NULL))
+		return say_usage("store limit", T("--set and --reason go together",
+						  "--set 和 --reason 必须同时给出"));
+	if (set != NULL && strcmp(set, "default") == 0) {
+		body = json_pack("{s:b, s:s}", "by_default", 1, "reason", reason);
+	} else if (set != NULL) {
+		if (args_int(args, "--set", set, 0, HELD_MAX, &fen) != EXIT_OK)
+			return EXIT_USAGE;
+		body = json_pack("{s:I, s:s}", "away_limit", (json_int_t)fen, "reason", reason);
+	}
+	r = ask(ctl, args, body, &answer);
 	json_decref(answer);
 	return r;
 }

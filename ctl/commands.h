@@ -10,6 +10,7 @@ int store_list(struct ctl *ctl, const struct args *args);
 int store_show(struct ctl *ctl, const struct args *args);
 int store_lives(struct ctl *ctl, const struct args *args);
 int store_replace(struct ctl *ctl, const struct args *args);
+int store_limit(struct ctl *ctl, const struct args *args);
 int store_revoke(struct ctl *ctl, const struct args *args);
 int store_release(struct ctl *ctl, const struct args *args);
 int store_accept(struct ctl *ctl, const struct args *args);

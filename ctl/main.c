@@ -98,6 +98,20 @@ static const struct command commands[] = {
 		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。",
 	  .run = store_accept },
 	{ .noun = "store",
+	  .verb = "limit",
+	  .positions = { { "CODE", false } },
+	  .options = { { "set", "FEN", false, "the new limit, or \"default\"",
+			 "新的限额（分），或 default" },
+		       { "reason", "TEXT", false, "why it is changed", "修改原因" } },
+	  .en = "Show or change how much value a store may fetch in a day",
+	  .zh = "查看或修改门店每天可调取的余额上限",
+	  .more_en =
+		  "A third of it is for one hour. NEEDED would have been enough for the last 28 days.\n"
+		  "Without CODE all stores are shown, and --set changes the chain's default.",
+	  .more_zh =
+		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。",
+	  .run = store_limit },
+	{ .noun = "store",
 	  .verb = "lives",
 	  .positions = { { "CODE", true } },
 	  .en = "List the boxes that a store has had, and what each still holds",

@@ -48,6 +48,8 @@ static const struct config_key keys[] = {
 	  "seconds for which no other box of a shop must be heard, before a restored one goes on by itself" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,
 	  "the chain's name, shown to people" },
+	{ "hq", "contact", CONFIG_STRING, NULL, false, 0, 0,
+	  "whom a shop calls when it has reached its limit, e.g. a name and a phone number" },
 	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,
 	  "after so many days tribctl doctor reminds of what a silent old box still holds" },
 };

@@ -5,6 +5,7 @@ hq_core_lib = static_library('hqcore',
     'core/growing.c',
     'core/ingest.c',
     'core/ingest_blocked.c',
+    'core/ingest_dates.c',
     'core/ingest_entry.c',
     'core/ingest_late.c',
     'core/ingest_order.c',
@@ -23,6 +24,7 @@ hq_core_lib = static_library('hqcore',
     'core/tiers.c',
     'core/wants.c',
     'core/wants_account.c',
+    'core/wants_limit.c',
     'core/wants_receipt.c',
     'core/write_off.c',
   ),
@@ -31,7 +33,7 @@ hq_core = declare_dependency(link_with: hq_core_lib, dependencies: common_core)
 
 # A group's statements, for those that write it in other ways, too.
 hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 'io/books/book_sql.c',
-  'io/db/journal.c',
+  'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
   'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c', 'io/db/sqltext.c')
 hq_sources = hq_book_statements + files(
   'load.c',
@@ -47,6 +49,7 @@ hq_sources = hq_book_statements + files(
   'io/api/api_exceptions.c',
   'io/api/api_expiry.c',
   'io/api/api_journal.c',
+  'io/api/api_limits.c',
   'io/api/api_lives.c',
   'io/api/api_people.c',
   'io/api/api_receipts.c',

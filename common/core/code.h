@@ -31,6 +31,7 @@
 	X(REFUND_EXCEEDS_SALE, "refund_exceeds_sale", 422)   \
 	X(POINTS_SHORT, "points_short", 422)                 \
 	X(OFFLINE_CAP_EXCEEDED, "offline_cap_exceeded", 422) \
+	X(SHOP_LIMIT_REACHED, "shop_limit_reached", 422)     \
 	X(PIN_REQUIRED, "pin_required", 422)                 \
 	X(PIN_WRONG, "pin_wrong", 422)                       \
 	X(PIN_LOCKED, "pin_locked", 422)                     \

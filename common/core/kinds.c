@@ -19,6 +19,7 @@ const struct entry_kind kind_card_linked = { .zh = "绑卡", .is_from_store = tr
 const struct entry_kind kind_recall_refused = { .zh = "未能交回", .is_from_store = true };
 const struct entry_kind kind_certificate_issued = { .zh = "签发证书" };
 const struct entry_kind kind_quarantined = { .zh = "隔离流水" };
+const struct entry_kind kind_redated = { .zh = "调整入账日" };
 const struct entry_kind kind_rule_set_published = { .zh = "发布规则" };
 
 /* ---- the table ---- */

@@ -41,7 +41,8 @@
 	X(FENCED, fenced)                           \
 	X(RELEASED, released)                       \
 	X(BOOKED_LATE, booked_late)                 \
-	X(STORE_CLOSED, store_closed)
+	X(STORE_CLOSED, store_closed)               \
+	X(REDATED, redated)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain
  * these numbers: never reuse one. */

@@ -201,7 +201,8 @@ static bool add_batch(struct ingest *g, struct ingest_batch *b)
 
 		if (is_group_full(g) ||
 		    arena->cap - arena->used <
-			    ARENA_RESERVE + out->n_quarantined * OWN_ENTRY_RESERVE)
+			    ARENA_RESERVE +
+				    (out->n_quarantined + out->n_redated) * OWN_ENTRY_RESERVE)
 			return false;
 		assert(b->first_seq + b->planned == c->to.seq + 1); /* G1, G3 */
 		*row = (struct journal_row){ .store = c->store,
@@ -279,6 +280,7 @@ static void add_own_entries(struct ingest *g, int64_t wall_ms)
 		ingest_add_own(g, e, wall_ms);
 	}
 	ingest_add_verdict(g, wall_ms);
+	ingest_add_redated(g, wall_ms);
 	if (end->seq != from.seq)
 		out->cursors[out->n_cursors++] = (struct cursor_row){ .stream = UINT32_MAX,
 								      .store = 0,
@@ -293,7 +295,7 @@ void ingest_clear_room(struct ingest_room *r)
 
 	out->n_reversals = 0;
 	out->n_rows = out->n_opened = out->n_cursors = out->n_quarantined = out->n_signed = 0;
-	out->n_tiers = 0;
+	out->n_tiers = out->n_refunds = out->n_old = out->n_redated = 0;
 	out->late = NULL;
 	cells_clear(&out->holdings);
 	cells_clear(&out->lots);

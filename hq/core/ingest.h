@@ -34,7 +34,9 @@
  *       has lost these rules is it booked as it is, with an exception in the same group
  *   G14 a store may stay with old rules, since it may be cut off, but never goes back to them. Only a
  *       clock that is set back takes it to before a version that began at a time
- *   G15 value expires only by the last days with which its lot was issued */
+ *   G15 value expires only by the last days with which its lot was issued, and is not spent after them
+ *   G16 an entry is dated at most a day before the newest message that its life has covered. One
+ *       that is dated after HQ's tomorrow posts on HQ's today, and an entry of HQ says so */
 #ifndef TRIB_HQ_INGEST_H
 #define TRIB_HQ_INGEST_H
 
@@ -112,6 +114,9 @@ struct holding_delta {
 	 * With them the database refuses a group if it would refuse one of its entries (G7). */
 	int64_t min_principal, max_principal, min_bonus, max_bonus;
 	struct lapse lapse; /* the database checks it (G15) */
+	int32_t principal_spent_on,
+		bonus_spent_on; /* and these, the latest days of sales; 0: none */
+	int64_t returned; /* to the pool, in fen */
 	bool is_earned; /* points: an entry gave some */
 	int64_t max_earned; /* then: the highest sum right after such an entry; see HELD_MAX */
 	bool may_be_new; /* the slice may be missing in the books: it came from another node */
@@ -268,10 +273,17 @@ struct cursor_row {
 	struct position to;
 	uint64_t covered_seq; /* these entries cover the grants up to this message (G8) */
 	size_t n_covered; /* how many slices that are; 0: covered_seq is unset */
+	uint64_t down_seq; /* the newest message that these entries name */
 	bool is_ended; /* the last of them is that of the life */
 	struct rules_used rules; /* after this group */
 	struct rules_note unpriced,
 		replaced; /* its first entries whose rules are lost, or replaced */
+};
+
+struct old_run { /* entries of a life that are older than a day; the database checks G16 */
+	const struct cursor_row *of;
+	uint64_t down_seq;
+	int64_t earliest_ms;
 };
 
 struct quarantine_row {
@@ -297,6 +309,11 @@ struct ingest_group {
 	struct journal_row rows[INGEST_MAX_ENTRIES * 2]; /* HQ's own entries last */
 	size_t n_reversals; /* that are booked; the database compares them with what they undo */
 	const struct journal_row *reversals[INGEST_MAX_ENTRIES];
+	size_t n_refunds; /* of sales, and their reversals; the database compares them with the sale */
+	const Trib__V1__Entry *refunds[INGEST_MAX_ENTRIES];
+	size_t n_old, n_redated;
+	struct old_run old[INGEST_MAX_ENTRIES];
+	Trib__V1__Redated redated[INGEST_MAX_ENTRIES];
 	struct opened_row opened[INGEST_MAX_ENTRIES];
 	size_t n_tiers;
 	struct tier_row tiers[INGEST_MAX_ENTRIES * 2];
@@ -361,6 +378,9 @@ void ingest_set_rules_used(struct ingest *g, uint32_t stream, const struct rules
 /* The version that was not loaded, so that the last group ended before an entry, or there was no
  * group at all: load it, and build again. 0: none. */
 uint64_t ingest_lacking_rules(const struct ingest *g);
+
+/* Tell the time by which dates are judged (G16). 0: HQ's clock is in doubt, so they are not. */
+void ingest_set_clock(struct ingest *g, int64_t wall_ms);
 
 /* Tell where the stream's down log ends: an entry that names a later message is quarantined. */
 void ingest_set_down(struct ingest *g, uint32_t stream, uint64_t down_seq);

@@ -97,6 +97,8 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 		return ingest_life_fault(of, e);
 	if (e->down_seq > of->down_seq)
 		return "names a message from headquarters that was never sent";
+	if (e->utc_offset_min < -24 * 60 || e->utc_offset_min > 24 * 60)
+		return "names a time zone that does not exist";
 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
@@ -119,7 +121,8 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 /* Return why the entry contradicts earlier ones of the same group, or NULL. Here we check
  * the bounds of lots that the group itself issues, because their sums begin at 0. The
  * database checks all others (G7). */
-static const char *group_fault(const struct ingest_group *out, const Trib__V1__Entry *e)
+static const char *group_fault(const struct ingest_group *out, const Trib__V1__Entry *e,
+			       int32_t spent_on)
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 	struct receipt_change c;
@@ -129,6 +132,8 @@ static const char *group_fault(const struct ingest_group *out, const Trib__V1__E
 		struct holding_key key = holding_key_of(e, s);
 		const struct holding_delta *d = cells_find(&out->holdings, &key);
 
+		if (spent_on != 0 && ingest_takes_lapsed(s, d, spent_on))
+			return "spends what had lapsed by then";
 		if (d == NULL)
 			continue;
 		if (s->lot == own_lot)
@@ -245,7 +250,19 @@ static void note_earned(struct holding_delta *d)
 	d->is_earned = true;
 }
 
-static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e)
+static void note_taken(struct holding_delta *d, const Trib__V1__Entry *e,
+		       const Trib__V1__SliceEffect *s, int32_t spent_on)
+{
+	lapse_note(&d->lapse, e, s);
+	if (s->principal < 0 && spent_on > d->principal_spent_on)
+		d->principal_spent_on = spent_on;
+	if (s->bonus < 0 && spent_on > d->bonus_spent_on)
+		d->bonus_spent_on = spent_on;
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
+		d->returned -= s->principal + s->bonus;
+}
+
+static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int32_t spent_on)
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 
@@ -254,7 +271,7 @@ static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e)
 		struct holding_key key = holding_key_of(e, s);
 		struct holding_delta *d = ingest_add_holding(out, &key, s->principal, s->bonus);
 
-		lapse_note(&d->lapse, e, s);
+		note_taken(d, e, s, spent_on);
 		if (s->unit == TRIB__V1__UNIT__UNIT_POINTS && s->principal > 0)
 			note_earned(d);
 		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && !is_same_life(s->lot, own_lot))
@@ -422,7 +439,7 @@ const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const 
 }
 
 /* Add what the entry moves and posts. For a late one, its verdict says how much, and on which day. */
-static void add_moves(struct ingest *g, const Trib__V1__Entry *e)
+static void add_moves(struct ingest *g, const Trib__V1__Entry *e, int32_t day)
 {
 	struct ingest_group *out = &g->now->group;
 	const Trib__V1__BookedLate *late = out->late != NULL ? out->verdict->booked_late : NULL;
@@ -430,8 +447,10 @@ static void add_moves(struct ingest *g, const Trib__V1__Entry *e)
 	if (late != NULL)
 		e = late_net(e, out->verdict, &g->now->arena);
 	assert(e != NULL); /* the group's arena has nothing but this entry */
-	add_holdings(out, e);
-	ingest_add_postings(out, e, &g->fold, late != NULL ? late->posting_day : e->business_day);
+	add_holdings(out, e, ingest_spending_day(g, e));
+	if (day == 0)
+		day = late != NULL ? late->posting_day : e->business_day;
+	ingest_add_postings(out, e, &g->fold, day);
 	if (late == NULL || !late->is_receipt_gone)
 		add_refund(out, e);
 }
@@ -464,8 +483,11 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		return false;
 	}
 	ingest_cover(g, cursor, e->down_seq); /* G8: even if the entry itself is quarantined */
+	if (e->down_seq > cursor->down_seq)
+		cursor->down_seq = e->down_seq < of->down_seq ? e->down_seq : of->down_seq;
 	if (reason == NULL) {
-		why = ingest_is_late(of, e) ? late_fault(e, g->late.facts) : group_fault(out, e);
+		why = ingest_is_late(of, e) ? late_fault(e, g->late.facts) :
+					      group_fault(out, e, ingest_spending_day(g, e));
 		reason = why != NULL ? "inconsistent" : NULL;
 	}
 	if (reason != NULL) {
@@ -475,17 +497,19 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 	}
 	if (ingest_is_late(of, e))
 		ingest_judge_late(g, cursor, e);
-	ingest_add_sums(g, row);
+	ingest_add_sums(g, row, ingest_note_date(g, cursor, e));
 	return true;
 }
 
-void ingest_add_sums(struct ingest *g, struct journal_row *row)
+void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 {
 	struct ingest_group *out = &g->now->group;
 	const Trib__V1__Entry *e = row->entry;
 
 	row->amount = entry_amount(e);
-	add_moves(g, e);
+	add_moves(g, e, day);
+	if (entry_refund(e) != NULL)
+		out->refunds[out->n_refunds++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;
 	add_tiers(out, e);

@@ -89,6 +89,7 @@ struct ingest {
 	void *rules_ctx;
 	uint64_t lacking_rules;
 	struct ingest_late late;
+	int64_t clock_ms; /* by ingest_set_clock() */
 
 	struct fold fold; /* of the entry at hand */
 	unsigned n_out; /* groups that are out */
@@ -124,6 +125,21 @@ void ingest_judge_late(struct ingest *g, struct cursor_row *c, const Trib__V1__E
 
 /* Add the verdict on the group's late entry, if any, and what it posts. */
 void ingest_add_verdict(struct ingest *g, int64_t wall_ms);
+
+/* ---- ingest_dates.c ---- */
+
+/* The day on which e spends what it takes; 0: it is of a kind that may take what has lapsed. */
+int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e);
+
+/* Whether the effect takes a part that had lapsed by that day, as far as the group knows. d may be NULL. */
+bool ingest_takes_lapsed(const Trib__V1__SliceEffect *s, const struct holding_delta *d,
+			 int32_t day);
+
+/* Note the date of an entry that is being booked. Returns the day on which it posts instead, or 0. */
+int32_t ingest_note_date(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e);
+
+/* Add HQ's entries for the group's runs of such entries. */
+void ingest_add_redated(struct ingest *g, int64_t wall_ms);
 
 /* ---- ingest_blocked.c ---- */
 
@@ -172,8 +188,8 @@ struct holding_delta *ingest_add_holding(struct ingest_group *out, const struct 
 const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const Trib__V1__Entry *e,
 			const char **ret_detail);
 
-/* Add the entry that was just folded to the group's sums. */
-void ingest_add_sums(struct ingest *g, struct journal_row *row);
+/* Add the entry that was just folded to the group's sums. It posts on `day`; 0: as it or its verdict says. */
+void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day);
 
 /* Add an entry's postings, on that day, and its totals. */
 void ingest_add_postings(struct ingest_group *out, const Trib__V1__Entry *e, const struct fold *f,

@@ -56,7 +56,7 @@ static void judge_anew(struct ingest *g, struct ingest_repair *x)
 		}
 		set_verdict(out, x->row.entry, late_judge(x->row.entry, x->late, &g->now->arena));
 	}
-	ingest_add_sums(g, &x->row);
+	ingest_add_sums(g, &x->row, 0);
 	x->group = out;
 }
 
@@ -71,12 +71,15 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 	write_off_apply(x->write_off, e);
 	if (x->late != NULL)
 		set_verdict(out, e, late_pass(e, x->late->open_day, &g->now->arena));
-	ingest_add_sums(g, &x->row);
+	ingest_add_sums(g, &x->row, 0);
 	x->row.amount = amount;
+	for (size_t i = 0; i < out->holdings.n; i++) /* it may spend what had lapsed */
+		g->now->holding_rows[i].principal_spent_on =
+			g->now->holding_rows[i].bonus_spent_on = 0;
 	if (x->write_off->has_refunded)
 		cells_clear(&out->receipts);
 	if (x->books.is_receipt_refused)
-		out->n_reversals = 0;
+		out->n_reversals = out->n_refunds = 0;
 	for (size_t i = 0; i < out->n_tiers; i++) {
 		if (out->tiers[i].is_given) /* its price stands, at whatever tier */
 			out->tiers[n++] = out->tiers[i];

@@ -35,6 +35,8 @@ void refold_init(struct refold *r, const struct grower *grower)
 		     sizeof(struct holding_key));
 	growing_init(&r->verdicts, grower, sizeof(struct refold_verdict),
 		     sizeof(struct refold_place));
+	growing_init(&r->redated, grower, sizeof(struct refold_redated),
+		     sizeof(struct refold_place));
 	growing_init(&r->debts, grower, sizeof(struct refold_debt), sizeof(struct owed_key));
 }
 
@@ -43,7 +45,8 @@ void refold_finish(struct refold *r)
 	struct growing *all[] = { &r->holdings,    &r->postings, &r->totals,     &r->balances,
 				  &r->accounts,    &r->cards,    &r->quarantine, &r->receipts,
 				  &r->liabilities, &r->lots,     &r->pool,       &r->grants,
-				  &r->streams,     &r->released, &r->verdicts,   &r->debts };
+				  &r->streams,     &r->released, &r->verdicts,   &r->debts,
+				  &r->redated };
 
 	for (size_t i = 0; i < growing_n(&r->verdicts); i++)
 		r->grower->release(((struct refold_verdict *)growing_row(&r->verdicts, i))->bytes);
@@ -212,11 +215,21 @@ void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES]
 	copy_tier(a->found_tier, tier);
 }
 
+static int32_t posting_day(struct refold *r, const Trib__V1__Entry *e,
+			   const Trib__V1__BookedLate *late)
+{
+	struct refold_place key = refold_place(e->node, e->incarnation, e->seq);
+	const struct refold_redated *x = growing_find(&r->redated, &key);
+
+	return x != NULL ? x->posting_day : late != NULL ? late->posting_day : e->business_day;
+}
+
 /* Add the entry whose postings are in r->fold. */
 static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 		     const struct refold_booking *booking, bool has_receipt, const char **ret_why)
 {
 	const Trib__V1__BookedLate *late = NULL;
+	int32_t day;
 	struct refold_account *a;
 
 	*ret_why = refold_decision(r, e, booking);
@@ -228,9 +241,9 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 		refold_granted(r, e, booking);
 		return 0;
 	}
+	day = posting_day(r, e, late);
 	for (size_t i = 0; i < r->fold.n_postings; i++)
-		add_posting(r, e, &r->fold.postings[i],
-			    late != NULL ? late->posting_day : e->business_day);
+		add_posting(r, e, &r->fold.postings[i], day);
 	for (size_t i = 0; i < r->fold.n_totals; i++)
 		add_total(r, e, &r->fold.totals[i]);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE)

@@ -147,6 +147,11 @@ struct refold_verdict { /* HQ's entry about a late entry */
 	uint8_t *bytes; /* from `grower`; owned */
 	size_t len;
 };
+struct refold_redated {
+	struct refold_place key;
+	int32_t posting_day;
+};
+
 struct refold_debt {
 	struct owed_key key;
 	int64_t owed, found; /* by the entries, and in the table */
@@ -185,7 +190,7 @@ struct refold {
 	const struct grower *grower;
 	struct growing holdings, postings, totals, balances; /* of the store at hand */
 	struct growing accounts, cards, quarantine, receipts, liabilities, lots; /* of the chain */
-	struct growing pool, grants, streams, released, verdicts; /* of HQ */
+	struct growing pool, grants, streams, released, verdicts, redated; /* of HQ */
 	struct growing debts;
 	struct fold fold;
 	_Alignas(16) uint8_t memory[256 * ENTRY_MAX_EFFECTS]; /* for the verdict at hand */

@@ -51,6 +51,19 @@ static const char *keep_verdict(struct refold *r, const Trib__V1__Entry *e)
 	return NULL;
 }
 
+static const char *keep_redated(struct refold *r, const Trib__V1__Redated *b)
+{
+	if (b->last_seq - b->first_seq >= INGEST_MAX_ENTRIES)
+		return "names more entries than a group has";
+	for (uint64_t i = 0; i <= b->last_seq - b->first_seq; i++) {
+		struct refold_place key = refold_place(b->node, b->incarnation, b->first_seq + i);
+
+		((struct refold_redated *)growing_at(&r->redated, &key))->posting_day =
+			b->posting_day;
+	}
+	return NULL;
+}
+
 /* The store's active life, or the one that it would get next. */
 static int32_t next_holder(struct refold *r, int32_t store)
 {
@@ -94,6 +107,8 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 		return NULL;
 	case TRIB__V1__ENTRY__BODY_STORE_CLOSED:
 		return close_store(r, e->store_closed->node, refold_home(r, e->store_closed->heir));
+	case TRIB__V1__ENTRY__BODY_REDATED:
+		return keep_redated(r, e->redated);
 	case TRIB__V1__ENTRY__BODY_RELEASED:
 		return take_release(r, e, booking);
 	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:

@@ -37,6 +37,8 @@ const char *wants_alarm_name(enum wants_alarm a)
 		return "recalls_ignored";
 	case WANTS_ALARM_REPLAYED:
 		return "want_replayed";
+	case WANTS_ALARM_LIMIT:
+		return "shop_limit_reached";
 	case WANTS_ALARM_COUNT:
 		break;
 	}
@@ -85,6 +87,7 @@ void wants_free(struct wants *t, uint32_t i)
 	struct want *w = &t->wants[i];
 	struct wants_stream *s = &t->streams[w->asked.stream];
 
+	wants_settle(t, i);
 	s->n_wants--;
 	s->is_alarmed[WANTS_ALARM_FLOOD] &= s->n_wants > 0;
 	w->state = WANT_FREE;
@@ -261,7 +264,7 @@ static void on_result(struct wants *t, const struct wants_event *ev, struct want
 	if (ev->kind == WANTS_READ && !is_receipt)
 		wants_account_on_read(t, i, ev->account, out);
 	else if (ev->kind == WANTS_LOCATED && is_receipt)
-		wants_receipt_on_located(t, i, &ev->located, out);
+		wants_receipt_on_located(t, i, &ev->located, &ev->away, out);
 	else if (ev->kind == WANTS_STORED && is_receipt)
 		wants_receipt_on_stored(t, i, ev->down_seq, out);
 	else if (ev->kind == WANTS_STORED)

@@ -33,7 +33,9 @@
  *   W5  the wants of one store take at most WANTS_MAX_OF_STORE places of the table, and less where
  *       many stores are busy, so that there is a place for the next store. A store that answers no
  *       recalls gets no more of them until it answers or has a new link
- *   W6  nothing is recalled if that can't meet the want: shops keep what they can sell offline */
+ *   W6  nothing is recalled if that can't meet the want: shops keep what they can sell offline
+ *   W7  a store is granted value up to its limit in 24 hours, a third of that in one hour, and
+ *       WANTS_RECEIPTS_AN_HOUR receipts of other stores, however many wants it has at once */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -56,6 +58,8 @@
 #define WANTS_RUNS 8u /* runs of a store's numbers that we remember: one for each start */
 #define WANTS_PATIENCE_MS 60000u /* after it we recall no more from a store that does not answer */
 #define WANTS_TTL_MAX_MS 60000u
+#define WANTS_RECEIPTS_AN_HOUR 60 /* for each WANTS_RECEIPTS_PER of its limit, and at least */
+#define WANTS_RECEIPTS_PER 1000000
 
 struct wants; /* use wants_size() bytes of zeroed memory */
 
@@ -65,6 +69,7 @@ enum wants_verdict { /* as Trib__V1__VerdictCode */
 	WANTS_UNKNOWN = 3,
 	WANTS_HELD = 4,
 	WANTS_BUSY = 5,
+	WANTS_LIMIT = 6,
 };
 
 enum wants_alarm {
@@ -72,6 +77,7 @@ enum wants_alarm {
 	WANTS_ALARM_NOT_TAKEN, /* its entries do not cover what it was granted */
 	WANTS_ALARM_IGNORED, /* it answers no recalls, though it is in reach */
 	WANTS_ALARM_REPLAYED, /* one of its wants came again; raised once for each link */
+	WANTS_ALARM_LIMIT, /* it was refused by W7 */
 	WANTS_ALARM_COUNT,
 };
 
@@ -117,8 +123,16 @@ struct wants_holder {
 	bool is_reachable;
 };
 
+/* What the books say that the asking store was granted, less what it gave back of it. */
+struct wants_away {
+	bool is_counted; /* W7 holds for this want: it is of value, or of another store's receipt */
+	int64_t limit, in_day, in_hour; /* fen */
+	int64_t receipts_in_hour;
+};
+
 struct wants_account {
 	bool is_known, is_active, has_pin;
+	struct wants_away away;
 	const struct account *pool; /* HQ's slices; borrowed for the step */
 	size_t n_holders;
 	struct wants_holder holders[WANTS_MAX_HOLDERS]; /* largest first */
@@ -156,6 +170,7 @@ struct wants_event {
 	enum wants_event_kind kind;
 	uint64_t now_ms; /* monotonic */
 	uint32_t want; /* READ, LOCATED, STORED, FAILED: copied from the effect that they answer */
+	struct wants_away away; /* LOCATED */
 	union {
 		struct wants_asked asked;
 		const struct wants_account *account;

@@ -113,8 +113,10 @@ static void read_next(struct wants *t, struct subject *s, struct wants_effects *
 		is_any = bring_next(t, s);
 	}
 	s->state = is_any ? SUBJECT_READING : SUBJECT_WAITING;
-	if (is_any)
-		wants_add_for(t, out, WANTS_DO_READ, s->first);
+	if (!is_any)
+		return;
+	wants_settle(t, s->first);
+	wants_add_for(t, out, WANTS_DO_READ, s->first);
 }
 
 static void read_anew(struct wants *t, struct subject *s, struct wants_effects *out)
@@ -185,10 +187,12 @@ static struct recall *find_recall(struct subject *s, uint32_t stream)
 	return NULL;
 }
 
-static void grant(struct wants *t, struct subject *s, struct wants_effects *out)
+static void grant(struct wants *t, struct subject *s, const struct wants_account *a, int64_t amount,
+		  struct wants_effects *out)
 {
 	struct wants_effect *e = wants_add_for(t, out, WANTS_DO_GRANT, s->first);
 
+	wants_promise(t, s->first, &a->away, amount);
 	e->n_moves = t->n_moves;
 	e->moves = t->moves;
 	s->state = SUBJECT_WRITING; /* W1 */
@@ -261,6 +265,30 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	return n_hopes;
 }
 
+/* What the pool has, and what holders in reach could add. */
+static int64_t in_reach(const struct wants_asked *asked, const struct wants_account *a,
+			int64_t here)
+{
+	for (size_t i = 0; i < a->n_holders; i++) {
+		if (a->holders[i].is_reachable && a->holders[i].stream != asked->stream)
+			here += a->holders[i].amount;
+	}
+	return here;
+}
+
+/* False: the want has ended, or will be tried again (W7). Nothing is recalled for it then. */
+static bool may_take(struct wants *t, struct subject *s, const struct wants_account *a,
+		     int64_t amount, struct wants_effects *out)
+{
+	enum wants_room room = wants_room_for(t, s->first, &a->away, amount, out);
+
+	if (room == ROOM_NONE)
+		end_front(t, s, WANTS_LIMIT, out);
+	else if (room == ROOM_UNSURE)
+		wants_account_on_failed(t, s->first, out);
+	return room == ROOM_ENOUGH;
+}
+
 /* Serve a want of one lot: it wants all that there is of the lot, wherever it is. */
 static void judge_lot(struct wants *t, struct subject *s, const struct wants_account *a,
 		      struct wants_effects *out)
@@ -272,22 +300,14 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 					    .today = w->asked.today };
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
 
+	if (!may_take(t, s, a, in_reach(&w->asked, a, here), out))
+		return;
 	if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
 		wait(t, s, out);
 	else if (here > 0)
-		grant(t, s, out);
+		grant(t, s, a, here, out);
 	else
 		end_front(t, s, WANTS_SHORT, out);
-}
-
-/* True if holders in reach have what the pool lacks, or the want takes less (W6). */
-static bool has_hope(const struct wants_asked *asked, const struct wants_account *a, int64_t here)
-{
-	for (size_t i = 0; i < a->n_holders && here < asked->shortfall; i++) {
-		if (a->holders[i].is_reachable && a->holders[i].stream != asked->stream)
-			here += a->holders[i].amount;
-	}
-	return here >= asked->shortfall || asked->takes_less;
 }
 
 static void judge_value(struct wants *t, struct subject *s, const struct wants_account *a,
@@ -298,13 +318,16 @@ static void judge_value(struct wants *t, struct subject *s, const struct wants_a
 					    .amount = w->asked.shortfall,
 					    .today = w->asked.today };
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
+	int64_t most = in_reach(&w->asked, a, here);
+	bool has_hope = most >= need.amount || w->asked.takes_less; /* W6 */
 
+	if (has_hope && !may_take(t, s, a, most < need.amount ? most : need.amount, out))
+		return;
 	if (here == w->asked.shortfall || (here > 0 && is_over(t, w) && w->asked.takes_less)) {
-		grant(t, s, out);
+		grant(t, s, a, here, out);
 	} else if (is_over(t, w)) {
 		end_front(t, s, WANTS_SHORT, out);
-	} else if (has_hope(&w->asked, a, here) &&
-		   recall(t, s, a, w->asked.shortfall - here, out) > 0) {
+	} else if (has_hope && recall(t, s, a, w->asked.shortfall - here, out) > 0) {
 		wait(t, s, out); /* W3 */
 	} else {
 		pass(t, s, out);

@@ -31,6 +31,8 @@ struct want {
 	uint32_t holder; /* stream of the store that has the receipt */
 	uint64_t recall_seq; /* 0: not written yet */
 	uint32_t n_moves; /* how often a store said that the receipt is elsewhere */
+	uint64_t promised; /* fen or receipts that may be on their way into the books: see wants_limit.c */
+	uint64_t settled_before; /* its stream's `settled` when the books were last asked */
 };
 
 enum subject_state {
@@ -70,6 +72,7 @@ struct wants_stream {
 	bool is_alarmed[WANTS_ALARM_COUNT];
 	uint8_t next_run;
 	struct numbers runs[WANTS_RUNS];
+	uint64_t promised[2], settled[2]; /* running totals of fen, and of receipts */
 };
 
 #define WANTS_BUCKETS 4096u
@@ -112,10 +115,27 @@ void wants_not_recalled(struct wants *t, uint32_t stream);
 bool wants_may_recall(struct wants *t, uint32_t stream, bool is_reachable,
 		      struct wants_effects *out);
 
+/* ---- wants_limit.c ---- */
+
+enum wants_room {
+	ROOM_ENOUGH,
+	ROOM_NONE, /* the alarm is raised */
+	ROOM_UNSURE, /* ask the books again in a moment */
+};
+
+/* Whether the store of want i may be granted so many fen or receipts (W7). */
+enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_away *away,
+			       int64_t amount, struct wants_effects *out);
+
+void wants_promise(struct wants *t, uint32_t i, const struct wants_away *away, int64_t amount);
+
+/* What want i was promised is in the books, or never will be. Call it before each reading, and at the end. */
+void wants_settle(struct wants *t, uint32_t i);
+
 /* ---- wants_receipt.c ---- */
 void wants_receipt_start(struct wants *t, uint32_t i, struct wants_effects *out);
 void wants_receipt_on_located(struct wants *t, uint32_t i, const struct wants_located *at,
-			      struct wants_effects *out);
+			      const struct wants_away *away, struct wants_effects *out);
 void wants_receipt_on_stored(struct wants *t, uint32_t i, uint64_t down_seq,
 			     struct wants_effects *out);
 void wants_receipt_on_failed(struct wants *t, uint32_t i, struct wants_effects *out);

@@ -6,6 +6,7 @@
 void wants_receipt_start(struct wants *t, uint32_t i, struct wants_effects *out)
 {
 	t->wants[i].state = WANT_LOCATING;
+	wants_settle(t, i);
 	wants_add_for(t, out, WANTS_DO_LOCATE, i);
 }
 
@@ -34,12 +35,29 @@ static void recall(struct wants *t, uint32_t i, uint32_t stream, struct wants_ef
 	wants_recalled(t, stream);
 }
 
+/* False: the want has ended, or will be tried again (W7). */
+static bool may_take(struct wants *t, uint32_t i, const struct wants_located *at,
+		     const struct wants_away *away, struct wants_effects *out)
+{
+	bool would_move = at->place == WANTS_AT_HQ ||
+			  (at->place == WANTS_AT_STORE && at->stream != t->wants[i].asked.stream);
+	enum wants_room room = wants_room_for(t, i, away, would_move, out);
+
+	if (room == ROOM_NONE)
+		wants_verdict(t, i, WANTS_LIMIT, out);
+	else if (room == ROOM_UNSURE)
+		wants_receipt_on_failed(t, i, out);
+	else
+		wants_promise(t, i, away, would_move);
+	return room == ROOM_ENOUGH;
+}
+
 void wants_receipt_on_located(struct wants *t, uint32_t i, const struct wants_located *at,
-			      struct wants_effects *out)
+			      const struct wants_away *away, struct wants_effects *out)
 {
 	struct want *w = &t->wants[i];
 
-	if (w->state != WANT_LOCATING)
+	if (w->state != WANT_LOCATING || !may_take(t, i, at, away, out))
 		return;
 	w->holder = at->stream;
 	if (at->seq != 0)

@@ -10,7 +10,7 @@
 #include "hq/core/wants.h"
 
 #define COUNTERS_GRANTED 0 /* beside enum wants_verdict, which counts from 1 */
-#define COUNTERS_WANTS (WANTS_BUSY + 1)
+#define COUNTERS_WANTS (WANTS_LIMIT + 1)
 
 struct hq_counters {
 	uint64_t booked, quarantined; /* entries */

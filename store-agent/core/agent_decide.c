@@ -288,6 +288,17 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 			    "shops are online, a top-up only there";
 }
 
+/* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
+ * top-up would count the rest as spent. */
+static bool is_at_limit(struct agent *a, const struct agent_command *c, enum code code,
+			const struct till_facts *facts)
+{
+	const struct agent_want *w = agent_want_find(a, c);
+
+	return w != NULL && w->verdict == AGENT_VERDICT_LIMIT &&
+	       (code == CODE_INSUFFICIENT_HERE || facts->need.amount > 0);
+}
+
 void agent_decide(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		  struct agent_effects *out)
 {
@@ -321,6 +332,10 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		code = verb_decide(&(struct agent_case){ a, c, l, &t, e, &facts, out });
 		if (out->n == 0 && agent_want_more(a, c, l, &t, code, &facts, out))
 			return;
+		if (out->n == 0 && is_at_limit(a, c, code, &facts)) {
+			agent_refuse(out, c, CODE_SHOP_LIMIT_REACHED);
+			return;
+		}
 	}
 	if (code == CODE_OK)
 		code = append(a, c, l, &t, e, out);

@@ -47,6 +47,7 @@ enum agent_verdict {
 	AGENT_VERDICT_UNKNOWN, /* no such account or receipt */
 	AGENT_VERDICT_HELD, /* the receipt is at a store out of reach */
 	AGENT_VERDICT_BUSY,
+	AGENT_VERDICT_LIMIT, /* HQ grants this shop no more for now */
 	AGENT_VERDICT_UNREACHED, /* HQ did not answer in time, or there is no link to it */
 };
 

@@ -148,6 +148,9 @@ class Proof:
         status, output = self.chain.tribctl_status("-o", "json", "books", "check")
         if status != 0:
             faults.append(f"books check: status {status}: {output}")
-        for row in self.chain.sql("SELECT kind, store, evidence FROM book.exception"):
+        # A box whose clock we set days ahead is rightly reported, if it has sold by that clock.
+        for row in self.chain.sql("SELECT kind, store, evidence FROM book.exception x WHERE kind <> 'dated_ahead'"
+                                  " OR NOT EXISTS (SELECT FROM book.journal_entry e WHERE e.store = x.store"
+                                  " AND e.at > now() + interval '12 hours')"):
             faults.append(f"an exception: {row}")
         return json.loads(output)["difference"] if status == 0 else None

@@ -41,6 +41,7 @@ class Beating:
     def __enter__(self):
         self.chain.__enter__()
         try:
+            self.chain.lift_limit()
             self.start_tills()
         except BaseException:
             self.__exit__(*sys.exc_info())

@@ -55,7 +55,7 @@ def run(programs, directory, quick):
         accounts = office.sql("SELECT account FROM trib.account ORDER BY account LIMIT 3")
         for what, queries in (
                 ("a store's day", [f"SELECT * FROM book.journal_entry WHERE store = 'B{FIRST + i}'"
-                                   " AND business_day = '2026-12-05'" for i in range(3)]),
+                                   " AND business_day = '2020-12-05'" for i in range(3)]),
                 ("an account's history", [f"SELECT * FROM book.account_history WHERE account = '{a}'"
                                           for a, in accounts]),
                 ("a sum of all entries", ["SELECT sum(amount) FROM book.journal_entry"] * 3),

@@ -24,7 +24,7 @@
 #include "common/io/sign.h"
 #include "hq/core/ingest.h"
 
-#define FIRST_MS INT64_C(1796083200000) /* 2026-12-01T00:00:00Z */
+#define FIRST_MS INT64_C(1606780800000) /* 2020-12-01T00:00:00Z */
 #define DAY_MS 86400000
 #define A_DAY 1000 /* operations of a shop in a day */
 #define TOP_UP 20000

@@ -39,6 +39,8 @@ ELSEWHERE = {
        for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder")},
     ("sell", "points_short"): ("tests/integration/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
+    "shop_limit_reached": ("tests/integration/test_stolen_box.py",
+                           "test_a_till_is_told_of_the_limit_and_whom_to_call"),
     "card_blocked": ("tests/unit/test_till.c",
                      "a_blocked_card_buys_nothing_but_gets_its_refund"),
 }

@@ -168,6 +168,10 @@ class Chain(cluster.Chain):
         self._start_node(copy)
         return copy
 
+    def lift_limit(self):
+        """For a test whose shops fetch in a minute what real ones do in weeks."""
+        self.tribctl("store", "limit", "--set", str(10**15), "--reason", "time runs faster here")
+
     def restart_with(self, node, setting):
         """Restart a daemon with this line in its configuration, in place of one with the same
         key."""

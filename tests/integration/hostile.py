@@ -1,6 +1,7 @@
 """A store, and the relay before it, that sign what the test wants; the test writes the journal."""
 
 import os
+import time
 import unittest
 
 import zmq.utils.z85
@@ -9,8 +10,8 @@ import wire
 from harness import Chain, http
 from wire import BOOKED, PROTOCOL, UP, blake2b, entries, envelope, messages
 
-DAY = 20780
-NOW_MS = 1795392000000
+NOW_MS = int(time.time()) * 1000
+DAY = NOW_MS // 86400000
 
 
 def account_key_of(chain):

@@ -25,6 +25,7 @@ class Holdings(unittest.TestCase):
         cls.chain = Chain(stores=10, regions=2)
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
+        cls.chain.lift_limit()
         cls.lanes = {}
         cls.publish(flow=2000, gift=10000)
 

@@ -136,16 +136,14 @@ class HostileRefunds(HostileCase):
         self.prove()
 
     def test_top_up_paid_back_beyond_what_was_paid(self):
-        """A refund of a cash sale fills the lot again. So the lot may hold more than may still be
-        paid back."""
+        """A refund of a cash sale would fill the lot again, so that it could be paid back twice."""
         store, lot, _ = self.open_shop("0107")
         sale = store.sale(CARD, 9000)
         store.pay_back(CARD, lot, 10000)
-        store.refund(CARD, sale, 9000, lot)
-        lie, _ = store.pay_back(CARD, lot, 9000)
+        lies = [store.refund(CARD, sale, 9000, lot), store.pay_back(CARD, lot, 9000)[0]]
         store.book(4)
-        self.assertEqual(self.quarantined(store), [lie])
-        self.assertEqual(self.receipts(store), {2: (10000, 10000), sale: (9000, 9000)})
+        self.assertEqual(self.quarantined(store), lies)
+        self.assertEqual(self.receipts(store), {2: (10000, 10000)})
         self.prove()
 
     def test_top_up_paid_back_that_was_spent(self):

@@ -298,12 +298,14 @@ class History(unittest.TestCase):
     def test_quiet(self):
         rows = read_rows(HISTORY, ROWS)
         with Chain(stores=12, regions=3) as chain:
+            chain.lift_limit()
             summary = chain.replay(HISTORY, "--rows", str(ROWS))
             self.check_books(chain, rows, summary)
 
     def test_kills_and_a_cut_end_where_a_quiet_run_does(self):
         rows = read_rows(HISTORY, ROWS)
         with Chain(stores=12, regions=3) as chain:
+            chain.lift_limit()
             running = chain.start_replay(HISTORY, "--rows", str(ROWS), "--rate", "400")
 
             others = [s for s in chain.stores() if s["store"] != "0102"]
@@ -395,6 +397,7 @@ class Travels(unittest.TestCase):
     def test_every_shop_serves_every_card(self):
         # The default online_wait_ms is for shops on machines of their own; here 12 share one.
         with Chain(stores=12, regions=3, online_wait_ms=10000) as chain:
+            chain.lift_limit()
             summary = chain.replay(TRAVELS, *self.options)
             self.tell("all linked", summary)
             self.assertEqual((summary["refused"], summary["unanswered"]), ({}, 0))
@@ -402,6 +405,7 @@ class Travels(unittest.TestCase):
 
     def test_a_region_cut_off_refuses_what_it_cannot_cover_and_loses_nothing(self):
         with Chain(stores=12, regions=3) as chain:
+            chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
             victims = [chain.store(code) for code in ("0101", "0202", "0303")]
             self.wait_for(chain, running, 0.35)
@@ -419,6 +423,7 @@ class Travels(unittest.TestCase):
 
     def test_a_lost_relay_and_a_lost_box_cost_nothing_that_a_till_was_told(self):
         with RelayChain(stores=12, regions=3, online_wait_ms=10000) as chain:
+            chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
             self.wait_for(chain, running, 0.2)
             chain.kill(chain.relay(2))

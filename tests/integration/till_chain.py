@@ -95,6 +95,7 @@ class ChainRun(Run):
     has_hq = True
 
     def __init__(self, chain, code, seed, **more):
+        chain.lift_limit()
         super().__init__(seed, shop=ChainShop(chain, code), **more)
         self.chain = chain
 

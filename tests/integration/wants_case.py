@@ -7,7 +7,7 @@ from hostile import DAY, NOW_MS, FakeRelay, HostileCase, HostileStore
 from wire import BOOKED, DOWN, blake2b, downs, entries, envelope, messages
 
 VALUE = 1
-TOLD, SHORT, UNKNOWN, HELD, BUSY = 1, 2, 3, 4, 5
+TOLD, SHORT, UNKNOWN, HELD, BUSY, LIMIT = 1, 2, 3, 4, 5, 6
 
 
 def now_ms():

@@ -64,6 +64,8 @@ static enum agent_verdict verdict_of(struct hq *h, enum wants_verdict v)
 	case WANTS_HELD:
 		world_mark(h->w, MARK_VERDICT_HELD);
 		return AGENT_VERDICT_HELD;
+	case WANTS_LIMIT:
+		return AGENT_VERDICT_LIMIT;
 	case WANTS_BUSY:
 		break;
 	}

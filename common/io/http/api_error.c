@@ -109,6 +109,12 @@ static struct text text_of(enum code c)
 	case CODE_OFFLINE_CAP_EXCEEDED:
 		return (struct text){ REFUSED, "超过离线交易的单笔或账户限额。",
 				      "This is above the limit of offline credit.", false };
+	case CODE_SHOP_LIMIT_REACHED:
+		return (struct text){
+			REFUSED, "本店调取额度已用完，请致电总部。",
+			"This store has reached its limit for what other stores hold; call headquarters.",
+			false
+		};
 	case CODE_PIN_REQUIRED:
 		return (struct text){ REFUSED, "此卡消费须输入密码。",
 				      "This card needs its PIN to pay.", false };

@@ -104,6 +104,8 @@ void api_release_store(struct hqd *h, struct http_request *req, const struct htt
 void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_enroll_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_limits(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_set_limit(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_set_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_regions(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_region(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -81,6 +81,7 @@ static void fill_way(const struct ingest_group *g, struct pg_params *p, enum hol
 static bool fill_bounded(const struct ingest_group *g, struct pg_params *p, enum holding_class cls)
 {
 	size_t n = count_class(g, cls);
+	struct pg_buffer *principal_days, *bonus_days;
 
 	fill_keys(g, p, cls, n);
 	fill_way(g, p, cls, n, MIN_PRINCIPAL);
@@ -88,6 +89,13 @@ static bool fill_bounded(const struct ingest_group *g, struct pg_params *p, enum
 	fill_way(g, p, cls, n, MIN_BONUS);
 	fill_way(g, p, cls, n, MAX_BONUS);
 	pg_value_i64(p, (int64_t)n);
+	principal_days = pg_array(p, PG_DATE, n);
+	bonus_days = pg_array(p, PG_DATE, n);
+	EACH_HOLDING(d, cls)
+	{
+		pg_field_i32(principal_days, pg_date(d->principal_spent_on));
+		pg_field_i32(bonus_days, pg_date(d->bonus_spent_on));
+	}
 	return n > 0;
 }
 

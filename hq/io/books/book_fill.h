@@ -29,4 +29,22 @@ bool book_fill_receipt_left(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_late(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_later_orders(const struct ingest_group *g, struct pg_params *p);
 
+/* ---- book_fill_bounds.c ---- */
+
+bool book_fill_returned(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_old(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_redated(const struct ingest_group *g, struct pg_params *p);
+
+/* ---- book_fill_rows.c ---- */
+
+bool book_fill_cursors(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_signed(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_members(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_facts(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_cards(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_seals(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p);
+
 #endif

@@ -146,6 +146,7 @@ static void on_lull(struct ev_loop *loop, struct ev_timer *w, int revents)
 		return;
 	a->began_us = metrics_now_us();
 	ingest_set_group_max(h->ingest, INGEST_MAX_ENTRIES);
+	book_set_clock(b);
 	a->group = ingest_build_ahead(h->ingest, PREFETCH_MIN, (int64_t)(ev_now(h->loop) * 1000));
 	if (a->group == NULL)
 		return;

@@ -112,7 +112,7 @@ struct book {
 	struct pg_buffer copy;
 	struct pg_params params;
 	/* of the pipeline under way */
-	bool runs[32]; /* which of book_sqls the group runs */
+	bool runs[48]; /* which of book_sqls the group runs */
 	size_t result_no; /* results seen */
 	bool has_failed;
 	bool is_data_failure;
@@ -188,6 +188,9 @@ void book_start_pipeline(struct book *b);
 void book_roll_back(struct book *b);
 void book_forget_prepared(struct book *b);
 void book_finish_work(struct book *b);
+
+/* Tell ingest the time, before a group is built. */
+void book_set_clock(struct book *b);
 
 /* Build the next group, and begin to write it. The connection must be idle. */
 void book_start_next_group(struct book *b);

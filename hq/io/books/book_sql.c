@@ -1,7 +1,5 @@
 #include "hq/io/books/book_sql.h"
 
-#include <string.h>
-
 #include "common/core/ids.h"
 #include "hq/io/books/book_fill.h"
 #include "hq/io/db/journal.h"
@@ -28,278 +26,6 @@ const char book_first_session_sql[] = "SELECT trib.open_books(0);" SETTINGS;
 const char book_second_session_sql[] = "SELECT trib.open_books(1);" SETTINGS;
 const char book_settings_sql[] = SETTINGS;
 
-static void field_text(struct pg_buffer *b, const char *s)
-{
-	if (s == NULL)
-		pg_field_null(b);
-	else
-		pg_field(b, s, strlen(s));
-}
-
-/* ---- cursors ---- */
-
-static bool moved(const struct cursor_row *c)
-{
-	return c->to.seq != c->from.seq;
-}
-
-#define EACH_CURSOR(c)                                                                    \
-	for (const struct cursor_row *c = g->cursors; c < g->cursors + g->n_cursors; c++) \
-		if (moved(c))
-
-static bool fill_cursors(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = 0;
-
-	EACH_CURSOR(c)
-	n++;
-	b = pg_array(p, PG_INT4, n);
-	EACH_CURSOR(c)
-	pg_field_i32(b, c->store);
-	b = pg_array(p, PG_INT4, n);
-	EACH_CURSOR(c)
-	pg_field_i32(b, (int32_t)c->incarnation);
-	b = pg_array(p, PG_INT8, n);
-	EACH_CURSOR(c)
-	pg_field_i64(b, (int64_t)c->from.seq);
-	b = pg_array(p, PG_INT8, n);
-	EACH_CURSOR(c)
-	pg_field_i64(b, (int64_t)c->to.seq);
-	b = pg_array(p, PG_BYTEA, n);
-	EACH_CURSOR(c)
-	pg_field(b, c->to.head, HEAD_BYTES);
-	pg_value_i64(p, (int64_t)n);
-	b = pg_array(p, PG_INT8, n);
-	EACH_CURSOR(c)
-	pg_field_i64(b, (int64_t)c->rules.newest);
-	b = pg_array(p, PG_INT8, n);
-	EACH_CURSOR(c)
-	pg_field_i64(b, (int64_t)c->rules.lowest);
-	return n > 0;
-}
-
-static bool fill_signed(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-
-	b = pg_array(p, PG_INT4, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i32(b, g->signed_heads[i].store);
-	b = pg_array(p, PG_INT4, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i32(b, (int32_t)g->signed_heads[i].incarnation);
-	b = pg_array(p, PG_INT8, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i64(b, (int64_t)g->signed_heads[i].seq);
-	b = pg_array(p, PG_BYTEA, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field(b, g->signed_heads[i].signed_head.data,
-			 g->signed_heads[i].signed_head.len);
-	return g->n_signed > 0;
-}
-
-/* ---- accounts and cards ---- */
-
-static const ProtobufCBinaryData *card_of(const struct opened_row *o)
-{
-	return o->is_link ? &o->entry->card_linked->card_no : &o->entry->account_opened->card_no;
-}
-
-#define EACH_OPENED(o)                                                                 \
-	for (const struct opened_row *o = g->opened; o < g->opened + g->n_opened; o++) \
-		if (!o->is_link)
-
-static bool fill_accounts(const struct ingest_group *g, struct pg_params *p)
-{
-	char card[CARD_NO_MAX + 1], masked[CARD_NO_MAX + 1];
-	struct pg_buffer *b;
-	size_t n = 0;
-
-	EACH_OPENED(o)
-	n++;
-	b = pg_array(p, PG_UUID, n);
-	EACH_OPENED(o)
-	pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
-	b = pg_array(p, PG_TEXT, n);
-	EACH_OPENED(o)
-	field_text(b, o->entry->account_opened->account_type);
-	b = pg_array(p, PG_INT4, n);
-	EACH_OPENED(o)
-	pg_field_i32(b, o->store);
-	b = pg_array(p, PG_TEXT, n);
-	EACH_OPENED(o)
-	{
-		memcpy(card, card_of(o)->data, card_of(o)->len);
-		card[card_of(o)->len] = '\0';
-		card_mask(card, masked);
-		field_text(b, masked);
-	}
-	b = pg_array(p, PG_TIMESTAMPTZ, n);
-	EACH_OPENED(o)
-	pg_field_i64(b, pg_timestamp(o->entry->wall_ms));
-	b = pg_array(p, PG_BOOL, n);
-	EACH_OPENED(o)
-	pg_field_bool(b, o->entry->account_opened->has_pin);
-	b = pg_array(p, PG_BYTEA, n);
-	EACH_OPENED(o)
-	{
-		const Trib__V1__AccountOpened *m = o->entry->account_opened;
-
-		if (m->has_pin_sealed)
-			pg_field(b, m->pin_sealed.data, m->pin_sealed.len);
-		else
-			pg_field_null(b);
-	}
-	b = pg_array(p, PG_BOOL, n);
-	EACH_OPENED(o)
-	{
-		if (o->entry->account_opened->has_has_member)
-			pg_field_bool(b, o->entry->account_opened->has_member);
-		else
-			pg_field_null(b);
-	}
-	return n > 0;
-}
-
-static bool fill_members(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = 0;
-
-	EACH_OPENED(o)
-	n += o->entry->account_opened->has_member ? 1 : 0;
-	b = pg_array(p, PG_UUID, n);
-	EACH_OPENED(o)
-	{
-		if (o->entry->account_opened->has_member)
-			pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
-	}
-	return n > 0;
-}
-
-static bool fill_facts(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = 0;
-
-	EACH_OPENED(o)
-	n++;
-	b = pg_array(p, PG_INT4, n);
-	EACH_OPENED(o)
-	pg_field_i32(b, o->store);
-	b = pg_array(p, PG_UUID, n);
-	EACH_OPENED(o)
-	pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
-	return n > 0;
-}
-
-static bool fill_cards(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-
-	b = pg_array(p, PG_TEXT, g->n_opened);
-	for (size_t i = 0; i < g->n_opened; i++)
-		pg_field(b, card_of(&g->opened[i])->data, card_of(&g->opened[i])->len);
-	b = pg_array(p, PG_UUID, g->n_opened);
-	for (size_t i = 0; i < g->n_opened; i++)
-		pg_field(b, g->opened[i].entry->account.data, ACCOUNT_ID_BYTES);
-	return g->n_opened > 0;
-}
-
-/* ---- seals and verdicts ---- */
-
-/* Quarantined seals, too: book.day_seal leaves them out. */
-static const Trib__V1__DaySealed *seal_of(const struct journal_row *row)
-{
-	return row->entry != NULL && row->entry->body_case == TRIB__V1__ENTRY__BODY_DAY_SEALED ?
-		       row->entry->day_sealed :
-		       NULL;
-}
-
-#define EACH_SEAL(r, m)                                                           \
-	for (const struct journal_row *r = g->rows; r < g->rows + g->n_rows; r++) \
-		for (const Trib__V1__DaySealed *m = seal_of(r); m != NULL; m = NULL)
-
-static bool fill_seals(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = 0;
-
-	EACH_SEAL(r, m)
-	n++;
-	if (n == 0)
-		return false;
-	b = pg_array(p, PG_INT4, n);
-	EACH_SEAL(r, m)
-	pg_field_i32(b, r->store);
-	b = pg_array(p, PG_INT4, n);
-	EACH_SEAL(r, m)
-	pg_field_i32(b, (int32_t)r->incarnation);
-	b = pg_array(p, PG_INT8, n);
-	EACH_SEAL(r, m)
-	pg_field_i64(b, (int64_t)r->seq);
-	b = pg_array(p, PG_DATE, n);
-	EACH_SEAL(r, m)
-	pg_field_i32(b, pg_date(m->day));
-	b = pg_array(p, PG_TIMESTAMPTZ, n);
-	EACH_SEAL(r, m)
-	pg_field_i64(b, pg_timestamp(r->entry->wall_ms));
-	b = pg_array(p, PG_TEXT, n);
-	EACH_SEAL(r, m)
-	field_text(b, r->entry->operator_);
-	b = pg_array(p, PG_INT8, n);
-	EACH_SEAL(r, m)
-	{
-		if (m->has_pos_stored_value)
-			pg_field_i64(b, m->pos_stored_value);
-		else
-			pg_field_null(b);
-	}
-	b = pg_array(p, PG_INT8, n);
-	EACH_SEAL(r, m)
-	{
-		if (m->has_pos_count)
-			pg_field_i64(b, m->pos_count);
-		else
-			pg_field_null(b);
-	}
-	b = pg_array(p, PG_BOOL, n);
-	EACH_SEAL(r, m)
-	pg_field_bool(b, m->is_mismatch);
-	return true;
-}
-
-static bool fill_quarantine(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = g->n_quarantined;
-
-	b = pg_array(p, PG_INT4, n);
-	for (size_t i = 0; i < n; i++)
-		pg_field_i32(b, g->quarantined[i].store);
-	b = pg_array(p, PG_INT4, n);
-	for (size_t i = 0; i < n; i++)
-		pg_field_i32(b, (int32_t)g->quarantined[i].incarnation);
-	b = pg_array(p, PG_INT8, n);
-	for (size_t i = 0; i < n; i++)
-		pg_field_i64(b, (int64_t)g->quarantined[i].seq);
-	b = pg_array(p, PG_UUID, n);
-	for (size_t i = 0; i < n; i++) {
-		if (g->quarantined[i].has_account)
-			pg_field(b, g->quarantined[i].account, ACCOUNT_ID_BYTES);
-		else
-			pg_field_null(b);
-	}
-	b = pg_array(p, PG_TEXT, n);
-	for (size_t i = 0; i < n; i++)
-		field_text(b, g->quarantined[i].reason);
-	b = pg_array(p, PG_TEXT, n);
-	for (size_t i = 0; i < n; i++)
-		field_text(b, g->quarantined[i].detail);
-	return n > 0;
-}
-
 #define HOLDING_KEY_IS_D \
 	"h.node = d.node AND h.account = d.account AND h.lot = d.lot AND h.unit = d.unit"
 #define RECEIPT_KEY_IS_D "r.store = d.store AND r.incarnation = d.incarnation AND r.seq = d.seq"
@@ -314,9 +40,12 @@ static bool fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 #define EXCESS(of) " + coalesce(" of ".excess, 0)" /* B23 */
 #define MOST_PRINCIPAL TERMS_PRINCIPAL EXCESS("t")
 #define MOST_BONUS TERMS_BONUS EXCESS("t")
-#define IS_WITHIN_LOT                                                              \
-	" AND h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)" \
-	" AND h.bonus + d.min_b >= 0 AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)"
+#define IS_IN_TIME(of) \
+	"(" of ".principal_expires < d.day_p OR " of ".expires < d.day_b) IS NOT TRUE"
+#define IS_WITHIN_LOT                                                                           \
+	" AND " IS_IN_TIME(                                                                     \
+		"h") " AND h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)" \
+		     " AND h.bonus + d.min_b >= 0 AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)"
 /* A slice that arrived, and the next day after which a part of it has expired. */
 #define ARRIVED(of)                                                                               \
 	of "node, " of "account, " of "lot, " of "unit, least(CASE WHEN " of "bonus > 0 THEN " of \
@@ -328,17 +57,23 @@ static bool fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 #define HOLDING_COLUMNS "node, account, lot, unit, principal, bonus"
 
 const struct book_sql book_sqls[] = {
+	/* This needs the cursors as they were before the group. */
+	{ "old",
+	  "SELECT trib.check_date(store, life, covered, ms) FROM unnest($1::int8[], $2::int8[],"
+	  " $3::int8[], $4::int8[]) AS d(store, life, covered, ms)",
+	  book_fill_old },
 	{ "cursor",
 	  "WITH u AS (UPDATE trib.incarnation i SET booked_seq = d.to_seq, booked_head = d.head,"
-	  " rules_newest = d.newest, rules_lowest = d.lowest"
+	  " rules_newest = d.newest, rules_lowest = d.lowest,"
+	  " covered_seq = greatest(i.covered_seq, d.covered)"
 	  " FROM unnest($1::int4[], $2::int4[], $3::int8[], $4::int8[], $5::bytea[], $7::int8[],"
-	  " $8::int8[]) AS d(store, incarnation, from_seq, to_seq, head, newest, lowest)"
+	  " $8::int8[], $9::int8[]) AS d(store, incarnation, from_seq, to_seq, head, newest, lowest, covered)"
 	  " WHERE i.store = d.store AND i.incarnation = d.incarnation AND i.booked_seq = d.from_seq"
 	  " RETURNING i.store, i.incarnation, d.from_seq, d.to_seq),"
 	  " b AS (INSERT INTO trib.booking (store, incarnation, from_seq, to_seq)"
 	  " SELECT store, incarnation, from_seq + 1, to_seq FROM u ORDER BY store)"
 	  " SELECT trib.expect('TB001', count(*), $6::int8) FROM u",
-	  fill_cursors },
+	  book_fill_cursors },
 	/* Delete the slices that have arrived, and have their accounts' home stores told. */
 	{ "transit",
 	  "WITH t AS (DELETE FROM trib.transit t USING unnest($1::int4[], $2::int4[], $3::int8[])"
@@ -351,7 +86,7 @@ const struct book_sql book_sqls[] = {
 	{ "signed_head",
 	  "INSERT INTO trib.signed_head SELECT * FROM"
 	  " unnest($1::int4[], $2::int4[], $3::int8[], $4::bytea[])",
-	  fill_signed },
+	  book_fill_signed },
 	{ "account",
 	  "INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at,"
 	  " has_pin, pin_sealed, has_member)"
@@ -361,21 +96,21 @@ const struct book_sql book_sqls[] = {
 	  " $7::bytea[], $8::bool[]) WITH ORDINALITY"
 	  " AS d(account, type, store, masked, at, has_pin, sealed, member, n)"
 	  " ORDER BY store, n ON CONFLICT (account) DO NOTHING", /* in the order of trib.booking */
-	  fill_accounts },
+	  book_fill_accounts },
 	{ "facts_due",
 	  "INSERT INTO trib.facts_due SELECT d.store, d.account FROM"
 	  " unnest($1::int4[], $2::uuid[]) AS d(store, account) JOIN trib.account a USING (account)"
 	  " WHERE a.home_store <> d.store ON CONFLICT DO NOTHING",
-	  fill_facts },
+	  book_fill_facts },
 	/* Another shop may name the member of an account that was opened without one. */
 	{ "member",
 	  "UPDATE trib.account a SET has_member = true FROM unnest($1::uuid[]) AS d(account)"
 	  " WHERE a.account = d.account AND a.has_member IS DISTINCT FROM true",
-	  fill_members },
+	  book_fill_members },
 	{ "card",
 	  "INSERT INTO trib.card SELECT * FROM unnest($1::text[], $2::uuid[])"
 	  " ON CONFLICT (card_no) DO NOTHING",
-	  fill_cards },
+	  book_fill_cards },
 	{ "holding_excess",
 	  "SELECT trib.raise_lot(account, lot, fen) FROM unnest($1::uuid[], $2::int8[], $3::int8[])"
 	  " AS d(account, lot, fen) WHERE fen <> 0",
@@ -393,13 +128,15 @@ const struct book_sql book_sqls[] = {
 	{ "holding_change",
 	  "WITH u AS (UPDATE trib.holding h SET principal = h.principal + d.principal,"
 	  " bonus = h.bonus + d.bonus FROM unnest(" HOLDING_ARRAYS ", $7::int8[], $8::int8[],"
-	  " $9::int8[], $10::int8[]) AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b)"
+	  " $9::int8[], $10::int8[], $12::date[], $13::date[])"
+	  " AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b, day_p, day_b)"
 	  " WHERE " HOLDING_KEY_IS_D " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING 1)"
 	  " SELECT trib.expect('TB002', count(*), $11::int8) FROM u",
 	  book_fill_changes },
 	{ "holding_arrival",
 	  "WITH d AS (SELECT * FROM unnest(" HOLDING_ARRAYS ", $7::int8[], $8::int8[], $9::int8[],"
-	  " $10::int8[]) AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b)),"
+	  " $10::int8[], $12::date[], $13::date[])"
+	  " AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b, day_p, day_b)),"
 	  " u AS (UPDATE trib.holding h SET principal = h.principal + d.principal,"
 	  " bonus = h.bonus + d.bonus FROM d WHERE " HOLDING_KEY_IS_D
 	  " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING " ARRIVED(
@@ -413,14 +150,16 @@ const struct book_sql book_sqls[] = {
 			" FROM d JOIN trib.holding t ON " TERMS_ARE_D
 			" WHERE d.min_p >= 0 AND d.max_p <= " MOST_PRINCIPAL
 			" AND d.min_b >= 0 AND d.max_b <= " MOST_BONUS
-			" AND NOT EXISTS (SELECT 1 FROM trib.holding h WHERE " HOLDING_KEY_IS_D
-			") RETURNING " ARRIVED(
-				"") "),"
-				    " e AS (INSERT INTO trib.pool_expiry SELECT next, account, lot FROM (SELECT * FROM u"
-				    " UNION ALL SELECT * FROM i) x WHERE node = 0 AND unit = 1 AND next IS NOT NULL"
-				    " ON CONFLICT DO NOTHING)"
-				    " SELECT trib.expect('TB002', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),"
-				    " $11::int8)",
+			" AND (t.lot <> d.lot OR " IS_IN_TIME(
+				"t") ")"
+				     " AND NOT EXISTS (SELECT 1 FROM trib.holding h WHERE " HOLDING_KEY_IS_D
+				     ") RETURNING " ARRIVED(
+					     "") "),"
+						 " e AS (INSERT INTO trib.pool_expiry SELECT next, account, lot FROM (SELECT * FROM u"
+						 " UNION ALL SELECT * FROM i) x WHERE node = 0 AND unit = 1 AND next IS NOT NULL"
+						 " ON CONFLICT DO NOTHING)"
+						 " SELECT trib.expect('TB002', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),"
+						 " $11::int8)",
 	  book_fill_arrivals },
 	/* Check G10 for lots that got value back. The sum was higher by `more` on the way. */
 	{ "holding_sum",
@@ -509,6 +248,24 @@ const struct book_sql book_sqls[] = {
 	  " SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),"
 	  " $15::int8)",
 	  book_fill_receipts },
+	/* B42. The sums are checked after each refund (G7). */
+	{ "put_back",
+	  "WITH d AS (SELECT store::int4, life::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,"
+	  " max(way_fen) AS max_fen, max(way_p) AS max_p FROM (SELECT *, sum(fen) OVER w AS way_fen,"
+	  " sum(p) OVER w AS way_p FROM unnest($1::int8[], $2::int8[], $3::int8[], $4::int8[], $5::int8[],"
+	  " $6::int8[]) WITH ORDINALITY AS x(store, life, seq, lot, fen, p, n)"
+	  " WINDOW w AS (PARTITION BY store, life, seq, lot ORDER BY n)) y GROUP BY 1, 2, 3, 4),"
+	  " i AS (INSERT INTO trib.put_back AS b SELECT store, life, seq, lot, $7::int8, fen, p FROM d"
+	  " ON CONFLICT (store, incarnation, seq, lot, holder) DO UPDATE SET fen = b.fen + excluded.fen,"
+	  " principal = b.principal + excluded.principal)"
+	  " SELECT trib.refuse('it puts more into a lot than its sale took from it') FROM d"
+	  " LEFT JOIN LATERAL (SELECT fen, principal FROM trib.put_back b WHERE (b.store, b.incarnation,"
+	  " b.seq, b.lot, b.holder) = (d.store, d.life, d.seq, d.lot, $7::int8) OFFSET 0) b ON true,"
+	  " trib.entry_at(d.store, d.life, d.seq) j, trib.taken_by(j.bytes, d.lot) t"
+	  " WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal",
+	  book_fill_put_back },
+	{ "returned", "SELECT trib.count_back($1, $2, $3, $4)", book_fill_returned },
+	{ "redated", "SELECT trib.note_redated($1, $2, $3)", book_fill_redated },
 	/* B20. Field 51 of an entry is a reversal. */
 	{ "undone",
 	  "WITH i AS (INSERT INTO trib.undone SELECT d.store, d.incarnation, d.seq FROM unnest("
@@ -548,7 +305,7 @@ const struct book_sql book_sqls[] = {
 	  " INSERT INTO trib.exception (kind, store, account, evidence)"
 	  " SELECT 'quarantined', store, account, jsonb_build_object('incarnation', incarnation,"
 	  " 'seq', seq, 'reason', reason, 'detail', detail) FROM q",
-	  fill_quarantine },
+	  book_fill_quarantine },
 	{ "late",
 	  "SELECT trib.note_late($1::int8::int4, $2::int8::int4, $3::int8, $4::int8::int4, $5::int8::int2,"
 	  " $6::int8, $7::int8, $8::int8, $9::int8)",
@@ -569,7 +326,7 @@ const struct book_sql book_sqls[] = {
 	{ "day_seal",
 	  "INSERT INTO trib.day_seal SELECT * FROM unnest($1::int4[], $2::int4[], $3::int8[],"
 	  " $4::date[], $5::timestamptz[], $6::text[], $7::int8[], $8::int8[], $9::bool[])",
-	  fill_seals },
+	  book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 4, book_transit_sql = 1;
+const size_t book_facts_sql = 5, book_transit_sql = 2;

@@ -8,7 +8,9 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/books/book_private.h"
+#include "hq/io/clock.h"
 #include "hq/io/db/journal.h"
+#include "hq/io/streams.h"
 
 static int op_result(const struct book *b)
 {
@@ -383,11 +385,18 @@ static bool must_hold(struct book *b)
 	return must;
 }
 
+void book_set_clock(struct book *b)
+{
+	ingest_set_clock(b->h->ingest, streams_is_clock_agreed(b->h) ? hq_wall_ms() : 0);
+}
+
 void book_start_next_group(struct book *b)
 {
 	uint64_t began_us = metrics_now_us();
-	const struct ingest_group *g =
-		ingest_build(b->h->ingest, (int64_t)(ev_now(b->h->loop) * 1000));
+	const struct ingest_group *g;
+
+	book_set_clock(b);
+	g = ingest_build(b->h->ingest, (int64_t)(ev_now(b->h->loop) * 1000));
 
 	book_rules_read_lacking(b);
 	if (g == NULL) {

@@ -102,12 +102,13 @@ static const char views_sql[] =
 	" x.lot, x.unit, x.principal, x.bonus, x.expires - date '1970-01-01', x.issuer,"
 	" (extract(epoch FROM x.issued_at) * 1000)::int8, x.issued_principal, x.issued_bonus, x.moved,"
 	" x.entries, x.principal_expires - date '1970-01-01', NOT size.is_read,"
-	" terms.hq_bears, terms.issuer_bears"
+	" terms.hq_bears, terms.issuer_bears, away.most, away.in_day, away.in_hour"
 	" FROM unnest($1::uuid[], $2::int[], $3::bool[], $4::int[], $5::int8[], $6::int[]) WITH ORDINALITY"
 	" AS v(account, reader, needs_lots, unit, lot, today, n)"
 	" JOIN trib.account a USING (account) JOIN trib.store home ON home.store = a.home_store"
 	" LEFT JOIN trib.standing st ON st.account = a.account"
 	" LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'"
+	" CROSS JOIN LATERAL trib.away_now(CASE v.unit WHEN 1 THEN v.reader END) away"
 	" CROSS JOIN LATERAL (SELECT $7::bool OR NOT (" IS_CROWDED_SQL;
 static const char views_slices_sql[] =
 	") AS is_read OFFSET 0) size"
@@ -138,7 +139,10 @@ enum {
 	PRINCIPAL_EXPIRES,
 	IS_CROWDED,
 	HQ_BEARS,
-	ISSUER_BEARS
+	ISSUER_BEARS,
+	AWAY_LIMIT,
+	AWAY_IN_DAY,
+	AWAY_IN_HOUR
 };
 
 int32_t account_view_day(const struct hqd *h, int32_t told)
@@ -318,6 +322,10 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	ret->is_known = true;
 	ret->is_active = strcmp(pg_text(v->rows, v->first, VIEW_STATUS), "active") == 0;
 	ret->has_pin = pg_bool(v->rows, v->first, VIEW_HAS_PIN);
+	ret->away = (struct wants_away){ .is_counted = !pg_null(v->rows, v->first, AWAY_LIMIT),
+					 .limit = pg_int(v->rows, v->first, AWAY_LIMIT),
+					 .in_day = pg_int(v->rows, v->first, AWAY_IN_DAY),
+					 .in_hour = pg_int(v->rows, v->first, AWAY_IN_HOUR) };
 	ret->pool = pool;
 	ret->n_holders = 0;
 	for (int i = v->first; i < v->end; i++) {

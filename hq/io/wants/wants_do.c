@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/past_name.h"
+#include "common/io/config/config.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
@@ -96,6 +97,8 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	v.code = (Trib__V1__VerdictCode)e->verdict;
 	v.has_waited_ms = 1;
 	v.waited_ms = e->waited_ms;
+	if (e->verdict == WANTS_LIMIT)
+		v.contact = (char *)(uintptr_t)config_string(hq_wants.h->config, "hq", "contact");
 	if (e->verdict == WANTS_HELD) {
 		held_facts(e, &held, &holder, &list);
 		v.facts = &held;

@@ -85,6 +85,45 @@ static bool has_room(const struct hq_wants *w, const struct wants_rows *t,
 				    t->n_slices + n_slices(x) <= ingest_transit_room(w->h->ingest));
 }
 
+static void add_away(struct sqltext *columns, const struct wants_write *x, int64_t lot, int64_t fen)
+{
+	sqltext_item_int(&columns[0], holder_of(x->stream->node, x->stream->incarnation));
+	sqltext_item_uuid(&columns[1], x->account);
+	sqltext_item_int(&columns[2], lot);
+	sqltext_item_int(&columns[3], fen);
+}
+
+/* Count the grants against their stores' limits (W7). */
+static void count_away(const struct wants_write *x, struct down_op *op)
+{
+	struct book_statement s = { .sql = "SELECT trib.count_away($1, $2, $3, $4)",
+				    .n_params = 4,
+				    .want_rows = 1 };
+	struct sqltext columns[4] = { 0 };
+
+	for (; x != NULL; x = x->next) {
+		if (x->err != 0)
+			continue;
+		if (x->kind == WANTS_DO_GRANT_RECEIPT && x->receipt_node != x->stream->node)
+			add_away(columns, x, 0, 0);
+		for (size_t i = 0; i < n_slices(x); i++) {
+			const Trib__V1__SliceEffect *f = x->message->grant->slices[i];
+
+			if (f->unit == TRIB__V1__UNIT__UNIT_VALUE)
+				add_away(columns, x, f->lot, f->principal + f->bonus);
+		}
+	}
+	if (columns[0].data == NULL)
+		return;
+	for (int i = 0; i < s.n_params; i++) {
+		sqltext_array_end(&columns[i]);
+		s.values[i] = columns[i].data;
+	}
+	down_op_statement(op, &s);
+	for (int i = 0; i < s.n_params; i++)
+		sqltext_finish(&columns[i]);
+}
+
 /* Runs when the op's turn has come, so the transaction has all that was queued until then. */
 static int fill(void *ctx, struct down_op *op)
 {
@@ -112,6 +151,7 @@ static int fill(void *ctx, struct down_op *op)
 	w->hq_end = t.own.at;
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
+	count_away(w->writing, op);
 	return 0;
 }
 

@@ -12,6 +12,7 @@
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
+#include "store-agent/io/uplink/uplink.h"
 
 #define RETRY_AFTER_S "60"
 
@@ -279,6 +280,10 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		break;
 	case CODE_DAY_CLOSED:
 		set_txn(s, o, "txn", x->seal_seq);
+		break;
+	case CODE_SHOP_LIMIT_REACHED:
+		if (s->uplink->contact[0] != '\0')
+			json_object_set_new(o, "contact", json_string(s->uplink->contact));
 		break;
 	case CODE_PIN_WRONG:
 	case CODE_PIN_LOCKED:

@@ -44,6 +44,7 @@ struct uplink {
 
 	char refused[32]; /* the relay's last refusal since a Welcome, or "" */
 	uint32_t n_faults; /* links that we cut since the relay broke the protocol */
+	char contact[256]; /* whom to call about the limit, as HQ last said; or "" */
 	uint64_t quarantined; /* entries that headquarters could not book, as its last ack says */
 	int64_t relay_ms, hq_ms, database_ms; /* what these clocks showed then; 0: not told */
 	uint64_t clocks_at_ms; /* when that was, by our monotonic clock */

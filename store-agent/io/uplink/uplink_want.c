@@ -1,4 +1,5 @@
 /* Sends wants to HQ, and handles how they end; called by api/requests.c and uplink_receive.c. */
+#include <stdio.h>
 #include <string.h>
 
 #include "common/io/log.h"
@@ -80,6 +81,8 @@ static enum agent_verdict verdict_of(Trib__V1__VerdictCode code)
 		return AGENT_VERDICT_HELD;
 	case TRIB__V1__VERDICT_CODE__VERDICT_BUSY:
 		return AGENT_VERDICT_BUSY;
+	case TRIB__V1__VERDICT_CODE__VERDICT_LIMIT:
+		return AGENT_VERDICT_LIMIT;
 	case TRIB__V1__VERDICT_CODE__VERDICT_SHORT:
 	case TRIB__V1__VERDICT_CODE__VERDICT_NONE: /* envelope_check refuses it */
 	case _TRIB__V1__VERDICT_CODE_IS_INT_SIZE:
@@ -151,6 +154,9 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
 		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
+		if (ev.ended.verdict == AGENT_VERDICT_LIMIT)
+			snprintf(s->uplink->contact, sizeof(s->uplink->contact), "%s",
+				 v->contact != NULL ? v->contact : "");
 		if (v->facts != NULL && v->code != TRIB__V1__VERDICT_CODE__VERDICT_HELD)
 			r = journal_put_facts(s->journal, v->facts, &is_known);
 	} else {

@@ -1,0 +1,96 @@
+/* Judges the dates of entries (G15, G16); called by ingest.c and ingest_entry.c. */
+#include <assert.h>
+
+#include "hq/core/ingest_private.h"
+
+#define DAY_MS INT64_C(86400000)
+#define DAY_ENDS_AFTER 3 /* days: then a business day is over in each zone, with any cutoff */
+
+void ingest_set_clock(struct ingest *g, int64_t wall_ms)
+{
+	g->clock_ms = wall_ms;
+}
+
+/* The calendar day in the entry's shop at that time. */
+static int32_t day_at(const Trib__V1__Entry *e, int64_t ms)
+{
+	return (int32_t)((ms + e->utc_offset_min * INT64_C(60000)) / DAY_MS);
+}
+
+static bool is_ahead(const struct ingest *g, const Trib__V1__Entry *e, int32_t day)
+{
+	return g->clock_ms != 0 && day > day_at(e, g->clock_ms) + 1;
+}
+
+int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e)
+{
+	int32_t day = day_at(e, e->wall_ms);
+
+	if (e->body_case != TRIB__V1__ENTRY__BODY_SALE &&
+	    e->body_case != TRIB__V1__ENTRY__BODY_POINTS_REDEEMED)
+		return 0;
+	return is_ahead(g, e, day) ? day_at(e, g->clock_ms) : day;
+}
+
+bool ingest_takes_lapsed(const Trib__V1__SliceEffect *s, const struct holding_delta *d, int32_t day)
+{
+	int32_t last;
+
+	if (s->unit == TRIB__V1__UNIT__UNIT_POINTS)
+		return s->principal < 0 && points_lot_expires(s->lot, &last) == 0 && last < day;
+	return d != NULL && d->is_issue &&
+	       ((s->principal < 0 && d->principal_expires < day) ||
+		(s->bonus < 0 && d->expires < day));
+}
+
+static void note_old(struct ingest_group *out, const struct cursor_row *c, int64_t ms)
+{
+	struct old_run *last = out->n_old > 0 ? &out->old[out->n_old - 1] : NULL;
+
+	if (last == NULL || last->of != c || last->down_seq != c->down_seq)
+		out->old[out->n_old++] = (struct old_run){ c, c->down_seq, ms };
+	else if (ms < last->earliest_ms)
+		last->earliest_ms = ms;
+}
+
+static void note_ahead(struct ingest_group *out, const Trib__V1__Entry *e, int32_t today)
+{
+	Trib__V1__Redated *run = out->n_redated > 0 ? &out->redated[out->n_redated - 1] : NULL;
+
+	if (run == NULL || run->node != e->node || run->incarnation != e->incarnation ||
+	    run->last_seq + 1 != e->seq || run->posting_day != today) {
+		run = &out->redated[out->n_redated++];
+		trib__v1__redated__init(run);
+		run->node = e->node;
+		run->incarnation = e->incarnation;
+		run->first_seq = e->seq;
+		run->posting_day = today;
+	}
+	run->last_seq = e->seq;
+}
+
+int32_t ingest_note_date(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e)
+{
+	int64_t day_end_ms = (e->business_day + DAY_ENDS_AFTER) * DAY_MS;
+	int64_t ms = e->wall_ms < day_end_ms ? e->wall_ms : day_end_ms;
+
+	if (g->clock_ms != 0 && ms < g->clock_ms - DAY_MS)
+		note_old(&g->now->group, c, ms);
+	if (!is_ahead(g, e, e->business_day) && !is_ahead(g, e, day_at(e, e->wall_ms)))
+		return 0;
+	note_ahead(&g->now->group, e, day_at(e, g->clock_ms));
+	return day_at(e, g->clock_ms);
+}
+
+void ingest_add_redated(struct ingest *g, int64_t wall_ms)
+{
+	for (size_t i = 0; i < g->now->group.n_redated; i++) {
+		Trib__V1__Entry *e = arena_alloc(&g->now->arena, sizeof(*e));
+
+		assert(e != NULL); /* the build has left room for it */
+		trib__v1__entry__init(e);
+		e->body_case = TRIB__V1__ENTRY__BODY_REDATED;
+		e->redated = &g->now->group.redated[i];
+		ingest_add_own(g, e, wall_ms);
+	}
+}

@@ -1,0 +1,122 @@
+/* Admin API: shows and changes how much stores may be granted. Without a store's code it shows all
+ * stores, and changes the chain's default. Called by api.c. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/money.h"
+#include "hq/io/api/api.h"
+#include "hq/io/books/book.h"
+#include "hq/io/db/db.h"
+#include "hq/io/db/sqltext.h"
+
+/* A store has needed the lowest limit that would have allowed what it got in four weeks. */
+static const char limits_sql[] =
+	"SELECT s.code, n.most, s.away_limit IS NULL, n.in_day, n.in_hour, (SELECT max(needed) FROM"
+	" (SELECT greatest(sum(fen) OVER (w RANGE '24 hours' PRECEDING),"
+	" 3 * sum(fen) OVER (w RANGE '1 hour' PRECEDING)) AS needed FROM trib.away_counted a"
+	" WHERE a.store = s.store AND minute > now() - interval '28 days' WINDOW w AS (ORDER BY minute)) x)"
+	" FROM trib.store s, trib.away_now(s.store) n"
+	" WHERE s.store > 0 AND (s.code = $1 OR $1 = '' AND s.state <> 'closed') ORDER BY s.code";
+
+static const char change_sql[] =
+	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"
+	" WHERE CASE store WHEN 0 THEN '' ELSE code END = $1 RETURNING store)"
+	" INSERT INTO trib.limit_change (store, away_limit, reason) SELECT store, $2::int8, $3 FROM u";
+
+static json_t *limit_json(struct hqd *h, const PGresult *r, int row)
+{
+	(void)h;
+	return json_pack("{s:s, s:I, s:b, s:I, s:I, s:I}", "store", pg_text(r, row, 0),
+			 "away_limit", (json_int_t)pg_int(r, row, 1), "by_default",
+			 pg_bool(r, row, 2), "needed", (json_int_t)pg_int(r, row, 5), "last_day",
+			 (json_int_t)pg_int(r, row, 3), "last_hour", (json_int_t)pg_int(r, row, 4));
+}
+
+static void on_limits(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0 || c->text[0] == '\0') {
+		api_reply_list(c, err, rows, message, limit_json);
+		return;
+	}
+	if (PQntuples(rows) == 0)
+		api_reply_error(c->req, CODE_NOT_FOUND, "store", NULL);
+	else
+		api_reply(c->req, 200, limit_json(c->h, rows, 0));
+	free(c);
+}
+
+static struct api_call *call_for(struct hqd *h, struct http_request *req,
+				 const struct http_match *m)
+{
+	struct api_call *c = api_call_create(h, req);
+
+	snprintf(c->text, sizeof(c->text), "%.*s", STORE_CODE_MAX,
+		 strcmp(http_path(req), "/v1/limits") != 0 ? m->arg[0] : "");
+	return c;
+}
+
+static void show(struct api_call *c)
+{
+	db_query(c->h->patient, limits_sql, 1, (const char *const[]){ c->text }, on_limits, c);
+}
+
+void api_show_limits(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	show(call_for(h, req, m));
+}
+
+struct change {
+	struct book_op op;
+	struct api_call *call; /* owned */
+	struct json_body body; /* owns the reason */
+	char limit[24];
+};
+
+static void on_changed(struct book_op *op, int err, const char *message)
+{
+	struct change *x = op->ctx;
+
+	if (err == 0)
+		show(x->call);
+	else
+		on_limits(x->call, err, NULL, message);
+	body_finish(&x->body);
+	free(x);
+}
+
+void api_set_limit(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct change *x = calloc(1, sizeof(*x));
+	const char *text, *reason;
+	bool is_default;
+	size_t len;
+
+	if (x == NULL)
+		abort();
+	text = http_body(req, &len);
+	body_init(&x->body, text, len);
+	reason = api_body_reason(&x->body);
+	is_default = body_bool(&x->body.top, "by_default", BODY_OPTIONAL, false);
+	if (!is_default)
+		snprintf(x->limit, sizeof(x->limit), "%lld",
+			 (long long)body_int(&x->body.top, "away_limit", BODY_REQUIRED, 0, HELD_MAX,
+					     0));
+	if (body_result(&x->body) != CODE_OK) {
+		api_reply_error(req, x->body.code, x->body.param, body_facts(&x->body));
+		body_finish(&x->body);
+		free(x);
+		return;
+	}
+	x->call = call_for(h, req, m);
+	x->op = (struct book_op){ .done = on_changed, .ctx = x, .n_statements = 1 };
+	x->op.statements[0] = (struct book_statement){
+		.sql = change_sql,
+		.n_params = 3,
+		.values = { x->call->text, is_default ? NULL : x->limit, reason },
+		.want_rows = -1
+	};
+	book_submit(h->book, &x->op);
+}

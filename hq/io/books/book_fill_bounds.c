@@ -1,0 +1,93 @@
+/* Fills the parameters of the statements that bound a dishonest box. Called through book_sqls. */
+#include "hq/io/books/book_fill.h"
+
+bool book_fill_returned(const struct ingest_group *g, struct pg_params *p)
+{
+	const struct holding_delta *all = (const void *)g->holdings.rows;
+	struct pg_buffer *holders, *accounts, *lots, *fen;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->holdings.n; i++)
+		n += all[i].returned != 0;
+	if (n == 0)
+		return false;
+	holders = pg_array(p, PG_INT4, n);
+	accounts = pg_array(p, PG_UUID, n);
+	lots = pg_array(p, PG_INT8, n);
+	fen = pg_array(p, PG_INT8, n);
+	for (const struct holding_delta *d = all; d < all + g->holdings.n; d++) {
+		if (d->returned == 0)
+			continue;
+		pg_field_i32(holders, d->key.node);
+		pg_field(accounts, d->key.account, ACCOUNT_ID_BYTES);
+		pg_field_i64(lots, d->key.lot);
+		pg_field_i64(fen, d->returned);
+	}
+	return true;
+}
+
+static void begin_numbers(struct pg_params *p, struct pg_buffer **columns, size_t n_columns,
+			  size_t n_rows)
+{
+	for (size_t i = 0; i < n_columns; i++)
+		columns[i] = pg_array(p, PG_INT8, n_rows);
+}
+
+static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int64_t *row)
+{
+	for (size_t i = 0; i < n_columns; i++)
+		pg_field_i64(columns[i], row[i]);
+}
+
+bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
+{
+	bool is_apart = g->late != NULL && g->verdict->booked_late->is_receipt_gone;
+	struct pg_buffer *columns[6];
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_refunds; i++)
+		n += entry_refund(g->refunds[i])->n_back;
+	begin_numbers(p, columns, 6, n);
+	for (size_t i = 0; i < g->n_refunds; i++) {
+		const Trib__V1__Refund *b = entry_refund(g->refunds[i]);
+		int64_t sign = g->refunds[i]->body_case == TRIB__V1__ENTRY__BODY_REFUND ? 1 : -1;
+		struct receipt_change c;
+
+		(void)receipt_change_of(g->refunds[i], &c);
+		for (size_t k = 0; k < b->n_back; k++) {
+			const Trib__V1__SliceBack *s = b->back[k];
+			int64_t lot = lot_uncredit(s->lot);
+			int64_t fen = sign * (s->principal + s->bonus + s->expired_bonus);
+			int64_t principal = s->lot == lot ? sign * s->principal : 0;
+
+			put_numbers(columns, 6,
+				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq,
+						       lot, fen, principal });
+		}
+	}
+	pg_value_i64(p, is_apart ? entry_holder(g->late) : 0);
+	return n > 0;
+}
+
+bool book_fill_old(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *columns[4];
+
+	begin_numbers(p, columns, 4, g->n_old);
+	for (const struct old_run *r = g->old; r < g->old + g->n_old; r++)
+		put_numbers(columns, 4,
+			    (const int64_t[]){ r->of->store, r->of->incarnation,
+					       (int64_t)r->down_seq, r->earliest_ms });
+	return g->n_old > 0;
+}
+
+bool book_fill_redated(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *columns[3];
+
+	begin_numbers(p, columns, 3, g->n_redated);
+	for (const Trib__V1__Redated *r = g->redated; r < g->redated + g->n_redated; r++)
+		put_numbers(columns, 3,
+			    (const int64_t[]){ r->node, r->incarnation, (int64_t)r->first_seq });
+	return g->n_redated > 0;
+}

@@ -1,0 +1,280 @@
+/* Fills the parameters of the statements that write cursors, accounts, seals and the quarantine. Called
+ * through book_sqls. */
+#include <string.h>
+
+#include "hq/io/books/book_fill.h"
+
+static void field_text(struct pg_buffer *b, const char *s)
+{
+	if (s == NULL)
+		pg_field_null(b);
+	else
+		pg_field(b, s, strlen(s));
+}
+
+/* ---- cursors ---- */
+
+static bool moved(const struct cursor_row *c)
+{
+	return c->to.seq != c->from.seq;
+}
+
+#define EACH_CURSOR(c)                                                                    \
+	for (const struct cursor_row *c = g->cursors; c < g->cursors + g->n_cursors; c++) \
+		if (moved(c))
+
+bool book_fill_cursors(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	EACH_CURSOR(c)
+	n++;
+	b = pg_array(p, PG_INT4, n);
+	EACH_CURSOR(c)
+	pg_field_i32(b, c->store);
+	b = pg_array(p, PG_INT4, n);
+	EACH_CURSOR(c)
+	pg_field_i32(b, (int32_t)c->incarnation);
+	b = pg_array(p, PG_INT8, n);
+	EACH_CURSOR(c)
+	pg_field_i64(b, (int64_t)c->from.seq);
+	b = pg_array(p, PG_INT8, n);
+	EACH_CURSOR(c)
+	pg_field_i64(b, (int64_t)c->to.seq);
+	b = pg_array(p, PG_BYTEA, n);
+	EACH_CURSOR(c)
+	pg_field(b, c->to.head, HEAD_BYTES);
+	pg_value_i64(p, (int64_t)n);
+	b = pg_array(p, PG_INT8, n);
+	EACH_CURSOR(c)
+	pg_field_i64(b, (int64_t)c->rules.newest);
+	b = pg_array(p, PG_INT8, n);
+	EACH_CURSOR(c)
+	pg_field_i64(b, (int64_t)c->rules.lowest);
+	b = pg_array(p, PG_INT8, n);
+	EACH_CURSOR(c)
+	pg_field_i64(b, (int64_t)c->down_seq);
+	return n > 0;
+}
+
+bool book_fill_signed(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+
+	b = pg_array(p, PG_INT4, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i32(b, g->signed_heads[i].store);
+	b = pg_array(p, PG_INT4, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i32(b, (int32_t)g->signed_heads[i].incarnation);
+	b = pg_array(p, PG_INT8, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i64(b, (int64_t)g->signed_heads[i].seq);
+	b = pg_array(p, PG_BYTEA, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field(b, g->signed_heads[i].signed_head.data,
+			 g->signed_heads[i].signed_head.len);
+	return g->n_signed > 0;
+}
+
+/* ---- accounts and cards ---- */
+
+static const ProtobufCBinaryData *card_of(const struct opened_row *o)
+{
+	return o->is_link ? &o->entry->card_linked->card_no : &o->entry->account_opened->card_no;
+}
+
+#define EACH_OPENED(o)                                                                 \
+	for (const struct opened_row *o = g->opened; o < g->opened + g->n_opened; o++) \
+		if (!o->is_link)
+
+bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p)
+{
+	char card[CARD_NO_MAX + 1], masked[CARD_NO_MAX + 1];
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	EACH_OPENED(o)
+	n++;
+	b = pg_array(p, PG_UUID, n);
+	EACH_OPENED(o)
+	pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
+	b = pg_array(p, PG_TEXT, n);
+	EACH_OPENED(o)
+	field_text(b, o->entry->account_opened->account_type);
+	b = pg_array(p, PG_INT4, n);
+	EACH_OPENED(o)
+	pg_field_i32(b, o->store);
+	b = pg_array(p, PG_TEXT, n);
+	EACH_OPENED(o)
+	{
+		memcpy(card, card_of(o)->data, card_of(o)->len);
+		card[card_of(o)->len] = '\0';
+		card_mask(card, masked);
+		field_text(b, masked);
+	}
+	b = pg_array(p, PG_TIMESTAMPTZ, n);
+	EACH_OPENED(o)
+	pg_field_i64(b, pg_timestamp(o->entry->wall_ms));
+	b = pg_array(p, PG_BOOL, n);
+	EACH_OPENED(o)
+	pg_field_bool(b, o->entry->account_opened->has_pin);
+	b = pg_array(p, PG_BYTEA, n);
+	EACH_OPENED(o)
+	{
+		const Trib__V1__AccountOpened *m = o->entry->account_opened;
+
+		if (m->has_pin_sealed)
+			pg_field(b, m->pin_sealed.data, m->pin_sealed.len);
+		else
+			pg_field_null(b);
+	}
+	b = pg_array(p, PG_BOOL, n);
+	EACH_OPENED(o)
+	{
+		if (o->entry->account_opened->has_has_member)
+			pg_field_bool(b, o->entry->account_opened->has_member);
+		else
+			pg_field_null(b);
+	}
+	return n > 0;
+}
+
+bool book_fill_members(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	EACH_OPENED(o)
+	n += o->entry->account_opened->has_member ? 1 : 0;
+	b = pg_array(p, PG_UUID, n);
+	EACH_OPENED(o)
+	{
+		if (o->entry->account_opened->has_member)
+			pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
+	}
+	return n > 0;
+}
+
+bool book_fill_facts(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	EACH_OPENED(o)
+	n++;
+	b = pg_array(p, PG_INT4, n);
+	EACH_OPENED(o)
+	pg_field_i32(b, o->store);
+	b = pg_array(p, PG_UUID, n);
+	EACH_OPENED(o)
+	pg_field(b, o->entry->account.data, ACCOUNT_ID_BYTES);
+	return n > 0;
+}
+
+bool book_fill_cards(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+
+	b = pg_array(p, PG_TEXT, g->n_opened);
+	for (size_t i = 0; i < g->n_opened; i++)
+		pg_field(b, card_of(&g->opened[i])->data, card_of(&g->opened[i])->len);
+	b = pg_array(p, PG_UUID, g->n_opened);
+	for (size_t i = 0; i < g->n_opened; i++)
+		pg_field(b, g->opened[i].entry->account.data, ACCOUNT_ID_BYTES);
+	return g->n_opened > 0;
+}
+
+/* ---- seals and verdicts ---- */
+
+/* Quarantined seals, too: book.day_seal leaves them out. */
+static const Trib__V1__DaySealed *seal_of(const struct journal_row *row)
+{
+	return row->entry != NULL && row->entry->body_case == TRIB__V1__ENTRY__BODY_DAY_SEALED ?
+		       row->entry->day_sealed :
+		       NULL;
+}
+
+#define EACH_SEAL(r, m)                                                           \
+	for (const struct journal_row *r = g->rows; r < g->rows + g->n_rows; r++) \
+		for (const Trib__V1__DaySealed *m = seal_of(r); m != NULL; m = NULL)
+
+bool book_fill_seals(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	EACH_SEAL(r, m)
+	n++;
+	if (n == 0)
+		return false;
+	b = pg_array(p, PG_INT4, n);
+	EACH_SEAL(r, m)
+	pg_field_i32(b, r->store);
+	b = pg_array(p, PG_INT4, n);
+	EACH_SEAL(r, m)
+	pg_field_i32(b, (int32_t)r->incarnation);
+	b = pg_array(p, PG_INT8, n);
+	EACH_SEAL(r, m)
+	pg_field_i64(b, (int64_t)r->seq);
+	b = pg_array(p, PG_DATE, n);
+	EACH_SEAL(r, m)
+	pg_field_i32(b, pg_date(m->day));
+	b = pg_array(p, PG_TIMESTAMPTZ, n);
+	EACH_SEAL(r, m)
+	pg_field_i64(b, pg_timestamp(r->entry->wall_ms));
+	b = pg_array(p, PG_TEXT, n);
+	EACH_SEAL(r, m)
+	field_text(b, r->entry->operator_);
+	b = pg_array(p, PG_INT8, n);
+	EACH_SEAL(r, m)
+	{
+		if (m->has_pos_stored_value)
+			pg_field_i64(b, m->pos_stored_value);
+		else
+			pg_field_null(b);
+	}
+	b = pg_array(p, PG_INT8, n);
+	EACH_SEAL(r, m)
+	{
+		if (m->has_pos_count)
+			pg_field_i64(b, m->pos_count);
+		else
+			pg_field_null(b);
+	}
+	b = pg_array(p, PG_BOOL, n);
+	EACH_SEAL(r, m)
+	pg_field_bool(b, m->is_mismatch);
+	return true;
+}
+
+bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = g->n_quarantined;
+
+	b = pg_array(p, PG_INT4, n);
+	for (size_t i = 0; i < n; i++)
+		pg_field_i32(b, g->quarantined[i].store);
+	b = pg_array(p, PG_INT4, n);
+	for (size_t i = 0; i < n; i++)
+		pg_field_i32(b, (int32_t)g->quarantined[i].incarnation);
+	b = pg_array(p, PG_INT8, n);
+	for (size_t i = 0; i < n; i++)
+		pg_field_i64(b, (int64_t)g->quarantined[i].seq);
+	b = pg_array(p, PG_UUID, n);
+	for (size_t i = 0; i < n; i++) {
+		if (g->quarantined[i].has_account)
+			pg_field(b, g->quarantined[i].account, ACCOUNT_ID_BYTES);
+		else
+			pg_field_null(b);
+	}
+	b = pg_array(p, PG_TEXT, n);
+	for (size_t i = 0; i < n; i++)
+		field_text(b, g->quarantined[i].reason);
+	b = pg_array(p, PG_TEXT, n);
+	for (size_t i = 0; i < n; i++)
+		field_text(b, g->quarantined[i].detail);
+	return n > 0;
+}
