@@ -119,6 +119,7 @@ hq_sources = hq_book_statements + files(
   'io/wants/wants.c',
   'io/wants/wants_do.c',
   'io/wants/wants_past.c',
+  'io/wants/wants_pin.c',
   'io/wants/wants_read.c',
   'io/wants/wants_receipt_io.c',
   'io/wants/wants_rows.c',

@@ -182,6 +182,7 @@ static void on_books_opened(struct hqd *h)
 	review_start(h);
 	db_clock_start(h);
 	book_pack_start(h);
+	hq_wants_wrap_pins();
 	proposals_resume(h);
 }
 

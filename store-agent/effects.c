@@ -51,6 +51,9 @@ void effects_run(struct store *s, const struct agent_effect *e)
 	case AGENT_DO_CHECK_PIN:
 		requests_check_pin(s, e->load);
 		break;
+	case AGENT_DO_LEARN_PIN:
+		requests_learn_pin(s, e->load);
+		break;
 	case AGENT_DO_SUM_DAY:
 		day_close_sum_day(s, e->load);
 		break;

@@ -35,6 +35,7 @@
 	X(PIN_REQUIRED, "pin_required", 422)                 \
 	X(PIN_WRONG, "pin_wrong", 422)                       \
 	X(PIN_LOCKED, "pin_locked", 422)                     \
+	X(PIN_UNAVAILABLE, "pin_unavailable", 422)           \
 	X(DAY_CLOSED, "day_closed", 422)                     \
 	X(RATE_LIMITED, "rate_limited", 429)                 \
 	X(INTERNAL, "internal", 500)                         \

@@ -11,6 +11,8 @@ common_io_sources = files(
   'metrics_process.c',
   'nearest.c',
   'order_name.c',
+  'pin.c',
+  'pin_seal.c',
   'service.c',
   'sign.c',
   'config/config.c',

@@ -311,6 +311,8 @@ struct ingest_group {
 	const struct journal_row *reversals[INGEST_MAX_ENTRIES];
 	size_t n_refunds; /* of sales, and their reversals; the database compares them with the sale */
 	const Trib__V1__Entry *refunds[INGEST_MAX_ENTRIES];
+	size_t n_pins; /* entries that set a PIN, or tell of a wrong or a right one */
+	const Trib__V1__Entry *pins[INGEST_MAX_ENTRIES];
 	size_t n_old, n_redated;
 	struct old_run old[INGEST_MAX_ENTRIES];
 	Trib__V1__Redated redated[INGEST_MAX_ENTRIES];

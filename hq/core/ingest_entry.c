@@ -10,7 +10,7 @@
 _Static_assert(INGEST_MAX_COVERED + 2 * ENTRY_MAX_EFFECTS <= HOLDING_CELLS,
 	       "an entry that covers all and returns much fits a group");
 
-/* No PIN's verifier is longer. HQ sends it with all facts of the account, so it must be bounded. */
+/* No PIN's verifier is longer. HQ reads it with each want of the account, so it must be bounded. */
 #define PIN_SEALED_MAX 256u
 
 static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e)
@@ -501,6 +501,14 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 	return true;
 }
 
+static bool tells_of_pin(const Trib__V1__Entry *e)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
+		return e->account_opened->has_pin;
+	return e->body_case == TRIB__V1__ENTRY__BODY_PIN_EVENT ||
+	       (e->body_case == TRIB__V1__ENTRY__BODY_SALE && e->is_pin_right);
+}
+
 void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 {
 	struct ingest_group *out = &g->now->group;
@@ -513,6 +521,8 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;
 	add_tiers(out, e);
+	if (tells_of_pin(e))
+		out->pins[out->n_pins++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED ||
 	    e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED)
 		out->opened[out->n_opened++] =

@@ -67,8 +67,10 @@ struct refold_account {
 	/* true if the table agrees with one of the openings that may be the first */
 	bool is_home_right, is_type_right, is_mask_right, is_pin_right;
 	bool has_member, found_has_member; /* one of its openings tells */
-	bool found_has_pin;
+	bool has_pin, found_has_pin; /* the same */
+	struct refold_booking first_pin;
 	uint8_t found_pin[HEAD_BYTES]; /* hash of the sealed verifier; zeroes: none */
+	uint8_t found_inside[HEAD_BYTES]; /* of the seal that HQ has wrapped in it; else the same */
 	char tier[ACCOUNT_TYPE_MAX], found_tier[ACCOUNT_TYPE_MAX];
 	char found_type[ACCOUNT_TYPE_MAX];
 	char found_mask[CARD_NO_MAX + 1];
@@ -211,6 +213,8 @@ void refold_found_account(struct refold *r, const uint8_t account[ACCOUNT_ID_BYT
 			  const char *type, int32_t home, const char *mask, int64_t points_owed);
 void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], bool has_pin,
 		      const void *sealed, size_t len);
+void refold_found_wrapped(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
+			  const void *inside, size_t len);
 void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], const char *tier);
 void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 			 bool has_member);

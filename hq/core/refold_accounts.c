@@ -37,7 +37,16 @@ void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 	struct refold_account *a = growing_at(&r->accounts, account);
 
 	a->found_has_pin = has_pin;
+	a->is_pin_right = !has_pin; /* until an opening has one */
 	hash_pin(sealed, len, a->found_pin);
+	memcpy(a->found_inside, a->found_pin, HEAD_BYTES);
+}
+
+void refold_found_wrapped(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
+			  const void *inside, size_t len)
+{
+	hash_pin(inside, len,
+		 ((struct refold_account *)growing_at(&r->accounts, account))->found_inside);
 }
 
 void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], bool has_member)
@@ -54,7 +63,8 @@ static bool is_pin_of(const struct refold_account *a, const Trib__V1__AccountOpe
 	hash_pin(opened->pin_sealed.data, opened->has_pin_sealed ? opened->pin_sealed.len : 0,
 		 hash);
 	return a->found_has_pin == (opened->has_pin != 0) &&
-	       memcmp(a->found_pin, hash, sizeof(hash)) == 0;
+	       (memcmp(a->found_pin, hash, sizeof(hash)) == 0 ||
+		memcmp(a->found_inside, hash, sizeof(hash)) == 0);
 }
 
 static struct refold_card *card_at(struct refold *r, const void *card_no, size_t len)
@@ -110,6 +120,11 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struc
 
 	a->has_member |= e->account_opened->has_member != 0;
 	refold_name_card(r, card_no, &e->account, b);
+	if (e->account_opened->has_pin && may_be_first(a->has_pin, &a->first_pin, b, &is_new)) {
+		a->has_pin = true;
+		a->first_pin = *b;
+		a->is_pin_right = (a->is_pin_right && !is_new) || is_pin_of(a, e->account_opened);
+	}
 	if (!may_be_first(a->is_opened, &a->first, b, &is_new))
 		return;
 	memcpy(card, card_no->data, len);
@@ -119,7 +134,7 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struc
 		a->first = *b;
 		a->is_opened = true;
 		a->home = refold_home(r, e->node);
-		a->is_home_right = a->is_type_right = a->is_mask_right = a->is_pin_right = false;
+		a->is_home_right = a->is_type_right = a->is_mask_right = false;
 		copy_text(a->type, sizeof(a->type), e->account_opened->account_type);
 		copy_text(a->mask, sizeof(a->mask), mask);
 	}
@@ -128,5 +143,4 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struc
 	a->is_type_right |= is_home_right &&
 			    strcmp(a->found_type, e->account_opened->account_type) == 0;
 	a->is_mask_right |= is_home_right && strcmp(a->found_mask, mask) == 0;
-	a->is_pin_right |= is_home_right && is_pin_of(a, e->account_opened);
 }

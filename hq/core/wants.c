@@ -100,6 +100,7 @@ struct wants_effect *wants_verdict(struct wants *t, uint32_t i, enum wants_verdi
 	struct wants_effect *e = wants_add_for(t, out, WANTS_DO_VERDICT, i);
 
 	e->verdict = v;
+	e->pin = t->wants[i].pin;
 	e->holder = t->wants[i].holder;
 	e->silent = t->silent;
 	wants_free(t, i); /* e->asked stays valid: the place is not used again in this step */
@@ -263,6 +264,8 @@ static void on_result(struct wants *t, const struct wants_event *ev, struct want
 	is_receipt = t->wants[i].asked.is_receipt;
 	if (ev->kind == WANTS_READ && !is_receipt)
 		wants_account_on_read(t, i, ev->account, out);
+	else if (ev->kind == WANTS_PIN_CHECKED && !is_receipt)
+		wants_account_on_checked(t, i, &ev->pin, out);
 	else if (ev->kind == WANTS_LOCATED && is_receipt)
 		wants_receipt_on_located(t, i, &ev->located, &ev->away, out);
 	else if (ev->kind == WANTS_STORED && is_receipt)
@@ -369,6 +372,7 @@ void wants_step(struct wants *t, const struct wants_event *ev, struct wants_effe
 		break;
 	case WANTS_READ:
 	case WANTS_LOCATED:
+	case WANTS_PIN_CHECKED:
 	case WANTS_STORED:
 	case WANTS_FAILED:
 		on_result(t, ev, ret);

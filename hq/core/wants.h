@@ -35,7 +35,9 @@
  *       recalls gets no more of them until it answers or has a new link
  *   W6  nothing is recalled if that can't meet the want: shops keep what they can sell offline
  *   W7  a store is granted value up to its limit in 24 hours, a third of that in one hour, and
- *       WANTS_RECEIPTS_AN_HOUR receipts of other stores, however many wants it has at once */
+ *       WANTS_RECEIPTS_AN_HOUR receipts of other stores, however many wants it has at once
+ *   W8  no value of an account with a PIN is granted or recalled without that PIN, except a store's
+ *       own lot. While a PIN is checked (CHECK_PIN), nothing else of the account is decided */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -47,6 +49,7 @@
 #include "common/core/err.h"
 #include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/pin_verdict.h"
 
 #define WANTS_MAX 4096u
 #define WANTS_MAX_OF_STORE 256u
@@ -54,6 +57,9 @@
 #define WANTS_MAX_STREAMS 16384u
 #define WANTS_MAX_HOLDERS 64u
 #define WANTS_MAX_RECALLS 64u /* of one account at a time */
+#define WANTS_MAX_CHECKS \
+	4u /* PINs of one store at a time, so that other stores' need not wait long */
+#define WANTS_PIN_BYTES 93
 #define WANTS_MAX_EFFECTS 24u
 #define WANTS_RUNS 8u /* runs of a store's numbers that we remember: one for each start */
 #define WANTS_PATIENCE_MS 60000u /* after it we recall no more from a store that does not answer */
@@ -85,6 +91,7 @@ enum wants_event_kind {
 	WANTS_ASKED,
 	WANTS_READ, /* answer to READ */
 	WANTS_LOCATED, /* answer to LOCATE */
+	WANTS_PIN_CHECKED, /* answer to CHECK_PIN: the try is counted and committed */
 	WANTS_STORED, /* answer to GRANT, GRANT_RECEIPT and RECALL_RECEIPT: committed */
 	WANTS_FAILED, /* answer to any effect that has an answer: it was not done */
 	WANTS_BOOKED, /* an entry of an account is in the books */
@@ -113,7 +120,10 @@ struct wants_asked {
 	int64_t lot; /* 0: any */
 	int32_t today;
 	bool takes_less;
-	bool is_pin_open; /* if the account has a PIN, send facts instead of value */
+	bool is_own_lot; /* the store has issued `lot` */
+	bool is_pin_open; /* the store has not checked a PIN itself */
+	bool has_pin;
+	uint8_t pin[WANTS_PIN_BYTES]; /* sealed */
 };
 
 /* A store, and how much it holds of what the want asks for. */
@@ -132,6 +142,7 @@ struct wants_away {
 
 struct wants_account {
 	bool is_known, is_active, has_pin;
+	bool has_only_verifier; /* the asking store is the home, and has never sent it to us */
 	struct wants_away away;
 	const struct account *pool; /* HQ's slices; borrowed for the step */
 	size_t n_holders;
@@ -175,6 +186,7 @@ struct wants_event {
 		struct wants_asked asked;
 		const struct wants_account *account;
 		struct wants_located located;
+		struct pin_verdict pin;
 		uint64_t down_seq; /* STORED: seq of the message that was written */
 		const uint8_t *booked; /* ACCOUNT_ID_BYTES */
 		struct wants_recall_answer answer;
@@ -183,6 +195,7 @@ struct wants_event {
 
 enum wants_effect_kind {
 	WANTS_DO_READ, /* read the account, and who holds (unit, lot); then READ */
+	WANTS_DO_CHECK_PIN, /* with the account as it was just read; then PIN_CHECKED or FAILED */
 	WANTS_DO_LOCATE, /* find out where the receipt is; then LOCATED */
 	WANTS_DO_GRANT, /* move slices from the pool to the want's stream; then STORED or FAILED */
 	WANTS_DO_RECALL, /* recall `amount` of (unit, lot) from `stream`; then RECALL_ANSWERED, by
@@ -203,6 +216,7 @@ struct wants_effect {
 	size_t n_moves; /* GRANT */
 	const struct holdings_move *moves; /* of the pool as read; valid until the next step */
 	enum wants_verdict verdict;
+	struct pin_verdict pin; /* VERDICT */
 	uint32_t holder; /* VERDICT with HELD: the stream of the store where the receipt is */
 	uint32_t waited_ms; /* how long the want has waited, if the effect names one */
 	size_t n_silent; /* VERDICT: number of stores that did not answer a recall for this want */

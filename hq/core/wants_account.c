@@ -334,6 +334,48 @@ static void judge_value(struct wants *t, struct subject *s, const struct wants_a
 	}
 }
 
+/* ---- PINs (W8) ---- */
+
+static bool is_guarded(const struct wants_asked *asked, const struct wants_account *a)
+{
+	return a->has_pin && (asked->is_pin_open || !a->has_only_verifier);
+}
+
+static bool lacks_pin(const struct want *w, const struct wants_account *a)
+{
+	return is_guarded(&w->asked, a) && w->pin.found != PIN_RIGHT &&
+	       (w->asked.has_pin ||
+		(w->asked.unit != TRIB__V1__UNIT__UNIT_POINTS && !w->asked.is_own_lot));
+}
+
+static void check_pin(struct wants *t, struct subject *s, struct wants_effects *out)
+{
+	struct wants_stream *of = &t->streams[t->wants[s->first].asked.stream];
+
+	if (of->n_checks == WANTS_MAX_CHECKS) {
+		wants_account_on_failed(t, s->first, out);
+		return;
+	}
+	of->n_checks++;
+	s->state = SUBJECT_CHECKING;
+	wants_add_for(t, out, WANTS_DO_CHECK_PIN, s->first);
+}
+
+void wants_account_on_checked(struct wants *t, uint32_t i, const struct pin_verdict *pin,
+			      struct wants_effects *out)
+{
+	struct want *w = &t->wants[i];
+	struct subject *s = &t->subjects[w->subject];
+
+	if (s->state != SUBJECT_CHECKING || s->first != i)
+		return;
+	t->streams[w->asked.stream].n_checks--;
+	w->pin = *pin;
+	read_next(t, s, out);
+}
+
+/* ---- events ---- */
+
 void wants_account_on_read(struct wants *t, uint32_t i, const struct wants_account *a,
 			   struct wants_effects *out)
 {
@@ -346,7 +388,9 @@ void wants_account_on_read(struct wants *t, uint32_t i, const struct wants_accou
 		wait(t, s, out); /* W3: the entry that opens it may be on its way */
 	else if (!a->is_known)
 		end_front(t, s, WANTS_UNKNOWN, out);
-	else if (asked->shortfall == 0 || !a->is_active || (a->has_pin && asked->is_pin_open))
+	else if (asked->has_pin && is_guarded(asked, a) && t->wants[i].pin.found == PIN_UNCHECKED)
+		check_pin(t, s, out);
+	else if (asked->shortfall == 0 || !a->is_active || lacks_pin(&t->wants[i], a))
 		end_front(t, s, WANTS_TOLD, out);
 	else if (asked->lot != 0)
 		judge_lot(t, s, a, out);
@@ -370,6 +414,7 @@ void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *
 
 	if (s->first != i || s->state == SUBJECT_WAITING)
 		return; /* it is about a recall; we look again when the want's time ends */
+	t->streams[t->wants[i].asked.stream].n_checks -= s->state == SUBJECT_CHECKING;
 	if (t->now_ms > t->wants[i].deadline_ms + GIVE_UP_MS) {
 		end_front(t, s, WANTS_BUSY, out);
 		return;

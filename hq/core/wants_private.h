@@ -31,6 +31,7 @@ struct want {
 	uint32_t holder; /* stream of the store that has the receipt */
 	uint64_t recall_seq; /* 0: not written yet */
 	uint32_t n_moves; /* how often a store said that the receipt is elsewhere */
+	struct pin_verdict pin;
 	uint64_t promised; /* fen or receipts that may be on their way into the books: see wants_limit.c */
 	uint64_t settled_before; /* its stream's `settled` when the books were last asked */
 };
@@ -38,6 +39,7 @@ struct want {
 enum subject_state {
 	SUBJECT_FREE,
 	SUBJECT_READING,
+	SUBJECT_CHECKING,
 	SUBJECT_WRITING,
 	SUBJECT_WAITING
 };
@@ -66,7 +68,7 @@ struct numbers { /* numbers of the wants that came since one start of the store 
 };
 
 struct wants_stream {
-	uint32_t n_wants;
+	uint32_t n_wants, n_checks;
 	uint32_t n_unanswered; /* recalls */
 	uint64_t ignored_since_ms; /* 0: it does not ignore recalls, as far as we know */
 	bool is_alarmed[WANTS_ALARM_COUNT];
@@ -151,6 +153,8 @@ void wants_receipt_on_tick(struct wants *t, uint32_t i, struct wants_effects *ou
 void wants_account_start(struct wants *t, uint32_t i, struct wants_effects *out);
 void wants_account_on_read(struct wants *t, uint32_t i, const struct wants_account *a,
 			   struct wants_effects *out);
+void wants_account_on_checked(struct wants *t, uint32_t i, const struct pin_verdict *pin,
+			      struct wants_effects *out);
 void wants_account_on_stored(struct wants *t, uint32_t i, struct wants_effects *out);
 void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *out);
 void wants_account_on_booked(struct wants *t, const uint8_t *account, struct wants_effects *out);

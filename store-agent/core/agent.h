@@ -197,6 +197,7 @@ struct agent_event {
 			enum agent_verdict verdict;
 			bool is_total_known; /* HQ told it, and is in touch with all holders */
 			uint32_t waited_ms; /* how long HQ kept the want */
+			struct pin_verdict pin;
 			const char *holder; /* has the receipt, or most of the account; or NULL */
 			int64_t holder_amount; /* of value */
 			int64_t holder_since_ms; /* when it fell silent; 0: it did not */
@@ -217,6 +218,7 @@ struct agent_event {
 enum agent_effect_kind {
 	AGENT_DO_LOAD, /* read what the command needs, then step LOADED */
 	AGENT_DO_CHECK_PIN, /* with the account's verifier; set command->pin, step COMMAND again */
+	AGENT_DO_LEARN_PIN, /* HQ has found it right: keep a verifier of it, then as above */
 	AGENT_DO_SUM_DAY, /* sum its durable entries, set command->close.sum, step COMMAND again */
 	AGENT_DO_ASK, /* send this want to HQ; when it has ended, JUDGE names its command */
 	AGENT_DO_JUDGE, /* step COMMAND again for each of these commands */
@@ -315,7 +317,7 @@ struct agent_answer {
 struct agent_effect {
 	enum agent_effect_kind kind;
 	union {
-		const struct agent_command *load; /* also of CHECK_PIN, SUM_DAY, SETTLE, POSTPONE */
+		const struct agent_command *load; /* also of *_PIN, SUM_DAY, SETTLE, POSTPONE */
 		const struct agent_want *want; /* ASK: valid until the next step */
 		struct {
 			size_t n;

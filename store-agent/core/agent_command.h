@@ -146,7 +146,7 @@ struct agent_record {
 /* An account's PIN as the journal keeps it. */
 struct agent_pin {
 	bool is_set;
-	bool is_elsewhere; /* only the shop that issued the card can check it */
+	bool is_elsewhere; /* this box has no verifier, so HQ must check it */
 	uint32_t failures; /* in a row */
 	int64_t locked_until_ms; /* wall */
 };

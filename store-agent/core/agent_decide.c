@@ -384,6 +384,9 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		code = agent_gate(a, c, l);
 	if (code == CODE_OK && agent_is_pin_needed(c, l) && agent_is_pin_locked(c, l))
 		code = CODE_PIN_LOCKED;
+	if (code == CODE_OK && agent_is_pin_needed(c, l) && l->pin.is_elsewhere &&
+	    a->link != AGENT_LINK_OPEN)
+		code = CODE_PIN_UNAVAILABLE;
 	x = agent_answer_add(out, c, AGENT_OUTCOME_QUOTED);
 	x->code = code;
 	x->facts = facts;

@@ -12,7 +12,9 @@
  *
  * A lock ends after AGENT_PIN_LOCK_MS. After that, a single wrong PIN locks again, so that guessing
  * stays slow. If its end is further away than that, it was made by a clock that was ahead, or the
- * clock was set back; then it has ended, and costs a guesser at most one more try. */
+ * clock was set back; then it has ended, and costs a guesser at most one more try.
+ *
+ * A box that has no verifier sends the PIN to HQ with a want. So does any box that wants value. */
 
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l)
 {
@@ -93,17 +95,46 @@ static enum code on_wrong(struct agent *a, const struct agent_command *c, struct
 	return CODE_PIN_WRONG;
 }
 
+static enum code refuse_for_hq(struct agent *a, const struct agent_command *c,
+			       const struct pin_verdict *v, struct agent_effects *out)
+{
+	enum code code = v->found == PIN_WRONG  ? CODE_PIN_WRONG :
+			 v->found == PIN_LOCKED ? CODE_PIN_LOCKED :
+						  CODE_PIN_UNAVAILABLE;
+	struct agent_answer *x = agent_refuse(out, c, code);
+
+	x->pin_tries_left = v->failures < AGENT_PIN_TRIES ? AGENT_PIN_TRIES - v->failures : 0;
+	if (v->lock_ms > 0)
+		x->pin_locked_until_ms = agent_time_ms(a, c->wall_ms, a->now_ms) + v->lock_ms;
+	return code;
+}
+
+/* Only the card's home makes a verifier, so that it can sell without HQ from now on. */
+static enum code judge_by_hq(struct agent *a, const struct agent_command *c,
+			     const struct agent_loaded *l, const struct agent_want *w,
+			     struct agent_effects *out)
+{
+	if (w == NULL || w->pin.found != PIN_RIGHT)
+		return CODE_PIN_UNAVAILABLE; /* unless HQ can be asked */
+	if (l->account->home_store[0] != '\0' || c->pin != AGENT_PIN_GIVEN ||
+	    !has_room_to_check(a, c->lane))
+		return CODE_OK;
+	agent_effect_add(out, AGENT_DO_LEARN_PIN)->load = c;
+	return CODE_PIN_REQUIRED;
+}
+
 enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 			  const struct till_context *t, Trib__V1__Entry *e,
 			  struct agent_effects *out)
 {
+	const struct agent_want *w = agent_want_find(a, c);
+
 	if (!agent_is_pin_needed(c, l))
 		return CODE_OK;
-	if (l->pin.is_elsewhere) {
-		agent_refuse(out, c, CODE_PIN_REQUIRED)->detail =
-			"this card's PIN can only be checked in the shop that issued it";
-		return CODE_PIN_REQUIRED;
-	}
+	if (w != NULL && w->pin.found > PIN_RIGHT)
+		return refuse_for_hq(a, c, &w->pin, out);
+	if (l->pin.is_elsewhere && c->pin != AGENT_PIN_ABSENT)
+		return judge_by_hq(a, c, l, w, out);
 	if (c->pin != AGENT_PIN_ABSENT && agent_is_pin_locked(c, l)) {
 		agent_refuse(out, c, CODE_PIN_LOCKED)->pin_locked_until_ms = l->pin.locked_until_ms;
 		return CODE_PIN_LOCKED;
@@ -117,6 +148,7 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 		agent_effect_add(out, AGENT_DO_CHECK_PIN)->load = c;
 		return CODE_PIN_REQUIRED;
 	case AGENT_PIN_RIGHT:
+		e->has_is_pin_right = e->is_pin_right = l->pin.failures > 0;
 		return CODE_OK;
 	case AGENT_PIN_WRONG:
 		return on_wrong(a, c, l, t, e, out);

@@ -175,8 +175,8 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 	else
 		agent_decide(a, c, l, out);
 	assert(out->n > 0 && a->n_pending < AGENT_MAX_PENDING);
-	if (out->list[0].kind == AGENT_DO_CHECK_PIN || out->list[0].kind == AGENT_DO_SUM_DAY ||
-	    out->list[0].kind == AGENT_DO_ASK) {
+	if (out->list[0].kind == AGENT_DO_CHECK_PIN || out->list[0].kind == AGENT_DO_LEARN_PIN ||
+	    out->list[0].kind == AGENT_DO_SUM_DAY || out->list[0].kind == AGENT_DO_ASK) {
 		a->checking[a->n_checking++] = c;
 		return;
 	}

@@ -14,10 +14,17 @@ static enum code top_up(const struct agent_case *x)
 static enum code sale(const struct agent_case *x)
 {
 	enum code code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+	struct till_facts unseen = { 0 };
 
-	return code != CODE_OK ?
-		       code :
-		       sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, x->facts);
+	if (code == CODE_OK)
+		return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, x->facts);
+	if (code ==
+	    CODE_PIN_UNAVAILABLE) { /* one want can bring HQ's word on the PIN, and the value */
+		(void)!sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, &unseen);
+		if (unseen.need.unit == TRIB__V1__UNIT__UNIT_VALUE && unseen.need.amount > 0)
+			x->facts->need = unseen.need;
+	}
+	return code;
 }
 
 /* If the price depends on the account, we first ask only for that. The card may have enough for the

@@ -83,6 +83,12 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 {
 	if (code == CODE_UNKNOWN_CARD || code == CODE_UNKNOWN_ACCOUNT)
 		return !l->has_account && want_unknown(a, c, t, ret);
+	if (code == CODE_PIN_UNAVAILABLE) {
+		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
+		ret->need = facts->need;
+		ret->has_pin = true;
+		return true;
+	}
 	if (code == CODE_LIMIT_EXCEEDED) { /* look the account up, once */
 		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
 		return facts->is_old_news &&
@@ -158,6 +164,7 @@ static bool ask(struct agent *a, const struct agent_command *c, struct agent_wan
 		return false; /* N2, N4, N5 */
 	want.state = AGENT_WANT_ASKED;
 	want.command = c;
+	want.pin = w->pin;
 	want.id = ++a->wants.last_id; /* N1 */
 	want.asked_ms = a->now_ms;
 	want.until_ms = w->until_ms;
@@ -174,7 +181,12 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 {
 	struct agent_want want = { .today = t->today };
 
-	return want_of(a, c, l, t, code, facts, &want) && ask(a, c, want, out);
+	if (!want_of(a, c, l, t, code, facts, &want))
+		return false;
+	want.has_pin |= c->verb == AGENT_VERB_SALE && c->pin != AGENT_PIN_ABSENT &&
+			want.need.unit == TRIB__V1__UNIT__UNIT_VALUE && want.need.amount > 0;
+	want.is_pin_open |= want.has_pin && c->pin != AGENT_PIN_RIGHT;
+	return ask(a, c, want, out);
 }
 
 bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
@@ -245,8 +257,11 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 	for (size_t i = 0; i < n; i++) {
 		struct agent_want *w = find_asked(a, ids[i]);
 
-		if (w != NULL) /* else the grant came too late: the keep rules return it */
-			judge(a, w, AGENT_WANT_MET);
+		if (w == NULL) /* the grant came too late: the keep rules return it */
+			continue;
+		if (w->has_pin) /* or the account has none */
+			w->pin.found = PIN_RIGHT;
+		judge(a, w, AGENT_WANT_MET);
 	}
 	tell_due(a, out);
 }
@@ -260,6 +275,8 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		return;
 	measure(a, w, ev->ended.waited_ms);
 	w->verdict = ev->ended.verdict;
+	if (ev->ended.pin.found != PIN_UNCHECKED)
+		w->pin = ev->ended.pin;
 	w->is_total_known = ev->ended.is_total_known;
 	if (ev->ended.holder != NULL)
 		memcpy(w->holder, ev->ended.holder,

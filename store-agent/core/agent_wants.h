@@ -25,6 +25,7 @@
 #include <stdint.h>
 
 #include "common/core/account.h"
+#include "common/core/pin_verdict.h"
 #include "common/core/till.h"
 #include "store-agent/core/agent_command.h"
 
@@ -59,7 +60,9 @@ struct agent_want {
 	struct till_need need; /* amount 0: a look-up */
 	struct agent_receipt_name receipt; /* store NULL: none */
 	struct past_span past; /* entries of an earlier life that are wanted instead */
-	bool is_pin_open; /* the shop doesn't know yet whether the account has a PIN */
+	bool is_pin_open; /* the shop has not checked a PIN itself */
+	bool has_pin; /* io sends the sale's PIN along */
+	struct pin_verdict pin; /* by this want, or an earlier one of the order */
 	int32_t today;
 	uint32_t ttl_ms;
 	uint64_t asked_ms; /* monotonic */

@@ -41,6 +41,8 @@ ELSEWHERE = {
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "shop_limit_reached": ("tests/integration/test_stolen_box.py",
                            "test_a_till_is_told_of_the_limit_and_whom_to_call"),
+    "pin_unavailable": ("tests/integration/test_stolen_box_pins.py",
+                        "test_without_headquarters_only_the_home_sells"),
     "card_blocked": ("tests/unit/test_till.c",
                      "a_blocked_card_buys_nothing_but_gets_its_refund"),
 }

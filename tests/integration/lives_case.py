@@ -1,7 +1,9 @@
 """What the tests of lost, copied and closed boxes share. Each test has a shop of its own in one chain,
 and ends with books that are proven and with exactly the exceptions that it expects."""
 
+import contextlib
 import itertools
+import sqlite3
 import unittest
 
 from contract_case import CONTRACT
@@ -79,6 +81,14 @@ class LivesCase(unittest.TestCase):
         self.wait_for(box)
         self.chain.cut(box, "reset")
         wait_until(lambda: not self.chain.is_online(box))
+
+    @contextlib.contextmanager
+    def journal(self, box):
+        """The database of the box, which is stopped meanwhile."""
+        self.chain.kill(box)
+        with contextlib.closing(sqlite3.connect(box["data"] + "/journal.db")) as db, db:
+            yield db
+        self.chain.start(box)
 
     def replace(self, *options):
         """Give this test's shop a new box, and return that."""

@@ -32,6 +32,7 @@ JOURNAL_TO_VERSION_3 = """
     ALTER TABLE account DROP COLUMN has_member;
     ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;
     ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;
+    ALTER TABLE account DROP COLUMN pin_seq;
     ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;
     DROP TABLE returned;
     ALTER TABLE account DROP COLUMN facts_down_seq;

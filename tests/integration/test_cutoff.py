@@ -312,7 +312,7 @@ class Behind(CutOff):
         cls.chain = chain = Chain(stores=2, rules=os.path.join(TOP, "deploy/rules/example.json"))
         chain.__enter__()
         cls.addClassCleanup(chain.__exit__, None, None, None)
-        for path, body in (("/v1/cards", {"card_no": "both", "pin": "482913"}),
+        for path, body in (("/v1/cards", {"card_no": "both"}),
                            ("/v1/top-ups", {"order_no": "T1", "card_no": "both", "paid": 10000,
                                             "tender": "cash"})):
             assert chain.till("0101", "POST", path, body)[0] == 201
@@ -355,7 +355,7 @@ class Behind(CutOff):
 
     def test_C3_money_that_another_shop_holds_stays_there(self):
         for _ in self.each_day(2):
-            error = self.refused("/v1/sales", self.sale("both", 5000, pin="482913"),
+            error = self.refused("/v1/sales", self.sale("both", 5000),
                                  "insufficient_here")
             self.assertEqual((error["total"], error["available_here"]), (10000, 0))
             self.assertEqual([(h["store"], h["amount"]) for h in error["held_elsewhere"]],

@@ -1,7 +1,6 @@
 """A new box takes over its shop's past: order numbers, receipts, cards and days."""
 
 import contextlib
-import sqlite3
 import unittest
 
 from clock_box import HAS_FAKETIME
@@ -45,14 +44,6 @@ class NewBox(LivesCase):
     def close(self, box, day, expect=201, **totals):
         return self.call(box, f"days/{day}/close", expect, early=True,
                          **({"pos": totals} if totals else {}))
-
-    @contextlib.contextmanager
-    def journal(self, box):
-        """The database of the box, which is stopped meanwhile."""
-        self.chain.kill(box)
-        with contextlib.closing(sqlite3.connect(box["data"] + "/journal.db")) as db, db:
-            yield db
-        self.chain.start(box)
 
     @contextlib.contextmanager
     def altered(self, seq):

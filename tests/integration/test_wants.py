@@ -103,12 +103,13 @@ class Value(WantsCase):
         lot = self.a.top_up(card, 100)
         self.a.give_back(card, lot, 100)
         self.a.sync()
-        for more in ({}, {"shortfall": 50, "is_pin_open": True}):  # first the till asks for the PIN
+        for more in ({}, {"shortfall": 50, "is_pin_open": True}, {"shortfall": 50}):  # no PIN, no value
             verdict = self.b.verdict(self.b.want(card, **more))
             self.assertEqual(verdict.code, TOLD)
-            self.assertEqual((verdict.facts.has_pin, verdict.facts.pin_sealed), (True, b"sealed"))
+            self.assertEqual((verdict.facts.has_pin, verdict.facts.pin_sealed), (True, b""))
         self.assertEqual(self.b.verdict(self.b.want("60069999", ttl=100)).code, UNKNOWN)
-        self.b.granted(self.b.want(card, 50))
+        self.assertEqual(self.b.verdict(self.b.want(card, 50, lot=lot)).code, TOLD)
+        self.a.granted(self.a.want(card, 50, lot=lot))  # for the refund of its own top-up
         self.prove()
 
     def test_a_grant_that_could_not_be_taken_in_is_the_pools_again(self):

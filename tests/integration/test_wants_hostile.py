@@ -248,16 +248,16 @@ class HostileWants(WantsCase):
             account_type="default", card_no=b"61100004", has_pin=True, pin_sealed=b"x" * 60000))
         self.a.sync()
         self.assertEqual(self.quarantined(self.a)[-1:], [self.a.sent])
-        pin = ("update trib.account set pin_sealed = {} where account ="
-               f" (select account from trib.card where card_no = '{cards[0]}')")
-        self.chain.sql(pin.format("decode(repeat('78', 66000), 'hex')"))
+        tier = ("update trib.account set tier = {} where account ="
+                f" (select account from trib.card where card_no = '{cards[0]}')")
+        self.chain.sql(tier.format("repeat('x', 66000)"))
         for card in cards:
             self.b.open(card)
         self.b.sync()
         for card in cards[1:]:
             self.b.next_message("account_facts", lambda f, c=card: f.account == self.b.account(c))
         self.assertEqual(self.chain.sql("select count(*) from trib.facts_due"), [["0"]])
-        self.chain.sql(pin.format("null"))
+        self.chain.sql(tier.format("default"))
 
 
 if __name__ == "__main__":

@@ -178,6 +178,51 @@ def parse(data):
     return name, getattr(e, name) if name else None
 
 
+def seal_for(sign_key, text):
+    """A sealed box for whoever has the secret of this public signing key."""
+    key, sealed = ctypes.create_string_buffer(32), ctypes.create_string_buffer(len(text) + 48)
+    assert _sodium.crypto_sign_ed25519_pk_to_curve25519(key, sign_key) == 0
+    _sodium.crypto_box_seal(sealed, text, ctypes.c_ulonglong(len(text)), key)
+    return sealed.raw
+
+
+def verifier_of(pin):
+    """As a box makes it: 128 bytes."""
+    text = ctypes.create_string_buffer(128)
+    _sodium.crypto_pwhash_str(text, pin.encode(), ctypes.c_ulonglong(len(pin)), ctypes.c_ulonglong(3),
+                              ctypes.c_size_t(8 << 20))
+    return text.raw
+
+
+def old_seal(account_key, account, verifier):
+    """A verifier as older boxes sealed it."""
+    nonce, sealed = os.urandom(24), ctypes.create_string_buffer(144)
+    _sodium.crypto_secretbox_easy(sealed, verifier, ctypes.c_ulonglong(128), nonce,
+                                  blake2b(b"trib.pin.v1\0" + account, 32, account_key))
+    return nonce + sealed.raw
+
+
+def opens_with(sealed, sign_key):
+    """Whether this SignKey opens the sealed box."""
+    public, secret, text = (ctypes.create_string_buffer(n) for n in (32, 32, len(sealed)))
+    _sodium.crypto_sign_ed25519_pk_to_curve25519(public, sign_key.public)
+    _sodium.crypto_sign_ed25519_sk_to_curve25519(secret, sign_key.secret)
+    return _sodium.crypto_box_seal_open(text, sealed, ctypes.c_ulonglong(len(sealed)), public, secret) == 0
+
+
+def _grant_key(request, secret):
+    return blake2b(b"trib.seal.v1\0" + request.nonce + request.sign_key + request.curve_key, 32, secret)
+
+
+def open_grant(sealed, enroll, secret):
+    """The EnrollGrant that answers this Enroll."""
+    text = ctypes.create_string_buffer(len(sealed) - 40)
+    assert _sodium.crypto_aead_xchacha20poly1305_ietf_decrypt(
+        text, None, None, sealed[24:], ctypes.c_ulonglong(len(sealed) - 24), None, ctypes.c_ulonglong(0),
+        sealed[:24], _grant_key(messages().EnrollRequest.FromString(enroll.request), secret)) == 0
+    return messages().EnrollGrant.FromString(text.raw)
+
+
 class Dealer:
     """A client's socket to a server."""
 
@@ -352,8 +397,7 @@ class HQ:
                                                        request.curve_key),
                               peer_curve_key=self.curve.public,
                               peer_endpoint=self.router.endpoint).SerializeToString()
-        key = blake2b(b"trib.seal.v1\0" + request.nonce + request.sign_key + request.curve_key,
-                      32, self.secret)
+        key = _grant_key(request, self.secret)
         nonce = os.urandom(24)
         sealed = ctypes.create_string_buffer(len(grant) + 16)
         _sodium.crypto_aead_xchacha20poly1305_ietf_encrypt(

@@ -183,6 +183,7 @@ static void run(struct box *b, const struct agent_effect *e)
 		break;
 	case AGENT_DO_KEEP_PROOF: /* nothing in a simulated chain causes these */
 	case AGENT_DO_CHECK_PIN:
+	case AGENT_DO_LEARN_PIN:
 	case AGENT_DO_SUM_DAY:
 	case AGENT_DO_MAKE_BALLAST:
 	case AGENT_DO_GIVE_UP_BALLAST:

@@ -94,6 +94,9 @@ static void run(struct hq *h, const struct wants_effect *e)
 	case WANTS_DO_READ:
 		hq_read_account(h, e);
 		break;
+	case WANTS_DO_CHECK_PIN:
+		world_fail(h->w, "a PIN is checked, though no member has one");
+		break;
 	case WANTS_DO_LOCATE:
 		hq_read_place(h, e);
 		break;

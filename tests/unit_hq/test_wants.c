@@ -255,7 +255,16 @@ static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
 	ask(d, a);
 	read_it(d);
 	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
-	ask(d, value(1, 8, 100));
+	ask(d, value(1, 8, 100)); /* that the shop says it has checked the PIN is not enough */
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
+	a.id = 9;
+	a.has_pin = true;
+	ask(d, a);
+	read_it(d);
+	step(d, (struct wants_event){ .kind = WANTS_PIN_CHECKED,
+				      .want = only(d, WANTS_DO_CHECK_PIN)->want,
+				      .pin.found = PIN_RIGHT });
 	read_it(d);
 	only(d, WANTS_DO_GRANT);
 }

@@ -38,6 +38,7 @@ struct shop_answer {
 	"ALTER TABLE slice DROP COLUMN principal_expires;"                                           \
 	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"         \
 	"ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;" \
+	"ALTER TABLE account DROP COLUMN pin_seq;"                                                   \
 	"ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;"        \
 	"ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';"                   \
 	"ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;"             \

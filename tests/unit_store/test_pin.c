@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "store-agent/io/pin.h"
+#include "common/io/pin.h"
 
 static void on_done(void *ctx, const struct pin_result *result)
 {

@@ -124,6 +124,11 @@ static struct text text_of(enum code c)
 		return (struct text){ REFUSED, "密码错误次数过多，已暂时锁定。",
 				      "Too many wrong PINs: the PIN is locked for a while.",
 				      false };
+	case CODE_PIN_UNAVAILABLE:
+		return (struct text){
+			REFUSED, "此卡的密码须由总部验证，目前无法验证。",
+			"Headquarters must check this card's PIN, and cannot do so now.", false
+		};
 	case CODE_DAY_CLOSED:
 		return (struct text){ REFUSED, "该营业日已日结。",
 				      "This business day is closed already.", false };

@@ -173,6 +173,35 @@ bool book_fill_facts(const struct ingest_group *g, struct pg_params *p)
 	return n > 0;
 }
 
+bool book_fill_pins(const struct ingest_group *g, struct pg_params *p)
+{
+	size_t n = g->n_pins;
+	struct pg_buffer *accounts = pg_array(p, PG_UUID, n), *stores = pg_array(p, PG_INT4, n);
+	struct pg_buffer *counts = pg_array(p, PG_INT8, n), *times = pg_array(p, PG_TIMESTAMPTZ, n);
+	struct pg_buffer *seals = pg_array(p, PG_BYTEA, n);
+
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__Entry *e = g->pins[i];
+		bool opens = e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
+
+		pg_field(accounts, e->account.data, ACCOUNT_ID_BYTES);
+		pg_field_i32(stores, e->node);
+		pg_field_i64(times, pg_timestamp(e->wall_ms));
+		if (opens)
+			pg_field_null(counts);
+		else
+			pg_field_i64(counts, e->body_case == TRIB__V1__ENTRY__BODY_SALE ?
+						     0 :
+						     e->pin_event->failures);
+		if (opens && e->account_opened->pin_sealed.len > 0)
+			pg_field(seals, e->account_opened->pin_sealed.data,
+				 e->account_opened->pin_sealed.len);
+		else
+			pg_field_null(seals);
+	}
+	return n > 0;
+}
+
 bool book_fill_cards(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;

@@ -102,6 +102,7 @@ const struct book_sql book_sqls[] = {
 	  " unnest($1::int4[], $2::uuid[]) AS d(store, account) JOIN trib.account a USING (account)"
 	  " WHERE a.home_store <> d.store ON CONFLICT DO NOTHING",
 	  book_fill_facts },
+	{ "pins", "SELECT trib.note_pins($1, $2, $3, $4, $5)", book_fill_pins },
 	/* Another shop may name the member of an account that was opened without one. */
 	{ "member",
 	  "UPDATE trib.account a SET has_member = true FROM unnest($1::uuid[]) AS d(account)"
@@ -329,4 +330,4 @@ const struct book_sql book_sqls[] = {
 	  book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 5, book_transit_sql = 2;
+const size_t book_facts_sql = 5, book_pins_sql = 6, book_transit_sql = 2;

@@ -75,6 +75,7 @@ static int load_hq_key(struct check_run *c, const char *data_dir)
 	memcpy(c->hq_key, keys.sign_pub, sizeof(c->hq_key));
 	crypto_generichash(c->chain, sizeof(c->chain), label, sizeof(label), keys.sign_pub,
 			   SIGN_KEY_BYTES);
+	c->keys = keys;
 	node_keys_wipe(&keys);
 	return 0;
 }

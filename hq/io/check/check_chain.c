@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/pin_seal.h"
 #include "hq/io/check/check_run.h"
 
 /* ---- accounts, cards ---- */
@@ -19,11 +20,14 @@ void check_load_accounts(struct check_run *c)
 	while (pgcursor_next(&rows)) {
 		const uint8_t *account = pgc_bytes(&rows, 0, &len);
 		const void *sealed = pgc_bytes(&rows, 6, &len);
+		uint8_t old[PIN_OLD_BYTES];
 
 		refold_found_account(&c->refold, account, pgc_text(&rows, 1),
 				     (int32_t)pgc_int(&rows, 2), pgc_text(&rows, 3),
 				     pgc_int(&rows, 4));
 		refold_found_pin(&c->refold, account, pgc_int(&rows, 5) != 0, sealed, len);
+		if (pin_unwrap(&c->keys, account, sealed, len, old) == 0)
+			refold_found_wrapped(&c->refold, account, old, sizeof(old));
 		refold_found_member(&c->refold, account, pgc_int(&rows, 7) != 0);
 		refold_found_tier(&c->refold, account, pgc_text(&rows, 8));
 	}

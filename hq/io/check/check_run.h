@@ -8,6 +8,7 @@
 
 #include "common/core/arena.h"
 #include "common/core/chain.h"
+#include "common/io/keys.h"
 #include "hq/core/refold.h"
 #include "hq/io/db/pgcursor.h"
 #include "hq/io/rule_sets.h"
@@ -63,6 +64,7 @@ struct check_run {
 	bool has_bookings; /* false: only journals and down logs are checked */
 	struct pgcursor holdings; /* by node, the pool's last */
 	bool has_holding; /* it has a row at hand */
+	struct node_keys keys; /* HQ's, for the verifiers that it has sealed anew */
 	struct refold refold;
 	struct check_repairs repairs;
 	struct rule_sets rule_sets; /* those that entries have named so far */

@@ -212,11 +212,10 @@ void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_I
 		m->booked_seq = (uint64_t)pg_int(r, v->first, VIEW_BOOKED_SEQ);
 		m->down_seq = (uint64_t)pg_int(r, v->first, VIEW_DOWN_SEQ);
 	}
-	if (!pg_null(r, v->first, VIEW_PIN_SEALED) &&
-	    pg_bytes_dup(r, v->first, VIEW_PIN_SEALED, &ret->pin_sealed, &m->pin_sealed.len) == 0) {
-		m->has_pin_sealed = 1;
-		m->pin_sealed.data = ret->pin_sealed;
-	}
+	m->has_pin_failures = m->has_pin_lock_ms = pg_bool(r, v->first, VIEW_IS_HOME) &&
+						   !pg_null(r, v->first, VIEW_PIN_FAILURES);
+	m->pin_failures = (uint32_t)pg_int(r, v->first, VIEW_PIN_FAILURES);
+	m->pin_lock_ms = pg_int(r, v->first, VIEW_PIN_LOCK_MS);
 	all = gather(v, to, &n_all);
 	for (size_t i = 0; i < n; i++) {
 		const struct slice *s = moves[i].slice;
@@ -232,10 +231,4 @@ void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_I
 	put_holders(ret, all, n_all);
 	free(all);
 	put_lots(v, ret);
-}
-
-void account_facts_finish(struct account_facts *f)
-{
-	free(f->pin_sealed);
-	f->pin_sealed = NULL;
 }

@@ -96,6 +96,7 @@ static const char views_standing_sql[] =
 	" CASE WHEN st.has_bought THEN true";
 static const char views_sql[] =
 	" END, a.status, home.code, a.has_pin, a.pin_sealed,"
+	" pin.failures, trib.pin_lock_ms(pin.failures, pin.failed_at), home.store = v.reader,"
 	" a.has_member, home.store, (SELECT nullif(o.passed, 0) FROM trib.points_debt o"
 	" WHERE o.account = a.account AND o.node = trib.holder_of(reader.store, reader.incarnation)),"
 	" reader.booked_seq, reader.down_seq, x.node,"
@@ -106,6 +107,7 @@ static const char views_sql[] =
 	" FROM unnest($1::uuid[], $2::int[], $3::bool[], $4::int[], $5::int8[], $6::int[]) WITH ORDINALITY"
 	" AS v(account, reader, needs_lots, unit, lot, today, n)"
 	" JOIN trib.account a USING (account) JOIN trib.store home ON home.store = a.home_store"
+	" LEFT JOIN trib.pin_count pin ON pin.account = a.account"
 	" LEFT JOIN trib.standing st ON st.account = a.account"
 	" LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'"
 	" CROSS JOIN LATERAL trib.away_now(CASE v.unit WHEN 1 THEN v.reader END) away"
@@ -322,6 +324,8 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	ret->is_known = true;
 	ret->is_active = strcmp(pg_text(v->rows, v->first, VIEW_STATUS), "active") == 0;
 	ret->has_pin = pg_bool(v->rows, v->first, VIEW_HAS_PIN);
+	ret->has_only_verifier = pg_null(v->rows, v->first, VIEW_PIN_SEALED) &&
+				 pg_bool(v->rows, v->first, VIEW_IS_HOME);
 	ret->away = (struct wants_away){ .is_counted = !pg_null(v->rows, v->first, AWAY_LIMIT),
 					 .limit = pg_int(v->rows, v->first, AWAY_LIMIT),
 					 .in_day = pg_int(v->rows, v->first, AWAY_IN_DAY),

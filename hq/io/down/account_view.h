@@ -48,6 +48,9 @@ enum account_view_column { /* of the account; the others are of a slice */
 	VIEW_HOME,
 	VIEW_HAS_PIN,
 	VIEW_PIN_SEALED,
+	VIEW_PIN_FAILURES, /* null: there never was one */
+	VIEW_PIN_LOCK_MS,
+	VIEW_IS_HOME, /* the reader */
 	VIEW_HAS_MEMBER, /* null: not told */
 	VIEW_HOME_NODE,
 	VIEW_POINTS_PASSED, /* null: none */
@@ -101,7 +104,6 @@ struct account_facts {
 	Trib__V1__LotFact *lot_list[VIEW_MAX_LOTS];
 	Trib__V1__LotFact lots[VIEW_MAX_LOTS];
 	uint8_t id[ACCOUNT_ID_BYTES];
-	uint8_t *pin_sealed; /* owned */
 };
 
 /* Build the facts for `to`, the store that the account was read for; they always name its own part.
@@ -109,7 +111,6 @@ struct account_facts {
 void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
 			const struct hq_stream *to, const struct holdings_move *moves, size_t n,
 			struct account_facts *ret);
-void account_facts_finish(struct account_facts *f);
 
 /* Begin the fact of one holder: its name and, if it is silent, since when. Amounts are 0. */
 void account_facts_holder(const struct hqd *h, int32_t node, Trib__V1__HolderFact *ret);

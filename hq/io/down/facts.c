@@ -46,14 +46,11 @@ static int add_message(struct down_op *op, struct hq_stream *s, const struct acc
 {
 	static struct account_facts body;
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
-	int r;
 
 	account_view_facts(view, id, s, NULL, 0, &body);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS;
 	m.account_facts = &body.m;
-	r = down_op_add(op, s, &m);
-	account_facts_finish(&body);
-	return r;
+	return down_op_add(op, s, &m);
 }
 
 /* The same, but skip an account whose facts fit into no message: it would hold up all others. */

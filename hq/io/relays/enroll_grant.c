@@ -118,6 +118,9 @@ static int seal(struct enroll_op *e)
 	struct hqd *h = e->h;
 	const struct enroll_subject *s = e->subject;
 	const struct hq_region *region = s->node > 0 ? streams_find_region(h, s->region) : NULL;
+	uint8_t no_key[ACCOUNT_KEY_BYTES] = {
+		0
+	}; /* for a relay: an older one insists on the field */
 	Trib__V1__EnrollGrant grant = TRIB__V1__ENROLL_GRANT__INIT;
 	Trib__V1__EnrollReply *reply;
 	Trib__V1__Signed *certificate;
@@ -143,11 +146,12 @@ static int seal(struct enroll_op *e)
 		return 0;
 	grant.chain = (ProtobufCBinaryData){ sizeof(h->chain), h->chain };
 	grant.hq_sign_key = (ProtobufCBinaryData){ sizeof(h->keys.sign_pub), h->keys.sign_pub };
-	grant.account_key = (ProtobufCBinaryData){ sizeof(h->account_key), h->account_key };
+	grant.account_key = (ProtobufCBinaryData){ sizeof(no_key), no_key };
 	grant.certificate = certificate;
 	grant.peer_curve_key = (ProtobufCBinaryData){ CURVE_KEY_BYTES, h->keys.curve_pub };
 	grant.peer_endpoint = (char *)(uintptr_t)h->advertise;
 	if (region != NULL) {
+		grant.account_key.data = h->account_key;
 		grant.peer_curve_key.data = (uint8_t *)(uintptr_t)region->curve_key;
 		grant.peer_endpoint = (char *)(uintptr_t)region->listen_endpoint;
 	}

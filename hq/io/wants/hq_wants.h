@@ -27,6 +27,9 @@ void hq_wants_booked(const struct ingest_group *g);
  * what was booked last on the old connection. */
 void hq_wants_look_again(void);
 
+/* Seal anew the verifiers that older boxes have sent. Called whenever the books can be written again. */
+void hq_wants_wrap_pins(void);
+
 /* See hq_up.is_grant_likely. */
 bool hq_wants_are_about(void);
 

@@ -2,6 +2,7 @@
 #ifndef TRIB_HQ_HQ_WANTS_PRIVATE_H
 #define TRIB_HQ_HQ_WANTS_PRIVATE_H
 
+#include "common/io/pin.h"
 #include "hq/core/wants.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/wants/hq_wants.h"
@@ -32,6 +33,7 @@ struct wants_write {
 struct hq_wants {
 	struct hqd *h;
 	struct wants *table; /* owned; NULL after the end */
+	struct pin_worker *pins; /* owned */
 	int64_t moving_ms; /* when value or a receipt last was to move, by hq_mono_ms(); 0: never */
 	int64_t alarmed_ms; /* when we last raised an alarm for a want with a false signature */
 	struct ev_timer due; /* the core's deadline */
@@ -72,6 +74,10 @@ void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v);
 
 /* ---- wants_past.c: answer a want that has `past` ---- */
 void hq_wants_tell_past(struct hq_stream *s, const Trib__V1__Want *w);
+
+/* ---- wants_pin.c ---- */
+
+void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view);
 
 /* ---- wants_read.c ---- */
 

@@ -90,7 +90,11 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .lot = w->lot,
 				   .today = account_view_day(hq_wants.h, w->today),
 				   .takes_less = w->takes_less,
-				   .is_pin_open = w->is_pin_open };
+				   .is_pin_open = w->is_pin_open,
+				   .is_own_lot = w->lot > 0 && lot_issuer(w->lot) == s->node,
+				   .has_pin = w->pin.len == WANTS_PIN_BYTES };
+	if (a->has_pin)
+		memcpy(a->pin, w->pin.data, WANTS_PIN_BYTES);
 	if (w->receipt != NULL)
 		copy_receipt(w->receipt, &a->receipt);
 	else
@@ -265,7 +269,7 @@ void hq_wants_create(struct hqd *h)
 {
 	void *memory = calloc(1, wants_size());
 
-	if (memory == NULL)
+	if (memory == NULL || pin_worker_create(h->loop, &hq_wants.pins) < 0)
 		abort();
 	hq_wants.h = h;
 	hq_wants.table = wants_init(memory);
@@ -277,6 +281,7 @@ void hq_wants_destroy(void)
 {
 	ev_timer_stop(hq_wants.h->loop, &hq_wants.due);
 	hq_wants_write_finish();
+	pin_worker_destroy(hq_wants.pins);
 	free(hq_wants.table);
 	hq_wants.table = NULL;
 }

@@ -97,6 +97,10 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	v.code = (Trib__V1__VerdictCode)e->verdict;
 	v.has_waited_ms = 1;
 	v.waited_ms = e->waited_ms;
+	v.has_pin = v.has_pin_failures = v.has_pin_lock_ms = e->pin.found != PIN_UNCHECKED;
+	v.pin = (Trib__V1__PinCheck)e->pin.found;
+	v.pin_failures = e->pin.failures;
+	v.pin_lock_ms = e->pin.lock_ms;
 	if (e->verdict == WANTS_LIMIT)
 		v.contact = (char *)(uintptr_t)config_string(hq_wants.h->config, "hq", "contact");
 	if (e->verdict == WANTS_HELD) {
@@ -111,7 +115,6 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 		mark_silent(e, v.facts);
 	hq_wants_send_verdict(s, &v);
 	counters_add_want(&hq_wants.h->counters, e->verdict, e->waited_ms);
-	account_facts_finish(&facts);
 }
 
 /* Make the grant's slices from the moves, in arena memory. The effects say what leaves the pool, so
@@ -157,7 +160,6 @@ static void do_grant(const struct wants_effect *e, const struct account_view *vi
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	m.grant = &g;
 	hq_wants_write(&w, &m);
-	account_facts_finish(&facts);
 }
 
 /* Until when an older store answers a recall: it compares this with its own clock, so we add what
@@ -235,6 +237,9 @@ void hq_wants_do(const struct wants_effect *e, const struct account_view *view)
 	switch (e->kind) {
 	case WANTS_DO_READ:
 		hq_wants_read(e);
+		break;
+	case WANTS_DO_CHECK_PIN:
+		hq_wants_check_pin(e, view);
 		break;
 	case WANTS_DO_LOCATE:
 		hq_wants_locate(e);

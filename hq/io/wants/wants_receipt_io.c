@@ -158,7 +158,6 @@ static int give(struct giving *x, const struct account_view *view)
 		m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 		m.receipt_grant = &g;
 		hq_wants_write(&w, &m);
-		account_facts_finish(&facts);
 	}
 	free(memory);
 	return r;

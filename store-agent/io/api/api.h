@@ -11,7 +11,7 @@
 #include "store-agent/io/json_writer.h"
 #include "store-agent/io/listeners.h"
 #include "store-agent/io/member.h"
-#include "store-agent/io/pin.h"
+#include "common/io/pin.h"
 
 struct api {
 	struct listeners listeners;

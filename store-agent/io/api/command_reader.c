@@ -197,7 +197,7 @@ void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t
 	answer_error_detail(call->store, call->http, CODE_BAD_VALUE, name, detail);
 }
 
-/* Seal the PIN's verifier for the entry, which takes it to the other shops: they need it too. */
+/* Seal the PIN's verifier for the entry, which takes it to headquarters. */
 static void seal_pin(struct command_reader *r)
 {
 	const uint8_t *key = r->call.store->identity.agent.account_key;
@@ -205,7 +205,7 @@ static void seal_pin(struct command_reader *r)
 	uint8_t account[ACCOUNT_ID_BYTES];
 
 	account_id(key, card_no, strlen(card_no), account);
-	pin_seal(key, account, r->pin_verifier, r->pin_sealed);
+	pin_seal(r->call.store->identity.hq_key, account, r->pin_verifier, r->pin_sealed);
 	r->command.open.pin_sealed = r->pin_sealed;
 	r->command.open.pin_sealed_len = sizeof(r->pin_sealed);
 }

@@ -13,7 +13,7 @@
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/members.h"
 #include "store-agent/io/api/routes.h"
-#include "store-agent/io/pin.h"
+#include "common/io/pin.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
 
@@ -49,7 +49,7 @@ void requests_judge_held(struct store *s, const struct agent_command *c)
 void requests_ask(struct store *s, const struct agent_want *w)
 {
 	command_reader_of(w->command)->is_held = true;
-	uplink_want(s, w);
+	uplink_want(s, w, command_reader_of(w->command)->pin);
 }
 
 void requests_take(struct store *s, struct http_request *http, struct agent_command *c)
@@ -94,7 +94,34 @@ void requests_check_pin(struct store *s, const struct agent_command *c)
 	abort();
 }
 
-/* While the order waited for HQ, the account may have got another PIN: that of its home shop. Then
+/* If the verifier cannot be made or kept, the sale goes on all the same: HQ has checked its PIN. */
+static void on_pin_learned(void *ctx, const struct pin_result *result)
+{
+	struct command_reader *r = ctx;
+	struct store *s = r->call.store;
+
+	r->command.pin = AGENT_PIN_FAILED;
+	if (result->verifier != NULL) {
+		snprintf(r->pin_verifier, sizeof(r->pin_verifier), "%s", result->verifier);
+		if (journal_set_pin(s->journal, r->pin_account, r->pin_verifier) == 0)
+			r->command.pin = AGENT_PIN_RIGHT;
+		else
+			s->is_turn_broken = true;
+	}
+	requests_judge_held(s, &r->command);
+}
+
+void requests_learn_pin(struct store *s, const struct agent_command *c)
+{
+	struct command_reader *r = command_reader_of(c);
+
+	r->is_held = true;
+	memcpy(r->pin_account, s->api->requests.loaded->core.account->id, ACCOUNT_ID_BYTES);
+	if (pin_learn(s->api->pins, r->pin, on_pin_learned, r) < 0)
+		abort(); /* as above */
+}
+
+/* While the order waited, we may have learned that the account's PIN is that of another opening. Then
  * the PIN that the till sent has to be checked again. */
 static void recheck_pin(const struct agent_command *c, const struct journal_loaded *l)
 {

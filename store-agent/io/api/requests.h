@@ -45,6 +45,7 @@ void requests_judge_held(struct store *s, const struct agent_command *c);
 /* Effects of the core. The commands of ASK and CHECK_PIN belong to a command_reader. */
 void requests_ask(struct store *s, const struct agent_want *w);
 void requests_check_pin(struct store *s, const struct agent_command *c);
+void requests_learn_pin(struct store *s, const struct agent_command *c);
 void requests_load(struct store *s, const struct agent_command *c);
 void requests_append(struct store *s, const struct agent_append *x);
 void requests_answer(struct store *s, const struct agent_answer *x);

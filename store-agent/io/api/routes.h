@@ -11,8 +11,8 @@
 #include "store-agent/io/api/fingerprint.h"
 #include "store-agent/io/api/lanes.h"
 #include "store-agent/io/member.h"
-#include "store-agent/io/pin.h"
-#include "store-agent/io/pin_seal.h"
+#include "common/io/pin.h"
+#include "common/io/pin_seal.h"
 
 struct store;
 struct json_writer;
@@ -47,6 +47,7 @@ struct command_reader {
 	char pin[PIN_MAX + 1]; /* "": there is none */
 	char pin_verifier[PIN_VERIFIER_BYTES]; /* of a new card, or what `pin` was checked with */
 	uint8_t pin_sealed[PIN_SEALED_BYTES];
+	uint8_t pin_account[ACCOUNT_ID_BYTES]; /* whose verifier is being learned */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of a look-up */
 	char card_no[CARD_NO_MAX + 1];
 	bool is_search; /* a look-up that is answered as a search */

@@ -85,7 +85,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 int MUST_CHECK journal_append(struct journal *j, const struct agent_append *x, const char *answer,
 			      size_t len);
 
-/* Set the verifier of an account's PIN; NULL: it has none; "": only its home shop can check it. */
+/* Set the verifier of an account's PIN; NULL: it has none; "": headquarters must check it. */
 int MUST_CHECK journal_set_pin(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 			       const char *verifier);
 

@@ -294,6 +294,7 @@ static int put_account(struct journal *j, const struct agent_append *x)
 		journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 		journal_bind_int(st, 2, x->pin.failures);
 		journal_bind_int(st, 3, x->pin.locked_until_ms);
+		journal_bind_int(st, 4, (int64_t)x->at.seq);
 		r = journal_write(j, st);
 		if (r < 0)
 			return r;

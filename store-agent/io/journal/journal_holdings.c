@@ -5,7 +5,6 @@
 #include "common/core/holdings.h"
 #include "common/core/standing.h"
 #include "store-agent/io/journal/journal_internal.h"
-#include "store-agent/io/pin_seal.h"
 
 /* ---- facts ---- */
 
@@ -69,26 +68,6 @@ int journal_put_standing(struct journal *j, const struct account *a)
 	if (a->has_bought || a->is_first_purchase)
 		journal_bind_int(st, 5, a->has_bought);
 	return journal_write(j, st);
-}
-
-/* Take over the PIN of the account's home shop, whatever was set when the card was opened here. If
- * its verifier did not come along, we keep an empty text: there is a PIN that we cannot check. */
-static int put_pin(struct journal *j, const Trib__V1__AccountFacts *f)
-{
-	const char *now = j->loaded.pin_verifier;
-	char verifier[PIN_VERIFIER_BYTES] = "";
-
-	/* An older HQ knows no PINs. At home we have set it ourselves, unless another box did. */
-	if (f->account_type == NULL || (strcmp(f->home_store, j->store) == 0 && now != NULL))
-		return 0;
-	if (!f->has_pin)
-		return now != NULL ? journal_set_pin(j, f->account.data, NULL) : 0;
-	if (f->has_pin_sealed && pin_unseal(j->account_key, f->account.data, f->pin_sealed.data,
-					    f->pin_sealed.len, verifier) < 0)
-		verifier[0] = '\0';
-	if (now != NULL && strcmp(now, verifier) == 0)
-		return 0;
-	return journal_set_pin(j, f->account.data, verifier);
 }
 
 /* Make an account that HQ told of, in j->account and in its table. */
@@ -184,7 +163,7 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = add_returned(j, f->booked_seq);
 	if (r == 0)
 		r = put_known(j);
-	return r == 0 ? put_pin(j, f) : r;
+	return r == 0 ? journal_put_pin_facts(j, f) : r;
 }
 
 int journal_look_again(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],

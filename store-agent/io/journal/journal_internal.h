@@ -72,8 +72,12 @@
 	X(ACCOUNT_STANDING, "UPDATE account SET tier = ?2, tier_no = ?3, tier_seq = ?4, "          \
 			    "has_bought = ?5 WHERE account = ?1")                                  \
 	X(ACCOUNT_SET_PIN, "UPDATE account SET pin_verifier = ?2 WHERE account = ?1")              \
-	X(ACCOUNT_PIN, "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = ?3 "           \
-		       "WHERE account = ?1")                                                       \
+	X(ACCOUNT_PIN,                                                                             \
+	  "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = ?3, pin_seq = ?4 "          \
+	  "WHERE account = ?1")                                                                    \
+	X(ACCOUNT_PIN_TOLD, "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = "         \
+			    "iif(?2 = 0, 0, max(pin_locked_until_ms, ?3)) "                        \
+			    "WHERE account = ?1 AND pin_seq <= ?4")                                \
 	X(ACCOUNT_LAST, "SELECT max(seq) FROM account_entry WHERE account = ?1")                   \
 	X(ACCOUNT_ENTRY_PUT, "INSERT INTO account_entry (account, seq) VALUES (?1, ?2)")           \
 	X(RETURNED_PUT, "INSERT INTO returned (account, seq) VALUES (?1, ?2)")                     \
@@ -204,7 +208,7 @@
 		     "ORDER BY back")                                                              \
 	X(PAST_RANGE, "SELECT -back, bytes, head FROM past_entry "                                 \
 		      "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                         \
-	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, ?2, ?3)")                     \
+	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, without_pin(?2), ?3)")        \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
 	X(DOWN_HEAD, "SELECT head FROM down WHERE seq = ?1")                                       \
 	X(DOWN_GET, "SELECT bytes FROM down WHERE seq = ?1")                                       \
@@ -358,5 +362,16 @@ void journal_bind_blob(sqlite3_stmt *st, int at, const void *p, size_t len);
 
 /* Write the account's tier, and what is known of its purchases. */
 int MUST_CHECK journal_put_standing(struct journal *j, const struct account *a);
+
+/* ---- journal_pin.c ---- */
+
+/* Take over what HQ tells of the PIN of the account that was just read. */
+int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f);
+
+/* Whether we have taken a verifier out of this down message, so that it no longer fits its head. */
+bool journal_is_pin_erased(const void *message, size_t len);
+
+/* Give SQL the function without_pin(down message). Returns SQLite's code. */
+int journal_add_pin_function(sqlite3 *db);
 
 #endif

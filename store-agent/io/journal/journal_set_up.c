@@ -172,7 +172,14 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 	if (r == 0 && version < 7)
 		r = exec(j, schema_7_sql, err);
 	FAULT_POINT("store.mid_upgrade");
-	return r == 0 ? exec(j, sql, err) : r;
+	if (r == 0)
+		r = exec(j, sql, err);
+	if (r == 0 &&
+	    version >
+		    0) /* so that no old page with a verifier is left; later commits would do it too */
+		(void)sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL,
+						NULL);
+	return r;
 }
 
 int journal_gone(char *err)
@@ -200,6 +207,8 @@ int journal_set_up(struct journal *j, const char *dir, bool creates, char *err)
 			 SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX |
 				 (creates ? SQLITE_OPEN_CREATE : 0),
 			 &j->db);
+	if (r == SQLITE_OK)
+		r = journal_add_pin_function(j->db);
 	if (r != SQLITE_OK) {
 		snprintf(err, JOURNAL_ERROR_BYTES, "cannot open %.400s: %s", path,
 			 sqlite3_errmsg(j->db));

@@ -40,3 +40,8 @@ CREATE TABLE branch (
   first_ref INTEGER PRIMARY KEY,
   last_ref INTEGER NOT NULL
 ) STRICT;
+-- account.pin_seq: our last entry that changed the count of wrong PINs. Other boxes' verifiers go.
+ALTER TABLE account ADD COLUMN pin_seq INTEGER NOT NULL DEFAULT 0;
+PRAGMA secure_delete = ON;
+UPDATE account SET pin_verifier = '' WHERE pin_verifier <> '' AND home_store <> '';
+UPDATE down SET bytes = without_pin(bytes) WHERE bytes <> without_pin(bytes);

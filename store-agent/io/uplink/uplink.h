@@ -63,7 +63,7 @@ bool uplink_pump(struct store *s);
 struct agent_claim uplink_kept(struct store *s, const char *name, uint8_t storage[HEAD_BYTES]);
 
 /* Effects of the core. */
-void uplink_want(struct store *s, const struct agent_want *w);
+void uplink_want(struct store *s, const struct agent_want *w, const char *pin);
 void uplink_hello(struct store *s);
 void uplink_heartbeat(struct store *s);
 void uplink_keep_booked(struct store *s);

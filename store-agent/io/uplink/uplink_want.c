@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/pin_seal.h"
 #include "common/io/sign.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
@@ -37,10 +38,11 @@ void uplink_send_want(struct store *s, Trib__V1__Want *m)
 	uplink_send(s, &e);
 }
 
-void uplink_want(struct store *s, const struct agent_want *w)
+void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 {
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
 	Trib__V1__ReceiptName receipt;
+	uint8_t sealed[PIN_TRY_BYTES];
 
 	if (w->past.last != 0) {
 		past_fetch_ask(s, w->id, w->past);
@@ -66,6 +68,15 @@ void uplink_want(struct store *s, const struct agent_want *w)
 		m.is_pin_open = w->is_pin_open;
 		m.has_today = 1;
 		m.today = w->today;
+	}
+	if (w->has_pin) {
+		const struct pin_try of = { w->account,
+					    holder_of(s->agent->id.node, s->agent->id.incarnation),
+					    w->id };
+
+		pin_seal_try(s->identity.hq_key, &of, pin, sealed);
+		m.has_pin = 1;
+		m.pin = uplink_bytes(sealed, sizeof(sealed));
 	}
 	uplink_send_want(s, &m);
 }
@@ -154,6 +165,8 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
 		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
+		ev.ended.pin = (struct pin_verdict){ (enum pin_found)v->pin, v->pin_failures,
+						     v->pin_lock_ms };
 		if (ev.ended.verdict == AGENT_VERDICT_LIMIT)
 			snprintf(s->uplink->contact, sizeof(s->uplink->contact), "%s",
 				 v->contact != NULL ? v->contact : "");

@@ -1,4 +1,4 @@
-#include "store-agent/io/pin.h"
+#include "common/io/pin.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -20,6 +20,7 @@ struct pin_job {
 	struct pin_job *next;
 	char pin[PIN_MAX + 1];
 	bool is_check;
+	bool has_lane;
 	uint32_t lane; /* of a hash */
 	char verifier[PIN_VERIFIER_BYTES]; /* given to a check, made by a hash */
 	bool is_right; /* check: the PIN is right; hash: the verifier was made */
@@ -145,7 +146,7 @@ static void on_wake(struct ev_loop *loop, ev_async *watcher, int revents)
 		};
 
 		w->n_jobs--;
-		if (!job->is_check)
+		if (job->has_lane)
 			forget_hash(w, job->lane);
 		job->done(job->ctx, &result);
 		job_destroy(job);
@@ -235,6 +236,7 @@ int pin_hash(struct pin_worker *w, uint32_t lane, const char *pin, pin_done *don
 	job = calloc(1, sizeof(*job));
 	if (job == NULL)
 		return ERR_FULL;
+	job->has_lane = true;
 	job->lane = lane;
 	w->hashing[w->n_hashes++] = lane;
 	return submit(w, job, pin, done, ctx);
@@ -253,4 +255,20 @@ int pin_check(struct pin_worker *w, const char *pin, const char *verifier, pin_d
 	job->is_check = true;
 	snprintf(job->verifier, sizeof(job->verifier), "%s", verifier);
 	return submit(w, job, pin, done, ctx);
+}
+
+int pin_learn(struct pin_worker *w, const char *pin, pin_done *done, void *ctx)
+{
+	struct pin_job *job = w->n_jobs < PIN_MAX_JOBS ? calloc(1, sizeof(*job)) : NULL;
+
+	return job != NULL ? submit(w, job, pin, done, ctx) : ERR_FULL;
+}
+
+bool pin_is_verifier(const char *text)
+{
+	char start[64];
+	int len = snprintf(start, sizeof(start), "$argon2id$v=19$m=%zu,t=%d,p=1$",
+			   HASH_BYTES / 1024, HASH_PASSES);
+
+	return strncmp(text, start, (size_t)len) == 0;
 }

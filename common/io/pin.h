@@ -5,8 +5,8 @@
  *   pin_check ┘                          └─> done(ctx, is_right)
  *
  * Jobs are done in the order in which they came. The thread uses nothing but its jobs. */
-#ifndef TRIB_STORE_PIN_H
-#define TRIB_STORE_PIN_H
+#ifndef TRIB_IO_PIN_H
+#define TRIB_IO_PIN_H
 
 #include <ev.h>
 #include <stdbool.h>
@@ -42,5 +42,11 @@ int MUST_CHECK pin_hash(struct pin_worker *w, uint32_t lane, const char *pin, pi
 			void *ctx);
 int MUST_CHECK pin_check(struct pin_worker *w, const char *pin, const char *verifier,
 			 pin_done *done, void *ctx);
+
+/* Make the verifier of a PIN that is known to be right. It waits like a check, and takes no lane's share. */
+int MUST_CHECK pin_learn(struct pin_worker *w, const char *pin, pin_done *done, void *ctx);
+
+/* Whether the text costs as much to check as our own verifiers. A peer's could ask for gigabytes. */
+bool pin_is_verifier(const char *text);
 
 #endif

@@ -1,0 +1,21 @@
+/* What headquarters has found of the PIN that came with a want. */
+#ifndef TRIB_CORE_PIN_VERDICT_H
+#define TRIB_CORE_PIN_VERDICT_H
+
+#include <stdint.h>
+
+enum pin_found { /* as Trib__V1__PinCheck */
+	PIN_UNCHECKED,
+	PIN_RIGHT,
+	PIN_WRONG,
+	PIN_LOCKED,
+	PIN_REFUSED,
+};
+
+struct pin_verdict {
+	enum pin_found found;
+	uint32_t failures; /* in a row, in the whole chain */
+	uint32_t lock_ms; /* that the lock still lasts; 0: there is none */
+};
+
+#endif

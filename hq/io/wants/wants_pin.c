@@ -1,0 +1,171 @@
+/* Checks the PIN that came with a want, and seals old verifiers anew. Called by wants_do.c and run.c.
+ *
+ *   CHECK_PIN ──> both seals are opened ──> a thread compares ──> trib.try_pin() commits ──> the core
+ *
+ * The books decide what the store is told, because they have the counts of all stores. */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "common/io/log.h"
+#include "common/io/pin_seal.h"
+#include "hq/io/down/down.h"
+#include "hq/io/wants/hq_wants.h"
+#include "hq/io/wants/hq_wants_private.h"
+
+_Static_assert(WANTS_PIN_BYTES == PIN_TRY_BYTES && PIN_OLD_BYTES == 168,
+	       "as the core and the SQL have them");
+
+struct checking {
+	struct book_op op;
+	struct wants_event end; /* for the core */
+	char account[2 * ACCOUNT_ID_BYTES + 1], node[16], life[16], id[24];
+	bool is_pin_open;
+};
+
+static void on_end(int revents, void *ctx)
+{
+	struct checking *x = ctx;
+
+	(void)revents;
+	hq_wants_step(&x->end, NULL);
+	free(x);
+}
+
+static void on_rows(struct book_op *op, const PGresult *rows)
+{
+	struct checking *x = op->ctx;
+
+	x->end.pin = (struct pin_verdict){ .found = (enum pin_found)pg_int(rows, 0, 0),
+					   .failures = (uint32_t)pg_int(rows, 0, 1),
+					   .lock_ms = (uint32_t)pg_int(rows, 0, 2) };
+}
+
+static void on_counted(struct book_op *op, int err, const char *message)
+{
+	struct checking *x = op->ctx;
+
+	(void)message;
+	if (err != 0)
+		x->end.kind = WANTS_FAILED;
+	on_end(0, x);
+	facts_send_due(hq_wants.h);
+}
+
+static void on_compared(void *ctx, const struct pin_result *result)
+{
+	struct checking *x = ctx;
+
+	if (result->is_failed) {
+		on_end(0, x);
+		return;
+	}
+	x->op = (struct book_op){
+		.on_rows = on_rows, .done = on_counted, .ctx = x, .n_statements = 1
+	};
+	x->op.statements[0] = (struct book_statement){
+		.sql = "SELECT * FROM trib.try_pin($1, $2, $3, $4, $5, $6)",
+		.n_params = 6,
+		.values = { x->account, x->node, x->life, x->id, result->is_right ? "t" : "f",
+			    x->is_pin_open ? "f" : "t" },
+		.want_rows = 1,
+	};
+	book_submit(hq_wants.h->book, &x->op);
+}
+
+void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view)
+{
+	const struct hqd *h = hq_wants.h;
+	const struct hq_stream *s = h->streams[e->stream];
+	const struct pin_try of = { e->asked->account, holder_of(s->node, s->incarnation),
+				    e->asked->id };
+	char pin[PIN_MAX + 1], verifier[PIN_VERIFIER_BYTES];
+	struct checking *x = malloc(sizeof(*x));
+	uint8_t *sealed = NULL;
+	size_t len;
+
+	if (x == NULL)
+		abort();
+	x->end = (struct wants_event){ .kind = WANTS_PIN_CHECKED,
+				       .want = e->want,
+				       .pin.found = PIN_REFUSED };
+	x->is_pin_open = e->asked->is_pin_open;
+	sodium_bin2hex(x->account, sizeof(x->account), of.account, ACCOUNT_ID_BYTES);
+	snprintf(x->node, sizeof(x->node), "%d", s->node);
+	snprintf(x->life, sizeof(x->life), "%u", s->incarnation);
+	snprintf(x->id, sizeof(x->id), "%lld", (long long)of.want);
+	if (pg_null(view->rows, view->first, VIEW_PIN_SEALED) ||
+	    pg_bytes_dup(view->rows, view->first, VIEW_PIN_SEALED, &sealed, &len) < 0 ||
+	    pin_unseal(&h->keys, h->account_key, of.account, sealed, len, verifier) < 0 ||
+	    pin_unseal_try(&h->keys, &of, e->asked->pin, pin) < 0 ||
+	    pin_check(hq_wants.pins, pin, verifier, on_compared, x) < 0)
+		ev_once(h->loop, -1, 0, 0., on_end, x); /* the core is still in its step */
+	sodium_memzero(pin, sizeof(pin));
+	sodium_memzero(verifier, sizeof(verifier));
+	free(sealed);
+}
+
+/* ---- old verifiers ---- */
+
+struct wrapping {
+	struct book_op op;
+	struct sqltext accounts, seals;
+};
+
+/* After a failure the rest waits until the books are opened again. It can be checked as it is. */
+static void on_wrapped(struct book_op *op, int err, const char *message)
+{
+	struct wrapping *x = op->ctx;
+	struct log_value v;
+
+	if (err == 0)
+		hq_wants_wrap_pins();
+	else
+		log_event(LOG_LEVEL_WARNING, "pins_not_sealed", "why=%s", log_quote(&v, message));
+	sqltext_finish(&x->accounts);
+	sqltext_finish(&x->seals);
+	free(x);
+}
+
+static void on_old(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct hqd *h = ctx;
+	struct wrapping *x;
+
+	(void)message;
+	if (err != 0 || PQntuples(rows) == 0 || h->is_stopping)
+		return;
+	x = calloc(1, sizeof(*x));
+	if (x == NULL)
+		abort();
+	for (int i = 0; i < PQntuples(rows); i++) {
+		uint8_t account[ACCOUNT_ID_BYTES], wrapped[PIN_WRAPPED_BYTES], *old;
+		size_t len;
+
+		if (pg_uuid(rows, i, 0, account) < 0 || pg_bytes_dup(rows, i, 1, &old, &len) < 0)
+			abort(); /* the columns have these types */
+		pin_wrap(h->keys.sign_pub, account, old, wrapped);
+		sqltext_item_uuid(&x->accounts, account);
+		sqltext_item_bytes(&x->seals, wrapped, sizeof(wrapped));
+		free(old);
+	}
+	sqltext_array_end(&x->accounts);
+	sqltext_array_end(&x->seals);
+	x->op = (struct book_op){ .done = on_wrapped, .ctx = x, .n_statements = 1 };
+	x->op.statements[0] = (struct book_statement){
+		.sql = "UPDATE trib.account a SET pin_sealed = d.sealed FROM unnest($1::uuid[], $2::bytea[])"
+		       " AS d(account, sealed) WHERE a.account = d.account",
+		.n_params = 2,
+		.values = { x->accounts.data, x->seals.data },
+		.want_rows = -1,
+	};
+	book_submit(h->book, &x->op);
+}
+
+void hq_wants_wrap_pins(void)
+{
+	db_query(
+		hq_wants.h->db,
+		"SELECT account, pin_sealed FROM trib.account WHERE length(pin_sealed) = 168 LIMIT 64",
+		0, NULL, on_old, hq_wants.h);
+}
