@@ -68,6 +68,22 @@ int user_add(struct ctl *ctl, const struct args *args)
 	return finish(ctl, r, answer);
 }
 
+int store_refund(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/refund-claims",
+			   json_pack("{s:s, s:s}", "txn", args->positions[0], "reason",
+				     args_value(args, "reason")),
+			   &answer);
+
+	if (r == EXIT_OK)
+		(void)json_object_set_new(
+			answer, "command",
+			json_sprintf("tribctl exception propose %lld refund --reason TEXT",
+				     number_of(answer, "exception")));
+	return finish(ctl, r, answer);
+}
+
 int exception_list(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES], cursor[PATH_BYTES / 2] = "0";

@@ -36,6 +36,7 @@ int journal_show(struct ctl *ctl, const struct args *args);
 int journal_verify(struct ctl *ctl, const struct args *args);
 int books_check(struct ctl *ctl, const struct args *args);
 int user_add(struct ctl *ctl, const struct args *args);
+int store_refund(struct ctl *ctl, const struct args *args);
 int exception_list(struct ctl *ctl, const struct args *args);
 int exception_show(struct ctl *ctl, const struct args *args);
 int exception_propose(struct ctl *ctl, const struct args *args);

@@ -145,6 +145,13 @@ static const struct command commands[] = {
 	  .more_zh = "在 store lives 显示“已退役”之前，请保持该店主机开机联网。",
 	  .run = store_close },
 	{ .noun = "store",
+	  .verb = "refund",
+	  .positions = { { "TXN", true } },
+	  .options = { REASON },
+	  .en = "Ask two people to refund a top-up of a closed store",
+	  .zh = "登记已停业门店的充值退款，待两人确认",
+	  .run = store_refund },
+	{ .noun = "store",
 	  .verb = "set",
 	  .positions = { { "CODE", true } },
 	  .options = { { "cutoff", "HH:MM", false,
@@ -390,6 +397,7 @@ static const struct command commands[] = {
 		  "  judge_anew  book the account's entries in order, up to the first that still fails\n"
 		  "  write_off   book this entry as the shop made it, then judge the others anew. What it\n"
 		  "              lacks goes --to chain_loss, receivable, promotion_cost or rounding\n"
+		  "  refund      pay back what store refund has noted\n"
 		  "  discard     leave out an entry of a revoked box\n"
 		  "  close       for an exception that holds no entry",
 	  .more_zh =
@@ -398,6 +406,7 @@ static const struct command commands[] = {
 		  "  judge_anew  重新审核：该账户的流水按顺序入账，遇到仍不通过的即停止\n"
 		  "  write_off   核销：本条按门店所记入账，其余重新审核。差额计入 --to 指定的科目：\n"
 		  "              chain_loss、receivable、promotion_cost 或 rounding\n"
+		  "  refund      退还 store refund 登记的充值\n"
 		  "  discard     作废已吊销主机的流水\n"
 		  "  close       关闭：用于没有待入账流水的异常",
 	  .run = exception_propose },

@@ -102,6 +102,7 @@ hq_sources = hq_book_statements + files(
   'io/lives/release.c',
   'io/lives/requests.c',
   'io/people/exceptions.c',
+  'io/people/pay_back.c',
   'io/people/proposals.c',
   'io/people/repair.c',
   'io/people/users.c',

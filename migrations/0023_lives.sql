@@ -388,3 +388,28 @@ CREATE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS 
 			UNION ALL SELECT lot, 0, principal, bonus, 0, 0, 0 FROM trib.transit t WHERE t.account = $3) s
 		GROUP BY lot) l
 	$$;
+
+-- Headquarters refunds the top-up of an exception, of which `was` had been refunded. The pool's checks refuse it if
+-- some of the lot has gone since it was read. False: the exception has ended, or the receipt has changed.
+CREATE FUNCTION trib.pay_back(of_exception bigint, proposal bigint, was bigint, fen bigint, of_lot bigint,
+	p bigint, b bigint, of_credit bigint) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+	e trib.exception := (SELECT x FROM trib.exception x WHERE id = of_exception AND state = 'open');
+BEGIN
+	INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded)
+		SELECT j.store, j.incarnation, j.seq, j.amount, fen
+		FROM trib.entry_at(e.store, (e.evidence->>'incarnation')::integer, (e.evidence->>'seq')::bigint) j
+	ON CONFLICT (store, incarnation, seq) DO UPDATE SET refunded = r.refunded + fen WHERE r.refunded = was;
+	IF NOT FOUND THEN
+		RETURN false;
+	END IF;
+	UPDATE trib.holding SET principal = principal + CASE lot WHEN of_lot THEN p ELSE of_credit END,
+		bonus = bonus + CASE lot WHEN of_lot THEN b ELSE 0 END
+	WHERE node = 0 AND account = e.account AND lot IN (of_lot, of_lot | (1::bigint << 62)) AND unit = 1;
+	UPDATE trib.exception SET evidence = evidence || jsonb_build_object('amount', fen) WHERE id = e.id;
+	PERFORM trib.close_exception(e.id, proposal, 0);
+	INSERT INTO trib.review_due (account) SELECT e.account FROM trib.review WHERE asked <> '' ON CONFLICT DO NOTHING;
+	INSERT INTO trib.facts_due AS f SELECT home_store, account FROM trib.account WHERE account = e.account
+		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+	RETURN true;
+END $$;

@@ -187,7 +187,8 @@ static int add_effect(struct folding *f, size_t i)
 static int check_header(struct folding *f)
 {
 	const Trib__V1__Entry *e = f->e;
-	bool is_hq = !kind_of(e)->is_from_store || e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED;
+	bool is_hq = !kind_of(e)->is_from_store || e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED ||
+		     e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 
 	if (e->node < (is_hq ? 0 : 1) || e->node > NODE_MAX || e->incarnation > INCARNATION_MAX ||
 	    e->seq < 1 || e->seq > LOT_SEQ_MAX)

@@ -27,7 +27,7 @@ static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
 		return fold_refuse(f, "what was used of the lot, or given for it, is impossible");
 	if (b->of_seq < 1 || b->of_seq > LOT_SEQ_MAX || b->of_incarnation > INCARNATION_MAX)
 		return fold_refuse(f, "the receipt's number is out of bounds");
-	if (!fold_is_earlier(f, b->of_incarnation, b->of_seq))
+	if (f->e->node != 0 && !fold_is_earlier(f, b->of_incarnation, b->of_seq))
 		return fold_refuse(f, "the receipt is later than its refund");
 	return 0;
 }
@@ -36,7 +36,7 @@ static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
 static int find_taken(struct folding *f, const Trib__V1__RefundTopUp *b, struct taken *ret)
 {
 	const Trib__V1__Entry *e = f->e;
-	int64_t lot = lot_id(e->node, b->of_incarnation, b->of_seq);
+	int64_t lot = lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq);
 	int64_t sign = f->is_undo ? 1 : -1, bonus = 0;
 
 	*ret = (struct taken){ 0 };
@@ -103,8 +103,8 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, enum tender_kind tender,
 		      int64_t principal)
 {
-	int32_t store = f->e->node; /* the lot's issuer as well */
-	int r = fold_debit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, store, 0, principal);
+	int32_t store = f->e->node, issuer = top_up_store(f->e, b);
+	int r = fold_debit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, principal);
 
 	if (r == 0)
 		r = fold_credit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store,
@@ -116,8 +116,8 @@ static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, enum te
 		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, 0,
 			       b->amount - principal);
 	if (r == 0)
-		r = fold_debit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, store, 0, b->bonus);
-	return r < 0 ? r : fold_credit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, store, 0, b->bonus);
+		r = fold_debit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
+	return r < 0 ? r : fold_credit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
 }
 
 static int fold(struct folding *f)

@@ -107,7 +107,7 @@ static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
 			      const Trib__V1__RefundTopUp *b)
 {
 	struct lot_record one = {
-		.lot = lot_id(e->node, b->of_incarnation, b->of_seq),
+		.lot = lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq),
 		.refunds = 1,
 		.by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT,
 		.gone = b->is_again ? 0 : b->used + b->back + b->lapsed,

@@ -58,4 +58,10 @@ bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 /* The record of the lot, or NULL. */
 const struct lot_record *lot_records_find(const struct lot_record *list, size_t n, int64_t lot);
 
+/* The store whose top-up e refunds: its own, unless HQ does it for a closed one. */
+static inline int32_t top_up_store(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
+{
+	return e->node != 0 ? e->node : b->of_node;
+}
+
 #endif

@@ -1,6 +1,7 @@
 /* Makes the keys of the cells that an entry changes, and orders them; for ingest and refold. */
 #include <string.h>
 
+#include "common/core/lot_records.h"
 #include "hq/core/ingest_private.h"
 
 #define BY(field)                                   \
@@ -75,7 +76,7 @@ static void refund_change(const Trib__V1__Entry *e, const Trib__V1__Refund *b, i
 static void top_up_change(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b, int64_t sign,
 			  struct receipt_change *ret)
 {
-	ret->key.store = e->node;
+	ret->key.store = top_up_store(e, b);
 	ret->key.incarnation = b->of_incarnation;
 	ret->key.seq = (int64_t)b->of_seq;
 	ret->amount = sign * b->amount;

@@ -1,6 +1,7 @@
 """A shop is closed: its value and its receipts go to headquarters, and its cards get a new home."""
 
 from lives_case import REASON, LivesCase
+from people import People
 
 LINES = [{"sku": "tea", "qty": 3000, "amount": 900}, {"sku": "cup", "qty": 1000, "amount": 2000}]
 
@@ -35,6 +36,25 @@ class Closed(LivesCase):
         self.assertEqual(self.of_card(card, "home_store"), 201)
         self.sell(self.other, card, 3000)
         self.prove()
+
+    def test_two_people_refund_its_top_up_once(self):
+        def refund():
+            return people.decide(self.chain.tribctl(*claim)["exception"], "refund")
+
+        people, card = People(self.chain), self.card(self.box, 100)
+        claim = ("store", "refund", self.top_up(self.box, card, 5000)["txn"], *REASON)
+        sale = self.sell(self.box, card, 1100)
+        self.cut(self.box)
+        self.assertIn("closed store", self.chain.tribctl_status(*claim)[1])
+        self.close()
+        self.assertIn("stranded", refund()["why"])
+        self.chain.heal(self.box)
+        self.wait_lives(("ended", 0))
+        self.assertEqual((refund(), self.of_card(card)), ({"closed": 1, "amount": 4000}, 0))
+        self.assertIn("nothing", refund()["why"])
+        self.refund(self.other, sale)
+        self.prove("refund_claimed", "refund_claimed")
+        self.assertEqual(self.of_card(card), 1100)
 
     def test_mistakes_are_explained(self):
         def refused(said, verb, *options):

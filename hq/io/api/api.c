@@ -227,6 +227,7 @@ static const struct route routes[] = {
 	{ "POST", "/v1/users", api_add_user, false, true },
 	{ "GET", "/v1/exceptions", api_list_exceptions, false, true },
 	{ "GET", "/v1/exceptions/{}", api_show_exception, false, true },
+	{ "POST", "/v1/refund-claims", api_claim_refund, false, true },
 	{ "POST", "/v1/proposals", api_propose, false, true },
 	{ "GET", "/v1/proposals/{}", api_show_proposal, false, true },
 	{ "POST", "/v1/proposals/{}/approve", api_approve, false, true },

@@ -125,6 +125,7 @@ void api_verify_journal(struct hqd *h, struct http_request *req, const struct ht
 void api_check_books(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_add_user(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_exceptions(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_claim_refund(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_exception(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_propose(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_proposal(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -33,6 +33,7 @@ static const char show_sql[] =
 	" 'choices', CASE WHEN u.exception = e.id THEN ARRAY['judge_anew', 'write_off']"
 	" || ARRAY(SELECT 'discard' FROM trib.incarnation i WHERE i.store = u.store"
 	" AND i.incarnation = u.incarnation AND i.state = 'revoked')"
+	" WHEN e.state = 'open' AND e.kind = 'refund_claimed' THEN ARRAY['refund', 'close']"
 	" WHEN e.state = 'open' AND u.seq IS NULL THEN ARRAY['close'] ELSE '{}' END,"
 	" 'proposals', (SELECT coalesce(jsonb_agg(" API_PROPOSAL
 	" ORDER BY p.id), '[]')" ITS_PROPOSALS " OR p.id = e.closed_by)))" REPAIR_FROM
@@ -114,4 +115,60 @@ void api_show_exception(struct hqd *h, struct http_request *req, const struct ht
 {
 	if (api_check_id(req, m->arg[0]))
 		db_query(h->db, show_sql, 1, (const char *const[]){ m->arg[0] }, on_shown, req);
+}
+
+/* ---- a customer wants a closed store's top-up back ---- */
+
+/* A request that comes again gets the exception that it has opened. */
+static const char claim_sql[] =
+	"WITH t AS (SELECT j.* FROM trib.store s, trib.entry_at(s.store, $2::int4, $3::int8) j"
+	" WHERE s.code = $1 AND s.state = 'closed' AND j.kind = 35 AND NOT EXISTS (SELECT"
+	" FROM trib.quarantine q WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq))),"
+	" o AS (SELECT e.id FROM trib.exception e JOIN t USING (store) WHERE e.kind = 'refund_claimed'"
+	" AND e.state = 'open' AND e.evidence @> jsonb_build_object('incarnation', $2, 'seq', $3)),"
+	" i AS (INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'refund_claimed', store,"
+	" account, jsonb_build_object('incarnation', $2, 'seq', $3, 'paid', amount, 'reason', $4::text)"
+	" FROM t, " SQL_DURABLY " WHERE NOT EXISTS (SELECT FROM o) RETURNING id)"
+	" SELECT id FROM o UNION ALL SELECT id FROM i";
+
+static void on_claimed(void *req, int err, const PGresult *rows, const char *message)
+{
+	if (err != 0)
+		api_reply_failed(req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_conflict(
+			req, "no_closed_top_up",
+			"这不是已停业门店的已入账充值。营业中的门店请自行退款。",
+			"This is no booked top-up of a closed store. A store that is open refunds its own.");
+	else
+		api_reply(req, 201, json_pack("{s:o}", "exception", api_int(rows, 0, 0)));
+}
+
+void api_claim_refund(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	char store[STORE_CODE_MAX], life_text[16], seq_text[24];
+	const char *text, *txn, *reason;
+	struct json_body b;
+	uint32_t life = 0;
+	uint64_t seq = 0;
+	size_t len;
+
+	(void)m;
+	text = http_body(req, &len);
+	body_init(&b, text, len);
+	reason = api_body_reason(&b);
+	txn = body_text(&b.top, "txn", BODY_REQUIRED,
+			&(struct body_text){ 1, TXN_TEXT_BYTES, BODY_NAME });
+	if (txn != NULL &&
+	    (txn_parse(txn, store, &life, &seq) < 0 || life > INCARNATION_MAX || seq > LOT_SEQ_MAX))
+		body_fail(&b.top, "txn", CODE_BAD_VALUE, "must be like 0102-1-381");
+	snprintf(life_text, sizeof(life_text), "%u", life);
+	snprintf(seq_text, sizeof(seq_text), "%llu", (unsigned long long)seq);
+	if (body_result(&b) == CODE_OK)
+		db_query(h->decisions, claim_sql, 4,
+			 (const char *const[]){ store, life_text, seq_text, reason }, on_claimed,
+			 req);
+	else
+		api_reply_error(req, b.code, b.param, body_facts(&b));
+	body_finish(&b);
 }

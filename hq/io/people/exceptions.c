@@ -2,7 +2,9 @@
 
 #include <string.h>
 
-static const char *const actions[] = { "judge_anew", "write_off", "discard", "close", NULL };
+static const char *const actions[] = {
+	"judge_anew", "write_off", "discard", "refund", "close", NULL
+};
 
 /* The accounts that may bear a write-off. Others are compared with holdings, or with cash. */
 static const char *const bearers[] = { "chain_loss", "receivable", "promotion_cost", "rounding",
@@ -25,6 +27,7 @@ static void read_terms(struct body_scope *s, const char *action, json_t *terms)
 static const char obstacle_sql[] =
 	"SELECT CASE WHEN u.seq IS NULL AND e.state <> 'open' OR e.closed_by IS NOT NULL"
 	" THEN 'already_decided'"
+	" WHEN $2 = 'refund' THEN CASE WHEN e.kind <> 'refund_claimed' THEN 'no_claim' END"
 	" WHEN u.seq IS NULL AND $2 <> 'close' THEN 'holds_no_entry'"
 	" WHEN u.seq IS NOT NULL AND $2 = 'close' THEN 'holds_an_entry'"
 	" WHEN $2 = 'discard' AND NOT EXISTS (SELECT FROM trib.incarnation i WHERE i.store = u.store"
@@ -39,6 +42,8 @@ static const struct proposal_obstacle obstacles[] = {
 	  "This exception holds no entry that could be booked: propose to close it." },
 	{ "holds_an_entry", "该异常有一条流水尚未入账，不能直接关闭；请重新审核或核销。",
 	  "This exception holds an entry that is not booked: judge it anew, or write it off." },
+	{ "no_claim", "只有 store refund 登记的退款申请才能这样处理。",
+	  "Only what tribctl store refund has noted can be refunded." },
 	{ "not_revoked", "只有已吊销主机的流水才能作废；请重新审核或核销。",
 	  "Only an entry of a revoked box can be discarded: judge this one anew, or write it off." },
 	{ "not_first", "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。",
@@ -60,7 +65,9 @@ static uint32_t bearer_of(const struct proposal *p)
 
 static void carry_out(const struct proposal *p)
 {
-	if (strcmp(p->action, "close") != 0)
+	if (strcmp(p->action, "refund") == 0)
+		pay_back_run(p);
+	else if (strcmp(p->action, "close") != 0)
 		repair_run(p, bearer_of(p));
 	else
 		db_query(

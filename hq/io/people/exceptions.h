@@ -28,4 +28,9 @@ json_t *repair_lacks(const PGresult *rows);
  * nothing is booked or discarded that the proposal does not name. */
 void repair_run(const struct proposal *p, uint32_t ledger_account);
 
+/* ---- pay_back.c ---- */
+
+/* Refund the top-up of an exception `refund_claimed`. Ends as carry_out() does. */
+void pay_back_run(const struct proposal *p);
+
 #endif
