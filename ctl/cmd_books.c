@@ -516,3 +516,16 @@ int version_show(struct ctl *ctl, const struct args *args)
 	json_decref(versions);
 	return r != EXIT_OK ? r : worst;
 }
+
+int books_resume(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL,
+	       *body = json_pack("{s:b, s:s}", "give_up", args_value(args, "give-up") != NULL,
+				 "reason", args_value(args, "reason"));
+	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/books/resume", body, &answer);
+
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(answer);
+	return r;
+}

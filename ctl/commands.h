@@ -34,6 +34,7 @@ int tier_list(struct ctl *ctl, const struct args *args);
 int tier_set(struct ctl *ctl, const struct args *args);
 int journal_show(struct ctl *ctl, const struct args *args);
 int journal_verify(struct ctl *ctl, const struct args *args);
+int books_resume(struct ctl *ctl, const struct args *args);
 int books_check(struct ctl *ctl, const struct args *args);
 int user_add(struct ctl *ctl, const struct args *args);
 int store_refund(struct ctl *ctl, const struct args *args);

@@ -13,6 +13,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"
+#include "hq/io/mend/mending.h"
 #include "hq/io/people/users.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
@@ -25,7 +26,8 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	"INSERT INTO trib.store (store, code, entity, time_zone, cutoff_min, state)"
 	" VALUES (0, 'HQ', 'HQ', 'UTC', 0, 'enrolled') ON CONFLICT DO NOTHING",
 	hq_incarnation_sql,
-	"SELECT chain, hq_epoch, hq_sign_key, roster_version FROM trib.chain",
+	"SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave,"
+	" witness IS DISTINCT FROM trib.witness() AS is_doubted FROM trib.chain",
 	"SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, ''),"
 	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region"
 	" UNION ALL SELECT region, 'replaced', sign_key, curve_key, '', '', ''"
@@ -48,6 +50,7 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	"SELECT store, incarnation, seq, account, lot, unit, principal, bonus FROM trib.transit"
 	" ORDER BY store, incarnation, seq",
 	users_sql,
+	"SELECT * FROM trib.mend_life",
 };
 
 void load_prepare(const struct hqd *h)
@@ -57,17 +60,18 @@ void load_prepare(const struct hqd *h)
 
 	sodium_bin2hex(chain, sizeof(chain), h->chain, sizeof(h->chain));
 	sodium_bin2hex(key, sizeof(key), h->keys.sign_pub, 32);
-	hq_chain_seed(h->chain, h->hq_epoch, head);
+	hq_chain_seed(h->chain, HQ_INCARNATION, head);
 	sodium_bin2hex(seed, sizeof(seed), head, sizeof(head));
-	snprintf(chain_sql, sizeof(chain_sql),
-		 "INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key)"
-		 " VALUES ('\\x%s', 'tributary', %u, '\\x%s') ON CONFLICT DO NOTHING",
-		 chain, h->hq_epoch, key);
+	snprintf(
+		chain_sql, sizeof(chain_sql),
+		"INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)"
+		" VALUES ('\\x%s', 'tributary', %u, '\\x%s', trib.witness()) ON CONFLICT DO NOTHING",
+		chain, h->hq_epoch, key);
 	snprintf(hq_incarnation_sql, sizeof(hq_incarnation_sql),
 		 "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
 		 " booked_head, down_head) VALUES (0, %u, 'active', '', '\\x%s', '\\x%s', '\\x%s')"
 		 " ON CONFLICT DO NOTHING",
-		 h->hq_epoch, key, seed, seed);
+		 HQ_INCARNATION, key, seed, seed);
 }
 
 /* Read a bytea in text format. False when it has not exactly len bytes. */
@@ -85,6 +89,16 @@ static uint64_t get_u64(const PGresult *r, int row, int col)
 	return strtoull(PQgetvalue(r, row, col), NULL, 10);
 }
 
+/* The process ends then, and the next one mends the books. */
+static int went_back(const char *what, uint64_t had, uint64_t has)
+{
+	log_event(LOG_LEVEL_CRITICAL, "books_went_back",
+		  "of=%s had=%llu has=%llu hint=\"the database was restored to an earlier point;"
+		  " restart trib-hq\"",
+		  what, (unsigned long long)had, (unsigned long long)has);
+	return ERR_INVALID;
+}
+
 static int load_chain(struct hqd *h, const PGresult *r)
 {
 	uint8_t chain[16], key[32];
@@ -99,6 +113,8 @@ static int load_chain(struct hqd *h, const PGresult *r)
 			  " data_dir that belongs to it\"");
 		return ERR_INVALID;
 	}
+	if (get_u64(r, 0, 3) < h->roster_version)
+		return went_back("roster", h->roster_version, get_u64(r, 0, 3));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, 1);
 	h->roster_version = get_u64(r, 0, 3);
 	return 0;
@@ -165,24 +181,13 @@ static int load_certificate(const PGresult *r, int row, struct hq_stream *s)
 	return 0;
 }
 
-static void went_back(const struct hq_stream *s, uint64_t booked_seq)
-{
-	log_event(LOG_LEVEL_CRITICAL, "books_went_back",
-		  "store=%s incarnation=%u had=%llu has=%llu hint=\"the database was restored to an"
-		  " earlier point; restart trib-hq\"",
-		  s->code, s->incarnation, (unsigned long long)s->up.durable.seq,
-		  (unsigned long long)booked_seq);
-}
-
 /* Take over what the database says of a stream that is in memory already. Its positions never move
  * back, unless the database was restored to an earlier point: then we refuse it. */
 static int reload_stream(struct hqd *h, struct hq_stream *s, const struct hq_stream *row,
 			 const struct position *booked)
 {
-	if (booked->seq < s->up.durable.seq || row->down_end.seq < s->down_end.seq) {
-		went_back(s, booked->seq);
-		return ERR_INVALID;
-	}
+	if (booked->seq < s->up.durable.seq || row->down_end.seq < s->down_end.seq)
+		return went_back(s->code, s->up.durable.seq, booked->seq);
 	sync_in_init(&s->up, booked);
 	s->up.is_forked = row->up.is_forked;
 	ingest_set_booked(h->ingest, s->index, booked);
@@ -228,13 +233,15 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	    !get_bytes(r, i, 11, row.down_end.head, HEAD_BYTES))
 		return ERR_INVALID;
 	if (row.node == 0) {
-		if (row.incarnation == h->hq_epoch)
+		if (row.incarnation == HQ_INCARNATION)
 			ingest_set_hq_journal(h->ingest, &booked);
 		return 0;
 	}
 	s = streams_find(h, row.node, row.incarnation);
 	if (s != NULL) {
 		s->is_loaded = true;
+		free(s->moved_to);
+		s->moved_to = pg_ints_dup(PQgetvalue(r, i, PQfnumber(r, "moved_to")), &s->n_moves);
 		ingest_set_rules_used(h->ingest, s->index, &used);
 		ingest_set_life(h->ingest, s->index, life_of(r, i));
 		return reload_stream(h, s, &row, &booked);
@@ -307,10 +314,8 @@ int load_state(struct hqd *h, PGresult *const *results)
 	for (int i = 0; r == 0 && i < PQntuples(results[2]); i++)
 		r = load_stream(h, results[2], i);
 	for (uint32_t i = 0; r == 0 && i < h->n_streams; i++) {
-		if (!h->streams[i]->is_loaded) {
-			went_back(h->streams[i], 0);
-			r = ERR_INVALID;
-		}
+		if (!h->streams[i]->is_loaded)
+			r = went_back(h->streams[i]->code, h->streams[i]->up.durable.seq, 0);
 	}
 	if (r == 0)
 		rule_rows_load(h, results[3]);
@@ -320,6 +325,8 @@ int load_state(struct hqd *h, PGresult *const *results)
 		r = load_transits(h, results[5]);
 	if (r == 0)
 		r = users_load(results[6]);
+	if (r == 0)
+		mending_load(h, results[0], results[HQ_LOAD_RESULTS - 1]);
 	if (r < 0)
 		log_event(LOG_LEVEL_CRITICAL, "state_unusable", "error=%d", r);
 	return r;

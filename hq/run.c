@@ -24,6 +24,7 @@
 #include "hq/io/down/review.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/lives/lives.h"
+#include "hq/io/mend/mending.h"
 #include "hq/io/people/proposals.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/wants/hq_wants.h"
@@ -174,15 +175,20 @@ static void on_books_opened(struct hqd *h)
 		start_links(h);
 	}
 	relays_reset(h);
-	hq_wants_look_again();
-	facts_send_due(h);
-	settings_announce_due(h);
 	expiry_start(h);
-	lives_release_due(h);
 	review_start(h);
 	db_clock_start(h);
 	book_pack_start(h);
 	hq_wants_wrap_pins();
+	mending_start(h);
+}
+
+static void on_may_decide(struct hqd *h)
+{
+	hq_wants_look_again();
+	facts_send_due(h);
+	settings_announce_due(h);
+	lives_release_due(h);
 	proposals_resume(h);
 }
 
@@ -196,6 +202,8 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 	}
 	if (g != NULL && g->late != NULL)
 		lives_release_due(h);
+	if (g != NULL && mend_is_set_back(h->mend))
+		mending_wake();
 	if (are_facts_due)
 		facts_send_due(h);
 }
@@ -204,6 +212,10 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .books_loaded = load_state,
 				       .books_opened = on_books_opened,
 				       .books_grew = on_books_grew,
+				       .may_decide = on_may_decide,
+				       .certificate_shown = mending_on_certificate,
+				       .handed_back = mending_on_back,
+				       .was_told = mending_wake,
 				       .stream_is_apart = relays_apart,
 				       .is_grant_likely = hq_wants_are_about,
 				       .is_grant_due = hq_wants_are_due,
@@ -289,13 +301,14 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	hq.up = &handlers;
 	hq.streams = calloc(INGEST_MAX_STREAMS, sizeof(struct hq_stream *));
 	hq.by_node = calloc(NODE_MAX + 1, sizeof(struct hq_stream *));
-	if (memory == NULL || hq.streams == NULL || hq.by_node == NULL)
+	hq.mend = calloc(1, sizeof(*hq.mend));
+	if (memory == NULL || hq.mend == NULL || hq.streams == NULL || hq.by_node == NULL)
 		abort();
 	if (load_keys() < 0 || lock_data_dir() < 0)
 		return 1;
 	hq.started_ms = hq_mono_ms();
 	hq.loop = ev_default_loop(0);
-	hq.ingest = ingest_init(memory, hq.hq_epoch, &origin, hq.account_key);
+	hq.ingest = hq.mend->ingest = ingest_init(memory, HQ_INCARNATION, &origin, hq.account_key);
 	load_prepare(&hq);
 	hq.config = c;
 	hq_wants_create(&hq);

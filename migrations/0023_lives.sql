@@ -362,7 +362,7 @@ CREATE OR REPLACE FUNCTION trib.kind_name(kind smallint) RETURNS text LANGUAGE s
 		WHEN 102 THEN 'rule_set_published' WHEN 103 THEN 'granted' WHEN 107 THEN 'tier_changed'
 		WHEN 109 THEN 'repaired' WHEN 110 THEN 'revived' WHEN 111 THEN 'fenced' WHEN 112 THEN 'released'
 		WHEN 113 THEN 'booked_late' WHEN 114 THEN 'store_closed'
-		WHEN 115 THEN 'redated' ELSE 'unknown' END
+		WHEN 115 THEN 'redated' WHEN 119 THEN 'made_good' ELSE 'unknown' END
 	$$;
 
 -- ---- repairs ----

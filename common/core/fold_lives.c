@@ -67,17 +67,15 @@ static int transfer(struct folding *f, enum ledger_unit unit, enum ledger_accoun
 
 /* The late entry has lowered what the chain owes by all that it took. The member still has the part
  * that was missing, so the chain owes it again. If it only expired, nobody has lost it. */
-static int fold_missing(struct folding *f, const Trib__V1__SliceEffect *x)
+static int fold_missing(struct folding *f, const Trib__V1__SliceEffect *x, int32_t node,
+			bool is_lost)
 {
-	const Trib__V1__BookedLate *b = f->e->booked_late;
-	bool is_lost = b->missing == TRIB__V1__MISSING__MISSING_LOST;
 	enum ledger_account given = is_lost ? LEDGER_CHAIN_LOSS : LEDGER_ISSUED;
-	int32_t issuer = lot_issuer(x->lot), party = is_lost ? b->node : issuer;
+	int32_t issuer = lot_issuer(x->lot), party = is_lost ? node : issuer;
 	int r;
 
 	if (x->unit == TRIB__V1__UNIT__UNIT_POINTS)
-		return transfer(f, LEDGER_UNIT_POINTS, given, b->node, LEDGER_POINTS, 0,
-				x->principal);
+		return transfer(f, LEDGER_UNIT_POINTS, given, node, LEDGER_POINTS, 0, x->principal);
 	r = transfer(f, LEDGER_UNIT_MONEY, is_lost ? LEDGER_CHAIN_LOSS : LEDGER_BREAKAGE, party,
 		     LEDGER_PRINCIPAL, issuer, x->principal);
 	if (r == 0 && !is_lost && x->principal > 0) /* the late entry's total has it as expired */
@@ -97,7 +95,8 @@ static int fold_booked_late(struct folding *f)
 		return fold_refuse(f, "what a late entry lacked is out of bounds");
 	for (size_t i = 0; i < f->e->n_effects && r == 0; i++) {
 		if (b->missing != TRIB__V1__MISSING__MISSING_RETURNED)
-			r = fold_missing(f, f->e->effects[i]);
+			r = fold_missing(f, f->e->effects[i], b->node,
+					 b->missing == TRIB__V1__MISSING__MISSING_LOST);
 	}
 	return r < 0 ? r :
 		       transfer(f, LEDGER_UNIT_MONEY, LEDGER_CHAIN_LOSS, b->node, LEDGER_REVENUE,
@@ -115,3 +114,18 @@ const struct entry_kind kind_booked_late = {
 	.fault = booked_late_fault,
 	.fold = fold_booked_late,
 };
+
+/* ---- what the pool lacked after HQ was set back ---- */
+
+static int fold_made_good(struct folding *f)
+{
+	int r = fold_released(f);
+
+	for (size_t i = 0; i < f->e->n_effects && r == 0; i++)
+		r = fold_missing(f, f->e->effects[i], 0, true);
+	return r;
+}
+
+const struct entry_kind kind_made_good = { .zh = "回退补亏",
+					   .moves_value = true,
+					   .fold = fold_made_good };

@@ -86,4 +86,10 @@ int store_code_is_valid(const char *code);
  * last third, if it has at most 8). ret_text has CARD_NO_MAX + 1 bytes. */
 void card_mask(const char *card_no, char *ret_text);
 
+/* The epoch of HQ in which a roster was signed. So each roster of a later epoch is the newer one. */
+static inline uint32_t roster_epoch(uint64_t version)
+{
+	return (uint32_t)(version >> 32) + 1;
+}
+
 #endif

@@ -40,6 +40,7 @@
 	X(REVIVED, revived)                         \
 	X(FENCED, fenced)                           \
 	X(RELEASED, released)                       \
+	X(MADE_GOOD, made_good)                     \
 	X(BOOKED_LATE, booked_late)                 \
 	X(STORE_CLOSED, store_closed)               \
 	X(REDATED, redated)

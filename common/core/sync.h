@@ -36,6 +36,8 @@
 /* A store signs its journal's head at least once in so many bytes. Relays cut batches only at signed
  * heads, and the line behind a relay may be slower than the store's. */
 #define SYNC_SIGNED_MAX_BYTES (8u * 1024)
+/* A batch that is handed back to HQ has about so many bytes. No window counts them. */
+#define SYNC_BACK_BYTES (32u * 1024)
 
 struct sync_out {
 	bool is_open;

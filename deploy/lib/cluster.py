@@ -491,11 +491,11 @@ class Chain:
 
         def all_online():
             waiting[:] = [s for s in waiting if not is_set(s)]
-            return not waiting
+            return not waiting and call(f"{self.state['hq']['url']}/v1/health")[2].get("books") != "asking"
 
         if not wait_until(all_online, ONLINE_SECONDS, every=0.05):
             names = tr(", ", "、").join(s["store"] for s in waiting)
-            log = self.log(waiting[0]["name"])
+            log = self.log(waiting[0]["name"] if waiting else "hq")
             raise ChainError(tr(f"not online after {ONLINE_SECONDS} s: {names}\n{tail(log)}",
                                 f"{ONLINE_SECONDS} 秒后仍未上线：{names}\n{tail(log)}"))
 

@@ -332,7 +332,7 @@ static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q
 		    out->n_cursors == INGEST_MAX_STREAMS - 1)
 			break;
 	}
-	if (out->n_rows == 0 && (g->lacking_rules != 0 || g->late.entry != NULL))
+	if (out->n_rows == 0 && (g->lacking_rules != 0 || g->late.entry != NULL || g->waiter != 0))
 		return NULL;
 	g->now->n_store_rows = out->n_rows;
 	add_own_entries(g, wall_ms);
@@ -341,21 +341,33 @@ static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q
 	return out;
 }
 
-const struct ingest_group *ingest_build(struct ingest *g, int64_t wall_ms)
+static const struct ingest_group *build_next(struct ingest *g, int64_t wall_ms)
 {
 	const struct ingest_group *group;
 	struct ingest_queue *q;
 
-	if (g->n_out != 0)
-		return NULL;
 	q = g->late.facts != NULL ? &g->streams[g->late.stream].own : ingest_next_queue(g);
 	g->lacking_rules = 0;
 	g->late.entry = NULL;
-	group = q != NULL ? build(g, q, wall_ms) : NULL;
+	g->waiter = 0;
+	group = q != NULL && !g->is_paused ? build(g, q, wall_ms) : NULL;
 	g->late.facts = NULL;
 	/* Late entries are booked one by one, so the other stores must not wait behind them. */
 	if (g->late.entry != NULL && !g->streams[g->late.stream].is_apart)
 		ingest_set_apart(g, g->late.stream);
+	return group;
+}
+
+const struct ingest_group *ingest_build(struct ingest *g, int64_t wall_ms)
+{
+	const struct ingest_group *group;
+
+	if (g->n_out != 0)
+		return NULL;
+	while ((group = build_next(g, wall_ms)) == NULL && g->waiter != 0) {
+		ingest_give_queue(g, g->waiter - 1);
+		g->must_quarantine = false;
+	}
 	return group;
 }
 
@@ -364,8 +376,9 @@ const struct ingest_group *ingest_build_ahead(struct ingest *g, size_t min, int6
 	const struct ingest_group *ahead;
 
 	/* After a try that lacked something, the streams no longer lead to the cursors that are out. */
-	if (g->n_out != 1 || g->lacking_rules != 0 || g->late.entry != NULL ||
-	    g->now->queue != &g->shared || g->shared.backlog - g->now->n_store_rows < min ||
+	if (g->n_out != 1 || g->is_paused || g->waiter != 0 || g->lacking_rules != 0 ||
+	    g->late.entry != NULL || g->now->queue != &g->shared ||
+	    g->shared.backlog - g->now->n_store_rows < min ||
 	    g->shared.limit < INGEST_MAX_ENTRIES || ingest_is_turn_apart(g))
 		return NULL;
 	g->now = other_room(g);
@@ -448,6 +461,10 @@ struct ingest_failed ingest_failed(struct ingest *g, bool is_data, const char *d
 		r->queue->limit = r->n_store_rows / 2;
 		return (struct ingest_failed){ INGEST_SEARCHES, 0 };
 	}
+	if (ingest_bears_refusal(g, stream, r->group.rows[0].entry)) {
+		g->must_quarantine = false;
+		return (struct ingest_failed){ INGEST_SEARCHES, 0 };
+	}
 	if (r->group.n_quarantined > 0) {
 		ingest_set_apart(g, stream);
 		g->streams[stream].is_stopped = true;
@@ -480,6 +497,7 @@ void ingest_reset(struct ingest *g, struct ingest_batch **ret_released)
 	for (uint32_t i = 0; i < g->n_apart; i++) {
 		struct ingest_queue *q = &g->streams[g->apart[i]].own;
 
+		g->streams[g->apart[i]].wait.why = WAIT_NONE;
 		end = release(g, q, true, end);
 		ingest_queue_init(q);
 	}

@@ -36,7 +36,9 @@
  *       clock that is set back takes it to before a version that began at a time
  *   G15 value expires only by the last days with which its lot was issued, and is not spent after them
  *   G16 an entry is dated at most a day before the newest message that its life has covered. One
- *       that is dated after HQ's tomorrow posts on HQ's today, and an entry of HQ says so */
+ *       that is dated after HQ's tomorrow posts on HQ's today, and an entry of HQ says so
+ *   G17 while books that were set back are mended, an entry that needs what they lack waits, and so do
+ *       the later ones of its stream. It is not quarantined (mend.h) */
 #ifndef TRIB_HQ_INGEST_H
 #define TRIB_HQ_INGEST_H
 
@@ -335,6 +337,25 @@ struct ingest_queue {
 	size_t limit; /* entries of the next group; falls after a refusal */
 };
 
+struct ingest_hold { /* which entries of a stream wait (G17); zero: none */
+	uint64_t seq; /* this one, and all later ones */
+	uint64_t down_seq; /* those that cover this message */
+	bool is_patient; /* those that may depend on other streams */
+};
+
+enum ingest_why {
+	WAIT_NONE,
+	WAIT_HELD, /* by `seq` or `down_seq` */
+	WAIT_RECEIPT, /* it is late, and its receipt may have been granted to another life before */
+	WAIT_REFUSED, /* by the database */
+};
+
+struct ingest_wait { /* of a stream's next entry */
+	enum ingest_why why;
+	uint64_t seq, down_seq;
+	int64_t wall_ms;
+};
+
 struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	int32_t store;
 	uint32_t incarnation;
@@ -349,6 +370,8 @@ struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	uint32_t n_transits;
 	bool is_apart; /* G11: its batches wait in `own` */
 	bool is_stopped; /* G12 */
+	struct ingest_hold hold;
+	struct ingest_wait wait, passed; /* the last one that was let pass */
 	struct ingest_queue own;
 	uint32_t n_refused; /* entries that the database refused */
 	uint64_t n_good; /* entries booked since the last one of them */
@@ -369,6 +392,7 @@ struct ingest *ingest_init(void *memory, uint32_t hq_epoch, const struct positio
 int64_t ingest_add_stream(struct ingest *g, int32_t store, uint32_t incarnation,
 			  const struct position *booked);
 
+uint32_t ingest_n_streams(const struct ingest *g);
 const struct ingest_stream *ingest_stream_at(const struct ingest *g, uint32_t stream);
 
 /* Price sales and top-ups again from now on (G13). */
@@ -439,11 +463,22 @@ void ingest_push(struct ingest *g, struct ingest_batch *b);
 /* How many entries wait, including those of groups that are out. */
 size_t ingest_backlog(const struct ingest *g);
 
-/* How many of them are of stores that have stopped (G12). */
+/* How many of them are of stores that have stopped (G12), or must wait (G17). */
 size_t ingest_stopped(const struct ingest *g);
 
 /* Try the entries of such stores again. */
 void ingest_resume(struct ingest *g);
+
+/* Build no groups for now, or build them again. */
+void ingest_pause(struct ingest *g, bool is_paused);
+
+void ingest_set_hold(struct ingest *g, uint32_t stream, const struct ingest_hold *hold);
+
+/* Try the entries again that wait because the database refused them. */
+void ingest_try_again(struct ingest *g);
+
+/* The stream's next entry waits for other streams no longer: it is booked, or quarantined. */
+void ingest_let_pass(struct ingest *g, uint32_t stream);
 
 /* Build the next group from the front of the queue. NULL: nothing waits, or a group is out. wall_ms
  * is the time for HQ's own entries. */

@@ -470,6 +470,8 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 		quarantine(g, row, "malformed", why);
 		return true;
 	}
+	if (ingest_must_wait(g, cursor->stream, e))
+		return false;
 	row->entry = e;
 	g->fold.n_postings = g->fold.n_totals = 0;
 	reason = verdict_of(g, of, row, &why);

@@ -88,6 +88,8 @@ struct ingest {
 	ingest_rules_finder *find_rules;
 	void *rules_ctx;
 	uint64_t lacking_rules;
+	bool is_paused;
+	uint32_t waiter; /* the stream at whose waiting entry the last build ended; index + 1 */
 	struct ingest_late late;
 	int64_t clock_ms; /* by ingest_set_clock() */
 
@@ -165,6 +167,17 @@ void ingest_go_on(struct ingest *g, const struct ingest_room *r);
 
 /* Set the culprit's stream apart (G11). No group may be out. */
 void ingest_set_apart(struct ingest *g, uint32_t stream);
+
+/* The same for a stream that is not at fault. */
+void ingest_give_queue(struct ingest *g, uint32_t stream);
+
+/* ---- ingest_wait.c ---- */
+
+/* True: the group ends before this entry. */
+bool ingest_must_wait(struct ingest *g, uint32_t stream, const Trib__V1__Entry *e);
+
+/* The database has refused this entry alone. True: it waits, instead of being quarantined. */
+bool ingest_bears_refusal(struct ingest *g, uint32_t stream, const Trib__V1__Entry *e);
 
 /* ---- ingest_transit.c ---- */
 

@@ -33,7 +33,7 @@ static uint32_t find_apart(const struct ingest *g)
 		uint32_t at = (g->next_apart + i) % g->n_apart;
 		const struct ingest_stream *s = &g->streams[g->apart[at]];
 
-		if (s->own.first != NULL && !s->is_stopped)
+		if (s->own.first != NULL && !s->is_stopped && s->wait.why == WAIT_NONE)
 			return at;
 	}
 	return g->n_apart;
@@ -88,7 +88,8 @@ void ingest_go_on(struct ingest *g, const struct ingest_room *r)
 	s = &g->streams[r->group.cursors[0].stream];
 	doublings = s->n_refused - 1 < TRUST_DOUBLINGS ? s->n_refused - 1 : TRUST_DOUBLINGS;
 	s->n_good += r->n_store_rows - r->group.n_quarantined;
-	if (q->first == NULL && s->n_good >= (uint64_t)TRUST_MIN << doublings)
+	if (q->first == NULL &&
+	    (s->n_refused == 0 || s->n_good >= (uint64_t)TRUST_MIN << doublings))
 		trust(g, s);
 }
 
@@ -117,13 +118,11 @@ static void move_batches(struct ingest *g, uint32_t stream)
 	from->tail = at;
 }
 
-void ingest_set_apart(struct ingest *g, uint32_t stream)
+void ingest_give_queue(struct ingest *g, uint32_t stream)
 {
 	struct ingest_stream *s = &g->streams[stream];
 
 	assert(g->n_out == 0);
-	s->n_refused++;
-	s->n_good = 0;
 	if (!s->is_apart) {
 		s->is_apart = true;
 		g->apart[g->n_apart++] = stream;
@@ -131,6 +130,15 @@ void ingest_set_apart(struct ingest *g, uint32_t stream)
 		move_batches(g, stream);
 		g->shared.limit = INGEST_MAX_ENTRIES; /* what made it smaller is gone */
 	}
+}
+
+void ingest_set_apart(struct ingest *g, uint32_t stream)
+{
+	struct ingest_stream *s = &g->streams[stream];
+
+	ingest_give_queue(g, stream);
+	s->n_refused++;
+	s->n_good = 0;
 	s->own.limit = 1;
 }
 
@@ -138,9 +146,13 @@ size_t ingest_stopped(const struct ingest *g)
 {
 	size_t n = 0;
 
+	if (g->is_paused)
+		return ingest_backlog(g);
 	for (uint32_t i = 0; i < g->n_apart; i++) {
-		if (g->streams[g->apart[i]].is_stopped)
-			n += g->streams[g->apart[i]].own.backlog;
+		const struct ingest_stream *s = &g->streams[g->apart[i]];
+
+		if (s->is_stopped || s->wait.why != WAIT_NONE)
+			n += s->own.backlog;
 	}
 	return n;
 }

@@ -93,6 +93,18 @@ static const char *close_store(struct refold *r, int32_t store, int32_t heir)
 	return NULL;
 }
 
+static void raise_lots(struct refold *r, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = e->effects[i];
+		struct refold_lot_key lot = { lot_uncredit(s->lot), TRIB__V1__UNIT__UNIT_VALUE };
+
+		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE)
+			((struct refold_lot *)growing_at(&r->lots, &lot))->excess +=
+				s->principal + s->bonus;
+	}
+}
+
 const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 			    const struct refold_booking *booking)
 {
@@ -109,6 +121,9 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 		return close_store(r, e->store_closed->node, refold_home(r, e->store_closed->heir));
 	case TRIB__V1__ENTRY__BODY_REDATED:
 		return keep_redated(r, e->redated);
+	case TRIB__V1__ENTRY__BODY_MADE_GOOD:
+		raise_lots(r, e);
+		return NULL;
 	case TRIB__V1__ENTRY__BODY_RELEASED:
 		return take_release(r, e, booking);
 	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:

@@ -19,7 +19,9 @@ static struct write_off_lot lot_of(const struct write_off_books *books, int64_t 
 
 static int64_t lack_of(const struct write_off_lot *l, int part, int64_t change)
 {
-	int64_t room = l->lot < 0 ? HELD_MAX - l->here[part] : l->issued[part] - l->all[part];
+	/* One life has more than all together while the pool is below zero. */
+	int64_t held = l->all[part] > l->here[part] ? l->all[part] : l->here[part];
+	int64_t room = l->lot < 0 ? HELD_MAX - l->here[part] : l->issued[part] - held;
 
 	if (change < -l->here[part])
 		return -change - l->here[part];

@@ -17,14 +17,16 @@
 #include "common/io/link/link.h"
 #include "down.pb-c.h"
 #include "hq/core/ingest.h"
+#include "hq/core/mend.h"
 #include "hq/io/books/book.h"
 #include "hq/io/counters.h"
 #include "hq/io/db/db.h"
 #include "hq/io/rule_sets.h"
 
 #define HQ_MAX_REGIONS 256
-#define HQ_LOAD_SQLS 10
-#define HQ_LOAD_RESULTS 7
+#define HQ_INCARNATION 1u /* of HQ's own journal, in all epochs: no other node has its entries */
+#define HQ_LOAD_SQLS 11
+#define HQ_LOAD_RESULTS 8
 
 /* How far rule sets have got on their way to a store: see rules_deliver.c. */
 struct hq_delivery {
@@ -38,12 +40,29 @@ struct hq_delivery {
 	uint64_t ready, refused;
 };
 
+/* Our questions to one relay about one down log: see relays_ask.c. */
+struct hq_asking {
+	uint32_t epoch; /* in which we ask */
+	uint64_t from_seq; /* of the last question; 0: there was none */
+	int64_t again_ms; /* when it is repeated, by hq_mono_ms() */
+	bool is_answered;
+	uint64_t down_seq; /* where the relay says that the log ends */
+};
+
+enum hq_telling { /* how far a relay is on its present connection */
+	HQ_TOLD, /* only now it gets rosters: its own may have a revocation that we lack */
+	HQ_PRESENTING,
+	HQ_KNOWS_MORE, /* it has presented a life that we had lost, and must do so again */
+	HQ_ASKED, /* for its roster */
+};
+
 /* A relay that has presented a stream which it does not serve: see relays_guests.c. */
 struct hq_guest {
 	struct hq_guest *next;
 	struct hq_region *relay;
 	uint32_t connection; /* on which it did so; with a later one, this record is void */
 	uint64_t spooled_seq, down_seq; /* where its spool ends, as far as we know */
+	struct hq_asking asking;
 	uint64_t told_seq; /* of the last ack that became due */
 	unsigned due; /* these two as in struct hq_stream */
 	int64_t acked_ms;
@@ -78,6 +97,9 @@ struct hq_stream {
 	uint64_t stored_seq, relayed_seq, down_applied; /* as reported */
 	uint64_t quarantined; /* its entries in quarantine that nobody has dealt with */
 	bool is_set_back; /* its relay has down messages that the database lacks */
+	uint64_t presented_seq; /* where they end */
+	struct hq_asking asking; /* its own relay */
+	Trib__V1__Batch *back; /* verified messages that wait to be written; owned */
 	uint64_t down_watched; /* down_applied when watch_down() last saw it move, or complete */
 	int64_t down_watched_ms; /* when that was, by hq_mono_ms() */
 	uint64_t rules_version; /* as reported */
@@ -131,6 +153,11 @@ struct hq_region {
 	struct sync_window in; /* bytes that the relay may send to us, and has sent */
 	struct sync_window out; /* bytes that we may send to the relay, and have sent */
 	bool is_roster_due, is_credit_due;
+	bool hands_back; /* its program answers AskBack */
+	bool is_awaited; /* our books are in doubt, and it has not told what it knows */
+	bool has_our_roster; /* from this process */
+	enum hq_telling telling;
+	uint32_t n_unpresented;
 	struct enroll_bucket enrolments;
 	uint64_t sent_roster;
 	int64_t last_seen_ms;
@@ -190,6 +217,19 @@ struct hq_up {
 	 * the first of them, so that it need not be read again; or NULL. */
 	void (*down_extended)(struct hqd *h, struct hq_stream *s, const struct down_fresh *first);
 
+	/* HQ may decide: for the first time, again, or for one more store. Start what is due. */
+	void (*may_decide)(struct hqd *h);
+
+	/* Somebody shows a certificate that we do not know. True: we had lost it, and will have it soon. */
+	bool (*certificate_shown)(const Trib__V1__Signed *certificate);
+
+	/* A relay has answered about s or, if that is NULL, with its roster. Nothing is verified yet. */
+	void (*handed_back)(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
+			    struct arena *a);
+
+	/* A relay has told something of what it knows, or an entry was repaired. */
+	void (*was_told)(void);
+
 	/* A relay passed on a store's want. The callee may use the arena to unpack it. */
 	void (*want_came)(struct hq_region *r, const Trib__V1__Signed *want, struct arena *a);
 
@@ -214,6 +254,9 @@ struct hqd {
 	uint64_t roster_version;
 
 	struct ingest *ingest;
+	struct mend *mend;
+	bool is_taking_back; /* something has come back that our state does not show yet */
+	int64_t strangers_until_ms; /* so long unknown relays may show a certificate; by hq_mono_ms() */
 	struct hq_stream **streams; /* by index; INGEST_MAX_STREAMS of room */
 	struct hq_stream **by_node; /* newest incarnation of each node; NODE_MAX + 1 of room */
 	uint32_t n_streams;

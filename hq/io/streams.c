@@ -165,6 +165,7 @@ void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_ke
 		return;
 	r->is_up = false; /* if the old one is linked, it is told to say hello again */
 	r->connection = 0;
+	r->has_our_roster = false;
 	r->listen_endpoint[0] = r->enroll_endpoint[0] = '\0';
 	streams_add_replaced(h, r->region, old.sign_key, old.curve_key);
 }

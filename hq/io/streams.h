@@ -74,4 +74,23 @@ bool streams_is_reachable(const struct hqd *h, const struct hq_stream *s);
 /* True if a sign of life of the store is overdue. Then we may not know what it took in lately. */
 bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s);
 
+/* False while the books may be older than what we have told others: see mend.h. */
+static inline bool streams_may_decide(const struct hqd *h)
+{
+	return mend_may_decide(h->mend);
+}
+
+/* Whether we may decide, and append to this down log. */
+static inline bool streams_is_log_open(const struct hqd *h, const struct hq_stream *s)
+{
+	return streams_may_decide(h) && mend_is_log_open(h->mend, s->index);
+}
+
+/* Whether the life is revoked, also if that has come back and is not booked again yet. */
+static inline bool streams_is_shut_out(const struct hqd *h, const struct hq_stream *s)
+{
+	return ingest_stream_at(h->ingest, s->index)->life == LIFE_REVOKED ||
+	       h->mend->lives[s->index].revoked_seq != 0;
+}
+
 #endif

@@ -160,6 +160,27 @@ uint64_t relay_deadline_ms(const struct relay *r)
 	return at;
 }
 
+int relay_ends(const struct relay *r, int32_t node, uint32_t incarnation, struct relay_ends *ret)
+{
+	const struct relay_store *s = relay_table_find(r, node, incarnation);
+
+	if (s == NULL)
+		return ERR_NOT_FOUND;
+	*ret = (struct relay_ends){ .down_seq = s->down_in.accepted.seq,
+				    .applied_seq = s->applied_seq,
+				    .spooled_seq = relay_store_is_empty(s) || s->is_rebasing ?
+							   0 :
+							   s->up_in.durable.seq };
+	if (s->link == RELAY_STORE_ONLINE) {
+		ret->box_seq = s->hello_seq > s->booked_seq ? s->hello_seq : s->booked_seq;
+		if (ret->down_seq < s->down_want_seq)
+			ret->down_seq = s->down_want_seq;
+	}
+	ret->is_complete = s->is_listed && s->was_greeted && s->down_want_seq <= ret->down_seq &&
+			   (s->link == RELAY_STORE_ONLINE || s->hello_seq <= s->up_in.durable.seq);
+	return 0;
+}
+
 enum relay_hq_link relay_hq(const struct relay *r)
 {
 	return r->hq;

@@ -272,6 +272,16 @@ int MUST_CHECK relay_step(struct relay *r, const struct relay_event *ev,
 /* The time at which io must send TICK at the latest; 0: at once. */
 uint64_t relay_deadline_ms(const struct relay *r);
 
+struct relay_ends { /* as Ends in wire.proto */
+	uint64_t down_seq, applied_seq, spooled_seq, box_seq;
+	bool is_complete;
+};
+
+/* What to tell an HQ that may have been set back. Our spool may be an old copy, too, so only the box
+ * can confirm it. ERR_NOT_FOUND. */
+int MUST_CHECK relay_ends(const struct relay *r, int32_t node, uint32_t incarnation,
+			  struct relay_ends *ret);
+
 /* ---- for reports and tests ---- */
 
 struct relay_store_view {

@@ -70,6 +70,8 @@ struct relay_store {
 	bool wants_down; /* down_out opens at down_want_seq once that is durable here */
 	uint64_t down_want_seq;
 	uint64_t applied_seq;
+	bool was_greeted; /* by its box, since our start; then down_want_seq is what the box had */
+	uint64_t hello_seq; /* and this was the end of its journal */
 
 	struct credit credit;
 	struct sync_window window; /* that the store grants us */

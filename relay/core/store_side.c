@@ -73,6 +73,8 @@ static int on_hello(struct relay *r, struct relay_store *s, const struct relay_e
 	sync_window_start(&s->window, ev->hello.window_bytes, ev->hello.tells_received);
 	s->wants_down = true;
 	s->down_want_seq = ev->hello.down_seq;
+	s->hello_seq = ev->hello.journal_seq;
+	s->was_greeted = true;
 	s->pull = (struct question){ 0 };
 	relay_effect_calm(fx, s, RELAY_ALARM_STORE_SILENT);
 	if (ev->hello.journal_seq < s->up_in.durable.seq)

@@ -28,6 +28,8 @@ void relayd_send_hello(struct relayd *d, uint64_t window_bytes)
 	h.clock_ms = relayd_wall_ms();
 	h.has_roster_version = d->roster_version != 0;
 	h.roster_version = d->roster_version;
+	h.has_hands_back = h.hands_back = h.has_lives = 1;
+	h.lives = relay_n_stores(d->core);
 	h.listen_endpoint = d->listen_endpoint;
 	h.enroll_endpoint = d->enroll_endpoint;
 	len = trib__v1__hello_payload__get_packed_size(&h);
@@ -95,6 +97,7 @@ static int open_booked(struct relayd *d, struct peer *p, const Trib__V1__Signed 
 	if (memcmp(b->chain.data, d->id.chain, CHAIN_ID_BYTES) != 0 || b->node != p->node ||
 	    b->incarnation != p->incarnation)
 		return ERR_SIGNATURE;
+	d->is_hq_outdated = b->hq_epoch < roster_epoch(d->roster_version);
 	ev->node = p->node;
 	ev->incarnation = p->incarnation;
 	ev->booked.at.seq = b->seq;
@@ -117,6 +120,10 @@ static void on_resume(struct relayd *d, const Trib__V1__Resume *m)
 		relayd_raise(d, RELAY_ALARM_BAD_SIGNATURE, p);
 		return;
 	}
+	if (d->is_hq_outdated) {
+		relayd_raise(d, RELAY_ALARM_HQ_BEHIND, p);
+		return;
+	}
 	relayd_learn_claim(d, p, m->claim);
 	ev.booked.down_seq = m->down_seq;
 	(void)!relayd_step(d, &ev, &(struct step_input){ .peer = p, .booked = m->booked });
@@ -135,7 +142,8 @@ static void on_ack(struct relayd *d, const Trib__V1__Ack *m)
 		relayd_raise(d, RELAY_ALARM_BAD_SIGNATURE, p);
 		return;
 	}
-	(void)!relayd_step(d, &ev, &(struct step_input){ .peer = p, .booked = m->booked });
+	if (!d->is_hq_outdated)
+		(void)!relayd_step(d, &ev, &(struct step_input){ .peer = p, .booked = m->booked });
 }
 
 /* We keep nothing of this batch. The core counts its bytes all the same, as of an unknown store: HQ
@@ -158,7 +166,7 @@ static void on_batch(struct relayd *d, const Trib__V1__Batch *b)
 	struct relay_event ev;
 
 	heard(d);
-	if (p == NULL || b->stream->direction != TRIB__V1__DIRECTION__DOWN) {
+	if (p == NULL || d->is_hq_outdated || b->stream->direction != TRIB__V1__DIRECTION__DOWN) {
 		log_event(LOG_LEVEL_WARNING, "hq_batch_ignored", "peer=%d.%u", b->stream->node,
 			  b->stream->incarnation);
 		drop_batch(d, b);
@@ -290,6 +298,10 @@ void relayd_on_hq_message(void *ctx, const uint8_t *data, size_t len)
 		ev.credit = (struct relay_credit){ .total = e->credit->total_bytes,
 						   .received = e->credit->received_bytes };
 		(void)!relayd_step(d, &ev, NULL);
+		break;
+	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
+		heard(d);
+		relayd_on_ask_back(d, e);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_WANT_END:
 		heard(d);

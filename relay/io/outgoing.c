@@ -81,8 +81,7 @@ static Trib__V1__Position position_of(const struct position *at)
 	return p;
 }
 
-/* Stored Signed bytes as a message in the scratch arena; NULL where there are none. */
-static Trib__V1__Signed *unpack_signed(struct relayd *d, const void *data, size_t len)
+Trib__V1__Signed *relayd_unpack_signed(struct relayd *d, const void *data, size_t len)
 {
 	const Trib__V1__Signed *s;
 
@@ -97,7 +96,7 @@ static Trib__V1__Signed *newest_booked(struct relayd *d, const struct relay_effe
 
 	if (spool_booked(d->spool, fx->node, fx->incarnation, &d->scratch, &b) != 0)
 		return NULL;
-	return unpack_signed(d, b.data, b.len);
+	return relayd_unpack_signed(d, b.data, b.len);
 }
 
 static void send_welcome(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -215,7 +214,7 @@ static void send_present(struct relayd *d, const struct relay_effect *fx, const 
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_PRESENT;
 	e.present = &m;
-	m.certificate = unpack_signed(d, p->certificate, p->certificate_len);
+	m.certificate = relayd_unpack_signed(d, p->certificate, p->certificate_len);
 	m.spooled = &up;
 	m.down = &down;
 	if (m.certificate != NULL)
@@ -233,7 +232,7 @@ static void add_health(struct relayd *d, size_t *at, Trib__V1__Heartbeat *h)
 
 		if (!x->health_is_news)
 			continue;
-		h->health[h->n_health] = unpack_signed(d, x->health, x->health_len);
+		h->health[h->n_health] = relayd_unpack_signed(d, x->health, x->health_len);
 		if (h->health[h->n_health] != NULL)
 			h->n_health++;
 		x->health_is_news = false;
@@ -295,7 +294,7 @@ static void send_batch(struct relayd *d, const struct relay_effect *fx, const st
 				     .incarnation = fx->incarnation,
 				     .sent = { .to = fx->to } };
 	if (err == 0) {
-		b.head = unpack_signed(d, run.signed_head.data, run.signed_head.len);
+		b.head = relayd_unpack_signed(d, run.signed_head.data, run.signed_head.len);
 		err = b.head == NULL ? ERR_CHAIN : 0;
 	}
 	if (err != 0) { /* the spool has lost data: only a person can help */

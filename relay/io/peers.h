@@ -22,6 +22,7 @@ struct peer {
 	uint8_t sign_pub[SIGN_KEY_BYTES];
 	uint8_t curve_pub[LINK_KEY_BYTES];
 	bool is_listed;
+	bool hands_back, is_asked_back; /* its program answers AskBack; it owes us that answer */
 	bool is_fenced; /* its box was replaced: it may still deliver, but is no shop any more */
 	uint8_t *certificate; /* Signed; owned */
 	size_t certificate_len;

@@ -37,6 +37,7 @@ struct relayd {
 	void *core_memory; /* owned */
 	struct peers peers;
 	uint64_t roster_version;
+	bool is_hq_outdated; /* its last ack was of an earlier epoch than our roster */
 	struct alarms alarms;
 	bool has_items; /* the open transaction appends items to a stream */
 	struct tickets tickets;
@@ -130,6 +131,14 @@ bool relayd_run_effect(struct relayd *d, const struct relay_effect *fx,
 /* Tell each linked store the clocks now, without waiting for the next heartbeat. */
 void relayd_tell_clocks(struct relayd *d);
 void relayd_send_hello(struct relayd *d, uint64_t window_bytes);
+
+/* Stored Signed bytes as a message in the scratch arena; NULL where there are none. */
+Trib__V1__Signed *relayd_unpack_signed(struct relayd *d, const void *data, size_t len);
+
+/* ---- hand_back.c: HQ's question, and a box's answer to it ---- */
+
+void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e);
+void relayd_on_back(struct relayd *d, struct peer *p, const Trib__V1__Back *m);
 
 /* ---- wants.c ---- */
 

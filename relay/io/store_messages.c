@@ -87,6 +87,7 @@ static void on_hello(struct relayd *d, struct peer *p, const Trib__V1__Hello *m)
 		(void)!link_server_send(d->stores, p->user_id, d->out.data, d->out.len);
 		return;
 	}
+	p->hands_back = h->hands_back;
 	ev.hello = (struct relay_hello){ .window_bytes = m->window_bytes,
 					 .tells_received = m->tells_received,
 					 .journal_seq = h->journal->seq,
@@ -233,6 +234,9 @@ static void on_body(struct relayd *d, struct peer *p, const Trib__V1__Envelope *
 		break;
 	case TRIB__V1__ENVELOPE__BODY_HEARTBEAT:
 		on_heartbeat(d, p, e->heartbeat);
+		break;
+	case TRIB__V1__ENVELOPE__BODY_BACK:
+		relayd_on_back(d, p, e->back);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_WANT:
 		relayd_on_want(d, p, e->want);

@@ -97,6 +97,11 @@ static void read_payloads(const Trib__V1__Envelope *e)
 		if (e->want_end->verdict != NULL)
 			read_verdict(e->want_end->verdict->payload);
 		break;
+	case TRIB__V1__ENVELOPE__BODY_BACK:
+		if (e->back->roster != NULL)
+			read_roster(e->back->roster->payload);
+		break;
+	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
 	case TRIB__V1__ENVELOPE__BODY_TWIN:
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 	case TRIB__V1__ENVELOPE__BODY_CREDIT:

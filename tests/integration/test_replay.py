@@ -12,7 +12,7 @@ import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from harness import DATA, Chain, program, read_rows, scratch_dir, wait_until
-from place_case import RelayChain
+from set_back_case import BackedUpChain
 
 HISTORY = os.path.join(DATA, "cdnow-home.csv.gz")
 TRAVELS = os.path.join(DATA, "cdnow-replay.csv.gz")  # one purchase in five is made elsewhere
@@ -421,8 +421,8 @@ class Travels(unittest.TestCase):
             self.assertGreater(summary["refused"]["insufficient_here"], 0)
             self.check_what_succeeded(chain, summary)
 
-    def test_a_lost_relay_and_a_lost_box_cost_nothing_that_a_till_was_told(self):
-        with RelayChain(stores=12, regions=3, online_wait_ms=10000) as chain:
+    def test_a_lost_relay_a_lost_box_and_old_books_cost_nothing_that_a_till_was_told(self):
+        with BackedUpChain(stores=12, regions=3, online_wait_ms=10000) as chain:
             chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
             self.wait_for(chain, running, 0.2)
@@ -431,6 +431,13 @@ class Travels(unittest.TestCase):
             with paused(running):  # or the other shops would be through before it is mended
                 chain.replace_relay(2)
                 chain.wait_booked()
+            self.wait_for(chain, running, 0.3)
+            with paused(running):
+                dump = chain.dump()
+            self.wait_for(chain, running, 0.4)
+            with paused(running):
+                chain.set_back(dump)
+                chain.wait_books()
             self.wait_for(chain, running, 0.5)
             box = chain.store("0101")
             chain.kill(box)
@@ -441,11 +448,11 @@ class Travels(unittest.TestCase):
                 shutil.rmtree(box["data"])
             chain.replace("0101", "--release")
             summary = chain.finish_replay(running)
-            self.tell("a relay and a box lost", summary)
+            self.tell("a relay and a box lost, the books set back", summary)
             self.assertLess(sum(summary["refused"].values()), len(self.rows) / 20)
             self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
             self.check_what_succeeded(chain, summary)
-            self.assertEqual(chain.sql("SELECT kind, evidence FROM book.exception"), [])
+            self.assertEqual(chain.sql("SELECT kind FROM book.exception"), [["set_back"]])
 
 
 if __name__ == "__main__":

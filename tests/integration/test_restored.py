@@ -66,7 +66,7 @@ class Restored(Examining):
             run_program([pick_psql(), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.postgres, "-c",
                          f"set role tributary_{role}; select * from book.{view}"])
 
-    def test_entries_that_an_old_copy_cannot_book_are_told_at_headquarters_and_in_the_shop(self):
+    def test_an_entry_that_names_rules_which_an_old_copy_lacks_is_booked(self):
         self.assertEqual(self.chain.till("0101", "POST", "/v1/cards", {"card_no": "6001"})[0], 201)
         self.sell("T1")
         self.chain.wait_booked()
@@ -76,12 +76,9 @@ class Restored(Examining):
                    60, "the shop has the rules, which")
         self.move()
         self.sell("T2")
-        found = self.wait_codes(self.chain.hq(), "store_set_back", "store_quarantined")
-        self.assertEqual(found["store_set_back"]["names"], "0101")
-        self.assertEqual((found["store_quarantined"]["store"],
-                          found["store_quarantined"]["entries"]), ("0101", 1))
-        found = self.wait_codes(self.chain.store("0101"), "lag_quarantined")
-        self.assertEqual(found["lag_quarantined"]["quarantined"], 1)
+        self.chain.wait_booked()
+        self.assertNotIn("store_quarantined", self.wait_codes(self.chain.hq(), "exceptions_open"))
+        self.assertEqual([x["kind"] for x in self.chain.tribctl("exception", "list")], ["set_back"])
 
 
 if __name__ == "__main__":

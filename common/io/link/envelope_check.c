@@ -409,6 +409,20 @@ static bool resume_is_sound(const Trib__V1__Resume *r)
 	       is_seq(r->down_seq);
 }
 
+static bool ends_are_sound(const Trib__V1__Ends *e)
+{
+	return stream_is_sound(e->stream) && is_seq(e->down_seq) && is_seq(e->applied_seq) &&
+	       is_seq(e->spooled_seq) && is_seq(e->box_seq) &&
+	       (e->booked == NULL || small_signed_is_sound(e->booked));
+}
+
+static bool back_is_sound(const Trib__V1__Back *b)
+{
+	return (b->ends == NULL || ends_are_sound(b->ends)) &&
+	       (b->batch == NULL || batch_is_sound(b->batch)) &&
+	       (b->roster == NULL || signed_is_sound(b->roster));
+}
+
 bool envelope_is_sound(const Trib__V1__Envelope *e)
 {
 	switch (e->body_case) {
@@ -438,6 +452,10 @@ bool envelope_is_sound(const Trib__V1__Envelope *e)
 		return present_is_sound(e->present);
 	case TRIB__V1__ENVELOPE__BODY_TWIN:
 		return e->twin->newcomer == NULL || run_is_name(e->twin->newcomer);
+	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
+		return e->ask_back->log == NULL || pull_is_sound(e->ask_back->log);
+	case TRIB__V1__ENVELOPE__BODY_BACK:
+		return back_is_sound(e->back);
 	case TRIB__V1__ENVELOPE__BODY_RESUME:
 		return resume_is_sound(e->resume);
 	case TRIB__V1__ENVELOPE__BODY_WANT:

@@ -7,6 +7,7 @@
 #include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "hq/io/people/users.h"
+#include "hq/io/streams.h"
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req)
 {
@@ -164,6 +165,7 @@ static void show_version(struct hqd *h, struct http_request *req, const struct h
 
 static void show_health(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
+	static const char *const books[] = { "sure", "asking", "mending", "going_on" };
 	json_int_t regions_up = 0, regions = 0, stores = 0;
 
 	(void)m;
@@ -174,10 +176,11 @@ static void show_health(struct hqd *h, struct http_request *req, const struct ht
 	for (uint32_t i = 0; i < h->n_streams; i++)
 		stores += h->streams[i]->is_active;
 	api_reply(req, 200,
-		  json_pack("{s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:s}", "mode",
-			    h->is_ready ? "normal" : "degraded", "ready", (int)h->is_ready,
-			    "regions", regions, "regions_up", regions_up, "stores", stores,
-			    "backlog", (json_int_t)(h->is_ready ? ingest_backlog(h->ingest) : 0),
+		  json_pack("{s:s, s:b, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:s}", "mode",
+			    h->is_ready ? "normal" : "degraded", "ready", (int)h->is_ready, "books",
+			    books[h->mend->state], "regions", regions, "regions_up", regions_up,
+			    "stores", stores, "backlog",
+			    (json_int_t)(h->is_ready ? ingest_backlog(h->ingest) : 0),
 			    "rules_version",
 			    (json_int_t)rule_sets_due_version(&h->rule_sets, hq_wall_ms()),
 			    "hq_epoch", (json_int_t)h->hq_epoch, "version", TRIB_VERSION));
@@ -224,6 +227,7 @@ static const struct route routes[] = {
 	{ "GET", "/v1/journal/{}", api_list_journal, false, true },
 	{ "POST", "/v1/journal/{}/verify", api_verify_journal, false, true },
 	{ "POST", "/v1/books/check", api_check_books, false, false },
+	{ "POST", "/v1/books/resume", api_resume_books, false, true },
 	{ "POST", "/v1/users", api_add_user, false, true },
 	{ "GET", "/v1/exceptions", api_list_exceptions, false, true },
 	{ "GET", "/v1/exceptions/{}", api_show_exception, false, true },
@@ -259,6 +263,13 @@ static bool is_for_people(const struct route *r)
 	       r->handler == api_propose || r->handler == api_approve || r->handler == api_reject;
 }
 
+static bool decides(const struct route *r)
+{
+	return strcmp(r->method, "GET") != 0 && r->handler != api_check_books &&
+	       r->handler != api_verify_journal && r->handler != api_search_accounts &&
+	       r->handler != api_resume_books;
+}
+
 void api_on_request(void *ctx, struct http_request *req)
 {
 	struct hqd *h = ctx;
@@ -288,6 +299,8 @@ void api_on_request(void *ctx, struct http_request *req)
 		api_reply_error(req, CODE_FORBIDDEN, NULL, NULL);
 	else if (found->needs_books && !h->is_ready)
 		api_reply_failed(req, ERR_IO, "the books are not connected");
+	else if (decides(found) && !streams_may_decide(h))
+		api_put_off(h, req);
 	else
 		found->handler(h, req, &m);
 }

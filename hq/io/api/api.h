@@ -38,6 +38,9 @@ bool api_check_id(struct http_request *req, const char *text);
 /* Answer for a failed db_query or book op: 503 for ERR_IO and ERR_AGAIN, else 500; logged. */
 void api_reply_failed(struct http_request *req, int err, const char *message);
 
+/* HQ may not decide. Refuse the request or, in the first seconds after a start, route it again soon. */
+void api_put_off(struct hqd *h, struct http_request *req);
+
 /* Read the JSON body's `reason`, which is required where money or identity moves. */
 const char *api_body_reason(struct json_body *b);
 
@@ -123,6 +126,7 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 void api_list_journal(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_verify_journal(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_check_books(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_resume_books(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_add_user(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_exceptions(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_claim_refund(struct hqd *h, struct http_request *req, const struct http_match *m);

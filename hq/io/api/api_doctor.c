@@ -164,16 +164,47 @@ static bool is_other_version(const char *software)
 	return n > 0 && (n < own || strcmp(software + n - own, TRIB_VERSION) != 0);
 }
 
+static void add_stores(json_t *f, bool is_problem, const char *code, const struct names *stores)
+{
+	if (stores->n > 0)
+		doctor_add(f, is_problem ? DOCTOR_PROBLEM : DOCTOR_WARNING, "stores", code,
+			   "{s:i, s:s}", "stores", stores->n, "names", stores->text);
+}
+
 static void check_set_back(const struct hqd *h, json_t *f)
 {
-	struct names lacking = { .n = 0 };
+	static const char *const codes[] = { NULL, "books_asking", "books_mending",
+					     "books_going_on" };
+	struct names lacking = { .n = 0 }, untold = { .n = 0 }, waiting = { .n = 0 };
+	const struct mend *m = h->mend;
+	json_int_t entries = 0, messages = 0;
 
-	for (uint32_t i = 0; i < h->n_streams; i++)
-		if (h->streams[i]->is_set_back)
-			names_add(&lacking, h->streams[i]->code);
-	if (lacking.n > 0)
-		doctor_add(f, DOCTOR_PROBLEM, "stores", "store_set_back", "{s:i, s:s}", "stores",
-			   lacking.n, "names", lacking.text);
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+		bool is_lacking = m->lives[i].is_untold && s->asking.down_seq > s->down_end.seq;
+
+		entries += (json_int_t)mend_unbooked(m, i);
+		messages += is_lacking ? (json_int_t)(s->asking.down_seq - s->down_end.seq) : 0;
+		if (is_lacking)
+			names_add(&lacking, s->code);
+		else if (mend_is_silent(m, i))
+			names_add(&untold, s->code);
+		else if (m->lives[i].redo_seq != 0 ||
+			 ingest_stream_at(h->ingest, i)->wait.why != WAIT_NONE ||
+			 (mend_is_set_back(m) && mend_unbooked(m, i) > 0))
+			names_add(&waiting, s->code);
+	}
+	if (m->state != MEND_SURE)
+		doctor_add(f, DOCTOR_PROBLEM, "database", codes[m->state], "{s:I, s:I}", "entries",
+			   entries, "messages", messages);
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_awaited && !streams_may_decide(h))
+			doctor_add(f, DOCTOR_PROBLEM, "regions", "region_awaited", "{s:i}",
+				   "region", r->region);
+	}
+	add_stores(f, true, "store_set_back", &lacking);
+	add_stores(f, mend_is_set_back(m), "store_untold", &untold);
+	add_stores(f, true, "store_waits", &waiting);
 }
 
 static void check_versions(const struct hqd *h, json_t *f)

@@ -43,7 +43,7 @@ struct book_statement {
  *   0            after the commit
  *   ERR_STATE    prepare() refused, or a statement did not have its want_rows
  *   ERR_INVALID  the database refused the values
- *   ERR_AGAIN    the database refused for a passing reason (a deadlock, a shutdown)
+ *   ERR_AGAIN    prepare() or the database refused for a passing reason (a deadlock, a shutdown)
  *   ERR_IO       the connection was lost: the outcome is unknown, and the state was read again
  *
  * Both may submit further ops. */
@@ -86,6 +86,9 @@ int MUST_CHECK book_create(struct hqd *h, struct book **ret);
 
 /* Close the connections. What was not committed is lost, and queued ops get no done(). */
 void book_destroy(struct book *b);
+
+/* Read the state again before anything else is written, as after a connect. For an op's done(). */
+void book_reload(struct book *b);
 
 /* Start the next transaction, if something waits and the connection is idle. */
 void book_kick(struct book *b);

@@ -17,7 +17,7 @@ static const unsigned next_states[] = {
 	[BOOK_PREPARING] = TO(LOADING),
 	[BOOK_LOADING] = TO(IDLE),
 	/* PIPELINE: an op, or a group that was copied ahead; COPYING: its copy was refused. */
-	[BOOK_IDLE] = TO(BEGINNING) | TO(PIPELINE) | TO(COPYING),
+	[BOOK_IDLE] = TO(BEGINNING) | TO(PIPELINE) | TO(COPYING) | TO(LOADING),
 	[BOOK_BEGINNING] = TO(COPYING) | TO(ROLLING_BACK),
 	[BOOK_COPYING] = TO(PIPELINE) | TO(ROLLING_BACK),
 	[BOOK_PIPELINE] = TO(COMMITTING) | TO(ROLLING_BACK) | TO(IDLE),
@@ -147,12 +147,20 @@ bool book_send_prepares(PGconn *conn)
 	return ok;
 }
 
+void book_reload(struct book *b)
+{
+	b->is_reload_due = true;
+}
+
 void book_start_load(struct book *b)
 {
 	int ok = PQenterPipelineMode(b->conn);
 
-	book_forget_prepared(b);
-	ok = ok && book_send_prepares(b->conn);
+	b->is_reload_due = false;
+	if (b->state == BOOK_PREPARING) {
+		book_forget_prepared(b);
+		ok = ok && book_send_prepares(b->conn);
+	}
 	for (size_t i = 0; ok && i < HQ_LOAD_SQLS; i++)
 		ok = PQsendQueryParams(b->conn, b->h->up->load_sqls[i], 0, NULL, NULL, NULL, NULL,
 				       0);
@@ -196,7 +204,8 @@ static void settle_unknown(struct book *b)
 	log_event(LOG_LEVEL_NOTICE, "books_connected", "streams=%u", h->n_streams);
 	if (op != NULL)
 		op->done(op, ERR_IO, "the connection to the database was lost");
-	prefetch_open(b);
+	if (b->prefetch.state == PREFETCH_DOWN)
+		prefetch_open(b);
 	h->up->books_opened(h);
 	book_kick(b);
 }

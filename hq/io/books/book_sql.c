@@ -42,10 +42,13 @@ const char book_settings_sql[] = SETTINGS;
 #define MOST_BONUS TERMS_BONUS EXCESS("t")
 #define IS_IN_TIME(of) \
 	"(" of ".principal_expires < d.day_p OR " of ".expires < d.day_b) IS NOT TRUE"
-#define IS_WITHIN_LOT                                                                           \
-	" AND " IS_IN_TIME(                                                                     \
-		"h") " AND h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)" \
-		     " AND h.bonus + d.min_b >= 0 AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)"
+#define IS_COVERED \
+	" AND (d.min_p = 0 OR h.principal + d.min_p >= 0)" /* the pool may be below: B61 */
+#define IS_WITHIN_LOT                                                                         \
+	" AND h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)" IS_COVERED \
+	" AND (d.min_b = 0 OR h.bonus + d.min_b >= 0)"                                        \
+	" AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)"                    \
+	" AND " IS_IN_TIME("h")
 /* A slice that arrived, and the next day after which a part of it has expired. */
 #define ARRIVED(of)                                                                               \
 	of "node, " of "account, " of "lot, " of "unit, least(CASE WHEN " of "bonus > 0 THEN " of \
@@ -131,7 +134,7 @@ const struct book_sql book_sqls[] = {
 	  " bonus = h.bonus + d.bonus FROM unnest(" HOLDING_ARRAYS ", $7::int8[], $8::int8[],"
 	  " $9::int8[], $10::int8[], $12::date[], $13::date[])"
 	  " AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b, day_p, day_b)"
-	  " WHERE " HOLDING_KEY_IS_D " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING 1)"
+	  " WHERE " HOLDING_KEY_IS_D IS_WITHIN_LOT " RETURNING 1)"
 	  " SELECT trib.expect('TB002', count(*), $11::int8) FROM u",
 	  book_fill_changes },
 	{ "holding_arrival",
@@ -139,8 +142,8 @@ const struct book_sql book_sqls[] = {
 	  " $10::int8[], $12::date[], $13::date[])"
 	  " AS d(" HOLDING_COLUMNS ", min_p, max_p, min_b, max_b, day_p, day_b)),"
 	  " u AS (UPDATE trib.holding h SET principal = h.principal + d.principal,"
-	  " bonus = h.bonus + d.bonus FROM d WHERE " HOLDING_KEY_IS_D
-	  " AND h.principal + d.min_p >= 0" IS_WITHIN_LOT " RETURNING " ARRIVED(
+	  " bonus = h.bonus + d.bonus FROM d WHERE " HOLDING_KEY_IS_D IS_WITHIN_LOT
+	  " RETURNING " ARRIVED(
 		  "h.") "),"
 			" i AS (INSERT INTO trib.holding (" TERMS_COLUMNS
 			", excess) SELECT d.node, d.account, d.lot,"
@@ -195,7 +198,7 @@ const struct book_sql book_sqls[] = {
 	  ", $7::int8[], $8::int8[]) WITH ORDINALITY"
 	  " AS d(" HOLDING_COLUMNS ", min_p, earned, no)),"
 	  " u AS (UPDATE trib.holding h SET principal = h.principal + d.principal FROM d"
-	  " WHERE " HOLDING_KEY_IS_D " AND h.principal + d.min_p >= 0"
+	  " WHERE " HOLDING_KEY_IS_D IS_COVERED
 	  " AND (d.earned IS NULL OR h.principal + d.earned <= " SQL_HELD_MAX ") RETURNING d.no),"
 	  " i AS (INSERT INTO trib.holding SELECT d.node, d.account, d.lot, d.unit, d.principal, 0,"
 	  " 0, NULL, NULL, 0, 0 FROM d JOIN trib.account a USING (account) WHERE d.min_p >= 0"

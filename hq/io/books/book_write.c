@@ -357,13 +357,15 @@ static void start_group(struct book *b)
 static void start_op(struct book *b)
 {
 	struct book_op *op = b->ops;
+	int r;
 
 	b->ops = op->next;
 	if (b->ops == NULL)
 		b->ops_tail = &b->ops;
 	op->next = NULL;
-	if (op->prepare != NULL && op->prepare(op) < 0) {
-		op->done(op, ERR_STATE, "not possible in the current state");
+	r = op->prepare != NULL ? op->prepare(op) : 0;
+	if (r < 0) {
+		op->done(op, r == ERR_AGAIN ? r : ERR_STATE, "not possible in the current state");
 		return;
 	}
 	b->work = WORK_OP;
@@ -413,6 +415,8 @@ void book_kick(struct book *b)
 		prefetch_expect(b, false);
 	if (b->state != BOOK_IDLE || prefetch_take(b))
 		return;
+	if (b->is_reload_due)
+		book_start_load(b);
 	while (b->state == BOOK_IDLE && b->ops != NULL)
 		start_op(b);
 	if (b->state != BOOK_IDLE || ev_is_active(&b->retry))

@@ -11,7 +11,8 @@ enum {
 	SEQ,
 	BYTES,
 	HEAD,
-	SIGNED
+	SIGNED,
+	IS_UNBOOKED
 };
 
 static void check_message(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
@@ -45,7 +46,8 @@ static void check_row(struct check_run *c, struct check_walk *w, const struct ch
 	check_walk_item(c, w, "down_log", i, seq, bytes, len, head, head_len);
 	check_walk_signed(c, w, "down_log", i, TRIB__V1__DIRECTION__DOWN, c->hq_key, signed_head,
 			  signed_len);
-	check_message(c, i, seq, bytes, len);
+	if (pgc_int(rows, IS_UNBOOKED) == 0) /* B60 */
+		check_message(c, i, seq, bytes, len);
 }
 
 void check_down(struct check_run *c, const struct check_store *s)
@@ -54,7 +56,8 @@ void check_down(struct check_run *c, const struct check_store *s)
 	bool has_row;
 
 	pgcursor_open(&rows, c->conn, "down",
-		      "SELECT incarnation, seq, " SQL_DOWN_BYTES ", head, signed FROM trib.down_log"
+		      "SELECT incarnation, seq, " SQL_DOWN_BYTES ", head, signed, r.seq IS NOT NULL"
+		      " FROM trib.down_log LEFT JOIN trib.redo r USING (store, incarnation, seq)"
 		      " WHERE store = %d ORDER BY incarnation, seq",
 		      s->store);
 	has_row = pgcursor_next(&rows);

@@ -33,29 +33,31 @@
 	"CASE r.unit WHEN 2 THEN -r.lot >= w.month"                   \
 	" WHEN 1 THEN coalesce(r.principal_expires >= w.today, true)" \
 	" ELSE coalesce(r.expires >= w.today, true) END"
+#define HAS_SOME(r) "(" r ".principal | " r ".bonus) > 0" /* and neither is below zero: B61 */
 #define IS_BONUS_LIVE "coalesce(r.expires >= w.today, true)"
 #define IS_OF_LOT "w.lot IN (r.lot, r.lot & -4611686018427387905)" /* H4 */
 
 /* For each node and unit, a row with the sums of what is live, and of what is wanted (`moved`). Slices
  * under way count for the store that gets them; their lots' terms are in the pool's row. */
-#define SUMS                                                                                  \
-	"SELECT r.node, NULL::int8 AS lot, r.unit, least(sum(s.p), " SQL_HELD_MAX ")::int8"   \
-	" AS principal, least(sum(s.b), " SQL_HELD_MAX ")::int8 AS bonus,"                    \
-	" NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,"       \
-	" NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,"                        \
-	" least(sum(CASE WHEN r.unit <> w.unit THEN 0 WHEN w.lot = 0 THEN s.p + s.b"          \
-	" WHEN " IS_OF_LOT " THEN r.principal + r.bonus ELSE 0 END), " SQL_HELD_MAX ")::int8" \
-	" AS moved, NULL::text AS entries, NULL::date AS principal_expires"                   \
-	" FROM (SELECT h.node, h.unit, h.lot,"                                                \
-	" h.principal, h.bonus, h.expires, h.principal_expires FROM trib.holding h"           \
-	" WHERE h.account = a.account AND (h.principal > 0 OR h.bonus > 0)"                   \
-	" UNION ALL SELECT trib.holder_of(t.store, t.incarnation),"                           \
-	" t.unit, t.lot, t.principal, t.bonus, p.expires,"                                    \
-	" p.principal_expires FROM trib.transit t JOIN trib.holding p ON p.node = 0"          \
-	" AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit"                    \
-	" WHERE t.account = a.account) r CROSS JOIN LATERAL (SELECT CASE WHEN " IS_LIVE       \
-	" THEN r.principal ELSE 0 END AS p, CASE WHEN " IS_BONUS_LIVE " THEN r.bonus ELSE 0"  \
-	" END AS b) s WHERE size.is_read GROUP BY r.node, r.unit"
+#define SUMS                                                                                         \
+	"SELECT r.node, NULL::int8 AS lot, r.unit, least(sum(s.p), " SQL_HELD_MAX ")::int8"          \
+	" AS principal, least(sum(s.b), " SQL_HELD_MAX ")::int8 AS bonus,"                           \
+	" NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,"              \
+	" NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,"                               \
+	" least(sum(CASE WHEN r.unit <> w.unit THEN 0 WHEN w.lot = 0 THEN s.p + s.b"                 \
+	" WHEN " IS_OF_LOT " THEN r.principal + r.bonus ELSE 0 END), " SQL_HELD_MAX ")::int8"        \
+	" AS moved, NULL::text AS entries, NULL::date AS principal_expires"                          \
+	" FROM (SELECT h.node, h.unit, h.lot,"                                                       \
+	" h.principal, h.bonus, h.expires, h.principal_expires FROM trib.holding h"                  \
+	" WHERE h.account = a.account AND " HAS_SOME(                                                \
+		"h") " UNION ALL SELECT trib.holder_of(t.store, t.incarnation),"                     \
+		     " t.unit, t.lot, t.principal, t.bonus, p.expires,"                              \
+		     " p.principal_expires FROM trib.transit t JOIN trib.holding p ON p.node = 0"    \
+		     " AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit"              \
+		     " WHERE t.account = a.account) r CROSS JOIN LATERAL (SELECT CASE WHEN " IS_LIVE \
+		     " THEN r.principal ELSE 0 END AS p, CASE WHEN " IS_BONUS_LIVE                   \
+		     " THEN r.bonus ELSE 0"                                                          \
+		     " END AS b) s WHERE size.is_read GROUP BY r.node, r.unit"
 
 /* For a want: the pool's slices that can serve it. The largest ones are enough, however many tiny
  * ones there are: a grant has at most HOLDINGS_MAX_MOVES. After a loss the pool may have more of a lot
@@ -66,14 +68,14 @@
 	" WHERE o.account = r.account AND o.lot = r.lot AND o.unit = r.unit"            \
 	" AND o.node = trib.holder_of(reader.store, reader.incarnation)), 0))) END,"
 #define FITTING_PARTS FITTING("principal") FITTING("bonus")
-#define POOL                                                                                  \
-	" UNION ALL (SELECT 0, r.lot, r.unit, " FITTING_PARTS                                 \
-	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"     \
-	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0"    \
-	" AND r.account = a.account AND r.unit = w.unit AND (r.principal > 0 OR r.bonus > 0)" \
-	" AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE                          \
-	" OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                                           \
-	" ORDER BY r.principal + r.bonus DESC, r.lot LIMIT 1024)"
+#define POOL                                                                               \
+	" UNION ALL (SELECT 0, r.lot, r.unit, " FITTING_PARTS                              \
+	" r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved,"  \
+	" NULL, r.principal_expires FROM trib.holding r WHERE size.is_read AND r.node = 0" \
+	" AND r.account = a.account AND r.unit = w.unit AND " HAS_SOME(                    \
+		"r") " AND CASE WHEN w.lot <> 0 THEN " IS_OF_LOT " ELSE " IS_LIVE          \
+		     " OR r.bonus > 0 AND " IS_BONUS_LIVE " END"                           \
+		     " ORDER BY r.principal + r.bonus DESC, r.lot LIMIT 1024)"
 _Static_assert(ACCOUNT_MAX_SLICES == 1024, "the statement above has the same bound");
 
 /* An account with more rows than these is crowded. Few members top up so often in ten years. */

@@ -9,6 +9,7 @@
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
+#include "hq/io/streams.h"
 
 #define EXTRA_MAX (BOOK_OP_STATEMENTS - 2)
 #define HEAD_ARENA_BYTES 1024
@@ -58,6 +59,22 @@ static void add_bytes(struct down_rows *r, const Trib__V1__DownMessage *m,
 	sqltext_item_bytes(&r->part, hash, len > 0 ? sizeof(hash) : 0);
 }
 
+/* Chain and sign x, which has the bytes of m. */
+static void add_row(const struct hqd *h, struct down_rows *r, struct position *at,
+		    const Trib__V1__DownMessage *m, struct down_fresh *x)
+{
+	memcpy(x->prev_head, at->head, HEAD_BYTES);
+	at->seq++;
+	chain_next(at->head, x->bytes, x->len, at->head);
+	sign_head(h, m->node, m->incarnation, at, x);
+	sqltext_item_int(&r->store, m->node);
+	sqltext_item_int(&r->incarnation, m->incarnation);
+	sqltext_item_int(&r->seq, (int64_t)at->seq);
+	add_bytes(r, m, x);
+	sqltext_item_bytes(&r->head, at->head, HEAD_BYTES);
+	sqltext_item_bytes(&r->signed_head, x->signed_head, x->signed_len);
+}
+
 int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32_t incarnation,
 		  struct position *at, Trib__V1__DownMessage *m, struct down_fresh *ret_item)
 {
@@ -78,16 +95,7 @@ int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32
 	if (x.bytes == NULL)
 		abort();
 	trib__v1__down_message__pack(m, x.bytes);
-	memcpy(x.prev_head, at->head, HEAD_BYTES);
-	at->seq++;
-	chain_next(at->head, x.bytes, x.len, at->head);
-	sign_head(h, node, incarnation, at, &x);
-	sqltext_item_int(&r->store, node);
-	sqltext_item_int(&r->incarnation, incarnation);
-	sqltext_item_int(&r->seq, (int64_t)at->seq);
-	add_bytes(r, m, &x);
-	sqltext_item_bytes(&r->head, at->head, HEAD_BYTES);
-	sqltext_item_bytes(&r->signed_head, x.signed_head, x.signed_len);
+	add_row(h, r, at, m, &x);
 	if (ret_item != NULL)
 		*ret_item = x;
 	else
@@ -148,6 +156,7 @@ struct moved {
 	struct hq_stream *stream;
 	uint64_t from_seq;
 	struct position to;
+	bool is_ended;
 	struct down_fresh first; /* the first message that was added */
 };
 
@@ -163,6 +172,7 @@ struct down_op {
 	void (*done)(void *ctx, int err, const char *message);
 	void *ctx;
 
+	bool is_mending; /* it decides nothing new */
 	struct down_rows rows;
 	struct sqltext store, incarnation, from, to, head; /* of the UPDATE */
 	struct moved *moved; /* owned */
@@ -217,9 +227,52 @@ int down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__DownMessage *
 
 	if (!s->is_active)
 		return 0;
+	if (!streams_is_log_open(op->h, s))
+		return ERR_AGAIN;
 	at = moved_at(op, s);
 	return down_rows_add(op->h, &op->rows, s->node, s->incarnation, &at->to, m,
 			     at->first.bytes == NULL ? &at->first : NULL);
+}
+
+int down_op_end_log(struct down_op *op, struct hq_stream *s)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__Ended ended = TRIB__V1__ENDED__INIT;
+	struct moved *at = moved_at(op, s);
+	bool is_open = streams_is_log_open(op->h, s);
+
+	at->is_ended = true;
+	if (!is_open || op->is_mending)
+		down_op_numbers(op,
+				"UPDATE trib.incarnation SET is_end_due = $3::int4 = 0"
+				" WHERE store = $1::int4 AND incarnation = $2::int4",
+				3, (const int64_t[]){ s->node, s->incarnation, is_open });
+	if (!is_open)
+		return 0;
+	ended.has_seq = 1;
+	ended.seq = ingest_stream_at(op->h->ingest, s->index)->booked.seq;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+	m.ended = &ended;
+	return down_rows_add(op->h, &op->rows, s->node, s->incarnation, &at->to, &m, NULL);
+}
+
+void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__DownMessage *m,
+		       ProtobufCBinaryData bytes)
+{
+	struct down_fresh x = { .bytes = bytes.data, .len = bytes.len };
+
+	add_row(op->h, &op->rows, &moved_at(op, s)->to, m, &x);
+}
+
+void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, uint32_t stream),
+		       bool wanted, struct sqltext *ret)
+{
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (test(h->mend, i) == wanted)
+			sqltext_item_int(ret, holder_of(h->streams[i]->node,
+							h->streams[i]->incarnation));
+	}
+	sqltext_array_end(ret);
 }
 
 void down_op_statement(struct down_op *op, const struct book_statement *s)
@@ -297,6 +350,8 @@ static int on_prepare(struct book_op *base)
 	struct down_op *op = base->ctx;
 	int r;
 
+	if (!op->is_mending && !streams_may_decide(op->h))
+		return ERR_AGAIN;
 	forget(op);
 	op->moved_of = calloc((size_t)op->h->n_streams + 1, sizeof(*op->moved_of));
 	if (op->moved_of == NULL)
@@ -322,6 +377,8 @@ static void on_done(struct book_op *base, int err, const char *message)
 		struct moved *m = &op->moved[i];
 
 		m->stream->down_end = m->to;
+		if (m->is_ended)
+			op->h->mend->lives[m->stream->index].is_end_due = m->to.seq == m->from_seq;
 		ingest_set_down(op->h->ingest, m->stream->index, m->to.seq);
 	}
 	if (err != 0)
@@ -336,14 +393,15 @@ static void on_done(struct book_op *base, int err, const char *message)
 	free(op);
 }
 
-void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
-		 void (*done)(void *ctx, int err, const char *message), void *ctx)
+static void submit(struct hqd *h, bool is_mending, int (*fill)(void *ctx, struct down_op *op),
+		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	struct down_op *op = calloc(1, sizeof(*op));
 
 	if (op == NULL)
 		abort();
 	op->h = h;
+	op->is_mending = is_mending;
 	op->fill = fill;
 	op->done = done;
 	op->ctx = ctx;
@@ -351,4 +409,16 @@ void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 	op->op.done = on_done;
 	op->op.ctx = op;
 	book_submit(h->book, &op->op);
+}
+
+void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+		 void (*done)(void *ctx, int err, const char *message), void *ctx)
+{
+	submit(h, false, fill, done, ctx);
+}
+
+void down_mend(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+	       void (*done)(void *ctx, int err, const char *message), void *ctx)
+{
+	submit(h, true, fill, done, ctx);
 }

@@ -43,8 +43,20 @@ Trib__V1__DownMessage *down_message_copy(const Trib__V1__DownMessage *m);
 struct down_op;
 
 /* Add message m to the down log of s; only for fill() of down_append(). Does nothing if the
- * stream is no longer active. Borrows m, and sets its header. ERR_FULL as above. */
+ * stream is no longer active. Borrows m, and sets its header. ERR_FULL as above. ERR_AGAIN: the
+ * log's end is in doubt. */
 int MUST_CHECK down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__DownMessage *m);
+
+/* End the down log of s with `Ended`. If its end is in doubt, only note that this is due. */
+int MUST_CHECK down_op_end_log(struct down_op *op, struct hq_stream *s);
+
+/* Add a message that was handed back, byte for byte. It must continue the log. */
+void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__DownMessage *m,
+		       ProtobufCBinaryData bytes);
+
+/* Write the holders for which a test of mend.h gives `wanted`, as an array. */
+void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, uint32_t stream),
+		       bool wanted, struct sqltext *ret);
 
 /* Add a statement, which runs before those of the down logs. Copies its values. */
 void down_op_statement(struct down_op *op, const struct book_statement *s);
@@ -57,9 +69,14 @@ void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *
 
 /* Append messages to down logs in one transaction, then send them. fill() adds them when the op's
  * turn has come, from the state of that moment. If it returns a negative value, nothing is written
- * and done gets ERR_STATE. done (may be NULL) is called once, as book_op.done is. */
+ * and done gets ERR_STATE. done (may be NULL) is called once, as book_op.done is; with ERR_AGAIN
+ * while HQ may not decide. */
 void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
+
+/* The same for what mends the books, which also runs while HQ may not decide. */
+void down_mend(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+	       void (*done)(void *ctx, int err, const char *message), void *ctx);
 
 /* ---- facts.c ---- */
 

@@ -298,7 +298,8 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 	(void)loop;
 	(void)w;
 	(void)revents;
-	if (!streams_is_clock_agreed(expiry.h)) { /* an expiry is for good */
+	if (!streams_is_clock_agreed(expiry.h) ||
+	    expiry.h->mend->state != MEND_SURE) { /* an expiry is for good */
 		look_in(AGAIN_S);
 		return;
 	}

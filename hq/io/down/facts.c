@@ -26,11 +26,12 @@ struct facts {
 
 static struct facts facts; /* a process has one HQ */
 
-/* Facts for a store without a box wait for its next one. */
+/* Facts for a store without a box wait for its next one, and those for a log in doubt until it is not. */
 static const char due_sql[] =
 	"SELECT d.store, d.account, s.incarnation, d.turn FROM trib.facts_due d"
 	" LEFT JOIN trib.incarnation s ON s.store = d.store AND s.state = 'active'"
 	" WHERE d.store NOT IN (SELECT store FROM trib.store WHERE state = 'fenced')"
+	" AND coalesce(trib.holder_of(s.store, s.incarnation), 0) <> ALL ($2::int4[])"
 	" ORDER BY d.store, d.account LIMIT $1::int4";
 
 enum {
@@ -179,12 +180,14 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 
 static void start(struct facts *f)
 {
-	struct sqltext limit = { 0 };
+	struct sqltext limit = { 0 }, closed = { 0 };
 
 	f->is_running = true;
 	f->is_wanted = false;
 	sqltext_addf(&limit, "%d", VIEW_MAX_ACCOUNTS);
-	db_query(f->h->db, due_sql, 1, (const char *const[]){ limit.data }, on_due, f);
+	down_list_holders(f->h, mend_is_log_open, false, &closed);
+	db_query(f->h->db, due_sql, 2, (const char *const[]){ limit.data, closed.data }, on_due, f);
+	sqltext_finish(&closed);
 	sqltext_finish(&limit);
 }
 
@@ -194,7 +197,7 @@ static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
 
 	(void)loop;
 	(void)revents;
-	if (!f->is_running)
+	if (!f->is_running && streams_may_decide(f->h))
 		start(f);
 }
 

@@ -38,7 +38,7 @@ void own_entries_finish(struct own_entries *t)
 
 static void set_header(const struct own_entries *t, Trib__V1__Entry *e)
 {
-	e->incarnation = t->h->hq_epoch;
+	e->incarnation = HQ_INCARNATION;
 	e->seq = t->at.seq + 1;
 	e->wall_ms = t->wall_ms;
 	e->business_day = (int32_t)(t->wall_ms / DAY_MS);
@@ -129,7 +129,7 @@ static void state_entries(const struct own_entries *t, struct down_op *op)
 		.want_rows = 1,
 	};
 
-	sqltext_addf(&epoch, "%u", t->h->hq_epoch);
+	sqltext_addf(&epoch, "%u", HQ_INCARNATION);
 	sqltext_addf(&from, "%llu", (unsigned long long)t->from_seq);
 	sqltext_addf(&to, "%llu", (unsigned long long)t->at.seq);
 	sqltext_add_hex(&head, t->at.head, HEAD_BYTES);

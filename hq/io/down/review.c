@@ -209,7 +209,7 @@ static bool is_time_to_gather(void)
 	const struct hqd *h = review.h;
 	struct asked asked = asked_now();
 
-	if (h->is_stopping || !book_is_connected(h->book))
+	if (h->is_stopping || !book_is_connected(h->book) || !streams_may_decide(h))
 		return false;
 	if (review_rules(h) == NULL) /* rules that cannot be read must not end all tiers */
 		return false;

@@ -9,6 +9,7 @@
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
+#include "hq/io/streams.h"
 
 #define RULES_ARENA_BYTES (4u << 20)
 #define SIGNED_EXTRA_BYTES 100 /* key id, signature and their headers */
@@ -30,6 +31,7 @@ struct publish {
 	uint8_t source_hash[RULE_HASH_BYTES];
 	struct rule_file *file; /* owned; of a set in parts */
 	ProtobufCBinaryData signed_set; /* owned */
+	bool is_sent[INGEST_MAX_STREAMS]; /* of a plain set, by stream */
 	struct rules_result result;
 	char why[RULES_ERROR_BYTES];
 };
@@ -113,24 +115,25 @@ static int seal(struct publish *p)
 	return 0;
 }
 
-static void add_insert(const struct publish *p, struct down_op *op)
+static void add_insert(const struct publish *p, const char *closed, struct down_op *op)
 {
 	const Trib__V1__RuleSet *set = &p->set;
 	char version[24], starts[24], effective[24];
 	/* The condition holds unless PostgreSQL has crashed since it took the parts. */
 	const struct book_statement insert = {
 		.sql = "WITH sent AS (UPDATE trib.incarnation SET rules_sent = $1::bigint"
-		       " WHERE $6::bytea IS NULL AND state = 'active' AND store <> 0)"
+		       " WHERE $6::bytea IS NULL AND state = 'active' AND store <> 0"
+		       " AND trib.holder_of(store, incarnation) <> ALL ($9::int4[]))"
 		       " INSERT INTO trib.rule_set (version, name, signed, source, reason, parts,"
 		       " starts_at, effective_at) SELECT $1::bigint, $2::text, $3::bytea, $4::text,"
 		       " $5::text, $6::bytea, to_timestamp($7::bigint) AT TIME ZONE 'UTC',"
 		       " to_timestamp($8::bigint / 1000.0)"
 		       " WHERE $6::bytea IS NULL OR trib.rule_source($6::bytea) IS NOT NULL",
-		.n_params = 8,
+		.n_params = 9,
 		.values = { version, set->name, (const char *)p->signed_set.data,
 			    set->has_source ? (const char *)set->source.data : "", p->reason,
-			    (const char *)p->top.data, set->has_starts_s ? starts : NULL,
-			    effective },
+			    (const char *)p->top.data, set->has_starts_s ? starts : NULL, effective,
+			    closed },
 		.lengths = { [2] = (int)p->signed_set.len,
 			     [3] = (int)set->source.len,
 			     [5] = (int)p->top.len },
@@ -146,20 +149,25 @@ static void add_insert(const struct publish *p, struct down_op *op)
 static int fill(void *ctx, struct down_op *op)
 {
 	struct publish *p = ctx;
+	struct sqltext closed = { 0 }; /* rules_deliver() sends it to these logs later */
 	int r = check_turn(p);
 
 	if (r == 0)
 		r = seal(p);
 	if (r < 0)
 		return r;
-	add_insert(p, op);
+	down_list_holders(p->h, mend_is_log_open, false, &closed);
+	add_insert(p, closed.data, op);
+	sqltext_finish(&closed);
 	for (uint32_t i = 0; r == 0 && !p->set.has_parts && i < p->h->n_streams; i++) {
 		Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 
 		m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET;
 		m.rule_set = p->signed_set;
 		m.has_rules_wait_ms = 1; /* 0: at once, whatever the store's clock and ours show */
-		r = down_op_add(op, p->h->streams[i], &m);
+		p->is_sent[i] = streams_is_log_open(p->h, p->h->streams[i]);
+		if (p->is_sent[i])
+			r = down_op_add(op, p->h->streams[i], &m);
 	}
 	return r;
 }
@@ -184,7 +192,7 @@ static void keep(struct publish *p)
 	h->plain_version = row.version;
 	p->signed_set.data = NULL;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (h->streams[i]->is_active)
+		if (h->streams[i]->is_active && p->is_sent[i])
 			h->streams[i]->rules.sent = row.version;
 	}
 }

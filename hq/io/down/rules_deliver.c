@@ -14,6 +14,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/rules.h"
+#include "hq/io/streams.h"
 
 #define ROUNDS_MAX 2 /* that are read or written at a time: a grant may wait for their commits */
 #define PARTS_MIN 2u /* of a round */
@@ -186,7 +187,7 @@ void rules_deliver(struct hqd *h, struct hq_stream *s)
 	char parts[16];
 
 	if (s->rules.sent >= h->rules_version || s->rules.is_busy || !s->is_active ||
-	    s->is_set_back || s->down_applied < s->rules.awaited_seq || h->is_stopping)
+	    !streams_is_log_open(h, s) || s->down_applied < s->rules.awaited_seq || h->is_stopping)
 		return;
 	pace(&s->rules);
 	p = rules_next(h, s->rules.sent);

@@ -84,7 +84,8 @@ static void start(struct announcement *a);
 static bool is_any_due(const struct hqd *h)
 {
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (h->streams[i]->is_active && !h->streams[i]->has_kinds)
+		if (h->streams[i]->is_active && !h->streams[i]->has_kinds &&
+		    streams_is_log_open(h, h->streams[i]))
 			return true;
 	}
 	return false;
@@ -142,7 +143,7 @@ static int fill(void *ctx, struct down_op *op)
 		struct hq_stream *s = streams_find(a->h, (int32_t)pg_int(a->rows, i, STORE),
 						   (uint32_t)pg_int(a->rows, i, INCARNATION));
 
-		if (s == NULL || !s->is_active || s->has_kinds)
+		if (s == NULL || !s->is_active || s->has_kinds || !streams_is_log_open(a->h, s))
 			continue;
 		ret = add_message(op, s, a->rows, i);
 		sqltext_item_int(&stores, s->node);

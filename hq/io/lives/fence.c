@@ -6,6 +6,7 @@
 #include "hq/io/down/own_entries.h"
 #include "hq/io/lives/lives.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/streams.h"
 
 struct fencing {
 	struct hqd *h;
@@ -21,10 +22,8 @@ static bool must_fence(const struct hqd *h, const struct fence *f)
 	       (f->is_revoked && ingest_stream_at(h->ingest, f->life->index)->life == LIFE_ENDING);
 }
 
-static int add_fence(const struct fence *f, struct own_entries *own, struct down_op *op)
+void lives_add_fenced(const struct fence *f, struct own_entries *own)
 {
-	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
-	Trib__V1__Ended ended = TRIB__V1__ENDED__INIT;
 	Trib__V1__Fenced body = TRIB__V1__FENCED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 
@@ -36,21 +35,48 @@ static int add_fence(const struct fence *f, struct own_entries *own, struct down
 	e.body_case = TRIB__V1__ENTRY__BODY_FENCED;
 	e.fenced = &body;
 	own_entries_add(own, &e);
-	if (f->life->is_active)
-		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3,
-				(const int64_t[]){ body.node, body.incarnation,
-						   (int64_t)body.seq });
-	if (f->is_revoked) {
-		down_op_numbers(op, "SELECT trib.revoke($1::int4, $2::int4)", 2,
-				(const int64_t[]){ body.node, body.incarnation });
-		return 0;
-	}
-	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
-	m.ended = &ended;
-	return down_op_add(op, f->life, &m);
 }
 
-static void add_close(const struct fence *f, struct own_entries *own, struct down_op *op)
+static int add_fence(const struct fence *f, struct own_entries *own, struct down_op *op)
+{
+	const int64_t at[] = {
+		f->life->node, f->life->incarnation,
+		(int64_t)ingest_stream_at(own->h->ingest, f->life->index)->booked.seq
+	};
+
+	lives_add_fenced(f, own);
+	if (f->life->is_active)
+		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3, at);
+	if (!f->is_revoked)
+		return down_op_end_log(op, f->life);
+	down_op_numbers(op, "SELECT trib.revoke($1::int4, $2::int4)", 2, at);
+	return 0;
+}
+
+/* All other boxes keep a note of it. So it outlives a restore of HQ and relays together. */
+static int add_notes(const struct hqd *h, const struct fence *f, struct down_op *op)
+{
+	struct position booked = ingest_stream_at(h->ingest, f->life->index)->booked;
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__FenceNote note = TRIB__V1__FENCE_NOTE__INIT;
+	int r = 0;
+
+	note.certificate = (ProtobufCBinaryData){ f->life->certificate_len, f->life->certificate };
+	note.seq = booked.seq;
+	note.head = (ProtobufCBinaryData){ HEAD_BYTES, booked.head };
+	note.has_is_revoked = note.is_revoked = f->is_revoked;
+	note.has_heir = f->heir != NULL;
+	note.heir = f->heir != NULL ? f->heir->node : 0;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE;
+	m.fence_note = &note;
+	for (uint32_t i = 0; i < h->n_streams && r == 0; i++) {
+		if (h->streams[i] != f->life && streams_is_log_open(h, h->streams[i]))
+			r = down_op_add(op, h->streams[i], &m);
+	}
+	return r;
+}
+
+void lives_add_close(const struct fence *f, struct own_entries *own, struct down_op *op)
 {
 	Trib__V1__StoreClosed body = TRIB__V1__STORE_CLOSED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
@@ -97,12 +123,17 @@ static int fill(void *ctx, struct down_op *op)
 	if ((x->h->by_node[f->life->node] != f->life && !f->is_revoked) ||
 	    (f->heir != NULL && !f->heir->is_active))
 		return ERR_STATE;
+	if (!f->life->is_active &&
+	    ingest_stream_at(x->h->ingest, f->life->index)->life == LIFE_ACTIVE)
+		return ERR_AGAIN; /* a fence that was lost is being booked again */
 	add_promise(f, op);
 	own_entries_init(&own, x->h);
 	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);
 	if (f->heir != NULL)
-		add_close(f, &own, op);
+		lives_add_close(f, &own, op);
+	if (r == 0 && own.n_entries > 0)
+		r = add_notes(x->h, f, op);
 	x->hq_end = own.at;
 	own_entries_state(&own, op);
 	own_entries_finish(&own);

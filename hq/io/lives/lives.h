@@ -5,6 +5,7 @@
 #ifndef TRIB_HQ_LIVES_H
 #define TRIB_HQ_LIVES_H
 
+#include "hq/io/down/own_entries.h"
 #include "hq/io/hqd.h"
 
 /* ---- fence.c ---- */
@@ -23,6 +24,10 @@ struct fence {
  * book_op.done is. ERR_STATE: the store is closed or has a newer life, or the heir has no box. */
 void lives_fence(struct hqd *h, const struct fence *f,
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
+
+/* Parts of that transaction: the entry *fenced*; all that closes the store. */
+void lives_add_fenced(const struct fence *f, struct own_entries *own);
+void lives_add_close(const struct fence *f, struct own_entries *own, struct down_op *op);
 
 /* ---- requests.c ---- */
 

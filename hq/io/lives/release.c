@@ -12,6 +12,7 @@
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/lives/lives.h"
+#include "hq/io/streams.h"
 
 #define ROWS_AT_ONCE 256
 #define AGAIN_S 1.0
@@ -223,7 +224,9 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 	(void)w;
 	(void)revents;
 	release.is_wanted = false;
-	db_query(release.h->db, life_sql, 0, NULL, on_life, NULL);
+	release.is_running = streams_may_decide(release.h);
+	if (release.is_running)
+		db_query(release.h->db, life_sql, 0, NULL, on_life, NULL);
 }
 
 void lives_release_due(struct hqd *h)

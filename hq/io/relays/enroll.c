@@ -9,6 +9,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/relays/enrolment.h"
+#include "hq/io/streams.h"
 
 #define REQUEST_MAX_BYTES 4096
 #define UNDER_WAY_MAX 64
@@ -251,6 +252,10 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 	}
 	if (e->is_for_place) {
 		enroll_tell_place(h, e, reply, ctx);
+		return;
+	}
+	if (!streams_may_decide(h)) {
+		refuse(e, "unavailable", reply, ctx);
 		return;
 	}
 	q = calloc(1, sizeof(*q));

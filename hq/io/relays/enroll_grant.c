@@ -296,7 +296,11 @@ static int prepare_store(struct enroll_op *e)
 static int on_prepare(struct book_op *op)
 {
 	struct enroll_op *e = op->ctx;
+	const struct hq_region *r = streams_find_region(e->h, e->subject->region);
 
+	/* A relay that has not told may know a life with the number that we would give. */
+	if (!streams_may_decide(e->h) || (e->subject->node > 0 && r != NULL && r->is_awaited))
+		return ERR_AGAIN;
 	return e->subject->node > 0 ? prepare_store(e) : prepare_relay(e);
 }
 

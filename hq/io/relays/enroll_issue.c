@@ -65,8 +65,9 @@ static void add_store(struct issue *i)
 	add(i,
 	    "WITH used AS (SELECT store FROM trib.store UNION SELECT store FROM trib.removed_store)"
 	    " INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)"
-	    " SELECT (SELECT min(c.n) FROM (SELECT 1 AS n UNION ALL SELECT store + 1 FROM used) c"
-	    " WHERE NOT EXISTS (SELECT 1 FROM used s WHERE s.store = c.n)), $1, $2::int,"
+	    " SELECT (SELECT min(c.n) FROM (SELECT first_store AS n FROM trib.chain UNION ALL"
+	    " SELECT store + 1 FROM used) c WHERE c.n >= (SELECT first_store FROM trib.chain)"
+	    " AND NOT EXISTS (SELECT 1 FROM used s WHERE s.store = c.n)), $1, $2::int,"
 	    " coalesce($3, 'default'), coalesce($4, 'Asia/Shanghai'), coalesce($5::int, 0), 'new'"
 	    " ON CONFLICT (code) DO UPDATE SET region = excluded.region,"
 	    " entity = coalesce($3, t.entity), time_zone = coalesce($4, t.time_zone),"

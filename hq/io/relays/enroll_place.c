@@ -24,12 +24,14 @@ static const struct hq_stream *asker(struct hqd *h, ProtobufCBinaryData bytes, s
 		return NULL;
 	s = streams_find(h, c->node, c->incarnation);
 	if (s == NULL || s->certificate_len != bytes.len ||
-	    memcmp(s->certificate, bytes.data, bytes.len) != 0)
+	    memcmp(s->certificate, bytes.data, bytes.len) != 0) {
+		(void)h->up->certificate_shown(m);
 		return NULL;
-	return ingest_stream_at(h->ingest, s->index)->life != LIFE_REVOKED ? s : NULL;
+	}
+	return streams_is_shut_out(h, s) ? NULL : s;
 }
 
-/* False: the store's relay has not told its address yet. */
+/* False: the store's relay has not told its address yet, or we may have forgotten its successor. */
 static bool seal(struct hqd *h, const struct hq_stream *s, ProtobufCBinaryData nonce,
 		 struct arena *a, ProtobufCBinaryData *ret)
 {
@@ -41,7 +43,8 @@ static bool seal(struct hqd *h, const struct hq_stream *s, ProtobufCBinaryData n
 	struct doors doors;
 	size_t len;
 
-	if (r == NULL || r->listen_endpoint[0] == '\0')
+	if (r == NULL || r->listen_endpoint[0] == '\0' || r->is_awaited ||
+	    (!streams_may_decide(h) && !r->is_up))
 		return false;
 	relay = door_of(r->listen_endpoint, r->curve_key);
 	doors_choose(h, s->region, &doors);

@@ -31,6 +31,11 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 	struct hqd *h = ctx;
 	const struct hq_region *r = streams_find_relay(h, key);
 
+	if (r == NULL && (h->mend->state != MEND_SURE || hq_mono_ms() < h->strangers_until_ms)) {
+		/* We may have lost its certificate. Few names, so that strangers fill no table. */
+		snprintf(ret_user_id, LINK_USER_ID_BYTES, "stranger-%u", key[0]);
+		return LINK_ADMIT;
+	}
 	if (!h->is_ready || r == NULL || !r->is_enrolled)
 		return LINK_NOT_YET;
 	memcpy(ret_user_id, r->user_id, LINK_USER_ID_BYTES);
@@ -126,12 +131,14 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	log_event(LOG_LEVEL_NOTICE, r->is_replaced ? "replaced_relay_up" : "relay_up",
 		  "region=%d software=%s", r->region, r->software);
 	r->is_roster_due = true;
+	relays_ask_greeted(r, p);
 	relays_flush();
 }
 
 void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq)
 {
 	s->is_presented = true;
+	s->presented_seq = down_seq;
 	h->up->stream_presented(s);
 	sync_out_close(&s->down);
 	s->is_set_back = sync_out_open(&s->down, down_seq) < 0;
@@ -156,7 +163,13 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 		relays_refuse(r, NULL, "certificate", "present");
 		return;
 	}
+	r->n_unpresented -= r->n_unpresented > 0;
+	h->up->was_told();
 	s = streams_find(h, c->node, c->incarnation);
+	if (s == NULL && h->up->certificate_shown(m->certificate)) {
+		r->telling = HQ_KNOWS_MORE;
+		return;
+	}
 	if (s == NULL) {
 		relays_refuse(r, NULL, "not_listed", c->store);
 		return;
@@ -165,6 +178,7 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 		relays_open_stream(h, s, m->down->seq);
 	else
 		relays_guest_presents(s, r, m->spooled->seq, m->down->seq);
+	relays_ask_presented(s, r, m);
 	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq)
 		s->relayed_seq = m->spooled->seq;
 	relays_flush();
@@ -358,6 +372,9 @@ static void dispatch(struct hqd *h, struct hq_region *r, const Trib__V1__Envelop
 	case TRIB__V1__ENVELOPE__BODY_HEARTBEAT:
 		on_heartbeat(h, r, e->heartbeat);
 		break;
+	case TRIB__V1__ENVELOPE__BODY_BACK:
+		relays_on_back(h, r, e->back);
+		break;
 	case TRIB__V1__ENVELOPE__BODY_WANT:
 		h->up->want_came(r, e->want, &relays.reader.arena);
 		break;
@@ -381,9 +398,13 @@ static void on_message(void *ctx, const struct link_peer *peer, const uint8_t *d
 	const Trib__V1__Envelope *e;
 	int err;
 
-	if (r == NULL || !h->is_ready || h->is_stopping)
+	if (!h->is_ready || h->is_stopping)
 		return;
 	err = envelope_unpack(&relays.reader, data, len, &e);
+	if (r == NULL) {
+		relays_on_stranger(h, peer, err == 0 ? e : NULL);
+		return;
+	}
 	if (err == ERR_VERSION) {
 		envelope_pack_version_refusal(&relays.out);
 		(void)!link_server_send(h->relay_server, peer->user_id, relays.out.data,

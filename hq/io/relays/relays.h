@@ -53,4 +53,15 @@ int MUST_CHECK relays_send(struct hq_region *r, const Trib__V1__Envelope *e);
 void relays_refuse(struct hq_region *r, const struct hq_stream *s, const char *code,
 		   const char *detail);
 
+/* The state was read for the first time: note which relays must tell what they know. One that was never
+ * linked knows nothing. */
+void relays_await(struct hqd *h);
+
+/* Our state shows all that has come back: send the questions and rosters that are due. Returns how
+ * many relays have not told. */
+unsigned relays_ask(struct hqd *h);
+
+/* Give back the windows that entries take up which wait (G17): others may bring what they wait for. */
+void relays_park_waiting(struct hqd *h);
+
 #endif

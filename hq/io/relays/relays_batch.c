@@ -111,6 +111,20 @@ void relays_release(struct hqd *h, const struct ingest_batch *b)
 	}
 }
 
+static void park_stream(struct hqd *h, uint32_t stream)
+{
+	for (struct ingest_batch *b = ingest_stream_at(h->ingest, stream)->own.first; b != NULL;
+	     b = b->next)
+		park(h, b);
+}
+
+void relays_park_waiting(struct hqd *h)
+{
+	for (uint32_t i = 0; i < h->n_streams; i++)
+		park_stream(h, i);
+	relays_flush();
+}
+
 void relays_apart(struct hqd *h, uint32_t stream, bool is_stopped)
 {
 	struct hq_stream *s = h->streams[stream];
@@ -118,9 +132,7 @@ void relays_apart(struct hqd *h, uint32_t stream, bool is_stopped)
 
 	log_event(LOG_LEVEL_WARNING, "store_set_apart", "store=%s incarnation=%u stopped=%d",
 		  s->code, s->incarnation, is_stopped);
-	for (struct ingest_batch *b = ingest_stream_at(h->ingest, stream)->own.first; b != NULL;
-	     b = b->next)
-		park(h, b);
+	park_stream(h, stream);
 	relays_flush();
 	if (!is_stopped)
 		return;

@@ -21,6 +21,15 @@ bool relays_guest_is_linked(const struct hq_guest *g)
 	return g != NULL && g->relay->is_up && g->connection == g->relay->connection;
 }
 
+struct hq_asking *relays_asking(struct hq_stream *s, const struct hq_region *r)
+{
+	struct hq_guest *g = find(s, r);
+
+	if (streams_is_served_by(s, r))
+		return s->is_presented ? &s->asking : NULL;
+	return relays_guest_is_linked(g) ? &g->asking : NULL;
+}
+
 void relays_guest_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
 			   uint64_t down_seq)
 {

@@ -43,6 +43,18 @@ void relays_guests_due(struct hq_stream *s, unsigned due);
 /* False also for NULL. */
 bool relays_guest_is_linked(const struct hq_guest *g);
 
+/* NULL: the relay has not presented the stream. */
+struct hq_asking *relays_asking(struct hq_stream *s, const struct hq_region *r);
+
+/* ---- relays_ask.c ---- */
+
+void relays_ask_greeted(struct hq_region *r, const Trib__V1__HelloPayload *p);
+void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__V1__Present *m);
+void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m);
+
+/* A peer whose key we do not know can only show its certificate, and connect again. e may be NULL. */
+void relays_on_stranger(struct hqd *h, const struct link_peer *peer, const Trib__V1__Envelope *e);
+
 /* ---- relays_batch.c ---- */
 
 /* Handle a batch of a journal. data is the whole message: we keep it while the batch must be

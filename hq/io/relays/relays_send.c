@@ -157,7 +157,8 @@ static void flush_region(struct hq_region *r, struct arena *a)
 	int err;
 
 	envelope_init(&e);
-	if (r->is_roster_due) {
+	if (r->is_roster_due && r->telling == HQ_TOLD && !relays.h->is_taking_back) {
+		r->has_our_roster = true;
 		arena_reset(a);
 		e.body_case = TRIB__V1__ENVELOPE__BODY_ROSTER;
 		err = roster_build(relays.h, r, a, &e.roster);
@@ -261,6 +262,8 @@ void relays_booked(struct hqd *h, const struct ingest_group *g, struct ingest_ba
 void relays_repaired(struct hq_stream *s)
 {
 	s->quarantined -= s->quarantined > 0;
+	relays.h->mend->n_changes++;
+	relays.h->up->was_told();
 	relays_due(s, HQ_DUE_ACK);
 	relays_flush();
 }

@@ -16,7 +16,7 @@ static int add_stream(const struct hqd *h, Trib__V1__Roster *roster, struct aren
 
 	if (!s->is_active)
 		roster->fenced[roster->n_fenced++] = holder_of(s->node, s->incarnation);
-	if (ingest_stream_at(h->ingest, s->index)->life == LIFE_REVOKED) {
+	if (streams_is_shut_out(h, s)) {
 		uint8_t *key = arena_memdup(a, s->curve_key, sizeof(s->curve_key));
 
 		if (key == NULL)

@@ -95,4 +95,8 @@ void hq_wants_write(const struct wants_write *w, const Trib__V1__DownMessage *m)
 void hq_wants_write_init(void);
 void hq_wants_write_finish(void);
 
+/* Tell ingest what is under way: the first entry of the store that names this message makes the
+ * slices the store's. There must be room. */
+void hq_wants_add_transits(const struct wants_write *x);
+
 #endif

@@ -129,6 +129,9 @@ static void state_slices(const struct wants_rows *t, struct down_op *op)
 		.want_rows = (int)t->n_slices,
 	};
 
+	if (t->is_again)
+		s.sql = "SELECT trib.grant_again(ROW(d.*)::trib.transit) FROM unnest($1::int4[], $2::int4[],"
+			" $3::int8[], $4::uuid[], $5::int8[], $6::int2[], $7::int8[], $8::int8[], $9::int8[]) d";
 	for (int i = 0; i < s.n_params; i++)
 		s.values[i] = t->columns[SLICE_STORE + i].data;
 	down_op_statement(op, &s);

@@ -27,6 +27,7 @@ enum wants_column {
 struct wants_rows {
 	struct own_entries own; /* one for each grant */
 	size_t n_slices, n_receipts;
+	bool is_again; /* they were granted before the books were set back, so the pool may lack them */
 	struct sqltext columns[N_WANTS_COLUMNS]; /* arrays */
 };
 

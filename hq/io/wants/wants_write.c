@@ -179,9 +179,7 @@ static void tell(const struct wants_write *x)
 	hq_wants_step(&ev, NULL);
 }
 
-/* Tell ingest what is under way: the first entry of the store that names this message makes the
- * slices the store's. */
-static void add_transits(const struct wants_write *x)
+void hq_wants_add_transits(const struct wants_write *x)
 {
 	for (size_t i = 0; i < n_slices(x); i++) {
 		const Trib__V1__SliceEffect *s = x->message->grant->slices[i];
@@ -246,7 +244,7 @@ static void on_done(void *ctx, int err, const char *message)
 			continue; /* its slices were read with the state */
 		x->err = err != 0 ? err : x->err;
 		if (x->err == 0)
-			add_transits(x);
+			hq_wants_add_transits(x);
 	}
 	while (list != NULL) {
 		struct wants_write *x = list;
@@ -255,7 +253,7 @@ static void on_done(void *ctx, int err, const char *message)
 		tell(x);
 		write_free(x);
 	}
-	start_in(0.);
+	start_in(err == ERR_AGAIN ? PATIENCE_MS / 1000. : 0.); /* then HQ may not decide */
 }
 
 static void on_write(struct ev_loop *loop, struct ev_timer *timer, int revents)

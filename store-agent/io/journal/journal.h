@@ -219,6 +219,16 @@ size_t journal_find_accounts(struct journal *j, enum journal_find by, const void
 
 /* ---- the link's side ---- */
 
+/* Keep HQ's signed head with the last message of the down log. */
+int MUST_CHECK journal_down_sign(struct journal *j, const void *signed_head, size_t len);
+
+/* Call each() for the down messages from first_seq on, until it returns false. The signed head may be
+ * empty. Both are borrowed for the call. */
+void journal_each_down(struct journal *j, uint64_t first_seq,
+		       bool (*each)(void *ctx, ProtobufCBinaryData item,
+				    ProtobufCBinaryData signed_head),
+		       void *ctx);
+
 int MUST_CHECK journal_down_append(struct journal *j, const struct position *at, const void *bytes,
 				   size_t len);
 

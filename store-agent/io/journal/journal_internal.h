@@ -210,6 +210,8 @@
 		      "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                         \
 	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, without_pin(?2), ?3)")        \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
+	X(DOWN_SIGN, "UPDATE down SET signed = ?2 WHERE seq = ?1")                                 \
+	X(DOWN_FROM, "SELECT bytes, signed FROM down WHERE seq >= ?1 ORDER BY seq")                \
 	X(DOWN_HEAD, "SELECT head FROM down WHERE seq = ?1")                                       \
 	X(DOWN_GET, "SELECT bytes FROM down WHERE seq = ?1")                                       \
 	X(RULES_PUT, "INSERT INTO rule_set (version, effective_ms, payload) SELECT ?1, ?2, ?3 "    \

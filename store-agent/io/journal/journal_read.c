@@ -167,3 +167,27 @@ void journal_each_lane(struct journal *j,
 			each(ctx, &lane, sqlite3_column_blob(st, 4));
 	}
 }
+
+static ProtobufCBinaryData blob_at(sqlite3_stmt *st, int column)
+{
+	const void *data = sqlite3_column_blob(st, column);
+
+	return (ProtobufCBinaryData){ (size_t)sqlite3_column_bytes(st, column),
+				      (uint8_t *)(uintptr_t)data };
+}
+
+void journal_each_down(struct journal *j, uint64_t first_seq,
+		       bool (*each)(void *ctx, ProtobufCBinaryData item,
+				    ProtobufCBinaryData signed_head),
+		       void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DOWN_FROM);
+
+	journal_bind_int(st, 1, (int64_t)first_seq);
+	while (journal_row(j, st)) {
+		if (!each(ctx, blob_at(st, 0), blob_at(st, 1))) {
+			journal_reset(st);
+			return;
+		}
+	}
+}

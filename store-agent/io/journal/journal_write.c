@@ -115,3 +115,12 @@ int journal_take_pairing(struct journal *j, const uint8_t code_hash[JOURNAL_HASH
 	*ret = lane;
 	return 0;
 }
+
+int journal_down_sign(struct journal *j, const void *signed_head, size_t len)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DOWN_SIGN);
+
+	journal_bind_int(st, 1, (int64_t)j->down_end.seq);
+	journal_bind_blob(st, 2, signed_head, len);
+	return journal_write(j, st);
+}

@@ -95,7 +95,7 @@ CREATE TABLE pairing (
   label TEXT NOT NULL,
   expires_ms INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
--- meta: certificate, booked, booked_other, relayed, down_signed, settings, alive_ms.
+-- meta: certificate, booked, booked_other, relayed, settings, alive_ms.
 CREATE TABLE meta (
   name TEXT PRIMARY KEY,
   value ANY NOT NULL

@@ -45,3 +45,6 @@ ALTER TABLE account ADD COLUMN pin_seq INTEGER NOT NULL DEFAULT 0;
 PRAGMA secure_delete = ON;
 UPDATE account SET pin_verifier = '' WHERE pin_verifier <> '' AND home_store <> '';
 UPDATE down SET bytes = without_pin(bytes) WHERE bytes <> without_pin(bytes);
+
+-- Headquarters' signed head, on the last message of each batch. With it the messages can be handed back.
+ALTER TABLE down ADD COLUMN signed BLOB;

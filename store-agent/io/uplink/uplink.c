@@ -81,6 +81,7 @@ void uplink_hello(struct store *s)
 	p.journal = &journal;
 	p.down = &down;
 	p.run = s->agent->is_rolled_back ? NULL : &run; /* an old one would be turned away */
+	p.has_hands_back = p.hands_back = 1;
 	p.protocol_min = ENVELOPE_PROTOCOL_MIN;
 	p.protocol_max = ENVELOPE_PROTOCOL_MAX;
 	p.software = (char *)(uintptr_t)"trib-store " TRIB_VERSION;

@@ -33,4 +33,7 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len);
 /* uplink_want.c: fill in who asks and when, then sign and send the want. */
 void uplink_send_want(struct store *s, Trib__V1__Want *m);
 
+/* uplink_back.c: send HQ one batch of its own messages, if we have that one. */
+void uplink_hand_back(struct store *s, uint64_t first_seq);
+
 #endif

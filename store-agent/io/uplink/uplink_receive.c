@@ -216,7 +216,7 @@ static int persist_down(struct store *s, const Trib__V1__Batch *b, size_t skip, 
 	}
 	if (r == 0 && len <= sizeof(packed)) {
 		trib__v1__signed__pack(b->head, packed);
-		r = journal_put(s->journal, "down_signed", packed, len);
+		r = journal_down_sign(s->journal, packed, len);
 	}
 	return r;
 }
@@ -317,6 +317,10 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 		break;
 	case TRIB__V1__ENVELOPE__BODY_BATCH:
 		on_batch(s, e->batch);
+		break;
+	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
+		if (e->ask_back->log != NULL)
+			uplink_hand_back(s, e->ask_back->log->from_seq);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_WANT_END:
 		if (!uplink_on_want_end(s, e->want_end))

@@ -1,0 +1,124 @@
+/* Admin API: what commands do while HQ may not decide, and a person's word to go on. Called by api.c. */
+#include <stdlib.h>
+
+#include "common/io/log.h"
+#include "hq/io/api/api.h"
+#include "hq/io/clock.h"
+#include "hq/io/mend/mending.h"
+#include "hq/io/streams.h"
+
+#define LOOK_S 0.05
+
+/* ---- commands that decide ---- */
+
+struct put_off {
+	ev_timer timer;
+	struct hqd *h;
+	struct http_request *req;
+};
+
+static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct put_off *p = w->data;
+
+	(void)loop;
+	(void)revents;
+	api_on_request(p->h, p->req);
+	free(p);
+}
+
+void api_put_off(struct hqd *h, struct http_request *req)
+{
+	struct put_off *p;
+
+	if (h->mend->state != MEND_ASKING || h->is_stopping ||
+	    (uint64_t)hq_mono_ms() > h->mend->news_ms + MEND_GRACE_MS + 1000) {
+		api_reply_conflict(
+			req, "books_in_doubt",
+			"总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。",
+			"Headquarters decides nothing until it knows that its books are up to date. "
+			"tribctl doctor says what it waits for.");
+		return;
+	}
+	p = malloc(sizeof(*p));
+	if (p == NULL)
+		abort();
+	*p = (struct put_off){ .h = h, .req = req };
+	ev_timer_init(&p->timer, on_look, LOOK_S, 0.);
+	p->timer.data = p;
+	ev_timer_start(h->loop, &p->timer);
+}
+
+/* ---- going on ---- */
+
+struct resuming {
+	struct book_op op;
+	struct hqd *h;
+	struct http_request *req;
+	enum mend_leave leave;
+	struct sqltext number, reason;
+};
+
+static void on_resumed(struct book_op *op, int err, const char *message)
+{
+	struct resuming *x = op->ctx;
+
+	if (err == 0) {
+		x->h->mend->leave = x->leave;
+		x->h->mend->n_changes++;
+		mending_wake();
+		log_event(LOG_LEVEL_NOTICE, "books_resumed", "leave=%d", (int)x->leave);
+		api_reply(x->req, 200,
+			  json_pack("{s:s}", "state",
+				    x->leave == MEND_LEAVE_GO_ON ? "going_on" : "given_up"));
+	} else {
+		api_reply_failed(x->req, err, message);
+	}
+	sqltext_finish(&x->number);
+	sqltext_finish(&x->reason);
+	free(x);
+}
+
+static void resume(struct hqd *h, struct http_request *req, enum mend_leave leave,
+		   const char *reason)
+{
+	struct resuming *x = malloc(sizeof(*x));
+
+	if (x == NULL)
+		abort();
+	*x = (struct resuming){ .op = { .done = on_resumed, .ctx = x, .n_statements = 1 },
+				.h = h,
+				.req = req,
+				.leave = leave };
+	sqltext_addf(&x->number, "%d", (int)leave);
+	sqltext_add(&x->reason, reason);
+	x->op.statements[0] = (struct book_statement){
+		.sql = "INSERT INTO trib.resumed (leave, reason) SELECT $1::int4, $2 FROM trib.skip_numbers(1)",
+		.n_params = 2,
+		.values = { x->number.data, x->reason.data },
+		.want_rows = 1,
+	};
+	book_submit(h->book, &x->op);
+}
+
+void api_resume_books(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct json_body b;
+	const char *text, *reason;
+	bool gives_up;
+	size_t len;
+
+	(void)m;
+	text = http_body(req, &len);
+	body_init(&b, text, len);
+	gives_up = body_bool(&b.top, "give_up", BODY_OPTIONAL, false);
+	reason = api_body_reason(&b);
+	if (body_result(&b) != CODE_OK)
+		api_reply_error(req, b.code, b.param, body_facts(&b));
+	else if (h->mend->state == MEND_SURE)
+		api_reply_conflict(req, "nothing_awaited", "总部运行正常，没有在等待。",
+				   "Headquarters works as usual, and waits for nobody.");
+	else
+		resume(h, req, gives_up ? MEND_LEAVE_GIVE_UP : MEND_LEAVE_GO_ON, reason);
+	body_finish(&b);
+}

@@ -1,0 +1,192 @@
+/* Asks relays for what we may have lost: first for the roster, then for each down log that is in doubt.
+ * A question is repeated until nothing is in doubt, so relays keep no state for it. Called by relays.c
+ * and hq/io/mend. */
+#include "hq/io/clock.h"
+#include "hq/io/relays/relays_private.h"
+#include "hq/io/streams.h"
+
+#define AGAIN_MS 1000 /* after an answer that left the doubt */
+#define UNANSWERED_MS 10000
+
+void relays_await(struct hqd *h)
+{
+	for (struct hq_region *r = h->relays; r != NULL; r = r->next)
+		r->is_awaited = !streams_may_decide(h) && r->listen_endpoint[0] != '\0';
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		struct hq_region *r = streams_find_region(h, h->streams[i]->region);
+
+		if (r != NULL && h->mend->lives[i].is_untold)
+			r->is_awaited = true;
+	}
+}
+
+/* ---- what relays say ---- */
+
+static void has_told(struct hq_region *r)
+{
+	if (r->is_awaited)
+		relays.h->mend->news_ms = (uint64_t)hq_mono_ms();
+	r->is_awaited = false;
+	r->telling = HQ_TOLD;
+}
+
+void relays_ask_greeted(struct hq_region *r, const Trib__V1__HelloPayload *p)
+{
+	const struct hqd *h = relays.h;
+
+	r->hands_back = p->hands_back;
+	r->n_unpresented = p->lives;
+	r->telling = HQ_PRESENTING;
+	if (!p->hands_back || (!r->is_awaited && h->mend->state == MEND_SURE &&
+			       p->roster_version <= h->roster_version))
+		has_told(r);
+	h->up->was_told();
+}
+
+void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__V1__Present *m)
+{
+	const struct mend_told told = {
+		.is_home = streams_is_served_by(s, r),
+		.is_complete = !r->hands_back, /* an older relay can tell no more */
+		.down_seq = m->down->seq,
+		.spooled_seq = r->hands_back ? 0 : m->spooled->seq
+	};
+
+	*relays_asking(s, r) = (struct hq_asking){ .down_seq = m->down->seq };
+	if (r->hands_back && m->down->seq <= s->down_end.seq)
+		return;
+	mend_tell(relays.h->mend, s->index, &told, (uint64_t)hq_mono_ms());
+	mend_hold(relays.h->mend);
+}
+
+static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *x,
+		    const Trib__V1__Ends *m)
+{
+	struct hqd *h = relays.h;
+	const struct mend_told told = { .is_home = streams_is_served_by(s, r),
+					.is_complete = m->is_complete,
+					.down_seq = m->down_seq,
+					.spooled_seq = m->spooled_seq,
+					.box_seq = m->box_seq };
+
+	x->down_seq = m->down_seq;
+	x->again_ms = hq_mono_ms() + AGAIN_MS;
+	if (x->epoch != h->hq_epoch)
+		return; /* the relay has not followed our Resume then */
+	x->is_answered = true;
+	mend_tell(h->mend, s->index, &told, (uint64_t)hq_mono_ms());
+	if (told.is_home && m->applied_seq > s->down_applied && m->applied_seq <= s->down_end.seq) {
+		s->down_applied = m->applied_seq;
+		s->is_status_dirty = true;
+	}
+}
+
+void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m)
+{
+	const Trib__V1__Stream *of = m->ends != NULL ? m->ends->stream : NULL;
+	struct hq_stream *s = of != NULL ? streams_find(h, of->node, of->incarnation) : NULL;
+	struct hq_asking *x = s != NULL ? relays_asking(s, r) : NULL;
+
+	if (x != NULL && x->from_seq != 0)
+		on_ends(s, r, x, m->ends);
+	else if (of == NULL && r->telling == HQ_ASKED)
+		has_told(r);
+	else
+		return; /* we have not asked */
+	h->up->handed_back(r, s, m, &relays.reader.arena);
+	h->up->was_told();
+}
+
+void relays_on_stranger(struct hqd *h, const struct link_peer *peer, const Trib__V1__Envelope *e)
+{
+	if (e == NULL || e->body_case != TRIB__V1__ENVELOPE__BODY_HELLO)
+		return;
+	(void)h->up->certificate_shown(e->hello->certificate);
+	envelope_pack_refuse(&relays.out, "hello_first", NULL);
+	(void)!link_server_send_to(h->relay_server, &peer->route, relays.out.data, relays.out.len);
+}
+
+/* ---- questions ---- */
+
+/* s is NULL for the roster. False: the link does not take it. */
+static bool send_question(struct hq_region *r, const struct hq_stream *s)
+{
+	Trib__V1__AskBack m = TRIB__V1__ASK_BACK__INIT;
+	Trib__V1__Stream stream = TRIB__V1__STREAM__INIT;
+	Trib__V1__Pull log = TRIB__V1__PULL__INIT;
+	Trib__V1__Envelope e;
+
+	if (s != NULL) {
+		stream.direction = TRIB__V1__DIRECTION__DOWN;
+		stream.node = s->node;
+		stream.incarnation = s->incarnation;
+		log.stream = &stream;
+		log.from_seq = s->down_end.seq + 1;
+		m.log = &log;
+	}
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_ASK_BACK;
+	e.ask_back = &m;
+	return relays_send(r, &e) == 0;
+}
+
+/* Returns whether we lack something of this relay: messages, or its first answer. */
+static bool ask_for_log(struct hq_stream *s, struct hq_region *r, struct hq_asking *x)
+{
+	const struct hqd *h = relays.h;
+	bool is_untold = h->mend->lives[s->index].is_untold, is_lacking;
+
+	if (r == NULL || !r->is_up || !r->hands_back)
+		return false;
+	if (x->epoch != h->hq_epoch)
+		*x = (struct hq_asking){ .epoch = h->hq_epoch, .down_seq = x->down_seq };
+	is_lacking = x->down_seq > s->down_end.seq ||
+		     (!x->is_answered && h->mend->state != MEND_SURE);
+	if ((is_lacking || is_untold) &&
+	    (x->from_seq != s->down_end.seq + 1 || hq_mono_ms() >= x->again_ms) &&
+	    send_question(r, s)) {
+		x->from_seq = s->down_end.seq + 1;
+		x->again_ms = hq_mono_ms() + UNANSWERED_MS;
+	}
+	return is_lacking;
+}
+
+static void ask_for_stream(struct hqd *h, struct hq_stream *s)
+{
+	bool is_lacking = s->is_presented &&
+			  ask_for_log(s, streams_find_region(h, s->region), &s->asking);
+
+	for (struct hq_guest *g = s->guests; g != NULL; g = g->next)
+		is_lacking |= relays_guest_is_linked(g) && ask_for_log(s, g->relay, &g->asking);
+	h->mend->lives[s->index].is_lacking = is_lacking;
+	if (s->is_presented && s->is_set_back && s->presented_seq <= s->down_end.seq) {
+		relays_open_stream(h, s, s->presented_seq);
+		relays_send_down(s);
+	}
+}
+
+static void ask_for_roster(struct hq_region *r)
+{
+	if (r->telling == HQ_PRESENTING && r->n_unpresented == 0 && send_question(r, NULL))
+		r->telling = HQ_ASKED;
+	if (r->telling != HQ_KNOWS_MORE)
+		return;
+	relays_refuse(r, NULL, "hello_first", "we know its stores now");
+	r->is_up = false;
+}
+
+unsigned relays_ask(struct hqd *h)
+{
+	unsigned n_awaited = 0;
+
+	h->is_taking_back = false;
+	relays_flush();
+	for (struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_up)
+			ask_for_roster(r);
+		n_awaited += r->is_awaited;
+	}
+	for (uint32_t i = 0; i < h->n_streams; i++)
+		ask_for_stream(h, h->streams[i]);
+	return n_awaited;
+}

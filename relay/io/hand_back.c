@@ -1,0 +1,96 @@
+/* Tells an HQ that may have been set back what we have of its messages, and hands them back. What only
+ * a box has, we ask the box for. Nothing is kept: HQ asks again. Called by the files that handle
+ * messages. */
+#include "relay/io/relayd.h"
+
+static void send_back(struct relayd *d, Trib__V1__Back *m)
+{
+	Trib__V1__Envelope e;
+
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_BACK;
+	e.back = m;
+	(void)relayd_send_hq(d, &e);
+}
+
+static void tell_roster(struct relayd *d)
+{
+	Trib__V1__Back m = TRIB__V1__BACK__INIT;
+	ProtobufCBinaryData bytes;
+
+	if (spool_roster(d->spool, &d->scratch, &bytes) == 0)
+		m.roster = relayd_unpack_signed(d, bytes.data, bytes.len);
+	send_back(d, &m);
+}
+
+static void tell_life(struct relayd *d, const struct peer *p, Trib__V1__Stream *stream,
+		      Trib__V1__Batch *batch)
+{
+	Trib__V1__Back m = TRIB__V1__BACK__INIT;
+	Trib__V1__Ends ends = TRIB__V1__ENDS__INIT;
+	ProtobufCBinaryData booked;
+	struct relay_ends at;
+
+	if (relay_ends(d->core, p->node, p->incarnation, &at) != 0)
+		return;
+	ends.stream = stream;
+	ends.down_seq = at.down_seq;
+	ends.applied_seq = at.applied_seq;
+	ends.spooled_seq = at.spooled_seq;
+	ends.box_seq = at.box_seq;
+	ends.is_complete = at.is_complete;
+	if (spool_booked(d->spool, p->node, p->incarnation, &d->scratch, &booked) == 0)
+		ends.booked = relayd_unpack_signed(d, booked.data, booked.len);
+	m.ends = &ends;
+	m.batch = batch;
+	send_back(d, &m);
+}
+
+static void hand_back(struct relayd *d, const struct peer *p, const Trib__V1__Pull *ask)
+{
+	Trib__V1__Batch b = TRIB__V1__BATCH__INIT;
+	struct spool_run run;
+
+	if (spool_read(d->spool, &p->down, ask->from_seq, p->down.end.seq, SYNC_BACK_BYTES,
+		       &d->scratch, &run) == 0) {
+		b.stream = ask->stream;
+		b.first_seq = run.first_seq;
+		b.prev_head = (ProtobufCBinaryData){ HEAD_BYTES, run.prev_head };
+		b.n_items = run.n;
+		b.items = run.items;
+		b.head = relayd_unpack_signed(d, run.signed_head.data, run.signed_head.len);
+	}
+	tell_life(d, p, ask->stream, b.head != NULL ? &b : NULL);
+}
+
+void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
+{
+	const Trib__V1__Pull *ask = e->ask_back->log;
+	struct relay_ends at;
+	struct peer *p;
+
+	relayd_commit(d); /* a Resume of this turn may have moved the spool */
+	arena_reset(&d->scratch);
+	if (ask == NULL) {
+		tell_roster(d);
+		return;
+	}
+	p = peers_find(&d->peers, ask->stream->node, ask->stream->incarnation);
+	if (p == NULL || relay_ends(d->core, p->node, p->incarnation, &at) != 0)
+		return;
+	if (p->hands_back && ask->from_seq > p->down.end.seq && ask->from_seq <= at.down_seq) {
+		p->is_asked_back = true;
+		relayd_tell_store(d, p, e);
+	}
+	hand_back(d, p, ask);
+}
+
+void relayd_on_back(struct relayd *d, struct peer *p, const Trib__V1__Back *m)
+{
+	if (!p->is_asked_back || m->batch == NULL || m->batch->stream->node != p->node ||
+	    m->batch->stream->incarnation != p->incarnation)
+		return;
+	p->is_asked_back = false;
+	arena_reset(&d->scratch);
+	tell_life(d, p, m->batch->stream, m->batch);
+}

@@ -1,0 +1,165 @@
+"""An older state of headquarters' database comes up, and the chain mends it."""
+
+import unittest
+
+from harness import TOP, ChainError, wait_until
+from lives_case import REASON
+from set_back_case import SetBackCase
+from standby import Standby
+from test_tiers import RULES, TEA, publish
+
+STATE = (
+    "SELECT account, principal + bonus + in_transit, points, home_store, tier FROM book.account_balance",
+    "SELECT node, account, lot, principal, bonus FROM trib.holding WHERE principal + bonus <> 0",
+    "SELECT store, incarnation, seq, refunded, holder FROM trib.receipt",
+    "SELECT store, code, region, time_zone, cutoff_min, state, heir FROM trib.store",
+    "SELECT store, incarnation, state, certificate FROM trib.incarnation",
+    "SELECT region, state, certificate FROM trib.region",
+    "SELECT version, signed, trib.rule_source(parts) FROM trib.rule_set")
+MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_log"
+
+
+class AfterABusyDay(SetBackCase):
+    """The dump is older than a new relay, a new shop, new rules, a replaced box and a revoked shop."""
+
+    maxDiff = None
+
+    def state(self):
+        return [sorted(self.chain.sql(query)) for query in STATE]
+
+    def wait_ended(self, box):
+        wait_until(lambda: [(x["state"], x["held"]) for x in self.chain.tribctl(
+            "store", "lives", box["store"])][0] == ("ended", 0))
+
+    def busy_day(self, old_card):
+        chain = self.chain
+        chain.add_region(3)
+        new = chain.add_store("0301", 3)
+        publish(chain, RULES)
+        self.fresh = self.card(new, 9000)
+        self.spend(self.a, self.fresh, 1000)
+        sale = self.spend(self.b, old_card, 3000)  # money and receipt go through several hands
+        for box in (self.c, new, self.a):
+            self.insist(box, "refunds", of={"txn": sale["txn"]}, amount=500)
+        self.spend(self.c, old_card, 8000)
+        self.gold = self.card(self.a, 100)
+        self.sell(self.a, self.gold, 100000, tenders=[{"type": "cash", "amount": 100000}])
+        wait_until(lambda: self.of_card(self.gold, "(tier = 'gold')::int") if chain.is_booked() else 0)
+        self.settle()
+        self.order(self.a, "sales", card_no=self.gold, lines=TEA, tenders=[{"type": "cash", "amount": 9000}])
+        stranded = self.card(self.b, 700)
+        self.settle()
+        self.wait_ended(chain.replace("0102"))
+        self.spend(chain.store("0102"), stranded, 200)
+        chain.tribctl("store", "revoke", "0202", "--yes", *REASON)
+        chain.forget(self.d)
+        wait_until(lambda: not chain.is_online(self.d))
+        self.top_up(self.d, self.thief, 50000)
+        self.settle()
+
+    def check_mended(self, before, messages, epoch):
+        chain = self.chain
+        chain.wait_in_books()
+        chain.wait_books(epoch=epoch)
+        try:
+            wait_until(lambda: self.state() == before)
+        except AssertionError:
+            self.assertEqual(self.state(), before)
+        now = chain.sql(MESSAGES)
+        self.assertEqual([m for m in messages if m not in now], [])
+        self.spend(self.c, self.fresh, 1000)
+        version = publish(chain, {**RULES, "name": f"after {epoch}"})
+        self.assertEqual(version, len(before[-1]) + 1)
+        wait_until(lambda: not chain.is_online(self.d))
+        self.assertEqual(self.of_card(self.thief), 100)
+
+    def test_all_comes_back_also_a_second_time_with_the_relays_of_that_night(self):
+        chain = self.chain
+        card, self.thief = self.card(self.a, 10000), self.card(self.d, 100)
+        dump = self.night()
+        for region in (1, 2):
+            chain.save_relay(region)
+        self.busy_day(card)
+        before, messages = self.state(), chain.sql(MESSAGES + " JOIN trib.incarnation USING (store, incarnation)"
+                                                   " WHERE state <> 'revoked'")
+        chain.set_back(dump)
+        self.check_mended(before, messages, 2)
+        self.prove("set_back")
+
+        self.settle()
+        before, epoch = self.state(), chain.state_of_books()[1]
+        chain.kill(chain.hq())
+        for region in (1, 2):
+            chain.restore_relay(region)
+        self.wait_for(self.d, "relayed")  # that night's relay lets the thief in
+        wait_until(lambda: chain.is_online(self.a) and chain.is_online(self.c))
+        chain.load(dump)
+        with chain.fault("hq.after_mending_step:3"):
+            try:
+                chain.start(chain.hq())
+            except ChainError:
+                pass  # it has died already
+        wait_until(lambda: chain.process("hq").pid is None)
+        chain.start(chain.hq())
+        self.check_mended(before, messages, epoch + 1)
+        self.prove("set_back", "quarantined")
+        self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
+
+
+class WithLittleLost(SetBackCase):
+
+    def test_a_promoted_standby_lacks_the_last_second(self):
+        chain = self.chain
+        card = self.card(self.a, 1000)
+        standby = Standby(chain)
+        self.addCleanup(standby.run, "pg_ctl", "-D", standby.data, "-m", "immediate", "-w", "stop")
+        self.spend(self.c, card, 100)
+        standby.set("synchronous_standby_names", "")
+        standby.ask("select pg_promote()")
+        self.spend(self.d, card, 200)
+        chain.wait_booked()
+        promoted = f"host={standby.sockets} port=5433 user=tributary dbname=tributary"
+        chain.restart_with(chain.hq(), f"postgres = {promoted}")
+        chain.hq()["postgres"] = promoted
+        chain.wait_books()
+        self.spend(self.d, card, 650)
+        self.prove("set_back")
+        self.assertEqual(self.of_card(card), 50)
+
+
+class WithASilentRegion(SetBackCase):
+
+    def test_a_person_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):
+        chain = self.chain
+        pooled, card = self.card(self.a, 101000), self.card(self.c, 1000)  # a keeps 100000
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
+        dump = self.night()
+        self.spend(self.c, pooled, 600)
+        self.spend(self.b, card, 300)
+        unknown = chain.add_store("0203", 2)
+        chain.cut(chain.relay(2), "reset")
+        chain.set_back(dump)
+        found = self.finds("books_mending", "region_awaited", "store_untold")
+        self.assertEqual(found["region_awaited"]["region"], 2)
+        self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/rules/base.json")
+        self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0], 201)
+
+        chain.tribctl("books", "resume", *REASON)
+        self.finds("books_going_on")
+        self.spend(self.b, pooled, 1000)
+        version = chain.publish_rules(f"{TOP}/deploy/rules/base.json")
+        chain.add_store("0103", 1)  # it must not get the number of 0203
+        chain.tribctl("store", "close", "0202", "--yes", *REASON)  # nor may its log be ended yet
+        chain.forget(self.d)
+
+        chain.heal(chain.relay(2))
+        chain.wait_books()
+        wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()))
+        wait_until(lambda: chain.tribctl("store", "lives", "0202")[0]["state"] == "ended")
+        self.spend(unknown, card, 700)
+        self.prove("set_back", "granted_twice", loss=600)
+        self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))
+
+
+if __name__ == "__main__":
+    unittest.main()
