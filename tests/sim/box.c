@@ -80,7 +80,7 @@ static void resume(struct box *b, struct agent_resume *ret)
 
 bool box_is_replaced(const struct box *b)
 {
-	return hq_is_fenced(b->w->hq, b->stream);
+	return hq_is_fenced(b->w->hq, b->stream) || b->w->hq->t->streams[b->stream].late_due != 0;
 }
 
 void box_load_settings(struct box *b)

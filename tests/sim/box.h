@@ -38,6 +38,7 @@ struct box {
 	size_t store; /* number of the store */
 	uint32_t stream; /* HQ's number for its journal */
 	struct agent_identity id;
+	bool is_stolen; /* so it is revoked when it is replaced */
 	bool is_given_up; /* a person replaces it, or closes its store */
 	uint64_t misjudged_ms; /* until then HQ takes its rules for wrong */
 

@@ -80,7 +80,8 @@ bool box_is_served(const struct box *b)
 	       s == hq_station_of(h, b->stream) && s == h->links[b->stream].home &&
 	       !s->line.is_cut && s->line.connection == h->relays[s->no].connection &&
 	       h->links[b->stream].down.is_open &&
-	       (box_is_replaced(b) || hq_is_reachable(h, b->stream));
+	       (box_is_replaced(b) ||
+		(hq_is_reachable(h, b->stream) && hq_is_log_open(h, b->stream)));
 }
 
 /* ---- another relay ---- */
@@ -267,6 +268,17 @@ static void on_batch(struct box *b, const struct message *m)
 		box_on_lost(b, b->line.connection);
 }
 
+static void hand_back(struct box *b, uint64_t first)
+{
+	struct message m = { .kind = MESSAGE_BACK };
+
+	if (first > b->t->n_down)
+		return;
+	world_mark(b->w, MARK_BOX_HANDED_BACK);
+	m.batch = hq_down_batch(b->w, b->t, first, b->t->n_down);
+	box_send(b, &m);
+}
+
 void box_on_message(struct box *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_HEARD, .heard_clock_ms = world_wall_ms(b->w) };
@@ -295,8 +307,12 @@ void box_on_message(struct box *b, const struct message *m)
 	case MESSAGE_HEARTBEAT:
 		(void)box_step(b, &ev);
 		break;
+	case MESSAGE_ASK_BACK:
+		hand_back(b, m->own.seq);
+		break;
 	case MESSAGE_HELLO: /* these are not for a box */
 	case MESSAGE_ROSTER:
+	case MESSAGE_BACK:
 	case MESSAGE_PRESENT:
 	case MESSAGE_RESUME:
 	case MESSAGE_WANT:

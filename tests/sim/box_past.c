@@ -1,6 +1,7 @@
 /* What a box has of its store's earlier lives, like past_fetch.c and journal_past_load.c. Here the index
  * and its entries come together, in one step. Called by box.c, box_link.c and box_load.c. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
@@ -9,6 +10,12 @@
 static const struct box_tables *booked_of(const struct box *b, uint32_t life)
 {
 	return b->w->hq->t->streams[hq_stream_of(b->w->hq, b->id.node, life)].t;
+}
+
+/* What the box has fetched, it keeps if HQ is set back. */
+static const struct box_tables *fetched_of(const struct box *b, uint32_t life)
+{
+	return b->w->boxes[hq_stream_of(b->w->hq, b->id.node, life)]->t;
 }
 
 void box_tell_past(struct box *b)
@@ -29,7 +36,7 @@ void box_fetch_past(struct box *b)
 	if (b->id.incarnation == 1 || box_is_replaced(b) || !box_is_served(b))
 		return;
 	for (uint32_t life = first; life < b->id.incarnation; life++)
-		b->t->n_past[life] = booked_of(b, life)->n_entries;
+		b->t->n_past[life] = MAX(b->t->n_past[life], booked_of(b, life)->n_entries);
 	b->t->has_past = true;
 	box_tell_past(b);
 	box_settle(b);
@@ -37,7 +44,7 @@ void box_fetch_past(struct box *b)
 
 const Trib__V1__Entry *box_entry(const struct box *b, uint64_t ref)
 {
-	const struct box_tables *t = past_life(ref) != 0 ? booked_of(b, past_life(ref)) : b->t;
+	const struct box_tables *t = past_life(ref) != 0 ? fetched_of(b, past_life(ref)) : b->t;
 
 	return past_seq(ref) <= t->n_entries ? t->entries[past_seq(ref)].entry : NULL;
 }
@@ -66,7 +73,7 @@ struct agent_record box_order(const struct box *b, const char *order_no)
 	struct agent_record own = b->t->orders[order_number(order_no)], past = { 0 };
 
 	for (uint32_t life = 1; life < b->id.incarnation && own.status != 201; life++) {
-		const struct box_tables *t = booked_of(b, life);
+		const struct box_tables *t = fetched_of(b, life);
 
 		for (uint64_t seq = 1; seq <= b->t->n_past[life]; seq++) {
 			const Trib__V1__Entry *e = t->entries[seq].entry;

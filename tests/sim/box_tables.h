@@ -46,6 +46,7 @@ struct down_row {
 	uint8_t head[HEAD_BYTES];
 	const Trib__V1__DownMessage *message;
 	bool is_question; /* HQ asks something, and no entry has answered it yet */
+	bool is_redo; /* at HQ: a grant that is back, and not booked again */
 	bool is_refused; /* a grant that the box could not take in */
 };
 

@@ -19,6 +19,9 @@ struct disk {
 	size_t n, used;
 	struct disk_note *notes;
 	uint8_t *old;
+	struct heap *heap;
+	bool has_backup;
+	struct disk_change *since; /* what was committed after the backup, the newest first */
 };
 
 void disk_init(struct disk *d, struct heap *h);
@@ -34,6 +37,10 @@ void disk_touch(struct disk *d, void *at, size_t len);
 
 void disk_commit(struct disk *d);
 void disk_roll_back(struct disk *d);
+
+/* Note the durable state; go back to the one that was noted last, also more than once. */
+void disk_back_up(struct disk *d);
+void disk_restore(struct disk *d);
 
 static inline bool disk_has_writes(const struct disk *d)
 {

@@ -22,6 +22,7 @@ void fault_begin(struct world *w)
 	w->faults.moves = dice_chance(&w->dice, 400) ? 8 : 0;
 	w->faults.doubts = dice_chance(&w->dice, 250) ? 15 : 0;
 	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
+	w->faults.restores = w->how.seed % 3 == 0 ? 12 : 0;
 }
 
 static bool is_of_hq(enum mark m)
@@ -143,4 +144,5 @@ void fault_draw(struct world *w)
 		fault_damage(w, b, 0);
 	if (dice_chance(&w->dice, w->faults.idle))
 		pass_a_day(w);
+	fault_draw_restore(w);
 }

@@ -18,8 +18,11 @@ struct station;
 struct faults {
 	unsigned deaths; /* permille, at each fault point that a box passes */
 	unsigned hq_deaths; /* the same for HQ */
-	unsigned cuts, fences, moves, doubts, idle; /* permille, for each order of a till */
+	unsigned cuts, fences, moves, doubts, idle,
+		restores; /* permille, for each order of a till */
 	bool has_doubts; /* about any member */
+	bool has_backup, has_gone_on; /* the latter: a person has not waited for all */
+	size_t n_lives_backed_up, n_set_back;
 	size_t n_busy; /* people who have not ended what they began */
 	enum mark next; /* set by a scene: the point that strikes next; N_MARKS: none */
 };
@@ -62,5 +65,11 @@ void fault_doubt(struct world *w, size_t member);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);
+
+/* fault_set_back.c: perhaps a backup or a restore happens soon. */
+void fault_draw_restore(struct world *w);
+
+/* The same file: whether HQ was set back, and another fault explains that this costs something. */
+bool fault_may_lose(const struct world *w);
 
 #endif

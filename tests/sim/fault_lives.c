@@ -11,13 +11,13 @@ static void try_replace(struct world *w, void *subject, uint64_t n)
 {
 	struct box *b = subject;
 
-	if (box_is_replaced(b) && w->hq->is_on) {
+	if (hq_is_fenced(w->hq, b->stream) && w->hq->is_on && mend_may_decide(w->hq->mend)) {
 		w->faults.n_busy--;
 		w->stores[b->store] = box_create(w, b->store, b->id.incarnation + 1);
 		hq_kick(w->hq);
 		return;
 	}
-	hq_command(w->hq, OP_FENCE, b->stream, 0);
+	hq_command(w->hq, OP_FENCE, b->stream, b->is_stolen);
 	world_after(w, FAULT_AGAIN_MS, try_replace, b, n);
 }
 
@@ -89,6 +89,7 @@ void fault_lose(struct world *w, struct box *b)
 		net_cut(w, &b->line, dice_chance(&w->dice, 400) ? NET_FOR_EVER : lost_ms);
 	if (w->faults.doubts > 0 && dice_chance(&w->dice, 500))
 		fault_misjudge(w, b, lost_ms); /* until it is found */
+	b->is_stolen = w->faults.restores > 0 && dice_chance(&w->dice, 300);
 	if (n_open > 2 && dice_chance(&w->dice, 200))
 		fault_close(w, b);
 	else

@@ -66,10 +66,12 @@ static struct ingest_rules find_rules(void *ctx, uint32_t stream, uint64_t versi
 
 static void start(struct hq *h)
 {
-	static void *ingest_memory, *wants_memory;
+	static void *ingest_memory, *wants_memory, *mend_memory;
 
 	renew(&ingest_memory, ingest_size());
 	renew(&wants_memory, wants_size());
+	renew(&mend_memory, sizeof(*h->mend));
+	h->mend = mend_memory;
 	h->ingest = ingest_init(ingest_memory, 1, &h->t->journal, setup_account_key);
 	ingest_set_rules(h->ingest, find_rules, h);
 	h->wants = wants_init(wants_memory);
@@ -85,6 +87,25 @@ static void start(struct hq *h)
 	h->op = h->ops = NULL;
 	h->ops_tail = &h->ops;
 	h->tick_ms = 0;
+	hq_mend_start(h);
+}
+
+void hq_load_logs(struct hq *h)
+{
+	ingest_forget_transits(h->ingest);
+	load_transits(h);
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		struct hq_link *l = &h->links[i];
+		uint64_t end = h->t->streams[i].t->n_down;
+
+		if (end == l->down.end_seq)
+			continue;
+		ingest_set_down(h->ingest, i, end);
+		sync_out_extend(&l->down, end);
+		if (!l->down.is_open)
+			hq_resume(h, l->home, i);
+		hq_send_down(h, i);
+	}
 }
 
 void hq_load(struct hq *h)
@@ -169,6 +190,10 @@ uint32_t hq_enrol(struct world *w, struct box *b)
 	h->t->streams[i] =
 		(struct stream_row){ .box = b,
 				     .t = box_tables_create(w, b->id.node, b->id.incarnation) };
+	if (b->id.incarnation > 1)
+		h->t->streams[i].prev_seq =
+			h->t->streams[hq_stream_of(h, b->id.node, b->id.incarnation - 1)]
+				.t->n_entries;
 	load_stream(h, i);
 	hq_follow_places(h);
 	return i;

@@ -22,6 +22,12 @@ struct hq_link { /* what the process has in memory of a stream */
 	struct sync_out down;
 	struct station *home; /* the relay that serves it */
 	uint64_t heard_ms;
+	struct sync_batch back; /* the last one that was handed back */
+};
+
+struct hq_asking { /* as in hqd.h */
+	uint64_t from_seq, again_ms, down_seq;
+	bool is_answered;
 };
 
 struct hq_relay { /* and of a relay */
@@ -29,6 +35,7 @@ struct hq_relay { /* and of a relay */
 	uint32_t roster, presented; /* on that connection; a bit for each stream */
 	uint64_t down_seq[WORLD_MAX_BOXES]; /* as presented */
 	uint64_t up_ms;
+	struct hq_asking asking[WORLD_MAX_BOXES];
 };
 
 enum op_kind {
@@ -39,11 +46,12 @@ enum op_kind {
 	OP_FACTS, /* from here on, no want waits for it */
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
 	OP_NEW_RELAY,
-	OP_FENCE,
+	OP_FENCE, /* `to` is 1 for a revocation */
 	OP_CLOSE,
 	OP_ALLOW_RELEASE,
 	OP_RELEASE,
 	OP_REPAIR,
+	OP_MEND, /* `to` is the step; MEND_WAIT: write the state, and what has come back */
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -71,6 +79,10 @@ struct hq {
 	uint64_t life;
 	struct ingest *ingest;
 	struct wants *wants;
+	struct mend *mend;
+	bool is_mending; /* an OP_MEND has not ended */
+	uint32_t awaited; /* a bit for each region */
+	uint64_t mend_tick_ms;
 	struct hq_link links[WORLD_MAX_BOXES];
 	struct hq_relay relays[WORLD_MAX_STATIONS];
 	bool is_writing; /* a transaction is under way */
@@ -107,8 +119,28 @@ void hq_write_release(struct hq *h, uint32_t stream, size_t member);
 /* The same file: all that the life holds now is to be released. */
 void hq_note_release(struct hq *h, uint32_t stream);
 
+/* The same file: parts of these transactions. */
+void hq_end_life(struct hq *h, uint32_t stream, bool is_revoked);
+void hq_end_log(struct hq *h, struct hq_op *op);
+void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
+void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of);
+
+/* hq_mend.c: books that may have been set back. */
+void hq_mend_start(struct hq *h);
+void hq_mend_load(struct hq *h);
+void hq_mend_wake(struct hq *h);
+struct saved_row hq_mend_state(const struct hq *h);
+void hq_on_back(struct hq *h, struct station *s, const struct message *m);
+bool hq_is_log_open(const struct hq *h, uint32_t stream);
+
+/* hq_redo.c */
+bool hq_write_mending(struct hq *h, struct hq_op *op);
+void hq_take_fence(struct hq *h, uint32_t stream, uint64_t seq);
+uint64_t hq_next_redo(const struct hq *h, uint32_t stream); /* 0: there is none */
+
 /* hq_late.c: ingest's next group, or NULL; what a late entry's group writes before its sums. */
 const struct ingest_group *hq_build(struct hq *h);
+void hq_raise_lot(struct hq *h, struct hq_account *a, int64_t lot, int64_t fen);
 void hq_write_late(struct hq *h, const struct ingest_group *g);
 void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret);
 
@@ -127,6 +159,7 @@ void hq_on_repaired(struct hq *h, const struct hq_op *op);
 void hq_on_message(struct world *w, struct station *s, const struct message *m);
 
 /* hq.c */
+void hq_load_logs(struct hq *h); /* the down logs, and what is under way; no group may be out */
 void hq_die(struct world *w);
 void hq_load(struct hq *h); /* read the state in memory again from the database */
 
@@ -136,6 +169,8 @@ void hq_send_to(struct hq *h, struct station *s, const struct message *m);
 void hq_send(struct hq *h, uint32_t stream, struct message *m); /* to the stream's own relay */
 void hq_send_all(struct hq *h, uint32_t stream,
 		 struct message *m); /* to all that have presented it */
+struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uint64_t first,
+				uint64_t end);
 void hq_send_down(struct hq *h, uint32_t stream);
 void hq_send_ack(struct hq *h, uint32_t stream);
 void hq_resume(struct hq *h, struct station *s, uint32_t stream); /* if s has presented it */
@@ -166,6 +201,7 @@ struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key)
 /* hq_holdings.c */
 size_t hq_cell_of(const struct hq *h, int32_t holder);
 struct hq_cell hq_all_of(const struct hq *h, const struct lot_row *row); /* of a lot of value */
+struct lot_row *hq_lot_at(struct hq *h, struct hq_account *a, int64_t lot, int32_t unit);
 void hq_change_holdings(struct hq *h, const struct ingest_group *g);
 void hq_drop_transits(struct hq *h, const struct cursor_row *c);
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
@@ -173,6 +209,9 @@ void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lo
 
 /* hq_op.c: write what op asks for. False: it is not possible, and nothing was written. */
 bool hq_write_op(struct hq *h, struct hq_op *op);
+struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes);
+void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t);
+void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream);
 void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
 
 /* hq_facts.c: what HQ tells of an account, and of the store where a receipt is. */

@@ -16,8 +16,17 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 	const struct box *b = h->t->streams[op->stream].box;
 	struct world *w = h->w;
 
+	if (op->kind != OP_MEND && !mend_may_decide(h->mend))
+		return false;
+	if (op->kind != OP_MEND && op->kind >= OP_FENCE &&
+	    h->mend->lives[op->stream].late_seq + h->mend->lives[op->stream].revoked_seq != 0)
+		return false;
 	world_trouble(w);
 	switch ((int)op->kind) {
+	case OP_MEND:
+		if (!hq_write_mending(h, op))
+			return false;
+		break;
 	case OP_MOVE:
 		world_say(w, "%s is moved to region %zu", b->id.store, op->to);
 		world_mark(w, MARK_MOVED);
@@ -33,7 +42,7 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 		hq_write_fence(h, op);
 		break;
 	case OP_CLOSE:
-		if (box_is_replaced(w->stores[op->to]))
+		if (box_is_replaced(w->stores[op->to]) || h->t->heir_of[b->store] != b->store)
 			return false;
 		hq_write_fence(h, op);
 		hq_write_close(h, b->store, op->to);
@@ -57,5 +66,6 @@ void hq_follow_decisions(struct hq *h)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++)
 		ingest_set_life(h->ingest, i, h->t->streams[i].life);
+	hq_mend_load(h);
 	hq_follow_places(h);
 }

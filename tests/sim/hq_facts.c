@@ -23,6 +23,8 @@ static Trib__V1__HolderFact *add_holder(struct hq *h, Trib__V1__AccountFacts *f,
 static void count(Trib__V1__AccountFacts *f, Trib__V1__HolderFact *x, int32_t unit,
 		  int64_t principal, int64_t bonus)
 {
+	if (principal < 0 || bonus < 0)
+		return;
 	if (unit == TRIB__V1__UNIT__UNIT_POINTS) {
 		x->points += principal;
 		f->points += principal;

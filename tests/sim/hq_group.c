@@ -124,8 +124,13 @@ struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key)
 
 static void change_receipt(struct hq *h, const struct receipt_sum *r)
 {
-	struct receipt_row *row = hq_receipt_at(h, &r->key);
 	const char *why = NULL;
+	struct receipt_row *row;
+
+	if ((uint64_t)r->key.seq >
+	    h->t->streams[hq_stream_of(h, r->key.store, r->key.incarnation)].t->n_entries)
+		hq_refuse(h, "refunds what nobody sold", r->account, r->key.seq, r->by);
+	row = hq_receipt_at(h, &r->key);
 
 	if (row->is_at_hq || row->holder != r->by)
 		why = "refunds a receipt that is elsewhere";

@@ -8,7 +8,7 @@
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
 {
 	h->refusal = why;
-	if (h->w->members[world_member(h->w, account)].is_in_doubt)
+	if (h->w->members[world_member(h->w, account)].is_in_doubt || h->w->faults.n_set_back > 0)
 		longjmp(h->refused, 1);
 	world_fail(h->w, "the books refuse an entry: %s (member %zu, lot %lld, node %d)", why,
 		   world_member(h->w, account), (long long)lot, node);
@@ -87,6 +87,15 @@ static struct lot_row *add_credit(struct hq *h, struct hq_account *a, const stru
 	return row;
 }
 
+/* A lot of points, or a credit lot, is added if it has no row. */
+struct lot_row *hq_lot_at(struct hq *h, struct hq_account *a, int64_t lot, int32_t unit)
+{
+	const struct holding_delta d = { .key = { .lot = lot, .unit = unit } };
+	struct lot_row *row = hq_find_lot(a, lot);
+
+	return row != NULL ? row : lot < 0 ? add_lot(h, a, &d) : add_credit(h, a, &d);
+}
+
 static const char *fault_of(const struct lot_row *row, const struct holding_delta *d, size_t cell)
 {
 	const struct hq_cell *c = &row->cells[cell];
@@ -94,7 +103,7 @@ static const char *fault_of(const struct lot_row *row, const struct holding_delt
 
 	if (!is_points && !d->is_issue && !d->may_be_new && (row->has >> cell & 1) == 0)
 		return "moves a slice that is not there";
-	if (c->principal + d->min_principal < 0 || c->bonus + d->min_bonus < 0)
+	if (cell != HQ_POOL && (c->principal + d->min_principal < 0 || c->bonus + d->min_bonus < 0))
 		return "takes more of a slice than there is";
 	if (!is_points &&
 	    (c->principal + d->max_principal > row->terms.issued_principal + row->excess ||

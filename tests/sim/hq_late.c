@@ -64,7 +64,7 @@ const struct ingest_group *hq_build(struct hq *h)
 	return ingest_build(h->ingest, world_wall_ms(h->w));
 }
 
-static void raise_lot(struct hq *h, struct hq_account *a, int64_t lot, int64_t fen)
+void hq_raise_lot(struct hq *h, struct hq_account *a, int64_t lot, int64_t fen)
 {
 	for (size_t i = 0; i < a->n_lots && fen != 0; i++) {
 		if (a->lots[i] > 0 && lot_uncredit(a->lots[i]) == lot_uncredit(lot))
@@ -125,8 +125,8 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 	if (!e->has_account)
 		return;
 	for (size_t i = 0; i < e->n_effects; i++)
-		raise_lot(h, &h->t->accounts[world_member(h->w, e->account.data)],
-			  e->effects[i]->lot, late_excess(e, g->verdict, i));
+		hq_raise_lot(h, &h->t->accounts[world_member(h->w, e->account.data)],
+			     e->effects[i]->lot, late_excess(e, g->verdict, i));
 	disk_touch(&h->disk, row, sizeof(*row));
 	note_missing(h, g->verdict, row);
 	row->points_forgiven = g->verdict->points_owed;

@@ -13,6 +13,10 @@ static void on_hello(struct hq *h, struct station *s, const struct message *m)
 		if (h->links[i].home == s)
 			sync_out_close(&h->links[i].down);
 	}
+	if (h->t->relay_of[s->region] == s && (h->awaited >> s->region & 1) != 0) {
+		h->awaited &= ~(1u << s->region);
+		h->mend->news_ms = h->w->now_ms;
+	}
 	hq_send_to(h, s, &(struct message){ .kind = MESSAGE_WELCOME });
 	hq_follow_places(h);
 }
@@ -21,6 +25,8 @@ static void on_present(struct hq *h, struct station *s, const struct message *m)
 {
 	h->relays[s->no].presented |= 1u << m->stream;
 	h->relays[s->no].down_seq[m->stream] = m->peer.seq;
+	h->relays[s->no].asking[m->stream] = (struct hq_asking){ .down_seq = m->peer.seq };
+	hq_mend_wake(h);
 	if (h->links[m->stream].home == s)
 		sync_out_close(&h->links[m->stream].down);
 	hq_resume(h, s, m->stream);
@@ -99,7 +105,7 @@ static void on_want(struct hq *h, uint32_t stream, const struct wants_asked *ask
 {
 	struct wants_event ev = { .kind = WANTS_ASKED, .asked = *asked };
 
-	if (hq_is_fenced(h, stream))
+	if (hq_is_fenced(h, stream) || !hq_is_log_open(h, stream))
 		return;
 	ev.asked.stream = stream;
 	if (!asked->is_receipt)
@@ -140,6 +146,8 @@ void hq_on_message(struct world *w, struct station *s, const struct message *m)
 		on_hello(h, s, m);
 	else if (m->kind == MESSAGE_PRESENT)
 		on_present(h, s, m);
+	else if (m->kind == MESSAGE_BACK)
+		hq_on_back(h, s, m);
 	else if (m->kind == MESSAGE_HEARTBEAT)
 		hq_send_to(h, s, m);
 	else if (m->kind == MESSAGE_BATCH && (is_home || !world_has_plant(w, PLANT_SPOOL_REFUSED)))

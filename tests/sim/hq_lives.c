@@ -4,7 +4,7 @@
 #include "tests/sim/hq.h"
 #include "tests/sim/setup.h"
 
-static void add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more)
+void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more)
 {
 	disk_touch(&h->disk, row, sizeof(*row));
 	row->has |= 1u << to;
@@ -23,7 +23,7 @@ static bool move_all(struct hq *h, struct hq_account *a, size_t from, size_t to)
 		if (held.principal + held.bonus == 0)
 			continue;
 		DISK_SET(&h->disk, a->rows[i].cells[from], (struct hq_cell){ 0 });
-		add_slice(h, &a->rows[i], to, held);
+		hq_add_slice(h, &a->rows[i], to, held);
 		a->rows[i].released[from].principal += held.principal;
 		a->rows[i].released[from].bonus += held.bonus;
 		has_any = true;
@@ -49,8 +49,8 @@ static void strand_transits(struct hq *h, uint32_t stream)
 			rows[kept++] = rows[i];
 			continue;
 		}
-		add_slice(h, hq_find_lot(a, t->lot), to,
-			  (struct hq_cell){ t->principal, t->bonus });
+		hq_add_slice(h, hq_find_lot(a, t->lot), to,
+			     (struct hq_cell){ t->principal, t->bonus });
 		if (h->t->streams[stream].stranded_seq == 0)
 			h->t->streams[stream].stranded_seq = t->down_seq;
 	}
@@ -59,24 +59,68 @@ static void strand_transits(struct hq *h, uint32_t stream)
 		world_mark(h->w, MARK_FENCED_UNDER_WAY);
 }
 
-void hq_write_fence(struct hq *h, struct hq_op *op)
+void hq_end_life(struct hq *h, uint32_t stream, bool is_revoked)
+{
+	struct stream_row *row = &h->t->streams[stream];
+
+	world_say(h->w, "%s is %s", row->box->line.name, is_revoked ? "revoked" : "fenced");
+	disk_touch(&h->disk, row, sizeof(*row));
+	if (row->life == LIFE_ACTIVE)
+		row->fenced_seq = row->t->n_entries;
+	row->life = is_revoked ? LIFE_REVOKED : LIFE_ENDING;
+	strand_transits(h, stream);
+	for (size_t i = 0; i < h->w->n_members && is_revoked; i++)
+		fault_doubt(h->w, i);
+}
+
+void hq_end_log(struct hq *h, struct hq_op *op)
 {
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__Ended ended = TRIB__V1__ENDED__INIT;
+	struct stream_row *row = &h->t->streams[op->stream];
+
+	DISK_SET(&h->disk, row->is_end_due, !hq_is_log_open(h, op->stream));
+	ended.has_seq = 1;
+	ended.seq = row->t->n_entries;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+	m.ended = &ended;
+	if (!row->is_end_due)
+		hq_put_message(h, op, &m);
+}
+
+/* A certificate is the number of its stream here. */
+static void put_notes(struct hq *h, const struct hq_op *op)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__FenceNote note = TRIB__V1__FENCE_NOTE__INIT;
+	uint8_t certificate = (uint8_t)op->stream;
+
+	note.certificate = note.head = (ProtobufCBinaryData){ 1, &certificate };
+	note.seq = h->t->streams[op->stream].fenced_seq;
+	note.has_is_revoked = note.is_revoked = h->t->streams[op->stream].life == LIFE_REVOKED;
+	note.has_heir = op->kind == OP_CLOSE;
+	note.heir = h->w->stores[op->to]->id.node;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE;
+	m.fence_note = &note;
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (!hq_is_fenced(h, i) && hq_is_log_open(h, i))
+			hq_put_message(h, &(struct hq_op){ .stream = i }, &m);
+	}
+}
+
+void hq_write_fence(struct hq *h, struct hq_op *op)
+{
 	struct stream_row *row = &h->t->streams[op->stream];
 	struct world *w = h->w;
 
 	if (row->life != LIFE_ACTIVE)
 		return;
-	world_say(w, "%s is fenced", row->box->line.name);
 	world_mark(w, row->box->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
-	disk_touch(&h->disk, row, sizeof(*row));
-	row->life = LIFE_ENDING;
-	row->fenced_seq = row->t->n_entries;
-	strand_transits(h, op->stream);
-	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
-	m.ended = &ended;
-	hq_put_message(h, op, &m);
+	hq_end_life(h, op->stream, op->kind == OP_FENCE && op->to == 1);
+	if (row->life == LIFE_ENDING)
+		hq_end_log(h, op);
+	if (w->faults.restores > 0)
+		put_notes(h, op);
 	for (size_t i = 0; i < w->n_members && world_has_plant(w, PLANT_ONE_CELL); i++)
 		(void)move_all(h, &h->t->accounts[i], HQ_LIFE(op->stream),
 			       hq_cell_of(h, box_holder(row->box)));
@@ -111,7 +155,7 @@ void hq_note_release(struct hq *h, uint32_t stream)
 }
 
 /* Points debt goes to the store's next life, which may not be enrolled yet, or to its heir. */
-static void pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
+void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
 {
 	const struct box *heir = h->w->stores[h->t->heir_of[of->store]];
 	struct debt_row *from = hq_debt_of(a, box_holder(of));
@@ -139,7 +183,7 @@ void hq_write_release(struct hq *h, uint32_t stream, size_t member)
 		return; /* those entries may have spent what seems to be left */
 	DISK_SET(&h->disk, row->n_releases[member], row->n_releases[member] + 1);
 	world_say(h->w, "what %s held of member %zu is released", row->box->line.name, member);
-	pass_debt(h, a, row->box);
+	hq_pass_debt(h, a, row->box);
 	if (!move_all(h, a, HQ_LIFE(stream), HQ_POOL))
 		return;
 	world_mark(h->w, row->life == LIFE_ENDED ? MARK_RELEASED : MARK_RELEASED_EARLY);

@@ -10,28 +10,35 @@
 
 /* ---- the down log ---- */
 
+struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes)
+{
+	struct box_tables *t = h->t->streams[stream].t;
+	struct down_row *row = &t->down[t->n_down + 1];
+
+	if (t->n_down == BOX_MAX_DOWN)
+		world_fail(h->w, "a down log has room for %d messages: fewer steps", BOX_MAX_DOWN);
+	*row = (struct down_row){ .bytes = bytes.data, .len = bytes.len };
+	chain_next(row[-1].head, row->bytes, row->len, row->head);
+	row->message =
+		trib__v1__down_message__unpack(&world_arena(h->w)->allocator, row->len, row->bytes);
+	DISK_SET(&h->disk, t->n_down, t->n_down + 1);
+	return row;
+}
+
 void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m)
 {
-	struct box_tables *t = h->t->streams[op->stream].t;
-	uint64_t seq = t->n_down + 1;
-	struct down_row *row = &t->down[seq];
-	uint8_t *bytes;
+	const struct stream_row *of = &h->t->streams[op->stream];
+	ProtobufCBinaryData bytes;
 
-	if (seq > BOX_MAX_DOWN)
-		world_fail(h->w, "a down log has room for %d messages: fewer steps", BOX_MAX_DOWN);
-	m->node = h->t->streams[op->stream].box->id.node;
-	m->incarnation = h->t->streams[op->stream].box->id.incarnation;
-	m->seq = seq;
+	m->node = of->box->id.node;
+	m->incarnation = of->box->id.incarnation;
+	m->seq = op->down_seq = of->t->n_down + 1;
 	m->wall_ms = world_wall_ms(h->w);
-	*row = (struct down_row){ .len = trib__v1__down_message__get_packed_size(m) };
-	bytes = heap_room(&h->w->heap, row->len);
-	trib__v1__down_message__pack(m, bytes);
-	row->bytes = bytes;
-	chain_next(row[-1].head, bytes, row->len, row->head);
-	row->message =
-		trib__v1__down_message__unpack(&world_arena(h->w)->allocator, row->len, bytes);
-	DISK_SET(&h->disk, t->n_down, seq);
-	op->down_seq = seq;
+	if (of->box->t->n_down >= m->seq) /* I19 of oracle.h */
+		world_fail(h->w, "the down log of %s splits", of->box->line.name);
+	bytes.data = heap_room(&h->w->heap, trib__v1__down_message__get_packed_size(m));
+	bytes.len = trib__v1__down_message__pack(m, bytes.data);
+	(void)hq_put_bytes(h, op->stream, bytes);
 }
 
 /* ---- HQ's own journal ---- */
@@ -78,21 +85,24 @@ static bool take_from_pool(struct hq *h, struct hq_account *a, const struct hold
 	return true;
 }
 
-static void put_transit(struct hq *h, const struct hq_op *op, const struct holdings_move *m)
+void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t)
 {
-	struct transit_row *row = &h->t->transits[h->t->n_transits];
-
 	if (h->t->n_transits == HQ_MAX_TRANSITS)
 		world_fail(h->w, "there is room for %d slices under way", HQ_MAX_TRANSITS);
-	disk_touch(&h->disk, row, sizeof(*row));
-	*row = (struct transit_row){ .stream = op->stream,
-				     .t = { .down_seq = op->down_seq,
-					    .lot = m->slice->lot,
-					    .unit = m->slice->unit,
-					    .principal = m->principal,
-					    .bonus = m->bonus } };
-	memcpy(row->t.account, op->asked.account, ACCOUNT_ID_BYTES);
+	DISK_SET(&h->disk, h->t->transits[h->t->n_transits], ((struct transit_row){ stream, *t }));
 	DISK_SET(&h->disk, h->t->n_transits, h->t->n_transits + 1);
+}
+
+static void put_transit(struct hq *h, const struct hq_op *op, const struct holdings_move *m)
+{
+	struct transit t = { .down_seq = op->down_seq,
+			     .lot = m->slice->lot,
+			     .unit = m->slice->unit,
+			     .principal = m->principal,
+			     .bonus = m->bonus };
+
+	memcpy(t.account, op->asked.account, ACCOUNT_ID_BYTES);
+	hq_put_transit(h, op->stream, &t);
 }
 
 static void check_grant(struct hq *h, const struct hq_op *op)
@@ -229,6 +239,17 @@ static void write_receipt_recall(struct hq *h, struct hq_op *op)
 	hq_put_message(h, op, &m);
 }
 
+void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream)
+{
+	disk_touch(&h->disk, row, sizeof(*row));
+	if (!row->is_at_hq) {
+		row->has_left |= 1u << hq_cell_of(h, row->holder);
+		row->own_refunded[hq_cell_of(h, row->holder)] = row->refunded;
+	}
+	row->holder = box_holder(h->t->streams[stream].box);
+	row->is_at_hq = world_has_plant(h->w, PLANT_RECEIPT_TWICE);
+}
+
 /* The grant brings the receipt's sale, and the sum that was refunded of it so far. */
 static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 {
@@ -260,13 +281,7 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 	m.receipt_grant = &g;
 	hq_put_message(h, op, &m);
-	disk_touch(&h->disk, row, sizeof(*row));
-	if (!row->is_at_hq) {
-		row->has_left |= 1u << hq_cell_of(h, row->holder);
-		row->own_refunded[hq_cell_of(h, row->holder)] = row->refunded;
-	}
-	row->holder = box_holder(h->t->streams[op->stream].box);
-	row->is_at_hq = world_has_plant(h->w, PLANT_RECEIPT_TWICE);
+	hq_move_receipt(h, row, op->stream);
 	return true;
 }
 
@@ -274,7 +289,7 @@ bool hq_write_op(struct hq *h, struct hq_op *op)
 {
 	if (op->kind > OP_FACTS)
 		return hq_write_decision(h, op);
-	if (hq_is_fenced(h, op->stream))
+	if (hq_is_fenced(h, op->stream) || !hq_is_log_open(h, op->stream))
 		return false; /* its down log is closed */
 	switch ((int)op->kind) {
 	case OP_GRANT:

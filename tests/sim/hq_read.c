@@ -47,7 +47,7 @@ static void read_pool(struct hq *h, const struct hq_account *a, uint32_t stream,
 			s.principal = fitting(s.principal, s.issued_principal - own->principal);
 			s.bonus = fitting(s.bonus, s.issued_bonus - own->bonus);
 		}
-		if (s.principal + s.bonus > 0)
+		if ((s.principal | s.bonus) > 0)
 			to[r->n_slices++] = s;
 	}
 }

@@ -3,6 +3,7 @@
 #include "hq/core/ingest_repair.h"
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
+#include <string.h>
 
 /* ---- the quarantine ---- */
 
@@ -12,6 +13,8 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
 	size_t member;
 
+	if (!q->has_account && of->life == LIFE_REVOKED)
+		return; /* it moves nothing */
 	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_in_doubt)
 		world_fail(h->w, "entry %llu of %s is quarantined: %s, %s",
 			   (unsigned long long)q->seq, of->box->line.name, q->reason, q->detail);
@@ -150,8 +153,15 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 bool hq_write_repair(struct hq *h, const struct hq_op *op)
 {
 	struct entry_row *row = hq_first_quarantined(h, op->stream, op->member);
+	struct hq_account *a = &h->t->accounts[op->member];
 	struct stream_row *of = &h->t->streams[op->stream];
 
+	if (row != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
+		/* Its opening is lost, so the card is opened again. */
+		DISK_SET(&h->disk, a->is_known, true);
+		DISK_SET(&h->disk, a->home, h->t->heir_of[of->box->store]);
+		strcpy(a->type, "default");
+	}
 	if (row == NULL || !book(h, op, row))
 		return false;
 	world_say(h->w, "entry %llu of %s is repaired", (unsigned long long)row->entry->seq,

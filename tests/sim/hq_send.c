@@ -47,6 +47,29 @@ void hq_send_ack(struct hq *h, uint32_t stream)
 	hq_send_all(h, stream, &m);
 }
 
+struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uint64_t first,
+				uint64_t end)
+{
+	uint64_t n = end - first + 1;
+	ProtobufCBinaryData *items;
+
+	n = n < DOWN_BATCH ? n : DOWN_BATCH;
+	items = heap_room(&w->heap, n * sizeof(*items));
+	for (uint64_t i = 0; i < n; i++) {
+		const struct down_row *row = &t->down[first + i];
+
+		items[i] = (ProtobufCBinaryData){ row->len, (uint8_t *)(uintptr_t)row->bytes };
+	}
+	return (struct sync_batch){
+		.first_seq = first,
+		.prev_head = heap_copy(&w->heap, t->down[first - 1].head, HEAD_BYTES),
+		.n = n,
+		.items = items,
+		.signed_seq = first + n - 1,
+		.signed_head = heap_copy(&w->heap, t->down[first + n - 1].head, HEAD_BYTES)
+	};
+}
+
 void hq_send_down(struct hq *h, uint32_t stream)
 {
 	struct hq_link *l = &h->links[stream];
@@ -55,23 +78,8 @@ void hq_send_down(struct hq *h, uint32_t stream)
 
 	while ((first = sync_out_next(&l->down)) != 0) {
 		struct message m = { .kind = MESSAGE_BATCH };
-		uint64_t n = l->down.end_seq - first + 1;
-		ProtobufCBinaryData *items;
 
-		n = n < DOWN_BATCH ? n : DOWN_BATCH;
-		items = heap_room(&h->w->heap, n * sizeof(*items));
-		for (uint64_t i = 0; i < n; i++) {
-			const struct down_row *row = &t->down[first + i];
-
-			items[i] =
-				(ProtobufCBinaryData){ row->len, (uint8_t *)(uintptr_t)row->bytes };
-		}
-		m.batch = (struct sync_batch){ .first_seq = first,
-					       .prev_head = t->down[first - 1].head,
-					       .n = n,
-					       .items = items,
-					       .signed_seq = first + n - 1,
-					       .signed_head = t->down[first + n - 1].head };
+		m.batch = hq_down_batch(h->w, t, first, l->down.end_seq);
 		if (world_has_plant(h->w, PLANT_DOWN_TO_ALL))
 			hq_send_all(h, stream, &m);
 		else
@@ -93,7 +101,8 @@ void hq_resume(struct hq *h, struct station *s, uint32_t stream)
 	hq_send_to(h, s, &m);
 	if (s != l->home || l->down.is_open)
 		return;
-	if (sync_out_open(&l->down, h->relays[s->no].down_seq[stream]) < 0)
+	if (sync_out_open(&l->down, h->relays[s->no].down_seq[stream]) < 0 &&
+	    h->w->faults.n_set_back == 0)
 		world_fail(h->w, "%s has down messages that HQ does not have", s->line.name);
 	wants_forgive(h->wants, stream);
 	hq_send_down(h, stream);
@@ -112,6 +121,8 @@ static void send_roster(struct hq *h, struct station *s)
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		if (hq_is_fenced(h, i) && world_has_plant(h->w, PLANT_ENDING_UNLISTED))
+			continue;
+		if (h->t->streams[i].life == LIFE_REVOKED || h->mend->lives[i].revoked_seq != 0)
 			continue;
 		m.streams |= (uint32_t)(h->links[i].home == s) << i;
 	}

@@ -10,6 +10,7 @@
 #define TRIB_SIM_HQ_TABLES_H
 
 #include "hq/core/ingest.h"
+#include "hq/core/mend.h"
 #include "tests/sim/box_tables.h"
 #include "tests/sim/world.h"
 
@@ -70,6 +71,10 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 	struct box *box; /* whose stream it is */
 	enum life life;
 	uint64_t fenced_seq; /* later entries are late */
+	uint64_t prev_seq; /* as in its certificate */
+	uint64_t late_due, revoked_due; /* these four as in struct mend_life */
+	int32_t heir_due;
+	bool is_end_due;
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
 	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
@@ -77,7 +82,22 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 	struct box_tables *t; /* only its entries and down messages are used */
 };
 
+struct saved_row { /* of struct mend */
+	enum mend_state state; /* ASKING: the database is another one */
+	enum mend_leave leave;
+	uint32_t untold; /* a bit for each stream */
+};
+
+struct settled_row { /* so much the pool got as a loss, or a life counts that the books do not give it */
+	const struct settled_row *before;
+	size_t member, cell;
+	int64_t lot;
+	struct hq_cell sum;
+};
+
 struct hq_tables {
+	struct saved_row saved;
+	const struct settled_row *settled; /* the newest */
 	struct position journal; /* HQ's own */
 	uint64_t n_decisions; /* that move value without an entry or a message of a store */
 	const struct entry_row *last_booked; /* of those that were late or repaired */

@@ -6,6 +6,8 @@
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 
+#define RESUME_MS 10000
+
 static void on_commit(struct world *w, void *subject, uint64_t n);
 
 static void commit_later(struct hq *h)
@@ -32,19 +34,43 @@ static void on_group_done(struct hq *h)
 		hq_send_ack(h, c->stream);
 	}
 	hq_wants_on_group(h, g);
+	if (mend_is_set_back(h->mend))
+		hq_mend_wake(h);
 }
 
+static void resume(struct world *w, void *subject, uint64_t n)
+{
+	struct hq *h = subject;
+
+	(void)w;
+	if (!h->is_on || h->life != n)
+		return;
+	ingest_resume(h->ingest);
+	hq_kick(h);
+}
+
+/* If a repair was lost, the grants that followed it may not fit until it is made again. */
 static void on_group_refused(struct hq *h)
 {
 	world_mark(h->w, MARK_GROUP_REFUSED);
-	if (ingest_failed(h->ingest, true, h->refusal).what == INGEST_STOPS)
-		world_fail(h->w, "not even a quarantine is possible: %s", h->refusal);
+	if (ingest_failed(h->ingest, true, h->refusal).what == INGEST_STOPS) {
+		if (!fault_may_lose(h->w) || !h->w->faults.has_doubts)
+			world_fail(h->w, "not even a quarantine is possible: %s", h->refusal);
+		world_after(h->w, RESUME_MS, resume, h, h->life);
+	}
 	h->group = h->ahead = NULL;
 	h->is_writing = false;
 	hq_kick(h);
 }
 
 /* ---- ops ---- */
+
+static void end_mending(struct hq *h, const struct hq_op *op, bool has_changed)
+{
+	h->is_mending &= op == NULL || op->kind != OP_MEND;
+	h->mend->n_changes += has_changed;
+	hq_mend_wake(h);
+}
 
 /* First tell ingest what is under way, then send the message: the store may answer at once. */
 static void on_op_done(struct hq *h)
@@ -65,8 +91,11 @@ static void on_op_done(struct hq *h)
 		sync_out_extend(&h->links[op->stream].down, op->down_seq);
 		hq_send_down(h, op->stream);
 	}
-	if (op->kind > OP_FACTS)
+	if (op->kind > OP_FACTS) {
 		hq_follow_decisions(h);
+		hq_load_logs(h);
+		end_mending(h, op, op->is_written);
+	}
 	if (op->kind == OP_REPAIR && op->is_written)
 		hq_on_repaired(h, op);
 	hq_wants_on_op(h, op, op->is_written);
@@ -112,6 +141,7 @@ static void lose_database(struct hq *h, enum mark m)
 	h->group = h->ahead = NULL;
 	h->is_writing = false;
 	hq_load(h);
+	end_mending(h, op, true);
 	if (op != NULL && world_has_plant(h->w, PLANT_POOL_UNGUARDED)) {
 		op->is_written = false;
 		hq_submit(h, op);
@@ -158,6 +188,10 @@ static void submit_due(struct hq *h)
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *row = &h->t->streams[i];
 		bool is_active = row->life == LIFE_ACTIVE;
+
+		if (is_active ? !hq_is_log_open(h, i) :
+				!mend_may_decide(h->mend) || h->mend->lives[i].revoked_seq != 0)
+			continue;
 
 		for (size_t k = 0; k < h->w->n_members; k++) {
 			if (is_active ? !h->t->accounts[k].are_facts_due[row->box->store] :

@@ -112,6 +112,21 @@
 	X(RECEIPT_RECALLED, "a receipt was handed over")                                       \
 	X(RECEIPT_MOVED_TWICE, "a receipt moved twice")                                        \
 	X(RECEIPT_BACK, "a receipt came back to the store that sold")                          \
+	X(SET_BACK, "HQ was set back")                                                         \
+	X(SET_BACK_AGAIN, "HQ was set back while it mended its books")                         \
+	X(RELAY_SET_BACK, "a relay was set back with it")                                      \
+	X(BOX_HANDED_BACK, "a box handed messages back")                                       \
+	X(POOL_BELOW, "a grant was booked again before the pool had it")                       \
+	X(RECEIPT_AGAIN, "a receipt's grant was booked again")                                 \
+	X(FENCE_BACK, "a fence came back")                                                     \
+	X(REVOCATION_BACK, "a revocation came back")                                           \
+	X(GONE_ON, "a person went on without a silent node")                                   \
+	X(GIVEN_UP, "a person gave up on what is lost")                                        \
+	X(GRANT_VOID, "a grant could not be booked again")                                     \
+	X(RELEASED_AGAIN, "a grant showed that a release was lost")                            \
+	X(MADE_GOOD, "the chain bore what was granted twice")                                  \
+	X(MENDED, "books were mended where something may be lost")                             \
+	X(MENDED_EXACTLY, "books were mended where nothing may be lost")                       \
 	X(SERVED_AT_ONCE, "an order with nothing in its way got what other stores held")       \
 	X(SOLD_OUT_AT_REST, "at rest, one store sold everything")                              \
 	X(REFUNDED_AT_REST, "at rest, a store refunded another one's receipt")

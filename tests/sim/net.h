@@ -12,6 +12,7 @@
 
 #include "common/core/sync.h"
 #include "hq/core/wants.h"
+#include "relay/core/relay.h"
 #include "store-agent/core/agent.h"
 
 struct world;
@@ -50,6 +51,8 @@ enum message_kind {
 	MESSAGE_ROSTER, /* streams: who is listed */
 	MESSAGE_PRESENT, /* own, peer: where the spool ends, up and down */
 	MESSAGE_RESUME, /* own: what is booked; peer.seq: the end of the down log */
+	MESSAGE_ASK_BACK, /* own.seq: from there on */
+	MESSAGE_BACK, /* ends, perhaps a batch; peer: what was booked */
 };
 
 struct message {
@@ -61,6 +64,7 @@ struct message {
 	struct position own, peer;
 	struct sync_batch batch; /* what it points at lives as long as the chain */
 	struct wants_asked want;
+	struct relay_ends ends;
 	struct {
 		uint64_t id;
 		enum agent_verdict verdict;

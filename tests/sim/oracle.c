@@ -51,6 +51,10 @@ void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t p
 	struct truth *t = &b->w->oracle->truths[member];
 
 	t->phantom[truth_index(b->w, t, lot)][b->stream].principal += principal;
+	if (b->w->oracle->backup != NULL) /* no restore heals the box */
+		b->w->oracle->backup->truths[member]
+			.phantom[truth_index(b->w, t, lot)][b->stream]
+			.principal += principal;
 }
 
 bool oracle_has_phantom(const struct box *b, size_t member)
@@ -118,7 +122,7 @@ static void see_receipt(struct world *w, const Trib__V1__Entry *e)
 	uint32_t i;
 	int64_t *refunded;
 
-	if (!receipt_change_of(e, &c))
+	if (!receipt_change_of(e, &c) || fault_may_lose(w))
 		return;
 	i = hq_stream_of(w->hq, c.key.store, c.key.incarnation);
 	t = w->boxes[i]->t;
@@ -174,8 +178,9 @@ static void see_success(struct world *w, const struct box *b, const char *order_
 
 		if ((*boxes >> i & 1) == 0)
 			continue;
-		if (w->boxes[i] == b || older->t->orders[order_number(order_no)].seq <=
-						w->hq->t->streams[older->stream].fenced_seq)
+		if (w->boxes[i] == b ||
+		    (!fault_may_lose(w) && older->t->orders[order_number(order_no)].seq <=
+						   w->hq->t->streams[older->stream].fenced_seq))
 			world_fail(w, "order %s succeeds twice", order_no);
 		world_mark(w, MARK_DOUBLE_ORDER);
 	}
@@ -226,7 +231,7 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 		if (f->lot > 0 && f->terms->has_expires)
 			t->expires[lot] = f->terms->expires;
 		sum_add(left, f->principal, f->bonus);
-		if (is_overspent(t, lot)) /* I3 */
+		if (is_overspent(t, lot) && !fault_may_lose(w)) /* I3 */
 			world_fail(w, "of lot %lld more is spent than came in", (long long)f->lot);
 	}
 }
@@ -244,7 +249,8 @@ static void see_journal(struct world *w, struct box *b)
 			   b->id.incarnation);
 	while ((*seen)->n_entries < b->t->n_entries)
 		see_entry(w, b, b->t->entries[++(*seen)->n_entries].entry);
-	if (b->is_on && b->agent->booked_seq > w->hq->t->streams[b->stream].t->n_entries) /* I8 */
+	if (b->is_on && b->agent->booked_seq > w->oracle->once_booked[b->stream] &&
+	    b->agent->booked_seq > w->hq->t->streams[b->stream].t->n_entries) /* I8 */
 		world_fail(w, "%s.%u believes that HQ booked what it did not", b->id.store,
 			   b->id.incarnation);
 }
@@ -309,6 +315,7 @@ void oracle_check(struct world *w)
 	if (changes == w->oracle->changes)
 		return;
 	w->oracle->changes = changes;
+	oracle_see_settled(w);
 	for (size_t i = 0; i < w->n_boxes; i++)
 		see_journal(w, w->boxes[i]);
 	for (size_t i = 0; i < w->n_members; i++)

@@ -23,6 +23,12 @@
  *   I15 the loss that HQ names for an entry is just what was spent twice by it
  *   I17 an entry is quarantined only after a fault that explains it, and no later one of its life and
  *       account is booked before it
+ *   I18 I1 and I2 hold also while books that were set back are mended. So members have what the journals
+ *       say, as without the restore, and more only by a named loss. There is none unless a box was
+ *       given up, an entry was in doubt, or a person went on: fault_may_lose(). Only then can value
+ *       and receipts be used twice, against I3 to I5. The pool is below 0 only until the end
+ *   I19 no down log splits
+ *   I20 a revocation that has come back holds
  * and at rest (rest.h)
  *   I10 everything is booked that a box or a relay in reach has,
  *       no want, question or quarantine is left, the keep rules hold
@@ -57,6 +63,11 @@ void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t p
 
 /* Whether the box counts value of the member that the books do not have for it. */
 bool oracle_has_phantom(const struct box *b, size_t member);
+
+/* HQ is backed up; is about to be set back; has mended its books. */
+void oracle_back_up(struct world *w);
+void oracle_restore(struct world *w);
+void oracle_on_mended(struct world *w);
 
 /* Check I11 and I16. */
 void oracle_check_books(struct world *w);

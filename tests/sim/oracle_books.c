@@ -30,6 +30,11 @@ static int64_t check_lives(struct world *w, size_t member)
 	struct hq_account *a = &w->hq->t->accounts[member];
 	int64_t sum = 0;
 
+	for (size_t k = 0; k < a->n_lots; k++) {
+		if ((a->rows[k].cells[HQ_POOL].principal | a->rows[k].cells[HQ_POOL].bonus) <
+		    0) /* I18 */
+			world_fail(w, "member %zu bears what the pool lacks", member);
+	}
 	if (a->is_known && box_is_replaced(w->stores[a->home]))
 		world_fail(w, "member %zu is at home in a closed store", member);
 	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {

@@ -31,9 +31,18 @@ struct seen { /* what the oracle has read of one box's journal */
 	bool is_answered[BOX_MAX_DOWN + 1];
 };
 
+struct oracle_backup {
+	const struct entry_row *last_booked;
+	const struct settled_row *settled;
+	struct truth truths[WORLD_MAX_ACCOUNTS];
+};
+
 struct oracle {
 	uint64_t changes; /* count_changes() at the last check */
 	const struct entry_row *last_booked; /* by then */
+	const struct settled_row *settled;
+	struct oracle_backup *backup; /* or NULL */
+	uint64_t once_booked[WORLD_MAX_BOXES]; /* before HQ was set back */
 	bool may_release[WORLD_MAX_BOXES];
 	uint32_t *successes; /* by order number, a bit for each life */
 	struct truth truths[WORLD_MAX_ACCOUNTS];
@@ -55,5 +64,8 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 
 /* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
+
+/* oracle_set_back.c */
+void oracle_see_settled(struct world *w);
 
 #endif

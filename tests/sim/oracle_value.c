@@ -5,7 +5,7 @@
 
 #include "tests/sim/oracle_private.h"
 
-static void count_grant(struct world *w, size_t member, const struct down_row *row,
+static void count_grant(struct world *w, size_t member, const struct down_row *row, int sign,
 			struct sum *cell)
 {
 	struct truth *t = &w->oracle->truths[member];
@@ -18,8 +18,8 @@ static void count_grant(struct world *w, size_t member, const struct down_row *r
 		const Trib__V1__SliceEffect *f = g->slices[i];
 		size_t lot = truth_index(w, t, f->lot);
 
-		sum_add(&w->oracle->everywhere[lot], f->principal, f->bonus);
-		sum_add(&cell[lot], f->principal, f->bonus);
+		sum_add(&w->oracle->everywhere[lot], sign * f->principal, sign * f->bonus);
+		sum_add(&cell[lot], sign * f->principal, sign * f->bonus);
 	}
 }
 
@@ -59,10 +59,12 @@ static void count_box(struct world *w, size_t member, const struct box *b)
 	}
 	for (uint64_t i = 1; i <= b->t->n_down; i++) {
 		if (b->t->down[i].is_refused && b->t->down[i].is_question)
-			count_grant(w, member, &b->t->down[i], cell);
+			count_grant(w, member, &b->t->down[i], 1, cell);
+		if (i > booked->n_down || booked->down[i].is_redo) /* the pool has it still */
+			count_grant(w, member, &b->t->down[i], -1, cell);
 	}
 	for (uint64_t i = b->t->n_down + 1; i <= booked->n_down; i++)
-		count_grant(w, member, &booked->down[i], cell);
+		count_grant(w, member, &booked->down[i], !booked->down[i].is_redo, cell);
 	for (uint64_t i = booked->n_entries + 1; i <= b->t->n_entries; i++)
 		count_unbooked(w, member, b->t->entries[i].entry, cell);
 	for (const struct entry_row *q = hq_first_quarantined(w->hq, b->stream, member);
@@ -107,9 +109,10 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 		t->phantom[i][stream] = w->oracle->cells[HQ_LIFE(stream)][i];
 }
 
-static int64_t lack_of(int64_t counted, int64_t phantom)
+/* A life counts less than nothing if it has spent a grant that HQ has lost. */
+static int64_t lack_of(const struct world *w, int64_t counted, int64_t phantom)
 {
-	return counted >= 0 && phantom > counted ? phantom - counted : 0;
+	return (counted >= 0 || fault_may_lose(w)) && phantom > counted ? phantom - counted : 0;
 }
 
 /* A write-off has found no room in the lot for what came back. Its box counts it all the same. */
@@ -138,8 +141,8 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 		size_t lot = truth_index(w, t, e->effects[i]->lot);
 		const struct sum *counted = &w->oracle->cells[HQ_LIFE(stream)][lot];
 		struct sum *phantom = &t->phantom[lot][stream];
-		const struct sum lack = { lack_of(counted->principal, phantom->principal),
-					  lack_of(counted->bonus, phantom->bonus) };
+		const struct sum lack = { lack_of(w, counted->principal, phantom->principal),
+					  lack_of(w, counted->bonus, phantom->bonus) };
 
 		sum_add(phantom, -lack.principal, -lack.bonus);
 		if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
@@ -214,7 +217,8 @@ void oracle_check_value(struct world *w, size_t member)
 				   (long long)sum.bonus, (long long)t->left[i].principal,
 				   (long long)t->left[i].bonus);
 		if (row != NULL &&
-		    (row->cells[HQ_POOL].principal < 0 || row->cells[HQ_POOL].bonus < 0)) /* I3 */
+		    (row->cells[HQ_POOL].principal < 0 || row->cells[HQ_POOL].bonus < 0) &&
+		    w->faults.n_set_back == 0) /* I3 */
 			world_fail(w, "the pool is below nothing");
 		compare(w, member, row, i);
 	}

@@ -198,7 +198,9 @@ static void check_answer(struct world *w, const struct order *o, const struct bo
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
 
-	if (is_own_error(a->code) && !(a->code == CODE_STORE_FENCED && box_is_replaced(o->box)))
+	if (is_own_error(a->code) &&
+	    !(a->code == CODE_STORE_FENCED &&
+	      (box_is_replaced(o->box) || (o->box->is_given_up && fault_may_lose(w)))))
 		fail(w, o, "is answered by a fault of the shop's own", a->code); /* J4 */
 	if (o->is_done && !is_over && a->code != CODE_ORDER_IN_PROGRESS &&
 	    (a->code != CODE_OK || a->seq != o->seq))

@@ -34,6 +34,10 @@
 	X(WHOLE_WRITE_OFF, "whole-write-off", "a write-off takes also what the books can bear")    \
 	X(DOUBT_RELEASED, "doubt-released", "a release does not wait for the quarantine")          \
 	X(REPAIR_STRANDS, "repair-strands", "no release follows the repair of an ended life")      \
+	X(END_UNKNOWN, "end-unknown", "a message is appended before its log's end is known")       \
+	X(CERTIFICATE_WINS, "certificate-wins", "a certificate wins over a revocation")            \
+	X(GRANT_UNAWAITED, "grant-unawaited", "an entry is judged before its grant is back")       \
+	X(MEMBER_PAYS, "member-pays", "what was granted twice is taken from the member")           \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum plant {

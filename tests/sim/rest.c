@@ -14,7 +14,8 @@
 
 static bool is_lost(const struct box *b)
 {
-	return box_is_replaced(b) && b->line.is_cut;
+	return (box_is_replaced(b) && b->line.is_cut) ||
+	       b->w->hq->t->streams[b->stream].life == LIFE_REVOKED;
 }
 
 /* ---- I10 ---- */
@@ -77,6 +78,8 @@ static const char *unrest(const struct world *w, const struct box **ret)
 	*ret = w->stores[0];
 	if (w->net.n_breaking > 0)
 		return "has a link that breaks still";
+	if (w->hq->mend->state != MEND_SURE)
+		return "waits for the books to be mended";
 	if (w->faults.n_busy > 0)
 		return "waits for a person";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
@@ -108,7 +111,7 @@ static void wait_for_rest(struct world *w)
 {
 	const struct box *b;
 
-	for (uint64_t ms = 0; ms < LONGEST_MS; ms += LOOK_MS) {
+	for (uint64_t ms = 0; ms < LONGEST_MS * (w->faults.n_set_back > 0 ? 4 : 1); ms += LOOK_MS) {
 		world_go_on(w, LOOK_MS);
 		if (unrest(w, &b) == NULL)
 			return;

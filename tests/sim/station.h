@@ -69,6 +69,9 @@ void station_apply_roster(struct station *s, uint32_t roster);
  * NULL. */
 void station_step(struct station *s, struct relay_event *ev, const struct message *m);
 
+/* The same file: answer HQ's question, or pass a box's answer on, like hand_back.c. */
+void station_hand_back(struct station *s, const struct message *cause);
+
 /* station_link.c */
 void station_connect(struct station *s);
 void station_on_lost(struct station *s, uint32_t connection);

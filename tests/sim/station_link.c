@@ -71,6 +71,9 @@ void station_on_box_message(struct station *s, struct box *b, const struct messa
 		ev.kind = m->kind == MESSAGE_ACK ? RELAY_STORE_ACK : RELAY_STORE_PULL;
 		ev.seq = m->own.seq;
 		break;
+	case MESSAGE_BACK:
+		station_hand_back(s, m);
+		break;
 	case MESSAGE_WANT:
 		ev.kind = RELAY_STORE_WANT;
 		break;
@@ -148,6 +151,9 @@ void station_on_hq_message(struct station *s, const struct message *m)
 	case MESSAGE_PULL:
 		ev.kind = RELAY_HQ_PULL;
 		ev.seq = m->own.seq;
+		break;
+	case MESSAGE_ASK_BACK:
+		station_hand_back(s, m);
 		break;
 	case MESSAGE_WANT_END:
 		if (p->box != NULL)

@@ -103,6 +103,22 @@ static void send_batch(struct station *s, const struct relay_effect *e, struct m
 	station_step(s, &sent, NULL);
 }
 
+void station_hand_back(struct station *s, const struct message *cause)
+{
+	const struct relay_event of = station_event(s, RELAY_TICK, cause->stream);
+	const struct spooled *x = &s->spool[cause->stream];
+	struct message m = *cause;
+
+	if (relay_ends(s->core, of.node, of.incarnation, &m.ends) != 0)
+		return;
+	if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= x->down.end_seq)
+		m.batch = read_batch(&s->w->heap, &x->down, m.own.seq, x->down.end_seq);
+	else if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= m.ends.down_seq)
+		tell(s, RELAY_TO_STORE, MESSAGE_ASK_BACK, &m);
+	m.peer = x->booked;
+	tell(s, RELAY_TO_HQ, MESSAGE_BACK, &m);
+}
+
 /* That a box has applied messages tells HQ only that it is there. */
 static void send_ack(struct station *s, const struct relay_effect *e, struct message *m)
 {
@@ -132,6 +148,8 @@ static void send_want(struct station *s, bool is_passed, const struct wants_aske
 
 static void on_alarm(struct station *s, enum relay_alarm a, uint32_t stream)
 {
+	if (a == RELAY_ALARM_HQ_BEHIND && s->w->faults.n_set_back > 0)
+		return;
 	/* A Hello may come again, or later than entries that were written after it. */
 	if (a != RELAY_ALARM_STORE_SILENT && a != RELAY_ALARM_HQ_SILENT &&
 	    a != RELAY_ALARM_STALLED && a != RELAY_ALARM_STORE_BEHIND)
