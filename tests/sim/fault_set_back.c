@@ -55,6 +55,10 @@ static bool is_anybody_silent(const struct hq *h)
 		if (mend_is_silent(h->mend, i))
 			return true;
 	}
+	for (size_t i = 0; i < WORLD_REGIONS; i++) {
+		if (h->t->relay_of[i]->is_destroyed)
+			return true;
+	}
 	return h->awaited != 0;
 }
 

@@ -13,7 +13,7 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
 	size_t member;
 
-	if (!q->has_account && of->life == LIFE_REVOKED)
+	if (!q->has_account && (of->life == LIFE_REVOKED || of->revoked_due != 0))
 		return; /* it moves nothing */
 	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_in_doubt)
 		world_fail(h->w, "entry %llu of %s is quarantined: %s, %s",

@@ -41,7 +41,8 @@ static void say(const struct world *w, const struct parcel *p)
 {
 	static const char *const names[] = { "hello",     "welcome", "batch",   "ack",
 					     "booked",    "pull",    "want",    "want_end",
-					     "heartbeat", "roster",  "present", "resume" };
+					     "heartbeat", "roster",  "present", "resume",
+					     "ask_back",  "back" };
 	const struct message *m = &p->m;
 	uint64_t seq = m->kind == MESSAGE_BATCH ? m->batch.signed_seq : m->own.seq;
 
