@@ -334,12 +334,13 @@ FROM trib.holding p LEFT JOIN LATERAL (SELECT * FROM trib.holding s WHERE s.acco
 WHERE p.node = 0 AND (p.principal < 0 OR p.bonus < 0) AND NOT EXISTS (SELECT FROM trib.unbooked q,
 	trib.entry_at(q.store, q.incarnation, q.seq) e WHERE q.account = p.account AND e.kind = 42);
 
--- The same columns for points debt that a lost release may have passed on.
+-- The same columns for points debt that a lost release may have passed on. It goes from life to life, as each is fenced.
 CREATE VIEW trib.stranded_debt AS
 SELECT d.node AS holder, trib.holder_of(n.store, n.incarnation) AS heir, d.account, 0 AS lot, 0 AS unit,
 	least(d.owed, 1000000000000) AS principal, 0 AS bonus
 FROM trib.points_debt d JOIN trib.store s ON s.store = trib.store_of(d.node)
-	JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store) AND n.state = 'active' AND n.fence_due IS NULL
+	JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
+		AND n.incarnation = (SELECT min(incarnation) FROM trib.incarnation WHERE store = n.store AND state = 'active')
 	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (d.node >> 20) + 1 AND o.state <> 'active'
 WHERE d.owed > 0;
 

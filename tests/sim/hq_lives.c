@@ -154,13 +154,23 @@ void hq_note_release(struct hq *h, uint32_t stream)
 		DISK_SET(&h->disk, h->t->streams[stream].is_release_due[i], true);
 }
 
+/* While fences are booked again, the store's first active life is not its newest. */
+static const struct box *collector_of(const struct hq *h, size_t store)
+{
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (h->t->streams[i].box->store == store && !hq_is_fenced(h, i))
+			return h->t->streams[i].box;
+	}
+	return h->w->stores[store];
+}
+
 /* Points debt goes to the store's next life, which may not be enrolled yet, or to its heir. */
 void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
 {
-	const struct box *heir = h->w->stores[h->t->heir_of[of->store]];
+	const struct box *heir = collector_of(h, h->t->heir_of[of->store]);
 	struct debt_row *from = hq_debt_of(a, box_holder(of));
 	struct debt_row *to = hq_debt_of(
-		a, holder_of(heir->id.node, heir->id.incarnation + box_is_replaced(heir)));
+		a, holder_of(heir->id.node, heir->id.incarnation + hq_is_fenced(h, heir->stream)));
 
 	if (from->owed == 0)
 		return;
