@@ -60,6 +60,7 @@ static const struct {
 	{ "alarms", "alarm", "警报" },
 	{ "database", "database", "数据库" },
 	{ "schema", "schema", "表结构" },
+	{ "backup", "backup", "备份" },
 	{ "exceptions", "exceptions", "异常" },
 };
 

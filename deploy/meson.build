@@ -15,6 +15,7 @@ install_data('grafana/tributary.json', install_dir: examples / 'grafana')
 
 subdir('completion')
 subdir('systemd')
+subdir('backup')
 if get_option('b_sanitize') == 'none'
   subdir('man')
 endif

@@ -44,6 +44,8 @@ static const struct config_key keys[] = {
 	  "the address that relays connect to; default: the address of listen" },
 	{ "hq", "advertise_enroll", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "the address that tribctl region enroll shows; default: the address of enroll_listen" },
+	{ "hq", "backup_wait_s", CONFIG_INT, "10", false, 0, 3600,
+	  "seconds that commits wait for trib-backup's receiver, before we go on without it; 0: you keep backups otherwise" },
 	{ "hq", "twin_quiet_s", CONFIG_INT, "600", false, 1, 86400,
 	  "seconds for which no other box of a shop must be heard, before a restored one goes on by itself" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,

@@ -18,6 +18,7 @@
 #include "hq/io/api/api.h"
 #include "hq/io/api/daemon_metrics.h"
 #include "hq/io/clock.h"
+#include "hq/io/db/backup.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/expiry.h"
@@ -326,7 +327,9 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	ev_signal_start(hq.loop, &interrupt);
 	log_event(LOG_LEVEL_NOTICE, "started", "version=%s", TRIB_VERSION);
 	service_start(&service, hq.loop, &daemon);
+	backup_start(&hq);
 	ev_run(hq.loop, 0);
+	backup_stop();
 	status = hq.has_failed ? 1 : 0;
 	hq_wants_destroy();
 	/* These end first: callbacks of their queries still answer relays and requests, may

@@ -32,6 +32,7 @@ PLACEHOLDERS = {
     "BOX": r'stopped_box\W+([\w-]+)|STOPPED.BOX +([\w-]+)',
     "CODE": r'"code":"([A-Z2-9]+)"|--code ([-A-Z2-7]+)',
     "KEY": r"-key '([^']+)'",
+    "PASSWORD": r"--password (\w+)",
     "TOKEN": r'"token":"([\w-]+)"|^TOKEN +(\w+)',
     "TLS_PIN": r'"tls_pin":"([^"]+)"|--pinnedpubkey \'([^\']+)\'',
 }

@@ -27,6 +27,7 @@ WELL = {
     f"up{{{HQ}}}": always(1),
     f"up{{{RELAY}}}": always(1),
     f"tributary_hq_database_up{{{HQ}}}": always(1),
+    f"tributary_hq_backup_failing{{{HQ}}}": always(0),
     f"tributary_hq_backlog_entries{{{HQ}}}": always(20),
     f"tributary_hq_booked_entries_total{{{HQ}}}": f"0+50x{MINUTES}",
     f"tributary_hq_quarantined_entries_total{{{HQ}}}": always(0),
@@ -50,6 +51,7 @@ OF_STORE = {"store": "0101", "region": "1"}
 TROUBLES = {
     "TributaryHeadquartersDown": ({f"up{{{HQ}}}": 0}, 2, {}),
     "TributaryDatabaseAway": ({f"tributary_hq_database_up{{{HQ}}}": 0}, 1, {}),
+    "TributaryBackupFailing": ({f"tributary_hq_backup_failing{{{HQ}}}": 1}, 5, {}),
     "TributaryBookingStalled": ({f"tributary_hq_booked_entries_total{{{HQ}}}": 9000}, 6, {}),
     "TributaryEntriesQuarantined": (
         {f"tributary_hq_quarantined_entries_total{{{HQ}}}": f"0 0 2x{MINUTES}"}, 2, {}),

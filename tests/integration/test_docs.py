@@ -25,7 +25,7 @@ ENGINEERS = [path for path in ("HACKING.md", "docs/benchmarks.md")
              if os.path.exists(os.path.join(TOP, path))]
 
 # Pages that change the machine they are followed on.
-INSTALLING = {"docs/admin.md"}
+INSTALLING = {"docs/admin.md", "docs/mishap-database.md"}
 
 
 def twin_of(path):
@@ -173,12 +173,14 @@ class Commands(unittest.TestCase):
     def reader_of(self, path, home):
         """The reader of a page. If the page installs things he gets a machine of his own; else he
         works here, with the programs that were built."""
+        if path == "docs/mishap-database.md" and not shutil.which("barman"):
+            self.skipTest("Barman is not installed")
         if path in INSTALLING:
             there = Machine(type(self))
             # A new machine has no PostgreSQL data, but this one may have some.
             there.run("rm -rf /etc/postgresql/* /var/lib/postgresql/*")
             return pages.Reader(lambda: [("deploy/build.sh", f"deploy/build.sh {BUILD}"),
-                                         ("-C build", f"-C {BUILD}")],
+                                         ("-C build", f"-C {BUILD}"), ("allow 192.0.2.7", "allow 127.0.0.1")],
                                 {"HOME": "/root"}, there.command())
         rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "relay", "store-agent")]
         return pages.Reader(lambda: places_of(os.path.join(home, "chain")),

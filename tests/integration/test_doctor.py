@@ -254,6 +254,7 @@ class Whole(Examining):
         cls.chain = cls.enterClassContext(Chain(stores=2, regions=1))
         cls.hq, cls.relay = cls.chain.hq(), cls.chain.relay(1)
         cls.store = cls.chain.store("0101")
+        cls.chain.restart_with(cls.hq, "backup_wait_s = 0")  # test_lost_database has those findings
 
     def examine_node(self, node):
         """Run the doctor by the configuration alone, as somebody does on the machine itself."""

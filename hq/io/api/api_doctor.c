@@ -11,6 +11,7 @@
 #include "common/io/doctor/examination.h"
 #include "hq/io/api/api.h"
 #include "hq/io/clock.h"
+#include "hq/io/db/backup.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/relays/relays.h"
@@ -267,6 +268,7 @@ static void finish(struct examination *e)
 
 	if (h->is_ready) {
 		check_booking(h, e->findings);
+		backup_examine(e->findings);
 		check_advertised(h, e->findings);
 		check_clocks(h, e->findings);
 		check_regions(h, e->findings);

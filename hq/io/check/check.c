@@ -61,14 +61,21 @@ static bool is_migrating(PGconn *conn)
 	return is;
 }
 
-/* Take HQ's key from its own data_dir. The database cannot name the key that proves it. */
+/* Take HQ's key from its own data_dir. The database cannot name the key that proves it. The machine
+ * with the backups must not have the secret keys, so there the public one is in hq.pub. */
 static int load_hq_key(struct check_run *c, const char *data_dir)
 {
 	static const uint8_t label[] = "trib.chain.v1";
 	char why[KEYS_WHY_BYTES];
+	char path[4096];
 	struct node_keys keys;
+	int r;
 
-	if (node_keys_load(data_dir, &keys, why) < 0) {
+	snprintf(path, sizeof(path), "%s/hq.pub", data_dir);
+	r = secret_file_read(path, keys.sign_pub, sizeof(keys.sign_pub), why);
+	if (r == ERR_NOT_FOUND)
+		r = node_keys_load(data_dir, &keys, why);
+	if (r < 0) {
 		fprintf(stderr, "trib-hq: books-check: %s\n", why);
 		return ERR_IO;
 	}

@@ -1,0 +1,165 @@
+#include "hq/io/db/backup.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "common/io/doctor/doctor.h"
+#include "common/io/log.h"
+#include "hq/core/receiver.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/hqd.h"
+
+#define RECEIVER "trib_backup"
+#define LOOK_S 1.
+#define BASE_MAX_HOURS 48
+#define TRIAL_MAX_DAYS 35
+
+static struct {
+	struct hqd *h; /* NULL: we do not watch */
+	struct db *db;
+	ev_timer timer;
+	struct receiver receiver;
+	PGresult *seen; /* at the last look; NULL: it failed */
+} backup;
+
+static const char look_sql[] =
+	"SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',"
+	" (SELECT max(flush_lsn) - '0/0' FROM pg_stat_replication WHERE application_name = '" RECEIVER
+	"'),"
+	" extract(epoch FROM now() - base_at)::int8 / 3600, extract(epoch FROM now() - trial_at)::int8 / 86400,"
+	" trial_error FROM (SELECT) one LEFT JOIN trib.backup ON true";
+
+enum {
+	AWAITED,
+	WRITTEN,
+	RECEIVED,
+	BASE_HOURS,
+	TRIAL_DAYS,
+	TRIAL_ERROR
+};
+
+static int64_t patience_ms(const struct hqd *h)
+{
+	return config_int(h->config, "hq", "backup_wait_s") * 1000;
+}
+
+static void on_set(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)rows;
+	if (err < 0) /* the next look tries again */
+		log_event(LOG_LEVEL_ERROR, "backup_not_switched", "why=%s",
+			  log_quote(&(struct log_value){ 0 }, message));
+}
+
+static void judge(const PGresult *rows)
+{
+	const char *awaited = pg_text(rows, 0, AWAITED);
+	const struct receiver_look l = { .now_ms = hq_mono_ms(),
+					 .patience_ms = patience_ms(backup.h),
+					 .is_awaited = strcmp(awaited, RECEIVER) == 0,
+					 .written_lsn = pg_int(rows, 0, WRITTEN),
+					 .received_lsn = pg_int(rows, 0, RECEIVED) };
+	bool waits = receiver_judge(&backup.receiver, &l);
+
+	if (waits == l.is_awaited || (!l.is_awaited && awaited[0] != '\0'))
+		return; /* a standby that somebody has named there is that person's business */
+	log_event(waits ? LOG_LEVEL_NOTICE : LOG_LEVEL_CRITICAL,
+		  waits ? "backup_receiver_awaited" : "backup_receiver_gone", NULL);
+	db_query(backup.db,
+		 waits ? "ALTER SYSTEM SET synchronous_standby_names = '" RECEIVER "'" :
+			 "ALTER SYSTEM SET synchronous_standby_names = ''",
+		 0, NULL, on_set, NULL);
+	db_query(backup.db, "SELECT pg_reload_conf()", 0, NULL, on_set, NULL);
+}
+
+static void on_look(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)message; /* other findings tell of a database that is away */
+	if (backup.h == NULL)
+		return;
+	PQclear(backup.seen);
+	backup.seen = err == 0 ? pg_copy(rows) : NULL;
+	if (err == 0)
+		judge(rows);
+	else
+		backup.receiver = (struct receiver){ 0 };
+	ev_timer_set(&backup.timer, LOOK_S, 0.);
+	ev_timer_start(backup.h->loop, &backup.timer);
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	db_query(backup.db, look_sql, 0, NULL, on_look, NULL);
+}
+
+void backup_start(struct hqd *h)
+{
+	if (patience_ms(h) == 0)
+		return;
+	if (db_create(h->loop, h->postgres, &backup.db) < 0)
+		abort();
+	backup.h = h;
+	ev_timer_init(&backup.timer, on_timer, 0., 0.);
+	ev_timer_start(h->loop, &backup.timer);
+}
+
+void backup_stop(void)
+{
+	if (backup.h == NULL)
+		return;
+	ev_timer_stop(backup.h->loop, &backup.timer);
+	backup.h = NULL;
+	db_destroy(backup.db);
+	PQclear(backup.seen);
+	backup.seen = NULL;
+}
+
+/* The gravest finding. */
+static const char *code_of(const PGresult *r, enum doctor_state *ret_state)
+{
+	*ret_state = DOCTOR_WARNING;
+	if (pg_null(r, 0, BASE_HOURS))
+		return "backup_none";
+	*ret_state = DOCTOR_PROBLEM;
+	if (pg_null(r, 0, RECEIVED) || pg_text(r, 0, AWAITED)[0] == '\0')
+		return "backup_receiver_gone";
+	if (!pg_null(r, 0, TRIAL_ERROR))
+		return "backup_trial_failed";
+	if (pg_int(r, 0, BASE_HOURS) >= BASE_MAX_HOURS)
+		return "backup_old";
+	*ret_state = DOCTOR_WARNING;
+	if (pg_null(r, 0, TRIAL_DAYS) || pg_int(r, 0, TRIAL_DAYS) >= TRIAL_MAX_DAYS)
+		return "backup_untried";
+	*ret_state = DOCTOR_OK;
+	return "backup_ok";
+}
+
+void backup_examine(json_t *findings)
+{
+	const PGresult *r = backup.seen;
+	enum doctor_state state;
+	const char *code;
+
+	if (r == NULL)
+		return;
+	code = code_of(r, &state);
+	doctor_add(findings, state, "backup", code, "{s:I, s:I, s:s}", "hours",
+		   (json_int_t)pg_int(r, 0, BASE_HOURS), "days",
+		   (json_int_t)pg_int(r, 0, TRIAL_DAYS), "detail", pg_text(r, 0, TRIAL_ERROR));
+}
+
+bool backup_is_failing(void)
+{
+	enum doctor_state state = DOCTOR_OK;
+
+	if (backup.seen != NULL)
+		(void)code_of(backup.seen, &state);
+	return state == DOCTOR_PROBLEM;
+}
