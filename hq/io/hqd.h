@@ -122,6 +122,7 @@ struct hq_stream {
 	struct run run; /* the newest that a box of it has claimed */
 	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
 	int64_t claimed_ms; /* when we last heard it, by hq_mono_ms(); 0: not in this process */
+	uint64_t n_fenced_claims; /* heard since the fence */
 	bool is_claim_unwritten;
 	bool is_status_dirty; /* reported state not written to the database yet */
 };

@@ -126,7 +126,8 @@ static int fill(void *ctx, struct down_op *op)
 	if (!f->life->is_active &&
 	    ingest_stream_at(x->h->ingest, f->life->index)->life == LIFE_ACTIVE)
 		return ERR_AGAIN; /* a fence that was lost is being booked again */
-	add_promise(f, op);
+	if (x->h->by_node[f->life->node] == f->life) /* revoking an earlier one breaks no promise */
+		add_promise(f, op);
 	own_entries_init(&own, x->h);
 	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);

@@ -5,6 +5,9 @@
 #include "hq/io/db/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 
+/* Ten minutes of heartbeats. A twin that never ends its life must not keep the accepted box waiting. */
+#define FENCED_CLAIMS_MAX 120
+
 static const char keep_sql[] =
 	"WITH c AS (INSERT INTO trib.claim VALUES ($1::int4, $2::int4, $3::bytea)"
 	" ON CONFLICT (store, incarnation) DO UPDATE SET health = excluded.health)"
@@ -44,7 +47,8 @@ void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *
 
 	if (run.counter == 0 || run_is_old(&run, &s->run))
 		return; /* our Resume has told the relay what is newer */
-	s->claimed_ms = hq_mono_ms();
+	if (s->is_active || s->n_fenced_claims++ < FENCED_CLAIMS_MAX)
+		s->claimed_ms = hq_mono_ms();
 	if (run.counter == s->run.counter && !s->is_claim_unwritten)
 		return;
 	s->run = run;
