@@ -47,6 +47,8 @@ static bool on_hello(struct relayd *d, struct peer *p, const struct link_route *
 		(void)send_twin(d, p, route, &wait);
 	if (verdict == TWINS_OLD)
 		turn_away(d, p, route, &run);
+	if (verdict == TWINS_TAKE)
+		p->is_claim_of_link = false;
 	return verdict == TWINS_TAKE;
 }
 
@@ -69,27 +71,38 @@ bool relayd_on_newcomer(void *ctx, const struct link_peer *from, const uint8_t *
 	return on_hello(d, p, &from->route, h->run);
 }
 
-bool relayd_take_claim(struct relayd *d, struct peer *p, const Trib__V1__Run *claimed,
-		       ProtobufCBinaryData health)
+static void unlink_old(struct relayd *d, const struct peer *p, const struct run *old)
 {
 	struct relay_event gone = { .kind = RELAY_STORE_GONE,
 				    .node = p->node,
 				    .incarnation = p->incarnation };
-	struct run run = run_read(claimed);
 
-	if (twins_claim(&p->twins, &run)) {
-		peer_keep_claim(p, health);
-		return true;
-	}
-	turn_away(d, p, NULL, &run);
+	turn_away(d, p, NULL, old);
 	(void)!relayd_step(d, &gone, NULL);
-	return false;
+}
+
+bool relayd_take_claim(struct relayd *d, struct peer *p, const Trib__V1__Run *claimed,
+		       ProtobufCBinaryData health)
+{
+	struct run run = run_read(claimed);
+	bool is_newest = twins_claim(&p->twins, &run);
+
+	p->is_claim_of_link = is_newest;
+	if (is_newest)
+		peer_keep_claim(p, health);
+	else
+		unlink_old(d, p, &run);
+	return is_newest;
 }
 
 void relayd_learn_claim(struct relayd *d, struct peer *p, ProtobufCBinaryData health)
 {
 	struct run run = store_health_claim(health, p->sign_pub, &d->reader.arena);
+	struct run linked = p->twins.known;
 
-	if (run.counter != 0 && twins_learn(&p->twins, &run))
-		peer_keep_claim(p, health);
+	if (run.counter == 0 || !twins_learn(&p->twins, &run))
+		return;
+	peer_keep_claim(p, health);
+	if (p->is_claim_of_link) /* before HQ's recalls reach it */
+		unlink_old(d, p, &linked);
 }

@@ -35,6 +35,7 @@ struct peer {
 	uint64_t heard_ms; /* the last time, by relayd_now_ms(); 0: not since the start */
 	struct twins twins;
 	ProtobufCBinaryData claim; /* the Signed Health with twins.known; owned */
+	bool is_claim_of_link; /* it came by the newest connection */
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
 	struct spool_stream up, down;
 	struct region_row region; /* what the region view counted of them */
