@@ -45,11 +45,14 @@ int store_limit(struct ctl *ctl, const struct args *args)
 	if (set != NULL && strcmp(set, "default") == 0) {
 		body = json_pack("{s:b, s:s}", "by_default", 1, "reason", reason);
 	} else if (set != NULL) {
-		if (args_int(args, "--set", set, 0, HELD_MAX, &fen) != EXIT_OK)
+		if (args_int(args, "--set FEN", set, 0, HELD_MAX, &fen) != EXIT_OK)
 			return EXIT_USAGE;
 		body = json_pack("{s:I, s:s}", "away_limit", (json_int_t)fen, "reason", reason);
 	}
 	r = ask(ctl, args, body, &answer);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		say(T("amounts are in fen: 1000000 is 10,000.00.",
+		      "金额单位为分：1000000 即 1 万元。"));
 	json_decref(answer);
 	return r;
 }
@@ -70,6 +73,8 @@ static int end_life(const struct ctl *ctl, const struct args *args, json_t *body
 	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
 	r = ask(ctl, args, body, &answer);
 	fen = json_integer_value(json_object_get(answer, "stranded"));
+	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
+		say(T("that box is shut out for ever.", "该主机已被永久吊销。"));
 	if (r != EXIT_OK || fen == 0 || ctl->format != FORMAT_TABLE)
 		;
 	else if (json_is_true(json_object_get(answer, "released")))
@@ -77,13 +82,13 @@ static int end_life(const struct ctl *ctl, const struct args *args, json_t *body
 		      "正在释放 %lld.%02lld 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
 		    fen / 100, fen % 100);
 	else if (is_stolen(args))
-		say(T("nobody can spend %lld.%02lld until you run: tribctl store release %s",
-		      "有 %lld.%02lld 元暂时无法使用，释放请执行 tribctl store release %s"),
+		say(T("nobody can spend %lld.%02lld until you run: tribctl store release %s --reason TEXT",
+		      "有 %lld.%02lld 元暂时无法使用，释放请执行 tribctl store release %s --reason TEXT"),
 		    fen / 100, fen % 100, args->positions[0]);
 	else
 		say(T("nobody can spend %lld.%02lld until the old box reports back. If it never will, run: tribctl "
-		      "store release %s. At most that much can then be spent twice.",
-		      "旧主机重新联网之前，有 %lld.%02lld 元无法使用。如果它不会再联网，请执行 tribctl store release %s，"
+		      "store release %s --reason TEXT. At most that much can then be spent twice.",
+		      "旧主机重新联网之前，有 %lld.%02lld 元无法使用。如果它不会再联网，请执行 tribctl store release %s --reason TEXT，"
 		      "届时最多有这么多可能被重复消费。"),
 		    fen / 100, fen % 100, args->positions[0]);
 	json_decref(answer);

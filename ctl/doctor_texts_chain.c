@@ -382,6 +382,12 @@ const struct finding_text doctor_texts_chain[] = {
 	  "Bring all shops online. If those entries are lost for good, run tribctl books resume --give-up "
 	  "--reason TEXT.",
 	  "请让所有门店联网。如果那些流水确已丢失，执行 tribctl books resume --give-up --reason 原因。" },
+	{ "store_without_box", "{store} has no box, so it takes no cards",
+	  "{store} 没有可用的主机，无法受理会员卡",
+	  "Its box was replaced or revoked, and no new one has joined.",
+	  "原主机已被更换或吊销，新主机尚未入网。",
+	  "Enrol a new box with the code from tribctl store replace {store} --reason TEXT, or close the store.",
+	  "用 tribctl store replace {store} --reason TEXT 生成入网码，让新主机入网；或办理闭店。" },
 	{ "store_stranded",
 	  "{store}: what old box {incarnation} held has not been released since {since_at}",
 	  "{store}：第 {incarnation} 代旧主机持有的余额自 {since_at} 起仍未释放",

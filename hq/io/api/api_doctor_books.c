@@ -61,6 +61,19 @@ static void ask(struct books_check *c, const char *sql, db_callback cb)
 	db_query(c->db, sql, 0, NULL, cb, c);
 }
 
+static void on_boxless(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct books_check *c = ctx;
+
+	(void)message;
+	if (c->is_over)
+		return;
+	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
+		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_without_box", "{s:s}",
+			   "store", pg_text(rows, i, 0));
+	end(c);
+}
+
 static const char stranded_sql[] = "SELECT s.code, i.incarnation, " API_TIME(
 	"i.fenced_at") " FROM trib.incarnation i"
 		       " JOIN trib.store s USING (store) WHERE i.is_stranded AND i.state <> 'ended'"
@@ -78,7 +91,8 @@ static void on_stranded(void *ctx, int err, const PGresult *rows, const char *me
 		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_stranded",
 			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, 0), "incarnation",
 			   (json_int_t)pg_int(rows, i, 1), "since_at", pg_text(rows, i, 2));
-	end(c);
+	ask(c, "SELECT code FROM trib.store WHERE state = 'fenced' ORDER BY code LIMIT 5",
+	    on_boxless);
 }
 
 static void ask_stranded(struct books_check *c)

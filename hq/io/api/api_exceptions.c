@@ -101,7 +101,7 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 	if (err != 0) {
 		api_reply_failed(req, err, message);
 	} else if (PQntuples(rows) == 0) {
-		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
+		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
 	} else {
 		json_t *item = item_of(rows, 0, REPAIR_N_COLUMNS), *lacks = repair_lacks(rows);
 

@@ -249,8 +249,8 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 	x->answer = sum_lives(x, rows);
 	if (x->answer == NULL)
 		refuse(x, "nothing_stranded",
-		       "没有这样一台已停用的主机，请用 tribctl store lives 查看。",
-		       "There is no such old box, so nothing is stranded. See tribctl store lives.");
+		       "没有这样一台已停用的主机，未做任何更改。请用 tribctl store lives 查看。",
+		       "There is no such old box, so nothing is stranded, and nothing was changed. See tribctl store lives.");
 	else if (x->verb == RELEASE)
 		on_fenced(x, 0, NULL);
 	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)
@@ -261,8 +261,8 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		       "The store's cards need a new home, which must be another store with a box.");
 	else if (is_alive(x->fence.life) && !x->is_sure)
 		refuse(x, "store_is_alive",
-		       "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要停用它，请加 --yes。",
-		       "This store's box was heard within the last minute. Check the code; if you do want to stop that box, add --yes.");
+		       "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。",
+		       "This store's box was heard within the last minute. Check the code; if you do want to stop that box for ever, add --yes.");
 	else
 		lives_fence(x->h, &x->fence, on_fenced, x);
 }

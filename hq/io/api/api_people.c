@@ -31,7 +31,7 @@ static bool check_row(struct http_request *req, int err, const PGresult *rows, c
 	if (err != 0)
 		api_reply_failed(req, err, message);
 	else if (PQntuples(rows) == 0)
-		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
+		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
 	return err == 0 && PQntuples(rows) > 0;
 }
 
