@@ -65,6 +65,7 @@ hq_sources = hq_book_statements + files(
   'io/api/api_tiers.c',
   'io/api/daemon_metrics.c',
   'io/api/api_doctor.c',
+  'io/api/api_doctor_backup.c',
   'io/api/api_doctor_books.c',
   'io/books/book.c',
   'io/books/book_late.c',

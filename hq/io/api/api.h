@@ -143,4 +143,8 @@ void api_show_rule_source(struct hqd *h, struct http_request *req, const struct 
 void api_store_rule_parts(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_publish_rules(struct hqd *h, struct http_request *req, const struct http_match *m);
 
+/* api_doctor_backup.c: add the finding about the backups; and whether that is a problem. */
+void api_examine_backup(json_t *findings);
+bool api_is_backup_failing(void);
+
 #endif

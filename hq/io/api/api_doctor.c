@@ -11,7 +11,6 @@
 #include "common/io/doctor/examination.h"
 #include "hq/io/api/api.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/backup.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/relays/relays.h"
@@ -268,7 +267,7 @@ static void finish(struct examination *e)
 
 	if (h->is_ready) {
 		check_booking(h, e->findings);
-		backup_examine(e->findings);
+		api_examine_backup(e->findings);
 		check_advertised(h, e->findings);
 		check_clocks(h, e->findings);
 		check_regions(h, e->findings);

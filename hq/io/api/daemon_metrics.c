@@ -5,7 +5,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/hqd.h"
-#include "hq/io/db/backup.h"
+#include "hq/io/api/api.h"
 #include "hq/io/streams.h"
 
 #define EXCEPTIONS_EVERY_MS 5000
@@ -80,7 +80,7 @@ static void measure_books(const struct hqd *h, struct metrics *m)
 		      book_is_connected(h->book), 0);
 	metrics_gauge(m, "tributary_hq_backup_failing",
 		      "1 while the backups lag, are old, or have failed their trial.",
-		      backup_is_failing(), 0);
+		      api_is_backup_failing(), 0);
 	metrics_gauge(m, "tributary_hq_backlog_entries", "Entries that wait to be booked.",
 		      h->is_ready ? (int64_t)ingest_backlog(h->ingest) : 0, 0);
 	metrics_counter(m, "tributary_hq_booked_entries_total", "Entries booked.", w->booked);

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
-#include "common/io/doctor/doctor.h"
 #include "common/io/log.h"
 #include "hq/core/receiver.h"
 #include "hq/io/clock.h"
@@ -13,8 +12,6 @@
 
 #define RECEIVER "trib_backup"
 #define LOOK_S 1.
-#define BASE_MAX_HOURS 48
-#define TRIAL_MAX_DAYS 35
 
 static struct {
 	struct hqd *h; /* NULL: we do not watch */
@@ -121,45 +118,19 @@ void backup_stop(void)
 	backup.seen = NULL;
 }
 
-/* The gravest finding. */
-static const char *code_of(const PGresult *r, enum doctor_state *ret_state)
-{
-	*ret_state = DOCTOR_WARNING;
-	if (pg_null(r, 0, BASE_HOURS))
-		return "backup_none";
-	*ret_state = DOCTOR_PROBLEM;
-	if (pg_null(r, 0, RECEIVED) || pg_text(r, 0, AWAITED)[0] == '\0')
-		return "backup_receiver_gone";
-	if (!pg_null(r, 0, TRIAL_ERROR))
-		return "backup_trial_failed";
-	if (pg_int(r, 0, BASE_HOURS) >= BASE_MAX_HOURS)
-		return "backup_old";
-	*ret_state = DOCTOR_WARNING;
-	if (pg_null(r, 0, TRIAL_DAYS) || pg_int(r, 0, TRIAL_DAYS) >= TRIAL_MAX_DAYS)
-		return "backup_untried";
-	*ret_state = DOCTOR_OK;
-	return "backup_ok";
-}
-
-void backup_examine(json_t *findings)
+bool backup_state(struct backup_state *ret)
 {
 	const PGresult *r = backup.seen;
-	enum doctor_state state;
-	const char *code;
 
 	if (r == NULL)
-		return;
-	code = code_of(r, &state);
-	doctor_add(findings, state, "backup", code, "{s:I, s:I, s:s}", "hours",
-		   (json_int_t)pg_int(r, 0, BASE_HOURS), "days",
-		   (json_int_t)pg_int(r, 0, TRIAL_DAYS), "detail", pg_text(r, 0, TRIAL_ERROR));
-}
-
-bool backup_is_failing(void)
-{
-	enum doctor_state state = DOCTOR_OK;
-
-	if (backup.seen != NULL)
-		(void)code_of(backup.seen, &state);
-	return state == DOCTOR_PROBLEM;
+		return false;
+	*ret = (struct backup_state){
+		.is_received = !pg_null(r, 0, RECEIVED) && pg_text(r, 0, AWAITED)[0] != '\0',
+		.has_base = !pg_null(r, 0, BASE_HOURS),
+		.has_trial = !pg_null(r, 0, TRIAL_DAYS),
+		.base_hours = pg_int(r, 0, BASE_HOURS),
+		.trial_days = pg_int(r, 0, TRIAL_DAYS),
+		.trial_error = pg_text(r, 0, TRIAL_ERROR),
+	};
+	return true;
 }

@@ -3,8 +3,8 @@
 #ifndef TRIB_HQ_BACKUP_H
 #define TRIB_HQ_BACKUP_H
 
-#include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 struct hqd;
 
@@ -12,10 +12,14 @@ struct hqd;
 void backup_start(struct hqd *h);
 void backup_stop(void);
 
-/* Add the doctor's finding, as of the last look. */
-void backup_examine(json_t *findings);
+struct backup_state {
+	bool is_received; /* the receiver is connected, and commits wait for it or for a standby */
+	bool has_base, has_trial;
+	int64_t base_hours, trial_days; /* their ages */
+	const char *trial_error; /* or ""; valid until the loop's next turn */
+};
 
-/* Whether that finding is a problem. */
-bool backup_is_failing(void);
+/* What the last look has seen. False: it failed, or we do not watch. */
+bool backup_state(struct backup_state *ret);
 
 #endif
