@@ -27,10 +27,24 @@ struct position box_down_at(const struct box_tables *t, uint64_t seq)
 	return at;
 }
 
+static size_t n_order_numbers(const struct world *w)
+{
+	return w->how.n_steps * 2 + 64;
+}
+
+struct box_tables *box_tables_copy(struct world *w, const struct box_tables *t)
+{
+	struct box_tables *ret = heap_copy(&w->heap, t, sizeof(*t));
+
+	ret->orders = heap_copy(&w->heap, t->orders, n_order_numbers(w) * sizeof(t->orders[0]));
+	ret->keys = heap_copy(&w->heap, t->keys, n_order_numbers(w) * sizeof(t->keys[0]));
+	return ret;
+}
+
 struct box_tables *box_tables_create(struct world *w, int32_t node, uint32_t incarnation)
 {
 	struct box_tables *t = heap_room(&w->heap, sizeof(*t));
-	size_t n = w->how.n_steps * 2 + 64; /* order numbers */
+	size_t n = n_order_numbers(w);
 
 	memset(t, 0, offsetof(struct box_tables, accounts));
 	t->orders = heap_alloc(&w->heap, n * sizeof(t->orders[0]));
@@ -71,6 +85,8 @@ static void resume(struct box *b, struct agent_resume *ret)
 		ret->business_day = last->entry->business_day;
 		ret->entry_wall_ms = last->entry->wall_ms;
 	}
+	if (t->proof.seq > 0)
+		ret->proof = box_claim_of(b, &t->proof);
 	if (t->booked.seq > 0) {
 		ret->booked = (struct agent_claim){ .present = true, .at = t->booked };
 		if (t->booked.seq <= t->n_entries)
@@ -116,6 +132,7 @@ static void start(struct box *b)
 	(void)box_step(b, &ev);
 	box_load_settings(b);
 	box_tell_past(b);
+	box_open_run(b);
 	box_seek(b);
 	box_connect(b);
 	box_settle(b);
@@ -130,10 +147,14 @@ static void switch_on(struct world *w, void *subject, uint64_t n)
 		start(b);
 }
 
-void box_die(struct box *b)
+void box_switch_on(struct box *b, uint64_t after_ms)
 {
-	struct world *w = b->w;
+	world_after(b->w, after_ms, switch_on, b, b->life);
+}
 
+void box_switch_off(struct box *b)
+{
+	b->life++; /* a start that is due does not happen */
 	disk_roll_back(&b->disk);
 	b->is_on = false;
 	for (size_t i = 0; i < BOX_MAX_REQUESTS; i++) {
@@ -141,8 +162,14 @@ void box_die(struct box *b)
 			order_lost(b->requests[i].order);
 	}
 	b->line.connection = 0;
-	world_after(w, w->how.is_scene ? 100 : (uint64_t)dice_between(&w->dice, 1, DOWN_MS),
-		    switch_on, b, b->life);
+}
+
+void box_die(struct box *b)
+{
+	struct world *w = b->w;
+
+	box_switch_off(b);
+	box_switch_on(b, w->how.is_scene ? 100 : (uint64_t)dice_between(&w->dice, 1, DOWN_MS));
 }
 
 struct box *box_create(struct world *w, size_t store, uint32_t incarnation)
@@ -169,7 +196,28 @@ struct box *box_create(struct world *w, size_t store, uint32_t incarnation)
 	b->line.box = b;
 	b->line.station = hq_station_of(w->hq, b->stream);
 	snprintf(b->line.name, sizeof(b->line.name), "%s.%u", b->id.store, incarnation);
-	world_after(w, 0, switch_on, b, b->life);
+	box_switch_on(b, 0);
+	return b;
+}
+
+struct box *box_create_twin(const struct twin *t)
+{
+	const struct box *of = t->of;
+	struct heap *heap = &of->w->heap;
+	struct box *b = heap_room(heap, sizeof(*b));
+
+	*b = (struct box){ .w = of->w,
+			   .store = of->store,
+			   .stream = of->stream,
+			   .id = of->id,
+			   .is_given_up = true,
+			   .twin = t,
+			   .t = t->image,
+			   .agent = heap_room(heap, sizeof(*b->agent)),
+			   .line = { .box = b, .station = of->line.station } };
+	disk_init(&b->disk, heap);
+	snprintf(b->line.name, sizeof(b->line.name), "%s.%u'", of->id.store, of->id.incarnation);
+	box_switch_on(b, 0);
 	return b;
 }
 

@@ -33,6 +33,17 @@ struct box_request {
 	struct box_answer answer;
 };
 
+/* What a box was started from that has another one's keys and stream. It is not in world.boxes. */
+struct twin {
+	struct box *of;
+	struct box *before; /* the twin that was started before it; or NULL */
+	struct box_tables *image;
+	uint64_t n_entries, run_counter; /* when the image was taken */
+	bool is_copy; /* it runs beside the box, not in its place */
+	uint32_t connection; /* of that box when the copy was started, like the next two */
+	uint64_t cuts, slept_ms;
+};
+
 struct box {
 	struct world *w;
 	size_t store; /* number of the store */
@@ -41,6 +52,9 @@ struct box {
 	bool is_stolen; /* so it is revoked when it is replaced */
 	bool is_given_up; /* a person replaces it, or closes its store */
 	uint64_t misjudged_ms; /* until then HQ takes its rules for wrong */
+	const struct twin *twin; /* or NULL */
+	struct box *put_back; /* the twin in its place. Its own tables are then only the oracle's */
+	struct box *next; /* the life that it has asked for, once that is certified */
 
 	struct disk disk;
 	struct box_tables *t;
@@ -65,12 +79,21 @@ struct box {
 	uint64_t tick_ms; /* when the next tick is due; 0: none */
 
 	struct seek seek;
+	struct run run;
 
 	struct line line; /* its station is on the disk too */
 };
 
 /* A new box for store number `store`, switched on. */
 struct box *box_create(struct world *w, size_t store, uint32_t incarnation);
+
+/* A box that starts from the image. */
+struct box *box_create_twin(const struct twin *t);
+
+static inline bool box_is_copy(const struct box *b)
+{
+	return b->twin != NULL && b->twin->is_copy;
+}
 
 /* Whether HQ has fenced its life. The box itself may not know it. */
 bool box_is_replaced(const struct box *b);
@@ -85,6 +108,10 @@ void box_load_settings(struct box *b);
 
 /* The power fails: what was not committed is gone. The box starts again after a while. */
 void box_die(struct box *b);
+
+/* The same in two parts. */
+void box_switch_off(struct box *b);
+void box_switch_on(struct box *b, uint64_t after_ms);
 
 /* Let the core judge a till's order. False: all lanes are busy, or the box is off. */
 bool box_take(struct box *b, struct order *o);
@@ -122,7 +149,19 @@ void box_learn(struct box *b, const Trib__V1__AccountFacts *f);
 void box_run_own(struct box *b);
 void box_look_for_idle(struct box *b);
 
+/* box_run.c. Boxes have runs only in chains with twins; in others they are of an older version. */
+void box_open_run(struct box *b);
+void box_on_welcomed(struct box *b);
+const struct run *box_named_run(struct box *b); /* for a message; or NULL */
+void box_send_heartbeat(struct box *b);
+void box_on_challenge(struct box *b);
+void box_on_turned_away(struct box *b, const struct run *proof);
+
+/* box_next.c: take the next step towards a life in which the store can sell again. */
+void box_ask_for_life(struct box *b);
+
 /* box_link.c */
+struct agent_claim box_claim_of(struct box *b, const struct position *at);
 void box_connect(struct box *b);
 void box_send_hello(struct box *b);
 void box_send_entries(struct box *b);

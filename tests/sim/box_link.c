@@ -20,7 +20,8 @@ void box_send_hello(struct box *b)
 {
 	struct message m = { .kind = MESSAGE_HELLO,
 			     .own = b->agent->durable,
-			     .peer = b->agent->down.durable };
+			     .peer = b->agent->down.durable,
+			     .run = box_named_run(b) };
 
 	box_send(b, &m);
 }
@@ -46,7 +47,7 @@ void box_connect(struct box *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
-	if (b->line.connection != 0)
+	if (b->line.connection != 0 || b->agent->is_rolled_back)
 		return;
 	if (b->line.is_cut) {
 		connect_later(b);
@@ -113,6 +114,8 @@ static void look(struct world *w, void *subject, uint64_t n)
 	if (seek_is_due(&b->seek, &l))
 		ask_for_place(b);
 	box_fetch_past(b);
+	if (agent_needs_next_life(b->agent))
+		box_ask_for_life(b);
 }
 
 void box_seek(struct box *b)
@@ -219,7 +222,7 @@ static void on_want_end(struct box *b, const struct message *m)
 /* ---- what the relay says ---- */
 
 /* What HQ or the relay says of our journal, with our own head at that entry for comparison. */
-static struct agent_claim claim_of(struct box *b, const struct position *at)
+struct agent_claim box_claim_of(struct box *b, const struct position *at)
 {
 	struct agent_claim c = { .present = true, .at = *at };
 
@@ -233,14 +236,15 @@ static void on_welcome(struct box *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WELCOME };
 
-	ev.welcome.relayed = claim_of(b, &m->own);
+	ev.welcome.relayed = box_claim_of(b, &m->own);
 	if (m->peer.seq > 0)
-		ev.welcome.booked = claim_of(b, &m->peer);
+		ev.welcome.booked = box_claim_of(b, &m->peer);
 	ev.welcome.window_bytes = NET_WINDOW_BYTES;
 	ev.welcome.clock_ms = world_wall_ms(b->w);
 	ev.steady_ms = (uint64_t)world_wall_ms(b->w);
 	if (box_step(b, &ev) < 0) /* a second Welcome: give this connection up */
 		box_on_lost(b, b->line.connection);
+	box_on_welcomed(b);
 }
 
 static void on_ack(struct box *b, const struct message *m)
@@ -249,7 +253,7 @@ static void on_ack(struct box *b, const struct message *m)
 
 	ev.ack.is_booked = m->kind == MESSAGE_BOOKED;
 	if (ev.ack.is_booked)
-		ev.ack.booked = claim_of(b, &m->own);
+		ev.ack.booked = box_claim_of(b, &m->own);
 	if (box_step(b, &ev) < 0)
 		box_on_lost(b, b->line.connection);
 }
@@ -309,6 +313,12 @@ void box_on_message(struct box *b, const struct message *m)
 		break;
 	case MESSAGE_ASK_BACK:
 		hand_back(b, m->own.seq);
+		break;
+	case MESSAGE_CHALLENGE:
+		box_on_challenge(b);
+		break;
+	case MESSAGE_TURNED_AWAY:
+		box_on_turned_away(b, m->run);
 		break;
 	case MESSAGE_HELLO: /* these are not for a box */
 	case MESSAGE_ROSTER:

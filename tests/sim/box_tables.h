@@ -85,6 +85,9 @@ struct box_tables {
 	uint64_t n_past[WORLD_MAX_BOXES]; /* entries, by earlier life */
 	struct position booked; /* end of what is booked, by HQ's newest ack on the disk */
 	uint64_t relayed_seq;
+	struct position proof; /* HQ has booked this, and the journal does not have it */
+	struct run run;
+	bool is_run_welcomed, is_run_old;
 	struct agent_record *orders; /* by order number; each number has one verb */
 	struct key_row *keys;
 	struct account_row accounts[WORLD_MAX_ACCOUNTS];
@@ -95,6 +98,9 @@ struct box_tables {
 
 /* Empty tables for (node, incarnation). */
 struct box_tables *box_tables_create(struct world *w, int32_t node, uint32_t incarnation);
+
+/* An image of the tables. */
+struct box_tables *box_tables_copy(struct world *w, const struct box_tables *t);
 
 /* Head 0 of the stream that goes in that direction. */
 void box_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_head[HEAD_BYTES]);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tests/sim/box.h"
+#include "tests/sim/oracle.h"
 #include "tests/sim/tills.h"
 
 static struct box_request *request_of(struct box *b, const struct agent_command *c)
@@ -93,11 +94,20 @@ static void on_judge(struct box *b, const struct agent_effect *e)
 
 static void on_alarm(struct box *b, const struct agent_effect *e)
 {
+	if (b->twin != NULL)
+		return; /* its journal is not the one that the others know */
 	if (e->alarm.what != AGENT_ALARM_BOOKING_STALLED)
 		world_fail(b->w, "%s.%u raises %s: own %llu, peer %llu", b->id.store,
 			   b->id.incarnation, agent_alarm_name(e->alarm.what),
 			   (unsigned long long)e->alarm.own_seq,
 			   (unsigned long long)e->alarm.peer_seq);
+}
+
+static void keep_proof(struct box *b)
+{
+	oracle_on_stop(b);
+	world_mark(b->w, MARK_ROLLED_BACK);
+	DISK_SET(&b->disk, b->t->proof, b->claimed);
 }
 
 static void drop_own(struct box *b, const struct agent_command *c)
@@ -118,8 +128,6 @@ static void send_position(struct box *b, enum message_kind kind, uint64_t seq)
 
 static void run(struct box *b, const struct agent_effect *e)
 {
-	struct message heartbeat = { .kind = MESSAGE_HEARTBEAT };
-
 	switch (e->kind) {
 	case AGENT_DO_LOAD:
 		box_load(b, e->load);
@@ -163,7 +171,7 @@ static void run(struct box *b, const struct agent_effect *e)
 		send_position(b, MESSAGE_PULL, e->down_pull.from_seq);
 		break;
 	case AGENT_DO_HEARTBEAT:
-		box_send(b, &heartbeat);
+		box_send_heartbeat(b);
 		break;
 	case AGENT_DO_RESTART_LINK:
 		world_say(b->w, "%s.%u begins its link anew: %s", b->id.store, b->id.incarnation,
@@ -181,8 +189,10 @@ static void run(struct box *b, const struct agent_effect *e)
 			world_mark(b->w, MARK_SURPLUS_PINNED);
 		b->is_later = true;
 		break;
-	case AGENT_DO_KEEP_PROOF: /* nothing in a simulated chain causes these */
-	case AGENT_DO_CHECK_PIN:
+	case AGENT_DO_KEEP_PROOF:
+		keep_proof(b);
+		break;
+	case AGENT_DO_CHECK_PIN: /* nothing in a simulated chain causes these */
 	case AGENT_DO_LEARN_PIN:
 	case AGENT_DO_SUM_DAY:
 	case AGENT_DO_MAKE_BALLAST:

@@ -23,6 +23,7 @@ void fault_begin(struct world *w)
 	w->faults.doubts = dice_chance(&w->dice, 250) ? 15 : 0;
 	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
 	w->faults.restores = w->how.seed % 3 == 0 ? 12 : 0;
+	w->faults.twins = w->how.seed % 3 == 2 && w->faults.moves == 0 ? 15 : 0;
 }
 
 static bool is_of_hq(enum mark m)
@@ -145,4 +146,5 @@ void fault_draw(struct world *w)
 	if (dice_chance(&w->dice, w->faults.idle))
 		pass_a_day(w);
 	fault_draw_restore(w);
+	fault_draw_image(w, b);
 }

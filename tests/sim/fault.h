@@ -14,15 +14,19 @@ struct box;
 struct station;
 
 #define FAULT_AGAIN_MS 500 /* until a person repeats a command that had no effect */
+#define FAULT_MAX_IMAGES 6
+#define FAULT_NEXT_LIVES 2 /* that may follow a box that was put back; each counts in n_busy */
 
 struct faults {
 	unsigned deaths; /* permille, at each fault point that a box passes */
 	unsigned hq_deaths; /* the same for HQ */
-	unsigned cuts, fences, moves, doubts, idle,
+	unsigned cuts, fences, moves, doubts, idle, twins,
 		restores; /* permille, for each order of a till */
 	bool has_doubts; /* about any member */
 	bool has_backup, has_gone_on; /* the latter: a person has not waited for all */
 	size_t n_lives_backed_up, n_set_back;
+	size_t n_images;
+	struct box *last_twin; /* or NULL */
 	size_t n_busy; /* people who have not ended what they began */
 	enum mark next; /* set by a scene: the point that strikes next; N_MARKS: none */
 };
@@ -65,6 +69,14 @@ void fault_doubt(struct world *w, size_t member);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);
+
+/* fault_twins.c: perhaps an image of b's disk is taken now. Later the box is put back to it, if HQ has
+ * booked more by then; or a copy starts from it, if the box is linked. No store moves in such a chain. */
+void fault_draw_image(struct world *w, struct box *b);
+
+/* The same file: a copy would count as the shop once another fault has broken the shop's link. So it is
+ * switched off then, and this returns true. */
+bool fault_ends_copy(struct box *b);
 
 /* fault_set_back.c: perhaps a backup or a restore happens soon. */
 void fault_draw_restore(struct world *w);

@@ -114,7 +114,7 @@ void fault_on_return(struct box *b)
 {
 	struct world *w = b->w;
 
-	if (w->is_resting || !dice_chance(&w->dice, w->faults.fences))
+	if (w->is_resting || w->faults.twins > 0 || !dice_chance(&w->dice, w->faults.fences))
 		return;
 	net_cut(w, &b->line.station->line, SPOOLED_MS);
 	world_after(w, FAULT_AGAIN_MS, lose_with_entry, b, 0);

@@ -32,6 +32,8 @@ static void load_stream(struct hq *h, uint32_t i)
 
 	if (index != i)
 		world_fail(h->w, "ingest numbers streams in another way");
+	if (row->box->id.is_branch)
+		ingest_set_branch_of(h->ingest, i, row->box->id.incarnation - 1);
 	if (row->life != LIFE_ACTIVE)
 		ingest_set_life(h->ingest, i, row->life);
 	ingest_set_down(h->ingest, i, row->t->n_down);

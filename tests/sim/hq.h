@@ -47,6 +47,7 @@ enum op_kind {
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
 	OP_NEW_RELAY,
 	OP_FENCE, /* `to` is 1 for a revocation */
+	OP_PROMISE, /* the next life to the box that asks; with a fence */
 	OP_CLOSE,
 	OP_ALLOW_RELEASE,
 	OP_RELEASE,

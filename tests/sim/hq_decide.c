@@ -41,6 +41,10 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 	case OP_FENCE:
 		hq_write_fence(h, op);
 		break;
+	case OP_PROMISE:
+		hq_write_fence(h, op);
+		DISK_SET(&h->disk, h->t->streams[op->stream].is_promised, true);
+		break;
 	case OP_CLOSE:
 		if (box_is_replaced(w->stores[op->to]) || h->t->heir_of[b->store] != b->store)
 			return false;

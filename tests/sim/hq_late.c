@@ -39,10 +39,11 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 	ret->points_passed = hq_debt_of(a, entry_holder(e))->released;
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const struct lot_row *row = hq_find_lot(a, e->effects[i]->lot);
+		size_t at = hq_cell_of(h, entry_slice_holder(e, e->effects[i]));
 
 		if (row != NULL)
 			ret->lots[i] = (struct late_lot){
-				.held = { row->cells[cell].principal, row->cells[cell].bonus },
+				.held = { row->cells[at].principal, row->cells[at].bonus },
 				.released = row->released[cell],
 				.lost = row->lost[cell],
 				.issued = { row->terms.issued_principal, row->terms.issued_bonus }
@@ -82,7 +83,7 @@ static void note_missing(struct hq *h, const Trib__V1__Entry *verdict, struct en
 
 	for (size_t i = 0; i < verdict->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = verdict->effects[i];
-		struct lot_row *lot = hq_find_lot(a, s->lot);
+		struct lot_row *lot = hq_lot_at(h, a, s->lot, (int32_t)s->unit);
 
 		disk_touch(&h->disk, lot, sizeof(*lot));
 		lot->released[cell].principal -= s->principal;

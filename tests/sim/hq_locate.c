@@ -61,7 +61,7 @@ void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located
 	ret->seq = sale->seq;
 	row = hq_find_receipt(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 							sale->incarnation });
-	set_place(h, row != NULL ? row->holder : entry_holder(sale), ret);
+	set_place(h, row != NULL ? row->holder : holder_of(sale->node, sale->incarnation), ret);
 	if (row != NULL && row->is_at_hq)
 		ret->place = WANTS_AT_HQ;
 }

@@ -75,6 +75,7 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 	uint64_t late_due, revoked_due; /* these four as in struct mend_life */
 	int32_t heir_due;
 	bool is_end_due;
+	bool is_promised; /* its box gets the next life */
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
 	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];

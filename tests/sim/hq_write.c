@@ -189,7 +189,7 @@ static void submit_due(struct hq *h)
 		const struct stream_row *row = &h->t->streams[i];
 		bool is_active = row->life == LIFE_ACTIVE;
 
-		if (is_active ? !hq_is_log_open(h, i) :
+		if (is_active ? !hq_is_log_open(h, i) || row->box->id.is_branch :
 				!mend_may_decide(h->mend) || h->mend->lives[i].revoked_seq != 0)
 			continue;
 

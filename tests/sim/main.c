@@ -19,7 +19,7 @@ static const char usage[] =
 	"  --marks        print how often each fault and each recovery was reached\n"
 	"  --plant BUG    a bug in the model of io, which must be found:\n";
 
-struct run {
+struct job {
 	uint64_t first, last;
 	bool prints_marks;
 	struct world_options how;
@@ -41,7 +41,7 @@ static bool parse_number(const char *s, uint64_t max, uint64_t *ret)
 	return *s >= '0' && *s <= '9' && *end == '\0' && *ret <= max;
 }
 
-static bool parse_seeds(char *s, struct run *r)
+static bool parse_seeds(char *s, struct job *r)
 {
 	char *dots = strstr(s, "..");
 
@@ -53,7 +53,7 @@ static bool parse_seeds(char *s, struct run *r)
 }
 
 /* An option with a value. */
-static bool parse_value(const char *name, char *value, struct run *r)
+static bool parse_value(const char *name, char *value, struct job *r)
 {
 	uint64_t n;
 
@@ -76,7 +76,7 @@ static bool parse_value(const char *name, char *value, struct run *r)
 	return false;
 }
 
-static bool parse(int argc, char **argv, struct run *r)
+static bool parse(int argc, char **argv, struct job *r)
 {
 	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--verbose") == 0)
@@ -101,7 +101,7 @@ int main(int argc, char **argv)
 {
 	static struct world w;
 	static struct marks all;
-	struct run r = { .how = { .n_steps = WORLD_STEPS } };
+	struct job r = { .how = { .n_steps = WORLD_STEPS } };
 	uint64_t n_failed = 0, n_steps = 0;
 
 	if (argc == 2 && strcmp(argv[1], "--help") == 0) {

@@ -127,6 +127,15 @@
 	X(MADE_GOOD, "the chain bore what was granted twice")                                  \
 	X(MENDED, "books were mended where something may be lost")                             \
 	X(MENDED_EXACTLY, "books were mended where nothing may be lost")                       \
+	X(ROLLED_BACK, "a box that was put back was stopped by HQ's ack")                      \
+	X(OUTRUN, "a box that was put back was stopped by a newer run")                        \
+	X(NO_BRANCH, "such a box had no branch, and got the next life")                        \
+	X(BRANCH_CARRIED, "a life carried a branch, and the store got the next one")           \
+	X(BRANCH_LOSS, "a branch spent what its life no longer held")                          \
+	X(BRANCH_DOUBLE, "an order succeeded on both branches")                                \
+	X(CHALLENGED, "a box drew a run since a copy had come")                                \
+	X(COPY_STOPPED, "a copy was stopped")                                                  \
+	X(RESTART_WAITED, "a box waited for its own old link")                                 \
 	X(SERVED_AT_ONCE, "an order with nothing in its way got what other stores held")       \
 	X(SOLD_OUT_AT_REST, "at rest, one store sold everything")                              \
 	X(REFUNDED_AT_REST, "at rest, a store refunded another one's receipt")

@@ -5,7 +5,8 @@ sim_lib = static_library('sim',
     'hq_link.c', 'hq_lives.c', 'hq_locate.c', 'hq_op.c', 'hq_read.c', 'hq_repair.c', 'hq_send.c',
     'hq_wants.c', 'hq_write.c', 'marks.c', 'net.c', 'oracle.c', 'oracle_books.c', 'oracle_value.c',
     'order.c', 'plants.c', 'rest.c', 'setup.c', 'station.c', 'station_link.c', 'station_step.c',
-    'fault_set_back.c', 'hq_mend.c', 'hq_redo.c', 'oracle_set_back.c', 'tills.c', 'world.c'),
+    'fault_set_back.c', 'hq_mend.c', 'hq_redo.c', 'oracle_set_back.c', 'tills.c', 'world.c',
+    'box_next.c', 'box_run.c', 'fault_twins.c', 'oracle_twins.c', 'station_twins.c'),
   dependencies: [agent_core, relay_core, hq_core])
 sim = declare_dependency(link_with: sim_lib, dependencies: [agent_core, relay_core, hq_core])
 

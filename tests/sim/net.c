@@ -39,10 +39,10 @@ void net_hang_up(struct world *w, struct line *l, uint32_t connection)
 
 static void say(const struct world *w, const struct parcel *p)
 {
-	static const char *const names[] = { "hello",     "welcome", "batch",   "ack",
-					     "booked",    "pull",    "want",    "want_end",
-					     "heartbeat", "roster",  "present", "resume",
-					     "ask_back",  "back" };
+	static const char *const names[] = { "hello",     "welcome", "batch",     "ack",
+					     "booked",    "pull",    "want",      "want_end",
+					     "heartbeat", "roster",  "present",   "resume",
+					     "ask_back",  "back",    "challenge", "turned_away" };
 	const struct message *m = &p->m;
 	uint64_t seq = m->kind == MESSAGE_BATCH ? m->batch.signed_seq : m->own.seq;
 
@@ -59,6 +59,8 @@ static void deliver(struct world *w, void *subject, uint64_t n)
 	struct line *l = p->line;
 	(void)n;
 
+	if (l->box != NULL && box_is_copy(l->box) && fault_ends_copy(l->box))
+		return;
 	say(w, p);
 	if (l->is_cut)
 		break_soon(w, l, p->m.connection, SILENT_WITHIN_MS);
@@ -75,6 +77,8 @@ static void deliver(struct world *w, void *subject, uint64_t n)
 /* Relay and HQ rely on the order of a connection, except for what a relay passes upwards. */
 static bool may_stray(const struct parcel *p)
 {
+	if (p->m.run != NULL || p->m.kind == MESSAGE_CHALLENGE)
+		return false; /* runs rely on it too */
 	return p->line->box != NULL ||
 	       (p->m.is_up && (p->m.kind == MESSAGE_BATCH || p->m.kind == MESSAGE_WANT));
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "common/core/run.h"
 #include "common/core/sync.h"
 #include "hq/core/wants.h"
 #include "relay/core/relay.h"
@@ -53,6 +54,8 @@ enum message_kind {
 	MESSAGE_RESUME, /* own: what is booked; peer.seq: the end of the down log */
 	MESSAGE_ASK_BACK, /* own.seq: from there on */
 	MESSAGE_BACK, /* ends, perhaps a batch; peer: what was booked */
+	MESSAGE_CHALLENGE, /* a Twin with a newcomer */
+	MESSAGE_TURNED_AWAY, /* any other Twin; run: its proof */
 };
 
 struct message {
@@ -62,6 +65,7 @@ struct message {
 	uint32_t streams; /* a bit for each */
 	uint32_t connection;
 	struct position own, peer;
+	const struct run *run; /* that a box's Hello names, or its heartbeat claims; or NULL */
 	struct sync_batch batch; /* what it points at lives as long as the chain */
 	struct wants_asked want;
 	struct relay_ends ends;

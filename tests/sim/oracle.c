@@ -168,6 +168,13 @@ static bool is_overspent(const struct truth *t, size_t lot)
 	return most.principal < 0 || most.bonus < 0;
 }
 
+/* Whether b carries a branch of the older box, which took the order after the image was made. */
+static bool is_forgotten(const struct box *older, const struct box *b, const char *order_no)
+{
+	return b->id.is_branch && older->put_back != NULL && older->put_back->next == b &&
+	       older->t->orders[order_number(order_no)].seq > older->put_back->twin->n_entries;
+}
+
 /* I5 */
 static void see_success(struct world *w, const struct box *b, const char *order_no)
 {
@@ -178,6 +185,10 @@ static void see_success(struct world *w, const struct box *b, const char *order_
 
 		if ((*boxes >> i & 1) == 0)
 			continue;
+		if (is_forgotten(older, b, order_no)) {
+			world_mark(w, MARK_BRANCH_DOUBLE);
+			continue;
+		}
 		if (w->boxes[i] == b ||
 		    (!fault_may_lose(w) && older->t->orders[order_number(order_no)].seq <=
 						   w->hq->t->streams[older->stream].fenced_seq))
@@ -230,6 +241,8 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 
 		if (f->lot > 0 && f->terms->has_expires)
 			t->expires[lot] = f->terms->expires;
+		if (e->late_of != NULL)
+			continue; /* I23 */
 		sum_add(left, f->principal, f->bonus);
 		if (is_overspent(t, lot) && !fault_may_lose(w)) /* I3 */
 			world_fail(w, "of lot %lld more is spent than came in", (long long)f->lot);

@@ -29,15 +29,21 @@
  *       and receipts be used twice, against I3 to I5. The pool is below 0 only until the end
  *   I19 no down log splits
  *   I20 a revocation that has come back holds
+ *   I21 a box with the true journal is never stopped or taken for a copy, however often it restarts
+ *   I22 a copy never gets the link of a shop, and so no message of HQ. A box that starts from an image is
+ *       known to be old as soon as the shop has claimed one more run
  * and at rest (rest.h)
  *   I10 everything is booked that a box or a relay in reach has,
  *       no want, question or quarantine is left, the keep rules hold
  *   I11 what HQ says of debts and receipts is what the booked journals add up to
  *   I16 nothing is stranded, each box collects the debts that HQ has for it, and no account is at home
- *       in a closed store */
+ *       in a closed store
+ *   I23 of a box that was put back, each entry of the image and each order of the wrong branch is booked
+ *       exactly once. For I1, I2 and I15 an entry of the branch counts from when it is booked */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
+#include "relay/core/twins.h"
 #include "store-agent/core/agent.h"
 #include "tests/sim/world.h"
 
@@ -51,6 +57,11 @@ void oracle_on_entry(struct box *b, const struct agent_append *x);
 /* Call these when a relay sends a message, and when HQ sends it one. They check I12 and I13. */
 void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m);
 void oracle_on_hq_message(const struct station *to, const struct message *m);
+
+/* Call these when a box learns that its journal is old, and when a relay has judged a Hello (I21, I22). */
+void oracle_on_stop(const struct box *b);
+void oracle_on_newcomer(const struct box *b, const struct message *hello, const struct run *known,
+			enum twins_verdict verdict);
 
 /* Check I1 to I6 and I8; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
@@ -69,7 +80,7 @@ void oracle_back_up(struct world *w);
 void oracle_restore(struct world *w);
 void oracle_on_mended(struct world *w);
 
-/* Check I11 and I16. */
+/* Check I11, I16 and I23. */
 void oracle_check_books(struct world *w);
 
 /* Print who holds what of each lot by HQ's books, if the chain is verbose. */

@@ -65,6 +65,9 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 /* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
 
+/* oracle_twins.c */
+void oracle_check_branches(struct world *w);
+
 /* oracle_set_back.c */
 void oracle_see_settled(struct world *w);
 

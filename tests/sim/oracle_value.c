@@ -34,7 +34,7 @@ static void count_unbooked(struct world *w, size_t member, const Trib__V1__Entry
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		size_t lot;
 
-		if (world_member(w, e->account.data) != member)
+		if (world_member(w, e->account.data) != member || e->late_of != NULL)
 			return;
 		lot = truth_index(w, t, f->lot);
 		sum_add(&cell[lot], -f->principal, -f->bonus);
@@ -127,18 +127,44 @@ static void see_unbooked_refund(struct world *w, struct truth *t, uint32_t strea
 	sum_add(&t->twice[lot], lack->principal, lack->bonus);
 }
 
+/* The stream of the life whose slice e changes. A branch has only the lots that it made itself. */
+static uint32_t stream_of_slice(const struct world *w, const Trib__V1__Entry *e, int64_t lot)
+{
+	bool is_own = e->late_of == NULL ||
+		      (lot > 0 && lot_holder(lot) == holder_of(e->node, e->incarnation));
+
+	return hq_stream_of(w->hq, e->node, is_own ? e->incarnation : e->late_of->incarnation);
+}
+
+/* No box counts what a branch has changed: the old life's still has what the branch has spent. */
+static void see_branch(struct world *w, struct truth *t, const struct entry_row *row)
+{
+	for (size_t i = 0; i < row->entry->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = row->entry->effects[i];
+		size_t lot = truth_index(w, t, f->lot);
+
+		sum_add(&t->left[lot], f->principal, f->bonus);
+		sum_add(&t->phantom[lot][stream_of_slice(w, row->entry, f->lot)], -f->principal,
+			-f->bonus);
+	}
+	if (row->lost > 0)
+		world_mark(w, MARK_BRANCH_LOSS);
+}
+
 /* The entry was just booked. If its box has less left than is phantom, the entry has taken of that. */
 static void see_loss(struct world *w, size_t member, const struct entry_row *row)
 {
 	const Trib__V1__Entry *e = row->entry;
-	uint32_t stream = hq_stream_of(w->hq, e->node, e->incarnation);
 	struct truth *t = &w->oracle->truths[member];
 	int64_t lost = 0;
 
 	if (!e->has_account || world_member(w, e->account.data) != member)
 		return;
+	if (e->late_of != NULL)
+		see_branch(w, t, row);
 	for (size_t i = 0; i < e->n_effects; i++) {
 		size_t lot = truth_index(w, t, e->effects[i]->lot);
+		uint32_t stream = stream_of_slice(w, e, e->effects[i]->lot);
 		const struct sum *counted = &w->oracle->cells[HQ_LIFE(stream)][lot];
 		struct sum *phantom = &t->phantom[lot][stream];
 		const struct sum lack = { lack_of(w, counted->principal, phantom->principal),
@@ -152,7 +178,7 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 			lost += lack.principal + lack.bonus;
 	}
 	for (size_t i = 0; i < row->n_lacks; i++)
-		see_unbooked_refund(w, t, stream, &row->lacks[i]);
+		see_unbooked_refund(w, t, stream_of_slice(w, e, row->lacks[i].lot), &row->lacks[i]);
 	if (lost != row->lost) /* I15 */
 		world_fail(w, "entry %d.%u.%llu loses %lld, and HQ says %lld", e->node,
 			   e->incarnation, (unsigned long long)e->seq, (long long)lost,

@@ -50,6 +50,12 @@ static void fingerprint(const struct order *o, uint8_t ret[AGENT_FINGERPRINT_BYT
 	memcpy(ret, words, AGENT_FINGERPRINT_BYTES);
 }
 
+/* Two branches give the same numbers to different entries. */
+static bool is_number_clear(const struct order *o)
+{
+	return o->box == o->of->box || (o->box->twin == NULL && o->of->box->twin == NULL);
+}
+
 static void set_refund(const struct order *o, struct agent_command *c)
 {
 	c->card_no = NULL;
@@ -59,7 +65,7 @@ static void set_refund(const struct order *o, struct agent_command *c)
 	c->refund.how.to_card = o->to_card;
 	c->refund.is_manager = true;
 	c->refund.store = o->of->box->id.store;
-	if (o->is_by_number && o->of->seq != 0) {
+	if (o->is_by_number && o->of->seq != 0 && is_number_clear(o)) {
 		c->refund.incarnation = o->of->box->id.incarnation;
 		c->refund.seq = o->of->seq;
 	} else {
@@ -199,6 +205,8 @@ static void check_answer(struct world *w, const struct order *o, const struct bo
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
 
 	if (is_own_error(a->code) &&
+	    !(a->code == CODE_JOURNAL_ROLLED_BACK &&
+	      (o->box->twin != NULL || o->box->id.is_branch)) &&
 	    !(a->code == CODE_STORE_FENCED &&
 	      (box_is_replaced(o->box) || (o->box->is_given_up && fault_may_lose(w)))))
 		fail(w, o, "is answered by a fault of the shop's own", a->code); /* J4 */

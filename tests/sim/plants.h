@@ -38,6 +38,10 @@
 	X(CERTIFICATE_WINS, "certificate-wins", "a certificate wins over a revocation")            \
 	X(GRANT_UNAWAITED, "grant-unawaited", "an entry is judged before its grant is back")       \
 	X(MEMBER_PAYS, "member-pays", "what was granted twice is taken from the member")           \
+	X(BRANCH_DROPPED, "branch-dropped", "a wrong branch is not written again")                 \
+	X(FORK_UNSOUGHT, "fork-unsought", "a branch begins at the image's last ack")               \
+	X(UNCHALLENGED, "unchallenged", "a newcomer gets a link that another box has")             \
+	X(RUN_EACH_START, "run-each-start", "a run is drawn though the last was not welcomed")     \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum plant {

@@ -14,7 +14,7 @@
 
 static bool is_lost(const struct box *b)
 {
-	return (box_is_replaced(b) && b->line.is_cut) ||
+	return (box_is_replaced(b) && b->line.is_cut && !b->id.is_branch) || b->put_back != NULL ||
 	       b->w->hq->t->streams[b->stream].life == LIFE_REVOKED;
 }
 
@@ -96,7 +96,7 @@ static const char *unrest(const struct world *w, const struct box **ret)
 			if (hq_first_quarantined(w->hq, w->boxes[i]->stream, k) != NULL)
 				return "has entries in quarantine";
 		}
-		if (is_lost(w->boxes[i]))
+		if (is_lost(w->boxes[i]) || w->boxes[i]->next != NULL)
 			continue;
 		why = box_unrest(w->boxes[i]);
 		for (size_t k = 0; k < w->n_members && why == NULL; k++) {

@@ -64,6 +64,7 @@ static void switch_on(struct world *w, void *subject, uint64_t n)
 	s->is_on = true;
 	s->core = relay_init(s->memory, &config);
 	s->is_committing = false;
+	memset(s->twins, 0, sizeof(s->twins));
 	s->tick_ms = s->heard = 0;
 	station_apply_roster(s, s->roster);
 	station_connect(s);

@@ -8,6 +8,7 @@
 #define TRIB_SIM_STATION_H
 
 #include "relay/core/relay.h"
+#include "relay/core/twins.h"
 #include "tests/sim/box.h"
 
 struct spool_row {
@@ -49,6 +50,7 @@ struct station {
 	void *memory;
 	struct relay *core;
 	struct station_peer peers[WORLD_MAX_BOXES];
+	struct twins twins[WORLD_MAX_BOXES];
 	uint32_t heard; /* streams whose health HQ does not have yet */
 	bool is_committing;
 	uint64_t tick_ms;
@@ -71,6 +73,10 @@ void station_step(struct station *s, struct relay_event *ev, const struct messag
 
 /* The same file: answer HQ's question, or pass a box's answer on, like hand_back.c. */
 void station_hand_back(struct station *s, const struct message *cause);
+
+/* station_twins.c: judge the run of a Hello, and of a heartbeat. False: the box was turned away. */
+bool station_takes_newcomer(struct station *s, struct box *b, const struct message *m);
+bool station_takes_claim(struct station *s, struct box *b, const struct message *m);
 
 /* station_link.c */
 void station_connect(struct station *s);

@@ -56,6 +56,8 @@ void station_on_box_message(struct station *s, struct box *b, const struct messa
 	}
 	switch ((int)m->kind) {
 	case MESSAGE_HELLO:
+		if (m->run != NULL && !station_takes_newcomer(s, b, m))
+			return;
 		s->peers[m->stream] = (struct station_peer){ b, m->connection };
 		ev.kind = RELAY_STORE_HELLO;
 		ev.hello = (struct relay_hello){ .window_bytes = NET_WINDOW_BYTES,
@@ -78,7 +80,10 @@ void station_on_box_message(struct station *s, struct box *b, const struct messa
 		ev.kind = RELAY_STORE_WANT;
 		break;
 	case MESSAGE_HEARTBEAT:
-		s->heard |= 1u << m->stream;
+		if (m->run != NULL && !station_takes_claim(s, b, m))
+			ev.kind = RELAY_STORE_GONE;
+		else
+			s->heard |= 1u << m->stream;
 		break;
 	}
 	station_step(s, &ev, m);

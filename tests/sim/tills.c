@@ -15,14 +15,24 @@ static bool chance(struct world *w, unsigned permille)
 	return dice_chance(&w->dice, permille);
 }
 
+/* The box that the store's tills reach. */
+static struct box *box_of(const struct world *w, size_t store)
+{
+	struct box *b = w->stores[store];
+
+	return b->put_back != NULL ? b->put_back : b;
+}
+
 /* Some tills go on with a box that was replaced. */
 static struct box *some_box(struct world *w)
 {
 	struct box *b = w->boxes[roll(w, 0, (int64_t)w->n_boxes - 1)];
 
+	if (b->put_back != NULL)
+		return box_of(w, b->store);
 	if (b->is_given_up && b->line.is_cut && chance(w, 600))
 		return b;
-	return w->stores[roll(w, 0, (int64_t)w->n_stores - 1)];
+	return box_of(w, (size_t)roll(w, 0, (int64_t)w->n_stores - 1));
 }
 
 static struct order *some_order(struct world *w)
@@ -82,7 +92,7 @@ static struct order *refund(struct world *w)
 	if (of == NULL || !of->is_done ||
 	    (!is_sale && of->verb != AGENT_VERB_TOP_UP && !of->to_card))
 		return NULL;
-	b = !is_sale || chance(w, 300) ? w->stores[of->box->store] : some_box(w);
+	b = !is_sale || chance(w, 300) ? box_of(w, of->box->store) : some_box(w);
 	if (of->box->is_given_up && chance(w, 400))
 		b = of->box;
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member,
@@ -96,7 +106,7 @@ static struct order *refund(struct world *w)
 /* Most tills of a replaced box go on with the new one. */
 static struct box *box_now(struct world *w, const struct order *o)
 {
-	return o->box->is_given_up && chance(w, 700) ? w->stores[o->box->store] : o->box;
+	return o->box->is_given_up && chance(w, 700) ? box_of(w, o->box->store) : o->box;
 }
 
 static struct order *cancel(struct world *w)
@@ -117,7 +127,7 @@ static struct order *at_new_box(struct world *w, const struct order *old)
 {
 	struct order *o = heap_copy(&w->heap, old, sizeof(*o));
 
-	o->box = w->stores[old->box->store];
+	o->box = box_of(w, old->box->store);
 	o->is_under_way = o->is_done = o->is_key_told = false;
 	return o;
 }
@@ -140,14 +150,36 @@ static struct order *again(struct world *w)
 	return o;
 }
 
+/* A box that was put back cancels or refunds what it knows, and what the other branch may have undone. */
+static struct order *undo_on_branch(struct world *w, struct box *b)
+{
+	const Trib__V1__Entry *e = b->t->entries[roll(w, 0, (int64_t)b->t->n_entries)].entry;
+	struct order *of, *o;
+
+	if (e == NULL || entry_order_verb(e) == 0)
+		return NULL;
+	of = w->tills->orders[order_number(e->order_no)];
+	o = order_create(w, b, AGENT_VERB_REFUND, of->member, 0);
+	o->of = of;
+	if ((of->verb != AGENT_VERB_SALE && of->verb != AGENT_VERB_TOP_UP) || chance(w, 500)) {
+		o->verb = AGENT_VERB_CANCEL;
+		o->cancel = of->verb;
+		of->is_cancelled = true;
+	}
+	return o;
+}
+
 static struct order *choose(struct world *w)
 {
 	int64_t what = roll(w, 1, 100);
 	const struct order *old = some_order(w);
+	struct box *twin = w->faults.last_twin;
 
+	if (twin != NULL && twin->line.is_cut && !box_is_copy(twin) && chance(w, 250))
+		return undo_on_branch(w, twin);
 	/* Tills repeat their orders as soon as there is a new box. */
-	if (old != NULL && old->box != w->stores[old->box->store] &&
-	    !w->stores[old->box->store]->t->has_past)
+	if (old != NULL && old->box != box_of(w, old->box->store) &&
+	    box_of(w, old->box->store)->twin == NULL && !box_of(w, old->box->store)->t->has_past)
 		return at_new_box(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
