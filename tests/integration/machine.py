@@ -50,13 +50,13 @@ exec env -i container=test PATH=/usr/sbin:/usr/bin:/sbin:/bin \
 """
 
 
-def own_cgroup():
+def own_cgroup(name):
     """Path for a new cgroup below ours in the unified hierarchy; None if that is not mounted."""
     with open("/proc/self/mounts", encoding="utf-8") as f:
         mounts = [line.split()[1] for line in f if line.split()[2] == "cgroup2"]
     with open("/proc/self/cgroup", encoding="utf-8") as f:
         own = [line.strip()[3:] for line in f if line.startswith("0::")]
-    return f"{mounts[0]}{own[0].rstrip('/')}/trib-{os.getpid()}" if mounts and own else None
+    return f"{mounts[0]}{own[0].rstrip('/')}/{name}" if mounts and own else None
 
 
 class Machine:
@@ -69,7 +69,7 @@ class Machine:
         self.dir = scratch_dir()
         case.addClassCleanup(shutil.rmtree, self.dir, ignore_errors=True)
         self.stage()
-        self.cgroup = own_cgroup()
+        self.cgroup = own_cgroup(os.path.basename(self.dir).replace(".", "-"))
         if self.cgroup is None:
             raise unittest.SkipTest("no unified control groups are mounted here")
         try:

@@ -26,6 +26,8 @@ class RelayChain(Chain):
         new["token"] = self._admin_token(new)
         self.state["relays"] = [new if r is old else r for r in self.state["relays"]]
         self._save()
+        wait_until(lambda: self.tribctl("region", "show", str(region))["state"] == "online",
+                   what="headquarters has heard the new relay, which")
         return old
 
     def wait_rules(self):
