@@ -376,15 +376,20 @@ CREATE FUNCTION trib.next_to_repair(subject bigint, through bigint) RETURNS bigi
 		ON i.store = e.store AND i.incarnation = (e.evidence->>'incarnation')::integer WHERE e.id = subject
 $$;
 
--- What a write-off follows from: the points owed, then the numbers of each struct write_off_lot.
+-- What a write-off follows from: the points owed, then the numbers of each struct write_off_lot. A life that
+-- carries a branch (field 13 of its certificate) takes all but its own lots from the old life.
 CREATE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS text
 	LANGUAGE sql STABLE AS $$
+	WITH o AS (SELECT trib.holder_of($1, $2) AS own, trib.holder_of($1,
+			coalesce(trib.number_of(trib.field_of(trib.field_of(i.certificate, 1), 13))::integer, $2)) AS other
+		FROM trib.incarnation i WHERE i.store = $1 AND i.incarnation = $2)
 	SELECT concat_ws(' ', coalesce((SELECT d.owed FROM trib.points_debt d
-		WHERE d.account = $3 AND d.node = trib.holder_of($1, $2)), 0), string_agg(numbers, ' ' ORDER BY lot))
+		WHERE d.account = $3 AND d.node = (SELECT other FROM o)), 0), string_agg(numbers, ' ' ORDER BY lot))
 	FROM (SELECT lot, concat_ws(' ', lot, sum(principal * here), sum(bonus * here), sum(principal), sum(bonus),
 			max(issued_principal + excess), max(issued_bonus + excess * (issued_bonus > 0)::integer)) AS numbers
-		FROM (SELECT lot, (node = trib.holder_of($1, $2))::integer AS here, principal, bonus, issued_principal,
-				issued_bonus, coalesce(excess, 0) AS excess FROM trib.holding h WHERE h.account = $3
+		FROM (SELECT lot, (node = CASE WHEN lot > 0 AND trib.lot_holder(lot) = own THEN own ELSE other END)::integer
+				AS here, principal, bonus, issued_principal,
+				issued_bonus, coalesce(excess, 0) AS excess FROM trib.holding h, o WHERE h.account = $3
 			UNION ALL SELECT lot, 0, principal, bonus, 0, 0, 0 FROM trib.transit t WHERE t.account = $3) s
 		GROUP BY lot) l
 	$$;

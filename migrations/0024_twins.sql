@@ -1,7 +1,7 @@
 -- Journals that were copied or rolled back, and their boxes' requests for the next life.
 --
 -- Invariants
---   B30 while a store has a successor, nothing is released unless a person says so: the sales of the
+--   B35 while a store has a successor, nothing is released unless a person says so: the sales of the
 --       successor's wrong branch are still to come
 
 -- The signing key that is promised the next life. It stays while that life only carries a branch.

@@ -1,9 +1,12 @@
 """Somebody puts an older image of its disk into a shop's box. It goes on by itself as the next life."""
 
+import contextlib
 import os
+import sqlite3
 import unittest
 
 from harness import http, wait_until
+from people import People
 from twins_case import TwinsCase
 
 
@@ -83,6 +86,17 @@ class Restored(RestoredCase):
         self.sell(self.other, new, 5000)
         self.prove("journal_copied", "spent_twice", loss=400)
         self.assertEqual(self.of_card(new), 0)
+
+    def test_a_write_off_on_the_branch_first_takes_what_the_old_life_holds(self):
+        with contextlib.closing(sqlite3.connect(os.path.join(self.yesterday, "journal.db"))) as journal:
+            journal.executescript("UPDATE slice SET principal = 5000, issued_principal = 5000 WHERE unit = 1")
+        self.restore_without_line()
+        self.sell(self.box, self.old, 5000)
+        self.chain.heal(self.box)
+        self.wait_life(self.box, 3)
+        People(self.chain).write_off(self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'")[0][0])
+        self.prove("journal_copied", "quarantined", loss=4600)
+        self.assertEqual(self.of_card(self.old), 0)
 
     def test_a_machine_that_is_not_known_waits_for_a_person(self):
         self.chain.kill(self.chain.hq())

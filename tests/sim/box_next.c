@@ -99,6 +99,8 @@ static void complete(struct box *b, const struct branch *branch)
 		world_mark(b->w, b->id.is_branch ? MARK_BRANCH_CARRIED : MARK_NO_BRANCH);
 		b->w->faults.n_busy -= FAULT_NEXT_LIVES;
 	}
+	if (branch->n > 0 && b->w->faults.doubts > 0)
+		fault_misjudge(b->w, b->next, 0);
 	box_switch_off(b);
 	box_switch_on(b->next, 0);
 }

@@ -67,10 +67,13 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 {
 	struct hq_account *a = &h->t->accounts[op->member];
 	struct write_off_lot *lots = heap_alloc(&h->w->heap, a->n_lots * sizeof(*lots));
+	const Trib__V1__Entry *e = hq_first_quarantined(h, op->stream, op->member)->entry;
 
 	for (size_t i = 0; i < a->n_lots; i++) {
 		const struct lot_row *row = &a->rows[i];
-		struct hq_cell here = row->cells[HQ_LIFE(op->stream)], all = hq_all_of(h, row);
+		const Trib__V1__SliceEffect s = { .lot = a->lots[i] };
+		size_t cell = hq_cell_of(h, entry_slice_holder(e, &s));
+		struct hq_cell here = row->cells[cell], all = hq_all_of(h, row);
 		int64_t bonus = row->terms.issued_bonus;
 
 		if (world_has_plant(h->w, PLANT_WHOLE_WRITE_OFF))
@@ -85,7 +88,7 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	}
 	ret->lots = lots;
 	ret->n_lots = a->n_lots;
-	ret->points_owed = hq_debt_of(a, box_holder(h->t->streams[op->stream].box))->owed;
+	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
 }
 
 static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)

@@ -31,7 +31,7 @@ static const char life_sql[] =
 	"SELECT trib.holder_of(i.store, i.incarnation), i.stranded_no, i.release_reason,"
 	" trib.collector(i.store) FROM trib.incarnation i JOIN trib.store s USING (store)"
 	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended'"
-	" AND s.successor IS NULL LIMIT 1"; /* B30 */
+	" AND s.successor IS NULL LIMIT 1"; /* B35 */
 
 enum {
 	HOLDER,

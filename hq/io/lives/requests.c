@@ -127,7 +127,7 @@ static void on_step(void *ctx, int err, const char *message)
 static void on_certified(void *ctx, int err, const char *refused, const ProtobufCBinaryData *sealed)
 {
 	(void)sealed;
-	lives_release_due(((struct request *)ctx)->h); /* B30 */
+	lives_release_due(((struct request *)ctx)->h); /* B35 */
 	on_step(ctx, err, refused);
 }
 
