@@ -10,7 +10,7 @@
 #include "ctl/help.h"
 #include "ctl/text.h"
 
-#define WORDS_MAX 64
+#define WORDS_MAX ARGS_MAX_COMMANDS
 
 static const char *const target_flags[] = { "hq", "relay", "store" };
 static const char *const format_words[] = { "table", "json", "csv", NULL };

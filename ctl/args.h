@@ -1,4 +1,4 @@
-/* Reads tribctl's command line: a command of the table in main.c, its positions and its options. */
+/* Reads tribctl's command line: a command of the tables in commands/, its positions and its options. */
 #ifndef TRIB_CTL_ARGS_H
 #define TRIB_CTL_ARGS_H
 
@@ -8,6 +8,7 @@
 
 #include "common/core/err.h"
 
+#define ARGS_MAX_COMMANDS 128
 #define ARGS_MAX_OPTIONS 8
 #define ARGS_MAX_POSITIONS 2
 
