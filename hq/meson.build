@@ -64,6 +64,7 @@ hq_sources = hq_book_statements + files(
   'io/api/api_stores.c',
   'io/api/api_tiers.c',
   'io/api/daemon_metrics.c',
+  'io/api/routes.c',
   'io/api/api_doctor.c',
   'io/api/api_doctor_backup.c',
   'io/api/api_doctor_books.c',

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/people/users.h"
 #include "hq/io/streams.h"
@@ -67,6 +68,43 @@ void api_reply_failed(struct http_request *req, int err, const char *message)
 				     true));
 	else
 		api_reply_error(req, CODE_INTERNAL, NULL, NULL);
+}
+
+void api_open_body(struct http_request *req, struct json_body *ret)
+{
+	size_t len;
+	const char *text = http_body(req, &len);
+
+	body_init(ret, text, len);
+}
+
+bool api_check_body(struct http_request *req, struct json_body *b)
+{
+	if (body_result(b) != CODE_OK)
+		api_reply_error(req, b->code, b->param, body_facts(b));
+	return b->code == CODE_OK;
+}
+
+bool api_check_row(struct http_request *req, int err, const PGresult *rows, const char *message)
+{
+	if (err != 0)
+		api_reply_failed(req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
+	return err == 0 && PQntuples(rows) > 0;
+}
+
+const char *api_who(const struct http_request *req)
+{
+	const char *name = users_find(http_bearer(req));
+
+	return name != NULL ? name : "(admin)";
+}
+
+struct db *api_reader(struct hqd *h, const struct http_request *req)
+{
+	(void)req;
+	return h->patient;
 }
 
 const char *api_body_reason(struct json_body *b)
@@ -156,14 +194,14 @@ void api_reply_list(struct api_call *c, int err, const PGresult *rows, const cha
 
 /* ---- routes ---- */
 
-static void show_version(struct hqd *h, struct http_request *req, const struct http_match *m)
+void api_show_version(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
 	api_reply(req, 200,
 		  json_pack("{s:s, s:s}", "version", TRIB_VERSION, "chain", h->chain_name));
 }
 
-static void show_health(struct hqd *h, struct http_request *req, const struct http_match *m)
+void api_show_health(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	static const char *const books[] = { "sure", "asking", "mending", "going_on" };
 	json_int_t regions_up = 0, regions = 0, stores = 0;
@@ -186,65 +224,6 @@ static void show_health(struct hqd *h, struct http_request *req, const struct ht
 			    "hq_epoch", (json_int_t)h->hq_epoch, "version", TRIB_VERSION));
 }
 
-struct route {
-	const char *method, *pattern;
-	api_handler handler;
-	bool is_open; /* needs no token */
-	bool needs_books; /* the state must have been read */
-};
-
-static const struct route routes[] = {
-	{ "GET", "/v1/version", show_version, true, false },
-	{ "GET", "/v1/health", show_health, true, false },
-	{ "GET", "/v1/doctor", api_examine, false, false },
-	{ "GET", "/v1/stores", api_list_stores, false, true },
-	{ "GET", "/v1/stores/{}", api_show_store, false, true },
-	{ "GET", "/v1/stores/{}/lives", api_list_lives, false, true },
-	{ "POST", "/v1/stores/{}/replace", api_replace_store, false, true },
-	{ "POST", "/v1/stores/{}/revoke", api_revoke_store, false, true },
-	{ "POST", "/v1/stores/{}/accept", api_accept_box, false, true },
-	{ "POST", "/v1/stores/{}/release", api_release_store, false, true },
-	{ "POST", "/v1/stores/{}/close", api_close_store, false, true },
-	{ "POST", "/v1/stores/{}/enroll", api_enroll_store, false, true },
-	{ "POST", "/v1/stores/{}/settings", api_set_store, false, true },
-	{ "POST", "/v1/stores/{}/move", api_move_store, false, true },
-	{ "POST", "/v1/stores/{}/remove", api_remove_store, false, true },
-	{ "GET", "/v1/stores/{}/limit", api_show_limits, false, true },
-	{ "POST", "/v1/stores/{}/limit", api_set_limit, false, true },
-	{ "GET", "/v1/limits", api_show_limits, false, true },
-	{ "POST", "/v1/limits", api_set_limit, false, true },
-	{ "GET", "/v1/regions", api_list_regions, false, true },
-	{ "GET", "/v1/regions/{}", api_show_region, false, true },
-	{ "POST", "/v1/regions/{}/enroll", api_enroll_region, false, true },
-	{ "POST", "/v1/regions/{}/replace", api_replace_region, false, true },
-	{ "POST", "/v1/accounts/search", api_search_accounts, false, true },
-	{ "GET", "/v1/accounts", api_list_accounts, false, true },
-	{ "GET", "/v1/accounts/{}", api_show_account, false, true },
-	{ "POST", "/v1/accounts/{}/revive", api_revive_account, false, true },
-	{ "POST", "/v1/accounts/{}/tier", api_set_tier, false, true },
-	{ "GET", "/v1/tiers", api_list_tiers, false, true },
-	{ "GET", "/v1/tiers/accounts", api_list_tier_accounts, false, true },
-	{ "GET", "/v1/journal/{}", api_list_journal, false, true },
-	{ "POST", "/v1/journal/{}/verify", api_verify_journal, false, true },
-	{ "POST", "/v1/books/check", api_check_books, false, false },
-	{ "POST", "/v1/books/resume", api_resume_books, false, true },
-	{ "POST", "/v1/users", api_add_user, false, true },
-	{ "GET", "/v1/exceptions", api_list_exceptions, false, true },
-	{ "GET", "/v1/exceptions/{}", api_show_exception, false, true },
-	{ "POST", "/v1/refund-claims", api_claim_refund, false, true },
-	{ "POST", "/v1/proposals", api_propose, false, true },
-	{ "GET", "/v1/proposals/{}", api_show_proposal, false, true },
-	{ "POST", "/v1/proposals/{}/approve", api_approve, false, true },
-	{ "POST", "/v1/proposals/{}/reject", api_reject, false, true },
-	{ "GET", "/v1/receipts", api_list_receipt_runs, false, true },
-	{ "GET", "/v1/receipts/{}", api_list_receipts, false, true },
-	{ "GET", "/v1/rules", api_list_rules, false, true },
-	{ "GET", "/v1/rules/{}", api_show_rules, false, true },
-	{ "GET", "/v1/rules/{}/source", api_show_rule_source, false, true },
-	{ "POST", "/v1/rule-parts", api_store_rule_parts, false, true },
-	{ "POST", "/v1/rules", api_publish_rules, false, true },
-};
-
 static bool is_admin(const struct hqd *h, const struct http_request *req)
 {
 	const char *token = http_bearer(req);
@@ -265,9 +244,7 @@ static bool is_for_people(const struct route *r)
 
 static bool decides(const struct route *r)
 {
-	return strcmp(r->method, "GET") != 0 && r->handler != api_check_books &&
-	       r->handler != api_verify_journal && r->handler != api_search_accounts &&
-	       r->handler != api_resume_books;
+	return strcmp(r->method, "GET") != 0 && !(r->flags & (ROUTE_READS | ROUTE_IN_DOUBT));
 }
 
 void api_on_request(void *ctx, struct http_request *req)
@@ -283,21 +260,21 @@ void api_on_request(void *ctx, struct http_request *req)
 	is_person = users_find(http_bearer(req)) != NULL;
 	is_known = is_person || is_admin(h, req);
 	http_set_known(req, is_known);
-	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]) && found == NULL; i++) {
+	for (size_t i = 0; routes[i].method != NULL && found == NULL; i++) {
 		if (!http_path_match(path, routes[i].pattern, &m))
 			continue;
 		is_path = true;
 		if (strcmp(http_method(req), routes[i].method) == 0)
 			found = &routes[i];
 	}
-	if ((found == NULL || !found->is_open) && !is_known)
+	if ((found == NULL || !(found->flags & ROUTE_OPEN)) && !is_known)
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
 	else if (found == NULL)
 		api_reply_error(req, is_path ? CODE_METHOD_NOT_ALLOWED : CODE_NOT_FOUND, NULL,
 				NULL);
 	else if (is_person && !is_for_people(found))
 		api_reply_error(req, CODE_FORBIDDEN, NULL, NULL);
-	else if (found->needs_books && !h->is_ready)
+	else if (!(found->flags & ROUTE_WITHOUT_BOOKS) && !h->is_ready)
 		api_reply_failed(req, ERR_IO, "the books are not connected");
 	else if (decides(found) && !streams_may_decide(h))
 		api_put_off(h, req);

@@ -41,6 +41,19 @@ void api_reply_failed(struct http_request *req, int err, const char *message);
 /* HQ may not decide. Refuse the request or, in the first seconds after a start, route it again soon. */
 void api_put_off(struct hqd *h, struct http_request *req);
 
+/* The name of the caller; valid until the request is answered. */
+const char *api_who(const struct http_request *req);
+
+/* The connection on which to read for the caller. Use it at once, for one query. */
+struct db *api_reader(struct hqd *h, const struct http_request *req);
+
+/* Begin to read the request's JSON; body_finish() ends that. */
+void api_open_body(struct http_request *req, struct json_body *ret);
+
+/* Whether the body was right, or a query has found a row. False: the request has been answered. */
+bool api_check_body(struct http_request *req, struct json_body *b);
+bool api_check_row(struct http_request *req, int err, const PGresult *rows, const char *message);
+
 /* Read the JSON body's `reason`, which is required where money or identity moves. */
 const char *api_body_reason(struct json_body *b);
 
@@ -97,6 +110,8 @@ struct examination;
 /* Check the database; done runs once, from the loop, with all findings added. */
 void api_examine_books(struct examination *e, void (*done)(struct examination *e));
 
+void api_show_version(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_health(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_examine(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_stores(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m);

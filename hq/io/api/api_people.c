@@ -9,32 +9,6 @@
 
 #define SUBJECT_MAX 64
 
-static void open_body(struct http_request *req, struct json_body *ret)
-{
-	size_t len;
-	const char *text = http_body(req, &len);
-
-	body_init(ret, text, len);
-}
-
-/* False: the request has been answered. */
-static bool check_body(struct http_request *req, struct json_body *b)
-{
-	if (body_result(b) != CODE_OK)
-		api_reply_error(req, b->code, b->param, body_facts(b));
-	return b->code == CODE_OK;
-}
-
-/* The same for a query that must find a row. */
-static bool check_row(struct http_request *req, int err, const PGresult *rows, const char *message)
-{
-	if (err != 0)
-		api_reply_failed(req, err, message);
-	else if (PQntuples(rows) == 0)
-		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
-	return err == 0 && PQntuples(rows) > 0;
-}
-
 /* ---- people ---- */
 
 static void on_user_added(void *ctx, int err, const char *message, const char *token)
@@ -57,12 +31,12 @@ void api_add_user(struct hqd *h, struct http_request *req, const struct http_mat
 	const char *name;
 
 	(void)m;
-	open_body(req, &b);
+	api_open_body(req, &b);
 	name = body_text(&b.top, "name", BODY_REQUIRED,
 			 &(struct body_text){ 1, USER_NAME_MAX, BODY_ANY });
 	if (name != NULL && strchr(name, ' ') != NULL)
 		body_fail(&b.top, "name", CODE_BAD_VALUE, "must not have spaces");
-	if (check_body(req, &b) && name != NULL) {
+	if (api_check_body(req, &b) && name != NULL) {
 		struct api_call *c = api_call_create(h, req);
 
 		snprintf(c->text, sizeof(c->text), "%s", name);
@@ -101,7 +75,7 @@ static void on_proposed(void *ctx, int err, const PGresult *rows, const char *me
 	struct http_request *req = c->req;
 
 	free(c);
-	if (!check_row(req, err, rows, message))
+	if (!api_check_row(req, err, rows, message))
 		return;
 	while (o->code != NULL && strcmp(o->code, pg_text(rows, 0, 0)) != 0)
 		o++;
@@ -168,11 +142,11 @@ void api_propose(struct hqd *h, struct http_request *req, const struct http_matc
 	(void)m;
 	if (person == NULL)
 		return;
-	open_body(req, &b);
+	api_open_body(req, &b);
 	kind = read_subject(&b, subject);
 	action = read_action(&b, kind, &terms);
 	reason = api_body_reason(&b);
-	if (check_body(req, &b)) {
+	if (api_check_body(req, &b)) {
 		struct api_call *c = api_call_create(h, req);
 		struct sqltext sql = { 0 };
 
@@ -196,7 +170,7 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 {
 	struct api_call *c = ctx;
 
-	if (check_row(c->req, err, rows, message))
+	if (api_check_row(c->req, err, rows, message))
 		api_reply(c->req, 200, json_loads(pg_text(rows, 0, 0), 0, NULL));
 	free(c);
 }
@@ -235,7 +209,7 @@ static void on_decided(void *ctx, int err, const PGresult *rows, const char *mes
 {
 	struct api_call *c = ctx;
 
-	if (!check_row(c->req, err, rows, message)) {
+	if (!api_check_row(c->req, err, rows, message)) {
 		proposals_resume(c->h); /* it may have been committed all the same */
 	} else if (pg_bool(rows, 0, 0)) {
 		proposals_await(c->h, show, c);
@@ -257,9 +231,9 @@ static void decide(struct hqd *h, struct http_request *req, const char *id, cons
 
 	if (person == NULL || !api_check_id(req, id))
 		return;
-	open_body(req, &b);
+	api_open_body(req, &b);
 	reason = body_has(&b.top, "reason") ? api_body_reason(&b) : NULL;
-	if (check_body(req, &b))
+	if (api_check_body(req, &b))
 		db_query(h->decisions, decide_sql, 4,
 			 (const char *const[]){ id, state, person, reason }, on_decided,
 			 call_for(h, req, id));

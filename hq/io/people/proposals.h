@@ -8,6 +8,7 @@
 
 #include "common/io/http/json_body.h"
 #include "hq/io/hqd.h"
+#include "hq/io/people/rights.h"
 
 /* Join this to a statement on hqd.decisions, so that its commit is as safe as those of the books. */
 #define SQL_DURABLY "set_config('synchronous_commit', 'on', true)"
@@ -24,6 +25,7 @@ struct proposal_obstacle {
 
 struct proposal_kind {
 	const char *name; /* of its subjects */
+	unsigned rights; /* of whoever sees, makes or decides such a proposal */
 	const char *const *actions; /* NULL ends them */
 
 	/* Read from a request what else the action needs, into the object `terms`. */
