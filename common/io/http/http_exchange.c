@@ -25,6 +25,7 @@ static void request_reset(struct http_request *req)
 	req->method = req->origin = NULL;
 	req->path[0] = '\0';
 	req->data = NULL;
+	req->on_reply = NULL;
 	req->reply_headers_len = 0;
 	req->trace_id[0] = '\0';
 }
@@ -97,6 +98,8 @@ void http_reply_take(struct http_request *req, int status, char *body, size_t le
 	bool queued;
 
 	assert(req->state == HTTP_PENDING && status >= STATUS_MIN && status < STATUS_END);
+	if (req->on_reply != NULL)
+		req->on_reply(req, status, body, len);
 	response = make_response(req, body, len);
 	queued = response != NULL &&
 		 MHD_queue_response(req->mhd, (unsigned)status, response) == MHD_YES;

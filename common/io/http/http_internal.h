@@ -89,6 +89,7 @@ struct http_request {
 	char *body; /* owned; body_len bytes and a NUL, or NULL */
 	size_t body_len, body_cap;
 	void *data; /* the daemon's */
+	http_replying *on_reply; /* or NULL */
 	size_t reply_headers_len;
 	char reply_headers[REPLY_HEADERS_BYTES]; /* name NUL value NUL ... */
 	char trace_id[HTTP_TRACE_ID_BYTES]; /* "" until asked for */

@@ -76,6 +76,11 @@ bool http_is_gone(const struct http_request *req)
 	return req->gone;
 }
 
+void http_watch_reply(struct http_request *req, http_replying *on_reply)
+{
+	req->on_reply = on_reply;
+}
+
 void http_set_data(struct http_request *req, void *data)
 {
 	req->data = data;

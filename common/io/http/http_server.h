@@ -149,6 +149,10 @@ bool http_path_match(const char *path, const char *pattern, struct http_match *r
 void http_set_data(struct http_request *req, void *data);
 void *http_data(const struct http_request *req);
 
+/* Have this request's answer shown to on_reply just before it is sent. */
+typedef void http_replying(struct http_request *req, int status, const char *body, size_t len);
+void http_watch_reply(struct http_request *req, http_replying *on_reply);
+
 /* Add a header to the answer to come; name and value are copied. A value with control characters
  * or an overlong one is left out. */
 void http_reply_header(struct http_request *req, const char *name, const char *value);
