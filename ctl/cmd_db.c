@@ -15,6 +15,7 @@
 #include "ctl/text.h"
 
 #define WAIT_MS 200
+#define ADMIT_PEOPLE CALL_IF_THERE("trib.admit_people()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
 
 /* Any login may take any advisory lock. So where we don't get ours, we only wait for one who may make
@@ -204,7 +205,7 @@ static int apply(PGconn *pg, const struct migration *m)
 	if (r == EXIT_OK)
 		r = record(pg, m);
 	if (r == EXIT_OK)
-		r = run_sql(pg, CALL_IF_THERE("trib.keep_grants()"), m->file);
+		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.keep_grants()"), m->file);
 	if (r == EXIT_OK)
 		return run_sql(pg, "COMMIT", m->file);
 	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
@@ -275,7 +276,7 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 	if (r == EXIT_OK)
 		r = compare_applied(pg, m, &n_applied);
 	if (r == EXIT_OK) /* roles are no part of a dump that was restored */
-		r = run_sql(pg, CALL_IF_THERE("trib.give_back_grants()"),
+		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.give_back_grants()"),
 			    T("the reports' roles", "报表角色"));
 	if (r != EXIT_OK) {
 		json_decref(rows);

@@ -122,6 +122,12 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 	return 0;
 }
 
+static const char *login_for_people(const struct config *c)
+{
+	return config_string(
+		c, "hq", config_has(c, "hq", "postgres_people") ? "postgres_people" : "postgres");
+}
+
 static void set_advertised(const struct config *c)
 {
 	hq.advertise = config_has(c, "hq", "advertise") ? config_string(c, "hq", "advertise") :
@@ -317,6 +323,8 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	if (link_context_create(hq.loop, 0, &hq.links) < 0 || start_http(c, http) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.db) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.decisions) < 0 ||
+	    db_create(hq.loop, hq.postgres, &hq.actions) < 0 ||
+	    db_create(hq.loop, login_for_people(c), &hq.people) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.reviews) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || book_create(&hq, &hq.book) < 0)
@@ -339,7 +347,9 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	db_destroy(hq.patient);
 	db_destroy(hq.reviews);
 	db_destroy(hq.db);
+	db_destroy(hq.people);
 	relays_destroy(&hq);
+	db_destroy(hq.actions); /* after all that may answer a request */
 	http_server_destroy(hq.http);
 	tls_listener_close(&hq.tls);
 	monitor_finish(&hq.monitor);

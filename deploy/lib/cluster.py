@@ -410,7 +410,7 @@ class Chain:
         say("chain: starting HQ", "chain：启动总部")
         hq = self._new_node("hq", "trib-hq", "hq")
         hq["postgres"] = postgres
-        hq["settings"] = {"postgres": postgres, "chain_name": "demo",
+        hq["settings"] = {"postgres": postgres, "chain_name": "demo", "two_people": "no",
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",
                           "http_listen": self._listen()}

@@ -275,6 +275,8 @@ struct hqd {
 	struct db *patient; /* reads of accounts that may take long */
 	struct db *reviews; /* reads of histories, for tiers */
 	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
+	struct db *people; /* reads for a person: see api_reader() */
+	struct db *actions; /* the log of what people do */
 	struct link_context *links;
 	struct link_server *relay_server, *enroll_server;
 	struct http_server *http; /* for this machine */

@@ -5,9 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
-#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
-#include "hq/io/people/users.h"
 #include "hq/io/streams.h"
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req)
@@ -37,6 +35,23 @@ void api_reply_conflict(struct http_request *req, const char *code, const char *
 void api_reply_forbidden(struct http_request *req, const char *code, const char *zh, const char *en)
 {
 	api_reply(req, 403, error_json(req, "authentication_error", code, zh, en, false));
+}
+
+void api_reply_unknown(struct http_request *req, const char *code, const char *zh, const char *en)
+{
+	http_reply_header(req, "WWW-Authenticate", "Bearer");
+	api_reply(req, 401, error_json(req, "authentication_error", code, zh, en, false));
+}
+
+void api_reply_wait(struct http_request *req, int64_t wait_ms)
+{
+	char seconds[24], zh[96], en[96];
+
+	snprintf(seconds, sizeof(seconds), "%lld", (long long)(wait_ms + 999) / 1000);
+	snprintf(zh, sizeof(zh), "尝试次数过多，请 %s 秒后再试。", seconds);
+	snprintf(en, sizeof(en), "There were too many tries. Try again in %s s.", seconds);
+	http_reply_header(req, "Retry-After", seconds);
+	api_reply(req, 429, error_json(req, "rate_limit_error", "rate_limited", zh, en, true));
 }
 
 bool api_check_id(struct http_request *req, const char *text)
@@ -92,19 +107,6 @@ bool api_check_row(struct http_request *req, int err, const PGresult *rows, cons
 	else if (PQntuples(rows) == 0)
 		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
 	return err == 0 && PQntuples(rows) > 0;
-}
-
-const char *api_who(const struct http_request *req)
-{
-	const char *name = users_find(http_bearer(req));
-
-	return name != NULL ? name : "(admin)";
-}
-
-struct db *api_reader(struct hqd *h, const struct http_request *req)
-{
-	(void)req;
-	return h->patient;
 }
 
 const char *api_body_reason(struct json_body *b)
@@ -174,7 +176,8 @@ void api_reply_items(struct http_request *req, json_t *items)
 	if (items == NULL)
 		api_reply_failed(req, ERR_INVALID, "an item cannot be written as JSON");
 	else
-		api_reply(req, 200, json_pack("{s:o}", "items", items));
+		api_reply(req, 200,
+			  json_pack("{s:o, s:o}", "items", items, "as_of", api_time(hq_wall_ms())));
 }
 
 void api_reply_list(struct api_call *c, int err, const PGresult *rows, const char *message,
@@ -192,7 +195,40 @@ void api_reply_list(struct api_call *c, int err, const PGresult *rows, const cha
 	free(c);
 }
 
-/* ---- routes ---- */
+bool api_read_page(struct http_request *req, struct api_page *ret)
+{
+	int64_t cursor = api_query_number(req, "cursor", 0, INT64_MAX, 0);
+	int64_t limit = api_query_number(req, "limit", 1, API_PAGE_MAX, API_PAGE_MAX);
+
+	if (cursor < 0 || limit < 0) {
+		api_reply_error(req, CODE_BAD_VALUE, cursor < 0 ? "cursor" : "limit", NULL);
+		return false;
+	}
+	snprintf(ret->cursor, sizeof(ret->cursor), "%lld", (long long)cursor);
+	snprintf(ret->limit, sizeof(ret->limit), "%lld", (long long)limit);
+	return true;
+}
+
+void api_reply_page(void *req, int err, const PGresult *rows, const char *message)
+{
+	int n = PQntuples(rows);
+	bool is_full = n == api_query_number(req, "limit", 1, API_PAGE_MAX, API_PAGE_MAX);
+	json_t *items;
+
+	if (err != 0) {
+		api_reply_failed(req, err, message);
+		return;
+	}
+	items = json_array();
+	for (int i = 0; i < n; i++)
+		api_items_add(&items, json_loads(pg_text(rows, i, 1), 0, NULL));
+	api_reply(req, 200,
+		  json_pack("{s:o, s:s?, s:o}", "items", items, "next",
+			    is_full ? pg_text(rows, n - 1, 0) : NULL, "as_of",
+			    api_time(hq_wall_ms())));
+}
+
+/* ---- calls that need no token ---- */
 
 void api_show_version(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
@@ -222,62 +258,4 @@ void api_show_health(struct hqd *h, struct http_request *req, const struct http_
 			    "rules_version",
 			    (json_int_t)rule_sets_due_version(&h->rule_sets, hq_wall_ms()),
 			    "hq_epoch", (json_int_t)h->hq_epoch, "version", TRIB_VERSION));
-}
-
-static bool is_admin(const struct hqd *h, const struct http_request *req)
-{
-	const char *token = http_bearer(req);
-	uint8_t hash[sizeof(h->admin_token_hash)];
-
-	if (token == NULL)
-		return false;
-	crypto_generichash(hash, sizeof(hash), (const uint8_t *)token, strlen(token), NULL, 0);
-	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
-}
-
-/* People read, and change things only by proposals. Whoever could add a person could approve alone. */
-static bool is_for_people(const struct route *r)
-{
-	return strcmp(r->method, "GET") == 0 || r->handler == api_check_books ||
-	       r->handler == api_propose || r->handler == api_approve || r->handler == api_reject;
-}
-
-static bool decides(const struct route *r)
-{
-	return strcmp(r->method, "GET") != 0 && !(r->flags & (ROUTE_READS | ROUTE_IN_DOUBT));
-}
-
-void api_on_request(void *ctx, struct http_request *req)
-{
-	struct hqd *h = ctx;
-	const char *path = http_path(req);
-	const struct route *found = NULL;
-	struct http_match m;
-	bool is_path = false, is_person, is_known;
-
-	if (monitor_on_request(&h->monitor, req))
-		return;
-	is_person = users_find(http_bearer(req)) != NULL;
-	is_known = is_person || is_admin(h, req);
-	http_set_known(req, is_known);
-	for (size_t i = 0; routes[i].method != NULL && found == NULL; i++) {
-		if (!http_path_match(path, routes[i].pattern, &m))
-			continue;
-		is_path = true;
-		if (strcmp(http_method(req), routes[i].method) == 0)
-			found = &routes[i];
-	}
-	if ((found == NULL || !(found->flags & ROUTE_OPEN)) && !is_known)
-		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
-	else if (found == NULL)
-		api_reply_error(req, is_path ? CODE_METHOD_NOT_ALLOWED : CODE_NOT_FOUND, NULL,
-				NULL);
-	else if (is_person && !is_for_people(found))
-		api_reply_error(req, CODE_FORBIDDEN, NULL, NULL);
-	else if (!(found->flags & ROUTE_WITHOUT_BOOKS) && !h->is_ready)
-		api_reply_failed(req, ERR_IO, "the books are not connected");
-	else if (decides(found) && !streams_may_decide(h))
-		api_put_off(h, req);
-	else
-		found->handler(h, req, &m);
 }

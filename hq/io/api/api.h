@@ -32,6 +32,10 @@ void api_reply_conflict(struct http_request *req, const char *code, const char *
 void api_reply_forbidden(struct http_request *req, const char *code, const char *zh,
 			 const char *en);
 
+/* The same with 401; and 429. */
+void api_reply_unknown(struct http_request *req, const char *code, const char *zh, const char *en);
+void api_reply_wait(struct http_request *req, int64_t wait_ms);
+
 /* True if a path's argument is a number that a row may have. Else the request has been answered. */
 bool api_check_id(struct http_request *req, const char *text);
 
@@ -46,6 +50,9 @@ const char *api_who(const struct http_request *req);
 
 /* The connection on which to read for the caller. Use it at once, for one query. */
 struct db *api_reader(struct hqd *h, const struct http_request *req);
+
+/* The same for a query that is soon done. */
+struct db *api_quick_reader(struct hqd *h, const struct http_request *req);
 
 /* Begin to read the request's JSON; body_finish() ends that. */
 void api_open_body(struct http_request *req, struct json_body *ret);
@@ -83,6 +90,18 @@ void api_reply_items(struct http_request *req, json_t *items);
 void api_reply_list(struct api_call *c, int err, const PGresult *rows, const char *message,
 		    json_t *(*item)(struct hqd *h, const PGresult *rows, int row));
 
+#define API_PAGE_MAX 1000
+
+struct api_page { /* as parameters of a query */
+	char cursor[24], limit[24];
+};
+
+/* Read ?cursor= and ?limit=. False: the request has been answered. */
+bool api_read_page(struct http_request *req, struct api_page *ret);
+
+/* Answer {items, next, as_of}, as the callback of a query whose columns are a cursor and an item in JSON. */
+void api_reply_page(void *req, int err, const PGresult *rows, const char *message);
+
 /* A code for a store's box, with the command that uses it. */
 json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
 		       int64_t expires_ms);
@@ -94,11 +113,12 @@ json_t *api_store_code(const struct hq_region *region, const char *store, const 
 /* SQL of the row p of trib.proposal as JSON. */
 #define API_PROPOSED_AT API_TIME("p.proposed_at")
 #define API_DECIDED_AT API_TIME("p.decided_at")
-#define API_PROPOSAL                                                                       \
-	"p.terms || jsonb_strip_nulls(jsonb_build_object('id', p.id, 'subject',"           \
-	" jsonb_build_object('kind', p.kind, 'id', p.subject), 'action', p.action,"        \
-	" 'reason', p.reason, 'by', p.proposed_by, 'at', " API_PROPOSED_AT ","             \
-	" 'state', p.state, 'decided_by', p.decided_by, 'decided_at', " API_DECIDED_AT "," \
+#define API_PROPOSAL                                                                        \
+	"p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object('id', p.id, 'subject'," \
+	" jsonb_build_object('kind', p.kind, 'id', p.subject), 'action', p.action,"         \
+	" 'reason', p.reason, 'by', p.proposed_by, 'at', " API_PROPOSED_AT ","              \
+	" 'state', p.state, 'decided_by', p.decided_by, 'decided_at', " API_DECIDED_AT ","  \
+	" 'from', p.proposed_from, 'decided_from', p.decided_from,"                         \
 	" 'decided_reason', p.decided_reason, 'outcome', p.outcome))"
 
 /* ---- handlers; arg as matched in the path ---- */
@@ -142,6 +162,17 @@ void api_list_journal(struct hqd *h, struct http_request *req, const struct http
 void api_verify_journal(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_check_books(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_resume_books(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_sign_in(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_session(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_sign_out(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_list_proposals(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_proposed_source(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_list_users(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_set_role(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_disable_user(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_set_password(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_renew_token(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_add_user(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_exceptions(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_claim_refund(struct hqd *h, struct http_request *req, const struct http_match *m);

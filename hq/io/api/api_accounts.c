@@ -1,4 +1,4 @@
-/* Admin API: shows an account, and finds one by its card. Called by api.c. */
+/* Admin API: shows an account, and finds one by its card. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -134,7 +134,7 @@ void api_show_account(struct hqd *h, struct http_request *req, const struct http
 		return;
 	}
 	sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
-	db_query(h->db, account_sql, 1, (const char *const[]){ hex }, on_account,
+	db_query(api_quick_reader(h, req), account_sql, 1, (const char *const[]){ hex }, on_account,
 		 api_call_create(h, req));
 }
 
@@ -180,7 +180,7 @@ void api_search_accounts(struct hqd *h, struct http_request *req, const struct h
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	else
 		db_query(
-			h->db,
+			api_quick_reader(h, req),
 			"SELECT v.account, v.card_no_masked, v.account_type, v.tier, v.status,"
 			" v.home_store, v.principal, v.bonus, v.points, v.points_owed, v.in_transit"
 			" FROM book.account_balance v" /* a join would sum up every account */

@@ -1,4 +1,4 @@
-/* Admin API: checks the books in a child process, so that the loop never waits. Called by api.c. */
+/* Admin API: checks the books in a child process, so that the loop never waits. Called by gate.c. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -206,6 +206,6 @@ static void on_store(void *ctx, int err, const PGresult *rows, const char *messa
 
 void api_verify_journal(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	db_query(h->db, "SELECT code FROM trib.store WHERE code = $1", 1,
+	db_query(api_quick_reader(h, req), "SELECT code FROM trib.store WHERE code = $1", 1,
 		 (const char *const[]){ m->arg[0] }, on_store, api_call_create(h, req));
 }

@@ -1,10 +1,11 @@
-/* Admin API: lists exceptions, and shows one with what people need to decide it. Called by api.c. */
+/* Admin API: lists exceptions, and shows one with what people need to decide it. Called by gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "hq/io/api/api.h"
 #include "hq/io/people/exceptions.h"
+#include "hq/io/clock.h"
 
 #define PAGE_MAX 1000
 
@@ -60,7 +61,8 @@ static void on_listed(void *ctx, int err, const PGresult *rows, const char *mess
 		for (int i = 0; i < n; i++)
 			api_items_add(&items, item_of(rows, i, 1));
 		api_reply(c->req, 200,
-			  json_pack("{s:o, s:s?}", "items", items, "next",
+			  json_pack("{s:o, s:o, s:s?}", "items", items, "as_of",
+				    api_time(hq_wall_ms()), "next",
 				    n == c->number ? pg_text(rows, n - 1, 0) : NULL));
 	}
 	free(c);
@@ -89,8 +91,8 @@ void api_list_exceptions(struct hqd *h, struct http_request *req, const struct h
 		c->number = limit;
 		snprintf(after, sizeof(after), "%lld", (long long)cursor);
 		snprintf(most, sizeof(most), "%lld", (long long)limit);
-		db_query(h->db, list_sql, 3, (const char *const[]){ after, state, most }, on_listed,
-			 c);
+		db_query(api_quick_reader(h, req), list_sql, 3,
+			 (const char *const[]){ after, state, most }, on_listed, c);
 	}
 }
 
@@ -114,7 +116,8 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 void api_show_exception(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	if (api_check_id(req, m->arg[0]))
-		db_query(h->db, show_sql, 1, (const char *const[]){ m->arg[0] }, on_shown, req);
+		db_query(api_quick_reader(h, req), show_sql, 1, (const char *const[]){ m->arg[0] },
+			 on_shown, req);
 }
 
 /* ---- a customer wants a closed store's top-up back ---- */

@@ -1,4 +1,4 @@
-/* Admin API: lists what expires soon, and brings back principal that lapsed. Called by api.c. */
+/* Admin API: lists what expires soon, and brings back principal that lapsed. Called by gate.c. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -145,7 +145,7 @@ void api_list_accounts(struct hqd *h, struct http_request *req, const struct htt
 	snprintf(texts[3], sizeof(texts[3]), "%lld", (long long)hq_wall_ms());
 	snprintf(texts[4], sizeof(texts[4]), "%lld", (long long)days);
 	snprintf(texts[5], sizeof(texts[5]), "%d", PAGE);
-	db_query(h->db, expiring_sql, 6,
+	db_query(api_quick_reader(h, req), expiring_sql, 6,
 		 (const char *const[]){ texts[0], texts[1], texts[2], texts[3], texts[4],
 					texts[5] },
 		 on_expiring, api_call_create(h, req));

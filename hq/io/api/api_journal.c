@@ -1,4 +1,4 @@
-/* Admin API: lists the entries of a store's journal. Called by api.c. */
+/* Admin API: lists the entries of a store's journal. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -149,7 +149,7 @@ void api_list_journal(struct hqd *h, struct http_request *req, const struct http
 	snprintf(texts[2], sizeof(texts[2]), "%lld", (long long)limit);
 	c = api_call_create(h, req);
 	c->number = from;
-	db_query(h->db, journal_sql, 4,
+	db_query(api_quick_reader(h, req), journal_sql, 4,
 		 (const char *const[]){ m->arg[0], incarnation > 0 ? texts[0] : NULL, texts[1],
 					texts[2] },
 		 on_rows, c);

@@ -1,14 +1,15 @@
 /* Admin API: shows and changes how much stores may be granted. Without a store's code it shows all
- * stores, and changes the chain's default. Called by api.c. */
+ * stores, and changes the chain's default. Called by gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/core/money.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/books/book.h"
 #include "hq/io/db/db.h"
 #include "hq/io/db/sqltext.h"
+#include "hq/io/people/approvals.h"
 
 /* A store has needed the lowest limit that would have allowed what it got in four weeks. */
 static const char limits_sql[] =
@@ -18,11 +19,6 @@ static const char limits_sql[] =
 	" WHERE a.store = s.store AND minute > now() - interval '28 days' WINDOW w AS (ORDER BY minute)) x)"
 	" FROM trib.store s, trib.away_now(s.store) n"
 	" WHERE s.store > 0 AND (s.code = $1 OR $1 = '' AND s.state <> 'closed') ORDER BY s.code";
-
-static const char change_sql[] =
-	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"
-	" WHERE CASE store WHEN 0 THEN '' ELSE code END = $1 RETURNING store)"
-	" INSERT INTO trib.limit_change (store, away_limit, reason) SELECT store, $2::int8, $3 FROM u";
 
 static json_t *limit_json(struct hqd *h, const PGresult *r, int row)
 {
@@ -60,7 +56,8 @@ static struct api_call *call_for(struct hqd *h, struct http_request *req,
 
 static void show(struct api_call *c)
 {
-	db_query(c->h->patient, limits_sql, 1, (const char *const[]){ c->text }, on_limits, c);
+	db_query(api_reader(c->h, c->req), limits_sql, 1, (const char *const[]){ c->text },
+		 on_limits, c);
 }
 
 void api_show_limits(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -71,8 +68,7 @@ void api_show_limits(struct hqd *h, struct http_request *req, const struct http_
 struct change {
 	struct book_op op;
 	struct api_call *call; /* owned */
-	struct json_body body; /* owns the reason */
-	char limit[24];
+	struct sqltext limit, reason;
 };
 
 static void on_changed(struct book_op *op, int err, const char *message)
@@ -83,40 +79,52 @@ static void on_changed(struct book_op *op, int err, const char *message)
 		show(x->call);
 	else
 		on_limits(x->call, err, NULL, message);
-	body_finish(&x->body);
+	sqltext_finish(&x->limit);
+	sqltext_finish(&x->reason);
 	free(x);
+}
+
+/* Takes the call. A limit below 0 is the default. */
+static void change(struct api_call *c, int64_t limit, const char *reason)
+{
+	struct change *x = calloc(1, sizeof(*x));
+
+	if (x == NULL)
+		abort();
+	if (limit >= 0)
+		sqltext_addf(&x->limit, "%lld", (long long)limit);
+	sqltext_add(&x->reason, reason);
+	x->call = c;
+	x->op = (struct book_op){ .done = on_changed, .ctx = x, .n_statements = 1 };
+	x->op.statements[0] =
+		(struct book_statement){ .sql = LIMIT_CHANGE_SQL,
+					 .n_params = 3,
+					 .values = { c->text, x->limit.data, x->reason.data },
+					 .want_rows = -1 };
+	book_submit(c->h->book, &x->op);
 }
 
 void api_set_limit(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct change *x = calloc(1, sizeof(*x));
-	const char *text, *reason;
-	bool is_default;
-	size_t len;
+	struct api_call *c = call_for(h, req, m);
+	struct json_body b;
+	const char *reason;
+	int64_t limit = -1;
 
-	if (x == NULL)
-		abort();
-	text = http_body(req, &len);
-	body_init(&x->body, text, len);
-	reason = api_body_reason(&x->body);
-	is_default = body_bool(&x->body.top, "by_default", BODY_OPTIONAL, false);
-	if (!is_default)
-		snprintf(x->limit, sizeof(x->limit), "%lld",
-			 (long long)body_int(&x->body.top, "away_limit", BODY_REQUIRED, 0, HELD_MAX,
-					     0));
-	if (body_result(&x->body) != CODE_OK) {
-		api_reply_error(req, x->body.code, x->body.param, body_facts(&x->body));
-		body_finish(&x->body);
-		free(x);
-		return;
+	api_open_body(req, &b);
+	reason = api_body_reason(&b);
+	if (!body_bool(&b.top, "by_default", BODY_OPTIONAL, false))
+		limit = body_int(&b.top, "away_limit", BODY_REQUIRED, 0, HELD_MAX, 0);
+	if (!api_check_body(req, &b)) {
+		free(c);
+	} else if (api_needs_approval(req)) {
+		api_propose_instead(req, &limit_proposals, c->text,
+				    json_pack("{s:o?}", "away_limit",
+					      limit >= 0 ? json_integer(limit) : NULL),
+				    reason);
+		free(c);
+	} else {
+		change(c, limit, reason);
 	}
-	x->call = call_for(h, req, m);
-	x->op = (struct book_op){ .done = on_changed, .ctx = x, .n_statements = 1 };
-	x->op.statements[0] = (struct book_statement){
-		.sql = change_sql,
-		.n_params = 3,
-		.values = { x->call->text, is_default ? NULL : x->limit, reason },
-		.want_rows = -1
-	};
-	book_submit(h->book, &x->op);
+	body_finish(&b);
 }

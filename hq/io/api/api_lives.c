@@ -7,11 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/api/api.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "hq/io/lives/lives.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
+#include "hq/io/people/approvals.h"
 
 #define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */
 
@@ -90,7 +91,7 @@ static void on_listed(void *ctx, int err, const PGresult *rows, const char *mess
 
 void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_listed,
+	db_query(api_reader(h, req), lives_sql, 1, (const char *const[]){ m->arg[0] }, on_listed,
 		 api_call_create(h, req));
 }
 
@@ -231,6 +232,22 @@ static bool is_alive(const struct hq_stream *s)
 				(s->linked_ms != 0 && hq_mono_ms() - s->linked_ms < ALIVE_MS));
 }
 
+static void propose_release(struct ending *x, const PGresult *rows)
+{
+	uint32_t life = x->incarnation;
+
+	for (int i = 0; x->incarnation == 0 && i < PQntuples(rows); i++) {
+		if (!life_at(x->h, rows, i)->is_active)
+			life = life_at(x->h, rows, i)->incarnation;
+	}
+	api_propose_instead(x->req, &release_proposals, x->fence.life->code,
+			    json_pack("{s:i, s:O}",
+				      x->incarnation != 0 ? "incarnation" : "last_life", (int)life,
+				      "stranded", json_object_get(x->answer, "stranded")),
+			    x->fence.reason);
+	finish(x);
+}
+
 static void on_lives(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct ending *x = ctx;
@@ -251,6 +268,12 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		refuse(x, "nothing_stranded",
 		       "没有这样一台已停用的主机，未做任何更改。请用 tribctl store lives 查看。",
 		       "There is no such old box, so nothing is stranded, and nothing was changed. See tribctl store lives.");
+	else if (x->verb == RELEASE && api_needs_approval(x->req))
+		propose_release(x, rows);
+	else if (x->releases && api_needs_approval(x->req))
+		refuse(x, "needs_approval",
+		       "释放余额须经两人，未做任何更改。请去掉 --release 再执行，然后用 tribctl store release 提议释放。",
+		       "A release needs two people, so nothing was changed. Do this without --release, then propose it with tribctl store release.");
 	else if (x->verb == RELEASE)
 		on_fenced(x, 0, NULL);
 	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)

@@ -1,5 +1,5 @@
 /* Admin API: hands out the booked sales and top-ups of some business days, so that `tribctl rules try`
- * can price them anew without taking our time. Called by api.c. */
+ * can price them anew without taking our time. Called by gate.c. */
 #include <stdlib.h>
 
 #include "common/io/date.h"
@@ -50,7 +50,8 @@ void api_list_receipt_runs(struct hqd *h, struct http_request *req, const struct
 	else if (days[1] != NULL && date_parse(days[1], &day) < 0)
 		api_reply_error(req, CODE_BAD_VALUE, "until", NULL);
 	else
-		db_query(h->db, runs_sql, 2, days, on_runs, api_call_create(h, req));
+		db_query(api_quick_reader(h, req), runs_sql, 2, days, on_runs,
+			 api_call_create(h, req));
 }
 
 static json_t *entry_json(struct hqd *h, const PGresult *r, int row)
@@ -78,7 +79,7 @@ void api_list_receipts(struct hqd *h, struct http_request *req, const struct htt
 	else if (from < 0 || api_query_number(req, "to", from, from + PAGE_SEQS - 1, -1) < 0)
 		api_reply_error(req, CODE_BAD_VALUE, from < 0 ? "from" : "to", NULL);
 	else
-		db_query(h->db, page_sql, 4,
+		db_query(api_quick_reader(h, req), page_sql, 4,
 			 (const char *const[]){ m->arg[0], http_query(req, "incarnation"),
 						http_query(req, "from"), http_query(req, "to") },
 			 on_page, api_call_create(h, req));

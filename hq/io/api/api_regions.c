@@ -1,4 +1,4 @@
-/* Admin API: shows regions, and issues codes for their relays. Called by api.c. */
+/* Admin API: shows regions, and issues codes for their relays. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,7 +55,7 @@ static void on_list(void *ctx, int err, const PGresult *rows, const char *messag
 void api_list_regions(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(h->db, region_sql, 1, (const char *const[]){ NULL }, on_list,
+	db_query(api_quick_reader(h, req), region_sql, 1, (const char *const[]){ NULL }, on_list,
 		 api_call_create(h, req));
 }
 
@@ -89,8 +89,8 @@ void api_show_region(struct hqd *h, struct http_request *req, const struct http_
 {
 	if (path_region(req, m->arg[0]) == 0)
 		return;
-	db_query(h->db, region_sql, 1, (const char *const[]){ m->arg[0] }, on_show,
-		 api_call_create(h, req));
+	db_query(api_quick_reader(h, req), region_sql, 1, (const char *const[]){ m->arg[0] },
+		 on_show, api_call_create(h, req));
 }
 
 /* ---- enrolment ---- */

@@ -1,4 +1,4 @@
-/* Admin API: what commands do while HQ may not decide, and a person's word to go on. Called by api.c. */
+/* Admin API: what commands do while HQ may not decide, and a person's word to go on. Called by gate.c. */
 #include <stdlib.h>
 
 #include "common/io/log.h"

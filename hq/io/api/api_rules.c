@@ -1,10 +1,11 @@
-/* Admin API: shows rule sets, and publishes them. Called by api.c. */
+/* Admin API: shows rule sets, and publishes them. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/api/api.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/down/rules.h"
+#include "hq/io/people/approvals.h"
 
 #define PARTS_OF_A_CALL 1024
 #define NAMES_IN_A_LIST 8 /* stores that are named for each version */
@@ -117,7 +118,7 @@ static void on_list(void *ctx, int err, const PGresult *rows, const char *messag
 void api_list_rules(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(h->db, rules_sql, 1, (const char *const[]){ NULL }, on_list,
+	db_query(api_quick_reader(h, req), rules_sql, 1, (const char *const[]){ NULL }, on_list,
 		 api_call_create(h, req));
 }
 
@@ -161,7 +162,7 @@ static void ask_version(struct hqd *h, struct http_request *req, const char *ver
 	if (strspn(version, "0123456789") != len || len > 18)
 		api_reply_error(req, CODE_BAD_VALUE, "version", NULL);
 	else
-		db_query(h->db, sql, 1, &version, done, api_call_create(h, req));
+		db_query(api_quick_reader(h, req), sql, 1, &version, done, api_call_create(h, req));
 }
 
 void api_show_rules(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -188,6 +189,16 @@ void api_show_rule_source(struct hqd *h, struct http_request *req, const struct 
 		    "SELECT replace(encode(" SOURCE_SQL ", 'base64'), chr(10), '')"
 		    " FROM trib.rule_set WHERE version = $1::bigint",
 		    on_source);
+}
+
+void api_show_proposed_source(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	ask_version(
+		h, req, m->arg[0],
+		"SELECT replace(encode(" SOURCE_SQL ", 'base64'), chr(10), '') FROM (SELECT"
+		" terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts"
+		" FROM trib.proposal WHERE id = $1::bigint AND kind = 'rules') p",
+		on_source);
 }
 
 /* ---- publishing ---- */
@@ -254,11 +265,31 @@ static json_t *published_json(const struct hqd *h, const struct rules_result *r)
 			 r->is_in_parts ? stores_json(h, r->version, true) : json_array());
 }
 
+/* The request has passed a dry run. Its rules are kept as text, since jsonb would reorder them. */
+static void propose(struct http_request *req, uint64_t version)
+{
+	char subject[24], *rules;
+	struct json_body b;
+
+	api_open_body(req, &b);
+	rules = json_dumps(json_object_get(b.root, "rules"), JSON_COMPACT);
+	snprintf(subject, sizeof(subject), "%llu", (unsigned long long)version);
+	api_propose_instead(req, &rules_proposals, subject,
+			    json_pack("{s:O*, s:{s:s*, s:O*}}", "starts_at",
+				      json_object_get(b.root, "at"), "source", "rules", rules,
+				      "parts", json_object_get(b.root, "parts")),
+			    api_body_reason(&b));
+	free(rules);
+	body_finish(&b);
+}
+
 static void on_published(void *ctx, const struct rules_result *r)
 {
 	struct api_call *c = ctx;
 
-	if (r->err == 0)
+	if (r->err == 0 && c->number == 202)
+		propose(c->req, r->version);
+	else if (r->err == 0)
 		api_reply(c->req, (int)c->number, published_json(c->h, r));
 	else if (r->param != NULL)
 		api_reply_error(c->req, CODE_BAD_VALUE, r->param,
@@ -297,7 +328,8 @@ void api_publish_rules(struct hqd *h, struct http_request *req, const struct htt
 	} else {
 		struct api_call *c = api_call_create(h, req);
 
-		c->number = r.is_dry_run ? 200 : 201;
+		c->number = r.is_dry_run ? 200 : api_needs_approval(req) ? 202 : 201;
+		r.is_dry_run = c->number != 201;
 		rules_publish(h, &r, on_published, c);
 	}
 	body_finish(&b);

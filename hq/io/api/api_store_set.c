@@ -1,4 +1,4 @@
-/* Admin API: changes a store's settings. Called by api.c. */
+/* Admin API: changes a store's settings. Called by gate.c. */
 #include <stdlib.h>
 #include <string.h>
 

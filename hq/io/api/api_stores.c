@@ -1,4 +1,4 @@
-/* Admin API: shows stores, and issues codes for their boxes. Called by api.c. */
+/* Admin API: shows stores, and issues codes for their boxes. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -124,7 +124,7 @@ static void on_list(void *ctx, int err, const PGresult *rows, const char *messag
 void api_list_stores(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(h->db, store_sql, 1, (const char *const[]){ NULL }, on_list,
+	db_query(api_quick_reader(h, req), store_sql, 1, (const char *const[]){ NULL }, on_list,
 		 api_call_create(h, req));
 }
 
@@ -144,8 +144,8 @@ static void on_show(void *ctx, int err, const PGresult *rows, const char *messag
 
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	db_query(h->db, store_sql, 1, (const char *const[]){ m->arg[0] }, on_show,
-		 api_call_create(h, req));
+	db_query(api_quick_reader(h, req), store_sql, 1, (const char *const[]){ m->arg[0] },
+		 on_show, api_call_create(h, req));
 }
 
 /* ---- enrolment ---- */

@@ -1,4 +1,4 @@
-/* Admin API: lists tiers and who has them, and gives one by hand. Called by api.c. */
+/* Admin API: lists tiers and who has them, and gives one by hand. Called by gate.c. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -65,8 +65,9 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 void api_list_tiers(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(h->db, "SELECT tier, count(*) FROM trib.account WHERE tier <> '' GROUP BY tier", 0,
-		 NULL, on_counted, api_call_create(h, req));
+	db_query(api_quick_reader(h, req),
+		 "SELECT tier, count(*) FROM trib.account WHERE tier <> '' GROUP BY tier", 0, NULL,
+		 on_counted, api_call_create(h, req));
 }
 
 /* ---- who has one ---- */
@@ -121,8 +122,9 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 	} else {
 		sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
 		snprintf(page, sizeof(page), "%d", PAGE);
-		db_query(h->db, members_sql, 3, (const char *const[]){ tier, hex, page },
-			 on_members, api_call_create(h, req));
+		db_query(api_quick_reader(h, req), members_sql, 3,
+			 (const char *const[]){ tier, hex, page }, on_members,
+			 api_call_create(h, req));
 	}
 }
 

@@ -1,12 +1,14 @@
 #include "hq/io/api/routes.h"
 
+#include <string.h>
+
 const struct route routes[] = {
 	{ "GET", "/v1/version", api_show_version, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS },
 	{ "GET", "/v1/health", api_show_health, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS },
-	{ "GET", "/v1/doctor", api_examine, RIGHT_SHOPS, ROUTE_WITHOUT_BOOKS },
-	{ "GET", "/v1/stores", api_list_stores, RIGHT_SHOPS, 0 },
-	{ "GET", "/v1/stores/{}", api_show_store, RIGHT_SHOPS, 0 },
-	{ "GET", "/v1/stores/{}/lives", api_list_lives, RIGHT_SHOPS, 0 },
+	{ "GET", "/v1/doctor", api_examine, RIGHT_SHOPS, ROUTE_ADMIN | ROUTE_WITHOUT_BOOKS },
+	{ "GET", "/v1/stores", api_list_stores, RIGHT_SHOPS, ROUTE_REGIONAL },
+	{ "GET", "/v1/stores/{}", api_show_store, RIGHT_SHOPS, ROUTE_REGIONAL },
+	{ "GET", "/v1/stores/{}/lives", api_list_lives, RIGHT_SHOPS, ROUTE_REGIONAL },
 	{ "POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/stores/{}/accept", api_accept_box, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
@@ -16,12 +18,12 @@ const struct route routes[] = {
 	{ "POST", "/v1/stores/{}/settings", api_set_store, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/stores/{}/move", api_move_store, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/stores/{}/remove", api_remove_store, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
-	{ "GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_SHOPS, 0 },
+	{ "GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL },
 	{ "POST", "/v1/stores/{}/limit", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0 },
-	{ "GET", "/v1/limits", api_show_limits, RIGHT_SHOPS, 0 },
+	{ "GET", "/v1/limits", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL },
 	{ "POST", "/v1/limits", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0 },
-	{ "GET", "/v1/regions", api_list_regions, RIGHT_SHOPS, 0 },
-	{ "GET", "/v1/regions/{}", api_show_region, RIGHT_SHOPS, 0 },
+	{ "GET", "/v1/regions", api_list_regions, RIGHT_SHOPS, ROUTE_REGIONAL },
+	{ "GET", "/v1/regions/{}", api_show_region, RIGHT_SHOPS, ROUTE_REGIONAL },
 	{ "POST", "/v1/regions/{}/enroll", api_enroll_region, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/regions/{}/replace", api_replace_region, RIGHT_SHOPS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/accounts/search", api_search_accounts, RIGHT_CARDS, ROUTE_READS },
@@ -37,11 +39,24 @@ const struct route routes[] = {
 	  ROUTE_WITHOUT_BOOKS | ROUTE_READS },
 	{ "POST", "/v1/books/resume", api_resume_books, RIGHT_BOOKS | RIGHT_APPROVE,
 	  ROUTE_IN_DOUBT },
-	{ "POST", "/v1/users", api_add_user, RIGHT_USERS, 0 },
+	{ "POST", "/v1/session", api_sign_in, 0, ROUTE_OPEN | ROUTE_READS },
+	{ "GET", "/v1/session", api_show_session, 0, ROUTE_REGIONAL },
+	{ "DELETE", "/v1/session", api_sign_out, 0, ROUTE_REGIONAL | ROUTE_READS },
+	{ "GET", "/v1/users", api_list_users, RIGHTS_TO_READ, ROUTE_ADMIN },
+	/* Books in doubt wait for a person's word, and his token may be lost with them. */
+	{ "POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_IN_DOUBT },
+	{ "POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_IN_DOUBT },
+	{ "POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_IN_DOUBT },
+	{ "POST", "/v1/users/{}/token", api_renew_token, 0, ROUTE_IN_DOUBT | ROUTE_REGIONAL },
+	{ "POST", "/v1/users/{}/password", api_set_password, 0,
+	  ROUTE_IN_DOUBT | ROUTE_REGIONAL | ROUTE_PRIVATE },
+	{ "GET", "/v1/log", api_list_actions, RIGHTS_TO_READ, ROUTE_ADMIN | ROUTE_LOGGED },
 	{ "GET", "/v1/exceptions", api_list_exceptions, RIGHT_EXCEPTIONS, 0 },
 	{ "GET", "/v1/exceptions/{}", api_show_exception, RIGHT_EXCEPTIONS, 0 },
 	{ "POST", "/v1/refund-claims", api_claim_refund, RIGHT_CARDS | RIGHT_PROPOSE, 0 },
 	{ "POST", "/v1/proposals", api_propose, RIGHT_PROPOSE, 0 },
+	{ "GET", "/v1/proposals", api_list_proposals, 0, 0 },
+	{ "GET", "/v1/proposals/{}/source", api_show_proposed_source, RIGHT_RULES, 0 },
 	{ "GET", "/v1/proposals/{}", api_show_proposal, 0, 0 },
 	{ "POST", "/v1/proposals/{}/approve", api_approve, RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/proposals/{}/reject", api_reject, RIGHT_PROPOSE, 0 },
@@ -54,3 +69,8 @@ const struct route routes[] = {
 	{ "POST", "/v1/rules", api_publish_rules, RIGHT_RULES | RIGHT_PROPOSE, 0 },
 	{ NULL, NULL, NULL, 0, 0 },
 };
+
+bool route_changes(const struct route *r)
+{
+	return strcmp(r->method, "GET") != 0 && !(r->flags & ROUTE_READS);
+}

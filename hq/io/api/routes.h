@@ -12,6 +12,8 @@ enum route_flag {
 	ROUTE_IN_DOUBT = 1 << 3, /* a change that is also made while HQ may not decide */
 	ROUTE_LOGGED = 1 << 4, /* a read that stands in the log, as all changes do */
 	ROUTE_PRIVATE = 1 << 5, /* neither request nor answer is kept, not even a hash */
+	ROUTE_ADMIN = 1 << 6, /* also for an administrator who only manages people */
+	ROUTE_REGIONAL = 1 << 7, /* also for who has regions: it shows nothing of others */
 };
 
 struct route {
@@ -22,5 +24,7 @@ struct route {
 };
 
 extern const struct route routes[]; /* one without a method ends them */
+
+bool route_changes(const struct route *r);
 
 #endif

@@ -31,6 +31,7 @@ struct query {
 	int n_params;
 	const char **values; /* point into this allocation */
 	char *sql;
+	const char *regions; /* see db_for_regions(); NULL: none */
 };
 
 /*   CLOSED ──query──> CONNECTING ──> READY <──> BUSY
@@ -60,6 +61,9 @@ struct db {
 	PGresult *result; /* the last result of the query that runs */
 	bool is_planned; /* see db_create_planned() */
 	bool is_planning; /* the result will be that of preparing the query, not yet its own */
+	bool is_for_people;
+	bool is_naming; /* the result will be that of naming the query's regions */
+	const char *next_regions;
 	size_t n_plans;
 	char *plans[PLANS_MAX]; /* the texts of prepared queries, owned; their names are numbers */
 	char last_error[256];
@@ -122,7 +126,7 @@ static void forget_plans(struct db *d)
 {
 	while (d->n_plans > 0)
 		free(d->plans[--d->n_plans]);
-	d->is_planning = false;
+	d->is_planning = d->is_naming = false;
 }
 
 /* The connection is lost: fail the query that ran on it, and connect again later. */
@@ -204,6 +208,17 @@ static bool send_query(struct db *d, const struct query *q)
 	return PQsendPrepare(d->conn, name, q->sql, 0, NULL) == 1;
 }
 
+/* All is set anew before each query, so none inherits anything from the one before. */
+static bool send_regions(struct db *d, const struct query *q)
+{
+	d->is_naming = true;
+	return PQsendQueryParams(d->conn,
+				 "SELECT set_config('role', 'tributary_people', false),"
+				 " set_config('default_transaction_read_only', 'on', false),"
+				 " set_config('trib.regions', coalesce($1, ''), false)",
+				 1, NULL, &q->regions, NULL, NULL, 0) == 1;
+}
+
 /* The first query is prepared: now run it. False: the connection is lost. */
 static bool run_planned(struct db *d)
 {
@@ -220,12 +235,14 @@ static bool run_planned(struct db *d)
 /* The query that runs has all its results. False: the connection is lost. */
 static bool deliver(struct db *d)
 {
-	bool was_planning = d->is_planning;
+	bool was_planning = d->is_planning, was_naming = d->is_naming;
 	ExecStatusType status = PQresultStatus(d->result);
 	struct query *q;
 	PGresult *r;
 
-	d->is_planning = false;
+	d->is_planning = d->is_naming = false;
+	if (was_naming && status == PGRES_TUPLES_OK)
+		return send_query(d, d->head);
 	if (was_planning && status == PGRES_COMMAND_OK)
 		return run_planned(d);
 	q = queue_take(d);
@@ -298,7 +315,7 @@ static void pump(struct db *d)
 	if (d->state == DB_READY) {
 		q = d->head;
 		d->state = DB_BUSY;
-		if (send_query(d, q))
+		if (d->is_for_people ? send_regions(d, q) : send_query(d, q))
 			flush(d);
 		else
 			disconnect(d, PQerrorMessage(d->conn));
@@ -365,6 +382,13 @@ int db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **re
 	return create(loop, conninfo, true, ret);
 }
 
+struct db *db_for_regions(struct db *d, const char *regions)
+{
+	d->is_for_people = true;
+	d->next_regions = regions;
+	return d;
+}
+
 void db_destroy(struct db *d)
 {
 	if (d == NULL)
@@ -425,6 +449,8 @@ void db_query(struct db *d, const char *sql, int n_params, const char *const *va
 
 	q->cb = cb;
 	q->ctx = ctx;
+	q->regions = d->next_regions;
+	d->next_regions = NULL;
 	q->due_ms = hq_mono_ms() + PATIENCE_MS;
 	if (d->n_queued >= QUEUE_MAX) {
 		*d->rejected_tail = q;

@@ -27,6 +27,10 @@ int MUST_CHECK db_create(struct ev_loop *loop, const char *conninfo, struct db *
  * however small the tables were at that time. */
 int MUST_CHECK db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **ret);
 
+/* Let the next db_query() see these regions: "1,2", or "all". Borrows the text until its callback.
+ * From now on the connection can only read, and a query without this call sees no region. Returns d. */
+struct db *db_for_regions(struct db *d, const char *regions);
+
 /* Waiting queries fail with ERR_IO, so whatever their callbacks use must still exist. */
 void db_destroy(struct db *d);
 

@@ -6,10 +6,16 @@
 #include "common/io/log.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/people/exceptions.h"
+#include "hq/io/people/approvals.h"
 
 #define RETRY_S 2.0
 
-static const struct proposal_kind *const kinds[] = { &exception_proposals };
+static const struct proposal_kind *const kinds[] = {
+	&exception_proposals,
+	&rules_proposals,
+	&limit_proposals,
+	&release_proposals,
+};
 
 struct waiter {
 	struct waiter *next;
@@ -33,6 +39,14 @@ const struct proposal_kind *proposals_kind(const char *name)
 			return kinds[i];
 	}
 	return NULL;
+}
+
+void proposals_name_kinds(unsigned rights, struct sqltext *ret)
+{
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		if ((kinds[i]->rights & ~rights) == 0)
+			sqltext_addf(ret, " %s", kinds[i]->name);
+	}
 }
 
 static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
@@ -126,17 +140,30 @@ static void on_recorded(void *ctx, int err, const PGresult *rows, const char *me
 	look();
 }
 
+static void record(const char *outcome)
+{
+	db_query(run.now.h->decisions,
+		 "UPDATE trib.proposal SET outcome = $2::jsonb FROM " SQL_DURABLY
+		 " WHERE id = $1::int8",
+		 2, (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
+}
+
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)
 {
 	(void)unused;
 	if (err != 0)
 		fail(message);
 	else
-		db_query(run.now.h->decisions,
-			 "UPDATE trib.proposal SET outcome = $2::jsonb FROM " SQL_DURABLY
-			 " WHERE id = $1::int8",
-			 2, (const char *const[]){ run.now.id, pg_text(rows, 0, 0) }, on_recorded,
-			 NULL);
+		record(pg_text(rows, 0, 0));
+}
+
+void proposals_end(json_t *outcome)
+{
+	char *text = json_dumps(outcome, JSON_COMPACT);
+
+	record(text != NULL ? text : "{\"why\": \"it was refused\"}"); /* a reason was no UTF-8 */
+	free(text);
+	json_decref(outcome);
 }
 
 void proposals_resume(struct hqd *h)

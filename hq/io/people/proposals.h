@@ -26,13 +26,15 @@ struct proposal_obstacle {
 struct proposal_kind {
 	const char *name; /* of its subjects */
 	unsigned rights; /* of whoever sees, makes or decides such a proposal */
+	bool needs_person; /* the administrator's token never does */
 	const char *const *actions; /* NULL ends them */
 
-	/* Read from a request what else the action needs, into the object `terms`. */
+	/* Read from a request what else the action needs, into the object `terms`.
+	 * NULL: the kind has one action, which a call of its own proposes. */
 	void (*read_terms)(struct body_scope *s, const char *action, json_t *terms);
 
 	/* A query of the subject $1 and the action $2. No row: there is no such subject. Else the code
-	 * of the obstacle that forbids the proposal, or null. */
+	 * of the obstacle that forbids the proposal, or null. NULL: that call has checked it. */
 	const char *obstacle_sql;
 	const struct proposal_obstacle *obstacles; /* one without a code ends them */
 
@@ -44,6 +46,9 @@ struct proposal_kind {
 /* NULL: there is no such kind. */
 const struct proposal_kind *proposals_kind(const char *name);
 
+/* Add the names of the kinds for which these rights are enough, each behind a space. */
+void proposals_name_kinds(unsigned rights, struct sqltext *ret);
+
 /* Carry out all that is approved. Called whenever the books can be written again. */
 void proposals_resume(struct hqd *h);
 
@@ -52,5 +57,8 @@ void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx);
 
 /* The end of carry_out(), as the callback of a query whose value is the outcome in JSON. */
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message);
+
+/* The same with the outcome itself, which is taken. With "why" it says that nothing could be done. */
+void proposals_end(json_t *outcome);
 
 #endif

@@ -3,7 +3,10 @@
 #ifndef TRIB_HQ_RIGHTS_H
 #define TRIB_HQ_RIGHTS_H
 
-enum right {
+#include <jansson.h>
+#include <stdbool.h>
+
+enum right { /* the numbers are stored */
 	RIGHT_BOOKS = 1 << 0,
 	RIGHT_SHOPS = 1 << 1,
 	RIGHT_EXCEPTIONS = 1 << 2,
@@ -13,5 +16,20 @@ enum right {
 	RIGHT_APPROVE = 1 << 6,
 	RIGHT_USERS = 1 << 7,
 };
+
+#define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_SHOPS | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
+#define RIGHTS_ALL (RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS)
+
+struct role {
+	const char *name, *zh, *en;
+	unsigned rights;
+	bool has_regions; /* its people see only their own */
+};
+
+/* NULL: there is no such role. */
+const struct role *role_find(const char *name);
+
+/* The names of these rights, as a new array. */
+json_t *rights_json(unsigned rights);
 
 #endif

@@ -4,105 +4,148 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
+#include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
-
-#define TOKEN_BYTES 32
-
-struct user {
-	char name[USER_NAME_MAX + 1];
-	uint8_t hash[32];
-};
-
-struct adding {
-	struct book_op op;
-	struct user user;
-	char token[2 * TOKEN_BYTES + 1];
-	users_added *done;
-	void *ctx;
-};
 
 static struct user *users; /* a process has one HQ */
 static size_t n_users;
 
-const char users_sql[] = "SELECT name, token_hash FROM trib.person";
+const char users_sql[] =
+	"SELECT name, role, coalesce(array_to_string(regions, ','), 'all'), rights_ever,"
+	" is_disabled, verifier, token_hash, token_ends_ms FROM trib.person ORDER BY name";
 
-static void keep(const struct user *u)
-{
-	users = reallocarray(users, n_users + 1, sizeof(*users));
-	if (users == NULL)
-		abort();
-	users[n_users++] = *u;
-}
+enum {
+	NAME,
+	ROLE,
+	REGIONS,
+	RIGHTS_EVER,
+	IS_DISABLED,
+	VERIFIER,
+	TOKEN_HASH,
+	TOKEN_ENDS
+};
 
-static void set_hash(struct user *u, const char *token)
+static int read_user(const PGresult *rows, int i, struct user *u)
 {
-	crypto_generichash(u->hash, sizeof(u->hash), (const uint8_t *)token, strlen(token), NULL,
-			   0);
+	static const struct role of_newer_version = { "unknown", "未知", "Unknown", 0, false };
+	const struct role *role = role_find(pg_text(rows, i, ROLE));
+	const struct user *before = users_named(pg_text(rows, i, NAME));
+
+	snprintf(u->name, sizeof(u->name), "%s", pg_text(rows, i, NAME));
+	snprintf(u->regions, sizeof(u->regions), "%s", pg_text(rows, i, REGIONS));
+	snprintf(u->verifier, sizeof(u->verifier), "%s", pg_text(rows, i, VERIFIER));
+	u->role = role != NULL ? role : &of_newer_version;
+	u->rights_ever = (unsigned)pg_int(rows, i, RIGHTS_EVER) | u->role->rights;
+	u->is_disabled = pg_bool(rows, i, IS_DISABLED);
+	u->token.ends_ms = pg_int(rows, i, TOKEN_ENDS);
+	if (before != NULL && strcmp(before->verifier, u->verifier) == 0)
+		memcpy(u->sessions, before->sessions, sizeof(u->sessions));
+	return pg_bytes(rows, i, TOKEN_HASH, u->token.hash, USER_HASH_BYTES);
 }
 
 int users_load(const PGresult *rows)
 {
-	n_users = 0;
-	for (int i = 0; i < PQntuples(rows); i++) {
-		struct user u;
+	struct user *all = calloc((size_t)PQntuples(rows) + 1, sizeof(*all));
 
-		snprintf(u.name, sizeof(u.name), "%s", pg_text(rows, i, 0));
-		if (pg_bytes(rows, i, 1, u.hash, sizeof(u.hash)) < 0)
+	if (all == NULL)
+		abort();
+	for (int i = 0; i < PQntuples(rows); i++) {
+		if (read_user(rows, i, &all[i]) < 0) {
+			free(all);
 			return ERR_INVALID;
-		keep(&u);
+		}
 	}
+	free(users);
+	users = all;
+	n_users = (size_t)PQntuples(rows);
 	return 0;
 }
 
-const char *users_find(const char *token)
+struct user *users_at(size_t i)
 {
-	struct user asking;
+	return i < n_users ? &users[i] : NULL;
+}
 
-	if (token == NULL)
-		return NULL;
-	set_hash(&asking, token);
+struct user *users_named(const char *name)
+{
 	for (size_t i = 0; i < n_users; i++) {
-		if (sodium_memcmp(asking.hash, users[i].hash, sizeof(asking.hash)) == 0)
-			return users[i].name;
+		if (strcasecmp(users[i].name, name) == 0)
+			return &users[i];
 	}
 	return NULL;
 }
 
-static void on_added(struct book_op *op, int err, const char *message)
+json_t *users_regions_json(const struct user *u)
 {
-	struct adding *x = op->ctx;
+	char text[USER_REGIONS_BYTES + 2];
 
-	if (err == 0)
-		keep(&x->user);
-	else if (err == ERR_IO && users_find(x->token) != NULL)
-		err = 0; /* the state that was read again shows the commit */
-	x->done(x->ctx, err == ERR_INVALID ? ERR_EXISTS : err, message, x->token);
-	sodium_memzero(x->token, sizeof(x->token));
-	free(x);
+	snprintf(text, sizeof(text), "[%s]", u->regions);
+	return u->role->has_regions ? json_loads(text, 0, NULL) : json_null();
 }
 
-void users_add(struct hqd *h, const char *name, users_added *done, void *ctx)
+static void hash_token(const char *text, uint8_t ret[USER_HASH_BYTES])
 {
-	struct adding *x = calloc(1, sizeof(*x));
-	uint8_t token[TOKEN_BYTES];
+	crypto_generichash(ret, USER_HASH_BYTES, (const uint8_t *)text, strlen(text), NULL, 0);
+}
 
-	if (x == NULL)
-		abort();
-	x->done = done;
-	x->ctx = ctx;
+struct user *users_find(const char *token, struct user_token **ret)
+{
+	uint8_t hash[USER_HASH_BYTES];
+
+	if (token == NULL)
+		return NULL;
+	hash_token(token, hash);
+	for (size_t i = 0; i < n_users; i++) {
+		for (size_t k = 0; k <= USER_MAX_SESSIONS && !users[i].is_disabled; k++) {
+			struct user_token *t = k == 0 ? &users[i].token : &users[i].sessions[k - 1];
+
+			if (sodium_memcmp(hash, t->hash, sizeof(hash)) == 0) {
+				*ret = t;
+				return &users[i];
+			}
+		}
+	}
+	return NULL;
+}
+
+void users_make_token(char ret_text[USER_TOKEN_BYTES], uint8_t ret_hash[USER_HASH_BYTES])
+{
+	uint8_t token[USER_TOKEN_BYTES / 2];
+
 	randombytes_buf(token, sizeof(token));
-	sodium_bin2hex(x->token, sizeof(x->token), token, sizeof(token));
+	sodium_bin2hex(ret_text, USER_TOKEN_BYTES, token, sizeof(token));
 	sodium_memzero(token, sizeof(token));
-	snprintf(x->user.name, sizeof(x->user.name), "%s", name);
-	set_hash(&x->user, x->token);
-	x->op = (struct book_op){ .done = on_added, .ctx = x, .n_statements = 1 };
-	x->op.statements[0] = (struct book_statement){
-		.sql = "INSERT INTO trib.person (name, token_hash) VALUES ($1, $2::bytea)",
-		.n_params = 2,
-		.values = { x->user.name, (const char *)x->user.hash },
-		.lengths = { 0, sizeof(x->user.hash) },
-		.want_rows = 1,
-	};
-	book_submit(h->book, &x->op);
+	hash_token(ret_text, ret_hash);
+}
+
+void users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES])
+{
+	struct user_token *oldest = &u->sessions[0];
+
+	for (size_t i = 1; i < USER_MAX_SESSIONS; i++) {
+		if (u->sessions[i].ends_ms < oldest->ends_ms)
+			oldest = &u->sessions[i];
+	}
+	users_make_token(ret_text, oldest->hash);
+	oldest->ends_ms = hq_wall_ms() + USER_SESSION_MS;
+}
+
+bool users_has_approver_for(const char *name)
+{
+	for (size_t i = 0; i < n_users; i++) {
+		if ((users[i].rights_ever & RIGHT_APPROVE) && strcmp(users[i].name, name) != 0)
+			return true;
+	}
+	return false;
+}
+
+bool users_are_two(void)
+{
+	for (size_t i = 0; i < n_users; i++) {
+		if ((users[i].rights_ever & RIGHT_PROPOSE) && users_has_approver_for(users[i].name))
+			return true;
+	}
+	return false;
 }

@@ -1,21 +1,58 @@
-/* The people of head office: a name and a token each. Only the tokens' hashes are kept. They are in
- * memory, so that a stranger's request costs the database nothing. */
+/* The people of head office, their tokens and their sessions. Only hashes are kept. They are in memory,
+ * so that a stranger's request costs the database nothing. Sessions end with the process. */
 #ifndef TRIB_HQ_USERS_H
 #define TRIB_HQ_USERS_H
 
 #include "hq/io/hqd.h"
+#include "hq/io/people/rights.h"
 
 #define USER_NAME_MAX 64 /* bytes */
+#define USER_MAX_REGIONS 32
+#define USER_REGIONS_BYTES (USER_MAX_REGIONS * 11)
+#define USER_TOKEN_BYTES 65 /* as text */
+#define USER_HASH_BYTES 32
+#define USER_VERIFIER_BYTES 128
+#define USER_MAX_SESSIONS 8
+#define USER_SESSION_MS (12 * 3600 * 1000)
 
-/* Take over the result of this statement. ERR_INVALID. */
+struct user_token {
+	uint8_t hash[USER_HASH_BYTES];
+	int64_t ends_ms; /* by hq_wall_ms() */
+};
+
+struct user { /* a pointer to one is valid until the loop's next turn */
+	char name[USER_NAME_MAX + 1];
+	const struct role *role;
+	char regions[USER_REGIONS_BYTES]; /* "1,2", or "all" */
+	unsigned rights_ever;
+	bool is_disabled;
+	char verifier[USER_VERIFIER_BYTES]; /* "": has no password */
+	struct user_token token, sessions[USER_MAX_SESSIONS];
+};
+
+/* Take over the result of this statement. A new password ends that person's sessions. ERR_INVALID. */
 extern const char users_sql[];
 int MUST_CHECK users_load(const PGresult *rows);
 
-/* Whose token this is, which may be NULL; NULL: nobody's. Valid until the loop's next turn. */
-const char *users_find(const char *token);
+/* In the order of their names; NULL behind the last. */
+struct user *users_at(size_t i);
+struct user *users_named(const char *name);
 
-/* err is that of book_op.done, or ERR_EXISTS. Nobody can learn the token again later. */
-typedef void users_added(void *ctx, int err, const char *message, const char *token);
-void users_add(struct hqd *h, const char *name, users_added *done, void *ctx);
+/* A new array; null for the whole chain. */
+json_t *users_regions_json(const struct user *u);
+
+/* Whose token or session this is, even if it has ended. token may be NULL. NULL: nobody's. */
+struct user *users_find(const char *token, struct user_token **ret);
+
+void users_make_token(char ret_text[USER_TOKEN_BYTES], uint8_t ret_hash[USER_HASH_BYTES]);
+
+/* Begin a session, if need be in place of the person's oldest. */
+void users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES]);
+
+/* Whether somebody else may approve, or ever might: disabling him must not let one person decide. */
+bool users_has_approver_for(const char *name);
+
+/* The same for anybody who may propose. */
+bool users_are_two(void);
 
 #endif

@@ -1,0 +1,231 @@
+/* The log of what people do, and the answers that are kept for an Idempotency-Key. Called by gate.c.
+ *
+ * Its commits do not wait for the disk. A change is committed after its row in the log, and PostgreSQL
+ * keeps that order, so no change outlives a crash without its row. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "hq/io/api/gate.h"
+
+#define CALL_BYTES 512
+#define KEY_MAX 64
+#define REQUEST_MAX_BYTES 1024
+#define NONCE_BYTES crypto_secretbox_NONCEBYTES
+#define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
+
+enum { /* of trib.begin_action() */
+	ACTION,
+	IS_SAME,
+	STATUS,
+	ANSWER
+};
+
+static bool is_printable(char c)
+{
+	return c >= ' ' && c <= '~';
+}
+
+static const char *name_call(const struct http_request *req, char ret[CALL_BYTES])
+{
+	snprintf(ret, CALL_BYTES, "%s %s", http_method(req), http_path(req));
+	for (char *p = ret; *p != '\0'; p++) {
+		if (!is_printable(*p))
+			*p = '?';
+	}
+	return ret;
+}
+
+/* ---- kept answers ---- */
+
+static void derive_key(const struct hqd *h, const char *label, uint8_t ret[32])
+{
+	crypto_generichash(ret, 32, (const uint8_t *)label, strlen(label), h->keys.sign_secret, 32);
+}
+
+static void add_fingerprint(const struct http_request *req, const char *call, struct sqltext *t)
+{
+	uint8_t key[32], hash[32];
+	crypto_generichash_state s;
+	size_t len;
+	const char *body = http_body(req, &len);
+
+	derive_key(api_caller(req)->h, "trib.request.v1", key);
+	crypto_generichash_init(&s, key, sizeof(key), sizeof(hash));
+	crypto_generichash_update(&s, (const uint8_t *)call, strlen(call) + 1);
+	crypto_generichash_update(&s, (const uint8_t *)body, len);
+	crypto_generichash_final(&s, hash, sizeof(hash));
+	sqltext_add_hex(t, hash, sizeof(hash));
+}
+
+static void add_sealed(const struct hqd *h, const char *answer, size_t len, struct sqltext *t)
+{
+	uint8_t key[32], *box = malloc(SEAL_BYTES + len);
+
+	if (box == NULL)
+		abort();
+	derive_key(h, "trib.answer.v1", key);
+	randombytes_buf(box, NONCE_BYTES);
+	crypto_secretbox_easy(box + NONCE_BYTES, (const uint8_t *)answer, len, box, key);
+	sqltext_add_hex(t, box, SEAL_BYTES + len);
+	free(box);
+}
+
+static void replay(struct http_request *req, const PGresult *rows)
+{
+	uint8_t key[32], *box = NULL;
+	size_t len;
+
+	derive_key(api_caller(req)->h, "trib.answer.v1", key);
+	if (pg_int(rows, 0, STATUS) / 100 == 2 && pg_bytes_dup(rows, 0, ANSWER, &box, &len) == 0 &&
+	    len > SEAL_BYTES &&
+	    crypto_secretbox_open_easy(box + SEAL_BYTES, box + NONCE_BYTES, len - NONCE_BYTES, box,
+				       key) == 0) {
+		http_reply_header(req, "Idempotent-Replayed", "true");
+		http_reply(req, (int)pg_int(rows, 0, STATUS), (char *)box + SEAL_BYTES,
+			   len - SEAL_BYTES);
+	} else {
+		api_reply_conflict(
+			req, "outcome_unknown",
+			"该请求仍在处理，或曾被中断。请先查看是否已生效；如未生效，请换一个 Idempotency-Key 重发。",
+			"This request is still under way, or it was broken off. Look whether it was done; if not, send it with a new Idempotency-Key.");
+	}
+	free(box);
+}
+
+static bool is_key(const char *key)
+{
+	size_t n = 0;
+
+	while (is_printable(key[n]))
+		n++;
+	return key[n] == '\0' && n <= KEY_MAX;
+}
+
+/* ---- writing ---- */
+
+static void on_begun(void *req, int err, const PGresult *rows, const char *message)
+{
+	struct caller *c = api_caller(req);
+
+	if (err != 0) {
+		api_reply_failed(req, ERR_IO, message);
+	} else if (!pg_null(rows, 0, ACTION)) {
+		snprintf(c->action, sizeof(c->action), "%s", pg_text(rows, 0, ACTION));
+		api_on_request(c->h, req);
+	} else if (pg_bool(rows, 0, IS_SAME)) {
+		replay(req, rows);
+	} else {
+		api_reply_error(req, CODE_KEY_REUSED, "Idempotency-Key", NULL);
+	}
+}
+
+/* Write the fields besides the reason. NULL: there are none, or too many. */
+static const char *other_fields(json_t *body, char ret[REQUEST_MAX_BYTES + 1])
+{
+	json_t *rest = json_copy(body);
+	size_t len = 0;
+
+	(void)json_object_del(rest, "reason");
+	if (json_object_size(rest) > 0)
+		len = json_dumpb(rest, ret, REQUEST_MAX_BYTES, JSON_COMPACT);
+	json_decref(rest);
+	if (len == 0 || len > REQUEST_MAX_BYTES)
+		return NULL;
+	ret[len] = '\0';
+	return ret;
+}
+
+void action_log_begin(struct http_request *req, const struct route *route)
+{
+	const char *key = http_header(req, "Idempotency-Key");
+	bool is_kept = route_changes(route) && !(route->flags & ROUTE_PRIVATE);
+	char call[CALL_BYTES], fields[REQUEST_MAX_BYTES + 1];
+	struct caller *c = api_caller(req);
+	struct sqltext fingerprint = { 0 };
+	struct json_body b;
+
+	if (key != NULL && !is_key(key)) {
+		api_reply_error(req, CODE_BAD_VALUE, "Idempotency-Key", NULL);
+		return;
+	}
+	name_call(req, call);
+	if (is_kept && key != NULL && key[0] != '\0') {
+		c->key = key;
+		add_fingerprint(req, call, &fingerprint);
+	}
+	api_open_body(req, &b);
+	db_query(c->h->actions, "SELECT * FROM trib.begin_action($1, $2, $3, $4, $5, $6, $7)", 7,
+		 (const char *const[]){ c->name, c->address, call, api_body_reason(&b),
+					is_kept ? other_fields(b.root, fields) : NULL, c->key,
+					fingerprint.data },
+		 on_begun, req);
+	body_finish(&b);
+	sqltext_finish(&fingerprint);
+}
+
+static void on_ended(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct log_value v;
+
+	(void)ctx;
+	(void)rows;
+	if (err != 0)
+		log_event(LOG_LEVEL_WARNING, "answer_not_logged", "why=%s", log_quote(&v, message));
+}
+
+void action_log_end(const struct caller *c, int status, const char *answer, size_t len)
+{
+	struct sqltext sealed = { 0 };
+	char number[12];
+
+	snprintf(number, sizeof(number), "%d", status);
+	if (c->key != NULL && status / 100 == 2)
+		add_sealed(c->h, answer, len, &sealed);
+	db_query(c->h->actions, "SELECT trib.end_action($1, $2, $3)", 3,
+		 (const char *const[]){ c->action, number, sealed.data }, on_ended, NULL);
+	sqltext_finish(&sealed);
+}
+
+void action_log_note(struct http_request *req, const char *who, int status)
+{
+	const struct caller *c = api_caller(req);
+	char call[CALL_BYTES], number[12];
+
+	snprintf(number, sizeof(number), "%d", status);
+	db_query(c->h->actions,
+		 "SELECT trib.end_action(action, $4, NULL)"
+		 " FROM trib.begin_action($1, $2, $3, NULL, NULL, NULL, NULL)",
+		 4, (const char *const[]){ who, c->address, name_call(req, call), number },
+		 on_ended, NULL);
+}
+
+/* ---- reading ---- */
+
+#define LOGGED_AT API_TIME("at")
+
+static const char list_sql[] =
+	"SELECT id, json_build_object('id', id, 'at', " LOGGED_AT ", 'by', who, 'from', address,"
+	" 'call', call, 'status', status, 'reason', reason, 'request', request)"
+	" FROM trib.action LEFT JOIN trib.action_end USING (id) WHERE id > $1::int8"
+	" AND ($3::text IS NULL OR who = $3) AND at > now() - $4::int4 * interval '1 day'"
+	" ORDER BY id LIMIT $2::int4";
+
+void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *name = http_query(req, "user"), *days = http_query(req, "days");
+	const struct user *u = name != NULL ? users_named(name) : NULL;
+	struct api_page page;
+
+	(void)m;
+	if (name != NULL && u == NULL)
+		api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
+	else if (api_query_number(req, "days", 1, 36500, 1) < 0)
+		api_reply_error(req, CODE_BAD_VALUE, "days", NULL);
+	else if (api_read_page(req, &page))
+		db_query(api_reader(h, req), list_sql, 4,
+			 (const char *const[]){ page.cursor, page.limit, u != NULL ? u->name : NULL,
+						days != NULL ? days : "36500" },
+			 api_reply_page, req);
+}

@@ -1,0 +1,294 @@
+/* Admin API: takes people's proposals and decisions. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/api/gate.h"
+#include "hq/io/people/proposals.h"
+
+#define SUBJECT_MAX 64
+
+/* False: it is the administrator, who has been answered. */
+static bool check_person(struct http_request *req)
+{
+	if (api_caller(req)->kind == CALLER_PERSON)
+		return true;
+	api_reply_forbidden(req, "forbidden", "此操作须使用个人令牌，可用 tribctl user add 创建。",
+			    "This needs a person's own token; tribctl user add makes one.");
+	return false;
+}
+
+/* ---- showing ---- */
+
+static const char show_sql[] = "SELECT kind, " API_PROPOSAL
+			       " FROM trib.proposal p WHERE id = $1::int8";
+
+/* Whether the query found a proposal of a kind that the caller has the rights for. Else it is answered. */
+static bool check_kind(struct http_request *req, int err, const PGresult *rows, const char *message)
+{
+	const struct proposal_kind *kind;
+
+	if (!api_check_row(req, err, rows, message))
+		return false;
+	kind = proposals_kind(pg_text(rows, 0, 0));
+	return api_check_rights(req, kind != NULL ? kind->rights : RIGHTS_TO_READ);
+}
+
+static void on_shown(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (check_kind(c->req, err, rows, message))
+		api_reply(c->req, (int)c->number, json_loads(pg_text(rows, 0, 1), 0, NULL));
+	free(c);
+}
+
+/* The call's text is the proposal's id, and its number the status to answer with. */
+static void show(void *ctx)
+{
+	struct api_call *c = ctx;
+
+	db_query(api_quick_reader(c->h, c->req), show_sql, 1, (const char *const[]){ c->text },
+		 on_shown, c);
+}
+
+static struct api_call *call_for(struct http_request *req, const char *text, int status)
+{
+	struct api_call *c = api_call_create(api_caller(req)->h, req);
+
+	snprintf(c->text, sizeof(c->text), "%.*s", SUBJECT_MAX, text);
+	c->number = status;
+	return c;
+}
+
+void api_show_proposal(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	(void)h;
+	if (api_check_id(req, m->arg[0]))
+		show(call_for(req, m->arg[0], 200));
+}
+
+static const char list_sql[] =
+	"SELECT id, " API_PROPOSAL " FROM trib.proposal p WHERE id > $1::int8"
+	" AND kind = ANY (string_to_array($3, ' ')) AND coalesce($4, 'waiting') IN ('all', state)"
+	" ORDER BY id LIMIT $2::int4";
+
+void api_list_proposals(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *state = http_query(req, "state");
+	struct sqltext kinds = { 0 };
+	struct api_page page;
+
+	(void)m;
+	proposals_name_kinds(api_caller(req)->rights, &kinds);
+	if (kinds.data == NULL)
+		(void)api_check_rights(req, RIGHTS_TO_READ);
+	else if (state != NULL && strcmp(state, "all") != 0 && strcmp(state, "waiting") != 0)
+		api_reply_error(req, CODE_BAD_VALUE, "state", NULL);
+	else if (api_read_page(req, &page))
+		db_query(api_reader(h, req), list_sql, 4,
+			 (const char *const[]){ page.cursor, page.limit, kinds.data, state },
+			 api_reply_page, req);
+	sqltext_finish(&kinds);
+}
+
+/* ---- proposing ---- */
+
+/* Follows the kind's obstacle_sql. A request that comes again gets the proposal that it has made. With $8
+ * one person is enough. */
+static const char propose_sql[] =
+	"), i AS (INSERT INTO trib.proposal (subject, action, kind, terms, reason, proposed_by,"
+	" proposed_from, is_alone, state, decided_by, decided_at)"
+	" SELECT $1, $2, $3, $4::jsonb, $5, $6::text, $7, $8::bool,"
+	" CASE WHEN $8 THEN 'approved' ELSE 'waiting' END, CASE WHEN $8 THEN $6 END,"
+	" CASE WHEN $8 THEN now() END FROM o, " SQL_DURABLY
+	" WHERE o.code IS NULL ON CONFLICT DO NOTHING RETURNING id)"
+	" SELECT o.code, (SELECT id FROM i UNION ALL SELECT id FROM trib.proposal"
+	" WHERE (subject, action, kind, terms, reason, proposed_by, state)"
+	" = ($1, $2, $3, $4::jsonb, $5, $6, 'waiting')), $8 FROM o";
+
+static void refuse(struct http_request *req, const struct proposal_kind *kind, const char *code)
+{
+	for (const struct proposal_obstacle *o = kind->obstacles; o != NULL && o->code != NULL;
+	     o++) {
+		if (strcmp(o->code, code) == 0) {
+			api_reply_conflict(req, o->code, o->zh, o->en);
+			return;
+		}
+	}
+	api_reply_conflict(
+		req, "already_proposed", "此事已有一项提议，请先批准或驳回。",
+		"There is a proposal for this already: approve or reject that one first.");
+}
+
+static void on_proposed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (!api_check_row(c->req, err, rows, message)) {
+		if (!c->h->is_stopping)
+			proposals_resume(c->h); /* it may have been committed all the same */
+		free(c);
+	} else if (!pg_null(rows, 0, 0) || pg_null(rows, 0, 1)) {
+		refuse(c->req, proposals_kind(c->text), pg_text(rows, 0, 0));
+		free(c);
+	} else {
+		snprintf(c->text, sizeof(c->text), "%s", pg_text(rows, 0, 1));
+		if (pg_bool(rows, 0, 2))
+			proposals_await(c->h, show, c);
+		else
+			show(c);
+	}
+}
+
+static void propose(struct http_request *req, const struct proposal_kind *kind,
+		    const struct proposal *p, int status)
+{
+	const struct caller *c = api_caller(req);
+	bool is_alone = c->kind == CALLER_ADMIN || !users_has_approver_for(c->name);
+	char *terms = json_dumps(p->terms, JSON_COMPACT);
+	struct sqltext sql = { 0 };
+
+	sqltext_add(&sql, "WITH o(code) AS (");
+	sqltext_add(&sql, kind->obstacle_sql != NULL ? kind->obstacle_sql : "SELECT NULL");
+	sqltext_add(&sql, propose_sql);
+	db_query(c->h->decisions, sql.data, 8,
+		 (const char *const[]){ p->subject, p->action, kind->name, terms, p->reason,
+					c->name, c->address, is_alone ? "t" : "f" },
+		 on_proposed, call_for(req, kind->name, status));
+	sqltext_finish(&sql);
+	free(terms);
+}
+
+void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
+			 const char *subject, json_t *terms, const char *reason)
+{
+	const struct proposal p = {
+		.subject = subject, .action = kind->actions[0], .terms = terms, .reason = reason
+	};
+
+	propose(req, kind, &p, 202);
+	json_decref(terms);
+}
+
+/* Read the subject, whose id is a number or a text. NULL: the body has an error. */
+static const struct proposal_kind *read_subject(struct json_body *b, char ret_id[SUBJECT_MAX + 1])
+{
+	static const struct body_text word = { 1, SUBJECT_MAX, BODY_NAME };
+	const struct proposal_kind *kind;
+	const char *name, *id;
+	struct body_scope s;
+
+	if (!body_object(&b->top, "subject", BODY_REQUIRED, &s))
+		return NULL;
+	name = body_text(&s, "kind", BODY_REQUIRED, &word);
+	kind = name != NULL ? proposals_kind(name) : NULL;
+	if (kind == NULL || kind->read_terms == NULL)
+		body_fail(&s, "kind", CODE_BAD_VALUE, "nothing of this kind can be proposed here");
+	if (json_is_integer(json_object_get(s.value, "id"))) {
+		snprintf(ret_id, SUBJECT_MAX + 1, "%lld",
+			 (long long)body_int(&s, "id", BODY_REQUIRED, 1, INT64_MAX, 0));
+	} else {
+		id = body_text(&s, "id", BODY_REQUIRED, &word);
+		snprintf(ret_id, SUBJECT_MAX + 1, "%s", id != NULL ? id : "");
+	}
+	body_end(&s);
+	return kind;
+}
+
+static void read_action(struct json_body *b, const struct proposal_kind *kind, struct proposal *p)
+{
+	int i;
+
+	(void)body_has(&b->top, "action");
+	i = b->code == CODE_OK ? body_word(&b->top, "action", BODY_REQUIRED, kind->actions) : -1;
+	if (i < 0)
+		return;
+	p->action = kind->actions[i];
+	kind->read_terms(&b->top, p->action, p->terms);
+}
+
+void api_propose(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	char subject[SUBJECT_MAX + 1];
+	struct proposal p = { .h = h, .subject = subject, .terms = json_object() };
+	const struct proposal_kind *kind;
+	struct json_body b;
+
+	(void)m;
+	api_open_body(req, &b);
+	kind = read_subject(&b, subject);
+	read_action(&b, kind, &p);
+	p.reason = api_body_reason(&b);
+	if (api_check_body(req, &b) && api_check_rights(req, kind->rights) &&
+	    (!kind->needs_person || check_person(req)))
+		propose(req, kind, &p, 201);
+	json_decref(p.terms);
+	body_finish(&b);
+}
+
+/* ---- deciding ---- */
+
+/* Whether it was decided now, whether it still waits, and whether it is the person's own. $6 names the
+ * kinds that he may approve. Anybody may take back his own. */
+static const char decide_sql[] =
+	"WITH u AS (UPDATE trib.proposal SET state = $2, decided_by = $3, decided_at = now(),"
+	" decided_reason = $4, decided_from = $5 FROM " SQL_DURABLY
+	" WHERE id = $1::int8 AND state = 'waiting' AND CASE proposed_by WHEN $3 THEN $2 = 'rejected'"
+	" ELSE kind = ANY (string_to_array($6, ' ')) END RETURNING 1)"
+	" SELECT EXISTS (SELECT FROM u), state = 'waiting', proposed_by = $3"
+	" FROM trib.proposal WHERE id = $1::int8";
+
+static void on_decided(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (!api_check_row(c->req, err, rows, message)) {
+		proposals_resume(c->h); /* it may have been committed all the same */
+	} else if (pg_bool(rows, 0, 0)) {
+		proposals_await(c->h, show, c);
+		return;
+	} else if (pg_bool(rows, 0, 1) && !pg_bool(rows, 0, 2)) {
+		api_reply_forbidden(c->req, "forbidden", "您只能撤回自己的提议。",
+				    "You may only take back proposals of your own.");
+	} else if (pg_bool(rows, 0, 1)) {
+		api_reply_forbidden(c->req, "own_proposal", "不能批准自己的提议，须由另一人批准。",
+				    "You made this proposal: another person must approve it.");
+	} else {
+		api_reply_conflict(c->req, "already_decided", "该提议已有结论。",
+				   "This proposal has been decided already.");
+	}
+	free(c);
+}
+
+static void decide(struct hqd *h, struct http_request *req, const char *id, const char *state)
+{
+	const struct caller *c = api_caller(req);
+	struct sqltext kinds = { 0 };
+	const char *reason;
+	struct json_body b;
+
+	if (!check_person(req) || !api_check_id(req, id))
+		return;
+	if (c->rights & RIGHT_APPROVE)
+		proposals_name_kinds(c->rights, &kinds);
+	api_open_body(req, &b);
+	reason = body_has(&b.top, "reason") ? api_body_reason(&b) : NULL;
+	if (api_check_body(req, &b))
+		db_query(h->decisions, decide_sql, 6,
+			 (const char *const[]){ id, state, c->name, reason, c->address,
+						kinds.data },
+			 on_decided, call_for(req, id, 200));
+	body_finish(&b);
+	sqltext_finish(&kinds);
+}
+
+void api_approve(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	decide(h, req, m->arg[0], "approved");
+}
+
+void api_reject(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	decide(h, req, m->arg[0], "rejected");
+}

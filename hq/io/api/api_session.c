@@ -1,0 +1,124 @@
+/* Admin API: people sign in with their password, and out. */
+#include <ctype.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/core/guesses.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/clock.h"
+#include "hq/io/people/passwords.h"
+
+static struct guesses guesses; /* a process has one HQ */
+
+/* `region` is the first of `regions`. */
+static json_t *session_json(const struct user *u)
+{
+	json_t *regions = users_regions_json(u);
+
+	return json_pack("{s:s, s:{s:s, s:s}, s:O?, s:o, s:o}", "name", u->name, "role", "zh",
+			 u->role->zh, "en", u->role->en, "region", json_array_get(regions, 0),
+			 "regions", regions, "rights", rights_json(u->role->rights));
+}
+
+static uint64_t pair_of(const struct caller *c, const char *name)
+{
+	char text[sizeof(c->address) + USER_NAME_MAX + 1];
+	uint64_t pair;
+
+	snprintf(text, sizeof(text), "%s %.*s", c->address, USER_NAME_MAX, name);
+	for (char *p = text; *p != '\0'; p++)
+		*p = (char)tolower((unsigned char)*p);
+	crypto_shorthash((uint8_t *)&pair, (uint8_t *)text, strlen(text), c->h->admin_token_hash);
+	return pair;
+}
+
+static void on_checked(void *ctx, const char *verifier)
+{
+	struct api_call *c = ctx;
+	struct user *u = users_named(c->text);
+	/* The password may have been changed meanwhile. */
+	bool is_right = u != NULL && !u->is_disabled && verifier != NULL &&
+			strcmp(verifier, u->verifier) == 0;
+	char token[USER_TOKEN_BYTES];
+
+	if (u != NULL) /* an unknown name may be a password in the wrong field */
+		action_log_note(c->req, u->name, is_right ? 201 : 401);
+	if (is_right) {
+		json_t *answer = session_json(u);
+
+		guesses_forget(&guesses, pair_of(api_caller(c->req), c->text));
+		users_sign_in(u, token);
+		(void)json_object_set_new(answer, "token", json_string(token));
+		api_reply(c->req, 201, answer);
+	} else {
+		api_reply_unknown(c->req, "wrong_password", "用户名或密码不正确。",
+				  "The name or the password is wrong.");
+	}
+	free(c);
+}
+
+static void try_password(struct hqd *h, struct http_request *req, const char *name,
+			 const char *password)
+{
+	const struct caller *who = api_caller(req);
+	const struct user *u = users_named(name);
+	struct api_call *c = api_call_create(h, req);
+	int64_t wait_ms = PASSWORD_RETRY_MS;
+
+	snprintf(c->text, sizeof(c->text), "%s", name);
+	if (passwords_have_room(who->address))
+		wait_ms = guesses_try(&guesses, pair_of(who, name), u != NULL, hq_mono_ms());
+	if (wait_ms == 0 && passwords_run(h->loop, who->address, password,
+					  u != NULL ? u->verifier : "", on_checked, c) < 0)
+		wait_ms = PASSWORD_RETRY_MS;
+	if (wait_ms > 0) {
+		api_reply_wait(req, wait_ms);
+		free(c);
+	}
+}
+
+void api_sign_in(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *name, *password;
+	struct json_body b;
+
+	(void)m;
+	api_open_body(req, &b);
+	name = body_text(&b.top, "user", BODY_REQUIRED,
+			 &(struct body_text){ 1, USER_NAME_MAX, BODY_ANY });
+	password = body_text(&b.top, "password", BODY_REQUIRED,
+			     &(struct body_text){ 1, PASSWORD_MAX, BODY_ANY });
+	if (api_check_body(req, &b))
+		try_password(h, req, name, password);
+	body_finish(&b);
+}
+
+void api_show_session(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const struct caller *c = api_caller(req);
+	const struct role role = { "admin", "管理员", "Administrator", c->rights, false };
+	struct user admin = { .role = &role };
+
+	(void)h;
+	(void)m;
+	strcpy(admin.name, c->name);
+	api_reply(req, 200, session_json(c->kind == CALLER_ADMIN ? &admin : users_named(c->name)));
+}
+
+void api_sign_out(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct user_token *token;
+
+	(void)h;
+	(void)m;
+	if (!api_caller(req)->is_signed_in || users_find(http_bearer(req), &token) == NULL) {
+		api_reply_conflict(
+			req, "no_session", "该令牌不是登录得到的，请用 tribctl user token 换发。",
+			"This token does not come from signing in. Replace it with tribctl user token.");
+		return;
+	}
+	*token = (struct user_token){ 0 };
+	action_log_note(req, api_who(req), 200);
+	api_reply(req, 200, json_object());
+}

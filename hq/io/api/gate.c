@@ -1,0 +1,204 @@
+#include "hq/io/api/gate.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "hq/io/clock.h"
+#include "hq/io/streams.h"
+
+/* ---- who calls ---- */
+
+static bool is_admin(const struct hqd *h, const struct http_request *req)
+{
+	const char *token = http_bearer(req);
+	uint8_t hash[sizeof(h->admin_token_hash)];
+
+	if (token == NULL)
+		return false;
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)token, strlen(token), NULL, 0);
+	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
+}
+
+static bool wants_two_people(const struct hqd *h)
+{
+	return config_bool(h->config, "hq", "two_people");
+}
+
+static void identify(struct caller *c, const struct http_request *req)
+{
+	struct user_token *token;
+	const struct user *u = users_find(http_bearer(req), &token);
+
+	c->rights = 0;
+	if (u != NULL && hq_wall_ms() < token->ends_ms) {
+		c->kind = CALLER_PERSON;
+		c->rights = u->role->rights;
+		c->is_signed_in = token != &u->token;
+		strcpy(c->name, u->name);
+		strcpy(c->regions, u->regions);
+	} else if (is_admin(c->h, req)) {
+		c->kind = CALLER_ADMIN;
+		c->rights = wants_two_people(c->h) && users_are_two() ? RIGHT_USERS : RIGHTS_ALL;
+		strcpy(c->name, "(admin)");
+		strcpy(c->regions, "all");
+	} else {
+		c->kind = u != NULL ? CALLER_LATE : CALLER_STRANGER;
+	}
+}
+
+static void on_reply(struct http_request *req, int status, const char *body, size_t len)
+{
+	struct caller *c = api_caller(req);
+
+	if (c->action[0] != '\0')
+		action_log_end(c, status, body, len);
+	else if (status == 403)
+		action_log_note(req, c->name, status);
+	free(c);
+}
+
+static struct caller *caller_create(struct hqd *h, struct http_request *req)
+{
+	struct caller *c = calloc(1, sizeof(*c));
+	char *port;
+
+	if (c == NULL)
+		abort();
+	c->h = h;
+	snprintf(c->address, sizeof(c->address), "%s", http_peer(req));
+	port = strrchr(c->address, ':');
+	if (port != NULL)
+		*port = '\0';
+	http_set_data(req, c);
+	http_watch_reply(req, on_reply);
+	return c;
+}
+
+struct caller *api_caller(const struct http_request *req)
+{
+	return http_data(req);
+}
+
+const char *api_who(const struct http_request *req)
+{
+	return api_caller(req)->name;
+}
+
+struct db *api_reader(struct hqd *h, const struct http_request *req)
+{
+	const struct caller *c = api_caller(req);
+
+	return c->kind == CALLER_ADMIN ? h->patient : db_for_regions(h->people, c->regions);
+}
+
+struct db *api_quick_reader(struct hqd *h, const struct http_request *req)
+{
+	return api_caller(req)->kind == CALLER_ADMIN ? h->db : api_reader(h, req);
+}
+
+/* ---- what he may do ---- */
+
+bool api_needs_approval(const struct http_request *req)
+{
+	const struct caller *c = api_caller(req);
+
+	return c->kind == CALLER_PERSON && wants_two_people(c->h) &&
+	       users_has_approver_for(c->name);
+}
+
+bool api_check_rights(struct http_request *req, unsigned rights)
+{
+	const struct caller *c = api_caller(req);
+
+	if ((rights & ~c->rights) == 0)
+		return true;
+	if (c->kind == CALLER_ADMIN)
+		api_reply_forbidden(
+			req, "forbidden",
+			"已启用双人审批，管理员令牌只能管理用户。请使用个人令牌。",
+			"Now that a second person may approve, the administrator's token only manages people. Use your own token.");
+	else if (rights & RIGHT_USERS)
+		api_reply_forbidden(req, "forbidden", "只有管理员令牌可以管理用户。",
+				    "Only the administrator's token manages people.");
+	else
+		api_reply_forbidden(req, "forbidden", "您的角色无权执行此操作。",
+				    "Your role does not allow this.");
+	return false;
+}
+
+/* False: the request has been answered. */
+static bool check_route(struct http_request *req, const struct route *r)
+{
+	const struct caller *c = api_caller(req);
+
+	if ((r->flags & ROUTE_OPEN) || ((r->flags & ROUTE_ADMIN) && c->kind == CALLER_ADMIN))
+		return true;
+	if (!api_check_rights(req, r->rights))
+		return false;
+	if ((r->flags & ROUTE_REGIONAL) || strcmp(c->regions, "all") == 0)
+		return true;
+	api_reply_forbidden(req, "forbidden", "此操作涉及整个连锁，而您只能查看自己的区域。",
+			    "This is about the whole chain, and you see only your own regions.");
+	return false;
+}
+
+/* ---- routing ---- */
+
+static const struct route *find_route(const struct http_request *req, struct http_match *ret,
+				      enum code *ret_why_not)
+{
+	*ret_why_not = CODE_NOT_FOUND;
+	for (const struct route *r = routes; r->method != NULL; r++) {
+		if (!http_path_match(http_path(req), r->pattern, ret))
+			continue;
+		if (strcmp(http_method(req), r->method) == 0)
+			return r;
+		*ret_why_not = CODE_METHOD_NOT_ALLOWED;
+	}
+	return NULL;
+}
+
+static void admit(struct hqd *h, struct http_request *req, const struct route *r,
+		  const struct http_match *m)
+{
+	if (!(r->flags & ROUTE_WITHOUT_BOOKS) && !h->is_ready)
+		api_reply_failed(req, ERR_IO, "the books are not connected");
+	else if (route_changes(r) && !(r->flags & ROUTE_IN_DOUBT) && !streams_may_decide(h))
+		api_put_off(h, req);
+	else if ((route_changes(r) || (r->flags & ROUTE_LOGGED)) &&
+		 api_caller(req)->action[0] == '\0')
+		action_log_begin(req, r);
+	else
+		r->handler(h, req, m);
+}
+
+/* A request that had to wait comes here again, and is judged anew. */
+void api_on_request(void *ctx, struct http_request *req)
+{
+	struct hqd *h = ctx;
+	struct caller *c = api_caller(req);
+	struct http_match m;
+	enum code why_not;
+	const struct route *r = find_route(req, &m, &why_not);
+	bool is_open = r != NULL && (r->flags & ROUTE_OPEN);
+
+	if (monitor_on_request(&h->monitor, req))
+		return;
+	if (c == NULL)
+		c = caller_create(h, req);
+	identify(c, req);
+	http_set_known(req, c->kind == CALLER_ADMIN || c->kind == CALLER_PERSON);
+	if (!is_open && c->kind == CALLER_STRANGER)
+		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
+	else if (!is_open && c->kind == CALLER_LATE)
+		api_reply_unknown(
+			req, "token_ended",
+			"令牌已到期。请重新登录，或用 tribctl user token 换发。",
+			"This token has ended. Sign in again, or get a new one with tribctl user token.");
+	else if (r == NULL)
+		api_reply_error(req, why_not, NULL, NULL);
+	else if (check_route(req, r))
+		admit(h, req, r, &m);
+}

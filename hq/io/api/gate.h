@@ -1,0 +1,55 @@
+/* What each request passes before its handler.
+ *
+ *   who is it? ──> has he the rights? ──> may HQ decide? ──> into the log ──> handler ──> answer, also logged
+ *                                                                └── a known Idempotency-Key: its answer */
+#ifndef TRIB_HQ_GATE_H
+#define TRIB_HQ_GATE_H
+
+#include "hq/io/api/routes.h"
+#include "hq/io/people/users.h"
+
+enum caller_kind {
+	CALLER_STRANGER,
+	CALLER_LATE, /* with a token that has ended */
+	CALLER_ADMIN,
+	CALLER_PERSON,
+};
+
+struct caller { /* lives until the request is answered */
+	struct hqd *h;
+	enum caller_kind kind;
+	char name[USER_NAME_MAX + 1];
+	char address[64];
+	char regions[USER_REGIONS_BYTES];
+	unsigned rights;
+	bool is_signed_in; /* the token is a session's, so he knew the password */
+	char action[24]; /* its number in the log; "": it is not there */
+	const char *key; /* under which the answer is kept; or NULL */
+};
+
+struct caller *api_caller(const struct http_request *req);
+
+/* Whether the caller has all these rights. False: the request has been answered. */
+bool api_check_rights(struct http_request *req, unsigned rights);
+
+/* Whether the caller can only propose rules, a limit or a release. */
+bool api_needs_approval(const struct http_request *req);
+
+/* ---- action_log.c ---- */
+
+/* Log the request, then route it again. If it cannot be logged, it is refused. */
+void action_log_begin(struct http_request *req, const struct route *route);
+void action_log_end(const struct caller *c, int status, const char *answer, size_t len);
+
+/* Log a request that changes nothing in the books, and is answered with this status now. */
+void action_log_note(struct http_request *req, const char *who, int status);
+
+/* ---- api_proposals.c ---- */
+
+struct proposal_kind;
+
+/* Make a proposal in place of what was asked for, and answer 202 with it. Takes terms. */
+void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
+			 const char *subject, json_t *terms, const char *reason);
+
+#endif

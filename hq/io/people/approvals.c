@@ -1,0 +1,135 @@
+#include "hq/io/people/approvals.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/down/rules.h"
+#include "hq/io/lives/lives.h"
+
+static const char *text_of(const json_t *object, const char *name)
+{
+	return json_string_value(json_object_get(object, name));
+}
+
+/* ---- rules ---- */
+
+static void on_published(void *ctx, const struct rules_result *r)
+{
+	(void)ctx;
+	if (r->err == 0)
+		proposals_end(json_pack("{s:I}", "version", (json_int_t)r->version));
+	else if (r->param != NULL || r->err == ERR_INVALID)
+		proposals_end(json_pack("{s:s}", "why", r->message));
+	else
+		proposals_carried_out(NULL, r->err, NULL, r->message);
+}
+
+/* It becomes the proposed version or none, so it never undoes rules that its author has not seen. */
+static void publish(const struct proposal *p)
+{
+	const json_t *source = json_object_get(p->terms, "source");
+	const char *parts = text_of(source, "parts"), *at = text_of(p->terms, "starts_at");
+	json_t *json = json_loads(text_of(source, "rules"), 0, NULL);
+	uint8_t top[RULE_TOP_MAX_BYTES];
+	struct rules_request r = { .json = json,
+				   .top.data = top,
+				   .starts_s = at != NULL ? rule_time_parse(at) : 0,
+				   .version = strtoull(p->subject, NULL, 10),
+				   .reason = p->reason };
+
+	if (parts != NULL)
+		(void)sodium_base642bin(top, sizeof(top), parts, strlen(parts), NULL, &r.top.len,
+					NULL, sodium_base64_VARIANT_ORIGINAL);
+	rules_publish(p->h, &r, on_published, NULL);
+	json_decref(json);
+}
+
+static void on_version(void *p, int err, const PGresult *rows, const char *message)
+{
+	if (err == 0 && PQntuples(rows) == 0)
+		publish(p);
+	else
+		proposals_carried_out(NULL, err, rows, message);
+}
+
+/* If the version is there, we published it before a restart, or somebody else did. */
+static void carry_out_rules(const struct proposal *p)
+{
+	db_query(
+		p->h->decisions,
+		"SELECT CASE WHEN r.reason = p.reason AND r.published_at >= p.decided_at"
+		" THEN jsonb_build_object('version', r.version) ELSE jsonb_build_object('why',"
+		" 'other rules were published meanwhile') END FROM trib.rule_set r, trib.proposal p"
+		" WHERE r.version = $1::int8 AND p.id = $2::int8",
+		2, (const char *const[]){ p->subject, p->id }, on_version, (void *)(uintptr_t)p);
+}
+
+const struct proposal_kind rules_proposals = {
+	.name = "rules",
+	.rights = RIGHT_RULES,
+	.actions = (const char *const[]){ "publish", NULL },
+	.carry_out = carry_out_rules,
+};
+
+/* ---- limits ---- */
+
+static void carry_out_limit(const struct proposal *p)
+{
+	const json_t *limit = json_object_get(p->terms, "away_limit");
+	char fen[24];
+
+	snprintf(fen, sizeof(fen), "%lld", json_integer_value(limit));
+	db_query(p->h->decisions, LIMIT_CHANGE_SQL, 3,
+		 (const char *const[]){ p->subject, json_is_integer(limit) ? fen : NULL,
+					p->reason },
+		 proposals_carried_out, NULL);
+}
+
+const struct proposal_kind limit_proposals = {
+	.name = "limit",
+	.rights = RIGHT_SHOPS,
+	.actions = (const char *const[]){ "set", NULL },
+	.obstacle_sql =
+		"SELECT NULL FROM trib.store WHERE CASE store WHEN 0 THEN '' ELSE code END = $1",
+	.carry_out = carry_out_limit,
+};
+
+/* ---- releases ---- */
+
+static void on_released(void *ctx, int err, const char *message)
+{
+	(void)ctx;
+	if (err == 0)
+		proposals_end(json_pack("{s:b}", "released", true));
+	else
+		proposals_carried_out(NULL, err, NULL, message);
+}
+
+static void carry_out_release(const struct proposal *p)
+{
+	json_int_t only = json_integer_value(json_object_get(p->terms, "incarnation"));
+	json_int_t last = json_integer_value(json_object_get(p->terms, "last_life"));
+	bool has_later = false;
+	int32_t node = 0;
+
+	for (uint32_t i = 0; i < p->h->n_streams; i++) {
+		const struct hq_stream *s = p->h->streams[i];
+
+		if (!s->is_active && strcmp(s->code, p->subject) == 0) {
+			node = s->node;
+			has_later |= s->incarnation > last;
+		}
+	}
+	if (only == 0 && has_later)
+		proposals_end(json_pack("{s:s}", "why", "another box was stopped meanwhile"));
+	else
+		lives_release(p->h, node, (uint32_t)only, p->reason, on_released, NULL);
+}
+
+const struct proposal_kind release_proposals = {
+	.name = "store",
+	.rights = RIGHT_SHOPS,
+	.actions = (const char *const[]){ "release", NULL },
+	.carry_out = carry_out_release,
+};

@@ -1,0 +1,23 @@
+/* What one person does at once, until a second one may approve. From then on the same calls propose it. */
+#ifndef TRIB_HQ_APPROVALS_H
+#define TRIB_HQ_APPROVALS_H
+
+#include "hq/io/people/proposals.h"
+
+/* The subject is the version to be. Terms: `starts_at`, and `source` with `rules` as text or `parts`. */
+extern const struct proposal_kind rules_proposals;
+
+/* The subject is a store's code, or "" for the chain. Terms: `away_limit`, null for the default. */
+extern const struct proposal_kind limit_proposals;
+
+/* The subject is a store's code. Terms: `incarnation`, or else all lives up to `last_life`. */
+extern const struct proposal_kind release_proposals;
+
+/* Sets the limit of that subject $1 to $2, for the reason $3. */
+#define LIMIT_CHANGE_SQL                                                                              \
+	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"                                      \
+	" WHERE CASE store WHEN 0 THEN '' ELSE code END = $1 RETURNING store),"                       \
+	" i AS (INSERT INTO trib.limit_change (store, away_limit, reason) SELECT store, $2::int8, $3" \
+	" FROM u) SELECT jsonb_build_object('changed', count(*)) FROM u"
+
+#endif

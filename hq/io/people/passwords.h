@@ -1,0 +1,22 @@
+/* Hashes and checks people's passwords with argon2id, off the loop. */
+#ifndef TRIB_HQ_PASSWORDS_H
+#define TRIB_HQ_PASSWORDS_H
+
+#include "hq/io/people/users.h"
+
+#define PASSWORD_MIN 10 /* bytes */
+#define PASSWORD_MAX 256
+#define PASSWORD_RETRY_MS 1000 /* when there is no room */
+
+/* Gets the password's verifier. NULL: the password is wrong, or memory ran out. */
+typedef void password_done(void *ctx, const char *verifier);
+
+/* Whether one more job may start for this address. No address gets all threads. */
+bool passwords_have_room(const char *address);
+
+/* Check the password against a verifier, or make one if that is NULL. "" fits no password, but takes as long.
+ * Copies both, and borrows address. done is called once, from the loop. ERR_FULL: it is not; try later. */
+int MUST_CHECK passwords_run(struct ev_loop *loop, const char *address, const char *password,
+			     const char *verifier, password_done *done, void *ctx);
+
+#endif

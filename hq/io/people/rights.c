@@ -1,0 +1,35 @@
+#include "hq/io/people/rights.h"
+
+#include <string.h>
+
+static const struct role roles[] = {
+	{ "finance", "财务", "Finance", (RIGHTS_TO_READ & ~RIGHT_RULES) | RIGHT_PROPOSE, false },
+	{ "operations", "运营（审批）", "Operations (approver)",
+	  RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE, false },
+	{ "rule_author", "规则编辑", "Rule author", RIGHT_RULES | RIGHT_PROPOSE, false },
+	{ "support", "客服", "Support", RIGHT_CARDS | RIGHT_PROPOSE, false },
+	{ "regional_manager", "区域经理", "Regional manager", RIGHT_SHOPS, true },
+	{ "auditor", "审计", "Auditor", RIGHTS_TO_READ, false },
+};
+
+const struct role *role_find(const char *name)
+{
+	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
+		if (strcmp(roles[i].name, name) == 0)
+			return &roles[i];
+	}
+	return NULL;
+}
+
+json_t *rights_json(unsigned rights)
+{
+	static const char *const names[] = { "books", "shops",   "exceptions", "cards",
+					     "rules", "propose", "approve",    "users" };
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		if (rights & 1u << i)
+			(void)json_array_append_new(list, json_string(names[i]));
+	}
+	return list;
+}
