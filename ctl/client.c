@@ -93,6 +93,8 @@ static const struct {
 	{ "regions", "There is no region", "没有区域", "" },
 	{ "accounts", "There is no account", "没有账户", "" },
 	{ "journal", "There is no journal of a store", "没有门店", " 的流水" },
+	{ "users", "There is no user", "没有用户", "" },
+	{ "proposals", "There is no proposal", "没有提议", "" },
 	{ "lanes", "There is no lane", "没有收银台", "" },
 	{ "rules", "There is no rule set", "没有规则版本", "" },
 };

@@ -1,6 +1,7 @@
 /* The command rules diff: what differs between two rule sets, rule by rule and price by price. */
 #include <stdlib.h>
 #include <string.h>
+#include <inttypes.h>
 
 #include "ctl/commands.h"
 #include "ctl/input.h"
@@ -216,7 +217,7 @@ static int newest_version(const struct ctl *ctl, int64_t *ret)
 	return r;
 }
 
-/* `name` is a file or, if it has only digits, a published version; NULL: the newest one. */
+/* `name` is a file, "proposal:ID" or, if it has only digits, a published version; NULL: the newest one. */
 static int side_read(const struct ctl *ctl, const char *name, struct side *ret)
 {
 	int64_t version = name != NULL ? strtoll(name, NULL, 10) : 0;
@@ -224,7 +225,9 @@ static int side_read(const struct ctl *ctl, const char *name, struct side *ret)
 	char *text = NULL;
 	size_t len;
 
-	if (name != NULL && name[strspn(name, "0123456789")] != '\0') {
+	if (name != NULL && sscanf(name, "proposal:%18" SCNd64, &version) == 1) {
+		r = published_proposal(ctl, version, &ret->file, &text);
+	} else if (name != NULL && name[strspn(name, "0123456789")] != '\0') {
 		ret->file = input_rules(name, &text, &len);
 		r = ret->file != NULL ? EXIT_OK : EXIT_FAILED;
 	} else if (r == EXIT_OK) {

@@ -8,6 +8,7 @@
 #include "ctl/commands.h"
 #include "ctl/output.h"
 #include "ctl/text.h"
+#include "ctl/answer.h"
 
 static int ask(const struct ctl *ctl, const struct args *args, json_t *body, json_t **ret)
 {
@@ -20,6 +21,8 @@ static int ask(const struct ctl *ctl, const struct args *args, json_t *body, jso
 		snprintf(path, sizeof(path), "/v1/stores/%s/%s",
 			 client_segment(args->positions[0], code), args->command->verb);
 	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, ret);
+	if (answer_is_waiting(*ret))
+		return answer_finish_proposal(ctl, r, json_incref(*ret));
 	return r == EXIT_OK ? output_print(ctl, *ret) : r;
 }
 
@@ -75,7 +78,7 @@ static int end_life(const struct ctl *ctl, const struct args *args, json_t *body
 	fen = json_integer_value(json_object_get(answer, "stranded"));
 	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
 		say(T("that box is shut out for ever.", "该主机已被永久吊销。"));
-	if (r != EXIT_OK || fen == 0 || ctl->format != FORMAT_TABLE)
+	if (r != EXIT_OK || fen == 0 || answer_is_waiting(answer) || ctl->format != FORMAT_TABLE)
 		;
 	else if (json_is_true(json_object_get(answer, "released")))
 		say(T("%lld.%02lld is being released. If the old box still sells, at most that much is spent twice.",

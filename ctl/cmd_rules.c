@@ -11,6 +11,7 @@
 #include "ctl/published.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
+#include "ctl/answer.h"
 
 #define FINDINGS_TOLD 50 /* the rest is only counted */
 
@@ -146,7 +147,9 @@ int rules_publish(struct ctl *ctl, const struct args *args)
 	r = add_rules(ctl, file, &source, request);
 	if (r == EXIT_OK)
 		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/rules", json_incref(request), &answer);
-	if (r == EXIT_OK)
+	if (answer_is_waiting(answer))
+		r = answer_finish_proposal(ctl, r, json_incref(answer));
+	else if (r == EXIT_OK)
 		r = output_print(ctl, answer);
 	if (r == EXIT_OK && args_value(args, "dry-run") != NULL)
 		say(T("this was a dry run: nothing is published", "仅为预演，并未发布"));

@@ -64,7 +64,8 @@ int published_send_parts(const struct ctl *ctl, const struct rule_bytes *source,
 	return s.status;
 }
 
-int published_rules(const struct ctl *ctl, int64_t version, struct rule_file **ret, char **ret_text)
+static int fetch(const struct ctl *ctl, const char *kind, int64_t version, struct rule_file **ret,
+		 char **ret_text)
 {
 	char path[PATH_BYTES], err[RULES_ERROR_BYTES], words[RULE_TEXT_BYTES];
 	json_t *answer = NULL, *text;
@@ -72,7 +73,7 @@ int published_rules(const struct ctl *ctl, int64_t version, struct rule_file **r
 	size_t len;
 	int r;
 
-	snprintf(path, sizeof(path), "/v1/rules/%lld/source", (long long)version);
+	snprintf(path, sizeof(path), "/v1/%s/%lld/source", kind, (long long)version);
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	if (r != EXIT_OK)
 		return r;
@@ -98,4 +99,14 @@ int published_rules(const struct ctl *ctl, int64_t version, struct rule_file **r
 		free(source);
 	json_decref(answer);
 	return r;
+}
+
+int published_rules(const struct ctl *ctl, int64_t version, struct rule_file **ret, char **ret_text)
+{
+	return fetch(ctl, "rules", version, ret, ret_text);
+}
+
+int published_proposal(const struct ctl *ctl, int64_t id, struct rule_file **ret, char **ret_text)
+{
+	return fetch(ctl, "proposals", id, ret, ret_text);
 }

@@ -15,4 +15,8 @@ int MUST_CHECK published_send_parts(const struct ctl *ctl, const struct rule_byt
 int MUST_CHECK published_rules(const struct ctl *ctl, int64_t version, struct rule_file **ret,
 			       char **ret_text);
 
+/* The same for the rules of a proposal. */
+int MUST_CHECK published_proposal(const struct ctl *ctl, int64_t id, struct rule_file **ret,
+				  char **ret_text);
+
 #endif

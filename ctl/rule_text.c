@@ -11,6 +11,13 @@
 static const struct {
 	const char *en, *zh;
 } sentences[] = {
+	/* of people and proposals */
+	{ "a regional manager needs them, and no other role has any",
+	  "区域经理必须指定区域，其他角色不能指定" },
+	{ "there is no such region", "没有这个区域" },
+	{ "must not have spaces or brackets", "不能含有空格或括号" },
+	{ "other rules were published meanwhile", "期间已发布了其他规则" },
+	{ "another box was stopped meanwhile", "期间又有主机被停用" },
 	/* of any JSON (json_body.c) */
 	{ "is required", "缺少此项" },
 	{ "is not known here; did you mean '*'?", "没有这一项，是否想写“$1”？" },

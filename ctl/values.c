@@ -79,12 +79,32 @@ static const struct {
 static const struct {
 	const char *field, *code, *zh;
 } own_words[] = {
-	{ "progress", "open", "待处理" },     { "progress", "proposed", "待审批" },
-	{ "progress", "closed", "已处理" },   { "decision", "waiting", "待审批" },
-	{ "decision", "approved", "已批准" }, { "decision", "rejected", "已驳回" },
-	{ "decision", "lapsed", "已失效" },   { "action", "judge_anew", "重新审核" },
-	{ "action", "write_off", "核销" },    { "action", "discard", "作废" },
+	{ "progress", "open", "待处理" },
+	{ "progress", "proposed", "待审批" },
+	{ "progress", "closed", "已处理" },
+	{ "decision", "waiting", "待审批" },
+	{ "decision", "approved", "已批准" },
+	{ "decision", "rejected", "已驳回" },
+	{ "decision", "lapsed", "已失效" },
+	{ "action", "judge_anew", "重新审核" },
+	{ "action", "write_off", "核销" },
+	{ "action", "discard", "作废" },
 	{ "action", "close", "关闭" },
+	{ "action", "publish", "发布" },
+	{ "action", "set", "修改" },
+	{ "action", "release", "释放" },
+	{ "subject.kind", "exception", "异常" },
+	{ "subject.kind", "rules", "规则" },
+	{ "subject.kind", "limit", "限额" },
+	{ "subject.kind", "store", "门店" },
+	{ "state", "enabled", "正常" },
+	{ "state", "disabled", "已停用" },
+	{ "role", "finance", "财务" },
+	{ "role", "operations", "运营" },
+	{ "role", "rule_author", "规则编辑" },
+	{ "role", "support", "客服" },
+	{ "role", "regional_manager", "区域经理" },
+	{ "role", "auditor", "审计" },
 };
 
 static const char *word_of(const char *code)

@@ -1,4 +1,4 @@
-/* The commands exception and user: two people decide what headquarters could not. */
+/* The command exception: two people decide what headquarters could not. */
 #include <stdio.h>
 #include <string.h>
 
@@ -6,66 +6,19 @@
 #include "ctl/commands.h"
 #include "ctl/output.h"
 #include "ctl/text.h"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text != NULL ? text : "";
-}
-
-static long long number_of(const json_t *object, const char *name)
-{
-	return json_integer_value(json_object_get(object, name));
-}
-
-/* Print the answer of a call that ended with r. Takes the answer. */
-static int finish(const struct ctl *ctl, int r, json_t *answer)
-{
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
-}
-
-/* Fields whose headings would mislead people get other names in tables. */
-static void retitle(const struct ctl *ctl, json_t *object, const char *name, const char *title)
-{
-	if (ctl->format != FORMAT_TABLE)
-		return;
-	if (title != NULL)
-		(void)json_object_set(object, title, json_object_get(object, name));
-	(void)json_object_del(object, name);
-}
-
-static void tidy_proposal(const struct ctl *ctl, json_t *p)
-{
-	retitle(ctl, p, "id", "proposal");
-	retitle(ctl, p, "state", "decision");
-	retitle(ctl, p, "subject", NULL);
-}
+#include "ctl/answer.h"
 
 static void tidy_exception(const struct ctl *ctl, json_t *e)
 {
 	const json_t *proposals = json_object_get(e, "proposals");
 
-	retitle(ctl, e, "id", "exception");
-	retitle(ctl, e, "state", "progress");
-	retitle(ctl, e, "opened_at", "at");
-	for (size_t i = 0; i < json_array_size(proposals); i++)
-		tidy_proposal(ctl, json_array_get(proposals, i));
-}
-
-int user_add(struct ctl *ctl, const struct args *args)
-{
-	json_t *answer = NULL;
-	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/users",
-			   json_pack("{s:s}", "name", args->positions[0]), &answer);
-
-	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
-		say(T("the token is shown only now; give it to this person alone",
-		      "令牌只显示这一次，请只交给本人"));
-	return finish(ctl, r, answer);
+	answer_retitle(ctl, e, "id", "exception");
+	answer_retitle(ctl, e, "state", "progress");
+	answer_retitle(ctl, e, "opened_at", "at");
+	for (size_t i = 0; i < json_array_size(proposals); i++) {
+		answer_retitle(ctl, json_array_get(proposals, i), "subject", NULL);
+		answer_tidy_proposal(ctl, json_array_get(proposals, i));
+	}
 }
 
 int store_refund(struct ctl *ctl, const struct args *args)
@@ -80,32 +33,21 @@ int store_refund(struct ctl *ctl, const struct args *args)
 		(void)json_object_set_new(
 			answer, "command",
 			json_sprintf("tribctl exception propose %lld refund --reason TEXT",
-				     number_of(answer, "exception")));
-	return finish(ctl, r, answer);
+				     answer_number(answer, "exception")));
+	return answer_finish(ctl, r, answer);
 }
 
 int exception_list(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], cursor[PATH_BYTES / 2] = "0";
 	json_t *all = json_array();
-	int r = EXIT_OK;
+	int r = answer_gather(ctl,
+			      args_value(args, "all") != NULL ? "/v1/exceptions?state=all" :
+								"/v1/exceptions?state=open",
+			      all);
 
-	while (r == EXIT_OK && cursor[0] != '\0') {
-		json_t *page = NULL;
-
-		snprintf(path, sizeof(path), "/v1/exceptions?state=%s&cursor=%s",
-			 args_value(args, "all") != NULL ? "all" : "open", cursor);
-		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &page);
-		if (r == EXIT_OK && json_array_extend(all, output_items(page)) != 0) {
-			say(T("the answer is no list", "返回的内容不是列表"));
-			r = EXIT_FAILED;
-		}
-		client_segment(text_of(page, "next"), cursor);
-		json_decref(page);
-	}
 	for (size_t i = 0; i < json_array_size(all); i++)
 		tidy_exception(ctl, json_array_get(all, i));
-	return finish(ctl, r, all);
+	return answer_finish(ctl, r, all);
 }
 
 static int fetch(const struct ctl *ctl, const struct args *args, json_t **ret)
@@ -125,7 +67,7 @@ int exception_show(struct ctl *ctl, const struct args *args)
 	int r = fetch(ctl, args, &answer);
 
 	tidy_exception(ctl, answer);
-	return finish(ctl, r, answer);
+	return answer_finish(ctl, r, answer);
 }
 
 int exception_propose(struct ctl *ctl, const struct args *args)
@@ -151,13 +93,12 @@ int exception_propose(struct ctl *ctl, const struct args *args)
 				 through != 0 ? json_integer(through) : NULL, "reason",
 				 args_value(args, "reason")),
 		       &answer);
-	if (r == EXIT_OK)
+	if (answer_is_waiting(answer))
 		(void)json_object_set_new(
 			answer, "command",
 			json_sprintf("tribctl exception approve %lld --proposal %lld",
-				     (long long)id, number_of(answer, "id")));
-	tidy_proposal(ctl, answer);
-	return finish(ctl, r, answer);
+				     (long long)id, answer_number(answer, "id")));
+	return answer_finish_proposal(ctl, r, answer);
 }
 
 /* Decide the proposal that waits for the exception, which must be `only` unless that is 0. */
@@ -172,10 +113,10 @@ static int decide(const struct ctl *ctl, const struct args *args, int64_t only, 
 	for (size_t i = 0; i < json_array_size(proposals); i++) {
 		const json_t *p = json_array_get(proposals, i);
 
-		if (strcmp(text_of(p, "state"), "waiting") == 0 &&
-		    (only == 0 || only == number_of(p, "id")))
-			snprintf(path, sizeof(path), "/v1/proposals/%lld/%s", number_of(p, "id"),
-				 verb);
+		if (strcmp(answer_text(p, "state"), "waiting") == 0 &&
+		    (only == 0 || only == answer_number(p, "id")))
+			snprintf(path, sizeof(path), "/v1/proposals/%lld/%s",
+				 answer_number(p, "id"), verb);
 	}
 	json_decref(e);
 	if (r != EXIT_OK)
@@ -186,37 +127,20 @@ static int decide(const struct ctl *ctl, const struct args *args, int64_t only, 
 		    args->positions[0]);
 		return EXIT_FAILED;
 	}
-	r = client_ask(ctl, TARGET_HQ, "POST", path, json_pack("{s:s*}", "reason", reason), ret);
-	if (r == EXIT_OK)
-		tidy_proposal(ctl, *ret);
-	return r;
+	return client_ask(ctl, TARGET_HQ, "POST", path, json_pack("{s:s*}", "reason", reason), ret);
 }
 
 int exception_approve(struct ctl *ctl, const struct args *args)
 {
 	const char *named = args_value(args, "proposal");
 	json_t *answer = NULL;
-	long long stopped_at;
 	int64_t only = 0;
-	bool is_done;
 	int r;
 
 	if (named != NULL && args_int(args, "--proposal", named, 1, INT64_MAX, &only) != EXIT_OK)
 		return EXIT_USAGE;
 	r = decide(ctl, args, only, "approve", NULL, &answer);
-	is_done = json_object_get(answer, "outcome") != NULL;
-	stopped_at = number_of(json_object_get(answer, "outcome"), "stopped_at");
-	r = finish(ctl, r, answer);
-	if (r != EXIT_OK || (is_done && stopped_at == 0))
-		return r;
-	if (is_done)
-		say(T("an entry still cannot be booked; see tribctl exception show %lld",
-		      "仍有流水无法入账，请查看 tribctl exception show %lld"),
-		    stopped_at);
-	else
-		say(T("it is approved, but not done yet; headquarters keeps trying",
-		      "已批准，但尚未执行完毕；总部会自动重试"));
-	return EXIT_PARTLY;
+	return answer_finish_proposal(ctl, r, answer);
 }
 
 int exception_reject(struct ctl *ctl, const struct args *args)
@@ -224,5 +148,5 @@ int exception_reject(struct ctl *ctl, const struct args *args)
 	json_t *answer = NULL;
 	int r = decide(ctl, args, 0, "reject", args_value(args, "reason"), &answer);
 
-	return finish(ctl, r, answer);
+	return answer_finish_proposal(ctl, r, answer);
 }

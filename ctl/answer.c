@@ -1,0 +1,108 @@
+#include "ctl/answer.h"
+
+#include <string.h>
+
+#include "ctl/client.h"
+#include "ctl/output.h"
+#include "ctl/rule_text.h"
+#include "ctl/text.h"
+
+const char *answer_text(const json_t *object, const char *name)
+{
+	const char *text = json_string_value(json_object_get(object, name));
+
+	return text != NULL ? text : "";
+}
+
+long long answer_number(const json_t *object, const char *name)
+{
+	return json_integer_value(json_object_get(object, name));
+}
+
+int answer_finish(const struct ctl *ctl, int r, json_t *answer)
+{
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
+void answer_retitle(const struct ctl *ctl, json_t *object, const char *name, const char *title)
+{
+	if (ctl->format != FORMAT_TABLE)
+		return;
+	if (title != NULL)
+		(void)json_object_set(object, title, json_object_get(object, name));
+	(void)json_object_del(object, name);
+}
+
+int answer_gather(const struct ctl *ctl, const char *path, json_t *all)
+{
+	char whole[PATH_BYTES], cursor[PATH_BYTES / 2] = "0";
+	int r = EXIT_OK;
+
+	while (r == EXIT_OK && cursor[0] != '\0') {
+		json_t *page = NULL;
+
+		snprintf(whole, sizeof(whole), "%s&cursor=%s", path, cursor);
+		r = client_ask(ctl, TARGET_HQ, "GET", whole, NULL, &page);
+		if (r == EXIT_OK && json_array_extend(all, output_items(page)) != 0) {
+			say(T("the answer is no list", "返回的内容不是列表"));
+			r = EXIT_FAILED;
+		}
+		client_segment(answer_text(page, "next"), cursor);
+		json_decref(page);
+	}
+	return r;
+}
+
+bool answer_is_waiting(const json_t *answer)
+{
+	return json_object_get(answer, "subject") != NULL &&
+	       strcmp(answer_text(answer, "state"), "waiting") == 0;
+}
+
+void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
+{
+	answer_retitle(ctl, p, "id", "proposal");
+	answer_retitle(ctl, p, "state", "decision");
+	answer_retitle(ctl, p, "from", "address");
+}
+
+static int judge_outcome(const json_t *outcome)
+{
+	char words[RULE_TEXT_BYTES];
+
+	if (outcome == NULL)
+		say(T("it is approved, but not done yet; headquarters keeps trying",
+		      "已批准，但尚未执行完毕；总部会自动重试"));
+	else if (answer_number(outcome, "stopped_at") != 0)
+		say(T("an entry still cannot be booked; see tribctl exception show %lld",
+		      "仍有流水无法入账，请查看 tribctl exception show %lld"),
+		    answer_number(outcome, "stopped_at"));
+	else if (json_object_get(outcome, "why") != NULL)
+		say(T("it is approved, but could not be done: %s", "已批准，但未能执行：%s"),
+		    rule_text(answer_text(outcome, "why"), words));
+	else
+		return EXIT_OK;
+	return EXIT_PARTLY;
+}
+
+int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
+{
+	json_t *shown = json_copy(p);
+
+	if (answer_is_waiting(p) && json_object_get(p, "command") == NULL)
+		(void)json_object_set_new(shown, "command",
+					  json_sprintf("tribctl proposal approve %lld",
+						       answer_number(p, "id")));
+	answer_tidy_proposal(ctl, shown);
+	r = answer_finish(ctl, r, shown);
+	if (r == EXIT_OK && answer_is_waiting(p) && ctl->format == FORMAT_TABLE)
+		say(T("nothing changes until another person approves this",
+		      "须经另一人批准后才会生效"));
+	if (r == EXIT_OK && strcmp(answer_text(p, "state"), "approved") == 0)
+		r = judge_outcome(json_object_get(p, "outcome"));
+	json_decref(p);
+	return r;
+}

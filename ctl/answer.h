@@ -1,0 +1,30 @@
+/* Reads and prints the answers of headquarters. An answer may be NULL, after a call that failed. */
+#ifndef TRIB_CTL_ANSWER_H
+#define TRIB_CTL_ANSWER_H
+
+#include <jansson.h>
+
+#include "ctl/args.h"
+
+/* A field; "" or 0 if there is none. */
+const char *answer_text(const json_t *object, const char *name);
+long long answer_number(const json_t *object, const char *name);
+
+/* Print the answer of a call that ended with r, and return the exit code. Takes the answer. */
+int answer_finish(const struct ctl *ctl, int r, json_t *answer);
+
+/* In tables, give another name to a field whose heading would mislead people; NULL leaves it out. */
+void answer_retitle(const struct ctl *ctl, json_t *object, const char *name, const char *title);
+
+/* Append the items of all pages of a list, whose path has a query. Results as of client_ask(). */
+int MUST_CHECK answer_gather(const struct ctl *ctl, const char *path, json_t *all);
+
+/* Whether it is a proposal that waits for a second person. */
+bool answer_is_waiting(const json_t *answer);
+
+void answer_tidy_proposal(const struct ctl *ctl, json_t *p);
+
+/* As answer_finish(), and say what is still to come. EXIT_PARTLY: it is approved, but not all is done. */
+int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p);
+
+#endif

@@ -1,0 +1,158 @@
+/* The command user: people, their roles, passwords and tokens. */
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands.h"
+#include "ctl/text.h"
+
+/* Read a line of stdin; on a terminal ask for it, and do not show it. NULL after an error message. */
+static json_t *read_password(const char *prompt)
+{
+	char buffer[512];
+	char *line = isatty(STDIN_FILENO) ? getpass(prompt) : fgets(buffer, sizeof(buffer), stdin);
+	json_t *password = line != NULL ? json_stringn(line, strcspn(line, "\r\n")) : NULL;
+
+	if (line != NULL)
+		sodium_memzero(line, strlen(line));
+	if (password == NULL)
+		say(T("expected a line with the password on standard input",
+		      "应从标准输入提供一行密码"));
+	return password;
+}
+
+static int add_new_password(json_t *body)
+{
+	json_t *password = read_password(T("New password: ", "新密码：")), *again;
+	bool is_same;
+
+	if (json_object_set_new(body, "password", password) != 0)
+		return EXIT_FAILED;
+	if (!isatty(STDIN_FILENO))
+		return EXIT_OK;
+	again = read_password(T("Once more: ", "再输入一次："));
+	is_same = json_equal(password, again);
+	json_decref(again);
+	if (!is_same)
+		say(T("the two passwords differ", "两次输入的密码不一致"));
+	return is_same ? EXIT_OK : EXIT_FAILED;
+}
+
+/* Find headquarters. With --sign-in its token is that of a new session. */
+static int find_hq(const struct ctl *ctl, const struct args *args, struct service *s)
+{
+	json_t *password, *answer = NULL;
+	int r = service_find(ctl, TARGET_HQ, s);
+
+	if (r != EXIT_OK || args_value(args, "sign-in") == NULL)
+		return r;
+	password = read_password(T("Password: ", "密码："));
+	if (password == NULL)
+		return EXIT_FAILED;
+	strcpy(s->token, "none"); /* so that client_call() sends nothing in the clear */
+	r = client_call(s, "POST", "/v1/session",
+			json_pack("{s:s, s:o}", "user", args->positions[0], "password", password),
+			&answer);
+	snprintf(s->token, sizeof(s->token), "%s", answer_text(answer, "token"));
+	json_decref(answer);
+	return r;
+}
+
+static int add_days(const struct args *args, json_t *body)
+{
+	const char *text = args_value(args, "days");
+	int64_t days;
+
+	if (text == NULL)
+		return EXIT_OK;
+	if (args_int(args, "--days", text, 1, 366, &days) != EXIT_OK)
+		return EXIT_USAGE;
+	(void)json_object_set_new(body, "days", json_integer(days));
+	return EXIT_OK;
+}
+
+static int add_regions(const struct args *args, json_t *body)
+{
+	const char *text = args_value(args, "region");
+	char list[PATH_BYTES];
+
+	if (text == NULL)
+		return EXIT_OK;
+	snprintf(list, sizeof(list), "[%s]", text);
+	if (json_object_set_new(body, "regions", json_loads(list, 0, NULL)) == 0)
+		return EXIT_OK;
+	return say_usage(command_name(args->command, list),
+			 T("--region takes numbers, as in 1,2", "--region 应为区域编号，例如 1,2"));
+}
+
+/* Send the command's change, unless r tells of an error. s: NULL, or whom to ask. Takes body. */
+static int change(const struct ctl *ctl, const struct args *args, const struct service *s, int r,
+		  json_t *body)
+{
+	char path[PATH_BYTES] = "/v1/users", name[PATH_BYTES / 2];
+	json_t *answer = NULL;
+
+	if (r != EXIT_OK)
+		return answer_finish(ctl, r, body);
+	if (args->command->run != user_add)
+		snprintf(path, sizeof(path), "/v1/users/%s/%s",
+			 client_segment(args->positions[0], name), args->command->verb);
+	(void)json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
+	r = s != NULL ? client_call(s, "POST", path, body, &answer) :
+			client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
+	if (json_object_get(answer, "token") != NULL && ctl->format == FORMAT_TABLE)
+		say(T("the token is shown only now; give it to this person alone",
+		      "令牌只显示这一次，请只交给本人"));
+	return answer_finish(ctl, r, answer);
+}
+
+int user_list(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/users", NULL, &answer);
+
+	(void)args;
+	return answer_finish(ctl, r, answer);
+}
+
+int user_add(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_pack("{s:s, s:s*}", "name", args->positions[0], "role",
+				 args_value(args, "role"));
+	int r = add_regions(args, body);
+
+	return change(ctl, args, NULL, r == EXIT_OK ? add_days(args, body) : r, body);
+}
+
+int user_role(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_pack("{s:s}", "role", args->positions[1]);
+
+	return change(ctl, args, NULL, add_regions(args, body), body);
+}
+
+int user_disable(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, NULL, EXIT_OK, json_object());
+}
+
+int user_password(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object();
+	struct service s;
+	int r = find_hq(ctl, args, &s);
+
+	return change(ctl, args, &s, r == EXIT_OK ? add_new_password(body) : r, body);
+}
+
+int user_token(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object();
+	struct service s;
+	int r = add_days(args, body);
+
+	return change(ctl, args, &s, r == EXIT_OK ? find_hq(ctl, args, &s) : r, body);
+}
