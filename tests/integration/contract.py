@@ -86,8 +86,10 @@ class Operation:
 class Contract:
     """The whole document."""
 
-    def __init__(self):
-        with open(PATH, encoding="utf-8") as f:
+    formats = _formats
+
+    def __init__(self, file=PATH):
+        with open(file, encoding="utf-8") as f:
             self.doc = json.load(f)
         self.closed = copy.deepcopy(self.doc)
         _close(self.closed["components"])
@@ -129,7 +131,7 @@ class Contract:
     def errors(self, schema, value):
         """The errors of a value, by a schema of the closed document: a list of lines."""
         validator = jsonschema.Draft202012Validator(schema, resolver=self._resolver,
-                                                    format_checker=_formats)
+                                                    format_checker=self.formats)
         found = [best_match([error]) for error in validator.iter_errors(value)]
         return [f"{'.'.join(map(str, e.absolute_path)) or 'it'}: {e.message}" for e in found]
 

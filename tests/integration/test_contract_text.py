@@ -169,7 +169,8 @@ class Redocly(Packages):
         return npm.run(self.folder, npm.REDOCLY, "lint", "--config", "redocly.yaml", *paths)
 
     def test_the_contract_is_clean_by_the_recommended_rules(self):
-        status, output = self.lint(os.path.join(TOP, "api/openapi.json"), "till.arazzo.yaml")
+        status, output = self.lint(os.path.join(TOP, "api/openapi.json"), os.path.join(TOP, "api/hq.json"),
+                                   "till.arazzo.yaml")
         self.assertEqual(status, 0, output)
 
     def test_a_planted_error_is_found(self):

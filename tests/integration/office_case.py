@@ -1,0 +1,87 @@
+"""A head office with two people's approval switched on. Each call is checked by api/hq.json."""
+
+import itertools
+import json
+import os
+import subprocess
+import unittest
+
+from contract import Broken, Contract
+from harness import TOP, Chain, http, wait_until
+
+WHY = {"reason": "a test"}
+PASSWORD = "correct horse"
+
+
+class OfficeContract(Contract):
+    """Its times are in UTC, and all its errors have one schema."""
+
+    formats = None
+
+    def check(self, op, status, headers, value):
+        responses = self.closed["paths"][op.path][op.method.lower()]["responses"]
+        response = self.resolve(responses.get(str(status)) or responses[f"{status // 100}XX"])
+        wrong = self.errors(response["content"]["application/json"]["schema"], value)
+        if wrong:
+            raise Broken(f"{op.name}: {status} {json.dumps(value)[:600]}\n" + "\n".join(wrong))
+
+
+HQ = OfficeContract(os.path.join(TOP, "api/hq.json"))
+
+
+class OfficeCase(unittest.TestCase):
+    """Shops 0101 and 0201, and the people of `staff`: {name: role}."""
+
+    staff = {}
+    numbers = itertools.count(1)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(Chain(stores=2, regions=2, online_wait_ms=5000))
+        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+        cls.tokens = {"admin": cls.chain.hq()["token"]}
+        for name, role in cls.staff.items():
+            cls.hire(name, role)
+
+    @classmethod
+    def hire(cls, name, role):
+        regions = {"regions": [1]} if role == "regional_manager" else {}
+        cls.tokens[name] = cls.ask("admin", "POST users", {"name": name, "role": role, **regions})[1]["token"]
+
+    @classmethod
+    def ask(cls, who, call, body=None, headers=None):
+        """Make a call such as "GET stores"; returns (status or an error's code, answer). who may be a token."""
+        method, path = call.replace(" ", " /v1/").split()
+        status, got, answer = http(cls.chain.hq()["url"] + path, method, cls.tokens.get(who, who), body, headers, 120)
+        op = HQ.find(method, path)
+        HQ.check(op, status, got, answer)
+        if status < 300 and body and HQ.request_errors(op, body):
+            raise Broken(f"{op.name}: {HQ.request_errors(op, body)}")
+        return answer["error"]["code"] if status >= 400 else status, answer
+
+    def expect(self, expected, *request):
+        got, answer = self.ask(*request)
+        self.assertEqual(got, expected, answer)
+        return answer
+
+    def tribctl(self, who, *args, status=0, stdin=""):
+        """Returns its JSON, or else its errors."""
+        done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "json",
+                               *map(str, args)], input=stdin, capture_output=True, text=True, check=False,
+                              env={**os.environ, "TRIB_TOKEN": self.tokens.get(who, who), "LC_ALL": "C"})
+        self.assertEqual(done.returncode, status, done.stderr)
+        return json.loads(done.stdout) if done.stdout else done.stderr
+
+    def shop(self, who):
+        """The code of a new shop in region 1, which that person has enrolled."""
+        self.chain.hq()["token"] = self.tokens[who]
+        return self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]
+
+    def card(self, store="0101", paid=1000):
+        """(number, account, its top-up's txn) of a new card, which is booked."""
+        card = f"6000{next(self.numbers):06d}"
+        account = self.chain.till(store, "POST", "/v1/cards", {"card_no": card})[2]["account"]
+        top_up = self.chain.till(store, "POST", "/v1/top-ups",
+                                 {"card_no": card, "order_no": card, "paid": paid, "tender": "cash"})[2]
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM book.journal_entry WHERE order_no = '{card}'"))
+        return card, account, top_up["txn"]

@@ -1,0 +1,202 @@
+"""Each role makes each call of api/hq.json. What comes of it is the table in the admin guide."""
+
+import json
+import os
+import pathlib
+import re
+
+from harness import TOP
+from office_case import HQ, PASSWORD, WHY, OfficeCase
+
+ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编辑", "support": "客服",
+         "regional_manager": "区域经理", "auditor": "审计", "admin": "管理员令牌"}
+WORDS = {"done": "可以", "proposes": "提议", "–": "–"}
+SURE = {"yes": True, **WHY}
+ACTIONS = []
+
+
+def action(en, zh):
+    """A row of the table. Its function prepares calls: each is "METHOD path", or (that, body), or (that, body,
+    the error that a sound chain gives to whoever has the right)."""
+    return lambda prepare: ACTIONS.append((en, zh, prepare))
+
+
+def an_exception(case):
+    return case.chain.sql("INSERT INTO trib.exception (kind, store, evidence)"
+                          """ VALUES ('down_stalled', 1, '{"seq": 1}') RETURNING id""")[0][0]
+
+
+def closing(case):
+    return {"subject": {"kind": "exception", "id": an_exception(case)}, "action": "close", **WHY}
+
+
+def rules():
+    return {"rules": json.loads(pathlib.Path(TOP, "deploy/rules/demo-first.json").read_bytes()), **WHY}
+
+
+@action("Look at shops and regions", "查看门店和区域")
+def _(_case):
+    return [f"GET {path}" for path in ("stores", "stores/0101", "stores/0101/lives", "stores/0101/limit",
+                                       "limits", "regions", "regions/1")]
+
+
+@action("`doctor`", "`doctor`")
+def _(_case):
+    return ["GET doctor"]
+
+
+@action("Enrol and change shops and regions", "门店和区域的入网与变更")
+def _(_case):
+    return [("POST stores/0190/enroll", {"region": 1, **WHY}), ("POST stores/0190/move", {"region": 2, **WHY}),
+            ("POST stores/0190/remove", WHY), ("POST stores/0101/settings", {"cutoff_min": 0, **WHY}),
+            ("POST regions/3/enroll", WHY), ("POST regions/2/replace", WHY)]
+
+
+@action("Replace or revoke a box, close a shop", "更换或吊销主机、闭店")
+def _(case):
+    code = case.shop("boss")
+    return [(f"POST stores/{code}/accept", {"box": "x", **WHY}, "no_such_box"),
+            *((f"POST stores/{code}/{verb}", SURE) for verb in ("replace", "revoke", "close"))]
+
+
+@action("Change a limit, release value", "修改限额、释放余额")
+def _(case):
+    return [("POST limits", {"away_limit": 2000000, **WHY}), ("POST stores/0101/limit", {"by_default": True, **WHY}),
+            (f"POST stores/{case.closed}/release", WHY)]
+
+
+@action("Read journals, check the books", "查看流水、核对账目")
+def _(_case):
+    return ["GET journal/0101", "POST journal/0101/verify", "POST books/check"]
+
+
+@action("`books resume`", "`books resume`")
+def _(_case):
+    return [("POST books/resume", WHY, "nothing_awaited")]
+
+
+@action("Look at exceptions", "查看异常")
+def _(case):
+    return ["GET exceptions", f"GET exceptions/{an_exception(case)}"]
+
+
+@action("End an exception, write off", "处理异常、核销")
+def _(case):
+    return [("POST proposals", closing(case))]
+
+
+@action("Look at rules, try them", "查看和试算规则")
+def _(_case):
+    return ["GET rules", "GET rules/2", "GET rules/2/source", "GET proposals/1", "GET proposals/1/source",
+            "GET receipts?since=2020-01-01", "GET receipts/0101?incarnation=1&from=1&to=9"]
+
+
+@action("Publish rules", "发布规则")
+def _(_case):
+    return [("POST rule-parts", {"parts": ["e30="]}), ("POST rules", {**rules(), "dry_run": True}),
+            ("POST rules", rules())]
+
+
+@action("Give a tier, revive value, note a refund", "授予等级、恢复本金、登记退款")
+def _(case):
+    return [(f"POST accounts/{case.account}/tier", {"tier": "gold", "until": "2099-01-01", **WHY}),
+            (f"POST accounts/{case.account}/revive", WHY, "nothing_lapsed"),
+            ("POST refund-claims", {"txn": case.old_txn, **WHY})]
+
+
+@action("Look at accounts", "查看账户")
+def _(case):
+    return [f"GET accounts/{case.account}", ("POST accounts/search", {"card_no": case.card_no}),
+            "GET accounts?expiring=30", "GET tiers", "GET tiers/accounts?tier=gold"]
+
+
+@action("List proposals of one's own fields", "查看职责范围内的提议")
+def _(_case):
+    return ["GET proposals?state=all"]
+
+
+@action("Approve or reject", "批准或驳回")
+def _(case):
+    return [(f"POST proposals/{case.expect(201, 'boss', 'POST proposals', closing(case))['id']}/{verb}", WHY)
+            for verb in ("approve", "reject")]
+
+
+@action("List people, read the log", "查看用户和操作日志")
+def _(_case):
+    return ["GET users", "GET log"]
+
+
+@action("Manage people", "管理用户")
+def _(_case):
+    return [("POST users", {"name": "sun", "role": "support"}), ("POST users/sun/role", {"role": "auditor"}),
+            ("POST users/sun/password", {"password": PASSWORD}), ("POST users/sun/token", {"days": 1}),
+            ("POST users/sun/disable", WHY)]
+
+
+def markdown(head, rows):
+    return "".join(f"| {' | '.join(row)} |\n" for row in (["", *head], ["---"] * (len(head) + 1), *rows))
+
+
+class Roles(OfficeCase):
+    staff = {"boss": "operations", **{role: role for role in ROLES if role != "admin"}}
+    called = set()
+
+    def prepare(self):
+        self.card_no, self.account, _ = self.card()
+        self.closed = self.shop("boss")
+        self.old_txn = self.card(self.closed)[2]
+        self.expect(200, "boss", f"POST stores/{self.closed}/close", SURE)
+        self.attempt("rule_author", "POST rules", rules())
+
+    def attempt(self, role, call, body=None, error=None):
+        """Make the call; what it proposes is approved. Returns the word for the table."""
+        got, answer = self.ask(role, call, body)
+        if got == "forbidden":
+            return "–"
+        self.assertIn(got, (error,) if error else (200, 201, 202), (role, call, answer))
+        self.called.add(HQ.find(*call.replace(" ", " /v1/").split()).name)
+        if answer.get("state") != "waiting":
+            return "done"
+        self.assertNotIn("why", self.expect(200, "boss", f"POST proposals/{answer['id']}/approve")["outcome"])
+        return "proposes"
+
+    def row(self, prepare):
+        calls = None
+        for role in ROLES:
+            calls = calls or [(c,) if isinstance(c, str) else c for c in prepare(self)]
+            words = [self.attempt(role, *call) for call in calls]
+            self.assertIn(words.count("–"), (0, len(calls)), (role, calls, words))
+            calls = calls if "–" in words else None
+            yield words[-1]
+
+    def test_the_guide_s_table_is_what_each_role_can_do(self):
+        self.prepare()
+        rows = [(en, zh, list(self.row(prepare))) for en, zh, prepare in ACTIONS]
+        self.expect(200, "admin", "POST users/boss/password", {"password": PASSWORD})
+        session = self.expect(201, None, "POST session", {"user": "boss", "password": PASSWORD})["token"]
+        for call in ("GET version", "GET health", "GET session", "DELETE session"):
+            self.assertEqual(self.attempt(session, call), "done")
+        self.assertEqual(self.called | {"signIn"}, set(HQ.operations))
+        for page, table in (("admin.md", markdown(ROLES, [[en, *words] for en, _, words in rows])),
+                            ("admin.zh-CN.md", markdown(ROLES.values(),
+                                                        [[zh, *map(WORDS.get, words)] for _, zh, words in rows]))):
+            path = pathlib.Path(TOP, "docs", page)
+            text = path.read_text("utf-8")
+            right = re.sub(r"(?<=test_roles.py -->\n\n)(\|.*\n)+", table, text)
+            if os.environ.get("TRIB_WRITE_ROLES"):
+                path.write_text(right, "utf-8")
+            else:
+                self.assertTrue(text == right and table in text, f"TRIB_WRITE_ROLES=1 writes into {page}:\n{table}")
+
+    def test_the_contract_has_each_route_with_its_rights(self):
+        text = pathlib.Path(TOP, "hq/io/api/routes.c").read_text("ascii").replace(
+            "RIGHTS_TO_READ", "RIGHT_BOOKS RIGHT_SHOPS RIGHT_EXCEPTIONS RIGHT_CARDS RIGHT_RULES")
+        self.assertEqual({(op.method, re.sub(r"{\w+}", "{}", op.path)): op.spec["x-rights"]
+                          for op in HQ.operations.values()},
+                         {(method, path): re.findall(r"right_(\w+)", rest.lower())
+                          for method, path, rest in re.findall(r'{ "(\w+)",\s+"(.*?)",([^}]*)}', text)})
+
+    def test_a_stranger_gets_only_what_is_open(self):
+        for op in HQ.operations.values():
+            if op.spec.get("security") != []:
+                self.expect("unauthorized", "guess", f"{op.method} {re.sub(r'{[^/]+}', '1', op.path[4:])}")
