@@ -1,9 +1,9 @@
 -- Roles, the log of what people do, and the database role in which trib-hq reads for them.
 --
 -- Invariants
---   B60 the log only grows, and a call is in it before it changes anything
---   B61 only a session in the role tributary_people can name the regions that it sees
---   B62 that role can write nothing, and read no token, password or code
+--   B70 the log only grows, and a call is in it before it changes anything
+--   B71 only a session in the role tributary_people can name the regions that it sees
+--   B72 that role can write nothing, and read no token, password or code
 
 -- Until now everybody could read all, propose and approve.
 ALTER TABLE trib.person
