@@ -70,6 +70,13 @@ bool mend_wants_grants(const struct mend *m, uint32_t stream)
 		mend_unbooked(m, stream) == 0 || m->leave != MEND_LEAVE_NONE);
 }
 
+/* True if a person has allowed at least `leave`, and has waited long enough for it (MD5). */
+static bool is_overdue(const struct mend *m, enum mend_leave leave, uint64_t now_ms)
+{
+	return mend_is_set_back(m) && m->timed_leave >= leave &&
+	       now_ms >= m->leave_ms + MEND_PATIENCE_MS;
+}
+
 void mend_tell(struct mend *m, uint32_t stream, const struct mend_told *t, uint64_t now_ms)
 {
 	struct mend_life *l = &m->lives[stream];
@@ -78,8 +85,9 @@ void mend_tell(struct mend *m, uint32_t stream, const struct mend_told *t, uint6
 		       now_ms >= m->news_ms + MEND_GRACE_MS;
 
 	/* Entries that were booked before they were told have not counted as progress. */
-	m->n_changes += mend_is_set_back(m) && (l->spooled_seq < t->spooled_seq ||
-						(t->is_home && l->box_seq < t->box_seq));
+	m->n_changes +=
+		mend_is_set_back(m) && !is_overdue(m, MEND_LEAVE_GIVE_UP, now_ms) &&
+		(l->spooled_seq < t->spooled_seq || (t->is_home && l->box_seq < t->box_seq));
 	if (l->spooled_seq < t->spooled_seq)
 		l->spooled_seq = t->spooled_seq;
 	if (!t->is_home)
@@ -97,7 +105,7 @@ void mend_doubt(struct mend *m, enum mend_state to, uint64_t now_ms)
 {
 	assert(to == MEND_ASKING || to == MEND_MENDING);
 	m->state = to;
-	m->leave = MEND_LEAVE_NONE;
+	m->leave = m->timed_leave = MEND_LEAVE_NONE;
 	m->news_ms = now_ms;
 	m->n_changes++;
 	for (uint32_t i = 0; i < ingest_n_streams(m->ingest); i++) {
@@ -235,12 +243,28 @@ static struct mend_step go_on_mending(struct mend *m, const struct survey *v, ui
 	return force(m, v);
 }
 
+/* A liar can look like progress for ever, so we stop waiting for what is only claimed (MD5). */
+static void heed_leave(struct mend *m, uint64_t now_ms)
+{
+	if (m->timed_leave != m->leave)
+		m->leave_ms = now_ms;
+	m->timed_leave = m->leave;
+	if (is_overdue(m, MEND_LEAVE_GO_ON, now_ms))
+		m->state = MEND_GOING_ON;
+	if (!is_overdue(m, MEND_LEAVE_GIVE_UP, now_ms))
+		return;
+	for (uint32_t i = 0; i < ingest_n_streams(m->ingest); i++)
+		m->lives[i].spooled_seq = m->lives[i].box_seq = 0;
+}
+
 struct mend_step mend_next(struct mend *m, unsigned n_awaited, uint64_t now_ms)
 {
-	struct survey v = survey(m, now_ms);
+	struct survey v;
 	struct mend_step next = step(MEND_WAIT, 0);
 	bool is_gathering;
 
+	heed_leave(m, now_ms);
+	v = survey(m, now_ms);
 	v.is_silent |= n_awaited > 0;
 	is_gathering = (v.is_silent || v.is_lacking) && now_ms < m->news_ms + MEND_GRACE_MS;
 	if (m->state == MEND_MENDING && v.is_lacking && now_ms < m->moved_ms + MEND_GRACE_MS)

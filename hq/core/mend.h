@@ -18,13 +18,15 @@
  *   MD3 an entry waits for the messages that it covers, and for the fence before it. Nothing is booked
  *       while messages come back, since one of them may revoke a life
  *   MD4 what may cost money or quarantine an entry happens only when nothing else can move, and when
- *       nobody is silent who could know better, unless a person has given up on them */
+ *       nobody is silent who could know better, unless a person has given up on them
+ *   MD5 a person's word takes effect within MEND_PATIENCE_MS, whatever a box or a relay claims to have */
 #ifndef TRIB_HQ_MEND_H
 #define TRIB_HQ_MEND_H
 
 #include "hq/core/ingest.h"
 
 #define MEND_GRACE_MS 12000u /* whoever has lost a link tries again within 10 s */
+#define MEND_PATIENCE_MS 600000u
 
 enum mend_state {
 	MEND_SURE,
@@ -57,6 +59,8 @@ struct mend {
 	struct ingest *ingest; /* borrowed */
 	enum mend_state state;
 	enum mend_leave leave;
+	enum mend_leave timed_leave; /* the one that was given at leave_ms */
+	uint64_t leave_ms;
 	bool was_set_back; /* ever. Then a return in quarantine may keep the pool below zero until its repair */
 	uint64_t news_ms; /* when we last heard of a node for the first time */
 	uint64_t n_changes; /* of the books, other than by entries */

@@ -3,7 +3,7 @@ ingest_fixture = declare_dependency(
   dependencies: [hq_core, cmocka])
 
 foreach name : ['cells', 'ingest', 'ingest_apart', 'ingest_refunds', 'ingest_rules',
-    'ingest_transit']
+    'ingest_transit', 'mend']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: ingest_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)
