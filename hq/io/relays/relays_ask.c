@@ -99,11 +99,14 @@ void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m)
 
 void relays_on_stranger(struct hqd *h, const struct link_peer *peer, const Trib__V1__Envelope *e)
 {
-	if (e == NULL || e->body_case != TRIB__V1__ENVELOPE__BODY_HELLO)
-		return;
-	(void)h->up->certificate_shown(e->hello->certificate);
-	envelope_pack_refuse(&relays.out, "hello_first", NULL);
-	(void)!link_server_send_to(h->relay_server, &peer->route, relays.out.data, relays.out.len);
+	if (e != NULL && e->body_case == TRIB__V1__ENVELOPE__BODY_HELLO) {
+		(void)h->up->certificate_shown(e->hello->certificate);
+		envelope_pack_refuse(&relays.out, "hello_first", NULL);
+		(void)!link_server_send_to(h->relay_server, &peer->route, relays.out.data,
+					   relays.out.len);
+	}
+	/* Each try costs the stranger a handshake, which is dearer than our look at a signature. */
+	link_server_forget(h->relay_server, peer->user_id);
 }
 
 /* ---- questions ---- */
