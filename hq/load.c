@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/file.h"
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"
 #include "hq/io/clock.h"
@@ -17,6 +18,12 @@
 #include "hq/io/people/users.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+
+/* This empty file says that the keys beside it have kept books. On an empty database they would give
+ * the numbers of shops and messages a second time. */
+#define HAS_BOOKS_FILE "has-books"
+
+static bool has_books;
 
 /* load_prepare() writes these two statements, since they contain HQ's public key. */
 static char chain_sql[512], hq_incarnation_sql[768];
@@ -57,20 +64,23 @@ void load_prepare(const struct hqd *h)
 {
 	char chain[33], key[65], seed[65];
 	uint8_t head[HEAD_BYTES];
+	size_t len;
 
+	has_books = file_read(h->data_dir, HAS_BOOKS_FILE, head, sizeof(head), &len) !=
+		    ERR_NOT_FOUND;
 	sodium_bin2hex(chain, sizeof(chain), h->chain, sizeof(h->chain));
 	sodium_bin2hex(key, sizeof(key), h->keys.sign_pub, 32);
 	hq_chain_seed(h->chain, HQ_INCARNATION, head);
 	sodium_bin2hex(seed, sizeof(seed), head, sizeof(head));
-	snprintf(
-		chain_sql, sizeof(chain_sql),
-		"INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)"
-		" VALUES ('\\x%s', 'tributary', %u, '\\x%s', trib.witness()) ON CONFLICT DO NOTHING",
-		chain, h->hq_epoch, key);
+	snprintf(chain_sql, sizeof(chain_sql),
+		 "INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)"
+		 " SELECT '\\x%s', 'tributary', %u, '\\x%s', trib.witness() WHERE %s"
+		 " ON CONFLICT DO NOTHING",
+		 chain, h->hq_epoch, key, has_books ? "false" : "true");
 	snprintf(hq_incarnation_sql, sizeof(hq_incarnation_sql),
 		 "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
-		 " booked_head, down_head) VALUES (0, %u, 'active', '', '\\x%s', '\\x%s', '\\x%s')"
-		 " ON CONFLICT DO NOTHING",
+		 " booked_head, down_head) SELECT 0, %u, 'active', '', '\\x%s', '\\x%s', '\\x%s'"
+		 " FROM trib.chain ON CONFLICT DO NOTHING",
 		 HQ_INCARNATION, key, seed, seed);
 }
 
@@ -103,8 +113,14 @@ static int load_chain(struct hqd *h, const PGresult *r)
 {
 	uint8_t chain[16], key[32];
 
-	if (PQntuples(r) != 1 || !get_bytes(r, 0, 0, chain, sizeof(chain)) ||
-	    !get_bytes(r, 0, 2, key, sizeof(key)))
+	if (PQntuples(r) == 0) {
+		log_event(
+			LOG_LEVEL_CRITICAL, "books_missing",
+			"hint=\"the database is empty, but this data_dir has kept books; restore a"
+			" backup, however old, or give a new chain a new data_dir\"");
+		return ERR_INVALID;
+	}
+	if (!get_bytes(r, 0, 0, chain, sizeof(chain)) || !get_bytes(r, 0, 2, key, sizeof(key)))
 		return ERR_INVALID;
 	if (memcmp(chain, h->chain, sizeof(chain)) != 0 ||
 	    memcmp(key, h->keys.sign_pub, sizeof(key)) != 0) {
@@ -117,6 +133,7 @@ static int load_chain(struct hqd *h, const PGresult *r)
 		return went_back("roster", h->roster_version, get_u64(r, 0, 3));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, 1);
 	h->roster_version = get_u64(r, 0, 3);
+	has_books = has_books || file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) == 0;
 	return 0;
 }
 

@@ -374,8 +374,8 @@ class Chain:
             raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
         node["url"] = self._url(node["endpoints"]["http"])
         # HQ answers calls even without its database. We need it only when it has read its state.
-        if node["section"] == "hq" and not wait_until(lambda: self._hq_is_ready(node),
-                                                      START_SECONDS):
+        if node["section"] == "hq" and (not wait_until(lambda: self._hq_is_ready(node) or running.pid is None,
+                                                       START_SECONDS) or running.pid is None):
             what = tr("has not read its books", "未能读取账目")
             raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
 

@@ -2,7 +2,7 @@
 
 import unittest
 
-from harness import wait_until
+from harness import TOP, ChainError, wait_until
 from lives_case import REASON
 from people import People
 from set_back_case import SetBackCase
@@ -29,6 +29,12 @@ class Gone(SetBackCase):
         self.spend(self.c, card, 100)
         self.assertEqual(chain.state_of_books(), ("sure", 1))
         self.prove()
+
+        chain.kill(chain.hq())
+        chain.load("")
+        chain.tribctl_status("db", "migrate", "--postgres", chain.hq()["postgres"], "--dir", f"{TOP}/migrations")
+        with self.assertRaisesRegex(ChainError, "books_missing"):
+            chain.start(chain.hq())
 
     def test_a_release_a_closing_a_move_and_a_new_relay_are_lost(self):
         chain = self.chain
