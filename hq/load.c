@@ -33,7 +33,7 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	"INSERT INTO trib.store (store, code, entity, time_zone, cutoff_min, state)"
 	" VALUES (0, 'HQ', 'HQ', 'UTC', 0, 'enrolled') ON CONFLICT DO NOTHING",
 	hq_incarnation_sql,
-	"SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave,"
+	"SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,"
 	" witness IS DISTINCT FROM trib.witness() AS is_doubted FROM trib.chain",
 	"SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, ''),"
 	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region"
@@ -133,6 +133,7 @@ static int load_chain(struct hqd *h, const PGresult *r)
 		return went_back("roster", h->roster_version, get_u64(r, 0, 3));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, 1);
 	h->roster_version = get_u64(r, 0, 3);
+	h->first_rules = get_u64(r, 0, PQfnumber(r, "first_rules"));
 	has_books = has_books || file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) == 0;
 	return 0;
 }

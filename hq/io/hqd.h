@@ -266,6 +266,7 @@ struct hqd {
 
 	struct rule_sets rule_sets;
 	uint64_t rules_version; /* the newest; 0 before the first */
+	uint64_t first_rules; /* lower versions may be taken by rule sets that we have lost */
 	ProtobufCBinaryData plain_rules; /* the newest plain set, Signed, for new stores; owned */
 	uint64_t plain_version; /* 0: there is none that they need */
 

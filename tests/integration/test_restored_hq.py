@@ -14,6 +14,7 @@ STATE = (
     "SELECT store, incarnation, seq, refunded, holder FROM trib.receipt",
     "SELECT store, code, region, time_zone, cutoff_min, state, heir FROM trib.store",
     "SELECT store, incarnation, state, certificate FROM trib.incarnation",
+    "SELECT store, sum(fen), sum(receipts) FROM trib.away GROUP BY 1",
     "SELECT region, state, certificate FROM trib.region",
     "SELECT version, signed, trib.rule_source(parts) FROM trib.rule_set")
 MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_log"
@@ -137,8 +138,12 @@ class WithASilentRegion(SetBackCase):
         self.spend(self.c, pooled, 600)
         self.spend(self.b, card, 300)
         unknown = chain.add_store("0203", 2)
+        chain.cut(chain.relay(1), "reset")
+        lost = chain.tribctl("rules", "publish", f"{TOP}/deploy/rules/base.json", *REASON)["version"]
+        wait_until(lambda: chain.health(self.c)["rules_version"] == lost)
         chain.cut(chain.relay(2), "reset")
         chain.set_back(dump)
+        chain.heal(chain.relay(1))
         found = self.finds("books_mending", "region_awaited", "store_untold")
         self.assertEqual(found["region_awaited"]["region"], 2)
         self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/rules/base.json")
@@ -148,6 +153,7 @@ class WithASilentRegion(SetBackCase):
         self.finds("books_going_on")
         self.spend(self.b, pooled, 1000)
         version = chain.publish_rules(f"{TOP}/deploy/rules/base.json")
+        self.assertGreater(version, lost)
         chain.add_store("0103", 1)  # it must not get the number of 0203
         chain.tribctl("store", "close", "0202", "--yes", *REASON)  # nor may its log be ended yet
         chain.forget(self.d)

@@ -111,6 +111,19 @@ class Shops(LivesCase):
         self.pay(self.box)
         self.prove()
 
+    def test_one_shop_gives_a_pin_to_ten_cards_of_others_a_day(self):
+        cards = [self.card(self.other, 100) for _ in range(12)]
+        self.wait_for(self.other)
+        self.cut(self.box)
+        for card in cards:
+            self.call(self.box, "cards", card_no=card, pin=PIN)
+        self.chain.heal(self.box)
+        self.wait_for(self.box)
+        self.assertEqual(self.chain.sql("SELECT card_no FROM trib.card JOIN trib.account USING (account)"
+                                        f" WHERE has_pin AND card_no IN {tuple(cards)} ORDER BY 1"),
+                         [[card] for card in cards[:10]])
+        self.prove("pins_added")
+
     def test_no_file_of_another_box_or_of_a_relay_opens_a_verifier(self):
         away, relay = self.chain.add_store("8002", 1), self.chain.relay(1)
         self.pay(away)

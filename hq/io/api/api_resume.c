@@ -4,6 +4,7 @@
 #include "common/io/log.h"
 #include "hq/io/api/api.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/rules.h"
 #include "hq/io/mend/mending.h"
 #include "hq/io/streams.h"
 
@@ -51,12 +52,14 @@ void api_put_off(struct hqd *h, struct http_request *req)
 
 /* ---- going on ---- */
 
+#define SKIPPED_RULES 100u /* versions, which those who are silent may have got */
+
 struct resuming {
 	struct book_op op;
 	struct hqd *h;
 	struct http_request *req;
 	enum mend_leave leave;
-	struct sqltext number, reason;
+	struct sqltext number, reason, first_rules;
 };
 
 static void on_resumed(struct book_op *op, int err, const char *message)
@@ -76,6 +79,7 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 	}
 	sqltext_finish(&x->number);
 	sqltext_finish(&x->reason);
+	sqltext_finish(&x->first_rules);
 	free(x);
 }
 
@@ -92,10 +96,12 @@ static void resume(struct hqd *h, struct http_request *req, enum mend_leave leav
 				.leave = leave };
 	sqltext_addf(&x->number, "%d", (int)leave);
 	sqltext_add(&x->reason, reason);
+	h->first_rules = rules_next_version(h) + SKIPPED_RULES;
+	sqltext_addf(&x->first_rules, "%llu", (unsigned long long)h->first_rules);
 	x->op.statements[0] = (struct book_statement){
-		.sql = "INSERT INTO trib.resumed (leave, reason) SELECT $1::int4, $2 FROM trib.skip_numbers(1)",
-		.n_params = 2,
-		.values = { x->number.data, x->reason.data },
+		.sql = "SELECT trib.resume($1::int4, $2, $3::int8)",
+		.n_params = 3,
+		.values = { x->number.data, x->reason.data, x->first_rules.data },
 		.want_rows = 1,
 	};
 	book_submit(h->book, &x->op);

@@ -50,6 +50,11 @@ static void finish(struct publish *p, int err, const char *message)
 	free(p);
 }
 
+uint64_t rules_next_version(const struct hqd *h)
+{
+	return h->rules_version < h->first_rules ? h->first_rules : h->rules_version + 1;
+}
+
 /* Check what depends on the versions before this one. */
 static int check_turn(struct publish *p)
 {
@@ -58,7 +63,7 @@ static int check_turn(struct publish *p)
 	int64_t now = hq_wall_ms();
 	size_t n_waiting = 0;
 
-	r->version = p->h->rules_version + 1;
+	r->version = rules_next_version(p->h);
 	if (p->wanted != 0 && p->wanted != r->version) {
 		r->param = "version";
 		snprintf(p->why, sizeof(p->why), "versions %s; the next one is %llu",

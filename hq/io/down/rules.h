@@ -54,4 +54,7 @@ void rules_deliver(struct hqd *h, struct hq_stream *s);
 /* The same for all stores. Call it from time to time: nothing else repeats what failed. */
 void rules_deliver_all(struct hqd *h);
 
+/* The version that the next rule set gets. */
+uint64_t rules_next_version(const struct hqd *h);
+
 #endif

@@ -44,7 +44,8 @@ static int fill_grants(struct down_op *op)
 {
 	struct book_statement drop = {
 		.sql = "DELETE FROM trib.redo r USING unnest($1::int4[], $2::int8[]) AS d(holder, seq)"
-		       " WHERE (r.store, r.incarnation, r.seq) = (trib.store_of(holder), (holder >> 20) + 1, d.seq)",
+		       " WHERE (r.store, r.incarnation, r.seq) = (trib.store_of(holder), (holder >> 20) + 1, d.seq)"
+		       " RETURNING trib.count_again(r)",
 		.n_params = 2,
 	};
 	struct sqltext holders = { 0 }, seqs = { 0 };
