@@ -62,4 +62,11 @@ int rules_show(struct ctl *ctl, const struct args *args);
 int doctor(struct ctl *ctl, const struct args *args);
 int version_show(struct ctl *ctl, const struct args *args);
 
+/* cmd_member.c */
+int member_search(struct ctl *ctl, const struct args *args);
+int member_show(struct ctl *ctl, const struct args *args);
+int member_edit(struct ctl *ctl, const struct args *args);
+int member_export(struct ctl *ctl, const struct args *args);
+int member_forget(struct ctl *ctl, const struct args *args);
+
 #endif

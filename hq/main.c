@@ -56,6 +56,11 @@ static const struct config_key keys[] = {
 	  "the chain's name, shown to people" },
 	{ "hq", "contact", CONFIG_STRING, NULL, false, 0, 0,
 	  "whom a shop calls when it has reached its limit, e.g. a name and a phone number" },
+	{ "hq", "phone_searches_hour", CONFIG_INT, "200", false, 0, 1000000,
+	  "so many phone numbers a shop may look for in the whole chain in an hour" },
+	{ "hq", "phone_searches_day", CONFIG_INT, "1000", false, 0, 1000000, "the same for a day" },
+	{ "hq", "keep_buyers_years", CONFIG_INT, "0", false, 0, 30,
+	  "so long a forgotten member's record is kept locked, where the law asks for that" },
 	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,
 	  "after so many days tribctl doctor reminds of what a silent old box still holds" },
 };

@@ -25,6 +25,7 @@
 #include "hq/io/down/review.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/lives/lives.h"
+#include "hq/io/members/member_news.h"
 #include "hq/io/mend/mending.h"
 #include "hq/io/people/proposals.h"
 #include "hq/io/relays/relays.h"
@@ -194,6 +195,7 @@ static void on_may_decide(struct hqd *h)
 {
 	hq_wants_look_again();
 	facts_send_due(h);
+	member_news_send(h);
 	settings_announce_due(h);
 	lives_release_due(h);
 	proposals_resume(h);
@@ -326,6 +328,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create(hq.loop, hq.postgres, &hq.actions) < 0 ||
 	    db_create(hq.loop, login_for_people(c), &hq.people) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
+	    db_create_planned(hq.loop, hq.postgres, &hq.members) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.reviews) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || book_create(&hq, &hq.book) < 0)
 		return 1;
@@ -343,6 +346,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	/* These end first: callbacks of their queries still answer relays and requests, may
 	 * submit to the book, and may query again. */
 	db_destroy(hq.decisions);
+	db_destroy(hq.members);
 	db_destroy(hq.live);
 	db_destroy(hq.patient);
 	db_destroy(hq.reviews);

@@ -1,7 +1,7 @@
 protoc_c = find_program('protoc-c')
 
 proto_targets = []
-foreach p : ['entry', 'down', 'wire']
+foreach p : ['entry', 'down', 'wire', 'member']
   proto_targets += custom_target(p + '_pb_c',
     input: p + '.proto',
     output: [p + '.pb-c.c', p + '.pb-c.h'],

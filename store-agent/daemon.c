@@ -7,7 +7,7 @@
 
 #include "common/io/log.h"
 #include "store-agent/effects.h"
-#include "store-agent/io/api/members.h"
+#include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/next_dir.h"
@@ -243,7 +243,7 @@ static int open_members(struct daemon *d, char *err)
 	struct store *s = &d->store;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 	bool has_any = journal_any_member(s->journal, sealed);
-	int r = member_keys_load(&d->api.member_keys, s->data_dir, has_any ? sealed : NULL, err);
+	int r = member_keys_load(&d->members.keys, s->data_dir, has_any ? sealed : NULL, err);
 
 	if (r == 0)
 		members_renew(s);
@@ -259,6 +259,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	s->loop = loop;
 	s->run_effect = effects_run;
 	s->uplink = &d->uplink;
+	s->members = &d->members;
 	s->api = &d->api;
 	snprintf(s->data_dir, sizeof(s->data_dir), "%s", settings->data_dir);
 	requests_init(&d->api.requests);
@@ -297,6 +298,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	d->maintained_ms = store_time_ms(s);
 	watch(d);
 	disk_start(s);
+	member_sync_start(s);
 	log_event(LOG_LEVEL_NOTICE, "started", "store=%s incarnation=%u seq=%llu port=%u",
 		  s->identity.agent.store, s->identity.agent.incarnation,
 		  (unsigned long long)s->agent->durable.seq,
@@ -313,6 +315,7 @@ void daemon_close(struct daemon *d)
 		if (acks_has_to_write(s))
 			keep_acks(s);
 	}
+	member_sync_stop(s);
 	verify_finish(s);
 	day_close_finish(s);
 	pin_worker_destroy(d->api.pins);
@@ -329,6 +332,6 @@ void daemon_close(struct daemon *d)
 	writer_finish(&d->api.text);
 	writer_finish(&d->api.today);
 	identity_wipe(&s->identity);
-	member_keys_wipe(&d->api.member_keys);
+	member_keys_wipe(&d->members.keys);
 	free(s->agent);
 }

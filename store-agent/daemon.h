@@ -15,6 +15,7 @@
 struct daemon {
 	struct store store;
 	struct uplink uplink;
+	struct members members;
 	struct api api;
 	struct daemon_metrics metrics;
 	ev_prepare prepare;

@@ -27,7 +27,8 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
-foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7']
+foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
+    'schema_8']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
     command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
@@ -44,7 +45,9 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/json_writer.c',
     'io/listeners.c',
     'io/member.c',
-    'io/member_phone.c',
+    'io/members/member_call.c',
+    'io/members/member_sync.c',
+    'io/members/members.c',
     'io/rate.c',
     'io/settings.c',
     'io/tally.c',
@@ -113,7 +116,6 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handle_top_ups.c',
     'io/api/lanes.c',
     'io/api/look_up.c',
-    'io/api/members.c',
     'io/api/order_names.c',
     'io/api/quotes.c',
   'io/api/requests.c',

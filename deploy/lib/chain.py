@@ -35,8 +35,8 @@ def number(least, most):
 
 
 def store_code(text):
-    """A converter for argparse: a store's number."""
-    if not re.fullmatch(r"[0-9]{4}", text):
+    """A converter for argparse: a store's number, or a name such as WEB."""
+    if not re.fullmatch(r"[0-9]{4}|[A-Z]{3,8}", text):
         raise argparse.ArgumentTypeError(tr(f"{text!r} is not a store number such as 0101",
                                             f"{text!r} 不是门店编号（如 0101）"))
     return text
@@ -82,6 +82,9 @@ def make_parser():
             which.add_argument("--hq", action="store_true")
         if name == "cut":
             sub.add_argument("--mode", choices=("blackhole", "reset"), default="blackhole")
+    add = verb("add", "Enrol one more store, with a box and a till.", "增加一家门店，连同主机和一台收银机。")
+    add.add_argument("--store", type=store_code, metavar="S", required=True)
+    add.add_argument("--region", type=int, metavar="N", default=1)
     box = verb("new-box", "Set up a new box for a store, after `tribctl store replace`.",
                "执行 tribctl store replace 之后，为门店装一台新主机。")
     box.add_argument("--store", type=store_code, metavar="S", required=True)
@@ -234,6 +237,9 @@ def run(args):
     elif args.verb == "replay":
         argv = replay_command(chain, args)
         os.execv(argv[0], argv)
+    elif args.verb == "add":
+        check_up(chain)
+        chain.add_store(args.store, args.region)
     elif args.verb == "new-box":
         chain.new_box(chain.store(args.store), args.code)
     elif args.verb == "cut":

@@ -565,6 +565,15 @@ class Chain:
             self._start_node(node)
             self._save()
 
+    def add_store(self, code, region):
+        """Enrol one more store; returns it when it is online."""
+        self.relay(region)
+        store = self._create_store(code, region)
+        self.state["stores"].append(store)
+        self._save()
+        self._wait_online([store])
+        return store
+
     def new_box(self, old, enrol):
         """Put a new box in the place of a store's, with the code that `tribctl store replace`
         printed. Returns it when it is online. The old one is left as it is."""

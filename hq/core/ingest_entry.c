@@ -508,7 +508,9 @@ static bool tells_of_pin(const Trib__V1__Entry *e)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		return e->account_opened->has_pin;
 	return e->body_case == TRIB__V1__ENTRY__BODY_PIN_EVENT ||
-	       (e->body_case == TRIB__V1__ENTRY__BODY_SALE && e->is_pin_right);
+	       ((e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+		 e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) &&
+		e->is_pin_right);
 }
 
 void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)

@@ -118,6 +118,7 @@ struct hq_stream {
 	size_t n_moves;
 	bool is_immovable; /* its Health says that its program cannot find another relay */
 	struct hq_guest *guests; /* owned */
+	unsigned n_member_asks; /* that are not answered yet */
 	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
 	struct run run; /* the newest that a box of it has claimed */
 	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
@@ -274,6 +275,7 @@ struct hqd {
 	struct db *db;
 	struct db *live; /* reads that a till may wait for: wants, and down logs with grants */
 	struct db *patient; /* reads of accounts that may take long */
+	struct db *members; /* pages of members for shops */
 	struct db *reviews; /* reads of histories, for tiers */
 	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
 	struct db *people; /* reads for a person: see api_reader() */

@@ -194,7 +194,7 @@ static void append_pin(const struct agent_command *c, const struct agent_loaded 
 {
 	if (c->verb == AGENT_VERB_OPEN_CARD)
 		x->pin.is_set = c->open.has_pin;
-	else if (c->verb == AGENT_VERB_SALE && c->pin == AGENT_PIN_RIGHT && l->pin.failures > 0)
+	else if (c->pin == AGENT_PIN_RIGHT && l->pin.failures > 0)
 		x->pin.is_set = true;
 	x->sets_pin = x->pin.is_set;
 }

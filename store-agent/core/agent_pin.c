@@ -19,9 +19,12 @@
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l)
 {
 	const struct sale_command *s = &c->sale;
+	bool is_card_shown = c->card_no != NULL; /* else a phone number would be enough to pay */
 
-	if (!l->has_account || !l->pin.is_set)
+	if (!l->has_account || (!l->pin.is_set && is_card_shown))
 		return false;
+	if (c->verb == AGENT_VERB_REDEMPTION)
+		return !is_card_shown;
 	for (size_t i = 0; i < s->n_tenders; i++) {
 		if (tender_parse(s->tenders[i].type) == TENDER_KIND_STORED_VALUE)
 			return true;
@@ -46,7 +49,7 @@ static bool has_room_to_check(struct agent *a, uint32_t lane)
 		const struct agent_command *c = a->checking[i];
 		const struct agent_want *w = agent_want_find(a, c);
 
-		if (c->verb != AGENT_VERB_SALE || c->pin != AGENT_PIN_GIVEN ||
+		if (c->pin != AGENT_PIN_GIVEN ||
 		    (w != NULL && w->state == AGENT_WANT_ASKED)) /* it waits for HQ */
 			continue;
 		n++;
@@ -131,6 +134,12 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 
 	if (!agent_is_pin_needed(c, l))
 		return CODE_OK;
+	if (!l->pin.is_set) {
+		agent_refuse_value(
+			out, c, "account",
+			"this account has no PIN, so it pays only when its card is shown");
+		return CODE_BAD_VALUE;
+	}
 	if (w != NULL && w->pin.found > PIN_RIGHT)
 		return refuse_for_hq(a, c, &w->pin, out);
 	if (l->pin.is_elsewhere && c->pin != AGENT_PIN_ABSENT)

@@ -43,6 +43,10 @@ static void sale_want(const struct agent_command *c, const struct till_context *
 
 static enum code redemption(const struct agent_case *x)
 {
+	enum code code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+
+	if (code != CODE_OK)
+		return code;
 	return redemption_decide(x->t, x->l->account, &x->c->redemption, &x->a->arena, x->e,
 				 x->facts);
 }

@@ -52,7 +52,7 @@ static bool want_unknown(const struct agent *a, const struct agent_command *c,
 
 	if (!v->asks_for_account)
 		return false;
-	if (v->want != NULL)
+	if (v->want != NULL && c->card_no != NULL) /* without a card, the PIN comes first */
 		v->want(c, t, ret);
 	if (c->card_no != NULL)
 		account_id(a->id.account_key, c->card_no, strlen(c->card_no), ret->account);

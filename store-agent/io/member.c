@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "common/io/keys.h"
 #include "common/io/log.h"
@@ -28,7 +29,6 @@ enum subkey { /* stored data depends on these numbers: never reuse one */
 	SUBKEY_SEAL = 1,
 	SUBKEY_PHONE = 2,
 	SUBKEY_LAST4 = 3,
-	SUBKEY_PRINT = 4,
 	SUBKEY_ID = 5,
 };
 
@@ -38,7 +38,6 @@ static void derive(struct member_keys *k, const uint8_t master[MEMBER_KEY_BYTES]
 	crypto_kdf_derive_from_key(k->seal, MEMBER_KEY_BYTES, SUBKEY_SEAL, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->phone, MEMBER_KEY_BYTES, SUBKEY_PHONE, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->last4, MEMBER_KEY_BYTES, SUBKEY_LAST4, KDF_CONTEXT, master);
-	crypto_kdf_derive_from_key(k->print, MEMBER_KEY_BYTES, SUBKEY_PRINT, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->id, MEMBER_KEY_ID_BYTES, SUBKEY_ID, KDF_CONTEXT, master);
 	k->state = MEMBER_KEY_READY;
 }
@@ -108,49 +107,19 @@ int member_keys_need(struct member_keys *k, const char *dir)
 	return 0;
 }
 
+void member_keys_give_up(struct member_keys *k, const char *dir)
+{
+	char path[PATH_BYTES];
+
+	key_path(dir, path);
+	(void)unlink(path); /* if a damaged file stays, member_keys_need() says so */
+	k->state = MEMBER_KEY_NONE;
+	log_event(LOG_LEVEL_NOTICE, "member_key_replaced", "file=%s", MEMBER_KEY_FILE);
+}
+
 void member_keys_wipe(struct member_keys *k)
 {
 	sodium_memzero(k, sizeof(*k));
-}
-
-/* ---- forms ---- */
-
-static bool is_digits(const char *s, size_t len)
-{
-	for (size_t i = 0; i < len; i++) {
-		if (s[i] < '0' || s[i] > '9')
-			return false;
-	}
-	return true;
-}
-
-bool member_birthday_is_valid(const char *text)
-{
-	static const int days[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31 };
-	int year, month, day;
-	bool is_leap;
-
-	if (strlen(text) != MEMBER_BIRTHDAY_BYTES || !is_digits(text, 4) || text[4] != '-' ||
-	    !is_digits(text + 5, 2) || text[7] != '-' || !is_digits(text + 8, 2))
-		return false;
-	year = atoi(text);
-	month = atoi(text + 5);
-	day = atoi(text + 8);
-	if (year < 1900 || month < 1 || month > 12 || day < 1)
-		return false;
-	is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-	return day <= days[month - 1] + (month == 2 && is_leap);
-}
-
-void member_phone_mask(const char *phone, char *ret)
-{
-	size_t n = strnlen(phone, MEMBER_PHONE_MAX);
-	size_t shown = n >= 11 ? 7 : n * 7 / 11;
-	size_t first = shown / 2, last = shown - first;
-
-	for (size_t i = 0; i < n; i++)
-		ret[i] = i < first || i + last >= n ? phone[i] : '*';
-	ret[n] = '\0';
 }
 
 /* ---- sealing ---- */
@@ -242,18 +211,4 @@ void member_last4_index(const struct member_keys *k, const char *phone,
 
 	assert(k->state == MEMBER_KEY_READY && len >= MEMBER_LAST4);
 	keyed(k->last4, phone + len - MEMBER_LAST4, MEMBER_LAST4, ret);
-}
-
-void member_print(const struct member_keys *k, const char *field, const char *text,
-		  char ret[MEMBER_PRINT_BYTES])
-{
-	uint8_t hash[MEMBER_INDEX_BYTES];
-	crypto_generichash_state st;
-
-	assert(k->state == MEMBER_KEY_READY);
-	crypto_generichash_init(&st, k->print, MEMBER_KEY_BYTES, sizeof(hash));
-	crypto_generichash_update(&st, (const uint8_t *)field, strlen(field) + 1);
-	crypto_generichash_update(&st, (const uint8_t *)text, strlen(text));
-	crypto_generichash_final(&st, hash, sizeof(hash));
-	sodium_bin2hex(ret, MEMBER_PRINT_BYTES, hash, sizeof(hash));
 }

@@ -4,13 +4,12 @@
  *   DATA/member.key ──KDF──> 1 seal ── XChaCha20-Poly1305 of (name, phone, birthday), padded to one
  *                            │         length, random nonce; the account's id is authenticated
  *                            2 index of the phone number      ┐
- *                            3 index of its last four digits  ├ keyed BLAKE2b
- *                            4 print, for a request's fingerprint ┘
+ *                            3 index of its last four digits  ┘ keyed BLAKE2b
  *                            5 the key's own id, in front of what it sealed
  *
  *   state:  NONE ──first need──> READY          LOST: the file is damaged, or missing although some
  *                                               member is sealed. Then no member is sealed, opened
- *                                               or found until the file is back and we start again
+ *                                               or found until the file is back, or HQ has them all
  *
  * Invariants
  *   M1  a name, phone number or birthday is in clear text only in an answer that is not stored;
@@ -28,13 +27,7 @@
 #include "common/core/err.h"
 #include "common/core/ids.h"
 #include "common/io/config/places.h"
-
-#define MEMBER_NAME_MAX 64 /* bytes of UTF-8 */
-#define MEMBER_PHONE_MIN 5
-#define MEMBER_PHONE_MAX 20
-#define MEMBER_PHONE_TYPED_MAX 60 /* bytes: 20 characters, some of 3 bytes */
-#define MEMBER_BIRTHDAY_BYTES 10 /* yyyy-mm-dd */
-#define MEMBER_LAST4 4
+#include "common/io/member/member_record.h"
 
 #define MEMBER_KEY_BYTES 32
 #define MEMBER_KEY_ID_BYTES 16
@@ -58,7 +51,7 @@ struct member_keys {
 	enum member_state state;
 	uint8_t id[MEMBER_KEY_ID_BYTES];
 	uint8_t seal[MEMBER_KEY_BYTES], phone[MEMBER_KEY_BYTES];
-	uint8_t last4[MEMBER_KEY_BYTES], print[MEMBER_KEY_BYTES];
+	uint8_t last4[MEMBER_KEY_BYTES];
 };
 
 /* Read dir/member.key. sealed is any sealed member of this store, or NULL if there is none. The
@@ -72,23 +65,10 @@ int MUST_CHECK member_keys_load(struct member_keys *k, const char *dir,
  * the file cannot be written, which is logged. */
 int MUST_CHECK member_keys_need(struct member_keys *k, const char *dir);
 
+/* Give up a key that is LOST, when nothing that it sealed is left. The state becomes NONE. */
+void member_keys_give_up(struct member_keys *k, const char *dir);
+
 void member_keys_wipe(struct member_keys *k);
-
-/* Read a phone number as people type it: 5 to 20 digits with an optional '+' in front, and between
- * them blanks, dashes, dots and parentheses. All ways to type a number give the same text: without
- * the country code if it is of China, else with '+' and the code. ret has MEMBER_PHONE_MAX + 1
- * bytes. ERR_INVALID. */
-#define MEMBER_PHONE_FORM                                                                 \
-	"must be 5 to 20 digits, with an optional '+' in front; blanks and dashes don't " \
-	"count"
-int MUST_CHECK member_phone_parse(const char *text, char *ret);
-
-/* Whether text is "yyyy-mm-dd" and a date that exists, from 1900 on. */
-bool member_birthday_is_valid(const char *text);
-
-/* "138****5678": show at most the first three and the last four characters, and never all of them.
- * ret has MEMBER_PHONE_MAX + 1 bytes. */
-void member_phone_mask(const char *phone, char *ret);
 
 /* All functions below need keys in state READY. */
 void member_seal(const struct member_keys *k, const uint8_t account[ACCOUNT_ID_BYTES],
@@ -104,10 +84,5 @@ void member_phone_index(const struct member_keys *k, const char *phone,
 			uint8_t ret[MEMBER_INDEX_BYTES]);
 void member_last4_index(const struct member_keys *k, const char *phone,
 			uint8_t ret[MEMBER_INDEX_BYTES]);
-
-/* Keyed hash that stands for a member's field in a request's fingerprint: 32 hex digits and NUL. */
-#define MEMBER_PRINT_BYTES 33
-void member_print(const struct member_keys *k, const char *field, const char *text,
-		  char ret[MEMBER_PRINT_BYTES]);
 
 #endif

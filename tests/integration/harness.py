@@ -124,14 +124,6 @@ class Chain(cluster.Chain):
         headers = {"Idempotency-Key": key} if key else {}
         return http(store["url"] + path, method, store["token"], body, headers, timeout)
 
-    def add_store(self, code, region):
-        """Enrol one more store; returns it when it is online."""
-        store = self._create_store(code, region)
-        self.state["stores"].append(store)
-        self._save()
-        self._wait_online([store])
-        return store
-
     @contextlib.contextmanager
     def fault(self, point):
         """Daemons that are started meanwhile die at this fault point."""

@@ -69,7 +69,7 @@ class Calls(Case):
                 got = self.expect(200, None, "POST", "/v1/cards/search", what, token=token)
                 self.assertEqual(len(got["accounts"]), 1, what)
         self.assertEqual(self.expect(200, None, "POST", "/v1/cards/search", {
-            "phone": "13800131235"}), {"accounts": []})
+            "phone": "13800131235"}), {"accounts": [], "searched": "store"})
         for n in range(20):
             self.done("/v1/cards", {"card_no": f"{number}-{n}",
                                     "member": {"phone": f"139001{n:02}1234"}})
@@ -287,6 +287,11 @@ class Calls(Case):
             **body, "order_no": self.order("P"), "card_no": "no-such-card"})
         self.cancelled("redemption", "/v1/points/redemptions", body)
         self.later_witness("/v1/points/redemptions", {**body, "order_no": self.order("P")})
+        found = self.expect(200, None, "POST", "/v1/cards/search", {"card_no": self.card(100, pin="482913")})
+        cardless = {"order_no": self.order("P"), "account": found["accounts"][0]["account"], "points": 1, "item": "cup"}
+        self.refused(422, "pin_required", "/v1/points/redemptions", cardless)
+        for code in ["pin_wrong"] * 5 + ["pin_locked"]:
+            self.refused(422, code, "/v1/points/redemptions", {**cardless, "pin": "1234"})
         self.misuse("redeemPoints")
         self.complete("redeemPoints")
 

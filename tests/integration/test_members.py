@@ -378,18 +378,18 @@ class AtRest(unittest.TestCase):
         self.assertEqual(len(first.fingerprint), 16)
         self.assertEqual(len(self.journal("SELECT * FROM member")), 1)
 
-    def test_fingerprints_of_one_phone_number_differ_between_shops(self):
+    def test_an_entrys_fingerprint_tells_nothing_of_the_member(self):
         other = Shop()
         self.addCleanup(other.close)
         prints = set()
-        for shop in (self.shop, other):
-            issue(shop, "62220001", {"phone": PHONE})
+        for shop, member in ((self.shop, MEMBER), (other, {"phone": "13900000000"})):
+            issue(shop, "62220001", member)
             shop.stop()
             db = sqlite3.connect(os.path.join(shop.data, "journal.db"))
             (entry,), = db.execute("SELECT bytes FROM entry").fetchall()
             db.close()
             prints.add(entries().Entry.FromString(entry).fingerprint)
-        self.assertEqual(len(prints), 2)
+        self.assertEqual(len(prints), 1)
 
     def test_the_key_is_made_at_first_need_for_its_owner(self):
         issue(self.shop, "1")

@@ -30,7 +30,7 @@ struct shop_answer {
 /* SQL that makes the tables of a journal what they were in version 4. */
 #define SHOP_TO_VERSION_4                                                                            \
 	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
-	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch;"                            \
+	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
 	"ALTER TABLE down DROP COLUMN signed;"                                                       \
 	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                     \
 	"ALTER TABLE receipt DROP COLUMN returned;"                                                  \

@@ -328,29 +328,6 @@ static void indexes_follow_from_the_key_and_from_what_they_are_of(void **state)
 	assert_memory_not_equal(one, two, sizeof(one));
 }
 
-static void a_print_tells_fields_texts_and_keys_apart(void **state)
-{
-	struct place *p = *state;
-	char prints[5][MEMBER_PRINT_BYTES];
-	struct member_keys k, other;
-
-	make(p, &k);
-	assert_int_equal(unlink(p->file), 0);
-	make(p, &other);
-	member_print(&k, "name", "ab", prints[0]);
-	member_print(&k, "name", "ac", prints[1]);
-	member_print(&k, "phone", "ab", prints[2]);
-	member_print(&k, "namea", "b", prints[3]);
-	member_print(&other, "name", "ab", prints[4]);
-	for (size_t i = 0; i < 5; i++) {
-		assert_int_equal(strlen(prints[i]), MEMBER_PRINT_BYTES - 1);
-		for (size_t j = 0; j < i; j++)
-			assert_string_not_equal(prints[i], prints[j]);
-	}
-	member_print(&k, "name", "ab", prints[1]);
-	assert_string_equal(prints[0], prints[1]);
-}
-
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -366,7 +343,6 @@ int main(void)
 		cmocka_unit_test(a_masked_phone_number_never_shows_all),
 		cmocka_unit_test(birthdays_are_days_of_the_calendar),
 		T(indexes_follow_from_the_key_and_from_what_they_are_of),
-		T(a_print_tells_fields_texts_and_keys_apart),
 	};
 
 	return cmocka_run_group_tests_name("member", tests, NULL, NULL);

@@ -1,12 +1,11 @@
 /* Tests how members' phone numbers that earlier versions stored are brought to the present form. */
 #include <string.h>
 
-#include "store-agent/io/api/api.h"
-#include "store-agent/io/api/members.h"
+#include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
 #include "tests/unit_store/shop.h"
 
-static struct api api;
+static struct members members;
 
 /* Open a card whose member has this phone number, as the version before this one stored it. */
 static void open_with(struct shop *shop, struct store *s, const char *card_no, const char *phone)
@@ -26,17 +25,17 @@ static size_t count_found(struct store *s, const char *phone)
 {
 	uint8_t index[MEMBER_INDEX_BYTES], ids[8][ACCOUNT_ID_BYTES];
 
-	member_phone_index(&api.member_keys, phone, index);
+	member_phone_index(&members.keys, phone, index);
 	return journal_find_accounts(s->journal, JOURNAL_BY_PHONE, index, sizeof(index), ids, 8);
 }
 
 static void numbers_that_earlier_versions_stored_are_found_once_renewed(void **state)
 {
 	struct shop *shop = *state;
-	struct store s = { .journal = shop->journal, .api = &api };
+	struct store s = { .journal = shop->journal, .members = &members };
 
 	members_renew(&s); /* there is no key yet, so nothing happens */
-	assert_int_equal(member_keys_need(&api.member_keys, shop->dir), 0);
+	assert_int_equal(member_keys_need(&members.keys, shop->dir), 0);
 	open_with(shop, &s, "4001", "13800135678");
 	open_with(shop, &s, "4002", "008613800135678");
 	open_with(shop, &s, "4003", "8613800135678");
@@ -56,15 +55,15 @@ static void numbers_that_earlier_versions_stored_are_found_once_renewed(void **s
 static void members_under_another_key_are_renewed_when_it_is_back(void **state)
 {
 	struct shop *shop = *state;
-	struct store s = { .journal = shop->journal, .api = &api };
+	struct store s = { .journal = shop->journal, .members = &members };
 	struct member_keys key;
 
-	assert_int_equal(member_keys_need(&api.member_keys, shop->dir), 0);
+	assert_int_equal(member_keys_need(&members.keys, shop->dir), 0);
 	open_with(shop, &s, "4001", "008613800135678");
-	key = api.member_keys;
-	api.member_keys.id[0] ^= 1;
+	key = members.keys;
+	members.keys.id[0] ^= 1;
 	members_renew(&s);
-	api.member_keys = key;
+	members.keys = key;
 	assert_int_equal(count_found(&s, "13800135678"), 0);
 	members_renew(&s);
 	assert_int_equal(count_found(&s, "13800135678"), 1);
@@ -72,7 +71,7 @@ static void members_under_another_key_are_renewed_when_it_is_back(void **state)
 
 static int setup(void **state)
 {
-	memset(&api, 0, sizeof(api));
+	memset(&members, 0, sizeof(members));
 	return shop_setup(state);
 }
 

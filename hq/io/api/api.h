@@ -135,6 +135,11 @@ void api_show_health(struct hqd *h, struct http_request *req, const struct http_
 void api_examine(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_stores(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_search_members(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_member(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_export_member(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_edit_member(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_forget_member(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m);

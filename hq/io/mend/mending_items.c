@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "common/io/config/config.h"
 #include "hq/io/mend/mending_private.h"
 
 static void *need(void *p)
@@ -194,6 +195,14 @@ bool mending_add_message(json_t *items, const Trib__V1__DownMessage *m)
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS:
 		add_facts(items, m, m->account_facts);
+		break;
+	case TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS:
+		if (m->member_news->has_forgotten)
+			add(items, "forgotten", m->node, m->incarnation,
+			    json_pack("{s:o, s:I}", "account", uuid(m->member_news->forgotten),
+				      "years",
+				      (json_int_t)config_int(mending.h->config, "hq",
+							     "keep_buyers_years")));
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:
 		add_grant(items, m);

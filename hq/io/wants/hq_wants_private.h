@@ -75,6 +75,9 @@ void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v);
 /* ---- wants_past.c: answer a want that has `past` ---- */
 void hq_wants_tell_past(struct hq_stream *s, const Trib__V1__Want *w);
 
+/* ---- wants_member.c: answer a want that has `member_ask` ---- */
+void hq_wants_tell_members(struct hq_stream *s, const Trib__V1__Want *w);
+
 /* ---- wants_pin.c ---- */
 
 void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view);

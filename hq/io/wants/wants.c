@@ -157,6 +157,10 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 	streams_heard(s);
 	if (!streams_is_log_open(h, s))
 		return; /* as if we were away: even our facts may be old */
+	if (w->has_member_ask) {
+		hq_wants_tell_members(s, w);
+		return;
+	}
 	if (w->past != NULL) {
 		hq_wants_tell_past(s, w);
 		return;

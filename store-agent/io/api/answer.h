@@ -45,6 +45,10 @@ void answer_of_account(struct store *s, const struct account *a, const char *new
 /* Append an account's object as it is now, with its member, has_pin and uplink. */
 void answer_put_account(struct store *s, const struct account *a, struct json_writer *w);
 
+/* The same with the JSON of a member that only HQ has; it may be NULL. */
+void answer_put_found(struct store *s, const struct account *a, const char *masked,
+		      struct json_writer *w);
+
 /* Put member and has_pin before the closing brace of the stored account object (*data)[0..*len),
  * which is malloc'ed and keeps room for ANSWER_TODAY_BYTES more. */
 void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char **data,

@@ -161,16 +161,15 @@ void answer_of_account(struct store *s, const struct account *a, const char *new
 	writer_raw(w, "}");
 }
 
-static void put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES],
-		       const struct journal_owner *owner, struct json_writer *w)
+static void put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const char *otherwise,
+		       struct json_writer *w)
 {
 	char masked[MEMBER_PHONE_MAX + 1];
 	struct member m;
 
 	writer_key(w, "member");
-	if (!owner->has_member || s->api->member_keys.state != MEMBER_KEY_READY ||
-	    member_open(&s->api->member_keys, id, owner->sealed, &m) < 0) {
-		writer_raw(w, "null");
+	if (!members_read(s, id, &m)) {
+		writer_raw(w, otherwise != NULL ? otherwise : "null");
 		return;
 	}
 	member_phone_mask(m.phone, masked);
@@ -181,19 +180,26 @@ static void put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES],
 	sodium_memzero(&m, sizeof(m));
 }
 
-static void put_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w)
+static void put_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const char *masked,
+		      struct json_writer *w)
 {
 	struct journal_owner owner;
 
 	journal_read_owner(s->journal, id, &owner);
-	put_member(s, id, &owner, w);
+	put_member(s, id, masked, w);
 	writer_key_bool(w, "has_pin", owner.has_pin);
 }
 
 void answer_put_account(struct store *s, const struct account *a, struct json_writer *w)
 {
+	answer_put_found(s, a, NULL, w);
+}
+
+void answer_put_found(struct store *s, const struct account *a, const char *masked,
+		      struct json_writer *w)
+{
 	put_account(s, a, NULL, store_time_ms(s), w);
-	put_owner(s, a->id, w);
+	put_owner(s, a->id, masked, w);
 	answer_put_uplink(s, w);
 	writer_raw(w, "}");
 }
@@ -204,7 +210,7 @@ void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char 
 	char *whole;
 
 	writer_clear(w);
-	put_owner(s, id, w);
+	put_owner(s, id, NULL, w);
 	writer_raw(w, "}");
 	whole = realloc(*data, *len + w->len + ANSWER_TODAY_BYTES);
 	if (whole == NULL)

@@ -10,7 +10,7 @@
 #include "store-agent/io/api/verify.h"
 #include "store-agent/io/json_writer.h"
 #include "store-agent/io/listeners.h"
-#include "store-agent/io/member.h"
+#include "store-agent/io/members/members.h"
 #include "common/io/pin.h"
 
 struct api {
@@ -20,7 +20,6 @@ struct api {
 	struct quotes quotes;
 	struct day_close day_close;
 	struct verify verify;
-	struct member_keys member_keys;
 	struct pin_worker *pins; /* owned */
 	struct monitor monitor;
 	struct json_writer text; /* scratch: the answer under construction */

@@ -123,7 +123,7 @@ void command_destroy(struct command_reader *r)
 	free(r->past_day);
 	free(r->refund_lines);
 	sodium_memzero(r->pin, sizeof(r->pin));
-	sodium_memzero(&r->member, sizeof(r->member));
+	json_decref(r->member);
 	free(r);
 }
 
@@ -151,6 +151,23 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 
 	fingerprint_int(&r->print, s->name, name, v, false);
 	return v;
+}
+
+void command_card(struct command_reader *r)
+{
+	static const struct body_text bounds = { 1, CARD_NO_MAX, BODY_PRINTABLE };
+	struct body_scope *top = &r->body.top;
+	const char *account = command_text(r, top, "account", BODY_OPTIONAL, &bounds);
+
+	r->command.card_no = command_text(r, top, "card_no",
+					  account != NULL ? BODY_OPTIONAL : BODY_REQUIRED, &bounds);
+	if (account == NULL)
+		return;
+	r->command.account = r->account;
+	if (r->command.card_no != NULL)
+		body_fail(top, "account", CODE_BAD_VALUE, "must not be sent together with card_no");
+	else if (account_parse(account, r->account) < 0)
+		body_fail(top, "account", CODE_BAD_VALUE, "must be an account as a search gave it");
 }
 
 void command_pin(struct command_reader *r)

@@ -185,9 +185,9 @@ static void check_keys(const struct store *s, json_t *f)
 		identity_wipe(&id);
 	}
 	snprintf(path, sizeof(path), "%s/%s", s->data_dir, MEMBER_KEY_FILE);
-	if (s->api->member_keys.state == MEMBER_KEY_LOST)
+	if (s->members->keys.state == MEMBER_KEY_LOST)
 		doctor_add(f, DOCTOR_PROBLEM, "keys", "member_key_lost", "{s:s}", "file", path);
-	else if (s->api->member_keys.state == MEMBER_KEY_READY)
+	else if (s->members->keys.state == MEMBER_KEY_READY)
 		doctor_add(f, DOCTOR_OK, "keys", "member_key_copy", "{s:s}", "file", path);
 }
 

@@ -1,78 +1,40 @@
 /* POST /v1/cards: opens a card, with its member and PIN; routes.c calls it. */
-#include <stdio.h>
+#include <string.h>
 
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-static void read_phone(struct command_reader *r, struct body_scope *s)
-{
-	static const struct body_text bounds = { MEMBER_PHONE_MIN, MEMBER_PHONE_TYPED_MAX,
-						 BODY_ANY };
-	const char *phone = body_text(s, "phone", BODY_OPTIONAL, &bounds);
-
-	if (phone != NULL && member_phone_parse(phone, r->member.phone) < 0)
-		body_fail(s, "phone", CODE_BAD_VALUE, MEMBER_PHONE_FORM);
-}
-
-static void read_birthday(struct command_reader *r, struct body_scope *s)
-{
-	static const struct body_text bounds = { MEMBER_BIRTHDAY_BYTES, MEMBER_BIRTHDAY_BYTES,
-						 BODY_PRINTABLE };
-	const char *birthday = body_text(s, "birthday", BODY_OPTIONAL, &bounds);
-
-	if (birthday == NULL)
-		return;
-	if (!member_birthday_is_valid(birthday))
-		body_fail(s, "birthday", CODE_BAD_VALUE, "must be a day, yyyy-mm-dd, from 1900 on");
-	else
-		snprintf(r->member.birthday, sizeof(r->member.birthday), "%s", birthday);
-}
-
 static void read_member(struct command_reader *r)
 {
-	static const struct body_text bounds = { 1, MEMBER_NAME_MAX, BODY_ANY };
 	struct body_scope s;
-	const char *name;
 
 	if (!body_object(&r->body.top, "member", BODY_OPTIONAL, &s))
 		return;
-	name = body_text(&s, "name", BODY_OPTIONAL, &bounds);
-	if (name != NULL)
-		snprintf(r->member.name, sizeof(r->member.name), "%s", name);
-	read_phone(r, &s);
-	read_birthday(r, &s);
+	r->member = member_read(&s);
+	r->command.open.has_member = true;
 	body_end(&s);
-	r->has_member = r->command.open.has_member = true;
-	if (r->member.name[0] == '\0' && r->member.phone[0] == '\0' &&
-	    r->member.birthday[0] == '\0')
+	if (json_object_size(r->member) == (json_object_get(r->member, "consent") != NULL))
 		body_fail(&r->body.top, "member", CODE_BAD_VALUE,
 			  "must have a name, a phone or a birthday");
 }
 
-/* Add a member's field to the request's fingerprint, as a keyed hash. The fingerprint goes into the
- * entry; from a plain hash there, the phone number could be found by trying all numbers. */
-static void print_field(struct command_reader *r, size_t i, const char *name, const char *text)
-{
-	if (text[0] == '\0')
-		return;
-	member_print(&r->call.store->api->member_keys, name, text, r->member_prints[i]);
-	fingerprint_text(&r->print, "member", name, r->member_prints[i], NULL);
-}
-
+/* The fingerprint goes into the entry, and from any hash there a forgotten phone number could be found
+ * again. So it says only whether this is another member than the card has, which no true repeat is. */
 static void print_member(struct command_reader *r)
 {
 	struct store *s = r->call.store;
+	uint8_t id[ACCOUNT_ID_BYTES];
 
-	if (member_keys_need(&s->api->member_keys, s->data_dir) < 0) {
+	if (member_keys_need(&s->members->keys, s->data_dir) < 0) {
 		body_fail(&r->body.top, "member", CODE_INTERNAL,
 			  "the key that encrypts members' data cannot be read or created");
 		return;
 	}
-	print_field(r, 0, "name", r->member.name);
-	print_field(r, 1, "phone", r->member.phone);
-	print_field(r, 2, "birthday", r->member.birthday);
+	account_id(s->agent->id.account_key, r->command.card_no, strlen(r->command.card_no), id);
+	fingerprint_text(&r->print, NULL, "member",
+			 members_has_other(s, id, r->member) ? "another" : "its own", NULL);
 }
 
 /* The account as it is stored: today's members, and who it belongs to, are added later. */
@@ -93,7 +55,7 @@ void handle_cards(struct call *call)
 	fingerprint_text(&r->print, NULL, "account_type", r->command.open.account_type, "default");
 	read_member(r);
 	command_pin(r);
-	if (r->has_member && body_result(&r->body) == CODE_OK)
+	if (r->member != NULL && body_result(&r->body) == CODE_OK)
 		print_member(r);
 	command_finish(r);
 }

@@ -18,15 +18,16 @@ void answer_of_redemption(struct store *s, const struct agent_append *x, struct 
 
 void handle_redemptions(struct call *call)
 {
-	static const struct body_text card_no = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 	static const struct body_text item = { 1, 64, BODY_ANY };
 	struct command_reader *r = command_begin(call, AGENT_VERB_REDEMPTION, answer_of_redemption);
 	struct body_scope *top = &r->body.top;
 
 	command_order_no(r, BODY_REQUIRED);
-	r->command.card_no = command_text(r, top, "card_no", BODY_REQUIRED, &card_no);
+	command_card(r);
 	r->command.redemption.points =
 		command_int(r, top, "points", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
 	r->command.redemption.item = command_text(r, top, "item", BODY_REQUIRED, &item);
+	command_pin(r);
+	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 	command_finish(r);
 }

@@ -136,13 +136,12 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
-	static const struct body_text card_no = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 	static const struct body_text staff = { 1, OPERATOR_MAX, BODY_ANY };
 	struct sale_command *c = &r->command.sale;
 	struct body_scope *top = &r->body.top;
 	int64_t amount;
 
-	r->command.card_no = command_text(r, top, "card_no", BODY_REQUIRED, &card_no);
+	command_card(r);
 	read_lines(r, c);
 	amount = command_int(r, top, "amount", c->n_lines > 0 ? BODY_OPTIONAL : BODY_REQUIRED, 1,
 			     SUM_MAX, 0);

@@ -34,7 +34,6 @@ void answer_of_top_up(struct store *s, const struct agent_append *x, struct json
 
 void handle_top_ups(struct call *call)
 {
-	static const struct body_text card_no = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	static const char *const tenders[] = { "cash",     "bank_card", "alipay", "wechat",
@@ -45,7 +44,7 @@ void handle_top_ups(struct call *call)
 	int tender;
 
 	command_order_no(r, BODY_REQUIRED);
-	r->command.card_no = command_text(r, top, "card_no", BODY_REQUIRED, &card_no);
+	command_card(r);
 	t->paid = command_int(r, top, "paid", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
 	tender = body_word(top, "tender", BODY_REQUIRED, tenders);
 	t->tender = tender >= 0 ? tenders[tender] : NULL;

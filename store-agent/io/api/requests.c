@@ -11,7 +11,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/day_close.h"
-#include "store-agent/io/api/members.h"
+#include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "common/io/pin.h"
 #include "store-agent/io/turn/store.h"
@@ -141,7 +141,8 @@ void requests_load(struct store *s, const struct agent_command *c)
 				  .loaded = { .command = c, .with = &l->core } };
 
 	recheck_pin(c, l);
-	if (l->core.has_account && l->core.account->member != ACCOUNT_WITHOUT_MEMBER)
+	if (l->core.has_account &&
+	    (l->core.account->member != ACCOUNT_WITHOUT_MEMBER || s->members->sync.birthdays.n > 0))
 		members_load_birthday(s, l->core.account);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);
@@ -182,8 +183,8 @@ static int keep_new_account(struct store *s, const struct agent_append *x)
 
 	if (x->command->open.has_pin)
 		err = journal_set_pin(s->journal, x->account->id, r->pin_verifier);
-	if (err == 0 && r->has_member)
-		err = members_keep(s, x->account->id, &r->member);
+	if (err == 0 && r->member != NULL)
+		err = members_register(s, x->account->id, r->member);
 	return err;
 }
 

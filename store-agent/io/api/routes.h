@@ -48,12 +48,10 @@ struct command_reader {
 	char pin_verifier[PIN_VERIFIER_BYTES]; /* of a new card, or what `pin` was checked with */
 	uint8_t pin_sealed[PIN_SEALED_BYTES];
 	uint8_t pin_account[ACCOUNT_ID_BYTES]; /* whose verifier is being learned */
-	uint8_t account[ACCOUNT_ID_BYTES]; /* of a look-up */
+	uint8_t account[ACCOUNT_ID_BYTES]; /* if the request names no card */
 	char card_no[CARD_NO_MAX + 1];
 	bool is_search; /* a look-up that is answered as a search */
-	bool has_member; /* of a new card: */
-	struct member member;
-	char member_prints[3][MEMBER_PRINT_BYTES]; /* hashes of its fields, for `print` */
+	json_t *member; /* of a new card; owned, or NULL */
 	struct past_day *past_day; /* of a day that is being closed; owned, or NULL */
 	struct sale_line *lines; /* owned */
 	struct refund_line *refund_lines; /* owned */
@@ -97,6 +95,9 @@ const char *command_text(struct command_reader *r, struct body_scope *s, const c
 int64_t command_int(struct command_reader *r, struct body_scope *s, const char *name,
 		    enum body_need need, int64_t min, int64_t max, int64_t fallback);
 bool command_bool(struct command_reader *r, struct body_scope *s, const char *name);
+
+/* Read "card_no", or "account" in its place. */
+void command_card(struct command_reader *r);
 
 /* Read the PIN. It does not go into the fingerprint. */
 void command_pin(struct command_reader *r);

@@ -199,6 +199,24 @@ bool journal_any_member(struct journal *j, uint8_t ret_sealed[MEMBER_SEALED_BYTE
 bool journal_next_member(struct journal *j, uint8_t id[ACCOUNT_ID_BYTES],
 			 uint8_t ret_sealed[MEMBER_SEALED_BYTES]);
 
+/* Keep a MemberChange that is sealed for HQ, as not sent. These calls fail with ERR_FULL too. */
+int MUST_CHECK journal_put_change(struct journal *j, const uint8_t *id, ProtobufCBinaryData sealed);
+
+/* Replace `id` by the next account whose change is not sent, and copy that, for free(). It is empty for
+ * a member that an older version took. False: there are no more. */
+bool journal_next_change(struct journal *j, uint8_t *id, ProtobufCBinaryData *ret_sealed);
+int MUST_CHECK journal_change_is_sent(struct journal *j, const uint8_t *id);
+int MUST_CHECK journal_send_changes_again(struct journal *j);
+
+/* Delete an account's member and change. Older pages stay in the WAL until journal_empty_wal(). */
+int MUST_CHECK journal_forget_member(struct journal *j, const uint8_t *id);
+
+/* Delete all that the members' key has sealed. */
+int MUST_CHECK journal_drop_members(struct journal *j);
+
+/* False: a transaction or a reader is in the way. */
+bool journal_empty_wal(struct journal *j);
+
 struct journal_owner {
 	bool has_pin;
 	bool has_member;

@@ -92,6 +92,14 @@
 		      "last4_index = excluded.last4_index")                                        \
 	X(MEMBER_NEXT, "SELECT account, sealed FROM member WHERE account > ?1 "                    \
 		       "ORDER BY account LIMIT 1")                                                 \
+	X(MEMBER_DROP, "DELETE FROM member WHERE account = ?1")                                    \
+	X(MEMBER_DROP_ALL, "DELETE FROM member")                                                   \
+	X(CHANGE_PUT, "REPLACE INTO member_change (account, sealed) VALUES (?1, ?2)")              \
+	X(CHANGE_NEXT, "SELECT account, sealed FROM member_change WHERE is_sent = 0 "              \
+		       "AND account > ?1 ORDER BY account LIMIT 1")                                \
+	X(CHANGE_SENT, "UPDATE member_change SET is_sent = 1 WHERE account = ?1")                  \
+	X(CHANGE_AGAIN, "UPDATE member_change SET is_sent = 0")                                    \
+	X(CHANGE_DROP, "DELETE FROM member_change WHERE account = ?1")                             \
 	X(MEMBER_ANY, "SELECT sealed FROM member LIMIT 1")                                         \
 	X(MEMBER_BY_PHONE, "SELECT account FROM member m WHERE phone_index = ?1 " JOURNAL_RECENT)  \
 	X(MEMBER_BY_LAST4, "SELECT account FROM member m WHERE last4_index = ?1 " JOURNAL_RECENT)  \

@@ -1,4 +1,5 @@
 /* Keeps sealed members, and finds accounts by card or phone number; called by api/ and daemon.c. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "store-agent/io/journal/journal_internal.h"
@@ -49,6 +50,68 @@ bool journal_next_member(struct journal *j, uint8_t id[ACCOUNT_ID_BYTES],
 	memcpy(id, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
 	journal_reset(st);
 	return true;
+}
+
+static sqlite3_stmt *about(struct journal *j, enum journal_statement which, const uint8_t *id)
+{
+	sqlite3_stmt *st = journal_statement(j, which);
+
+	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
+	return st;
+}
+
+int journal_put_change(struct journal *j, const uint8_t *id, ProtobufCBinaryData sealed)
+{
+	sqlite3_stmt *st = about(j, JOURNAL_CHANGE_PUT, id);
+
+	journal_bind_blob(st, 2, sealed.data, sealed.len);
+	return journal_write(j, st);
+}
+
+bool journal_next_change(struct journal *j, uint8_t *id, ProtobufCBinaryData *ret_sealed)
+{
+	sqlite3_stmt *st = about(j, JOURNAL_CHANGE_NEXT, id);
+	size_t len;
+
+	if (!journal_row(j, st))
+		return false;
+	len = (size_t)sqlite3_column_bytes(st, 1);
+	*ret_sealed = (ProtobufCBinaryData){ len, len > 0 ? malloc(len) : NULL };
+	if (len > 0 && ret_sealed->data == NULL)
+		abort();
+	if (len > 0)
+		memcpy(ret_sealed->data, sqlite3_column_blob(st, 1), len);
+	memcpy(id, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
+	journal_reset(st);
+	return true;
+}
+
+int journal_change_is_sent(struct journal *j, const uint8_t *id)
+{
+	return journal_write(j, about(j, JOURNAL_CHANGE_SENT, id));
+}
+
+int journal_send_changes_again(struct journal *j)
+{
+	return journal_write(j, journal_statement(j, JOURNAL_CHANGE_AGAIN));
+}
+
+int journal_forget_member(struct journal *j, const uint8_t *id)
+{
+	int r = journal_write(j, about(j, JOURNAL_MEMBER_DROP, id));
+
+	return r == 0 ? journal_write(j, about(j, JOURNAL_CHANGE_DROP, id)) : r;
+}
+
+int journal_drop_members(struct journal *j)
+{
+	return journal_write(j, journal_statement(j, JOURNAL_MEMBER_DROP_ALL));
+}
+
+bool journal_empty_wal(struct journal *j)
+{
+	return sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL) ==
+	       SQLITE_OK;
 }
 
 void journal_read_owner(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],

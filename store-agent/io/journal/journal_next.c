@@ -18,7 +18,9 @@ static const struct table {
 	  "account, type, tier, status, 0 AS points_owed, home_store, pin_verifier, has_member",
 	  OF_MEMBERS },
 	{ "card", "*", OF_MEMBERS },
-	{ "member", "*", "" },
+	/* HQ sends the others again. Of these it says which were forgotten after the image was taken. */
+	{ "member", "*", "WHERE account IN (SELECT account FROM member_change)" },
+	{ "member_change", "account, sealed", "" },
 };
 
 static sqlite3_stmt *prepare(struct journal *j, char *sql)

@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 7
+#define SCHEMA_VERSION 8
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -32,6 +32,9 @@ static const char schema_6_sql[] =
 	;
 static const char schema_7_sql[] =
 #include "schema_7.sql.h"
+	;
+static const char schema_8_sql[] =
+#include "schema_8.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -171,14 +174,13 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = exec(j, schema_6_sql, err);
 	if (r == 0 && version < 7)
 		r = exec(j, schema_7_sql, err);
+	if (r == 0 && version < 8)
+		r = exec(j, schema_8_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	if (r == 0)
 		r = exec(j, sql, err);
-	if (r == 0 &&
-	    version >
-		    0) /* so that no old page with a verifier is left; later commits would do it too */
-		(void)sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL,
-						NULL);
+	if (r == 0 && version > 0) /* so that no old page with a verifier is left */
+		(void)journal_empty_wal(j);
 	return r;
 }
 
@@ -219,6 +221,7 @@ int journal_set_up(struct journal *j, const char *dir, bool creates, char *err)
 			 "PRAGMA journal_mode=WAL;"
 			 "PRAGMA synchronous=FULL;"
 			 "PRAGMA foreign_keys=ON;"
+			 "PRAGMA secure_delete=ON;"
 			 "PRAGMA temp_store=MEMORY;"
 			 "PRAGMA trusted_schema=OFF;"
 			 "BEGIN IMMEDIATE;"

@@ -44,7 +44,8 @@ struct store {
 	struct disk disk;
 	struct tally tally;
 	char unknown_zone[64]; /* the shop's time zone if this machine doesn't know it; or "" */
-	struct uplink *uplink; /* these two are for uplink/ and api/; turn/ does not use them */
+	struct uplink *uplink; /* these three are for the folders above; turn/ does not use them */
+	struct members *members;
 	struct api *api;
 };
 

@@ -21,6 +21,10 @@ struct uplink {
 	struct link_client *client;
 	struct place place;
 	struct past_fetch past;
+	/* Both are of members/, which this folder must not call. `verdict` may be NULL; true: the want was
+	 * one about members. The news are applied in the down log's transaction; ERR_FULL. */
+	bool (*on_member_answer)(struct store *s, uint64_t want, const Trib__V1__Verdict *verdict);
+	int (*on_member_news)(struct store *s, const Trib__V1__MemberNews *news);
 	struct run run;
 	struct next_life next;
 	struct envelope_reader reader;

@@ -158,10 +158,11 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 
 	if (w->node != s->identity.agent.node || w->incarnation != s->identity.agent.incarnation)
 		return false;
-	if (w->verdict != NULL) {
-		v = read_verdict(s, w);
-		if (v == NULL)
-			return false;
+	if (w->verdict != NULL && (v = read_verdict(s, w)) == NULL)
+		return false;
+	if (s->uplink->on_member_answer(s, w->want, v))
+		return true;
+	if (v != NULL) {
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
 		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;

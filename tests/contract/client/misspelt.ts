@@ -12,7 +12,7 @@ export const sale: Schemas["SaleRequest"] = {
   operater: "W",
 };
 // @ts-expect-error
-export const sale_without_card: Schemas["SaleRequest"] = { order_no: "S-1", amount: 100 };
+export const sale_without_number: Schemas["SaleRequest"] = { card_no: "1", amount: 100 };
 export const lines: Schemas["SaleRequest"] = {
   order_no: "S-1",
   card_no: "1",

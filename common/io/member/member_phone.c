@@ -1,9 +1,8 @@
-/* Makes one number of all the ways in which people type a phone number; the handlers and
- * members.c call it. */
+/* Makes one number of all the ways in which people type a phone number; see member_record.h. */
 #include <stdbool.h>
 #include <string.h>
 
-#include "store-agent/io/member.h"
+#include "common/io/member/member_record.h"
 
 #define MOBILE_DIGITS 11 /* of a Chinese mobile number, which begins with 1 */
 

@@ -1,0 +1,121 @@
+/* tribctl member search|show|edit|export|forget. Phone and card numbers are read from files, because other
+ * users of the machine can see a command line. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/ids.h"
+#include "ctl/client.h"
+#include "ctl/commands.h"
+#include "ctl/input.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+/* Nothing is set for NULL. False: an error was printed. */
+static bool set_text(json_t *body, const char *field, const char *text)
+{
+	if (text == NULL || json_object_set_new(body, field, json_string(text)) == 0)
+		return true;
+	say(T("%s must be text in UTF-8", "%s 必须是 UTF-8 文本"), field);
+	return false;
+}
+
+static bool set_line(json_t *body, const char *field, const char *path)
+{
+	size_t len;
+	char *text = path != NULL ? input_read(path, 256, &len) : NULL;
+	bool is_set;
+
+	if (text == NULL)
+		return path == NULL;
+	text[strcspn(text, "\r\n")] = '\0';
+	is_set = set_text(body, field, text);
+	free(text);
+	return is_set;
+}
+
+int member_search(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object(), *answer = NULL;
+	int r;
+
+	if (!set_line(body, "phone", args_value(args, "phone-file")) ||
+	    !set_line(body, "card_no", args_value(args, "card-file")) ||
+	    !set_text(body, "phone_last4", args_value(args, "last4")))
+		r = EXIT_FAILED;
+	else if (json_object_size(body) != 1)
+		r = say_usage("member search",
+			      T("give one of --phone-file, --last4 and --card-file",
+				"请在 --phone-file、--last4、--card-file 中选用一个"));
+	else
+		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/cards/search", json_incref(body),
+			       &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(body);
+	json_decref(answer);
+	return r;
+}
+
+/* Call .../member and `rest`, and print the answer. Takes body, to which the reason is added; NULL is a GET. */
+static int call(const struct ctl *ctl, const struct args *args, const char *rest, json_t *body)
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+	char path[128], name[64];
+	json_t *answer = NULL;
+	int r = EXIT_FAILED;
+
+	snprintf(path, sizeof(path), "/v1/accounts/%.64s/member%s", args->positions[0], rest);
+	if (account_parse(args->positions[0], id) < 0)
+		r = say_usage(command_name(args->command, name),
+			      T("ACCOUNT has 26 letters and digits; tribctl member search finds it",
+				"ACCOUNT 是 26 位的账户编号，可用 tribctl member search 查到"));
+	else if (body == NULL || set_text(body, "reason", args_value(args, "reason")))
+		r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path,
+			       json_incref(body), &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(body);
+	json_decref(answer);
+	return r;
+}
+
+int member_show(struct ctl *ctl, const struct args *args)
+{
+	return call(ctl, args, "", NULL);
+}
+
+int member_edit(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object(), *consent = json_object();
+	const char *clear = args_value(args, "clear");
+	bool is_read = set_text(body, "name", args_value(args, "name")) &&
+		       set_line(body, "phone", args_value(args, "phone-file")) &&
+		       set_text(body, "birthday", args_value(args, "birthday")) &&
+		       set_text(consent, "text", args_value(args, "consent")) &&
+		       set_text(consent, "given_on", args_value(args, "consent-on")) &&
+		       set_text(consent, "until", args_value(args, "consent-until"));
+
+	if (json_object_size(consent) > 0)
+		json_object_set(body, "consent", consent);
+	json_decref(consent);
+	if (clear != NULL)
+		json_object_set_new(body, "clear", json_pack("[o?]", json_string(clear)));
+	if (is_read && json_object_size(body) > 0)
+		return call(ctl, args, "", body);
+	json_decref(body);
+	return is_read ?
+		       say_usage("member edit", T("say what is to change", "请指明要修改的内容")) :
+		       EXIT_FAILED;
+}
+
+int member_export(struct ctl *ctl, const struct args *args)
+{
+	ctl->format = FORMAT_JSON;
+	return call(ctl, args, "/export", json_object());
+}
+
+int member_forget(struct ctl *ctl, const struct args *args)
+{
+	return call(ctl, args, "/forget", json_object());
+}

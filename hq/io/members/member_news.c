@@ -1,0 +1,118 @@
+#include "hq/io/members/member_news.h"
+
+#include "hq/io/down/down.h"
+#include "hq/io/streams.h"
+
+#define GATHER_S 0.2
+#define AGAIN_S 5.0
+
+static struct {
+	struct hqd *h;
+	ev_timer timer;
+	bool is_running, is_wanted;
+	PGresult *due; /* owned */
+} news; /* a process has one HQ */
+
+/* News for a store without a box wait for its next one, and those for a log in doubt until it is not. */
+static const char due_sql[] =
+	"WITH over AS (DELETE FROM trib.member_locked WHERE until <= current_date)"
+	" SELECT d.no, d.store, i.incarnation, d.forgotten FROM trib.member_due d"
+	" JOIN trib.incarnation i ON i.store = d.store AND i.state = 'active'"
+	" WHERE trib.holder_of(i.store, i.incarnation) <> ALL ($1::int4[]) ORDER BY d.no LIMIT 256";
+
+enum {
+	NO,
+	STORE,
+	INCARNATION,
+	FORGOTTEN
+};
+
+static void look_in(double seconds)
+{
+	ev_timer_stop(news.h->loop, &news.timer);
+	ev_timer_set(&news.timer, seconds, 0.);
+	ev_timer_start(news.h->loop, &news.timer);
+}
+
+static int tell(struct down_op *op, int row)
+{
+	struct hq_stream *s = streams_find(news.h, (int32_t)pg_int(news.due, row, STORE),
+					   (uint32_t)pg_int(news.due, row, INCARNATION));
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__MemberNews body = TRIB__V1__MEMBER_NEWS__INIT;
+	uint8_t account[ACCOUNT_ID_BYTES];
+
+	body.has_forgotten = pg_uuid(news.due, row, FORGOTTEN, account) == 0;
+	body.forgotten = (ProtobufCBinaryData){ sizeof(account), account };
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS;
+	m.member_news = &body;
+	return s != NULL && s->is_active ? down_op_add(op, s, &m) : ERR_STATE;
+}
+
+static int fill(void *ctx, struct down_op *op)
+{
+	struct book_statement drop = {
+		.sql = "DELETE FROM trib.member_due WHERE no = ANY ($1::int8[])",
+		.n_params = 1,
+		.want_rows = -1
+	};
+	struct sqltext told = { 0 };
+
+	(void)ctx;
+	for (int i = 0; i < PQntuples(news.due); i++) {
+		if (tell(op, i) == 0)
+			sqltext_item_int(&told, pg_int(news.due, i, NO));
+	}
+	news.is_wanted |= told.len > 0; /* more may be due than one round holds */
+	sqltext_array_end(&told);
+	drop.values[0] = told.data;
+	down_op_statement(op, &drop);
+	sqltext_finish(&told);
+	return 0;
+}
+
+static void on_done(void *ctx, int err, const char *message)
+{
+	(void)ctx;
+	(void)message;
+	PQclear(news.due);
+	news.due = NULL;
+	news.is_running = false;
+	look_in(err == 0 && news.is_wanted ? GATHER_S : AGAIN_S);
+}
+
+static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	if (err != 0 || PQntuples(rows) == 0) {
+		on_done(ctx, err, message);
+		return;
+	}
+	news.due = pg_copy(rows);
+	down_append(news.h, fill, on_done, NULL);
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct sqltext closed = { 0 };
+
+	(void)loop;
+	(void)w;
+	(void)revents;
+	if (news.h->is_stopping)
+		return;
+	news.is_running = true;
+	news.is_wanted = false;
+	down_list_holders(news.h, mend_is_log_open, false, &closed);
+	db_query(news.h->db, due_sql, 1, (const char *const[]){ closed.data }, on_due, NULL);
+	sqltext_finish(&closed);
+}
+
+void member_news_send(struct hqd *h)
+{
+	news.h = h;
+	ev_set_cb(&news.timer, on_timer);
+	if (!news.is_running &&
+	    (!ev_is_active(&news.timer) || ev_timer_remaining(h->loop, &news.timer) > GATHER_S))
+		look_in(GATHER_S);
+	news.is_wanted = true;
+}

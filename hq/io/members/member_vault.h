@@ -1,0 +1,23 @@
+/* Members' records as the database has them: sealed, and found by keyed hashes. Both keys are derived from
+ * node.keys, so a stolen dump shows nothing, and the backup of keys that a chain has already is enough. */
+#ifndef TRIB_HQ_MEMBER_VAULT_H
+#define TRIB_HQ_MEMBER_VAULT_H
+
+#include "common/io/member/member_record.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/hqd.h"
+
+#define MEMBER_HASH_TEXT_BYTES 35
+
+/* The keyed hash of a phone number, of its last digits, or of a birthday's "mm-dd", as a bytea's text. */
+void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HASH_TEXT_BYTES]);
+
+/* Append a change, sealed for this account alone, as a bytea's text. A field that is null is cleared. */
+void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t *change,
+		       struct sqltext *ret);
+
+/* Lay the changes of trib.member_of() over each other, into a new object. One that is damaged is logged
+ * and left out. */
+json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const char *changes);
+
+#endif

@@ -1,0 +1,334 @@
+/* Answers a box's questions about members: see member.proto. Called by wants.c. */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/io/config/config.h"
+#include "common/io/member/member_post.h"
+#include "hq/io/clock.h"
+#include "hq/io/down/review.h"
+#include "hq/io/members/member_news.h"
+#include "hq/io/members/member_rows.h"
+#include "hq/io/wants/hq_wants_private.h"
+
+#define OPEN_MAX 20 /* questions of one box */
+#define DAY_S 86400
+
+struct question {
+	struct hq_stream *from;
+	uint64_t want;
+	Trib__V1__MemberAsk *ask; /* owned */
+	struct book_op op;
+	struct member_rows changes;
+	char numbers[5][24], hashes[2][MEMBER_HASH_TEXT_BYTES]; /* parameters */
+	PGresult *rows; /* owned */
+	size_t n;
+	uint8_t accounts[MEMBER_PAGE][ACCOUNT_ID_BYTES]; /* of the first n rows */
+	Trib__V1__MemberAnswer answer;
+};
+
+enum {
+	ACCOUNT,
+	CHANGES,
+	LAST_NO,
+	HAS_MORE
+};
+
+/* A page of the changes after number $1 that meet a test. One row without an account: it is empty. Only so
+ * many are looked at in one query, since others wait for the connection. */
+#define PAGE(test)                                                                                                                       \
+	"WITH found AS (SELECT no, account FROM trib.member_change c WHERE no > $1::int8 AND no <= $1 + 50000 AND " test                 \
+	" ORDER BY no LIMIT 32)"                                                                                                         \
+	" SELECT account, trib.member_of(account), last, last < top FROM (SELECT coalesce(max(no), 0) AS top FROM trib.member_change) t" \
+	" CROSS JOIN LATERAL (SELECT CASE count(*) WHEN 32 THEN max(no) ELSE least(top, $1 + 50000) END AS last FROM found) l LEFT JOIN found ON true"
+_Static_assert(MEMBER_PAGE == 32, "as in the statement");
+
+static const char *number(struct question *q, size_t i, int64_t value)
+{
+	snprintf(q->numbers[i], sizeof(q->numbers[i]), "%lld", (long long)value);
+	return q->numbers[i];
+}
+
+/* Frees q. */
+static void end(struct question *q, bool has_answer)
+{
+	Trib__V1__Verdict v = TRIB__V1__VERDICT__INIT;
+
+	v.want = q->want;
+	v.code = has_answer ? TRIB__V1__VERDICT_CODE__VERDICT_TOLD :
+			      TRIB__V1__VERDICT_CODE__VERDICT_BUSY;
+	if (has_answer)
+		v.member_answer = member_post_seal(q->ask->reply_key.data, &q->answer.base);
+	v.has_member_answer = v.member_answer.data != NULL;
+	if (!hq_wants.h->is_stopping && q->from->is_active)
+		hq_wants_send_verdict(q->from, &v);
+	free(v.member_answer.data);
+	q->from->n_member_asks--;
+	trib__v1__member_ask__free_unpacked(q->ask, NULL);
+	member_rows_finish(&q->changes);
+	PQclear(q->rows);
+	free(q);
+}
+
+/* ---- answers ---- */
+
+static void answer_accounts(struct question *q)
+{
+	ProtobufCBinaryData list[MEMBER_PAGE];
+
+	for (size_t i = 0; i < q->n; i++)
+		list[i] = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, q->accounts[i] };
+	q->answer.n_accounts = q->n;
+	q->answer.accounts = list;
+	end(q, true);
+}
+
+/* The caller frees its two fields. */
+static void describe(const struct question *q, size_t i, const struct account_view *view,
+		     Trib__V1__MemberFound *ret)
+{
+	static struct account_facts facts;
+	json_t *record =
+		member_vault_read(hq_wants.h, q->accounts[i], pg_text(q->rows, (int)i, CHANGES));
+	json_t *shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
+
+	json_object_del(shown, "consent"); /* a shop sends no messages */
+	account_view_facts(view, q->accounts[i], q->from, NULL, 0, &facts);
+	review_told(q->from, &facts.m);
+	trib__v1__member_found__init(ret);
+	ret->record = json_dumps(shown, JSON_COMPACT);
+	ret->facts.data = malloc(trib__v1__account_facts__get_packed_size(&facts.m));
+	if (ret->record == NULL || ret->facts.data == NULL)
+		abort();
+	ret->facts.len = trib__v1__account_facts__pack(&facts.m, ret->facts.data);
+	json_decref(shown);
+	json_decref(record);
+}
+
+static void answer_records(struct question *q, bool is_patient);
+
+static void on_views(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	Trib__V1__MemberFound found[MEMBER_PAGE], *list[MEMBER_PAGE];
+	struct account_view view = { 0 };
+	struct question *q = ctx;
+	size_t n = 0;
+	int at = 0;
+
+	(void)message;
+	for (size_t i = 0; err == 0 && i < q->n && !view.is_crowded; i++) {
+		if (!account_view_at(hq_wants.h, rows, i, account_view_day(hq_wants.h, 0), &at,
+				     &view) ||
+		    view.is_crowded)
+			continue;
+		list[n] = &found[n];
+		describe(q, i, &view, list[n++]);
+	}
+	if (view.is_crowded) {
+		answer_records(q, true);
+	} else {
+		q->answer.n_found = n;
+		q->answer.found = list;
+		end(q, err == 0);
+	}
+	while (n-- > 0) {
+		free(found[n].record);
+		free(found[n].facts.data);
+	}
+}
+
+static void answer_records(struct question *q, bool is_patient)
+{
+	struct account_reader readers[MEMBER_PAGE];
+
+	if (q->n == 0) {
+		end(q, true);
+		return;
+	}
+	for (size_t i = 0; i < MEMBER_PAGE; i++)
+		readers[i] = (struct account_reader){ .store = q->from->node,
+						      .today = account_view_day(hq_wants.h, 0) };
+	account_views_read(hq_wants.h, (const uint8_t(*)[ACCOUNT_ID_BYTES])q->accounts, readers,
+			   q->n, is_patient, on_views, q);
+}
+
+static void keep_rows(struct book_op *op, const PGresult *rows)
+{
+	struct question *q = op->ctx;
+
+	PQclear(q->rows);
+	q->rows = pg_copy(rows);
+	for (q->n = 0; q->n < MEMBER_PAGE && (int)q->n < PQntuples(rows); q->n++) {
+		if (pg_uuid(rows, (int)q->n, ACCOUNT, q->accounts[q->n]) < 0)
+			break;
+	}
+}
+
+/* ---- changes ---- */
+
+static void on_kept(struct book_op *op, int err, const char *message)
+{
+	(void)message;
+	if (err != 0) {
+		end(op->ctx, false);
+		return;
+	}
+	answer_accounts(op->ctx);
+	member_news_send(hq_wants.h);
+}
+
+/* We check the record as if a till had sent it. One that fails is left out. */
+static void add_change(struct question *q, const Trib__V1__MemberChange *c)
+{
+	struct json_body b;
+	json_t *change;
+
+	body_init(&b, c->record, strlen(c->record));
+	change = member_read(&b.top);
+	if (body_result(&b) == CODE_OK && c->account.len == ACCOUNT_ID_BYTES)
+		member_rows_add(&q->changes, hq_wants.h, c->account.data, change, c->at_ms);
+	json_decref(change);
+	body_finish(&b);
+}
+
+static void keep_changes(struct question *q, const struct member_post_keys *keys)
+{
+	for (size_t i = 0; i < q->ask->n_changes && i < MEMBER_PAGE; i++) {
+		Trib__V1__MemberChange *c = member_post_open(
+			keys, &trib__v1__member_change__descriptor, q->ask->changes[i]);
+
+		if (c != NULL)
+			add_change(q, c);
+		trib__v1__member_change__free_unpacked(c, NULL);
+	}
+	q->op.statements[0] = member_rows_statement(&q->changes, q->from->node);
+	q->op.done = on_kept;
+	book_submit(hq_wants.h->book, &q->op);
+}
+
+/* ---- a search, which is counted before it is answered ---- */
+
+static void on_searched(struct book_op *op, int err, const char *message)
+{
+	struct question *q = op->ctx;
+
+	(void)message;
+	if (err != 0 || PQntuples(q->rows) == 0)
+		end(q, false);
+	else
+		answer_records(q, false);
+}
+
+static void search(struct question *q)
+{
+	const struct hqd *h = hq_wants.h;
+	char phone[MEMBER_PHONE_MAX + 1];
+
+	if (member_phone_parse(q->ask->phone, phone) < 0) {
+		end(q, false);
+		return;
+	}
+	member_vault_hash(h, phone, q->hashes[0]);
+	q->op.statements[0] = (struct book_statement){
+		.sql = "SELECT account, trib.member_of(account) FROM trib.search_phone($1, $2, $3, left($4, 64), $5, $6, $7) found"
+		       " LEFT JOIN unnest(found) account ON true WHERE found IS NOT NULL",
+		.n_params = 7,
+		.values = { number(q, 0, q->from->node), number(q, 1, (int64_t)q->want),
+			    number(q, 2, q->ask->lane), q->ask->operator_name, q->hashes[0],
+			    number(q, 3, config_int(h->config, "hq", "phone_searches_hour")),
+			    number(q, 4, config_int(h->config, "hq", "phone_searches_day")) },
+		.want_rows = -1,
+	};
+	q->op.done = on_searched;
+	book_submit(h->book, &q->op);
+}
+
+/* ---- pages ---- */
+
+static void on_page(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct question *q = ctx;
+
+	(void)message;
+	if (err != 0) {
+		end(q, false);
+		return;
+	}
+	keep_rows(&q->op, rows);
+	q->answer.last_no = pg_int(rows, 0, LAST_NO);
+	q->answer.has_more = pg_bool(rows, 0, HAS_MORE);
+	if (q->ask->has_birthdays_on)
+		answer_accounts(q);
+	else
+		answer_records(q, true);
+}
+
+static void list_records(struct question *q)
+{
+	db_query(
+		hq_wants.h->members,
+		PAGE("(SELECT home_store FROM trib.account a WHERE a.account = c.account) = $2::int4"),
+		2,
+		(const char *const[]){ number(q, 0, q->ask->after_no),
+				       number(q, 1, q->from->node) },
+		on_page, q);
+}
+
+static void month_and_day(int32_t day, char ret[sizeof("mm-dd")])
+{
+	time_t midnight = (time_t)day * DAY_S;
+	struct tm tm;
+
+	strftime(ret, sizeof("mm-dd"), "%m-%d", gmtime_r(&midnight, &tm));
+}
+
+/* Only for a day that it is in some time zone: else one box could ask for all dates. */
+static void list_birthdays(struct question *q)
+{
+	char today[sizeof("mm-dd")], tomorrow[sizeof("mm-dd")];
+
+	if (llabs(q->ask->birthdays_on - hq_wall_ms() / 1000 / DAY_S) > 1) {
+		end(q, false);
+		return;
+	}
+	month_and_day(q->ask->birthdays_on, today);
+	month_and_day(q->ask->birthdays_on + 1, tomorrow);
+	member_vault_hash(hq_wants.h, today, q->hashes[0]);
+	member_vault_hash(hq_wants.h, "02-29", q->hashes[1]);
+	db_query(hq_wants.h->members,
+		 PAGE("birthday IN (trib.member_tag($2, account), trib.member_tag($3, account))"),
+		 3,
+		 (const char *const[]){ number(q, 0, q->ask->after_no), q->hashes[0],
+					strcmp(tomorrow, "03-01") == 0 ? q->hashes[1] : NULL },
+		 on_page, q);
+}
+
+void hq_wants_tell_members(struct hq_stream *s, const Trib__V1__Want *w)
+{
+	struct question *q = malloc(sizeof(*q));
+	struct member_post_keys keys;
+
+	if (q == NULL)
+		abort();
+	*q = (struct question){ .from = s,
+				.want = w->id,
+				.op = { .on_rows = keep_rows, .ctx = q, .n_statements = 1 },
+				.answer = TRIB__V1__MEMBER_ANSWER__INIT };
+	q->answer.epoch = hq_wants.h->hq_epoch;
+	member_post_keys_of_hq(&hq_wants.h->keys, &keys);
+	if (s->n_member_asks++ < OPEN_MAX)
+		q->ask = member_post_open(&keys, &trib__v1__member_ask__descriptor, w->member_ask);
+	if (q->ask == NULL || q->ask->reply_key.len != MEMBER_POST_KEY_BYTES)
+		end(q, false);
+	else if (q->ask->n_changes > 0)
+		keep_changes(q, &keys);
+	else if (q->ask->phone != NULL)
+		search(q);
+	else if (q->ask->has_birthdays_on)
+		list_birthdays(q);
+	else
+		list_records(q);
+	sodium_memzero(&keys, sizeof(keys));
+}

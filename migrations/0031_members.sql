@@ -1,0 +1,209 @@
+-- Members' records. trib-hq seals them and makes their hashes with keys that are not in this database: see
+-- hq/io/members/member_vault.h.
+--
+-- Invariants
+--   B90  of each field the latest change counts, and only that one keeps its hashes
+--   B91  only a shop that has opened an account's card is believed about its member, and only once
+--   B92  only a person at headquarters can give a forgotten account a member again
+
+CREATE TABLE trib.member_change (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- one connection writes, so they are committed in order
+	account uuid NOT NULL,
+	source integer NOT NULL,       -- a store; 0: a person at headquarters; -1: the old system
+	at timestamptz NOT NULL,
+	sealed bytea NOT NULL,
+	phone bytea,                   -- these three are hashes of "" where the change clears the field
+	last4 bytea,
+	birthday bytea
+);
+CREATE INDEX ON trib.member_change (account);
+CREATE INDEX ON trib.member_change (phone) WHERE phone IS NOT NULL;
+
+CREATE TABLE trib.member_forgotten (
+	account uuid PRIMARY KEY,
+	at timestamptz NOT NULL DEFAULT now()
+);
+
+-- Records of forgotten members that the law wants kept. No program of ours reads them.
+CREATE TABLE trib.member_locked (
+	account uuid NOT NULL,
+	sealed bytea NOT NULL,
+	until date NOT NULL
+);
+CREATE INDEX ON trib.member_locked (until);
+
+-- MemberNews that are still to be sent.
+CREATE TABLE trib.member_due (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	store integer NOT NULL,
+	forgotten uuid,
+	UNIQUE NULLS NOT DISTINCT (store, forgotten)
+);
+
+-- ---- records ----
+
+-- Many members share a birthday or four digits. Their tags differ all the same, so a dump shows no groups.
+CREATE FUNCTION trib.member_tag(hash bytea, account uuid) RETURNS bytea LANGUAGE sql IMMUTABLE PARALLEL SAFE
+	RETURN substr(sha256(hash || uuid_send(account)), 1, 8);
+
+-- An account's changes in their order, for member_vault_read(); null: it has none.
+CREATE FUNCTION trib.member_of(of uuid) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT string_agg(encode(sealed, 'hex'), ',' ORDER BY at, no) FROM trib.member_change WHERE account = of
+$$;
+
+CREATE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.member_change SET phone = NULL, last4 = NULL WHERE no IN (SELECT no FROM trib.member_change
+		WHERE account = of AND phone IS NOT NULL ORDER BY at DESC, no DESC OFFSET 1);
+	UPDATE trib.member_change SET birthday = NULL WHERE no IN (SELECT no FROM trib.member_change
+		WHERE account = of AND birthday IS NOT NULL ORDER BY at DESC, no DESC OFFSET 1)
+$$;
+
+-- Returns the accounts whose changes are dealt with. The others may be tried again when their opening is booked.
+CREATE FUNCTION trib.keep_members(sender integer, changes jsonb) RETURNS SETOF uuid LANGUAGE plpgsql
+SET enable_seqscan = off AS $$
+DECLARE
+	c record;
+	latest timestamptz;
+	is_known boolean;
+BEGIN
+	FOR c IN SELECT x.*, (SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home
+			FROM jsonb_to_recordset(changes)
+			AS x(account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea) LOOP
+		CONTINUE WHEN c.home IS NULL;
+		IF sender > 0 AND sender <> c.home THEN
+			CONTINUE WHEN NOT EXISTS (SELECT FROM trib.account_entry e WHERE e.of = c.account AND e.kind = 32
+				AND e.store = sender AND NOT EXISTS (SELECT FROM trib.unbooked q
+					WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq)));
+		END IF;
+		RETURN NEXT c.account;
+		IF sender <> 0 AND EXISTS (SELECT FROM trib.member_forgotten WHERE account = c.account) THEN
+			INSERT INTO trib.member_due (store, forgotten) SELECT sender, c.account WHERE sender > 0 ON CONFLICT DO NOTHING;
+			CONTINUE;
+		END IF;
+		SELECT max(at), bool_or(source = sender) INTO latest, is_known FROM trib.member_change WHERE account = c.account;
+		CONTINUE WHEN is_known AND sender <> 0;
+		INSERT INTO trib.member_change (account, source, at, sealed, phone, last4, birthday) VALUES (c.account, sender,
+			CASE sender WHEN 0 THEN greatest(now(), latest) WHEN -1 THEN '-infinity'
+				ELSE to_timestamp(least(greatest(c.at_ms, 0) / 1000.0, extract(epoch FROM now()))) END,
+			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account));
+		IF latest IS NOT NULL THEN
+			PERFORM trib.drop_older_hashes(c.account);
+		END IF;
+		IF c.home <> 0 AND (c.home <> sender OR latest IS NOT NULL) THEN
+			INSERT INTO trib.member_due (store) VALUES (c.home) ON CONFLICT DO NOTHING;
+		END IF;
+	END LOOP;
+END $$;
+
+-- ---- forgetting ----
+
+-- Delete the record, or lock it for so many years, and have all shops told that may have it.
+CREATE FUNCTION trib.erase_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	WITH gone AS (DELETE FROM trib.member_change WHERE account = of RETURNING source, sealed),
+	locked AS (INSERT INTO trib.member_locked SELECT of, sealed, now() + make_interval(years) FROM gone WHERE years > 0)
+	INSERT INTO trib.member_due (store, forgotten) SELECT store, of
+	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store WHERE a.account = of AND store > 0
+	ON CONFLICT DO NOTHING;
+	INSERT INTO trib.member_forgotten VALUES (of) ON CONFLICT DO NOTHING
+$$;
+
+-- One shop of each region is told too. So any relay can hand the message back if this database is set back.
+CREATE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	SELECT trib.erase_member(of, years);
+	INSERT INTO trib.member_due (store, forgotten) SELECT home_store, of FROM trib.account WHERE account = of AND home_store > 0
+		UNION SELECT min(store), of FROM trib.store WHERE state = 'enrolled' AND store > 0 GROUP BY region
+	ON CONFLICT DO NOTHING
+$$;
+
+ALTER TYPE trib.back ADD ATTRIBUTE years integer;
+
+CREATE OR REPLACE FUNCTION trib.take_back(items jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	b trib.back;
+BEGIN
+	FOR b IN SELECT * FROM jsonb_populate_recordset(NULL::trib.back, items) LOOP
+		IF b.region IS NOT NULL THEN
+			INSERT INTO trib.region (region, name, state) VALUES (b.region, 'region ' || b.region, 'new')
+				ON CONFLICT DO NOTHING;
+		END IF;
+		CASE b.what
+		WHEN 'relay' THEN PERFORM trib.take_relay(b);
+		WHEN 'life' THEN PERFORM trib.take_life(b);
+		WHEN 'fence' THEN PERFORM trib.take_fence(b.store, b.life, b.seq);
+		WHEN 'settings' THEN PERFORM trib.take_settings(b);
+		WHEN 'rules' THEN PERFORM trib.take_rules(b);
+		WHEN 'tier' THEN PERFORM trib.take_tier(b);
+		WHEN 'forgotten' THEN PERFORM trib.erase_member(b.account, b.years);
+		WHEN 'part' THEN INSERT INTO trib.rule_part VALUES (sha256(b.bytes), b.bytes) ON CONFLICT DO NOTHING;
+		WHEN 'grant' THEN INSERT INTO trib.redo
+			VALUES (b.store, b.life, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_life, b.of_seq, b.refunded);
+		WHEN 'ended' THEN UPDATE trib.incarnation SET is_end_due = false WHERE store = b.store AND incarnation = b.life;
+		WHEN 'closed' THEN UPDATE trib.incarnation SET heir_due = b.heir WHERE store = b.store AND incarnation = b.life;
+		WHEN 'revoked' THEN UPDATE trib.incarnation SET revocation_due = greatest(revocation_due, b.seq),
+			revocation_head = coalesce(b.head, revocation_head) WHERE store = b.store AND incarnation = b.life;
+		END CASE;
+	END LOOP;
+END
+$$;
+
+-- When the books are mended, shops send their members again.
+CREATE FUNCTION trib.ask_for_members() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO trib.member_due (store) SELECT DISTINCT home_store FROM trib.account WHERE has_member AND home_store > 0
+	ON CONFLICT DO NOTHING;
+	RETURN NULL;
+END $$;
+CREATE TRIGGER mended AFTER UPDATE OF is_set_back ON trib.chain FOR EACH ROW
+	WHEN (OLD.is_set_back AND NOT NEW.is_set_back) EXECUTE FUNCTION trib.ask_for_members();
+
+-- ---- searches ----
+
+CREATE TABLE trib.phone_search (
+	store integer NOT NULL,
+	want bigint NOT NULL,
+	at timestamptz NOT NULL DEFAULT now(),
+	lane bigint NOT NULL,
+	operator text,
+	found integer NOT NULL,
+	is_counted boolean NOT NULL,   -- not if it found only what the shop has anyway
+	PRIMARY KEY (store, want)
+);
+CREATE INDEX ON trib.phone_search (store, at);
+
+CREATE VIEW book.phone_search AS
+SELECT s.code AS store, p.at, p.lane, p.operator, p.found FROM trib.phone_search p JOIN trib.store s USING (store)
+WHERE trib.sees_store(p.store);
+COMMENT ON VIEW book.phone_search IS 'Who has looked for a phone number at a till in the last 180 days. The number is not kept.';
+SELECT trib.guard_view('phone_search');
+DO $$
+BEGIN
+	GRANT SELECT ON book.phone_search TO tributary_report;
+EXCEPTION WHEN undefined_object OR insufficient_privilege THEN
+	RAISE NOTICE 'grant select on book.phone_search to tributary_report: must be done by the DBA';
+END $$;
+
+-- The accounts with this phone number, newest first. Null: the shop has asked too often, or this want was answered.
+CREATE FUNCTION trib.search_phone(node integer, asked bigint, at_lane bigint, who text, hash bytea,
+	most_in_hour integer, most_in_day integer) RETURNS uuid[] LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	accounts uuid[] := ARRAY(SELECT account FROM trib.member_change WHERE phone = hash ORDER BY no + 0 DESC LIMIT 21);
+	counts boolean := (SELECT coalesce(bool_or(home_store <> node), true) FROM trib.account WHERE account = ANY (accounts));
+	in_hour bigint;
+	in_day bigint;
+BEGIN
+	DELETE FROM trib.phone_search WHERE store = node AND at < now() - interval '180 days';
+	-- What is not counted weighs a hundredth, so that a box cannot fill the log with it.
+	SELECT coalesce(sum(weight) FILTER (WHERE at > now() - interval '1 hour'), 0) / 100, coalesce(sum(weight), 0) / 100
+	INTO in_hour, in_day FROM (SELECT at, CASE WHEN is_counted THEN 100 ELSE 1 END AS weight FROM trib.phone_search
+		WHERE store = node AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour') s;
+	INSERT INTO trib.phone_search SELECT node, asked, now(), at_lane, who, cardinality(accounts), counts
+		WHERE in_hour < most_in_hour AND in_day < most_in_day ON CONFLICT DO NOTHING;
+	IF NOT FOUND THEN
+		RETURN NULL;
+	END IF;
+	INSERT INTO trib.exception (kind, store, evidence)
+		SELECT 'phones_searched', node, jsonb_build_object('last_hour', in_hour + 1, 'last_day', in_day + 1)
+		WHERE counts AND ((in_hour + 1) * 2 >= most_in_hour OR (in_day + 1) * 2 >= most_in_day)
+			AND NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'phones_searched' AND store = node AND state = 'open');
+	RETURN accounts;
+END $$;

@@ -1,0 +1,285 @@
+#include "store-agent/io/members/member_sync.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "store-agent/io/clock.h"
+#include "store-agent/io/members/members.h"
+#include "store-agent/io/turn/store.h"
+#include "store-agent/io/uplink/uplink.h"
+
+#define SOON_MS 50u
+#define IDLE_MS 1000u
+#define PAUSE_MAX_MS 10000u
+#define PATIENCE_MS 20000u
+#define CHANGES_MAX_BYTES 3400u /* relays take wants of 4096 bytes; the longest change has 2352 */
+#define BIRTHDAYS_EVERY_MS 60000u
+#define BIRTHDAYS_MAX 16384u /* enough for five million members */
+
+/* In the journal's meta. */
+#define EPOCH "members_epoch"
+#define FETCHED "members_fetched" /* the last_no of HQ's last page */
+#define IS_BEHIND "members_behind"
+#define IS_IN_WAL "members_in_wal" /* a forgotten member may be */
+
+static int fetch_anew(struct store *s)
+{
+	int r = journal_put_int(s->journal, FETCHED, 0);
+
+	return r == 0 ? journal_put_int(s->journal, IS_BEHIND, 1) : r;
+}
+
+/* ---- SEND ---- */
+
+static bool ask_to_keep(struct store *s, Trib__V1__MemberAsk *ask)
+{
+	uint8_t *sent_to = s->members->sync.sent_to, id[ACCOUNT_ID_BYTES];
+	ProtobufCBinaryData sealed;
+	size_t bytes = 0;
+
+	memcpy(id, sent_to, sizeof(id));
+	while (journal_next_change(s->journal, id, &sealed)) {
+		if (sealed.len == 0)
+			sealed = members_old_change(s, id);
+		bytes += sealed.len;
+		if (ask->n_changes == MEMBER_PAGE || bytes > CHANGES_MAX_BYTES) {
+			free(sealed.data);
+			return ask->n_changes > 0;
+		}
+		if (sealed.len > 0)
+			ask->changes[ask->n_changes++] = sealed;
+		memcpy(sent_to, id, sizeof(id));
+	}
+	memset(sent_to, 0, sizeof(id));
+	return ask->n_changes > 0;
+}
+
+static int on_kept(struct store *s, const Trib__V1__MemberAnswer *a)
+{
+	int r = a->n_accounts > 0 ? 0 : ERR_AGAIN;
+
+	for (size_t i = 0; i < a->n_accounts && r == 0; i++)
+		r = journal_change_is_sent(s->journal, a->accounts[i].data);
+	return r;
+}
+
+/* ---- FETCH ---- */
+
+static bool ask_for_records(struct store *s, Trib__V1__MemberAsk *ask)
+{
+	uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
+	ProtobufCBinaryData unsent;
+
+	ask->has_after_no = 1;
+	ask->after_no = journal_get_int(s->journal, FETCHED, 0);
+	if (s->members->keys.state != MEMBER_KEY_LOST)
+		return s->members->sync.has_other_key ||
+		       journal_get_int(s->journal, IS_BEHIND, s->identity.agent.incarnation > 1);
+	if (!journal_next_change(s->journal, id, &unsent))
+		return true;
+	free(unsent.data); /* HQ lacks this member, so the old key may still be needed */
+	return false;
+}
+
+/* HQ answers, so what we cannot read any more will come from there. */
+static int begin_with_new_key(struct store *s)
+{
+	bool is_lost = s->members->keys.state == MEMBER_KEY_LOST;
+
+	if ((is_lost && journal_drop_members(s->journal) < 0) || fetch_anew(s) < 0 ||
+	    turn_commit(s) < 0)
+		return ERR_FULL;
+	if (is_lost)
+		member_keys_give_up(&s->members->keys, s->data_dir);
+	s->members->sync.has_other_key = false;
+	return 0;
+}
+
+static int on_records(struct store *s, const Trib__V1__MemberAnswer *a)
+{
+	int r = 0;
+
+	if (s->members->keys.state == MEMBER_KEY_LOST || s->members->sync.has_other_key)
+		return begin_with_new_key(s);
+	if (a->n_found > 0)
+		r = member_keys_need(&s->members->keys, s->data_dir);
+	for (size_t i = 0; i < a->n_found && r == 0; i++)
+		r = members_take_back(s, a->found[i]);
+	if (r == 0)
+		r = journal_put_int(s->journal, FETCHED, a->last_no);
+	return r == 0 ? journal_put_int(s->journal, IS_BEHIND, a->has_more) : r;
+}
+
+/* ---- BIRTHDAYS ---- */
+
+static void drop_birthdays(struct member_birthdays *b, int32_t day)
+{
+	free(b->accounts);
+	*b = (struct member_birthdays){ .day = day };
+}
+
+static bool ask_for_birthdays(struct store *s, Trib__V1__MemberAsk *ask)
+{
+	struct member_birthdays *b = &s->members->sync.birthdays;
+	int64_t now_ms = store_time_ms(s);
+	bool is_wanted = false;
+
+	for (size_t i = 0; i < s->rules.n; i++)
+		is_wanted |= s->rules.versions[i].book != NULL &&
+			     rule_book_asks_birthday(s->rules.versions[i].book);
+	ask->has_birthdays_on = ask->has_after_no = 1;
+	ask->birthdays_on = agent_calendar_day(now_ms, clock_utc_offset_min(now_ms));
+	if (b->day != ask->birthdays_on)
+		drop_birthdays(b, ask->birthdays_on);
+	ask->after_no = b->last_no;
+	return is_wanted && clock_monotonic_ms() >= b->again_ms;
+}
+
+static int on_birthdays(struct store *s, const Trib__V1__MemberAnswer *a)
+{
+	struct member_birthdays *b = &s->members->sync.birthdays;
+
+	b->accounts = reallocarray(b->accounts, b->n + a->n_accounts + 1, ACCOUNT_ID_BYTES);
+	if (b->accounts == NULL)
+		abort();
+	for (size_t i = 0; i < a->n_accounts && b->n < BIRTHDAYS_MAX; i++)
+		memcpy(b->accounts[b->n++], a->accounts[i].data, ACCOUNT_ID_BYTES);
+	b->last_no = a->last_no;
+	b->again_ms = a->has_more ? 0 : clock_monotonic_ms() + BIRTHDAYS_EVERY_MS;
+	return 0;
+}
+
+/* ---- errands ---- */
+
+static const struct {
+	bool (*ask)(struct store *s, Trib__V1__MemberAsk *ask); /* false: there is nothing to do */
+	int (*take)(struct store *s, const Trib__V1__MemberAnswer *a);
+} kinds[MEMBER_ERRANDS] = {
+	[MEMBER_SEND] = { ask_to_keep, on_kept },
+	[MEMBER_FETCH] = { ask_for_records, on_records },
+	[MEMBER_BIRTHDAYS] = { ask_for_birthdays, on_birthdays },
+};
+
+static void wait_ms(struct member_errand *e, uint32_t ms)
+{
+	ev_timer_stop(e->call.store->loop, &e->timer);
+	ev_timer_set(&e->timer, ms / 1000., 0.);
+	ev_timer_start(e->call.store->loop, &e->timer);
+}
+
+void member_sync_wake(struct store *s, enum member_errand_kind kind)
+{
+	struct member_errand *e = &s->members->sync.errands[kind];
+
+	e->pause_ms = SOON_MS;
+	if (ev_is_active(&e->timer) && ev_timer_remaining(s->loop, &e->timer) > SOON_MS / 1000.)
+		wait_ms(e, SOON_MS);
+}
+
+/* HQ was set back, so all begins again. */
+static int begin_epoch(struct store *s, uint32_t epoch)
+{
+	for (size_t i = 0; i < MEMBER_ERRANDS; i++)
+		s->members->sync.errands[i].is_overtaken = true;
+	drop_birthdays(&s->members->sync.birthdays, 0);
+	if (journal_send_changes_again(s->journal) < 0 || fetch_anew(s) < 0)
+		return ERR_FULL;
+	return journal_put_int(s->journal, EPOCH, epoch);
+}
+
+/* An answer gets a transaction of its own, so that no till's order fails with it. */
+static int take(struct store *s, const struct member_errand *e, const Trib__V1__MemberAnswer *a)
+{
+	int r;
+
+	for (size_t i = 0; i < a->n_accounts; i++) {
+		if (a->accounts[i].len != ACCOUNT_ID_BYTES)
+			return ERR_INVALID;
+	}
+	turn_end(s);
+	r = a->epoch != journal_get_int(s->journal, EPOCH, 1) ?
+		    begin_epoch(s, a->epoch) :
+		    kinds[e - s->members->sync.errands].take(s, a);
+	return turn_commit(s) < 0 ? ERR_FULL : r;
+}
+
+static void on_answer(struct member_call *c, const Trib__V1__MemberAnswer *a)
+{
+	struct member_errand *e = (struct member_errand *)c;
+
+	if (a != NULL && (e->is_overtaken || take(c->store, e, a) == 0))
+		e->pause_ms = SOON_MS;
+	else if (e->pause_ms * 2 <= PAUSE_MAX_MS)
+		e->pause_ms *= 2;
+	wait_ms(e, e->pause_ms);
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct member_errand *e = w->data;
+	struct store *s = e->call.store;
+	Trib__V1__MemberAsk ask = TRIB__V1__MEMBER_ASK__INIT;
+	ProtobufCBinaryData changes[MEMBER_PAGE];
+
+	(void)loop;
+	(void)revents;
+	turn_end(s); /* only what is durable may go up */
+	if (journal_get_int(s->journal, IS_IN_WAL, 0) && journal_empty_wal(s->journal)) {
+		(void)!journal_put_int(s->journal, IS_IN_WAL, 0); /* or we do it once more */
+		(void)!turn_commit(s);
+	}
+	ask.changes = changes;
+	e->is_overtaken = false;
+	if (s->agent->link != AGENT_LINK_OPEN ||
+	    !kinds[e - s->members->sync.errands].ask(s, &ask) ||
+	    !member_call_start(&e->call, &ask, PATIENCE_MS))
+		wait_ms(e, IDLE_MS);
+	for (size_t i = 0; i < ask.n_changes; i++)
+		free(changes[i].data);
+}
+
+static int on_news(struct store *s, const Trib__V1__MemberNews *news)
+{
+	struct journal_owner owner;
+
+	s->members->sync.errands[MEMBER_FETCH].is_overtaken = true;
+	member_sync_wake(s, MEMBER_FETCH);
+	if (news->forgotten.len != ACCOUNT_ID_BYTES)
+		return journal_put_int(s->journal, IS_BEHIND, 1);
+	journal_read_owner(s->journal, news->forgotten.data, &owner);
+	/* The member may have joined again, and we may have fetched that already. */
+	if (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
+	    (owner.has_member && fetch_anew(s) < 0))
+		return ERR_FULL;
+	return journal_put_int(s->journal, IS_IN_WAL, 1);
+}
+
+void member_sync_start(struct store *s)
+{
+	struct members *m = s->members;
+	uint8_t sealed[MEMBER_SEALED_BYTES];
+
+	m->sync.has_other_key = m->keys.state == MEMBER_KEY_READY &&
+				journal_any_member(s->journal, sealed) &&
+				memcmp(sealed, m->keys.id, sizeof(m->keys.id)) != 0;
+	s->uplink->on_member_answer = member_call_on_end;
+	s->uplink->on_member_news = on_news;
+	for (size_t i = 0; i < MEMBER_ERRANDS; i++) {
+		struct member_errand *e = &m->sync.errands[i];
+
+		*e = (struct member_errand){ .call = { .done = on_answer, .store = s },
+					     .pause_ms = SOON_MS };
+		ev_init(&e->timer, on_timer);
+		e->timer.data = e;
+		wait_ms(e, IDLE_MS);
+	}
+}
+
+void member_sync_stop(struct store *s)
+{
+	while (s->members->calls != NULL)
+		(void)member_call_on_end(s, s->members->calls->want, NULL);
+	for (size_t i = 0; i < MEMBER_ERRANDS; i++)
+		ev_timer_stop(s->loop, &s->members->sync.errands[i].timer);
+	drop_birthdays(&s->members->sync.birthdays, 0);
+}

@@ -1,0 +1,206 @@
+#include "store-agent/io/members/members.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/io/log.h"
+#include "store-agent/io/turn/store.h"
+
+#define RENEWED \
+	"phones_renewed" /* in the journal, once all phone numbers are in the present form */
+
+int members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const struct member *m)
+{
+	uint8_t sealed[MEMBER_SEALED_BYTES];
+	uint8_t phone[MEMBER_INDEX_BYTES], last4[MEMBER_INDEX_BYTES];
+	bool has_phone = m->phone[0] != '\0';
+
+	member_seal(&s->members->keys, id, m, sealed);
+	if (has_phone) {
+		member_phone_index(&s->members->keys, m->phone, phone);
+		member_last4_index(&s->members->keys, m->phone, last4);
+	}
+	return journal_put_member(s->journal, id, sealed, has_phone ? phone : NULL,
+				  has_phone ? last4 : NULL);
+}
+
+bool members_read(struct store *s, const uint8_t *id, struct member *ret)
+{
+	struct journal_owner owner;
+
+	if (s->members->keys.state != MEMBER_KEY_READY)
+		return false;
+	journal_read_owner(s->journal, id, &owner);
+	return owner.has_member && member_open(&s->members->keys, id, owner.sealed, ret) == 0;
+}
+
+bool members_has_other(struct store *s, const uint8_t *id, const json_t *record)
+{
+	struct member m;
+
+	return members_read(s, id, &m) &&
+	       (strcmp(m.name, member_text(record, "name")) != 0 ||
+		strcmp(m.phone, member_text(record, "phone")) != 0 ||
+		strcmp(m.birthday, member_text(record, "birthday")) != 0);
+}
+
+/* ---- to and from HQ ---- */
+
+static int keep_record(struct store *s, const uint8_t *id, const json_t *record)
+{
+	struct member m;
+
+	snprintf(m.name, sizeof(m.name), "%s", member_text(record, "name"));
+	snprintf(m.phone, sizeof(m.phone), "%s", member_text(record, "phone"));
+	snprintf(m.birthday, sizeof(m.birthday), "%s", member_text(record, "birthday"));
+	return members_keep(s, id, &m);
+}
+
+static ProtobufCBinaryData seal_change(struct store *s, const uint8_t *id, int64_t at_ms,
+				       const json_t *record)
+{
+	Trib__V1__MemberChange c = TRIB__V1__MEMBER_CHANGE__INIT;
+	ProtobufCBinaryData sealed;
+
+	c.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)id };
+	c.at_ms = at_ms;
+	c.record = json_dumps(record, JSON_COMPACT);
+	if (c.record == NULL)
+		abort();
+	sealed = member_post_seal_for_hq(s->identity.hq_key, &c.base);
+	free(c.record);
+	return sealed;
+}
+
+int members_register(struct store *s, const uint8_t *id, const json_t *record)
+{
+	ProtobufCBinaryData sealed = seal_change(s, id, store_time_ms(s), record);
+	int r = journal_put_change(s->journal, id, sealed);
+
+	free(sealed.data);
+	member_sync_wake(s, MEMBER_SEND);
+	return r == 0 ? keep_record(s, id, record) : r;
+}
+
+ProtobufCBinaryData members_old_change(struct store *s, const uint8_t *id)
+{
+	ProtobufCBinaryData sealed = { 0 };
+	struct member m;
+	json_t *record;
+
+	if (!members_read(s, id, &m))
+		return sealed;
+	record = json_pack("{s:s*, s:s*, s:s*}", "name", m.name[0] != '\0' ? m.name : NULL, "phone",
+			   m.phone[0] != '\0' ? m.phone : NULL, "birthday",
+			   m.birthday[0] != '\0' ? m.birthday : NULL);
+	sealed = seal_change(s, id, 0, record);
+	json_decref(record);
+	return sealed;
+}
+
+int members_take_account(struct store *s, const Trib__V1__MemberFound *found, uint8_t *ret_id)
+{
+	Trib__V1__AccountFacts *f =
+		trib__v1__account_facts__unpack(NULL, found->facts.len, found->facts.data);
+	bool is_known = false;
+	int r = 0;
+
+	if (f != NULL && f->account.len == ACCOUNT_ID_BYTES)
+		r = journal_put_facts(s->journal, f, &is_known);
+	if (r == 0 && is_known)
+		memcpy(ret_id, f->account.data, ACCOUNT_ID_BYTES);
+	trib__v1__account_facts__free_unpacked(f, NULL);
+	return r == 0 && !is_known ? ERR_INVALID : r;
+}
+
+int members_take_back(struct store *s, const Trib__V1__MemberFound *found)
+{
+	json_t *record = json_loads(found->record, 0, NULL);
+	uint8_t id[ACCOUNT_ID_BYTES];
+	int r = record != NULL ? members_take_account(s, found, id) : ERR_INVALID;
+
+	if (r == 0)
+		r = keep_record(s, id, record);
+	json_decref(record);
+	return r;
+}
+
+/* ---- birthdays ---- */
+
+static void load_todays(const struct member_birthdays *b, struct account *a)
+{
+	time_t midnight = (time_t)b->day * 86400;
+	struct tm day;
+
+	for (size_t i = 0; i < b->n; i++) {
+		if (memcmp(b->accounts[i], a->id, ACCOUNT_ID_BYTES) != 0 ||
+		    gmtime_r(&midnight, &day) == NULL)
+			continue;
+		a->birth_month = (uint8_t)(day.tm_mon + 1);
+		a->birth_day = (uint8_t)day.tm_mday;
+	}
+}
+
+void members_load_birthday(struct store *s, struct account *a)
+{
+	struct member m;
+
+	if (!members_read(s, a->id, &m)) {
+		load_todays(&s->members->sync.birthdays, a);
+		return;
+	}
+	if (strlen(m.birthday) == MEMBER_BIRTHDAY_BYTES) {
+		a->birth_month = (uint8_t)atoi(m.birthday + strlen("yyyy-"));
+		a->birth_day = (uint8_t)atoi(m.birthday + strlen("yyyy-mm-"));
+	}
+	sodium_memzero(&m, sizeof(m));
+}
+
+/* ---- numbers of older versions ---- */
+
+/* Returns how many numbers it wrote anew, or ERR_FULL. *ret_all: every member could be read. */
+static int renew_all(struct store *s, bool *ret_all)
+{
+	uint8_t id[ACCOUNT_ID_BYTES] = { 0 }, sealed[MEMBER_SEALED_BYTES];
+	char phone[MEMBER_PHONE_MAX + 1];
+	struct member m;
+	int n = 0, r = 0;
+
+	*ret_all = true;
+	while (r == 0 && journal_next_member(s->journal, id, sealed)) {
+		if (member_open(&s->members->keys, id, sealed, &m) < 0) {
+			*ret_all = false; /* sealed by another key */
+			continue;
+		}
+		if (m.phone[0] == '\0' || member_phone_parse(m.phone, phone) < 0 ||
+		    strcmp(m.phone, phone) == 0)
+			continue;
+		memcpy(m.phone, phone, sizeof(m.phone));
+		r = members_keep(s, id, &m);
+		n++;
+	}
+	sodium_memzero(&m, sizeof(m));
+	sodium_memzero(phone, sizeof(phone));
+	return r < 0 ? r : n;
+}
+
+void members_renew(struct store *s)
+{
+	bool is_all;
+	int n, r;
+
+	if (s->members->keys.state != MEMBER_KEY_READY ||
+	    journal_get_int(s->journal, RENEWED, 0) != 0)
+		return;
+	n = renew_all(s, &is_all);
+	r = n < 0 ? n : is_all ? journal_put_int(s->journal, RENEWED, 1) : 0;
+	if (r < 0 || journal_commit(s->journal) < 0) {
+		journal_rollback(s->journal); /* the next start tries again */
+		log_event(LOG_LEVEL_WARNING, "phones_not_renewed", "why=\"the disk is full\"");
+	} else if (n > 0) {
+		log_event(LOG_LEVEL_NOTICE, "phones_renewed", "members=%d", n);
+	}
+}

@@ -1,0 +1,48 @@
+/* Keeps members in the journal, sealed and with the hashes by which they are found. */
+#ifndef TRIB_STORE_MEMBERS_H
+#define TRIB_STORE_MEMBERS_H
+
+#include "common/core/account.h"
+#include "common/core/ids.h"
+#include "store-agent/io/member.h"
+#include "store-agent/io/members/member_sync.h"
+
+struct members {
+	struct member_keys keys;
+	struct member_call *calls; /* that wait for HQ; borrowed */
+	size_t n_calls;
+	struct member_sync sync;
+};
+
+/* Keep who an account belongs to. The member's key must be ready. ERR_FULL: the disk is full. */
+int MUST_CHECK members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES],
+			    const struct member *m);
+
+/* As members_keep(), for a till's record, which then goes to HQ too. */
+int MUST_CHECK members_register(struct store *s, const uint8_t *id, const json_t *record);
+
+/* As members_keep(), for a record that comes from HQ with its account. Also ERR_INVALID. */
+int MUST_CHECK members_take_back(struct store *s, const Trib__V1__MemberFound *found);
+
+/* Keep only the account's facts, and copy its id. Errors as above. */
+int MUST_CHECK members_take_account(struct store *s, const Trib__V1__MemberFound *found,
+				    uint8_t *ret_id);
+
+/* False: we have no member of this account, or cannot read it. */
+bool members_read(struct store *s, const uint8_t *id, struct member *ret);
+
+/* True if the account has a member with another name, phone number or birthday than the record. */
+bool members_has_other(struct store *s, const uint8_t *id, const json_t *record);
+
+/* A member that an older version took, as a change sealed for HQ, for free(). Empty: it cannot be read. */
+ProtobufCBinaryData members_old_change(struct store *s, const uint8_t *id);
+
+/* Fill in the birthday of the account's member, if this shop has the record or if it is today. */
+void members_load_birthday(struct store *s, struct account *a);
+
+/* Earlier versions took some ways to type a phone number for different numbers. Write those that
+ * they stored as member_phone_parse() gives them now, so that a search finds them. Does this once,
+ * when the members' key is there; call it at the start, after the key was loaded. */
+void members_renew(struct store *s);
+
+#endif
