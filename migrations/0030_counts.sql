@@ -63,18 +63,11 @@ CREATE TABLE trib.pin_added (
 );
 
 -- A shop may do so ten times a day, or one box could lock every card that has no PIN.
-CREATE FUNCTION trib.may_add_pin(node integer, of uuid) RETURNS boolean LANGUAGE plpgsql AS $$
-DECLARE
-	today uuid[] := ARRAY(SELECT account FROM trib.pin_added WHERE store = node AND at > now() - interval '1 day');
-BEGIN
-	IF cardinality(today) < 10 THEN
-		INSERT INTO trib.pin_added VALUES (node, of) ON CONFLICT DO NOTHING;
-		RETURN true;
-	END IF;
-	INSERT INTO trib.exception (kind, store, evidence) SELECT 'pins_added', node, jsonb_build_object('accounts', today)
-		WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'pins_added' AND store = node AND state = 'open');
-	RETURN false;
-END $$;
+CREATE FUNCTION trib.count_added_pin(node integer, of uuid) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.pin_added VALUES (node, of) ON CONFLICT DO NOTHING;
+	SELECT trib.refuse('its shop has given a PIN to ten existing cards within a day')
+	FROM trib.pin_added WHERE store = node AND at > now() - interval '1 day' HAVING count(*) > 10
+$$;
 
 CREATE OR REPLACE FUNCTION trib.note_pins(uuid[], integer[], bigint[], timestamptz[], bytea[]) RETURNS SETOF boolean
 LANGUAGE plpgsql AS $$
@@ -85,7 +78,7 @@ BEGIN
 			AS x(account, store, counted, at, sealed, n) JOIN trib.account a USING (account)
 			WHERE CASE WHEN counted IS NULL THEN NOT a.has_pin ELSE a.home_store = store END ORDER BY n LOOP
 		IF d.counted IS NULL THEN
-			CONTINUE WHEN NOT trib.may_add_pin(d.store, d.account);
+			PERFORM trib.count_added_pin(d.store, d.account);
 			UPDATE trib.account SET has_pin = true, pin_sealed = d.sealed WHERE account = d.account AND NOT has_pin;
 			INSERT INTO trib.facts_due AS f VALUES (d.home_store, d.account)
 				ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;

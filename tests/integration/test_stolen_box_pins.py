@@ -112,7 +112,7 @@ class Shops(LivesCase):
         self.prove()
 
     def test_one_shop_gives_a_pin_to_ten_cards_of_others_a_day(self):
-        cards = [self.card(self.other, 100) for _ in range(12)]
+        cards = [self.card(self.other, 100) for _ in range(11)]
         self.wait_for(self.other)
         self.cut(self.box)
         for card in cards:
@@ -122,7 +122,7 @@ class Shops(LivesCase):
         self.assertEqual(self.chain.sql("SELECT card_no FROM trib.card JOIN trib.account USING (account)"
                                         f" WHERE has_pin AND card_no IN {tuple(cards)} ORDER BY 1"),
                          [[card] for card in cards[:10]])
-        self.prove("pins_added")
+        self.prove("quarantined")
 
     def test_no_file_of_another_box_or_of_a_relay_opens_a_verifier(self):
         away, relay = self.chain.add_store("8002", 1), self.chain.relay(1)
