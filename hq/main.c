@@ -61,6 +61,10 @@ static const struct config_key keys[] = {
 	{ "hq", "phone_searches_day", CONFIG_INT, "1000", false, 0, 1000000, "the same for a day" },
 	{ "hq", "keep_buyers_years", CONFIG_INT, "0", false, 0, 30,
 	  "so long a forgotten member's record is kept locked, where the law asks for that" },
+	{ "hq", "replace_limit", CONFIG_INT, "50000", false, 0, 1000000000000,
+	  "the balance, in fen, up to which a shop may replace a lost card or a forgotten PIN by itself" },
+	{ "hq", "card_changes_per_day", CONFIG_INT, "200", false, 0, 1000000,
+	  "how many cards one shop may unblock, replace, link, merge or give a PIN in 24 hours" },
 	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,
 	  "after so many days tribctl doctor reminds of what a silent old box still holds" },
 };

@@ -31,6 +31,7 @@
 #include "hq/io/relays/relays.h"
 #include "hq/io/wants/hq_wants.h"
 #include "hq/load.h"
+#include "hq/io/cards/cards.h"
 
 #define STOP_LIMIT_S 10.
 
@@ -228,6 +229,8 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .stream_is_apart = relays_apart,
 				       .is_grant_likely = hq_wants_are_about,
 				       .is_grant_due = hq_wants_are_due,
+				       .cards_due = cards_do_due,
+				       .card_asked = cards_on_ask,
 				       .life_asked = lives_on_request,
 				       .pool_grew = hq_wants_look_again,
 				       .down_extended = relays_down_extended,

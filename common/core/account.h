@@ -61,6 +61,15 @@ struct balance {
 	int64_t principal, bonus, points, uses;
 };
 
+/* What HQ has told of an account in CardFacts. */
+struct account_cards {
+	bool is_merged, is_sent_back, needs_pin;
+	uint8_t merged_into[ACCOUNT_ID_BYTES];
+	char old_system[16]; /* "": its money is with us */
+	uint64_t pin_no;
+	int64_t placed_ms; /* when HQ placed value here that nobody had wanted; 0: never */
+};
+
 struct account {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	char type[ACCOUNT_TYPE_MAX];
@@ -77,6 +86,7 @@ struct account {
 	int64_t facts_as_of_ms; /* when HQ last told of the account; 0: never */
 	uint64_t facts_down_seq; /* where the down log ended at that time */
 	struct balance elsewhere; /* what other nodes held then, and what went to HQ since */
+	struct account_cards cards;
 	uint32_t n_slices;
 	struct slice slices[ACCOUNT_MAX_SLICES];
 };
@@ -84,6 +94,12 @@ struct account {
 /* Make *a an active account that holds nothing. A type that is too long for ACCOUNT_TYPE_MAX is
  * replaced by "default". */
 void account_init(struct account *a, const uint8_t id[ACCOUNT_ID_BYTES], const char *type);
+
+/* Whether a shop returns all that it holds of the account. */
+static inline bool account_is_leaving(const struct account *a)
+{
+	return a->cards.is_merged || a->cards.is_sent_back;
+}
 
 /* True if the member's birthday is known, and is `today` (days since 1970-01-01). Who was born on
  * 29 February has it on the 28th in other years. */

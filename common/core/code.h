@@ -23,6 +23,9 @@
 	X(ORDER_CANCELLED, "order_cancelled", 409)           \
 	X(TOO_LARGE, "too_large", 413)                       \
 	X(CARD_BLOCKED, "card_blocked", 422)                 \
+	X(IN_OLD_SYSTEM, "in_old_system", 422)               \
+	X(SUPPORT_NEEDED, "support_needed", 422)             \
+	X(PIN_NOT_SET, "pin_not_set", 422)                   \
 	X(INSUFFICIENT_BALANCE, "insufficient_balance", 422) \
 	X(INSUFFICIENT_HERE, "insufficient_here", 422)       \
 	X(NO_RULE, "no_rule", 422)                           \
@@ -41,6 +44,7 @@
 	X(INTERNAL, "internal", 500)                         \
 	X(CLOCK_UNTRUSTED, "clock_untrusted", 503)           \
 	X(DISK_LOW, "disk_low", 503)                         \
+	X(HQ_UNREACHABLE, "hq_unreachable", 503)             \
 	X(JOURNAL_ROLLED_BACK, "journal_rolled_back", 503)   \
 	X(STORE_FENCED, "store_fenced", 503)                 \
 	X(NOT_ENROLLED, "not_enrolled", 503)

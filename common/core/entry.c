@@ -241,6 +241,8 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 
 	if (e->has_account && e->account.len != ACCOUNT_ID_BYTES)
 		return "account id is not 16 bytes";
+	if (e->card.len != 0 && e->card.len != ACCOUNT_ID_BYTES)
+		return "card is not 16 bytes";
 	if (e->has_down_head && e->down_head.len != HEAD_BYTES)
 		return "down head is not 32 bytes";
 	if (e->has_fingerprint && e->fingerprint.len != 16)

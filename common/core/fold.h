@@ -31,6 +31,7 @@ enum ledger_account { /* the numbers are stored: never reuse one */
 	LEDGER_RECEIVABLE = 12,
 	LEDGER_CHAIN_LOSS = 13,
 	LEDGER_ISSUED = 14, /* contra of bonus, points, uses; party1 issuer */
+	LEDGER_OPENING_BALANCE = 15, /* party1 the store whose old system had it */
 };
 
 enum ledger_unit {

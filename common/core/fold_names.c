@@ -25,6 +25,7 @@ static const char *const ledger_names[] = {
 	[LEDGER_RECEIVABLE] = "receivable",
 	[LEDGER_CHAIN_LOSS] = "chain_loss",
 	[LEDGER_ISSUED] = "issued",
+	[LEDGER_OPENING_BALANCE] = "opening_balance",
 };
 
 static const char *const unit_names[] = {

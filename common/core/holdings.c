@@ -188,7 +188,7 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 	if (f->has_has_member && a->member != ACCOUNT_WITH_MEMBER) /* this shop may have named it */
 		a->member = f->has_member ? ACCOUNT_WITH_MEMBER : ACCOUNT_WITHOUT_MEMBER;
 	if (f->has_status)
-		a->status = (int32_t)f->status;
+		a->status = (int32_t)(f->cards != NULL ? f->cards->status : f->status);
 	return true;
 }
 

@@ -19,7 +19,9 @@ int32_t lot_issuer(int64_t lot)
 
 int32_t lot_holder(int64_t lot)
 {
-	return holder_of(lot_issuer(lot), (uint32_t)(lot >> 32) & INCARNATION_MAX);
+	uint32_t life = (uint32_t)(lot >> 32) & INCARNATION_MAX;
+
+	return life != 0 ? holder_of(lot_issuer(lot), life) : 0;
 }
 
 #define CREDIT_BIT (INT64_C(1) << 62) /* above the 62 bits of lot_id() */

@@ -36,7 +36,8 @@ static inline uint32_t holder_incarnation(int32_t holder)
 	return (uint32_t)holder / (NODE_MAX + 1) + 1;
 }
 
-/* The life that issued a lot of value or uses. */
+/* The life that issued a lot of value or uses. No shop has a life 0: such a lot was taken over
+ * from the old system, and its holder is HQ's pool. */
 int32_t lot_holder(int64_t lot);
 
 /* The lot of the value or uses that the entry (node, incarnation, seq) issues; 0: out of bounds. */

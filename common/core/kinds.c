@@ -15,7 +15,7 @@ static const struct {
 
 /* ---- kinds without functions of their own ---- */
 
-const struct entry_kind kind_card_linked = { .zh = "绑卡", .is_from_store = true };
+const struct entry_kind kind_card_linked = { .zh = "绑卡" };
 const struct entry_kind kind_recall_refused = { .zh = "未能交回", .is_from_store = true };
 const struct entry_kind kind_certificate_issued = { .zh = "签发证书" };
 const struct entry_kind kind_quarantined = { .zh = "隔离流水" };

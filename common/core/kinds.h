@@ -17,6 +17,7 @@
 #define KINDS(X)                                    \
 	X(ACCOUNT_OPENED, account_opened)           \
 	X(CARD_LINKED, card_linked)                 \
+	X(CARD_BLOCKED, card_blocked)               \
 	X(TOP_UP, top_up)                           \
 	X(SALE, sale)                               \
 	X(REFUND, refund)                           \
@@ -31,6 +32,7 @@
 	X(PIN_EVENT, pin_event)                     \
 	X(REVERSAL, reversal)                       \
 	X(LIFE_ENDED, life_ended)                   \
+	X(DEBT_RETURNED, debt_returned)             \
 	X(CERTIFICATE_ISSUED, certificate_issued)   \
 	X(QUARANTINED, quarantined)                 \
 	X(RULE_SET_PUBLISHED, rule_set_published)   \
@@ -43,7 +45,11 @@
 	X(MADE_GOOD, made_good)                     \
 	X(BOOKED_LATE, booked_late)                 \
 	X(STORE_CLOSED, store_closed)               \
-	X(REDATED, redated)
+	X(REDATED, redated)                         \
+	X(CARD_CHANGED, card_changed)               \
+	X(MOVED, moved)                             \
+	X(ISSUED, issued)                           \
+	X(BOOKED_OUT, booked_out)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain
  * these numbers: never reuse one. */
@@ -68,6 +74,8 @@ enum total_kind {
 	TOTAL_REVERSAL_REDEMPTION = 9,
 	TOTAL_EXPIRED = 10,
 	TOTAL_REVIVED = 11,
+	TOTAL_ISSUED = 12,
+	TOTAL_BOOKED_OUT = 13,
 	TOTAL_REFUND_TO_CARD =
 		20, /* what other tenders did not get back; the rest is TOTAL_REFUND */
 	TOTAL_REVERSAL_REFUND_TO_CARD = 21,

@@ -1,5 +1,6 @@
 common_io_sources = files(
   'background.c',
+    'card_number.c',
   'csv.c',
   'date.c',
   'encode.c',

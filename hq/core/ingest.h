@@ -220,7 +220,6 @@ struct transit {
 struct opened_row { /* account opened, or card linked */
 	const Trib__V1__Entry *entry;
 	int32_t store;
-	bool is_link;
 };
 
 /* An entry was priced at a tier, or gives one. The database refuses the first unless the account had
@@ -315,6 +314,10 @@ struct ingest_group {
 	const Trib__V1__Entry *refunds[INGEST_MAX_ENTRIES];
 	size_t n_pins; /* entries that set a PIN, or tell of a wrong or a right one */
 	const Trib__V1__Entry *pins[INGEST_MAX_ENTRIES];
+	size_t n_of_accounts; /* entries that name an account, and are not quarantined */
+	const Trib__V1__Entry *of_accounts[INGEST_MAX_ENTRIES];
+	size_t n_card_dues; /* entries that block a card, or return a debt */
+	const Trib__V1__Entry *card_dues[INGEST_MAX_ENTRIES];
 	size_t n_old, n_redated;
 	struct old_run old[INGEST_MAX_ENTRIES];
 	Trib__V1__Redated redated[INGEST_MAX_ENTRIES];

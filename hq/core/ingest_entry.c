@@ -15,32 +15,25 @@ _Static_assert(INGEST_MAX_COVERED + 2 * ENTRY_MAX_EFFECTS <= HOLDING_CELLS,
 
 static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e)
 {
-	const ProtobufCBinaryData *card;
+	const ProtobufCBinaryData *card = &e->account_opened->card_no;
 	uint8_t id[ACCOUNT_ID_BYTES];
 	char text[CARD_NO_MAX + 1];
 
 	if (!e->has_account)
 		return "names no account";
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED) {
-		card = &e->account_opened->card_no;
-		if (!text_is_valid(e->account_opened->account_type, ACCOUNT_TYPE_MAX - 1))
-			return "the account type is not valid text";
-		if (e->account_opened->pin_sealed.len > PIN_SEALED_MAX)
-			return "the PIN's verifier is too long";
-	} else {
-		card = &e->card_linked->card_no;
-	}
+	if (!text_is_valid(e->account_opened->account_type, ACCOUNT_TYPE_MAX - 1))
+		return "the account type is not valid text";
+	if (e->account_opened->pin_sealed.len > PIN_SEALED_MAX)
+		return "the PIN's verifier is too long";
 	if (card->len == 0 || card->len > CARD_NO_MAX)
 		return "card number has a wrong length";
 	memcpy(text, card->data, card->len);
 	text[card->len] = '\0';
 	if (!text_is_valid(text, CARD_NO_MAX) || strlen(text) != card->len)
 		return "the card number is not valid text";
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED) {
-		account_id(g->account_key, card->data, card->len, id);
-		if (memcmp(id, e->account.data, sizeof(id)) != 0)
-			return "the account id does not match the card";
-	}
+	account_id(g->account_key, card->data, card->len, id);
+	if (memcmp(id, e->account.data, sizeof(id)) != 0)
+		return "the account id does not match the card";
 	return NULL;
 }
 
@@ -74,8 +67,7 @@ static const char *kind_fault(const struct ingest *g, const Trib__V1__Entry *e)
 
 	if (k == NULL || !k->is_from_store)
 		return "a store cannot write entries of this kind";
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED ||
-	    e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED)
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		return opened_fault(g, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_PIN_EVENT && !e->has_account)
 		return "names no account";
@@ -527,11 +519,11 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 	add_tiers(out, e);
 	if (tells_of_pin(e))
 		out->pins[out->n_pins++] = e;
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED ||
-	    e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED)
-		out->opened[out->n_opened++] =
-			(struct opened_row){ .entry = e,
-					     .store = e->node,
-					     .is_link = e->body_case ==
-							TRIB__V1__ENTRY__BODY_CARD_LINKED };
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
+		out->opened[out->n_opened++] = (struct opened_row){ .entry = e, .store = e->node };
+	if (e->has_account)
+		out->of_accounts[out->n_of_accounts++] = e;
+	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_BLOCKED ||
+	    e->body_case == TRIB__V1__ENTRY__BODY_DEBT_RETURNED)
+		out->card_dues[out->n_card_dues++] = e;
 }

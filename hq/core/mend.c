@@ -113,6 +113,7 @@ void mend_doubt(struct mend *m, enum mend_state to, uint64_t now_ms)
 		m->lives[i].spooled_seq = m->lives[i].box_seq = 0;
 	}
 	ingest_pause(m->ingest, true);
+	m->is_gathering = true;
 	mend_hold(m);
 }
 
@@ -275,6 +276,7 @@ struct mend_step mend_next(struct mend *m, unsigned n_awaited, uint64_t now_ms)
 		m->state = MEND_SURE;
 	is_gathering &= !mend_may_decide(m);
 	ingest_pause(m->ingest, is_gathering);
+	m->is_gathering = is_gathering;
 	if (mend_is_set_back(m) && !is_gathering)
 		next = go_on_mending(m, &v, now_ms);
 	if (next.kind == MEND_WAIT && mend_may_decide(m) && v.end != NONE)

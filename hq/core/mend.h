@@ -61,6 +61,7 @@ struct mend {
 	enum mend_leave leave;
 	enum mend_leave timed_leave; /* the one that was given at leave_ms */
 	uint64_t leave_ms;
+	bool is_gathering; /* messages are coming back, so nothing is booked (MD3) */
 	bool was_set_back; /* ever. Then a return in quarantine may keep the pool below zero until its repair */
 	uint64_t news_ms; /* when we last heard of a node for the first time */
 	uint64_t n_changes; /* of the books, other than by entries */

@@ -38,6 +38,8 @@ void refold_init(struct refold *r, const struct grower *grower)
 	growing_init(&r->redated, grower, sizeof(struct refold_redated),
 		     sizeof(struct refold_place));
 	growing_init(&r->debts, grower, sizeof(struct refold_debt), sizeof(struct owed_key));
+	growing_init(&r->decided, grower, sizeof(struct refold_decided), ACCOUNT_ID_BYTES);
+	growing_init(&r->inherited, grower, sizeof(struct holding_key), sizeof(struct holding_key));
 }
 
 void refold_finish(struct refold *r)
@@ -46,7 +48,7 @@ void refold_finish(struct refold *r)
 				  &r->accounts,    &r->cards,    &r->quarantine, &r->receipts,
 				  &r->liabilities, &r->lots,     &r->pool,       &r->grants,
 				  &r->streams,     &r->released, &r->verdicts,   &r->debts,
-				  &r->redated };
+				  &r->redated,     &r->decided,  &r->inherited };
 
 	for (size_t i = 0; i < growing_n(&r->verdicts); i++)
 		r->grower->release(((struct refold_verdict *)growing_row(&r->verdicts, i))->bytes);
@@ -107,6 +109,18 @@ void refold_begin(struct refold *r)
 	growing_clear(&r->balances);
 }
 
+void refold_set_terms(struct refold_holding *h, const Trib__V1__LotTerms *t)
+{
+	h->is_issued = true;
+	h->issuer = t->issuer;
+	h->expires = t->has_expires ? t->expires : LOT_NEVER;
+	h->principal_expires = t->has_principal_expires ? t->principal_expires : LOT_NEVER;
+	h->issued_ms = t->issued_ms;
+	h->issued_principal = t->principal;
+	h->issued_bonus = t->bonus;
+	h->bearers = bearers_of(t);
+}
+
 static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s,
 		      bool is_late, const char **ret_why)
 {
@@ -118,17 +132,8 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	h->bonus += s->bonus;
 	lapse_note(&h->lapse, e, s);
 	if (s->unit != TRIB__V1__UNIT__UNIT_POINTS &&
-	    s->lot == lot_id(e->node, e->incarnation, e->seq) && s->terms != NULL) {
-		h->is_issued = true;
-		h->issuer = s->terms->issuer;
-		h->expires = s->terms->has_expires ? s->terms->expires : LOT_NEVER;
-		h->principal_expires =
-			s->terms->has_principal_expires ? s->terms->principal_expires : LOT_NEVER;
-		h->issued_ms = s->terms->issued_ms;
-		h->issued_principal = s->terms->principal;
-		h->issued_bonus = s->terms->bonus;
-		h->bearers = bearers_of(s->terms);
-	}
+	    s->lot == lot_id(e->node, e->incarnation, e->seq) && s->terms != NULL)
+		refold_set_terms(h, s->terms);
 	if (is_late) /* its life's cells are complete only with refold_end_lives() */
 		return 0;
 	if (h->principal < 0 || h->bonus < 0) {
@@ -139,7 +144,7 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 		return 0;
 	/* A node holds at most what was issued of a lot. If another node issued it, its journal may
 	 * come later, so X5 is checked at the end. */
-	if (lot_holder(s->lot) != key.node || s->lot != lot_uncredit(s->lot))
+	if (lot_holder(s->lot) != key.node || s->lot != lot_uncredit(s->lot) || h->is_inherited)
 		return 0;
 	if (!h->is_issued || h->principal > h->issued_principal || h->bonus > h->issued_bonus) {
 		*ret_why = h->is_issued ? "more is held of a lot than was issued of it" :
@@ -215,6 +220,11 @@ void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES]
 	copy_tier(a->found_tier, tier);
 }
 
+void refold_set_tier(struct refold *r, const uint8_t *account, const char *tier)
+{
+	copy_tier(((struct refold_account *)growing_at(&r->accounts, account))->tier, tier);
+}
+
 static int32_t posting_day(struct refold *r, const Trib__V1__Entry *e,
 			   const Trib__V1__BookedLate *late)
 {
@@ -259,17 +269,17 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	if (has_receipt && (late == NULL || !late->is_receipt_gone) &&
 	    add_refund(r, e, booking, ret_why) < 0)
 		return ERR_INVALID;
-	if (e->body_case == TRIB__V1__ENTRY__BODY_TIER_CHANGED) {
-		a = growing_at(&r->accounts, e->account.data);
-		copy_tier(a->tier, e->tier_changed->tier);
-	}
+	if (e->body_case == TRIB__V1__ENTRY__BODY_TIER_CHANGED)
+		refold_set_tier(r, e->account.data, e->tier_changed->tier);
+	if (e->node == 0 && e->decision != NULL)
+		refold_cards(r, e, booking);
 	if (e->points_owed != 0) {
 		a = growing_at(&r->accounts, e->account.data);
 		a->points_owed += e->points_owed;
 		refold_debt_at(r, entry_holder(e), e->account.data)->owed += e->points_owed;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
-		refold_open_account(r, e, booking);
+		refold_open_account(r, e, e->account_opened, e->node, booking);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED && e->has_account)
 		refold_name_card(r, &e->card_linked->card_no, &e->account, booking);
 	return 0;

@@ -25,6 +25,7 @@
 #include "down.pb-c.h"
 #include "hq/core/growing.h"
 #include "hq/core/ingest.h"
+#include "common/core/cards.h"
 
 struct refold_holding {
 	struct holding_key key;
@@ -35,6 +36,7 @@ struct refold_holding {
 	int64_t moved; /* only in the pool: what was granted so far */
 	struct lapse lapse;
 	bool is_issued; /* the terms above are set */
+	bool is_inherited; /* they are a copy of those of a merged account */
 	bool is_seen; /* the comparison found it in the table */
 };
 struct refold_posting {
@@ -63,11 +65,12 @@ struct refold_account {
 	int64_t found_owed; /* this and the other found_*: in the table */
 	int32_t found_home;
 	int32_t home; /* of the first opening */
-	bool is_found, is_opened;
+	bool is_found, is_opened, is_opened_by_hq;
 	/* true if the table agrees with one of the openings that may be the first */
 	bool is_home_right, is_type_right, is_mask_right, is_pin_right;
 	bool has_member, found_has_member; /* one of its openings tells */
 	bool has_pin, found_has_pin; /* the same */
+	bool is_pin_decided; /* by HQ, so that the openings do not count */
 	struct refold_booking first_pin;
 	uint8_t found_pin[HEAD_BYTES]; /* hash of the sealed verifier; zeroes: none */
 	uint8_t found_inside[HEAD_BYTES]; /* of the seal that HQ has wrapped in it; else the same */
@@ -84,6 +87,21 @@ struct refold_card {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of the first entry that names the card */
 	bool is_found, is_named, is_right;
 	struct refold_booking first;
+};
+
+/* What HQ has decided about a card, and about the account whose id is that card's hash. */
+struct refold_decided {
+	uint8_t id[ACCOUNT_ID_BYTES];
+	uint8_t account[ACCOUNT_ID_BYTES]; /* of the card, if `no` is not 0 */
+	uint8_t merged_into[ACCOUNT_ID_BYTES];
+	uint64_t no, pin_no;
+	enum card_state state;
+	int32_t store; /* that it was taken over from */
+	int64_t taken[3],
+		returned[3]; /* principal, bonus and points, since it was taken over last */
+	bool is_merged, is_taken_over, is_waiting, is_sent_back; /* the account */
+	bool is_card_taken;
+	bool is_seen;
 };
 
 struct refold_place {
@@ -194,6 +212,7 @@ struct refold {
 	struct growing accounts, cards, quarantine, receipts, liabilities, lots; /* of the chain */
 	struct growing pool, grants, streams, released, verdicts, redated; /* of HQ */
 	struct growing debts;
+	struct growing decided, inherited; /* the second has keys of holdings */
 	struct fold fold;
 	_Alignas(16) uint8_t memory[256 * ENTRY_MAX_EFFECTS]; /* for the verdict at hand */
 };
@@ -220,6 +239,13 @@ void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTE
 			 bool has_member);
 void refold_found_card(struct refold *r, const char *card_no, size_t len,
 		       const uint8_t account[ACCOUNT_ID_BYTES]);
+
+/* The account that `id` has been merged into, or itself. Valid until the next entry. */
+const uint8_t *refold_root(const struct refold *r, const uint8_t *id);
+
+/* After refold_begin(): add the empty cells in which the store has the terms of lots that moved to
+ * another account. */
+void refold_inherit(struct refold *r, int32_t store);
 
 /* Begin a store: empty the cells of the store before. */
 void refold_begin(struct refold *r);

@@ -110,20 +110,39 @@ void refold_name_card(struct refold *r, const ProtobufCBinaryData *card_no,
 	c->is_right |= memcmp(c->found_account, account->data, ACCOUNT_ID_BYTES) == 0;
 }
 
-void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
+void refold_set_pin(struct refold *r, const uint8_t *account, uint64_t no,
+		    ProtobufCBinaryData sealed)
+{
+	const Trib__V1__AccountOpened as = { .has_pin = 1,
+					     .has_pin_sealed = 1,
+					     .pin_sealed = sealed };
+	struct refold_account *a = growing_at(&r->accounts, account);
+	struct refold_decided *d = growing_at(&r->decided, account);
+
+	if (no < d->pin_no)
+		return;
+	d->pin_no = no;
+	a->is_pin_decided = true;
+	a->is_pin_right = is_pin_of(a, &as);
+}
+
+void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
+			 const Trib__V1__AccountOpened *opened, int32_t store,
+			 const struct refold_booking *b)
 {
 	struct refold_account *a = growing_at(&r->accounts, e->account.data);
-	const ProtobufCBinaryData *card_no = &e->account_opened->card_no;
+	const ProtobufCBinaryData *card_no = &opened->card_no;
 	char card[CARD_NO_MAX + 1], mask[CARD_NO_MAX + 1];
 	size_t len = card_no->len < CARD_NO_MAX ? card_no->len : CARD_NO_MAX;
 	bool is_new, is_home_right;
 
-	a->has_member |= e->account_opened->has_member != 0;
+	a->has_member |= opened->has_member != 0;
 	refold_name_card(r, card_no, &e->account, b);
-	if (e->account_opened->has_pin && may_be_first(a->has_pin, &a->first_pin, b, &is_new)) {
+	if (opened->has_pin && !a->is_pin_decided &&
+	    may_be_first(a->has_pin, &a->first_pin, b, &is_new)) {
 		a->has_pin = true;
 		a->first_pin = *b;
-		a->is_pin_right = (a->is_pin_right && !is_new) || is_pin_of(a, e->account_opened);
+		a->is_pin_right = (a->is_pin_right && !is_new) || is_pin_of(a, opened);
 	}
 	if (!may_be_first(a->is_opened, &a->first, b, &is_new))
 		return;
@@ -133,14 +152,15 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e, const struc
 	if (is_new) {
 		a->first = *b;
 		a->is_opened = true;
-		a->home = refold_home(r, e->node);
+		a->home = refold_home(r, store);
 		a->is_home_right = a->is_type_right = a->is_mask_right = false;
-		copy_text(a->type, sizeof(a->type), e->account_opened->account_type);
+		copy_text(a->type, sizeof(a->type), opened->account_type);
 		copy_text(a->mask, sizeof(a->mask), mask);
 	}
-	is_home_right = a->found_home == refold_home(r, e->node);
+	/* HQ's own journal may yet close the store, so then the home is compared at the end. */
+	a->is_opened_by_hq = e->node == 0;
+	is_home_right = a->is_opened_by_hq || a->found_home == refold_home(r, store);
 	a->is_home_right |= is_home_right;
-	a->is_type_right |= is_home_right &&
-			    strcmp(a->found_type, e->account_opened->account_type) == 0;
+	a->is_type_right |= is_home_right && strcmp(a->found_type, opened->account_type) == 0;
 	a->is_mask_right |= is_home_right && strcmp(a->found_mask, mask) == 0;
 }

@@ -148,6 +148,12 @@ void refold_receipt_moved(struct refold_receipt *receipt, int32_t holder,
 
 void refold_end_chain(struct refold *r)
 {
+	for (size_t i = 0; i < growing_n(&r->accounts); i++) {
+		struct refold_account *a = growing_row(&r->accounts, i);
+
+		if (a->is_opened_by_hq)
+			a->is_home_right = a->found_home == refold_home(r, a->home);
+	}
 	for (size_t i = 0; i < growing_n(&r->pool); i++) {
 		const struct refold_holding *h = growing_row(&r->pool, i);
 

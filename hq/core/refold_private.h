@@ -11,13 +11,26 @@ struct refold_liability *refold_liability_at(struct refold *r, int32_t issuer, i
 void refold_add_held(struct refold *r, const struct holding_key *key, int64_t principal,
 		     int64_t bonus);
 
+void refold_set_terms(struct refold_holding *h, const Trib__V1__LotTerms *t);
+void refold_set_tier(struct refold *r, const uint8_t *account, const char *tier);
+
 /* ---- refold_accounts.c ---- */
 
 /* Take in an entry that opens an account, or one that names an account's card. */
 void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
+			 const Trib__V1__AccountOpened *opened, int32_t store,
 			 const struct refold_booking *b);
 void refold_name_card(struct refold *r, const ProtobufCBinaryData *card_no,
 		      const ProtobufCBinaryData *account, const struct refold_booking *b);
+
+/* HQ has given the account this PIN by the decision `no`, whatever its openings say. */
+void refold_set_pin(struct refold *r, const uint8_t *account, uint64_t no,
+		    ProtobufCBinaryData sealed);
+
+/* ---- refold_cards.c ---- */
+
+/* Take in what an entry of HQ decides about cards, after its effects. */
+void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b);
 
 /* ---- refold_lives.c ---- */
 

@@ -120,6 +120,7 @@ struct wants_asked {
 	int64_t lot; /* 0: any */
 	int32_t today;
 	bool takes_less;
+	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not told */
 	bool is_own_lot; /* the store has issued `lot` */
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_pin;

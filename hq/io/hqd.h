@@ -92,6 +92,7 @@ struct hq_stream {
 	bool is_reading; /* a query for its next down messages is under way */
 	uint64_t read_from; /* the seq at which that query begins */
 	unsigned n_past_reads; /* queries under way for the journals of its earlier lives */
+	unsigned n_card_asks; /* under way */
 	uint64_t parked; /* bytes of its batches that wait, but count against no window */
 	bool is_pull_due; /* later batches were dropped: ask for them when none is parked */
 	uint64_t stored_seq, relayed_seq, down_applied; /* as reported */
@@ -211,6 +212,12 @@ struct hq_up {
 	/* Somebody sent a Signed LifeRequest. done() is called once, maybe later. */
 	void (*life_asked)(struct hqd *h, ProtobufCBinaryData request, life_answered *done,
 			   void *ctx);
+
+	/* Rows may have come into trib.card_due: that happens only together with facts that are due. */
+	void (*cards_due)(struct hqd *h);
+
+	/* A verified want has a CardAsk. */
+	void (*card_asked)(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 
 	/* Stranded value was released: wants that wait may be served now. */
 	void (*pool_grew)(void);

@@ -196,6 +196,7 @@ struct agent_event {
 			uint64_t id;
 			enum agent_verdict verdict;
 			bool is_total_known; /* HQ told it, and is in touch with all holders */
+			uint32_t card_outcome;
 			uint32_t waited_ms; /* how long HQ kept the want */
 			struct pin_verdict pin;
 			const char *holder; /* has the receipt, or most of the account; or NULL */
@@ -311,6 +312,7 @@ struct agent_answer {
 	const Trib__V1__Sale *quote; /* QUOTED; `code` says why not. Valid until the next LOADED */
 	uint64_t quote_rules_version;
 	bool is_pin_required; /* QUOTED */
+	bool was_done; /* FOUND: HQ had made this change of a card before */
 	bool keep_key; /* store the answer by its key: a 422, or a replay under a new key */
 };
 

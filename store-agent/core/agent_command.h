@@ -10,6 +10,7 @@
 #include "common/core/chain.h"
 #include "common/core/till.h"
 #include "store-agent/core/past.h"
+#include "common/core/cards.h"
 
 #define AGENT_FINGERPRINT_BYTES 16
 #define AGENT_WITNESS_PREFIX_BYTES 8
@@ -23,6 +24,7 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 	AGENT_VERB_CANCEL = 6,
 	AGENT_VERB_CLOSE_DAY = 7,
 	AGENT_VERB_LOOK_UP = 8, /* read an account, or the orders of a number; changes nothing */
+	AGENT_VERB_CHANGE_CARD = 12, /* block a card, or ask HQ for another change */
 	/* the shop's own commands: no till waits for them */
 	AGENT_VERB_RETURN = 9, /* give HQ the value that the keep rules don't let stay here */
 	AGENT_VERB_ANSWER_HQ = 10, /* answer a recall, or return a grant that did not fit */
@@ -105,6 +107,12 @@ struct agent_command {
 			bool is_quote; /* only tell what the sale would be; order_no may be NULL */
 		};
 		struct redemption_command redemption;
+		struct {
+			Trib__V1__CardAction action;
+			const char *order_no; /* only HQ keeps it; NULL: a block */
+			const char *last4, *other_card_no; /* as in CardAsk; or NULL */
+			bool is_shown, has_pin;
+		} card;
 		enum agent_verb cancel; /* CANCEL: what kind of order order_no is */
 		struct {
 			struct refund_command how;
@@ -163,6 +171,13 @@ struct agent_receipt_name {
 	int32_t node; /* of that store, if we do not know its code; else 0 */
 };
 
+/* The card that a command means. */
+struct agent_card {
+	unsigned n; /* cards that fit the command; `id` is set if that is 1 */
+	uint8_t id[ACCOUNT_ID_BYTES];
+	enum card_state state;
+};
+
 struct agent_loaded {
 	struct agent_record by_key; /* if the command has a key */
 	/* The record of (verb, order_no). CANCEL: of the order that it cancels; CLOSE_DAY: of the
@@ -170,6 +185,8 @@ struct agent_loaded {
 	struct agent_record by_order;
 	bool has_account; /* the account of the card or receipt is known here */
 	bool has_card; /* the card number is known here */
+	struct agent_card card;
+	const uint8_t *named; /* the account meant, after links and merges that we know of; or NULL */
 	/* io's storage, never NULL; filled if has_account. The core folds the entry into it. */
 	struct account *account;
 	struct agent_pin pin; /* if has_account */

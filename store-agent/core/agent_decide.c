@@ -36,6 +36,12 @@ enum code agent_refund_receipt(struct agent *a, const struct agent_loaded *l,
 		return CODE_UNKNOWN_ORDER;
 	if (of.entry == NULL)
 		return CODE_INTERNAL;
+	if (account_is_leaving(l->account)) { /* what has left it would count as spent */
+		facts->param = "of";
+		facts->detail =
+			"the top-up's money has moved to another account, or to the old system";
+		return CODE_BAD_VALUE;
+	}
 	if (how->n_lines > 0) {
 		facts->param = "lines";
 		facts->detail = "only a sale has lines";
@@ -108,7 +114,13 @@ enum code agent_refund(struct agent *a, const struct agent_command *c, const str
 static enum code verb_decide(const struct agent_case *x)
 {
 	const struct agent_verb_row *v = agent_verb_row(x->c->verb);
+	enum code code = v->needs_account ? agent_judge_card(x->c, x->l) : CODE_OK;
 
+	if (code !=
+	    CODE_OK) { /* HQ tells only the shops that hold value, so ours may be old news */
+		(void)agent_want_once(x->a, x->c, x->l->named, false, x->out);
+		return code;
+	}
 	if (v->needs_account && !x->l->has_account)
 		return CODE_UNKNOWN_CARD;
 	return v->decide != NULL ? v->decide(x) : CODE_INTERNAL;
@@ -265,6 +277,11 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 
 	if (is_elsewhere)
 		code = CODE_INSUFFICIENT_HERE;
+	if ((code == CODE_INSUFFICIENT_HERE || code == CODE_INSUFFICIENT_BALANCE ||
+	     code == CODE_POINTS_SHORT) &&
+	    agent_verb_row(c->verb)->needs_account && l->has_account &&
+	    l->account->cards.old_system[0] != '\0')
+		code = CODE_IN_OLD_SYSTEM;
 	x = agent_refuse(out, c, code);
 	if (is_elsewhere && w->holder[0] != '\0') /* the relay knows who in the region has it */
 		tell_holder(a, w->holder, w, x);
@@ -312,6 +329,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	e = arena_alloc(&a->arena, sizeof(*e));
 	assert(e != NULL);
 	agent_header_fill(a, c, &t, e);
+	agent_name_card(c, l, e);
 	code = agent_gate(a, c, l);
 	if (code == CODE_JOURNAL_ROLLED_BACK && !a->is_rolled_back)
 		facts.detail = "the Trib-Witness is ahead of this shop's journal: it is from "
@@ -364,6 +382,8 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
+	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
+		return;
 	if (l->has_account)
 		code = sale_quote(&t, l->account, &c->sale, &a->arena, &body, &facts);
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))
@@ -380,6 +400,8 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		out->list[0].answer.keep_key = false;
 		return;
 	}
+	if (agent_judge_card(c, l) != CODE_OK)
+		code = agent_judge_card(c, l);
 	if (code == CODE_OK)
 		code = agent_gate(a, c, l);
 	if (code == CODE_OK && agent_is_pin_needed(c, l) && agent_is_pin_locked(c, l))

@@ -38,7 +38,7 @@ bool agent_has_surplus(const struct agent *a, const struct account *acc,
 		       const Trib__V1__RuleSet *rules, int32_t today)
 {
 	return agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SLICES_RETURNED) &&
-	       value_of(acc, today) > keep_of(acc, rules);
+	       (account_is_leaving(acc) || value_of(acc, today) > keep_of(acc, rules));
 }
 
 static void append_own(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
@@ -76,21 +76,22 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 	return n;
 }
 
-/* Choose what the keep rules don't let stay. Of an idle account that is all its value, and once
- * that is gone, its points. */
+/* Choose what the keep rules don't let stay. Of an account that is idle or leaving, that is all its
+ * value, and once that is gone, its points. */
 static size_t choose_surplus(const struct agent_command *c, const struct agent_loaded *l,
 			     const struct till_context *t, struct holdings_move *moves)
 {
+	bool is_all = c->own.is_idle || account_is_leaving(l->account);
 	struct holdings_need need = {
 		.unit = TRIB__V1__UNIT__UNIT_VALUE,
 		.amount = value_of(l->account, t->today) -
-			  (c->own.is_idle ? 0 : keep_of(l->account, t->rules)),
+			  (is_all ? 0 : keep_of(l->account, t->rules)),
 		.today = t->today,
 		.order = HOLDINGS_LATEST_FIRST,
 	};
 	size_t n = choose(l, &need, moves);
 
-	if (n > 0 || !c->own.is_idle)
+	if (n > 0 || !is_all)
 		return n;
 	need.unit = TRIB__V1__UNIT__UNIT_POINTS;
 	need.amount = AMOUNT_MAX;
@@ -104,6 +105,21 @@ static bool may_empty(const struct agent *a, const struct agent_loaded *l)
 {
 	return agent_clock_is_confirmed(&a->clock) &&
 	       !agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_POINTS);
+}
+
+/* HQ cannot take the debt away by itself, since we may be collecting it just then. */
+static void return_debt(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
+			const struct till_context *t, Trib__V1__Entry *e, struct agent_effects *out)
+{
+	e->body_case = TRIB__V1__ENTRY__BODY_DEBT_RETURNED;
+	e->debt_returned = arena_alloc(&a->arena, sizeof(*e->debt_returned));
+	assert(e->debt_returned != NULL); /* the arena has only e */
+	trib__v1__debt_returned__init(e->debt_returned);
+	agent_bytes_set(&e->has_account, &e->account, l->account->id, ACCOUNT_ID_BYTES);
+	e->has_points_owed = 1;
+	e->points_owed = l->account->points_owed < AMOUNT_MAX ? -l->account->points_owed :
+								-AMOUNT_MAX;
+	append_own(a, c, l, t, e, out);
 }
 
 static void give_back(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
@@ -121,7 +137,9 @@ static void give_back(struct agent *a, const struct agent_command *c, struct age
 		return;
 	}
 	n = choose_surplus(c, l, t, moves);
-	if (n == 0)
+	if (n == 0 && l->account->cards.is_merged && l->account->points_owed > 0)
+		return_debt(a, c, l, t, e, out);
+	else if (n == 0)
 		agent_effect_add(out, AGENT_DO_SETTLE)->load = c;
 	else if (set_returned(a, l, moves, n, 0, t, e))
 		append_own(a, c, l, t, e, out);

@@ -77,6 +77,10 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		     struct agent_effects *out);
 
+/* The same for the account's facts, or the command's change of a card, unless the command has asked before. */
+bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,
+		     bool is_card_ask, struct agent_effects *out);
+
 /* Whether an order that waits pins the account's slices of that unit (N3). */
 bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES], int32_t unit);
 void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct agent_effects *out);
@@ -89,6 +93,17 @@ uint64_t agent_wants_deadline_ms(const struct agent *a);
 /* agent_holdings.c: judge one of the shop's own commands. Adds one effect. */
 void agent_settle(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		  struct agent_effects *out);
+
+/* agent_cards.c: judge a command that changes a card. Adds one effect or more. */
+void agent_change_card(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
+		       struct agent_effects *out);
+
+/* Whether the card, and what HQ has decided of its account, allow an order; CODE_OK, or why not. */
+enum code agent_judge_card(const struct agent_command *c, const struct agent_loaded *l);
+
+/* Name the card of an order in its entry, which then borrows from l. */
+void agent_name_card(const struct agent_command *c, const struct agent_loaded *l,
+		     Trib__V1__Entry *e);
 
 /* agent_cancel.c: the entry that cancels an order; returns as agent_verb_row.decide. */
 enum code agent_cancel(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
@@ -108,6 +123,8 @@ int32_t agent_begun_day(const struct agent *a, int64_t wall_ms, int32_t utc_offs
 enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 			  const struct till_context *t, Trib__V1__Entry *e,
 			  struct agent_effects *out);
+enum code agent_refuse_pin(struct agent *a, const struct agent_command *c,
+			   const struct pin_verdict *v, struct agent_effects *out);
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l);
 bool agent_is_pin_locked(const struct agent_command *c, const struct agent_loaded *l);
 

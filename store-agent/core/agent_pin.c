@@ -98,8 +98,8 @@ static enum code on_wrong(struct agent *a, const struct agent_command *c, struct
 	return CODE_PIN_WRONG;
 }
 
-static enum code refuse_for_hq(struct agent *a, const struct agent_command *c,
-			       const struct pin_verdict *v, struct agent_effects *out)
+enum code agent_refuse_pin(struct agent *a, const struct agent_command *c,
+			   const struct pin_verdict *v, struct agent_effects *out)
 {
 	enum code code = v->found == PIN_WRONG  ? CODE_PIN_WRONG :
 			 v->found == PIN_LOCKED ? CODE_PIN_LOCKED :
@@ -141,7 +141,7 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 		return CODE_BAD_VALUE;
 	}
 	if (w != NULL && w->pin.found > PIN_RIGHT)
-		return refuse_for_hq(a, c, &w->pin, out);
+		return agent_refuse_pin(a, c, &w->pin, out);
 	if (l->pin.is_elsewhere && c->pin != AGENT_PIN_ABSENT)
 		return judge_by_hq(a, c, l, w, out);
 	if (c->pin != AGENT_PIN_ABSENT && agent_is_pin_locked(c, l)) {

@@ -168,6 +168,8 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 		;
 	else if (c->verb == AGENT_VERB_LOOK_UP)
 		agent_look_up(a, c, l, out);
+	else if (c->verb == AGENT_VERB_CHANGE_CARD)
+		agent_change_card(a, c, l, out);
 	else if (answer_known(c, l, out))
 		;
 	else if (is_in_progress(a, c))

@@ -46,7 +46,8 @@ bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYT
 /* Want an account that this shop does not know, and at once what the order takes of it. False: the
  * verb does not ask HQ. */
 static bool want_unknown(const struct agent *a, const struct agent_command *c,
-			 const struct till_context *t, struct agent_want *ret)
+			 const struct agent_loaded *l, const struct till_context *t,
+			 struct agent_want *ret)
 {
 	const struct agent_verb_row *v = agent_verb_row(c->verb);
 
@@ -54,7 +55,9 @@ static bool want_unknown(const struct agent *a, const struct agent_command *c,
 		return false;
 	if (v->want != NULL && c->card_no != NULL) /* without a card, the PIN comes first */
 		v->want(c, t, ret);
-	if (c->card_no != NULL)
+	if (l->named != NULL)
+		memcpy(ret->account, l->named, ACCOUNT_ID_BYTES);
+	else if (c->card_no != NULL)
 		account_id(a->id.account_key, c->card_no, strlen(c->card_no), ret->account);
 	else
 		memcpy(ret->account, c->account, ACCOUNT_ID_BYTES);
@@ -82,7 +85,7 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		    const struct till_facts *facts, struct agent_want *ret)
 {
 	if (code == CODE_UNKNOWN_CARD || code == CODE_UNKNOWN_ACCOUNT)
-		return !l->has_account && want_unknown(a, c, t, ret);
+		return !l->has_account && want_unknown(a, c, l, t, ret);
 	if (code == CODE_PIN_UNAVAILABLE) {
 		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
 		ret->need = facts->need;
@@ -185,8 +188,20 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 		return false;
 	want.has_pin |= c->verb == AGENT_VERB_SALE && c->pin != AGENT_PIN_ABSENT &&
 			want.need.unit == TRIB__V1__UNIT__UNIT_VALUE && want.need.amount > 0;
+	want.has_card = l->card.n == 1;
+	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
 	want.is_pin_open |= want.has_pin && c->pin != AGENT_PIN_RIGHT;
 	return ask(a, c, want, out);
+}
+
+bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,
+		     bool is_card_ask, struct agent_effects *out)
+{
+	struct agent_want want = { .is_card_ask = is_card_ask,
+				   .has_pin = is_card_ask && c->card.has_pin };
+
+	memcpy(want.account, account, ACCOUNT_ID_BYTES);
+	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
 }
 
 bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
@@ -275,6 +290,7 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		return;
 	measure(a, w, ev->ended.waited_ms);
 	w->verdict = ev->ended.verdict;
+	w->card_outcome = ev->ended.card_outcome;
 	if (ev->ended.pin.found != PIN_UNCHECKED)
 		w->pin = ev->ended.pin;
 	w->is_total_known = ev->ended.is_total_known;

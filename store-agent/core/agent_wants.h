@@ -61,6 +61,10 @@ struct agent_want {
 	struct agent_receipt_name receipt; /* store NULL: none */
 	struct past_span past; /* entries of an earlier life that are wanted instead */
 	bool is_pin_open; /* the shop has not checked a PIN itself */
+	bool has_card; /* that was shown */
+	uint8_t card[ACCOUNT_ID_BYTES];
+	bool is_card_ask; /* the command's change of a card is wanted instead */
+	uint32_t card_outcome; /* of that, as HQ told it */
 	bool has_pin; /* io sends the sale's PIN along */
 	struct pin_verdict pin; /* by this want, or an earlier one of the order */
 	int32_t today;

@@ -34,6 +34,7 @@ bool branch_keeps(const Trib__V1__Entry *e)
 	case TRIB__V1__ENTRY__BODY_SLICES_RETURNED:
 	case TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER:
 	case TRIB__V1__ENTRY__BODY_RECALL_REFUSED:
+	case TRIB__V1__ENTRY__BODY_DEBT_RETURNED:
 	case TRIB__V1__ENTRY__BODY_DAY_SEALED:
 	case TRIB__V1__ENTRY__BODY_PIN_EVENT:
 	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
@@ -68,7 +69,7 @@ static void move_lot(const struct branch *b, const Trib__V1__Entry *e, int64_t *
 	uint64_t seq = (uint64_t)*lot & LOT_SEQ_MAX;
 	uint32_t life;
 
-	if (*lot < 0 || lot_issuer(*lot) != e->node)
+	if (*lot < 0 || holder_node(lot_holder(*lot)) != e->node)
 		return; /* a lot of points is named by its month */
 	life = holder_incarnation(lot_holder(*lot));
 	move_entry(b, e, &life, &seq);

@@ -20,6 +20,8 @@ SEEN = Seen(CONTRACT)
 MISUSE = Misuse(CONTRACT)
 STORE = "0107"
 
+CARD_CHANGES = ("unblockCard", "replaceCard", "linkCard", "mergeCards", "setPin")
+
 # Answers that no client can cause: a code, or (operation, code); and the test that causes it.
 ELSEWHERE = {
     "internal": ("tests/unit/test_till.c", "a_lot_s_number_out_of_bounds_issues_nothing"),
@@ -33,16 +35,21 @@ ELSEWHERE = {
                      "a_witness_of_another_history_stops_orders"),
     **{(operation, "no_rule"): ("tests/unit_store/test_agent_till.c",
                                 "what_headquarters_does_not_book_yet_is_refused")
-       for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay")},
+       for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay", "blockCard",
+                         *CARD_CHANGES)},
     **{(operation, "order_in_progress"): ("tests/integration/test_new_box.py",
                                           "test_it_takes_no_order_before_it_has_the_numbers")
-       for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder")},
+       for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder", "blockCard",
+                         *CARD_CHANGES)},
     ("sell", "points_short"): ("tests/integration/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "shop_limit_reached": ("tests/integration/test_stolen_box.py",
                            "test_a_till_is_told_of_the_limit_and_whom_to_call"),
     "pin_unavailable": ("tests/integration/test_stolen_box_pins.py",
                         "test_without_headquarters_only_the_home_sells"),
+    "in_old_system": ("tests/integration/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
+    "pin_not_set": ("tests/integration/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
+    "support_needed": ("tests/integration/test_cards.py", "test_a_shop_changes_only_so_many_cards_a_day"),
     "card_blocked": ("tests/unit/test_till.c",
                      "a_blocked_card_buys_nothing_but_gets_its_refund"),
 }

@@ -10,6 +10,7 @@ import unittest
 
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
 from harness import http as call
+from harness import wait_until
 from store_case import Shop, replay_of
 
 
@@ -79,6 +80,63 @@ class Calls(Case):
         self.refused(400, "bad_value", "/v1/cards/search", {"card_no": number, "phone": "12345"})
         self.misuse("searchCards")
         self.complete("searchCards")
+
+    def card_change(self, name, **more):
+        """Cause each answer of a manager's call, in a chain of two shops."""
+        op = CONTRACT.operations[name]
+        self.two_shops()
+        store, card = self.chain.store("0101"), self.order("62224000")
+        self.chain.till("0101", "POST", "/v1/cards", {"card_no": card, "pin": "1234"})
+
+        def expect(code, **body):
+            body = {"card_no": card, **({} if name == "blockCard" else {"order_no": card}), **more, **body}
+
+            def attempt():  # on a busy machine headquarters may answer too late
+                status, value, headers = self.send("POST", op.path, body, store["token"], url=store["url"])
+                seen = CONTRACT.check(op, status, headers, value)
+                SEEN.add(op, seen)
+                return seen[1] == code
+            wait_until(attempt, what=f"{name} answers {code}, which")
+
+        expect("unknown_card", card_no=self.order("62224000"))
+        if name == "blockCard":
+            expect(None)
+            self.refused(400, "missing_field", op.path, {})
+        else:
+            self.refused(503, "hq_unreachable", op.path, op.example())
+            if "into_card_no" in more:
+                self.chain.till("0101", "POST", "/v1/cards", {"card_no": more["into_card_no"]})
+            if "new_card_no" in more:
+                expect("card_exists", new_card_no=card)
+            if (422, "pin_required") in op.answers():
+                expect("pin_required")
+            expect("pin_wrong", pin="0000")
+            self.chain.sql("UPDATE trib.pin_count SET failures = 5")
+            expect("pin_locked", pin="1234")
+            self.chain.sql("DELETE FROM trib.pin_count")
+            expect(None, pin="1234")
+            expect("order_conflict", card_no="another")
+        self.expect(403, "forbidden", "POST", op.path, op.example(), token=self.shop.pair(77))
+        self.misuse(name)
+        self.complete(name)
+
+    def test_blockCard(self):
+        self.card_change("blockCard")
+
+    def test_unblockCard(self):
+        self.card_change("unblockCard")
+
+    def test_replaceCard(self):
+        self.card_change("replaceCard", new_card_no=self.order("62225000"))
+
+    def test_linkCard(self):
+        self.card_change("linkCard", new_card_no=self.order("62225000"))
+
+    def test_mergeCards(self):
+        self.card_change("mergeCards", into_card_no=self.order("62225000"))
+
+    def test_setPin(self):
+        self.card_change("setPin", new_pin="2580")
 
     def test_getAccount(self):
         number = self.order("62221000")

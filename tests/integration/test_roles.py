@@ -104,10 +104,28 @@ def _(case):
             ("POST refund-claims", {"txn": case.old_txn, **WHY})]
 
 
+@action("Block, replace or link a card, set a PIN", "挂失、补卡、绑卡、重置密码")
+def _(case):
+    card = case.card()[0]
+    return [(f"POST cards/{verb}", {"card_no": card, **more, **WHY}) for verb, more in (
+        ("block", {}), ("unblock", {}), ("pin", {"new_pin": "2580"}), ("link", {"new_card_no": f"{card}L"}),
+        ("replace", {"new_card_no": f"{card}R"}))]
+
+
+@action("Merge two accounts", "合并账户")
+def _(case):
+    return [(f"POST accounts/{case.card()[1]}/merge", {"into": case.account, **WHY})]
+
+
+@action("Take over from the old system, go back", "从旧系统导入、转回旧系统")
+def _(_case):
+    return [("POST imports", {"rows": [{"card_no": "7001", "store": "0201"}], **WHY}), ("POST imports/0201/back", WHY)]
+
+
 @action("Look at accounts", "查看账户")
 def _(case):
     return [f"GET accounts/{case.account}", ("POST accounts/search", {"card_no": case.card_no}),
-            "GET accounts?expiring=30", "GET tiers", "GET tiers/accounts?tier=gold"]
+            "GET accounts?expiring=30", "GET imports/0101", "GET tiers", "GET tiers/accounts?tier=gold"]
 
 
 @action("List proposals of one's own fields", "查看职责范围内的提议")

@@ -132,9 +132,9 @@ class Upgrade(unittest.TestCase):
             first, second = self.settings_messages(store)
             self.assertEqual(second, first)  # since this version enrolled it
             kinds = {entries().Entry.DESCRIPTOR.fields_by_name[name].number for name in (
-                "account_opened", "card_linked", "top_up", "sale", "refund", "refund_top_up",
+                "account_opened", "card_blocked", "top_up", "sale", "refund", "refund_top_up",
                 "points_redeemed", "expired", "slices_returned", "receipt_handed_over", "recall_refused",
-                "order_cancelled", "day_sealed", "pin_event", "reversal", "life_ended")}
+                "order_cancelled", "day_sealed", "pin_event", "reversal", "life_ended", "debt_returned")}
             self.assertEqual(set(second.kinds), kinds)
         self.till("/v1/sales", {"order_no": "S2", "card_no": CARD, "amount": 100})
         self.till("/v1/refunds", {"order_no": "R2",
@@ -259,7 +259,7 @@ class Upgrade(unittest.TestCase):
         self.assertEqual([total for _, _, total in rows if total != "unknown"],
                          ["account_opened", "top_up", "sale", "refund", "refund_top_up",
                           "redemption", "reversal_refund", "reversal_refund_top_up",
-                          "reversal_redemption", "expired", "revived", "refund_to_card",
+                          "reversal_redemption", "expired", "revived", "issued", "booked_out", "refund_to_card",
                           "reversal_refund_to_card", "top_up_without_gift"])
 
 

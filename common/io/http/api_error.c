@@ -83,6 +83,20 @@ static struct text text_of(enum code c)
 				      "The request is too large.", false };
 	case CODE_CARD_BLOCKED:
 		return (struct text){ REFUSED, "这张卡已停用。", "This card is blocked.", false };
+	case CODE_IN_OLD_SYSTEM:
+		return (struct text){ REFUSED, "此卡的余额在旧系统中。",
+				      "This card's money is in the old system.", false };
+	case CODE_SUPPORT_NEEDED:
+		return (struct text){ REFUSED, "此项业务须由总部客服办理。",
+				      "Support at head office must do this.", false };
+	case CODE_PIN_NOT_SET:
+		return (struct text){ REFUSED, "此卡须先请店长设置新密码。",
+				      "A manager must first set a new PIN for this card.", false };
+	case CODE_HQ_UNREACHABLE:
+		return (struct text){
+			UNAVAILABLE, "总部没有应答，请用同一单号重试。",
+			"Headquarters has not answered. Try again with the same order number.", true
+		};
 	case CODE_INSUFFICIENT_BALANCE:
 		return (struct text){ REFUSED, "余额不足。", "The balance is too small.", false };
 	case CODE_INSUFFICIENT_HERE:

@@ -8,6 +8,7 @@
 
 #include "common/io/nearest.h"
 #include "common/io/utf8.h"
+#include "common/core/cards.h"
 
 static void fail(const struct body_scope *s, const char *name, size_t index, enum code code,
 		 const char *fmt, ...) __attribute__((format(printf, 5, 6)));
@@ -440,4 +441,10 @@ void body_fail(struct body_scope *s, const char *name, enum code code, const cha
 void body_fail_item(struct body_scope *array, size_t i, enum code code, const char *detail)
 {
 	fail(array, NULL, i, code, "%s", detail);
+}
+
+void body_check_card(struct body_scope *s, const char *name, const char *card_no)
+{
+	if (card_no != NULL && card_is_mistyped(card_no))
+		body_fail(s, name, CODE_BAD_VALUE, CARD_MISTYPED);
 }

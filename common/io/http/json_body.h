@@ -120,6 +120,9 @@ bool body_item(const struct body_scope *array, size_t i, struct body_scope *ret)
 const char *body_item_text(const struct body_scope *array, size_t i,
 			   const struct body_text *bounds);
 
+/* Refuse a field whose text is a mistyped card number (cards.h). card_no may be NULL. */
+void body_check_card(struct body_scope *s, const char *name, const char *card_no);
+
 /* Refuse the fields of an object that were not asked for: CODE_UNKNOWN_FIELD. */
 void body_end(struct body_scope *s);
 

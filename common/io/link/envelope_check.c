@@ -230,10 +230,22 @@ static bool past_is_sound(const Trib__V1__Verdict *v)
 		e->n_items <= PAST_PAGE_MAX_ENTRIES && has_len(e->prev_head, HEAD_BYTES));
 }
 
+static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
+{
+	return c->action >= TRIB__V1__CARD_ACTION__CARD_UNBLOCK &&
+	       c->action <= TRIB__V1__CARD_ACTION__CARD_NEW_PIN &&
+	       is_text(c->order_no, ORDER_NO_MAX) && has_len(c->fingerprint, 16) &&
+	       is_optional_text(c->operator_, OPERATOR_MAX) &&
+	       is_optional_text(c->card_no, CARD_NO_MAX) && is_optional_text(c->card_last4, 4) &&
+	       is_optional_text(c->other_card_no, CARD_NO_MAX);
+}
+
 bool want_is_sound(const Trib__V1__Want *w)
 {
 	if (!has_len(w->chain, CHAIN_ID_BYTES) || !is_node(w->node, w->incarnation) ||
 	    !is_time(w->clock_ms) || w->steady_ms > COUNTER_MAX)
+		return false;
+	if (w->card_ask != NULL && (w->receipt != NULL || !card_ask_is_sound(w->card_ask)))
 		return false;
 	if (w->past != NULL && !past_ask_is_sound(w->past, w->incarnation))
 		return false;

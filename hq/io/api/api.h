@@ -102,6 +102,9 @@ bool api_read_page(struct http_request *req, struct api_page *ret);
 /* Answer {items, next, as_of}, as the callback of a query whose columns are a cursor and an item in JSON. */
 void api_reply_page(void *req, int err, const PGresult *rows, const char *message);
 
+/* Answer with the account as it is now. */
+void api_reply_account(struct hqd *h, struct http_request *req, const uint8_t *id);
+
 /* A code for a store's box, with the command that uses it. */
 json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
 		       int64_t expires_ms);
@@ -160,6 +163,15 @@ void api_show_account(struct hqd *h, struct http_request *req, const struct http
 void api_search_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_revive_account(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_merge_account(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_card_block(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_card_unblock(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_card_replace(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_card_link(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_card_pin(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_import(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_show_import(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_set_tier(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_tiers(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -4,18 +4,34 @@
 #include <string.h>
 
 #include "hq/io/api/api.h"
+#include "hq/io/db/sqljson.h"
 
 #define OPENED_AT API_TIME("a.opened_at")
 
 #define HELD_OF(unit) \
 	"coalesce(sum(principal) FILTER (WHERE NOT is_under_way AND unit = " unit ") OVER (), 0)"
 
+#define SINCE API_TIME("since")
+#define CHANGED_AT API_TIME("at")
+
+/* `held` includes what is still to come from merged accounts. */
+#define CARDS                                                                                               \
+	"(SELECT jsonb_strip_nulls(jsonb_build_object('held', trib.held_json(trib.kin($1::uuid)),"          \
+	" 'cards', (SELECT jsonb_agg(jsonb_build_object('card_no', masked, 'since', " SINCE ","             \
+	" 'status', (ARRAY['active', 'blocked', 'replaced'])[state + 1]) ORDER BY since, state DESC)"       \
+	" FROM trib.cards_of($1::uuid)), 'changes', (SELECT jsonb_agg(jsonb_build_object('at', " CHANGED_AT \
+	","                                                                                                 \
+	" 'action', action, 'store', trib.party_name(store), 'by', by, 'reason', reason) ORDER BY no)"      \
+	" FROM (SELECT * FROM trib.card_decision WHERE account = ANY (trib.kin($1::uuid))"                  \
+	" AND action <> 'debt' ORDER BY no DESC LIMIT 100) d))))"
+
 /* Lists slices under way to a store beside those that it holds. Of very many, only the largest 1000
  * are listed; the sums, which are the same in each row, include all. */
 static const char account_sql[] =
 	"SELECT a.account, a.account_type, a.tier, a.status, s.code, a.card_no_masked, a.points_owed,"
 	" " OPENED_AT ", hs.code, h.lot, h.unit, h.principal, h.bonus, issuer.code, h.expires,"
-	" h.is_under_way, h.n, h.held, h.bonuses, h.points, h.uses, h.in_transit"
+	" h.is_under_way, h.n, h.held, h.bonuses, h.points, h.uses, h.in_transit,"
+	" a.merged_into, trib.party_name(a.old_system), " CARDS
 	" FROM trib.account a LEFT JOIN trib.store s ON s.store = a.home_store"
 	" LEFT JOIN LATERAL (SELECT *, count(*) OVER () AS n, " HELD_OF("1") " AS held, " HELD_OF("2") " AS points, " HELD_OF(
 		"3") " AS uses, coalesce(sum(bonus) FILTER (WHERE NOT is_under_way)"
@@ -53,7 +69,10 @@ enum {
 	SUM_BONUS,
 	SUM_POINTS,
 	SUM_USES,
-	SUM_IN_TRANSIT
+	SUM_IN_TRANSIT,
+	MERGED_INTO,
+	OLD_SYSTEM,
+	CARDS_JSON
 };
 
 static const char *unit_name(int64_t unit)
@@ -107,6 +126,18 @@ static json_t *account_json(const PGresult *r)
 		(json_int_t)(pg_int(r, 0, N_SLICES) - n));
 }
 
+static json_t *with_cards(json_t *account, const PGresult *r)
+{
+	sqljson_set(account, json_loads(pg_text(r, 0, CARDS_JSON), 0, NULL));
+	if (!pg_null(r, 0, MERGED_INTO))
+		sqljson_set(account,
+			    json_pack("{s:o}", "merged_into", api_account(r, 0, MERGED_INTO)));
+	if (!pg_null(r, 0, OLD_SYSTEM))
+		sqljson_set(account,
+			    json_pack("{s:o}", "in_old_system", api_text(r, 0, OLD_SYSTEM)));
+	return account;
+}
+
 static void on_account(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
@@ -116,13 +147,21 @@ static void on_account(void *ctx, int err, const PGresult *rows, const char *mes
 	else if (PQntuples(rows) == 0)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 	else
-		api_reply(c->req, 200, account_json(rows));
+		api_reply(c->req, 200, with_cards(account_json(rows), rows));
 	free(c);
+}
+
+void api_reply_account(struct hqd *h, struct http_request *req, const uint8_t *id)
+{
+	char hex[2 * ACCOUNT_ID_BYTES + 1];
+
+	sodium_bin2hex(hex, sizeof(hex), id, ACCOUNT_ID_BYTES);
+	db_query(api_quick_reader(h, req), account_sql, 1, (const char *const[]){ hex }, on_account,
+		 api_call_create(h, req));
 }
 
 void api_show_account(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	char hex[2 * ACCOUNT_ID_BYTES + 1];
 	uint8_t id[ACCOUNT_ID_BYTES];
 
 	if (account_parse(m->arg[0], id) < 0) {
@@ -133,9 +172,7 @@ void api_show_account(struct hqd *h, struct http_request *req, const struct http
 				  "card, post it to /v1/accounts/search"));
 		return;
 	}
-	sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
-	db_query(api_quick_reader(h, req), account_sql, 1, (const char *const[]){ hex }, on_account,
-		 api_call_create(h, req));
+	api_reply_account(h, req, id);
 }
 
 /* ---- search ---- */
@@ -176,6 +213,7 @@ void api_search_accounts(struct hqd *h, struct http_request *req, const struct h
 	body_init(&b, text, len);
 	card = body_text(&b.top, "card_no", BODY_REQUIRED,
 			 &(struct body_text){ 1, CARD_NO_MAX, BODY_ANY });
+	body_check_card(&b.top, "card_no", card);
 	if (body_result(&b) != CODE_OK)
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	else

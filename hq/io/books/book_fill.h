@@ -45,6 +45,8 @@ bool book_fill_members(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_facts(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_pins(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_cards(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_card_uses(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_card_dues(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_seals(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p);
 

@@ -82,12 +82,11 @@ bool book_fill_signed(const struct ingest_group *g, struct pg_params *p)
 
 static const ProtobufCBinaryData *card_of(const struct opened_row *o)
 {
-	return o->is_link ? &o->entry->card_linked->card_no : &o->entry->account_opened->card_no;
+	return &o->entry->account_opened->card_no;
 }
 
-#define EACH_OPENED(o)                                                                 \
-	for (const struct opened_row *o = g->opened; o < g->opened + g->n_opened; o++) \
-		if (!o->is_link)
+#define EACH_OPENED(o) \
+	for (const struct opened_row *o = g->opened; o < g->opened + g->n_opened; o++)
 
 bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p)
 {
@@ -213,6 +212,70 @@ bool book_fill_cards(const struct ingest_group *g, struct pg_params *p)
 	for (size_t i = 0; i < g->n_opened; i++)
 		pg_field(b, g->opened[i].entry->account.data, ACCOUNT_ID_BYTES);
 	return g->n_opened > 0;
+}
+
+/* The card with which the entry takes value or points; NULL: it takes none, or no card was shown. */
+static const uint8_t *paid_with(const Trib__V1__Entry *e)
+{
+	bool is_order = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+			e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED;
+
+	for (size_t i = 0; is_order && i < e->n_effects; i++) {
+		if (e->effects[i]->principal + e->effects[i]->bonus < 0)
+			return !e->has_card    ? e->account.data :
+			       e->card.len > 0 ? e->card.data :
+						 NULL;
+	}
+	return NULL;
+}
+
+/* Add three arrays: the entries' accounts or else cards, their lives and their numbers. */
+static void put_places(const Trib__V1__Entry *const *entries, size_t n, struct pg_params *p)
+{
+	struct pg_buffer *ids = pg_array(p, PG_UUID, n), *holders = pg_array(p, PG_INT4, n);
+	struct pg_buffer *seqs = pg_array(p, PG_INT8, n);
+
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__Entry *e = entries[i];
+
+		pg_field(ids, e->has_account ? e->account.data : e->card.data, ACCOUNT_ID_BYTES);
+		pg_field_i32(holders, holder_of(e->node, e->incarnation));
+		pg_field_i64(seqs, (int64_t)e->seq);
+	}
+}
+
+bool book_fill_card_uses(const struct ingest_group *g, struct pg_params *p)
+{
+	static const uint8_t none[ACCOUNT_ID_BYTES]; /* an array with nulls has no quick index */
+	struct pg_buffer *cards;
+
+	put_places(g->of_accounts, g->n_of_accounts, p);
+	cards = pg_array(p, PG_UUID, g->n_of_accounts);
+	for (size_t i = 0; i < g->n_of_accounts; i++) {
+		const uint8_t *card = paid_with(g->of_accounts[i]);
+
+		pg_field(cards, card != NULL ? card : none, ACCOUNT_ID_BYTES);
+	}
+	return g->n_of_accounts > 0;
+}
+
+bool book_fill_card_dues(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *points, *operators;
+
+	put_places(g->card_dues, g->n_card_dues, p);
+	points = pg_array(p, PG_INT8, g->n_card_dues);
+	operators = pg_array(p, PG_TEXT, g->n_card_dues);
+	for (size_t i = 0; i < g->n_card_dues; i++) {
+		const Trib__V1__Entry *e = g->card_dues[i];
+
+		pg_field_i64(points, -e->points_owed);
+		if (e->operator_ != NULL)
+			pg_field(operators, e->operator_, strlen(e->operator_));
+		else
+			pg_field_null(operators);
+	}
+	return g->n_card_dues > 0;
 }
 
 /* ---- seals and verdicts ---- */

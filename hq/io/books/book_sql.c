@@ -106,6 +106,14 @@ const struct book_sql book_sqls[] = {
 	  " WHERE a.home_store <> d.store ON CONFLICT DO NOTHING",
 	  book_fill_facts },
 	{ "pins", "SELECT trib.note_pins($1, $2, $3, $4, $5)", book_fill_pins },
+	{ "card_dues", "SELECT trib.note_card_entries($1, $2, $3, $4, $5)", book_fill_card_dues },
+	/* B81 */
+	{ "card_uses",
+	  "SELECT FROM unnest($1::uuid[]) WITH ORDINALITY AS d(card, n), LATERAL (SELECT c"
+	  " FROM trib.card_state c WHERE c.card = d.card OFFSET 0) x"
+	  " WHERE EXISTS (SELECT FROM trib.card_state ORDER BY card LIMIT 1 OFFSET 0)"
+	  " AND trib.note_cards(x.c, ($2::int4[])[n], ($3::int8[])[n], ($4::uuid[])[n])",
+	  book_fill_card_uses },
 	/* Another shop may name the member of an account that was opened without one. */
 	{ "member",
 	  "UPDATE trib.account a SET has_member = true FROM unnest($1::uuid[]) AS d(account)"
@@ -169,11 +177,11 @@ const struct book_sql book_sqls[] = {
 	{ "holding_sum",
 	  "SELECT trib.expect('TB002', count(*), $6::int8) FROM unnest($1::uuid[], $2::int8[],"
 	  " $3::int2[], $4::int8[], $5::int8[]) AS d(account, lot, unit, more_p, more_b)"
-	  " JOIN trib.holding t ON " TERMS_ARE_D
+	  " JOIN trib.holding t ON " TERMS_ARE_D " CROSS JOIN trib.kin(d.account) kin"
 	  " CROSS JOIN LATERAL (SELECT sum(x.principal) AS p,"
 	  " sum(x.bonus) AS b FROM (SELECT h.principal, h.bonus FROM trib.holding h"
-	  " WHERE h.account = d.account AND h.lot = d.lot AND h.unit = d.unit UNION ALL"
-	  " SELECT w.principal, w.bonus FROM trib.transit w WHERE w.account = d.account"
+	  " WHERE h.account = ANY (kin) AND h.lot = d.lot AND h.unit = d.unit UNION ALL"
+	  " SELECT w.principal, w.bonus FROM trib.transit w WHERE w.account = ANY (kin)"
 	  " AND w.lot = d.lot AND w.unit = d.unit) x) s"
 	  " WHERE s.p + d.more_p <= " MOST_PRINCIPAL " AND s.b + d.more_b <= " MOST_BONUS,
 	  book_fill_raised },
@@ -333,4 +341,4 @@ const struct book_sql book_sqls[] = {
 	  book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 5, book_pins_sql = 6, book_transit_sql = 2;
+const size_t book_facts_sql = 5, book_cards_sql = 8, book_transit_sql = 2;

@@ -20,6 +20,6 @@ extern const size_t book_n_sqls;
 extern const size_t book_facts_sql; /* index in book_sqls; if it adds rows, facts are due */
 extern const size_t book_transit_sql; /* index in book_sqls; if it runs, facts are due */
 
-extern const size_t book_pins_sql; /* has rows if it leaves facts due */
+extern const size_t book_cards_sql; /* the same as of book_facts_sql holds for all up to this one */
 
 #endif

@@ -273,6 +273,7 @@ static int check_books(struct check_run *c, double started)
 	check_moves(c);
 	check_holdings_end(c);
 	check_chain_tables(c);
+	check_cards(c);
 	check_lives(c);
 	return print_result(c, json_pack("{s:I, s:I, s:I, s:I, s:I, s:f}", "difference",
 					 (json_int_t)c->n_differences, "stores",

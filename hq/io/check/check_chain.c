@@ -84,15 +84,18 @@ static void check_account(struct check_run *c, const struct refold_account *a)
 
 static void check_card(struct check_run *c, const struct refold_card *k)
 {
+	const uint8_t *root = refold_root(&c->refold, k->account);
 	char card[CARD_NO_MAX + 1], mask[CARD_NO_MAX + 1];
 	char expected[ACCOUNT_TEXT_BYTES], found[ACCOUNT_TEXT_BYTES];
 
-	if (k->is_found && k->is_named && k->is_right)
+	if (k->is_found && k->is_named &&
+	    (memcmp(root, k->found_account, ACCOUNT_ID_BYTES) == 0 ||
+	     (root == k->account && k->is_right)))
 		return;
 	memcpy(card, k->card_no, CARD_NO_MAX);
 	card[CARD_NO_MAX] = '\0';
 	card_mask(card, mask);
-	check_differ(c, "card", k->is_named ? check_account_text(k->account, expected) : "nothing",
+	check_differ(c, "card", k->is_named ? check_account_text(root, expected) : "nothing",
 		     k->is_found ? check_account_text(k->found_account, found) : "nothing",
 		     "card %s", mask);
 }

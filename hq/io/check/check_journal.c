@@ -337,6 +337,7 @@ void check_journal(struct check_run *c, const struct check_store *s)
 	struct journal j = { .c = c, .store = s };
 
 	refold_begin(&c->refold);
+	refold_inherit(&c->refold, s->store);
 	pgcursor_open(&j.signed_heads, c->conn, "signed_heads",
 		      "SELECT incarnation, seq, signed FROM trib.signed_head WHERE store = %d"
 		      " ORDER BY incarnation, seq",

@@ -166,4 +166,8 @@ void check_lives(struct check_run *c);
 void check_load_accounts(struct check_run *c);
 void check_chain_tables(struct check_run *c);
 
+/* ---- check_cards.c ---- */
+
+void check_cards(struct check_run *c);
+
 #endif

@@ -139,8 +139,8 @@ static void compare_holding(struct check_run *c, int32_t node, const struct grow
 	if (lapse_is_early(&h->lapse, last_day(row, H_EXPIRES), last_day(row, H_PRINCIPAL_EXPIRES)))
 		differ_holding(c, &key, "holding_terms", "kept until its last day",
 			       "expired early");
-	if (h->bearers.hq != pgc_int(row, H_HQ_BEARS) ||
-	    h->bearers.issuer != pgc_int(row, H_ISSUER_BEARS))
+	if (!h->is_inherited && (h->bearers.hq != pgc_int(row, H_HQ_BEARS) ||
+				 h->bearers.issuer != pgc_int(row, H_ISSUER_BEARS)))
 		differ_holding(c, &key, "holding_terms", "the bearers of its top-up", "others");
 	if (!pgc_int(row, H_HAS_TERMS))
 		differ_holding(c, &key, "holding_terms", "those at its issuer", "others");

@@ -179,9 +179,8 @@ static uint32_t status_of(const char *name)
 					      ACCOUNT_CLOSED;
 }
 
-void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
-			const struct hq_stream *to, const struct holdings_move *moves, size_t n,
-			struct account_facts *ret)
+void account_view_facts(const struct account_view *v, const struct hq_stream *to,
+			const struct holdings_move *moves, size_t n, struct account_facts *ret)
 {
 	Trib__V1__AccountFacts *m = &ret->m;
 	const PGresult *r = v->rows;
@@ -190,7 +189,7 @@ void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_I
 
 	memset(ret, 0, sizeof(*ret));
 	trib__v1__account_facts__init(m);
-	memcpy(ret->id, id, ACCOUNT_ID_BYTES);
+	(void)!pg_uuid(r, v->first, VIEW_ID, ret->id); /* the column has that type */
 	m->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, ret->id };
 	m->home_store = (char *)(uintptr_t)pg_text(r, v->first, VIEW_HOME);
 	m->as_of_ms = hq_wall_ms();
@@ -231,4 +230,5 @@ void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_I
 	put_holders(ret, all, n_all);
 	free(all);
 	put_lots(v, ret);
+	account_view_cards(v, m, &ret->cards);
 }

@@ -95,12 +95,15 @@ _Static_assert(ACCOUNT_MAX_SLICES == 1024, "the statement above has the same bou
 static const char views_standing_sql[] =
 	"SELECT w.n, a.account_type, a.tier, CASE WHEN NOT EXISTS (SELECT FROM trib.tier_top_up t"
 	" WHERE t.account = a.account AND t.store = v.reader OFFSET 0) THEN coalesce(st.tier_no, 0) END,"
-	" CASE WHEN st.has_bought THEN true";
+	" CASE WHEN st.has_bought OR a.is_taken_over THEN true";
 static const char views_sql[] =
 	" END, a.status, home.code, a.has_pin, a.pin_sealed,"
 	" pin.failures, trib.pin_lock_ms(pin.failures, pin.failed_at), home.store = v.reader,"
 	" a.has_member, home.store, (SELECT nullif(o.passed, 0) FROM trib.points_debt o"
 	" WHERE o.account = a.account AND o.node = trib.holder_of(reader.store, reader.incarnation)),"
+	" a.account, CASE WHEN card.card IS NOT NULL THEN trib.card_lines(a.account)"
+	" WHEN a.is_taken_over THEN '' END, a.merged_into, a.pin_no, a.pin_sealed = '',"
+	" (SELECT code FROM trib.store WHERE store = a.old_system), a.is_sent_back,"
 	" reader.booked_seq, reader.down_seq, x.node,"
 	" x.lot, x.unit, x.principal, x.bonus, x.expires - date '1970-01-01', x.issuer,"
 	" (extract(epoch FROM x.issued_at) * 1000)::int8, x.issued_principal, x.issued_bonus, x.moved,"
@@ -108,7 +111,10 @@ static const char views_sql[] =
 	" terms.hq_bears, terms.issuer_bears, away.most, away.in_day, away.in_hour"
 	" FROM unnest($1::uuid[], $2::int[], $3::bool[], $4::int[], $5::int8[], $6::int[]) WITH ORDINALITY"
 	" AS v(account, reader, needs_lots, unit, lot, today, n)"
-	" JOIN trib.account a USING (account) JOIN trib.store home ON home.store = a.home_store"
+	" LEFT JOIN trib.card_state card ON card.card = v.account JOIN trib.account a ON a.account = CASE"
+	" WHEN card.account <> v.account THEN coalesce((SELECT o.account FROM trib.account o"
+	" WHERE o.account = v.account), trib.root(card.account)) ELSE v.account END"
+	" JOIN trib.store home ON home.store = a.home_store"
 	" LEFT JOIN trib.pin_count pin ON pin.account = a.account"
 	" LEFT JOIN trib.standing st ON st.account = a.account"
 	" LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'"

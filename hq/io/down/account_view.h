@@ -11,6 +11,7 @@
 #include "common/core/lot_records.h"
 #include "hq/core/wants.h"
 #include "hq/io/hqd.h"
+#include "common/core/cards.h"
 
 #define VIEW_MAX_ACCOUNTS 256 /* of one query */
 #define VIEW_MAX_HOLDERS 250 /* holders that facts name; the rest is one holder, "others" */
@@ -54,6 +55,13 @@ enum account_view_column { /* of the account; the others are of a slice */
 	VIEW_HAS_MEMBER, /* null: not told */
 	VIEW_HOME_NODE,
 	VIEW_POINTS_PASSED, /* null: none */
+	VIEW_ID, /* not the one that was asked for, if that is the hash of a linked card */
+	VIEW_CARDS, /* null: nothing was decided about them */
+	VIEW_MERGED_INTO,
+	VIEW_PIN_NO,
+	VIEW_NEEDS_PIN,
+	VIEW_OLD_SYSTEM,
+	VIEW_IS_SENT_BACK,
 	VIEW_BOOKED_SEQ, /* the slices include the reader's journal up to this entry, */
 	VIEW_DOWN_SEQ, /* and its down log up to this message */
 };
@@ -93,6 +101,22 @@ size_t account_view_lots(const struct account_view *v, struct lot_record *ret, s
 void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
 			 struct account *pool, struct wants_account *ret);
 
+/* ---- account_cards.c ---- */
+
+struct card_facts { /* as struct account_facts below */
+	Trib__V1__CardFacts m;
+	Trib__V1__CardFact *list[CARDS_MAX], cards[CARDS_MAX];
+	uint8_t ids[CARDS_MAX][ACCOUNT_ID_BYTES], merged_into[ACCOUNT_ID_BYTES];
+	char masked[CARDS_MAX][CARD_NO_MAX + 1];
+};
+
+/* Add the cards to the account's facts, which then point into *ret. */
+void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
+			struct card_facts *ret);
+
+/* Whether a want that names this id and this card may get value. Else it gets only the facts. */
+bool account_view_serves(const struct account_view *v, const uint8_t *id, const uint8_t *card);
+
 /* ---- account_facts.c ---- */
 
 /* An AccountFacts message and what it points at, except texts: these stay in the rows. The struct
@@ -103,14 +127,14 @@ struct account_facts {
 	Trib__V1__HolderFact holders[VIEW_MAX_HOLDERS + 1];
 	Trib__V1__LotFact *lot_list[VIEW_MAX_LOTS];
 	Trib__V1__LotFact lots[VIEW_MAX_LOTS];
+	struct card_facts cards;
 	uint8_t id[ACCOUNT_ID_BYTES];
 };
 
 /* Build the facts for `to`, the store that the account was read for; they always name its own part.
  * They are as after a grant of n moves to it; n 0: as now. */
-void account_view_facts(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
-			const struct hq_stream *to, const struct holdings_move *moves, size_t n,
-			struct account_facts *ret);
+void account_view_facts(const struct account_view *v, const struct hq_stream *to,
+			const struct holdings_move *moves, size_t n, struct account_facts *ret);
 
 /* Begin the fact of one holder: its name and, if it is silent, since when. Amounts are 0. */
 void account_facts_holder(const struct hqd *h, int32_t node, Trib__V1__HolderFact *ret);

@@ -42,13 +42,12 @@ enum {
 };
 
 /* Add the message that tells s of the account. */
-static int add_message(struct down_op *op, struct hq_stream *s, const struct account_view *view,
-		       const uint8_t id[ACCOUNT_ID_BYTES])
+static int add_message(struct down_op *op, struct hq_stream *s, const struct account_view *view)
 {
 	static struct account_facts body;
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 
-	account_view_facts(view, id, s, NULL, 0, &body);
+	account_view_facts(view, s, NULL, 0, &body);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS;
 	m.account_facts = &body.m;
 	return down_op_add(op, s, &m);
@@ -59,7 +58,7 @@ static int tell(struct down_op *op, struct hq_stream *s, const struct account_vi
 		const uint8_t id[ACCOUNT_ID_BYTES])
 {
 	char account[ACCOUNT_TEXT_BYTES];
-	int r = add_message(op, s, view, id);
+	int r = add_message(op, s, view);
 
 	if (r != ERR_FULL)
 		return r;
@@ -203,6 +202,7 @@ static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
 
 void facts_send_due(struct hqd *h)
 {
+	h->up->cards_due(h);
 	if (facts.h == NULL) {
 		facts.h = h;
 		ev_init(&facts.retry, on_retry);

@@ -7,6 +7,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+#include "hq/io/cards/cards.h"
 
 #define SOON_S 0.005
 #define TICK_S 0.25
@@ -258,6 +259,8 @@ static void look(struct hqd *h)
 		mending.n_open += streams_is_log_open(h, h->streams[i]);
 	if (mending.n_open > was_open)
 		h->up->may_decide(h);
+	if (mend_is_set_back(h->mend))
+		cards_do_due(h);
 	book_kick(h->book);
 	relays_park_waiting(h);
 }

@@ -6,6 +6,7 @@
 
 #include "common/io/config/config.h"
 #include "hq/io/mend/mending_private.h"
+#include "hq/io/db/sqljson.h"
 
 static void *need(void *p)
 {
@@ -26,22 +27,12 @@ static void add(json_t *items, const char *what, int32_t node, uint32_t incarnat
 
 static json_t *bytea(ProtobufCBinaryData b)
 {
-	struct sqltext text = { 0 };
-	json_t *json;
-
-	if (b.len == 0)
-		return json_null();
-	sqltext_add_hex(&text, b.data, b.len);
-	json = json_string(text.data);
-	sqltext_finish(&text);
-	return json;
+	return b.len > 0 ? sqljson_bytea(b.data, b.len) : json_null();
 }
 
 static json_t *uuid(ProtobufCBinaryData id)
 {
-	char hex[2 * ACCOUNT_ID_BYTES + 1];
-
-	return json_string(sodium_bin2hex(hex, sizeof(hex), id.data, id.len));
+	return sqljson_uuid(id.data);
 }
 
 /* ---- lives ---- */

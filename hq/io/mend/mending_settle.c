@@ -94,5 +94,8 @@ const struct mending_task mending_pass_debts = {
 	.query = "SELECT * FROM trib.stranded_debt LIMIT 256",
 	.fill = fill
 };
-const struct mending_task mending_settle = { .query = "SELECT * FROM trib.pool_short LIMIT 256",
-					     .fill = fill };
+const struct mending_task mending_settle = {
+	.query =
+		"SELECT * FROM trib.pool_short WHERE NOT EXISTS (SELECT FROM trib.card_redo_ready) LIMIT 256",
+	.fill = fill
+};

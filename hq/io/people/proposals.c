@@ -7,14 +7,13 @@
 #include "hq/io/db/sqltext.h"
 #include "hq/io/people/exceptions.h"
 #include "hq/io/people/approvals.h"
+#include "hq/io/people/merge.h"
 
 #define RETRY_S 2.0
 
 static const struct proposal_kind *const kinds[] = {
-	&exception_proposals,
-	&rules_proposals,
-	&limit_proposals,
-	&release_proposals,
+	&exception_proposals, &merge_proposals,   &rules_proposals,
+	&limit_proposals,     &release_proposals,
 };
 
 struct waiter {

@@ -6,6 +6,7 @@
 #include "hq/core/wants.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/wants/hq_wants.h"
+#include "common/io/pin_seal.h"
 
 /* An account that the core wants to see. */
 struct wants_read {
@@ -13,7 +14,7 @@ struct wants_read {
 	int32_t store; /* that asked */
 	int32_t unit, today;
 	int64_t lot;
-	uint8_t account[ACCOUNT_ID_BYTES];
+	uint8_t account[ACCOUNT_ID_BYTES], card[ACCOUNT_ID_BYTES];
 };
 
 /* A down message that waits to be written, alone or with others. */
@@ -66,6 +67,11 @@ void hq_wants_failed(uint32_t want);
 
 /* ---- wants_do.c ---- */
 
+/* Make a grant's slices from moves, in an arena of GRANT_ARENA_BYTES. */
+#define GRANT_ARENA_BYTES (256u * HOLDINGS_MAX_MOVES)
+void hq_wants_set_slices(const struct holdings_move *moves, size_t n, struct arena *a,
+			 Trib__V1__Grant *ret);
+
 /* Start one effect of the core. Its result comes later, through hq_wants_step(). */
 void hq_wants_do(const struct wants_effect *e, const struct account_view *view);
 
@@ -81,6 +87,20 @@ void hq_wants_tell_members(struct hq_stream *s, const Trib__V1__Want *w);
 /* ---- wants_pin.c ---- */
 
 void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view);
+
+/* A PIN that a store has sent with a want. */
+struct pin_question {
+	struct pin_try of;
+	const uint8_t *sealed; /* PIN_TRY_BYTES */
+	const uint8_t *account; /* whose PIN it should be */
+	const PGresult *rows; /* these three say where its sealed verifier is */
+	int row, column;
+	bool is_pin_open; /* as in struct wants_asked */
+};
+
+/* Check and count it. Borrows q for the call. done() is called once, later; with NULL if the try was not committed. */
+void hq_wants_try_pin(const struct pin_question *q,
+		      void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
 
 /* ---- wants_read.c ---- */
 

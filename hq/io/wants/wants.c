@@ -91,8 +91,11 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .today = account_view_day(hq_wants.h, w->today),
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,
-				   .is_own_lot = w->lot > 0 && lot_issuer(w->lot) == s->node,
+				   .is_own_lot = w->lot > 0 &&
+						 holder_node(lot_holder(w->lot)) == s->node,
 				   .has_pin = w->pin.len == WANTS_PIN_BYTES };
+	if (w->card.len == ACCOUNT_ID_BYTES)
+		memcpy(a->card, w->card.data, ACCOUNT_ID_BYTES);
 	if (a->has_pin)
 		memcpy(a->pin, w->pin.data, WANTS_PIN_BYTES);
 	if (w->receipt != NULL)
@@ -159,6 +162,10 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 		return; /* as if we were away: even our facts may be old */
 	if (w->has_member_ask) {
 		hq_wants_tell_members(s, w);
+		return;
+	}
+	if (w->card_ask != NULL) {
+		h->up->card_asked(h, s, w);
 		return;
 	}
 	if (w->past != NULL) {

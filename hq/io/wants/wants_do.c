@@ -17,7 +17,6 @@
 
 #define VERDICT_BYTES (2 * PAST_PAGE_MAX_BYTES) /* a page of the index has its days too */
 #define CLOCKS_APART_MS (INT64_C(5) * 60 * 1000) /* further off, a store does not sell */
-#define GRANT_ARENA_BYTES (256u * HOLDINGS_MAX_MOVES)
 
 void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v)
 {
@@ -107,7 +106,7 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 		held_facts(e, &held, &holder, &list);
 		v.facts = &held;
 	} else if (view != NULL) {
-		account_view_facts(view, e->asked->account, s, NULL, 0, &facts);
+		account_view_facts(view, s, NULL, 0, &facts);
 		v.facts = &facts.m;
 		review_told(s, v.facts);
 	}
@@ -117,22 +116,20 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	counters_add_want(&hq_wants.h->counters, e->verdict, e->waited_ms);
 }
 
-/* Make the grant's slices from the moves, in arena memory. The effects say what leaves the pool, so
- * their signs are turned. */
-static int set_slices(const struct wants_effect *e, struct arena *a, Trib__V1__Grant *ret)
+/* The effects say what leaves the pool, so their signs are turned. */
+void hq_wants_set_slices(const struct holdings_move *moves, size_t n, struct arena *a,
+			 Trib__V1__Grant *ret)
 {
 	struct draft d;
-	int r = draft_init(&d, a, e->n_moves);
 
-	if (r == 0)
-		r = holdings_effects(&d, e->moves, e->n_moves);
-	for (size_t i = 0; r == 0 && i < d.n; i++) {
+	if (draft_init(&d, a, n) < 0 || holdings_effects(&d, moves, n) < 0)
+		abort(); /* there is room for HOLDINGS_MAX_MOVES */
+	for (size_t i = 0; i < d.n; i++) {
 		d.effects[i]->principal = -d.effects[i]->principal;
 		d.effects[i]->bonus = -d.effects[i]->bonus;
 	}
 	ret->n_slices = d.n;
 	ret->slices = d.effects;
-	return r;
 }
 
 static void do_grant(const struct wants_effect *e, const struct account_view *view)
@@ -149,9 +146,8 @@ static void do_grant(const struct wants_effect *e, const struct account_view *vi
 	struct arena a;
 
 	arena_init(&a, memory, sizeof(memory));
-	if (set_slices(e, &a, &g) < 0)
-		abort(); /* there is room for HOLDINGS_MAX_MOVES */
-	account_view_facts(view, e->asked->account, to, e->moves, e->n_moves, &facts);
+	hq_wants_set_slices(e->moves, e->n_moves, &a, &g);
+	account_view_facts(view, to, e->moves, e->n_moves, &facts);
 	memcpy(w.account, e->asked->account, ACCOUNT_ID_BYTES);
 	g.want = e->asked->id;
 	g.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, w.account };

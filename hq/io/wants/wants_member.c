@@ -95,7 +95,7 @@ static void describe(const struct question *q, size_t i, const struct account_vi
 	json_t *shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
 
 	json_object_del(shown, "consent"); /* a shop sends no messages */
-	account_view_facts(view, q->accounts[i], q->from, NULL, 0, &facts);
+	account_view_facts(view, q->from, NULL, 0, &facts);
 	review_told(q->from, &facts.m);
 	trib__v1__member_found__init(ret);
 	ret->record = json_dumps(shown, JSON_COMPACT);

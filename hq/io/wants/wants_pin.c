@@ -18,7 +18,10 @@ _Static_assert(WANTS_PIN_BYTES == PIN_TRY_BYTES && PIN_OLD_BYTES == 168,
 
 struct checking {
 	struct book_op op;
-	struct wants_event end; /* for the core */
+	struct pin_verdict verdict;
+	bool is_failed;
+	void (*done)(void *ctx, const struct pin_verdict *v);
+	void *ctx;
 	char account[2 * ACCOUNT_ID_BYTES + 1], node[16], life[16], id[24];
 	bool is_pin_open;
 };
@@ -28,7 +31,7 @@ static void on_end(int revents, void *ctx)
 	struct checking *x = ctx;
 
 	(void)revents;
-	hq_wants_step(&x->end, NULL);
+	x->done(x->ctx, x->is_failed ? NULL : &x->verdict);
 	free(x);
 }
 
@@ -36,7 +39,7 @@ static void on_rows(struct book_op *op, const PGresult *rows)
 {
 	struct checking *x = op->ctx;
 
-	x->end.pin = (struct pin_verdict){ .found = (enum pin_found)pg_int(rows, 0, 0),
+	x->verdict = (struct pin_verdict){ .found = (enum pin_found)pg_int(rows, 0, 0),
 					   .failures = (uint32_t)pg_int(rows, 0, 1),
 					   .lock_ms = (uint32_t)pg_int(rows, 0, 2) };
 }
@@ -46,8 +49,7 @@ static void on_counted(struct book_op *op, int err, const char *message)
 	struct checking *x = op->ctx;
 
 	(void)message;
-	if (err != 0)
-		x->end.kind = WANTS_FAILED;
+	x->is_failed = err != 0;
 	on_end(0, x);
 	facts_send_due(hq_wants.h);
 }
@@ -73,12 +75,10 @@ static void on_compared(void *ctx, const struct pin_result *result)
 	book_submit(hq_wants.h->book, &x->op);
 }
 
-void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view)
+void hq_wants_try_pin(const struct pin_question *q,
+		      void (*done)(void *ctx, const struct pin_verdict *v), void *ctx)
 {
 	const struct hqd *h = hq_wants.h;
-	const struct hq_stream *s = h->streams[e->stream];
-	const struct pin_try of = { e->asked->account, holder_of(s->node, s->incarnation),
-				    e->asked->id };
 	char pin[PIN_MAX + 1], verifier[PIN_VERIFIER_BYTES];
 	struct checking *x = malloc(sizeof(*x));
 	uint8_t *sealed = NULL;
@@ -86,23 +86,47 @@ void hq_wants_check_pin(const struct wants_effect *e, const struct account_view 
 
 	if (x == NULL)
 		abort();
-	x->end = (struct wants_event){ .kind = WANTS_PIN_CHECKED,
-				       .want = e->want,
-				       .pin.found = PIN_REFUSED };
-	x->is_pin_open = e->asked->is_pin_open;
-	sodium_bin2hex(x->account, sizeof(x->account), of.account, ACCOUNT_ID_BYTES);
-	snprintf(x->node, sizeof(x->node), "%d", s->node);
-	snprintf(x->life, sizeof(x->life), "%u", s->incarnation);
-	snprintf(x->id, sizeof(x->id), "%lld", (long long)of.want);
-	if (pg_null(view->rows, view->first, VIEW_PIN_SEALED) ||
-	    pg_bytes_dup(view->rows, view->first, VIEW_PIN_SEALED, &sealed, &len) < 0 ||
-	    pin_unseal(&h->keys, h->account_key, of.account, sealed, len, verifier) < 0 ||
-	    pin_unseal_try(&h->keys, &of, e->asked->pin, pin) < 0 ||
+	*x = (struct checking){ .verdict.found = PIN_REFUSED, .done = done, .ctx = ctx };
+	x->is_pin_open = q->is_pin_open;
+	sodium_bin2hex(x->account, sizeof(x->account), q->account, ACCOUNT_ID_BYTES);
+	snprintf(x->node, sizeof(x->node), "%d", holder_node(q->of.holder));
+	snprintf(x->life, sizeof(x->life), "%u", holder_incarnation(q->of.holder));
+	snprintf(x->id, sizeof(x->id), "%lld", (long long)q->of.want);
+	if (pg_null(q->rows, q->row, q->column) ||
+	    pg_bytes_dup(q->rows, q->row, q->column, &sealed, &len) < 0 ||
+	    pin_unseal(&h->keys, h->account_key, q->account, sealed, len, verifier) < 0 ||
+	    pin_unseal_try(&h->keys, &q->of, q->sealed, pin) < 0 ||
 	    pin_check(hq_wants.pins, pin, verifier, on_compared, x) < 0)
 		ev_once(h->loop, -1, 0, 0., on_end, x); /* the core is still in its step */
 	sodium_memzero(pin, sizeof(pin));
 	sodium_memzero(verifier, sizeof(verifier));
 	free(sealed);
+}
+
+static void tell_core(void *want, const struct pin_verdict *v)
+{
+	struct wants_event ev = { .kind = v != NULL ? WANTS_PIN_CHECKED : WANTS_FAILED,
+				  .want = (uint32_t)(uintptr_t)want };
+
+	if (v != NULL)
+		ev.pin = *v;
+	hq_wants_step(&ev, NULL);
+}
+
+void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view)
+{
+	const struct hq_stream *s = hq_wants.h->streams[e->stream];
+	const struct pin_question q = {
+		.of = { e->asked->account, holder_of(s->node, s->incarnation), e->asked->id },
+		.sealed = e->asked->pin,
+		.account = e->asked->account,
+		.rows = view->rows,
+		.row = view->first,
+		.column = VIEW_PIN_SEALED,
+		.is_pin_open = e->asked->is_pin_open,
+	};
+
+	hq_wants_try_pin(&q, tell_core, (void *)(uintptr_t)e->want);
 }
 
 /* ---- old verifiers ---- */
@@ -154,7 +178,7 @@ static void on_old(void *ctx, int err, const PGresult *rows, const char *message
 	x->op = (struct book_op){ .done = on_wrapped, .ctx = x, .n_statements = 1 };
 	x->op.statements[0] = (struct book_statement){
 		.sql = "UPDATE trib.account a SET pin_sealed = d.sealed FROM unnest($1::uuid[], $2::bytea[])"
-		       " AS d(account, sealed) WHERE a.account = d.account",
+		       " AS d(account, sealed) WHERE a.account = d.account AND a.pin_no IS NULL",
 		.n_params = 2,
 		.values = { x->accounts.data, x->seals.data },
 		.want_rows = -1,

@@ -32,6 +32,8 @@ static void tell_account(const struct wants_read *x, const struct account_view *
 	struct wants_event ev = { .kind = WANTS_READ, .want = x->want, .account = &account };
 
 	account_view_wanted(view, x->account, &pool, &account);
+	if (!account_view_serves(view, x->account, x->card))
+		account.is_active = account.has_pin = false; /* so no PIN is tried either */
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */
 	if (ingest_is_blocked(view->h->ingest, x->store, view->h->by_node[x->store]->incarnation,
 			      x->account))
@@ -165,6 +167,7 @@ void hq_wants_read(const struct wants_effect *e)
 				  .today = e->asked->today,
 				  .lot = e->asked->lot };
 	memcpy(x->account, e->asked->account, ACCOUNT_ID_BYTES);
+	memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
 	start();
 }
 

@@ -142,7 +142,7 @@ static int give(struct giving *x, const struct account_view *view)
 	    (x->to->node != w.receipt_node || x->to->incarnation != x->receipt.incarnation))
 		r = trim_sale(x->row, x->to, &a, &g);
 	if (r == 0) {
-		account_view_facts(view, x->account, x->to, NULL, 0, &facts);
+		account_view_facts(view, x->to, NULL, 0, &facts);
 		review_told(x->to, &facts.m);
 		memcpy(w.account, x->account, ACCOUNT_ID_BYTES);
 		name.store = x->receipt.store;

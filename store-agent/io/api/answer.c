@@ -281,6 +281,10 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 	case CODE_DAY_CLOSED:
 		set_txn(s, o, "txn", x->seal_seq);
 		break;
+	case CODE_IN_OLD_SYSTEM:
+		if (a != NULL && a->cards.old_system[0] != '\0')
+			json_object_set_new(o, "store", json_string(a->cards.old_system));
+		break;
 	case CODE_SHOP_LIMIT_REACHED:
 		if (s->uplink->contact[0] != '\0')
 			json_object_set_new(o, "contact", json_string(s->uplink->contact));

@@ -10,14 +10,49 @@
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
 
-static void put_card(void *ctx, const char *card_no)
-{
-	struct json_writer *w = ctx;
-	char masked[CARD_NO_MAX + 1];
+struct cards {
+	struct json_writer *w;
+	bool are_blocked; /* only these are listed */
+	unsigned n[CARD_REPLACED + 1];
+};
 
-	card_mask(card_no, masked);
-	writer_comma(w);
-	writer_string(w, masked);
+static void put_card(void *ctx, const uint8_t *card, const char *masked, enum card_state state)
+{
+	struct cards *x = ctx;
+
+	(void)card;
+	if (state != CARD_ACTIVE && state != CARD_BLOCKED)
+		return;
+	x->n[state]++;
+	if (masked[0] == '\0' || (x->are_blocked && state != CARD_BLOCKED))
+		return;
+	writer_comma(x->w);
+	writer_string(x->w, masked);
+}
+
+/* False: no card of the account can be used. */
+static bool put_cards(struct store *s, const struct account *a, const char *new_card,
+		      struct json_writer *w)
+{
+	char masked[CARD_NO_MAX + 1];
+	struct cards x = { .w = w };
+
+	writer_key(w, "cards");
+	writer_raw(w, "[");
+	journal_each_card(s->journal, a->id, put_card, &x);
+	if (new_card != NULL) {
+		card_mask(new_card, masked);
+		put_card(&x, a->id, masked, CARD_ACTIVE);
+	}
+	writer_raw(w, "]");
+	x.are_blocked = x.n[CARD_BLOCKED] > 0;
+	if (x.are_blocked) {
+		writer_key(w, "blocked_cards");
+		writer_raw(w, "[");
+		journal_each_card(s->journal, a->id, put_card, &x);
+		writer_raw(w, "]");
+	}
+	return x.n[CARD_ACTIVE] > 0;
 }
 
 struct holders {
@@ -126,21 +161,19 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	struct holders holders = { .w = w, .utc_offset_min = offset };
 	char id[ACCOUNT_TEXT_BYTES];
 	struct balance here, total;
+	bool has_card;
 
 	account_balance(a, agent_calendar_day(wall_ms, offset), &here);
 	total = answer_total_balance(a, &here);
 	account_format(a->id, id);
 	writer_raw(w, "{");
 	writer_key_string(w, "account", id);
-	writer_key(w, "cards");
-	writer_raw(w, "[");
-	journal_each_card(s->journal, a->id, put_card, w);
-	if (new_card != NULL)
-		put_card(w, new_card);
-	writer_raw(w, "]");
+	has_card = put_cards(s, a, new_card, w);
+	if (a->cards.old_system[0] != '\0')
+		writer_key_string(w, "in_old_system", a->cards.old_system);
 	writer_key_string(w, "account_type", a->type);
 	writer_key_string(w, "tier", a->tier[0] != '\0' ? a->tier : NULL);
-	writer_key_string(w, "status", status_name(a->status));
+	writer_key_string(w, "status", status_name(has_card ? a->status : ACCOUNT_BLOCKED));
 	answer_put_balance(w, "balance", &total);
 	writer_key_int(w, "points_owed", a->points_owed);
 	answer_put_balance(w, "available_here", &here);

@@ -123,6 +123,7 @@ void command_destroy(struct command_reader *r)
 	free(r->past_day);
 	free(r->refund_lines);
 	sodium_memzero(r->pin, sizeof(r->pin));
+	sodium_memzero(r->new_pin, sizeof(r->new_pin));
 	json_decref(r->member);
 	free(r);
 }
@@ -264,6 +265,7 @@ static void take(struct command_reader *r)
 
 void command_finish(struct command_reader *r)
 {
+	body_check_card(&r->body.top, "card_no", r->command.card_no);
 	if (!call_body_failed(&r->call, &r->body))
 		take(r);
 	if (!r->is_held)

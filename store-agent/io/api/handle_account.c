@@ -16,7 +16,7 @@ void handle_account(struct call *call)
 		answer_error(s, call->http, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 		return;
 	}
-	a = journal_read_account(s->journal, id);
+	a = journal_read_named(s->journal, NULL, id);
 	if (a == NULL) {
 		if (!look_up_start(call, id, NULL))
 			answer_error(s, call->http, CODE_UNKNOWN_ACCOUNT, NULL, NULL);

@@ -12,14 +12,11 @@ static size_t find(struct store *s, const struct member_search *x, uint8_t (*ret
 	uint8_t index[MEMBER_INDEX_BYTES];
 
 	if (x->card_no != NULL) {
-		size_t n = journal_find_accounts(s->journal, JOURNAL_BY_CARD, x->card_no, 0, ret,
-						 MEMBER_SEARCH_MAX + 1);
+		const struct account *a = journal_read_named(s->journal, x->card_no, NULL);
 
-		if (n > 0)
-			return n;
-		/* HQ may have told of the account without its card's number: look for the hash. */
-		account_id(s->agent->id.account_key, x->card_no, strlen(x->card_no), ret[0]);
-		return journal_read_account(s->journal, ret[0]) != NULL;
+		if (a != NULL)
+			memcpy(ret[0], a->id, ACCOUNT_ID_BYTES);
+		return a != NULL;
 	}
 	if (s->members->keys.state == MEMBER_KEY_NONE)
 		return 0;

@@ -48,8 +48,17 @@ void requests_judge_held(struct store *s, const struct agent_command *c)
 
 void requests_ask(struct store *s, const struct agent_want *w)
 {
-	command_reader_of(w->command)->is_held = true;
-	uplink_want(s, w, command_reader_of(w->command)->pin);
+	const struct agent_loaded *l = &s->api->requests.loaded->core;
+	struct command_reader *r = command_reader_of(w->command);
+
+	r->is_held = true;
+	if (w->has_pin && !r->was_pin_sent && l->has_account)
+		r->pin_no = l->account->cards.pin_no;
+	r->was_pin_sent |= w->has_pin;
+	if (w->is_card_ask)
+		uplink_card_ask(s, w, r->pin, r->new_pin);
+	else
+		uplink_want(s, w, r->pin);
 }
 
 void requests_take(struct store *s, struct http_request *http, struct agent_command *c)
@@ -94,14 +103,16 @@ void requests_check_pin(struct store *s, const struct agent_command *c)
 	abort();
 }
 
-/* If the verifier cannot be made or kept, the sale goes on all the same: HQ has checked its PIN. */
+/* If the verifier cannot be made or kept, the sale goes on all the same: HQ has checked its PIN.
+ * We keep none of a PIN that was replaced meanwhile. */
 static void on_pin_learned(void *ctx, const struct pin_result *result)
 {
 	struct command_reader *r = ctx;
 	struct store *s = r->call.store;
+	const struct account *a = journal_read_account(s->journal, r->pin_account);
 
 	r->command.pin = AGENT_PIN_FAILED;
-	if (result->verifier != NULL) {
+	if (result->verifier != NULL && a != NULL && a->cards.pin_no == r->pin_no) {
 		snprintf(r->pin_verifier, sizeof(r->pin_verifier), "%s", result->verifier);
 		if (journal_set_pin(s->journal, r->pin_account, r->pin_verifier) == 0)
 			r->command.pin = AGENT_PIN_RIGHT;
@@ -282,6 +293,12 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 
 	if (x->command->verb == AGENT_VERB_LOOK_UP) {
 		look_up(s, x, q);
+		return;
+	}
+	if (x->outcome == AGENT_OUTCOME_FOUND) {
+		card_change_answer(s, l->has_account ? l->account : NULL, x->was_done, w);
+		keep_answer(q, w->data, w->len);
+		q->status = 200;
 		return;
 	}
 	if (x->outcome == AGENT_OUTCOME_QUOTED) {

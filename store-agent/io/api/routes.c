@@ -54,6 +54,7 @@ static bool may_call(const struct route *r, bool has_token, const struct caller 
 	case WHO_ANY:
 		return true;
 	case WHO_LANE:
+	case WHO_MANAGER:
 		return has_token && !who->is_admin;
 	case WHO_ADMIN:
 		return has_token && who->is_admin;
@@ -95,5 +96,9 @@ void routes_on_request(void *ctx, struct http_request *req)
 		answer_error(call.store, req, CODE_UNAUTHORIZED, NULL, NULL);
 		return;
 	}
-	r->handle(&call);
+	if (r->who == WHO_MANAGER && !call.who.is_manager)
+		answer_error_detail(call.store, req, CODE_FORBIDDEN, NULL,
+				    "only a manager's lane may do this");
+	else
+		r->handle(&call);
 }

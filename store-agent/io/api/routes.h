@@ -45,6 +45,9 @@ struct command_reader {
 	uint8_t trace_id[16];
 	bool is_held; /* the command waits for a PIN, a day's sum or HQ: do not destroy r yet */
 	char pin[PIN_MAX + 1]; /* "": there is none */
+	char new_pin[PIN_MAX + 1]; /* the same */
+	uint64_t pin_no; /* of the account, when `pin` was first sent to HQ */
+	bool was_pin_sent;
 	char pin_verifier[PIN_VERIFIER_BYTES]; /* of a new card, or what `pin` was checked with */
 	uint8_t pin_sealed[PIN_SEALED_BYTES];
 	uint8_t pin_account[ACCOUNT_ID_BYTES]; /* whose verifier is being learned */
@@ -88,6 +91,10 @@ void look_up_order(struct call *call, const char *name);
 void look_up_answer(struct store *s, const struct command_reader *r, const struct account *a,
 		    struct json_writer *w);
 
+/* The same for a card that was changed. */
+void card_change_answer(struct store *s, const struct account *a, bool was_done,
+			struct json_writer *w);
+
 /* Read a field, and add it to the fingerprint. Fields that must not be in it, such as a PIN, are
  * read with body_* instead. */
 const char *command_text(struct command_reader *r, struct body_scope *s, const char *name,
@@ -121,6 +128,7 @@ void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t
 enum who {
 	WHO_ANY,
 	WHO_LANE,
+	WHO_MANAGER, /* a manager's lane */
 	WHO_ADMIN,
 	WHO_READER /* lane or administrator */
 };
@@ -133,6 +141,12 @@ enum who {
 	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \
 	X("POST", "/v1/cards", WHO_LANE, handle_cards)                        \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
+	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)          \
+	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)      \
+	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)      \
+	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)            \
+	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)          \
+	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)              \
 	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)     \
 	X("POST", "/v1/orders/{}/cancel", WHO_LANE, handle_cancel)            \
 	X("POST", "/v1/days/{}/close", WHO_LANE, handle_close_day)            \

@@ -114,8 +114,14 @@ void journal_sealed_days(struct journal *j, struct agent_days *ret);
 const struct account *journal_read_account(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES]);
 
 /* Call `each` for the account's card numbers, in order. */
+typedef void journal_card_visitor(void *ctx, const uint8_t *card, const char *masked,
+				  enum card_state state);
 void journal_each_card(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
-		       void (*each)(void *ctx, const char *card_no), void *ctx);
+		       journal_card_visitor *each, void *ctx);
+
+/* The account of a card or, if card_no is NULL, the one with that id, after all links and merges that
+ * are known here. As journal_read_account(). */
+const struct account *journal_read_named(struct journal *j, const char *card_no, const uint8_t *id);
 
 struct journal_holder {
 	const char *store;

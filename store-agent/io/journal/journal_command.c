@@ -129,6 +129,18 @@ static void slices_read(struct journal *j, struct account *a)
 	}
 }
 
+static void cards_read(sqlite3_stmt *st, int first, struct account_cards *ret)
+{
+	ret->is_merged = sqlite3_column_bytes(st, first) == ACCOUNT_ID_BYTES;
+	if (ret->is_merged)
+		memcpy(ret->merged_into, sqlite3_column_blob(st, first), ACCOUNT_ID_BYTES);
+	ret->pin_no = (uint64_t)sqlite3_column_int64(st, first + 1);
+	ret->needs_pin = sqlite3_column_int(st, first + 2) != 0;
+	text_copy(ret->old_system, sizeof(ret->old_system), st, first + 3);
+	ret->is_sent_back = sqlite3_column_int(st, first + 4) != 0;
+	ret->placed_ms = sqlite3_column_int64(st, first + 5);
+}
+
 bool journal_account_read(struct journal *j, const void *id)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_GET);
@@ -163,6 +175,7 @@ bool journal_account_read(struct journal *j, const void *id)
 		a->has_bought = sqlite3_column_int(st, 17) != 0;
 		a->is_first_purchase = !a->has_bought;
 	}
+	cards_read(st, 18, &a->cards);
 	journal_reset(st);
 	slices_read(j, a);
 	return true;
@@ -172,26 +185,6 @@ const struct account *journal_read_account(struct journal *j, const uint8_t id[A
 {
 	arena_reset(&j->arena);
 	return journal_account_read(j, id) ? &j->account : NULL;
-}
-
-static void load_card(struct journal *j, const struct agent_command *c)
-{
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_OF_CARD);
-	uint8_t id[ACCOUNT_ID_BYTES];
-
-	journal_bind_text(st, 1, c->card_no);
-	if (journal_row(j, st)) {
-		memcpy(id, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
-		journal_reset(st);
-		j->loaded.core.has_card = true;
-		j->loaded.core.has_account = journal_account_read(j, id);
-		return;
-	}
-	/* HQ may have told of the account, but not of its card. Its id is a hash of its first
-	 * card's number, so look for that. */
-	account_id(j->account_key, c->card_no, strlen(c->card_no), id);
-	j->loaded.core.has_account = journal_account_read(j, id);
-	j->loaded.core.has_card = j->is_card_new = j->loaded.core.has_account;
 }
 
 /* Load the account or the receipt that HQ recalls. */
@@ -240,10 +233,10 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 				    c->refund.order_no);
 	else if (c->verb == AGENT_VERB_ANSWER_HQ)
 		load_question(j, c->own.down);
-	else if (c->account != NULL)
+	else if (agent_verb_is_own(c->verb))
 		l->core.has_account = journal_account_read(j, c->account);
-	else if (c->verb != AGENT_VERB_CANCEL && c->card_no != NULL)
-		load_card(j, c);
+	else if (c->verb != AGENT_VERB_CANCEL && (c->card_no != NULL || c->account != NULL))
+		journal_load_named(j, c);
 	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
 		journal_load_receipt(j, l->core.by_order.seq);
 	journal_load_past(j, c);
@@ -429,6 +422,8 @@ static int put_marks(struct journal *j, const struct agent_append *x)
 		journal_bind_int(st, 2, (int64_t)x->at.seq);
 		r = journal_write(j, st);
 	}
+	if (x->entry->body_case == TRIB__V1__ENTRY__BODY_CARD_BLOCKED)
+		r = journal_put_block(j, x->entry);
 	if (r == 0 && x->is_new_day) {
 		st = journal_statement(j, JOURNAL_DAY_PUT);
 		journal_bind_int(st, 1, x->entry->business_day);

@@ -138,6 +138,7 @@ static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f)
 int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *ret_known)
 {
 	sqlite3_stmt *st;
+	bool is_new;
 	int r = 0;
 
 	arena_reset(&j->arena);
@@ -150,7 +151,11 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = take_debt(j, f);
 	if (r == 0 && *ret_known && standing_learn(&j->account, f, j->store))
 		r = journal_put_standing(j, &j->account);
-	if (r < 0 || !*ret_known || !holdings_learn(&j->account, f, j->store))
+	if (r < 0 || !*ret_known)
+		return r;
+	is_new = holdings_learn(&j->account, f, j->store);
+	r = journal_put_card_facts(j, f, is_new);
+	if (r < 0 || !is_new)
 		return r;
 	st = journal_statement(j, JOURNAL_HOLDER_DROP);
 	journal_bind_blob(st, 1, f->account.data, f->account.len);
@@ -192,6 +197,10 @@ int journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_ta
 	if (holdings_take_in(&j->account, g) < 0)
 		return 0;
 	r = journal_put_slices(j, &j->account, g->slices, g->n_slices);
+	if (r == 0 && g->is_placed) {
+		j->account.cards.placed_ms = j->account.facts_as_of_ms;
+		r = journal_put_account_cards(j);
+	}
 	if (r < 0)
 		return r;
 	*ret_taken = true;

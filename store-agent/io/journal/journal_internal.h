@@ -10,6 +10,9 @@
 
 #define JOURNAL_ARENA_BYTES (2u * 1024 * 1024)
 
+/* A card's state, with our own block. */
+#define JOURNAL_CARD_STATE "max(state, blocked_seq IS NOT NULL)"
+
 /* Orders members by their account's last entry, newest first. */
 #define JOURNAL_RECENT \
 	"ORDER BY (SELECT max(seq) FROM account_entry e WHERE e.account = m.account) DESC, account"
@@ -64,8 +67,9 @@
 	X(ACCOUNT_GET, "SELECT account, type, tier, status, points_owed, home_store, "             \
 		       "facts_as_of_ms, elsewhere_principal, elsewhere_bonus, elsewhere_points, "  \
 		       "pin_verifier, pin_failures, pin_locked_until_ms, facts_down_seq, "         \
-		       "has_member, tier_no, tier_seq, has_bought "                                \
-		       "FROM account WHERE account = ?1")                                          \
+		       "has_member, tier_no, tier_seq, has_bought, merged_into, pin_no, "          \
+		       "needs_pin, old_system, is_sent_back, placed_ms "                           \
+		       "FROM account LEFT JOIN account_cards USING (account) WHERE account = ?1")  \
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
 		       "has_member, has_bought) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")              \
@@ -113,6 +117,17 @@
 			 "elsewhere_points = ?9, facts_down_seq = ?10, has_member = ?11 "          \
 			 "WHERE account = ?1")                                                     \
 	X(CARD_PUT, "INSERT INTO card (card_no, account) VALUES (?1, ?2)")                         \
+	X(CARD_STATE_GET,                                                                          \
+	  "SELECT account, " JOURNAL_CARD_STATE " FROM card_state WHERE card = ?1")                \
+	X(CARD_STATE_ALL, "SELECT card, " JOURNAL_CARD_STATE ", masked FROM card_state "           \
+			  "WHERE account = ?1 ORDER BY masked")                                    \
+	X(CARD_STATE_TOLD, "INSERT INTO card_state VALUES (?1, ?2, ?3, ?4, ?5, NULL) "             \
+			   "ON CONFLICT DO UPDATE SET account = ?2, state = ?3, no = ?4, "         \
+			   "masked = ?5, blocked_seq = iif(blocked_seq > ?6, blocked_seq, NULL) "  \
+			   "WHERE no <= ?4")                                                       \
+	X(CARD_STATE_BLOCK, "INSERT INTO card_state VALUES (?1, ?1, 0, 0, '', ?2) "                \
+			    "ON CONFLICT DO UPDATE SET blocked_seq = ?2")                          \
+	X(ACCOUNT_CARDS_PUT, "REPLACE INTO account_cards VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")     \
 	X(CARD_ALL, "SELECT card_no FROM card WHERE account = ?1 ORDER BY card_no")                \
 	X(SLICE_ALL, "SELECT unit, lot, issuer, expires, issued_ms, issued_principal, "            \
 		     "issued_bonus, principal, bonus, moved, principal_expires, "                  \
@@ -263,6 +278,7 @@ struct journal {
 	struct journal_loaded loaded;
 	struct lot_record lots[ENTRY_MAX_EFFECTS + 1]; /* of the loaded receipt */
 	bool is_card_new; /* the loaded account is known, but its card is not stored yet */
+	uint8_t named[ACCOUNT_ID_BYTES]; /* for agent_loaded.named */
 	uint8_t account_key[ACCOUNT_KEY_BYTES]; /* of journal_know() */
 	char store[STORE_CODE_MAX];
 	int32_t node;
@@ -369,6 +385,19 @@ void journal_die(struct journal *j, const char *doing) __attribute__((noreturn))
 void journal_bind_int(sqlite3_stmt *st, int at, int64_t v);
 void journal_bind_text(sqlite3_stmt *st, int at, const char *s);
 void journal_bind_blob(sqlite3_stmt *st, int at, const void *p, size_t len);
+
+/* Load the card and the account that a till's command names. */
+void journal_load_named(struct journal *j, const struct agent_command *c);
+
+/* Keep what HQ tells of the cards of j->account; is_new: no later facts of it are known. */
+int MUST_CHECK journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f,
+				      bool is_new);
+
+/* Write j->account.cards. */
+int MUST_CHECK journal_put_account_cards(struct journal *j);
+
+/* Keep the shop's own block of a card. */
+int MUST_CHECK journal_put_block(struct journal *j, const Trib__V1__Entry *e);
 
 /* Write the account's tier, and what is known of its purchases. */
 int MUST_CHECK journal_put_standing(struct journal *j, const struct account *a);

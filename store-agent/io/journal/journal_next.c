@@ -18,6 +18,8 @@ static const struct table {
 	  "account, type, tier, status, 0 AS points_owed, home_store, pin_verifier, has_member",
 	  OF_MEMBERS },
 	{ "card", "*", OF_MEMBERS },
+	{ "card_state", "card, account, " JOURNAL_CARD_STATE " AS state, no, masked", "" },
+	{ "account_cards", "*", OF_MEMBERS },
 	/* HQ sends the others again. Of these it says which were forgotten after the image was taken. */
 	{ "member", "*", "WHERE account IN (SELECT account FROM member_change)" },
 	{ "member_change", "account, sealed", "" },

@@ -4,16 +4,6 @@
 
 #include "store-agent/io/journal/journal_internal.h"
 
-void journal_each_card(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
-		       void (*each)(void *ctx, const char *card_no), void *ctx)
-{
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_ALL);
-
-	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
-	while (journal_row(j, st))
-		each(ctx, (const char *)sqlite3_column_text(st, 0));
-}
-
 void journal_each_holder(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 			 void (*each)(void *ctx, const struct journal_holder *h), void *ctx)
 {

@@ -195,6 +195,16 @@ static void add_order(struct journal_verify *v, const Trib__V1__Entry *e)
 	run(v, st);
 }
 
+/* Whether the shop made the entry by itself, not a till: then no account's history has it. */
+static bool is_own(const Trib__V1__Entry *e)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_DEBT_RETURNED ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_RECALL_REFUSED;
+}
+
 static void add_account(struct journal_verify *v, const Trib__V1__Entry *e)
 {
 	sqlite3_stmt *st = v->adding[ADD_ACCOUNT];
@@ -202,6 +212,8 @@ static void add_account(struct journal_verify *v, const Trib__V1__Entry *e)
 	journal_bind_blob(st, 1, e->account.data, e->account.len);
 	journal_bind_int(st, 2, e->points_owed);
 	run(v, st);
+	if (is_own(e))
+		return;
 	st = v->adding[ADD_HISTORY];
 	journal_bind_blob(st, 1, e->account.data, e->account.len);
 	journal_bind_int(st, 2, (int64_t)e->seq);
@@ -247,14 +259,6 @@ static void add_grants(struct journal_verify *v)
 	sqlite3_finalize(st);
 }
 
-/* Whether the shop made the entry by itself, not a till: then no account's history has it. */
-static bool is_own(const Trib__V1__Entry *e)
-{
-	return e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED ||
-	       e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER ||
-	       e->body_case == TRIB__V1__ENTRY__BODY_RECALL_REFUSED;
-}
-
 static void add_entry(struct journal_verify *v, const struct position *before,
 		      const Trib__V1__Entry *e)
 {
@@ -263,7 +267,7 @@ static void add_entry(struct journal_verify *v, const struct position *before,
 		return;
 	}
 	add_slices(v, &e->account, e->effects, e->n_effects);
-	if (e->has_account && !is_own(e))
+	if (e->has_account && (!is_own(e) || e->points_owed != 0))
 		add_account(v, e);
 	add_receipt(v, e);
 	add_order(v, e);

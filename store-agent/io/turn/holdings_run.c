@@ -63,10 +63,10 @@ static int32_t today(const struct store *s)
 static bool is_idle(struct store *s, const struct account *a, uint64_t last)
 {
 	const Trib__V1__RuleSet *rules = agent_rules_at(s->agent, store_time_ms(s));
+	int32_t since = today(s) - rules_account_type(rules, a->type)->idle_days;
 
-	return last < journal_first_since(s->journal,
-					  today(s) - rules_account_type(rules, a->type)->idle_days,
-					  today(s) + 1);
+	return agent_calendar_day(a->cards.placed_ms, 0) < since &&
+	       last < journal_first_since(s->journal, since, today(s) + 1);
 }
 
 /* Check again whether a noted account is idle: the member may have come back since. */

@@ -274,6 +274,7 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 		return apply_question(s, seq);
 	case TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS:
 		return s->uplink->on_member_news(s, m->member_news);
+	case TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE:
 	case TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE:
 		return 0;
 	case TRIB__V1__DOWN_MESSAGE__BODY__NOT_SET:

@@ -38,6 +38,46 @@ void uplink_send_want(struct store *s, Trib__V1__Want *m)
 	uplink_send(s, &e);
 }
 
+static ProtobufCBinaryData seal_pin(const struct store *s, const struct agent_want *w,
+				    const char *pin, uint8_t ret[PIN_TRY_BYTES])
+{
+	const struct pin_try of = { w->account,
+				    holder_of(s->agent->id.node, s->agent->id.incarnation), w->id };
+
+	pin_seal_try(s->identity.hq_key, &of, pin, ret);
+	return uplink_bytes(ret, PIN_TRY_BYTES);
+}
+
+void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pin,
+		     const char *new_pin)
+{
+	Trib__V1__CardAsk ask = TRIB__V1__CARD_ASK__INIT;
+	const struct agent_command *c = w->command;
+	Trib__V1__Want m = TRIB__V1__WANT__INIT;
+	uint8_t sealed[2][PIN_TRY_BYTES];
+
+	ask.action = c->card.action;
+	ask.order_no = (char *)(uintptr_t)c->card.order_no;
+	ask.fingerprint = uplink_bytes(c->fingerprint, sizeof(c->fingerprint));
+	ask.after_seq = s->agent->durable.seq;
+	ask.lane = c->lane;
+	ask.operator_ = (char *)(uintptr_t)c->operator_name;
+	ask.card_no = (char *)(uintptr_t)c->card_no;
+	ask.card_last4 = (char *)(uintptr_t)c->card.last4;
+	ask.has_is_card_shown = ask.is_card_shown = c->card.is_shown;
+	ask.other_card_no = (char *)(uintptr_t)c->card.other_card_no;
+	ask.has_new_pin = new_pin[0] != '\0';
+	ask.new_pin = seal_pin(s, w, new_pin, sealed[0]);
+	m.id = w->id;
+	m.ttl_ms = w->ttl_ms;
+	m.has_account = 1;
+	m.account = uplink_bytes(w->account, ACCOUNT_ID_BYTES);
+	m.has_pin = w->has_pin;
+	m.pin = seal_pin(s, w, pin, sealed[1]);
+	m.card_ask = &ask;
+	uplink_send_want(s, &m);
+}
+
 void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 {
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
@@ -69,15 +109,11 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 		m.has_today = 1;
 		m.today = w->today;
 	}
-	if (w->has_pin) {
-		const struct pin_try of = { w->account,
-					    holder_of(s->agent->id.node, s->agent->id.incarnation),
-					    w->id };
-
-		pin_seal_try(s->identity.hq_key, &of, pin, sealed);
-		m.has_pin = 1;
-		m.pin = uplink_bytes(sealed, sizeof(sealed));
-	}
+	m.has_card = w->has_card;
+	m.card = uplink_bytes(w->card, ACCOUNT_ID_BYTES);
+	m.has_pin = w->has_pin;
+	if (w->has_pin)
+		m.pin = seal_pin(s, w, pin, sealed);
 	uplink_send_want(s, &m);
 }
 
@@ -166,6 +202,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
 		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
+		ev.ended.card_outcome = v->card_outcome;
 		ev.ended.pin = (struct pin_verdict){ (enum pin_found)v->pin, v->pin_failures,
 						     v->pin_lock_ms };
 		if (ev.ended.verdict == AGENT_VERDICT_LIMIT)

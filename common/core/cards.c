@@ -1,0 +1,62 @@
+#include "common/core/cards.h"
+
+#include <string.h>
+
+struct card_refusal card_refusal_of(uint32_t outcome)
+{
+	static const struct card_refusal refusals[] = {
+		[CARD_UNDECIDED] = { .code = CODE_HQ_UNREACHABLE },
+		[CARD_DONE] = { .code = CODE_OK },
+		[CARD_DONE_BEFORE] = { .code = CODE_OK },
+		[CARD_ORDER_CONFLICT] = { .code = CODE_ORDER_CONFLICT },
+		[CARD_UNKNOWN] = { .code = CODE_UNKNOWN_CARD },
+		[CARD_AMBIGUOUS] = { CODE_MISSING_FIELD, "card_last4",
+				     "the account has several such cards: say which one" },
+		[CARD_IS_BLOCKED] = { .code = CODE_CARD_BLOCKED },
+		[CARD_IS_REPLACED] = { CODE_CARD_BLOCKED, NULL,
+				       "the card was replaced by another one" },
+		[CARD_INTO_UNKNOWN] = { CODE_UNKNOWN_CARD, "into_card_no", NULL },
+		[CARD_INTO_BLOCKED] = { CODE_CARD_BLOCKED, "into_card_no", NULL },
+		[CARD_NEW_EXISTS] = { CODE_CARD_EXISTS, "new_card_no", NULL },
+		[CARD_TOO_MANY] = { CODE_BAD_VALUE, "card_no", "an account has at most 100 cards" },
+		[CARD_IN_OLD_SYSTEM] = { .code = CODE_IN_OLD_SYSTEM },
+		[CARD_NEEDS_PIN] = { .code = CODE_PIN_REQUIRED },
+		[CARD_NEEDS_SUPPORT] = { CODE_SUPPORT_NEEDED, NULL,
+					 "the balance is above replace_limit" },
+		[CARD_TOO_OFTEN] = { CODE_SUPPORT_NEEDED, NULL,
+				     "this shop has changed too many cards within a day" },
+	};
+
+	return refusals[outcome < sizeof(refusals) / sizeof(refusals[0]) ? outcome : CARD_UNDECIDED];
+}
+
+const char *card_action_name(Trib__V1__CardAction action)
+{
+	static const char *const names[] = { "unknown", "block", "unblock", "replace",
+					     "link",    "merge", "pin",     "send_back" };
+
+	return names[(size_t)action < sizeof(names) / sizeof(names[0]) ? action : 0];
+}
+
+char card_check_digit(const char *digits, size_t n)
+{
+	int sum = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		int d = (digits[n - 1 - i] - '0') * (i % 2 == 0 ? 2 : 1);
+
+		sum += d / 10 + d % 10;
+	}
+	return (char)('0' + (10 - sum % 10) % 10);
+}
+
+bool card_is_mistyped(const char *card_no)
+{
+	size_t n = 0;
+
+	while (card_no[n] >= '0' && card_no[n] <= '9')
+		n++;
+	return n == CARD_MADE_DIGITS && card_no[n] == '\0' &&
+	       memcmp(card_no, CARD_PREFIX, strlen(CARD_PREFIX)) == 0 &&
+	       card_no[n - 1] != card_check_digit(card_no, n - 1);
+}

@@ -1,0 +1,63 @@
+/* Cards: their states, how a request about one ends, and the numbers that we make ourselves.
+ *
+ *   ACTIVE <──unblock── BLOCKED
+ *     │ └─────block──────^ │
+ *     └───> REPLACED <─────┘
+ *
+ * A card is named by the keyed hash of its number, account_id(). */
+#ifndef TRIB_CORE_CARDS_H
+#define TRIB_CORE_CARDS_H
+
+#include "common/core/code.h"
+#include "common/core/entry.h"
+#include "common/core/ids.h"
+
+#define CARDS_MAX 100 /* of one account, with those that were replaced */
+#define CARD_PREFIX "9907"
+#define CARD_RANDOM_DIGITS 14
+#define CARD_MADE_DIGITS 19 /* the prefix, the random digits, and a check digit by Luhn's rule */
+#define CARD_MISTYPED "the check digit does not fit: the number has a typing error"
+
+enum card_state { /* the numbers are stored and sent */
+	CARD_ACTIVE = 0,
+	CARD_BLOCKED = 1,
+	CARD_REPLACED = 2
+};
+
+enum card_outcome { /* the numbers are sent: add new ones at the end */
+	CARD_UNDECIDED,
+	CARD_DONE,
+	CARD_DONE_BEFORE,
+	CARD_ORDER_CONFLICT,
+	CARD_UNKNOWN,
+	CARD_AMBIGUOUS,
+	CARD_IS_BLOCKED,
+	CARD_IS_REPLACED,
+	CARD_INTO_UNKNOWN,
+	CARD_INTO_BLOCKED,
+	CARD_NEW_EXISTS,
+	CARD_TOO_MANY,
+	CARD_IN_OLD_SYSTEM,
+	CARD_NEEDS_PIN, /* it is missing, or not found right */
+	CARD_NEEDS_SUPPORT,
+	CARD_TOO_OFTEN,
+};
+
+struct card_refusal {
+	enum code code; /* CODE_OK: it is none */
+	const char *param, *detail; /* static, or NULL */
+};
+
+/* What the caller is told. An outcome that this version does not know counts as CARD_UNDECIDED. */
+struct card_refusal card_refusal_of(uint32_t outcome);
+
+/* "block" and so on; static. */
+const char *card_action_name(Trib__V1__CardAction action);
+
+/* The digit that belongs behind these n digits. */
+char card_check_digit(const char *digits, size_t n);
+
+/* Whether the number has the form of ours, but not their check digit. Others are never mistyped. */
+bool card_is_mistyped(const char *card_no);
+
+#endif

@@ -1,0 +1,68 @@
+#include "hq/core/card_change.h"
+
+static enum card_outcome judge_merge(const struct card_case *c)
+{
+	if (!c->other.is_known || c->other.n_cards == 0)
+		return CARD_INTO_UNKNOWN;
+	if (c->is_same_account)
+		return CARD_DONE_BEFORE;
+	if (c->other.state != CARD_ACTIVE)
+		return CARD_INTO_BLOCKED;
+	if (c->own.is_in_old_system || c->other.is_in_old_system)
+		return CARD_IN_OLD_SYSTEM;
+	return c->own.n_cards + c->other.n_cards > CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
+}
+
+static enum card_outcome judge_sense(const struct card_case *c)
+{
+	bool is_link = c->action == TRIB__V1__CARD_ACTION__CARD_LINK;
+	bool adds_card = is_link || c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE;
+
+	if (!c->own.is_known)
+		return CARD_UNKNOWN;
+	if (adds_card &&
+	    c->other.is_known) /* head office has no order numbers, and may repeat a call */
+		return !c->is_from_store && c->is_same_account && c->other.state == CARD_ACTIVE &&
+				       (is_link || c->n_fitting == 0 ||
+					c->own.state == CARD_REPLACED) ?
+			       CARD_DONE_BEFORE :
+			       CARD_NEW_EXISTS;
+	if (c->n_fitting != 1)
+		return c->n_fitting == 0 ? CARD_UNKNOWN : CARD_AMBIGUOUS;
+	if (c->own.state == CARD_REPLACED)
+		return CARD_IS_REPLACED;
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_MERGE)
+		return judge_merge(c);
+	return adds_card && c->own.n_cards >= CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
+}
+
+static enum card_outcome judge_proof(const struct card_case *c)
+{
+	bool has_card = c->is_card_shown && c->own.state == CARD_ACTIVE;
+	bool is_enough = c->is_pin_right || c->balance <= c->replace_limit;
+
+	if (c->has_pin && c->is_pin_given && !c->is_pin_right)
+		return CARD_NEEDS_PIN;
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE)
+		return is_enough || has_card ? CARD_DONE : CARD_NEEDS_SUPPORT;
+	if (c->action != TRIB__V1__CARD_ACTION__CARD_UNBLOCK && c->own.state != CARD_ACTIVE)
+		return CARD_IS_BLOCKED;
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
+		return is_enough || (has_card && !c->has_pin) ? CARD_DONE : CARD_NEEDS_SUPPORT;
+	if (!c->is_card_shown)
+		return CARD_UNKNOWN;
+	return c->has_pin && !c->is_pin_right ? CARD_NEEDS_PIN : CARD_DONE;
+}
+
+enum card_outcome card_change_decide(const struct card_case *c)
+{
+	enum card_outcome sense = judge_sense(c);
+
+	if (!c->is_from_store)
+		return sense;
+	if (c->has_order)
+		return c->is_same_order ? CARD_DONE_BEFORE : CARD_ORDER_CONFLICT;
+	if (sense != CARD_DONE)
+		return sense;
+	return c->changes_left > 0 ? judge_proof(c) : CARD_TOO_OFTEN;
+}

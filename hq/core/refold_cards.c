@@ -1,0 +1,162 @@
+/* Follows what HQ decided about cards, merged accounts and the old system. Called by refold.c and hq/io/check. */
+#include <string.h>
+
+#include "hq/core/refold_private.h"
+
+static struct refold_decided *decided_at(struct refold *r, const uint8_t *id)
+{
+	return growing_at(&r->decided, id);
+}
+
+const uint8_t *refold_root(const struct refold *r, const uint8_t *id)
+{
+	const struct refold_decided *d;
+
+	while ((d = growing_find(&r->decided, id)) != NULL && d->is_merged)
+		id = d->merged_into;
+	return id;
+}
+
+/* Decisions that were booked again may stand in another order than their numbers. */
+static void set_state(struct refold *r, const Trib__V1__Entry *e, const uint8_t *card,
+		      enum card_state to)
+{
+	struct refold_decided *d = decided_at(r, card);
+
+	if (d->no == 0)
+		memcpy(d->account, e->account.data, ACCOUNT_ID_BYTES);
+	if (to == CARD_REPLACED || (d->state != CARD_REPLACED && d->no < e->decision->no))
+		d->state = to;
+	if (d->no < e->decision->no)
+		d->no = e->decision->no;
+}
+
+static void merge(struct refold *r, const uint8_t *account, const uint8_t *into)
+{
+	uint8_t gone[ACCOUNT_ID_BYTES], stays[ACCOUNT_ID_BYTES];
+	struct refold_decided *d;
+
+	memcpy(gone, refold_root(r, account), sizeof(gone));
+	memcpy(stays, refold_root(r, into), sizeof(stays));
+	d = decided_at(r, gone);
+	d->is_merged = memcmp(gone, stays, sizeof(gone)) != 0;
+	memcpy(d->merged_into, stays, sizeof(stays));
+}
+
+static void take_change(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
+{
+	const Trib__V1__CardChanged *c = e->card_changed;
+
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_BLOCK)
+		set_state(r, e, e->card.data, CARD_BLOCKED);
+	else if (c->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK)
+		set_state(r, e, e->card.data, CARD_ACTIVE);
+	else if (c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE)
+		set_state(r, e, e->card.data, CARD_REPLACED);
+	else if (c->action == TRIB__V1__CARD_ACTION__CARD_SEND_BACK)
+		decided_at(r, e->account.data)->is_sent_back = true;
+	if (c->new_card_no != NULL) {
+		const ProtobufCBinaryData number = { strlen(c->new_card_no),
+						     (uint8_t *)c->new_card_no };
+
+		set_state(r, e, c->new_card.data, CARD_ACTIVE);
+		memcpy(decided_at(r, c->new_card.data)->account, e->account.data, ACCOUNT_ID_BYTES);
+		refold_name_card(r, &number, &e->account, b);
+	}
+	if (c->has_into)
+		merge(r, e->account.data, c->into.data);
+	if (c->has_pin_sealed)
+		refold_set_pin(r, c->has_into ? c->into.data : e->account.data, e->decision->no,
+			       c->pin_sealed);
+}
+
+static void take_move(struct refold *r, const Trib__V1__Entry *e)
+{
+	const Trib__V1__Moved *m = e->moved;
+	Trib__V1__Entry arrival = *e;
+
+	arrival.account = m->into;
+	refold_returned(r, &arrival);
+	for (size_t i = 0; i < e->n_effects; i++) {
+		struct holding_key key = holding_key_of(&arrival, e->effects[i]);
+
+		if (key.unit == TRIB__V1__UNIT__UNIT_POINTS)
+			continue;
+		key.lot = lot_uncredit(key.lot);
+		key.node = lot_holder(key.lot);
+		(void)growing_at(key.node != 0 ? &r->inherited : &r->pool, &key);
+	}
+	if (m->points_owed != 0) {
+		((struct refold_account *)growing_at(&r->accounts, m->into.data))->points_owed +=
+			m->points_owed;
+		refold_debt_at(r, m->holder, m->into.data)->owed += m->points_owed;
+	}
+}
+
+void refold_inherit(struct refold *r, int32_t store)
+{
+	for (size_t i = 0; i < growing_n(&r->inherited); i++) {
+		const struct holding_key *key = growing_row(&r->inherited, i);
+
+		if (holder_node(key->node) == store)
+			((struct refold_holding *)growing_at(&r->holdings, key))->is_inherited =
+				true;
+	}
+}
+
+static void add_amounts(const Trib__V1__Entry *e, int64_t sign, int64_t to[3])
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		to[e->effects[i]->unit == TRIB__V1__UNIT__UNIT_POINTS ? 2 : 0] +=
+			sign * e->effects[i]->principal;
+		to[1] += sign * e->effects[i]->bonus;
+	}
+}
+
+static void issue_lot(struct refold *r, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s)
+{
+	struct refold_lot *lot = growing_at(&r->lots, &(struct refold_lot_key){ s->lot, s->unit });
+	struct holding_key key = holding_key_of(e, s);
+
+	refold_set_terms(growing_at(&r->pool, &key), s->terms);
+	lot->issued_principal = s->principal;
+	lot->issued_bonus = s->bonus;
+}
+
+static void take_issue(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
+{
+	const Trib__V1__Issued *x = e->issued;
+	struct refold_decided *d = decided_at(r, e->account.data);
+
+	d->is_taken_over = true;
+	d->is_waiting = x->is_waiting;
+	d->is_sent_back = false;
+	d->store = x->store;
+	d = decided_at(r, e->card.data);
+	d->is_card_taken = true;
+	memset(d->taken, 0, sizeof(d->taken));
+	memset(d->returned, 0, sizeof(d->returned));
+	add_amounts(e, 1, d->taken);
+	for (size_t i = 0; i < e->n_effects; i++) {
+		if (e->effects[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
+			issue_lot(r, e, e->effects[i]);
+	}
+	if (x->opened != NULL)
+		refold_open_account(r, e, x->opened, x->store, b);
+	if (x->needs_pin)
+		refold_set_pin(r, e->account.data, e->decision->no, (ProtobufCBinaryData){ 0 });
+	if (x->tier != NULL)
+		refold_set_tier(r, e->account.data, x->tier);
+}
+
+void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)
+		take_change(r, e, b);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
+		take_move(r, e);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
+		take_issue(r, e, b);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT)
+		add_amounts(e, -1, decided_at(r, e->account.data)->returned);
+}

@@ -1,0 +1,36 @@
+/* Decides what a row of the old system's export does. A card's money is in one system at a time:
+ *
+ *   NEW ──> WAITING ──> HERE ──> BACK
+ *    └──────────────────^ ^──again──┘
+ */
+#ifndef TRIB_HQ_TAKEOVER_H
+#define TRIB_HQ_TAKEOVER_H
+
+#include <stdbool.h>
+
+enum takeover_state {
+	TAKEOVER_NEW,
+	TAKEOVER_WAITING,
+	TAKEOVER_HERE,
+	TAKEOVER_BACK
+};
+
+struct takeover_case {
+	enum takeover_state state;
+	bool is_due; /* its shop's money moves now */
+	bool is_same; /* shop and amounts are those that were taken over */
+	bool is_again; /* a person says that the export is newer than the way back */
+	bool is_held; /* somebody still has value that must go back */
+};
+
+struct takeover_step {
+	const char *state, *why; /* as the API says them; why: NULL unless it is refused */
+	bool has_entry, has_money;
+};
+
+struct takeover_step takeover_decide(const struct takeover_case *c);
+
+/* Whether a card's number is a phone number, which must stand in no journal. `phone` is its member's, or "". */
+bool takeover_is_phone(const char *card_no, const char *phone);
+
+#endif

@@ -1,0 +1,139 @@
+/* Answers a want by which a manager's lane asks for a change of a card. Called through hq_up.
+ *
+ *   wait for the shop's earlier entries ──> cards_change() ──> read the account ──> verdict with its facts */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/cards/cards_private.h"
+#include "hq/io/clock.h"
+#include "hq/io/wants/hq_wants_private.h"
+
+#define ASKS_OF_STORE 4
+#define LOOK_S 0.02
+
+struct ask {
+	struct hqd *h;
+	struct hq_stream *stream;
+	Trib__V1__Want *want; /* owned */
+	int64_t came_ms;
+	Trib__V1__Verdict verdict;
+};
+
+static void end(struct ask *x)
+{
+	x->verdict.has_waited_ms = 1;
+	x->verdict.waited_ms = (uint32_t)(hq_mono_ms() - x->came_ms);
+	hq_wants_send_verdict(x->stream, &x->verdict);
+	x->stream->n_card_asks--;
+	trib__v1__want__free_unpacked(x->want, NULL);
+	free(x);
+}
+
+static void on_account(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	static struct account_facts facts;
+	struct account_view view;
+	struct ask *x = ctx;
+	int at = 0;
+
+	(void)message; /* the facts come by the down log too */
+	if (err == 0 && account_view_at(x->h, rows, 0, account_view_day(x->h, 0), &at, &view) &&
+	    !view.is_crowded) {
+		account_view_facts(&view, x->stream, NULL, 0, &facts);
+		x->verdict.facts = &facts.m;
+	}
+	end(x);
+}
+
+static void on_changed(void *ctx, const struct card_result *r)
+{
+	struct ask *x = ctx;
+	const struct account_reader reader = { .store = x->stream->node,
+					       .today = account_view_day(x->h, 0) };
+	Trib__V1__Verdict *v = &x->verdict;
+
+	v->has_card_outcome = v->has_pin = v->has_pin_failures = v->has_pin_lock_ms = r->err == 0;
+	v->card_outcome = r->outcome;
+	v->pin = (Trib__V1__PinCheck)r->pin.found;
+	v->pin_failures = r->pin.failures;
+	v->pin_lock_ms = r->pin.lock_ms;
+	if (r->err == 0 && r->account != NULL)
+		account_views_read(x->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])r->account, &reader, 1,
+				   false, on_account, x);
+	else
+		end(x);
+}
+
+/* Copy a text that may be NULL. False: no till could have sent it as a card's number. */
+static bool copy_number(const char *text, char *ret, size_t cap)
+{
+	snprintf(ret, cap, "%s", text != NULL ? text : "");
+	for (const char *p = ret; *p != '\0'; p++) {
+		if (*p < '!' || *p > '~')
+			return false;
+	}
+	return true;
+}
+
+/* False: the box has not asked as our program does. */
+static bool read_request(const struct ask *x, struct card_request *r)
+{
+	const Trib__V1__Want *w = x->want;
+	const Trib__V1__CardAsk *a = w->card_ask;
+	const struct pin_try of = { w->account.data, holder_of(w->node, w->incarnation), w->id };
+
+	r->action = a->action;
+	memcpy(r->account, w->account.data, ACCOUNT_ID_BYTES);
+	snprintf(r->by, sizeof(r->by), "%s", a->operator_ != NULL ? a->operator_ : "");
+	if (!copy_number(a->card_no, r->card_no, sizeof(r->card_no)) ||
+	    !copy_number(a->card_last4, r->last4, sizeof(r->last4)) ||
+	    !copy_number(a->other_card_no, r->other_card_no, sizeof(r->other_card_no)))
+		return false;
+	if (a->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
+		return a->new_pin.len == PIN_TRY_BYTES &&
+		       pin_unseal_try(&x->h->keys, &of, a->new_pin.data, r->new_pin) == 0 &&
+		       strlen(r->new_pin) >= PIN_MIN;
+	return a->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK || r->other_card_no[0] != '\0';
+}
+
+/* The want may have overtaken the card's opening, a top-up or a block. */
+static void look(int revents, void *ctx)
+{
+	struct ask *x = ctx;
+	struct card_request r = { .want = x->want, .done = on_changed, .ctx = x };
+	int64_t waited_ms = hq_mono_ms() - x->came_ms;
+
+	(void)revents;
+	if (waited_ms > x->want->ttl_ms || waited_ms > WANTS_TTL_MAX_MS || !x->stream->is_active)
+		end(x);
+	else if (ingest_stream_at(x->h->ingest, x->stream->index)->booked.seq <
+		 x->want->card_ask->after_seq)
+		ev_once(x->h->loop, -1, 0, LOOK_S, look, x);
+	else if (read_request(x, &r))
+		cards_change(x->h, &r);
+	else
+		end(x);
+	sodium_memzero(r.new_pin, sizeof(r.new_pin));
+}
+
+void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w)
+{
+	uint8_t *bytes = malloc(trib__v1__want__get_packed_size(w));
+	struct ask *x = malloc(sizeof(*x));
+
+	if (x == NULL || bytes == NULL)
+		abort();
+	*x = (struct ask){
+		.h = h, .stream = s, .came_ms = hq_mono_ms(), .verdict = TRIB__V1__VERDICT__INIT
+	};
+	x->want = trib__v1__want__unpack(NULL, trib__v1__want__pack(w, bytes), bytes);
+	free(bytes);
+	x->verdict.want = w->id;
+	x->verdict.code = TRIB__V1__VERDICT_CODE__VERDICT_TOLD;
+	if (++s->n_card_asks > ASKS_OF_STORE || x->want == NULL)
+		end(x);
+	else
+		look(0, x);
+}

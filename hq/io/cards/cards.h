@@ -1,0 +1,55 @@
+/* HQ's decisions about cards: blocks, new cards, PINs, merges, and the way from an old system and back.
+ *
+ *   a person ──────> change.c ──┐
+ *   a lane ──> ask.c ──┘        │              ┌──> entries of HQ's journal
+ *   trib.card_due ──> due.c ────┼──> jobs.c ───┼──> trib.apply_cards(), by items.c
+ *   a page of rows ─> import.c ─┘              └──> a sealed copy in a down log, by notes.c
+ *
+ * The migration `cards` has the tables and their invariants. */
+#ifndef TRIB_HQ_CARDS_H
+#define TRIB_HQ_CARDS_H
+
+#include <jansson.h>
+
+#include "common/core/cards.h"
+#include "common/io/pin_seal.h"
+#include "hq/io/down/down.h"
+#include "common/core/pin_verdict.h"
+
+struct card_result {
+	int err; /* and message: as of book_op.done. The rest is set if it is 0 */
+	const char *message;
+	enum card_outcome outcome;
+	struct pin_verdict pin;
+	const uint8_t *account; /* that the card names now; or NULL */
+};
+
+/* Texts are "" where they are not given. */
+struct card_request {
+	Trib__V1__CardAction action;
+	char card_no[CARD_NO_MAX + 1];
+	uint8_t account[ACCOUNT_ID_BYTES]; /* if there is no card_no */
+	char last4[5];
+	char other_card_no[CARD_NO_MAX + 1]; /* as in CardAsk */
+	uint8_t into[ACCOUNT_ID_BYTES]; /* of a merge without other_card_no */
+	char new_pin[PIN_MAX + 1];
+	char by[256], reason[DECISION_REASON_MAX + 1];
+	const Trib__V1__Want *want; /* of the store that asks, borrowed until done(); or NULL */
+	void (*done)(void *ctx, const struct card_result *r); /* runs once, maybe at once */
+	void *ctx;
+};
+
+/* Decide the request, and carry it out. Copies it. */
+void cards_change(struct hqd *h, const struct card_request *r);
+
+/* See hq_up. */
+void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
+void cards_do_due(struct hqd *h);
+
+/* A message has come back after the books were set back. If it is a note, add its entries to the array. */
+void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t *redo);
+
+/* Keep these entries until they can be booked again. Takes the array. */
+void cards_state_redo(json_t *redo, struct down_op *op);
+
+#endif

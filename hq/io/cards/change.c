@@ -1,0 +1,303 @@
+/* Carries out one request about a card. Called by ask.c, hq/io/people and hq/io/api.
+ *
+ *   hash the new PIN ──> job ──┬──> done
+ *                         ^    ├──> check the PIN ──right──┐
+ *                         │    └──> a shop's block is due ─┤
+ *                         └────────────────────────────────┘ */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "hq/core/card_change.h"
+#include "hq/io/cards/cards_private.h"
+#include "hq/io/wants/hq_wants_private.h"
+
+#define AGAIN_S 0.05
+#define ROUNDS_MAX 100
+
+struct change {
+	struct hqd *h;
+	struct card_request r;
+	struct card_job job;
+	unsigned rounds;
+	char order[ORDER_NO_MAX + 16], verifier[PIN_VERIFIER_BYTES];
+	uint8_t found[2][ACCOUNT_ID_BYTES]; /* the accounts of both rows */
+	PGresult *rows; /* owned: the last that were read */
+	struct card_result result;
+};
+
+/* A row for the request's own card or account, and one for the other. Of an account, the card is meant
+ * that fits last4; if that is null, none is. */
+static const char read_sql[] =
+	"SELECT a.account, a.account IS NOT NULL OR q.n = 2 AND EXISTS (SELECT FROM trib.card_state WHERE card = q.id),"
+	" coalesce(c.card, a.account), c.state, c.n_fitting, c.n, c.is_due, a.old_system IS NOT NULL,"
+	" CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END, a.has_pin AND a.pin_sealed IS DISTINCT FROM '',"
+	" a.home_store, (SELECT sum(principal + bonus) FROM trib.held_by(trib.kin(a.account))),"
+	" trib.changes_in_a_day(q.store, false), (SELECT bool_or(d.fingerprint = q.fingerprint)"
+	" FROM trib.card_decision d WHERE d.request = q.request AND d.store = q.store)"
+	" FROM jsonb_to_recordset($1::jsonb) AS q(n int4, id uuid, is_card bool, last4 text,"
+	" other uuid, store int4, request text, fingerprint bytea)"
+	" LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),"
+	" LATERAL (SELECT (array_agg(card) FILTER (WHERE fits))[1] AS card, max(state) FILTER (WHERE fits) AS state,"
+	" CASE WHEN q.is_card OR q.last4 IS NOT NULL THEN count(*) FILTER (WHERE fits) ELSE 1 END AS n_fitting,"
+	" count(*) AS n, bool_or(EXISTS (SELECT FROM trib.card_due d WHERE d.account = x.card"
+	" AND d.what = 'block')) AS is_due FROM (SELECT *, CASE WHEN q.is_card THEN card = q.id"
+	" ELSE right(masked, length(q.last4)) = q.last4 AND state <> 2 AND card <> q.other END AS fits"
+	" FROM trib.cards_of(a.account)) x) c ORDER BY q.n";
+
+enum {
+	OWN,
+	OTHER
+};
+
+enum {
+	ACCOUNT,
+	IS_KNOWN,
+	CARD,
+	STATE,
+	N_FITTING,
+	N_CARDS,
+	IS_BLOCK_DUE,
+	IS_IN_OLD_SYSTEM,
+	PIN,
+	HAS_PIN,
+	HOME,
+	BALANCE,
+	CHANGES,
+	IS_SAME_ORDER
+};
+
+/* ---- deciding ---- */
+
+static struct card_side side_of(const PGresult *r, int row)
+{
+	return (struct card_side){ .is_known = pg_bool(r, row, IS_KNOWN),
+				   .state = (enum card_state)pg_int(r, row, STATE),
+				   .is_in_old_system = pg_bool(r, row, IS_IN_OLD_SYSTEM),
+				   .n_cards = pg_int(r, row, N_CARDS) };
+}
+
+static enum card_outcome judge(const struct change *x, const PGresult *r)
+{
+	const Trib__V1__Want *w = x->r.want;
+	const struct card_case c = {
+		.action = x->r.action,
+		.own = side_of(r, OWN),
+		.other = side_of(r, OTHER),
+		.n_fitting = pg_int(r, OWN, N_FITTING),
+		.is_same_account = strcmp(pg_text(r, OWN, ACCOUNT), pg_text(r, OTHER, ACCOUNT)) ==
+				   0,
+		.has_pin = pg_bool(r, OWN, HAS_PIN),
+		.is_from_store = w != NULL,
+		.has_order = !pg_null(r, OWN, IS_SAME_ORDER),
+		.is_same_order = pg_bool(r, OWN, IS_SAME_ORDER),
+		.is_card_shown = w != NULL && w->card_ask->is_card_shown && x->r.card_no[0] != '\0',
+		.is_pin_given = w != NULL && w->has_pin,
+		.is_pin_right = x->result.pin.found == PIN_RIGHT &&
+				strcmp(pg_text(r, OWN, PIN), pg_text(x->rows, OWN, PIN)) == 0,
+		.balance = pg_int(r, OWN, BALANCE),
+		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
+		.changes_left = config_int(x->h->config, "hq", "card_changes_per_day") -
+				pg_int(r, OWN, CHANGES),
+	};
+
+	return pg_bool(r, OWN, IS_BLOCK_DUE) ? CARD_UNDECIDED : card_change_decide(&c);
+}
+
+void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
+		    int column, Trib__V1__CardChanged *c, uint8_t ret[PIN_SEALED_BYTES])
+{
+	char verifier[PIN_VERIFIER_BYTES];
+	uint8_t *sealed = NULL;
+	size_t len;
+
+	c->has_pin_sealed = !pg_null(rows, row, column);
+	c->pin_sealed.data = ret;
+	if (c->has_pin_sealed && pg_bytes_dup(rows, row, column, &sealed, &len) == 0 &&
+	    pin_unseal(&h->keys, h->account_key, from, sealed, len, verifier) == 0) {
+		pin_seal(h->keys.sign_pub, c->into.data, verifier, ret);
+		c->pin_sealed.len = PIN_SEALED_BYTES;
+	}
+	sodium_memzero(verifier, sizeof(verifier));
+	free(sealed);
+}
+
+static void set_asker(struct change *x, Trib__V1__Entry *e)
+{
+	const Trib__V1__Want *w = x->r.want;
+
+	e->decision->by = x->r.by[0] != '\0' ? x->r.by : NULL;
+	e->decision->reason = w == NULL ? x->r.reason : NULL;
+	if (w == NULL)
+		return;
+	e->decision->has_store = e->has_lane = e->has_fingerprint = 1;
+	e->decision->store = w->node;
+	e->decision->request = x->order;
+	e->lane = w->card_ask->lane;
+	e->fingerprint = w->card_ask->fingerprint;
+}
+
+static void add_entry(struct change *x, struct card_batch *b)
+{
+	uint8_t card[ACCOUNT_ID_BYTES], other[ACCOUNT_ID_BYTES], sealed[PIN_SEALED_BYTES];
+	Trib__V1__CardChanged c = TRIB__V1__CARD_CHANGED__INIT;
+	Trib__V1__Decision d;
+	Trib__V1__Entry e;
+
+	cards_begin_entry(b, x->found[OWN], &d, &e);
+	set_asker(x, &e);
+	(void)!pg_uuid(x->rows, OWN, CARD, card); /* the account is known, so it is not null */
+	cards_set_id(&e.has_card, &e.card, card);
+	c.action = x->r.action;
+	if (c.action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
+		x->result.account = x->found[OTHER];
+		cards_set_id(&c.has_into, &c.into, x->found[OTHER]);
+		if (pg_null(x->rows, OTHER, PIN))
+			cards_pass_pin(x->h, x->found[OWN], x->rows, OWN, PIN, &c, sealed);
+	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN) {
+		pin_seal(x->h->keys.sign_pub, x->found[OWN], x->verifier, sealed);
+		c.has_pin_sealed = 1;
+		c.pin_sealed = (ProtobufCBinaryData){ sizeof(sealed), sealed };
+	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
+		   c.action == TRIB__V1__CARD_ACTION__CARD_LINK) {
+		c.new_card_no = x->r.other_card_no;
+		account_id(x->h->account_key, c.new_card_no, strlen(c.new_card_no), other);
+		cards_set_id(&c.has_new_card, &c.new_card, other);
+	}
+	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
+	e.card_changed = &c;
+	b->store = (int32_t)pg_int(x->rows, OWN, HOME);
+	(void)cards_add_entry(b, &e);
+}
+
+static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
+{
+	struct change *x = ctx;
+
+	x->result.outcome = judge(x, rows);
+	if (x->result.outcome == CARD_UNDECIDED)
+		return;
+	PQclear(x->rows);
+	x->rows = pg_copy(rows);
+	x->result.account = pg_uuid(rows, OWN, ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] : NULL;
+	(void)!pg_uuid(rows, OTHER, ACCOUNT, x->found[OTHER]); /* only a merge needs it */
+	if (x->result.outcome == CARD_DONE)
+		add_entry(x, b);
+}
+
+/* ---- the steps ---- */
+
+static void end(struct change *x, int err, const char *message)
+{
+	x->result.err = err;
+	x->result.message = message;
+	x->r.done(x->r.ctx, &x->result);
+	PQclear(x->rows);
+	sodium_memzero(x, sizeof(*x));
+	free(x);
+}
+
+static json_t *side_json(const struct change *x, int n, const char *card_no, const uint8_t *account)
+{
+	uint8_t card[ACCOUNT_ID_BYTES];
+	bool is_card = card_no[0] != '\0';
+
+	account_id(x->h->account_key, card_no, strlen(card_no), card);
+	return json_pack("{s:i, s:o, s:b}", "n", n, "id", sqljson_uuid(is_card ? card : account),
+			 "is_card", is_card);
+}
+
+static void submit(int revents, void *ctx)
+{
+	struct change *x = ctx;
+	const Trib__V1__Want *w = x->r.want;
+	json_t *own = side_json(x, 1, x->r.card_no, x->r.account),
+	       *other = side_json(x, 2, x->r.other_card_no, x->r.into);
+
+	(void)revents;
+	if (x->r.action <= TRIB__V1__CARD_ACTION__CARD_REPLACE) /* these are about one card */
+		sqljson_set(own, json_pack("{s:s, s:O}", "last4", x->r.last4, "other",
+					   json_object_get(other, "id")));
+	if (w != NULL)
+		sqljson_set(own, json_pack("{s:i, s:s, s:o}", "store", w->node, "request", x->order,
+					   "fingerprint",
+					   sqljson_bytea(w->card_ask->fingerprint.data,
+							 w->card_ask->fingerprint.len)));
+	x->job.param = json_pack("[o, o]", own, other);
+	cards_submit(x->h, &x->job);
+}
+
+static void on_pin_tried(void *ctx, const struct pin_verdict *v)
+{
+	struct change *x = ctx;
+
+	x->result.pin = v != NULL ? *v : (struct pin_verdict){ .found = PIN_REFUSED };
+	if (x->result.pin.found == PIN_RIGHT)
+		submit(0, x);
+	else
+		end(x, 0, NULL);
+}
+
+static void try_pin(struct change *x, const Trib__V1__Want *w)
+{
+	const struct pin_question q = {
+		.of = { w->account.data, holder_of(w->node, w->incarnation), w->id },
+		.sealed = w->pin.data,
+		.account = x->found[OWN],
+		.rows = x->rows,
+		.row = OWN,
+		.column = PIN,
+		.is_pin_open = true,
+	};
+
+	hq_wants_try_pin(&q, on_pin_tried, x);
+}
+
+static void on_done(void *ctx, int err, const char *message)
+{
+	struct change *x = ctx;
+
+	if (err != 0)
+		end(x, err, message);
+	else if (x->result.outcome == CARD_UNDECIDED && ++x->rounds < ROUNDS_MAX)
+		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
+	else if (x->result.outcome == CARD_UNDECIDED)
+		end(x, ERR_AGAIN, "a shop's block of the card is not carried out yet");
+	else if (x->result.outcome == CARD_NEEDS_PIN && x->r.want->pin.len == PIN_TRY_BYTES &&
+		 x->result.pin.found == PIN_UNCHECKED)
+		try_pin(x, x->r.want);
+	else
+		end(x, 0, NULL);
+}
+
+static void on_hashed(void *ctx, const struct pin_result *result)
+{
+	struct change *x = ctx;
+
+	if (result->is_failed) {
+		end(x, ERR_AGAIN, "the PIN cannot be hashed now");
+		return;
+	}
+	snprintf(x->verifier, sizeof(x->verifier), "%s", result->verifier);
+	submit(0, x);
+}
+
+void cards_change(struct hqd *h, const struct card_request *r)
+{
+	struct change *x = calloc(1, sizeof(*x));
+
+	if (x == NULL)
+		abort();
+	x->h = h;
+	x->r = *r;
+	x->job = (struct card_job){ .sql = read_sql, .decide = decide, .done = on_done, .ctx = x };
+	if (r->want != NULL)
+		snprintf(x->order, sizeof(x->order), "%s %s", card_action_name(r->action),
+			 r->want->card_ask->order_no);
+	if (r->action != TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
+		submit(0, x);
+	else if (pin_learn(hq_wants.pins, r->new_pin, on_hashed, x) < 0)
+		on_hashed(x, &(struct pin_result){ .is_failed = true });
+}

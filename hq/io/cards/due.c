@@ -1,0 +1,247 @@
+/* Does what the database says is due about cards, so it goes on after a restart. First come the entries
+ * that a restore has lost, then the rows of trib.card_due, then placing. Called through hq_up. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "hq/io/cards/cards_private.h"
+#include "hq/io/db/db.h"
+#include "hq/io/streams.h"
+
+#define GATHER_S 0.05
+#define RETRY_S 1.0
+#define DUES_AT_ONCE 64
+#define REDOS_AT_ONCE 250
+#define SLICES_AT_ONCE 64 /* as in trib.next_card_dues() */
+
+static struct {
+	struct hqd *h;
+	ev_timer timer;
+	bool is_running, is_wanted;
+	struct card_job job;
+} due; /* a process has one HQ */
+
+/* ---- trib.card_due ---- */
+
+enum {
+	ID,
+	WHAT,
+	ACCOUNT,
+	ROOT,
+	HOLDER,
+	POINTS,
+	REQUEST,
+	BY,
+	REASON,
+	PIN,
+	SLICES
+};
+
+struct row {
+	const PGresult *rows;
+	int at;
+	uint8_t account[ACCOUNT_ID_BYTES], root[ACCOUNT_ID_BYTES];
+};
+
+static char *text_of(const struct row *r, int column)
+{
+	return pg_null(r->rows, r->at, column) ? NULL : PQgetvalue(r->rows, r->at, column);
+}
+
+static void begin(const struct row *r, struct card_batch *b, Trib__V1__Decision *d,
+		  Trib__V1__Entry *e)
+{
+	cards_begin_entry(b, r->account, d, e);
+	d->request = text_of(r, REQUEST);
+	d->by = text_of(r, BY);
+	d->reason = text_of(r, REASON);
+	d->has_store = d->request != NULL;
+	d->store = holder_node((int32_t)pg_int(r->rows, r->at, HOLDER));
+}
+
+static void add_change(const struct row *r, Trib__V1__CardAction action, struct card_batch *b)
+{
+	Trib__V1__CardChanged c = TRIB__V1__CARD_CHANGED__INIT;
+	uint8_t sealed[PIN_SEALED_BYTES];
+	Trib__V1__Decision d;
+	Trib__V1__Entry e;
+
+	begin(r, b, &d, &e);
+	cards_set_id(&e.has_card, &e.card, r->account);
+	c.action = action;
+	if (action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
+		d.reason = (char *)(uintptr_t)"a shop took a linked card for a new one";
+		cards_set_id(&c.has_into, &c.into, r->root);
+		cards_pass_pin(b->h, r->account, r->rows, r->at, PIN, &c, sealed);
+	} else {
+		cards_set_id(&e.has_account, &e.account, r->root);
+	}
+	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
+	e.card_changed = &c;
+	(void)cards_add_entry(b, &e);
+}
+
+/* Let the entry take the slices of a list of numbers, until the next call. */
+static void take_slices(char *text, Trib__V1__Entry *e)
+{
+	static Trib__V1__SliceEffect effects[SLICES_AT_ONCE], *list[SLICES_AT_ONCE];
+
+	for (e->effects = list; *text != '\0' && e->n_effects < SLICES_AT_ONCE; e->n_effects++) {
+		Trib__V1__SliceEffect *s = list[e->n_effects] = &effects[e->n_effects];
+
+		trib__v1__slice_effect__init(s);
+		s->lot = strtoll(text, &text, 10);
+		s->unit = (Trib__V1__Unit)strtol(text, &text, 10);
+		s->principal = -strtoll(text, &text, 10);
+		s->bonus = -strtoll(text, &text, 10);
+		s->has_bonus = s->bonus != 0;
+	}
+}
+
+/* Slices or a debt leave the account. */
+static void add_leaving(const struct row *r, struct card_batch *b)
+{
+	Trib__V1__BookedOut out = TRIB__V1__BOOKED_OUT__INIT;
+	Trib__V1__Moved moved = TRIB__V1__MOVED__INIT;
+	Trib__V1__Decision d;
+	Trib__V1__Entry e;
+
+	begin(r, b, &d, &e);
+	take_slices(PQgetvalue(r->rows, r->at, SLICES), &e);
+	moved.into = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)r->root };
+	moved.points_owed = pg_int(r->rows, r->at, POINTS);
+	moved.has_points_owed = moved.has_holder = moved.points_owed != 0;
+	out.store = moved.holder = (int32_t)pg_int(r->rows, r->at, HOLDER);
+	if (moved.has_points_owed || memcmp(r->root, r->account, ACCOUNT_ID_BYTES) != 0) {
+		e.body_case = TRIB__V1__ENTRY__BODY_MOVED;
+		e.moved = &moved;
+	} else {
+		e.body_case = TRIB__V1__ENTRY__BODY_BOOKED_OUT;
+		e.booked_out = &out;
+	}
+	if (e.n_effects > 0 || moved.has_points_owed)
+		(void)cards_add_entry(b, &e);
+}
+
+static void add_dues(void *ctx, const PGresult *rows, struct card_batch *b)
+{
+	(void)ctx;
+	for (struct row r = { .rows = rows }; r.at < PQntuples(rows); r.at++) {
+		const char *what = pg_text(rows, r.at, WHAT);
+
+		if (pg_uuid(rows, r.at, ACCOUNT, r.account) < 0 ||
+		    pg_uuid(rows, r.at, ROOT, r.root) < 0)
+			abort(); /* the columns have that type */
+		sqljson_append(b->items,
+			       json_pack("{s:s, s:s}", "what", "done", "no", text_of(&r, ID)));
+		if (strcmp(what, "block") == 0)
+			add_change(&r, TRIB__V1__CARD_ACTION__CARD_BLOCK, b);
+		else if (strcmp(what, "merge") == 0)
+			add_change(&r, TRIB__V1__CARD_ACTION__CARD_MERGE, b);
+		else if (strcmp(what, "send_back") == 0)
+			add_change(&r, TRIB__V1__CARD_ACTION__CARD_SEND_BACK, b);
+		else if (what[0] != '\0')
+			add_leaving(&r, b);
+	}
+}
+
+/* ---- trib.card_redo ---- */
+
+static void add_redos(void *ctx, const PGresult *rows, struct card_batch *b)
+{
+	(void)ctx;
+	for (int i = 0; i < PQntuples(rows); i++) {
+		Trib__V1__Entry *e;
+		uint8_t *bytes;
+		size_t len;
+
+		if (pg_bytes_dup(rows, i, 0, &bytes, &len) < 0 ||
+		    (e = trib__v1__entry__unpack(NULL, len, bytes)) == NULL)
+			abort(); /* it was unpacked when it came back */
+		sqljson_set(cards_add_entry(b, e), json_pack("{s:b}", "is_again", true));
+		trib__v1__entry__free_unpacked(e, NULL);
+		free(bytes);
+	}
+}
+
+/* ---- rounds ---- */
+
+static void look_in(double seconds)
+{
+	due.is_running = true;
+	ev_timer_set(&due.timer, seconds, 0.);
+	ev_timer_start(due.h->loop, &due.timer);
+}
+
+static void on_done(void *ctx, int err, const char *message)
+{
+	struct log_value v;
+
+	(void)ctx;
+	due.is_running = false;
+	if (err == 0) {
+		look_in(0.);
+	} else if (err != ERR_NOT_FOUND) {
+		log_event(LOG_LEVEL_WARNING, "cards_put_off", "why=%s", log_quote(&v, message));
+		look_in(RETRY_S);
+	} else if (due.is_wanted) {
+		look_in(GATHER_S);
+	}
+}
+
+static void on_redone(void *ctx, int err, const char *message)
+{
+	due.h->mend->n_changes++; /* grants and entries may have waited for these */
+	due.h->up->was_told();
+	on_done(ctx, err, message);
+}
+
+static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	bool may_decide = streams_may_decide(due.h);
+
+	if (err != 0) {
+		on_done(ctx, err, message);
+	} else if (pg_bool(rows, 0, 0) && !due.h->mend->is_gathering) {
+		due.job = (struct card_job){
+			.sql = "SELECT bytes FROM trib.card_redo_ready ORDER BY no LIMIT $1::int4",
+			.param = json_integer(REDOS_AT_ONCE),
+			.is_redo = true,
+			.decide = add_redos,
+			.done = on_redone
+		};
+		cards_submit(due.h, &due.job);
+	} else if (pg_bool(rows, 0, 1) && may_decide) {
+		due.job = (struct card_job){ .sql = "SELECT * FROM trib.next_card_dues($1::int4)",
+					     .param = json_integer(DUES_AT_ONCE),
+					     .decide = add_dues,
+					     .done = on_done };
+		cards_submit(due.h, &due.job);
+	} else if (pg_bool(rows, 0, 2) && may_decide) {
+		cards_place(due.h, on_done);
+	} else {
+		on_done(ctx, ERR_NOT_FOUND, NULL);
+	}
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	due.is_wanted = false;
+	due.is_running = book_is_connected(due.h->book) && !due.h->is_stopping;
+	if (due.is_running)
+		db_query(due.h->db, "SELECT * FROM trib.card_work()", 0, NULL, on_looked, NULL);
+}
+
+void cards_do_due(struct hqd *h)
+{
+	if (due.h == NULL) {
+		due.h = h;
+		ev_init(&due.timer, on_timer);
+	}
+	due.is_wanted = true;
+	if (!due.is_running)
+		look_in(GATHER_S);
+}

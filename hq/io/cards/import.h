@@ -1,0 +1,35 @@
+/* Takes over a page of the old system's cards, in one transaction. */
+#ifndef TRIB_HQ_IMPORT_H
+#define TRIB_HQ_IMPORT_H
+
+#include <jansson.h>
+
+#include "common/core/entry.h"
+#include "hq/io/hqd.h"
+
+#define IMPORT_PAGE 250 /* rows; a till's want waits for one page at most */
+#define IMPORT_NO_DAY INT32_MIN
+
+struct import_row { /* texts but card_no may be NULL; days count from 1970-01-01 */
+	const char *card_no, *store, *account_type, *tier;
+	int64_t principal, bonus, points;
+	int32_t bonus_expires, tier_until, last_used;
+	bool had_password;
+	json_t *member; /* as member_read() gives it; or NULL */
+};
+
+struct import_page {
+	const char *by, *reason;
+	const char *store; /* whose money moves now; NULL: that of all */
+	bool is_dry_run, is_again;
+	size_t n;
+	struct import_row rows[IMPORT_PAGE];
+
+	/* Runs once, as book_op.done. Without an error it takes `items`, which has one for each row. */
+	void (*done)(struct import_page *p, int err, const char *message, json_t *items);
+};
+
+/* Borrows p until its done(). */
+void import_page(struct hqd *h, struct import_page *p);
+
+#endif

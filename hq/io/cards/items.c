@@ -1,0 +1,100 @@
+/* Says what an entry changes in the tables. It reads nothing but the entry, so one that has come back
+ * after a restore is booked as it was the first time. Called by jobs.c. */
+#include <stdio.h>
+
+#include "hq/io/cards/cards_private.h"
+
+static json_t *id_of(ProtobufCBinaryData id)
+{
+	return id.len > 0 ? sqljson_uuid(id.data) : NULL;
+}
+
+static void set_number(json_t *item, const char *card_no)
+{
+	char masked[CARD_NO_MAX + 1];
+
+	card_mask(card_no, masked);
+	sqljson_set(item, json_pack("{s:s, s:s}", "card_no", card_no, "masked", masked));
+}
+
+static void set_changed(json_t *item, const Trib__V1__CardChanged *c)
+{
+	sqljson_set(item,
+		    json_pack("{s:s, s:o*, s:o*, s:o*}", "what", card_action_name(c->action),
+			      "new_card", id_of(c->new_card), "into_account", id_of(c->into), "pin",
+			      c->has_pin_sealed ?
+				      sqljson_bytea(c->pin_sealed.data, c->pin_sealed.len) :
+				      NULL));
+	if (c->new_card_no != NULL)
+		set_number(item, c->new_card_no);
+}
+
+static void set_leaving(json_t *item, const Trib__V1__Entry *e)
+{
+	json_t *slices = json_array();
+
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = e->effects[i];
+
+		sqljson_append(slices, json_pack("[I, I, I]", (json_int_t)s->lot,
+						 (json_int_t)-s->principal, (json_int_t)-s->bonus));
+	}
+	sqljson_set(item, json_pack("{s:s, s:o}", "what", e->n_effects > 0 ? "sweep" : "debt",
+				    "slices", slices));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
+		sqljson_set(item,
+			    json_pack("{s:o, s:I, s:i}", "into_account", id_of(e->moved->into),
+				      "points", (json_int_t)e->moved->points_owed, "holder",
+				      e->moved->holder));
+}
+
+static json_t *lot_of(const Trib__V1__SliceEffect *s)
+{
+	if (s->unit == TRIB__V1__UNIT__UNIT_POINTS)
+		return json_pack("{s:I}", "points", (json_int_t)s->principal);
+	return json_pack("{s:I, s:I, s:I, s:o}", "lot", (json_int_t)s->lot, "principal",
+			 (json_int_t)s->principal, "bonus", (json_int_t)s->bonus, "expires",
+			 s->terms->has_expires ? json_integer(s->terms->expires) : json_null());
+}
+
+static void set_issued(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__Issued *x = e->issued;
+	char card_no[CARD_NO_MAX + 1];
+
+	sqljson_set(item, json_pack("{s:s, s:i, s:b, s:b, s:b, s:s*, s:s*, s:i}", "what", "issued",
+				    "store", x->store, "is_waiting", x->is_waiting, "is_renumbered",
+				    x->is_renumbered, "has_member",
+				    x->opened != NULL && x->opened->has_member, "pin",
+				    x->needs_pin ? "" : NULL, "tier", x->tier, "tier_until",
+				    x->tier_until));
+	for (size_t i = 0; i < e->n_effects; i++)
+		sqljson_set(item, lot_of(e->effects[i]));
+	if (x->opened == NULL)
+		return;
+	snprintf(card_no, sizeof(card_no), "%.*s", (int)x->opened->card_no.len,
+		 (const char *)x->opened->card_no.data);
+	set_number(item, card_no);
+	sqljson_set(item, json_pack("{s:s}", "account_type", x->opened->account_type));
+}
+
+json_t *cards_item_of(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Decision *d = e->decision;
+	json_t *item = json_pack("{s:I, s:I, s:o, s:o*, s:s*, s:s*, s:s*}", "no", (json_int_t)d->no,
+				 "at_ms", (json_int_t)d->at_ms, "account", id_of(e->account),
+				 "card", id_of(e->card), "request", d->request, "by", d->by,
+				 "reason", d->reason);
+
+	if (d->has_store)
+		sqljson_set(item,
+			    json_pack("{s:i, s:o}", "asker", d->store, "fingerprint",
+				      sqljson_bytea(e->fingerprint.data, e->fingerprint.len)));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)
+		set_changed(item, e->card_changed);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
+		set_issued(item, e);
+	else
+		set_leaving(item, e);
+	return item;
+}

@@ -1,0 +1,137 @@
+/* Runs the jobs of this folder. Between two of them, grants and a group of ingest have their turn. */
+#include <stdlib.h>
+
+#include "common/io/fault.h"
+#include "common/io/log.h"
+#include "hq/io/cards/cards_private.h"
+
+/* Each epoch skips more numbers than a restore can have lost. */
+#define NUMBERS_OF_AN_EPOCH (UINT64_C(1) << 24)
+
+static struct {
+	struct hqd *h;
+	struct card_job *first, *last; /* the first one is under way, or about to be */
+	ev_timer start;
+	struct book_op read;
+	char *param; /* owned */
+	PGresult *rows; /* owned */
+	struct position hq_end;
+} jobs; /* a process has one HQ */
+
+void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib__V1__Decision *d,
+		       Trib__V1__Entry *ret)
+{
+	trib__v1__decision__init(d);
+	d->no = b->own.at.seq + 1 + (b->h->hq_epoch - 1) * NUMBERS_OF_AN_EPOCH;
+	d->at_ms = b->own.wall_ms;
+	trib__v1__entry__init(ret);
+	cards_set_id(&ret->has_account, &ret->account, account);
+	ret->decision = d;
+}
+
+json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
+{
+	json_t *item = cards_item_of(e);
+	struct log_value v;
+	const char *why;
+
+	if (entry_check(e, &why) < 0 || own_entries_post(&b->own, e, &why) < 0) {
+		log_event(LOG_LEVEL_ERROR, "card_entry_refused", "why=%s", log_quote(&v, why));
+		b->err = ERR_INVALID;
+	}
+	sqljson_append(b->items, item);
+	return item;
+}
+
+static int fill(void *ctx, struct down_op *op)
+{
+	struct book_statement apply = { .sql = "SELECT trib.apply_cards($1::jsonb)",
+					.n_params = 1,
+					.want_rows = 1 };
+	struct card_batch b = { .h = jobs.h, .op = op, .items = json_array() };
+	const struct card_job *job = ctx;
+	char *items;
+
+	own_entries_init(&b.own, jobs.h);
+	job->decide(job->ctx, jobs.rows, &b);
+	if (b.err == 0 && !job->is_redo)
+		b.err = cards_add_notes(&b);
+	own_entries_state(&b.own, op);
+	apply.values[0] = items = sqljson_finish(b.items);
+	down_op_statement(op, &apply);
+	if (b.members.changes.len > 0) {
+		apply = member_rows_statement(&b.members, MEMBER_IMPORTED);
+		down_op_statement(op, &apply);
+	}
+	member_rows_finish(&b.members);
+	jobs.hq_end = b.own.at;
+	own_entries_finish(&b.own);
+	free(items);
+	return b.err;
+}
+
+static void on_written(void *ctx, int err, const char *message)
+{
+	struct card_job *job = ctx;
+	struct hqd *h = jobs.h;
+
+	if (err == 0 && jobs.hq_end.seq != ingest_hq_journal(h->ingest)->seq) {
+		FAULT_POINT("hq.after_card_job");
+		ingest_set_hq_journal(h->ingest, &jobs.hq_end);
+		facts_send_due(h);
+		h->up->pool_grew();
+	}
+	PQclear(jobs.rows);
+	jobs.rows = NULL;
+	free(jobs.param);
+	jobs.first = job->next;
+	if (jobs.first != NULL)
+		ev_timer_start(h->loop, &jobs.start);
+	job->done(job->ctx, err, message);
+}
+
+static void on_rows(struct book_op *op, const PGresult *rows)
+{
+	(void)op;
+	jobs.rows = pg_copy(rows);
+}
+
+static void on_read(struct book_op *op, int err, const char *message)
+{
+	if (err != 0)
+		on_written(op->ctx, err, message);
+	else
+		(jobs.first->is_redo ? down_mend : down_append)(jobs.h, fill, on_written, op->ctx);
+}
+
+static void on_start(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	jobs.param = sqljson_finish(jobs.first->param);
+	jobs.read = (struct book_op){
+		.on_rows = on_rows, .done = on_read, .ctx = jobs.first, .n_statements = 1
+	};
+	jobs.read.statements[0] = (struct book_statement){
+		.sql = jobs.first->sql, .n_params = 1, .values = { jobs.param }, .want_rows = -1
+	};
+	if (book_is_connected(jobs.h->book) && !jobs.h->is_stopping)
+		book_submit(jobs.h->book, &jobs.read);
+	else
+		on_written(jobs.first, ERR_IO, "the books are not open");
+}
+
+void cards_submit(struct hqd *h, struct card_job *job)
+{
+	jobs.h = h;
+	job->next = NULL;
+	if (jobs.first == NULL) {
+		jobs.first = job;
+		ev_timer_init(&jobs.start, on_start, 0., 0.);
+		ev_timer_start(h->loop, &jobs.start);
+	} else {
+		jobs.last->next = job;
+	}
+	jobs.last = job;
+}

@@ -1,0 +1,160 @@
+/* Keeps a copy of each entry about cards in a down log, from where it comes back if the books are set
+ * back. It is sealed, because it may have card numbers. Called by jobs.c and hq/io/mend. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/cards/cards_private.h"
+#include "hq/io/streams.h"
+
+#define PURPOSE "trib.card-note.v1"
+#define NOTE_BYTES \
+	16384 /* a note ends with the entry that passes this; a grant may wait behind it */
+#define NONCE_BYTES crypto_secretbox_NONCEBYTES
+#define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
+
+static uint8_t plain[ENTRY_MAX_BYTES];
+
+void cards_key(const struct hqd *h, const char *purpose, uint8_t ret[32])
+{
+	crypto_generichash(ret, 32, (const uint8_t *)purpose, strlen(purpose), h->keys.sign_secret,
+			   32);
+}
+
+/* ---- down ---- */
+
+static bool can_keep(const struct hqd *h, const struct hq_stream *s)
+{
+	return s != NULL && s->is_active && streams_is_log_open(h, s);
+}
+
+/* The store that it is about, or else the next one in turn. A note is safe only when a relay has it. */
+static struct hq_stream *keeper_of(struct card_batch *b)
+{
+	struct hq_stream *s = b->h->by_node[b->store], *any = NULL;
+
+	for (uint32_t i = 0; i <= b->h->n_streams && b->h->n_streams > 0; i++) {
+		const struct hq_region *r =
+			can_keep(b->h, s) ? streams_find_region(b->h, s->region) : NULL;
+
+		if (r != NULL && r->is_up)
+			return s;
+		any = r != NULL ? s : any;
+		s = b->h->streams[(b->own.at.head[0] * 256u + b->own.at.head[1] + i) %
+				  b->h->n_streams];
+	}
+	return any;
+}
+
+static int add_note(struct card_batch *b, struct hq_stream *s, const Trib__V1__CardNote *note)
+{
+	static uint8_t sealed[SEAL_BYTES + sizeof(plain)];
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	size_t len = trib__v1__card_note__get_packed_size(note);
+	uint8_t key[32];
+
+	if (len > sizeof(plain))
+		return ERR_FULL;
+	trib__v1__card_note__pack(note, plain);
+	cards_key(b->h, PURPOSE, key);
+	randombytes_buf(sealed, NONCE_BYTES);
+	crypto_secretbox_easy(sealed + NONCE_BYTES, plain, len, sealed, key);
+	sodium_memzero(key, sizeof(key));
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE;
+	m.card_note = (ProtobufCBinaryData){ SEAL_BYTES + len, sealed };
+	return down_op_add(b->op, s, &m);
+}
+
+int cards_add_notes(struct card_batch *b)
+{
+	Trib__V1__CardNote note = TRIB__V1__CARD_NOTE__INIT;
+	ProtobufCBinaryData entries[JOURNAL_ROW_MAX];
+	struct hq_stream *s = keeper_of(b);
+	size_t bytes = 0;
+	int r = 0;
+
+	note.entries = entries;
+	for (size_t i = 0; s != NULL && i < b->own.n_entries && r == 0; i++) {
+		const struct journal_row *row = &b->own.entries[i];
+
+		entries[note.n_entries++] =
+			(ProtobufCBinaryData){ row->len, (uint8_t *)(uintptr_t)row->bytes };
+		bytes += row->len;
+		if (bytes < NOTE_BYTES && i + 1 < b->own.n_entries)
+			continue;
+		r = add_note(b, s, &note);
+		note.n_entries = bytes = 0;
+	}
+	return r;
+}
+
+/* ---- back ---- */
+
+/* The accounts that the books must have before the entry. */
+static json_t *accounts_of(const Trib__V1__Entry *e)
+{
+	const Trib__V1__CardChanged *c =
+		e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED ? e->card_changed : NULL;
+	const uint8_t *into = c != NULL                                   ? c->into.data :
+			      e->body_case == TRIB__V1__ENTRY__BODY_MOVED ? e->moved->into.data :
+									    NULL;
+
+	if ((c != NULL && c->action == TRIB__V1__CARD_ACTION__CARD_BLOCK) ||
+	    (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && e->issued->opened != NULL))
+		return json_array();
+	if (into == NULL || memcmp(into, e->account.data, ACCOUNT_ID_BYTES) == 0)
+		return json_pack("[o]", sqljson_uuid(e->account.data));
+	return json_pack("[o, o]", sqljson_uuid(e->account.data), sqljson_uuid(into));
+}
+
+static void add_redo(ProtobufCBinaryData bytes, json_t *redo)
+{
+	Trib__V1__Entry *e = trib__v1__entry__unpack(NULL, bytes.len, bytes.data);
+	json_t *lots = json_array();
+
+	if (e == NULL)
+		abort();
+	for (size_t i = 0; i < e->n_effects && e->body_case != TRIB__V1__ENTRY__BODY_ISSUED; i++) {
+		if (e->effects[i]->lot > 0)
+			sqljson_append(lots, json_integer(e->effects[i]->lot));
+	}
+	sqljson_append(redo,
+		       json_pack("{s:I, s:o, s:o, s:o, s:o}", "no", (json_int_t)e->decision->no,
+				 "account", sqljson_uuid(e->account.data), "accounts",
+				 accounts_of(e), "lots", lots, "bytes",
+				 sqljson_bytea(bytes.data, bytes.len)));
+	trib__v1__entry__free_unpacked(e, NULL);
+}
+
+void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t *redo)
+{
+	const ProtobufCBinaryData *sealed = &m->card_note;
+	Trib__V1__CardNote *note;
+	uint8_t key[32];
+
+	if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
+		return;
+	cards_key(h, PURPOSE, key);
+	if (crypto_secretbox_open_easy(plain, sealed->data + NONCE_BYTES, sealed->len - NONCE_BYTES,
+				       sealed->data, key) != 0 ||
+	    (note = trib__v1__card_note__unpack(NULL, sealed->len - SEAL_BYTES, plain)) == NULL)
+		abort(); /* the same secret has signed it, so memory has run out */
+	sodium_memzero(key, sizeof(key));
+	for (size_t i = 0; i < note->n_entries; i++)
+		add_redo(note->entries[i], redo);
+	trib__v1__card_note__free_unpacked(note, NULL);
+}
+
+void cards_state_redo(json_t *redo, struct down_op *op)
+{
+	char *text = sqljson_finish(redo);
+
+	down_op_statement(
+		op,
+		&(struct book_statement){
+			.sql = "INSERT INTO trib.card_redo SELECT * FROM jsonb_populate_recordset(NULL::trib.card_redo, $1)",
+			.n_params = 1,
+			.values = { text },
+			.want_rows = -1 });
+	free(text);
+}

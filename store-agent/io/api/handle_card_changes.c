@@ -1,0 +1,100 @@
+/* POST /v1/cards/block, unblock, replace, link, merge and pin: a manager changes a card; routes.c calls them. */
+#include <stdio.h>
+
+#include "store-agent/io/api/answer.h"
+#include "store-agent/io/api/routes.h"
+
+static const struct body_text card_text = { 1, CARD_NO_MAX, BODY_PRINTABLE };
+
+void card_change_answer(struct store *s, const struct account *a, bool was_done,
+			struct json_writer *w)
+{
+	writer_clear(w);
+	writer_raw(w, "{\"account\":");
+	if (a != NULL)
+		answer_put_account(s, a, w);
+	else
+		writer_raw(w, "null");
+	writer_key_bool(w, "replayed", was_done);
+	answer_put_uplink(s, w);
+	writer_raw(w, "}");
+}
+
+/* Nobody knows the number of a lost card, so its account may stand for it. */
+static void read_lost_card(struct command_reader *r)
+{
+	static const struct body_text last4 = { 1, 4, BODY_PRINTABLE };
+
+	command_card(r);
+	r->command.card.last4 = command_text(r, &r->body.top, "card_last4", BODY_OPTIONAL, &last4);
+}
+
+static struct command_reader *begin(struct call *call, Trib__V1__CardAction action,
+				    bool may_be_lost)
+{
+	static const struct body_text order_no = { 1, ORDER_NO_MAX, BODY_PRINTABLE };
+	struct command_reader *r = command_begin(call, AGENT_VERB_CHANGE_CARD, NULL);
+	struct agent_command *c = &r->command;
+
+	c->key = NULL; /* HQ knows a repeat by its order number */
+	c->card.action = action;
+	c->card.is_shown = !may_be_lost;
+	if (may_be_lost)
+		read_lost_card(r);
+	else
+		c->card_no = command_text(r, &r->body.top, "card_no", BODY_REQUIRED, &card_text);
+	if (action == TRIB__V1__CARD_ACTION__CARD_BLOCK)
+		return r;
+	c->card.order_no = command_text(r, &r->body.top, "order_no", BODY_REQUIRED, &order_no);
+	command_pin(r);
+	c->card.has_pin = r->pin[0] != '\0';
+	return r;
+}
+
+static void finish_with_card(struct command_reader *r, const char *name)
+{
+	r->command.card.other_card_no =
+		command_text(r, &r->body.top, name, BODY_REQUIRED, &card_text);
+	body_check_card(&r->body.top, name, r->command.card.other_card_no);
+	command_finish(r);
+}
+
+void handle_card_block(struct call *call)
+{
+	command_finish(begin(call, TRIB__V1__CARD_ACTION__CARD_BLOCK, true));
+}
+
+void handle_card_unblock(struct call *call)
+{
+	command_finish(begin(call, TRIB__V1__CARD_ACTION__CARD_UNBLOCK, false));
+}
+
+void handle_card_replace(struct call *call)
+{
+	struct command_reader *r = begin(call, TRIB__V1__CARD_ACTION__CARD_REPLACE, true);
+
+	r->command.card.is_shown = command_bool(r, &r->body.top, "old_card_shown");
+	finish_with_card(r, "new_card_no");
+}
+
+void handle_card_link(struct call *call)
+{
+	finish_with_card(begin(call, TRIB__V1__CARD_ACTION__CARD_LINK, false), "new_card_no");
+}
+
+void handle_card_merge(struct call *call)
+{
+	finish_with_card(begin(call, TRIB__V1__CARD_ACTION__CARD_MERGE, false), "into_card_no");
+}
+
+void handle_card_pin(struct call *call)
+{
+	static const struct body_text pin = { PIN_MIN, PIN_MAX, BODY_DIGITS };
+	struct command_reader *r = begin(call, TRIB__V1__CARD_ACTION__CARD_NEW_PIN, true);
+	const char *text = body_text(&r->body.top, "new_pin", BODY_REQUIRED, &pin);
+
+	r->command.card.is_shown = r->command.card_no != NULL;
+	if (text != NULL)
+		snprintf(r->new_pin, sizeof(r->new_pin), "%s", text);
+	command_finish(r);
+}

@@ -1,0 +1,217 @@
+/* Keeps which account a card names, and whether it is blocked. Called by api/, journal_command.c and
+ * journal_holdings.c.
+ *
+ * A card of which nothing is known is active, and its hash is the id of its account. */
+#include <stdio.h>
+#include <string.h>
+
+#include "store-agent/io/journal/journal_internal.h"
+
+/* ---- reading ---- */
+
+static void copy_id(struct journal *j, sqlite3_stmt *st, uint8_t ret[ACCOUNT_ID_BYTES])
+{
+	if (sqlite3_column_bytes(st, 0) != ACCOUNT_ID_BYTES)
+		journal_die(j, "card_read");
+	memcpy(ret, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
+}
+
+/* Also sets j->named. */
+static struct agent_card read_card(struct journal *j, const char *card_no)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_GET);
+	struct agent_card card = { .n = 1 };
+
+	account_id(j->account_key, card_no, strlen(card_no), card.id);
+	memcpy(j->named, card.id, ACCOUNT_ID_BYTES);
+	journal_bind_blob(st, 1, card.id, ACCOUNT_ID_BYTES);
+	if (journal_row(j, st)) {
+		copy_id(j, st, j->named);
+		card.state = (enum card_state)sqlite3_column_int(st, 1);
+		journal_reset(st);
+	}
+	return card;
+}
+
+/* Read the account j->named, or the one that it was merged into. */
+static bool read_merged(struct journal *j)
+{
+	for (int i = 0; i < CARDS_MAX && journal_account_read(j, j->named); i++) {
+		if (!j->account.cards.is_merged)
+			return true;
+		memcpy(j->named, j->account.cards.merged_into, ACCOUNT_ID_BYTES);
+	}
+	return false;
+}
+
+const struct account *journal_read_named(struct journal *j, const char *card_no, const uint8_t *id)
+{
+	arena_reset(&j->arena);
+	if (card_no != NULL)
+		(void)read_card(j, card_no);
+	else
+		memcpy(j->named, id, ACCOUNT_ID_BYTES);
+	return read_merged(j) ? &j->account : NULL;
+}
+
+/* The masked number of an account's only card; "" if it was never used here. */
+static void mask_first(struct journal *j, const uint8_t *id, char ret[CARD_NO_MAX + 1])
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_ALL);
+
+	ret[0] = '\0';
+	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
+	while (journal_row(j, st))
+		card_mask((const char *)sqlite3_column_text(st, 0), ret);
+}
+
+void journal_each_card(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
+		       journal_card_visitor *each, void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_ALL);
+	char first[CARD_NO_MAX + 1];
+	uint8_t card[ACCOUNT_ID_BYTES];
+	bool is_any = false;
+
+	mask_first(j, id, first);
+	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
+	while (journal_row(j, st)) {
+		const char *masked = (const char *)sqlite3_column_text(st, 2);
+
+		copy_id(j, st, card);
+		each(ctx, card, masked != NULL && masked[0] != '\0' ? masked : first,
+		     (enum card_state)sqlite3_column_int(st, 1));
+		is_any = true;
+	}
+	if (!is_any)
+		each(ctx, id, first, CARD_ACTIVE);
+}
+
+struct choice {
+	const char *last4; /* or NULL */
+	struct agent_card *card;
+};
+
+static void choose(void *ctx, const uint8_t *card, const char *masked, enum card_state state)
+{
+	const struct choice *x = ctx;
+	size_t len = strlen(masked), n = x->last4 != NULL ? strlen(x->last4) : 0;
+
+	if (state == CARD_REPLACED ||
+	    (n > 0 && len >= n && strcmp(masked + len - n, x->last4) != 0))
+		return;
+	x->card->n++;
+	x->card->state = state;
+	memcpy(x->card->id, card, ACCOUNT_ID_BYTES);
+}
+
+static void note_best(void *ctx, const uint8_t *card, const char *masked, enum card_state state)
+{
+	struct agent_card *best = ctx;
+
+	(void)card;
+	(void)masked;
+	best->state = state < best->state ? state : best->state;
+}
+
+/* Whoever has found a card can look up its account. So that is blocked too while all its cards are. */
+static void load_by_account(struct journal *j, const struct agent_command *c,
+			    struct agent_card *ret)
+{
+	ret->state = CARD_BLOCKED;
+	if (c->verb == AGENT_VERB_CHANGE_CARD)
+		journal_each_card(j, j->named, choose, &(struct choice){ c->card.last4, ret });
+	else
+		journal_each_card(j, j->named, note_best, ret);
+}
+
+void journal_load_named(struct journal *j, const struct agent_command *c)
+{
+	struct agent_loaded *l = &j->loaded.core;
+	uint8_t stored[1][ACCOUNT_ID_BYTES];
+
+	l->named = j->named;
+	if (c->card_no == NULL) {
+		memcpy(j->named, c->account, ACCOUNT_ID_BYTES);
+		l->has_account = read_merged(j);
+		if (l->has_account)
+			load_by_account(j, c, &l->card);
+		return;
+	}
+	l->card = read_card(j, c->card_no);
+	l->has_account = read_merged(j);
+	l->has_card = l->has_account || memcmp(j->named, l->card.id, ACCOUNT_ID_BYTES) != 0;
+	j->is_card_new = l->has_account &&
+			 journal_find_accounts(j, JOURNAL_BY_CARD, c->card_no, 0, stored, 1) == 0;
+}
+
+/* ---- writing ---- */
+
+int journal_put_block(struct journal *j, const Trib__V1__Entry *e)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_BLOCK);
+
+	journal_bind_blob(st, 1, e->card.data, e->card.len);
+	journal_bind_int(st, 2, (int64_t)e->seq);
+	return journal_write(j, st);
+}
+
+int journal_put_account_cards(struct journal *j)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_CARDS_PUT);
+	const struct account_cards *x = &j->account.cards;
+
+	journal_bind_blob(st, 1, j->account.id, ACCOUNT_ID_BYTES);
+	if (x->is_merged)
+		journal_bind_blob(st, 2, x->merged_into, ACCOUNT_ID_BYTES);
+	journal_bind_int(st, 3, (int64_t)x->pin_no);
+	journal_bind_int(st, 4, x->needs_pin);
+	journal_bind_text(st, 5, x->old_system);
+	journal_bind_int(st, 6, x->is_sent_back);
+	journal_bind_int(st, 7, x->placed_ms);
+	return journal_write(j, st);
+}
+
+static int put_card(struct journal *j, const Trib__V1__AccountFacts *f, const Trib__V1__CardFact *c)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_TOLD);
+
+	if (c->card.len != ACCOUNT_ID_BYTES || !text_is_valid(c->masked, CARD_NO_MAX))
+		return 0;
+	journal_bind_blob(st, 1, c->card.data, c->card.len);
+	journal_bind_blob(st, 2, f->account.data, f->account.len);
+	journal_bind_int(st, 3, c->state <= CARD_REPLACED ? c->state : CARD_BLOCKED);
+	journal_bind_int(st, 4, (int64_t)c->no);
+	journal_bind_text(st, 5, c->masked);
+	journal_bind_int(st, 6, (int64_t)f->booked_seq);
+	return journal_write(j, st);
+}
+
+int journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool is_new)
+{
+	struct account_cards *x = &j->account.cards;
+	const Trib__V1__CardFacts *told = f->cards;
+	int r = 0;
+
+	if (told == NULL)
+		return 0;
+	for (size_t i = 0; i < told->n_cards && r == 0; i++)
+		r = put_card(j, f, told->cards[i]);
+	if (r == 0 && told->pin_no > x->pin_no) {
+		x->pin_no = told->pin_no;
+		x->needs_pin = told->needs_pin;
+		r = journal_set_pin(j, j->account.id, "");
+	}
+	if (told->merged_into.len == ACCOUNT_ID_BYTES) {
+		x->is_merged = true;
+		memcpy(x->merged_into, told->merged_into.data, ACCOUNT_ID_BYTES);
+	}
+	if (is_new) {
+		x->is_sent_back = told->is_sent_back;
+		snprintf(x->old_system, sizeof(x->old_system), "%s",
+			 told->old_system != NULL && store_code_is_valid(told->old_system) ?
+				 told->old_system :
+				 "");
+	}
+	return r < 0 ? r : journal_put_account_cards(j);
+}

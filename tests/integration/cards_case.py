@@ -1,0 +1,93 @@
+"""What the tests of cards and of taking over share."""
+
+import time
+
+from harness import Chain, http, wait_until
+from lives_case import LivesCase
+from office_case import HQ, WHY
+
+TODAY = time.strftime("%Y-%m-%d")
+
+
+class Cards:
+    """Calls for a LivesCase."""
+
+    def office(self, path, expect=200, **body):
+        """POST to headquarters; the answer must be in its contract."""
+        return self.at_hq("POST", path, {**WHY, **body}, expect)
+
+    def at_hq(self, method, path, body=None, expect=200):
+        hq = self.chain.hq()
+        status, headers, answer = http(f"{hq['url']}/v1/{path}", method, hq["token"], body, None, 60)
+        if status >= 500:
+            self.chain.show_logs()
+        HQ.check(HQ.find(method, f"/v1/{path}"), status, headers, answer)
+        self.assertEqual(answer["error"]["code"] if "error" in answer else status, expect, answer)
+        return answer
+
+    def change(self, box, what, expect=200, **body):
+        """Ask for a change as the shop's manager."""
+        return self.order(box, f"cards/{what}", expect, **body)
+
+    def number(self):
+        return f"6100{next(self.numbers):06d}"
+
+    def booked_card(self, box, paid, **more):
+        card = self.number()
+        self.call(box, "cards", card_no=card, **more)
+        self.top_up(box, card, paid)
+        self.wait_for(box)
+        return card
+
+    def seen(self, box, card):
+        """The card's account as that shop knows it."""
+        return self.call(box, "cards/search", 200, card_no=card)["accounts"][0]
+
+    def account(self, card):
+        return self.at_hq("POST", "accounts/search", {"card_no": card})["items"][0]["account"]
+
+    def balance(self, account):
+        """(principal, bonus, points) in the books."""
+        got = self.at_hq("GET", f"accounts/{account}")
+        return got["principal"], got["bonus"], got["points"]
+
+    def wait_balance(self, account, *expected):
+        try:
+            wait_until(lambda: self.balance(account)[:len(expected)] == expected)
+        except AssertionError:
+            self.chain.show_logs()
+            self.assertEqual(self.balance(account)[:len(expected)], expected)
+
+    def told(self, *boxes):
+        """Wait until headquarters has nothing left to do, and these shops have applied all its messages."""
+        for box in boxes:
+            self.wait_for(box)
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due UNION ALL SELECT 1 FROM trib.facts_due"
+                                              " UNION ALL SELECT 1 FROM trib.place_due"))
+        ends = dict(self.chain.sql("SELECT code, down_seq FROM trib.incarnation i JOIN trib.store USING (store)"
+                                   " WHERE i.state = 'active'"))
+        wait_until(lambda: all(self.chain.health(box)["down_seq"] >= int(ends[box["store"]]) for box in boxes))
+
+    def heal(self, box):
+        self.chain.heal(box)
+        wait_until(lambda: self.chain.is_online(box))
+        self.wait_for(box)
+
+    def take(self, *rows, **more):
+        """Import a page; returns its items."""
+        return self.office("imports", rows=rows, **more)["items"]
+
+
+class CardsCase(Cards, LivesCase):
+    """Tills wait long for headquarters, so that a busy machine changes no answer."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(Chain(stores=2, regions=2, online_wait_ms=8000))
+
+    def assert_noticed(self, table, change, back):
+        """The proof of the books notices this UPDATE."""
+        self.chain.sql(f"UPDATE trib.{table} SET {change}")
+        status, output = self.chain.tribctl_status("books", "check")
+        self.chain.sql(f"UPDATE trib.{table} SET {back}")
+        self.assertEqual(status, 5, (change, output))

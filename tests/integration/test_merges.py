@@ -1,0 +1,124 @@
+"""Merged accounts: all of one reaches the other, whenever it turns up."""
+
+from cards_case import Cards, CardsCase
+from harness import wait_until
+from hostile import HostileCase
+from wire import entries
+
+
+class Merges(CardsCase):
+    """self.box is shop C of the cases."""
+
+    def test_G1_a_cut_off_shop_sells_and_G2_refunds(self):
+        home = self.chain.store("0101")
+        card_a, card_b = self.number(), self.booked_card(self.box, 10000)
+        a, b = self.call(home, "cards", card_no=card_a)["account"], self.account(card_b)
+        self.top_up(self.other, card_a, 5000)
+        wait_until(lambda: [x["store"] for x in self.at_hq("GET", f"accounts/{a}")["held"]] == ["HQ"])
+        self.cut(self.box)
+        self.office(f"accounts/{b}/merge", into=a)
+        sale = self.sell(self.box, card_b, 4000)
+        self.heal(self.box)
+        self.wait_balance(a, 11000, 0, 40)
+        self.assertEqual((self.balance(b), self.account(card_b)), ((0, 0, 0), a))
+
+        self.refund(self.box, sale)
+        self.wait_balance(a, 15000)
+        wait_until(lambda: [self.at_hq("GET", f"accounts/{x}")["points_owed"] for x in (a, b)] == [40, 0])
+        self.told(self.box)
+        self.prove()
+        sale = self.sell(self.box, card_b, 15000)  # the issuer spends its lot under the other account
+        self.wait_balance(a, 0, 0, 150)
+        self.refund(self.other, sale)
+        self.wait_balance(a, 15000)
+        self.prove()
+        self.assert_noticed("account", "merged_into = md5('')::uuid WHERE merged_into IS NULL",
+                            "merged_into = NULL WHERE merged_into = md5('')::uuid")
+
+    def test_G3_a_cut_off_shop_takes_the_new_card_for_a_new_account(self):
+        old, new = self.booked_card(self.other, 5000), self.number()
+        self.cut(self.box)
+        a = self.office("cards/replace", card_no=old, new_card_no=new)["account"]
+        self.assertNotEqual(self.call(self.box, "cards", card_no=new)["account"], a)
+        self.top_up(self.box, new, 3000)
+        self.heal(self.box)
+        self.wait_balance(a, 8000)
+        for box in (self.box, self.other, self.chain.store("0101")):
+            self.assertEqual(self.seen(box, new)["account"], a)
+        self.sell(self.box, new, 8000)
+        self.prove()
+
+    def test_a_lane_needs_both_cards_and_a_pin_goes_along(self):
+        b, a, c = (self.booked_card(self.box, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))
+        self.change(self.box, "merge", "unknown_field", account=self.account(b), into_card_no=a)
+        self.change(self.box, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="1111")
+        self.change(self.box, "merge", "pin_required", card_no=b, into_card_no=a)
+        self.change(self.box, "merge", card_no=b, into_card_no=a, pin="1111")
+        self.sell(self.box, a, 1500, "pin_required")
+        self.sell(self.box, a, 1500, pin="1111")
+        self.assertTrue(self.change(self.box, "merge", card_no=a, into_card_no=b)["replayed"])
+        self.change(self.other, "merge", card_no=b, into_card_no=c, pin="1111")
+        self.sell(self.other, b, 1500, "pin_wrong", pin="1111")
+        self.sell(self.other, b, 1500, pin="3333")
+        self.prove()
+
+    def test_what_a_lost_box_held_follows_when_it_is_released(self):
+        a, b = (self.account(self.booked_card(box, 1000)) for box in (self.other, self.box))
+        self.chain.kill(self.box)
+        self.office(f"accounts/{b}/merge", into=a)
+        self.told()
+        self.replace("--release")
+        self.wait_balance(a, 2000)
+        self.prove()
+
+    def test_many_lots_and_a_credit_lot_move(self):
+        card, stays = self.number(), self.booked_card(self.other, 1)
+        self.call(self.box, "cards", card_no=card)
+        top_up, sale = self.top_up(self.box, card, 1000), self.sell(self.box, card, 60)
+        self.refund(self.box, top_up)
+        self.refund(self.box, sale)
+        for _ in range(150):
+            top_up = self.top_up(self.box, card, 1)
+        self.change(self.box, "merge", card_no=card, into_card_no=stays)
+        self.wait_balance(self.account(stays), 211)
+        self.refund(self.box, top_up, "bad_value")
+        self.sell(self.box, card, 211)
+        self.prove()
+
+
+class Hostile(HostileCase):
+    stores = 2
+    office, at_hq, account, balance = Cards.office, Cards.at_hq, Cards.account, Cards.balance
+
+    def test_a_shop_cannot_link_merge_or_issue(self):
+        store, e = self.take("0101"), entries()
+        for card in "123":
+            store.open(card)
+        store.header = {"card": bytes(16), "decision": e.Decision(no=9, at_ms=1)}
+        lot = e.SliceEffect(lot=store.node << 42 | 9, unit=1, principal=5,
+                            terms=e.LotTerms(issuer=store.node, principal=5))
+        forged = [store.write("1", card_linked=e.CardLinked(card_no=b"mine")),
+                  store.write("2", card_changed=e.CardChanged(action=e.CARD_MERGE, into=bytes(16))),
+                  store.write("3", [lot], issued=e.Issued(store=store.node))]
+        store.book(1)
+        self.assertEqual(self.quarantined(store), forged)
+        self.prove()
+
+    def test_a_lot_s_sum_is_checked_over_both_accounts(self):
+        store, e = self.take("0102"), entries()
+        store.open("A")
+        store.open("B")
+        lot = store.top_up("B", 1000)
+        store.write("B", [e.SliceEffect(lot=lot, unit=1, principal=-1000,
+                                        terms=e.LotTerms(issuer=store.node, principal=1000))],
+                    slices_returned=e.SlicesReturned())
+        cash = store.sale("B", 1000)
+        store.book(1)
+        a = self.office(f"accounts/{self.account('B')}/merge", into=self.account("A"))["account"]
+        wait_until(lambda: self.balance(a)[0] == 1000)
+        forged = store.refund("B", cash, 1000, lot)
+        store.book(forged)
+        self.assertEqual(self.quarantined(store), [forged])
+        # The sum refuses it before the comparison with its sale would.
+        self.assertNotIn("its sale took", str(self.chain.sql("SELECT detail FROM trib.quarantine")))
+        self.prove()

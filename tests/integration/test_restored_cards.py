@@ -1,0 +1,57 @@
+"""What was decided about cards comes back after headquarters' database was set back."""
+
+from cards_case import TODAY, Cards
+from harness import wait_until
+from set_back_case import SetBackCase
+
+TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE no > 0",
+          "SELECT account, merged_into, pin_no, pin_sealed, old_system, is_sent_back, points_owed FROM trib.account",
+          "SELECT * FROM trib.card", "SELECT * FROM trib.taken", "SELECT * FROM trib.card_decision",
+          "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
+
+
+class Restored(Cards, SetBackCase):
+
+    def manage(self, box, what, **body):
+        body["order_no"] = self.number()
+        wait_until(lambda: self.ask(box, "POST", f"cards/{what}", body)[0] == 200)
+
+    def books(self):
+        self.told(*self.chain.stores())
+        self.settle()
+        return [sorted(self.chain.sql(query)) for query in TABLES]
+
+    def test_no_decision_is_lost_and_none_is_made_twice(self):
+        lost, found, stays = (self.booked_card(self.a, 1000) for _ in range(3))
+        dump = self.night()
+        gone, new = self.booked_card(self.c, 5000), self.number()
+        self.office("cards/replace", card_no=lost, new_card_no=new)
+        self.office("cards/pin", card_no=new, new_pin="2580")
+        self.call(self.a, "cards/block", 200, card_no=found)
+        self.manage(self.a, "unblock", card_no=found)
+        sale = self.spend(self.d, gone, 1000)
+        self.manage(self.b, "merge", card_no=gone, into_card_no=stays)
+        account = self.account(stays)
+        self.wait_balance(account, 5000, 0, 10)
+        self.refund(self.d, sale)
+        wait_until(lambda: self.at_hq("GET", f"accounts/{account}")["points_owed"] == 10)
+        self.spend(self.d, gone, 5900)
+        rows = [{"card_no": self.number(), "store": "0102", "principal": 700, "last_used": TODAY},
+                *({"card_no": f"1380013000{n}", "store": "0201", "principal": 300} for n in range(2))]
+        taken = self.take(*rows)
+        self.told(self.b)
+        self.spend(self.c, rows[0]["card_no"], 50)
+        self.office("imports/0102/back")
+        wait_until(lambda: self.take(rows[0])[0].get("returned", {}).get("principal") == 650)
+        before = self.books()
+
+        self.chain.set_back(dump)
+        self.chain.wait_books()
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
+        self.assertEqual([(x["state"], x["account"]) for x in self.take(*rows)],
+                         list(zip(("back", "same", "same"), (x["account"] for x in taken))))
+        self.assertEqual(self.books(), before)
+        self.insist(self.b, "sales", card_no=new, amount=1, pin="2580")
+        self.office("cards/block", card_no=found)
+        wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
+        self.prove("set_back")

@@ -1,0 +1,155 @@
+"""Cards of an old system come into the books through headquarters' API, and go back."""
+
+from cards_case import TODAY, CardsCase
+from harness import wait_until
+
+
+class Money(CardsCase):
+    """self.box is shop 0107 of the cases, and self.other is 0108."""
+
+    def row(self, **fields):
+        return {"card_no": self.number(), "store": self.code, **fields}
+
+    def posted(self, store, ledger):
+        return int(self.chain.sql("SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance WHERE unit = 'money'"
+                                  f" AND store = '{store}' AND ledger_account = '{ledger}({self.code})'")[0][0])
+
+    def go_back(self, *still_held):
+        self.office(f"imports/{self.code}/back")
+
+        def is_over():
+            now = self.at_hq("GET", f"imports/{self.code}")
+            return now["pending"] == 0 and tuple(x["store"] for x in now["held_by"]) == still_held
+        wait_until(is_over)
+
+    def test_I1_spent_in_another_shop_and_I3_back(self):
+        row = self.row(principal=30000, bonus=5000, points=120)
+        account = self.take(row)[0]["account"]
+        self.assertEqual((self.posted("HQ", "opening_balance"), self.posted(self.code, "opening_balance")), (30000, 0))
+        lot = int(self.at_hq("GET", f"accounts/{account}")["holdings"][0]["lot"])
+        self.assertEqual(self.chain.sql(f"SELECT code, {lot >> 32 & 1023} FROM trib.store WHERE store = {lot >> 42}"),
+                         [[self.code, "0"]])
+        sale = self.sell(self.other, row["card_no"], 7000)
+        self.wait_balance(account, 24000, 4000, 120 + 70)
+        self.assertEqual(self.posted("0201", "principal"), 6000)  # so much this shop owes the other
+        self.prove()
+
+        self.go_back()
+        item, = self.take(row)
+        self.assertEqual((item["state"], self.balance(account)), ("back", (0, 0, 0)))
+        self.assertEqual([x["principal"] + x["bonus"] for x in (item["taken"], item["returned"])], [35000, 28000])
+        self.assertEqual((self.posted("0201", "principal"), self.posted("HQ", "opening_balance")), (6000, 6000))
+        self.sell(self.other, row["card_no"], 1, "in_old_system")
+        self.refund(self.other, sale)
+        wait_until(lambda: self.take(row)[0]["returned"]["principal"] == 30000)
+        self.prove()
+        self.assert_noticed("taken", "back_bonus = back_bonus + 1", "back_bonus = back_bonus - 1")
+
+    def test_I2_a_single_balance_and_each_card_once(self):
+        row, large = self.row(principal=35000), {"card_no": self.number(), "principal": 900000}
+        self.assertEqual([x.get("account") for x in self.take(row, large, dry_run=True)], [None, None])
+        account = self.take(row, large)[0]["account"]
+        got = self.take(row, {**large, "principal": 1}, row, self.row(store="none"), self.row(tier="none"),
+                        self.row(account_type="none"), self.row(card_no="9907" + "0" * 15))
+        self.assertEqual([x.get("why", x["state"]) for x in got], ["same", "changed", "twice", "unknown_store",
+                                                                   "unknown_tier", "unknown_account_type", "mistyped"])
+        self.assertEqual(self.balance(account), (35000, 0, 0))
+        more = {"order_no": "T", "card_no": large["card_no"], "paid": 1, "tender": "cash"}
+        self.assertEqual(self.chain.till(self.code, "POST", "/v1/top-ups", more)[2]["error"]["code"], "limit_exceeded")
+        for card in (row, large):
+            self.refund(self.box, self.sell(self.box, card["card_no"], 100))
+        self.prove()
+
+    def test_money_is_in_one_system_at_a_time(self):
+        row, opened = self.row(principal=5000), self.row(card_no=self.booked_card(self.other, 300), principal=700)
+        got = self.take(row, opened, store="0101")
+        self.assertEqual([x["state"] for x in got], ["known", "known"])
+        self.assertEqual(self.top_up(self.other, row["card_no"], 1, "in_old_system")["error"]["store"], self.code)
+        self.sell(self.other, row["card_no"], 100, "in_old_system")
+        self.change(self.other, "merge", "in_old_system", card_no=row["card_no"], into_card_no=opened["card_no"])
+        self.take({**row, "principal": 4000}, opened, store=self.code)
+        self.assertEqual([self.balance(x["account"])[0] for x in got], [4000, 1000])
+        self.top_up(self.other, row["card_no"], 1)
+        self.sell(self.other, row["card_no"], 4001)
+        self.prove()
+
+    def test_cards_in_use_pay_without_a_line_and_follow_later_when_the_shop_goes_back(self):
+        used, idle = self.row(principal=150000, last_used=TODAY), self.row(principal=500, last_used="2020-01-01")
+        self.take(used, idle)
+        for _ in range(6):  # more than may be under way to a shop that writes nothing
+            self.take(*(self.row(principal=1, last_used=TODAY) for _ in range(200)))
+        self.told(self.box)
+        self.cut(self.box)
+        self.assertEqual(self.seen(self.box, used["card_no"])["available_here"]["principal"], 100000)
+        self.sell(self.box, idle["card_no"], 1, "unknown_card")
+        self.go_back(self.code)
+        self.sell(self.box, used["card_no"], 30)
+        item, = self.take(used, again=True)
+        self.assertEqual((item["why"], item["returned"]["principal"]), ("still_held", 50000))
+        self.heal(self.box)
+        self.go_back()
+        self.assertEqual(self.take(used)[0]["returned"]["principal"], 149970)
+        self.take({**used, "principal": 77}, again=True)
+        self.sell(self.box, used["card_no"], 77)
+        self.prove()
+
+    def test_a_merged_card_stays_here(self):
+        row, stays = self.row(principal=500), self.booked_card(self.box, 100)
+        self.take(row)
+        self.change(self.box, "merge", card_no=row["card_no"], into_card_no=stays)
+        self.go_back()
+        self.assertEqual(self.take(row)[0]["state"], "same")
+        self.sell(self.box, stays, 600)
+        self.prove()
+
+    def test_only_the_gift_lapses(self):
+        row = self.row(principal=500, bonus=100, bonus_expires="2020-01-01")
+        self.take(row)
+        self.assertEqual(self.sell(self.box, row["card_no"], 500)["paid_from"]["principal"], 500)
+        self.prove()
+
+
+class Members(CardsCase):
+
+    def test_a_card_that_had_a_password_needs_a_new_pin(self):
+        card = self.number()
+        self.take({"card_no": card, "store": self.code, "principal": 90000, "had_password": True, "last_used": TODAY})
+        for box in (self.box, self.other):
+            self.sell(box, card, 1, "pin_not_set", pin="1234")
+        self.prove()
+        self.change(self.box, "pin", card_no=card, new_pin="1234")
+        for box in (self.box, self.other):
+            self.sell(box, card, 1, "pin_required")
+            self.sell(box, card, 1, pin="1234")
+        self.prove()
+
+    def test_a_phone_number_is_no_card_number(self):
+        row = {"card_no": "13800135678", "store": self.code, "principal": 500, "member": {"phone": "13800135678"}}
+        first, again = self.take(row)[0], self.take(row)[0]
+        self.assertEqual((again["state"], again["account"]), ("same", first["account"]))
+        self.assertEqual(self.chain.sql("SELECT 1 FROM trib.entry WHERE position('13800135678' IN bytes) > 0"), [])
+        found, = self.call(self.other, "cards/search", 200, phone="13800135678")["accounts"]
+        self.change(self.other, "pin", account=found["account"], new_pin="1234")
+        self.order(self.other, "sales", account=first["account"], amount=500, pin="1234")
+        self.assertNotEqual(self.call(self.box, "cards", card_no=row["card_no"])["account"], first["account"])
+        self.prove()
+
+    def test_the_tier_outlasts_a_review_and_nobody_is_a_new_customer(self):
+        rules = {"name": "r", "tiers": [{"name": "gold", "reach": {"spent": 100000, "days": 365}, "days": 365}],
+                 "account_types": [{"name": "default"}],
+                 "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}],
+                 "promotions": [{"id": "welcome", "type": "fixed", "value": 300, "when": {"first_purchase": True}}]}
+        version = self.office("rules", 201, rules=rules)["version"]
+        wait_until(lambda: self.chain.health(self.box)["rules_version"] == version)
+        card = self.number()
+        account = self.take({"card_no": card, "store": self.code, "principal": 9000, "tier": "gold",
+                             "tier_until": "2099-01-01"})[0]["account"]
+        self.chain.sql("INSERT INTO trib.review_due (account) SELECT account FROM trib.account ON CONFLICT DO NOTHING")
+        self.top_up(self.box, card, 1)
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.review_due"))
+        self.told(self.box)
+        self.assertEqual([(x["account"], x["until"]) for x in self.at_hq("GET", "tiers/accounts?tier=gold")["items"]],
+                         [(account, "2099-01-01")])
+        tea = [{"sku": "tea", "qty": 1000, "amount": 1000}]
+        self.assertEqual(self.order(self.box, "sales", card_no=card, lines=tea)["payable"], 900)
+        self.prove()
