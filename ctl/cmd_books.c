@@ -11,10 +11,9 @@
 #include "ctl/commands.h"
 #include "ctl/output.h"
 #include "ctl/text.h"
+#include "ctl/account_args.h"
+#include "ctl/answer.h"
 
-#define CARD_BYTES 128
-#define ACCOUNT_CHARACTERS 26
-#define UUID_CHARACTERS 36
 #define ACTIVITIES_MAX 200
 #define LIST_MAX 100000 /* rows of one account list */
 
@@ -24,29 +23,6 @@ static bool has_difference(const json_t *answer)
 	return json_integer_value(json_object_get(answer, "difference")) != 0 ||
 	       json_array_size(json_object_get(answer, "differences")) > 0 ||
 	       json_is_false(json_object_get(answer, "ok"));
-}
-
-/* Read the card number, the only line of a file; "-" is stdin. */
-static int read_card(const char *path, char *ret)
-{
-	FILE *f = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-	char *line = NULL;
-	size_t len;
-
-	if (f == NULL) {
-		say("%s: %s", path, strerror(errno));
-		return EXIT_FAILED;
-	}
-	line = fgets(ret, CARD_BYTES, f);
-	if (f != stdin)
-		fclose(f);
-	len = line != NULL ? strcspn(ret, "\r\n") : 0;
-	if (len == 0 || len >= CARD_BYTES - 1) {
-		say(T("%s: expected one line with a card number", "%s：应为一行卡号"), path);
-		return EXIT_FAILED;
-	}
-	ret[len] = '\0';
-	return EXIT_OK;
 }
 
 /* Print the accounts found: a single one as an object, several as a list. Headquarters tells an
@@ -61,6 +37,7 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 	one = one != NULL ? json_copy(one) : json_copy((json_t *)answer);
 	if (ctl->format == FORMAT_TABLE && json_object_get(one, "principal") != NULL)
 		(void)json_object_del(one, "balance");
+	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
 	r = output_print(ctl, one);
 	json_decref(one);
 	return r;
@@ -104,38 +81,6 @@ static int show_activities(const struct ctl *ctl, const char *id, int64_t n)
 		r = output_print(ctl, json_object_get(answer, "activities"));
 	json_decref(answer);
 	return r;
-}
-
-/* The account id that the user gave. A UUID, which the reporting views show, is converted into the
- * form that tills and daemons use. */
-static const char *given_account(const struct args *args, char ret[ACCOUNT_TEXT_BYTES])
-{
-	const char *id = args->positions[0];
-	uint8_t account[ACCOUNT_ID_BYTES];
-	size_t len;
-
-	if (id == NULL || strlen(id) != UUID_CHARACTERS ||
-	    sodium_hex2bin(account, sizeof(account), id, UUID_CHARACTERS, "-", &len, NULL) != 0 ||
-	    len != sizeof(account))
-		return id;
-	account_format(account, ret);
-	return ret;
-}
-
-/* An account is named by its id or by a file with a card number. */
-static int check_named(const struct args *args, const char *command, const char *id)
-{
-	if ((id != NULL) == (args_value(args, "card-file") != NULL))
-		return say_usage(command, T("give either ACCOUNT or --card-file",
-					    "请给出 ACCOUNT 或 --card-file 之一"));
-	if (id != NULL && strlen(id) != ACCOUNT_CHARACTERS)
-		return say_usage(command,
-				 T("%s is not an account id (26 characters). For a card: tribctl "
-				   "%s --card-file -",
-				   "%s 不是账户号（26 个字符）。按卡号查询：tribctl %s "
-				   "--card-file -"),
-				 id, command);
-	return EXIT_OK;
 }
 
 static int check_account_args(const struct args *args, const char *id, enum target t,

@@ -69,4 +69,12 @@ int member_edit(struct ctl *ctl, const struct args *args);
 int member_export(struct ctl *ctl, const struct args *args);
 int member_forget(struct ctl *ctl, const struct args *args);
 
+/* cmd_card.c; card_block() also unblocks */
+int card_block(struct ctl *ctl, const struct args *args);
+int card_replace(struct ctl *ctl, const struct args *args);
+int card_link(struct ctl *ctl, const struct args *args);
+int card_merge(struct ctl *ctl, const struct args *args);
+int card_pin(struct ctl *ctl, const struct args *args);
+int card_make(struct ctl *ctl, const struct args *args);
+
 #endif

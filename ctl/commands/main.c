@@ -13,6 +13,7 @@ static const struct command *const groups[] = {
 	commands_for_shops, /* store, region, lane */
 	commands_for_accounts, /* account, tier */
 	commands_for_members, /* member */
+	commands_for_cards, /* card */
 	commands_for_books, /* journal, books */
 	commands_for_people, /* user, proposal, log, exception */
 	commands_for_rules, /* rules */
