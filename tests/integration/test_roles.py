@@ -128,6 +128,18 @@ def _(case):
             "GET accounts?expiring=30", "GET imports/0101", "GET tiers", "GET tiers/accounts?tier=gold"]
 
 
+@action("Find and look at members", "查找和查看会员")
+def _(case):
+    case.expect(200, "boss", f"POST accounts/{case.account}/member", {"name": "王小明", "phone": "13800135678", **WHY})
+    return [("POST cards/search", {"phone": "13800135678"}), f"GET accounts/{case.account}/member"]
+
+
+@action("Edit, export and forget members", "修改、导出和删除会员资料")
+def _(case):
+    call = f"POST accounts/{case.account}/member"
+    return [(call, {"consent": {"text": "news"}, "clear": ["name"], **WHY}), (f"{call}/export", WHY), (f"{call}/forget", WHY)]
+
+
 @action("List proposals of one's own fields", "查看职责范围内的提议")
 def _(_case):
     return ["GET proposals?state=all"]
