@@ -13,6 +13,7 @@
 #include "ctl/text.h"
 #include "ctl/account_args.h"
 #include "ctl/answer.h"
+#include "common/core/money.h"
 
 #define ACTIVITIES_MAX 200
 #define LIST_MAX 100000 /* rows of one account list */
@@ -219,12 +220,31 @@ static int post_to_account(const struct ctl *ctl, const struct args *args, const
 			 what);
 		r = client_ask(ctl, TARGET_HQ, "POST", path, json_incref(body), &answer);
 	}
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
 	json_decref(found);
 	json_decref(body);
-	return r;
+	if (json_object_get(answer, "subject") != NULL)
+		return answer_finish_proposal(ctl, r, answer);
+	return answer_finish(ctl, r, answer);
+}
+
+int account_adjust(struct ctl *ctl, const struct args *args)
+{
+	static const char *const amounts[] = { "--principal", "--bonus", "--points" };
+	json_t *body = json_pack("{s:s, s:s*}", "reason", args_value(args, "reason"),
+				 "ledger_account", args_value(args, "to"));
+
+	for (size_t i = 0; i < sizeof(amounts) / sizeof(amounts[0]); i++) {
+		const char *name = amounts[i] + 2, *text = args_value(args, name);
+		int64_t n;
+
+		if (text == NULL)
+			continue;
+		if (args_int(args, amounts[i], text + (text[0] == '-'), 0, AMOUNT_MAX / 2, &n) !=
+		    EXIT_OK)
+			return answer_finish(ctl, EXIT_USAGE, body);
+		(void)json_object_set_new(body, name, json_integer(text[0] == '-' ? -n : n));
+	}
+	return post_to_account(ctl, args, "adjust", body);
 }
 
 int account_revive(struct ctl *ctl, const struct args *args)

@@ -29,6 +29,7 @@ int lane_list(struct ctl *ctl, const struct args *args);
 int lane_revoke(struct ctl *ctl, const struct args *args);
 int account_list(struct ctl *ctl, const struct args *args);
 int account_show(struct ctl *ctl, const struct args *args);
+int account_adjust(struct ctl *ctl, const struct args *args);
 int account_revive(struct ctl *ctl, const struct args *args);
 int tier_list(struct ctl *ctl, const struct args *args);
 int tier_set(struct ctl *ctl, const struct args *args);

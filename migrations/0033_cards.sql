@@ -523,7 +523,8 @@ BEGIN
 		ELSE
 			INSERT INTO trib.card_decision VALUES (i.no, i.account, i.card, i.what, to_timestamp(i.at_ms / 1000.0),
 				i.asker, i.request, i.fingerprint, i."by", i.reason);
-			PERFORM CASE i.what WHEN 'debt' THEN trib.move_debt(i) ELSE trib.change_card(i) END;
+			PERFORM CASE i.what WHEN 'debt' THEN trib.move_debt(i) WHEN 'adjust' THEN trib.adjust(i)
+				ELSE trib.change_card(i) END;
 		END CASE;
 	END LOOP;
 END $$;

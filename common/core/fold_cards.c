@@ -69,17 +69,33 @@ const struct entry_kind kind_moved = {
 
 /* ---- the old system ---- */
 
-/* Post a change of what the chain owes against the opening balance of the store. */
+static enum ledger_account bearer_of(const Trib__V1__Entry *e, enum ledger_unit unit)
+{
+	if (e->body_case != TRIB__V1__ENTRY__BODY_ADJUSTED ||
+	    e->adjusted->ledger_account == LEDGER_OPENING_BALANCE)
+		return LEDGER_OPENING_BALANCE;
+	return unit == LEDGER_UNIT_MONEY ? LEDGER_CHAIN_LOSS : LEDGER_ISSUED;
+}
+
+static enum total_kind total_of(const struct folding *f)
+{
+	bool is_down = f->e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED &&
+		       f->value_in + f->points_in == 0;
+
+	return is_down ? TOTAL_ADJUSTED_DOWN : kind_of(f->e)->total.number;
+}
+
+/* Post a change of what the chain owes against what bears it for the store. */
 static int post(struct folding *f, int32_t store, enum ledger_account owed, enum ledger_unit unit,
 		int32_t issuer, int64_t change)
 {
 	int64_t amount = change < 0 ? -change : change;
-	int r = (change < 0 ? fold_credit : fold_debit)(f, LEDGER_OPENING_BALANCE, unit, store, 0,
+	int r = (change < 0 ? fold_credit : fold_debit)(f, bearer_of(f->e, unit), unit, store, 0,
 							amount);
 
 	if (r == 0)
 		r = (change < 0 ? fold_debit : fold_credit)(f, owed, unit, issuer, 0, amount);
-	return r < 0 ? r : fold_total(f, kind_of(f->e)->total.number, TENDER_NONE, unit, amount);
+	return r < 0 ? r : fold_total(f, total_of(f), TENDER_NONE, unit, amount);
 }
 
 static int post_effects(struct folding *f, int32_t store)
@@ -102,7 +118,7 @@ static int post_effects(struct folding *f, int32_t store)
 	return r;
 }
 
-static int fold_issued(struct folding *f)
+static int post_new_lots(struct folding *f, int32_t store)
 {
 	const Trib__V1__Entry *e = f->e;
 
@@ -112,12 +128,17 @@ static int fold_issued(struct folding *f)
 		const Trib__V1__SliceEffect *x = e->effects[i];
 
 		if (x->unit == TRIB__V1__UNIT__UNIT_VALUE &&
-		    (e->decision == NULL ||
-		     x->lot != lot_id(e->issued->store, 0, e->decision->no) || x->terms == NULL ||
-		     x->terms->principal != x->principal || x->terms->bonus != x->bonus))
+		    (e->decision == NULL || x->lot != lot_id(store, 0, e->decision->no) ||
+		     x->terms == NULL || x->terms->principal != x->principal ||
+		     x->terms->bonus != x->bonus))
 			return fold_refuse(f, "must issue all of its own lot of life 0");
 	}
-	return post_effects(f, e->issued->store);
+	return post_effects(f, store);
+}
+
+static int fold_issued(struct folding *f)
+{
+	return post_new_lots(f, f->e->issued->store);
 }
 
 static int64_t principal_of(const Trib__V1__Entry *e)
@@ -162,4 +183,19 @@ const struct entry_kind kind_booked_out = {
 	.fault = decision_fault,
 	.fold = fold_booked_out,
 	.total = { TOTAL_BOOKED_OUT, "booked_out" },
+};
+
+static int fold_adjusted(struct folding *f)
+{
+	return check_only_takes(f) == 0 ? post_effects(f, 0) : post_new_lots(f, 0);
+}
+
+const struct entry_kind kind_adjusted = {
+	.zh = "余额调整",
+	.moves_value = true,
+	.amount = principal_of,
+	.fault = decision_fault,
+	.fold = fold_adjusted,
+	.total = { TOTAL_ADJUSTED_UP, "adjusted_up" },
+	.other_total = { TOTAL_ADJUSTED_DOWN, "adjusted_down" },
 };

@@ -46,6 +46,7 @@
 	X(BOOKED_LATE, booked_late)                 \
 	X(STORE_CLOSED, store_closed)               \
 	X(REDATED, redated)                         \
+	X(ADJUSTED, adjusted)                       \
 	X(CARD_CHANGED, card_changed)               \
 	X(MOVED, moved)                             \
 	X(ISSUED, issued)                           \
@@ -76,6 +77,8 @@ enum total_kind {
 	TOTAL_REVIVED = 11,
 	TOTAL_ISSUED = 12,
 	TOTAL_BOOKED_OUT = 13,
+	TOTAL_ADJUSTED_UP = 14,
+	TOTAL_ADJUSTED_DOWN = 15,
 	TOTAL_REFUND_TO_CARD =
 		20, /* what other tenders did not get back; the rest is TOTAL_REFUND */
 	TOTAL_REVERSAL_REFUND_TO_CARD = 21,

@@ -123,6 +123,16 @@ static void issue_lot(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	lot->issued_bonus = s->bonus;
 }
 
+static void issue_lots(struct refold *r, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = e->effects[i];
+
+		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE && s->principal + s->bonus > 0)
+			issue_lot(r, e, s);
+	}
+}
+
 static void take_issue(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
 {
 	const Trib__V1__Issued *x = e->issued;
@@ -137,10 +147,7 @@ static void take_issue(struct refold *r, const Trib__V1__Entry *e, const struct 
 	memset(d->taken, 0, sizeof(d->taken));
 	memset(d->returned, 0, sizeof(d->returned));
 	add_amounts(e, 1, d->taken);
-	for (size_t i = 0; i < e->n_effects; i++) {
-		if (e->effects[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
-			issue_lot(r, e, e->effects[i]);
-	}
+	issue_lots(r, e);
 	if (x->opened != NULL)
 		refold_open_account(r, e, x->opened, x->store, b);
 	if (x->needs_pin)
@@ -157,6 +164,8 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 		take_move(r, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
 		take_issue(r, e, b);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
+		issue_lots(r, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT)
 		add_amounts(e, -1, decided_at(r, e->account.data)->returned);
 }

@@ -22,6 +22,8 @@ class Growing(OfficeCase):
         self.expect(200, "lin", *limit)
         (it,), = self.chain.sql("INSERT INTO trib.exception (kind, store, evidence)"
                                 " VALUES ('down_stalled', 1, '{}') RETURNING id")
+        account = self.card()[1]
+        self.assertTrue(self.tribctl("admin", "account", "adjust", account, "--points", 1, *REASON)["outcome"]["adjusted"])
         self.assertEqual(self.tribctl("lin", "exception", "propose", it, "close", *REASON)["outcome"], {"closed": 1})
 
         self.hire("zhao", "operations")

@@ -122,6 +122,11 @@ def _(_case):
     return [("POST imports", {"rows": [{"card_no": "7001", "store": "0201"}], **WHY}), ("POST imports/0201/back", WHY)]
 
 
+@action("Adjust a balance", "调整余额")
+def _(case):
+    return [(f"POST accounts/{case.account}/adjust", {"bonus": 100, **WHY})]
+
+
 @action("Look at accounts", "查看账户")
 def _(case):
     return [f"GET accounts/{case.account}", ("POST accounts/search", {"card_no": case.card_no}),

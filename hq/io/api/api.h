@@ -172,6 +172,7 @@ void api_card_pin(struct hqd *h, struct http_request *req, const struct http_mat
 void api_import(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_import(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_adjust_account(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_set_tier(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_tiers(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -30,6 +30,7 @@ const struct route routes[] = {
 	{ "GET", "/v1/accounts", api_list_accounts, RIGHT_CARDS, 0 },
 	{ "GET", "/v1/accounts/{}", api_show_account, RIGHT_CARDS, 0 },
 	{ "POST", "/v1/accounts/{}/revive", api_revive_account, RIGHT_CARDS | RIGHT_PROPOSE, 0 },
+	{ "POST", "/v1/accounts/{}/adjust", api_adjust_account, RIGHT_CARDS | RIGHT_PROPOSE, 0 },
 	{ "POST", "/v1/accounts/{}/tier", api_set_tier, RIGHT_CARDS | RIGHT_PROPOSE, 0 },
 	{ "POST", "/v1/cards/search", api_search_members, RIGHT_CARDS,
 	  ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE },

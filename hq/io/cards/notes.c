@@ -114,8 +114,8 @@ static void add_redo(ProtobufCBinaryData bytes, json_t *redo)
 
 	if (e == NULL)
 		abort();
-	for (size_t i = 0; i < e->n_effects && e->body_case != TRIB__V1__ENTRY__BODY_ISSUED; i++) {
-		if (e->effects[i]->lot > 0)
+	for (size_t i = 0; i < e->n_effects; i++) {
+		if (e->effects[i]->lot > 0 && e->effects[i]->principal + e->effects[i]->bonus < 0)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
 	sqljson_append(redo,

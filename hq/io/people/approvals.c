@@ -6,6 +6,7 @@
 
 #include "hq/io/down/rules.h"
 #include "hq/io/lives/lives.h"
+#include "hq/io/cards/adjust.h"
 
 static const char *text_of(const json_t *object, const char *name)
 {
@@ -132,4 +133,40 @@ const struct proposal_kind release_proposals = {
 	.rights = RIGHT_SHOPS,
 	.actions = (const char *const[]){ "release", NULL },
 	.carry_out = carry_out_release,
+};
+
+/* ---- balances ---- */
+
+static void on_adjusted(int err, const char *message)
+{
+	if (err == 0 || err == ERR_INVALID)
+		proposals_end(
+			json_pack("{s:b, s:s*}", "adjusted", message == NULL, "why", message));
+	else
+		proposals_carried_out(NULL, err, NULL, message);
+}
+
+static void carry_out_adjustment(const struct proposal *p)
+{
+	struct adjust_request r = { .proposal = p->id, .reason = p->reason, .done = on_adjusted };
+	json_int_t principal, bonus, points;
+	const char *bearer;
+
+	if (account_parse(p->subject, r.account) < 0 ||
+	    json_unpack(p->terms, "{s:I, s:I, s:I, s:s}", "principal", &principal, "bonus", &bonus,
+			"points", &points, "ledger_account", &bearer) != 0) {
+		on_adjusted(0, "this version cannot read the proposal");
+		return;
+	}
+	r.change = (struct amounts){ principal, bonus, points };
+	r.bearer = strcmp(bearer, "chain_loss") == 0 ? LEDGER_CHAIN_LOSS : LEDGER_OPENING_BALANCE;
+	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);
+	cards_adjust(p->h, &r);
+}
+
+const struct proposal_kind balance_proposals = {
+	.name = "account",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "adjust", NULL },
+	.carry_out = carry_out_adjustment,
 };

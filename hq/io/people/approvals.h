@@ -13,7 +13,10 @@ extern const struct proposal_kind limit_proposals;
 /* The subject is a store's code. Terms: `incarnation`, or else all lives up to `last_life`. */
 extern const struct proposal_kind release_proposals;
 
-/* Sets the limit of that subject $1 to $2, for the reason $3. */
+/* The subject is an account. Terms: `principal`, `bonus` and `points`, of one sign; `ledger_account`. */
+extern const struct proposal_kind balance_proposals;
+
+/* Sets the limit of the subject $1 to $2, for the reason $3. */
 #define LIMIT_CHANGE_SQL                                                                              \
 	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"                                      \
 	" WHERE CASE store WHEN 0 THEN '' ELSE code END = $1 RETURNING store),"                       \

@@ -13,7 +13,7 @@
 
 static const struct proposal_kind *const kinds[] = {
 	&exception_proposals, &merge_proposals,   &rules_proposals,
-	&limit_proposals,     &release_proposals,
+	&limit_proposals,     &release_proposals, &balance_proposals,
 };
 
 struct waiter {

@@ -1,0 +1,39 @@
+/* Decides the effects by which two people correct a balance. It is done wholly, or not at all. */
+#ifndef TRIB_HQ_ADJUSTMENT_H
+#define TRIB_HQ_ADJUSTMENT_H
+
+#include <stdbool.h>
+
+#include "entry.pb-c.h"
+
+#define ADJUSTMENT_MAX_SLICES 64
+
+struct amounts {
+	int64_t principal, bonus, points;
+};
+
+struct adjustment { /* it points into itself */
+	Trib__V1__Entry *e; /* gets the effects */
+	struct amounts lacking, away; /* still to be taken; what shops hold */
+	bool is_scattered; /* it would need too many slices */
+	Trib__V1__SliceEffect effects[ADJUSTMENT_MAX_SLICES], *list[ADJUSTMENT_MAX_SLICES];
+	Trib__V1__LotTerms terms;
+};
+
+enum adjustment_verdict {
+	ADJUSTMENT_READY,
+	ADJUSTMENT_RECALL, /* shops hold what is lacking */
+	ADJUSTMENT_TOO_MUCH,
+	ADJUSTMENT_SCATTERED,
+};
+
+/* The amounts of `change` have one sign. e has its decision already. */
+void adjustment_begin(struct adjustment *a, const struct amounts *change, Trib__V1__Entry *e);
+
+/* Show it each slice of the account, in the order in which they are to be taken. Holder 0 is the pool. */
+void adjustment_offer(struct adjustment *a, int32_t holder, int64_t lot, int64_t principal,
+		      int64_t bonus);
+
+enum adjustment_verdict adjustment_judge(const struct adjustment *a);
+
+#endif

@@ -1,0 +1,62 @@
+"""Two people adjust a balance."""
+
+from harness import wait_until
+from lives_case import REASON
+from people import People
+from set_back_case import SetBackCase
+
+
+class Adjust(SetBackCase):
+    def setUp(self):
+        super().setUp()
+        self.people = People(self.chain)
+        self.card_no = self.card(self.a, 10000)
+        self.sell(self.a, self.card_no, 2000)
+        self.chain.wait_booked()
+        (self.account,), = self.chain.sql("SELECT account FROM book.card")
+
+    def propose(self, *amounts):
+        return self.people.run("lin", "account", "adjust", self.account, *amounts, *REASON)[1]
+
+    def approve(self, proposal):
+        """Returns why it was not done, or None."""
+        status, answer = self.people.run("zhao", "proposal", "approve", proposal["id"])
+        self.assertEqual(status, 0 if answer["outcome"]["adjusted"] else 6)
+        return answer["outcome"].get("why")
+
+    def balance(self):
+        self.chain.wait_in_books()
+        found = self.chain.tribctl("account", "show", self.account)
+        return found["principal"], found["bonus"], found["points"]
+
+    def test_it_is_done_wholly_or_not_at_all(self):
+        self.assertIn("all to add", self.propose("--principal", 1, "--points", -1))
+        self.assertIn("less than", self.approve(self.propose("--principal", -1, "--bonus", -1)))
+        proposal = self.propose("--principal", -3000, "--points", -5)
+        self.assertEqual(self.balance(), (8000, 0, 20))
+        self.assertIsNone(self.approve(proposal))
+        self.assertIsNone(self.approve(self.propose("--principal", 500, "--bonus", 700, "--points", 1)))
+        self.assertEqual(self.balance(), (5500, 700, 16))
+        sale = self.spend(self.c, self.card_no, 6200)
+        self.insist(self.c, "refunds", of={"txn": sale["txn"]})
+        self.top_up(self.a, self.card_no, 100)
+        self.chain.wait_booked()
+        self.chain.kill(self.a)
+        self.assertIn("does not answer", self.approve(self.propose("--principal", -5600)))
+        self.chain.start(self.a)
+        self.assertEqual(self.balance(), (5600, 700, 16))
+        self.prove(loss=-2500)
+
+    def test_books_that_are_set_back_get_it_again_but_not_twice(self):
+        proposal = self.propose("--principal", 500)
+        night = self.night()
+        self.approve(proposal)
+        self.approve(self.propose("--principal", -1000))
+        self.settle()
+        self.chain.set_back(night)
+        self.chain.wait_books()
+        wait_until(lambda: self.balance() == (7500, 0, 20))
+        self.assertIsNone(self.approve(proposal))
+        self.assertIsNone(self.approve(self.propose("--bonus", 1)))  # it has the number of a lost proposal
+        self.assertEqual(self.balance(), (7500, 1, 20))
+        self.prove("set_back", loss=-500)
