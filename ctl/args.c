@@ -123,9 +123,9 @@ static int read_option(struct reader *r, int *i, const char *name, const char *v
 
 	if (c != NULL) {
 		command_name(c, where);
-		while (!global && c->options[k].name != NULL &&
-		       strcmp(c->options[k].name, name) != 0)
+		while (c->options[k].name != NULL && strcmp(c->options[k].name, name) != 0)
 			k++;
+		global &= c->options[k].name == NULL; /* import has a --store of its own */
 	}
 	if (!global && (c == NULL || c->options[k].name == NULL))
 		return tell_unknown_option(r, name);

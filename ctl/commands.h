@@ -60,6 +60,10 @@ int rules_try(struct ctl *ctl, const struct args *args);
 int rules_check(struct ctl *ctl, const struct args *args);
 int rules_publish(struct ctl *ctl, const struct args *args);
 int rules_show(struct ctl *ctl, const struct args *args);
+int import_plan(struct ctl *ctl, const struct args *args);
+int import_run(struct ctl *ctl, const struct args *args);
+int import_check(struct ctl *ctl, const struct args *args);
+int import_back(struct ctl *ctl, const struct args *args);
 int doctor(struct ctl *ctl, const struct args *args);
 int version_show(struct ctl *ctl, const struct args *args);
 

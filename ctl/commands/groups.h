@@ -13,6 +13,7 @@ extern const struct command commands_for_cards[];
 extern const struct command commands_for_books[];
 extern const struct command commands_for_people[];
 extern const struct command commands_for_rules[];
+extern const struct command commands_for_import[];
 extern const struct command commands_for_machines[];
 
 #endif

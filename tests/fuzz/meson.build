@@ -42,6 +42,7 @@ foreach name, parts : {
   'entry': [[], common_io, [], []],
   'ingest': [['messages.c'], [hq_core, common_io], [], []],
   'rules': [[], common_io, [], []],
+  'export': [[], ctl_readers, [], []],
   'config': [[], store_io, [relay_settings], []],
   'api': [['fuzz_shop.c', 'scratch.c'], store_io, [store_enrolment], wrap_shop],
   'link': [['fuzz_shop.c', 'scratch.c', 'messages.c'], store_io, [store_enrolment],

@@ -1,0 +1,68 @@
+/* The commands for taking over from an old system. */
+#include "ctl/commands.h"
+#include "ctl/commands/groups.h"
+
+#define MAP                                                                         \
+	{ "map", "FILE", false, "says which column is what; import plan writes it", \
+	  "说明各列含义的映射文件，由 import plan 生成" }
+#define ONE_STORE { "store", "CODE", false, "only this shop's money", "只处理这家门店的余额" }
+#define AGAIN                                                                        \
+	{ "again", NULL, false, "also cards that went back; only with a new export", \
+	  "包括已退回的卡，须使用新导出的文件" }
+
+const struct command commands_for_import[] = {
+	{ .noun = "import",
+	  .verb = "plan",
+	  .positions = { { "FILE", true } },
+	  .options = { MAP, ONE_STORE, AGAIN },
+	  .en = "Read an old system's export (CSV or XLSX), and change nothing",
+	  .zh = "试读旧系统导出的文件（CSV 或 XLSX），不做任何更改",
+	  .more_en =
+		  "Shows which column is what, sums by shop, the first 10,000 problems, and members with the\n"
+		  "same phone number. If the file of --map is not there, it is written for you to correct.\n"
+		  "Exit code 1: a row cannot be taken over.",
+	  .more_zh = "列出各列的含义、各门店的合计、前 10,000 处问题，以及手机号相同的会员。\n"
+		     "--map 指定的文件不存在时会自动生成，供人工修改。有无法导入的行时退出码为 1。",
+	  .run = import_plan },
+	{ .noun = "import",
+	  .verb = "run",
+	  .positions = { { "FILE", true } },
+	  .options = { MAP,
+		       ONE_STORE,
+		       AGAIN,
+		       { "skip-changed", NULL, false,
+			 "go on though cards differ from what was taken over",
+			 "跳过与已导入数据不一致的卡，继续导入" },
+		       REASON },
+	  .en = "Take over cards, members and balances from an old system",
+	  .zh = "从旧系统导入会员卡、会员和余额",
+	  .more_en =
+		  "Nothing is taken over while any row has a problem. After a break, run it again: no card is\n"
+		  "taken twice. With --store, cards of other shops get account and member, but no money.",
+	  .more_zh = "只要有一行存在问题，就不会导入任何数据。中断后重新执行即可，不会重复导入。\n"
+		     "使用 --store 时，其他门店的卡只建立账户和会员，不转入余额。",
+	  .run = import_run },
+	{ .noun = "import",
+	  .verb = "check",
+	  .positions = { { "FILE", true } },
+	  .options = { MAP, ONE_STORE },
+	  .en = "Name the cards that were still used in the old system; then exit code 5",
+	  .zh = "找出导入后仍在旧系统中使用过的卡；有则退出码为 5",
+	  .run = import_check },
+	{ .noun = "import",
+	  .verb = "back",
+	  .positions = { { "CODE", true }, { "FILE", true } },
+	  .options = { { "out", "FILE", true, "a new CSV file, for the old system",
+			 "为旧系统生成的 CSV 文件" },
+		       MAP,
+		       { "wait", "SECONDS", false, "so long for shops that are silent; default: 20",
+			 "等待失联门店的秒数，默认 20" },
+		       REASON },
+	  .en = "Give a shop's cards back to the old system, also after sales",
+	  .zh = "将门店的卡退回旧系统，发生过消费也可以",
+	  .more_en =
+		  "FILE is an export with all cards of that shop. Exit code 6: a silent shop still holds some.",
+	  .more_zh = "FILE 是含有该门店全部卡的导出文件。仍有余额在失联门店时退出码为 6。",
+	  .run = import_back },
+	{ .noun = NULL },
+};

@@ -1,0 +1,201 @@
+/* The command import back: a shop's cards return to the old system.
+ *
+ *   has the export all its cards? ──> HQ recalls and books out ──> wait ──> write what each card had
+ *
+ * The export gives the old system's card numbers: HQ keeps none that was a phone number. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/io/csv.h"
+#include "ctl/answer.h"
+#include "ctl/commands.h"
+#include "ctl/import/import.h"
+#include "ctl/text.h"
+
+#define POLLS_A_SECOND 4
+#define SHOPS_PATIENCE_S 20
+#define HQ_PATIENCE_S 120
+
+struct going {
+	struct import x;
+	json_t *state; /* of the shop's cards at HQ; owned */
+	FILE *out;
+	long long n_cards, n_merged, was, now;
+};
+
+static void on_found(void *ctx, struct old_card *c, const json_t *item)
+{
+	struct going *g = ctx;
+
+	c->is_due = !import_item_is(item, "taken") && json_object_get(item, "taken") != NULL;
+	g->n_cards += c->is_due;
+}
+
+/* A card that is not in our file would have its money in neither system. */
+static int check_export(struct going *g)
+{
+	int r = import_read(&g->x);
+	long long n;
+
+	for (size_t i = 0; i < g->x.old.n_cards; i++)
+		g->x.old.cards[i]->is_due = import_is_of_store(&g->x, g->x.old.cards[i]);
+	if (r == EXIT_OK)
+		r = import_send(&g->x, NULL, on_found, g);
+	if (r == EXIT_OK)
+		r = import_check_problems(&g->x);
+	if (r == EXIT_OK)
+		r = import_state(&g->x, g->x.store, &g->state);
+	n = answer_number(g->state, "taken") + answer_number(g->state, "back");
+	if (r != EXIT_OK || (n > 0 && n == g->n_cards))
+		return r;
+	say(T("cards that were taken over from %s: %lld; of them in this file: %lld. Nothing was changed",
+	      "%s 共导入过 %lld 张卡，此文件中有 %lld 张。未做任何更改"),
+	    g->x.store, n, g->n_cards);
+	return EXIT_FAILED;
+}
+
+static bool is_held(const struct going *g)
+{
+	return json_array_size(json_object_get(g->state, "held_by")) > 0;
+}
+
+/* Wait until all is booked out, or until shops have returned nothing more for so long. */
+static int await_shops(struct going *g, int64_t patience_s)
+{
+	for (int64_t n_same = 0;; usleep(1000000 / POLLS_A_SECOND)) {
+		json_t *before = json_incref(g->state);
+		int r = import_state(&g->x, g->x.store, &g->state);
+		bool is_pending = answer_number(g->state, "pending") > 0;
+
+		n_same = json_equal(before, g->state) ? n_same + 1 : 0;
+		json_decref(before);
+		if (r != EXIT_OK ||
+		    (!is_pending && (!is_held(g) || n_same >= patience_s * POLLS_A_SECOND)))
+			return r;
+		if (is_pending && n_same >= HQ_PATIENCE_S * POLLS_A_SECOND) {
+			say(T("headquarters does not get on; see tribctl doctor",
+			      "总部没有进展，请查看 tribctl doctor"));
+			return EXIT_FAILED;
+		}
+	}
+}
+
+static void put_yuan(FILE *f, const char *before, long long fen)
+{
+	fprintf(f, "%s%s%lld.%02lld", before, fen < 0 ? "-" : "", llabs(fen) / 100,
+		llabs(fen) % 100);
+}
+
+static void put_card(void *ctx, struct old_card *c, const json_t *item)
+{
+	const json_t *returned = json_object_get(item, "returned"),
+		     *holders = json_object_get(item, "held_by");
+	int64_t was = import_item_value(item, "taken"), now = import_item_value(item, "returned");
+	struct going *g = ctx;
+
+	g->was += was;
+	g->now += now;
+	g->n_merged += returned == NULL;
+	csv_put(g->out, old_card_text(c, FIELD_CARD_NO));
+	put_yuan(g->out, ",", was);
+	put_yuan(g->out, ",", now);
+	put_yuan(g->out, ",", now - was);
+	put_yuan(g->out, ",", answer_number(returned, "principal"));
+	put_yuan(g->out, ",", answer_number(returned, "bonus"));
+	fprintf(g->out, ",%lld,%lld,", answer_number(returned, "points"),
+		answer_number(returned, "points") -
+			answer_number(json_object_get(item, "taken"), "points"));
+	for (size_t i = 0; i < json_array_size(holders); i++) {
+		fprintf(g->out, "%s%s", i > 0 ? " " : "",
+			answer_text(json_array_get(holders, i), "store"));
+		put_yuan(g->out, "=", answer_number(json_array_get(holders, i), "amount"));
+	}
+	fprintf(g->out, "%s\r\n", returned == NULL ? T("merged", "已合并") : "");
+}
+
+static int send_back(struct going *g, const char *reason, int64_t patience_s)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	json_t *answer = NULL;
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/imports/%s/back", client_segment(g->x.store, code));
+	r = client_call(&g->x.hq, "POST", path, json_pack("{s:s}", "reason", reason), &answer);
+	json_decref(answer);
+	if (r == EXIT_OK)
+		r = await_shops(g, patience_s);
+	fprintf(g->out, "\ufeff%s\r\n",
+		T("card_no,then,now,difference,principal,bonus,points,points_difference,still_here",
+		  "卡号,导入时余额,现余额,差额,本金,赠送金,积分,积分差额,尚未交回"));
+	if (r == EXIT_OK)
+		r = import_send(&g->x, NULL, put_card, g);
+	return r == EXIT_OK ? import_check_problems(&g->x) : r;
+}
+
+static int fail_at(const char *path)
+{
+	say("%s: %s", path, strerror(errno));
+	return EXIT_FAILED;
+}
+
+/* The file gets its name only when it is whole. An earlier one says what was loaded already, so it stays. */
+static int write_file(struct going *g, const char *path, const char *reason, int64_t patience_s)
+{
+	char part[PATH_MAX];
+	int fd, r;
+
+	if (access(path, F_OK) == 0) {
+		say(T("%s is there already; name a new file with --out",
+		      "%s 已存在，请用 --out 指定新的文件"),
+		    path);
+		return EXIT_FAILED;
+	}
+	snprintf(part, sizeof(part), "%s.XXXXXX", path);
+	fd = mkostemp(part, O_CLOEXEC);
+	if (fd < 0 || (g->out = fdopen(fd, "w")) == NULL)
+		return fail_at(path);
+	r = send_back(g, reason, patience_s);
+	if (r == EXIT_OK &&
+	    (fflush(g->out) != 0 || ferror(g->out) || fsync(fd) != 0 || rename(part, path) != 0))
+		r = fail_at(path);
+	fclose(g->out);
+	if (r != EXIT_OK) {
+		(void)unlink(part);
+		say(T("no file was written. Run the same command again",
+		      "未生成文件，请重新执行同一命令"));
+	}
+	return r;
+}
+
+int import_back(struct ctl *ctl, const struct args *args)
+{
+	struct going g = { .x = { .ctl = ctl,
+				  .store = args->positions[0],
+				  .path = args->positions[1],
+				  .map = args_value(args, "map") } };
+	const char *out = args_value(args, "out"), *wait = args_value(args, "wait");
+	int64_t patience_s = SHOPS_PATIENCE_S;
+	int r;
+
+	if (wait != NULL && args_int(args, "--wait", wait, 0, 86400, &patience_s) != EXIT_OK)
+		return EXIT_USAGE;
+	r = check_export(&g);
+	if (r == EXIT_OK)
+		r = write_file(&g, out, args_value(args, "reason"), patience_s);
+	r = answer_finish(ctl, r,
+			  json_pack("{s:s, s:o?, s:I, s:I, s:I, s:I, s:I, s:O}", "store", g.x.store,
+				    "file", json_string(out), "rows", g.n_cards, "merged",
+				    g.n_merged, "was", g.was, "now", g.now, "difference",
+				    g.now - g.was, "held_by", json_object_get(g.state, "held_by")));
+	if (r == EXIT_OK && is_held(&g)) {
+		say(T("these shops have not returned all yet. When they are connected, run this again for a new file",
+		      "上述门店尚未交回全部余额。待其联网后，请再执行一次，生成新的文件"));
+		r = EXIT_PARTLY;
+	}
+	json_decref(g.state);
+	export_finish(&g.x.old);
+	return r;
+}

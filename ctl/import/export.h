@@ -1,0 +1,43 @@
+/* The cards in an old system's export. All of it is read and checked before anything is sent, and what was
+ * checked is what is sent: about 120 bytes of each card stay in memory. Aborts when that runs out. */
+#ifndef TRIB_CTL_EXPORT_H
+#define TRIB_CTL_EXPORT_H
+
+#include "ctl/import/mapping.h"
+
+#define EXPORT_MAX_CARDS 4000000
+#define EXPORT_MAX_LISTED 10000 /* problems, duplicates or changed rows; more are only counted */
+
+struct old_card {
+	int64_t principal, bonus, points;
+	uint32_t line;
+	bool had_password;
+	bool is_due; /* for the caller */
+	char texts[]; /* N_TEXT_FIELDS of them, each with its NUL */
+};
+
+struct old_export { /* zero is empty; it owns all */
+	struct mapping mapping;
+	json_t *stores; /* the chain's, with their codes as keys; the caller sets it */
+	struct sheet sheet;
+	struct old_card **cards; /* in the file's order */
+	size_t n_rows, n_cards, room;
+	json_t *problems; /* [{line, column, problem}]: with any, nothing may be taken over */
+	size_t n_problems;
+	json_t *duplicates; /* [{line, same_phone_as}]: they stay two accounts */
+};
+
+/* False: the file cannot be read, as x->sheet.why says. */
+bool export_read(struct old_export *x, FILE *f);
+void export_finish(struct old_export *x);
+
+/* Note a problem. The field N_FIELDS is the whole row. */
+void export_refuse(struct old_export *x, uint32_t line, enum field f, const char *why);
+
+/* "" if it has none. */
+const char *old_card_text(const struct old_card *c, enum field f);
+
+/* As a row of POST /v1/imports. */
+json_t *old_card_json(const struct old_card *c);
+
+#endif

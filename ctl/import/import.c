@@ -1,0 +1,208 @@
+#include "ctl/import/import.h"
+
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "ctl/answer.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define PAGE 250 /* rows; headquarters takes no more in one transaction */
+#define PROGRESS_S 2
+
+/* ---- reading ---- */
+
+static int read_stores(struct import *x)
+{
+	json_t *answer = NULL, *store;
+	int r = service_find(x->ctl, TARGET_HQ, &x->hq);
+	size_t i;
+
+	if (r == EXIT_OK)
+		r = client_call(&x->hq, "GET", "/v1/stores", NULL, &answer);
+	x->old.stores = json_object();
+	json_array_foreach(json_object_get(answer, "items"), i, store)
+	{
+		(void)json_object_set(x->old.stores, answer_text(store, "store"), store);
+	}
+	json_decref(answer);
+	if (r != EXIT_OK || x->store == NULL || json_object_get(x->old.stores, x->store) != NULL)
+		return r;
+	say(T("there is no store %s", "没有门店 %s"), x->store);
+	return EXIT_FAILED;
+}
+
+static bool read_file(struct import *x)
+{
+	const struct sheet *s = &x->old.sheet;
+	FILE *f = fopen(x->path, "re");
+	bool is_read = f != NULL && export_read(&x->old, f);
+
+	if (!is_read && s->line > 0)
+		say(T("%s, line %u: %s", "%s 第 %u 行：%s"), x->path, s->line, s->why);
+	else if (!is_read)
+		say(T("%s: %s", "%s：%s"), x->path, f != NULL ? s->why : strerror(errno));
+	else if (s->n_sheets > 1)
+		say(T("%s has %u sheets; only the first is read",
+		      "%s 有 %u 个工作表，只读取第一个"),
+		    x->path, s->n_sheets);
+	if (f != NULL)
+		fclose(f);
+	return is_read;
+}
+
+bool import_is_of_store(const struct import *x, const struct old_card *c)
+{
+	return x->store == NULL || strcmp(old_card_text(c, FIELD_STORE), x->store) == 0;
+}
+
+int import_read(struct import *x)
+{
+	bool is_map_new = x->is_plan && x->map != NULL && access(x->map, F_OK) != 0,
+	     has_cards = false;
+	struct old_export *old = &x->old;
+	int r = read_stores(x);
+
+	if (r != EXIT_OK)
+		return r;
+	if ((x->map != NULL && !is_map_new && !mapping_read(&old->mapping, x->map)) ||
+	    !read_file(x) || (is_map_new && !mapping_write(&old->mapping, x->map)))
+		return EXIT_FAILED;
+	if (is_map_new)
+		say(T("%s is written: check it, and give it to the next commands",
+		      "已生成 %s：请核对，并在后续命令中使用"),
+		    x->map);
+	else if (old->mapping.is_unsure)
+		say(T("the headings do not say for sure which column is what: write a mapping with import plan --map, and check it",
+		      "仅凭表头无法确定各列的含义：请用 import plan --map 生成映射文件并核对"));
+	for (size_t i = 0; i < old->n_cards; i++) {
+		old->cards[i]->is_due = true;
+		has_cards |= import_is_of_store(x, old->cards[i]);
+	}
+	if (!has_cards && old->n_problems == 0)
+		export_refuse(old, old->mapping.heading_line, FIELD_STORE,
+			      T("no row is of the shop that you have named",
+				"没有任何一行属于所指定的门店"));
+	return old->mapping.is_unsure && !x->is_plan && old->n_problems == 0 ? EXIT_FAILED :
+									       EXIT_OK;
+}
+
+int import_check_problems(const struct import *x)
+{
+	if (x->old.n_problems == 0)
+		return EXIT_OK;
+	(void)answer_finish(x->ctl, EXIT_OK,
+			    json_pack("{s:o?, s:O}", "file", json_string(x->path), "problems",
+				      x->old.problems));
+	say(T("problems: %zu. Correct them, and run this again",
+	      "共有 %zu 处问题，请改正后重新执行"),
+	    x->old.n_problems);
+	return EXIT_FAILED;
+}
+
+/* ---- sending ---- */
+
+bool import_item_is(const json_t *item, const char *state)
+{
+	return strcmp(answer_text(item, "state"), state) == 0;
+}
+
+int64_t import_item_value(const json_t *item, const char *field)
+{
+	const json_t *amounts = json_object_get(item, field);
+
+	return answer_number(amounts, "principal") + answer_number(amounts, "bonus");
+}
+
+static void refuse(struct import *x, const struct old_card *c, const char *code)
+{
+	const struct {
+		const char *code;
+		enum field field;
+		const char *why;
+	} reasons[] = {
+		{ "unknown_tier", FIELD_TIER,
+		  T("the rules have no such tier. Give ours, or \"\" for none, under \"names\" in the mapping",
+		    "规则中没有这个等级。请在映射文件的 names 中写明对应的等级，\"\" 表示无等级") },
+		{ "unknown_account_type", FIELD_ACCOUNT_TYPE,
+		  T("the rules have no such account type. Give ours under \"names\" in the mapping",
+		    "规则中没有这个账户类型，请在映射文件的 names 中写明对应的类型") },
+		{ "mistyped", FIELD_CARD_NO,
+		  T("it looks like a number of card make, but its check digit is wrong",
+		    "卡号形似 card make 生成的号码，但校验位不对") },
+		{ "still_held", N_FIELDS,
+		  T("a shop has not yet returned all of this card. Finish import back first",
+		    "仍有门店未交回这张卡的余额，请先完成 import back") },
+		{ code, N_FIELDS, code },
+	};
+	size_t i = 0;
+
+	while (strcmp(reasons[i].code, code) != 0)
+		i++;
+	export_refuse(&x->old, c->line, reasons[i].field, reasons[i].why);
+}
+
+static int send_page(struct import *x, const char *reason, struct old_card *const *cards, size_t n,
+		     json_t **ret)
+{
+	json_t *rows = json_array();
+	int r;
+
+	for (size_t i = 0; i < n; i++)
+		(void)json_array_append_new(rows, old_card_json(cards[i]));
+	r = client_call(&x->hq, "POST", "/v1/imports",
+			json_pack("{s:s, s:b, s:b, s:s*, s:o}", "reason",
+				  reason != NULL ? reason : "a dry run", "dry_run", reason == NULL,
+				  "again", x->is_again, "store", x->store, "rows", rows),
+			ret);
+	if (r != EXIT_OK || json_array_size(output_items(*ret)) == n)
+		return r;
+	say(T("the answer does not fit the rows", "返回的内容与发送的行数不符"));
+	return EXIT_FAILED;
+}
+
+int import_send(struct import *x, const char *reason, import_answered *on_item, void *ctx)
+{
+	time_t told = time(NULL);
+	int r = EXIT_OK;
+
+	for (size_t at = 0; at < x->old.n_cards && r == EXIT_OK;) {
+		struct old_card *page[PAGE];
+		json_t *answer = NULL;
+		size_t n = 0;
+
+		for (; at < x->old.n_cards && n < PAGE; at++) {
+			if (x->old.cards[at]->is_due)
+				page[n++] = x->old.cards[at];
+		}
+		r = n > 0 ? send_page(x, reason, page, n, &answer) : EXIT_OK;
+		for (size_t i = 0; i < n && r == EXIT_OK; i++) {
+			const json_t *item = json_array_get(output_items(answer), i);
+
+			if (import_item_is(item, "refused"))
+				refuse(x, page[i], answer_text(item, "why"));
+			else
+				on_item(ctx, page[i], item);
+		}
+		json_decref(answer);
+		if (r == EXIT_OK && time(NULL) - told >= PROGRESS_S) {
+			told = time(NULL);
+			say("%s %zu / %zu",
+			    reason != NULL ? T("taken over:", "已导入") : T("compared:", "已比对"),
+			    at, x->old.n_cards);
+		}
+	}
+	return r;
+}
+
+int import_state(const struct import *x, const char *store, json_t **state)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+
+	json_decref(*state);
+	*state = NULL;
+	snprintf(path, sizeof(path), "/v1/imports/%s", client_segment(store, code));
+	return client_call(&x->hq, "GET", path, NULL, state);
+}

@@ -1,0 +1,347 @@
+#include "ctl/import/mapping.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/http/json_body.h"
+#include "ctl/import/cell.h"
+#include "ctl/input.h"
+#include "ctl/rule_text.h"
+#include "ctl/text.h"
+
+#define FILE_MAX_BYTES (1 << 20)
+#define TITLE_ROWS 10 /* the headings are among them */
+#define SAMPLE_ROWS 200
+#define MAX_NAMES 4096
+
+static const struct {
+	const char *name;
+	const char *headings; /* the likeliest first */
+} fields[N_FIELDS] = {
+	[FIELD_CARD_NO] = { "card_no",
+			    "cardno|会员卡号|卡号|储值卡号|实体卡号|会员号|会员编号|card|cardnumber" },
+	[FIELD_STORE] = { "store",
+			  "store|门店代码|门店编码|门店编号|开卡门店|开卡店铺|发卡门店|所属门店|归属门店|门店|门店名称|店铺|shop|homestore" },
+	[FIELD_ACCOUNT_TYPE] = { "account_type", "accounttype|账户类型" },
+	[FIELD_TIER] = { "tier", "tier|会员等级|等级|会员级别|卡等级|level" },
+	[FIELD_NAME] = { "name", "name|姓名|会员姓名|客户姓名|会员名称|membername" },
+	[FIELD_PHONE] = { "phone",
+			  "phone|手机号|手机号码|手机|会员手机号|联系电话|电话|mobile|phonenumber|tel" },
+	[FIELD_BIRTHDAY] = { "birthday", "birthday|生日|出生日期|会员生日|dateofbirth" },
+	[FIELD_BONUS_EXPIRES] = { "bonus_expires",
+				  "bonusexpires|赠送金到期日|赠送金有效期|赠送到期日|赠送到期|giftexpires" },
+	[FIELD_TIER_UNTIL] = { "tier_until", "tieruntil|等级到期日|等级有效期" },
+	[FIELD_LAST_USED] = { "last_used",
+			      "lastused|最后消费时间|最近消费时间|上次消费时间|最后消费日期|最近消费日期|最后消费|最近消费|lastvisit" },
+	[FIELD_BALANCE] = { "balance",
+			    "balance|总余额|余额|储值余额|卡余额|账户余额|卡内余额|当前余额|会员余额" },
+	[FIELD_PRINCIPAL] = { "principal",
+			      "principal|本金余额|本金|剩余本金|实充余额|充值余额|储值本金|paid" },
+	[FIELD_BONUS] = { "bonus",
+			  "bonus|赠送余额|赠送金余额|赠金余额|赠送金|赠金|赠送金额|赠送|gift|given" },
+	[FIELD_POINTS] = { "points", "points|可用积分|积分余额|剩余积分|当前积分|积分" },
+	[FIELD_PASSWORD] = { "password",
+			     "password|是否有密码|有密码|密码|支付密码|消费密码|haspassword|hadpassword|pin" },
+};
+
+const char *field_name(enum field f)
+{
+	return fields[f].name;
+}
+
+/* NULL: there is no such column. */
+static const char *heading_at(const struct mapping *m, int column)
+{
+	return json_string_value(json_array_get(m->headings, (size_t)column));
+}
+
+static const char *wanted_for(const struct mapping *m, enum field f)
+{
+	return json_string_value(json_object_get(m->wanted, fields[f].name));
+}
+
+/* What the column is read as; NULL: nothing. */
+static const char *field_at(const struct mapping *m, int column)
+{
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		if (m->columns[f] == column)
+			return fields[f].name;
+	}
+	return NULL;
+}
+
+/* ---- the file ---- */
+
+static void check_names(struct body_scope *names)
+{
+	for (enum field f = FIELD_STORE; f <= FIELD_TIER; f++) {
+		struct body_scope s;
+		const char *theirs;
+		json_t *ours;
+
+		if (!body_object(names, fields[f].name, BODY_OPTIONAL, &s))
+			continue;
+		json_object_foreach(s.value, theirs, ours)
+		{
+			if (!json_is_string(ours))
+				body_fail(&s, theirs, CODE_BAD_VALUE, "must be a string");
+		}
+	}
+	body_end(names);
+}
+
+bool mapping_read(struct mapping *m, const char *path)
+{
+	static const char *const units[] = { "yuan", "fen", NULL };
+	struct json_body b;
+	struct body_scope s;
+	size_t len, mark;
+	char words[RULE_TEXT_BYTES], *text = input_read(path, FILE_MAX_BYTES, &len);
+	bool is_right;
+
+	if (text == NULL)
+		return false;
+	mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
+	body_init(&b, text + mark, len - mark);
+	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
+	m->gift_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
+	if (body_object(&b.top, "columns", BODY_REQUIRED, &s)) {
+		m->wanted = json_incref(s.value);
+		for (enum field f = 0; f < N_FIELDS; f++)
+			(void)body_raw(&s, fields[f].name, BODY_OPTIONAL);
+		body_end(&s);
+	}
+	if (body_object(&b.top, "names", BODY_OPTIONAL, &s)) {
+		m->names = json_incref(s.value);
+		check_names(&s);
+	}
+	is_right = body_result(&b) == CODE_OK;
+	if (!is_right)
+		say("%s: %s %s", path, b.param, rule_text(b.detail, words));
+	body_finish(&b);
+	free(text);
+	return is_right;
+}
+
+bool mapping_write(const struct mapping *m, const char *path)
+{
+	json_t *columns = json_object();
+	json_t *all = json_pack("{s:o, s:s, s:I, s:O*}", "columns", columns, "amounts",
+				m->is_in_fen ? "fen" : "yuan", "gift_percent",
+				(json_int_t)m->gift_percent, "names", m->names);
+	FILE *file = fopen(path, "wxe");
+	bool is_written = file != NULL;
+
+	for (enum field f = 0; f < N_FIELDS; f++)
+		(void)json_object_set_new(columns, fields[f].name,
+					  json_pack("s?", heading_at(m, m->columns[f])));
+	if (file != NULL) {
+		is_written = json_dumpf(all, file, JSON_INDENT(2)) == 0 && fputc('\n', file) != EOF;
+		is_written &= fclose(file) == 0;
+	}
+	if (!is_written)
+		say("%s: %s", path, strerror(errno));
+	json_decref(all);
+	return is_written;
+}
+
+/* ---- proposing ---- */
+
+struct fitting {
+	struct mapping *m;
+	const json_t *stores;
+	unsigned n_rows, n_known; /* rows so far; headings that we know in the best of them */
+	/* below the headings: cells with a value, and those that look like a field */
+	unsigned n_filled[SHEET_MAX_COLUMNS], n_like[SHEET_MAX_COLUMNS][N_FIELDS];
+};
+
+/* How well a heading names the field: 1 is best, 0 not at all. Blanks and a unit do not count. */
+static int rank(const struct mapping *m, enum field f, const char *heading)
+{
+	char plain[SHEET_CELL_BYTES], *to = plain;
+
+	if (m->wanted != NULL)
+		return wanted_for(m, f) != NULL && strcmp(wanted_for(m, f), heading) == 0;
+	for (; !cell_word(heading, "|(元)|（元）|(分)|（分）|(yuan)|(fen)|(必填)|（必填）");
+	     heading++) {
+		if (strchr(" _-.*\r\n", *heading) == NULL)
+			*to++ = *heading;
+	}
+	*to = '\0';
+	return cell_word(plain, fields[f].headings);
+}
+
+/* Take the row for the headings if it is the best so far. */
+static bool try_headings(struct fitting *x, const struct sheet *s)
+{
+	unsigned n_known = 0, n_filled = 0;
+	int columns[N_FIELDS];
+
+	for (size_t i = 0; i < s->n_cells; i++) {
+		if (cell_may_be_secret(s->cells[i].text))
+			return false;
+		n_filled += s->cells[i].text[0] != '\0';
+	}
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		columns[f] = -1;
+		for (int i = 0, best = INT_MAX; i < (int)s->n_cells; i++) {
+			int r = rank(x->m, f, s->cells[i].text);
+
+			if (r > 0 && r < best) {
+				best = r;
+				columns[f] = i;
+			}
+		}
+		n_known += columns[f] >= 0;
+	}
+	if (n_known <= x->n_known && (x->m->headings != NULL || n_filled < 2))
+		return false;
+	*x = (struct fitting){
+		.m = x->m, .stores = x->stores, .n_rows = x->n_rows, .n_known = n_known
+	};
+	memcpy(x->m->columns, columns, sizeof(columns));
+	x->m->n_title_rows = x->n_rows;
+	x->m->heading_line = s->line;
+	json_decref(x->m->headings);
+	x->m->headings = json_array();
+	for (size_t i = 0; i < s->n_cells; i++)
+		(void)json_array_append_new(x->m->headings, json_string(s->cells[i].text));
+	return true;
+}
+
+static bool on_sample(struct sheet *s)
+{
+	struct fitting *x = s->ctx;
+
+	if (x->n_rows++ < TITLE_ROWS && try_headings(x, s))
+		return true;
+	for (size_t i = 0; i < s->n_cells; i++) {
+		const struct cell *c = &s->cells[i];
+		size_t n = cell_digits(c->text);
+		int64_t fen;
+
+		if (cell_is_empty(c))
+			continue;
+		x->n_filled[i]++;
+		if (n == 11 && c->text[0] == '1' && c->text[1] >= '3')
+			x->n_like[i][FIELD_PHONE]++;
+		else if (json_object_get(x->stores, c->text) != NULL)
+			x->n_like[i][FIELD_STORE]++;
+		else if (n >= 6)
+			x->n_like[i][FIELD_CARD_NO]++;
+		else if (n == 0 && cell_amount(c, 100, &fen) == NULL)
+			x->n_like[i][FIELD_BALANCE]++;
+	}
+	return x->n_rows < SAMPLE_ROWS;
+}
+
+static void propose_the_rest(const struct fitting *x)
+{
+	struct mapping *m = x->m;
+	bool has_principal = m->columns[FIELD_PRINCIPAL] >= 0;
+
+	for (enum field f = 0; f < (has_principal ? FIELD_BALANCE : N_FIELDS); f++) {
+		for (int i = 0; m->columns[f] < 0 && heading_at(m, i) != NULL; i++) {
+			if (field_at(m, i) == NULL && 2 * x->n_like[i][f] > x->n_filled[i]) {
+				m->columns[f] = i;
+				m->is_unsure = true;
+			}
+		}
+	}
+	for (enum field f = FIELD_BALANCE; f <= FIELD_BONUS; f++) {
+		const char *heading = heading_at(m, m->columns[f]);
+
+		m->is_in_fen |= heading != NULL && (strstr(heading, "分") != NULL ||
+						    strcasestr(heading, "(fen)") != NULL);
+	}
+	/* Some systems count the gift in the balance, and some beside it. */
+	m->is_unsure |= m->is_in_fen || (!has_principal && m->columns[FIELD_BONUS] >= 0);
+}
+
+bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores)
+{
+	struct fitting x = { .m = m, .stores = stores };
+
+	s->on_row = on_sample;
+	s->ctx = &x;
+	if (sheet_read(s, f) && m->headings == NULL) {
+		s->line = 0;
+		s->why = T("the columns have no headings. Add a first row with them",
+			   "没有表头，请在第一行加上各列的名称");
+	}
+	s->ctx = NULL;
+	if (s->why == NULL && m->wanted == NULL)
+		propose_the_rest(&x);
+	return s->why == NULL;
+}
+
+/* ---- using it ---- */
+
+json_t *mapping_fault(const struct mapping *m)
+{
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		const json_t *wanted = json_object_get(m->wanted, fields[f].name);
+		const char *heading = heading_at(m, m->columns[f]);
+
+		if (heading == NULL && wanted != NULL && !json_is_null(wanted))
+			return json_sprintf(T("the column that the mapping names for %s is missing",
+					      "缺少映射文件为 %s 指定的列"),
+					    fields[f].name);
+		for (int i = m->columns[f] + 1; heading != NULL && heading_at(m, i) != NULL; i++) {
+			if (strcmp(heading_at(m, i), heading) == 0)
+				return json_sprintf(T("two columns are called \"%s\". Rename one",
+						      "有两列都叫“%s”，请给其中一列改名"),
+						    heading);
+		}
+	}
+	if (m->columns[FIELD_CARD_NO] < 0)
+		return json_string(T(
+			"a column with card numbers is missing. Name it as card_no in a mapping (--map); that of phone numbers will do",
+			"缺少卡号列。请在映射文件（--map）的 card_no 中指定，也可以用手机号列"));
+	if (m->columns[FIELD_BALANCE] < 0 && m->columns[FIELD_PRINCIPAL] < 0)
+		return json_string(T(
+			"a column with balances is missing. Name it as balance or principal in a mapping (--map)",
+			"缺少余额列。请在映射文件（--map）的 balance 或 principal 中指定"));
+	if (m->gift_percent > 0 &&
+	    (m->columns[FIELD_PRINCIPAL] >= 0 || m->columns[FIELD_BONUS] >= 0))
+		return json_string(T("gift_percent is only for a single column of balances",
+				     "gift_percent 仅适用于只有一列余额的情况"));
+	return NULL;
+}
+
+const char *mapping_name(struct mapping *m, enum field f, const char *theirs)
+{
+	json_t *names = json_object_get(m->names, fields[f].name);
+	const char *ours = json_string_value(json_object_get(names, theirs));
+
+	if (ours != NULL)
+		return ours;
+	if (theirs[0] == '\0' || cell_may_be_secret(theirs) || json_object_size(names) >= MAX_NAMES)
+		return theirs;
+	if (m->names == NULL)
+		m->names = json_object();
+	if (names == NULL)
+		(void)json_object_set_new(m->names, fields[f].name, names = json_object());
+	(void)json_object_set_new(names, theirs, json_string(theirs));
+	return theirs;
+}
+
+json_t *mapping_columns(const struct mapping *m)
+{
+	json_t *list = json_array();
+	char letters[3];
+
+	for (int i = 0; heading_at(m, i) != NULL; i++)
+		(void)json_array_append_new(
+			list, json_pack("{s:s, s:s, s:s?}", "column", sheet_letters(i, letters),
+					"heading", heading_at(m, i), "read_as", field_at(m, i)));
+	return list;
+}
+
+void mapping_finish(struct mapping *m)
+{
+	json_decref(m->wanted);
+	json_decref(m->names);
+	json_decref(m->headings);
+}

@@ -1,0 +1,66 @@
+/* Which column of an old system's export is what. We propose it by headings and contents; people correct
+ * it in a file:
+ *
+ *   {"columns": {"card_no": "卡号", "balance": "余额", "points": null}, "amounts": "yuan", "gift_percent": 0,
+ *    "names": {"store": {"西湖店": "0107"}, "tier": {"普通会员": ""}}} */
+#ifndef TRIB_CTL_MAPPING_H
+#define TRIB_CTL_MAPPING_H
+
+#include <jansson.h>
+
+#include "ctl/import/sheet.h"
+
+enum field { /* texts first, then numbers */
+	FIELD_CARD_NO,
+	FIELD_STORE,
+	FIELD_ACCOUNT_TYPE,
+	FIELD_TIER,
+	FIELD_NAME,
+	FIELD_PHONE,
+	FIELD_BIRTHDAY,
+	FIELD_BONUS_EXPIRES,
+	FIELD_TIER_UNTIL,
+	FIELD_LAST_USED,
+	FIELD_BALANCE,
+	FIELD_PRINCIPAL,
+	FIELD_BONUS,
+	FIELD_POINTS,
+	FIELD_PASSWORD,
+	N_FIELDS
+};
+#define N_TEXT_FIELDS FIELD_BALANCE
+
+struct mapping { /* zero is empty */
+	json_t *wanted; /* the file's columns; NULL: there is no file */
+	json_t *names; /* by field: our name for each of the old system's */
+	bool is_in_fen;
+	int64_t gift_percent; /* of a single balance */
+	/* in the sheet at hand */
+	json_t *headings;
+	uint32_t heading_line;
+	size_t n_title_rows; /* with that of the headings */
+	int columns[N_FIELDS]; /* -1: it has none */
+	bool is_unsure; /* a person must look at what we propose */
+};
+
+const char *field_name(enum field f);
+
+/* Both return false after an error message. No file is overwritten. */
+bool mapping_read(struct mapping *m, const char *path);
+bool mapping_write(const struct mapping *m, const char *path);
+
+/* Find the headings and the columns in the first rows of f. stores has the shops' codes as keys. False: s->why. */
+bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores);
+
+/* Why rows cannot be read by it, as a new string; NULL: they can. */
+json_t *mapping_fault(const struct mapping *m);
+
+/* Our name for a shop, tier or account type of the old system. One that is new is noted for the file. */
+const char *mapping_name(struct mapping *m, enum field f, const char *theirs);
+
+/* [{column, heading, read_as}] */
+json_t *mapping_columns(const struct mapping *m);
+
+void mapping_finish(struct mapping *m);
+
+#endif

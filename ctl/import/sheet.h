@@ -1,0 +1,52 @@
+/* Reads a table row by row: a CSV file in UTF-8, GB18030 or UTF-16, or the first sheet of an XLSX file. */
+#ifndef TRIB_CTL_SHEET_H
+#define TRIB_CTL_SHEET_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define SHEET_MAX_BYTES (512 << 20)
+#define SHEET_MAX_COLUMNS 256
+#define SHEET_CELL_BYTES 256
+#define SHEET_CHUNK_BYTES 65536
+
+struct cell {
+	char text[SHEET_CELL_BYTES]; /* UTF-8, without blanks around it */
+	bool is_cut; /* it was longer */
+	bool is_number; /* Excel has stored it as a double */
+};
+
+struct sheet {
+	bool (*on_row)(struct sheet *s); /* gets each row that is not empty; false: read no more */
+	void *ctx;
+	const char *format; /* for people; static */
+	bool is_csv;
+	bool is_1904; /* its dates count from that year */
+	unsigned n_sheets;
+	uint32_t line; /* where the row begins, or the trouble is; 0: nowhere */
+	size_t n_cells;
+	struct cell cells[SHEET_MAX_COLUMNS];
+	bool has_ended;
+	const char *why; /* it cannot be read; static, in the user's language */
+};
+
+/* Read f from its beginning; on_row and ctx must be set. False: see why. */
+bool sheet_read(struct sheet *s, FILE *f);
+
+/* The row's cell; an empty one if there is no such column. */
+const struct cell *sheet_cell(const struct sheet *s, int column);
+
+/* "A" for column 0. */
+const char *sheet_letters(int column, char ret[3]);
+
+/* ---- for the two formats ---- */
+
+void sheet_read_csv(struct sheet *s, FILE *f);
+void sheet_read_xlsx(struct sheet *s, FILE *f);
+
+void sheet_put(struct sheet *s, size_t column, const char *text, size_t len, bool is_number);
+void sheet_end_row(struct sheet *s);
+void sheet_fail(struct sheet *s, const char *why);
+
+#endif

@@ -1,0 +1,246 @@
+/* Reads XLSX as a stream: libzip unpacks its parts, and expat reads them. Called by sheet.c.
+ *
+ *   workbook: the first sheet's id ──> relationships: the parts' names ──> shared strings ──> the sheet
+ *
+ * Only the shared strings are kept in memory, up to 64 MiB. */
+#include <expat.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <zip.h>
+
+#include "common/io/rules/rule_source.h"
+#include "common/io/utf8.h"
+#include "ctl/import/sheet.h"
+#include "ctl/text.h"
+
+#define UNPACKED_MAX_BYTES (INT64_C(1536) << 20)
+#define TAG_MAX_BYTES (1 << 20) /* expat keeps a tag in memory until it is whole */
+#define MAX_DEPTH 64
+#define NAME_BYTES 256
+
+struct reading {
+	struct sheet *s;
+	zip_t *zip;
+	int64_t unpacked;
+	size_t since_tag; /* bytes */
+	unsigned depth;
+	void (*on_tag)(struct reading *x, const char *tag,
+		       const char **attributes); /* NULL: its end */
+	char sheet_id[NAME_BYTES], sheet_part[NAME_BYTES], strings_part[NAME_BYTES];
+	struct rule_bytes strings, starts; /* texts, each with its NUL; a uint32_t for each */
+	/* the cell or string at hand */
+	size_t column, len;
+	bool is_shared, is_number, is_formula, is_in_text, is_in_phonetics;
+	char text[2 * SHEET_CELL_BYTES];
+};
+
+static void fail_damaged(struct reading *x)
+{
+	sheet_fail(x->s, T("it is damaged, or no XLSX file. Export it again",
+			   "文件已损坏，或不是 XLSX 文件，请重新导出"));
+}
+
+static void fail_large(struct reading *x)
+{
+	sheet_fail(x->s, T("it is too large when unpacked. Export one file for each shop",
+			   "解压后过大，请按门店分别导出"));
+}
+
+/* ---- XML ---- */
+
+/* Whether the name is this one, in whatever namespace. */
+static bool is(const char *name, const char *local)
+{
+	const char *colon = strchr(name, ':');
+
+	return strcmp(colon != NULL ? colon + 1 : name, local) == 0;
+}
+
+static const char *value_of(const char **attributes, const char *name)
+{
+	for (; attributes != NULL && *attributes != NULL; attributes += 2) {
+		if (is(attributes[0], name))
+			return attributes[1];
+	}
+	return "";
+}
+
+static void on_start(void *ctx, const char *tag, const char **attributes)
+{
+	struct reading *x = ctx;
+
+	x->since_tag = 0;
+	x->is_in_phonetics |= is(tag, "rPh");
+	x->is_in_text = !x->is_in_phonetics && (is(tag, "t") || is(tag, "v"));
+	if (++x->depth > MAX_DEPTH)
+		fail_damaged(x);
+	if (!x->s->has_ended)
+		x->on_tag(x, tag, attributes);
+}
+
+static void on_end(void *ctx, const char *tag)
+{
+	struct reading *x = ctx;
+
+	x->depth--;
+	x->is_in_text = false;
+	x->is_in_phonetics &= !is(tag, "rPh");
+	x->text[x->len] = '\0';
+	if (!x->s->has_ended)
+		x->on_tag(x, tag, NULL);
+}
+
+static void on_text(void *ctx, const char *text, int len)
+{
+	struct reading *x = ctx;
+	size_t room = sizeof(x->text) - 1 - x->len;
+	size_t n = (size_t)len <= room ? (size_t)len : utf8_cut(text, room);
+
+	if (x->is_in_text) {
+		memcpy(x->text + x->len, text, n);
+		x->len += n;
+	}
+}
+
+/* No spreadsheet has one, and its entities could blow up the text. */
+static void on_doctype(void *ctx)
+{
+	fail_damaged(ctx);
+}
+
+static void read_part(struct reading *x, const char *name,
+		      void (*on_tag)(struct reading *x, const char *tag, const char **attributes))
+{
+	static char chunk[SHEET_CHUNK_BYTES];
+	zip_file_t *part = zip_fopen(x->zip, name, ZIP_FL_NOCASE);
+	XML_Parser parser = XML_ParserCreate(NULL);
+
+	x->on_tag = on_tag;
+	if (part == NULL || parser == NULL)
+		fail_damaged(x);
+	XML_SetUserData(parser, x);
+	XML_SetElementHandler(parser, on_start, on_end);
+	XML_SetCharacterDataHandler(parser, on_text);
+	XML_SetEndDoctypeDeclHandler(parser, on_doctype);
+	for (zip_int64_t got = 1; got > 0 && !x->s->has_ended;) {
+		got = zip_fread(part, chunk, sizeof(chunk));
+		if (got < 0 || XML_Parse(parser, chunk, (int)got, got == 0) != XML_STATUS_OK)
+			fail_damaged(x);
+		x->unpacked += got;
+		x->since_tag += sizeof(chunk);
+		if (x->unpacked > UNPACKED_MAX_BYTES || x->since_tag > TAG_MAX_BYTES)
+			fail_large(x);
+	}
+	XML_ParserFree(parser);
+	if (part != NULL)
+		(void)zip_fclose(part);
+}
+
+/* ---- the parts ---- */
+
+static void in_workbook(struct reading *x, const char *tag, const char **attributes)
+{
+	const char *state = value_of(attributes, "state"), *old = value_of(attributes, "date1904");
+
+	x->s->is_1904 |= is(old, "1") || is(old, "true");
+	if (attributes != NULL && is(tag, "sheet") && (is(state, "") || is(state, "visible")) &&
+	    x->s->n_sheets++ == 0)
+		snprintf(x->sheet_id, NAME_BYTES, "%s", value_of(attributes, "id"));
+}
+
+static void in_relationships(struct reading *x, const char *tag, const char **attributes)
+{
+	const char *target = value_of(attributes, "Target");
+	bool is_sheet = strcmp(value_of(attributes, "Id"), x->sheet_id) == 0;
+
+	if (is(tag, "Relationship") &&
+	    (is_sheet || strstr(value_of(attributes, "Type"), "/sharedStrings") != NULL))
+		snprintf(is_sheet ? x->sheet_part : x->strings_part, NAME_BYTES, "%s%s",
+			 target[0] == '/' ? "" : "xl/", target + (target[0] == '/'));
+}
+
+static void in_strings(struct reading *x, const char *tag, const char **attributes)
+{
+	uint32_t start = (uint32_t)x->strings.len;
+
+	if (!is(tag, "si"))
+		return;
+	if (attributes == NULL && (rule_bytes_add(&x->strings, x->text, x->len + 1) < 0 ||
+				   rule_bytes_add(&x->starts, &start, sizeof(start)) < 0))
+		fail_large(x);
+	x->len = 0;
+}
+
+static void begin_cell(struct reading *x, const char **attributes)
+{
+	const char *type = value_of(attributes, "t"), *place = value_of(attributes, "r");
+	size_t column = 0;
+
+	for (int i = 0; i < 3 && place[i] >= 'A' && place[i] <= 'Z'; i++)
+		column = column * 26 + (size_t)(place[i] - 'A' + 1);
+	x->column = column > 0 ? column - 1 : x->s->n_cells;
+	x->is_shared = is(type, "s");
+	x->is_number = is(type, "") || is(type, "n");
+	x->is_formula = false;
+	x->len = 0;
+}
+
+static void end_cell(struct reading *x)
+{
+	const char *text = x->text;
+
+	if (x->len == 0 && x->is_formula && x->is_number) {
+		text = "#未计算"; /* it was never calculated, which must not pass for 0 */
+	} else if (x->len > 0 && x->is_shared) {
+		char *end;
+		unsigned long i = strtoul(text, &end, 10);
+		uint32_t start;
+
+		if (*end != '\0' || i >= x->starts.len / sizeof(start)) {
+			fail_damaged(x);
+			return;
+		}
+		memcpy(&start, x->starts.data + i * sizeof(start), sizeof(start));
+		text = (const char *)x->strings.data + start;
+	}
+	sheet_put(x->s, x->column, text, strlen(text), x->is_number);
+}
+
+static void in_sheet(struct reading *x, const char *tag, const char **attributes)
+{
+	if (is(tag, "c") && attributes != NULL) {
+		begin_cell(x, attributes);
+	} else if (is(tag, "c")) {
+		end_cell(x);
+	} else if (is(tag, "f")) {
+		x->is_formula = true;
+	} else if (is(tag, "row") && attributes != NULL) {
+		uint32_t line = (uint32_t)strtoul(value_of(attributes, "r"), NULL, 10);
+
+		x->s->line = line > x->s->line ? line : x->s->line + 1;
+	} else if (is(tag, "row")) {
+		sheet_end_row(x->s);
+	}
+}
+
+void sheet_read_xlsx(struct sheet *s, FILE *f)
+{
+	int fd = dup(fileno(f));
+	struct reading x = { .s = s, .zip = zip_fdopen(fd, 0, NULL) };
+
+	s->format = "XLSX";
+	if (x.zip == NULL) {
+		close(fd);
+		fail_damaged(&x);
+		return;
+	}
+	read_part(&x, "xl/workbook.xml", in_workbook);
+	read_part(&x, "xl/_rels/workbook.xml.rels", in_relationships);
+	if (x.strings_part[0] != '\0')
+		read_part(&x, x.strings_part, in_strings);
+	read_part(&x, x.sheet_part, in_sheet);
+	free(x.strings.data);
+	free(x.starts.data);
+	zip_discard(x.zip);
+}

@@ -1,0 +1,233 @@
+/* The commands import plan, run and check.
+ *
+ *   read all ──> compare all, by dry runs ──> (run, if nothing is wrong) send what is missing ──> report
+ *
+ * Only the books know how far a run has come, so the same command goes on after any break. */
+#include <string.h>
+
+#include "ctl/answer.h"
+#include "ctl/commands.h"
+#include "ctl/import/import.h"
+#include "ctl/text.h"
+
+struct taking {
+	struct import x;
+	json_t *shops; /* by code: the file's sums, and how many cards are in which state */
+	json_t *changed; /* rows that differ from what was taken over */
+	size_t n_changed, n_back;
+};
+
+static void add(json_t *sums, const char *name, int64_t more)
+{
+	(void)json_object_set_new(sums, name, json_integer(answer_number(sums, name) + more));
+}
+
+static json_t *shop_of(struct taking *t, const struct old_card *c)
+{
+	const char *code = old_card_text(c, FIELD_STORE);
+
+	if (json_object_get(t->shops, code) == NULL)
+		(void)json_object_set_new(
+			t->shops, code, json_pack("{s:s}", "store", code[0] != '\0' ? code : "HQ"));
+	return json_object_get(t->shops, code);
+}
+
+static void note_changed(struct taking *t, const struct old_card *c, const json_t *item)
+{
+	const json_t *was = json_object_get(item, "taken");
+
+	if (t->n_changed++ >= EXPORT_MAX_LISTED)
+		return;
+	(void)json_array_append_new(
+		t->changed, json_pack("{s:I, s:s, s:s, s:I, s:I, s:{s:I, s:I, s:I}}", "line",
+				      (json_int_t)c->line, "store", old_card_text(c, FIELD_STORE),
+				      "account", answer_text(item, "account"), "was",
+				      (json_int_t)import_item_value(item, "taken"), "now",
+				      (json_int_t)(c->principal + c->bonus), "change", "principal",
+				      c->principal - answer_number(was, "principal"), "bonus",
+				      c->bonus - answer_number(was, "bonus"), "points",
+				      c->points - answer_number(was, "points")));
+}
+
+static void on_compared(void *ctx, struct old_card *c, const json_t *item)
+{
+	struct taking *t = ctx;
+	json_t *shop = shop_of(t, c);
+	bool is_new = import_item_is(item, "taken"), is_changed = import_item_is(item, "changed");
+	bool is_here = is_changed || import_item_is(item, "same"),
+	     is_meant = import_is_of_store(&t->x, c);
+
+	add(shop, "rows", 1);
+	add(shop, "principal", c->principal);
+	add(shop, "bonus", c->bonus);
+	add(shop, "points", c->points);
+	add(shop, "new", is_new);
+	add(shop, "taken_before", is_here);
+	add(shop, "in_old_system", !is_new && !is_here);
+	t->n_back += is_meant && import_item_is(item, "back");
+	if (is_meant && is_changed)
+		note_changed(t, c, item);
+	/* A card that is here is sent too: books that were set back have lost its member. */
+	c->is_due = !is_changed;
+}
+
+static int compare(struct taking *t, const struct ctl *ctl, const struct args *args)
+{
+	int r;
+
+	t->x.ctl = ctl;
+	t->x.path = args->positions[0];
+	t->x.map = args_value(args, "map");
+	t->x.store = args_value(args, "store");
+	t->shops = json_object();
+	t->changed = json_array();
+	r = import_read(&t->x);
+	return r == EXIT_OK ? import_send(&t->x, NULL, on_compared, t) : r;
+}
+
+static int report(const struct taking *t)
+{
+	const struct old_export *old = &t->x.old;
+	json_t *shops = json_array(), *shop;
+	json_t *all = json_pack("{s:o?, s:s, s:o*, s:o, s:O, s:O*, s:O}", "file",
+				json_string(t->x.path), "format", old->sheet.format, "columns",
+				t->x.is_plan ? mapping_columns(&old->mapping) : NULL, "by_store",
+				shops, "changed", t->changed, "duplicates",
+				t->x.is_plan ? old->duplicates : NULL, "problems", old->problems);
+	const char *code;
+
+	json_object_foreach(t->shops, code, shop)
+	{
+		static const char *const sums[] = { "rows", "principal", "bonus", "points" };
+		size_t at = 0;
+
+		while (at < json_array_size(shops) &&
+		       strcmp(answer_text(json_array_get(shops, at), "store"),
+			      answer_text(shop, "store")) < 0)
+			at++;
+		(void)json_array_insert(shops, at, shop);
+		for (size_t i = 0; i < sizeof(sums) / sizeof(sums[0]); i++)
+			add(all, sums[i], answer_number(shop, sums[i]));
+	}
+	if (t->x.ctl->format == FORMAT_TABLE)
+		say(T("amounts are in fen", "金额单位为分"));
+	return answer_finish(t->x.ctl, EXIT_OK, all);
+}
+
+static int finish(struct taking *t, int r)
+{
+	json_decref(t->shops);
+	json_decref(t->changed);
+	export_finish(&t->x.old);
+	return r;
+}
+
+/* Report what the comparison has found. Rows that have changed give that exit code. */
+static int judge(const struct taking *t, int if_changed)
+{
+	int r = report(t);
+
+	if (t->n_changed > 0)
+		say(T("cards that have changed in the old system since they were taken over: %zu. If this is the right file, two people can correct each with tribctl account adjust",
+		      "有 %zu 张卡导入后又在旧系统中发生了变化。如文件无误，可由两人用 tribctl account adjust 逐一调整"),
+		    t->n_changed);
+	if (t->x.old.n_problems == 0)
+		return r == EXIT_OK && t->n_changed > 0 ? if_changed : r;
+	say(T("problems: %zu. The sums lack these rows", "共有 %zu 处问题，合计中不含这些行"),
+	    t->x.old.n_problems);
+	return EXIT_FAILED;
+}
+
+int import_plan(struct ctl *ctl, const struct args *args)
+{
+	struct taking t = { .x = { .is_plan = true,
+				   .is_again = args_value(args, "again") != NULL } };
+	int r = compare(&t, ctl, args);
+
+	return finish(&t, r == EXIT_OK ? judge(&t, EXIT_OK) : r);
+}
+
+int import_check(struct ctl *ctl, const struct args *args)
+{
+	struct taking t = { 0 };
+	int r = compare(&t, ctl, args);
+	const char *code;
+	json_t *shop;
+
+	if (r != EXIT_OK)
+		return finish(&t, r);
+	r = judge(&t, EXIT_DIFFERENCE);
+	json_object_foreach(t.shops, code, shop)
+	{
+		if (answer_number(shop, "new") == 0 || answer_number(shop, "taken_before") == 0)
+			continue;
+		say(T("%s has changed over, but not with all these cards. Missing: %lld",
+		      "%s 已切换，但还有 %lld 张卡未导入"),
+		    answer_text(shop, "store"), answer_number(shop, "new"));
+		r = r == EXIT_OK ? EXIT_DIFFERENCE : r;
+	}
+	return finish(&t, r);
+}
+
+/* ---- run ---- */
+
+/* Somebody else may have run another file since we compared. */
+static void on_taken(void *ctx, struct old_card *c, const json_t *item)
+{
+	if (import_item_is(item, "changed"))
+		note_changed(ctx, c, item);
+}
+
+static int tell_placing(const struct taking *t)
+{
+	json_t *shop, *state = NULL;
+	const char *code;
+	int r = EXIT_OK;
+
+	json_object_foreach(t->shops, code, shop)
+	{
+		if (r != EXIT_OK || code[0] == '\0' ||
+		    answer_number(shop, "in_old_system") == answer_number(shop, "rows"))
+			continue;
+		r = import_state(&t->x, code, &state);
+		add(shop, "to_place", answer_number(state, "to_place"));
+	}
+	json_decref(state);
+	return r;
+}
+
+static int take(struct taking *t, const char *reason)
+{
+	int r = import_send(&t->x, reason, on_taken, t);
+
+	if (r == EXIT_OK)
+		r = tell_placing(t);
+	if (r == EXIT_OK)
+		return judge(t, EXIT_PARTLY);
+	say(T("the import was broken off. Run the same command again: it goes on, and takes no card twice",
+	      "导入已中断。重新执行同一命令即可继续，不会重复导入"));
+	return r;
+}
+
+int import_run(struct ctl *ctl, const struct args *args)
+{
+	struct taking t = { .x.is_again = args_value(args, "again") != NULL };
+	int r = compare(&t, ctl, args);
+
+	if (r == EXIT_OK)
+		r = import_check_problems(&t.x);
+	if (r == EXIT_OK && t.n_changed > 0 && args_value(args, "skip-changed") == NULL) {
+		r = judge(&t, EXIT_FAILED);
+		say(T("--skip-changed takes over the other cards",
+		      "加 --skip-changed 可导入其余的卡"));
+	}
+	if (r != EXIT_OK) {
+		say(T("nothing was taken over", "未导入任何数据"));
+		return finish(&t, r);
+	}
+	if (t.n_back > 0)
+		say(T("cards that went back stay in the old system: %zu. Take them from a new export, with --again",
+		      "有 %zu 张已退回的卡仍留在旧系统；如需导入，请重新导出并加 --again"),
+		    t.n_back);
+	return finish(&t, take(&t, args_value(args, "reason")));
+}

@@ -1,0 +1,189 @@
+"""tribctl import: files as old systems and Excel write them, bad ones, breaks, and the way back."""
+
+import datetime
+import json
+import os
+import pathlib
+import zipfile
+
+import xlsxwriter
+
+import old_system
+from harness import wait_until
+from lives_case import LivesCase
+from old_system import REASON, balances
+
+
+class Import(LivesCase):
+    def setUp(self):
+        self.prefix = f"7{next(self.numbers):03d}"  # of this test's cards
+
+    def path(self, content=None, encoding="utf-8"):
+        """A new file. In its text, # stands for the prefix."""
+        path = pathlib.Path(self.chain.dir, f"file{next(self.numbers)}")
+        if content is not None:
+            path.write_bytes(content if isinstance(content, bytes) else content.replace("#", self.prefix).encode(encoding))
+        return str(path)
+
+    def xlsx(self, rows, **options):
+        path = self.path()
+        with xlsxwriter.Workbook(path, options) as book:
+            hidden, sheet = book.add_worksheet(), book.add_worksheet()
+            sheet.activate()
+            hidden.hide()
+            for i, row in enumerate(rows):
+                sheet.write_row(i, 0, row)
+        return path
+
+    def do(self, verb, *args, status=0):
+        return old_system.run(self.chain, verb, *args, *(REASON if verb in ("run", "back") else ()), status=status)
+
+    def held(self):
+        return {card[4:]: amounts for card, amounts in balances(self.chain, self.prefix).items()}
+
+    def member(self, card):
+        account = self.chain.tribctl("account", "show", "--card-file", self.path(f"#{card}"))["account"]
+        found = self.chain.tribctl("member", "export", account, *REASON)
+        return [found["member"].get(field) for field in ("name", "phone", "birthday")]
+
+    def test_text_is_read_as_it_is_meant(self):
+        text = ('会员导出\r\n会员卡号,开卡门店,姓名,手机号,生日,余额（元）,积分,备注\r\n'
+                '="#1",101,王𠮷,+86 138-0013-5678,1990年2月3日,"1,234.50",12,"两\n行"\r\n\r\n'
+                '#2　,0201,,13800135678,32907,¥12,--,\r\n合计,,,,,"1,246.50"')
+        for encoding, form in (("utf-8-sig", text), ("gb18030", text), ("utf-8", text.replace("\r\n", "\r").replace("\n", "")),
+                               ("utf-16", text.replace(",", "\t").replace('"1\t', '"1,'))):
+            self.setUp()
+            path = self.path(form, encoding)
+            plan = self.do("plan", path)
+            self.assertEqual([c["read_as"] for c in plan["columns"]],
+                             ["card_no", "store", "name", "phone", "birthday", "balance", "points", None])
+            self.assertEqual([(s["store"], s["principal"]) for s in plan["by_store"]], [("0101", 123450), ("0201", 1200)])
+            self.assertEqual(plan["duplicates"], [{"line": 6 if "\n" in form else 5, "same_phone_as": 3}])
+            self.assertEqual(self.held(), {})
+            self.do("run", path)
+            self.assertEqual(self.held(), {"1": (123450, 0, 12), "2": (1200, 0, 0)})
+            self.assertEqual(self.member(1), ["王𠮷", "13800135678", "1990-02-03"])
+            self.assertEqual(self.member(2)[2], "1990-02-03")
+
+    def test_so_is_excel(self):
+        for options in ({}, {"date_1904": True}, {"constant_memory": True}):
+            self.setUp()
+            self.do("run", self.xlsx([["Card No.", "Points", "Principal", "Gift", "Name", "Phone", "Birthday"],
+                                      [int(self.prefix + "1"), None, 1.1 * 3, "¥5", "A & B", 13800135679, datetime.date(1960, 5, 6)],
+                                      [self.prefix + "123456789012345", 7, 19.99]], **options))
+            self.assertEqual(self.held(), {"1": (330, 500, 0), "123456789012345": (1999, 0, 7)})
+            self.assertEqual(self.member(1), ["A & B", "13800135679", "1960-05-06"])
+
+    def refused(self, path, said, place=None):
+        for verb in ("plan", "run"):
+            got = self.do(verb, path, status=1)
+            self.assertNotIn("1380013", str(got))
+            self.assertEqual([(p["line"], p["column"]) for p in got.get("problems", [])], [place] if place else [])
+            self.assertIn(said, got["problems"][0]["problem"] if place else got["said"])
+        self.assertEqual(self.held(), {})
+
+    def test_each_bad_row_has_its_message_and_nothing_is_taken(self):
+        good = "card,shop,balance,phone,birthday,tier\n" + "".join(f"#{i},0101,1,,,\n" for i in range(300))
+        for row, column, said in (("6.22E+15,0101,1,13800135678,,", "A", "From Text"), (",0101,1,,,", "A", "missing"),
+                                  ("62****01,0101,1,,,", "A", "masked"), ("#0,0201,1,,,", "A", "same card is in line 2"),
+                                  ("#x,13800135678,1,,,", "B", "no such shop"), ("#x,0101,-¥0.01,,,", "C", "negative"),
+                                  ('#x,0101,"12,50",,,', "C", "no number"), ("#x,0101,1.005,,,", "C", "fraction"),
+                                  ("#x,0101,13800135678,,,", "C", "too large"), ("#x,0101,1,234.50,,,", None, "more or fewer"),
+                                  ("#x,0101,1,1380013****,,", "D", "phone"), ("#x,0101,1,,1990-02-30,", "E", "no date"),
+                                  ("#x,0101,1,,,金卡", "F", "no such tier")):
+            with self.subTest(row=row):
+                self.refused(self.path(good + row), said, (302, column))
+
+    def test_a_number_that_excel_has_rounded_is_another_card_s(self):
+        self.refused(self.xlsx([["卡号", "余额"], [6225000100010010, 1]]), "15 digits", (2, "A"))
+        self.refused(self.path("卡号,余额\n" + "".join(f"#0001000100{i}0,1\n" for i in range(9))), "15 digits", (2, "A"))
+
+    def test_each_bad_file_has_its_message(self):
+        whole = self.xlsx([["卡号", "余额"], ["1", 1]])
+        huge, bomb = self.path("card,balance\n#1,1\n"), self.path()
+        os.truncate(huge, 2 << 30)
+        with zipfile.ZipFile(bomb, "w", zipfile.ZIP_DEFLATED) as packed:
+            packed.writestr("xl/workbook.xml", "<a b='" + "x" * 10**7)
+        for path, said in ((huge, "larger than 512 MiB"), (bomb, "when unpacked"), (self.path(), "No such file")):
+            self.refused(path, said)
+        for content, *said in (("card,name\n#1,x\n", "with balances is missing", (1, None)),
+                               ("phone,balance\n13800135678,1\n", "with card numbers is missing", (1, None)),
+                               ("card,balance,balance\n#1,1,2\n", "two columns", (1, None)),
+                               ("card,balance,principal,gift\n#1,5,3,1\n", "principal plus gift", (2, "B")),
+                               ("card,balance\n", "no card", (1, None)), ("13800135678,1\n", "no headings"), ("", "empty"),
+                               ('card,balance,note\n#1,1,"a\n#2,2,b"\n', "line 2: a quotation mark"),
+                               ('card,balance\n#1,"1', "line 2: a quotation mark"),
+                               (b"card,balance\n\xff\xff", "neither"), (b"\xd0\xcf\x11\xe0....", "save it as .xlsx"),
+                               (pathlib.Path(whole).read_bytes()[:-200], "damaged")):
+            with self.subTest(said=said):
+                self.refused(self.path(content), *said)
+
+    def test_what_is_guessed_needs_a_mapping_that_people_correct(self):
+        self.refused_run("卡号,余额,赠送金\n#1,10,2\n")
+        path, mapping = self.refused_run("编码,门店,金额\n#001,0101,100.01\n#002,0101,1.00\n"), pathlib.Path(self.path())
+        self.do("plan", path, "--map", mapping)
+        proposed = json.loads(mapping.read_bytes())
+        self.assertEqual({k: v for k, v in proposed["columns"].items() if v}, {"card_no": "编码", "store": "门店", "balance": "金额"})
+        mapping.write_text(json.dumps({**proposed, "gift_precent": 20}))
+        self.assertIn("gift_percent", self.do("run", path, "--map", mapping, status=1)["said"])
+        mapping.write_text(json.dumps({**proposed, "gift_percent": 20, "names": {"store": {"西湖店": "0201"}}}))
+        done = self.do("run", self.path("金额,编码,门店\n100.01,#001,西湖店\n"), "--map", mapping)
+        self.assertEqual((done["by_store"][0]["store"], self.held()), ("0201", {"001": (8001, 2000, 0)}))
+
+    def refused_run(self, text):
+        path = self.path(text)
+        self.assertIn("plan --map", self.do("run", path, status=1)["said"])
+        return path
+
+    def test_a_second_file_with_half_the_rows_changed(self):
+        first = self.path("card,balance\n#1,10\n#2,10\n#3,10\n#4,10\n")
+        second = self.path("card,balance\n#1,10\n#2,7\n#3,10\n#4,15\n#5,1\n")
+        for verb in ("run", "run", "check"):
+            self.do(verb, first)
+        before = self.held()
+        self.assertIn("nothing was taken over", self.do("run", second, status=1)["said"])
+        found = self.do("check", second, status=5)
+        self.assertEqual([(c["line"], c["was"], c["now"]) for c in found["changed"]], [(3, 1000, 700), (5, 1000, 1500)])
+        self.assertIn("Missing: 1", found["said"])
+        self.assertEqual((self.held(), before["2"]), (before, (1000, 0, 0)))
+        self.do("run", second, "--skip-changed", status=6)
+        self.assertEqual(self.held(), {**before, "5": (100, 0, 0)})
+
+    def test_after_a_break_it_goes_on(self):
+        chain, hq = self.chain, self.chain.hq()
+        path = old_system.write_csv(self.path(), (row[:-1] for row in old_system.members(1200, ["0101", "0201"])))
+        for _ in range(2):
+            chain.kill(hq)
+            with chain.fault("hq.after_card_job:2"):
+                chain.start(hq)
+            self.assertIn("same command again", self.do("run", path, status=3)["said"])
+            wait_until(lambda: chain.process("hq").pid is None)
+            chain.start(hq)
+        self.assertEqual(sum(s["new"] for s in self.do("run", path)["by_store"]), 200)
+        self.assertEqual(balances(chain, "6225"), old_system.balances_in(path))
+        chain.tribctl("books", "check")
+
+    def test_back_names_what_a_silent_shop_holds_and_that_follows(self):
+        box, silent = self.chain.add_store("0107", 1), self.chain.add_store("0108", 1)
+        self.call(silent, "cards", card_no=self.prefix + "1")  # a home keeps its top-ups
+        self.chain.wait_booked()
+        text = "card,shop,principal,gift,points\n#2,0108,1,0,0\n13900135678,0107,5,0,0\n"
+        path, out = self.path(text + "#1,0107,300,50,120\n"), self.path()
+        self.do("run", path, "--store", "0107")
+        self.assertEqual(self.held(), {"1": (30000, 5000, 120), "2": (0, 0, 0)})
+        wait_until(lambda: self.ask(box, "POST", "sales", {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
+        self.top_up(silent, self.prefix + "1", 1000)
+        self.chain.wait_booked()
+        self.chain.kill(silent)
+        self.assertIn("in this file: 1", self.do("back", "0107", self.path(text), "--out", out, status=1)["said"])
+        self.do("back", "0107", path, "--out", out, "--wait", "0", status=6)
+        self.assertIn("0108=10.00", old_system.read_csv(out)[1]["still_here"])
+        self.chain.start(silent)
+        self.assertIn("there already", self.do("back", "0107", path, "--out", out, status=1)["said"])
+        self.do("back", "0107", path, "--out", out + "2", "--wait", "120")
+        self.assertEqual([list(r.values()) for r in old_system.read_csv(out + "2")],
+                         [["13900135678", "5.00", "5.00", "0.00", "5.00", "0.00", "0", "0", ""],
+                          [self.prefix + "1", "350.00", "290.00", "-60.00", "250.00", "40.00", "190", "70", ""]])
+        self.assertIn("--again", self.do("run", path, "--store", "0107")["said"])
+        self.assertEqual(self.held()["1"], (0, 0, 0))
+        self.chain.tribctl("books", "check")
