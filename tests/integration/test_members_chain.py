@@ -107,6 +107,8 @@ class InTheChain(Joining, LivesCase):
                 self.assertEqual(wrong["error"]["tries_left"], 4)
                 self.order(box, path, account=account, pin=PIN, **body)
                 self.order(box, path, "bad_value", account=open_account, pin=PIN, **body)
+            self.wait_for(box)
+            self.assertEqual(self.chain.sql("SELECT failures FROM trib.pin_count"), [["0"]])
         self.order(self.box, "sales", "bad_value", account=account, card_no="1", amount=1)
         self.order(self.box, "sales", "unknown_card", account="a" * 26, amount=1)
         self.prove()

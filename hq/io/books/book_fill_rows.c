@@ -189,7 +189,7 @@ bool book_fill_pins(const struct ingest_group *g, struct pg_params *p)
 		if (opens)
 			pg_field_null(counts);
 		else
-			pg_field_i64(counts, e->body_case == TRIB__V1__ENTRY__BODY_SALE ?
+			pg_field_i64(counts, e->body_case != TRIB__V1__ENTRY__BODY_PIN_EVENT ?
 						     0 :
 						     e->pin_event->failures);
 		if (opens && e->account_opened->pin_sealed.len > 0)
