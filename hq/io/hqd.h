@@ -160,6 +160,7 @@ struct hq_region {
 	bool is_awaited; /* our books are in doubt, and it has not told what it knows */
 	bool has_our_roster; /* from this process */
 	enum hq_telling telling;
+	int64_t ask_again_ms; /* for its roster; by hq_mono_ms() */
 	uint32_t n_unpresented;
 	struct enroll_bucket enrolments;
 	uint64_t sent_roster;

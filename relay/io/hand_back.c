@@ -17,10 +17,13 @@ static void tell_roster(struct relayd *d)
 {
 	Trib__V1__Back m = TRIB__V1__BACK__INIT;
 	ProtobufCBinaryData bytes;
+	int r = spool_roster(d->spool, &d->scratch, &bytes);
 
-	if (spool_roster(d->spool, &d->scratch, &bytes) == 0)
+	if (r == 0)
 		m.roster = relayd_unpack_signed(d, bytes.data, bytes.len);
-	send_back(d, &m);
+	if (m.roster != NULL ||
+	    r == ERR_NOT_FOUND) /* else HQ asks again: it may have revocations */
+		send_back(d, &m);
 }
 
 static void tell_life(struct relayd *d, const struct peer *p, Trib__V1__Stream *stream,

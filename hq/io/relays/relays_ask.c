@@ -55,6 +55,9 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 	*relays_asking(s, r) = (struct hq_asking){ .down_seq = m->down->seq };
 	if (r->hands_back && m->down->seq <= s->down_end.seq)
 		return;
+	/* An older relay cannot prove that we were set back. Only its upgrade or a person ends the doubt. */
+	r->is_awaited |= !r->hands_back && m->down->seq > s->down_end.seq &&
+			 !streams_may_decide(relays.h);
 	mend_tell(relays.h->mend, s->index, &told, (uint64_t)hq_mono_ms());
 	mend_hold(relays.h->mend);
 }
@@ -170,8 +173,13 @@ static void ask_for_stream(struct hqd *h, struct hq_stream *s)
 
 static void ask_for_roster(struct hq_region *r)
 {
-	if (r->telling == HQ_PRESENTING && r->n_unpresented == 0 && send_question(r, NULL))
+	bool is_due = r->telling == HQ_ASKED ? hq_mono_ms() >= r->ask_again_ms :
+					       r->telling == HQ_PRESENTING && r->n_unpresented == 0;
+
+	if (is_due && send_question(r, NULL)) {
 		r->telling = HQ_ASKED;
+		r->ask_again_ms = hq_mono_ms() + UNANSWERED_MS;
+	}
 	if (r->telling != HQ_KNOWS_MORE)
 		return;
 	relays_refuse(r, NULL, "hello_first", "we know its stores now");
