@@ -133,8 +133,11 @@ static int load_chain(struct hqd *h, const PGresult *r)
 		return went_back("roster", h->roster_version, get_u64(r, 0, 3));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, 1);
 	h->roster_version = get_u64(r, 0, 3);
-	h->first_rules = get_u64(r, 0, PQfnumber(r, "first_rules"));
-	has_books = has_books || file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) == 0;
+	if (h->first_rules < get_u64(r, 0, PQfnumber(r, "first_rules")))
+		h->first_rules = get_u64(r, 0, PQfnumber(r, "first_rules"));
+	if (!has_books && file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) < 0)
+		log_event(LOG_LEVEL_WARNING, "not_written", "file=%s", HAS_BOOKS_FILE);
+	load_prepare(h); /* the next connection may find an empty database */
 	return 0;
 }
 

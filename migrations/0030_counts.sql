@@ -5,10 +5,31 @@ ALTER TABLE trib.chain ADD first_rules bigint NOT NULL DEFAULT 1;
 
 CREATE FUNCTION trib.resume(allowed integer, why text, rules bigint) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.resumed (leave, reason) SELECT allowed, why FROM trib.skip_numbers(1);
-	UPDATE trib.chain SET first_rules = greatest(first_rules, rules)
+	UPDATE trib.chain SET leave = allowed, first_rules = greatest(first_rules, rules)
 $$;
 
 -- ---- grants ----
+
+-- It has each minute of the last day, since grants that are booked again run ahead of their returns.
+ALTER TABLE trib.away_lot DROP CONSTRAINT away_lot_pkey, ADD PRIMARY KEY (account, lot, holder, minute);
+
+-- These are being returned. They count against the newest grants first.
+CREATE OR REPLACE FUNCTION trib.count_back(holders integer[], accounts uuid[], lots bigint[], fens bigint[]) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+	b record;
+BEGIN
+	FOR b IN SELECT account, lot, holder, l.minute, least(l.fen, d.fen + l.fen
+				- sum(l.fen) OVER (PARTITION BY account, lot, holder ORDER BY l.minute DESC)) AS fen
+			FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen)
+			JOIN trib.away_lot l USING (account, lot, holder) WHERE l.fen > 0 LOOP
+		CONTINUE WHEN b.fen <= 0;
+		UPDATE trib.away_lot SET fen = fen - b.fen
+			WHERE (account, lot, holder, minute) = (b.account, b.lot, b.holder, b.minute);
+		UPDATE trib.away SET fen = fen - b.fen
+			WHERE (store, minute, incarnation) = (trib.store_of(b.holder), b.minute, (b.holder >> 20) + 1);
+	END LOOP;
+END $$;
 
 DROP FUNCTION trib.count_away;
 
@@ -20,10 +41,10 @@ DECLARE
 	g record;
 	n record;
 BEGIN
+	WITH old AS (DELETE FROM trib.away_lot WHERE account = ANY (accounts) AND minute < at - interval '1 day')
 	INSERT INTO trib.away_lot AS l SELECT account, lot, holder, at, fen
 		FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen) WHERE lot <> 0
-	ON CONFLICT (account, lot, holder) DO UPDATE
-		SET minute = at, fen = excluded.fen + CASE l.minute WHEN at THEN l.fen ELSE 0 END;
+	ON CONFLICT (account, lot, holder, minute) DO UPDATE SET fen = l.fen + excluded.fen;
 	FOR g IN SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life, sum(fen)::bigint AS fen,
 			count(*) FILTER (WHERE lot = 0) AS receipts
 			FROM unnest(holders, lots, fens) AS d(holder, lot, fen) GROUP BY holder LOOP
@@ -58,15 +79,21 @@ $$;
 CREATE TABLE trib.pin_added (
 	store integer NOT NULL,
 	account uuid NOT NULL,
-	at timestamptz NOT NULL DEFAULT now(),
+	incarnation integer NOT NULL,  -- the shop's newest one then
+	at timestamptz NOT NULL,
 	PRIMARY KEY (store, account)
 );
 
 -- A shop may do so ten times a day, or one box could lock every card that has no PIN.
-CREATE FUNCTION trib.count_added_pin(node integer, of uuid) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.pin_added VALUES (node, of) ON CONFLICT DO NOTHING;
+-- Its own date is believed only while the books are set back: then many days are booked at once.
+CREATE FUNCTION trib.count_added_pin(node integer, of uuid, dated timestamptz) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.pin_added SELECT node, of, (SELECT max(incarnation) FROM trib.incarnation WHERE store = node),
+		CASE WHEN is_set_back THEN least(dated, now()) ELSE now() END FROM trib.chain ON CONFLICT DO NOTHING;
 	SELECT trib.refuse('its shop has given a PIN to ten existing cards within a day')
-	FROM trib.pin_added WHERE store = node AND at > now() - interval '1 day' HAVING count(*) > 10
+	FROM trib.pin_added JOIN trib.incarnation i USING (store, incarnation)
+	WHERE store = node AND i.state <> 'revoked'
+		AND at > (SELECT at FROM trib.pin_added WHERE store = node AND account = of) - interval '1 day'
+	HAVING count(*) > 10
 $$;
 
 CREATE OR REPLACE FUNCTION trib.note_pins(uuid[], integer[], bigint[], timestamptz[], bytea[]) RETURNS SETOF boolean
@@ -78,7 +105,7 @@ BEGIN
 			AS x(account, store, counted, at, sealed, n) JOIN trib.account a USING (account)
 			WHERE CASE WHEN counted IS NULL THEN NOT a.has_pin ELSE a.home_store = store END ORDER BY n LOOP
 		IF d.counted IS NULL THEN
-			PERFORM trib.count_added_pin(d.store, d.account);
+			PERFORM trib.count_added_pin(d.store, d.account, d.at);
 			UPDATE trib.account SET has_pin = true, pin_sealed = d.sealed WHERE account = d.account AND NOT has_pin;
 			INSERT INTO trib.facts_due AS f VALUES (d.home_store, d.account)
 				ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
