@@ -107,24 +107,36 @@ class AfterABusyDay(SetBackCase):
         self.prove("set_back", "quarantined")
         self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
 
-
-class WithLittleLost(SetBackCase):
-
-    def test_a_promoted_standby_lacks_the_last_second(self):
+    def test_all_comes_back_though_the_thiefs_region_was_silent(self):
         chain = self.chain
-        card = self.card(self.a, 1000)
+        card, self.thief = self.card(self.a, 10000), self.card(self.d, 100)
+        dump = self.night()
+        self.busy_day(card)
+        before = self.state()
+        chain.cut(chain.relay(2), "reset")
+        chain.set_back(dump)
+        self.finds("books_mending", "region_awaited")
+        wait_until(lambda: chain.tribctl("store", "lives", "0202")[0]["state"] == "revoked", 120)  # others knew
+        chain.heal(chain.relay(2))
+        self.check_mended(before, [], 2)
+        self.prove("set_back")
+
+    def test_a_promoted_standby_lacks_the_last_seconds(self):
+        chain = self.chain
+        card, busy, self.thief = self.card(self.a, 1000), self.card(self.a, 10000), self.card(self.d, 100)
         standby = Standby(chain)
         self.addCleanup(standby.run, "pg_ctl", "-D", standby.data, "-m", "immediate", "-w", "stop")
         self.spend(self.c, card, 100)
         standby.set("synchronous_standby_names", "")
         standby.ask("select pg_promote()")
-        self.spend(self.d, card, 200)
-        chain.wait_booked()
+        self.spend(self.b, card, 200)
+        self.busy_day(busy)
+        before = self.state()
         promoted = f"host={standby.sockets} port=5433 user=tributary dbname=tributary"
         chain.restart_with(chain.hq(), f"postgres = {promoted}")
         chain.hq()["postgres"] = promoted
-        chain.wait_books()
-        self.spend(self.d, card, 650)
+        self.check_mended(before, [], 2)
+        self.spend(self.c, card, 650)
         self.prove("set_back")
         self.assertEqual(self.of_card(card), 50)
 

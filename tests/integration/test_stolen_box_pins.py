@@ -212,10 +212,12 @@ class Guessers(WantsCase):
         grant = wire.open_grant(door.expect("enroll_reply", 30).sealed, asked,
                                 base64.b32decode(code.replace("-", ""))[10:])
         self.assertEqual(grant.account_key, bytes(32))
+        self.prove()
 
     def test_a_verifier_that_would_take_gigabytes_is_not_tried(self):
         self.open("costly", wire.verifier_of(PIN).replace(b"m=8192,", b"m=4000000,")[:128])
         self.assertEqual(self.found(self.b, "costly", PIN), REFUSED)
+        self.prove()
 
     def test_the_verifier_of_an_older_box_is_sealed_anew(self):
         self.open("older", is_old=True)
