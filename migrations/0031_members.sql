@@ -21,7 +21,8 @@ CREATE INDEX ON trib.member_change (phone) WHERE phone IS NOT NULL;
 
 CREATE TABLE trib.member_forgotten (
 	account uuid PRIMARY KEY,
-	at timestamptz NOT NULL DEFAULT now()
+	at timestamptz NOT NULL DEFAULT now(),
+	keep_until date NOT NULL       -- for a record that arrives only afterwards
 );
 
 -- Records of forgotten members that the law wants kept. No program of ours reads them.
@@ -30,6 +31,7 @@ CREATE TABLE trib.member_locked (
 	sealed bytea NOT NULL,
 	until date NOT NULL
 );
+CREATE INDEX ON trib.member_locked (account);
 CREATE INDEX ON trib.member_locked (until);
 
 -- MemberNews that are still to be sent.
@@ -78,6 +80,9 @@ BEGIN
 		RETURN NEXT c.account;
 		IF sender <> 0 AND EXISTS (SELECT FROM trib.member_forgotten WHERE account = c.account) THEN
 			INSERT INTO trib.member_due (store, forgotten) SELECT sender, c.account WHERE sender > 0 ON CONFLICT DO NOTHING;
+			INSERT INTO trib.member_locked SELECT account, c.sealed, keep_until FROM trib.member_forgotten
+				WHERE account = c.account AND keep_until > current_date
+					AND NOT EXISTS (SELECT FROM trib.member_locked l WHERE l.account = c.account);
 			CONTINUE;
 		END IF;
 		SELECT max(at), bool_or(source = sender) INTO latest, is_known FROM trib.member_change WHERE account = c.account;
@@ -104,7 +109,7 @@ CREATE FUNCTION trib.erase_member(of uuid, years integer) RETURNS void LANGUAGE 
 	INSERT INTO trib.member_due (store, forgotten) SELECT store, of
 	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store WHERE a.account = of AND store > 0
 	ON CONFLICT DO NOTHING;
-	INSERT INTO trib.member_forgotten VALUES (of) ON CONFLICT DO NOTHING
+	INSERT INTO trib.member_forgotten VALUES (of, now(), now() + make_interval(years)) ON CONFLICT DO NOTHING
 $$;
 
 -- One shop of each region is told too. So any relay can hand the message back if this database is set back.
@@ -113,6 +118,13 @@ CREATE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE
 	INSERT INTO trib.member_due (store, forgotten) SELECT home_store, of FROM trib.account WHERE account = of AND home_store > 0
 		UNION SELECT min(store), of FROM trib.store WHERE state = 'enrolled' AND store > 0 GROUP BY region
 	ON CONFLICT DO NOTHING
+$$;
+
+-- A member who has joined again gets a new number, so that a home that deletes him only now fetches him anew.
+CREATE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAGE sql AS $$
+	WITH sent AS (DELETE FROM trib.member_due WHERE no = ANY (numbers) RETURNING forgotten)
+	UPDATE trib.member_change SET no = DEFAULT WHERE no = ANY (ARRAY(SELECT (SELECT c.no FROM trib.member_change c
+		WHERE c.account = forgotten ORDER BY c.at DESC, c.no DESC LIMIT 1) FROM sent))
 $$;
 
 ALTER TYPE trib.back ADD ATTRIBUTE years integer;
@@ -149,7 +161,8 @@ $$;
 -- When the books are mended, shops send their members again.
 CREATE FUNCTION trib.ask_for_members() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO trib.member_due (store) SELECT DISTINCT home_store FROM trib.account WHERE has_member AND home_store > 0
+	INSERT INTO trib.member_due (store) SELECT store FROM trib.store WHERE store > 0 AND state <> 'closed'
+		AND (EXISTS (SELECT FROM trib.account WHERE has_member) OR EXISTS (SELECT FROM trib.member_change))
 	ON CONFLICT DO NOTHING;
 	RETURN NULL;
 END $$;
@@ -157,6 +170,29 @@ CREATE TRIGGER mended AFTER UPDATE OF is_set_back ON trib.chain FOR EACH ROW
 	WHEN (OLD.is_set_back AND NOT NEW.is_set_back) EXECUTE FUNCTION trib.ask_for_members();
 
 -- ---- searches ----
+
+-- The changes with one of these birthdays. All shops ask at midnight, and the answer takes a hash of each member.
+-- So the connection remembers it, in a table that is in no dump.
+CREATE FUNCTION trib.born_on(day bytea, leap_day bytea) RETURNS SETOF bigint LANGUAGE plpgsql AS $$
+DECLARE
+	top bigint := (SELECT max(no) FROM trib.member_change);
+	seen bigint;
+BEGIN
+	IF to_regclass('pg_temp.born') IS NULL THEN
+		CREATE TEMP TABLE born_seen (hash bytea PRIMARY KEY, upto bigint);
+		CREATE TEMP TABLE born (hash bytea, change bigint, PRIMARY KEY (hash, change));
+	END IF;
+	seen := (SELECT upto FROM pg_temp.born_seen WHERE hash = day);
+	IF seen IS NULL AND (SELECT count(*) FROM pg_temp.born_seen) > 3 THEN
+		TRUNCATE pg_temp.born, pg_temp.born_seen;
+	END IF;
+	IF coalesce(seen, 0) < top THEN
+		INSERT INTO pg_temp.born SELECT day, no FROM trib.member_change WHERE no > coalesce(seen, 0) AND no <= top
+			AND birthday IN (trib.member_tag(day, account), trib.member_tag(leap_day, account));
+		INSERT INTO pg_temp.born_seen VALUES (day, top) ON CONFLICT (hash) DO UPDATE SET upto = top;
+	END IF;
+	RETURN QUERY SELECT change FROM pg_temp.born WHERE hash = day;
+END $$;
 
 CREATE TABLE trib.phone_search (
 	store integer NOT NULL,

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "common/io/keys.h"
 #include "common/io/log.h"
@@ -109,10 +108,11 @@ int member_keys_need(struct member_keys *k, const char *dir)
 
 void member_keys_give_up(struct member_keys *k, const char *dir)
 {
-	char path[PATH_BYTES];
+	char path[PATH_BYTES], aside[PATH_BYTES + 8];
 
 	key_path(dir, path);
-	(void)unlink(path); /* if a damaged file stays, member_keys_need() says so */
+	snprintf(aside, sizeof(aside), "%s.lost", path);
+	(void)rename(path, aside); /* if a damaged file stays, member_keys_need() says so */
 	k->state = MEMBER_KEY_NONE;
 	log_event(LOG_LEVEL_NOTICE, "member_key_replaced", "file=%s", MEMBER_KEY_FILE);
 }

@@ -9,13 +9,13 @@
  *
  *   state:  NONE ──first need──> READY          LOST: the file is damaged, or missing although some
  *                                               member is sealed. Then no member is sealed, opened
- *                                               or found until the file is back, or HQ has them all
+ *                                               or found until the file is back, or HQ answers
  *
  * Invariants
  *   M1  a name, phone number or birthday is in clear text only in an answer that is not stored;
  *       what is stored, logged or sent to HQ has it sealed, as a keyed hash, or not at all
- *   M2  while any member is sealed, the agent makes no other key. Who lost the key for good may put
- *       a new one there: members that the old key sealed are then neither shown nor found by phone
+ *   M2  while any member is sealed, the agent makes another key only when HQ can send the members
+ *       again. What the old key sealed is neither shown nor found by phone
  *   M3  what was sealed for one account cannot be opened for another one */
 #ifndef TRIB_STORE_MEMBER_H
 #define TRIB_STORE_MEMBER_H
@@ -65,7 +65,7 @@ int MUST_CHECK member_keys_load(struct member_keys *k, const char *dir,
  * the file cannot be written, which is logged. */
 int MUST_CHECK member_keys_need(struct member_keys *k, const char *dir);
 
-/* Give up a key that is LOST, when nothing that it sealed is left. The state becomes NONE. */
+/* Give up a key that is LOST, and put a damaged file aside. The state becomes NONE. */
 void member_keys_give_up(struct member_keys *k, const char *dir);
 
 void member_keys_wipe(struct member_keys *k);

@@ -127,6 +127,7 @@ class InTheChain(Joining, LivesCase):
         self.assertEqual([(c["source"], c["member"].get("phone")) for c in export["changes"]],
                          [(self.code, old), ("0201", new), ("HQ", None), ("HQ", None)])
         self.assertEqual(self.find(self.other, phone=old), ("chain", []))
+        wait_until(lambda: self.find(self.box, phone=old) == ("chain", []))
         wait_until(lambda: (account, "欧阳大明") in self.own(self.other))
         self.assertIn(account, [x["account"] for x in self.chain.tribctl("member", "search", "--last4", "5678")])
 

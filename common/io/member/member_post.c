@@ -1,8 +1,11 @@
 #include "common/io/member/member_post.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "common/core/ids.h"
 
 #define BLOCK_BYTES 256
 
@@ -58,4 +61,13 @@ void *member_post_open(const struct member_post_keys *k, const ProtobufCMessageD
 	sodium_memzero(plain, sealed.len);
 	free(plain);
 	return m;
+}
+
+void member_post_birthday(const uint8_t *account, int32_t day, uint8_t *ret)
+{
+	char text[16];
+
+	snprintf(text, sizeof(text), "%d", day);
+	crypto_generichash(ret, ACCOUNT_ID_BYTES, (const uint8_t *)text, strlen(text), account,
+			   ACCOUNT_ID_BYTES);
 }

@@ -26,4 +26,8 @@ ProtobufCBinaryData member_post_seal_for_hq(const uint8_t *hq_key, const Protobu
 void *member_post_open(const struct member_post_keys *k, const ProtobufCMessageDescriptor *type,
 		       ProtobufCBinaryData sealed);
 
+/* How the list of a day's birthdays names an account, in as many bytes: only a box that knows the account
+ * finds it there. ret may be account. */
+void member_post_birthday(const uint8_t *account, int32_t day, uint8_t *ret);
+
 #endif

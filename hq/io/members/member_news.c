@@ -51,11 +51,9 @@ static int tell(struct down_op *op, int row)
 
 static int fill(void *ctx, struct down_op *op)
 {
-	struct book_statement drop = {
-		.sql = "DELETE FROM trib.member_due WHERE no = ANY ($1::int8[])",
-		.n_params = 1,
-		.want_rows = -1
-	};
+	struct book_statement drop = { .sql = "SELECT trib.news_sent($1::int8[])",
+				       .n_params = 1,
+				       .want_rows = -1 };
 	struct sqltext told = { 0 };
 
 	(void)ctx;

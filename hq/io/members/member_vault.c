@@ -86,6 +86,8 @@ json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const cha
 		if (json_object_update_new(record, open_change(h, account, changes, len)) < 0) {
 			account_format(account, name);
 			log_event(LOG_LEVEL_ERROR, "member_unreadable", "account=%s", name);
+			json_decref(record);
+			return NULL;
 		}
 		changes += len + (changes[len] == ',');
 	}

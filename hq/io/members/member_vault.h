@@ -16,8 +16,8 @@ void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HA
 void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t *change,
 		       struct sqltext *ret);
 
-/* Lay the changes of trib.member_of() over each other, into a new object. One that is damaged is logged
- * and left out. */
+/* Lay the changes of trib.member_of() over each other, into a new object. NULL: one is damaged, which
+ * is logged. */
 json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const char *changes);
 
 #endif

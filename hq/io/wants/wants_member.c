@@ -85,15 +85,18 @@ static void answer_accounts(struct question *q)
 	end(q, true);
 }
 
-/* The caller frees its two fields. */
-static void describe(const struct question *q, size_t i, const struct account_view *view,
+/* The caller frees its two fields. False: the record is damaged, and must not replace a shop's own. */
+static bool describe(const struct question *q, size_t i, const struct account_view *view,
 		     Trib__V1__MemberFound *ret)
 {
 	static struct account_facts facts;
 	json_t *record =
 		member_vault_read(hq_wants.h, q->accounts[i], pg_text(q->rows, (int)i, CHANGES));
-	json_t *shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
+	json_t *shown;
 
+	if (record == NULL)
+		return false;
+	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
 	json_object_del(shown, "consent"); /* a shop sends no messages */
 	account_view_facts(view, q->from, NULL, 0, &facts);
 	review_told(q->from, &facts.m);
@@ -105,6 +108,7 @@ static void describe(const struct question *q, size_t i, const struct account_vi
 	ret->facts.len = trib__v1__account_facts__pack(&facts.m, ret->facts.data);
 	json_decref(shown);
 	json_decref(record);
+	return true;
 }
 
 static void answer_records(struct question *q, bool is_patient);
@@ -124,7 +128,7 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 		    view.is_crowded)
 			continue;
 		list[n] = &found[n];
-		describe(q, i, &view, list[n++]);
+		n += describe(q, i, &view, list[n]);
 	}
 	if (view.is_crowded) {
 		answer_records(q, true);
@@ -259,6 +263,8 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 	keep_rows(&q->op, rows);
 	q->answer.last_no = pg_int(rows, 0, LAST_NO);
 	q->answer.has_more = pg_bool(rows, 0, HAS_MORE);
+	for (size_t i = 0; i < q->n && q->ask->has_birthdays_on; i++)
+		member_post_birthday(q->accounts[i], q->ask->birthdays_on, q->accounts[i]);
 	if (q->ask->has_birthdays_on)
 		answer_accounts(q);
 	else
@@ -298,8 +304,7 @@ static void list_birthdays(struct question *q)
 	member_vault_hash(hq_wants.h, today, q->hashes[0]);
 	member_vault_hash(hq_wants.h, "02-29", q->hashes[1]);
 	db_query(hq_wants.h->members,
-		 PAGE("birthday IN (trib.member_tag($2, account), trib.member_tag($3, account))"),
-		 3,
+		 PAGE("no = ANY (ARRAY(SELECT trib.born_on($2, $3))) AND birthday IS NOT NULL"), 3,
 		 (const char *const[]){ number(q, 0, q->ask->after_no), q->hashes[0],
 					strcmp(tomorrow, "03-01") == 0 ? q->hashes[1] : NULL },
 		 on_page, q);

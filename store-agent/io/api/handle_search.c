@@ -33,7 +33,7 @@ struct findings {
 	size_t n;
 	uint8_t ids[MEMBER_SEARCH_MAX + 1][ACCOUNT_ID_BYTES];
 	const char *masked[MEMBER_SEARCH_MAX + 1]; /* the member as HQ shows it; borrowed, or NULL */
-	const char *searched; /* NULL for a card */
+	bool is_by_card, is_of_chain;
 };
 
 static void answer_found(struct store *s, struct http_request *http, const struct findings *f)
@@ -47,14 +47,16 @@ static void answer_found(struct store *s, struct http_request *http, const struc
 
 		if (a == NULL) /* the disk had no room for HQ's facts */
 			continue;
+		if (f->is_of_chain && f->masked[i] == NULL && a->home_store[0] != '\0')
+			continue; /* only the home hears of a new number, so ours is an old one */
 		writer_comma(w);
 		answer_put_found(s, a, f->masked[i], w);
 	}
 	writer_raw(w, "]");
 	if (f->n > MEMBER_SEARCH_MAX)
 		writer_key_bool(w, "more", true);
-	if (f->searched != NULL)
-		writer_key_string(w, "searched", f->searched);
+	if (!f->is_by_card)
+		writer_key_string(w, "searched", f->is_of_chain ? "chain" : "store");
 	writer_raw(w, "}");
 	answer_text(s, http, 200, w);
 }
@@ -90,8 +92,7 @@ static void on_answer(struct member_call *c, const Trib__V1__MemberAnswer *a)
 	struct asking *x = (struct asking *)c;
 
 	turn_end(c->store); /* we must neither read what an order has not committed, nor fail it */
-	if (a != NULL && add_from_hq(c->store, a, &x->found) == 0)
-		x->found.searched = "chain";
+	x->found.is_of_chain = a != NULL && add_from_hq(c->store, a, &x->found) == 0;
 	answer_found(c->store, x->http, &x->found);
 	free(x);
 }
@@ -117,7 +118,7 @@ static void ask_hq(struct call *call, char *phone, const char *operator_name,
 
 static void search(struct call *call, struct member_search *x, const char *operator_name)
 {
-	struct findings f = { .searched = x->card_no == NULL ? "store" : NULL };
+	struct findings f = { .is_by_card = x->card_no != NULL };
 
 	turn_end(call->store); /* commit first: we may read what this turn wrote */
 	f.n = find(call->store, x, f.ids);

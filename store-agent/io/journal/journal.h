@@ -217,9 +217,6 @@ int MUST_CHECK journal_send_changes_again(struct journal *j);
 /* Delete an account's member and change. Older pages stay in the WAL until journal_empty_wal(). */
 int MUST_CHECK journal_forget_member(struct journal *j, const uint8_t *id);
 
-/* Delete all that the members' key has sealed. */
-int MUST_CHECK journal_drop_members(struct journal *j);
-
 /* False: a transaction or a reader is in the way. */
 bool journal_empty_wal(struct journal *j);
 

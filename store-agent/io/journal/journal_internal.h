@@ -97,7 +97,6 @@
 	X(MEMBER_NEXT, "SELECT account, sealed FROM member WHERE account > ?1 "                    \
 		       "ORDER BY account LIMIT 1")                                                 \
 	X(MEMBER_DROP, "DELETE FROM member WHERE account = ?1")                                    \
-	X(MEMBER_DROP_ALL, "DELETE FROM member")                                                   \
 	X(CHANGE_PUT, "REPLACE INTO member_change (account, sealed) VALUES (?1, ?2)")              \
 	X(CHANGE_NEXT, "SELECT account, sealed FROM member_change WHERE is_sent = 0 "              \
 		       "AND account > ?1 ORDER BY account LIMIT 1")                                \

@@ -103,11 +103,6 @@ int journal_forget_member(struct journal *j, const uint8_t *id)
 	return r == 0 ? journal_write(j, about(j, JOURNAL_CHANGE_DROP, id)) : r;
 }
 
-int journal_drop_members(struct journal *j)
-{
-	return journal_write(j, journal_statement(j, JOURNAL_MEMBER_DROP_ALL));
-}
-
 bool journal_empty_wal(struct journal *j)
 {
 	return sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL) ==

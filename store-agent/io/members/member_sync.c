@@ -67,29 +67,18 @@ static int on_kept(struct store *s, const Trib__V1__MemberAnswer *a)
 
 static bool ask_for_records(struct store *s, Trib__V1__MemberAsk *ask)
 {
-	uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
-	ProtobufCBinaryData unsent;
-
 	ask->has_after_no = 1;
 	ask->after_no = journal_get_int(s->journal, FETCHED, 0);
-	if (s->members->keys.state != MEMBER_KEY_LOST)
-		return s->members->sync.has_other_key ||
-		       journal_get_int(s->journal, IS_BEHIND, s->identity.agent.incarnation > 1);
-	if (!journal_next_change(s->journal, id, &unsent))
-		return true;
-	free(unsent.data); /* HQ lacks this member, so the old key may still be needed */
-	return false;
+	return s->members->sync.has_other_key ||
+	       journal_get_int(s->journal, IS_BEHIND, s->identity.agent.incarnation > 1);
 }
 
 /* HQ answers, so what we cannot read any more will come from there. */
 static int begin_with_new_key(struct store *s)
 {
-	bool is_lost = s->members->keys.state == MEMBER_KEY_LOST;
-
-	if ((is_lost && journal_drop_members(s->journal) < 0) || fetch_anew(s) < 0 ||
-	    turn_commit(s) < 0)
+	if (fetch_anew(s) < 0 || turn_commit(s) < 0)
 		return ERR_FULL;
-	if (is_lost)
+	if (s->members->keys.state == MEMBER_KEY_LOST)
 		member_keys_give_up(&s->members->keys, s->data_dir);
 	s->members->sync.has_other_key = false;
 	return 0;
@@ -99,7 +88,7 @@ static int on_records(struct store *s, const Trib__V1__MemberAnswer *a)
 {
 	int r = 0;
 
-	if (s->members->keys.state == MEMBER_KEY_LOST || s->members->sync.has_other_key)
+	if (s->members->sync.has_other_key)
 		return begin_with_new_key(s);
 	if (a->n_found > 0)
 		r = member_keys_need(&s->members->keys, s->data_dir);
@@ -240,18 +229,13 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 static int on_news(struct store *s, const Trib__V1__MemberNews *news)
 {
-	struct journal_owner owner;
-
 	s->members->sync.errands[MEMBER_FETCH].is_overtaken = true;
 	member_sync_wake(s, MEMBER_FETCH);
-	if (news->forgotten.len != ACCOUNT_ID_BYTES)
-		return journal_put_int(s->journal, IS_BEHIND, 1);
-	journal_read_owner(s->journal, news->forgotten.data, &owner);
-	/* The member may have joined again, and we may have fetched that already. */
-	if (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
-	    (owner.has_member && fetch_anew(s) < 0))
+	if (news->forgotten.len == ACCOUNT_ID_BYTES &&
+	    (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
+	     journal_put_int(s->journal, IS_IN_WAL, 1) < 0))
 		return ERR_FULL;
-	return journal_put_int(s->journal, IS_IN_WAL, 1);
+	return journal_put_int(s->journal, IS_BEHIND, 1);
 }
 
 void member_sync_start(struct store *s)
@@ -259,9 +243,10 @@ void member_sync_start(struct store *s)
 	struct members *m = s->members;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 
-	m->sync.has_other_key = m->keys.state == MEMBER_KEY_READY &&
-				journal_any_member(s->journal, sealed) &&
-				memcmp(sealed, m->keys.id, sizeof(m->keys.id)) != 0;
+	m->sync.has_other_key =
+		m->keys.state == MEMBER_KEY_LOST ||
+		(m->keys.state == MEMBER_KEY_READY && journal_any_member(s->journal, sealed) &&
+		 memcmp(sealed, m->keys.id, sizeof(m->keys.id)) != 0);
 	s->uplink->on_member_answer = member_call_on_end;
 	s->uplink->on_member_news = on_news;
 	for (size_t i = 0; i < MEMBER_ERRANDS; i++) {

@@ -32,13 +32,13 @@ struct member_birthdays {
 	int64_t last_no;
 	uint64_t again_ms; /* monotonic */
 	size_t n;
-	uint8_t (*accounts)[ACCOUNT_ID_BYTES]; /* owned */
+	uint8_t (*accounts)[ACCOUNT_ID_BYTES]; /* as member_post_birthday() names them; owned */
 };
 
 struct member_sync {
 	struct member_errand errands[MEMBER_ERRANDS];
 	uint8_t sent_to[ACCOUNT_ID_BYTES]; /* so that a change that HQ puts off holds up no other */
-	bool has_other_key; /* than the one that sealed our members */
+	bool has_other_key; /* than the one that sealed our members, or none */
 	struct member_birthdays birthdays;
 };
 

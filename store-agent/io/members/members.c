@@ -133,10 +133,12 @@ int members_take_back(struct store *s, const Trib__V1__MemberFound *found)
 static void load_todays(const struct member_birthdays *b, struct account *a)
 {
 	time_t midnight = (time_t)b->day * 86400;
+	uint8_t name[ACCOUNT_ID_BYTES];
 	struct tm day;
 
+	member_post_birthday(a->id, b->day, name);
 	for (size_t i = 0; i < b->n; i++) {
-		if (memcmp(b->accounts[i], a->id, ACCOUNT_ID_BYTES) != 0 ||
+		if (memcmp(b->accounts[i], name, ACCOUNT_ID_BYTES) != 0 ||
 		    gmtime_r(&midnight, &day) == NULL)
 			continue;
 		a->birth_month = (uint8_t)(day.tm_mon + 1);
