@@ -285,7 +285,7 @@ void api_forget_member(struct hqd *h, struct http_request *req, const struct htt
 			 (uint8_t)config_int(h->config, "hq", "keep_buyers_years"));
 		change(c,
 		       (struct book_statement){
-			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = $1",
+			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = ANY (trib.kin($1))",
 			       .n_params = 2,
 			       .values = { c->account, c->years },
 			       .want_rows = -1 });

@@ -32,16 +32,17 @@ struct question {
 enum {
 	ACCOUNT,
 	CHANGES,
+	SEALED_FOR, /* in a search it may have been merged into ACCOUNT */
 	LAST_NO,
 	HAS_MORE
 };
 
 /* A page of the changes after number $1 that meet a test. One row without an account: it is empty. Only so
  * many are looked at in one query, since others wait for the connection. */
-#define PAGE(test)                                                                                                                       \
-	"WITH found AS (SELECT no, account FROM trib.member_change c WHERE no > $1::int8 AND no <= $1 + 50000 AND " test                 \
-	" ORDER BY no LIMIT 32)"                                                                                                         \
-	" SELECT account, trib.member_of(account), last, last < top FROM (SELECT coalesce(max(no), 0) AS top FROM trib.member_change) t" \
+#define PAGE(test)                                                                                                                                \
+	"WITH found AS (SELECT no, account FROM trib.member_change c WHERE no > $1::int8 AND no <= $1 + 50000 AND " test                          \
+	" ORDER BY no LIMIT 32)"                                                                                                                  \
+	" SELECT account, trib.member_of(account), account, last, last < top FROM (SELECT coalesce(max(no), 0) AS top FROM trib.member_change) t" \
 	" CROSS JOIN LATERAL (SELECT CASE count(*) WHEN 32 THEN max(no) ELSE least(top, $1 + 50000) END AS last FROM found) l LEFT JOIN found ON true"
 _Static_assert(MEMBER_PAGE == 32, "as in the statement");
 
@@ -90,11 +91,11 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 		     Trib__V1__MemberFound *ret)
 {
 	static struct account_facts facts;
-	json_t *record =
-		member_vault_read(hq_wants.h, q->accounts[i], pg_text(q->rows, (int)i, CHANGES));
-	json_t *shown;
+	uint8_t id[ACCOUNT_ID_BYTES];
+	json_t *record, *shown;
 
-	if (record == NULL)
+	if (pg_uuid(q->rows, (int)i, SEALED_FOR, id) < 0 ||
+	    (record = member_vault_read(hq_wants.h, id, pg_text(q->rows, (int)i, CHANGES))) == NULL)
 		return false;
 	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
 	json_object_del(shown, "consent"); /* a shop sends no messages */
@@ -236,7 +237,7 @@ static void search(struct question *q)
 	}
 	member_vault_hash(h, phone, q->hashes[0]);
 	q->op.statements[0] = (struct book_statement){
-		.sql = "SELECT account, trib.member_of(account) FROM trib.search_phone($1, $2, $3, left($4, 64), $5, $6, $7) found"
+		.sql = "SELECT trib.root(account), trib.member_of(account), account FROM trib.search_phone($1, $2, $3, left($4, 64), $5, $6, $7) found"
 		       " LEFT JOIN unnest(found) account ON true WHERE found IS NOT NULL",
 		.n_params = 7,
 		.values = { number(q, 0, q->from->node), number(q, 1, (int64_t)q->want),

@@ -36,6 +36,21 @@ struct findings {
 	bool is_by_card, is_of_chain;
 };
 
+/* Add the account, or the one that it was merged into, unless it is there already. There must be room. */
+static void add(struct store *s, const uint8_t *id, const char *masked, struct findings *f)
+{
+	const struct account *a = journal_read_named(s->journal, NULL, id);
+	size_t at = 0;
+
+	if (a == NULL)
+		return;
+	memcpy(f->ids[f->n], a->id, ACCOUNT_ID_BYTES);
+	while (memcmp(f->ids[at], a->id, ACCOUNT_ID_BYTES) != 0)
+		at++;
+	f->masked[at] = masked;
+	f->n += at == f->n;
+}
+
 static void answer_found(struct store *s, struct http_request *http, const struct findings *f)
 {
 	struct json_writer *w = &s->api->text;
@@ -74,15 +89,12 @@ static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct 
 	int r = 0;
 
 	for (size_t i = 0; i < a->n_found && f->n <= MEMBER_SEARCH_MAX; i++) {
-		size_t at = 0;
+		uint8_t id[ACCOUNT_ID_BYTES];
 
-		r = members_take_account(s, a->found[i], f->ids[f->n]);
+		r = members_take_account(s, a->found[i], id);
 		if (r < 0)
 			break;
-		while (memcmp(f->ids[at], f->ids[f->n], ACCOUNT_ID_BYTES) != 0)
-			at++;
-		f->masked[at] = a->found[i]->record;
-		f->n += at == f->n;
+		add(s, id, a->found[i]->record, f);
 	}
 	return turn_commit(s) < 0 ? ERR_FULL : r;
 }
@@ -119,9 +131,11 @@ static void ask_hq(struct call *call, char *phone, const char *operator_name,
 static void search(struct call *call, struct member_search *x, const char *operator_name)
 {
 	struct findings f = { .is_by_card = x->card_no != NULL };
+	uint8_t ids[MEMBER_SEARCH_MAX + 1][ACCOUNT_ID_BYTES];
 
 	turn_end(call->store); /* commit first: we may read what this turn wrote */
-	f.n = find(call->store, x, f.ids);
+	for (size_t i = 0, n = find(call->store, x, ids); i < n; i++)
+		add(call->store, ids[i], NULL, &f);
 	if (x->phone[0] != '\0')
 		ask_hq(call, x->phone, operator_name, &f);
 	else if (f.n > 0 || x->card_no == NULL || !look_up_start(call, NULL, x->card_no))
