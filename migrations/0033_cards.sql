@@ -136,7 +136,8 @@ BEGIN
 END $$;
 
 -- A shop's block counts from its booking on, since the shop then forgets it.
-CREATE FUNCTION trib.cards_of(of uuid) RETURNS SETOF trib.card_state LANGUAGE plpgsql STABLE AS $$
+CREATE FUNCTION trib.cards_of(of uuid) RETURNS SETOF trib.card_state LANGUAGE plpgsql STABLE
+SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
@@ -150,7 +151,14 @@ BEGIN
 	END IF;
 END $$;
 
--- The same as lines for an account's facts.
+-- What people are told of an account: it is blocked while all its cards are, and closed once it is merged.
+CREATE FUNCTION trib.status_of(of uuid) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT CASE WHEN merged_into IS NOT NULL THEN 'closed'
+		WHEN EXISTS (SELECT FROM trib.cards_of(of) WHERE state = 0) THEN status ELSE 'blocked' END
+	FROM trib.account WHERE account = of
+$$;
+
+-- Its cards as lines for an account's facts.
 CREATE FUNCTION trib.card_lines(of uuid) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN (SELECT string_agg(concat_ws(' ', replace(card::text, '-', ''), state, no, masked), E'\n')
@@ -197,10 +205,11 @@ $$;
 
 -- ---- what becomes due ----
 
-CREATE FUNCTION trib.tell(node integer, of uuid) RETURNS void LANGUAGE sql AS $$
+CREATE FUNCTION trib.tell(node integer, of uuid) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
 	INSERT INTO trib.facts_due AS f SELECT node, account FROM trib.account WHERE account = of
-		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1
-$$;
+		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+END $$;
 
 -- All other shops have nothing to spend, and hear of it when they ask for value.
 CREATE FUNCTION trib.tell_holders(of uuid) RETURNS void LANGUAGE plpgsql AS $$
@@ -394,8 +403,9 @@ BEGIN
 			WHERE account = i.account;
 		INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 	END IF;
-	INSERT INTO trib.card_told SELECT i.account, trib.collector(i.asker) WHERE trib.collector(i.asker) > 0
-		ON CONFLICT DO NOTHING;
+	IF i.asker IS NOT NULL THEN
+		INSERT INTO trib.card_told SELECT i.account, h FROM trib.collector(i.asker) h WHERE h > 0 ON CONFLICT DO NOTHING;
+	END IF;
 	PERFORM trib.tell_holders(trib.root(stays));
 END $$;
 
@@ -440,7 +450,7 @@ BEGIN
 			WHERE card = i.account AND i.into_account IS NULL;
 	END LOOP;
 	INSERT INTO trib.card_due (what, account) SELECT 'sweep', a FROM unnest(ARRAY[i.account, i.into_account]) a
-		WHERE a IS NOT NULL;
+		WHERE a IS NOT NULL; -- there may be more, or the other one was merged too
 	PERFORM trib.tell_holders(coalesce(i.into_account, i.account));
 END $$;
 
@@ -506,7 +516,8 @@ CREATE FUNCTION trib.placed(node integer, accounts uuid[]) RETURNS void LANGUAGE
 	SELECT trib.tell(node, card) FROM trib.card_state WHERE card = ANY (accounts)
 $$;
 
-CREATE FUNCTION trib.apply_cards(written jsonb) RETURNS void LANGUAGE plpgsql AS $$
+CREATE FUNCTION trib.apply_cards(written jsonb) RETURNS void LANGUAGE plpgsql
+SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	items trib.card_item[] := ARRAY(SELECT x FROM jsonb_populate_recordset(NULL::trib.card_item, written) x);
 	issued trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE what = 'issued');

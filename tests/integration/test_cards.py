@@ -13,6 +13,7 @@ class Blocks(CardsCase):
         self.assertEqual(self.seen(self.other, card)["status"], "active")
         got = self.office("cards/block", card_no=card)
         self.assertEqual(([c["status"] for c in got["cards"]], got["changes"][0]["reason"]), (["blocked"], "a test"))
+        self.assertEqual(got["status"], "blocked")
         self.told(self.box)
         self.cut(self.box)
         for box in (self.box, self.other, stranger):

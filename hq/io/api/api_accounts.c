@@ -28,7 +28,8 @@
 /* Lists slices under way to a store beside those that it holds. Of very many, only the largest 1000
  * are listed; the sums, which are the same in each row, include all. */
 static const char account_sql[] =
-	"SELECT a.account, a.account_type, a.tier, a.status, s.code, a.card_no_masked, a.points_owed,"
+	"SELECT a.account, a.account_type, a.tier, trib.status_of($1::uuid), s.code,"
+	" a.card_no_masked, a.points_owed,"
 	" " OPENED_AT ", hs.code, h.lot, h.unit, h.principal, h.bonus, issuer.code, h.expires,"
 	" h.is_under_way, h.n, h.held, h.bonuses, h.points, h.uses, h.in_transit,"
 	" a.merged_into, trib.party_name(a.old_system), " CARDS
@@ -219,7 +220,8 @@ void api_search_accounts(struct hqd *h, struct http_request *req, const struct h
 	else
 		db_query(
 			api_quick_reader(h, req),
-			"SELECT v.account, v.card_no_masked, v.account_type, v.tier, v.status,"
+			"SELECT v.account, v.card_no_masked, v.account_type, v.tier,"
+			" trib.status_of(v.account),"
 			" v.home_store, v.principal, v.bonus, v.points, v.points_owed, v.in_transit"
 			" FROM book.account_balance v" /* a join would sum up every account */
 			" WHERE v.account = (SELECT account FROM trib.card WHERE card_no = $1)",

@@ -33,9 +33,10 @@ static bool may_read(struct hqd *h, struct http_request *req)
 
 /* ---- searches ---- */
 
-#define SEARCH(accounts)                                                                  \
-	"SELECT a.account, trib.member_of(a.account), a.card_no_masked, a.status, s.code" \
-	" FROM trib.account a JOIN trib.store s ON s.store = a.home_store"                \
+#define SEARCH(accounts)                                                   \
+	"SELECT a.account, trib.member_of(a.account), a.card_no_masked, "  \
+	"trib.status_of(a.account), s.code"                                \
+	" FROM trib.account a JOIN trib.store s ON s.store = a.home_store" \
 	" WHERE a.account IN (" accounts ") ORDER BY a.opened_at DESC LIMIT 200"
 
 static json_t *found_json(struct hqd *h, const PGresult *r, int row)
