@@ -86,6 +86,21 @@ class Merges(CardsCase):
         self.prove()
 
 
+class Killed(CardsCase):
+
+    def test_a_merge_goes_on_after_headquarters_died_in_it(self):
+        a, b = (self.account(self.booked_card(box, 1000)) for box in (self.other, self.box))
+        self.chain.kill(self.chain.hq())
+        with self.chain.fault("hq.after_card_job:1"):
+            self.chain.start(self.chain.hq())
+        self.assertRaises(OSError, self.office, f"accounts/{b}/merge", into=a)
+        wait_until(lambda: self.chain.process("hq").pid is None)
+        self.chain.start(self.chain.hq())
+        self.wait_balance(a, 2000)
+        self.assertEqual(len(self.office(f"accounts/{b}/merge", into=a)["changes"]), 1)
+        self.prove()
+
+
 class Hostile(HostileCase):
     stores = 2
     office, at_hq, account, balance = Cards.office, Cards.at_hq, Cards.account, Cards.balance

@@ -55,3 +55,21 @@ class Restored(Cards, SetBackCase):
         self.office("cards/block", card_no=found)
         wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
         self.prove("set_back")
+
+    def test_no_card_is_taken_over_while_a_silent_region_may_know_of_it(self):
+        card, row = self.booked_card(self.a, 1), {"card_no": self.number(), "store": "0201", "principal": 700}
+        dump = self.night()
+        account = self.take(row)[0]["account"]
+        self.office("cards/block", card_no=card)
+        self.told(self.a, self.c)
+        self.chain.kill(self.chain.relay(2))
+        self.chain.set_back(dump)
+        self.chain.wait_books("mending")
+        self.chain.tribctl("books", "resume", "--reason", "region 2 is cut off")
+        self.chain.wait_books("going_on")
+        self.office("imports", "books_in_doubt", rows=[row])
+        self.chain.start(self.chain.relay(2))
+        self.chain.wait_books()
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
+        self.assertEqual((self.take(row)[0]["state"], self.balance(account)), ("same", (700, 0, 0)))
+        self.prove("set_back")

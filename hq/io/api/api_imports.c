@@ -97,10 +97,15 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	p->n = body_array(&c->body.top, "rows", BODY_REQUIRED, 1, IMPORT_PAGE, &rows);
 	for (size_t i = 0; i < p->n && body_item(&rows, i, &row); i++)
 		read_row(&row, &p->rows[i]);
-	if (api_check_body(req, &c->body))
-		import_page(h, p);
-	else
+	if (!api_check_body(req, &c->body)) {
 		destroy(c);
+	} else if (mend_is_set_back(
+			   h->mend)) { /* a silent region may know that these were taken over */
+		api_put_off(h, req);
+		destroy(c);
+	} else {
+		import_page(h, p);
+	}
 }
 
 /* ---- a shop's cards ---- */

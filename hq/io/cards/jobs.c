@@ -93,13 +93,14 @@ static void on_written(void *ctx, int err, const char *message)
 static void on_rows(struct book_op *op, const PGresult *rows)
 {
 	(void)op;
-	jobs.rows = pg_copy(rows);
+	if (jobs.rows == NULL)
+		jobs.rows = pg_copy(rows);
 }
 
 static void on_read(struct book_op *op, int err, const char *message)
 {
 	if (err != 0)
-		on_written(op->ctx, err, message);
+		on_written(op->ctx, err == ERR_STATE ? ERR_AGAIN : err, message);
 	else
 		(jobs.first->is_redo ? down_mend : down_append)(jobs.h, fill, on_written, op->ctx);
 }
@@ -110,12 +111,17 @@ static void on_start(struct ev_loop *loop, ev_timer *w, int revents)
 	(void)w;
 	(void)revents;
 	jobs.param = sqljson_finish(jobs.first->param);
-	jobs.read = (struct book_op){
-		.on_rows = on_rows, .done = on_read, .ctx = jobs.first, .n_statements = 1
-	};
+	jobs.read = (struct book_op){ .on_rows = on_rows,
+				      .done = on_read,
+				      .ctx = jobs.first,
+				      .n_statements = jobs.first->is_redo ? 1 : 2 };
 	jobs.read.statements[0] = (struct book_statement){
 		.sql = jobs.first->sql, .n_params = 1, .values = { jobs.param }, .want_rows = -1
 	};
+	/* What was decided before a restore comes first, or a card could be taken over twice. */
+	jobs.read.statements[1] =
+		(struct book_statement){ .sql = "SELECT FROM trib.card_work() WHERE NOT has_redo",
+					 .want_rows = 1 };
 	if (book_is_connected(jobs.h->book) && !jobs.h->is_stopping)
 		book_submit(jobs.h->book, &jobs.read);
 	else
