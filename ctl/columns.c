@@ -213,6 +213,7 @@ static const struct {
 	{ "now", "NOW", "新值", 0 },
 	{ "new", "NEW", "新导入", 1 },
 	{ "taken_before", "TAKEN BEFORE", "此前已导入", 1 },
+	{ "staying", "IN OLD SYSTEM", "留在旧系统", 1 },
 	{ "to_place", "TO PLACE", "待下发", 3 },
 	{ "merged", "MERGED", "已合并", 1 },
 	{ "change.principal", "± PRINCIPAL", "本金增减", 1 },

@@ -63,7 +63,7 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	add(shop, "points", c->points);
 	add(shop, "new", is_new);
 	add(shop, "taken_before", is_here);
-	add(shop, "in_old_system", !is_new && !is_here);
+	add(shop, "staying", !is_new && !is_here);
 	t->n_back += is_meant && import_item_is(item, "back");
 	if (is_meant && is_changed)
 		note_changed(t, c, item);
@@ -187,7 +187,7 @@ static int tell_placing(const struct taking *t)
 	json_object_foreach(t->shops, code, shop)
 	{
 		if (r != EXIT_OK || code[0] == '\0' ||
-		    answer_number(shop, "in_old_system") == answer_number(shop, "rows"))
+		    answer_number(shop, "staying") == answer_number(shop, "rows"))
 			continue;
 		r = import_state(&t->x, code, &state);
 		add(shop, "to_place", answer_number(state, "to_place"));
