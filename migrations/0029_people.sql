@@ -32,14 +32,14 @@ CREATE TABLE trib.action (
 	who text NOT NULL,
 	address text NOT NULL,
 	call text NOT NULL,
-	reason text,
-	request json                                 -- its other fields, if they are few and no secret
+	reason text
 );
 
 -- A call without this row was not answered. It may have been done all the same.
 CREATE TABLE trib.action_end (
 	id bigint PRIMARY KEY REFERENCES trib.action,
-	status integer NOT NULL
+	status integer NOT NULL,
+	request json                                 -- its other fields, if they were valid, are few and no secret
 );
 
 CREATE FUNCTION trib.keep_log() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -62,14 +62,14 @@ CREATE TABLE trib.action_key (
 CREATE INDEX ON trib.action_key (at);
 
 -- Log a call, and return its number. If its key is known, return what became of that call instead.
-CREATE FUNCTION trib.begin_action(text, text, text, text, json, its_key text, its_fingerprint bytea,
+CREATE FUNCTION trib.begin_action(text, text, text, text, its_key text, its_fingerprint bytea,
 	OUT action bigint, OUT is_same boolean, OUT status integer, OUT answer bytea) LANGUAGE plpgsql AS $$
 BEGIN
 	DELETE FROM trib.action_key WHERE at < now() - interval '7 days';
 	SELECT k.fingerprint = its_fingerprint, e.status, k.answer INTO is_same, status, answer
 		FROM trib.action_key k LEFT JOIN trib.action_end e USING (id) WHERE k.who = $1 AND k.key = its_key;
 	IF NOT FOUND THEN
-		INSERT INTO trib.action (who, address, call, reason, request) VALUES ($1, $2, $3, $4, $5)
+		INSERT INTO trib.action (who, address, call, reason) VALUES ($1, $2, $3, $4)
 			RETURNING id INTO action;
 		INSERT INTO trib.action_key (who, key, id, fingerprint)
 			SELECT $1, its_key, action, its_fingerprint WHERE its_key IS NOT NULL;
@@ -77,8 +77,8 @@ BEGIN
 END $$;
 
 -- A call that was refused has changed nothing, so its key may be used again.
-CREATE FUNCTION trib.end_action(bigint, integer, bytea) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.action_end VALUES ($1, $2);
+CREATE FUNCTION trib.end_action(bigint, integer, bytea, json) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.action_end VALUES ($1, $2, $4);
 	DELETE FROM trib.action_key WHERE id = $1 AND $2 / 100 = 4;
 	UPDATE trib.action_key SET answer = $3 WHERE id = $1;
 $$;

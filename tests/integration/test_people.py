@@ -81,6 +81,11 @@ class Office(OfficeCase):
         self.assertEqual([(a["from"], a["status"]) for a in self.tribctl("wu", "log", "list", "--user", victim)],
                          [("127.0.0.1", 401)] * 5 + [("127.0.0.2", 201)])
 
+    def test_invented_names_take_nobody_s_turn(self):
+        with concurrent.futures.ThreadPoolExecutor(40) as pool:
+            tries = pool.map(self.sign_in, [*(f"x{i}" for i in range(39)), self.newcomer()])
+        self.assertEqual(list(tries), [401] * 39 + [201])
+
     def test_a_token_ends_and_only_the_password_renews_it(self):
         name = self.newcomer()
         self.assertIn("--sign-in", self.tribctl(name, "user", "token", name, status=4))
@@ -103,6 +108,7 @@ class Office(OfficeCase):
         self.expect("forbidden", second, "POST users/zhao/token", {})
         self.tribctl("", "user", "password", name, "--sign-in", stdin=f"{PASSWORD}\nanother password\n")
         self.expect("unauthorized", second, "GET session")
+        self.expect("token_ended", name, "GET session")
         third = session("another password")
         self.tribctl("admin", "user", "disable", name)
         self.expect("unauthorized", third, "GET session")
@@ -111,7 +117,6 @@ class Office(OfficeCase):
         for token in (name, third):
             self.expect("unauthorized", token, "GET session")
         self.assertEqual(self.sign_in(name, "another password"), 401)
-        self.assertNotIn(PASSWORD, str(self.chain.sql("SELECT * FROM trib.action")))
 
     def test_bad_people_are_refused(self):
         for args, said in ((("add", "(admin)"), "brackets"), (("add", "x", "--role", "boss"), "one of finance"),
@@ -176,6 +181,18 @@ class Office(OfficeCase):
         self.chain.sql("ALTER TABLE trib.action ADD CHECK (reason <> 'unlogged')")
         self.expect("database_unavailable", "admin", "POST users", {"name": "ghost", "reason": "unlogged"})
         self.assertNotIn("ghost", [u["name"] for u in self.tribctl("wu", "user", "list")])
+
+    def test_no_secret_gets_into_the_log_by_a_mistake(self):
+        self.newcomer()
+        self.expect("unknown_field", "admin", "POST users", {"name": "x", "password": PASSWORD})
+        self.expect("unknown_account", "he", "GET accounts/13800135678/member")
+        self.assertNotRegex(str(self.tribctl("wu", "log", "list")), f"{PASSWORD}|13800135678")
+
+    def test_a_late_repeat_undoes_no_newer_block(self):
+        card = {"card_no": self.card()[0], **WHY}
+        for expected in (200, "already_done"):
+            self.expect(200, "he", "POST cards/block", card)
+            self.expect(expected, "he", "POST cards/unblock", card, {"Idempotency-Key": "k2"})
 
     def test_a_key_gets_its_first_answer_also_after_a_restart(self):
         key = {"Idempotency-Key": "k1"}

@@ -11,6 +11,7 @@
 
 #define CALL_BYTES 512
 #define KEY_MAX 64
+#define ID_MAX_DIGITS 8
 #define REQUEST_MAX_BYTES 1024
 #define NONCE_BYTES crypto_secretbox_NONCEBYTES
 #define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
@@ -27,12 +28,27 @@ static bool is_printable(char c)
 	return c >= ' ' && c <= '~';
 }
 
+/* Somebody may have put a phone or card number where an account belongs. */
+static void mask_number(char *segment)
+{
+	size_t len = strcspn(segment, "/"), n_digits = 0;
+
+	for (size_t i = 0; i < len; i++) {
+		n_digits += segment[i] >= '0' && segment[i] <= '9';
+		i += segment[i] == '%' ? 2 : 0;
+	}
+	if (n_digits > ID_MAX_DIGITS && len != ACCOUNT_TEXT_BYTES - 1)
+		memset(segment, '*', len);
+}
+
 static const char *name_call(const struct http_request *req, char ret[CALL_BYTES])
 {
 	snprintf(ret, CALL_BYTES, "%s %s", http_method(req), http_path(req));
 	for (char *p = ret; *p != '\0'; p++) {
 		if (!is_printable(*p))
 			*p = '?';
+		if (*p == '/')
+			mask_number(p + 1);
 	}
 	return ret;
 }
@@ -54,7 +70,7 @@ static void add_fingerprint(const struct http_request *req, const char *call, st
 	derive_key(api_caller(req)->h, "trib.request.v1", key);
 	crypto_generichash_init(&s, key, sizeof(key), sizeof(hash));
 	crypto_generichash_update(&s, (const uint8_t *)call, strlen(call) + 1);
-	crypto_generichash_update(&s, (const uint8_t *)body, len);
+	crypto_generichash_update(&s, (const uint8_t *)body, api_caller(req)->is_private ? 0 : len);
 	crypto_generichash_final(&s, hash, sizeof(hash));
 	sqltext_add_hex(t, hash, sizeof(hash));
 }
@@ -85,6 +101,11 @@ static void replay(struct http_request *req, const PGresult *rows)
 		http_reply_header(req, "Idempotent-Replayed", "true");
 		http_reply(req, (int)pg_int(rows, 0, STATUS), (char *)box + SEAL_BYTES,
 			   len - SEAL_BYTES);
+	} else if (pg_int(rows, 0, STATUS) / 100 == 2 && api_caller(req)->is_private) {
+		api_reply_conflict(
+			req, "already_done",
+			"使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。",
+			"A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.");
 	} else {
 		api_reply_conflict(
 			req, "outcome_unknown",
@@ -121,12 +142,20 @@ static void on_begun(void *req, int err, const PGresult *rows, const char *messa
 	}
 }
 
-/* Write the fields besides the reason. NULL: there are none, or too many. */
-static const char *other_fields(json_t *body, char ret[REQUEST_MAX_BYTES + 1])
+/* Write the fields besides the reason; of a private request only its flags. NULL: none, or too many. */
+static const char *other_fields(const struct http_request *req, char ret[REQUEST_MAX_BYTES + 1])
 {
-	json_t *rest = json_copy(body);
-	size_t len = 0;
+	size_t len;
+	json_t *rest = json_loads(http_body(req, &len), 0, NULL), *value;
+	const char *name;
+	void *next;
 
+	json_object_foreach_safe(rest, next, name, value)
+	{
+		if (api_caller(req)->is_private && !json_is_boolean(value))
+			(void)json_object_del(rest, name);
+	}
+	len = 0;
 	(void)json_object_del(rest, "reason");
 	if (json_object_size(rest) > 0)
 		len = json_dumpb(rest, ret, REQUEST_MAX_BYTES, JSON_COMPACT);
@@ -140,8 +169,7 @@ static const char *other_fields(json_t *body, char ret[REQUEST_MAX_BYTES + 1])
 void action_log_begin(struct http_request *req, const struct route *route)
 {
 	const char *key = http_header(req, "Idempotency-Key");
-	bool is_kept = route_changes(route) && !(route->flags & ROUTE_PRIVATE);
-	char call[CALL_BYTES], fields[REQUEST_MAX_BYTES + 1];
+	char call[CALL_BYTES];
 	struct caller *c = api_caller(req);
 	struct sqltext fingerprint = { 0 };
 	struct json_body b;
@@ -151,14 +179,14 @@ void action_log_begin(struct http_request *req, const struct route *route)
 		return;
 	}
 	name_call(req, call);
-	if (is_kept && key != NULL && key[0] != '\0') {
+	c->is_private = !route_changes(route) || (route->flags & ROUTE_PRIVATE);
+	if (route_changes(route) && key != NULL && key[0] != '\0') {
 		c->key = key;
 		add_fingerprint(req, call, &fingerprint);
 	}
 	api_open_body(req, &b);
-	db_query(c->h->actions, "SELECT * FROM trib.begin_action($1, $2, $3, $4, $5, $6, $7)", 7,
-		 (const char *const[]){ c->name, c->address, call, api_body_reason(&b),
-					is_kept ? other_fields(b.root, fields) : NULL, c->key,
+	db_query(c->h->actions, "SELECT * FROM trib.begin_action($1, $2, $3, $4, $5, $6)", 6,
+		 (const char *const[]){ c->name, c->address, call, api_body_reason(&b), c->key,
 					fingerprint.data },
 		 on_begun, req);
 	body_finish(&b);
@@ -175,16 +203,19 @@ static void on_ended(void *ctx, int err, const PGresult *rows, const char *messa
 		log_event(LOG_LEVEL_WARNING, "answer_not_logged", "why=%s", log_quote(&v, message));
 }
 
-void action_log_end(const struct caller *c, int status, const char *answer, size_t len)
+void action_log_end(const struct http_request *req, int status, const char *answer, size_t len)
 {
 	struct sqltext sealed = { 0 };
-	char number[12];
+	const struct caller *c = api_caller(req);
+	char number[12], fields[REQUEST_MAX_BYTES + 1];
 
 	snprintf(number, sizeof(number), "%d", status);
-	if (c->key != NULL && status / 100 == 2)
+	if (c->key != NULL && !c->is_private && status / 100 == 2)
 		add_sealed(c->h, answer, len, &sealed);
-	db_query(c->h->actions, "SELECT trib.end_action($1, $2, $3)", 3,
-		 (const char *const[]){ c->action, number, sealed.data }, on_ended, NULL);
+	db_query(c->h->actions, "SELECT trib.end_action($1, $2, $3, $4)", 4,
+		 (const char *const[]){ c->action, number, sealed.data,
+					status / 100 == 2 ? other_fields(req, fields) : NULL },
+		 on_ended, NULL);
 	sqltext_finish(&sealed);
 }
 
@@ -195,8 +226,8 @@ void action_log_note(struct http_request *req, const char *who, int status)
 
 	snprintf(number, sizeof(number), "%d", status);
 	db_query(c->h->actions,
-		 "SELECT trib.end_action(action, $4, NULL)"
-		 " FROM trib.begin_action($1, $2, $3, NULL, NULL, NULL, NULL)",
+		 "SELECT trib.end_action(action, $4, NULL, NULL)"
+		 " FROM trib.begin_action($1, $2, $3, NULL, NULL, NULL)",
 		 4, (const char *const[]){ who, c->address, name_call(req, call), number },
 		 on_ended, NULL);
 }

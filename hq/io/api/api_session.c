@@ -58,6 +58,13 @@ static void on_checked(void *ctx, const char *verifier)
 	free(c);
 }
 
+/* A name without a password is refused as late as any other, but takes no thread from real people. */
+static void on_pretended(int revents, void *ctx)
+{
+	(void)revents;
+	on_checked(ctx, NULL);
+}
+
 static void try_password(struct hqd *h, struct http_request *req, const char *name,
 			 const char *password)
 {
@@ -69,8 +76,10 @@ static void try_password(struct hqd *h, struct http_request *req, const char *na
 	snprintf(c->text, sizeof(c->text), "%s", name);
 	if (passwords_have_room(who->address))
 		wait_ms = guesses_try(&guesses, pair_of(who, name), u != NULL, hq_mono_ms());
-	if (wait_ms == 0 && passwords_run(h->loop, who->address, password,
-					  u != NULL ? u->verifier : "", on_checked, c) < 0)
+	if (wait_ms == 0 && (u == NULL || u->verifier[0] == '\0'))
+		ev_once(h->loop, -1, 0, passwords_usual_s(), on_pretended, c);
+	else if (wait_ms == 0 &&
+		 passwords_run(h->loop, who->address, password, u->verifier, on_checked, c) < 0)
 		wait_ms = PASSWORD_RETRY_MS;
 	if (wait_ms > 0) {
 		api_reply_wait(req, wait_ms);

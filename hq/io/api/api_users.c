@@ -268,7 +268,10 @@ static void on_hashed(void *ctx, const char *verifier)
 		return;
 	}
 	sqltext_add(next_value(x), verifier);
-	submit(x, "UPDATE trib.person SET verifier = $2 WHERE name = $1 AND NOT is_disabled");
+	/* Whoever knew the old password may have made the token. */
+	submit(x,
+	       "UPDATE trib.person SET verifier = $2, token_ends_ms = token_ends_ms * (verifier IS NULL)::int4"
+	       " WHERE name = $1 AND NOT is_disabled");
 }
 
 void api_set_password(struct hqd *h, struct http_request *req, const struct http_match *m)

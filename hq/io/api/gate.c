@@ -53,7 +53,7 @@ static void on_reply(struct http_request *req, int status, const char *body, siz
 	struct caller *c = api_caller(req);
 
 	if (c->action[0] != '\0')
-		action_log_end(c, status, body, len);
+		action_log_end(req, status, body, len);
 	else if (status == 403)
 		action_log_note(req, c->name, status);
 	free(c);

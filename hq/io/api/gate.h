@@ -24,6 +24,7 @@ struct caller { /* lives until the request is answered */
 	unsigned rights;
 	bool is_signed_in; /* the token is a session's, so he knew the password */
 	char action[24]; /* its number in the log; "": it is not there */
+	bool is_private; /* as ROUTE_PRIVATE says */
 	const char *key; /* under which the answer is kept; or NULL */
 };
 
@@ -39,7 +40,7 @@ bool api_needs_approval(const struct http_request *req);
 
 /* Log the request, then route it again. If it cannot be logged, it is refused. */
 void action_log_begin(struct http_request *req, const struct route *route);
-void action_log_end(const struct caller *c, int status, const char *answer, size_t len);
+void action_log_end(const struct http_request *req, int status, const char *answer, size_t len);
 
 /* Log a request that changes nothing in the books, and is answered with this status now. */
 void action_log_note(struct http_request *req, const char *who, int status);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/background.h"
+#include "hq/io/clock.h"
 
 #define MAX_JOBS 16
 #define MAX_JOBS_OF_ADDRESS 8 /* more than one name's free tries */
@@ -14,10 +15,13 @@
 static struct job {
 	const char *address; /* NULL: unused */
 	char password[PASSWORD_MAX + 1], verifier[USER_VERIFIER_BYTES];
-	bool is_new, is_right;
+	bool is_right;
+	int64_t began_ms;
 	password_done *done;
 	void *ctx;
 } jobs[MAX_JOBS];
+
+static int64_t last_job_ms = 40;
 
 static void work(void *job)
 {
@@ -27,9 +31,8 @@ static void work(void *job)
 	if (j->verifier[0] != '\0')
 		j->is_right = crypto_pwhash_str_verify(j->verifier, j->password, len) == 0;
 	else
-		j->is_right = crypto_pwhash_str(j->verifier, j->password, len, PASSES,
-						MEMORY_BYTES) == 0 &&
-			      j->is_new;
+		j->is_right =
+			crypto_pwhash_str(j->verifier, j->password, len, PASSES, MEMORY_BYTES) == 0;
 }
 
 static void drop(void *job)
@@ -41,6 +44,7 @@ static void end(void *job)
 {
 	struct job *j = job;
 
+	last_job_ms = hq_mono_ms() - j->began_ms;
 	j->done(j->ctx, j->is_right ? j->verifier : NULL);
 	drop(j);
 }
@@ -59,6 +63,11 @@ static struct job *find_room(const char *address)
 	return n < MAX_JOBS_OF_ADDRESS ? unused : NULL;
 }
 
+double passwords_usual_s(void)
+{
+	return (double)last_job_ms / 1000;
+}
+
 bool passwords_have_room(const char *address)
 {
 	return find_room(address) != NULL;
@@ -72,9 +81,7 @@ int passwords_run(struct ev_loop *loop, const char *address, const char *passwor
 
 	if (j == NULL)
 		return ERR_FULL;
-	*j = (struct job){
-		.address = address, .is_new = verifier == NULL, .done = done, .ctx = ctx
-	};
+	*j = (struct job){ .address = address, .began_ms = hq_mono_ms(), .done = done, .ctx = ctx };
 	snprintf(j->password, sizeof(j->password), "%s", password);
 	snprintf(j->verifier, sizeof(j->verifier), "%s", verifier != NULL ? verifier : "");
 	return background_start(loop, &how, j) != NULL ? 0 : ERR_FULL;

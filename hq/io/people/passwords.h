@@ -11,10 +11,13 @@
 /* Gets the password's verifier. NULL: the password is wrong, or memory ran out. */
 typedef void password_done(void *ctx, const char *verifier);
 
+/* How long a check takes. */
+double passwords_usual_s(void);
+
 /* Whether one more job may start for this address. No address gets all threads. */
 bool passwords_have_room(const char *address);
 
-/* Check the password against a verifier, or make one if that is NULL. "" fits no password, but takes as long.
+/* Check the password against a verifier, or make one if that is NULL.
  * Copies both, and borrows address. done is called once, from the loop. ERR_FULL: it is not; try later. */
 int MUST_CHECK passwords_run(struct ev_loop *loop, const char *address, const char *password,
 			     const char *verifier, password_done *done, void *ctx);
