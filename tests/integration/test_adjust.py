@@ -47,6 +47,18 @@ class Adjust(SetBackCase):
         self.assertEqual(self.balance(), (5600, 700, 16))
         self.prove(loss=-2500)
 
+    def test_neither_a_crash_nor_a_repeated_command_does_it_twice(self):
+        chain, command = self.chain, ("admin", "account", "adjust", self.account, "--principal", 500, *REASON)
+        chain.kill(chain.hq())
+        with chain.fault("hq.after_card_job:1"):
+            chain.start(chain.hq())
+        self.assertEqual(self.people.run(*command)[0], 3)
+        wait_until(lambda: chain.process("hq").pid is None)
+        chain.start(chain.hq())
+        wait_until(lambda: "outcome" in chain.tribctl("proposal", "show", "1"))
+        self.assertIn("another reason", self.people.run(*command)[1])
+        self.assertEqual(self.balance(), (8500, 0, 20))
+
     def test_books_that_are_set_back_get_it_again_but_not_twice(self):
         proposal = self.propose("--principal", 500)
         night = self.night()

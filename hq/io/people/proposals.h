@@ -33,7 +33,8 @@ struct proposal_kind {
 	 * NULL: the kind has one action, which a call of its own proposes. */
 	void (*read_terms)(struct body_scope *s, const char *action, json_t *terms);
 
-	/* A query of the subject $1 and the action $2. No row: there is no such subject. Else the code
+	/* A query of the subject $1 and the action $2; $3 to $6 are kind, terms, reason and proposer.
+	 * No row: there is no such subject. Else the code
 	 * of the obstacle that forbids the proposal, or null. NULL: that call has checked it. */
 	const char *obstacle_sql;
 	const struct proposal_obstacle *obstacles; /* one without a code ends them */
