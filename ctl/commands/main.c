@@ -4,6 +4,7 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <unistd.h>
+#include <jansson.h>
 
 #include "ctl/commands/groups.h"
 #include "ctl/text.h"
@@ -34,6 +35,17 @@ static size_t gather(struct command ret[ARGS_MAX_COMMANDS])
 	return n;
 }
 
+/* Otherwise a request could lack a field, and still be sent. */
+static void *allocate_or_end(size_t bytes)
+{
+	void *p = malloc(bytes);
+
+	if (p != NULL)
+		return p;
+	say(T("out of memory", "内存不足"));
+	exit(EXIT_FAILED);
+}
+
 int main(int argc, char **argv)
 {
 	static struct command commands[ARGS_MAX_COMMANDS];
@@ -49,6 +61,7 @@ int main(int argc, char **argv)
 		    (term == NULL || term[0] != 'd');
 	if (args_parse(argc, argv, commands, gather(commands), &ctl, &args, &code) != 0)
 		return code;
+	json_set_alloc_funcs(allocate_or_end, free);
 	(void)curl_global_init(CURL_GLOBAL_DEFAULT);
 	code = args.command->run(&ctl, &args);
 	curl_global_cleanup();

@@ -32,7 +32,7 @@ int cell_word(const char *text, const char *words)
 
 bool cell_is_empty(const struct cell *c)
 {
-	return cell_word(c->text, "|-|--|—|/|无|null|n/a") > 0;
+	return cell_word(c->text, "|-|--|—|/|无|null") > 0;
 }
 
 size_t cell_digits(const char *text)
@@ -87,6 +87,9 @@ const char *cell_card(const struct cell *c)
 	if (rest > c->text && (skip(&rest, "E+") || (strchr(c->text, '.') != NULL &&
 						     (*rest == '\0' || skip(&rest, "E")))))
 		return cell_rounded();
+	if (strpbrk(c->text, DIGITS) == NULL)
+		return T("this is no card number. Delete rows with sums or headings",
+			 "不是卡号，请删除合计行和多余的表头");
 	for (n = 0; c->text[n] != '\0'; n++) {
 		if (n == CARD_NO_MAX || c->text[n] <= ' ' || c->text[n] > '~' || c->text[n] == '*')
 			return T(

@@ -58,6 +58,10 @@ static const char *read_name(struct old_export *x, enum field f, const char *the
 {
 	const char *ours = f == FIELD_NAME ? theirs : mapping_name(&x->mapping, f, theirs);
 
+	if (f == FIELD_STORE && x->mapping.columns[f] >= 0 && ours == theirs && ours[0] == '\0')
+		return T(
+			"the shop is missing. Fill it in, or give one for \"\" under \"names\" in the mapping",
+			"缺少门店。请补上，或在映射文件的 names 中为 \"\" 指定门店");
 	if (f == FIELD_STORE && (ours = find_store(x, ours)) == NULL)
 		return T(
 			"there is no such shop. Enrol it, or give its code under \"names\" in the mapping",

@@ -44,10 +44,6 @@ static bool read_file(struct import *x)
 		say(T("%s, line %u: %s", "%s 第 %u 行：%s"), x->path, s->line, s->why);
 	else if (!is_read)
 		say(T("%s: %s", "%s：%s"), x->path, f != NULL ? s->why : strerror(errno));
-	else if (s->n_sheets > 1)
-		say(T("%s has %u sheets; only the first is read",
-		      "%s 有 %u 个工作表，只读取第一个"),
-		    x->path, s->n_sheets);
 	if (f != NULL)
 		fclose(f);
 	return is_read;

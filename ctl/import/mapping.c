@@ -236,6 +236,20 @@ static bool on_sample(struct sheet *s)
 	return x->n_rows < SAMPLE_ROWS;
 }
 
+/* Whether a column that we would leave out may be about money, or about who may spend it. */
+static bool may_matter(const struct fitting *x, int i)
+{
+	static const char *const words[] = { "余",   "赠",    "送",     "本金",  "储值", "积分",
+					     "密",   "状态",  "店",     "到期",  "有效", "balance",
+					     "gift", "bonus", "credit", "point", "pass", "pin",
+					     "stat", "shop",  "store",  "expir" };
+	bool is_named = false;
+
+	for (size_t k = 0; k < sizeof(words) / sizeof(words[0]); k++)
+		is_named |= strcasestr(heading_at(x->m, i), words[k]) != NULL;
+	return field_at(x->m, i) == NULL && (is_named || x->n_like[i][FIELD_BALANCE] > 0);
+}
+
 static void propose_the_rest(const struct fitting *x)
 {
 	struct mapping *m = x->m;
@@ -255,6 +269,8 @@ static void propose_the_rest(const struct fitting *x)
 		m->is_in_fen |= heading != NULL && (strstr(heading, "分") != NULL ||
 						    strcasestr(heading, "(fen)") != NULL);
 	}
+	for (int i = 0; heading_at(m, i) != NULL; i++)
+		m->is_unsure |= may_matter(x, i);
 	/* Some systems count the gift in the balance, and some beside it. */
 	m->is_unsure |= m->is_in_fen || (!has_principal && m->columns[FIELD_BONUS] >= 0);
 }

@@ -1,4 +1,4 @@
-/* Reads a table row by row: a CSV file in UTF-8, GB18030 or UTF-16, or the first sheet of an XLSX file. */
+/* Reads a table row by row: a CSV file in UTF-8, GB18030 or UTF-16, or an XLSX file with one sheet in use. */
 #ifndef TRIB_CTL_SHEET_H
 #define TRIB_CTL_SHEET_H
 
@@ -23,7 +23,6 @@ struct sheet {
 	const char *format; /* for people; static */
 	bool is_csv;
 	bool is_1904; /* its dates count from that year */
-	unsigned n_sheets;
 	uint32_t line; /* where the row begins, or the trouble is; 0: nowhere */
 	size_t n_cells;
 	struct cell cells[SHEET_MAX_COLUMNS];

@@ -1,6 +1,6 @@
 /* Reads XLSX as a stream: libzip unpacks its parts, and expat reads them. Called by sheet.c.
  *
- *   workbook: the first sheet's id ──> relationships: the parts' names ──> shared strings ──> the sheet
+ *   workbook: the sheets' ids ──> relationships: the parts' names ──> styles, shared strings ──> the sheets
  *
  * Only the shared strings are kept in memory, up to 64 MiB. */
 #include <expat.h>
@@ -18,6 +18,9 @@
 #define TAG_MAX_BYTES (1 << 20) /* expat keeps a tag in memory until it is whole */
 #define MAX_DEPTH 64
 #define NAME_BYTES 256
+#define MAX_SHEETS 16
+#define MAX_STYLES 4096
+#define MAX_ZEROS 32
 
 struct reading {
 	struct sheet *s;
@@ -27,10 +30,14 @@ struct reading {
 	unsigned depth;
 	void (*on_tag)(struct reading *x, const char *tag,
 		       const char **attributes); /* NULL: its end */
-	char sheet_id[NAME_BYTES], sheet_part[NAME_BYTES], strings_part[NAME_BYTES];
+	size_t n_sheets, n_styles;
+	char sheet_ids[MAX_SHEETS][NAME_BYTES], sheet_parts[MAX_SHEETS][NAME_BYTES];
+	char strings_part[NAME_BYTES], styles_part[NAME_BYTES];
+	uint8_t format_zeros[MAX_STYLES], style_zeros[MAX_STYLES]; /* 6: it shows 123 as 000123 */
+	bool is_in_styles;
 	struct rule_bytes strings, starts; /* texts, each with its NUL; a uint32_t for each */
 	/* the cell or string at hand */
-	size_t column, len;
+	size_t column, len, zeros;
 	bool is_shared, is_number, is_formula, is_in_text, is_in_phonetics;
 	char text[2 * SHEET_CELL_BYTES];
 };
@@ -45,6 +52,15 @@ static void fail_large(struct reading *x)
 {
 	sheet_fail(x->s, T("it is too large when unpacked. Export one file for each shop",
 			   "解压后过大，请按门店分别导出"));
+}
+
+static void fail_sheets(struct reading *x)
+{
+	x->s->line = 0;
+	sheet_fail(
+		x->s,
+		T("it uses several sheets. Save each as a file of its own, or hide those without cards",
+		  "有多个工作表含有内容。请分别另存，或隐藏没有卡的工作表"));
 }
 
 /* ---- XML ---- */
@@ -144,20 +160,52 @@ static void in_workbook(struct reading *x, const char *tag, const char **attribu
 	const char *state = value_of(attributes, "state"), *old = value_of(attributes, "date1904");
 
 	x->s->is_1904 |= is(old, "1") || is(old, "true");
-	if (attributes != NULL && is(tag, "sheet") && (is(state, "") || is(state, "visible")) &&
-	    x->s->n_sheets++ == 0)
-		snprintf(x->sheet_id, NAME_BYTES, "%s", value_of(attributes, "id"));
+	if (attributes == NULL || !is(tag, "sheet") || !(is(state, "") || is(state, "visible")))
+		return;
+	if (x->n_sheets == MAX_SHEETS)
+		fail_sheets(x);
+	else
+		snprintf(x->sheet_ids[x->n_sheets++], NAME_BYTES, "%s", value_of(attributes, "id"));
 }
 
 static void in_relationships(struct reading *x, const char *tag, const char **attributes)
 {
-	const char *target = value_of(attributes, "Target");
-	bool is_sheet = strcmp(value_of(attributes, "Id"), x->sheet_id) == 0;
+	const char *target = value_of(attributes, "Target"),
+		   *type = strrchr(value_of(attributes, "Type"), '/');
+	char *part = NULL;
 
-	if (is(tag, "Relationship") &&
-	    (is_sheet || strstr(value_of(attributes, "Type"), "/sharedStrings") != NULL))
-		snprintf(is_sheet ? x->sheet_part : x->strings_part, NAME_BYTES, "%s%s",
-			 target[0] == '/' ? "" : "xl/", target + (target[0] == '/'));
+	if (type != NULL && is(type, "/sharedStrings"))
+		part = x->strings_part;
+	if (type != NULL && is(type, "/styles"))
+		part = x->styles_part;
+	for (size_t i = 0; i < x->n_sheets; i++) {
+		if (strcmp(value_of(attributes, "Id"), x->sheet_ids[i]) == 0)
+			part = x->sheet_parts[i];
+	}
+	if (is(tag, "Relationship") && part != NULL)
+		snprintf(part, NAME_BYTES, "%s%s", target[0] == '/' ? "" : "xl/",
+			 target + (target[0] == '/'));
+}
+
+/* The number of a style or format; that of the plain one if it is beyond ours. */
+static size_t style_of(const char **attributes, const char *name)
+{
+	unsigned long n = strtoul(value_of(attributes, name), NULL, 10);
+
+	return n < MAX_STYLES ? n : 0;
+}
+
+static void in_styles(struct reading *x, const char *tag, const char **attributes)
+{
+	size_t format = style_of(attributes, "numFmtId"),
+	       zeros = strspn(value_of(attributes, "formatCode"), "0");
+
+	if (is(tag, "cellXfs"))
+		x->is_in_styles = attributes != NULL;
+	else if (is(tag, "numFmt") && format > 0 && zeros <= MAX_ZEROS)
+		x->format_zeros[format] = (uint8_t)zeros;
+	else if (is(tag, "xf") && attributes != NULL && x->is_in_styles && x->n_styles < MAX_STYLES)
+		x->style_zeros[x->n_styles++] = x->format_zeros[format];
 }
 
 static void in_strings(struct reading *x, const char *tag, const char **attributes)
@@ -182,6 +230,7 @@ static void begin_cell(struct reading *x, const char **attributes)
 	x->column = column > 0 ? column - 1 : x->s->n_cells;
 	x->is_shared = is(type, "s");
 	x->is_number = is(type, "") || is(type, "n");
+	x->zeros = x->style_zeros[style_of(attributes, "s")];
 	x->is_formula = false;
 	x->len = 0;
 }
@@ -192,6 +241,10 @@ static void end_cell(struct reading *x)
 
 	if (x->len == 0 && x->is_formula && x->is_number) {
 		text = "#未计算"; /* it was never calculated, which must not pass for 0 */
+	} else if (x->is_number && x->len > 0 && x->len < x->zeros &&
+		   strspn(text, "0123456789") == x->len) {
+		memmove(x->text + x->zeros - x->len, x->text, x->len + 1);
+		memset(x->text, '0', x->zeros - x->len);
 	} else if (x->len > 0 && x->is_shared) {
 		char *end;
 		unsigned long i = strtoul(text, &end, 10);
@@ -224,6 +277,12 @@ static void in_sheet(struct reading *x, const char *tag, const char **attributes
 	}
 }
 
+static void in_other_sheet(struct reading *x, const char *tag, const char **attributes)
+{
+	if (attributes != NULL && (is(tag, "v") || is(tag, "t")))
+		fail_sheets(x);
+}
+
 void sheet_read_xlsx(struct sheet *s, FILE *f)
 {
 	int fd = dup(fileno(f));
@@ -239,7 +298,11 @@ void sheet_read_xlsx(struct sheet *s, FILE *f)
 	read_part(&x, "xl/_rels/workbook.xml.rels", in_relationships);
 	if (x.strings_part[0] != '\0')
 		read_part(&x, x.strings_part, in_strings);
-	read_part(&x, x.sheet_part, in_sheet);
+	if (x.styles_part[0] != '\0')
+		read_part(&x, x.styles_part, in_styles);
+	for (size_t i = 1; i < x.n_sheets; i++)
+		read_part(&x, x.sheet_parts[i], in_other_sheet);
+	read_part(&x, x.sheet_parts[0], in_sheet);
 	free(x.strings.data);
 	free(x.starts.data);
 	zip_discard(x.zip);

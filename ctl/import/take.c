@@ -89,11 +89,12 @@ static int report(const struct taking *t)
 {
 	const struct old_export *old = &t->x.old;
 	json_t *shops = json_array(), *shop;
-	json_t *all = json_pack("{s:o?, s:s, s:o*, s:o, s:O, s:O*, s:O}", "file",
-				json_string(t->x.path), "format", old->sheet.format, "columns",
-				t->x.is_plan ? mapping_columns(&old->mapping) : NULL, "by_store",
-				shops, "changed", t->changed, "duplicates",
-				t->x.is_plan ? old->duplicates : NULL, "problems", old->problems);
+	json_t *all =
+		json_pack("{s:o?, s:s, s:o*, s:o, s:O, s:O*, s:O}", "file", json_string(t->x.path),
+			  "format", old->sheet.format, "columns",
+			  t->x.is_plan || t->x.map == NULL ? mapping_columns(&old->mapping) : NULL,
+			  "by_store", shops, "changed", t->changed, "duplicates",
+			  t->x.is_plan ? old->duplicates : NULL, "problems", old->problems);
 	const char *code;
 
 	json_object_foreach(t->shops, code, shop)
@@ -147,6 +148,29 @@ int import_plan(struct ctl *ctl, const struct args *args)
 	return finish(&t, r == EXIT_OK ? judge(&t, EXIT_OK) : r);
 }
 
+/* Whether the file and the books have the same cards of a shop that has changed over. */
+static int check_counts(const struct taking *t, const json_t *shop)
+{
+	const char *code = answer_text(shop, "store");
+	json_t *state = NULL;
+	int r = import_state(&t->x, code, &state);
+	long long n_here = answer_number(state, "taken"), n_new = answer_number(shop, "new");
+	long long n_gone = n_here - answer_number(shop, "taken_before");
+
+	json_decref(state);
+	if (n_here == 0)
+		return r;
+	if (n_new > 0)
+		say(T("%s has changed over, but not with all these cards. Missing: %lld",
+		      "%s 已切换，但还有 %lld 张卡未导入"),
+		    code, n_new);
+	if (n_gone > 0)
+		say(T("cards of %s that are no longer in the export: %lld. Compare it with the first one: were they paid out?",
+		      "%s 有 %lld 张已导入的卡不在此文件中。请与首次导出的文件比对，确认是否已退卡"),
+		    code, n_gone);
+	return n_new > 0 || n_gone > 0 ? EXIT_DIFFERENCE : EXIT_OK;
+}
+
 int import_check(struct ctl *ctl, const struct args *args)
 {
 	struct taking t = { 0 };
@@ -154,17 +178,16 @@ int import_check(struct ctl *ctl, const struct args *args)
 	const char *code;
 	json_t *shop;
 
-	if (r != EXIT_OK)
-		return finish(&t, r);
-	r = judge(&t, EXIT_DIFFERENCE);
+	if (r == EXIT_OK)
+		r = judge(&t, EXIT_DIFFERENCE);
 	json_object_foreach(t.shops, code, shop)
 	{
-		if (answer_number(shop, "new") == 0 || answer_number(shop, "taken_before") == 0)
-			continue;
-		say(T("%s has changed over, but not with all these cards. Missing: %lld",
-		      "%s 已切换，但还有 %lld 张卡未导入"),
-		    answer_text(shop, "store"), answer_number(shop, "new"));
-		r = r == EXIT_OK ? EXIT_DIFFERENCE : r;
+		if ((r == EXIT_OK || r == EXIT_DIFFERENCE) &&
+		    (t.x.store == NULL || strcmp(code, t.x.store) == 0)) {
+			int found = check_counts(&t, shop);
+
+			r = found != EXIT_OK ? found : r;
+		}
 	}
 	return finish(&t, r);
 }

@@ -25,7 +25,7 @@ class Import(LivesCase):
             path.write_bytes(content if isinstance(content, bytes) else content.replace("#", self.prefix).encode(encoding))
         return str(path)
 
-    def xlsx(self, rows, **options):
+    def xlsx(self, rows, more=lambda book, sheet: None, **options):
         path = self.path()
         with xlsxwriter.Workbook(path, options) as book:
             hidden, sheet = book.add_worksheet(), book.add_worksheet()
@@ -33,6 +33,8 @@ class Import(LivesCase):
             hidden.hide()
             for i, row in enumerate(rows):
                 sheet.write_row(i, 0, row)
+            book.add_worksheet()
+            more(book, sheet)
         return path
 
     def do(self, verb, *args, status=0):
@@ -85,6 +87,7 @@ class Import(LivesCase):
     def test_each_bad_row_has_its_message_and_nothing_is_taken(self):
         good = "card,shop,balance,phone,birthday,tier\n" + "".join(f"#{i},0101,1,,,\n" for i in range(300))
         for row, column, said in (("6.22E+15,0101,1,13800135678,,", "A", "From Text"), (",0101,1,,,", "A", "missing"),
+                                  ("Sum:,0101,300,,,", "A", "rows with sums"), ("#x,,1,,,", "B", "shop is missing"),
                                   ("62****01,0101,1,,,", "A", "masked"), ("#0,0201,1,,,", "A", "same card is in line 2"),
                                   ("#x,13800135678,1,,,", "B", "no such shop"), ("#x,0101,-¥0.01,,,", "C", "negative"),
                                   ('#x,0101,"12,50",,,', "C", "no number"), ("#x,0101,1.005,,,", "C", "fraction"),
@@ -97,6 +100,13 @@ class Import(LivesCase):
     def test_a_number_that_excel_has_rounded_is_another_card_s(self):
         self.refused(self.xlsx([["卡号", "余额"], [6225000100010010, 1]]), "15 digits", (2, "A"))
         self.refused(self.path("卡号,余额\n" + "".join(f"#0001000100{i}0,1\n" for i in range(9))), "15 digits", (2, "A"))
+
+    def test_a_workbook_is_read_as_it_looks_or_not_at_all(self):
+        rows = [["卡号", "余额"], ["1", 1]]
+        self.refused(self.xlsx(rows, lambda book, _: book.add_worksheet().write(0, 0, "2")), "several sheets")
+        self.refused(self.xlsx(rows, lambda _, sheet: sheet.write_formula(1, 1, "=1+1", None, "#N/A")), "no number", (2, "B"))
+        self.do("run", self.xlsx(rows, lambda book, sheet: sheet.write(1, 0, 123, book.add_format({"num_format": "000000"}))))
+        self.assertEqual(balances(self.chain, "000"), {"000123": (100, 0, 0)})
 
     def test_each_bad_file_has_its_message(self):
         whole = self.xlsx([["卡号", "余额"], ["1", 1]])
@@ -120,6 +130,9 @@ class Import(LivesCase):
 
     def test_what_is_guessed_needs_a_mapping_that_people_correct(self):
         self.refused_run("卡号,余额,赠送金\n#1,10,2\n")
+        self.refused_run("卡号,本金,赠送账户余额\n#1,10,2\n")
+        self.refused_run("卡号,本金,交易密码\n#1,10,是\n")
+        self.assertEqual(self.do("plan", self.refused_run("卡号,余额（分）\n#1,150\n"))["principal"], 150)
         path, mapping = self.refused_run("编码,门店,金额\n#001,0101,100.01\n#002,0101,1.00\n"), pathlib.Path(self.path())
         self.do("plan", path, "--map", mapping)
         proposed = json.loads(mapping.read_bytes())
@@ -136,10 +149,14 @@ class Import(LivesCase):
         return path
 
     def test_a_second_file_with_half_the_rows_changed(self):
-        first = self.path("card,balance\n#1,10\n#2,10\n#3,10\n#4,10\n")
-        second = self.path("card,balance\n#1,10\n#2,7\n#3,10\n#4,15\n#5,1\n")
+        def export(*yuan):
+            return self.path("card,shop,balance\n" + "".join(f"#{i},0109,{y}\n" for i, y in enumerate(yuan, 1)))
+
+        self.chain.add_store("0109", 1)
+        first, second = export(10, 10, 10, 10), export(10, 7, 10, 15, 1)
         for verb in ("run", "run", "check"):
             self.do(verb, first)
+        self.assertIn("no longer in the export: 1", self.do("check", export(10, 10, 10), status=5)["said"])
         before = self.held()
         self.assertIn("nothing was taken over", self.do("run", second, status=1)["said"])
         found = self.do("check", second, status=5)
@@ -186,4 +203,6 @@ class Import(LivesCase):
                           [self.prefix + "1", "350.00", "290.00", "-60.00", "250.00", "40.00", "190", "70", ""]])
         self.assertIn("--again", self.do("run", path, "--store", "0107")["said"])
         self.assertEqual(self.held()["1"], (0, 0, 0))
+        self.do("run", self.path(text + "#1,0107,250,40,190\n"), "--store", "0107", "--again")
+        self.assertEqual(self.held()["1"], (25000, 4000, 190))
         self.chain.tribctl("books", "check")
