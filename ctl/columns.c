@@ -277,6 +277,7 @@ static const struct {
 	{ "outcome.changed", "CHANGED", "已修改", 5 },
 	{ "outcome.released", "RELEASED", "已释放", 5 },
 	{ "outcome.adjusted", "ADJUSTED", "已调整", 5 },
+	{ "outcome.permitted", "PERMITTED", "已许可", 5 },
 	{ "outcome.closed", "CLOSED", "已处理异常数", 6 },
 	{ "outcome.written_off", "WRITTEN OFF", "核销金额（分）", 6 },
 	{ "outcome.stopped_at", "STOPPED AT", "未通过的异常", 6 },

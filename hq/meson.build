@@ -62,6 +62,7 @@ hq_sources = hq_book_statements + files(
   'io/api/api_journal.c',
   'io/api/api_limits.c',
   'io/api/api_lives.c',
+  'io/api/api_permits.c',
   'io/api/api_members.c',
   'io/api/api_proposals.c',
   'io/api/api_receipts.c',

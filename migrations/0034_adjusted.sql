@@ -38,3 +38,15 @@ BEGIN
 	END LOOP;
 	PERFORM trib.tell_holders(i.account);
 END $$;
+
+-- An import makes money as an adjustment does, so a second person permits it: see hq/io/api/api_permits.c.
+CREATE TABLE trib.import_permit (
+	person text NOT NULL,
+	store text NOT NULL,           -- '': all
+	action text NOT NULL,
+	proposal bigint NOT NULL,
+	ends timestamptz NOT NULL,
+	fen bigint NOT NULL,           -- these two are what is left
+	points bigint NOT NULL,
+	PRIMARY KEY (person, store, action)
+);

@@ -119,12 +119,10 @@ static void put_card(void *ctx, struct old_card *c, const json_t *item)
 static int send_back(struct going *g, const char *reason, int64_t patience_s)
 {
 	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	json_t *answer = NULL;
 	int r;
 
 	snprintf(path, sizeof(path), "/v1/imports/%s/back", client_segment(g->x.store, code));
-	r = client_call(&g->x.hq, "POST", path, json_pack("{s:s}", "reason", reason), &answer);
-	json_decref(answer);
+	r = import_ask(&g->x, path, json_pack("{s:s}", "reason", reason));
 	if (r == EXIT_OK)
 		r = await_shops(g, patience_s);
 	fprintf(g->out, "\ufeff%s\r\n",
@@ -162,11 +160,11 @@ static int write_file(struct going *g, const char *path, const char *reason, int
 	    (fflush(g->out) != 0 || ferror(g->out) || fsync(fd) != 0 || rename(part, path) != 0))
 		r = fail_at(path);
 	fclose(g->out);
-	if (r != EXIT_OK) {
+	if (r != EXIT_OK)
 		(void)unlink(part);
+	if (r != EXIT_OK && r != EXIT_PARTLY)
 		say(T("no file was written. Run the same command again",
 		      "未生成文件，请重新执行同一命令"));
-	}
 	return r;
 }
 

@@ -202,3 +202,18 @@ int import_state(const struct import *x, const char *store, json_t **state)
 	snprintf(path, sizeof(path), "/v1/imports/%s", client_segment(store, code));
 	return client_call(&x->hq, "GET", path, NULL, state);
 }
+
+int import_ask(const struct import *x, const char *path, json_t *body)
+{
+	json_t *answer = NULL;
+	int r = client_call(&x->hq, "POST", path, body, &answer);
+
+	if (json_object_get(answer, "subject") == NULL) {
+		json_decref(answer);
+		return r;
+	}
+	r = answer_finish_proposal(x->ctl, r, answer);
+	say(T("when it is approved, run this command again within a day",
+	      "批准后，请在一天之内重新执行此命令"));
+	return r == EXIT_OK ? EXIT_PARTLY : r;
+}

@@ -39,4 +39,7 @@ int64_t import_item_value(const json_t *item, const char *field);
 /* Ask for the state of a shop's cards. *state is NULL or an earlier one, which is replaced. */
 int MUST_CHECK import_state(const struct import *x, const char *store, json_t **state);
 
+/* Post something that a second person may have to permit first: then EXIT_PARTLY. Takes body. */
+int MUST_CHECK import_ask(const struct import *x, const char *path, json_t *body);
+
 #endif

@@ -15,6 +15,7 @@ struct taking {
 	json_t *shops; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
 	size_t n_changed, n_back;
+	json_int_t new_fen, new_points;
 };
 
 static void add(json_t *sums, const char *name, int64_t more)
@@ -64,6 +65,8 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	add(shop, "new", is_new);
 	add(shop, "taken_before", is_here);
 	add(shop, "staying", !is_new && !is_here);
+	t->new_fen += is_new ? c->principal + c->bonus : 0;
+	t->new_points += is_new ? c->points : 0;
 	t->n_back += is_meant && import_item_is(item, "back");
 	if (is_meant && is_changed)
 		note_changed(t, c, item);
@@ -244,6 +247,11 @@ int import_run(struct ctl *ctl, const struct args *args)
 		say(T("--skip-changed takes over the other cards",
 		      "加 --skip-changed 可导入其余的卡"));
 	}
+	if (r == EXIT_OK)
+		r = import_ask(&t.x, "/v1/import-permits",
+			       json_pack("{s:s, s:s*, s:I, s:I}", "reason",
+					 args_value(args, "reason"), "store", t.x.store, "amount",
+					 t.new_fen, "points", t.new_points));
 	if (r != EXIT_OK) {
 		say(T("nothing was taken over", "未导入任何数据"));
 		return finish(&t, r);

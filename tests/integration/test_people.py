@@ -9,6 +9,7 @@ import subprocess
 
 from harness import TOP, ChainError, cluster, wait_until
 from office_case import PASSWORD, WHY, OfficeCase
+from old_system import balances, write_csv
 
 REASON = ("--reason", "a test")
 
@@ -172,6 +173,18 @@ class Office(OfficeCase):
         self.assertEqual((proposal["stranded"], self.tribctl("lin", "store", "lives", code)[0]["held"]), (1000, 1000))
         self.tribctl("zhao", "proposal", "approve", proposal["id"])
         wait_until(lambda: self.tribctl("lin", "store", "lives", code)[0]["held"] == 0)
+
+    def test_one_person_makes_no_money_by_an_import(self):
+        self.hire("sun", "operations")
+        path = write_csv(self.chain.dir + "/old.csv", [("card", "shop", "balance", "name"), ("7001", "0201", 50, "王")])
+        more = ("POST imports", {"rows": [{"card_no": "7002", "principal": 1}], **WHY})
+        for command in (("run", path), ("back", "0201", path, "--out", path + ".back")):
+            self.expect("needs_approval", "sun", *more)
+            proposal = self.tribctl("sun", "import", *command, *REASON, status=6)
+            self.tribctl("zhao", "proposal", "approve", proposal["id"])
+            self.expect("needs_approval", "zhao", *more)
+            done = self.tribctl("sun", "import", *command, *REASON)
+        self.assertEqual((done["now"], balances(self.chain, "700")), (5000, {"7001": (0, 0, 0)}))
 
     # The log
 

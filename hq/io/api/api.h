@@ -169,6 +169,7 @@ void api_card_unblock(struct hqd *h, struct http_request *req, const struct http
 void api_card_replace(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_card_link(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_card_pin(struct hqd *h, struct http_request *req, const struct http_match *m);
+void api_permit_import(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_import(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_show_import(struct hqd *h, struct http_request *req, const struct http_match *m);
 void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -4,10 +4,10 @@
 
 #include "common/core/money.h"
 #include "common/io/date.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/cards/import.h"
-#include "hq/io/people/proposals.h"
+#include "hq/io/people/approvals.h"
 #include "common/io/member/member_record.h"
 #include "hq/io/members/member_news.h"
 
@@ -70,6 +70,10 @@ static void on_imported(struct import_page *p, int err, const char *message, jso
 	member_news_send(c->h);
 	if (err == 0)
 		api_reply_items(c->req, items);
+	else if (err == ERR_STATE && p->needs_permit)
+		api_reply_conflict(
+			c->req, "needs_approval", "导入须经另一人批准，且不能超过批准的金额。",
+			"A second person must permit an import, and it must stay within the sums permitted.");
 	else
 		api_reply_failed(c->req, err, message);
 	destroy(c);
@@ -89,6 +93,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	p = &c->page;
 	p->done = on_imported;
 	p->by = api_who(req);
+	p->needs_permit = api_needs_approval(req);
 	api_open_body(req, &c->body);
 	p->reason = api_body_reason(&c->body);
 	p->store = body_text(&c->body.top, "store", BODY_OPTIONAL, &store_text);
@@ -154,23 +159,30 @@ static void on_sent_back(void *ctx, int err, const PGresult *rows, const char *m
 	free(c);
 }
 
+static void send_back(struct http_request *req, const char *store, const char *reason)
+{
+	struct hqd *h = api_caller(req)->h;
+	struct api_call *c = api_call_create(h, req);
+
+	snprintf(c->text, sizeof(c->text), "%.*s", STORE_CODE_MAX, store);
+	db_query(
+		h->decisions,
+		"INSERT INTO trib.card_due (what, account, by, reason) SELECT 'send_back', t.card, $2, $3"
+		" FROM trib.taken t JOIN trib.store s USING (store) JOIN trib.account a USING (account), " SQL_DURABLY
+		" WHERE s.code = $1 AND NOT t.is_waiting AND NOT a.is_sent_back",
+		3, (const char *const[]){ c->text, api_who(req), reason }, on_sent_back, c);
+}
+
 void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *reason;
 	struct json_body b;
 
+	(void)h;
 	api_open_body(req, &b);
 	reason = api_body_reason(&b);
-	if (api_check_body(req, &b) && check_store(req, m->arg[0])) {
-		struct api_call *c = api_call_create(h, req);
-
-		snprintf(c->text, sizeof(c->text), "%.*s", STORE_CODE_MAX, m->arg[0]);
-		db_query(
-			h->decisions,
-			"INSERT INTO trib.card_due (what, account, by, reason) SELECT 'send_back', t.card, $2, $3"
-			" FROM trib.taken t JOIN trib.store s USING (store) JOIN trib.account a USING (account), " SQL_DURABLY
-			" WHERE s.code = $1 AND NOT t.is_waiting AND NOT a.is_sent_back",
-			3, (const char *const[]){ c->text, api_who(req), reason }, on_sent_back, c);
-	}
+	if (api_check_body(req, &b) && check_store(req, m->arg[0]))
+		api_with_permit(req, &way_back_proposals, m->arg[0], json_object(), reason,
+				send_back);
 	body_finish(&b);
 }

@@ -53,4 +53,11 @@ struct proposal_kind;
 void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
 			 const char *subject, json_t *terms, const char *reason);
 
+/* ---- api_permits.c ---- */
+
+/* Go on if the caller needs no approval, or has it. Otherwise as api_propose_instead(). */
+typedef void api_permitted(struct http_request *req, const char *store, const char *reason);
+void api_with_permit(struct http_request *req, const struct proposal_kind *kind, const char *store,
+		     json_t *terms, const char *reason, api_permitted *go_on);
+
 #endif

@@ -49,6 +49,8 @@ const struct route routes[] = {
 	  ROUTE_PRIVATE },
 	{ "POST", "/v1/cards/link", api_card_link, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE },
 	{ "POST", "/v1/cards/pin", api_card_pin, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE },
+	{ "POST", "/v1/import-permits", api_permit_import,
+	  RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, 0 },
 	{ "POST", "/v1/imports", api_import, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE,
 	  ROUTE_PRIVATE },
 	{ "GET", "/v1/imports/{}", api_show_import, RIGHT_CARDS, 0 },

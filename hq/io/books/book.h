@@ -23,7 +23,7 @@
 struct hqd;
 struct book;
 
-#define BOOK_OP_STATEMENTS 8
+#define BOOK_OP_STATEMENTS 9
 #define BOOK_OP_PARAMS 24
 
 struct book_statement {

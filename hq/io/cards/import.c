@@ -29,6 +29,7 @@ struct import {
 	struct import_page *page;
 	struct card cards[IMPORT_PAGE];
 	json_t *answers;
+	int64_t fen, points; /* that it issues */
 };
 
 enum { /* the columns of trib.find_taken() */
@@ -135,8 +136,11 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 	}
 	if (pg_null(rows, i, ACCOUNT))
 		open_account(b->h, c, &x);
-	if (has_money)
+	if (has_money) {
 		add_lots(&x, r);
+		m->fen += r->principal + r->bonus;
+		m->points += r->points;
+	}
 	is_placed = has_money && x.body.store != 0 && !r->had_password &&
 		    r->last_used >= today - IN_USE_DAYS;
 	sqljson_set(cards_add_entry(b, &x.e),
@@ -242,6 +246,23 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 
 /* ---- the page ---- */
 
+static void use_permit(const struct import *m, struct down_op *op)
+{
+	char fen[24], points[24];
+	const struct book_statement s = {
+		.sql = "UPDATE trib.import_permit SET fen = fen - $3::int8, points = points - $4::int8"
+		       " WHERE (person, store, action) = ($1, coalesce($2, ''), 'take_over')"
+		       " AND ends > now() AND fen >= $3::int8 AND points >= $4::int8",
+		.n_params = 4,
+		.values = { m->page->by, m->page->store, fen, points },
+		.want_rows = 1,
+	};
+
+	snprintf(fen, sizeof(fen), "%lld", (long long)m->fen);
+	snprintf(points, sizeof(points), "%lld", (long long)m->points);
+	down_op_statement(op, &s);
+}
+
 static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 {
 	struct import *m = ctx;
@@ -253,6 +274,8 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 							 json_pack("{s:s, s:s}", "state", "refused",
 								   "why", why));
 	}
+	if (m->page->needs_permit && !m->page->is_dry_run)
+		use_permit(m, b->op);
 }
 
 static void on_done(void *ctx, int err, const char *message)

@@ -22,6 +22,7 @@ struct import_page {
 	const char *by, *reason;
 	const char *store; /* whose money moves now; NULL: that of all */
 	bool is_dry_run, is_again;
+	bool needs_permit; /* ERR_STATE unless `by` has one that is enough for the page */
 	size_t n;
 	struct import_row rows[IMPORT_PAGE];
 

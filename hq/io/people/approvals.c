@@ -184,3 +184,32 @@ const struct proposal_kind balance_proposals = {
 	.obstacles = repeated,
 	.carry_out = carry_out_adjustment,
 };
+
+/* ---- the old system ---- */
+
+static void carry_out_permit(const struct proposal *p)
+{
+	db_query(
+		p->h->decisions,
+		"WITH i AS (INSERT INTO trib.import_permit AS o SELECT proposed_by, subject, action, id,"
+		" decided_at + interval '1 day', coalesce(terms->>'amount', '0')::int8,"
+		" coalesce(terms->>'points', '0')::int8"
+		" FROM trib.proposal WHERE id = $1::int8 ON CONFLICT (person, store, action) DO UPDATE"
+		" SET (proposal, ends, fen, points) = (excluded.proposal, excluded.ends, excluded.fen,"
+		" excluded.points) WHERE o.proposal <> excluded.proposal) SELECT '{\"permitted\": true}'",
+		1, &p->id, proposals_carried_out, NULL);
+}
+
+const struct proposal_kind import_proposals = {
+	.name = "import",
+	.rights = RIGHT_BOOKS | RIGHT_CARDS,
+	.actions = (const char *const[]){ "take_over", NULL },
+	.carry_out = carry_out_permit,
+};
+
+const struct proposal_kind way_back_proposals = {
+	.name = "way_back",
+	.rights = RIGHT_BOOKS | RIGHT_CARDS,
+	.actions = (const char *const[]){ "send_back", NULL },
+	.carry_out = carry_out_permit,
+};

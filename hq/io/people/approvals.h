@@ -16,6 +16,9 @@ extern const struct proposal_kind release_proposals;
 /* The subject is an account. Terms: `principal`, `bonus` and `points`, of one sign; `ledger_account`. */
 extern const struct proposal_kind balance_proposals;
 
+/* The subject is a store's code, or "" for all. Terms of the first: at most `amount` and `points`. */
+extern const struct proposal_kind import_proposals, way_back_proposals;
+
 /* Sets the limit of the subject $1 to $2, for the reason $3. */
 #define LIMIT_CHANGE_SQL                                                                              \
 	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"                                      \

@@ -12,8 +12,8 @@
 #define RETRY_S 2.0
 
 static const struct proposal_kind *const kinds[] = {
-	&exception_proposals, &merge_proposals,   &rules_proposals,
-	&limit_proposals,     &release_proposals, &balance_proposals,
+	&exception_proposals, &merge_proposals,   &rules_proposals,  &limit_proposals,
+	&release_proposals,   &balance_proposals, &import_proposals, &way_back_proposals,
 };
 
 struct waiter {
