@@ -215,7 +215,7 @@ static const struct {
 	{ "taken_before", "TAKEN BEFORE", "此前已导入", 1 },
 	{ "staying", "IN OLD SYSTEM", "留在旧系统", 1 },
 	{ "to_place", "TO PLACE", "待下发", 3 },
-	{ "merged", "MERGED", "已合并", 1 },
+	{ "staying", "STAYING", "不退回", 1 },
 	{ "change.principal", "± PRINCIPAL", "本金增减", 1 },
 	{ "change.bonus", "± BONUS", "赠送金增减", 1 },
 	{ "change.points", "± POINTS", "积分增减", 1 },

@@ -143,7 +143,7 @@ hq_sources = hq_book_statements + files(
   'io/mend/mending_settle.c',
   'io/mend/mending_take.c',
   'io/people/exceptions.c',
-  'io/people/merge.c',
+  'io/people/card_proposals.c',
   'io/people/pay_back.c',
   'io/people/proposals.c',
   'io/people/repair.c',

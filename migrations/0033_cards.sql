@@ -79,7 +79,8 @@ CREATE TABLE trib.card_redo (
 	account uuid NOT NULL,
 	accounts uuid[] NOT NULL,
 	lots bigint[] NOT NULL,
-	bytes bytea NOT NULL
+	bytes bytea NOT NULL,
+	old_key uuid
 );
 CREATE INDEX ON trib.card_redo (account, no);
 
@@ -93,16 +94,14 @@ CREATE TABLE trib.taken (
 	principal bigint NOT NULL,
 	bonus bigint NOT NULL,
 	points bigint NOT NULL,
-	is_renumbered boolean NOT NULL,
-	old_key uuid,                  -- then: a hash of its old number, under a key that only trib-hq has
+	old_key uuid,                  -- if its old number was a phone number: a hash under a key that only trib-hq has
 	back_principal bigint NOT NULL DEFAULT 0, -- booked out since
 	back_bonus bigint NOT NULL DEFAULT 0,
 	back_points bigint NOT NULL DEFAULT 0
 );
 CREATE INDEX ON trib.taken (store);
 CREATE INDEX ON trib.taken (account) WHERE account <> card;
-CREATE UNIQUE INDEX ON trib.taken (old_key) WHERE old_key IS NOT NULL;
-CREATE INDEX ON trib.taken (store, principal, no) WHERE is_renumbered AND old_key IS NULL;
+CREATE INDEX ON trib.taken (old_key) WHERE old_key IS NOT NULL;
 
 -- Accounts of which value is to be placed in a shop.
 CREATE TABLE trib.place_due (
@@ -256,19 +255,30 @@ BEGIN
 	END LOOP;
 END $$;
 
--- An entry of an account of B81 is booked. `paid_with` is the card, if it took value or points. True: something
--- has become due.
+-- An entry of an account of B81 is booked. `paid_with` is the card, or zeroes if it took no value or points.
+-- True: something has become due.
 CREATE FUNCTION trib.note_cards(first trib.card_state, life integer, at_seq bigint, paid_with uuid) RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
-	c trib.card_state := (SELECT x FROM trib.card_state x WHERE card = paid_with AND state <> 0);
+	c trib.card_state := (SELECT x FROM trib.card_state x WHERE card = paid_with);
 	is_new boolean;
 BEGIN
-	IF c.card IS NOT NULL THEN
+	-- Without a card of its own, the account counts as blocked since the last of them is.
+	IF paid_with <> '00000000-0000-0000-0000-000000000000' AND c.account IS DISTINCT FROM first.account THEN
+		SELECT * INTO c FROM trib.cards_of(first.account) ORDER BY card <> paid_with, state <> 0, since DESC LIMIT 1;
+	END IF;
+	IF c.state <> 0 THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)
 		SELECT 'blocked_card_used', e.store, first.card, jsonb_build_object('incarnation', e.incarnation,
 			'seq', e.seq, 'order_no', e.order_no, 'amount', e.amount, 'at', e.at, 'blocked_at', c.since)
 		FROM trib.entry_at(trib.store_of(life), (life >> 20) + 1, at_seq) e WHERE e.at >= c.since;
+	END IF;
+	IF (SELECT is_sent_back FROM trib.account WHERE account = first.card) THEN
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'paid_in_after_back', a.old_system, a.account, jsonb_build_object('kind', trib.kind_name(e.kind),
+			'txn', concat_ws('-', trib.party_name(e.store), e.incarnation, e.seq), 'amount', e.amount)
+		FROM trib.account a, trib.entry_at(trib.store_of(life), (life >> 20) + 1, at_seq) e
+		WHERE a.account = first.card AND e.kind IN (35, 37, 51);
 	END IF;
 	INSERT INTO trib.card_told VALUES (first.card, life) ON CONFLICT DO NOTHING;
 	is_new := FOUND;
@@ -280,16 +290,17 @@ BEGIN
 	RETURN is_new OR FOUND;
 END $$;
 
--- Only an account that is nothing but this one card of the old system can go back to it.
+-- Only an account that is nothing but this one card of the old system can go back to it. A lost card would pay there.
 CREATE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
 	SELECT EXISTS (SELECT FROM trib.taken t JOIN trib.account a USING (account)
 		WHERE t.card = of AND t.account = of AND NOT t.is_waiting AND NOT a.is_sent_back)
 		AND cardinality(trib.kin(of)) = 1
+		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
 $$;
 
 -- The entries of one account keep their order, and wait for the shops' entries that they build on.
-CREATE VIEW trib.card_redo_ready AS SELECT r.no, r.bytes FROM trib.card_redo r
+CREATE VIEW trib.card_redo_ready AS SELECT r.no, r.bytes, r.old_key FROM trib.card_redo r
 	WHERE r.no = (SELECT min(o.no) FROM trib.card_redo o WHERE o.account = r.account)
 	AND cardinality(r.accounts) = (SELECT count(*) FROM trib.account a WHERE a.account = ANY (r.accounts))
 	AND NOT EXISTS (SELECT FROM unnest(r.lots) l WHERE NOT EXISTS (SELECT FROM trib.holding h
@@ -318,7 +329,8 @@ LANGUAGE sql STABLE AS $$
 			ELSE NOT EXISTS (SELECT FROM trib.card_decision x WHERE x.request = d.request) END THEN d.what END,
 		d.account, coalesce(r.account, d.account), CASE d.what WHEN 'sweep' THEN a.old_system
 			WHEN 'debt' THEN trib.collector(trib.store_of(d.holder)) ELSE d.holder END,
-		d.points, d.request, d.by, d.reason, CASE WHEN a.has_pin AND NOT r.has_pin THEN coalesce(a.pin_sealed, '') END,
+		d.points, d.request, d.by, d.reason, CASE WHEN a.has_pin AND NOT r.has_pin -- but no PIN of a finder's
+			AND (SELECT state FROM trib.card_state WHERE card = d.account) = 0 THEN coalesce(a.pin_sealed, '') END,
 		(SELECT string_agg(concat_ws(' ', lot, unit, least(principal, 1000000000000), least(bonus, 1000000000000)), ' ')
 			FROM (SELECT * FROM trib.holding h WHERE d.what = 'sweep' AND h.account = d.account AND node = 0
 				AND (principal | bonus) > 0 LIMIT 64) s)
@@ -328,24 +340,21 @@ LANGUAGE sql STABLE AS $$
 	ORDER BY d.id
 $$;
 
--- What the books know of rows of the old system. If they were set back, they have lost the keys of renumbered
--- cards, which are in no note. Then a row finds its card by its amounts, so that it is not taken over twice.
+-- What the books know of rows of the old system.
 CREATE FUNCTION trib.find_taken(rows jsonb) RETURNS TABLE (store integer, card uuid, account uuid, has_pin boolean,
 	tier text, is_waiting boolean, is_sent_back boolean, taken_store integer, principal bigint, bonus bigint,
-	points bigint, back_principal bigint, back_bonus bigint, back_points bigint, held_by jsonb)
+	points bigint, back_principal bigint, back_bonus bigint, back_points bigint, held_by jsonb,
+	is_unsettled boolean, is_forgotten boolean)
 LANGUAGE sql STABLE AS $$
 	SELECT x.store, x.card, a.account, a.has_pin, a.tier, t.is_waiting, a.is_sent_back, t.store, t.principal,
 		t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points,
-		CASE WHEN a.is_sent_back THEN trib.held_json(ARRAY[a.account]) END
-	FROM (SELECT y.n, y.store, coalesce(y.known, CASE WHEN y.is_phone THEN (SELECT o.card FROM trib.taken o
-			WHERE o.is_renumbered AND o.old_key IS NULL AND NOT o.is_waiting
-			AND (o.store, o.principal, o.bonus, o.points) = (y.store, y.principal, y.bonus, y.points)
-			ORDER BY o.no OFFSET y.nth - 1 LIMIT 1) END, y.card) AS card
-		FROM (SELECT r.*, s.store, k.card AS known, row_number() OVER (PARTITION BY s.store, r.principal, r.bonus,
-				r.points, r.is_phone AND k.card IS NULL ORDER BY r.n) AS nth
-			FROM jsonb_to_recordset(rows) AS r(n integer, card uuid, key uuid, is_phone boolean, code text,
-				principal bigint, bonus bigint, points bigint)
-			LEFT JOIN trib.store s USING (code) LEFT JOIN trib.taken k ON k.old_key = r.key) y OFFSET 0) x
+		CASE WHEN a.is_sent_back THEN trib.held_json(ARRAY[a.account]) END,
+		CASE WHEN a.is_sent_back THEN a.account IN (SELECT account FROM trib.exception
+			WHERE kind = 'paid_in_after_back' AND state = 'open') END,
+		(SELECT true FROM trib.member_forgotten g WHERE g.account = a.account)
+	FROM (SELECT r.n, s.store, coalesce((SELECT k.card FROM trib.taken k WHERE k.old_key = r.key LIMIT 1), r.card) AS card
+		FROM jsonb_to_recordset(rows) AS r(n integer, card uuid, key uuid, code text)
+		LEFT JOIN trib.store s USING (code) OFFSET 0) x
 	LEFT JOIN trib.taken t ON t.card = x.card LEFT JOIN trib.card_state c ON c.card = x.card
 	LEFT JOIN trib.account f ON f.account = coalesce(c.account, x.card)
 	LEFT JOIN trib.account a ON a.account = coalesce(f.merged_into, f.account) ORDER BY x.n
@@ -357,7 +366,7 @@ CREATE TYPE trib.card_item AS (
 	what text, no bigint, at_ms bigint, account uuid, card uuid,
 	asker integer, request text, fingerprint bytea, by text, reason text,
 	new_card uuid, card_no text, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
-	store integer, account_type text, has_member boolean, is_waiting boolean, is_renumbered boolean, old_key uuid,
+	store integer, account_type text, has_member boolean, is_waiting boolean, old_key uuid,
 	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
 	is_placed boolean, is_again boolean
 );
@@ -492,6 +501,12 @@ END $$;
 
 CREATE FUNCTION trib.issue(items trib.card_item[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
+	-- People have given up on the relay with the first entry's note, and it has come back after all.
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT 'taken_over_twice', i.store, i.account,
+		jsonb_build_object('principal', i.principal, 'bonus', i.bonus, 'points', i.points)
+	FROM unnest(items) i WHERE i.is_again AND NOT i.is_waiting AND EXISTS (SELECT FROM trib.taken t
+		WHERE (t.card = i.card OR t.old_key = i.old_key) AND t.no > i.no AND NOT t.is_waiting OFFSET 0);
 	PERFORM trib.issue_accounts(items);
 	INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, issuer, expires, issued_at,
 		issued_principal, issued_bonus)
@@ -503,7 +518,7 @@ BEGIN
 	INSERT INTO trib.pool_expiry SELECT date '1970-01-01' + expires, account, lot FROM unnest(items)
 		WHERE expires IS NOT NULL;
 	INSERT INTO trib.taken SELECT card, account, store, no, is_waiting, coalesce(principal, 0), coalesce(bonus, 0),
-		coalesce(points, 0), is_renumbered, old_key FROM unnest(items)
+		coalesce(points, 0), old_key FROM unnest(items)
 	ON CONFLICT (card) DO UPDATE SET (account, store, no, is_waiting, principal, bonus, points, back_principal,
 		back_bonus, back_points) = (excluded.account, excluded.store, excluded.no, excluded.is_waiting,
 		excluded.principal, excluded.bonus, excluded.points, 0, 0, 0);
@@ -528,8 +543,6 @@ BEGIN
 	FOR i IN SELECT * FROM unnest(items) WHERE what <> 'issued' LOOP
 		CASE i.what
 		WHEN 'done' THEN DELETE FROM trib.card_due WHERE id = i.no;
-		WHEN 'key' THEN UPDATE trib.taken SET old_key = i.old_key
-			WHERE card = i.card AND is_renumbered AND old_key IS NULL;
 		WHEN 'sweep' THEN PERFORM trib.sweep(i);
 		ELSE
 			INSERT INTO trib.card_decision VALUES (i.no, i.account, i.card, i.what, to_timestamp(i.at_ms / 1000.0),

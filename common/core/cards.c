@@ -21,8 +21,10 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 		[CARD_TOO_MANY] = { CODE_BAD_VALUE, "card_no", "an account has at most 100 cards" },
 		[CARD_IN_OLD_SYSTEM] = { .code = CODE_IN_OLD_SYSTEM },
 		[CARD_NEEDS_PIN] = { .code = CODE_PIN_REQUIRED },
+		[CARD_PIN_NOT_SET] = { .code = CODE_PIN_NOT_SET },
+		[CARD_NEEDS_INTO_PIN] = { CODE_PIN_REQUIRED, "into_pin", NULL },
 		[CARD_NEEDS_SUPPORT] = { CODE_SUPPORT_NEEDED, NULL,
-					 "the balance is above replace_limit" },
+					 "the balance is above replace_limit, or in the old system" },
 		[CARD_TOO_OFTEN] = { CODE_SUPPORT_NEEDED, NULL,
 				     "this shop has changed too many cards within a day" },
 	};

@@ -41,6 +41,8 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_NEEDS_PIN, /* it is missing, or not found right */
 	CARD_NEEDS_SUPPORT,
 	CARD_TOO_OFTEN,
+	CARD_NEEDS_INTO_PIN,
+	CARD_PIN_NOT_SET,
 };
 
 struct card_refusal {

@@ -23,7 +23,7 @@ struct going {
 	struct import x;
 	json_t *state; /* of the shop's cards at HQ; owned */
 	FILE *out;
-	long long n_cards, n_merged, was, now;
+	long long n_cards, n_staying, was, now;
 };
 
 static void on_found(void *ctx, struct old_card *c, const json_t *item)
@@ -98,7 +98,7 @@ static void put_card(void *ctx, struct old_card *c, const json_t *item)
 
 	g->was += was;
 	g->now += now;
-	g->n_merged += returned == NULL;
+	g->n_staying += returned == NULL;
 	csv_put(g->out, old_card_text(c, FIELD_CARD_NO));
 	put_yuan(g->out, ",", was);
 	put_yuan(g->out, ",", now);
@@ -113,7 +113,7 @@ static void put_card(void *ctx, struct old_card *c, const json_t *item)
 			answer_text(json_array_get(holders, i), "store"));
 		put_yuan(g->out, "=", answer_number(json_array_get(holders, i), "amount"));
 	}
-	fprintf(g->out, "%s\r\n", returned == NULL ? T("merged", "已合并") : "");
+	fprintf(g->out, "%s\r\n", returned == NULL ? T("all", "全部") : "");
 }
 
 static int send_back(struct going *g, const char *reason, int64_t patience_s)
@@ -185,8 +185,8 @@ int import_back(struct ctl *ctl, const struct args *args)
 		r = write_file(&g, out, args_value(args, "reason"), patience_s);
 	r = answer_finish(ctl, r,
 			  json_pack("{s:s, s:o?, s:I, s:I, s:I, s:I, s:I, s:O}", "store", g.x.store,
-				    "file", json_string(out), "rows", g.n_cards, "merged",
-				    g.n_merged, "was", g.was, "now", g.now, "difference",
+				    "file", json_string(out), "rows", g.n_cards, "staying",
+				    g.n_staying, "was", g.was, "now", g.now, "difference",
 				    g.now - g.was, "held_by", json_object_get(g.state, "held_by")));
 	if (r == EXIT_OK && is_held(&g)) {
 		say(T("these shops have not returned all yet. When they are connected, run this again for a new file",

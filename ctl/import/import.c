@@ -131,6 +131,12 @@ static void refuse(struct import *x, const struct old_card *c, const char *code)
 		{ "still_held", N_FIELDS,
 		  T("a shop has not yet returned all of this card. Finish import back first",
 		    "仍有门店未交回这张卡的余额，请先完成 import back") },
+		{ "linked", FIELD_CARD_NO,
+		  T("this number was linked to another card's account here. Have support look at it",
+		    "这个卡号已在本系统关联到另一张卡的账户，请客服核实") },
+		{ "unsettled", N_FIELDS,
+		  T("money was paid in here after the card went back. Settle its exception paid_in_after_back first",
+		    "这张卡退回之后又在本系统充过值，请先处理对应的 paid_in_after_back 异常") },
 		{ code, N_FIELDS, code },
 	};
 	size_t i = 0;

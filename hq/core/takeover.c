@@ -12,6 +12,8 @@ struct takeover_step takeover_decide(const struct takeover_case *c)
 		return (struct takeover_step){ .state = "back" };
 	if (c->state == TAKEOVER_BACK && c->is_held)
 		return (struct takeover_step){ .state = "refused", .why = "still_held" };
+	if (c->state == TAKEOVER_BACK && c->is_unsettled)
+		return (struct takeover_step){ .state = "refused", .why = "unsettled" };
 	if (!c->is_due)
 		return (struct takeover_step){ .state = "known",
 					       .has_entry = c->state == TAKEOVER_NEW };

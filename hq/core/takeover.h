@@ -21,6 +21,7 @@ struct takeover_case {
 	bool is_same; /* shop and amounts are those that were taken over */
 	bool is_again; /* a person says that the export is newer than the way back */
 	bool is_held; /* somebody still has value that must go back */
+	bool is_unsettled; /* money came after the way back, and nobody has said that the old system has it */
 };
 
 struct takeover_step {

@@ -4,6 +4,7 @@ import json
 
 from cards_case import CardsCase
 from harness import wait_until
+from office_case import WHY, OfficeCase
 
 
 class Blocks(CardsCase):
@@ -74,14 +75,31 @@ class Blocks(CardsCase):
         wait_until(lambda: self.seen(self.box, card)["status"] == "blocked")
         self.prove()
 
-    def test_one_box_cannot_block_the_whole_chain(self):
+    def test_an_account_without_an_active_card_gets_nothing_by_its_id(self):
+        card = self.booked_card(self.box, 5000, pin="1234")
+        sale = {"account": self.seen(self.other, card)["account"], "amount": 100, "pin": "1234"}
+        self.top_up(self.chain.store("0101"), card, 1000)
         self.cut(self.box)
-        for _ in range(205):
-            self.call(self.box, "cards/block", 200, card_no=self.number())
+        self.office("cards/block", card_no=card)
+        self.order(self.other, "sales", "card_blocked", **sale)
+        self.assertEqual(self.chain.sql("SELECT 1 FROM trib.entry JOIN trib.card USING (account)"
+                                        f" WHERE kind = 103 AND card_no = '{card}'"), [])
+        self.order(self.box, "sales", **sale)
         self.heal(self.box)
+        self.sell(self.replace("--release"), card, 1, "card_blocked", pin="1234")
+        self.prove("blocked_card_used")
+
+    def test_one_box_cannot_block_the_whole_chain(self):
+        last = self.booked_card(self.box, 100)
+        self.cut(self.box)
+        for card in (*(self.number() for _ in range(204)), last):
+            self.call(self.box, "cards/block", 200, card_no=card)
+        self.heal(self.box)
+        self.office("cards/link", card_no=last, new_card_no=self.number())
         self.told(self.box)
         self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.card_decision JOIN trib.store USING (store)"
                                         f" WHERE code = '{self.code}'"), [["200"]])
+        self.sell(self.box, last, 1, "card_blocked")
         self.prove("too_many_blocks")
 
 
@@ -159,3 +177,20 @@ class NewCards(CardsCase):
                 self.assertIn("typing", self.call(self.box, path, "bad_value", card_no=typed)["error"]["detail"])
         self.change(self.box, "link", "bad_value", card_no=card, new_card_no=typed)
         self.office("cards/block", "bad_value", card_no=typed)
+
+
+class TwoPeople(OfficeCase):
+    staff = {"he": "support", "zhao": "operations"}
+
+    def test_support_alone_gets_no_second_card_or_pin_for_a_large_balance(self):
+        _, account, _ = self.card(paid=50001)
+        waiting = [self.expect(202, "he", f"POST cards/{what}", {"account": account, **more, **WHY})["id"]
+                   for what, more in (("link", {"new_card_no": "7700880099"}), ("pin", {"new_pin": "2580258025"}))]
+        self.assertNotIn("changes", self.expect(200, "he", f"GET accounts/{account}"))
+        self.assertNotRegex(str(self.chain.sql("SELECT * FROM trib.proposal")), "7700880099|2580258025")
+        for proposal in waiting:
+            self.assertEqual(self.expect(200, "zhao", f"POST proposals/{proposal}/approve")["outcome"],
+                             {"account": account})
+        sale = {"order_no": "S", "card_no": "7700880099", "amount": 1}
+        wait_until(lambda: self.chain.till("0101", "POST", "/v1/quotes", sale)[2].get("pin_required"))
+        self.assertEqual(self.chain.till("0101", "POST", "/v1/sales", {**sale, "pin": "2580258025"})[0], 201)

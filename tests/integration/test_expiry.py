@@ -104,6 +104,8 @@ class Expiry(unittest.TestCase):
 
     def expect_proved(self):
         self.chain.wait_booked()
+        for store in self.chain.stores():
+            self.assertTrue(self.chain.tribctl("journal", "verify", node=store)["ok"])
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
 

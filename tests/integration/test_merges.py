@@ -48,16 +48,30 @@ class Merges(CardsCase):
         self.sell(self.box, new, 8000)
         self.prove()
 
+    def test_the_finder_of_a_blocked_card_sets_no_pin_by_opening_it(self):
+        own, lost = self.booked_card(self.other, 5000), self.number()
+        a = self.office("cards/link", card_no=own, new_card_no=lost)["account"]
+        self.office("cards/block", card_no=lost)
+        self.call(self.box, "cards", card_no=lost, pin="6666")
+        self.told(self.box, self.other)
+        self.assertEqual((self.seen(self.box, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
+        self.prove()
+
     def test_a_lane_needs_both_cards_and_a_pin_goes_along(self):
         b, a, c = (self.booked_card(self.box, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))
         self.change(self.box, "merge", "unknown_field", account=self.account(b), into_card_no=a)
         self.change(self.box, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="1111")
         self.change(self.box, "merge", "pin_required", card_no=b, into_card_no=a)
         self.change(self.box, "merge", card_no=b, into_card_no=a, pin="1111")
+        self.wait_balance(self.account(a), 2000)
         self.sell(self.box, a, 1500, "pin_required")
         self.sell(self.box, a, 1500, pin="1111")
         self.assertTrue(self.change(self.box, "merge", card_no=a, into_card_no=b)["replayed"])
-        self.change(self.other, "merge", card_no=b, into_card_no=c, pin="1111")
+        both = {"card_no": b, "into_card_no": c, "pin": "1111"}
+        self.assertEqual(self.change(self.other, "merge", "pin_required", **both)["error"]["param"], "into_pin")
+        self.change(self.other, "merge", "pin_wrong", into_pin="1111", **both)
+        self.change(self.other, "merge", into_pin="3333", **both)
+        self.wait_balance(self.account(c), 1500)
         self.sell(self.other, b, 1500, "pin_wrong", pin="1111")
         self.sell(self.other, b, 1500, pin="3333")
         self.prove()

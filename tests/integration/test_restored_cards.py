@@ -48,7 +48,7 @@ class Restored(Cards, SetBackCase):
         self.chain.set_back(dump)
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
-        self.assertEqual([(x["state"], x["account"]) for x in self.take(*rows)],
+        self.assertEqual([(x["state"], x["account"]) for x in self.take(*rows[::-1], dry_run=True)][::-1],
                          list(zip(("back", "same", "same"), (x["account"] for x in taken))))
         self.assertEqual(self.books(), before)
         self.insist(self.b, "sales", card_no=new, amount=1, pin="2580")

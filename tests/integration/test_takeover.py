@@ -42,7 +42,9 @@ class Money(CardsCase):
         self.sell(self.other, row["card_no"], 1, "in_old_system")
         self.refund(self.other, sale)
         wait_until(lambda: self.take(row)[0]["returned"]["principal"] == 30000)
-        self.prove()
+        self.go_back()
+        self.assertEqual(self.take(row, again=True)[0]["why"], "unsettled")
+        self.prove("paid_in_after_back")
         self.assert_noticed("taken", "back_bonus = back_bonus + 1", "back_bonus = back_bonus - 1")
 
     def test_I2_a_single_balance_and_each_card_once(self):
@@ -67,6 +69,7 @@ class Money(CardsCase):
         self.assertEqual(self.top_up(self.other, row["card_no"], 1, "in_old_system")["error"]["store"], self.code)
         self.sell(self.other, row["card_no"], 100, "in_old_system")
         self.change(self.other, "merge", "in_old_system", card_no=row["card_no"], into_card_no=opened["card_no"])
+        self.change(self.other, "replace", "support_needed", account=got[0]["account"], new_card_no=self.number())
         self.take({**row, "principal": 4000}, opened, store=self.code)
         self.assertEqual([self.balance(x["account"])[0] for x in got], [4000, 1000])
         self.top_up(self.other, row["card_no"], 1)
@@ -93,19 +96,23 @@ class Money(CardsCase):
         self.sell(self.box, used["card_no"], 77)
         self.prove()
 
-    def test_a_merged_card_stays_here(self):
-        row, stays = self.row(principal=500), self.booked_card(self.box, 100)
-        self.take(row)
-        self.change(self.box, "merge", card_no=row["card_no"], into_card_no=stays)
+    def test_a_merged_or_lost_card_stays_here_and_a_claimed_number_gets_nothing(self):
+        (merged, lost, claimed), stays = (self.row(principal=500) for _ in range(3)), self.booked_card(self.box, 100)
+        self.change(self.box, "link", card_no=stays, new_card_no=claimed["card_no"])
+        self.assertEqual(self.take(merged, lost, claimed)[2]["why"], "linked")
+        self.change(self.box, "merge", card_no=merged["card_no"], into_card_no=stays)
+        self.office("cards/block", card_no=lost["card_no"])
         self.go_back()
-        self.assertEqual(self.take(row)[0]["state"], "same")
+        self.assertEqual([(x["state"], self.balance(x["account"])[0]) for x in self.take(merged, lost)],
+                         [("same", 600), ("same", 500)])
         self.sell(self.box, stays, 600)
         self.prove()
 
     def test_only_the_gift_lapses(self):
         row = self.row(principal=500, bonus=100, bonus_expires="2020-01-01")
         self.take(row)
-        self.assertEqual(self.sell(self.box, row["card_no"], 500)["paid_from"]["principal"], 500)
+        sale = self.sell(self.box, row["card_no"], 500)
+        self.assertEqual((sale["paid_from"]["principal"], sale["balance"]["bonus"]), (500, 0))
         self.prove()
 
 
@@ -117,7 +124,9 @@ class Members(CardsCase):
         for box in (self.box, self.other):
             self.sell(box, card, 1, "pin_not_set", pin="1234")
         self.prove()
-        self.change(self.box, "pin", card_no=card, new_pin="1234")
+        self.change(self.box, "pin", "support_needed", card_no=card, new_pin="1234")
+        self.change(self.box, "merge", "pin_not_set", card_no=card, into_card_no=self.booked_card(self.box, 1))
+        self.office("cards/pin", card_no=card, new_pin="1234")
         for box in (self.box, self.other):
             self.sell(box, card, 1, "pin_required")
             self.sell(box, card, 1, pin="1234")
@@ -125,12 +134,14 @@ class Members(CardsCase):
 
     def test_a_phone_number_is_no_card_number(self):
         row = {"card_no": "13800135678", "store": self.code, "principal": 500, "member": {"phone": "13800135678"}}
-        first, again = self.take(row)[0], self.take(row)[0]
+        first, again = self.take({**row, "card_no": "+86-138-0013-5678"})[0], self.take(row)[0]
         self.assertEqual((again["state"], again["account"]), ("same", first["account"]))
         self.assertEqual(self.chain.sql("SELECT 1 FROM trib.entry WHERE position('13800135678' IN bytes) > 0"), [])
         found, = self.call(self.other, "cards/search", 200, phone="13800135678")["accounts"]
         self.change(self.other, "pin", account=found["account"], new_pin="1234")
         self.order(self.other, "sales", account=first["account"], amount=500, pin="1234")
+        self.chain.tribctl("member", "forget", first["account"], "--reason", "he asked")
+        self.assertEqual([(x["state"], x.get("account")) for x in self.take(row)], [("same", None)])
         self.assertNotEqual(self.call(self.box, "cards", card_no=row["card_no"])["account"], first["account"])
         self.prove()
 

@@ -42,10 +42,10 @@ static void a_card_without_its_pin_gets_only_another_card_with_that_pin(void **s
 	for (int action = FIRST; action <= LAST; action++) {
 		struct card_case c = bare(action);
 
-		c.is_card_shown = c.has_pin = true;
+		c.is_card_shown = c.own.has_pin = true;
 		assert_int_equal(card_change_decide(&c) == CARD_DONE,
 				 action == TRIB__V1__CARD_ACTION__CARD_REPLACE);
-		c.is_pin_given = c.is_pin_right = true;
+		c.own.is_pin_given = c.own.is_pin_right = true;
 		assert_int_equal(card_change_decide(&c), CARD_DONE);
 	}
 }

@@ -7,7 +7,18 @@
 #include "hq/io/api/api.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/cards/cards.h"
-#include "hq/io/people/merge.h"
+#include "hq/io/people/card_proposals.h"
+
+static void propose(const struct api_call *c, const struct card_request *r, const uint8_t *id)
+{
+	char account[ACCOUNT_TEXT_BYTES];
+
+	account_format(id, account);
+	api_propose_instead(c->req,
+			    r->action == TRIB__V1__CARD_ACTION__CARD_LINK ? &link_proposals :
+									    &pin_proposals,
+			    account, card_proposal_terms(c->h, r), r->reason);
+}
 
 static void on_changed(void *ctx, const struct card_result *r)
 {
@@ -16,6 +27,8 @@ static void on_changed(void *ctx, const struct card_result *r)
 
 	if (r->err != 0)
 		api_reply_failed(c->req, r->err, r->message);
+	else if (r->outcome == CARD_NEEDS_SUPPORT)
+		propose(c, r->request, r->account);
 	else if (r->outcome == CARD_INTO_UNKNOWN)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, "into", NULL);
 	else if (no.code != CODE_OK)
@@ -31,6 +44,7 @@ static void submit(struct hqd *h, struct http_request *req, struct card_request 
 {
 	snprintf(r->by, sizeof(r->by), "%s", api_who(req));
 	snprintf(r->reason, sizeof(r->reason), "%s", reason);
+	r->needs_approval = api_needs_approval(req);
 	r->done = on_changed;
 	r->ctx = api_call_create(h, req);
 	cards_change(h, r);

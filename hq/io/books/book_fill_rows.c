@@ -214,17 +214,17 @@ bool book_fill_cards(const struct ingest_group *g, struct pg_params *p)
 	return g->n_opened > 0;
 }
 
-/* The card with which the entry takes value or points; NULL: it takes none, or no card was shown. */
+/* The card with which the entry takes value or points; NULL: it takes none. */
 static const uint8_t *paid_with(const Trib__V1__Entry *e)
 {
+	static const uint8_t zeroes[ACCOUNT_ID_BYTES], unknown[ACCOUNT_ID_BYTES] = { 1 };
+	bool is_named = e->card.len > 0 && memcmp(e->card.data, zeroes, sizeof(zeroes)) != 0;
 	bool is_order = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
 			e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED;
 
 	for (size_t i = 0; is_order && i < e->n_effects; i++) {
 		if (e->effects[i]->principal + e->effects[i]->bonus < 0)
-			return !e->has_card    ? e->account.data :
-			       e->card.len > 0 ? e->card.data :
-						 NULL;
+			return !e->has_card ? e->account.data : is_named ? e->card.data : unknown;
 	}
 	return NULL;
 }

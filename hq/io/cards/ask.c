@@ -82,7 +82,7 @@ static bool read_request(const struct ask *x, struct card_request *r)
 {
 	const Trib__V1__Want *w = x->want;
 	const Trib__V1__CardAsk *a = w->card_ask;
-	const struct pin_try of = { w->account.data, holder_of(w->node, w->incarnation), w->id };
+	const struct pin_try of = { w->account.data, holder_of(w->node, w->incarnation), ~w->id };
 
 	r->action = a->action;
 	memcpy(r->account, w->account.data, ACCOUNT_ID_BYTES);
@@ -92,8 +92,8 @@ static bool read_request(const struct ask *x, struct card_request *r)
 	    !copy_number(a->other_card_no, r->other_card_no, sizeof(r->other_card_no)))
 		return false;
 	if (a->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
-		return a->new_pin.len == PIN_TRY_BYTES &&
-		       pin_unseal_try(&x->h->keys, &of, a->new_pin.data, r->new_pin) == 0 &&
+		return a->other_pin.len == PIN_TRY_BYTES &&
+		       pin_unseal_try(&x->h->keys, &of, a->other_pin.data, r->new_pin) == 0 &&
 		       strlen(r->new_pin) >= PIN_MIN;
 	return a->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK || r->other_card_no[0] != '\0';
 }

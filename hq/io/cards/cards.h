@@ -17,6 +17,7 @@
 #include "common/core/pin_verdict.h"
 
 struct card_result {
+	const struct card_request *request;
 	int err; /* and message: as of book_op.done. The rest is set if it is 0 */
 	const char *message;
 	enum card_outcome outcome;
@@ -34,6 +35,7 @@ struct card_request {
 	uint8_t into[ACCOUNT_ID_BYTES]; /* of a merge without other_card_no */
 	char new_pin[PIN_MAX + 1];
 	char by[256], reason[DECISION_REASON_MAX + 1];
+	bool needs_approval; /* as in struct card_case */
 	const Trib__V1__Want *want; /* of the store that asks, borrowed until done(); or NULL */
 	void (*done)(void *ctx, const struct card_result *r); /* runs once, maybe at once */
 	void *ctx;
@@ -41,6 +43,13 @@ struct card_request {
 
 /* Decide the request, and carry it out. Copies it. */
 void cards_change(struct hqd *h, const struct card_request *r);
+
+/* Seal len bytes so that only HQ opens them, and only for this purpose. A seal is CARDS_SEAL_BYTES longer. */
+#define CARDS_SEAL_BYTES 40
+void cards_seal(const struct hqd *h, const char *purpose, const void *text, size_t len,
+		uint8_t *ret);
+bool cards_unseal(const struct hqd *h, const char *purpose, const uint8_t *sealed, size_t len,
+		  void *ret);
 
 /* See hq_up. */
 void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);

@@ -15,6 +15,7 @@ struct card_batch { /* the transaction of a job */
 	struct member_rows members; /* from the old system */
 	struct own_entries own;
 	json_t *items; /* of the type trib.card_item */
+	const uint8_t *old_keys[JOURNAL_ROW_MAX]; /* for the note, by entry; borrowed, or NULL */
 	int32_t store; /* whose down log should get the note; 0: any */
 	int err;
 };

@@ -22,6 +22,7 @@ struct change {
 	struct card_request r;
 	struct card_job job;
 	unsigned rounds;
+	bool is_tried[2]; /* the PINs of both rows; a wrong one ends the request */
 	char order[ORDER_NO_MAX + 16], verifier[PIN_VERIFIER_BYTES];
 	uint8_t found[2][ACCOUNT_ID_BYTES]; /* the accounts of both rows */
 	PGresult *rows; /* owned: the last that were read */
@@ -71,12 +72,30 @@ enum {
 
 /* ---- deciding ---- */
 
-static struct card_side side_of(const PGresult *r, int row)
+/* The sealed PIN that the store has sent for that row's account; or NULL. */
+static const uint8_t *pin_of(const struct change *x, int row)
 {
-	return (struct card_side){ .is_known = pg_bool(r, row, IS_KNOWN),
-				   .state = (enum card_state)pg_int(r, row, STATE),
-				   .is_in_old_system = pg_bool(r, row, IS_IN_OLD_SYSTEM),
-				   .n_cards = pg_int(r, row, N_CARDS) };
+	const Trib__V1__Want *w = x->r.want;
+	const ProtobufCBinaryData *pin = w == NULL  ? NULL :
+					 row == OWN ? &w->pin :
+						      &w->card_ask->other_pin;
+
+	return pin != NULL && pin->len == PIN_TRY_BYTES ? pin->data : NULL;
+}
+
+static struct card_side side_of(const struct change *x, const PGresult *r, int row)
+{
+	return (struct card_side){
+		.is_known = pg_bool(r, row, IS_KNOWN),
+		.state = (enum card_state)pg_int(r, row, STATE),
+		.is_in_old_system = pg_bool(r, row, IS_IN_OLD_SYSTEM),
+		.n_cards = pg_int(r, row, N_CARDS),
+		.has_pin = pg_bool(r, row, HAS_PIN),
+		.needs_pin = !pg_bool(r, row, HAS_PIN) && !pg_null(r, row, PIN),
+		.is_pin_given = pin_of(x, row) != NULL,
+		.is_pin_right = x->is_tried[row] &&
+				strcmp(pg_text(r, row, PIN), pg_text(x->rows, row, PIN)) == 0,
+	};
 }
 
 static enum card_outcome judge(const struct change *x, const PGresult *r)
@@ -84,19 +103,16 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 	const Trib__V1__Want *w = x->r.want;
 	const struct card_case c = {
 		.action = x->r.action,
-		.own = side_of(r, OWN),
-		.other = side_of(r, OTHER),
+		.own = side_of(x, r, OWN),
+		.other = side_of(x, r, OTHER),
 		.n_fitting = pg_int(r, OWN, N_FITTING),
 		.is_same_account = strcmp(pg_text(r, OWN, ACCOUNT), pg_text(r, OTHER, ACCOUNT)) ==
 				   0,
-		.has_pin = pg_bool(r, OWN, HAS_PIN),
+		.needs_approval = x->r.needs_approval,
 		.is_from_store = w != NULL,
 		.has_order = !pg_null(r, OWN, IS_SAME_ORDER),
 		.is_same_order = pg_bool(r, OWN, IS_SAME_ORDER),
 		.is_card_shown = w != NULL && w->card_ask->is_card_shown && x->r.card_no[0] != '\0',
-		.is_pin_given = w != NULL && w->has_pin,
-		.is_pin_right = x->result.pin.found == PIN_RIGHT &&
-				strcmp(pg_text(r, OWN, PIN), pg_text(x->rows, OWN, PIN)) == 0,
 		.balance = pg_int(r, OWN, BALANCE),
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
 		.changes_left = config_int(x->h->config, "hq", "card_changes_per_day") -
@@ -191,6 +207,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 
 static void end(struct change *x, int err, const char *message)
 {
+	x->result.request = &x->r;
 	x->result.err = err;
 	x->result.message = message;
 	x->r.done(x->r.ctx, &x->result);
@@ -240,24 +257,28 @@ static void on_pin_tried(void *ctx, const struct pin_verdict *v)
 		end(x, 0, NULL);
 }
 
-static void try_pin(struct change *x, const Trib__V1__Want *w)
+static void try_pin(struct change *x, int row)
 {
+	const Trib__V1__Want *w = x->r.want;
 	const struct pin_question q = {
-		.of = { w->account.data, holder_of(w->node, w->incarnation), w->id },
-		.sealed = w->pin.data,
-		.account = x->found[OWN],
+		.of = { w->account.data, holder_of(w->node, w->incarnation),
+			row == OWN ? w->id : ~w->id },
+		.sealed = pin_of(x, row),
+		.account = x->found[row],
 		.rows = x->rows,
-		.row = OWN,
+		.row = row,
 		.column = PIN,
 		.is_pin_open = true,
 	};
 
+	x->is_tried[row] = true;
 	hq_wants_try_pin(&q, on_pin_tried, x);
 }
 
 static void on_done(void *ctx, int err, const char *message)
 {
 	struct change *x = ctx;
+	int row = x->result.outcome == CARD_NEEDS_INTO_PIN ? OTHER : OWN;
 
 	if (err != 0)
 		end(x, err, message);
@@ -265,9 +286,9 @@ static void on_done(void *ctx, int err, const char *message)
 		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
 	else if (x->result.outcome == CARD_UNDECIDED)
 		end(x, ERR_AGAIN, "a shop's block of the card is not carried out yet");
-	else if (x->result.outcome == CARD_NEEDS_PIN && x->r.want->pin.len == PIN_TRY_BYTES &&
-		 x->result.pin.found == PIN_UNCHECKED)
-		try_pin(x, x->r.want);
+	else if ((row == OTHER || x->result.outcome == CARD_NEEDS_PIN) && pin_of(x, row) != NULL &&
+		 !x->is_tried[row])
+		try_pin(x, row);
 	else
 		end(x, 0, NULL);
 }

@@ -158,7 +158,9 @@ static void add_redos(void *ctx, const PGresult *rows, struct card_batch *b)
 		if (pg_bytes_dup(rows, i, 0, &bytes, &len) < 0 ||
 		    (e = trib__v1__entry__unpack(NULL, len, bytes)) == NULL)
 			abort(); /* it was unpacked when it came back */
-		sqljson_set(cards_add_entry(b, e), json_pack("{s:b}", "is_again", true));
+		sqljson_set(cards_add_entry(b, e),
+			    json_pack("{s:b, s:s?}", "is_again", true, "old_key",
+				      pg_null(rows, i, 1) ? NULL : pg_text(rows, i, 1)));
 		trib__v1__entry__free_unpacked(e, NULL);
 		free(bytes);
 	}
@@ -204,7 +206,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		on_done(ctx, err, message);
 	} else if (pg_bool(rows, 0, 0) && !due.h->mend->is_gathering) {
 		due.job = (struct card_job){
-			.sql = "SELECT bytes FROM trib.card_redo_ready ORDER BY no LIMIT $1::int4",
+			.sql = "SELECT bytes, old_key FROM trib.card_redo_ready ORDER BY no LIMIT $1::int4",
 			.param = json_integer(REDOS_AT_ONCE),
 			.is_redo = true,
 			.decide = add_redos,

@@ -43,7 +43,9 @@ enum { /* the columns of trib.find_taken() */
 	TAKEN_STORE,
 	TAKEN,
 	RETURNED = TAKEN + 3,
-	HELD_BY = RETURNED + 3
+	HELD_BY = RETURNED + 3,
+	IS_UNSETTLED,
+	IS_FORGOTTEN
 };
 
 /* ---- a card's entry ---- */
@@ -99,7 +101,6 @@ static void open_account(const struct hqd *h, struct card *c, struct issue *x)
 		card_number_make(c->card_no);
 	account_id(h->account_key, c->card_no, strlen(c->card_no), c->id);
 	memcpy(c->account, c->id, ACCOUNT_ID_BYTES);
-	x->body.has_is_renumbered = x->body.is_renumbered = c->is_phone;
 	x->body.opened = &x->opened;
 	trib__v1__account_opened__init(&x->opened);
 	x->opened.account_type = (char *)(uintptr_t)(c->row->account_type != NULL ?
@@ -116,7 +117,7 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 	int32_t today = account_view_day(b->h, 0);
 	struct card *c = &m->cards[i];
 	const struct import_row *r = c->row;
-	bool is_placed;
+	const uint8_t *old_key = c->is_phone ? c->old_key : NULL;
 
 	cards_begin_entry(b, c->account, &x.decision, &x.e);
 	cards_set_id(&x.e.has_card, &x.e.card, c->id);
@@ -126,7 +127,9 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 	x.e.issued = &x.body;
 	b->store = x.body.store = (int32_t)pg_int(rows, i, STORE);
 	x.body.has_is_waiting = x.body.is_waiting = !has_money;
-	x.body.has_needs_pin = x.body.needs_pin = r->had_password && !pg_bool(rows, i, HAS_PIN);
+	/* Whoever knew the number could have opened it with a PIN of his own before the first import. */
+	x.body.has_needs_pin = x.body.needs_pin =
+		r->had_password && (pg_null(rows, i, IS_WAITING) || !pg_bool(rows, i, HAS_PIN));
 	if (r->tier != NULL && tier_rank(review_rules(b->h), r->tier) >=
 				       tier_rank(review_rules(b->h), pg_text(rows, i, TIER))) {
 		x.body.tier = (char *)(uintptr_t)r->tier;
@@ -141,11 +144,11 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 		m->fen += r->principal + r->bonus;
 		m->points += r->points;
 	}
-	is_placed = has_money && x.body.store != 0 && !r->had_password &&
-		    r->last_used >= today - IN_USE_DAYS;
-	sqljson_set(cards_add_entry(b, &x.e),
-		    json_pack("{s:b, s:o}", "is_placed", is_placed, "old_key",
-			      sqljson_uuid(x.body.is_renumbered ? c->old_key : NULL)));
+	x.body.has_is_placed = x.body.is_placed = has_money && x.body.store != 0 &&
+						  !r->had_password &&
+						  r->last_used >= today - IN_USE_DAYS;
+	b->old_keys[b->own.n_entries] = old_key;
+	sqljson_set(cards_add_entry(b, &x.e), json_pack("{s:o}", "old_key", sqljson_uuid(old_key)));
 }
 
 /* ---- a row ---- */
@@ -162,6 +165,9 @@ static const char *fault_of(const struct import *m, const Trib__V1__RuleSet *rul
 	}
 	if (pg_null(rows, i, STORE))
 		return "unknown_store";
+	if (pg_null(rows, i, IS_WAITING) && !pg_null(rows, i, ACCOUNT) &&
+	    strcmp(pg_text(rows, i, CARD), pg_text(rows, i, ACCOUNT)) != 0)
+		return "linked"; /* its money would go to whoever has claimed the number */
 	if (!pg_null(rows, i, IS_WAITING) && !pg_bool(rows, i, IS_WAITING) && !m->page->is_again)
 		return NULL; /* the rules may have changed since it was taken over */
 	if (r->tier != NULL && tier_rank(rules, r->tier) == 0)
@@ -189,6 +195,7 @@ static struct takeover_case case_of(const struct import_page *p, const PGresult 
 			   r->points == pg_int(rows, i, TAKEN + 2),
 		.is_again = p->is_again,
 		.is_held = strcmp(pg_text(rows, i, HELD_BY), "[]") != 0,
+		.is_unsettled = pg_bool(rows, i, IS_UNSETTLED),
 	};
 }
 
@@ -224,10 +231,6 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 	json_t *answer;
 
 	(void)!pg_uuid(rows, i, CARD, c->id); /* the column has that type */
-	if (writes && c->is_phone && has_account)
-		sqljson_append(b->items,
-			       json_pack("{s:s, s:o, s:o}", "what", "key", "card",
-					 sqljson_uuid(c->id), "old_key", sqljson_uuid(c->old_key)));
 	if (writes && step.has_entry) {
 		add_entry(m, rows, i, step.has_money, b);
 		has_account = true;
@@ -236,7 +239,7 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 		member_rows_add(&b->members, b->h, c->account, c->row->member, 0);
 	account_format(c->account, account);
 	answer = json_pack("{s:s, s:s*, s:s*}", "state", step.state, "why", step.why, "account",
-			   has_account ? account : NULL);
+			   has_account && !pg_bool(rows, i, IS_FORGOTTEN) ? account : NULL);
 	if (step.has_money)
 		set_amounts(answer, "taken", c->row->principal, c->row->bonus, c->row->points);
 	else
@@ -287,6 +290,23 @@ static void on_done(void *ctx, int err, const char *message)
 	free(m);
 }
 
+/* Returns the card's row for trib.find_taken(). All ways to write a mobile number are one card. */
+static json_t *name_card(const struct hqd *h, const uint8_t *key, struct card *c, int n)
+{
+	const char *number = c->row->card_no, *phone = member_text(c->row->member, "phone");
+	char plain[MEMBER_PHONE_MAX + 1];
+
+	account_id(h->account_key, number, strlen(number), c->id);
+	if (member_phone_parse(number, plain) < 0)
+		plain[0] = '\0';
+	c->is_phone = takeover_is_phone(number, phone) || takeover_is_phone(plain, phone);
+	number = takeover_is_phone(plain, "") ? plain : number;
+	account_id(key, number, strlen(number), c->old_key);
+	return json_pack("{s:i, s:o, s:o, s:s}", "n", n, "card", sqljson_uuid(c->id), "key",
+			 sqljson_uuid(c->old_key), "code",
+			 c->row->store != NULL ? c->row->store : HOLDINGS_HQ);
+}
+
 void import_page(struct hqd *h, struct import_page *p)
 {
 	struct import *m = calloc(1, sizeof(*m));
@@ -303,19 +323,8 @@ void import_page(struct hqd *h, struct import_page *p)
 				    .ctx = m };
 	cards_key(h, "trib.old-card.v1", key);
 	for (size_t i = 0; i < p->n; i++) {
-		struct card *c = &m->cards[i];
-		const struct import_row *r = c->row = &p->rows[i];
-
-		c->is_phone = takeover_is_phone(r->card_no, member_text(r->member, "phone"));
-		account_id(h->account_key, r->card_no, strlen(r->card_no), c->id);
-		account_id(key, r->card_no, strlen(r->card_no), c->old_key);
-		sqljson_append(m->job.param,
-			       json_pack("{s:i, s:o, s:o, s:b, s:s, s:I, s:I, s:I}", "n", (int)i,
-					 "card", sqljson_uuid(c->id), "key",
-					 sqljson_uuid(c->old_key), "is_phone", c->is_phone, "code",
-					 r->store != NULL ? r->store : HOLDINGS_HQ, "principal",
-					 (json_int_t)r->principal, "bonus", (json_int_t)r->bonus,
-					 "points", (json_int_t)r->points));
+		m->cards[i].row = &p->rows[i];
+		sqljson_append(m->job.param, name_card(h, key, &m->cards[i], (int)i));
 	}
 	sodium_memzero(key, sizeof(key));
 	cards_submit(h, &m->job);

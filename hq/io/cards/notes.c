@@ -11,7 +11,7 @@
 #define NOTE_BYTES \
 	16384 /* a note ends with the entry that passes this; a grant may wait behind it */
 #define NONCE_BYTES crypto_secretbox_NONCEBYTES
-#define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
+_Static_assert(CARDS_SEAL_BYTES == NONCE_BYTES + crypto_secretbox_MACBYTES, "a nonce and a tag");
 
 static uint8_t plain[ENTRY_MAX_BYTES];
 
@@ -19,6 +19,30 @@ void cards_key(const struct hqd *h, const char *purpose, uint8_t ret[32])
 {
 	crypto_generichash(ret, 32, (const uint8_t *)purpose, strlen(purpose), h->keys.sign_secret,
 			   32);
+}
+
+void cards_seal(const struct hqd *h, const char *purpose, const void *text, size_t len,
+		uint8_t *ret)
+{
+	uint8_t key[32];
+
+	cards_key(h, purpose, key);
+	randombytes_buf(ret, NONCE_BYTES);
+	crypto_secretbox_easy(ret + NONCE_BYTES, text, len, ret, key);
+	sodium_memzero(key, sizeof(key));
+}
+
+bool cards_unseal(const struct hqd *h, const char *purpose, const uint8_t *sealed, size_t len,
+		  void *ret)
+{
+	uint8_t key[32];
+	int r;
+
+	cards_key(h, purpose, key);
+	r = crypto_secretbox_open_easy(ret, sealed + NONCE_BYTES, len + crypto_secretbox_MACBYTES,
+				       sealed, key);
+	sodium_memzero(key, sizeof(key));
+	return r == 0;
 }
 
 /* ---- down ---- */
@@ -48,42 +72,43 @@ static struct hq_stream *keeper_of(struct card_batch *b)
 
 static int add_note(struct card_batch *b, struct hq_stream *s, const Trib__V1__CardNote *note)
 {
-	static uint8_t sealed[SEAL_BYTES + sizeof(plain)];
+	static uint8_t sealed[CARDS_SEAL_BYTES + sizeof(plain)];
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	size_t len = trib__v1__card_note__get_packed_size(note);
-	uint8_t key[32];
 
 	if (len > sizeof(plain))
 		return ERR_FULL;
 	trib__v1__card_note__pack(note, plain);
-	cards_key(b->h, PURPOSE, key);
-	randombytes_buf(sealed, NONCE_BYTES);
-	crypto_secretbox_easy(sealed + NONCE_BYTES, plain, len, sealed, key);
-	sodium_memzero(key, sizeof(key));
+	cards_seal(b->h, PURPOSE, plain, len, sealed);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE;
-	m.card_note = (ProtobufCBinaryData){ SEAL_BYTES + len, sealed };
+	m.card_note = (ProtobufCBinaryData){ CARDS_SEAL_BYTES + len, sealed };
 	return down_op_add(b->op, s, &m);
 }
 
 int cards_add_notes(struct card_batch *b)
 {
 	Trib__V1__CardNote note = TRIB__V1__CARD_NOTE__INIT;
-	ProtobufCBinaryData entries[JOURNAL_ROW_MAX];
+	ProtobufCBinaryData entries[JOURNAL_ROW_MAX], keys[JOURNAL_ROW_MAX];
 	struct hq_stream *s = keeper_of(b);
 	size_t bytes = 0;
 	int r = 0;
 
 	note.entries = entries;
+	note.old_keys = keys;
 	for (size_t i = 0; s != NULL && i < b->own.n_entries && r == 0; i++) {
 		const struct journal_row *row = &b->own.entries[i];
 
 		entries[note.n_entries++] =
 			(ProtobufCBinaryData){ row->len, (uint8_t *)(uintptr_t)row->bytes };
+		keys[note.n_old_keys++] = (ProtobufCBinaryData){
+			b->old_keys[i] != NULL ? ACCOUNT_ID_BYTES : 0,
+			(uint8_t *)(uintptr_t)(b->old_keys[i] != NULL ? b->old_keys[i] : plain)
+		};
 		bytes += row->len;
 		if (bytes < NOTE_BYTES && i + 1 < b->own.n_entries)
 			continue;
 		r = add_note(b, s, &note);
-		note.n_entries = bytes = 0;
+		note.n_entries = note.n_old_keys = bytes = 0;
 	}
 	return r;
 }
@@ -107,7 +132,7 @@ static json_t *accounts_of(const Trib__V1__Entry *e)
 	return json_pack("[o, o]", sqljson_uuid(e->account.data), sqljson_uuid(into));
 }
 
-static void add_redo(ProtobufCBinaryData bytes, json_t *redo)
+static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)
 {
 	Trib__V1__Entry *e = trib__v1__entry__unpack(NULL, bytes.len, bytes.data);
 	json_t *lots = json_array();
@@ -119,10 +144,11 @@ static void add_redo(ProtobufCBinaryData bytes, json_t *redo)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
 	sqljson_append(redo,
-		       json_pack("{s:I, s:o, s:o, s:o, s:o}", "no", (json_int_t)e->decision->no,
-				 "account", sqljson_uuid(e->account.data), "accounts",
-				 accounts_of(e), "lots", lots, "bytes",
-				 sqljson_bytea(bytes.data, bytes.len)));
+		       json_pack("{s:o, s:I, s:o, s:o, s:o, s:o}", "old_key",
+				 sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
+				 (json_int_t)e->decision->no, "account",
+				 sqljson_uuid(e->account.data), "accounts", accounts_of(e), "lots",
+				 lots, "bytes", sqljson_bytea(bytes.data, bytes.len)));
 	trib__v1__entry__free_unpacked(e, NULL);
 }
 
@@ -130,18 +156,15 @@ void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t
 {
 	const ProtobufCBinaryData *sealed = &m->card_note;
 	Trib__V1__CardNote *note;
-	uint8_t key[32];
 
 	if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
 		return;
-	cards_key(h, PURPOSE, key);
-	if (crypto_secretbox_open_easy(plain, sealed->data + NONCE_BYTES, sealed->len - NONCE_BYTES,
-				       sealed->data, key) != 0 ||
-	    (note = trib__v1__card_note__unpack(NULL, sealed->len - SEAL_BYTES, plain)) == NULL)
+	if (!cards_unseal(h, PURPOSE, sealed->data, sealed->len - CARDS_SEAL_BYTES, plain) ||
+	    (note = trib__v1__card_note__unpack(NULL, sealed->len - CARDS_SEAL_BYTES, plain)) ==
+		    NULL)
 		abort(); /* the same secret has signed it, so memory has run out */
-	sodium_memzero(key, sizeof(key));
 	for (size_t i = 0; i < note->n_entries; i++)
-		add_redo(note->entries[i], redo);
+		add_redo(note->entries[i], note->old_keys[i], redo);
 	trib__v1__card_note__free_unpacked(note, NULL);
 }
 

@@ -49,7 +49,12 @@ static size_t choose(const struct account_view *v, const uint8_t *id, struct hol
 
 	account_view_wanted(v, id, &pool, &a);
 	need.amount = rules_account_type(review_rules(v->h), pool.type)->offline_keep;
-	if (a.is_active && account_view_serves(v, id, id))
+	for (size_t i = 0; i < a.n_holders;
+	     i++) { /* after a restore it may have been placed before */
+		if (a.holders[i].stream == placing.stream->index)
+			need.amount -= a.holders[i].amount;
+	}
+	if (a.is_active && need.amount > 0 && account_view_serves(v, id, id))
 		(void)holdings_choose(&pool, &need, ret, &n);
 	return n < SLICES_OF_CARD ? n : SLICES_OF_CARD;
 }

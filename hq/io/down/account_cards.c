@@ -33,12 +33,15 @@ static void read_cards(const char *line, struct card_facts *ret)
 static bool is_usable(const struct account_view *v, const struct card_facts *all,
 		      const uint8_t *card)
 {
-	for (size_t i = 0; i < all->m.n_cards; i++) {
-		if (all->cards[i].state != CARD_ACTIVE &&
-		    memcmp(all->ids[i], card, ACCOUNT_ID_BYTES) == 0)
+	bool has_active = all->m.n_cards == 0 || card == NULL;
+
+	for (size_t i = 0; card != NULL && i < all->m.n_cards; i++) {
+		if (all->cards[i].state == CARD_ACTIVE)
+			has_active = true;
+		else if (memcmp(all->ids[i], card, ACCOUNT_ID_BYTES) == 0)
 			return false;
 	}
-	return pg_null(v->rows, v->first, VIEW_MERGED_INTO) &&
+	return has_active && pg_null(v->rows, v->first, VIEW_MERGED_INTO) &&
 	       !pg_bool(v->rows, v->first, VIEW_IS_SENT_BACK);
 }
 

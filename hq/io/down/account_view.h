@@ -114,7 +114,8 @@ struct card_facts { /* as struct account_facts below */
 void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
 			struct card_facts *ret);
 
-/* Whether a want that names this id and this card may get value. Else it gets only the facts. */
+/* Whether a want that names this id and this card may get value. Else it gets only the facts.
+ * Some card must be active, unless `card` is NULL: a refund needs none. */
 bool account_view_serves(const struct account_view *v, const uint8_t *id, const uint8_t *card);
 
 /* ---- account_facts.c ---- */

@@ -15,6 +15,7 @@ struct wants_read {
 	int32_t unit, today;
 	int64_t lot;
 	uint8_t account[ACCOUNT_ID_BYTES], card[ACCOUNT_ID_BYTES];
+	bool may_be_refund; /* it wants its own lot, or points, and names no card */
 };
 
 /* A down message that waits to be written, alone or with others. */

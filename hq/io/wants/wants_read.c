@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sodium.h>
 
 #include "common/io/log.h"
 #include "hq/io/db/sqltext.h"
@@ -32,7 +33,7 @@ static void tell_account(const struct wants_read *x, const struct account_view *
 	struct wants_event ev = { .kind = WANTS_READ, .want = x->want, .account = &account };
 
 	account_view_wanted(view, x->account, &pool, &account);
-	if (!account_view_serves(view, x->account, x->card))
+	if (!account_view_serves(view, x->account, x->may_be_refund ? NULL : x->card))
 		account.is_active = account.has_pin = false; /* so no PIN is tried either */
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */
 	if (ingest_is_blocked(view->h->ingest, x->store, view->h->by_node[x->store]->incarnation,
@@ -168,6 +169,8 @@ void hq_wants_read(const struct wants_effect *e)
 				  .lot = e->asked->lot };
 	memcpy(x->account, e->asked->account, ACCOUNT_ID_BYTES);
 	memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
+	x->may_be_refund = (e->asked->is_own_lot || x->unit == TRIB__V1__UNIT__UNIT_POINTS) &&
+			   sodium_is_zero(x->card, sizeof(x->card));
 	start();
 }
 

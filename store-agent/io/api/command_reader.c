@@ -123,7 +123,7 @@ void command_destroy(struct command_reader *r)
 	free(r->past_day);
 	free(r->refund_lines);
 	sodium_memzero(r->pin, sizeof(r->pin));
-	sodium_memzero(r->new_pin, sizeof(r->new_pin));
+	sodium_memzero(r->other_pin, sizeof(r->other_pin));
 	json_decref(r->member);
 	free(r);
 }

@@ -82,19 +82,27 @@ void handle_card_link(struct call *call)
 	finish_with_card(begin(call, TRIB__V1__CARD_ACTION__CARD_LINK, false), "new_card_no");
 }
 
+static void read_other_pin(struct command_reader *r, const char *name, enum body_need need)
+{
+	const char *text = body_text(&r->body.top, name, need,
+				     &(struct body_text){ PIN_MIN, PIN_MAX, BODY_DIGITS });
+
+	snprintf(r->other_pin, sizeof(r->other_pin), "%s", text != NULL ? text : "");
+}
+
 void handle_card_merge(struct call *call)
 {
-	finish_with_card(begin(call, TRIB__V1__CARD_ACTION__CARD_MERGE, false), "into_card_no");
+	struct command_reader *r = begin(call, TRIB__V1__CARD_ACTION__CARD_MERGE, false);
+
+	read_other_pin(r, "into_pin", BODY_OPTIONAL);
+	finish_with_card(r, "into_card_no");
 }
 
 void handle_card_pin(struct call *call)
 {
-	static const struct body_text pin = { PIN_MIN, PIN_MAX, BODY_DIGITS };
 	struct command_reader *r = begin(call, TRIB__V1__CARD_ACTION__CARD_NEW_PIN, true);
-	const char *text = body_text(&r->body.top, "new_pin", BODY_REQUIRED, &pin);
 
 	r->command.card.is_shown = r->command.card_no != NULL;
-	if (text != NULL)
-		snprintf(r->new_pin, sizeof(r->new_pin), "%s", text);
+	read_other_pin(r, "new_pin", BODY_REQUIRED);
 	command_finish(r);
 }

@@ -56,7 +56,7 @@ void requests_ask(struct store *s, const struct agent_want *w)
 		r->pin_no = l->account->cards.pin_no;
 	r->was_pin_sent |= w->has_pin;
 	if (w->is_card_ask)
-		uplink_card_ask(s, w, r->pin, r->new_pin);
+		uplink_card_ask(s, w, r->pin, r->other_pin);
 	else
 		uplink_want(s, w, r->pin);
 }

@@ -45,7 +45,7 @@ struct command_reader {
 	uint8_t trace_id[16];
 	bool is_held; /* the command waits for a PIN, a day's sum or HQ: do not destroy r yet */
 	char pin[PIN_MAX + 1]; /* "": there is none */
-	char new_pin[PIN_MAX + 1]; /* the same */
+	char other_pin[PIN_MAX + 1]; /* the same */
 	uint64_t pin_no; /* of the account, when `pin` was first sent to HQ */
 	bool was_pin_sent;
 	char pin_verifier[PIN_VERIFIER_BYTES]; /* of a new card, or what `pin` was checked with */

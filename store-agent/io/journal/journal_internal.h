@@ -122,7 +122,8 @@
 			  "WHERE account = ?1 ORDER BY masked")                                    \
 	X(CARD_STATE_TOLD, "INSERT INTO card_state VALUES (?1, ?2, ?3, ?4, ?5, NULL) "             \
 			   "ON CONFLICT DO UPDATE SET account = ?2, state = ?3, no = ?4, "         \
-			   "masked = ?5, blocked_seq = iif(blocked_seq > ?6, blocked_seq, NULL) "  \
+			   "masked = ?5, blocked_seq = "                                           \
+			   "iif(blocked_seq > ?6 OR no = ?4, blocked_seq, NULL) "                  \
 			   "WHERE no <= ?4")                                                       \
 	X(CARD_STATE_BLOCK, "INSERT INTO card_state VALUES (?1, ?1, 0, 0, '', ?2) "                \
 			    "ON CONFLICT DO UPDATE SET blocked_seq = ?2")                          \

@@ -71,7 +71,7 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin);
 
 /* The same for a change of a card. A PIN that was not given is "". */
 void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pin,
-		     const char *new_pin);
+		     const char *other_pin);
 void uplink_hello(struct store *s);
 void uplink_heartbeat(struct store *s);
 void uplink_keep_booked(struct store *s);

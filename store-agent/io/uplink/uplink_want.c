@@ -38,18 +38,18 @@ void uplink_send_want(struct store *s, Trib__V1__Want *m)
 	uplink_send(s, &e);
 }
 
-static ProtobufCBinaryData seal_pin(const struct store *s, const struct agent_want *w,
+static ProtobufCBinaryData seal_pin(const struct store *s, const struct agent_want *w, uint64_t id,
 				    const char *pin, uint8_t ret[PIN_TRY_BYTES])
 {
 	const struct pin_try of = { w->account,
-				    holder_of(s->agent->id.node, s->agent->id.incarnation), w->id };
+				    holder_of(s->agent->id.node, s->agent->id.incarnation), id };
 
 	pin_seal_try(s->identity.hq_key, &of, pin, ret);
 	return uplink_bytes(ret, PIN_TRY_BYTES);
 }
 
 void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pin,
-		     const char *new_pin)
+		     const char *other_pin)
 {
 	Trib__V1__CardAsk ask = TRIB__V1__CARD_ASK__INIT;
 	const struct agent_command *c = w->command;
@@ -66,14 +66,14 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	ask.card_last4 = (char *)(uintptr_t)c->card.last4;
 	ask.has_is_card_shown = ask.is_card_shown = c->card.is_shown;
 	ask.other_card_no = (char *)(uintptr_t)c->card.other_card_no;
-	ask.has_new_pin = new_pin[0] != '\0';
-	ask.new_pin = seal_pin(s, w, new_pin, sealed[0]);
+	ask.has_other_pin = other_pin[0] != '\0';
+	ask.other_pin = seal_pin(s, w, ~w->id, other_pin, sealed[0]);
 	m.id = w->id;
 	m.ttl_ms = w->ttl_ms;
 	m.has_account = 1;
 	m.account = uplink_bytes(w->account, ACCOUNT_ID_BYTES);
 	m.has_pin = w->has_pin;
-	m.pin = seal_pin(s, w, pin, sealed[1]);
+	m.pin = seal_pin(s, w, w->id, pin, sealed[1]);
 	m.card_ask = &ask;
 	uplink_send_want(s, &m);
 }
@@ -113,7 +113,7 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 	m.card = uplink_bytes(w->card, ACCOUNT_ID_BYTES);
 	m.has_pin = w->has_pin;
 	if (w->has_pin)
-		m.pin = seal_pin(s, w, pin, sealed);
+		m.pin = seal_pin(s, w, w->id, pin, sealed);
 	uplink_send_want(s, &m);
 }
 
