@@ -14,7 +14,7 @@ struct taking {
 	struct import x;
 	json_t *shops; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
-	size_t n_changed, n_back;
+	size_t n_new, n_changed, n_back;
 	json_int_t new_fen, new_points;
 };
 
@@ -70,8 +70,8 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	t->n_back += is_meant && import_item_is(item, "back");
 	if (is_meant && is_changed)
 		note_changed(t, c, item);
-	/* A card that is here is sent too: books that were set back have lost its member. */
-	c->is_due = !is_changed;
+	c->is_due = !is_here;
+	t->n_new += is_new;
 }
 
 static int compare(struct taking *t, const struct ctl *ctl, const struct args *args)
@@ -222,6 +222,13 @@ static int tell_placing(const struct taking *t)
 	return r;
 }
 
+/* A run with nothing new sends all once more: books that were set back get their members that way. */
+static void choose(struct taking *t)
+{
+	for (size_t i = 0; t->n_new + t->n_changed == 0 && i < t->x.old.n_cards; i++)
+		t->x.old.cards[i]->is_due = true;
+}
+
 static int take(struct taking *t, const char *reason)
 {
 	int r = import_send(&t->x, reason, on_taken, t);
@@ -260,5 +267,6 @@ int import_run(struct ctl *ctl, const struct args *args)
 		say(T("cards that went back stay in the old system: %zu. Take them from a new export, with --again",
 		      "有 %zu 张已退回的卡仍留在旧系统；如需导入，请重新导出并加 --again"),
 		    t.n_back);
+	choose(&t);
 	return finish(&t, take(&t, args_value(args, "reason")));
 }
