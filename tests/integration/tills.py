@@ -10,6 +10,7 @@
 
 import http.client
 import json
+import time
 import urllib.parse
 
 TODAY = ("replayed", "sync_state", "uplink")  # these change, so a stored answer lacks them
@@ -53,6 +54,7 @@ class Lane:
         self.token = token
         self.timeout = timeout
         self.connection = None
+        self.used = 0
 
     def close(self):
         """End the connection."""
@@ -76,6 +78,9 @@ class Lane:
         if body is not None:
             data = json.dumps(body).encode()
             sent["Content-Type"] = "application/json"
+        if time.monotonic() - self.used > 10:  # an agent ends connections that stay idle
+            self.close()
+        self.used = time.monotonic()
         try:
             if self.connection is None:
                 self._connect()
