@@ -88,6 +88,7 @@ static const struct {
 	{ "member.consent.text", "CONSENT", "同意内容", 0 },
 	{ "member.consent.given_on", "GIVEN ON", "同意日期", 0 },
 	{ "member.consent.until", "CONSENT UNTIL", "同意截止", 0 },
+	{ "merged_with", "MERGED, WITH OWN RECORD", "另有资料的合并账户", 0 },
 	{ "forgotten", "FORGOTTEN", "资料已删除", 0 },
 	{ "locked_until", "LOCKED UNTIL", "封存至", 0 },
 	{ "has_pin", "PIN", "支付密码", 4 },

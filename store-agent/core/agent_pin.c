@@ -134,12 +134,8 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 
 	if (!agent_is_pin_needed(c, l))
 		return CODE_OK;
-	if (!l->pin.is_set) {
-		agent_refuse_value(
-			out, c, "account",
-			"this account has no PIN, so it pays only when its card is shown");
-		return CODE_BAD_VALUE;
-	}
+	if (!l->pin.is_set)
+		return CODE_PIN_NOT_SET;
 	if (w != NULL && w->pin.found > PIN_RIGHT)
 		return agent_refuse_pin(a, c, &w->pin, out);
 	if (l->pin.is_elsewhere && c->pin != AGENT_PIN_ABSENT)

@@ -106,7 +106,7 @@ class InTheChain(Joining, LivesCase):
                 wrong = self.order(box, path, "pin_wrong", account=account, pin="0000", **body)
                 self.assertEqual(wrong["error"]["tries_left"], 4)
                 self.order(box, path, account=account, pin=PIN, **body)
-                self.order(box, path, "bad_value", account=open_account, pin=PIN, **body)
+                self.order(box, path, "pin_not_set", account=open_account, pin=PIN, **body)
             self.wait_for(box)
             self.assertEqual(self.chain.sql("SELECT failures FROM trib.pin_count"), [["0"]])
         self.order(self.box, "sales", "bad_value", account=account, card_no="1", amount=1)
@@ -131,14 +131,14 @@ class InTheChain(Joining, LivesCase):
         wait_until(lambda: (account, "欧阳大明") in self.own(self.other))
         self.assertIn(account, [x["account"] for x in self.chain.tribctl("member", "search", "--last4", "5678")])
 
-    def test_merged_accounts_are_found_as_one_and_forgotten_as_one(self):
+    def test_merged_accounts_are_found_as_one_and_forgotten_one_by_one(self):
         (ends, phone), (stays, _) = self.joined(self.box), self.joined(self.other)
         self.order(self.box, "top-ups", account=ends, paid=500, tender="cash")
         self.wait_for(self.box)
         self.chain.tribctl("card", "merge", ends, "--into", stays, *REASON)
         wait_until(lambda: self.find(self.box, phone=phone) == ("chain", [(stays, "欧**")]))
-        self.member("forget", stays)
-        self.assertEqual((self.at_hq(ends), self.find(self.other, phone=phone)), (None, ("chain", [])))
+        self.assertEqual(self.member("forget", ends)["merged_with"], [stays])
+        self.assertEqual((self.at_hq(stays)["name"], self.find(self.other, phone=phone)), (NAME, ("chain", [])))
 
     def test_a_box_is_not_believed_about_a_card_that_it_has_not_opened(self):
         victim, phone = self.joined(self.other)

@@ -96,8 +96,7 @@ void member_read_phone(struct body_scope *s, char *ret)
 
 static const char *read_day(struct body_scope *s, const char *name)
 {
-	static const struct body_text bounds = { MEMBER_BIRTHDAY_BYTES, MEMBER_BIRTHDAY_BYTES,
-						 BODY_PRINTABLE };
+	static const struct body_text bounds = { 1, 64, BODY_ANY };
 	const char *day = body_text(s, name, BODY_OPTIONAL, &bounds);
 
 	if (day != NULL && !member_birthday_is_valid(day))

@@ -88,7 +88,9 @@ void api_search_members(struct hqd *h, struct http_request *req, const struct ht
 
 #define MEMBER_COLUMNS                                                                                                           \
 	"SELECT a.account, trib.member_of(a.account), EXISTS (SELECT FROM trib.member_forgotten f WHERE f.account = a.account)," \
-	" (SELECT max(until) FROM trib.member_locked l WHERE l.account = a.account)"
+	" (SELECT max(until) FROM trib.member_locked l WHERE l.account = a.account),"                                            \
+	" (SELECT string_agg(DISTINCT encode(uuid_send(account), 'hex'), '') FROM trib.member_change"                            \
+	" WHERE account = ANY (array_remove(trib.kin(a.account), a.account)))"
 #define CHANGED_AT API_TIME("nullif(greatest(c.at, 'epoch'), 'epoch')")
 
 static const char show_sql[] = MEMBER_COLUMNS " FROM trib.account a WHERE a.account = $1";
@@ -107,6 +109,7 @@ enum {
 	CHANGES = 1,
 	IS_FORGOTTEN,
 	LOCKED_UNTIL,
+	MERGED_WITH,
 	HISTORY,
 	BALANCE,
 	ACTIVITIES
@@ -154,6 +157,20 @@ static void add_export(const struct member_call *c, const PGresult *r, json_t *a
 	json_object_set_new(answer, "activities", json_loads(pg_text(r, 0, ACTIVITIES), 0, NULL));
 }
 
+static json_t *accounts_json(const char *hex)
+{
+	char name[ACCOUNT_TEXT_BYTES];
+	uint8_t id[ACCOUNT_ID_BYTES];
+	json_t *list = json_array();
+
+	while (*hex != '\0' &&
+	       sodium_hex2bin(id, sizeof(id), hex, 2 * sizeof(id), NULL, NULL, &hex) == 0) {
+		account_format(id, name);
+		api_items_add(&list, json_string(name));
+	}
+	return list;
+}
+
 /* Only an export has the whole phone number. */
 static json_t *member_json(const struct member_call *c, const PGresult *r)
 {
@@ -168,6 +185,9 @@ static json_t *member_json(const struct member_call *c, const PGresult *r)
 	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, 0), "member",
 			   record, "forgotten", record == NULL && pg_bool(r, 0, IS_FORGOTTEN),
 			   "locked_until", api_text(r, 0, LOCKED_UNTIL));
+	if (!pg_null(r, 0, MERGED_WITH))
+		json_object_set_new(answer, "merged_with",
+				    accounts_json(pg_text(r, 0, MERGED_WITH)));
 	if (is_export)
 		add_export(c, r, answer);
 	return answer;
@@ -286,7 +306,7 @@ void api_forget_member(struct hqd *h, struct http_request *req, const struct htt
 			 (uint8_t)config_int(h->config, "hq", "keep_buyers_years"));
 		change(c,
 		       (struct book_statement){
-			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = ANY (trib.kin($1))",
+			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = $1",
 			       .n_params = 2,
 			       .values = { c->account, c->years },
 			       .want_rows = -1 });
