@@ -183,6 +183,9 @@ int import_back(struct ctl *ctl, const struct args *args)
 	r = check_export(&g);
 	if (r == EXIT_OK)
 		r = write_file(&g, out, args_value(args, "reason"), patience_s);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		say(T("amounts below are shown in fen; those in the file are in yuan",
+		      "以下金额以分显示；生成的文件以元为单位"));
 	r = answer_finish(ctl, r,
 			  json_pack("{s:s, s:o?, s:I, s:I, s:I, s:I, s:I, s:O}", "store", g.x.store,
 				    "file", json_string(out), "rows", g.n_cards, "staying",

@@ -118,6 +118,17 @@ static void read_amounts(struct old_export *x, struct old_card *c)
 		      T("the balance is not principal plus gift", "余额不等于本金加赠送金"));
 }
 
+/* A status that we do not know may mean "lost" too. */
+static bool is_stopped(struct old_export *x)
+{
+	const struct cell *c = cell_of(x, FIELD_STATUS);
+
+	return !cell_is_empty(c) &&
+	       !cell_word(
+		       mapping_name(&x->mapping, FIELD_STATUS, c->text),
+		       "active|normal|valid|enabled|ok|正常|有效|可用|启用|已启用|激活|已激活|使用中");
+}
+
 static void read_card(struct old_export *x)
 {
 	const struct cell *password = cell_of(x, FIELD_PASSWORD);
@@ -130,6 +141,7 @@ static void read_card(struct old_export *x)
 		len += strlen(texts + len) + 1;
 	}
 	read_amounts(x, &card);
+	card.is_stopped = is_stopped(x);
 	card.had_password = !cell_is_empty(password) &&
 			    !cell_word(password->text, "0|n|no|false|否|没有|未设置|未启用");
 	if (x->n_problems > n_before)

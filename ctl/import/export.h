@@ -12,6 +12,7 @@ struct old_card {
 	int64_t principal, bonus, points;
 	uint32_t line;
 	bool had_password;
+	bool is_stopped; /* by its status in the old system */
 	bool is_due; /* for the caller */
 	char texts[]; /* N_TEXT_FIELDS of them, each with its NUL */
 };

@@ -66,6 +66,7 @@ int import_read(struct import *x)
 	if ((x->map != NULL && !is_map_new && !mapping_read(&old->mapping, x->map)) ||
 	    !read_file(x) || (is_map_new && !mapping_write(&old->mapping, x->map)))
 		return EXIT_FAILED;
+	mapping_warn(&old->mapping);
 	if (is_map_new)
 		say(T("%s is written: check it, and give it to the next commands",
 		      "已生成 %s：请核对，并在后续命令中使用"),

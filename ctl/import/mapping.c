@@ -43,6 +43,8 @@ static const struct {
 	[FIELD_POINTS] = { "points", "points|可用积分|积分余额|剩余积分|当前积分|积分" },
 	[FIELD_PASSWORD] = { "password",
 			     "password|是否有密码|有密码|密码|支付密码|消费密码|haspassword|hadpassword|pin" },
+	[FIELD_STATUS] = { "status",
+			   "cardstatus|卡状态|卡片状态|会员卡状态|status|状态|账户状态|会员状态" },
 };
 
 const char *field_name(enum field f)
@@ -75,12 +77,13 @@ static const char *field_at(const struct mapping *m, int column)
 
 static void check_names(struct body_scope *names)
 {
-	for (enum field f = FIELD_STORE; f <= FIELD_TIER; f++) {
+	for (enum field f = FIELD_STORE; f < N_FIELDS; f++) {
 		struct body_scope s;
 		const char *theirs;
 		json_t *ours;
 
-		if (!body_object(names, fields[f].name, BODY_OPTIONAL, &s))
+		if ((f > FIELD_TIER && f != FIELD_STATUS) ||
+		    !body_object(names, fields[f].name, BODY_OPTIONAL, &s))
 			continue;
 		json_object_foreach(s.value, theirs, ours)
 		{
@@ -136,6 +139,8 @@ bool mapping_write(const struct mapping *m, const char *path)
 	for (enum field f = 0; f < N_FIELDS; f++)
 		(void)json_object_set_new(columns, fields[f].name,
 					  json_pack("s?", heading_at(m, m->columns[f])));
+	if (m->columns[FIELD_STATUS] < 0) /* null would ignore that of a later export */
+		(void)json_object_del(columns, "status");
 	if (file != NULL) {
 		is_written = json_dumpf(all, file, JSON_INDENT(2)) == 0 && fputc('\n', file) != EOF;
 		is_written &= fclose(file) == 0;
@@ -161,7 +166,9 @@ static int rank(const struct mapping *m, enum field f, const char *heading)
 {
 	char plain[SHEET_CELL_BYTES], *to = plain;
 
-	if (m->wanted != NULL)
+	/* A status is ignored only if the file says so. */
+	if (m->wanted != NULL &&
+	    (f != FIELD_STATUS || json_object_get(m->wanted, "status") != NULL))
 		return wanted_for(m, f) != NULL && strcmp(wanted_for(m, f), heading) == 0;
 	for (; !cell_word(heading, "|(元)|（元）|(分)|（分）|(yuan)|(fen)|(必填)|（必填）");
 	     heading++) {
@@ -341,6 +348,25 @@ const char *mapping_name(struct mapping *m, enum field f, const char *theirs)
 		(void)json_object_set_new(m->names, fields[f].name, names = json_object());
 	(void)json_object_set_new(names, theirs, json_string(theirs));
 	return theirs;
+}
+
+void mapping_warn(const struct mapping *m)
+{
+	for (int i = 0; heading_at(m, i) != NULL; i++) {
+		const char *heading = heading_at(m, i);
+
+		if (field_at(m, i) == NULL &&
+		    (strstr(heading, "有效期") != NULL || strstr(heading, "到期") != NULL ||
+		     strcasestr(heading, "expir") != NULL || strcasestr(heading, "until") != NULL))
+			say(T("the column \"%s\" is ignored: nothing ends on that date, and cards that are past it will pay",
+			      "“%s”列不会导入：该期限不再生效，已过期的卡也能消费"),
+			    heading);
+	}
+	if (m->columns[FIELD_BALANCE] >= 0 && m->columns[FIELD_BONUS] >= 0 &&
+	    m->columns[FIELD_PRINCIPAL] < 0)
+		say(T("\"%s\" is taken to include the gift. If it does not, name it as principal in the mapping, and not as balance",
+		      "“%s”按已含赠送金计算。如果不含，请在映射文件中把它从 balance 改填到 principal"),
+		    heading_at(m, m->columns[FIELD_BALANCE]));
 }
 
 json_t *mapping_columns(const struct mapping *m)

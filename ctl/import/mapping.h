@@ -26,6 +26,7 @@ enum field { /* texts first, then numbers */
 	FIELD_BONUS,
 	FIELD_POINTS,
 	FIELD_PASSWORD,
+	FIELD_STATUS,
 	N_FIELDS
 };
 #define N_TEXT_FIELDS FIELD_BALANCE
@@ -55,8 +56,11 @@ bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stor
 /* Why rows cannot be read by it, as a new string; NULL: they can. */
 json_t *mapping_fault(const struct mapping *m);
 
-/* Our name for a shop, tier or account type of the old system. One that is new is noted for the file. */
+/* Our name for a shop, tier, account type or status of the old system. A new one is noted for the file. */
 const char *mapping_name(struct mapping *m, enum field f, const char *theirs);
+
+/* Tell people what is assumed or left out, and may not be what they expect. */
+void mapping_warn(const struct mapping *m);
 
 /* [{column, heading, read_as}] */
 json_t *mapping_columns(const struct mapping *m);

@@ -16,6 +16,7 @@ struct taking {
 	json_t *changed; /* rows that differ from what was taken over */
 	size_t n_new, n_changed, n_back;
 	json_int_t new_fen, new_points;
+	bool is_check, has_sent;
 };
 
 static void add(json_t *sums, const char *name, int64_t more)
@@ -53,11 +54,20 @@ static void note_changed(struct taking *t, const struct old_card *c, const json_
 static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 {
 	struct taking *t = ctx;
-	json_t *shop = shop_of(t, c);
+	json_t *shop;
 	bool is_new = import_item_is(item, "taken"), is_changed = import_item_is(item, "changed");
 	bool is_here = is_changed || import_item_is(item, "same"),
 	     is_meant = import_is_of_store(&t->x, c);
 
+	/* Cards that have changed over are meant to be frozen in the old system. */
+	if (c->is_stopped && !is_here && !t->is_check && !import_item_is(item, "back")) {
+		export_refuse(
+			&t->x.old, c->line, FIELD_STATUS,
+			T("the card is not active (lost, frozen, cancelled?), but would pay here. Leave the row out, or call this status \"active\" under \"names\" in the mapping",
+			  "卡状态不正常（挂失、冻结、注销等），导入后却能消费。请删去该行；确需导入，请在映射文件的 names 中把该状态对应为 \"active\""));
+		return;
+	}
+	shop = shop_of(t, c);
 	add(shop, "rows", 1);
 	add(shop, "principal", c->principal);
 	add(shop, "bonus", c->bonus);
@@ -109,12 +119,14 @@ static int report(const struct taking *t)
 		       strcmp(answer_text(json_array_get(shops, at), "store"),
 			      answer_text(shop, "store")) < 0)
 			at++;
-		(void)json_array_insert(shops, at, shop);
+		(void)json_array_insert_new(shops, at, json_copy(shop));
+		if (!t->has_sent)
+			answer_retitle(t->x.ctl, json_array_get(shops, at), "new", "not_taken");
 		for (size_t i = 0; i < sizeof(sums) / sizeof(sums[0]); i++)
 			add(all, sums[i], answer_number(shop, sums[i]));
 	}
 	if (t->x.ctl->format == FORMAT_TABLE)
-		say(T("amounts are in fen", "金额单位为分"));
+		say(T("amounts below are shown in fen", "以下金额以分显示"));
 	return answer_finish(t->x.ctl, EXIT_OK, all);
 }
 
@@ -176,7 +188,7 @@ static int check_counts(const struct taking *t, const json_t *shop)
 
 int import_check(struct ctl *ctl, const struct args *args)
 {
-	struct taking t = { 0 };
+	struct taking t = { .is_check = true };
 	int r = compare(&t, ctl, args);
 	const char *code;
 	json_t *shop;
@@ -233,6 +245,7 @@ static int take(struct taking *t, const char *reason)
 {
 	int r = import_send(&t->x, reason, on_taken, t);
 
+	t->has_sent = true;
 	if (r == EXIT_OK)
 		r = tell_placing(t);
 	if (r == EXIT_OK)

@@ -143,6 +143,24 @@ class Import(LivesCase):
         done = self.do("run", self.path("金额,编码,门店\n100.01,#001,西湖店\n"), "--map", mapping)
         self.assertEqual((done["by_store"][0]["store"], self.held()), ("0201", {"001": (8001, 2000, 0)}))
 
+    def test_a_card_that_is_not_active_is_taken_only_if_the_mapping_says_so(self):
+        for heading, status in (("卡状态", "已挂失"), ("状态", "注销"), ("Status", "blocked"), ("状态", "2")):
+            self.refused(self.path(f"卡号,余额,{heading}\n#1,1,正常\n#2,2,{status}\n"), "not active", (3, "C"))
+        path, mapping = self.path("卡号,余额,状态\n#1,1,冻结\n#2,2,已挂失\n"), pathlib.Path(self.path())
+        self.do("plan", self.path("卡号,余额\n#1,1\n"), "--map", mapping)
+        columns = json.loads(mapping.read_bytes())["columns"]
+        mapping.write_text(json.dumps({"columns": columns, "names": {"status": {"冻结": "active"}}}))
+        self.assertEqual([p["line"] for p in self.do("run", path, "--map", mapping, status=1)["problems"]], [3])
+        mapping.write_text(json.dumps({"columns": {**columns, "status": None}}))
+        self.do("run", path, "--map", mapping)
+        self.assertEqual(self.held(), {"1": (100, 0, 0), "2": (200, 0, 0)})
+        self.do("run", path)  # what has changed over may be frozen there
+
+    def test_it_says_what_it_assumes_and_leaves_out(self):
+        said = self.do("plan", self.path("卡号,余额,赠送金,有效期至\n#1,10,2,2020-01-01\n"))["said"]
+        self.assertIn('"有效期至" is ignored', said)
+        self.assertIn('"余额" is taken to include the gift', said)
+
     def refused_run(self, text):
         path = self.path(text)
         self.assertIn("plan --map", self.do("run", path, status=1)["said"])
