@@ -169,6 +169,8 @@ static void tell_error(const struct service *s, const char *path, long status, c
 		    s->url, target_name(s->target), code);
 		return;
 	}
+	if (param != NULL && strcmp(param, "card_last4") == 0)
+		param = "--last4";
 	if ((strcmp(code, "not_found") == 0 || strcmp(code, "unknown_account") == 0) &&
 	    name_missing(path, text, sizeof(text)))
 		param = NULL;

@@ -26,6 +26,14 @@ static const struct {
 	{ "it lies in too many lots; adjust it in smaller steps", "涉及的批次过多，请分几次调整" },
 	{ "its money has gone back to the old system", "余额已退回旧系统" },
 	{ "the books of this account are being mended", "该账户的账目正在修复" },
+	/* of cards */
+	{ "the account has several such cards: say which one", "该账户有多张卡，请指定卡号后四位" },
+	{ "the check digit does not fit: the number has a typing error",
+	  "校验位不符，卡号输入有误" },
+	{ "must be an account, and another one than `into`",
+	  "须为有效的账户，且不能与 --into 相同" },
+	{ "the card was replaced by another one", "这张卡已补办新卡" },
+	{ "an account has at most 100 cards", "一个账户最多有 100 张卡" },
 	/* of any JSON (json_body.c) */
 	{ "is required", "缺少此项" },
 	{ "is not known here; did you mean '*'?", "没有这一项，是否想写“$1”？" },

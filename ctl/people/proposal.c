@@ -4,18 +4,48 @@
 #include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands.h"
+#include "ctl/output.h"
 #include "ctl/text.h"
+
+#define WIDE_SCREEN 200 /* columns; proposals of several kinds need so many */
+
+/* What an approver must see of a tidied proposal, as a new object. */
+static json_t *brief_of(const json_t *p, bool with_state)
+{
+	static const char *const kept[] = { "proposal", "action", "amount", "by", "reason" };
+	json_t *brief = json_pack("{s:O*, s:O*, s:O*}", "subject.id",
+				  json_object_get(json_object_get(p, "subject"), "id"), "amount",
+				  json_object_get(p, "away_limit"), "decision",
+				  with_state ? json_object_get(p, "decision") : NULL);
+	json_int_t fen = answer_number(p, "principal") + answer_number(p, "bonus");
+
+	if (fen != 0)
+		(void)json_object_set_new(brief, "amount", json_integer(fen));
+	if (answer_number(p, "points") != 0)
+		(void)json_object_set(brief, "points", json_object_get(p, "points"));
+	for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
+		(void)json_object_set(brief, kept[i], json_object_get(p, kept[i]));
+	return brief;
+}
 
 int proposal_list(struct ctl *ctl, const struct args *args)
 {
+	int width = ctl->format == FORMAT_TABLE ? output_terminal_width() : 0;
+	bool is_brief = width > 0 && width < WIDE_SCREEN,
+	     with_decided = args_value(args, "all") != NULL;
 	json_t *all = json_array();
-	int r = answer_gather(ctl,
-			      args_value(args, "all") != NULL ? "/v1/proposals?state=all" :
-								"/v1/proposals?state=waiting",
-			      all);
+	int r = answer_gather(
+		ctl, with_decided ? "/v1/proposals?state=all" : "/v1/proposals?state=waiting", all);
 
-	for (size_t i = 0; i < json_array_size(all); i++)
+	for (size_t i = 0; i < json_array_size(all); i++) {
 		answer_tidy_proposal(ctl, json_array_get(all, i));
+		if (is_brief)
+			(void)json_array_set_new(all, i,
+						 brief_of(json_array_get(all, i), with_decided));
+	}
+	if (is_brief && json_array_size(all) > 0)
+		say(T("tribctl proposal show ID has the details",
+		      "详情请用 tribctl proposal show ID 查看"));
 	return answer_finish(ctl, r, all);
 }
 

@@ -124,7 +124,11 @@ int user_add(struct ctl *ctl, const struct args *args)
 				 args_value(args, "role"));
 	int r = add_regions(args, body);
 
-	return change(ctl, args, NULL, r == EXIT_OK ? add_days(args, body) : r, body);
+	r = change(ctl, args, NULL, r == EXIT_OK ? add_days(args, body) : r, body);
+	if (r == EXIT_OK && args_value(args, "role") == NULL && ctl->format == FORMAT_TABLE)
+		say(T("without --role the role is operations, which may approve; tribctl user role changes it",
+		      "未指定 --role，角色默认为运营（operations），有审批权；可用 tribctl user role 更改"));
+	return r;
 }
 
 int user_role(struct ctl *ctl, const struct args *args)

@@ -372,22 +372,33 @@ class Output(Tribctl):
         self.assertIn("slices_returned", self.ask("store", "list", "--lang", "zh", "-ocsv")[0])
         self.assertIn("slices_returned", self.ask("store", "list")[0])
 
+    def on_screen(self, columns, *args):
+        main, side = pty.openpty()
+        self.addCleanup(os.close, main)
+        fcntl.ioctl(side, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
+        done = subprocess.run([TRIBCTL, "--hq", self.hq.url, *args], stdout=side,
+                              stderr=subprocess.PIPE, text=True, check=True, timeout=60,
+                              env={"NO_COLOR": "1"})
+        os.close(side)
+        return os.read(main, 65536).decode().split("\r\n"), done.stderr
+
+    def test_an_approver_sees_how_much_who_and_why_in_80_columns(self):
+        row = {"id": 1, "state": "waiting", "subject": {"kind": "account", "id": "A" * 26}, "action": "adjust",
+               "principal": 700, "bonus": 50, "points": 3, "ledger_account": "opening_balance", "by": "lin",
+               "at": "2026-01-31T23:30:00Z", "reason": "used in the old system"}
+        self.answers["GET", "/v1/proposals?state=waiting&cursor=0"] = (200, {"items": [row]})
+        for lang in ("en", "zh"):
+            self.assertRegex(self.on_screen(80, "proposal", "list", "--lang", lang)[0][1], "750 .* used in .* lin")
+
     def test_narrow_terminal_leaves_out_columns_rather_than_wrap(self):
         row = {"store": "0101", "state": "online", "last_seen": "2026-01-31T23:30:00Z",
                "head": "f" * 64, "time_zone": "Asia/Shanghai", "software": "trib/1", "lag": 5}
         self.answers["GET", "/v1/stores"] = (200, [row])
-        main, side = pty.openpty()
-        self.addCleanup(os.close, main)
-        fcntl.ioctl(side, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 50, 0, 0))
-        done = subprocess.run([TRIBCTL, "--hq", self.hq.url, "store", "list"], stdout=side,
-                              stderr=subprocess.PIPE, text=True, check=True, timeout=60,
-                              env={"NO_COLOR": "1"})
-        os.close(side)
-        lines = os.read(main, 65536).decode().split("\r\n")
+        lines, said = self.on_screen(50, "store", "list")
         self.assertIn("LAST SEEN", lines[0])
         self.assertNotIn("HEAD", lines[0])
         self.assertLessEqual(max(map(width, lines)), 50)
-        self.assertIn("columns that do not fit the screen: ", done.stderr)
+        self.assertIn("columns that do not fit the screen: ", said)
 
     def test_an_endpoint_on_every_address_is_warned_of(self):
         for field, noun in ("hq_endpoint", "regions/1"), ("relay_endpoint", "stores/0101"):
