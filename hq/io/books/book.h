@@ -58,6 +58,9 @@ struct book_op {
 	const struct ingest_group *sums; /* are booked after the statements; or NULL */
 };
 
+/* True if an op runs or waits. No group is booked so long. */
+bool book_has_ops(const struct book *b);
+
 /* Queue an op, which must stay in place until its done(). */
 void book_submit(struct book *b, struct book_op *op);
 

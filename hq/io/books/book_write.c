@@ -439,6 +439,11 @@ bool book_is_idle(const struct book *b)
 	       ingest_backlog(b->h->ingest) == ingest_stopped(b->h->ingest);
 }
 
+bool book_has_ops(const struct book *b)
+{
+	return b->op != NULL || b->ops != NULL;
+}
+
 void book_submit(struct book *b, struct book_op *op)
 {
 	op->next = NULL;

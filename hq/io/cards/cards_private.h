@@ -26,12 +26,27 @@ struct card_job {
 	struct card_job *next;
 	const char *sql; /* static, with one parameter */
 	json_t *param; /* taken */
+	bool is_bulk; /* see card_bulk */
 	bool is_redo; /* its entries have had their note, and it runs while HQ may not decide */
 	void (*decide)(void *ctx, const PGresult *rows, struct card_batch *b);
 	void (*done)(void *ctx, int err,
 		     const char *message); /* as book_op.done, and never at once */
 	void *ctx;
 };
+
+/* Work of which there is much, and for which no till waits. Ops go before groups, so two kinds of it would
+ * take turns, and no shop's entry would be booked any more. */
+struct card_bulk {
+	struct hqd *h;
+	void (*start)(void *ctx);
+	void *ctx;
+	ev_timer timer; /* jobs.c's own, as is the next */
+	int64_t since_ms;
+};
+
+/* Call start() from the loop when no op is in the way and no till waits; for neither we wait without end.
+ * b must stay in place until then. */
+void cards_give_way(struct card_bulk *b);
 
 /* The job must stay in place until its done(). */
 void cards_submit(struct hqd *h, struct card_job *job);

@@ -319,6 +319,7 @@ void import_page(struct hqd *h, struct import_page *p)
 	m->job = (struct card_job){ .sql = "SELECT * FROM trib.find_taken($1::jsonb)",
 				    .param = json_array(),
 				    .decide = decide,
+				    .is_bulk = true,
 				    .done = on_done,
 				    .ctx = m };
 	cards_key(h, "trib.old-card.v1", key);

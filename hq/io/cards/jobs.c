@@ -4,6 +4,11 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/clock.h"
+#include "hq/io/wants/hq_wants.h"
+
+#define WAY_FOR_TILLS_MS 200
+#define WAY_FOR_OPS_MS 2000
 
 /* Each epoch skips more numbers than a restore can have lost. */
 #define NUMBERS_OF_AN_EPOCH (UINT64_C(1) << 24)
@@ -12,6 +17,7 @@ static struct {
 	struct hqd *h;
 	struct card_job *first, *last; /* the first one is under way, or about to be */
 	ev_timer start;
+	struct card_bulk bulk;
 	struct book_op read;
 	char *param; /* owned */
 	PGresult *rows; /* owned */
@@ -105,11 +111,9 @@ static void on_read(struct book_op *op, int err, const char *message)
 		(jobs.first->is_redo ? down_mend : down_append)(jobs.h, fill, on_written, op->ctx);
 }
 
-static void on_start(struct ev_loop *loop, ev_timer *w, int revents)
+static void start(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
+	(void)ctx;
 	jobs.param = sqljson_finish(jobs.first->param);
 	jobs.read = (struct book_op){ .on_rows = on_rows,
 				      .done = on_read,
@@ -126,6 +130,39 @@ static void on_start(struct ev_loop *loop, ev_timer *w, int revents)
 		book_submit(jobs.h->book, &jobs.read);
 	else
 		on_written(jobs.first, ERR_IO, "the books are not open");
+}
+
+static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct card_bulk *b = w->data;
+	int64_t waited_ms = hq_mono_ms() - b->since_ms;
+
+	(void)revents;
+	if (!b->h->is_stopping && ((waited_ms < WAY_FOR_TILLS_MS && hq_wants_are_open()) ||
+				   (waited_ms < WAY_FOR_OPS_MS && book_has_ops(b->h->book))))
+		return;
+	ev_timer_stop(loop, w);
+	b->start(b->ctx);
+}
+
+void cards_give_way(struct card_bulk *b)
+{
+	b->since_ms = hq_mono_ms();
+	ev_timer_init(&b->timer, on_look, 0., 0.002);
+	b->timer.data = b;
+	ev_timer_start(b->h->loop, &b->timer);
+}
+
+static void on_start(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)loop;
+	(void)w;
+	(void)revents;
+	jobs.bulk = (struct card_bulk){ .h = jobs.h, .start = start };
+	if (jobs.first->is_bulk)
+		cards_give_way(&jobs.bulk);
+	else
+		start(NULL);
 }
 
 void cards_submit(struct hqd *h, struct card_job *job)

@@ -25,6 +25,7 @@ static struct {
 	PGresult *views; /* owned */
 	struct wants_write granted[AT_ONCE];
 	struct position hq_end;
+	struct card_bulk bulk;
 } placing; /* a process has one HQ */
 
 static const char due_sql[] =
@@ -158,6 +159,11 @@ static void on_written(void *ctx, int err, const char *message)
 	placing.done(ctx, err, message);
 }
 
+static void write_grants(void *ctx)
+{
+	down_append(placing.h, fill, on_written, ctx);
+}
+
 static void on_views(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	if (err != 0) {
@@ -165,7 +171,8 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 		return;
 	}
 	placing.views = pg_copy(rows);
-	down_append(placing.h, fill, on_written, ctx);
+	placing.bulk = (struct card_bulk){ .h = placing.h, .start = write_grants, .ctx = ctx };
+	cards_give_way(&placing.bulk);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)

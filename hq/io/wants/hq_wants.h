@@ -33,6 +33,9 @@ void hq_wants_wrap_pins(void);
 /* See hq_up.is_grant_likely. */
 bool hq_wants_are_about(void);
 
+/* True if some till waits for our answer. */
+bool hq_wants_are_open(void);
+
 /* See hq_up.is_grant_due. */
 bool hq_wants_are_due(void);
 

@@ -273,6 +273,11 @@ bool hq_wants_are_about(void)
 	return hq_wants.moving_ms != 0 && hq_mono_ms() - hq_wants.moving_ms < ABOUT_MS;
 }
 
+bool hq_wants_are_open(void)
+{
+	return hq_wants.table != NULL && wants_deadline_ms(hq_wants.table) != UINT64_MAX;
+}
+
 bool hq_wants_are_due(void)
 {
 	return hq_wants.n_reading > 0 || hq_wants.writes != NULL;
