@@ -432,8 +432,6 @@ class Chain:
         self._start_node(relay)
         relay["token"] = self._admin_token(relay)
         self.state["relays"].append(relay)
-        # Headquarters enrols a region's stores only after it has heard from the relay.
-        wait_until(lambda: self.tribctl("region", "show", str(region))["enroll_endpoint"], ONLINE_SECONDS, every=0.02)
 
     def _create_store(self, code, region):
         enrol = self.tribctl("store", "enroll", code, "--region", str(region), "--new-form",

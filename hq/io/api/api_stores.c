@@ -195,6 +195,30 @@ static bool relay_is_known(const struct hq_region *r)
 	       r->enroll_endpoint[0] != '\0';
 }
 
+static void refuse_for_relay(struct http_request *req, const struct hq_region *r, int32_t region)
+{
+	char zh[200], en[200];
+
+	if (r == NULL || !r->is_enrolled) {
+		snprintf(
+			zh, sizeof(zh),
+			"区域 %d 还没有中继：请执行 tribctl region enroll %d，再用入网码启动中继。",
+			region, region);
+		snprintf(en, sizeof(en),
+			 "Region %d has no relay yet: run tribctl region enroll %d, then start its "
+			 "relay with the code.",
+			 region, region);
+	} else {
+		snprintf(zh, sizeof(zh), "区域 %d 的中继尚未连接过总部：请启动中继后重试。",
+			 region);
+		snprintf(
+			en, sizeof(en),
+			"The relay of region %d has not been connected yet: start it, and try again.",
+			region);
+	}
+	api_reply_conflict(req, "relay_not_enrolled", zh, en);
+}
+
 /* A request that waits until a relay that was just enrolled has connected. */
 struct relay_wait {
 	struct hqd *h;
@@ -208,13 +232,16 @@ struct relay_wait {
 static void on_wait(struct ev_loop *loop, ev_timer *t, int revents)
 {
 	struct relay_wait *w = t->data;
+	const struct hq_region *r = streams_find_region(w->h, w->region);
 
 	(void)revents;
-	if (!relay_is_known(streams_find_region(w->h, w->region)) && ev_now(loop) < w->until)
+	if (!relay_is_known(r) && ev_now(loop) < w->until)
 		return;
 	ev_timer_stop(loop, t);
-	http_set_data(w->req, w->h); /* so that it does not wait a second time */
-	api_enroll_store(w->h, w->req, &w->match);
+	if (relay_is_known(r))
+		api_enroll_store(w->h, w->req, &w->match);
+	else
+		refuse_for_relay(w->req, r, w->region);
 	free(w);
 }
 
@@ -241,32 +268,13 @@ static bool relay_is_ready(struct hqd *h, struct http_request *req, const struct
 			   int32_t region)
 {
 	struct hq_region *r = streams_find_region(h, region);
-	char zh[200], en[200];
 
 	if (relay_is_known(r))
 		return true;
-	if (r != NULL && r->is_enrolled && http_data(req) == NULL) {
+	if (r != NULL && r->is_enrolled)
 		wait_for_relay(h, req, m, region);
-		return false;
-	}
-	if (r == NULL || !r->is_enrolled) {
-		snprintf(
-			zh, sizeof(zh),
-			"区域 %d 还没有中继：请执行 tribctl region enroll %d，再用入网码启动中继。",
-			region, region);
-		snprintf(en, sizeof(en),
-			 "Region %d has no relay yet: run tribctl region enroll %d, then start its "
-			 "relay with the code.",
-			 region, region);
-	} else {
-		snprintf(zh, sizeof(zh), "区域 %d 的中继尚未连接过总部：请启动中继后重试。",
-			 region);
-		snprintf(
-			en, sizeof(en),
-			"The relay of region %d has not been connected yet: start it, and try again.",
-			region);
-	}
-	api_reply_conflict(req, "relay_not_enrolled", zh, en);
+	else
+		refuse_for_relay(req, r, region);
 	return false;
 }
 
