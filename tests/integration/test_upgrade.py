@@ -259,7 +259,8 @@ class Upgrade(unittest.TestCase):
         self.assertEqual([total for _, _, total in rows if total != "unknown"],
                          ["account_opened", "top_up", "sale", "refund", "refund_top_up",
                           "redemption", "reversal_refund", "reversal_refund_top_up",
-                          "reversal_redemption", "expired", "revived", "issued", "booked_out", "refund_to_card",
+                          "reversal_redemption", "expired", "revived", "issued", "booked_out",
+                          "adjusted_up", "adjusted_down", "refund_to_card",
                           "reversal_refund_to_card", "top_up_without_gift"])
 
 
