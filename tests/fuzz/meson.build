@@ -57,6 +57,9 @@ foreach name, parts : {
     foreach input : found.get(name, [])
       inputs += files('found' / input)
     endforeach
-    test('fuzz_' + name, program, args: inputs, suite: 'fuzz', protocol: 'tap', timeout: 60)
+    # meson sets MALLOC_PERTURB_, which makes glibc fill each block that it allocates. The reader of rule
+    # files reserves 64 MiB for each input and uses little of it, so the replay would take 400 times as long.
+    env = name == 'rules' ? {'MALLOC_PERTURB_': '0'} : {}
+    test('fuzz_' + name, program, args: inputs, env: env, suite: 'fuzz', protocol: 'tap', timeout: 60)
   endif
 endforeach
