@@ -23,8 +23,9 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(TOP, "deploy/lib"))
 
 import cluster  # noqa: E402
+import template  # noqa: E402
 import text  # noqa: E402
-from programs import pick_psql  # noqa: E402
+from programs import pick_psql, run_program  # noqa: E402
 from text import ChainError  # noqa: E402,F401
 from web import call as http  # noqa: E402,F401
 from web import wait_until as _wait_until  # noqa: E402
@@ -75,12 +76,28 @@ def read_rows(path, limit=None):
 
 
 class Chain(cluster.Chain):
-    """A chain in a folder of its own, which is stopped and removed at the end of the `with`."""
+    """A chain in a folder of its own, which is stopped and removed at the end of the `with`.
 
-    def __init__(self, stores=3, regions=1, rules=None, **store_settings):
+    Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations."""
+
+    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, **store_settings):
         super().__init__(scratch_dir())
         self.store_settings = store_settings
         self.shape = (stores, regions, rules)
+        self.own_cluster = own_cluster
+
+    def _start_postgres(self):
+        if not self.own_cluster:
+            template.copy_to(self.dir, self._create_template)
+        return super()._start_postgres()
+
+    def _create_template(self, directory):
+        postgres = os.path.join(TOP, "deploy/postgres.sh")
+        run_program([postgres, "start", directory], timeout=300)
+        try:
+            self._migrate(run_program([postgres, "conninfo", directory]).strip())
+        finally:
+            run_program([postgres, "stop", directory], timeout=300)
 
     def __enter__(self):
         # If a signal or the alarm ends the run, nothing may call __exit__ of a chain that a class's

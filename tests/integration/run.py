@@ -15,6 +15,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import traceback
@@ -233,7 +234,9 @@ def main():
             sys.exit(1)
         os.environ["TRIB_BUILD"] = os.path.join(TOP, "build")  # for the child processes
     tests = choose(names)
-    result = run_here(tests) if jobs == 1 else run_side_by_side(tests, jobs)
+    with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp") as template:
+        os.environ.setdefault("TRIB_TEST_TEMPLATE", template)
+        result = run_here(tests) if jobs == 1 else run_side_by_side(tests, jobs)
     skipped = f", {result.left_out} skipped" if result.left_out else ""
     print(f"{result.passed} passed, {result.failed} failed{skipped}")
     sys.exit(0 if result.failed == 0 and result.passed + result.left_out > 0 else 1)

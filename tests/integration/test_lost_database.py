@@ -18,7 +18,7 @@ class BackupCase(unittest.TestCase):
     """A card has its money in shop 0101, and commits wait for the receiver."""
 
     def setUp(self):
-        self.chain = self.enterContext(Chain(stores=2, regions=1, online_wait_ms=5000))
+        self.chain = self.enterContext(Chain(stores=2, regions=1, own_cluster=True, online_wait_ms=5000))
         self.numbers = itertools.count()
         self.data = os.path.join(self.chain.dir, "pg", "data")
         self.second = os.path.join(self.chain.dir, "second")

@@ -16,7 +16,7 @@ class Restored(Examining):
     """A chain, and a second server of PostgreSQL."""
 
     def setUp(self):
-        self.chain = Chain(stores=1, regions=1)
+        self.chain = Chain(stores=1, regions=1, own_cluster=True)
         self.chain.__enter__()
         self.addCleanup(self.chain.__exit__, None, None, None)
         self.dir = scratch_dir()
