@@ -43,6 +43,14 @@ def keep_port(port):
         _given.setdefault(port, _claim(port))
 
 
+def release_all():
+    """Release all ports that this process has reserved."""
+    with _giving:
+        for claim in filter(None, _given.values()):
+            claim.close()
+        _given.clear()
+
+
 def free_port():
     """A free port that was not given before. If there is none, 0: then the kernel chooses."""
     with open("/proc/sys/net/ipv4/ip_local_port_range", encoding="ascii") as f:

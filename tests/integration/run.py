@@ -1,246 +1,123 @@
 #!/usr/bin/python3
-"""Run the integration tests: test_*.py beside this file, with Debian's Python and unittest.
+"""Build the programs, and run integration tests with Debian's pytest.
 
-usage: run.py [--list] [--jobs N] [NAME...]
-
-A NAME is a part of a test's id between dots, or several: test_chain, History,
-test_replay.History.test_quiet. Without names all run. With --jobs N, N files run at the same
-time, and each file's lines appear when it has finished; the failed tests are named again at the end.
-The last line is `N passed, N failed` or `N passed, N failed, N skipped`.
+The last line is `N passed, N failed` or `N passed, N failed, N skipped`. After Ctrl-C, the running tests clean up;
+a second Ctrl-C kills them. In both cases no process of the tests remains.
 """
 
-import faulthandler
+import argparse
+import contextlib
+import ctypes
+import glob
 import os
-import re
 import signal
 import subprocess
 import sys
 import tempfile
-import threading
-import time
-import traceback
-import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
-# The time limit of a test, or of a class's setup. A test can have its own, as its attribute
-# `limit`.
-LIMIT_SECONDS = 600
+PYTEST = [sys.executable, "-m", "pytest"]
+PR_SET_CHILD_SUBREAPER = 36
 
 
-class Ending(BaseException):
-    """Raised in a test that is overdue, or when a signal ends the run. After a KeyboardInterrupt
-    unittest would skip the test's cleanups, and what it started would go on."""
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="NAME",
+                        help="a part of a test's name between dots, or several: test_chain, History, "
+                        "test_replay.History.test_quiet; default: all tests")
+    parser.add_argument("--list", action="store_true", help="only print the tests' names")
+    parser.add_argument("--jobs", type=int, choices=range(1, 100), default=1, metavar="N",
+                        help="run N classes at the same time")
+    return parser.parse_args()
 
 
-def watch(seconds):
-    """Start the time limit: when it ends, an alarm raises Ending. If the test swallows that, the
-    process prints its stacks 120 seconds later and exits."""
-    signal.alarm(seconds)
-    faulthandler.dump_traceback_later(seconds + 120, exit=True)
+def stem(path):
+    return os.path.basename(path).removesuffix(".py")
 
 
-class Result(unittest.TestResult):
-    """Prints one line for each test, and counts the results."""
-
-    def __init__(self):
-        super().__init__()
-        self.passed = self.failed = self.left_out = 0
-        self.began = 0.0
-        self.had_failed = 0
-
-    def startTest(self, test):
-        super().startTest(test)
-        watch(getattr(getattr(test, test._testMethodName), "limit", LIMIT_SECONDS))
-        self.began = time.monotonic()
-        self.had_failed = self.failed
-
-    def stopTest(self, test):
-        super().stopTest(test)
-        watch(LIMIT_SECONDS)  # a class's setup or cleanup may come next
-
-    def on_signal(self, number, frame):
-        """Raise Ending, so that the test's cleanups end what it started. After an alarm the next
-        test runs; after another signal the run stops."""
-        if number == signal.SIGALRM:
-            raise Ending("overdue")
-        self.stop()
-        raise Ending(signal.Signals(number).name)
-
-    def _line(self, what, test, text=""):
-        seconds = f" ({time.monotonic() - self.began:.1f} s)" if self.began else ""
-        print(f"{what:7} {test.id()}{seconds}{text}", flush=True)
-
-    def _fail(self, test, error):
-        self.failed += 1
-        self._line("FAILED", test)
-        traceback.print_exception(*error, file=sys.stdout)
-        sys.stdout.flush()
-
-    def addSuccess(self, test):
-        if self.failed == self.had_failed:  # no subtest failed
-            self.passed += 1
-            self._line("ok", test)
-
-    def addFailure(self, test, err):
-        self._fail(test, err)
-
-    def addError(self, test, err):
-        self._fail(test, err)
-
-    def addSubTest(self, test, subtest, err):
-        if err is not None:
-            self._fail(subtest, err)
-
-    def addSkip(self, test, reason):
-        self.left_out += 1
-        self._line("skipped", test, f": {reason}")
-
-    def addExpectedFailure(self, test, err):
-        self.addSuccess(test)
-
-    def addUnexpectedSuccess(self, test):
-        self.failed += 1
-        self._line("FAILED", test, ": expected to fail")
+def collect(files, options):
+    """{a test's dotted name: pytest's name for it}. Exits if pytest cannot import a file."""
+    done = subprocess.run([*PYTEST, "--collect-only", "-q", *options, *files], cwd=HERE, stdout=subprocess.PIPE,
+                          text=True, check=False)
+    if done.returncode not in (0, 5):  # 5: no tests
+        sys.exit(done.stdout)
+    tests = [line.split("::") for line in done.stdout.splitlines() if "::" in line]
+    return {".".join([stem(path), *names]): "::".join([path, *names]) for path, *names in tests}
 
 
-def all_tests(suite):
-    """The tests of a suite, flat and in order."""
-    for part in suite:
-        if isinstance(part, unittest.TestSuite):
-            yield from all_tests(part)
-        else:
-            yield part
-
-
-def choose(names):
-    """The tests that the names select; exits with 2 where a name selects none."""
-    tests = list(all_tests(unittest.TestLoader().discover(HERE, "test_*.py", HERE)))
-
-    def is_called(test, name):
-        return f".{name}." in f".{test.id()}."
-
+def choose(names, options=()):
+    """collect() for the tests that the names select. Exits with status 2 if a name selects none."""
+    files = [files_by_name().get(name.split(".")[0]) for name in names]
+    tests = collect(set(files) if all(files) else [], options)
+    chosen = {} if names else tests
     for name in names:
-        if not any(is_called(test, name) for test in tests):
+        found = {test: nodeid for test, nodeid in tests.items() if f".{name}." in f".{test}."}
+        if not found:
             print(f"run.py: no test is called {name}", file=sys.stderr)
             sys.exit(2)
-    return [t for t in tests if not names or any(is_called(t, name) for name in names)]
+        chosen |= found
+    return dict(sorted(chosen.items()))
 
 
-class Files:
-    """Runs test files side by side, each in a process of its own."""
-
-    def __init__(self):
-        self.passed = self.failed = self.left_out = 0
-        self.failures = []  # their lines
-        self.running = set()
-        self.lock = threading.Lock()
-        self.is_ending = False
-
-    def run(self, tests, jobs):
-        """Run the tests, one process for each file. Files with the most tests start first, so that
-        no long file runs alone at the end."""
-        files = {}
-        for test in tests:
-            files.setdefault(test.id().split(".", maxsplit=1)[0], []).append(test.id())
-        with ThreadPoolExecutor(jobs) as pool:
-            list(pool.map(self._run_file, sorted(files.values(), key=len, reverse=True)))
-        for line in self.failures:  # a long log is often cut, and its end is kept
-            print(line, flush=True)
-
-    def _run_file(self, ids):
-        with self.lock:
-            if self.is_ending:
-                return
-            child = subprocess.Popen([sys.executable, os.path.abspath(__file__), *ids], text=True,
-                                     stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                     stderr=subprocess.STDOUT)
-            self.running.add(child)
-        output, _ = child.communicate()
-        lines, _, last = output.rstrip("\n").rpartition("\n")
-        counts = re.fullmatch(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?", last)
-        with self.lock:
-            self.running.discard(child)
-            if counts is None or (child.returncode != 0 and counts[2] == "0"):
-                self.failed += 1
-                self.failures.append(f"FAILED  {ids[0]}: status {child.returncode}")
-                print(f"{output}\n{self.failures[-1]}", flush=True)
-                return
-            self.failures += re.findall(r"^FAILED  .*", lines, re.MULTILINE)
-            self.passed += int(counts[1])
-            self.failed += int(counts[2])
-            self.left_out += int(counts[3] or 0)
-            if lines:
-                print(lines, flush=True)
-
-    def on_signal(self, number, frame):
-        """Pass a signal on to all running processes; each of them ends what it started."""
-        self.is_ending = True
-        for child in list(self.running):
-            child.send_signal(number)
+def files_by_name():
+    return {stem(path): path for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True)}
 
 
-def read_arguments(words):
-    """(number of files to run side by side, names) of the command line; exits if it is wrong."""
-    jobs = "1"
-    if "--jobs" in words:
-        at = words.index("--jobs")
-        jobs = "".join(words[at + 1:at + 2])
-        words = words[:at] + words[at + 2:]
-    if any(word.startswith("-") and word != "--list" for word in words) or \
-            not re.fullmatch(r"[1-9][0-9]?", jobs):
-        print(__doc__.strip(), file=sys.stderr)
-        sys.exit(2)
-    return int(jobs), words
+def kill_children():
+    """Kill and collect all our children. A child's own children then become ours, so we repeat until none is left."""
+    while True:
+        for path in glob.glob("/proc/[0-9]*/stat"):
+            with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as stat:
+                if int(stat.read().rpartition(")")[2].split()[1]) == os.getpid():
+                    os.kill(int(path.split("/")[2]), signal.SIGKILL)
+        try:
+            os.wait()
+        except ChildProcessError:
+            return
 
 
-def run_here(tests):
-    """Run the tests in this process; returns their counts."""
-    result = Result()
-    for number in (signal.SIGALRM, signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, result.on_signal)
-    watch(LIMIT_SECONDS)
-    try:
-        unittest.TestSuite(tests).run(result)
-    except Ending as ending:
-        # Ending came in a class's setup or cleanup, where unittest does not catch it.
-        result.failed += 1
-        traceback.print_exception(ending, file=sys.stdout)
-    signal.alarm(0)
-    faulthandler.cancel_dump_traceback_later()
-    return result
+def run_pytest(arguments, env):
+    """Run pytest, and afterwards kill every process that its tests left behind. Returns the exit status."""
+    # Daemons detach from the test that starts them. As a subreaper, we become the parent of all such processes.
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0)))
+    received = []
 
+    def on_signal(number, _):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(child.pid, signal.SIGKILL if signal.SIGINT in received else signal.SIGINT)
+        received.append(number)
 
-def run_side_by_side(tests, jobs):
-    """Run the tests in several processes; returns their counts."""
-    files = Files()
+    child = subprocess.Popen([*PYTEST, *arguments], cwd=HERE, env=env, stdin=subprocess.DEVNULL, process_group=0)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, files.on_signal)
-    files.run(tests, jobs)
-    return files
+        signal.signal(number, on_signal)
+    pid = None
+    while pid != child.pid:
+        pid, status = os.wait()
+    child.returncode = os.waitstatus_to_exitcode(status)
+    kill_children()
+    return 130 if received else int(child.returncode not in (0, 5))
 
 
 def main():
-    """Build the programs, run the chosen tests, and print the counts."""
-    jobs, names = read_arguments(sys.argv[1:])
-    sys.path.insert(0, HERE)
-    if "--list" in names:
-        print("\n".join(test.id() for test in choose([])))
-        return
+    args = parse_arguments()
+    options = []
+    if args.list:
+        print(*choose(args.names, options), sep="\n")
+        return 0
     if not os.environ.get("TRIB_BUILD"):
         if subprocess.run([os.path.join(TOP, "deploy/build.sh")], check=False).returncode != 0:
             print("0 passed, 1 failed")
-            sys.exit(1)
-        os.environ["TRIB_BUILD"] = os.path.join(TOP, "build")  # for the child processes
-    tests = choose(names)
+            return 1
+    build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
+    files = [files_by_name().get(name) for name in args.names]
+    tests = files if all(files) else choose(args.names).values()
+    if args.jobs > 1:
+        options += ["--numprocesses", str(args.jobs), "--dist", "loadscope", "--max-worker-restart", "0"]
     with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp") as template:
-        os.environ.setdefault("TRIB_TEST_TEMPLATE", template)
-        result = run_here(tests) if jobs == 1 else run_side_by_side(tests, jobs)
-    skipped = f", {result.left_out} skipped" if result.left_out else ""
-    print(f"{result.passed} passed, {result.failed} failed{skipped}")
-    sys.exit(0 if result.failed == 0 and result.passed + result.left_out > 0 else 1)
+        return run_pytest(["-qq", "-rfE", "--tb=short", "--disable-warnings", *options, *tests],
+                          {**os.environ, "TRIB_BUILD": build, "TRIB_TEST_TEMPLATE": template})
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

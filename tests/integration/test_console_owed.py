@@ -3,6 +3,8 @@
 import os
 import unittest
 
+import pytest
+
 import sheets
 from console_case import ConsoleCase, OneDayChain, yuan
 from harness import DATA
@@ -12,10 +14,9 @@ ROWS = int(os.environ.get("TRIB_TEST_ROWS", "1500"))  # 0: the whole file
 SPLITS = {"by_entity": "entity", "by_card_type": "account_type", "by_region": "region", "by_age": "true"}
 
 
+@pytest.mark.timeout(1800)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class History(ConsoleCase):
-    limit = 1800
-
     @classmethod
     def make_chain(cls):
         return OneDayChain(stores=12, regions=3, online_wait_ms=10000)

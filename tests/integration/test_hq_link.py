@@ -364,8 +364,6 @@ class Link(Api, unittest.TestCase):
 class FullRegion(Api, unittest.TestCase):
     """A region with as many stores as its roster can name."""
 
-    limit = 120
-
     def fill(self, hq_key, like):
         """Write stores into the database, as many as fit a message of 1 MiB; returns their
         certificates."""

@@ -3,6 +3,8 @@
 import os
 import unittest
 
+import pytest
+
 import old_system
 import test_replay
 from harness import DATA, Chain, read_rows
@@ -12,11 +14,10 @@ from test_replay import TRAVELS
 ROWS = int(os.environ.get("TRIB_TEST_ROWS", "3000"))
 
 
+@pytest.mark.timeout(1800)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Changeover(unittest.TestCase):
     """A card is of the shop of its first row. A refund is made in the system that has its receipt."""
-
-    limit = 1800
 
     def setUp(self):
         rows = read_rows(TRAVELS)

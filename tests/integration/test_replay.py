@@ -11,6 +11,8 @@ import threading
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import pytest
+
 from harness import DATA, Chain, program, read_rows, scratch_dir, wait_until
 from set_back_case import BackedUpChain
 
@@ -344,11 +346,10 @@ def paused(running):
         running.send_signal(signal.SIGCONT)
 
 
+@pytest.mark.timeout(900)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Travels(unittest.TestCase):
     """The same history with customers who buy, and give back, at other stores too."""
-
-    limit = 900
 
     @classmethod
     def setUpClass(cls):

@@ -1,0 +1,111 @@
+"""run.py and conftest.py report every failure and leave no process. Each test runs a copy of them on a sample file."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import textwrap
+import unittest
+
+from harness import TOP, scratch_dir, wait_until
+from process import identity
+
+SAMPLE = """
+import pathlib, subprocess, threading, unittest
+import pytest
+
+def start_daemon():
+    daemon = subprocess.Popen(["sleep", "1000"], start_new_session=True)
+    pathlib.Path("pid.new").write_text(str(daemon.pid))
+    pathlib.Path("pid.new").rename("pid")
+
+def note(name):
+    pathlib.Path(name).touch()
+
+class Sample(unittest.TestCase):
+"""
+
+
+class Runner(unittest.TestCase):
+
+    def setUp(self):
+        self.dir = scratch_dir()
+        self.addCleanup(shutil.rmtree, self.dir)
+        for name in ("run.py", "conftest.py", "pytest.ini"):
+            shutil.copy(os.path.join(TOP, "tests/integration", name), self.dir)
+
+    def start(self, methods, *options):
+        """Start run.py on a class with these methods."""
+        with open(os.path.join(self.dir, "test_sample.py"), "w", encoding="utf-8") as f:
+            f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    "))
+        env = {**os.environ, "TRIB_BUILD": self.dir, "PYTHONPATH": os.pathsep.join(sys.path)}
+        running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), *options], env=env, text=True,
+                                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
+        self.addCleanup(running.terminate)
+        return running
+
+    def assert_ends(self, running, status, last_line):
+        output = running.communicate(timeout=120)[0]
+        self.assertEqual((running.returncode, output.splitlines()[-1]), (status, last_line), output)
+
+    def has(self, name):
+        return os.path.exists(os.path.join(self.dir, name))
+
+    def is_daemon_running(self):
+        with open(os.path.join(self.dir, "pid"), encoding="ascii") as f:
+            return identity(int(f.read())) is not None
+
+    def test_a_failure_in_a_subtest_or_a_class_cleanup_fails_the_run(self):
+        running = self.start("""
+            def test_1_passes(self):
+                pass
+            def test_2_is_skipped(self):
+                self.skipTest("no reason")
+            def test_3_fails_in_two_subtests(self):
+                for n in range(3):
+                    with self.subTest(anything=object()):
+                        self.assertEqual(n, 2)
+            def test_4_fails_in_a_class_cleanup(self):
+                self.addClassCleanup(self.fail)
+            """, "--jobs", "2")
+
+        self.assert_ends(running, 1, "1 passed, 2 failed, 1 skipped")
+
+    def test_a_file_that_cannot_be_imported_fails_the_run(self):
+        self.assert_ends(self.start("import no_such_module"), 1, "0 passed, 1 failed")
+
+    def test_a_time_limit_runs_the_cleanups_and_the_next_test(self):
+        running = self.start("""
+            @classmethod
+            def setUpClass(cls):
+                start_daemon()
+            @pytest.mark.timeout(2, func_only=True)
+            def test_1_hangs(self):
+                self.addCleanup(note, "cleaned")
+                threading.Event().wait()
+            def test_2_passes(self):
+                pass
+            """)
+
+        self.assert_ends(running, 1, "1 passed, 1 failed")
+        self.assertTrue(self.has("cleaned"))
+        self.assertFalse(self.is_daemon_running())
+
+    def test_ctrl_c_runs_the_cleanups_and_leaves_no_process(self):
+        running = self.start("""
+            def test_1_hangs(self):
+                self.addCleanup(note, "cleaned")
+                self.addClassCleanup(note, "class-cleaned")
+                start_daemon()
+                threading.Event().wait()
+            def test_2_does_not_start(self):
+                note("started")
+            """, "--jobs", "2")
+        wait_until(lambda: self.has("pid"))
+
+        running.send_signal(signal.SIGINT)
+
+        self.assert_ends(running, 130, "0 passed, 1 failed")
+        self.assertEqual([self.has(name) for name in ("cleaned", "class-cleaned", "started")], [True, True, False])
+        self.assertFalse(self.is_daemon_running())
