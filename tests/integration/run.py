@@ -27,6 +27,10 @@ def parse_arguments():
                         help="a part of a test's name between dots, or several: test_chain, History, "
                         "test_replay.History.test_quiet; default: all tests")
     parser.add_argument("--list", action="store_true", help="only print the tests' names")
+    tier = parser.add_mutually_exclusive_group()
+    tier.add_argument("--quick", dest="marks", action="store_const", const="not slow",
+                      help="leave out the tests that are marked slow")
+    tier.add_argument("--slow", dest="marks", action="store_const", const="slow", help="only those tests")
     parser.add_argument("--jobs", type=int, choices=range(1, 100), default=1, metavar="N",
                         help="run N classes at the same time")
     return parser.parse_args()
@@ -36,32 +40,31 @@ def stem(path):
     return os.path.basename(path).removesuffix(".py")
 
 
-def collect(files, options):
+def collect(arguments, options=()):
     """{a test's dotted name: pytest's name for it}. Exits if pytest cannot import a file."""
-    done = subprocess.run([*PYTEST, "--collect-only", "-q", *options, *files], cwd=HERE, stdout=subprocess.PIPE,
-                          text=True, check=False)
+    done = subprocess.run([*PYTEST, "--collect-only", "-q", *options, *arguments], cwd=HERE,
+                          stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode not in (0, 5):  # 5: no tests
         sys.exit(done.stdout)
     tests = [line.split("::") for line in done.stdout.splitlines() if "::" in line]
     return {".".join([stem(path), *names]): "::".join([path, *names]) for path, *names in tests}
 
 
-def choose(names, options=()):
-    """collect() for the tests that the names select. Exits with status 2 if a name selects none."""
-    files = [files_by_name().get(name.split(".")[0]) for name in names]
-    tests = collect(set(files) if all(files) else [], options)
-    chosen = {} if names else tests
+def choose(names):
+    """pytest's arguments for the tests that the names select. Exits with status 2 if a name selects none."""
+    paths = {stem(path): path for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True)}
+    if all(name in paths for name in names):
+        return [paths[name] for name in names]
+    files = [paths.get(name.split(".")[0]) for name in names]
+    tests = collect(set(files) if all(files) else [])
+    chosen = {}
     for name in names:
         found = {test: nodeid for test, nodeid in tests.items() if f".{name}." in f".{test}."}
         if not found:
             print(f"run.py: no test is called {name}", file=sys.stderr)
             sys.exit(2)
         chosen |= found
-    return dict(sorted(chosen.items()))
-
-
-def files_by_name():
-    return {stem(path): path for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True)}
+    return [chosen[test] for test in sorted(chosen)]
 
 
 def kill_children():
@@ -101,17 +104,17 @@ def run_pytest(arguments, env):
 
 def main():
     args = parse_arguments()
-    options = []
+    options = ["-m", args.marks] if args.marks else []
+    tests = choose(args.names)
     if args.list:
-        print(*choose(args.names, options), sep="\n")
+        for name in sorted(collect(tests, options)):
+            print(name)
         return 0
     if not os.environ.get("TRIB_BUILD"):
         if subprocess.run([os.path.join(TOP, "deploy/build.sh")], check=False).returncode != 0:
             print("0 passed, 1 failed")
             return 1
     build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
-    files = [files_by_name().get(name) for name in args.names]
-    tests = files if all(files) else choose(args.names).values()
     if args.jobs > 1:
         options += ["--numprocesses", str(args.jobs), "--dist", "loadscope", "--max-worker-restart", "0"]
     with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp") as template:
