@@ -191,17 +191,41 @@ static void tell_open(PGconn *pg)
 	PQclear(res);
 }
 
-static int apply(PGconn *pg, const struct migration *m)
+/* Run a file within the open transaction. ret_state gets the SQLSTATE of a failure. */
+static int run_file(PGconn *pg, const char *file, const char *text, char ret_state[6])
 {
-	int r = run_sql(pg, BEGIN_SQL, m->file);
+	int r = run_and_keep(pg, text, file, ret_state);
+
+	if (r == EXIT_OK && PQtransactionStatus(pg) != PQTRANS_INTRANS) {
+		say(T("%s ends its own transaction", "%s 自行结束了事务"), file);
+		return EXIT_FAILED;
+	}
+	return r;
+}
+
+/* Migration 0045 fails without this setting. A tribctl from before schema/ would otherwise record the
+ * newer migrations without applying schema/. */
+#define KNOWS_SCHEMA_SQL "SET LOCAL trib.knows_schema = on"
+
+/* While a migration moves a table in steps, stubs replace trib.open_books() and the views of that table.
+ * schema/ would overwrite the stubs before the first step, so it must wait for the next migration. */
+#define NO_STEPS_SQL                                                                                  \
+	"DO $$ BEGIN IF to_regproc('trib.migration_step') IS NOT NULL THEN RAISE EXCEPTION"           \
+	" 'a migration with steps cannot apply schema/: move its first line to a further migration';" \
+	" END IF; END $$"
+
+/* Apply one migration in one transaction, together with schema/ if the migration names its hash. */
+static int apply(PGconn *pg, const struct migrations *all, const struct migration *m)
+{
+	int r = run_sql(pg, BEGIN_SQL ";" KNOWS_SCHEMA_SQL, m->file);
 	char state[6] = "";
 
 	if (r == EXIT_OK)
-		r = run_and_keep(pg, m->text, m->file, state);
-	if (r == EXIT_OK && PQtransactionStatus(pg) != PQTRANS_INTRANS) {
-		say(T("%s ends its own transaction", "%s 自行结束了事务"), m->file);
-		return EXIT_FAILED;
-	}
+		r = run_file(pg, m->file, m->text, state);
+	if (r == EXIT_OK && m->applies_schema)
+		r = run_sql(pg, NO_STEPS_SQL, m->file);
+	for (size_t i = 0; r == EXIT_OK && m->applies_schema && i < all->n_schema; i++)
+		r = run_file(pg, all->schema[i].file, all->schema[i].text, state);
 	if (r == EXIT_OK)
 		r = record(pg, m);
 	if (r == EXIT_OK)
@@ -284,7 +308,7 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 	}
 	for (size_t i = 0; i < m->n && r == EXIT_OK; i++) {
 		if (i >= n_applied)
-			r = apply(pg, &m->list[i]);
+			r = apply(pg, m, &m->list[i]);
 		if (r == EXIT_OK && i + 1 >= n_applied)
 			r = take_steps(pg, m->list[i].file);
 		if (r == EXIT_OK)

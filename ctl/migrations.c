@@ -12,6 +12,7 @@
 
 #define FILE_MAX_BYTES ((size_t)16 * 1024 * 1024)
 #define PATH_BYTES 1024
+#define SCHEMA_LINE "-- schema:"
 
 static int is_sql(const struct dirent *e)
 {
@@ -32,33 +33,49 @@ static int parse_name(struct migration *m)
 	return m->name != NULL ? EXIT_OK : EXIT_FAILED;
 }
 
-static int read_text(struct migration *m, const char *dir)
+/* Read a whole file. The caller frees *ret. */
+static int read_text(const char *dir, const char *file, char **ret)
 {
-	unsigned char hash[crypto_generichash_BYTES];
 	char path[PATH_BYTES];
+	char *text = malloc(FILE_MAX_BYTES + 1);
 	size_t len = 0;
+	int r = EXIT_FAILED;
 	FILE *f;
 
-	snprintf(path, sizeof(path), "%s/%s", dir, m->file);
+	snprintf(path, sizeof(path), "%s/%s", dir, file);
 	f = fopen(path, "re");
-	m->text = malloc(FILE_MAX_BYTES + 1);
-	if (f != NULL && m->text != NULL)
-		len = fread(m->text, 1, FILE_MAX_BYTES + 1, f);
-	if (f == NULL || m->text == NULL || ferror(f) || len > FILE_MAX_BYTES) {
+	if (f != NULL && text != NULL)
+		len = fread(text, 1, FILE_MAX_BYTES + 1, f);
+	if (f == NULL || text == NULL || ferror(f) || len > FILE_MAX_BYTES)
 		say("%s: %s", path, len > FILE_MAX_BYTES ? strerror(EFBIG) : strerror(errno));
-		if (f != NULL)
-			fclose(f);
-		return EXIT_FAILED;
-	}
-	fclose(f);
-	m->text[len] = '\0';
-	if (memchr(m->text, '\0', len) != NULL) {
+	else if (memchr(text, '\0', len) != NULL)
 		say(T("%s holds a NUL byte", "%s 含有 NUL 字节"), path);
-		return EXIT_FAILED;
+	else
+		r = EXIT_OK;
+	if (f != NULL)
+		fclose(f);
+	if (r != EXIT_OK) {
+		free(text);
+		return r;
 	}
-	crypto_generichash(hash, sizeof(hash), (unsigned char *)m->text, len, NULL, 0);
-	sodium_bin2hex(m->hash, sizeof(m->hash), hash, sizeof(hash));
+	text[len] = '\0';
+	*ret = text;
 	return EXIT_OK;
+}
+
+static void hash_migration(struct migration *m)
+{
+	unsigned char hash[crypto_generichash_BYTES];
+
+	crypto_generichash(hash, sizeof(hash), (unsigned char *)m->text, strlen(m->text), NULL, 0);
+	sodium_bin2hex(m->hash, sizeof(m->hash), hash, sizeof(hash));
+}
+
+static void free_names(struct dirent **names, int n)
+{
+	for (int i = 0; i < n; i++)
+		free(names[i]);
+	free(names);
 }
 
 /* Load the files of a directory, whose names are sorted, into the list. */
@@ -83,10 +100,88 @@ static int take_files(const char *dir, struct dirent **names, size_t n, struct m
 			    dir, m->file, i + 1);
 			return EXIT_FAILED;
 		}
-		if (read_text(m, dir) != EXIT_OK)
+		if (read_text(dir, m->file, &m->text) != EXIT_OK)
+			return EXIT_FAILED;
+		hash_migration(m);
+	}
+	return EXIT_OK;
+}
+
+/* Load the files of schema/, whose names are sorted. No two files may have the same number, so that
+ * their order does not depend on the locale. */
+static int take_schema_files(const char *dir, struct dirent **names, size_t n,
+			     struct migrations *ret)
+{
+	ret->schema = calloc(n, sizeof(*ret->schema));
+	if (ret->schema == NULL)
+		return EXIT_FAILED;
+	for (size_t i = 0; i < n; i++) {
+		struct schema_file *f = &ret->schema[ret->n_schema++];
+		const char *name = names[i]->d_name;
+		char file[PATH_BYTES];
+
+		if (strspn(name, "0123456789") != 2 || name[2] != '_' ||
+		    (i > 0 && atoi(name) <= atoi(names[i - 1]->d_name))) {
+			say(T("%s/%s is not named NN_area.sql with a number of its own",
+			      "%s/%s 的文件名不是 NN_领域.sql，或编号重复"),
+			    dir, name);
+			return EXIT_FAILED;
+		}
+		snprintf(file, sizeof(file), "schema/%s", name);
+		f->file = strdup(file);
+		if (f->file == NULL || read_text(dir, name, &f->text) != EXIT_OK)
 			return EXIT_FAILED;
 	}
 	return EXIT_OK;
+}
+
+/* Check that the first line of the migration names the hash of the loaded schema/. */
+static int check_schema_hash(const struct migrations *m, const struct migration *newest)
+{
+	const char *named = newest->text + strlen(SCHEMA_LINE);
+	unsigned char hash[crypto_generichash_BYTES];
+	char hex[MIGRATION_HASH_BYTES];
+	crypto_generichash_state state;
+
+	crypto_generichash_init(&state, NULL, 0, sizeof(hash));
+	for (size_t i = 0; i < m->n_schema; i++)
+		crypto_generichash_update(&state, (unsigned char *)m->schema[i].text,
+					  strlen(m->schema[i].text));
+	crypto_generichash_final(&state, hash, sizeof(hash));
+	sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash));
+	if (strncmp(named, " ", 1) == 0 && strncmp(named + 1, hex, strlen(hex)) == 0)
+		return EXIT_OK;
+	say(T("schema/ is not the version that %s names; nothing was done. If you have changed schema/, "
+	      "add a migration with this first line:\n%s %s",
+	      "schema/ 与 %s 指定的版本不符，未做任何操作。"
+	      "如果修改过 schema/，请新增一个迁移，其首行为：\n%s %s"),
+	    newest->file, SCHEMA_LINE, hex);
+	return EXIT_FAILED;
+}
+
+/* Load schema/ from beside the migrations' folder, if a migration names a version of it. */
+static int load_schema(const char *migrations_dir, struct migrations *m)
+{
+	struct migration *newest = NULL;
+	struct dirent **names = NULL;
+	char dir[PATH_BYTES / 2];
+	int n, r = EXIT_FAILED;
+
+	for (size_t i = 0; i < m->n; i++)
+		if (strncmp(m->list[i].text, SCHEMA_LINE, strlen(SCHEMA_LINE)) == 0)
+			newest = &m->list[i];
+	if (newest == NULL)
+		return EXIT_OK;
+	newest->applies_schema = true;
+	snprintf(dir, sizeof(dir), "%s/../schema", migrations_dir);
+	n = scandir(dir, &names, is_sql, alphasort);
+	if (n <= 0)
+		say(T("%s needs the files in %s: %s", "%s 需要 %s 中的文件：%s"), newest->file, dir,
+		    strerror(n < 0 ? errno : ENOENT));
+	else
+		r = take_schema_files(dir, names, (size_t)n, m);
+	free_names(names, n);
+	return r == EXIT_OK ? check_schema_hash(m, newest) : r;
 }
 
 int migrations_load(const char *dir, struct migrations *ret)
@@ -114,9 +209,9 @@ int migrations_load(const char *dir, struct migrations *ret)
 		say(T("%s: holds no migrations", "%s：没有迁移脚本"), dir);
 	else
 		r = take_files(dir, names, (size_t)n, ret);
-	for (int i = 0; i < n; i++)
-		free(names[i]);
-	free(names);
+	free_names(names, n);
+	if (r == EXIT_OK)
+		r = load_schema(dir, ret);
 	if (r != EXIT_OK)
 		migrations_finish(ret);
 	return r;
@@ -130,6 +225,10 @@ void migrations_finish(struct migrations *m)
 		free(m->list[i].text);
 	}
 	free(m->list);
-	m->n = 0;
-	m->list = NULL;
+	for (size_t i = 0; i < m->n_schema; i++) {
+		free(m->schema[i].file);
+		free(m->schema[i].text);
+	}
+	free(m->schema);
+	*m = (struct migrations){ .n = 0 };
 }

@@ -1,7 +1,14 @@
-/* The files NNNN_name.sql of one directory. */
+/* The SQL files that `tribctl db migrate` applies: the migrations NNNN_name.sql of one folder, and
+ * the files NN_area.sql of the folder `schema` beside it.
+ *
+ * A migration runs once. schema/ has the current definition of each function and view, and is edited
+ * in place. Each change of schema/ comes with a migration whose first line is `-- schema: HASH`, where
+ * HASH is what `cat schema/[0-9]*.sql | b2sum -l 256` prints. The newest such migration applies
+ * schema/. Older ones apply only their own text, because their version of schema/ no longer exists. */
 #ifndef TRIB_CTL_MIGRATIONS_H
 #define TRIB_CTL_MIGRATIONS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/core/err.h"
@@ -14,16 +21,25 @@ struct migration {
 	char *name; /* owned; "books" */
 	char *text; /* owned */
 	char hash[MIGRATION_HASH_BYTES];
+	bool applies_schema; /* true for at most one migration */
+};
+
+struct schema_file {
+	char *file; /* owned; "schema/10_base.sql" */
+	char *text; /* owned */
 };
 
 struct migrations {
 	size_t n;
 	struct migration *list; /* owned; versions 1..n */
+	size_t n_schema; /* 0 if no migration applies schema/ */
+	struct schema_file *schema; /* owned; in the order in which they are applied */
 };
 
-/* Load the files from dir. If dir is NULL, load them from where they are installed, else from
- * ./migrations. EXIT_OK, or EXIT_FAILED after an error message: there are no files, a version is
- * missing or there twice, or a name has another form. */
+/* Load the migrations from dir, and schema/ from beside it if a migration needs it. If dir is NULL,
+ * load them from where they are installed, else from ./migrations. Returns EXIT_OK, or EXIT_FAILED
+ * after an error message: there are no files, a version is missing or there twice, a name has another
+ * form, or schema/ does not have the hash that the newest `-- schema:` line names. */
 int MUST_CHECK migrations_load(const char *dir, struct migrations *ret);
 void migrations_finish(struct migrations *m);
 

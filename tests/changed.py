@@ -101,7 +101,7 @@ def imports(path, seen):
 def integration_tests(programs, change):
     """[(file's name, whether the change can break it)]"""
     broken = {name for name, target in PROGRAMS.items() if programs.sources(target) & change}
-    is_chain_changed = bool(broken) or any(f.startswith(("deploy/", "migrations/")) for f in change)
+    is_chain_changed = bool(broken) or any(f.startswith(("deploy/", "migrations/", "schema/")) for f in change)
     found = []
     for path in sorted(glob.glob(os.path.join(TESTS, "test_*.py"))):
         files = imports(path, set())

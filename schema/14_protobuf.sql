@@ -1,0 +1,98 @@
+-- A message is a row of fields, each with its number and type in front: 0 a number, 1 eight bytes, 2 a
+-- length and so many bytes, 5 four bytes. The last field of the wanted number; null where there is none.
+CREATE OR REPLACE FUNCTION trib.field_of(message bytea, wanted integer) RETURNS bytea
+	LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+	at integer := 0;
+	from_at integer;
+	numbers bigint[];
+	found bytea;
+BEGIN
+	WHILE at < length(message) LOOP
+		numbers := '{}';
+		LOOP -- the key; then the length, where there is one
+			from_at := at;
+			numbers := numbers || 0::bigint;
+			LOOP
+				numbers[cardinality(numbers)] := numbers[cardinality(numbers)]
+					| ((get_byte(message, at) & 127)::bigint << (7 * (at - from_at)));
+				at := at + 1;
+				EXIT WHEN get_byte(message, at - 1) < 128;
+			END LOOP;
+			EXIT WHEN cardinality(numbers) = 2 OR numbers[1] & 7 IN (1, 5);
+		END LOOP;
+		CASE numbers[1] & 7
+			WHEN 0 THEN NULL; -- [from_at, at) is the number itself
+			WHEN 1 THEN from_at := at; at := at + 8;
+			WHEN 5 THEN from_at := at; at := at + 4;
+			ELSE from_at := at; at := at + numbers[2]::integer;
+		END CASE;
+		IF numbers[1] >> 3 = wanted THEN
+			found := substring(message FROM from_at + 1 FOR at - from_at);
+		END IF;
+	END LOOP;
+	RETURN found;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION trib.number_of(field bytea) RETURNS bigint LANGUAGE sql IMMUTABLE STRICT AS $$
+	SELECT sum((get_byte(field, i) & 127)::bigint << (7 * i))::bigint
+	FROM generate_series(0, length(field) - 1) i
+	$$;
+
+-- All fields of a message that was checked: a number's value, or else the field's bytes.
+CREATE OR REPLACE FUNCTION trib.all_fields(message bytea) RETURNS TABLE (field integer, number bigint, bytes bytea)
+	LANGUAGE plpgsql IMMUTABLE STRICT ROWS 10 AS $$
+DECLARE
+	at integer := 0;
+	key integer;
+	b integer;
+	shift integer;
+BEGIN
+	WHILE at < length(message) LOOP
+		IF key % 8 IN (1, 5) THEN
+			number := CASE key % 8 WHEN 1 THEN 8 ELSE 4 END;
+		ELSE
+			b := get_byte(message, at);
+			number := b & 127;
+			at := at + 1;
+			shift := 0;
+			WHILE b > 127 LOOP
+				b := get_byte(message, at);
+				shift := shift + 7;
+				number := number | ((b & 127)::bigint << shift);
+				at := at + 1;
+			END LOOP;
+		END IF;
+		IF key IS NULL THEN
+			field := number >> 3;
+			key := number & 7;
+			CONTINUE;
+		ELSIF key = 0 THEN
+			bytes := NULL;
+		ELSE
+			bytes := substr(message, at + 1, number::integer);
+			at := at + number;
+		END IF;
+		RETURN NEXT;
+		key := NULL;
+	END LOOP;
+END
+$$;
+
+-- Names of orders and payments are ASCII. Other bytes must not make a report fail.
+CREATE OR REPLACE FUNCTION trib.ascii_of(bytes bytea) RETURNS text LANGUAGE sql IMMUTABLE
+	RETURN replace(encode(bytes, 'escape'), '\\', '\');
+
+-- Each value of a repeated field that is a message.
+CREATE OR REPLACE FUNCTION trib.fields_of(message bytea, wanted integer) RETURNS SETOF bytea LANGUAGE sql IMMUTABLE AS $$
+	SELECT bytes FROM trib.all_fields(message) WHERE field = wanted
+$$;
+
+-- A field that is a number, or one in zigzag form; 0 if it is absent.
+CREATE OR REPLACE FUNCTION trib.int_of(message bytea, wanted integer) RETURNS bigint LANGUAGE sql IMMUTABLE
+	RETURN coalesce(trib.number_of(trib.field_of(message, wanted)), 0);
+
+CREATE OR REPLACE FUNCTION trib.sint_of(message bytea, wanted integer) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
+	SELECT ((n >> 1) & 9223372036854775807) # -(n & 1) FROM trib.int_of(message, wanted) n
+$$;

@@ -1,0 +1,147 @@
+-- Any login can set trib.regions, but only members can take the role.
+CREATE OR REPLACE FUNCTION trib.is_for_person() RETURNS boolean LANGUAGE sql STABLE
+	RETURN current_setting('role') = 'tributary_people';
+
+-- trib.regions is 'all', or numbers as in '1,2'.
+CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE sql STABLE
+	RETURN coalesce(string_to_array(current_setting('trib.regions', true), ',') && ARRAY['all', region], false);
+
+CREATE OR REPLACE FUNCTION trib.sees_chain() RETURNS boolean
+	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog
+	SET client_min_messages = error AS $$
+	SELECT CASE WHEN trib.is_for_person() THEN trib.is_named('all')
+		ELSE session_user NOT IN (SELECT role FROM trib.region_role)
+			AND (has_table_privilege(session_user, 'trib.journal', 'SELECT')
+				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE) END
+	$$;
+
+-- The same, but the planner already asks it, and leaves out what the answer makes superfluous. It is
+-- not really immutable: a plan that is kept may outlive a right. So nothing relies on it alone.
+CREATE OR REPLACE FUNCTION trib.plans_chain() RETURNS boolean
+	LANGUAGE sql IMMUTABLE SECURITY DEFINER SET search_path = pg_catalog
+	SET client_min_messages = error AS 'SELECT trib.sees_chain()';
+
+-- Its cost makes the planner look up the stores' rows by index, and not ask it for each row.
+CREATE OR REPLACE FUNCTION trib.own_stores() RETURNS integer[]
+	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog
+	SET client_min_messages = error COST 10000 AS $$
+	SELECT coalesce(array_agg(s.store), '{}') FROM trib.store s
+	WHERE CASE WHEN trib.is_for_person() THEN trib.is_named(s.region::text)
+		ELSE s.region IN (SELECT region FROM trib.region_role WHERE role = session_user) END
+	$$;
+
+-- The planner looks into it, since it is not SECURITY DEFINER any more.
+CREATE OR REPLACE FUNCTION trib.sees_store(node integer) RETURNS boolean
+	LANGUAGE sql STABLE RETURN trib.plans_chain() OR node = ANY (trib.own_stores());
+
+-- Make book.X from trib_report.X. It shows the whole chain or, by the function, the login's own regions. The
+-- first half is a join, so that the planner can leave it out. The condition is on the other table: elsewhere it
+-- would keep the planner from leaving out tables that nobody asks for.
+CREATE OR REPLACE FUNCTION trib.show_view(name text) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+BEGIN
+	EXECUTE format('CREATE OR REPLACE VIEW book.%1$I WITH (security_barrier) AS'
+		' SELECT whole.* FROM trib_report.%1$I whole, (SELECT FROM trib.chain'
+		' WHERE trib.plans_chain() AND trib.sees_chain() OFFSET 0) c'
+		' UNION ALL SELECT (own.entry).* FROM (SELECT trib_report.%1$I() AS entry'
+		' WHERE NOT trib.plans_chain() OFFSET 0) own', name);
+END
+$$;
+
+-- Call this after each CREATE [OR REPLACE] VIEW in the schema book, which leaves out other regions' rows by
+-- trib.sees_store(). client_min_messages: a login could otherwise have the function's own plan sent.
+CREATE OR REPLACE FUNCTION trib.guard_view(name text) RETURNS void LANGUAGE plpgsql
+	SET search_path = pg_catalog AS $$
+DECLARE
+	written text := pg_get_viewdef(format('book.%I', name)::regclass);
+BEGIN
+	IF strpos(written, 'trib_report.') > 0 THEN
+		RETURN; -- it is guarded already
+	END IF;
+	EXECUTE format('CREATE OR REPLACE VIEW trib_report.%1$I AS %2$s', name, written);
+	EXECUTE format('CREATE OR REPLACE FUNCTION trib_report.%1$I() RETURNS SETOF trib_report.%1$I'
+		' LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog'
+		' SET client_min_messages = error AS %2$L', name, format('SELECT * FROM trib_report.%I', name));
+	PERFORM trib.show_view(name);
+END
+$$;
+
+-- What our roles may do now.
+CREATE OR REPLACE VIEW trib.present_grant AS
+	SELECT r.rolname AS role, g.kind, g.object, g.privilege
+	FROM (
+		SELECT a.grantee, 'schema' AS kind, quote_ident(n.nspname) AS object,
+			a.privilege_type AS privilege
+		FROM pg_namespace n, aclexplode(n.nspacl) a WHERE n.nspname IN ('trib', 'book')
+		UNION ALL
+		SELECT a.grantee, 'table', format('%I.%I', n.nspname, c.relname), a.privilege_type
+		FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, aclexplode(c.relacl) a
+		WHERE n.nspname IN ('trib', 'book') AND c.relkind IN ('r', 'p', 'v', 'm')
+		UNION ALL
+		SELECT a.grantee, 'function', format('%I.%I(%s)', n.nspname, p.proname,
+			pg_get_function_identity_arguments(p.oid)), a.privilege_type
+		FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace, aclexplode(p.proacl) a
+		WHERE n.nspname IN ('trib', 'book')
+		UNION ALL
+		SELECT m.member, 'role', quote_ident(p.rolname), 'MEMBER'
+		FROM pg_auth_members m JOIN pg_roles p ON p.oid = m.roleid
+		WHERE p.rolname LIKE 'tributary\_%'
+	) g JOIN pg_roles r ON r.oid = g.grantee
+	WHERE r.rolname LIKE 'tributary\_%' AND NOT r.rolcanlogin;
+
+-- All that a role may do that has lost everything. If somebody revoked a part, that was on purpose.
+CREATE OR REPLACE VIEW trib.lost_grant AS
+	SELECT * FROM trib.kept_grant k WHERE NOT EXISTS (SELECT 1 FROM trib.present_grant p
+		WHERE p.role = k.role AND p.kind <> 'role');
+
+CREATE OR REPLACE FUNCTION trib.give_back_grants() RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	lost trib.kept_grant[] := ARRAY(SELECT k FROM trib.kept_grant k
+		JOIN trib.lost_grant USING (role, kind, object, privilege));
+	g trib.kept_grant;
+BEGIN
+	FOREACH g IN ARRAY lost LOOP
+		IF NOT EXISTS (SELECT 1 FROM pg_roles WHERE rolname = g.role) THEN
+			EXECUTE format('CREATE ROLE %I NOLOGIN', g.role);
+		END IF;
+	END LOOP;
+	FOREACH g IN ARRAY lost LOOP
+		IF g.kind = 'role' THEN
+			EXECUTE format('GRANT %s TO %I', g.object, g.role);
+		ELSE
+			EXECUTE format('GRANT %s ON %s %s TO %I', g.privilege, g.kind, g.object, g.role);
+		END IF;
+	END LOOP;
+EXCEPTION WHEN insufficient_privilege THEN
+	RAISE WARNING 'the reports'' roles are lost: % may not create them, so the DBA must', current_user;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION trib.keep_grants() RETURNS void LANGUAGE sql AS $$
+	DELETE FROM trib.kept_grant WHERE role IN
+		(SELECT role FROM trib.present_grant WHERE kind <> 'role');
+	INSERT INTO trib.kept_grant SELECT DISTINCT * FROM trib.present_grant ON CONFLICT DO NOTHING;
+	$$;
+
+-- tribctl db migrate calls this: there may be new tables, or a server without our roles.
+CREATE OR REPLACE FUNCTION trib.admit_people() RETURNS void LANGUAGE plpgsql
+	SET search_path = pg_catalog SET client_min_messages = warning AS $$
+DECLARE
+	owner regrole := (SELECT nspowner FROM pg_namespace WHERE nspname = 'trib');
+	t regclass;
+BEGIN
+	IF to_regrole('tributary_people') IS NULL THEN
+		CREATE ROLE tributary_people NOLOGIN;
+	END IF;
+	IF NOT pg_has_role(owner, 'tributary_people', 'USAGE') THEN
+		EXECUTE format('GRANT tributary_people TO %s', owner);
+	END IF;
+	GRANT USAGE ON SCHEMA trib, book TO tributary_people;
+	FOR t IN SELECT oid FROM pg_class WHERE relnamespace IN ('trib'::regnamespace, 'book'::regnamespace)
+			AND relkind IN ('r', 'p', 'v') AND NOT relispartition
+			AND relname NOT IN ('person', 'action_key', 'enroll_code')
+			AND NOT has_table_privilege('tributary_people', oid, 'SELECT') LOOP
+		EXECUTE format('GRANT SELECT ON %s TO tributary_people', t);
+	END LOOP;
+EXCEPTION WHEN insufficient_privilege THEN
+	RAISE WARNING 'people cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again', owner;
+END $$;

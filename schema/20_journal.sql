@@ -1,0 +1,141 @@
+-- Make the views and functions that read the table. To add a column to all entries, add an array to
+-- trib.journal, call this, and add the column to journal.c of trib-hq.
+CREATE OR REPLACE FUNCTION trib.shape_journal() RETURNS void LANGUAGE plpgsql AS $shape$
+DECLARE
+	names text[] := ARRAY(SELECT quote_ident(attname) FROM pg_attribute WHERE attndims > 0
+		AND attrelid = 'trib.journal'::regclass AND NOT attisdropped AND attname <> 'bytes'
+		ORDER BY attnum);
+	unnested text := (SELECT string_agg(format('unnest(j.%1$s) AS %1$s', n), ', ') FROM unnest(names) n);
+	texts text[] := ARRAY(SELECT quote_ident(attname) FROM pg_attribute WHERE atttypid = 'text[]'::regtype
+		AND attrelid = 'trib.journal'::regclass AND NOT attisdropped ORDER BY attnum);
+	unnested_texts text := (SELECT string_agg(format('unnest(j.%1$s) AS %1$s', n), ', ')
+		FROM unnest(texts) n);
+	plain text := (SELECT string_agg(format('array_cat(j.%1$s, ''{}'') AS %1$s', n), ', ')
+		FROM unnest(names) n WHERE n <> ALL (texts));
+	picked text := (SELECT string_agg(CASE WHEN n = ANY (texts) THEN format('e.%1$s', n)
+		ELSE format('e.%1$s[e.seq - e.first_seq + 1] AS %1$s', n) END, ', ') FROM unnest(names) n);
+	elements text := (SELECT string_agg(format('e.%1$s', n), ', ') FROM unnest(names) n);
+	of_place text := (SELECT string_agg(format('j.%1$s[p] AS %1$s', n), ', ') FROM unnest(names) n);
+	arrays text := (SELECT string_agg(format('r.%1$s', n), ', ') FROM unnest(names) n);
+	joined text := (SELECT string_agg(format('CASE WHEN count(e.%1$s) > 0 THEN'
+		' array_agg(e.%1$s ORDER BY r.first_seq, e.n) END', n), ', ') FROM unnest(names) n);
+	list text := array_to_string(names, ', ');
+BEGIN
+	-- An array that is unnested is read whatever is asked for. So only those of texts are, where an element
+	-- is found by walking over those before it. array_cat decompresses the others, once for a row. The
+	-- store's code is here so that who asks for it reads that store's rows only.
+	EXECUTE format('CREATE OR REPLACE VIEW trib.entry AS'
+		' SELECT e.store, e.incarnation, e.seq, e.business_day, e.code, e.first_seq, e.last_seq,'
+		' e.bytes[e.seq - e.first_seq + 1] AS bytes, %s FROM (SELECT j.store, j.incarnation,'
+		' j.business_day, s.code, j.first_seq, j.last_seq, j.bytes, a.*,'
+		' generate_series(j.first_seq, j.last_seq) AS seq, %s'
+		' FROM trib.journal j LEFT JOIN trib.store s USING (store)'
+		' CROSS JOIN LATERAL (SELECT %s OFFSET 0) a) e',
+		picked, unnested_texts, plain);
+	-- All entries of the rows that have some of from_seq to to_seq, up to to_seq.
+	EXECUTE format('CREATE OR REPLACE FUNCTION trib.entries_of(store integer, incarnation integer,'
+		' from_seq bigint, to_seq bigint) RETURNS SETOF trib.entry LANGUAGE sql STABLE AS $$'
+		' SELECT e.store, e.incarnation, e.seq, e.business_day, NULL::text, e.first_seq,'
+		' e.last_seq, e.bytes[e.seq - e.first_seq + 1], %s FROM (SELECT j.store, j.incarnation,'
+		' j.business_day, j.first_seq, j.last_seq, j.bytes,'
+		' generate_series(j.first_seq, j.last_seq) AS seq, %s FROM trib.journal j'
+		' WHERE j.store = $1 AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $4'
+		' AND j.last_seq >= $3) e WHERE e.seq <= $4 $$', elements, unnested);
+	-- Ask it for an account: it looks for the rows that have the account.
+	EXECUTE format('CREATE OR REPLACE VIEW trib.account_entry AS'
+		' SELECT a.account AS of, j.store, j.incarnation, j.first_seq + p - 1 AS seq,'
+		' j.business_day, j.bytes[p] AS bytes, %s'
+		' FROM trib.account a JOIN trib.journal j ON j.account @> ARRAY[a.account]'
+		' CROSS JOIN LATERAL unnest(array_positions(j.account, a.account)) AS p', of_place);
+	EXECUTE format('CREATE OR REPLACE FUNCTION trib.entry_at(store integer, incarnation integer,'
+		' seq bigint) RETURNS SETOF trib.entry LANGUAGE sql STABLE AS $$'
+		' SELECT j.store, j.incarnation, $3, j.business_day, NULL::text, j.first_seq, j.last_seq,'
+		' j.bytes[p], %s FROM (SELECT * FROM trib.journal j WHERE j.store = $1'
+		' AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq >= $3'
+		' ORDER BY j.first_seq DESC LIMIT 1) j'
+		' CROSS JOIN LATERAL (SELECT ($3 - j.first_seq + 1)::integer AS p) x $$', of_place);
+	-- Join the first loose row of a day before `until` with those that follow it, if there are any.
+	-- Returns how many entries it looked at; 0: all days before are packed.
+	EXECUTE format('CREATE OR REPLACE FUNCTION trib.pack_journal(until date) RETURNS integer'
+		' LANGUAGE plpgsql AS $$'
+		' DECLARE f record; last bigint;'
+		' BEGIN'
+		' SELECT * INTO f FROM (SELECT store, incarnation, business_day, first_seq FROM trib.journal'
+		' WHERE is_loose AND business_day < until'
+		' ORDER BY business_day, store, incarnation, first_seq LIMIT 1) j;'
+		' IF NOT FOUND THEN RETURN 0; END IF;'
+		' SELECT max(r.last_seq) INTO last FROM (SELECT j.last_seq, bool_and(j.is_next) OVER w'
+		' AND (sum(j.size) OVER w <= 1048576 OR j.first_seq = f.first_seq) AS fits'
+		' FROM (SELECT first_seq, last_seq, (SELECT sum(length(b)) FROM unnest(bytes) b) AS size,'
+		' first_seq = f.first_seq'
+		' OR first_seq = lag(last_seq) OVER (ORDER BY first_seq) + 1 AS is_next'
+		' FROM trib.journal WHERE store = f.store AND incarnation = f.incarnation'
+		' AND first_seq BETWEEN f.first_seq AND f.first_seq + 511 AND is_loose'
+		' AND business_day = f.business_day) j WINDOW w AS (ORDER BY j.first_seq)) r'
+		' WHERE r.fits AND r.last_seq < f.first_seq + 512;'
+		' WITH r AS (DELETE FROM trib.journal WHERE store = f.store AND incarnation = f.incarnation'
+		' AND first_seq BETWEEN f.first_seq AND last RETURNING *)'
+		' INSERT INTO trib.journal (store, incarnation, first_seq, last_seq, business_day, is_loose,'
+		' head, bytes, %s)'
+		' SELECT f.store, f.incarnation, f.first_seq, last, f.business_day, false,'
+		' (SELECT r.head FROM r WHERE r.last_seq = last),'
+		' array_agg(e.bytes ORDER BY r.first_seq, e.n), %s'
+		' FROM r CROSS JOIN LATERAL unnest(r.bytes, %s) WITH ORDINALITY AS e(bytes, %s, n);'
+		' RETURN last - f.first_seq + 1;'
+		' END $$', list, joined, arrays, list);
+END
+$shape$;
+SELECT trib.shape_journal();
+
+-- What a head follows from, in the order of n. If a row ends at the entry, that is its head. Else it is the head
+-- before the entry's row (null: that of an empty journal), and the row's items up to the entry.
+CREATE OR REPLACE FUNCTION trib.chain_to(store integer, incarnation integer, seq bigint)
+	RETURNS TABLE (n bigint, head bytea, bytes bytea) LANGUAGE sql STABLE AS $$
+	SELECT 0, j.head, NULL FROM trib.journal j WHERE j.store = $1 AND j.incarnation = $2
+		AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq = $3
+	UNION ALL
+	SELECT e.n, p.head, e.bytes FROM trib.journal j
+		CROSS JOIN LATERAL unnest(j.bytes[1:$3 - j.first_seq + 1]) WITH ORDINALITY AS e(bytes, n)
+		LEFT JOIN LATERAL (SELECT p.head FROM trib.journal p WHERE p.store = $1
+			AND p.incarnation = $2 AND p.first_seq < j.first_seq
+			ORDER BY p.first_seq DESC LIMIT 1) p ON true
+		WHERE j.store = $1 AND j.incarnation = $2
+		AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq > $3
+	$$;
+
+-- The bytes of all entries in one row of the journal. Joining them to an empty array decompresses them once, and not again
+-- for each entry that the caller takes.
+CREATE OR REPLACE FUNCTION trib.bytes_of_row(store integer, incarnation integer, first_seq bigint) RETURNS SETOF bytea[]
+LANGUAGE sql STABLE ROWS 1 AS $$
+	SELECT j.bytes || '{}'::bytea[] FROM trib.journal j WHERE (j.store, j.incarnation, j.first_seq) = ($1, $2, $3) OFFSET 0
+$$;
+
+CREATE OR REPLACE VIEW book.journal_entry AS
+	SELECT j.code AS store, j.incarnation, j.seq, j.at, j.business_day,
+		trib.kind_name(j.kind) AS kind, j.account,
+		split_part(j.order_no, ' ', 1) AS order_no,
+		j.operator, j.amount, q.reason AS quarantined, trib.verb_name(j.cancels) AS cancels,
+		substring(j.order_no FROM ' L([0-9]{1,4}) ')::integer AS order_lane,
+		nullif(split_part(j.order_no, ' ', 3), '') AS order_day
+	FROM trib.entry j LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
+	WHERE trib.sees_store(j.store);
+SELECT trib.guard_view('journal_entry');
+
+-- The same for one account, whose entries are found by index: book.journal_entry would read all.
+CREATE OR REPLACE VIEW book.account_history AS
+	SELECT s.code AS store, j.incarnation, j.seq, j.at, j.business_day,
+		trib.kind_name(j.kind) AS kind, j.of AS account,
+		split_part(j.order_no, ' ', 1) AS order_no,
+		j.operator, j.amount, q.reason AS quarantined, trib.verb_name(j.cancels) AS cancels,
+		substring(j.order_no FROM ' L([0-9]{1,4}) ')::integer AS order_lane,
+		nullif(split_part(j.order_no, ' ', 3), '') AS order_day
+	FROM trib.account_entry j JOIN trib.store s USING (store)
+	LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
+	WHERE trib.sees_store(j.store);
+SELECT trib.guard_view('account_history');
+
+-- A login for some regions gets all of its stores' rows before it can ask for an account. Then it is better to read
+-- them in the order of the journal than account by account.
+CREATE OR REPLACE FUNCTION trib_report.account_history() RETURNS SETOF trib_report.account_history
+	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error
+	AS 'SELECT * FROM trib_report.journal_entry WHERE account IS NOT NULL';
