@@ -48,3 +48,8 @@ BEGIN
 	END IF;
 END
 $$;
+
+-- Returns the time as the API shows it: RFC 3339 in UTC with milliseconds, such as 2027-01-31T08:05:00.250Z.
+-- Null gives null. The planner inlines the call.
+CREATE OR REPLACE FUNCTION trib.rfc3339(at timestamptz) RETURNS text LANGUAGE sql STABLE PARALLEL SAFE
+	RETURN to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');

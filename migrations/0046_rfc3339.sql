@@ -1,0 +1,2 @@
+-- schema: 50d339eb71dc0dbc5417bc81ba66d100a7d6cd73dd2bfca065cd9e103f586f83
+-- Adds trib.rfc3339().
