@@ -1,2 +1,2 @@
--- schema: 50d339eb71dc0dbc5417bc81ba66d100a7d6cd73dd2bfca065cd9e103f586f83
--- Adds trib.rfc3339().
+-- schema: d66bb862d2c4479e1324555347b256260acf30c55e59956253f4642f2403f85a
+-- Adds trib.rfc3339() and trib.publish_view().

@@ -65,6 +65,22 @@ BEGIN
 END
 $$;
 
+-- Call this after each CREATE OR REPLACE VIEW in the schema book. It guards the view and, only if the view is new,
+-- lets the role `reader` select from it. A right that a DBA has revoked since then stays revoked.
+CREATE OR REPLACE FUNCTION trib.publish_view(name text, reader text) RETURNS void LANGUAGE plpgsql
+	SET search_path = pg_catalog AS $$
+DECLARE
+	is_new boolean := to_regclass(format('trib_report.%I', name)) IS NULL;
+BEGIN
+	PERFORM trib.guard_view(name);
+	IF is_new AND to_regrole(reader) IS NULL THEN
+		RAISE WARNING 'the DBA must create the role %, and grant it SELECT on book.%', reader, name;
+	ELSIF is_new THEN
+		EXECUTE format('GRANT SELECT ON book.%I TO %I', name, reader);
+	END IF;
+END
+$$;
+
 -- What our roles may do now.
 CREATE OR REPLACE VIEW trib.present_grant AS
 	SELECT r.rolname AS role, g.kind, g.object, g.privilege

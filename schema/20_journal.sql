@@ -119,7 +119,7 @@ CREATE OR REPLACE VIEW book.journal_entry AS
 		nullif(split_part(j.order_no, ' ', 3), '') AS order_day
 	FROM trib.entry j LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
 	WHERE trib.sees_store(j.store);
-SELECT trib.guard_view('journal_entry');
+SELECT trib.publish_view('journal_entry', 'tributary_report');
 
 -- The same for one account, whose entries are found by index: book.journal_entry would read all.
 CREATE OR REPLACE VIEW book.account_history AS
@@ -132,7 +132,7 @@ CREATE OR REPLACE VIEW book.account_history AS
 	FROM trib.account_entry j JOIN trib.store s USING (store)
 	LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
 	WHERE trib.sees_store(j.store);
-SELECT trib.guard_view('account_history');
+SELECT trib.publish_view('account_history', 'tributary_report');
 
 -- A login for some regions gets all of its stores' rows before it can ask for an account. Then it is better to read
 -- them in the order of the journal than account by account.

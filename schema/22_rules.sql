@@ -110,7 +110,7 @@ CREATE OR REPLACE VIEW book.discount AS
 	CROSS JOIN LATERAL (VALUES ('HQ', (d.x -> 2)::numeric),
 		(e.store, (d.x -> 1)::numeric - (d.x -> 2)::numeric)) AS b(bearer, amount)
 	WHERE b.amount <> 0 AND trib.sees_store(e.node);
-SELECT trib.guard_view('discount');
+SELECT trib.publish_view('discount', 'tributary_report');
 
 -- One row for each line that was sold or came back. A refund's article is that of its sale.
 CREATE OR REPLACE VIEW book.receipt_line AS
@@ -127,4 +127,4 @@ CREATE OR REPLACE VIEW book.receipt_line AS
 			AND s.incarnation = (e.prices -> 'of' ->> 1)::integer
 			AND s.seq = (e.prices -> 'of' ->> 2)::bigint LIMIT 1) ELSE l.x END AS x OFFSET 0) sold
 	WHERE trib.sees_store(e.node);
-SELECT trib.guard_view('receipt_line');
+SELECT trib.publish_view('receipt_line', 'tributary_report');

@@ -114,7 +114,7 @@ END $$;
 CREATE OR REPLACE VIEW book.phone_search AS
 SELECT s.code AS store, p.at, p.lane, p.operator, p.found FROM trib.phone_search p JOIN trib.store s USING (store)
 WHERE trib.sees_store(p.store);
-SELECT trib.guard_view('phone_search');
+SELECT trib.publish_view('phone_search', 'tributary_report');
 
 -- The accounts with this phone number, newest first. Null: the shop has asked too often, or this want was answered.
 CREATE OR REPLACE FUNCTION trib.search_phone(node integer, asked bigint, at_lane bigint, who text, hash bytea,

@@ -30,12 +30,12 @@ CREATE OR REPLACE VIEW book.account_balance AS
 		SELECT sum(principal + bonus) AS value
 		FROM trib.transit WHERE transit.account = a.account AND unit = 1) t ON true
 	WHERE trib.sees_store(a.home_store);
-SELECT trib.guard_view('account_balance');
+SELECT trib.publish_view('account_balance', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.card AS
 	SELECT c.account, c.card_no FROM trib.card c
 	WHERE trib.sees_store((SELECT a.home_store FROM trib.account a WHERE a.account = c.account));
-SELECT trib.guard_view('card');
+SELECT trib.publish_view('card', 'tributary_finance');
 
 CREATE OR REPLACE VIEW book.holding AS
 	SELECT trib.party_name(h.node & 1048575) AS node, h.account, h.lot, trib.unit_name(h.unit) AS unit,
@@ -44,7 +44,7 @@ CREATE OR REPLACE VIEW book.holding AS
 	FROM trib.holding h LEFT JOIN trib.incarnation i
 		ON h.node <> 0 AND i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
 	WHERE trib.sees_store(h.node & 1048575);
-SELECT trib.guard_view('holding');
+SELECT trib.publish_view('holding', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.store_status AS
 	SELECT s.code AS store, s.region, s.entity,
@@ -57,7 +57,7 @@ CREATE OR REPLACE VIEW book.store_status AS
 	FROM trib.store s
 	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
 	WHERE s.store <> 0 AND trib.sees_store(s.store);
-SELECT trib.guard_view('store_status');
+SELECT trib.publish_view('store_status', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.store_day AS
 	SELECT s.code AS store, t.business_day, trib.total_kind_name(t.kind) AS kind,
@@ -65,7 +65,7 @@ CREATE OR REPLACE VIEW book.store_day AS
 		t.count, t.amount
 	FROM trib.day_total t JOIN trib.store s USING (store)
 	WHERE trib.sees_store(t.store);
-SELECT trib.guard_view('store_day');
+SELECT trib.publish_view('store_day', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.trial_balance AS
 	SELECT s.code AS store, p.business_day,
@@ -76,10 +76,10 @@ CREATE OR REPLACE VIEW book.trial_balance AS
 		trib.ledger_unit_name(p.unit) AS unit, p.debit, p.credit
 	FROM trib.posting p JOIN trib.store s USING (store)
 	WHERE trib.sees_store(p.store);
-SELECT trib.guard_view('trial_balance');
+SELECT trib.publish_view('trial_balance', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.exception AS
 	SELECT e.id, e.kind, s.code AS store, e.account, e.opened_at, e.owner, e.state, e.evidence
 	FROM trib.exception e LEFT JOIN trib.store s USING (store)
 	WHERE trib.sees_store(e.store);
-SELECT trib.guard_view('exception');
+SELECT trib.publish_view('exception', 'tributary_report');

@@ -27,7 +27,7 @@ CREATE OR REPLACE VIEW book.day_seal AS
 	FROM trib.booked_seal d JOIN trib.store s USING (store)
 	WHERE trib.sees_store(d.store) AND NOT EXISTS (SELECT FROM trib.booked_seal n
 		WHERE n.store = d.store AND n.incarnation > d.incarnation AND n.business_day = d.business_day);
-SELECT trib.guard_view('day_seal');
+SELECT trib.publish_view('day_seal', 'tributary_report');
 
 -- The money that an entry took in, by tender. What it paid out is below 0.
 CREATE OR REPLACE FUNCTION trib.tenders_of(entry bytea, kind integer)
@@ -193,7 +193,7 @@ CREATE OR REPLACE FUNCTION trib.seen_days() RETURNS TABLE (store text, business_
 $$;
 
 CREATE OR REPLACE VIEW book.day AS SELECT * FROM trib.seen_days();
-SELECT trib.guard_view('day');
+SELECT trib.publish_view('day', 'tributary_report');
 
 -- By the last list that somebody gave, or else by the seals.
 CREATE OR REPLACE FUNCTION trib.day_differences(node integer, day date)

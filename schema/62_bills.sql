@@ -264,7 +264,7 @@ CREATE OR REPLACE VIEW book.channel_day AS
 	FROM trib.bill_sum t JOIN trib.bill b ON b.id = t.bill JOIN trib.merchant m ON m.id = b.merchant
 		LEFT JOIN trib.store s USING (store)
 	WHERE trib.sees_store(0);
-SELECT trib.guard_view('channel_day');
+SELECT trib.publish_view('channel_day', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.bill_line AS
 	SELECT m.channel, m.merchant, b.day, b.id || '-' || l.line AS item, l.at, l.merchant_no, l.channel_no,
@@ -274,4 +274,4 @@ CREATE OR REPLACE VIEW book.bill_line AS
 		LEFT JOIN trib.bill_result r ON r.bill = l.bill AND r.line = l.line
 		LEFT JOIN trib.payment p ON p.id = r.payment LEFT JOIN trib.store s ON s.store = p.store
 	WHERE b.is_whole AND trib.sees_store(0);
-SELECT trib.guard_view('bill_line');
+SELECT trib.publish_view('bill_line', 'tributary_report');

@@ -181,4 +181,4 @@ CREATE OR REPLACE VIEW book.settlement AS
 			FROM trib.period WHERE hash IS NOT NULL), 'infinity')) s
 	JOIN trib.store d ON d.store = s.debtor JOIN trib.store c ON c.store = s.creditor
 	WHERE trib.sees_store(0);
-SELECT trib.guard_view('settlement');
+SELECT trib.publish_view('settlement', 'tributary_report');

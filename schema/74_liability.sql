@@ -13,7 +13,7 @@ CREATE OR REPLACE VIEW book.owed AS
 		JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (t.account, t.lot, 0, 1) WHERE t.unit = 1) h
 	JOIN trib.account a USING (account) JOIN trib.store s ON s.store = h.issuer
 	WHERE trib.sees_store(h.issuer);
-SELECT trib.guard_view('owed');
+SELECT trib.publish_view('owed', 'tributary_report');
 
 -- Ledger account 2 is principal, 3 bonus and 10 breakage. Each names the lot's issuer.
 CREATE OR REPLACE VIEW trib.owed_by_month AS
@@ -147,7 +147,7 @@ CREATE OR REPLACE VIEW book.custody_account AS
 	SELECT to_char(basis_day, 'YYYY-"Q"Q') AS quarter, entity, account, principal, lapsed, basis
 	FROM (SELECT c.*, c.principal + c.lapsed AS basis, s.entity FROM trib.custody_account c
 		JOIN trib.store s ON s.store = c.issuer) c WHERE trib.sees_store(0);
-SELECT trib.guard_view('custody_account');
+SELECT trib.publish_view('custody_account', 'tributary_report');
 
 -- The report for a quarter. What is required is rounded up. The day on which it is due skips only weekends.
 CREATE OR REPLACE FUNCTION trib.custody(basis_day date) RETURNS jsonb LANGUAGE sql STABLE AS $$
