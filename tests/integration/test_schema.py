@@ -1,0 +1,299 @@
+"""schema/ is the one definition of HQ's functions and views, and `tribctl db migrate` applies it safely.
+
+The tests share one PostgreSQL cluster, and run no daemon. Each takes a copy of one of two databases: `old` has the
+migrations from before schema/, and `new` has all. Tests that edit schema/ do so in a copy of both folders.
+"""
+
+import hashlib
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from harness import BUILD, TOP
+
+CHECKOUT = pathlib.Path(TOP)
+LAST_BEFORE_SCHEMA = 44
+# What trib.shape_journal() and trib.write_names() generate. trib.guard_view() generates the schema trib_report.
+GENERATED = {"trib.entry", "trib.account_entry", "trib.entries_of", "trib.entry_at", "trib.pack_journal",
+             "trib.kind_name", "trib.total_kind_name", "trib.ledger_account_name"}
+OBJECTS = """
+    SELECT nspname || '.' || proname FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
+    WHERE nspname IN ('trib', 'book', 'trib_report')
+    UNION ALL
+    SELECT schemaname || '.' || viewname FROM pg_views WHERE schemaname IN ('trib', 'book', 'trib_report')"""
+NEW_VIEW = """
+CREATE OR REPLACE VIEW book.trial AS SELECT code FROM trib.store WHERE trib.sees_store(store);
+SELECT trib.publish_view('trial', 'tributary_report');
+"""
+
+
+def migrations(top):
+    return sorted((top / "migrations").glob("*.sql"))
+
+
+def schema_bytes(top):
+    return b"".join(path.read_bytes() for path in sorted((top / "schema").glob("*.sql")))
+
+
+def schema_line(top):
+    """The first line of a migration that applies this schema/."""
+    return "-- schema: " + hashlib.blake2b(schema_bytes(top), digest_size=32).hexdigest()
+
+
+def add_migration(top, text=""):
+    """Add the next migration, which applies schema/ as it is now."""
+    path = top / "migrations" / f"{len(migrations(top)) + 1:04}_trial.sql"
+    path.write_text(f"{schema_line(top)}\n{text}", "utf-8")
+
+
+def write_schema_file(top, text):
+    (top / "schema/99_trial.sql").write_text(text, "utf-8")
+
+
+def defined():
+    """The names of the functions and views in schema/."""
+    return re.findall(r"^CREATE OR REPLACE (?:FUNCTION|VIEW) ([\w.]+)", schema_bytes(CHECKOUT).decode(), re.M)
+
+
+class Files(unittest.TestCase):
+    def test_the_newest_migration_names_the_hash_of_schema(self):
+        lines = [path.read_text("utf-8").partition("\n")[0] for path in migrations(CHECKOUT)]
+        named = [line for line in lines if line.startswith("-- schema:")]
+
+        if named[-1] != schema_line(CHECKOUT):
+            self.fail(f"schema/ has changed. Add a migration with this first line:\n{schema_line(CHECKOUT)}")
+
+    def test_each_object_is_defined_once(self):
+        names = defined()
+
+        self.assertEqual({name for name in names if names.count(name) > 1 or name in GENERATED}, set())
+
+
+class Migrated(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.dir = tempfile.mkdtemp(prefix="trib.", dir="/tmp")
+        cls.addClassCleanup(shutil.rmtree, cls.dir)
+        cls.addClassCleanup(cls.postgres, "stop")
+        cls.postgres("start", "fsync=off")
+        cls.conninfo = cls.postgres("conninfo").strip()
+        cls.before_schema = cls.copy_checkout()
+        shutil.rmtree(cls.before_schema / "schema")
+        for path in migrations(cls.before_schema)[LAST_BEFORE_SCHEMA:]:
+            path.unlink()
+        for database, top in (("old", cls.before_schema), ("new", CHECKOUT)):
+            cls.sql("postgres", f"CREATE DATABASE {database}")
+            cls.migrate(database, top)
+
+    @staticmethod
+    def run_program(*command, status=0):
+        """Returns stdout, or stderr if a failure is expected."""
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8",
+                              check=False, timeout=120)
+        if done.returncode != status:
+            raise AssertionError(f"{command[0]} ended with {done.returncode}: {done.stderr}")
+        return done.stderr if status else done.stdout
+
+    @classmethod
+    def postgres(cls, verb, *settings):
+        return cls.run_program(CHECKOUT / "deploy/postgres.sh", verb, cls.dir, *settings)
+
+    @classmethod
+    def sql(cls, database, statements, login="tributary", status=0):
+        """The lines that psql prints."""
+        return cls.run_program("psql", "-XAtqc", statements, f"{cls.conninfo} dbname={database} user={login}",
+                               status=status).splitlines()
+
+    @classmethod
+    def migrate(cls, database, top=CHECKOUT, login="tributary", status=0):
+        return cls.run_program(pathlib.Path(BUILD, "ctl/tribctl"), "db", "migrate", "--dir", top / "migrations",
+                               "--postgres", f"{cls.conninfo} dbname={database} user={login}", status=status)
+
+    @classmethod
+    def copy_checkout(cls):
+        """A folder with copies of migrations/ and schema/."""
+        top = pathlib.Path(tempfile.mkdtemp(dir=cls.dir))
+        for folder in ("migrations", "schema"):
+            shutil.copytree(CHECKOUT / folder, top / folder)
+        return top
+
+    def copy_database(self, template):
+        name = f"copy_of_{template}"
+        self.sql("postgres", f"CREATE DATABASE {name} TEMPLATE {template}")
+        self.addCleanup(self.sql, "postgres", f"DROP DATABASE {name}")
+        return name
+
+    def dump(self, database):
+        """The lines of `pg_dump --schema-only`, without the random key that newer versions print."""
+        text = self.run_program("pg_dump", "--schema-only", f"{self.conninfo} dbname={database}")
+        return [line for line in text.splitlines() if not line.startswith(("\\restrict", "\\unrestrict"))]
+
+    def may_report(self, database, view):
+        return self.sql(database, f"SELECT has_table_privilege('tributary_report', '{view}', 'SELECT')") == ["t"]
+
+    def test_a_new_database_and_an_upgraded_one_give_the_same_dump(self):
+        upgraded = self.copy_database("old")
+
+        self.migrate(upgraded)
+
+        self.assertEqual(self.dump(upgraded), self.dump("new"))
+
+    def test_a_database_that_skips_a_version_of_schema_gives_the_same_dump(self):
+        stepwise, skipping, top = self.copy_database("new"), self.copy_database("old"), self.copy_checkout()
+        write_schema_file(top, "CREATE OR REPLACE FUNCTION trib.trial() RETURNS integer RETURN 1;")
+        add_migration(top)
+        self.migrate(stepwise, top)
+        write_schema_file(top, "CREATE OR REPLACE FUNCTION trib.trial() RETURNS text RETURN 'two';")
+        add_migration(top, "DROP FUNCTION IF EXISTS trib.trial();")
+
+        self.migrate(stepwise, top)
+        self.migrate(skipping, top)
+
+        self.assertEqual(self.sql(skipping, "SELECT trib.trial()"), ["two"])
+        self.assertEqual(self.dump(skipping), self.dump(stepwise))
+
+    def test_a_report_login_and_its_view_survive_the_upgrade(self):
+        database = self.copy_database("old")
+        self.sql(database, "CREATE ROLE analyst LOGIN IN ROLE tributary_report;"
+                           " CREATE SCHEMA mine AUTHORIZATION analyst")
+        self.sql(database, "CREATE VIEW mine.late AS SELECT * FROM book.day WHERE state = 'late'", "analyst")
+
+        self.migrate(database)
+
+        self.assertEqual(self.sql(database, "SELECT count(*) FROM mine.late", "analyst"), ["0"])
+        self.assertIn("permission denied", self.sql(database, "TABLE book.card", "analyst", status=1)[0])
+
+    def test_a_revoked_right_stays_revoked(self):
+        database = self.copy_database("old")
+        self.sql(database, "REVOKE SELECT ON book.day FROM tributary_report")
+
+        self.migrate(database)
+
+        self.assertFalse(self.may_report(database, "book.day"))
+        self.assertTrue(self.may_report(database, "book.day_seal"))
+
+    def test_an_owner_who_is_no_superuser_upgrades_a_protected_database(self):
+        self.sql("postgres", "CREATE ROLE keeper LOGIN IN ROLE tributary_people")
+        self.sql("postgres", "CREATE DATABASE kept OWNER keeper")
+        self.migrate("kept", self.before_schema, "keeper")
+        self.run_program(pathlib.Path(BUILD, "ctl/tribctl"), "db", "protect", "--postgres",
+                         f"{self.conninfo} dbname=kept")
+        self.sql("kept", "CREATE VIEW book.of_the_dba AS SELECT store FROM book.day")
+
+        self.migrate("kept", login="keeper")
+
+        self.assertEqual({line.split()[-1] for line in self.dump("kept")
+                          if " OWNER TO " in line and "of_the_dba" not in line}, {"keeper;"})
+
+    def test_older_migrations_refuse_the_upgraded_database(self):
+        database = self.copy_database("new")
+
+        error = self.migrate(database, self.before_schema, status=1)
+
+        self.assertIn("the database has migration 45 (schema), which this version does not know", error)
+        self.assertEqual(self.dump(database), self.dump("new"))
+
+    def test_a_program_that_does_not_know_schema_cannot_apply_its_first_migration(self):
+        text = migrations(CHECKOUT)[LAST_BEFORE_SCHEMA].read_text("utf-8")
+
+        error = self.sql("old", text, status=1)
+
+        self.assertIn("this tribctl is older than these migrations", error[0])
+
+    def test_every_function_and_view_is_in_schema_or_generated(self):
+        guards = {name.replace("book.", "trib_report.") for name in defined() if name.startswith("book.")}
+
+        objects = self.sql("new", OBJECTS)
+
+        self.assertEqual(set(objects), set(defined()) | GENERATED | guards)
+        # A second function of one name is what a change of parameters leaves behind without a DROP.
+        self.assertEqual({name for name in objects if objects.count(name) > 1}, guards)
+
+    def test_every_view_of_book_is_guarded(self):
+        self.assertEqual(self.sql("new", "SELECT viewname FROM pg_views WHERE schemaname = 'book'"
+                                         " AND strpos(definition, 'trib_report.' || viewname) = 0"), [])
+
+    def test_each_file_needs_only_the_files_before_it(self):
+        database, top = self.copy_database("new"), self.copy_checkout()
+        names = defined()
+        views = set(self.sql(database, "SELECT schemaname || '.' || viewname FROM pg_views"))
+        drops = [f"DROP {'VIEW' if name in views else 'FUNCTION'} IF EXISTS {name} CASCADE;" for name in names]
+        add_migration(top, "\n".join(drops))
+
+        self.migrate(database, top)
+
+        self.assertEqual(sorted(self.sql(database, OBJECTS)), sorted(self.sql("new", OBJECTS)))
+
+    def test_an_edit_of_a_view_of_book_takes_effect(self):
+        database, top = self.copy_database("new"), self.copy_checkout()
+        write_schema_file(top, NEW_VIEW)
+        add_migration(top)
+        self.migrate(database, top)
+        write_schema_file(top, NEW_VIEW.replace("SELECT code", "SELECT lower(code) AS code, 7 AS added"))
+        add_migration(top)
+
+        self.migrate(database, top)
+
+        self.assertEqual(self.sql(database, "SELECT added FROM book.trial LIMIT 0"), [])
+        self.assertIn("lower(", "".join(self.sql(database, "SELECT pg_get_viewdef('trib_report.trial')")))
+
+    def test_a_new_view_is_granted_only_when_it_is_first_created(self):
+        database, top = self.copy_database("new"), self.copy_checkout()
+        write_schema_file(top, NEW_VIEW)
+        add_migration(top)
+
+        self.migrate(database, top)
+        was_granted = self.may_report(database, "book.trial")
+        self.sql(database, "REVOKE SELECT ON book.trial FROM tributary_report")
+        add_migration(top)
+        self.migrate(database, top)
+
+        self.assertTrue(was_granted)
+        self.assertFalse(self.may_report(database, "book.trial"))
+
+    def test_an_edit_without_a_migration_is_refused_with_the_line_to_write(self):
+        database, top = self.copy_database("old"), self.copy_checkout()
+        write_schema_file(top, "-- edited\n")
+
+        error = self.migrate(database, top, status=1)
+
+        self.assertIn(schema_line(top) + "\n", error)
+        self.assertEqual(self.sql(database, "SELECT max(version) FROM trib.schema_migration"), ["44"])
+
+    def test_a_missing_schema_folder_is_named(self):
+        top = self.copy_checkout()
+        shutil.rmtree(top / "schema")
+
+        self.assertIn("migrations/../schema: No such file", self.migrate("new", top, status=1))
+
+    def test_a_failing_file_undoes_its_migration(self):
+        database, top = self.copy_database("new"), self.copy_checkout()
+        write_schema_file(top, NEW_VIEW + "SELECT 1 / 0;")
+        add_migration(top, "CREATE TABLE trib.trial ();")
+
+        error = self.migrate(database, top, status=1)
+
+        self.assertIn("schema/99_trial.sql: ERROR:  division by zero", error)
+        self.assertEqual(self.dump(database), self.dump("new"))
+
+    def test_a_migration_with_steps_cannot_apply_schema(self):
+        database, top = self.copy_database("new"), self.copy_checkout()
+        add_migration(top, "CREATE FUNCTION trib.migration_step(OUT done bigint, OUT total bigint)"
+                           " LANGUAGE sql AS 'SELECT NULL::bigint, NULL::bigint';")
+
+        self.assertIn("a migration with steps cannot apply schema/", self.migrate(database, top, status=1))
+
+    def test_rfc3339_gives_utc_with_milliseconds(self):
+        lines = self.sql("new", "SET ROLE tributary_people; SET TIME ZONE 'Asia/Shanghai';"
+                                " SELECT trib.rfc3339('2027-01-31 16:05:00.2509'), trib.rfc3339(NULL) IS NULL")
+
+        self.assertEqual(lines, ["2027-01-31T08:05:00.250Z|t"])
+
+
+if __name__ == "__main__":
+    unittest.main()
