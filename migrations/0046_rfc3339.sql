@@ -1,2 +1,2 @@
--- schema: d66bb862d2c4479e1324555347b256260acf30c55e59956253f4642f2403f85a
+-- schema: a50587f25b75a565817f9f664b2c8de02f1da7cc941d014738145ec9fea8dfee
 -- Adds trib.rfc3339() and trib.publish_view().

@@ -1,21 +1,51 @@
--- Connections other than this one that hold such a lock, of logins that may write the books.
+-- Basics: the lock that lets only one trib-hq write the books, assertions for HQ's statements, and the API's time
+-- format.
+--
+-- Our own errors have these SQLSTATEs. trib-hq acts on them in hq/io/books/book_write.c.
+--   TB001  a position or a state has changed since trib-hq read it
+--   TB002  value is missing or does not fit the terms of its lot; also each refusal by trib.refuse()
+--   TB003  the account is unknown, or does not have these points
+--   TB004  the receipt that an entry refunds or undoes is unknown, elsewhere or used up
+--   TB005  another trib-hq has the books open
+--   TB006  a grant is no longer in transit
+--   TB007  an entry was priced at a tier that its account never had
+--   TB008  an entry names other bearers of a bonus than the terms of its lot
+--
+-- Invariants
+--   B14  Only a login that may write the journal can keep trib-hq from opening the books. Any login can take any
+--        advisory lock, so we check who holds the lock.
+
+-- Returns how many other connections write the books. Each of them holds the advisory lock (1414678850, n), with any n
+-- that was free. With `is_old`, it counts instead the locks 1414678850 and 1414678851, which a trib-hq from before
+-- migration 0010 holds. Logins that may not write the journal do not count (B14).
 CREATE OR REPLACE FUNCTION trib.writers(is_old boolean) RETURNS integer LANGUAGE plpgsql AS $$
 DECLARE
 	pids integer[];
 BEGIN
-	SELECT array_agg(l.pid) INTO pids FROM pg_locks l
-		WHERE l.locktype = 'advisory' AND l.granted AND l.pid <> pg_backend_pid()
-		AND CASE WHEN is_old THEN l.objsubid = 1 AND l.classid = 0
-			AND l.objid IN (1414678850, 1414678851)
-			ELSE l.objsubid = 2 AND l.classid = 1414678850 END;
-	RETURN (SELECT count(*) FROM pg_stat_activity a WHERE a.pid = ANY (pids)
-		AND a.datname = current_database()
-		AND has_table_privilege(a.usesysid, 'trib.journal', 'INSERT'));
+	SELECT array_agg(l.pid)
+	INTO pids
+	FROM pg_locks l
+	WHERE l.locktype = 'advisory'
+		AND l.granted
+		AND l.pid <> pg_backend_pid()
+		AND CASE
+			WHEN is_old THEN l.objsubid = 1 AND l.classid = 0 AND l.objid IN (1414678850, 1414678851)
+			ELSE l.objsubid = 2 AND l.classid = 1414678850
+		END;
+
+	RETURN (
+		SELECT count(*)
+		FROM pg_stat_activity a
+		WHERE a.pid = ANY (pids)
+			AND a.datname = current_database()
+			AND has_table_privilege(a.usesysid, 'trib.journal', 'INSERT')
+	);
 END
 $$;
 
--- Make this connection one that writes the books. TB005: more than `others` do so already. We take our lock
--- before we look, so of two that open the books at the same time at least one sees the other.
+-- Makes this connection a writer of the books. Locks trib.writer until the transaction ends, and holds an advisory
+-- lock until the connection ends. Raises TB005 if more than `others` connections write already. It takes its lock
+-- before it counts, so if two connections open the books at the same time, at least one sees the other.
 CREATE OR REPLACE FUNCTION trib.open_books(others integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	n integer;
@@ -32,16 +62,20 @@ BEGIN
 END
 $$;
 
--- As before, but people who read an exception learn what is wrong.
-CREATE OR REPLACE FUNCTION trib.expect(code text, got bigint, want bigint) RETURNS void
-	LANGUAGE plpgsql AS $$
+-- Asserts that a statement has affected `want` rows. Raises the SQLSTATE `code` if it has affected another number,
+-- with a message that an operator can read in an exception. For the code TB005 it also raises if another connection
+-- writes the books: an older trib-hq opens the books in this way, and must notice a newer one.
+CREATE OR REPLACE FUNCTION trib.expect(code text, got bigint, want bigint) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	IF got <> want THEN
-		RAISE EXCEPTION USING ERRCODE = code, MESSAGE = CASE code
-			WHEN 'TB002' THEN 'it takes more than the shop holds, or does not fit the terms of its lot'
-			WHEN 'TB003' THEN 'its account is unknown, or does not have these points'
-			WHEN 'TB004' THEN 'what it refunds or undoes is unknown, elsewhere or used up'
-			ELSE format('expected %s rows, found %s', want, got) END;
+		RAISE EXCEPTION USING ERRCODE = code,
+			MESSAGE = CASE code
+				WHEN 'TB002'
+					THEN 'it takes more than the shop holds, or does not fit the terms of its lot'
+				WHEN 'TB003' THEN 'its account is unknown, or does not have these points'
+				WHEN 'TB004' THEN 'what it refunds or undoes is unknown, elsewhere or used up'
+				ELSE format('expected %s rows, found %s', want, got)
+			END;
 	END IF;
 	IF code = 'TB005' AND trib.writers(false) > 0 THEN
 		RAISE EXCEPTION 'another trib-hq has these books open' USING ERRCODE = code;
@@ -49,7 +83,7 @@ BEGIN
 END
 $$;
 
--- Returns the time as the API shows it: RFC 3339 in UTC with milliseconds, such as 2027-01-31T08:05:00.250Z.
--- Null gives null. The planner inlines the call.
+-- Returns the time as the API shows it: RFC 3339 in UTC with milliseconds, such as 2027-01-31T08:05:00.250Z. Returns
+-- null for null. The planner inlines the call.
 CREATE OR REPLACE FUNCTION trib.rfc3339(at timestamptz) RETURNS text LANGUAGE sql STABLE PARALLEL SAFE
 	RETURN to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');

@@ -1,7 +1,17 @@
--- A message is a row of fields, each with its number and type in front: 0 a number, 1 eight bytes, 2 a
--- length and so many bytes, 5 four bytes. The last field of the wanted number; null where there is none.
-CREATE OR REPLACE FUNCTION trib.field_of(message bytea, wanted integer) RETURNS bytea
-	LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+-- Reading protobuf messages in SQL. The journal keeps each entry as the bytes that were signed, and only some fields
+-- have a column. proto/entry.proto has the field numbers.
+--
+-- A message is a sequence of fields. Each field begins with a key, which is its number * 8 + its wire type. The wire
+-- types are 0 (a varint), 1 (eight bytes), 2 (a length, and so many bytes) and 5 (four bytes). A varint has seven bits
+-- in each byte, the lowest first; a byte above 127 means that another one follows.
+--
+-- These functions expect messages that trib-hq has verified. A truncated message may raise an error.
+
+-- Returns the bytes of the last field with the number `wanted`, or null if there is none. trib.number_of() decodes the
+-- result if the field is a varint.
+CREATE OR REPLACE FUNCTION trib.field_of(message bytea, wanted integer)
+RETURNS bytea
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
 	at integer := 0;
 	from_at integer;
@@ -10,7 +20,8 @@ DECLARE
 BEGIN
 	WHILE at < length(message) LOOP
 		numbers := '{}';
-		LOOP -- the key; then the length, where there is one
+		LOOP
+			-- Read the key, then the varint or the length if the wire type has one.
 			from_at := at;
 			numbers := numbers || 0::bigint;
 			LOOP
@@ -22,10 +33,18 @@ BEGIN
 			EXIT WHEN cardinality(numbers) = 2 OR numbers[1] & 7 IN (1, 5);
 		END LOOP;
 		CASE numbers[1] & 7
-			WHEN 0 THEN NULL; -- [from_at, at) is the number itself
-			WHEN 1 THEN from_at := at; at := at + 8;
-			WHEN 5 THEN from_at := at; at := at + 4;
-			ELSE from_at := at; at := at + numbers[2]::integer;
+		WHEN 0 THEN
+			-- The bytes from from_at to at are the varint itself.
+			NULL;
+		WHEN 1 THEN
+			from_at := at;
+			at := at + 8;
+		WHEN 5 THEN
+			from_at := at;
+			at := at + 4;
+		ELSE
+			from_at := at;
+			at := at + numbers[2]::integer;
 		END CASE;
 		IF numbers[1] >> 3 = wanted THEN
 			found := substring(message FROM from_at + 1 FOR at - from_at);
@@ -35,14 +54,16 @@ BEGIN
 END
 $$;
 
+-- Returns the value of a varint.
 CREATE OR REPLACE FUNCTION trib.number_of(field bytea) RETURNS bigint LANGUAGE sql IMMUTABLE STRICT AS $$
-	SELECT sum((get_byte(field, i) & 127)::bigint << (7 * i))::bigint
-	FROM generate_series(0, length(field) - 1) i
-	$$;
+	SELECT sum((get_byte(field, i) & 127)::bigint << (7 * i))::bigint FROM generate_series(0, length(field) - 1) i
+$$;
 
--- All fields of a message that was checked: a number's value, or else the field's bytes.
-CREATE OR REPLACE FUNCTION trib.all_fields(message bytea) RETURNS TABLE (field integer, number bigint, bytes bytea)
-	LANGUAGE plpgsql IMMUTABLE STRICT ROWS 10 AS $$
+-- Returns a row for each field, in order. A varint has its value in `number`, and any other field has its contents in
+-- `bytes`.
+CREATE OR REPLACE FUNCTION trib.all_fields(message bytea)
+RETURNS TABLE (field integer, number bigint, bytes bytea)
+LANGUAGE plpgsql IMMUTABLE STRICT ROWS 10 AS $$
 DECLARE
 	at integer := 0;
 	key integer;
@@ -80,19 +101,23 @@ BEGIN
 END
 $$;
 
--- Names of orders and payments are ASCII. Other bytes must not make a report fail.
+-- Returns bytes as text. Names of orders and payments are ASCII; other bytes are escaped, so that they cannot make a
+-- report fail.
 CREATE OR REPLACE FUNCTION trib.ascii_of(bytes bytea) RETURNS text LANGUAGE sql IMMUTABLE
 	RETURN replace(encode(bytes, 'escape'), '\\', '\');
 
--- Each value of a repeated field that is a message.
-CREATE OR REPLACE FUNCTION trib.fields_of(message bytea, wanted integer) RETURNS SETOF bytea LANGUAGE sql IMMUTABLE AS $$
+-- Returns each value of a repeated field whose values are messages.
+CREATE OR REPLACE FUNCTION trib.fields_of(message bytea, wanted integer)
+RETURNS SETOF bytea
+LANGUAGE sql IMMUTABLE AS $$
 	SELECT bytes FROM trib.all_fields(message) WHERE field = wanted
 $$;
 
--- A field that is a number, or one in zigzag form; 0 if it is absent.
+-- Returns the value of a varint field, or 0 if the field is absent.
 CREATE OR REPLACE FUNCTION trib.int_of(message bytea, wanted integer) RETURNS bigint LANGUAGE sql IMMUTABLE
 	RETURN coalesce(trib.number_of(trib.field_of(message, wanted)), 0);
 
+-- Returns the value of a sint64 field, which is in zigzag form, or 0 if the field is absent.
 CREATE OR REPLACE FUNCTION trib.sint_of(message bytea, wanted integer) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
 	SELECT ((n >> 1) & 9223372036854775807) # -(n & 1) FROM trib.int_of(message, wanted) n
 $$;

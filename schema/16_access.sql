@@ -1,42 +1,81 @@
--- Any login can set trib.regions, but only members can take the role.
+-- Who may read what: the regions that a report login or a user sees, the guard around each view of `book`, and the
+-- rights of our database roles.
+--
+--   book.X, as schema/ defines it ──trib.guard_view('X')──> trib_report.X    that query, over the whole chain
+--                                                           trib_report.X()  the same, for the login's regions
+--                                                           book.X           chooses one of the two
+--
+-- So `\d+ book.X` in psql shows the guard, and `\d+ trib_report.X` shows the query.
+--
+-- A report login gets its regions from trib.region_role. trib-hq reads for a user in the role tributary_people, and
+-- names the user's regions in the setting trib.regions. The row policies on trib.region and trib.store, from migration
+-- 0029, also read that setting.
+--
+-- The SECURITY DEFINER functions set client_min_messages, because a login could otherwise have their plans sent to it.
+--
+-- Invariants
+--   B12  A login sees the whole chain only if it has that right. Otherwise it sees only its regions in
+--        trib.region_role, and nothing if it has no row there.
+--   B13  For a login that does not see the whole chain, a query plan contains only a call of trib_report.X(). So the
+--        plan reveals no estimate, count or error of a row that the login may not see.
+--   B71  Only a session in the role tributary_people can choose the regions that it sees.
+--   B72  That role can write nothing, and can read no token, password or enrollment code.
+
+-- Returns whether trib-hq is reading for a user. Any login can set trib.regions, but only members of tributary_people
+-- can take that role (B71).
 CREATE OR REPLACE FUNCTION trib.is_for_person() RETURNS boolean LANGUAGE sql STABLE
 	RETURN current_setting('role') = 'tributary_people';
 
--- trib.regions is 'all', or numbers as in '1,2'.
+-- Returns whether the setting trib.regions includes the region. The setting is 'all', or numbers such as '1,2'.
 CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE sql STABLE
 	RETURN coalesce(string_to_array(current_setting('trib.regions', true), ',') && ARRAY['all', region], false);
 
-CREATE OR REPLACE FUNCTION trib.sees_chain() RETURNS boolean
-	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog
-	SET client_min_messages = error AS $$
-	SELECT CASE WHEN trib.is_for_person() THEN trib.is_named('all')
+-- Returns whether the session may see the whole chain (B12). A login may if it has no row in trib.region_role, and
+-- either may read the journal or is in the role tributary_finance.
+CREATE OR REPLACE FUNCTION trib.sees_chain()
+RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT CASE
+		WHEN trib.is_for_person() THEN trib.is_named('all')
 		ELSE session_user NOT IN (SELECT role FROM trib.region_role)
-			AND (has_table_privilege(session_user, 'trib.journal', 'SELECT')
-				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE) END
-	$$;
+			AND (
+				has_table_privilege(session_user, 'trib.journal', 'SELECT')
+				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE
+			)
+	END
+$$;
 
--- The same, but the planner already asks it, and leaves out what the answer makes superfluous. It is
--- not really immutable: a plan that is kept may outlive a right. So nothing relies on it alone.
-CREATE OR REPLACE FUNCTION trib.plans_chain() RETURNS boolean
-	LANGUAGE sql IMMUTABLE SECURITY DEFINER SET search_path = pg_catalog
-	SET client_min_messages = error AS 'SELECT trib.sees_chain()';
+-- Returns the same as trib.sees_chain(), but is declared IMMUTABLE. So the planner evaluates it, and drops the part of
+-- a view that the session does not need. A cached plan may outlive a right, so nothing relies on this function alone.
+CREATE OR REPLACE FUNCTION trib.plans_chain()
+RETURNS boolean
+LANGUAGE sql IMMUTABLE SECURITY DEFINER
+SET search_path = pg_catalog SET client_min_messages = error AS 'SELECT trib.sees_chain()';
 
--- Its cost makes the planner look up the stores' rows by index, and not ask it for each row.
-CREATE OR REPLACE FUNCTION trib.own_stores() RETURNS integer[]
-	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog
-	SET client_min_messages = error COST 10000 AS $$
-	SELECT coalesce(array_agg(s.store), '{}') FROM trib.store s
-	WHERE CASE WHEN trib.is_for_person() THEN trib.is_named(s.region::text)
-		ELSE s.region IN (SELECT region FROM trib.region_role WHERE role = session_user) END
-	$$;
+-- Returns the stores in the session's regions. The high COST makes the planner look up these stores' rows by index,
+-- instead of calling the function for each row.
+CREATE OR REPLACE FUNCTION trib.own_stores()
+RETURNS integer[]
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error COST 10000 AS $$
+	SELECT coalesce(array_agg(s.store), '{}')
+	FROM trib.store s
+	WHERE CASE
+		WHEN trib.is_for_person() THEN trib.is_named(s.region::text)
+		ELSE s.region IN (SELECT region FROM trib.region_role WHERE role = session_user)
+	END
+$$;
 
--- The planner looks into it, since it is not SECURITY DEFINER any more.
-CREATE OR REPLACE FUNCTION trib.sees_store(node integer) RETURNS boolean
-	LANGUAGE sql STABLE RETURN trib.plans_chain() OR node = ANY (trib.own_stores());
+-- Returns whether the session may see a store's rows. Each view of `book` filters by it. HQ is node 0, and is in no
+-- region. The function is not SECURITY DEFINER, so that the planner can inline it.
+CREATE OR REPLACE FUNCTION trib.sees_store(node integer) RETURNS boolean LANGUAGE sql STABLE
+	RETURN trib.plans_chain() OR node = ANY (trib.own_stores());
 
--- Make book.X from trib_report.X. It shows the whole chain or, by the function, the login's own regions. The
--- first half is a join, so that the planner can leave it out. The condition is on the other table: elsewhere it
--- would keep the planner from leaving out tables that nobody asks for.
+-- Replaces book.NAME by its guard. The first half of the guard shows the whole chain, and the second half calls
+-- trib_report.NAME() for the login's own regions (B13).
+--
+-- The first half is a join, so that the planner can drop it. Its condition is on trib.chain: on the view itself, it
+-- would keep the planner from dropping tables whose columns nobody selects. Each OFFSET 0 keeps a subquery as it is
+-- written.
 CREATE OR REPLACE FUNCTION trib.show_view(name text) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 BEGIN
 	EXECUTE format('CREATE OR REPLACE VIEW book.%1$I WITH (security_barrier) AS'
@@ -47,15 +86,15 @@ BEGIN
 END
 $$;
 
--- Call this after each CREATE [OR REPLACE] VIEW in the schema book, which leaves out other regions' rows by
--- trib.sees_store(). client_min_messages: a login could otherwise have the function's own plan sent.
+-- Moves the query of book.NAME to trib_report.NAME, and puts the guard in its place. Does nothing if the view is
+-- guarded already. The query must filter its rows by trib.sees_store(). Locks both views exclusively.
 CREATE OR REPLACE FUNCTION trib.guard_view(name text) RETURNS void LANGUAGE plpgsql
 	SET search_path = pg_catalog AS $$
 DECLARE
 	written text := pg_get_viewdef(format('book.%I', name)::regclass);
 BEGIN
 	IF strpos(written, 'trib_report.') > 0 THEN
-		RETURN; -- it is guarded already
+		RETURN; -- The view is guarded already.
 	END IF;
 	EXECUTE format('CREATE OR REPLACE VIEW trib_report.%1$I AS %2$s', name, written);
 	EXECUTE format('CREATE OR REPLACE FUNCTION trib_report.%1$I() RETURNS SETOF trib_report.%1$I'
@@ -65,10 +104,12 @@ BEGIN
 END
 $$;
 
--- Call this after each CREATE OR REPLACE VIEW in the schema book. It guards the view and, only if the view is new,
--- lets the role `reader` select from it. A right that a DBA has revoked since then stays revoked.
-CREATE OR REPLACE FUNCTION trib.publish_view(name text, reader text) RETURNS void LANGUAGE plpgsql
-	SET search_path = pg_catalog AS $$
+-- Call this after each CREATE OR REPLACE VIEW in the schema `book`. It guards the view. Only if the view is new, it
+-- also lets the role `reader` select from it, so a right that a DBA has revoked stays revoked. Warns if that role is
+-- missing.
+CREATE OR REPLACE FUNCTION trib.publish_view(name text, reader text)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
 	is_new boolean := to_regclass(format('trib_report.%I', name)) IS NULL;
 BEGIN
@@ -81,38 +122,49 @@ BEGIN
 END
 $$;
 
--- What our roles may do now.
+-- The rights that our roles have now. Our roles are those named tributary_* that cannot log in.
 CREATE OR REPLACE VIEW trib.present_grant AS
 	SELECT r.rolname AS role, g.kind, g.object, g.privilege
 	FROM (
-		SELECT a.grantee, 'schema' AS kind, quote_ident(n.nspname) AS object,
-			a.privilege_type AS privilege
-		FROM pg_namespace n, aclexplode(n.nspacl) a WHERE n.nspname IN ('trib', 'book')
+		SELECT a.grantee, 'schema' AS kind, quote_ident(n.nspname) AS object, a.privilege_type AS privilege
+		FROM pg_namespace n, aclexplode(n.nspacl) a
+		WHERE n.nspname IN ('trib', 'book')
 		UNION ALL
 		SELECT a.grantee, 'table', format('%I.%I', n.nspname, c.relname), a.privilege_type
-		FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, aclexplode(c.relacl) a
+		FROM pg_class c
+		JOIN pg_namespace n ON n.oid = c.relnamespace, aclexplode(c.relacl) a
 		WHERE n.nspname IN ('trib', 'book') AND c.relkind IN ('r', 'p', 'v', 'm')
 		UNION ALL
-		SELECT a.grantee, 'function', format('%I.%I(%s)', n.nspname, p.proname,
-			pg_get_function_identity_arguments(p.oid)), a.privilege_type
-		FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace, aclexplode(p.proacl) a
+		SELECT a.grantee, 'function',
+			format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid)),
+			a.privilege_type
+		FROM pg_proc p
+		JOIN pg_namespace n ON n.oid = p.pronamespace, aclexplode(p.proacl) a
 		WHERE n.nspname IN ('trib', 'book')
 		UNION ALL
 		SELECT m.member, 'role', quote_ident(p.rolname), 'MEMBER'
-		FROM pg_auth_members m JOIN pg_roles p ON p.oid = m.roleid
+		FROM pg_auth_members m
+		JOIN pg_roles p ON p.oid = m.roleid
 		WHERE p.rolname LIKE 'tributary\_%'
-	) g JOIN pg_roles r ON r.oid = g.grantee
+	) g
+	JOIN pg_roles r ON r.oid = g.grantee
 	WHERE r.rolname LIKE 'tributary\_%' AND NOT r.rolcanlogin;
 
--- All that a role may do that has lost everything. If somebody revoked a part, that was on purpose.
+-- The recorded rights of each role that has lost all its rights, as after a dump was restored on another server. If a
+-- role lacks only some rights, a DBA has revoked them on purpose.
 CREATE OR REPLACE VIEW trib.lost_grant AS
-	SELECT * FROM trib.kept_grant k WHERE NOT EXISTS (SELECT 1 FROM trib.present_grant p
-		WHERE p.role = k.role AND p.kind <> 'role');
+	SELECT * FROM trib.kept_grant k
+	WHERE NOT EXISTS (SELECT 1 FROM trib.present_grant p WHERE p.role = k.role AND p.kind <> 'role');
 
+-- Creates the roles of trib.lost_grant again, and grants their rights. Roles belong to the server, so a dump does not
+-- contain them. `tribctl db migrate` calls this first. Warns if the login may not create roles.
 CREATE OR REPLACE FUNCTION trib.give_back_grants() RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-	lost trib.kept_grant[] := ARRAY(SELECT k FROM trib.kept_grant k
-		JOIN trib.lost_grant USING (role, kind, object, privilege));
+	lost trib.kept_grant[] := ARRAY(
+		SELECT k
+		FROM trib.kept_grant k
+		JOIN trib.lost_grant USING (role, kind, object, privilege)
+	);
 	g trib.kept_grant;
 BEGIN
 	FOREACH g IN ARRAY lost LOOP
@@ -132,15 +184,22 @@ EXCEPTION WHEN insufficient_privilege THEN
 END
 $$;
 
+-- Records the present rights of our roles in trib.kept_grant. `tribctl db migrate` calls this after each migration.
 CREATE OR REPLACE FUNCTION trib.keep_grants() RETURNS void LANGUAGE sql AS $$
-	DELETE FROM trib.kept_grant WHERE role IN
-		(SELECT role FROM trib.present_grant WHERE kind <> 'role');
-	INSERT INTO trib.kept_grant SELECT DISTINCT * FROM trib.present_grant ON CONFLICT DO NOTHING;
-	$$;
+	DELETE FROM trib.kept_grant WHERE role IN (SELECT role FROM trib.present_grant WHERE kind <> 'role');
 
--- tribctl db migrate calls this: there may be new tables, or a server without our roles.
-CREATE OR REPLACE FUNCTION trib.admit_people() RETURNS void LANGUAGE plpgsql
-	SET search_path = pg_catalog SET client_min_messages = warning AS $$
+	INSERT INTO trib.kept_grant
+	SELECT DISTINCT *
+	FROM trib.present_grant
+	ON CONFLICT DO NOTHING;
+$$;
+
+-- Creates the role tributary_people if it is missing, and lets it read all tables and views except those with secrets
+-- (B72). `tribctl db migrate` calls this at its start and after each migration, because there may be new tables, or a
+-- server without our roles. Warns if the login may not create the role.
+CREATE OR REPLACE FUNCTION trib.admit_people()
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
 	owner regrole := (SELECT nspowner FROM pg_namespace WHERE nspname = 'trib');
 	t regclass;
@@ -152,12 +211,21 @@ BEGIN
 		EXECUTE format('GRANT tributary_people TO %s', owner);
 	END IF;
 	GRANT USAGE ON SCHEMA trib, book TO tributary_people;
-	FOR t IN SELECT oid FROM pg_class WHERE relnamespace IN ('trib'::regnamespace, 'book'::regnamespace)
-			AND relkind IN ('r', 'p', 'v') AND NOT relispartition
+
+	FOR t IN
+		SELECT oid
+		FROM pg_class
+		WHERE relnamespace IN ('trib'::regnamespace, 'book'::regnamespace)
+			AND relkind IN ('r', 'p', 'v')
+			AND NOT relispartition
 			AND relname NOT IN ('person', 'action_key', 'enroll_code')
-			AND NOT has_table_privilege('tributary_people', oid, 'SELECT') LOOP
+			AND NOT has_table_privilege('tributary_people', oid, 'SELECT')
+	LOOP
 		EXECUTE format('GRANT SELECT ON %s TO tributary_people', t);
 	END LOOP;
 EXCEPTION WHEN insufficient_privilege THEN
-	RAISE WARNING 'people cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again', owner;
-END $$;
+	RAISE WARNING
+		'people cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again',
+		owner;
+END
+$$;

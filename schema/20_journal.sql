@@ -1,5 +1,22 @@
--- Make the views and functions that read the table. To add a column to all entries, add an array to
--- trib.journal, call this, and add the column to journal.c of trib-hq.
+-- Reading the journal. A row of trib.journal packs up to 512 entries of one incarnation and one business day into
+-- arrays. So `first_seq BETWEEN seq - 511 AND seq`, here and in other files, finds the row of an entry by index.
+--
+--   trib.journal ──trib.shape_journal()──> trib.entry           one row for each entry
+--                                          trib.account_entry   an account's entries, by index
+--                                          trib.entry_at()      one entry, by index
+--                                          trib.entries_of()    a range of one journal, by index
+--                                          trib.pack_journal()  joins the small rows of quiet days
+--
+-- In trib-hq, only hq/io/db/journal.c knows the table.
+--
+-- Invariants
+--   B15  The rows of an incarnation have the sequence numbers 1..booked_seq, each once (see B1 in migration 0001). No
+--        constraint keeps rows from overlapping. Instead, whoever writes rows also moves booked_seq from their
+--        beginning to their end, in the same transaction. `books check` verifies this.
+
+-- Generates the views and functions of the diagram above from the array columns of trib.journal. Locks these views
+-- exclusively. To add a column to all entries, add an array to trib.journal in a migration that applies schema/, and
+-- add the column to hq/io/db/journal.c.
 CREATE OR REPLACE FUNCTION trib.shape_journal() RETURNS void LANGUAGE plpgsql AS $shape$
 DECLARE
 	names text[] := ARRAY(SELECT quote_ident(attname) FROM pg_attribute WHERE attndims > 0
@@ -21,9 +38,10 @@ DECLARE
 		' array_agg(e.%1$s ORDER BY r.first_seq, e.n) END', n), ', ') FROM unnest(names) n);
 	list text := array_to_string(names, ', ');
 BEGIN
-	-- An array that is unnested is read whatever is asked for. So only those of texts are, where an element
-	-- is found by walking over those before it. array_cat decompresses the others, once for a row. The
-	-- store's code is here so that who asks for it reads that store's rows only.
+	-- trib.entry. An unnested array is read even if nobody selects its column. So only the arrays of text are
+	-- unnested, where finding one element means walking over all before it. array_cat() with OFFSET 0 decompresses
+	-- each of the others once for a row. The store's code is a column, so that a filter on it reads only that
+	-- store's rows.
 	EXECUTE format('CREATE OR REPLACE VIEW trib.entry AS'
 		' SELECT e.store, e.incarnation, e.seq, e.business_day, e.code, e.first_seq, e.last_seq,'
 		' e.bytes[e.seq - e.first_seq + 1] AS bytes, %s FROM (SELECT j.store, j.incarnation,'
@@ -32,7 +50,8 @@ BEGIN
 		' FROM trib.journal j LEFT JOIN trib.store s USING (store)'
 		' CROSS JOIN LATERAL (SELECT %s OFFSET 0) a) e',
 		picked, unnested_texts, plain);
-	-- All entries of the rows that have some of from_seq to to_seq, up to to_seq.
+
+	-- trib.entries_of() returns the entries up to to_seq, from the beginning of the row that has from_seq.
 	EXECUTE format('CREATE OR REPLACE FUNCTION trib.entries_of(store integer, incarnation integer,'
 		' from_seq bigint, to_seq bigint) RETURNS SETOF trib.entry LANGUAGE sql STABLE AS $$'
 		' SELECT e.store, e.incarnation, e.seq, e.business_day, NULL::text, e.first_seq,'
@@ -41,12 +60,15 @@ BEGIN
 		' generate_series(j.first_seq, j.last_seq) AS seq, %s FROM trib.journal j'
 		' WHERE j.store = $1 AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $4'
 		' AND j.last_seq >= $3) e WHERE e.seq <= $4 $$', elements, unnested);
-	-- Ask it for an account: it looks for the rows that have the account.
+
+	-- Filter trib.account_entry by its column `of`. It then finds the account's rows by index.
 	EXECUTE format('CREATE OR REPLACE VIEW trib.account_entry AS'
 		' SELECT a.account AS of, j.store, j.incarnation, j.first_seq + p - 1 AS seq,'
 		' j.business_day, j.bytes[p] AS bytes, %s'
 		' FROM trib.account a JOIN trib.journal j ON j.account @> ARRAY[a.account]'
 		' CROSS JOIN LATERAL unnest(array_positions(j.account, a.account)) AS p', of_place);
+
+	-- trib.entry_at() returns one entry, or no row.
 	EXECUTE format('CREATE OR REPLACE FUNCTION trib.entry_at(store integer, incarnation integer,'
 		' seq bigint) RETURNS SETOF trib.entry LANGUAGE sql STABLE AS $$'
 		' SELECT j.store, j.incarnation, $3, j.business_day, NULL::text, j.first_seq, j.last_seq,'
@@ -54,8 +76,9 @@ BEGIN
 		' AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq >= $3'
 		' ORDER BY j.first_seq DESC LIMIT 1) j'
 		' CROSS JOIN LATERAL (SELECT ($3 - j.first_seq + 1)::integer AS p) x $$', of_place);
-	-- Join the first loose row of a day before `until` with those that follow it, if there are any.
-	-- Returns how many entries it looked at; 0: all days before are packed.
+
+	-- trib.pack_journal() joins the first loose row of a day before `until` with the rows that follow it, up to
+	-- 512 entries and 1 MiB. It returns how many entries it looked at, or 0 if all those days are packed.
 	EXECUTE format('CREATE OR REPLACE FUNCTION trib.pack_journal(until date) RETURNS integer'
 		' LANGUAGE plpgsql AS $$'
 		' DECLARE f record; last bigint;'
@@ -87,55 +110,71 @@ END
 $shape$;
 SELECT trib.shape_journal();
 
--- What a head follows from, in the order of n. If a row ends at the entry, that is its head. Else it is the head
--- before the entry's row (null: that of an empty journal), and the row's items up to the entry.
+-- Returns what is needed to compute the hash chain's head at an entry, in the order of `n`. If a journal row ends at
+-- the entry, the result is that row's head. Otherwise the result is the row's entries up to this one, each with the
+-- head of the row before (null at the beginning of the journal).
 CREATE OR REPLACE FUNCTION trib.chain_to(store integer, incarnation integer, seq bigint)
-	RETURNS TABLE (n bigint, head bytea, bytes bytea) LANGUAGE sql STABLE AS $$
-	SELECT 0, j.head, NULL FROM trib.journal j WHERE j.store = $1 AND j.incarnation = $2
-		AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq = $3
+RETURNS TABLE (n bigint, head bytea, bytes bytea)
+LANGUAGE sql STABLE AS $$
+	SELECT 0, j.head, NULL
+	FROM trib.journal j
+	WHERE j.store = $1 AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq = $3
 	UNION ALL
-	SELECT e.n, p.head, e.bytes FROM trib.journal j
-		CROSS JOIN LATERAL unnest(j.bytes[1:$3 - j.first_seq + 1]) WITH ORDINALITY AS e(bytes, n)
-		LEFT JOIN LATERAL (SELECT p.head FROM trib.journal p WHERE p.store = $1
-			AND p.incarnation = $2 AND p.first_seq < j.first_seq
-			ORDER BY p.first_seq DESC LIMIT 1) p ON true
-		WHERE j.store = $1 AND j.incarnation = $2
-		AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq > $3
-	$$;
-
--- The bytes of all entries in one row of the journal. Joining them to an empty array decompresses them once, and not again
--- for each entry that the caller takes.
-CREATE OR REPLACE FUNCTION trib.bytes_of_row(store integer, incarnation integer, first_seq bigint) RETURNS SETOF bytea[]
-LANGUAGE sql STABLE ROWS 1 AS $$
-	SELECT j.bytes || '{}'::bytea[] FROM trib.journal j WHERE (j.store, j.incarnation, j.first_seq) = ($1, $2, $3) OFFSET 0
+	SELECT e.n, p.head, e.bytes
+	FROM trib.journal j
+	CROSS JOIN LATERAL unnest(j.bytes[1:$3 - j.first_seq + 1]) WITH ORDINALITY AS e(bytes, n)
+	LEFT JOIN LATERAL (
+		SELECT p.head
+		FROM trib.journal p
+		WHERE p.store = $1 AND p.incarnation = $2 AND p.first_seq < j.first_seq
+		ORDER BY p.first_seq DESC
+		LIMIT 1
+	) p ON true
+	WHERE j.store = $1 AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq > $3
 $$;
 
+-- Returns the bytes of all entries in one journal row. Appending an empty array decompresses them, and OFFSET 0 makes
+-- this happen once instead of once for each entry that the caller takes.
+CREATE OR REPLACE FUNCTION trib.bytes_of_row(store integer, incarnation integer, first_seq bigint)
+RETURNS SETOF bytea[]
+LANGUAGE sql STABLE ROWS 1 AS $$
+	SELECT j.bytes || '{}'::bytea[]
+	FROM trib.journal j
+	WHERE (j.store, j.incarnation, j.first_seq) = ($1, $2, $3)
+	OFFSET 0
+$$;
+
+-- One row for each entry. The journal names an order by the till's number. If a till's numbers restart each business
+-- day, the lane and the day follow the number: '481 L3 2027-01-31'. The view shows these as three columns.
 CREATE OR REPLACE VIEW book.journal_entry AS
-	SELECT j.code AS store, j.incarnation, j.seq, j.at, j.business_day,
-		trib.kind_name(j.kind) AS kind, j.account,
+	SELECT j.code AS store, j.incarnation, j.seq, j.at, j.business_day, trib.kind_name(j.kind) AS kind, j.account,
 		split_part(j.order_no, ' ', 1) AS order_no,
 		j.operator, j.amount, q.reason AS quarantined, trib.verb_name(j.cancels) AS cancels,
 		substring(j.order_no FROM ' L([0-9]{1,4}) ')::integer AS order_lane,
 		nullif(split_part(j.order_no, ' ', 3), '') AS order_day
-	FROM trib.entry j LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
+	FROM trib.entry j
+	LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
 	WHERE trib.sees_store(j.store);
 SELECT trib.publish_view('journal_entry', 'tributary_report');
 
--- The same for one account, whose entries are found by index: book.journal_entry would read all.
+-- The same columns for one account, whose entries are found by index. book.journal_entry would read all entries.
 CREATE OR REPLACE VIEW book.account_history AS
-	SELECT s.code AS store, j.incarnation, j.seq, j.at, j.business_day,
-		trib.kind_name(j.kind) AS kind, j.of AS account,
+	SELECT s.code AS store, j.incarnation, j.seq, j.at, j.business_day, trib.kind_name(j.kind) AS kind,
+		j.of AS account,
 		split_part(j.order_no, ' ', 1) AS order_no,
 		j.operator, j.amount, q.reason AS quarantined, trib.verb_name(j.cancels) AS cancels,
 		substring(j.order_no FROM ' L([0-9]{1,4}) ')::integer AS order_lane,
 		nullif(split_part(j.order_no, ' ', 3), '') AS order_day
-	FROM trib.account_entry j JOIN trib.store s USING (store)
+	FROM trib.account_entry j
+	JOIN trib.store s USING (store)
 	LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
 	WHERE trib.sees_store(j.store);
 SELECT trib.publish_view('account_history', 'tributary_report');
 
--- A login for some regions gets all of its stores' rows before it can ask for an account. Then it is better to read
--- them in the order of the journal than account by account.
-CREATE OR REPLACE FUNCTION trib_report.account_history() RETURNS SETOF trib_report.account_history
-	LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error
-	AS 'SELECT * FROM trib_report.journal_entry WHERE account IS NOT NULL';
+-- Replaces the function that trib.guard_view() has just generated. A regional login gets all rows of its stores before
+-- its filter for an account applies. Then it is faster to read them in journal order than account by account.
+CREATE OR REPLACE FUNCTION trib_report.account_history()
+RETURNS SETOF trib_report.account_history
+LANGUAGE sql STABLE SECURITY DEFINER
+SET search_path = pg_catalog
+SET client_min_messages = error AS 'SELECT * FROM trib_report.journal_entry WHERE account IS NOT NULL';

@@ -1,17 +1,27 @@
+-- Finding an account after merges and card changes. An account's id is the hash of its first card.
+--
+-- Invariants
+--   B80  account.merged_into names an account that is not merged itself.
+
+-- Returns the account into which `of` was merged, or `of` itself.
 CREATE OR REPLACE FUNCTION trib.root(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN coalesce((SELECT merged_into FROM trib.account WHERE account = of), of);
-END $$;
+END
+$$;
 
--- All accounts that have become one with it, and itself.
+-- Returns all accounts that were merged together with `of`, including `of`. The surviving account comes first.
 CREATE OR REPLACE FUNCTION trib.kin(of uuid) RETURNS uuid[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
 	root uuid := trib.root(of);
 BEGIN
 	RETURN root || ARRAY(SELECT account FROM trib.account WHERE merged_into = root);
-END $$;
+END
+$$;
 
+-- Returns the account that a card pays from now, given the card's hash.
 CREATE OR REPLACE FUNCTION trib.account_of(hash uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN trib.root(coalesce((SELECT account FROM trib.card_state WHERE card = hash), hash));
-END $$;
+END
+$$;

@@ -1,66 +1,126 @@
-CREATE OR REPLACE FUNCTION trib.holder_of(store integer, incarnation integer) RETURNS integer
-	LANGUAGE sql IMMUTABLE RETURN store + ((incarnation - 1) << 20);
+-- Incarnations of a store: fencing one, releasing its stranded value, booking its late entries, and detecting clones.
+--
+-- Value, points debt and receipts belong to an incarnation, not to its store. The number of such a holder is store +
+-- (incarnation - 1) * 2^20, and holder 0 is HQ's pool. So `(holder >> 20) + 1` is the incarnation, and
+-- `holder & 1048575` is the store. Parameters named `life` are incarnations, and `heir` is a successor.
+--
+-- A lot of value has a positive number: the store from bit 42, the incarnation from bit 32, and the sequence number of
+-- the top-up below. Bit 62 marks the credit lot that belongs to a lot. Lots of points are negative. In parameters, `p`
+-- is principal or points, and `b` is bonus.
+--
+--   active ──fenced──> ending ──its last entry is booked──> ended
+--                         └── what it holds is stranded, until it ends or an operator releases it
+--
+-- Invariants
+--   B21  Nothing is in transit to an incarnation that is not active, and HQ holds the receipts that it held.
+--   B22  account.points_owed is the sum of the account's rows in trib.points_debt.
+--   B23  All rows of a lot and of its credit lot have the same `excess`. The limits B3 and B10 (migrations 0001 and
+--        0004) allow that much more, because value that was spent twice can also be refunded twice.
 
-CREATE OR REPLACE FUNCTION trib.store_of(holder integer) RETURNS integer
-	LANGUAGE sql IMMUTABLE RETURN holder & 1048575;
+-- Returns the holder number of an incarnation.
+CREATE OR REPLACE FUNCTION trib.holder_of(store integer, incarnation integer) RETURNS integer LANGUAGE sql IMMUTABLE
+	RETURN store + ((incarnation - 1) << 20);
 
--- The terms of a lot of life 0 lie in the pool.
+-- Returns the store of a holder.
+CREATE OR REPLACE FUNCTION trib.store_of(holder integer) RETURNS integer LANGUAGE sql IMMUTABLE
+	RETURN holder & 1048575;
+
+-- Returns the holder that issued a lot, whose row in trib.holding has the lot's terms. For a lot of incarnation 0,
+-- that is the pool.
 CREATE OR REPLACE FUNCTION trib.lot_holder(lot bigint) RETURNS integer LANGUAGE sql IMMUTABLE
 	RETURN greatest(trib.holder_of(((lot >> 42) & 1048575)::integer, ((lot >> 32) & 1023)::integer), 0);
 
+-- Returns whether the holder is an active incarnation of a store.
 CREATE OR REPLACE FUNCTION trib.is_active(holder integer) RETURNS boolean LANGUAGE sql STABLE
-	RETURN holder <> 0 AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = trib.store_of(holder)
-		AND i.incarnation = (holder >> 20) + 1 AND i.state = 'active');
+	RETURN holder <> 0
+		AND EXISTS (
+			SELECT FROM trib.incarnation i
+			WHERE i.store = trib.store_of(holder)
+				AND i.incarnation = (holder >> 20) + 1
+				AND i.state = 'active'
+		);
 
+-- Raises the `excess` of a lot and of its credit lot by `fen`, in all merged accounts (B23).
 CREATE OR REPLACE FUNCTION trib.raise_lot(of uuid, raised bigint, fen bigint) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.holding SET excess = coalesce(excess, 0) + fen
+	UPDATE trib.holding
+	SET excess = coalesce(excess, 0) + fen
 	WHERE account = ANY (trib.kin(of)) AND lot IN (raised & ~(1::bigint << 62), raised | (1::bigint << 62))
 $$;
 
--- Add to a holder's slice. If it has no row yet, that gets the terms of the row of `like_holder`.
-CREATE OR REPLACE FUNCTION trib.add_slice(holder integer, like_holder integer, of uuid, of_lot bigint, of_unit smallint,
-	p bigint, b bigint) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, issuer, expires, issued_at,
-		issued_principal, issued_bonus, principal_expires, excess)
+-- Adds to a holder's slice. If the holder has no row for the lot yet, the new row copies the terms from the row of
+-- `like_holder`.
+CREATE OR REPLACE FUNCTION trib.add_slice(
+	holder integer, like_holder integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+)
+RETURNS void
+LANGUAGE sql AS $$
+	INSERT INTO trib.holding AS h (
+		node, account, lot, unit, principal, bonus, issuer, expires, issued_at, issued_principal, issued_bonus,
+		principal_expires, excess
+	)
 	SELECT holder, account, lot, unit, p, b, issuer, expires, issued_at, issued_principal, issued_bonus,
 		principal_expires, excess
-	FROM trib.holding WHERE node = like_holder AND account = of AND lot = of_lot AND unit = of_unit
-	ON CONFLICT (account, lot, node, unit) DO UPDATE SET principal = h.principal + p, bonus = h.bonus + b
-	$$;
-
--- is_lost is 1 or 0.
-CREATE OR REPLACE FUNCTION trib.note_lacked(of uuid, of_lot bigint, holder integer, p bigint, b bigint, is_lost bigint)
-RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.released AS r VALUES (of, of_lot, holder, -p, -b, p * is_lost, b * is_lost)
-	ON CONFLICT (account, lot, node) DO UPDATE SET principal = r.principal - p, bonus = r.bonus - b,
-		lost_principal = r.lost_principal + p * is_lost, lost_bonus = r.lost_bonus + b * is_lost
+	FROM trib.holding
+	WHERE node = like_holder AND account = of AND lot = of_lot AND unit = of_unit
+	ON CONFLICT (account, lot, node, unit) DO UPDATE
+	SET principal = h.principal + p, bonus = h.bonus + b
 $$;
 
--- Who collects the points debt of a store's old lives: its next life, which may not be enrolled yet, or that
--- of its heir.
-CREATE OR REPLACE FUNCTION trib.collector(node integer) RETURNS integer LANGUAGE sql STABLE
-	RETURN (SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::integer)
-		FROM trib.store s JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
-		WHERE s.store = node ORDER BY n.incarnation DESC LIMIT 1);
+-- Records that a late entry has used value which was already released from its holder. `is_lost` is 1 if the chain has
+-- lost that value, and otherwise 0. trib.release() calls it with negative amounts.
+CREATE OR REPLACE FUNCTION trib.note_lacked(of uuid, of_lot bigint, holder integer, p bigint, b bigint, is_lost bigint)
+RETURNS void
+LANGUAGE sql AS $$
+	INSERT INTO trib.released AS r
+	VALUES (of, of_lot, holder, -p, -b, p * is_lost, b * is_lost)
+	ON CONFLICT (account, lot, node) DO UPDATE
+	SET principal = r.principal - p, bonus = r.bonus - b,
+		lost_principal = r.lost_principal + p * is_lost,
+		lost_bonus = r.lost_bonus + b * is_lost
+$$;
 
-CREATE OR REPLACE FUNCTION trib.pass_debt(holder integer, heir integer, of uuid, points bigint) RETURNS void
+-- Returns the holder that collects the points debt of a store's old incarnations. That is the store's active or next
+-- incarnation, which may not be enrolled yet. For a closed store, it is that of the successor store.
+CREATE OR REPLACE FUNCTION trib.collector(node integer) RETURNS integer LANGUAGE sql STABLE
+	RETURN (
+		SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::integer)
+		FROM trib.store s
+		JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
+		WHERE s.store = node
+		ORDER BY n.incarnation DESC
+		LIMIT 1
+	);
+
+-- Moves an account's points debt from `holder` to the holder `heir`, and queues a notification for the latter.
+CREATE OR REPLACE FUNCTION trib.pass_debt(holder integer, heir integer, of uuid, points bigint)
+RETURNS void
 LANGUAGE sql AS $$
 	UPDATE trib.points_debt SET owed = owed - points WHERE account = of AND node = holder;
-	INSERT INTO trib.points_debt AS d VALUES (of, heir, points, points)
-		ON CONFLICT (account, node) DO UPDATE SET owed = d.owed + points, passed = d.passed + points;
-	INSERT INTO trib.facts_due AS f VALUES (trib.store_of(heir), of)
-		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+
+	INSERT INTO trib.points_debt AS d
+	VALUES (of, heir, points, points)
+	ON CONFLICT (account, node) DO UPDATE
+	SET owed = d.owed + points, passed = d.passed + points;
+
+	INSERT INTO trib.facts_due AS f
+	VALUES (trib.store_of(heir), of)
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1;
 $$;
 
--- End an active life at its booked position. What was under way to it is stranded with the rest, since nobody
--- knows whether it has arrived.
+-- Fences an active incarnation at its booked position, and cancels the store's enrollment codes. Value in transit to
+-- it is stranded with the rest, because nobody knows whether it has arrived (B21). Raises TB001 if the incarnation is
+-- not active, or is not booked exactly up to `seq`.
 CREATE OR REPLACE FUNCTION trib.fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	t trib.transit;
 BEGIN
-	UPDATE trib.incarnation SET state = 'ending', fenced_at = now(), is_stranded = true
-		WHERE store = node AND incarnation = life AND state = 'active' AND booked_seq = fence.seq;
+	UPDATE trib.incarnation
+	SET state = 'ending', fenced_at = now(), is_stranded = true
+	WHERE store = node AND incarnation = life AND state = 'active' AND booked_seq = fence.seq;
+
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
+
 	FOR t IN DELETE FROM trib.transit WHERE store = node AND incarnation = life RETURNING * LOOP
 		PERFORM trib.add_slice(trib.holder_of(node, life), 0, t.account, t.lot, t.unit, t.principal, t.bonus);
 	END LOOP;
@@ -70,34 +130,60 @@ BEGIN
 END
 $$;
 
--- Shut out a life that was fenced. A code that waits for the next box may have been stolen too.
+-- Revokes a fenced incarnation, which can then no longer connect. An enrollment code that waits for the next host may
+-- have been stolen too, so it is cancelled. Raises TB001 if the incarnation is not in the state `ending`.
 CREATE OR REPLACE FUNCTION trib.revoke(node integer, life integer) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-	UPDATE trib.incarnation SET state = 'revoked' WHERE store = node AND incarnation = life AND state = 'ending';
+	UPDATE trib.incarnation
+	SET state = 'revoked'
+	WHERE store = node AND incarnation = life AND state = 'ending';
+
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
 	UPDATE trib.chain SET roster_version = roster_version + 1;
-END $$;
+END
+$$;
 
+-- Closes a fenced store. The successor store `home` takes over its accounts and its points debt. Raises TB001 if the
+-- store is not fenced.
 CREATE OR REPLACE FUNCTION trib.close_store(node integer, home integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	unborn integer := trib.collector(node);
 BEGIN
-	UPDATE trib.store SET state = 'closed', heir = home WHERE store = node AND state = 'fenced';
+	UPDATE trib.store
+	SET state = 'closed', heir = home
+	WHERE store = node AND state = 'fenced';
+
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 	UPDATE trib.store SET heir = home WHERE heir = node;
-	PERFORM trib.pass_debt(unborn, trib.collector(home), d.account, d.owed) FROM trib.points_debt d
-		WHERE d.node = unborn AND d.owed > 0;
+
+	PERFORM trib.pass_debt(unborn, trib.collector(home), d.account, d.owed)
+	FROM trib.points_debt d
+	WHERE d.node = unborn AND d.owed > 0;
+
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
-	WITH a AS (UPDATE trib.account SET home_store = home WHERE home_store = node RETURNING account)
-	INSERT INTO trib.facts_due SELECT home, account FROM a ON CONFLICT DO NOTHING;
+
+	WITH a AS (
+		UPDATE trib.account
+		SET home_store = home
+		WHERE home_store = node
+		RETURNING account
+	)
+	INSERT INTO trib.facts_due
+	SELECT home, account
+	FROM a
+	ON CONFLICT DO NOTHING;
 END
 $$;
 
--- Move a stranded slice into the pool or, with lot 0, points debt to the holder `heir`. The tables' checks
--- refuse it if a late entry has taken some of it meanwhile.
-CREATE OR REPLACE FUNCTION trib.release(holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint,
-	b bigint) RETURNS void LANGUAGE plpgsql AS $$
+-- Moves a stranded slice into the pool. With lot 0, it moves points debt to the holder `heir` instead, and raises
+-- TB001 if that holder is no longer the collector. The tables' CHECK constraints fail if a late entry has taken some
+-- of the slice in the meantime.
+CREATE OR REPLACE FUNCTION trib.release(
+	holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	told integer := (SELECT home_store FROM trib.account WHERE account = of);
 BEGIN
@@ -106,212 +192,416 @@ BEGIN
 		PERFORM trib.expect('TB001', heir, trib.collector(trib.store_of(holder)));
 		PERFORM trib.pass_debt(holder, heir, of, p);
 	ELSE
-		WITH u AS (UPDATE trib.holding SET principal = principal - p, bonus = bonus - b
-			WHERE node = holder AND account = of AND lot = of_lot AND unit = of_unit RETURNING
-			least(CASE WHEN b > 0 THEN expires END, CASE WHEN p > 0 THEN principal_expires END) AS next)
-		INSERT INTO trib.pool_expiry SELECT next, of, of_lot FROM u WHERE of_unit = 1 AND next IS NOT NULL
-			ON CONFLICT DO NOTHING;
+		WITH u AS (
+			UPDATE trib.holding
+			SET principal = principal - p, bonus = bonus - b
+			WHERE node = holder AND account = of AND lot = of_lot AND unit = of_unit
+			RETURNING least(
+				CASE WHEN b > 0 THEN expires END, CASE WHEN p > 0 THEN principal_expires END
+			) AS next
+		)
+		INSERT INTO trib.pool_expiry
+		SELECT next, of, of_lot
+		FROM u
+		WHERE of_unit = 1 AND next IS NOT NULL -- unit 1 value
+		ON CONFLICT DO NOTHING;
 		PERFORM trib.add_slice(0, holder, of, of_lot, of_unit, p, b);
 	END IF;
-	INSERT INTO trib.facts_due AS f VALUES (told, of) ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
+
+	INSERT INTO trib.facts_due AS f
+	VALUES (told, of)
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1;
 END
 $$;
 
--- Where a receipt lies that is named by its entry or else by its order: holder 0 is headquarters. If only the
--- store's active box can tell which entry the order is, incarnation and seq are null. No row: there is none.
--- What came onto a card (35, 37) is refunded only by the store that took it, which names it by its entry.
+-- Returns the entry and the holder of a receipt of store `node`, or no row if there is no such receipt. The caller
+-- names the receipt by its entry (`life`, `entry`), or else by its order (`ordered`). Holder 0 is HQ. If only the
+-- store's active host can know the order's entry, `incarnation` and `seq` are null.
+--
+-- An entry that put value onto a card (a top-up or a refund) can be refunded only by the store that took it, which
+-- names it by its entry.
 CREATE OR REPLACE FUNCTION trib.find_receipt(node integer, asker integer, life integer, entry bigint, ordered text)
-	RETURNS TABLE (incarnation integer, seq bigint, holder integer) LANGUAGE plpgsql STABLE AS $$
+RETURNS TABLE (incarnation integer, seq bigint, holder integer)
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	IF entry IS NULL THEN
-		SELECT r.incarnation, r.seq INTO life, entry FROM trib.receipt r
-			WHERE r.store = node AND r.order_no = ordered
-				AND (SELECT e.kind FROM trib.entry_at(node, r.incarnation, r.seq) e) = 36 LIMIT 1;
+		SELECT r.incarnation, r.seq
+		INTO life, entry
+		FROM trib.receipt r
+		WHERE r.store = node
+			AND r.order_no = ordered
+			AND (SELECT e.kind FROM trib.entry_at(node, r.incarnation, r.seq) e) = 36 -- 36 sale
+		LIMIT 1;
 	END IF;
 	IF entry IS NULL AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = node AND i.state <> 'active') THEN
-		SELECT j.incarnation, j.first_seq + p - 1 INTO life, entry FROM (SELECT j.* FROM trib.journal j
-				WHERE j.store = node AND j.incarnation <= (SELECT max(i.incarnation) FROM trib.incarnation i
-					WHERE i.store = node AND i.state <> 'active')
-				ORDER BY j.incarnation DESC, j.first_seq DESC) j,
-			unnest(array_positions(j.order_no, ordered)) p WHERE j.kind[p] = 36 LIMIT 1;
+		SELECT j.incarnation, j.first_seq + p - 1
+		INTO life, entry
+		FROM (
+			SELECT j.*
+			FROM trib.journal j
+			WHERE j.store = node
+				AND j.incarnation <= (
+					SELECT max(i.incarnation)
+					FROM trib.incarnation i
+					WHERE i.store = node AND i.state <> 'active'
+				)
+			ORDER BY j.incarnation DESC, j.first_seq DESC
+		) j,
+			unnest(array_positions(j.order_no, ordered)) p
+		WHERE j.kind[p] = 36
+		LIMIT 1;
 	END IF;
 	IF entry IS NULL THEN
-		RETURN QUERY SELECT NULL::integer, NULL::bigint, trib.holder_of(node, i.incarnation)
-			FROM trib.incarnation i WHERE i.store = node AND i.state = 'active';
+		RETURN QUERY
+		SELECT NULL::integer, NULL::bigint, trib.holder_of(node, i.incarnation)
+		FROM trib.incarnation i
+		WHERE i.store = node AND i.state = 'active';
 		RETURN;
 	END IF;
-	holder := coalesce((SELECT r.holder FROM trib.receipt r
-		WHERE (r.store, r.incarnation, r.seq) = (node, life, entry)), trib.holder_of(node, life));
+	holder := coalesce(
+		(
+			SELECT r.holder
+			FROM trib.receipt r
+			WHERE (r.store, r.incarnation, r.seq) = (node, life, entry)
+		),
+		trib.holder_of(node, life)
+	);
+
 	IF trib.is_active(holder) OR holder = 0 THEN
 		RETURN QUERY SELECT life, entry, holder;
 	ELSE
-		RETURN QUERY SELECT life, entry, 0 FROM trib.entry_at(node, life, entry) e
-			WHERE (e.kind = 36 OR e.kind IN (35, 37) AND asker = node)
-			AND NOT EXISTS (SELECT FROM trib.quarantine q
-				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry));
+		RETURN QUERY
+		SELECT life, entry, 0
+		FROM trib.entry_at(node, life, entry) e
+		WHERE (e.kind = 36 OR e.kind IN (35, 37) AND asker = node) -- 36 sale, 35 top_up, 37 refund
+			AND NOT EXISTS (
+				SELECT FROM trib.quarantine q
+				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry)
+			);
 	END IF;
 END
 $$;
 
-CREATE OR REPLACE FUNCTION trib.note_refund(node bigint, life bigint, entry bigint, refunder bigint, fen bigint,
-	points_back bigint, hands_over boolean) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.receipt_left AS l VALUES (node, life, entry, refunder, fen, points_back, hands_over)
+-- Counts a late refund of a receipt in trib.receipt_left. That table has the receipt as the fenced host `refunder`
+-- sees it, after HQ has given the receipt to another holder.
+CREATE OR REPLACE FUNCTION trib.note_refund(
+	node bigint, life bigint, entry bigint, refunder bigint, fen bigint, points_back bigint, hands_over boolean
+)
+RETURNS void
+LANGUAGE sql AS $$
+	INSERT INTO trib.receipt_left AS l
+	VALUES (node, life, entry, refunder, fen, points_back, hands_over)
 	ON CONFLICT (store, incarnation, seq, holder) DO UPDATE
-		SET refunded = l.refunded + fen, points = l.points + points_back, is_handed_over = hands_over
+	SET refunded = l.refunded + fen, points = l.points + points_back, is_handed_over = hands_over
 $$;
 
-CREATE OR REPLACE VIEW trib.booked_seal AS SELECT d.* FROM trib.day_seal d WHERE NOT EXISTS (SELECT FROM trib.quarantine q
-	WHERE (q.store, q.incarnation, q.seq) = (d.store, d.incarnation, d.seq));
+-- The seals of days, without those whose entry is in quarantine.
+CREATE OR REPLACE VIEW trib.booked_seal AS
+	SELECT d.*
+	FROM trib.day_seal d
+	WHERE NOT EXISTS (
+		SELECT FROM trib.quarantine q WHERE (q.store, q.incarnation, q.seq) = (d.store, d.incarnation, d.seq)
+	);
 
--- The first day from `day` on that no other life of the store has sealed.
+-- Returns the first day from `day` on that no other incarnation of the store has sealed.
 CREATE OR REPLACE FUNCTION trib.open_day(node integer, life integer, day date) RETURNS date LANGUAGE sql STABLE AS $$
-	WITH sealed AS (SELECT business_day AS d FROM trib.booked_seal
-		WHERE store = node AND incarnation <> life AND business_day >= day)
-	SELECT min(d) FROM (SELECT day AS d UNION SELECT d + 1 FROM sealed EXCEPT SELECT d FROM sealed) x
-	$$;
+	WITH sealed AS (
+		SELECT business_day AS d
+		FROM trib.booked_seal
+		WHERE store = node AND incarnation <> life AND business_day >= day
+	)
+	SELECT min(d)
+	FROM (SELECT day AS d UNION SELECT d + 1 FROM sealed EXCEPT SELECT d FROM sealed) x
+$$;
 
+-- Returns the name of an entry as users see it, such as 0101-1-42: store, incarnation and sequence number.
 CREATE OR REPLACE FUNCTION trib.txn_name(node integer, life integer, seq bigint) RETURNS text LANGUAGE sql STABLE
 	RETURN trib.party_name(node) || '-' || life || '-' || seq;
 
--- Entries of later lives take or cancel these orders.
-CREATE OR REPLACE FUNCTION trib.note_orders(integer[], integer[], bigint[], smallint[], text[]) RETURNS void
+-- Compares the orders of newer incarnations with those of late entries, and opens an exception for each order that was
+-- taken twice or cancelled. The arrays are the stores, incarnations, sequence numbers, verbs and order numbers. A
+-- negative verb is a cancel, which is recorded because its order may still arrive late.
+CREATE OR REPLACE FUNCTION trib.note_orders(integer[], integer[], bigint[], smallint[], text[])
+RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	WITH d AS (SELECT * FROM unnest($1, $2, $3, $4, $5) AS d(store, life, seq, verb, order_no)),
-	c AS (INSERT INTO trib.late_order SELECT store, order_no, verb, life, seq FROM d WHERE verb < 0)
+	c AS (
+		INSERT INTO trib.late_order
+		SELECT store, order_no, verb, life, seq
+		FROM d
+		WHERE verb < 0
+	)
 	INSERT INTO trib.exception (kind, store, account, evidence)
-		SELECT CASE WHEN d.verb < 0 THEN 'cancelled_order' ELSE 'double_order' END, store,
-			(SELECT account FROM trib.entry_at(store, o.incarnation, o.seq)),
-			jsonb_build_object('txn', trib.txn_name(store, o.incarnation, o.seq), 'order_no', order_no,
-				'other', trib.txn_name(store, d.life, d.seq))
-		FROM d JOIN trib.late_order o USING (store, order_no) WHERE o.verb = abs(d.verb);
-END $$;
+	SELECT CASE WHEN d.verb < 0 THEN 'cancelled_order' ELSE 'double_order' END,
+		store,
+		(SELECT account FROM trib.entry_at(store, o.incarnation, o.seq)),
+		jsonb_build_object(
+			'txn', trib.txn_name(store, o.incarnation, o.seq),
+			'order_no', order_no,
+			'other', trib.txn_name(store, d.life, d.seq)
+		)
+	FROM d
+	JOIN trib.late_order o USING (store, order_no)
+	WHERE o.verb = abs(d.verb);
+END
+$$;
 
--- A late entry is being booked, against what `holder` holds. The chain loses `value` and `points` by it, or gets
--- them back; it has `refunded` a receipt that is elsewhere, and `collected` points debt that has passed on.
-CREATE OR REPLACE FUNCTION trib.note_late(node integer, life integer, entry bigint, holder integer, ordered smallint,
-	value bigint, points bigint, refunded bigint, collected bigint) RETURNS void LANGUAGE plpgsql AS $$
+-- Records that a late entry is being booked against what `holder` holds, and opens the exceptions that follow from it.
+-- The chain loses `value` and `points` by the entry, or gets them back if they are negative. `refunded` is what the
+-- entry refunded of a receipt that is elsewhere, and `collected` is points debt that had been passed on. `ordered` is
+-- the verb of its order, negative for a cancel, or 0.
+CREATE OR REPLACE FUNCTION trib.note_late(
+	node integer, life integer, entry bigint, holder integer, ordered smallint, value bigint, points bigint,
+	refunded bigint, collected bigint
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	e trib.entry := (SELECT x FROM trib.entry_at(node, life, entry) x);
 	txn jsonb := jsonb_build_object('txn', trib.txn_name(node, life, entry), 'order_no', e.order_no);
-	loss jsonb := jsonb_strip_nulls(jsonb_build_object('value', nullif(greatest(value, 0), 0),
-		'points', nullif(greatest(points, 0), 0), 'refunded', nullif(refunded, 0)));
+	loss jsonb := jsonb_strip_nulls(
+		jsonb_build_object(
+			'value', nullif(greatest(value, 0), 0),
+			'points', nullif(greatest(points, 0), 0),
+			'refunded', nullif(refunded, 0)
+		)
+	);
 BEGIN
-	UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1,
-		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END
-		WHERE store = node AND incarnation IN (life, (holder >> 20) + 1);
+	UPDATE trib.incarnation
+	SET is_stranded = true, stranded_no = stranded_no + 1,
+		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END -- 52 life_ended
+	WHERE store = node AND incarnation IN (life, (holder >> 20) + 1);
+
 	IF loss <> '{}' THEN
-		INSERT INTO trib.exception (kind, store, account, evidence) VALUES (CASE WHEN loss ? 'refunded'
-			THEN 'refunded_twice' ELSE 'spent_twice' END, node, e.account, txn || loss);
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		VALUES (
+			CASE WHEN loss ? 'refunded' THEN 'refunded_twice' ELSE 'spent_twice' END,
+			node, e.account, txn || loss
+		);
 	END IF;
 	IF value < 0 THEN
-		UPDATE trib.exception SET evidence = evidence
+		UPDATE trib.exception
+		SET evidence = evidence
 			|| jsonb_build_object('came_back', coalesce((evidence->>'came_back')::bigint, 0) - value)
-		WHERE id = (SELECT max(id) FROM trib.exception
-			WHERE kind = 'spent_twice' AND store = node AND account = e.account);
+		WHERE id = (
+			SELECT max(id)
+			FROM trib.exception
+			WHERE kind = 'spent_twice' AND store = node AND account = e.account
+		);
 	END IF;
 	IF collected > 0 THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)
-			VALUES ('collected_twice', node, e.account, txn || jsonb_build_object('points', collected));
+		VALUES ('collected_twice', node, e.account, txn || jsonb_build_object('points', collected));
 	END IF;
 	IF ordered <> 0 THEN
-		INSERT INTO trib.late_order VALUES (node, e.order_no, ordered, life, entry) ON CONFLICT DO NOTHING;
+		INSERT INTO trib.late_order
+		VALUES (node, e.order_no, ordered, life, entry)
+		ON CONFLICT DO NOTHING;
 	END IF;
 	IF ordered > 0 THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)
-			SELECT 'cancelled_order', node, e.account,
-				txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
-			FROM trib.late_order o WHERE (o.store, o.order_no, o.verb) = (node, e.order_no, -ordered) LIMIT 1;
-		INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'double_order', node, e.account,
+		SELECT 'cancelled_order', node, e.account,
 			txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
-			FROM trib.account_entry o WHERE o.of = e.account AND o.store = node AND o.incarnation <> life
-			AND o.kind = e.kind AND o.order_no = e.order_no AND o.cancels IS NULL LIMIT 1;
+		FROM trib.late_order o
+		WHERE (o.store, o.order_no, o.verb) = (node, e.order_no, -ordered)
+		LIMIT 1;
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'double_order', node, e.account,
+			txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
+		FROM trib.account_entry o
+		WHERE o.of = e.account
+			AND o.store = node
+			AND o.incarnation <> life
+			AND o.kind = e.kind
+			AND o.order_no = e.order_no
+			AND o.cancels IS NULL
+		LIMIT 1;
 	END IF;
 END
 $$;
 
--- The exception behind which a proposal's next entry waits: see repair_run(). `through` may be 0.
+-- Returns the exception whose entry a proposal repairs next, or null if none is left: see repair_run(). The proposal
+-- covers the exceptions from `subject` to `through` of one incarnation. `through` is 0 if it covers only `subject`.
 CREATE OR REPLACE FUNCTION trib.next_to_repair(subject bigint, through bigint) RETURNS bigint LANGUAGE sql STABLE AS $$
-	SELECT CASE WHEN through = 0 AND i.state <> 'revoked' THEN subject ELSE (SELECT min(x.id) FROM trib.exception x
-		WHERE x.id BETWEEN subject AND greatest(subject, through) AND x.kind = e.kind AND x.store = e.store
-			AND x.evidence->'incarnation' = e.evidence->'incarnation' AND x.closed_by IS NULL) END
-	FROM trib.exception e JOIN trib.incarnation i
-		ON i.store = e.store AND i.incarnation = (e.evidence->>'incarnation')::integer WHERE e.id = subject
+	SELECT CASE
+		WHEN through = 0 AND i.state <> 'revoked' THEN subject
+		ELSE (
+			SELECT min(x.id)
+			FROM trib.exception x
+			WHERE x.id BETWEEN subject AND greatest(subject, through)
+				AND x.kind = e.kind
+				AND x.store = e.store
+				AND x.evidence->'incarnation' = e.evidence->'incarnation'
+				AND x.closed_by IS NULL
+		)
+	END
+	FROM trib.exception e
+	JOIN trib.incarnation i ON i.store = e.store AND i.incarnation = (e.evidence->>'incarnation')::integer
+	WHERE e.id = subject
 $$;
 
--- A lot's sum is that over all merged accounts.
-CREATE OR REPLACE FUNCTION trib.held_of(store integer, life integer, account uuid) RETURNS text
-	LANGUAGE sql STABLE AS $$
-	WITH o AS (SELECT trib.holder_of($1, $2) AS own, trib.holder_of($1,
-			coalesce(trib.number_of(trib.field_of(trib.field_of(i.certificate, 1), 13))::integer, $2)) AS other
-		FROM trib.incarnation i WHERE i.store = $1 AND i.incarnation = $2)
-	SELECT concat_ws(' ', coalesce((SELECT d.owed FROM trib.points_debt d
-		WHERE d.account = $3 AND d.node = (SELECT other FROM o)), 0), string_agg(numbers, ' ' ORDER BY lot))
-	FROM (SELECT lot, concat_ws(' ', lot, sum(principal * here), sum(bonus * here), sum(principal), sum(bonus),
-			max(issued_principal + excess), max(issued_bonus + excess * (issued_bonus > 0)::integer)) AS numbers
-		FROM (SELECT lot, (h.account = $3
-				AND node = CASE WHEN lot > 0 AND trib.lot_holder(lot) = own THEN own ELSE other END)::integer
-				AS here, principal, bonus, issued_principal,
-				issued_bonus, coalesce(excess, 0) AS excess FROM trib.holding h, o WHERE h.account = ANY (trib.kin($3))
-			UNION ALL SELECT lot, 0, principal, bonus, 0, 0, 0 FROM trib.transit t WHERE t.account = ANY (trib.kin($3))) s
-		GROUP BY lot) l
-	$$;
+-- Returns what an incarnation holds of an account, as numbers separated by spaces. The first is the points debt. Seven
+-- follow for each lot: the lot, the principal and bonus of this holder, those of all holders, and the most principal
+-- and bonus that the lot may have. The sums of a lot include all merged accounts.
+CREATE OR REPLACE FUNCTION trib.held_of(store integer, life integer, account uuid)
+RETURNS text
+LANGUAGE sql STABLE AS $$
+	-- Field 13 of a certificate is `branch_of`: the incarnation whose wrong branch this one carries.
+	WITH o AS (
+		SELECT trib.holder_of($1, $2) AS own,
+			trib.holder_of(
+				$1,
+				coalesce(
+					trib.number_of(trib.field_of(trib.field_of(i.certificate, 1), 13))::integer, $2
+				)
+			) AS other
+		FROM trib.incarnation i
+		WHERE i.store = $1 AND i.incarnation = $2
+	)
+	SELECT concat_ws(
+		' ',
+		coalesce(
+			(
+				SELECT d.owed
+				FROM trib.points_debt d
+				WHERE d.account = $3 AND d.node = (SELECT other FROM o)
+			),
+			0
+		),
+		string_agg(numbers, ' ' ORDER BY lot)
+	)
+	FROM (
+		SELECT lot,
+			concat_ws(
+				' ', lot, sum(principal * here), sum(bonus * here), sum(principal), sum(bonus),
+				max(issued_principal + excess),
+				max(issued_bonus + excess * (issued_bonus > 0)::integer)
+			) AS numbers
+		FROM (
+			SELECT lot,
+				(
+					h.account = $3
+					AND node = CASE
+						WHEN lot > 0 AND trib.lot_holder(lot) = own THEN own
+						ELSE other
+					END
+				)::integer AS here,
+				principal, bonus, issued_principal, issued_bonus, coalesce(excess, 0) AS excess
+			FROM trib.holding h, o
+			WHERE h.account = ANY (trib.kin($3))
+			UNION ALL
+			SELECT lot, 0, principal, bonus, 0, 0, 0
+			FROM trib.transit t
+			WHERE t.account = ANY (trib.kin($3))
+		) s
+		GROUP BY lot
+	) l
+$$;
 
--- Headquarters refunds the top-up of an exception, of which `was` had been refunded. The pool's checks refuse it if
--- some of the lot has gone since it was read. False: the exception has ended, or the receipt has changed.
-CREATE OR REPLACE FUNCTION trib.pay_back(of_exception bigint, proposal bigint, was bigint, fen bigint, of_lot bigint,
-	p bigint, b bigint, of_credit bigint) RETURNS boolean LANGUAGE plpgsql AS $$
+-- Books HQ's refund of `fen` for the top-up of an exception, and closes the exception. `was` is how much of that
+-- top-up had been refunded before. `p`, `b` and `of_credit` are the changes of the pool's slices of the lot and of its
+-- credit lot. Returns false if the exception is closed or the receipt has changed. It does not check that the pool
+-- still has the value.
+CREATE OR REPLACE FUNCTION trib.pay_back(
+	of_exception bigint, proposal bigint, was bigint, fen bigint, of_lot bigint, p bigint, b bigint,
+	of_credit bigint
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
 DECLARE
 	e trib.exception := (SELECT x FROM trib.exception x WHERE id = of_exception AND state = 'open');
 BEGIN
 	INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded)
-		SELECT j.store, j.incarnation, j.seq, j.amount, fen
-		FROM trib.entry_at(e.store, (e.evidence->>'incarnation')::integer, (e.evidence->>'seq')::bigint) j
-	ON CONFLICT (store, incarnation, seq) DO UPDATE SET refunded = r.refunded + fen WHERE r.refunded = was;
+	SELECT j.store, j.incarnation, j.seq, j.amount, fen
+	FROM trib.entry_at(e.store, (e.evidence->>'incarnation')::integer, (e.evidence->>'seq')::bigint) j
+	ON CONFLICT (store, incarnation, seq) DO UPDATE
+	SET refunded = r.refunded + fen
+	WHERE r.refunded = was;
+
 	IF NOT FOUND THEN
 		RETURN false;
 	END IF;
-	UPDATE trib.holding SET principal = principal + CASE lot WHEN of_lot THEN p ELSE of_credit END,
-		bonus = bonus + CASE lot WHEN of_lot THEN b ELSE 0 END
-	WHERE node = 0 AND account = e.account AND lot IN (of_lot, of_lot | (1::bigint << 62)) AND unit = 1;
-	UPDATE trib.exception SET evidence = evidence || jsonb_build_object('amount', fen) WHERE id = e.id;
-	PERFORM trib.close_exception(e.id, proposal, 0);
-	INSERT INTO trib.review_due (account) SELECT e.account FROM trib.review WHERE asked <> '' ON CONFLICT DO NOTHING;
-	INSERT INTO trib.facts_due AS f SELECT home_store, account FROM trib.account WHERE account = e.account
-		ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1;
-	RETURN true;
-END $$;
 
--- Open one exception for each box that was stopped. A liar can invent names, so their number is bounded.
+	UPDATE trib.holding
+	SET principal = principal + CASE lot WHEN of_lot THEN p ELSE of_credit END,
+		bonus = bonus + CASE lot WHEN of_lot THEN b ELSE 0 END
+	-- unit 1 value
+	WHERE node = 0 AND account = e.account AND lot IN (of_lot, of_lot | (1::bigint << 62)) AND unit = 1;
+
+	UPDATE trib.exception
+	SET evidence = evidence || jsonb_build_object('amount', fen)
+	WHERE id = e.id;
+
+	PERFORM trib.close_exception(e.id, proposal, 0);
+
+	INSERT INTO trib.review_due (account)
+	SELECT e.account
+	FROM trib.review
+	WHERE asked <> ''
+	ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.facts_due AS f
+	SELECT home_store, account
+	FROM trib.account
+	WHERE account = e.account
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1;
+
+	RETURN true;
+END
+$$;
+
+-- Opens or updates the exception `journal_copied` for a host that was stopped as a clone. A hostile host can invent
+-- names, so a store has at most 16 open exceptions of this kind.
 CREATE OR REPLACE FUNCTION trib.note_twin(node integer, life integer, stopped text, other text, unbooked bigint)
-	RETURNS void LANGUAGE plpgsql AS $$
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	which jsonb := jsonb_build_object('incarnation', life, 'stopped_box', stopped);
 	more jsonb := jsonb_strip_nulls(jsonb_build_object('other_box', nullif(other, ''), 'unbooked', unbooked));
 BEGIN
-	UPDATE trib.exception SET evidence = evidence || more
-		WHERE kind = 'journal_copied' AND store = node AND evidence @> which;
+	UPDATE trib.exception
+	SET evidence = evidence || more
+	WHERE kind = 'journal_copied' AND store = node AND evidence @> which;
+
 	IF NOT FOUND THEN
-		INSERT INTO trib.exception (kind, store, evidence) SELECT 'journal_copied', node, which || more
-			FROM trib.exception WHERE kind = 'journal_copied' AND store = node AND state = 'open'
-			HAVING count(*) < 16;
+		INSERT INTO trib.exception (kind, store, evidence)
+		SELECT 'journal_copied', node, which || more
+		FROM trib.exception
+		WHERE kind = 'journal_copied' AND store = node AND state = 'open'
+		HAVING count(*) < 16;
 	END IF;
 END
 $$;
 
--- Note a request, and return whether its box has a twin. `alive` is a time at which another box surely ran.
-CREATE OR REPLACE FUNCTION trib.note_life_request(node integer, life integer, key bytea, stopped text, other text,
-	unbooked bigint, alive timestamptz) RETURNS boolean LANGUAGE plpgsql AS $$
+-- Records a host's request for the next incarnation, at most 64 for each incarnation. Returns whether the host has a
+-- clone; it also returns true for a request beyond that limit. `alive` is a time at which another host is known to
+-- have run.
+CREATE OR REPLACE FUNCTION trib.note_life_request(
+	node integer, life integer, key bytea, stopped text, other text, unbooked bigint, alive timestamptz
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO trib.life_request (store, incarnation, sign_key, box) SELECT node, life, key, stopped
-		FROM trib.life_request WHERE store = node AND incarnation = life HAVING count(*) < 64
-		ON CONFLICT DO NOTHING;
+	INSERT INTO trib.life_request (store, incarnation, sign_key, box)
+	SELECT node, life, key, stopped
+	FROM trib.life_request
+	WHERE store = node AND incarnation = life
+	HAVING count(*) < 64
+	ON CONFLICT DO NOTHING;
+
 	IF FOUND THEN
 		PERFORM trib.note_twin(node, life, stopped, other, unbooked);
 	END IF;
-	UPDATE trib.life_request SET has_twin = true
-		WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin AND asked_at <= alive;
-	RETURN NOT EXISTS (SELECT FROM trib.life_request
-		WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin);
+
+	UPDATE trib.life_request
+	SET has_twin = true
+	WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin AND asked_at <= alive;
+
+	RETURN NOT EXISTS (
+		SELECT FROM trib.life_request WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin
+	);
 END
 $$;

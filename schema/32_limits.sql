@@ -1,36 +1,77 @@
--- A new life goes on with the count, since a box can ask for one. But what a thief took stops no new box.
-CREATE OR REPLACE VIEW trib.away_counted AS SELECT a.* FROM trib.away a WHERE a.incarnation NOT IN (
-	SELECT i.incarnation FROM trib.incarnation i WHERE i.store = a.store AND i.state = 'revoked');
+-- Limits on what a host with valid keys can do, in case it is stolen: how much HQ grants to it, how much it puts back
+-- into a lot, and how it dates its entries. "Away" value is value that a store gets from the pool or from other
+-- stores.
+--
+-- Invariants
+--   B40  Only an operator changes a limit. If a limit grew with trade, a host could invent that trade.
+--   B41  A return counts only against a grant of the same lot. Otherwise a host could invent a top-up and return it.
+--   B42  The refunds of a sale put no more into a lot than the sale took from it.
 
--- A store's limit, and what it has taken. Minutes that lie far ahead were counted by a wrong clock.
-CREATE OR REPLACE FUNCTION trib.away_now(node integer, OUT most bigint, OUT in_day bigint, OUT in_hour bigint,
-	OUT receipts_in_hour bigint) LANGUAGE plpgsql STABLE STRICT AS $$
+-- The grants that count against a store's limit. A new incarnation continues the count, because a host can request
+-- one. Grants to a revoked incarnation do not count, so that a thief's grants do not stop the new host.
+CREATE OR REPLACE VIEW trib.away_counted AS
+	SELECT a.*
+	FROM trib.away a
+	WHERE a.incarnation NOT IN (
+		SELECT i.incarnation
+		FROM trib.incarnation i
+		WHERE i.store = a.store AND i.state = 'revoked'
+	);
+
+-- Returns a store's daily limit in fen (`most`), and what it was granted in the last day and hour. A store without a
+-- limit has that of HQ's row, or else 10,000 yuan. Counts are kept by the minute, so each window is one minute longer.
+-- Minutes that lie more than an hour ahead were counted by a wrong clock, and are ignored.
+CREATE OR REPLACE FUNCTION trib.away_now(
+	node integer, OUT most bigint, OUT in_day bigint, OUT in_hour bigint, OUT receipts_in_hour bigint
+)
+LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
-	SELECT coalesce((SELECT away_limit FROM trib.store WHERE store = node),
-			(SELECT away_limit FROM trib.store WHERE store = 0), 1000000),
-		coalesce(sum(fen), 0), coalesce(sum(fen) FILTER (WHERE minute > now() - interval '61 minutes'), 0),
+	SELECT
+		coalesce(
+			(SELECT away_limit FROM trib.store WHERE store = node),
+			(SELECT away_limit FROM trib.store WHERE store = 0),
+			1000000
+		),
+		coalesce(sum(fen), 0),
+		coalesce(sum(fen) FILTER (WHERE minute > now() - interval '61 minutes'), 0),
 		coalesce(sum(receipts) FILTER (WHERE minute > now() - interval '61 minutes'), 0)
-	INTO most, in_day, in_hour, receipts_in_hour FROM trib.away_counted
+	INTO most, in_day, in_hour, receipts_in_hour
+	FROM trib.away_counted
 	WHERE store = node AND minute BETWEEN now() - interval '1441 minutes' AND now() + interval '1 hour';
-END $$;
+END
+$$;
 
--- These slices are being granted; the lot 0 is a receipt of another shop.
-CREATE OR REPLACE FUNCTION trib.count_away(holders integer[], accounts uuid[], lots bigint[], fens bigint[],
-	granted_at timestamptz DEFAULT now()) RETURNS void LANGUAGE plpgsql AS $$
+-- Counts slices that are being granted. Lot 0 stands for a receipt of another store. Opens the exception
+-- `shop_limit_half` when a store passes half of its daily limit.
+CREATE OR REPLACE FUNCTION trib.count_away(
+	holders integer[], accounts uuid[], lots bigint[], fens bigint[], granted_at timestamptz DEFAULT now()
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	at timestamptz := date_trunc('minute', least(granted_at, now()));
 	g record;
 	n record;
 BEGIN
-	WITH old AS (DELETE FROM trib.away_lot WHERE account = ANY (accounts) AND minute < at - interval '1 day')
-	INSERT INTO trib.away_lot AS l SELECT account, lot, holder, at, fen
-		FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen) WHERE lot <> 0
-	ON CONFLICT (account, lot, holder, minute) DO UPDATE SET fen = l.fen + excluded.fen;
-	FOR g IN SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life, sum(fen)::bigint AS fen,
+	WITH old AS (
+		DELETE FROM trib.away_lot WHERE account = ANY (accounts) AND minute < at - interval '1 day'
+	)
+	INSERT INTO trib.away_lot AS l
+	SELECT account, lot, holder, at, fen
+	FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen)
+	WHERE lot <> 0
+	ON CONFLICT (account, lot, holder, minute) DO UPDATE
+	SET fen = l.fen + excluded.fen;
+
+	FOR g IN
+		SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life, sum(fen)::bigint AS fen,
 			count(*) FILTER (WHERE lot = 0) AS receipts
-			FROM unnest(holders, lots, fens) AS d(holder, lot, fen) GROUP BY holder LOOP
-		UPDATE trib.away SET fen = fen + g.fen, receipts = receipts + g.receipts
-			WHERE (store, minute, incarnation) = (g.store, at, g.life);
+		FROM unnest(holders, lots, fens) AS d(holder, lot, fen)
+		GROUP BY holder
+	LOOP
+		UPDATE trib.away
+		SET fen = fen + g.fen, receipts = receipts + g.receipts
+		WHERE (store, minute, incarnation) = (g.store, at, g.life);
 		IF NOT FOUND THEN
 			DELETE FROM trib.away WHERE store = g.store AND minute < at - interval '29 days';
 			INSERT INTO trib.away VALUES (g.store, at, g.life, g.fen, g.receipts);
@@ -38,32 +79,47 @@ BEGIN
 		n := trib.away_now(g.store);
 		IF n.in_day * 2 >= n.most AND (n.in_day - g.fen) * 2 < n.most THEN
 			INSERT INTO trib.exception (kind, store, evidence)
-				SELECT 'shop_limit_half', g.store, jsonb_build_object('granted', n.in_day, 'away_limit', n.most)
-				WHERE NOT EXISTS (SELECT FROM trib.exception
-					WHERE kind = 'shop_limit_half' AND store = g.store AND state = 'open');
+			SELECT 'shop_limit_half', g.store, jsonb_build_object('granted', n.in_day, 'away_limit', n.most)
+			WHERE NOT EXISTS (
+				SELECT FROM trib.exception
+				WHERE kind = 'shop_limit_half' AND store = g.store AND state = 'open'
+			);
 		END IF;
 	END LOOP;
-END $$;
+END
+$$;
 
--- These are being returned. They count against the newest grants first.
-CREATE OR REPLACE FUNCTION trib.count_back(holders integer[], accounts uuid[], lots bigint[], fens bigint[]) RETURNS void
+-- Subtracts slices that are being returned from the count of grants, beginning with the newest grants (B41).
+CREATE OR REPLACE FUNCTION trib.count_back(holders integer[], accounts uuid[], lots bigint[], fens bigint[])
+RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	b record;
 BEGIN
-	FOR b IN SELECT account, lot, holder, l.minute, least(l.fen, d.fen + l.fen
-				- sum(l.fen) OVER (PARTITION BY account, lot, holder ORDER BY l.minute DESC)) AS fen
-			FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen)
-			JOIN trib.away_lot l USING (account, lot, holder) WHERE l.fen > 0 LOOP
+	FOR b IN
+		SELECT account, lot, holder, l.minute,
+			least(
+				l.fen,
+				d.fen + l.fen
+					- sum(l.fen) OVER (PARTITION BY account, lot, holder ORDER BY l.minute DESC)
+			) AS fen
+		FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen)
+		JOIN trib.away_lot l USING (account, lot, holder)
+		WHERE l.fen > 0
+	LOOP
 		CONTINUE WHEN b.fen <= 0;
-		UPDATE trib.away_lot SET fen = fen - b.fen
-			WHERE (account, lot, holder, minute) = (b.account, b.lot, b.holder, b.minute);
-		UPDATE trib.away SET fen = fen - b.fen
-			WHERE (store, minute, incarnation) = (trib.store_of(b.holder), b.minute, (b.holder >> 20) + 1);
+		UPDATE trib.away_lot
+		SET fen = fen - b.fen
+		WHERE (account, lot, holder, minute) = (b.account, b.lot, b.holder, b.minute);
+		UPDATE trib.away
+		SET fen = fen - b.fen
+		WHERE (store, minute, incarnation) = (trib.store_of(b.holder), b.minute, (b.holder >> 20) + 1);
 	END LOOP;
-END $$;
+END
+$$;
 
--- As before, but it passes over the numbers that are outside the effects without working them out.
+-- Returns how much an entry took from a lot and its credit lot: in all (`fen`), and as principal. Ingest calls it for
+-- each refund (B42), so it parses the bytes itself, and skips varints outside the effects without decoding them.
 CREATE OR REPLACE FUNCTION trib.taken_by(entry bytea, lot bigint, OUT fen bigint, OUT principal bigint)
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -79,7 +135,8 @@ BEGIN
 	principal := 0;
 	WHILE at < size LOOP
 		key := get_byte(entry, at);
-		EXIT WHEN key & 133 <> 0; -- behind field 15, or of a type that no honest entry has
+		-- Stop after field 15, or at a wire type that no honest entry has: 133 is binary 10000101.
+		EXIT WHEN key & 133 <> 0;
 		at := at + 2;
 		IF key & 2 = 0 AND at > effect_end THEN
 			WHILE get_byte(entry, at - 1) > 127 LOOP
@@ -94,6 +151,7 @@ BEGIN
 			at := at + 1;
 			shift := shift + 7;
 		END LOOP;
+		-- The key 122 is field 15, `effects`. An effect has the fields lot, unit, principal and bonus.
 		IF key = 122 AND at > effect_end THEN
 			effect_end := at + n;
 			effect := '{0, 0, 0, 0}';
@@ -107,25 +165,36 @@ BEGIN
 			principal := principal - effect[3];
 		END IF;
 	END LOOP;
-END $$;
+END
+$$;
 
+-- Raises TB002 with the given message.
 CREATE OR REPLACE FUNCTION trib.refuse(why text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	RAISE EXCEPTION USING ERRCODE = 'TB002', MESSAGE = why;
-END $$;
+END
+$$;
 
--- Entries that cover the down log up to `covered` are dated `ms` or later. A message was surely written by the
--- earlier of our two clocks; one that lies ahead of us proves nothing.
-CREATE OR REPLACE FUNCTION trib.check_date(node bigint, life bigint, covered bigint, ms bigint) RETURNS void
+-- Raises TB002 if entries are dated more than a day (86400000 ms) before a message that their host had already
+-- received. The entries cover the down log up to `covered`, and are dated `ms` or later. The message's time is the
+-- earlier of the database's and of trib-hq's (field 4). A message that lies in the future proves nothing.
+CREATE OR REPLACE FUNCTION trib.check_date(node bigint, life bigint, covered bigint, ms bigint)
+RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	PERFORM trib.refuse('it is dated more than a day before a message that its box had got')
-	FROM trib.incarnation i JOIN trib.down_log m USING (store, incarnation)
-	WHERE store = node AND incarnation = life AND m.seq = greatest(covered, i.covered_seq) AND m.at <= now()
+	FROM trib.incarnation i
+	JOIN trib.down_log m USING (store, incarnation)
+	WHERE store = node
+		AND incarnation = life
+		AND m.seq = greatest(covered, i.covered_seq)
+		AND m.at <= now()
 		AND ms + 86400000 < least(extract(epoch FROM m.at) * 1000, trib.number_of(trib.field_of(m.bytes, 4)));
-END $$;
+END
+$$;
 
--- Runs of entries begin here that are dated after our tomorrow. A store has one open exception for them.
+-- Opens the exception `dated_ahead` for runs of entries that are dated after HQ's tomorrow. The arrays are the store,
+-- incarnation and first sequence number of each run. A store has at most one such exception open.
 CREATE OR REPLACE FUNCTION trib.note_redated(bigint[], bigint[], bigint[]) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT DISTINCT ON (node) 'dated_ahead', node, jsonb_build_object('incarnation', life, 'seq', seq)
@@ -134,11 +203,19 @@ CREATE OR REPLACE FUNCTION trib.note_redated(bigint[], bigint[], bigint[]) RETUR
 	ORDER BY node, life, seq
 $$;
 
--- A grant that is booked again counts in the minute of its message.
+-- Counts a grant that is booked again after a restore, in the minute of its message.
 CREATE OR REPLACE FUNCTION trib.count_again(r trib.redo) RETURNS void LANGUAGE sql AS $$
-	SELECT trib.count_away(array_agg(trib.holder_of(r.store, r.incarnation)), array_agg(r.account), array_agg(lot),
-		array_agg(fen), to_timestamp(r.at_ms / 1000.0))
-	FROM (SELECT r.slices[i][1], r.slices[i][2] + r.slices[i][3] FROM generate_subscripts(r.slices, 1) i
-			WHERE r.slices[i][1] > 0
-		UNION ALL SELECT 0, 0 FROM trib.store s WHERE s.code = r.of_store AND s.store <> r.store) AS d(lot, fen)
+	SELECT trib.count_away(
+		array_agg(trib.holder_of(r.store, r.incarnation)),
+		array_agg(r.account), array_agg(lot), array_agg(fen), to_timestamp(r.at_ms / 1000.0)
+	)
+	FROM (
+		SELECT r.slices[i][1], r.slices[i][2] + r.slices[i][3]
+		FROM generate_subscripts(r.slices, 1) i
+		WHERE r.slices[i][1] > 0
+		UNION ALL
+		SELECT 0, 0
+		FROM trib.store s
+		WHERE s.code = r.of_store AND s.store <> r.store
+	) AS d(lot, fen)
 $$;

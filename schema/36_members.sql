@@ -1,50 +1,107 @@
--- Many members share a birthday or four digits. Their tags differ all the same, so a dump shows no groups.
-CREATE OR REPLACE FUNCTION trib.member_tag(hash bytea, account uuid) RETURNS bytea LANGUAGE sql IMMUTABLE PARALLEL SAFE
+-- Members' records. trib-hq seals them and computes their hashes with keys that are not in this database: see
+-- hq/io/members/member_vault.h.
+--
+-- Invariants
+--   B90  For each field the latest change counts, and only that change keeps its hashes.
+--   B91  HQ accepts a member's record only from a store that has opened the account's card, and only once.
+--   B92  Only an operator at HQ can give a forgotten account a member again.
+
+-- Returns the search tag of a birthday or of a phone number's last four digits. Many members share these values, but
+-- the tag also depends on the account, so a dump shows no groups.
+CREATE OR REPLACE FUNCTION trib.member_tag(hash bytea, account uuid)
+RETURNS bytea
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
 	RETURN substr(sha256(hash || uuid_send(account)), 1, 8);
 
--- An account's changes in their order, for member_vault_read(); null: it has none.
+-- Returns an account's sealed changes in order, in the form that member_vault_read() takes, or null if there are none.
 CREATE OR REPLACE FUNCTION trib.member_of(of uuid) RETURNS text LANGUAGE sql STABLE AS $$
-	SELECT string_agg(encode(sealed, 'hex'), ',' ORDER BY at, no) FROM trib.member_change WHERE account = of
+	SELECT string_agg(encode(sealed, 'hex'), ',' ORDER BY at, no)
+	FROM trib.member_change
+	WHERE account = of
 $$;
 
+-- Removes the search hashes from all changes of an account but the latest of each field (B90).
 CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.member_change SET phone = NULL, last4 = NULL WHERE no IN (SELECT no FROM trib.member_change
-		WHERE account = of AND phone IS NOT NULL ORDER BY at DESC, no DESC OFFSET 1);
-	UPDATE trib.member_change SET birthday = NULL WHERE no IN (SELECT no FROM trib.member_change
-		WHERE account = of AND birthday IS NOT NULL ORDER BY at DESC, no DESC OFFSET 1)
+	UPDATE trib.member_change
+	SET phone = NULL, last4 = NULL
+	WHERE no IN (
+		SELECT no
+		FROM trib.member_change
+		WHERE account = of AND phone IS NOT NULL
+		ORDER BY at DESC, no DESC
+		OFFSET 1
+	);
+
+	UPDATE trib.member_change
+	SET birthday = NULL
+	WHERE no IN (
+		SELECT no
+		FROM trib.member_change
+		WHERE account = of AND birthday IS NOT NULL
+		ORDER BY at DESC, no DESC
+		OFFSET 1
+	)
 $$;
 
--- Returns the accounts whose changes are dealt with. The others may be tried again when their opening is booked.
-CREATE OR REPLACE FUNCTION trib.keep_members(sender integer, changes jsonb) RETURNS SETOF uuid LANGUAGE plpgsql
-SET enable_seqscan = off AS $$
+-- Stores changes of members' records. `sender` is a store, 0 for an operator at HQ, or -1 for the old system. Returns
+-- the accounts whose changes are dealt with. The sender may retry the others when their opening is booked.
+-- enable_seqscan is off so that each lookup uses its index.
+CREATE OR REPLACE FUNCTION trib.keep_members(sender integer, changes jsonb)
+RETURNS SETOF uuid
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	c record;
 	latest timestamptz;
 	is_known boolean;
 BEGIN
-	FOR c IN SELECT x.*, (SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home
-			FROM jsonb_to_recordset(changes)
-			AS x(account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea) LOOP
+	FOR c IN
+		SELECT x.*, (SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home
+		FROM jsonb_to_recordset(changes) AS x(
+			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea
+		)
+	LOOP
 		CONTINUE WHEN c.home IS NULL;
 		IF sender > 0 AND sender <> c.home THEN
-			CONTINUE WHEN NOT EXISTS (SELECT FROM trib.account_entry e WHERE e.of = c.account AND e.kind = 32
-				AND e.store = sender AND NOT EXISTS (SELECT FROM trib.unbooked q
-					WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq)));
+			CONTINUE WHEN NOT EXISTS (
+				SELECT FROM trib.account_entry e
+				WHERE e.of = c.account
+					AND e.kind = 32 -- 32 account_opened
+					AND e.store = sender
+					AND NOT EXISTS (
+						SELECT FROM trib.unbooked q
+						WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq)
+					)
+			);
 		END IF;
 		RETURN NEXT c.account;
 		IF sender <> 0 AND EXISTS (SELECT FROM trib.member_forgotten WHERE account = c.account) THEN
-			INSERT INTO trib.member_due (store, forgotten) SELECT sender, c.account WHERE sender > 0 ON CONFLICT DO NOTHING;
-			INSERT INTO trib.member_locked SELECT account, c.sealed, keep_until FROM trib.member_forgotten
-				WHERE account = c.account AND keep_until > current_date
-					AND NOT EXISTS (SELECT FROM trib.member_locked l WHERE l.account = c.account);
+			INSERT INTO trib.member_due (store, forgotten)
+			SELECT sender, c.account
+			WHERE sender > 0
+			ON CONFLICT DO NOTHING;
+			INSERT INTO trib.member_locked
+			SELECT account, c.sealed, keep_until
+			FROM trib.member_forgotten
+			WHERE account = c.account
+				AND keep_until > current_date
+				AND NOT EXISTS (SELECT FROM trib.member_locked l WHERE l.account = c.account);
 			CONTINUE;
 		END IF;
-		SELECT max(at), bool_or(source = sender) INTO latest, is_known FROM trib.member_change WHERE account = c.account;
+		SELECT max(at), bool_or(source = sender)
+		INTO latest, is_known
+		FROM trib.member_change
+		WHERE account = c.account;
 		CONTINUE WHEN is_known AND sender <> 0;
-		INSERT INTO trib.member_change (account, source, at, sealed, phone, last4, birthday) VALUES (c.account, sender,
-			CASE sender WHEN 0 THEN greatest(now(), latest) WHEN -1 THEN '-infinity'
-				ELSE to_timestamp(least(greatest(c.at_ms, 0) / 1000.0, extract(epoch FROM now()))) END,
-			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account));
+		INSERT INTO trib.member_change (account, source, at, sealed, phone, last4, birthday)
+		VALUES (
+			c.account, sender,
+			CASE sender
+				WHEN 0 THEN greatest(now(), latest)
+				WHEN -1 THEN '-infinity'
+				ELSE to_timestamp(least(greatest(c.at_ms, 0) / 1000.0, extract(epoch FROM now())))
+			END,
+			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account)
+		);
 		IF latest IS NOT NULL THEN
 			PERFORM trib.drop_older_hashes(c.account);
 		END IF;
@@ -52,44 +109,85 @@ BEGIN
 			INSERT INTO trib.member_due (store) VALUES (c.home) ON CONFLICT DO NOTHING;
 		END IF;
 	END LOOP;
-END $$;
-
--- Delete the record, or lock it for so many years, and have all shops told that may have it.
-CREATE OR REPLACE FUNCTION trib.erase_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
-	WITH gone AS (DELETE FROM trib.member_change WHERE account = of RETURNING source, sealed),
-	locked AS (INSERT INTO trib.member_locked SELECT of, sealed, now() + make_interval(years) FROM gone WHERE years > 0)
-	INSERT INTO trib.member_due (store, forgotten) SELECT store, of
-	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store WHERE a.account = of AND store > 0
-	ON CONFLICT DO NOTHING;
-	INSERT INTO trib.member_forgotten VALUES (of, now(), now() + make_interval(years)) ON CONFLICT DO NOTHING
+END
 $$;
 
--- One shop of each region is told too. So any relay can hand the message back if this database is set back.
-CREATE OR REPLACE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
-	SELECT trib.erase_member(of, years);
-	INSERT INTO trib.member_due (store, forgotten) SELECT home_store, of FROM trib.account WHERE account = of AND home_store > 0
-		UNION SELECT min(store), of FROM trib.store WHERE state = 'enrolled' AND store > 0 GROUP BY region
+-- Deletes a member's record, or locks it away for `years` if that is above 0. Queues a notification for each store
+-- that may have the record.
+CREATE OR REPLACE FUNCTION trib.erase_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	WITH gone AS (DELETE FROM trib.member_change WHERE account = of RETURNING source, sealed),
+	locked AS (
+		INSERT INTO trib.member_locked
+		SELECT of, sealed, now() + make_interval(years)
+		FROM gone
+		WHERE years > 0
+	)
+	INSERT INTO trib.member_due (store, forgotten)
+	SELECT store, of
+	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store
+	WHERE a.account = of AND store > 0
+	ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.member_forgotten
+	VALUES (of, now(), now() + make_interval(years))
 	ON CONFLICT DO NOTHING
 $$;
 
--- A member who has joined again gets a new number, so that a home that deletes him only now fetches him anew.
-CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAGE sql AS $$
-	WITH sent AS (DELETE FROM trib.member_due WHERE no = ANY (numbers) RETURNING forgotten)
-	UPDATE trib.member_change SET no = DEFAULT WHERE no = ANY (ARRAY(SELECT (SELECT c.no FROM trib.member_change c
-		WHERE c.account = forgotten ORDER BY c.at DESC, c.no DESC LIMIT 1) FROM sent))
+-- Erases a member, and also notifies the home store and one store in each region. So any relay can send the message
+-- back if this database is restored from an older backup.
+CREATE OR REPLACE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	SELECT trib.erase_member(of, years);
+
+	INSERT INTO trib.member_due (store, forgotten)
+	SELECT home_store, of
+	FROM trib.account
+	WHERE account = of AND home_store > 0
+	UNION
+	SELECT min(store), of
+	FROM trib.store
+	WHERE state = 'enrolled' AND store > 0
+	GROUP BY region
+	ON CONFLICT DO NOTHING
 $$;
 
--- When the books are mended, shops send their members again.
+-- Removes notifications that have been sent. A forgotten member who has joined again gets a new change number, so that
+-- a home store that deletes the member only now fetches the record again.
+CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAGE sql AS $$
+	WITH sent AS (DELETE FROM trib.member_due WHERE no = ANY (numbers) RETURNING forgotten)
+	UPDATE trib.member_change
+	SET no = DEFAULT
+	WHERE no = ANY (
+		ARRAY(
+			SELECT (
+				SELECT c.no
+				FROM trib.member_change c
+				WHERE c.account = forgotten
+				ORDER BY c.at DESC, c.no DESC
+				LIMIT 1
+			)
+			FROM sent
+		)
+	)
+$$;
+
+-- The trigger `mended` on trib.chain. When recovery from a restore ends, it asks the stores to send their members
+-- again.
 CREATE OR REPLACE FUNCTION trib.ask_for_members() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO trib.member_due (store) SELECT store FROM trib.store WHERE store > 0 AND state <> 'closed'
+	INSERT INTO trib.member_due (store)
+	SELECT store
+	FROM trib.store
+	WHERE store > 0
+		AND state <> 'closed'
 		AND (EXISTS (SELECT FROM trib.account WHERE has_member) OR EXISTS (SELECT FROM trib.member_change))
 	ON CONFLICT DO NOTHING;
-	RETURN NULL;
-END $$;
 
--- The changes with one of these birthdays. All shops ask at midnight, and the answer takes a hash of each member.
--- So the connection remembers it, in a table that is in no dump.
+	RETURN NULL;
+END
+$$;
+
+-- Returns the numbers of the changes that have one of these two birthday hashes. All stores ask at midnight, and the
+-- answer needs a hash for each member. So the connection caches the answer in temporary tables, which are in no dump.
 CREATE OR REPLACE FUNCTION trib.born_on(day bytea, leap_day bytea) RETURNS SETOF bigint LANGUAGE plpgsql AS $$
 DECLARE
 	top bigint := (SELECT max(no) FROM trib.member_change);
@@ -104,40 +202,83 @@ BEGIN
 		TRUNCATE pg_temp.born, pg_temp.born_seen;
 	END IF;
 	IF coalesce(seen, 0) < top THEN
-		INSERT INTO pg_temp.born SELECT day, no FROM trib.member_change WHERE no > coalesce(seen, 0) AND no <= top
+		INSERT INTO pg_temp.born
+		SELECT day, no
+		FROM trib.member_change
+		WHERE no > coalesce(seen, 0)
+			AND no <= top
 			AND birthday IN (trib.member_tag(day, account), trib.member_tag(leap_day, account));
-		INSERT INTO pg_temp.born_seen VALUES (day, top) ON CONFLICT (hash) DO UPDATE SET upto = top;
+		INSERT INTO pg_temp.born_seen
+		VALUES (day, top)
+		ON CONFLICT (hash) DO UPDATE
+		SET upto = top;
 	END IF;
 	RETURN QUERY SELECT change FROM pg_temp.born WHERE hash = day;
-END $$;
+END
+$$;
 
+-- Who has searched for a phone number at a till in the last 180 days. The number is not stored.
 CREATE OR REPLACE VIEW book.phone_search AS
-SELECT s.code AS store, p.at, p.lane, p.operator, p.found FROM trib.phone_search p JOIN trib.store s USING (store)
-WHERE trib.sees_store(p.store);
+	SELECT s.code AS store, p.at, p.lane, p.operator, p.found
+	FROM trib.phone_search p
+	JOIN trib.store s USING (store)
+	WHERE trib.sees_store(p.store);
 SELECT trib.publish_view('phone_search', 'tributary_report');
 
--- The accounts with this phone number, newest first. Null: the shop has asked too often, or this want was answered.
-CREATE OR REPLACE FUNCTION trib.search_phone(node integer, asked bigint, at_lane bigint, who text, hash bytea,
-	most_in_hour integer, most_in_day integer) RETURNS uuid[] LANGUAGE plpgsql SET enable_seqscan = off AS $$
+-- Logs a search, and returns up to 21 accounts with this phone number, newest first. Returns null if the store has
+-- searched too often, or if the want `asked` was answered before. Opens the exception `phones_searched` at half of
+-- either limit. A search that finds only the store's own members is not counted in full. enable_seqscan and `no + 0`
+-- make the planner use the index on `phone`.
+CREATE OR REPLACE FUNCTION trib.search_phone(
+	node integer, asked bigint, at_lane bigint, who text, hash bytea, most_in_hour integer, most_in_day integer
+)
+RETURNS uuid[]
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
-	accounts uuid[] := ARRAY(SELECT account FROM trib.member_change WHERE phone = hash ORDER BY no + 0 DESC LIMIT 21);
-	counts boolean := (SELECT coalesce(bool_or(home_store <> node), true) FROM trib.account WHERE account = ANY (accounts));
+	accounts uuid[] := ARRAY(
+		SELECT account
+		FROM trib.member_change
+		WHERE phone = hash
+		ORDER BY no + 0 DESC
+		LIMIT 21
+	);
+	counts boolean := (
+		SELECT coalesce(bool_or(home_store <> node), true)
+		FROM trib.account
+		WHERE account = ANY (accounts)
+	);
 	in_hour bigint;
 	in_day bigint;
 BEGIN
 	DELETE FROM trib.phone_search WHERE store = node AND at < now() - interval '180 days';
-	-- What is not counted weighs a hundredth, so that a box cannot fill the log with it.
-	SELECT coalesce(sum(weight) FILTER (WHERE at > now() - interval '1 hour'), 0) / 100, coalesce(sum(weight), 0) / 100
-	INTO in_hour, in_day FROM (SELECT at, CASE WHEN is_counted THEN 100 ELSE 1 END AS weight FROM trib.phone_search
-		WHERE store = node AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour') s;
-	INSERT INTO trib.phone_search SELECT node, asked, now(), at_lane, who, cardinality(accounts), counts
-		WHERE in_hour < most_in_hour AND in_day < most_in_day ON CONFLICT DO NOTHING;
+
+	-- A search that is not counted still weighs a hundredth, so that a host cannot fill the log.
+	SELECT coalesce(sum(weight) FILTER (WHERE at > now() - interval '1 hour'), 0) / 100,
+		coalesce(sum(weight), 0) / 100
+	INTO in_hour, in_day
+	FROM (
+		SELECT at, CASE WHEN is_counted THEN 100 ELSE 1 END AS weight
+		FROM trib.phone_search
+		WHERE store = node AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour'
+	) s;
+
+	INSERT INTO trib.phone_search
+	SELECT node, asked, now(), at_lane, who, cardinality(accounts), counts
+	WHERE in_hour < most_in_hour AND in_day < most_in_day
+	ON CONFLICT DO NOTHING;
+
 	IF NOT FOUND THEN
 		RETURN NULL;
 	END IF;
+
 	INSERT INTO trib.exception (kind, store, evidence)
-		SELECT 'phones_searched', node, jsonb_build_object('last_hour', in_hour + 1, 'last_day', in_day + 1)
-		WHERE counts AND ((in_hour + 1) * 2 >= most_in_hour OR (in_day + 1) * 2 >= most_in_day)
-			AND NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'phones_searched' AND store = node AND state = 'open');
+	SELECT 'phones_searched', node, jsonb_build_object('last_hour', in_hour + 1, 'last_day', in_day + 1)
+	WHERE counts
+		AND ((in_hour + 1) * 2 >= most_in_hour OR (in_day + 1) * 2 >= most_in_day)
+		AND NOT EXISTS (
+			SELECT FROM trib.exception WHERE kind = 'phones_searched' AND store = node AND state = 'open'
+		);
+
 	RETURN accounts;
-END $$;
+END
+$$;

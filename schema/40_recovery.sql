@@ -1,17 +1,39 @@
--- It stays the same as long as the same server runs on the same tables. No restore leaves it so.
+-- Recovery after this database was restored from an older backup. Relays and hosts then send back what HQ has signed
+-- since the backup: see hq/core/mend.h. Stored names say `set_back` for restored, and `mend` for recovery.
+--
+--   certificate, message ──take_back()──> region, store, incarnation, rule_set, tier_had
+--                                          ├──> redo ──grant_again()──> the pool, transit
+--                                          └──> incarnation.*_due ──fence_again()
+--
+-- Invariants
+--   B60  Each grant in trib.down_log has its entry in HQ's journal, or a row in trib.redo.
+--   B61  Only the pool is ever below zero, and only because a grant was booked again.
+
+-- Returns a text that stays the same while the same server process runs on the same tables. Every restore changes it.
 CREATE OR REPLACE FUNCTION trib.witness() RETURNS text LANGUAGE sql STABLE AS $$
 	SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), pg_relation_filepath('trib.chain'))
 $$;
 
--- Shops may have been enrolled, and codes used, of which we know nothing. Returns how many codes end.
+-- Skips 1024 store numbers `times` times, and cancels all unused enrollment codes. After a restore, stores may have
+-- been enrolled, and codes used, that this database does not know. Returns how many codes it has cancelled.
 CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGUAGE sql AS $$
 	UPDATE trib.chain SET first_store = greatest(first_store, (SELECT max(store) FROM trib.store)) + 1024 * times;
-	WITH c AS (UPDATE trib.enroll_code SET expires_at = now() WHERE used_at IS NULL AND expires_at > now()
-		RETURNING 1) SELECT count(*) FROM c
+
+	WITH c AS (
+		UPDATE trib.enroll_code
+		SET expires_at = now()
+		WHERE used_at IS NULL AND expires_at > now()
+		RETURNING 1
+	)
+	SELECT count(*)
+	FROM c
 $$;
 
+-- Saves the state of recovery. `allowed` is the operator's override, an enum mend_leave. `holders` are those whose
+-- down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception `set_back`.
 CREATE OR REPLACE FUNCTION trib.save_mending(epoch integer, set_back boolean, allowed integer, holders integer[])
-RETURNS void LANGUAGE plpgsql AS $$
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	was integer := (SELECT hq_epoch FROM trib.chain);
 	codes bigint;
@@ -22,125 +44,210 @@ BEGIN
 	END IF;
 	UPDATE trib.chain SET hq_epoch = epoch, roster_version = (epoch - 1)::bigint << 32;
 	codes := trib.skip_numbers(epoch - was);
-	INSERT INTO trib.exception (kind, store, evidence) SELECT 'set_back', 0, jsonb_build_object(
-		'last_booking', (SELECT at FROM trib.booking ORDER BY no DESC LIMIT 1), 'codes_ended', codes,
-		'open_proposals', ARRAY(SELECT id FROM trib.proposal WHERE decided_by IS NULL ORDER BY id),
-		'do_again', 'codes, users, proposals, releases, limits, tiers given by hand, revivals')
+
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'set_back', 0,
+		jsonb_build_object(
+			'last_booking', (SELECT at FROM trib.booking ORDER BY no DESC LIMIT 1),
+			'codes_ended', codes,
+			'open_proposals', ARRAY(SELECT id FROM trib.proposal WHERE decided_by IS NULL ORDER BY id),
+			'do_again', 'codes, users, proposals, releases, limits, tiers given by hand, revivals'
+		)
 	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'set_back' AND state = 'open');
 END
 $$;
 
+-- Returns when a signed certificate was issued: field 9 of its payload, which is field 1.
 CREATE OR REPLACE FUNCTION trib.issued_ms(certificate bytea) RETURNS bigint LANGUAGE sql AS $$
 	SELECT trib.number_of(trib.field_of(trib.field_of(certificate, 1), 9))
 $$;
 
--- Of two relays of a region, the later one has replaced the other.
+-- Recovers a relay's certificate. Of two relays of one region, the later one has replaced the other.
 CREATE OR REPLACE FUNCTION trib.take_relay(b trib.back) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.replaced_relay (curve_key, sign_key, region) SELECT b.curve_key, b.sign_key, b.region
-		UNION SELECT curve_key, sign_key, region FROM trib.region WHERE region = b.region AND state = 'enrolled'
-		ON CONFLICT DO NOTHING;
-	UPDATE trib.region SET state = 'enrolled', certificate = b.signed, sign_key = b.sign_key,
-		curve_key = b.curve_key, listen_endpoint = NULL, enroll_endpoint = NULL
+	INSERT INTO trib.replaced_relay (curve_key, sign_key, region)
+	SELECT b.curve_key, b.sign_key, b.region
+	UNION
+	SELECT curve_key, sign_key, region
+	FROM trib.region
+	WHERE region = b.region AND state = 'enrolled'
+	ON CONFLICT DO NOTHING;
+
+	UPDATE trib.region
+	SET state = 'enrolled', certificate = b.signed, sign_key = b.sign_key, curve_key = b.curve_key,
+		listen_endpoint = NULL, enroll_endpoint = NULL
 	WHERE region = b.region AND (state <> 'enrolled' OR trib.issued_ms(certificate) < trib.issued_ms(b.signed));
+
 	DELETE FROM trib.replaced_relay WHERE curve_key IN (SELECT curve_key FROM trib.region)
 $$;
 
+-- Recovers a fence. It is carried out when the incarnation is booked up to `seq`.
 CREATE OR REPLACE FUNCTION trib.take_fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.incarnation SET fence_due = least(fence_due, seq), is_end_due = is_end_due OR fence_due IS NULL
+	UPDATE trib.incarnation
+	SET fence_due = least(fence_due, seq), is_end_due = is_end_due OR fence_due IS NULL
 	WHERE store = node AND incarnation = life AND state = 'active'
 $$;
 
--- A certificate adds a life, and ends the one before. It changes nothing of a life that we know, so a
--- revocation always wins over it. The shop's settings follow with the life's first message.
+-- Recovers a store's certificate, which adds the next incarnation and fences the one before. It changes nothing of an
+-- incarnation that HQ knows, so a revocation always wins. The store's settings follow with the incarnation's first
+-- message.
 CREATE OR REPLACE FUNCTION trib.take_life(b trib.back) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	IF b.life <> 1 + (SELECT coalesce(max(incarnation), 0) FROM trib.incarnation WHERE store = b.store)
-		OR EXISTS (SELECT FROM trib.store WHERE code = b.code AND store <> b.store AND state <> 'new') THEN
+		OR EXISTS (SELECT FROM trib.store WHERE code = b.code AND store <> b.store AND state <> 'new')
+	THEN
 		RETURN;
 	END IF;
-	-- A shop that never had a box was removed, and its code given to this one.
-	DELETE FROM trib.enroll_code WHERE store = (SELECT store FROM trib.store WHERE code = b.code AND store <> b.store);
+
+	-- A store that never had a host may have been removed, and its code given to this store.
+	DELETE FROM trib.enroll_code
+	WHERE store = (SELECT store FROM trib.store WHERE code = b.code AND store <> b.store);
+
 	DELETE FROM trib.store WHERE code = b.code AND store <> b.store;
+
 	INSERT INTO trib.store AS s (store, code, region, entity, time_zone, cutoff_min, state)
-		VALUES (b.store, b.code, b.region, 'default', 'UTC', 0, 'enrolled')
-	ON CONFLICT (store) DO UPDATE SET region = b.region, state = 'enrolled' WHERE s.state <> 'closed';
+	VALUES (b.store, b.code, b.region, 'default', 'UTC', 0, 'enrolled')
+	ON CONFLICT (store) DO UPDATE
+	SET region = b.region, state = 'enrolled'
+	WHERE s.state <> 'closed';
+
 	PERFORM trib.take_fence(b.store, b.life - 1, b.seq);
-	INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, curve_key, booked_head, down_head)
-		VALUES (b.store, b.life, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
+
+	INSERT INTO trib.incarnation (
+		store, incarnation, state, certificate, sign_key, curve_key, booked_head, down_head
+	)
+	VALUES (b.store, b.life, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
 END
 $$;
 
+-- Recovers a store's settings and its move to another region. Only those of the newest incarnation change the store.
 CREATE OR REPLACE FUNCTION trib.take_settings(b trib.back) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.store SET entity = b.entity, time_zone = b.time_zone, cutoff_min = b.cutoff_min,
-		region = coalesce(b.region, region)
+	UPDATE trib.store
+	SET entity = b.entity, time_zone = b.time_zone, cutoff_min = b.cutoff_min, region = coalesce(b.region, region)
 	WHERE store = b.store AND b.life = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
-	UPDATE trib.incarnation SET moved_to = moved_to || b.region
+
+	UPDATE trib.incarnation
+	SET moved_to = moved_to || b.region
 	WHERE store = b.store AND incarnation = b.life AND b.region IS NOT NULL AND b.region <> ALL (moved_to)
 $$;
 
+-- Recovers a rule set, and records that the incarnation was sent it.
 CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, starts_at, effective_at)
-		VALUES (b.version, coalesce(b.name, ''), b.signed, coalesce(convert_from(b.bytes, 'UTF8'), ''),
-			'handed back after the books were set back', b.parts,
-			to_timestamp(nullif(b.starts_s, 0)) AT TIME ZONE 'UTC', to_timestamp(b.at_ms / 1000.0))
-		ON CONFLICT DO NOTHING;
-	UPDATE trib.incarnation SET rules_sent = greatest(rules_sent, b.version)
+	VALUES (
+		b.version, coalesce(b.name, ''), b.signed,
+		coalesce(convert_from(b.bytes, 'UTF8'), ''),
+		'handed back after the books were set back',
+		b.parts,
+		to_timestamp(nullif(b.starts_s, 0)) AT TIME ZONE 'UTC',
+		to_timestamp(b.at_ms / 1000.0)
+	)
+	ON CONFLICT DO NOTHING;
+
+	UPDATE trib.incarnation
+	SET rules_sent = greatest(rules_sent, b.version)
 	WHERE store = b.store AND incarnation = b.life
 $$;
 
--- The tier is decided anew, under a number above all that shops have heard: they ignore a lower one.
+-- Recovers a tier that a store was sent, and queues a tier review. The new status gets a number above all that stores
+-- have received, because they ignore a lower number.
 CREATE OR REPLACE FUNCTION trib.take_tier(b trib.back) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.tier_had SELECT b.account, b.tier WHERE b.tier <> '' ON CONFLICT DO NOTHING;
-	INSERT INTO trib.standing AS s (account, tier_no, has_bought) VALUES (b.account, b.tier_no + 1, false)
-		ON CONFLICT (account) DO UPDATE SET tier_no = greatest(s.tier_no, excluded.tier_no);
-	INSERT INTO trib.account_known VALUES (b.account, b.store, b.tier_no) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.tier_had
+	SELECT b.account, b.tier
+	WHERE b.tier <> ''
+	ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.standing AS s (account, tier_no, has_bought)
+	VALUES (b.account, b.tier_no + 1, false)
+	ON CONFLICT (account) DO UPDATE
+	SET tier_no = greatest(s.tier_no, excluded.tier_no);
+
+	INSERT INTO trib.account_known
+	VALUES (b.account, b.store, b.tier_no)
+	ON CONFLICT DO NOTHING;
+
 	INSERT INTO trib.review_due (account) VALUES (b.account) ON CONFLICT (account) DO NOTHING
 $$;
 
+-- Recovers a JSON array of items of the type trib.back, in order. trib-hq has verified their signatures. Raises an
+-- error for an unknown `what`.
 CREATE OR REPLACE FUNCTION trib.take_back(items jsonb) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	b trib.back;
 BEGIN
 	FOR b IN SELECT * FROM jsonb_populate_recordset(NULL::trib.back, items) LOOP
 		IF b.region IS NOT NULL THEN
-			INSERT INTO trib.region (region, name, state) VALUES (b.region, 'region ' || b.region, 'new')
-				ON CONFLICT DO NOTHING;
+			INSERT INTO trib.region (region, name, state)
+			VALUES (b.region, 'region ' || b.region, 'new')
+			ON CONFLICT DO NOTHING;
 		END IF;
 		CASE b.what
-		WHEN 'relay' THEN PERFORM trib.take_relay(b);
-		WHEN 'life' THEN PERFORM trib.take_life(b);
-		WHEN 'fence' THEN PERFORM trib.take_fence(b.store, b.life, b.seq);
-		WHEN 'settings' THEN PERFORM trib.take_settings(b);
-		WHEN 'rules' THEN PERFORM trib.take_rules(b);
-		WHEN 'tier' THEN PERFORM trib.take_tier(b);
-		WHEN 'forgotten' THEN PERFORM trib.erase_member(b.account, b.years);
-		WHEN 'part' THEN INSERT INTO trib.rule_part VALUES (sha256(b.bytes), b.bytes) ON CONFLICT DO NOTHING;
-		WHEN 'grant' THEN INSERT INTO trib.redo
-			VALUES (b.store, b.life, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_life, b.of_seq, b.refunded);
-		WHEN 'ended' THEN UPDATE trib.incarnation SET is_end_due = false WHERE store = b.store AND incarnation = b.life;
-		WHEN 'closed' THEN UPDATE trib.incarnation SET heir_due = b.heir WHERE store = b.store AND incarnation = b.life;
-		WHEN 'revoked' THEN UPDATE trib.incarnation SET revocation_due = greatest(revocation_due, b.seq),
-			revocation_head = coalesce(b.head, revocation_head) WHERE store = b.store AND incarnation = b.life;
+		WHEN 'relay' THEN
+			PERFORM trib.take_relay(b);
+		WHEN 'life' THEN
+			PERFORM trib.take_life(b);
+		WHEN 'fence' THEN
+			PERFORM trib.take_fence(b.store, b.life, b.seq);
+		WHEN 'settings' THEN
+			PERFORM trib.take_settings(b);
+		WHEN 'rules' THEN
+			PERFORM trib.take_rules(b);
+		WHEN 'tier' THEN
+			PERFORM trib.take_tier(b);
+		WHEN 'forgotten' THEN
+			PERFORM trib.erase_member(b.account, b.years);
+		WHEN 'part' THEN
+			INSERT INTO trib.rule_part VALUES (sha256(b.bytes), b.bytes) ON CONFLICT DO NOTHING;
+		WHEN 'grant' THEN
+			INSERT INTO trib.redo
+			VALUES (
+				b.store, b.life, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_life, b.of_seq,
+				b.refunded
+			);
+		WHEN 'ended' THEN
+			UPDATE trib.incarnation
+			SET is_end_due = false
+			WHERE store = b.store AND incarnation = b.life;
+		WHEN 'closed' THEN
+			UPDATE trib.incarnation
+			SET heir_due = b.heir
+			WHERE store = b.store AND incarnation = b.life;
+		WHEN 'revoked' THEN
+			UPDATE trib.incarnation
+			SET revocation_due = greatest(revocation_due, b.seq),
+				revocation_head = coalesce(b.head, revocation_head)
+			WHERE store = b.store AND incarnation = b.life;
 		END CASE;
 	END LOOP;
 END
 $$;
 
--- As struct mend_life has it.
+-- What recovery still has to do for each incarnation, as in struct mend_life.
 CREATE OR REPLACE VIEW trib.mend_life AS
-SELECT i.store, i.incarnation,
-	(SELECT min(r.seq) FROM trib.redo r WHERE r.store = i.store AND r.incarnation = i.incarnation
-		AND NOT r.is_void) AS redo_seq,
-	CASE WHEN i.state = 'active' THEN i.fence_due + 1 END AS late_seq,
-	CASE WHEN i.state IN ('active', 'ending') THEN i.revocation_due + 1 END AS revoked_seq,
-	(SELECT coalesce(h.heir, h.store) FROM trib.store h WHERE h.store = i.heir_due AND s.state = 'fenced') AS heir,
-	i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
-	trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold
-FROM trib.incarnation i JOIN trib.store s USING (store), trib.chain c WHERE i.store <> 0;
+	SELECT i.store, i.incarnation,
+		(
+			SELECT min(r.seq)
+			FROM trib.redo r
+			WHERE r.store = i.store AND r.incarnation = i.incarnation AND NOT r.is_void
+		) AS redo_seq,
+		CASE WHEN i.state = 'active' THEN i.fence_due + 1 END AS late_seq,
+		CASE WHEN i.state IN ('active', 'ending') THEN i.revocation_due + 1 END AS revoked_seq,
+		(
+			SELECT coalesce(h.heir, h.store)
+			FROM trib.store h
+			WHERE h.store = i.heir_due AND s.state = 'fenced'
+		) AS heir,
+		i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
+		trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold
+	FROM trib.incarnation i
+	JOIN trib.store s USING (store), trib.chain c
+	WHERE i.store <> 0;
 
--- Fence or revoke a life where it is booked. That is elsewhere than the first time if entries are lost, or if
--- a thief's were booked before the revocation came back.
-CREATE OR REPLACE FUNCTION trib.fence_again(node integer, life integer, is_revoked boolean) RETURNS void LANGUAGE plpgsql AS $$
+-- Fences or revokes an incarnation at its booked position. That differs from the original position if entries are
+-- lost, or if a thief's entries were booked before the revocation came back; both open an exception. Raises TB001 as
+-- trib.fence() and trib.revoke() do.
+CREATE OR REPLACE FUNCTION trib.fence_again(node integer, life integer, is_revoked boolean)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	i trib.incarnation := (SELECT x FROM trib.incarnation x WHERE store = node AND incarnation = life);
 	due bigint := CASE WHEN is_revoked THEN i.revocation_due ELSE i.fence_due END;
@@ -151,147 +258,270 @@ BEGIN
 	IF is_revoked THEN
 		PERFORM trib.revoke(node, life);
 	END IF;
-	UPDATE trib.store SET state = 'enrolled' WHERE store = node
-		AND EXISTS (SELECT FROM trib.incarnation WHERE store = node AND state = 'active');
+
+	UPDATE trib.store
+	SET state = 'enrolled'
+	WHERE store = node AND EXISTS (SELECT FROM trib.incarnation WHERE store = node AND state = 'active');
+
 	IF i.booked_seq < due OR is_revoked AND i.booked_head <> i.revocation_head THEN
 		INSERT INTO trib.exception (kind, store, evidence)
-		VALUES (CASE WHEN i.booked_seq < due THEN 'entries_lost' ELSE 'revoked_too_late' END, node,
-			jsonb_build_object('incarnation', life, 'fenced_at', due, 'booked', i.booked_seq));
+		VALUES (
+			CASE WHEN i.booked_seq < due THEN 'entries_lost' ELSE 'revoked_too_late' END,
+			node,
+			jsonb_build_object('incarnation', life, 'fenced_at', due, 'booked', i.booked_seq)
+		);
 	END IF;
 END
 $$;
 
--- Whether the lot is known, and the life has room for all grants of it up to r. If it has got the same value
--- twice, the entry by which it gave that away must be booked in between.
+-- Returns whether the lot is known, and the incarnation has room for all grants of that lot up to `r`. If the
+-- incarnation got the same value twice, the entry that gave it away in between must be booked first.
 CREATE OR REPLACE FUNCTION trib.has_room(r trib.redo, of_lot bigint) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 BEGIN
-	RETURN EXISTS (SELECT FROM trib.holding l, (SELECT sum(principal) AS p, sum(bonus) AS b FROM (
-		SELECT principal, bonus FROM trib.holding
-			WHERE account = r.account AND lot = of_lot AND node = trib.holder_of(r.store, r.incarnation)
-		UNION ALL SELECT principal, bonus FROM trib.transit
-			WHERE (account, lot, store, incarnation) = (r.account, of_lot, r.store, r.incarnation)
-		UNION ALL SELECT slices[i][2], slices[i][3] FROM trib.redo, generate_subscripts(slices, 1) i
-			WHERE (store, incarnation) = (r.store, r.incarnation) AND seq <= r.seq AND NOT is_void
-				AND slices[i][1] = of_lot) x) s
-		WHERE l.account = r.account AND l.lot = of_lot & ~(1::bigint << 62)
-			AND s.p <= l.issued_principal + l.issued_bonus * (l.lot <> of_lot)::integer + coalesce(l.excess, 0)
-			AND s.b <= l.issued_bonus + coalesce(l.excess, 0));
+	RETURN EXISTS (
+		SELECT FROM trib.holding l,
+			(
+				SELECT sum(principal) AS p, sum(bonus) AS b
+				FROM (
+					SELECT principal, bonus
+					FROM trib.holding
+					WHERE account = r.account
+						AND lot = of_lot
+						AND node = trib.holder_of(r.store, r.incarnation)
+					UNION ALL
+					SELECT principal, bonus
+					FROM trib.transit
+					WHERE (account, lot, store, incarnation) = (
+						r.account, of_lot, r.store, r.incarnation
+					)
+					UNION ALL
+					SELECT slices[i][2], slices[i][3]
+					FROM trib.redo, generate_subscripts(slices, 1) i
+					WHERE (store, incarnation) = (r.store, r.incarnation)
+						AND seq <= r.seq
+						AND NOT is_void
+						AND slices[i][1] = of_lot
+				) x
+			) s
+		WHERE l.account = r.account
+			AND l.lot = of_lot & ~(1::bigint << 62)
+			AND s.p
+				<= l.issued_principal + l.issued_bonus * (l.lot <> of_lot)::integer
+					+ coalesce(l.excess, 0)
+			AND s.b <= l.issued_bonus + coalesce(l.excess, 0)
+	);
 END
 $$;
 
--- A receipt goes from hand to hand, so its grants keep their order.
+-- Returns whether a recovered grant can be booked now. A receipt passes from holder to holder, so its grants keep
+-- their order.
 CREATE OR REPLACE FUNCTION trib.is_ready(r trib.redo) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	IF r.slices IS NOT NULL THEN
-		RETURN EXISTS (SELECT FROM trib.account WHERE account = r.account) AND NOT EXISTS (
-			SELECT FROM unnest(r.slices[:][1:1]) lot WHERE lot > 0 AND NOT trib.has_room(r, lot));
+		RETURN EXISTS (SELECT FROM trib.account WHERE account = r.account)
+			AND NOT EXISTS (
+				SELECT FROM unnest(r.slices[:][1:1]) lot WHERE lot > 0 AND NOT trib.has_room(r, lot)
+			);
 	END IF;
-	RETURN EXISTS (SELECT FROM trib.store s CROSS JOIN LATERAL trib.entry_at(s.store, r.of_life, r.of_seq) e
+	RETURN EXISTS (
+		SELECT FROM trib.store s
+		CROSS JOIN LATERAL trib.entry_at(s.store, r.of_life, r.of_seq) e
 		LEFT JOIN trib.receipt x ON (x.store, x.incarnation, x.seq) = (s.store, r.of_life, r.of_seq)
-		WHERE s.code = r.of_store AND coalesce(x.refunded, 0) = r.refunded
-			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(s.store, r.of_life))))
-		AND NOT EXISTS (SELECT FROM trib.redo o WHERE NOT o.is_void
-			AND (o.of_store, o.of_life, o.of_seq) = (r.of_store, r.of_life, r.of_seq)
-			AND (o.at_ms, o.store, o.seq) < (r.at_ms, r.store, r.seq));
+		WHERE s.code = r.of_store
+			AND coalesce(x.refunded, 0) = r.refunded
+			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(s.store, r.of_life)))
+	)
+		AND NOT EXISTS (
+			SELECT FROM trib.redo o
+			WHERE NOT o.is_void
+				AND (o.of_store, o.of_life, o.of_seq) = (r.of_store, r.of_life, r.of_seq)
+				AND (o.at_ms, o.store, o.seq) < (r.at_ms, r.store, r.seq)
+		);
 END
 $$;
 
--- The first grants of these holders that can be booked now, each with the one that follows it.
+-- Returns the first grants of these holders that can be booked now: at most `most` in all, and 64 for each holder.
+-- `next_seq` is the holder's following grant, and `sold_by` is the store of a granted receipt.
 CREATE OR REPLACE FUNCTION trib.ready_grants(holders integer[], most integer)
-RETURNS TABLE (bytes bytea, sold_by integer, next_seq bigint) LANGUAGE plpgsql STABLE AS $$
+RETURNS TABLE (bytes bytea, sold_by integer, next_seq bigint)
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
 	holder integer;
 	r trib.redo;
 BEGIN
 	FOREACH holder IN ARRAY holders LOOP
-		FOR r IN SELECT * FROM trib.redo WHERE store = trib.store_of(holder) AND incarnation = (holder >> 20) + 1
-			AND NOT is_void ORDER BY seq LIMIT least(most, 64) LOOP
+		FOR r IN
+			SELECT * FROM trib.redo
+			WHERE store = trib.store_of(holder) AND incarnation = (holder >> 20) + 1 AND NOT is_void
+			ORDER BY seq
+			LIMIT least(most, 64)
+		LOOP
 			EXIT WHEN NOT trib.is_ready(r);
 			most := most - 1;
-			RETURN QUERY SELECT d.bytes, (SELECT s.store FROM trib.store s WHERE s.code = r.of_store),
-				(SELECT min(n.seq) FROM trib.redo n WHERE (n.store, n.incarnation) = (r.store, r.incarnation)
-					AND n.seq > r.seq AND NOT n.is_void)
-			FROM trib.down_log d WHERE (d.store, d.incarnation, d.seq) = (r.store, r.incarnation, r.seq);
+			RETURN QUERY
+			SELECT d.bytes,
+				(SELECT s.store FROM trib.store s WHERE s.code = r.of_store),
+				(
+					SELECT min(n.seq)
+					FROM trib.redo n
+					WHERE (n.store, n.incarnation) = (r.store, r.incarnation)
+						AND n.seq > r.seq
+						AND NOT n.is_void
+				)
+			FROM trib.down_log d
+			WHERE (d.store, d.incarnation, d.seq) = (r.store, r.incarnation, r.seq);
 		END LOOP;
 	END LOOP;
 END
 $$;
 
--- Take a slice from the pool, whatever that has. A credit lot has its lot's terms, but for gift and last days.
+-- Books a recovered grant of a slice. It takes the slice from the pool, even below zero (B61). A credit lot has the
+-- terms of its lot, but no bonus and no expiry.
 CREATE OR REPLACE FUNCTION trib.grant_again(t trib.transit) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	holder integer := trib.holder_of(t.store, t.incarnation);
-	l trib.holding := (SELECT h FROM trib.holding h WHERE account = t.account AND t.lot > 0
-		AND lot = t.lot & ~(1::bigint << 62) LIMIT 1);
+	l trib.holding := (
+		SELECT h
+		FROM trib.holding h
+		WHERE account = t.account AND t.lot > 0 AND lot = t.lot & ~(1::bigint << 62)
+		LIMIT 1
+	);
 BEGIN
 	IF l.lot <> t.lot THEN
 		SELECT l.issued_principal + l.issued_bonus, 0, NULL, NULL
-			INTO l.issued_principal, l.issued_bonus, l.expires, l.principal_expires;
+		INTO l.issued_principal, l.issued_bonus, l.expires, l.principal_expires;
 	END IF;
-	INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, moved, issuer, expires, issued_at,
-		issued_principal, issued_bonus, principal_expires, excess)
-	VALUES (0, t.account, t.lot, t.unit, -t.principal, -t.bonus, t.principal + t.bonus, coalesce(l.issuer, 0),
-		l.expires, l.issued_at, coalesce(l.issued_principal, 0), coalesce(l.issued_bonus, 0), l.principal_expires,
-		l.excess)
-	ON CONFLICT (account, lot, node, unit) DO UPDATE SET principal = h.principal - t.principal,
-		bonus = h.bonus - t.bonus, moved = h.moved + excluded.moved;
+
+	INSERT INTO trib.holding AS h (
+		node, account, lot, unit, principal, bonus, moved, issuer, expires, issued_at, issued_principal,
+		issued_bonus, principal_expires, excess
+	)
+	VALUES (
+		0, t.account, t.lot, t.unit, -t.principal, -t.bonus, t.principal + t.bonus, coalesce(l.issuer, 0),
+		l.expires, l.issued_at, coalesce(l.issued_principal, 0), coalesce(l.issued_bonus, 0),
+		l.principal_expires, l.excess
+	)
+	ON CONFLICT (account, lot, node, unit) DO UPDATE
+	SET principal = h.principal - t.principal, bonus = h.bonus - t.bonus, moved = h.moved + excluded.moved;
+
 	IF trib.is_active(holder) THEN
 		INSERT INTO trib.transit SELECT t.*;
 		RETURN;
 	END IF;
-	PERFORM trib.add_slice(holder, 0, t.account, t.lot, t.unit, t.principal, t.bonus); -- B21
-	UPDATE trib.incarnation SET is_stranded = true, stranded_no = stranded_no + 1
-		WHERE store = t.store AND incarnation = t.incarnation;
+
+	-- Nothing is in transit to an incarnation that is not active (B21).
+	PERFORM trib.add_slice(holder, 0, t.account, t.lot, t.unit, t.principal, t.bonus);
+
+	UPDATE trib.incarnation
+	SET is_stranded = true, stranded_no = stranded_no + 1
+	WHERE store = t.store AND incarnation = t.incarnation;
 END
 $$;
 
+-- Gives up the oldest recovered grant that blocks an incarnation's queue, and opens the exception `grant_lost`.
 CREATE OR REPLACE FUNCTION trib.void_oldest_grant() RETURNS void LANGUAGE sql AS $$
-	WITH v AS (UPDATE trib.redo SET is_void = true WHERE (store, incarnation, seq) = (SELECT store, incarnation, seq
-		FROM (SELECT DISTINCT ON (store, incarnation) * FROM trib.redo WHERE NOT is_void
-			ORDER BY store, incarnation, seq) f ORDER BY at_ms LIMIT 1) RETURNING *)
+	WITH v AS (
+		UPDATE trib.redo
+		SET is_void = true
+		WHERE (store, incarnation, seq) = (
+			SELECT store, incarnation, seq
+			FROM (
+				SELECT DISTINCT ON (store, incarnation) *
+				FROM trib.redo
+				WHERE NOT is_void
+				ORDER BY store, incarnation, seq
+			) f
+			ORDER BY at_ms
+			LIMIT 1
+		)
+		RETURNING *
+	)
 	INSERT INTO trib.exception (kind, store, account, evidence)
-	SELECT 'grant_lost', store, account, jsonb_build_object('incarnation', incarnation, 'message', seq) FROM v
+	SELECT 'grant_lost', store, account, jsonb_build_object('incarnation', incarnation, 'message', seq)
+	FROM v
 $$;
 
--- What a fenced life holds of a lot that the pool lacks was released, or returned by an entry that is lost.
--- Holder 0: nobody holds it, so it was spent twice. A return in quarantine may still bring it.
+-- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds
+-- some of that lot, the value had been released, or returned by an entry that is lost. Holder 0 means that nobody
+-- holds it, so it was spent twice. An account is left out while a return in quarantine may still bring the value. A
+-- row has at most 10^12 fen.
 CREATE OR REPLACE VIEW trib.pool_short AS
-SELECT coalesce(s.node, 0) AS holder, 0 AS heir, p.account, p.lot, p.unit,
-	least(greatest(-p.principal, 0), s.principal, 1000000000000) AS principal,
-	least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus
-FROM trib.holding p LEFT JOIN LATERAL (SELECT * FROM trib.holding s WHERE s.account = p.account AND s.lot = p.lot
-	AND s.node <> 0 AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
-	AND NOT trib.is_active(s.node) ORDER BY s.node LIMIT 1) s ON true
-WHERE p.node = 0 AND (p.principal < 0 OR p.bonus < 0) AND NOT EXISTS (SELECT FROM trib.unbooked q,
-	trib.entry_at(q.store, q.incarnation, q.seq) e WHERE q.account = p.account AND e.kind = 42);
+	SELECT coalesce(s.node, 0) AS holder, 0 AS heir, p.account, p.lot, p.unit,
+		least(greatest(-p.principal, 0), s.principal, 1000000000000) AS principal,
+		least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus
+	FROM trib.holding p
+	LEFT JOIN LATERAL (
+		SELECT * FROM trib.holding s
+		WHERE s.account = p.account
+			AND s.lot = p.lot
+			AND s.node <> 0
+			AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
+			AND NOT trib.is_active(s.node)
+		ORDER BY s.node
+		LIMIT 1
+	) s ON true
+	WHERE p.node = 0
+		AND (p.principal < 0 OR p.bonus < 0)
+		AND NOT EXISTS (
+			SELECT FROM trib.unbooked q, trib.entry_at(q.store, q.incarnation, q.seq) e
+			WHERE q.account = p.account AND e.kind = 42 -- 42 slices_returned
+		);
 
--- The same columns for points debt that a lost release may have passed on. It goes from life to life, as each is fenced.
+-- The same columns for points debt that a lost release may have passed on. The debt moves from incarnation to
+-- incarnation, as each one is fenced.
 CREATE OR REPLACE VIEW trib.stranded_debt AS
-SELECT d.node AS holder, trib.holder_of(n.store, n.incarnation) AS heir, d.account, 0 AS lot, 0 AS unit,
-	least(d.owed, 1000000000000) AS principal, 0 AS bonus
-FROM trib.points_debt d JOIN trib.store s ON s.store = trib.store_of(d.node)
-	JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
-		AND n.incarnation = (SELECT min(incarnation) FROM trib.incarnation WHERE store = n.store AND state = 'active')
+	SELECT d.node AS holder,
+		trib.holder_of(n.store, n.incarnation) AS heir,
+		d.account, 0 AS lot, 0 AS unit,
+		least(d.owed, 1000000000000) AS principal,
+		0 AS bonus
+	FROM trib.points_debt d
+	JOIN trib.store s ON s.store = trib.store_of(d.node)
+	JOIN trib.incarnation n
+		ON n.store = coalesce(s.heir, s.store)
+			AND n.incarnation = (
+				SELECT min(incarnation)
+				FROM trib.incarnation
+				WHERE store = n.store AND state = 'active'
+			)
 	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (d.node >> 20) + 1 AND o.state <> 'active'
-WHERE d.owed > 0;
+	WHERE d.owed > 0;
 
-CREATE OR REPLACE FUNCTION trib.settle(holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint)
-RETURNS void LANGUAGE plpgsql AS $$
+-- Settles a row of trib.pool_short or trib.stranded_debt by a release. For holder 0 it writes the value off instead,
+-- and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what trib.release()
+-- raises.
+CREATE OR REPLACE FUNCTION trib.settle(
+	holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
 BEGIN
 	IF holder <> 0 THEN
 		PERFORM trib.release(holder, heir, of, of_lot, of_unit, p, b);
 		RETURN;
 	END IF;
-	PERFORM trib.raise_lot(of, of_lot, p + b) WHERE of_unit = 1;
-	UPDATE trib.holding SET principal = principal + p, bonus = bonus + b WHERE account = of AND lot = of_lot
-		AND node = 0 AND unit = of_unit AND (p = 0 OR principal <= -p) AND (b = 0 OR bonus <= -b);
+	PERFORM trib.raise_lot(of, of_lot, p + b) WHERE of_unit = 1; -- unit 1 value
+
+	UPDATE trib.holding
+	SET principal = principal + p, bonus = bonus + b
+	WHERE account = of
+		AND lot = of_lot
+		AND node = 0
+		AND unit = of_unit
+		AND (p = 0 OR principal <= -p)
+		AND (b = 0 OR bonus <= -b);
+
 	PERFORM trib.expect('TB002', FOUND::integer, 1);
+
 	INSERT INTO trib.exception (kind, store, account, evidence)
 	VALUES ('granted_twice', 0, of, jsonb_build_object('lot', of_lot::text, trib.unit_name(of_unit), p + b));
 END
 $$;
 
+-- Records an operator's `books resume`, with the override `allowed` and its reason. It skips store numbers, and rule
+-- versions below `rules`, because an offline region may know them.
 CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.resumed (leave, reason) SELECT allowed, why FROM trib.skip_numbers(1);
+
 	UPDATE trib.chain SET leave = allowed, first_rules = greatest(first_rules, rules)
 $$;

@@ -1,57 +1,88 @@
+-- The basic reports: balances, cards, holdings, stores, day totals, the trial balance and exceptions. Ingest keeps the
+-- tables behind them; their invariants B1 to B10 are in migrations 0001 to 0004.
+--
+-- Invariants
+--   B11  Each slice in the pool that may expire has a row in trib.pool_expiry until it has expired.
+
+-- Fills trib.pool_expiry once (B11). A trib-hq from before migration 0007 added no rows there, and may have run after
+-- that migration. The table trib.pool_expiry_gap marks that the work is still to do; this function locks and drops it.
 CREATE OR REPLACE FUNCTION trib.close_pool_expiry_gap() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	IF to_regclass('trib.pool_expiry_gap') IS NULL THEN
 		RETURN;
 	END IF;
-	INSERT INTO trib.pool_expiry SELECT next, account, lot FROM (SELECT account, lot, least(
-		CASE WHEN bonus > 0 THEN expires END,
-		CASE WHEN principal > 0 THEN principal_expires END) AS next
-		FROM trib.holding WHERE node = 0 AND unit = 1) h
-		WHERE next IS NOT NULL ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.pool_expiry
+	SELECT next, account, lot
+	FROM (
+		SELECT account, lot,
+			least(
+				CASE WHEN bonus > 0 THEN expires END, CASE WHEN principal > 0 THEN principal_expires END
+			) AS next
+		FROM trib.holding
+		WHERE node = 0 AND unit = 1 -- unit 1 value
+	) h
+	WHERE next IS NOT NULL
+	ON CONFLICT DO NOTHING;
+
 	DROP TABLE trib.pool_expiry_gap;
 END
 $$;
 
--- in_transit: value of the account that is in no holding, on its way to a shop.
+-- One row for each account. `in_transit` is value that is in no holding, because it is on its way to a store.
 CREATE OR REPLACE VIEW book.account_balance AS
-	SELECT a.account, a.card_no_masked, a.account_type, a.tier, a.status,
-		s.code AS home_store,
-		coalesce(h.principal, 0)::bigint AS principal, coalesce(h.bonus, 0)::bigint AS bonus,
-		coalesce(h.points, 0)::bigint AS points, a.points_owed,
+	SELECT a.account, a.card_no_masked, a.account_type, a.tier, a.status, s.code AS home_store,
+		coalesce(h.principal, 0)::bigint AS principal,
+		coalesce(h.bonus, 0)::bigint AS bonus,
+		coalesce(h.points, 0)::bigint AS points,
+		a.points_owed,
 		coalesce(t.value, 0)::bigint AS in_transit
 	FROM trib.account a
 	JOIN trib.store s ON s.store = a.home_store
 	LEFT JOIN LATERAL (
-		SELECT sum(principal) FILTER (WHERE unit = 1) AS principal,
+		SELECT sum(principal) FILTER (WHERE unit = 1) AS principal, -- unit 1 value
 			sum(bonus) FILTER (WHERE unit = 1) AS bonus,
-			sum(principal) FILTER (WHERE unit = 2) AS points
-		FROM trib.holding WHERE holding.account = a.account) h ON true
+			sum(principal) FILTER (WHERE unit = 2) AS points -- unit 2 points
+		FROM trib.holding
+		WHERE holding.account = a.account
+	) h ON true
 	LEFT JOIN LATERAL (
 		SELECT sum(principal + bonus) AS value
-		FROM trib.transit WHERE transit.account = a.account AND unit = 1) t ON true
+		FROM trib.transit
+		WHERE transit.account = a.account AND unit = 1
+	) t ON true
 	WHERE trib.sees_store(a.home_store);
 SELECT trib.publish_view('account_balance', 'tributary_report');
 
+-- The full number of each card. Only the finance role may read it.
 CREATE OR REPLACE VIEW book.card AS
-	SELECT c.account, c.card_no FROM trib.card c
+	SELECT c.account, c.card_no
+	FROM trib.card c
 	WHERE trib.sees_store((SELECT a.home_store FROM trib.account a WHERE a.account = c.account));
 SELECT trib.publish_view('card', 'tributary_finance');
 
+-- One row for each slice. 30_incarnations.sql explains how `h.node` encodes the store and the incarnation.
 CREATE OR REPLACE VIEW book.holding AS
-	SELECT trib.party_name(h.node & 1048575) AS node, h.account, h.lot, trib.unit_name(h.unit) AS unit,
-		h.principal, h.bonus, trib.party_name(h.issuer) AS issuer, h.expires,
-		i.incarnation, coalesce(i.state <> 'active', false) AS stranded
-	FROM trib.holding h LEFT JOIN trib.incarnation i
+	SELECT trib.party_name(h.node & 1048575) AS node,
+		h.account, h.lot, trib.unit_name(h.unit) AS unit, h.principal, h.bonus,
+		trib.party_name(h.issuer) AS issuer, h.expires, i.incarnation,
+		coalesce(i.state <> 'active', false) AS stranded
+	FROM trib.holding h
+	LEFT JOIN trib.incarnation i
 		ON h.node <> 0 AND i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
 	WHERE trib.sees_store(h.node & 1048575);
 SELECT trib.publish_view('holding', 'tributary_report');
 
+-- One row for each store. The state `silent` means offline.
 CREATE OR REPLACE VIEW book.store_status AS
 	SELECT s.code AS store, s.region, s.entity,
-		CASE WHEN s.state <> 'enrolled' THEN s.state
+		CASE
+			WHEN s.state <> 'enrolled' THEN s.state
 			WHEN i.last_seen > now() - interval '30 seconds' THEN 'online'
-			ELSE 'silent' END AS state,
-		i.incarnation, greatest(i.stored_seq, i.booked_seq) AS stored_seq,
+			ELSE 'silent'
+		END AS state,
+		i.incarnation,
+		greatest(i.stored_seq, i.booked_seq) AS stored_seq,
 		greatest(i.relayed_seq, i.booked_seq) AS relayed_seq,
 		i.booked_seq, i.last_seen, i.rules_version
 	FROM trib.store s
@@ -59,27 +90,35 @@ CREATE OR REPLACE VIEW book.store_status AS
 	WHERE s.store <> 0 AND trib.sees_store(s.store);
 SELECT trib.publish_view('store_status', 'tributary_report');
 
+-- The totals of each store's business days.
 CREATE OR REPLACE VIEW book.store_day AS
 	SELECT s.code AS store, t.business_day, trib.total_kind_name(t.kind) AS kind,
-		trib.tender_name(t.tender) AS tender, trib.ledger_unit_name(t.unit) AS unit,
-		t.count, t.amount
-	FROM trib.day_total t JOIN trib.store s USING (store)
+		trib.tender_name(t.tender) AS tender, trib.ledger_unit_name(t.unit) AS unit, t.count, t.amount
+	FROM trib.day_total t
+	JOIN trib.store s USING (store)
 	WHERE trib.sees_store(t.store);
 SELECT trib.publish_view('store_day', 'tributary_report');
 
+-- The postings by store and posting day. A ledger account's name includes its party, and tender_clearing (1) also its
+-- tender. The ledger accounts points (4) and uses (5) have no party.
 CREATE OR REPLACE VIEW book.trial_balance AS
 	SELECT s.code AS store, p.business_day,
 		trib.ledger_account_name(p.ledger_account) || CASE p.ledger_account
 			WHEN 1 THEN '(' || s.code || ', ' || trib.tender_name(p.party2) || ')'
-			WHEN 4 THEN '' WHEN 5 THEN ''
-			ELSE '(' || trib.party_name(p.party1) || ')' END AS ledger_account,
+			WHEN 4 THEN ''
+			WHEN 5 THEN ''
+			ELSE '(' || trib.party_name(p.party1) || ')'
+		END AS ledger_account,
 		trib.ledger_unit_name(p.unit) AS unit, p.debit, p.credit
-	FROM trib.posting p JOIN trib.store s USING (store)
+	FROM trib.posting p
+	JOIN trib.store s USING (store)
 	WHERE trib.sees_store(p.store);
 SELECT trib.publish_view('trial_balance', 'tributary_report');
 
+-- One row for each exception, open or closed.
 CREATE OR REPLACE VIEW book.exception AS
 	SELECT e.id, e.kind, s.code AS store, e.account, e.opened_at, e.owner, e.state, e.evidence
-	FROM trib.exception e LEFT JOIN trib.store s USING (store)
+	FROM trib.exception e
+	LEFT JOIN trib.store s USING (store)
 	WHERE trib.sees_store(e.store);
 SELECT trib.publish_view('exception', 'tributary_report');

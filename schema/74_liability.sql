@@ -1,196 +1,432 @@
+-- What the chain owes its customers, how much of that each legal entity must keep in custody, and the vouchers for an
+-- entity's accounting program.
+--
+--   trib.holding, trib.transit ──> book.owed ──> trib.liability()    now, lot by lot
+--   trib.posting ──> trib.owed_by_month, trib.custody()              on a past day, by issuer
+--   the journals ──trib-hq's trace──> trib.custody_account           on that day, by account
+--
+-- Invariants
+--   B140 The basis of custody is all principal that an entity's stores took and that was neither spent nor paid back,
+--        whoever holds it. Expired principal counts too, because it can be revived. Bonus does not count.
+
+-- One row for each slice of value that customers still have, in a holding or in transit.
 CREATE OR REPLACE VIEW book.owed AS
 	SELECT h.account, a.account_type, s.code AS issuer, s.entity, s.region, h.lot, h.place, h.principal, h.bonus,
-		(h.issued_at AT TIME ZONE s.time_zone)::date AS issued_on, h.expires, h.principal_expires
-	FROM (SELECT h.account, h.lot, h.issuer, h.principal, h.bonus, h.issued_at, h.expires, h.principal_expires,
-			CASE WHEN h.node = 0 THEN 'pool' WHEN i.state = 'active' THEN 'shop' ELSE 'stranded' END AS place
-		FROM trib.holding h LEFT JOIN trib.incarnation i
-			ON i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
-		WHERE h.unit = 1 AND (h.principal <> 0 OR h.bonus <> 0)
-		UNION ALL -- the pool's row has the terms of what is under way
+		(h.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
+		h.expires, h.principal_expires
+	FROM (
+		SELECT h.account, h.lot, h.issuer, h.principal, h.bonus, h.issued_at, h.expires, h.principal_expires,
+			CASE
+				WHEN h.node = 0 THEN 'pool'
+				WHEN i.state = 'active' THEN 'shop'
+				ELSE 'stranded'
+			END AS place
+		FROM trib.holding h
+		LEFT JOIN trib.incarnation i ON i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
+		WHERE h.unit = 1 AND (h.principal <> 0 OR h.bonus <> 0) -- unit 1 value
+		UNION ALL
+		-- The pool's row has the terms of a slice in transit.
 		SELECT t.account, t.lot, p.issuer, t.principal, t.bonus, p.issued_at, p.expires, p.principal_expires,
 			CASE i.state WHEN 'active' THEN 'in_transit' ELSE 'stranded' END
-		FROM trib.transit t JOIN trib.incarnation i USING (store, incarnation)
-		JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (t.account, t.lot, 0, 1) WHERE t.unit = 1) h
-	JOIN trib.account a USING (account) JOIN trib.store s ON s.store = h.issuer
+		FROM trib.transit t
+		JOIN trib.incarnation i USING (store, incarnation)
+		JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (t.account, t.lot, 0, 1)
+		WHERE t.unit = 1
+	) h
+	JOIN trib.account a USING (account)
+	JOIN trib.store s ON s.store = h.issuer
 	WHERE trib.sees_store(h.issuer);
 SELECT trib.publish_view('owed', 'tributary_report');
 
--- Ledger account 2 is principal, 3 bonus and 10 breakage. Each names the lot's issuer.
+-- How the principal that each legal entity owes has moved, month by month. The postings name the lot's issuer in
+-- `party1`.
 CREATE OR REPLACE VIEW trib.owed_by_month AS
-	SELECT month, entity, sum(principal) OVER w - principal AS opening, added, added - principal - lapsed AS used,
-		lapsed, sum(principal) OVER w AS principal, sum(bonus) OVER w AS bonus, sum(lapsed) OVER w AS breakage
-	FROM (SELECT trib.month_of(p.business_day) AS month, s.entity,
-			sum((credit - debit) * (ledger_account = 2)::integer) AS principal,
+	SELECT month, entity,
+		sum(principal) OVER w - principal AS opening,
+		added, added - principal - lapsed AS used, lapsed, sum(principal) OVER w AS principal,
+		sum(bonus) OVER w AS bonus, sum(lapsed) OVER w AS breakage
+	FROM (
+		SELECT trib.month_of(p.business_day) AS month, s.entity,
+			sum((credit - debit) * (ledger_account = 2)::integer) AS principal, -- 2 principal
+			-- 2 principal, 10 breakage
 			sum(credit * (ledger_account = 2)::integer - debit * (ledger_account = 10)::integer) AS added,
 			sum((credit - debit) * (ledger_account = 10)::integer) AS lapsed,
-			sum((credit - debit) * (ledger_account = 3)::integer) AS bonus
-		FROM trib.posting p JOIN trib.store s ON s.store = p.party1 WHERE ledger_account IN (2, 3, 10) GROUP BY 1, 2) m
+			sum((credit - debit) * (ledger_account = 3)::integer) AS bonus -- 3 bonus
+		FROM trib.posting p
+		JOIN trib.store s ON s.store = p.party1
+		WHERE ledger_account IN (2, 3, 10)
+		GROUP BY 1, 2
+	) m
 	WINDOW w AS (PARTITION BY entity ORDER BY month);
 
--- A shop that has one name has it in both languages. Without one it goes by its code.
+-- Returns a store's name in both languages, as JSON. A store with one name has it in both, and a store without a name
+-- has its code.
 CREATE OR REPLACE FUNCTION trib.name_of(s trib.store) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	SELECT jsonb_build_object('zh', coalesce(n.zh, n.en, s.code), 'en', coalesce(n.en, n.zh, s.code))
-	FROM (SELECT) one LEFT JOIN trib.store_name n ON n.store = s.store
+	FROM (SELECT) one
+	LEFT JOIN trib.store_name n ON n.store = s.store
 $$;
 
--- The shops whose latest entries a total may lack.
+-- Returns, as JSON, the stores whose latest entries a total may lack: those that are not online, or not fully booked.
 CREATE OR REPLACE FUNCTION trib.coverage() RETURNS jsonb LANGUAGE sql STABLE AS $$
-	SELECT jsonb_build_object('stores', count(*), 'complete', count(*) FILTER (WHERE NOT is_behind),
-		'behind', coalesce(jsonb_agg(jsonb_build_object('store', b.store, 'name', trib.name_of(s), 'state', b.state,
-			'since', to_char(last_seen AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) ORDER BY b.store)
-			FILTER (WHERE is_behind), '[]'))
-	FROM book.store_status b JOIN trib.store s ON s.code = b.store,
+	SELECT jsonb_build_object(
+		'stores', count(*),
+		'complete', count(*) FILTER (WHERE NOT is_behind),
+		'behind', coalesce(
+			jsonb_agg(
+				jsonb_build_object(
+					'store', b.store,
+					'name', trib.name_of(s),
+					'state', b.state,
+					'since', to_char(last_seen AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')
+				) ORDER BY b.store
+			) FILTER (WHERE is_behind),
+			'[]'
+		)
+	)
+	FROM book.store_status b
+	JOIN trib.store s ON s.code = b.store,
 		LATERAL (SELECT b.state <> 'online' OR stored_seq > booked_seq) x(is_behind)
 	WHERE b.state NOT IN ('new', 'closed')
 $$;
 
--- From the balance before a day to that of now. The two balances are by posting day, and the kinds between them by
--- business day. So `other` has the entries that count in another month than their own; it also has what a refund of
--- a top-up charged for the gift, and what was repaired. A total of cards (tender 1) includes its bonus.
+-- Returns the steps from the balance before `since` to the balance now, as a JSON array. The two balances are by
+-- posting day, but the steps between them are by business day. So the step `other` has the entries that post in
+-- another month than their own. It also has what refunds of top-ups charged for the bonus, and what was repaired.
+--
+-- The first VALUES list maps each kind of trib.total_kind to its step and sign. Unit 1 is money, and unit 2 is bonus.
+-- The ledger accounts are principal (2) and bonus (3). A total of the tender stored_value (1) includes its bonus.
 CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LANGUAGE sql STABLE AS $$
-	WITH step AS (SELECT k.step, sum(k.sign * CASE WHEN t.unit = 1 AND (t.tender = 1 OR NOT k.is_of_cards) THEN t.amount
-				WHEN t.unit = 2 AND k.is_of_cards THEN -t.amount ELSE 0 END) AS principal,
+	WITH step AS (
+		SELECT k.step,
+			sum(
+				k.sign * CASE
+					WHEN t.unit = 1 AND (t.tender = 1 OR NOT k.is_of_cards) THEN t.amount
+					WHEN t.unit = 2 AND k.is_of_cards THEN -t.amount
+					ELSE 0
+				END
+			) AS principal,
 			sum(k.sign * t.amount * (t.unit = 2)::integer) AS bonus
-		FROM trib.day_total t JOIN (VALUES (2, 'top_up', 1, false), (22, 'top_up', 1, false), (3, 'sale', -1, true),
-			(4, 'refund', 1, true), (7, 'refund', -1, true), (20, 'refund', 1, false), (21, 'refund', -1, false),
-			(5, 'refund_top_up', -1, false), (8, 'refund_top_up', 1, false), (10, 'expired', -1, false),
-			(11, 'revived', 1, false), (12, 'issued', 1, false), (13, 'issued', -1, false), (14, 'adjusted', 1, false),
-			(15, 'adjusted', -1, false)) k(kind, step, sign, is_of_cards) USING (kind)
-		WHERE t.business_day >= since GROUP BY k.step),
-	balance AS (SELECT step, coalesce(sum(credit - debit) FILTER (WHERE ledger_account = 2), 0) AS principal,
+		FROM trib.day_total t
+		JOIN (
+			VALUES (2, 'top_up', 1, false), (22, 'top_up', 1, false), (3, 'sale', -1, true),
+				(4, 'refund', 1, true), (7, 'refund', -1, true), (20, 'refund', 1, false),
+				(21, 'refund', -1, false), (5, 'refund_top_up', -1, false),
+				(8, 'refund_top_up', 1, false), (10, 'expired', -1, false), (11, 'revived', 1, false),
+				(12, 'issued', 1, false), (13, 'issued', -1, false), (14, 'adjusted', 1, false),
+				(15, 'adjusted', -1, false)
+		) k(kind, step, sign, is_of_cards) USING (kind)
+		WHERE t.business_day >= since
+		GROUP BY k.step
+	),
+	balance AS (
+		SELECT step,
+			coalesce(sum(credit - debit) FILTER (WHERE ledger_account = 2), 0) AS principal,
 			coalesce(sum(credit - debit) FILTER (WHERE ledger_account = 3), 0) AS bonus
 		FROM (VALUES ('opening', since), ('closing', 'infinity')) b(step, before)
-		LEFT JOIN trib.posting ON ledger_account IN (2, 3) AND business_day < before GROUP BY step),
+		LEFT JOIN trib.posting ON ledger_account IN (2, 3) AND business_day < before
+		GROUP BY step
+	),
 	known AS (TABLE step UNION ALL TABLE balance),
-	line AS (TABLE known UNION ALL SELECT 'other', sum(sign * principal), sum(sign * bonus)
-		FROM known, LATERAL (SELECT CASE step WHEN 'closing' THEN 1 ELSE -1 END) s(sign))
-	SELECT jsonb_agg(jsonb_build_object('kind', step, 'name', jsonb_build_object('zh', zh, 'en', en),
-		'principal', coalesce(principal, 0), 'bonus', coalesce(bonus, 0)) ORDER BY n)
-	FROM (VALUES (1, 'opening', '期初余额', 'Opening balance'), (2, 'top_up', '充值', 'Top-ups'), (3, 'sale', '消费', 'Sales'),
-		(4, 'refund', '退款回卡', 'Refunds onto cards'), (5, 'refund_top_up', '充值退款', 'Top-ups paid back'),
-		(6, 'expired', '到期作废', 'Lapsed'), (7, 'revived', '恢复余额', 'Revived'),
-		(8, 'issued', '旧系统转入', 'From the old system'), (9, 'adjusted', '人工调整', 'Adjusted'),
-		(10, 'other', '跨期补记及其他', 'Late entries and other'), (11, 'closing', '当前余额', 'Balance now')) w(n, step, zh, en)
+	line AS (
+		TABLE known
+		UNION ALL
+		SELECT 'other', sum(sign * principal), sum(sign * bonus)
+		FROM known, LATERAL (SELECT CASE step WHEN 'closing' THEN 1 ELSE -1 END) s(sign)
+	)
+	SELECT jsonb_agg(
+		jsonb_build_object(
+			'kind', step,
+			'name', jsonb_build_object('zh', zh, 'en', en),
+			'principal', coalesce(principal, 0),
+			'bonus', coalesce(bonus, 0)
+		) ORDER BY n
+	)
+	FROM (
+		VALUES (1, 'opening', '期初余额', 'Opening balance'),
+			(2, 'top_up', '充值', 'Top-ups'), (3, 'sale', '消费', 'Sales'),
+			(4, 'refund', '退款回卡', 'Refunds onto cards'),
+			(5, 'refund_top_up', '充值退款', 'Top-ups paid back'),
+			(6, 'expired', '到期作废', 'Lapsed'), (7, 'revived', '恢复余额', 'Revived'),
+			(8, 'issued', '旧系统转入', 'From the old system'),
+			(9, 'adjusted', '人工调整', 'Adjusted'),
+			(10, 'other', '跨期补记及其他', 'Late entries and other'),
+			(11, 'closing', '当前余额', 'Balance now')
+	) w(n, step, zh, en)
 	LEFT JOIN line USING (step)
 	WHERE n IN (1, 2, 3, 4, 6, 11) OR principal <> 0 OR bonus <> 0
 $$;
 
--- The first day of the month that runs in the chain's easternmost shop.
+-- Returns the first day of the current month in the chain's easternmost store.
 CREATE OR REPLACE FUNCTION trib.this_month() RETURNS date LANGUAGE sql STABLE AS $$
 	SELECT date_trunc('month', max(now() AT TIME ZONE time_zone))::date FROM trib.store
 $$;
 
--- All that `tribctl liability show` tells. A card counts once in each list that has something of it.
+-- Returns all that `tribctl liability show` prints, as JSON. A card counts once in each list that has some of its
+-- value.
 CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
-	WITH o AS MATERIALIZED (SELECT account, account_type, entity, region, place,
+	WITH o AS MATERIALIZED (
+		SELECT account, account_type, entity, region, place,
 			width_bucket(current_date - issued_on, '{31, 91, 181, 366, 1096}') AS age,
 			greatest(expires - current_date, 0) * (expires IS NOT NULL OR NULL)::integer AS bonus_days,
-			greatest(principal_expires - current_date, 0) * (principal_expires IS NOT NULL OR NULL)::integer AS principal_days,
-			principal, bonus FROM book.owed),
-	g AS MATERIALIZED (SELECT CASE grouping(entity, region, place, age) WHEN 7 THEN 'entity' WHEN 11 THEN 'region'
-			WHEN 13 THEN 'place' WHEN 14 THEN 'age' END AS list, entity, region, place, age,
-			jsonb_build_object('principal', sum(principal), 'bonus', sum(bonus)) AS sums, sum(principal + bonus) AS value
-		FROM o GROUP BY GROUPING SETS (entity, region, place, age)),
-	t AS MATERIALIZED (SELECT account_type, count(*) AS cards, sum(principal) AS principal, sum(bonus) AS bonus
-		FROM (SELECT account_type, sum(principal) AS principal, sum(bonus) AS bonus FROM o GROUP BY account, account_type) a
-		GROUP BY account_type)
-	SELECT jsonb_build_object('period', to_char(since, 'YYYY-MM'),
-		'principal', coalesce(sum(principal), 0), 'bonus', coalesce(sum(bonus), 0), 'cards', coalesce(sum(cards), 0),
-		'points', (SELECT coalesce(sum(principal), 0) FROM (SELECT principal FROM trib.holding WHERE unit = 2
-			UNION ALL SELECT principal FROM trib.transit WHERE unit = 2) p),
+			greatest(principal_expires - current_date, 0)
+				* (principal_expires IS NOT NULL OR NULL)::integer AS principal_days,
+			principal, bonus
+		FROM book.owed
+	),
+	g AS MATERIALIZED (
+		SELECT
+			-- grouping() has a 0 bit for the column that the row is grouped by: 7 is binary 0111.
+			CASE grouping(entity, region, place, age)
+				WHEN 7 THEN 'entity'
+				WHEN 11 THEN 'region'
+				WHEN 13 THEN 'place'
+				WHEN 14 THEN 'age'
+			END AS list,
+			entity, region, place, age,
+			jsonb_build_object('principal', sum(principal), 'bonus', sum(bonus)) AS sums,
+			sum(principal + bonus) AS value
+		FROM o
+		GROUP BY GROUPING SETS (entity, region, place, age)
+	),
+	t AS MATERIALIZED (
+		SELECT account_type, count(*) AS cards, sum(principal) AS principal, sum(bonus) AS bonus
+		FROM (
+			SELECT account_type, sum(principal) AS principal, sum(bonus) AS bonus
+			FROM o
+			GROUP BY account, account_type
+		) a
+		GROUP BY account_type
+	)
+	SELECT jsonb_build_object(
+		'period', to_char(since, 'YYYY-MM'),
+		'principal', coalesce(sum(principal), 0),
+		'bonus', coalesce(sum(bonus), 0),
+		'cards', coalesce(sum(cards), 0),
+		'points', (
+			SELECT coalesce(sum(principal), 0)
+			FROM (
+				SELECT principal
+				FROM trib.holding
+				WHERE unit = 2 -- unit 2 points
+				UNION ALL
+				SELECT principal
+				FROM trib.transit
+				WHERE unit = 2
+			) p
+		),
 		'in_transit', (SELECT coalesce(sum(value), 0) FROM g WHERE place = 'in_transit'),
 		'stranded', (SELECT coalesce(sum(value), 0) FROM g WHERE place = 'stranded'),
-		'breakage', (SELECT coalesce(sum(credit - debit), 0) FROM trib.posting WHERE ledger_account = 10),
+		'breakage', (
+			SELECT coalesce(sum(credit - debit), 0)
+			FROM trib.posting
+			WHERE ledger_account = 10 -- 10 breakage
+		),
 		'movement', trib.liability_movement(since),
-		'by_card_type', coalesce(jsonb_agg(jsonb_build_object('type', account_type, 'cards', cards, 'principal', principal,
-			'bonus', bonus, 'name', jsonb_build_object('zh', account_type, 'en', account_type)) ORDER BY account_type), '[]'),
-		'by_entity', (SELECT coalesce(jsonb_agg(sums || jsonb_build_object('entity', entity) ORDER BY entity), '[]')
-			FROM g WHERE list = 'entity'),
-		'by_region', (SELECT coalesce(jsonb_agg(sums || jsonb_build_object('region', region, 'name',
-				jsonb_build_object('zh', coalesce(r.name, '总部'), 'en', coalesce(r.name, 'HQ'))) ORDER BY region), '[]')
-			FROM g LEFT JOIN trib.region r USING (region) WHERE list = 'region'),
-		'by_age', (SELECT coalesce(jsonb_agg(sums || jsonb_build_object('from_days', ('{0, 31, 91, 181, 366, 1096}'::int[])[age + 1],
-				'to_days', ('{30, 90, 180, 365, 1095}'::int[])[age + 1]) ORDER BY age), '[]') FROM g WHERE list = 'age'),
-		'expiring', (SELECT jsonb_agg(to_jsonb(e) ORDER BY within_days) FROM (SELECT within_days,
-				coalesce(sum(principal) FILTER (WHERE principal_days <= within_days), 0) AS principal,
-				coalesce(sum(bonus) FILTER (WHERE bonus_days <= within_days), 0) AS bonus, count(DISTINCT account) AS cards
-			FROM unnest('{30, 60, 90, 365}'::int[]) within_days
-			LEFT JOIN (SELECT * FROM o WHERE least(bonus_days, principal_days) <= 365) x
-				ON bonus > 0 AND bonus_days <= within_days OR principal > 0 AND principal_days <= within_days
-			GROUP BY within_days) e))
+		'by_card_type', coalesce(
+			jsonb_agg(
+				jsonb_build_object(
+					'type', account_type,
+					'cards', cards,
+					'principal', principal,
+					'bonus', bonus,
+					'name', jsonb_build_object('zh', account_type, 'en', account_type)
+				) ORDER BY account_type
+			),
+			'[]'
+		),
+		'by_entity', (
+			SELECT coalesce(jsonb_agg(sums || jsonb_build_object('entity', entity) ORDER BY entity), '[]')
+			FROM g
+			WHERE list = 'entity'
+		),
+		'by_region', (
+			SELECT coalesce(
+				jsonb_agg(
+					sums || jsonb_build_object(
+						'region', region,
+						'name', jsonb_build_object(
+							'zh', coalesce(r.name, '总部'), 'en', coalesce(r.name, 'HQ')
+						)
+					) ORDER BY region
+				),
+				'[]'
+			)
+			FROM g
+			LEFT JOIN trib.region r USING (region)
+			WHERE list = 'region'
+		),
+		'by_age', (
+			SELECT coalesce(
+				jsonb_agg(
+					sums || jsonb_build_object(
+						'from_days', ('{0, 31, 91, 181, 366, 1096}'::int[])[age + 1],
+						'to_days', ('{30, 90, 180, 365, 1095}'::int[])[age + 1]
+					) ORDER BY age
+				),
+				'[]'
+			)
+			FROM g
+			WHERE list = 'age'
+		),
+		'expiring', (
+			SELECT jsonb_agg(to_jsonb(e) ORDER BY within_days)
+			FROM (
+				SELECT within_days,
+					coalesce(
+						sum(principal) FILTER (WHERE principal_days <= within_days), 0
+					) AS principal,
+					coalesce(sum(bonus) FILTER (WHERE bonus_days <= within_days), 0) AS bonus,
+					count(DISTINCT account) AS cards
+				FROM unnest('{30, 60, 90, 365}'::int[]) within_days
+				LEFT JOIN (SELECT * FROM o WHERE least(bonus_days, principal_days) <= 365) x
+					ON bonus > 0 AND bonus_days <= within_days
+						OR principal > 0 AND principal_days <= within_days
+				GROUP BY within_days
+			) e
+		)
+	)
 	FROM t
 $$;
 
--- Each entity's settings for a quarter. The caps of a card are those of article 18 of 单用途商业预付卡管理办法, and
--- the days those of article 31. The percent depends on the kind of issuer, so it has no default.
-CREATE OR REPLACE FUNCTION trib.custody_settings(basis_day date) RETURNS TABLE (entity text, percent integer, balance_cap bigint,
-	named_cap bigint, anonymous_cap bigint, report_days integer, deposited bigint, guaranteed bigint, statement_day date)
+-- Returns each legal entity's custody settings for the quarter that ends on `basis_day`. The default caps
+-- of a card, in fen, are those of article 18 of 单用途商业预付卡管理办法, and the default days are those of article
+-- 31. The percentage depends on the kind of issuer, so it has no default.
+CREATE OR REPLACE FUNCTION trib.custody_settings(basis_day date)
+RETURNS TABLE (
+	entity text, percent integer, balance_cap bigint, named_cap bigint, anonymous_cap bigint, report_days integer,
+	deposited bigint, guaranteed bigint, statement_day date
+)
 LANGUAGE sql STABLE AS $$
 	SELECT e.entity, percent, nullif(balance_cap, 0), nullif(named_cap, 0), nullif(anonymous_cap, 0), report_days,
 		deposited, guaranteed, statement_day
-	FROM (SELECT DISTINCT entity FROM trib.store) e, jsonb_to_record(
-		'{"named_cap": 500000, "anonymous_cap": 100000, "report_days": 20, "deposited": 0, "guaranteed": 0}' ||
-		(SELECT coalesce(jsonb_object_agg(key, value ORDER BY s.basis_day, s.no), '{}')
-			FROM trib.custody_setting s, jsonb_each(s.settings) WHERE s.entity = e.entity AND s.basis_day <= $1))
-		AS x(percent integer, balance_cap bigint, named_cap bigint, anonymous_cap bigint, report_days integer,
-			deposited bigint, guaranteed bigint, statement_day date)
+	FROM (SELECT DISTINCT entity FROM trib.store) e,
+		jsonb_to_record(
+		'{"named_cap": 500000, "anonymous_cap": 100000, "report_days": 20, "deposited": 0, "guaranteed": 0}'
+				|| (
+					SELECT coalesce(jsonb_object_agg(key, value ORDER BY s.basis_day, s.no), '{}')
+					FROM trib.custody_setting s, jsonb_each(s.settings)
+					WHERE s.entity = e.entity AND s.basis_day <= $1
+				)
+		) AS x(
+			percent integer, balance_cap bigint, named_cap bigint, anonymous_cap bigint,
+			report_days integer, deposited bigint, guaranteed bigint, statement_day date
+		)
 $$;
 
+-- The basis of custody by account, for each traced quarter, and whether the account is above its cap.
 CREATE OR REPLACE VIEW trib.custody_line AS
-	SELECT t.basis_day, c.no, s.entity, c.account, a.card_no_masked, c.principal, c.lapsed, c.principal + c.lapsed AS basis,
+	SELECT t.basis_day, c.no, s.entity, c.account, a.card_no_masked, c.principal, c.lapsed,
+		c.principal + c.lapsed AS basis,
 		(c.principal > CASE WHEN a.has_member THEN x.named_cap ELSE x.anonymous_cap END) IS TRUE AS is_over_cap
-	FROM trib.custody_trace t CROSS JOIN trib.custody_settings(t.basis_day) x
-	JOIN trib.custody_account c USING (basis_day) JOIN trib.store s ON s.store = c.issuer AND s.entity = x.entity
+	FROM trib.custody_trace t
+	CROSS JOIN trib.custody_settings(t.basis_day) x
+	JOIN trib.custody_account c USING (basis_day)
+	JOIN trib.store s ON s.store = c.issuer AND s.entity = x.entity
 	LEFT JOIN trib.account a USING (account);
 
+-- The basis of custody by account, as `tribctl custody accounts` last traced it. A regional login sees none.
 CREATE OR REPLACE VIEW book.custody_account AS
 	SELECT to_char(basis_day, 'YYYY-"Q"Q') AS quarter, entity, account, principal, lapsed, basis
-	FROM (SELECT c.*, c.principal + c.lapsed AS basis, s.entity FROM trib.custody_account c
-		JOIN trib.store s ON s.store = c.issuer) c WHERE trib.sees_store(0);
+	FROM (
+		SELECT c.*, c.principal + c.lapsed AS basis, s.entity
+		FROM trib.custody_account c
+		JOIN trib.store s ON s.store = c.issuer
+	) c
+	WHERE trib.sees_store(0);
 SELECT trib.publish_view('custody_account', 'tributary_report');
 
--- The report for a quarter. What is required is rounded up. The day on which it is due skips only weekends.
+-- Returns the custody report for the quarter that ends on `basis_day`, as a JSON array with an element for each legal
+-- entity (B140). The required amount is rounded up. The due day skips weekends, but no holidays.
 CREATE OR REPLACE FUNCTION trib.custody(basis_day date) RETURNS jsonb LANGUAGE sql STABLE AS $$
-	WITH b AS (SELECT s.entity, sum((credit - debit) * (business_day <= ($1 + 1 - interval '3 months')::date - 1)::integer) AS opening,
-			sum((credit - debit) * (ledger_account = 2)::integer) AS principal,
-			sum((credit - debit) * (ledger_account = 10)::integer) AS lapsed, sum(credit - debit) AS basis
-		FROM trib.posting p JOIN trib.store s ON s.store = p.party1
-		WHERE ledger_account IN (2, 10) AND business_day <= $1 GROUP BY s.entity)
-	SELECT coalesce(jsonb_agg(to_jsonb(r) - 'report_days' - 'named_cap' - 'anonymous_cap' ORDER BY entity COLLATE "C"), '[]')
-	FROM (SELECT *, $1 AS basis_day, CASE WHEN required IS NOT NULL THEN greatest(required - deposited - guaranteed, 0) END AS short,
+	WITH b AS (
+		SELECT s.entity,
+			sum(
+				(credit - debit) * (business_day <= ($1 + 1 - interval '3 months')::date - 1)::integer
+			) AS opening,
+			sum((credit - debit) * (ledger_account = 2)::integer) AS principal, -- 2 principal
+			sum((credit - debit) * (ledger_account = 10)::integer) AS lapsed, -- 10 breakage
+			sum(credit - debit) AS basis
+		FROM trib.posting p
+		JOIN trib.store s ON s.store = p.party1
+		WHERE ledger_account IN (2, 10) AND business_day <= $1
+		GROUP BY s.entity
+	)
+	SELECT coalesce(
+		jsonb_agg(to_jsonb(r) - 'report_days' - 'named_cap' - 'anonymous_cap' ORDER BY entity COLLATE "C"), '[]'
+	)
+	FROM (
+		SELECT *, $1 AS basis_day,
+			CASE WHEN required IS NOT NULL THEN greatest(required - deposited - guaranteed, 0) END AS short,
 			CASE WHEN balance_cap IS NOT NULL THEN greatest(basis - balance_cap, 0) END AS above_cap,
-			(SELECT $1 + n FROM generate_series(1, 2 * report_days + 2) n WHERE extract(isodow FROM $1 + n) < 6
-				ORDER BY n OFFSET report_days - 1 LIMIT 1) AS due_day
-		FROM b JOIN trib.custody_settings($1) USING (entity),
-			LATERAL (SELECT div(greatest(basis, 0) * percent + 99, 100) AS required) x) r
+			(
+				SELECT $1 + n
+				FROM generate_series(1, 2 * report_days + 2) n
+				WHERE extract(isodow FROM $1 + n) < 6
+				ORDER BY n
+				OFFSET report_days - 1
+				LIMIT 1
+			) AS due_day
+		FROM b
+		JOIN trib.custody_settings($1) USING (entity),
+			LATERAL (SELECT div(greatest(basis, 0) * percent + 99, 100) AS required) x
+	) r
 $$;
 
--- One voucher for each own shop, and one for each other entity in whose shops something of ours happened. As in the
--- settlement, headquarters bears the chain's loss (ledger account 13), and a gift that was charged for goes to those
--- who bore it (8).
-CREATE OR REPLACE FUNCTION trib.vouchers(month date, entity text, is_daily boolean) RETURNS TABLE (voucher bigint,
-	voucher_line bigint, posting_day date, origin text, book_account text, party text, tender text, debit bigint,
-	credit bigint) LANGUAGE sql STABLE SET jit = off AS $$
+-- Returns the lines of a legal entity's vouchers for a month, or for each of its days. There is one voucher for each
+-- of the entity's stores, and one for each other entity in whose stores something of this entity happened.
+--
+-- A store's posting may belong to a party of another entity. That amount is in the other entity's voucher, and both
+-- entities get a line `settlement` against each other. So each voucher is balanced, and these lines add up to the
+-- result of trib.debts(). As there, HQ bears the chain's loss, and a charge for a bonus goes to the parties that bore
+-- the bonus, as promotion cost (8).
+CREATE OR REPLACE FUNCTION trib.vouchers(month date, entity text, is_daily boolean)
+RETURNS TABLE (
+	voucher bigint, voucher_line bigint, posting_day date, origin text, book_account text, party text, tender text,
+	debit bigint, credit bigint
+)
+LANGUAGE sql STABLE SET jit = off AS $$
 	WITH posted(store, day, account, party, tender, debit, credit) AS (
-		SELECT store, business_day, ledger_account, CASE ledger_account WHEN 13 THEN 0 ELSE party1 END, party2, debit, credit
-		FROM trib.posting WHERE unit = 1 AND business_day >= $1 AND business_day < trib.month_after($1)
+		SELECT store, business_day, ledger_account,
+			CASE ledger_account WHEN 13 THEN 0 ELSE party1 END, -- 13 chain_loss
+			party2, debit, credit
+		FROM trib.posting
+		WHERE unit = 1 AND business_day >= $1 AND business_day < trib.month_after($1) -- unit 1 money
 		UNION ALL
 		SELECT c.store, c.posting_day, 8::smallint, x.party, 0, greatest(x.fen, 0), greatest(-x.fen, 0)
-		FROM trib.gift_charges($1, trib.month_after($1)) c, LATERAL (VALUES (c.store, c.fen), (c.creditor, -c.fen)) x(party, fen)),
-	summed AS (SELECT CASE WHEN $3 THEN p.day ELSE trib.month_after($1) - 1 END AS day, s.entity <> $2 AS is_foreign,
-			CASE s.entity WHEN $2 THEN s.code ELSE s.entity END AS origin, l.account, l.party, l.tender,
-			sum(l.debit) AS debit, sum(l.credit) AS credit
-		FROM posted p JOIN trib.store s USING (store) JOIN trib.store o ON o.store = p.party, LATERAL (
-			SELECT trib.ledger_account_name(p.account), o.code, CASE p.account WHEN 1 THEN trib.tender_name(p.tender) END,
-				p.debit, p.credit WHERE o.entity = $2
-			UNION ALL SELECT 'settlement', o.entity, NULL, p.debit, p.credit WHERE s.entity = $2 AND o.entity <> $2
-			UNION ALL SELECT 'settlement', s.entity, NULL, p.credit, p.debit WHERE s.entity <> $2 AND o.entity = $2
-		) l(account, party, tender, debit, credit)
-		GROUP BY 1, 2, 3, 4, 5, 6)
+		FROM trib.gift_charges($1, trib.month_after($1)) c,
+			LATERAL (VALUES (c.store, c.fen), (c.creditor, -c.fen)) x(party, fen)
+	),
+	summed AS (
+		SELECT CASE WHEN $3 THEN p.day ELSE trib.month_after($1) - 1 END AS day,
+			s.entity <> $2 AS is_foreign,
+			CASE s.entity WHEN $2 THEN s.code ELSE s.entity END AS origin,
+			l.account, l.party, l.tender, sum(l.debit) AS debit, sum(l.credit) AS credit
+		FROM posted p
+		JOIN trib.store s USING (store)
+		JOIN trib.store o ON o.store = p.party,
+			LATERAL (
+				SELECT trib.ledger_account_name(p.account), o.code,
+					CASE p.account WHEN 1 THEN trib.tender_name(p.tender) END, -- 1 tender_clearing
+					p.debit, p.credit
+				WHERE o.entity = $2
+				UNION ALL
+				SELECT 'settlement', o.entity, NULL, p.debit, p.credit
+				WHERE s.entity = $2 AND o.entity <> $2
+				UNION ALL
+				SELECT 'settlement', s.entity, NULL, p.credit, p.debit
+				WHERE s.entity <> $2 AND o.entity = $2
+			) l(account, party, tender, debit, credit)
+		GROUP BY 1, 2, 3, 4, 5, 6
+	)
 	SELECT dense_rank() OVER (ORDER BY day, is_foreign, origin COLLATE "C"),
-		row_number() OVER (PARTITION BY day, is_foreign, origin
-			ORDER BY x.debit = 0, account COLLATE "C", party COLLATE "C", tender COLLATE "C"),
+		row_number()
+			OVER (
+				PARTITION BY day, is_foreign, origin ORDER BY x.debit = 0, account COLLATE "C",
+				party COLLATE "C", tender COLLATE "C"
+			),
 		day, origin, account, party, tender, x.debit::bigint, x.credit::bigint
 	FROM summed m, LATERAL (VALUES (m.debit, 0), (0, m.credit)) x(debit, credit)
-	WHERE x.debit + x.credit > 0 ORDER BY 1, 2
+	WHERE x.debit + x.credit > 0
+	ORDER BY 1, 2
 $$;

@@ -1,145 +1,348 @@
--- What one entry adds. A reversal (51) without an amount undoes a redemption.
+-- The figures on the console's pages for today and for the stores. Orders are summed in time slots of 5 and of 60
+-- minutes, whose hours are those of UTC. Function names say `shop` for store.
+--
+--   the journal ──trib.sum_slots(), from time to time──> trib.slot_total ──┐
+--   the entries after trib.slot_cursor ────────────────────────────────────┴──> trib.slots()
+--
+-- Invariants
+--   B150 trib.slot_total has the orders of the last nine days up to trib.slot_cursor, except those in
+--        trib.slot_skipped. So ingest does no work for it, and a reader's snapshot has each booked entry exactly once.
+
+-- Returns what one entry adds to its slot. The kinds 35 to 38 are top_up, sale, refund and refund_top_up; both kinds
+-- of refund count as 37. A reversal (51) subtracts from the refunds, unless it has no amount: then it undoes a
+-- redemption.
 CREATE OR REPLACE FUNCTION trib.slot_of(kind smallint, at timestamptz, amount bigint)
-RETURNS TABLE (slot timestamptz, kind smallint, count integer, amount numeric) LANGUAGE sql IMMUTABLE AS $$
+RETURNS TABLE (slot timestamptz, kind smallint, count integer, amount numeric)
+LANGUAGE sql IMMUTABLE AS $$
 	SELECT date_bin('5 minutes', $2, '2000-01-01Z'), least($1, 37)::smallint, sign, sign * $3::numeric
-	FROM (SELECT CASE $1 WHEN 51 THEN -1 ELSE 1 END) s(sign) WHERE $1 BETWEEN 35 AND 38 OR $1 = 51 AND $3 <> 0
+	FROM (SELECT CASE $1 WHEN 51 THEN -1 ELSE 1 END) s(sign)
+	WHERE $1 BETWEEN 35 AND 38 OR $1 = 51 AND $3 <> 0
 $$;
 
--- Each life's entries behind its cursor, but at most `most` of them.
-CREATE OR REPLACE FUNCTION trib.unsummed(most bigint) RETURNS TABLE (store integer, incarnation integer, from_seq bigint, to_seq bigint)
+-- Returns the range of each incarnation's entries after its cursor, with at most `most` entries.
+CREATE OR REPLACE FUNCTION trib.unsummed(most bigint)
+RETURNS TABLE (store integer, incarnation integer, from_seq bigint, to_seq bigint)
 LANGUAGE sql STABLE AS $$
 	SELECT store, incarnation, coalesce(c.seq, 0) + 1, least(i.booked_seq, coalesce(c.seq, 0) + most)
-	FROM trib.incarnation i LEFT JOIN trib.slot_cursor c USING (store, incarnation)
+	FROM trib.incarnation i
+	LEFT JOIN trib.slot_cursor c USING (store, incarnation)
 	WHERE store > 0 AND i.booked_seq > coalesce(c.seq, 0)
 $$;
 
-CREATE OR REPLACE FUNCTION trib.slots_of(store integer, incarnation integer, from_seq bigint, to_seq bigint, first_day date)
-RETURNS SETOF trib.slot_total LANGUAGE sql STABLE AS $$
+-- Returns the 5-minute slots of a range of booked entries, from the business day `first_day` on.
+CREATE OR REPLACE FUNCTION trib.slots_of(
+	store integer, incarnation integer, from_seq bigint, to_seq bigint, first_day date
+)
+RETURNS SETOF trib.slot_total
+LANGUAGE sql STABLE AS $$
 	SELECT 5, e.business_day, $1, x.slot, x.kind, sum(x.count), sum(x.amount)
 	FROM trib.entry e, trib.slot_of(e.kind, e.at, e.amount) x
-	WHERE e.store = $1 AND e.incarnation = $2 AND e.first_seq BETWEEN $3 - 511 AND $4 AND e.last_seq >= $3
-		AND e.seq BETWEEN $3 AND $4 AND e.business_day >= $5
-		AND e.seq NOT IN (SELECT q.seq FROM trib.quarantine q WHERE q.store = $1 AND q.incarnation = $2 AND q.seq BETWEEN $3 AND $4)
+	WHERE e.store = $1
+		AND e.incarnation = $2
+		AND e.first_seq BETWEEN $3 - 511 AND $4
+		AND e.last_seq >= $3
+		AND e.seq BETWEEN $3 AND $4
+		AND e.business_day >= $5
+		AND e.seq NOT IN (
+			SELECT q.seq
+			FROM trib.quarantine q
+			WHERE q.store = $1 AND q.incarnation = $2 AND q.seq BETWEEN $3 AND $4
+		)
 	GROUP BY 2, 4, 5
 $$;
 
--- One step, of a bounded size. Returns whether there is more to do. Only one connection calls it.
+-- Sums a bounded number of entries into trib.slot_total, and deletes days older than nine. Returns whether there may
+-- be more to do. It takes no lock against itself, so only one connection may call it.
 CREATE OR REPLACE FUNCTION trib.sum_slots() RETURNS boolean LANGUAGE sql AS $$
 	DELETE FROM trib.slot_total WHERE minutes IN (5, 60) AND business_day < current_date - 9;
 	DELETE FROM trib.slot_skipped WHERE business_day < current_date - 9;
-	WITH next AS MATERIALIZED (SELECT * FROM (SELECT *, sum(to_seq - from_seq) OVER (ORDER BY store, incarnation) AS n
-			FROM trib.unsummed(50000)) u WHERE n <= 100000),
-	summed AS (INSERT INTO trib.slot_total AS t SELECT m, s.business_day, s.store,
-			date_bin(m * interval '1 minute', s.slot, '2000-01-01Z'), s.kind, sum(s.count), sum(s.amount)
-		FROM next n, trib.slots_of(n.store, n.incarnation, n.from_seq, n.to_seq, current_date - 9) s, unnest('{5, 60}'::int[]) m
+
+	WITH next AS MATERIALIZED (
+		SELECT * FROM (
+			SELECT *, sum(to_seq - from_seq) OVER (ORDER BY store, incarnation) AS n
+			FROM trib.unsummed(50000)
+		) u
+		WHERE n <= 100000
+	),
+	summed AS (
+		INSERT INTO trib.slot_total AS t
+		SELECT m, s.business_day, s.store,
+			date_bin(m * interval '1 minute', s.slot, '2000-01-01Z'),
+			s.kind, sum(s.count), sum(s.amount)
+		FROM next n,
+			trib.slots_of(n.store, n.incarnation, n.from_seq, n.to_seq, current_date - 9) s,
+			unnest('{5, 60}'::int[]) m
 		GROUP BY 1, 2, 3, 4, 5
-		ON CONFLICT (minutes, business_day, slot, store, kind) DO UPDATE SET count = t.count + excluded.count,
-			amount = t.amount + excluded.amount),
-	skipped AS (INSERT INTO trib.slot_skipped SELECT q.store, q.incarnation, q.seq, e.business_day
-		FROM next n JOIN trib.quarantine q USING (store, incarnation), trib.entry_at(q.store, q.incarnation, q.seq) e
-		WHERE q.seq BETWEEN n.from_seq AND n.to_seq AND e.business_day >= current_date - 9),
-	moved AS (INSERT INTO trib.slot_cursor SELECT store, incarnation, to_seq FROM next
-		ON CONFLICT (store, incarnation) DO UPDATE SET seq = excluded.seq)
-	SELECT coalesce(max(n), 0) >= 49999 FROM next
+		ON CONFLICT (minutes, business_day, slot, store, kind) DO UPDATE
+		SET count = t.count + excluded.count, amount = t.amount + excluded.amount
+	),
+	skipped AS (
+		INSERT INTO trib.slot_skipped
+		SELECT q.store, q.incarnation, q.seq, e.business_day
+		FROM next n
+		JOIN trib.quarantine q USING (store, incarnation), trib.entry_at(q.store, q.incarnation, q.seq) e
+		WHERE q.seq BETWEEN n.from_seq AND n.to_seq AND e.business_day >= current_date - 9
+	),
+	moved AS (
+		INSERT INTO trib.slot_cursor
+		SELECT store, incarnation, to_seq
+		FROM next
+		ON CONFLICT (store, incarnation) DO UPDATE
+		SET seq = excluded.seq
+	)
+	SELECT coalesce(max(n), 0) >= 49999
+	FROM next
 $$;
 
--- The booked orders of the shops that the reader sees: of each one's business day now, and of that a week before.
--- `hour` counts from the midnight at which the day has its date, so it goes beyond 23 where shops close late. Short slots
--- are read only for the hour that ran a week ago.
-CREATE OR REPLACE FUNCTION trib.slots() RETURNS TABLE (store integer, is_today boolean, is_past boolean, hour integer, kind smallint,
-	count bigint, amount numeric) LANGUAGE sql STABLE AS $$
-	WITH shop AS MATERIALIZED (SELECT s.store, day, day = trib.day_at(s, now()) AS is_today,
+-- Returns the booked orders of the stores that the reader sees, for each store's current business day and for the day
+-- a week before. `hour` counts from the midnight that begins the day's date, so it goes beyond 23 where stores close
+-- late. `is_past` is true for today, and for last week up to the same time. The 5-minute slots are read only for the
+-- hour that was running a week ago.
+CREATE OR REPLACE FUNCTION trib.slots()
+RETURNS TABLE (
+	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count bigint, amount numeric
+)
+LANGUAGE sql STABLE AS $$
+	WITH shop AS MATERIALIZED (
+		SELECT s.store, day,
+			day = trib.day_at(s, now()) AS is_today,
 			day::timestamp AT TIME ZONE s.time_zone AS midnight
-		FROM trib.store s, LATERAL (VALUES (trib.day_at(s, now())), (trib.day_at(s, now()) - 7)) d(day) WHERE s.store > 0),
+		FROM trib.store s, LATERAL (VALUES (trib.day_at(s, now())), (trib.day_at(s, now()) - 7)) d(day)
+		WHERE s.store > 0
+	),
 	week_ago AS MATERIALIZED (SELECT date_bin('1 hour', now() - interval '7 days', '2000-01-01Z')),
-	unsummed AS MATERIALIZED (SELECT s.* FROM (SELECT * FROM trib.unsummed(1 << 30)
-				UNION ALL SELECT k.store, k.incarnation, k.seq, k.seq FROM trib.slot_skipped k
-				WHERE NOT EXISTS (SELECT FROM trib.quarantine q WHERE (q.store, q.incarnation, q.seq) = (k.store, k.incarnation, k.seq))) u,
+	unsummed AS MATERIALIZED (
+		SELECT s.*
+		FROM (
+			SELECT * FROM trib.unsummed(1 << 30)
+			UNION ALL
+			SELECT k.store, k.incarnation, k.seq, k.seq
+			FROM trib.slot_skipped k
+			WHERE NOT EXISTS (
+				SELECT FROM trib.quarantine q
+				WHERE (q.store, q.incarnation, q.seq) = (k.store, k.incarnation, k.seq)
+			)
+		) u,
 			trib.slots_of(u.store, u.incarnation, u.from_seq, u.to_seq, current_date - 9) s
-		WHERE u.store IN (SELECT store FROM shop))
-	SELECT s.store, s.is_today, s.is_today OR t.slot <= now() - interval '7 days 5 minutes',
-		floor(date_part('epoch', t.slot - s.midnight) / 3600)::integer, t.kind, t.count, t.amount
-	FROM shop s JOIN (SELECT * FROM trib.slot_total WHERE minutes = 60 AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
+		WHERE u.store IN (SELECT store FROM shop)
+	)
+	SELECT s.store, s.is_today,
+		s.is_today OR t.slot <= now() - interval '7 days 5 minutes',
+		floor(date_part('epoch', t.slot - s.midnight) / 3600)::integer,
+		t.kind, t.count, t.amount
+	FROM shop s
+	JOIN (
+		SELECT * FROM trib.slot_total
+		WHERE minutes = 60
+			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
 			AND slot <> (TABLE week_ago)
-		UNION ALL SELECT * FROM trib.slot_total WHERE minutes = 5 AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
-			AND slot >= (TABLE week_ago) AND slot < (TABLE week_ago) + interval '1 hour'
-		UNION ALL TABLE unsummed) t ON t.store = s.store AND t.business_day = s.day
+		UNION ALL
+		SELECT * FROM trib.slot_total
+		WHERE minutes = 5
+			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
+			AND slot >= (TABLE week_ago)
+			AND slot < (TABLE week_ago) + interval '1 hour'
+		UNION ALL
+		TABLE unsummed
+	) t ON t.store = s.store
+		AND t.business_day = s.day
 $$;
 
+-- Returns trib.slots(), summed by hour, as an array that the caller can use more than once.
 CREATE OR REPLACE FUNCTION trib.shop_hours() RETURNS trib.shop_hour[] LANGUAGE sql STABLE SET work_mem = '32MB' AS $$
-	SELECT ARRAY(SELECT (store, is_today, is_past, hour, kind, sum(count), sum(amount))::trib.shop_hour
-		FROM trib.slots() GROUP BY store, is_today, is_past, hour, kind)
+	SELECT ARRAY(
+		SELECT (store, is_today, is_past, hour, kind, sum(count), sum(amount))::trib.shop_hour
+		FROM trib.slots()
+		GROUP BY store, is_today, is_past, hour, kind
+	)
 $$;
 
-CREATE OR REPLACE FUNCTION trib.shop_figures(hours trib.shop_hour[]) RETURNS TABLE (store integer, today jsonb) LANGUAGE sql STABLE AS $$
-	SELECT s.store, jsonb_build_object('sales', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 36), 0),
-		'top_ups', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 35), 0),
-		'refunds', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 37), 0),
-		'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = 36), 0),
-		'sales_last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = 36), 0))
-	FROM trib.store s LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_past GROUP BY s.store
+-- Returns today's figures of each store as JSON, from the result of trib.shop_hours().
+CREATE OR REPLACE FUNCTION trib.shop_figures(hours trib.shop_hour[])
+RETURNS TABLE (store integer, today jsonb)
+LANGUAGE sql STABLE AS $$
+	SELECT s.store,
+		jsonb_build_object(
+			'sales', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 36), 0), -- 36 sale
+			'top_ups', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 35), 0), -- 35 top_up
+			'refunds', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 37), 0), -- 37 refund
+			'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = 36), 0),
+			'sales_last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = 36), 0)
+		)
+	FROM trib.store s
+	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_past
+	GROUP BY s.store
 $$;
 
--- What `GET /v1/stores?with=today` adds to each shop. `owed` is what customers still have of the value that it sold.
--- Days that are late are counted over two weeks.
+-- Returns what `GET /v1/stores?with=today` adds to each store. `owed` is what customers still have of the value that
+-- the store sold. Late days are counted over two weeks.
 CREATE OR REPLACE FUNCTION trib.shops_today() RETURNS TABLE (store integer, more jsonb) LANGUAGE sql STABLE AS $$
-	SELECT s.store, jsonb_build_object('name', trib.name_of(s), 'region_name', r.name,
-		'today', t.today,
-		'owed', coalesce(o.owed, 0), 'days_late', coalesce(d.late, 0),
-		'last_day_closed', (SELECT max(z.business_day) FROM trib.day_seal z WHERE z.store = s.store))
-	FROM trib.store s JOIN trib.region r USING (region)
+	SELECT s.store,
+		jsonb_build_object(
+			'name', trib.name_of(s),
+			'region_name', r.name,
+			'today', t.today,
+			'owed', coalesce(o.owed, 0),
+			'days_late', coalesce(d.late, 0),
+			'last_day_closed', (SELECT max(z.business_day) FROM trib.day_seal z WHERE z.store = s.store)
+		)
+	FROM trib.store s
+	JOIN trib.region r USING (region)
 	JOIN trib.shop_figures(trib.shop_hours()) t USING (store)
-	LEFT JOIN (SELECT party1 AS store, sum(credit - debit) AS owed FROM trib.posting WHERE ledger_account IN (2, 3)
-		GROUP BY party1) o USING (store)
-	LEFT JOIN (SELECT store, count(*) AS late FROM trib.day_states(current_date - 14, current_date) WHERE state = 'late'
-		GROUP BY store) d USING (store)
+	LEFT JOIN (
+		SELECT party1 AS store, sum(credit - debit) AS owed
+		FROM trib.posting
+		WHERE ledger_account IN (2, 3) -- 2 principal, 3 bonus
+		GROUP BY party1
+	) o USING (store)
+	LEFT JOIN (
+		SELECT store, count(*) AS late
+		FROM trib.day_states(current_date - 14, current_date)
+		WHERE state = 'late'
+		GROUP BY store
+	) d USING (store)
 $$;
 
--- What needs the reader, who has these rights. The page has the words for each kind.
+-- Returns what needs the attention of the user `who`, who has these rights, as a JSON array. The console has the text
+-- for each kind.
 CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
-	SELECT coalesce(jsonb_agg(jsonb_build_object('kind', kind, 'count', n, 'level', level, 'link', link, 'name', name,
-		'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')) ORDER BY place, kind), '[]')
-	FROM (SELECT 1, 'exception', count(*), min(opened_at), 'danger', '/exceptions', NULL::jsonb
-			FROM trib.exception WHERE state = 'open' AND rights @> '{exceptions, propose}'
-		UNION ALL SELECT 2, 'store_silent', count(*), min(b.last_seen), 'warning', '/stores?store=' || min(s.code),
-				(array_agg(trib.name_of(s) ORDER BY s.code))[1]
-			FROM book.store_status b JOIN trib.store s ON s.code = b.store WHERE b.state IN ('silent', 'fenced')
-		UNION ALL SELECT 3, 'day_' || d.state, count(*), min((d.business_day + 1)::timestamp AT TIME ZONE s.time_zone), 'warning',
-				(array_agg('/days?store=' || s.code || '&day=' || d.business_day ORDER BY d.business_day, s.code))[1],
-				trib.name_of((array_agg(s ORDER BY d.business_day, s.code))[1])
-			FROM trib.day_states(current_date - 14, current_date + 1) d JOIN trib.store s USING (store)
-			WHERE d.state IN ('late', 'differs', 'incomplete') AND rights @> '{books, propose}' GROUP BY d.state
-		UNION ALL SELECT 4, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL
-			FROM trib.proposal WHERE state = 'waiting' AND proposed_by <> who AND rights @> '{approve}'
-	) t(place, kind, n, since, level, link, name) WHERE n > 0
+	SELECT coalesce(
+		jsonb_agg(
+			jsonb_build_object(
+				'kind', kind,
+				'count', n,
+				'level', level,
+				'link', link,
+				'name', name,
+				'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
+			) ORDER BY place,
+			kind
+		),
+		'[]'
+	)
+	FROM (
+		SELECT 1, 'exception', count(*), min(opened_at), 'danger', '/exceptions', NULL::jsonb
+		FROM trib.exception
+		WHERE state = 'open' AND rights @> '{exceptions, propose}'
+		UNION ALL
+		SELECT 2, 'store_silent', count(*), min(b.last_seen), 'warning', '/stores?store=' || min(s.code),
+			(array_agg(trib.name_of(s) ORDER BY s.code))[1]
+		FROM book.store_status b
+		JOIN trib.store s ON s.code = b.store
+		WHERE b.state IN ('silent', 'fenced')
+		UNION ALL
+		SELECT 3, 'day_' || d.state, count(*),
+			min((d.business_day + 1)::timestamp AT TIME ZONE s.time_zone),
+			'warning',
+			(
+				array_agg(
+					'/days?store=' || s.code || '&day=' || d.business_day ORDER BY d.business_day,
+					s.code
+				)
+			)[1],
+			trib.name_of((array_agg(s ORDER BY d.business_day, s.code))[1])
+		FROM trib.day_states(current_date - 14, current_date + 1) d
+		JOIN trib.store s USING (store)
+		WHERE d.state IN ('late', 'differs', 'incomplete') AND rights @> '{books, propose}'
+		GROUP BY d.state
+		UNION ALL
+		SELECT 4, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL
+		FROM trib.proposal
+		WHERE state = 'waiting' AND proposed_by <> who AND rights @> '{approve}'
+	) t(place, kind, n, since, level, link, name)
+	WHERE n > 0
 $$;
 
--- The answer to `GET /v1/today`. What is owed is that of the shops which the reader sees, by the value that they sold.
+-- Returns the answer to `GET /v1/today`. `owed` is what customers still have of the value that was sold by the stores
+-- which the reader sees.
 CREATE OR REPLACE FUNCTION trib.today(who text, rights text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	WITH hours AS MATERIALIZED (SELECT trib.shop_hours()),
 	t AS MATERIALIZED (SELECT * FROM unnest((TABLE hours))),
-	now AS (SELECT max(trib.day_at(s, now())) AS day, max(floor(date_part('epoch',
-		(now() AT TIME ZONE time_zone) - trib.day_at(s, now())::timestamp) / 3600)) AS hour FROM trib.store s WHERE store > 0),
-	by_hour AS (SELECT hour, sum(amount) FILTER (WHERE is_today) AS sales, sum(amount) FILTER (WHERE NOT is_today) AS before
-		FROM t WHERE kind = 36 AND hour BETWEEN 0 AND 47 GROUP BY hour)
-	SELECT (SELECT jsonb_object_agg(name, (SELECT jsonb_build_object('amount', coalesce(sum(amount) FILTER (WHERE is_today), 0),
-			'count', coalesce(sum(count) FILTER (WHERE is_today), 0),
-			'last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today), 0)) FROM t WHERE t.kind = k.kind AND is_past))
-		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (37, 'refunds')) k(kind, name))
-	|| jsonb_build_object('business_day', now.day, 'coverage', trib.coverage(), 'tasks', trib.tasks(who, rights),
-		'owed', (SELECT jsonb_build_object('amount', coalesce(sum(credit - debit), 0),
-				'yesterday', coalesce(sum(credit - debit) FILTER (WHERE business_day < now.day), 0))
-			FROM trib.posting WHERE ledger_account IN (2, 3)
-				AND party1 IN (SELECT store FROM trib.store WHERE store > 0 OR trib.sees_chain())),
-		'by_hour', (SELECT coalesce(jsonb_agg(jsonb_build_object('hour', hour % 24, 'last_week', coalesce(before, 0),
-				'sales', CASE WHEN hour <= now.hour THEN coalesce(sales, 0) ELSE sales END) ORDER BY hour), '[]')
+	now AS (
+		SELECT max(trib.day_at(s, now())) AS day,
+			max(
+				floor(
+					date_part(
+						'epoch',
+						(now() AT TIME ZONE time_zone) - trib.day_at(s, now())::timestamp
+					) / 3600
+				)
+			) AS hour
+		FROM trib.store s
+		WHERE store > 0
+	),
+	by_hour AS (
+		SELECT hour,
+			sum(amount) FILTER (WHERE is_today) AS sales,
+			sum(amount) FILTER (WHERE NOT is_today) AS before
+		FROM t
+		WHERE kind = 36 AND hour BETWEEN 0 AND 47 -- 36 sale
+		GROUP BY hour
+	)
+	SELECT (
+		SELECT jsonb_object_agg(
+			name,
+			(
+				SELECT jsonb_build_object(
+					'amount', coalesce(sum(amount) FILTER (WHERE is_today), 0),
+					'count', coalesce(sum(count) FILTER (WHERE is_today), 0),
+					'last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today), 0)
+				)
+				FROM t
+				WHERE t.kind = k.kind AND is_past
+			)
+		)
+		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (37, 'refunds')) k(kind, name)
+	) || jsonb_build_object(
+		'business_day', now.day,
+		'coverage', trib.coverage(),
+		'tasks', trib.tasks(who, rights),
+		'owed', (
+			SELECT jsonb_build_object(
+				'amount', coalesce(sum(credit - debit), 0),
+				'yesterday', coalesce(sum(credit - debit) FILTER (WHERE business_day < now.day), 0)
+			)
+			FROM trib.posting
+			WHERE ledger_account IN (2, 3) -- 2 principal, 3 bonus
+				AND party1 IN (SELECT store FROM trib.store WHERE store > 0 OR trib.sees_chain())
+		),
+		'by_hour', (
+			SELECT coalesce(
+				jsonb_agg(
+					jsonb_build_object(
+						'hour', hour % 24,
+						'last_week', coalesce(before, 0),
+						'sales', CASE
+							WHEN hour <= now.hour THEN coalesce(sales, 0)
+							ELSE sales
+						END
+					) ORDER BY hour
+				),
+				'[]'
+			)
 			FROM generate_series((SELECT min(hour) FROM by_hour), (SELECT max(hour) FROM by_hour)) hour
-			LEFT JOIN by_hour USING (hour)),
-		'stores', (SELECT coalesce(jsonb_agg(jsonb_build_object('store', s.code, 'name', trib.name_of(s), 'state', b.state,
-				'last_seen', to_char(b.last_seen AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'),
-				'today', x.today) ORDER BY s.code), '[]')
-			FROM trib.store s JOIN book.store_status b ON b.store = s.code
+			LEFT JOIN by_hour USING (hour)
+		),
+		'stores', (
+			SELECT coalesce(
+				jsonb_agg(
+					jsonb_build_object(
+						'store', s.code,
+						'name', trib.name_of(s),
+						'state', b.state,
+						'last_seen', to_char(
+							b.last_seen AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'
+						),
+						'today', x.today
+					) ORDER BY s.code
+				),
+				'[]'
+			)
+			FROM trib.store s
+			JOIN book.store_status b ON b.store = s.code
 			JOIN trib.shop_figures((TABLE hours)) x ON x.store = s.store
-			WHERE b.state NOT IN ('new', 'closed') OR s.store IN (SELECT store FROM t)))
+			WHERE b.state NOT IN ('new', 'closed') OR s.store IN (SELECT store FROM t)
+		)
+	)
 	FROM now
 $$;
