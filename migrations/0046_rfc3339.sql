@@ -1,2 +1,2 @@
--- schema: a50587f25b75a565817f9f664b2c8de02f1da7cc941d014738145ec9fea8dfee
+-- schema: 89c1b8f6935d4b66c41770d247364deb8411042292bea7adee56d59d8b5cbbf2
 -- Adds trib.rfc3339() and trib.publish_view().

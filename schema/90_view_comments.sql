@@ -1,47 +1,63 @@
--- Reporting tools such as FineBI and Metabase show these comments beside the views and their columns.
+-- The comments of the views of `book` and of their columns, in English and Chinese. Reporting tools such as FineBI and
+-- Metabase show them. Each view and each column needs one.
 
--- Columns that mean the same wherever they stand. A view's own comment below replaces one of these.
+-- Columns that mean the same in every view. A comment further down replaces one of these. Views that a DBA has added
+-- to `book` have no counterpart in trib_report, and are left alone.
 DO $$
 DECLARE
 	c record;
 BEGIN
 	FOR c IN SELECT attrelid::regclass AS view, attname, words FROM (VALUES
-		('store', 'The code of the shop; HQ is headquarters. 门店编号，HQ 为总部。'),
+		('store', 'The store''s code, or HQ. 门店编号，HQ 为总部。'),
 		('account', 'The customer''s account. 顾客的账户。'),
-		('incarnation', 'The number of the shop''s box: it rises with each replacement. 门店主机的代次，每更换一次加一。'),
+		('incarnation',
+			'The incarnation of the store''s host, which rises with each replacement. '
+			'门店主机的代次，每更换一次加一。'),
 		('seq', 'The number of the entry in its journal. 流水序号。'),
 		('at', 'When it happened. 发生时间。'),
 		('business_day', 'The business day on which it happened. 营业日。'),
 		('kind', 'The kind of the entry. 流水类型。'),
 		('order_no', 'The till''s order number. 收银系统的订单号。'),
-		('operator', 'The cashier, as the till named him. 收银系统提供的操作员。'),
+		('operator', 'The cashier, as named by the till. 收银系统提供的操作员。'),
 		('amount', 'What was paid, was payable or was refunded, in fen. 充值、应付或退款金额（分）。'),
-		('quarantined', 'Why it is not booked; null: it is. 未入账（被隔离）的原因，为空表示已入账。'),
+		('quarantined',
+			'Why the entry is in quarantine, or null if it is booked. '
+			'未入账（被隔离）的原因，为空表示已入账。'),
 		('cancels', 'The kind of order that it cancels. 所撤销订单的类型。'),
-		('order_lane', 'The till, where order numbers start anew each day. 订单所属收银台（订单号每日重排时）。'),
-		('order_day', 'The day, where order numbers start anew each day. 订单所属日期（订单号每日重排时）。')
+		('order_lane',
+			'The order''s lane, if order numbers restart each day. 订单所属收银台（订单号每日重排时）。'),
+		('order_day', 'The order''s day, if order numbers restart each day. 订单所属日期（订单号每日重排时）。')
 	) w(attname, words) JOIN pg_attribute USING (attname) JOIN pg_class v ON v.oid = attrelid
-	WHERE relnamespace = 'book'::regnamespace AND to_regclass(format('trib_report.%I', relname)) IS NOT NULL LOOP
+	WHERE relnamespace = 'book'::regnamespace
+		AND to_regclass(format('trib_report.%I', relname)) IS NOT NULL
+	LOOP
 		EXECUTE format('COMMENT ON COLUMN %s.%I IS %L', c.view, c.attname, c.words);
 	END LOOP;
 END
 $$;
 
-COMMENT ON VIEW book.account_balance IS 'Each account with what it has now. 各账户及其当前余额。';
+COMMENT ON VIEW book.account_balance IS 'Each account with its current balance. 各账户及其当前余额。';
 COMMENT ON COLUMN book.account_balance.card_no_masked IS 'The last digits of its first card. 首张卡的卡号（已脱敏）。';
 COMMENT ON COLUMN book.account_balance.account_type IS 'The type of the account. 账户类型（卡种）。';
-COMMENT ON COLUMN book.account_balance.tier IS 'The member''s tier; empty: none. 会员等级，为空表示没有等级。';
-COMMENT ON COLUMN book.account_balance.status IS 'Whether the account is in use. Blocks are kept for each card. 账户状态；挂失按卡记录，不在此列。';
-COMMENT ON COLUMN book.account_balance.home_store IS 'The shop that opened it. 开户门店。';
-COMMENT ON COLUMN book.account_balance.principal IS 'What the customer paid and has not spent, in fen, without what is in transit. 本金余额（分），不含在途部分。';
-COMMENT ON COLUMN book.account_balance.bonus IS 'The same for gifts. 赠送金余额（分），不含在途部分。';
+COMMENT ON COLUMN book.account_balance.tier IS
+	'The member''s tier, or empty if there is none. 会员等级，为空表示没有等级。';
+COMMENT ON COLUMN book.account_balance.status IS
+	'Whether the account is in use. Blocks are kept for each card. 账户状态；挂失按卡记录，不在此列。';
+COMMENT ON COLUMN book.account_balance.home_store IS 'The store that opened it. 开户门店。';
+COMMENT ON COLUMN book.account_balance.principal IS
+	'What the customer paid and has not spent, in fen, without what is in transit. 本金余额（分），不含在途部分。';
+COMMENT ON COLUMN book.account_balance.bonus IS
+	'Unspent bonus in fen, without what is in transit. 赠送金余额（分），不含在途部分。';
 COMMENT ON COLUMN book.account_balance.points IS 'Its points. 积分余额。';
-COMMENT ON COLUMN book.account_balance.points_owed IS 'Points that a refund could not take back. 退货时未能扣回的积分。';
-COMMENT ON COLUMN book.account_balance.in_transit IS 'Principal and bonus on their way to a shop, in fen. 正在调往门店的本金和赠送金（分）。';
+COMMENT ON COLUMN book.account_balance.points_owed IS
+	'Points that a refund could not take back. 退货时未能扣回的积分。';
+COMMENT ON COLUMN book.account_balance.in_transit IS
+	'Principal and bonus on their way to a store, in fen. 正在调往门店的本金和赠送金（分）。';
 
-COMMENT ON VIEW book.account_history IS 'The entries of an account. Ask for the account. 某账户的流水，查询时请指定账户。';
+COMMENT ON VIEW book.account_history IS
+	'The entries of an account. Filter by account. 某账户的流水，查询时请指定账户。';
 
-COMMENT ON VIEW book.bill_line IS 'Each line of each bill. Ask for a day. 渠道账单明细，查询时请指定日期。';
+COMMENT ON VIEW book.bill_line IS 'Each line of each bill. Filter by day. 渠道账单明细，查询时请指定日期。';
 COMMENT ON COLUMN book.bill_line.channel IS 'The payment channel. 支付渠道。';
 COMMENT ON COLUMN book.bill_line.merchant IS 'The merchant''s number there. 商户号。';
 COMMENT ON COLUMN book.bill_line.day IS 'The bill''s day. 账单日期。';
@@ -49,145 +65,177 @@ COMMENT ON COLUMN book.bill_line.item IS 'The bill''s number, and the line of it
 COMMENT ON COLUMN book.bill_line.at IS 'When it was paid or refunded. 交易时间。';
 COMMENT ON COLUMN book.bill_line.merchant_no IS 'The merchant''s order number. 商户订单号。';
 COMMENT ON COLUMN book.bill_line.channel_no IS 'The channel''s number. 渠道交易号。';
-COMMENT ON COLUMN book.bill_line.amount IS 'The order''s amount; a refund is below 0; fen. 订单金额，退款为负（分）。';
-COMMENT ON COLUMN book.bill_line.discount IS 'Of that, the channel''s discount; fen. 其中的渠道优惠（分）。';
-COMMENT ON COLUMN book.bill_line.fee IS 'The channel''s fee; fen. 手续费（分）。';
+COMMENT ON COLUMN book.bill_line.amount IS
+	'The order''s amount in fen; negative for a refund. 订单金额，退款为负（分）。';
+COMMENT ON COLUMN book.bill_line.discount IS 'Of that, the channel''s discount, in fen. 其中的渠道优惠（分）。';
+COMMENT ON COLUMN book.bill_line.fee IS 'The channel''s fee, in fen. 手续费（分）。';
 COMMENT ON COLUMN book.bill_line.result IS 'As in channel_day. 核对结果，同 channel_day。';
 COMMENT ON COLUMN book.bill_line.txn IS 'The entry that it was matched with. 与之对应的流水号。';
 
 COMMENT ON VIEW book.card IS 'The number of each card. Only finance may read it. 完整卡号，仅财务可读。';
 COMMENT ON COLUMN book.card.card_no IS 'The whole number of the card. 完整卡号。';
 
-COMMENT ON VIEW book.channel_day IS 'The sums of each bill, by shop and result. 每份渠道账单按门店和核对结果的合计。';
+COMMENT ON VIEW book.channel_day IS 'The sums of each bill, by store and result. 每份渠道账单按门店和核对结果的合计。';
 COMMENT ON COLUMN book.channel_day.channel IS 'The payment channel. 支付渠道。';
 COMMENT ON COLUMN book.channel_day.merchant IS 'The merchant''s number there. 商户号。';
 COMMENT ON COLUMN book.channel_day.day IS 'The bill''s day. 账单日期。';
-COMMENT ON COLUMN book.channel_day.store IS 'The shop''s code; null: not known. 门店编号；空：无法确定。';
+COMMENT ON COLUMN book.channel_day.store IS 'The store''s code, or null if it is unknown. 门店编号；空：无法确定。';
 COMMENT ON COLUMN book.channel_day.result IS
-	'matched, refund, without_card, paid_not_booked or other_amount. 核对结果：一致、退款、非会员交易、已付未入账、金额不符。';
+	'matched, refund, without_card, paid_not_booked or other_amount. '
+	'核对结果：一致、退款、非会员交易、已付未入账、金额不符。';
 COMMENT ON COLUMN book.channel_day.count IS 'Lines of the bill. 笔数。';
-COMMENT ON COLUMN book.channel_day.amount IS 'The orders'' amounts, less refunds; fen. 订单金额减退款（分）。';
-COMMENT ON COLUMN book.channel_day.discount IS 'Of that, the channel''s discounts; fen. 其中的渠道优惠（分）。';
-COMMENT ON COLUMN book.channel_day.fee IS 'The channel''s fees; fen. 手续费（分）。';
-COMMENT ON COLUMN book.channel_day.net IS 'What the channel pays; fen. 应到账金额（分）。';
+COMMENT ON COLUMN book.channel_day.amount IS 'The orders'' amounts, less refunds, in fen. 订单金额减退款（分）。';
+COMMENT ON COLUMN book.channel_day.discount IS 'Of that, the channel''s discounts, in fen. 其中的渠道优惠（分）。';
+COMMENT ON COLUMN book.channel_day.fee IS 'The channel''s fees, in fen. 手续费（分）。';
+COMMENT ON COLUMN book.channel_day.net IS 'What the channel pays, in fen. 应到账金额（分）。';
 
-COMMENT ON VIEW book.custody_account IS 'The basis of custody by account, as tribctl custody accounts last traced it. 资金存管基数的账户明细，由 tribctl custody accounts 生成。';
-COMMENT ON COLUMN book.custody_account.quarter IS 'The quarter at whose end it is, as 2026-Q4. 季度（取季末余额），如 2026-Q4。';
+COMMENT ON VIEW book.custody_account IS
+	'The basis of custody by account, as tribctl custody accounts last traced it. '
+	'资金存管基数的账户明细，由 tribctl custody accounts 生成。';
+COMMENT ON COLUMN book.custody_account.quarter IS
+	'The quarter at whose end it is, as 2026-Q4. 季度（取季末余额），如 2026-Q4。';
 COMMENT ON COLUMN book.custody_account.entity IS 'The legal entity that took the money. 收款的法人主体。';
 COMMENT ON COLUMN book.custody_account.account IS 'The customer''s account. 顾客的账户。';
 COMMENT ON COLUMN book.custody_account.principal IS 'Principal on the account, in fen. 账户中的本金（分）。';
-COMMENT ON COLUMN book.custody_account.lapsed IS 'Principal that has lapsed and can be revived, in fen. 已过期但可恢复的本金（分）。';
+COMMENT ON COLUMN book.custody_account.lapsed IS
+	'Principal that has expired and can be revived, in fen. 已过期但可恢复的本金（分）。';
 COMMENT ON COLUMN book.custody_account.basis IS 'Both together, in fen. 两者合计（分）。';
 
-COMMENT ON VIEW book.day IS 'One row for each business day of a shop. 每家门店的每个营业日一行。';
-COMMENT ON COLUMN book.day.store IS 'The shop''s code. 门店编号。';
+COMMENT ON VIEW book.day IS 'One row for each business day of a store. 每家门店的每个营业日一行。';
+COMMENT ON COLUMN book.day.store IS 'The store''s code. 门店编号。';
 COMMENT ON COLUMN book.day.business_day IS 'The business day. 营业日。';
 COMMENT ON COLUMN book.day.state IS
 	'open, late, incomplete, differs, explained or matched. 状态：营业中、未日结、不完整、有差异、已说明、一致。';
-COMMENT ON COLUMN book.day.books IS 'Stored value spent, less refunds, by the books; fen. 账面储值消费净额（分）。';
-COMMENT ON COLUMN book.day.tills IS 'The same by the tills; null: they did not say. 收银系统的储值消费净额（分）；空：未提供。';
-COMMENT ON COLUMN book.day.difference IS 'Books less tills; fen. 账面减收银系统的差额（分）。';
-COMMENT ON COLUMN book.day.sales IS 'Sales with a card, by all tenders; fen. 持卡消费金额，含各种支付方式（分）。';
-COMMENT ON COLUMN book.day.top_ups IS 'Money paid for top-ups; fen. 充值实收（分）。';
-COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups; fen. 消费退款和充值退款（分）。';
-COMMENT ON COLUMN book.day.closed_by IS 'shop or hq; null: the day is not closed. 由门店或总部日结；空：尚未日结。';
-COMMENT ON COLUMN book.day.closed_at IS 'When the shop closed the day. 门店日结的时间。';
-COMMENT ON COLUMN book.day.operator IS 'Who closed it in the shop. 日结的操作员。';
-COMMENT ON COLUMN book.day.explanation IS 'Why the day is as it is. 差异说明。';
-COMMENT ON COLUMN book.day.explained_by IS 'Who said so. 说明人。';
+COMMENT ON COLUMN book.day.books IS 'Stored value spent, less refunds, by the books, in fen. 账面储值消费净额（分）。';
+COMMENT ON COLUMN book.day.tills IS
+	'The same by the tills, or null if they gave none. 收银系统的储值消费净额（分）；空：未提供。';
+COMMENT ON COLUMN book.day.difference IS 'Books less tills, in fen. 账面减收银系统的差额（分）。';
+COMMENT ON COLUMN book.day.sales IS 'Sales with a card, by all tenders, in fen. 持卡消费金额，含各种支付方式（分）。';
+COMMENT ON COLUMN book.day.top_ups IS 'Money paid for top-ups, in fen. 充值实收（分）。';
+COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups, in fen. 消费退款和充值退款（分）。';
+COMMENT ON COLUMN book.day.closed_by IS
+	'Who closed the day: `shop` (the store) or `hq`. Null if it is not closed. 由门店或总部日结；空：尚未日结。';
+COMMENT ON COLUMN book.day.closed_at IS 'When the store closed the day. 门店日结的时间。';
+COMMENT ON COLUMN book.day.operator IS 'Who closed it in the store. 日结的操作员。';
+COMMENT ON COLUMN book.day.explanation IS 'The explanation of the day''s state. 差异说明。';
+COMMENT ON COLUMN book.day.explained_by IS 'Who gave the explanation. 说明人。';
 
-COMMENT ON VIEW book.day_seal IS 'Each day that a shop has closed. 门店已日结的营业日。';
+COMMENT ON VIEW book.day_seal IS 'Each day that a store has closed. 门店已日结的营业日。';
 COMMENT ON COLUMN book.day_seal.at IS 'When it was closed. 日结时间。';
-COMMENT ON COLUMN book.day_seal.stored_value IS 'What cards paid less what was refunded onto them, in fen. 卡消费减去退回卡内的金额（分）。';
-COMMENT ON COLUMN book.day_seal.pos_stored_value IS 'The same figure of the till system; null: it gave none. 收银系统报告的同一金额（分），为空表示未提供。';
-COMMENT ON COLUMN book.day_seal.pos_count IS 'The number of orders that the till system counted. 收银系统报告的订单数。';
-COMMENT ON COLUMN book.day_seal.differs IS 'The figures of the till system are not those of the books. 收银系统的数字与账目不符。';
+COMMENT ON COLUMN book.day_seal.stored_value IS
+	'What cards paid less what was refunded onto them, in fen. 卡消费减去退回卡内的金额（分）。';
+COMMENT ON COLUMN book.day_seal.pos_stored_value IS
+	'The same figure by the tills, or null if they gave none. 收银系统报告的同一金额（分），为空表示未提供。';
+COMMENT ON COLUMN book.day_seal.pos_count IS
+	'The number of orders that the till system counted. 收银系统报告的订单数。';
+COMMENT ON COLUMN book.day_seal.differs IS
+	'Whether the tills'' figures differ from the books. 收银系统的数字与账目不符。';
 
-COMMENT ON VIEW book.discount IS 'What each rule took off a receipt. A refund has amounts below 0. 各规则对小票的优惠金额，退货为负数。';
+COMMENT ON VIEW book.discount IS
+	'What each rule took off a receipt. A refund has negative amounts. 各规则对小票的优惠金额，退货为负数。';
 COMMENT ON COLUMN book.discount.rule IS 'The rule; points_pay is what points paid. 规则名称，points_pay 表示积分抵现。';
-COMMENT ON COLUMN book.discount.bearer IS 'Who bears it: a shop, or HQ. 承担方：门店或总部（HQ）。';
+COMMENT ON COLUMN book.discount.bearer IS 'Who bears it: a store, or HQ. 承担方：门店或总部（HQ）。';
 COMMENT ON COLUMN book.discount.amount IS 'The discount in fen. 优惠金额（分）。';
 
-COMMENT ON VIEW book.exception IS 'Problems that a person must look at. 需要人工处理的异常。';
+COMMENT ON VIEW book.exception IS 'Problems that an operator must look at. 需要人工处理的异常。';
 COMMENT ON COLUMN book.exception.id IS 'The number of the exception. 异常编号。';
 COMMENT ON COLUMN book.exception.kind IS 'What happened. 异常类型。';
 COMMENT ON COLUMN book.exception.opened_at IS 'When it was found. 发现时间。';
-COMMENT ON COLUMN book.exception.owner IS 'Who takes care of it. 经办人。';
+COMMENT ON COLUMN book.exception.owner IS 'The operator who handles it. 经办人。';
 COMMENT ON COLUMN book.exception.state IS 'Whether it is still open. 处理状态。';
 COMMENT ON COLUMN book.exception.evidence IS 'The facts, as JSON. 相关依据（JSON）。';
 
 COMMENT ON VIEW book.holding IS 'Who holds each part of a lot. 各批次余额的持有方。';
-COMMENT ON COLUMN book.holding.node IS 'The shop that may spend it; HQ is the pool of headquarters. 可以使用这笔余额的门店，HQ 为总部。';
+COMMENT ON COLUMN book.holding.node IS
+	'The store that may spend it, or HQ for the pool. 可以使用这笔余额的门店，HQ 为总部。';
 COMMENT ON COLUMN book.holding.lot IS 'The number of the lot. 批次号。';
 COMMENT ON COLUMN book.holding.unit IS 'value or points. 单位：value 储值，points 积分。';
 COMMENT ON COLUMN book.holding.principal IS 'Principal in fen, or points. 本金（分）或积分数。';
 COMMENT ON COLUMN book.holding.bonus IS 'Bonus in fen. 赠送金（分）。';
-COMMENT ON COLUMN book.holding.issuer IS 'The shop that took the money. 收款（发卡）门店。';
-COMMENT ON COLUMN book.holding.expires IS 'The last day of the bonus; null: it has none. 赠送金的最后有效日，为空表示永久有效。';
-COMMENT ON COLUMN book.holding.stranded IS 'The box that holds it was replaced. 持有这笔余额的主机已停用。';
+COMMENT ON COLUMN book.holding.issuer IS 'The store that took the money. 收款（发卡）门店。';
+COMMENT ON COLUMN book.holding.expires IS
+	'The last day of the bonus, or null if it does not expire. 赠送金的最后有效日，为空表示永久有效。';
+COMMENT ON COLUMN book.holding.stranded IS 'Whether the host that holds it was replaced. 持有这笔余额的主机已停用。';
 
-COMMENT ON VIEW book.journal_entry IS 'Each entry of each journal. Ask for a shop or a day. 全部流水，查询时请指定门店或营业日。';
+COMMENT ON VIEW book.journal_entry IS
+	'Each entry of each journal. Filter by store or day. 全部流水，查询时请指定门店或营业日。';
 
-COMMENT ON VIEW book.owed IS 'What is owed to customers now, by part of a top-up. 目前欠顾客的储值余额，按充值批次及其所在位置列出。';
+COMMENT ON VIEW book.owed IS
+	'What is owed to customers now, by part of a top-up. 目前欠顾客的储值余额，按充值批次及其所在位置列出。';
 COMMENT ON COLUMN book.owed.account IS 'The customer''s account. 顾客的账户。';
 COMMENT ON COLUMN book.owed.account_type IS 'Its type. 账户类型（卡种）。';
-COMMENT ON COLUMN book.owed.issuer IS 'The shop that took the money; HQ is headquarters. 收款（发卡）门店，HQ 为总部。';
-COMMENT ON COLUMN book.owed.entity IS 'The legal entity of that shop. 该门店的法人主体。';
-COMMENT ON COLUMN book.owed.region IS 'The region of that shop. 该门店所属区域。';
+COMMENT ON COLUMN book.owed.issuer IS 'The store that took the money, or HQ. 收款（发卡）门店，HQ 为总部。';
+COMMENT ON COLUMN book.owed.entity IS 'The legal entity of that store. 该门店的法人主体。';
+COMMENT ON COLUMN book.owed.region IS 'The region of that store. 该门店所属区域。';
 COMMENT ON COLUMN book.owed.lot IS 'The number of the top-up''s lot. 充值批次号。';
-COMMENT ON COLUMN book.owed.place IS 'Where it lies: shop, pool, in_transit, or stranded in a replaced box. 所在位置：shop 门店，pool 总部，in_transit 在途，stranded 已停用的主机。';
+COMMENT ON COLUMN book.owed.place IS
+	'Its holder: `shop` (a store), `pool`, `in_transit`, or `stranded` in a replaced host. '
+	'所在位置：store 门店，pool 总部，in_transit 在途，stranded 已停用的主机。';
 COMMENT ON COLUMN book.owed.principal IS 'What the customer paid, in fen. 本金（分）。';
-COMMENT ON COLUMN book.owed.bonus IS 'What was given, in fen. 赠送金（分）。';
+COMMENT ON COLUMN book.owed.bonus IS 'Bonus, in fen. 赠送金（分）。';
 COMMENT ON COLUMN book.owed.issued_on IS 'The day of the top-up. 充值日期。';
-COMMENT ON COLUMN book.owed.expires IS 'The last day of the bonus; null: it has none. 赠送金的最后有效日，为空表示永久有效。';
-COMMENT ON COLUMN book.owed.principal_expires IS 'The last day of the principal; null: it has none. 本金的最后有效日，为空表示永久有效。';
+COMMENT ON COLUMN book.owed.expires IS
+	'The last day of the bonus, or null if it does not expire. 赠送金的最后有效日，为空表示永久有效。';
+COMMENT ON COLUMN book.owed.principal_expires IS
+	'The last day of the principal, or null if it does not expire. 本金的最后有效日，为空表示永久有效。';
 
-COMMENT ON VIEW book.phone_search IS 'Each search of a shop for a phone number, without the number. 门店按手机号查询会员的记录，不含手机号。';
+COMMENT ON VIEW book.phone_search IS
+	'Each search by a store for a phone number, without the number. 门店按手机号查询会员的记录，不含手机号。';
 COMMENT ON COLUMN book.phone_search.at IS 'When it searched. 查询时间。';
-COMMENT ON COLUMN book.phone_search.lane IS 'The number of the till. 收银台编号。';
+COMMENT ON COLUMN book.phone_search.lane IS 'The number of the lane. 收银台编号。';
 COMMENT ON COLUMN book.phone_search.found IS 'How many accounts it found. 查到的账户数。';
 
-COMMENT ON VIEW book.receipt_line IS 'Each line that was sold. A line that came back has numbers below 0. 小票的商品行，退货为负数。';
-COMMENT ON COLUMN book.receipt_line.line IS 'Its place in the receipt, from 1. 行号，从 1 开始。';
+COMMENT ON VIEW book.receipt_line IS
+	'Each line that was sold. A returned line has negative numbers. 小票的商品行，退货为负数。';
+COMMENT ON COLUMN book.receipt_line.line IS 'Its position in the receipt, from 1. 行号，从 1 开始。';
 COMMENT ON COLUMN book.receipt_line.sku IS 'The article. 商品编码。';
 COMMENT ON COLUMN book.receipt_line.category IS 'Its category. 商品类别。';
 COMMENT ON COLUMN book.receipt_line.qty IS 'The quantity, in thousandths. 数量，以千分之一为单位。';
 COMMENT ON COLUMN book.receipt_line.list_amount IS 'The line at the shelf price, in fen. 按标价计的金额（分）。';
 COMMENT ON COLUMN book.receipt_line.selling IS 'The line at the member''s price, in fen. 按会员价计的金额（分）。';
 COMMENT ON COLUMN book.receipt_line.discount IS 'What promotions took off, in fen. 促销优惠（分）。';
-COMMENT ON COLUMN book.receipt_line.net IS 'What money paid, in fen; points paid the rest. 实付金额（分），其余由积分抵扣。';
+COMMENT ON COLUMN book.receipt_line.net IS
+	'What money paid, in fen; points paid the rest. 实付金额（分），其余由积分抵扣。';
 
-COMMENT ON VIEW book.settlement IS 'What one shop owes another for a month, before netting. 门店之间每月的应付金额（未轧差）。';
+COMMENT ON VIEW book.settlement IS
+	'What one store owes another for a month, before netting. 门店之间每月的应付金额（未轧差）。';
 COMMENT ON COLUMN book.settlement.period IS 'The month of the posting day, as YYYY-MM. 入账日所在月份（YYYY-MM）。';
-COMMENT ON COLUMN book.settlement.is_closed IS 'The month is closed, so this row never changes. 该月已结账，此行不再变动。';
-COMMENT ON COLUMN book.settlement.debtor IS 'The shop that owes; HQ is headquarters. 应付方门店，HQ 为总部。';
+COMMENT ON COLUMN book.settlement.is_closed IS
+	'The month is closed, so this row never changes. 该月已结账，此行不再变动。';
+COMMENT ON COLUMN book.settlement.debtor IS 'The store that owes, or HQ. 应付方门店，HQ 为总部。';
 COMMENT ON COLUMN book.settlement.debtor_entity IS 'The legal entity of the debtor. 应付方的法人主体。';
-COMMENT ON COLUMN book.settlement.creditor IS 'The shop that is owed; HQ is headquarters. 应收方门店，HQ 为总部。';
+COMMENT ON COLUMN book.settlement.creditor IS 'The store that is owed, or HQ. 应收方门店，HQ 为总部。';
 COMMENT ON COLUMN book.settlement.creditor_entity IS 'The legal entity of the creditor. 应收方的法人主体。';
 COMMENT ON COLUMN book.settlement.principal IS 'Principal in fen, less refunds. 本金（分），已扣除退款。';
-COMMENT ON COLUMN book.settlement.bonus IS 'Gifts and discounts that the debtor bears, in fen. 应付方承担的赠送金和优惠（分）。';
+COMMENT ON COLUMN book.settlement.bonus IS
+	'Bonuses and discounts that the debtor bears, in fen. 应付方承担的赠送金和优惠（分）。';
 COMMENT ON COLUMN book.settlement.net IS 'Principal and bonus together, less refunds, in fen. 本金与赠送金合计（分）。';
 
-COMMENT ON VIEW book.store_day IS 'The totals of a shop''s business day. 门店各营业日的汇总。';
+COMMENT ON VIEW book.store_day IS 'The totals of a store''s business day. 门店各营业日的汇总。';
 COMMENT ON COLUMN book.store_day.kind IS 'What is counted. 业务类型。';
 COMMENT ON COLUMN book.store_day.tender IS 'How it was paid; empty for bonus and points. 支付方式，赠送金和积分为空。';
 COMMENT ON COLUMN book.store_day.unit IS 'money, bonus or points. 单位：money 金额，bonus 赠送金，points 积分。';
 COMMENT ON COLUMN book.store_day.count IS 'The number of entries. 笔数。';
-COMMENT ON COLUMN book.store_day.amount IS 'Fen, or points; also for refunds it is above 0. 金额（分）或积分数，退款也记正数。';
+COMMENT ON COLUMN book.store_day.amount IS
+	'Fen, or points; positive for refunds too. 金额（分）或积分数，退款也记正数。';
 
-COMMENT ON VIEW book.store_status IS 'Each shop, and how far its entries have come. 各门店的状态和流水同步进度。';
+COMMENT ON VIEW book.store_status IS 'Each store, and how far its entries have come. 各门店的状态和流水同步进度。';
 COMMENT ON COLUMN book.store_status.region IS 'Its region. 所属区域。';
 COMMENT ON COLUMN book.store_status.entity IS 'Its legal entity. 法人主体。';
-COMMENT ON COLUMN book.store_status.state IS 'Whether it is online, silent or closed. 状态：在线、离线、已闭店等。';
-COMMENT ON COLUMN book.store_status.stored_seq IS 'The last entry that the shop has told of. 门店已保存的最后一条流水。';
-COMMENT ON COLUMN book.store_status.relayed_seq IS 'The last one that its relay has. 中继已收到的最后一条流水。';
-COMMENT ON COLUMN book.store_status.booked_seq IS 'The last one that is booked. 已入账的最后一条流水。';
-COMMENT ON COLUMN book.store_status.last_seen IS 'When it was last heard from. 最近在线时间。';
+COMMENT ON COLUMN book.store_status.state IS
+	'Its state, such as `online`, `silent` (offline) or `closed`. 状态：在线、离线、已闭店等。';
+COMMENT ON COLUMN book.store_status.stored_seq IS
+	'The last entry that the store has reported as stored. 门店已保存的最后一条流水。';
+COMMENT ON COLUMN book.store_status.relayed_seq IS 'The last entry that its relay has. 中继已收到的最后一条流水。';
+COMMENT ON COLUMN book.store_status.booked_seq IS 'The last entry that is booked. 已入账的最后一条流水。';
+COMMENT ON COLUMN book.store_status.last_seen IS 'When it was last online. 最近在线时间。';
 COMMENT ON COLUMN book.store_status.rules_version IS 'The version of the rules that it uses. 正在使用的规则版本。';
 
-COMMENT ON VIEW book.trial_balance IS 'Debits and credits by shop, posting day and ledger account. 按门店、入账日和科目汇总的借贷发生额。';
-COMMENT ON COLUMN book.trial_balance.business_day IS 'The posting day. It differs from the business day for late entries. 入账日；跨期补记的流水与其营业日不同。';
-COMMENT ON COLUMN book.trial_balance.ledger_account IS 'The ledger account, with whom it is about. 科目及其所属方。';
+COMMENT ON VIEW book.trial_balance IS
+	'Debits and credits by store, posting day and ledger account. 按门店、入账日和科目汇总的借贷发生额。';
+COMMENT ON COLUMN book.trial_balance.business_day IS
+	'The posting day. It differs from the business day for late entries. 入账日；跨期补记的流水与其营业日不同。';
+COMMENT ON COLUMN book.trial_balance.ledger_account IS 'The ledger account, with its party. 科目及其所属方。';
 COMMENT ON COLUMN book.trial_balance.unit IS 'money, bonus or points. 单位：money 金额，bonus 赠送金，points 积分。';
 COMMENT ON COLUMN book.trial_balance.debit IS 'Debit, in fen or points. 借方发生额（分或积分）。';
 COMMENT ON COLUMN book.trial_balance.credit IS 'Credit, in fen or points. 贷方发生额（分或积分）。';
