@@ -39,6 +39,10 @@ hq_core_lib = static_library('hqcore',
   dependencies: common_core)
 hq_core = declare_dependency(link_with: hq_core_lib, dependencies: common_core)
 
+# Turns DIR/NAME.sql into the header "hq/DIR/NAME.sql.h". sql_header.py describes the format.
+sql_header = generator(find_program('sql_header.py'), output: '@PLAINNAME@.h',
+  depfile: '@PLAINNAME@.d', arguments: ['@INPUT@', '@OUTPUT@', '@DEPFILE@'])
+
 # A group's statements, for those that write it in other ways, too.
 hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 'io/books/book_sql.c',
   'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
@@ -191,11 +195,20 @@ hq_sources = hq_book_statements + files(
   'io/wants/wants_rows.c',
   'io/wants/wants_write.c',
 )
+
+hq_sql = sql_header.process(
+  # The API
+
+  # All other folders
+  'io/db/fragments.sql',
+
+  preserve_path_from: meson.project_source_root())
+
 # How many migrations this build knows; made again when the folder changes.
 schema_known = custom_target('schema_known', output: 'schema_known.h', depfile: 'schema_known.d',
   command: ['sh', '-c', '''n=$(find "$1" -name "*.sql" | wc -l)
     echo "#define HQ_SCHEMA_KNOWN $n" >"$2"; echo "$2: $1" >"$3"''',
     'sh', meson.current_source_dir() / '../migrations', '@OUTPUT@', '@DEPFILE@'])
 
-trib_hq = executable('trib-hq', hq_sources, schema_known, dependencies: [hq_core, common_io, libpq],
-  c_args: console_args, install: true)
+trib_hq = executable('trib-hq', hq_sources, hq_sql, schema_known,
+  dependencies: [hq_core, common_io, libpq], c_args: console_args, install: true)
