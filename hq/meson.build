@@ -201,6 +201,9 @@ hq_sql = sql_header.process(
 
   # All other folders
   'io/db/fragments.sql',
+  'io/down/settings.sql',
+  'io/people/approvals.sql',
+  'io/people/exceptions.sql',
 
   preserve_path_from: meson.project_source_root())
 

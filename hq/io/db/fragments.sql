@@ -3,3 +3,11 @@
 -- fragment: DURABLY
 -- Makes the transaction's commit wait for the disk. Connections of db.h commit asynchronously otherwise.
 set_config('synchronous_commit', 'on', true)
+
+-- fragment: HELD_MAX
+-- The most that one slice may hold: HELD_MAX of common/core/account.h.
+2251799813685248
+
+-- fragment: DOWN_BYTES
+-- The whole message of a row of trib.down_log. A message with rules keeps its end in trib.rule_part.
+bytes || coalesce((SELECT p.bytes FROM trib.rule_part p WHERE p.hash = part), '')
