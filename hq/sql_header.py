@@ -14,6 +14,16 @@ These lines structure the file:
 
 A long list of names continues on the following comment lines, after a comma. The header's text has no comments, no
 final semicolon, and one space for each run of white space. Quoted text stays as it is.
+
+A few statements need more:
+
+  -- name: obstacle(subject, _, kind)   `_` stands for a parameter that the caller passes and the text does not use.
+  -- name: postings(store %d, rows %s)  Makes the constant a format for printf(), for where PostgreSQL takes no
+                                        parameter: `@store` becomes %d. The text uses these once each, in this order.
+  -- fragment: DIGEST(table)            Has arguments: {DIGEST(card)} puts `card` in place of {table}. An argument is a
+                                        word, the name of a fragment, or `-` for nothing.
+
+If a fragment is just a number or a quoted word, C knows it as NAME_IN_SQL, so that a static assertion can compare it.
 """
 
 import os
@@ -31,6 +41,12 @@ class Statement(NamedTuple):
     parameters: list
     columns: list  # empty if the file does not declare them
     text: str
+    formats: tuple = ()  # the printf() conversions in the text
+
+
+class Fragment(NamedTuple):
+    arguments: list
+    text: str
 
 
 class SqlError(Exception):
@@ -42,31 +58,51 @@ def replace_unquoted(pattern, replace, text):
     return re.sub(f"(?P<quoted>{QUOTED})|{pattern}", lambda m: m["quoted"] or replace(m), text, flags=re.DOTALL)
 
 
+def split_call(text):
+    """("f", ["a", "b"]) for "f(a, b)", which may continue on comment lines. The list is optional. Raises ValueError."""
+    match = re.fullmatch(r"(\w+) *(?:\((.*)\))?", text.replace("\n--", " "))
+    if not match:
+        raise ValueError(f"expected NAME or NAME(a, b, ...), not {text!r}")
+    return match[1], [item.strip() for item in match[2].split(",")] if match[2] else []
+
+
 def compact(text, fragments):
     """The text on one line, without comments, and with its fragments included. Raises ValueError."""
+    def argument(word):
+        return "" if word == "-" else fragments[word].text if word in fragments else word
+
     def fragment(match):
-        if match["name"] not in fragments:
-            raise ValueError(f"no fragment {match['name']} is defined above")
-        return fragments[match["name"]]
+        name, words = split_call(match["call"])
+        if name not in fragments:
+            raise ValueError(f"no fragment {name} is defined above")
+        if len(words) != len(fragments[name].arguments):
+            raise ValueError(f"the fragment {name} takes {len(fragments[name].arguments)} arguments")
+        given = dict(zip(fragments[name].arguments, map(argument, words)))
+        return replace_unquoted(r"\{(?P<name>\w+)\}", lambda m: given.get(m["name"], m[0]), fragments[name].text)
 
     text = replace_unquoted(r"(?:\s|--[^\n]*)+", lambda _: " ", text).strip().removesuffix(";")
-    return replace_unquoted(r"\{(?P<name>\w+)\}", fragment, text)
+    return replace_unquoted(r"\{(?P<call>\w+(?:\([^()]*\))?)\}", fragment, text)
 
 
-def number_parameters(text, parameters):
-    """The text with $1, $2, ... in place of the parameters' names. Raises ValueError."""
-    unused = set(parameters)
+def number_parameters(text, parameters, formats):
+    """The text with $1, $2, ... in place of the parameters' names, and with the conversions that `formats` has for
+    other names. Raises ValueError."""
+    used = []
 
     def number(match):
         name = match[0].removeprefix("@")
-        if name not in parameters:
+        if name not in parameters and name not in formats:
             raise ValueError(f"{match[0]} is not a named parameter of this statement")
-        unused.discard(name)
-        return f"${parameters.index(name) + 1}"
+        used.append(name)
+        return formats.get(name) or f"${parameters.index(name) + 1}"
 
-    text = replace_unquoted(r"@\w+|\$\d+", number, text)
-    if unused or len(set(parameters)) < len(parameters):
-        raise ValueError(f"a parameter is unused or declared twice: {', '.join(sorted(unused) or parameters)}")
+    text = replace_unquoted(r"@\w+|\$\d+", number, text.replace("%", "%%") if formats else text)
+    named = [name for name in parameters if name != "_"]
+    wrong = sorted({name for name in named if name not in used or named.count(name) > 1})
+    if wrong:
+        raise ValueError(f"a parameter is unused or declared twice: {', '.join(wrong)}")
+    if [name for name in used if name in formats] != list(formats):
+        raise ValueError(f"printf() needs these once each, in this order: {', '.join(formats)}")
     return text
 
 
@@ -86,29 +122,38 @@ class SqlFile:
                 raise SqlError(f"{path}:{line}: {error}") from None
 
     def _add(self, directive, argument, body):
-        text = compact(body, self.fragments)
         if directive == "include":
-            if text:
+            if compact(body, self.fragments):
                 raise ValueError("SQL follows without `-- name:` or `-- fragment:`")
             included = SqlFile(os.path.join(TOP, argument))
             self.fragments.update(included.fragments)
             self.paths += included.paths
-        elif not text:
-            raise ValueError(f"{argument} has no text")
-        elif directive == "fragment":
-            if argument in self.fragments:
-                raise ValueError(f"the fragment {argument} is defined twice")
-            self.fragments[argument] = text
+            return
+        name, items = split_call(argument)
+        # A fragment's arguments stay in its text until it is included.
+        own = {item: Fragment([], f"{{{item}}}") for item in items if directive == "fragment"}
+        text = compact(body, self.fragments | own)
+        if not text:
+            raise ValueError(f"{name} has no text")
+        if directive == "fragment":
+            if name in self.fragments:
+                raise ValueError(f"the fragment {name} is defined twice")
+            self.fragments[name] = Fragment(items, text)
         else:
-            name, *parameters = re.findall(r"\w+", argument)
+            parameters = [item for item in items if " " not in item]
+            formats = dict(item.split(maxsplit=1) for item in items if " " in item)
             columns = [column for m in DIRECTIVE.finditer(body) for column in re.findall(r"\w+", m[2])]
-            self.statements.append(Statement(name, parameters, columns, number_parameters(text, parameters)))
+            text = number_parameters(text, parameters, formats)
+            self.statements.append(Statement(name, parameters, columns, text, tuple(formats.values())))
 
 
-def header(statements):
+def header(sql):
     # As a system header, the file may have strings that are longer than the 4,095 bytes which ISO C guarantees.
     lines = ["/* Generated by hq/sql_header.py. */", "#pragma once", "#pragma GCC system_header"]
-    for statement in statements:
+    for name, fragment in sql.fragments.items():
+        if re.fullmatch(r"\d+|'\w+'", fragment.text):
+            lines.append(f"#define {name}_IN_SQL " + fragment.text.replace("'", '"'))
+    for statement in sql.statements:
         literal = re.sub(r'["\\]|(?<=\?)\?', r"\\\g<0>", statement.text).replace("\n", r"\n")
         lines += ["", f'static const char {statement.name}_sql[] = "{literal}";']
         if statement.columns:
@@ -126,7 +171,7 @@ def main():
     except SqlError as error:
         sys.exit(str(error))
     with open(target, "w", encoding="utf-8") as file:
-        file.write(header(sql.statements))
+        file.write(header(sql))
     with open(depfile, "w", encoding="utf-8") as file:
         print(f"{target}:", *(path.replace(" ", "\\ ") for path in sql.paths), file=file)
 
