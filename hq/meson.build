@@ -200,7 +200,12 @@ hq_sql = sql_header.process(
   # The API
 
   # All other folders
+  'io/db/backup.sql',
+  'io/db/db.sql',
+  'io/db/exception.sql',
   'io/db/fragments.sql',
+  'io/db/journal.sql',
+  'io/db/rule_rows.sql',
   'io/down/settings.sql',
   'io/people/approvals.sql',
   'io/people/exceptions.sql',

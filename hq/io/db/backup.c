@@ -9,8 +9,8 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/hqd.h"
+#include "hq/io/db/backup.sql.h"
 
-#define RECEIVER "trib_backup"
 #define LOOK_S 1.
 
 static struct {
@@ -20,22 +20,6 @@ static struct {
 	struct receiver receiver;
 	PGresult *seen; /* at the last look; NULL: it failed */
 } backup;
-
-static const char look_sql[] =
-	"SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',"
-	" (SELECT max(flush_lsn) - '0/0' FROM pg_stat_replication WHERE application_name = '" RECEIVER
-	"'),"
-	" extract(epoch FROM now() - base_at)::int8 / 3600, extract(epoch FROM now() - trial_at)::int8 / 86400,"
-	" trial_error FROM (SELECT) one LEFT JOIN trib.backup ON true";
-
-enum {
-	AWAITED,
-	WRITTEN,
-	RECEIVED,
-	BASE_HOURS,
-	TRIAL_DAYS,
-	TRIAL_ERROR
-};
 
 static int64_t patience_ms(const struct hqd *h)
 {
@@ -53,12 +37,12 @@ static void on_set(void *ctx, int err, const PGresult *rows, const char *message
 
 static void judge(const PGresult *rows)
 {
-	const char *awaited = pg_text(rows, 0, AWAITED);
+	const char *awaited = pg_text(rows, 0, LOOK_AWAITED);
 	const struct receiver_look l = { .now_ms = hq_mono_ms(),
 					 .patience_ms = patience_ms(backup.h),
-					 .is_awaited = strcmp(awaited, RECEIVER) == 0,
-					 .written_lsn = pg_int(rows, 0, WRITTEN),
-					 .received_lsn = pg_int(rows, 0, RECEIVED) };
+					 .is_awaited = strcmp(awaited, RECEIVER_IN_SQL) == 0,
+					 .written_lsn = pg_int(rows, 0, LOOK_WRITTEN),
+					 .received_lsn = pg_int(rows, 0, LOOK_RECEIVED) };
 	bool waits = receiver_judge(&backup.receiver, &l);
 
 	if (waits == l.is_awaited || (!l.is_awaited && awaited[0] != '\0'))
@@ -66,9 +50,8 @@ static void judge(const PGresult *rows)
 	log_event(waits ? LOG_LEVEL_NOTICE : LOG_LEVEL_CRITICAL,
 		  waits ? "backup_receiver_awaited" : "backup_receiver_gone", NULL);
 	db_query(backup.db,
-		 waits ? "ALTER SYSTEM SET synchronous_standby_names = '" RECEIVER "'" :
-			 "ALTER SYSTEM SET synchronous_standby_names = ''",
-		 0, NULL, on_set, NULL);
+		 waits ? await_receiver_sql : "ALTER SYSTEM SET synchronous_standby_names = ''", 0,
+		 NULL, on_set, NULL);
 	db_query(backup.db, "SELECT pg_reload_conf()", 0, NULL, on_set, NULL);
 }
 
@@ -125,12 +108,13 @@ bool backup_state(struct backup_state *ret)
 	if (r == NULL)
 		return false;
 	*ret = (struct backup_state){
-		.is_received = !pg_null(r, 0, RECEIVED) && pg_text(r, 0, AWAITED)[0] != '\0',
-		.has_base = !pg_null(r, 0, BASE_HOURS),
-		.has_trial = !pg_null(r, 0, TRIAL_DAYS),
-		.base_hours = pg_int(r, 0, BASE_HOURS),
-		.trial_days = pg_int(r, 0, TRIAL_DAYS),
-		.trial_error = pg_text(r, 0, TRIAL_ERROR),
+		.is_received = !pg_null(r, 0, LOOK_RECEIVED) &&
+			       pg_text(r, 0, LOOK_AWAITED)[0] != '\0',
+		.has_base = !pg_null(r, 0, LOOK_BASE_HOURS),
+		.has_trial = !pg_null(r, 0, LOOK_TRIAL_DAYS),
+		.base_hours = pg_int(r, 0, LOOK_BASE_HOURS),
+		.trial_days = pg_int(r, 0, LOOK_TRIAL_DAYS),
+		.trial_error = pg_text(r, 0, LOOK_TRIAL_ERROR),
 	};
 	return true;
 }

@@ -9,6 +9,7 @@
 #include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/connect.h"
+#include "hq/io/db/db.sql.h"
 
 #define PATIENCE_MS 5000 /* how long a query waits for a connection */
 #define BACKOFF_MIN_S 0.1
@@ -212,11 +213,8 @@ static bool send_query(struct db *d, const struct query *q)
 static bool send_regions(struct db *d, const struct query *q)
 {
 	d->is_naming = true;
-	return PQsendQueryParams(d->conn,
-				 "SELECT set_config('role', 'tributary_people', false),"
-				 " set_config('default_transaction_read_only', 'on', false),"
-				 " set_config('trib.regions', coalesce($1, ''), false)",
-				 1, NULL, &q->person.regions, NULL, NULL, 0) == 1;
+	return PQsendQueryParams(d->conn, restrict_to_user_sql, 1, NULL, &q->person.regions, NULL,
+				 NULL, 0) == 1;
 }
 
 /* The first query is prepared: now run it. False: the connection is lost. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "common/io/log.h"
+#include "hq/io/db/exception.sql.h"
 
 static void on_written(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -21,12 +22,5 @@ void exception_open(struct hqd *h, const char *kind, int32_t store, const char *
 	const char *values[3] = { kind, number, evidence };
 
 	snprintf(number, sizeof(number), "%d", store);
-	/* This commit waits for the server's disk, but for no standby: an exception is often told
-	 * only once. */
-	db_query(h->db,
-		 "INSERT INTO trib.exception (kind, store, evidence) SELECT $1, $2::int4, $3::jsonb"
-		 " FROM set_config('synchronous_commit', 'local', true)"
-		 " WHERE NOT EXISTS (SELECT 1 FROM trib.exception WHERE kind = $1 AND"
-		 " store = $2::int4 AND state = 'open')",
-		 3, values, on_written, NULL);
+	db_query(h->db, open_exception_sql, 3, values, on_written, NULL);
 }

@@ -11,3 +11,11 @@ set_config('synchronous_commit', 'on', true)
 -- fragment: DOWN_BYTES
 -- The whole message of a row of trib.down_log. A message with rules keeps its end in trib.rule_part.
 bytes || coalesce((SELECT p.bytes FROM trib.rule_part p WHERE p.hash = part), '')
+
+-- fragment: AMOUNT_MAX
+-- The largest amount in an entry: AMOUNT_MAX of common/core/money.h.
+1000000000000
+
+-- fragment: UNCREDIT_MASK
+-- Bit 62 of a lot's number marks a credit lot. `lot & mask` is the lot that it belongs to, as lot_uncredit() returns.
+4611686018427387903

@@ -110,7 +110,8 @@ _Static_assert(N_FIELDS <= JOURNAL_FIELDS_MAX, "each field has its place");
 /* ---- writing ---- */
 
 /* READ COMMITTED, since each statement must see what the group before has only just committed. Left to
- * itself, the server would plan a small group's statements anew each time, which takes longer than they do. */
+ * itself, the server would plan a small group's statements anew each time, which takes longer than they do.
+ * This statement is not in journal.sql, because its list of columns comes from COLUMNS above. */
 const char journal_copy_sql[] = "BEGIN ISOLATION LEVEL READ COMMITTED;"
 				" SET LOCAL plan_cache_mode = force_generic_plan;"
 				" COPY trib.journal (" FIELDS ") FROM STDIN (FORMAT binary)";
@@ -202,7 +203,7 @@ const char *journal_insert_sql(void)
 
 	if (sql[0] != '\0')
 		return sql;
-	len = snprintf(sql, sizeof(sql), "INSERT INTO trib.journal (" FIELDS ") VALUES ($1");
+	len = snprintf(sql, sizeof(sql), "INSERT INTO trib.journal (%s) VALUES ($1", FIELDS);
 	for (size_t i = 1; i < N_FIELDS; i++)
 		len += snprintf(sql + len, sizeof(sql) - (size_t)len, ", $%zu", i + 1);
 	len += snprintf(sql + len, sizeof(sql) - (size_t)len, ")");
@@ -271,11 +272,10 @@ enum {
 void journal_open(struct journal_reader *r, PGconn *conn, int32_t store, const char *condition)
 {
 	*r = (struct journal_reader){ .seq = 0 };
-	pgcursor_open(
-		&r->rows, conn, "journal",
-		"SELECT incarnation, first_seq, last_seq, business_day, head, bytes" COLUMNS(
-			NAME) " FROM trib.journal WHERE store = %d AND %s ORDER BY incarnation, first_seq",
-		store, condition);
+	pgcursor_open(&r->rows, conn, "journal",
+		      "SELECT incarnation, first_seq, last_seq, business_day, head, bytes%s"
+		      " FROM trib.journal WHERE store = %d AND %s ORDER BY incarnation, first_seq",
+		      COLUMNS(NAME), store, condition);
 	r->rows.fetch = FETCH_ROWS;
 }
 

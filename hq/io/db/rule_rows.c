@@ -6,27 +6,6 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 
-const char rule_rows_sql[] =
-	"SELECT CASE WHEN is_live THEN signed END,"
-	" CASE WHEN is_live THEN trib.rule_source(parts) END, version,"
-	" extract(epoch FROM starts_at)::int8,"
-	" (extract(epoch FROM coalesce(effective_at, published_at)) * 1000)::int8, parts IS NOT NULL"
-	" FROM (SELECT *, version >= (SELECT coalesce(max(version), 0) FROM trib.rule_set"
-	" WHERE starts_at IS NULL OR effective_at < now() - interval '2 days') AS is_live"
-	" FROM trib.rule_set) r ORDER BY version";
-
-const char rule_rows_one_sql[] =
-	"SELECT signed, trib.rule_source(parts) FROM trib.rule_set WHERE version = $1::bigint";
-
-enum {
-	SIGNED,
-	SOURCE,
-	VERSION,
-	STARTS,
-	EFFECTIVE,
-	IN_PARTS
-};
-
 /* For free(). SQL's NULL, and a row that is not there, are empty. */
 static ProtobufCBinaryData bytes_of(const PGresult *rows, int row, int col)
 {
@@ -40,7 +19,8 @@ static ProtobufCBinaryData bytes_of(const PGresult *rows, int row, int col)
 
 static void compile(struct hqd *h, struct published_rules *p, const PGresult *rows, int row)
 {
-	ProtobufCBinaryData set = bytes_of(rows, row, SIGNED), source = bytes_of(rows, row, SOURCE);
+	ProtobufCBinaryData set = bytes_of(rows, row, RULE_ROWS_SIGNED),
+			    source = bytes_of(rows, row, RULE_ROWS_SOURCE);
 	char err[RULES_ERROR_BYTES];
 	struct rule_version compiled;
 	struct log_value v;
@@ -66,21 +46,23 @@ void rule_rows_load_one(struct hqd *h, uint64_t version, const PGresult *rows)
 void rule_rows_load(struct hqd *h, const PGresult *rows)
 {
 	for (int i = 0; i < PQntuples(rows); i++) {
-		const struct published_rules row = { .version = (uint64_t)pg_int(rows, i, VERSION),
-						     .starts_s = pg_int(rows, i, STARTS),
-						     .effective_ms = pg_int(rows, i, EFFECTIVE),
-						     .is_in_parts = pg_bool(rows, i, IN_PARTS) };
+		const struct published_rules row = {
+			.version = (uint64_t)pg_int(rows, i, RULE_ROWS_VERSION),
+			.starts_s = pg_int(rows, i, RULE_ROWS_STARTS_S),
+			.effective_ms = pg_int(rows, i, RULE_ROWS_EFFECTIVE_MS),
+			.is_in_parts = pg_bool(rows, i, RULE_ROWS_IS_IN_PARTS)
+		};
 		struct published_rules *p = rule_sets_add(&h->rule_sets, &row);
 		ProtobufCBinaryData set;
 
 		if (h->rules_version < p->version)
 			h->rules_version = p->version;
-		if (pg_null(rows, i, SIGNED) || p->compiled.set != NULL)
+		if (pg_null(rows, i, RULE_ROWS_SIGNED) || p->compiled.set != NULL)
 			continue;
 		compile(h, p, rows, i);
 		if (p->is_in_parts)
 			continue;
-		set = bytes_of(rows, i, SIGNED);
+		set = bytes_of(rows, i, RULE_ROWS_SIGNED);
 		free(h->plain_rules.data);
 		h->plain_rules = set;
 		h->plain_version = p->version;

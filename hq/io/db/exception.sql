@@ -1,0 +1,7 @@
+-- name: open_exception(kind, store, evidence)
+-- Opens an exception unless the store has an open one of this kind. The cause is often reported only once, so the
+-- commit waits for the server's disk. It waits for no standby.
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT @kind, @store::int4, @evidence::jsonb
+FROM set_config('synchronous_commit', 'local', true)
+WHERE NOT EXISTS (SELECT 1 FROM trib.exception WHERE kind = @kind AND store = @store::int4 AND state = 'open')
