@@ -200,6 +200,9 @@ hq_sql = sql_header.process(
   # The API
 
   # All other folders
+  'io/books/book_connect.sql',
+  'io/books/book_late.sql',
+  'io/books/book_sql.sql',
   'io/db/backup.sql',
   'io/db/db.sql',
   'io/db/exception.sql',

@@ -5,7 +5,7 @@ executable('bench-loop', 'loop.c', dependencies: sqlite, include_directories: ro
 executable('bench-last-row', 'last_row.c', dependencies: sqlite)
 executable('bench-journals', 'journals.c', dependencies: [hq_core, common_io])
 executable('bench-feed', 'feed.c', 'journals_file.c', dependencies: common_io)
-executable('bench-single', 'single.c', 'journals_file.c', hq_book_statements,
+executable('bench-single', 'single.c', 'journals_file.c', hq_book_statements, hq_sql,
   dependencies: [hq_core, common_io, libpq])
 executable('bench-rules', 'rules.c', dependencies: common_io)
 executable('bench-copy', 'copy.c', dependencies: libpq)

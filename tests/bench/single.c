@@ -15,6 +15,7 @@
 #include "hq/io/books/book_sql.h"
 #include "hq/io/db/journal.h"
 #include "tests/bench/journals.h"
+#include "hq/io/books/book_connect.sql.h"
 
 static PGconn *conn;
 static struct pg_params params;

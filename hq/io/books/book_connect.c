@@ -7,6 +7,7 @@
 #include "common/io/log.h"
 #include "common/io/utf8.h"
 #include "hq/io/books/book_private.h"
+#include "hq/io/books/book_connect.sql.h"
 
 #define TO(state) (1u << BOOK_##state)
 

@@ -5,47 +5,7 @@
 #include "common/io/log.h"
 #include "hq/io/books/book_private.h"
 #include "hq/io/db/sqltext.h"
-
-/* One row for each effect, or one if there is none. */
-static const char facts_sql[] =
-	"SELECT h.principal, h.bonus, f.principal, f.bonus, f.lost_principal, f.lost_bonus,"
-	" t.issued_principal + CASE WHEN t.lot = x.lot THEN 0 ELSE t.issued_bonus END, t.issued_bonus,"
-	" d.owed, p.principal,"
-	" trib.open_day(trib.store_of($1::int4), $2::int4, date '1970-01-01' + $3::int4) - date '1970-01-01',"
-	" coalesce(r.holder, trib.holder_of($6::int4, $7::int4)), j.amount, r.refunded,"
-	" trib.read_prices(j.prices) -> 'points' ->> 0, NOT l.is_handed_over, l.refunded, l.points"
-	" FROM (SELECT) one LEFT JOIN unnest($5::int8[]) WITH ORDINALITY AS x(lot, n) ON true"
-	" LEFT JOIN trib.holding h ON h.account = ($4::uuid[])[1] AND h.lot = x.lot AND h.node = CASE WHEN x.lot > 0"
-	" AND trib.lot_holder(x.lot) = trib.holder_of(trib.store_of($1::int4), $2::int4)"
-	" THEN trib.lot_holder(x.lot) ELSE $1::int4 END" /* as entry_slice_holder() */
-	" LEFT JOIN trib.holding t ON t.account = ($4::uuid[])[1] AND t.node = trib.lot_holder(x.lot)"
-	" AND t.lot = x.lot & 4611686018427387903"
-	" LEFT JOIN trib.released f ON f.account = ($4::uuid[])[1] AND f.lot = x.lot AND f.node = $1::int4"
-	" LEFT JOIN trib.released p ON p.account = ($4::uuid[])[1] AND p.lot = 0 AND p.node = $1::int4"
-	" LEFT JOIN trib.points_debt d ON d.account = ($4::uuid[])[1] AND d.node = $1::int4"
-	" LEFT JOIN trib.entry_at($6::int4, $7::int4, $8::int8) j ON j.account = ($4::uuid[])[1]"
-	" AND (j.kind = $9::int2 OR j.kind = 37 AND $9::int2 = 35)"
-	" LEFT JOIN trib.receipt_left l ON (l.store, l.incarnation, l.seq, l.holder)"
-	" = ($6::int4, $7::int4, $8::int8, $1::int4)"
-	" LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = ($6::int4, $7::int4, $8::int8)"
-	" ORDER BY x.n";
-
-enum {
-	HELD = 0, /* these four have two columns each */
-	RELEASED = 2,
-	LOST = 4,
-	ISSUED = 6,
-	OWED = 8,
-	PASSED,
-	OPEN_DAY,
-	HOLDER,
-	AMOUNT,
-	REFUNDED,
-	POINTS_USED,
-	HAS_LEFT,
-	OWN_REFUNDED,
-	OWN_POINTS
-};
+#include "hq/io/books/book_late.sql.h"
 
 static void state_facts(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],
 			struct book_statement *ret)
@@ -74,6 +34,7 @@ static void state_facts(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PAR
 		ret->values[i] = v[i].data;
 }
 
+/* The bonus is in the column after the principal. */
 static struct late_slice slice_at(const PGresult *rows, int row, int column)
 {
 	return (struct late_slice){ pg_int(rows, row, column), pg_int(rows, row, column + 1) };
@@ -84,21 +45,22 @@ static void on_rows(struct book_op *op, const PGresult *rows)
 	struct late_facts *ret = &((struct book_late *)op->ctx)->facts;
 
 	for (int i = 0; i < PQntuples(rows) && i < (int)ENTRY_MAX_EFFECTS; i++)
-		ret->lots[i] = (struct late_lot){ .held = slice_at(rows, i, HELD),
-						  .released = slice_at(rows, i, RELEASED),
-						  .lost = slice_at(rows, i, LOST),
-						  .issued = slice_at(rows, i, ISSUED) };
-	ret->points_passed = pg_int(rows, 0, PASSED);
-	ret->points_owed = pg_int(rows, 0, OWED);
-	ret->open_day = (int32_t)pg_int(rows, 0, OPEN_DAY);
-	ret->receipt.is_found = !pg_null(rows, 0, AMOUNT);
-	ret->receipt.holder = (int32_t)pg_int(rows, 0, HOLDER);
-	ret->receipt.amount = pg_int(rows, 0, AMOUNT);
-	ret->receipt.refunded = pg_int(rows, 0, REFUNDED);
-	ret->receipt.points_used = pg_int(rows, 0, POINTS_USED);
-	ret->receipt.has_left = pg_bool(rows, 0, HAS_LEFT);
-	ret->receipt.own_refunded = pg_int(rows, 0, OWN_REFUNDED);
-	ret->receipt.own_points = pg_int(rows, 0, OWN_POINTS);
+		ret->lots[i] =
+			(struct late_lot){ .held = slice_at(rows, i, FACTS_HELD_PRINCIPAL),
+					   .released = slice_at(rows, i, FACTS_RELEASED_PRINCIPAL),
+					   .lost = slice_at(rows, i, FACTS_LOST_PRINCIPAL),
+					   .issued = slice_at(rows, i, FACTS_ISSUED_PRINCIPAL) };
+	ret->points_passed = pg_int(rows, 0, FACTS_PASSED_PRINCIPAL);
+	ret->points_owed = pg_int(rows, 0, FACTS_OWED);
+	ret->open_day = (int32_t)pg_int(rows, 0, FACTS_OPEN_DAY);
+	ret->receipt.is_found = !pg_null(rows, 0, FACTS_AMOUNT);
+	ret->receipt.holder = (int32_t)pg_int(rows, 0, FACTS_HOLDER);
+	ret->receipt.amount = pg_int(rows, 0, FACTS_AMOUNT);
+	ret->receipt.refunded = pg_int(rows, 0, FACTS_REFUNDED);
+	ret->receipt.points_used = pg_int(rows, 0, FACTS_POINTS_USED);
+	ret->receipt.has_left = pg_bool(rows, 0, FACTS_HAS_LEFT);
+	ret->receipt.own_refunded = pg_int(rows, 0, FACTS_OWN_REFUNDED);
+	ret->receipt.own_points = pg_int(rows, 0, FACTS_OWN_POINTS);
 }
 
 static void on_done(struct book_op *op, int err, const char *message)

@@ -8,6 +8,7 @@
 #include "common/io/log.h"
 #include "hq/io/books/book_private.h"
 #include "hq/io/db/journal.h"
+#include "hq/io/books/book_connect.sql.h"
 
 /* A group is built ahead only if so many entries wait. Under a light load it is better that the
  * next group grows until its turn has come. */

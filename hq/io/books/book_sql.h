@@ -5,10 +5,6 @@
 #include "hq/core/ingest.h"
 #include "hq/io/db/pg_array.h"
 
-/* The first statements on each of the two writing connections: a lock, and settings. */
-extern const char book_first_session_sql[], book_second_session_sql[];
-extern const char book_settings_sql[]; /* the settings alone */
-
 struct book_sql {
 	const char *name;
 	const char *sql;
