@@ -12,6 +12,7 @@
 #include "hq/io/check/check_run.h"
 #include "hq/io/check/trace.h"
 #include "hq/io/db/sqltext.h"
+#include "hq/io/check/check.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 #define EXIT_DIFFERENT 5
@@ -109,21 +110,7 @@ static void load_stores(struct check_run *c)
 	struct pgcursor rows;
 	size_t cap = 0;
 
-#define NAMED(table)                                                                 \
-	"(WITH RECURSIVE t(s) AS ((SELECT min(store) FROM trib." table ") UNION ALL" \
-	" SELECT (SELECT min(store) FROM trib." table " WHERE store > t.s)"          \
-	" FROM t WHERE t.s IS NOT NULL) SELECT s FROM t WHERE s IS NOT NULL)"
-#define NAMED_BY_ALL                                                                \
-	NAMED("journal")                                                            \
-	" UNION " NAMED("signed_head") " UNION " NAMED("day_seal") " UNION " NAMED( \
-		"posting") " UNION " NAMED("day_total") " UNION " NAMED("down_log")
-
-	pgcursor_open(&rows, c->conn, "stores",
-		      "SELECT n.s, coalesce(st.code, '?' || n.s), coalesce(st.state, '') <> 'new'"
-		      " FROM (SELECT store AS s FROM trib.store UNION " NAMED_BY_ALL
-		      ") n LEFT JOIN trib.store st ON st.store = n.s ORDER BY n.s");
-#undef NAMED_BY_ALL
-#undef NAMED
+	pgcursor_open(&rows, c->conn, "stores", stores_sql);
 	while (pgcursor_next(&rows)) {
 		struct check_store *s;
 
@@ -134,9 +121,9 @@ static void load_stores(struct check_run *c)
 				pg_die(NULL, "memory");
 		}
 		s = &c->stores[c->n_stores++];
-		s->store = (int32_t)pgc_int(&rows, 0);
-		snprintf(s->code, sizeof(s->code), "%s", pgc_text(&rows, 1));
-		s->has_joined = pgc_int(&rows, 2) != 0;
+		s->store = (int32_t)pgc_int(&rows, STORES_S);
+		snprintf(s->code, sizeof(s->code), "%s", pgc_text(&rows, STORES_CODE));
+		s->has_joined = pgc_int(&rows, STORES_HAS_JOINED) != 0;
 	}
 	pgcursor_close(&rows);
 }
@@ -182,17 +169,18 @@ static void read_incarnation(struct check_run *c, const struct pgcursor *rows,
 {
 	const char *fault = NULL;
 	size_t len, key_len;
-	const void *certificate = pgc_bytes(rows, 2, &len), *key = pgc_bytes(rows, 3, &key_len);
+	const void *certificate = pgc_bytes(rows, INCARNATIONS_CERTIFICATE, &len),
+		   *key = pgc_bytes(rows, INCARNATIONS_SIGN_KEY, &key_len);
 
 	memset(i, 0, sizeof(*i));
-	i->store = (int32_t)pgc_int(rows, 0);
-	i->incarnation = (uint32_t)pgc_int(rows, 1);
+	i->store = (int32_t)pgc_int(rows, INCARNATIONS_STORE);
+	i->incarnation = (uint32_t)pgc_int(rows, INCARNATIONS_INCARNATION);
 	if (key_len == sizeof(i->sign_key))
 		memcpy(i->sign_key, key, key_len);
-	read_position(rows, 4, &i->booked);
-	read_position(rows, 6, &i->down);
-	i->unpriced_seq = (uint64_t)pgc_int(rows, 8);
-	i->moved_to = pg_ints_dup(pgc_text(rows, 9), &i->n_moves);
+	read_position(rows, INCARNATIONS_BOOKED_SEQ, &i->booked);
+	read_position(rows, INCARNATIONS_DOWN_SEQ, &i->down);
+	i->unpriced_seq = (uint64_t)pgc_int(rows, INCARNATIONS_UNPRICED_SEQ);
+	i->moved_to = pg_ints_dup(pgc_text(rows, INCARNATIONS_MOVED_TO), &i->n_moves);
 	if (i->store == 0) {
 		hq_chain_seed(c->chain, i->incarnation, i->up_seed);
 		hq_chain_seed(c->chain, i->incarnation, i->down_seed);
@@ -211,10 +199,7 @@ static void load_incarnations(struct check_run *c)
 	struct pgcursor rows;
 	size_t cap = 0;
 
-	pgcursor_open(&rows, c->conn, "incarnations",
-		      "SELECT store, incarnation, certificate, sign_key, booked_seq, booked_head,"
-		      " down_seq, down_head, unpriced_seq, moved_to::text"
-		      " FROM trib.incarnation ORDER BY store, incarnation");
+	pgcursor_open(&rows, c->conn, "incarnations", incarnations_sql);
 	while (pgcursor_next(&rows)) {
 		if (c->n_incarnations == cap) {
 			cap = cap == 0 ? 64 : 2 * cap;

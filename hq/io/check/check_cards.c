@@ -4,29 +4,9 @@
 #include <string.h>
 
 #include "hq/io/check/check_run.h"
+#include "hq/io/check/check_cards.sql.h"
 
 #define TEXT_BYTES 320
-
-#define DECIDED_COLUMNS                                                                                        \
-	"SELECT id, c.account, coalesce(c.no, 0), coalesce(c.state, 0), coalesce(a.merged_into, id),"          \
-	" coalesce(a.pin_no, 0), a.is_taken_over IS TRUE, coalesce(a.old_system, -1), a.is_sent_back IS TRUE," \
-	" t.principal, t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points,"                      \
-	" coalesce(" ROW_HASH("c") ", 0) # coalesce(" ROW_HASH("t") ", 0)"
-
-enum {
-	ID,
-	ACCOUNT,
-	NO,
-	STATE,
-	ROOT,
-	PIN_NO,
-	IS_TAKEN_OVER,
-	OLD_SYSTEM,
-	IS_SENT_BACK,
-	TAKEN,
-	RETURNED = TAKEN + 3,
-	HASH = RETURNED + 3
-};
 
 static const char *describe(struct check_run *c, const struct refold_decided *d,
 			    const uint8_t *root, char ret[TEXT_BYTES])
@@ -67,27 +47,27 @@ static void compare(struct check_run *c, const uint8_t *id, const struct refold_
 static void compare_row(struct check_run *c, const struct pgcursor *row)
 {
 	struct refold_decided found = {
-		.no = (uint64_t)pgc_int(row, NO),
-		.state = (enum card_state)pgc_int(row, STATE),
-		.pin_no = (uint64_t)pgc_int(row, PIN_NO),
-		.is_taken_over = pgc_int(row, IS_TAKEN_OVER),
-		.store = (int32_t)pgc_int(row, OLD_SYSTEM),
-		.is_waiting = pgc_int(row, OLD_SYSTEM) >= 0,
-		.is_sent_back = pgc_int(row, IS_SENT_BACK),
-		.is_card_taken = !pgc_null(row, TAKEN),
+		.no = (uint64_t)pgc_int(row, DECIDED_NO),
+		.state = (enum card_state)pgc_int(row, DECIDED_STATE),
+		.pin_no = (uint64_t)pgc_int(row, DECIDED_PIN_NO),
+		.is_taken_over = pgc_int(row, DECIDED_IS_TAKEN_OVER),
+		.store = (int32_t)pgc_int(row, DECIDED_OLD_SYSTEM),
+		.is_waiting = pgc_int(row, DECIDED_OLD_SYSTEM) >= 0,
+		.is_sent_back = pgc_int(row, DECIDED_IS_SENT_BACK),
+		.is_card_taken = !pgc_null(row, DECIDED_PRINCIPAL),
 	};
 	size_t len;
-	struct refold_decided *d = growing_at(&c->refold.decided, pgc_bytes(row, ID, &len));
+	struct refold_decided *d = growing_at(&c->refold.decided, pgc_bytes(row, DECIDED_ID, &len));
 
 	d->is_seen = true;
-	check_note_row(c, TABLE_DECIDED, &d->row_hash, row, HASH);
+	check_note_row(c, TABLE_DECIDED, &d->row_hash, row, DECIDED_HASH);
 	if (found.no != 0)
-		memcpy(found.account, pgc_bytes(row, ACCOUNT, &len), ACCOUNT_ID_BYTES);
+		memcpy(found.account, pgc_bytes(row, DECIDED_ACCOUNT, &len), ACCOUNT_ID_BYTES);
 	for (int i = 0; i < 3 && found.is_card_taken; i++) {
-		found.taken[i] = pgc_int(row, TAKEN + i);
-		found.returned[i] = pgc_int(row, RETURNED + i);
+		found.taken[i] = pgc_int(row, DECIDED_PRINCIPAL + i);
+		found.returned[i] = pgc_int(row, DECIDED_BACK_PRINCIPAL + i);
 	}
-	compare(c, pgc_bytes(row, ID, &len), &found, pgc_bytes(row, ROOT, &len));
+	compare(c, pgc_bytes(row, DECIDED_ID, &len), &found, pgc_bytes(row, DECIDED_ROOT, &len));
 }
 
 /* B83. One of these rows is compared with the entry that issued the lot. */
@@ -95,15 +75,10 @@ static void check_inherited_terms(struct check_run *c)
 {
 	struct pgcursor rows;
 
-	pgcursor_open(
-		&rows, c->conn, "inherited",
-		"SELECT lot FROM trib.holding WHERE lot >> 62 = 0 AND node = trib.lot_holder(lot)"
-		" AND account IN (SELECT unnest(ARRAY[account, merged_into]) FROM trib.account"
-		" WHERE merged_into IS NOT NULL) GROUP BY lot HAVING count(DISTINCT (issuer, expires,"
-		" principal_expires, issued_at, issued_principal, issued_bonus, hq_bears, issuer_bears)) > 1");
+	pgcursor_open(&rows, c->conn, "inherited", inherited_sql);
 	while (pgcursor_next(&rows))
 		check_differ(c, "holding_terms", "the same in merged accounts", "others",
-			     "lot %" PRId64, pgc_int(&rows, 0));
+			     "lot %" PRId64, pgc_int(&rows, INHERITED_LOT));
 	pgcursor_close(&rows);
 }
 
@@ -115,13 +90,8 @@ static void open_changed(struct check_run *c, struct pgcursor *ret)
 	for (size_t i = 0; i < growing_n(&c->refold.decided); i++)
 		sqltext_item_uuid(&ids, growing_row(&c->refold.decided, i));
 	sqltext_array_end(&ids);
-	pgcursor_open(
-		ret, c->conn, "decided",
-		DECIDED_COLUMNS
-		" FROM (SELECT unnest('%s'::uuid[]) UNION SELECT id FROM trib.card_state c(id) WHERE %s"
-		" UNION SELECT id FROM trib.taken t(id) WHERE %s) i(id) LEFT JOIN trib.card_state c(id) USING (id)"
-		" LEFT JOIN trib.taken t(id) USING (id) LEFT JOIN trib.account a(id) USING (id)",
-		ids.data, c->changed, c->changed);
+	pgcursor_open(ret, c->conn, "decided", decided_changed_sql, ids.data, c->changed,
+		      c->changed);
 	sqltext_finish(&ids);
 }
 
@@ -134,11 +104,7 @@ void check_cards(struct check_run *c)
 	if (c->goes_on)
 		open_changed(c, &rows);
 	else
-		pgcursor_open(
-			&rows, c->conn, "decided",
-			DECIDED_COLUMNS
-			" FROM trib.card_state c(id) FULL JOIN trib.taken t(id) USING (id) FULL JOIN"
-			" (SELECT * FROM trib.account WHERE " SQL_IS_DECIDED ") a(id) USING (id)");
+		pgcursor_open(&rows, c->conn, "decided", decided_sql);
 	while (pgcursor_next(&rows))
 		compare_row(c, &rows);
 	pgcursor_close(&rows);

@@ -5,6 +5,7 @@
 
 #include "common/io/pin_seal.h"
 #include "hq/io/check/check_run.h"
+#include "hq/io/check/check_chain.sql.h"
 
 /* ---- accounts, cards ---- */
 
@@ -13,43 +14,37 @@ void check_load_accounts(struct check_run *c)
 	struct pgcursor rows;
 	size_t len;
 
-	pgcursor_open(
-		&rows, c->conn, "accounts",
-		"SELECT account, account_type, home_store, card_no_masked, points_owed, has_pin,"
-		" coalesce(pin_sealed, ''), coalesce(has_member, false), tier, " ROW_HASH(
-			"a") ","
-			     " " SQL_IS_DECIDED " FROM trib.account a WHERE %s",
-		c->changed);
+	pgcursor_open(&rows, c->conn, "accounts", accounts_sql, c->changed);
 	while (pgcursor_next(&rows)) {
-		const uint8_t *account = pgc_bytes(&rows, 0, &len);
-		const void *sealed = pgc_bytes(&rows, 6, &len);
+		const uint8_t *account = pgc_bytes(&rows, ACCOUNTS_ACCOUNT, &len);
+		const void *sealed = pgc_bytes(&rows, ACCOUNTS_PIN_SEALED, &len);
 		struct refold_account *a = growing_at(&c->refold.accounts, account);
 		uint8_t old[PIN_OLD_BYTES];
 
 		c->proof.n_accounts += !a->is_found;
-		check_note_row(c, TABLE_ACCOUNT, &a->row_hash, &rows, 9);
-		refold_found_account(&c->refold, account, pgc_text(&rows, 1),
-				     (int32_t)pgc_int(&rows, 2), pgc_text(&rows, 3),
-				     pgc_int(&rows, 4));
-		refold_found_pin(&c->refold, account, pgc_int(&rows, 5) != 0, sealed, len);
+		check_note_row(c, TABLE_ACCOUNT, &a->row_hash, &rows, ACCOUNTS_HASH);
+		refold_found_account(&c->refold, account, pgc_text(&rows, ACCOUNTS_ACCOUNT_TYPE),
+				     (int32_t)pgc_int(&rows, ACCOUNTS_HOME_STORE),
+				     pgc_text(&rows, ACCOUNTS_CARD_NO_MASKED),
+				     pgc_int(&rows, ACCOUNTS_POINTS_OWED));
+		refold_found_pin(&c->refold, account, pgc_int(&rows, ACCOUNTS_HAS_PIN) != 0, sealed,
+				 len);
 		if (pin_unwrap(&c->keys, account, sealed, len, old) == 0)
 			refold_found_wrapped(&c->refold, account, old, sizeof(old));
-		refold_found_member(&c->refold, account, pgc_int(&rows, 7) != 0);
-		refold_found_tier(&c->refold, account, pgc_text(&rows, 8));
+		refold_found_member(&c->refold, account, pgc_int(&rows, ACCOUNTS_HAS_MEMBER) != 0);
+		refold_found_tier(&c->refold, account, pgc_text(&rows, ACCOUNTS_TIER));
 		if (c->goes_on) /* check_cards() compares the rows that are at hand */
-			(void)(pgc_int(&rows, 10) ? growing_at : growing_find)(&c->refold.decided,
-									       account);
+			(void)(pgc_int(&rows, ACCOUNTS_IS_DECIDED) ? growing_at : growing_find)(
+				&c->refold.decided, account);
 	}
 	pgcursor_close(&rows);
-	pgcursor_open(&rows, c->conn, "cards",
-		      "SELECT card_no, account, " ROW_HASH("k") " FROM trib.card k WHERE %s",
-		      c->changed);
+	pgcursor_open(&rows, c->conn, "cards", cards_sql, c->changed);
 	while (pgcursor_next(&rows)) {
-		const char *card = pgc_text(&rows, 0);
+		const char *card = pgc_text(&rows, CARDS_CARD_NO);
 		struct refold_card *k = refold_found_card(&c->refold, card, strlen(card),
-							  pgc_bytes(&rows, 1, &len));
+							  pgc_bytes(&rows, CARDS_ACCOUNT, &len));
 
-		check_note_row(c, TABLE_CARD, &k->row_hash, &rows, 2);
+		check_note_row(c, TABLE_CARD, &k->row_hash, &rows, CARDS_HASH);
 	}
 	pgcursor_close(&rows);
 }
@@ -164,20 +159,6 @@ static void check_quarantine(struct check_run *c)
 
 /* ---- receipts ---- */
 
-enum {
-	R_STORE,
-	R_INCARNATION,
-	R_SEQ,
-	R_AMOUNT,
-	R_REFUNDED,
-	R_SALE,
-	R_KIND,
-	R_HOLDER,
-	R_ORDER,
-	R_SALE_ORDER,
-	R_HASH
-};
-
 static void differ_receipt(struct check_run *c, const struct refold_place *k, const char *column,
 			   int64_t expected, int64_t found)
 {
@@ -194,13 +175,13 @@ static void compare_place(struct check_run *c, const struct refold_receipt *r,
 			  const struct refold_place *k, const struct pgcursor *row)
 {
 	bool has_moved = r->has_moved;
-	const char *order = has_moved ? pgc_text(row, R_SALE_ORDER) : "";
+	const char *order = has_moved ? pgc_text(row, RECEIPTS_SALE_ORDER_NO) : "";
 	int32_t holder = has_moved ? r->holder : holder_of(k->store, k->incarnation);
 
-	if (holder != pgc_int(row, R_HOLDER))
-		differ_receipt(c, k, "holder", holder, pgc_int(row, R_HOLDER));
-	if (strcmp(order, pgc_text(row, R_ORDER)) != 0)
-		check_differ(c, "receipt", order, pgc_text(row, R_ORDER),
+	if (holder != pgc_int(row, RECEIPTS_HOLDER))
+		differ_receipt(c, k, "holder", holder, pgc_int(row, RECEIPTS_HOLDER));
+	if (strcmp(order, pgc_text(row, RECEIPTS_ORDER_NO)) != 0)
+		check_differ(c, "receipt", order, pgc_text(row, RECEIPTS_ORDER_NO),
 			     "store %s, incarnation %u, receipt %" PRIu64 ", order",
 			     check_code(c, k->store), k->incarnation, k->seq);
 }
@@ -217,34 +198,26 @@ static void check_receipts(struct check_run *c)
 {
 	struct pgcursor rows;
 
-	pgcursor_open(&rows, c->conn, "receipts",
-		      "SELECT r.store, r.incarnation, r.seq, r.amount, r.refunded,"
-		      " coalesce(j.amount, 0), coalesce(j.kind, 0),"
-		      " coalesce(r.holder, trib.holder_of(r.store, r.incarnation)),"
-		      " coalesce(r.order_no, ''), coalesce(j.order_no, ''), hash"
-		      " FROM (SELECT *, " ROW_HASH(
-			      "r") " AS hash FROM trib.receipt r WHERE %s) r LEFT JOIN LATERAL"
-				   " trib.entry_at(r.store, r.incarnation, r.seq) j ON true",
-		      c->changed);
+	pgcursor_open(&rows, c->conn, "receipts", receipts_sql, c->changed);
 	while (pgcursor_next(&rows)) {
 		struct refold_receipt *r;
 		struct refold_place key;
 
 		memset(&key, 0, sizeof(key));
-		key.store = (int32_t)pgc_int(&rows, R_STORE);
-		key.incarnation = (uint32_t)pgc_int(&rows, R_INCARNATION);
-		key.seq = (uint64_t)pgc_int(&rows, R_SEQ);
+		key.store = (int32_t)pgc_int(&rows, RECEIPTS_STORE);
+		key.incarnation = (uint32_t)pgc_int(&rows, RECEIPTS_INCARNATION);
+		key.seq = (uint64_t)pgc_int(&rows, RECEIPTS_SEQ);
 		r = growing_at(&c->refold.receipts, &key);
 		r->is_seen = true;
-		check_note_row(c, TABLE_RECEIPT, &r->row_hash, &rows, R_HASH);
-		if (r->refunded != pgc_int(&rows, R_REFUNDED))
+		check_note_row(c, TABLE_RECEIPT, &r->row_hash, &rows, RECEIPTS_HASH);
+		if (r->refunded != pgc_int(&rows, RECEIPTS_REFUNDED))
 			differ_receipt(c, &key, "refunded", r->refunded,
-				       pgc_int(&rows, R_REFUNDED));
-		if (r->kind != 0 && !is_kind_right(r, pgc_int(&rows, R_KIND)))
-			differ_receipt(c, &key, "kind", r->kind, pgc_int(&rows, R_KIND));
-		if (pgc_int(&rows, R_SALE) != pgc_int(&rows, R_AMOUNT))
-			differ_receipt(c, &key, "amount", pgc_int(&rows, R_SALE),
-				       pgc_int(&rows, R_AMOUNT));
+				       pgc_int(&rows, RECEIPTS_REFUNDED));
+		if (r->kind != 0 && !is_kind_right(r, pgc_int(&rows, RECEIPTS_KIND)))
+			differ_receipt(c, &key, "kind", r->kind, pgc_int(&rows, RECEIPTS_KIND));
+		if (pgc_int(&rows, RECEIPTS_SALE_AMOUNT) != pgc_int(&rows, RECEIPTS_AMOUNT))
+			differ_receipt(c, &key, "amount", pgc_int(&rows, RECEIPTS_SALE_AMOUNT),
+				       pgc_int(&rows, RECEIPTS_AMOUNT));
 		compare_place(c, r, &key, &rows);
 	}
 	pgcursor_close(&rows);

@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 
 #include "hq/io/check/check_run.h"
+#include "hq/io/check/check_daily.sql.h"
 
 enum kept { /* the tables of the file */
 	KEPT_HOLDINGS, /* these three are those of the store at hand */
@@ -61,13 +62,6 @@ struct check_daily {
 	PGconn *digester; /* computes the digests meanwhile; or NULL */
 	bool is_mended; /* false: books that were set back still lack something */
 };
-
-#define DIGEST(table) "(SELECT coalesce(bit_xor(" ROW_HASH("t") "), 0) FROM trib." table " t)"
-
-/* In the order of enum check_table. */
-static const char digests_sql[] =
-	"SELECT " DIGEST("holding") ", " DIGEST("account") ", " DIGEST("card") ", " DIGEST("card_state") " # " DIGEST("taken") ", " DIGEST(
-		"receipt") ", " DIGEST("posting") ", " DIGEST("day_total") ", " DIGEST("posting_run") ", " DIGEST("day_seal");
 
 static struct growing *table_of(struct check_run *c, enum kept table)
 {
@@ -256,22 +250,15 @@ static bool read_books(struct check_run *c, const struct check_proof *last, stru
 	struct pgcursor rows;
 	bool has_booking = false;
 
-	pgcursor_open(
-		&rows, c->conn, "books",
-		"SELECT hq_epoch, b.no, b.at, pg_snapshot_xmin(pg_current_snapshot()), NOT is_set_back AND NOT EXISTS"
-		" (SELECT FROM trib.redo WHERE NOT is_void), (SELECT at FROM trib.booking WHERE no = %" PRId64
-		"),"
-		" pg_export_snapshot() FROM trib.chain"
-		" LEFT JOIN (SELECT no, at FROM trib.booking ORDER BY no DESC LIMIT 1) b ON true",
-		last->booking_no);
+	pgcursor_open(&rows, c->conn, "books", books_sql, (long long)last->booking_no);
 	if (pgcursor_next(&rows)) {
-		ret->epoch = pgc_int(&rows, 0);
-		ret->booking_no = pgc_int(&rows, 1);
-		ret->booking_us = pgc_us(&rows, 2);
-		ret->xid = pgc_int(&rows, 3);
-		c->daily->is_mended = pgc_int(&rows, 4) != 0;
-		has_booking = pgc_us(&rows, 5) == last->booking_us;
-		snprintf(snapshot, 64, "%s", pgc_text(&rows, 6));
+		ret->epoch = pgc_int(&rows, BOOKS_HQ_EPOCH);
+		ret->booking_no = pgc_int(&rows, BOOKS_BOOKING_NO);
+		ret->booking_us = pgc_us(&rows, BOOKS_BOOKING_AT);
+		ret->xid = pgc_int(&rows, BOOKS_XID);
+		c->daily->is_mended = pgc_int(&rows, BOOKS_IS_RECOVERED) != 0;
+		has_booking = pgc_us(&rows, BOOKS_PROVEN_BOOKING_AT) == last->booking_us;
+		snprintf(snapshot, 64, "%s", pgc_text(&rows, BOOKS_SNAPSHOT));
 	}
 	pgcursor_close(&rows);
 	return has_booking;

@@ -5,15 +5,7 @@
 #include "down.pb-c.h"
 #include "hq/io/check/check_run.h"
 #include "hq/io/db/sqltext.h"
-
-enum {
-	INCARNATION,
-	SEQ,
-	BYTES,
-	HEAD,
-	SIGNED,
-	IS_UNBOOKED
-};
+#include "hq/io/check/check_down.sql.h"
 
 static void check_message(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
 			  const void *bytes, size_t len)
@@ -38,15 +30,16 @@ static void check_message(struct check_run *c, const struct check_incarnation *i
 static void check_row(struct check_run *c, struct check_walk *w, const struct check_incarnation *i,
 		      const struct pgcursor *rows)
 {
-	uint64_t seq = (uint64_t)pgc_int(rows, SEQ);
+	uint64_t seq = (uint64_t)pgc_int(rows, MESSAGES_SEQ);
 	size_t len, head_len, signed_len;
-	const void *bytes = pgc_bytes(rows, BYTES, &len), *head = pgc_bytes(rows, HEAD, &head_len);
-	const void *signed_head = pgc_bytes(rows, SIGNED, &signed_len);
+	const void *bytes = pgc_bytes(rows, MESSAGES_BYTES, &len),
+		   *head = pgc_bytes(rows, MESSAGES_HEAD, &head_len);
+	const void *signed_head = pgc_bytes(rows, MESSAGES_SIGNED, &signed_len);
 
 	check_walk_item(c, w, "down_log", i, seq, bytes, len, head, head_len);
 	check_walk_signed(c, w, "down_log", i, TRIB__V1__DIRECTION__DOWN, c->hq_key, signed_head,
 			  signed_len);
-	if (pgc_int(rows, IS_UNBOOKED) == 0) /* B60 */
+	if (pgc_int(rows, MESSAGES_IS_UNBOOKED) == 0) /* B60 */
 		check_message(c, i, seq, bytes, len);
 }
 
@@ -57,13 +50,7 @@ void check_down(struct check_run *c, const struct check_store *s)
 	struct pgcursor rows;
 
 	if (is_read)
-		pgcursor_open(
-			&rows, c->conn, "down",
-			"SELECT incarnation, seq, " SQL_DOWN_BYTES
-			", head, signed, r.seq IS NOT NULL"
-			" FROM trib.down_log LEFT JOIN trib.redo r USING (store, incarnation, seq)"
-			" WHERE store = %d AND %s ORDER BY incarnation, seq",
-			s->store, beyond.data);
+		pgcursor_open(&rows, c->conn, "down", messages_sql, s->store, beyond.data);
 	sqltext_finish(&beyond);
 	has_row = is_read && pgcursor_next(&rows);
 	for (size_t k = 0; k < c->n_incarnations; k++) {
@@ -73,7 +60,7 @@ void check_down(struct check_run *c, const struct check_store *s)
 		if (i->store != s->store)
 			continue;
 		check_walk_begin(&w, &i->proven.down);
-		for (; has_row && pgc_int(&rows, INCARNATION) == i->incarnation;
+		for (; has_row && pgc_int(&rows, MESSAGES_INCARNATION) == i->incarnation;
 		     has_row = pgcursor_next(&rows))
 			check_row(c, &w, i, &rows);
 		check_walk_end(c, &w, "down_log", i, &i->down);
@@ -81,7 +68,7 @@ void check_down(struct check_run *c, const struct check_store *s)
 	for (; has_row; has_row = pgcursor_next(&rows))
 		check_differ(c, "down_log", "nothing", "a message",
 			     "store %s, incarnation %" PRId64 ", down message %" PRId64, s->code,
-			     pgc_int(&rows, INCARNATION), pgc_int(&rows, SEQ));
+			     pgc_int(&rows, MESSAGES_INCARNATION), pgc_int(&rows, MESSAGES_SEQ));
 	if (is_read)
 		pgcursor_close(&rows);
 }

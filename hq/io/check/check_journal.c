@@ -8,19 +8,7 @@
 #include "common/core/entry.h"
 #include "hq/io/check/check_run.h"
 #include "hq/io/db/journal.h"
-
-enum { /* of signed heads and day seals */
-	INCARNATION,
-	SEQ,
-	SIGNED,
-	SEAL_DAY = SIGNED,
-	SEAL_AT,
-	SEAL_OPERATOR,
-	SEAL_POS_VALUE,
-	SEAL_POS_COUNT,
-	SEAL_MISMATCH,
-	SEAL_HASH
-};
+#include "hq/io/check/check_journal.sql.h"
 
 /* What we know while we read one store's journal. */
 struct journal {
@@ -154,7 +142,7 @@ static void differ(void *ctx, const char *column, const char *expected, const ch
  * one. */
 static int side(const struct journal *j, const struct pgcursor *rows)
 {
-	int64_t incarnation = pgc_int(rows, INCARNATION), seq = pgc_int(rows, SEQ);
+	int64_t incarnation = pgc_int(rows, HEADS_INCARNATION), seq = pgc_int(rows, HEADS_SEQ);
 
 	if (incarnation != j->entries.incarnation)
 		return incarnation < j->entries.incarnation ? -1 : 1;
@@ -166,7 +154,7 @@ static void row_of_nothing(const struct journal *j, const struct pgcursor *rows,
 {
 	check_differ(j->c, check, "nothing", found,
 		     "store %s, incarnation %" PRId64 ", entry %" PRId64, j->store->code,
-		     pgc_int(rows, INCARNATION), pgc_int(rows, SEQ));
+		     pgc_int(rows, HEADS_INCARNATION), pgc_int(rows, HEADS_SEQ));
 }
 
 /* Go to the signed head of the entry at hand, or if is_end, beyond the last one. True if there is one. */
@@ -185,7 +173,7 @@ static void check_signed(struct journal *j)
 
 	if (!find_signed(j, false))
 		return;
-	signed_head = pgc_bytes(&j->signed_heads, SIGNED, &len);
+	signed_head = pgc_bytes(&j->signed_heads, HEADS_SIGNED, &len);
 	check_walk_signed(j->c, &j->walk, "journal", j->i, TRIB__V1__DIRECTION__UP, j->i->sign_key,
 			  signed_head, len);
 	j->has_signed = pgcursor_next(&j->signed_heads);
@@ -214,12 +202,13 @@ static void check_seal(struct journal *j, const Trib__V1__Entry *e)
 		const struct pgcursor *r = &j->seals;
 
 		snprintf(found, sizeof(found), SEAL_FORMAT,
-			 check_day_text(pgc_date(r, SEAL_DAY), day), pgc_us(r, SEAL_AT),
-			 pgc_null(r, SEAL_OPERATOR) ? "nobody" : pgc_text(r, SEAL_OPERATOR),
-			 pgc_null(r, SEAL_POS_VALUE) ? "no " : "", pgc_int(r, SEAL_POS_VALUE),
-			 pgc_null(r, SEAL_POS_COUNT) ? "no " : "", pgc_int(r, SEAL_POS_COUNT),
-			 pgc_int(r, SEAL_MISMATCH) != 0);
-		check_note_row(j->c, TABLE_SEAL, &(uint64_t){ 0 }, r, SEAL_HASH);
+			 check_day_text(pgc_date(r, SEALS_BUSINESS_DAY), day), pgc_us(r, SEALS_AT),
+			 pgc_null(r, SEALS_OPERATOR) ? "nobody" : pgc_text(r, SEALS_OPERATOR),
+			 pgc_null(r, SEALS_POS_STORED_VALUE) ? "no " : "",
+			 pgc_int(r, SEALS_POS_STORED_VALUE),
+			 pgc_null(r, SEALS_POS_COUNT) ? "no " : "", pgc_int(r, SEALS_POS_COUNT),
+			 pgc_int(r, SEALS_IS_MISMATCH) != 0);
+		check_note_row(j->c, TABLE_SEAL, &(uint64_t){ 0 }, r, SEALS_HASH);
 		j->has_seal = pgcursor_next(&j->seals);
 	}
 	if (strcmp(expected, found) != 0)
@@ -365,17 +354,8 @@ static void read_journal(struct journal *j, const char *beyond)
 	int32_t store = j->store->store;
 	struct sqltext rows = { 0 };
 
-	pgcursor_open(
-		&j->signed_heads, c->conn, "signed_heads",
-		"SELECT incarnation, seq, signed FROM trib.signed_head WHERE store = %d AND %s"
-		" ORDER BY incarnation, seq",
-		store, beyond);
-	pgcursor_open(&j->seals, c->conn, "seals",
-		      "SELECT incarnation, seq, business_day, at, operator, pos_stored_value,"
-		      " pos_count, is_mismatch, " ROW_HASH(
-			      "d") " FROM trib.day_seal d WHERE store = %d AND %s"
-				   " ORDER BY incarnation, seq",
-		      store, beyond);
+	pgcursor_open(&j->signed_heads, c->conn, "signed_heads", heads_sql, store, beyond);
+	pgcursor_open(&j->seals, c->conn, "seals", seals_sql, store, beyond);
 	j->has_signed = pgcursor_next(&j->signed_heads);
 	j->has_seal = pgcursor_next(&j->seals);
 	(void)check_beyond(c, store, false, "first_seq", JOURNAL_ROW_MAX - 1, &rows);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "hq/io/check/check_run.h"
+#include "hq/io/check/check_periods.sql.h"
 
 /* ---- posting days (B120) ---- */
 
@@ -25,14 +26,15 @@ static void differ_day(struct check_run *c, const struct refold_place *k, const 
 
 static void compare_run(struct check_run *c, const struct pgcursor *row)
 {
-	struct refold_place k = { (int32_t)pgc_int(row, 0), (uint32_t)pgc_int(row, 1),
-				  (uint64_t)pgc_int(row, 2) };
+	struct refold_place k = { (int32_t)pgc_int(row, RUNS_STORE),
+				  (uint32_t)pgc_int(row, RUNS_INCARNATION),
+				  (uint64_t)pgc_int(row, RUNS_FIRST_SEQ) };
 	char expected[32], found[32];
 
 	if (c->goes_on && growing_find(&c->refold.redated, &k) == NULL)
 		return; /* it is an older one, and the table's digest tells whether it is as it was */
-	check_note_row(c, TABLE_RUN, &(uint64_t){ 0 }, row, 6);
-	run_text(pgc_date(row, 4), pgc_int(row, 5) != 0, found);
+	check_note_row(c, TABLE_RUN, &(uint64_t){ 0 }, row, RUNS_HASH);
+	run_text(pgc_date(row, RUNS_POSTING_DAY), pgc_int(row, RUNS_IS_CARRIED) != 0, found);
 	do {
 		struct refold_redated *x = growing_find(&c->refold.redated, &k);
 
@@ -43,7 +45,7 @@ static void compare_run(struct check_run *c, const struct pgcursor *row)
 		x->is_seen = true;
 		if (strcmp(run_text(x->posting_day, x->is_carried, expected), found) != 0)
 			differ_day(c, &k, expected, found);
-	} while (++k.seq <= (uint64_t)pgc_int(row, 3));
+	} while (++k.seq <= (uint64_t)pgc_int(row, RUNS_LAST_SEQ));
 }
 
 static void check_runs(struct check_run *c)
@@ -51,11 +53,7 @@ static void check_runs(struct check_run *c)
 	struct pgcursor rows;
 	char expected[32];
 
-	pgcursor_open(
-		&rows, c->conn, "runs",
-		"SELECT store, incarnation, first_seq, last_seq, posting_day, is_carried, " ROW_HASH(
-			"r") " FROM trib.posting_run r WHERE %s",
-		c->changed);
+	pgcursor_open(&rows, c->conn, "runs", runs_sql, c->changed);
 	while (pgcursor_next(&rows))
 		compare_run(c, &rows);
 	pgcursor_close(&rows);
@@ -112,18 +110,18 @@ static void hash_again(struct check_run *c, const struct check_period *x)
 /* A month's hash takes long. So it is computed again only if the month is new, or something of it has changed. */
 static void compare_period(struct check_run *c, const struct pgcursor *row)
 {
-	int32_t first_day = pgc_date(row, 0);
+	int32_t first_day = pgc_date(row, PERIODS_MONTH);
 	struct check_period *x = growing_find(&c->periods, &first_day);
 
 	if (x == NULL) {
 		differ_period(c, first_day, "open", "closed");
 		return;
 	}
-	compare_hash(c, x, row, 2);
-	if (!x->is_proven || c->first_posted_day < pgc_date(row, 1) ||
-	    x->rows_hash != (uint64_t)pgc_int(row, 3))
+	compare_hash(c, x, row, PERIODS_HASH);
+	if (!x->is_proven || c->first_posted_day < pgc_date(row, PERIODS_NEXT_MONTH) ||
+	    x->rows_hash != (uint64_t)pgc_int(row, PERIODS_ROWS_HASH))
 		hash_again(c, x);
-	x->rows_hash = (uint64_t)pgc_int(row, 3);
+	x->rows_hash = (uint64_t)pgc_int(row, PERIODS_ROWS_HASH);
 	x->is_proven = x->is_seen = true;
 }
 
@@ -132,13 +130,7 @@ void check_periods(struct check_run *c)
 	struct pgcursor rows;
 
 	check_runs(c);
-	pgcursor_open(
-		&rows, c->conn, "periods",
-		"SELECT month, trib.month_after(month), encode(hash, 'hex'), (SELECT bit_xor(" ROW_HASH(
-			"s") ")"
-			     " FROM trib.settlement s WHERE s.month = p.month) # (SELECT bit_xor(" ROW_HASH(
-				     "ROW(store, entity)") ")"
-							   " FROM trib.store) FROM trib.period p WHERE hash IS NOT NULL");
+	pgcursor_open(&rows, c->conn, "periods", periods_sql);
 	while (pgcursor_next(&rows))
 		compare_period(c, &rows);
 	pgcursor_close(&rows);

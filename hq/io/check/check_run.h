@@ -77,9 +77,6 @@ enum check_table {
 	CHECK_TABLES
 };
 
-/* SQL for the hash of a whole row. */
-#define ROW_HASH(alias) "hash_record_extended(" alias ", 0)"
-
 struct check_proof { /* what is known of a proof as a whole */
 	uint8_t program[32]; /* names the program that made it, and the chain */
 	int64_t epoch, booking_no, booking_us; /* its last booking */
@@ -237,10 +234,6 @@ void check_load_accounts(struct check_run *c);
 void check_chain_tables(struct check_run *c);
 
 /* ---- check_cards.c ---- */
-
-/* Whether a row of trib.account tells of a decision. */
-#define SQL_IS_DECIDED \
-	"(num_nonnulls(merged_into, pin_no, old_system) > 0 OR is_taken_over OR is_sent_back) IS TRUE"
 
 void check_cards(struct check_run *c);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "hq/io/check/check_run.h"
+#include "hq/io/check/check_tables.sql.h"
 
 /* ---- holdings ---- */
 
@@ -36,26 +37,6 @@ static void differ_holding(struct check_run *c, const struct holding_key *k, con
 		     check_code(c, holder_node(k->node)), check_account_text(k->account, account),
 		     k->lot, unit_text(k->unit));
 }
-
-enum {
-	H_ACCOUNT,
-	H_LOT,
-	H_UNIT,
-	H_PRINCIPAL,
-	H_BONUS,
-	H_ISSUER,
-	H_EXPIRES,
-	H_ISSUED_AT,
-	H_ISSUED_P,
-	H_ISSUED_B,
-	H_MOVED,
-	H_HAS_TERMS,
-	H_PRINCIPAL_EXPIRES,
-	H_NODE,
-	H_HQ_BEARS,
-	H_ISSUER_BEARS,
-	H_HASH
-};
 
 static const char *last_day_text(int32_t day, char ret[16])
 {
@@ -90,10 +71,10 @@ static void compare_terms(struct check_run *c, const struct refold_holding *h,
 		return;
 	terms_text(expected, h->issuer, h->expires, h->principal_expires, h->issued_ms * 1000,
 		   h->issued_principal, h->issued_bonus);
-	terms_text(found, pgc_int(row, H_ISSUER), last_day(row, H_EXPIRES),
-		   last_day(row, H_PRINCIPAL_EXPIRES),
-		   pgc_null(row, H_ISSUED_AT) ? 0 : pgc_us(row, H_ISSUED_AT),
-		   pgc_int(row, H_ISSUED_P), pgc_int(row, H_ISSUED_B));
+	terms_text(found, pgc_int(row, SLICES_ISSUER), last_day(row, SLICES_EXPIRES),
+		   last_day(row, SLICES_PRINCIPAL_EXPIRES),
+		   pgc_null(row, SLICES_ISSUED_AT) ? 0 : pgc_us(row, SLICES_ISSUED_AT),
+		   pgc_int(row, SLICES_ISSUED_PRINCIPAL), pgc_int(row, SLICES_ISSUED_BONUS));
 	if (strcmp(expected, found) != 0)
 		differ_holding(c, &h->key, "holding_terms", expected, found);
 }
@@ -104,10 +85,10 @@ static void compare_moved(struct check_run *c, const struct refold_holding *h,
 {
 	char expected[24], found[24];
 
-	if (h->moved == pgc_int(row, H_MOVED))
+	if (h->moved == pgc_int(row, SLICES_MOVED))
 		return;
 	snprintf(expected, sizeof(expected), "%" PRId64, h->moved);
-	snprintf(found, sizeof(found), "%" PRId64, pgc_int(row, H_MOVED));
+	snprintf(found, sizeof(found), "%" PRId64, pgc_int(row, SLICES_MOVED));
 	differ_holding(c, &h->key, "holding_moved", expected, found);
 }
 
@@ -118,65 +99,47 @@ static void compare_holding(struct check_run *c, int32_t node, struct growing *c
 	struct refold_holding *h;
 	struct holding_key key;
 	char expected[64], found[64];
-	int64_t principal = pgc_int(row, H_PRINCIPAL), bonus = pgc_int(row, H_BONUS);
+	int64_t principal = pgc_int(row, SLICES_PRINCIPAL), bonus = pgc_int(row, SLICES_BONUS);
 	size_t len;
 
 	memset(&key, 0, sizeof(key));
 	key.node = node;
-	key.lot = pgc_int(row, H_LOT);
-	key.unit = (int32_t)pgc_int(row, H_UNIT);
-	memcpy(key.account, pgc_bytes(row, H_ACCOUNT, &len), ACCOUNT_ID_BYTES);
+	key.lot = pgc_int(row, SLICES_LOT);
+	key.unit = (int32_t)pgc_int(row, SLICES_UNIT);
+	memcpy(key.account, pgc_bytes(row, SLICES_ACCOUNT, &len), ACCOUNT_ID_BYTES);
 	h = cells != NULL ? growing_find(cells, &key) : NULL;
 	if (h == NULL) {
 		differ_holding(c, &key, "holding", "nothing", held_text(principal, bonus, found));
 		return;
 	}
 	h->is_seen = true;
-	check_note_row(c, TABLE_HOLDING, &h->row_hash, row, H_HASH);
+	check_note_row(c, TABLE_HOLDING, &h->row_hash, row, SLICES_HASH);
 	if (h->principal != principal || h->bonus != bonus)
 		differ_holding(c, &key, "holding", held_text(h->principal, h->bonus, expected),
 			       held_text(principal, bonus, found));
 	compare_terms(c, h, row);
 	compare_moved(c, h, row);
-	if (lapse_is_early(&h->lapse, last_day(row, H_EXPIRES), last_day(row, H_PRINCIPAL_EXPIRES)))
+	if (lapse_is_early(&h->lapse, last_day(row, SLICES_EXPIRES),
+			   last_day(row, SLICES_PRINCIPAL_EXPIRES)))
 		differ_holding(c, &key, "holding_terms", "kept until its last day",
 			       "expired early");
-	if (!h->is_inherited && (h->bearers.hq != pgc_int(row, H_HQ_BEARS) ||
-				 h->bearers.issuer != pgc_int(row, H_ISSUER_BEARS)))
+	if (!h->is_inherited && (h->bearers.hq != pgc_int(row, SLICES_HQ_BEARS) ||
+				 h->bearers.issuer != pgc_int(row, SLICES_ISSUER_BEARS)))
 		differ_holding(c, &key, "holding_terms", "the bearers of its top-up", "others");
-	if (!pgc_int(row, H_HAS_TERMS))
+	if (!pgc_int(row, SLICES_HAS_TERMS))
 		differ_holding(c, &key, "holding_terms", "those at its issuer", "others");
 }
 
 void check_holdings_open(struct check_run *c)
 {
-	/* The last column tells whether the lot's terms are those of the issuer's row; of a credit
-	 * lot, but for gift and last day. That row itself is compared with the lot's own entry. */
-	pgcursor_open(
-		&c->holdings, c->conn, "holdings",
-		"SELECT account, lot, unit, principal, bonus, issuer, expires, issued_at,"
-		" issued_principal, issued_bonus, moved, unit = 2 OR "
-		"(lot >> 62 = 0 AND trib.lot_holder(lot) = node) OR EXISTS"
-		" (SELECT 1 FROM trib.holding t WHERE t.node = trib.lot_holder(h.lot)"
-		" AND t.account = h.account AND t.lot = h.lot & 4611686018427387903"
-		" AND t.unit = h.unit AND t.issuer = h.issuer"
-		" AND h.expires IS NOT DISTINCT FROM CASE WHEN t.lot = h.lot THEN t.expires END"
-		" AND h.principal_expires IS NOT DISTINCT FROM"
-		" CASE WHEN t.lot = h.lot THEN t.principal_expires END"
-		" AND t.issued_at IS NOT DISTINCT FROM h.issued_at"
-		" AND h.issued_principal = t.issued_principal"
-		" + CASE WHEN t.lot = h.lot THEN 0 ELSE t.issued_bonus END AND h.issued_bonus"
-		" = CASE WHEN t.lot = h.lot THEN t.issued_bonus ELSE 0 END), principal_expires, node,"
-		" coalesce(hq_bears, 0), coalesce(issuer_bears, 0), " ROW_HASH(
-			"h") " FROM trib.holding h WHERE %s ORDER BY trib.store_of(node) = 0, trib.store_of(node)",
-		c->changed);
+	pgcursor_open(&c->holdings, c->conn, "holdings", slices_sql, c->changed);
 	c->has_holding = pgcursor_next(&c->holdings);
 }
 
 void check_holdings_end(struct check_run *c)
 {
 	for (; c->has_holding; c->has_holding = pgcursor_next(&c->holdings))
-		compare_holding(c, (int32_t)pgc_int(&c->holdings, H_NODE), NULL, &c->holdings);
+		compare_holding(c, (int32_t)pgc_int(&c->holdings, SLICES_NODE), NULL, &c->holdings);
 	pgcursor_close(&c->holdings);
 }
 
@@ -189,7 +152,7 @@ static bool is_node_before(int32_t a, int32_t b)
 void check_holdings(struct check_run *c, int32_t node, struct growing *cells)
 {
 	while (c->has_holding) {
-		int32_t of = (int32_t)pgc_int(&c->holdings, H_NODE);
+		int32_t of = (int32_t)pgc_int(&c->holdings, SLICES_NODE);
 
 		if (is_node_before(node, holder_node(of)))
 			break;
@@ -234,27 +197,24 @@ static void check_postings(struct check_run *c, const struct check_store *s)
 	char expected[64], found[64];
 	struct pgcursor rows;
 
-	pgcursor_open(
-		&rows, c->conn, "postings",
-		"SELECT business_day, ledger_account, party1, party2, unit, debit, credit, " ROW_HASH(
-			"p") " FROM trib.posting p WHERE store = %d AND %s",
-		s->store, c->changed);
+	pgcursor_open(&rows, c->conn, "postings", postings_sql, s->store, c->changed);
 	while (pgcursor_next(&rows)) {
-		int64_t debit = pgc_int(&rows, 5), credit = pgc_int(&rows, 6);
+		int64_t debit = pgc_int(&rows, POSTINGS_DEBIT),
+			credit = pgc_int(&rows, POSTINGS_CREDIT);
 		struct refold_posting *p;
 		struct posting_key key;
 
 		memset(&key, 0, sizeof(key));
 		key.store = s->store;
-		key.business_day = pgc_date(&rows, 0);
-		key.account = (int16_t)pgc_int(&rows, 1);
-		key.party1 = (int32_t)pgc_int(&rows, 2);
-		key.party2 = (int32_t)pgc_int(&rows, 3);
-		key.unit = (int16_t)pgc_int(&rows, 4);
+		key.business_day = pgc_date(&rows, POSTINGS_BUSINESS_DAY);
+		key.account = (int16_t)pgc_int(&rows, POSTINGS_LEDGER_ACCOUNT);
+		key.party1 = (int32_t)pgc_int(&rows, POSTINGS_PARTY1);
+		key.party2 = (int32_t)pgc_int(&rows, POSTINGS_PARTY2);
+		key.unit = (int16_t)pgc_int(&rows, POSTINGS_UNIT);
 		p = growing_find(&c->refold.postings, &key);
 		if (p != NULL) {
 			p->is_seen = true;
-			check_note_row(c, TABLE_POSTING, &p->row_hash, &rows, 7);
+			check_note_row(c, TABLE_POSTING, &p->row_hash, &rows, POSTINGS_HASH);
 		}
 		if (p == NULL || p->debit != debit || p->credit != credit)
 			differ_posting(c, &key,
@@ -312,25 +272,23 @@ static void check_totals(struct check_run *c, const struct check_store *s)
 	char expected[64], found[64];
 	struct pgcursor rows;
 
-	pgcursor_open(&rows, c->conn, "totals",
-		      "SELECT business_day, kind, tender, unit, count, amount, " ROW_HASH(
-			      "t") " FROM trib.day_total t WHERE store = %d AND %s",
-		      s->store, c->changed);
+	pgcursor_open(&rows, c->conn, "totals", totals_sql, s->store, c->changed);
 	while (pgcursor_next(&rows)) {
-		int64_t count = pgc_int(&rows, 4), amount = pgc_int(&rows, 5);
+		int64_t count = pgc_int(&rows, TOTALS_COUNT),
+			amount = pgc_int(&rows, TOTALS_AMOUNT);
 		struct refold_total *t;
 		struct total_key key;
 
 		memset(&key, 0, sizeof(key));
 		key.store = s->store;
-		key.business_day = pgc_date(&rows, 0);
-		key.kind = (int16_t)pgc_int(&rows, 1);
-		key.tender = (int16_t)pgc_int(&rows, 2);
-		key.unit = (int16_t)pgc_int(&rows, 3);
+		key.business_day = pgc_date(&rows, TOTALS_BUSINESS_DAY);
+		key.kind = (int16_t)pgc_int(&rows, TOTALS_KIND);
+		key.tender = (int16_t)pgc_int(&rows, TOTALS_TENDER);
+		key.unit = (int16_t)pgc_int(&rows, TOTALS_UNIT);
 		t = growing_find(&c->refold.totals, &key);
 		if (t != NULL) {
 			t->is_seen = true;
-			check_note_row(c, TABLE_TOTAL, &t->row_hash, &rows, 6);
+			check_note_row(c, TABLE_TOTAL, &t->row_hash, &rows, TOTALS_HASH);
 		}
 		if (t == NULL || t->count != count || t->amount != amount)
 			differ_total(c, &key,

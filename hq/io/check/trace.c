@@ -8,9 +8,9 @@
 #include "common/core/fold.h"
 #include "hq/core/growing.h"
 #include "hq/io/db/journal.h"
+#include "hq/io/check/trace.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
-#define DAY "date '1970-01-01' + %d"
 
 struct line {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* these two are the key */
@@ -165,11 +165,7 @@ static int64_t write_lines(const struct trace *t)
 	int64_t n = 0;
 	char sql[512];
 
-	snprintf(sql, sizeof(sql),
-		 "DELETE FROM trib.custody_account WHERE basis_day = " DAY ";"
-		 "INSERT INTO trib.custody_trace VALUES (" DAY ") ON CONFLICT (basis_day) DO UPDATE"
-		 " SET at = now(); COPY trib.custody_account FROM STDIN (FORMAT binary)",
-		 t->basis_day, t->basis_day);
+	snprintf(sql, sizeof(sql), replace_lines_sql, t->basis_day, t->basis_day);
 	expect(t->conn, PQexec(t->conn, sql), PGRES_COPY_IN);
 	pg_copy_begin(&b);
 	for (size_t i = 0; i < growing_n(&t->lines); i++) {
@@ -211,10 +207,7 @@ int trace_main(const char *postgres, int32_t basis_day)
 	growing_init(&t.lines, &grower, sizeof(struct line), ACCOUNT_ID_BYTES + sizeof(int32_t));
 	growing_init(&t.merged, &grower, sizeof(struct merged), ACCOUNT_ID_BYTES);
 	growing_init(&t.shops, &grower, sizeof(struct shop), sizeof(int32_t));
-	/* The lock comes before the snapshot, so that we see what another trace has written. */
-	pg_run(t.conn, "SET statement_timeout = 0; SET cursor_tuple_fraction = 1;"
-		       "BEGIN ISOLATION LEVEL REPEATABLE READ;"
-		       "LOCK trib.custody_trace IN EXCLUSIVE MODE");
+	pg_run(t.conn, begin_trace_sql);
 	load(&t);
 	for (size_t i = 0; i < growing_n(&t.shops); i++)
 		trace_journal(&t, ((const struct shop *)growing_row(&t.shops, i))->store);
