@@ -64,8 +64,8 @@ void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
 	m->has_pin_no = m->pin_no != 0;
 	m->has_needs_pin = m->needs_pin = pg_bool(r, v->first, VIEW_NEEDS_PIN);
 	m->has_is_sent_back = m->is_sent_back = pg_bool(r, v->first, VIEW_IS_SENT_BACK);
-	if (!pg_null(r, v->first, VIEW_OLD_SYSTEM))
-		m->old_system = PQgetvalue(r, v->first, VIEW_OLD_SYSTEM);
+	if (!pg_null(r, v->first, VIEW_OLD_SYSTEM_CODE))
+		m->old_system = PQgetvalue(r, v->first, VIEW_OLD_SYSTEM_CODE);
 }
 
 bool account_view_serves(const struct account_view *v, const uint8_t *id, const uint8_t *card)
@@ -74,6 +74,6 @@ bool account_view_serves(const struct account_view *v, const uint8_t *id, const 
 	uint8_t found[ACCOUNT_ID_BYTES];
 
 	read_cards(pg_text(v->rows, v->first, VIEW_CARDS), &all);
-	return pg_uuid(v->rows, v->first, VIEW_ID, found) == 0 &&
+	return pg_uuid(v->rows, v->first, VIEW_ACCOUNT, found) == 0 &&
 	       memcmp(found, id, sizeof(found)) == 0 && is_usable(v, &all, card);
 }

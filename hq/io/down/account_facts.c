@@ -69,7 +69,7 @@ static Trib__V1__HolderFact *gather(const struct account_view *v, const struct h
 {
 	Trib__V1__HolderFact *all = calloc((size_t)(v->end - v->first) + 4, sizeof(*all)), *f;
 	size_t n = 3;
-	int32_t last = -1, home = (int32_t)pg_int(v->rows, v->first, VIEW_HOME_NODE);
+	int32_t last = -1, home = (int32_t)pg_int(v->rows, v->first, VIEW_HOME_STORE);
 	bool is_home_there = home == to->node;
 	int row = v->first;
 	struct account_part x;
@@ -189,12 +189,12 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 
 	memset(ret, 0, sizeof(*ret));
 	trib__v1__account_facts__init(m);
-	(void)!pg_uuid(r, v->first, VIEW_ID, ret->id); /* the column has that type */
+	(void)!pg_uuid(r, v->first, VIEW_ACCOUNT, ret->id); /* the column has that type */
 	m->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, ret->id };
-	m->home_store = (char *)(uintptr_t)pg_text(r, v->first, VIEW_HOME);
+	m->home_store = (char *)(uintptr_t)pg_text(r, v->first, VIEW_HOME_CODE);
 	m->as_of_ms = hq_wall_ms();
 	m->has_bonus = m->has_points = m->has_status = m->has_has_pin = 1;
-	m->account_type = (char *)(uintptr_t)pg_text(r, v->first, VIEW_TYPE);
+	m->account_type = (char *)(uintptr_t)pg_text(r, v->first, VIEW_ACCOUNT_TYPE);
 	m->tier = (char *)(uintptr_t)pg_text(r, v->first, VIEW_TIER);
 	m->has_tier_no = !pg_null(r, v->first, VIEW_TIER_NO);
 	m->tier_no = (uint64_t)pg_int(r, v->first, VIEW_TIER_NO);

@@ -12,6 +12,7 @@
 #include "hq/core/wants.h"
 #include "hq/io/hqd.h"
 #include "common/core/cards.h"
+#include "hq/io/down/account_view.sql.h"
 
 #define VIEW_MAX_ACCOUNTS 256 /* of one query */
 #define VIEW_MAX_HOLDERS 250 /* holders that facts name; the rest is one holder, "others" */
@@ -39,32 +40,6 @@ struct account_reader {
 void account_views_read(struct hqd *h, const uint8_t (*ids)[ACCOUNT_ID_BYTES],
 			const struct account_reader *readers, size_t n, bool is_patient,
 			db_callback cb, void *ctx);
-
-enum account_view_column { /* of the account; the others are of a slice */
-	VIEW_TYPE = 1,
-	VIEW_TIER,
-	VIEW_TIER_NO, /* null: a top-up of the reader gave a tier, and no review has seen it yet */
-	VIEW_HAS_BOUGHT, /* null: not known */
-	VIEW_STATUS,
-	VIEW_HOME,
-	VIEW_HAS_PIN,
-	VIEW_PIN_SEALED,
-	VIEW_PIN_FAILURES, /* null: there never was one */
-	VIEW_PIN_LOCK_MS,
-	VIEW_IS_HOME, /* the reader */
-	VIEW_HAS_MEMBER, /* null: not told */
-	VIEW_HOME_NODE,
-	VIEW_POINTS_PASSED, /* null: none */
-	VIEW_ID, /* not the one that was asked for, if that is the hash of a linked card */
-	VIEW_CARDS, /* null: nothing was decided about them */
-	VIEW_MERGED_INTO,
-	VIEW_PIN_NO,
-	VIEW_NEEDS_PIN,
-	VIEW_OLD_SYSTEM,
-	VIEW_IS_SENT_BACK,
-	VIEW_BOOKED_SEQ, /* the slices include the reader's journal up to this entry, */
-	VIEW_DOWN_SEQ, /* and its down log up to this message */
-};
 
 struct account_view {
 	const struct hqd *h;

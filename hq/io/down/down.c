@@ -10,6 +10,7 @@
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/down.sql.h"
 
 #define EXTRA_MAX (BOOK_OP_STATEMENTS - 2)
 #define HEAD_ARENA_BYTES 1024
@@ -109,11 +110,7 @@ void down_rows_statement(struct down_rows *r, struct book_statement *ret)
 				     &r->head,  &r->signed_head, &r->part };
 
 	*ret = (struct book_statement){
-		.sql = "INSERT INTO trib.down_log (store, incarnation, seq, bytes, head, signed, part)"
-		       " SELECT store, incarnation, seq, bytes, head, signed, nullif(part, '')"
-		       " FROM unnest($1::int[], $2::int[], $3::bigint[], $4::bytea[],"
-		       " $5::bytea[], $6::bytea[], $7::bytea[])"
-		       " AS d(store, incarnation, seq, bytes, head, signed, part)",
+		.sql = append_messages_sql,
 		.n_params = 7,
 		.want_rows = -1,
 	};
@@ -331,11 +328,7 @@ static void add_update(struct down_op *op)
 		sqltext_item_bytes(&op->head, m->to.head, HEAD_BYTES);
 	}
 	*s = (struct book_statement){
-		.sql = "UPDATE trib.incarnation i SET down_seq = d.to_seq, down_head = d.head"
-		       " FROM unnest($1::int[], $2::int[], $3::bigint[], $4::bigint[], $5::bytea[])"
-		       " AS d(store, incarnation, from_seq, to_seq, head)"
-		       " WHERE i.store = d.store AND i.incarnation = d.incarnation"
-		       " AND i.down_seq = d.from_seq",
+		.sql = move_ends_sql,
 		.n_params = 5,
 		.want_rows = (int)op->n_moved,
 	};

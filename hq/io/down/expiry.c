@@ -13,6 +13,7 @@
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/expiry.sql.h"
 
 #define SLICES_AT_ONCE 200
 #define LOOK_S 60.0
@@ -32,51 +33,6 @@ static struct {
 	int n_passed; /* such rows of this round's earlier ops; the next round tries them again */
 	struct position hq_end; /* where HQ's journal ends after it */
 } expiry; /* a process has one HQ */
-
-static const char due_sql[] =
-	"SELECT e.account, e.lot, e.expires - date '1970-01-01', h.principal, h.bonus, h.issuer,"
-	" h.expires - date '1970-01-01', h.principal_expires - date '1970-01-01',"
-	" (extract(epoch FROM h.issued_at) * 1000)::int8,"
-	" greatest(h.issued_principal, h.principal), greatest(h.issued_bonus, h.bonus)" /* B23 */
-	" FROM (SELECT * FROM trib.pool_expiry WHERE expires < date '1970-01-01' + $1::int4"
-	" ORDER BY expires, account, lot LIMIT $2::int4 OFFSET $3::int4) e"
-	" JOIN trib.holding h ON h.node = 0 AND h.account = e.account AND h.lot = e.lot AND h.unit = 1"
-	" ORDER BY e.account, e.lot";
-
-enum {
-	ACCOUNT,
-	LOT,
-	DUE,
-	PRINCIPAL,
-	BONUS,
-	ISSUER,
-	EXPIRES,
-	PRINCIPAL_EXPIRES,
-	ISSUED_MS,
-	ISSUED_PRINCIPAL,
-	ISSUED_BONUS
-};
-
-/* Drop the rows that were due. */
-static const char drop_sql[] =
-	"DELETE FROM trib.pool_expiry e USING unnest($1::int4[], $2::uuid[], $3::int8[])"
-	" AS d(due, account, lot) WHERE e.expires = date '1970-01-01' + d.due"
-	" AND e.account = d.account AND e.lot = d.lot";
-
-/* Take from the slices what has expired. What is left of a slice may expire later. */
-static const char take_sql[] =
-	"WITH d AS (SELECT * FROM unnest($1::uuid[], $2::int8[], $3::int8[], $4::int8[], $5::int8[],"
-	" $6::int8[]) AS d(account, lot, had_p, had_b, principal, bonus)),"
-	" u AS (UPDATE trib.holding h SET principal = d.principal, bonus = d.bonus FROM d"
-	" WHERE h.node = 0 AND h.account = d.account AND h.lot = d.lot AND h.unit = 1"
-	" AND h.principal = d.had_p AND h.bonus = d.had_b"
-	" RETURNING h.account, h.lot, least(CASE WHEN h.bonus > 0 THEN h.expires END,"
-	" CASE WHEN h.principal > 0 THEN h.principal_expires END) AS next),"
-	" e AS (INSERT INTO trib.pool_expiry SELECT next, account, lot FROM u WHERE next IS NOT NULL"
-	" ON CONFLICT DO NOTHING),"
-	" f AS (INSERT INTO trib.facts_due SELECT DISTINCT a.home_store, a.account FROM d"
-	" JOIN trib.account a USING (account) WHERE d.principal < d.had_p OR d.bonus < d.had_b"
-	" ON CONFLICT DO NOTHING) SELECT 1 FROM u";
 
 enum {
 	TAKE_ACCOUNT,
@@ -103,16 +59,16 @@ static int32_t last_day(const PGresult *r, int row, int col)
 
 static struct slice slice_at(const PGresult *r, int row)
 {
-	return (struct slice){ .lot = pg_int(r, row, LOT),
+	return (struct slice){ .lot = pg_int(r, row, DUE_LOT),
 			       .unit = TRIB__V1__UNIT__UNIT_VALUE,
-			       .issuer = (int32_t)pg_int(r, row, ISSUER),
-			       .expires = last_day(r, row, EXPIRES),
-			       .principal_expires = last_day(r, row, PRINCIPAL_EXPIRES),
-			       .issued_ms = pg_int(r, row, ISSUED_MS),
-			       .issued_principal = pg_int(r, row, ISSUED_PRINCIPAL),
-			       .issued_bonus = pg_int(r, row, ISSUED_BONUS),
-			       .principal = pg_int(r, row, PRINCIPAL),
-			       .bonus = pg_int(r, row, BONUS) };
+			       .issuer = (int32_t)pg_int(r, row, DUE_ISSUER),
+			       .expires = last_day(r, row, DUE_EXPIRES),
+			       .principal_expires = last_day(r, row, DUE_PRINCIPAL_EXPIRES),
+			       .issued_ms = pg_int(r, row, DUE_ISSUED_MS),
+			       .issued_principal = pg_int(r, row, DUE_ISSUED_PRINCIPAL),
+			       .issued_bonus = pg_int(r, row, DUE_ISSUED_BONUS),
+			       .principal = pg_int(r, row, DUE_PRINCIPAL),
+			       .bonus = pg_int(r, row, DUE_BONUS) };
 }
 
 /* Add what changes in the account's rows [from, end). A slice may have two of them, since its gift
@@ -124,10 +80,10 @@ static void add_rows(struct taking *t, const PGresult *r, int from, int end,
 		struct slice s = slice_at(r, i);
 		struct slice_live live = slice_live(&s, expiry.today);
 
-		sqltext_item_int(&t->columns[DROP_DUE], pg_int(r, i, DUE));
+		sqltext_item_int(&t->columns[DROP_DUE], pg_int(r, i, DUE_DAY));
 		sqltext_item_uuid(&t->columns[DROP_ACCOUNT], id);
 		sqltext_item_int(&t->columns[DROP_LOT], s.lot);
-		if (i > from && pg_int(r, i - 1, LOT) == s.lot)
+		if (i > from && pg_int(r, i - 1, DUE_LOT) == s.lot)
 			continue;
 		sqltext_item_uuid(&t->columns[TAKE_ACCOUNT], id);
 		sqltext_item_int(&t->columns[TAKE_LOT], s.lot);
@@ -202,9 +158,9 @@ static int fill(void *ctx, struct down_op *op)
 
 		end = from + 1;
 		while (end < PQntuples(r) &&
-		       strcmp(pg_text(r, end, ACCOUNT), pg_text(r, from, ACCOUNT)) == 0)
+		       strcmp(pg_text(r, end, DUE_ACCOUNT), pg_text(r, from, DUE_ACCOUNT)) == 0)
 			end++;
-		if (pg_uuid(r, from, ACCOUNT, id) == 0 &&
+		if (pg_uuid(r, from, DUE_ACCOUNT, id) == 0 &&
 		    add_entry(&own, r, from, end, id, &why) == 0) {
 			add_rows(&t, r, from, end, id);
 			continue;

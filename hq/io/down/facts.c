@@ -11,6 +11,7 @@
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/facts.sql.h"
 
 #define RETRY_S 2.0
 #define GATHER_S 0.2 /* wait so long, to tell of many accounts in one round */
@@ -25,21 +26,6 @@ struct facts {
 };
 
 static struct facts facts; /* a process has one HQ */
-
-/* Facts for a store without a box wait for its next one, and those for a log in doubt until it is not. */
-static const char due_sql[] =
-	"SELECT d.store, d.account, s.incarnation, d.turn FROM trib.facts_due d"
-	" LEFT JOIN trib.incarnation s ON s.store = d.store AND s.state = 'active'"
-	" WHERE d.store NOT IN (SELECT store FROM trib.store WHERE state = 'fenced')"
-	" AND coalesce(trib.holder_of(s.store, s.incarnation), 0) <> ALL ($2::int4[])"
-	" ORDER BY d.store, d.account LIMIT $1::int4";
-
-enum {
-	STORE,
-	ACCOUNT,
-	INCARNATION,
-	TURN
-};
 
 /* Add the message that tells s of the account. */
 static int add_message(struct down_op *op, struct hq_stream *s, const struct account_view *view)
@@ -73,29 +59,27 @@ static int fill(void *ctx, struct down_op *op)
 	const PGresult *r = f->due;
 	struct sqltext stores = { 0 }, accounts = { 0 }, turns = { 0 };
 	struct book_statement drop = {
-		.sql = "DELETE FROM trib.facts_due f USING unnest($1::int[], $2::uuid[], $3::int[])"
-		       " AS d(store, account, turn) WHERE f.store = d.store AND f.account = d.account"
-		       " AND f.turn = d.turn",
+		.sql = drop_sql,
 		.n_params = 3,
 		.want_rows = -1,
 	};
 	int ret = 0, at = 0;
 
 	for (int i = 0; i < PQntuples(r) && ret == 0; i++) {
-		struct hq_stream *s = streams_find(f->h, (int32_t)pg_int(r, i, STORE),
-						   (uint32_t)pg_int(r, i, INCARNATION));
+		struct hq_stream *s = streams_find(f->h, (int32_t)pg_int(r, i, DUE_STORE),
+						   (uint32_t)pg_int(r, i, DUE_INCARNATION));
 		struct account_view view;
 		uint8_t id[ACCOUNT_ID_BYTES];
 
-		ret = pg_uuid(r, i, ACCOUNT, id);
+		ret = pg_uuid(r, i, DUE_ACCOUNT, id);
 		if (ret == 0 &&
 		    account_view_at(f->h, f->views, (size_t)i, account_view_day(f->h, 0), &at,
 				    &view) &&
 		    s != NULL && s->is_active)
 			ret = tell(op, s, &view, id);
-		sqltext_item_int(&stores, pg_int(r, i, STORE));
+		sqltext_item_int(&stores, pg_int(r, i, DUE_STORE));
 		sqltext_item_uuid(&accounts, id);
-		sqltext_item_int(&turns, pg_int(r, i, TURN));
+		sqltext_item_int(&turns, pg_int(r, i, DUE_TURN));
 	}
 	sqltext_array_end(&stores);
 	sqltext_array_end(&accounts);
@@ -168,10 +152,11 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	if (!keep(f, err, rows, message, &f->due))
 		return;
 	for (int i = 0; i < PQntuples(f->due); i++) {
-		(void)!pg_uuid(f->due, i, ACCOUNT, ids[i]); /* fill() checks it again */
-		readers[i] = (struct account_reader){ .store = (int32_t)pg_int(f->due, i, STORE),
-						      .needs_lots = true,
-						      .today = account_view_day(f->h, 0) };
+		(void)!pg_uuid(f->due, i, DUE_ACCOUNT, ids[i]); /* fill() checks it again */
+		readers[i] =
+			(struct account_reader){ .store = (int32_t)pg_int(f->due, i, DUE_STORE),
+						 .needs_lots = true,
+						 .today = account_view_day(f->h, 0) };
 	}
 	account_views_read(f->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])ids, readers,
 			   (size_t)PQntuples(f->due), true, on_views, f);

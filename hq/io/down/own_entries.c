@@ -7,6 +7,7 @@
 #include "common/core/entry.h"
 #include "common/core/fold.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/own_entries.sql.h"
 
 void own_entries_init(struct own_entries *t, const struct hqd *h)
 {
@@ -114,11 +115,7 @@ static void state_entries(const struct own_entries *t, struct down_op *op)
 	struct pg_buffer row = { 0 };
 	struct sqltext epoch = { 0 }, from = { 0 }, to = { 0 }, head = { 0 };
 	struct book_statement cursor = {
-		.sql = "WITH u AS (UPDATE trib.incarnation SET booked_seq = $3::int8,"
-		       " booked_head = $4::bytea WHERE store = 0 AND incarnation = $1::int4"
-		       " AND booked_seq = $2::int8 RETURNING 1)"
-		       " INSERT INTO trib.booking (store, incarnation, from_seq, to_seq)"
-		       " SELECT 0, $1::int4, $2::int8 + 1, $3::int8 FROM u",
+		.sql = cursor_sql,
 		.n_params = 4,
 		.want_rows = 1,
 	};
@@ -159,22 +156,6 @@ static void state_cells(const char *sql, const char *day, struct sqltext *column
 	}
 	down_op_statement(op, &s);
 }
-
-static const char posting_sql[] =
-	"INSERT INTO trib.posting AS p SELECT 0, date '1970-01-01' + $1::int4,"
-	" account, party1, party2, unit, sum(debit)::int8, sum(credit)::int8"
-	" FROM unnest($2::int2[], $3::int4[], $4::int4[], $5::int2[], $6::int8[], $7::int8[])"
-	" AS d(account, party1, party2, unit, debit, credit) GROUP BY account, party1, party2, unit"
-	" ON CONFLICT (store, business_day, ledger_account, party1, party2, unit)"
-	" DO UPDATE SET debit = p.debit + excluded.debit, credit = p.credit + excluded.credit";
-
-static const char total_sql[] =
-	"INSERT INTO trib.day_total AS t SELECT 0, date '1970-01-01' + $1::int4,"
-	" kind, tender, unit, sum(count)::int8, sum(amount)::int8"
-	" FROM unnest($2::int2[], $3::int2[], $4::int2[], $5::int8[], $6::int8[])"
-	" AS d(kind, tender, unit, count, amount) GROUP BY kind, tender, unit"
-	" ON CONFLICT (store, business_day, kind, tender, unit)"
-	" DO UPDATE SET count = t.count + excluded.count, amount = t.amount + excluded.amount";
 
 void own_entries_state(struct own_entries *t, struct down_op *op)
 {

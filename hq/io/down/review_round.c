@@ -9,82 +9,10 @@
 #include "hq/io/clock.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/review_round.sql.h"
 
 _Static_assert(REVIEW_AT_ONCE <= JOURNAL_ROW_MAX, "each account may get an entry");
-_Static_assert(AMOUNT_MAX == INT64_C(1000000000000), "the statement below has the same bound");
-
-#define MONEY_OF(kind)                                                                \
-	"least(coalesce(sum(net) FILTER (WHERE kind = " kind "), 0), 1000000000000)," \
-	" coalesce(max(net) FILTER (WHERE kind = " kind "), 0)"
-#define SUMS MONEY_OF("36") ", " MONEY_OF("35")
-
-/* A row for each account. Its days and its stores are lists of numbers. No entry is unpacked: the
- * journal has the amounts, and trib.receipt what came back of them. */
-static const char read_sql[] =
-	"SELECT d.account, a.tier, s.tier_no, s.given, s.given_until - date '1970-01-01',"
-	" (to_timestamp($3::int8 / 1000) AT TIME ZONE home.time_zone)::date - date '1970-01-01',"
-	" (SELECT max(t.no) FROM trib.tier_top_up t WHERE t.account = d.account), x.days, x.stores"
-	" FROM ((SELECT account FROM trib.review_due ORDER BY no LIMIT $1::int4)"
-	" UNION ALL SELECT unnest($2::uuid[])) d LEFT JOIN trib.account a ON a.account = d.account"
-	" LEFT JOIN trib.standing s ON s.account = d.account"
-	" LEFT JOIN trib.store home ON home.store = a.home_store"
-	" CROSS JOIN LATERAL (WITH e AS (SELECT j.store, j.kind,"
-	" j.business_day - date '1970-01-01' AS day, j.amount - coalesce((SELECT r.refunded"
-	" FROM trib.receipt r WHERE (r.store, r.incarnation, r.seq) = (j.store, j.incarnation, j.seq)),"
-	" 0) AS net FROM unnest(trib.kin(d.account)) k, LATERAL (SELECT store, incarnation, seq, kind,"
-	" business_day, amount FROM trib.account_entry WHERE of = k OFFSET 0) j WHERE j.store <> 0"
-	" AND NOT EXISTS (SELECT FROM trib.quarantine q"
-	" WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq) OFFSET 0))"
-	" SELECT (SELECT string_agg(store || ' ' || sold::int4, ' ') FROM (SELECT store,"
-	" bool_or(kind = 36) AS sold FROM e GROUP BY store) y) AS stores,"
-	" (SELECT string_agg(sums, ' ' ORDER BY day) FROM (SELECT day, concat_ws(' ', day, " SUMS
-	") AS sums FROM e WHERE kind IN (35, 36) GROUP BY day) y) AS days) x";
-
-enum {
-	ACCOUNT,
-	TIER, /* null: there is no such account */
-	TIER_NO,
-	GIVEN,
-	GIVEN_UNTIL,
-	TODAY, /* at its home store */
-	TOP_UP_NO, /* its last row of trib.tier_top_up */
-	DAYS,
-	STORES
-};
-
-#define NEW_STANDING                                                   \
-	"(excluded.tier_no, excluded.tier_until, excluded.has_bought," \
-	" excluded.holds_from, excluded.holds_to)"
-
-/* It returns no row for an account whose standing has changed since it was read: that is by a commit
- * of which we did not hear. */
-static const char put_sql[] =
-	"WITH d AS (SELECT d.*, convert_from(d.name, 'UTF8') AS tier, home.time_zone"
-	" FROM unnest($1::uuid[], $2::bytea[], $3::int8[], $4::int8[], $5::int4[], $6::int4[],"
-	" $7::int4[], $8::bool[], $9::int8[])"
-	" AS d(account, name, was_no, tier_no, until, from_day, to_day, has_bought, top_up_no)"
-	" JOIN trib.account a USING (account) JOIN trib.store home ON home.store = a.home_store),"
-	" s AS (INSERT INTO trib.standing AS s SELECT account, tier_no,"
-	" date '1970-01-01' + nullif(until, 2147483647), has_bought,"
-	" (date '1970-01-01' + nullif(from_day, -2147483648))::timestamp AT TIME ZONE time_zone,"
-	" (date '1970-01-02' + nullif(to_day, 2147483647))::timestamp AT TIME ZONE time_zone FROM d"
-	" ON CONFLICT (account) DO UPDATE SET (tier_no, tier_until, has_bought, holds_from, holds_to)"
-	" = " NEW_STANDING
-	" WHERE (s.tier_no, s.tier_until, s.has_bought, s.holds_from, s.holds_to)"
-	" IS DISTINCT FROM " NEW_STANDING "),"
-	" a AS (UPDATE trib.account a SET tier = d.tier FROM d WHERE a.account = d.account"
-	" AND a.tier <> d.tier RETURNING a.account, a.tier),"
-	" h AS (INSERT INTO trib.tier_had SELECT * FROM a WHERE tier <> '' ON CONFLICT DO NOTHING),"
-	" t AS (DELETE FROM trib.tier_top_up t USING d WHERE t.account = d.account"
-	" AND t.no <= d.top_up_no),"
-	" k AS (INSERT INTO trib.account_known AS k SELECT n.account, n.store, 0,"
-	" CASE WHEN n.sold OR n.store = a.home_store THEN n.sold END"
-	" FROM unnest($10::uuid[], $11::int4[], $12::bool[]) AS n(account, store, sold)"
-	" JOIN trib.account a USING (account) ON CONFLICT (account, store) DO UPDATE"
-	" SET has_bought = true WHERE excluded.has_bought AND k.has_bought IS NOT TRUE),"
-	" r AS (DELETE FROM trib.review_due WHERE account = ANY ($13::uuid[]))"
-	" SELECT 1 FROM d WHERE d.was_no"
-	" = coalesce((SELECT o.tier_no FROM trib.standing o WHERE o.account = d.account), 0)";
+_Static_assert(AMOUNT_MAX == AMOUNT_MAX_IN_SQL, "read_sql has the same bound");
 
 enum {
 	PUT_ACCOUNT,
@@ -103,20 +31,6 @@ enum {
 	N_COLUMNS
 };
 
-/* Facts are due for the stores that have not heard the standing (B19). $2: also of purchases. */
-static const char tell_sql[] =
-	"WITH k AS (UPDATE trib.account_known k SET tier_no = s.tier_no,"
-	" has_bought = CASE WHEN $2::bool THEN s.has_bought ELSE k.has_bought END"
-	" FROM trib.standing s WHERE s.account = ANY ($1::uuid[]) AND k.account = s.account"
-	" AND k.account = ANY ($1::uuid[])"
-	" AND (k.tier_no <> s.tier_no OR $2::bool AND k.has_bought IS DISTINCT FROM s.has_bought)"
-	" RETURNING k.store, k.account) INSERT INTO trib.facts_due AS f SELECT * FROM k"
-	" ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1";
-
-static const char give_sql[] =
-	"UPDATE trib.standing SET given = $2, given_until = date '1970-01-01' + $3::int4,"
-	" given_reason = $4 WHERE account = ANY ($1::uuid[])";
-
 static int64_t next_number(const char **list)
 {
 	char *end;
@@ -128,12 +42,12 @@ static int64_t next_number(const char **list)
 
 static struct tier_decision decide(const struct review_round *x, int row)
 {
-	const char *list = pg_text(x->rows, row, DAYS);
+	const char *list = pg_text(x->rows, row, READ_DAYS);
 	size_t room = strlen(list) / 10 + 1; /* a day is five numbers, and a space after each */
 	struct tier_day *days = calloc(room, sizeof(*days));
 	struct tier_history h = { .days = days,
-				  .given = pg_text(x->rows, row, GIVEN),
-				  .given_until = (int32_t)pg_int(x->rows, row, GIVEN_UNTIL) };
+				  .given = pg_text(x->rows, row, READ_GIVEN),
+				  .given_until = (int32_t)pg_int(x->rows, row, READ_GIVEN_UNTIL) };
 	struct tier_decision decision;
 
 	if (days == NULL)
@@ -151,7 +65,7 @@ static struct tier_decision decide(const struct review_round *x, int row)
 		h.given = x->gift->tier;
 		h.given_until = x->gift->until;
 	}
-	decision = tiers_decide(review_rules(x->h), &h, (int32_t)pg_int(x->rows, row, TODAY));
+	decision = tiers_decide(review_rules(x->h), &h, (int32_t)pg_int(x->rows, row, READ_TODAY));
 	free(days);
 	return decision;
 }
@@ -203,8 +117,9 @@ static bool add_stores(const char *list, const uint8_t id[ACCOUNT_ID_BYTES],
 static void add_account(struct review_round *x, int row, uint8_t id[ACCOUNT_ID_BYTES],
 			struct own_entries *own, struct sqltext *columns)
 {
-	const char *was = pg_text(x->rows, row, TIER);
-	int64_t no = pg_int(x->rows, row, TIER_NO), top_up_no = pg_int(x->rows, row, TOP_UP_NO);
+	const char *was = pg_text(x->rows, row, READ_TIER);
+	int64_t no = pg_int(x->rows, row, READ_TIER_NO),
+		top_up_no = pg_int(x->rows, row, READ_TOP_UP_NO);
 	struct tier_decision d = decide(x, row);
 	bool is_changed = x->gift != NULL || strcmp(d.tier, was) != 0;
 
@@ -221,7 +136,7 @@ static void add_account(struct review_round *x, int row, uint8_t id[ACCOUNT_ID_B
 	sqltext_item_int(&columns[PUT_FROM], d.from);
 	sqltext_item_int(&columns[PUT_TO], d.to);
 	sqltext_item_int(&columns[PUT_HAS_BOUGHT],
-			 add_stores(pg_text(x->rows, row, STORES), id, columns));
+			 add_stores(pg_text(x->rows, row, READ_STORES), id, columns));
 	sqltext_item_int(&columns[PUT_TOP_UP_NO], top_up_no);
 }
 
@@ -252,9 +167,9 @@ static int fill(void *ctx, struct down_op *op)
 	for (int i = 0; i < PQntuples(x->rows); i++) {
 		uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
 
-		(void)!pg_uuid(x->rows, i, ACCOUNT, id); /* the column has that type */
+		(void)!pg_uuid(x->rows, i, READ_ACCOUNT, id); /* the column has that type */
 		sqltext_item_uuid(&columns[DONE_ACCOUNT], id);
-		if (pg_null(x->rows, i, TIER))
+		if (pg_null(x->rows, i, READ_TIER))
 			continue;
 		add_account(x, i, id, &own, columns);
 		put.want_rows++;
@@ -293,9 +208,10 @@ static void on_written(void *ctx, int err, const char *message)
 
 static int check_gift(const struct review_gift *gift, const PGresult *rows)
 {
-	if (pg_null(rows, 0, TIER))
+	if (pg_null(rows, 0, READ_TIER))
 		return ERR_NOT_FOUND;
-	return gift->tier[0] != '\0' && gift->until < pg_int(rows, 0, TODAY) ? ERR_UNDERFLOW : 0;
+	return gift->tier[0] != '\0' && gift->until < pg_int(rows, 0, READ_TODAY) ? ERR_UNDERFLOW :
+										    0;
 }
 
 static void on_read(void *ctx, int err, const PGresult *rows, const char *message)

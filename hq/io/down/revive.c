@@ -13,6 +13,7 @@
 #include "hq/core/revival.h"
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/own_entries.h"
+#include "hq/io/down/revive.sql.h"
 
 #define ARENA_BYTES (512u * 1024) /* for an entry with HOLDINGS_MAX_MOVES effects */
 
@@ -30,32 +31,6 @@ struct revive {
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
-
-/* The account's entries from which the decision follows. */
-#define DECISIVE                                                                   \
-	"trib.account_entry j WHERE j.of = $1::uuid AND j.kind IN (41, 110, 113)"  \
-	" AND NOT EXISTS (SELECT 1 FROM trib.quarantine q WHERE q.store = j.store" \
-	" AND q.incarnation = j.incarnation AND q.seq = j.seq)"
-
-static const char entries_sql[] =
-	"SELECT e.bytes FROM trib.account a LEFT JOIN (SELECT j.account, j.bytes FROM " DECISIVE
-	") e USING (account) WHERE a.account = $1::uuid";
-
-static const char same_sql[] = "SELECT 1 WHERE (SELECT count(*) FROM " DECISIVE ") = $2::int8";
-
-/* A credit lot has its lot's issuer and time. All of the lot counts as its principal. */
-static const char put_sql[] =
-	"WITH i AS (INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus, issuer,"
-	" issued_at, issued_principal, issued_bonus, excess)"
-	" SELECT 0, t.account, d.lot, t.unit, d.principal,"
-	" 0, t.issuer, t.issued_at, t.issued_principal + t.issued_bonus, 0, t.excess"
-	" FROM unnest($2::int8[], $3::int8[])"
-	" AS d(lot, principal) JOIN trib.holding t ON t.node = trib.lot_holder(d.lot)"
-	" AND t.account = $1::uuid AND t.lot = d.lot & 4611686018427387903 AND t.unit = 1"
-	" ON CONFLICT (node, account, lot, unit)"
-	" DO UPDATE SET principal = h.principal + excluded.principal RETURNING 1),"
-	" f AS (INSERT INTO trib.facts_due SELECT home_store, account FROM trib.account"
-	" WHERE account = $1::uuid ON CONFLICT DO NOTHING) SELECT 1 FROM i";
 
 static void end(struct revive *x, int err, const char *message)
 {
@@ -120,12 +95,12 @@ static int decide(struct revive *x, const PGresult *rows)
 	int r = 0;
 
 	all.n = 0;
-	for (int i = 0; i < PQntuples(rows) && r == 0 && !pg_null(rows, i, 0); i++) {
+	for (int i = 0; i < PQntuples(rows) && r == 0 && !pg_null(rows, i, ENTRIES_BYTES); i++) {
 		Trib__V1__Entry *e;
 		uint8_t *bytes;
 		size_t len;
 
-		r = pg_bytes_dup(rows, i, 0, &bytes, &len);
+		r = pg_bytes_dup(rows, i, ENTRIES_BYTES, &bytes, &len);
 		if (r < 0)
 			return r;
 		e = trib__v1__entry__unpack(NULL, len, bytes);

@@ -10,6 +10,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/rules.sql.h"
 
 #define RULES_ARENA_BYTES (4u << 20)
 #define SIGNED_EXTRA_BYTES 100 /* key id, signature and their headers */
@@ -124,16 +125,8 @@ static void add_insert(const struct publish *p, const char *closed, struct down_
 {
 	const Trib__V1__RuleSet *set = &p->set;
 	char version[24], starts[24], effective[24];
-	/* The condition holds unless PostgreSQL has crashed since it took the parts. */
 	const struct book_statement insert = {
-		.sql = "WITH sent AS (UPDATE trib.incarnation SET rules_sent = $1::bigint"
-		       " WHERE $6::bytea IS NULL AND state = 'active' AND store <> 0"
-		       " AND trib.holder_of(store, incarnation) <> ALL ($9::int4[]))"
-		       " INSERT INTO trib.rule_set (version, name, signed, source, reason, parts,"
-		       " starts_at, effective_at) SELECT $1::bigint, $2::text, $3::bytea, $4::text,"
-		       " $5::text, $6::bytea, to_timestamp($7::bigint) AT TIME ZONE 'UTC',"
-		       " to_timestamp($8::bigint / 1000.0)"
-		       " WHERE $6::bytea IS NULL OR trib.rule_source($6::bytea) IS NOT NULL",
+		.sql = insert_rule_set_sql,
 		.n_params = 9,
 		.values = { version, set->name, (const char *)p->signed_set.data,
 			    set->has_source ? (const char *)set->source.data : "", p->reason,
@@ -273,8 +266,9 @@ static void on_source(void *ctx, int err, const PGresult *rows, const char *mess
 		finish(p, err, message);
 		return;
 	}
-	p->set.effective_ms = pg_int(rows, 0, 1);
-	if (pg_null(rows, 0, 0) || pg_bytes_dup(rows, 0, 0, &source, &len) < 0)
+	p->set.effective_ms = pg_int(rows, 0, UPLOAD_EFFECTIVE_MS);
+	if (pg_null(rows, 0, UPLOAD_SOURCE) ||
+	    pg_bytes_dup(rows, 0, UPLOAD_SOURCE, &source, &len) < 0)
 		is_good = refuse(p, "parts", "one of them has not been sent");
 	else
 		is_good = take_source(p, source, len);
@@ -292,12 +286,7 @@ static void read_source(struct publish *p)
 
 	sqltext_add_hex(&top, p->top.data, p->top.len);
 	snprintf(starts, sizeof(starts), "%lld", (long long)p->set.starts_s);
-	/* While there is no store, the last time zone of the world counts. */
-	db_query(p->h->db,
-		 "SELECT trib.rule_source($1::bytea), 1000 * coalesce((SELECT extract(epoch FROM"
-		 " max(to_timestamp($2::bigint) AT TIME ZONE 'UTC' AT TIME ZONE time_zone))::bigint"
-		 " FROM trib.store WHERE store <> 0 AND $2::bigint > 0), $2::bigint + 12 * 3600)",
-		 2, (const char *const[]){ top.data, starts }, on_source, p);
+	db_query(p->h->db, upload_sql, 2, (const char *const[]){ top.data, starts }, on_source, p);
 	sqltext_finish(&top);
 }
 

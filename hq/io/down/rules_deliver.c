@@ -15,6 +15,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/rules_deliver.sql.h"
 
 #define ROUNDS_MAX 2 /* that are read or written at a time: a grant may wait for their commits */
 #define PARTS_MIN 2u /* of a round */
@@ -33,14 +34,6 @@ struct round {
 
 static unsigned n_rounds; /* a process has one HQ */
 static uint32_t next_stream; /* whose turn it is */
-
-static const char lacking_sql[] =
-	"SELECT signed, 0 FROM trib.rule_set WHERE version = $3::bigint UNION ALL"
-	" SELECT (SELECT bytes FROM trib.rule_part p WHERE p.hash = l.hash), 1 FROM"
-	" (SELECT DISTINCT n.hash FROM trib.rule_set r,"
-	" trib.part_names(r.parts || trib.join_parts(r.parts)) n WHERE r.version = $3::bigint"
-	" AND NOT EXISTS (SELECT FROM trib.down_log d WHERE d.store = $1::int"
-	" AND d.incarnation = $2::int AND d.part = n.hash OFFSET 0) LIMIT $4::int + 1) l ORDER BY 2";
 
 const struct published_rules *rules_next(const struct hqd *h, uint64_t sent)
 {
@@ -71,7 +64,8 @@ static int add_row(const struct round *r, struct down_op *op, int row)
 	ProtobufCBinaryData bytes;
 	int err;
 
-	if (pg_null(r->rows, row, 0) || pg_bytes_dup(r->rows, row, 0, &bytes.data, &bytes.len) < 0)
+	if (pg_null(r->rows, row, LACKING_SIGNED_OR_PART) ||
+	    pg_bytes_dup(r->rows, row, LACKING_SIGNED_OR_PART, &bytes.data, &bytes.len) < 0)
 		return ERR_NOT_FOUND;
 	m.has_rules_wait_ms = row == 0;
 	if (row > 0) {

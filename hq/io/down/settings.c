@@ -9,6 +9,7 @@
 #include "hq/io/down/doors.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
+#include "hq/io/down/settings.sql.h"
 
 #define RETRY_S 5.0
 
@@ -23,19 +24,6 @@ struct announcement {
 };
 
 static struct announcement announcement; /* a process has one HQ */
-
-static const char due_sql[] =
-	"SELECT i.store, i.incarnation, s.entity, s.time_zone, s.cutoff_min"
-	" FROM trib.incarnation i JOIN trib.store s USING (store) WHERE i.state = 'active'"
-	" AND i.store <> 0 AND i.announced_kinds IS DISTINCT FROM $1::int[] ORDER BY 1, 2";
-
-enum {
-	STORE,
-	INCARNATION,
-	ENTITY,
-	TIME_ZONE,
-	CUTOFF
-};
 
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
 		   const char *time_zone, int32_t cutoff_min)
@@ -111,8 +99,8 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__StoreSettings body;
 
-	settings_init(&body, s->code, pg_text(r, row, ENTITY), pg_text(r, row, TIME_ZONE),
-		      (int32_t)pg_int(r, row, CUTOFF));
+	settings_init(&body, s->code, pg_text(r, row, DUE_ENTITY), pg_text(r, row, DUE_TIME_ZONE),
+		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN));
 	settings_set_region(announcement.h, &body, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
@@ -127,30 +115,24 @@ static int fill(void *ctx, struct down_op *op)
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
 	struct book_statement record = {
-		.sql = "UPDATE trib.incarnation i SET announced_kinds = $3::int[] FROM"
-		       " unnest($1::int[], $2::int[], $4::bytea[], $5::int[])"
-		       " AS d(store, incarnation, time_zone, cutoff_min) JOIN trib.store s"
-		       " USING (store, cutoff_min)"
-		       " WHERE i.store = d.store AND i.incarnation = d.incarnation"
-		       " AND s.time_zone = convert_from(d.time_zone, 'UTF8')"
-		       " AND i.announced_kinds IS DISTINCT FROM $3::int[]",
+		.sql = record_sql,
 		.n_params = 5,
 	};
 	int ret = 0;
 
 	a->n_told = 0;
 	for (int i = 0; i < PQntuples(a->rows) && ret == 0; i++) {
-		struct hq_stream *s = streams_find(a->h, (int32_t)pg_int(a->rows, i, STORE),
-						   (uint32_t)pg_int(a->rows, i, INCARNATION));
+		struct hq_stream *s = streams_find(a->h, (int32_t)pg_int(a->rows, i, DUE_STORE),
+						   (uint32_t)pg_int(a->rows, i, DUE_INCARNATION));
 
 		if (s == NULL || !s->is_active || s->has_kinds || !streams_is_log_open(a->h, s))
 			continue;
 		ret = add_message(op, s, a->rows, i);
 		sqltext_item_int(&stores, s->node);
 		sqltext_item_int(&incarnations, s->incarnation);
-		sqltext_item_bytes(&zones, pg_text(a->rows, i, TIME_ZONE),
-				   strlen(pg_text(a->rows, i, TIME_ZONE)));
-		sqltext_item_int(&cutoffs, pg_int(a->rows, i, CUTOFF));
+		sqltext_item_bytes(&zones, pg_text(a->rows, i, DUE_TIME_ZONE),
+				   strlen(pg_text(a->rows, i, DUE_TIME_ZONE)));
+		sqltext_item_int(&cutoffs, pg_int(a->rows, i, DUE_CUTOFF_MIN));
 		a->told[a->n_told++] = s;
 	}
 	sqltext_array_end(&stores);

@@ -1,0 +1,217 @@
+-- The statement that reads accounts for wants and for facts, in four variants at the end of this file.
+--
+-- Its plan is tuned: run `tests/bench/run foreign` before and after a change. `OFFSET 0` keeps the planner from merging
+-- a subquery into the query around it, so that it is computed once for each account, with lookups by index.
+--
+-- `v` is what the caller asks, `a` the account, `reader` the active incarnation of the store that asks, and `w` what
+-- that store wants. `r` is a slice. Unit 1 is value and unit 2 is points; node 0 is the pool.
+
+-- include: hq/io/db/fragments.sql
+
+-- fragment: ACCOUNT_MAX_SLICES
+1024
+
+-- fragment: IS_LIVE
+-- Whether the principal of `r` can still be spent on `w.today`, as slice_live() says. The number of a points lot is the
+-- negative of its last month.
+CASE r.unit
+	WHEN 2 THEN -r.lot >= w.month
+	WHEN 1 THEN coalesce(r.principal_expires >= w.today, true)
+	ELSE coalesce(r.expires >= w.today, true)
+END
+
+-- fragment: IS_BONUS_LIVE
+coalesce(r.expires >= w.today, true)
+
+-- fragment: HAS_SOME(slice)
+-- Principal or bonus is above zero, and neither is below zero (B61).
+({slice}.principal | {slice}.bonus) > 0
+
+-- fragment: IS_OF_LOT
+-- `r` is of the wanted lot, or of its credit lot (H4). The mask clears bit 62, which marks a credit lot.
+w.lot IN (r.lot, r.lot & -4611686018427387905)
+
+-- fragment: SUMS
+-- For each holder and unit, a row with the sums of what is live, and of what is wanted (`moved`). Slices in transit
+-- count for the store that gets them; their lots' terms are in the pool's row.
+SELECT r.node, NULL::int8 AS lot, r.unit,
+	least(sum(s.p), {HELD_MAX})::int8 AS principal,
+	least(sum(s.b), {HELD_MAX})::int8 AS bonus,
+	NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,
+	NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,
+	least(sum(CASE
+		WHEN r.unit <> w.unit THEN 0
+		WHEN w.lot = 0 THEN s.p + s.b
+		WHEN {IS_OF_LOT} THEN r.principal + r.bonus
+		ELSE 0
+	END), {HELD_MAX})::int8 AS moved,
+	NULL::text AS entries, NULL::date AS principal_expires
+FROM (
+	SELECT h.node, h.unit, h.lot, h.principal, h.bonus, h.expires, h.principal_expires
+	FROM trib.holding h
+	WHERE h.account = a.account AND {HAS_SOME(h)}
+	UNION ALL
+	SELECT trib.holder_of(t.store, t.incarnation), t.unit, t.lot, t.principal, t.bonus,
+		p.expires, p.principal_expires
+	FROM trib.transit t
+	JOIN trib.holding p ON p.node = 0 AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit
+	WHERE t.account = a.account
+) r
+CROSS JOIN LATERAL (
+	SELECT CASE WHEN {IS_LIVE} THEN r.principal ELSE 0 END AS p,
+		CASE WHEN {IS_BONUS_LIVE} THEN r.bonus ELSE 0 END AS b
+) s
+WHERE size.is_read
+GROUP BY r.node, r.unit
+
+-- fragment: FITTING(part, issued_part)
+-- After a loss, the pool may have more of a lot than was issued (B23). No store may hold that much, so the reader gets
+-- only what fits beside what it has.
+CASE
+	WHEN r.excess IS NULL THEN r.{part}
+	ELSE least(r.{part}, greatest(0, r.{issued_part} - coalesce((
+		SELECT o.{part}
+		FROM trib.holding o
+		WHERE o.account = r.account AND o.lot = r.lot AND o.unit = r.unit
+			AND o.node = trib.holder_of(reader.store, reader.incarnation)
+	), 0)))
+END
+
+-- fragment: POOL
+-- For a want: the pool's slices that can serve it. The largest ones are enough, however many tiny ones there are,
+-- because a grant has at most HOLDINGS_MAX_MOVES.
+SELECT 0, r.lot, r.unit, {FITTING(principal, issued_principal)}, {FITTING(bonus, issued_bonus)},
+	r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved, NULL, r.principal_expires
+FROM trib.holding r
+WHERE size.is_read AND r.node = 0 AND r.account = a.account AND r.unit = w.unit AND {HAS_SOME(r)}
+	AND CASE WHEN w.lot <> 0 THEN {IS_OF_LOT} ELSE {IS_LIVE} OR r.bonus > 0 AND {IS_BONUS_LIVE} END
+ORDER BY r.principal + r.bonus DESC, r.lot
+LIMIT {ACCOUNT_MAX_SLICES}
+
+-- fragment: UNION_LOT_ENTRIES
+-- If the reader asks for lots, a row of node -1 lists the entries that lot_records.h needs. The list is null if they
+-- are too many: then the store keeps to what it knows.
+UNION ALL
+SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, (
+	SELECT CASE
+		WHEN count(*) <= 1000 AND sum(length(e.bytes)) < 4000000 THEN string_agg(encode(e.bytes, 'hex'), ',')
+	END
+	FROM (
+		SELECT j.bytes
+		FROM trib.account_entry j
+		WHERE j.of = a.account
+			-- refund, refund_top_up, expired, reversal, revived, booked_late
+			AND j.kind IN (37, 38, 41, 51, 110, 113)
+			AND (j.store, j.incarnation) IS DISTINCT FROM (reader.store, reader.incarnation)
+			AND NOT EXISTS (
+				SELECT 1
+				FROM trib.quarantine q
+				WHERE q.store = j.store AND q.incarnation = j.incarnation AND q.seq = j.seq
+			)
+		LIMIT 1001
+	) e
+), NULL
+WHERE w.needs_lots
+
+-- fragment: OR_HAS_MANY_ENTRIES
+OR v.needs_lots AND (SELECT count(*) FROM (SELECT FROM trib.account_entry c WHERE c.of = a.account LIMIT 4097) c) > 4096
+
+-- fragment: ELSE_HAS_SALE
+-- Only the journal shows that there was no sale (kind 36).
+ELSE EXISTS (SELECT FROM trib.account_entry c WHERE c.of = a.account AND c.kind = 36 OFFSET 0)
+
+-- fragment: VIEW(else_has_sale, or_has_many_entries, union_lot_entries)
+-- The arguments are the parts that read the journal. A variant without them does not wait for a lock on the journal.
+SELECT w.n, a.account_type, a.tier,
+	-- Null if a top-up at the reader gave a tier, and no tier review has seen that yet.
+	CASE
+		WHEN NOT EXISTS (
+			SELECT FROM trib.tier_top_up t WHERE t.account = a.account AND t.store = v.reader OFFSET 0
+		) THEN coalesce(st.tier_no, 0)
+	END,
+	CASE WHEN st.has_bought OR a.is_taken_over THEN true {else_has_sale} END, -- null: not known
+	a.status, home.code, a.has_pin, a.pin_sealed,
+	pin.failures, -- null: there never was one
+	trib.pin_lock_ms(pin.failures, pin.failed_at),
+	home.store = v.reader,
+	a.has_member, -- null: not reported
+	home.store,
+	(
+		SELECT nullif(o.passed, 0)
+		FROM trib.points_debt o
+		WHERE o.account = a.account AND o.node = trib.holder_of(reader.store, reader.incarnation)
+	),
+	a.account, -- not the one that was asked for, if that is the hash of a linked card
+	-- Null if nothing was decided about the account's cards.
+	CASE WHEN card.card IS NOT NULL THEN trib.card_lines(a.account) WHEN a.is_taken_over THEN '' END,
+	a.merged_into, a.pin_no, a.pin_sealed = '', (SELECT code FROM trib.store WHERE store = a.old_system),
+	a.is_sent_back,
+	-- The slices include the reader's journal and its down log up to these positions.
+	reader.booked_seq, reader.down_seq,
+	-- The columns above describe the account, and most of those below a slice. If `lot` is null, the row is a sum.
+	x.node, x.lot, x.unit, x.principal, x.bonus, x.expires - date '1970-01-01', x.issuer,
+	(extract(epoch FROM x.issued_at) * 1000)::int8, x.issued_principal, x.issued_bonus, x.moved, x.entries,
+	x.principal_expires - date '1970-01-01', NOT size.is_read, terms.hq_bears, terms.issuer_bears,
+	away.most, away.in_day, away.in_hour
+FROM unnest(@accounts::uuid[], @readers::int[], @needs_lots::bool[], @units::int[], @lots::int8[], @days::int[])
+	WITH ORDINALITY AS v(account, reader, needs_lots, unit, lot, today, n)
+LEFT JOIN trib.card_state card ON card.card = v.account
+JOIN trib.account a ON a.account = CASE
+	WHEN card.account <> v.account
+	THEN coalesce((SELECT o.account FROM trib.account o WHERE o.account = v.account), trib.root(card.account))
+	ELSE v.account
+END
+JOIN trib.store home ON home.store = a.home_store
+LEFT JOIN trib.pin_count pin ON pin.account = a.account
+LEFT JOIN trib.standing st ON st.account = a.account
+LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'
+CROSS JOIN LATERAL trib.away_now(CASE v.unit WHEN 1 THEN v.reader END) away
+CROSS JOIN LATERAL (
+	-- An account with more rows than these is crowded, and only a patient caller gets its slices. Few members
+	-- top up so often in ten years.
+	SELECT @is_patient::bool OR NOT (
+		(SELECT count(*) FROM (SELECT FROM trib.holding c WHERE c.account = a.account LIMIT 513) c) > 512
+		{or_has_many_entries}
+	) AS is_read
+	OFFSET 0
+) size
+CROSS JOIN LATERAL (
+	SELECT v.n, v.needs_lots AND size.is_read AS needs_lots, v.unit, v.lot, d.today,
+		(extract(year FROM d.today) * 100 + extract(month FROM d.today))::int8 AS month
+	FROM (SELECT date '1970-01-01' + v.today AS today) d
+	OFFSET 0
+) w
+LEFT JOIN LATERAL (
+	{SUMS}
+	UNION ALL ({POOL})
+	{union_lot_entries}
+) x ON true
+LEFT JOIN LATERAL (
+	-- The issuer's row says who bears the bonus.
+	SELECT t.hq_bears, t.issuer_bears
+	FROM trib.holding t
+	WHERE x.issued_bonus > 0 AND t.account = a.account AND t.lot = x.lot AND t.node = trib.lot_holder(x.lot)
+		AND t.unit = x.unit
+	OFFSET 0
+) terms ON true
+ORDER BY w.n, x.node
+
+-- name: view(accounts, readers, needs_lots, units, lots, days, is_patient)
+-- columns: n, account_type, tier, tier_no, has_bought, status, home_code, has_pin, pin_sealed, pin_failures,
+--   pin_lock_ms, is_home, has_member, home_store, points_passed, account, cards, merged_into, pin_no, needs_pin,
+--   old_system_code, is_sent_back, booked_seq, down_seq,
+--   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
+--   principal_expires, is_crowded, hq_bears, issuer_bears, away_most, away_in_day, away_in_hour
+-- The other variants have the same columns.
+{VIEW(-, -, -)}
+
+-- name: view_with_sales(accounts, readers, needs_lots, units, lots, days, is_patient)
+-- For rules that depend on whether the member has bought before.
+{VIEW(ELSE_HAS_SALE, -, -)}
+
+-- name: view_with_lots(accounts, readers, needs_lots, units, lots, days, is_patient)
+-- For readers that ask what became of the lots.
+{VIEW(-, OR_HAS_MANY_ENTRIES, UNION_LOT_ENTRIES)}
+
+-- name: view_with_sales_and_lots(accounts, readers, needs_lots, units, lots, days, is_patient)
+{VIEW(ELSE_HAS_SALE, OR_HAS_MANY_ENTRIES, UNION_LOT_ENTRIES)}

@@ -1,0 +1,48 @@
+-- include: hq/io/db/fragments.sql
+
+-- fragment: DECISIVE
+-- The account's entries from which the decision follows.
+FROM trib.account_entry j
+WHERE j.of = @account::uuid
+	AND j.kind IN (41, 110, 113) -- expired, revived, booked_late
+	AND NOT EXISTS (
+		SELECT 1
+		FROM trib.quarantine q
+		WHERE q.store = j.store AND q.incarnation = j.incarnation AND q.seq = j.seq
+	)
+
+-- name: entries(account)
+-- columns: bytes
+-- Returns no row if the account is unknown, and one null if it has no such entry.
+SELECT e.bytes
+FROM trib.account a
+LEFT JOIN (SELECT j.account, j.bytes {DECISIVE}) e USING (account)
+WHERE a.account = @account::uuid
+
+-- name: same(account, n_entries)
+-- Returns a row if no such entry was booked since HQ read them.
+SELECT 1
+WHERE (SELECT count(*) {DECISIVE}) = @n_entries::int8
+
+-- name: put(account, lots, principals)
+-- Puts revived value (unit 1) into credit lots of the pool (node 0), and returns a row for each. A credit lot has the
+-- issuer and the time of the lot that it belongs to. All of that lot counts as its principal.
+WITH i AS (
+	INSERT INTO trib.holding AS h (node, account, lot, unit, principal, bonus,
+		issuer, issued_at, issued_principal, issued_bonus, excess)
+	SELECT 0, t.account, d.lot, t.unit, d.principal, 0,
+		t.issuer, t.issued_at, t.issued_principal + t.issued_bonus, 0, t.excess
+	FROM unnest(@lots::int8[], @principals::int8[]) AS d(lot, principal)
+	JOIN trib.holding t ON t.node = trib.lot_holder(d.lot) AND t.account = @account::uuid
+		AND t.lot = d.lot & {UNCREDIT_MASK} AND t.unit = 1
+	ON CONFLICT (node, account, lot, unit) DO UPDATE SET principal = h.principal + excluded.principal
+	RETURNING 1
+), f AS (
+	INSERT INTO trib.facts_due
+	SELECT home_store, account
+	FROM trib.account
+	WHERE account = @account::uuid
+	ON CONFLICT DO NOTHING
+)
+SELECT 1
+FROM i
