@@ -231,6 +231,14 @@ hq_sql = sql_header.process(
   'io/down/settings.sql',
   'io/people/approvals.sql',
   'io/people/exceptions.sql',
+  'io/relays/enroll.sql',
+  'io/relays/enroll_grant.sql',
+  'io/relays/enroll_issue.sql',
+  'io/relays/relays_batch.sql',
+  'io/relays/relays_claims.sql',
+  'io/relays/relays_directory.sql',
+  'io/relays/relays_send.sql',
+  'io/relays/relays_status.sql',
 
   preserve_path_from: meson.project_source_root())
 

@@ -10,6 +10,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
+#include "hq/io/relays/enroll.sql.h"
 
 #define REQUEST_MAX_BYTES 4096
 #define UNDER_WAY_MAX 64
@@ -95,27 +96,6 @@ static void on_granted(void *ctx, int err, const char *refused, const ProtobufCB
 	}
 }
 
-enum {
-	SECRET,
-	REGION,
-	STORE,
-	IS_USED,
-	IS_EXPIRED,
-	HASH,
-	GRANT,
-	CODE,
-	ENTITY,
-	TIME_ZONE,
-	CUTOFF,
-	STATE
-};
-
-static const char look_up_sql[] =
-	"SELECT c.secret, c.region, coalesce(c.store, 0), c.used_at IS NOT NULL,"
-	" c.expires_at <= now(), c.request_hash, c.grant_sealed, s.code, s.entity, s.time_zone,"
-	" s.cutoff_min, coalesce(s.state, 'new') FROM trib.enroll_code c"
-	" LEFT JOIN trib.store s ON s.store = c.store WHERE c.code_id = $1::bytea";
-
 /* If the same request was granted before, its reply was lost: answer with the same grant. */
 static bool answer_again(struct request *q, const PGresult *rows)
 {
@@ -123,12 +103,13 @@ static bool answer_again(struct request *q, const PGresult *rows)
 	uint8_t *sealed;
 	size_t len;
 
-	if (pg_null(rows, 0, GRANT) || pg_bytes(rows, 0, HASH, hash, sizeof(hash)) < 0 ||
+	if (pg_null(rows, 0, LOOK_UP_GRANT_SEALED) ||
+	    pg_bytes(rows, 0, LOOK_UP_REQUEST_HASH, hash, sizeof(hash)) < 0 ||
 	    sodium_memcmp(hash, q->subject.request_hash, sizeof(hash)) != 0 ||
-	    pg_bytes_dup(rows, 0, GRANT, &sealed, &len) < 0)
+	    pg_bytes_dup(rows, 0, LOOK_UP_GRANT_SEALED, &sealed, &len) < 0)
 		return false;
 	log_event(LOG_LEVEL_INFO, "enrolment_answered_again", "region=%lld",
-		  (long long)pg_int(rows, 0, REGION));
+		  (long long)pg_int(rows, 0, LOOK_UP_REGION));
 	answer(q, NULL, sealed, len);
 	free(sealed);
 	return true;
@@ -140,27 +121,27 @@ static void judge(struct request *q, const PGresult *rows)
 
 	if (answer_again(q, rows))
 		return;
-	if (pg_bool(rows, 0, IS_USED)) {
+	if (pg_bool(rows, 0, LOOK_UP_IS_USED)) {
 		answer(q, "used_code", NULL, 0);
 		return;
 	}
-	if (pg_bool(rows, 0, IS_EXPIRED)) {
+	if (pg_bool(rows, 0, LOOK_UP_IS_EXPIRED)) {
 		answer(q, "expired_code", NULL, 0);
 		return;
 	}
-	if (strcmp(pg_text(rows, 0, STATE), "new") != 0 &&
-	    strcmp(pg_text(rows, 0, STATE), "fenced") != 0) {
+	if (strcmp(pg_text(rows, 0, LOOK_UP_STATE), "new") != 0 &&
+	    strcmp(pg_text(rows, 0, LOOK_UP_STATE), "fenced") != 0) {
 		answer(q, "already_enrolled", NULL, 0);
 		return;
 	}
 	free(s->entity);
 	free(s->time_zone);
-	s->region = (int32_t)pg_int(rows, 0, REGION);
-	s->node = (int32_t)pg_int(rows, 0, STORE);
-	s->cutoff_min = (int32_t)pg_int(rows, 0, CUTOFF);
-	strncpy(s->store, pg_text(rows, 0, CODE), sizeof(s->store) - 1);
-	s->entity = strdup(pg_text(rows, 0, ENTITY));
-	s->time_zone = strdup(pg_text(rows, 0, TIME_ZONE));
+	s->region = (int32_t)pg_int(rows, 0, LOOK_UP_REGION);
+	s->node = (int32_t)pg_int(rows, 0, LOOK_UP_STORE);
+	s->cutoff_min = (int32_t)pg_int(rows, 0, LOOK_UP_CUTOFF_MIN);
+	strncpy(s->store, pg_text(rows, 0, LOOK_UP_CODE), sizeof(s->store) - 1);
+	s->entity = strdup(pg_text(rows, 0, LOOK_UP_ENTITY));
+	s->time_zone = strdup(pg_text(rows, 0, LOOK_UP_TIME_ZONE));
 	if (s->entity == NULL || s->time_zone == NULL)
 		abort();
 	enroll_grant(q->h, s, on_granted, q);
@@ -182,8 +163,8 @@ static void on_row(void *ctx, int err, const PGresult *rows, const char *message
 		answer(q, "bad_code", NULL, 0);
 		return;
 	}
-	r = pg_bytes(rows, 0, SECRET, q->subject.code.secret, ENROLL_SECRET_BYTES);
-	pg_wipe(rows, 0, SECRET);
+	r = pg_bytes(rows, 0, LOOK_UP_SECRET, q->subject.code.secret, ENROLL_SECRET_BYTES);
+	pg_wipe(rows, 0, LOOK_UP_SECRET);
 	crypto_generichash(hash, sizeof(hash), q->h->keys.sign_pub, SIGN_KEY_BYTES, NULL, 0);
 	memcpy(q->subject.code.fingerprint, hash, ENROLL_FINGERPRINT_BYTES);
 	if (r < 0 || enroll_request_verify(&q->enroll, &q->subject.code) < 0) {

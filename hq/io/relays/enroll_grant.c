@@ -15,6 +15,7 @@
 #include "hq/io/relays/relays.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/relays/enroll_grant.sql.h"
 
 #define ARENA_BYTES (32u * 1024)
 
@@ -178,11 +179,7 @@ static void common_params(struct enroll_op *e)
 		    1, 3, (const char *const[]){ s->store, e->sign_key.data, e->region.data });
 		return;
 	}
-	add(e,
-	    "UPDATE trib.enroll_code SET used_at = now(), request_hash = $2::bytea,"
-	    " grant_sealed = $3::bytea WHERE code_id = $1::bytea AND used_at IS NULL"
-	    " AND expires_at > now() AND region = $4::int", /* the store may have been moved */
-	    1, 4,
+	add(e, use_code_sql, 1, 4,
 	    (const char *const[]){ e->code_id.data, e->hash.data, e->grant.data, e->region.data });
 }
 
@@ -230,11 +227,7 @@ static int prepare_relay(struct enroll_op *e)
 	common_params(e);
 	if (r != NULL && r->is_enrolled)
 		replace_relay(e);
-	add(e,
-	    "UPDATE trib.region SET state = 'enrolled', certificate = $2::bytea,"
-	    " sign_key = $3::bytea, curve_key = $4::bytea, listen_endpoint = NULL,"
-	    " enroll_endpoint = NULL WHERE region = $1::int",
-	    1, 4,
+	add(e, enroll_relay_sql, 1, 4,
 	    (const char *const[]){ e->region.data, e->cert.data, e->sign_key.data,
 				   e->curve_key.data });
 	return 0;
@@ -279,13 +272,7 @@ static int prepare_store(struct enroll_op *e)
 	    " AND state IN ('new', 'fenced')",
 	    1, 2,
 	    (const char *const[]){ e->node.data, s->branch_of != 0 ? e->sign_key.data : NULL });
-	add(e,
-	    "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
-	    " curve_key, booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest)"
-	    " VALUES ($1::int, $11::int,"
-	    " 'active', $2::bytea, $3::bytea, $4::bytea, $5::bytea, $6::bigint, $7::bytea,"
-	    " $8::int[], $9::bigint, $10::bigint)",
-	    1, 11,
+	add(e, add_incarnation_sql, 1, 11,
 	    (const char *const[]){ e->node.data, e->cert.data, e->sign_key.data, e->curve_key.data,
 				   e->booked_head.data, e->down_seq.data, e->down_head.data,
 				   settings_kinds(), e->rules.data, e->lowest.data, e->life.data });

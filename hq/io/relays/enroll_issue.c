@@ -8,6 +8,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/enrolment.h"
+#include "hq/io/relays/enroll_issue.sql.h"
 
 struct issue {
 	struct book_op op;
@@ -61,20 +62,8 @@ static void add_store(struct issue *i)
 	const char *values[] = { i->store, i->region.data, i->entity, i->time_zone,
 				 i->cutoff.data };
 
-	add(i, SETTINGS_CHECK_ZONE, -1, 1, (const char *const[]){ i->time_zone });
-	add(i,
-	    "WITH used AS (SELECT store FROM trib.store UNION SELECT store FROM trib.removed_store)"
-	    " INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)"
-	    " SELECT (SELECT min(c.n) FROM (SELECT first_store AS n FROM trib.chain UNION ALL"
-	    " SELECT store + 1 FROM used) c WHERE c.n >= (SELECT first_store FROM trib.chain)"
-	    " AND NOT EXISTS (SELECT 1 FROM used s WHERE s.store = c.n)), $1, $2::int,"
-	    " coalesce($3, 'default'), coalesce($4, 'Asia/Shanghai'), coalesce($5::int, 0), 'new'"
-	    " ON CONFLICT (code) DO UPDATE SET region = excluded.region,"
-	    " entity = coalesce($3, t.entity), time_zone = coalesce($4, t.time_zone),"
-	    " cutoff_min = coalesce($5::int, t.cutoff_min) WHERE t.state = 'new'"
-	    " AND (coalesce($3, t.entity) = t.entity OR NOT EXISTS (SELECT FROM trib.posting p"
-	    " WHERE p.store = 0 AND p.party1 = t.store))", /* an import may name it before its box comes */
-	    1, 5, values);
+	add(i, check_zone_sql, -1, 1, (const char *const[]){ i->time_zone });
+	add(i, add_store_sql, 1, 5, values);
 }
 
 static void add_code(struct issue *i)
@@ -82,17 +71,8 @@ static void add_code(struct issue *i)
 	const char *values[] = { i->code_id.data, i->secret.data, i->region.data,
 				 i->store,        i->reason,      i->life.data };
 
-	add(i,
-	    "UPDATE trib.enroll_code c SET expires_at = now() WHERE used_at IS NULL"
-	    " AND expires_at > now() AND CASE WHEN $2::text IS NULL THEN c.store IS NULL"
-	    " AND c.region = $1::int ELSE c.store = (SELECT store FROM trib.store WHERE code = $2)"
-	    " END",
-	    -1, 2, (const char *const[]){ i->region.data, i->store });
-	add(i,
-	    "INSERT INTO trib.enroll_code (code_id, secret, region, store, reason, expires_at)"
-	    " VALUES ($1::bytea, $2::bytea, $3::int, (SELECT store FROM trib.store WHERE code = $4),"
-	    " $5, now() + $6::bigint * interval '1 millisecond')", /* its clock will also judge it */
-	    1, 6, values);
+	add(i, expire_codes_sql, -1, 2, (const char *const[]){ i->region.data, i->store });
+	add(i, add_code_sql, 1, 6, values);
 }
 
 static struct issue *issue_create(struct hqd *h, int32_t region, const char *reason,
@@ -157,12 +137,7 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 			sqltext_addf(&i->cutoff, "%d", store->cutoff_min);
 		add_store(i);
 	} else {
-		add(i,
-		    "INSERT INTO trib.region AS r (region, name, state)"
-		    " VALUES ($1::int, coalesce($2, 'region ' || $1), 'new')"
-		    " ON CONFLICT (region) DO UPDATE SET name = coalesce($2, r.name)"
-		    " WHERE r.state = 'new'",
-		    1, 2, (const char *const[]){ i->region.data, i->name });
+		add(i, add_region_sql, 1, 2, (const char *const[]){ i->region.data, i->name });
 	}
 	add_code(i);
 	book_submit(h->book, &i->op);

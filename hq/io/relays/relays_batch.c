@@ -11,6 +11,8 @@
 #include "hq/io/db/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
+#include "hq/io/db/journal.sql.h"
+#include "hq/io/relays/relays_batch.sql.h"
 
 #define MAX_COMPARES 64
 
@@ -233,11 +235,7 @@ static void keep_fork(struct hqd *h, const struct hq_region *r, struct hq_stream
 		.ctx = f,
 		.n_statements = 1,
 		.statements = { {
-			.sql = "WITH f AS (UPDATE trib.incarnation SET is_forked = true WHERE"
-			       " store = $1::int4 AND incarnation = $2::int4 AND NOT is_forked"
-			       " RETURNING store, incarnation) INSERT INTO trib.evidence (kind,"
-			       " store, incarnation, first_seq, region, batch) SELECT 'fork', store,"
-			       " incarnation, $3::int8, $4::int4, $5::bytea FROM f",
+			.sql = keep_fork_sql,
 			.n_params = 5,
 			.values = { f->store.data, f->incarnation.data, f->first_seq.data,
 				    f->region.data, f->batch.data },
@@ -351,7 +349,7 @@ static void start_compare(struct hqd *h, struct hq_region *r, struct hq_stream *
 	snprintf(store, sizeof(store), "%d", s->node);
 	snprintf(incarnation, sizeof(incarnation), "%u", s->incarnation);
 	snprintf(text, sizeof(text), "%llu", (unsigned long long)seq);
-	db_query(h->db, JOURNAL_HEAD_SQL, 3, values, on_compared, c);
+	db_query(h->db, journal_head_sql, 3, values, on_compared, c);
 }
 
 void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *m,

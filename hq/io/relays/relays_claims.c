@@ -4,14 +4,10 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/relays/relays_private.h"
+#include "hq/io/relays/relays_claims.sql.h"
 
 /* Ten minutes of heartbeats. A twin that never ends its life must not keep the accepted box waiting. */
 #define FENCED_CLAIMS_MAX 120
-
-static const char keep_sql[] =
-	"WITH c AS (INSERT INTO trib.claim VALUES ($1::int4, $2::int4, $3::bytea)"
-	" ON CONFLICT (store, incarnation) DO UPDATE SET health = excluded.health)"
-	" SELECT trib.note_twin($1::int4, $2::int4, $4, $5, NULL) WHERE $4 <> ''";
 
 static void on_kept(void *ctx, int err, const PGresult *rows, const char *message)
 {

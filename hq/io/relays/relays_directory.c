@@ -16,28 +16,11 @@
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/relays/relays_directory.sql.h"
 
 #define GATHER_S 0.05 /* changes that come together are sent together */
 #define RETRY_S 1.0
 #define AGAIN_S 600.0 /* a time zone's offset changes without a word to us */
-
-static const char directory_sql[] =
-	"SELECT 'r', region, name, NULL, NULL, 0 FROM trib.region"
-	" UNION ALL SELECT 'p', unnest(regions), name, verifier, NULL, 0 FROM trib.person"
-	" WHERE role = 'regional_manager' AND NOT is_disabled AND verifier <> ''"
-	" UNION ALL SELECT 's', region, code, trib.name_of(s)->>'zh', trib.name_of(s)->>'en',"
-	" extract(epoch FROM (now() AT TIME ZONE time_zone) - (now() AT TIME ZONE 'UTC'))::int - 60 * cutoff_min"
-	" FROM trib.store s WHERE store > 0 ORDER BY 1, 2, 3";
-
-enum {
-	KIND,
-	REGION,
-	NAME,
-	VERIFIER,
-	NAME_ZH = VERIFIER,
-	NAME_EN,
-	DAY_SHIFT
-};
 
 static char *borrowed(const char *text)
 {
@@ -46,7 +29,8 @@ static char *borrowed(const char *text)
 
 static int add_row(Trib__V1__Directory *m, const PGresult *rows, int i, struct arena *a)
 {
-	char kind = pg_text(rows, i, KIND)[0], *name = borrowed(pg_text(rows, i, NAME));
+	char kind = pg_text(rows, i, DIRECTORY_KIND)[0],
+	     *name = borrowed(pg_text(rows, i, DIRECTORY_NAME));
 	Trib__V1__Manager *person;
 	Trib__V1__Shop *shop;
 
@@ -58,15 +42,15 @@ static int add_row(Trib__V1__Directory *m, const PGresult *rows, int i, struct a
 			return ERR_FULL;
 		trib__v1__manager__init(person);
 		person->name = name;
-		person->verifier = borrowed(pg_text(rows, i, VERIFIER));
+		person->verifier = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
 	} else {
 		if ((shop = m->shops[m->n_shops++] = arena_alloc(a, sizeof(*shop))) == NULL)
 			return ERR_FULL;
 		trib__v1__shop__init(shop);
 		shop->store = name;
-		shop->name_zh = borrowed(pg_text(rows, i, NAME_ZH));
-		shop->name_en = borrowed(pg_text(rows, i, NAME_EN));
-		shop->day_shift_s = (int32_t)pg_int(rows, i, DAY_SHIFT);
+		shop->name_zh = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
+		shop->name_en = borrowed(pg_text(rows, i, DIRECTORY_NAME_EN));
+		shop->day_shift_s = (int32_t)pg_int(rows, i, DIRECTORY_DAY_SHIFT);
 	}
 	return 0;
 }
@@ -89,7 +73,8 @@ static int build(struct hqd *h, const struct hq_region *r, const PGresult *rows,
 	if (m->managers == NULL || m->shops == NULL)
 		return ERR_FULL;
 	for (int i = 0; i < PQntuples(rows) && !r->is_replaced; i++) {
-		if (pg_int(rows, i, REGION) == r->region && add_row(m, rows, i, a) < 0) /* DR1 */
+		if (pg_int(rows, i, DIRECTORY_REGION) == r->region &&
+		    add_row(m, rows, i, a) < 0) /* DR1 */
 			return ERR_FULL;
 	}
 	return 0;

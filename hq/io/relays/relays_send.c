@@ -11,6 +11,7 @@
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/relays/relays_send.sql.h"
 
 int relays_send(struct hq_region *r, const Trib__V1__Envelope *e)
 {
@@ -323,11 +324,11 @@ static void down_batch_fill(struct down_batch *b, const PGresult *rows, uint64_t
 	uint8_t *head;
 	size_t len;
 
-	b->first_seq = strtoull(PQgetvalue(rows, 1, 0), NULL, 10);
+	b->first_seq = strtoull(PQgetvalue(rows, 1, MESSAGES_SEQ), NULL, 10);
 	for (int i = 1;
 	     i < PQntuples(rows) && b->n < RELAY_DOWN_BATCH && b->first_seq + b->n <= end_seq;
 	     i++) {
-		uint8_t *item = unescape(rows, i, 1, &len);
+		uint8_t *item = unescape(rows, i, MESSAGES_BYTES, &len);
 
 		if (b->n > 0 && b->bytes + len > max_bytes) {
 			PQfreemem(item);
@@ -336,10 +337,10 @@ static void down_batch_fill(struct down_batch *b, const PGresult *rows, uint64_t
 		b->items[b->n++] = (ProtobufCBinaryData){ len, item };
 		b->bytes += len;
 	}
-	head = unescape(rows, (int)b->n, 3, &len);
+	head = unescape(rows, (int)b->n, MESSAGES_SIGNED, &len);
 	b->head = trib__v1__signed__unpack(NULL, len, head);
 	PQfreemem(head);
-	b->prev_head = unescape(rows, 0, 2, &len);
+	b->prev_head = unescape(rows, 0, MESSAGES_HEAD, &len);
 	if (b->head == NULL || len != HEAD_BYTES)
 		abort(); /* our own row is no signed head: the database is not ours */
 }
@@ -448,7 +449,8 @@ static void on_down_rows(void *ctx, int err, const PGresult *rows, const char *m
 	}
 	/* If the line has been filled meanwhile, the rows are read again once there is room. */
 	if (r != NULL && r->is_up && next == s->read_from && sync_window_is_open(&r->out)) {
-		if (PQntuples(rows) < 2 || strtoull(PQgetvalue(rows, 1, 0), NULL, 10) != next) {
+		if (PQntuples(rows) < 2 ||
+		    strtoull(PQgetvalue(rows, 1, MESSAGES_SEQ), NULL, 10) != next) {
 			log_event(LOG_LEVEL_CRITICAL, "down_log_incomplete", "store=%s seq=%llu",
 				  s->code, (unsigned long long)next);
 			return; /* the tick tries again */
@@ -484,14 +486,7 @@ static void start_read(struct hq_stream *s, uint64_t from_seq)
 	s->is_reading = true;
 	s->read_from = from_seq;
 	relays.n_reads++;
-	db_query(relays.h->live,
-		 "SELECT 0 AS seq, NULL AS bytes, $5::bytea AS head, NULL AS signed"
-		 " WHERE $3::int8 = 1 UNION ALL"
-		 " (SELECT seq, " SQL_DOWN_BYTES ", head, signed"
-		 " FROM trib.down_log WHERE store = $1::int4"
-		 " AND incarnation = $2::int4 AND seq >= $3::int8 - 1 ORDER BY seq"
-		 " LIMIT $4::int8 + 1)",
-		 5, values, on_down_rows, s);
+	db_query(relays.h->live, messages_sql, 5, values, on_down_rows, s);
 }
 
 void relays_send_down(struct hq_stream *s)

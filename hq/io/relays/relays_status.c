@@ -8,6 +8,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
+#include "hq/io/relays/relays_status.sql.h"
 
 static void on_status_written(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -58,20 +59,7 @@ static void send_status(struct hqd *h, struct status_arrays *a)
 		strcat(a->text[i], "}"); /* 24 characters for each number leave room */
 		values[i] = a->text[i];
 	}
-	db_query(
-		h->db,
-		"WITH d AS (SELECT * FROM unnest($1::int4[], $2::int4[], $3::int8[], $4::int8[],"
-		" $5::int8[], $6::int8[], $7::int8[], $8::int4[])"
-		" AS d(store, incarnation, stored, relayed, applied, rules, unseen, format)),"
-		" l AS (SELECT i.store, i.incarnation FROM trib.incarnation i JOIN d USING (store,"
-		" incarnation) FOR UPDATE OF i SKIP LOCKED)" /* ingest goes first: no deadlock */
-		" UPDATE trib.incarnation i SET stored_seq = d.stored, relayed_seq = d.relayed,"
-		" down_applied = d.applied, rules_version = d.rules,"
-		" rules_format = nullif(d.format, -1),"
-		" last_seen = CASE WHEN d.unseen < 0 THEN i.last_seen ELSE"
-		" now() - d.unseen * interval '1 millisecond' END FROM d JOIN l USING (store, incarnation)"
-		" WHERE i.store = d.store AND i.incarnation = d.incarnation",
-		8, values, on_status_written, NULL);
+	db_query(h->db, write_status_sql, 8, values, on_status_written, NULL);
 	memset(a, 0, sizeof(*a));
 }
 

@@ -1,0 +1,20 @@
+-- name: use_code(code_id, request_hash, grant, region)
+-- Marks an enrolment code as used. The grant is kept, so that HQ can answer the same request again.
+UPDATE trib.enroll_code
+SET used_at = now(), request_hash = @request_hash::bytea, grant_sealed = @grant::bytea
+WHERE code_id = @code_id::bytea AND used_at IS NULL AND expires_at > now()
+	AND region = @region::int -- the store may have been moved meanwhile
+
+-- name: enroll_relay(region, certificate, sign_key, curve_key)
+UPDATE trib.region
+SET state = 'enrolled', certificate = @certificate::bytea, sign_key = @sign_key::bytea, curve_key = @curve_key::bytea,
+	listen_endpoint = NULL, enroll_endpoint = NULL
+WHERE region = @region::int
+
+-- name: add_incarnation(store, certificate, sign_key, curve_key, booked_head, down_seq, down_head, kinds,
+--   rules_sent, rules_lowest, incarnation)
+INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, curve_key,
+	booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest)
+VALUES (@store::int, @incarnation::int, 'active', @certificate::bytea, @sign_key::bytea, @curve_key::bytea,
+	@booked_head::bytea, @down_seq::bigint, @down_head::bytea, @kinds::int[], @rules_sent::bigint,
+	@rules_lowest::bigint)

@@ -1,0 +1,22 @@
+-- name: write_status(stores, incarnations, stored_seqs, relayed_seqs, applied_seqs, rules_versions, unseen_ms,
+--   rules_formats)
+-- Records what the relays report of their stores. -1 stands for an unknown format or time.
+WITH d AS (
+	SELECT *
+	FROM unnest(@stores::int4[], @incarnations::int4[], @stored_seqs::int8[], @relayed_seqs::int8[],
+		@applied_seqs::int8[], @rules_versions::int8[], @unseen_ms::int8[], @rules_formats::int4[])
+		AS d(store, incarnation, stored, relayed, applied, rules, unseen, format)
+), l AS (
+	-- Rows that ingest has locked are skipped, so the two cannot deadlock.
+	SELECT i.store, i.incarnation
+	FROM trib.incarnation i
+	JOIN d USING (store, incarnation)
+	FOR UPDATE OF i SKIP LOCKED
+)
+UPDATE trib.incarnation i
+SET stored_seq = d.stored, relayed_seq = d.relayed, down_applied = d.applied, rules_version = d.rules,
+	rules_format = nullif(d.format, -1),
+	last_seen = CASE WHEN d.unseen < 0 THEN i.last_seen ELSE now() - d.unseen * interval '1 millisecond' END
+FROM d
+JOIN l USING (store, incarnation)
+WHERE i.store = d.store AND i.incarnation = d.incarnation
