@@ -229,6 +229,7 @@ hq_sql = sql_header.process(
   'io/down/rules.sql',
   'io/down/rules_deliver.sql',
   'io/down/settings.sql',
+  'io/members/member_news.sql',
   'io/people/approvals.sql',
   'io/people/exceptions.sql',
   'io/relays/enroll.sql',

@@ -2,6 +2,7 @@
 
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
+#include "hq/io/members/member_news.sql.h"
 
 #define GATHER_S 0.2
 #define AGAIN_S 5.0
@@ -13,20 +14,6 @@ static struct {
 	PGresult *due; /* owned */
 } news; /* a process has one HQ */
 
-/* News for a store without a box wait for its next one, and those for a log in doubt until it is not. */
-static const char due_sql[] =
-	"WITH over AS (DELETE FROM trib.member_locked WHERE until <= current_date)"
-	" SELECT d.no, d.store, i.incarnation, d.forgotten FROM trib.member_due d"
-	" JOIN trib.incarnation i ON i.store = d.store AND i.state = 'active'"
-	" WHERE trib.holder_of(i.store, i.incarnation) <> ALL ($1::int4[]) ORDER BY d.no LIMIT 256";
-
-enum {
-	NO,
-	STORE,
-	INCARNATION,
-	FORGOTTEN
-};
-
 static void look_in(double seconds)
 {
 	ev_timer_stop(news.h->loop, &news.timer);
@@ -36,13 +23,13 @@ static void look_in(double seconds)
 
 static int tell(struct down_op *op, int row)
 {
-	struct hq_stream *s = streams_find(news.h, (int32_t)pg_int(news.due, row, STORE),
-					   (uint32_t)pg_int(news.due, row, INCARNATION));
+	struct hq_stream *s = streams_find(news.h, (int32_t)pg_int(news.due, row, DUE_STORE),
+					   (uint32_t)pg_int(news.due, row, DUE_INCARNATION));
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__MemberNews body = TRIB__V1__MEMBER_NEWS__INIT;
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	body.has_forgotten = pg_uuid(news.due, row, FORGOTTEN, account) == 0;
+	body.has_forgotten = pg_uuid(news.due, row, DUE_FORGOTTEN, account) == 0;
 	body.forgotten = (ProtobufCBinaryData){ sizeof(account), account };
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS;
 	m.member_news = &body;
@@ -59,7 +46,7 @@ static int fill(void *ctx, struct down_op *op)
 	(void)ctx;
 	for (int i = 0; i < PQntuples(news.due); i++) {
 		if (tell(op, i) == 0)
-			sqltext_item_int(&told, pg_int(news.due, i, NO));
+			sqltext_item_int(&told, pg_int(news.due, i, DUE_NO));
 	}
 	news.is_wanted |= told.len > 0; /* more may be due than one round holds */
 	sqltext_array_end(&told);
