@@ -240,6 +240,11 @@ hq_sql = sql_header.process(
   'io/relays/relays_directory.sql',
   'io/relays/relays_send.sql',
   'io/relays/relays_status.sql',
+  'io/wants/wants_member.sql',
+  'io/wants/wants_past.sql',
+  'io/wants/wants_read.sql',
+  'io/wants/wants_receipt_io.sql',
+  'io/wants/wants_rows.sql',
 
   preserve_path_from: meson.project_source_root())
 

@@ -12,6 +12,7 @@
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/wants/hq_wants_private.h"
+#include "hq/io/wants/wants_member.sql.h"
 
 #define OPEN_MAX 20 /* questions of one box */
 #define DAY_S 86400
@@ -29,22 +30,7 @@ struct question {
 	Trib__V1__MemberAnswer answer;
 };
 
-enum {
-	ACCOUNT,
-	CHANGES,
-	SEALED_FOR, /* in a search it may have been merged into ACCOUNT */
-	LAST_NO,
-	HAS_MORE
-};
-
-/* A page of the changes after number $1 that meet a test. One row without an account: it is empty. Only so
- * many are looked at in one query, since others wait for the connection. */
-#define PAGE(test)                                                                                                                                \
-	"WITH found AS (SELECT no, account FROM trib.member_change c WHERE no > $1::int8 AND no <= $1 + 50000 AND " test                          \
-	" ORDER BY no LIMIT 32)"                                                                                                                  \
-	" SELECT account, trib.member_of(account), account, last, last < top FROM (SELECT coalesce(max(no), 0) AS top FROM trib.member_change) t" \
-	" CROSS JOIN LATERAL (SELECT CASE count(*) WHEN 32 THEN max(no) ELSE least(top, $1 + 50000) END AS last FROM found) l LEFT JOIN found ON true"
-_Static_assert(MEMBER_PAGE == 32, "as in the statement");
+_Static_assert(MEMBER_PAGE == MEMBER_PAGE_IN_SQL, "a page fits into a message");
 
 static const char *number(struct question *q, size_t i, int64_t value)
 {
@@ -94,8 +80,9 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	uint8_t id[ACCOUNT_ID_BYTES];
 	json_t *record, *shown;
 
-	if (pg_uuid(q->rows, (int)i, SEALED_FOR, id) < 0 ||
-	    (record = member_vault_read(hq_wants.h, id, pg_text(q->rows, (int)i, CHANGES))) == NULL)
+	if (pg_uuid(q->rows, (int)i, RECORDS_SEALED_FOR_ACCOUNT, id) < 0 ||
+	    (record = member_vault_read(hq_wants.h, id,
+					pg_text(q->rows, (int)i, RECORDS_CHANGES))) == NULL)
 		return false;
 	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
 	json_object_del(shown, "consent"); /* a shop sends no messages */
@@ -166,7 +153,7 @@ static void keep_rows(struct book_op *op, const PGresult *rows)
 	PQclear(q->rows);
 	q->rows = pg_copy(rows);
 	for (q->n = 0; q->n < MEMBER_PAGE && (int)q->n < PQntuples(rows); q->n++) {
-		if (pg_uuid(rows, (int)q->n, ACCOUNT, q->accounts[q->n]) < 0)
+		if (pg_uuid(rows, (int)q->n, RECORDS_ACCOUNT, q->accounts[q->n]) < 0)
 			break;
 	}
 }
@@ -262,8 +249,8 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 		return;
 	}
 	keep_rows(&q->op, rows);
-	q->answer.last_no = pg_int(rows, 0, LAST_NO);
-	q->answer.has_more = pg_bool(rows, 0, HAS_MORE);
+	q->answer.last_no = pg_int(rows, 0, RECORDS_LAST_NO);
+	q->answer.has_more = pg_bool(rows, 0, RECORDS_HAS_MORE);
 	for (size_t i = 0; i < q->n && q->ask->has_birthdays_on; i++)
 		member_post_birthday(q->accounts[i], q->ask->birthdays_on, q->accounts[i]);
 	if (q->ask->has_birthdays_on)
@@ -274,13 +261,10 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 
 static void list_records(struct question *q)
 {
-	db_query(
-		hq_wants.h->members,
-		PAGE("(SELECT home_store FROM trib.account a WHERE a.account = c.account) = $2::int4"),
-		2,
-		(const char *const[]){ number(q, 0, q->ask->after_no),
-				       number(q, 1, q->from->node) },
-		on_page, q);
+	db_query(hq_wants.h->members, records_sql, 2,
+		 (const char *const[]){ number(q, 0, q->ask->after_no),
+					number(q, 1, q->from->node) },
+		 on_page, q);
 }
 
 static void month_and_day(int32_t day, char ret[sizeof("mm-dd")])
@@ -304,8 +288,7 @@ static void list_birthdays(struct question *q)
 	month_and_day(q->ask->birthdays_on + 1, tomorrow);
 	member_vault_hash(hq_wants.h, today, q->hashes[0]);
 	member_vault_hash(hq_wants.h, "02-29", q->hashes[1]);
-	db_query(hq_wants.h->members,
-		 PAGE("no = ANY (ARRAY(SELECT trib.born_on($2, $3))) AND birthday IS NOT NULL"), 3,
+	db_query(hq_wants.h->members, birthdays_sql, 3,
 		 (const char *const[]){ number(q, 0, q->ask->after_no), q->hashes[0],
 					strcmp(tomorrow, "03-01") == 0 ? q->hashes[1] : NULL },
 		 on_page, q);

@@ -8,9 +8,11 @@
 #include "common/core/past_name.h"
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"
+#include "hq/io/db/journal.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
+#include "hq/io/wants/wants_past.sql.h"
 
 #define MAX_READS 8 /* of one box at a time */
 #define MAX_DAYS 1024 /* runs, and seals, of one page */
@@ -70,27 +72,6 @@ static void end(struct reading *x, int err, const char *message)
 
 /* ---- the index ---- */
 
-/* What a revoked box has sent since takes no order number, and belongs to no day. */
-static const char index_sql[] =
-	"SELECT e.seq, x.* FROM trib.entries_of($1::int4, $2::int4, $3::int8, $4::int8) e"
-	" LEFT JOIN LATERAL (SELECT e.kind, e.cancels, e.order_no, CASE e.kind WHEN 32 THEN e.account END,"
-	" e.business_day - date '1970-01-01', CASE e.kind WHEN 47 THEN"
-	" (SELECT d.business_day - date '1970-01-01' FROM trib.day_seal d"
-	" WHERE (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, e.seq)) END"
-	" WHERE e.seq NOT IN (SELECT q.seq FROM trib.quarantine q WHERE q.store = $1"
-	" AND q.incarnation = $2 AND q.seq BETWEEN $3 AND $4 AND q.reason = 'revoked')) x ON true"
-	" WHERE e.seq >= $3 ORDER BY 1";
-
-enum {
-	SEQ,
-	KIND,
-	CANCELS,
-	ORDER_NO,
-	OPENED,
-	DAY,
-	SEALED_DAY
-};
-
 struct days {
 	size_t n;
 	Trib__V1__PastDay days[MAX_DAYS], *list[MAX_DAYS];
@@ -99,7 +80,7 @@ struct days {
 static void add_day(struct days *d, const PGresult *rows, int row, int column)
 {
 	int32_t day = (int32_t)pg_int(rows, row, column);
-	uint64_t seq = (uint64_t)pg_int(rows, row, SEQ);
+	uint64_t seq = (uint64_t)pg_int(rows, row, INDEX_SEQ);
 
 	if (pg_null(rows, row, column))
 		return;
@@ -115,16 +96,17 @@ static void add_day(struct days *d, const PGresult *rows, int row, int column)
 
 static void name_entry(const PGresult *rows, int row, uint8_t ret[PAST_NAME_BYTES])
 {
-	const struct entry_kind *k = kind_find((int)pg_int(rows, row, KIND));
-	int verb = !pg_null(rows, row, CANCELS) ? (int)pg_int(rows, row, CANCELS) :
-		   k != NULL                    ? (int)k->verb :
-						  ORDER_NONE;
-	const char *order = pg_text(rows, row, ORDER_NO);
+	const struct entry_kind *k = kind_find((int)pg_int(rows, row, INDEX_KIND));
+	int verb = !pg_null(rows, row, INDEX_CANCELS) ? (int)pg_int(rows, row, INDEX_CANCELS) :
+		   k != NULL                          ? (int)k->verb :
+							ORDER_NONE;
+	const char *order = pg_text(rows, row, INDEX_ORDER_NO);
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	if (verb != ORDER_NONE && !pg_null(rows, row, ORDER_NO))
+	if (verb != ORDER_NONE && !pg_null(rows, row, INDEX_ORDER_NO))
 		past_name(verb, order, strlen(order), ret);
-	else if (!pg_null(rows, row, OPENED) && pg_uuid(rows, row, OPENED, account) == 0)
+	else if (!pg_null(rows, row, INDEX_OPENED) &&
+		 pg_uuid(rows, row, INDEX_OPENED, account) == 0)
 		past_name(PAST_OPENING, account, sizeof(account), ret);
 	else
 		memset(ret, 0, PAST_NAME_BYTES);
@@ -142,8 +124,8 @@ static int tell_index(const struct reading *x, const PGresult *rows)
 	for (int i = 0; i < PQntuples(rows) && runs.n < MAX_DAYS && seals.n < MAX_DAYS; i++) {
 		name_entry(rows, i, names + m.names.len);
 		m.names.len += PAST_NAME_BYTES;
-		add_day(&runs, rows, i, DAY);
-		add_day(&seals, rows, i, SEALED_DAY);
+		add_day(&runs, rows, i, INDEX_DAY);
+		add_day(&seals, rows, i, INDEX_SEALED_DAY);
 	}
 	m.life = x->of->incarnation;
 	m.first_seq = x->first_seq;
@@ -185,16 +167,7 @@ static void serve_index(struct reading *x, const Trib__V1__PastAsk *ask)
 
 /* ---- entries ---- */
 
-/* Only the last entry of a row has its head. So we read from the beginning of a row on, and before
- * that the head of the row before, which is null if there is none. */
-static const char entries_sql[] =
-	"WITH f AS (SELECT coalesce(min(first_seq), 1) AS seq FROM trib.journal WHERE store = $1::int4"
-	" AND incarnation = $2::int4 AND first_seq BETWEEN $4::int8 - 511 AND $4 AND last_seq >= $3::int8)"
-	" SELECT f.seq - 1, (SELECT p.head FROM trib.journal p WHERE p.store = $1 AND p.incarnation = $2"
-	" AND p.first_seq < f.seq ORDER BY p.first_seq DESC LIMIT 1) FROM f"
-	" UNION ALL SELECT j.first_seq + e.n - 1, e.bytes FROM trib.journal j,"
-	" unnest(j.bytes[1:$4 - j.first_seq + 1]) WITH ORDINALITY AS e(bytes, n) WHERE j.store = $1"
-	" AND j.incarnation = $2 AND j.first_seq BETWEEN $4 - 511 AND $4 AND j.last_seq >= $3 ORDER BY 1";
+_Static_assert(JOURNAL_ROW_MAX - 1 == MORE_IN_ROW_IN_SQL, "entries_sql finds every row");
 
 /* Leave out entries at the beginning that were not asked for, or don't fit. */
 static void trim(const struct reading *x, Trib__V1__PastEntries *m)
@@ -224,7 +197,7 @@ static int tell_entries(const struct reading *x, const PGresult *rows)
 	int r = 0;
 
 	arena_init(&a, memory, sizeof(memory));
-	m.first_seq = (uint64_t)pg_int(rows, 0, 0) + 1;
+	m.first_seq = (uint64_t)pg_int(rows, 0, ENTRIES_SEQ) + 1;
 	if (n > PAST_PAGE_MAX_ENTRIES || m.first_seq - 1 + n != x->last_seq ||
 	    payload_unpack_signed(&a, x->of->certificate, x->of->certificate_len, &certificate) < 0)
 		return ERR_NOT_FOUND;
@@ -232,9 +205,10 @@ static int tell_entries(const struct reading *x, const PGresult *rows)
 	if (m.first_seq == 1)
 		chain_seed(TRIB__V1__DIRECTION__UP, m.certificate.data, m.certificate.len, head);
 	else
-		r = pg_bytes(rows, 0, 1, head, sizeof(head));
+		r = pg_bytes(rows, 0, ENTRIES_HEAD_OR_BYTES, head, sizeof(head));
 	for (size_t i = 0; i < n && r == 0; i++)
-		r = pg_bytes_dup(rows, (int)i + 1, 1, &items[i].data, &items[i].len);
+		r = pg_bytes_dup(rows, (int)i + 1, ENTRIES_HEAD_OR_BYTES, &items[i].data,
+				 &items[i].len);
 	m.life = x->of->incarnation;
 	m.prev_head = (ProtobufCBinaryData){ sizeof(head), head };
 	m.n_items = n;

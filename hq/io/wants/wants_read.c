@@ -10,6 +10,7 @@
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
+#include "hq/io/wants/wants_read.sql.h"
 
 /* ---- accounts ---- */
 
@@ -176,16 +177,6 @@ void hq_wants_read(const struct wants_effect *e)
 
 /* ---- receipts ---- */
 
-/* Find a receipt by the number of its entry, or by its order. */
-#define LOCATE(name)                                                      \
-	"SELECT s.store, r.*, a.receipts_in_hour, a.most"                 \
-	" FROM trib.store s, trib.away_now(nullif($2::int4, s.store)) a," \
-	" trib.find_receipt(s.store, $2::int4, " name ") r"               \
-	" WHERE s.code = $1 AND s.store <> 0"
-
-static const char by_number_sql[] = LOCATE("$3::int4, $4::int8, NULL");
-static const char by_order_sql[] = LOCATE("NULL, NULL, $3");
-
 static void on_located(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	uint32_t *want = ctx;
@@ -203,14 +194,14 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 	}
 	ev.located.place = WANTS_NOWHERE;
 	if (PQntuples(rows) == 1) {
-		int32_t holder = (int32_t)pg_int(rows, 0, 3);
+		int32_t holder = (int32_t)pg_int(rows, 0, BY_NUMBER_HOLDER);
 
 		s = streams_of_holder(h, holder);
-		ev.located.incarnation = (uint32_t)pg_int(rows, 0, 1);
-		ev.located.seq = (uint64_t)pg_int(rows, 0, 2);
-		ev.away.is_counted = !pg_null(rows, 0, 4);
-		ev.away.receipts_in_hour = pg_int(rows, 0, 4);
-		ev.away.limit = pg_int(rows, 0, 5);
+		ev.located.incarnation = (uint32_t)pg_int(rows, 0, BY_NUMBER_INCARNATION);
+		ev.located.seq = (uint64_t)pg_int(rows, 0, BY_NUMBER_SEQ);
+		ev.away.is_counted = !pg_null(rows, 0, BY_NUMBER_RECEIPTS_IN_HOUR);
+		ev.away.receipts_in_hour = pg_int(rows, 0, BY_NUMBER_RECEIPTS_IN_HOUR);
+		ev.away.limit = pg_int(rows, 0, BY_NUMBER_MOST);
 		if (holder == 0)
 			ev.located.place = WANTS_AT_HQ;
 		if (s != NULL) {

@@ -9,25 +9,11 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/review.h"
 #include "hq/io/wants/hq_wants_private.h"
+#include "hq/io/wants/wants_receipt_io.sql.h"
 
 /* GRANT_RECEIPT ──> its sale and what came back of it ──> its account ──> one ReceiptGrant */
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
-
-static const char receipt_sql[] =
-	"SELECT j.store, j.account, j.order_no, j.bytes, r.refunded, r.returned"
-	" FROM trib.store s CROSS JOIN LATERAL trib.entry_at(s.store, $2::int4, $3::int8) j"
-	" LEFT JOIN trib.receipt r ON r.store = s.store AND r.incarnation = $2::int4 AND r.seq = $3::int8"
-	" WHERE s.code = $1 AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(s.store, $2::int4)))";
-
-enum {
-	STORE,
-	ACCOUNT,
-	ORDER_NO,
-	BYTES,
-	REFUNDED,
-	RETURNED
-};
 
 /* One receipt while its queries run. */
 struct giving {
@@ -76,7 +62,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	Trib__V1__Entry *e;
 	uint8_t *bytes = NULL;
 	size_t len;
-	int r = pg_bytes_dup(row, 0, BYTES, &bytes, &len);
+	int r = pg_bytes_dup(row, 0, RECEIPT_BYTES, &bytes, &len);
 
 	if (r < 0)
 		return r;
@@ -108,9 +94,9 @@ static int read_returned(const PGresult *row, struct arena *a, Trib__V1__Receipt
 	size_t len;
 	int r;
 
-	if (pg_null(row, 0, RETURNED))
+	if (pg_null(row, 0, RECEIPT_RETURNED))
 		return 0;
-	r = pg_bytes_dup(row, 0, RETURNED, &bytes, &len);
+	r = pg_bytes_dup(row, 0, RECEIPT_RETURNED, &bytes, &len);
 	if (r < 0)
 		return r;
 	ret->returned = trib__v1__returned__unpack(&a->allocator, len, bytes);
@@ -125,7 +111,7 @@ static int give(struct giving *x, const struct account_view *view)
 				 .want = x->want,
 				 .stream = x->to,
 				 .asked_ms = x->asked_ms,
-				 .receipt_node = (int32_t)pg_int(x->row, 0, STORE) };
+				 .receipt_node = (int32_t)pg_int(x->row, 0, RECEIPT_STORE) };
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__ReceiptGrant g = TRIB__V1__RECEIPT_GRANT__INIT;
 	Trib__V1__ReceiptName name = TRIB__V1__RECEIPT_NAME__INIT;
@@ -149,11 +135,11 @@ static int give(struct giving *x, const struct account_view *view)
 		name.has_incarnation = name.has_seq = 1;
 		name.incarnation = x->receipt.incarnation;
 		name.seq = x->receipt.seq;
-		if (!pg_null(x->row, 0, ORDER_NO))
-			name.order_no = (char *)(uintptr_t)pg_text(x->row, 0, ORDER_NO);
+		if (!pg_null(x->row, 0, RECEIPT_ORDER_NO))
+			name.order_no = (char *)(uintptr_t)pg_text(x->row, 0, RECEIPT_ORDER_NO);
 		g.want = x->id;
 		g.receipt = &name;
-		g.refunded = pg_int(x->row, 0, REFUNDED);
+		g.refunded = pg_int(x->row, 0, RECEIPT_REFUNDED);
 		g.facts = &facts.m;
 		m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 		m.receipt_grant = &g;
@@ -206,7 +192,7 @@ static void on_receipt(void *ctx, int err, const PGresult *rows, const char *mes
 
 	if (err < 0)
 		log_event(LOG_LEVEL_WARNING, "receipt_unread", "why=%s", log_quote(&v, message));
-	if (err < 0 || PQntuples(rows) == 0 || pg_uuid(rows, 0, ACCOUNT, x->account) < 0) {
+	if (err < 0 || PQntuples(rows) == 0 || pg_uuid(rows, 0, RECEIPT_ACCOUNT, x->account) < 0) {
 		end(x, true);
 		return;
 	}

@@ -1,6 +1,7 @@
 #include "hq/io/wants/wants_rows.h"
 
 #include <stdlib.h>
+#include "hq/io/wants/wants_rows.sql.h"
 
 void wants_rows_init(struct wants_rows *t, const struct hqd *h)
 {
@@ -117,44 +118,22 @@ void wants_rows_add(struct wants_rows *t, const struct wants_write *x)
 static void state_slices(const struct wants_rows *t, struct down_op *op)
 {
 	struct book_statement s = {
-		.sql = "WITH u AS (UPDATE trib.holding h SET principal = h.principal - d.principal,"
-		       " bonus = h.bonus - d.bonus, moved = h.moved + d.principal + d.bonus"
-		       " FROM unnest($1::int4[], $2::int4[], $3::int8[], $4::uuid[], $5::int8[],"
-		       " $6::int2[], $7::int8[], $8::int8[], $9::int8[]) AS d(store, incarnation, seq,"
-		       " account, lot, unit, principal, bonus, want) WHERE h.node = 0"
-		       " AND h.account = d.account AND h.lot = d.lot AND h.unit = d.unit"
-		       " AND h.principal >= d.principal AND h.bonus >= d.bonus RETURNING d.*)"
-		       " INSERT INTO trib.transit SELECT * FROM u",
+		.sql = grant_slices_sql,
 		.n_params = 9,
 		.want_rows = (int)t->n_slices,
 	};
 
 	if (t->is_again)
-		s.sql = "SELECT trib.grant_again(ROW(d.*)::trib.transit) FROM unnest($1::int4[], $2::int4[],"
-			" $3::int8[], $4::uuid[], $5::int8[], $6::int2[], $7::int8[], $8::int8[], $9::int8[]) d";
+		s.sql = grant_slices_again_sql;
 	for (int i = 0; i < s.n_params; i++)
 		s.values[i] = t->columns[SLICE_STORE + i].data;
 	down_op_statement(op, &s);
 }
 
-/* A receipt of a fenced life may have no row yet, and a late refund may have changed it since we read it. */
 static void state_receipts(const struct wants_rows *t, struct down_op *op)
 {
 	struct book_statement s = {
-		.sql = "WITH d AS (SELECT * FROM unnest($1::int4[], $2::int4[], $3::int4[], $4::int8[],"
-		       " $5::int8[]) AS d(holder, store, life, seq, refunded)),"
-		       " l AS (INSERT INTO trib.receipt_left SELECT d.store, d.life, d.seq,"
-		       " coalesce(r.holder, trib.holder_of(d.store, d.life)), d.refunded,"
-		       " coalesce(r.points_returned, 0) FROM d LEFT JOIN trib.receipt r"
-		       " ON (r.store, r.incarnation, r.seq) = (d.store, d.life, d.seq)"
-		       " WHERE r.holder IS DISTINCT FROM 0 ON CONFLICT DO NOTHING)"
-		       " INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder,"
-		       " order_no) SELECT d.store, d.life, d.seq, j.amount, d.refunded,"
-		       " nullif(d.holder, trib.holder_of(d.store, d.life)), j.order_no"
-		       " FROM d, trib.entry_at(d.store, d.life, d.seq) j"
-		       " ON CONFLICT (store, incarnation, seq) DO UPDATE SET holder = excluded.holder,"
-		       " order_no = excluded.order_no WHERE r.refunded = excluded.refunded"
-		       " AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(r.store, r.incarnation)))",
+		.sql = grant_receipts_sql,
 		.n_params = 5,
 		.want_rows = (int)t->n_receipts,
 	};

@@ -1,0 +1,53 @@
+-- fragment: MORE_IN_ROW
+-- How many entries may follow the first one in a row of trib.journal: JOURNAL_ROW_MAX - 1.
+511
+
+-- name: index(store, incarnation, first_seq, last_seq)
+-- columns: seq, kind, cancels, order_no, opened, day, sealed_day
+-- What the index of a store's history needs of each entry. What a revoked host has sent since takes no order number,
+-- and belongs to no day: its row has only the seq.
+SELECT e.seq, x.*
+FROM trib.entries_of(@store::int4, @incarnation::int4, @first_seq::int8, @last_seq::int8) e
+LEFT JOIN LATERAL (
+	SELECT e.kind, e.cancels, e.order_no,
+		CASE e.kind WHEN 32 THEN e.account END, -- account_opened
+		e.business_day - date '1970-01-01',
+		CASE e.kind WHEN 47 THEN ( -- day_sealed
+			SELECT d.business_day - date '1970-01-01'
+			FROM trib.day_seal d
+			WHERE (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, e.seq)
+		) END
+	WHERE e.seq NOT IN (
+		SELECT q.seq
+		FROM trib.quarantine q
+		WHERE q.store = @store AND q.incarnation = @incarnation AND q.seq BETWEEN @first_seq AND @last_seq
+			AND q.reason = 'revoked'
+	)
+) x ON true
+WHERE e.seq >= @first_seq
+ORDER BY 1
+
+-- name: entries(store, incarnation, first_seq, last_seq)
+-- columns: seq, head_or_bytes
+-- Entries of a store's history. Only the last entry of a row of trib.journal has its head, so the result begins where
+-- such a row begins. Before the entries comes the head of the row before, which is null if there is none.
+WITH f AS (
+	SELECT coalesce(min(first_seq), 1) AS seq
+	FROM trib.journal
+	WHERE store = @store::int4 AND incarnation = @incarnation::int4
+		AND first_seq BETWEEN @last_seq::int8 - {MORE_IN_ROW} AND @last_seq AND last_seq >= @first_seq::int8
+)
+SELECT f.seq - 1, (
+	SELECT p.head
+	FROM trib.journal p
+	WHERE p.store = @store AND p.incarnation = @incarnation AND p.first_seq < f.seq
+	ORDER BY p.first_seq DESC
+	LIMIT 1
+)
+FROM f
+UNION ALL
+SELECT j.first_seq + e.n - 1, e.bytes
+FROM trib.journal j, unnest(j.bytes[1:@last_seq - j.first_seq + 1]) WITH ORDINALITY AS e(bytes, n)
+WHERE j.store = @store AND j.incarnation = @incarnation
+	AND j.first_seq BETWEEN @last_seq - {MORE_IN_ROW} AND @last_seq AND j.last_seq >= @first_seq
+ORDER BY 1
