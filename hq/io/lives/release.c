@@ -13,8 +13,10 @@
 #include "hq/io/down/own_entries.h"
 #include "hq/io/lives/lives.h"
 #include "hq/io/streams.h"
+#include "hq/io/lives/release.sql.h"
 
-#define ROWS_AT_ONCE 256
+#define ROWS_AT_ONCE ROWS_AT_ONCE_IN_SQL
+#define N_COLUMNS (ROWS_BONUS + 1) /* of rows_sql */
 #define AGAIN_S 1.0
 #define FIRST_ACCOUNT "00000000-0000-0000-0000-000000000000"
 
@@ -27,38 +29,7 @@ static struct {
 	struct position hq_end;
 } release; /* a process has one HQ */
 
-static const char life_sql[] =
-	"SELECT trib.holder_of(i.store, i.incarnation), i.stranded_no, i.release_reason,"
-	" trib.collector(i.store) FROM trib.incarnation i JOIN trib.store s USING (store)"
-	" WHERE i.release_reason IS NOT NULL OR i.is_stranded AND i.state = 'ended'"
-	" AND s.successor IS NULL LIMIT 1"; /* B35 */
-
-enum {
-	HOLDER,
-	STRANDED_NO,
-	REASON,
-	HEIR
-};
-
-/* Points debt has the lot 0. An account with entries in quarantine waits, since they may have spent
- * what seems to be left. No effect is larger than AMOUNT_MAX; the next step takes the rest. */
-static const char rows_sql[] =
-	"SELECT account, lot, unit, least(principal, 1000000000000), least(bonus, 1000000000000)"
-	" FROM (SELECT account, lot, unit, principal, bonus, node FROM trib.holding UNION ALL"
-	" SELECT account, 0::int8, 0::int2, owed, 0::int8, node FROM trib.points_debt) x"
-	" WHERE node = $1::int4 AND account >= $2::uuid AND principal + bonus > 0"
-	" AND NOT EXISTS (SELECT FROM trib.quarantine q WHERE q.account = x.account AND NOT q.is_void"
-	" AND trib.holder_of(q.store, q.incarnation) = $1::int4) ORDER BY account LIMIT 256";
-_Static_assert(ROWS_AT_ONCE == 256 && ROWS_AT_ONCE <= JOURNAL_ROW_MAX, "as in the statement above");
-
-enum {
-	ACCOUNT,
-	LOT,
-	UNIT,
-	PRINCIPAL,
-	BONUS,
-	N_COLUMNS
-};
+_Static_assert(ROWS_AT_ONCE <= JOURNAL_ROW_MAX, "each row may get an entry");
 
 static const char move_sql[] =
 	"SELECT trib.release($6::int4, $7::int4, account, lot, unit, p, b) FROM unnest($1::uuid[],"
@@ -74,37 +45,39 @@ static const char done_sql[] =
 static int add_entry(struct own_entries *own, const PGresult *r, int row, struct sqltext *columns)
 {
 	static Trib__V1__SliceEffect effects[ROWS_AT_ONCE], *list[ROWS_AT_ONCE];
-	int32_t holder = (int32_t)pg_int(release.life, 0, HOLDER);
-	const char *account = pg_text(r, row, ACCOUNT);
+	int32_t holder = (int32_t)pg_int(release.life, 0, LIFE_HOLDER);
+	const char *account = pg_text(r, row, ROWS_ACCOUNT);
 	Trib__V1__Released body = TRIB__V1__RELEASED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 	uint8_t id[ACCOUNT_ID_BYTES];
 
-	if (pg_uuid(r, row, ACCOUNT, id) < 0)
+	if (pg_uuid(r, row, ROWS_ACCOUNT, id) < 0)
 		abort(); /* the column is a uuid */
-	for (; row < PQntuples(r) && strcmp(pg_text(r, row, ACCOUNT), account) == 0; row++) {
+	for (; row < PQntuples(r) && strcmp(pg_text(r, row, ROWS_ACCOUNT), account) == 0; row++) {
 		Trib__V1__SliceEffect *s = &effects[e.n_effects];
 
-		sqltext_item_uuid(&columns[ACCOUNT], id);
-		for (int i = LOT; i < N_COLUMNS; i++)
+		sqltext_item_uuid(&columns[ROWS_ACCOUNT], id);
+		for (int i = ROWS_LOT; i < N_COLUMNS; i++)
 			sqltext_item_int(&columns[i], pg_int(r, row, i));
-		if (pg_int(r, row, LOT) == 0) {
+		if (pg_int(r, row, ROWS_LOT) == 0) {
 			body.has_points_owed = body.has_heir = 1;
-			body.points_owed = pg_int(r, row, PRINCIPAL);
-			body.heir = (int32_t)pg_int(release.life, 0, HEIR);
+			body.points_owed = pg_int(r, row, ROWS_PRINCIPAL);
+			body.heir = (int32_t)pg_int(release.life, 0, LIFE_COLLECTOR);
 			continue;
 		}
 		trib__v1__slice_effect__init(s);
-		s->lot = pg_int(r, row, LOT);
-		s->unit = (Trib__V1__Unit)pg_int(r, row, UNIT);
-		s->principal = pg_int(r, row, PRINCIPAL);
-		s->bonus = pg_int(r, row, BONUS);
+		s->lot = pg_int(r, row, ROWS_LOT);
+		s->unit = (Trib__V1__Unit)pg_int(r, row, ROWS_UNIT);
+		s->principal = pg_int(r, row, ROWS_PRINCIPAL);
+		s->bonus = pg_int(r, row, ROWS_BONUS);
 		s->has_bonus = s->bonus != 0;
 		list[e.n_effects++] = s;
 	}
 	body.node = holder_node(holder);
 	body.incarnation = holder_incarnation(holder);
-	body.reason = pg_null(release.life, 0, REASON) ? NULL : PQgetvalue(release.life, 0, REASON);
+	body.reason = pg_null(release.life, 0, LIFE_RELEASE_REASON) ?
+			      NULL :
+			      PQgetvalue(release.life, 0, LIFE_RELEASE_REASON);
 	e.has_account = 1;
 	e.account = (ProtobufCBinaryData){ sizeof(id), id };
 	e.effects = list;
@@ -133,15 +106,15 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_array_end(&columns[i]);
 		move.values[i] = columns[i].data;
 	}
-	move.values[N_COLUMNS] = pg_text(release.life, 0, HOLDER);
-	move.values[N_COLUMNS + 1] = pg_text(release.life, 0, HEIR);
+	move.values[N_COLUMNS] = pg_text(release.life, 0, LIFE_HOLDER);
+	move.values[N_COLUMNS + 1] = pg_text(release.life, 0, LIFE_COLLECTOR);
 	down_op_statement(op, &move);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
 	if (PQntuples(release.rows) == 0)
 		down_op_numbers(op, done_sql, 2,
-				(const int64_t[]){ pg_int(release.life, 0, HOLDER),
-						   pg_int(release.life, 0, STRANDED_NO) });
+				(const int64_t[]){ pg_int(release.life, 0, LIFE_HOLDER),
+						   pg_int(release.life, 0, LIFE_STRANDED_NO) });
 	return 0;
 }
 
@@ -180,7 +153,8 @@ static void on_written(void *ctx, int err, const char *message)
 	(void)ctx;
 	(void)message; /* logged by the op */
 	if (n > 0)
-		memcpy(release.from, pg_text(release.rows, n - 1, ACCOUNT), sizeof(release.from));
+		memcpy(release.from, pg_text(release.rows, n - 1, ROWS_ACCOUNT),
+		       sizeof(release.from));
 	PQclear(release.rows);
 	if (err != 0 || n == 0) {
 		end_round(true, err != 0 ? AGAIN_S : 0.);
@@ -203,8 +177,8 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 static void read_rows(void)
 {
 	db_query(release.h->patient, rows_sql, 2,
-		 (const char *const[]){ pg_text(release.life, 0, HOLDER), release.from }, on_rows,
-		 NULL);
+		 (const char *const[]){ pg_text(release.life, 0, LIFE_HOLDER), release.from },
+		 on_rows, NULL);
 }
 
 static void on_life(void *ctx, int err, const PGresult *rows, const char *message)

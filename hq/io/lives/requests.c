@@ -17,6 +17,8 @@
 #include "hq/io/lives/lives.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
+#include "hq/io/db/journal.sql.h"
+#include "hq/io/lives/requests.sql.h"
 
 #define ARENA_BYTES (32u * 1024)
 
@@ -148,7 +150,7 @@ static void go_on(struct request *q)
 
 	if (q->m->has_probe_seq && q->m->probe_seq <= q->s->up.durable.seq) {
 		sqltext_addf(&v[2], "%llu", (unsigned long long)q->m->probe_seq);
-		query(q, JOURNAL_HEAD_SQL, v, 3, on_probed);
+		query(q, journal_head_sql, v, 3, on_probed);
 	} else if (next == NULL && q->m->has_has_branch) {
 		enroll_grant(q->h, &q->subject, on_certified, q);
 	} else if (next != NULL && next->branch_of != NULL && next->is_active) {
@@ -163,33 +165,19 @@ static void go_on(struct request *q)
 
 /* ---- the decision ---- */
 
-static const char look_sql[] =
-	"SELECT successor = $3::bytea, successor = $4::bytea, CASE WHEN successor IN ($3::bytea, $4::bytea)"
-	" OR $5::text IS NULL THEN true ELSE trib.note_life_request($1::int4, $2::int4, $3::bytea, $5, $6,"
-	" $7::int8, now() - $8::int8 * interval '1 millisecond') END, entity, time_zone, cutoff_min"
-	" FROM trib.store WHERE store = $1::int4";
-
-enum {
-	IS_PROMISED,
-	IS_CARRIER,
-	HAS_TWIN,
-	ENTITY,
-	TIME_ZONE,
-	CUTOFF
-};
-
 static bool read_subject(struct request *q, const PGresult *rows)
 {
 	struct enroll_subject *x = &q->subject;
 
-	*x = (struct enroll_subject){ .region = q->s->region,
-				      .node = q->s->node,
-				      .entity = arena_strdup(&q->arena, pg_text(rows, 0, ENTITY)),
-				      .time_zone =
-					      arena_strdup(&q->arena, pg_text(rows, 0, TIME_ZONE)),
-				      .cutoff_min = (int32_t)pg_int(rows, 0, CUTOFF),
-				      .is_successor = true,
-				      .branch_of = q->m->has_branch ? q->s->incarnation : 0 };
+	*x = (struct enroll_subject){
+		.region = q->s->region,
+		.node = q->s->node,
+		.entity = arena_strdup(&q->arena, pg_text(rows, 0, LOOK_ENTITY)),
+		.time_zone = arena_strdup(&q->arena, pg_text(rows, 0, LOOK_TIME_ZONE)),
+		.cutoff_min = (int32_t)pg_int(rows, 0, LOOK_CUTOFF_MIN),
+		.is_successor = true,
+		.branch_of = q->m->has_branch ? q->s->incarnation : 0
+	};
 	memcpy(x->store, q->s->code, sizeof(x->store));
 	memcpy(x->exchange.sign_pub, q->m->sign_key.data, SIGN_KEY_BYTES);
 	memcpy(x->exchange.curve_pub, q->m->curve_key.data, CURVE_KEY_BYTES);
@@ -211,9 +199,9 @@ static enum succession judge(const struct request *q, const PGresult *rows)
 	const struct hq_stream *s = q->s;
 	const struct succession_facts f = {
 		.life = ingest_stream_at(q->h->ingest, s->index)->life,
-		.is_promised = pg_bool(rows, 0, IS_PROMISED) || certified(q) != NULL,
-		.is_carrier = pg_bool(rows, 0, IS_CARRIER),
-		.has_twin = pg_bool(rows, 0, HAS_TWIN),
+		.is_promised = pg_bool(rows, 0, LOOK_IS_PROMISED) || certified(q) != NULL,
+		.is_carrier = pg_bool(rows, 0, LOOK_IS_CARRIER),
+		.has_twin = pg_bool(rows, 0, LOOK_HAS_CLONE),
 		.is_same_machine = s->run.counter != 0 && s->run.machine == q->m->run->machine,
 		.silent_ms = silent_ms(q->h, s),
 		.quiet_ms = config_int(q->h->config, "hq", "twin_quiet_s") * 1000,
