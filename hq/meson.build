@@ -203,6 +203,8 @@ hq_sql = sql_header.process(
   'io/books/book_connect.sql',
   'io/books/book_late.sql',
   'io/books/book_sql.sql',
+  'io/cards/change.sql',
+  'io/cards/import.sql',
   'io/check/check.sql',
   'io/check/check_cards.sql',
   'io/check/check_chain.sql',

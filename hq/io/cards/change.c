@@ -13,6 +13,7 @@
 #include "hq/core/card_change.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/wants/hq_wants_private.h"
+#include "hq/io/cards/change.sql.h"
 
 #define AGAIN_S 0.05
 #define ROUNDS_MAX 100
@@ -29,46 +30,9 @@ struct change {
 	struct card_result result;
 };
 
-/* A row for the request's own card or account, and one for the other. Of an account, the card is meant
- * that fits last4 and card_id; if last4 is null, none is. */
-static const char read_sql[] =
-	"SELECT a.account, a.account IS NOT NULL OR q.n = 2 AND EXISTS (SELECT FROM trib.card_state WHERE card = q.id),"
-	" coalesce(c.card, a.account), c.state, c.n_fitting, c.n, c.is_due, a.old_system IS NOT NULL,"
-	" CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END, a.has_pin AND a.pin_sealed IS DISTINCT FROM '',"
-	" a.home_store, (SELECT sum(principal + bonus) FROM trib.held_by(trib.kin(a.account))),"
-	" trib.changes_in_a_day(q.store, false), (SELECT bool_or(d.fingerprint = q.fingerprint)"
-	" FROM trib.card_decision d WHERE d.request = q.request AND d.store = q.store)"
-	" FROM jsonb_to_recordset($1::jsonb) AS q(n int4, id uuid, is_card bool, last4 text,"
-	" card_id text, other uuid, store int4, request text, fingerprint bytea)"
-	" LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),"
-	" LATERAL (SELECT (array_agg(card) FILTER (WHERE fits))[1] AS card, max(state) FILTER (WHERE fits) AS state,"
-	" CASE WHEN q.is_card OR q.last4 IS NOT NULL THEN count(*) FILTER (WHERE fits) ELSE 1 END AS n_fitting,"
-	" count(*) AS n, bool_or(EXISTS (SELECT FROM trib.card_due d WHERE d.account = x.card"
-	" AND d.what = 'block')) AS is_due FROM (SELECT *, CASE WHEN q.is_card THEN card = q.id"
-	" ELSE right(masked, length(q.last4)) = q.last4 AND state <> 2 AND card <> q.other"
-	" AND q.card_id IN ('', replace(card::text, '-', '')) END AS fits"
-	" FROM trib.cards_of(a.account)) x) c ORDER BY q.n";
-
 enum {
 	OWN,
 	OTHER
-};
-
-enum {
-	ACCOUNT,
-	IS_KNOWN,
-	CARD,
-	STATE,
-	N_FITTING,
-	N_CARDS,
-	IS_BLOCK_DUE,
-	IS_IN_OLD_SYSTEM,
-	PIN,
-	HAS_PIN,
-	HOME,
-	BALANCE,
-	CHANGES,
-	IS_SAME_ORDER
 };
 
 /* ---- deciding ---- */
@@ -87,15 +51,15 @@ static const uint8_t *pin_of(const struct change *x, int row)
 static struct card_side side_of(const struct change *x, const PGresult *r, int row)
 {
 	return (struct card_side){
-		.is_known = pg_bool(r, row, IS_KNOWN),
-		.state = (enum card_state)pg_int(r, row, STATE),
-		.is_in_old_system = pg_bool(r, row, IS_IN_OLD_SYSTEM),
-		.n_cards = pg_int(r, row, N_CARDS),
-		.has_pin = pg_bool(r, row, HAS_PIN),
-		.needs_pin = !pg_bool(r, row, HAS_PIN) && !pg_null(r, row, PIN),
+		.is_known = pg_bool(r, row, READ_IS_KNOWN),
+		.state = (enum card_state)pg_int(r, row, READ_STATE),
+		.is_in_old_system = pg_bool(r, row, READ_IS_IN_OLD_SYSTEM),
+		.n_cards = pg_int(r, row, READ_N_CARDS),
+		.has_pin = pg_bool(r, row, READ_HAS_PIN),
+		.needs_pin = !pg_bool(r, row, READ_HAS_PIN) && !pg_null(r, row, READ_PIN),
 		.is_pin_given = pin_of(x, row) != NULL,
-		.is_pin_right = x->is_tried[row] &&
-				strcmp(pg_text(r, row, PIN), pg_text(x->rows, row, PIN)) == 0,
+		.is_pin_right = x->is_tried[row] && strcmp(pg_text(r, row, READ_PIN),
+							   pg_text(x->rows, row, READ_PIN)) == 0,
 	};
 }
 
@@ -106,21 +70,21 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 		.action = x->r.action,
 		.own = side_of(x, r, OWN),
 		.other = side_of(x, r, OTHER),
-		.n_fitting = pg_int(r, OWN, N_FITTING),
-		.is_same_account = strcmp(pg_text(r, OWN, ACCOUNT), pg_text(r, OTHER, ACCOUNT)) ==
-				   0,
+		.n_fitting = pg_int(r, OWN, READ_N_FITTING),
+		.is_same_account =
+			strcmp(pg_text(r, OWN, READ_ACCOUNT), pg_text(r, OTHER, READ_ACCOUNT)) == 0,
 		.needs_approval = x->r.needs_approval,
 		.is_from_store = w != NULL,
-		.has_order = !pg_null(r, OWN, IS_SAME_ORDER),
-		.is_same_order = pg_bool(r, OWN, IS_SAME_ORDER),
+		.has_order = !pg_null(r, OWN, READ_IS_SAME_ORDER),
+		.is_same_order = pg_bool(r, OWN, READ_IS_SAME_ORDER),
 		.is_card_shown = w != NULL && w->card_ask->is_card_shown && x->r.card_no[0] != '\0',
-		.balance = pg_int(r, OWN, BALANCE),
+		.balance = pg_int(r, OWN, READ_BALANCE),
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
 		.changes_left = config_int(x->h->config, "hq", "card_changes_per_day") -
-				pg_int(r, OWN, CHANGES),
+				pg_int(r, OWN, READ_CHANGES),
 	};
 
-	return pg_bool(r, OWN, IS_BLOCK_DUE) ? CARD_UNDECIDED : card_change_decide(&c);
+	return pg_bool(r, OWN, READ_IS_DUE) ? CARD_UNDECIDED : card_change_decide(&c);
 }
 
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
@@ -165,14 +129,14 @@ static void add_entry(struct change *x, struct card_batch *b)
 
 	cards_begin_entry(b, x->found[OWN], &d, &e);
 	set_asker(x, &e);
-	(void)!pg_uuid(x->rows, OWN, CARD, card); /* the account is known, so it is not null */
+	(void)!pg_uuid(x->rows, OWN, READ_CARD, card); /* the account is known, so it is not null */
 	cards_set_id(&e.has_card, &e.card, card);
 	c.action = x->r.action;
 	if (c.action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
 		x->result.account = x->found[OTHER];
 		cards_set_id(&c.has_into, &c.into, x->found[OTHER]);
-		if (pg_null(x->rows, OTHER, PIN))
-			cards_pass_pin(x->h, x->found[OWN], x->rows, OWN, PIN, &c, sealed);
+		if (pg_null(x->rows, OTHER, READ_PIN))
+			cards_pass_pin(x->h, x->found[OWN], x->rows, OWN, READ_PIN, &c, sealed);
 	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN) {
 		pin_seal(x->h->keys.sign_pub, x->found[OWN], x->verifier, sealed);
 		c.has_pin_sealed = 1;
@@ -185,7 +149,7 @@ static void add_entry(struct change *x, struct card_batch *b)
 	}
 	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
 	e.card_changed = &c;
-	b->store = (int32_t)pg_int(x->rows, OWN, HOME);
+	b->store = (int32_t)pg_int(x->rows, OWN, READ_HOME_STORE);
 	(void)cards_add_entry(b, &e);
 }
 
@@ -198,8 +162,9 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 		return;
 	PQclear(x->rows);
 	x->rows = pg_copy(rows);
-	x->result.account = pg_uuid(rows, OWN, ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] : NULL;
-	(void)!pg_uuid(rows, OTHER, ACCOUNT, x->found[OTHER]); /* only a merge needs it */
+	x->result.account = pg_uuid(rows, OWN, READ_ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] :
+										   NULL;
+	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* only a merge needs it */
 	if (x->result.outcome == CARD_DONE)
 		add_entry(x, b);
 }
@@ -268,7 +233,7 @@ static void try_pin(struct change *x, int row)
 		.account = x->found[row],
 		.rows = x->rows,
 		.row = row,
-		.column = PIN,
+		.column = READ_PIN,
 		.is_pin_open = true,
 	};
 

@@ -12,6 +12,7 @@
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/review.h"
+#include "hq/io/cards/import.sql.h"
 
 #define IN_USE_DAYS 60
 #define TIER_DAYS 365
@@ -253,9 +254,7 @@ static void use_permit(const struct import *m, struct down_op *op)
 {
 	char fen[24], points[24];
 	const struct book_statement s = {
-		.sql = "UPDATE trib.import_permit SET fen = fen - $3::int8, points = points - $4::int8"
-		       " WHERE (person, store, action) = ($1, coalesce($2, ''), 'take_over')"
-		       " AND ends > now() AND fen >= $3::int8 AND points >= $4::int8",
+		.sql = use_permit_sql,
 		.n_params = 4,
 		.values = { m->page->by, m->page->store, fen, points },
 		.want_rows = 1,

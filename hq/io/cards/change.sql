@@ -1,0 +1,40 @@
+-- name: read(sides)
+-- columns: account, is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
+--   balance, changes, is_same_order
+-- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
+-- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
+-- means no card. `is_due` says that a block of one of the account's cards is due.
+SELECT a.account,
+	a.account IS NOT NULL OR q.n = 2 AND EXISTS (SELECT FROM trib.card_state WHERE card = q.id),
+	coalesce(c.card, a.account), c.state, c.n_fitting, c.n, c.is_due, a.old_system IS NOT NULL,
+	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
+	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
+	a.home_store,
+	(SELECT sum(principal + bonus) FROM trib.held_by(trib.kin(a.account))),
+	trib.changes_in_a_day(q.store, false),
+	(
+		SELECT bool_or(d.fingerprint = q.fingerprint)
+		FROM trib.card_decision d
+		WHERE d.request = q.request AND d.store = q.store
+	)
+FROM jsonb_to_recordset(@sides::jsonb)
+	AS q(n int4, id uuid, is_card bool, last4 text, card_id text, other uuid, store int4, request text,
+		fingerprint bytea)
+LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),
+LATERAL (
+	SELECT (array_agg(card) FILTER (WHERE fits))[1] AS card,
+		max(state) FILTER (WHERE fits) AS state,
+		CASE WHEN q.is_card OR q.last4 IS NOT NULL THEN count(*) FILTER (WHERE fits) ELSE 1 END AS n_fitting,
+		count(*) AS n,
+		bool_or(EXISTS (SELECT FROM trib.card_due d WHERE d.account = x.card AND d.what = 'block')) AS is_due
+	FROM (
+		SELECT *, CASE
+			WHEN q.is_card THEN card = q.id
+			ELSE right(masked, length(q.last4)) = q.last4
+				AND state <> 2 -- CARD_REPLACED
+				AND card <> q.other AND q.card_id IN ('', replace(card::text, '-', ''))
+		END AS fits
+		FROM trib.cards_of(a.account)
+	) x
+) c
+ORDER BY q.n
