@@ -231,6 +231,8 @@ hq_sql = sql_header.process(
   'io/down/rules.sql',
   'io/down/rules_deliver.sql',
   'io/down/settings.sql',
+  'io/finance/periods.sql',
+  'io/finance/statement.sql',
   'io/lives/release.sql',
   'io/lives/requests.sql',
   'io/members/member_news.sql',

@@ -8,23 +8,9 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
+#include "hq/io/finance/periods.sql.h"
 
 #define RETRY_S 2.0
-
-static const char closing_sql[] =
-	"SELECT month, month - date '1970-01-01', (extract(epoch FROM closed_at) * 1000)::int8,"
-	" proposed_by, approved_by, reason, is_redone FROM trib.period WHERE hash IS NULL"
-	" ORDER BY month LIMIT 1";
-
-enum {
-	MONTH,
-	FIRST_DAY,
-	AT_MS,
-	PROPOSED_BY,
-	APPROVED_BY,
-	REASON,
-	IS_REDONE
-};
 
 static struct {
 	struct hqd *h;
@@ -99,7 +85,7 @@ static bool has_failed(int err, const char *message)
 static void ask_of_month(const char *sql, db_callback cb)
 {
 	db_query_long(sealing.h->finance, sql, 1,
-		      (const char *const[]){ pg_text(sealing.month, 0, MONTH) }, cb, NULL);
+		      (const char *const[]){ pg_text(sealing.month, 0, CLOSING_MONTH) }, cb, NULL);
 }
 
 static int fill_seal(void *ctx, struct down_op *op)
@@ -112,11 +98,11 @@ static int fill_seal(void *ctx, struct down_op *op)
 
 	(void)ctx;
 	FAULT_POINT("hq.before_period_sealed");
-	body.first_day = (int32_t)pg_int(m, 0, FIRST_DAY);
-	body.at_ms = pg_int(m, 0, AT_MS);
-	body.proposed_by = PQgetvalue(m, 0, PROPOSED_BY);
-	body.approved_by = PQgetvalue(m, 0, APPROVED_BY);
-	body.reason = PQgetvalue(m, 0, REASON);
+	body.first_day = (int32_t)pg_int(m, 0, CLOSING_FIRST_DAY);
+	body.at_ms = pg_int(m, 0, CLOSING_AT_MS);
+	body.proposed_by = PQgetvalue(m, 0, CLOSING_PROPOSED_BY);
+	body.approved_by = PQgetvalue(m, 0, CLOSING_APPROVED_BY);
+	body.reason = PQgetvalue(m, 0, CLOSING_REASON);
 	body.hash = (ProtobufCBinaryData){ sizeof(sealing.hash), sealing.hash };
 	e.body_case = TRIB__V1__ENTRY__BODY_PERIOD_CLOSED;
 	e.period_closed = &body;
@@ -129,7 +115,7 @@ static int fill_seal(void *ctx, struct down_op *op)
 	down_op_statement(
 		op, &(struct book_statement){ .sql = "SELECT trib.seal_period($1::date, $2::bytea)",
 					      .n_params = 2,
-					      .values = { pg_text(m, 0, MONTH), hash.data },
+					      .values = { pg_text(m, 0, CLOSING_MONTH), hash.data },
 					      .want_rows = 1 });
 	sqltext_finish(&hash);
 	return period_notes_add(sealing.h, op, &body, sealing.cuts);
@@ -144,7 +130,7 @@ static void on_sealed(void *ctx, int err, const char *message)
 		return;
 	ingest_set_hq_journal(sealing.h->ingest, &sealing.hq_end);
 	log_event(LOG_LEVEL_NOTICE, "period_closed", "period=%.7s",
-		  pg_text(sealing.month, 0, MONTH));
+		  pg_text(sealing.month, 0, CLOSING_MONTH));
 	look();
 }
 
@@ -195,7 +181,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		look();
 	} else if (PQntuples(rows) == 0) {
 		rest(0, NULL);
-	} else if (!pg_bool(rows, 0, IS_REDONE)) {
+	} else if (!pg_bool(rows, 0, CLOSING_IS_REDONE)) {
 		PQclear(sealing.month);
 		sealing.month = pg_copy(rows);
 		ask_of_month("SELECT trib.sum_period($1::date)", on_summed);

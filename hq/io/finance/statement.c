@@ -13,34 +13,6 @@
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 
-/* The first row has only the stores: {node: [code, entity, whether it is of the party]}. */
-#define PAGE(rows)                                                                        \
-	"WITH p AS (SELECT * FROM trib.party_of($2, $3) nodes WHERE nodes IS NOT NULL)"   \
-	" SELECT x.*, NULL FROM p, LATERAL (" rows ") x UNION ALL"                        \
-	" SELECT -1, 0, 0, NULL, NULL, NULL, NULL, NULL, (SELECT jsonb_object_agg(store," \
-	" jsonb_build_array(code, entity, store = ANY (nodes))) FROM trib.store) FROM p ORDER BY 1, 2, 3, 7"
-
-const char statement_charges_sql[] = PAGE(
-	"SELECT c.store, c.incarnation, c.seq, (SELECT bytes FROM trib.entry_at(c.store, c.incarnation, c.seq)),"
-	" c.posting_day, (SELECT is_carried FROM trib.run_of(c.store, c.incarnation, c.seq)), c.creditor, c.fen"
-	" FROM trib.gift_charges($1::date, trib.month_after($1::date)) c");
-
-const char statement_entries_sql[] =
-	PAGE("SELECT *, NULL::int4, NULL::int8"
-	     " FROM trib.statement_entries($1::date, nodes, $4::int4, $5::int4, $6::int8)");
-
-enum {
-	STORE,
-	INCARNATION,
-	SEQ,
-	BYTES,
-	POSTING_DAY,
-	IS_CARRIED,
-	CREDITOR, /* these two only of a charge */
-	FEN,
-	STORES
-};
-
 struct page {
 	const PGresult *rows;
 	json_t *stores, *lines; /* owned */
@@ -82,11 +54,12 @@ static int add_line(struct page *p, int row, const Trib__V1__Entry *e, const str
 		json_pack("{s:s, s:s, s:s, s:s, s:s, s:b, s:o, s:s, s:s%, s:s, s:I, s:I, s:I}",
 			  "store", own->code, "other_store", other->code, "other_entity",
 			  other->entity, "business_day", day, "posting_day",
-			  pg_text(p->rows, row, POSTING_DAY), "carried",
-			  pg_bool(p->rows, row, IS_CARRIED), "at", api_time(e->wall_ms), "kind",
-			  entry_kind_name((int)e->body_case), "order_no", order,
-			  strcspn(order, " "), "txn", txn, "principal", sign * d->principal,
-			  "bonus", sign * d->bonus, "amount", sign * (d->principal + d->bonus)));
+			  pg_text(p->rows, row, STATEMENT_CHARGES_POSTING_DAY), "carried",
+			  pg_bool(p->rows, row, STATEMENT_CHARGES_IS_CARRIED), "at",
+			  api_time(e->wall_ms), "kind", entry_kind_name((int)e->body_case),
+			  "order_no", order, strcspn(order, " "), "txn", txn, "principal",
+			  sign * d->principal, "bonus", sign * d->bonus, "amount",
+			  sign * (d->principal + d->bonus)));
 }
 
 static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
@@ -99,16 +72,18 @@ static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
 	size_t n = 1;
 
 	arena_reset(&p->arena);
-	if (entry_unpack(bytes, len, (int32_t)pg_int(r, row, STORE),
-			 (uint32_t)pg_int(r, row, INCARNATION), (uint64_t)pg_int(r, row, SEQ),
-			 &p->arena, &e, &why) < 0 ||
+	if (entry_unpack(bytes, len, (int32_t)pg_int(r, row, STATEMENT_CHARGES_STORE),
+			 (uint32_t)pg_int(r, row, STATEMENT_CHARGES_INCARNATION),
+			 (uint64_t)pg_int(r, row, STATEMENT_CHARGES_SEQ), &p->arena, &e,
+			 &why) < 0 ||
 	    fold_entry(e, &fold, &why) < 0)
 		return ERR_INVALID;
-	if (pg_null(r, row, CREDITOR))
+	if (pg_null(r, row, STATEMENT_CHARGES_CREDITOR))
 		n = debts_of(&fold, e->node, debts);
 	else
-		debts[0] = (struct debt){ .debtor = (int32_t)pg_int(r, row, CREDITOR),
-					  .bonus = -pg_int(r, row, FEN) };
+		debts[0] = (struct debt){ .debtor = (int32_t)pg_int(r, row,
+								    STATEMENT_CHARGES_CREDITOR),
+					  .bonus = -pg_int(r, row, STATEMENT_CHARGES_FEN) };
 	for (size_t i = 0; i < n; i++) {
 		if (add_line(p, row, e, &debts[i]) < 0)
 			return ERR_INVALID;
@@ -119,7 +94,7 @@ static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
 json_t *statement_lines(const PGresult *rows, char ret_last[STATEMENT_CURSOR_BYTES])
 {
 	struct page p = { .rows = rows,
-			  .stores = json_loads(pg_text(rows, 0, STORES), 0, NULL),
+			  .stores = json_loads(pg_text(rows, 0, STATEMENT_CHARGES_STORES), 0, NULL),
 			  .lines = json_array() };
 	int last = PQntuples(rows) - 1, r = 0;
 	void *memory = malloc(ARENA_BYTES);
@@ -131,9 +106,9 @@ json_t *statement_lines(const PGresult *rows, char ret_last[STATEMENT_CURSOR_BYT
 		uint8_t *bytes = NULL;
 		size_t len;
 
-		if (pg_null(rows, row, BYTES))
+		if (pg_null(rows, row, STATEMENT_CHARGES_BYTES))
 			continue;
-		r = pg_bytes_dup(rows, row, BYTES, &bytes, &len);
+		r = pg_bytes_dup(rows, row, STATEMENT_CHARGES_BYTES, &bytes, &len);
 		if (r == 0)
 			r = add_entry(&p, row, bytes, len);
 		free(bytes);
@@ -146,7 +121,9 @@ json_t *statement_lines(const PGresult *rows, char ret_last[STATEMENT_CURSOR_BYT
 	}
 	ret_last[0] = '\0';
 	if (last > 0)
-		snprintf(ret_last, STATEMENT_CURSOR_BYTES, "%s.%s.%s", pg_text(rows, last, STORE),
-			 pg_text(rows, last, INCARNATION), pg_text(rows, last, SEQ));
+		snprintf(ret_last, STATEMENT_CURSOR_BYTES, "%s.%s.%s",
+			 pg_text(rows, last, STATEMENT_CHARGES_STORE),
+			 pg_text(rows, last, STATEMENT_CHARGES_INCARNATION),
+			 pg_text(rows, last, STATEMENT_CHARGES_SEQ));
 	return p.lines;
 }

@@ -8,15 +8,13 @@
 #include <jansson.h>
 #include <libpq-fe.h>
 
-/* Their parameters are the month's first day, and the party: a store's code, or else a legal entity. The
- * first one reads the shares of what refunds of top-ups charged. The second reads the entries behind the
- * node $4, the incarnation $5 and the seq $6. Neither has a row if there is no such party. */
-extern const char statement_charges_sql[], statement_entries_sql[];
+#include "hq/io/finance/statement.sql.h"
 
 #define STATEMENT_CURSOR_BYTES 48
 
-/* Make the lines of the rows that one of them has read, as a new array. ret_last is the place of the last
- * entry, as "node.incarnation.seq"; "": there is none. NULL: a booked entry cannot be folded. */
+/* Make the lines of the rows that a statement of statement.sql has read, as a new array. ret_last is the
+ * place of the last entry, as "node.incarnation.seq"; "": there is none. NULL: a booked entry cannot
+ * be folded. */
 json_t *statement_lines(const PGresult *rows, char ret_last[STATEMENT_CURSOR_BYTES]);
 
 #endif

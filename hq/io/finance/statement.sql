@@ -1,0 +1,38 @@
+-- Both statements read a page of a party's month, for statement_lines(). @month is the month's first day. The party is
+-- the store with the code @store, or else the legal entity @entity. There is no row if there is no such party.
+
+-- fragment: PAGE(rows)
+-- The first row has only the stores: {node: [code, entity, whether it is of the party]}.
+WITH p AS (
+	SELECT *
+	FROM trib.party_of(@store, @entity) nodes
+	WHERE nodes IS NOT NULL
+)
+SELECT x.*, NULL
+FROM p, LATERAL ({rows}) x
+UNION ALL
+SELECT -1, 0, 0, NULL, NULL, NULL, NULL, NULL,
+	(SELECT jsonb_object_agg(store, jsonb_build_array(code, entity, store = ANY (nodes))) FROM trib.store)
+FROM p
+ORDER BY 1, 2, 3, 7
+
+-- fragment: CHARGES
+SELECT c.store, c.incarnation, c.seq,
+	(SELECT bytes FROM trib.entry_at(c.store, c.incarnation, c.seq)),
+	c.posting_day,
+	(SELECT is_carried FROM trib.run_of(c.store, c.incarnation, c.seq)),
+	c.creditor, c.fen
+FROM trib.gift_charges(@month::date, trib.month_after(@month::date)) c
+
+-- fragment: ENTRIES
+SELECT *, NULL::int4, NULL::int8
+FROM trib.statement_entries(@month::date, nodes, @after_node::int4, @after_incarnation::int4, @after_seq::int8)
+
+-- name: statement_charges(month, store, entity)
+-- columns: store, incarnation, seq, bytes, posting_day, is_carried, creditor, fen, stores
+-- The shares of the bonus that refunds of top-ups charged.
+{PAGE(CHARGES)}
+
+-- name: statement_entries(month, store, entity, after_node, after_incarnation, after_seq)
+-- The entries after a position. It has the same columns, but `creditor` and `fen` are null.
+{PAGE(ENTRIES)}
