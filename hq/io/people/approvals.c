@@ -7,6 +7,7 @@
 #include "hq/io/down/rules.h"
 #include "hq/io/lives/lives.h"
 #include "hq/io/cards/adjust.h"
+#include "hq/io/people/approvals.sql.h"
 
 static const char *text_of(const json_t *object, const char *name)
 {
@@ -57,13 +58,8 @@ static void on_version(void *p, int err, const PGresult *rows, const char *messa
 /* If the version is there, we published it before a restart, or somebody else did. */
 static void carry_out_rules(const struct proposal *p)
 {
-	db_query(
-		p->h->decisions,
-		"SELECT CASE WHEN r.reason = p.reason AND r.published_at >= p.decided_at"
-		" THEN jsonb_build_object('version', r.version) ELSE jsonb_build_object('why',"
-		" 'other rules were published meanwhile') END FROM trib.rule_set r, trib.proposal p"
-		" WHERE r.version = $1::int8 AND p.id = $2::int8",
-		2, (const char *const[]){ p->subject, p->id }, on_version, (void *)(uintptr_t)p);
+	db_query(p->h->decisions, published_sql, 2, (const char *const[]){ p->subject, p->id },
+		 on_version, (void *)(uintptr_t)p);
 }
 
 const struct proposal_kind rules_proposals = {
@@ -81,7 +77,7 @@ static void carry_out_limit(const struct proposal *p)
 	char fen[24];
 
 	snprintf(fen, sizeof(fen), "%lld", json_integer_value(limit));
-	db_query(p->h->decisions, LIMIT_CHANGE_SQL, 3,
+	db_query(p->h->decisions, change_limit_sql, 3,
 		 (const char *const[]){ p->subject, json_is_integer(limit) ? fen : NULL,
 					p->reason },
 		 proposals_carried_out, NULL);
@@ -164,12 +160,6 @@ static void carry_out_adjustment(const struct proposal *p)
 	cards_adjust(p->h, &r);
 }
 
-/* Whoever got no answer will try again. */
-static const char repeated_sql[] =
-	"SELECT (SELECT 'already_done' FROM trib.proposal WHERE (kind, subject, terms, reason, proposed_by)"
-	" = ($3, $1, $4::jsonb, $5, $6) AND state = 'approved' AND outcome->'why' IS NULL"
-	" AND decided_at > now() - interval '7 days' LIMIT 1)";
-
 static const struct proposal_obstacle repeated[] = {
 	{ "already_done", "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。",
 	  "You have made this very adjustment within a week. If you mean a second one, give another reason." },
@@ -189,15 +179,7 @@ const struct proposal_kind balance_proposals = {
 
 static void carry_out_permit(const struct proposal *p)
 {
-	db_query(
-		p->h->decisions,
-		"WITH i AS (INSERT INTO trib.import_permit AS o SELECT proposed_by, subject, action, id,"
-		" decided_at + interval '1 day', coalesce(terms->>'amount', '0')::int8,"
-		" coalesce(terms->>'points', '0')::int8"
-		" FROM trib.proposal WHERE id = $1::int8 ON CONFLICT (person, store, action) DO UPDATE"
-		" SET (proposal, ends, fen, points) = (excluded.proposal, excluded.ends, excluded.fen,"
-		" excluded.points) WHERE o.proposal <> excluded.proposal) SELECT '{\"permitted\": true}'",
-		1, &p->id, proposals_carried_out, NULL);
+	db_query(p->h->decisions, permit_sql, 1, &p->id, proposals_carried_out, NULL);
 }
 
 const struct proposal_kind import_proposals = {

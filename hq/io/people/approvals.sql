@@ -12,3 +12,41 @@ WITH u AS (
 )
 SELECT jsonb_build_object('changed', count(*))
 FROM u
+
+-- name: change_limit(subject, away_limit, reason)
+{LIMIT_CHANGE}
+
+-- name: published(version, proposal)
+-- The outcome of a proposal whose version of the rules exists already. Either HQ published it before a restart, or
+-- somebody else took the number. There is no row if the version is still free.
+SELECT CASE
+	WHEN r.reason = p.reason AND r.published_at >= p.decided_at THEN jsonb_build_object('version', r.version)
+	ELSE jsonb_build_object('why', 'other rules were published meanwhile')
+END
+FROM trib.rule_set r, trib.proposal p
+WHERE r.version = @version::int8 AND p.id = @proposal::int8
+
+-- name: repeated(subject, _, kind, terms, reason, proposed_by)
+-- The obstacle to an adjustment; see proposal_kind.obstacle_sql. A user who got no answer will try again, and must not
+-- adjust the balance twice.
+SELECT (
+	SELECT 'already_done'
+	FROM trib.proposal
+	WHERE (kind, subject, terms, reason, proposed_by) = (@kind, @subject, @terms::jsonb, @reason, @proposed_by)
+		AND state = 'approved' AND outcome->'why' IS NULL AND decided_at > now() - interval '7 days'
+	LIMIT 1
+)
+
+-- name: permit(proposal)
+-- Gives the proposer a permit for one day, and returns the outcome. Running it again does not refill the permit.
+WITH i AS (
+	INSERT INTO trib.import_permit AS o
+	SELECT proposed_by, subject, action, id, decided_at + interval '1 day',
+		coalesce(terms->>'amount', '0')::int8, coalesce(terms->>'points', '0')::int8
+	FROM trib.proposal
+	WHERE id = @proposal::int8
+	ON CONFLICT (person, store, action) DO UPDATE
+	SET (proposal, ends, fen, points) = (excluded.proposal, excluded.ends, excluded.fen, excluded.points)
+	WHERE o.proposal <> excluded.proposal
+)
+SELECT '{"permitted": true}'

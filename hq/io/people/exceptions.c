@@ -1,6 +1,7 @@
 #include "hq/io/people/exceptions.h"
 
 #include <string.h>
+#include "hq/io/people/exceptions.sql.h"
 
 static const char *const actions[] = {
 	"judge_anew", "write_off", "discard", "refund", "close", NULL
@@ -23,18 +24,6 @@ static void read_terms(struct body_scope *s, const char *action, json_t *terms)
 			terms, "through",
 			json_integer(body_int(s, "through", BODY_REQUIRED, 1, INT64_MAX, 0)));
 }
-
-static const char obstacle_sql[] =
-	"SELECT CASE WHEN u.seq IS NULL AND e.state <> 'open' OR e.closed_by IS NOT NULL"
-	" THEN 'already_decided'"
-	" WHEN $2 = 'refund' THEN CASE WHEN e.kind <> 'refund_claimed' THEN 'no_claim' END"
-	" WHEN u.seq IS NULL AND $2 <> 'close' THEN 'holds_no_entry'"
-	" WHEN u.seq IS NOT NULL AND $2 = 'close' THEN 'holds_an_entry'"
-	" WHEN $2 = 'discard' AND NOT EXISTS (SELECT FROM trib.incarnation i WHERE i.store = u.store"
-	" AND i.incarnation = u.incarnation AND i.state = 'revoked') THEN 'not_revoked'"
-	" WHEN u.exception <> e.id THEN 'not_first' END"
-	" FROM trib.exception e LEFT JOIN LATERAL trib.first_unbooked(e) u ON true"
-	" WHERE e.id = substring($1 FROM '^[1-9][0-9]{0,17}$')::int8";
 
 static const struct proposal_obstacle obstacles[] = {
 	{ "already_decided", "该异常已处理完毕。", "This exception is closed already." },
@@ -70,10 +59,8 @@ static void carry_out(const struct proposal *p)
 	else if (strcmp(p->action, "close") != 0)
 		repair_run(p, bearer_of(p));
 	else
-		db_query(
-			p->h->decisions,
-			"SELECT '{\"closed\": 1}' FROM trib.close_exception($1::int8, $2::int8, 0), " SQL_DURABLY,
-			2, (const char *const[]){ p->subject, p->id }, proposals_carried_out, NULL);
+		db_query(p->h->decisions, close_exception_sql, 2,
+			 (const char *const[]){ p->subject, p->id }, proposals_carried_out, NULL);
 }
 
 const struct proposal_kind exception_proposals = {

@@ -8,6 +8,7 @@
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/people/exceptions.h"
+#include "hq/io/people/pay_back.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 
@@ -23,17 +24,6 @@ struct paying {
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
-
-static const char top_up_sql[] =
-	"SELECT j.bytes, r.refunded FROM trib.exception e CROSS JOIN trib.entry_at(e.store,"
-	" (e.evidence->>'incarnation')::int4, (e.evidence->>'seq')::int8) j LEFT JOIN trib.receipt r"
-	" ON (r.store, r.incarnation, r.seq) = (j.store, j.incarnation, j.seq)"
-	" WHERE e.id = $1::int8 AND e.state = 'open'";
-
-static const char outcome_sql[] =
-	"SELECT jsonb_strip_nulls(jsonb_build_object('closed', (state <> 'open')::int4, 'amount',"
-	" evidence->'amount', 'stopped_at', CASE state WHEN 'open' THEN id END, 'why', $2::text))"
-	" FROM trib.exception WHERE id = $1::int8";
 
 static void end(struct paying *x, int err, const char *message)
 {
@@ -147,7 +137,8 @@ static void on_top_up(void *ctx, int err, const PGresult *rows, const char *mess
 	uint8_t *bytes = NULL;
 	size_t len;
 
-	if (err == 0 && PQntuples(rows) > 0 && pg_bytes_dup(rows, 0, 0, &bytes, &len) == 0)
+	if (err == 0 && PQntuples(rows) > 0 &&
+	    pg_bytes_dup(rows, 0, TOP_UP_BYTES, &bytes, &len) == 0)
 		e = trib__v1__entry__unpack(&x->arena.allocator, len, bytes);
 	free(bytes);
 	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP) {
@@ -157,7 +148,7 @@ static void on_top_up(void *ctx, int err, const PGresult *rows, const char *mess
 	for (size_t i = 0; i < e->top_up->n_gives; i++)
 		e->top_up->gives[i]->points =
 			0; /* the member keeps them: the pool collects no debt */
-	x->of = (struct receipt){ .entry = e, .refunded = pg_int(rows, 0, 1) };
+	x->of = (struct receipt){ .entry = e, .refunded = pg_int(rows, 0, TOP_UP_REFUNDED) };
 	x->reader = (struct account_reader){ .store = e->node,
 					     .needs_lots = true,
 					     .unit = TRIB__V1__UNIT__UNIT_VALUE,

@@ -3,12 +3,7 @@
 #include <string.h>
 
 #include "hq/io/finance/periods.h"
-
-static const char obstacle_sql[] =
-	"SELECT CASE WHEN $2 = 'reopen' THEN 'never_reopened' ELSE coalesce(trib.period_obstacle(m),"
-	" CASE WHEN $8::bool AND trib.period_lacks(m) <> '[]' THEN 'needs_two_people' END) END"
-	" FROM (SELECT to_date($1::text, 'YYYY-MM') AS m"
-	" WHERE $1::text ~ '^(19[7-9][0-9]|2[0-9]{3})-(0[1-9]|1[0-2])$' OFFSET 0) x";
+#include "hq/io/people/period_proposals.sql.h"
 
 static const struct proposal_obstacle obstacles[] = {
 	{ "period_blocked period_running",

@@ -9,6 +9,7 @@
 #include "hq/io/people/approvals.h"
 #include "hq/io/people/card_proposals.h"
 #include "hq/io/people/period_proposals.h"
+#include "hq/io/people/proposals.sql.h"
 
 #define RETRY_S 2.0
 
@@ -82,23 +83,23 @@ static void fail(const char *message)
 
 static void begin(const PGresult *rows)
 {
-	const struct proposal_kind *kind = proposals_kind(pg_text(rows, 0, 0));
+	const struct proposal_kind *kind = proposals_kind(pg_text(rows, 0, APPROVED_KIND));
 	struct proposal *p = &run.now;
 
 	PQclear(run.row);
 	json_decref(p->terms);
 	run.row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	p->terms = json_loads(pg_text(rows, 0, 7), 0, NULL);
+	p->terms = json_loads(pg_text(rows, 0, APPROVED_TERMS), 0, NULL);
 	if (kind == NULL || run.row == NULL || p->terms == NULL) {
 		fail("this version cannot read the next proposal");
 		return;
 	}
-	p->id = pg_text(run.row, 0, 1);
-	p->subject = pg_text(run.row, 0, 2);
-	p->action = pg_text(run.row, 0, 3);
-	p->reason = pg_text(run.row, 0, 4);
-	p->proposed_by = pg_text(run.row, 0, 5);
-	p->approved_by = pg_text(run.row, 0, 6);
+	p->id = pg_text(run.row, 0, APPROVED_ID);
+	p->subject = pg_text(run.row, 0, APPROVED_SUBJECT);
+	p->action = pg_text(run.row, 0, APPROVED_ACTION);
+	p->reason = pg_text(run.row, 0, APPROVED_REASON);
+	p->proposed_by = pg_text(run.row, 0, APPROVED_PROPOSED_BY);
+	p->approved_by = pg_text(run.row, 0, APPROVED_DECIDED_BY);
 	kind->carry_out(p);
 }
 
@@ -121,11 +122,7 @@ static void look(void)
 {
 	run.is_running = true;
 	run.is_stale = false;
-	db_query(run.now.h->decisions,
-		 "SELECT kind, id, subject, action, reason, proposed_by, decided_by, terms"
-		 " FROM trib.proposal WHERE state = 'approved' AND outcome IS NULL"
-		 " ORDER BY decided_at LIMIT 1",
-		 0, NULL, on_looked, NULL);
+	db_query(run.now.h->decisions, approved_sql, 0, NULL, on_looked, NULL);
 }
 
 static void on_recorded(void *ctx, int err, const PGresult *rows, const char *message)
@@ -143,10 +140,8 @@ static void on_recorded(void *ctx, int err, const PGresult *rows, const char *me
 
 static void record(const char *outcome)
 {
-	db_query(run.now.h->decisions,
-		 "UPDATE trib.proposal SET outcome = $2::jsonb FROM " SQL_DURABLY
-		 " WHERE id = $1::int8",
-		 2, (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
+	db_query(run.now.h->decisions, record_outcome_sql, 2,
+		 (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
 }
 
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)

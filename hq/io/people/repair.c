@@ -19,19 +19,9 @@
 #include "hq/io/people/exceptions.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+#include "hq/io/people/repair.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
-
-enum { /* REPAIR_COLUMNS */
-	EXCEPTION,
-	STORE,
-	INCARNATION,
-	SEQ,
-	ACCOUNT,
-	REASON,
-	BYTES,
-	HELD
-};
 
 struct repair {
 	const struct proposal *p;
@@ -69,14 +59,14 @@ static void entry_init(struct ingest_repair *x, const PGresult *r)
 {
 	uint8_t *bytes = NULL;
 
-	*x = (struct ingest_repair){ .had_wrong_rules =
-					     strcmp(pg_text(r, 0, REASON), "wrong_rules") == 0 };
-	x->row.store = (int32_t)pg_int(r, 0, STORE);
-	x->row.incarnation = (uint32_t)pg_int(r, 0, INCARNATION);
-	x->row.seq = (uint64_t)pg_int(r, 0, SEQ);
-	if (pg_bytes_dup(r, 0, BYTES, &bytes, &x->row.len) == 0)
+	*x = (struct ingest_repair){ .had_wrong_rules = strcmp(pg_text(r, 0, NEXT_REASON),
+							       "wrong_rules") == 0 };
+	x->row.store = (int32_t)pg_int(r, 0, NEXT_STORE);
+	x->row.incarnation = (uint32_t)pg_int(r, 0, NEXT_INCARNATION);
+	x->row.seq = (uint64_t)pg_int(r, 0, NEXT_SEQ);
+	if (pg_bytes_dup(r, 0, NEXT_BYTES, &bytes, &x->row.len) == 0)
 		x->row.bytes = bytes;
-	read_books(PQgetvalue(r, 0, HELD), &x->books);
+	read_books(PQgetvalue(r, 0, NEXT_HELD), &x->books);
 }
 
 static void entry_finish(struct ingest_repair *x)
@@ -104,7 +94,7 @@ json_t *repair_lacks(const PGresult *rows)
 {
 	static struct fold fold;
 	Trib__V1__WriteOff w = TRIB__V1__WRITE_OFF__INIT;
-	void *memory = pg_null(rows, 0, HELD) ? NULL : malloc(ARENA_BYTES);
+	void *memory = pg_null(rows, 0, NEXT_HELD) ? NULL : malloc(ARENA_BYTES);
 	struct ingest_repair x;
 	json_t *lacks = NULL;
 	Trib__V1__Entry *e;
@@ -126,14 +116,6 @@ json_t *repair_lacks(const PGresult *rows)
 
 /* ---- the end ---- */
 
-/* The outcome of proposal $1. The exception $2, if any, still fails for the reason $3 and $4. */
-static const char outcome_sql[] =
-	"WITH f AS (UPDATE trib.exception SET evidence = evidence"
-	" || jsonb_build_object('reason', $3::text, 'detail', $4::text) WHERE id = $2::int8)"
-	" SELECT jsonb_strip_nulls(jsonb_build_object('closed', count(*), 'written_off',"
-	" coalesce(sum(written_off), 0), 'stopped_at', $2::int8, 'why', $4::text))"
-	" FROM trib.exception WHERE closed_by = $1::int8";
-
 static void destroy(struct repair *x)
 {
 	entry_finish(&x->entry);
@@ -144,7 +126,7 @@ static void destroy(struct repair *x)
 /* reason: why the entry at hand stays in quarantine; NULL: none is left. */
 static void end(struct repair *x, const char *reason, const char *detail)
 {
-	const char *failed = reason != NULL ? pg_text(x->row, 0, EXCEPTION) : NULL;
+	const char *failed = reason != NULL ? pg_text(x->row, 0, NEXT_EXCEPTION) : NULL;
 
 	db_query(x->p->h->decisions, outcome_sql, 4,
 		 (const char *const[]){ x->p->id, failed, reason, detail }, proposals_carried_out,
@@ -175,7 +157,7 @@ static int add_own_entry(struct repair *x, struct own_entries *own)
 	body.approved_by = (char *)(uintptr_t)x->p->approved_by;
 	body.reason = (char *)(uintptr_t)x->p->reason;
 	body.write_off = x->entry.write_off;
-	e.has_account = pg_uuid(x->row, 0, ACCOUNT, account) == 0;
+	e.has_account = pg_uuid(x->row, 0, NEXT_ACCOUNT, account) == 0;
 	e.account = (ProtobufCBinaryData){ sizeof(account), account };
 	e.body_case = TRIB__V1__ENTRY__BODY_REPAIRED;
 	e.repaired = &body;
@@ -204,9 +186,9 @@ static void state_repair(const struct repair *x, struct down_op *op)
 	const struct book_statement s = {
 		.sql = "SELECT 1 WHERE trib.repair($1::int8, $2::int8, $3::int8, $4::int8, $5)",
 		.n_params = 5,
-		.values = { pg_text(x->row, 0, EXCEPTION), x->p->id,
+		.values = { pg_text(x->row, 0, NEXT_EXCEPTION), x->p->id,
 			    x->write_off.is_void ? NULL : amount, written_off,
-			    x->entry.write_off != NULL ? pg_text(x->row, 0, HELD) : NULL },
+			    x->entry.write_off != NULL ? pg_text(x->row, 0, NEXT_HELD) : NULL },
 		.want_rows = 1,
 	};
 
@@ -259,7 +241,7 @@ static void on_booked(struct repair *x)
 	uint8_t account[ACCOUNT_ID_BYTES];
 
 	ingest_set_hq_journal(h->ingest, &x->hq_end);
-	if (pg_uuid(x->row, 0, ACCOUNT, account) == 0)
+	if (pg_uuid(x->row, 0, NEXT_ACCOUNT, account) == 0)
 		ingest_unblock(h->ingest, s->node, s->incarnation, account);
 	review_booked(x->entry.group);
 	relays_repaired(s);
@@ -329,7 +311,7 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 		put_off(x, ERR_AGAIN, err != 0 ? message : "stopping");
 		return;
 	}
-	if (PQntuples(rows) == 0 || pg_null(rows, 0, EXCEPTION)) {
+	if (PQntuples(rows) == 0 || pg_null(rows, 0, NEXT_EXCEPTION)) {
 		end(x, NULL, NULL);
 		return;
 	}
@@ -340,18 +322,19 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 	entry_finish(&x->entry);
 	entry_init(&x->entry, rows);
 	s = streams_find(x->p->h, x->entry.row.store, x->entry.row.incarnation);
-	if (s == NULL || pg_null(rows, 0, BYTES)) {
+	if (s == NULL || pg_null(rows, 0, NEXT_BYTES)) {
 		end(x, "malformed", "the journal does not have this entry");
 		return;
 	}
-	if (pg_int(rows, 0, EXCEPTION) < strtoll(x->p->subject, NULL, 10)) {
-		end(x, pg_text(rows, 0, REASON), "it comes before an entry that was to be decided");
+	if (pg_int(rows, 0, NEXT_EXCEPTION) < strtoll(x->p->subject, NULL, 10)) {
+		end(x, pg_text(rows, 0, NEXT_REASON),
+		    "it comes before an entry that was to be decided");
 		return;
 	}
 	x->entry.stream = s->index;
 	x->entry.is_discarded = strcmp(x->p->action, "discard") == 0;
-	if (x->entry.is_discarded ||
-	    (x->ledger_account != 0 && strcmp(pg_text(rows, 0, EXCEPTION), x->p->subject) == 0))
+	if (x->entry.is_discarded || (x->ledger_account != 0 &&
+				      strcmp(pg_text(rows, 0, NEXT_EXCEPTION), x->p->subject) == 0))
 		x->entry.write_off = &x->write_off;
 	down_append(x->p->h, fill, on_written, x);
 }
@@ -362,10 +345,8 @@ static void read_next(struct repair *x)
 
 	snprintf(through, sizeof(through), "%lld",
 		 json_integer_value(json_object_get(x->p->terms, "through")));
-	db_query(x->p->h->decisions,
-		 "SELECT " REPAIR_COLUMNS REPAIR_FROM
-		 " WHERE e.id = (SELECT trib.next_to_repair($1::int8, $2::int8))",
-		 2, (const char *const[]){ x->p->subject, through }, on_read, x);
+	db_query(x->p->h->decisions, next_sql, 2, (const char *const[]){ x->p->subject, through },
+		 on_read, x);
 }
 
 void repair_run(const struct proposal *p, uint32_t ledger_account)
