@@ -236,6 +236,8 @@ hq_sql = sql_header.process(
   'io/lives/release.sql',
   'io/lives/requests.sql',
   'io/members/member_news.sql',
+  'io/mend/mending_redo.sql',
+  'io/mend/mending_settle.sql',
   'io/people/approvals.sql',
   'io/people/exceptions.sql',
   'io/people/pay_back.sql',

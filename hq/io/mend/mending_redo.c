@@ -7,6 +7,7 @@
 #include "hq/io/mend/mending_private.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/wants_rows.h"
+#include "hq/io/mend/mending_redo.sql.h"
 
 /* ---- grants ---- */
 
@@ -43,9 +44,7 @@ static struct wants_write grant_at(int row)
 static int fill_grants(struct down_op *op)
 {
 	struct book_statement drop = {
-		.sql = "DELETE FROM trib.redo r USING unnest($1::int4[], $2::int8[]) AS d(holder, seq)"
-		       " WHERE (r.store, r.incarnation, r.seq) = (trib.store_of(holder), (holder >> 20) + 1, d.seq)"
-		       " RETURNING trib.count_again(r)",
+		.sql = drop_redone_sql,
 		.n_params = 2,
 	};
 	struct sqltext holders = { 0 }, seqs = { 0 };

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "hq/io/mend/mending_private.h"
+#include "hq/io/mend/mending_settle.sql.h"
 
 enum {
 	HOLDER,
@@ -54,9 +55,7 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 static int fill(struct down_op *op)
 {
 	struct book_statement settle = {
-		.sql = "SELECT trib.settle(holder, heir, account, lot, unit, p, b) FROM unnest($1::int4[],"
-		       " $2::int4[], $3::uuid[], $4::int8[], $5::int2[], $6::int8[], $7::int8[])"
-		       " AS d(holder, heir, account, lot, unit, p, b)",
+		.sql = settle_sql,
 		.n_params = N_COLUMNS,
 		.want_rows = PQntuples(mending.rows),
 	};
