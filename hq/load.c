@@ -18,6 +18,7 @@
 #include "hq/io/people/users.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+#include "hq/load.sql.h"
 
 /* This empty file says that the keys beside it have kept books. On an empty database they would give
  * the numbers of shops and messages a second time. */
@@ -33,25 +34,9 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	"INSERT INTO trib.store (store, code, entity, time_zone, cutoff_min, state)"
 	" VALUES (0, 'HQ', 'HQ', 'UTC', 0, 'enrolled') ON CONFLICT DO NOTHING",
 	hq_incarnation_sql,
-	"SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,"
-	" coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,"
-	" witness IS DISTINCT FROM trib.witness() AS is_doubted FROM trib.chain",
-	"SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, ''),"
-	" coalesce(enroll_endpoint, ''), coalesce(software, '') FROM trib.region"
-	" UNION ALL SELECT region, 'replaced', sign_key, curve_key, '', '', ''"
-	" FROM trib.replaced_relay ORDER BY 1, 2",
-	"SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,"
-	" i.certificate, i.sign_key, coalesce(i.curve_key, ''), i.booked_seq, i.booked_head,"
-	" i.down_seq, i.down_head, i.down_applied, i.stored_seq, i.relayed_seq,"
-	" coalesce(i.rules_version, 0), coalesce(i.software, ''),"
-	" coalesce((extract(epoch FROM now() - i.last_seen) * 1000)::int8, -1), i.is_forked,"
-	" coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),"
-	" i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to,"
-	" (SELECT health FROM trib.claim c WHERE (c.store, c.incarnation) = (i.store, i.incarnation))"
-	" FROM trib.incarnation i JOIN trib.store s USING (store) LEFT JOIN (SELECT store,"
-	" incarnation, count(*) AS n FROM trib.unbooked"
-	" GROUP BY 1, 2) q USING (store, incarnation)"
-	" ORDER BY 1, 2",
+	books_sql,
+	regions_sql,
+	streams_sql,
 	rule_rows_sql,
 	"SELECT store, account, incarnation, count(*) FROM trib.unbooked WHERE account IS NOT NULL"
 	" GROUP BY 1, 2, 3",
@@ -75,15 +60,9 @@ void load_prepare(const struct hqd *h)
 	sodium_bin2hex(key, sizeof(key), h->keys.sign_pub, 32);
 	hq_chain_seed(h->chain, HQ_INCARNATION, head);
 	sodium_bin2hex(seed, sizeof(seed), head, sizeof(head));
-	snprintf(chain_sql, sizeof(chain_sql),
-		 "INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)"
-		 " SELECT '\\x%s', 'tributary', %u, '\\x%s', trib.witness() WHERE %s"
-		 " ON CONFLICT DO NOTHING",
-		 chain, h->hq_epoch, key, has_books ? "false" : "true");
-	snprintf(hq_incarnation_sql, sizeof(hq_incarnation_sql),
-		 "INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key,"
-		 " booked_head, down_head) SELECT 0, %u, 'active', '', '\\x%s', '\\x%s', '\\x%s'"
-		 " FROM trib.chain ON CONFLICT DO NOTHING",
+	snprintf(chain_sql, sizeof(chain_sql), insert_chain_sql, chain, h->hq_epoch, key,
+		 has_books ? "false" : "true");
+	snprintf(hq_incarnation_sql, sizeof(hq_incarnation_sql), insert_hq_incarnation_sql,
 		 HQ_INCARNATION, key, seed, seed);
 }
 
@@ -123,7 +102,8 @@ static int load_chain(struct hqd *h, const PGresult *r)
 			" backup, however old, or give a new chain a new data_dir\"");
 		return ERR_INVALID;
 	}
-	if (!get_bytes(r, 0, 0, chain, sizeof(chain)) || !get_bytes(r, 0, 2, key, sizeof(key)))
+	if (!get_bytes(r, 0, BOOKS_CHAIN, chain, sizeof(chain)) ||
+	    !get_bytes(r, 0, BOOKS_HQ_SIGN_KEY, key, sizeof(key)))
 		return ERR_INVALID;
 	if (memcmp(chain, h->chain, sizeof(chain)) != 0 ||
 	    memcmp(key, h->keys.sign_pub, sizeof(key)) != 0) {
@@ -132,13 +112,13 @@ static int load_chain(struct hqd *h, const PGresult *r)
 			  " data_dir that belongs to it\"");
 		return ERR_INVALID;
 	}
-	if (get_u64(r, 0, 3) < h->roster_version)
-		return went_back("roster", h->roster_version, get_u64(r, 0, 3));
-	h->hq_epoch = (uint32_t)get_u64(r, 0, 1);
-	h->roster_version = get_u64(r, 0, 3);
-	if (h->first_rules < get_u64(r, 0, PQfnumber(r, "first_rules")))
-		h->first_rules = get_u64(r, 0, PQfnumber(r, "first_rules"));
-	ingest_set_first_open_day(h->ingest, (int32_t)pg_int(r, 0, PQfnumber(r, "first_open_day")));
+	if (get_u64(r, 0, BOOKS_ROSTER_VERSION) < h->roster_version)
+		return went_back("roster", h->roster_version, get_u64(r, 0, BOOKS_ROSTER_VERSION));
+	h->hq_epoch = (uint32_t)get_u64(r, 0, BOOKS_HQ_EPOCH);
+	h->roster_version = get_u64(r, 0, BOOKS_ROSTER_VERSION);
+	if (h->first_rules < get_u64(r, 0, BOOKS_FIRST_RULES))
+		h->first_rules = get_u64(r, 0, BOOKS_FIRST_RULES);
+	ingest_set_first_open_day(h->ingest, (int32_t)pg_int(r, 0, BOOKS_FIRST_OPEN_DAY));
 	if (!has_books && file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) < 0)
 		log_event(LOG_LEVEL_WARNING, "not_written", "file=%s", HAS_BOOKS_FILE);
 	load_prepare(h); /* the next connection may find an empty database */
@@ -148,12 +128,12 @@ static int load_chain(struct hqd *h, const PGresult *r)
 static int load_regions(struct hqd *h, const PGresult *r)
 {
 	for (int i = 0; i < PQntuples(r); i++) {
-		int32_t number = atoi(PQgetvalue(r, i, 0));
+		int32_t number = atoi(PQgetvalue(r, i, REGIONS_REGION));
 		struct hq_region *region = streams_find_region(h, number);
-		const char *state = PQgetvalue(r, i, 1);
+		const char *state = PQgetvalue(r, i, REGIONS_STATE);
 		uint8_t sign_key[32], curve_key[32];
-		bool has_keys = get_bytes(r, i, 2, sign_key, 32) &&
-				get_bytes(r, i, 3, curve_key, 32);
+		bool has_keys = get_bytes(r, i, REGIONS_SIGN_KEY, sign_key, 32) &&
+				get_bytes(r, i, REGIONS_CURVE_KEY, curve_key, 32);
 
 		for (size_t k = 0; region == NULL && k < HQ_MAX_REGIONS; k++) {
 			if (h->regions[k].region == 0)
@@ -174,10 +154,11 @@ static int load_regions(struct hqd *h, const PGresult *r)
 		if (region->is_up)
 			continue; /* what the relay said itself is newer */
 		snprintf(region->listen_endpoint, sizeof(region->listen_endpoint), "%s",
-			 PQgetvalue(r, i, 4));
+			 PQgetvalue(r, i, REGIONS_LISTEN_ENDPOINT));
 		snprintf(region->enroll_endpoint, sizeof(region->enroll_endpoint), "%s",
-			 PQgetvalue(r, i, 5));
-		snprintf(region->software, sizeof(region->software), "%s", PQgetvalue(r, i, 6));
+			 PQgetvalue(r, i, REGIONS_ENROLL_ENDPOINT));
+		snprintf(region->software, sizeof(region->software), "%s",
+			 PQgetvalue(r, i, REGIONS_SOFTWARE));
 	}
 	return 0;
 }
@@ -190,7 +171,8 @@ static int load_certificate(const PGresult *r, int row, struct hq_stream *s)
 	uint8_t memory[4096];
 	struct arena a;
 
-	bytes = PQunescapeBytea((const unsigned char *)PQgetvalue(r, row, 5), &s->certificate_len);
+	bytes = PQunescapeBytea((const unsigned char *)PQgetvalue(r, row, STREAMS_CERTIFICATE),
+				&s->certificate_len);
 	if (bytes == NULL)
 		abort();
 	arena_init(&a, memory, sizeof(memory));
@@ -231,31 +213,33 @@ static enum life life_of(const PGresult *r, int row)
 {
 	enum life life = LIFE_ACTIVE;
 
-	while (life < LIFE_REVOKED && strcmp(life_name(life), pg_text(r, row, 4)) != 0)
+	while (life < LIFE_REVOKED && strcmp(life_name(life), pg_text(r, row, STREAMS_STATE)) != 0)
 		life++;
 	return life;
 }
 
 static int load_stream(struct hqd *h, const PGresult *r, int i)
 {
-	struct hq_stream row = { .node = atoi(PQgetvalue(r, i, 0)),
-				 .incarnation = (uint32_t)get_u64(r, i, 1),
-				 .region = atoi(PQgetvalue(r, i, 3)),
+	struct hq_stream row = { .node = atoi(PQgetvalue(r, i, STREAMS_STORE)),
+				 .incarnation = (uint32_t)get_u64(r, i, STREAMS_INCARNATION),
+				 .region = atoi(PQgetvalue(r, i, STREAMS_REGION)),
 				 .is_active = life_of(r, i) == LIFE_ACTIVE };
-	struct position booked = { .seq = get_u64(r, i, 8) };
+	struct position booked = { .seq = get_u64(r, i, STREAMS_BOOKED_SEQ) };
 	struct hq_stream *s;
-	const struct rules_used used = { .newest = get_u64(r, i, 23), .lowest = get_u64(r, i, 24) };
+	const struct rules_used used = { .newest = get_u64(r, i, STREAMS_RULES_NEWEST),
+					 .lowest = get_u64(r, i, STREAMS_RULES_LOWEST) };
 	int64_t unseen_ms;
 
-	row.down_end.seq = get_u64(r, i, 10);
-	row.up.is_forked = PQgetvalue(r, i, 18)[0] == 't';
-	row.has_kinds = strcmp(PQgetvalue(r, i, 19), settings_kinds()) == 0;
-	row.quarantined = get_u64(r, i, 20);
-	row.rules.sent = get_u64(r, i, 21);
-	row.rules.has_format = !pg_null(r, i, 22);
-	row.rules.format = (uint32_t)get_u64(r, i, 22);
-	if (!get_bytes(r, i, 6, row.sign_key, 32) || !get_bytes(r, i, 9, booked.head, HEAD_BYTES) ||
-	    !get_bytes(r, i, 11, row.down_end.head, HEAD_BYTES))
+	row.down_end.seq = get_u64(r, i, STREAMS_DOWN_SEQ);
+	row.up.is_forked = PQgetvalue(r, i, STREAMS_IS_FORKED)[0] == 't';
+	row.has_kinds = strcmp(PQgetvalue(r, i, STREAMS_ANNOUNCED_KINDS), settings_kinds()) == 0;
+	row.quarantined = get_u64(r, i, STREAMS_QUARANTINED);
+	row.rules.sent = get_u64(r, i, STREAMS_RULES_SENT);
+	row.rules.has_format = !pg_null(r, i, STREAMS_RULES_FORMAT);
+	row.rules.format = (uint32_t)get_u64(r, i, STREAMS_RULES_FORMAT);
+	if (!get_bytes(r, i, STREAMS_SIGN_KEY, row.sign_key, 32) ||
+	    !get_bytes(r, i, STREAMS_BOOKED_HEAD, booked.head, HEAD_BYTES) ||
+	    !get_bytes(r, i, STREAMS_DOWN_HEAD, row.down_end.head, HEAD_BYTES))
 		return ERR_INVALID;
 	if (row.node == 0) {
 		if (row.incarnation == HQ_INCARNATION)
@@ -266,25 +250,26 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	if (s != NULL) {
 		s->is_loaded = true;
 		free(s->moved_to);
-		s->moved_to = pg_ints_dup(PQgetvalue(r, i, PQfnumber(r, "moved_to")), &s->n_moves);
+		s->moved_to = pg_ints_dup(PQgetvalue(r, i, STREAMS_MOVED_TO), &s->n_moves);
 		ingest_set_rules_used(h->ingest, s->index, &used);
 		ingest_set_life(h->ingest, s->index, life_of(r, i));
 		return reload_stream(h, s, &row, &booked);
 	}
-	if (!get_bytes(r, i, 7, row.curve_key, 32) || load_certificate(r, i, &row) < 0)
+	if (!get_bytes(r, i, STREAMS_CURVE_KEY, row.curve_key, 32) ||
+	    load_certificate(r, i, &row) < 0)
 		return ERR_INVALID;
-	snprintf(row.code, sizeof(row.code), "%s", PQgetvalue(r, i, 2));
-	snprintf(row.software, sizeof(row.software), "%s", PQgetvalue(r, i, 16));
-	row.down_applied = get_u64(r, i, 12);
-	row.stored_seq = get_u64(r, i, 13);
-	row.relayed_seq = get_u64(r, i, 14);
-	row.rules_version = get_u64(r, i, 15);
-	unseen_ms = strtoll(PQgetvalue(r, i, 17), NULL, 10);
+	snprintf(row.code, sizeof(row.code), "%s", PQgetvalue(r, i, STREAMS_CODE));
+	snprintf(row.software, sizeof(row.software), "%s", PQgetvalue(r, i, STREAMS_SOFTWARE));
+	row.down_applied = get_u64(r, i, STREAMS_DOWN_APPLIED);
+	row.stored_seq = get_u64(r, i, STREAMS_STORED_SEQ);
+	row.relayed_seq = get_u64(r, i, STREAMS_RELAYED_SEQ);
+	row.rules_version = get_u64(r, i, STREAMS_RULES_VERSION);
+	unseen_ms = strtoll(PQgetvalue(r, i, STREAMS_UNSEEN_MS), NULL, 10);
 	row.last_seen_ms = unseen_ms >= 0 ? hq_wall_ms() - unseen_ms : 0;
 	row.is_loaded = true;
-	row.moved_to = pg_ints_dup(PQgetvalue(r, i, PQfnumber(r, "moved_to")), &row.n_moves);
-	if (!pg_null(r, i, PQfnumber(r, "health")) &&
-	    pg_bytes_dup(r, i, PQfnumber(r, "health"), &row.claim.data, &row.claim.len) < 0)
+	row.moved_to = pg_ints_dup(PQgetvalue(r, i, STREAMS_MOVED_TO), &row.n_moves);
+	if (!pg_null(r, i, STREAMS_HEALTH) &&
+	    pg_bytes_dup(r, i, STREAMS_HEALTH, &row.claim.data, &row.claim.len) < 0)
 		return ERR_INVALID;
 	if (streams_add(h, &row, &booked, &s) < 0)
 		return ERR_FULL;

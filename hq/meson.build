@@ -200,6 +200,7 @@ hq_sql = sql_header.process(
   # The API
 
   # All other folders
+  'load.sql',
   'io/books/book_connect.sql',
   'io/books/book_late.sql',
   'io/books/book_sql.sql',

@@ -1,0 +1,51 @@
+-- What HQ reads and writes when it opens the books; load_sqls in load.c gives the order. Store 0 is HQ itself.
+
+-- name: insert_chain(chain '\x%s', hq_epoch %u, hq_sign_key '\x%s', is_new %s)
+-- Only a data folder that has never kept books may begin new ones.
+INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)
+SELECT @chain, 'tributary', @hq_epoch, @hq_sign_key, trib.witness()
+WHERE @is_new
+ON CONFLICT DO NOTHING
+
+-- name: insert_hq_incarnation(incarnation %u, sign_key '\x%s', booked_head '\x%s', down_head '\x%s')
+INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, booked_head, down_head)
+SELECT 0, @incarnation, 'active', '', @sign_key, @booked_head, @down_head
+FROM trib.chain
+ON CONFLICT DO NOTHING
+
+-- name: books
+-- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted
+-- mending_load() finds some of these columns by their names.
+SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,
+	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
+	witness IS DISTINCT FROM trib.witness() AS is_doubted
+FROM trib.chain
+
+-- name: regions
+-- columns: region, state, sign_key, curve_key, listen_endpoint, enroll_endpoint, software
+-- The regions, and the keys of their replaced relays.
+SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, ''), coalesce(enroll_endpoint, ''),
+	coalesce(software, '')
+FROM trib.region
+UNION ALL
+SELECT region, 'replaced', sign_key, curve_key, '', '', ''
+FROM trib.replaced_relay
+ORDER BY 1, 2
+
+-- name: streams
+-- columns: store, incarnation, code, region, state, certificate, sign_key, curve_key, booked_seq, booked_head,
+--   down_seq, down_head, down_applied, stored_seq, relayed_seq, rules_version, software, unseen_ms, is_forked,
+--   announced_kinds, quarantined, rules_sent, rules_format, rules_newest, rules_lowest, moved_to, health
+-- All incarnations. `unseen_ms` is -1 if HQ has never seen the incarnation.
+SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,
+	i.certificate, i.sign_key, coalesce(i.curve_key, ''),
+	i.booked_seq, i.booked_head, i.down_seq, i.down_head, i.down_applied, i.stored_seq, i.relayed_seq,
+	coalesce(i.rules_version, 0), coalesce(i.software, ''),
+	coalesce((extract(epoch FROM now() - i.last_seen) * 1000)::int8, -1),
+	i.is_forked, coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),
+	i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to,
+	(SELECT health FROM trib.claim c WHERE (c.store, c.incarnation) = (i.store, i.incarnation))
+FROM trib.incarnation i
+JOIN trib.store s USING (store)
+LEFT JOIN (SELECT store, incarnation, count(*) AS n FROM trib.unbooked GROUP BY 1, 2) q USING (store, incarnation)
+ORDER BY 1, 2
