@@ -46,7 +46,7 @@ extern const char journal_loose_sql[], journal_pack_sql[];
 
 /* ---- one entry's head ---- */
 
-/* Compute a head from the rows of trib.chain_to(…): the first column's head, and the second column's items
+/* Compute a head from the rows of journal_head_sql: the first column's head, and the second column's items
  * that follow it. seed is that of the journal. ERR_NOT_FOUND: there are no rows. */
 int MUST_CHECK journal_head(const PGresult *rows, const uint8_t seed[HEAD_BYTES],
 			    uint8_t ret[HEAD_BYTES]);
@@ -91,9 +91,5 @@ typedef void journal_differs(void *ctx, const char *column, const char *expected
 /* Compare the columns of the entry at hand with those that `want` would be written with. */
 void journal_compare(const struct journal_reader *r, const struct journal_row *want,
 		     journal_differs *differs, void *ctx);
-
-/* Reads the rows for journal_head(); its parameters are store, incarnation and seq. */
-#define JOURNAL_HEAD_SQL \
-	"SELECT head, bytes FROM trib.chain_to($1::int4, $2::int4, $3::int8) ORDER BY n"
 
 #endif

@@ -10,12 +10,6 @@
 
 #include "common/core/err.h"
 
-#define SQL_HELD_MAX "2251799813685248" /* HELD_MAX of account.h, for statements */
-
-/* The whole message of a row of trib.down_log. */
-#define SQL_DOWN_BYTES \
-	"bytes || coalesce((SELECT p.bytes FROM trib.rule_part p WHERE p.hash = part), '')"
-
 struct sqltext { /* zero is empty; data is NUL-terminated once anything was added */
 	char *data; /* owned */
 	size_t len, cap;
