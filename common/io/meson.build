@@ -16,6 +16,7 @@ common_io_sources = files(
   'pin_seal.c',
   'service.c',
   'sign.c',
+  'worker.c',
   'config/config.c',
   'config/config_check.c',
   'config/config_http.c',

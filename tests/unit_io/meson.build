@@ -29,6 +29,7 @@ foreach name : [
   'service',
   'tls_cert',
   'wal_vfs',
+  'worker',
 ]
   fixture = fixtures.get(name.split('_')[0], [])
   test(name,
