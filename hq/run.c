@@ -269,6 +269,7 @@ static void on_signal(struct ev_loop *loop, struct ev_signal *w, int revents)
 	log_event(LOG_LEVEL_NOTICE, "stopping", "signal=%d", w->signum);
 	service_stop(&service);
 	hq.is_stopping = true;
+	worker_group_stop(&hq.workers);
 	http_server_drain(hq.http);
 	if (hq.tls.server != NULL)
 		http_server_drain(hq.tls.server);
@@ -331,6 +332,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 		return 1;
 	hq.started_ms = hq_mono_ms();
 	hq.loop = ev_default_loop(0);
+	hq.workers = (struct worker_group){ .loop = hq.loop, .ctx = &hq };
 	hq.ingest = hq.mend->ingest = ingest_init(memory, HQ_INCARNATION, &origin, hq.account_key);
 	load_prepare(&hq);
 	hq.config = c;

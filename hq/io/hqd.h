@@ -15,6 +15,7 @@
 #include "common/io/keys.h"
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
+#include "common/io/worker.h"
 #include "down.pb-c.h"
 #include "hq/core/ingest.h"
 #include "hq/core/mend.h"
@@ -302,6 +303,7 @@ struct hqd {
 	struct tls_listener tls; /* for other machines, if the configuration wants it */
 	struct hq_counters counters;
 	struct monitor monitor;
+	struct worker_group workers; /* of the background jobs; each run() gets this struct hqd */
 	bool is_ready; /* state was read from the database */
 	bool has_failed; /* the process ends with status 1 */
 	bool is_stopping; /* finish what was taken, take nothing new */

@@ -22,12 +22,13 @@
 
 static struct {
 	struct hqd *h;
-	ev_timer timer;
-	bool is_running, is_wanted;
 	PGresult *life, *rows; /* copies; owned while they are released */
 	char from[sizeof(FIRST_ACCOUNT)]; /* the accounts before it are done */
 	struct position hq_end;
 } release; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run, .rescheduling = WORKER_OLD_TIME };
 
 _Static_assert(ROWS_AT_ONCE <= JOURNAL_ROW_MAX, "each row may get an entry");
 
@@ -118,20 +119,19 @@ static int fill(void *ctx, struct down_op *op)
 	return 0;
 }
 
-/* ---- rounds ---- */
+/* ---- runs ---- */
 
-static void end_round(bool is_again, double seconds)
+static void end_run(int err, double next_s)
 {
 	PQclear(release.life);
 	release.life = NULL;
-	release.is_running = is_again || release.is_wanted;
-	if (!release.is_running)
-		return;
-	ev_timer_set(&release.timer, seconds, 0);
-	ev_timer_start(release.h->loop, &release.timer);
+	if (err != 0)
+		worker_fail(&worker, AGAIN_S);
+	else
+		worker_done(&worker, next_s);
 }
 
-/* A copy of the rows; NULL if they were not read, and then the round has ended. */
+/* A copy of the rows; NULL if they were not read, and then the run has ended. */
 static PGresult *keep(int err, const PGresult *rows, const char *message)
 {
 	struct log_value v;
@@ -140,7 +140,7 @@ static PGresult *keep(int err, const PGresult *rows, const char *message)
 		return pg_copy(rows);
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "release_unread", "why=%s", log_quote(&v, message));
-	end_round(true, AGAIN_S);
+	end_run(err, WORKER_UNTIL_WOKEN);
 	return NULL;
 }
 
@@ -157,7 +157,7 @@ static void on_written(void *ctx, int err, const char *message)
 		       sizeof(release.from));
 	PQclear(release.rows);
 	if (err != 0 || n == 0) {
-		end_round(true, err != 0 ? AGAIN_S : 0.);
+		end_run(err, 0.);
 		return;
 	}
 	FAULT_POINT("hq.after_release_step");
@@ -187,31 +187,23 @@ static void on_life(void *ctx, int err, const PGresult *rows, const char *messag
 	release.life = keep(err, rows, message);
 	memcpy(release.from, FIRST_ACCOUNT, sizeof(release.from));
 	if (release.life != NULL && PQntuples(release.life) == 0)
-		end_round(false, 0.);
+		end_run(0, WORKER_UNTIL_WOKEN);
 	else if (release.life != NULL)
 		read_rows();
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
-	release.is_wanted = false;
-	release.is_running = streams_may_decide(release.h);
-	if (release.is_running)
+	release.h = ctx;
+	if (streams_may_decide(release.h))
 		db_query(release.h->db, life_sql, 0, NULL, on_life, NULL);
+	else
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
 }
 
 void lives_release_due(struct hqd *h)
 {
-	if (release.h == NULL) {
-		release.h = h;
-		ev_init(&release.timer, on_timer);
-	}
-	release.is_wanted = true;
-	if (!release.is_running)
-		end_round(true, 0.);
+	worker_wake(&worker, &h->workers, 0.);
 }
 
 /* ---- a person's decision ---- */
