@@ -16,10 +16,11 @@
 
 static struct {
 	struct hqd *h;
-	ev_timer timer;
-	bool is_running, is_wanted;
 	struct card_job job;
 } due; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run, .rescheduling = WORKER_OLD_TIME };
 
 /* ---- trib.card_due ---- */
 
@@ -166,29 +167,19 @@ static void add_redos(void *ctx, const PGresult *rows, struct card_batch *b)
 	}
 }
 
-/* ---- rounds ---- */
-
-static void look_in(double seconds)
-{
-	due.is_running = true;
-	ev_timer_set(&due.timer, seconds, 0.);
-	ev_timer_start(due.h->loop, &due.timer);
-}
+/* ---- runs ---- */
 
 static void on_done(void *ctx, int err, const char *message)
 {
 	struct log_value v;
 
 	(void)ctx;
-	due.is_running = false;
-	if (err == 0) {
-		look_in(0.);
-	} else if (err != ERR_NOT_FOUND) {
-		log_event(LOG_LEVEL_WARNING, "cards_put_off", "why=%s", log_quote(&v, message));
-		look_in(RETRY_S);
-	} else if (due.is_wanted) {
-		look_in(GATHER_S);
+	if (err == 0 || err == ERR_NOT_FOUND) {
+		worker_done(&worker, err == 0 ? 0. : WORKER_UNTIL_WOKEN);
+		return;
 	}
+	log_event(LOG_LEVEL_WARNING, "cards_put_off", "why=%s", log_quote(&v, message));
+	worker_fail(&worker, RETRY_S);
 }
 
 static void on_redone(void *ctx, int err, const char *message)
@@ -226,24 +217,16 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	}
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
-	due.is_wanted = false;
-	due.is_running = book_is_connected(due.h->book) && !due.h->is_stopping;
-	if (due.is_running)
+	due.h = ctx;
+	if (!book_is_connected(due.h->book))
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
+	else
 		db_query(due.h->db, "SELECT * FROM trib.card_work()", 0, NULL, on_looked, NULL);
 }
 
 void cards_do_due(struct hqd *h)
 {
-	if (due.h == NULL) {
-		due.h = h;
-		ev_init(&due.timer, on_timer);
-	}
-	due.is_wanted = true;
-	if (!due.is_running)
-		look_in(GATHER_S);
+	worker_wake(&worker, &h->workers, GATHER_S);
 }
