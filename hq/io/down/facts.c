@@ -14,18 +14,17 @@
 #include "hq/io/down/facts.sql.h"
 
 #define RETRY_S 2.0
-#define GATHER_S 0.2 /* wait so long, to tell of many accounts in one round */
+#define GATHER_S 0.2 /* the delay lets one run send the facts of many accounts */
 
-/* One round runs at a time. If facts become due meanwhile, another round follows. */
 struct facts {
 	struct hqd *h;
-	bool is_running;
-	bool is_wanted;
-	ev_timer retry;
-	PGresult *due, *views; /* copies; owned while the round is on */
+	PGresult *due, *views; /* copies; owned during a run */
 };
 
 static struct facts facts; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run, .rescheduling = WORKER_OLD_TIME };
 
 /* Add the message that tells s of the account. */
 static int add_message(struct down_op *op, struct hq_stream *s, const struct account_view *view)
@@ -94,28 +93,26 @@ static int fill(void *ctx, struct down_op *op)
 	return ret;
 }
 
-static void round_ended(struct facts *f, bool is_failed)
+static void end_run(struct facts *f, bool is_failed)
 {
 	PQclear(f->due);
 	PQclear(f->views);
 	f->due = f->views = NULL;
-	f->is_running = false;
-	if (is_failed) {
-		ev_timer_stop(f->h->loop, &f->retry);
-		ev_timer_set(&f->retry, RETRY_S, 0);
-		ev_timer_start(f->h->loop, &f->retry);
-	} else if (f->is_wanted) {
-		facts_send_due(f->h);
-	}
+	if (is_failed)
+		worker_fail(&worker, RETRY_S);
+	else
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
 }
 
 static void on_appended(void *ctx, int err, const char *message)
 {
 	(void)message;
-	round_ended(ctx, err != 0);
+	end_run(ctx, err != 0);
+	if (err == 0)
+		facts_send_due(facts.h); /* more may be due than one run handles */
 }
 
-/* Keep a copy of a query's rows. False if it failed or found nothing: the round has ended then. */
+/* Keep a copy of a query's rows. False if it failed or found nothing: the run has ended then. */
 static bool keep(struct facts *f, int err, const PGresult *rows, const char *message,
 		 PGresult **ret)
 {
@@ -124,7 +121,7 @@ static bool keep(struct facts *f, int err, const PGresult *rows, const char *mes
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "facts_unread", "why=%s", log_quote(&v, message));
 	if (err != 0 || PQntuples(rows) == 0) {
-		round_ended(f, err != 0);
+		end_run(f, err != 0);
 		return false;
 	}
 	*ret = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
@@ -137,10 +134,8 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 {
 	struct facts *f = ctx;
 
-	if (!keep(f, err, rows, message, &f->views))
-		return;
-	f->is_wanted = true; /* more may be due than one round holds */
-	down_append(f->h, fill, on_appended, f);
+	if (keep(f, err, rows, message, &f->views))
+		down_append(f->h, fill, on_appended, f);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
@@ -162,12 +157,16 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 			   (size_t)PQntuples(f->due), true, on_views, f);
 }
 
-static void start(struct facts *f)
+static void run(void *ctx)
 {
+	struct facts *f = &facts;
 	struct sqltext limit = { 0 }, closed = { 0 };
 
-	f->is_running = true;
-	f->is_wanted = false;
+	f->h = ctx;
+	if (!streams_may_decide(f->h)) {
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
+		return;
+	}
 	sqltext_addf(&limit, "%d", VIEW_MAX_ACCOUNTS);
 	down_list_holders(f->h, mend_is_log_open, false, &closed);
 	db_query(f->h->db, due_sql, 2, (const char *const[]){ limit.data, closed.data }, on_due, f);
@@ -175,28 +174,8 @@ static void start(struct facts *f)
 	sqltext_finish(&limit);
 }
 
-static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
-{
-	struct facts *f = w->data;
-
-	(void)loop;
-	(void)revents;
-	if (!f->is_running && streams_may_decide(f->h))
-		start(f);
-}
-
 void facts_send_due(struct hqd *h)
 {
 	h->up->cards_due(h);
-	if (facts.h == NULL) {
-		facts.h = h;
-		ev_init(&facts.retry, on_retry);
-		facts.retry.data = &facts;
-	}
-	if (facts.is_running) {
-		facts.is_wanted = true;
-	} else if (!ev_is_active(&facts.retry)) {
-		ev_timer_set(&facts.retry, GATHER_S, 0);
-		ev_timer_start(h->loop, &facts.retry);
-	}
+	worker_wake(&worker, &h->workers, GATHER_S);
 }

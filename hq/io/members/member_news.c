@@ -9,17 +9,11 @@
 
 static struct {
 	struct hqd *h;
-	ev_timer timer;
-	bool is_running, is_wanted;
 	PGresult *due; /* owned */
 } news; /* a process has one HQ */
 
-static void look_in(double seconds)
-{
-	ev_timer_stop(news.h->loop, &news.timer);
-	ev_timer_set(&news.timer, seconds, 0.);
-	ev_timer_start(news.h->loop, &news.timer);
-}
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
 static int tell(struct down_op *op, int row)
 {
@@ -48,7 +42,8 @@ static int fill(void *ctx, struct down_op *op)
 		if (tell(op, i) == 0)
 			sqltext_item_int(&told, pg_int(news.due, i, DUE_NO));
 	}
-	news.is_wanted |= told.len > 0; /* more may be due than one round holds */
+	if (told.len > 0)
+		member_news_send(news.h); /* more may be due than one run handles */
 	sqltext_array_end(&told);
 	drop.values[0] = told.data;
 	down_op_statement(op, &drop);
@@ -62,8 +57,10 @@ static void on_done(void *ctx, int err, const char *message)
 	(void)message;
 	PQclear(news.due);
 	news.due = NULL;
-	news.is_running = false;
-	look_in(err == 0 && news.is_wanted ? GATHER_S : AGAIN_S);
+	if (err != 0)
+		worker_fail(&worker, AGAIN_S);
+	else
+		worker_done(&worker, AGAIN_S);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
@@ -76,17 +73,11 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	down_append(news.h, fill, on_done, NULL);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
 	struct sqltext closed = { 0 };
 
-	(void)loop;
-	(void)w;
-	(void)revents;
-	if (news.h->is_stopping)
-		return;
-	news.is_running = true;
-	news.is_wanted = false;
+	news.h = ctx;
 	down_list_holders(news.h, mend_is_log_open, false, &closed);
 	db_query(news.h->db, due_sql, 1, (const char *const[]){ closed.data }, on_due, NULL);
 	sqltext_finish(&closed);
@@ -94,10 +85,5 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 void member_news_send(struct hqd *h)
 {
-	news.h = h;
-	ev_set_cb(&news.timer, on_timer);
-	if (!news.is_running &&
-	    (!ev_is_active(&news.timer) || ev_timer_remaining(h->loop, &news.timer) > GATHER_S))
-		look_in(GATHER_S);
-	news.is_wanted = true;
+	worker_wake(&worker, &h->workers, GATHER_S);
 }
