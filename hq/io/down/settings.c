@@ -13,17 +13,17 @@
 
 #define RETRY_S 5.0
 
-/* One round at a time. */
 struct announcement {
 	struct hqd *h;
-	bool is_running;
-	ev_timer retry;
 	PGresult *rows; /* a copy; owned while the op is out */
 	struct hq_stream **told; /* owned, like rows */
 	size_t n_told;
 };
 
 static struct announcement announcement; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
 		   const char *time_zone, int32_t cutoff_min)
@@ -67,8 +67,6 @@ const char *settings_kinds(void)
 	return text;
 }
 
-static void start(struct announcement *a);
-
 static bool is_any_due(const struct hqd *h)
 {
 	for (uint32_t i = 0; i < h->n_streams; i++) {
@@ -79,19 +77,17 @@ static bool is_any_due(const struct hqd *h)
 	return false;
 }
 
-static void end_round(struct announcement *a, bool is_failed)
+static void end_run(struct announcement *a, bool is_failed)
 {
 	PQclear(a->rows);
 	free(a->told);
 	a->rows = NULL;
 	a->told = NULL;
 	a->n_told = 0;
-	a->is_running = false;
-	if (!is_failed && !is_any_due(a->h)) /* settings may have changed meanwhile */
-		return;
-	ev_timer_stop(a->h->loop, &a->retry);
-	ev_timer_set(&a->retry, RETRY_S, 0.);
-	ev_timer_start(a->h->loop, &a->retry);
+	if (is_failed)
+		worker_fail(&worker, RETRY_S);
+	else /* settings may have changed during the run */
+		worker_done(&worker, is_any_due(a->h) ? RETRY_S : WORKER_UNTIL_WOKEN);
 }
 
 static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *r, int row)
@@ -162,7 +158,7 @@ static void on_appended(void *ctx, int err, const char *message)
 		a->told[i]->has_kinds = true;
 	if (err == 0)
 		log_event(LOG_LEVEL_NOTICE, "kinds_announced", "stores=%zu", a->n_told);
-	end_round(a, err != 0);
+	end_run(a, err != 0);
 }
 
 static void on_rows(void *ctx, int err, const PGresult *rows, const char *message)
@@ -173,7 +169,7 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "settings_unread", "why=%s", log_quote(&v, message));
 	if (err != 0 || PQntuples(rows) == 0) {
-		end_round(a, err != 0);
+		end_run(a, err != 0);
 		return;
 	}
 	a->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
@@ -183,33 +179,22 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 	down_append(a->h, fill, on_appended, a);
 }
 
-static void start(struct announcement *a)
+static void run(void *ctx)
 {
+	struct announcement *a = &announcement;
 	const char *kinds = settings_kinds();
 
-	a->is_running = true;
-	ev_timer_stop(a->h->loop, &a->retry);
-	db_query(a->h->db, due_sql, 1, &kinds, on_rows, a);
-}
-
-static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
-{
-	(void)loop;
-	(void)revents;
-	settings_announce_due(((struct announcement *)w->data)->h);
+	a->h = ctx;
+	if (is_any_due(a->h))
+		db_query(a->h->db, due_sql, 1, &kinds, on_rows, a);
+	else
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
 }
 
 void settings_announce_due(struct hqd *h)
 {
-	struct announcement *a = &announcement;
-
-	if (a->h == NULL) {
-		a->h = h;
-		ev_init(&a->retry, on_retry);
-		a->retry.data = a;
-	}
-	if (is_any_due(h) && !a->is_running)
-		start(a);
+	if (is_any_due(h) && !worker_is_running(&worker)) /* end_run() checks again */
+		worker_run_now(&worker, &h->workers);
 }
 
 void settings_changed(struct hqd *h, const char *code)
