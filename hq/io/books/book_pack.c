@@ -19,29 +19,25 @@
 
 static struct {
 	struct hqd *h;
-	bool is_running;
-	ev_timer timer;
 	char until[16]; /* days since 1970: earlier ones are packed */
 	struct book_op op;
 } pack; /* a process has one HQ */
 
-static void look_in(double seconds)
-{
-	pack.is_running = false;
-	ev_timer_stop(pack.h->loop, &pack.timer);
-	ev_timer_set(&pack.timer, seconds, 0.);
-	ev_timer_start(pack.h->loop, &pack.timer);
-}
+static void run(void *ctx);
+static struct worker worker = { .run = run, .rescheduling = WORKER_NEW_TIME };
 
 static void on_packed(struct book_op *op, int err, const char *message)
 {
 	struct log_value v;
 
 	(void)op;
-	if (err != 0)
-		log_event(LOG_LEVEL_WARNING, "journal_not_packed", "err=%d why=%s", err,
-			  log_quote(&v, message));
-	look_in(err == 0 ? PAUSE_S : LOOK_S);
+	if (err == 0) {
+		worker_done(&worker, PAUSE_S);
+		return;
+	}
+	log_event(LOG_LEVEL_WARNING, "journal_not_packed", "err=%d why=%s", err,
+		  log_quote(&v, message));
+	worker_fail(&worker, LOOK_S);
 }
 
 static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
@@ -49,10 +45,13 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	struct log_value v;
 
 	(void)ctx;
-	if (err != 0)
+	if (err != 0) {
 		log_event(LOG_LEVEL_WARNING, "journal_unread", "why=%s", log_quote(&v, message));
-	if (err != 0 || PQntuples(rows) == 0 || pack.h->is_stopping) {
-		look_in(LOOK_S);
+		worker_fail(&worker, LOOK_S);
+		return;
+	}
+	if (PQntuples(rows) == 0 || pack.h->is_stopping) {
+		worker_done(&worker, LOOK_S);
 		return;
 	}
 	pack.op = (struct book_op){ .done = on_packed,
@@ -64,12 +63,9 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	book_submit(pack.h->book, &pack.op);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
-	pack.is_running = true;
+	pack.h = ctx;
 	snprintf(pack.until, sizeof(pack.until), "%d", (int)(hq_wall_ms() / DAY_MS) - OPEN_DAYS);
 	db_query(pack.h->db, journal_loose_sql, 1, (const char *const[]){ pack.until }, on_looked,
 		 NULL);
@@ -77,10 +73,5 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 void book_pack_start(struct hqd *h)
 {
-	if (pack.h == NULL) {
-		pack.h = h;
-		ev_init(&pack.timer, on_timer);
-	}
-	if (!pack.is_running)
-		look_in(FIRST_LOOK_S);
+	worker_wake(&worker, &h->workers, FIRST_LOOK_S);
 }

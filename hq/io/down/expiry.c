@@ -23,16 +23,17 @@
 
 static struct {
 	struct hqd *h;
-	bool is_running;
 	bool is_prepared; /* trib.pool_expiry has all that was in the pool before this version */
-	ev_timer timer;
 	PGresult *due; /* a copy; owned while the op is on */
 	int32_t today; /* days before it are over everywhere */
 	size_t n_written; /* entries of the op */
 	int n_refused; /* rows that the op leaves where they are */
-	int n_passed; /* such rows of this round's earlier ops; the next round tries them again */
+	int n_passed; /* such rows of this pass's earlier ops; the next pass tries them again */
 	struct position hq_end; /* where HQ's journal ends after it */
 } expiry; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
 enum {
 	TAKE_ACCOUNT,
@@ -180,20 +181,16 @@ static int fill(void *ctx, struct down_op *op)
 	return 0;
 }
 
-/* ---- rounds ---- */
+/* ---- runs ---- */
 
-static void look_in(double seconds)
-{
-	expiry.is_running = false;
-	ev_timer_stop(expiry.h->loop, &expiry.timer);
-	ev_timer_set(&expiry.timer, seconds, 0);
-	ev_timer_start(expiry.h->loop, &expiry.timer);
-}
-
-static void end_round(void)
+/* A pass over all slices that are due takes one run for each SLICES_AT_ONCE of them. */
+static void end_pass(int err)
 {
 	expiry.n_passed = 0;
-	look_in(LOOK_S);
+	if (err != 0)
+		worker_fail(&worker, LOOK_S);
+	else
+		worker_done(&worker, LOOK_S);
 }
 
 static void on_written(void *ctx, int err, const char *message)
@@ -213,9 +210,11 @@ static void on_written(void *ctx, int err, const char *message)
 		}
 	}
 	if (err == ERR_INVALID || (err == 0 && !is_more))
-		end_round();
+		end_pass(err);
+	else if (err != 0)
+		worker_fail(&worker, AGAIN_S);
 	else
-		look_in(err == 0 ? 0. : AGAIN_S);
+		worker_done(&worker, 0.);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
@@ -226,7 +225,7 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "expiry_unread", "why=%s", log_quote(&v, message));
 	if (err != 0 || PQntuples(rows) == 0 || expiry.h->is_stopping) {
-		end_round();
+		end_pass(err);
 		return;
 	}
 	expiry.due = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
@@ -241,25 +240,25 @@ static void on_gap_closed(void *ctx, int err, const PGresult *rows, const char *
 
 	(void)ctx;
 	(void)rows;
-	if (err != 0)
-		log_event(LOG_LEVEL_WARNING, "expiry_unprepared", "why=%s", log_quote(&v, message));
 	expiry.is_prepared = err == 0;
-	look_in(err == 0 ? 0. : AGAIN_S);
+	if (err == 0) {
+		worker_done(&worker, 0.);
+		return;
+	}
+	log_event(LOG_LEVEL_WARNING, "expiry_unprepared", "why=%s", log_quote(&v, message));
+	worker_fail(&worker, AGAIN_S);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
 	struct sqltext today = { 0 }, limit = { 0 }, passed = { 0 };
 
-	(void)loop;
-	(void)w;
-	(void)revents;
+	expiry.h = ctx;
 	if (!streams_is_clock_agreed(expiry.h) ||
 	    expiry.h->mend->state != MEND_SURE) { /* an expiry is for good */
-		look_in(AGAIN_S);
+		worker_done(&worker, AGAIN_S);
 		return;
 	}
-	expiry.is_running = true;
 	if (!expiry.is_prepared) {
 		db_query(expiry.h->db, "SELECT trib.close_pool_expiry_gap()", 0, NULL,
 			 on_gap_closed, NULL);
@@ -278,10 +277,5 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 void expiry_start(struct hqd *h)
 {
-	if (expiry.h == NULL) {
-		expiry.h = h;
-		ev_init(&expiry.timer, on_timer);
-	}
-	if (!expiry.is_running)
-		look_in(0.);
+	worker_wake(&worker, &h->workers, 0.);
 }
