@@ -40,8 +40,6 @@ struct asked { /* a hash of what the rules ask for, as a bytea; of nothing, an e
 
 static struct {
 	struct hqd *h;
-	ev_timer timer; /* active unless a round is on */
-	bool is_running;
 	bool is_wanted; /* something may be due */
 	struct asked asked; /* at the last gathering */
 	int64_t looked_ms; /* when that last included the time, by our wall clock */
@@ -51,6 +49,12 @@ static struct {
 	struct told told[TOLD_MAX];
 	size_t n_told, n_told_sent;
 } review; /* a process has one HQ */
+
+/* This job polls. API requests wait for it, so it continues during the shutdown. */
+static void run(void *ctx);
+static struct worker worker = { .run = run,
+				.rescheduling = WORKER_NEW_TIME,
+				.runs_while_stopping = true };
 
 /* ---- the rules ---- */
 
@@ -96,20 +100,20 @@ static struct asked asked_now(void)
 	return asked;
 }
 
-/* ---- rounds ---- */
+/* ---- runs ---- */
 
-static void rest(double seconds)
+/* The pause after a run leaves the database to others, so a wake-up must not shorten it. The run that
+ * follows the pause finds the work. */
+static void wake_unless_running(double delay_s)
 {
-	review.is_running = false;
-	ev_timer_stop(review.h->loop, &review.timer);
-	ev_timer_set(&review.timer, seconds, 0);
-	ev_timer_start(review.h->loop, &review.timer);
+	if (!worker_is_running(&worker))
+		worker_wake(&worker, &review.h->workers, delay_s);
 }
 
 static void want_soon(void)
 {
-	if (!review.is_running && !review.is_wanted)
-		rest(SOON_S);
+	if (!review.is_wanted)
+		wake_unless_running(SOON_S);
 	review.is_wanted = true;
 }
 
@@ -121,8 +125,12 @@ static void end_round(int err, const char *message)
 	if (err != 0) {
 		log_event(LOG_LEVEL_WARNING, "review_failed", "why=%s", log_quote(&v, message));
 		review.is_wanted = true;
+		worker_fail(&worker, RETRY_S);
+	} else {
+		worker_done(&worker, took_s > RETRY_S ? RETRY_S :
+				     took_s > SOON_S  ? took_s :
+							SOON_S);
 	}
-	rest(err != 0 || took_s > RETRY_S ? RETRY_S : took_s > SOON_S ? took_s : SOON_S);
 }
 
 static void on_reviewed(int err, const char *message)
@@ -139,12 +147,11 @@ static void on_given(int err, const char *message)
 	review.gifts = g->next;
 	g->gift.done(g->gift.ctx, err, message, review.round.tier, review.round.until);
 	free(g);
-	rest(0.);
+	worker_done(&worker, 0.);
 }
 
 static void run_round(const struct review_gift *gift)
 {
-	review.is_running = true;
 	review.round.gift = gift;
 	review.round.done = gift != NULL ? on_given : on_reviewed;
 	review_round_run(&review.round);
@@ -176,7 +183,6 @@ static void gather(void)
 	char now[24], at_once[16];
 	const char *values[7] = { review.asked.text, NULL, at_once };
 
-	review.is_running = true;
 	review.is_wanted = false;
 	review.began_ms = hq_mono_ms();
 	review.asked = asked_now();
@@ -222,17 +228,15 @@ static bool is_time_to_gather(void)
 	       streams_is_clock_agreed(h);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
+	(void)ctx;
 	if (review.gifts != NULL)
 		run_round(&review.gifts->gift);
 	else if (is_time_to_gather())
 		gather();
 	else
-		rest(TICK_S);
+		worker_done(&worker, TICK_S);
 }
 
 /* ---- what others tell ---- */
@@ -242,7 +246,6 @@ void review_start(struct hqd *h)
 	if (review.h == NULL) {
 		review.h = h;
 		review.round = (struct review_round){ .h = h, .at_once = REVIEW_AT_ONCE };
-		ev_init(&review.timer, on_timer);
 	}
 	want_soon();
 }
@@ -276,6 +279,5 @@ void review_give(const struct review_gift *gift)
 	if (*end == NULL)
 		abort();
 	(*end)->gift = *gift;
-	if (!review.is_running)
-		rest(0.);
+	wake_unless_running(0.);
 }
