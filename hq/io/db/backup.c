@@ -16,10 +16,13 @@
 static struct {
 	struct hqd *h; /* NULL: we do not watch */
 	struct db *db;
-	ev_timer timer;
 	struct receiver receiver;
 	PGresult *seen; /* at the last look; NULL: it failed */
 } backup;
+
+/* The shutdown waits for the last commit, which may wait for a receiver that is gone. */
+static void run(void *ctx);
+static struct worker worker = { .run = run, .runs_while_stopping = true };
 
 static int64_t patience_ms(const struct hqd *h)
 {
@@ -67,15 +70,12 @@ static void on_look(void *ctx, int err, const PGresult *rows, const char *messag
 		judge(rows);
 	else
 		backup.receiver = (struct receiver){ 0 };
-	ev_timer_set(&backup.timer, LOOK_S, 0.);
-	ev_timer_start(backup.h->loop, &backup.timer);
+	worker_done(&worker, LOOK_S);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
+	(void)ctx;
 	db_query(backup.db, look_sql, 0, NULL, on_look, NULL);
 }
 
@@ -86,15 +86,13 @@ void backup_start(struct hqd *h)
 	if (db_create(h->loop, h->postgres, &backup.db) < 0)
 		abort();
 	backup.h = h;
-	ev_timer_init(&backup.timer, on_timer, 0., 0.);
-	ev_timer_start(h->loop, &backup.timer);
+	worker_wake(&worker, &h->workers, 0.);
 }
 
 void backup_stop(void)
 {
 	if (backup.h == NULL)
 		return;
-	ev_timer_stop(backup.h->loop, &backup.timer);
 	backup.h = NULL;
 	db_destroy(backup.db);
 	PQclear(backup.seen);

@@ -10,11 +10,13 @@
 
 static struct {
 	struct hqd *h; /* NULL before the start */
-	ev_timer timer;
 	int64_t asked_ms; /* by hq_mono_ms() */
 	int64_t shown_ms; /* what the clock showed at at_ms */
 	int64_t at_ms; /* by hq_mono_ms(); 0: not known */
 } clock_of;
+
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
 static void on_row(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -26,17 +28,12 @@ static void on_row(void *ctx, int err, const PGresult *rows, const char *message
 		clock_of.shown_ms = pg_int(rows, 0, 0);
 		clock_of.at_ms = now_ms - took_ms / 2;
 	}
-	if (clock_of.h->is_stopping)
-		return;
-	ev_timer_set(&clock_of.timer, ASK_S, 0.);
-	ev_timer_start(clock_of.h->loop, &clock_of.timer);
+	worker_done(&worker, ASK_S);
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
+	(void)ctx;
 	clock_of.asked_ms = hq_mono_ms();
 	db_query(clock_of.h->db, "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::int8", 0,
 		 NULL, on_row, NULL);
@@ -47,8 +44,7 @@ void db_clock_start(struct hqd *h)
 	if (clock_of.h != NULL)
 		return;
 	clock_of.h = h;
-	ev_timer_init(&clock_of.timer, on_timer, 0., 0.);
-	ev_timer_start(h->loop, &clock_of.timer);
+	worker_wake(&worker, &h->workers, 0.);
 }
 
 bool db_clock_ms(int64_t *ret)

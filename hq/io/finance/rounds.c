@@ -24,14 +24,10 @@ static const struct {
 static struct {
 	struct hqd *h;
 	size_t step;
-	ev_timer timer;
 } rounds; /* a process has one HQ */
 
-static void go_on_in(double seconds)
-{
-	ev_timer_set(&rounds.timer, seconds, 0.);
-	ev_timer_start(rounds.h->loop, &rounds.timer);
-}
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
 static void on_done(void *ctx, int err, const PGresult *rows, const char *message)
 {
@@ -44,23 +40,20 @@ static void on_done(void *ctx, int err, const PGresult *rows, const char *messag
 	if (err != 0 || !pg_bool(rows, 0, 0))
 		rounds.step++;
 	if (rounds.step < N_STEPS) {
-		go_on_in(PAUSE_S);
+		worker_done(&worker, PAUSE_S);
 		return;
 	}
 	rounds.step = 0;
-	go_on_in((double)config_int(rounds.h->config, "hq", "finance_round_s"));
+	worker_done(&worker, (double)config_int(rounds.h->config, "hq", "finance_round_s"));
 }
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	struct hqd *h = rounds.h;
+	struct hqd *h = ctx;
 	char hour[24];
 
-	(void)loop;
-	(void)w;
-	(void)revents;
-	if (h->is_stopping || !streams_may_decide(h)) { /* books in doubt may lack seals */
-		go_on_in(FIRST_S);
+	if (!streams_may_decide(h)) { /* unverified books may lack seals */
+		worker_done(&worker, FIRST_S);
 		return;
 	}
 	snprintf(hour, sizeof(hour), "%d", (int)config_int(h->config, "hq", "late_day_hour"));
@@ -73,6 +66,5 @@ void rounds_start(struct hqd *h)
 	if (rounds.h != NULL)
 		return;
 	rounds.h = h;
-	ev_init(&rounds.timer, on_timer);
-	go_on_in(FIRST_S);
+	worker_wake(&worker, &h->workers, FIRST_S);
 }
