@@ -14,14 +14,14 @@
 
 static struct {
 	struct hqd *h;
-	bool is_running;
-	bool is_stale; /* a month was cut since we last looked */
-	ev_timer retry;
 	PGresult *month, *cuts; /* of the month at hand; owned */
 	uint8_t hash[32];
 	struct position hq_end;
 	void (*waiter)(int err, const char *message);
 } sealing; /* a process has one HQ */
+
+static void look(void *ctx);
+static struct worker worker = { .run = look };
 
 static struct {
 	int64_t proposal;
@@ -48,24 +48,15 @@ int period_parse(const char *text, int32_t *ret_first_day, int32_t *ret_end_day)
 
 /* ---- sum and seal ---- */
 
-static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
-{
-	(void)loop;
-	(void)w;
-	(void)revents;
-	periods_resume(sealing.h);
-}
-
 static void rest(int err, const char *message)
 {
 	void (*waiter)(int err, const char *message) = sealing.waiter;
 
-	sealing.is_running = false;
 	sealing.waiter = NULL;
-	if (err != 0) {
-		ev_timer_init(&sealing.retry, on_retry, RETRY_S, 0.);
-		ev_timer_start(sealing.h->loop, &sealing.retry);
-	}
+	if (err != 0)
+		worker_fail(&worker, RETRY_S);
+	else
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
 	if (waiter != NULL)
 		waiter(err != 0 ? ERR_AGAIN : 0, message);
 }
@@ -121,8 +112,6 @@ static int fill_seal(void *ctx, struct down_op *op)
 	return period_notes_add(sealing.h, op, &body, sealing.cuts);
 }
 
-static void look(void);
-
 static void on_sealed(void *ctx, int err, const char *message)
 {
 	(void)ctx;
@@ -131,7 +120,7 @@ static void on_sealed(void *ctx, int err, const char *message)
 	ingest_set_hq_journal(sealing.h->ingest, &sealing.hq_end);
 	log_event(LOG_LEVEL_NOTICE, "period_closed", "period=%.7s",
 		  pg_text(sealing.month, 0, CLOSING_MONTH));
-	look();
+	look(sealing.h);
 }
 
 static void on_cuts(void *ctx, int err, const PGresult *rows, const char *message)
@@ -169,7 +158,7 @@ static void on_redone(void *ctx, int err, const char *message)
 	if (has_failed(err, message))
 		return;
 	ingest_forget_cuts(sealing.h->ingest);
-	look();
+	look(sealing.h);
 }
 
 static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
@@ -177,8 +166,8 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	(void)ctx;
 	if (has_failed(err, message))
 		return;
-	if (PQntuples(rows) == 0 && sealing.is_stale) {
-		look();
+	if (PQntuples(rows) == 0 && worker_take_wake(&worker)) { /* a month was cut meanwhile */
+		look(sealing.h);
 	} else if (PQntuples(rows) == 0) {
 		rest(0, NULL);
 	} else if (!pg_bool(rows, 0, CLOSING_IS_REDONE)) {
@@ -192,20 +181,15 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	}
 }
 
-static void look(void)
+static void look(void *ctx)
 {
-	sealing.is_running = true;
-	sealing.is_stale = false;
+	sealing.h = ctx;
 	db_query(sealing.h->decisions, closing_sql, 0, NULL, on_looked, NULL);
 }
 
 void periods_resume(struct hqd *h)
 {
-	sealing.h = h;
-	sealing.is_stale = true;
-	ev_timer_stop(h->loop, &sealing.retry);
-	if (!sealing.is_running)
-		look();
+	worker_run_now(&worker, &h->workers);
 }
 
 /* ---- cut ---- */

@@ -26,13 +26,13 @@ struct waiter {
 };
 
 static struct {
-	bool is_running;
-	bool is_stale; /* something was approved since we last looked */
 	PGresult *row; /* owned; `now` points into it */
 	struct proposal now;
 	struct waiter *waiters;
-	ev_timer retry;
 } run; /* a process has one HQ */
+
+static void look(void *ctx);
+static struct worker worker = { .run = look };
 
 const struct proposal_kind *proposals_kind(const char *name)
 {
@@ -51,17 +51,8 @@ void proposals_name_kinds(unsigned rights, struct sqltext *ret)
 	}
 }
 
-static void on_retry(struct ev_loop *loop, ev_timer *w, int revents)
+static void notify_waiters(void)
 {
-	(void)loop;
-	(void)w;
-	(void)revents;
-	proposals_resume(run.now.h);
-}
-
-static void rest(void)
-{
-	run.is_running = false;
 	while (run.waiters != NULL) {
 		struct waiter *w = run.waiters;
 
@@ -76,9 +67,8 @@ static void fail(const char *message)
 	struct log_value v;
 
 	log_event(LOG_LEVEL_WARNING, "proposals_put_off", "why=%s", log_quote(&v, message));
-	ev_timer_init(&run.retry, on_retry, RETRY_S, 0.);
-	ev_timer_start(run.now.h->loop, &run.retry);
-	rest();
+	worker_fail(&worker, RETRY_S);
+	notify_waiters();
 }
 
 static void begin(const PGresult *rows)
@@ -103,25 +93,24 @@ static void begin(const PGresult *rows)
 	kind->carry_out(p);
 }
 
-static void look(void);
-
 static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
-	if (err != 0)
+	if (err != 0) {
 		fail(message);
-	else if (PQntuples(rows) > 0)
+	} else if (PQntuples(rows) > 0) {
 		begin(rows);
-	else if (run.is_stale)
-		look();
-	else
-		rest();
+	} else if (worker_take_wake(&worker)) { /* a proposal was approved meanwhile */
+		look(run.now.h);
+	} else {
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
+		notify_waiters();
+	}
 }
 
-static void look(void)
+static void look(void *ctx)
 {
-	run.is_running = true;
-	run.is_stale = false;
+	run.now.h = ctx;
 	db_query(run.now.h->decisions, approved_sql, 0, NULL, on_looked, NULL);
 }
 
@@ -135,7 +124,7 @@ static void on_recorded(void *ctx, int err, const PGresult *rows, const char *me
 	}
 	log_event(LOG_LEVEL_NOTICE, "proposal_carried_out", "proposal=%s action=%s", run.now.id,
 		  run.now.action);
-	look();
+	look(run.now.h);
 }
 
 static void record(const char *outcome)
@@ -164,11 +153,7 @@ void proposals_end(json_t *outcome)
 
 void proposals_resume(struct hqd *h)
 {
-	run.now.h = h;
-	run.is_stale = true;
-	ev_timer_stop(h->loop, &run.retry);
-	if (!run.is_running)
-		look();
+	worker_run_now(&worker, &h->workers);
 }
 
 void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx)
