@@ -274,36 +274,29 @@ static bool is_at_rest(const struct hqd *h)
 	return h->mend->state == MEND_SURE && hq_mono_ms() >= mending.retry_ms;
 }
 
-static void look_in(double seconds)
-{
-	ev_timer_stop(mending.h->loop, &mending.timer);
-	ev_timer_set(&mending.timer, seconds, 0.);
-	ev_timer_start(mending.h->loop, &mending.timer);
-}
+static void run(void *ctx);
+static struct worker worker = { .run = run };
 
-static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+/* A run does not wait for the task that it begins: down logs may open while that is written. */
+static void run(void *ctx)
 {
-	struct hqd *h = mending.h;
+	struct hqd *h = ctx;
 
-	(void)loop;
-	(void)revents;
-	if (h->is_stopping || !book_is_connected(h->book))
-		return; /* mending_start() goes on */
+	if (!book_is_connected(h->book)) {
+		worker_done(&worker, WORKER_UNTIL_WOKEN); /* mending_start() wakes it */
+		return;
+	}
 	look(h);
-	if (!ev_is_active(w) && !is_at_rest(h))
-		look_in(TICK_S);
+	worker_done(&worker, is_at_rest(h) ? WORKER_UNTIL_WOKEN : TICK_S);
 }
 
 void mending_wake(void)
 {
-	if (!ev_is_active(&mending.timer) ||
-	    ev_timer_remaining(mending.h->loop, &mending.timer) > SOON_S)
-		look_in(SOON_S);
+	worker_wake(&worker, &mending.h->workers, SOON_S);
 }
 
 void mending_start(struct hqd *h)
 {
-	ev_set_cb(&mending.timer, on_timer);
 	mending.n_open = 0;
 	look(h);
 	mending_wake();

@@ -18,7 +18,6 @@ struct mending_task {
 
 struct mending {
 	struct hqd *h;
-	ev_timer timer;
 	uint32_t first_epoch, epoch; /* of the database at our start; the one that it shall have */
 	uint32_t n_open; /* 0: HQ may not decide; else one more than there are open down logs */
 	struct sqltext saved, saving; /* the state that the database has, and that it is getting */
