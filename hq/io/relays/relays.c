@@ -547,7 +547,6 @@ int relays_create(struct hqd *h)
 	sodium_memzero(&config, sizeof(config));
 	sodium_memzero(&open, sizeof(open));
 	ev_timer_init(&relays.flush_timer, on_flush, 0., 0.);
-	ev_timer_init(&relays.directory_timer, relays_on_directory_timer, 0.0, 0.0);
 	ev_timer_init(&relays.tick_timer, on_tick, 1., 1.);
 	ev_timer_start(h->loop, &relays.tick_timer);
 	return r;
@@ -557,7 +556,6 @@ void relays_destroy(struct hqd *h)
 {
 	ev_timer_stop(h->loop, &relays.flush_timer);
 	ev_timer_stop(h->loop, &relays.tick_timer);
-	ev_timer_stop(h->loop, &relays.directory_timer);
 	link_server_destroy(h->relay_server, 500);
 	link_server_destroy(h->enroll_server, 500);
 	send_buffer_finish(&relays.out);

@@ -108,13 +108,6 @@ static int send_to(struct hqd *h, struct hq_region *r, const PGresult *rows, str
 	return err;
 }
 
-static void read_in(struct hqd *h, double seconds)
-{
-	ev_timer_stop(h->loop, &relays.directory_timer);
-	ev_timer_set(&relays.directory_timer, seconds, 0.0);
-	ev_timer_start(h->loop, &relays.directory_timer);
-}
-
 /* False: one of them must be sent again. A relay that waits for its roster gets its turn after that. */
 static bool send_all(struct hqd *h, const PGresult *rows)
 {
@@ -138,32 +131,30 @@ static bool send_all(struct hqd *h, const PGresult *rows)
 	return is_done;
 }
 
+static void run(void *ctx);
+static struct worker worker = { .run = run, .rescheduling = WORKER_NEW_TIME };
+
 static void on_rows(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct hqd *h = ctx;
 
 	(void)message;
-	relays.is_reading_directory = false;
 	if (h->is_stopping || h->has_failed)
-		return;
-	if (err < 0 || !streams_may_decide(h) || !send_all(h, rows))
-		read_in(h, RETRY_S);
+		worker_done(&worker, WORKER_UNTIL_WOKEN);
+	else if (err < 0 || !streams_may_decide(h) || !send_all(h, rows))
+		worker_fail(&worker, RETRY_S);
 	else
-		read_in(h, relays.is_directory_stale ? GATHER_S : AGAIN_S);
+		worker_done(&worker, AGAIN_S);
 }
 
-void relays_on_directory_timer(struct ev_loop *loop, ev_timer *w, int revents)
+static void run(void *ctx)
 {
-	struct hqd *h = relays.h;
+	struct hqd *h = ctx;
 
-	(void)loop;
-	(void)w;
-	(void)revents;
 	if (!h->is_ready || !streams_may_decide(h)) { /* DR3 */
-		read_in(h, RETRY_S);
+		worker_fail(&worker, RETRY_S);
 		return;
 	}
-	relays.is_reading_directory = true;
 	relays.is_directory_stale = false;
 	db_query(h->db, directory_sql, 0, NULL, on_rows, h);
 }
@@ -173,6 +164,5 @@ void relays_directory_changed(struct hqd *h)
 	if (relays.h == NULL || relays.is_directory_stale)
 		return; /* nobody can be linked yet, or it will be read */
 	relays.is_directory_stale = true;
-	if (!relays.is_reading_directory)
-		read_in(h, GATHER_S);
+	worker_wake(&worker, &h->workers, GATHER_S);
 }

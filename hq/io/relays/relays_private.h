@@ -21,18 +21,13 @@ struct relays {
 	unsigned n_reads; /* reads of down logs under way; at most RELAY_READS_MAX */
 	uint32_t next_read; /* index of the stream whose turn is next */
 	bool is_read_due; /* a stream could not be read, since too many reads were under way */
-	bool is_reading_directory;
 	bool is_directory_stale; /* something has changed since the last read began */
-	struct ev_timer flush_timer, tick_timer, directory_timer;
+	struct ev_timer flush_timer, tick_timer;
 };
 extern struct relays relays;
 
 /* The stream's own relay has presented it, and has its down log up to down_seq. Sends nothing. */
 void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
-
-/* ---- relays_directory.c ---- */
-
-void relays_on_directory_timer(struct ev_loop *loop, ev_timer *w, int revents);
 
 /* ---- relays_guests.c ---- */
 
