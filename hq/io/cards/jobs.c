@@ -21,7 +21,7 @@ static struct {
 	struct book_op read;
 	char *param; /* owned */
 	PGresult *rows; /* owned */
-	struct position hq_end;
+	bool has_entries; /* the job's transaction adds entries to HQ's journal */
 } jobs; /* a process has one HQ */
 
 void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib__V1__Decision *d,
@@ -70,7 +70,7 @@ static int fill(void *ctx, struct down_op *op)
 		down_op_statement(op, &apply);
 	}
 	member_rows_finish(&b.members);
-	jobs.hq_end = b.own.at;
+	jobs.has_entries = b.own.n_entries > 0;
 	own_entries_finish(&b.own);
 	free(items);
 	return b.err;
@@ -81,9 +81,8 @@ static void on_written(void *ctx, int err, const char *message)
 	struct card_job *job = ctx;
 	struct hqd *h = jobs.h;
 
-	if (err == 0 && jobs.hq_end.seq != ingest_hq_journal(h->ingest)->seq) {
+	if (err == 0 && jobs.has_entries) {
 		FAULT_POINT("hq.after_card_job");
-		ingest_set_hq_journal(h->ingest, &jobs.hq_end);
 		facts_send_due(h);
 		h->up->pool_grew();
 	}

@@ -24,7 +24,6 @@ static struct {
 	uint8_t ids[AT_ONCE][ACCOUNT_ID_BYTES];
 	PGresult *views; /* owned */
 	struct wants_write granted[AT_ONCE];
-	struct position hq_end;
 	struct card_bulk bulk;
 } placing; /* a process has one HQ */
 
@@ -136,7 +135,6 @@ static int fill(void *ctx, struct down_op *op)
 				    &at, &view))
 			r = add_grant(&view, placing.ids[i], &t, op);
 	}
-	placing.hq_end = t.own.at;
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
 	state_placed(op);
@@ -145,10 +143,8 @@ static int fill(void *ctx, struct down_op *op)
 
 static void on_written(void *ctx, int err, const char *message)
 {
-	if (err == 0) {
-		ingest_set_hq_journal(placing.h->ingest, &placing.hq_end);
+	if (err == 0)
 		facts_send_due(placing.h);
-	}
 	for (size_t i = 0; i < placing.n_granted; i++) {
 		if (err == 0)
 			hq_wants_add_transits(&placing.granted[i]);

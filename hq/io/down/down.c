@@ -175,6 +175,7 @@ struct down_op {
 	struct moved *moved; /* owned */
 	size_t n_moved, cap_moved;
 	uint32_t *moved_of; /* by stream: index into moved + 1; owned */
+	struct position hq_end; /* of HQ's journal after the op; seq 0: the op adds no entry */
 	int n_extra;
 	struct extra extra[EXTRA_MAX];
 };
@@ -198,6 +199,7 @@ static void forget(struct down_op *op)
 		for (int k = 0; k < BOOK_OP_PARAMS; k++)
 			free(op->extra[i].values[k]);
 	}
+	op->hq_end.seq = 0;
 	op->n_extra = 0;
 	op->op.n_statements = 0;
 }
@@ -294,6 +296,12 @@ void down_op_statement(struct down_op *op, const struct book_statement *s)
 	}
 }
 
+void down_op_set_hq_end(struct down_op *op, const struct position *end)
+{
+	assert(op->hq_end.seq == 0 && end->seq > 0);
+	op->hq_end = *end;
+}
+
 void down_op_sums(struct down_op *op, const struct ingest_group *g)
 {
 	op->op.sums = g;
@@ -374,6 +382,9 @@ static void on_done(struct book_op *base, int err, const char *message)
 			op->h->mend->lives[m->stream->index].is_end_due = m->to.seq == m->from_seq;
 		ingest_set_down(op->h->ingest, m->stream->index, m->to.seq);
 	}
+	/* This precedes done(), which may start an op or a group that continues the journal. */
+	if (err == 0 && op->hq_end.seq > 0)
+		ingest_set_hq_journal(op->h->ingest, &op->hq_end);
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "down_append_failed", "err=%d why=%s", err,
 			  log_quote(&v, message));

@@ -61,10 +61,15 @@ void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, u
 /* Add a statement, which runs before those of the down logs. Copies its values. */
 void down_op_statement(struct down_op *op, const struct book_statement *s);
 
+/* The op's statements move the end of HQ's own journal to `end`. After the commit, and before done(),
+ * the op passes that position to ingest. If the outcome of the commit is unknown, HQ reads the position
+ * from the database instead. Only own_entries_state() calls this. */
+void down_op_set_hq_end(struct down_op *op, const struct position *end);
+
 /* Book the sums of g after all statements; its rows are not written. Borrows g. */
 void down_op_sums(struct down_op *op, const struct ingest_group *g);
 
-/* The same for a statement whose n parameters are numbers, with any number of rows. */
+/* As down_op_statement(), for a statement whose n parameters are numbers, with any number of rows. */
 void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *numbers);
 
 /* Append messages to down logs in one transaction, then send them. fill() adds them when the op's

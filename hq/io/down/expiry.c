@@ -29,7 +29,6 @@ static struct {
 	size_t n_written; /* entries of the op */
 	int n_refused; /* rows that the op leaves where they are */
 	int n_passed; /* such rows of this pass's earlier ops; the next pass tries them again */
-	struct position hq_end; /* where HQ's journal ends after it */
 } expiry; /* a process has one HQ */
 
 static void run(void *ctx);
@@ -172,7 +171,6 @@ static int fill(void *ctx, struct down_op *op)
 		log_event(LOG_LEVEL_ERROR, "expiry_refused", "account=%s why=%s", account,
 			  log_quote(&v, why));
 	}
-	expiry.hq_end = own.at;
 	own_entries_state(&own, op);
 	state(&t, op);
 	own_entries_finish(&own);
@@ -203,7 +201,6 @@ static void on_written(void *ctx, int err, const char *message)
 	expiry.due = NULL;
 	if (err == 0) {
 		expiry.n_passed += expiry.n_refused;
-		ingest_set_hq_journal(expiry.h->ingest, &expiry.hq_end);
 		if (expiry.n_written > 0) {
 			log_event(LOG_LEVEL_INFO, "pool_expired", "accounts=%zu", expiry.n_written);
 			facts_send_due(expiry.h);

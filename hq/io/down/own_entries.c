@@ -164,6 +164,7 @@ void own_entries_state(struct own_entries *t, struct down_op *op)
 	if (t->at.seq == t->from_seq)
 		return;
 	sqltext_addf(&day, "%d", ingest_own_day(t->h->ingest, t->wall_ms));
+	down_op_set_hq_end(op, &t->at);
 	state_entries(t, op);
 	if (t->n_postings > 0)
 		state_cells(posting_sql, day.data, t->postings, OWN_POSTING_COLUMNS, op);

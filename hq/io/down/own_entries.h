@@ -21,8 +21,7 @@ struct own_entries {
 };
 
 /* Begin without entries, at the end of the journal that ingest knows; so only call it in a fill() of
- * down_append(). After the commit the caller must tell ingest the new end, t->at, by
- * ingest_set_hq_journal(). */
+ * down_append(). */
 void own_entries_init(struct own_entries *t, const struct hqd *h);
 void own_entries_finish(struct own_entries *t);
 
@@ -35,7 +34,7 @@ void own_entries_add(struct own_entries *t, Trib__V1__Entry *e);
 int MUST_CHECK own_entries_post(struct own_entries *t, Trib__V1__Entry *e, const char **ret_why);
 
 /* Add the statements to op, up to four; none if there are no entries. They all fail if HQ's journal
- * ends elsewhere. */
+ * ends elsewhere. After the commit, op passes the journal's new end to ingest. */
 void own_entries_state(struct own_entries *t, struct down_op *op);
 
 #endif

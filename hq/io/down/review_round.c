@@ -185,7 +185,6 @@ static int fill(void *ctx, struct down_op *op)
 	down_op_statement(op, &tell);
 	if (x->gift != NULL)
 		state_gift(x->gift, columns[PUT_ACCOUNT].data, op);
-	x->hq_end = own.at;
 	own_entries_finish(&own);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
@@ -199,10 +198,8 @@ static void on_written(void *ctx, int err, const char *message)
 
 	PQclear(x->rows);
 	x->rows = NULL;
-	if (err == 0) {
-		ingest_set_hq_journal(x->h->ingest, &x->hq_end);
+	if (err == 0)
 		facts_send_due(x->h);
-	}
 	x->done(err == ERR_STATE ? ERR_AGAIN : err, message);
 }
 

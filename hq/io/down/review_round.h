@@ -15,7 +15,6 @@ struct review_round {
 	char tier[ACCOUNT_TYPE_MAX]; /* as decided for the last account */
 	int32_t until;
 	PGresult *rows; /* a copy; owned while the op is on */
-	struct position hq_end; /* where HQ's journal ends after it */
 };
 
 /* Run the round, which must stay in place until its done(). */

@@ -27,7 +27,6 @@ struct revive {
 	int n_entries; /* from which the decision follows */
 	Trib__V1__Entry entry; /* in the arena */
 	const char *why;
-	struct position hq_end; /* where HQ's journal ends after it */
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
@@ -67,7 +66,6 @@ static int fill(void *ctx, struct down_op *op)
 		own_entries_state(&own, op);
 		down_op_statement(op, &put);
 	}
-	x->hq_end = own.at;
 	own_entries_finish(&own);
 	sqltext_finish(&n);
 	sqltext_finish(&lots);
@@ -79,10 +77,8 @@ static void on_written(void *ctx, int err, const char *message)
 {
 	struct revive *x = ctx;
 
-	if (err == 0) {
-		ingest_set_hq_journal(x->h->ingest, &x->hq_end);
+	if (err == 0)
 		facts_send_due(x->h);
-	}
 	if (err == ERR_STATE && x->why != NULL)
 		end(x, ERR_INVALID, x->why);
 	else /* another entry came at the same time: the same call may work now */

@@ -16,7 +16,6 @@ static struct {
 	struct hqd *h;
 	PGresult *month, *cuts; /* of the month at hand; owned */
 	uint8_t hash[32];
-	struct position hq_end;
 	void (*waiter)(int err, const char *message);
 } sealing; /* a process has one HQ */
 
@@ -99,7 +98,6 @@ static int fill_seal(void *ctx, struct down_op *op)
 	e.period_closed = &body;
 	own_entries_init(&own, sealing.h);
 	own_entries_add(&own, &e);
-	sealing.hq_end = own.at;
 	own_entries_state(&own, op);
 	own_entries_finish(&own);
 	sqltext_add_hex(&hash, sealing.hash, sizeof(sealing.hash));
@@ -117,7 +115,6 @@ static void on_sealed(void *ctx, int err, const char *message)
 	(void)ctx;
 	if (has_failed(err, message))
 		return;
-	ingest_set_hq_journal(sealing.h->ingest, &sealing.hq_end);
 	log_event(LOG_LEVEL_NOTICE, "period_closed", "period=%.7s",
 		  pg_text(sealing.month, 0, CLOSING_MONTH));
 	look(sealing.h);

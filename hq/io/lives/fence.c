@@ -11,7 +11,6 @@
 struct fencing {
 	struct hqd *h;
 	struct fence f;
-	struct position hq_end;
 	void (*done)(void *ctx, int err, const char *message);
 	void *ctx;
 };
@@ -135,7 +134,6 @@ static int fill(void *ctx, struct down_op *op)
 		lives_add_close(f, &own, op);
 	if (r == 0 && own.n_entries > 0)
 		r = add_notes(x->h, f, op);
-	x->hq_end = own.at;
 	own_entries_state(&own, op);
 	own_entries_finish(&own);
 	return r;
@@ -156,7 +154,6 @@ static void on_done(void *ctx, int err, const char *message)
 			  "store=%s incarnation=%u", s->code, s->incarnation);
 	}
 	if (err == 0) {
-		ingest_set_hq_journal(h->ingest, &x->hq_end);
 		facts_send_due(h);
 		lives_release_due(h); /* points debt may have waited for an heir */
 	}

@@ -24,7 +24,6 @@ static struct {
 	struct hqd *h;
 	PGresult *life, *rows; /* copies; owned while they are released */
 	char from[sizeof(FIRST_ACCOUNT)]; /* the accounts before it are done */
-	struct position hq_end;
 } release; /* a process has one HQ */
 
 static void run(void *ctx);
@@ -100,7 +99,6 @@ static int fill(void *ctx, struct down_op *op)
 	own_entries_init(&own, release.h);
 	for (int row = 0; row < PQntuples(release.rows);)
 		row = add_entry(&own, release.rows, row, columns);
-	release.hq_end = own.at;
 	own_entries_state(&own, op);
 	own_entries_finish(&own);
 	for (int i = 0; i < N_COLUMNS; i++) {
@@ -161,7 +159,6 @@ static void on_written(void *ctx, int err, const char *message)
 		return;
 	}
 	FAULT_POINT("hq.after_release_step");
-	ingest_set_hq_journal(release.h->ingest, &release.hq_end);
 	facts_send_due(release.h);
 	release.h->up->pool_grew();
 	read_rows();

@@ -162,18 +162,9 @@ static void end_task(int err, const char *message)
 	mending_wake();
 }
 
-void mending_state_entries(struct own_entries *own, struct down_op *op)
-{
-	mending.hq_end = own->at;
-	own_entries_state(own, op);
-	own_entries_finish(own);
-}
-
 static int fill(void *ctx, struct down_op *op)
 {
-	const struct hqd *h = ctx;
-
-	mending.hq_end = *ingest_hq_journal(h->ingest);
+	(void)ctx;
 	mending.must_reload = false;
 	return mending.task->fill(op);
 }
@@ -186,7 +177,6 @@ static void on_written(void *ctx, int err, const char *message)
 		FAULT_POINT("hq.after_mending_step");
 		if (mending.must_reload)
 			book_reload(h->book);
-		ingest_set_hq_journal(h->ingest, &mending.hq_end);
 		if (mending.task->committed != NULL)
 			mending.task->committed();
 		h->mend->n_changes++;

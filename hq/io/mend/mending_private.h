@@ -25,7 +25,6 @@ struct mending {
 	const struct mending_task *task; /* under way; or NULL. The rest is of this task */
 	struct hq_stream *stream; /* that it is about */
 	PGresult *rows; /* owned; of its query */
-	struct position hq_end; /* of HQ's journal after it */
 	bool must_reload; /* the state is to be read again after it */
 	int64_t retry_ms; /* after a failure, none begins before this time of hq_mono_ms() */
 };
@@ -36,9 +35,6 @@ extern struct mending mending;
 
 /* We have signed something in that epoch that the books do not have; 0: in an unknown one. */
 void mending_notice(uint32_t epoch, const char *what);
-
-/* Write the task's own entries, and finish them. */
-void mending_state_entries(struct own_entries *own, struct down_op *op);
 
 /* ---- mending_take.c, mending_redo.c, mending_settle.c ---- */
 

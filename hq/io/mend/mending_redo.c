@@ -63,7 +63,6 @@ static int fill_grants(struct down_op *op)
 		sqltext_item_int(&seqs, (int64_t)x.message->seq);
 		trib__v1__down_message__free_unpacked(x.message, NULL);
 	}
-	mending.hq_end = t.own.at;
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
 	sqltext_array_end(&holders);
@@ -124,7 +123,8 @@ static int fill_fence(struct down_op *op)
 		f.heir = mending.h->by_node[l->heir];
 		lives_add_close(&f, &own, op);
 	}
-	mending_state_entries(&own, op);
+	own_entries_state(&own, op);
+	own_entries_finish(&own);
 	mending.must_reload = true;
 	return 0;
 }

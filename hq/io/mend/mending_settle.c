@@ -77,7 +77,8 @@ static int fill(struct down_op *op)
 				sqltext_item_int(&columns[i], pg_int(mending.rows, row, i));
 		}
 	}
-	mending_state_entries(&own, op);
+	own_entries_state(&own, op);
+	own_entries_finish(&own);
 	for (int i = 0; i < N_COLUMNS; i++) {
 		sqltext_array_end(&columns[i]);
 		settle.values[i] = columns[i].data;

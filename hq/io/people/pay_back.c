@@ -18,7 +18,6 @@ struct paying {
 	struct account_reader reader;
 	Trib__V1__Entry entry;
 	const char *why; /* it cannot be done; static */
-	struct position hq_end;
 	struct account pool;
 	struct lot_record lots[VIEW_MAX_LOTS];
 	struct arena arena;
@@ -73,7 +72,6 @@ static int fill(void *ctx, struct down_op *op)
 	r = own_entries_post(&own, &x->entry, &x->why);
 	state_payment(x, op);
 	own_entries_state(&own, op);
-	x->hq_end = own.at;
 	own_entries_finish(&own);
 	return r;
 }
@@ -82,10 +80,8 @@ static void on_written(void *ctx, int err, const char *message)
 {
 	struct paying *x = ctx;
 
-	if (err == 0) {
-		ingest_set_hq_journal(x->p->h->ingest, &x->hq_end);
+	if (err == 0)
 		facts_send_due(x->p->h);
-	}
 	end(x, err, message);
 }
 

@@ -30,7 +30,6 @@ struct repair {
 	struct ingest_repair entry; /* owns its bytes and lots */
 	Trib__V1__WriteOff write_off;
 	struct book_late late;
-	struct position hq_end;
 };
 
 /* ---- an entry, as it was read ---- */
@@ -227,7 +226,6 @@ static int fill(void *ctx, struct down_op *op)
 	} else {
 		x->entry.reason = "inconsistent";
 	}
-	x->hq_end = own.at;
 	own_entries_finish(&own);
 	return r;
 }
@@ -240,7 +238,6 @@ static void on_booked(struct repair *x)
 	struct hq_stream *s = h->streams[x->entry.stream];
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	ingest_set_hq_journal(h->ingest, &x->hq_end);
 	if (pg_uuid(x->row, 0, NEXT_ACCOUNT, account) == 0)
 		ingest_unblock(h->ingest, s->node, s->incarnation, account);
 	review_booked(x->entry.group);

@@ -53,7 +53,6 @@ struct hq_wants {
 	struct wants_write *writing; /* under way */
 	bool is_writing;
 	size_t n_alone; /* so many of the next writes get a transaction each */
-	struct position hq_end; /* where HQ's journal ends after the transaction under way */
 	struct ev_timer write; /* starts the next transaction from the loop */
 };
 extern struct hq_wants hq_wants;

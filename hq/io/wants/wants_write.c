@@ -152,7 +152,6 @@ static int fill(void *ctx, struct down_op *op)
 			wants_rows_add(&t, x);
 	}
 	w->n_alone -= w->n_alone > 0;
-	w->hq_end = t.own.at;
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
 	count_away(w->writing, op);
@@ -241,8 +240,6 @@ static void on_done(void *ctx, int err, const char *message)
 		start_in(0.);
 		return;
 	}
-	if (err == 0)
-		ingest_set_hq_journal(w->h->ingest, &w->hq_end);
 	for (struct wants_write *x = list; x != NULL; x = x->next) {
 		if (err == ERR_IO && is_committed(x))
 			continue; /* its slices were read with the state */
