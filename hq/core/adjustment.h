@@ -1,4 +1,8 @@
-/* Decides the effects by which two people correct a balance. It is done wholly, or not at all. */
+/* Computes the effects of a balance adjustment, which two users have approved.
+ *
+ * The caller begins an adjustment, offers each slice of the account, and then reads the verdict.
+ * HQ can take value only from its own pool, so it may have to recall slices from stores first.
+ * An adjustment is booked completely or not at all. */
 #ifndef TRIB_HQ_ADJUSTMENT_H
 #define TRIB_HQ_ADJUSTMENT_H
 
@@ -14,7 +18,7 @@ struct amounts {
 
 struct adjustment { /* it points into itself */
 	Trib__V1__Entry *e; /* gets the effects */
-	struct amounts lacking, away; /* still to be taken; what shops hold */
+	struct amounts lacking, away; /* still to be taken; what stores hold */
 	bool is_scattered; /* it would need too many slices */
 	Trib__V1__SliceEffect effects[ADJUSTMENT_MAX_SLICES], *list[ADJUSTMENT_MAX_SLICES];
 	Trib__V1__LotTerms terms;
@@ -22,7 +26,7 @@ struct adjustment { /* it points into itself */
 
 enum adjustment_verdict {
 	ADJUSTMENT_READY,
-	ADJUSTMENT_RECALL, /* shops hold what is lacking */
+	ADJUSTMENT_RECALL, /* stores hold what is lacking */
 	ADJUSTMENT_TOO_MUCH,
 	ADJUSTMENT_SCATTERED,
 };
@@ -30,7 +34,8 @@ enum adjustment_verdict {
 /* The amounts of `change` have one sign. e has its decision already. */
 void adjustment_begin(struct adjustment *a, const struct amounts *change, Trib__V1__Entry *e);
 
-/* Show it each slice of the account, in the order in which they are to be taken. Holder 0 is the pool. */
+/* Offer each slice of the account, in the order in which they are to be taken. Holder 0 is the
+ * pool. */
 void adjustment_offer(struct adjustment *a, int32_t holder, int64_t lot, int64_t principal,
 		      int64_t bonus);
 

@@ -21,7 +21,7 @@ static enum card_outcome judge_sense(const struct card_case *c)
 	if (!c->own.is_known)
 		return CARD_UNKNOWN;
 	if (adds_card &&
-	    c->other.is_known) /* head office has no order numbers, and may repeat a call */
+	    c->other.is_known) /* calls at HQ have no order number, and may be repeated */
 		return !c->is_from_store && c->is_same_account && c->other.state == CARD_ACTIVE &&
 				       (is_link || c->n_fitting == 0 ||
 					c->own.state == CARD_REPLACED) ?

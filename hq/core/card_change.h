@@ -1,14 +1,19 @@
-/* Decides whether a card may be changed. Head office may do all that makes sense. A shop needs more:
+/* Decides whether a request may change a card.
+ *
+ * A user at HQ may make any change that is valid for the state of the card. A request from a
+ * store must also prove that the customer owns the card:
  *
  *   unblock, link   the card, and its PIN if it has one
  *   merge           both cards, and their PINs
- *   replace         the PIN, or the old card, or a balance of at most replace_limit
- *   a new PIN       the old PIN, or the card if there is none, or such a balance
+ *   replace         the PIN, or the old card, or a balance of at most `replace_limit`
+ *   a new PIN       the old PIN, or the card if there is no PIN, or such a small balance
  *
- * A card that is blocked was reported lost, so it proves nothing but for unblocking it. The password of an old
- * system counts as a PIN that is forgotten, and a balance that is still there as a large one.
+ * A blocked card was reported lost, so showing it proves nothing, except for unblocking it. For
+ * cards that come from an old system, that system's password counts as a forgotten PIN, and a
+ * balance that is still in that system counts as above the limit.
  *
- * The owner would not notice a second card or a PIN, so above the limit these need two people at head office. */
+ * The owner would not notice that somebody has linked a second card or set a PIN. So above the
+ * limit, these two changes need dual approval at HQ (if `needs_approval` is set). */
 #ifndef TRIB_HQ_CARD_CHANGE_H
 #define TRIB_HQ_CARD_CHANGE_H
 
@@ -29,7 +34,7 @@ struct card_case {
 	struct card_side own, other; /* the new card, or the account that stays */
 	int64_t n_fitting; /* cards that the request may mean */
 	bool is_same_account;
-	bool needs_approval; /* of another person at head office, for what is grave */
+	bool needs_approval; /* at HQ, a risky change needs dual approval */
 	int64_t balance, replace_limit;
 
 	bool is_from_store; /* the rest counts only then */
@@ -39,8 +44,9 @@ struct card_case {
 	int64_t changes_left; /* for the store today */
 };
 
-/* CARD_DONE: it is to be done. CARD_NEEDS_PIN, CARD_NEEDS_INTO_PIN: ask again if that PIN was given, and
- * turns out right. CARD_NEEDS_SUPPORT at head office: it can only be proposed. */
+/* CARD_DONE: the caller makes the change. CARD_NEEDS_PIN, CARD_NEEDS_INTO_PIN: if the request
+ * has that PIN, verify it, and call again if it is right. CARD_NEEDS_SUPPORT at HQ: the user can
+ * only propose the change. */
 enum card_outcome card_change_decide(const struct card_case *c);
 
 #endif

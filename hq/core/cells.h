@@ -1,6 +1,7 @@
-/* Bounded tables of sums, with one row per key. Rows are found by hash and can be sorted by key.
+/* A hash table of fixed capacity for sums, such as the postings of one group of ingest. Each key
+ * has one row, and the rows can be sorted by key.
  *
- * All memory is the caller's. Each row has row_bytes, and begins with its key. */
+ * The caller provides all memory. Each row is `row_bytes` long and begins with its key. */
 #ifndef TRIB_HQ_CELLS_H
 #define TRIB_HQ_CELLS_H
 

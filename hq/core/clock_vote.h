@@ -1,4 +1,7 @@
-/* Judges headquarters' clock by those of the relays, so that no single one of many decides. */
+/* Checks HQ's clock against the clocks of the relays.
+ *
+ * Some decisions, such as the expiry of value, cannot be undone, so HQ must not make them with a
+ * wrong clock. A relay's clock can be wrong too, so the majority decides. */
 #ifndef TRIB_HQ_CLOCK_VOTE_H
 #define TRIB_HQ_CLOCK_VOTE_H
 

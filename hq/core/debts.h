@@ -1,8 +1,9 @@
-/* What the postings of one entry make others owe the node that wrote it.
+/* Computes what other nodes owe the node that wrote an entry, from the entry's postings.
  *
- * Each posting names the party that it belongs to: the issuer of a lot, or the bearer of a gift. What the
- * node has debited to another party, that party owes it. Only the chain's loss is always headquarters'.
- * trib.debts() of the migrations computes the same from the sums of a month. */
+ * Each posting names the party that it belongs to: the issuer of a lot, or the bearer of a
+ * bonus. If the node debits another party, that party owes the amount to the node. The exception
+ * is the ledger account for the chain's loss, which always belongs to HQ. The SQL function
+ * `trib.debts()` computes the same from the sums of a month. */
 #ifndef TRIB_HQ_DEBTS_H
 #define TRIB_HQ_DEBTS_H
 
@@ -10,7 +11,7 @@
 
 struct debt { /* in fen; below 0: the node owes it to the debtor */
 	int32_t debtor;
-	int64_t bonus; /* what it bears of gifts and discounts */
+	int64_t bonus; /* what it bears of bonuses and discounts */
 	int64_t principal; /* all else */
 };
 

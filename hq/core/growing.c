@@ -38,7 +38,7 @@ void growing_clear(struct growing *g)
 	cells_clear(&g->cells);
 }
 
-/* Double the room, which means to hash every key again. */
+/* Double the capacity, which means to hash every key again. */
 static void grow(struct growing *g)
 {
 	struct cells old = g->cells;

@@ -1,4 +1,6 @@
-/* A table of cells that grows without a bound, in memory from the caller's allocator. */
+/* A table like that of cells.h, but without a fixed capacity. The books check uses it, because
+ * it cannot know the number of rows in advance. A core does not call `malloc()`, so the caller
+ * provides the allocator. */
 #ifndef TRIB_HQ_GROWING_H
 #define TRIB_HQ_GROWING_H
 

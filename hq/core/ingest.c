@@ -237,7 +237,7 @@ void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms)
 	e->wall_ms = wall_ms;
 	e->business_day = ingest_own_day(g, wall_ms);
 	bytes = arena_alloc(&g->now->arena, trib__v1__entry__get_packed_size(e));
-	assert(bytes != NULL && head != NULL); /* ARENA_RESERVE leaves room for them */
+	assert(bytes != NULL && head != NULL); /* ARENA_RESERVE leaves space for them */
 	len = trib__v1__entry__pack(e, bytes);
 	chain_next(end->head, bytes, len, head);
 	memcpy(end->head, head, HEAD_BYTES);
@@ -264,7 +264,7 @@ static void add_own_entries(struct ingest *g, int64_t wall_ms)
 		Trib__V1__Quarantined *body = arena_alloc(&g->now->arena, sizeof(*body));
 		Trib__V1__Entry *e = arena_alloc(&g->now->arena, sizeof(*e));
 
-		assert(e != NULL && body != NULL); /* ARENA_RESERVE leaves room for them */
+		assert(e != NULL && body != NULL); /* ARENA_RESERVE leaves space for them */
 		trib__v1__entry__init(e);
 		e->has_account = q->has_account;
 		e->account = (ProtobufCBinaryData){ q->has_account ? ACCOUNT_ID_BYTES : 0,
@@ -317,7 +317,7 @@ void ingest_sort(struct ingest_group *out)
 	cells_sort(&out->receipts, receipt_less);
 }
 
-/* Build a group in the room `now`, of entries of the queue that no other group has. */
+/* Build a group in `g->now`, from those entries of the queue that no other group has. */
 static const struct ingest_group *build(struct ingest *g, struct ingest_queue *q, int64_t wall_ms)
 {
 	struct ingest_group *out = &g->now->group;

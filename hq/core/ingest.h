@@ -1,4 +1,5 @@
-/* Ingest turns verified batches of many stores into groups. Each group is one commit of the books.
+/* Ingest collects the verified batches of many stores into groups. io books each group in one
+ * transaction.
  *
  *   batch ──ingest_push──> queue (per store in order) ──ingest_build──> group ──> io: one
  *                            ^                                           │    transaction
@@ -6,41 +7,62 @@
  *                            └── ingest_failed (data: half the size, ────┘
  *                                 at one entry: quarantine it, and set its store apart)
  *
- * While a group is written the next one may be built: ingest_build_ahead.
+ * A group is "out" from when it is built until io reports its commit or its failure. While io
+ * writes one group, `ingest_build_ahead()` may build the next one.
  *
  * Invariants
- *   G1  for each store, a group has a run of entries without gaps. It begins right after the last
- *       entry that is booked, or that the group before it books
- *   G2  at most two groups are out. The second is committed only after the first. If the first
- *       fails, the second is forgotten, so nothing of it may have been committed
- *   G3  entries of one store are booked in the order of their seq, each exactly once
- *   G4  a quarantined entry is in the journal, and in no sum; all later entries of its
- *       life and account are quarantined too, until the last one is repaired (ingest_repair.h)
- *   G5  each quarantined entry has an entry of HQ's own journal in the same group
- *   G6  sums of a group are in key order
- *   G7  the verdict on an entry does not depend on how entries were grouped
- *   G8  granted value is under way until an entry of the store covers it: the first entry whose
- *       down_seq is at or beyond the grant's message. From that entry on it is the store's. Only
- *       signed entries move value; a position that somebody just claims does not
- *   G9  late entries of a fenced incarnation move what was stranded, never what its successor holds.
- *       Each has a group of its own, with an entry of HQ that says how it is booked (late.h)
- *   G10 all nodes together, with what is under way, hold at most what was issued of a lot. So a
- *       refund can't put value into another store's lot that nobody spent
- *   G11 if the database refused an entry, its store is set apart: its entries are in groups of
- *       their own, in turn with those of all others, until enough of them were booked. So the
- *       search for a store's next refused entry costs only that store
- *   G12 if the database refuses even to quarantine an entry, only its store stops
- *   G13 a sale or top-up is booked only if the rules that it names give just what it says. Only if HQ
- *       has lost these rules is it booked as it is, with an exception in the same group
- *   G14 a store may stay with old rules, since it may be cut off, but never goes back to them. Only a
- *       clock that is set back takes it to before a version that began at a time
- *   G15 value expires only by the last days with which its lot was issued, and is not spent after them
- *   G16 an entry is dated at most a day before the newest message that its life has covered. One
- *       that is dated after HQ's tomorrow posts on HQ's today, and an entry of HQ says so
- *   G17 while books that were set back are mended, an entry that needs what they lack waits, and so do
- *       the later ones of its stream. It is not quarantined (mend.h)
- *   G18 nothing posts into a month that is closed. Such an entry posts on the first open day, and an
- *       entry of HQ says so. Only what the month had before the books were set back goes into it again */
+ *   G1  A group has consecutive entries of each store, without gaps. They begin right after the
+ *       store's last booked entry, or after its last entry in the previous group if that group
+ *       is still out.
+ *   G2  At most two groups are out, and io commits the second only after the first. The second
+ *       builds on the first, so if the first fails, ingest discards the second. Nothing of the
+ *       second may be committed by then.
+ *   G3  The entries of one store are booked in the order of their seq, each exactly once.
+ *   G4  A quarantined entry is stored in the journal, but counts in no sum. Later entries of the
+ *       same incarnation and account may depend on it. So they are quarantined too, until all of
+ *       them are repaired (ingest_repair.h).
+ *   G5  For each quarantined entry, the same group adds an entry to HQ's own journal. So the
+ *       books check can learn from the journals alone which entries do not count.
+ *   G6  The sums of a group are sorted by key, so that all transactions lock rows in the same
+ *       order.
+ *   G7  Whether an entry is booked or quarantined does not depend on how the entries were
+ *       grouped. Otherwise the books would depend on timing.
+ *   G8  Granted value is in transit until an entry of the store covers it. That is the first
+ *       entry whose `down_seq` is at or beyond the grant's message. From this entry on, the
+ *       store holds the value. Only signed entries move value; a position that a relay or a
+ *       store merely reports does not.
+ *   G9  A late entry of a fenced incarnation moves only stranded value, never value that the
+ *       next incarnation holds. Each late entry has a group of its own, with an entry of HQ that
+ *       records how it is booked (late.h).
+ *   G10 For each lot, all nodes and the grants in transit together hold at most what was issued.
+ *       So a store cannot create value by refunding into another store's lot what nobody has
+ *       spent.
+ *   G11 If the database rejects an entry, ingest sets its store apart: the store's entries go
+ *       into separate groups, which take turns with the groups of all other stores. This lasts
+ *       until enough of its entries are booked. Finding a rejected entry takes many small
+ *       groups, and this way the search slows down only that store.
+ *   G12 If the database rejects even the quarantine of an entry, ingest stops booking that
+ *       entry's store. All other stores continue.
+ *   G13 Ingest prices each sale and top-up again by the rules that it names, and books it only
+ *       if the result is the same. If HQ has lost these rules, ingest books the entry as it is,
+ *       and the same group opens an exception.
+ *   G14 A store may keep using old rules, because it may be offline. But once it has used a
+ *       newer version, it must not return to an older one, or it could pick the prices that suit
+ *       it. The only exception is a version with a start time: if the store's clock is turned
+ *       back to before that time, the older version applies again.
+ *   G15 Value expires only according to the last days with which its lot was issued, and cannot
+ *       be spent after these days. So a store can neither shorten nor extend the validity of a
+ *       lot.
+ *   G16 An entry may be dated at most one day before the newest down message that its
+ *       incarnation has covered, which limits backdating. An entry that is dated after HQ's
+ *       tomorrow posts on HQ's today, and an entry of HQ records this.
+ *   G17 During the recovery after a restore, an entry may need something that the books do not
+ *       have again yet. Ingest does not quarantine such an entry. The entry waits, and so do the
+ *       later entries of its stream (mend.h).
+ *   G18 Nothing posts into a closed month, because its statements may have been paid. An entry
+ *       dated in such a month posts on the first open day, and an entry of HQ records this. If a
+ *       restore has lost a closed month, only the entries that the month had before the restore
+ *       go into it again. */
 #ifndef TRIB_HQ_INGEST_H
 #define TRIB_HQ_INGEST_H
 
@@ -62,9 +84,9 @@
 #define INGEST_MAX_ENTRIES 8192u /* of one group */
 #define INGEST_MAX_RUN 1024u /* entries of a stream in a row; then other streams have their turn */
 #define INGEST_MAX_STREAMS 16384u
-#define INGEST_MAX_BLOCKED 65536u /* pairs of a life and an account in quarantine */
-#define INGEST_MAX_TRANSITS 131072u /* slices under way */
-#define INGEST_MAX_COVERED 4096u /* slices under way to one store */
+#define INGEST_MAX_BLOCKED 65536u /* quarantined pairs of incarnation and account */
+#define INGEST_MAX_TRANSITS 131072u /* slices in transit */
+#define INGEST_MAX_COVERED 4096u /* slices in transit to one store */
 #define INGEST_MAX_CUTS 12u /* closed months that one restore may lose */
 #define INGEST_APART_EVERY 4u /* groups of all others, at most, between two of stores set apart */
 
@@ -138,15 +160,15 @@ struct lot_key {
 	int32_t unit;
 	uint8_t account[ACCOUNT_ID_BYTES];
 };
-struct lot_sum { /* how the group changes what all nodes hold of a lot, with what is under way */
+struct lot_sum { /* how the group changes what all nodes hold of a lot, with what is in transit */
 	struct lot_key key;
 	int64_t principal, bonus;
 	int64_t max_principal, max_bonus; /* while entries were added */
 	bool is_raised; /* value was put back into the lot, so the database must check G10 */
-	/* The terms by which sales let others bear its gift, for the database to check; or NULL. A sale
-	 * that names no bearers is of an older version, and its store bears all. */
+	/* The terms by which sales let others bear the lot's bonus, for the database to check;
+	 * or NULL. A sale that names no bearers is of an older version, and its store bears all. */
 	const Trib__V1__LotTerms *claimed;
-	bool is_disputed; /* two sales claim different ones, so one of them lies */
+	bool is_disputed; /* two sales claim different terms, so one claim is false */
 };
 
 struct posting_key {
@@ -211,7 +233,7 @@ static inline int32_t receipt_changer(const Trib__V1__Entry *e, const struct rec
 	return entry_holder_of(e, holder_of(c->key.store, c->key.incarnation));
 }
 
-/* A slice that was granted to a store, and is under way. */
+/* A slice that was granted to a store, and is in transit. */
 struct transit {
 	uint64_t down_seq; /* of the grant's message */
 	uint8_t account[ACCOUNT_ID_BYTES];
@@ -239,7 +261,8 @@ struct posting_key posting_key_of(const Trib__V1__Entry *e, const struct posting
 struct owed_key owed_key_of(int32_t holder, const uint8_t account[ACCOUNT_ID_BYTES]);
 struct total_key total_key_of(const Trib__V1__Entry *e, const struct day_total *t);
 
-/* Tell what the entry changes of a receipt; a hand-over changes it by 0. False: it changes none. */
+/* Compute what the entry changes of a receipt; a hand-over changes it by 0. False: it changes no
+ * receipt. */
 bool receipt_change_of(const Trib__V1__Entry *e, struct receipt_change *ret);
 
 /* Which versions of the rules a store's entries have named (G14). */
@@ -278,13 +301,13 @@ struct cursor_row {
 	uint64_t covered_seq; /* these entries cover the grants up to this message (G8) */
 	size_t n_covered; /* how many slices that are; 0: covered_seq is unset */
 	uint64_t down_seq; /* the newest message that these entries name */
-	bool is_ended; /* the last of them is that of the life */
+	bool is_ended; /* the last of them ends the incarnation */
 	struct rules_used rules; /* after this group */
 	struct rules_note unpriced,
 		replaced; /* its first entries whose rules are lost, or replaced */
 };
 
-struct old_run { /* entries of a life that are older than a day; the database checks G16 */
+struct old_run { /* entries that are older than a day; the database checks G16 */
 	const struct cursor_row *of;
 	uint64_t down_seq;
 	int64_t earliest_ms;
@@ -315,7 +338,7 @@ struct ingest_group {
 	const struct journal_row *reversals[INGEST_MAX_ENTRIES];
 	size_t n_refunds; /* of sales, and their reversals; the database compares them with the sale */
 	const Trib__V1__Entry *refunds[INGEST_MAX_ENTRIES];
-	size_t n_pins; /* entries that set a PIN, or tell of a wrong or a right one */
+	size_t n_pins; /* entries that set a PIN, or report a wrong or a right one */
 	const Trib__V1__Entry *pins[INGEST_MAX_ENTRIES];
 	size_t n_of_accounts; /* entries that name an account, and are not quarantined */
 	const Trib__V1__Entry *of_accounts[INGEST_MAX_ENTRIES];
@@ -352,7 +375,7 @@ struct ingest_hold { /* which entries of a stream wait (G17); zero: none */
 enum ingest_why {
 	WAIT_NONE,
 	WAIT_HELD, /* by `seq` or `down_seq` */
-	WAIT_RECEIPT, /* it is late, and its receipt may have been granted to another life before */
+	WAIT_RECEIPT, /* it is late, and another incarnation may have got its receipt */
 	WAIT_REFUSED, /* by the database */
 };
 
@@ -362,7 +385,8 @@ struct ingest_wait { /* of a stream's next entry */
 	int64_t wall_ms;
 };
 
-/* A month that the books have lost by a restore, and how far a life was booked when it was closed. */
+/* A closed month that a restore has lost, and how far an incarnation was booked when the month
+ * was closed. */
 struct ingest_cut {
 	uint64_t seq;
 	int32_t first_day;
@@ -375,9 +399,9 @@ struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	struct rules_used rules; /* up to there */
 	struct ingest_batch *last; /* its last batch in the queue */
 	enum life life;
-	uint32_t branch_of; /* the life whose wrong branch it carries; 0: none */
+	uint32_t branch_of; /* the incarnation whose wrong branch it carries; 0: none */
 	uint64_t down_seq; /* end of its down log */
-	uint32_t transit, last_transit; /* oldest and newest slice under way; index + 1, 0: none */
+	uint32_t transit, last_transit; /* oldest and newest slice in transit; index + 1, 0: none */
 	uint32_t covering; /* the oldest of these that no group covers yet; index + 1 */
 	uint32_t n_transits;
 	bool is_apart; /* G11: its batches wait in `own` */
@@ -412,17 +436,19 @@ const struct ingest_stream *ingest_stream_at(const struct ingest *g, uint32_t st
 /* Price sales and top-ups again from now on (G13). */
 void ingest_set_rules(struct ingest *g, ingest_rules_finder *find, void *ctx);
 
-/* Tell what the books say of the stream. No group with its entries may be out. */
+/* Set which rules the stream has used, as the books record it. No group with its entries may be
+ * out. */
 void ingest_set_rules_used(struct ingest *g, uint32_t stream, const struct rules_used *used);
 
 /* The version that was not loaded, so that the last group ended before an entry, or there was no
  * group at all: load it, and build again. 0: none. */
 uint64_t ingest_lacking_rules(const struct ingest *g);
 
-/* Tell the time by which dates are judged (G16). 0: HQ's clock is in doubt, so they are not. */
+/* Set the time against which dates are checked (G16). 0: HQ's clock is unverified, so dates are
+ * not checked. */
 void ingest_set_clock(struct ingest *g, int64_t wall_ms);
 
-/* Tell the first day after the months that are closed (G18). 0: none is closed. No group may be out. */
+/* Set the first day after the closed months (G18). 0: no month is closed. No group may be out. */
 void ingest_set_first_open_day(struct ingest *g, int32_t day);
 
 /* The same for one more month that is closed now. It never opens a day again. */
@@ -435,31 +461,32 @@ void ingest_forget_cuts(struct ingest *g);
 /* The business day of an entry that HQ writes at this time. It is never one of a closed month. */
 int32_t ingest_own_day(const struct ingest *g, int64_t wall_ms);
 
-/* Tell where the stream's down log ends: an entry that names a later message is quarantined. */
+/* Set where the stream's down log ends. An entry that names a later message is quarantined. */
 void ingest_set_down(struct ingest *g, uint32_t stream, uint64_t down_seq);
 
 /* A slice was granted to the stream. Its message must not be older than that of the slice added
  * before. ERR_FULL: nothing more may be granted to anybody. */
 int MUST_CHECK ingest_add_transit(struct ingest *g, uint32_t stream, const struct transit *t);
 
-/* How many slices are under way to the stream. */
+/* How many slices are in transit to the stream. */
 uint32_t ingest_n_transits(const struct ingest *g, uint32_t stream);
 
-/* How many more slices there is room for, of all streams together. */
+/* How many more slices may be in transit, for all streams together. */
 uint32_t ingest_transit_room(const struct ingest *g);
 
-/* Forget all slices under way: the caller reads them from the books again. */
+/* Forget all slices in transit: the caller reads them from the books again. */
 void ingest_forget_transits(struct ingest *g);
 
-/* Tell the state of the stream's life. No group may be out. Nothing is under way to a life that is not
- * active: the transaction that fenced it has added that to its holdings. */
+/* Set the state of the stream's incarnation. No group may be out. Nothing is in transit to an
+ * incarnation that is not active: the transaction that fenced it has added those slices to its
+ * holdings. */
 void ingest_set_life(struct ingest *g, uint32_t stream, enum life life);
 
 /* Note what the stream's certificate says in `branch_of`. */
 void ingest_set_branch_of(struct ingest *g, uint32_t stream, uint32_t incarnation);
 
-/* The late entry because of which the last build made no group, valid until the next one; or NULL. Read
- * its facts, and tell them by ingest_set_late(). */
+/* The late entry because of which the last build made no group, valid until the next build; or
+ * NULL. Read its facts, and pass them to ingest_set_late(). */
 const Trib__V1__Entry *ingest_lacking_late(const struct ingest *g);
 
 /* Borrows the facts for the next build, which must follow before anything else is written. */
@@ -468,9 +495,9 @@ void ingest_set_late(struct ingest *g, const struct late_facts *facts);
 /* Forget what is in quarantine: the caller reads it from the books again. */
 void ingest_forget_blocks(struct ingest *g);
 
-/* Tell that n entries of a life and an account are in quarantine. Pairs beyond INGEST_MAX_BLOCKED are
- * ignored: their later entries are then judged one by one, and the books are still the fold of all
- * entries that are not quarantined. */
+/* Record that n entries of an incarnation and an account are in quarantine. Pairs beyond
+ * INGEST_MAX_BLOCKED are ignored: their later entries are then judged one by one, and the books
+ * are still the fold of all entries that are not quarantined. */
 void ingest_block(struct ingest *g, int32_t store, uint32_t incarnation,
 		  const uint8_t account[ACCOUNT_ID_BYTES], uint64_t n);
 
@@ -482,9 +509,9 @@ void ingest_unblock(struct ingest *g, int32_t store, uint32_t incarnation,
 bool ingest_is_blocked(const struct ingest *g, int32_t store, uint32_t incarnation,
 		       const uint8_t account[ACCOUNT_ID_BYTES]);
 
-/* Queue a batch that sync_in accepted, so that it follows the stream's last one. Takes b. The batch
- * is placed right behind that last one, up to INGEST_MAX_RUN entries in a row. So after a long cut
- * a group has many entries of few stores. These share accounts, days and database pages. */
+/* Queue a batch that sync_in accepted, so that it follows the stream's last one. Takes b. The
+ * batch goes right behind that last one, up to INGEST_MAX_RUN entries in a row. So after a long
+ * outage a group has many entries of few stores. These share accounts, days and database pages. */
 void ingest_push(struct ingest *g, struct ingest_batch *b);
 
 /* How many entries wait, including those of groups that are out. */

@@ -1,4 +1,5 @@
-/* Counts the entries in quarantine of each life and account (G4); called by ingest and by io. */
+/* Counts the quarantined entries of each incarnation and account (G4); called by ingest and by
+ * io. */
 #include <string.h>
 
 #include "hq/core/ingest_private.h"

@@ -44,7 +44,7 @@ int32_t ingest_own_day(const struct ingest *g, int64_t wall_ms)
 	return day < g->first_open_day ? g->first_open_day : day;
 }
 
-/* The calendar day in the entry's shop at that time. */
+/* The calendar day in the entry's store at that time. */
 static int32_t day_at(const Trib__V1__Entry *e, int64_t ms)
 {
 	return (int32_t)((ms + e->utc_offset_min * INT64_C(60000)) / DAY_MS);
@@ -106,7 +106,7 @@ static int32_t redate(struct ingest_group *out, const Trib__V1__Entry *e, int32_
 	return day;
 }
 
-/* The day on which e posts if no month is closed, and its clock is believed. */
+/* The day on which e posts if no month is closed, and its date is not ahead of HQ's clock. */
 static int32_t plain_day(const struct ingest_group *out, const Trib__V1__Entry *e)
 {
 	return out->late != NULL ? out->verdict->booked_late->posting_day : e->business_day;
@@ -153,7 +153,7 @@ void ingest_add_redated(struct ingest *g, int64_t wall_ms)
 	for (size_t i = 0; i < g->now->group.n_redated; i++) {
 		Trib__V1__Entry *e = arena_alloc(&g->now->arena, sizeof(*e));
 
-		assert(e != NULL); /* the build has left room for it */
+		assert(e != NULL); /* the build has reserved space for it */
 		trib__v1__entry__init(e);
 		e->body_case = TRIB__V1__ENTRY__BODY_REDATED;
 		e->redated = &g->now->group.redated[i];

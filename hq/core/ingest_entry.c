@@ -149,8 +149,9 @@ static const char *group_fault(const struct ingest_group *out, const Trib__V1__E
 	return NULL;
 }
 
-/* True if another store changes the same receipt in this group. One of the two lies, and only the
- * books know which. So the second one must wait for the next group (G7). */
+/* True if another store changes the same receipt in this group. Only one of the two can hold the
+ * receipt, and only the database knows which. So the second entry must wait for the next group
+ * (G7). */
 static bool is_contested(const struct ingest_group *out, const Trib__V1__Entry *e)
 {
 	const struct receipt_sum *r;

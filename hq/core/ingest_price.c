@@ -40,7 +40,7 @@ static const char *version_fault(const struct ingest *g, const struct cursor_row
 		return NULL;
 	newest = g->find_rules(g->rules_ctx, c->stream, c->rules.newest);
 	if (local_s < newest.starts_s + SLACK_S && newest.starts_s != 0)
-		return NULL; /* its clock was set back */
+		return NULL; /* its clock was turned back */
 	return "the entry names a rule set that its store no longer had";
 }
 
@@ -83,7 +83,7 @@ bool ingest_price(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry 
 	} else if (!reprice_agrees(&named.by, e, &g->now->arena, why)) {
 		*ret_reason = "mispriced";
 		*ret_detail = arena_strdup(&g->now->arena, why);
-		assert(*ret_detail != NULL); /* ARENA_RESERVE leaves room for it */
+		assert(*ret_detail != NULL); /* ARENA_RESERVE leaves space for it */
 	}
 	return true;
 }

@@ -1,4 +1,5 @@
-/* The state of ingest, and functions that its files share. */
+/* The state of ingest, and the functions that the `ingest*.c` files share. Other modules use
+ * ingest.h, which also has the invariants. */
 #ifndef TRIB_HQ_INGEST_PRIVATE_H
 #define TRIB_HQ_INGEST_PRIVATE_H
 
@@ -117,7 +118,7 @@ void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms);
 
 bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e);
 
-/* Why a life in this state cannot have the entry, or NULL. */
+/* Why an incarnation in this state cannot have the entry, or NULL. */
 const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e);
 
 /* False: the late entry must wait for the next group. */
@@ -131,10 +132,11 @@ void ingest_add_verdict(struct ingest *g, int64_t wall_ms);
 
 /* ---- ingest_dates.c ---- */
 
-/* The day on which e spends what it takes; 0: it is of a kind that may take what has lapsed. */
+/* The day on which e spends what it takes; 0: its kind may take expired value. */
 int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e);
 
-/* Whether the effect takes a part that had lapsed by that day, as far as the group knows. d may be NULL. */
+/* Whether the effect takes a part that had expired by that day, as far as the group knows. d may
+ * be NULL. */
 bool ingest_takes_lapsed(const Trib__V1__SliceEffect *s, const struct holding_delta *d,
 			 int32_t day);
 
@@ -166,7 +168,8 @@ struct ingest_queue *ingest_next_queue(struct ingest *g);
 /* True if the next group is for a stream that is set apart, though others wait as well. */
 bool ingest_is_turn_apart(const struct ingest *g);
 
-/* The room's group was booked: the next ones are larger, and its store may be trusted again. */
+/* The group in r was booked: the next groups are larger, and its store may return to the shared
+ * queue. */
 void ingest_go_on(struct ingest *g, const struct ingest_room *r);
 
 /* Set the culprit's stream apart (G11). No group may be out. */
@@ -192,12 +195,12 @@ size_t ingest_count_covered(const struct ingest *g, const struct ingest_stream *
 /* Add these slices to the store's holdings, and count them in its cursor (G8). */
 void ingest_cover(struct ingest *g, struct cursor_row *c, uint64_t down_seq);
 
-/* The cursor's group is booked: the slices that it covered are no longer under way. */
+/* The cursor's group is booked: the slices that it covered are no longer in transit. */
 void ingest_drop_covered(struct ingest *g, const struct cursor_row *c);
 
 /* ---- ingest_entry.c ---- */
 
-/* Add to a holding of the group. The caller has made sure that there is room. */
+/* Add to a holding of the group. The caller has checked that the table has a free row. */
 struct holding_delta *ingest_add_holding(struct ingest_group *out, const struct holding_key *key,
 					 int64_t principal, int64_t bonus);
 

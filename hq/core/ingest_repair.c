@@ -73,7 +73,7 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 		set_verdict(out, e, late_pass(e, x->late->open_day, &g->now->arena));
 	ingest_add_sums(g, &x->row, ingest_note_repair_date(g, x->row.entry));
 	x->row.amount = amount;
-	for (size_t i = 0; i < out->holdings.n; i++) /* it may spend what had lapsed */
+	for (size_t i = 0; i < out->holdings.n; i++) /* it may spend expired value */
 		g->now->holding_rows[i].principal_spent_on =
 			g->now->holding_rows[i].bonus_spent_on = 0;
 	if (x->write_off->has_refunded)
@@ -108,7 +108,7 @@ void ingest_repair(struct ingest *g, struct ingest_repair *x)
 	} else if (e != NULL) {
 		judge_anew(g, x);
 	} else if (x->write_off != NULL && g->streams[x->stream].life != LIFE_ACTIVE) {
-		/* Only now that its box sells no more may an entry be left out. */
+		/* An entry may be left out only when its host can no longer sell. */
 		x->write_off->has_is_void = x->write_off->is_void = 1;
 		x->reason = NULL;
 		x->group = &g->now->group;

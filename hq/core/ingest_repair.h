@@ -1,5 +1,7 @@
-/* Books an entry that is in quarantine, by a group of its own. The group has only sums: the entry is
- * in the journal already, its cursor has moved, and it has covered its grants. */
+/* Repairs a quarantined entry: builds a group that books only this entry.
+ *
+ * Unlike a normal group, this one has only sums. When HQ quarantined the entry, it already wrote
+ * the entry into the journal, moved the cursor past it, and let it cover its grants. */
 #ifndef TRIB_HQ_INGEST_REPAIR_H
 #define TRIB_HQ_INGEST_REPAIR_H
 
@@ -12,7 +14,7 @@ struct ingest_repair {
 	bool had_wrong_rules; /* that is why it was quarantined */
 	Trib__V1__WriteOff *write_off; /* the verdict fills it in; NULL: judge it anew */
 	struct write_off_books books; /* for a write-off */
-	bool is_discarded; /* the write-off leaves it out; only for a revoked life */
+	bool is_discarded; /* the write-off omits it; only for a revoked incarnation */
 	const struct late_facts *late; /* borrowed; NULL: not read yet */
 
 	/* The verdict is one of these four. It lasts until the next group is built. */
@@ -22,10 +24,10 @@ struct ingest_repair {
 	const char *reason, *detail; /* it stays in quarantine */
 };
 
-/* Judge the entry, which must be the first of its life and account in quarantine. No group may be out.
- * The new one does not count as out: after its commit, only call ingest_unblock(). If the entry is
- * late, the caller adds the group's verdict to HQ's journal, with what it posts; and so for
- * the group's `redated`, if it has one. */
+/* Judge the entry, which must be the first quarantined one of its incarnation and account. No
+ * group may be out. The new group does not count as out: after its commit, only call
+ * ingest_unblock(). If the entry is late, the caller adds the group's verdict to HQ's journal,
+ * with its postings. The same goes for the group's `redated`, if it has one. */
 void ingest_repair(struct ingest *g, struct ingest_repair *x);
 
 #endif

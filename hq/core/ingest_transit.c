@@ -1,10 +1,10 @@
-/* Keeps the slices that are under way to stores (G8); called by the rest of ingest and by io. */
+/* Keeps the slices that are in transit to stores (G8); called by the rest of ingest and by io. */
 #include <assert.h>
 #include <string.h>
 
 #include "hq/core/ingest_private.h"
 
-/* Each stream has a list of its slices under way, in the order of its down log:
+/* Each stream has a list of its slices in transit, in the order of its down log:
  *
  *   transit ──> ... covered by the groups that are out ... ──> covering ──> ... ──> last_transit */
 
@@ -27,7 +27,7 @@ uint32_t ingest_transit_room(const struct ingest *g)
 int ingest_add_transit(struct ingest *g, uint32_t stream, const struct transit *t)
 {
 	struct ingest_stream *s = &g->streams[stream];
-	uint32_t i = g->free_transit; /* index + 1 of a free place that was used before; 0: none */
+	uint32_t i = g->free_transit; /* index + 1 of a free slot that was used before; 0: none */
 
 	assert(stream < g->n_streams && s->life == LIFE_ACTIVE);
 	if (g->n_transits == INGEST_MAX_TRANSITS)
@@ -35,7 +35,7 @@ int ingest_add_transit(struct ingest *g, uint32_t stream, const struct transit *
 	if (i != 0)
 		g->free_transit = g->transits[i - 1].next;
 	else
-		i = g->n_transits + 1; /* the first n_transits places are all in use */
+		i = g->n_transits + 1; /* the first n_transits slots are all in use */
 	g->transits[i - 1].t = *t;
 	g->transits[i - 1].next = 0;
 	if (s->last_transit != 0) {

@@ -1,5 +1,6 @@
-/* Lets entries wait for what books that were set back do not have yet (G17); called by the rest of
- * ingest, and by mend.c. A stream whose next entry waits is set apart, so it holds up no other. */
+/* During the recovery after a restore, holds back entries that need something that the books
+ * still lack (G17); called by the rest of ingest, and by mend.c. A stream whose next entry waits
+ * is set apart, so that it delays no other stream. */
 #include "hq/core/ingest_private.h"
 
 uint32_t ingest_n_streams(const struct ingest *g)

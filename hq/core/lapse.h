@@ -1,5 +1,8 @@
-/* What the expiries of a slice say of its lot. fold_entry() judges an expiry by the terms in the entry
- * itself, so the books and their proof compare these with the lot's true ones. */
+/* Records the expiry dates that entries claim for a lot.
+ *
+ * `fold_entry()` checks an expiry only against the lot's terms as the entry itself states them.
+ * So a store could expire value early by stating false terms. To detect that, the database and
+ * the books check compare the claimed dates with the lot's real ones. */
 #ifndef TRIB_HQ_LAPSE_H
 #define TRIB_HQ_LAPSE_H
 

@@ -8,7 +8,7 @@ static int64_t lacking(int64_t held, int64_t change)
 	return held + change < 0 ? -(held + change) : 0;
 }
 
-/* Whether the receipt is no longer as the entry's box knew it (LE3). */
+/* Whether the receipt has changed since the entry's host last had it (LE3). */
 static bool is_receipt_gone(const Trib__V1__Entry *e, const struct late_facts *f,
 			    struct receipt_change *ret)
 {

@@ -1,20 +1,28 @@
-/* Judges a late entry: one of a life that was fenced before the entry was booked.
+/* Decides how HQ books a late entry. An entry is late if its incarnation was fenced before HQ
+ * booked the entry.
  *
- * It is a fact, since a till was told of it. But its box did not know that its value had been
- * released, or that its receipts had gone to other boxes. The verdict says what the books lack for
- * the entry, and is an entry of HQ's own. Ingest and the proof both book the one by the other.
+ * HQ cannot simply reject a late entry, because the till already has its answer. But the old
+ * host did not know that HQ had released its value, or had given its receipts to other hosts. So
+ * the entry may use value that its incarnation no longer holds. HQ records what is missing in an
+ * entry of its own, the verdict. Both ingest and the books check apply a late entry together
+ * with its verdict.
  *
  * Invariants
- *   LE1 a late entry takes only what its own life still holds. The rest of a sale is the chain's
- *       loss, never that of a customer
- *   LE2 a late return moves only what is still stranded: the rest is in the pool already
- *   LE3 a late refund counts on its receipt only if nobody else has had the receipt since. So the
- *       box that holds a receipt always knows what is left of it
- *   LE4 late entries together lack at most what was released of their life and lot, and they refund
- *       at most what was left of a receipt when it went from their life. So an old box can do
- *       nothing that it could not have done before the fence. An entry with `late_of` may spend or refund
- *       again what the other branch did, so it is allowed the whole lot and receipt once more
- *   LE5 what a late refund puts back first makes up for what its life has lost of that lot */
+ *   LE1 A late entry takes only what its own incarnation still holds. The rest of a sale is
+ *       booked as a loss of the chain. A customer never bears that loss.
+ *   LE2 A late return of slices moves only the value that is still stranded. The rest is already
+ *       in the pool, and would otherwise be there twice.
+ *   LE3 A late refund counts on its receipt only if no other holder has had the receipt since.
+ *       So the host that holds a receipt always knows how much of it can still be refunded.
+ *   LE4 For each lot, the late entries of an incarnation together lack at most what HQ released
+ *       from that incarnation. For each receipt, they refund at most what was left when the
+ *       receipt moved away from the incarnation. So an old host can do nothing that it could not
+ *       have done before the fence. An entry with `late_of` comes from a second branch of a
+ *       journal, and may spend or refund again what the other branch did. It is therefore
+ *       allowed the whole lot and the whole receipt once more.
+ *   LE5 When a late refund puts value back into a lot, that value first makes up for the loss
+ *       that the incarnation's late entries caused on this lot. Only the rest is added to the
+ *       holding. */
 #ifndef TRIB_HQ_LATE_H
 #define TRIB_HQ_LATE_H
 

@@ -3,9 +3,9 @@
 #include <assert.h>
 
 #define NONE UINT32_MAX
-#define SLICES_AHEAD 64u /* all stores share the room for slices under way */
+#define SLICES_AHEAD 64u /* all stores share the capacity for slices in transit */
 
-/* ---- one life ---- */
+/* ---- one incarnation ---- */
 
 static const struct ingest_stream *books_of(const struct mend *m, uint32_t stream)
 {
@@ -31,7 +31,7 @@ static bool is_active(const struct mend *m, uint32_t stream)
 	return books_of(m, stream)->life == LIFE_ACTIVE && fence_of(m, stream) == 0;
 }
 
-/* A life may need all that the one before it had at its fence. */
+/* An incarnation may need all that the previous one had at its fence. */
 static bool is_too_early(const struct mend *m, uint32_t stream)
 {
 	uint32_t before = m->lives[stream].before;
@@ -70,7 +70,7 @@ bool mend_wants_grants(const struct mend *m, uint32_t stream)
 		mend_unbooked(m, stream) == 0 || m->leave != MEND_LEAVE_NONE);
 }
 
-/* True if a person has allowed at least `leave`, and has waited long enough for it (MD5). */
+/* True if an operator confirmed at least `leave`, and MEND_PATIENCE_MS have passed since (MD5). */
 static bool is_overdue(const struct mend *m, enum mend_leave leave, uint64_t now_ms)
 {
 	return mend_is_set_back(m) && m->timed_leave >= leave &&
@@ -80,11 +80,11 @@ static bool is_overdue(const struct mend *m, enum mend_leave leave, uint64_t now
 void mend_tell(struct mend *m, uint32_t stream, const struct mend_told *t, uint64_t now_ms)
 {
 	struct mend_life *l = &m->lives[stream];
-	/* Nothing follows `Ended`, so a dead box need not tell it. */
+	/* No message follows `Ended`, so HQ needs no report from a host that is gone. */
 	bool is_over = !is_active(m, stream) && !l->is_end_due &&
 		       now_ms >= m->news_ms + MEND_GRACE_MS;
 
-	/* Entries that were booked before they were told have not counted as progress. */
+	/* Entries that were booked before they were reported have not counted as progress. */
 	m->n_changes +=
 		mend_is_set_back(m) && !is_overdue(m, MEND_LEAVE_GIVE_UP, now_ms) &&
 		(l->spooled_seq < t->spooled_seq || (t->is_home && l->box_seq < t->box_seq));
@@ -99,7 +99,7 @@ void mend_tell(struct mend *m, uint32_t stream, const struct mend_told *t, uint6
 		l->is_untold = false;
 }
 
-/* ---- all lives ---- */
+/* ---- all incarnations ---- */
 
 void mend_doubt(struct mend *m, enum mend_state to, uint64_t now_ms)
 {
@@ -132,12 +132,12 @@ void mend_hold(struct mend *m)
 }
 
 struct survey {
-	bool is_silent, is_lacking, is_behind, has_grants; /* any life */
-	uint32_t fence; /* a life that has reached its fence */
+	bool is_silent, is_lacking, is_behind, has_grants; /* of any incarnation */
+	uint32_t fence; /* an incarnation that has reached its fence */
 	uint32_t short_fence; /* one whose entries up to there nobody has */
 	uint32_t stuck_fence; /* one whose entries up to there wait */
-	uint32_t oldest; /* whose entry is the oldest of those that wait for other lives' */
-	uint32_t end; /* one that can be told of its end now */
+	uint32_t oldest; /* has the oldest entry that waits for other incarnations */
+	uint32_t end; /* one to which HQ can send `Ended` now */
 	uint64_t progress;
 };
 
@@ -196,7 +196,7 @@ static bool is_worth_a_try(const struct mend *m, uint64_t *tried_at)
 	return is_new;
 }
 
-/* Only somebody who is silent, or whom we do not know of, can help. */
+/* Only a node that is offline, or that HQ does not know, can have the missing data. */
 static struct mend_step wait_for_others(struct mend *m)
 {
 	if (m->leave != MEND_LEAVE_NONE)
@@ -244,7 +244,8 @@ static struct mend_step go_on_mending(struct mend *m, const struct survey *v, ui
 	return force(m, v);
 }
 
-/* A liar can look like progress for ever, so we stop waiting for what is only claimed (MD5). */
+/* A dishonest node can fake progress for ever, so HQ stops waiting for entries that are only
+ * claimed to exist (MD5). */
 static void heed_leave(struct mend *m, uint64_t now_ms)
 {
 	if (m->timed_leave != m->leave)
@@ -270,7 +271,8 @@ struct mend_step mend_next(struct mend *m, unsigned n_awaited, uint64_t now_ms)
 	is_gathering = (v.is_silent || v.is_lacking) && now_ms < m->news_ms + MEND_GRACE_MS;
 	if (m->state == MEND_MENDING && v.is_lacking && now_ms < m->moved_ms + MEND_GRACE_MS)
 		is_gathering = true;
-	/* Some box is always off. If no relay knows of anything lost, only that box's log waits for it. */
+	/* Some host is always offline. If no relay reports lost messages, the books count as
+	 * verified, and only that host's down log stays closed. */
 	if (m->state == MEND_ASKING && !is_gathering &&
 	    (n_awaited == 0 || m->leave != MEND_LEAVE_NONE))
 		m->state = MEND_SURE;

@@ -1,5 +1,9 @@
-/* Decides whether commits wait for the machine that receives the database's WAL. While they do, the loss of
- * the database loses no commit. But PostgreSQL would wait for ever, and no shop would get another's value. */
+/* Decides whether PostgreSQL's commits wait for the backup host that receives the WAL.
+ *
+ * While commits wait for the receiver, losing the database server loses no commit. But if the
+ * receiver fails, PostgreSQL waits for ever, and no store can get value from another store. So
+ * HQ turns the waiting off when the receiver stays behind for too long, and on again when the
+ * receiver keeps up. */
 #ifndef TRIB_HQ_RECEIVER_H
 #define TRIB_HQ_RECEIVER_H
 

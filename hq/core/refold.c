@@ -125,7 +125,7 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	if (s->unit != TRIB__V1__UNIT__UNIT_POINTS &&
 	    s->lot == lot_id(e->node, e->incarnation, e->seq) && s->terms != NULL)
 		refold_set_terms(h, s->terms);
-	if (is_late) /* its life's cells are complete only with refold_end_lives() */
+	if (is_late) /* refold_end_lives() completes its incarnation's cells */
 		return 0;
 	if (h->principal < 0 || h->bonus < 0) {
 		*ret_why = "a holding falls below zero";

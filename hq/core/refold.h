@@ -1,23 +1,32 @@
-/* Folds the journals again, store by store, to find out what the books' tables must contain.
+/* Folds all journals again, store by store, to compute what the tables of the books must
+ * contain. This is the core of `books check`.
  *
  *   quarantine, grants (HQ's own journal) ─┐
  *   entries of one store ──────────────────┴─> refold_entry ──> cells of the store ─┐
  *                                                 │                                 ├─> io compares
  *                                                 └──> accounts, cards, the pool ───┘
  *
- * HQ's own journal goes first, because the entries of stores cover grants that are in it.
+ * HQ's own journal is folded first, because it contains the grants that the stores' entries
+ * cover.
  *
- * A fold may go on where a proven one has ended. Then the large tables get a source, which has the rows as
- * they were left, and the small ones are filled again. Fields called proven_* say what a row had then, and
- * are zero otherwise. row_hash is io's: it stands for the row of the books that was compared last.
+ * A fold can continue where an earlier, successful check ended. Then the large tables load their
+ * rows on demand from what that check saved (`struct growing_source`), and io fills the small
+ * tables again. Fields named `proven_*` hold a row's values at the end of the earlier check, and
+ * are zero in a full check. `row_hash` belongs to io: it is the hash of the database row that io
+ * compared last.
  *
  * Invariants
- *   X1  the results come only from entries and the order of their booking; the books' tables are
- *       only compared with them
- *   X2  for each store, day and unit: debits = credits
- *   X3  for each issuer and unit: the ledger's liability = what all nodes hold + what is under way
- *   X4  as in ingest, an entry covers the grants up to its down_seq that were booked before it
- *   X5  all nodes and the pool, with what is under way, hold at most what was issued of a lot */
+ *   X1  The results depend only on the entries and on the order in which HQ booked them. The
+ *       tables of the books are only compared with the results. Otherwise a wrong table could
+ *       confirm itself.
+ *   X2  For each store, day and unit, the debits equal the credits.
+ *   X3  For each issuer and unit, the liability in the ledger equals what all nodes hold plus
+ *       what is in transit.
+ *   X4  An entry covers the grants up to its `down_seq` that HQ booked before the entry. Ingest
+ *       uses the same rule (G8); otherwise the two would compute different holdings.
+ *   X5  For each lot, the stores, the pool and the grants in transit together hold at most what
+ *       was issued, plus what was booked as a loss (`late_excess()`). More would mean that value
+ *       was created. */
 #ifndef TRIB_HQ_REFOLD_H
 #define TRIB_HQ_REFOLD_H
 
@@ -78,7 +87,7 @@ struct refold_account {
 	bool is_found, is_opened, is_opened_by_hq;
 	/* true if the table agrees with one of the openings that may be the first */
 	bool is_home_right, is_type_right, is_mask_right, is_pin_right;
-	bool has_member, found_has_member; /* one of its openings tells */
+	bool has_member, found_has_member; /* as one of its openings states */
 	bool has_pin, found_has_pin; /* the same */
 	bool is_pin_decided; /* by HQ, so that the openings do not count */
 	struct refold_booking first_pin;
@@ -175,8 +184,9 @@ struct refold_stream {
 	enum life state;
 	uint64_t fenced_seq; /* later entries are late */
 	int64_t ended_no; /* the booking of its last entry, */
-	int64_t released_no; /* and of its first release that no person decided; 0: none */
-	int32_t heir; /* only in a store's first life: the new home if the store is closed; else 0 */
+	int64_t released_no; /* and of its first automatic release; 0: none */
+	/* In a store's first incarnation: the successor store if it is closed; else 0. */
+	int32_t heir;
 };
 struct refold_released {
 	struct holding_key key;
@@ -222,7 +232,7 @@ struct refold_lot_key {
 };
 struct refold_lot { /* value or uses */
 	struct refold_lot_key key;
-	int64_t principal, bonus; /* held by all nodes, or under way */
+	int64_t principal, bonus; /* held by all nodes, or in transit */
 	int64_t issued_principal, issued_bonus;
 	int64_t excess; /* so much more may be held, because of losses: see late_excess() */
 };
@@ -290,8 +300,8 @@ int MUST_CHECK refold_written_off(struct refold *r, Trib__V1__Entry *e, const Tr
  * and also for entries in quarantine. */
 void refold_cover(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking);
 
-/* What is known of a life, and of the points debt that it collects. They add an empty row if there is
- * none, which moves the others. */
+/* What is known of an incarnation, and of the points debt that it collects. Both add an empty
+ * row if there is none, which moves the other rows. */
 struct refold_stream *refold_stream_at(struct refold *r, int32_t store, uint32_t incarnation);
 struct refold_debt *refold_debt_at(struct refold *r, int32_t holder, const uint8_t *account);
 
@@ -301,11 +311,11 @@ void refold_end_lives(struct refold *r, int32_t store);
 /* The store's entries are complete: add its cells to the chain's sums (X3, X5). */
 void refold_end(struct refold *r);
 
-/* All stores are complete: add the pool and what is under way to the chain's sums. */
+/* All stores are complete: add the pool and what is in transit to the chain's sums. */
 void refold_end_chain(struct refold *r);
 
-/* Add a grant that was under way when the proven fold ended. Those of one life must come in their order,
- * after its row of `streams`, which must name no grants. */
+/* Add a grant that was in transit when the proven fold ended. The grants of one incarnation must
+ * come in their order, after its row of `streams`, which must name no grants. */
 void refold_resume_grant(struct refold *r, const struct refold_grant *g);
 
 /* Check a message of a store's down log. False: it grants something else than HQ's journal says. */

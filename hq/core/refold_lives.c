@@ -1,5 +1,5 @@
-/* Follows what HQ decided about lives: fences, releases, late entries, closed stores. Called by
- * refold.c and hq/io/check. */
+/* Follows what HQ decided about incarnations: fences, releases, late entries, closed stores.
+ * Called by refold.c and hq/io/check. */
 #include <string.h>
 
 #include "hq/core/refold_private.h"
@@ -60,14 +60,13 @@ static const char *keep_redated(struct refold *r, const Trib__V1__Redated *b)
 		struct refold_place key = refold_place(b->node, b->incarnation, b->first_seq + i);
 		struct refold_redated *x = growing_at(&r->redated, &key);
 
-		x->posting_day =
-			b->posting_day; /* also in place of that of its verdict, which came before */
+		x->posting_day = b->posting_day; /* replaces the day of its earlier verdict */
 		x->is_carried = b->is_carried;
 	}
 	return NULL;
 }
 
-/* The store's active life, or the one that it would get next. */
+/* The store's active incarnation, or the one that it would get next. */
 static int32_t next_holder(struct refold *r, int32_t store)
 {
 	uint32_t life = 1;
@@ -77,7 +76,7 @@ static int32_t next_holder(struct refold *r, int32_t store)
 	return holder_of(store, life);
 }
 
-/* Points debt may have waited for a box that never comes now. */
+/* Points debt may have waited for the store's next host, which a closed store never gets. */
 static const char *close_store(struct refold *r, int32_t store, int32_t heir)
 {
 	int32_t from = next_holder(r, store), to = next_holder(r, heir);

@@ -61,7 +61,7 @@ struct refold_stream *refold_stream_at(struct refold *r, int32_t store, uint32_t
 	return growing_at(&r->streams, &key);
 }
 
-/* Put the grant that was added last behind the others of its life. */
+/* Put the grant that was added last behind the others of its incarnation. */
 static void append_grant(struct refold *r, const struct refold_grant_key *key)
 {
 	struct refold_stream *stream = refold_stream_at(r, key->store, key->incarnation);

@@ -1,4 +1,5 @@
-/* Functions that the files of refold share. */
+/* The functions that the `refold*.c` files share. Other modules use refold.h, which also has the
+ * invariants. */
 #ifndef TRIB_HQ_REFOLD_PRIVATE_H
 #define TRIB_HQ_REFOLD_PRIVATE_H
 
@@ -7,7 +8,7 @@
 struct refold_place refold_place(int32_t store, uint32_t incarnation, uint64_t seq);
 struct refold_liability *refold_liability_at(struct refold *r, int32_t issuer, int32_t unit);
 
-/* Add what is held of a slice, or under way, to the lot's sum and to its issuer's liability. */
+/* Add what is held of a slice, or in transit, to the lot's sum and to its issuer's liability. */
 void refold_add_held(struct refold *r, const struct holding_key *key, int64_t principal,
 		     int64_t bonus);
 
@@ -35,7 +36,8 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 
 /* ---- refold_lives.c ---- */
 
-/* Take in what an entry decides about a life, if anything. Returns why it cannot be in the books, or NULL. */
+/* Take in what an entry decides about an incarnation, if anything. Returns why it cannot be in
+ * the books, or NULL. */
 const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 			    const struct refold_booking *booking);
 
@@ -44,7 +46,8 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 			const Trib__V1__BookedLate **ret);
 
-/* The home of accounts that the store opened: itself, or its heir if it is closed. */
+/* The home of accounts that the store opened: the store itself, or its successor store if it is
+ * closed. */
 int32_t refold_home(struct refold *r, int32_t store);
 
 /* ---- refold_moves.c ---- */

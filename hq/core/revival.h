@@ -1,6 +1,8 @@
-/* Decides what principal of an account HQ can bring back: what lapsed and was not brought back yet.
- * It follows from the account's entries `expired` and `revived` alone. A refund of a top-up pays out
- * nothing of what lapsed, so it does not count. */
+/* Computes how much expired principal HQ can give back to an account (revive).
+ *
+ * This is the principal that has expired, less what was revived before. Only the account's
+ * entries `expired` and `revived` are needed for that. Refunds of top-ups do not count, because
+ * they never pay out expired value. */
 #ifndef TRIB_HQ_REVIVAL_H
 #define TRIB_HQ_REVIVAL_H
 

@@ -1,5 +1,9 @@
-/* Decides whether a box whose journal is old or copied gets its shop's next life. A thief's copy can ask
- * too, so HQ agrees by itself only where it looks like the shop's own box with a restored disk. */
+/* Decides whether a host gets its store's next incarnation, after its journal was found to be
+ * outdated or copied.
+ *
+ * A thief's copy of the disk can send the same request. So HQ agrees automatically only if the
+ * host appears to be the store's own machine with a restored disk. In all other cases an
+ * operator must decide. */
 #ifndef TRIB_HQ_SUCCESSION_H
 #define TRIB_HQ_SUCCESSION_H
 

@@ -1,4 +1,8 @@
-/* Decides what a row of the old system's export does. A card's money is in one system at a time:
+/* Decides what HQ does with one row of an export from the chain's old card system.
+ *
+ * A card's money is in only one of the two systems at a time. Otherwise the customer could spend
+ * it twice. A card is WAITING if HQ knows it but the money is still in the old system, HERE
+ * after HQ has taken the money over, and BACK after HQ has returned it.
  *
  *   NEW ──> WAITING ──> HERE ──> BACK
  *    └──────────────────^ ^──again──┘
@@ -17,9 +21,9 @@ enum takeover_state {
 
 struct takeover_case {
 	enum takeover_state state;
-	bool is_due; /* its shop's money moves now */
-	bool is_same; /* shop and amounts are those that were taken over */
-	bool is_again; /* a person says that the export is newer than the way back */
+	bool is_due; /* its store's money moves now */
+	bool is_same; /* store and amounts are those that were taken over */
+	bool is_again; /* a user confirms that the export is newer than the card's return */
 	bool is_held; /* somebody still has value that must go back */
 	bool is_unsettled; /* money came after the way back, and nobody has said that the old system has it */
 };

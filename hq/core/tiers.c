@@ -61,7 +61,7 @@ static struct walk walk_tier(const Trib__V1__Tier *t, const struct tier_history 
 {
 	struct walk w = { .h = h, .tier = t, .from = TIER_EVER_SINCE };
 
-	if (t->reach == NULL) /* only people give it */
+	if (t->reach == NULL) /* only a user can give this tier */
 		return w;
 	w.keep = w.reach = (struct window){ .bound = t->reach, .alone = TIER_EVER_SINCE };
 	if (t->keep != NULL)

@@ -1,18 +1,24 @@
-/* Decides an account's tier from what it spent and topped up, day by day.
+/* Computes an account's tier from its daily sums of spending and top-ups.
  *
  *   none ──`reach` holds on a day with money──> held for its `days` ──they are over──> none
  *                                                  ^                      │
  *                                                  └──── `keep` holds ────┘
  *
- * Each tier goes this way by itself, and the account has the highest one that it holds.
+ * Each tier goes through these states independently. The account has the highest tier that it
+ * holds.
  *
  * Invariants
- *   TR1 the tier follows from the sums of business days, the rules, and today's date. Neither the
- *       order in which entries arrived nor an earlier decision counts
- *   TR2 a tier that a person gave is the least that the account has until its last day
- *   TR3 a receipt or top-up that is enough alone keeps the tier for all its days, also if the account
- *       had the tier before
- *   TR4 with the same history, the decision is the same on all days from `from` to `to` */
+ *   TR1 The tier depends only on the sums of the business days, the rules and today's date.
+ *       Neither the order in which entries arrived nor an earlier decision matters. So an
+ *       offline store's entries give the same tier when they arrive later.
+ *   TR2 A user can give an account a tier with a last day. Until that day, the account has at
+ *       least this tier.
+ *   TR3 If a single receipt or top-up is enough to reach a tier, the account keeps the tier for
+ *       the full `days` from then on. This also holds if the account already had the tier.
+ *       Otherwise such a purchase would earn a shorter term for a member who has the tier than
+ *       for one who does not.
+ *   TR4 For the same history, the decision is the same on every day from `from` to `to`. So HQ
+ *       need not compute it again on those days, unless the history or the rules change. */
 #ifndef TRIB_HQ_TIERS_H
 #define TRIB_HQ_TIERS_H
 
@@ -36,7 +42,7 @@ struct tier_day {
 struct tier_history {
 	const struct tier_day *days; /* rising, each day once; also those after today count */
 	size_t n_days;
-	const char *given; /* by a person; NULL, or a name that the rules lack: none */
+	const char *given; /* by a user; NULL, or a name that the rules lack: none */
 	int32_t given_until; /* its last day */
 };
 

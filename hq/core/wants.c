@@ -103,7 +103,7 @@ struct wants_effect *wants_verdict(struct wants *t, uint32_t i, enum wants_verdi
 	e->pin = t->wants[i].pin;
 	e->holder = t->wants[i].holder;
 	e->silent = t->silent;
-	wants_free(t, i); /* e->asked stays valid: the place is not used again in this step */
+	wants_free(t, i); /* e->asked stays valid: this step does not reuse the slot */
 	return e;
 }
 
@@ -151,7 +151,8 @@ static void on_answer(struct wants *t, const struct wants_recall_answer *a,
 	wants_not_recalled(t, a->stream);
 	s->ignored_since_ms = 0;
 	s->is_alarmed[WANTS_ALARM_IGNORED] = false;
-	/* Refusals of both kinds name the account, so only the recall's number tells them apart. */
+	/* Refusals of both kinds name the account, so only the recall's number distinguishes
+	 * them. */
 	if (!wants_receipt_on_answer(t, a, out) && a->account != NULL)
 		wants_account_on_answer(t, a, out);
 }
@@ -193,7 +194,7 @@ static uint32_t find_place(const struct wants *t)
 	return NONE;
 }
 
-/* Refuse a want for which there is no place in the table. */
+/* Refuse a want for which the table has no free slot. */
 static void refuse(struct wants *t, const struct wants_asked *a, struct wants_effects *out)
 {
 	struct wants_effect *e = wants_add(out, WANTS_DO_VERDICT);
@@ -245,7 +246,7 @@ static void on_asked(struct wants *t, const struct wants_asked *a, struct wants_
 
 /* ---- answers to effects ---- */
 
-/* The want's place in the table; NONE if it has ended. */
+/* The want's slot in the table; NONE if it has ended. */
 static uint32_t place_of(const struct wants *t, uint32_t want)
 {
 	uint32_t i = want & (WANTS_MAX - 1);
@@ -304,7 +305,7 @@ static uint64_t due_of(const struct want *w)
 	switch (w->state) {
 	case WANT_QUEUED:
 		return w->deadline_ms;
-	case WANT_RECALLING: /* seq 0: io will tell first whether the recall was written */
+	case WANT_RECALLING: /* seq 0: io first reports whether the recall was written */
 		return w->recall_seq != 0 ? w->deadline_ms : UINT64_MAX;
 	case WANT_RETRYING:
 		return w->again_ms;

@@ -1,43 +1,54 @@
-/* Serves wants: shops ask for value, points and receipts while their tills wait.
+/* Serves wants. A want is a store's request for value, points or a receipt, which the store
+ * sends while a till waits.
  *
- * For each account, only one of these steps is under way at a time:
+ * For each account, only one of these steps is in progress at a time:
  *
  *            ASKED                READ: enough             STORED
  *   (none) ────────> READING ─────────────────> WRITING ──────────> READING for the next want, or
  *                     ^   │                        ^                (none) after the last
  *                     │   │ READ: short            │
- *                     │   ├── holders in reach: RECALL
+ *                     │   ├── online holders: RECALL
  *                     │   v
  *                     └─ WAITING     until BOOKED (an entry of the account is in the books), or the
  *                                    end of a want's time: then it gets what there is, or a verdict
  *
- * A receipt is always in one place, so each want of a receipt is served by itself:
+ * A receipt has exactly one holder at any time, so each want of a receipt is served
+ * independently:
  *
  *   LOCATING ──> at HQ ───────────────────────────────────> WRITING ──> granted
- *       ^   └──> at a store in reach ──> RECALLING ── handed over ─┘
+ *       ^   └──> at an online store ───> RECALLING ── handed over ─┘
  *       │                                   │
- *       └── it has moved on ────────────────┴── unknown, held fast, out of reach ──> verdict
+ *       └── it has moved on ────────────────┴── unknown, refused, offline ──> verdict
  *
  * Invariants
- *   W1  value leaves the pool only by a GRANT, which is written in one transaction with its
- *       message. Until it is STORED, nothing else of the account is decided
- *   W2  wants of one account are served in the order in which they came, except that one whose time
- *       is over goes first. A want for which there is nothing does not stop the others: they pass
- *       it until an entry of the account is booked
- *   W3  no want is told that the account is short before its time is over, because what it needs
- *       may be on its way into the books. Wants of one lot or of a receipt are the exception: they
- *       end at once if only a store out of reach could help
- *   W4  a want is named by its stream and number, and is served once. A store counts up from a new
- *       random number at each start. A number far behind the newest of the same start is refused as
- *       a repeated one
- *   W5  the wants of one store take at most WANTS_MAX_OF_STORE places of the table, and less where
- *       many stores are busy, so that there is a place for the next store. A store that answers no
- *       recalls gets no more of them until it answers or has a new link
- *   W6  nothing is recalled if that can't meet the want: shops keep what they can sell offline
- *   W7  a store is granted value up to its limit in 24 hours, a third of that in one hour, and
- *       WANTS_RECEIPTS_AN_HOUR receipts of other stores, however many wants it has at once
- *   W8  no value of an account with a PIN is granted or recalled without that PIN, except a store's
- *       own lot. While a PIN is checked (CHECK_PIN), nothing else of the account is decided */
+ *   W1  A want takes value out of the pool only by a GRANT, which io writes in one transaction
+ *       with its down message. Until the event STORED arrives, the core decides nothing else for
+ *       that account. Otherwise two wants could be granted the same slice.
+ *   W2  The wants of one account are served in the order of their arrival, except that a want
+ *       whose deadline has passed goes first. A want that cannot be met now does not block the
+ *       others: they overtake it until HQ books another entry of the account.
+ *   W3  HQ answers that the account is short only after the want's deadline, because an entry
+ *       that brings the missing value may be on its way to HQ. Wants of one specific lot or of a
+ *       receipt are the exception: they end at once if only an offline store could help.
+ *   W4  A want is identified by its stream and its number, and is served only once, so a
+ *       replayed want moves no value. At each start, a store counts up from a new random number.
+ *       HQ remembers only the latest numbers of each start, and treats an older number as a
+ *       repetition.
+ *   W5  One store's wants take at most WANTS_MAX_OF_STORE slots of the table, and fewer when
+ *       many stores are busy. So one store cannot fill the table and lock the others out. If a
+ *       store answers no recalls for WANTS_PATIENCE_MS, HQ sends it no more until it answers or
+ *       connects again.
+ *   W6  HQ recalls nothing if the pool and the reachable stores together cannot meet the want,
+ *       unless the want accepts less. A useless recall would take away value that a store could
+ *       sell while offline.
+ *   W7  A store is granted at most its limit of value in 24 hours, and a third of that in one
+ *       hour. It is granted at most WANTS_RECEIPTS_AN_HOUR receipts of other stores in an hour
+ *       (more with a high limit). This also holds for concurrent wants, and bounds the damage
+ *       that a stolen host can do.
+ *   W8  If an account has a PIN, HQ grants or recalls its value only for a want that has the right
+ *       PIN. HQ needs no PIN for a lot that the asking store issued, or if that store alone has the
+ *       PIN's verifier and has checked the PIN itself. While io checks a PIN (CHECK_PIN), the core
+ *       decides nothing else for that account. */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 

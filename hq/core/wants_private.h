@@ -1,4 +1,5 @@
-/* The table of wants, and functions that its files share. */
+/* The table of open wants, and the functions that the `wants*.c` files share. Other modules use
+ * wants.h, which also has the invariants. */
 #ifndef TRIB_HQ_WANTS_PRIVATE_H
 #define TRIB_HQ_WANTS_PRIVATE_H
 

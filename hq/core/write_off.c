@@ -19,7 +19,7 @@ static struct write_off_lot lot_of(const struct write_off_books *books, int64_t 
 
 static int64_t lack_of(const struct write_off_lot *l, int part, int64_t change)
 {
-	/* One life has more than all together while the pool is below zero. */
+	/* While the pool is below zero, one incarnation can hold more than all nodes together. */
 	int64_t held = l->all[part] > l->here[part] ? l->all[part] : l->here[part];
 	int64_t room = l->lot < 0 ? HELD_MAX - l->here[part] : l->issued[part] - held;
 

@@ -1,8 +1,9 @@
-/* Decides by how much the books cannot bear an entry, and takes that out of it.
+/* Computes the write-off for a quarantined entry: the part of its effects that the books cannot
+ * apply.
  *
- * A box has counted its entry, so the entry is booked with all its postings. But no holding may fall
- * below zero, and no lot may grow beyond what was issued. So its effects end at these bounds, and HQ's
- * entry `repaired` posts the rest. */
+ * The store's host has already counted the entry, so HQ books it with all its postings. But no
+ * holding may fall below zero, and no lot may grow beyond what was issued. So the entry's
+ * effects are limited to these bounds, and HQ's entry `repaired` posts the difference. */
 #ifndef TRIB_HQ_WRITE_OFF_H
 #define TRIB_HQ_WRITE_OFF_H
 
@@ -13,8 +14,8 @@
 
 struct write_off_lot { /* [0] is principal or points, [1] is bonus */
 	int64_t lot;
-	int64_t here[2]; /* what the entry's life holds */
-	int64_t all[2]; /* what all nodes hold, with what is under way */
+	int64_t here[2]; /* what the entry's incarnation holds */
+	int64_t all[2]; /* what all nodes hold, with what is in transit */
 	int64_t issued[2];
 };
 
