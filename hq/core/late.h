@@ -36,25 +36,29 @@ struct late_slice {
 /* What the books say just before the entry is booked. */
 struct late_facts {
 	struct late_lot {
-		struct late_slice held; /* by its life */
-		struct late_slice released; /* of its life, less what late entries have lacked */
-		struct late_slice lost; /* by its life's late entries */
+		struct late_slice held; /* by its incarnation */
+		/* Released from its incarnation, less what late entries lacked. */
+		struct late_slice released;
+		struct late_slice lost; /* by its incarnation's late entries */
 		struct late_slice issued;
 	} lots[ENTRY_MAX_EFFECTS]; /* of each effect */
-	int64_t points_owed; /* that its life collects */
-	int64_t points_passed; /* on to other lives, less what late entries have collected of it */
+	int64_t points_owed; /* that its incarnation collects */
+	int64_t points_passed; /* to other incarnations, less what late entries collected of it */
 	int32_t open_day; /* the first from its business day on that is not sealed */
 	struct {
 		bool is_found; /* else the database will refuse the entry */
 		int32_t holder;
 		int64_t amount, refunded;
 		int64_t points_used; /* that paid for it */
-		bool has_left; /* the entry's life had it at the fence, and its box believes so still */
-		int64_t own_refunded, own_points; /* what has come back, as that box counts */
+		/* The entry's incarnation had it at the fence, and its host still has a record
+		 * of holding it. */
+		bool has_left;
+		int64_t own_refunded, own_points; /* what has come back, as that host counts */
 	} receipt; /* that it changes, if any */
 };
 
-/* Why no honest box can have written e (LE4), or NULL; static. fold_entry() must have accepted e. */
+/* Why no honest host can have written e (LE4), or NULL; static. fold_entry() must have accepted
+ * e. */
 const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *facts);
 
 /* The points that had paid for a sale, and that e gives back; below 0: it undoes that. */

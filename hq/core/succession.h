@@ -9,22 +9,23 @@
 
 #include "hq/core/ingest.h"
 
-#define SUCCESSION_SILENT_MS 20000 /* a linked box is heard more often than that */
+#define SUCCESSION_SILENT_MS 20000 /* a connected host sends more often than that */
 
 struct succession_facts {
-	enum life life; /* that asks */
-	bool is_promised; /* the next life, to the keys of this request */
-	bool is_carrier; /* the life that asks was promised, and carries a branch */
-	bool has_twin; /* another box was alive after this one had come */
-	bool is_same_machine; /* as the life's newest run */
-	int64_t silent_ms; /* for so long we would have heard a box of that life, but did not */
-	int64_t quiet_ms; /* the setting twin_quiet_s */
+	enum life life; /* of the incarnation that asks */
+	bool is_promised; /* the next incarnation, to the keys of this request */
+	bool is_carrier; /* the asking incarnation was promised, and carries a branch */
+	bool has_twin; /* another host was active after this one had connected */
+	bool is_same_machine; /* as in the incarnation's newest run */
+	/* For so long HQ could have received from the incarnation, but did not. */
+	int64_t silent_ms;
+	int64_t quiet_ms; /* the setting `twin_quiet_s` */
 };
 
 enum succession {
 	SUCCESSION_WAIT,
 	SUCCESSION_FOR_A_PERSON,
-	SUCCESSION_PROMISE, /* and fence the shop's active life, if it has one */
+	SUCCESSION_PROMISE, /* and fence the store's active incarnation, if it has one */
 	SUCCESSION_AGREED,
 };
 

@@ -64,7 +64,7 @@
 
 #define WANTS_MAX 4096u
 #define WANTS_MAX_OF_STORE 256u
-#define WANTS_MAX_UNCOVERED 4096u /* slices under way to one store */
+#define WANTS_MAX_UNCOVERED 4096u /* slices in transit to one store */
 #define WANTS_MAX_STREAMS 16384u
 #define WANTS_MAX_HOLDERS 64u
 #define WANTS_MAX_RECALLS 64u /* of one account at a time */
@@ -92,7 +92,7 @@ enum wants_verdict { /* as Trib__V1__VerdictCode */
 enum wants_alarm {
 	WANTS_ALARM_FLOOD, /* the store has as many wants under way as it may, and asks again */
 	WANTS_ALARM_NOT_TAKEN, /* its entries do not cover what it was granted */
-	WANTS_ALARM_IGNORED, /* it answers no recalls, though it is in reach */
+	WANTS_ALARM_IGNORED, /* it answers no recalls, though it is online */
 	WANTS_ALARM_REPLAYED, /* one of its wants came again; raised once for each link */
 	WANTS_ALARM_LIMIT, /* it was refused by W7 */
 	WANTS_ALARM_COUNT,
@@ -122,7 +122,7 @@ struct wants_asked {
 	uint32_t stream;
 	uint64_t id;
 	uint32_t ttl_ms;
-	uint32_t n_uncovered; /* slices under way to the stream */
+	uint32_t n_uncovered; /* slices in transit to the stream */
 	bool is_receipt;
 	struct wants_receipt receipt;
 	uint8_t account[ACCOUNT_ID_BYTES];
@@ -131,7 +131,7 @@ struct wants_asked {
 	int64_t lot; /* 0: any */
 	int32_t today;
 	bool takes_less;
-	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not told */
+	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not sent */
 	bool is_own_lot; /* the store has issued `lot` */
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_pin;

@@ -25,7 +25,8 @@ struct subject *wants_find_subject(struct wants *t, const uint8_t *account)
 	return NULL;
 }
 
-/* There is always a free place: there are as many as wants, and each account here has a want. */
+/* There is always a free slot: there are as many slots as wants, and each account here has a
+ * want. */
 static struct subject *add_subject(struct wants *t, const uint8_t *account)
 {
 	uint32_t *bucket = &t->buckets[bucket_of(account)];
@@ -73,7 +74,7 @@ static bool is_sooner(const struct wants *t, uint32_t a, uint32_t b)
 	return is_over(t, x) != is_over(t, y) ? is_over(t, x) : x->turn < y->turn;
 }
 
-/* Move the next want of this round to the front of the list. False: there is none. */
+/* Move the next want of this pass to the front of the list. False: there is none. */
 static bool bring_next(struct wants *t, struct subject *s)
 {
 	uint32_t next = NONE, before = NONE, last = NONE;
@@ -101,8 +102,8 @@ static void begin_round(struct wants *t, struct subject *s)
 		t->wants[i].is_passed = false;
 }
 
-/* Read the account for the next want. A round always ends before the next one begins; otherwise
- * frequent bookings could keep the last wants waiting for ever. */
+/* Read the account for the next want. A pass over the wants always ends before the next pass
+ * begins; otherwise frequent bookings could keep the last wants waiting for ever. */
 static void read_next(struct wants *t, struct subject *s, struct wants_effects *out)
 {
 	bool is_any = bring_next(t, s);
@@ -265,7 +266,7 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	return n_hopes;
 }
 
-/* What the pool has, and what holders in reach could add. */
+/* What the pool has, and what online holders could add. */
 static int64_t in_reach(const struct wants_asked *asked, const struct wants_account *a,
 			int64_t here)
 {

@@ -7,7 +7,7 @@
 
 #define NONE UINT32_MAX
 #define RETRY_MS 100u
-#define MAX_MOVES 8u /* if a receipt seems to move more often while we look for it, a store lies */
+#define MAX_MOVES 8u /* more moves of a receipt during one want mean that a store reports falsely */
 #define GIVE_UP_MS 5000u /* after a want's time is over, if the database still fails */
 
 enum want_state {
@@ -21,14 +21,14 @@ enum want_state {
 
 struct want {
 	enum want_state state;
-	uint32_t generation; /* counts how often this place of the table was used */
+	uint32_t generation; /* counts how often this slot of the table was used */
 	struct wants_asked asked;
 	uint64_t asked_ms, deadline_ms;
 	uint64_t again_ms; /* RETRYING */
 	uint32_t subject; /* its account, if it is not for a receipt */
 	uint32_t next; /* in the account's list */
 	uint64_t turn; /* rises with each want for an account: the order in which they came */
-	bool is_passed; /* W2: judged in this round, and there was nothing for it */
+	bool is_passed; /* W2: judged in this pass, and there was nothing for it */
 	uint32_t holder; /* stream of the store that has the receipt */
 	uint64_t recall_seq; /* 0: not written yet */
 	uint32_t n_moves; /* how often a store said that the receipt is elsewhere */
@@ -54,7 +54,7 @@ struct recall {
 
 struct subject { /* an account for which there are wants */
 	enum subject_state state;
-	bool is_dirty; /* an entry was booked since this round of its wants began */
+	bool is_dirty; /* an entry was booked since this pass over its wants began */
 	uint8_t account[ACCOUNT_ID_BYTES];
 	uint32_t first, last; /* its list of wants; the first one is served now */
 	uint32_t next; /* in its bucket: subject + 1 */
@@ -90,7 +90,7 @@ struct wants {
 	struct wants_stream streams[WANTS_MAX_STREAMS];
 	size_t n_moves;
 	struct holdings_move moves[HOLDINGS_MAX_MOVES]; /* of the last GRANT */
-	struct wants_asked ended; /* of the last VERDICT for a want that got no place */
+	struct wants_asked ended; /* of the last VERDICT for a want that got no slot */
 	uint32_t silent[WANTS_MAX_RECALLS]; /* of the last VERDICT that names such stores */
 };
 
@@ -114,7 +114,7 @@ void wants_raise(struct wants *t, uint32_t stream, enum wants_alarm a, struct wa
 void wants_recalled(struct wants *t, uint32_t stream);
 void wants_not_recalled(struct wants *t, uint32_t stream);
 
-/* True if the store may get another recall: it is in reach, and does not ignore recalls (W5). */
+/* True if the store may get another recall: it is online, and does not ignore recalls (W5). */
 bool wants_may_recall(struct wants *t, uint32_t stream, bool is_reachable,
 		      struct wants_effects *out);
 
