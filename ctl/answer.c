@@ -114,3 +114,55 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 	json_decref(p);
 	return r;
 }
+
+int answer_print(const struct ctl *ctl, enum target t, const char *method, const char *path,
+		 json_t *body)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, t, method, path, body, &answer);
+
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
+bool answer_has_difference(const json_t *answer)
+{
+	return json_integer_value(json_object_get(answer, "difference")) != 0 ||
+	       json_array_size(json_object_get(answer, "differences")) > 0 ||
+	       json_is_false(json_object_get(answer, "ok"));
+}
+
+int answer_print_months(const struct ctl *ctl, const char *path)
+{
+	json_t *answer = NULL, *item;
+	int r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	size_t i;
+
+	json_array_foreach(output_items(answer), i, item)
+	{
+		answer_retitle(ctl, item, "state", "period_state");
+		answer_retitle(ctl, item, "closed_at", "period_closed_at");
+	}
+	return answer_finish(ctl, r, answer);
+}
+
+int answer_print_entities(const struct ctl *ctl, const json_t *answer)
+{
+	json_t *rows = json_deep_copy(output_items(answer)), *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row) answer_retitle(ctl, row, "entity", "issuing_entity");
+	return answer_finish(ctl, EXIT_OK, rows);
+}
+
+void answer_warn_of_gaps(const json_t *answer)
+{
+	const json_t *behind = json_object_get(json_object_get(answer, "coverage"), "behind");
+
+	if (json_array_size(behind) > 0)
+		say(T("shops that are silent or behind, so that their latest entries lack: %zu, first %s",
+		      "有 %zu 家门店离线或尚有流水未入账（如 %s），其最新流水未计入"),
+		    json_array_size(behind), answer_text(json_array_get(behind, 0), "store"));
+}

@@ -31,4 +31,20 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p);
 /* As answer_finish(), and say what is still to come. EXIT_PARTLY: it is approved, but not all is done. */
 int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p);
 
+/* Call a service and print its answer. Takes body, which may be NULL. Returns an enum exit_code. */
+int answer_print(const struct ctl *ctl, enum target t, const char *method, const char *path,
+		 json_t *body);
+
+/* Whether the answer of a check reports a difference. */
+bool answer_has_difference(const json_t *answer);
+
+/* Fetch a list of months from HQ, and print it. */
+int answer_print_months(const struct ctl *ctl, const char *path);
+
+/* Print a list in which each row needs its legal entity, however narrow the table. Borrows the answer. */
+int answer_print_entities(const struct ctl *ctl, const json_t *answer);
+
+/* Warn if a total lacks the latest entries of stores that are offline or behind. */
+void answer_warn_of_gaps(const json_t *answer);
+
 #endif

@@ -28,7 +28,7 @@ struct ctl;
 struct args;
 
 struct command {
-	const char *noun;
+	const char *noun; /* set by main.c, so a table leaves it out */
 	const char *verb; /* NULL: the noun alone */
 	struct position_spec positions[ARGS_MAX_POSITIONS + 1];
 	struct option_spec options[ARGS_MAX_OPTIONS + 1];

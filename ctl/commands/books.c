@@ -1,27 +1,94 @@
-/* The commands for journals and the books. */
-#include "ctl/commands.h"
-#include "ctl/commands/groups.h"
+/* `tribctl books`: runs the books check, and lets HQ resume after a restore. */
+#include <time.h>
+#include <unistd.h>
 
-const struct command commands_for_books[] = {
-	{ .noun = "journal",
-	  .verb = "show",
-	  .positions = { { "STORE", false } },
-	  .options = { { "from", "SEQ", false, "the first entry to show", "起始序号" },
-		       { "limit", "N", false, "show at most N entries", "最多条数" },
-		       { "incarnation", "N", false,
-			 "entries of that incarnation; default: the newest",
-			 "指定代次，默认最新" } },
-	  .en = "Show a store's journal, at HQ or (--store) in the store itself",
-	  .zh = "查看门店流水（总部，或用 --store 直接查看门店）",
-	  .run = journal_show },
-	{ .noun = "journal",
-	  .verb = "verify",
-	  .positions = { { "STORE", false } },
-	  .en = "Verify hashes and signatures of a journal; without STORE, of all",
-	  .zh = "校验流水的哈希与签名；不给出 STORE 则校验全部",
-	  .run = journal_verify },
-	{ .noun = "books",
-	  .verb = "check",
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define DAILY_S 15 /* a check that takes longer has begun at the first entry */
+#define POLL_NS 200000000
+
+/* The result in words, above the numbers. */
+static void print_proved(const json_t *answer)
+{
+	json_int_t entries = json_integer_value(json_object_get(answer, "entries"));
+	json_int_t stores = json_integer_value(json_object_get(answer, "stores"));
+
+	if (text_lang() == LANG_ZH)
+		printf("账目核对无误：%lld 家门店 %lld 条流水，差异为 0\n\n", (long long)stores,
+		       (long long)entries);
+	else
+		printf("books proved: %lld entries of %lld stores, 0 differences\n\n",
+		       (long long)entries, (long long)stores);
+}
+
+/* Ask for the result until the check has ended, and tell people each twentieth of its way. */
+static int follow_check(const struct ctl *ctl, json_t **answer)
+{
+	char path[PATH_BYTES];
+	long long told = -1;
+	int r = EXIT_OK;
+
+	while (r == EXIT_OK && json_object_get(*answer, "entries_to_read") != NULL) {
+		long long read = answer_number(*answer, "entries_read"),
+			  all = answer_number(*answer, "entries_to_read");
+		long long percent = all > 0 ? read * 100 / all : 0;
+
+		if (percent / 5 != told && (ctl->format == FORMAT_TABLE || isatty(STDERR_FILENO)))
+			say(T("checking: %lld %% of the entries are read",
+			      "正在核对：已读取 %lld%% 的流水"),
+			    percent);
+		told = percent / 5;
+		snprintf(path, sizeof(path), "/v1/books/checks/%lld",
+			 answer_number(*answer, "check"));
+		json_decref(*answer);
+		*answer = NULL;
+		(void)nanosleep(&(struct timespec){ .tv_nsec = POLL_NS }, NULL);
+		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, answer);
+	}
+	return r;
+}
+
+static int books_check(struct ctl *ctl, const struct args *args)
+{
+	bool is_full = args_value(args, "full") != NULL;
+	json_t *answer = NULL;
+	int r = client_ask(
+		ctl, TARGET_HQ, "POST", "/v1/books/check",
+		json_pack("{s:b, s:i}", "full", is_full, "wait_s", is_full ? 0 : DAILY_S), &answer);
+
+	if (r == EXIT_OK)
+		r = follow_check(ctl, &answer);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE && !answer_has_difference(answer))
+		print_proved(answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	if (r == EXIT_OK && answer_has_difference(answer)) {
+		say(T("the books differ", "账目存在差异"));
+		r = EXIT_DIFFERENCE;
+	}
+	json_decref(answer);
+	return r;
+}
+
+static int books_resume(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL,
+	       *body = json_pack("{s:b, s:s}", "give_up", args_value(args, "give-up") != NULL,
+				 "reason", args_value(args, "reason"));
+	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/books/resume", body, &answer);
+
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
+const struct command books_commands[] = {
+	{ .verb = "check",
 	  .options = { { "full", NULL, false, "begin at the first entry, and show the progress",
 			 "从第一条流水开始核对，并显示进度" } },
 	  .en = "Recompute the books from the journals; exit code 5 where they differ",
@@ -30,8 +97,7 @@ const struct command commands_for_books[] = {
 		  "It goes on from the last proof, and compares all accounts and sums. Only --full\nreads old entries again.",
 	  .more_zh = "从上次核对的结果继续，并比对所有账户和汇总。只有 --full 才会重新读取旧流水。",
 	  .run = books_check },
-	{ .noun = "books",
-	  .verb = "resume",
+	{ .verb = "resume",
 	  .options = { { "give-up", NULL, false, "also stop waiting for entries that only they have",
 			 "同时放弃只有它们才有的流水" },
 		       REASON },
@@ -40,5 +106,5 @@ const struct command commands_for_books[] = {
 	  .more_en = "If the books were set back, what these were granted can be spent twice.",
 	  .more_zh = "如果账目已回退，此前调拨给它们的余额可能被重复消费。",
 	  .run = books_resume },
-	{ .noun = NULL },
+	{ 0 },
 };

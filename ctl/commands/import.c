@@ -1,6 +1,57 @@
-/* The commands for taking over from an old system. */
-#include "ctl/commands.h"
-#include "ctl/commands/groups.h"
+/* `tribctl import`: takes cards over from an old system, and gives them back. The modules in
+ * ctl/import do the work. */
+#include "ctl/commands/options.h"
+#include "ctl/import/back.h"
+#include "ctl/import/take.h"
+#include "ctl/text.h"
+
+#define SHOPS_PATIENCE_S 20
+
+static struct import import_of(const struct ctl *ctl, const struct args *args)
+{
+	return (struct import){ .ctl = ctl,
+				.path = args->positions[0],
+				.map = args_value(args, "map"),
+				.store = args_value(args, "store") };
+}
+
+static int import_plan(struct ctl *ctl, const struct args *args)
+{
+	struct import x = import_of(ctl, args);
+
+	x.is_plan = true;
+	x.is_again = args_value(args, "again") != NULL;
+	return take_plan(&x);
+}
+
+static int import_run(struct ctl *ctl, const struct args *args)
+{
+	struct import x = import_of(ctl, args);
+
+	x.is_again = args_value(args, "again") != NULL;
+	return take_run(&x, args_value(args, "reason"), args_value(args, "skip-changed") != NULL);
+}
+
+static int import_check(struct ctl *ctl, const struct args *args)
+{
+	struct import x = import_of(ctl, args);
+
+	return take_check(&x);
+}
+
+static int import_back(struct ctl *ctl, const struct args *args)
+{
+	struct import x = { .ctl = ctl,
+			    .store = args->positions[0],
+			    .path = args->positions[1],
+			    .map = args_value(args, "map") };
+	const char *wait = args_value(args, "wait");
+	int64_t patience_s = SHOPS_PATIENCE_S;
+
+	if (wait != NULL && args_int(args, "--wait", wait, 0, 86400, &patience_s) != EXIT_OK)
+		return EXIT_USAGE;
+	return back_run(&x, args_value(args, "out"), args_value(args, "reason"), patience_s);
+}
 
 #define MAP                                                                         \
 	{ "map", "FILE", false, "says which column is what; import plan writes it", \
@@ -10,9 +61,8 @@
 	{ "again", NULL, false, "also cards that went back; only with a new export", \
 	  "包括已退回的卡，须使用新导出的文件" }
 
-const struct command commands_for_import[] = {
-	{ .noun = "import",
-	  .verb = "plan",
+const struct command import_commands[] = {
+	{ .verb = "plan",
 	  .positions = { { "FILE", true } },
 	  .options = { MAP, ONE_STORE, AGAIN },
 	  .en = "Read an old system's export (CSV or XLSX), and change nothing",
@@ -24,8 +74,7 @@ const struct command commands_for_import[] = {
 	  .more_zh = "列出各列的含义、各门店的合计、前 10,000 处问题，以及手机号相同的会员。\n"
 		     "--map 指定的文件不存在时会自动生成，供人工修改。有无法导入的行时退出码为 1。",
 	  .run = import_plan },
-	{ .noun = "import",
-	  .verb = "run",
+	{ .verb = "run",
 	  .positions = { { "FILE", true } },
 	  .options = { MAP,
 		       ONE_STORE,
@@ -42,15 +91,13 @@ const struct command commands_for_import[] = {
 	  .more_zh = "只要有一行存在问题，就不会导入任何数据。中断后重新执行即可，不会重复导入。\n"
 		     "使用 --store 时，其他门店的卡只建立账户和会员，不转入余额。",
 	  .run = import_run },
-	{ .noun = "import",
-	  .verb = "check",
+	{ .verb = "check",
 	  .positions = { { "FILE", true } },
 	  .options = { MAP, ONE_STORE },
 	  .en = "Name the cards that were still used in the old system; then exit code 5",
 	  .zh = "找出导入后仍在旧系统中使用过的卡；有则退出码为 5",
 	  .run = import_check },
-	{ .noun = "import",
-	  .verb = "back",
+	{ .verb = "back",
 	  .positions = { { "CODE", true }, { "FILE", true } },
 	  .options = { { "out", "FILE", true, "a new CSV file, for the old system",
 			 "为旧系统生成的 CSV 文件" },
@@ -64,5 +111,5 @@ const struct command commands_for_import[] = {
 		  "FILE is an export with all cards of that shop. Exit code 6: a silent shop still holds some.",
 	  .more_zh = "FILE 是含有该门店全部卡的导出文件。仍有余额在失联门店时退出码为 6。",
 	  .run = import_back },
-	{ .noun = NULL },
+	{ 0 },
 };

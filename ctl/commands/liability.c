@@ -1,14 +1,100 @@
-/* The commands for what is owed to customers, its custody, and vouchers. */
-#include "ctl/commands/groups.h"
-#include "ctl/finance/liability.h"
-#include "ctl/finance/vouchers.h"
+/* `tribctl liability`: shows what the chain owes its customers. */
+#include <string.h>
 
-#define QUARTER_EN "QUARTER is written as 2026-Q4."
-#define QUARTER_ZH "QUARTER 的写法如 2026-Q4。"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
 
-const struct command commands_for_liability[] = {
-	{ .noun = "liability",
-	  .verb = "show",
+static const struct {
+	const char *by, *list;
+} lists[] = { { "change", "movement" },  { "type", "by_card_type" }, { "region", "by_region" },
+	      { "entity", "by_entity" }, { "age", "by_age" },        { "expiry", "expiring" } };
+#define N_LISTS (sizeof(lists) / sizeof(lists[0]))
+
+static int ask_of_month(const struct ctl *ctl, const char *path, const char *month, json_t **ret)
+{
+	char whole[PATH_BYTES], segment[PATH_BYTES / 2];
+
+	snprintf(whole, sizeof(whole), "%s%s%s", path, month != NULL ? "?period=" : "",
+		 client_segment(month != NULL ? month : "", segment));
+	return client_ask(ctl, TARGET_HQ, "GET", whole, NULL, ret);
+}
+
+/* Rows have their names in both languages; people want one, in place of the code. */
+static void name_rows(const struct ctl *ctl, json_t *rows)
+{
+	json_t *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+	{
+		json_t *name = json_object_get(json_object_get(row, "name"), T("en", "zh"));
+
+		answer_retitle(ctl, row, "cards", "n_cards");
+		if (name == NULL)
+			continue;
+		(void)json_object_set(row, json_object_del(row, "kind") == 0 ? "what" : "name",
+				      name);
+		if (json_object_get(row, "what") != NULL)
+			(void)json_object_del(row, "name");
+		(void)json_object_del(row, "type");
+	}
+}
+
+static int liability_show(struct ctl *ctl, const struct args *args)
+{
+	const char *by = args_value(args, "by");
+	json_t *answer = NULL, *shown;
+	size_t which = 0;
+	int r;
+
+	while (by != NULL && which < N_LISTS && strcmp(lists[which].by, by) != 0)
+		which++;
+	if (which == N_LISTS)
+		return say_usage("liability show",
+				 T("--by takes type, region, entity, age, expiry or change",
+				   "--by 只能是 type、region、entity、age、expiry 或 change"));
+	r = ask_of_month(ctl, "/v1/liability", args_value(args, "since"), &answer);
+	if (r != EXIT_OK)
+		return r;
+	answer_warn_of_gaps(answer);
+	shown = json_copy(answer);
+	for (size_t i = 0; i < N_LISTS && ctl->format != FORMAT_JSON; i++) {
+		json_t *rows = json_object_get(answer, lists[i].list);
+
+		name_rows(ctl, rows);
+		(void)json_object_del(shown, lists[i].list);
+		if (ctl->format != FORMAT_CSV) /* now they are in our order */
+			(void)json_object_set(shown, lists[i].list, rows);
+	}
+	if (ctl->format != FORMAT_JSON) {
+		(void)json_object_del(shown, "coverage");
+		(void)json_object_del(shown, "custody");
+	}
+	answer_retitle(ctl, shown, "cards", "n_cards");
+	if (ctl->format == FORMAT_CSV && by == NULL)
+		say(T("a CSV file has one list; --by gives the others",
+		      "CSV 只能容纳一张表，其他各表请用 --by 导出"));
+	r = output_print(ctl, by != NULL ? json_object_get(answer, lists[which].list) : shown);
+	json_decref(shown);
+	json_decref(answer);
+	return r;
+}
+
+static int liability_months(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = ask_of_month(ctl, "/v1/liability/months", args->positions[0], &answer);
+
+	if (r == EXIT_OK)
+		r = answer_print_entities(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
+const struct command liability_commands[] = {
+	{ .verb = "show",
 	  .options = { { "by", "WHAT", false,
 			 "only one list: type, region, entity, age, expiry or change",
 			 "只列一张表：type、region、entity、age、expiry 或 change" },
@@ -18,85 +104,10 @@ const struct command commands_for_liability[] = {
 	  .en = "Show what the chain owes its customers now, and what has changed",
 	  .zh = "查看目前欠顾客的储值余额及其变动",
 	  .run = liability_show },
-	{ .noun = "liability",
-	  .verb = "months",
+	{ .verb = "months",
 	  .positions = { { "MONTH", false } },
 	  .en = "List what each legal entity owed at the end of each month, with its breakage",
 	  .zh = "按法人主体列出各月末的储值余额和过期沉淀资金",
 	  .run = liability_months },
-	{ .noun = "custody",
-	  .verb = "show",
-	  .positions = { { "QUARTER", true } },
-	  .en = "Show what each legal entity must keep in custody for a quarter",
-	  .zh = "查看各法人主体某季度的资金存管报告",
-	  .more_en = QUARTER_EN " The status is 5 if a deposit is short, or a cap is passed.",
-	  .more_zh = QUARTER_ZH "存管不足或余额超限时，退出码为 5。",
-	  .run = custody_show },
-	{ .noun = "custody",
-	  .verb = "accounts",
-	  .positions = { { "QUARTER", true }, { "ENTITY", false } },
-	  .en = "List the accounts that make up the basis of custody",
-	  .zh = "列出构成存管基数的各个账户",
-	  .more_en = "Headquarters reads all journals for this, so it may take minutes.",
-	  .more_zh = "总部需要重读全部流水，可能耗时数分钟。",
-	  .run = custody_accounts },
-	{ .noun = "custody",
-	  .verb = "set",
-	  .positions = { { "QUARTER", true }, { "ENTITY", true } },
-	  .options = { { "percent", "N", false,
-			 "so much of the basis must be kept: 20, 30 or 40 by law",
-			 "存管比例，法定为 20、30 或 40" },
-		       { "balance-cap", "FEN", false, "the most that the entity may owe; 0: no cap",
-			 "预收资金余额上限（分），0 表示不限" },
-		       { "named-cap", "FEN", false, "the most on a member's card; default 500000",
-			 "单张记名卡限额（分），默认 500000" },
-		       { "anonymous-cap", "FEN", false, "the most on another card; default 100000",
-			 "单张不记名卡限额（分），默认 100000" },
-		       { "report-days", "N", false,
-			 "working days until the report is due; default 20",
-			 "季后多少个工作日内报送，默认 20" },
-		       REASON },
-	  .en = "Set a legal entity's rules of custody, from a quarter on",
-	  .zh = "设置某法人主体自某季度起适用的存管规则",
-	  .more_en = QUARTER_EN,
-	  .more_zh = QUARTER_ZH,
-	  .run = custody_set },
-	{ .noun = "custody",
-	  .verb = "deposit",
-	  .positions = { { "QUARTER", true }, { "ENTITY", true } },
-	  .options = { { "deposited", "FEN", true, "the whole balance of the custody account",
-			 "存管账户的全部余额（分）" },
-		       { "guaranteed", "FEN", false, "what a guarantee or an insurance covers",
-			 "保函或保证保险冲抵的金额（分）" },
-		       { "statement-day", "DAY", true, "the day of the bank's statement",
-			 "银行对账单的日期" },
-		       REASON },
-	  .en = "Note what a legal entity has in custody for a quarter",
-	  .zh = "登记某法人主体某季度的实际存管金额",
-	  .more_en = QUARTER_EN,
-	  .more_zh = QUARTER_ZH,
-	  .run = custody_set },
-	{ .noun = "voucher",
-	  .verb = "list",
-	  .positions = { { "MONTH", true }, { "ENTITY", true } },
-	  .options = { { "daily", NULL, false, "one for each shop and day; default: for the month",
-			 "每店每日一张凭证，默认每店每月一张" } },
-	  .en = "List a legal entity's vouchers for a month",
-	  .zh = "列出某法人主体某月的记账凭证",
-	  .run = voucher_list },
-	{ .noun = "voucher",
-	  .verb = "export",
-	  .positions = { { "MONTH", true }, { "ENTITY", true } },
-	  .options = { { "map", "FILE", true, "the program's columns and account codes",
-			 "映射文件：财务软件的各列和科目代码" },
-		       { "daily", NULL, false, "one for each shop and day; default: for the month",
-			 "每店每日一张凭证，默认每店每月一张" },
-		       { "first", "N", false, "the number of the first voucher; default 1",
-			 "起始凭证号，默认 1" } },
-	  .en = "Write these vouchers as a file for an accounting program",
-	  .zh = "把凭证导出为财务软件可导入的文件",
-	  .more_en = "The file goes to standard output. Examples of FILE: deploy/vouchers.",
-	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/vouchers。",
-	  .run = voucher_export },
-	{ .noun = NULL },
+	{ 0 },
 };

@@ -6,34 +6,35 @@
 #include <unistd.h>
 #include <jansson.h>
 
-#include "ctl/commands/groups.h"
+#include "ctl/args.h"
 #include "ctl/text.h"
 
-/* In the order of the help. */
-static const struct command *const groups[] = {
-	commands_for_shops, /* store, region, lane */
-	commands_for_accounts, /* account, tier */
-	commands_for_members, /* member */
-	commands_for_cards, /* card */
-	commands_for_books, /* journal, books */
-	commands_for_days, /* day */
-	commands_for_bills, /* channel */
-	commands_for_periods, /* period, settlement */
-	commands_for_liability, /* liability, custody, voucher */
-	commands_for_people, /* user, proposal, log, exception */
-	commands_for_rules, /* rules */
-	commands_for_import, /* import */
-	commands_for_machines, /* db, doctor, version */
-};
+/* All nouns, in the order of the help. NOUN.c defines the table NOUN_commands, which ends with { 0 }. */
+/* clang-format off */
+#define NOUNS(X) \
+	X(store) X(region) X(lane) X(account) X(tier) X(member) X(card) X(journal) X(books) \
+	X(day) X(channel) X(period) X(settlement) X(liability) X(custody) X(voucher) \
+	X(user) X(proposal) X(log) X(exception) X(rules) X(import) X(db) X(doctor) X(version)
+/* clang-format on */
+#define DECLARE(noun) extern const struct command noun##_commands[];
+#define ROW(noun) { #noun, noun##_commands },
+
+NOUNS(DECLARE)
+
+static const struct {
+	const char *name;
+	const struct command *commands;
+} nouns[] = { NOUNS(ROW) };
 
 static size_t gather(struct command ret[ARGS_MAX_COMMANDS])
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
-		for (const struct command *c = groups[i]; c->noun != NULL; c++) {
+	for (size_t i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++) {
+		for (const struct command *c = nouns[i].commands; c->run != NULL; c++) {
 			assert(n < ARGS_MAX_COMMANDS);
-			ret[n++] = *c;
+			ret[n] = *c;
+			ret[n++].noun = nouns[i].name;
 		}
 	}
 	return n;

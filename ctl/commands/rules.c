@@ -1,10 +1,240 @@
-/* The commands for rules. */
-#include "ctl/commands.h"
-#include "ctl/commands/groups.h"
+/* `tribctl rules`: checks rule sets with HQ's own code, and publishes and shows them. The modules in
+ * ctl/rules do the work of `rules price`, `rules diff` and `rules try`. */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
 
-const struct command commands_for_rules[] = {
-	{ .noun = "rules",
-	  .verb = "check",
+#include "common/io/date.h"
+#include "common/io/rules/rule_findings.h"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/input.h"
+#include "ctl/output.h"
+#include "ctl/published.h"
+#include "ctl/rule_text.h"
+#include "ctl/rules/diff.h"
+#include "ctl/rules/price.h"
+#include "ctl/rules/trial.h"
+#include "ctl/text.h"
+
+#define FINDINGS_TOLD 50 /* the rest is only counted */
+
+/* Warn if a set gives no points or no gifts: that may be intended, or forgotten. */
+static void warn_of_nothing(const char *path, const json_t *counts)
+{
+	if (counts == NULL)
+		return;
+	if (json_integer_value(json_object_get(counts, "points")) == 0)
+		say(T("%s: gives no points", "%s：不赠送积分"), path);
+	if (json_integer_value(json_object_get(counts, "top_ups")) == 0)
+		say(T("%s: no gifts for top-ups", "%s：充值不赠送"), path);
+}
+
+/* What a file has. Kinds that it lacks are left out, except for the three that all files had before. */
+static json_t *counts_of(const char *path, const struct rule_file *f)
+{
+	const struct {
+		const char *name;
+		size_t n;
+		bool is_new;
+	} kinds[] = {
+		{ "tiers", f->n_tiers, true },
+		{ "prices", f->n_prices, true },
+		{ "promotions", f->n_promotions, true },
+		{ "points", f->n_points, false },
+		{ "top_ups", f->set->n_top_ups, false },
+		{ "account_types", f->set->n_account_types, false },
+	};
+	json_t *counts = json_pack("{s:s, s:s}", "file", path, "name", f->set->name);
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (kinds[i].n > 0 || !kinds[i].is_new)
+			json_object_set_new(counts, kinds[i].name,
+					    json_integer((json_int_t)kinds[i].n));
+	return counts;
+}
+
+/* Where findings go: to stderr, with line and column. */
+struct report {
+	const char *path, *text;
+	size_t len, n_problems, n_told;
+};
+
+static void tell_finding(void *data, const struct rule_finding *finding)
+{
+	char line[2 * RULES_ERROR_BYTES], words[RULE_TEXT_BYTES];
+	struct report *r = data;
+	int at_line = 1, column = 1;
+
+	r->n_problems += finding->is_problem;
+	if (r->n_told++ >= FINDINGS_TOLD)
+		return;
+	(void)json_place(r->text, r->len, finding->place, &at_line, &column);
+	snprintf(line, sizeof(line), "%s: %s (line %d, column %d)", finding->place, finding->text,
+		 at_line, column);
+	say(T("%s: %s", "%s：%s"), r->path, rule_text(line, words));
+}
+
+static int rules_check(struct ctl *ctl, const struct args *args)
+{
+	const char *path = args->positions[0], *share = args_value(args, "max-share");
+	struct report report = { .path = path };
+	struct rule_file *file;
+	json_t *counts;
+	char *text;
+	int64_t percent = 100;
+	int r;
+
+	if (share != NULL && args_int(args, "--max-share", share, 0, 100, &percent) != EXIT_OK)
+		return EXIT_USAGE;
+	file = input_rules(path, &text, &report.len);
+	if (file == NULL)
+		return EXIT_FAILED;
+	report.text = text;
+	counts = counts_of(path, file);
+	r = output_print(ctl, counts);
+	warn_of_nothing(path, counts);
+	if (rule_findings(file, percent * PRICING_WHOLE / 100, tell_finding, &report) < 0) {
+		say(T("out of memory", "内存不足"));
+		r = EXIT_FAILED;
+	}
+	if (report.n_told > FINDINGS_TOLD)
+		say(T("%s: %zu more like these", "%s：还有 %zu 处类似问题"), path,
+		    report.n_told - FINDINGS_TOLD);
+	json_decref(counts);
+	rule_file_destroy(file);
+	free(text);
+	return r == EXIT_OK && report.n_problems > 0 ? EXIT_FAILED : r;
+}
+
+/* Put the rules into a request. A short file without prices and promotions goes as it is: it may be a
+ * plain set, which older shops run too. */
+static int add_rules(const struct ctl *ctl, const struct rule_file *file,
+		     const struct rule_bytes *source, json_t *request)
+{
+	json_t *top = NULL;
+	int r;
+
+	if (file->n_prices + file->n_promotions == 0 && source->len <= RULES_TEXT_MAX_BYTES) {
+		json_object_set_new(request, "rules",
+				    json_loadb((const char *)source->data, source->len, 0, NULL));
+		return EXIT_OK;
+	}
+	r = published_send_parts(ctl, source, &top);
+	json_object_set_new(request, "parts", top);
+	return r;
+}
+
+static int rules_publish(struct ctl *ctl, const struct args *args)
+{
+	const char *path = args->positions[0], *as = args_value(args, "as");
+	json_t *counts, *request, *answer = NULL;
+	struct rule_bytes source = { 0 };
+	struct rule_file *file;
+	int64_t version = 0;
+	int r;
+
+	if (as != NULL && args_int(args, "--as", as, 1, INT64_MAX, &version) != EXIT_OK)
+		return EXIT_USAGE;
+	file = input_rule_source(path, &source);
+	if (file == NULL) {
+		free(source.data);
+		return EXIT_FAILED;
+	}
+	counts = counts_of(path, file);
+	warn_of_nothing(path, counts);
+	request = json_pack("{s:s, s:s*, s:o*}", "reason", args_value(args, "reason"), "at",
+			    args_value(args, "at"), "version",
+			    as != NULL ? json_integer(version) : NULL);
+	if (args_value(args, "dry-run") != NULL)
+		json_object_set_new(request, "dry_run", json_true());
+	r = add_rules(ctl, file, &source, request);
+	if (r == EXIT_OK)
+		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/rules", json_incref(request), &answer);
+	if (answer_is_waiting(answer))
+		r = answer_finish_proposal(ctl, r, json_incref(answer));
+	else if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	if (r == EXIT_OK && args_value(args, "dry-run") != NULL)
+		say(T("this was a dry run: nothing is published", "仅为预演，并未发布"));
+	if (json_array_size(json_object_get(answer, "too_old")) > 0)
+		say(T("the stores named keep their rules until trib-store is upgraded there",
+		      "所列门店在升级 trib-store 之前仍使用原有规则"));
+	json_decref(answer);
+	json_decref(request);
+	json_decref(counts);
+	rule_file_destroy(file);
+	free(source.data);
+	return r;
+}
+
+static int rules_show(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	char path[PATH_BYTES] = "/v1/rules";
+	int64_t version;
+	int r;
+
+	if (args->positions[0] != NULL) {
+		if (args_int(args, "VERSION", args->positions[0], 1, INT64_MAX, &version) !=
+		    EXIT_OK)
+			return EXIT_USAGE;
+		snprintf(path, sizeof(path), "/v1/rules/%lld", (long long)version);
+	}
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
+static int rules_price(struct ctl *ctl, const struct args *args)
+{
+	return price_receipts(ctl, args->positions[0], args->positions[1]);
+}
+
+static int rules_diff(struct ctl *ctl, const struct args *args)
+{
+	bool has_both = args->positions[1] != NULL;
+
+	return diff_rules(ctl, has_both ? args->positions[0] : NULL, args->positions[has_both]);
+}
+
+/* Read an option that is a date, "today" or "yesterday"; if it is absent, *ret stays. */
+static int read_day(const struct args *args, const char *name, int32_t *ret)
+{
+	const char *text = args_value(args, name);
+	bool is_today = text != NULL && strcmp(text, "today") == 0;
+	time_t now = time(NULL);
+	struct tm here;
+
+	if ((is_today || (text != NULL && strcmp(text, "yesterday") == 0)) &&
+	    localtime_r(&now, &here) != NULL)
+		*ret = (int32_t)((now + here.tm_gmtoff) / 86400 - (is_today ? 0 : 1));
+	else if (text != NULL && date_parse(text, ret) < 0)
+		return say_usage("rules try",
+				 T("--%s must be a date such as 2026-12-01, today or yesterday",
+				   "--%s 应为日期（如 2026-12-01）、today 或 yesterday"),
+				 name);
+	return EXIT_OK;
+}
+
+static int rules_try(struct ctl *ctl, const struct args *args)
+{
+	int32_t since = 0, until = INT32_MAX;
+
+	if (read_day(args, "since", &since) != EXIT_OK ||
+	    read_day(args, "until", &until) != EXIT_OK)
+		return EXIT_USAGE;
+	if (until < since)
+		return say_usage("rules try",
+				 T("--until is before --since", "--until 早于 --since"));
+	return trial_run(ctl, args->positions[0], since, until);
+}
+
+const struct command rules_commands[] = {
+	{ .verb = "check",
 	  .positions = { { "FILE", true } },
 	  .options = { { "max-share", "PERCENT", false,
 			 "the most that one rule may take off a receipt",
@@ -19,8 +249,7 @@ const struct command commands_for_rules[] = {
 		  "逐项指出错误所在的行与列：先是使文件无法使用的错误，再是永远不会生效、买得越多反而优惠越少、\n"
 		  "或让利过多的规则。有此类错误时退出码为 1。",
 	  .run = rules_check },
-	{ .noun = "rules",
-	  .verb = "price",
+	{ .verb = "price",
 	  .positions = { { "RULES", true }, { "RECEIPT", true } },
 	  .en = "Tell what a receipt costs by a rule file, and why, offline",
 	  .zh = "离线计算小票按规则应付多少，并说明原因",
@@ -45,8 +274,7 @@ const struct command commands_for_rules[] = {
 		  "returns: [{\"line\": 1, \"qty\": 1000}]。给出多张小票的列表时，逐张作答。使用 -o json 时，\n"
 		  "not_applied 说明各规则未生效的原因。",
 	  .run = rules_price },
-	{ .noun = "rules",
-	  .verb = "diff",
+	{ .verb = "diff",
 	  .positions = { { "RULES", true }, { "NEWER", false } },
 	  .en = "List what differs between two rule sets",
 	  .zh = "列出两套规则的差异",
@@ -57,8 +285,7 @@ const struct command commands_for_rules[] = {
 		  "参数可以是规则文件，也可以是已发布的版本号。只给一个时，与最近发布的版本比较。\n"
 		  "有差异时退出码为 5。",
 	  .run = rules_diff },
-	{ .noun = "rules",
-	  .verb = "try",
+	{ .verb = "try",
 	  .positions = { { "FILE", true } },
 	  .options = { { "since", "DATE", true, "the first business day, or yesterday",
 			 "起始营业日，也可写 yesterday" },
@@ -74,8 +301,7 @@ const struct command commands_for_rules[] = {
 		  "将已入账的消费和充值重新计价，不改动任何数据。小票的时间、等级和优惠券保持原样，\n"
 		  "因此尚未开始的规则不产生成本；退款和撤销不扣除。金额单位为分。-o csv 按门店和规则逐行列出。",
 	  .run = rules_try },
-	{ .noun = "rules",
-	  .verb = "publish",
+	{ .verb = "publish",
 	  .positions = { { "FILE", true } },
 	  .options = { REASON,
 		       { "at", "TIME", false,
@@ -89,11 +315,10 @@ const struct command commands_for_rules[] = {
 	  .en = "Check a rule set and publish it to all stores",
 	  .zh = "检查规则并发布到全部门店",
 	  .run = rules_publish },
-	{ .noun = "rules",
-	  .verb = "show",
+	{ .verb = "show",
 	  .positions = { { "VERSION", false } },
 	  .en = "List the published rule sets, or show one",
 	  .zh = "列出已发布的规则，或查看某一版本",
 	  .run = rules_show },
-	{ .noun = NULL },
+	{ 0 },
 };

@@ -1,11 +1,10 @@
-/* Writes a statement as a page to print. It has no time of printing, so a closed month's page is always the
- * same. Called by settlement.c. */
+#include "ctl/finance/statement_page.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/core/kinds.h"
 #include "ctl/answer.h"
-#include "ctl/finance/months.h"
 #include "ctl/text.h"
 
 static const char style[] =

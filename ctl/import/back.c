@@ -1,8 +1,5 @@
-/* The command import back: a shop's cards return to the old system.
- *
- *   has the export all its cards? ──> HQ recalls and books out ──> wait ──> write what each card had
- *
- * The export gives the old system's card numbers: HQ keeps none that was a phone number. */
+#include "ctl/import/back.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -11,12 +8,9 @@
 
 #include "common/io/csv.h"
 #include "ctl/answer.h"
-#include "ctl/commands.h"
-#include "ctl/import/import.h"
 #include "ctl/text.h"
 
 #define POLLS_A_SECOND 4
-#define SHOPS_PATIENCE_S 20
 #define HQ_PATIENCE_S 120
 
 struct going {
@@ -168,25 +162,17 @@ static int write_file(struct going *g, const char *path, const char *reason, int
 	return r;
 }
 
-int import_back(struct ctl *ctl, const struct args *args)
+int back_run(const struct import *x, const char *out, const char *reason, int64_t patience_s)
 {
-	struct going g = { .x = { .ctl = ctl,
-				  .store = args->positions[0],
-				  .path = args->positions[1],
-				  .map = args_value(args, "map") } };
-	const char *out = args_value(args, "out"), *wait = args_value(args, "wait");
-	int64_t patience_s = SHOPS_PATIENCE_S;
-	int r;
+	struct going g = { .x = *x };
+	int r = check_export(&g);
 
-	if (wait != NULL && args_int(args, "--wait", wait, 0, 86400, &patience_s) != EXIT_OK)
-		return EXIT_USAGE;
-	r = check_export(&g);
 	if (r == EXIT_OK)
-		r = write_file(&g, out, args_value(args, "reason"), patience_s);
-	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		r = write_file(&g, out, reason, patience_s);
+	if (r == EXIT_OK && x->ctl->format == FORMAT_TABLE)
 		say(T("amounts below are shown in fen; those in the file are in yuan",
 		      "以下金额以分显示；生成的文件以元为单位"));
-	r = answer_finish(ctl, r,
+	r = answer_finish(x->ctl, r,
 			  json_pack("{s:s, s:o?, s:I, s:I, s:I, s:I, s:I, s:O}", "store", g.x.store,
 				    "file", json_string(out), "rows", g.n_cards, "staying",
 				    g.n_staying, "was", g.was, "now", g.now, "difference",

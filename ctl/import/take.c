@@ -1,13 +1,8 @@
-/* The commands import plan, run and check.
- *
- *   read all ──> compare all, by dry runs ──> (run, if nothing is wrong) send what is missing ──> report
- *
- * Only the books know how far a run has come, so the same command goes on after any break. */
+#include "ctl/import/take.h"
+
 #include <string.h>
 
 #include "ctl/answer.h"
-#include "ctl/commands.h"
-#include "ctl/import/import.h"
 #include "ctl/text.h"
 
 struct taking {
@@ -84,14 +79,10 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	t->n_new += is_new;
 }
 
-static int compare(struct taking *t, const struct ctl *ctl, const struct args *args)
+static int compare(struct taking *t)
 {
 	int r;
 
-	t->x.ctl = ctl;
-	t->x.path = args->positions[0];
-	t->x.map = args_value(args, "map");
-	t->x.store = args_value(args, "store");
 	t->shops = json_object();
 	t->changed = json_array();
 	r = import_read(&t->x);
@@ -154,11 +145,10 @@ static int judge(const struct taking *t, int if_changed)
 	return EXIT_FAILED;
 }
 
-int import_plan(struct ctl *ctl, const struct args *args)
+int take_plan(const struct import *x)
 {
-	struct taking t = { .x = { .is_plan = true,
-				   .is_again = args_value(args, "again") != NULL } };
-	int r = compare(&t, ctl, args);
+	struct taking t = { .x = *x };
+	int r = compare(&t);
 
 	return finish(&t, r == EXIT_OK ? judge(&t, EXIT_OK) : r);
 }
@@ -186,10 +176,10 @@ static int check_counts(const struct taking *t, const json_t *shop)
 	return n_new > 0 || n_gone > 0 ? EXIT_DIFFERENCE : EXIT_OK;
 }
 
-int import_check(struct ctl *ctl, const struct args *args)
+int take_check(const struct import *x)
 {
-	struct taking t = { .is_check = true };
-	int r = compare(&t, ctl, args);
+	struct taking t = { .x = *x, .is_check = true };
+	int r = compare(&t);
 	const char *code;
 	json_t *shop;
 
@@ -255,23 +245,22 @@ static int take(struct taking *t, const char *reason)
 	return r;
 }
 
-int import_run(struct ctl *ctl, const struct args *args)
+int take_run(const struct import *x, const char *reason, bool skips_changed)
 {
-	struct taking t = { .x.is_again = args_value(args, "again") != NULL };
-	int r = compare(&t, ctl, args);
+	struct taking t = { .x = *x };
+	int r = compare(&t);
 
 	if (r == EXIT_OK)
 		r = import_check_problems(&t.x);
-	if (r == EXIT_OK && t.n_changed > 0 && args_value(args, "skip-changed") == NULL) {
+	if (r == EXIT_OK && t.n_changed > 0 && !skips_changed) {
 		r = judge(&t, EXIT_FAILED);
 		say(T("--skip-changed takes over the other cards",
 		      "加 --skip-changed 可导入其余的卡"));
 	}
 	if (r == EXIT_OK)
 		r = import_ask(&t.x, "/v1/import-permits",
-			       json_pack("{s:s, s:s*, s:I, s:I}", "reason",
-					 args_value(args, "reason"), "store", t.x.store, "amount",
-					 t.new_fen, "points", t.new_points));
+			       json_pack("{s:s, s:s*, s:I, s:I}", "reason", reason, "store",
+					 t.x.store, "amount", t.new_fen, "points", t.new_points));
 	if (r != EXIT_OK) {
 		say(T("nothing was taken over", "未导入任何数据"));
 		return finish(&t, r);
@@ -281,5 +270,5 @@ int import_run(struct ctl *ctl, const struct args *args)
 		      "有 %zu 张已退回的卡仍留在旧系统；如需导入，请重新导出并加 --again"),
 		    t.n_back);
 	choose(&t);
-	return finish(&t, take(&t, args_value(args, "reason")));
+	return finish(&t, take(&t, reason));
 }

@@ -81,7 +81,7 @@ class Words(unittest.TestCase):
 
     def test_each_code_has_its_texts_and_each_fact_in_them_is_told(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor_b*.c",
-                         "ctl/cmd_doctor.c")
+                         "ctl/commands/doctor.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
         texts = self.read("ctl/doctor_texts_*.c")
         codes = re.findall(r'\{ "([a-z_]+)",', texts)

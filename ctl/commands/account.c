@@ -1,0 +1,211 @@
+/* `tribctl account`: shows accounts, and corrects their balances. */
+#include "common/core/money.h"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/account_calls.h"
+#include "ctl/commands/options.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define ACTIVITIES_MAX 200
+
+/* Print the accounts found: a single one as an object, several as a list. Headquarters tells an
+ * account's sums twice, for programs of either form; people read them once. */
+static int print_found(const struct ctl *ctl, const json_t *answer)
+{
+	const json_t *items = output_items(answer);
+	json_t *one = items != NULL && json_array_size(items) == 1 ? json_array_get(items, 0) :
+								     NULL;
+	int r;
+
+	one = one != NULL ? json_copy(one) : json_copy((json_t *)answer);
+	if (ctl->format == FORMAT_TABLE && json_object_get(one, "principal") != NULL)
+		(void)json_object_del(one, "balance");
+	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
+	answer_hide_card_ids(ctl, one);
+	r = output_print(ctl, one);
+	json_decref(one);
+	return r;
+}
+
+static int ask_account(const struct ctl *ctl, enum target t, const char *id, json_t **ret)
+{
+	char path[PATH_BYTES], segment[PATH_BYTES / 2];
+
+	snprintf(path, sizeof(path), "/v1/accounts/%s", client_segment(id, segment));
+	return client_ask(ctl, t, "GET", path, NULL, ret);
+}
+
+/* What happened to an account at a store: the newest n. */
+static int show_activities(const struct ctl *ctl, const char *id, int64_t n)
+{
+	char path[PATH_BYTES], segment[PATH_BYTES / 2];
+	json_t *answer = NULL;
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/accounts/%s/activities?limit=%lld",
+		 client_segment(id, segment), (long long)n);
+	r = client_ask(ctl, TARGET_STORE, "GET", path, NULL, &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, json_object_get(answer, "activities"));
+	json_decref(answer);
+	return r;
+}
+
+static int check_account_args(const struct args *args, const char *id, enum target t,
+			      int64_t *ret_n)
+{
+	const char *n = args_value(args, "activities");
+	int r = check_named(args, "account show", id);
+
+	if (r != EXIT_OK)
+		return r;
+	if (id == NULL && t == TARGET_RELAY)
+		return say_usage("account show",
+				 T("a relay knows accounts by their ids only: give ACCOUNT",
+				   "中继只识别账户号：请给出 ACCOUNT"));
+	if (n != NULL && t != TARGET_STORE)
+		return say_usage("account show",
+				 T("--activities works only at a store: give --store URL",
+				   "--activities 只能用于门店：请给出 --store URL"));
+	return n == NULL ? EXIT_OK : args_int(args, "--activities", n, 1, ACTIVITIES_MAX, ret_n);
+}
+
+static int account_show(struct ctl *ctl, const struct args *args)
+{
+	char text[ACCOUNT_TEXT_BYTES];
+	const char *id = given_account(args, text);
+	enum target t = service_choose(ctl, 1u << TARGET_STORE | 1u << TARGET_RELAY);
+	json_t *answer = NULL;
+	int64_t n = 0;
+	int r = check_account_args(args, id, t, &n);
+
+	if (r != EXIT_OK)
+		return r;
+	if (id == NULL) {
+		r = ask_card(ctl, t, args_value(args, "card-file"), &answer);
+		id = json_string_value(
+			json_object_get(json_array_get(output_items(answer), 0), "account"));
+	} else if (n == 0) {
+		r = ask_account(ctl, t, id, &answer);
+	}
+	if (r == EXIT_OK)
+		r = n > 0 && id != NULL ? show_activities(ctl, id, n) : print_found(ctl, answer);
+	if (r == EXIT_OK && t == TARGET_RELAY && ctl->format == FORMAT_TABLE)
+		puts(T("\nThat is what this region's shops hold: headquarters and other regions may have "
+		       "more.",
+		       "\n以上为本区域门店所持有的部分：总部和其他区域可能另有余额。"));
+	json_decref(answer);
+	return r;
+}
+
+static int account_list(struct ctl *ctl, const struct args *args)
+{
+	char query[64];
+	int64_t days;
+	int r = args_int(args, "--expiring", args_value(args, "expiring"), 0, 3650, &days);
+
+	if (r != EXIT_OK)
+		return r;
+	snprintf(query, sizeof(query), "/v1/accounts?expiring=%lld", (long long)days);
+	return print_pages(ctl, args, query);
+}
+
+static int account_adjust(struct ctl *ctl, const struct args *args)
+{
+	static const char *const amounts[] = { "--principal", "--bonus", "--points" };
+	json_t *body = json_pack("{s:s, s:s*}", "reason", args_value(args, "reason"),
+				 "ledger_account", args_value(args, "to"));
+
+	for (size_t i = 0; i < sizeof(amounts) / sizeof(amounts[0]); i++) {
+		const char *name = amounts[i] + 2, *text = args_value(args, name);
+		int64_t n;
+
+		if (text == NULL)
+			continue;
+		if (args_int(args, amounts[i], text + (text[0] == '-'), 0, AMOUNT_MAX / 2, &n) !=
+		    EXIT_OK)
+			return answer_finish(ctl, EXIT_USAGE, body);
+		(void)json_object_set_new(body, name, json_integer(text[0] == '-' ? -n : n));
+	}
+	return post_to_account(ctl, args, "adjust", body);
+}
+
+static int account_revive(struct ctl *ctl, const struct args *args)
+{
+	return post_to_account(ctl, args, "revive",
+			       json_pack("{s:s}", "reason", args_value(args, "reason")));
+}
+
+const struct command account_commands[] = {
+	{ .verb = "list",
+	  .options = { { "expiring", "DAYS", true, "what expires within so many days; 0: today",
+			 "列出多少天之内到期的，0 为今天" },
+		       { "after", "PLACE", false, "go on where an earlier list ended",
+			 "从上一次列表结束的位置继续" } },
+	  .en = "List the accounts of which value expires soon",
+	  .zh = "列出余额即将到期的账户",
+	  .more_en =
+		  "There is a row for each account and day: `expires` is the last day on which that bonus\n"
+		  "and principal can be spent, counted from today at the account's home store. One call\n"
+		  "lists at most 100,000 rows or a little more; if there are others, it says how to go on, and\n"
+		  "its exit code is 6.",
+	  .more_zh = "每个账户每个到期日一行：expires 是该笔赠送金与本金可以使用的最后一天，\n"
+		     "“今天”以账户开户店的日期为准。一次最多列出约 100,000 行；若还有更多，会提示\n"
+		     "如何继续，退出码为 6。",
+	  .run = account_list },
+	{ .verb = "adjust",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { { "principal", "FEN", false, "paid money to add; with a minus, to take",
+			 "增加的本金（分），负数为扣减" },
+		       { "bonus", "FEN", false, "the same for gifts", "增减的赠送金（分）" },
+		       { "points", "N", false, "the same for points", "增减的积分" },
+		       { "to", "LEDGER", false,
+			 "what bears it: chain_loss (default) or opening_balance",
+			 "对方科目：chain_loss（默认）或 opening_balance" },
+		       { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
+			 "从文件读取卡号，- 为标准输入" },
+		       REASON },
+	  .en = "Correct a balance; a second person approves",
+	  .zh = "调整余额，须经另一人批准",
+	  .more_en =
+		  "What is added never expires. What is taken must be there, and its shops connected;\n"
+		  "otherwise nothing changes.",
+	  .more_zh =
+		  "增加的部分永不过期。扣减时余额须足够，且持有余额的门店须在线，否则不做任何更改。",
+	  .run = account_adjust },
+	{ .verb = "revive",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
+			 "从文件读取卡号，- 为标准输入" },
+		       REASON },
+	  .en = "Bring back money that was paid in and has expired",
+	  .zh = "恢复已到期作废的本金",
+	  .more_en =
+		  "All principal of the account that expired and was not brought back yet can be spent\n"
+		  "again, and never expires. Gifts stay expired.",
+	  .more_zh = "该账户已到期作废且尚未恢复的本金可以重新使用，并且不再到期。赠送金不予恢复。",
+	  .run = account_revive },
+	{ .verb = "show",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
+			 "从文件读取卡号，- 为标准输入" },
+		       { "activities", "N", false,
+			 "at a store: the account's newest N operations there",
+			 "用于门店：该账户在该店的最近 N 笔业务" } },
+	  .en = "Show an account, by its id or a card",
+	  .zh = "按账户号或卡号查看账户",
+	  .more_en =
+		  "A card number is read from a file or stdin, so that no list of\n"
+		  "processes shows it: tribctl account show --card-file - <card.txt\n"
+		  "\n"
+		  "ACCOUNT may also be a UUID, as in the reporting views.\n"
+		  "With --relay URL a region's relay shows which of its stores hold the account.",
+	  .more_zh = "卡号从文件或标准输入读取，不会出现在进程列表中：\n"
+		     "tribctl account show --card-file - <card.txt\n"
+		     "\n"
+		     "ACCOUNT 也可以是报表视图中的 UUID。\n"
+		     "使用 --relay URL 时由区域中继说明该区域内哪些门店持有此账户。",
+	  .run = account_show },
+	{ 0 },
+};

@@ -1,0 +1,161 @@
+#include "ctl/commands/account_calls.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <string.h>
+
+#include "common/core/ids.h"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define ACCOUNT_CHARACTERS 26
+#define UUID_CHARACTERS 36
+#define LIST_MAX 100000 /* rows of one account list */
+
+int read_card(const char *path, char *ret)
+{
+	FILE *f = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	char *line = NULL;
+	size_t len;
+
+	if (f == NULL) {
+		say("%s: %s", path, strerror(errno));
+		return EXIT_FAILED;
+	}
+	line = fgets(ret, CARD_BYTES, f);
+	if (f != stdin)
+		fclose(f);
+	len = line != NULL ? strcspn(ret, "\r\n") : 0;
+	if (len == 0 || len >= CARD_BYTES - 1) {
+		say(T("%s: expected one line with a card number or PIN", "%s：应为一行卡号或密码"),
+		    path);
+		return EXIT_FAILED;
+	}
+	ret[len] = '\0';
+	return EXIT_OK;
+}
+
+const char *given_account(const struct args *args, char ret[ACCOUNT_TEXT_BYTES])
+{
+	const char *id = args->positions[0];
+	uint8_t account[ACCOUNT_ID_BYTES];
+	size_t len;
+
+	if (id == NULL || strlen(id) != UUID_CHARACTERS ||
+	    sodium_hex2bin(account, sizeof(account), id, UUID_CHARACTERS, "-", &len, NULL) != 0 ||
+	    len != sizeof(account))
+		return id;
+	account_format(account, ret);
+	return ret;
+}
+
+int check_named(const struct args *args, const char *command, const char *id)
+{
+	if ((id != NULL) == (args_value(args, "card-file") != NULL))
+		return say_usage(command, T("give either ACCOUNT or --card-file",
+					    "请给出 ACCOUNT 或 --card-file 之一"));
+	if (id != NULL && strlen(id) != ACCOUNT_CHARACTERS)
+		return say_usage(command,
+				 T("%s is not an account id (26 characters). For a card: tribctl "
+				   "%s --card-file -",
+				   "%s 不是账户号（26 个字符）。按卡号查询：tribctl %s "
+				   "--card-file -"),
+				 id, command);
+	return EXIT_OK;
+}
+
+int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t **ret)
+{
+	char card[CARD_BYTES];
+	int r = read_card(card_file, card);
+
+	if (r == EXIT_OK)
+		r = client_ask(ctl, t, "POST",
+			       t == TARGET_HQ ? "/v1/accounts/search" : "/v1/cards/search",
+			       json_pack("{s:s}", "card_no", card), ret);
+	if (r != EXIT_OK || output_items(*ret) == NULL || json_array_size(output_items(*ret)) > 0)
+		return r;
+	say(T("there is no such card", "没有找到这张卡"));
+	return EXIT_FAILED;
+}
+
+int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body)
+{
+	char name[64], text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
+	const char *id = given_account(args, text);
+	json_t *found = NULL, *answer = NULL;
+	int r = check_named(args, command_name(args->command, name), id);
+
+	if (r == EXIT_OK && id == NULL) {
+		r = ask_card(ctl, TARGET_HQ, args_value(args, "card-file"), &found);
+		id = json_string_value(
+			json_object_get(json_array_get(output_items(found), 0), "account"));
+	}
+	if (r == EXIT_OK && id != NULL) {
+		snprintf(path, sizeof(path), "/v1/accounts/%s/%s", client_segment(id, segment),
+			 what);
+		r = client_ask(ctl, TARGET_HQ, "POST", path, json_incref(body), &answer);
+	}
+	json_decref(found);
+	json_decref(body);
+	if (json_object_get(answer, "subject") != NULL)
+		return answer_finish_proposal(ctl, r, answer);
+	return answer_finish(ctl, r, answer);
+}
+
+/* Add the pages of a query to `all`, until it has LIST_MAX rows. *ret_next: where the list goes on,
+ * or "" if it is whole. */
+static int add_pages(const struct ctl *ctl, const char *query, char ret_next[64], json_t *all)
+{
+	do {
+		char path[PATH_BYTES];
+		json_t *answer = NULL;
+		const char *next;
+		int r;
+
+		snprintf(path, sizeof(path), "%s%s%s", query, ret_next[0] != '\0' ? "&after=" : "",
+			 ret_next);
+		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+		if (r != EXIT_OK)
+			return r;
+		next = json_string_value(json_object_get(answer, "next"));
+		snprintf(ret_next, 64, "%s", next != NULL ? next : "");
+		if (json_array_extend(all, output_items(answer)) < 0)
+			r = EXIT_FAILED;
+		json_decref(answer);
+		if (r != EXIT_OK)
+			return r;
+	} while (ret_next[0] != '\0' && json_array_size(all) < LIST_MAX);
+	return EXIT_OK;
+}
+
+int print_pages(const struct ctl *ctl, const struct args *args, const char *query)
+{
+	const char *after = args_value(args, "after");
+	json_t *all = json_array();
+	char next[64] = "", name[64];
+	int r = EXIT_OK;
+
+	if (after != NULL) {
+		if (strlen(after) >= sizeof(next) ||
+		    strspn(after, "0123456789.abcdefghijklmnopqrstuvwxyz") != strlen(after))
+			r = say_usage(command_name(args->command, name),
+				      T("--after wants what an earlier list ended with",
+					"--after 应为上一次列表结尾给出的位置"));
+		else
+			snprintf(next, sizeof(next), "%s", after);
+	}
+	if (r == EXIT_OK)
+		r = add_pages(ctl, query, next, all);
+	if (r == EXIT_OK)
+		r = output_print(ctl, all);
+	if (r == EXIT_OK && next[0] != '\0') {
+		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
+		    next);
+		r = EXIT_PARTLY;
+	}
+	json_decref(all);
+	return r;
+}

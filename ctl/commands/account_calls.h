@@ -1,0 +1,32 @@
+/* What the nouns `account`, `tier` and `card` share. Their commands name an account either by
+ * ACCOUNT, the first position, or by --card-file. */
+#ifndef TRIB_CTL_ACCOUNT_CALLS_H
+#define TRIB_CTL_ACCOUNT_CALLS_H
+
+#include <jansson.h>
+
+#include "common/core/ids.h"
+#include "ctl/args.h"
+
+#define CARD_BYTES 128
+
+/* Read a line of a file, or of stdin for "-", into CARD_BYTES. A card number is a credential, so it is no
+ * argument, which others could see. EXIT_OK, or EXIT_FAILED after an error message. */
+int read_card(const char *path, char *ret);
+
+/* ACCOUNT as the API wants it, also if it was given as the uuid of the reporting views; or NULL. */
+const char *given_account(const struct args *args, char ret[ACCOUNT_TEXT_BYTES]);
+
+/* Check that there is either this id or a file. EXIT_OK, or EXIT_USAGE after an error message. */
+int check_named(const struct args *args, const char *command, const char *id);
+
+/* Fetch the accounts of the card whose number is in a file. EXIT_FAILED also if there is none. */
+int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t **ret);
+
+/* Post the body to /v1/accounts/ACCOUNT/`what`, and print the answer. Takes body. */
+int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body);
+
+/* Print a list of accounts, from --after on. EXIT_PARTLY: the list is too long for one command. */
+int print_pages(const struct ctl *ctl, const struct args *args, const char *query);
+
+#endif

@@ -1,0 +1,193 @@
+/* `tribctl card`: changes cards at HQ, and generates numbers for new cards. */
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "common/io/card_number.h"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/account_calls.h"
+#include "ctl/commands/options.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define MAKE_MAX 1000000
+
+/* Add the line of the file that the option names, if it is given. */
+static int add_line(const struct args *args, const char *option, const char *field, json_t *body)
+{
+	const char *path = args_value(args, option);
+	char line[CARD_BYTES];
+	int r = path != NULL ? read_card(path, line) : EXIT_OK;
+
+	if (path != NULL && r == EXIT_OK &&
+	    json_object_set_new(body, field, json_string(line)) != 0) {
+		say(T("%s: the line is not UTF-8", "%s：该行不是 UTF-8 文本"), path);
+		r = EXIT_FAILED;
+	}
+	sodium_memzero(line, sizeof(line));
+	return r;
+}
+
+/* Post the body, which is taken, and print the account's cards or the proposal. */
+static int post(const struct ctl *ctl, const char *path, json_t *body)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
+
+	if (answer_is_waiting(answer))
+		return answer_finish_proposal(ctl, r, answer);
+	answer_hide_card_ids(ctl, answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, ctl->format == FORMAT_JSON ?
+					      answer :
+					      json_object_get(answer, "cards"));
+	json_decref(answer);
+	return r;
+}
+
+/* `option` names the file for one more field; or NULL. */
+static int change(const struct ctl *ctl, const struct args *args, const char *last4,
+		  const char *option, const char *field)
+{
+	char name[64], text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	const char *id = given_account(args, text);
+	json_t *body = json_pack("{s:s*, s:s*, s:s}", "account", id, "card_last4", last4, "reason",
+				 args_value(args, "reason"));
+	int r = check_named(args, command_name(args->command, name), id);
+
+	if (r == EXIT_OK)
+		r = add_line(args, "card-file", "card_no", body);
+	if (r == EXIT_OK && option != NULL)
+		r = add_line(args, option, field, body);
+	snprintf(path, sizeof(path), "/v1/cards/%s", args->command->verb);
+	if (r == EXIT_OK)
+		r = post(ctl, path, json_incref(body));
+	json_decref(body);
+	return r;
+}
+
+static int card_block(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, args_value(args, "last4"), NULL, NULL);
+}
+
+static int card_replace(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, args_value(args, "last4"), "new-card-file", "new_card_no");
+}
+
+static int card_link(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, NULL, "new-card-file", "new_card_no");
+}
+
+static int card_pin(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, NULL, "pin-file", "new_pin");
+}
+
+static int card_merge(struct ctl *ctl, const struct args *args)
+{
+	const struct args other = { .positions = { args_value(args, "into") } };
+	char text[2][ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
+
+	snprintf(path, sizeof(path), "/v1/accounts/%s/merge",
+		 client_segment(given_account(args, text[0]), segment));
+	return post(ctl, path,
+		    json_pack("{s:s, s:s}", "into", given_account(&other, text[1]), "reason",
+			      args_value(args, "reason")));
+}
+
+static int card_make(struct ctl *ctl, const struct args *args)
+{
+	char number[CARD_MADE_DIGITS + 1];
+	json_t *made; /* as a set */
+	int64_t count;
+
+	if (args_int(args, "--count", args_value(args, "count"), 1, MAKE_MAX, &count) != EXIT_OK)
+		return EXIT_USAGE;
+	if (ctl->format == FORMAT_XLSX)
+		return say_usage("card make",
+				 T("card numbers for the printer come as table, csv or json",
+				   "制卡用的卡号只能输出为 table、csv 或 json"));
+	made = json_object();
+	fputs(ctl->format == FORMAT_JSON ? "[\n" :
+	      ctl->format == FORMAT_CSV  ? "card_no\n" :
+					   "",
+	      stdout);
+	while (count > 0) {
+		card_number_make(number);
+		if (json_object_get(made, number) != NULL)
+			continue;
+		if (json_object_set_new(made, number, json_true()) != 0)
+			abort();
+		count--;
+		if (ctl->format == FORMAT_JSON)
+			printf("  {\"card_no\": \"%s\"}%s\n", number, count > 0 ? "," : "\n]");
+		else
+			puts(number);
+	}
+	json_decref(made);
+	return EXIT_OK;
+}
+
+#define NEW_CARD_FILE                                                                        \
+	{ "new-card-file", "FILE", true, "read the new card's number from FILE; - is stdin", \
+	  "从文件读取新卡号，- 为标准输入" }
+#define LAST4                                                                 \
+	{ "last4", "DIGITS", false, "which card, if the account has several", \
+	  "账户有多张卡时，指定卡号后四位" }
+
+const struct command card_commands[] = {
+	{ .verb = "block",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE, LAST4, REASON },
+	  .en = "Block a lost card in all shops",
+	  .zh = "挂失：该卡在所有门店停用",
+	  .run = card_block },
+	{ .verb = "unblock",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE, LAST4, REASON },
+	  .en = "Let a blocked card pay again",
+	  .zh = "解除挂失",
+	  .run = card_block },
+	{ .verb = "replace",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE, LAST4, NEW_CARD_FILE, REASON },
+	  .en = "Give the account a new card; the old one never pays again",
+	  .zh = "补卡或换卡，旧卡永久作废",
+	  .run = card_replace },
+	{ .verb = "link",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE, NEW_CARD_FILE, REASON },
+	  .en = "Give the account one more card",
+	  .zh = "为账户加绑一张副卡",
+	  .run = card_link },
+	{ .verb = "merge",
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { { "into", "ACCOUNT", true, "the account that stays", "保留的账户" },
+		       REASON },
+	  .en = "Merge an account into another one; this cannot be undone",
+	  .zh = "把一个账户并入另一个账户，不可撤销",
+	  .run = card_merge },
+	{ .verb = "pin",
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE,
+		       { "pin-file", "FILE", true, "read the new PIN from FILE; - is stdin",
+			 "从文件读取新密码，- 为标准输入" },
+		       REASON },
+	  .en = "Give the account a new PIN",
+	  .zh = "重置账户的支付密码",
+	  .run = card_pin },
+	{ .verb = "make",
+	  .options = { { "count", "N", true, "how many", "数量" } },
+	  .en = "Print numbers for new cards, which nobody can guess",
+	  .zh = "生成无法猜测的新卡号",
+	  .more_en =
+		  "A number has 19 digits: 9907, 14 random ones, and a check digit by Luhn's rule.\n"
+		  "Nothing is recorded. Excel keeps only 15 digits of a number, so open the list as text.",
+	  .more_zh = "卡号共 19 位：9907、14 位随机数和 1 位 Luhn 校验位。系统不作登记。\n"
+		     "Excel 的数字只保留 15 位，请按文本格式打开。",
+	  .run = card_make },
+	{ 0 },
+};

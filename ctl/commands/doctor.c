@@ -1,0 +1,226 @@
+/* `tribctl doctor`: asks each daemon to examine itself, and reports the daemons that do not answer. */
+#include <curl/curl.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/io/doctor/doctor.h"
+#include "ctl/as_owner.h"
+#include "ctl/client.h"
+#include "ctl/doctor_box.h"
+#include "ctl/doctor_print.h"
+#include "ctl/doctor_text.h"
+#include "ctl/text.h"
+
+#define PATIENCE_MS 15000L /* the daemon may wait 8 s for its database and 5 s for its disk */
+
+/* The finding's code for libcurl's error: why no answer came. */
+static const char *code_of_loss(int lost)
+{
+	switch (lost) {
+	case CURLE_COULDNT_RESOLVE_HOST:
+	case CURLE_URL_MALFORMAT:
+		return "service_unknown_host";
+	case CURLE_OPERATION_TIMEDOUT:
+		return "service_silent";
+	case CURLE_SSL_CONNECT_ERROR:
+	case CURLE_PEER_FAILED_VERIFICATION:
+	case CURLE_SSL_CACERT_BADFILE:
+		return "service_untrusted";
+	case CURLE_COULDNT_CONNECT:
+		return "service_down";
+	default:
+		return "service_other";
+	}
+}
+
+/* Whether the answer is an error in the form that our services use. */
+static bool is_ours(const struct client_reply *reply)
+{
+	return json_is_string(json_object_get(json_object_get(reply->body, "error"), "code"));
+}
+
+/* The finding's code for an answer that has no findings. */
+static const char *code_of_status(const struct service *s, const struct client_reply *reply)
+{
+	if (!is_ours(reply))
+		return "service_other";
+	if (reply->status == 401 || reply->status == 403)
+		return s->token[0] != '\0' ? "service_denied" : "service_no_token";
+	return reply->status == 404 ? "service_too_old" : "service_failed";
+}
+
+static void add_service(json_t *findings, const struct service *s, const char *code,
+			const struct client_reply *reply)
+{
+	doctor_add(findings, DOCTOR_PROBLEM, "service", code, "{s:s, s:s, s:i}", "url", s->url,
+		   "detail", reply->why, "status", (int)reply->status);
+}
+
+static void take_findings(json_t *findings, const json_t *body)
+{
+	const char *version = json_string_value(json_object_get(body, "version"));
+	bool is_same = version != NULL && strcmp(version, TRIB_VERSION) == 0;
+
+	doctor_add(findings, is_same ? DOCTOR_OK : DOCTOR_WARNING, "service",
+		   is_same ? "service_ok" : "service_other_version", "{s:s, s:s}", "version",
+		   version != NULL ? version : "?", "tribctl", TRIB_VERSION);
+	(void)json_array_extend(findings, json_object_get(body, "findings"));
+}
+
+/* Add to each finding which service it is about, and its texts. */
+static void sign(json_t *findings, const struct service *s, const json_t *body)
+{
+	const char *service = json_string_value(json_object_get(body, "service"));
+	const char *name = json_string_value(json_object_get(body, "name"));
+	json_t *f;
+	size_t i;
+
+	json_array_foreach(findings, i, f)
+	{
+		(void)json_object_set_new(f, "service",
+					  json_string(service != NULL ? service :
+									target_name(s->target)));
+		(void)json_object_set_new(f, "name", json_string(name != NULL ? name : ""));
+		(void)json_object_set_new(f, "at", json_string(s->url));
+		doctor_text_add(f);
+	}
+}
+
+/* Ask a service for its findings. If it gives none, and runs on this machine (box is not NULL),
+ * look for the reason here. */
+static void examine(const struct service *s, const struct box *box, json_t *all)
+{
+	json_t *findings = json_array();
+	struct client_reply reply = { 0 };
+	int r = EXIT_FAILED;
+
+	if (client_would_leak(s))
+		add_service(findings, s, "service_in_clear", &reply);
+	else
+		r = client_try(s, "GET", "/v1/doctor", NULL, PATIENCE_MS, &reply);
+	if (r == EXIT_OK && json_is_array(json_object_get(reply.body, "findings")))
+		take_findings(findings, reply.body);
+	else if (box != NULL && (r == EXIT_UNREACHABLE || !is_ours(&reply)))
+		box_examine(box, findings);
+	else if (r == EXIT_UNREACHABLE)
+		add_service(findings, s, code_of_loss(reply.lost), &reply);
+	else if (r == EXIT_OK)
+		add_service(findings, s, code_of_status(s, &reply), &reply);
+	if (box != NULL) {
+		box_check_time_server(findings);
+		box_check_mtu(findings);
+	}
+	sign(findings, s, reply.body);
+	(void)json_array_extend(all, findings);
+	json_decref(findings);
+	json_decref(reply.body);
+}
+
+/* Runs in the child process of as_owner(). */
+static json_t *examine_as_owner(void *ctx)
+{
+	const struct box *box = ctx;
+	json_t *findings = json_array();
+	struct service s;
+
+	box_service(box, getenv("TRIB_TOKEN"), &s);
+	examine(&s, box, findings);
+	return findings;
+}
+
+static int examine_box(const char *config, json_t *findings)
+{
+	struct service s = { .token = "" };
+	json_t *found;
+	struct box box;
+	int r = box_open(config, &box);
+
+	if (r != EXIT_OK)
+		return r;
+	found = as_owner(box.has_data ? box.data_dir : NULL, examine_as_owner, &box);
+	sodium_memzero(box.password, sizeof(box.password));
+	if (!json_is_array(found)) {
+		json_decref(found);
+		found = json_array();
+		s.target = box.target;
+		snprintf(s.url, sizeof(s.url), "%s", box.listen);
+		doctor_add(found, DOCTOR_PROBLEM, "service", "service_unexamined", "{s:s}", "dir",
+			   box.data_dir);
+		sign(found, &s, NULL);
+	}
+	(void)json_array_extend(findings, found);
+	json_decref(found);
+	return EXIT_OK;
+}
+
+/* Examine a target if a flag names it. Without flags, examine it if its URL is known, or if its
+ * configuration file is where the packages put it. */
+static int examine_target(const struct ctl *ctl, enum target t, json_t *findings)
+{
+	bool has_flag = ctl->urls[TARGET_HQ] != NULL || ctl->urls[TARGET_RELAY] != NULL ||
+			ctl->urls[TARGET_STORE] != NULL;
+	char config[64];
+	struct service s;
+	int r;
+
+	if (has_flag ? ctl->urls[t] != NULL : service_is_known(ctl, t)) {
+		r = service_find(ctl, t, &s);
+		if (r == EXIT_OK)
+			examine(&s, NULL, findings);
+		return r;
+	}
+	snprintf(config, sizeof(config), "/etc/tributary/%s.conf", target_name(t));
+	if (has_flag || access(config, F_OK) != 0)
+		return EXIT_OK;
+	return examine_box(config, findings);
+}
+
+static int doctor(struct ctl *ctl, const struct args *args)
+{
+	const char *config = args_value(args, "config");
+	json_t *findings = json_array();
+	int r = EXIT_OK;
+
+	if (config != NULL)
+		r = examine_box(config, findings);
+	for (enum target t = TARGET_HQ; config == NULL && t <= TARGET_STORE && r == EXIT_OK; t++)
+		r = examine_target(ctl, t, findings);
+	if (r == EXIT_OK && json_array_size(findings) == 0)
+		r = say_usage(
+			"doctor",
+			T("there is nothing to examine: give --config FILE, or --store, --relay or --hq URL",
+			  "没有检查对象：请使用 --config FILE，或 --store、--relay、--hq URL"));
+	if (r == EXIT_OK)
+		r = doctor_print(ctl, findings);
+	json_decref(findings);
+	return r;
+}
+
+const struct command doctor_commands[] = {
+	{ .en = "Find out what is wrong with a store, a relay or headquarters, and what to do",
+	  .zh = "诊断门店、区域中继或总部：问题、原因与处理办法",
+	  .options = { { "config", "FILE", false,
+			 "examine the service with this configuration, on its own machine",
+			 "检查本机上使用该配置文件的服务，令牌自动读取" } },
+	  .more_en =
+		  "Asks each service to examine itself, and says what is wrong, why, and what to do.\n"
+		  "On the machine itself, as root, it needs no options: it examines every service that\n"
+		  "has a configuration in /etc/tributary. If a service does not answer, it examines the\n"
+		  "configuration, disk, keys, port and database from outside.\n"
+		  "\n"
+		  "Exit code 0: nothing is wrong, though there may be warnings; 1: there is a problem.\n"
+		  "With -o json each finding is an object with service, name, at, check, state (ok, warning\n"
+		  "or problem), code, found, cause and fix, and what was measured; -o csv has the first nine.",
+	  .more_zh =
+		  "询问各服务的自检结果，说明问题、原因与处理办法。在服务所在机器上以 root 运行时无需任何参数：\n"
+		  "凡在 /etc/tributary 中有配置的服务都会检查。没有回应的服务将从外部检查：配置、磁盘、密钥、\n"
+		  "端口与数据库。\n"
+		  "\n"
+		  "退出码 0：没有故障，但可能有需注意的事项；1：存在故障。\n"
+		  "使用 -o json 时，每项结果包含 service、name、at、check、state（ok、warning 或 problem）、\n"
+		  "code、found、cause、fix 以及测量值；-o csv 只有前九项。",
+	  .run = doctor },
+	{ 0 },
+};

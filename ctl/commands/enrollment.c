@@ -1,0 +1,40 @@
+#include "ctl/commands/enrollment.h"
+
+#include <string.h>
+
+#include "ctl/client.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+/* Warn if an endpoint is bound to every address, because another machine cannot connect to that. */
+static void warn_of_every_address(const json_t *answer, const char *field, const char *en,
+				  const char *zh)
+{
+	static const char *const every[] = { "://0.0.0.0:", "://*:", "://[::]:" };
+	const char *endpoint = json_string_value(json_object_get(answer, field));
+
+	for (size_t i = 0; endpoint != NULL && i < sizeof(every) / sizeof(every[0]); i++)
+		if (strstr(endpoint, every[i]) != NULL)
+			say("%s", T(en, zh));
+}
+
+int enrollment_request(const struct ctl *ctl, const char *path, json_t *body)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
+
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	warn_of_every_address(
+		answer, "hq_endpoint",
+		"HQ listens on every address; set advertise_enroll in hq.conf to an address that "
+		"the other machine can reach",
+		"总部监听全部地址，请在 hq.conf 中将 advertise_enroll 设为对方可访问的地址");
+	warn_of_every_address(
+		answer, "relay_endpoint",
+		"the relay listens on every address; set advertise in relay.conf to an address "
+		"that the other machine can reach",
+		"中继监听全部地址，请在 relay.conf 中将 advertise 设为对方可访问的地址");
+	json_decref(answer);
+	return r;
+}

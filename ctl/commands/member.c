@@ -1,0 +1,175 @@
+/* `tribctl member`: finds, changes, exports and deletes members' records. Phone and card numbers
+ * are read from files, because other users of the machine can see a command line. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/ids.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/input.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+/* Nothing is set for NULL. False: an error was printed. */
+static bool set_text(json_t *body, const char *field, const char *text)
+{
+	if (text == NULL || json_object_set_new(body, field, json_string(text)) == 0)
+		return true;
+	say(T("%s must be text in UTF-8", "%s 必须是 UTF-8 文本"), field);
+	return false;
+}
+
+static bool set_line(json_t *body, const char *field, const char *path)
+{
+	size_t len;
+	char *text = path != NULL ? input_read(path, 256, &len) : NULL;
+	bool is_set;
+
+	if (text == NULL)
+		return path == NULL;
+	text[strcspn(text, "\r\n")] = '\0';
+	is_set = set_text(body, field, text);
+	free(text);
+	return is_set;
+}
+
+static int member_search(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object(), *answer = NULL;
+	int r;
+
+	if (!set_line(body, "phone", args_value(args, "phone-file")) ||
+	    !set_line(body, "card_no", args_value(args, "card-file")) ||
+	    !set_text(body, "phone_last4", args_value(args, "last4")))
+		r = EXIT_FAILED;
+	else if (json_object_size(body) != 1)
+		r = say_usage("member search",
+			      T("give one of --phone-file, --last4 and --card-file",
+				"请在 --phone-file、--last4、--card-file 中选用一个"));
+	else
+		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/cards/search", json_incref(body),
+			       &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(body);
+	json_decref(answer);
+	return r;
+}
+
+/* Call .../member and `rest`, and print the answer. Takes body, to which the reason is added; NULL is a GET. */
+static int call(const struct ctl *ctl, const struct args *args, const char *rest, json_t *body)
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+	char path[128], name[64];
+	json_t *answer = NULL;
+	int r = EXIT_FAILED;
+
+	snprintf(path, sizeof(path), "/v1/accounts/%.64s/member%s", args->positions[0], rest);
+	if (account_parse(args->positions[0], id) < 0)
+		r = say_usage(command_name(args->command, name),
+			      T("ACCOUNT has 26 letters and digits; tribctl member search finds it",
+				"ACCOUNT 是 26 位的账户编号，可用 tribctl member search 查到"));
+	else if (body == NULL || set_text(body, "reason", args_value(args, "reason")))
+		r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path,
+			       json_incref(body), &answer);
+	if (r == EXIT_OK)
+		r = output_print(ctl, answer);
+	json_decref(body);
+	json_decref(answer);
+	return r;
+}
+
+static int member_show(struct ctl *ctl, const struct args *args)
+{
+	return call(ctl, args, "", NULL);
+}
+
+static int member_edit(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object(), *consent = json_object();
+	const char *clear = args_value(args, "clear");
+	bool is_read = set_text(body, "name", args_value(args, "name")) &&
+		       set_line(body, "phone", args_value(args, "phone-file")) &&
+		       set_text(body, "birthday", args_value(args, "birthday")) &&
+		       set_text(consent, "text", args_value(args, "consent")) &&
+		       set_text(consent, "given_on", args_value(args, "consent-on")) &&
+		       set_text(consent, "until", args_value(args, "consent-until"));
+
+	if (json_object_size(consent) > 0)
+		json_object_set(body, "consent", consent);
+	json_decref(consent);
+	if (clear != NULL)
+		json_object_set_new(body, "clear", json_pack("[o?]", json_string(clear)));
+	if (is_read && json_object_size(body) > 0)
+		return call(ctl, args, "", body);
+	json_decref(body);
+	return is_read ?
+		       say_usage("member edit", T("say what is to change", "请指明要修改的内容")) :
+		       EXIT_FAILED;
+}
+
+static int member_export(struct ctl *ctl, const struct args *args)
+{
+	ctl->format = FORMAT_JSON;
+	return call(ctl, args, "/export", json_object());
+}
+
+static int member_forget(struct ctl *ctl, const struct args *args)
+{
+	return call(ctl, args, "/forget", json_object());
+}
+
+#define PHONE_FILE                                                                    \
+	{ "phone-file", "FILE", false, "read the phone number from FILE; - is stdin", \
+	  "从文件读取手机号，- 为标准输入" }
+
+const struct command member_commands[] = {
+	{ .verb = "search",
+	  .options = { PHONE_FILE,
+		       { "last4", "DIGITS", false, "the phone number's last four digits",
+			 "手机号后四位" },
+		       { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
+			 "从文件读取卡号，- 为标准输入" } },
+	  .en = "Find members' accounts by phone or card number",
+	  .zh = "按手机号或卡号查找会员账户",
+	  .run = member_search },
+	{ .verb = "show",
+	  .positions = { { "ACCOUNT", true } },
+	  .en = "Show whose an account is",
+	  .zh = "查看账户的会员资料",
+	  .run = member_show },
+	{ .verb = "edit",
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { { "name", "TEXT", false, "the name", "姓名" },
+		       PHONE_FILE,
+		       { "birthday", "DAY", false, "as 1990-02-28", "生日，如 1990-02-28" },
+		       { "consent", "TEXT", false,
+			 "the words by which the member agrees to messages",
+			 "会员同意接收消息的原文" },
+		       { "consent-on", "DAY", false, "when that was; default: today",
+			 "同意日期，默认今天" },
+		       { "consent-until", "DAY", false, "its last day; default: none",
+			 "同意的截止日期，默认长期有效" },
+		       { "clear", "FIELD", false, "take away name, phone, birthday or consent",
+			 "清除一项：name、phone、birthday 或 consent" },
+		       REASON },
+	  .en = "Change a member's record; what is not named stays",
+	  .zh = "修改会员资料，未指明的项目保持不变",
+	  .run = member_edit },
+	{ .verb = "export",
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { REASON },
+	  .en = "Print all that the chain knows of a member, as JSON",
+	  .zh = "以 JSON 导出一位会员的全部资料",
+	  .run = member_export },
+	{ .verb = "forget",
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { REASON },
+	  .en = "Delete a member's record in the whole chain",
+	  .zh = "在全连锁删除一位会员的个人信息",
+	  .more_en =
+		  "It cannot be undone. Card and money stay, but only the card finds them from then on.",
+	  .more_zh = "删除后无法恢复。卡和余额不受影响，但此后只能凭卡使用。",
+	  .run = member_forget },
+	{ 0 },
+};

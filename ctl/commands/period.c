@@ -1,0 +1,169 @@
+/* `tribctl period`: shows months and their open items, and proposes to close a month. */
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/text.h"
+
+static int period_list(struct ctl *ctl, const struct args *args)
+{
+	(void)args;
+	return answer_print_months(ctl, "/v1/periods");
+}
+
+static int ask_period(const struct ctl *ctl, const struct args *args, json_t **ret)
+{
+	char path[PATH_BYTES];
+	int r = options_check_month(args);
+
+	snprintf(path, sizeof(path), "/v1/periods/%s", args->positions[0]);
+	return r != EXIT_OK ? r : client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
+}
+
+static json_t *row_of(const json_t *x, const char *what, const char *text, json_t *kind)
+{
+	return json_pack("{s:s, s:O?, s:O?, s:O?, s:O?, s:O?, s:s}", "what", what, "store",
+			 json_object_get(x, "store"), "business_day",
+			 json_object_get(x, "business_day"), "kind", kind, "count",
+			 json_object_get(x, "count"), "amount", json_object_get(x, "amount"),
+			 "note", text);
+}
+
+static void add_lacks(const json_t *period, json_t *rows)
+{
+	json_t *x;
+	size_t i;
+
+	json_array_foreach(json_object_get(period, "blockers"), i, x)(void) json_array_append_new(
+		rows, row_of(x, answer_text(x, "kind"),
+			     answer_text(json_object_get(x, "text"), T("en", "zh")), NULL));
+}
+
+static void add_carried(const json_t *period, json_t *rows)
+{
+	json_t *x;
+	size_t i;
+
+	json_array_foreach(json_object_get(period, "carried"), i, x)(void) json_array_append_new(
+		rows, row_of(x, "carried",
+			     T("It came after its month was closed", "所属月份结账后才到达"),
+			     json_object_get(x, "kind")));
+}
+
+/* People read the note, which says the same as the code. Takes the rows. */
+static int print_rows(const struct ctl *ctl, json_t *rows)
+{
+	json_t *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row) answer_retitle(ctl, row, "what", NULL);
+	return answer_finish(ctl, EXIT_OK, rows);
+}
+
+static int print_head(const struct ctl *ctl, const json_t *period)
+{
+	const json_t *closed = json_object_get(period, "closed");
+
+	return answer_finish(ctl, EXIT_OK,
+			     json_pack("{s:O, s:O, s:O*, s:O*, s:O*, s:O*, s:O*}", "period",
+				       json_object_get(period, "period"), "period_state",
+				       json_object_get(period, "state"), "period_closed_at",
+				       json_object_get(closed, "at"), "by",
+				       json_object_get(closed, "by"), "approved_by",
+				       json_object_get(closed, "approved_by"), "reason",
+				       json_object_get(closed, "reason"), "hash",
+				       json_object_get(closed, "hash")));
+}
+
+static int period_show(struct ctl *ctl, const struct args *args)
+{
+	json_t *period = NULL, *rows;
+	int r = ask_period(ctl, args, &period);
+
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE) {
+		r = print_head(ctl, period);
+		putchar('\n');
+	}
+	rows = json_array();
+	add_carried(period, rows);
+	add_lacks(period, rows);
+	json_decref(period);
+	if (r != EXIT_OK)
+		return answer_finish(ctl, r, rows);
+	if (json_array_size(rows) > 0 || ctl->format != FORMAT_TABLE)
+		return print_rows(ctl, rows);
+	puts(T("Nothing lacks, and nothing came from a closed month.",
+	       "没有未了事项，也没有跨期补记的流水。"));
+	json_decref(rows);
+	return EXIT_OK;
+}
+
+static int propose(const struct ctl *ctl, const struct args *args, const char *action,
+		   const char *reason, json_t **ret)
+{
+	return client_ask(ctl, TARGET_HQ, "POST", "/v1/proposals",
+			  json_pack("{s:{s:s, s:s}, s:s, s:s}", "subject", "kind", "period", "id",
+				    args->positions[0], "action", action, "reason", reason),
+			  ret);
+}
+
+static int period_close(struct ctl *ctl, const struct args *args)
+{
+	json_t *period = NULL, *proposal = NULL, *lacks;
+	int r = ask_period(ctl, args, &period);
+
+	if (r == EXIT_OK)
+		r = propose(ctl, args, "close", args_value(args, "reason"), &proposal);
+	lacks = json_array();
+	add_lacks(period, lacks);
+	json_decref(period);
+	if (r == EXIT_OK && ctl->format != FORMAT_TABLE) {
+		(void)json_object_set(proposal, "lacks", lacks);
+	} else if (r == EXIT_OK && json_array_size(lacks) > 0) {
+		puts(T("This lacks in the month. Two people may close it all the same:\n",
+		       "该月还有以下未了事项，两人同意后仍可结账：\n"));
+		r = print_rows(ctl, json_incref(lacks));
+		putchar('\n');
+	}
+	json_decref(lacks);
+	return answer_finish_proposal(ctl, r, proposal);
+}
+
+/* Headquarters refuses it, and says what to do instead. */
+static int period_reopen(struct ctl *ctl, const struct args *args)
+{
+	json_t *proposal = NULL;
+	int r = options_check_month(args);
+
+	if (r == EXIT_OK)
+		r = propose(ctl, args, "reopen", "period reopen", &proposal);
+	return answer_finish_proposal(ctl, r, proposal);
+}
+
+const struct command period_commands[] = {
+	{ .verb = "list",
+	  .en = "List the months, and who has closed them",
+	  .zh = "列出各月及其结账人",
+	  .run = period_list },
+	{ .verb = "show",
+	  .positions = { { "MONTH", true } },
+	  .en = "Show what came into a month from closed ones, and what lacks in it",
+	  .zh = "查看某月的跨期补记流水和未了事项",
+	  .more_en =
+		  "MONTH is written as 2026-12. A closed month shows what lacked when it was closed.",
+	  .more_zh = "MONTH 的写法如 2026-12。已结账的月份显示结账当时的未了事项。",
+	  .run = period_show },
+	{ .verb = "close",
+	  .positions = { { "MONTH", true } },
+	  .options = { REASON },
+	  .en = "Name what lacks in a month, and propose to close it for ever",
+	  .zh = "列出某月的未了事项，并提议结账（不可撤销）",
+	  .more_en = "Another person approves it. What comes later posts into the open month.",
+	  .more_zh = "须由另一人批准。此后到达的流水记入未结账的月份。",
+	  .run = period_close },
+	{ .verb = "reopen",
+	  .positions = { { "MONTH", true } },
+	  .en = "Say how to correct a closed month, which is never reopened",
+	  .zh = "说明如何更正已结账的月份（不支持反结账）",
+	  .run = period_reopen },
+	{ 0 },
+};

@@ -1,0 +1,119 @@
+/* `tribctl proposal`: shows, approves and rejects the changes that wait for dual approval. */
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define WIDE_SCREEN 200 /* columns; proposals of several kinds need so many */
+
+/* What an approver must see of a tidied proposal, as a new object. */
+static json_t *brief_of(const json_t *p, bool with_state)
+{
+	static const char *const kept[] = { "proposal", "action", "amount", "by", "reason" };
+	json_t *brief = json_pack("{s:O*, s:O*, s:O*}", "subject.id",
+				  json_object_get(json_object_get(p, "subject"), "id"), "amount",
+				  json_object_get(p, "away_limit"), "decision",
+				  with_state ? json_object_get(p, "decision") : NULL);
+	json_int_t fen = answer_number(p, "principal") + answer_number(p, "bonus");
+
+	if (fen != 0)
+		(void)json_object_set_new(brief, "amount", json_integer(fen));
+	if (answer_number(p, "points") != 0)
+		(void)json_object_set(brief, "points", json_object_get(p, "points"));
+	for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
+		(void)json_object_set(brief, kept[i], json_object_get(p, kept[i]));
+	return brief;
+}
+
+static int proposal_list(struct ctl *ctl, const struct args *args)
+{
+	int width = ctl->format == FORMAT_TABLE ? output_terminal_width() : 0;
+	bool is_brief = width > 0 && width < WIDE_SCREEN,
+	     with_decided = args_value(args, "all") != NULL;
+	json_t *all = json_array();
+	int r = answer_gather(
+		ctl, with_decided ? "/v1/proposals?state=all" : "/v1/proposals?state=waiting", all);
+
+	for (size_t i = 0; i < json_array_size(all); i++) {
+		answer_tidy_proposal(ctl, json_array_get(all, i));
+		if (is_brief)
+			(void)json_array_set_new(all, i,
+						 brief_of(json_array_get(all, i), with_decided));
+	}
+	if (is_brief && json_array_size(all) > 0)
+		say(T("tribctl proposal show ID has the details",
+		      "详情请用 tribctl proposal show ID 查看"));
+	return answer_finish(ctl, r, all);
+}
+
+static int find_path(const struct args *args, const char *end, char ret[PATH_BYTES])
+{
+	int64_t id = 0;
+	int r = args_int(args, "ID", args->positions[0], 1, INT64_MAX, &id);
+
+	snprintf(ret, PATH_BYTES, "/v1/proposals/%lld%s", (long long)id, end);
+	return r;
+}
+
+static int proposal_show(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = find_path(args, "", path);
+
+	if (r == EXIT_OK)
+		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	answer_tidy_proposal(ctl, answer);
+	return answer_finish(ctl, r, answer);
+}
+
+static int decide(const struct ctl *ctl, const struct args *args, const char *end)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = find_path(args, end, path);
+
+	if (r == EXIT_OK)
+		r = client_ask(ctl, TARGET_HQ, "POST", path,
+			       json_pack("{s:s*}", "reason", args_value(args, "reason")), &answer);
+	return answer_finish_proposal(ctl, r, answer);
+}
+
+static int proposal_approve(struct ctl *ctl, const struct args *args)
+{
+	return decide(ctl, args, "/approve");
+}
+
+static int proposal_reject(struct ctl *ctl, const struct args *args)
+{
+	return decide(ctl, args, "/reject");
+}
+
+const struct command proposal_commands[] = {
+	{ .verb = "list",
+	  .options = { { "all", NULL, false, "the decided ones too", "包括已有结论的" } },
+	  .en = "List what waits for a second person",
+	  .zh = "列出待审批的提议",
+	  .run = proposal_list },
+	{ .verb = "show",
+	  .positions = { { "ID", true } },
+	  .en = "Show a proposal: who, when, from where and why",
+	  .zh = "查看提议：何人、何时、何处、为何",
+	  .more_en = "To see what proposed rules would change: tribctl rules diff proposal:ID",
+	  .more_zh = "查看提议的规则有何改动：tribctl rules diff proposal:ID",
+	  .run = proposal_show },
+	{ .verb = "approve",
+	  .positions = { { "ID", true } },
+	  .options = { ANY_REASON },
+	  .en = "Approve another person's proposal; exit code 6 if not all is done",
+	  .zh = "批准他人的提议；未能全部执行时退出码为 6",
+	  .run = proposal_approve },
+	{ .verb = "reject",
+	  .positions = { { "ID", true } },
+	  .options = { REASON },
+	  .en = "Reject a proposal, or take back your own",
+	  .zh = "驳回提议，或撤回自己的提议",
+	  .run = proposal_reject },
+	{ 0 },
+};

@@ -1,0 +1,480 @@
+/* `tribctl store`: enrolls stores, changes their settings, and replaces or revokes their hosts. */
+#include <string.h>
+
+#include "common/core/account.h"
+#include "common/core/ids.h"
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/enrollment.h"
+#include "ctl/commands/options.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+/* "04:30" -> 270. */
+static int parse_cutoff(const char *s, int *ret)
+{
+	if (strlen(s) != 5 || s[2] != ':' || strspn(s, "0123456789") != 2 ||
+	    strspn(s + 3, "0123456789") != 2)
+		return ERR_INVALID;
+	*ret = ((s[0] - '0') * 10 + s[1] - '0') * 60 + (s[3] - '0') * 10 + s[4] - '0';
+	return s[3] < '6' && *ret < 24 * 60 ? 0 : ERR_INVALID;
+}
+
+static int store_list(struct ctl *ctl, const struct args *args)
+{
+	(void)args;
+	return answer_print(ctl, TARGET_HQ, "GET", "/v1/stores", NULL);
+}
+
+static int store_show(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+
+	snprintf(path, sizeof(path), "/v1/stores/%s", client_segment(args->positions[0], code));
+	return answer_print(ctl, TARGET_HQ, "GET", path, NULL);
+}
+
+static bool is_number(const char *s)
+{
+	return s[strspn(s, "0123456789")] == '\0';
+}
+
+/* How many digits all stores' codes have. 0: their forms differ, or `code` is one of them. */
+static size_t digits_in_common(const json_t *stores, const char *code)
+{
+	const json_t *store;
+	size_t i, digits = 0;
+
+	json_array_foreach(stores, i, store)
+	{
+		const char *other = json_string_value(json_object_get(store, "store"));
+
+		if (other == NULL || !is_number(other) || strcmp(other, code) == 0 ||
+		    (digits > 0 && strlen(other) != digits))
+			return 0;
+		digits = strlen(other);
+	}
+	return digits;
+}
+
+/* Any code is allowed, but 101 beside 0101 and 0102 is probably a typo. We refuse it, because a
+ * shop that has had a box can never be removed. */
+static int refuse_typo(const struct ctl *ctl, const char *code)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/stores", NULL, &answer);
+	size_t digits = digits_in_common(output_items(answer), code);
+
+	json_decref(answer);
+	if (r == EXIT_OK && digits > 0 && (strlen(code) != digits || !is_number(code)))
+		r = say_usage(
+			"store enroll",
+			T("all other stores' codes have %zu digits: is '%s' a typo? If it is "
+			  "correct, add --new-form",
+			  "其他门店的代码都是 %zu 位数字，“%s”是否输错？确认无误请加 --new-form"),
+			digits, code);
+	return r;
+}
+
+/* Read --cutoff as minutes after midnight into *ret, if it is there. */
+static int read_cutoff(const struct args *args, const char *command, json_t **ret)
+{
+	const char *text = args_value(args, "cutoff");
+	int minutes;
+
+	*ret = NULL;
+	if (text == NULL)
+		return EXIT_OK;
+	if (parse_cutoff(text, &minutes) != 0)
+		return say_usage(command,
+				 T("--cutoff must be a time such as 04:30, not '%s'",
+				   "--cutoff 必须是时间，例如 04:30，而不是“%s”"),
+				 text);
+	*ret = json_integer(minutes);
+	return EXIT_OK;
+}
+
+static int store_set(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	json_t *cutoff;
+	int r = read_cutoff(args, "store set", &cutoff);
+
+	if (r != EXIT_OK)
+		return r;
+	if (cutoff == NULL && args_value(args, "time-zone") == NULL &&
+	    args_value(args, "entity") == NULL && args_value(args, "name") == NULL &&
+	    args_value(args, "name-en") == NULL)
+		return say_usage("store set",
+				 T("say what to change: --name, --cutoff or --time-zone",
+				   "请指定要修改的内容：--name、--cutoff 或 --time-zone"));
+	snprintf(path, sizeof(path), "/v1/stores/%s/settings",
+		 client_segment(args->positions[0], code));
+	return answer_print(
+		ctl, TARGET_HQ, "POST", path,
+		json_pack("{s:o*, s:s*, s:s*, s:s*, s:s*, s:s}", "cutoff_min", cutoff, "name",
+			  args_value(args, "name"), "name_en", args_value(args, "name-en"),
+			  "entity", args_value(args, "entity"), "time_zone",
+			  args_value(args, "time-zone"), "reason", args_value(args, "reason")));
+}
+
+static int store_enroll(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	json_t *body, *cutoff;
+	int64_t region;
+	int r;
+
+	if (args_int(args, "--region", args_value(args, "region"), 1, REGION_MAX, &region) !=
+	    EXIT_OK)
+		return EXIT_USAGE;
+	r = read_cutoff(args, "store enroll", &cutoff);
+	if (r == EXIT_OK && args_value(args, "new-form") == NULL)
+		r = refuse_typo(ctl, args->positions[0]);
+	if (r != EXIT_OK) {
+		json_decref(cutoff);
+		return r;
+	}
+	body = json_pack("{s:I, s:s*, s:s*, s:o*, s:s}", "region", (json_int_t)region, "entity",
+			 args_value(args, "entity"), "time_zone", args_value(args, "time-zone"),
+			 "cutoff_min", cutoff, "reason", args_value(args, "reason"));
+	snprintf(path, sizeof(path), "/v1/stores/%s/enroll",
+		 client_segment(args->positions[0], code));
+	return enrollment_request(ctl, path, body);
+}
+
+static int store_move(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	int64_t region;
+
+	if (args_int(args, "--region", args_value(args, "region"), 1, REGION_MAX, &region) !=
+	    EXIT_OK)
+		return EXIT_USAGE;
+	snprintf(path, sizeof(path), "/v1/stores/%s/move",
+		 client_segment(args->positions[0], code));
+	return answer_print(ctl, TARGET_HQ, "POST", path,
+			    json_pack("{s:I, s:s}", "region", (json_int_t)region, "reason",
+				      args_value(args, "reason")));
+}
+
+static int store_remove(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+
+	snprintf(path, sizeof(path), "/v1/stores/%s/remove",
+		 client_segment(args->positions[0], code));
+	return answer_print(ctl, TARGET_HQ, "POST", path,
+			    json_pack("{s:s}", "reason", args_value(args, "reason")));
+}
+
+static int store_refund(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/refund-claims",
+			   json_pack("{s:s, s:s}", "txn", args->positions[0], "reason",
+				     args_value(args, "reason")),
+			   &answer);
+
+	if (r == EXIT_OK)
+		(void)json_object_set_new(
+			answer, "command",
+			json_sprintf("tribctl exception propose %lld refund --reason TEXT",
+				     answer_number(answer, "exception")));
+	return answer_finish(ctl, r, answer);
+}
+
+static int ask(const struct ctl *ctl, const struct args *args, json_t *body, json_t **ret)
+{
+	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	int r;
+
+	if (args->positions[0] == NULL)
+		snprintf(path, sizeof(path), "/v1/limits");
+	else
+		snprintf(path, sizeof(path), "/v1/stores/%s/%s",
+			 client_segment(args->positions[0], code), args->command->verb);
+	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, ret);
+	if (answer_is_waiting(*ret))
+		return answer_finish_proposal(ctl, r, json_incref(*ret));
+	return r == EXIT_OK ? output_print(ctl, *ret) : r;
+}
+
+static int store_lives(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = ask(ctl, args, NULL, &answer);
+
+	json_decref(answer);
+	return r;
+}
+
+static int store_limit(struct ctl *ctl, const struct args *args)
+{
+	const char *set = args_value(args, "set"), *reason = args_value(args, "reason");
+	json_t *body = NULL, *answer = NULL;
+	int64_t fen;
+	int r;
+
+	if ((set == NULL) != (reason == NULL))
+		return say_usage("store limit", T("--set and --reason go together",
+						  "--set 和 --reason 必须同时给出"));
+	if (set != NULL && strcmp(set, "default") == 0) {
+		body = json_pack("{s:b, s:s}", "by_default", 1, "reason", reason);
+	} else if (set != NULL) {
+		if (args_int(args, "--set FEN", set, 0, HELD_MAX, &fen) != EXIT_OK)
+			return EXIT_USAGE;
+		body = json_pack("{s:I, s:s}", "away_limit", (json_int_t)fen, "reason", reason);
+	}
+	r = ask(ctl, args, body, &answer);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		say(T("amounts are in fen: 1000000 is 10,000.00.",
+		      "金额单位为分：1000000 即 1 万元。"));
+	json_decref(answer);
+	return r;
+}
+
+static bool is_stolen(const struct args *args)
+{
+	return strcmp(args->command->verb, "revoke") == 0 ||
+	       (strcmp(args->command->verb, "replace") == 0 && args_value(args, "stolen") != NULL);
+}
+
+/* Make the call, and say what becomes of the old box's value. Takes body. */
+static int end_life(const struct ctl *ctl, const struct args *args, json_t *body)
+{
+	json_t *answer = NULL;
+	long long fen;
+	int r;
+
+	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
+	r = ask(ctl, args, body, &answer);
+	fen = json_integer_value(json_object_get(answer, "stranded"));
+	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
+		say(T("that box is shut out for ever.", "该主机已被永久吊销。"));
+	if (r != EXIT_OK || fen == 0 || answer_is_waiting(answer) || ctl->format != FORMAT_TABLE)
+		;
+	else if (json_is_true(json_object_get(answer, "released")))
+		say(T("%lld.%02lld is being released. If the old box still sells, at most that much is spent twice.",
+		      "正在释放 %lld.%02lld 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
+		    fen / 100, fen % 100);
+	else if (is_stolen(args))
+		say(T("nobody can spend %lld.%02lld until you run: tribctl store release %s --reason TEXT",
+		      "有 %lld.%02lld 元暂时无法使用，释放请执行 tribctl store release %s --reason TEXT"),
+		    fen / 100, fen % 100, args->positions[0]);
+	else
+		say(T("nobody can spend %lld.%02lld until the old box reports back. If it never will, run: tribctl "
+		      "store release %s --reason TEXT. At most that much can then be spent twice.",
+		      "旧主机重新联网之前，有 %lld.%02lld 元无法使用。如果它不会再联网，请执行 tribctl store release %s --reason TEXT，"
+		      "届时最多有这么多可能被重复消费。"),
+		    fen / 100, fen % 100, args->positions[0]);
+	json_decref(answer);
+	return r;
+}
+
+static json_t *flags(const struct args *args)
+{
+	return json_pack("{s:b, s:b}", "yes", args_value(args, "yes") != NULL, "release",
+			 args_value(args, "release") != NULL);
+}
+
+static int store_replace(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = flags(args);
+
+	if (is_stolen(args))
+		json_object_set_new(body, "stolen", json_true());
+	return end_life(ctl, args, body);
+}
+
+static int store_accept(struct ctl *ctl, const struct args *args)
+{
+	return end_life(ctl, args, json_pack("{s:o*}", "box", json_string(args->positions[1])));
+}
+
+static int store_close(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = flags(args);
+
+	if (args_value(args, "home") != NULL)
+		json_object_set_new(body, "home", json_string(args_value(args, "home")));
+	return end_life(ctl, args, body);
+}
+
+/* As end_life(), for the life that --life names. */
+static int end_named_life(const struct ctl *ctl, const struct args *args, json_t *body)
+{
+	const char *text = args_value(args, "life");
+	int64_t life = 0;
+
+	if (text != NULL && args_int(args, "--life", text, 1, INCARNATION_MAX, &life) != EXIT_OK) {
+		json_decref(body);
+		return EXIT_USAGE;
+	}
+	if (life != 0)
+		json_object_set_new(body, "incarnation", json_integer(life));
+	return end_life(ctl, args, body);
+}
+
+static int store_revoke(struct ctl *ctl, const struct args *args)
+{
+	return end_named_life(ctl, args, flags(args));
+}
+
+static int store_release(struct ctl *ctl, const struct args *args)
+{
+	return end_named_life(ctl, args, json_object());
+}
+
+#define RELEASE_NOW \
+	{ "release", NULL, false, "release what the box held at once", "立即释放该主机持有的余额" }
+#define EVEN_IF_HEARD                                                   \
+	{ "yes", NULL, false, "even if the box was heard a minute ago", \
+	  "即使一分钟内还收到过该主机的消息" }
+
+const struct command store_commands[] = {
+	{ .verb = "list", .en = "List all stores", .zh = "列出全部门店", .run = store_list },
+	{ .verb = "show",
+	  .positions = { { "CODE", true } },
+	  .en = "Show one store",
+	  .zh = "查看门店",
+	  .run = store_show },
+	{ .verb = "enroll",
+	  .positions = { { "CODE", true } },
+	  .options = { { "region", "N", true, "the region that it belongs to", "所属区域" },
+		       { "entity", "NAME", false, "legal entity", "法人主体" },
+		       { "time-zone", "TZ", false, "such as Asia/Shanghai",
+			 "时区，例如 Asia/Shanghai" },
+		       { "cutoff", "HH:MM", false,
+			 "when its business day begins; until then the last one goes on",
+			 "营业日开始的时间；此前的交易计入前一天" },
+		       { "new-form", NULL, false, "accept a CODE unlike all others",
+			 "确认使用与其他门店格式不同的代码" },
+		       REASON },
+	  .en = "Make a code with which a store joins the chain",
+	  .zh = "生成门店入网码",
+	  .run = store_enroll },
+	{ .verb = "remove",
+	  .positions = { { "CODE", true } },
+	  .options = { REASON },
+	  .en = "Remove a store that never had a box, such as a mistyped one",
+	  .zh = "删除从未有主机入网的门店，例如输错代码的门店",
+	  .run = store_remove },
+	{ .verb = "move",
+	  .positions = { { "CODE", true } },
+	  .options = { { "region", "N", true, "its new region", "目标区域" }, REASON },
+	  .en = "Move a store to another region; it finds its new relay by itself",
+	  .zh = "将门店调到其他区域，门店会自行连接新的中继",
+	  .run = store_move },
+	{ .verb = "replace",
+	  .positions = { { "CODE", true } },
+	  .options = { { "stolen", NULL, false, "shut the old box out, as store revoke does",
+			 "同时吊销旧主机，效果同 store revoke" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
+	  .en = "Stop a store's box, and make a code for a new one",
+	  .zh = "停用门店主机，并为新主机生成入网码",
+	  .more_en =
+		  "What the old box held is stranded: nobody can spend it until that box has sent its\n"
+		  "last entry, or you release it. If the code is lost or too old, run this again.",
+	  .more_zh =
+		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。",
+	  .run = store_replace },
+	{ .verb = "revoke",
+	  .positions = { { "CODE", true } },
+	  .options = { { "life", "N", false, "an earlier box, as store lives numbers it",
+			 "吊销更早的某一代主机（代次见 store lives）" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
+	  .en = "Shut out a store's box for ever, because it is stolen or lies",
+	  .zh = "永久吊销被盗或造假的门店主机",
+	  .more_en =
+		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
+	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
+	  .run = store_revoke },
+	{ .verb = "accept",
+	  .positions = { { "CODE", true }, { "BOX", true } },
+	  .options = { REASON },
+	  .en = "Let a box that was stopped as a copy go on as the store's box",
+	  .zh = "认可一台被当作副本而停用的主机，由它继续营业",
+	  .more_en =
+		  "BOX is the name that tribctl doctor shows on that box. The store's other box stops for ever.",
+	  .more_zh =
+		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。",
+	  .run = store_accept },
+	{ .verb = "limit",
+	  .positions = { { "CODE", false } },
+	  .options = { { "set", "FEN", false, "the new limit, or \"default\"",
+			 "新的限额（分），或 default" },
+		       { "reason", "TEXT", false, "why it is changed", "修改原因" } },
+	  .en = "Show or change how much value a store may fetch in a day",
+	  .zh = "查看或修改门店每天可调取的余额上限",
+	  .more_en =
+		  "A third of it is for one hour. NEEDED would have been enough for the last 28 days.\n"
+		  "Without CODE all stores are shown, and --set changes the chain's default.",
+	  .more_zh =
+		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。",
+	  .run = store_limit },
+	{ .verb = "lives",
+	  .positions = { { "CODE", true } },
+	  .en = "List the boxes that a store has had, and what each still holds",
+	  .zh = "列出门店历代主机及各自仍持有的余额",
+	  .run = store_lives },
+	{ .verb = "release",
+	  .positions = { { "CODE", true } },
+	  .options = { { "life", "N", false, "only of this box, as store lives numbers it",
+			 "只释放这一代主机（代次见 store lives）" },
+		       REASON },
+	  .en = "Let customers spend what a store's old boxes held",
+	  .zh = "释放门店旧主机持有的余额，供顾客使用",
+	  .more_en =
+		  "If an old box has spent some of it without telling us, the chain bears that loss.",
+	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
+	  .run = store_release },
+	{ .verb = "close",
+	  .positions = { { "CODE", true } },
+	  .options = { { "home", "CODE", false,
+			 "its cards' new home; default: the region's first store",
+			 "会员卡的新归属门店，默认为本区域第一家门店" },
+		       RELEASE_NOW,
+		       EVEN_IF_HEARD,
+		       REASON },
+	  .en = "Close a store for good; its cards work on in the others",
+	  .zh = "永久闭店；其会员卡可在其他门店继续使用",
+	  .more_en =
+		  "Leave its box switched on and connected until store lives says that it has ended.",
+	  .more_zh = "在 store lives 显示“已退役”之前，请保持该店主机开机联网。",
+	  .run = store_close },
+	{ .verb = "refund",
+	  .positions = { { "TXN", true } },
+	  .options = { REASON },
+	  .en = "Ask two people to refund a top-up of a closed store",
+	  .zh = "登记已停业门店的充值退款，待两人确认",
+	  .run = store_refund },
+	{ .verb = "set",
+	  .positions = { { "CODE", true } },
+	  .options = { { "cutoff", "HH:MM", false,
+			 "when its business day begins; until then the last one goes on",
+			 "营业日开始的时间；此前的交易计入前一天" },
+		       { "time-zone", "TZ", false, "such as Asia/Shanghai",
+			 "时区，例如 Asia/Shanghai" },
+		       { "name", "TEXT", false, "what the console calls it",
+			 "店名，显示在管理后台" },
+		       { "name-en", "TEXT", false, "the same in English, if that differs",
+			 "英文店名（可选）" },
+		       { "entity", "NAME", false,
+			 "is refused, and says what to do with a shop that is sold",
+			 "不能修改；会说明门店转让时应如何处理" },
+		       REASON },
+	  .en = "Change a store's name, or when its business day begins",
+	  .zh = "修改店名或营业日的切换时间",
+	  .more_en =
+		  "The store follows as soon as it is connected. Entries that it has made stay on\n"
+		  "their day. Its legal entity cannot be changed: the books are that entity's.",
+	  .more_zh =
+		  "门店联网后立即生效，已有流水的营业日不变。门店的法人主体不能修改，因为账目属于该主体。",
+	  .run = store_set },
+	{ 0 },
+};

@@ -1,0 +1,232 @@
+/* `tribctl user`: manages HQ's users, with their roles, passwords and tokens. */
+#include <sodium.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/commands/options.h"
+#include "ctl/text.h"
+
+/* Read a line of stdin; on a terminal ask for it, and do not show it. NULL after an error message. */
+static json_t *read_password(const char *prompt)
+{
+	char buffer[512];
+	char *line = isatty(STDIN_FILENO) ? getpass(prompt) : fgets(buffer, sizeof(buffer), stdin);
+	json_t *password = line != NULL ? json_stringn(line, strcspn(line, "\r\n")) : NULL;
+
+	if (line != NULL)
+		sodium_memzero(line, strlen(line));
+	if (password == NULL)
+		say(T("expected a line with the password on standard input",
+		      "应从标准输入提供一行密码"));
+	return password;
+}
+
+static int add_new_password(json_t *body)
+{
+	json_t *password = read_password(T("New password: ", "新密码：")), *again;
+	bool is_same;
+
+	if (json_object_set_new(body, "password", password) != 0)
+		return EXIT_FAILED;
+	if (!isatty(STDIN_FILENO))
+		return EXIT_OK;
+	again = read_password(T("Once more: ", "再输入一次："));
+	is_same = json_equal(password, again);
+	json_decref(again);
+	if (!is_same)
+		say(T("the two passwords differ", "两次输入的密码不一致"));
+	return is_same ? EXIT_OK : EXIT_FAILED;
+}
+
+/* Find headquarters. With --sign-in its token is that of a new session. */
+static int find_hq(const struct ctl *ctl, const struct args *args, struct service *s)
+{
+	json_t *password, *answer = NULL;
+	int r = service_find(ctl, TARGET_HQ, s);
+
+	if (r != EXIT_OK || args_value(args, "sign-in") == NULL)
+		return r;
+	password = read_password(T("Password: ", "密码："));
+	if (password == NULL)
+		return EXIT_FAILED;
+	strcpy(s->token, "none"); /* so that client_call() sends nothing in the clear */
+	r = client_call(s, "POST", "/v1/session",
+			json_pack("{s:s, s:o}", "user", args->positions[0], "password", password),
+			&answer);
+	snprintf(s->token, sizeof(s->token), "%s", answer_text(answer, "token"));
+	json_decref(answer);
+	return r;
+}
+
+static int add_days(const struct args *args, json_t *body)
+{
+	const char *text = args_value(args, "days");
+	int64_t days;
+
+	if (text == NULL)
+		return EXIT_OK;
+	if (args_int(args, "--days", text, 1, 366, &days) != EXIT_OK)
+		return EXIT_USAGE;
+	(void)json_object_set_new(body, "days", json_integer(days));
+	return EXIT_OK;
+}
+
+static int add_regions(const struct args *args, json_t *body)
+{
+	const char *text = args_value(args, "region");
+	char list[PATH_BYTES];
+
+	if (text == NULL)
+		return EXIT_OK;
+	snprintf(list, sizeof(list), "[%s]", text);
+	if (json_object_set_new(body, "regions", json_loads(list, 0, NULL)) == 0)
+		return EXIT_OK;
+	return say_usage(command_name(args->command, list),
+			 T("--region takes numbers, as in 1,2", "--region 应为区域编号，例如 1,2"));
+}
+
+/* Send the command's change, unless r tells of an error. s: NULL, or whom to ask. Takes body. */
+static int change(const struct ctl *ctl, const struct args *args, const struct service *s, int r,
+		  json_t *body)
+{
+	char path[PATH_BYTES] = "/v1/users", name[PATH_BYTES / 2];
+	json_t *answer = NULL;
+
+	if (r != EXIT_OK)
+		return answer_finish(ctl, r, body);
+	if (strcmp(args->command->verb, "add") != 0)
+		snprintf(path, sizeof(path), "/v1/users/%s/%s",
+			 client_segment(args->positions[0], name), args->command->verb);
+	(void)json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
+	r = s != NULL ? client_call(s, "POST", path, body, &answer) :
+			client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
+	if (json_object_get(answer, "token") != NULL && ctl->format == FORMAT_TABLE)
+		say(T("the token is shown only now; give it to this person alone",
+		      "令牌只显示这一次，请只交给本人"));
+	return answer_finish(ctl, r, answer);
+}
+
+static int user_list(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/users", NULL, &answer);
+
+	(void)args;
+	return answer_finish(ctl, r, answer);
+}
+
+static int user_add(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_pack("{s:s, s:s*}", "name", args->positions[0], "role",
+				 args_value(args, "role"));
+	int r = add_regions(args, body);
+
+	r = change(ctl, args, NULL, r == EXIT_OK ? add_days(args, body) : r, body);
+	if (r == EXIT_OK && args_value(args, "role") == NULL && ctl->format == FORMAT_TABLE)
+		say(T("without --role the role is operations, which may approve; tribctl user role changes it",
+		      "未指定 --role，角色默认为运营（operations），有审批权；可用 tribctl user role 更改"));
+	return r;
+}
+
+static int user_role(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_pack("{s:s}", "role", args->positions[1]);
+
+	return change(ctl, args, NULL, add_regions(args, body), body);
+}
+
+static int user_disable(struct ctl *ctl, const struct args *args)
+{
+	return change(ctl, args, NULL, EXIT_OK, json_object());
+}
+
+static int user_password(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object();
+	struct service s;
+	int r = find_hq(ctl, args, &s);
+
+	return change(ctl, args, &s, r == EXIT_OK ? add_new_password(body) : r, body);
+}
+
+static int user_token(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object();
+	struct service s;
+	int r = add_days(args, body);
+
+	return change(ctl, args, &s, r == EXIT_OK ? find_hq(ctl, args, &s) : r, body);
+}
+
+#define REGIONS \
+	{ "region", "N,…", false, "the regions of a regional manager", "区域经理负责的区域" }
+#define DAYS                                                                    \
+	{ "days", "N", false, "the token ends after so many days; default: 90", \
+	  "令牌的有效天数，默认 90" }
+#define SIGN_IN                                                                               \
+	{ "sign-in", NULL, false, "for yourself: asks for your password, and needs no token", \
+	  "本人操作：输入当前密码，无需令牌" }
+
+const struct command user_commands[] = {
+	{ .verb = "list",
+	  .en = "List the people of head office",
+	  .zh = "列出总部用户",
+	  .run = user_list },
+	{ .verb = "add",
+	  .positions = { { "NAME", true } },
+	  .options = { { "role", "ROLE", false, "as in user role; default: operations",
+			 "角色（见 user role），默认为 operations" },
+		       REGIONS,
+		       DAYS,
+		       ANY_REASON },
+	  .en = "Add a person, with a role and a token",
+	  .zh = "添加用户，指定角色并生成个人令牌",
+	  .more_en =
+		  "As soon as one person may approve what another proposes, the administrator's token only\n"
+		  "manages people.",
+	  .more_zh = "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。",
+	  .run = user_add },
+	{ .verb = "role",
+	  .positions = { { "NAME", true }, { "ROLE", true } },
+	  .options = { REGIONS, ANY_REASON },
+	  .en = "Give a person another role, or let a disabled one in again",
+	  .zh = "更改用户的角色，或重新启用已停用的用户",
+	  .more_en = "ROLE is one of these:\n"
+		     "\n"
+		     "  finance           books, shops, exceptions and cards; proposes\n"
+		     "  operations        all but managing people; the only role that approves\n"
+		     "  rule_author       rules; proposes\n"
+		     "  support           cards and members; proposes\n"
+		     "  regional_manager  looks at the shops of the own regions\n"
+		     "  auditor           reads all, changes nothing",
+	  .more_zh = "ROLE 可以是：\n"
+		     "\n"
+		     "  finance           财务：账目、门店、异常和会员卡，可提议\n"
+		     "  operations        运营：除用户管理外的全部权限，唯一可审批的角色\n"
+		     "  rule_author       规则编辑：优惠规则，可提议\n"
+		     "  support           客服：会员与卡，可提议\n"
+		     "  regional_manager  区域经理：查看本区域的门店\n"
+		     "  auditor           审计：可查看全部，不能更改",
+	  .run = user_role },
+	{ .verb = "disable",
+	  .positions = { { "NAME", true } },
+	  .options = { ANY_REASON },
+	  .en = "End a person's token, password and sessions at once",
+	  .zh = "停用用户，其令牌、密码和登录立即失效",
+	  .run = user_disable },
+	{ .verb = "password",
+	  .positions = { { "NAME", true } },
+	  .options = { SIGN_IN, ANY_REASON },
+	  .en = "Set a person's password, which is read from standard input",
+	  .zh = "设置用户的密码（从标准输入读取）",
+	  .run = user_password },
+	{ .verb = "token",
+	  .positions = { { "NAME", true } },
+	  .options = { DAYS, SIGN_IN, ANY_REASON },
+	  .en = "Give a person a new token; the old one ends",
+	  .zh = "换发个人令牌，旧令牌随即失效",
+	  .run = user_token },
+	{ 0 },
+};

@@ -1,0 +1,82 @@
+/* `tribctl voucher`: lists the vouchers that HQ makes, and exports them for an accounting program. */
+#include <string.h>
+#include <unistd.h>
+
+#include "ctl/answer.h"
+#include "ctl/client.h"
+#include "ctl/finance/voucher_file.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define FIRST_MAX 1000000
+
+static int ask(const struct ctl *ctl, const struct args *args, json_t **ret)
+{
+	char path[2 * PATH_BYTES], month[PATH_BYTES / 2], entity[PATH_BYTES / 2];
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/periods/%s/vouchers?entity=%s&per=%s",
+		 client_segment(args->positions[0], month),
+		 client_segment(args->positions[1], entity),
+		 args_value(args, "daily") != NULL ? "day" : "month");
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
+	if (r == EXIT_OK && strcmp(answer_text(*ret, "state"), "closed") != 0)
+		say(T("the month is not closed, so these vouchers may still change",
+		      "该月尚未结账，这些凭证仍可能变动"));
+	return r;
+}
+
+static int voucher_list(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = ask(ctl, args, &answer);
+
+	return answer_finish(ctl, r, answer);
+}
+
+static int voucher_export(struct ctl *ctl, const struct args *args)
+{
+	const char *first = args_value(args, "first");
+	struct voucher_map map = { 0 };
+	int64_t number = 1;
+	json_t *answer = NULL;
+	int r;
+
+	if (first != NULL && args_int(args, "--first", first, 1, FIRST_MAX, &number) != EXIT_OK)
+		return EXIT_USAGE;
+	r = voucher_map_read(args_value(args, "map"), &map);
+	if (r == EXIT_OK && (map.is_xlsx || map.is_gbk) && isatty(STDOUT_FILENO))
+		r = say_usage("voucher export", T("this file is not for the screen: add  > FILE",
+						  "该文件无法在终端显示，请在命令后加上 > 文件名"));
+	if (r == EXIT_OK)
+		r = ask(ctl, args, &answer);
+	if (r == EXIT_OK)
+		r = voucher_file_write(&map, number, output_items(answer));
+	json_decref(answer);
+	json_decref(map.file);
+	return r;
+}
+
+const struct command voucher_commands[] = {
+	{ .verb = "list",
+	  .positions = { { "MONTH", true }, { "ENTITY", true } },
+	  .options = { { "daily", NULL, false, "one for each shop and day; default: for the month",
+			 "每店每日一张凭证，默认每店每月一张" } },
+	  .en = "List a legal entity's vouchers for a month",
+	  .zh = "列出某法人主体某月的记账凭证",
+	  .run = voucher_list },
+	{ .verb = "export",
+	  .positions = { { "MONTH", true }, { "ENTITY", true } },
+	  .options = { { "map", "FILE", true, "the program's columns and account codes",
+			 "映射文件：财务软件的各列和科目代码" },
+		       { "daily", NULL, false, "one for each shop and day; default: for the month",
+			 "每店每日一张凭证，默认每店每月一张" },
+		       { "first", "N", false, "the number of the first voucher; default 1",
+			 "起始凭证号，默认 1" } },
+	  .en = "Write these vouchers as a file for an accounting program",
+	  .zh = "把凭证导出为财务软件可导入的文件",
+	  .more_en = "The file goes to standard output. Examples of FILE: deploy/vouchers.",
+	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/vouchers。",
+	  .run = voucher_export },
+	{ 0 },
+};

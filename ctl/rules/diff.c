@@ -1,0 +1,260 @@
+#include "ctl/rules/diff.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <inttypes.h>
+
+#include "ctl/input.h"
+#include "ctl/output.h"
+#include "ctl/published.h"
+#include "ctl/text.h"
+
+#define ROWS_SHOWN 100 /* in a table */
+#define FIELD_BYTES 208
+
+struct side {
+	struct rule_file *file;
+	json_t *root; /* the file as it was written */
+};
+
+struct place {
+	json_t *rows;
+	const char *section, *rule; /* or NULL */
+};
+
+/* Rows are flat, so lists and objects become text. */
+static json_t *flat(json_t *v)
+{
+	char *text;
+
+	if (!json_is_array(v) && !json_is_object(v))
+		return json_incref(v);
+	text = json_dumps(v, JSON_COMPACT);
+	if (text == NULL)
+		abort();
+	v = json_string(text);
+	free(text);
+	return v;
+}
+
+static void add_row(const struct place *p, const char *change, const char *field, json_t *was,
+		    json_t *now)
+{
+	json_t *row = json_pack("{s:s?, s:s?, s:s, s:s?, s:o?, s:o?}", "section", p->section,
+				"rule", p->rule, "change", change, "field", field, "was", flat(was),
+				"now", flat(now));
+
+	if (json_array_append_new(p->rows, row) != 0)
+		abort();
+}
+
+static void compare_fields(const struct place *p, const char *within, json_t *was, json_t *now);
+
+/* Name the innermost value that differs, such as steps[0].value: a whole list fits no screen. */
+static void compare(const struct place *p, const char *within, const char *name, json_t *was,
+		    json_t *now)
+{
+	size_t n = json_array_size(was);
+	char field[FIELD_BYTES], index[24];
+
+	if (was == now || json_equal(was, now))
+		return;
+	snprintf(field, sizeof(field), "%.100s%s%.100s", within,
+		 *within == '\0' || *name == '[' ? "" : ".", name);
+	if (json_is_object(was) && json_is_object(now)) {
+		compare_fields(p, field, was, now);
+	} else if (n > 0 && n == json_array_size(now)) {
+		for (size_t i = 0; i < n; i++) {
+			snprintf(index, sizeof(index), "[%zu]", i);
+			compare(p, field, index, json_array_get(was, i), json_array_get(now, i));
+		}
+	} else {
+		add_row(p,
+			was == NULL ? "added" :
+			now == NULL ? "removed" :
+				      "changed",
+			field, was, now);
+	}
+}
+
+/* Compare two objects member by member. Either may be NULL. */
+static void compare_fields(const struct place *p, const char *within, json_t *was, json_t *now)
+{
+	for (void *at = json_object_iter(was); at != NULL; at = json_object_iter_next(was, at))
+		compare(p, within, json_object_iter_key(at), json_object_iter_value(at),
+			json_object_get(now, json_object_iter_key(at)));
+	for (void *at = json_object_iter(now); at != NULL; at = json_object_iter_next(now, at)) {
+		if (json_object_get(was, json_object_iter_key(at)) == NULL)
+			compare(p, within, json_object_iter_key(at), NULL,
+				json_object_iter_value(at));
+	}
+}
+
+static const char *name_at(const json_t *list, size_t i)
+{
+	const json_t *rule = json_array_get(list, i), *id = json_object_get(rule, "id");
+
+	return json_string_value(id != NULL ? id : json_object_get(rule, "name"));
+}
+
+/* Each rule's place in the list by its name, counted from 1. */
+static json_t *places_of(const json_t *list)
+{
+	json_t *places = json_object();
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		if (json_object_set_new(places, name_at(list, i),
+					json_integer((json_int_t)i + 1)) != 0)
+			abort();
+	}
+	return places;
+}
+
+/* The order decides between equal rules, and it is the rank of tiers. So a rule that now follows one
+ * that it came before is a change. */
+static void compare_section(struct place p, json_t *was, json_t *now)
+{
+	json_t *before = places_of(was), *after = places_of(now);
+	json_int_t previous = 0;
+
+	for (size_t i = 0; i < json_array_size(was); i++) {
+		p.rule = name_at(was, i);
+		if (json_object_get(after, p.rule) == NULL)
+			add_row(&p, "removed", NULL, NULL, NULL);
+	}
+	for (size_t i = 0; i < json_array_size(now); i++) {
+		json_t *from = json_object_get(before, name_at(now, i));
+
+		p.rule = name_at(now, i);
+		if (from == NULL) {
+			add_row(&p, "added", NULL, NULL, NULL);
+			continue;
+		}
+		if (json_integer_value(from) < previous)
+			add_row(&p, "moved", NULL, from, json_object_get(after, p.rule));
+		previous = json_integer_value(from);
+		compare_fields(&p, "", json_array_get(was, (size_t)previous - 1),
+			       json_array_get(now, i));
+	}
+	json_decref(before);
+	json_decref(after);
+}
+
+static json_t *prices_of(const struct rule_def *d)
+{
+	json_t *prices = json_object();
+
+	for (size_t i = 0; i < d->n_listed; i++) {
+		if (json_object_set_new(prices, d->listed[i].sku,
+					json_integer(d->listed[i].price)) != 0)
+			abort();
+	}
+	return prices;
+}
+
+/* Compare the price lists of the rules that have one on both sides. */
+static void compare_lists(json_t *rows, const struct rule_file *older,
+			  const struct rule_file *newer)
+{
+	for (const struct rule_def *x = older->defs; x < older->defs + older->n_defs; x++) {
+		for (size_t i = 0; x->type == RULE_LIST && i < newer->n_defs; i++) {
+			const struct rule_def *y = &newer->defs[i];
+			json_t *was, *now;
+
+			if (y->type != RULE_LIST || strcmp(x->id, y->id) != 0)
+				continue;
+			was = prices_of(x);
+			now = prices_of(y);
+			compare_fields(&(struct place){ rows, "list", x->id }, "", was, now);
+			json_decref(was);
+			json_decref(now);
+		}
+	}
+}
+
+static int print_changes(const struct ctl *ctl, const struct side *older, const struct side *newer)
+{
+	static const char *const sections[] = { "account_types", "tiers",      "top_ups",
+						"prices",        "promotions", "points" };
+	json_t *rows = json_array();
+	size_t n;
+	int r = EXIT_OK;
+
+	compare(&(struct place){ .rows = rows }, "", "name", json_object_get(older->root, "name"),
+		json_object_get(newer->root, "name"));
+	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
+		compare_section((struct place){ rows, sections[i], NULL },
+				json_object_get(older->root, sections[i]),
+				json_object_get(newer->root, sections[i]));
+	compare_fields(&(struct place){ rows, "points_pay", NULL }, "",
+		       json_object_get(older->root, "points_pay"),
+		       json_object_get(newer->root, "points_pay"));
+	compare_lists(rows, older->file, newer->file);
+	n = json_array_size(rows);
+	while (ctl->format == FORMAT_TABLE && json_array_size(rows) > ROWS_SHOWN)
+		json_array_remove(rows, json_array_size(rows) - 1);
+	if (n == 0 && ctl->format == FORMAT_TABLE)
+		say(T("both rule sets say the same", "两套规则内容相同"));
+	else
+		r = output_print(ctl, rows);
+	if (n > json_array_size(rows))
+		say(T("%zu more changes; -o csv lists all",
+		      "另有 %zu 处变更，可用 -o csv 全部列出"),
+		    n - json_array_size(rows));
+	json_decref(rows);
+	return r == EXIT_OK && n > 0 ? EXIT_DIFFERENCE : r;
+}
+
+static int newest_version(const struct ctl *ctl, int64_t *ret)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/rules", NULL, &answer);
+
+	if (r == EXIT_OK)
+		*ret = json_integer_value(
+			json_object_get(json_array_get(output_items(answer), 0), "version"));
+	json_decref(answer);
+	return r;
+}
+
+/* `name` is a file, "proposal:ID" or, if it has only digits, a published version; NULL: the newest one. */
+static int side_read(const struct ctl *ctl, const char *name, struct side *ret)
+{
+	int64_t version = name != NULL ? strtoll(name, NULL, 10) : 0;
+	int r = name == NULL ? newest_version(ctl, &version) : EXIT_OK;
+	char *text = NULL;
+	size_t len;
+
+	if (name != NULL && sscanf(name, "proposal:%18" SCNd64, &version) == 1) {
+		r = published_proposal(ctl, version, &ret->file, &text);
+	} else if (name != NULL && name[strspn(name, "0123456789")] != '\0') {
+		ret->file = input_rules(name, &text, &len);
+		r = ret->file != NULL ? EXIT_OK : EXIT_FAILED;
+	} else if (r == EXIT_OK) {
+		r = published_rules(ctl, version, &ret->file, &text);
+	}
+	if (r != EXIT_OK)
+		return r;
+	ret->root =
+		json_loads(strchr(text, '{'), 0, NULL); /* it was read before, so it is an object */
+	if (ret->root == NULL)
+		abort();
+	free(text);
+	return EXIT_OK;
+}
+
+int diff_rules(const struct ctl *ctl, const char *older_name, const char *newer_name)
+{
+	struct side older = { 0 }, newer = { 0 };
+	int r = side_read(ctl, newer_name, &newer);
+
+	if (r == EXIT_OK)
+		r = side_read(ctl, older_name, &older);
+	if (r == EXIT_OK)
+		r = print_changes(ctl, &older, &newer);
+	rule_file_destroy(older.file);
+	rule_file_destroy(newer.file);
+	json_decref(older.root);
+	json_decref(newer.root);
+	return r;
+}
