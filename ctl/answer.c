@@ -36,12 +36,10 @@ void answer_retitle(const struct ctl *ctl, json_t *object, const char *name, con
 	(void)json_object_del(object, name);
 }
 
-void answer_hide_card_ids(const struct ctl *ctl, json_t *account)
+void answer_retitle_all(const struct ctl *ctl, json_t *rows, const char *name, const char *title)
 {
-	json_t *cards = json_object_get(account, "cards");
-
-	for (size_t i = 0; i < json_array_size(cards); i++)
-		answer_retitle(ctl, json_array_get(cards, i), "card_id", NULL);
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		answer_retitle(ctl, json_array_get(rows, i), name, title);
 }
 
 int answer_gather(const struct ctl *ctl, const char *path, json_t *all)
@@ -115,16 +113,20 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 	return r;
 }
 
+int answer_finish_change(const struct ctl *ctl, int r, json_t *answer)
+{
+	if (answer_is_waiting(answer))
+		return answer_finish_proposal(ctl, r, answer);
+	return answer_finish(ctl, r, answer);
+}
+
 int answer_print(const struct ctl *ctl, enum target t, const char *method, const char *path,
 		 json_t *body)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, t, method, path, body, &answer);
 
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
+	return answer_finish(ctl, r, answer);
 }
 
 bool answer_has_difference(const json_t *answer)
@@ -136,24 +138,19 @@ bool answer_has_difference(const json_t *answer)
 
 int answer_print_months(const struct ctl *ctl, const char *path)
 {
-	json_t *answer = NULL, *item;
+	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
-	size_t i;
 
-	json_array_foreach(output_items(answer), i, item)
-	{
-		answer_retitle(ctl, item, "state", "period_state");
-		answer_retitle(ctl, item, "closed_at", "period_closed_at");
-	}
+	answer_retitle_all(ctl, output_items(answer), "state", "period_state");
+	answer_retitle_all(ctl, output_items(answer), "closed_at", "period_closed_at");
 	return answer_finish(ctl, r, answer);
 }
 
 int answer_print_entities(const struct ctl *ctl, const json_t *answer)
 {
-	json_t *rows = json_deep_copy(output_items(answer)), *row;
-	size_t i;
+	json_t *rows = json_deep_copy(output_items(answer));
 
-	json_array_foreach(rows, i, row) answer_retitle(ctl, row, "entity", "issuing_entity");
+	answer_retitle_all(ctl, rows, "entity", "issuing_entity");
 	return answer_finish(ctl, EXIT_OK, rows);
 }
 

@@ -17,8 +17,8 @@ int answer_finish(const struct ctl *ctl, int r, json_t *answer);
  * it out of tables. */
 void answer_retitle(const struct ctl *ctl, json_t *object, const char *name, const char *title);
 
-/* Leave the ids of an account's cards out of tables: a command names a card by its number. */
-void answer_hide_card_ids(const struct ctl *ctl, json_t *account);
+/* The same for each object of an array. */
+void answer_retitle_all(const struct ctl *ctl, json_t *rows, const char *name, const char *title);
 
 /* Append the items of all pages of a list, whose path has a query. Results as of client_ask(). */
 int MUST_CHECK answer_gather(const struct ctl *ctl, const char *path, json_t *all);
@@ -30,6 +30,9 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p);
 
 /* As answer_finish(), and say what is still to come. EXIT_PARTLY: it is approved, but not all is done. */
 int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p);
+
+/* answer_finish_proposal() if the change waits for dual approval, else answer_finish(). */
+int answer_finish_change(const struct ctl *ctl, int r, json_t *answer);
 
 /* Call a service and print its answer. Takes body, which may be NULL. Returns an enum exit_code. */
 int answer_print(const struct ctl *ctl, enum target t, const char *method, const char *path,

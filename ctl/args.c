@@ -102,27 +102,22 @@ static int tell_unknown_option(struct reader *r, const char *name)
 		"output", "lang", "hq", "relay", "store", "help", "version"
 	};
 	const struct command *c = r->args->command;
-	char where[64] = "";
 	size_t n = 7;
 
-	if (c != NULL) {
-		command_name(c, where);
-		for (const struct option_spec *o = c->options; o->name != NULL; o++)
-			words[n++] = o->name;
-	}
-	return tell_unknown(where, T("option", "选项"), "--", name, words, n);
+	for (size_t i = 0; c != NULL && c->options[i].name != NULL; i++)
+		words[n++] = c->options[i].name;
+	return tell_unknown(r->args->name, T("option", "选项"), "--", name, words, n);
 }
 
 /* Read the option argv[*i]. value: as given by --name=value; NULL: the next word is the value. */
 static int read_option(struct reader *r, int *i, const char *name, const char *value)
 {
 	const struct command *c = r->args->command;
-	char where[64] = "";
+	const char *where = r->args->name;
 	size_t k = 0;
 	bool global = is_global(name);
 
 	if (c != NULL) {
-		command_name(c, where);
 		while (c->options[k].name != NULL && strcmp(c->options[k].name, name) != 0)
 			k++;
 		global &= c->options[k].name == NULL; /* import has a --store of its own */
@@ -173,18 +168,21 @@ static int read_dashed(struct reader *r, int *i)
 	return read_option(r, i, name, equals != NULL ? equals + 1 : NULL);
 }
 
-static const struct command *find_command(const struct reader *r, const char *noun,
-					  const char *verb)
+/* Set the command and its name. False: there is no such command. */
+static bool choose_command(const struct reader *r, const char *noun, const char *verb)
 {
 	for (size_t i = 0; i < r->n_commands; i++) {
 		const struct command *c = &r->commands[i];
 
 		if (strcmp(c->noun, noun) == 0 &&
 		    (verb == NULL ? c->verb == NULL :
-				    c->verb != NULL && strcmp(c->verb, verb) == 0))
-			return c;
+				    c->verb != NULL && strcmp(c->verb, verb) == 0)) {
+			r->args->command = c;
+			command_name(c, r->args->name);
+			return true;
+		}
 	}
-	return NULL;
+	return false;
 }
 
 static bool is_noun(const struct reader *r, const char *noun)
@@ -218,25 +216,22 @@ static int tell_unknown_command(const struct reader *r, const char *noun, const 
 static int read_word(struct reader *r, const char **noun, const char *word)
 {
 	struct args *a = r->args;
-	char where[64];
 	size_t k = 0;
 
 	if (*noun == NULL) {
 		if (!is_noun(r, word))
 			return tell_unknown_command(r, word, NULL);
 		*noun = word;
-		a->command = find_command(r, word, NULL);
+		(void)choose_command(r, word, NULL);
 		return EXIT_OK;
 	}
-	if (a->command == NULL) {
-		a->command = find_command(r, *noun, word);
-		return a->command != NULL ? EXIT_OK : tell_unknown_command(r, *noun, word);
-	}
+	if (a->command == NULL)
+		return choose_command(r, *noun, word) ? EXIT_OK :
+							tell_unknown_command(r, *noun, word);
 	while (a->command->positions[k].name != NULL && a->positions[k] != NULL)
 		k++;
 	if (a->command->positions[k].name == NULL)
-		return say_usage(command_name(a->command, where),
-				 T("unexpected '%s'", "多余的参数“%s”"), word);
+		return say_usage(a->name, T("unexpected '%s'", "多余的参数“%s”"), word);
 	a->positions[k] = word;
 	return EXIT_OK;
 }
@@ -244,16 +239,14 @@ static int read_word(struct reader *r, const char **noun, const char *word)
 static int check_complete(const struct args *a)
 {
 	const struct command *c = a->command;
-	char where[64];
 
-	command_name(c, where);
 	for (size_t i = 0; c->positions[i].name != NULL; i++)
 		if (c->positions[i].required && a->positions[i] == NULL)
-			return say_usage(where, T("%s is missing", "缺少 %s"),
+			return say_usage(a->name, T("%s is missing", "缺少 %s"),
 					 c->positions[i].name);
 	for (size_t i = 0; c->options[i].name != NULL; i++)
 		if (c->options[i].required && a->values[i] == NULL)
-			return say_usage(where, T("--%s %s is required", "必须给出 --%s %s"),
+			return say_usage(a->name, T("--%s %s is required", "必须给出 --%s %s"),
 					 c->options[i].name, c->options[i].metavar);
 	return EXIT_OK;
 }
@@ -354,20 +347,35 @@ const char *args_value(const struct args *args, const char *name)
 	return NULL;
 }
 
+bool args_has(const struct args *args, const char *name)
+{
+	return args_value(args, name) != NULL;
+}
+
 int args_int(const struct args *args, const char *what, const char *text, int64_t min, int64_t max,
 	     int64_t *ret)
 {
-	char where[64], *end;
+	char *end;
 	long long v;
 
 	errno = 0;
 	v = strtoll(text, &end, 10);
 	if (errno != 0 || end == text || *end != '\0' || *text == ' ' || *text == '+' || v < min ||
 	    v > max)
-		return say_usage(command_name(args->command, where),
+		return say_usage(args->name,
 				 T("%s must be a whole number from %lld to %lld, not '%s'",
 				   "%s 必须是 %lld 到 %lld 的整数，而不是“%s”"),
 				 what, (long long)min, (long long)max, text);
 	*ret = v;
 	return EXIT_OK;
+}
+
+int args_option_int(const struct args *args, const char *name, int64_t min, int64_t max,
+		    int64_t *ret)
+{
+	const char *text = args_value(args, name);
+	char flag[32];
+
+	snprintf(flag, sizeof(flag), "--%s", name);
+	return text != NULL ? args_int(args, flag, text, min, max, ret) : EXIT_OK;
 }

@@ -39,6 +39,7 @@ struct command {
 
 struct args {
 	const struct command *command;
+	char name[64]; /* of the command, for messages: "store enroll" */
 	const char *positions[ARGS_MAX_POSITIONS];
 	const char *values[ARGS_MAX_OPTIONS]; /* NULL: not given; "" for a flag */
 };
@@ -75,9 +76,16 @@ const char *command_name(const struct command *c, char *buf);
 /* Value of an option; NULL: not given. Asserts that the command has this option. */
 const char *args_value(const struct args *args, const char *name);
 
+/* Whether the option is given. Asserts the same. */
+bool args_has(const struct args *args, const char *name);
+
 /* Parse `text`, a whole number in [min, max] that the user gave as `what` ("--lane"). EXIT_OK, or
  * EXIT_USAGE after an error message. */
 int MUST_CHECK args_int(const struct args *args, const char *what, const char *text, int64_t min,
 			int64_t max, int64_t *ret);
+
+/* The same for the value of an option. If the option is not given, *ret stays as it is. */
+int MUST_CHECK args_option_int(const struct args *args, const char *name, int64_t min, int64_t max,
+			       int64_t *ret);
 
 #endif

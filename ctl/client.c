@@ -63,6 +63,14 @@ const char *client_segment(const char *s, char *buf)
 	return buf;
 }
 
+const char *client_path(const char *list, const char *item, const char *rest, char ret[PATH_BYTES])
+{
+	char segment[PATH_BYTES / 2];
+
+	snprintf(ret, PATH_BYTES, "%s/%s%s", list, client_segment(item, segment), rest);
+	return ret;
+}
+
 static bool is_loopback(const char *url)
 {
 	static const char *const hosts[] = { "127.", "localhost", "[::1]" };

@@ -38,4 +38,7 @@ int MUST_CHECK client_ask(const struct ctl *ctl, enum target t, const char *meth
 /* Percent-encode s, a segment of a path, into buf, which has PATH_BYTES / 2. Returns buf. */
 const char *client_segment(const char *s, char *buf);
 
+/* Write "LIST/ITEM" and `rest` into ret, with the item percent-encoded. Returns ret. */
+const char *client_path(const char *list, const char *item, const char *rest, char ret[PATH_BYTES]);
+
 #endif

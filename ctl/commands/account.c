@@ -16,24 +16,13 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 	const json_t *items = output_items(answer);
 	json_t *one = items != NULL && json_array_size(items) == 1 ? json_array_get(items, 0) :
 								     NULL;
-	int r;
 
 	one = one != NULL ? json_copy(one) : json_copy((json_t *)answer);
 	if (ctl->format == FORMAT_TABLE && json_object_get(one, "principal") != NULL)
 		(void)json_object_del(one, "balance");
 	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
-	answer_hide_card_ids(ctl, one);
-	r = output_print(ctl, one);
-	json_decref(one);
-	return r;
-}
-
-static int ask_account(const struct ctl *ctl, enum target t, const char *id, json_t **ret)
-{
-	char path[PATH_BYTES], segment[PATH_BYTES / 2];
-
-	snprintf(path, sizeof(path), "/v1/accounts/%s", client_segment(id, segment));
-	return client_ask(ctl, t, "GET", path, NULL, ret);
+	answer_retitle_all(ctl, json_object_get(one, "cards"), "card_id", NULL);
+	return answer_finish(ctl, EXIT_OK, one);
 }
 
 /* What happened to an account at a store: the newest n. */
@@ -55,25 +44,24 @@ static int show_activities(const struct ctl *ctl, const char *id, int64_t n)
 static int check_account_args(const struct args *args, const char *id, enum target t,
 			      int64_t *ret_n)
 {
-	const char *n = args_value(args, "activities");
-	int r = check_named(args, "account show", id);
+	int r = check_named(args, id);
 
 	if (r != EXIT_OK)
 		return r;
 	if (id == NULL && t == TARGET_RELAY)
-		return say_usage("account show",
+		return say_usage(args->name,
 				 T("a relay knows accounts by their ids only: give ACCOUNT",
 				   "中继只识别账户号：请给出 ACCOUNT"));
-	if (n != NULL && t != TARGET_STORE)
-		return say_usage("account show",
+	if (args_has(args, "activities") && t != TARGET_STORE)
+		return say_usage(args->name,
 				 T("--activities works only at a store: give --store URL",
 				   "--activities 只能用于门店：请给出 --store URL"));
-	return n == NULL ? EXIT_OK : args_int(args, "--activities", n, 1, ACTIVITIES_MAX, ret_n);
+	return args_option_int(args, "activities", 1, ACTIVITIES_MAX, ret_n);
 }
 
 static int account_show(struct ctl *ctl, const struct args *args)
 {
-	char text[ACCOUNT_TEXT_BYTES];
+	char text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
 	const char *id = given_account(args, text);
 	enum target t = service_choose(ctl, 1u << TARGET_STORE | 1u << TARGET_RELAY);
 	json_t *answer = NULL;
@@ -87,7 +75,8 @@ static int account_show(struct ctl *ctl, const struct args *args)
 		id = json_string_value(
 			json_object_get(json_array_get(output_items(answer), 0), "account"));
 	} else if (n == 0) {
-		r = ask_account(ctl, t, id, &answer);
+		r = client_ask(ctl, t, "GET", client_path("/v1/accounts", id, "", path), NULL,
+			       &answer);
 	}
 	if (r == EXIT_OK)
 		r = n > 0 && id != NULL ? show_activities(ctl, id, n) : print_found(ctl, answer);
@@ -102,8 +91,8 @@ static int account_show(struct ctl *ctl, const struct args *args)
 static int account_list(struct ctl *ctl, const struct args *args)
 {
 	char query[64];
-	int64_t days;
-	int r = args_int(args, "--expiring", args_value(args, "expiring"), 0, 3650, &days);
+	int64_t days = 0;
+	int r = args_option_int(args, "expiring", 0, 3650, &days);
 
 	if (r != EXIT_OK)
 		return r;
@@ -141,8 +130,7 @@ const struct command account_commands[] = {
 	{ .verb = "list",
 	  .options = { { "expiring", "DAYS", true, "what expires within so many days; 0: today",
 			 "列出多少天之内到期的，0 为今天" },
-		       { "after", "PLACE", false, "go on where an earlier list ended",
-			 "从上一次列表结束的位置继续" } },
+		       AFTER },
 	  .en = "List the accounts of which value expires soon",
 	  .zh = "列出余额即将到期的账户",
 	  .more_en =
@@ -163,8 +151,7 @@ const struct command account_commands[] = {
 		       { "to", "LEDGER", false,
 			 "what bears it: chain_loss (default) or opening_balance",
 			 "对方科目：chain_loss（默认）或 opening_balance" },
-		       { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
-			 "从文件读取卡号，- 为标准输入" },
+		       CARD_FILE,
 		       REASON },
 	  .en = "Correct a balance; a second person approves",
 	  .zh = "调整余额，须经另一人批准",
@@ -176,9 +163,7 @@ const struct command account_commands[] = {
 	  .run = account_adjust },
 	{ .verb = "revive",
 	  .positions = { { "ACCOUNT", false } },
-	  .options = { { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
-			 "从文件读取卡号，- 为标准输入" },
-		       REASON },
+	  .options = { CARD_FILE, REASON },
 	  .en = "Bring back money that was paid in and has expired",
 	  .zh = "恢复已到期作废的本金",
 	  .more_en =
@@ -188,8 +173,7 @@ const struct command account_commands[] = {
 	  .run = account_revive },
 	{ .verb = "show",
 	  .positions = { { "ACCOUNT", false } },
-	  .options = { { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
-			 "从文件读取卡号，- 为标准输入" },
+	  .options = { CARD_FILE,
 		       { "activities", "N", false,
 			 "at a store: the account's newest N operations there",
 			 "用于门店：该账户在该店的最近 N 笔业务" } },

@@ -51,18 +51,18 @@ const char *given_account(const struct args *args, char ret[ACCOUNT_TEXT_BYTES])
 	return ret;
 }
 
-int check_named(const struct args *args, const char *command, const char *id)
+int check_named(const struct args *args, const char *id)
 {
-	if ((id != NULL) == (args_value(args, "card-file") != NULL))
-		return say_usage(command, T("give either ACCOUNT or --card-file",
-					    "请给出 ACCOUNT 或 --card-file 之一"));
+	if ((id != NULL) == (args_has(args, "card-file")))
+		return say_usage(args->name, T("give either ACCOUNT or --card-file",
+					       "请给出 ACCOUNT 或 --card-file 之一"));
 	if (id != NULL && strlen(id) != ACCOUNT_CHARACTERS)
-		return say_usage(command,
+		return say_usage(args->name,
 				 T("%s is not an account id (26 characters). For a card: tribctl "
 				   "%s --card-file -",
 				   "%s 不是账户号（26 个字符）。按卡号查询：tribctl %s "
 				   "--card-file -"),
-				 id, command);
+				 id, args->name);
 	return EXIT_OK;
 }
 
@@ -83,10 +83,10 @@ int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t
 
 int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body)
 {
-	char name[64], text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
+	char text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
 	const char *id = given_account(args, text);
 	json_t *found = NULL, *answer = NULL;
-	int r = check_named(args, command_name(args->command, name), id);
+	int r = check_named(args, id);
 
 	if (r == EXIT_OK && id == NULL) {
 		r = ask_card(ctl, TARGET_HQ, args_value(args, "card-file"), &found);
@@ -135,15 +135,14 @@ int print_pages(const struct ctl *ctl, const struct args *args, const char *quer
 {
 	const char *after = args_value(args, "after");
 	json_t *all = json_array();
-	char next[64] = "", name[64];
+	char next[64] = "";
 	int r = EXIT_OK;
 
 	if (after != NULL) {
 		if (strlen(after) >= sizeof(next) ||
 		    strspn(after, "0123456789.abcdefghijklmnopqrstuvwxyz") != strlen(after))
-			r = say_usage(command_name(args->command, name),
-				      T("--after wants what an earlier list ended with",
-					"--after 应为上一次列表结尾给出的位置"));
+			r = say_usage(args->name, T("--after wants what an earlier list ended with",
+						    "--after 应为上一次列表结尾给出的位置"));
 		else
 			snprintf(next, sizeof(next), "%s", after);
 	}

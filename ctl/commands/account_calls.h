@@ -10,6 +10,11 @@
 
 #define CARD_BYTES 128
 
+/* The option that print_pages() reads. */
+#define AFTER                                                           \
+	{ "after", "PLACE", false, "go on where an earlier list ended", \
+	  "从上一次列表结束的位置继续" }
+
 /* Read a line of a file, or of stdin for "-", into CARD_BYTES. A card number is a credential, so it is no
  * argument, which others could see. EXIT_OK, or EXIT_FAILED after an error message. */
 int read_card(const char *path, char *ret);
@@ -18,7 +23,7 @@ int read_card(const char *path, char *ret);
 const char *given_account(const struct args *args, char ret[ACCOUNT_TEXT_BYTES]);
 
 /* Check that there is either this id or a file. EXIT_OK, or EXIT_USAGE after an error message. */
-int check_named(const struct args *args, const char *command, const char *id);
+int check_named(const struct args *args, const char *id);
 
 /* Fetch the accounts of the card whose number is in a file. EXIT_FAILED also if there is none. */
 int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t **ret);

@@ -14,15 +14,14 @@
 /* The result in words, above the numbers. */
 static void print_proved(const json_t *answer)
 {
-	json_int_t entries = json_integer_value(json_object_get(answer, "entries"));
-	json_int_t stores = json_integer_value(json_object_get(answer, "stores"));
+	long long entries = answer_number(answer, "entries"),
+		  stores = answer_number(answer, "stores");
 
 	if (text_lang() == LANG_ZH)
-		printf("账目核对无误：%lld 家门店 %lld 条流水，差异为 0\n\n", (long long)stores,
-		       (long long)entries);
+		printf("账目核对无误：%lld 家门店 %lld 条流水，差异为 0\n\n", stores, entries);
 	else
-		printf("books proved: %lld entries of %lld stores, 0 differences\n\n",
-		       (long long)entries, (long long)stores);
+		printf("books proved: %lld entries of %lld stores, 0 differences\n\n", entries,
+		       stores);
 }
 
 /* Ask for the result until the check has ended, and tell people each twentieth of its way. */
@@ -54,7 +53,7 @@ static int follow_check(const struct ctl *ctl, json_t **answer)
 
 static int books_check(struct ctl *ctl, const struct args *args)
 {
-	bool is_full = args_value(args, "full") != NULL;
+	bool is_full = args_has(args, "full");
 	json_t *answer = NULL;
 	int r = client_ask(
 		ctl, TARGET_HQ, "POST", "/v1/books/check",
@@ -76,15 +75,9 @@ static int books_check(struct ctl *ctl, const struct args *args)
 
 static int books_resume(struct ctl *ctl, const struct args *args)
 {
-	json_t *answer = NULL,
-	       *body = json_pack("{s:b, s:s}", "give_up", args_value(args, "give-up") != NULL,
-				 "reason", args_value(args, "reason"));
-	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/books/resume", body, &answer);
-
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
+	return answer_print(ctl, TARGET_HQ, "POST", "/v1/books/resume",
+			    json_pack("{s:b, s:s}", "give_up", args_has(args, "give-up"), "reason",
+				      args_value(args, "reason")));
 }
 
 const struct command books_commands[] = {

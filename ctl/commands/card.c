@@ -36,7 +36,7 @@ static int post(const struct ctl *ctl, const char *path, json_t *body)
 
 	if (answer_is_waiting(answer))
 		return answer_finish_proposal(ctl, r, answer);
-	answer_hide_card_ids(ctl, answer);
+	answer_retitle_all(ctl, json_object_get(answer, "cards"), "card_id", NULL);
 	if (r == EXIT_OK)
 		r = output_print(ctl, ctl->format == FORMAT_JSON ?
 					      answer :
@@ -49,11 +49,11 @@ static int post(const struct ctl *ctl, const char *path, json_t *body)
 static int change(const struct ctl *ctl, const struct args *args, const char *last4,
 		  const char *option, const char *field)
 {
-	char name[64], text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	char text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
 	const char *id = given_account(args, text);
 	json_t *body = json_pack("{s:s*, s:s*, s:s}", "account", id, "card_last4", last4, "reason",
 				 args_value(args, "reason"));
-	int r = check_named(args, command_name(args->command, name), id);
+	int r = check_named(args, id);
 
 	if (r == EXIT_OK)
 		r = add_line(args, "card-file", "card_no", body);
@@ -89,10 +89,9 @@ static int card_pin(struct ctl *ctl, const struct args *args)
 static int card_merge(struct ctl *ctl, const struct args *args)
 {
 	const struct args other = { .positions = { args_value(args, "into") } };
-	char text[2][ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
+	char text[2][ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
 
-	snprintf(path, sizeof(path), "/v1/accounts/%s/merge",
-		 client_segment(given_account(args, text[0]), segment));
+	client_path("/v1/accounts", given_account(args, text[0]), "/merge", path);
 	return post(ctl, path,
 		    json_pack("{s:s, s:s}", "into", given_account(&other, text[1]), "reason",
 			      args_value(args, "reason")));
@@ -102,12 +101,12 @@ static int card_make(struct ctl *ctl, const struct args *args)
 {
 	char number[CARD_MADE_DIGITS + 1];
 	json_t *made; /* as a set */
-	int64_t count;
+	int64_t count = 0;
 
-	if (args_int(args, "--count", args_value(args, "count"), 1, MAKE_MAX, &count) != EXIT_OK)
+	if (args_option_int(args, "count", 1, MAKE_MAX, &count) != EXIT_OK)
 		return EXIT_USAGE;
 	if (ctl->format == FORMAT_XLSX)
-		return say_usage("card make",
+		return say_usage(args->name,
 				 T("card numbers for the printer come as table, csv or json",
 				   "制卡用的卡号只能输出为 table、csv 或 json"));
 	made = json_object();

@@ -21,11 +21,10 @@ static int post(const struct ctl *ctl, const char *path, json_t *body, json_t **
 
 static int list(struct ctl *ctl, const char *path)
 {
-	json_t *all = json_array(), *row;
+	json_t *all = json_array();
 	int r = answer_gather(ctl, path, all);
-	size_t i;
 
-	json_array_foreach(all, i, row) answer_retitle(ctl, row, "id", "bill");
+	answer_retitle_all(ctl, all, "id", "bill");
 	return answer_finish(ctl, r, all);
 }
 
@@ -96,7 +95,7 @@ static int channel_list(struct ctl *ctl, const struct args *args)
 	int r;
 
 	snprintf(path, sizeof(path), "/v1/bill-items?state=%s",
-		 args_value(args, "all") != NULL ? "all" : "open");
+		 args_has(args, "all") ? "all" : "open");
 	if (!options_add_range(args, path))
 		return EXIT_USAGE;
 	all = json_array();
@@ -105,16 +104,14 @@ static int channel_list(struct ctl *ctl, const struct args *args)
 	return answer_finish(ctl, r, all);
 }
 
-/* Post the reason to /v1/LIST/the first argument/VERB. */
-static int give_reason(struct ctl *ctl, const struct args *args, const char *of, const char *verb)
+/* Post the reason to the item of the list that the first position names. */
+static int give_reason(struct ctl *ctl, const struct args *args, const char *of, const char *rest)
 {
-	char path[PATH_BYTES], item[PATH_BYTES / 2];
+	char path[PATH_BYTES];
 	json_t *answer = NULL;
-	int r;
+	int r = post(ctl, client_path(of, args->positions[0], rest, path),
+		     json_pack("{s:s}", "reason", args_value(args, "reason")), &answer);
 
-	snprintf(path, sizeof(path), "/v1/%s/%s/%s", of, client_segment(args->positions[0], item),
-		 verb);
-	r = post(ctl, path, json_pack("{s:s}", "reason", args_value(args, "reason")), &answer);
 	answer_retitle(ctl, answer, "id", "bill");
 	answer_retitle(ctl, answer, "by", "explanation.by");
 	return answer_finish(ctl, r, answer);
@@ -122,12 +119,12 @@ static int give_reason(struct ctl *ctl, const struct args *args, const char *of,
 
 static int channel_explain(struct ctl *ctl, const struct args *args)
 {
-	return give_reason(ctl, args, "bill-items", "explanation");
+	return give_reason(ctl, args, "/v1/bill-items", "/explanation");
 }
 
 static int channel_withdraw(struct ctl *ctl, const struct args *args)
 {
-	return give_reason(ctl, args, "bills", "withdrawal");
+	return give_reason(ctl, args, "/v1/bills", "/withdrawal");
 }
 
 /* ---- matching a bill ---- */
@@ -141,9 +138,8 @@ static int read_bill(const struct args *args, struct bill *b)
 	if (!options_check_day(args, "--day", day))
 		return EXIT_USAGE;
 	if (map == NULL && !is_wechat && strcmp(channel, "alipay") != 0)
-		return say_usage("channel match",
-				 T("channels other than wechat and alipay need --map",
-				   "wechat 和 alipay 以外的渠道必须给出 --map"));
+		return say_usage(args->name, T("channels other than wechat and alipay need --map",
+					       "wechat 和 alipay 以外的渠道必须给出 --map"));
 	snprintf(b->day, sizeof(b->day), "%s", day != NULL ? day : "");
 	snprintf(b->merchant, sizeof(b->merchant), "%s", merchant != NULL ? merchant : "");
 	if (!(map != NULL ? bill_read_mapped(b, map) :
@@ -152,7 +148,7 @@ static int read_bill(const struct args *args, struct bill *b)
 		return EXIT_FAILED;
 	if (b->day[0] == '\0' || b->merchant[0] == '\0')
 		return say_usage(
-			"channel match",
+			args->name,
 			T("the bill does not name its day or its merchant; give --day and --merchant",
 			  "账单中没有日期或商户号，请给出 --day 和 --merchant"));
 	return EXIT_OK;

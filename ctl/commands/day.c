@@ -43,13 +43,6 @@ static json_t *flatten(const struct ctl *ctl, json_t *shops)
 	return rows;
 }
 
-static bool is_wanted(const struct args *args, const json_t *day)
-{
-	const char *state = answer_text(day, "state");
-
-	return args_value(args, "open") == NULL || strcmp(state, "closed") != 0;
-}
-
 /* The relay answers with all shops and days, and says what it cannot know. */
 static int list_at_relay(struct ctl *ctl, const struct args *args, const char *path)
 {
@@ -68,7 +61,8 @@ static int list_at_relay(struct ctl *ctl, const struct args *args, const char *p
 		if (store != NULL && strcmp(store, answer_text(shop, "store")) != 0)
 			continue;
 		for (size_t k = json_array_size(days); k-- > 0;) {
-			if (!is_wanted(args, json_array_get(days, k)))
+			if (args_has(args, "open") &&
+			    strcmp(answer_text(json_array_get(days, k), "state"), "closed") == 0)
 				(void)json_array_remove(days, k);
 		}
 		if (json_is_string(json_object_get(shop, "silent_since")))
@@ -92,7 +86,7 @@ static int day_list(struct ctl *ctl, const struct args *args)
 	int r;
 
 	snprintf(path, sizeof(path), "/v1/days?limit=100&state=%s%s%s",
-		 args_value(args, "open") != NULL ? "open" : "all", store != NULL ? "&store=" : "",
+		 args_has(args, "open") ? "open" : "all", store != NULL ? "&store=" : "",
 		 store != NULL ? client_segment(store, code) : "");
 	if (!options_add_range(args, path))
 		return EXIT_USAGE;
@@ -186,7 +180,7 @@ static int day_explain(struct ctl *ctl, const struct args *args)
 	size_t n;
 
 	if (body == NULL)
-		return say_usage("day explain",
+		return say_usage(args->name,
 				 T("--reason must be UTF-8", "--reason 必须是 UTF-8 文本"));
 	return ask(ctl, args, "/explanation", body, &n);
 }

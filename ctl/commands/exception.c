@@ -23,8 +23,8 @@ static int exception_list(struct ctl *ctl, const struct args *args)
 {
 	json_t *all = json_array();
 	int r = answer_gather(ctl,
-			      args_value(args, "all") != NULL ? "/v1/exceptions?state=all" :
-								"/v1/exceptions?state=open",
+			      args_has(args, "all") ? "/v1/exceptions?state=all" :
+						      "/v1/exceptions?state=open",
 			      all);
 
 	for (size_t i = 0; i < json_array_size(all); i++)
@@ -55,17 +55,15 @@ static int exception_show(struct ctl *ctl, const struct args *args)
 static int exception_propose(struct ctl *ctl, const struct args *args)
 {
 	const char *action = args->positions[1], *to = args_value(args, "to");
-	const char *last = args_value(args, "through");
 	json_t *answer = NULL;
 	int64_t id, through = 0;
 	int r;
 
-	if (args_int(args, "ID", args->positions[0], 1, INT64_MAX, &id) != EXIT_OK)
-		return EXIT_USAGE;
-	if (last != NULL && args_int(args, "--through", last, id, INT64_MAX, &through) != EXIT_OK)
+	if (args_int(args, "ID", args->positions[0], 1, INT64_MAX, &id) != EXIT_OK ||
+	    args_option_int(args, "through", id, INT64_MAX, &through) != EXIT_OK)
 		return EXIT_USAGE;
 	if ((strcmp(action, "write_off") == 0) != (to != NULL))
-		return say_usage("exception propose",
+		return say_usage(args->name,
 				 T("write_off needs --to, and no other action takes it",
 				   "write_off 必须给出 --to，其他处理办法不能使用该选项"));
 	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/proposals",
@@ -114,14 +112,12 @@ static int decide(const struct ctl *ctl, const struct args *args, int64_t only, 
 
 static int exception_approve(struct ctl *ctl, const struct args *args)
 {
-	const char *named = args_value(args, "proposal");
 	json_t *answer = NULL;
 	int64_t only = 0;
-	int r;
+	int r = args_option_int(args, "proposal", 1, INT64_MAX, &only);
 
-	if (named != NULL && args_int(args, "--proposal", named, 1, INT64_MAX, &only) != EXIT_OK)
-		return EXIT_USAGE;
-	r = decide(ctl, args, only, "approve", NULL, &answer);
+	if (r == EXIT_OK)
+		r = decide(ctl, args, only, "approve", NULL, &answer);
 	return answer_finish_proposal(ctl, r, answer);
 }
 

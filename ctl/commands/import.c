@@ -20,7 +20,7 @@ static int import_plan(struct ctl *ctl, const struct args *args)
 	struct import x = import_of(ctl, args);
 
 	x.is_plan = true;
-	x.is_again = args_value(args, "again") != NULL;
+	x.is_again = args_has(args, "again");
 	return take_plan(&x);
 }
 
@@ -28,8 +28,8 @@ static int import_run(struct ctl *ctl, const struct args *args)
 {
 	struct import x = import_of(ctl, args);
 
-	x.is_again = args_value(args, "again") != NULL;
-	return take_run(&x, args_value(args, "reason"), args_value(args, "skip-changed") != NULL);
+	x.is_again = args_has(args, "again");
+	return take_run(&x, args_value(args, "reason"), args_has(args, "skip-changed"));
 }
 
 static int import_check(struct ctl *ctl, const struct args *args)
@@ -45,10 +45,9 @@ static int import_back(struct ctl *ctl, const struct args *args)
 			    .store = args->positions[0],
 			    .path = args->positions[1],
 			    .map = args_value(args, "map") };
-	const char *wait = args_value(args, "wait");
 	int64_t patience_s = SHOPS_PATIENCE_S;
 
-	if (wait != NULL && args_int(args, "--wait", wait, 0, 86400, &patience_s) != EXIT_OK)
+	if (args_option_int(args, "wait", 0, 86400, &patience_s) != EXIT_OK)
 		return EXIT_USAGE;
 	return back_run(&x, args_value(args, "out"), args_value(args, "reason"), patience_s);
 }

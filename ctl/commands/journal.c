@@ -9,15 +9,12 @@
 /* Append "&name=value" (or "?...") if the option is given. EXIT_USAGE: it is no such number. */
 static int add_number(const struct args *args, const char *name, int64_t min, char *path)
 {
-	const char *value = args_value(args, name);
 	size_t len = strlen(path);
-	char what[32];
-	int64_t n;
+	int64_t n = 0;
 
-	if (value == NULL)
+	if (!args_has(args, name))
 		return EXIT_OK;
-	snprintf(what, sizeof(what), "--%s", name);
-	if (args_int(args, what, value, min, INT64_MAX, &n) != EXIT_OK)
+	if (args_option_int(args, name, min, INT64_MAX, &n) != EXIT_OK)
 		return EXIT_USAGE;
 	snprintf(path + len, PATH_BYTES - len, "%c%s=%lld", strchr(path, '?') != NULL ? '&' : '?',
 		 name, (long long)n);
@@ -28,17 +25,16 @@ static int add_number(const struct args *args, const char *name, int64_t min, ch
 static int journal_path(const struct args *args, enum target t, char *ret)
 {
 	const char *code = args->positions[0];
-	char segment[PATH_BYTES / 2], where[64];
 
 	if (t == TARGET_STORE && code != NULL)
-		return say_usage(command_name(args->command, where),
+		return say_usage(args->name,
 				 T("--store already names the store; leave out '%s'",
 				   "--store 已指定门店，请去掉“%s”"),
 				 code);
 	if (t == TARGET_STORE)
 		snprintf(ret, PATH_BYTES, "/v1/journal");
 	else
-		snprintf(ret, PATH_BYTES, "/v1/journal/%s", client_segment(code, segment));
+		client_path("/v1/journal", code, "", ret);
 	return EXIT_OK;
 }
 
@@ -46,21 +42,15 @@ static int journal_show(struct ctl *ctl, const struct args *args)
 {
 	enum target t = service_choose(ctl, 1u << TARGET_STORE);
 	char path[PATH_BYTES];
-	json_t *answer = NULL;
-	int r;
 
 	if (t == TARGET_HQ && args->positions[0] == NULL)
-		return say_usage("journal show", T("STORE is missing", "缺少 STORE"));
+		return say_usage(args->name, T("STORE is missing", "缺少 STORE"));
 	if (journal_path(args, t, path) != EXIT_OK ||
 	    add_number(args, "from", 1, path) != EXIT_OK ||
 	    add_number(args, "limit", 1, path) != EXIT_OK ||
 	    add_number(args, "incarnation", 1, path) != EXIT_OK)
 		return EXIT_USAGE;
-	r = client_ask(ctl, t, "GET", path, NULL, &answer);
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
+	return answer_print(ctl, t, "GET", path, NULL);
 }
 
 /* Verify one journal; the answer in *ret also where it tells of a difference. */
@@ -98,7 +88,7 @@ static int verify_all(const struct ctl *ctl)
 	json_array_foreach(output_items(stores), i, store)
 	{
 		const char *code = json_string_value(json_object_get(store, "code"));
-		char path[PATH_BYTES], segment[PATH_BYTES / 2];
+		char path[PATH_BYTES];
 		json_t *answer = NULL;
 		int one;
 
@@ -106,8 +96,8 @@ static int verify_all(const struct ctl *ctl)
 			code = json_string_value(json_object_get(store, "store"));
 		if (code == NULL)
 			continue;
-		snprintf(path, sizeof(path), "/v1/journal/%s", client_segment(code, segment));
-		one = verify_one(ctl, TARGET_HQ, path, &answer);
+		one = verify_one(ctl, TARGET_HQ, client_path("/v1/journal", code, "", path),
+				 &answer);
 		if (answer == NULL)
 			say(T("store %s could not be verified", "门店 %s 未能校验"), code);
 		else if (json_object_get(answer, "store") == NULL)

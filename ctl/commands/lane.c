@@ -1,4 +1,5 @@
 /* `tribctl lane`: lists, pairs and revokes a store's lanes. It calls the store, not HQ. */
+#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output.h"
@@ -7,11 +8,6 @@
 #define LANE_MAX 9999
 
 #define CURL_JSON "curl -H 'Content-Type: application/json' -d '{\"code\":\"%s\"}' "
-
-static int read_lane(const struct args *args, int64_t *ret)
-{
-	return args_int(args, "--lane", args_value(args, "lane"), 1, LANE_MAX, ret);
-}
 
 /* Add the commands that the till's installer types: one for a till on the store's own box, and one
  * for a till elsewhere on the shop's network, which knows the store by the pin of its key. */
@@ -36,10 +32,10 @@ static int lane_pair(struct ctl *ctl, const struct args *args)
 {
 	json_t *answer = NULL;
 	struct service s;
-	int64_t lane;
+	int64_t lane = 0;
 	int r;
 
-	if (read_lane(args, &lane) != EXIT_OK)
+	if (args_option_int(args, "lane", 1, LANE_MAX, &lane) != EXIT_OK)
 		return EXIT_USAGE;
 	r = service_find(ctl, TARGET_STORE, &s);
 	if (r == EXIT_OK)
@@ -48,19 +44,12 @@ static int lane_pair(struct ctl *ctl, const struct args *args)
 					  "label", args_value(args, "label"), "numbers",
 					  args_value(args, "numbers"), "prices",
 					  args_value(args, "prices"), "manager",
-					  args_value(args, "manager") != NULL ? json_true() : NULL),
+					  args_has(args, "manager") ? json_true() : NULL),
 				&answer);
-	if (r == EXIT_OK) {
-		add_commands(answer, &s);
-		if (ctl->format == FORMAT_TABLE) {
-			(void)json_object_set(answer, "pairing_code",
-					      json_object_get(answer, "code"));
-			(void)json_object_del(answer, "code");
-		}
-		r = output_print(ctl, answer);
-	}
-	json_decref(answer);
-	return r;
+	add_commands(answer, &s);
+	if (ctl->format == FORMAT_TABLE)
+		answer_retitle(ctl, answer, "code", "pairing_code");
+	return answer_finish(ctl, r, answer);
 }
 
 static int lane_list(struct ctl *ctl, const struct args *args)
@@ -81,19 +70,13 @@ static int lane_list(struct ctl *ctl, const struct args *args)
 static int lane_revoke(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES];
-	json_t *answer = NULL;
-	int64_t lane;
-	int r;
+	int64_t lane = 0;
 
-	if (read_lane(args, &lane) != EXIT_OK)
+	if (args_option_int(args, "lane", 1, LANE_MAX, &lane) != EXIT_OK)
 		return EXIT_USAGE;
 	snprintf(path, sizeof(path), "/v1/lanes/%lld", (long long)lane);
-	r = client_ask(ctl, TARGET_STORE, "DELETE", path,
-		       json_pack("{s:s}", "reason", args_value(args, "reason")), &answer);
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
+	return answer_print(ctl, TARGET_STORE, "DELETE", path,
+			    json_pack("{s:s}", "reason", args_value(args, "reason")));
 }
 
 const struct command lane_commands[] = {

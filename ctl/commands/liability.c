@@ -52,7 +52,7 @@ static int liability_show(struct ctl *ctl, const struct args *args)
 	while (by != NULL && which < N_LISTS && strcmp(lists[which].by, by) != 0)
 		which++;
 	if (which == N_LISTS)
-		return say_usage("liability show",
+		return say_usage(args->name,
 				 T("--by takes type, region, entity, age, expiry or change",
 				   "--by 只能是 type、region、entity、age、expiry 或 change"));
 	r = ask_of_month(ctl, "/v1/liability", args_value(args, "since"), &answer);

@@ -5,26 +5,22 @@
 
 static int log_list(struct ctl *ctl, const struct args *args)
 {
-	const char *user = args_value(args, "user"), *text = args_value(args, "days");
+	const char *user = args_value(args, "user");
 	char path[PATH_BYTES], name[PATH_BYTES / 2];
 	int64_t days = 7;
 	json_t *all;
 	int r;
 
-	if (text != NULL && args_int(args, "--days", text, 1, 36500, &days) != EXIT_OK)
+	if (args_option_int(args, "days", 1, 36500, &days) != EXIT_OK)
 		return EXIT_USAGE;
 	snprintf(path, sizeof(path), "/v1/log?days=%d%s%s", (int)days, user != NULL ? "&user=" : "",
 		 user != NULL ? client_segment(user, name) : "");
 	all = json_array();
 	r = answer_gather(ctl, path, all);
-	for (size_t i = 0; i < json_array_size(all); i++) {
-		json_t *item = json_array_get(all, i);
-
-		answer_retitle(ctl, item, "id", "seq");
-		answer_retitle(ctl, item, "by", "user");
-		answer_retitle(ctl, item, "from", "address");
-		answer_retitle(ctl, item, "request", NULL);
-	}
+	answer_retitle_all(ctl, all, "id", "seq");
+	answer_retitle_all(ctl, all, "by", "user");
+	answer_retitle_all(ctl, all, "from", "address");
+	answer_retitle_all(ctl, all, "request", NULL);
 	return answer_finish(ctl, r, all);
 }
 

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "common/core/ids.h"
+#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
-#include "ctl/output.h"
 #include "ctl/text.h"
 
 /* Nothing is set for NULL. False: an error was printed. */
@@ -43,40 +43,33 @@ static int member_search(struct ctl *ctl, const struct args *args)
 	    !set_text(body, "phone_last4", args_value(args, "last4")))
 		r = EXIT_FAILED;
 	else if (json_object_size(body) != 1)
-		r = say_usage("member search",
-			      T("give one of --phone-file, --last4 and --card-file",
-				"请在 --phone-file、--last4、--card-file 中选用一个"));
+		r = say_usage(args->name, T("give one of --phone-file, --last4 and --card-file",
+					    "请在 --phone-file、--last4、--card-file 中选用一个"));
 	else
 		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/cards/search", json_incref(body),
 			       &answer);
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
 	json_decref(body);
-	json_decref(answer);
-	return r;
+	return answer_finish(ctl, r, answer);
 }
 
 /* Call .../member and `rest`, and print the answer. Takes body, to which the reason is added; NULL is a GET. */
 static int call(const struct ctl *ctl, const struct args *args, const char *rest, json_t *body)
 {
 	uint8_t id[ACCOUNT_ID_BYTES];
-	char path[128], name[64];
+	char path[128];
 	json_t *answer = NULL;
 	int r = EXIT_FAILED;
 
 	snprintf(path, sizeof(path), "/v1/accounts/%.64s/member%s", args->positions[0], rest);
 	if (account_parse(args->positions[0], id) < 0)
-		r = say_usage(command_name(args->command, name),
+		r = say_usage(args->name,
 			      T("ACCOUNT has 26 letters and digits; tribctl member search finds it",
 				"ACCOUNT 是 26 位的账户编号，可用 tribctl member search 查到"));
 	else if (body == NULL || set_text(body, "reason", args_value(args, "reason")))
 		r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path,
 			       json_incref(body), &answer);
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
 	json_decref(body);
-	json_decref(answer);
-	return r;
+	return answer_finish(ctl, r, answer);
 }
 
 static int member_show(struct ctl *ctl, const struct args *args)
@@ -103,9 +96,8 @@ static int member_edit(struct ctl *ctl, const struct args *args)
 	if (is_read && json_object_size(body) > 0)
 		return call(ctl, args, "", body);
 	json_decref(body);
-	return is_read ?
-		       say_usage("member edit", T("say what is to change", "请指明要修改的内容")) :
-		       EXIT_FAILED;
+	return is_read ? say_usage(args->name, T("say what is to change", "请指明要修改的内容")) :
+			 EXIT_FAILED;
 }
 
 static int member_export(struct ctl *ctl, const struct args *args)
@@ -128,8 +120,7 @@ const struct command member_commands[] = {
 	  .options = { PHONE_FILE,
 		       { "last4", "DIGITS", false, "the phone number's last four digits",
 			 "手机号后四位" },
-		       { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
-			 "从文件读取卡号，- 为标准输入" } },
+		       CARD_FILE },
 	  .en = "Find members' accounts by phone or card number",
 	  .zh = "按手机号或卡号查找会员账户",
 	  .run = member_search },

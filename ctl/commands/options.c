@@ -8,12 +8,11 @@
 
 bool options_check_day(const struct args *args, const char *what, const char *text)
 {
-	char name[64];
 	int32_t day;
 
 	if (text == NULL || date_parse(text, &day) == 0)
 		return true;
-	say_usage(command_name(args->command, name),
+	say_usage(args->name,
 		  T("%s must be a date such as 2026-12-17", "%s 应为日期，形如 2026-12-17"), what);
 	return false;
 }
@@ -33,12 +32,12 @@ bool options_add_range(const struct args *args, char *path)
 int options_check_month(const struct args *args)
 {
 	const char *month = args->positions[0];
-	char first[DATE_TEXT_BYTES], name[64];
+	char first[DATE_TEXT_BYTES];
 	int32_t day;
 
 	snprintf(first, sizeof(first), "%.7s-01", month);
 	if (strlen(month) == 7 && month[0] <= '2' && date_parse(first, &day) == 0)
 		return EXIT_OK;
-	return say_usage(command_name(args->command, name),
+	return say_usage(args->name,
 			 T("MONTH wants a month such as 2026-12", "MONTH 应为月份，例如 2026-12"));
 }

@@ -52,10 +52,7 @@ static void add_carried(const json_t *period, json_t *rows)
 /* People read the note, which says the same as the code. Takes the rows. */
 static int print_rows(const struct ctl *ctl, json_t *rows)
 {
-	json_t *row;
-	size_t i;
-
-	json_array_foreach(rows, i, row) answer_retitle(ctl, row, "what", NULL);
+	answer_retitle_all(ctl, rows, "what", NULL);
 	return answer_finish(ctl, EXIT_OK, rows);
 }
 

@@ -29,8 +29,7 @@ static json_t *brief_of(const json_t *p, bool with_state)
 static int proposal_list(struct ctl *ctl, const struct args *args)
 {
 	int width = ctl->format == FORMAT_TABLE ? output_terminal_width() : 0;
-	bool is_brief = width > 0 && width < WIDE_SCREEN,
-	     with_decided = args_value(args, "all") != NULL;
+	bool is_brief = width > 0 && width < WIDE_SCREEN, with_decided = args_has(args, "all");
 	json_t *all = json_array();
 	int r = answer_gather(
 		ctl, with_decided ? "/v1/proposals?state=all" : "/v1/proposals?state=waiting", all);

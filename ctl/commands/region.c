@@ -89,7 +89,7 @@ static int region_show_stores(struct ctl *ctl, const struct args *args)
 	int r;
 
 	if (args->positions[0] != NULL)
-		return say_usage("region show",
+		return say_usage(args->name,
 				 T("--relay shows its own region; leave out '%s'",
 				   "--relay 只显示自身所在的区域，请去掉“%s”"),
 				 args->positions[0]);
@@ -132,7 +132,7 @@ static int region_show(struct ctl *ctl, const struct args *args)
 		return region_show_stores(ctl, args);
 	if (args->positions[0] == NULL)
 		return say_usage(
-			"region show",
+			args->name,
 			T("set TRIB_RELAY or give --relay for the region's own view, or "
 			  "name a region",
 			  "请设置 TRIB_RELAY 或用 --relay 查看中继所在区域，或给出区域编号"));

@@ -25,9 +25,9 @@ static void warn_of_nothing(const char *path, const json_t *counts)
 {
 	if (counts == NULL)
 		return;
-	if (json_integer_value(json_object_get(counts, "points")) == 0)
+	if (answer_number(counts, "points") == 0)
 		say(T("%s: gives no points", "%s：不赠送积分"), path);
-	if (json_integer_value(json_object_get(counts, "top_ups")) == 0)
+	if (answer_number(counts, "top_ups") == 0)
 		say(T("%s: no gifts for top-ups", "%s：充值不赠送"), path);
 }
 
@@ -78,7 +78,7 @@ static void tell_finding(void *data, const struct rule_finding *finding)
 
 static int rules_check(struct ctl *ctl, const struct args *args)
 {
-	const char *path = args->positions[0], *share = args_value(args, "max-share");
+	const char *path = args->positions[0];
 	struct report report = { .path = path };
 	struct rule_file *file;
 	json_t *counts;
@@ -86,7 +86,7 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 	int64_t percent = 100;
 	int r;
 
-	if (share != NULL && args_int(args, "--max-share", share, 0, 100, &percent) != EXIT_OK)
+	if (args_option_int(args, "max-share", 0, 100, &percent) != EXIT_OK)
 		return EXIT_USAGE;
 	file = input_rules(path, &text, &report.len);
 	if (file == NULL)
@@ -128,14 +128,14 @@ static int add_rules(const struct ctl *ctl, const struct rule_file *file,
 
 static int rules_publish(struct ctl *ctl, const struct args *args)
 {
-	const char *path = args->positions[0], *as = args_value(args, "as");
+	const char *path = args->positions[0];
 	json_t *counts, *request, *answer = NULL;
 	struct rule_bytes source = { 0 };
 	struct rule_file *file;
 	int64_t version = 0;
 	int r;
 
-	if (as != NULL && args_int(args, "--as", as, 1, INT64_MAX, &version) != EXIT_OK)
+	if (args_option_int(args, "as", 1, INT64_MAX, &version) != EXIT_OK)
 		return EXIT_USAGE;
 	file = input_rule_source(path, &source);
 	if (file == NULL) {
@@ -146,17 +146,14 @@ static int rules_publish(struct ctl *ctl, const struct args *args)
 	warn_of_nothing(path, counts);
 	request = json_pack("{s:s, s:s*, s:o*}", "reason", args_value(args, "reason"), "at",
 			    args_value(args, "at"), "version",
-			    as != NULL ? json_integer(version) : NULL);
-	if (args_value(args, "dry-run") != NULL)
+			    version != 0 ? json_integer(version) : NULL);
+	if (args_has(args, "dry-run"))
 		json_object_set_new(request, "dry_run", json_true());
 	r = add_rules(ctl, file, &source, request);
 	if (r == EXIT_OK)
 		r = client_ask(ctl, TARGET_HQ, "POST", "/v1/rules", json_incref(request), &answer);
-	if (answer_is_waiting(answer))
-		r = answer_finish_proposal(ctl, r, json_incref(answer));
-	else if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	if (r == EXIT_OK && args_value(args, "dry-run") != NULL)
+	r = answer_finish_change(ctl, r, json_incref(answer));
+	if (r == EXIT_OK && args_has(args, "dry-run"))
 		say(T("this was a dry run: nothing is published", "仅为预演，并未发布"));
 	if (json_array_size(json_object_get(answer, "too_old")) > 0)
 		say(T("the stores named keep their rules until trib-store is upgraded there",
@@ -171,10 +168,8 @@ static int rules_publish(struct ctl *ctl, const struct args *args)
 
 static int rules_show(struct ctl *ctl, const struct args *args)
 {
-	json_t *answer = NULL;
 	char path[PATH_BYTES] = "/v1/rules";
 	int64_t version;
-	int r;
 
 	if (args->positions[0] != NULL) {
 		if (args_int(args, "VERSION", args->positions[0], 1, INT64_MAX, &version) !=
@@ -182,11 +177,7 @@ static int rules_show(struct ctl *ctl, const struct args *args)
 			return EXIT_USAGE;
 		snprintf(path, sizeof(path), "/v1/rules/%lld", (long long)version);
 	}
-	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
-	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
-	json_decref(answer);
-	return r;
+	return answer_print(ctl, TARGET_HQ, "GET", path, NULL);
 }
 
 static int rules_price(struct ctl *ctl, const struct args *args)
@@ -213,7 +204,7 @@ static int read_day(const struct args *args, const char *name, int32_t *ret)
 	    localtime_r(&now, &here) != NULL)
 		*ret = (int32_t)((now + here.tm_gmtoff) / 86400 - (is_today ? 0 : 1));
 	else if (text != NULL && date_parse(text, ret) < 0)
-		return say_usage("rules try",
+		return say_usage(args->name,
 				 T("--%s must be a date such as 2026-12-01, today or yesterday",
 				   "--%s 应为日期（如 2026-12-01）、today 或 yesterday"),
 				 name);
@@ -228,7 +219,7 @@ static int rules_try(struct ctl *ctl, const struct args *args)
 	    read_day(args, "until", &until) != EXIT_OK)
 		return EXIT_USAGE;
 	if (until < since)
-		return say_usage("rules try",
+		return say_usage(args->name,
 				 T("--until is before --since", "--until 早于 --since"));
 	return trial_run(ctl, args->positions[0], since, until);
 }

@@ -44,13 +44,13 @@ static int settlement_show(struct ctl *ctl, const struct args *args)
 	int r = options_check_month(args);
 
 	if (r == EXIT_OK)
-		r = ask_debts(ctl, args->positions[0], args_value(args, "by-store") != NULL,
-			      args_value(args, "pool") != NULL, &debts);
+		r = ask_debts(ctl, args->positions[0], args_has(args, "by-store"),
+			      args_has(args, "pool"), &debts);
 	if (r == EXIT_OK)
 		r = output_print(ctl, debts);
 	if (r == EXIT_OK && json_array_size(output_items(debts)) > 0)
 		say_if_open(ctl, debts);
-	else if (r == EXIT_OK && args_value(args, "by-store") == NULL)
+	else if (r == EXIT_OK && !args_has(args, "by-store"))
 		say(T("no legal entity owes another one; --by-store shows the debts between shops",
 		      "各法人主体之间没有往来；门店之间的往来可用 --by-store 查看"));
 	json_decref(debts);
@@ -155,8 +155,8 @@ static int settlement_statement(struct ctl *ctl, const struct args *args)
 	if (r != EXIT_OK)
 		return r;
 	if ((shop == NULL) == (args->positions[1] == NULL))
-		return say_usage("settlement statement", T("give either ENTITY or --shop",
-							   "请给出 ENTITY 或 --shop，二者选一"));
+		return say_usage(args->name, T("give either ENTITY or --shop",
+					       "请给出 ENTITY 或 --shop，二者选一"));
 	snprintf(path, sizeof(path), "/v1/settlements/%s/lines?%s=%s", s.month,
 		 shop != NULL ? "store" : "entity", client_segment(s.party, party));
 	lines = json_array();
@@ -167,7 +167,7 @@ static int settlement_statement(struct ctl *ctl, const struct args *args)
 	s.is_closed = is_closed(pool);
 	s.lines = sorted = sort_lines(lines);
 	if (r == EXIT_OK)
-		r = print_statement(ctl, &s, pool, args_value(args, "html") != NULL);
+		r = print_statement(ctl, &s, pool, args_has(args, "html"));
 	json_decref(sorted);
 	json_decref(lines);
 	json_decref(pool);

@@ -20,6 +20,11 @@ static int parse_cutoff(const char *s, int *ret)
 	return s[3] < '6' && *ret < 24 * 60 ? 0 : ERR_INVALID;
 }
 
+static const char *store_path(const struct args *args, const char *rest, char ret[PATH_BYTES])
+{
+	return client_path("/v1/stores", args->positions[0], rest, ret);
+}
+
 static int store_list(struct ctl *ctl, const struct args *args)
 {
 	(void)args;
@@ -28,10 +33,9 @@ static int store_list(struct ctl *ctl, const struct args *args)
 
 static int store_show(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	char path[PATH_BYTES];
 
-	snprintf(path, sizeof(path), "/v1/stores/%s", client_segment(args->positions[0], code));
-	return answer_print(ctl, TARGET_HQ, "GET", path, NULL);
+	return answer_print(ctl, TARGET_HQ, "GET", store_path(args, "", path), NULL);
 }
 
 static bool is_number(const char *s)
@@ -77,7 +81,7 @@ static int refuse_typo(const struct ctl *ctl, const char *code)
 }
 
 /* Read --cutoff as minutes after midnight into *ret, if it is there. */
-static int read_cutoff(const struct args *args, const char *command, json_t **ret)
+static int read_cutoff(const struct args *args, json_t **ret)
 {
 	const char *text = args_value(args, "cutoff");
 	int minutes;
@@ -86,7 +90,7 @@ static int read_cutoff(const struct args *args, const char *command, json_t **re
 	if (text == NULL)
 		return EXIT_OK;
 	if (parse_cutoff(text, &minutes) != 0)
-		return say_usage(command,
+		return say_usage(args->name,
 				 T("--cutoff must be a time such as 04:30, not '%s'",
 				   "--cutoff 必须是时间，例如 04:30，而不是“%s”"),
 				 text);
@@ -96,22 +100,19 @@ static int read_cutoff(const struct args *args, const char *command, json_t **re
 
 static int store_set(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	char path[PATH_BYTES];
 	json_t *cutoff;
-	int r = read_cutoff(args, "store set", &cutoff);
+	int r = read_cutoff(args, &cutoff);
 
 	if (r != EXIT_OK)
 		return r;
-	if (cutoff == NULL && args_value(args, "time-zone") == NULL &&
-	    args_value(args, "entity") == NULL && args_value(args, "name") == NULL &&
-	    args_value(args, "name-en") == NULL)
-		return say_usage("store set",
+	if (cutoff == NULL && !args_has(args, "time-zone") && !args_has(args, "entity") &&
+	    !args_has(args, "name") && !args_has(args, "name-en"))
+		return say_usage(args->name,
 				 T("say what to change: --name, --cutoff or --time-zone",
 				   "请指定要修改的内容：--name、--cutoff 或 --time-zone"));
-	snprintf(path, sizeof(path), "/v1/stores/%s/settings",
-		 client_segment(args->positions[0], code));
 	return answer_print(
-		ctl, TARGET_HQ, "POST", path,
+		ctl, TARGET_HQ, "POST", store_path(args, "/settings", path),
 		json_pack("{s:o*, s:s*, s:s*, s:s*, s:s*, s:s}", "cutoff_min", cutoff, "name",
 			  args_value(args, "name"), "name_en", args_value(args, "name-en"),
 			  "entity", args_value(args, "entity"), "time_zone",
@@ -120,16 +121,14 @@ static int store_set(struct ctl *ctl, const struct args *args)
 
 static int store_enroll(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	json_t *body, *cutoff;
-	int64_t region;
-	int r;
+	char path[PATH_BYTES];
+	json_t *body, *cutoff = NULL;
+	int64_t region = 0;
+	int r = args_option_int(args, "region", 1, REGION_MAX, &region);
 
-	if (args_int(args, "--region", args_value(args, "region"), 1, REGION_MAX, &region) !=
-	    EXIT_OK)
-		return EXIT_USAGE;
-	r = read_cutoff(args, "store enroll", &cutoff);
-	if (r == EXIT_OK && args_value(args, "new-form") == NULL)
+	if (r == EXIT_OK)
+		r = read_cutoff(args, &cutoff);
+	if (r == EXIT_OK && !args_has(args, "new-form"))
 		r = refuse_typo(ctl, args->positions[0]);
 	if (r != EXIT_OK) {
 		json_decref(cutoff);
@@ -138,33 +137,26 @@ static int store_enroll(struct ctl *ctl, const struct args *args)
 	body = json_pack("{s:I, s:s*, s:s*, s:o*, s:s}", "region", (json_int_t)region, "entity",
 			 args_value(args, "entity"), "time_zone", args_value(args, "time-zone"),
 			 "cutoff_min", cutoff, "reason", args_value(args, "reason"));
-	snprintf(path, sizeof(path), "/v1/stores/%s/enroll",
-		 client_segment(args->positions[0], code));
-	return enrollment_request(ctl, path, body);
+	return enrollment_request(ctl, store_path(args, "/enroll", path), body);
 }
 
 static int store_move(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	int64_t region;
+	char path[PATH_BYTES];
+	int64_t region = 0;
 
-	if (args_int(args, "--region", args_value(args, "region"), 1, REGION_MAX, &region) !=
-	    EXIT_OK)
+	if (args_option_int(args, "region", 1, REGION_MAX, &region) != EXIT_OK)
 		return EXIT_USAGE;
-	snprintf(path, sizeof(path), "/v1/stores/%s/move",
-		 client_segment(args->positions[0], code));
-	return answer_print(ctl, TARGET_HQ, "POST", path,
+	return answer_print(ctl, TARGET_HQ, "POST", store_path(args, "/move", path),
 			    json_pack("{s:I, s:s}", "region", (json_int_t)region, "reason",
 				      args_value(args, "reason")));
 }
 
 static int store_remove(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	char path[PATH_BYTES];
 
-	snprintf(path, sizeof(path), "/v1/stores/%s/remove",
-		 client_segment(args->positions[0], code));
-	return answer_print(ctl, TARGET_HQ, "POST", path,
+	return answer_print(ctl, TARGET_HQ, "POST", store_path(args, "/remove", path),
 			    json_pack("{s:s}", "reason", args_value(args, "reason")));
 }
 
@@ -184,41 +176,24 @@ static int store_refund(struct ctl *ctl, const struct args *args)
 	return answer_finish(ctl, r, answer);
 }
 
-static int ask(const struct ctl *ctl, const struct args *args, json_t *body, json_t **ret)
-{
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	int r;
-
-	if (args->positions[0] == NULL)
-		snprintf(path, sizeof(path), "/v1/limits");
-	else
-		snprintf(path, sizeof(path), "/v1/stores/%s/%s",
-			 client_segment(args->positions[0], code), args->command->verb);
-	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, ret);
-	if (answer_is_waiting(*ret))
-		return answer_finish_proposal(ctl, r, json_incref(*ret));
-	return r == EXIT_OK ? output_print(ctl, *ret) : r;
-}
-
 static int store_lives(struct ctl *ctl, const struct args *args)
 {
-	json_t *answer = NULL;
-	int r = ask(ctl, args, NULL, &answer);
+	char path[PATH_BYTES];
 
-	json_decref(answer);
-	return r;
+	return answer_print(ctl, TARGET_HQ, "GET", store_path(args, "/lives", path), NULL);
 }
 
 static int store_limit(struct ctl *ctl, const struct args *args)
 {
 	const char *set = args_value(args, "set"), *reason = args_value(args, "reason");
+	char path[PATH_BYTES] = "/v1/limits";
 	json_t *body = NULL, *answer = NULL;
 	int64_t fen;
 	int r;
 
 	if ((set == NULL) != (reason == NULL))
-		return say_usage("store limit", T("--set and --reason go together",
-						  "--set 和 --reason 必须同时给出"));
+		return say_usage(args->name, T("--set and --reason go together",
+					       "--set 和 --reason 必须同时给出"));
 	if (set != NULL && strcmp(set, "default") == 0) {
 		body = json_pack("{s:b, s:s}", "by_default", 1, "reason", reason);
 	} else if (set != NULL) {
@@ -226,30 +201,35 @@ static int store_limit(struct ctl *ctl, const struct args *args)
 			return EXIT_USAGE;
 		body = json_pack("{s:I, s:s}", "away_limit", (json_int_t)fen, "reason", reason);
 	}
-	r = ask(ctl, args, body, &answer);
+	if (args->positions[0] != NULL)
+		store_path(args, "/limit", path);
+	r = client_ask(ctl, TARGET_HQ, body != NULL ? "POST" : "GET", path, body, &answer);
+	r = answer_finish_change(ctl, r, answer);
 	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
 		say(T("amounts are in fen: 1000000 is 10,000.00.",
 		      "金额单位为分：1000000 即 1 万元。"));
-	json_decref(answer);
 	return r;
 }
 
 static bool is_stolen(const struct args *args)
 {
 	return strcmp(args->command->verb, "revoke") == 0 ||
-	       (strcmp(args->command->verb, "replace") == 0 && args_value(args, "stolen") != NULL);
+	       (strcmp(args->command->verb, "replace") == 0 && args_has(args, "stolen"));
 }
 
 /* Make the call, and say what becomes of the old box's value. Takes body. */
 static int end_life(const struct ctl *ctl, const struct args *args, json_t *body)
 {
+	char path[PATH_BYTES], verb[16];
 	json_t *answer = NULL;
 	long long fen;
 	int r;
 
 	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
-	r = ask(ctl, args, body, &answer);
-	fen = json_integer_value(json_object_get(answer, "stranded"));
+	snprintf(verb, sizeof(verb), "/%s", args->command->verb);
+	r = client_ask(ctl, TARGET_HQ, "POST", store_path(args, verb, path), body, &answer);
+	r = answer_finish_change(ctl, r, json_incref(answer));
+	fen = answer_number(answer, "stranded");
 	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
 		say(T("that box is shut out for ever.", "该主机已被永久吊销。"));
 	if (r != EXIT_OK || fen == 0 || answer_is_waiting(answer) || ctl->format != FORMAT_TABLE)
@@ -274,8 +254,8 @@ static int end_life(const struct ctl *ctl, const struct args *args, json_t *body
 
 static json_t *flags(const struct args *args)
 {
-	return json_pack("{s:b, s:b}", "yes", args_value(args, "yes") != NULL, "release",
-			 args_value(args, "release") != NULL);
+	return json_pack("{s:b, s:b}", "yes", args_has(args, "yes"), "release",
+			 args_has(args, "release"));
 }
 
 static int store_replace(struct ctl *ctl, const struct args *args)
@@ -296,7 +276,7 @@ static int store_close(struct ctl *ctl, const struct args *args)
 {
 	json_t *body = flags(args);
 
-	if (args_value(args, "home") != NULL)
+	if (args_has(args, "home"))
 		json_object_set_new(body, "home", json_string(args_value(args, "home")));
 	return end_life(ctl, args, body);
 }
@@ -304,10 +284,9 @@ static int store_close(struct ctl *ctl, const struct args *args)
 /* As end_life(), for the life that --life names. */
 static int end_named_life(const struct ctl *ctl, const struct args *args, json_t *body)
 {
-	const char *text = args_value(args, "life");
 	int64_t life = 0;
 
-	if (text != NULL && args_int(args, "--life", text, 1, INCARNATION_MAX, &life) != EXIT_OK) {
+	if (args_option_int(args, "life", 1, INCARNATION_MAX, &life) != EXIT_OK) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
@@ -326,6 +305,11 @@ static int store_release(struct ctl *ctl, const struct args *args)
 	return end_named_life(ctl, args, json_object());
 }
 
+#define TIME_ZONE { "time-zone", "TZ", false, "such as Asia/Shanghai", "时区，例如 Asia/Shanghai" }
+#define CUTOFF                                                             \
+	{ "cutoff", "HH:MM", false,                                        \
+	  "when its business day begins; until then the last one goes on", \
+	  "营业日开始的时间；此前的交易计入前一天" }
 #define RELEASE_NOW \
 	{ "release", NULL, false, "release what the box held at once", "立即释放该主机持有的余额" }
 #define EVEN_IF_HEARD                                                   \
@@ -343,11 +327,8 @@ const struct command store_commands[] = {
 	  .positions = { { "CODE", true } },
 	  .options = { { "region", "N", true, "the region that it belongs to", "所属区域" },
 		       { "entity", "NAME", false, "legal entity", "法人主体" },
-		       { "time-zone", "TZ", false, "such as Asia/Shanghai",
-			 "时区，例如 Asia/Shanghai" },
-		       { "cutoff", "HH:MM", false,
-			 "when its business day begins; until then the last one goes on",
-			 "营业日开始的时间；此前的交易计入前一天" },
+		       TIME_ZONE,
+		       CUTOFF,
 		       { "new-form", NULL, false, "accept a CODE unlike all others",
 			 "确认使用与其他门店格式不同的代码" },
 		       REASON },
@@ -455,11 +436,8 @@ const struct command store_commands[] = {
 	  .run = store_refund },
 	{ .verb = "set",
 	  .positions = { { "CODE", true } },
-	  .options = { { "cutoff", "HH:MM", false,
-			 "when its business day begins; until then the last one goes on",
-			 "营业日开始的时间；此前的交易计入前一天" },
-		       { "time-zone", "TZ", false, "such as Asia/Shanghai",
-			 "时区，例如 Asia/Shanghai" },
+	  .options = { CUTOFF,
+		       TIME_ZONE,
 		       { "name", "TEXT", false, "what the console calls it",
 			 "店名，显示在管理后台" },
 		       { "name-en", "TEXT", false, "the same in English, if that differs",

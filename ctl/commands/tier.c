@@ -9,8 +9,8 @@ static int tier_list(struct ctl *ctl, const struct args *args)
 {
 	char query[PATH_BYTES], segment[PATH_BYTES / 2];
 
-	if (args->positions[0] == NULL && args_value(args, "after") != NULL)
-		return say_usage("tier list",
+	if (args->positions[0] == NULL && args_has(args, "after"))
+		return say_usage(args->name,
 				 T("--after needs TIER", "使用 --after 时必须给出 TIER"));
 	if (args->positions[0] == NULL)
 		return print_pages(ctl, args, "/v1/tiers");
@@ -25,16 +25,16 @@ static int tier_set(struct ctl *ctl, const struct args *args)
 	struct args named = *args;
 	int32_t day;
 
-	if (tier == NULL && args_value(args, "card-file") != NULL) { /* it stands for ACCOUNT */
+	if (tier == NULL && args_has(args, "card-file")) { /* it stands for ACCOUNT */
 		tier = named.positions[0];
 		named.positions[0] = NULL;
 	}
-	if (args_value(args, "revoke") != NULL ? tier != NULL || until != NULL :
-						 tier == NULL || until == NULL)
-		return say_usage("tier set", T("give either TIER and --until, or --revoke",
+	if (args_has(args, "revoke") ? tier != NULL || until != NULL :
+				       tier == NULL || until == NULL)
+		return say_usage(args->name, T("give either TIER and --until, or --revoke",
 					       "请给出 TIER 和 --until，或者只给出 --revoke"));
 	if (until != NULL && date_parse(until, &day) < 0)
-		return say_usage("tier set", T("--until wants a date such as 2027-01-31",
+		return say_usage(args->name, T("--until wants a date such as 2027-01-31",
 					       "--until 应为日期，例如 2027-01-31"));
 	return post_to_account(ctl, &named, "tier",
 			       json_pack("{s:s, s:s*, s:s}", "tier", tier != NULL ? tier : "",
@@ -44,8 +44,7 @@ static int tier_set(struct ctl *ctl, const struct args *args)
 const struct command tier_commands[] = {
 	{ .verb = "list",
 	  .positions = { { "TIER", false } },
-	  .options = { { "after", "PLACE", false, "go on where an earlier list ended",
-			 "从上一次列表结束的位置继续" } },
+	  .options = { AFTER },
 	  .en = "List the tiers, or the accounts that have one",
 	  .zh = "列出会员等级，或某个等级的账户",
 	  .more_en =
@@ -61,8 +60,7 @@ const struct command tier_commands[] = {
 			 "截止日期（含当天），例如 2027-01-31" },
 		       { "revoke", NULL, false, "take back the tier that was given by hand",
 			 "撤回人工授予的等级" },
-		       { "card-file", "FILE", false, "read the card number from FILE; - is stdin",
-			 "从文件读取卡号，- 为标准输入" },
+		       CARD_FILE,
 		       REASON },
 	  .en = "Give an account a tier by hand, up to a last day",
 	  .zh = "人工授予账户等级，直到截止日期",

@@ -46,7 +46,7 @@ static int find_hq(const struct ctl *ctl, const struct args *args, struct servic
 	json_t *password, *answer = NULL;
 	int r = service_find(ctl, TARGET_HQ, s);
 
-	if (r != EXIT_OK || args_value(args, "sign-in") == NULL)
+	if (r != EXIT_OK || !args_has(args, "sign-in"))
 		return r;
 	password = read_password(T("Password: ", "密码："));
 	if (password == NULL)
@@ -62,15 +62,12 @@ static int find_hq(const struct ctl *ctl, const struct args *args, struct servic
 
 static int add_days(const struct args *args, json_t *body)
 {
-	const char *text = args_value(args, "days");
-	int64_t days;
+	int64_t days = 0;
+	int r = args_option_int(args, "days", 1, 366, &days);
 
-	if (text == NULL)
-		return EXIT_OK;
-	if (args_int(args, "--days", text, 1, 366, &days) != EXIT_OK)
-		return EXIT_USAGE;
-	(void)json_object_set_new(body, "days", json_integer(days));
-	return EXIT_OK;
+	if (days != 0)
+		(void)json_object_set_new(body, "days", json_integer(days));
+	return r;
 }
 
 static int add_regions(const struct args *args, json_t *body)
@@ -83,7 +80,7 @@ static int add_regions(const struct args *args, json_t *body)
 	snprintf(list, sizeof(list), "[%s]", text);
 	if (json_object_set_new(body, "regions", json_loads(list, 0, NULL)) == 0)
 		return EXIT_OK;
-	return say_usage(command_name(args->command, list),
+	return say_usage(args->name,
 			 T("--region takes numbers, as in 1,2", "--region 应为区域编号，例如 1,2"));
 }
 
@@ -110,11 +107,8 @@ static int change(const struct ctl *ctl, const struct args *args, const struct s
 
 static int user_list(struct ctl *ctl, const struct args *args)
 {
-	json_t *answer = NULL;
-	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/users", NULL, &answer);
-
 	(void)args;
-	return answer_finish(ctl, r, answer);
+	return answer_print(ctl, TARGET_HQ, "GET", "/v1/users", NULL);
 }
 
 static int user_add(struct ctl *ctl, const struct args *args)
@@ -124,7 +118,7 @@ static int user_add(struct ctl *ctl, const struct args *args)
 	int r = add_regions(args, body);
 
 	r = change(ctl, args, NULL, r == EXIT_OK ? add_days(args, body) : r, body);
-	if (r == EXIT_OK && args_value(args, "role") == NULL && ctl->format == FORMAT_TABLE)
+	if (r == EXIT_OK && !args_has(args, "role") && ctl->format == FORMAT_TABLE)
 		say(T("without --role the role is operations, which may approve; tribctl user role changes it",
 		      "未指定 --role，角色默认为运营（operations），有审批权；可用 tribctl user role 更改"));
 	return r;

@@ -1,6 +1,6 @@
 /* `tribctl version`: shows the versions of tribctl and of the daemons. */
+#include "ctl/answer.h"
 #include "ctl/client.h"
-#include "ctl/output.h"
 #include "ctl/text.h"
 
 static int version_show(struct ctl *ctl, const struct args *args)
@@ -23,8 +23,7 @@ static int version_show(struct ctl *ctl, const struct args *args)
 			worst = r;
 		json_decref(answer);
 	}
-	r = output_print(ctl, versions);
-	json_decref(versions);
+	r = answer_finish(ctl, EXIT_OK, versions);
 	return r != EXIT_OK ? r : worst;
 }
 

@@ -18,7 +18,7 @@ static int ask(const struct ctl *ctl, const struct args *args, json_t **ret)
 	snprintf(path, sizeof(path), "/v1/periods/%s/vouchers?entity=%s&per=%s",
 		 client_segment(args->positions[0], month),
 		 client_segment(args->positions[1], entity),
-		 args_value(args, "daily") != NULL ? "day" : "month");
+		 args_has(args, "daily") ? "day" : "month");
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
 	if (r == EXIT_OK && strcmp(answer_text(*ret, "state"), "closed") != 0)
 		say(T("the month is not closed, so these vouchers may still change",
@@ -36,18 +36,17 @@ static int voucher_list(struct ctl *ctl, const struct args *args)
 
 static int voucher_export(struct ctl *ctl, const struct args *args)
 {
-	const char *first = args_value(args, "first");
 	struct voucher_map map = { 0 };
 	int64_t number = 1;
 	json_t *answer = NULL;
 	int r;
 
-	if (first != NULL && args_int(args, "--first", first, 1, FIRST_MAX, &number) != EXIT_OK)
+	if (args_option_int(args, "first", 1, FIRST_MAX, &number) != EXIT_OK)
 		return EXIT_USAGE;
 	r = voucher_map_read(args_value(args, "map"), &map);
 	if (r == EXIT_OK && (map.is_xlsx || map.is_gbk) && isatty(STDOUT_FILENO))
-		r = say_usage("voucher export", T("this file is not for the screen: add  > FILE",
-						  "该文件无法在终端显示，请在命令后加上 > 文件名"));
+		r = say_usage(args->name, T("this file is not for the screen: add  > FILE",
+					    "该文件无法在终端显示，请在命令后加上 > 文件名"));
 	if (r == EXIT_OK)
 		r = ask(ctl, args, &answer);
 	if (r == EXIT_OK)
@@ -57,11 +56,14 @@ static int voucher_export(struct ctl *ctl, const struct args *args)
 	return r;
 }
 
+#define DAILY                                                                        \
+	{ "daily", NULL, false, "one for each shop and day; default: for the month", \
+	  "每店每日一张凭证，默认每店每月一张" }
+
 const struct command voucher_commands[] = {
 	{ .verb = "list",
 	  .positions = { { "MONTH", true }, { "ENTITY", true } },
-	  .options = { { "daily", NULL, false, "one for each shop and day; default: for the month",
-			 "每店每日一张凭证，默认每店每月一张" } },
+	  .options = { DAILY },
 	  .en = "List a legal entity's vouchers for a month",
 	  .zh = "列出某法人主体某月的记账凭证",
 	  .run = voucher_list },
@@ -69,8 +71,7 @@ const struct command voucher_commands[] = {
 	  .positions = { { "MONTH", true }, { "ENTITY", true } },
 	  .options = { { "map", "FILE", true, "the program's columns and account codes",
 			 "映射文件：财务软件的各列和科目代码" },
-		       { "daily", NULL, false, "one for each shop and day; default: for the month",
-			 "每店每日一张凭证，默认每店每月一张" },
+		       DAILY,
 		       { "first", "N", false, "the number of the first voucher; default 1",
 			 "起始凭证号，默认 1" } },
 	  .en = "Write these vouchers as a file for an accounting program",

@@ -112,11 +112,10 @@ static void put_card(void *ctx, struct old_card *c, const json_t *item)
 
 static int send_back(struct going *g, const char *reason, int64_t patience_s)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	int r;
+	char path[PATH_BYTES];
+	int r = import_ask(&g->x, client_path("/v1/imports", g->x.store, "/back", path),
+			   json_pack("{s:s}", "reason", reason));
 
-	snprintf(path, sizeof(path), "/v1/imports/%s/back", client_segment(g->x.store, code));
-	r = import_ask(&g->x, path, json_pack("{s:s}", "reason", reason));
 	if (r == EXIT_OK)
 		r = await_shops(g, patience_s);
 	fprintf(g->out, "\ufeff%s\r\n",

@@ -202,12 +202,11 @@ int import_send(struct import *x, const char *reason, import_answered *on_item, 
 
 int import_state(const struct import *x, const char *store, json_t **state)
 {
-	char path[PATH_BYTES], code[PATH_BYTES / 2];
+	char path[PATH_BYTES];
 
 	json_decref(*state);
 	*state = NULL;
-	snprintf(path, sizeof(path), "/v1/imports/%s", client_segment(store, code));
-	return client_call(&x->hq, "GET", path, NULL, state);
+	return client_call(&x->hq, "GET", client_path("/v1/imports", store, "", path), NULL, state);
 }
 
 int import_ask(const struct import *x, const char *path, json_t *body)

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/io/rules/pricer.h"
+#include "ctl/answer.h"
 #include "ctl/input.h"
-#include "ctl/output.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
 
@@ -128,7 +128,6 @@ static int price_all(const struct ctl *ctl, struct pricer *p, const char *path, 
 	bool for_people = ctl->format == FORMAT_TABLE;
 	json_t *ret = NULL, *one;
 	size_t i;
-	int r;
 
 	if (!json_is_array(receipts)) {
 		ret = price_json(p, receipts, for_people, path);
@@ -149,11 +148,7 @@ static int price_all(const struct ctl *ctl, struct pricer *p, const char *path, 
 			json_array_append_new(ret, priced);
 		}
 	}
-	if (ret == NULL)
-		return EXIT_FAILED;
-	r = output_print(ctl, ret);
-	json_decref(ret);
-	return r;
+	return ret != NULL ? answer_finish(ctl, EXIT_OK, ret) : EXIT_FAILED;
 }
 
 static json_t *read_receipts(const char *path)

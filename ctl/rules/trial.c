@@ -6,6 +6,7 @@
 
 #include "common/io/date.h"
 #include "common/io/rules/rule_trial.h"
+#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/input.h"
 #include "ctl/output.h"
@@ -20,11 +21,6 @@ struct trial {
 	int told; /* percent of them that the progress showed last */
 };
 
-static int64_t number_of(const json_t *o, const char *field)
-{
-	return json_integer_value(json_object_get(o, field));
-}
-
 /* A terminal gets one line that changes, a log one line for each tenth. */
 static void tell_progress(struct trial *t)
 {
@@ -35,18 +31,18 @@ static void tell_progress(struct trial *t)
 		return;
 	t->told = percent;
 	fprintf(stderr, T("%3d %%: %lld receipts priced", "%3d%%：已试算 %lld 张小票"), percent,
-		(long long)number_of(t->costs.sums, "receipts"));
+		answer_number(t->costs.sums, "receipts"));
 	fputc(is_terminal && percent < 100 ? '\r' : '\n', stderr);
 }
 
 /* Price one journal's receipts, page by page. *n_failed counts those that can't be priced. */
 static int try_run(struct trial *t, const json_t *run, int64_t *n_failed)
 {
-	int64_t last = number_of(run, "to");
+	int64_t last = answer_number(run, "to");
 
 	t->costs.by.store = json_string_value(json_object_get(run, "store"));
-	t->costs.by.region = (int32_t)number_of(run, "region");
-	for (int64_t from = number_of(run, "from"); from <= last && t->costs.by.store != NULL;
+	t->costs.by.region = (int32_t)answer_number(run, "region");
+	for (int64_t from = answer_number(run, "from"); from <= last && t->costs.by.store != NULL;
 	     from += PAGE_SEQS) {
 		int64_t to = last - from < PAGE_SEQS ? last : from + PAGE_SEQS - 1;
 		char path[PATH_BYTES], code[PATH_BYTES / 2];
@@ -54,8 +50,8 @@ static int try_run(struct trial *t, const json_t *run, int64_t *n_failed)
 		int r;
 
 		snprintf(path, sizeof(path), "/v1/receipts/%s?incarnation=%lld&from=%lld&to=%lld",
-			 client_segment(t->costs.by.store, code),
-			 (long long)number_of(run, "incarnation"), (long long)from, (long long)to);
+			 client_segment(t->costs.by.store, code), answer_number(run, "incarnation"),
+			 (long long)from, (long long)to);
 		r = client_ask(t->ctl, TARGET_HQ, "GET", path, NULL, &page);
 		if (r != EXIT_OK)
 			return r;
@@ -98,8 +94,8 @@ static int try_all(struct trial *t)
 		return r;
 	runs = output_items(answer);
 	for (size_t i = 0; i < json_array_size(runs); i++)
-		t->all += number_of(json_array_get(runs, i), "to") -
-			  number_of(json_array_get(runs, i), "from") + 1;
+		t->all += answer_number(json_array_get(runs, i), "to") -
+			  answer_number(json_array_get(runs, i), "from") + 1;
 	for (size_t i = 0; i < json_array_size(runs) && r == EXIT_OK && t->all > 0; i++)
 		r = try_run(t, json_array_get(runs, i), &n_failed);
 	json_decref(answer);
@@ -114,7 +110,7 @@ static int try_all(struct trial *t)
 		say(T("%lld receipts are left out: by these rules they have too many discounts or points",
 		      "有 %lld 张小票未计入：按此规则，其优惠或积分超出上限"),
 		    (long long)n_failed);
-	else if (number_of(t->costs.sums, "receipts") == 0)
+	else if (answer_number(t->costs.sums, "receipts") == 0)
 		say(T("the books have no receipts of these days", "账上没有这几天的小票"));
 	return r == EXIT_OK && n_failed > 0 ? EXIT_PARTLY : r;
 }
