@@ -1,10 +1,408 @@
 /* `tribctl db`: migrates HQ's database, and limits the logins for reports. */
-#include "ctl/commands.h"
+#include <errno.h>
+#include <jansson.h>
+#include <libpq-fe.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/io/fault.h"
+#include "ctl/migrations.h"
+#include "ctl/output.h"
+#include "ctl/text.h"
+
+#define WAIT_MS 200
+#define ADMIT_PEOPLE CALL_IF_THERE("trib.admit_people()")
+#define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
+
+/* Any login may take any advisory lock. So where we don't get ours, we only wait for one who may make
+ * migrations, too. The number is any that no other program locks. */
+#define LOCK_SQL                                                                          \
+	"SELECT CASE WHEN pg_try_advisory_lock(key) THEN true ELSE NOT EXISTS ("          \
+	"SELECT 1 FROM pg_locks l JOIN pg_stat_activity a USING (pid)"                    \
+	" WHERE l.locktype = 'advisory' AND l.granted AND a.datname = current_database()" \
+	" AND l.objsubid = 1 AND l.classid::int8 << 32 | l.objid::int8 = key"             \
+	" AND has_database_privilege(a.usesysid, current_database(), 'CREATE')) END"      \
+	" FROM (VALUES (7310570061)) AS lock (key)"
+
+/* Print the first line of PostgreSQL's message, and return the exit code for it. */
+static int tell_sql(PGconn *pg, const PGresult *res, const char *what)
+{
+	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
+	const char *message = PQerrorMessage(pg);
+
+	say("%s: %.*s", what, (int)strcspn(message, "\n"), message);
+	if (PQstatus(pg) == CONNECTION_BAD)
+		return EXIT_UNREACHABLE;
+	return state != NULL && strcmp(state, "42501") == 0 ? EXIT_DENIED : EXIT_FAILED;
+}
+
+/* Run statements without parameters or results. ret_state gets the SQLSTATE of a failure. */
+static int run_and_keep(PGconn *pg, const char *sql, const char *what, char ret_state[6])
+{
+	PGresult *res = PQexec(pg, sql);
+	ExecStatusType status = PQresultStatus(res);
+	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
+	int r = EXIT_OK;
+
+	if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK && status != PGRES_EMPTY_QUERY)
+		r = tell_sql(pg, res, what);
+	snprintf(ret_state, 6, "%s", state != NULL ? state : "");
+	PQclear(res);
+	return r;
+}
+
+static int run_sql(PGconn *pg, const char *sql, const char *what)
+{
+	char state[6];
+
+	return run_and_keep(pg, sql, what, state);
+}
+
+/* One migrator at a time; the lock ends with the connection. If somebody who may not migrate holds it,
+ * and two migrate at once, one of them fails: a migration's number is recorded only once. */
+static int take_lock(PGconn *pg)
+{
+	const struct timespec pause = { .tv_nsec = WAIT_MS * 1000000L };
+
+	for (bool is_told = false;; is_told = true) {
+		PGresult *res = PQexec(pg, LOCK_SQL);
+		bool is_known = PQresultStatus(res) == PGRES_TUPLES_OK;
+		bool is_ours = is_known && *PQgetvalue(res, 0, 0) == 't';
+		int r = is_known ? EXIT_OK : tell_sql(pg, res, T("advisory lock", "咨询锁"));
+
+		PQclear(res);
+		if (is_ours || !is_known)
+			return r;
+		if (!is_told)
+			say(T("waiting for another migration to end", "等待另一个迁移结束"));
+		nanosleep(&pause, NULL);
+	}
+}
+
+/* Check that the database's migrations are the same as the files. *ret: how many it has. */
+static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
+{
+	PGresult *res;
+	size_t n;
+	int r = EXIT_FAILED;
+
+	*ret = 0;
+	res = PQexec(pg, "SELECT to_regclass('trib.schema_migration') IS NOT NULL");
+	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
+		r = tell_sql(pg, res, "schema_migration");
+		PQclear(res);
+		return r;
+	}
+	n = *PQgetvalue(res, 0, 0) == 't';
+	PQclear(res);
+	if (n == 0)
+		return EXIT_OK;
+	res = PQexec(pg, "SELECT version, name, hash FROM trib.schema_migration ORDER BY version");
+	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
+		r = tell_sql(pg, res, "schema_migration");
+		goto done;
+	}
+	n = (size_t)PQntuples(res);
+	for (size_t i = 0; i < n; i++) {
+		const char *version = PQgetvalue(res, (int)i, 0),
+			   *name = PQgetvalue(res, (int)i, 1);
+
+		if (i >= m->n || atoi(version) != m->list[i].version) {
+			say(T("the database has migration %s (%s), which this version does not "
+			      "know; install the newer version",
+			      "数据库已执行迁移 %s（%s），而本版本没有该迁移，请安装更新的版本"),
+			    version, name);
+			goto done;
+		}
+		if (strcmp(PQgetvalue(res, (int)i, 2), m->list[i].hash) != 0) {
+			say(T("%s was applied, but has changed since; nothing was done",
+			      "%s 在执行之后被改动，未做任何操作"),
+			    m->list[i].file);
+			goto done;
+		}
+	}
+	*ret = n;
+	r = EXIT_OK;
+done:
+	PQclear(res);
+	return r;
+}
+
+/* Record the migration in trib.schema_migration. This must come after the migration itself, because
+ * the first one creates the schema trib. */
+static int record(PGconn *pg, const struct migration *m)
+{
+	const char *params[3];
+	char version[16];
+	PGresult *res;
+	int r = run_sql(pg,
+			"CREATE SCHEMA IF NOT EXISTS trib;"
+			"CREATE TABLE IF NOT EXISTS trib.schema_migration ("
+			"version int PRIMARY KEY, name text NOT NULL, hash text NOT NULL, "
+			"applied_at timestamptz NOT NULL DEFAULT now())",
+			"schema_migration");
+
+	if (r != EXIT_OK)
+		return r;
+	snprintf(version, sizeof(version), "%d", m->version);
+	params[0] = version;
+	params[1] = m->name;
+	params[2] = m->hash;
+	res = PQexecParams(pg,
+			   "INSERT INTO trib.schema_migration (version, name, hash) "
+			   "VALUES ($1, $2, $3)",
+			   3, NULL, params, NULL, NULL, 0);
+	if (PQresultStatus(res) != PGRES_COMMAND_OK)
+		r = tell_sql(pg, res, "schema_migration");
+	PQclear(res);
+	return r;
+}
+
+/* Call a function of the database, if it has it: older databases do not. */
+#define CALL_IF_THERE(name)                                      \
+	"DO $$ BEGIN IF to_regprocedure('" name "') IS NOT NULL" \
+	" THEN PERFORM " name "; END IF; END $$"
+
+/* A login that reads reports can keep its transaction open for ever. A migration that waits for it
+ * would hold up trib-hq, too, so we give up after a while: by default, or after the session's own
+ * lock_timeout. */
+#define BEGIN_SQL                                                            \
+	"BEGIN; SET LOCAL client_min_messages = warning; SELECT set_config(" \
+	"'lock_timeout', coalesce(nullif(current_setting('lock_timeout'), '0'), '20s'), true)"
+#define OPEN_SQL                                                                                    \
+	"SELECT string_agg(DISTINCT format('%s (pid %s)', a.usename, a.pid), ', ')"                 \
+	" FROM pg_locks l JOIN pg_stat_activity a USING (pid) WHERE a.datname = current_database()" \
+	" AND l.locktype = 'relation' AND l.granted AND a.pid <> pg_backend_pid()"
+
+/* Tell whose open transactions a migration may have waited for. */
+static void tell_open(PGconn *pg)
+{
+	PGresult *res = PQexec(pg, OPEN_SQL);
+
+	if (PQresultStatus(res) == PGRES_TUPLES_OK && !PQgetisnull(res, 0, 0))
+		say(T("open transactions: %s; end them by select pg_terminate_backend(PID), and "
+		      "migrate again",
+		      "未结束的事务：%s。请执行 select pg_terminate_backend(PID) 结束它们，然后重新迁移"),
+		    PQgetvalue(res, 0, 0));
+	PQclear(res);
+}
+
+/* Run a file within the open transaction. ret_state gets the SQLSTATE of a failure. */
+static int run_file(PGconn *pg, const char *file, const char *text, char ret_state[6])
+{
+	int r = run_and_keep(pg, text, file, ret_state);
+
+	if (r == EXIT_OK && PQtransactionStatus(pg) != PQTRANS_INTRANS) {
+		say(T("%s ends its own transaction", "%s 自行结束了事务"), file);
+		return EXIT_FAILED;
+	}
+	return r;
+}
+
+/* Migration 0045 fails without this setting. A tribctl from before schema/ would otherwise record the
+ * newer migrations without applying schema/. */
+#define KNOWS_SCHEMA_SQL "SET LOCAL trib.knows_schema = on"
+
+/* While a migration moves a table in steps, stubs replace trib.open_books() and the views of that table.
+ * schema/ would overwrite the stubs before the first step, so it must wait for the next migration. */
+#define NO_STEPS_SQL                                                                                  \
+	"DO $$ BEGIN IF to_regproc('trib.migration_step') IS NOT NULL THEN RAISE EXCEPTION"           \
+	" 'a migration with steps cannot apply schema/: move its first line to a further migration';" \
+	" END IF; END $$"
+
+/* Apply one migration in one transaction, together with schema/ if the migration names its hash. */
+static int apply(PGconn *pg, const struct migrations *all, const struct migration *m)
+{
+	int r = run_sql(pg, BEGIN_SQL ";" KNOWS_SCHEMA_SQL, m->file);
+	char state[6] = "";
+
+	if (r == EXIT_OK)
+		r = run_file(pg, m->file, m->text, state);
+	if (r == EXIT_OK && m->applies_schema)
+		r = run_sql(pg, NO_STEPS_SQL, m->file);
+	for (size_t i = 0; r == EXIT_OK && m->applies_schema && i < all->n_schema; i++)
+		r = run_file(pg, all->schema[i].file, all->schema[i].text, state);
+	if (r == EXIT_OK)
+		r = record(pg, m);
+	if (r == EXIT_OK)
+		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.keep_grants()"), m->file);
+	if (r == EXIT_OK)
+		return run_sql(pg, "COMMIT", m->file);
+	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
+		PQclear(PQexec(pg, "ROLLBACK"));
+	if (strcmp(state, LOCK_NOT_AVAILABLE) == 0)
+		tell_open(pg);
+	return r;
+}
+
+/* A migration that moves a large table leaves a function behind, trib.migration_step(). Each call moves a part, in a
+ * transaction of its own, and tells how many rows are done and how many there are; or nothing once all are done. If we
+ * are stopped, the next `db migrate` goes on here. */
+#define STEP_SQL "SELECT done, total FROM trib.migration_step()"
+
+static int take_step(PGconn *pg, const char *file, bool *ret_is_done)
+{
+	bool is_locked = false;
+	PGresult *res;
+	int r = run_sql(pg, BEGIN_SQL, file);
+
+	if (r != EXIT_OK)
+		return r;
+	res = PQexec(pg, STEP_SQL);
+	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
+		const char *found = PQresultErrorField(res, PG_DIAG_SQLSTATE);
+
+		r = tell_sql(pg, res, file);
+		is_locked = found != NULL && strcmp(found, LOCK_NOT_AVAILABLE) == 0;
+	}
+	*ret_is_done = r == EXIT_OK && PQgetisnull(res, 0, 0);
+	if (r == EXIT_OK && !*ret_is_done)
+		say(T("%s: %s of %s rows moved", "%s：已移动 %s 行，共 %s 行"), file,
+		    PQgetvalue(res, 0, 0), PQgetvalue(res, 0, 1));
+	PQclear(res);
+	if (r == EXIT_OK && *ret_is_done)
+		r = run_sql(pg, "DROP FUNCTION trib.migration_step()", file);
+	if (r == EXIT_OK)
+		return run_sql(pg, "COMMIT", file);
+	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
+		PQclear(PQexec(pg, "ROLLBACK"));
+	if (is_locked)
+		tell_open(pg);
+	return r;
+}
+
+/* Take all steps that the last migration has left. */
+static int take_steps(PGconn *pg, const char *file)
+{
+	PGresult *res = PQexec(pg, "SELECT to_regproc('trib.migration_step') IS NULL");
+	bool is_done = PQresultStatus(res) == PGRES_TUPLES_OK && *PQgetvalue(res, 0, 0) == 't';
+	int r = PQresultStatus(res) == PGRES_TUPLES_OK ? EXIT_OK : tell_sql(pg, res, file);
+
+	PQclear(res);
+	while (r == EXIT_OK && !is_done) {
+		r = take_step(pg, file, &is_done);
+		FAULT_POINT("ctl.migration_step");
+	}
+	return r;
+}
+
+/* Apply the missing migrations. Then print all that the database has, also if one failed. */
+static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
+{
+	json_t *rows = json_array();
+	size_t n_applied = 0;
+	int r = take_lock(pg), printed;
+
+	if (r == EXIT_OK)
+		r = compare_applied(pg, m, &n_applied);
+	if (r == EXIT_OK) /* roles are no part of a dump that was restored */
+		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.give_back_grants()"),
+			    T("the reports' roles", "报表角色"));
+	if (r != EXIT_OK) {
+		json_decref(rows);
+		return r;
+	}
+	for (size_t i = 0; i < m->n && r == EXIT_OK; i++) {
+		if (i >= n_applied)
+			r = apply(pg, m, &m->list[i]);
+		if (r == EXIT_OK && i + 1 >= n_applied)
+			r = take_steps(pg, m->list[i].file);
+		if (r == EXIT_OK)
+			(void)json_array_append_new(
+				rows, json_pack("{s:i, s:s, s:s}", "version", m->list[i].version,
+						"name", m->list[i].name, "state",
+						i < n_applied ? "present" : "applied"));
+	}
+	printed = output_print(ctl, rows);
+	json_decref(rows);
+	return r != EXIT_OK ? r : printed;
+}
+
+/* Connect to the database that the command names. EXIT_OK: call PQfinish(*ret). */
+static int connect_to(const struct args *args, PGconn **ret)
+{
+	const char *conninfo = args_value(args, "postgres");
+	PGconn *pg;
+
+	if (conninfo == NULL)
+		conninfo = getenv("TRIB_POSTGRES");
+	if (conninfo == NULL || *conninfo == '\0')
+		return say_usage(args->name, T("give --postgres CONNINFO or set TRIB_POSTGRES",
+					       "请使用 --postgres CONNINFO 或设置 TRIB_POSTGRES"));
+	pg = PQconnectdb(conninfo);
+	if (pg == NULL || PQstatus(pg) != CONNECTION_OK) {
+		const char *why = pg != NULL ? PQerrorMessage(pg) : "";
+
+		say(T("PostgreSQL cannot be reached: %.*s", "无法连接 PostgreSQL：%.*s"),
+		    (int)strcspn(why, "\n"), why);
+		PQfinish(pg);
+		return EXIT_UNREACHABLE;
+	}
+	*ret = pg;
+	return EXIT_OK;
+}
+
+static int db_migrate(struct ctl *ctl, const struct args *args)
+{
+	struct migrations m = { .n = 0 };
+	PGconn *pg = NULL;
+	int r = connect_to(args, &pg);
+
+	if (r != EXIT_OK)
+		return r;
+	r = migrations_load(args_value(args, "dir"), &m);
+	if (r == EXIT_OK)
+		r = migrate(ctl, pg, &m);
+	PQfinish(pg);
+	migrations_finish(&m);
+	return r;
+}
+
+static int db_protect(struct ctl *ctl, const struct args *args)
+{
+	static const char sql[] =
+#include "protect.sql.h"
+		;
+	PGresult *res;
+	json_t *rows;
+	PGconn *pg = NULL;
+	int r = connect_to(args, &pg);
+
+	if (r != EXIT_OK)
+		return r;
+	if (strcmp(PQparameterStatus(pg, "is_superuser"), "on") != 0) {
+		say(T("only a superuser of PostgreSQL may do this, such as postgres",
+		      "只有 PostgreSQL 的超级用户（如 postgres）才能执行"));
+		PQfinish(pg);
+		return EXIT_DENIED;
+	}
+	res = PQexec(pg, sql); /* one transaction; the result is that of the last statement */
+	if (PQresultStatus(res) == PGRES_TUPLES_OK) {
+		rows = json_array();
+		for (int i = 0; i < PQntuples(res); i++)
+			(void)json_array_append_new(
+				rows, json_pack("{s:s, s:s, s:i}", "login", PQgetvalue(res, i, 0),
+						"regions", PQgetvalue(res, i, 1), "connections_max",
+						atoi(PQgetvalue(res, i, 2))));
+		r = output_print(ctl, rows);
+		json_decref(rows);
+	} else {
+		r = tell_sql(pg, res, "db protect");
+	}
+	PQclear(res);
+	PQfinish(pg);
+	return r;
+}
+
+#define POSTGRES                                                                 \
+	{ "postgres", "CONNINFO", false, "the database; default: TRIB_POSTGRES", \
+	  "数据库连接串，默认取 TRIB_POSTGRES" }
 
 const struct command db_commands[] = {
 	{ .verb = "migrate",
-	  .options = { { "postgres", "CONNINFO", false, "the database; default: TRIB_POSTGRES",
-			 "数据库连接串，默认取 TRIB_POSTGRES" },
+	  .options = { POSTGRES,
 		       { "dir", "DIR", false,
 			 "where the migrations are; default: as installed, else ./migrations",
 			 "迁移脚本目录，默认为安装位置，其次为 ./migrations" } },
@@ -16,8 +414,7 @@ const struct command db_commands[] = {
 		     "或 PGPASSWORD 中，而不是写在 CONNINFO 里。",
 	  .run = db_migrate },
 	{ .verb = "protect",
-	  .options = { { "postgres", "CONNINFO", false, "the database; default: TRIB_POSTGRES",
-			 "数据库连接串，默认取 TRIB_POSTGRES" } },
+	  .options = { POSTGRES },
 	  .en = "Limit the logins for reports, and list which regions each sees",
 	  .zh = "限制报表账号，并列出各账号可见的区域",
 	  .more_en =
