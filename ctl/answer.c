@@ -52,10 +52,8 @@ int answer_gather(const struct ctl *ctl, const char *path, json_t *all)
 
 		snprintf(whole, sizeof(whole), "%s&cursor=%s", path, cursor);
 		r = client_ask(ctl, TARGET_HQ, "GET", whole, NULL, &page);
-		if (r == EXIT_OK && json_array_extend(all, output_items(page)) != 0) {
-			say(T("the answer is no list", "返回的内容不是列表"));
-			r = EXIT_FAILED;
-		}
+		if (r == EXIT_OK && json_array_extend(all, output_items(page)) != 0)
+			r = say_failed(T("the answer is no list", "返回的内容不是列表"));
 		client_segment(answer_text(page, "next"), cursor);
 		json_decref(page);
 	}

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "ctl/answer.h"
 #include "ctl/doctor_text.h"
 #include "ctl/output.h"
 #include "ctl/text.h"
@@ -13,16 +14,9 @@
 #define LEAST_COLUMNS 24
 #define PLAIN "\033[0m"
 
-static const char *text_of(const json_t *finding, const char *name)
-{
-	const char *s = json_string_value(json_object_get(finding, name));
-
-	return s != NULL ? s : "";
-}
-
 static bool is_state(const json_t *finding, const char *state)
 {
-	return strcmp(text_of(finding, "state"), state) == 0;
+	return strcmp(answer_text(finding, "state"), state) == 0;
 }
 
 /* How many bytes of s to print on a line of so many columns. Does not cut words, if possible. */
@@ -78,24 +72,24 @@ static void print_finding(const struct ctl *ctl, const json_t *f, int width)
 						     "\033[32m";
 
 	printf("  %s", ctl->color ? color : "");
-	print_padded(doctor_text_word(text_of(f, "state")), STATE_COLUMNS);
+	print_padded(doctor_text_word(answer_text(f, "state")), STATE_COLUMNS);
 	fputs(ctl->color ? PLAIN : "", stdout);
-	print_padded(doctor_text_word(text_of(f, "check")), CHECK_COLUMNS);
-	print_wrapped(text_of(f, "found"), INDENT, width);
-	print_advice(T("why: ", "原因："), text_of(f, "cause"), width);
-	print_advice(T("do:  ", "处理："), text_of(f, "fix"), width);
+	print_padded(doctor_text_word(answer_text(f, "check")), CHECK_COLUMNS);
+	print_wrapped(answer_text(f, "found"), INDENT, width);
+	print_advice(T("why: ", "原因："), answer_text(f, "cause"), width);
+	print_advice(T("do:  ", "处理："), answer_text(f, "fix"), width);
 }
 
 static bool is_same_node(const json_t *a, const json_t *b)
 {
-	return strcmp(text_of(a, "service"), text_of(b, "service")) == 0 &&
-	       strcmp(text_of(a, "name"), text_of(b, "name")) == 0 &&
-	       strcmp(text_of(a, "at"), text_of(b, "at")) == 0;
+	return strcmp(answer_text(a, "service"), answer_text(b, "service")) == 0 &&
+	       strcmp(answer_text(a, "name"), answer_text(b, "name")) == 0 &&
+	       strcmp(answer_text(a, "at"), answer_text(b, "at")) == 0;
 }
 
 static void print_node(const struct ctl *ctl, const json_t *f)
 {
-	const char *service = text_of(f, "service"), *name = text_of(f, "name");
+	const char *service = answer_text(f, "service"), *name = answer_text(f, "name");
 	const char *what = strcmp(service, "hq") == 0    ? T("headquarters", "总部") :
 			   strcmp(service, "relay") == 0 ? T("relay", "区域中继") :
 							   T("store", "门店");
@@ -103,7 +97,7 @@ static void print_node(const struct ctl *ctl, const json_t *f)
 	printf("%s%s%s", ctl->color ? "\033[1m" : "", what, *name != '\0' ? " " : "");
 	text_put(stdout, name, TEXT_WHOLE);
 	printf("%s  ", ctl->color ? PLAIN : "");
-	text_put(stdout, text_of(f, "at"), TEXT_WHOLE);
+	text_put(stdout, answer_text(f, "at"), TEXT_WHOLE);
 	putchar('\n');
 }
 
@@ -147,7 +141,7 @@ static json_t *rows_of(const json_t *findings)
 
 		for (size_t m = 0; m < sizeof(members) / sizeof(members[0]); m++)
 			(void)json_object_set_new(row, members[m],
-						  json_string(text_of(f, members[m])));
+						  json_string(answer_text(f, members[m])));
 		(void)json_array_append_new(rows, row);
 	}
 	return rows;
@@ -164,8 +158,7 @@ int doctor_print(const struct ctl *ctl, const json_t *findings)
 		print_for_people(ctl, findings);
 	} else {
 		rows = ctl->format != FORMAT_JSON ? rows_of(findings) : json_deep_copy(findings);
-		r = output_print(ctl, rows);
-		json_decref(rows);
+		r = answer_finish(ctl, EXIT_OK, rows);
 	}
 	json_array_foreach(findings, i, f)
 	{

@@ -88,18 +88,14 @@ static int take_files(const char *dir, struct dirent **names, size_t n, struct m
 		struct migration *m = &ret->list[ret->n++];
 
 		m->file = strdup(names[i]->d_name);
-		if (m->file == NULL || parse_name(m) != EXIT_OK) {
-			say(T("%s/%s is not named NNNN_name.sql",
-			      "%s/%s 的文件名不是 NNNN_名称.sql"),
-			    dir, names[i]->d_name);
-			return EXIT_FAILED;
-		}
-		if (m->version != (int)i + 1) {
-			say(T("%s/%s: migration %04zu is missing or exists twice",
-			      "%s/%s：迁移 %04zu 缺失或重复"),
-			    dir, m->file, i + 1);
-			return EXIT_FAILED;
-		}
+		if (m->file == NULL || parse_name(m) != EXIT_OK)
+			return say_failed(T("%s/%s is not named NNNN_name.sql",
+					    "%s/%s 的文件名不是 NNNN_名称.sql"),
+					  dir, names[i]->d_name);
+		if (m->version != (int)i + 1)
+			return say_failed(T("%s/%s: migration %04zu is missing or exists twice",
+					    "%s/%s：迁移 %04zu 缺失或重复"),
+					  dir, m->file, i + 1);
 		if (read_text(dir, m->file, &m->text) != EXIT_OK)
 			return EXIT_FAILED;
 		hash_migration(m);
@@ -121,12 +117,11 @@ static int take_schema_files(const char *dir, struct dirent **names, size_t n,
 		char file[PATH_BYTES];
 
 		if (strspn(name, "0123456789") != 2 || name[2] != '_' ||
-		    (i > 0 && atoi(name) <= atoi(names[i - 1]->d_name))) {
-			say(T("%s/%s is not named NN_area.sql with a number of its own",
-			      "%s/%s 的文件名不是 NN_领域.sql，或编号重复"),
-			    dir, name);
-			return EXIT_FAILED;
-		}
+		    (i > 0 && atoi(name) <= atoi(names[i - 1]->d_name)))
+			return say_failed(
+				T("%s/%s is not named NN_area.sql with a number of its own",
+				  "%s/%s 的文件名不是 NN_领域.sql，或编号重复"),
+				dir, name);
 		snprintf(file, sizeof(file), "schema/%s", name);
 		f->file = strdup(file);
 		if (f->file == NULL || read_text(dir, name, &f->text) != EXIT_OK)
@@ -151,12 +146,12 @@ static int check_schema_hash(const struct migrations *m, const struct migration 
 	sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash));
 	if (strncmp(named, " ", 1) == 0 && strncmp(named + 1, hex, strlen(hex)) == 0)
 		return EXIT_OK;
-	say(T("schema/ is not the version that %s names; nothing was done. If you have changed schema/, "
-	      "add a migration with this first line:\n%s %s",
-	      "schema/ 与 %s 指定的版本不符，未做任何操作。"
-	      "如果修改过 schema/，请新增一个迁移，其首行为：\n%s %s"),
-	    newest->file, SCHEMA_LINE, hex);
-	return EXIT_FAILED;
+	return say_failed(
+		T("schema/ is not the version that %s names; nothing was done. If you have changed schema/, "
+		  "add a migration with this first line:\n%s %s",
+		  "schema/ 与 %s 指定的版本不符，未做任何操作。"
+		  "如果修改过 schema/，请新增一个迁移，其首行为：\n%s %s"),
+		newest->file, SCHEMA_LINE, hex);
 }
 
 /* Load schema/ from beside the migrations' folder, if a migration names a version of it. */

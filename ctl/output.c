@@ -157,6 +157,5 @@ int output_end(int r)
 {
 	if (r == 0 && fflush(stdout) == 0 && !ferror(stdout))
 		return EXIT_OK;
-	say(T("cannot write the result: %s", "无法输出结果：%s"), strerror(errno));
-	return EXIT_FAILED;
+	return say_failed(T("cannot write the result: %s", "无法输出结果：%s"), strerror(errno));
 }

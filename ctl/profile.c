@@ -209,10 +209,8 @@ static int read_token(const char *path, char *ret)
 	const char *token;
 	struct stat st;
 
-	if (f == NULL || fstat(fd, &st) != 0) {
-		say("%s: %s", path, strerror(errno));
-		return EXIT_FAILED;
-	}
+	if (f == NULL || fstat(fd, &st) != 0)
+		return say_failed("%s: %s", path, strerror(errno));
 	if (!S_ISREG(st.st_mode) || is_planted(path, &st)) {
 		say(T("%s: must be a regular file owned by the owner of its folder",
 		      "%s：必须是普通文件，且属于所在目录的所有者"),
@@ -228,10 +226,8 @@ static int read_token(const char *path, char *ret)
 		line[0] = '\0';
 	fclose(f);
 	token = trim(line);
-	if (*token == '\0' || strlen(token) >= ENDPOINT_TOKEN_BYTES) {
-		say(T("%s: contains no token", "%s：文件中没有令牌"), path);
-		return EXIT_FAILED;
-	}
+	if (*token == '\0' || strlen(token) >= ENDPOINT_TOKEN_BYTES)
+		return say_failed(T("%s: contains no token", "%s：文件中没有令牌"), path);
 	strcpy(ret, token);
 	return EXIT_OK;
 }

@@ -55,12 +55,16 @@ void text_put(FILE *f, const char *s, int n)
 	}
 }
 
-static void say_lines(const char *text)
+__attribute__((format(printf, 1, 0))) static void say_lines(const char *fmt, va_list ap)
 {
-	int n = (int)strcspn(text, "\n");
+	char lines[4096];
+	const char *text = lines;
+	int n;
+
+	vsnprintf(lines, sizeof(lines), fmt, ap);
 
 	fputs(T("tribctl: ", "tribctl："), stderr);
-	for (; text[n] != '\0'; n = (int)strcspn(text, "\n")) {
+	for (n = (int)strcspn(text, "\n"); text[n] != '\0'; n = (int)strcspn(text, "\n")) {
 		text_put(stderr, text, n);
 		putc('\n', stderr);
 		text += n + 1;
@@ -71,24 +75,30 @@ static void say_lines(const char *text)
 
 void say(const char *fmt, ...)
 {
-	char line[4096];
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(line, sizeof(line), fmt, ap);
+	say_lines(fmt, ap);
 	va_end(ap);
-	say_lines(line);
+}
+
+int say_failed(const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	say_lines(fmt, ap);
+	va_end(ap);
+	return EXIT_FAILED;
 }
 
 int say_usage(const char *command, const char *fmt, ...)
 {
-	char line[4096];
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(line, sizeof(line), fmt, ap);
+	say_lines(fmt, ap);
 	va_end(ap);
-	say_lines(line);
 	fprintf(stderr, T("Try 'tribctl%s%s --help'.\n", "请参阅“tribctl%s%s --help”。\n"),
 		*command != '\0' ? " " : "", command);
 	return EXIT_USAGE;

@@ -33,7 +33,10 @@ const char *T(const char *en, const char *zh) __attribute__((format_arg(1), form
 /* One line on stderr: "tribctl: ..." or, in Chinese, "tribctl：...". */
 void say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-/* The same, and a line that points to the help of `command` ("store enroll"; "": tribctl's own).
+/* The same, and return EXIT_FAILED. */
+int say_failed(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+/* The same as say(), and a line that points to the help of `command` ("store enroll"; "": tribctl's own).
  * Returns EXIT_USAGE. */
 int say_usage(const char *command, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 

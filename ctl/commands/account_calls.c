@@ -20,19 +20,16 @@ int read_card(const char *path, char *ret)
 	char *line = NULL;
 	size_t len;
 
-	if (f == NULL) {
-		say("%s: %s", path, strerror(errno));
-		return EXIT_FAILED;
-	}
+	if (f == NULL)
+		return say_failed("%s: %s", path, strerror(errno));
 	line = fgets(ret, CARD_BYTES, f);
 	if (f != stdin)
 		fclose(f);
 	len = line != NULL ? strcspn(ret, "\r\n") : 0;
-	if (len == 0 || len >= CARD_BYTES - 1) {
-		say(T("%s: expected one line with a card number or PIN", "%s：应为一行卡号或密码"),
-		    path);
-		return EXIT_FAILED;
-	}
+	if (len == 0 || len >= CARD_BYTES - 1)
+		return say_failed(T("%s: expected one line with a card number or PIN",
+				    "%s：应为一行卡号或密码"),
+				  path);
 	ret[len] = '\0';
 	return EXIT_OK;
 }
@@ -77,8 +74,7 @@ int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t
 			       json_pack("{s:s}", "card_no", card), ret);
 	if (r != EXIT_OK || output_items(*ret) == NULL || json_array_size(output_items(*ret)) > 0)
 		return r;
-	say(T("there is no such card", "没有找到这张卡"));
-	return EXIT_FAILED;
+	return say_failed(T("there is no such card", "没有找到这张卡"));
 }
 
 int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body)

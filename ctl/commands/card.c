@@ -20,10 +20,8 @@ static int add_line(const struct args *args, const char *option, const char *fie
 	int r = path != NULL ? read_card(path, line) : EXIT_OK;
 
 	if (path != NULL && r == EXIT_OK &&
-	    json_object_set_new(body, field, json_string(line)) != 0) {
-		say(T("%s: the line is not UTF-8", "%s：该行不是 UTF-8 文本"), path);
-		r = EXIT_FAILED;
-	}
+	    json_object_set_new(body, field, json_string(line)) != 0)
+		r = say_failed(T("%s: the line is not UTF-8", "%s：该行不是 UTF-8 文本"), path);
 	sodium_memzero(line, sizeof(line));
 	return r;
 }

@@ -194,10 +194,8 @@ static int run_file(PGconn *pg, const char *file, const char *text, char ret_sta
 {
 	int r = run_and_keep(pg, text, file, ret_state);
 
-	if (r == EXIT_OK && PQtransactionStatus(pg) != PQTRANS_INTRANS) {
-		say(T("%s ends its own transaction", "%s 自行结束了事务"), file);
-		return EXIT_FAILED;
-	}
+	if (r == EXIT_OK && PQtransactionStatus(pg) != PQTRANS_INTRANS)
+		return say_failed(T("%s ends its own transaction", "%s 自行结束了事务"), file);
 	return r;
 }
 

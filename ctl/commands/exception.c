@@ -101,12 +101,10 @@ static int decide(const struct ctl *ctl, const struct args *args, int64_t only, 
 	json_decref(e);
 	if (r != EXIT_OK)
 		return r;
-	if (path[0] == '\0') {
-		say(T("no such proposal waits; see tribctl exception show %s",
-		      "没有这样的待批提议，请查看 tribctl exception show %s"),
-		    args->positions[0]);
-		return EXIT_FAILED;
-	}
+	if (path[0] == '\0')
+		return say_failed(T("no such proposal waits; see tribctl exception show %s",
+				    "没有这样的待批提议，请查看 tribctl exception show %s"),
+				  args->positions[0]);
 	return client_ask(ctl, TARGET_HQ, "POST", path, json_pack("{s:s*}", "reason", reason), ret);
 }
 

@@ -47,8 +47,7 @@ static void *allocate_or_end(size_t bytes)
 
 	if (p != NULL)
 		return p;
-	say(T("out of memory", "内存不足"));
-	exit(EXIT_FAILED);
+	exit(say_failed(T("out of memory", "内存不足")));
 }
 
 int main(int argc, char **argv)

@@ -95,10 +95,8 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 	counts = counts_of(path, file);
 	r = output_print(ctl, counts);
 	warn_of_nothing(path, counts);
-	if (rule_findings(file, percent * PRICING_WHOLE / 100, tell_finding, &report) < 0) {
-		say(T("out of memory", "内存不足"));
-		r = EXIT_FAILED;
-	}
+	if (rule_findings(file, percent * PRICING_WHOLE / 100, tell_finding, &report) < 0)
+		r = say_failed(T("out of memory", "内存不足"));
 	if (report.n_told > FINDINGS_TOLD)
 		say(T("%s: %zu more like these", "%s：还有 %zu 处类似问题"), path,
 		    report.n_told - FINDINGS_TOLD);

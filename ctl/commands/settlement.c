@@ -120,10 +120,8 @@ static int print_statement(const struct ctl *ctl, const struct statement *s, con
 {
 	int r = EXIT_OK;
 
-	if (s->lines == NULL) {
-		say(T("out of memory", "内存不足"));
-		return EXIT_FAILED;
-	}
+	if (s->lines == NULL)
+		return say_failed(T("out of memory", "内存不足"));
 	if (s->is_closed && !adds_up(s, pool)) {
 		say(T("the lines do not add up to the month's settlement; run tribctl books check --full",
 		      "明细合计与该月结算金额不符，请运行 tribctl books check --full"));
@@ -133,10 +131,9 @@ static int print_statement(const struct ctl *ctl, const struct statement *s, con
 		statement_page_write(s, stdout);
 	else
 		r = output_print(ctl, s->lines);
-	if (as_page && (fflush(stdout) != 0 || ferror(stdout))) {
-		say(T("cannot write the result: %s", "无法输出结果：%s"), strerror(errno));
-		return EXIT_FAILED;
-	}
+	if (as_page && (fflush(stdout) != 0 || ferror(stdout)))
+		return say_failed(T("cannot write the result: %s", "无法输出结果：%s"),
+				  strerror(errno));
 	if (r == EXIT_OK)
 		say_if_open(ctl, pool);
 	return r;

@@ -77,17 +77,15 @@ int voucher_map_read(const char *path, struct voucher_map *ret)
 		return EXIT_FAILED;
 	ret->file = json_loadb(text, len, JSON_REJECT_DUPLICATES, &error);
 	free(text);
-	if (ret->file == NULL) {
-		say(T("%s, line %d: this is no JSON: %s", "%s 第 %d 行不是有效的 JSON：%s"), path,
-		    error.line, error.text);
-		return EXIT_FAILED;
-	}
+	if (ret->file == NULL)
+		return say_failed(T("%s, line %d: this is no JSON: %s",
+				    "%s 第 %d 行不是有效的 JSON：%s"),
+				  path, error.line, error.text);
 	body_init_value(&b, ret->file);
 	read_all(&b.top, ret);
-	if (body_result(&b) != CODE_OK) {
-		say(T("%s: %s: %s", "%s：%s：%s"), path, b.param, rule_text(b.detail, words));
-		r = EXIT_FAILED;
-	}
+	if (body_result(&b) != CODE_OK)
+		r = say_failed(T("%s: %s: %s", "%s：%s：%s"), path, b.param,
+			       rule_text(b.detail, words));
 	body_finish(&b);
 	return r;
 }

@@ -45,10 +45,10 @@ static int check_export(struct going *g)
 	n = answer_number(g->state, "taken") + answer_number(g->state, "back");
 	if (r != EXIT_OK || (n > 0 && n == g->n_cards))
 		return r;
-	say(T("cards that were taken over from %s: %lld; of them in this file: %lld. Nothing was changed",
-	      "%s 共导入过 %lld 张卡，此文件中有 %lld 张。未做任何更改"),
-	    g->x.store, n, g->n_cards);
-	return EXIT_FAILED;
+	return say_failed(
+		T("cards that were taken over from %s: %lld; of them in this file: %lld. Nothing was changed",
+		  "%s 共导入过 %lld 张卡，此文件中有 %lld 张。未做任何更改"),
+		g->x.store, n, g->n_cards);
 }
 
 static bool is_held(const struct going *g)
@@ -69,11 +69,9 @@ static int await_shops(struct going *g, int64_t patience_s)
 		if (r != EXIT_OK ||
 		    (!is_pending && (!is_held(g) || n_same >= patience_s * POLLS_A_SECOND)))
 			return r;
-		if (is_pending && n_same >= HQ_PATIENCE_S * POLLS_A_SECOND) {
-			say(T("headquarters does not get on; see tribctl doctor",
-			      "总部没有进展，请查看 tribctl doctor"));
-			return EXIT_FAILED;
-		}
+		if (is_pending && n_same >= HQ_PATIENCE_S * POLLS_A_SECOND)
+			return say_failed(T("headquarters does not get on; see tribctl doctor",
+					    "总部没有进展，请查看 tribctl doctor"));
 	}
 }
 
@@ -126,32 +124,24 @@ static int send_back(struct going *g, const char *reason, int64_t patience_s)
 	return r == EXIT_OK ? import_check_problems(&g->x) : r;
 }
 
-static int fail_at(const char *path)
-{
-	say("%s: %s", path, strerror(errno));
-	return EXIT_FAILED;
-}
-
 /* The file gets its name only when it is whole. An earlier one says what was loaded already, so it stays. */
 static int write_file(struct going *g, const char *path, const char *reason, int64_t patience_s)
 {
 	char part[PATH_MAX];
 	int fd, r;
 
-	if (access(path, F_OK) == 0) {
-		say(T("%s is there already; name a new file with --out",
-		      "%s 已存在，请用 --out 指定新的文件"),
-		    path);
-		return EXIT_FAILED;
-	}
+	if (access(path, F_OK) == 0)
+		return say_failed(T("%s is there already; name a new file with --out",
+				    "%s 已存在，请用 --out 指定新的文件"),
+				  path);
 	snprintf(part, sizeof(part), "%s.XXXXXX", path);
 	fd = mkostemp(part, O_CLOEXEC);
 	if (fd < 0 || (g->out = fdopen(fd, "w")) == NULL)
-		return fail_at(path);
+		return say_failed("%s: %s", path, strerror(errno));
 	r = send_back(g, reason, patience_s);
 	if (r == EXIT_OK &&
 	    (fflush(g->out) != 0 || ferror(g->out) || fsync(fd) != 0 || rename(part, path) != 0))
-		r = fail_at(path);
+		r = say_failed("%s: %s", path, strerror(errno));
 	fclose(g->out);
 	if (r != EXIT_OK)
 		(void)unlink(part);

@@ -30,8 +30,7 @@ static int read_stores(struct import *x)
 	json_decref(answer);
 	if (r != EXIT_OK || x->store == NULL || json_object_get(x->old.stores, x->store) != NULL)
 		return r;
-	say(T("there is no store %s", "没有门店 %s"), x->store);
-	return EXIT_FAILED;
+	return say_failed(T("there is no store %s", "没有门店 %s"), x->store);
 }
 
 static bool read_file(struct import *x)
@@ -93,10 +92,9 @@ int import_check_problems(const struct import *x)
 	(void)answer_finish(x->ctl, EXIT_OK,
 			    json_pack("{s:o?, s:O}", "file", json_string(x->path), "problems",
 				      x->old.problems));
-	say(T("problems: %zu. Correct them, and run this again",
-	      "共有 %zu 处问题，请改正后重新执行"),
-	    x->old.n_problems);
-	return EXIT_FAILED;
+	return say_failed(T("problems: %zu. Correct them, and run this again",
+			    "共有 %zu 处问题，请改正后重新执行"),
+			  x->old.n_problems);
 }
 
 /* ---- sending ---- */
@@ -162,8 +160,7 @@ static int send_page(struct import *x, const char *reason, struct old_card *cons
 			ret);
 	if (r != EXIT_OK || json_array_size(output_items(*ret)) == n)
 		return r;
-	say(T("the answer does not fit the rows", "返回的内容与发送的行数不符"));
-	return EXIT_FAILED;
+	return say_failed(T("the answer does not fit the rows", "返回的内容与发送的行数不符"));
 }
 
 int import_send(struct import *x, const char *reason, import_answered *on_item, void *ctx)

@@ -140,9 +140,9 @@ static int judge(const struct taking *t, int if_changed)
 		    t->n_changed);
 	if (t->x.old.n_problems == 0)
 		return r == EXIT_OK && t->n_changed > 0 ? if_changed : r;
-	say(T("problems: %zu. The sums lack these rows", "共有 %zu 处问题，合计中不含这些行"),
-	    t->x.old.n_problems);
-	return EXIT_FAILED;
+	return say_failed(T("problems: %zu. The sums lack these rows",
+			    "共有 %zu 处问题，合计中不含这些行"),
+			  t->x.old.n_problems);
 }
 
 int take_plan(const struct import *x)
