@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "ctl/answer.h"
-#include "ctl/doctor_text.h"
 #include "ctl/output.h"
 #include "ctl/text.h"
 
@@ -72,9 +71,9 @@ static void print_finding(const struct ctl *ctl, const json_t *f, int width)
 						     "\033[32m";
 
 	printf("  %s", ctl->color ? color : "");
-	print_padded(doctor_text_word(answer_text(f, "state")), STATE_COLUMNS);
+	print_padded(output_word(answer_text(f, "state")), STATE_COLUMNS);
 	fputs(ctl->color ? PLAIN : "", stdout);
-	print_padded(doctor_text_word(answer_text(f, "check")), CHECK_COLUMNS);
+	print_padded(output_word(answer_text(f, "check")), CHECK_COLUMNS);
 	print_wrapped(answer_text(f, "found"), INDENT, width);
 	print_advice(T("why: ", "原因："), answer_text(f, "cause"), width);
 	print_advice(T("do:  ", "处理："), answer_text(f, "fix"), width);

@@ -8,8 +8,4 @@
  * The last two are added only if there is something to do. */
 void doctor_text_add(json_t *finding);
 
-/* Translate the word for a check, a state or a fact into the chosen language. Returns `word` itself
- * if it is not known. */
-const char *doctor_text_word(const char *word);
-
 #endif

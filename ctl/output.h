@@ -31,6 +31,10 @@ const char *output_heading(const char *field);
 #define OUTPUT_VALUE_BYTES 512
 const char *output_value(const char *field, const char *value, char ret[OUTPUT_VALUE_BYTES]);
 
+/* Translate the word for a check, a state or a fact of the doctor into the chosen language. Returns
+ * `word` itself if it is not known. */
+const char *output_word(const char *word);
+
 /* True if the field is an amount of fen. */
 bool output_is_money(const char *field);
 
