@@ -1,10 +1,10 @@
 /* `tribctl account`: shows accounts, and corrects their balances. */
 #include "common/core/money.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define ACTIVITIES_MAX 200

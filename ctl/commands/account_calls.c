@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "common/core/ids.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define ACCOUNT_CHARACTERS 26

@@ -2,10 +2,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define DAILY_S 15 /* a check that takes longer has begun at the first entry */

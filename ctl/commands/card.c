@@ -3,11 +3,11 @@
 #include <stdlib.h>
 
 #include "common/io/card_number.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define MAKE_MAX 1000000

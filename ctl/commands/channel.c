@@ -2,11 +2,11 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/finance/bill.h"
 #include "ctl/finance/figures.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 #define PAGE_BYTES (256u * 1024) /* headquarters reads a page on its loop */

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "common/core/account.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 static const char *custody_path(const struct args *args, const char *more, char ret[PATH_BYTES])

@@ -1,11 +1,11 @@
 /* `tribctl day`: shows whether each store's business day is complete, and which orders differ. */
 #include <string.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/finance/till_list.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* In a table, the words of other commands would mislead. */

@@ -9,7 +9,7 @@
 
 #include "common/io/fault.h"
 #include "ctl/migrations.h"
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define WAIT_MS 200

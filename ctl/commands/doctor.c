@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include "common/io/doctor/doctor.h"
-#include "ctl/as_owner.h"
 #include "ctl/client.h"
-#include "ctl/doctor_box.h"
-#include "ctl/doctor_print.h"
-#include "ctl/doctor_text.h"
+#include "ctl/doctor/as_owner.h"
+#include "ctl/doctor/doctor_host.h"
+#include "ctl/doctor/doctor_print.h"
+#include "ctl/doctor/doctor_text.h"
 #include "ctl/text.h"
 
 #define PATIENCE_MS 15000L /* the daemon may wait 8 s for its database and 5 s for its disk */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "ctl/client.h"
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* Warn if an endpoint is bound to every address, because another machine cannot connect to that. */

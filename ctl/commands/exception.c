@@ -1,9 +1,9 @@
 /* `tribctl exception`: resolves, with dual approval, the cases that HQ cannot decide itself. */
 #include <string.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 static void tidy_exception(const struct ctl *ctl, json_t *e)

@@ -1,9 +1,9 @@
 /* `tribctl journal`: shows and verifies stores' journals, at HQ or in the store. */
 #include <string.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* Append "&name=value" (or "?...") if the option is given. EXIT_USAGE: it is no such number. */

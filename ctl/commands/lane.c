@@ -1,8 +1,8 @@
 /* `tribctl lane`: lists, pairs and revokes a store's lanes. It calls the store, not HQ. */
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define LANE_MAX 9999

@@ -1,9 +1,9 @@
 /* `tribctl liability`: shows what the chain owes its customers. */
 #include <string.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 static const struct {

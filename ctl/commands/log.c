@@ -1,6 +1,6 @@
 /* `tribctl log`: lists HQ's audit log. */
-#include "ctl/answer.h"
 #include "ctl/client.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 static int log_list(struct ctl *ctl, const struct args *args)

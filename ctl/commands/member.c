@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "common/core/ids.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 /* Nothing is set for NULL. False: an error was printed. */

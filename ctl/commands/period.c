@@ -1,7 +1,7 @@
 /* `tribctl period`: shows months and their open items, and proposes to close a month. */
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 static int period_list(struct ctl *ctl, const struct args *args)

@@ -1,8 +1,8 @@
 /* `tribctl proposal`: shows, approves and rejects the changes that wait for dual approval. */
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define WIDE_SCREEN 200 /* columns; proposals of several kinds need so many */

@@ -1,11 +1,11 @@
 /* `tribctl region`: shows regions, and enrolls their relays. With --relay, `region show` asks the
  * relay itself, which also answers while HQ is unreachable. */
 #include "common/core/money.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/enrollment.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* Columns of the table. The day's sums get headings of their own (`shown`). A column is left out if

@@ -6,15 +6,15 @@
 
 #include "common/io/date.h"
 #include "common/io/rules/rule_findings.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
-#include "ctl/output.h"
-#include "ctl/published.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/rule_text.h"
 #include "ctl/rules/diff.h"
 #include "ctl/rules/price.h"
+#include "ctl/rules/published.h"
 #include "ctl/rules/trial.h"
 #include "ctl/text.h"
 

@@ -3,11 +3,11 @@
 
 #include "common/core/account.h"
 #include "common/core/ids.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/enrollment.h"
 #include "ctl/commands/options.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* "04:30" -> 270. */

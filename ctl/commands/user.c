@@ -3,9 +3,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 /* Read a line of stdin; on a terminal ask for it, and do not show it. NULL after an error message. */

@@ -1,6 +1,6 @@
 /* `tribctl version`: shows the versions of tribctl and of the daemons. */
-#include "ctl/answer.h"
 #include "ctl/client.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 static int version_show(struct ctl *ctl, const struct args *args)

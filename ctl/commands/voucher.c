@@ -2,10 +2,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/finance/voucher_file.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define FIRST_MAX 1000000

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/core/kinds.h"
-#include "ctl/answer.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 static const char style[] =

@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "common/io/csv.h"
-#include "ctl/answer.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
+#include "ctl/output/xlsx.h"
 #include "ctl/text.h"
-#include "ctl/xlsx.h"
 
 #define CELL_BYTES 1024
 

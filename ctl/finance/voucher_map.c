@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/io/http/json_body.h"
-#include "ctl/answer.h"
 #include "ctl/input.h"
+#include "ctl/output/answer.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
 

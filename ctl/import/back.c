@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "common/io/csv.h"
-#include "ctl/answer.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 #define POLLS_A_SECOND 4

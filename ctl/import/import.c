@@ -5,8 +5,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "ctl/answer.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define PAGE 250 /* rows; headquarters takes no more in one transaction */

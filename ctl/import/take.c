@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "ctl/answer.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 struct taking {

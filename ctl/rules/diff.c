@@ -5,8 +5,8 @@
 #include <inttypes.h>
 
 #include "ctl/input.h"
-#include "ctl/output.h"
-#include "ctl/published.h"
+#include "ctl/output/output.h"
+#include "ctl/rules/published.h"
 #include "ctl/text.h"
 
 #define ROWS_SHOWN 100 /* in a table */

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/io/rules/pricer.h"
-#include "ctl/answer.h"
 #include "ctl/input.h"
+#include "ctl/output/answer.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
 

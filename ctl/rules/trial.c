@@ -6,10 +6,10 @@
 
 #include "common/io/date.h"
 #include "common/io/rules/rule_trial.h"
-#include "ctl/answer.h"
 #include "ctl/client.h"
 #include "ctl/input.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define PAGE_SEQS 512 /* the most that headquarters hands out at once */

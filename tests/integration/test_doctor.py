@@ -80,10 +80,10 @@ class Words(unittest.TestCase):
         return text
 
     def test_each_code_has_its_texts_and_each_fact_in_them_is_told(self):
-        said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor_b*.c",
-                         "ctl/commands/doctor.c")
+        said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
+                         "ctl/doctor/doctor_host.c", "ctl/commands/doctor.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
-        texts = self.read("ctl/doctor_texts_*.c")
+        texts = self.read("ctl/doctor/doctor_texts_*.c")
         codes = re.findall(r'\{ "([a-z_]+)",', texts)
         self.assertEqual(len(codes), len(set(codes)))
         self.assertEqual(set(codes) - literals, set())

@@ -5,7 +5,7 @@
  *
  * A finding is data, not text: a code that never changes its meaning, and flat facts whose names
  * end in their units (_bytes, _ms, _us, _at). tribctl explains what a code means, its cause and
- * what to do (ctl/doctor_text.c). It makes some of the checks itself if a daemon does not answer. */
+ * what to do (ctl/doctor/doctor_text.c). It makes some of the checks itself if a daemon does not answer. */
 #ifndef TRIB_IO_DOCTOR_H
 #define TRIB_IO_DOCTOR_H
 

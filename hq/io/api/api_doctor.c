@@ -1,5 +1,5 @@
 /* GET /v1/doctor: headquarters examines itself: its disk, its database (api_doctor_books.c), then
- * what it knows in memory. ctl/doctor_texts_*.c explain the findings. Called by gate.c. */
+ * what it knows in memory. ctl/doctor/doctor_texts_*.c explain the findings. Called by gate.c. */
 #include "common/io/doctor/doctor.h"
 
 #include <stdio.h>

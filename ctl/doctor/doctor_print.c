@@ -1,10 +1,10 @@
-#include "ctl/doctor_print.h"
+#include "ctl/doctor/doctor_print.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "ctl/answer.h"
-#include "ctl/output.h"
+#include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define STATE_COLUMNS 9

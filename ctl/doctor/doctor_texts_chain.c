@@ -1,5 +1,5 @@
 /* Texts of the findings about nodes, links and what they know. Read by doctor_text.c. */
-#include "ctl/doctor_texts.h"
+#include "ctl/doctor/doctor_texts.h"
 
 #include <stddef.h>
 

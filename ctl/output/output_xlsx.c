@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "ctl/output.h"
-#include "ctl/table.h"
+#include "ctl/output/output.h"
+#include "ctl/output/table.h"
+#include "ctl/output/xlsx.h"
 #include "ctl/text.h"
-#include "ctl/xlsx.h"
 
 #define IN_FEN "（分）"
 

@@ -1,4 +1,4 @@
-#include "ctl/doctor_books.h"
+#include "ctl/doctor/doctor_books.h"
 
 #include <libpq-fe.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "ctl/doctor_text.h"
+#include "ctl/doctor/doctor_text.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "ctl/doctor_texts.h"
-#include "ctl/output.h"
+#include "ctl/doctor/doctor_texts.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define TEXT_BYTES 2048

@@ -1,4 +1,4 @@
-#include "ctl/as_owner.h"
+#include "ctl/doctor/as_owner.h"
 
 #include <poll.h>
 #include <signal.h>

@@ -1,4 +1,4 @@
-#include "ctl/xlsx.h"
+#include "ctl/output/xlsx.h"
 
 #include <stdlib.h>
 #include <string.h>

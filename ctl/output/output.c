@@ -1,4 +1,4 @@
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "ctl/table.h"
+#include "ctl/output/table.h"
 #include "ctl/text.h"
 
 json_t *output_items(const json_t *data)

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/core/kinds.h"
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 /* The columns that have codes. In other columns the same word may be somebody's name. */

@@ -2,7 +2,7 @@
  * them. Other fields are printed after these, under their own names in capitals.
  *
  * A Chinese heading ends in （分） exactly if its field is money: spreadsheets get that as yuan. */
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 
 #include <string.h>
 

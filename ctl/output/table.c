@@ -1,10 +1,10 @@
-#include "ctl/table.h"
+#include "ctl/output/table.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/csv.h"
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 #define COLUMNS_MAX 64

@@ -1,9 +1,9 @@
-#include "ctl/answer.h"
+#include "ctl/output/answer.h"
 
 #include <string.h>
 
 #include "ctl/client.h"
-#include "ctl/output.h"
+#include "ctl/output/output.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
 

@@ -1,4 +1,4 @@
-#include "ctl/doctor_box.h"
+#include "ctl/doctor/doctor_host.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,8 +15,8 @@
 #include "common/io/doctor/daemons.h"
 #include "common/io/doctor/doctor.h"
 #include "common/io/http/http_server.h"
-#include "ctl/doctor_books.h"
-#include "ctl/doctor_run.h"
+#include "ctl/doctor/doctor_books.h"
+#include "ctl/doctor/doctor_run.h"
 #include "ctl/text.h"
 
 #define TOKEN_LEAST 43 /* 32 random bytes in base64url; relay and HQ have 64 hex digits */

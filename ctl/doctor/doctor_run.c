@@ -1,4 +1,4 @@
-#include "ctl/doctor_run.h"
+#include "ctl/doctor/doctor_run.h"
 
 #include <fcntl.h>
 #include <spawn.h>

@@ -1,4 +1,4 @@
-#include "ctl/published.h"
+#include "ctl/rules/published.h"
 
 #include <sodium.h>
 #include <stdio.h>
