@@ -34,8 +34,8 @@ const char *command_name(const struct command *c, char *buf)
 }
 
 /* Print that `word` is unknown, and the known word that is most like it. */
-static int tell_unknown(const char *where, const char *what, const char *prefix, const char *word,
-			const char *const *words, size_t n)
+static int report_unknown(const char *where, const char *what, const char *prefix, const char *word,
+			  const char *const *words, size_t n)
 {
 	const char *near = word_nearest(word, words, n);
 
@@ -55,7 +55,7 @@ static int choose_format(struct reader *r, const char *value)
 			return EXIT_OK;
 		}
 	}
-	return tell_unknown("", T("output format", "输出格式"), "", value, format_words, 4);
+	return report_unknown("", T("output format", "输出格式"), "", value, format_words, 4);
 }
 
 static int choose_lang(const char *value)
@@ -66,7 +66,7 @@ static int choose_lang(const char *value)
 		text_set_lang(*value == 'z' ? LANG_ZH : LANG_EN);
 		return EXIT_OK;
 	}
-	return tell_unknown("", T("language", "语言"), "", value, words, 2);
+	return report_unknown("", T("language", "语言"), "", value, words, 2);
 }
 
 /* An option of tribctl itself. */
@@ -96,7 +96,7 @@ static bool is_global(const char *name)
 	return false;
 }
 
-static int tell_unknown_option(struct reader *r, const char *name)
+static int report_unknown_option(struct reader *r, const char *name)
 {
 	const char *words[WORDS_MAX] = {
 		"output", "lang", "hq", "relay", "store", "help", "version"
@@ -106,7 +106,7 @@ static int tell_unknown_option(struct reader *r, const char *name)
 
 	for (size_t i = 0; c != NULL && c->options[i].name != NULL; i++)
 		words[n++] = c->options[i].name;
-	return tell_unknown(r->args->name, T("option", "选项"), "--", name, words, n);
+	return report_unknown(r->args->name, T("option", "选项"), "--", name, words, n);
 }
 
 /* Read the option argv[*i]. value: as given by --name=value; NULL: the next word is the value. */
@@ -123,7 +123,7 @@ static int read_option(struct reader *r, int *i, const char *name, const char *v
 		global &= c->options[k].name == NULL; /* import has a --store of its own */
 	}
 	if (!global && (c == NULL || c->options[k].name == NULL))
-		return tell_unknown_option(r, name);
+		return report_unknown_option(r, name);
 	if (!global && c->options[k].metavar == NULL) {
 		if (value != NULL)
 			return say_usage(where, T("--%s takes no value", "--%s 不带取值"), name);
@@ -193,7 +193,7 @@ static bool is_noun(const struct reader *r, const char *noun)
 	return false;
 }
 
-static int tell_unknown_command(const struct reader *r, const char *noun, const char *verb)
+static int report_unknown_command(const struct reader *r, const char *noun, const char *verb)
 {
 	const char *words[WORDS_MAX];
 	size_t n = 0;
@@ -208,8 +208,8 @@ static int tell_unknown_command(const struct reader *r, const char *noun, const 
 			words[n++] = c->verb;
 	}
 	if (verb == NULL)
-		return tell_unknown("", T("command", "命令"), "", noun, words, n);
-	return tell_unknown(noun, T("verb", "子命令"), "", verb, words, n);
+		return report_unknown("", T("command", "命令"), "", noun, words, n);
+	return report_unknown(noun, T("verb", "子命令"), "", verb, words, n);
 }
 
 /* A word without a dash: noun, then verb, then positions. */
@@ -220,14 +220,14 @@ static int read_word(struct reader *r, const char **noun, const char *word)
 
 	if (*noun == NULL) {
 		if (!is_noun(r, word))
-			return tell_unknown_command(r, word, NULL);
+			return report_unknown_command(r, word, NULL);
 		*noun = word;
 		(void)choose_command(r, word, NULL);
 		return EXIT_OK;
 	}
 	if (a->command == NULL)
 		return choose_command(r, *noun, word) ? EXIT_OK :
-							tell_unknown_command(r, *noun, word);
+							report_unknown_command(r, *noun, word);
 	while (a->command->positions[k].name != NULL && a->positions[k] != NULL)
 		k++;
 	if (a->command->positions[k].name == NULL)
@@ -268,7 +268,7 @@ static void look_for_lang(int argc, char **argv)
 	}
 }
 
-static int tell_verb_is_missing(const struct reader *r, const char *noun)
+static int report_missing_verb(const struct reader *r, const char *noun)
 {
 	char list[512] = "";
 
@@ -334,7 +334,7 @@ int args_parse(int argc, char **argv, const struct command *commands, size_t n, 
 		*ret_exit = EXIT_USAGE;
 		return -1;
 	}
-	*ret_exit = ret->command != NULL ? check_complete(ret) : tell_verb_is_missing(&r, noun);
+	*ret_exit = ret->command != NULL ? check_complete(ret) : report_missing_verb(&r, noun);
 	return *ret_exit == EXIT_OK ? 0 : -1;
 }
 

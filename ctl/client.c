@@ -157,7 +157,8 @@ static bool is_call_unknown(const char *path, const json_t *error)
 }
 
 /* Print the error JSON of a service: what is wrong, with what, why, the code and trace id. */
-static void tell_error(const struct service *s, const char *path, long status, const json_t *answer)
+static void report_error(const struct service *s, const char *path, long status,
+			 const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
 	const char *sentence = text_of(json_object_get(error, "message"), T("en", "zh"));
@@ -203,7 +204,7 @@ static int judge(const struct service *s, const char *path, struct client_reply 
 	if (is_done)
 		say(T("%s did not answer with JSON", "%s 的回应不是 JSON"), s->url);
 	else
-		tell_error(s, path, reply->status, reply->body);
+		report_error(s, path, reply->status, reply->body);
 	json_decref(reply->body);
 	return reply->status == 401 || reply->status == 403 ? EXIT_DENIED : EXIT_FAILED;
 }

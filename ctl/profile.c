@@ -191,7 +191,7 @@ static int find_section(const struct wanted *w, struct section *ret)
 
 /* Whether the file may be a trap. The owner of its folder could have put a link there to somebody
  * else's secret, which we can read and he cannot, so that we send it. */
-static bool is_planted(const char *path, const struct stat *file)
+static bool may_be_trap(const char *path, const struct stat *file)
 {
 	char folder[PATH_MAX];
 	struct stat st;
@@ -211,7 +211,7 @@ static int read_token(const char *path, char *ret)
 
 	if (f == NULL || fstat(fd, &st) != 0)
 		return say_failed("%s: %s", path, strerror(errno));
-	if (!S_ISREG(st.st_mode) || is_planted(path, &st)) {
+	if (!S_ISREG(st.st_mode) || may_be_trap(path, &st)) {
 		say(T("%s: must be a regular file owned by the owner of its folder",
 		      "%s：必须是普通文件，且属于所在目录的所有者"),
 		    path);
@@ -232,7 +232,7 @@ static int read_token(const char *path, char *ret)
 	return EXIT_OK;
 }
 
-static int tell_no_url(enum target t)
+static int report_no_url(enum target t)
 {
 	return say_usage("",
 			 T("no URL for the %s: give --%s URL or set %s",
@@ -281,7 +281,7 @@ int service_find(const struct ctl *ctl, enum target t, struct service *ret)
 	if (found < 0)
 		return EXIT_FAILED;
 	if (!is_url && s.urls[t][0] == '\0')
-		return given != NULL ? check_url(given) : tell_no_url(t);
+		return given != NULL ? check_url(given) : report_no_url(t);
 	copy_url(ret->url, is_url ? given : s.urls[t]);
 	r = check_url(ret->url);
 	if (r != EXIT_OK)

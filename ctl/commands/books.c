@@ -28,7 +28,7 @@ static void print_proved(const json_t *answer)
 static int follow_check(const struct ctl *ctl, json_t **answer)
 {
 	char path[PATH_BYTES];
-	long long told = -1;
+	long long reported = -1;
 	int r = EXIT_OK;
 
 	while (r == EXIT_OK && json_object_get(*answer, "entries_to_read") != NULL) {
@@ -36,11 +36,12 @@ static int follow_check(const struct ctl *ctl, json_t **answer)
 			  all = answer_number(*answer, "entries_to_read");
 		long long percent = all > 0 ? read * 100 / all : 0;
 
-		if (percent / 5 != told && (ctl->format == FORMAT_TABLE || isatty(STDERR_FILENO)))
+		if (percent / 5 != reported &&
+		    (ctl->format == FORMAT_TABLE || isatty(STDERR_FILENO)))
 			say(T("checking: %lld %% of the entries are read",
 			      "正在核对：已读取 %lld%% 的流水"),
 			    percent);
-		told = percent / 5;
+		reported = percent / 5;
 		snprintf(path, sizeof(path), "/v1/books/checks/%lld",
 			 answer_number(*answer, "check"));
 		json_decref(*answer);

@@ -23,56 +23,56 @@ static void tidy_day(const struct ctl *ctl, json_t *day)
 }
 
 /* One row for each day of each shop. Takes the shops. */
-static json_t *flatten(const struct ctl *ctl, json_t *shops)
+static json_t *flatten(const struct ctl *ctl, json_t *stores)
 {
-	json_t *rows = json_array(), *shop, *day;
+	json_t *rows = json_array(), *store, *day;
 	size_t i, k;
 
-	json_array_foreach(shops, i, shop)
+	json_array_foreach(stores, i, store)
 	{
-		json_array_foreach(json_object_get(shop, "days"), k, day)
+		json_array_foreach(json_object_get(store, "days"), k, day)
 		{
-			(void)json_object_set(day, "store", json_object_get(shop, "store"));
+			(void)json_object_set(day, "store", json_object_get(store, "store"));
 			tidy_day(ctl, day);
 			answer_retitle(ctl, day, "closed_at", NULL);
 			answer_retitle(ctl, day, "operator", NULL);
 			(void)json_array_append(rows, day);
 		}
 	}
-	json_decref(shops);
+	json_decref(stores);
 	return rows;
 }
 
 /* The relay answers with all shops and days, and says what it cannot know. */
 static int list_at_relay(struct ctl *ctl, const struct args *args, const char *path)
 {
-	const char *store = args_value(args, "store");
-	json_t *answer = NULL, *shops, *shop;
+	const char *only_store = args_value(args, "store");
+	json_t *answer = NULL, *stores, *store;
 	int r = client_ask(ctl, TARGET_RELAY, "GET", path, NULL, &answer);
 	size_t i;
 
 	if (r != EXIT_OK)
 		return r;
-	shops = json_array();
-	json_array_foreach(output_items(answer), i, shop)
+	stores = json_array();
+	json_array_foreach(output_items(answer), i, store)
 	{
-		json_t *days = json_object_get(shop, "days");
+		json_t *days = json_object_get(store, "days");
 
-		if (store != NULL && strcmp(store, answer_text(shop, "store")) != 0)
+		if (only_store != NULL && strcmp(only_store, answer_text(store, "store")) != 0)
 			continue;
 		for (size_t k = json_array_size(days); k-- > 0;) {
 			if (args_has(args, "open") &&
 			    strcmp(answer_text(json_array_get(days, k), "state"), "closed") == 0)
 				(void)json_array_remove(days, k);
 		}
-		if (json_is_string(json_object_get(shop, "silent_since")))
+		if (json_is_string(json_object_get(store, "silent_since")))
 			say(T("%s is silent: it may have sold more, and closed more days",
 			      "%s 已失联，可能还有未上传的业务和日结"),
-			    answer_text(shop, "store"));
-		(void)json_array_append(shops, shop);
+			    answer_text(store, "store"));
+		(void)json_array_append(stores, store);
 	}
 	json_decref(answer);
-	r = answer_finish(ctl, r, flatten(ctl, shops));
+	r = answer_finish(ctl, r, flatten(ctl, stores));
 	say(T("this is what the relay has seen; only headquarters knows what is in quarantine, compared or explained",
 	      "以上是中继收到的数据；隔离、逐笔核对和差异说明只有总部知道"));
 	return r;
@@ -80,21 +80,21 @@ static int list_at_relay(struct ctl *ctl, const struct args *args, const char *p
 
 static int day_list(struct ctl *ctl, const struct args *args)
 {
-	const char *store = args_value(args, "store");
+	const char *only_store = args_value(args, "store");
 	char path[PATH_BYTES], code[PATH_BYTES / 2];
-	json_t *shops;
+	json_t *stores;
 	int r;
 
 	snprintf(path, sizeof(path), "/v1/days?limit=100&state=%s%s%s",
-		 args_has(args, "open") ? "open" : "all", store != NULL ? "&store=" : "",
-		 store != NULL ? client_segment(store, code) : "");
+		 args_has(args, "open") ? "open" : "all", only_store != NULL ? "&store=" : "",
+		 only_store != NULL ? client_segment(only_store, code) : "");
 	if (!options_add_range(args, path))
 		return EXIT_USAGE;
 	if (service_choose(ctl, 1u << TARGET_RELAY) == TARGET_RELAY)
 		return list_at_relay(ctl, args, path);
-	shops = json_array();
-	r = answer_gather(ctl, path, shops);
-	return answer_finish(ctl, r, flatten(ctl, shops));
+	stores = json_array();
+	r = answer_gather(ctl, path, stores);
+	return answer_finish(ctl, r, flatten(ctl, stores));
 }
 
 static void tidy_orders(const struct ctl *ctl, json_t *orders)
@@ -116,7 +116,7 @@ static void tidy_orders(const struct ctl *ctl, json_t *orders)
 	}
 }
 
-static void tell_what_lacks(const json_t *day)
+static void report_gaps(const json_t *day)
 {
 	if (answer_number(day, "quarantined") > 0)
 		say(T("entries of this day are in quarantine; see tribctl exception list",
@@ -138,7 +138,7 @@ static void tell_what_lacks(const json_t *day)
 static int ask(struct ctl *ctl, const struct args *args, const char *tail, json_t *body,
 	       size_t *ret_orders)
 {
-	static const char *const told[] = { "as_of", "quarantined", "lacks_box", "left_out" };
+	static const char *const reported[] = { "as_of", "quarantined", "lacks_box", "left_out" };
 	char path[PATH_BYTES], code[PATH_BYTES / 2];
 	json_t *day = NULL, *orders;
 	int r;
@@ -154,11 +154,11 @@ static int ask(struct ctl *ctl, const struct args *args, const char *tail, json_
 		return r;
 	orders = json_object_get(day, "orders");
 	*ret_orders = json_array_size(orders);
-	tell_what_lacks(day);
+	report_gaps(day);
 	tidy_orders(ctl, orders);
 	tidy_day(ctl, day);
-	for (size_t i = 0; i < sizeof(told) / sizeof(told[0]); i++)
-		answer_retitle(ctl, day, told[i], NULL);
+	for (size_t i = 0; i < sizeof(reported) / sizeof(reported[0]); i++)
+		answer_retitle(ctl, day, reported[i], NULL);
 	if (json_is_null(json_object_get(day, "explanation")))
 		answer_retitle(ctl, day, "explanation", NULL);
 	r = output_print(ctl,

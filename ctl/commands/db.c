@@ -13,7 +13,7 @@
 #include "ctl/text.h"
 
 #define WAIT_MS 200
-#define ADMIT_PEOPLE CALL_IF_THERE("trib.admit_people()")
+#define ADMIT_USERS CALL_IF_THERE("trib.admit_people()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
 
 /* Any login may take any advisory lock. So where we don't get ours, we only wait for one who may make
@@ -27,7 +27,7 @@
 	" FROM (VALUES (7310570061)) AS lock (key)"
 
 /* Print the first line of PostgreSQL's message, and return the exit code for it. */
-static int tell_sql(PGconn *pg, const PGresult *res, const char *what)
+static int report_sql(PGconn *pg, const PGresult *res, const char *what)
 {
 	const char *state = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	const char *message = PQerrorMessage(pg);
@@ -47,7 +47,7 @@ static int run_and_keep(PGconn *pg, const char *sql, const char *what, char ret_
 	int r = EXIT_OK;
 
 	if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK && status != PGRES_EMPTY_QUERY)
-		r = tell_sql(pg, res, what);
+		r = report_sql(pg, res, what);
 	snprintf(ret_state, 6, "%s", state != NULL ? state : "");
 	PQclear(res);
 	return r;
@@ -66,16 +66,16 @@ static int take_lock(PGconn *pg)
 {
 	const struct timespec pause = { .tv_nsec = WAIT_MS * 1000000L };
 
-	for (bool is_told = false;; is_told = true) {
+	for (bool is_reported = false;; is_reported = true) {
 		PGresult *res = PQexec(pg, LOCK_SQL);
 		bool is_known = PQresultStatus(res) == PGRES_TUPLES_OK;
 		bool is_ours = is_known && *PQgetvalue(res, 0, 0) == 't';
-		int r = is_known ? EXIT_OK : tell_sql(pg, res, T("advisory lock", "咨询锁"));
+		int r = is_known ? EXIT_OK : report_sql(pg, res, T("advisory lock", "咨询锁"));
 
 		PQclear(res);
 		if (is_ours || !is_known)
 			return r;
-		if (!is_told)
+		if (!is_reported)
 			say(T("waiting for another migration to end", "等待另一个迁移结束"));
 		nanosleep(&pause, NULL);
 	}
@@ -91,7 +91,7 @@ static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 	*ret = 0;
 	res = PQexec(pg, "SELECT to_regclass('trib.schema_migration') IS NOT NULL");
 	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
-		r = tell_sql(pg, res, "schema_migration");
+		r = report_sql(pg, res, "schema_migration");
 		PQclear(res);
 		return r;
 	}
@@ -101,7 +101,7 @@ static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 		return EXIT_OK;
 	res = PQexec(pg, "SELECT version, name, hash FROM trib.schema_migration ORDER BY version");
 	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
-		r = tell_sql(pg, res, "schema_migration");
+		r = report_sql(pg, res, "schema_migration");
 		goto done;
 	}
 	n = (size_t)PQntuples(res);
@@ -155,7 +155,7 @@ static int record(PGconn *pg, const struct migration *m)
 			   "VALUES ($1, $2, $3)",
 			   3, NULL, params, NULL, NULL, 0);
 	if (PQresultStatus(res) != PGRES_COMMAND_OK)
-		r = tell_sql(pg, res, "schema_migration");
+		r = report_sql(pg, res, "schema_migration");
 	PQclear(res);
 	return r;
 }
@@ -177,7 +177,7 @@ static int record(PGconn *pg, const struct migration *m)
 	" AND l.locktype = 'relation' AND l.granted AND a.pid <> pg_backend_pid()"
 
 /* Tell whose open transactions a migration may have waited for. */
-static void tell_open(PGconn *pg)
+static void report_open(PGconn *pg)
 {
 	PGresult *res = PQexec(pg, OPEN_SQL);
 
@@ -225,13 +225,13 @@ static int apply(PGconn *pg, const struct migrations *all, const struct migratio
 	if (r == EXIT_OK)
 		r = record(pg, m);
 	if (r == EXIT_OK)
-		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.keep_grants()"), m->file);
+		r = run_sql(pg, ADMIT_USERS ";" CALL_IF_THERE("trib.keep_grants()"), m->file);
 	if (r == EXIT_OK)
 		return run_sql(pg, "COMMIT", m->file);
 	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
 		PQclear(PQexec(pg, "ROLLBACK"));
 	if (strcmp(state, LOCK_NOT_AVAILABLE) == 0)
-		tell_open(pg);
+		report_open(pg);
 	return r;
 }
 
@@ -252,7 +252,7 @@ static int take_step(PGconn *pg, const char *file, bool *ret_is_done)
 	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
 		const char *found = PQresultErrorField(res, PG_DIAG_SQLSTATE);
 
-		r = tell_sql(pg, res, file);
+		r = report_sql(pg, res, file);
 		is_locked = found != NULL && strcmp(found, LOCK_NOT_AVAILABLE) == 0;
 	}
 	*ret_is_done = r == EXIT_OK && PQgetisnull(res, 0, 0);
@@ -267,7 +267,7 @@ static int take_step(PGconn *pg, const char *file, bool *ret_is_done)
 	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
 		PQclear(PQexec(pg, "ROLLBACK"));
 	if (is_locked)
-		tell_open(pg);
+		report_open(pg);
 	return r;
 }
 
@@ -276,7 +276,7 @@ static int take_steps(PGconn *pg, const char *file)
 {
 	PGresult *res = PQexec(pg, "SELECT to_regproc('trib.migration_step') IS NULL");
 	bool is_done = PQresultStatus(res) == PGRES_TUPLES_OK && *PQgetvalue(res, 0, 0) == 't';
-	int r = PQresultStatus(res) == PGRES_TUPLES_OK ? EXIT_OK : tell_sql(pg, res, file);
+	int r = PQresultStatus(res) == PGRES_TUPLES_OK ? EXIT_OK : report_sql(pg, res, file);
 
 	PQclear(res);
 	while (r == EXIT_OK && !is_done) {
@@ -296,7 +296,7 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 	if (r == EXIT_OK)
 		r = compare_applied(pg, m, &n_applied);
 	if (r == EXIT_OK) /* roles are no part of a dump that was restored */
-		r = run_sql(pg, ADMIT_PEOPLE ";" CALL_IF_THERE("trib.give_back_grants()"),
+		r = run_sql(pg, ADMIT_USERS ";" CALL_IF_THERE("trib.give_back_grants()"),
 			    T("the reports' roles", "报表角色"));
 	if (r != EXIT_OK) {
 		json_decref(rows);
@@ -387,7 +387,7 @@ static int db_protect(struct ctl *ctl, const struct args *args)
 		r = output_print(ctl, rows);
 		json_decref(rows);
 	} else {
-		r = tell_sql(pg, res, "db protect");
+		r = report_sql(pg, res, "db protect");
 	}
 	PQclear(res);
 	PQfinish(pg);

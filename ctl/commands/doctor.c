@@ -90,7 +90,7 @@ static void sign(json_t *findings, const struct service *s, const json_t *body)
 
 /* Ask a service for its findings. If it gives none, and runs on this machine (box is not NULL),
  * look for the reason here. */
-static void examine(const struct service *s, const struct box *box, json_t *all)
+static void examine(const struct service *s, const struct host *host, json_t *all)
 {
 	json_t *findings = json_array();
 	struct client_reply reply = { 0 };
@@ -102,15 +102,15 @@ static void examine(const struct service *s, const struct box *box, json_t *all)
 		r = client_try(s, "GET", "/v1/doctor", NULL, PATIENCE_MS, &reply);
 	if (r == EXIT_OK && json_is_array(json_object_get(reply.body, "findings")))
 		take_findings(findings, reply.body);
-	else if (box != NULL && (r == EXIT_UNREACHABLE || !is_ours(&reply)))
-		box_examine(box, findings);
+	else if (host != NULL && (r == EXIT_UNREACHABLE || !is_ours(&reply)))
+		host_examine(host, findings);
 	else if (r == EXIT_UNREACHABLE)
 		add_service(findings, s, code_of_loss(reply.lost), &reply);
 	else if (r == EXIT_OK)
 		add_service(findings, s, code_of_status(s, &reply), &reply);
-	if (box != NULL) {
-		box_check_time_server(findings);
-		box_check_mtu(findings);
+	if (host != NULL) {
+		host_check_time_server(findings);
+		host_check_mtu(findings);
 	}
 	sign(findings, s, reply.body);
 	(void)json_array_extend(all, findings);
@@ -121,33 +121,33 @@ static void examine(const struct service *s, const struct box *box, json_t *all)
 /* Runs in the child process of as_owner(). */
 static json_t *examine_as_owner(void *ctx)
 {
-	const struct box *box = ctx;
+	const struct host *host = ctx;
 	json_t *findings = json_array();
 	struct service s;
 
-	box_service(box, getenv("TRIB_TOKEN"), &s);
-	examine(&s, box, findings);
+	host_service(host, getenv("TRIB_TOKEN"), &s);
+	examine(&s, host, findings);
 	return findings;
 }
 
-static int examine_box(const char *config, json_t *findings)
+static int examine_host(const char *config, json_t *findings)
 {
 	struct service s = { .token = "" };
 	json_t *found;
-	struct box box;
-	int r = box_open(config, &box);
+	struct host host;
+	int r = host_open(config, &host);
 
 	if (r != EXIT_OK)
 		return r;
-	found = as_owner(box.has_data ? box.data_dir : NULL, examine_as_owner, &box);
-	sodium_memzero(box.password, sizeof(box.password));
+	found = as_owner(host.has_data ? host.data_dir : NULL, examine_as_owner, &host);
+	sodium_memzero(host.password, sizeof(host.password));
 	if (!json_is_array(found)) {
 		json_decref(found);
 		found = json_array();
-		s.target = box.target;
-		snprintf(s.url, sizeof(s.url), "%s", box.listen);
+		s.target = host.target;
+		snprintf(s.url, sizeof(s.url), "%s", host.listen);
 		doctor_add(found, DOCTOR_PROBLEM, "service", "service_unexamined", "{s:s}", "dir",
-			   box.data_dir);
+			   host.data_dir);
 		sign(found, &s, NULL);
 	}
 	(void)json_array_extend(findings, found);
@@ -174,7 +174,7 @@ static int examine_target(const struct ctl *ctl, enum target t, json_t *findings
 	snprintf(config, sizeof(config), "/etc/tributary/%s.conf", target_name(t));
 	if (has_flag || access(config, F_OK) != 0)
 		return EXIT_OK;
-	return examine_box(config, findings);
+	return examine_host(config, findings);
 }
 
 static int doctor(struct ctl *ctl, const struct args *args)
@@ -184,7 +184,7 @@ static int doctor(struct ctl *ctl, const struct args *args)
 	int r = EXIT_OK;
 
 	if (config != NULL)
-		r = examine_box(config, findings);
+		r = examine_host(config, findings);
 	for (enum target t = TARGET_HQ; config == NULL && t <= TARGET_STORE && r == EXIT_OK; t++)
 		r = examine_target(ctl, t, findings);
 	if (r == EXIT_OK && json_array_size(findings) == 0)

@@ -5,7 +5,7 @@
 #include "ctl/import/take.h"
 #include "ctl/text.h"
 
-#define SHOPS_PATIENCE_S 20
+#define STORES_PATIENCE_S 20
 
 static struct import import_of(const struct ctl *ctl, const struct args *args)
 {
@@ -45,7 +45,7 @@ static int import_back(struct ctl *ctl, const struct args *args)
 			    .store = args->positions[0],
 			    .path = args->positions[1],
 			    .map = args_value(args, "map") };
-	int64_t patience_s = SHOPS_PATIENCE_S;
+	int64_t patience_s = STORES_PATIENCE_S;
 
 	if (args_option_int(args, "wait", 0, 86400, &patience_s) != EXIT_OK)
 		return EXIT_USAGE;

@@ -18,7 +18,7 @@
 #include "ctl/rules/trial.h"
 #include "ctl/text.h"
 
-#define FINDINGS_TOLD 50 /* the rest is only counted */
+#define FINDINGS_SHOWN 50 /* the rest is only counted */
 
 /* Warn if a set gives no points or no gifts: that may be intended, or forgotten. */
 static void warn_of_nothing(const char *path, const json_t *counts)
@@ -58,17 +58,17 @@ static json_t *counts_of(const char *path, const struct rule_file *f)
 /* Where findings go: to stderr, with line and column. */
 struct report {
 	const char *path, *text;
-	size_t len, n_problems, n_told;
+	size_t len, n_problems, n_findings;
 };
 
-static void tell_finding(void *data, const struct rule_finding *finding)
+static void on_finding(void *data, const struct rule_finding *finding)
 {
 	char line[2 * RULES_ERROR_BYTES], words[RULE_TEXT_BYTES];
 	struct report *r = data;
 	int at_line = 1, column = 1;
 
 	r->n_problems += finding->is_problem;
-	if (r->n_told++ >= FINDINGS_TOLD)
+	if (r->n_findings++ >= FINDINGS_SHOWN)
 		return;
 	(void)json_place(r->text, r->len, finding->place, &at_line, &column);
 	snprintf(line, sizeof(line), "%s: %s (line %d, column %d)", finding->place, finding->text,
@@ -95,11 +95,11 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 	counts = counts_of(path, file);
 	r = output_print(ctl, counts);
 	warn_of_nothing(path, counts);
-	if (rule_findings(file, percent * PRICING_WHOLE / 100, tell_finding, &report) < 0)
+	if (rule_findings(file, percent * PRICING_WHOLE / 100, on_finding, &report) < 0)
 		r = say_failed(T("out of memory", "内存不足"));
-	if (report.n_told > FINDINGS_TOLD)
+	if (report.n_findings > FINDINGS_SHOWN)
 		say(T("%s: %zu more like these", "%s：还有 %zu 处类似问题"), path,
-		    report.n_told - FINDINGS_TOLD);
+		    report.n_findings - FINDINGS_SHOWN);
 	json_decref(counts);
 	rule_file_destroy(file);
 	free(text);

@@ -63,7 +63,7 @@ struct sorted {
 	json_t *line;
 	bool is_carried;
 	const char *day;
-	size_t place;
+	size_t position;
 };
 
 /* What came from closed months is first. Then day by day, in the order of the shops' journals. */
@@ -73,7 +73,7 @@ static int by_day(const void *left, const void *right)
 	int order = a->is_carried != b->is_carried ? b->is_carried - a->is_carried :
 						     strcmp(a->day, b->day);
 
-	return order != 0 ? order : (a->place > b->place) - (a->place < b->place);
+	return order != 0 ? order : (a->position > b->position) - (a->position < b->position);
 }
 
 /* A new array; NULL: memory ran out. */
@@ -141,23 +141,23 @@ static int print_statement(const struct ctl *ctl, const struct statement *s, con
 
 static int settlement_statement(struct ctl *ctl, const struct args *args)
 {
-	const char *shop = args_value(args, "shop");
+	const char *store = args_value(args, "shop");
 	struct statement s = { .month = args->positions[0],
-			       .party = shop != NULL ? shop : args->positions[1],
-			       .other = shop != NULL ? "other_store" : "other_entity" };
+			       .party = store != NULL ? store : args->positions[1],
+			       .other = store != NULL ? "other_store" : "other_entity" };
 	char path[PATH_BYTES], party[PATH_BYTES / 2];
 	json_t *pool = NULL, *lines, *sorted;
 	int r = options_check_month(args);
 
 	if (r != EXIT_OK)
 		return r;
-	if ((shop == NULL) == (args->positions[1] == NULL))
+	if ((store == NULL) == (args->positions[1] == NULL))
 		return say_usage(args->name, T("give either ENTITY or --shop",
 					       "请给出 ENTITY 或 --shop，二者选一"));
 	snprintf(path, sizeof(path), "/v1/settlements/%s/lines?%s=%s", s.month,
-		 shop != NULL ? "store" : "entity", client_segment(s.party, party));
+		 store != NULL ? "store" : "entity", client_segment(s.party, party));
 	lines = json_array();
-	r = ask_debts(ctl, s.month, shop != NULL, true,
+	r = ask_debts(ctl, s.month, store != NULL, true,
 		      &pool); /* first: then no line is older than "closed" */
 	if (r == EXIT_OK)
 		r = answer_gather(ctl, path, lines);

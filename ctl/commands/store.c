@@ -176,7 +176,7 @@ static int store_refund(struct ctl *ctl, const struct args *args)
 	return answer_finish(ctl, r, answer);
 }
 
-static int store_lives(struct ctl *ctl, const struct args *args)
+static int store_incarnations(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES];
 
@@ -218,7 +218,7 @@ static bool is_stolen(const struct args *args)
 }
 
 /* Make the call, and say what becomes of the old box's value. Takes body. */
-static int end_life(const struct ctl *ctl, const struct args *args, json_t *body)
+static int end_incarnation(const struct ctl *ctl, const struct args *args, json_t *body)
 {
 	char path[PATH_BYTES], verb[16];
 	json_t *answer = NULL;
@@ -264,12 +264,13 @@ static int store_replace(struct ctl *ctl, const struct args *args)
 
 	if (is_stolen(args))
 		json_object_set_new(body, "stolen", json_true());
-	return end_life(ctl, args, body);
+	return end_incarnation(ctl, args, body);
 }
 
 static int store_accept(struct ctl *ctl, const struct args *args)
 {
-	return end_life(ctl, args, json_pack("{s:o*}", "box", json_string(args->positions[1])));
+	return end_incarnation(ctl, args,
+			       json_pack("{s:o*}", "box", json_string(args->positions[1])));
 }
 
 static int store_close(struct ctl *ctl, const struct args *args)
@@ -278,31 +279,31 @@ static int store_close(struct ctl *ctl, const struct args *args)
 
 	if (args_has(args, "home"))
 		json_object_set_new(body, "home", json_string(args_value(args, "home")));
-	return end_life(ctl, args, body);
+	return end_incarnation(ctl, args, body);
 }
 
 /* As end_life(), for the life that --life names. */
-static int end_named_life(const struct ctl *ctl, const struct args *args, json_t *body)
+static int end_named_incarnation(const struct ctl *ctl, const struct args *args, json_t *body)
 {
-	int64_t life = 0;
+	int64_t incarnation = 0;
 
-	if (args_option_int(args, "life", 1, INCARNATION_MAX, &life) != EXIT_OK) {
+	if (args_option_int(args, "life", 1, INCARNATION_MAX, &incarnation) != EXIT_OK) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
-	if (life != 0)
-		json_object_set_new(body, "incarnation", json_integer(life));
-	return end_life(ctl, args, body);
+	if (incarnation != 0)
+		json_object_set_new(body, "incarnation", json_integer(incarnation));
+	return end_incarnation(ctl, args, body);
 }
 
 static int store_revoke(struct ctl *ctl, const struct args *args)
 {
-	return end_named_life(ctl, args, flags(args));
+	return end_named_incarnation(ctl, args, flags(args));
 }
 
 static int store_release(struct ctl *ctl, const struct args *args)
 {
-	return end_named_life(ctl, args, json_object());
+	return end_named_incarnation(ctl, args, json_object());
 }
 
 #define TIME_ZONE { "time-zone", "TZ", false, "such as Asia/Shanghai", "时区，例如 Asia/Shanghai" }
@@ -402,7 +403,7 @@ const struct command store_commands[] = {
 	  .positions = { { "CODE", true } },
 	  .en = "List the boxes that a store has had, and what each still holds",
 	  .zh = "列出门店历代主机及各自仍持有的余额",
-	  .run = store_lives },
+	  .run = store_incarnations },
 	{ .verb = "release",
 	  .positions = { { "CODE", true } },
 	  .options = { { "life", "N", false, "only of this box, as store lives numbers it",

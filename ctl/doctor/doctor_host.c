@@ -54,7 +54,7 @@ static bool find_target(const char *config, enum target *ret)
 
 static int on_key(void *user, const char *section, const char *key, const char *value)
 {
-	struct box *b = user;
+	struct host *b = user;
 	const char *slash = strrchr(b->config, '/');
 
 	(void)section;
@@ -72,7 +72,7 @@ static int on_key(void *user, const char *section, const char *key, const char *
 	return 1;
 }
 
-int box_open(const char *config, struct box *ret)
+int host_open(const char *config, struct host *ret)
 {
 	struct stat st;
 
@@ -105,9 +105,9 @@ int box_open(const char *config, struct box *ret)
 
 /* Read a small file of the data folder; "" if it cannot be read. We only read regular files: a link
  * may lead to somebody else's file, and a pipe may block us. */
-static void read_file(const struct box *b, const char *name, char *ret, size_t cap)
+static void read_file(const struct host *b, const char *name, char *ret, size_t cap)
 {
-	char path[BOX_PATH_BYTES + 32];
+	char path[HOST_PATH_BYTES + 32];
 	struct stat st;
 	ssize_t n = 0;
 	int fd = -1;
@@ -122,7 +122,7 @@ static void read_file(const struct box *b, const char *name, char *ret, size_t c
 	ret[n > 0 ? n : 0] = '\0';
 }
 
-static void read_token(const struct box *b, char ret[ENDPOINT_TOKEN_BYTES])
+static void read_token(const struct host *b, char ret[ENDPOINT_TOKEN_BYTES])
 {
 	size_t n;
 
@@ -131,7 +131,7 @@ static void read_token(const struct box *b, char ret[ENDPOINT_TOKEN_BYTES])
 	ret[n >= TOKEN_LEAST && strspn(ret + n, "\r\n") == strlen(ret + n) ? n : 0] = '\0';
 }
 
-void box_service(const struct box *b, const char *given_token, struct service *ret)
+void host_service(const struct host *b, const char *given_token, struct service *ret)
 {
 	char text[2048];
 	json_t *endpoints;
@@ -157,10 +157,10 @@ void box_service(const struct box *b, const char *given_token, struct service *r
 /* ---- why the daemon does not answer ---- */
 
 /* The process id of the running daemon: it holds a lock on its file. 0: it does not run. */
-static int lock_holder(const struct box *b)
+static int lock_holder(const struct host *b)
 {
 	struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
-	char path[BOX_PATH_BYTES + 32];
+	char path[HOST_PATH_BYTES + 32];
 	int fd, pid = 0;
 
 	snprintf(path, sizeof(path), "%s/%s", b->data_dir, daemons[b->target]->lock);
@@ -173,16 +173,16 @@ static int lock_holder(const struct box *b)
 	return pid;
 }
 
-static bool is_there(const struct box *b, const char *name)
+static bool is_there(const struct host *b, const char *name)
 {
-	char path[BOX_PATH_BYTES + 32];
+	char path[HOST_PATH_BYTES + 32];
 
 	snprintf(path, sizeof(path), "%s/%s", b->data_dir, name);
 	return access(path, F_OK) == 0;
 }
 
 /* Whether another program listens where this daemon would. */
-static bool is_port_taken(const struct box *b)
+static bool is_port_taken(const struct host *b)
 {
 	char err[HTTP_ERROR_BYTES];
 	struct endpoint e;
@@ -192,7 +192,7 @@ static bool is_port_taken(const struct box *b)
 }
 
 /* Add a finding with the first reason that applies. Later ones may only follow from it. */
-static void explain(const struct box *b, json_t *findings)
+static void explain(const struct host *b, json_t *findings)
 {
 	const struct daemon_facts *k = daemons[b->target];
 	char said[DOCTOR_SAID_BYTES] = "";
@@ -217,7 +217,7 @@ static void explain(const struct box *b, json_t *findings)
 }
 
 /* The daemons cannot check this themselves, because their system calls are filtered. */
-void box_check_time_server(json_t *findings)
+void host_check_time_server(json_t *findings)
 {
 	struct timex t = { .modes = 0 };
 	int r = adjtimex(&t);
@@ -229,7 +229,7 @@ void box_check_time_server(json_t *findings)
 }
 
 /* The daemons see nothing of /proc but processes. */
-void box_check_mtu(json_t *findings)
+void host_check_mtu(json_t *findings)
 {
 	FILE *f = fopen("/proc/sys/net/ipv4/tcp_mtu_probing", "re");
 	bool is_off = f != NULL && fgetc(f) == '0', is_suspect = false;
@@ -249,7 +249,7 @@ void box_check_mtu(json_t *findings)
 		doctor_add(findings, DOCTOR_PROBLEM, "link", "mtu_probing_off", NULL);
 }
 
-void box_examine(const struct box *b, json_t *findings)
+void host_examine(const struct host *b, json_t *findings)
 {
 	const struct daemon_facts *k = daemons[b->target];
 	struct sync_result sync;

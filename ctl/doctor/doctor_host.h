@@ -1,7 +1,7 @@
 /* Examines a daemon on its own machine, by its configuration file: finds out where it listens, its
  * administrator's token, and, if it does not answer, why. */
-#ifndef TRIB_CTL_DOCTOR_BOX_H
-#define TRIB_CTL_DOCTOR_BOX_H
+#ifndef TRIB_CTL_DOCTOR_HOST_H
+#define TRIB_CTL_DOCTOR_HOST_H
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -9,12 +9,12 @@
 
 #include "ctl/profile.h"
 
-#define BOX_PATH_BYTES 4096
+#define HOST_PATH_BYTES 4096
 
-struct box {
+struct host {
 	enum target target; /* by the file's section */
-	char config[BOX_PATH_BYTES];
-	char data_dir[BOX_PATH_BYTES];
+	char config[HOST_PATH_BYTES];
+	char data_dir[HOST_PATH_BYTES];
 	bool has_data; /* the folder data_dir exists */
 	char listen[ENDPOINT_URL_BYTES]; /* http_listen, or its default */
 	uint64_t reserve_bytes; /* what its disk must have free */
@@ -24,22 +24,22 @@ struct box {
 
 /* Read a daemon's configuration file, even if parts of it are wrong. EXIT_OK, or EXIT_USAGE after
  * printing that it is no such file. */
-int MUST_CHECK box_open(const char *config, struct box *ret);
+int MUST_CHECK host_open(const char *config, struct host *ret);
 
 /* The functions below look into the data folder: call them in the child process of as_owner(). */
 
 /* Find out the daemon's URL and token from its data folder. If the folder does not tell the URL,
  * the configuration does, and given_token (may be NULL) replaces a missing token. "": no token. */
-void box_service(const struct box *b, const char *given_token, struct service *ret);
+void host_service(const struct host *b, const char *given_token, struct service *ret);
 
 /* The daemon does not answer: add findings that tell why, and what else is wrong here. */
-void box_examine(const struct box *b, json_t *findings);
+void host_examine(const struct host *b, json_t *findings);
 
 /* Add a finding that tells whether a time server sets this machine's clock. */
-void box_check_time_server(json_t *findings);
+void host_check_time_server(json_t *findings);
 
 /* If a link takes no entries, add a finding if the kernel does not look for the packet size that gets
  * through. */
-void box_check_mtu(json_t *findings);
+void host_check_mtu(json_t *findings);
 
 #endif

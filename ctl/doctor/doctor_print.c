@@ -100,7 +100,7 @@ static void print_node(const struct ctl *ctl, const json_t *f)
 	putchar('\n');
 }
 
-static void print_for_people(const struct ctl *ctl, const json_t *findings)
+static void print_for_humans(const struct ctl *ctl, const json_t *findings)
 {
 	const json_t *f, *before = NULL;
 	int problems = 0, warnings = 0, width = output_terminal_width();
@@ -154,7 +154,7 @@ int doctor_print(const struct ctl *ctl, const json_t *findings)
 	int r = EXIT_OK;
 
 	if (ctl->format == FORMAT_TABLE) {
-		print_for_people(ctl, findings);
+		print_for_humans(ctl, findings);
 	} else {
 		rows = ctl->format != FORMAT_JSON ? rows_of(findings) : json_deep_copy(findings);
 		r = answer_finish(ctl, EXIT_OK, rows);

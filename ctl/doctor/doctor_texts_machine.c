@@ -3,11 +3,11 @@
 
 #include <stddef.h>
 
-#define MAKE_ROOM_EN                                                                      \
+#define FREE_SPACE_EN                                                                     \
 	"Remove files that are not needed, or enlarge the disk, but do not touch {dir}. " \
 	"To see what uses the space: du -xh --max-depth=3 / | sort -h | tail. "           \
 	"Work resumes automatically."
-#define MAKE_ROOM_ZH                                                                              \
+#define FREE_SPACE_ZH                                                                             \
 	"删除不需要的文件或扩容磁盘，但不要动 {dir}。查看占用：du -xh --max-depth=3 / | sort -h " \
 	"| tail。有空间后自动恢复，无需重启。"
 #define SET_CLOCK_EN                                                                                \
@@ -134,9 +134,9 @@ const struct finding_text doctor_texts_machine[] = {
 	  "可用 {free_bytes}；低于 {reserve_bytes} 时停止{stops}", NULL, NULL, NULL, NULL },
 	{ "disk_near", "only {free_bytes} free; {stops} stop below {reserve_bytes}",
 	  "仅剩 {free_bytes}；低于 {reserve_bytes} 时将停止{stops}", "The disk is filling up.",
-	  "磁盘快满了。", MAKE_ROOM_EN, MAKE_ROOM_ZH },
+	  "磁盘快满了。", FREE_SPACE_EN, FREE_SPACE_ZH },
 	{ "disk_low", "{free_bytes} free; stopped: {stops}", "仅剩 {free_bytes}；已停止{stops}",
-	  "The disk is full, or nearly so.", "磁盘已满或即将写满。", MAKE_ROOM_EN, MAKE_ROOM_ZH },
+	  "The disk is full, or nearly so.", "磁盘已满或即将写满。", FREE_SPACE_EN, FREE_SPACE_ZH },
 	{ "disk_used_up",
 	  "the disk accepts no more data, though {free_bytes} are free; stopped: {stops}",
 	  "显示可用 {free_bytes}，但无法写入；已停止{stops}",
@@ -195,7 +195,7 @@ const struct finding_text doctor_texts_machine[] = {
 	  "ulimit -n; ps -eLf | wc -l.",
 	  "一分钟后重新执行 tribctl doctor。若仍如此，查看：free -m；ulimit -n；ps -eLf | wc -l。" },
 	{ "sync_no_room", "not measured: the disk has no space for it", "未测量：磁盘没有空间",
-	  "The disk is full.", "磁盘已满。", MAKE_ROOM_EN, MAKE_ROOM_ZH },
+	  "The disk is full.", "磁盘已满。", FREE_SPACE_EN, FREE_SPACE_ZH },
 	{ "sync_failed", "{dir} cannot be written to: {detail}", "无法写入 {dir}：{detail}",
 	  "The disk was mounted read-only after an error, is failing, or the folder belongs to somebody "
 	  "else.",

@@ -105,7 +105,7 @@ bool bill_add(struct bill *b, const struct sheet *s, const struct bill_line *l)
 	b->amount += l->amount;
 	fprintf(b->out, "%u\t%02d:%02d:%02d\t%lld\t%lld\t%lld\t%s\t%s\t%s\t%s\n", s->line, t[3],
 		t[4], t[5], (long long)l->amount, (long long)l->discount, (long long)l->fee,
-		is_number(l->shop) ? l->shop : "", l->channel_no, l->merchant_no, l->refund_no);
+		is_number(l->store) ? l->store : "", l->channel_no, l->merchant_no, l->refund_no);
 	return true;
 }
 

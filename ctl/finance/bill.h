@@ -35,7 +35,7 @@ void bill_finish(struct bill *b);
 
 struct bill_line {
 	const char *time; /* such as "2026-12-17 09:30:00", "2026/12/17 9:30" or "20261217093000" */
-	const char *shop, *channel_no, *merchant_no, *refund_no; /* "": there is none */
+	const char *store, *channel_no, *merchant_no, *refund_no; /* "": there is none */
 	int64_t amount, discount, fee; /* of a refund: below 0 */
 };
 

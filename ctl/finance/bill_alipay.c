@@ -13,7 +13,7 @@ enum column {
 	MERCHANT_NO,
 	TYPE,
 	TIME,
-	SHOP,
+	STORE,
 	ORDERED,
 	RECEIVED,
 	REFUND_NO,
@@ -85,7 +85,7 @@ static bool read_line(struct reading *r, const struct sheet *s)
 {
 	bool is_refund = strcmp(text_of(r, s, TYPE), "退款") == 0;
 	struct bill_line l = { .time = text_of(r, s, TIME),
-			       .shop = text_of(r, s, SHOP),
+			       .store = text_of(r, s, STORE),
 			       .channel_no = text_of(r, s, CHANNEL_NO),
 			       .merchant_no = text_of(r, s, MERCHANT_NO),
 			       .refund_no = text_of(r, s, REFUND_NO) };

@@ -20,7 +20,7 @@ enum column { /* the required ones first */
 	AMOUNT,
 	DATE,
 	MERCHANT,
-	SHOP,
+	STORE,
 	MERCHANT_NO,
 	REFUND_NO,
 	TYPE,
@@ -81,7 +81,7 @@ static bool read_line(struct reading *r, const struct sheet *s)
 	const char *type = text_of(r, s, TYPE);
 	char time[2 * SHEET_CELL_BYTES];
 	struct bill_line l = { .time = time,
-			       .shop = text_of(r, s, SHOP),
+			       .store = text_of(r, s, STORE),
 			       .channel_no = text_of(r, s, CHANNEL_NO),
 			       .merchant_no = text_of(r, s, MERCHANT_NO),
 			       .refund_no = text_of(r, s, REFUND_NO) };

@@ -73,7 +73,7 @@ static bool read_line(struct reading *r, const struct sheet *s)
 {
 	const char *state = text_of(r, s, STATE), *sub = text_of(r, s, SUB_MERCHANT);
 	struct bill_line l = { .time = text_of(r, s, TIME),
-			       .shop = text_of(r, s, DEVICE),
+			       .store = text_of(r, s, DEVICE),
 			       .channel_no = text_of(r, s, CHANNEL_NO),
 			       .merchant_no = text_of(r, s, MERCHANT_NO),
 			       .refund_no = "" };

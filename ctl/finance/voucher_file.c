@@ -73,7 +73,7 @@ static char *cell_of(const struct export *x, const struct voucher_column *c, con
 					     c->field == VOUCHER_DEBIT ? "debit" :
 									 "credit"));
 		return strdup(made);
-	case VOUCHER_SHOP:
+	case VOUCHER_STORE:
 	case VOUCHER_ENTITY:
 		if (is_of_entity == (c->field == VOUCHER_ENTITY))
 			text = voucher_map_party(&x->map, answer_text(line, "party"));

@@ -17,7 +17,7 @@ enum voucher_field {
 	VOUCHER_ACCOUNT,
 	VOUCHER_DEBIT,
 	VOUCHER_CREDIT,
-	VOUCHER_SHOP, /* empty in a line of the settlement */
+	VOUCHER_STORE, /* empty in a line of the settlement */
 	VOUCHER_ENTITY, /* the other one, in a line of the settlement; else empty */
 	VOUCHER_TEXT, /* the same in each line */
 };

@@ -57,7 +57,7 @@ static bool is_held(const struct going *g)
 }
 
 /* Wait until all is booked out, or until shops have returned nothing more for so long. */
-static int await_shops(struct going *g, int64_t patience_s)
+static int await_stores(struct going *g, int64_t patience_s)
 {
 	for (int64_t n_same = 0;; usleep(1000000 / POLLS_A_SECOND)) {
 		json_t *before = json_incref(g->state);
@@ -115,7 +115,7 @@ static int send_back(struct going *g, const char *reason, int64_t patience_s)
 			   json_pack("{s:s}", "reason", reason));
 
 	if (r == EXIT_OK)
-		r = await_shops(g, patience_s);
+		r = await_stores(g, patience_s);
 	fprintf(g->out, "\ufeff%s\r\n",
 		T("card_no,then,now,difference,principal,bonus,points,points_difference,still_here",
 		  "卡号,导入时余额,现余额,差额,本金,赠送金,积分,积分差额,尚未交回"));

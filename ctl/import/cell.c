@@ -20,11 +20,11 @@ int cell_word(const char *text, const char *words)
 {
 	size_t len = strlen(text);
 
-	for (int place = 1; *words != '\0'; place++) {
+	for (int position = 1; *words != '\0'; position++) {
 		size_t n = strcspn(words, "|");
 
 		if (n == len && strncasecmp(text, words, n) == 0)
-			return place;
+			return position;
 		words += n + (words[n] == '|');
 	}
 	return 0;

@@ -109,7 +109,7 @@ static void read_amounts(struct old_export *x, struct old_card *c)
 	if (m->columns[FIELD_BALANCE] < 0 || x->n_problems > n_before)
 		return;
 	if (m->columns[FIELD_BONUS] < 0)
-		c->bonus = m->columns[FIELD_PRINCIPAL] < 0 ? balance * m->gift_percent / 100 :
+		c->bonus = m->columns[FIELD_PRINCIPAL] < 0 ? balance * m->bonus_percent / 100 :
 							     balance - c->principal;
 	if (m->columns[FIELD_PRINCIPAL] < 0)
 		c->principal = balance - c->bonus;
@@ -146,9 +146,9 @@ static void read_card(struct old_export *x)
 			    !cell_word(password->text, "0|n|no|false|否|没有|未设置|未启用");
 	if (x->n_problems > n_before)
 		return;
-	if (x->n_cards == x->room) {
-		x->room = 2 * x->room + 1024;
-		x->cards = reallocarray(x->cards, x->room, sizeof(*x->cards));
+	if (x->n_cards == x->capacity) {
+		x->capacity = 2 * x->capacity + 1024;
+		x->cards = reallocarray(x->cards, x->capacity, sizeof(*x->cards));
 	}
 	kept = malloc(sizeof(*kept) + len);
 	if (x->cards == NULL || kept == NULL)

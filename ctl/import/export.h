@@ -22,7 +22,7 @@ struct old_export { /* zero is empty; it owns all */
 	json_t *stores; /* the chain's, with their codes as keys; the caller sets it */
 	struct sheet sheet;
 	struct old_card **cards; /* in the file's order */
-	size_t n_rows, n_cards, room;
+	size_t n_rows, n_cards, capacity;
 	json_t *problems; /* [{line, column, problem}]: with any, nothing may be taken over */
 	size_t n_problems;
 	json_t *duplicates; /* [{line, same_phone_as}]: they stay two accounts */

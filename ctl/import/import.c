@@ -70,7 +70,7 @@ int import_read(struct import *x)
 		say(T("%s is written: check it, and give it to the next commands",
 		      "已生成 %s：请核对，并在后续命令中使用"),
 		    x->map);
-	else if (old->mapping.is_unsure)
+	else if (old->mapping.is_ambiguous)
 		say(T("the headings do not say for sure which column is what: write a mapping with import plan --map, and check it",
 		      "仅凭表头无法确定各列的含义：请用 import plan --map 生成映射文件并核对"));
 	for (size_t i = 0; i < old->n_cards; i++) {
@@ -81,8 +81,8 @@ int import_read(struct import *x)
 		export_refuse(old, old->mapping.heading_line, FIELD_STORE,
 			      T("no row is of the shop that you have named",
 				"没有任何一行属于所指定的门店"));
-	return old->mapping.is_unsure && !x->is_plan && old->n_problems == 0 ? EXIT_FAILED :
-									       EXIT_OK;
+	return old->mapping.is_ambiguous && !x->is_plan && old->n_problems == 0 ? EXIT_FAILED :
+										  EXIT_OK;
 }
 
 int import_check_problems(const struct import *x)
@@ -165,7 +165,7 @@ static int send_page(struct import *x, const char *reason, struct old_card *cons
 
 int import_send(struct import *x, const char *reason, import_answered *on_item, void *ctx)
 {
-	time_t told = time(NULL);
+	time_t reported_at = time(NULL);
 	int r = EXIT_OK;
 
 	for (size_t at = 0; at < x->old.n_cards && r == EXIT_OK;) {
@@ -187,8 +187,8 @@ int import_send(struct import *x, const char *reason, import_answered *on_item, 
 				on_item(ctx, page[i], item);
 		}
 		json_decref(answer);
-		if (r == EXIT_OK && time(NULL) - told >= PROGRESS_S) {
-			told = time(NULL);
+		if (r == EXIT_OK && time(NULL) - reported_at >= PROGRESS_S) {
+			reported_at = time(NULL);
 			say("%s %zu / %zu",
 			    reason != NULL ? T("taken over:", "已导入") : T("compared:", "已比对"),
 			    at, x->old.n_cards);

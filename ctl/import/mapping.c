@@ -108,7 +108,7 @@ bool mapping_read(struct mapping *m, const char *path)
 	mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
 	body_init(&b, text + mark, len - mark);
 	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
-	m->gift_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
+	m->bonus_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
 	if (body_object(&b.top, "columns", BODY_REQUIRED, &s)) {
 		m->wanted = json_incref(s.value);
 		for (enum field f = 0; f < N_FIELDS; f++)
@@ -132,7 +132,7 @@ bool mapping_write(const struct mapping *m, const char *path)
 	json_t *columns = json_object();
 	json_t *all = json_pack("{s:o, s:s, s:I, s:O*}", "columns", columns, "amounts",
 				m->is_in_fen ? "fen" : "yuan", "gift_percent",
-				(json_int_t)m->gift_percent, "names", m->names);
+				(json_int_t)m->bonus_percent, "names", m->names);
 	FILE *file = fopen(path, "wxe");
 	bool is_written = file != NULL;
 
@@ -266,7 +266,7 @@ static void propose_the_rest(const struct fitting *x)
 		for (int i = 0; m->columns[f] < 0 && heading_at(m, i) != NULL; i++) {
 			if (field_at(m, i) == NULL && 2 * x->n_like[i][f] > x->n_filled[i]) {
 				m->columns[f] = i;
-				m->is_unsure = true;
+				m->is_ambiguous = true;
 			}
 		}
 	}
@@ -277,9 +277,9 @@ static void propose_the_rest(const struct fitting *x)
 						    strcasestr(heading, "(fen)") != NULL);
 	}
 	for (int i = 0; heading_at(m, i) != NULL; i++)
-		m->is_unsure |= may_matter(x, i);
+		m->is_ambiguous |= may_matter(x, i);
 	/* Some systems count the gift in the balance, and some beside it. */
-	m->is_unsure |= m->is_in_fen || (!has_principal && m->columns[FIELD_BONUS] >= 0);
+	m->is_ambiguous |= m->is_in_fen || (!has_principal && m->columns[FIELD_BONUS] >= 0);
 }
 
 bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores)
@@ -326,7 +326,7 @@ json_t *mapping_fault(const struct mapping *m)
 		return json_string(T(
 			"a column with balances is missing. Name it as balance or principal in a mapping (--map)",
 			"缺少余额列。请在映射文件（--map）的 balance 或 principal 中指定"));
-	if (m->gift_percent > 0 &&
+	if (m->bonus_percent > 0 &&
 	    (m->columns[FIELD_PRINCIPAL] >= 0 || m->columns[FIELD_BONUS] >= 0))
 		return json_string(T("gift_percent is only for a single column of balances",
 				     "gift_percent 仅适用于只有一列余额的情况"));

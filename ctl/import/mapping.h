@@ -35,13 +35,13 @@ struct mapping { /* zero is empty */
 	json_t *wanted; /* the file's columns; NULL: there is no file */
 	json_t *names; /* by field: our name for each of the old system's */
 	bool is_in_fen;
-	int64_t gift_percent; /* of a single balance */
+	int64_t bonus_percent; /* of a single balance */
 	/* in the sheet at hand */
 	json_t *headings;
 	uint32_t heading_line;
 	size_t n_title_rows; /* with that of the headings */
 	int columns[N_FIELDS]; /* -1: it has none */
-	bool is_unsure; /* a person must look at what we propose */
+	bool is_ambiguous; /* a person must look at what we propose */
 };
 
 const char *field_name(enum field f);

@@ -114,10 +114,10 @@ static bool decode(FILE *f, const char *encoding, struct reading *x)
 	while (is_text && (x == NULL || !x->s->has_ended) &&
 	       (got = fread(in + left, 1, sizeof(in) - left, f)) > 0) {
 		char *from = in, *to = out;
-		size_t room = sizeof(out) - 1;
+		size_t space = sizeof(out) - 1;
 
 		left += got;
-		is_text = iconv(code, &from, &left, &to, &room) != (size_t)-1 || errno == EINVAL;
+		is_text = iconv(code, &from, &left, &to, &space) != (size_t)-1 || errno == EINVAL;
 		memmove(in, from, left);
 		*to = '\0';
 		is_text &= x == NULL || out + strlen(out) == to;

@@ -110,8 +110,8 @@ static void on_end(void *ctx, const char *tag)
 static void on_text(void *ctx, const char *text, int len)
 {
 	struct reading *x = ctx;
-	size_t room = sizeof(x->text) - 1 - x->len;
-	size_t n = (size_t)len <= room ? (size_t)len : utf8_cut(text, room);
+	size_t space = sizeof(x->text) - 1 - x->len;
+	size_t n = (size_t)len <= space ? (size_t)len : utf8_cut(text, space);
 
 	if (x->is_in_text) {
 		memcpy(x->text + x->len, text, n);
@@ -222,11 +222,11 @@ static void in_strings(struct reading *x, const char *tag, const char **attribut
 
 static void begin_cell(struct reading *x, const char **attributes)
 {
-	const char *type = value_of(attributes, "t"), *place = value_of(attributes, "r");
+	const char *type = value_of(attributes, "t"), *position = value_of(attributes, "r");
 	size_t column = 0;
 
-	for (int i = 0; i < 3 && place[i] >= 'A' && place[i] <= 'Z'; i++)
-		column = column * 26 + (size_t)(place[i] - 'A' + 1);
+	for (int i = 0; i < 3 && position[i] >= 'A' && position[i] <= 'Z'; i++)
+		column = column * 26 + (size_t)(position[i] - 'A' + 1);
 	x->column = column > 0 ? column - 1 : x->s->n_cells;
 	x->is_shared = is(type, "s");
 	x->is_number = is(type, "") || is(type, "n");

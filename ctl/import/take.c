@@ -7,7 +7,7 @@
 
 struct taking {
 	struct import x;
-	json_t *shops; /* by code: the file's sums, and how many cards are in which state */
+	json_t *stores; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
 	size_t n_new, n_changed, n_back;
 	json_int_t new_fen, new_points;
@@ -19,14 +19,15 @@ static void add(json_t *sums, const char *name, int64_t more)
 	(void)json_object_set_new(sums, name, json_integer(answer_number(sums, name) + more));
 }
 
-static json_t *shop_of(struct taking *t, const struct old_card *c)
+static json_t *store_of(struct taking *t, const struct old_card *c)
 {
 	const char *code = old_card_text(c, FIELD_STORE);
 
-	if (json_object_get(t->shops, code) == NULL)
-		(void)json_object_set_new(
-			t->shops, code, json_pack("{s:s}", "store", code[0] != '\0' ? code : "HQ"));
-	return json_object_get(t->shops, code);
+	if (json_object_get(t->stores, code) == NULL)
+		(void)json_object_set_new(t->stores, code,
+					  json_pack("{s:s}", "store",
+						    code[0] != '\0' ? code : "HQ"));
+	return json_object_get(t->stores, code);
 }
 
 static void note_changed(struct taking *t, const struct old_card *c, const json_t *item)
@@ -49,7 +50,7 @@ static void note_changed(struct taking *t, const struct old_card *c, const json_
 static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 {
 	struct taking *t = ctx;
-	json_t *shop;
+	json_t *store;
 	bool is_new = import_item_is(item, "taken"), is_changed = import_item_is(item, "changed");
 	bool is_here = is_changed || import_item_is(item, "same"),
 	     is_meant = import_is_of_store(&t->x, c);
@@ -62,14 +63,14 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 			  "卡状态不正常（挂失、冻结、注销等），导入后却能消费。请删去该行；确需导入，请在映射文件的 names 中把该状态对应为 \"active\""));
 		return;
 	}
-	shop = shop_of(t, c);
-	add(shop, "rows", 1);
-	add(shop, "principal", c->principal);
-	add(shop, "bonus", c->bonus);
-	add(shop, "points", c->points);
-	add(shop, "new", is_new);
-	add(shop, "taken_before", is_here);
-	add(shop, "staying", !is_new && !is_here);
+	store = store_of(t, c);
+	add(store, "rows", 1);
+	add(store, "principal", c->principal);
+	add(store, "bonus", c->bonus);
+	add(store, "points", c->points);
+	add(store, "new", is_new);
+	add(store, "taken_before", is_here);
+	add(store, "staying", !is_new && !is_here);
 	t->new_fen += is_new ? c->principal + c->bonus : 0;
 	t->new_points += is_new ? c->points : 0;
 	t->n_back += is_meant && import_item_is(item, "back");
@@ -83,7 +84,7 @@ static int compare(struct taking *t)
 {
 	int r;
 
-	t->shops = json_object();
+	t->stores = json_object();
 	t->changed = json_array();
 	r = import_read(&t->x);
 	return r == EXIT_OK ? import_send(&t->x, NULL, on_compared, t) : r;
@@ -92,29 +93,29 @@ static int compare(struct taking *t)
 static int report(const struct taking *t)
 {
 	const struct old_export *old = &t->x.old;
-	json_t *shops = json_array(), *shop;
+	json_t *stores = json_array(), *store;
 	json_t *all =
 		json_pack("{s:o?, s:s, s:o*, s:o, s:O, s:O*, s:O}", "file", json_string(t->x.path),
 			  "format", old->sheet.format, "columns",
 			  t->x.is_plan || t->x.map == NULL ? mapping_columns(&old->mapping) : NULL,
-			  "by_store", shops, "changed", t->changed, "duplicates",
+			  "by_store", stores, "changed", t->changed, "duplicates",
 			  t->x.is_plan ? old->duplicates : NULL, "problems", old->problems);
 	const char *code;
 
-	json_object_foreach(t->shops, code, shop)
+	json_object_foreach(t->stores, code, store)
 	{
 		static const char *const sums[] = { "rows", "principal", "bonus", "points" };
 		size_t at = 0;
 
-		while (at < json_array_size(shops) &&
-		       strcmp(answer_text(json_array_get(shops, at), "store"),
-			      answer_text(shop, "store")) < 0)
+		while (at < json_array_size(stores) &&
+		       strcmp(answer_text(json_array_get(stores, at), "store"),
+			      answer_text(store, "store")) < 0)
 			at++;
-		(void)json_array_insert_new(shops, at, json_copy(shop));
+		(void)json_array_insert_new(stores, at, json_copy(store));
 		if (!t->has_sent)
-			answer_retitle(t->x.ctl, json_array_get(shops, at), "new", "not_taken");
+			answer_retitle(t->x.ctl, json_array_get(stores, at), "new", "not_taken");
 		for (size_t i = 0; i < sizeof(sums) / sizeof(sums[0]); i++)
-			add(all, sums[i], answer_number(shop, sums[i]));
+			add(all, sums[i], answer_number(store, sums[i]));
 	}
 	if (t->x.ctl->format == FORMAT_TABLE)
 		say(T("amounts below are shown in fen", "以下金额以分显示"));
@@ -123,7 +124,7 @@ static int report(const struct taking *t)
 
 static int finish(struct taking *t, int r)
 {
-	json_decref(t->shops);
+	json_decref(t->stores);
 	json_decref(t->changed);
 	export_finish(&t->x.old);
 	return r;
@@ -154,13 +155,13 @@ int take_plan(const struct import *x)
 }
 
 /* Whether the file and the books have the same cards of a shop that has changed over. */
-static int check_counts(const struct taking *t, const json_t *shop)
+static int check_counts(const struct taking *t, const json_t *store)
 {
-	const char *code = answer_text(shop, "store");
+	const char *code = answer_text(store, "store");
 	json_t *state = NULL;
 	int r = import_state(&t->x, code, &state);
-	long long n_here = answer_number(state, "taken"), n_new = answer_number(shop, "new");
-	long long n_gone = n_here - answer_number(shop, "taken_before");
+	long long n_here = answer_number(state, "taken"), n_new = answer_number(store, "new");
+	long long n_gone = n_here - answer_number(store, "taken_before");
 
 	json_decref(state);
 	if (n_here == 0)
@@ -181,15 +182,15 @@ int take_check(const struct import *x)
 	struct taking t = { .x = *x, .is_check = true };
 	int r = compare(&t);
 	const char *code;
-	json_t *shop;
+	json_t *store;
 
 	if (r == EXIT_OK)
 		r = judge(&t, EXIT_DIFFERENCE);
-	json_object_foreach(t.shops, code, shop)
+	json_object_foreach(t.stores, code, store)
 	{
 		if ((r == EXIT_OK || r == EXIT_DIFFERENCE) &&
 		    (t.x.store == NULL || strcmp(code, t.x.store) == 0)) {
-			int found = check_counts(&t, shop);
+			int found = check_counts(&t, store);
 
 			r = found != EXIT_OK ? found : r;
 		}
@@ -206,19 +207,19 @@ static void on_taken(void *ctx, struct old_card *c, const json_t *item)
 		note_changed(ctx, c, item);
 }
 
-static int tell_placing(const struct taking *t)
+static int add_undelivered(const struct taking *t)
 {
-	json_t *shop, *state = NULL;
+	json_t *store, *state = NULL;
 	const char *code;
 	int r = EXIT_OK;
 
-	json_object_foreach(t->shops, code, shop)
+	json_object_foreach(t->stores, code, store)
 	{
 		if (r != EXIT_OK || code[0] == '\0' ||
-		    answer_number(shop, "staying") == answer_number(shop, "rows"))
+		    answer_number(store, "staying") == answer_number(store, "rows"))
 			continue;
 		r = import_state(&t->x, code, &state);
-		add(shop, "to_place", answer_number(state, "to_place"));
+		add(store, "to_place", answer_number(state, "to_place"));
 	}
 	json_decref(state);
 	return r;
@@ -237,7 +238,7 @@ static int take(struct taking *t, const char *reason)
 
 	t->has_sent = true;
 	if (r == EXIT_OK)
-		r = tell_placing(t);
+		r = add_undelivered(t);
 	if (r == EXIT_OK)
 		return judge(t, EXIT_PARTLY);
 	say(T("the import was broken off. Run the same command again: it goes on, and takes no card twice",

@@ -62,7 +62,7 @@ static bool is_empty(const json_t *v)
 }
 
 /* Lists within an object become tables of their own below it. */
-static int print_object_for_people(const struct ctl *ctl, json_t *object)
+static int print_object_for_humans(const struct ctl *ctl, json_t *object)
 {
 	json_t *flat = json_copy(object), *v, *only = NULL;
 	const char *key;
@@ -149,7 +149,7 @@ int output_print(const struct ctl *ctl, const json_t *data)
 	else if (ctl->format == FORMAT_CSV)
 		r = print_object_as_csv(object);
 	else
-		r = print_object_for_people(ctl, object);
+		r = print_object_for_humans(ctl, object);
 	return output_end(r);
 }
 

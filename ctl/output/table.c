@@ -14,17 +14,17 @@
 #define PLAIN "\033[0m"
 
 /* Text of one value, a new string; NULL when memory ran out. */
-static char *cell_text(const char *field, const json_t *v, bool for_people)
+static char *cell_text(const char *field, const json_t *v, bool for_humans)
 {
 	char time[TEXT_TIME_BYTES], words[OUTPUT_VALUE_BYTES];
 
-	if (for_people && json_is_string(v) && text_local_time(json_string_value(v), time))
+	if (for_humans && json_is_string(v) && text_local_time(json_string_value(v), time))
 		return strdup(time);
-	if (for_people && json_is_string(v))
+	if (for_humans && json_is_string(v))
 		return strdup(output_value(field, json_string_value(v), words));
 	if (json_is_string(v))
 		return strdup(json_string_value(v));
-	if (for_people && json_is_boolean(v) && text_lang() == LANG_ZH)
+	if (for_humans && json_is_boolean(v) && text_lang() == LANG_ZH)
 		return strdup(json_is_true(v) ? "是" : "否");
 	if (json_is_null(v))
 		return strdup("");
@@ -89,7 +89,7 @@ static bool for_each_field(struct table *t, json_t *object, size_t row,
 static bool visit_column(struct table *t, const char *field, const json_t *v, size_t row)
 {
 	(void)row;
-	if (t->for_people && json_is_array(v) && json_array_size(v) == 0)
+	if (t->for_humans && json_is_array(v) && json_array_size(v) == 0)
 		return true;
 	return add_column(t, field);
 }
@@ -103,16 +103,16 @@ static bool visit_cell(struct table *t, const char *field, const json_t *v, size
 		return true;
 	cell = &t->cells[row * t->n_columns + column];
 	free(*cell);
-	*cell = cell_text(field, v, t->for_people);
+	*cell = cell_text(field, v, t->for_humans);
 	if (!json_is_number(v) && !json_is_null(v))
 		t->is_number[column] = false;
 	return *cell != NULL;
 }
 
-int table_init(struct table *t, const json_t *items, bool for_people)
+int table_init(struct table *t, const json_t *items, bool for_humans)
 {
 	memset(t, 0, sizeof(*t));
-	t->for_people = for_people;
+	t->for_humans = for_humans;
 	t->fields = calloc(COLUMNS_MAX, sizeof(*t->fields));
 	t->is_number = calloc(COLUMNS_MAX, sizeof(*t->is_number));
 	if (t->fields == NULL || t->is_number == NULL)
@@ -208,7 +208,7 @@ static int line_width(const struct table *t, const struct layout *l, const int *
 }
 
 /* Leave out the most dispensable column, the last of several equals. False: only one is left. */
-static bool leave_out_one(const struct table *t, struct layout *l)
+static bool drop_column(const struct table *t, struct layout *l)
 {
 	size_t which = t->n_columns;
 
@@ -227,7 +227,7 @@ static bool leave_out_one(const struct table *t, struct layout *l)
 /* Leave out columns, then narrow the widest, until a line fits. */
 static void fit(const struct table *t, int width, struct layout *l)
 {
-	while (width > 0 && line_width(t, l, l->least) > width && leave_out_one(t, l))
+	while (width > 0 && line_width(t, l, l->least) > width && drop_column(t, l))
 		;
 	while (width > 0 && line_width(t, l, l->widths) > width) {
 		size_t widest = t->n_columns;

@@ -13,14 +13,14 @@ struct table {
 	size_t n_columns, n_rows;
 	char **fields; /* owned names, in the order of printing */
 	char **cells; /* owned, row by row; NULL: the object lacks the field */
-	bool for_people;
+	bool for_humans;
 	bool *is_number; /* by column: all its cells are numbers */
 };
 
 /* Build a table from an array of objects. A member that is an object becomes "outer.inner" columns,
  * an array becomes compact JSON. for_people: times are short and local, and empty lists are left
  * out. ERR_FULL: memory ran out. Call table_finish() in any case. */
-int MUST_CHECK table_init(struct table *t, const json_t *items, bool for_people);
+int MUST_CHECK table_init(struct table *t, const json_t *items, bool for_humans);
 void table_finish(struct table *t);
 
 /* Print aligned columns with headings. width: characters on a line; 0: no limit. Returns how many

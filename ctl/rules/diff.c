@@ -17,7 +17,7 @@ struct side {
 	json_t *root; /* the file as it was written */
 };
 
-struct place {
+struct location {
 	json_t *rows;
 	const char *section, *rule; /* or NULL */
 };
@@ -37,7 +37,7 @@ static json_t *flat(json_t *v)
 	return v;
 }
 
-static void add_row(const struct place *p, const char *change, const char *field, json_t *was,
+static void add_row(const struct location *p, const char *change, const char *field, json_t *was,
 		    json_t *now)
 {
 	json_t *row = json_pack("{s:s?, s:s?, s:s, s:s?, s:o?, s:o?}", "section", p->section,
@@ -48,10 +48,10 @@ static void add_row(const struct place *p, const char *change, const char *field
 		abort();
 }
 
-static void compare_fields(const struct place *p, const char *within, json_t *was, json_t *now);
+static void compare_fields(const struct location *p, const char *within, json_t *was, json_t *now);
 
 /* Name the innermost value that differs, such as steps[0].value: a whole list fits no screen. */
-static void compare(const struct place *p, const char *within, const char *name, json_t *was,
+static void compare(const struct location *p, const char *within, const char *name, json_t *was,
 		    json_t *now)
 {
 	size_t n = json_array_size(was);
@@ -78,7 +78,7 @@ static void compare(const struct place *p, const char *within, const char *name,
 }
 
 /* Compare two objects member by member. Either may be NULL. */
-static void compare_fields(const struct place *p, const char *within, json_t *was, json_t *now)
+static void compare_fields(const struct location *p, const char *within, json_t *was, json_t *now)
 {
 	for (void *at = json_object_iter(was); at != NULL; at = json_object_iter_next(was, at))
 		compare(p, within, json_object_iter_key(at), json_object_iter_value(at),
@@ -98,23 +98,23 @@ static const char *name_at(const json_t *list, size_t i)
 }
 
 /* Each rule's place in the list by its name, counted from 1. */
-static json_t *places_of(const json_t *list)
+static json_t *positions_of(const json_t *list)
 {
-	json_t *places = json_object();
+	json_t *positions = json_object();
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
-		if (json_object_set_new(places, name_at(list, i),
+		if (json_object_set_new(positions, name_at(list, i),
 					json_integer((json_int_t)i + 1)) != 0)
 			abort();
 	}
-	return places;
+	return positions;
 }
 
 /* The order decides between equal rules, and it is the rank of tiers. So a rule that now follows one
  * that it came before is a change. */
-static void compare_section(struct place p, json_t *was, json_t *now)
+static void compare_section(struct location p, json_t *was, json_t *now)
 {
-	json_t *before = places_of(was), *after = places_of(now);
+	json_t *before = positions_of(was), *after = positions_of(now);
 	json_int_t previous = 0;
 
 	for (size_t i = 0; i < json_array_size(was); i++) {
@@ -165,7 +165,7 @@ static void compare_lists(json_t *rows, const struct rule_file *older,
 				continue;
 			was = prices_of(x);
 			now = prices_of(y);
-			compare_fields(&(struct place){ rows, "list", x->id }, "", was, now);
+			compare_fields(&(struct location){ rows, "list", x->id }, "", was, now);
 			json_decref(was);
 			json_decref(now);
 		}
@@ -180,13 +180,13 @@ static int print_changes(const struct ctl *ctl, const struct side *older, const 
 	size_t n;
 	int r = EXIT_OK;
 
-	compare(&(struct place){ .rows = rows }, "", "name", json_object_get(older->root, "name"),
-		json_object_get(newer->root, "name"));
+	compare(&(struct location){ .rows = rows }, "", "name",
+		json_object_get(older->root, "name"), json_object_get(newer->root, "name"));
 	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
-		compare_section((struct place){ rows, sections[i], NULL },
+		compare_section((struct location){ rows, sections[i], NULL },
 				json_object_get(older->root, sections[i]),
 				json_object_get(newer->root, sections[i]));
-	compare_fields(&(struct place){ rows, "points_pay", NULL }, "",
+	compare_fields(&(struct location){ rows, "points_pay", NULL }, "",
 		       json_object_get(older->root, "points_pay"),
 		       json_object_get(newer->root, "points_pay"));
 	compare_lists(rows, older->file, newer->file);

@@ -72,7 +72,7 @@ static json_t *rule_sums(const struct pricer *p)
 }
 
 /* The same answer for people: as flat tables, and with words instead of codes. */
-static json_t *answer_for_people(const struct pricer *p)
+static json_t *answer_for_humans(const struct pricer *p)
 {
 	json_t *lines = json_array(), *others = json_array();
 
@@ -97,7 +97,7 @@ static json_t *answer_for_people(const struct pricer *p)
 }
 
 /* Price one receipt. NULL after an error message that begins with `where`. */
-static json_t *price_json(struct pricer *p, json_t *json, bool for_people, const char *where)
+static json_t *price_json(struct pricer *p, json_t *json, bool for_humans, const char *where)
 {
 	char err[RECEIPT_ERROR_BYTES], words[RULE_TEXT_BYTES];
 	json_t *ret, *back;
@@ -110,7 +110,7 @@ static json_t *price_json(struct pricer *p, json_t *json, bool for_people, const
 		say(T("%s: the points or discounts are too many", "%s：积分或优惠过多"), where);
 		return NULL;
 	}
-	ret = for_people ? answer_for_people(p) : pricer_answer(p);
+	ret = for_humans ? answer_for_humans(p) : pricer_answer(p);
 	if (p->in.n_returns == 0)
 		return ret;
 	back = refunds(p);
@@ -125,12 +125,12 @@ static json_t *price_json(struct pricer *p, json_t *json, bool for_people, const
 /* Price one receipt, or each of a list. */
 static int price_all(const struct ctl *ctl, struct pricer *p, const char *path, json_t *receipts)
 {
-	bool for_people = ctl->format == FORMAT_TABLE;
+	bool for_humans = ctl->format == FORMAT_TABLE;
 	json_t *ret = NULL, *one;
 	size_t i;
 
 	if (!json_is_array(receipts)) {
-		ret = price_json(p, receipts, for_people, path);
+		ret = price_json(p, receipts, for_humans, path);
 	} else {
 		ret = json_array();
 		json_array_foreach(receipts, i, one)
@@ -140,7 +140,7 @@ static int price_all(const struct ctl *ctl, struct pricer *p, const char *path, 
 
 			snprintf(where, sizeof(where), T("%s: receipt %zu", "%s：第 %zu 张小票"),
 				 path, i + 1);
-			priced = price_json(p, one, for_people, where);
+			priced = price_json(p, one, for_humans, where);
 			if (priced == NULL) {
 				json_decref(ret);
 				return EXIT_FAILED;

@@ -18,18 +18,18 @@ struct trial {
 	const struct ctl *ctl;
 	struct rule_trial costs;
 	int64_t done, all; /* entries */
-	int told; /* percent of them that the progress showed last */
+	int reported; /* percent of them that the progress showed last */
 };
 
 /* A terminal gets one line that changes, a log one line for each tenth. */
-static void tell_progress(struct trial *t)
+static void report_progress(struct trial *t)
 {
 	int percent = (int)(t->done * 100 / t->all);
 	bool is_terminal = isatty(STDERR_FILENO);
 
-	if (is_terminal ? percent == t->told : percent / 10 == t->told / 10)
+	if (is_terminal ? percent == t->reported : percent / 10 == t->reported / 10)
 		return;
-	t->told = percent;
+	t->reported = percent;
 	fprintf(stderr, T("%3d %%: %lld receipts priced", "%3d%%：已试算 %lld 张小票"), percent,
 		answer_number(t->costs.sums, "receipts"));
 	fputc(is_terminal && percent < 100 ? '\r' : '\n', stderr);
@@ -61,7 +61,7 @@ static int try_run(struct trial *t, const json_t *run, int64_t *n_failed)
 						     json_string_value(json_array_get(items, i)));
 		json_decref(page);
 		t->done += to - from + 1;
-		tell_progress(t);
+		report_progress(t);
 	}
 	return EXIT_OK;
 }
