@@ -33,6 +33,11 @@ const char *command_name(const struct command *c, char *buf)
 	return buf;
 }
 
+static bool is_same(const char *name, const char *word)
+{
+	return name != NULL && strcmp(name, word) == 0;
+}
+
 /* Print that `word` is unknown, and the known word that is most like it. */
 static int report_unknown(const char *where, const char *what, const char *prefix, const char *word,
 			  const char *const *words, size_t n)
@@ -118,6 +123,8 @@ static int read_option(struct reader *r, int *i, const char *name, const char *v
 	bool global = is_global(name);
 
 	if (c != NULL) {
+		if (is_same(c->option_alias.alias, name))
+			name = c->option_alias.name;
 		while (c->options[k].name != NULL && strcmp(c->options[k].name, name) != 0)
 			k++;
 		global &= c->options[k].name == NULL; /* import has a --store of its own */
@@ -176,7 +183,7 @@ static bool choose_command(const struct reader *r, const char *noun, const char 
 
 		if (strcmp(c->noun, noun) == 0 &&
 		    (verb == NULL ? c->verb == NULL :
-				    c->verb != NULL && strcmp(c->verb, verb) == 0)) {
+				    is_same(c->verb, verb) || is_same(c->verb_alias, verb))) {
 			r->args->command = c;
 			command_name(c, r->args->name);
 			return true;

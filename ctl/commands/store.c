@@ -282,12 +282,12 @@ static int store_close(struct ctl *ctl, const struct args *args)
 	return end_incarnation(ctl, args, body);
 }
 
-/* As end_life(), for the life that --life names. */
+/* As end_incarnation(), for the incarnation that --incarnation names. */
 static int end_named_incarnation(const struct ctl *ctl, const struct args *args, json_t *body)
 {
 	int64_t incarnation = 0;
 
-	if (args_option_int(args, "life", 1, INCARNATION_MAX, &incarnation) != EXIT_OK) {
+	if (args_option_int(args, "incarnation", 1, INCARNATION_MAX, &incarnation) != EXIT_OK) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
@@ -365,8 +365,9 @@ const struct command store_commands[] = {
 	  .run = store_replace },
 	{ .verb = "revoke",
 	  .positions = { { "CODE", true } },
-	  .options = { { "life", "N", false, "an earlier box, as store lives numbers it",
-			 "吊销更早的某一代主机（代次见 store lives）" },
+	  .options = { { "incarnation", "N", false,
+			 "an earlier box, as store incarnations numbers it",
+			 "吊销更早的某一代主机（代次见 store incarnations）" },
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
 		       REASON },
@@ -375,6 +376,7 @@ const struct command store_commands[] = {
 	  .more_en =
 		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
 	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
+	  .option_alias = { "life", "incarnation" },
 	  .run = store_revoke },
 	{ .verb = "accept",
 	  .positions = { { "CODE", true }, { "BOX", true } },
@@ -399,21 +401,24 @@ const struct command store_commands[] = {
 	  .more_zh =
 		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。",
 	  .run = store_limit },
-	{ .verb = "lives",
+	{ .verb = "incarnations",
+	  .verb_alias = "lives",
 	  .positions = { { "CODE", true } },
 	  .en = "List the boxes that a store has had, and what each still holds",
 	  .zh = "列出门店历代主机及各自仍持有的余额",
 	  .run = store_incarnations },
 	{ .verb = "release",
 	  .positions = { { "CODE", true } },
-	  .options = { { "life", "N", false, "only of this box, as store lives numbers it",
-			 "只释放这一代主机（代次见 store lives）" },
+	  .options = { { "incarnation", "N", false,
+			 "only of this box, as store incarnations numbers it",
+			 "只释放这一代主机（代次见 store incarnations）" },
 		       REASON },
 	  .en = "Let customers spend what a store's old boxes held",
 	  .zh = "释放门店旧主机持有的余额，供顾客使用",
 	  .more_en =
 		  "If an old box has spent some of it without telling us, the chain bears that loss.",
 	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
+	  .option_alias = { "life", "incarnation" },
 	  .run = store_release },
 	{ .verb = "close",
 	  .positions = { { "CODE", true } },
@@ -426,8 +431,8 @@ const struct command store_commands[] = {
 	  .en = "Close a store for good; its cards work on in the others",
 	  .zh = "永久闭店；其会员卡可在其他门店继续使用",
 	  .more_en =
-		  "Leave its box switched on and connected until store lives says that it has ended.",
-	  .more_zh = "在 store lives 显示“已退役”之前，请保持该店主机开机联网。",
+		  "Leave its box switched on and connected until store incarnations says that it has ended.",
+	  .more_zh = "在 store incarnations 显示“已退役”之前，请保持该店主机开机联网。",
 	  .run = store_close },
 	{ .verb = "refund",
 	  .positions = { { "TXN", true } },

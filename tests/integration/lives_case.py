@@ -104,7 +104,7 @@ class LivesCase(unittest.TestCase):
     def wait_lives(self, *expected):
         """Wait until the shop's lives are these: (state, what it holds)."""
         def lives():
-            return tuple((x["state"], x["held"]) for x in self.chain.tribctl("store", "lives", self.code))
+            return tuple((x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", self.code))
         try:
             wait_until(lambda: lives() == expected)
         except AssertionError:

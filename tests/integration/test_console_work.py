@@ -490,7 +490,7 @@ class Work(ConsoleCase):
         claim = {"txn": self.till("0202", "top-ups", order_no="T9", card_no="7003", paid=4000, tender="cash")["txn"], **WHY}
         wait_until(lambda: self.ask("support1", f"GET accounts/{account}")[1].get("principal") == 4000)
         self.chain.tribctl("store", "close", "0202", "--yes", *REASON)
-        wait_until(lambda: [life["held"] for life in self.chain.tribctl("store", "lives", "0202")] == [0])
+        wait_until(lambda: [life["held"] for life in self.chain.tribctl("store", "incarnations", "0202")] == [0])
         ways = ["Refund it", "Close it"]
         self.assertEqual(self.end_exception(self.ask("support1", "POST refund-claims", claim)[1]["exception"], "Refund it", ways),
                          {"closed": 1, "amount": 4000})

@@ -132,7 +132,7 @@ class Lying(WantsCase):
 
     def fence(self, code):
         self.chain.tribctl("store", "replace", code, "--yes", "--release", *REASON)
-        wait_until(lambda: self.chain.tribctl("store", "lives", code)[0]["held"] == 0)
+        wait_until(lambda: self.chain.tribctl("store", "incarnations", code)[0]["held"] == 0)
 
     def test_refunds_need_a_receipt_that_the_box_had_and_must_fit_it(self):
         old, other = self.a, self.b

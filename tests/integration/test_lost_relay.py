@@ -18,7 +18,7 @@ class LostRelay(PlaceCase):
         self.open_card("0101", 10000)
 
     def lives(self):
-        return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "lives", "0101")]
+        return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", "0101")]
 
     def test_shops_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
         self.refused("no relay yet", "region", "replace", "3")

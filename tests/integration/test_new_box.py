@@ -17,7 +17,7 @@ def lasting(answer):
 
 
 def wait_released(chain, code):
-    wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "lives", code)))
+    wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)))
 
 
 class NewBox(LivesCase):

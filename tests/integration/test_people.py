@@ -170,9 +170,10 @@ class Office(OfficeCase):
             self.expect("needs_approval", "zhao", f"POST stores/{code}/{verb}", {"yes": True, "release": True, **WHY})
         self.tribctl("zhao", "store", "revoke", code, "--yes", *REASON)
         proposal = self.tribctl("lin", "store", "release", code, *REASON)
-        self.assertEqual((proposal["stranded"], self.tribctl("lin", "store", "lives", code)[0]["held"]), (1000, 1000))
+        held = self.tribctl("lin", "store", "incarnations", code)[0]["held"]
+        self.assertEqual((proposal["stranded"], held), (1000, 1000))
         self.tribctl("zhao", "proposal", "approve", proposal["id"])
-        wait_until(lambda: self.tribctl("lin", "store", "lives", code)[0]["held"] == 0)
+        wait_until(lambda: self.tribctl("lin", "store", "incarnations", code)[0]["held"] == 0)
 
     def test_one_person_makes_no_money_by_an_import(self):
         self.hire("sun", "operations")

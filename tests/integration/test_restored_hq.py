@@ -31,7 +31,7 @@ class AfterABusyDay(SetBackCase):
 
     def wait_ended(self, box):
         wait_until(lambda: [(x["state"], x["held"]) for x in self.chain.tribctl(
-            "store", "lives", box["store"])][0] == ("ended", 0))
+            "store", "incarnations", box["store"])][0] == ("ended", 0))
 
     def busy_day(self, old_card):
         chain = self.chain
@@ -116,7 +116,7 @@ class AfterABusyDay(SetBackCase):
         chain.cut(chain.relay(2), "reset")
         chain.set_back(dump)
         self.finds("books_mending", "region_awaited")
-        wait_until(lambda: chain.tribctl("store", "lives", "0202")[0]["state"] == "revoked", 120)  # others knew
+        wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "revoked", 120)  # others knew
         chain.heal(chain.relay(2))
         self.check_mended(before, [], 2)
         self.prove("set_back")
@@ -174,7 +174,7 @@ class WithASilentRegion(SetBackCase):
         chain.heal(chain.relay(2))
         chain.wait_books()
         wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()))
-        wait_until(lambda: chain.tribctl("store", "lives", "0202")[0]["state"] == "ended")
+        wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "ended")
         self.spend(unknown, card, 700)
         self.prove("set_back", "granted_twice", loss=600)
         self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))

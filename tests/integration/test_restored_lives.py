@@ -52,7 +52,7 @@ class Gone(SetBackCase):
         self.spend(self.b, twice, 1000)
         self.insist(self.d, "refunds", of={"txn": receipt["txn"]})
         chain.heal(self.a)
-        wait_until(lambda: chain.tribctl("store", "lives", "0101")[0]["state"] == "ended", 120)
+        wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
         self.settle()
         self.prove("spent_twice", "refunded_twice", loss=900)
         places = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")

@@ -64,11 +64,31 @@ class ShutOut(LivesCase):
     def test_a_box_that_was_only_replaced_can_be_revoked_later(self):
         self.cut(self.box)
         self.replace()
-        self.assertEqual(self.chain.tribctl_status("store", "revoke", self.code, "--life", "3", *REASON)[0], 1)
+        self.assertEqual(self.chain.tribctl_status("store", "revoke", self.code, "--incarnation", "3", *REASON)[0], 1)
         for _ in range(2):
-            self.chain.tribctl("store", "revoke", self.code, "--life", "1", *REASON)
+            self.chain.tribctl("store", "revoke", self.code, "--incarnation", "1", *REASON)
         self.wait_lives(("revoked", 0), ("active", 0))
         self.prove()
+
+    def test_former_names_work_but_are_hidden(self):
+        self.cut(self.box)
+        self.replace()
+        self.wait_lives(("ending", 0), ("active", 0))
+        tribctl, status = self.chain.tribctl, self.chain.tribctl_status
+
+        listed = [tribctl("store", verb, self.code) for verb in ("incarnations", "lives")]
+        unknown = [status("store", verb, self.code, option, "3", *REASON)[0]
+                   for verb in ("revoke", "release") for option in ("--incarnation", "--life")]
+        tribctl("store", "revoke", self.code, "--life", "1", *REASON)
+        commands = ("", "store", "store revoke", "store release", "store lives")
+        helps = "".join(status(*command.split(), "--help")[1] for command in commands)
+
+        self.assertEqual([[row["incarnation"] for row in rows] for rows in listed], [[1, 2], [1, 2]])
+        self.assertEqual(unknown, [1, 1, 1, 1])  # HQ refuses; an unknown option would give 2
+        self.wait_lives(("revoked", 0), ("active", 0))
+        self.assertIn("store incarnations", helps)
+        self.assertIn("--incarnation N", helps)
+        self.assertNotRegex(helps, "store lives|--life")
 
 
 class AtTheTill(LivesCase):

@@ -124,7 +124,7 @@ class Usage(Tribctl):
                 (["-o", "jsn", "version"], "unknown output format 'jsn'; did you mean 'json'?"),
                 (["--lang", "de", "version"], "unknown language 'de'"),
                 (["store"], "'store' needs a verb: list, show, enroll, remove, move, "
-                 "replace, revoke, accept, limit, lives, release, close, refund, set"),
+                 "replace, revoke, accept, limit, incarnations, release, close, refund, set"),
                 (["store", "show"], "CODE is missing"),
                 (["store", "show", "1", "2"], "unexpected '2'"),
                 (["store", "enroll", "1", "--region", "1"], "--reason TEXT is required"),

@@ -135,8 +135,8 @@ static void answer(struct ending *x, int err, const char *message)
 {
 	if (err == ERR_STATE) {
 		refuse(x, "changed_meanwhile",
-		       "门店状态刚刚发生了变化，请用 tribctl store lives 查看后重试。",
-		       "The store has changed meanwhile. Look at tribctl store lives, and try again.");
+		       "门店状态刚刚发生了变化，请用 tribctl store incarnations 查看后重试。",
+		       "The store has changed meanwhile. Look at tribctl store incarnations, and try again.");
 		return;
 	}
 	if (err != 0)
@@ -266,8 +266,9 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 	x->answer = sum_lives(x, rows);
 	if (x->answer == NULL)
 		refuse(x, "nothing_stranded",
-		       "没有这样一台已停用的主机，未做任何更改。请用 tribctl store lives 查看。",
-		       "There is no such old box, so nothing is stranded, and nothing was changed. See tribctl store lives.");
+		       "没有这样一台已停用的主机，未做任何更改。请用 tribctl store incarnations 查看。",
+		       "There is no such old box, so nothing is stranded, and nothing was changed. "
+		       "See tribctl store incarnations.");
 	else if (x->verb == RELEASE && api_needs_approval(x->req))
 		propose_release(x, rows);
 	else if (x->releases && api_needs_approval(x->req))
