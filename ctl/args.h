@@ -1,4 +1,5 @@
-/* Reads tribctl's command line: a command of the tables in commands/, its positions and its options. */
+/* Parses tribctl's command line: a noun, a verb, positional arguments and options. Each file in
+ * `commands/` describes the commands of one noun with a table of `struct command`. */
 #ifndef TRIB_CTL_ARGS_H
 #define TRIB_CTL_ARGS_H
 

@@ -1,4 +1,5 @@
-/* HTTP calls to a service, with error messages for people. */
+/* Makes HTTP calls to HQ, a relay or a store. If a call fails, the client prints the error in the
+ * user's language and returns an exit code. */
 #ifndef TRIB_CTL_CLIENT_H
 #define TRIB_CTL_CLIENT_H
 

@@ -1,4 +1,5 @@
-/* tribctl --help, at each level. */
+/* Prints `--help` for tribctl, for a noun or for a command. The manual pages and the shell
+ * completion are generated from this output, so they depend on its layout. */
 #ifndef TRIB_CTL_HELP_H
 #define TRIB_CTL_HELP_H
 

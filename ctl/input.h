@@ -1,4 +1,5 @@
-/* Files that commands read: whole texts, and rule files with their price lists. */
+/* Reads the files that a user names on the command line: any file as text, or a rule file together
+ * with its price lists. */
 #ifndef TRIB_CTL_INPUT_H
 #define TRIB_CTL_INPUT_H
 

@@ -124,7 +124,7 @@ static bool set_key(struct section *s, const char *key, const char *value)
 }
 
 /* Read sections up to the end of the wanted one. 1: found. 0: not found. -1: a line is wrong, and
- * the user was told. */
+ * an error message has been printed. */
 static int read_profiles(FILE *f, const char *path, const struct wanted *w, struct section *ret)
 {
 	struct section s = { .name = "" };
@@ -189,8 +189,8 @@ static int find_section(const struct wanted *w, struct section *ret)
 	return 0;
 }
 
-/* Whether the file may be a trap. The owner of its folder could have put a link there to somebody
- * else's secret, which we can read and he cannot, so that we send it. */
+/* Whether the file may be a trap. The owner of its folder could link to another user's secret,
+ * which the owner cannot read. tribctl would then send that secret as a token. */
 static bool may_be_trap(const char *path, const struct stat *file)
 {
 	char folder[PATH_MAX];

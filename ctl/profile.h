@@ -1,4 +1,5 @@
-/* Where a service is and which token it wants: flag, then environment, then profile files. */
+/* Finds the URL and the token of HQ, a relay or a store. A command-line option takes precedence
+ * over the environment, and the environment over the `profiles.ini` files. */
 #ifndef TRIB_CTL_PROFILE_H
 #define TRIB_CTL_PROFILE_H
 

@@ -1,5 +1,5 @@
-/* Says in the operator's language what is wrong with a rule file or a receipt, and why a rule did
- * nothing. */
+/* Provides the texts about rules in the user's language: what is wrong with a rule file or a
+ * receipt, and why a rule did not apply. */
 #ifndef TRIB_CTL_RULE_TEXT_H
 #define TRIB_CTL_RULE_TEXT_H
 

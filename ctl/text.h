@@ -1,4 +1,5 @@
-/* Messages in the operator's language, and the exit codes that scripts rely on. */
+/* Selects English or Chinese texts, prints messages on stderr, and measures text for a terminal.
+ * Also defines tribctl's exit codes, on which scripts rely. */
 #ifndef TRIB_CTL_TEXT_H
 #define TRIB_CTL_TEXT_H
 

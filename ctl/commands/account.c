@@ -9,8 +9,8 @@
 
 #define ACTIVITIES_MAX 200
 
-/* Print the accounts found: a single one as an object, several as a list. Headquarters tells an
- * account's sums twice, for programs of either form; people read them once. */
+/* Print the accounts found: a single one as an object, several as a list. HQ returns an account's
+ * sums in two forms, for different clients. A table shows them only once. */
 static int print_found(const struct ctl *ctl, const json_t *answer)
 {
 	const json_t *items = output_items(answer);

@@ -1,5 +1,5 @@
-/* What the nouns `account`, `tier` and `card` share. Their commands name an account either by
- * ACCOUNT, the first position, or by --card-file. */
+/* The calls that the nouns `account`, `tier` and `card` share. Their commands name an account
+ * either by ACCOUNT, the first positional argument, or by `--card-file`. */
 #ifndef TRIB_CTL_ACCOUNT_CALLS_H
 #define TRIB_CTL_ACCOUNT_CALLS_H
 

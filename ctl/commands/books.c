@@ -24,7 +24,7 @@ static void print_proved(const json_t *answer)
 		       stores);
 }
 
-/* Ask for the result until the check has ended, and tell people each twentieth of its way. */
+/* Poll HQ until the check has ended, and report the progress in steps of 5 %. */
 static int follow_check(const struct ctl *ctl, json_t **answer)
 {
 	char path[PATH_BYTES];

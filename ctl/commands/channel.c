@@ -9,7 +9,7 @@
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
-#define PAGE_BYTES (256u * 1024) /* headquarters reads a page on its loop */
+#define PAGE_BYTES (256u * 1024) /* HQ parses a page in its event loop */
 
 /* Takes the body, which is NULL if one of its texts was no UTF-8. */
 static int post(const struct ctl *ctl, const char *path, json_t *body, json_t **ret)
@@ -28,7 +28,7 @@ static int list(struct ctl *ctl, const char *path)
 	return answer_finish(ctl, r, all);
 }
 
-/* For headquarters, an empty setting is one to remove. */
+/* HQ removes a setting whose value is empty. */
 static const char *setting(const struct args *args, const char *name)
 {
 	const char *text = args_value(args, name);
@@ -154,7 +154,7 @@ static int read_bill(const struct args *args, struct bill *b)
 	return EXIT_OK;
 }
 
-/* The hash leaves out the lines' numbers: a bill is the same with another title above it. */
+/* The hash omits the line numbers, so that additional title rows do not make it a different bill. */
 static void digest_of(const struct bill *b, char ret[2 * crypto_generichash_BYTES + 1])
 {
 	uint8_t hash[crypto_generichash_BYTES];

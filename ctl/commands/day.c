@@ -8,7 +8,7 @@
 #include "ctl/output/output.h"
 #include "ctl/text.h"
 
-/* In a table, the words of other commands would mislead. */
+/* Other commands use these field names with other meanings, so tables need different headings. */
 static void tidy_day(const struct ctl *ctl, json_t *day)
 {
 	answer_retitle(ctl, day, "state", "day_state");
@@ -22,7 +22,7 @@ static void tidy_day(const struct ctl *ctl, json_t *day)
 		answer_retitle(ctl, day, "silent_since", NULL);
 }
 
-/* One row for each day of each shop. Takes the shops. */
+/* One row for each day of each store. Takes the stores. */
 static json_t *flatten(const struct ctl *ctl, json_t *stores)
 {
 	json_t *rows = json_array(), *store, *day;
@@ -43,7 +43,7 @@ static json_t *flatten(const struct ctl *ctl, json_t *stores)
 	return rows;
 }
 
-/* The relay answers with all shops and days, and says what it cannot know. */
+/* The relay returns all stores and days, so we filter them here. */
 static int list_at_relay(struct ctl *ctl, const struct args *args, const char *path)
 {
 	const char *only_store = args_value(args, "store");

@@ -16,8 +16,9 @@
 #define ADMIT_USERS CALL_IF_THERE("trib.admit_people()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
 
-/* Any login may take any advisory lock. So where we don't get ours, we only wait for one who may make
- * migrations, too. The number is any that no other program locks. */
+/* Any login may take any advisory lock, and could block migrations that way. So we wait for the
+ * lock only if its holder is allowed to run migrations. The key is an arbitrary number that no
+ * other program locks. */
 #define LOCK_SQL                                                                          \
 	"SELECT CASE WHEN pg_try_advisory_lock(key) THEN true ELSE NOT EXISTS ("          \
 	"SELECT 1 FROM pg_locks l JOIN pg_stat_activity a USING (pid)"                    \
@@ -176,7 +177,7 @@ static int record(PGconn *pg, const struct migration *m)
 	" FROM pg_locks l JOIN pg_stat_activity a USING (pid) WHERE a.datname = current_database()" \
 	" AND l.locktype = 'relation' AND l.granted AND a.pid <> pg_backend_pid()"
 
-/* Tell whose open transactions a migration may have waited for. */
+/* Report the open transactions that a migration may have waited for. */
 static void report_open(PGconn *pg)
 {
 	PGresult *res = PQexec(pg, OPEN_SQL);
@@ -235,9 +236,9 @@ static int apply(PGconn *pg, const struct migrations *all, const struct migratio
 	return r;
 }
 
-/* A migration that moves a large table leaves a function behind, trib.migration_step(). Each call moves a part, in a
- * transaction of its own, and tells how many rows are done and how many there are; or nothing once all are done. If we
- * are stopped, the next `db migrate` goes on here. */
+/* A migration that moves a large table leaves a function behind, trib.migration_step(). Each call
+ * moves a part, in its own transaction. It returns the number of rows done and the total, or NULL
+ * once all are done. After an interruption, the next `db migrate` continues here. */
 #define STEP_SQL "SELECT done, total FROM trib.migration_step()"
 
 static int take_step(PGconn *pg, const char *file, bool *ret_is_done)

@@ -88,8 +88,8 @@ static void sign(json_t *findings, const struct service *s, const json_t *body)
 	}
 }
 
-/* Ask a service for its findings. If it gives none, and runs on this machine (box is not NULL),
- * look for the reason here. */
+/* Ask a service for its findings. If it returns none, and runs on this machine (`host` is not
+ * NULL), look for the reason locally. */
 static void examine(const struct service *s, const struct host *host, json_t *all)
 {
 	json_t *findings = json_array();

@@ -53,7 +53,7 @@ static int journal_show(struct ctl *ctl, const struct args *args)
 	return answer_print(ctl, t, "GET", path, NULL);
 }
 
-/* Verify one journal; the answer in *ret also where it tells of a difference. */
+/* Verify one journal. *ret gets the answer, even if the answer reports a difference. */
 static int verify_one(const struct ctl *ctl, enum target t, const char *journal, json_t **ret)
 {
 	char path[PATH_BYTES + 16];

@@ -9,8 +9,8 @@
 
 #define CURL_JSON "curl -H 'Content-Type: application/json' -d '{\"code\":\"%s\"}' "
 
-/* Add the commands that the till's installer types: one for a till on the store's own box, and one
- * for a till elsewhere on the shop's network, which knows the store by the pin of its key. */
+/* Add the commands that the till's installer types: one for a till on the store's own host, and one
+ * for a till elsewhere on the store's network, which identifies the store by its pinned key. */
 static void add_commands(json_t *answer, const struct service *s)
 {
 	const char *code = json_string_value(json_object_get(answer, "code"));

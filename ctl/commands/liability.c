@@ -21,7 +21,8 @@ static int ask_of_month(const struct ctl *ctl, const char *path, const char *mon
 	return client_ask(ctl, TARGET_HQ, "GET", whole, NULL, ret);
 }
 
-/* Rows have their names in both languages; people want one, in place of the code. */
+/* Each row has its name in both languages. Show the name in the user's language instead of the
+ * code. */
 static void name_rows(const struct ctl *ctl, json_t *rows)
 {
 	json_t *row;

@@ -40,7 +40,7 @@ static size_t gather(struct command ret[ARGS_MAX_COMMANDS])
 	return n;
 }
 
-/* Otherwise a request could lack a field, and still be sent. */
+/* Exit if jansson runs out of memory. Otherwise a request could lack a field, and still be sent. */
 static void *allocate_or_end(size_t bytes)
 {
 	void *p = malloc(bytes);

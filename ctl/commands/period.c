@@ -49,7 +49,7 @@ static void add_carried(const json_t *period, json_t *rows)
 			     json_object_get(x, "kind")));
 }
 
-/* People read the note, which says the same as the code. Takes the rows. */
+/* A table shows the note, so it omits the code, which means the same. Takes the rows. */
 static int print_rows(const struct ctl *ctl, json_t *rows)
 {
 	answer_retitle_all(ctl, rows, "what", NULL);
@@ -125,7 +125,7 @@ static int period_close(struct ctl *ctl, const struct args *args)
 	return answer_finish_proposal(ctl, r, proposal);
 }
 
-/* Headquarters refuses it, and says what to do instead. */
+/* HQ always rejects this proposal, and its error message explains what to do instead. */
 static int period_reopen(struct ctl *ctl, const struct args *args)
 {
 	json_t *proposal = NULL;

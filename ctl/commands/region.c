@@ -54,7 +54,7 @@ static json_t *sum(const json_t *stores, const char *field)
 	return json_integer(total);
 }
 
-/* The rows as people read them, with a line of totals. */
+/* The rows of the table, with a line of totals. */
 static json_t *table_of(const json_t *stores)
 {
 	json_t *rows = json_array(), *total = json_object();

@@ -20,7 +20,7 @@
 
 #define FINDINGS_SHOWN 50 /* the rest is only counted */
 
-/* Warn if a set gives no points or no gifts: that may be intended, or forgotten. */
+/* Warn if a rule set gives no points or no bonus, because the author may have forgotten them. */
 static void warn_of_nothing(const char *path, const json_t *counts)
 {
 	if (counts == NULL)
@@ -107,7 +107,7 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 }
 
 /* Put the rules into a request. A short file without prices and promotions goes as it is: it may be a
- * plain set, which older shops run too. */
+ * plain set, which older stores run too. */
 static int add_rules(const struct ctl *ctl, const struct rule_file *file,
 		     const struct rule_bytes *source, json_t *request)
 {

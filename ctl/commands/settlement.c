@@ -66,7 +66,7 @@ struct sorted {
 	size_t position;
 };
 
-/* What came from closed months is first. Then day by day, in the order of the shops' journals. */
+/* Lines carried over from closed months come first. The others follow by day, in journal order. */
 static int by_day(const void *left, const void *right)
 {
 	const struct sorted *a = left, *b = right;

@@ -62,7 +62,7 @@ static size_t digits_in_common(const json_t *stores, const char *code)
 }
 
 /* Any code is allowed, but 101 beside 0101 and 0102 is probably a typo. We refuse it, because a
- * shop that has had a box can never be removed. */
+ * store that has had a host can never be removed. */
 static int refuse_typo(const struct ctl *ctl, const char *code)
 {
 	json_t *answer = NULL;
@@ -217,7 +217,7 @@ static bool is_stolen(const struct args *args)
 	       (strcmp(args->command->verb, "replace") == 0 && args_has(args, "stolen"));
 }
 
-/* Make the call, and say what becomes of the old box's value. Takes body. */
+/* Call HQ, and report what happens to the value that the old host holds. Takes body. */
 static int end_incarnation(const struct ctl *ctl, const struct args *args, json_t *body)
 {
 	char path[PATH_BYTES], verb[16];

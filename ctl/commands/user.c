@@ -40,7 +40,7 @@ static int add_new_password(json_t *body)
 	return is_same ? EXIT_OK : EXIT_FAILED;
 }
 
-/* Find headquarters. With --sign-in its token is that of a new session. */
+/* Find HQ. With --sign-in its token is that of a new session. */
 static int find_hq(const struct ctl *ctl, const struct args *args, struct service *s)
 {
 	json_t *password, *answer = NULL;
@@ -84,7 +84,7 @@ static int add_regions(const struct args *args, json_t *body)
 			 T("--region takes numbers, as in 1,2", "--region 应为区域编号，例如 1,2"));
 }
 
-/* Send the command's change, unless r tells of an error. s: NULL, or whom to ask. Takes body. */
+/* Send the command's change, unless r is an error. s is the service to call, or NULL. Takes body. */
 static int change(const struct ctl *ctl, const struct args *args, const struct service *s, int r,
 		  json_t *body)
 {

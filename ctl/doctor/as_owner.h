@@ -1,8 +1,8 @@
-/* Look at a daemon's data folder as the user who owns it.
+/* Runs a function as the Unix user who owns a daemon's data folder.
  *
- * That user may have put anything there, such as a link to one of root's secrets, or a pipe that
- * blocks its reader. So root never reads there itself: it starts a child process that becomes the
- * owner and cannot become root again. */
+ * That user may have put anything into the folder, such as a link to one of root's secrets, or a
+ * pipe that blocks its reader. So root never reads the folder itself. It starts a child process
+ * that becomes the owner and cannot become root again. */
 #ifndef TRIB_CTL_AS_OWNER_H
 #define TRIB_CTL_AS_OWNER_H
 

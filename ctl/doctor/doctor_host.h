@@ -1,5 +1,5 @@
-/* Examines a daemon on its own machine, by its configuration file: finds out where it listens, its
- * administrator's token, and, if it does not answer, why. */
+/* Examines a daemon on its own host, starting from its configuration file. This module finds the
+ * daemon's URL and administrator token. If the daemon does not answer, it looks for the reason. */
 #ifndef TRIB_CTL_DOCTOR_HOST_H
 #define TRIB_CTL_DOCTOR_HOST_H
 
@@ -28,18 +28,17 @@ int MUST_CHECK host_open(const char *config, struct host *ret);
 
 /* The functions below look into the data folder: call them in the child process of as_owner(). */
 
-/* Find out the daemon's URL and token from its data folder. If the folder does not tell the URL,
- * the configuration does, and given_token (may be NULL) replaces a missing token. "": no token. */
+/* Read the daemon's URL and token from its data folder. If the folder has no URL, use the one in
+ * the configuration, and given_token (may be NULL) replaces a missing token. "": no token. */
 void host_service(const struct host *b, const char *given_token, struct service *ret);
 
-/* The daemon does not answer: add findings that tell why, and what else is wrong here. */
+/* The daemon does not answer. Add findings with the reason, and with other problems of this host. */
 void host_examine(const struct host *b, json_t *findings);
 
-/* Add a finding that tells whether a time server sets this machine's clock. */
+/* Add a finding that reports whether a time server sets this machine's clock. */
 void host_check_time_server(json_t *findings);
 
-/* If a link takes no entries, add a finding if the kernel does not look for the packet size that gets
- * through. */
+/* If a link transfers no entries and the kernel does not probe for the path's MTU, add a finding. */
 void host_check_mtu(json_t *findings);
 
 #endif

@@ -1,4 +1,4 @@
-/* The doctor's report. */
+/* Prints the findings of `tribctl doctor`, as a report for the terminal or as data for scripts. */
 #ifndef TRIB_CTL_DOCTOR_PRINT_H
 #define TRIB_CTL_DOCTOR_PRINT_H
 
@@ -6,9 +6,9 @@
 
 #include "ctl/args.h"
 
-/* Print findings that have their texts (doctor_text_add): for people by node and check, else as a
- * list of flat objects. EXIT_FAILED if one of them is a problem or stdout cannot be written, else
- * EXIT_OK. */
+/* Print findings that have their texts (doctor_text_add): as a report by node and check, or in the
+ * other formats as a list of flat objects. EXIT_FAILED if a finding is a problem or stdout cannot
+ * be written, else EXIT_OK. */
 int MUST_CHECK doctor_print(const struct ctl *ctl, const json_t *findings);
 
 #endif

@@ -1,4 +1,4 @@
-/* Lets a daemon's program check the daemon's configuration file. */
+/* Checks a daemon's configuration file by running the daemon's own `config check` command. */
 #ifndef TRIB_CTL_DOCTOR_RUN_H
 #define TRIB_CTL_DOCTOR_RUN_H
 

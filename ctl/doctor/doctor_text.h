@@ -1,4 +1,5 @@
-/* What a daemon's findings mean, in words. */
+/* Adds explanations to a finding. A daemon reports only a code and the measured facts. This module
+ * adds what was found, the cause and the fix, in the user's language. */
 #ifndef TRIB_CTL_DOCTOR_TEXT_H
 #define TRIB_CTL_DOCTOR_TEXT_H
 

@@ -1,5 +1,8 @@
-/* The texts for each finding's code. {name} stands for the finding's fact of that name. The end of
- * the name tells the fact's unit: _bytes, _ms or _us. doctor_text.c translates known words. */
+/* The tables of English and Chinese texts, with one row for each code of a finding.
+ *
+ * In a text, `{name}` stands for the finding's fact of that name. A name that ends in `_bytes`,
+ * `_ms` or `_us` is printed with a suitable unit. `output_word()` translates the values that it
+ * knows. */
 #ifndef TRIB_CTL_DOCTOR_TEXTS_H
 #define TRIB_CTL_DOCTOR_TEXTS_H
 

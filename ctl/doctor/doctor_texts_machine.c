@@ -329,7 +329,7 @@ const struct finding_text doctor_texts_machine[] = {
 	{ "hq_keys_copy", "the whole chain depends on the keys in {dir}: keep a copy elsewhere",
 	  "整个连锁都依赖 {dir} 中的密钥，请另存一份", NULL, NULL, NULL, NULL },
 
-	/* headquarters' database */
+	/* HQ's database */
 	{ "db_ok", "PostgreSQL {server_version} answers", "PostgreSQL {server_version} 有回应",
 	  NULL, NULL, NULL, NULL },
 	{ "db_away", "PostgreSQL does not answer: {detail}", "PostgreSQL 没有回应：{detail}",

@@ -1,5 +1,6 @@
-/* Reads a payment channel's daily bill. It is read whole, and must agree with its own sums, before anything
- * is sent to headquarters. Each form of bill has a file: bill_wechat.c, bill_alipay.c, bill_mapped.c. */
+/* Reads a payment channel's daily bill. tribctl reads the whole bill, and checks its lines against
+ * its totals, before it sends anything to HQ. Each format has its own file: `bill_wechat.c`,
+ * `bill_alipay.c` and `bill_mapped.c`. */
 #ifndef TRIB_CTL_BILL_H
 #define TRIB_CTL_BILL_H
 
@@ -17,10 +18,10 @@ struct bill {
 	char merchant[BILL_NAME_MAX + 1]; /* "": not known yet */
 	char day[DATE_TEXT_BYTES]; /* the same */
 	int64_t n_lines, amount;
-	char *text; /* the lines as headquarters' API takes them; owned. Complete after bill_read() */
+	char *text; /* the lines as HQ's API takes them; owned. Complete after bill_read() */
 	size_t len;
 	FILE *out; /* writes the text */
-	bool has_failed; /* and the user was told why */
+	bool has_failed; /* an error message has been printed */
 };
 
 /* Each of these reads b->path. The caller may have set day and merchant: then the bill must be theirs.
@@ -31,7 +32,7 @@ bool bill_read_mapped(struct bill *b, const char *mapping_path);
 
 void bill_finish(struct bill *b);
 
-/* ---- for the forms. All that return false have told the user why ---- */
+/* ---- for the formats. A function that returns false has printed an error message ---- */
 
 struct bill_line {
 	const char *time; /* such as "2026-12-17 09:30:00", "2026/12/17 9:30" or "20261217093000" */

@@ -1,4 +1,5 @@
-/* Reads the figures of other programs' files exactly, and tells people where a file is wrong. */
+/* Helpers for the readers of bills and till lists: they parse amounts without rounding, find
+ * columns by their headings, and report in which line a file is wrong. */
 #ifndef TRIB_CTL_FIGURES_H
 #define TRIB_CTL_FIGURES_H
 

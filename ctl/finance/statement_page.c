@@ -20,7 +20,7 @@ static const char style[] =
 static const char *const amounts[] = { "principal", "bonus", "amount" };
 #define N_AMOUNTS (sizeof(amounts) / sizeof(amounts[0]))
 
-/* Names and order numbers come from other people, so none of their characters may be markup. */
+/* Names and order numbers are untrusted input, so escape each character that could be markup. */
 static void put_text(FILE *f, const char *s)
 {
 	for (; *s != '\0'; s++) {

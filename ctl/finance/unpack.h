@@ -1,4 +1,5 @@
-/* Opens a bill as its channel has packed it: by gzip, in a ZIP file, or not at all. */
+/* Opens a bill as it was downloaded from the payment channel: compressed by gzip, inside a ZIP
+ * file, or uncompressed. */
 #ifndef TRIB_CTL_UNPACK_H
 #define TRIB_CTL_UNPACK_H
 

@@ -107,7 +107,7 @@ static bool is_amount(enum voucher_field f)
 
 /* ---- files ---- */
 
-/* A program would take a row of sums for one more line, so there is none. */
+/* An accounting program would import a row of sums as a voucher line, so the file has none. */
 static int write_xlsx(const struct export *x)
 {
 	struct xlsx_column columns[VOUCHER_COLUMNS_MAX];

@@ -1,4 +1,5 @@
-/* Reads a mapping file: how one accounting program wants vouchers. docs/exports.md describes it. */
+/* Reads a voucher mapping: a JSON file with the columns and account codes that one accounting
+ * program expects. docs/exports.md describes the format. */
 #ifndef TRIB_CTL_VOUCHER_MAP_H
 #define TRIB_CTL_VOUCHER_MAP_H
 
@@ -45,7 +46,7 @@ int MUST_CHECK voucher_map_read(const char *path, struct voucher_map *ret);
  * NULL: the file has none. */
 const char *voucher_map_account(const struct voucher_map *m, const json_t *line);
 
-/* What the program calls a shop or a legal entity; our own name if the file has none. */
+/* What the program calls a store or a legal entity; our own name if the file has none. */
 const char *voucher_map_party(const struct voucher_map *m, const char *party);
 
 #endif

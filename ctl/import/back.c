@@ -15,7 +15,7 @@
 
 struct going {
 	struct import x;
-	json_t *state; /* of the shop's cards at HQ; owned */
+	json_t *state; /* of the store's cards at HQ; owned */
 	FILE *out;
 	long long n_cards, n_staying, was, now;
 };
@@ -56,7 +56,7 @@ static bool is_held(const struct going *g)
 	return json_array_size(json_object_get(g->state, "held_by")) > 0;
 }
 
-/* Wait until all is booked out, or until shops have returned nothing more for so long. */
+/* Wait until all value is booked out, or until the stores have returned nothing for patience_s. */
 static int await_stores(struct going *g, int64_t patience_s)
 {
 	for (int64_t n_same = 0;; usleep(1000000 / POLLS_A_SECOND)) {

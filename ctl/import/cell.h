@@ -1,5 +1,7 @@
-/* Reads a cell as it is meant. Each reader returns NULL, or a static sentence in the user's language that
- * says what is wrong. No sentence quotes the cell: it may be a phone number. */
+/* Parses a spreadsheet cell as a card number, an amount or a date.
+ *
+ * Each parser returns NULL on success, or else a static error message in the user's language. No
+ * message quotes the cell, because the cell may contain a phone number. */
 #ifndef TRIB_CTL_CELL_H
 #define TRIB_CTL_CELL_H
 
@@ -8,7 +10,7 @@
 
 #define EXCEL_DIGITS 15 /* that it keeps of a number */
 
-/* The place of text among words such as "a|b|c", from 1, in any case. 0: it is none of them. */
+/* The position of text in a list such as "a|b|c", from 1, ignoring case. 0: it is not in the list. */
 int cell_word(const char *text, const char *words);
 
 /* Whether it is empty, or says so. */

@@ -37,7 +37,7 @@ static void check(struct old_export *x, enum field f, const char *why)
 		export_refuse(x, x->sheet.line, f, why);
 }
 
-/* Excel makes 107 of 0107. NULL: no shop is meant, or several might be. */
+/* Excel turns 0107 into 107. NULL: no store matches, or several do. */
 static const char *find_store(const struct old_export *x, const char *name)
 {
 	const char *code, *found = NULL;

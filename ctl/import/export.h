@@ -1,5 +1,8 @@
-/* The cards in an old system's export. All of it is read and checked before anything is sent, and what was
- * checked is what is sent: about 120 bytes of each card stay in memory. Aborts when that runs out. */
+/* Reads the cards from the file that an old stored-value system has exported.
+ *
+ * tribctl reads and checks the whole file before it sends anything to HQ. It keeps the cards in
+ * memory, about 120 bytes each, so that it sends exactly what it has checked. It aborts if memory
+ * runs out. */
 #ifndef TRIB_CTL_EXPORT_H
 #define TRIB_CTL_EXPORT_H
 

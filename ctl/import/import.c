@@ -9,7 +9,7 @@
 #include "ctl/output/output.h"
 #include "ctl/text.h"
 
-#define PAGE 250 /* rows; headquarters takes no more in one transaction */
+#define PAGE 250 /* rows; HQ takes no more in one transaction */
 #define PROGRESS_S 2
 
 /* ---- reading ---- */

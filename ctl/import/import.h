@@ -1,5 +1,6 @@
-/* What the verbs of the command import share: the export, and its way to headquarters page by page.
- * Functions return an enum exit_code, after an error message. */
+/* The steps that all `tribctl import` commands share: reading the export, and sending its cards to
+ * HQ page by page. A function that returns `int` returns an enum exit_code, and prints its own
+ * error message. */
 #ifndef TRIB_CTL_IMPORT_H
 #define TRIB_CTL_IMPORT_H
 
@@ -11,7 +12,7 @@ struct import {
 	const char *path, *map;
 	const char *store; /* whose money moves; NULL: that of all */
 	bool is_again;
-	bool is_plan; /* the mapping may be unsure, and its file is written if there is none */
+	bool is_plan; /* accept an ambiguous mapping, and write its file if there is none */
 	struct service hq;
 	struct old_export old;
 };
@@ -24,7 +25,7 @@ int MUST_CHECK import_check_problems(const struct import *x);
 
 bool import_is_of_store(const struct import *x, const struct old_card *c);
 
-/* Gets what headquarters says of a card. */
+/* Receives HQ's result for one card. */
 typedef void import_answered(void *ctx, struct old_card *c, const json_t *item);
 
 /* Send the cards that are due; without a reason as a dry run. What is refused becomes a problem. */
@@ -36,10 +37,10 @@ bool import_item_is(const json_t *item, const char *state);
 /* Principal and bonus in that field of an item. */
 int64_t import_item_value(const json_t *item, const char *field);
 
-/* Ask for the state of a shop's cards. *state is NULL or an earlier one, which is replaced. */
+/* Ask for the state of a store's cards. *state is NULL or an earlier one, which is replaced. */
 int MUST_CHECK import_state(const struct import *x, const char *store, json_t **state);
 
-/* Post something that a second person may have to permit first: then EXIT_PARTLY. Takes body. */
+/* Post a request that may need dual approval. EXIT_PARTLY: it waits for that. Takes body. */
 int MUST_CHECK import_ask(const struct import *x, const char *path, json_t *body);
 
 #endif

@@ -278,7 +278,7 @@ static void propose_the_rest(const struct fitting *x)
 	}
 	for (int i = 0; heading_at(m, i) != NULL; i++)
 		m->is_ambiguous |= may_matter(x, i);
-	/* Some systems count the gift in the balance, and some beside it. */
+	/* Some systems count the bonus in the balance, and some beside it. */
 	m->is_ambiguous |= m->is_in_fen || (!has_principal && m->columns[FIELD_BONUS] >= 0);
 }
 

@@ -1,5 +1,5 @@
-/* Which column of an old system's export is what. We propose it by headings and contents; people correct
- * it in a file:
+/* Maps the columns of an old system's export to our fields. tribctl proposes a mapping from the
+ * headings and the cells, and the user can correct the mapping in a JSON file:
  *
  *   {"columns": {"card_no": "卡号", "balance": "余额", "points": null}, "amounts": "yuan", "gift_percent": 0,
  *    "names": {"store": {"西湖店": "0107"}, "tier": {"普通会员": ""}}} */
@@ -41,7 +41,7 @@ struct mapping { /* zero is empty */
 	uint32_t heading_line;
 	size_t n_title_rows; /* with that of the headings */
 	int columns[N_FIELDS]; /* -1: it has none */
-	bool is_ambiguous; /* a person must look at what we propose */
+	bool is_ambiguous; /* the user must check the proposed mapping */
 };
 
 const char *field_name(enum field f);
@@ -50,16 +50,16 @@ const char *field_name(enum field f);
 bool mapping_read(struct mapping *m, const char *path);
 bool mapping_write(const struct mapping *m, const char *path);
 
-/* Find the headings and the columns in the first rows of f. stores has the shops' codes as keys. False: s->why. */
+/* Find the headings and the columns in the first rows of f. stores has the stores' codes as keys. False: s->why. */
 bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores);
 
 /* Why rows cannot be read by it, as a new string; NULL: they can. */
 json_t *mapping_fault(const struct mapping *m);
 
-/* Our name for a shop, tier, account type or status of the old system. A new one is noted for the file. */
+/* Our name for a store, tier, account type or status of the old system. A new one is noted for the file. */
 const char *mapping_name(struct mapping *m, enum field f, const char *theirs);
 
-/* Tell people what is assumed or left out, and may not be what they expect. */
+/* Warn the user about assumptions and ignored columns that they may not expect. */
 void mapping_warn(const struct mapping *m);
 
 /* [{column, heading, read_as}] */

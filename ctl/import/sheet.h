@@ -1,4 +1,5 @@
-/* Reads a table row by row: a CSV file in UTF-8, GB18030 or UTF-16, or an XLSX file with one sheet in use. */
+/* Reads a spreadsheet row by row, and passes each row to a callback. The file is either CSV in
+ * UTF-8, GB18030 or UTF-16, or XLSX in which only one sheet has data. */
 #ifndef TRIB_CTL_SHEET_H
 #define TRIB_CTL_SHEET_H
 
@@ -22,7 +23,7 @@ struct sheet {
 	void *ctx;
 	const char *encoding; /* of CSV, as iconv names it; NULL: we find it out */
 	bool has_backticks; /* CSV without quoting, in which each value begins with a backtick */
-	const char *format; /* for people; static */
+	const char *format; /* its name, for the report; static */
 	bool is_csv;
 	bool is_1904; /* its dates count from that year */
 	uint32_t line; /* where the row begins, or the trouble is; 0: nowhere */

@@ -55,7 +55,7 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	bool is_here = is_changed || import_item_is(item, "same"),
 	     is_meant = import_is_of_store(&t->x, c);
 
-	/* Cards that have changed over are meant to be frozen in the old system. */
+	/* An imported card should be frozen in the old system, so its status is no error. */
 	if (c->is_stopped && !is_here && !t->is_check && !import_item_is(item, "back")) {
 		export_refuse(
 			&t->x.old, c->line, FIELD_STATUS,
@@ -154,7 +154,7 @@ int take_plan(const struct import *x)
 	return finish(&t, r == EXIT_OK ? judge(&t, EXIT_OK) : r);
 }
 
-/* Whether the file and the books have the same cards of a shop that has changed over. */
+/* Check that the file and the books have the same cards for a store that has been imported. */
 static int check_counts(const struct taking *t, const json_t *store)
 {
 	const char *code = answer_text(store, "store");
@@ -225,7 +225,8 @@ static int add_undelivered(const struct taking *t)
 	return r;
 }
 
-/* A run with nothing new sends all once more: books that were set back get their members that way. */
+/* If a run has nothing new, it sends all cards again. After a restore, this returns the lost
+ * members' records to HQ. */
 static void choose(struct taking *t)
 {
 	for (size_t i = 0; t->n_new + t->n_changed == 0 && i < t->x.old.n_cards; i++)

@@ -1,4 +1,5 @@
-/* Reads and prints the answers of headquarters. An answer may be NULL, after a call that failed. */
+/* Reads and prints the JSON answers of HQ, relays and stores. After a failed call the answer is
+ * NULL. These functions accept that, so a command needs no separate path for errors. */
 #ifndef TRIB_CTL_ANSWER_H
 #define TRIB_CTL_ANSWER_H
 
@@ -13,8 +14,8 @@ long long answer_number(const json_t *object, const char *name);
 /* Print the answer of a call that ended with r, and return the exit code. Takes the answer. */
 int answer_finish(const struct ctl *ctl, int r, json_t *answer);
 
-/* In tables and spreadsheets, give another name to a field whose heading would mislead people. NULL leaves
- * it out of tables. */
+/* In tables and spreadsheets, rename a field whose usual heading would be misleading. With the
+ * title NULL, tables omit the field. */
 void answer_retitle(const struct ctl *ctl, json_t *object, const char *name, const char *title);
 
 /* The same for each object of an array. */
@@ -23,7 +24,7 @@ void answer_retitle_all(const struct ctl *ctl, json_t *rows, const char *name, c
 /* Append the items of all pages of a list, whose path has a query. Results as of client_ask(). */
 int MUST_CHECK answer_gather(const struct ctl *ctl, const char *path, json_t *all);
 
-/* Whether it is a proposal that waits for a second person. */
+/* Whether the answer is a proposal that waits for approval. */
 bool answer_is_waiting(const json_t *answer);
 
 void answer_tidy_proposal(const struct ctl *ctl, json_t *p);

@@ -1,5 +1,5 @@
-/* The known fields of answers, for table.c and output.c, in the order in which people want to read
- * them. Other fields are printed after these, under their own names in capitals.
+/* The known fields of answers, for table.c and output.c, in the order in which they are printed.
+ * Other fields are printed after these, under their own names in capitals.
  *
  * A Chinese heading ends in （分） exactly if its field is money: spreadsheets get that as yuan. */
 #include "ctl/output/output.h"

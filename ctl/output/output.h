@@ -1,4 +1,5 @@
-/* Data on stdout: tables and XLSX for people, JSON and CSV for scripts. */
+/* Prints a command's JSON result on stdout, in the format that `-o` selects: a table or XLSX for
+ * reading, JSON or CSV for scripts. */
 #ifndef TRIB_CTL_OUTPUT_H
 #define TRIB_CTL_OUTPUT_H
 
@@ -26,8 +27,7 @@ json_t *output_items(const json_t *data);
  * valid until the fourth call after this one. */
 const char *output_heading(const char *field);
 
-/* A field's value for people: in a Chinese table, known codes become words. Returns value or
- * ret. */
+/* A field's value for display: in a Chinese table, known codes become words. Returns value or ret. */
 #define OUTPUT_VALUE_BYTES 512
 const char *output_value(const char *field, const char *value, char ret[OUTPUT_VALUE_BYTES]);
 
@@ -41,7 +41,7 @@ bool output_is_money(const char *field);
 /* How soon a table that is too wide leaves out this column: 9 first, 0 last. */
 int output_dispensable(const char *field);
 
-/* Place of a field among the columns. Unknown fields come after all known ones, as received. */
+/* Position of a field among the columns. Unknown fields come after all known ones, as received. */
 int output_rank(const char *field);
 
 #endif

@@ -60,7 +60,7 @@ static int add_list(struct xlsx *x, const char *title, const json_t *items, bool
 	struct table t;
 	int r = table_init(&t, items, true);
 
-	snprintf(name, sizeof(name), "%s", title); /* further headings may take its place */
+	snprintf(name, sizeof(name), "%s", title); /* later calls reuse output_heading()'s buffer */
 	if (r == 0)
 		columns = calloc(t.n_columns + 1, sizeof(*columns));
 	for (size_t c = 0; columns != NULL && c < t.n_columns; c++)

@@ -41,7 +41,7 @@ static size_t find_column(const struct table *t, const char *field)
 	return i;
 }
 
-/* Add a column at the place of its rank. Rows are filled afterwards. */
+/* Insert a column according to its rank. Rows are filled afterwards. */
 static bool add_column(struct table *t, const char *field)
 {
 	size_t at = t->n_columns;

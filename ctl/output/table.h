@@ -1,4 +1,5 @@
-/* Turns flat objects into rows and columns, and prints them as a table or as CSV. */
+/* Converts an array of JSON objects into rows and columns, and prints them as an aligned table or
+ * as CSV. */
 #ifndef TRIB_CTL_TABLE_H
 #define TRIB_CTL_TABLE_H
 
@@ -18,7 +19,7 @@ struct table {
 };
 
 /* Build a table from an array of objects. A member that is an object becomes "outer.inner" columns,
- * an array becomes compact JSON. for_people: times are short and local, and empty lists are left
+ * an array becomes compact JSON. for_humans: times are short and local, and empty lists are left
  * out. ERR_FULL: memory ran out. Call table_finish() in any case. */
 int MUST_CHECK table_init(struct table *t, const json_t *items, bool for_humans);
 void table_finish(struct table *t);

@@ -21,7 +21,7 @@
 
 struct xlsx {
 	lxw_workbook *book;
-	int fd; /* the library writes only to a file that it can name and seek in */
+	int fd; /* the library writes only to a named, seekable file */
 	lxw_format *heading, *cell[N_STYLES], *sum[N_STYLES];
 	bool has_failed;
 };

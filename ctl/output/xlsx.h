@@ -1,7 +1,8 @@
-/* Writes tables as the sheets of an XLSX file, for people who go on with a spreadsheet.
+/* Writes tables as the sheets of an XLSX file.
  *
- * Each sheet has a frozen row of headings. Text is never a formula, whatever it begins with. A last row
- * has the sums as formulas, which carry our own results for readers that do not calculate. */
+ * Each sheet has a frozen row of headings. A text cell never becomes a formula, even if it begins
+ * with `=`. The last row has the sums as formulas. Each formula is stored with its result, for
+ * programs that do not calculate. */
 #ifndef TRIB_CTL_XLSX_H
 #define TRIB_CTL_XLSX_H
 

@@ -97,7 +97,7 @@ static const char *name_at(const json_t *list, size_t i)
 	return json_string_value(id != NULL ? id : json_object_get(rule, "name"));
 }
 
-/* Each rule's place in the list by its name, counted from 1. */
+/* Each rule's position in the list by its name, counted from 1. */
 static json_t *positions_of(const json_t *list)
 {
 	json_t *positions = json_object();
@@ -110,8 +110,8 @@ static json_t *positions_of(const json_t *list)
 	return positions;
 }
 
-/* The order decides between equal rules, and it is the rank of tiers. So a rule that now follows one
- * that it came before is a change. */
+/* The order of rules decides between equal rules, and it is the rank of tiers. So a change of the
+ * order counts as a difference. */
 static void compare_section(struct location p, json_t *was, json_t *now)
 {
 	json_t *before = positions_of(was), *after = positions_of(now);

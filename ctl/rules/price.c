@@ -71,7 +71,7 @@ static json_t *rule_sums(const struct pricer *p)
 	return list;
 }
 
-/* The same answer for people: as flat tables, and with words instead of codes. */
+/* The same answer for a terminal: as flat tables, and with words instead of codes. */
 static json_t *answer_for_humans(const struct pricer *p)
 {
 	json_t *lines = json_array(), *others = json_array();

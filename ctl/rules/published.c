@@ -8,7 +8,7 @@
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
 
-#define CALL_BYTES (256 * 1024) /* of parts; headquarters takes bodies of 1 MiB */
+#define CALL_BYTES (256 * 1024) /* of parts; HQ takes bodies of 1 MiB */
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
 
 struct sending {

@@ -1,4 +1,5 @@
-/* Carries the sources of rule sets to headquarters and back. */
+/* Uploads the source files of a rule set to HQ, and downloads those of a published or proposed
+ * version. */
 #ifndef TRIB_CTL_PUBLISHED_H
 #define TRIB_CTL_PUBLISHED_H
 

@@ -12,7 +12,7 @@
 #include "ctl/output/output.h"
 #include "ctl/text.h"
 
-#define PAGE_SEQS 512 /* the most that headquarters hands out at once */
+#define PAGE_SEQS 512 /* the most that HQ returns in one call */
 
 struct trial {
 	const struct ctl *ctl;
@@ -66,7 +66,7 @@ static int try_run(struct trial *t, const json_t *run, int64_t *n_failed)
 	return EXIT_OK;
 }
 
-/* A row for each shop and rule is too much for a screen, and just right for a spreadsheet. */
+/* Only CSV and JSON get a row for each store and rule, which would be too many for a screen. */
 static int print(struct trial *t)
 {
 	json_t *cells = rule_trial_cells(&t->costs), *sums = rule_trial_sums(&t->costs);
