@@ -28,8 +28,8 @@ struct reader {
 
 const char *command_name(const struct command *c, char *buf)
 {
-	snprintf(buf, 64, "%s%s%s", c->noun, c->verb != NULL ? " " : "",
-		 c->verb != NULL ? c->verb : "");
+	snprintf(buf, 64, "%s%s%s", c->noun, c->verb.name != NULL ? " " : "",
+		 c->verb.name != NULL ? c->verb.name : "");
 	return buf;
 }
 
@@ -182,8 +182,8 @@ static bool choose_command(const struct reader *r, const char *noun, const char 
 		const struct command *c = &r->commands[i];
 
 		if (strcmp(c->noun, noun) == 0 &&
-		    (verb == NULL ? c->verb == NULL :
-				    is_same(c->verb, verb) || is_same(c->verb_alias, verb))) {
+		    (verb == NULL ? c->verb.name == NULL :
+				    is_same(c->verb.name, verb) || is_same(c->verb_alias, verb))) {
 			r->args->command = c;
 			command_name(c, r->args->name);
 			return true;
@@ -212,7 +212,7 @@ static int report_unknown_command(const struct reader *r, const char *noun, cons
 		if (verb == NULL)
 			words[n++] = c->noun;
 		else if (strcmp(c->noun, noun) == 0)
-			words[n++] = c->verb;
+			words[n++] = c->verb.name;
 	}
 	if (verb == NULL)
 		return report_unknown("", T("command", "命令"), "", noun, words, n);
@@ -285,7 +285,7 @@ static int report_missing_verb(const struct reader *r, const char *noun)
 
 		if (strcmp(c->noun, noun) == 0)
 			snprintf(list + len, sizeof(list) - len, "%s%s",
-				 len > 0 ? T(", ", "、") : "", c->verb);
+				 len > 0 ? T(", ", "、") : "", c->verb.name);
 	}
 	return say_usage(noun, T("'%s' needs a verb: %s", "“%s”之后缺少子命令：%s"), noun, list);
 }

@@ -30,7 +30,10 @@ struct args;
 
 struct command {
 	const char *noun; /* set by main.c, so a table leaves it out */
-	const char *verb; /* NULL: the noun alone */
+	struct {
+		const char *name; /* NULL: the noun alone */
+		int (*run)(struct ctl *ctl, const struct args *args); /* enum exit_code */
+	} verb;
 	struct position_spec positions[ARGS_MAX_POSITIONS + 1];
 	struct option_spec options[ARGS_MAX_OPTIONS + 1];
 	const char *en, *zh; /* one line */
@@ -40,7 +43,6 @@ struct command {
 	struct {
 		const char *alias, *name;
 	} option_alias;
-	int (*run)(struct ctl *ctl, const struct args *args); /* enum exit_code */
 };
 
 struct args {
@@ -71,7 +73,7 @@ struct ctl {
 
 /* Read the whole command line. ctl and args borrow from argv.
  *
- * Returns 0 if ret->command->run is to be called next. Returns -1 if tribctl must end with
+ * Returns 0 if ret->command->verb.run is to be called next. Returns -1 if tribctl must end with
  * *ret_exit: EXIT_OK after help or the version, EXIT_USAGE after an error message. */
 int MUST_CHECK args_parse(int argc, char **argv, const struct command *commands, size_t n,
 			  struct ctl *ctl, struct args *ret, int *ret_exit);

@@ -81,7 +81,7 @@ static void list_commands(FILE *f, const struct command *commands, size_t n, con
 		if (noun == NULL)
 			command_name(&commands[i], line);
 		else if (text_width(line) > 26)
-			snprintf(line, sizeof(line), "%s %s …", noun, commands[i].verb);
+			snprintf(line, sizeof(line), "%s %s …", noun, commands[i].verb.name);
 		print_line(f, 28, line, T(commands[i].en, commands[i].zh));
 	}
 }

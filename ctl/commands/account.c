@@ -127,7 +127,7 @@ static int account_revive(struct ctl *ctl, const struct args *args)
 }
 
 const struct command account_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", account_list },
 	  .options = { { "expiring", "DAYS", true, "what expires within so many days; 0: today",
 			 "列出多少天之内到期的，0 为今天" },
 		       AFTER },
@@ -140,9 +140,8 @@ const struct command account_commands[] = {
 		  "its exit code is 6.",
 	  .more_zh = "每个账户每个到期日一行：expires 是该笔赠送金与本金可以使用的最后一天，\n"
 		     "“今天”以账户开户店的日期为准。一次最多列出约 100,000 行；若还有更多，会提示\n"
-		     "如何继续，退出码为 6。",
-	  .run = account_list },
-	{ .verb = "adjust",
+		     "如何继续，退出码为 6。" },
+	{ .verb = { "adjust", account_adjust },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { { "principal", "FEN", false, "paid money to add; with a minus, to take",
 			 "增加的本金（分），负数为扣减" },
@@ -159,9 +158,8 @@ const struct command account_commands[] = {
 		  "What is added never expires. What is taken must be there, and its shops connected;\n"
 		  "otherwise nothing changes.",
 	  .more_zh =
-		  "增加的部分永不过期。扣减时余额须足够，且持有余额的门店须在线，否则不做任何更改。",
-	  .run = account_adjust },
-	{ .verb = "revive",
+		  "增加的部分永不过期。扣减时余额须足够，且持有余额的门店须在线，否则不做任何更改。" },
+	{ .verb = { "revive", account_revive },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, REASON },
 	  .en = "Bring back money that was paid in and has expired",
@@ -169,9 +167,9 @@ const struct command account_commands[] = {
 	  .more_en =
 		  "All principal of the account that expired and was not brought back yet can be spent\n"
 		  "again, and never expires. Gifts stay expired.",
-	  .more_zh = "该账户已到期作废且尚未恢复的本金可以重新使用，并且不再到期。赠送金不予恢复。",
-	  .run = account_revive },
-	{ .verb = "show",
+	  .more_zh =
+		  "该账户已到期作废且尚未恢复的本金可以重新使用，并且不再到期。赠送金不予恢复。" },
+	{ .verb = { "show", account_show },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE,
 		       { "activities", "N", false,
@@ -189,7 +187,6 @@ const struct command account_commands[] = {
 		     "tribctl account show --card-file - <card.txt\n"
 		     "\n"
 		     "ACCOUNT 也可以是报表视图中的 UUID。\n"
-		     "使用 --relay URL 时由区域中继说明该区域内哪些门店持有此账户。",
-	  .run = account_show },
+		     "使用 --relay URL 时由区域中继说明该区域内哪些门店持有此账户。" },
 	{ 0 },
 };

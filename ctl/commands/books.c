@@ -82,23 +82,22 @@ static int books_resume(struct ctl *ctl, const struct args *args)
 }
 
 const struct command books_commands[] = {
-	{ .verb = "check",
+	{ .verb = { "check", books_check },
 	  .options = { { "full", NULL, false, "begin at the first entry, and show the progress",
 			 "从第一条流水开始核对，并显示进度" } },
 	  .en = "Recompute the books from the journals; exit code 5 where they differ",
 	  .zh = "由流水重算账目；有差异时退出码为 5",
 	  .more_en =
 		  "It goes on from the last proof, and compares all accounts and sums. Only --full\nreads old entries again.",
-	  .more_zh = "从上次核对的结果继续，并比对所有账户和汇总。只有 --full 才会重新读取旧流水。",
-	  .run = books_check },
-	{ .verb = "resume",
+	  .more_zh =
+		  "从上次核对的结果继续，并比对所有账户和汇总。只有 --full 才会重新读取旧流水。" },
+	{ .verb = { "resume", books_resume },
 	  .options = { { "give-up", NULL, false, "also stop waiting for entries that only they have",
 			 "同时放弃只有它们才有的流水" },
 		       REASON },
 	  .en = "Let headquarters go on without relays and shops that stay silent",
 	  .zh = "不再等待失联的中继和门店，让总部继续运行",
 	  .more_en = "If the books were set back, what these were granted can be spent twice.",
-	  .more_zh = "如果账目已回退，此前调拨给它们的余额可能被重复消费。",
-	  .run = books_resume },
+	  .more_zh = "如果账目已回退，此前调拨给它们的余额可能被重复消费。" },
 	{ 0 },
 };

@@ -57,7 +57,7 @@ static int change(const struct ctl *ctl, const struct args *args, const char *la
 		r = add_line(args, "card-file", "card_no", body);
 	if (r == EXIT_OK && option != NULL)
 		r = add_line(args, option, field, body);
-	snprintf(path, sizeof(path), "/v1/cards/%s", args->command->verb);
+	snprintf(path, sizeof(path), "/v1/cards/%s", args->command->verb.name);
 	if (r == EXIT_OK)
 		r = post(ctl, path, json_incref(body));
 	json_decref(body);
@@ -136,47 +136,41 @@ static int card_make(struct ctl *ctl, const struct args *args)
 	  "账户有多张卡时，指定卡号后四位" }
 
 const struct command card_commands[] = {
-	{ .verb = "block",
+	{ .verb = { "block", card_block },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, LAST4, REASON },
 	  .en = "Block a lost card in all shops",
-	  .zh = "挂失：该卡在所有门店停用",
-	  .run = card_block },
-	{ .verb = "unblock",
+	  .zh = "挂失：该卡在所有门店停用" },
+	{ .verb = { "unblock", card_block },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, LAST4, REASON },
 	  .en = "Let a blocked card pay again",
-	  .zh = "解除挂失",
-	  .run = card_block },
-	{ .verb = "replace",
+	  .zh = "解除挂失" },
+	{ .verb = { "replace", card_replace },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, LAST4, NEW_CARD_FILE, REASON },
 	  .en = "Give the account a new card; the old one never pays again",
-	  .zh = "补卡或换卡，旧卡永久作废",
-	  .run = card_replace },
-	{ .verb = "link",
+	  .zh = "补卡或换卡，旧卡永久作废" },
+	{ .verb = { "link", card_link },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, NEW_CARD_FILE, REASON },
 	  .en = "Give the account one more card",
-	  .zh = "为账户加绑一张副卡",
-	  .run = card_link },
-	{ .verb = "merge",
+	  .zh = "为账户加绑一张副卡" },
+	{ .verb = { "merge", card_merge },
 	  .positions = { { "ACCOUNT", true } },
 	  .options = { { "into", "ACCOUNT", true, "the account that stays", "保留的账户" },
 		       REASON },
 	  .en = "Merge an account into another one; this cannot be undone",
-	  .zh = "把一个账户并入另一个账户，不可撤销",
-	  .run = card_merge },
-	{ .verb = "pin",
+	  .zh = "把一个账户并入另一个账户，不可撤销" },
+	{ .verb = { "pin", card_pin },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE,
 		       { "pin-file", "FILE", true, "read the new PIN from FILE; - is stdin",
 			 "从文件读取新密码，- 为标准输入" },
 		       REASON },
 	  .en = "Give the account a new PIN",
-	  .zh = "重置账户的支付密码",
-	  .run = card_pin },
-	{ .verb = "make",
+	  .zh = "重置账户的支付密码" },
+	{ .verb = { "make", card_make },
 	  .options = { { "count", "N", true, "how many", "数量" } },
 	  .en = "Print numbers for new cards, which nobody can guess",
 	  .zh = "生成无法猜测的新卡号",
@@ -184,7 +178,6 @@ const struct command card_commands[] = {
 		  "A number has 19 digits: 9907, 14 random ones, and a check digit by Luhn's rule.\n"
 		  "Nothing is recorded. Excel keeps only 15 digits of a number, so open the list as text.",
 	  .more_zh = "卡号共 19 位：9907、14 位随机数和 1 位 Luhn 校验位。系统不作登记。\n"
-		     "Excel 的数字只保留 15 位，请按文本格式打开。",
-	  .run = card_make },
+		     "Excel 的数字只保留 15 位，请按文本格式打开。" },
 	{ 0 },
 };

@@ -400,7 +400,7 @@ static int db_protect(struct ctl *ctl, const struct args *args)
 	  "数据库连接串，默认取 TRIB_POSTGRES" }
 
 const struct command db_commands[] = {
-	{ .verb = "migrate",
+	{ .verb = { "migrate", db_migrate },
 	  .options = { POSTGRES,
 		       { "dir", "DIR", false,
 			 "where the migrations are; default: as installed, else ./migrations",
@@ -410,9 +410,8 @@ const struct command db_commands[] = {
 	  .more_en = "Each NNNN_name.sql runs once, in order, in a transaction of its own. Put a\n"
 		     "password into PGPASSFILE or PGPASSWORD, not into CONNINFO.",
 	  .more_zh = "每个 NNNN_名称.sql 按顺序各执行一次，各自为一个事务。密码应放在 PGPASSFILE\n"
-		     "或 PGPASSWORD 中，而不是写在 CONNINFO 里。",
-	  .run = db_migrate },
-	{ .verb = "protect",
+		     "或 PGPASSWORD 中，而不是写在 CONNINFO 里。" },
+	{ .verb = { "protect", db_protect },
 	  .options = { POSTGRES },
 	  .en = "Limit the logins for reports, and list which regions each sees",
 	  .zh = "限制报表账号，并列出各账号可见的区域",
@@ -422,7 +421,6 @@ const struct command db_commands[] = {
 		  "after you made a login. Stricter limits that you set yourself stay.",
 	  .more_zh =
 		  "只读登录仍可能占满数据库的连接、锁或磁盘，导致无法入账。请以 PostgreSQL 超级用户执行，\n"
-		  "每次新建登录后再执行一次。自行设置的更严格的限制保持不变。",
-	  .run = db_protect },
+		  "每次新建登录后再执行一次。自行设置的更严格的限制保持不变。" },
 	{ 0 },
 };

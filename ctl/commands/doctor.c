@@ -199,7 +199,8 @@ static int doctor(struct ctl *ctl, const struct args *args)
 }
 
 const struct command doctor_commands[] = {
-	{ .en = "Find out what is wrong with a store, a relay or headquarters, and what to do",
+	{ .verb = { NULL, doctor },
+	  .en = "Find out what is wrong with a store, a relay or headquarters, and what to do",
 	  .zh = "诊断门店、区域中继或总部：问题、原因与处理办法",
 	  .options = { { "config", "FILE", false,
 			 "examine the service with this configuration, on its own machine",
@@ -220,7 +221,6 @@ const struct command doctor_commands[] = {
 		  "\n"
 		  "退出码 0：没有故障，但可能有需注意的事项；1：存在故障。\n"
 		  "使用 -o json 时，每项结果包含 service、name、at、check、state（ok、warning 或 problem）、\n"
-		  "code、found、cause、fix 以及测量值；-o csv 只有前九项。",
-	  .run = doctor },
+		  "code、found、cause、fix 以及测量值；-o csv 只有前九项。" },
 	{ 0 },
 };

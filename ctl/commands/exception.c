@@ -128,17 +128,15 @@ static int exception_reject(struct ctl *ctl, const struct args *args)
 }
 
 const struct command exception_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", exception_list },
 	  .options = { { "all", NULL, false, "the closed ones too", "包括已处理的" } },
 	  .en = "List what a person has to decide",
-	  .zh = "列出待人工处理的异常",
-	  .run = exception_list },
-	{ .verb = "show",
+	  .zh = "列出待人工处理的异常" },
+	{ .verb = { "show", exception_show },
 	  .positions = { { "ID", true } },
 	  .en = "Show an exception, what its entry lacks, and what was proposed",
-	  .zh = "查看异常的详情、差额与处理提议",
-	  .run = exception_show },
-	{ .verb = "propose",
+	  .zh = "查看异常的详情、差额与处理提议" },
+	{ .verb = { "propose", exception_propose },
 	  .positions = { { "ID", true }, { "ACTION", true } },
 	  .options = { { "to", "LEDGER", false, "the ledger account that bears a write-off",
 			 "承担核销金额的科目" },
@@ -164,20 +162,17 @@ const struct command exception_commands[] = {
 		  "              chain_loss、receivable、promotion_cost 或 rounding\n"
 		  "  refund      退还 store refund 登记的充值\n"
 		  "  discard     作废已吊销主机的流水\n"
-		  "  close       关闭：用于没有待入账流水的异常",
-	  .run = exception_propose },
-	{ .verb = "approve",
+		  "  close       关闭：用于没有待入账流水的异常" },
+	{ .verb = { "approve", exception_approve },
 	  .positions = { { "ID", true } },
 	  .options = { { "proposal", "N", false, "only if this is the one that waits",
 			 "仅当待批的是该编号的提议时才批准" } },
 	  .en = "Approve another person's proposal; exit code 6 if entries stay unbooked",
-	  .zh = "批准他人的提议；仍有流水未入账时退出码为 6",
-	  .run = exception_approve },
-	{ .verb = "reject",
+	  .zh = "批准他人的提议；仍有流水未入账时退出码为 6" },
+	{ .verb = { "reject", exception_reject },
 	  .positions = { { "ID", true } },
 	  .options = { REASON },
 	  .en = "Reject the proposal for an exception, or take back your own",
-	  .zh = "驳回异常的处理提议，或撤回自己的提议",
-	  .run = exception_reject },
+	  .zh = "驳回异常的处理提议，或撤回自己的提议" },
 	{ 0 },
 };

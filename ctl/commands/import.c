@@ -61,7 +61,7 @@ static int import_back(struct ctl *ctl, const struct args *args)
 	  "包括已退回的卡，须使用新导出的文件" }
 
 const struct command import_commands[] = {
-	{ .verb = "plan",
+	{ .verb = { "plan", import_plan },
 	  .positions = { { "FILE", true } },
 	  .options = { MAP, ONE_STORE, AGAIN },
 	  .en = "Read an old system's export (CSV or XLSX), and change nothing",
@@ -70,10 +70,10 @@ const struct command import_commands[] = {
 		  "Shows which column is what, sums by shop, the first 10,000 problems, and members with the\n"
 		  "same phone number. If the file of --map is not there, it is written for you to correct.\n"
 		  "Exit code 1: a row cannot be taken over.",
-	  .more_zh = "列出各列的含义、各门店的合计、前 10,000 处问题，以及手机号相同的会员。\n"
-		     "--map 指定的文件不存在时会自动生成，供人工修改。有无法导入的行时退出码为 1。",
-	  .run = import_plan },
-	{ .verb = "run",
+	  .more_zh =
+		  "列出各列的含义、各门店的合计、前 10,000 处问题，以及手机号相同的会员。\n"
+		  "--map 指定的文件不存在时会自动生成，供人工修改。有无法导入的行时退出码为 1。" },
+	{ .verb = { "run", import_run },
 	  .positions = { { "FILE", true } },
 	  .options = { MAP,
 		       ONE_STORE,
@@ -88,15 +88,13 @@ const struct command import_commands[] = {
 		  "Nothing is taken over while any row has a problem. After a break, run it again: no card is\n"
 		  "taken twice. With --store, cards of other shops get account and member, but no money.",
 	  .more_zh = "只要有一行存在问题，就不会导入任何数据。中断后重新执行即可，不会重复导入。\n"
-		     "使用 --store 时，其他门店的卡只建立账户和会员，不转入余额。",
-	  .run = import_run },
-	{ .verb = "check",
+		     "使用 --store 时，其他门店的卡只建立账户和会员，不转入余额。" },
+	{ .verb = { "check", import_check },
 	  .positions = { { "FILE", true } },
 	  .options = { MAP, ONE_STORE },
 	  .en = "Name the cards that were still used in the old system; then exit code 5",
-	  .zh = "找出导入后仍在旧系统中使用过的卡；有则退出码为 5",
-	  .run = import_check },
-	{ .verb = "back",
+	  .zh = "找出导入后仍在旧系统中使用过的卡；有则退出码为 5" },
+	{ .verb = { "back", import_back },
 	  .positions = { { "CODE", true }, { "FILE", true } },
 	  .options = { { "out", "FILE", true, "a new CSV file, for the old system",
 			 "为旧系统生成的 CSV 文件" },
@@ -108,7 +106,6 @@ const struct command import_commands[] = {
 	  .zh = "将门店的卡退回旧系统，发生过消费也可以",
 	  .more_en =
 		  "FILE is an export with all cards of that shop. Exit code 6: a silent shop still holds some.",
-	  .more_zh = "FILE 是含有该门店全部卡的导出文件。仍有余额在失联门店时退出码为 6。",
-	  .run = import_back },
+	  .more_zh = "FILE 是含有该门店全部卡的导出文件。仍有余额在失联门店时退出码为 6。" },
 	{ 0 },
 };

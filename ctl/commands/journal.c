@@ -133,7 +133,7 @@ static int journal_verify(struct ctl *ctl, const struct args *args)
 }
 
 const struct command journal_commands[] = {
-	{ .verb = "show",
+	{ .verb = { "show", journal_show },
 	  .positions = { { "STORE", false } },
 	  .options = { { "from", "SEQ", false, "the first entry to show", "起始序号" },
 		       { "limit", "N", false, "show at most N entries", "最多条数" },
@@ -141,12 +141,10 @@ const struct command journal_commands[] = {
 			 "entries of that incarnation; default: the newest",
 			 "指定代次，默认最新" } },
 	  .en = "Show a store's journal, at HQ or (--store) in the store itself",
-	  .zh = "查看门店流水（总部，或用 --store 直接查看门店）",
-	  .run = journal_show },
-	{ .verb = "verify",
+	  .zh = "查看门店流水（总部，或用 --store 直接查看门店）" },
+	{ .verb = { "verify", journal_verify },
 	  .positions = { { "STORE", false } },
 	  .en = "Verify hashes and signatures of a journal; without STORE, of all",
-	  .zh = "校验流水的哈希与签名；不给出 STORE 则校验全部",
-	  .run = journal_verify },
+	  .zh = "校验流水的哈希与签名；不给出 STORE 则校验全部" },
 	{ 0 },
 };

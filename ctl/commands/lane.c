@@ -80,11 +80,10 @@ static int lane_revoke(struct ctl *ctl, const struct args *args)
 }
 
 const struct command lane_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", lane_list },
 	  .en = "List the lanes that a store has paired (--store URL)",
-	  .zh = "列出门店已配对的收银台（用 --store 指定门店）",
-	  .run = lane_list },
-	{ .verb = "pair",
+	  .zh = "列出门店已配对的收银台（用 --store 指定门店）" },
+	{ .verb = { "pair", lane_pair },
 	  .options = { { "lane", "N", true, "the lane's number", "收银台编号" },
 		       { "label", "TEXT", false, "a name for it", "收银台名称" },
 		       { "numbers", "unique|daily", false,
@@ -108,12 +107,10 @@ const struct command lane_commands[] = {
 		  "直接访问门店：--store URL，TRIB_TOKEN 取门店的 admin.token。\n"
 		  "收银台在有效期内将配对码发送到 URL/v1/pair，即得到令牌，该收银台原有的令牌随之失效。\n"
 		  "若门店在店内网络上监听，结果中还有地址与证书指纹：网络上的收银台须先核对指纹\n"
-		  "或固定公钥，再发送任何内容。",
-	  .run = lane_pair },
-	{ .verb = "revoke",
+		  "或固定公钥，再发送任何内容。" },
+	{ .verb = { "revoke", lane_revoke },
 	  .options = { { "lane", "N", true, "the lane's number", "收银台编号" }, REASON },
 	  .en = "Revoke a lane's token and its pairing code at once (--store URL)",
-	  .zh = "立即吊销收银台的令牌与配对码（用 --store 指定门店）",
-	  .run = lane_revoke },
+	  .zh = "立即吊销收银台的令牌与配对码（用 --store 指定门店）" },
 	{ 0 },
 };

@@ -95,7 +95,7 @@ static int liability_months(struct ctl *ctl, const struct args *args)
 }
 
 const struct command liability_commands[] = {
-	{ .verb = "show",
+	{ .verb = { "show", liability_show },
 	  .options = { { "by", "WHAT", false,
 			 "only one list: type, region, entity, age, expiry or change",
 			 "只列一张表：type、region、entity、age、expiry 或 change" },
@@ -103,12 +103,10 @@ const struct command liability_commands[] = {
 			 "the change since the start of this month, as 2026-12",
 			 "从该月月初起算变动，如 2026-12，默认本月" } },
 	  .en = "Show what the chain owes its customers now, and what has changed",
-	  .zh = "查看目前欠顾客的储值余额及其变动",
-	  .run = liability_show },
-	{ .verb = "months",
+	  .zh = "查看目前欠顾客的储值余额及其变动" },
+	{ .verb = { "months", liability_months },
 	  .positions = { { "MONTH", false } },
 	  .en = "List what each legal entity owed at the end of each month, with its breakage",
-	  .zh = "按法人主体列出各月末的储值余额和过期沉淀资金",
-	  .run = liability_months },
+	  .zh = "按法人主体列出各月末的储值余额和过期沉淀资金" },
 	{ 0 },
 };

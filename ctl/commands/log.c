@@ -25,7 +25,7 @@ static int log_list(struct ctl *ctl, const struct args *args)
 }
 
 const struct command log_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", log_list },
 	  .options = { { "user", "NAME", false, "only of this person", "只列出该用户的" },
 		       { "days", "N", false, "of the last N days; default: 7",
 			 "最近多少天，默认 7" } },
@@ -36,7 +36,6 @@ const struct command log_commands[] = {
 		  "was broken off. -o json also shows what was asked for.",
 	  .more_zh =
 		  "状态即 HTTP 状态码：200、201 为已执行，202 为已提议，4xx 为被拒绝；为空表示请求曾被中断。\n"
-		  "使用 -o json 还可查看请求的内容。",
-	  .run = log_list },
+		  "使用 -o json 还可查看请求的内容。" },
 	{ 0 },
 };

@@ -31,7 +31,7 @@ static size_t gather(struct command ret[ARGS_MAX_COMMANDS])
 	size_t n = 0;
 
 	for (size_t i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++) {
-		for (const struct command *c = nouns[i].commands; c->run != NULL; c++) {
+		for (const struct command *c = nouns[i].commands; c->verb.run != NULL; c++) {
 			assert(n < ARGS_MAX_COMMANDS);
 			ret[n] = *c;
 			ret[n++].noun = nouns[i].name;
@@ -70,7 +70,7 @@ int main(int argc, char **argv)
 				       "XLSX 无法在终端显示，请在命令后加上 > 文件名.xlsx"));
 	json_set_alloc_funcs(allocate_or_end, free);
 	(void)curl_global_init(CURL_GLOBAL_DEFAULT);
-	code = args.command->run(&ctl, &args);
+	code = args.command->verb.run(&ctl, &args);
 	curl_global_cleanup();
 	return code;
 }

@@ -163,8 +163,8 @@ static int region_replace(struct ctl *ctl, const struct args *args)
 }
 
 const struct command region_commands[] = {
-	{ .verb = "list", .en = "List all regions", .zh = "列出全部区域", .run = region_list },
-	{ .verb = "show",
+	{ .verb = { "list", region_list }, .en = "List all regions", .zh = "列出全部区域" },
+	{ .verb = { "show", region_show },
 	  .positions = { { "N", false } },
 	  .en = "Show region N at HQ, or (--relay) a region's stores by its relay",
 	  .zh = "查看区域 N（总部），或用 --relay 由区域中继查看其门店",
@@ -190,22 +190,19 @@ const struct command region_commands[] = {
 		  "                    退款含消费与充值的退款，已撤销的不计\n"
 		  "  liability         该店持有及在途的本金与赠送金\n"
 		  "  from_seq          计入的第一条流水：大于 1 表示中继后来才启用，门店实际持有不少于所示\n"
-		  "  uncounted         未计入的流水数：内容有误，或刚刚收到",
-	  .run = region_show },
-	{ .verb = "enroll",
+		  "  uncounted         未计入的流水数：内容有误，或刚刚收到" },
+	{ .verb = { "enroll", region_enroll },
 	  .positions = { { "N", true } },
 	  .options = { { "name", "NAME", false, "the region's name", "区域名称" }, REASON },
 	  .en = "Make a code with which a region's relay joins the chain",
-	  .zh = "生成区域中继入网码",
-	  .run = region_enroll },
-	{ .verb = "replace",
+	  .zh = "生成区域中继入网码" },
+	{ .verb = { "replace", region_replace },
 	  .positions = { { "N", true } },
 	  .options = { REASON },
 	  .en = "Make a code with which a new relay takes the place of a lost one",
 	  .zh = "生成入网码，用新中继接替损坏或丢失的中继",
 	  .more_en =
 		  "Nothing changes until the code is used. Then the stores find the new relay by themselves.",
-	  .more_zh = "入网码使用之前一切照旧；使用之后，各门店会自行找到新中继。",
-	  .run = region_replace },
+	  .more_zh = "入网码使用之前一切照旧；使用之后，各门店会自行找到新中继。" },
 	{ 0 },
 };

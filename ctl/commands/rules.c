@@ -223,7 +223,7 @@ static int rules_try(struct ctl *ctl, const struct args *args)
 }
 
 const struct command rules_commands[] = {
-	{ .verb = "check",
+	{ .verb = { "check", rules_check },
 	  .positions = { { "FILE", true } },
 	  .options = { { "max-share", "PERCENT", false,
 			 "the most that one rule may take off a receipt",
@@ -236,9 +236,8 @@ const struct command rules_commands[] = {
 		  "Exit code 1: there is such a mistake.",
 	  .more_zh =
 		  "逐项指出错误所在的行与列：先是使文件无法使用的错误，再是永远不会生效、买得越多反而优惠越少、\n"
-		  "或让利过多的规则。有此类错误时退出码为 1。",
-	  .run = rules_check },
-	{ .verb = "price",
+		  "或让利过多的规则。有此类错误时退出码为 1。" },
+	{ .verb = { "price", rules_price },
 	  .positions = { { "RULES", true }, { "RECEIPT", true } },
 	  .en = "Tell what a receipt costs by a rule file, and why, offline",
 	  .zh = "离线计算小票按规则应付多少，并说明原因",
@@ -261,9 +260,8 @@ const struct command rules_commands[] = {
 		  "金额单位为分，qty 以千分之一件计，at 按门店当地时间理解。还可以给出：各行的 min_price，以及\n"
 		  "account_type、birthday、first_purchase、store、region、coupons、use_points、tenders 和\n"
 		  "returns: [{\"line\": 1, \"qty\": 1000}]。给出多张小票的列表时，逐张作答。使用 -o json 时，\n"
-		  "not_applied 说明各规则未生效的原因。",
-	  .run = rules_price },
-	{ .verb = "diff",
+		  "not_applied 说明各规则未生效的原因。" },
+	{ .verb = { "diff", rules_diff },
 	  .positions = { { "RULES", true }, { "NEWER", false } },
 	  .en = "List what differs between two rule sets",
 	  .zh = "列出两套规则的差异",
@@ -272,9 +270,8 @@ const struct command rules_commands[] = {
 		  "compared with the version that was published last. Exit code 5: they differ.",
 	  .more_zh =
 		  "参数可以是规则文件，也可以是已发布的版本号。只给一个时，与最近发布的版本比较。\n"
-		  "有差异时退出码为 5。",
-	  .run = rules_diff },
-	{ .verb = "try",
+		  "有差异时退出码为 5。" },
+	{ .verb = { "try", rules_try },
 	  .positions = { { "FILE", true } },
 	  .options = { { "since", "DATE", true, "the first business day, or yesterday",
 			 "起始营业日，也可写 yesterday" },
@@ -288,9 +285,8 @@ const struct command rules_commands[] = {
 		  "off. Amounts are fen. -o csv has one row for each shop and rule.",
 	  .more_zh =
 		  "将已入账的消费和充值重新计价，不改动任何数据。小票的时间、等级和优惠券保持原样，\n"
-		  "因此尚未开始的规则不产生成本；退款和撤销不扣除。金额单位为分。-o csv 按门店和规则逐行列出。",
-	  .run = rules_try },
-	{ .verb = "publish",
+		  "因此尚未开始的规则不产生成本；退款和撤销不扣除。金额单位为分。-o csv 按门店和规则逐行列出。" },
+	{ .verb = { "publish", rules_publish },
 	  .positions = { { "FILE", true } },
 	  .options = { REASON,
 		       { "at", "TIME", false,
@@ -302,12 +298,10 @@ const struct command rules_commands[] = {
 			 "publish nothing; only name the stores that are too old",
 			 "不发布，只列出程序过旧的门店" } },
 	  .en = "Check a rule set and publish it to all stores",
-	  .zh = "检查规则并发布到全部门店",
-	  .run = rules_publish },
-	{ .verb = "show",
+	  .zh = "检查规则并发布到全部门店" },
+	{ .verb = { "show", rules_show },
 	  .positions = { { "VERSION", false } },
 	  .en = "List the published rule sets, or show one",
-	  .zh = "列出已发布的规则，或查看某一版本",
-	  .run = rules_show },
+	  .zh = "列出已发布的规则，或查看某一版本" },
 	{ 0 },
 };

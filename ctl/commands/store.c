@@ -213,8 +213,8 @@ static int store_limit(struct ctl *ctl, const struct args *args)
 
 static bool is_stolen(const struct args *args)
 {
-	return strcmp(args->command->verb, "revoke") == 0 ||
-	       (strcmp(args->command->verb, "replace") == 0 && args_has(args, "stolen"));
+	return strcmp(args->command->verb.name, "revoke") == 0 ||
+	       (strcmp(args->command->verb.name, "replace") == 0 && args_has(args, "stolen"));
 }
 
 /* Call HQ, and report what happens to the value that the old host holds. Takes body. */
@@ -226,7 +226,7 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 	int r;
 
 	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
-	snprintf(verb, sizeof(verb), "/%s", args->command->verb);
+	snprintf(verb, sizeof(verb), "/%s", args->command->verb.name);
 	r = client_ask(ctl, TARGET_HQ, "POST", store_path(args, verb, path), body, &answer);
 	r = answer_finish_change(ctl, r, json_incref(answer));
 	fen = answer_number(answer, "stranded");
@@ -318,13 +318,12 @@ static int store_release(struct ctl *ctl, const struct args *args)
 	  "即使一分钟内还收到过该主机的消息" }
 
 const struct command store_commands[] = {
-	{ .verb = "list", .en = "List all stores", .zh = "列出全部门店", .run = store_list },
-	{ .verb = "show",
+	{ .verb = { "list", store_list }, .en = "List all stores", .zh = "列出全部门店" },
+	{ .verb = { "show", store_show },
 	  .positions = { { "CODE", true } },
 	  .en = "Show one store",
-	  .zh = "查看门店",
-	  .run = store_show },
-	{ .verb = "enroll",
+	  .zh = "查看门店" },
+	{ .verb = { "enroll", store_enroll },
 	  .positions = { { "CODE", true } },
 	  .options = { { "region", "N", true, "the region that it belongs to", "所属区域" },
 		       { "entity", "NAME", false, "legal entity", "法人主体" },
@@ -334,21 +333,18 @@ const struct command store_commands[] = {
 			 "确认使用与其他门店格式不同的代码" },
 		       REASON },
 	  .en = "Make a code with which a store joins the chain",
-	  .zh = "生成门店入网码",
-	  .run = store_enroll },
-	{ .verb = "remove",
+	  .zh = "生成门店入网码" },
+	{ .verb = { "remove", store_remove },
 	  .positions = { { "CODE", true } },
 	  .options = { REASON },
 	  .en = "Remove a store that never had a box, such as a mistyped one",
-	  .zh = "删除从未有主机入网的门店，例如输错代码的门店",
-	  .run = store_remove },
-	{ .verb = "move",
+	  .zh = "删除从未有主机入网的门店，例如输错代码的门店" },
+	{ .verb = { "move", store_move },
 	  .positions = { { "CODE", true } },
 	  .options = { { "region", "N", true, "its new region", "目标区域" }, REASON },
 	  .en = "Move a store to another region; it finds its new relay by itself",
-	  .zh = "将门店调到其他区域，门店会自行连接新的中继",
-	  .run = store_move },
-	{ .verb = "replace",
+	  .zh = "将门店调到其他区域，门店会自行连接新的中继" },
+	{ .verb = { "replace", store_replace },
 	  .positions = { { "CODE", true } },
 	  .options = { { "stolen", NULL, false, "shut the old box out, as store revoke does",
 			 "同时吊销旧主机，效果同 store revoke" },
@@ -361,9 +357,8 @@ const struct command store_commands[] = {
 		  "What the old box held is stranded: nobody can spend it until that box has sent its\n"
 		  "last entry, or you release it. If the code is lost or too old, run this again.",
 	  .more_zh =
-		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。",
-	  .run = store_replace },
-	{ .verb = "revoke",
+		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。" },
+	{ .verb = { "revoke", store_revoke },
 	  .positions = { { "CODE", true } },
 	  .options = { { "incarnation", "N", false,
 			 "an earlier box, as store incarnations numbers it",
@@ -376,9 +371,8 @@ const struct command store_commands[] = {
 	  .more_en =
 		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
 	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
-	  .option_alias = { "life", "incarnation" },
-	  .run = store_revoke },
-	{ .verb = "accept",
+	  .option_alias = { "life", "incarnation" } },
+	{ .verb = { "accept", store_accept },
 	  .positions = { { "CODE", true }, { "BOX", true } },
 	  .options = { REASON },
 	  .en = "Let a box that was stopped as a copy go on as the store's box",
@@ -386,9 +380,8 @@ const struct command store_commands[] = {
 	  .more_en =
 		  "BOX is the name that tribctl doctor shows on that box. The store's other box stops for ever.",
 	  .more_zh =
-		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。",
-	  .run = store_accept },
-	{ .verb = "limit",
+		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。" },
+	{ .verb = { "limit", store_limit },
 	  .positions = { { "CODE", false } },
 	  .options = { { "set", "FEN", false, "the new limit, or \"default\"",
 			 "新的限额（分），或 default" },
@@ -399,15 +392,13 @@ const struct command store_commands[] = {
 		  "A third of it is for one hour. NEEDED would have been enough for the last 28 days.\n"
 		  "Without CODE all stores are shown, and --set changes the chain's default.",
 	  .more_zh =
-		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。",
-	  .run = store_limit },
-	{ .verb = "incarnations",
+		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。" },
+	{ .verb = { "incarnations", store_incarnations },
 	  .verb_alias = "lives",
 	  .positions = { { "CODE", true } },
 	  .en = "List the boxes that a store has had, and what each still holds",
-	  .zh = "列出门店历代主机及各自仍持有的余额",
-	  .run = store_incarnations },
-	{ .verb = "release",
+	  .zh = "列出门店历代主机及各自仍持有的余额" },
+	{ .verb = { "release", store_release },
 	  .positions = { { "CODE", true } },
 	  .options = { { "incarnation", "N", false,
 			 "only of this box, as store incarnations numbers it",
@@ -418,9 +409,8 @@ const struct command store_commands[] = {
 	  .more_en =
 		  "If an old box has spent some of it without telling us, the chain bears that loss.",
 	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
-	  .option_alias = { "life", "incarnation" },
-	  .run = store_release },
-	{ .verb = "close",
+	  .option_alias = { "life", "incarnation" } },
+	{ .verb = { "close", store_close },
 	  .positions = { { "CODE", true } },
 	  .options = { { "home", "CODE", false,
 			 "its cards' new home; default: the region's first store",
@@ -432,15 +422,13 @@ const struct command store_commands[] = {
 	  .zh = "永久闭店；其会员卡可在其他门店继续使用",
 	  .more_en =
 		  "Leave its box switched on and connected until store incarnations says that it has ended.",
-	  .more_zh = "在 store incarnations 显示“已退役”之前，请保持该店主机开机联网。",
-	  .run = store_close },
-	{ .verb = "refund",
+	  .more_zh = "在 store incarnations 显示“已退役”之前，请保持该店主机开机联网。" },
+	{ .verb = { "refund", store_refund },
 	  .positions = { { "TXN", true } },
 	  .options = { REASON },
 	  .en = "Ask two people to refund a top-up of a closed store",
-	  .zh = "登记已停业门店的充值退款，待两人确认",
-	  .run = store_refund },
-	{ .verb = "set",
+	  .zh = "登记已停业门店的充值退款，待两人确认" },
+	{ .verb = { "set", store_set },
 	  .positions = { { "CODE", true } },
 	  .options = { CUTOFF,
 		       TIME_ZONE,
@@ -458,7 +446,6 @@ const struct command store_commands[] = {
 		  "The store follows as soon as it is connected. Entries that it has made stay on\n"
 		  "their day. Its legal entity cannot be changed: the books are that entity's.",
 	  .more_zh =
-		  "门店联网后立即生效，已有流水的营业日不变。门店的法人主体不能修改，因为账目属于该主体。",
-	  .run = store_set },
+		  "门店联网后立即生效，已有流水的营业日不变。门店的法人主体不能修改，因为账目属于该主体。" },
 	{ 0 },
 };

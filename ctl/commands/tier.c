@@ -42,7 +42,7 @@ static int tier_set(struct ctl *ctl, const struct args *args)
 }
 
 const struct command tier_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", tier_list },
 	  .positions = { { "TIER", false } },
 	  .options = { AFTER },
 	  .en = "List the tiers, or the accounts that have one",
@@ -52,9 +52,8 @@ const struct command tier_commands[] = {
 		  "person gave it. Long lists end as those of account list do.",
 	  .more_zh =
 		  "until 是等级的最后一天，届时满足保级条件则顺延。人工授予的等级会显示原因（reason）。\n"
-		  "列表很长时，继续的方法与 account list 相同。",
-	  .run = tier_list },
-	{ .verb = "set",
+		  "列表很长时，继续的方法与 account list 相同。" },
+	{ .verb = { "set", tier_set },
 	  .positions = { { "ACCOUNT", false }, { "TIER", false } },
 	  .options = { { "until", "DATE", false, "its last day, such as 2027-01-31",
 			 "截止日期（含当天），例如 2027-01-31" },
@@ -68,7 +67,6 @@ const struct command tier_commands[] = {
 		  "It replaces a tier that was given before. A higher one that the member has earned, or\n"
 		  "earns later, still counts. The answer is the tier that the account has now.",
 	  .more_zh = "此前人工授予的等级会被替换。会员已经达到或以后达到的更高等级仍然有效。\n"
-		     "命令输出账户现在的等级。",
-	  .run = tier_set },
+		     "命令输出账户现在的等级。" },
 	{ 0 },
 };

@@ -93,9 +93,9 @@ static int change(const struct ctl *ctl, const struct args *args, const struct s
 
 	if (r != EXIT_OK)
 		return answer_finish(ctl, r, body);
-	if (strcmp(args->command->verb, "add") != 0)
+	if (strcmp(args->command->verb.name, "add") != 0)
 		snprintf(path, sizeof(path), "/v1/users/%s/%s",
-			 client_segment(args->positions[0], name), args->command->verb);
+			 client_segment(args->positions[0], name), args->command->verb.name);
 	(void)json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
 	r = s != NULL ? client_call(s, "POST", path, body, &answer) :
 			client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
@@ -164,11 +164,10 @@ static int user_token(struct ctl *ctl, const struct args *args)
 	  "本人操作：输入当前密码，无需令牌" }
 
 const struct command user_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", user_list },
 	  .en = "List the people of head office",
-	  .zh = "列出总部用户",
-	  .run = user_list },
-	{ .verb = "add",
+	  .zh = "列出总部用户" },
+	{ .verb = { "add", user_add },
 	  .positions = { { "NAME", true } },
 	  .options = { { "role", "ROLE", false, "as in user role; default: operations",
 			 "角色（见 user role），默认为 operations" },
@@ -180,9 +179,8 @@ const struct command user_commands[] = {
 	  .more_en =
 		  "As soon as one person may approve what another proposes, the administrator's token only\n"
 		  "manages people.",
-	  .more_zh = "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。",
-	  .run = user_add },
-	{ .verb = "role",
+	  .more_zh = "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。" },
+	{ .verb = { "role", user_role },
 	  .positions = { { "NAME", true }, { "ROLE", true } },
 	  .options = { REGIONS, ANY_REASON },
 	  .en = "Give a person another role, or let a disabled one in again",
@@ -202,25 +200,21 @@ const struct command user_commands[] = {
 		     "  rule_author       规则编辑：优惠规则，可提议\n"
 		     "  support           客服：会员与卡，可提议\n"
 		     "  regional_manager  区域经理：查看本区域的门店\n"
-		     "  auditor           审计：可查看全部，不能更改",
-	  .run = user_role },
-	{ .verb = "disable",
+		     "  auditor           审计：可查看全部，不能更改" },
+	{ .verb = { "disable", user_disable },
 	  .positions = { { "NAME", true } },
 	  .options = { ANY_REASON },
 	  .en = "End a person's token, password and sessions at once",
-	  .zh = "停用用户，其令牌、密码和登录立即失效",
-	  .run = user_disable },
-	{ .verb = "password",
+	  .zh = "停用用户，其令牌、密码和登录立即失效" },
+	{ .verb = { "password", user_password },
 	  .positions = { { "NAME", true } },
 	  .options = { SIGN_IN, ANY_REASON },
 	  .en = "Set a person's password, which is read from standard input",
-	  .zh = "设置用户的密码（从标准输入读取）",
-	  .run = user_password },
-	{ .verb = "token",
+	  .zh = "设置用户的密码（从标准输入读取）" },
+	{ .verb = { "token", user_token },
 	  .positions = { { "NAME", true } },
 	  .options = { DAYS, SIGN_IN, ANY_REASON },
 	  .en = "Give a person a new token; the old one ends",
-	  .zh = "换发个人令牌，旧令牌随即失效",
-	  .run = user_token },
+	  .zh = "换发个人令牌，旧令牌随即失效" },
 	{ 0 },
 };

@@ -28,8 +28,8 @@ static int version_show(struct ctl *ctl, const struct args *args)
 }
 
 const struct command version_commands[] = {
-	{ .en = "Show tribctl's version, and those of the services named",
-	  .zh = "显示 tribctl 及所指定服务的版本",
-	  .run = version_show },
+	{ .verb = { NULL, version_show },
+	  .en = "Show tribctl's version, and those of the services named",
+	  .zh = "显示 tribctl 及所指定服务的版本" },
 	{ 0 },
 };

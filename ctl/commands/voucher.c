@@ -61,13 +61,12 @@ static int voucher_export(struct ctl *ctl, const struct args *args)
 	  "每店每日一张凭证，默认每店每月一张" }
 
 const struct command voucher_commands[] = {
-	{ .verb = "list",
+	{ .verb = { "list", voucher_list },
 	  .positions = { { "MONTH", true }, { "ENTITY", true } },
 	  .options = { DAILY },
 	  .en = "List a legal entity's vouchers for a month",
-	  .zh = "列出某法人主体某月的记账凭证",
-	  .run = voucher_list },
-	{ .verb = "export",
+	  .zh = "列出某法人主体某月的记账凭证" },
+	{ .verb = { "export", voucher_export },
 	  .positions = { { "MONTH", true }, { "ENTITY", true } },
 	  .options = { { "map", "FILE", true, "the program's columns and account codes",
 			 "映射文件：财务软件的各列和科目代码" },
@@ -77,7 +76,6 @@ const struct command voucher_commands[] = {
 	  .en = "Write these vouchers as a file for an accounting program",
 	  .zh = "把凭证导出为财务软件可导入的文件",
 	  .more_en = "The file goes to standard output. Examples of FILE: deploy/vouchers.",
-	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/vouchers。",
-	  .run = voucher_export },
+	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/vouchers。" },
 	{ 0 },
 };
