@@ -93,18 +93,11 @@ static int print_object_for_humans(const struct ctl *ctl, json_t *object)
 	return r;
 }
 
-static int print_object_as_csv(json_t *object)
+static int print_object_as_csv(const struct ctl *ctl, json_t *object)
 {
 	json_t *only = json_pack("[O]", object);
-	struct table t;
-	int r;
+	int r = only != NULL ? print_list(ctl, only) : ERR_FULL;
 
-	if (only == NULL)
-		return ERR_FULL;
-	r = table_init(&t, only, false);
-	if (r == 0)
-		table_print_csv(&t, stdout);
-	table_finish(&t);
 	json_decref(only);
 	return r;
 }
@@ -147,7 +140,7 @@ int output_print(const struct ctl *ctl, const json_t *data)
 	else if (items != NULL)
 		r = print_list(ctl, items);
 	else if (ctl->format == FORMAT_CSV)
-		r = print_object_as_csv(object);
+		r = print_object_as_csv(ctl, object);
 	else
 		r = print_object_for_humans(ctl, object);
 	return output_end(r);
