@@ -198,6 +198,32 @@ hq_sources = hq_book_statements + files(
 
 hq_sql = sql_header.process(
   # The API
+  'io/api/action_log.sql',
+  'io/api/api_accounts.sql',
+  'io/api/api_activities.sql',
+  'io/api/api_bills.sql',
+  'io/api/api_days.sql',
+  'io/api/api_doctor_books.sql',
+  'io/api/api_exceptions.sql',
+  'io/api/api_expiry.sql',
+  'io/api/api_imports.sql',
+  'io/api/api_journal.sql',
+  'io/api/api_liability.sql',
+  'io/api/api_limits.sql',
+  'io/api/api_lives.sql',
+  'io/api/api_members.sql',
+  'io/api/api_periods.sql',
+  'io/api/api_proposals.sql',
+  'io/api/api_receipts.sql',
+  'io/api/api_regions.sql',
+  'io/api/api_rule_drafts.sql',
+  'io/api/api_rules.sql',
+  'io/api/api_store_move.sql',
+  'io/api/api_store_names.sql',
+  'io/api/api_store_set.sql',
+  'io/api/api_stores.sql',
+  'io/api/api_tiers.sql',
+  'io/api/api_today.sql',
 
   # All other folders
   'load.sql',

@@ -8,6 +8,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/api/action_log.sql.h"
 
 #define CALL_BYTES 512
 #define KEY_MAX 64
@@ -15,13 +16,6 @@
 #define REQUEST_MAX_BYTES 1024
 #define NONCE_BYTES crypto_secretbox_NONCEBYTES
 #define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
-
-enum { /* of trib.begin_action() */
-	ACTION,
-	IS_SAME,
-	STATUS,
-	ANSWER
-};
 
 static bool is_printable(char c)
 {
@@ -104,14 +98,14 @@ static void replay(struct http_request *req, const PGresult *rows)
 	size_t len;
 
 	derive_key(api_caller(req)->h, "trib.answer.v1", key);
-	if (pg_int(rows, 0, STATUS) / 100 == 2 && pg_bytes_dup(rows, 0, ANSWER, &box, &len) == 0 &&
-	    len > SEAL_BYTES &&
+	if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 &&
+	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &box, &len) == 0 && len > SEAL_BYTES &&
 	    crypto_secretbox_open_easy(box + SEAL_BYTES, box + NONCE_BYTES, len - NONCE_BYTES, box,
 				       key) == 0) {
 		http_reply_header(req, "Idempotent-Replayed", "true");
-		http_reply(req, (int)pg_int(rows, 0, STATUS), (char *)box + SEAL_BYTES,
+		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS), (char *)box + SEAL_BYTES,
 			   len - SEAL_BYTES);
-	} else if (pg_int(rows, 0, STATUS) / 100 == 2 && api_caller(req)->is_private) {
+	} else if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 && api_caller(req)->is_private) {
 		api_reply_conflict(
 			req, "already_done",
 			"使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。",
@@ -142,10 +136,10 @@ static void on_begun(void *req, int err, const PGresult *rows, const char *messa
 
 	if (err != 0) {
 		api_reply_failed(req, ERR_IO, message);
-	} else if (!pg_null(rows, 0, ACTION)) {
-		snprintf(c->action, sizeof(c->action), "%s", pg_text(rows, 0, ACTION));
+	} else if (!pg_null(rows, 0, BEGIN_ACTION_ACTION)) {
+		snprintf(c->action, sizeof(c->action), "%s", pg_text(rows, 0, BEGIN_ACTION_ACTION));
 		api_on_request(c->h, req);
-	} else if (pg_bool(rows, 0, IS_SAME)) {
+	} else if (pg_bool(rows, 0, BEGIN_ACTION_IS_SAME)) {
 		replay(req, rows);
 	} else {
 		api_reply_error(req, CODE_KEY_REUSED, "Idempotency-Key", NULL);
@@ -197,7 +191,7 @@ void action_log_begin(struct http_request *req, const struct route *route)
 		add_fingerprint(req, call, &fingerprint);
 	}
 	api_open_body(req, &b);
-	db_query(c->h->actions, "SELECT * FROM trib.begin_action($1, $2, $3, $4, $5, $6)", 6,
+	db_query(c->h->actions, begin_action_sql, 6,
 		 (const char *const[]){ c->name, c->address, call, api_body_reason(&b), c->key,
 					fingerprint.data },
 		 on_begun, req);
@@ -246,15 +240,6 @@ void action_log_note(struct http_request *req, const char *who, int status)
 
 /* ---- reading ---- */
 
-#define LOGGED_AT API_TIME("at")
-
-static const char list_sql[] =
-	"SELECT id, json_build_object('id', id, 'at', " LOGGED_AT ", 'by', who, 'from', address,"
-	" 'call', call, 'status', status, 'reason', reason, 'request', request)"
-	" FROM trib.action LEFT JOIN trib.action_end USING (id) WHERE id > $1::int8"
-	" AND ($3::text IS NULL OR who = $3) AND at > now() - $4::int4 * interval '1 day'"
-	" ORDER BY id LIMIT $2::int4";
-
 void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *name = http_query(req, "user"), *days = http_query(req, "days");
@@ -267,7 +252,7 @@ void api_list_actions(struct hqd *h, struct http_request *req, const struct http
 	else if (api_query_number(req, "days", 1, 36500, 1) < 0)
 		api_reply_error(req, CODE_BAD_VALUE, "days", NULL);
 	else if (api_read_page(req, &page))
-		db_query(api_reader(h, req), list_sql, 4,
+		db_query(api_reader(h, req), list_actions_sql, 4,
 			 (const char *const[]){ page.cursor, page.limit, u != NULL ? u->name : NULL,
 						days != NULL ? days : "36500" },
 			 api_reply_page, req);

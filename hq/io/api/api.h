@@ -108,21 +108,6 @@ void api_reply_account(struct hqd *h, struct http_request *req, const uint8_t *i
 json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
 		       int64_t expires_ms);
 
-/* SQL of a timestamptz as RFC 3339 in UTC. */
-#define API_TIME(column) \
-	"to_char(" column " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"')"
-
-/* SQL of the row p of trib.proposal as JSON. */
-#define API_PROPOSED_AT API_TIME("p.proposed_at")
-#define API_DECIDED_AT API_TIME("p.decided_at")
-#define API_PROPOSAL                                                                        \
-	"p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object('id', p.id, 'subject'," \
-	" jsonb_build_object('kind', p.kind, 'id', p.subject), 'action', p.action,"         \
-	" 'reason', p.reason, 'by', p.proposed_by, 'at', " API_PROPOSED_AT ","              \
-	" 'state', p.state, 'decided_by', p.decided_by, 'decided_at', " API_DECIDED_AT ","  \
-	" 'from', p.proposed_from, 'decided_from', p.decided_from,"                         \
-	" 'decided_reason', p.decided_reason, 'outcome', p.outcome))"
-
 /* ---- handlers; arg as matched in the path ---- */
 
 typedef void (*api_handler)(struct hqd *h, struct http_request *req, const struct http_match *m);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "hq/io/api/api_reports.h"
+#include "hq/io/api/api_bills.sql.h"
 
 #define NAME_MAX_BYTES 64
 #define SUM_MAX INT64_C(4000000000000000000)
@@ -18,34 +19,15 @@ static const struct body_text name_bounds = { 1, NAME_MAX_BYTES, BODY_PRINTABLE 
 
 /* ---- merchants ---- */
 
-#define MERCHANT                                                                                          \
-	"json_build_object('channel', channel, 'merchant', merchant, 'tender', tender, 'entity', entity," \
-	" 'top_up_numbers', top_ups, 'until', last_day)"
-
 void api_list_merchants(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct api_page page;
 
 	(void)m;
 	if (api_read_page(req, &page))
-		db_query(api_reader(h, req),
-			 "SELECT id, " MERCHANT
-			 " FROM trib.merchant WHERE id > $1::int8 ORDER BY id LIMIT $2::int4",
-			 2, (const char *const[]){ page.cursor, page.limit }, api_reply_page, req);
+		db_query(api_reader(h, req), list_merchants_sql, 2,
+			 (const char *const[]){ page.cursor, page.limit }, api_reply_page, req);
 }
-
-/* A setting that is null stays as it is, and an empty one is removed. */
-static const char set_sql[] =
-	"WITH ok AS (SELECT coalesce($4::text, '') = '' OR EXISTS (SELECT FROM trib.store WHERE entity = $4) AS is_ok),"
-	" m AS (INSERT INTO trib.merchant AS o (channel, merchant, tender, entity, top_ups, last_day)"
-	" SELECT $1, $2, $3, nullif($4, ''), nullif($5::text, ''), nullif($6::text, '')::date FROM ok WHERE is_ok"
-	" ON CONFLICT (channel, merchant) DO UPDATE SET tender = $3, entity = nullif(coalesce($4, o.entity), ''),"
-	" top_ups = nullif(coalesce($5, o.top_ups), ''),"
-	" last_day = CASE WHEN $6 IS NULL THEN o.last_day ELSE excluded.last_day END RETURNING *),"
-	" b AS (UPDATE trib.bill SET basis = NULL WHERE merchant = (SELECT id FROM m))"
-	" SELECT (SELECT " MERCHANT
-	" FROM m), CASE WHEN NOT is_ok THEN 'no_such_entity' END, durably"
-	" FROM ok," API_DURABLY;
 
 void api_set_merchant(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
@@ -75,7 +57,7 @@ void api_set_merchant(struct hqd *h, struct http_request *req, const struct http
 	if (api_check_body(req, &b) &&
 	    (values[5] == NULL || values[5][0] == '\0' || api_check_day(req, "until", values[5]))) {
 		values[2] = tenders[tender];
-		db_query(h->finance, set_sql, 6, values, api_reply_written, req);
+		db_query(h->finance, set_merchant_sql, 6, values, api_reply_written, req);
 	}
 	body_finish(&b);
 }
@@ -165,33 +147,13 @@ void api_add_bill_lines(struct hqd *h, struct http_request *req, const struct ht
 
 /* ---- what came of it ---- */
 
-/* The bill b of the merchant m, as arguments of json_build_object(). */
-#define BILL_FIELDS                                                                                   \
-	"'id', b.id, 'channel', m.channel, 'merchant', m.merchant, 'day', b.day, 'count', b.n_lines," \
-	" 'amount', b.amount, 'discount', t.discount, 'fee', t.fee, 'paid', b.amount - t.discount - t.fee"
-#define BILL_FROM                                                                                  \
-	" FROM trib.bill b JOIN trib.merchant m ON m.id = b.merchant, LATERAL (SELECT"             \
-	" coalesce(sum(discount), 0) AS discount, coalesce(sum(fee), 0) AS fee FROM trib.bill_sum" \
-	" WHERE bill = b.id) t WHERE b.is_whole"
-
-static const char matched_sql[] =
-	"WITH f AS MATERIALIZED (SELECT f.* FROM trib.bill b JOIN trib.merchant m ON m.id = b.merchant,"
-	" trib.bill_findings(b.day, b.day) f WHERE b.id = $1::int8 AND f.channel = m.channel"
-	" AND f.merchant = m.merchant)"
-	" SELECT json_build_object(" BILL_FIELDS
-	", 'open', (SELECT count(*) FROM f WHERE explanation IS NULL),"
-	" 'results', (SELECT coalesce(json_agg(r ORDER BY r.result), '[]') FROM (SELECT result, sum(count) AS count,"
-	" sum(amount) AS amount FROM trib.bill_sum WHERE bill = b.id GROUP BY result UNION ALL"
-	" SELECT result, count(*), sum(booked) FROM f WHERE result = 'booked_not_paid' GROUP BY result) r))" BILL_FROM
-	" AND b.id = $1";
-
 static void on_matched(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
 
 	if (err == 0 && PQntuples(rows) == 1 && pg_null(rows, 0, 1))
-		db_query(api_reader(c->h, c->req), matched_sql, 1, (const char *const[]){ c->text },
-			 api_reply_written, c->req);
+		db_query(api_reader(c->h, c->req), matched_bill_sql, 1,
+			 (const char *const[]){ c->text }, api_reply_written, c->req);
 	else
 		api_reply_written(c->req, err, rows, message);
 	free(c);
@@ -213,12 +175,6 @@ void api_match_bill(struct hqd *h, struct http_request *req, const struct http_m
 	body_finish(&b);
 }
 
-static const char withdraw_sql[] =
-	"SELECT json_build_object('id', b.id, 'channel', m.channel, 'merchant', m.merchant, 'day', b.day),"
-	" CASE WHEN is_closed THEN 'bill_closed' END, (SELECT trib.withdraw_bill(b) WHERE NOT is_closed)"
-	" FROM trib.bill b JOIN trib.merchant m ON m.id = b.merchant,"
-	" LATERAL (SELECT b.day < trib.first_open_day() IS TRUE) x(is_closed) WHERE b.id = $1::int8";
-
 void api_withdraw_bill(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct json_body b;
@@ -226,7 +182,7 @@ void api_withdraw_bill(struct hqd *h, struct http_request *req, const struct htt
 	api_open_body(req, &b);
 	(void)api_body_reason(&b); /* the log of actions keeps it */
 	if (api_check_body(req, &b) && api_check_id(req, m->arg[0]))
-		db_query(h->finance, withdraw_sql, 1, (const char *const[]){ m->arg[0] },
+		db_query(h->finance, withdraw_bill_sql, 1, (const char *const[]){ m->arg[0] },
 			 api_reply_written, req);
 	body_finish(&b);
 }
@@ -253,38 +209,14 @@ static void list(struct hqd *h, struct http_request *req, const char *sql, int n
 void api_list_bills(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	list(h, req,
-	     "SELECT b.id, json_build_object(" BILL_FIELDS ")" BILL_FROM " AND b.id > $1::int8"
-	     " AND b.day BETWEEN $3::date AND $4::date ORDER BY b.id LIMIT $2::int4",
-	     4);
+	list(h, req, list_bills_sql, 4);
 }
-
-/* The row f of trib.bill_findings(), as arguments of json_build_object(). */
-#define ITEM_AT API_TIME("f.at")
-#define ITEM_FIELDS                                                                                       \
-	"'item', f.item, 'day', f.day, 'channel', f.channel, 'merchant', f.merchant, 'result', f.result," \
-	" 'because', f.because, 'store', f.code, 'at', " ITEM_AT ", 'order_no', f.order_no,"              \
-	" 'channel_no', f.channel_no, 'billed', f.billed, 'books', f.booked, 'perhaps', f.like_line"
 
 void api_list_bill_items(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	list(h, req,
-	     "SELECT f.n, json_build_object(" ITEM_FIELDS
-	     ", 'reason', f.explanation, 'by', f.explained_by)"
-	     " FROM (SELECT *, row_number() OVER (ORDER BY day, channel, at, item) AS n"
-	     " FROM trib.bill_findings($3::date, $4::date) WHERE $5::bool OR explanation IS NULL) f"
-	     " WHERE f.n > $1::int8 ORDER BY f.n LIMIT $2::int4",
-	     5);
+	list(h, req, list_bill_items_sql, 5);
 }
-
-static const char explain_sql[] =
-	"WITH f AS (SELECT f.* FROM trib.day_of_item($1) d, trib.bill_findings(d, d) f"
-	" WHERE d IS NOT NULL AND f.item = $1),"
-	" x AS (INSERT INTO trib.bill_explanation (item, result, text, given_by) SELECT item, result, $2, $3 FROM f)"
-	" SELECT json_build_object(" ITEM_FIELDS ", 'reason', $2::text, 'by', $3::text),"
-	" CASE WHEN f.item IS NULL THEN 'nothing_to_explain' END, durably FROM" API_DURABLY
-	" LEFT JOIN f ON true";
 
 void api_explain_bill_item(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
@@ -296,7 +228,7 @@ void api_explain_bill_item(struct hqd *h, struct http_request *req, const struct
 	if (!text_is_valid(m->arg[0], NAME_MAX_BYTES))
 		body_fail(&b.top, "item", CODE_BAD_VALUE, "must be an item as the list names it");
 	if (api_check_body(req, &b))
-		db_query(h->finance, explain_sql, 3,
+		db_query(h->finance, explain_bill_item_sql, 3,
 			 (const char *const[]){ m->arg[0], reason, api_who(req) },
 			 api_reply_written, req);
 	body_finish(&b);

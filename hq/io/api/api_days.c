@@ -6,34 +6,10 @@
 #include "common/io/order_name.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/db/sqljson.h"
+#include "hq/io/api/api_days.sql.h"
 
 #define ORDERS_MAX 20000
 #define LANES_MAX 9999
-
-/* The row d of trib.day_states(), as arguments of json_build_object(). */
-#define CLOSED_AT API_TIME("d.closed_at")
-#define SILENT_SINCE API_TIME("d.silent_since")
-#define DAY_FIELDS                                                                     \
-	"'day', d.business_day, 'state', d.state, 'books', d.books, 'tills', d.tills," \
-	" 'difference', d.books - d.tills, 'sales', d.sales, 'top_ups', d.top_ups,"    \
-	" 'refunds', d.refunds, 'closed_by', d.closed_by, 'closed_at', " CLOSED_AT "," \
-	" 'operator', d.operator, 'silent_since', " SILENT_SINCE ", 'till', d.till"
-
-/* Without `from` it is two weeks, or a year for the days that need somebody. */
-static const char list_sql[] =
-	"WITH r AS (SELECT coalesce($3::date, coalesce($4::date, current_date)"
-	" - CASE WHEN $6::bool THEN 366 ELSE 13 END) AS first,"
-	" coalesce($4::date, current_date + 366) AS last),"
-	" s AS (SELECT store, code FROM trib.store WHERE store > $1::int8"
-	" AND ($5::text IS NULL OR code = $5) ORDER BY store LIMIT $2::int4)"
-	" SELECT json_build_object('as_of', " API_NOW ", 'from', r.first,"
-	" 'to', coalesce($4::date, current_date), 'items', (SELECT coalesce(json_agg("
-	"json_build_object('store', s.code, 'days', x.days) ORDER BY s.code), '[]') FROM s, LATERAL"
-	" (SELECT json_agg(json_build_object(" DAY_FIELDS ") ORDER BY d.business_day) AS days"
-	" FROM trib.day_states(r.first, r.last) d WHERE d.store = s.store"
-	" AND (NOT $6 OR d.state IN ('late', 'incomplete', 'differs'))) x WHERE x.days IS NOT NULL),"
-	" 'next', (SELECT max(store)::text FROM s HAVING count(*) = $2))"
-	" FROM r WHERE $5 IS NULL OR $1 > 0 OR EXISTS (SELECT FROM s)";
 
 void api_list_days(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
@@ -48,42 +24,13 @@ void api_list_days(struct hqd *h, struct http_request *req, const struct http_ma
 		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
 	else if (api_check_day(req, "from", from) && api_check_day(req, "to", to) &&
 		 api_read_page(req, &page))
-		db_query(api_reader(h, req), list_sql, 6,
+		db_query(api_reader(h, req), list_days_sql, 6,
 			 (const char *const[]){ page.cursor, page.limit, from, to, store,
 						state != NULL && state[0] == 'o' ? "t" : "f" },
 			 api_reply_written, req);
 }
 
 /* ---- one day ---- */
-
-#define THE_DAY " trib.day_states($2::date, $2::date) d WHERE d.code = $1"
-#define ORDER_AT API_TIME("f.at")
-#define EXPLAINED_AT API_TIME("d.explained_at")
-
-static const char show_sql[] =
-	"SELECT json_build_object('as_of', " API_NOW ", 'store', d.code, " DAY_FIELDS ","
-	" 'quarantined', d.quarantined, 'lacks_box', d.lacks_box,"
-	" 'left_out', (SELECT coalesce(max(f.number) FILTER (WHERE f.field = 8), 0)"
-	" - count(*) FILTER (WHERE f.field = 9) FROM trib.seal_fields(d.store, d.incarnation, d.seq) f"
-	" WHERE NOT EXISTS (SELECT FROM trib.day_list l WHERE l.store = d.store AND l.business_day = $2)),"
-	" 'explanation', CASE d.state WHEN 'explained' THEN json_build_object('text', d.explanation,"
-	" 'by', d.explained_by, 'at', " EXPLAINED_AT ") END,"
-	" 'orders', (SELECT coalesce(json_agg(json_build_object('verb', trib.verb_name(f.verb),"
-	" 'order_no', split_part(f.name, ' ', 1), 'lane', substring(f.name FROM ' L([0-9]{1,4}) ')::int4,"
-	" 'at', " ORDER_AT ", 'books', f.books, 'tills', f.tills, 'difference', CASE WHEN f.finding"
-	" NOT IN ('unanswered', 'other_box', 'same_amount') THEN coalesce(f.books, 0) - coalesce(f.tills, 0) END,"
-	" 'finding', f.finding, 'why', json_build_object('zh', w.zh, 'en', w.en)) ORDER BY f.at, f.name), '[]')"
-	" FROM trib.day_findings(d.store, $2) f JOIN (VALUES"
-	" ('not_in_tills', '收银系统没有这一单', 'The tills do not have it'),"
-	" ('not_in_books', '账上没有这一单', 'The books do not have it'),"
-	" ('other_amount', '金额不同', 'The amounts differ'),"
-	" ('cancelled', '账上已撤销，收银系统仍有', 'It is cancelled in the books, but not in the tills'),"
-	" ('other_day', '记在了前一天或后一天', 'The books have it on the day before or after'),"
-	" ('booked_later', '日结之后才入账', 'It came into the books after the day was closed'),"
-	" ('unanswered', '疑似：收银机没有收到响应', 'Suspect: its answer never reached the till'),"
-	" ('other_box', '疑似：记在另一台主机上，日结时未核对', 'Suspect: another box has it, so the close did not compare it'),"
-	" ('same_amount', '疑似：金额恰好等于差额', 'Suspect: it has just the amount that differs'))"
-	" w(finding, zh, en) USING (finding))) FROM" THE_DAY;
 
 /* Whether the path may name a day. Else the request has been answered. */
 static bool check_path(struct http_request *req, const struct http_match *m)
@@ -105,7 +52,7 @@ static void on_shown(void *req, int err, const PGresult *rows, const char *messa
 void api_show_day(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	if (check_path(req, m))
-		db_query(api_reader(h, req), show_sql, 2,
+		db_query(api_reader(h, req), show_day_sql, 2,
 			 (const char *const[]){ m->arg[0], m->arg[1] }, on_shown, req);
 }
 
@@ -139,13 +86,6 @@ static void change(struct hqd *h, struct http_request *req, const struct http_ma
 		 (const char *const[]){ m->arg[0], m->arg[1], api_who(req), text }, on_changed, c);
 }
 
-static const char explain_sql[] =
-	"WITH d AS (SELECT d.* FROM" THE_DAY "),"
-	" x AS (INSERT INTO trib.day_explanation (store, business_day, basis, given_by, text)"
-	" SELECT store, business_day, basis, $3, $4 FROM d WHERE state NOT IN ('open', 'matched'))"
-	" SELECT durably, CASE WHEN state IN ('open', 'matched') THEN 'nothing_to_explain' END"
-	" FROM d," API_DURABLY;
-
 void api_explain_day(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct json_body b;
@@ -154,7 +94,7 @@ void api_explain_day(struct hqd *h, struct http_request *req, const struct http_
 	api_open_body(req, &b);
 	reason = api_body_reason(&b);
 	if (api_check_body(req, &b) && check_path(req, m))
-		change(h, req, m, explain_sql, reason);
+		change(h, req, m, explain_day_sql, reason);
 	body_finish(&b);
 }
 
@@ -207,9 +147,7 @@ void api_compare_day(struct hqd *h, struct http_request *req, const struct http_
 		read_order(&order, day, all);
 	text = sqljson_finish(all);
 	if (api_check_body(req, &b))
-		change(h, req, m,
-		       "SELECT trib.give_day_list(d.store, $2, $3, $4::jsonb), NULL FROM" THE_DAY,
-		       text);
+		change(h, req, m, compare_day_sql, text);
 	free(text);
 	body_finish(&b);
 }

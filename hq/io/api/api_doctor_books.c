@@ -14,6 +14,7 @@
 #include "common/io/metrics.h"
 #include "hq/io/api/api.h"
 #include "schema_known.h"
+#include "hq/io/api/api_doctor_books.sql.h"
 
 #define LIMIT_S 8.
 #define COMMIT_SLOW_US 100000
@@ -74,12 +75,6 @@ static void on_boxless(void *ctx, int err, const PGresult *rows, const char *mes
 	end(c);
 }
 
-static const char stranded_sql[] = "SELECT s.code, i.incarnation, " API_TIME(
-	"i.fenced_at") " FROM trib.incarnation i"
-		       " JOIN trib.store s USING (store) WHERE i.is_stranded AND i.state <> 'ended'"
-		       " AND i.release_reason IS NULL AND i.fenced_at <= now() - make_interval(days => $1::int4)"
-		       " ORDER BY i.fenced_at LIMIT 5";
-
 static void on_stranded(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct books_check *c = ctx;
@@ -89,8 +84,9 @@ static void on_stranded(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
 		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_stranded",
-			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, 0), "incarnation",
-			   (json_int_t)pg_int(rows, i, 1), "since_at", pg_text(rows, i, 2));
+			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, STRANDED_STORE_CODE),
+			   "incarnation", (json_int_t)pg_int(rows, i, STRANDED_INCARNATION),
+			   "since_at", pg_text(rows, i, STRANDED_SINCE));
 	ask(c, "SELECT code FROM trib.store WHERE state = 'fenced' ORDER BY code LIMIT 5",
 	    on_boxless);
 }
@@ -129,8 +125,9 @@ static void on_quarantine(void *ctx, int err, const PGresult *rows, const char *
 		return;
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
 		doctor_add(c->e->findings, DOCTOR_PROBLEM, "exceptions", "store_quarantined",
-			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, 0), "entries",
-			   (json_int_t)pg_int(rows, i, 1), "since_at", pg_text(rows, i, 2));
+			   "{s:s, s:I, s:s}", "store", pg_text(rows, i, QUARANTINED_STORE_CODE),
+			   "entries", (json_int_t)pg_int(rows, i, QUARANTINED_ENTRIES), "since_at",
+			   pg_text(rows, i, QUARANTINED_SINCE));
 	ask(c,
 	    "SELECT count(*), coalesce(string_agg(DISTINCT kind, ', '), '') FROM trib.exception"
 	    " WHERE state = 'open' AND kind <> 'quarantined'",
@@ -146,12 +143,7 @@ static void on_roles(void *ctx, int err, const PGresult *rows, const char *messa
 		return;
 	if (err == 0)
 		doctor_check_roles(c->e->findings, pg_text(rows, 0, 0));
-	ask(c,
-	    "SELECT s.code, count(*), " API_TIME(
-		    "min(e.opened_at)") " FROM trib.unbooked e"
-					" JOIN trib.store s USING (store)"
-					" GROUP BY s.code ORDER BY count(*) DESC, s.code LIMIT 5",
-	    on_quarantine);
+	ask(c, quarantined_sql, on_quarantine);
 }
 
 static void on_schema(void *ctx, int err, const PGresult *rows, const char *message)

@@ -6,41 +6,9 @@
 #include "hq/io/api/api.h"
 #include "hq/io/people/exceptions.h"
 #include "hq/io/clock.h"
+#include "hq/io/api/api_exceptions.sql.h"
 
 #define PAGE_MAX 1000
-
-#define OPENED_AT API_TIME("e.opened_at")
-#define ITS_PROPOSALS " FROM trib.proposal p WHERE p.kind = 'exception' AND p.subject = e.id::text"
-
-/* Two columns: the account, and all else. `behind` is the exception that must end first. */
-#define ITEM                                                                                    \
-	"e.account, jsonb_build_object('id', e.id, 'kind', e.kind, 'opened_at', " OPENED_AT "," \
-	" 'store', (SELECT code FROM trib.store s WHERE s.store = e.store), 'state',"           \
-	" CASE WHEN EXISTS (SELECT" ITS_PROPOSALS " AND p.state = 'waiting')"                   \
-	" THEN 'proposed' ELSE e.state END, 'reason', e.evidence->'reason',"                    \
-	" 'behind', CASE WHEN e.state = 'open' THEN nullif(u.exception, e.id) END)"
-
-#define LIST                                          \
-	"SELECT e.id, " ITEM " FROM trib.exception e" \
-	" LEFT JOIN LATERAL trib.first_unbooked(e) u ON true WHERE $2 IN (e.state, 'all')"
-
-static const char oldest_sql[] = LIST " AND e.id > $1::int8 ORDER BY e.id LIMIT $3::int4";
-static const char newest_sql[] = LIST " AND e.id < $1::int8 ORDER BY e.id DESC LIMIT $3::int4";
-
-static const char show_sql[] =
-	"SELECT " REPAIR_COLUMNS ", " ITEM " || jsonb_strip_nulls(jsonb_build_object("
-	"'owner', e.owner, 'evidence', (SELECT coalesce(jsonb_agg(jsonb_build_object('name', key,"
-	" 'value', value)), '[]') FROM jsonb_each_text(e.evidence)),"
-	" 'entry', CASE WHEN u.exception = e.id THEN jsonb_build_object('kind',"
-	" trib.kind_name(j.kind), 'order_no', j.order_no, 'business_day', j.business_day) END,"
-	" 'choices', CASE WHEN u.exception = e.id THEN ARRAY['judge_anew', 'write_off']"
-	" || ARRAY(SELECT 'discard' FROM trib.incarnation i WHERE i.store = u.store"
-	" AND i.incarnation = u.incarnation AND i.state = 'revoked')"
-	" WHEN e.state = 'open' AND e.kind = 'refund_claimed' THEN ARRAY['refund', 'close']"
-	" WHEN e.state = 'open' AND u.seq IS NULL THEN ARRAY['close'] ELSE '{}' END,"
-	" 'proposals', (SELECT coalesce(jsonb_agg(" API_PROPOSAL
-	" ORDER BY p.id), '[]')" ITS_PROPOSALS " OR p.id = e.closed_by)))" REPAIR_FROM
-	" WHERE e.id = $1::int8";
 
 static json_t *item_of(const PGresult *rows, int row, int col)
 {
@@ -61,11 +29,12 @@ static void on_listed(void *ctx, int err, const PGresult *rows, const char *mess
 		int n = PQntuples(rows);
 
 		for (int i = 0; i < n; i++)
-			api_items_add(&items, item_of(rows, i, 1));
+			api_items_add(&items, item_of(rows, i, OLDEST_EXCEPTIONS_ACCOUNT));
 		api_reply(c->req, 200,
 			  json_pack("{s:o, s:o, s:s?}", "items", items, "as_of",
 				    api_time(hq_wall_ms()), "next",
-				    n == c->number ? pg_text(rows, n - 1, 0) : NULL));
+				    n == c->number ? pg_text(rows, n - 1, OLDEST_EXCEPTIONS_ID) :
+						     NULL));
 	}
 	free(c);
 }
@@ -97,7 +66,8 @@ void api_list_exceptions(struct hqd *h, struct http_request *req, const struct h
 		c->number = limit;
 		snprintf(after, sizeof(after), "%lld", (long long)cursor);
 		snprintf(most, sizeof(most), "%lld", (long long)limit);
-		db_query(api_quick_reader(h, req), is_newest ? newest_sql : oldest_sql, 3,
+		db_query(api_quick_reader(h, req),
+			 is_newest ? newest_exceptions_sql : oldest_exceptions_sql, 3,
 			 (const char *const[]){ after, state, most }, on_listed, c);
 	}
 }
@@ -111,7 +81,8 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 	} else if (PQntuples(rows) == 0) {
 		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
 	} else {
-		json_t *item = item_of(rows, 0, REPAIR_N_COLUMNS), *lacks = repair_lacks(rows);
+		json_t *item = item_of(rows, 0, SHOW_EXCEPTION_ACCOUNT),
+		       *lacks = repair_lacks(rows);
 
 		if (lacks != NULL)
 			(void)json_object_set_new(item, "lacks", lacks);
@@ -122,23 +93,11 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 void api_show_exception(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	if (api_check_id(req, m->arg[0]))
-		db_query(api_quick_reader(h, req), show_sql, 1, (const char *const[]){ m->arg[0] },
-			 on_shown, req);
+		db_query(api_quick_reader(h, req), show_exception_sql, 1,
+			 (const char *const[]){ m->arg[0] }, on_shown, req);
 }
 
 /* ---- a customer wants a closed store's top-up back ---- */
-
-/* A request that comes again gets the exception that it has opened. */
-static const char claim_sql[] =
-	"WITH t AS (SELECT j.* FROM trib.store s, trib.entry_at(s.store, $2::int4, $3::int8) j"
-	" WHERE s.code = $1 AND s.state = 'closed' AND j.kind = 35 AND NOT EXISTS (SELECT"
-	" FROM trib.quarantine q WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq))),"
-	" o AS (SELECT e.id FROM trib.exception e JOIN t USING (store) WHERE e.kind = 'refund_claimed'"
-	" AND e.state = 'open' AND e.evidence @> jsonb_build_object('incarnation', $2, 'seq', $3)),"
-	" i AS (INSERT INTO trib.exception (kind, store, account, evidence) SELECT 'refund_claimed', store,"
-	" account, jsonb_build_object('incarnation', $2, 'seq', $3, 'paid', amount, 'reason', $4::text)"
-	" FROM t, " SQL_DURABLY " WHERE NOT EXISTS (SELECT FROM o) RETURNING id)"
-	" SELECT id FROM o UNION ALL SELECT id FROM i";
 
 static void on_claimed(void *req, int err, const PGresult *rows, const char *message)
 {
@@ -174,7 +133,7 @@ void api_claim_refund(struct hqd *h, struct http_request *req, const struct http
 	snprintf(life_text, sizeof(life_text), "%u", life);
 	snprintf(seq_text, sizeof(seq_text), "%llu", (unsigned long long)seq);
 	if (body_result(&b) == CODE_OK)
-		db_query(h->decisions, claim_sql, 4,
+		db_query(h->decisions, claim_refund_sql, 4,
 			 (const char *const[]){ store, life_text, seq_text, reason }, on_claimed,
 			 req);
 	else

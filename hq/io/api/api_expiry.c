@@ -9,53 +9,10 @@
 #include "hq/io/clock.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/expiry.h"
+#include "hq/io/api/api_expiry.sql.h"
 
 #define DAYS_MAX 3650
 #define PAGE 5000
-
-/* Slices that expire after the place (day $1, account $2), and not after day $3. */
-#define SOON(day, bonus, principal)                                                      \
-	"SELECT " day " AS day, account, " bonus " AS bonus, " principal " AS principal" \
-	" FROM trib.holding WHERE unit = 1 AND (" day ", account) > (date '1970-01-01'"  \
-	" + $1::int4, $2::uuid) AND " day " <= date '1970-01-01' + $3::int4 AND " bonus  \
-	" + " principal " > 0"
-/* The same of slices on their way to a store. */
-#define SOON_UNDER_WAY(day, bonus, principal)                                                   \
-	"SELECT p." day ", t.account, " bonus ", " principal " FROM trib.transit t"             \
-	" JOIN trib.holding p ON p.node = 0 AND p.account = t.account AND p.lot = t.lot"        \
-	" AND p.unit = t.unit WHERE t.unit = 1 AND (p." day ", t.account) > (date '1970-01-01'" \
-	" + $1::int4, $2::uuid) AND p." day " <= date '1970-01-01' + $3::int4 AND " bonus       \
-	" + " principal " > 0"
-
-#define GIFTS SOON("expires", "bonus", "0::int8")
-#define PRINCIPALS SOON("principal_expires", "0::int8", "principal")
-#define GIFTS_UNDER_WAY SOON_UNDER_WAY("expires", "t.bonus", "0::int8")
-#define PRINCIPALS_UNDER_WAY SOON_UNDER_WAY("principal_expires", "0::int8", "t.principal")
-#define ALL_SOON                                                     \
-	GIFTS " UNION ALL " PRINCIPALS " UNION ALL " GIFTS_UNDER_WAY \
-	      " UNION ALL " PRINCIPALS_UNDER_WAY
-
-/* The days count from today at the account's home store. */
-static const char expiring_sql[] =
-	"SELECT a.account, a.card_no_masked, a.account_type, s.code, x.day, x.bonus, x.principal,"
-	" x.day - date '1970-01-01' FROM (SELECT day, account, sum(bonus)::int8 AS bonus,"
-	" sum(principal)::int8 AS principal FROM (" ALL_SOON ") e GROUP BY day, account) x"
-	" JOIN trib.account a USING (account) JOIN trib.store s ON s.store = a.home_store"
-	" CROSS JOIN LATERAL (SELECT ((timestamptz 'epoch' + $4::int8 * interval '1 millisecond')"
-	" AT TIME ZONE s.time_zone)::date AS today) t"
-	" WHERE x.day BETWEEN t.today AND t.today + $5::int4"
-	" ORDER BY x.day, x.account LIMIT $6::int4";
-
-enum {
-	ACCOUNT,
-	CARD,
-	TYPE,
-	HOME,
-	EXPIRES,
-	BONUS,
-	PRINCIPAL,
-	DAY
-};
 
 /* Where the next page begins, as "DAY.ACCOUNT"; null after the last one. */
 static json_t *next_place(const PGresult *rows)
@@ -64,10 +21,11 @@ static json_t *next_place(const PGresult *rows)
 	uint8_t id[ACCOUNT_ID_BYTES];
 	int last = PQntuples(rows) - 1;
 
-	if (last + 1 < PAGE || pg_uuid(rows, last, ACCOUNT, id) < 0)
+	if (last + 1 < PAGE || pg_uuid(rows, last, EXPIRING_ACCOUNT, id) < 0)
 		return json_null();
 	account_format(id, text);
-	snprintf(next, sizeof(next), "%lld.%s", (long long)pg_int(rows, last, DAY), text);
+	snprintf(next, sizeof(next), "%lld.%s", (long long)pg_int(rows, last, EXPIRING_DAY_NUMBER),
+		 text);
 	return json_string(next);
 }
 
@@ -79,12 +37,13 @@ static void on_expiring(void *ctx, int err, const PGresult *rows, const char *me
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
 		api_items_add(&items,
 			      json_pack("{s:o, s:o, s:s, s:s, s:s, s:o, s:o}", "expires",
-					api_text(rows, i, EXPIRES), "account",
-					api_account(rows, i, ACCOUNT), "card_no_masked",
-					pg_text(rows, i, CARD), "account_type",
-					pg_text(rows, i, TYPE), "home_store",
-					pg_text(rows, i, HOME), "bonus", api_int(rows, i, BONUS),
-					"principal", api_int(rows, i, PRINCIPAL)));
+					api_text(rows, i, EXPIRING_DAY), "account",
+					api_account(rows, i, EXPIRING_ACCOUNT), "card_no_masked",
+					pg_text(rows, i, EXPIRING_CARD_NO_MASKED), "account_type",
+					pg_text(rows, i, EXPIRING_ACCOUNT_TYPE), "home_store",
+					pg_text(rows, i, EXPIRING_HOME_CODE), "bonus",
+					api_int(rows, i, EXPIRING_BONUS), "principal",
+					api_int(rows, i, EXPIRING_PRINCIPAL)));
 	if (err == 0 && items != NULL) {
 		api_reply(c->req, 200,
 			  json_pack("{s:o, s:o}", "items", items, "next", next_place(rows)));

@@ -10,6 +10,7 @@
 #include "hq/io/people/approvals.h"
 #include "common/io/member/member_record.h"
 #include "hq/io/members/member_news.h"
+#include "hq/io/api/api_imports.sql.h"
 
 static const struct body_text store_text = { 1, STORE_CODE_MAX - 1, BODY_ANY };
 
@@ -115,16 +116,6 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 
 /* ---- a shop's cards ---- */
 
-static const char state_sql[] =
-	"SELECT jsonb_build_object('store', s.code, 'cards', t.n, 'waiting', t.waiting, 'back', t.back,"
-	" 'taken', t.n - t.waiting - t.back, 'held_by', trib.held_json(t.gone),"
-	" 'to_place', (SELECT count(*) FROM trib.place_due p WHERE p.store = s.store),"
-	" 'pending', (SELECT count(*) FROM trib.card_due d JOIN trib.taken x ON x.card = d.account"
-	" WHERE x.store = s.store)) FROM trib.store s, LATERAL (SELECT count(*) AS n,"
-	" count(*) FILTER (WHERE is_waiting) AS waiting, count(*) FILTER (WHERE is_sent_back) AS back,"
-	" array_agg(account) FILTER (WHERE is_sent_back) AS gone FROM trib.taken x"
-	" JOIN trib.account USING (account) WHERE x.store = s.store) t WHERE s.code = $1";
-
 static void on_state(void *req, int err, const PGresult *rows, const char *message)
 {
 	if (api_check_row(req, err, rows, message))
@@ -141,7 +132,7 @@ static bool check_store(struct http_request *req, const char *code)
 void api_show_import(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	if (check_store(req, m->arg[0]))
-		db_query(api_reader(h, req), state_sql, 1, (const char *const[]){ m->arg[0] },
+		db_query(api_reader(h, req), show_import_sql, 1, (const char *const[]){ m->arg[0] },
 			 on_state, req);
 }
 
@@ -152,8 +143,8 @@ static void on_sent_back(void *ctx, int err, const PGresult *rows, const char *m
 	(void)rows;
 	cards_do_due(c->h);
 	if (err == 0)
-		db_query(api_reader(c->h, c->req), state_sql, 1, (const char *const[]){ c->text },
-			 on_state, c->req);
+		db_query(api_reader(c->h, c->req), show_import_sql, 1,
+			 (const char *const[]){ c->text }, on_state, c->req);
 	else
 		api_reply_failed(c->req, err, message);
 	free(c);
@@ -165,12 +156,8 @@ static void send_back(struct http_request *req, const char *store, const char *r
 	struct api_call *c = api_call_create(h, req);
 
 	snprintf(c->text, sizeof(c->text), "%.*s", STORE_CODE_MAX, store);
-	db_query(
-		h->decisions,
-		"INSERT INTO trib.card_due (what, account, by, reason) SELECT 'send_back', t.card, $2, $3"
-		" FROM trib.taken t JOIN trib.store s USING (store) JOIN trib.account a USING (account), " SQL_DURABLY
-		" WHERE s.code = $1 AND NOT t.is_waiting AND NOT a.is_sent_back",
-		3, (const char *const[]){ c->text, api_who(req), reason }, on_sent_back, c);
+	db_query(h->decisions, send_back_sql, 3,
+		 (const char *const[]){ c->text, api_who(req), reason }, on_sent_back, c);
 }
 
 void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m)

@@ -7,38 +7,10 @@
 #include "common/io/order_name.h"
 #include "hq/io/api/api.h"
 #include "hq/io/streams.h"
+#include "hq/io/api/api_journal.sql.h"
 
 #define LIMIT_DEFAULT 100
 #define LIMIT_MAX 1000
-
-static const char journal_sql[] =
-	"WITH s AS (SELECT store FROM trib.store WHERE code = $1),"
-	" i AS (SELECT store, incarnation FROM trib.incarnation JOIN s USING (store)"
-	" WHERE $2::int IS NULL OR incarnation = $2::int ORDER BY incarnation DESC LIMIT 1)"
-	" SELECT j.seq, j.kind, " API_TIME(
-		"j.at") ", j.business_day, j.account, j.order_no,"
-			" j.operator, j.amount, q.reason, i.incarnation, s.store, j.bytes,"
-			" c.head FROM s LEFT JOIN i USING (store) LEFT JOIN LATERAL"
-			" trib.entries_of(i.store, i.incarnation, $3::bigint, $3::bigint + $4::bigint - 1) j"
-			" ON true LEFT JOIN LATERAL trib.chain_to(j.store, j.incarnation,"
-			" CASE WHEN j.seq = j.first_seq THEN j.seq - 1 END) c ON true LEFT JOIN trib.quarantine q ON q.store = j.store"
-			" AND q.incarnation = j.incarnation AND q.seq = j.seq ORDER BY j.seq";
-
-enum {
-	SEQ,
-	KIND,
-	AT,
-	DAY,
-	ACCOUNT,
-	ORDER_NO,
-	OPERATOR,
-	AMOUNT,
-	QUARANTINED,
-	INCARNATION,
-	STORE,
-	BYTES,
-	HEAD_BEFORE
-};
 
 /* Set the order's number and, if the number starts anew each day, its lane and day. */
 static void put_order(json_t *o, const char *name)
@@ -61,13 +33,13 @@ static int follow(struct hqd *h, const PGresult *rows, int i, uint8_t head[HEAD_
 	size_t len;
 	int r = 0;
 
-	if (pg_int(rows, i, SEQ) == 1)
-		r = streams_seed(h, (int32_t)pg_int(rows, i, STORE),
-				 (uint32_t)pg_int(rows, i, INCARNATION), head);
-	else if (!pg_null(rows, i, HEAD_BEFORE))
-		r = pg_bytes(rows, i, HEAD_BEFORE, head, HEAD_BYTES);
+	if (pg_int(rows, i, ENTRIES_SEQ) == 1)
+		r = streams_seed(h, (int32_t)pg_int(rows, i, ENTRIES_STORE),
+				 (uint32_t)pg_int(rows, i, ENTRIES_INCARNATION), head);
+	else if (!pg_null(rows, i, ENTRIES_HEAD_BEFORE))
+		r = pg_bytes(rows, i, ENTRIES_HEAD_BEFORE, head, HEAD_BYTES);
 	if (r == 0)
-		r = pg_bytes_dup(rows, i, BYTES, &bytes, &len);
+		r = pg_bytes_dup(rows, i, ENTRIES_BYTES, &bytes, &len);
 	if (r < 0)
 		return r;
 	chain_next(head, bytes, len, head);
@@ -78,18 +50,20 @@ static int follow(struct hqd *h, const PGresult *rows, int i, uint8_t head[HEAD_
 static json_t *entry_json(const PGresult *rows, int i, const uint8_t head[HEAD_BYTES])
 {
 	char hex[2 * HEAD_BYTES + 1];
-	json_t *o =
-		json_pack("{s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o}", "incarnation",
-			  api_int(rows, i, INCARNATION), "seq", api_int(rows, i, SEQ), "kind",
-			  entry_kind_name((int)pg_int(rows, i, KIND)), "at", api_text(rows, i, AT),
-			  "business_day", api_text(rows, i, DAY), "account",
-			  api_account(rows, i, ACCOUNT), "order_no", json_null(), "operator",
-			  api_text(rows, i, OPERATOR), "amount", api_int(rows, i, AMOUNT), "head",
-			  sodium_bin2hex(hex, sizeof(hex), head, HEAD_BYTES), "quarantined",
-			  api_text(rows, i, QUARANTINED));
+	json_t *o = json_pack("{s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o}",
+			      "incarnation", api_int(rows, i, ENTRIES_INCARNATION), "seq",
+			      api_int(rows, i, ENTRIES_SEQ), "kind",
+			      entry_kind_name((int)pg_int(rows, i, ENTRIES_KIND)), "at",
+			      api_text(rows, i, ENTRIES_AT), "business_day",
+			      api_text(rows, i, ENTRIES_BUSINESS_DAY), "account",
+			      api_account(rows, i, ENTRIES_ACCOUNT), "order_no", json_null(),
+			      "operator", api_text(rows, i, ENTRIES_OPERATOR), "amount",
+			      api_int(rows, i, ENTRIES_AMOUNT), "head",
+			      sodium_bin2hex(hex, sizeof(hex), head, HEAD_BYTES), "quarantined",
+			      api_text(rows, i, ENTRIES_QUARANTINE_REASON));
 
-	if (o != NULL && !pg_null(rows, i, ORDER_NO))
-		put_order(o, pg_text(rows, i, ORDER_NO));
+	if (o != NULL && !pg_null(rows, i, ENTRIES_ORDER_NO))
+		put_order(o, pg_text(rows, i, ENTRIES_ORDER_NO));
 	return o;
 }
 
@@ -106,10 +80,10 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 		uint8_t head[HEAD_BYTES] = { 0 };
 
 		for (int i = 0; i < PQntuples(rows); i++) {
-			if (pg_null(rows, i, SEQ)) /* a store without entries */
+			if (pg_null(rows, i, ENTRIES_SEQ)) /* a store without entries */
 				continue;
 			err = err == 0 ? follow(c->h, rows, i, head) : err;
-			if (err == 0 && pg_int(rows, i, SEQ) >= c->number)
+			if (err == 0 && pg_int(rows, i, ENTRIES_SEQ) >= c->number)
 				api_items_add(&items, entry_json(rows, i, head));
 		}
 		if (err == 0) {
@@ -149,7 +123,7 @@ void api_list_journal(struct hqd *h, struct http_request *req, const struct http
 	snprintf(texts[2], sizeof(texts[2]), "%lld", (long long)limit);
 	c = api_call_create(h, req);
 	c->number = from;
-	db_query(api_quick_reader(h, req), journal_sql, 4,
+	db_query(api_quick_reader(h, req), entries_sql, 4,
 		 (const char *const[]){ m->arg[0], incarnation > 0 ? texts[0] : NULL, texts[1],
 					texts[2] },
 		 on_rows, c);

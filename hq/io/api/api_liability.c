@@ -11,42 +11,12 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/finance/periods.h"
+#include "hq/io/api/api_liability.sql.h"
 
 #define ENTITY_MAX_BYTES 256
 #define REPORT_DAYS_MAX 250
 #define QUARTER_MAX_DAYS 92
 #define DAY_MS INT64_C(86400000)
-
-/* The console shows the custody of the last quarter that is over, for all entities together. */
-static const char liability_sql[] =
-	"SELECT trib.liability(coalesce($1::date, trib.this_month())) || jsonb_build_object('as_of', " API_NOW
-	", 'coverage', trib.coverage(), 'custody', (SELECT jsonb_build_object('basis_day', max(day),"
-	" 'basis', coalesce(sum(basis), 0), 'required', sum(required), 'short', sum(short),"
-	" 'percent', CASE WHEN min(percent) = max(percent) THEN min(percent) END,"
-	" 'deposited', coalesce(sum(deposited + guaranteed), 0), 'statement_day', min(statement_day))"
-	" FROM (SELECT date_trunc('quarter', trib.this_month()::timestamp)::date - 1 AS day) q"
-	" LEFT JOIN jsonb_to_recordset(trib.custody(day)) AS c(basis int8, percent int4, required int8,"
-	" short int8, deposited int8, guaranteed int8, statement_day date) ON true))";
-
-static const char months_sql[] =
-	"SELECT jsonb_build_object('as_of', " API_NOW ", 'next', NULL, 'items', coalesce(jsonb_agg("
-	"to_jsonb(m) - 'month' || jsonb_build_object('period', to_char(month, 'YYYY-MM'))"
-	" ORDER BY month, entity COLLATE \"C\"), '[]')) FROM trib.owed_by_month m"
-	" WHERE month = $1::date OR $1 IS NULL";
-
-static const char custody_sql[] =
-	"SELECT jsonb_build_object('as_of', " API_NOW ", 'next', NULL, 'coverage', trib.coverage(),"
-	" 'is_final', $1::date < trib.first_open_day() IS TRUE, 'items', trib.custody($1))";
-
-static const char accounts_sql[] =
-	"SELECT no, jsonb_build_object('entity', entity, 'card_no_masked', card_no_masked,"
-	" 'principal', principal, 'lapsed', lapsed, 'basis', basis, 'is_over_cap', is_over_cap), account"
-	" FROM trib.custody_line WHERE basis_day = $1 AND no > $2::int8 AND (entity = $4 OR $4 IS NULL)"
-	" ORDER BY no LIMIT $3::int4";
-
-static const char set_sql[] =
-	"INSERT INTO trib.custody_setting (basis_day, entity, settings, set_by, reason)"
-	" SELECT $1::date, $2, $3::jsonb, $4, $5 WHERE EXISTS (SELECT FROM trib.store WHERE entity = $2)";
 
 /* Ask with the first day of ?period=, or with null. */
 static void ask_of_period(struct hqd *h, struct http_request *req, const char *sql)
@@ -69,7 +39,7 @@ void api_show_liability(struct hqd *h, struct http_request *req, const struct ht
 void api_list_liability_months(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	ask_of_period(h, req, months_sql);
+	ask_of_period(h, req, liability_months_sql);
 }
 
 /* ---- custody ---- */
@@ -123,9 +93,9 @@ void api_trace_custody(struct hqd *h, struct http_request *req, const struct htt
 
 static json_t *account_json(const PGresult *rows, int row)
 {
-	json_t *item = json_loads(pg_text(rows, row, 1), 0, NULL);
+	json_t *item = json_loads(pg_text(rows, row, CUSTODY_LINES_ITEM), 0, NULL);
 
-	(void)json_object_set_new(item, "account", api_account(rows, row, 2));
+	(void)json_object_set_new(item, "account", api_account(rows, row, CUSTODY_LINES_ACCOUNT));
 	return item;
 }
 
@@ -147,7 +117,7 @@ void api_list_custody_accounts(struct hqd *h, struct http_request *req, const st
 	if (entity != NULL && !text_is_valid(entity, ENTITY_MAX_BYTES))
 		api_reply_error(req, CODE_BAD_VALUE, "entity", NULL);
 	else
-		db_query(api_reader(h, req), accounts_sql, 4,
+		db_query(api_reader(h, req), custody_lines_sql, 4,
 			 (const char *const[]){ text, page.cursor, page.limit, entity },
 			 on_accounts, req);
 }
@@ -239,7 +209,7 @@ void api_set_custody(struct hqd *h, struct http_request *req, const struct http_
 	}
 	x->op = (struct book_op){ .done = on_changed, .ctx = x, .n_statements = 1 };
 	x->op.statements[0] = (struct book_statement){
-		.sql = set_sql,
+		.sql = set_custody_sql,
 		.n_params = 5,
 		.values = { x->basis_day, entity, x->settings, api_who(req), reason },
 		.want_rows = 1
@@ -248,13 +218,6 @@ void api_set_custody(struct hqd *h, struct http_request *req, const struct http_
 }
 
 /* ---- vouchers ---- */
-
-static const char vouchers_sql[] =
-	"SELECT jsonb_build_object('as_of', " API_NOW
-	", 'next', NULL, 'state', trib.period_state($1::date),"
-	" 'items', (SELECT coalesce(jsonb_agg(to_jsonb(v) - 'ordinality' ORDER BY ordinality), '[]')"
-	" FROM trib.vouchers($1, $2, $3::bool) WITH ORDINALITY v)),"
-	" CASE WHEN NOT EXISTS (SELECT FROM trib.store WHERE entity = $2) THEN 'no_such_entity' END";
 
 void api_list_vouchers(struct hqd *h, struct http_request *req, const struct http_match *m)
 {

@@ -10,23 +10,18 @@
 #include "hq/io/db/db.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/people/approvals.h"
-
-/* A store has needed the lowest limit that would have allowed what it got in four weeks. */
-static const char limits_sql[] =
-	"SELECT s.code, n.most, s.away_limit IS NULL, n.in_day, n.in_hour, (SELECT max(needed) FROM"
-	" (SELECT greatest(sum(fen) OVER (w RANGE '24 hours' PRECEDING),"
-	" 3 * sum(fen) OVER (w RANGE '1 hour' PRECEDING)) AS needed FROM trib.away_counted a"
-	" WHERE a.store = s.store AND minute > now() - interval '28 days' WINDOW w AS (ORDER BY minute)) x)"
-	" FROM trib.store s, trib.away_now(s.store) n"
-	" WHERE s.store > 0 AND (s.code = $1 OR $1 = '' AND s.state <> 'closed') ORDER BY s.code";
+#include "hq/io/api/api_limits.sql.h"
 
 static json_t *limit_json(struct hqd *h, const PGresult *r, int row)
 {
 	(void)h;
-	return json_pack("{s:s, s:I, s:b, s:I, s:I, s:I}", "store", pg_text(r, row, 0),
-			 "away_limit", (json_int_t)pg_int(r, row, 1), "by_default",
-			 pg_bool(r, row, 2), "needed", (json_int_t)pg_int(r, row, 5), "last_day",
-			 (json_int_t)pg_int(r, row, 3), "last_hour", (json_int_t)pg_int(r, row, 4));
+	return json_pack("{s:s, s:I, s:b, s:I, s:I, s:I}", "store",
+			 pg_text(r, row, LIMITS_STORE_CODE), "away_limit",
+			 (json_int_t)pg_int(r, row, LIMITS_MOST), "by_default",
+			 pg_bool(r, row, LIMITS_IS_DEFAULT), "needed",
+			 (json_int_t)pg_int(r, row, LIMITS_NEEDED), "last_day",
+			 (json_int_t)pg_int(r, row, LIMITS_IN_DAY), "last_hour",
+			 (json_int_t)pg_int(r, row, LIMITS_IN_HOUR));
 }
 
 static void on_limits(void *ctx, int err, const PGresult *rows, const char *message)
@@ -97,7 +92,7 @@ static void change(struct api_call *c, int64_t limit, const char *reason)
 	x->call = c;
 	x->op = (struct book_op){ .done = on_changed, .ctx = x, .n_statements = 1 };
 	x->op.statements[0] =
-		(struct book_statement){ .sql = LIMIT_CHANGE_SQL,
+		(struct book_statement){ .sql = set_limit_sql,
 					 .n_params = 3,
 					 .values = { c->text, x->limit.data, x->reason.data },
 					 .want_rows = -1 };

@@ -13,39 +13,16 @@
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
 #include "hq/io/people/approvals.h"
+#include "hq/io/api/api_lives.sql.h"
 
 #define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */
 
 /* ---- the lives ---- */
 
-static const char lives_sql[] =
-	"WITH held AS (SELECT node, sum(principal + bonus) FILTER (WHERE unit = 1) AS value,"
-	" sum(principal) FILTER (WHERE unit = 2) AS points, count(DISTINCT account) AS accounts"
-	" FROM (SELECT node, account, unit, principal, bonus FROM trib.holding UNION ALL"
-	" SELECT trib.holder_of(store, incarnation), account, unit, principal, bonus FROM trib.transit) x"
-	" WHERE trib.store_of(node) = (SELECT store FROM trib.store WHERE code = $1)"
-	" AND principal + bonus > 0 GROUP BY node)"
-	" SELECT s.store, s.state, i.incarnation, i.state, " API_TIME(
-		"i.fenced_at") ", h.value, h.points, h.accounts"
-			       " FROM trib.store s LEFT JOIN trib.incarnation i USING (store)"
-			       " LEFT JOIN held h ON h.node = trib.holder_of(i.store, i.incarnation)"
-			       " WHERE s.code = $1 AND s.store > 0 ORDER BY i.incarnation";
-
-enum {
-	NODE,
-	STORE_STATE,
-	INCARNATION,
-	STATE,
-	FENCED_AT,
-	VALUE,
-	POINTS,
-	ACCOUNTS
-};
-
 static struct hq_stream *life_at(struct hqd *h, const PGresult *r, int row)
 {
-	return streams_find(h, (int32_t)pg_int(r, row, NODE),
-			    (uint32_t)pg_int(r, row, INCARNATION));
+	return streams_find(h, (int32_t)pg_int(r, row, LIVES_STORE),
+			    (uint32_t)pg_int(r, row, LIVES_INCARNATION));
 }
 
 static json_t *life_json(struct hqd *h, const PGresult *r, int row)
@@ -53,12 +30,12 @@ static json_t *life_json(struct hqd *h, const PGresult *r, int row)
 	const struct hq_stream *s = life_at(h, r, row);
 
 	return json_pack("{s:s, s:i, s:s, s:I, s:o, s:o, s:I, s:I, s:I}", "store", s->code,
-			 "incarnation", (int)s->incarnation, "state", pg_text(r, row, STATE),
+			 "incarnation", (int)s->incarnation, "state", pg_text(r, row, LIVES_STATE),
 			 "booked_seq", (json_int_t)s->up.durable.seq, "last_seen",
-			 api_time(s->last_seen_ms), "fenced_at", api_text(r, row, FENCED_AT),
-			 "held", (json_int_t)pg_int(r, row, VALUE), "points",
-			 (json_int_t)pg_int(r, row, POINTS), "accounts",
-			 (json_int_t)pg_int(r, row, ACCOUNTS));
+			 api_time(s->last_seen_ms), "fenced_at", api_text(r, row, LIVES_FENCED_AT),
+			 "held", (json_int_t)pg_int(r, row, LIVES_VALUE), "points",
+			 (json_int_t)pg_int(r, row, LIVES_POINTS), "accounts",
+			 (json_int_t)pg_int(r, row, LIVES_ACCOUNTS));
 }
 
 /* False if the rows show no lives: the request is answered then. */
@@ -214,9 +191,9 @@ static json_t *sum_lives(const struct ending *x, const PGresult *r)
 		    (x->incarnation != 0 && x->incarnation != s->incarnation))
 			continue;
 		last = s;
-		value += pg_int(r, i, VALUE);
-		points += pg_int(r, i, POINTS);
-		accounts += pg_int(r, i, ACCOUNTS);
+		value += pg_int(r, i, LIVES_VALUE);
+		points += pg_int(r, i, LIVES_POINTS);
+		accounts += pg_int(r, i, LIVES_ACCOUNTS);
 	}
 	if (last == NULL)
 		return NULL;
@@ -277,7 +254,7 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		       "A release needs two people, so nothing was changed. Do this without --release, then propose it with tribctl store release.");
 	else if (x->verb == RELEASE)
 		on_fenced(x, 0, NULL);
-	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, STORE_STATE), "closed") == 0)
+	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0)
 		refuse(x, "store_closed", "该门店已闭店。如重新开业，请用新的门店代码入网。",
 		       "This store is closed. If it opens again, enrol it with a new code.");
 	else if (x->verb == CLOSE && x->fence.heir == NULL)
@@ -291,12 +268,6 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		lives_fence(x->h, &x->fence, on_fenced, x);
 }
 
-/* A box gives itself its name, so none is taken that two have. */
-static const char box_sql[] =
-	"SELECT r.sign_key, s.code FROM trib.life_request r JOIN trib.store s USING (store)"
-	" JOIN trib.incarnation i USING (store, incarnation) WHERE s.code = $1 AND r.box = $2"
-	" AND i.state <> 'revoked' AND NOT EXISTS (SELECT FROM trib.incarnation n WHERE n.sign_key = r.sign_key)";
-
 static void on_box(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct ending *x = ctx;
@@ -309,12 +280,13 @@ static void on_box(void *ctx, int err, const PGresult *rows, const char *message
 		       "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。",
 		       "Two boxes have that name, so we cannot tell which one you mean. Use tribctl store replace.");
 	else if (PQntuples(rows) == 0 ||
-		 pg_bytes(rows, 0, 0, x->successor, sizeof(x->successor)) < 0)
+		 pg_bytes(rows, 0, WAITING_HOST_SIGN_KEY, x->successor, sizeof(x->successor)) < 0)
 		refuse(x, "no_such_box",
 		       "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。",
 		       "No box of that name waits to go on as this store. Run tribctl doctor on the box to see its name.");
 	else
-		db_query(x->h->patient, lives_sql, 1, (const char *const[]){ pg_text(rows, 0, 1) },
+		db_query(x->h->patient, lives_sql, 1,
+			 (const char *const[]){ pg_text(rows, 0, WAITING_HOST_STORE_CODE) },
 			 on_lives, x);
 }
 
@@ -352,8 +324,8 @@ void api_accept_box(struct hqd *h, struct http_request *req, const struct http_m
 				    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 
 	if (is_body_valid(x))
-		db_query(h->patient, box_sql, 2, (const char *const[]){ m->arg[0], box }, on_box,
-			 x);
+		db_query(h->patient, waiting_host_sql, 2, (const char *const[]){ m->arg[0], box },
+			 on_box, x);
 }
 
 static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,

@@ -9,6 +9,7 @@
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/streams.h"
+#include "hq/io/api/api_members.sql.h"
 
 static const char *const fields[] = { "name", "phone", "birthday", "consent" };
 #define N_FIELDS (sizeof(fields) / sizeof(fields[0]))
@@ -18,8 +19,8 @@ static json_t *record_at(const struct hqd *h, const PGresult *rows, int row)
 {
 	uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
 
-	(void)!pg_uuid(rows, row, 0, id); /* the column has this type */
-	return member_vault_read(h, id, pg_text(rows, row, 1));
+	(void)!pg_uuid(rows, row, MEMBER_ACCOUNT, id); /* the column has this type */
+	return member_vault_read(h, id, pg_text(rows, row, MEMBER_CHANGES));
 }
 
 /* Books that were set back may have forgotten members again. False: the request has been dealt with. */
@@ -33,21 +34,17 @@ static bool may_read(struct hqd *h, struct http_request *req)
 
 /* ---- searches ---- */
 
-#define SEARCH(accounts)                                                   \
-	"SELECT a.account, trib.member_of(a.account), a.card_no_masked, "  \
-	"trib.status_of(a.account), s.code"                                \
-	" FROM trib.account a JOIN trib.store s ON s.store = a.home_store" \
-	" WHERE a.account IN (" accounts ") ORDER BY a.opened_at DESC LIMIT 200"
-
 static json_t *found_json(struct hqd *h, const PGresult *r, int row)
 {
 	json_t *record = record_at(h, r, row),
-	       *masked = pg_null(r, row, 1) ? NULL : member_masked(record);
+	       *masked = pg_null(r, row, BY_PHONE_CHANGES) ? NULL : member_masked(record);
 
 	json_decref(record);
-	return json_pack("{s:o, s:o?, s:s, s:s, s:s}", "account", api_account(r, row, 0), "member",
-			 masked, "card_no_masked", pg_text(r, row, 2), "status", pg_text(r, row, 3),
-			 "home_store", pg_text(r, row, 4));
+	return json_pack("{s:o, s:o?, s:s, s:s, s:s}", "account",
+			 api_account(r, row, BY_PHONE_ACCOUNT), "member", masked, "card_no_masked",
+			 pg_text(r, row, BY_PHONE_CARD_NO_MASKED), "status",
+			 pg_text(r, row, BY_PHONE_STATUS), "home_store",
+			 pg_text(r, row, BY_PHONE_HOME_CODE));
 }
 
 static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
@@ -57,15 +54,14 @@ static void on_found(void *ctx, int err, const PGresult *rows, const char *messa
 
 static void search(struct hqd *h, struct http_request *req, const struct member_search *x)
 {
-	const char *sql = SEARCH("SELECT account FROM trib.member_change WHERE phone = $1");
+	const char *sql = by_phone_sql;
 	char hash[MEMBER_HASH_TEXT_BYTES];
 
 	member_vault_hash(h, x->last4 != NULL ? x->last4 : x->phone, hash);
 	if (x->last4 != NULL)
-		sql = SEARCH(
-			"SELECT account FROM trib.member_change WHERE last4 = trib.member_tag($1, account)");
+		sql = by_last4_sql;
 	if (x->card_no != NULL)
-		sql = SEARCH("SELECT account FROM trib.card WHERE card_no = $1");
+		sql = by_card_no_sql;
 	db_query(api_reader(h, req), sql, 1,
 		 (const char *const[]){ x->card_no != NULL ? x->card_no : hash }, on_found,
 		 api_call_create(h, req));
@@ -85,35 +81,6 @@ void api_search_members(struct hqd *h, struct http_request *req, const struct ht
 }
 
 /* ---- one member ---- */
-
-#define MEMBER_COLUMNS                                                                                                           \
-	"SELECT a.account, trib.member_of(a.account), EXISTS (SELECT FROM trib.member_forgotten f WHERE f.account = a.account)," \
-	" (SELECT max(until) FROM trib.member_locked l WHERE l.account = a.account),"                                            \
-	" (SELECT string_agg(DISTINCT encode(uuid_send(account), 'hex'), '') FROM trib.member_change"                            \
-	" WHERE account = ANY (array_remove(trib.kin(a.account), a.account)))"
-#define CHANGED_AT API_TIME("nullif(greatest(c.at, 'epoch'), 'epoch')")
-
-static const char show_sql[] = MEMBER_COLUMNS " FROM trib.account a WHERE a.account = $1";
-static const char export_sql[] = MEMBER_COLUMNS
-	", (SELECT coalesce(json_agg(json_build_object('at', " CHANGED_AT
-	", 'source', coalesce(s.code, 'import'),"
-	" 'member', encode(c.sealed, 'hex')) ORDER BY c.at, c.no), '[]') FROM trib.member_change c"
-	" LEFT JOIN trib.store s ON s.store = c.source WHERE c.account = a.account),"
-	" (SELECT json_build_object('principal', principal, 'bonus', bonus, 'in_transit', in_transit, 'points', points)"
-	" FROM book.account_balance WHERE account = $1),"
-	" (SELECT coalesce(json_agg(json_build_object('at', at, 'store', store, 'kind', kind, 'order_no', order_no, 'amount', amount) ORDER BY at), '[]')"
-	" FROM book.account_history WHERE account = $1)"
-	" FROM trib.account a WHERE a.account = $1";
-
-enum {
-	CHANGES = 1,
-	IS_FORGOTTEN,
-	LOCKED_UNTIL,
-	MERGED_WITH,
-	HISTORY,
-	BALANCE,
-	ACTIVITIES
-};
 
 struct member_call {
 	struct hqd *h;
@@ -144,7 +111,7 @@ static struct member_call *call_create(struct hqd *h, struct http_request *req,
 
 static void add_export(const struct member_call *c, const PGresult *r, json_t *answer)
 {
-	json_t *history = json_loads(pg_text(r, 0, HISTORY), 0, NULL);
+	json_t *history = json_loads(pg_text(r, 0, EXPORT_HISTORY), 0, NULL);
 
 	for (size_t i = 0; i < json_array_size(history); i++) {
 		json_t *change = json_array_get(history, i);
@@ -153,8 +120,9 @@ static void add_export(const struct member_call *c, const PGresult *r, json_t *a
 				    member_vault_read(c->h, c->id, member_text(change, "member")));
 	}
 	json_object_set_new(answer, "changes", history);
-	json_object_set_new(answer, "balance", json_loads(pg_text(r, 0, BALANCE), 0, NULL));
-	json_object_set_new(answer, "activities", json_loads(pg_text(r, 0, ACTIVITIES), 0, NULL));
+	json_object_set_new(answer, "balance", json_loads(pg_text(r, 0, EXPORT_BALANCE), 0, NULL));
+	json_object_set_new(answer, "activities",
+			    json_loads(pg_text(r, 0, EXPORT_ACTIVITIES), 0, NULL));
 }
 
 static json_t *accounts_json(const char *hex)
@@ -174,20 +142,21 @@ static json_t *accounts_json(const char *hex)
 /* Only an export has the whole phone number. */
 static json_t *member_json(const struct member_call *c, const PGresult *r)
 {
-	json_t *record = pg_null(r, 0, CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
-	bool is_export = PQnfields(r) > HISTORY;
+	json_t *record = pg_null(r, 0, MEMBER_CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
+	bool is_export = PQnfields(r) > EXPORT_HISTORY;
 	char masked[MEMBER_PHONE_MAX + 1];
 
 	member_phone_mask(member_text(record, "phone"), masked);
 	if (!is_export && masked[0] != '\0' &&
 	    json_object_set_new(record, "phone", json_string(masked)) < 0)
 		abort();
-	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, 0), "member",
-			   record, "forgotten", record == NULL && pg_bool(r, 0, IS_FORGOTTEN),
-			   "locked_until", api_text(r, 0, LOCKED_UNTIL));
-	if (!pg_null(r, 0, MERGED_WITH))
+	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
+			   "member", record, "forgotten",
+			   record == NULL && pg_bool(r, 0, MEMBER_IS_FORGOTTEN), "locked_until",
+			   api_text(r, 0, MEMBER_LOCKED_UNTIL));
+	if (!pg_null(r, 0, MEMBER_MERGED_WITH))
 		json_object_set_new(answer, "merged_with",
-				    accounts_json(pg_text(r, 0, MERGED_WITH)));
+				    accounts_json(pg_text(r, 0, MEMBER_MERGED_WITH)));
 	if (is_export)
 		add_export(c, r, answer);
 	return answer;
@@ -217,7 +186,7 @@ static void show(struct member_call *c, const char *sql)
 void api_show_member(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	if (may_read(h, req))
-		show(call_create(h, req, m), show_sql);
+		show(call_create(h, req, m), member_sql);
 }
 
 void api_export_member(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -239,7 +208,7 @@ static void on_changed(struct book_op *op, int err, const char *message)
 
 	member_news_send(c->h);
 	if (err == 0)
-		show(c, show_sql);
+		show(c, member_sql);
 	else
 		on_member(c, err, NULL, message);
 }

@@ -6,63 +6,7 @@
 #include "common/io/date.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/finance/statement.h"
-
-#define CLOSED_AT API_TIME("p.closed_at")
-
-/* Of the month $1. What a closed month answers never changes, so it is as of its closing. */
-#define HEAD                                                                                         \
-	"jsonb_build_object('period', to_char($1::date, 'YYYY-MM'), 'state', trib.period_state($1)," \
-	" 'as_of', CASE WHEN p.hash IS NULL THEN " API_NOW " ELSE " CLOSED_AT " END,"                \
-	" 'closed', CASE WHEN p.month IS NOT NULL THEN jsonb_build_object('at', " CLOSED_AT ","      \
-	" 'by', p.proposed_by, 'approved_by', p.approved_by, 'reason', p.reason,"                    \
-	" 'hash', encode(p.hash, 'hex')) END, 'blockers', trib.period_blockers($1))"
-#define OF_MONTH " FROM (SELECT) one LEFT JOIN trib.period p ON p.month = $1"
-#define NAME(of) "jsonb_build_object('zh', " of ", 'en', " of ")"
-#define ENTITY(of) "jsonb_build_object('id', " of ", 'name', " NAME(of) ")"
-#define LIST(item, order, from) \
-	"(SELECT coalesce(jsonb_agg(" item " ORDER BY " order "), '[]') FROM " from ")"
-
-static const char list_sql[] =
-	"SELECT jsonb_build_object('as_of', " API_NOW ", 'next', NULL, 'items', coalesce(jsonb_agg("
-	"jsonb_build_object('period', to_char(month, 'YYYY-MM'), 'state', trib.period_state(month),"
-	" 'closed_at', " CLOSED_AT
-	", 'by', proposed_by, 'approved_by', approved_by, 'reason', reason)"
-	" ORDER BY month DESC), '[]'))"
-	" FROM trib.months() month LEFT JOIN trib.period p USING (month)";
-
-#define COVERAGE "'coverage', CASE trib.period_state($1) WHEN 'open' THEN trib.coverage() END"
-
-static const char period_sql[] =
-	"SELECT " HEAD " || jsonb_build_object(" COVERAGE
-	", 'carried', " LIST("c", "business_day, store COLLATE \"C\", kind COLLATE \"C\"",
-			     "trib.carried_into($1) c") ")" OF_MONTH;
-
-#define STORES                                                                              \
-	LIST("jsonb_build_object('store', code, 'name', " NAME("code") ", 'entity', " NAME( \
-		     "entity") ")",                                                         \
-	     "code COLLATE \"C\"",                                                          \
-	     "trib.store WHERE store IN (SELECT debtor FROM s UNION SELECT creditor FROM s)")
-#define CELLS                                                                                                    \
-	LIST("jsonb_build_object('debtor', d.code, 'creditor', c.code, 'principal', principal, 'bonus', bonus)", \
-	     "d.code COLLATE \"C\", c.code COLLATE \"C\"",                                                       \
-	     "s JOIN trib.store d ON d.store = debtor JOIN trib.store c ON c.store = creditor")
-#define BY_PAIR "debtor COLLATE \"C\", creditor COLLATE \"C\""
-#define ENTITIES                                                                              \
-	LIST("to_jsonb(n) - 'amount' || jsonb_build_object('net', amount, 'debtor', " ENTITY( \
-		     "debtor") ", 'creditor', " ENTITY("creditor") ")",                       \
-	     BY_PAIR, "trib.netted_debts($1, true) n")
-
-static const char settlement_sql[] =
-	"WITH s AS MATERIALIZED (SELECT * FROM trib.settlement_in($1::date))"
-	" SELECT " HEAD " || jsonb_build_object('stores', " STORES ", 'cells', " CELLS
-	", 'entities', " ENTITIES ", " COVERAGE ")" OF_MONTH;
-
-#define DEBTS(order, from)                                                                                  \
-	"SELECT jsonb_build_object('period', to_char($1::date, 'YYYY-MM'), 'state', trib.period_state($1)," \
-	" 'next', NULL, 'items', " LIST("x", order, from "($1, $2::bool) x") ")"
-
-static const char netted_sql[] = DEBTS(BY_PAIR, "trib.netted_debts");
-static const char pooled_sql[] = DEBTS("party COLLATE \"C\"", "trib.pooled_debts");
+#include "hq/io/api/api_periods.sql.h"
 
 static void ask_of_month(struct hqd *h, struct http_request *req, const char *text, const char *sql)
 {
@@ -76,7 +20,7 @@ static void ask_of_month(struct hqd *h, struct http_request *req, const char *te
 void api_list_periods(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(api_reader(h, req), list_sql, 0, NULL, api_reply_written, req);
+	db_query(api_reader(h, req), list_periods_sql, 0, NULL, api_reply_written, req);
 }
 
 void api_show_period(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -110,7 +54,7 @@ void api_list_debts(struct hqd *h, struct http_request *req, const struct http_m
 	    (of_stores = read_choice(req, "by", "entity", "store")) < 0 ||
 	    (is_pooled = read_choice(req, "method", "netted", "pool")) < 0)
 		return;
-	db_query(api_reader(h, req), is_pooled ? pooled_sql : netted_sql, 2,
+	db_query(api_reader(h, req), is_pooled ? pooled_debts_sql : netted_debts_sql, 2,
 		 (const char *const[]){ month, of_stores ? "f" : "t" }, api_reply_written, req);
 }
 

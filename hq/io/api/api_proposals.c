@@ -5,6 +5,7 @@
 
 #include "hq/io/api/gate.h"
 #include "hq/io/people/proposals.h"
+#include "hq/io/api/api_proposals.sql.h"
 
 #define SUBJECT_MAX 64
 
@@ -20,9 +21,6 @@ static bool check_person(struct http_request *req)
 
 /* ---- showing ---- */
 
-static const char show_sql[] = "SELECT kind, " API_PROPOSAL
-			       " FROM trib.proposal p WHERE id = $1::int8";
-
 /* Whether the query found a proposal of a kind that the caller has the rights for. Else it is answered. */
 static bool check_kind(struct http_request *req, int err, const PGresult *rows, const char *message)
 {
@@ -30,7 +28,7 @@ static bool check_kind(struct http_request *req, int err, const PGresult *rows, 
 
 	if (!api_check_row(req, err, rows, message))
 		return false;
-	kind = proposals_kind(pg_text(rows, 0, 0));
+	kind = proposals_kind(pg_text(rows, 0, SHOW_PROPOSAL_KIND));
 	return api_check_rights(req, kind != NULL ? kind->rights : RIGHTS_TO_READ);
 }
 
@@ -39,7 +37,8 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 	struct api_call *c = ctx;
 
 	if (check_kind(c->req, err, rows, message))
-		api_reply(c->req, (int)c->number, json_loads(pg_text(rows, 0, 1), 0, NULL));
+		api_reply(c->req, (int)c->number,
+			  json_loads(pg_text(rows, 0, SHOW_PROPOSAL_ITEM), 0, NULL));
 	free(c);
 }
 
@@ -48,8 +47,8 @@ static void show(void *ctx)
 {
 	struct api_call *c = ctx;
 
-	db_query(api_quick_reader(c->h, c->req), show_sql, 1, (const char *const[]){ c->text },
-		 on_shown, c);
+	db_query(api_quick_reader(c->h, c->req), show_proposal_sql, 1,
+		 (const char *const[]){ c->text }, on_shown, c);
 }
 
 static struct api_call *call_for(struct http_request *req, const char *text, int status)
@@ -68,18 +67,6 @@ void api_show_proposal(struct hqd *h, struct http_request *req, const struct htt
 		show(call_for(req, m->arg[0], 200));
 }
 
-static const char list_sql[] =
-	"SELECT id, " API_PROPOSAL " FROM trib.proposal p WHERE id > $1::int8"
-	" AND kind = ANY (string_to_array($3, ' ')) AND coalesce($5, 'waiting') IN ('all', state)"
-	" AND kind = coalesce($4, kind) ORDER BY id LIMIT $2::int4";
-
-/* The latest decision comes first. The cursor is a proposal's id here too. */
-static const char decided_sql[] =
-	"SELECT id, " API_PROPOSAL " FROM (SELECT * FROM trib.proposal WHERE state <> 'waiting'"
-	" AND kind = ANY (string_to_array($3, ' ')) AND kind = coalesce($4, kind) AND ($1::int8 = 0"
-	" OR (decided_at, id) < (SELECT decided_at, id FROM trib.proposal WHERE id = $1::int8))"
-	" ORDER BY decided_at DESC, id DESC LIMIT $2::int4) p ORDER BY decided_at DESC, id DESC";
-
 void api_list_proposals(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *state = http_query(req, "state");
@@ -95,7 +82,7 @@ void api_list_proposals(struct hqd *h, struct http_request *req, const struct ht
 		 strcmp(state, "waiting") != 0)
 		api_reply_error(req, CODE_BAD_VALUE, "state", NULL);
 	else if (api_read_page(req, &page))
-		db_query(api_reader(h, req), is_decided ? decided_sql : list_sql,
+		db_query(api_reader(h, req), is_decided ? list_decided_sql : list_proposals_sql,
 			 is_decided ? 4 : 5,
 			 (const char *const[]){ page.cursor, page.limit, kinds.data,
 						http_query(req, "kind"), state },
@@ -104,19 +91,6 @@ void api_list_proposals(struct hqd *h, struct http_request *req, const struct ht
 }
 
 /* ---- proposing ---- */
-
-/* Follows the kind's obstacle_sql. A request that comes again gets the proposal that it has made. With $8
- * one person is enough. */
-static const char propose_sql[] =
-	"), i AS (INSERT INTO trib.proposal (subject, action, kind, terms, reason, proposed_by,"
-	" proposed_from, is_alone, state, decided_by, decided_at)"
-	" SELECT $1, $2, $3, $4::jsonb, $5, $6::text, $7, $8::bool,"
-	" CASE WHEN $8 THEN 'approved' ELSE 'waiting' END, CASE WHEN $8 THEN $6 END,"
-	" CASE WHEN $8 THEN now() END FROM o, " SQL_DURABLY
-	" WHERE o.code IS NULL ON CONFLICT DO NOTHING RETURNING id)"
-	" SELECT o.code, (SELECT id FROM i UNION ALL SELECT id FROM trib.proposal"
-	" WHERE (subject, action, kind, terms, reason, proposed_by, state)"
-	" = ($1, $2, $3, $4::jsonb, $5, $6, 'waiting')), $8 FROM o";
 
 static void refuse(struct http_request *req, const struct proposal_kind *kind, const char *code)
 {
@@ -144,12 +118,12 @@ static void on_proposed(void *ctx, int err, const PGresult *rows, const char *me
 		if (!c->h->is_stopping)
 			proposals_resume(c->h); /* it may have been committed all the same */
 		free(c);
-	} else if (!pg_null(rows, 0, 0) || pg_null(rows, 0, 1)) {
-		refuse(c->req, proposals_kind(c->text), pg_text(rows, 0, 0));
+	} else if (!pg_null(rows, 0, PROPOSE_OBSTACLE_CODE) || pg_null(rows, 0, PROPOSE_ID)) {
+		refuse(c->req, proposals_kind(c->text), pg_text(rows, 0, PROPOSE_OBSTACLE_CODE));
 		free(c);
 	} else {
-		snprintf(c->text, sizeof(c->text), "%s", pg_text(rows, 0, 1));
-		if (pg_bool(rows, 0, 2))
+		snprintf(c->text, sizeof(c->text), "%s", pg_text(rows, 0, PROPOSE_ID));
+		if (pg_bool(rows, 0, PROPOSE_IS_ALONE))
 			proposals_await(c->h, show, c);
 		else
 			show(c);
@@ -159,14 +133,16 @@ static void on_proposed(void *ctx, int err, const PGresult *rows, const char *me
 static void propose(struct http_request *req, const struct proposal_kind *kind,
 		    const struct proposal *p, int status)
 {
+	static const char no_obstacle[] = "SELECT NULL";
 	const struct caller *c = api_caller(req);
 	bool is_alone = c->kind == CALLER_ADMIN || !users_has_approver_for(c->name);
 	char *terms = json_dumps(p->terms, JSON_COMPACT);
+	const char *slot = strstr(propose_sql, no_obstacle);
 	struct sqltext sql = { 0 };
 
-	sqltext_add(&sql, "WITH o(code) AS (");
-	sqltext_add(&sql, kind->obstacle_sql != NULL ? kind->obstacle_sql : "SELECT NULL");
-	sqltext_add(&sql, propose_sql);
+	sqltext_addf(&sql, "%.*s", (int)(slot - propose_sql), propose_sql);
+	sqltext_add(&sql, kind->obstacle_sql != NULL ? kind->obstacle_sql : no_obstacle);
+	sqltext_add(&sql, slot + strlen(no_obstacle));
 	db_query(c->h->decisions, sql.data, 8,
 		 (const char *const[]){ p->subject, p->action, kind->name, terms, p->reason,
 					c->name, c->address, is_alone ? "t" : "f" },
@@ -244,29 +220,19 @@ void api_propose(struct hqd *h, struct http_request *req, const struct http_matc
 
 /* ---- deciding ---- */
 
-/* Whether it was decided now, whether it still waits, and whether it is the person's own. $6 names the
- * kinds that he may approve. Anybody may take back his own. */
-static const char decide_sql[] =
-	"WITH u AS (UPDATE trib.proposal SET state = $2, decided_by = $3, decided_at = now(),"
-	" decided_reason = $4, decided_from = $5 FROM " SQL_DURABLY
-	" WHERE id = $1::int8 AND state = 'waiting' AND CASE proposed_by WHEN $3 THEN $2 = 'rejected'"
-	" ELSE kind = ANY (string_to_array($6, ' ')) END RETURNING 1)"
-	" SELECT EXISTS (SELECT FROM u), state = 'waiting', proposed_by = $3"
-	" FROM trib.proposal WHERE id = $1::int8";
-
 static void on_decided(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
 
 	if (!api_check_row(c->req, err, rows, message)) {
 		proposals_resume(c->h); /* it may have been committed all the same */
-	} else if (pg_bool(rows, 0, 0)) {
+	} else if (pg_bool(rows, 0, DECIDE_IS_DONE)) {
 		proposals_await(c->h, show, c);
 		return;
-	} else if (pg_bool(rows, 0, 1) && !pg_bool(rows, 0, 2)) {
+	} else if (pg_bool(rows, 0, DECIDE_WAS_WAITING) && !pg_bool(rows, 0, DECIDE_IS_OWN)) {
 		api_reply_forbidden(c->req, "forbidden", "您只能撤回自己的提议。",
 				    "You may only take back proposals of your own.");
-	} else if (pg_bool(rows, 0, 1)) {
+	} else if (pg_bool(rows, 0, DECIDE_WAS_WAITING)) {
 		api_reply_forbidden(c->req, "own_proposal", "不能批准自己的提议，须由另一人批准。",
 				    "You made this proposal: another person must approve it.");
 	} else {

@@ -4,27 +4,17 @@
 
 #include "common/io/date.h"
 #include "hq/io/api/api_rules.h"
-
-const char receipt_runs_sql[] =
-	"SELECT s.code, s.region, j.incarnation, min(j.seq), max(j.seq)"
-	" FROM trib.entry j JOIN trib.store s USING (store)"
-	" WHERE j.business_day BETWEEN $1::date AND coalesce($2::date, 'infinity')"
-	" GROUP BY 1, 2, 3 ORDER BY 1, 3";
-
-/* Kind 35 is a top-up, 36 a sale. */
-const char receipt_page_sql[] =
-	"SELECT encode(j.bytes, 'base64') FROM trib.store s"
-	" CROSS JOIN LATERAL trib.entries_of(s.store, $2::int4, $3::int8, $4::int8) j"
-	" WHERE s.code = $1 AND j.seq >= $3::int8 AND j.kind IN (35, 36)"
-	" AND NOT EXISTS (SELECT 1 FROM trib.quarantine q WHERE q.store = j.store"
-	" AND q.incarnation = j.incarnation AND q.seq = j.seq) ORDER BY j.seq";
+#include "hq/io/api/api_receipts.sql.h"
 
 static json_t *run_json(struct hqd *h, const PGresult *r, int row)
 {
 	(void)h;
-	return json_pack("{s:o, s:o, s:o, s:o, s:o}", "store", api_text(r, row, 0), "region",
-			 api_int(r, row, 1), "incarnation", api_int(r, row, 2), "from",
-			 api_int(r, row, 3), "to", api_int(r, row, 4));
+	return json_pack("{s:o, s:o, s:o, s:o, s:o}", "store",
+			 api_text(r, row, RECEIPT_RUNS_STORE_CODE), "region",
+			 api_int(r, row, RECEIPT_RUNS_REGION), "incarnation",
+			 api_int(r, row, RECEIPT_RUNS_INCARNATION), "from",
+			 api_int(r, row, RECEIPT_RUNS_FIRST), "to",
+			 api_int(r, row, RECEIPT_RUNS_LAST));
 }
 
 static void on_runs(void *ctx, int err, const PGresult *rows, const char *message)

@@ -7,30 +7,16 @@
 #include "hq/io/api/api.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
-
-static const char region_sql[] =
-	"SELECT r.region, r.name, r.state, r.listen_endpoint, r.enroll_endpoint, r.software,"
-	" (extract(epoch FROM now() - least(r.last_seen, now())) * 1000)::bigint,"
-	" (SELECT count(*) FROM trib.store s WHERE s.region = r.region)"
-	" FROM trib.region r WHERE $1::int IS NULL OR r.region = $1::int ORDER BY r.region";
-
-enum {
-	REGION,
-	NAME,
-	STATE,
-	LISTEN,
-	ENROLL,
-	SOFTWARE,
-	SEEN,
-	STORES
-};
+#include "hq/io/api/api_regions.sql.h"
 
 static json_t *region_json(struct hqd *h, const PGresult *r, int row)
 {
-	struct hq_region *region = streams_find_region(h, (int32_t)pg_int(r, row, REGION));
-	const char *state = pg_text(r, row, STATE), *software = pg_text(r, row, SOFTWARE);
-	const char *listen = pg_text(r, row, LISTEN), *enroll = pg_text(r, row, ENROLL);
-	int64_t seen = api_ago(r, row, SEEN);
+	struct hq_region *region = streams_find_region(h, (int32_t)pg_int(r, row, REGIONS_REGION));
+	const char *state = pg_text(r, row, REGIONS_STATE),
+		   *software = pg_text(r, row, REGIONS_SOFTWARE);
+	const char *listen = pg_text(r, row, REGIONS_LISTEN_ENDPOINT),
+		   *enroll = pg_text(r, row, REGIONS_ENROLL_ENDPOINT);
+	int64_t seen = api_ago(r, row, REGIONS_SEEN);
 
 	if (region != NULL) {
 		if (strcmp(state, "enrolled") == 0)
@@ -41,10 +27,10 @@ static json_t *region_json(struct hqd *h, const PGresult *r, int row)
 		enroll = region->enroll_endpoint[0] != '\0' ? region->enroll_endpoint : enroll;
 	}
 	return json_pack("{s:o, s:s, s:s, s:I, s:s, s:s, s:s, s:o}", "region",
-			 api_int(r, row, REGION), "name", pg_text(r, row, NAME), "state", state,
-			 "stores", (json_int_t)pg_int(r, row, STORES), "listen_endpoint", listen,
-			 "enroll_endpoint", enroll, "software", software, "last_seen",
-			 api_time(seen));
+			 api_int(r, row, REGIONS_REGION), "name", pg_text(r, row, REGIONS_NAME),
+			 "state", state, "stores", (json_int_t)pg_int(r, row, REGIONS_STORES),
+			 "listen_endpoint", listen, "enroll_endpoint", enroll, "software", software,
+			 "last_seen", api_time(seen));
 }
 
 static void on_list(void *ctx, int err, const PGresult *rows, const char *message)
@@ -55,7 +41,7 @@ static void on_list(void *ctx, int err, const PGresult *rows, const char *messag
 void api_list_regions(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	(void)m;
-	db_query(api_quick_reader(h, req), region_sql, 1, (const char *const[]){ NULL }, on_list,
+	db_query(api_quick_reader(h, req), regions_sql, 1, (const char *const[]){ NULL }, on_list,
 		 api_call_create(h, req));
 }
 
@@ -89,7 +75,7 @@ void api_show_region(struct hqd *h, struct http_request *req, const struct http_
 {
 	if (path_region(req, m->arg[0]) == 0)
 		return;
-	db_query(api_quick_reader(h, req), region_sql, 1, (const char *const[]){ m->arg[0] },
+	db_query(api_quick_reader(h, req), regions_sql, 1, (const char *const[]){ m->arg[0] },
 		 on_show, api_call_create(h, req));
 }
 

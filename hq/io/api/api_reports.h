@@ -6,11 +6,6 @@
 #include "common/io/date.h"
 #include "hq/io/api/api.h"
 
-#define API_NOW API_TIME("now()")
-
-/* In the FROM of a statement on hqd.finance: its commit waits for the disk and the standby. */
-#define API_DURABLY " set_config('synchronous_commit', 'on', true) AS durably"
-
 /* Answer 409 with the words for one of the codes that api_reports.c lists. */
 void api_refuse_report(struct http_request *req, const char *code);
 

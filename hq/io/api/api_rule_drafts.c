@@ -19,6 +19,8 @@
 #include "common/io/rules/rule_words.h"
 #include "hq/io/api/api_rules.h"
 #include "hq/io/down/rules.h"
+#include "hq/io/api/api_receipts.sql.h"
+#include "hq/io/api/api_rule_drafts.sql.h"
 
 #define DRAFTS_MAX 6 /* at work */
 #define DAYS_MAX 2 /* of these, those that price a whole day */
@@ -46,12 +48,6 @@ struct rule_draft {
 };
 
 static unsigned n_drafts, n_days;
-
-static const char base_sql[] =
-	"SELECT " SOURCE_SQL
-	" FROM (SELECT source, parts FROM trib.rule_set WHERE version = $1::int8"
-	" UNION ALL SELECT terms#>>'{source,rules}', decode(terms#>>'{source,parts}', 'base64')"
-	" FROM trib.proposal WHERE id = $2::int8 AND kind = 'rules') s";
 
 static void rule_draft_free(void *job)
 {
@@ -250,17 +246,10 @@ static void reply_costs(struct rule_draft *d)
 
 static void next_page(void *job)
 {
-	enum {
-		STORE,
-		REGION,
-		INCARNATION,
-		FIRST,
-		LAST
-	};
 	struct rule_draft *d = job;
 	char from[24], to[24];
 
-	if (d->next_seq > 0 && d->next_seq > pg_int(d->runs, d->run, LAST)) {
+	if (d->next_seq > 0 && d->next_seq > pg_int(d->runs, d->run, RECEIPT_RUNS_LAST)) {
 		d->run++;
 		d->next_seq = 0;
 	}
@@ -273,15 +262,16 @@ static void next_page(void *job)
 		return;
 	}
 	if (d->next_seq == 0)
-		d->next_seq = pg_int(d->runs, d->run, FIRST);
-	d->costs.by.store = pg_text(d->runs, d->run, STORE);
-	d->costs.by.region = (int32_t)pg_int(d->runs, d->run, REGION);
+		d->next_seq = pg_int(d->runs, d->run, RECEIPT_RUNS_FIRST);
+	d->costs.by.store = pg_text(d->runs, d->run, RECEIPT_RUNS_STORE_CODE);
+	d->costs.by.region = (int32_t)pg_int(d->runs, d->run, RECEIPT_RUNS_REGION);
 	snprintf(from, sizeof(from), "%lld", (long long)d->next_seq);
 	d->next_seq += RECEIPT_PAGE_SEQS;
 	snprintf(to, sizeof(to), "%lld", (long long)d->next_seq - 1);
 	db_query(api_reader(d->h, d->req), receipt_page_sql, 4,
-		 (const char *const[]){ d->costs.by.store, pg_text(d->runs, d->run, INCARNATION),
-					from, to },
+		 (const char *const[]){ d->costs.by.store,
+					pg_text(d->runs, d->run, RECEIPT_RUNS_INCARNATION), from,
+					to },
 		 on_page, d);
 }
 
@@ -391,7 +381,7 @@ static void begin(struct hqd *h, struct http_request *req, bool is_to_store)
 	else if (n_drafts > DRAFTS_MAX || (d->day != NULL && n_days > DAYS_MAX))
 		fail(d, ERR_AGAIN, "too many rule files are being tried");
 	else
-		db_query(api_reader(h, req), base_sql, 2,
+		db_query(api_reader(h, req), base_source_sql, 2,
 			 (const char *const[]){ version, proposal }, on_base, d);
 }
 

@@ -7,27 +7,10 @@
 #include "hq/io/api/gate.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/people/approvals.h"
+#include "hq/io/api/api_rules.sql.h"
 
 #define PARTS_OF_A_CALL 1024
 #define NAMES_IN_A_LIST 8 /* stores that are named for each version */
-
-static const char rules_sql[] = "SELECT version, name, reason, " API_TIME(
-	"published_at") ","
-			" to_char(starts_at, 'YYYY-MM-DD\"T\"HH24:MI'), CASE WHEN $1::bigint IS NOT NULL THEN " SOURCE_SQL
-			" END, CASE WHEN $1::bigint IS NOT NULL THEN"
-			" (SELECT jsonb_object_agg(s.code, trib.name_of(s)) FROM trib.store s WHERE s.store > 0) END"
-			" FROM trib.rule_set WHERE $1::bigint IS NULL OR version = $1::bigint"
-			" ORDER BY version DESC LIMIT 1000";
-
-enum {
-	VERSION,
-	NAME,
-	REASON,
-	PUBLISHED,
-	STARTS,
-	SOURCE,
-	STORE_NAMES
-};
 
 static bool is_too_old(const struct hq_stream *s)
 {
@@ -102,12 +85,13 @@ static json_t *rules_json(struct hqd *h, const PGresult *r, int row)
 {
 	json_int_t all, running;
 
-	count_rollout(h, (uint64_t)pg_int(r, row, VERSION), &all, &running);
+	count_rollout(h, (uint64_t)pg_int(r, row, RULES_VERSION), &all, &running);
 	return json_pack("{s:o, s:s, s:s, s:s, s:o, s:I, s:I, s:o}", "version",
-			 api_int(r, row, VERSION), "name", pg_text(r, row, NAME), "reason",
-			 pg_text(r, row, REASON), "published_at", pg_text(r, row, PUBLISHED),
-			 "starts_at", api_text(r, row, STARTS), "stores", all, "stores_running",
-			 running, "run_by", run_by(h, (uint64_t)pg_int(r, row, VERSION)));
+			 api_int(r, row, RULES_VERSION), "name", pg_text(r, row, RULES_NAME),
+			 "reason", pg_text(r, row, RULES_REASON), "published_at",
+			 pg_text(r, row, RULES_PUBLISHED), "starts_at",
+			 api_text(r, row, RULES_STARTS), "stores", all, "stores_running", running,
+			 "run_by", run_by(h, (uint64_t)pg_int(r, row, RULES_VERSION)));
 }
 
 static void on_list(void *ctx, int err, const PGresult *rows, const char *message)
@@ -128,7 +112,8 @@ static json_t *file_json(const PGresult *rows)
 	uint8_t *source;
 	size_t len;
 
-	if (!pg_null(rows, 0, SOURCE) && pg_bytes_dup(rows, 0, SOURCE, &source, &len) == 0) {
+	if (!pg_null(rows, 0, RULES_SOURCE) &&
+	    pg_bytes_dup(rows, 0, RULES_SOURCE, &source, &len) == 0) {
 		file = json_loadb((char *)source, strnlen((char *)source, len), 0, NULL);
 		free(source);
 	}
@@ -137,7 +122,7 @@ static json_t *file_json(const PGresult *rows)
 
 static void add_names(json_t *stores, const PGresult *rows)
 {
-	json_t *names = json_loads(pg_text(rows, 0, STORE_NAMES), 0, NULL);
+	json_t *names = json_loads(pg_text(rows, 0, RULES_STORE_NAMES), 0, NULL);
 
 	for (size_t i = 0; i < json_array_size(stores); i++) {
 		json_t *store = json_array_get(stores, i);
@@ -161,7 +146,8 @@ static void on_show(void *ctx, int err, const PGresult *rows, const char *messag
 
 		json_object_set_new(body, "rules", file_json(rows));
 		json_object_set_new(body, "rollout",
-				    stores_json(c->h, (uint64_t)pg_int(rows, 0, VERSION), false));
+				    stores_json(c->h, (uint64_t)pg_int(rows, 0, RULES_VERSION),
+						false));
 		if (http_has_query(c->req, "with"))
 			add_names(json_object_get(body, "rollout"), rows);
 		api_reply(c->req, 200, body);
@@ -200,20 +186,12 @@ static void on_source(void *ctx, int err, const PGresult *rows, const char *mess
 
 void api_show_rule_source(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	ask_version(h, req, m->arg[0],
-		    "SELECT replace(encode(" SOURCE_SQL ", 'base64'), chr(10), '')"
-		    " FROM trib.rule_set WHERE version = $1::bigint",
-		    on_source);
+	ask_version(h, req, m->arg[0], published_source_sql, on_source);
 }
 
 void api_show_proposed_source(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	ask_version(
-		h, req, m->arg[0],
-		"SELECT replace(encode(" SOURCE_SQL ", 'base64'), chr(10), '') FROM (SELECT"
-		" terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts"
-		" FROM trib.proposal WHERE id = $1::bigint AND kind = 'rules') p",
-		on_source);
+	ask_version(h, req, m->arg[0], proposed_source_sql, on_source);
 }
 
 /* ---- publishing ---- */

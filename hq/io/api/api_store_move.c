@@ -9,6 +9,7 @@
 #include "hq/io/relays/relays.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/api/api_store_move.sql.h"
 
 struct conflict {
 	const char *code, *zh, *en;
@@ -75,18 +76,6 @@ static void finish(struct change *c, int err, const char *message)
 
 /* ---- move ---- */
 
-/* All lives go along, since one that is ending needs a relay too. Without announced_kinds the
- * settings are due, which tell the box whose rules hold. */
-static const char move_sql[] =
-	"WITH s AS (SELECT store, region FROM trib.store WHERE code = $1 AND store > 0),"
-	" m AS (INSERT INTO trib.store_move (store, from_region, to_region, reason)"
-	" SELECT store, region, $3::int, $2 FROM s WHERE region <> $3::int RETURNING store),"
-	" i AS (UPDATE trib.incarnation SET moved_to = moved_to || $3::int, announced_kinds = NULL"
-	" WHERE store IN (SELECT store FROM m)),"
-	" c AS (UPDATE trib.enroll_code SET region = $3::int"
-	" WHERE store IN (SELECT store FROM m) AND used_at IS NULL)"
-	" UPDATE trib.store SET region = $3::int WHERE store IN (SELECT store FROM s)";
-
 static const struct conflict *conflict_of_move(const struct change *c)
 {
 	const struct hq_region *to = streams_find_region(c->h, c->region);
@@ -111,7 +100,7 @@ static int prepare_move(struct book_op *op)
 
 	c->conflict = conflict_of_move(c);
 	op->n_statements = 0;
-	add(c, move_sql, 3);
+	add(c, move_store_sql, 3);
 	add(c, ROSTER_RAISE_VERSION, 0);
 	return c->conflict != NULL ? ERR_STATE : 0;
 }
@@ -145,18 +134,13 @@ static void on_moved(struct book_op *op, int err, const char *message)
 
 /* ---- remove ---- */
 
-static const char remove_sql[] =
-	"WITH s AS (DELETE FROM trib.store WHERE code = $1 AND store > 0 RETURNING store, code),"
-	" c AS (DELETE FROM trib.enroll_code WHERE store IN (SELECT store FROM s))"
-	" INSERT INTO trib.removed_store (store, code, reason) SELECT store, code, $2 FROM s";
-
 static int prepare_removal(struct book_op *op)
 {
 	struct change *c = op->ctx;
 
 	c->conflict = newest_life(c) != NULL ? &had_box : NULL;
 	op->n_statements = 0;
-	add(c, remove_sql, 2);
+	add(c, remove_store_sql, 2);
 	return c->conflict != NULL ? ERR_STATE : 0;
 }
 

@@ -6,6 +6,7 @@
 #include "hq/io/api/api.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/api/api_store_set.sql.h"
 
 /* A store's legal entity is no setting: its books are that entity's for ever. */
 
@@ -61,13 +62,11 @@ static void submit(struct change *c)
 		.ctx = c,
 		.n_statements = 4,
 		.statements = {
-			{ .sql = SETTINGS_CHECK_ZONE,
+			{ .sql = check_zone_sql,
 			  .n_params = 1,
 			  .values = { c->time_zone.data },
 			  .want_rows = -1 },
-			{ .sql = "UPDATE trib.store SET time_zone = coalesce($2, time_zone),"
-				 " cutoff_min = coalesce($3::int, cutoff_min)"
-				 " WHERE code = $1 AND store > 0",
+			{ .sql = set_day_end_sql,
 			  .n_params = 3,
 			  .values = { code, c->time_zone.data, c->cutoff.data },
 			  .want_rows = 1 },
@@ -76,10 +75,7 @@ static void submit(struct change *c)
 			  .n_params = 1,
 			  .values = { code },
 			  .want_rows = -1 },
-			{ .sql = "INSERT INTO trib.store_name AS n SELECT store, $2, $3 FROM trib.store"
-				 " WHERE code = $1 AND coalesce($2::text, $3::text) IS NOT NULL"
-				 " ON CONFLICT (store) DO UPDATE SET zh = coalesce($2, n.zh),"
-				 " en = coalesce($3, n.en)",
+			{ .sql = set_names_sql,
 			  .n_params = 3,
 			  .values = { code, c->name.data, c->name_en.data },
 			  .want_rows = -1 },

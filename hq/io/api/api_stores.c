@@ -11,43 +11,10 @@
 #include "hq/io/relays/relays.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/api/api_stores.sql.h"
 
 #define RELAY_WAIT_S 10.
 #define RELAY_POLL_S 0.1
-
-/* `more` is JSON with further fields of the store. */
-#define STORE_SQL(more, join)                                                                           \
-	"SELECT s.store, s.code, s.region, s.entity, s.state, i.incarnation, i.stored_seq,"             \
-	" i.relayed_seq, i.booked_seq, i.down_seq, i.down_applied, i.rules_version, i.software,"        \
-	" CASE WHEN i.last_seen <= now() THEN (extract(epoch FROM now() - i.last_seen) * 1000)::bigint" \
-	" END, s.time_zone, s.cutoff_min, " more " FROM trib.store s" join                              \
-	" LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'"                     \
-	" WHERE s.store > 0 AND ($1::text IS NULL OR s.code = $1) ORDER BY s.code"
-
-static const char store_sql[] = STORE_SQL(
-	"(SELECT jsonb_build_object('name', trib.name_of(s)) FROM trib.store_name n WHERE n.store = s.store)",
-	"");
-static const char today_sql[] = STORE_SQL("t.more", " JOIN trib.shops_today() t USING (store)");
-
-enum {
-	NODE,
-	CODE,
-	REGION,
-	ENTITY,
-	STATE,
-	INCARNATION,
-	STORED,
-	RELAYED,
-	BOOKED,
-	DOWN,
-	APPLIED,
-	RULES,
-	SOFTWARE,
-	SEEN,
-	TIME_ZONE,
-	CUTOFF,
-	MORE
-};
 
 static int64_t max64(int64_t a, int64_t b)
 {
@@ -57,11 +24,15 @@ static int64_t max64(int64_t a, int64_t b)
 /* One store as JSON: the database's row, updated by what this process has heard since. */
 static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 {
-	int64_t booked = pg_int(r, row, BOOKED), stored = max64(pg_int(r, row, STORED), booked);
-	int64_t relayed = max64(pg_int(r, row, RELAYED), booked), down = pg_int(r, row, DOWN);
-	int64_t applied = pg_int(r, row, APPLIED), rules = pg_int(r, row, RULES);
-	int64_t seen = api_ago(r, row, SEEN);
-	const char *state = pg_text(r, row, STATE), *software = pg_text(r, row, SOFTWARE);
+	int64_t booked = pg_int(r, row, STORES_BOOKED_SEQ),
+		stored = max64(pg_int(r, row, STORES_STORED_SEQ), booked);
+	int64_t relayed = max64(pg_int(r, row, STORES_RELAYED_SEQ), booked),
+		down = pg_int(r, row, STORES_DOWN_SEQ);
+	int64_t applied = pg_int(r, row, STORES_DOWN_APPLIED),
+		rules = pg_int(r, row, STORES_RULES_VERSION);
+	int64_t seen = api_ago(r, row, STORES_SEEN);
+	const char *state = pg_text(r, row, STORES_STATE),
+		   *software = pg_text(r, row, STORES_SOFTWARE);
 	const struct store_health unheard = { 0 };
 	json_t *o;
 
@@ -81,18 +52,19 @@ static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 		state = streams_is_online(s, seen) ? "online" : "silent";
 	o = json_pack("{s:s, s:o, s:o, s:s, s:s, s:o, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:o,"
 		      " s:s, s:I}",
-		      "store", pg_text(r, row, CODE), "node", api_int(r, row, NODE), "region",
-		      api_int(r, row, REGION), "entity", pg_text(r, row, ENTITY), "state", state,
-		      "incarnation", api_int(r, row, INCARNATION), "stored_seq", (json_int_t)stored,
+		      "store", pg_text(r, row, STORES_CODE), "node", api_int(r, row, STORES_STORE),
+		      "region", api_int(r, row, STORES_REGION), "entity",
+		      pg_text(r, row, STORES_ENTITY), "state", state, "incarnation",
+		      api_int(r, row, STORES_INCARNATION), "stored_seq", (json_int_t)stored,
 		      "relayed_seq", (json_int_t)relayed, "booked_seq", (json_int_t)booked, "lag",
 		      (json_int_t)(stored - booked), "down_seq", (json_int_t)down, "down_applied",
 		      (json_int_t)applied, "rules_version", (json_int_t)rules, "software", software,
-		      "last_seen", api_time(seen), "time_zone", pg_text(r, row, TIME_ZONE),
-		      "cutoff_min", (json_int_t)pg_int(r, row, CUTOFF));
+		      "last_seen", api_time(seen), "time_zone", pg_text(r, row, STORES_TIME_ZONE),
+		      "cutoff_min", (json_int_t)pg_int(r, row, STORES_CUTOFF_MIN));
 	if (o != NULL &&
 	    (store_health_put(s != NULL ? &s->health : &unheard, o) < 0 ||
-	     (!pg_null(r, row, MORE) &&
-	      json_object_update_new(o, json_loads(pg_text(r, row, MORE), 0, NULL)) < 0))) {
+	     (!pg_null(r, row, STORES_MORE) &&
+	      json_object_update_new(o, json_loads(pg_text(r, row, STORES_MORE), 0, NULL)) < 0))) {
 		json_decref(o);
 		return NULL;
 	}
@@ -124,7 +96,8 @@ static void on_list(void *ctx, int err, const PGresult *rows, const char *messag
 		json_t *items = json_array();
 
 		for (int i = 0; i < PQntuples(rows); i++)
-			api_items_add(&items, store_json(by_node[pg_int(rows, i, NODE)], rows, i));
+			api_items_add(&items,
+				      store_json(by_node[pg_int(rows, i, STORES_STORE)], rows, i));
 		free(by_node);
 		api_reply_items(c->req, items);
 	}
@@ -140,8 +113,8 @@ void api_list_stores(struct hqd *h, struct http_request *req, const struct http_
 		api_reply_error(req, CODE_BAD_VALUE, "with", NULL);
 	else
 		db_query(with != NULL ? api_reader(h, req) : api_quick_reader(h, req),
-			 with != NULL ? today_sql : store_sql, 1, (const char *const[]){ NULL },
-			 on_list, api_call_create(h, req));
+			 with != NULL ? stores_today_sql : stores_sql, 1,
+			 (const char *const[]){ NULL }, on_list, api_call_create(h, req));
 }
 
 static void on_show(void *ctx, int err, const PGresult *rows, const char *message)
@@ -154,13 +127,14 @@ static void on_show(void *ctx, int err, const PGresult *rows, const char *messag
 		api_reply_error(c->req, CODE_NOT_FOUND, "store", NULL);
 	else
 		api_reply(c->req, 200,
-			  store_json(streams_find_active(c->h, pg_text(rows, 0, CODE)), rows, 0));
+			  store_json(streams_find_active(c->h, pg_text(rows, 0, STORES_CODE)), rows,
+				     0));
 	free(c);
 }
 
 void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	db_query(api_quick_reader(h, req), store_sql, 1, (const char *const[]){ m->arg[0] },
+	db_query(api_quick_reader(h, req), stores_sql, 1, (const char *const[]){ m->arg[0] },
 		 on_show, api_call_create(h, req));
 }
 

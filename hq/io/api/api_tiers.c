@@ -8,6 +8,7 @@
 #include "common/io/date.h"
 #include "hq/io/api/api.h"
 #include "hq/io/down/review.h"
+#include "hq/io/api/api_tiers.sql.h"
 
 #define PAGE 5000
 
@@ -72,13 +73,6 @@ void api_list_tiers(struct hqd *h, struct http_request *req, const struct http_m
 
 /* ---- who has one ---- */
 
-static const char members_sql[] =
-	"SELECT a.account, a.card_no_masked, a.tier, home.code, s.tier_until,"
-	" CASE WHEN (s.given, s.given_until) = (a.tier, s.tier_until) THEN s.given_reason END"
-	" FROM trib.account a JOIN trib.store home ON home.store = a.home_store"
-	" LEFT JOIN trib.standing s USING (account) WHERE a.tier = $1 AND a.account > $2::uuid"
-	" ORDER BY a.account LIMIT $3::int4";
-
 static void on_members(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
@@ -88,14 +82,17 @@ static void on_members(void *ctx, int err, const PGresult *rows, const char *mes
 	for (int i = 0; i < n; i++)
 		api_items_add(&items,
 			      json_pack("{s:o, s:s, s:s, s:s, s:o, s:o}", "account",
-					api_account(rows, i, 0), "card_no_masked",
-					pg_text(rows, i, 1), "tier", pg_text(rows, i, 2),
-					"home_store", pg_text(rows, i, 3), "until",
-					api_text(rows, i, 4), "reason", api_text(rows, i, 5)));
+					api_account(rows, i, IN_TIER_ACCOUNT), "card_no_masked",
+					pg_text(rows, i, IN_TIER_CARD_NO_MASKED), "tier",
+					pg_text(rows, i, IN_TIER_TIER), "home_store",
+					pg_text(rows, i, IN_TIER_HOME_CODE), "until",
+					api_text(rows, i, IN_TIER_TIER_UNTIL), "reason",
+					api_text(rows, i, IN_TIER_GIVEN_REASON)));
 	if (err == 0 && items != NULL) {
 		api_reply(c->req, 200,
 			  json_pack("{s:o, s:o}", "items", items, "next",
-				    n == PAGE ? api_account(rows, n - 1, 0) : json_null()));
+				    n == PAGE ? api_account(rows, n - 1, IN_TIER_ACCOUNT) :
+						json_null()));
 	} else {
 		json_decref(items);
 		api_reply_failed(c->req, err != 0 ? err : ERR_INVALID,
@@ -122,7 +119,7 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 	} else {
 		sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
 		snprintf(page, sizeof(page), "%d", PAGE);
-		db_query(api_quick_reader(h, req), members_sql, 3,
+		db_query(api_quick_reader(h, req), in_tier_sql, 3,
 			 (const char *const[]){ tier, hex, page }, on_members,
 			 api_call_create(h, req));
 	}

@@ -4,10 +4,7 @@
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/db/sqljson.h"
-
-static const char today_sql[] =
-	"SELECT trib.today($1, ARRAY(SELECT jsonb_array_elements_text($2::jsonb)))"
-	" || jsonb_build_object('as_of', " API_NOW ")";
+#include "hq/io/api/api_today.sql.h"
 
 void api_show_today(struct hqd *h, struct http_request *req, const struct http_match *m)
 {

@@ -1,0 +1,36 @@
+-- include: hq/io/db/fragments.sql
+
+-- name: show_import(store)
+-- How many of a store's cards have been taken over from the old system, still wait, or were sent back.
+SELECT jsonb_build_object(
+	'store', s.code,
+	'cards', t.n, 'waiting', t.waiting, 'back', t.back,
+	'taken', t.n - t.waiting - t.back,
+	'held_by', trib.held_json(t.gone),
+	'to_place', (SELECT count(*) FROM trib.place_due p WHERE p.store = s.store),
+	'pending', (
+		SELECT count(*)
+		FROM trib.card_due d
+		JOIN trib.taken x ON x.card = d.account
+		WHERE x.store = s.store
+	)
+)
+FROM trib.store s, LATERAL (
+	SELECT count(*) AS n,
+		count(*) FILTER (WHERE is_waiting) AS waiting,
+		count(*) FILTER (WHERE is_sent_back) AS back,
+		array_agg(account) FILTER (WHERE is_sent_back) AS gone
+	FROM trib.taken x
+	JOIN trib.account USING (account)
+	WHERE x.store = s.store
+) t
+WHERE s.code = @store;
+
+-- name: send_back(store, user, reason)
+-- Queues each card that was taken over for this store, to be sent back to the old system.
+INSERT INTO trib.card_due (what, account, by, reason)
+SELECT 'send_back', t.card, @user, @reason
+FROM trib.taken t
+JOIN trib.store s USING (store)
+JOIN trib.account a USING (account), {DURABLY}
+WHERE s.code = @store AND NOT t.is_waiting AND NOT a.is_sent_back;

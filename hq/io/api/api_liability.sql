@@ -1,0 +1,77 @@
+-- name: liability(month)
+-- What the chain owes its customers in a month; without @month, in the current one. The console also shows the custody
+-- of the last quarter that is over, for all entities together.
+SELECT trib.liability(coalesce(@month::date, trib.this_month())) || jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'coverage', trib.coverage(),
+	'custody', (
+		SELECT jsonb_build_object(
+			'basis_day', max(day),
+			'basis', coalesce(sum(basis), 0),
+			'required', sum(required), 'short', sum(short),
+			'percent', CASE WHEN min(percent) = max(percent) THEN min(percent) END,
+			'deposited', coalesce(sum(deposited + guaranteed), 0),
+			'statement_day', min(statement_day)
+		)
+		FROM (SELECT date_trunc('quarter', trib.this_month()::timestamp)::date - 1 AS day) q
+		LEFT JOIN jsonb_to_recordset(trib.custody(day)) AS c(
+			basis int8, percent int4, required int8, short int8, deposited int8, guaranteed int8,
+			statement_day date
+		) ON true
+	)
+);
+
+-- name: liability_months(month)
+-- What each entity owes its customers in a month; without @month, in every month.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'items', coalesce(jsonb_agg(
+		to_jsonb(m) - 'month' || jsonb_build_object('period', to_char(month, 'YYYY-MM'))
+		ORDER BY month, entity COLLATE "C"
+	), '[]')
+)
+FROM trib.owed_by_month m
+WHERE month = @month::date OR @month IS NULL;
+
+-- name: custody(basis_day)
+-- The custody of each entity for the quarter that ends on @basis_day.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'coverage', trib.coverage(),
+	'is_final', @basis_day::date < trib.first_open_day() IS TRUE,
+	'items', trib.custody(@basis_day)
+);
+
+-- name: custody_lines(basis_day, cursor, limit, entity)
+-- columns: no, item, account
+-- A page of the accounts that make up the basis of custody. Without @entity, it has those of all entities.
+SELECT no, jsonb_build_object(
+	'entity', entity,
+	'card_no_masked', card_no_masked,
+	'principal', principal, 'lapsed', lapsed, 'basis', basis,
+	'is_over_cap', is_over_cap
+), account
+FROM trib.custody_line
+WHERE basis_day = @basis_day AND no > @cursor::int8 AND (entity = @entity OR @entity IS NULL)
+ORDER BY no
+LIMIT @limit::int4;
+
+-- name: set_custody(basis_day, entity, settings, user, reason)
+-- Records an entity's settings for a quarter. It inserts no row if no store belongs to that entity.
+INSERT INTO trib.custody_setting (basis_day, entity, settings, set_by, reason)
+SELECT @basis_day::date, @entity, @settings::jsonb, @user, @reason
+WHERE EXISTS (SELECT FROM trib.store WHERE entity = @entity);
+
+-- name: vouchers(month, entity, is_daily)
+-- An entity's accounting vouchers for a month. Returns the answer, or an error's name.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'state', trib.period_state(@month::date),
+	'items', (
+		SELECT coalesce(jsonb_agg(to_jsonb(v) - 'ordinality' ORDER BY ordinality), '[]')
+		FROM trib.vouchers(@month, @entity, @is_daily::bool) WITH ORDINALITY v
+	)
+), CASE WHEN NOT EXISTS (SELECT FROM trib.store WHERE entity = @entity) THEN 'no_such_entity' END;

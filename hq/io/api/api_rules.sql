@@ -1,0 +1,33 @@
+-- fragment: RULE_SOURCE
+-- The source of a row that has `source` and `parts`, as bytea.
+CASE WHEN parts IS NULL THEN convert_to(source, 'UTF8') ELSE trib.rule_source(parts) END
+
+-- name: rules(version)
+-- columns: version, name, reason, published, starts, source, store_names
+-- One rule set, with its source and the names of all stores. Without @version: the newest rule sets, without these two.
+SELECT version, name, reason, trib.rfc3339(published_at), to_char(starts_at, 'YYYY-MM-DD"T"HH24:MI'),
+	CASE WHEN @version::bigint IS NOT NULL THEN {RULE_SOURCE} END,
+	CASE WHEN @version::bigint IS NOT NULL THEN (
+		SELECT jsonb_object_agg(s.code, trib.name_of(s))
+		FROM trib.store s
+		WHERE s.store > 0
+	) END
+FROM trib.rule_set
+WHERE @version::bigint IS NULL OR version = @version::bigint
+ORDER BY version DESC
+LIMIT 1000;
+
+-- name: published_source(version)
+-- The source of a published rule set, as one line of base64.
+SELECT replace(encode({RULE_SOURCE}, 'base64'), chr(10), '')
+FROM trib.rule_set
+WHERE version = @version::bigint;
+
+-- name: proposed_source(proposal)
+-- The source of a proposed rule set, as one line of base64.
+SELECT replace(encode({RULE_SOURCE}, 'base64'), chr(10), '')
+FROM (
+	SELECT terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts
+	FROM trib.proposal
+	WHERE id = @proposal::bigint AND kind = 'rules'
+) p;
