@@ -89,6 +89,7 @@ hq_sources = hq_book_statements + files(
   'io/api/api_today.c',
   'io/api/api_users.c',
   'io/api/action_log.c',
+  'io/api/errors.c',
   'io/api/gate.c',
   'io/api/daemon_metrics.c',
   'io/api/routes.c',

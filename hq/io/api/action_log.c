@@ -106,15 +106,9 @@ static void replay(struct http_request *req, const PGresult *rows)
 		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS), (char *)box + SEAL_BYTES,
 			   len - SEAL_BYTES);
 	} else if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 && api_caller(req)->is_private) {
-		api_reply_conflict(
-			req, "already_done",
-			"使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。",
-			"A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.");
+		api_refuse(req, HQ_ERROR_ANSWER_NOT_KEPT);
 	} else {
-		api_reply_conflict(
-			req, "outcome_unknown",
-			"该请求仍在处理，或曾被中断。请先查看是否已生效；如未生效，请换一个 Idempotency-Key 重发。",
-			"This request is still under way, or it was broken off. Look whether it was done; if not, send it with a new Idempotency-Key.");
+		api_refuse(req, HQ_ERROR_OUTCOME_UNKNOWN);
 	}
 	free(box);
 }

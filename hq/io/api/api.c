@@ -19,11 +19,6 @@ struct api_call *api_call_create(struct hqd *h, struct http_request *req)
 	return c;
 }
 
-void api_reply_conflict(struct http_request *req, const char *code, const char *zh, const char *en)
-{
-	api_reply(req, 409, api_own_error(req, "conflict_error", code, zh, en, false));
-}
-
 bool api_check_id(struct http_request *req, const char *text)
 {
 	size_t n = strspn(text, "0123456789");
@@ -41,16 +36,9 @@ void api_reply_failed(struct http_request *req, int err, const char *message)
 	log_event(LOG_LEVEL_ERROR, "api_failed", "path=%s err=%d why=%s", http_path(req), err,
 		  log_quote(&v, message));
 	if (err == ERR_AGAIN)
-		api_reply(req, 503,
-			  api_own_error(req, "unavailable_error", "database_busy",
-					"数据库繁忙，请稍后重试。",
-					"The database was busy; try again in a moment.", true));
+		api_refuse(req, HQ_ERROR_DATABASE_BUSY);
 	else if (err == ERR_IO)
-		api_reply(req, 503,
-			  api_own_error(req, "unavailable_error", "database_unavailable",
-					"暂时无法访问数据库，请稍后重试。",
-					"The database cannot be reached; try again in a moment.",
-					true));
+		api_refuse(req, HQ_ERROR_DATABASE_UNAVAILABLE);
 	else
 		api_reply_error(req, CODE_INTERNAL, NULL, NULL);
 }

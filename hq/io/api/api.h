@@ -8,6 +8,7 @@
 #include "common/io/http/api_error.h"
 #include "common/io/http/http_server.h"
 #include "common/io/http/json_body.h"
+#include "hq/io/api/errors.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/hqd.h"
 
@@ -23,10 +24,6 @@ struct api_call {
 };
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req);
-
-/* Answer 409 with a code of HQ's own, which is not in the list of the tills' API. The texts say
- * what to do, in Chinese and in English. */
-void api_reply_conflict(struct http_request *req, const char *code, const char *zh, const char *en);
 
 /* True if a path's argument is a number that a row may have. Else the request has been answered. */
 bool api_check_id(struct http_request *req, const char *text);

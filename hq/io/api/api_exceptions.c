@@ -104,10 +104,7 @@ static void on_claimed(void *req, int err, const PGresult *rows, const char *mes
 	if (err != 0)
 		api_reply_failed(req, err, message);
 	else if (PQntuples(rows) == 0)
-		api_reply_conflict(
-			req, "no_closed_top_up",
-			"这不是已停业门店的已入账充值。营业中的门店请自行退款。",
-			"This is no booked top-up of a closed store. A store that is open refunds its own.");
+		api_refuse(req, HQ_ERROR_NO_CLOSED_TOP_UP);
 	else
 		api_reply(req, 201, json_pack("{s:o}", "exception", api_int(rows, 0, 0)));
 }

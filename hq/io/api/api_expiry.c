@@ -121,9 +121,7 @@ static void on_revived(void *ctx, int err, const char *message, int64_t principa
 	else if (err != 0)
 		api_reply_failed(c->req, err, message);
 	else if (principal == 0)
-		api_reply_conflict(
-			c->req, "nothing_lapsed", "该账户没有已作废而可恢复的本金。",
-			"No principal of this account has lapsed that could be brought back.");
+		api_refuse(c->req, HQ_ERROR_NOTHING_EXPIRED);
 	else
 		api_reply(c->req, 200,
 			  json_pack("{s:s, s:I}", "account", c->text, "principal",

@@ -72,9 +72,7 @@ static void on_imported(struct import_page *p, int err, const char *message, jso
 	if (err == 0)
 		api_reply_items(c->req, items);
 	else if (err == ERR_STATE && p->needs_permit)
-		api_reply_conflict(
-			c->req, "needs_approval", "导入须经另一人批准，且不能超过批准的金额。",
-			"A second person must permit an import, and it must stay within the sums permitted.");
+		api_refuse(c->req, HQ_ERROR_IMPORT_NEEDS_APPROVAL);
 	else
 		api_reply_failed(c->req, err, message);
 	destroy(c);

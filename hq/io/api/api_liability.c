@@ -86,7 +86,7 @@ void api_trace_custody(struct hqd *h, struct http_request *req, const struct htt
 		return;
 	if (day - QUARTER_MAX_DAYS >
 	    hq_wall_ms() / DAY_MS) /* each trace keeps a row for each account */
-		api_refuse_report(req, "quarter_ahead");
+		api_refuse(req, HQ_ERROR_QUARTER_AHEAD);
 	else
 		api_start_trace(h, req, day);
 }
@@ -147,7 +147,7 @@ static void on_changed(struct book_op *op, int err, const char *message)
 	if (err == 0)
 		show_custody(x->h, x->req, x->basis_day);
 	else if (err == ERR_STATE)
-		api_refuse_report(x->req, "no_such_entity");
+		api_refuse(x->req, HQ_ERROR_NO_SUCH_ENTITY);
 	else
 		api_reply_failed(x->req, err, message);
 	change_free(x);

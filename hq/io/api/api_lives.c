@@ -47,10 +47,7 @@ static bool has_lives(struct hqd *h, struct http_request *req, int err, const PG
 	else if (PQntuples(rows) == 0)
 		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
 	else if (life_at(h, rows, PQntuples(rows) - 1) == NULL)
-		api_reply_conflict(
-			req, "no_box",
-			"该门店还没有主机入网。生成入网码请用 tribctl store enroll，删除门店请用 tribctl store remove。",
-			"This store never had a box. Use tribctl store enroll for a code, or tribctl store remove.");
+		api_refuse(req, HQ_ERROR_NO_HOST);
 	else
 		return true;
 	return false;
@@ -102,18 +99,16 @@ static void finish(struct ending *x)
 	free(x);
 }
 
-static void refuse(struct ending *x, const char *code, const char *zh, const char *en)
+static void refuse(struct ending *x, enum hq_error error)
 {
-	api_reply_conflict(x->req, code, zh, en);
+	api_refuse(x->req, error);
 	finish(x);
 }
 
 static void answer(struct ending *x, int err, const char *message)
 {
 	if (err == ERR_STATE) {
-		refuse(x, "changed_meanwhile",
-		       "门店状态刚刚发生了变化，请用 tribctl store incarnations 查看后重试。",
-		       "The store has changed meanwhile. Look at tribctl store incarnations, and try again.");
+		refuse(x, HQ_ERROR_CHANGED_MEANWHILE);
 		return;
 	}
 	if (err != 0)
@@ -242,28 +237,19 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
 	x->answer = sum_lives(x, rows);
 	if (x->answer == NULL)
-		refuse(x, "nothing_stranded",
-		       "没有这样一台已停用的主机，未做任何更改。请用 tribctl store incarnations 查看。",
-		       "There is no such old box, so nothing is stranded, and nothing was changed. "
-		       "See tribctl store incarnations.");
+		refuse(x, HQ_ERROR_NOTHING_STRANDED);
 	else if (x->verb == RELEASE && api_needs_approval(x->req))
 		propose_release(x, rows);
 	else if (x->releases && api_needs_approval(x->req))
-		refuse(x, "needs_approval",
-		       "释放余额须经两人，未做任何更改。请去掉 --release 再执行，然后用 tribctl store release 提议释放。",
-		       "A release needs two people, so nothing was changed. Do this without --release, then propose it with tribctl store release.");
+		refuse(x, HQ_ERROR_RELEASE_NEEDS_APPROVAL);
 	else if (x->verb == RELEASE)
 		on_fenced(x, 0, NULL);
 	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0)
-		refuse(x, "store_closed", "该门店已闭店。如重新开业，请用新的门店代码入网。",
-		       "This store is closed. If it opens again, enrol it with a new code.");
+		refuse(x, HQ_ERROR_STORE_CLOSED);
 	else if (x->verb == CLOSE && x->fence.heir == NULL)
-		refuse(x, "no_home", "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。",
-		       "The store's cards need a new home, which must be another store with a box.");
+		refuse(x, HQ_ERROR_NO_HOME);
 	else if (is_alive(x->fence.life) && !x->is_sure)
-		refuse(x, "store_is_alive",
-		       "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。",
-		       "This store's box was heard within the last minute. Check the code; if you do want to stop that box for ever, add --yes.");
+		refuse(x, HQ_ERROR_STORE_IS_ALIVE);
 	else
 		lives_fence(x->h, &x->fence, on_fenced, x);
 }
@@ -276,14 +262,10 @@ static void on_box(void *ctx, int err, const PGresult *rows, const char *message
 	if (err != 0)
 		answer(x, err, message);
 	else if (PQntuples(rows) > 1)
-		refuse(x, "box_ambiguous",
-		       "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。",
-		       "Two boxes have that name, so we cannot tell which one you mean. Use tribctl store replace.");
+		refuse(x, HQ_ERROR_HOST_AMBIGUOUS);
 	else if (PQntuples(rows) == 0 ||
 		 pg_bytes(rows, 0, WAITING_HOST_SIGN_KEY, x->successor, sizeof(x->successor)) < 0)
-		refuse(x, "no_such_box",
-		       "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。",
-		       "No box of that name waits to go on as this store. Run tribctl doctor on the box to see its name.");
+		refuse(x, HQ_ERROR_NO_SUCH_HOST);
 	else
 		db_query(x->h->patient, lives_sql, 1,
 			 (const char *const[]){ pg_text(rows, 0, WAITING_HOST_STORE_CODE) },

@@ -14,8 +14,7 @@ static bool check_person(struct http_request *req)
 {
 	if (api_caller(req)->kind == CALLER_PERSON)
 		return true;
-	api_reply_forbidden(req, "forbidden", "此操作须使用个人令牌，可用 tribctl user add 创建。",
-			    "This needs a person's own token; tribctl user add makes one.");
+	api_refuse(req, HQ_ERROR_NEEDS_USER_TOKEN);
 	return false;
 }
 
@@ -92,24 +91,6 @@ void api_list_proposals(struct hqd *h, struct http_request *req, const struct ht
 
 /* ---- proposing ---- */
 
-static void refuse(struct http_request *req, const struct proposal_kind *kind, const char *code)
-{
-	for (const struct proposal_obstacle *o = kind->obstacles; o != NULL && o->code != NULL;
-	     o++) {
-		const char *second = strchr(o->code, ' ');
-		char told[SUBJECT_MAX];
-
-		if (strcmp(second != NULL ? second + 1 : o->code, code) == 0) {
-			snprintf(told, sizeof(told), "%.*s", (int)strcspn(o->code, " "), o->code);
-			api_reply_conflict(req, told, o->zh, o->en);
-			return;
-		}
-	}
-	api_reply_conflict(
-		req, "already_proposed", "此事已有一项提议，请先批准或驳回。",
-		"There is a proposal for this already: approve or reject that one first.");
-}
-
 static void on_proposed(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
@@ -118,8 +99,11 @@ static void on_proposed(void *ctx, int err, const PGresult *rows, const char *me
 		if (!c->h->is_stopping)
 			proposals_resume(c->h); /* it may have been committed all the same */
 		free(c);
-	} else if (!pg_null(rows, 0, PROPOSE_OBSTACLE_CODE) || pg_null(rows, 0, PROPOSE_ID)) {
-		refuse(c->req, proposals_kind(c->text), pg_text(rows, 0, PROPOSE_OBSTACLE_CODE));
+	} else if (!pg_null(rows, 0, PROPOSE_OBSTACLE_CODE)) {
+		api_refuse_by_name(c->req, pg_text(rows, 0, PROPOSE_OBSTACLE_CODE));
+		free(c);
+	} else if (pg_null(rows, 0, PROPOSE_ID)) {
+		api_refuse(c->req, HQ_ERROR_ALREADY_PROPOSED);
 		free(c);
 	} else {
 		snprintf(c->text, sizeof(c->text), "%s", pg_text(rows, 0, PROPOSE_ID));
@@ -146,7 +130,7 @@ static void propose(struct http_request *req, const struct proposal_kind *kind,
 	db_query(c->h->decisions, sql.data, 8,
 		 (const char *const[]){ p->subject, p->action, kind->name, terms, p->reason,
 					c->name, c->address, is_alone ? "t" : "f" },
-		 on_proposed, call_for(req, kind->name, status));
+		 on_proposed, call_for(req, "", status));
 	sqltext_finish(&sql);
 	free(terms);
 }
@@ -230,14 +214,11 @@ static void on_decided(void *ctx, int err, const PGresult *rows, const char *mes
 		proposals_await(c->h, show, c);
 		return;
 	} else if (pg_bool(rows, 0, DECIDE_WAS_WAITING) && !pg_bool(rows, 0, DECIDE_IS_OWN)) {
-		api_reply_forbidden(c->req, "forbidden", "您只能撤回自己的提议。",
-				    "You may only take back proposals of your own.");
+		api_refuse(c->req, HQ_ERROR_NOT_OWN_PROPOSAL);
 	} else if (pg_bool(rows, 0, DECIDE_WAS_WAITING)) {
-		api_reply_forbidden(c->req, "own_proposal", "不能批准自己的提议，须由另一人批准。",
-				    "You made this proposal: another person must approve it.");
+		api_refuse(c->req, HQ_ERROR_OWN_PROPOSAL);
 	} else {
-		api_reply_conflict(c->req, "already_decided", "该提议已有结论。",
-				   "This proposal has been decided already.");
+		api_refuse(c->req, HQ_ERROR_PROPOSAL_DECIDED);
 	}
 	free(c);
 }

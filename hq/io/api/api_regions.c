@@ -101,11 +101,7 @@ static void on_issued(void *ctx, int err, const char *message, const char *code,
 				    "command", command));
 		sodium_memzero(command, sizeof(command));
 	} else if (err == ERR_STATE) {
-		api_reply_conflict(
-			c->req, "already_enrolled",
-			"该区域已有中继入网，不能再加入第二个。如需更换，请执行 tribctl region replace。",
-			"This region has its relay already; a second one cannot join. "
-			"To put another in its place, run tribctl region replace.");
+		api_refuse(c->req, HQ_ERROR_RELAY_ENROLLED);
 	} else {
 		api_reply_failed(c->req, err, message);
 	}
@@ -137,9 +133,7 @@ static void issue(struct hqd *h, struct http_request *req, const struct http_mat
 	if (body_result(&b) != CODE_OK) {
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	} else if (is_next && !has_relay(h, region)) {
-		api_reply_conflict(req, "relay_not_enrolled",
-				   "该区域还没有中继，请执行 tribctl region enroll。",
-				   "This region has no relay yet: run tribctl region enroll.");
+		api_refuse(req, HQ_ERROR_NO_RELAY_TO_REPLACE);
 	} else {
 		struct api_call *c = api_call_create(h, req);
 

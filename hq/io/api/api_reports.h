@@ -6,11 +6,9 @@
 #include "common/io/date.h"
 #include "hq/io/api/api.h"
 
-/* Answer 409 with the words for one of the codes that api_reports.c lists. */
-void api_refuse_report(struct http_request *req, const char *code);
-
 /* The callback of a query that has at most one row, and whose context is the request. Its first column is
- * the answer, unless a second one has the code of a refusal. Without a row the answer is "not found". */
+ * the answer, unless a second one has the name of an error of errors.h. Without a row the answer is
+ * "not found". */
 void api_reply_written(void *req, int err, const PGresult *rows, const char *message);
 
 /* Whether the text is a date or NULL. Else the request has been answered. */

@@ -34,11 +34,7 @@ void api_put_off(struct hqd *h, struct http_request *req)
 
 	if (h->mend->state != MEND_ASKING || h->is_stopping ||
 	    (uint64_t)hq_mono_ms() > h->mend->news_ms + MEND_GRACE_MS + 1000) {
-		api_reply_conflict(
-			req, "books_in_doubt",
-			"总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。",
-			"Headquarters decides nothing until it knows that its books are up to date. "
-			"tribctl doctor says what it waits for.");
+		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
 		return;
 	}
 	p = malloc(sizeof(*p));
@@ -122,8 +118,7 @@ void api_resume_books(struct hqd *h, struct http_request *req, const struct http
 	if (body_result(&b) != CODE_OK)
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	else if (h->mend->state == MEND_SURE)
-		api_reply_conflict(req, "nothing_awaited", "总部运行正常，没有在等待。",
-				   "Headquarters works as usual, and waits for nobody.");
+		api_refuse(req, HQ_ERROR_NOTHING_AWAITED);
 	else
 		resume(h, req, gives_up ? MEND_LEAVE_GIVE_UP : MEND_LEAVE_GO_ON, reason);
 	body_finish(&b);

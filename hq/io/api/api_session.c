@@ -65,8 +65,7 @@ static void on_checked(void *ctx, const char *verifier)
 		}
 		api_reply(c->req, 201, answer);
 	} else {
-		api_reply_unknown(c->req, "wrong_password", "用户名或密码不正确。",
-				  "The name or the password is wrong.");
+		api_refuse(c->req, HQ_ERROR_WRONG_PASSWORD);
 	}
 	free(c);
 }
@@ -143,9 +142,7 @@ void api_sign_out(struct hqd *h, struct http_request *req, const struct http_mat
 	(void)h;
 	(void)m;
 	if (!api_caller(req)->is_signed_in || api_find_user(req, &token) == NULL) {
-		api_reply_conflict(
-			req, "no_session", "该令牌不是登录得到的，请用 tribctl user token 换发。",
-			"This token does not come from signing in. Replace it with tribctl user token.");
+		api_refuse(req, HQ_ERROR_NO_SESSION);
 		return;
 	}
 	*token = (struct user_token){ 0 };

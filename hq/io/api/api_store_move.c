@@ -11,25 +11,6 @@
 #include "hq/io/streams.h"
 #include "hq/io/api/api_store_move.sql.h"
 
-struct conflict {
-	const char *code, *zh, *en;
-};
-
-static const struct conflict no_relay = {
-	"relay_not_enrolled", "目标区域还没有连接过总部的中继：请先让中继入网并启动。",
-	"That region has no relay that has been connected: enrol and start one first."
-};
-static const struct conflict no_room = { "region_full", "目标区域的门店数已达上限。",
-					 "That region has no room for another store." };
-static const struct conflict immovable = {
-	"store_cannot_follow", "该门店的主机还无法自行找到新的中继：请先升级程序，并让它联网一次。",
-	"This store's box could not find its new relay: upgrade it, and let it connect once."
-};
-static const struct conflict had_box = {
-	"store_had_box", "该门店已有主机入网，不能删除。如需停业，请执行 tribctl store close。",
-	"This store has had a box, so it cannot be removed. To end it, run tribctl store close."
-};
-
 struct change {
 	struct book_op op;
 	struct hqd *h;
@@ -37,7 +18,7 @@ struct change {
 	struct http_match match; /* the path: its first part is the store's code */
 	int32_t region;
 	struct sqltext region_text, reason;
-	const struct conflict *conflict; /* why it was refused; NULL: there is no such store */
+	enum hq_error conflict; /* why it was refused; HQ_ERROR_NONE: there is no such store */
 };
 
 /* The store's newest life; NULL: it never had a box. */
@@ -63,8 +44,8 @@ static void add(struct change *c, const char *sql, int n_params)
 
 static void finish(struct change *c, int err, const char *message)
 {
-	if (c->conflict != NULL)
-		api_reply_conflict(c->req, c->conflict->code, c->conflict->zh, c->conflict->en);
+	if (c->conflict != HQ_ERROR_NONE)
+		api_refuse(c->req, c->conflict);
 	else if (err == ERR_STATE)
 		api_reply_error(c->req, CODE_NOT_FOUND, "store", NULL);
 	else if (err < 0)
@@ -76,22 +57,23 @@ static void finish(struct change *c, int err, const char *message)
 
 /* ---- move ---- */
 
-static const struct conflict *conflict_of_move(const struct change *c)
+static enum hq_error conflict_of_move(const struct change *c)
 {
 	const struct hq_region *to = streams_find_region(c->h, c->region);
 	size_t bytes = 0;
 
 	if (to == NULL || to->listen_endpoint[0] == '\0')
-		return &no_relay;
+		return HQ_ERROR_TARGET_HAS_NO_RELAY;
 	for (const struct hq_stream *s = newest_life(c); s != NULL; s = s->older) {
 		/* Any box knows the way back to the relay that it enrolled with. */
 		if (s->is_active && c->region != s->first_region &&
 		    (s->is_immovable || s->down_applied == 0))
-			return &immovable;
+			return HQ_ERROR_STORE_CANNOT_FOLLOW;
 		if (s->region != c->region)
 			bytes += s->certificate_len + ROSTER_ITEM_HEADER_BYTES;
 	}
-	return roster_has_room(c->h, c->region, bytes) ? NULL : &no_room;
+	return roster_has_room(c->h, c->region, bytes) ? HQ_ERROR_NONE :
+							 HQ_ERROR_TARGET_REGION_FULL;
 }
 
 static int prepare_move(struct book_op *op)
@@ -102,7 +84,7 @@ static int prepare_move(struct book_op *op)
 	op->n_statements = 0;
 	add(c, move_store_sql, 3);
 	add(c, ROSTER_RAISE_VERSION, 0);
-	return c->conflict != NULL ? ERR_STATE : 0;
+	return c->conflict != HQ_ERROR_NONE ? ERR_STATE : 0;
 }
 
 static void move_lives(struct hqd *h, struct hq_stream *newest, int32_t to)
@@ -138,10 +120,10 @@ static int prepare_removal(struct book_op *op)
 {
 	struct change *c = op->ctx;
 
-	c->conflict = newest_life(c) != NULL ? &had_box : NULL;
+	c->conflict = newest_life(c) != NULL ? HQ_ERROR_STORE_HAD_HOST : HQ_ERROR_NONE;
 	op->n_statements = 0;
 	add(c, remove_store_sql, 2);
-	return c->conflict != NULL ? ERR_STATE : 0;
+	return c->conflict != HQ_ERROR_NONE ? ERR_STATE : 0;
 }
 
 static void on_removed(struct book_op *op, int err, const char *message)

@@ -114,11 +114,7 @@ void api_set_store(struct hqd *h, struct http_request *req, const struct http_ma
 		body_fail(&b.top, "cutoff_min", CODE_MISSING_FIELD,
 			  "say what to change: name, cutoff_min or time_zone");
 	if (is_sold) {
-		api_reply_conflict(
-			req, "entity_is_fixed",
-			"门店的法人主体不能变更，因为已售储值和已结账的结算单都记在该门店名下。门店转让时，请先闭店，再以新主体和新的门店编号入网。",
-			"A shop's legal entity never changes, because the value that it sold and closed statements "
-			"name the shop. If it is sold, close it, and enrol it with a new code for its new owner.");
+		api_refuse(req, HQ_ERROR_ENTITY_IS_FIXED);
 		free(c);
 	} else if (body_result(&b) != CODE_OK) {
 		api_reply_error(req, b.code, b.param, body_facts(&b));

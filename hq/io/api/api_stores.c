@@ -166,10 +166,7 @@ static void on_issued(void *ctx, int err, const char *message, const char *code,
 	if (err == 0 && region != NULL) {
 		api_reply(c->req, 201, api_store_code(region, c->text, code, expires_ms));
 	} else if (err == ERR_STATE) {
-		api_reply_conflict(c->req, "already_enrolled",
-				   "该门店已有设备入网。更换主机请用 tribctl store replace。",
-				   "This store has its box already. To put a new box in its place, "
-				   "use tribctl store replace.");
+		api_refuse(c->req, HQ_ERROR_STORE_ENROLLED);
 	} else if (err == ERR_INVALID) {
 		api_reply_error(c->req, CODE_BAD_VALUE, "time_zone",
 				json_pack("{s:s}", "detail", SETTINGS_ZONE_WRONG));
@@ -187,26 +184,13 @@ static bool relay_is_known(const struct hq_region *r)
 
 static void refuse_for_relay(struct http_request *req, const struct hq_region *r, int32_t region)
 {
-	char zh[200], en[200];
+	char number[12];
 
-	if (r == NULL || !r->is_enrolled) {
-		snprintf(
-			zh, sizeof(zh),
-			"区域 %d 还没有中继：请执行 tribctl region enroll %d，再用入网码启动中继。",
-			region, region);
-		snprintf(en, sizeof(en),
-			 "Region %d has no relay yet: run tribctl region enroll %d, then start its "
-			 "relay with the code.",
-			 region, region);
-	} else {
-		snprintf(zh, sizeof(zh), "区域 %d 的中继尚未连接过总部：请启动中继后重试。",
-			 region);
-		snprintf(
-			en, sizeof(en),
-			"The relay of region %d has not been connected yet: start it, and try again.",
-			region);
-	}
-	api_reply_conflict(req, "relay_not_enrolled", zh, en);
+	snprintf(number, sizeof(number), "%d", region);
+	if (r == NULL || !r->is_enrolled)
+		api_refuse_with(req, HQ_ERROR_REGION_HAS_NO_RELAY, number);
+	else
+		api_refuse_with(req, HQ_ERROR_RELAY_NEVER_CONNECTED, number);
 }
 
 /* A request that waits until a relay that was just enrolled has connected. */
@@ -291,10 +275,7 @@ void api_enroll_store(struct hqd *h, struct http_request *req, const struct http
 				json_pack("{s:s}", "detail",
 					  "a store code is 1 to 15 letters, digits or '_'"));
 	} else if (!roster_has_room(h, region, ENROLL_CERTIFICATE_MAX)) {
-		api_reply_conflict(req, "region_full",
-				   "该区域的门店数已达上限，请将该门店放入其他区域。",
-				   "This region has no room for another store; put it into another "
-				   "region.");
+		api_refuse(req, HQ_ERROR_REGION_FULL);
 	} else if (relay_is_ready(h, req, m, region)) {
 		struct api_call *c = api_call_create(h, req);
 

@@ -15,13 +15,6 @@
 static const struct body_text tier_text = { 0, ACCOUNT_TYPE_MAX - 1, BODY_ANY };
 static const struct body_text date_text = { 1, DATE_TEXT_BYTES - 1, BODY_PRINTABLE };
 
-static void reply_unknown_tier(struct http_request *req)
-{
-	api_reply_conflict(req, "unknown_tier",
-			   "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。",
-			   "The rules in force have no such tier; tribctl tier list names them.");
-}
-
 /* ---- the tiers ---- */
 
 static json_t *bound_json(const Trib__V1__TierBound *b)
@@ -115,7 +108,7 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 	} else if (after != NULL && account_parse(after, id) < 0) {
 		api_reply_error(req, CODE_BAD_VALUE, "after", NULL);
 	} else if (tier_rank(review_rules(h), tier) == 0) {
-		reply_unknown_tier(req);
+		api_refuse(req, HQ_ERROR_UNKNOWN_TIER);
 	} else {
 		sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
 		snprintf(page, sizeof(page), "%d", PAGE);
@@ -136,8 +129,7 @@ static void on_given(void *ctx, int err, const char *message, const char *tier, 
 	if (err == ERR_NOT_FOUND)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 	else if (err == ERR_UNDERFLOW)
-		api_reply_conflict(c->req, "day_is_over", "等级的截止日期不能早于今天。",
-				   "The tier's last day must be today or later.");
+		api_refuse(c->req, HQ_ERROR_DAY_IS_OVER);
 	else if (err != 0)
 		api_reply_failed(c->req, err, message);
 	else
@@ -175,7 +167,7 @@ void api_set_tier(struct hqd *h, struct http_request *req, const struct http_mat
 	} else if (account_parse(m->arg[0], gift.account) < 0) {
 		api_reply_error(req, CODE_BAD_VALUE, "account", NULL);
 	} else if (gift.tier[0] != '\0' && tier_rank(review_rules(h), gift.tier) == 0) {
-		reply_unknown_tier(req);
+		api_refuse(req, HQ_ERROR_UNKNOWN_TIER);
 	} else {
 		struct api_call *c = api_call_create(h, req);
 

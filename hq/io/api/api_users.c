@@ -114,13 +114,9 @@ static void on_changed(struct book_op *op, int err, const char *message)
 		api_reply(x->req, x->is_new ? 201 : 200,
 			  user_json(users_named(x->values[0].data), token));
 	else if (err == ERR_INVALID && x->is_new)
-		api_reply_conflict(x->req, "user_exists", "已有同名用户。",
-				   "There is a user of this name already.");
+		api_refuse(x->req, HQ_ERROR_USER_EXISTS);
 	else if (err == ERR_STATE)
-		api_reply_conflict(
-			x->req, "user_disabled",
-			"该用户已停用。请先用 tribctl user role 重新指定角色。",
-			"This user is disabled. First give them a role again, with tribctl user role.");
+		api_refuse(x->req, HQ_ERROR_USER_DISABLED);
 	else
 		api_reply_failed(x->req, err, message);
 	change_destroy(x);
@@ -243,9 +239,7 @@ static struct change *own_change_of(struct http_request *req, const char *name)
 		return api_check_rights(req, RIGHT_USERS) ? change_of(req, u) : NULL;
 	if (c->is_signed_in && http_bearer(req) != NULL)
 		return change_of(req, u);
-	api_reply_forbidden(
-		req, "forbidden", "请先用密码登录（--sign-in）。初始密码由管理员设置。",
-		"Sign in with your password for this (--sign-in). The administrator sets your first one.");
+	api_refuse(req, HQ_ERROR_NEEDS_SIGN_IN);
 	return NULL;
 }
 

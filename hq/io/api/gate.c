@@ -157,16 +157,11 @@ bool api_check_rights(struct http_request *req, unsigned rights)
 	if ((rights & ~c->rights) == 0)
 		return true;
 	if (c->kind == CALLER_ADMIN)
-		api_reply_forbidden(
-			req, "forbidden",
-			"已启用双人审批，管理员令牌只能管理用户。请使用个人令牌。",
-			"Now that a second person may approve, the administrator's token only manages people. Use your own token.");
+		api_refuse(req, HQ_ERROR_ADMIN_ONLY_MANAGES_USERS);
 	else if (rights & RIGHT_USERS)
-		api_reply_forbidden(req, "forbidden", "只有管理员令牌可以管理用户。",
-				    "Only the administrator's token manages people.");
+		api_refuse(req, HQ_ERROR_NEEDS_ADMIN);
 	else
-		api_reply_forbidden(req, "forbidden", "您的角色无权执行此操作。",
-				    "Your role does not allow this.");
+		api_refuse(req, HQ_ERROR_ROLE_LACKS_RIGHT);
 	return false;
 }
 
@@ -181,8 +176,7 @@ static bool check_route(struct http_request *req, const struct route *r)
 		return false;
 	if ((r->flags & ROUTE_REGIONAL) || strcmp(c->regions, "all") == 0)
 		return true;
-	api_reply_forbidden(req, "forbidden", "此操作涉及整个连锁，而您只能查看自己的区域。",
-			    "This is about the whole chain, and you see only your own regions.");
+	api_refuse(req, HQ_ERROR_NEEDS_ALL_REGIONS);
 	return false;
 }
 
@@ -241,10 +235,7 @@ void api_on_request(void *ctx, struct http_request *req)
 	if (!is_open && c->kind == CALLER_STRANGER)
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
 	else if (!is_open && c->kind == CALLER_LATE)
-		api_reply_unknown(
-			req, "token_ended",
-			"令牌已到期。请重新登录，或用 tribctl user token 换发。",
-			"This token has ended. Sign in again, or get a new one with tribctl user token.");
+		api_refuse(req, HQ_ERROR_TOKEN_ENDED);
 	else if (r == NULL)
 		api_reply_error(req, why_not, NULL, NULL);
 	else if (check_route(req, r))

@@ -160,18 +160,11 @@ static void carry_out_adjustment(const struct proposal *p)
 	cards_adjust(p->h, &r);
 }
 
-static const struct proposal_obstacle repeated[] = {
-	{ "already_done", "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。",
-	  "You have made this very adjustment within a week. If you mean a second one, give another reason." },
-	{ NULL, NULL, NULL },
-};
-
 const struct proposal_kind balance_proposals = {
 	.name = "account",
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "adjust", NULL },
 	.obstacle_sql = repeated_sql,
-	.obstacles = repeated,
 	.carry_out = carry_out_adjustment,
 };
 

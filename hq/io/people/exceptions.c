@@ -25,21 +25,6 @@ static void read_terms(struct body_scope *s, const char *action, json_t *terms)
 			json_integer(body_int(s, "through", BODY_REQUIRED, 1, INT64_MAX, 0)));
 }
 
-static const struct proposal_obstacle obstacles[] = {
-	{ "already_decided", "该异常已处理完毕。", "This exception is closed already." },
-	{ "holds_no_entry", "该异常没有待入账的流水，只能关闭（close）。",
-	  "This exception holds no entry that could be booked: propose to close it." },
-	{ "holds_an_entry", "该异常有一条流水尚未入账，不能直接关闭；请重新审核或核销。",
-	  "This exception holds an entry that is not booked: judge it anew, or write it off." },
-	{ "no_claim", "只有 store refund 登记的退款申请才能这样处理。",
-	  "Only what tribctl store refund has noted can be refunded." },
-	{ "not_revoked", "只有已吊销主机的流水才能作废；请重新审核或核销。",
-	  "Only an entry of a revoked box can be discarded: judge this one anew, or write it off." },
-	{ "not_first", "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。",
-	  "An earlier entry of this account is in quarantine. Begin with that one: exception show names it." },
-	{ NULL, NULL, NULL },
-};
-
 /* The number of the ledger account that the proposal names; 0: none. */
 static uint32_t bearer_of(const struct proposal *p)
 {
@@ -70,6 +55,5 @@ const struct proposal_kind exception_proposals = {
 	.actions = actions,
 	.read_terms = read_terms,
 	.obstacle_sql = obstacle_sql,
-	.obstacles = obstacles,
 	.carry_out = carry_out,
 };

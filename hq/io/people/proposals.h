@@ -19,12 +19,6 @@ struct proposal { /* an approved one */
 	json_t *terms;
 };
 
-struct proposal_obstacle {
-	const char *
-		code; /* if it is two words, clients get the first, and the query says the second */
-	const char *zh, *en;
-};
-
 struct proposal_kind {
 	const char *name; /* of its subjects */
 	unsigned rights; /* of whoever sees, makes or decides such a proposal */
@@ -37,10 +31,9 @@ struct proposal_kind {
 
 	/* A query of the subject $1 and the action $2; $3 to $6 are kind, terms, reason and proposer;
 	 * $8 says that he decides alone.
-	 * No row: there is no such subject. Else the code
-	 * of the obstacle that forbids the proposal, or null. NULL: that call has checked it. */
+	 * No row: there is no such subject. Else the name of the error (api/errors.h)
+	 * that forbids the proposal, or null. NULL: that call has checked it. */
 	const char *obstacle_sql;
-	const struct proposal_obstacle *obstacles; /* one without a code ends them */
 
 	/* Do it, and then call proposals_carried_out(). It is called again after a failure or a
 	 * restart, so it must not repeat what it has done. */

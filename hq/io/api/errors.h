@@ -1,0 +1,261 @@
+/* The errors that only HQ's API has: one table, with the status and the texts of each. Errors that the tills' API has
+ * too, such as `bad_value`, are in common/io/http/api_error.h. */
+#ifndef TRIB_HQ_ERRORS_H
+#define TRIB_HQ_ERRORS_H
+
+struct http_request;
+
+/* Each error has a name, an HTTP status, the code that clients see, and a Chinese and an English text that say what
+ * to do. Several errors may share a code. A text may have `{}` in place of an argument.
+ *
+ * SQL names an error in lower case and without the prefix: 'bill_closed' is HQ_ERROR_BILL_CLOSED. So search the SQL
+ * too before you rename one. */
+/* clang-format off */
+#define HQ_ERRORS(X) \
+	/* Any call */ \
+	X(HQ_ERROR_DATABASE_BUSY, 503, "database_busy", \
+	  "数据库繁忙，请稍后重试。", \
+	  "The database was busy; try again in a moment.") \
+	X(HQ_ERROR_DATABASE_UNAVAILABLE, 503, "database_unavailable", \
+	  "暂时无法访问数据库，请稍后重试。", \
+	  "The database cannot be reached; try again in a moment.") \
+	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_in_doubt", \
+	  "总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。", \
+	  "Headquarters decides nothing until it knows that its books are up to date. " \
+	  "tribctl doctor says what it waits for.") \
+	X(HQ_ERROR_ANSWER_NOT_KEPT, 409, "already_done", \
+	  "使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。", \
+	  "A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.") \
+	X(HQ_ERROR_OUTCOME_UNKNOWN, 409, "outcome_unknown", \
+	  "该请求仍在处理，或曾被中断。请先查看是否已生效；如未生效，请换一个 Idempotency-Key 重发。", \
+	  "This request is still under way, or it was broken off. Look whether it was done; " \
+	  "if not, send it with a new Idempotency-Key.") \
+	/* Users and their rights */ \
+	X(HQ_ERROR_TOKEN_ENDED, 401, "token_ended", \
+	  "令牌已到期。请重新登录，或用 tribctl user token 换发。", \
+	  "This token has ended. Sign in again, or get a new one with tribctl user token.") \
+	X(HQ_ERROR_WRONG_PASSWORD, 401, "wrong_password", \
+	  "用户名或密码不正确。", \
+	  "The name or the password is wrong.") \
+	X(HQ_ERROR_ADMIN_ONLY_MANAGES_USERS, 403, "forbidden", \
+	  "已启用双人审批，管理员令牌只能管理用户。请使用个人令牌。", \
+	  "Now that a second person may approve, the administrator's token only manages people. " \
+	  "Use your own token.") \
+	X(HQ_ERROR_NEEDS_ADMIN, 403, "forbidden", \
+	  "只有管理员令牌可以管理用户。", \
+	  "Only the administrator's token manages people.") \
+	X(HQ_ERROR_ROLE_LACKS_RIGHT, 403, "forbidden", \
+	  "您的角色无权执行此操作。", \
+	  "Your role does not allow this.") \
+	X(HQ_ERROR_NEEDS_ALL_REGIONS, 403, "forbidden", \
+	  "此操作涉及整个连锁，而您只能查看自己的区域。", \
+	  "This is about the whole chain, and you see only your own regions.") \
+	X(HQ_ERROR_NEEDS_USER_TOKEN, 403, "forbidden", \
+	  "此操作须使用个人令牌，可用 tribctl user add 创建。", \
+	  "This needs a person's own token; tribctl user add makes one.") \
+	X(HQ_ERROR_NEEDS_SIGN_IN, 403, "forbidden", \
+	  "请先用密码登录（--sign-in）。初始密码由管理员设置。", \
+	  "Sign in with your password for this (--sign-in). The administrator sets your first one.") \
+	X(HQ_ERROR_NO_SESSION, 409, "no_session", \
+	  "该令牌不是登录得到的，请用 tribctl user token 换发。", \
+	  "This token does not come from signing in. Replace it with tribctl user token.") \
+	X(HQ_ERROR_USER_EXISTS, 409, "user_exists", \
+	  "已有同名用户。", \
+	  "There is a user of this name already.") \
+	X(HQ_ERROR_USER_DISABLED, 409, "user_disabled", \
+	  "该用户已停用。请先用 tribctl user role 重新指定角色。", \
+	  "This user is disabled. First give them a role again, with tribctl user role.") \
+	/* Proposals */ \
+	X(HQ_ERROR_ALREADY_PROPOSED, 409, "already_proposed", \
+	  "此事已有一项提议，请先批准或驳回。", \
+	  "There is a proposal for this already: approve or reject that one first.") \
+	X(HQ_ERROR_NOT_OWN_PROPOSAL, 403, "forbidden", \
+	  "您只能撤回自己的提议。", \
+	  "You may only take back proposals of your own.") \
+	X(HQ_ERROR_OWN_PROPOSAL, 403, "own_proposal", \
+	  "不能批准自己的提议，须由另一人批准。", \
+	  "You made this proposal: another person must approve it.") \
+	X(HQ_ERROR_PROPOSAL_DECIDED, 409, "already_decided", \
+	  "该提议已有结论。", \
+	  "This proposal has been decided already.") \
+	/* Exceptions */ \
+	X(HQ_ERROR_ALREADY_DECIDED, 409, "already_decided", \
+	  "该异常已处理完毕。", \
+	  "This exception is closed already.") \
+	X(HQ_ERROR_HOLDS_NO_ENTRY, 409, "holds_no_entry", \
+	  "该异常没有待入账的流水，只能关闭（close）。", \
+	  "This exception holds no entry that could be booked: propose to close it.") \
+	X(HQ_ERROR_HOLDS_AN_ENTRY, 409, "holds_an_entry", \
+	  "该异常有一条流水尚未入账，不能直接关闭；请重新审核或核销。", \
+	  "This exception holds an entry that is not booked: judge it anew, or write it off.") \
+	X(HQ_ERROR_NO_CLAIM, 409, "no_claim", \
+	  "只有 store refund 登记的退款申请才能这样处理。", \
+	  "Only what tribctl store refund has noted can be refunded.") \
+	X(HQ_ERROR_NOT_REVOKED, 409, "not_revoked", \
+	  "只有已吊销主机的流水才能作废；请重新审核或核销。", \
+	  "Only an entry of a revoked box can be discarded: judge this one anew, or write it off.") \
+	X(HQ_ERROR_NOT_FIRST, 409, "not_first", \
+	  "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。", \
+	  "An earlier entry of this account is in quarantine. Begin with that one: exception show names it.") \
+	X(HQ_ERROR_NO_CLOSED_TOP_UP, 409, "no_closed_top_up", \
+	  "这不是已停业门店的已入账充值。营业中的门店请自行退款。", \
+	  "This is no booked top-up of a closed store. A store that is open refunds its own.") \
+	/* Regions */ \
+	X(HQ_ERROR_RELAY_ENROLLED, 409, "already_enrolled", \
+	  "该区域已有中继入网，不能再加入第二个。如需更换，请执行 tribctl region replace。", \
+	  "This region has its relay already; a second one cannot join. " \
+	  "To put another in its place, run tribctl region replace.") \
+	X(HQ_ERROR_NO_RELAY_TO_REPLACE, 409, "relay_not_enrolled", \
+	  "该区域还没有中继，请执行 tribctl region enroll。", \
+	  "This region has no relay yet: run tribctl region enroll.") \
+	X(HQ_ERROR_REGION_HAS_NO_RELAY, 409, "relay_not_enrolled", \
+	  "区域 {} 还没有中继：请执行 tribctl region enroll {}，再用入网码启动中继。", \
+	  "Region {} has no relay yet: run tribctl region enroll {}, then start its relay with the code.") \
+	X(HQ_ERROR_RELAY_NEVER_CONNECTED, 409, "relay_not_enrolled", \
+	  "区域 {} 的中继尚未连接过总部：请启动中继后重试。", \
+	  "The relay of region {} has not been connected yet: start it, and try again.") \
+	X(HQ_ERROR_REGION_FULL, 409, "region_full", \
+	  "该区域的门店数已达上限，请将该门店放入其他区域。", \
+	  "This region has no room for another store; put it into another region.") \
+	/* Stores */ \
+	X(HQ_ERROR_STORE_ENROLLED, 409, "already_enrolled", \
+	  "该门店已有设备入网。更换主机请用 tribctl store replace。", \
+	  "This store has its box already. To put a new box in its place, use tribctl store replace.") \
+	X(HQ_ERROR_ENTITY_IS_FIXED, 409, "entity_is_fixed", \
+	  "门店的法人主体不能变更，因为已售储值和已结账的结算单都记在该门店名下。" \
+	  "门店转让时，请先闭店，再以新主体和新的门店编号入网。", \
+	  "A shop's legal entity never changes, " \
+	  "because the value that it sold and closed statements name the shop. " \
+	  "If it is sold, close it, and enrol it with a new code for its new owner.") \
+	X(HQ_ERROR_TARGET_HAS_NO_RELAY, 409, "relay_not_enrolled", \
+	  "目标区域还没有连接过总部的中继：请先让中继入网并启动。", \
+	  "That region has no relay that has been connected: enrol and start one first.") \
+	X(HQ_ERROR_TARGET_REGION_FULL, 409, "region_full", \
+	  "目标区域的门店数已达上限。", \
+	  "That region has no room for another store.") \
+	X(HQ_ERROR_STORE_CANNOT_FOLLOW, 409, "store_cannot_follow", \
+	  "该门店的主机还无法自行找到新的中继：请先升级程序，并让它联网一次。", \
+	  "This store's box could not find its new relay: upgrade it, and let it connect once.") \
+	X(HQ_ERROR_STORE_HAD_HOST, 409, "store_had_box", \
+	  "该门店已有主机入网，不能删除。如需停业，请执行 tribctl store close。", \
+	  "This store has had a box, so it cannot be removed. To end it, run tribctl store close.") \
+	/* Incarnations */ \
+	X(HQ_ERROR_NO_HOST, 409, "no_box", \
+	  "该门店还没有主机入网。生成入网码请用 tribctl store enroll，删除门店请用 tribctl store remove。", \
+	  "This store never had a box. Use tribctl store enroll for a code, or tribctl store remove.") \
+	X(HQ_ERROR_CHANGED_MEANWHILE, 409, "changed_meanwhile", \
+	  "门店状态刚刚发生了变化，请用 tribctl store incarnations 查看后重试。", \
+	  "The store has changed meanwhile. Look at tribctl store incarnations, and try again.") \
+	X(HQ_ERROR_NOTHING_STRANDED, 409, "nothing_stranded", \
+	  "没有这样一台已停用的主机，未做任何更改。请用 tribctl store incarnations 查看。", \
+	  "There is no such old box, so nothing is stranded, and nothing was changed. " \
+	  "See tribctl store incarnations.") \
+	X(HQ_ERROR_RELEASE_NEEDS_APPROVAL, 409, "needs_approval", \
+	  "释放余额须经两人，未做任何更改。请去掉 --release 再执行，然后用 tribctl store release 提议释放。", \
+	  "A release needs two people, so nothing was changed. " \
+	  "Do this without --release, then propose it with tribctl store release.") \
+	X(HQ_ERROR_STORE_CLOSED, 409, "store_closed", \
+	  "该门店已闭店。如重新开业，请用新的门店代码入网。", \
+	  "This store is closed. If it opens again, enrol it with a new code.") \
+	X(HQ_ERROR_NO_HOME, 409, "no_home", \
+	  "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。", \
+	  "The store's cards need a new home, which must be another store with a box.") \
+	X(HQ_ERROR_STORE_IS_ALIVE, 409, "store_is_alive", \
+	  "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。", \
+	  "This store's box was heard within the last minute. Check the code; " \
+	  "if you do want to stop that box for ever, add --yes.") \
+	X(HQ_ERROR_HOST_AMBIGUOUS, 409, "box_ambiguous", \
+	  "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。", \
+	  "Two boxes have that name, so we cannot tell which one you mean. Use tribctl store replace.") \
+	X(HQ_ERROR_NO_SUCH_HOST, 409, "no_such_box", \
+	  "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。", \
+	  "No box of that name waits to go on as this store. Run tribctl doctor on the box to see its name.") \
+	/* Cards and accounts */ \
+	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
+	  "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。", \
+	  "You have made this very adjustment within a week. If you mean a second one, give another reason.") \
+	X(HQ_ERROR_NOTHING_EXPIRED, 409, "nothing_lapsed", \
+	  "该账户没有已作废而可恢复的本金。", \
+	  "No principal of this account has lapsed that could be brought back.") \
+	X(HQ_ERROR_IMPORT_NEEDS_APPROVAL, 409, "needs_approval", \
+	  "导入须经另一人批准，且不能超过批准的金额。", \
+	  "A second person must permit an import, and it must stay within the sums permitted.") \
+	X(HQ_ERROR_UNKNOWN_TIER, 409, "unknown_tier", \
+	  "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。", \
+	  "The rules in force have no such tier; tribctl tier list names them.") \
+	X(HQ_ERROR_DAY_IS_OVER, 409, "day_is_over", \
+	  "等级的截止日期不能早于今天。", \
+	  "The tier's last day must be today or later.") \
+	/* Days, bills and custody */ \
+	X(HQ_ERROR_NO_SUCH_ENTITY, 409, "no_such_entity", \
+	  "没有门店属于该法人。", \
+	  "No shop belongs to that legal entity.") \
+	X(HQ_ERROR_OTHER_MERCHANT, 409, "other_merchant", \
+	  "该商户号未在此渠道登记。如确属本连锁，请先用 tribctl channel set 登记。", \
+	  "This merchant's number is not one of ours at that channel. " \
+	  "If it should be, say so with tribctl channel set.") \
+	X(HQ_ERROR_BILL_AHEAD, 409, "bill_ahead", \
+	  "账单日期尚未到来。", \
+	  "The bill's day has not begun.") \
+	X(HQ_ERROR_OTHER_BILL, 409, "other_bill", \
+	  "该商户当天已导入另一份内容不同的账单。如果那一份有误，请先用 tribctl channel withdraw 撤回。", \
+	  "Headquarters has another bill of this merchant for that day. " \
+	  "If that one is wrong, take it back with tribctl channel withdraw.") \
+	X(HQ_ERROR_BILL_CLOSED, 409, "bill_closed", \
+	  "该账单所在月份已结账，不能撤回。", \
+	  "The month of this bill is closed, so the bill stays.") \
+	X(HQ_ERROR_LINES_LACK, 409, "lines_lack", \
+	  "收到的明细与声明的笔数或金额不符，请重新导入。", \
+	  "The lines that came do not have the count and amount that were announced. Send the bill again.") \
+	X(HQ_ERROR_LINE_TWICE, 409, "line_twice", \
+	  "账单中同一笔交易出现了两次，请重新下载。", \
+	  "The bill has the same transaction twice. Download it again.") \
+	X(HQ_ERROR_NOTHING_TO_EXPLAIN, 409, "nothing_to_explain", \
+	  "没有这一项，或此项没有需要说明的差异。", \
+	  "There is no such item, or nothing open in it that could be explained.") \
+	X(HQ_ERROR_QUARTER_AHEAD, 409, "quarter_ahead", \
+	  "该季度尚未开始。", \
+	  "That quarter has not begun.") \
+	/* Months */ \
+	X(HQ_ERROR_PERIOD_RUNNING, 409, "period_blocked", \
+	  "该月尚未结束：须等所有门店和总部（UTC）的月末营业日都结束后才能结账。", \
+	  "This month still runs. " \
+	  "It can be closed when its last business day is over in every shop, and at headquarters, " \
+	  "whose days end at 00:00 UTC.") \
+	X(HQ_ERROR_PERIOD_BEFORE_OPEN, 409, "period_blocked", \
+	  "更早的月份尚未结账，请按月份顺序结账（可用 tribctl period list 查看）。", \
+	  "An earlier month is still open. Months are closed in their order: see tribctl period list.") \
+	X(HQ_ERROR_PERIOD_CLOSED, 409, "period_closed", \
+	  "该月已结账，账目不再变动。如需更正，请在未结账的月份中处理。", \
+	  "This month is closed, and never changes. Make a correction in the open month.") \
+	X(HQ_ERROR_NEVER_REOPENED, 409, "never_reopened", \
+	  "已结账的月份不能反结账，因为其结算单可能已经付款。如需更正，请在未结账的月份中做退款或余额调整。", \
+	  "A closed month is never reopened, because its statements may have been paid. " \
+	  "Make the correction in the open month, by a refund or an adjustment.") \
+	X(HQ_ERROR_NEEDS_TWO_PEOPLE, 409, "needs_two_people", \
+	  "该月仍有未了事项（见 tribctl period show），须由两人共同结账，但目前没有可以审批的人。", \
+	  "Something lacks in this month: see tribctl period show. " \
+	  "Only two people may close it all the same, and there is nobody who may approve for you.") \
+	/* Recovery */ \
+	X(HQ_ERROR_NOTHING_AWAITED, 409, "nothing_awaited", \
+	  "总部运行正常，没有在等待。", \
+	  "Headquarters works as usual, and waits for nobody.")
+/* clang-format on */
+
+#define X(name, status, code, zh, en) name,
+enum hq_error {
+	HQ_ERROR_NONE,
+	HQ_ERRORS(X)
+};
+#undef X
+
+/* Answer the request with this error, which must not be HQ_ERROR_NONE. */
+void api_refuse(struct http_request *req, enum hq_error error);
+
+/* The same, with `argument` in place of each `{}` of the texts. */
+void api_refuse_with(struct http_request *req, enum hq_error error, const char *argument);
+
+/* Answer with the error that SQL has named. An unknown name is logged, and answered as an internal error. */
+void api_refuse_by_name(struct http_request *req, const char *name);
+
+#endif
