@@ -118,10 +118,11 @@ void api_sign_in(struct hqd *h, struct http_request *req, const struct http_matc
 void api_show_session(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const struct caller *c = api_caller(req);
-	const struct role role = { "admin", "管理员", "Administrator", c->rights, false };
+	struct role role = role_admin;
 	struct user admin = { .role = &role };
 
 	(void)m;
+	role.rights = c->rights;
 	strcpy(admin.name, c->name);
 	api_reply(req, 200,
 		  session_json(h, c->kind == CALLER_ADMIN ? &admin : users_named(c->name)));

@@ -12,6 +12,9 @@ static const struct role roles[] = {
 	{ "auditor", "审计", "Auditor", RIGHTS_TO_READ, false },
 };
 
+const struct role role_admin = { "admin", "管理员", "Administrator", RIGHTS_ALL, false };
+const struct role role_unknown = { "unknown", "未知", "Unknown", 0, false };
+
 const struct role *role_find(const char *name)
 {
 	for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {

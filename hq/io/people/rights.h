@@ -26,6 +26,10 @@ struct role {
 	bool has_regions; /* its people see only their own */
 };
 
+/* Neither of these can be given to a user. `role_admin` describes the administrator's token, whose rights the gate
+ * may narrow. `role_unknown` stands for a role that only a newer version knows. */
+extern const struct role role_admin, role_unknown;
+
 /* NULL: there is no such role. */
 const struct role *role_find(const char *name);
 

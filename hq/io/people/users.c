@@ -29,14 +29,13 @@ enum {
 
 static int read_user(const PGresult *rows, int i, struct user *u)
 {
-	static const struct role of_newer_version = { "unknown", "未知", "Unknown", 0, false };
 	const struct role *role = role_find(pg_text(rows, i, ROLE));
 	const struct user *before = users_named(pg_text(rows, i, NAME));
 
 	snprintf(u->name, sizeof(u->name), "%s", pg_text(rows, i, NAME));
 	snprintf(u->regions, sizeof(u->regions), "%s", pg_text(rows, i, REGIONS));
 	snprintf(u->verifier, sizeof(u->verifier), "%s", pg_text(rows, i, VERIFIER));
-	u->role = role != NULL ? role : &of_newer_version;
+	u->role = role != NULL ? role : &role_unknown;
 	u->rights_ever = (unsigned)pg_int(rows, i, RIGHTS_EVER) | u->role->rights;
 	u->is_disabled = pg_bool(rows, i, IS_DISABLED);
 	u->token.ends_ms = pg_int(rows, i, TOKEN_ENDS);
