@@ -1,52 +1,10 @@
-/* Admin API: what commands do while HQ may not decide, and a person's word to go on. Called by gate.c. */
+/* Admin API: a person's word to go on while HQ may not decide. Called by gate.c. */
 #include <stdlib.h>
 
 #include "common/io/log.h"
 #include "hq/io/api/api.h"
-#include "hq/io/clock.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/mend/mending.h"
-#include "hq/io/streams.h"
-
-#define LOOK_S 0.05
-
-/* ---- commands that decide ---- */
-
-struct put_off {
-	ev_timer timer;
-	struct hqd *h;
-	struct http_request *req;
-};
-
-static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
-{
-	struct put_off *p = w->data;
-
-	(void)loop;
-	(void)revents;
-	api_on_request(p->h, p->req);
-	free(p);
-}
-
-void api_put_off(struct hqd *h, struct http_request *req)
-{
-	struct put_off *p;
-
-	if (h->mend->state != MEND_ASKING || h->is_stopping ||
-	    (uint64_t)hq_mono_ms() > h->mend->news_ms + MEND_GRACE_MS + 1000) {
-		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
-		return;
-	}
-	p = malloc(sizeof(*p));
-	if (p == NULL)
-		abort();
-	*p = (struct put_off){ .h = h, .req = req };
-	ev_timer_init(&p->timer, on_look, LOOK_S, 0.);
-	p->timer.data = p;
-	ev_timer_start(h->loop, &p->timer);
-}
-
-/* ---- going on ---- */
 
 #define SKIPPED_RULES 100u /* versions, which those who are silent may have got */
 

@@ -10,6 +10,7 @@
 #include "hq/io/streams.h"
 
 #define READS_MAX 64 /* that wait for each connection of people */
+#define LOOK_S 0.05
 
 /* ---- who calls ---- */
 
@@ -178,6 +179,42 @@ static bool check_route(struct http_request *req, const struct route *r)
 		return true;
 	api_refuse(req, HQ_ERROR_NEEDS_ALL_REGIONS);
 	return false;
+}
+
+/* ---- commands that decide ---- */
+
+struct put_off {
+	ev_timer timer;
+	struct hqd *h;
+	struct http_request *req;
+};
+
+static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct put_off *p = w->data;
+
+	(void)loop;
+	(void)revents;
+	api_on_request(p->h, p->req);
+	free(p);
+}
+
+void api_put_off(struct hqd *h, struct http_request *req)
+{
+	struct put_off *p;
+
+	if (h->mend->state != MEND_ASKING || h->is_stopping ||
+	    (uint64_t)hq_mono_ms() > h->mend->news_ms + MEND_GRACE_MS + 1000) {
+		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
+		return;
+	}
+	p = malloc(sizeof(*p));
+	if (p == NULL)
+		abort();
+	*p = (struct put_off){ .h = h, .req = req };
+	ev_timer_init(&p->timer, on_look, LOOK_S, 0.);
+	p->timer.data = p;
+	ev_timer_start(h->loop, &p->timer);
 }
 
 /* ---- routing ---- */
