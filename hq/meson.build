@@ -92,7 +92,6 @@ hq_sources = hq_book_statements + files(
   'io/api/errors.c',
   'io/api/gate.c',
   'io/api/daemon_metrics.c',
-  'io/api/routes.c',
   'io/api/api_doctor.c',
   'io/api/api_doctor_backup.c',
   'io/api/api_doctor_books.c',

@@ -17,6 +17,7 @@
 #include "common/io/service.h"
 #include "hq/io/api/api.h"
 #include "hq/io/api/daemon_metrics.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/backup.h"
 #include "hq/io/db/db_clock.h"
@@ -228,7 +229,12 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 		facts_send_due(h);
 }
 
+#define X(method, pattern, handler, rights, flags) { method, pattern, handler, rights, flags },
+static const struct route routes[] = { ROUTES(X){ 0 } };
+#undef X
+
 static const struct hq_up handlers = { .load_sqls = load_sqls,
+				       .routes = routes,
 				       .books_loaded = load_state,
 				       .books_opened = on_books_opened,
 				       .books_grew = on_books_grew,

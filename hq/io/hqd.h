@@ -180,6 +180,7 @@ struct hq_region {
 };
 
 struct down_fresh;
+struct route;
 
 /* Gets the code of a refusal, or else a Signed LifeAnswer. */
 typedef void life_answered(void *ctx, const char *refused, const void *answer, size_t len);
@@ -190,6 +191,9 @@ struct hq_up {
 	/* HQ_LOAD_SQLS statements that run in one pipeline after each connect. Only the last
 	 * HQ_LOAD_RESULTS of them return rows. */
 	const char *const *load_sqls;
+
+	/* The calls of the API, with their handlers. A route without a method ends the table. */
+	const struct route *routes;
 
 	/* The writing connection is open, and these are the results of load_sqls: take over the
 	 * state that the database has. Negative, with the reason in the log, when the database does

@@ -289,12 +289,12 @@ class Roles(OfficeCase):
                 self.assertTrue(text == right and table in text, f"TRIB_WRITE_ROLES=1 writes into {page}:\n{table}")
 
     def test_the_contract_has_each_route_with_its_rights(self):
-        text = pathlib.Path(TOP, "hq/io/api/routes.c").read_text("ascii").replace(
+        text = pathlib.Path(TOP, "hq/io/api/routes.h").read_text("ascii").replace(
             "RIGHTS_TO_READ", "RIGHT_BOOKS RIGHT_SHOPS RIGHT_EXCEPTIONS RIGHT_CARDS RIGHT_RULES")
         self.assertEqual({(op.method, re.sub(r"{\w+}", "{}", op.path)): op.spec["x-rights"]
                           for op in HQ.operations.values()},
                          {(method, path): re.findall(r"right_(\w+)", rest.lower())
-                          for method, path, rest in re.findall(r'{ "(\w+)",\s+"(.*?)",([^}]*)}', text)})
+                          for method, path, rest in re.findall(r'X\("(\w+)", "(.*?)",([^)]*)\)', text)})
 
     def test_a_stranger_gets_only_what_is_open(self):
         for op in HQ.operations.values():

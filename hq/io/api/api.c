@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 

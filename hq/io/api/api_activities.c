@@ -4,7 +4,7 @@
 
 #include "common/core/entry.h"
 #include "common/core/fold.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/api_activities.sql.h"
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "hq/io/api/api_reports.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/api/api_bills.sql.h"
 
 #define NAME_MAX_BYTES 64

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "common/io/log.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/check/check.h"
 #include "hq/io/clock.h"
 

@@ -5,6 +5,7 @@
 #include "common/core/money.h"
 #include "common/io/order_name.h"
 #include "hq/io/api/api_reports.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/api/api_days.sql.h"
 

@@ -9,7 +9,7 @@
 #include "common/io/doctor/daemons.h"
 #include "common/io/doctor/doctor_clocks.h"
 #include "common/io/doctor/examination.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"

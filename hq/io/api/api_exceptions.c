@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/people/exceptions.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/api_exceptions.sql.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/core/entry.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/expiry.h"

@@ -5,7 +5,7 @@
 
 #include "common/core/entry.h"
 #include "common/io/order_name.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/streams.h"
 #include "hq/io/api/api_journal.sql.h"
 

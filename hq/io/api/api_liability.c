@@ -7,6 +7,7 @@
 #include "common/core/money.h"
 #include "common/io/date.h"
 #include "hq/io/api/api_reports.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/books/book.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"

@@ -1,11 +1,11 @@
-/* Finds, shows, edits, exports and forgets members; routes.c has the paths. */
+/* Finds, shows, edits, exports and forgets members; routes.h has the paths. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/config/config.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/streams.h"

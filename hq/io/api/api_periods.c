@@ -5,6 +5,7 @@
 
 #include "common/io/date.h"
 #include "hq/io/api/api_reports.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/finance/statement.h"
 #include "hq/io/api/api_periods.sql.h"
 

@@ -4,6 +4,7 @@
 
 #include "common/io/date.h"
 #include "hq/io/api/api_rules.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/api/api_receipts.sql.h"
 
 static json_t *run_json(struct hqd *h, const PGresult *r, int row)

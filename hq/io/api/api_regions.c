@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/io/encode.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
 #include "hq/io/api/api_regions.sql.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/mend/mending.h"
 

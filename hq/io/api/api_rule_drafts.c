@@ -18,6 +18,7 @@
 #include "common/io/rules/rule_trial.h"
 #include "common/io/rules/rule_words.h"
 #include "hq/io/api/api_rules.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/api/api_receipts.sql.h"
 #include "hq/io/api/api_rule_drafts.sql.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/api/api_store_set.sql.h"

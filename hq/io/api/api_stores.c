@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/io/encode.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/enrolment.h"

@@ -6,7 +6,7 @@
 
 #include "common/core/standing.h"
 #include "common/io/date.h"
-#include "hq/io/api/api.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/down/review.h"
 #include "hq/io/api/api_tiers.sql.h"
 

@@ -219,11 +219,16 @@ void api_put_off(struct hqd *h, struct http_request *req)
 
 /* ---- routing ---- */
 
-static const struct route *find_route(const struct http_request *req, struct http_match *ret,
-				      enum code *ret_why_not)
+bool route_changes(const struct route *r)
+{
+	return strcmp(r->method, "GET") != 0 && !(r->flags & ROUTE_READS);
+}
+
+static const struct route *find_route(const struct hqd *h, const struct http_request *req,
+				      struct http_match *ret, enum code *ret_why_not)
 {
 	*ret_why_not = CODE_NOT_FOUND;
-	for (const struct route *r = routes; r->method != NULL; r++) {
+	for (const struct route *r = h->up->routes; r->method != NULL; r++) {
 		if (!http_path_match(http_path(req), r->pattern, ret))
 			continue;
 		if (strcmp(http_method(req), r->method) == 0)
@@ -258,7 +263,7 @@ void api_on_request(void *ctx, struct http_request *req)
 	struct caller *c = api_caller(req);
 	struct http_match m;
 	enum code why_not;
-	const struct route *r = find_route(req, &m, &why_not);
+	const struct route *r = find_route(h, req, &m, &why_not);
 	bool is_open = r != NULL && (r->flags & ROUTE_OPEN);
 
 	if (monitor_on_request(&h->monitor, req))

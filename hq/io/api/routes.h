@@ -17,15 +17,136 @@ enum route_flag {
 	ROUTE_COSTLY = 1 << 8, /* a report that may keep the database busy for many seconds */
 };
 
+/* Answers the request once, now or later. `m` has the parts of the path that stand for the pattern's `{}`. */
+typedef void api_handler(struct hqd *h, struct http_request *req, const struct http_match *m);
+
 struct route {
 	const char *method, *pattern;
-	api_handler handler;
+	api_handler *handler;
 	unsigned rights; /* the caller needs all of them */
 	unsigned flags;
 };
 
-extern const struct route routes[]; /* one without a method ends them */
-
 bool route_changes(const struct route *r);
+
+/* Every call: its method, its path, its handler, the rights that it needs, and its flags. The first line that matches
+ * a request counts. This list declares the handlers, and hq/run.c builds the gate's table from it. */
+/* clang-format off */
+#define ROUTES(X) \
+	X("GET", "/v1/version", api_show_version, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS) \
+	X("GET", "/v1/health", api_show_health, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS) \
+	X("GET", "/v1/doctor", api_examine, RIGHT_SHOPS, ROUTE_ADMIN | ROUTE_WITHOUT_BOOKS) \
+	X("GET", "/v1/today", api_show_today, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores", api_list_stores, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/store-names", api_list_store_names, 0, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores/{}", api_show_store, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores/{}/lives", api_list_lives, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/accept", api_accept_box, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/release", api_release_store, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/stores/{}/close", api_close_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/enroll", api_enroll_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/settings", api_set_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/move", api_move_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/remove", api_remove_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("POST", "/v1/stores/{}/limit", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/limits", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("POST", "/v1/limits", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/days", api_list_days, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/days/{}/{}", api_show_day, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("POST", "/v1/days/{}/{}/explanation", api_explain_day, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/days/{}/{}/comparison", api_compare_day, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/merchants", api_list_merchants, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/merchants", api_set_merchant, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/bills", api_list_bills, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/bills", api_begin_bill, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/bills/{}/lines", api_add_bill_lines, RIGHT_BOOKS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/bills/{}/match", api_match_bill, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/bills/{}/withdrawal", api_withdraw_bill, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/bill-items", api_list_bill_items, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/bill-items/{}/explanation", api_explain_bill_item, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/regions", api_list_regions, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/regions/{}", api_show_region, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("POST", "/v1/regions/{}/enroll", api_enroll_region, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/regions/{}/replace", api_replace_region, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/accounts/search", api_search_accounts, RIGHT_CARDS, ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE) \
+	X("GET", "/v1/accounts", api_list_accounts, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/accounts/{}", api_show_account, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/accounts/{}/activities", api_list_activities, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/accounts/{}/revive", api_revive_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/accounts/{}/adjust", api_adjust_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/accounts/{}/tier", api_set_tier, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/cards/search", api_search_members, RIGHT_CARDS, ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE) \
+	X("GET", "/v1/accounts/{}/member", api_show_member, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/accounts/{}/member", api_edit_member, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/accounts/{}/member/export", api_export_member, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/accounts/{}/member/forget", api_forget_member, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/accounts/{}/merge", api_merge_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/cards/block", api_card_block, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/unblock", api_card_unblock, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/replace", api_card_replace, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/link", api_card_link, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/pin", api_card_pin, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/import-permits", api_permit_import, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/imports", api_import, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, ROUTE_PRIVATE) \
+	X("GET", "/v1/imports/{}", api_show_import, RIGHT_CARDS, 0) \
+	X("POST", "/v1/imports/{}/back", api_send_back, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/tiers", api_list_tiers, RIGHT_CARDS, 0) \
+	X("GET", "/v1/tiers/accounts", api_list_tier_accounts, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/journal/{}", api_list_journal, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/journal/{}/verify", api_verify_journal, RIGHT_BOOKS, ROUTE_READS) \
+	X("POST", "/v1/books/check", api_check_books, RIGHT_BOOKS, ROUTE_WITHOUT_BOOKS | ROUTE_READS) \
+	X("GET", "/v1/books/checks/{}", api_show_check, RIGHT_BOOKS, ROUTE_WITHOUT_BOOKS) \
+	X("POST", "/v1/books/resume", api_resume_books, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_IN_DOUBT) \
+	X("GET", "/v1/periods", api_list_periods, RIGHT_BOOKS, 0) \
+	X("GET", "/v1/periods/{}", api_show_period, RIGHT_BOOKS, 0) \
+	X("GET", "/v1/periods/{}/vouchers", api_list_vouchers, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("GET", "/v1/liability", api_show_liability, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("GET", "/v1/liability/months", api_list_liability_months, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("GET", "/v1/custody/{}", api_show_custody, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/custody/{}/settings", api_set_custody, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/custody/{}/trace", api_trace_custody, RIGHT_BOOKS, ROUTE_READS) \
+	X("GET", "/v1/custody/{}/accounts", api_list_custody_accounts, RIGHT_BOOKS, ROUTE_LOGGED) \
+	X("GET", "/v1/settlements", api_list_periods, RIGHT_BOOKS, 0) \
+	X("GET", "/v1/settlements/{}", api_show_settlement, RIGHT_BOOKS, 0) \
+	X("GET", "/v1/settlements/{}/debts", api_list_debts, RIGHT_BOOKS, 0) \
+	X("GET", "/v1/settlements/{}/lines", api_list_statement, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("POST", "/v1/session", api_sign_in, 0, ROUTE_OPEN | ROUTE_READS) \
+	X("GET", "/v1/session", api_show_session, 0, ROUTE_REGIONAL) \
+	X("DELETE", "/v1/session", api_sign_out, 0, ROUTE_REGIONAL | ROUTE_READS) \
+	X("DELETE", "/v1/sessions", api_sign_out_everywhere, 0, ROUTE_REGIONAL | ROUTE_READS) \
+	X("GET", "/v1/users", api_list_users, RIGHTS_TO_READ, ROUTE_ADMIN) \
+	/* Books in doubt wait for a person's word, and his token may be lost with them. */ \
+	X("POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_IN_DOUBT) \
+	X("POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_IN_DOUBT) \
+	X("POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_IN_DOUBT) \
+	X("POST", "/v1/users/{}/token", api_renew_token, 0, ROUTE_IN_DOUBT | ROUTE_REGIONAL) \
+	X("POST", "/v1/users/{}/password", api_set_password, 0, ROUTE_IN_DOUBT | ROUTE_REGIONAL | ROUTE_PRIVATE) \
+	X("GET", "/v1/log", api_list_actions, RIGHTS_TO_READ, ROUTE_ADMIN | ROUTE_LOGGED) \
+	X("GET", "/v1/exceptions", api_list_exceptions, RIGHT_EXCEPTIONS, 0) \
+	X("GET", "/v1/exceptions/{}", api_show_exception, RIGHT_EXCEPTIONS, 0) \
+	X("POST", "/v1/refund-claims", api_claim_refund, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/proposals", api_propose, RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/proposals", api_list_proposals, 0, 0) \
+	X("GET", "/v1/proposals/{}/source", api_show_proposed_source, RIGHT_RULES, 0) \
+	X("GET", "/v1/proposals/{}", api_show_proposal, 0, 0) \
+	X("POST", "/v1/proposals/{}/approve", api_approve, RIGHT_APPROVE, 0) \
+	X("POST", "/v1/proposals/{}/reject", api_reject, RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
+	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \
+	X("GET", "/v1/rules", api_list_rules, RIGHT_RULES, 0) \
+	X("GET", "/v1/rules/{}", api_show_rules, RIGHT_RULES, 0) \
+	X("GET", "/v1/rules/{}/source", api_show_rule_source, RIGHT_RULES, 0) \
+	X("POST", "/v1/rule-trials", api_try_rules, RIGHT_RULES, ROUTE_READS) \
+	X("POST", "/v1/rule-drafts", api_store_rule_draft, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/rule-parts", api_store_rule_parts, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/rules", api_publish_rules, RIGHT_RULES | RIGHT_PROPOSE, 0)
+/* clang-format on */
+
+#define X(method, pattern, handler, rights, flags) api_handler handler;
+ROUTES(X)
+#undef X
 
 #endif
