@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "hq/core/incarnation_end.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "hq/io/lives/lives.h"
@@ -71,23 +72,15 @@ void api_list_lives(struct hqd *h, struct http_request *req, const struct http_m
 
 /* ---- their end ---- */
 
-enum verb {
-	REPLACE,
-	REVOKE,
-	ACCEPT,
-	CLOSE,
-	RELEASE
-};
-
 struct ending {
 	struct hqd *h;
 	struct http_request *req;
-	enum verb verb;
+	enum end_verb verb;
 	struct json_body body; /* owns the texts */
 	struct fence fence;
-	const char *home; /* CLOSE; NULL: we choose one */
-	uint32_t incarnation; /* 0: the newest; for RELEASE, all that are not active */
-	uint8_t successor[32]; /* ACCEPT */
+	const char *home; /* END_CLOSE; NULL: we choose one */
+	uint32_t incarnation; /* 0: the newest; for END_RELEASE, all that are not active */
+	uint8_t successor[32]; /* END_ACCEPT */
 	bool is_sure, releases;
 	json_t *answer; /* owned */
 };
@@ -114,7 +107,7 @@ static void answer(struct ending *x, int err, const char *message)
 	if (err != 0)
 		api_reply_failed(x->req, err, message);
 	else
-		api_reply(x->req, x->verb == REPLACE ? 201 : 200, json_incref(x->answer));
+		api_reply(x->req, x->verb == END_REPLACE ? 201 : 200, json_incref(x->answer));
 	finish(x);
 }
 
@@ -136,7 +129,7 @@ static void on_released(void *ctx, int err, const char *message)
 	const struct enroll_issue_store store = { .code = x->fence.life->code,
 						  .is_next_box = true };
 
-	if (err == 0 && x->verb == REPLACE)
+	if (err == 0 && x->verb == END_REPLACE)
 		enroll_issue(x->h, x->fence.life->region, NULL, &store, x->fence.reason, on_issued,
 			     x);
 	else
@@ -182,7 +175,7 @@ static json_t *sum_lives(const struct ending *x, const PGresult *r)
 	for (int i = 0; i < PQntuples(r); i++) {
 		const struct hq_stream *s = life_at(x->h, r, i);
 
-		if ((x->verb == RELEASE && s->is_active) ||
+		if ((x->verb == END_RELEASE && s->is_active) ||
 		    (x->incarnation != 0 && x->incarnation != s->incarnation))
 			continue;
 		last = s;
@@ -220,38 +213,53 @@ static void propose_release(struct ending *x, const PGresult *rows)
 	finish(x);
 }
 
+static enum end_outcome decide(const struct ending *x, const PGresult *rows)
+{
+	return incarnation_end_decide(&(struct end_case){
+		.verb = x->verb,
+		.has_incarnation = x->answer != NULL,
+		.releases = x->releases,
+		.needs_approval = api_needs_approval(x->req),
+		.is_store_closed = strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0,
+		.has_successor_store = x->fence.heir != NULL,
+		.is_alive = x->fence.life != NULL && is_alive(x->fence.life),
+		.is_confirmed = x->is_sure,
+	});
+}
+
 static void on_lives(void *ctx, int err, const PGresult *rows, const char *message)
 {
+	static const enum hq_error errors[] = {
+		[END_NOTHING_STRANDED] = HQ_ERROR_NOTHING_STRANDED,
+		[END_RELEASE_NEEDS_APPROVAL] = HQ_ERROR_RELEASE_NEEDS_APPROVAL,
+		[END_STORE_CLOSED] = HQ_ERROR_STORE_CLOSED,
+		[END_NO_SUCCESSOR_STORE] = HQ_ERROR_NO_HOME,
+		[END_STILL_ALIVE] = HQ_ERROR_STORE_IS_ALIVE,
+	};
 	struct ending *x = ctx;
+	enum end_outcome outcome;
 
 	if (!has_lives(x->h, x->req, err, rows, message)) {
 		finish(x);
 		return;
 	}
 	x->fence.life = life_at(x->h, rows, PQntuples(rows) - 1);
-	if (x->verb != RELEASE && x->incarnation == 0)
+	if (x->verb != END_RELEASE && x->incarnation == 0)
 		x->incarnation = x->fence.life->incarnation;
-	if (x->verb == REVOKE) /* NULL if there is none, and then the answer is NULL too */
+	if (x->verb == END_REVOKE) /* NULL if there is none, and then the answer is NULL too */
 		x->fence.life = streams_find(x->h, x->fence.life->node, x->incarnation);
-	if (x->verb == CLOSE)
+	if (x->verb == END_CLOSE)
 		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
 	x->answer = sum_lives(x, rows);
-	if (x->answer == NULL)
-		refuse(x, HQ_ERROR_NOTHING_STRANDED);
-	else if (x->verb == RELEASE && api_needs_approval(x->req))
-		propose_release(x, rows);
-	else if (x->releases && api_needs_approval(x->req))
-		refuse(x, HQ_ERROR_RELEASE_NEEDS_APPROVAL);
-	else if (x->verb == RELEASE)
-		on_fenced(x, 0, NULL);
-	else if (x->verb != REVOKE && strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0)
-		refuse(x, HQ_ERROR_STORE_CLOSED);
-	else if (x->verb == CLOSE && x->fence.heir == NULL)
-		refuse(x, HQ_ERROR_NO_HOME);
-	else if (is_alive(x->fence.life) && !x->is_sure)
-		refuse(x, HQ_ERROR_STORE_IS_ALIVE);
-	else
+	outcome = decide(x, rows);
+	if (outcome == END_DO_FENCE)
 		lives_fence(x->h, &x->fence, on_fenced, x);
+	else if (outcome == END_DO_RELEASE)
+		on_fenced(x, 0, NULL);
+	else if (outcome == END_PROPOSE_RELEASE)
+		propose_release(x, rows);
+	else
+		refuse(x, errors[outcome]);
 }
 
 static void on_box(void *ctx, int err, const PGresult *rows, const char *message)
@@ -272,7 +280,7 @@ static void on_box(void *ctx, int err, const PGresult *rows, const char *message
 			 on_lives, x);
 }
 
-static struct ending *ending_create(struct hqd *h, struct http_request *req, enum verb verb)
+static struct ending *ending_create(struct hqd *h, struct http_request *req, enum end_verb verb)
 {
 	struct ending *x = malloc(sizeof(*x));
 	const char *text;
@@ -281,7 +289,7 @@ static struct ending *ending_create(struct hqd *h, struct http_request *req, enu
 	if (x == NULL)
 		abort();
 	*x = (struct ending){
-		.h = h, .req = req, .verb = verb, .is_sure = true, .releases = verb == RELEASE
+		.h = h, .req = req, .verb = verb, .is_sure = true, .releases = verb == END_RELEASE
 	};
 	text = http_body(req, &len);
 	body_init(&x->body, text, len);
@@ -301,7 +309,7 @@ static bool is_body_valid(struct ending *x)
 
 void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct ending *x = ending_create(h, req, ACCEPT);
+	struct ending *x = ending_create(h, req, END_ACCEPT);
 	const char *box = body_text(&x->body.top, "box", BODY_REQUIRED,
 				    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 
@@ -311,21 +319,22 @@ void api_accept_box(struct hqd *h, struct http_request *req, const struct http_m
 }
 
 static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
-		  enum verb verb)
+		  enum end_verb verb)
 {
 	struct ending *x = ending_create(h, req, verb);
 	struct body_scope *top = &x->body.top;
 
-	x->fence.is_revoked = verb == REVOKE ||
-			      (verb == REPLACE && body_bool(top, "stolen", BODY_OPTIONAL, false));
-	if (verb == RELEASE || verb == REVOKE)
+	x->fence.is_revoked =
+		verb == END_REVOKE ||
+		(verb == END_REPLACE && body_bool(top, "stolen", BODY_OPTIONAL, false));
+	if (verb == END_RELEASE || verb == END_REVOKE)
 		x->incarnation = (uint32_t)body_int(top, "incarnation", BODY_OPTIONAL, 1,
 						    INCARNATION_MAX, 0);
-	if (verb != RELEASE) {
+	if (verb != END_RELEASE) {
 		x->is_sure = body_bool(top, "yes", BODY_OPTIONAL, false);
 		x->releases = body_bool(top, "release", BODY_OPTIONAL, false);
 	}
-	if (verb == CLOSE)
+	if (verb == END_CLOSE)
 		x->home = body_text(top, "home", BODY_OPTIONAL,
 				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
 	if (is_body_valid(x))
@@ -334,20 +343,20 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	begin(h, req, m, REPLACE);
+	begin(h, req, m, END_REPLACE);
 }
 
 void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	begin(h, req, m, REVOKE);
+	begin(h, req, m, END_REVOKE);
 }
 
 void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	begin(h, req, m, CLOSE);
+	begin(h, req, m, END_CLOSE);
 }
 
 void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	begin(h, req, m, RELEASE);
+	begin(h, req, m, END_RELEASE);
 }
