@@ -11,11 +11,6 @@
 
 #include "hq/io/hqd.h"
 
-/* A statement that the database refuses (ERR_INVALID) unless $1 is a time zone or null. By itself
- * PostgreSQL also takes "CST" and "asia/shanghai", but a shop's box needs the exact name. */
-#define SETTINGS_CHECK_ZONE                                                                        \
-	"SELECT now() AT TIME ZONE coalesce((SELECT name FROM pg_timezone_names WHERE name = $1)," \
-	" CASE WHEN $1 IS NULL THEN 'UTC' ELSE 'no such zone' END)"
 #define SETTINGS_ZONE_WRONG \
 	"must be a name of the time zone database, spelled exactly so: Asia/Shanghai"
 

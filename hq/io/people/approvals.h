@@ -19,11 +19,4 @@ extern const struct proposal_kind balance_proposals;
 /* The subject is a store's code, or "" for all. Terms of the first: at most `amount` and `points`. */
 extern const struct proposal_kind import_proposals, way_back_proposals;
 
-/* Sets the limit of the subject $1 to $2, for the reason $3. */
-#define LIMIT_CHANGE_SQL                                                                              \
-	"WITH u AS (UPDATE trib.store SET away_limit = $2::int8"                                      \
-	" WHERE CASE store WHEN 0 THEN '' ELSE code END = $1 RETURNING store),"                       \
-	" i AS (INSERT INTO trib.limit_change (store, away_limit, reason) SELECT store, $2::int8, $3" \
-	" FROM u) SELECT jsonb_build_object('changed', count(*)) FROM u"
-
 #endif

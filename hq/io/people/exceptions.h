@@ -8,17 +8,8 @@ extern const struct proposal_kind exception_proposals;
 
 /* ---- repair.c ---- */
 
-/* These columns of REPAIR_FROM are the first unbooked entry `u` behind the exception `e`. */
-#define REPAIR_COLUMNS                                                              \
-	"u.exception, u.store, u.incarnation, u.seq, u.account, u.reason, j.bytes," \
-	" CASE WHEN u.exception = e.id THEN trib.held_of(u.store, u.incarnation, u.account) END"
-#define REPAIR_N_COLUMNS 8
-#define REPAIR_FROM                                                                 \
-	" FROM trib.exception e LEFT JOIN LATERAL trib.first_unbooked(e) u ON true" \
-	" LEFT JOIN LATERAL trib.entry_at(u.store, u.incarnation, u.seq) j ON true"
-
-/* By how much that entry exceeds what is held: {"principal", "bonus", "points"}. NULL: it is not the
- * exception's own, or can't be read. */
+/* By how much the entry in REPAIR_COLUMNS (exceptions.sql) exceeds what is held: {"principal", "bonus",
+ * "points"}. NULL: it is not the exception's own, or can't be read. */
 json_t *repair_lacks(const PGresult *rows);
 
 /* Book the quarantined entries of the exception's life and account, in order, up to the first that

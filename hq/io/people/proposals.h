@@ -10,9 +10,6 @@
 #include "hq/io/hqd.h"
 #include "hq/io/people/rights.h"
 
-/* Join this to a statement on hqd.decisions, so that its commit is as safe as those of the books. */
-#define SQL_DURABLY "set_config('synchronous_commit', 'on', true)"
-
 struct proposal { /* an approved one */
 	struct hqd *h;
 	const char *id, *subject, *action, *reason, *proposed_by, *approved_by;
