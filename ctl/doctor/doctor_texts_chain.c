@@ -354,8 +354,8 @@ const struct finding_text doctor_texts_chain[] = {
 	  "The database is an older copy. Headquarters gets the rest back from relays and shops, and decides "
 	  "nothing until then. Shops sell with what they hold.",
 	  "数据库是较旧的副本。总部正从中继和门店取回缺少的部分，在此之前不作任何决定。门店可用本店持有的余额照常收银。",
-	  "Wait while these numbers fall. docs/mishap-set-back.md tells the rest.",
-	  "只要数字在减少，等待即可。详见 docs/mishap-set-back.zh-CN.md。" },
+	  "Wait while these numbers fall. docs/runbooks/restored-database.md tells the rest.",
+	  "只要数字在减少，等待即可。详见 docs/runbooks/restored-database.zh-CN.md。" },
 	{ "books_going_on",
 	  "The books were set back, and headquarters goes on without those who are silent",
 	  "账目已回退，总部在部分节点失联的情况下继续运行",

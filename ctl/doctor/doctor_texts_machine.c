@@ -371,8 +371,10 @@ const struct finding_text doctor_texts_machine[] = {
 	  NULL, NULL, NULL },
 	{ "backup_none", "the database has no backup yet", "数据库还没有备份",
 	  "If its disk fails, the books are gone.", "磁盘一旦损坏，账目就会丢失。",
-	  "Set up trib-backup, as docs/mishap-database.md says. If you keep backups otherwise, set backup_wait_s = 0 in hq.conf.",
-	  "请按 docs/mishap-database.zh-CN.md 配置 trib-backup。如已用其他方式备份，请在 hq.conf 中设置 backup_wait_s = 0。" },
+	  "Set up trib-backup, as docs/runbooks/lost-database.md says. "
+	  "If you keep backups otherwise, set backup_wait_s = 0 in hq.conf.",
+	  "请按 docs/runbooks/lost-database.zh-CN.md 配置 trib-backup。"
+	  "如已用其他方式备份，请在 hq.conf 中设置 backup_wait_s = 0。" },
 	{ "backup_receiver_gone", "the second machine does not get the newest commits",
 	  "最新的提交没有同步到第二台机器",
 	  "Its receiver is away, hangs or lags. Headquarters goes on without it, and takes it back when it has caught up.",

@@ -271,7 +271,7 @@ class Browser:
         self.pictures.mkdir(exist_ok=True)
         (self.pictures / file).write_bytes(picture)
         if os.environ.get("TRIB_WRITE_PICTURES") and \
-                any(f"pictures/{file}" in page.read_text("utf-8") for page in GUIDES.parent.glob("*.md")):
+                any(f"pictures/{file}" in page.read_text("utf-8") for page in GUIDES.parent.rglob("*.md")):
             GUIDES.mkdir(exist_ok=True)
             (GUIDES / file).write_bytes(picture)
 

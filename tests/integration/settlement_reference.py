@@ -1,6 +1,6 @@
-"""The settlement a second time, by SQL over the entries' bytes. It follows docs/settlement.md, and uses neither the
-postings nor headquarters' functions for them. It knows sales, refunds, refunds of top-ups and their reversals, but not
-what headquarters itself books: losses, write-offs and adjustments.
+"""The settlement a second time, by SQL over the entries' bytes. It follows docs/guides/settlement.md, and uses
+neither the postings nor headquarters' functions for them. It knows sales, refunds, refunds of top-ups and their
+reversals, but not what headquarters itself books: losses, write-offs and adjustments.
 
     assert_settled(chain.sql, "2026-12")
 """

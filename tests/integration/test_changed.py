@@ -42,7 +42,7 @@ class Chosen(unittest.TestCase):
         self.assertIn("test_installed", self.chosen("deploy/systemd/common.conf")[1])
 
     def test_a_page_breaks_what_reads_pages(self):
-        unit, integration = self.chosen("docs/shop.md")
+        unit, integration = self.chosen("docs/guides/store.md")
         self.assertEqual(unit, set())
         self.assertIn("test_docs", integration)
         self.assertNotIn("test_store", integration)

@@ -342,7 +342,7 @@ class Pages(ConsoleCase):
         self.assertEqual(self.page.metrics(), {"Sales with a card": yuan(before + 4321 + self.sold_today("0202")),
                                                "Top-ups": "¥1,400.00", "Refunds": "¥0.00", "Owed to customers": "Not known"})
         self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])
-        self.page.look("region-cut-off-relay")
+        self.page.look("region-offline-relay")
         self.page.sign_in("region2")
         wait_until(lambda: shows("0 of 2 shops are complete"), bound=120, every=0.25)
         self.assertEqual(self.page.rows()[0][2], f"≥ {yuan(before)}")

@@ -83,7 +83,7 @@ class Today(ConsoleCase):
         self.page.see("3 of 4 shops are complete")
         self.assertEqual(self.page.rows()[3][2:], ["≥ ¥222.03", "¥0.00", "≥ ¥800.00", "Not known"])
         self.assertEqual(self.page.metrics()["Top-ups"], "≥ ¥2,000.00")
-        self.page.look("shop-cut-off")
+        self.page.look("store-offline")
         self.page.js("document.querySelector('.tasks a[href*=stores]').click()")
         self.page.see("look at the router", ".el-drawer")
         self.page.look("shops-detail")

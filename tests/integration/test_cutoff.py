@@ -1,5 +1,5 @@
 """What a shop does while it is cut off for days: one test for each row of the table in
-docs/till.md.
+docs/guides/till.md.
 
 A test's name begins with the id of its row. libfaketime makes the days pass: the shop's box is
 restarted each day, as if it were switched off at night.
@@ -16,7 +16,7 @@ from unittest import mock
 from harness import TOP, Chain, http as call, wait_until
 from store_case import Shop
 
-DOCS = ("docs/till.md", "docs/till.zh-CN.md")
+DOCS = ("docs/guides/till.md", "docs/guides/till.zh-CN.md")
 ROW = re.compile(r"^\| (C[0-9]+) \|", re.M)
 LIBRARY = "/usr/lib/*/faketime/libfaketime.so.1"
 CHINA = datetime.timezone(datetime.timedelta(hours=8))

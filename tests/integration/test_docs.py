@@ -21,11 +21,11 @@ STAND_INS = {
 
 # Pages in English for people who work on the code. Their commands take minutes or are this suite,
 # so we only check that the programs, options and names in them exist.
-ENGINEERS = [path for path in ("HACKING.md", "docs/benchmarks.md")
+ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md")
              if os.path.exists(os.path.join(TOP, path))]
 
 # Pages that change the machine they are followed on.
-INSTALLING = {"docs/admin.md", "docs/mishap-database.md"}
+INSTALLING = {"docs/guides/admin.md", "docs/runbooks/lost-database.md"}
 
 
 def twin_of(path):
@@ -33,10 +33,15 @@ def twin_of(path):
     return path.replace(".md", ".zh-CN.md")
 
 
+def find(pattern):
+    """The files that match a pattern, from the top folder."""
+    return sorted(glob.glob(pattern, root_dir=TOP, recursive=True))
+
+
 def all_pages():
-    """README and the guides in English, from the top folder."""
-    found = ["README.md", *sorted(glob.glob("docs/*.md", root_dir=TOP))]
-    return [path for path in found if not path.endswith(".zh-CN.md") and path not in ENGINEERS]
+    """README, the guides and the runbooks in English, from the top folder."""
+    found = ["README.md", *find("docs/guides/*.md"), *find("docs/runbooks/*.md")]
+    return [path for path in found if not path.endswith(".zh-CN.md")]
 
 
 def anchors_of(path):
@@ -79,7 +84,7 @@ class Languages(unittest.TestCase):
         said = [e["value"]["error"]["message"] for e in parts["examples"].values()
                 if "error" in e["value"]]
         said += [m for s in parts["schemas"].values() for m in s.get("x-other-messages", [])]
-        for path, language in (("docs/shop.md", "en"), ("docs/shop.zh-CN.md", "zh")):
+        for path, language in (("docs/guides/store.md", "en"), ("docs/guides/store.zh-CN.md", "zh")):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 quoted = re.findall(r"^\| ([^|]+[.。]) \|", f.read(), re.M)
             self.assertEqual(len(quoted), 16)
@@ -106,10 +111,11 @@ class Languages(unittest.TestCase):
                         self.assertRegex(command.text, r"Content-Type: application/json|\$JSON")
 
     def test_links_lead_somewhere(self):
-        for path in [*all_pages(), *map(twin_of, all_pages()), *ENGINEERS]:
+        for path in sorted({*all_pages(), *map(twin_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
+                            *find("docs/**/*.md")}):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 links = re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)", f.read())
-            self.assertTrue(links, path)
+            self.assertTrue(links or path.startswith("docs/internals/"), path)
             for target, anchor in links:
                 there = os.path.normpath(os.path.join(TOP, os.path.dirname(path), target)) \
                     if target else os.path.join(TOP, path)
@@ -173,7 +179,7 @@ class Commands(unittest.TestCase):
     def reader_of(self, path, home):
         """The reader of a page. If the page installs things he gets a machine of his own; else he
         works here, with the programs that were built."""
-        if path == "docs/mishap-database.md" and not shutil.which("barman"):
+        if path == "docs/runbooks/lost-database.md" and not shutil.which("barman"):
             self.skipTest("Barman is not installed")
         if path in INSTALLING:
             there = Machine(type(self))

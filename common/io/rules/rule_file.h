@@ -1,5 +1,5 @@
 /* Reads a rule file as people write it, with all kinds of rules, for pricing and for checking it.
- * docs/rules.md describes the file; rules_json.h reads plain sets, which older shops run too.
+ * docs/guides/rules.md describes the file; rules_json.h reads plain sets, which older shops run too.
  *
  *   text, price lists ── rule_file_read() ──> struct rule_file ── rule_file_book() ──> struct rule_book
  *                                                       └──────── rule_findings() ──> what looks wrong */
