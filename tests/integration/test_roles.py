@@ -40,13 +40,13 @@ def rules():
     return {"rules": json.loads(pathlib.Path(TOP, "deploy/rules/demo-first.json").read_bytes()), **WHY}
 
 
-@action("Look at shops and regions", "查看门店和区域")
+@action("Look at stores and regions", "查看门店和区域")
 def _(_case):
     return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/lives", "stores/0101/limit",
                                        "limits", "regions", "regions/1")]
 
 
-@action("Read the shops' names", "查看门店名称")
+@action("Read the stores' names", "查看门店名称")
 def _(_case):
     return ["GET store-names"]
 
@@ -56,14 +56,14 @@ def _(_case):
     return ["GET doctor"]
 
 
-@action("Enrol and change shops and regions", "门店和区域的入网与变更")
+@action("Enrol and change stores and regions", "门店和区域的入网与变更")
 def _(_case):
     return [("POST stores/0190/enroll", {"region": 1, **WHY}), ("POST stores/0190/move", {"region": 2, **WHY}),
             ("POST stores/0190/remove", WHY), ("POST stores/0101/settings", {"cutoff_min": 0, **WHY}),
             ("POST regions/3/enroll", WHY), ("POST regions/2/replace", WHY)]
 
 
-@action("Replace or revoke a box, close a shop", "更换或吊销主机、闭店")
+@action("Replace or revoke a host, close a store", "更换或吊销主机、闭店")
 def _(case):
     code = case.shop("boss")
     return [(f"POST stores/{code}/accept", {"box": "x", **WHY}, "no_such_box"),
@@ -81,7 +81,7 @@ def _(_case):
     return ["GET journal/0101", "POST journal/0101/verify", "POST books/check", ("GET books/checks/1", None, "not_found")]
 
 
-@action("Look at the shops' days", "查看门店日结")
+@action("Look at the stores' days", "查看门店日结")
 def _(case):
     return ["GET days", f"GET days/0101/{today(case)}"]
 
@@ -220,12 +220,12 @@ def _(case):
             for verb in ("approve", "reject")]
 
 
-@action("List people, read the log", "查看用户和操作日志")
+@action("List users, read the log", "查看用户和操作日志")
 def _(_case):
     return ["GET users", "GET log"]
 
 
-@action("Manage people", "管理用户")
+@action("Manage users", "管理用户")
 def _(_case):
     return [("POST users", {"name": "sun", "role": "support"}), ("POST users/sun/role", {"role": "auditor"}),
             ("POST users/sun/password", {"password": PASSWORD}), ("POST users/sun/token", {"days": 1}),
