@@ -8,8 +8,9 @@ extern const struct proposal_kind exception_proposals;
 
 /* ---- repair.c ---- */
 
-/* By how much the entry in REPAIR_COLUMNS (exceptions.sql) exceeds what is held: {"principal", "bonus",
- * "points"}. NULL: it is not the exception's own, or can't be read. */
+/* The rows begin with REPAIR_COLUMNS of exceptions.sql, which describe an unbooked entry.
+ * By how much that entry exceeds what is held: {"principal", "bonus", "points"}. NULL: it is not the
+ * exception's own, or can't be read. */
 json_t *repair_lacks(const PGresult *rows);
 
 /* Book the quarantined entries of the exception's life and account, in order, up to the first that
