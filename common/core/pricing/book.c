@@ -297,7 +297,7 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 	if (d->kind == RULE_PROMOTION && d->group == GROUP_COUPON)
 		r->coupon = term_add(b, TERM_COUPON, d->id);
 	add_names(b, r, d, n_named);
-	/* Count the prices of each article, and place them later. */
+	/* Count the prices of each article, and store them later. */
 	for (size_t i = 0; i < d->n_listed; i++)
 		b->terms[term_add(b, NAMES_SKU, d->listed[i].sku)].listed.n++;
 }
@@ -329,7 +329,7 @@ static uint8_t choose_list(const struct rule_book *b, const struct rule *r)
 	return chosen;
 }
 
-/* The terms on which a rule hangs; in *ret, which has room for one. */
+/* The terms on which a rule hangs; in *ret, which has space for one. */
 static const uint32_t *hooks_of(const struct rule_book *b, const struct rule *r, uint32_t *ret_one,
 				uint32_t *ret_n)
 {

@@ -1,11 +1,15 @@
-/* The compiled rule set, for the files of this folder.
+/* Defines the compiled form of a rule set, with its index. Only this folder's files include it.
  *
- * Every text that a rule names is a term: a number for (what it is, the text). A receipt's texts are
- * looked up once, and then only numbers are compared.
+ * Every text that a rule names, such as a store code or a SKU, becomes a term: a number for the
+ * pair (type of text, text). Pricing looks up a receipt's texts once, and then compares only
+ * numbers.
  *
- * Each rule hangs on the terms of one list that it names, the one whose terms the fewest rules share:
- * a rule for one shop hangs on that shop, a rule for an article on the article. A receipt looks only
- * at what hangs on its own terms, and of these only at rules whose time it is (`until`). */
+ * The index lists each rule under the terms of one of the rule's lists; the code says that the rule
+ * "hangs on" these terms. It uses the list whose terms the fewest rules share: a rule for one store
+ * hangs on that store, and a rule for one article on that article. Pricing examines only the rules
+ * that hang on the receipt's terms and are valid at the receipt's time (`until`). So it need not
+ * examine thousands of rules for each receipt.
+ */
 #ifndef TRIB_CORE_PRICING_BOOK_H
 #define TRIB_CORE_PRICING_BOOK_H
 
@@ -53,7 +57,7 @@ struct term {
 	struct range listed; /* in `listed`; only of articles */
 };
 
-/* A place of the hash table. */
+/* A slot of the hash table. */
 struct slot {
 	uint32_t tag; /* of the text's hash */
 	uint32_t term; /* plus 1; 0: free */
@@ -91,9 +95,9 @@ uint32_t term_find(const struct rule_book *b, unsigned int what, const char *tex
 uint32_t term_find_hashed(const struct rule_book *b, unsigned int what, const char *text,
 			  uint64_t hash);
 
-/* In a set of many articles a look-up waits for memory four times, and each time for longer than all its
- * instructions take. So the processor is asked for what several look-ups need before the first one
- * begins: step 0 for all, then steps 1 and 2. */
+/* Prefetch the memory that a term look-up will read. In a set of many articles, a look-up has four
+ * cache misses, and each takes longer than all its instructions. So the caller prefetches for
+ * several look-ups before it starts the first: step 0 for all of them, then steps 1 and 2. */
 #define TERM_FETCH_STEPS 3
 void term_fetch(const struct rule_book *b, uint64_t hash, int step);
 

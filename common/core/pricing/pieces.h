@@ -1,10 +1,13 @@
-/* Rules for so many pieces: of three the cheapest is free, any three for 20 yuan. */
+/* Computes quantity promotions, such as "the cheapest of three is free" or "any three for 20
+ * yuan".
+ */
 #ifndef TRIB_CORE_PRICING_PIECES_H
 #define TRIB_CORE_PRICING_PIECES_H
 
 #include "common/core/pricing/run.h"
 
-/* How many pieces the covered lines have at these prices. A piece of 0 fen is none. */
+/* The number of pieces in the covered lines at these prices. Pieces that cost 0 fen do not
+ * count. */
 int64_t pieces_count(const struct run *run, const int64_t *prices);
 
 /* What a rule with `buy` takes off the covered lines at these prices, before any limit. `value` is

@@ -1,23 +1,27 @@
-/* Prices a receipt by rules. Shops and headquarters call the same function, and get the same fen.
+/* Prices a receipt by rules. Stores and HQ call the same function, and get exactly the same result.
  *
  *   definitions (struct rule_def) ── rule_book_build() ──> struct rule_book, once for a rule set
  *   struct cart ── rule_book_price() ──> struct priced, for each receipt
  *
- * A receipt passes five stages, and each sees what the one before left:
+ * A receipt passes through five stages. Each stage works on the result of the one before:
  *
  *   shelf price ─ prices ─> selling price ─ promotions: member, store, coupon ─> cost
  *               ─ points that pay ─> net ─> tenders, and points that are earned on the net
  *
- * PR1  A line never costs less than 0 or than its minimum price; points may pay beneath that.
- * PR2  selling, net, discounts and what points paid add up, for each line and for the receipt.
- * PR3  The index decides which rules are looked at, never what a receipt costs: with `notes` every
- *      rule is looked at, and the result is the same.
- * PR4  Refunds never look at rules (pricing_return_pieces()). All returns of a receipt, in any order
- *      and in any parts, add up to what was paid.
+ * Invariants
+ *   PR1  Prices and promotions never make a line cost less than 0, or less than its minimum price.
+ *        Points may pay for the part below the minimum price.
+ *   PR2  The results add up, for each line and for the whole receipt: the shelf price minus all
+ *        discounts (including those of price rules) minus what points paid equals the net.
+ *   PR3  The index decides only which rules are examined, never what a receipt costs. If the caller
+ *        asks for `notes`, every rule is examined, and the result is the same.
+ *   PR4  Refunds never use rules (pricing_return_pieces()). All returns of a receipt, in any order
+ *        and in any parts, add up to what was paid.
  *
- * Amounts are fen, quantities are thousandths of a piece. Shares are in millionths, so a tenth is
- * 100000. Times are seconds since 1970-01-01T00:00 by the clock on the shop's wall. This folder calls
- * no other one. */
+ * Amounts are in fen, and quantities in thousandths of a piece. Shares are in millionths, so a
+ * tenth is 100000. Times are seconds since 1970-01-01T00:00 in the store's local time. This folder
+ * calls no other folder.
+ */
 #ifndef TRIB_CORE_PRICING_H
 #define TRIB_CORE_PRICING_H
 
@@ -126,7 +130,7 @@ struct rule_def {
 	/* RULE_RATE: `num` points for `den` fen. RULE_MULTIPLIER: the factor num/den. RULE_POINTS_PAY:
 	 * `num` fen for `den` points, and at most the share `value` of what the lines cost. */
 	int64_t num, den;
-	uint8_t hq_percent; /* what headquarters bears of a discount; the rest is the store's */
+	uint8_t hq_percent; /* what HQ bears of a discount; the rest is the store's */
 };
 
 struct rule_book; /* one compiled rule set; never changes */
@@ -137,11 +141,11 @@ size_t rule_book_bytes(const struct rule_def *defs, size_t n);
 
 /* Compile definitions into mem, which must be zeroed, aligned to 16 bytes, and have
  * rule_book_bytes(). The book lies in mem and borrows nothing from defs. The definitions must hold
- * what the comments above say; rule_file.h reads and checks those of people. */
+ * what the comments above say; rule_file.h reads and checks the definitions that users write. */
 const struct rule_book *rule_book_build(const struct rule_def *defs, size_t n, uint64_t version,
 					void *mem);
 
-/* A rule's id by its number, which is its place in `defs`. */
+/* A rule's id by its number, which is its index in `defs`. */
 const char *rule_book_id(const struct rule_book *b, uint32_t rule);
 size_t rule_book_count(const struct rule_book *b);
 /* Whether the book has a rule points_pay, and whether any rule asks for a birthday, or for a
@@ -190,7 +194,7 @@ struct priced_line {
 	int64_t rate_num, rate_den; /* points earned for a fen */
 };
 
-/* Why a rule did nothing. The first that holds is told. */
+/* Why a rule did not apply. The first reason that holds is reported. */
 enum price_why {
 	WHY_NONE, /* it applied */
 	WHY_TIME,
@@ -216,7 +220,7 @@ struct priced {
 	struct priced_line *lines; /* as many as the receipt has */
 	struct price_discount *discounts;
 	size_t max_discounts;
-	struct price_note *notes; /* by rule, for prices and promotions; NULL: don't tell why */
+	struct price_note *notes; /* by rule, for prices and promotions; NULL: no reasons wanted */
 
 	uint64_t version; /* of the rule set */
 	size_t n_discounts; /* in the order in which they were given */
@@ -229,8 +233,8 @@ struct priced {
  * nothing. Needs some 64 KiB of stack. */
 int MUST_CHECK rule_book_price(const struct rule_book *b, const struct cart *r, struct priced *ret);
 
-/* True if time, place, customer and tender are what the i-th top-up rule asks for. The cart has no
- * lines and no coupons, and one tender. */
+/* True if time, location, customer and tender are what the i-th top-up rule asks for. The cart has
+ * no lines and no coupons, and one tender. */
 bool rule_book_gives(const struct rule_book *b, size_t i, const struct cart *r);
 
 /* "below_min" for WHY_BELOW_MIN. */

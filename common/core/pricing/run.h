@@ -1,4 +1,4 @@
-/* The state of one receipt while it is priced, for the files of this folder. */
+/* Holds the state of one receipt while it is priced. Only this folder's files include it. */
 #ifndef TRIB_CORE_PRICING_RUN_H
 #define TRIB_CORE_PRICING_RUN_H
 
@@ -43,8 +43,8 @@ enum price_why match_rule(struct run *run, const struct rule *rule);
 int MUST_CHECK run_add_discount(struct run *run, const struct rule *rule, size_t line,
 				int64_t amount);
 
-/* Keep why a rule does nothing, if anybody wants to know. If it has a discount in the end, that
- * counts instead. */
+/* Record why a rule does not apply, if the caller asked for notes. If the rule gives a discount in
+ * the end, the note is cleared. */
 void run_note(struct run *run, const struct rule *rule, enum price_why why, int64_t lacks);
 
 /* The stages. */

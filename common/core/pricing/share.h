@@ -1,4 +1,6 @@
-/* Arithmetic of prices: products of 128 bits, rounding, and how a sum is spread over lines. */
+/* Provides the arithmetic of pricing: 128-bit products, rounding, and spreading a sum over
+ * lines.
+ */
 #ifndef TRIB_CORE_PRICING_SHARE_H
 #define TRIB_CORE_PRICING_SHARE_H
 
@@ -42,9 +44,9 @@ static inline int64_t most(int64_t a, int64_t b)
 }
 
 /* Spread `sum` over n <= PRICING_MAX_LINES lines by weight: each part is rounded down, and the fen
- * that are left go to the largest remainders, of equal ones to the earlier line. A line whose part is
- * above its limit gets the limit, and the rest is spread anew over the others. The limits (NULL: the
- * weights) must have room for the sum. */
+ * that are left go to the largest remainders, of equal ones to the earlier line. A line whose part
+ * is above its limit gets the limit, and the rest is spread anew over the others. The limits (NULL:
+ * the weights) must have space for the sum. */
 void share_spread(int64_t sum, const int64_t *weights, const int64_t *limits, size_t n,
 		  int64_t *ret_parts);
 
