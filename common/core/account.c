@@ -350,7 +350,7 @@ int account_fold(struct account *a, const Trib__V1__Entry *e)
 
 	if (r < 0)
 		return r;
-	/* First take, which may empty slices: then a full account has room for what is given. */
+	/* First take, which may empty slices: then a full account has space for what is given. */
 	apply_effects(a, e, true);
 	apply_effects(a, e, false);
 	a->points_owed += e->points_owed;

@@ -1,15 +1,22 @@
-/* One account as a node sees it: the slices held there, and the points that the member owes.
+/* Holds one account as a node sees it: the slices that the node holds, and the member's points
+ * debt.
+ *
+ * A node is a store or HQ. A top-up issues a lot, and the lot's value is split into slices that
+ * different nodes hold. A node spends only its own slices, so a card cannot be overdrawn while
+ * stores are offline.
  *
  *   lot ──────┬─ slice at store A      issued - consumed - expired - refunded
  *             ├─ slice at store B        = sum of slices + in transit + stranded
  *             └─ slice in HQ's pool
  *
  * Invariants
- *   A1  every slice has principal >= 0 and bonus >= 0 (design invariant 2)
- *   A2  a lot and unit stand at most once in slices[]
- *   A3  slices[] is sorted by (unit, next expiry, issued_ms, lot): the order in which sales take them
- *   A4  points_owed >= 0; this debt is not in slices[]
- *   A5  a slice of value or uses holds at most what was issued of its lot; no field passes HELD_MAX
+ *   A1  Every slice has principal >= 0 and bonus >= 0 (design invariant 2).
+ *   A2  Each pair of lot and unit appears at most once in `slices[]`.
+ *   A3  `slices[]` is sorted by (unit, next expiry, issued_ms, lot). Sales take slices in this
+ *       order.
+ *   A4  `points_owed` >= 0. The debt is kept only in that field, never as a negative slice.
+ *   A5  A slice of value or uses holds at most what its lot was issued with. No amount exceeds
+ *       HELD_MAX, so the sum of all slices fits int64.
  */
 #ifndef TRIB_CORE_ACCOUNT_H
 #define TRIB_CORE_ACCOUNT_H
@@ -35,8 +42,9 @@ struct slice {
 	int64_t lot;
 	int32_t unit; /* Trib__V1__Unit */
 	int32_t issuer; /* node, as the lot's number says; 0 for points */
-	/* Last days to spend it, days since 1970-01-01, or LOT_NEVER. Of value, `expires` is that of
-	 * the bonus alone: what a member paid lapses later or never. */
+	/* The last days on which the slice can be spent: days since 1970-01-01, or LOT_NEVER. For
+	 * stored value, `expires` applies only to the bonus; the principal expires later or
+	 * never. */
 	int32_t expires, principal_expires;
 	int64_t issued_ms;
 	int64_t issued_principal, issued_bonus; /* of the whole lot; 0 for points */
@@ -51,8 +59,8 @@ enum account_status {
 	ACCOUNT_CLOSED = 3
 };
 
-enum account_member { /* whether somebody is named as its owner; journals keep the numbers */
-	ACCOUNT_MEMBER_UNKNOWN = 0, /* it was opened by a version that did not tell */
+enum account_member { /* whether a member owns it; the numbers are stored in journals */
+	ACCOUNT_MEMBER_UNKNOWN = 0, /* opened by a version that did not record this */
 	ACCOUNT_WITHOUT_MEMBER = 1,
 	ACCOUNT_WITH_MEMBER = 2
 };
@@ -61,13 +69,13 @@ struct balance {
 	int64_t principal, bonus, points, uses;
 };
 
-/* What HQ has told of an account in CardFacts. */
+/* What HQ has reported about an account's cards, in CardFacts. */
 struct account_cards {
 	bool is_merged, is_sent_back, needs_pin;
 	uint8_t merged_into[ACCOUNT_ID_BYTES];
-	char old_system[16]; /* "": its money is with us */
+	char old_system[16]; /* "": the money is in this system */
 	uint64_t pin_no;
-	int64_t placed_ms; /* when HQ placed value here that nobody had wanted; 0: never */
+	int64_t placed_ms; /* when HQ granted value to this store without a want; 0: never */
 };
 
 struct account {
@@ -79,11 +87,11 @@ struct account {
 	uint8_t birth_month, birth_day; /* of its member, from 1; 0: not known here */
 	bool is_first_purchase; /* its next sale is known to be its first one */
 	bool has_bought; /* a sale of it is known; if neither is set, we don't know */
-	uint64_t tier_no; /* of HQ's last decision that we heard of: see standing.h */
+	uint64_t tier_no; /* number of HQ's last tier decision known here: see standing.h */
 	uint64_t tier_seq; /* our last top-up that gave a tier; 0: none */
 	int64_t points_owed;
 	char home_store[16]; /* "": this store */
-	int64_t facts_as_of_ms; /* when HQ last told of the account; 0: never */
+	int64_t facts_as_of_ms; /* when HQ last reported on the account; 0: never */
 	uint64_t facts_down_seq; /* where the down log ended at that time */
 	struct balance elsewhere; /* what other nodes held then, and what went to HQ since */
 	struct account_cards cards;
@@ -95,17 +103,17 @@ struct account {
  * replaced by "default". */
 void account_init(struct account *a, const uint8_t id[ACCOUNT_ID_BYTES], const char *type);
 
-/* Whether a shop returns all that it holds of the account. */
+/* True if a store must return all that it holds of the account to HQ. */
 static inline bool account_is_leaving(const struct account *a)
 {
 	return a->cards.is_merged || a->cards.is_sent_back;
 }
 
-/* True if the member's birthday is known, and is `today` (days since 1970-01-01). Who was born on
- * 29 February has it on the 28th in other years. */
+/* True if the member's birthday is known, and is `today` (days since 1970-01-01). A birthday on 29
+ * February counts on the 28th in years without a leap day. */
 bool account_has_birthday(const struct account *a, int32_t today);
 
-/* What of the slice can still be spent on `today`. */
+/* The part of a slice that has not expired on `today`. */
 struct slice_live {
 	int64_t principal, bonus;
 };
@@ -117,8 +125,8 @@ bool slice_has_expired(const struct slice *s, int32_t today);
 /* Sums of what is held and spendable on `today` (days since 1970-01-01). */
 void account_balance(const struct account *a, int32_t today, struct balance *ret);
 
-/* Principal and bonus of the whole account as far as this node knows: what is spendable here, and
- * what is elsewhere. */
+/* Principal plus bonus of the whole account, as far as this node knows: what is spendable here,
+ * plus what other nodes hold. */
 int64_t account_total_known(const struct account *a, int32_t today);
 
 /* The slice of (unit, lot), or NULL. */

@@ -1,7 +1,9 @@
-/* A bump allocator over a caller's buffer. It bounds the memory for unpacking a peer's bytes.
+/* A bump allocator over a caller's buffer. It limits the memory for unpacking a peer's message.
  *
- * protobuf-c can need 72 times the size of a hostile input. With an arena, unpacking such an input
- * fails when the buffer is full. One reset frees everything. */
+ * For a hostile input, protobuf-c can allocate 72 times the input's size. With an arena, unpacking
+ * such an input fails when the buffer is full. Allocations are not freed one by one: arena_reset()
+ * frees all of them.
+ */
 #ifndef TRIB_CORE_ARENA_H
 #define TRIB_CORE_ARENA_H
 

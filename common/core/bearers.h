@@ -1,4 +1,8 @@
-/* Who bears a lot's gift: headquarters, the lot's issuer, and for the rest the store that sells. */
+/* Splits the cost of a lot's bonus between the parties that pay for it, its bearers.
+ *
+ * When a customer spends bonus, somebody must bear the cost. The lot's terms name HQ's part and the
+ * part of the store that issued the lot. The store that makes the sale bears the rest.
+ */
 #ifndef TRIB_CORE_BEARERS_H
 #define TRIB_CORE_BEARERS_H
 
@@ -7,13 +11,14 @@
 
 #include "entry.pb-c.h"
 
-/* Their parts of the whole gift, in hundredths of a fen: each rule's bonus times its percent. So
- * nothing is rounded where rules with different bearers give to one lot. */
+/* The parts of a lot's whole bonus that HQ and the issuer bear, in hundredths of a fen: the sum of
+ * each rule's bonus times its percent. This unit avoids rounding when rules with different bearers
+ * add bonus to the same lot. */
 struct bearers {
 	int64_t hq, issuer;
 };
 
-struct borne { /* their parts of some of the gift, in fen */
+struct borne { /* their parts of some of the bonus, in fen */
 	int64_t hq, issuer;
 };
 
@@ -22,14 +27,15 @@ static inline bool bearers_are_named(struct bearers b)
 	return b.hq != 0 || b.issuer != 0;
 }
 
-/* Read them from a lot's terms, which may be NULL; and write them there. */
+/* Read the bearers from a lot's terms, which may be NULL, or write them into the terms. */
 struct bearers bearers_of(const Trib__V1__LotTerms *t);
 void bearers_put(Trib__V1__LotTerms *t, struct bearers b);
 
-/* True if no part is below 0, and both together are at most the gift. */
+/* True if no part is below 0, and both together are at most the bonus. */
 bool bearers_are_sound(const Trib__V1__LotTerms *t);
 
-/* What they bear if `used` of the lot's gift is used, each rounded down. t is sound, or NULL. */
+/* What HQ and the issuer bear when `used` fen of the lot's bonus are spent, each rounded down. t
+ * must pass bearers_are_sound(), or be NULL. */
 struct borne bearers_bear(const Trib__V1__LotTerms *t, int64_t used);
 
 #endif

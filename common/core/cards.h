@@ -1,10 +1,11 @@
-/* Cards: their states, how a request about one ends, and the numbers that we make ourselves.
+/* Defines the states of a card, the outcomes of a request to change one, and our card numbers.
  *
  *   ACTIVE <──unblock── BLOCKED
  *     │ └─────block──────^ │
  *     └───> REPLACED <─────┘
  *
- * A card is named by the keyed hash of its number, account_id(). */
+ * A card is identified by the keyed hash of its number: see account_id().
+ */
 #ifndef TRIB_CORE_CARDS_H
 #define TRIB_CORE_CARDS_H
 
@@ -38,7 +39,7 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_NEW_EXISTS,
 	CARD_TOO_MANY,
 	CARD_IN_OLD_SYSTEM,
-	CARD_NEEDS_PIN, /* it is missing, or not found right */
+	CARD_NEEDS_PIN, /* the PIN is missing, or was not verified as right */
 	CARD_NEEDS_SUPPORT,
 	CARD_TOO_OFTEN,
 	CARD_NEEDS_INTO_PIN,
@@ -46,20 +47,22 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 };
 
 struct card_refusal {
-	enum code code; /* CODE_OK: it is none */
+	enum code code; /* CODE_OK: not a refusal */
 	const char *param, *detail; /* static, or NULL */
 };
 
-/* What the caller is told. An outcome that this version does not know counts as CARD_UNDECIDED. */
+/* The error to return to the caller for an outcome. An outcome that this version does not know
+ * counts as CARD_UNDECIDED. */
 struct card_refusal card_refusal_of(uint32_t outcome);
 
 /* "block" and so on; static. */
 const char *card_action_name(Trib__V1__CardAction action);
 
-/* The digit that belongs behind these n digits. */
+/* The Luhn check digit for these n digits. */
 char card_check_digit(const char *digits, size_t n);
 
-/* Whether the number has the form of ours, but not their check digit. Others are never mistyped. */
+/* True if the number has the form of the numbers that we generate, but a wrong check digit. False
+ * for every number of another form. */
 bool card_is_mistyped(const char *card_no);
 
 #endif

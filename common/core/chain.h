@@ -1,4 +1,7 @@
-/* The hash chain over a stream's items.
+/* Computes the hash chain over the items of a stream (a journal or a down log).
+ *
+ * Each head depends on all items before it. So a signature on one head covers the whole stream up
+ * to there, and a changed, missing or reordered item gives a different head.
  *
  *   certificate ──seed──> head(0) ──item 1──> head(1) ──item 2──> head(2) …
  *
@@ -12,7 +15,7 @@
 
 #define HEAD_BYTES 32
 
-/* A place in a stream: after `seq` items, the head is `head`. */
+/* A position in a stream: after `seq` items, the head is `head`. */
 struct position {
 	uint64_t seq;
 	uint8_t head[HEAD_BYTES];

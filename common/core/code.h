@@ -1,5 +1,8 @@
-/* The codes by which the cores refuse a till's command: each has its word in the till's API and its
- * HTTP status. The list is closed. The texts for people are in common/io/http/api_error.c. */
+/* Lists the error codes with which the cores refuse a till's command.
+ *
+ * Each code has a name in the till's API and an HTTP status. The cores return no other codes. The
+ * messages for users are in common/io/http/api_error.c.
+ */
 #ifndef TRIB_CORE_CODE_H
 #define TRIB_CORE_CODE_H
 

@@ -49,7 +49,7 @@ static size_t find(const struct day_sum *s, const struct day_sum_cell *key)
 	return low;
 }
 
-/* Add x to the cell with its key, or insert it as a new cell, for which there must be room. */
+/* Add x to the cell with its key, or insert it as a new cell, for which there must be space. */
 static int add_cell(struct day_sum *s, const struct day_sum_cell *x)
 {
 	size_t i = find(s, x);
@@ -153,7 +153,7 @@ static int64_t stored_value_of(const struct fold *f)
 	return sum;
 }
 
-/* Entries of all lives of a shop in one row of numbers. */
+/* Combine incarnation and seq into one number, which orders the entries of all incarnations. */
 static uint64_t seq_of(uint32_t incarnation, uint64_t seq)
 {
 	return ((uint64_t)incarnation << 32) + seq;

@@ -1,5 +1,7 @@
-/* Sums the entries of a business day: into HQ's day totals, split by operator, and into the two
- * figures that are compared with the till's own books.
+/* Sums the entries of one business day, for the day's seal.
+ *
+ * The results are the day totals, split by operator, and two figures that are compared with the
+ * till's own records: stored value and orders. A cell is the total for one key.
  *
  *   entry ──fold_entry──> day totals ──┬──> cells (kind, tender, unit, operator)
  *                                      └──> stored value, orders
@@ -10,18 +12,21 @@
  *                  the same day cancelled. A cancel is not an order itself, and a cancel of an
  *                  order that never arrived changes nothing
  *
- * An entry counts only in the figures of its own day. So if a sale of yesterday is cancelled today,
- * it stays in yesterday's figures, and its money is taken off today's stored value.
+ * An entry counts only in the figures of its own day. If yesterday's sale is cancelled today, the
+ * sale stays in yesterday's figures, and its amount is subtracted from today's stored value.
  *
  * Invariants
- *   D1  over all operators, a cell is the sum of the entries' day totals
- *   D2  all cells of an operator are listed under the operator's name, or none; operators for whom
- *       there is no room are added up under the name ""
- *   D3  cells are in the order of kind, tender, unit, operator; no operator and "" come first
- *   D4  the totals fit an entry: at most DAY_SUM_MAX_CELLS cells, and DAY_SUM_MAX_BYTES after
- *       day_sum_fill()
- *   D5  the result depends only on the entries and their order. Never change how it is computed:
- *       old seals are checked against it for ever */
+ *   D1  For each kind, tender and unit, the cells of all operators add up to the sum of the
+ *       entries' day totals.
+ *   D2  Either all cells of an operator are listed under the operator's name, or none is. Operators
+ *       that do not fit are added up under the name "".
+ *   D3  Cells are sorted by kind, tender, unit and operator. Cells without an operator and those of
+ *       "" come before the named operators.
+ *   D4  The totals fit into one entry: there are at most DAY_SUM_MAX_CELLS cells, and they take at
+ *       most DAY_SUM_MAX_BYTES after day_sum_fill().
+ *   D5  The result depends only on the entries and their order. Never change how it is computed:
+ *       old seals are verified against this computation, and would no longer match.
+ */
 #ifndef TRIB_CORE_DAY_SUM_H
 #define TRIB_CORE_DAY_SUM_H
 
@@ -51,7 +56,8 @@ struct day_sum_cell {
 };
 
 struct day_sum {
-	uint64_t first_seq, last_seq; /* of the entries added, with their lives; 0: none was */
+	/* of the entries added, with their incarnations; 0: none yet */
+	uint64_t first_seq, last_seq;
 	size_t n_gaps; /* between them, where the entries of other days are */
 	struct {
 		uint64_t first_seq, last_seq;
@@ -68,14 +74,14 @@ struct day_sum {
 
 void day_sum_init(struct day_sum *s);
 
-/* Add the next entry of the day; those of earlier lives come first. *ret_stored_value is its share of
- * the stored value. ERR_INVALID: fold_entry() refuses it, and nothing has changed. After ERR_OVERFLOW
- * the sum must not be used any more. */
+/* Add the next entry of the day; those of earlier incarnations come first. *ret_stored_value is its
+ * share of the stored value. ERR_INVALID: fold_entry() refuses it, and nothing has changed. After
+ * ERR_OVERFLOW the sum must not be used any more. */
 int MUST_CHECK day_sum_add(struct day_sum *s, const Trib__V1__Entry *e, int64_t *ret_stored_value);
 
-/* Fill in the totals of a seal, in memory of `a`; the names stay in s, which must live as long. If
- * the entry has no room for all operators, the last ones to appear are added to "" first.
- * ERR_FULL: the arena is full. */
+/* Fill in the totals of a seal, in memory of `a`; the names stay in s, which must outlive the
+ * result. If the entry has no space for all operators, the last ones to appear are added to ""
+ * first. ERR_FULL: the arena is full. */
 int MUST_CHECK day_sum_fill(struct day_sum *s, struct arena *a, Trib__V1__DaySealed *ret);
 
 #endif

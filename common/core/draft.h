@@ -1,4 +1,8 @@
-/* Builds the parts of an entry that all decisions of till.h need: effects, points, tenders. */
+/* Builds the parts that entries of several kinds have: slice effects, points and tenders.
+ *
+ * The decisions of till.h collect an entry's effects in a `struct draft`, and then call
+ * draft_finish(). That function checks that the account would accept the entry (T2).
+ */
 #ifndef TRIB_CORE_DRAFT_H
 #define TRIB_CORE_DRAFT_H
 
@@ -7,12 +11,12 @@
 /* Facts of the account before the operation: available_here, total, points_held. */
 struct till_facts draft_facts(const struct account *acc, int32_t today);
 
-/* The code for an account that lacks value, as far as this node knows.
- * CODE_INSUFFICIENT_HERE: its home store or HQ may know of more. CODE_INSUFFICIENT_BALANCE:
- * not so, or HQ just told the total. */
+/* The error code for an account that lacks value at this node. CODE_INSUFFICIENT_HERE: the
+ * account's home store or HQ may know of more value. CODE_INSUFFICIENT_BALANCE: no other node can
+ * know of more, or HQ has just reported the total. */
 enum code draft_shortage(const struct till_context *t, const struct account *acc);
 
-/* The operation's need: the points that it wants and this node lacks. */
+/* The need (till.h) for the points that the operation requires and this node lacks. */
 struct till_need draft_need_points(const struct till_facts *facts, bool takes_less);
 
 /* True if e is an entry of this account. */
@@ -24,7 +28,8 @@ struct draft_customer {
 	bool is_birthday, is_first_purchase;
 };
 
-/* Entries are for ever, so a birthday is only told if a rule of the set asks for it. ERR_FULL. */
+/* Collect the customer's attributes for an entry. Entries are never deleted, so the entry records a
+ * birthday only if a rule of the set depends on it. ERR_FULL. */
 int MUST_CHECK draft_customer(const struct till_context *t, const struct account *acc,
 			      struct arena *a, struct draft_customer *ret);
 
@@ -36,7 +41,7 @@ struct draft {
 	int64_t points_owed; /* the change */
 };
 
-/* Start a draft with room for cap effects. ERR_FULL. */
+/* Start a draft with space for cap effects. ERR_FULL. */
 int MUST_CHECK draft_init(struct draft *d, struct arena *a, size_t cap);
 
 /* Add an effect on (unit, lot). terms is in arena memory, or NULL. ERR_FULL. */
@@ -59,7 +64,7 @@ enum points_order {
 };
 
 /* Take points (>= 0) from the slices that are held here and not expired. *ret_rest is what could
- * not be taken. The draft needs room for all slices of the account. ERR_FULL. */
+ * not be taken. The draft needs space for all slices of the account. ERR_FULL. */
 int MUST_CHECK draft_take_points(struct draft *d, const struct account *acc, int32_t today,
 				 int64_t points, enum points_order order, int64_t *ret_rest);
 
@@ -71,18 +76,19 @@ int MUST_CHECK draft_claw_points(struct draft *d, const struct account *acc, int
 
 /* Give back `points` that the entry `taken` took. They first pay what the member owes. The rest
  * goes back into the lots that it came from, so that undoing never renews points. Points that came
- * from no lot, because they had become a debt, go to the lot without expiry. The draft needs room
+ * from no lot, because they had become a debt, go to the lot without expiry. The draft needs space
  * for all effects of `taken` and one more. ERR_FULL. */
 int MUST_CHECK draft_restore_points(struct draft *d, const struct account *acc,
 				    const Trib__V1__Entry *taken, int64_t points);
 
 /* Give back points that the entry `taken` took, like draft_restore_points. If `points` is below 0,
- * take so many back, like draft_claw_points. The draft needs room for both. ERR_FULL. */
+ * take so many back, like draft_claw_points. The draft needs space for both. ERR_FULL. */
 int MUST_CHECK draft_undo_points(struct draft *d, const struct account *acc, int32_t today,
 				 const Trib__V1__Entry *taken, int64_t points);
 
-/* True if a slice would hold more than was issued of its lot (A5); then facts->is_overfull says so. That
- * happens when a lost box has spent value a second time, and both sales come back to one shop. */
+/* True if a slice would hold more than its lot was issued with (A5); it then sets
+ * facts->is_overfull. This can happen if a lost host spent the same value a second time, and both
+ * sales are refunded at one store. */
 bool draft_overfills(const struct draft *d, const struct account *acc, struct till_facts *facts);
 
 /* Put account, effects, points_owed and the rules version into *ret_entry, whose body is set.

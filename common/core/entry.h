@@ -1,4 +1,8 @@
-/* Entries as bytes: only these bytes are hashed, signed, kept and passed on. */
+/* Packs, unpacks and validates journal entries, and reads the properties that all kinds have.
+ *
+ * An entry is packed once. Only those bytes are hashed, signed, stored and forwarded, because
+ * packing the entry again could give other bytes and so another hash.
+ */
 #ifndef TRIB_CORE_ENTRY_H
 #define TRIB_CORE_ENTRY_H
 
@@ -24,11 +28,13 @@
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
 int entry_kind(const Trib__V1__Entry *e);
 
-/* Whose holdings the entry changes: see holder_of(). */
+/* The holder whose holdings the entry changes: see holder_of(). */
 int32_t entry_holder(const Trib__V1__Entry *e);
 
-/* The same for a lot or receipt that the holder `maker` made, and for an effect. They differ only with
- * `late_of`: what the branch itself made lies at the life that carries it, and all else at the old one. */
+/* The holder of a lot or receipt that the holder `maker` created, and the holder that an effect
+ * changes. Both equal entry_holder(), unless the entry has `late_of`, which means that it was
+ * copied from a wrong branch of a journal. Then what the branch itself created belongs to the
+ * incarnation that carries the branch, and everything else to the old incarnation. */
 int32_t entry_holder_of(const Trib__V1__Entry *e, int32_t maker);
 int32_t entry_slice_holder(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s);
 

@@ -1,4 +1,7 @@
-/* Our own error codes. The wrappers of SQLite, libpq and ZeroMQ turn foreign codes into these. */
+/* Defines the error codes that our functions return: 0 is success, and errors are negative.
+ *
+ * The wrappers of SQLite, libpq and ZeroMQ translate those libraries' codes into these.
+ */
 #ifndef TRIB_CORE_ERR_H
 #define TRIB_CORE_ERR_H
 

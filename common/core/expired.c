@@ -1,5 +1,6 @@
-/* Value that expires, and principal that headquarters brings back. Whoever holds a slice decides and
- * writes its expiry: trib-store's core for its own, headquarters for the pool. fold_entry() posts. */
+/* Value that expires, and principal that HQ brings back. Whoever holds a slice decides and writes
+ * its expiry: trib-store's core for its own, HQ for the pool. fold_entry() posts.
+ */
 #include "common/core/expired.h"
 
 #include "common/core/draft.h"
@@ -121,7 +122,7 @@ static int fold_expired(struct folding *f)
 	return r < 0 ? r : fold_points_taken(f, TOTAL_EXPIRED, f->points_out);
 }
 
-/* What was paid, and lapsed. */
+/* What was paid, and expired. */
 static int64_t principal_of(const Trib__V1__Entry *e)
 {
 	int64_t sum = 0;

@@ -1,4 +1,7 @@
-/* Decides which value of an account expires. */
+/* Finds the expired value of an account, and builds the entry that removes it.
+ *
+ * The node that holds a slice writes its expiry: a store for its own slices, HQ for the pool.
+ */
 #ifndef TRIB_CORE_EXPIRED_H
 #define TRIB_CORE_EXPIRED_H
 

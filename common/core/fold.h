@@ -1,10 +1,13 @@
-/* Computes what an entry adds to the books: postings, and day totals. HQ sums both in cells.
+/* Computes what an entry adds to the books: its postings and its day totals.
+ *
+ * HQ adds both to running sums, called cells, one for each key.
  *
  * Invariants
- *   F1  for each unit, an entry's debits equal its credits (design invariant 6)
- *   F2  money, bonus, points and uses are separate units; the contra account of the last three is
- *       `issued`
- *   F3  all cells of an entry belong to the store that wrote it and to the entry's business day
+ *   F1  For each unit, an entry's debits equal its credits (design invariant 6).
+ *   F2  Money, bonus, points and uses are separate units. The contra account of bonus, points and
+ *       uses is `issued`.
+ *   F3  All cells that an entry changes belong to the store that wrote the entry, and to the
+ *       entry's business day.
  */
 #ifndef TRIB_CORE_FOLD_H
 #define TRIB_CORE_FOLD_H
@@ -62,7 +65,7 @@ struct posting {
 
 /* An entry has one total of money for each of its tenders, and one of bonus and one of points with
  * TENDER_NONE. Bonus is what a top-up gave, a sale used, a refund put back (including what expired
- * at once), or a refund of a top-up let lapse. Points are what was given, earned, taken back or
+ * at once), or a refund of a top-up let expire. Points are what was given, earned, taken back or
  * redeemed, including debt. `count` counts the entries that touch the cell, so a receipt with two
  * tenders counts once in the total of each. Points that pay for a sale count as a redemption, and
  * as its reversal when they come back. */
@@ -86,13 +89,11 @@ struct fold {
 
 /* Compute the postings and totals of one entry of store `e->node`. Postings to the same cell are
  * merged, but debits and credits stay separate.
- *
  * Also checks that the body's arithmetic agrees with the header's effects, because a peer's entry
  * may be wrong. ERR_INVALID: it does not agree; *ret_why is a static reason, and *ret is
- * unspecified. Not checked is what only the state can tell: that slices taken are held
+ * unspecified. The function does not check what depends on stored state: that slices taken are held
  * (account_fold does that), that the terms are really the lot's, that a refund is within what is
  * left of its receipt, and that the body in a reversal is that of the undone entry.
- *
  * An entry that moves nothing has no postings. An entry of an unknown kind that has effects or
  * points owed is ERR_VERSION, because holdings must not change without postings. */
 int MUST_CHECK fold_entry(const Trib__V1__Entry *e, struct fold *ret, const char **ret_why);

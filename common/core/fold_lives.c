@@ -1,4 +1,6 @@
-/* The kinds of entries by which a store's life ends, and what they post; called by fold_entry(). */
+/* The kinds of entries by which a store's incarnation ends, and what they post; called by
+ * fold_entry().
+ */
 #include "common/core/entry.h"
 #include "common/core/folding.h"
 #include "common/core/ids.h"
@@ -36,7 +38,7 @@ static const char *released_fault(const Trib__V1__Entry *e)
 	return life_fault(e->released->node, e->released->incarnation, e->released->reason);
 }
 
-/* Value only changes its place, so nothing is posted. */
+/* Value only changes its holder, so nothing is posted. */
 static int fold_released(struct folding *f)
 {
 	if (f->value_out != 0 || f->points_out != 0 || f->e->points_owed != 0)
@@ -115,7 +117,7 @@ const struct entry_kind kind_booked_late = {
 	.fold = fold_booked_late,
 };
 
-/* ---- what the pool lacked after HQ was set back ---- */
+/* ---- what the pool lacked after HQ was restored ---- */
 
 static int fold_made_good(struct folding *f)
 {

@@ -99,7 +99,7 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 }
 
 /* Post what is paid out and what the lot loses. If the member gets less than the principal that was
- * left, the difference is for the gift that was used; if more, the shop pays for a part of it. */
+ * left, the difference is for the bonus that was used; if more, the store pays for a part of it. */
 static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, enum tender_kind tender,
 		      int64_t principal)
 {

@@ -39,7 +39,7 @@ static int check_lines(struct folding *f, const Trib__V1__Sale *b, int64_t *room
 	return 0;
 }
 
-/* Check that a discount is the sum of its parts, and take these from their lines' room. */
+/* Check that a discount is the sum of its parts, and subtract each part from its line's `room`. */
 static int check_parts(struct folding *f, const Trib__V1__Discount *d, size_t n, int64_t *room)
 {
 	int64_t sum = 0;

@@ -1,4 +1,8 @@
-/* The state of fold_entry(), and the functions by which the kinds' own `fold` (kinds.h) post. */
+/* Declares the internal state of fold_entry(), and helpers for writing postings.
+ *
+ * Each kind of entry has its own `fold` function (kinds.h). It uses these helpers to post the
+ * entry, or to reject it.
+ */
 #ifndef TRIB_CORE_FOLDING_H
 #define TRIB_CORE_FOLDING_H
 
@@ -44,11 +48,13 @@ int MUST_CHECK fold_credit(struct folding *f, enum ledger_account account, enum 
 int MUST_CHECK fold_total(struct folding *f, enum total_kind kind, enum tender_kind tender,
 			  enum ledger_unit unit, int64_t amount);
 
-/* True if this store wrote the entry (incarnation, seq) before the entry of the body at hand. */
+/* True if this store wrote the entry (incarnation, seq) before the entry whose body is being
+ * folded. */
 bool fold_is_earlier(const struct folding *f, uint32_t incarnation, uint64_t seq);
 
-/* Check the header's points, and post them. They must be `gain` less what pays debt; if that is below
- * 0, they are taken, less what becomes debt. With is_undo it is the opposite. */
+/* Check the header's points effects, and post them. For a positive `gain`, they must equal `gain`
+ * less the part that pays debt. For a negative one, they take the points, less the part that
+ * becomes debt. With is_undo the signs are reversed. */
 int MUST_CHECK fold_points(struct folding *f, int64_t gain);
 
 /* The same for points >= 0, with their day total. */

@@ -38,7 +38,8 @@ static int add_give(struct arena *a, const char *rule, int64_t bonus, int64_t po
 	return g->rule != NULL ? 0 : ERR_FULL;
 }
 
-/* Give the tier for which the top-up is enough. Its other gifts are those of the tier before. */
+/* Give the tier for which the top-up is enough. The top-up's other bonuses are still those of the
+ * previous tier. */
 static int add_tier(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body)
 {
 	const char *name = tier_of_top_up(t->rules, body->tier, body->paid);

@@ -1,5 +1,8 @@
-/* Slows down whoever guesses a password. Tries are counted for a pair of name and address, so nobody can
- * lock out a person who sits elsewhere, or a colleague at the same address. */
+/* Slows down password guessing, by making the caller wait after several failed attempts.
+ *
+ * Attempts are counted for each pair of user name and network address. Otherwise an attacker could
+ * lock out a user at another address, or a colleague at the same address.
+ */
 #ifndef TRIB_CORE_GUESSES_H
 #define TRIB_CORE_GUESSES_H
 
@@ -18,16 +21,18 @@ struct guess {
 	int64_t last_ms;
 };
 
-/* Zero is empty. Invented names are slowed down too, so that they cannot be told from real ones. They are
- * kept apart, so that a flood of them makes us forget nothing. */
+/* The attempts so far; all zero is empty. Names that do not exist are slowed down too, so that an
+ * attacker cannot distinguish them from real ones. They have their own table, so that a flood of
+ * them cannot evict the records of real names. */
 struct guesses {
 	struct guess real[GUESSES_MAX], invented[GUESSES_MAX];
 };
 
-/* Count a try before its password is checked, and return 0. Or refuse it: the ms that it must wait. */
+/* Call this before checking a password. Returns 0 and counts the attempt if it may proceed.
+ * Otherwise returns the milliseconds that the caller must wait. */
 int64_t guesses_try(struct guesses *g, uint64_t pair, bool is_real, int64_t now_ms);
 
-/* The password was right. */
+/* Clear the pair's count, after the password was right. */
 void guesses_forget(struct guesses *g, uint64_t pair);
 
 #endif

@@ -155,8 +155,8 @@ static void copy_text(char *to, size_t cap, const char *from)
 	to[len] = '\0';
 }
 
-/* True if the account has newer facts than f. The down log's end tells it, because HQ's clock may
- * have been set back. HQs of older versions send only the time. */
+/* True if the account has newer facts than f. This compares the down log's end, because HQ's clock
+ * may have jumped backwards. Older versions of HQ send only the time. */
 static bool is_older(const struct account *a, const Trib__V1__AccountFacts *f)
 {
 	return f->has_down_seq ? f->down_seq < a->facts_down_seq : f->as_of_ms < a->facts_as_of_ms;
@@ -185,7 +185,7 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 		  strcmp(f->home_store, own_store) == 0 ? NULL : f->home_store);
 	if (f->account_type != NULL)
 		copy_text(a->type, sizeof(a->type), f->account_type);
-	if (f->has_has_member && a->member != ACCOUNT_WITH_MEMBER) /* this shop may have named it */
+	if (f->has_has_member && a->member != ACCOUNT_WITH_MEMBER) /* this store may have set it */
 		a->member = f->has_member ? ACCOUNT_WITH_MEMBER : ACCOUNT_WITHOUT_MEMBER;
 	if (f->has_status)
 		a->status = (int32_t)(f->cards != NULL ? f->cards->status : f->status);

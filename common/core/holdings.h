@@ -1,19 +1,22 @@
-/* Moves value from one node to another.
+/* Moves value between nodes: chooses the slices that leave one node, and adds them at the other.
+ *
+ * Value never moves directly between stores. One store returns slices to HQ's pool, and HQ grants
+ * them to the other store. A "need" describes what is to be moved.
  *
  *                    slices returned                     grant
  *   store A's slice ─────────────────> HQ's pool ───────────────────> store B's slice
  *                     (entry)           (entry)   in transit until an entry of B covers it
  *
  * Invariants
- *   H1  the receiving node gets exactly the principal and the bonus that left the other node: both
- *       numbers are kept, never only their sum
- *   H2  many small moves keep the lot's ratio of bonus: the first T fen that leave a slice contain
- *       floor(T * bonus / (principal + bonus)) bonus, with principal and bonus as issued, as far
- *       as the slice still has both
- *   H3  what has expired of a slice is moved only if the need names its lot
- *   H4  a need that names a lot also gets what is in the lot's credit lot
- *   H5  any number of tiny slices does not hide larger ones: the tiniest are left out if all of them
- *       together would take more than HOLDINGS_MAX_MOVES
+ *   H1  The receiving node gets exactly the principal and the bonus that left the other node. Every
+ *       move records both amounts, never only their sum.
+ *   H2  Many small moves keep the lot's ratio of bonus to principal. The first T fen that leave a
+ *       slice contain floor(T * bonus / (principal + bonus)) fen of bonus, with principal and bonus
+ *       as issued, provided that the slice still has enough of both.
+ *   H3  The expired part of a slice moves only if the need names the slice's lot.
+ *   H4  A need that names a lot also gets the slices of that lot's credit lot (ids.h).
+ *   H5  One move has at most HOLDINGS_MAX_MOVES slices. If more would be needed, the smallest
+ *       slices are left out. Otherwise many tiny slices could keep larger ones from moving.
  */
 #ifndef TRIB_CORE_HOLDINGS_H
 #define TRIB_CORE_HOLDINGS_H
@@ -22,7 +25,7 @@
 #include "common/core/draft.h"
 
 #define HOLDINGS_HQ "HQ" /* the pool's name among holders */
-#define HOLDINGS_STRANDED "stranded" /* and that of all boxes that were fenced */
+#define HOLDINGS_STRANDED "stranded" /* the name for all fenced hosts together */
 #define FACTS_MAX_HOLDERS 1024
 #define HOLDINGS_MAX_MOVES 512 /* slices moved at once: so many fit one entry or message */
 
@@ -47,8 +50,8 @@ struct holdings_move {
 /* True if a need that names the lot `wanted` gets slices of `lot` (H4). */
 bool holdings_is_of_lot(int64_t lot, int64_t wanted);
 
-/* Choose slices of `from`, or parts of them, for need->amount. ret has room for HOLDINGS_MAX_MOVES.
- * Returns their sum, which is below the amount if `from` has less. */
+/* Choose slices of `from`, or parts of them, for need->amount. ret has space for
+ * HOLDINGS_MAX_MOVES. Returns their sum, which is below the amount if `from` has less. */
 int64_t holdings_choose(const struct account *from, const struct holdings_need *need,
 			struct holdings_move *ret, size_t *ret_n);
 
@@ -59,9 +62,9 @@ int MUST_CHECK holdings_effects(struct draft *d, const struct holdings_move *mov
  * account_fold. After an error the account is unchanged. */
 int MUST_CHECK holdings_take_in(struct account *a, const Trib__V1__Grant *g);
 
-/* Take over what HQ says of the account. own_store is this store's code among the holders.
- * Returns false and changes nothing if newer facts are known, f is of another account, or a
- * sum overflows. */
+/* Update the account with the facts that HQ sent. own_store is this store's code among the holders.
+ * Returns false and changes nothing if newer facts are known, f is about another account, or a sum
+ * overflows. */
 bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store);
 
 /* Add what the entry returned to HQ to *to: it is elsewhere now, but is still the member's. */

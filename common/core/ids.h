@@ -1,4 +1,6 @@
-/* Numbers and texts that name accounts, lots, transactions, stores and cards. */
+/* Builds, formats and parses the identifiers of accounts, holders, lots, transactions and
+ * stores.
+ */
 #ifndef TRIB_CORE_IDS_H
 #define TRIB_CORE_IDS_H
 
@@ -19,8 +21,9 @@
 #define INCARNATION_MAX ((1u << 10) - 1)
 #define LOT_SEQ_MAX UINT32_MAX
 
-/* Value, points debt and receipts belong to a life of a store. Its holder is a number for both; that of a
- * first life is the store's node, and 0 is HQ's pool. */
+/* Value, points debt and receipts belong to one incarnation of a store, their holder. This function
+ * combines node and incarnation into the holder's number. For a first incarnation that is the
+ * store's node number. 0 is HQ's pool. */
 static inline int32_t holder_of(int32_t node, uint32_t incarnation)
 {
 	return node == 0 ? 0 : node + ((int32_t)incarnation - 1) * (NODE_MAX + 1);
@@ -36,8 +39,8 @@ static inline uint32_t holder_incarnation(int32_t holder)
 	return (uint32_t)holder / (NODE_MAX + 1) + 1;
 }
 
-/* The life that issued a lot of value or uses. No shop has a life 0: such a lot was taken over
- * from the old system, and its holder is HQ's pool. */
+/* The incarnation that issued a lot of value or uses. No store has an incarnation 0: such a lot was
+ * taken over from the old system, and its holder is HQ's pool. */
 int32_t lot_holder(int64_t lot);
 
 /* The lot of the value or uses that the entry (node, incarnation, seq) issues; 0: out of bounds. */
@@ -46,17 +49,18 @@ int64_t lot_id(int32_t node, uint32_t incarnation, uint64_t seq);
 /* The node that issued a lot of value or uses. */
 int32_t lot_issuer(int64_t lot);
 
-/* The credit lot of a value lot. When the top-up of a lot is refunded, the lot is closed. If goods
- * that were bought with it come back later, the member gets principal of the credit lot for them,
- * which has the same issuer, and neither a gift nor a last day. Its terms say that all of the lot
- * was issued as principal: no more can come back. Its number has one bit more. */
+/* The credit lot of a value lot. Refunding a top-up closes its lot. If goods that were bought with
+ * that lot are returned later, the member gets principal of the credit lot instead. The credit lot
+ * has the same issuer, no bonus and no expiry. Its terms give the whole original lot as its
+ * principal, because no more than that can come back. Its number is the lot's number with one more
+ * bit set. */
 int64_t lot_credit(int64_t lot);
 
-/* The lot whose credit lot this is; any other lot itself. */
+/* If `lot` is a credit lot, the lot that it belongs to. Otherwise `lot` itself. */
 int64_t lot_uncredit(int64_t lot);
 
-/* Account id: BLAKE2b-128 of the account's first card number under the chain's key. So two shops
- * that are cut off from each other give an account the same id. card_no has len bytes,
+/* Account id: BLAKE2b-128 of the account's first card number under the chain's key. So two
+ * stores give an account the same id even while they are offline. card_no has len bytes,
  * 1..CARD_NO_MAX. */
 void account_id(const uint8_t key[ACCOUNT_KEY_BYTES], const void *card_no, size_t len,
 		uint8_t ret_id[ACCOUNT_ID_BYTES]);
@@ -83,11 +87,12 @@ int MUST_CHECK txn_parse(const char *text, char *ret_store, uint32_t *ret_incarn
  * a transaction's name. */
 int store_code_is_valid(const char *code);
 
-/* Write a card number as people may see it: masked, except for its last four characters (or the
- * last third, if it has at most 8). ret_text has CARD_NO_MAX + 1 bytes. */
+/* Write a card number for display: masked, except for its last four characters (or the last third,
+ * if it has at most 8). ret_text has CARD_NO_MAX + 1 bytes. */
 void card_mask(const char *card_no, char *ret_text);
 
-/* The epoch of HQ in which a roster was signed. So each roster of a later epoch is the newer one. */
+/* The HQ epoch in which a roster of this version was signed. The epoch is in the version's upper
+ * bits, so a roster of a later epoch always has a higher version. */
 static inline uint32_t roster_epoch(uint64_t version)
 {
 	return (uint32_t)(version >> 32) + 1;

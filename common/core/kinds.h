@@ -1,7 +1,9 @@
-/* The table of entry kinds, with all that readers of entries must know of each kind.
+/* Defines the table of entry kinds, with the properties and functions of each kind.
  *
- * A kind has one line in KINDS, and one `struct entry_kind` in the file of the functions that the
- * struct names. Code that treats kinds differently reads the struct instead of listing kinds. */
+ * A kind has one line in KINDS, and one `struct entry_kind`, which is defined in the same file as
+ * the kind's functions. Code that treats kinds differently reads that struct instead of listing
+ * kinds, so it need not change when a kind is added.
+ */
 #ifndef TRIB_CORE_KINDS_H
 #define TRIB_CORE_KINDS_H
 
@@ -11,7 +13,7 @@
 
 #include "entry.pb-c.h"
 
-#define ENTRY_KINDS_MAX 64 /* room for all kinds */
+#define ENTRY_KINDS_MAX 64 /* space for all kinds */
 
 /* The names of the bodies in entry.proto, in both spellings, in the order of their numbers. */
 #define KINDS(X)                                    \
@@ -115,7 +117,8 @@ struct entry_kind {
 	 * nothing. */
 	int (*fold)(struct folding *f);
 	struct kind_total total;
-	struct kind_total other_total; /* of entries that reports tell apart; number 0: none */
+	/* for entries that reports show separately; number 0: none */
+	struct kind_total other_total;
 
 	/* If a reversal can undo this kind: its number in Reversal.what, and a function that puts
 	 * the body of `of` into the reversal and returns the points that `of` took, less those
@@ -132,7 +135,7 @@ KINDS(X)
 /* The kind with this number; NULL if this version does not know it. */
 const struct entry_kind *kind_find(int number);
 
-/* The opposite; 0 if k is NULL. */
+/* The number of the kind; 0 if k is NULL. */
 int kind_number(const struct entry_kind *k);
 
 /* The kind of the entry; NULL if this version does not know it. */

@@ -143,10 +143,10 @@ static void add_expired(struct adding *x, const Trib__V1__Entry *e)
 	}
 }
 
-/* Headquarters put it into the lot's credit lot. */
+/* HQ put it into the lot's credit lot. */
 static void add_revived(struct adding *x, const Trib__V1__Entry *e)
 {
-	x->day = 0; /* nothing lapsed on this day */
+	x->day = 0; /* nothing expired on this day */
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		const struct lot_record one = { .lot = lot_uncredit(f->lot),

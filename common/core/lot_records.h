@@ -1,7 +1,9 @@
-/* What became of a lot apart from sales: value that lapsed, and the refund of its top-up.
+/* Computes what happened to a lot apart from sales: expiry, and the refund of its top-up.
  *
- * Nobody keeps these records up to date: they follow from the entries of the account at any time.
- * Each node adds up its own entries, and headquarters tells it the sums of all other nodes. */
+ * A refund needs these figures to compute what the member gets. No node maintains the records as
+ * state: they can be computed from the account's entries at any time. Each node adds up its own
+ * entries, and HQ sends it the sums of all other nodes.
+ */
 #ifndef TRIB_CORE_LOT_RECORDS_H
 #define TRIB_CORE_LOT_RECORDS_H
 
@@ -14,33 +16,34 @@
 
 struct lot_record {
 	int64_t lot;
-	/* Principal and gift that nobody spent in time, less what headquarters brought back. */
+	/* Principal and bonus that nobody spent in time, less what HQ brought back. */
 	int64_t lapsed;
 	int32_t lapsed_on; /* the last business day on which some of it did; 0: none */
 	int64_t refunds; /* of its top-up, less those that were undone; above 0: the lot is closed */
 	int64_t by_merchant; /* how many of these were for a cause of the merchant's */
-	int64_t lapsed_gift; /* the gift's part of it */
-	/* Of a closed lot: all that its refunds did not take, less what came back later. Without the
-	 * gift that lapsed, this is what was used. */
+	int64_t lapsed_gift; /* the bonus's part of it */
+	/* Of a closed lot: all that its refunds did not take, less what came back later. Without
+	 * the bonus that expired, this is what was used. */
 	int64_t gone;
 	int64_t given; /* for a closed lot: paid out, or put onto the card since */
 };
 
-/* What a refund of a top-up comes to in all, if `used` of the lot was used. If the customer wants
- * it, goods at their price come off what was paid. If the merchant is the cause, the part not used
- * is paid back at the ratio paid : (paid + bonus), rounded up. The customer never owes anything.
- * All are amounts, and paid is above 0. */
+/* The total, in fen, that refunds of a top-up pay out if `used` fen of the lot were spent. If the
+ * customer asks for the refund, that is `paid` minus `used`. If the merchant is the cause, the
+ * unused part is paid back at the ratio paid : (paid + bonus), rounded up. The result is never
+ * negative. All arguments are amounts, and paid is above 0. */
 int64_t lot_due(int64_t paid, int64_t bonus, int64_t used, bool is_by_merchant);
 
-/* What was used of a closed lot, as far as the record tells. */
+/* How much of a closed lot was used, according to the record. */
 int64_t lot_used(const struct lot_record *r);
 
-/* What the member gets if `back` of a closed lot's value comes back now; between 0 and `back`. */
+/* The fen that the member gets if goods worth `back` fen, bought with a closed lot, are returned
+ * now. Between 0 and `back`. */
 int64_t lot_due_again(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t back);
 
-/* Add what the entry changes to the list, which has room for cap records and has *n. ERR_FULL:
- * there was no room for the lots that are not in the list; the others were added. So a full list
- * tells of its own lots only. */
+/* Add the entry's changes to the list, which has *n records and space for cap. ERR_FULL: there was
+ * no space for lots that were not in the list yet. The records already in the list were still
+ * updated, so a full list is correct for the lots that it contains. */
 int MUST_CHECK lot_records_add(struct lot_record *list, size_t cap, size_t *n,
 			       const Trib__V1__Entry *e);
 

@@ -8,7 +8,8 @@ static int64_t smaller(int64_t x, int64_t y)
 	return x < y ? x : y;
 }
 
-/* Split x, which is above 0 and at most what is live of the slice, into principal and bonus. */
+/* Split x, which is above 0 and at most the unexpired part of the slice, into principal and
+ * bonus. */
 static struct lot_taken take_from(const struct slice *of, const struct slice_live *s,
 				  Trib__V1__Consumption how, int64_t x)
 {
@@ -51,7 +52,8 @@ static int64_t clamp(int64_t x, int64_t high)
 	return x < 0 ? 0 : smaller(x, high);
 }
 
-/* The bearers' parts are computed anew from the gift that is still used, so they end at exactly 0. */
+/* The bearers' parts are computed anew from the bonus that is still used, so they end at exactly
+ * 0. */
 static struct borne borne_back(const Trib__V1__SliceEffect *f, int64_t before, int64_t after)
 {
 	struct borne was = bearers_bear(f->terms, -f->bonus - before);
@@ -92,7 +94,7 @@ static int give_back_one(const Trib__V1__SliceEffect *f, const struct lots_known
 		back.expired_bonus = back.bonus;
 		back.bonus = 0;
 	}
-	/* What the member paid must not lapse because of a refund. */
+	/* What the member paid must not expire because of a refund. */
 	if (back.principal > 0 && f->terms->has_principal_expires &&
 	    known->today > f->terms->principal_expires) {
 		back.lot = lot_credit(f->lot);

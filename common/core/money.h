@@ -1,4 +1,4 @@
-/* Integer arithmetic that checks for overflow. Amounts are in fen, as int64. */
+/* Provides integer arithmetic that detects overflow. Amounts of money are int64, in fen. */
 #ifndef TRIB_CORE_MONEY_H
 #define TRIB_CORE_MONEY_H
 

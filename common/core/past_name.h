@@ -1,12 +1,16 @@
-/* The past of a shop is the journals of its earlier lives. Their index has 8 bytes for each entry, by
- * which a new box knows what was used before it has the entries themselves.
+/* Computes the short hashes that make up the index of a store's history.
+ *
+ * The history is the journals of the store's earlier incarnations. A new host fetches the index
+ * first, which has 8 bytes (a "name") for each entry. So the host can recognise used order numbers
+ * and opened accounts before the backfill has delivered the entries themselves.
  *
  *   the entry                         its name is a hash of
  *   is an order, or cancels one       the verb and the order's name
  *   opens an account                  PAST_OPENING and the account's id
  *   does something else               nothing: it is 0
  *
- * Two orders may have the same hash, so only the entry proves that an order was used. */
+ * Two orders may have the same hash, so only the entry itself proves that an order number was used.
+ */
 #ifndef TRIB_CORE_PAST_NAME_H
 #define TRIB_CORE_PAST_NAME_H
 

@@ -1,4 +1,4 @@
-/* What headquarters has found of the PIN that came with a want. */
+/* Holds the result of HQ's check of the PIN that a store sent with a want. */
 #ifndef TRIB_CORE_PIN_VERDICT_H
 #define TRIB_CORE_PIN_VERDICT_H
 

@@ -81,7 +81,7 @@ static int add_back(const struct lot_back *b, struct draft *d, Trib__V1__Refund 
 	s->has_by_hq = s->by_hq != 0;
 	s->by_issuer = b->borne.issuer;
 	s->has_by_issuer = s->by_issuer != 0;
-	if (b->lot != b->taken->lot) { /* a credit lot has neither a gift nor a last day */
+	if (b->lot != b->taken->lot) { /* a credit lot has neither a bonus nor a last day */
 		terms->principal += terms->bonus;
 		terms->has_bonus = terms->has_expires = terms->has_principal_expires = 0;
 		terms->bonus = terms->expires = terms->principal_expires = 0;
@@ -139,7 +139,7 @@ static Trib__V1__Refund *make_body(const struct till_context *t, const struct re
 }
 
 /* What other nodes may know better. Points come first. Then what became of the sale's lots: another
- * shop may have refunded their top-up. */
+ * store may have refunded their top-up. */
 static struct till_need need_of(const struct till_context *t, const struct receipt *of,
 				const struct till_facts *facts, bool takes_less)
 {

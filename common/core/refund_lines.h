@@ -1,4 +1,4 @@
-/* Works out what a refund of a sale brings back, line by line; for refund.c. */
+/* Computes, line by line, what a refund of a sale returns. refund.c calls it. */
 #ifndef TRIB_CORE_REFUND_LINES_H
 #define TRIB_CORE_REFUND_LINES_H
 

@@ -1,5 +1,6 @@
-/* Posts what headquarters writes off of a quarantined entry; called by fold_entry(). That entry posts
- * all that it says, so this one makes up for the part that no holding had. */
+/* Posts what HQ writes off of a quarantined entry; called by fold_entry(). That entry posts all
+ * that it says, so this one makes up for the part that no holding had.
+ */
 #include "common/core/folding.h"
 #include "common/core/ids.h"
 #include "common/core/money.h"

@@ -9,7 +9,7 @@
 
 #define SIDE_BYTES (REPRICE_WHY_BYTES / 2 - 1) /* of the text about one computation */
 
-/* ---- telling ---- */
+/* ---- describing a difference ---- */
 
 struct text {
 	char *at, *end;
@@ -299,7 +299,7 @@ static bool top_up_agrees(const struct till_context *t, const Trib__V1__Entry *e
 	return false;
 }
 
-/* A shop that is cut off rightly sells by the rules of a region that it has left. */
+/* An offline store may still sell by the rules of a region that it has left. */
 static bool was_in_region(const struct reprice_by *by, int32_t region)
 {
 	for (size_t i = 0; i < by->n_moves; i++) {

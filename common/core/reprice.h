@@ -1,4 +1,8 @@
-/* Prices a sale or a top-up again, from the inputs that its entry records (design invariant 9). */
+/* Prices a sale or a top-up again, from the inputs that its entry records (design invariant 9).
+ *
+ * HQ compares the result with the entry. So it detects a store that gave other prices, bonuses or
+ * points than the rules allow.
+ */
 #ifndef TRIB_CORE_REPRICE_H
 #define TRIB_CORE_REPRICE_H
 
@@ -7,7 +11,8 @@
 #define REPRICE_WHY_BYTES 640
 #define REPRICE_ARENA_BYTES (1024u * 1024) /* enough for every entry */
 
-/* The rule set of an entry's rules_version, and the shop that wrote it; as in struct till_context. */
+/* The rule set of an entry's rules_version, and the store that wrote it; as in struct
+ * till_context. */
 struct reprice_by {
 	const Trib__V1__RuleSet *rules;
 	const struct rule_book *book;
@@ -24,9 +29,9 @@ static inline bool reprice_is_needed(const Trib__V1__Entry *e)
 	       e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP;
 }
 
-/* True if the rules give exactly what the entry says. Otherwise ret_why is one line of UTF-8 with both
- * computations. fold_entry() must have accepted the entry. The arena needs REPRICE_ARENA_BYTES of
- * room, and is left as it was. Whether the inputs are true is not judged here. */
+/* True if the rules give exactly what the entry says. Otherwise ret_why is one line of UTF-8 with
+ * both computations. fold_entry() must have accepted the entry. The arena needs REPRICE_ARENA_BYTES
+ * of space, and is left as it was. Whether the inputs are true is not judged here. */
 bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struct arena *scratch,
 		    char ret_why[REPRICE_WHY_BYTES]);
 

@@ -77,7 +77,7 @@ enum code reversal_decide(const struct till_context *t, const struct account *ac
 	ret_facts->need = missing(acc, of);
 	if (ret_facts->need.amount == 0 && of->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		ret_facts->need = (struct till_need){
-			/* goods may have come back in other shops */
+			/* goods may have come back in other stores */
 			.unit = TRIB__V1__UNIT__UNIT_VALUE,
 			.lot = lot_id(of->node, of->refund_top_up->of_incarnation,
 				      of->refund_top_up->of_seq),

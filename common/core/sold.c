@@ -69,7 +69,7 @@ void sold_resume(struct sold *s, const struct receipt *of)
 	bool is_whole = of->refunded > 0 && of->refunded == of->entry->sale->payable;
 	int64_t rest = of->refunded;
 
-	/* Another shop may have written it, so we take no more of it than can be true. */
+	/* Another store may have written these figures, so they are clamped to what is possible. */
 	for (size_t i = 0; i < s->n; i++) {
 		struct sold_line *l = &s->lines[i];
 

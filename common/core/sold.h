@@ -1,7 +1,10 @@
-/* Reads a sale's entry line by line: what each line cost, and what has come back of it. No rule is
- * asked (PR4). A sale without lines counts as one line of one piece.
+/* Reads a sale's entry line by line: what each line cost, and how much of it has been refunded.
  *
- * Every function needs a sale that fold_entry() or sold_is_sound() has accepted. */
+ * Refunds use only these recorded figures, never the rules (PR4). A sale without lines counts as
+ * one line of one piece.
+ *
+ * Every function needs a sale that fold_entry() or sold_is_sound() has accepted.
+ */
 #ifndef TRIB_CORE_SOLD_H
 #define TRIB_CORE_SOLD_H
 
@@ -40,7 +43,7 @@ static inline int64_t sold_net(const Trib__V1__SaleLine *l)
 	return l->has_net ? l->net : l->amount;
 }
 
-/* What headquarters bears of `amount` fen of a sale's discount. */
+/* What HQ bears of `amount` fen of a sale's discount. */
 static inline int64_t sold_by_hq(const Trib__V1__Discount *d, int64_t amount)
 {
 	return amount * d->hq_percent / 100;
@@ -55,8 +58,8 @@ int64_t sold_by_card(const Trib__V1__Sale *b);
 /* The lines as they were sold. In a partial sale a line's net is its share of what was paid. */
 void sold_init(struct sold *s, const Trib__V1__Sale *b);
 
-/* Add what has come back so far. Money that `of->returned` does not account for was refunded by a
- * version that knew no lines; it counts as a refund of an amount. */
+/* Add what earlier refunds have returned. Money that `of->returned` does not account for was
+ * refunded by a version that did not track lines; it counts as a refund of an amount. */
 void sold_resume(struct sold *s, const struct receipt *of);
 
 /* True if neither money nor pieces are left of the sale. */
@@ -75,7 +78,7 @@ struct line_back returned_by(const Trib__V1__Refund *b, size_t i);
 /* True if both say the same. NULL equals only NULL. */
 bool returned_equal(const Trib__V1__Returned *x, const Trib__V1__Returned *y);
 
-/* Why it is out of bounds, as a static text; NULL if it is not, or if x is NULL. */
+/* The reason why x is out of bounds, as static text. NULL if x is valid or NULL. */
 const char *returned_fault(const Trib__V1__Returned *x);
 
 #endif

@@ -98,7 +98,7 @@ bool standing_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 
 	if (f->has_has_bought)
 		is_changed |= set_purchases(a, f->has_bought, !f->has_bought);
-	else if (strcmp(f->home_store, own_store) != 0) /* it has a past that we don't know */
+	else if (strcmp(f->home_store, own_store) != 0) /* we lack its history */
 		is_changed |= set_purchases(a, false, false);
 	return is_changed;
 }

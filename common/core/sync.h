@@ -1,4 +1,9 @@
-/* The sender and the receiver of an ordered, hash-chained stream: a journal or a down log.
+/* Implements the sender and the receiver of a hash-chained stream: a journal or a down log.
+ *
+ * Connections lose messages, and senders repeat them. Each side therefore tracks its position in
+ * the stream. After a gap, the receiver asks for the missing items again, and buffers nothing. If
+ * it receives a duplicate, it repeats its ack. A fork means that the signer has signed two
+ * different items for the same position.
  *
  *            sync_out (sender)                           sync_in (receiver)
  *
@@ -10,15 +15,15 @@
  *   receiver  0 <= durable <= accepted           durable: fsynced; accepted: given out to persist
  *
  * Invariants
- *   Y1  acked <= sent <= end at the sender; durable.seq <= accepted.seq at the receiver
- *   Y2  the receiver's accepted head is the hash of exactly the items 1..accepted.seq
- *   Y3  nothing above durable.seq is ever acked
- *   Y4  a batch either extends the accepted chain whole, or nothing of it is kept
- *   Y5  accepted and durable move only by items that were received: no peer can just set them
- *   Y6  after a fork nothing is accepted any more
- *
- * After a gap the receiver asks for the missing items again, and buffers nothing. It acks a
- * duplicate again. */
+ *   Y1  At the sender, acked <= sent <= end. At the receiver, durable.seq <= accepted.seq.
+ *   Y2  The receiver's accepted head is the hash of exactly the items 1..accepted.seq.
+ *   Y3  The receiver never acks an item above durable.seq. Otherwise a crash could lose an item
+ *       that the sender counts as delivered.
+ *   Y4  Either a batch extends the accepted chain as a whole, or the receiver keeps nothing of it.
+ *   Y5  `accepted` and `durable` advance only by items that were received. No message of a peer can
+ *       set them directly.
+ *   Y6  After a fork, the receiver accepts no more items of the stream.
+ */
 #ifndef TRIB_CORE_SYNC_H
 #define TRIB_CORE_SYNC_H
 
@@ -36,7 +41,8 @@
 /* A store signs its journal's head at least once in so many bytes. Relays cut batches only at signed
  * heads, and the line behind a relay may be slower than the store's. */
 #define SYNC_SIGNED_MAX_BYTES (8u * 1024)
-/* A batch that is handed back to HQ has about so many bytes. No window counts them. */
+/* The approximate size of a batch that is returned to HQ after a restore. Such batches do not count
+ * against a window. */
 #define SYNC_BACK_BYTES (32u * 1024)
 
 struct sync_out {
@@ -66,7 +72,7 @@ uint64_t sync_out_next(const struct sync_out *s);
 void sync_out_sent(struct sync_out *s, uint64_t last_seq);
 
 /* The peer has made everything up to seq durable. Returns false if that is nothing new, or if seq
- * is beyond what was sent: then the peer lies. */
+ * is beyond what was sent: such an ack is false. */
 bool sync_out_ack(struct sync_out *s, uint64_t seq);
 
 /* The peer asks to send again from from_seq on. Returns false if from_seq is 0 or beyond what was
@@ -97,7 +103,7 @@ struct sync_batch {
 	const ProtobufCBinaryData *items;
 	uint64_t signed_seq;
 	const uint8_t *signed_head; /* HEAD_BYTES */
-	/* Room for n heads, or NULL. On SYNC_PERSIST, the head after each item from `skip` on. */
+	/* Space for n heads, or NULL. On SYNC_PERSIST, the head after each item from `skip` on. */
 	uint8_t (*heads)[HEAD_BYTES];
 };
 

@@ -1,25 +1,26 @@
-/* How many bytes of batches may be under way on a connection, so that a question never waits long
- * behind them.
+/* Limits the bytes of batches in flight on a connection, so that urgent messages do not wait long.
  *
- * Each connection is one queue: what is sent next arrives after all that was sent before. A store's
- * want, headquarters' verdict and every ack leave at once, but batches leave only as the line
- * carries them away. So the peer tells how many bytes of batches it has received, and the sender
- * times how long that takes.
+ * A connection is one queue: a message arrives only after all that was sent before it. Wants,
+ * verdicts and acks are sent at once, and a backlog of batches on a slow network would delay them.
+ * So the peer reports how many bytes of batches it has received, and the sender measures how long
+ * delivery takes. From this the sender computes `line`, the number of bytes that may be in flight.
  *
  *   sent    ──────────────────────────┬───────────────>  used
  *   there   ────────────┬─────────────┘  under way: at most about `line` bytes
  *                       received
  *
- * Rules
- *   LW1  a batch has a quarter of `line`, but SYNC_BATCH_MIN_BYTES at least, since each has a
- *        signature; and it leaves only if `line` has room for it. Only an item, or a run of items
- *        with one signature, that is larger than a batch goes beyond that
- *   LW2  one batch after the other is timed, from its sending until the peer has it. `line` then
- *        becomes what would arrive in SYNC_DRAIN_MS, or, on a far line, in twice the shortest time
- *        that was seen: less would leave the line idle. At each time it changes by half to double
- *   LW3  `line` grows only if so much was sent meanwhile that it was in use
- *   LW4  besides, the peer grants a running total (`granted`); the last batch may go beyond it
- *   LW5  to a peer that does not tell what it received, only LW4 applies */
+ * Invariants
+ *   LW1  A batch has a quarter of `line`, but at least SYNC_BATCH_MIN_BYTES, because each batch
+ *        needs a signature. The sender sends it only if it fits into `line`. Only a single item, or
+ *        a run of items under one signature, that is larger than a batch may exceed these limits.
+ *   LW2  The sender times one batch at a time, from sending it until the peer reports it. `line`
+ *        then becomes the bytes that would arrive in SYNC_DRAIN_MS or, if latency is high, in twice
+ *        the shortest time measured. With less, the connection would be idle. One measurement at
+ *        most halves or doubles `line`.
+ *   LW3  `line` grows only if the sender sent enough during the measurement to make use of it.
+ *   LW4  The peer also allows a running total of bytes (`granted`). The last batch may exceed it.
+ *   LW5  If the peer does not report what it has received, only LW4 applies.
+ */
 #ifndef TRIB_CORE_SYNC_WINDOW_H
 #define TRIB_CORE_SYNC_WINDOW_H
 
@@ -28,7 +29,7 @@
 #include <stdint.h>
 
 #define SYNC_BATCH_MAX_BYTES (256u * 1024)
-#define SYNC_BATCH_BLIND_BYTES (32u * 1024) /* of a batch, if we cannot know the line */
+#define SYNC_BATCH_BLIND_BYTES (32u * 1024) /* batch size if the peer reports nothing */
 #define SYNC_DRAIN_MS 250
 #define SYNC_BATCH_MIN_BYTES 1024u
 #define SYNC_LINE_MIN_BYTES 2048u
@@ -38,7 +39,7 @@
 struct sync_window {
 	uint64_t granted; /* bytes that may have been sent */
 	uint64_t used; /* bytes that were sent */
-	bool is_told; /* the peer tells what it has received; if not, the rest is unused */
+	bool is_told; /* the peer reports what it has received; if not, the rest is unused */
 	uint64_t received;
 	uint64_t line;
 	uint64_t timed_from,
@@ -59,7 +60,7 @@ size_t sync_window_batch_bytes(const struct sync_window *w);
 /* A batch was handed to the link. */
 void sync_window_sent(struct sync_window *w, size_t bytes, uint64_t now_ms);
 
-/* The peer has received so many bytes of batches. A total that cannot be is ignored. */
+/* The peer has received so many bytes of batches. An impossible total is ignored. */
 void sync_window_received(struct sync_window *w, uint64_t total, uint64_t now_ms);
 
 static inline void sync_window_credit(struct sync_window *w, uint64_t total)

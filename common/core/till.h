@@ -1,16 +1,21 @@
-/* Decides what a till's command does. Each decision takes the command, the account and the rules,
- * and returns an entry's body and effects, or a refusal. The store and HQ then fold the same entry.
+/* Decides the result of a till's command: a top-up, a sale, a refund, a redemption or a reversal.
+ *
+ * Each decision takes the command, the account and the rules. It returns an entry's body and
+ * effects, or a refusal. The store and HQ then fold the same entry, so both arrive at the same
+ * balance.
  *
  *   command ──> *_decide ──> entry (body, effects) ──> account_fold ──> journal
  *                  │
  *                  └──> enum code + facts (nothing changes)
  *
  * Invariants
- *   T1  a decision changes no account; only account_fold of its entry does
- *   T2  account_fold accepts the entry for the account that the decision was made on
- *   T3  payable = sum of tenders; stored value tender = sum of the slices taken
- *   T4  the sum of a receipt's refunds <= the receipt's amount (design invariant 12)
- *   T5  refunds of a receipt in pieces give exactly what one refund of all gives
+ *   T1  A decision never changes the account. Only account_fold() of the resulting entry does.
+ *   T2  account_fold() accepts the entry for the account on which the decision was made.
+ *   T3  The payable equals the sum of the tenders. The stored-value tender equals the sum of the
+ *       slices taken.
+ *   T4  The refunds of a receipt add up to at most the receipt's amount (design invariant 12).
+ *   T5  Several partial refunds of a receipt give exactly the same result as one refund of their
+ *       sum.
  */
 #ifndef TRIB_CORE_TILL_H
 #define TRIB_CORE_TILL_H
@@ -48,7 +53,7 @@ struct till_context {
 	 * promotions or conditions; `rules` then says all. */
 	const struct rule_book *book;
 	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
-	bool is_total_known; /* HQ just told what the whole account has */
+	bool is_total_known; /* HQ has just reported the account's total */
 };
 
 struct tender {
@@ -122,8 +127,8 @@ struct refund_command {
 	bool is_cancel;
 };
 
-/* What the operation lacks here, and other nodes may hold. While HQ is in reach, the agent asks HQ
- * for it before it accepts or refuses the operation. */
+/* What the operation lacks at this node, and other nodes may hold. While HQ is reachable, the agent
+ * asks HQ for it before it accepts or refuses the operation. */
 struct till_need {
 	int32_t unit; /* Trib__V1__Unit */
 	int64_t amount; /* 0: nothing, or with a lot only what became of the account's lots */
@@ -231,12 +236,12 @@ enum code redemption_decide(const struct till_context *t, const struct account *
 			    const struct redemption_command *cmd, struct arena *a,
 			    Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
 
-/* Undo the entry `of`: a refund of a sale or of a top-up, or a redemption. The caller must make
- * sure that a refund is the last one of its receipt. This node must still hold all value that the
- * entry put back, else CODE_INSUFFICIENT_BALANCE, or CODE_INSUFFICIENT_HERE if more may be
- * elsewhere. Bonus that expired when it came back stays expired, since nobody holds it. Points that
- * the entry took first pay what the member owes, and then go back to their lots. *ret_entry borrows
- * the body of `of`, which must live as long. */
+/* Undo the entry `of`: a refund of a sale or of a top-up, or a redemption. The caller must ensure
+ * that a refund is the last one of its receipt. This node must still hold all value that the entry
+ * put back, else CODE_INSUFFICIENT_BALANCE, or CODE_INSUFFICIENT_HERE if more may be elsewhere.
+ * Bonus that expired when it came back stays expired, since nobody holds it. Points that the entry
+ * took first pay what the member owes, and then go back to their lots. *ret_entry borrows the body
+ * of `of`, which must outlive it. */
 enum code reversal_decide(const struct till_context *t, const struct account *acc,
 			  const Trib__V1__Entry *of, struct arena *a, Trib__V1__Entry *ret_entry,
 			  struct till_facts *ret_facts);

@@ -64,7 +64,7 @@ static struct issue issue_of(const struct account *acc, const struct receipt *of
 	if (x.held == NULL && (!x.is_again || x.credited == 0))
 		return x;
 	due = lot_due(e->top_up->paid, x.bonus, x.used, cmd->is_by_merchant);
-	most -= x.pays; /* other shops may have given more than we know of */
+	most -= x.pays; /* other stores may have given more than we know of */
 	if (due - x.given > most)
 		x.given = due - most;
 	if (due > x.given)

@@ -1,4 +1,4 @@
-/* Checks protobuf bytes more strictly than protobuf-c does. */
+/* Checks protobuf bytes more strictly than protobuf-c does, before they are unpacked. */
 #ifndef TRIB_CORE_WIRE_CHECK_H
 #define TRIB_CORE_WIRE_CHECK_H
 
