@@ -1,6 +1,7 @@
-/* Answers in JSON. Every error has the same form:
+/* Sends JSON answers to HTTP requests, and builds error objects. Every error has the same form:
  *
- *   {"error":{"type","code","param"?,"message":{"zh","en"},"retryable",...facts...,"trace_id"}} */
+ *   {"error":{"type","code","param"?,"message":{"zh","en"},"retryable",...facts...,"trace_id"}}
+ */
 #ifndef TRIB_IO_API_ERROR_H
 #define TRIB_IO_API_ERROR_H
 
@@ -12,7 +13,7 @@
 
 struct http_request;
 
-/* Sentences for people at a till; static. */
+/* The message for the cashier, in Chinese or English; static. */
 const char *api_error_zh(enum code c);
 const char *api_error_en(enum code c);
 
@@ -36,7 +37,7 @@ void api_reply_error(struct http_request *req, enum code c, const char *param, j
 json_t *api_own_error(struct http_request *req, const char *type, const char *code, const char *zh,
 		      const char *en, bool is_retryable);
 
-/* Answer with such an error: 403; 401; and 429, which tells a person how long to wait. */
+/* Answer with such an error: 403; 401; and 429, which says how long the user must wait. */
 void api_reply_forbidden(struct http_request *req, const char *code, const char *zh,
 			 const char *en);
 void api_reply_unknown(struct http_request *req, const char *code, const char *zh, const char *en);

@@ -90,7 +90,7 @@ static void cut(struct http_request *req)
 	(void)shutdown(req->fd, SHUT_RDWR);
 }
 
-/* Cut one connection if the newcomer, which is in no queue yet, goes beyond connections_max. */
+/* Close one connection if the new one, which is in no queue yet, exceeds connections_max. */
 static void make_room(struct http_server *s, struct http_request *newcomer)
 {
 	struct http_request *victim = TAILQ_FIRST(&s->strangers);
@@ -166,7 +166,7 @@ bool http_has_hung_up(const struct http_request *req)
 	return req->gone || poll(&p, 1, 0) > 0;
 }
 
-/* Tell the daemon which of these n pending clients hung up. */
+/* Report to the daemon which of these n pending clients hung up. */
 static void tell_gone(struct http_server *s, struct http_request **reqs, struct pollfd *fds,
 		      nfds_t n)
 {

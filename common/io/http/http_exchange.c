@@ -205,7 +205,7 @@ static bool is_utf8(const char *type)
 	return true;
 }
 
-/* What is wrong with the request, as far as its header tells. */
+/* What is wrong with the request, judging by its header alone. */
 static struct http_refusal judge_header(struct http_request *req, bool has_body,
 					unsigned long long length)
 {

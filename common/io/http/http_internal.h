@@ -1,13 +1,14 @@
-/* What the server's files share: one listener, its connections, and the request that each carries.
+/* Declares what the HTTP server's files share: the listener, its connections and their requests.
  *
- *   http_server.c      a server's life, and its place in the loop
+ *   http_server.c      creating and destroying a server, and running it in the event loop
  *   http_listen.c      sockets, and libmicrohttpd's options
- *   http_connection.c  connections' states, time limits and number
- *   http_handshake.c   connections that sleep in a TLS handshake
- *   http_exchange.c    a request in, an answer out
- *   http_origin.c      Host and Origin
- *   http_request.c     what the daemon asks of a request
- *   http_measure.c     figures for Prometheus */
+ *   http_connection.c  the states, time limits and number of connections
+ *   http_handshake.c   suspending connections that wait in a TLS handshake
+ *   http_exchange.c    receiving a request, and sending its answer
+ *   http_origin.c      checks of Host and Origin
+ *   http_request.c     the functions by which the daemon reads a request
+ *   http_measure.c     metrics for Prometheus
+ */
 #ifndef TRIB_IO_HTTP_INTERNAL_H
 #define TRIB_IO_HTTP_INTERNAL_H
 
@@ -33,20 +34,23 @@ enum http_state {
 	HTTP_ANSWERING,
 };
 
-/* Which connection we cut when connections_max are open and one more comes:
+/* The queues that decide which connection the server closes ("cuts") when connections_max are open
+ * and another one arrives. A caller is "known" once the daemon has authenticated it.
  *
- *   accepted ──> strangers ──> PENDING, ANSWERING ──┬─ caller unknown ──> head of strangers
- *                                (in no queue)      └─ caller known ────> tail of idle
+ *   accepted ──> `strangers` ──> PENDING, ANSWERING ──┬─ caller unknown ──> head of `strangers`
+ *                                  (in no queue)      └─ caller known ────> tail of `idle`
  *
- * P1 `strangers` holds connections whose caller is not known yet, while we read their request or
- *    send their answer: a client that never reads its answer must not keep its place. We cut the
- *    head first. Callers that we answered without knowing them are at the head; the others follow
- *    by age.
- * P2 `idle` holds connections of known callers between two requests, the longest idle first. We cut
- *    them only if there is no stranger.
- * P3 All other connections are in no queue, and we never cut them to make room: those with a
- *    pending request, and those that carry a known caller's body or answer.
- * P4 n_open counts the connections that are not cut, and is at most connections_max. */
+ * Invariants
+ *   P1  `strangers` holds the connections of unauthenticated clients, while the server reads their
+ *       request or sends their answer. Otherwise a client that never reads its answer could keep
+ *       its connection. The server closes the head first. Clients that got an answer without
+ *       authenticating are at the head; the others follow by age.
+ *   P2  `idle` holds the connections of known callers between two requests, the longest idle
+ *       first. The server closes one of them only if `strangers` is empty.
+ *   P3  All other connections are in no queue, and the server never closes them to admit a new
+ *       one: those with a pending request, and those that carry a known caller's body or answer.
+ *   P4  `n_open` counts the connections that the server has not cut. It is at most
+ *       connections_max. */
 enum http_queue {
 	HTTP_QUEUE_NONE,
 	HTTP_QUEUE_STRANGERS,
@@ -72,12 +76,12 @@ struct http_request {
 	TAILQ_ENTRY(http_request) shaking; /* in server->shaking, while is_shaking */
 	bool is_shaking, is_asleep;
 	ev_io wake; /* runs while is_asleep */
-	bool is_known; /* the last request's caller proved who he is */
+	bool is_known; /* the last request's caller was authenticated */
 	bool is_cut; /* shut down by us: libmicrohttpd will close it */
 	bool is_body_due; /* its header came in this run of libmicrohttpd, but not all of its body */
 	bool suspended;
-	bool gone; /* the client hung up, and on_gone was told */
-	bool is_elsewhere; /* its target names a host that we are not */
+	bool gone; /* the client hung up, and on_gone was called */
+	bool is_elsewhere; /* its target names another host than ours */
 	struct http_refusal refusal;
 	size_t dropped; /* bytes that we read of a refused request's body */
 	bool answered; /* libmicrohttpd has the response and does the rest */
@@ -111,7 +115,7 @@ struct http_server {
 	ev_prepare prepare;
 	ev_timer again; /* set to zero when the loop must not sleep */
 	ev_timer sweep;
-	uint64_t now_ms; /* at the last look; monotonic, since a box's wall clock may be set */
+	uint64_t now_ms; /* at the last look; monotonic, since a host's wall clock may be set */
 	uint64_t now_us; /* the same */
 	struct http_connections connections;
 	struct http_requests strangers, idle;
@@ -187,9 +191,9 @@ enum MHD_Result http_on_access(void *cls, struct MHD_Connection *connection, con
 void http_on_completed(void *cls, struct MHD_Connection *connection, void **con_cls,
 		       enum MHD_RequestTerminationCode code);
 
-/* Have the kernel acknowledge at once each header whose body has not come with it. A client that sends
- * its body separately, with Nagle's algorithm on, waits for this ack; a delayed one costs 40 ms. All
- * others get their ack with the answer, which saves a packet. */
+/* Make the kernel send a TCP ack at once for each header whose body has not arrived yet. A client
+ * that sends its body separately, with Nagle's algorithm on, waits for this ack, and a delayed ack
+ * costs 40 ms. All other clients get their ack with the answer, which saves a packet. */
 void http_hurry_bodies(struct http_server *s);
 
 /* ---- http_origin.c ---- */

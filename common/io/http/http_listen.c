@@ -19,8 +19,9 @@
 #define CLOSING_MAX 128 /* connections that are cut but not closed yet, in one turn of the loop */
 #define OPTIONS_MAX 16
 
-/* TLS 1.2 and 1.3, strong suites only; the certificate's key is ECDSA. Most clients guess that we
- * choose X25519, so it comes first: another choice would cost them a round trip. */
+/* TLS 1.2 and 1.3, strong suites only; the certificate's key is ECDSA. Most clients guess that
+ * we choose X25519, so it comes first: another choice would cost them an extra exchange of
+ * messages. */
 #define TLS_PRIORITIES                                                      \
 	"SECURE128:%SERVER_PRECEDENCE:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:" \
 	"-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1"
@@ -93,7 +94,7 @@ static int start_daemon(struct http_server *s, int fd, char *err)
 	return ERR_IO;
 }
 
-/* Whether this machine has IPv6 at all; a kernel may be told to do without it. */
+/* Whether this machine has IPv6 at all; a kernel may be configured without it. */
 static bool has_v6(void)
 {
 	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -123,7 +124,7 @@ static int resolve(const char *host, uint16_t port, struct addrinfo **ret, char 
 }
 
 /* A socket that listens at the address, or -1 with errno. We make it ourselves, because
- * libmicrohttpd does not tell why it failed. awaits_address: the machine may get the address only
+ * libmicrohttpd does not report why it failed. awaits_address: the machine may get the address only
  * later, so we bind to it without having it. Only [::] serves IPv4, too. */
 static int bind_tcp(const struct addrinfo *a, bool awaits_address)
 {

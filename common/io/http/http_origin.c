@@ -184,7 +184,7 @@ void http_answer_preflight(struct http_request *req)
 	http_reply_header(req, "Access-Control-Allow-Methods", PREFLIGHT_METHODS);
 	http_reply_header(req, "Access-Control-Allow-Headers", PREFLIGHT_HEADERS);
 	http_reply_header(req, "Access-Control-Max-Age", PREFLIGHT_SECONDS);
-	/* The browser asks this when a page from the Internet calls a shop's own network. */
+	/* The browser asks this when a page from the Internet calls a store's own network. */
 	if (http_header(req, "Access-Control-Request-Private-Network") != NULL)
 		http_reply_header(req, "Access-Control-Allow-Private-Network", "true");
 }

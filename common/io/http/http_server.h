@@ -1,6 +1,7 @@
-/* HTTP/1.1 on libmicrohttpd, driven by the daemon's libev loop, without a thread of its own. A
- * server is one listener: an address, an address with TLS, or a unix socket. Several may share a
- * handler.
+/* Serves HTTP/1.1 with libmicrohttpd, on the daemon's libev loop and without a thread of its own.
+ *
+ * A server is one listener: an address, an address with TLS, or a unix socket. Several servers may
+ * share a handler. A connection goes through these states:
  *
  *             header ok            body whole               http_reply
  *   reading ─────────────> body ─────────────> pending ─────────────────> answering ──> reading
@@ -8,25 +9,31 @@
  *      └── limit cuts        └── limit cuts       └── client gone: on_gone,    └── limit cuts
  *                                                     still to be answered
  *
- * Time limits are absolute: a client that sends or takes a few bytes gains no time. A caller has
- * request_timeout_ms from the connection's start, or from his last answer, to the end of the next
- * header, the TLS handshake included. If he is known (http_set_known), he has idle_timeout_ms
- * instead. He has request_timeout_ms to send a body, and as long to take an answer.
+ * Time limits are absolute, so a client cannot extend them by sending or reading a few bytes. From
+ * the start of the connection, or from its last answer, a client has request_timeout_ms to complete
+ * the next header, including the TLS handshake. A known, that is authenticated, client
+ * (http_set_known) has idle_timeout_ms instead. A client has request_timeout_ms to send a body, and
+ * the same time to read an answer.
  *
- * If connections_max are open, a new connection takes the place of one that waits: first of unknown
- * callers, by age, then of known ones, by how long they are idle. A pending request never loses its
- * connection, nor does a known caller who sends a body or takes an answer.
+ * If connections_max are open, the server closes a waiting connection to admit a new one: first
+ * those of unauthenticated clients, by age, then those of known clients, the longest idle first. It
+ * never closes the connection of a pending request, or of a known client that is sending a body or
+ * reading an answer.
  *
- * A pending request costs nothing while it waits. A daemon can answer all requests of one loop turn
- * after one fsync: it commits and answers in a prepare watcher of default priority. The server's
- * own prepare watcher (priority EV_MINPRI) runs after it and sends these answers in the same turn.
- * After the daemon got a request, the loop does not sleep before every prepare watcher ran once
- * more.
+ * A pending request uses no CPU time while it waits. So a daemon can answer all requests of one
+ * loop iteration after one fsync: it commits and answers in a prepare watcher of default priority.
+ * The server's own prepare watcher (priority EV_MINPRI) runs after that one, and sends the answers
+ * in the same iteration. After the daemon has received a request, every prepare watcher runs once
+ * more before the loop sleeps.
  *
- * The server itself answers these requests, and the daemon never sees them: headers over 16 KiB
- * (431), bodies over the limit (413) or with a declared charset that is not UTF-8 (400), a Host that
- * is neither loopback nor the bound address nor allowed (403, against DNS rebinding; a unix socket
- * takes any), an Origin that is not allowed (403), and the preflight of one that is (204). */
+ * The server answers these requests itself, and the daemon never sees them:
+ *
+ *   * a header over 16 KiB (431);
+ *   * a body over the limit (413), or with a declared charset other than UTF-8 (400);
+ *   * a Host that is not loopback, the bound address or an allowed name (403). This prevents DNS
+ *     rebinding. A unix socket accepts any Host;
+ *   * an Origin that is not allowed (403), and the preflight request of an allowed one (204).
+ */
 #ifndef TRIB_IO_HTTP_SERVER_H
 #define TRIB_IO_HTTP_SERVER_H
 
@@ -74,8 +81,8 @@ struct http_handler {
 	bool (*may_be_large)(void *ctx, const struct http_request *req);
 };
 
-/* Bind and start serving on `loop`. Borrows loop and what options point at for the server's life.
- * Replaces a unix socket's file that no process serves. */
+/* Bind and start serving on `loop`. Borrows loop and what options point at for the server's
+ * lifetime. Replaces a unix socket's file that no process serves. */
 int MUST_CHECK http_server_create(struct ev_loop *loop, const struct http_server_options *options,
 				  const struct http_handler *handler, struct http_server **ret,
 				  char *err);
@@ -88,8 +95,8 @@ int MUST_CHECK http_server_try(const char *host, uint16_t port, char *err);
  * answer, so the daemon must not use them any more. */
 void http_server_destroy(struct http_server *s);
 
-/* Show new connections of a TLS server this certificate; open ones go on. Both texts are PEM, and
- * take the place of those in the options. ERR_IO: the old one is still shown. */
+/* Use this certificate for new connections of a TLS server; open connections continue. Both texts
+ * are PEM, and replace those in the options. ERR_IO: the old certificate stays in use. */
 int MUST_CHECK http_server_set_certificate(struct http_server *s, const char *key,
 					   const char *certificate);
 
@@ -129,11 +136,11 @@ uint64_t http_taken_us(const struct http_request *req);
 
 bool http_is_gone(const struct http_request *req);
 
-/* The same for this very moment, which costs a system call. */
+/* Like http_is_gone(), but checks the socket now, which costs a system call. */
 bool http_has_hung_up(const struct http_request *req);
 
-/* Tell the server whether a pending request's caller proved who he is: when connections_max is
- * reached, we cut the connections of known callers last. Holds until the next such call. */
+/* Record whether the caller of a pending request is authenticated. When connections_max is reached,
+ * the server closes the connections of such callers last. Holds until the next such call. */
 void http_set_known(struct http_request *req, bool is_known);
 
 /* The trace id of a valid traceparent header, else a random one; the same for the whole request. */

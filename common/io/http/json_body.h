@@ -1,5 +1,7 @@
-/* Reads a request's JSON object strictly: the caller asks for each field by name, with its bounds.
- * A field that nobody asked for is an error.
+/* Reads a request's JSON object strictly, field by field.
+ *
+ * The caller asks for each field by name, with its bounds. A field that the caller never asks for
+ * is an error, so a client notices a misspelt field.
  *
  *   struct json_body b;
  *   struct body_scope lines, line;
@@ -13,11 +15,12 @@
  *           body_end(&line);
  *   }
  *   code = body_result(&b);       // CODE_OK, or the first error, with b.param "lines[3].sku"
- *   ...                           // strings live until
+ *   ...                           // strings are valid until
  *   body_finish(&b);
  *
- * The body keeps the first error. After it every reader returns its empty value, so the caller
- * checks for an error only once, at the end. */
+ * The body keeps the first error. After an error, every reader returns its empty value, so the
+ * caller checks for an error only once, at the end.
+ */
 #ifndef TRIB_IO_JSON_BODY_H
 #define TRIB_IO_JSON_BODY_H
 
@@ -104,8 +107,8 @@ json_t *body_raw(struct body_scope *s, const char *name, enum body_need need); /
 int body_word(struct body_scope *s, const char *name, enum body_need need,
 	      const char *const *words);
 
-/* Enter an object; false where it is absent or wrong. Leave it with body_end. ret lives at most as
- * long as s, and s must not move. */
+/* Enter an object; false where it is absent or wrong. Leave it with body_end. ret must not outlive
+ * s, and s must not move. */
 bool body_object(struct body_scope *s, const char *name, enum body_need need,
 		 struct body_scope *ret);
 

@@ -1,16 +1,22 @@
-/* A listener's own TLS certificate. It is self-signed and made once. A till trusts it by its
- * fingerprint, which it is told when it is paired.
+/* Creates, loads and renews the self-signed TLS certificate of a listener.
+ *
+ * A till trusts the certificate by its fingerprint, which the till receives when it is paired. So
+ * the certificate is created once and then kept, in two files:
  *
  *   tls.key   private key (ECDSA P-256), PEM, mode 0600; written first
  *   tls.crt   certificate, PEM, mode 0644
  *
- * C1 If there is a key without a certificate, we make the certificate: a crash between the two
- *    files leaves this behind.
- * C2 If there is a certificate without its key, we never replace it: tills know its fingerprint.
- * C3 An administrator may replace both files; the key must belong to the certificate.
- * C4 A certificate that we made gets a successor with the same key when its last year begins: `pin`
- *    stays, `fingerprint` changes. So does one that begins in the future, if nobody can know its
- *    fingerprint yet. That one was made by an older version while the clock was ahead. */
+ * Invariants
+ *   C1  If there is a key without a certificate, the daemon creates the certificate. A crash
+ *       between writing the two files leaves this state.
+ *   C2  If there is a certificate without its key, the daemon never replaces it, because tills know
+ *       its fingerprint.
+ *   C3  An administrator may replace both files. The key must belong to the certificate.
+ *   C4  The daemon renews a certificate that it created when the last year of validity begins. The
+ *       key stays the same, so `pin` stays and `fingerprint` changes. It also renews a certificate
+ *       whose validity begins in the future, if no till can know its fingerprint yet. Older
+ *       versions created such certificates while the clock was ahead.
+ */
 #ifndef TRIB_IO_TLS_CERT_H
 #define TRIB_IO_TLS_CERT_H
 
@@ -44,15 +50,15 @@ struct tls_cert_options { /* borrowed for the call */
 
 /* Read dir's certificate, or make it for these names, which end with NULL: first the subject, which
  * is also a DNS name, then host names and numeric addresses. A new one is valid for ten years from
- * now, and always from the same day in the past: whatever the clock says, it is valid already.
- *
+ * now, and its validity always begins on the same, long-ago day, so it is valid even if the clock
+ * is wrong.
  * ERR_NOT_FOUND (C2), ERR_DENIED, ERR_INVALID, ERR_IO, with one line in err
  * (TLS_CERT_ERROR_BYTES). */
 int MUST_CHECK tls_cert_open(const char *dir, const struct tls_cert_options *options,
 			     struct tls_cert *ret, char *err);
 
-/* Make the successor of an open certificate if that is due (C4), and if nobody has put another one
- * into dir meanwhile. True: *c is the successor now. */
+/* Renew an open certificate if that is due (C4), and if nobody has put another one into dir
+ * meanwhile. True: *c is now the new certificate. */
 bool tls_cert_renew(const char *dir, const struct tls_cert_options *options, struct tls_cert *c);
 
 /* Whether the certificate is valid for this host name or numeric address. */

@@ -1,5 +1,8 @@
-/* A listener for other machines, always with TLS. Its certificate is the daemon's own (tls_cert.h): the
- * first start makes it, and later starts keep it. */
+/* Opens a daemon's HTTPS listener, for clients on other machines.
+ *
+ * The listener uses the daemon's own certificate (tls_cert.h). The first start creates the
+ * certificate, and later starts reuse it.
+ */
 #ifndef TRIB_IO_TLS_LISTENER_H
 #define TRIB_IO_TLS_LISTENER_H
 
@@ -19,7 +22,7 @@ struct tls_listener { /* zeroed: not open */
 	const char *address; /* borrowed; NULL: on all, or not open */
 };
 
-struct tls_listener_options { /* all borrowed for the listener's life */
+struct tls_listener_options { /* all borrowed for the listener's lifetime */
 	const char *key; /* the setting's name, for error texts */
 	const struct config_tls *at; /* is set */
 	const char *data_dir;
@@ -36,7 +39,8 @@ int MUST_CHECK tls_listener_open(struct tls_listener *l, struct ev_loop *loop,
 				 const struct http_handler *handler, char *err);
 void tls_listener_close(struct tls_listener *l);
 
-/* Go on with the certificate's successor if one is due (C4). True: the fingerprint has changed. */
+/* Renew the certificate if that is due (C4), and use the new one. True: the fingerprint has
+ * changed. */
 bool tls_listener_renew(struct tls_listener *l, const struct tls_listener_options *options);
 
 /* Write what endpoints.json says of the listener: "https":"URL","tls_pin":"sha256//...", with a comma at
@@ -44,8 +48,8 @@ bool tls_listener_renew(struct tls_listener *l, const struct tls_listener_option
 const char *tls_listener_json(const struct tls_listener *l, char buf[TLS_LISTENER_JSON_BYTES]);
 
 /* Whether the daemon may start while this machine lacks the address. It may once there is a
- * certificate: a shop must be able to sell on its own box while its network is down. The first start
- * makes the certificate, which needs the right address. */
+ * certificate: a store must be able to sell on its own host while its network is down. The first
+ * start makes the certificate, which needs the right address. */
 bool tls_listener_may_lack_address(const char *data_dir);
 
 /* Whether this machine lacks the listener's address now. */

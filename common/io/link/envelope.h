@@ -1,14 +1,19 @@
-/* Packs and unpacks envelopes, and makes all checks of a peer's bytes that need no state.
+/* Packs and unpacks envelopes, the messages of a link, and makes all checks that need no state.
  *
- * An unpacked message is well formed: no field comes twice, there is only one body, enums are
- * known, text is valid UTF-8 without control characters, keys, heads and signatures have the right
- * lengths, and numbers are in their ranges (those of sync.h, entry.h and ids.h for batches, items
- * and nodes). A Hello is either a store's (node, incarnation, journal, down) or a relay's (region),
- * and so is a certificate. A BOOKED ack carries its BookedAck, no other does.
+ * An unpacked message is well formed:
  *
- * The caller must still check whether signatures hold, whether the peer may say this, and whether
- * positions fit. Unknown fields are skipped (a later minor version may add some); unknown bodies
- * give ERR_INVALID. */
+ *   * No field appears twice, there is only one body, and enum values are known.
+ *   * Text is valid UTF-8 without control characters.
+ *   * Keys, heads and signatures have the right lengths, and numbers are in their ranges (those of
+ *     sync.h, entry.h and ids.h for batches, items and nodes).
+ *   * A Hello or a certificate is either a store's or a relay's. A store's Hello has node,
+ *     incarnation, journal and down; a relay's has a region.
+ *   * An ack carries a BookedAck if and only if its stage is BOOKED.
+ *
+ * The caller must still verify signatures, check that the peer may send this message, and check
+ * positions. Unknown fields are skipped, because a later minor version may add some. An unknown
+ * body gives ERR_INVALID.
+ */
 #ifndef TRIB_IO_ENVELOPE_H
 #define TRIB_IO_ENVELOPE_H
 
@@ -19,8 +24,8 @@
 #include "common/core/err.h"
 #include "wire.pb-c.h"
 
-#define ENVELOPE_PROTOCOL 1 /* spoken */
-#define ENVELOPE_PROTOCOL_MIN 1 /* understood */
+#define ENVELOPE_PROTOCOL 1 /* the version that we send */
+#define ENVELOPE_PROTOCOL_MIN 1 /* the versions that we accept */
 #define ENVELOPE_PROTOCOL_MAX 1
 
 #define ENVELOPE_MAX_BYTES (1u << 20)
@@ -64,8 +69,8 @@ int MUST_CHECK envelope_pack(struct send_buffer *b, const Trib__V1__Envelope *e)
 
 void send_buffer_finish(struct send_buffer *b);
 
-/* Unpack and check data[0..len). Resets r's arena; the result lives there until the next unpack
- * and borrows nothing from data. ERR_VERSION: the protocol is not ours; answer with
+/* Unpack and check data[0..len). Resets r's arena; the result stays there until the next unpack and
+ * borrows nothing from data. ERR_VERSION: the protocol is not ours; answer with
  * envelope_pack_version_refusal. ERR_INVALID: garbage. */
 int MUST_CHECK envelope_unpack(struct envelope_reader *r, const void *data, size_t len,
 			       const Trib__V1__Envelope **ret);
@@ -78,7 +83,7 @@ void envelope_pack_version_refusal(struct send_buffer *b);
 
 /* Unpack payloads that messages carry as bytes. Verify their signature first, with verify_signed().
  * We check them like envelopes. The result lies in the arena, which is not reset, and borrows
- * nothing from data. ERR_INVALID, also when the arena has no room. */
+ * nothing from data. ERR_INVALID, also when the arena has no space. */
 int MUST_CHECK payload_unpack_certificate(struct arena *a, const void *data, size_t len,
 					  const Trib__V1__Certificate **ret);
 int MUST_CHECK payload_unpack_head(struct arena *a, const void *data, size_t len,

@@ -1,4 +1,4 @@
-/* Checks that messages are well formed, beyond their fields' types. Used by envelope.c only. */
+/* Checks the lengths, ranges and combinations of fields in unpacked messages, for envelope.c. */
 #ifndef TRIB_IO_ENVELOPE_CHECK_H
 #define TRIB_IO_ENVELOPE_CHECK_H
 

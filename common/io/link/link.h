@@ -1,16 +1,17 @@
-/* Authenticated message links: ZeroMQ with CURVE on the daemon's libev loop.
+/* Provides authenticated message links between daemons: ZeroMQ with CURVE, on the libev loop.
  *
- * A server takes messages of many peers and knows each by its key. A client holds one link to one
- * server, and connects again whenever it ends. A message is delivered whole or not at all, in order
- * within one connection. When a connection ends, messages under way are lost; so the daemons send
- * acks of their own. Nothing blocks. All calls and callbacks are on the loop's thread.
+ * A server receives messages from many peers. A client keeps one link to one server, and reconnects
+ * whenever the connection ends. A message is delivered whole or not at all, and in order within one
+ * connection. When a connection ends, messages in flight are lost, so the daemons send their own
+ * acks. No call blocks. All calls and callbacks run on the loop's thread.
  *
- * Only its CURVE key tells who a peer is: `admit` maps the key to a user id when the connection is
- * made. We number the connections of one user id in the order in which they were admitted, and the
- * newest wins: once it has sent a message, we drop and count messages of earlier ones, and replies
- * to the user id go to it.
+ * Only its CURVE key identifies a peer: `admit` maps the key to a user id when the peer connects.
+ * The server numbers the connections of a user id in the order of their admission, and the newest
+ * one wins. Once that connection has sent a message, the server drops and counts the messages of
+ * earlier connections, and sends replies for the user id to the newest.
  *
- * Callbacks must not destroy the context, server or client that calls them. */
+ * A callback must not destroy the context, server or client that calls it.
+ */
 #ifndef TRIB_IO_LINK_H
 #define TRIB_IO_LINK_H
 
@@ -46,10 +47,10 @@ enum link_verdict { /* ZAP's status codes */
 	LINK_ADMIT = 200,
 	LINK_NOT_YET = 300, /* the key is not known (yet): libzmq cuts the peer or lets its
 			     * handshake time out, and the peer tries again */
-	LINK_REVOKED = 400, /* refused for good; the client is told */
+	LINK_REVOKED = 400, /* refused for good; the client is notified */
 };
 
-/* One connection of a peer, good for replies while it lives. */
+/* One connection of a peer; usable for replies while the connection is open. */
 struct link_route {
 	uint8_t id[16];
 	uint8_t len;
@@ -78,8 +79,10 @@ struct link_server_handler {
 	/* A message of 1..max_message_bytes; borrowed. */
 	void (*on_message)(void *ctx, const struct link_peer *peer, const uint8_t *data,
 			   size_t len);
-	/* A message on a connection that would become the user's newest. True: it does, and on_message
-	 * follows. False: the older connection stays the user's. NULL is always true. */
+	/* Called for a message on a connection that would become the user id's newest, to judge a
+	 * duplicate connection. Return true to accept the connection; on_message then follows.
+	 * Return false to keep the older one. If the callback is NULL, every connection is
+	 * accepted. */
 	bool (*on_newcomer)(void *ctx, const struct link_peer *peer, const uint8_t *data,
 			    size_t len);
 	/* Some sends found a full queue; try again now. Called about 10 ms after ERR_AGAIN, once
@@ -114,8 +117,9 @@ const char *link_server_endpoint(const struct link_server *s);
 
 void link_server_public_key(const struct link_server *s, uint8_t ret_key[LINK_KEY_BYTES]);
 
-/* Send to the newest connection of user_id that has spoken. ERR_NOT_FOUND: none is known or it is
- * gone. ERR_AGAIN: its queue is full; see on_writable. ERR_INVALID: empty or too long. */
+/* Send to the newest connection of user_id that has sent a message. ERR_NOT_FOUND: none is known,
+ * or it is closed. ERR_AGAIN: its queue is full; see on_writable. ERR_INVALID: the message is empty
+ * or too long. */
 int MUST_CHECK link_server_send(struct link_server *s, const char *user_id, const void *data,
 				size_t len);
 
@@ -123,8 +127,8 @@ int MUST_CHECK link_server_send(struct link_server *s, const char *user_id, cons
 int MUST_CHECK link_server_send_to(struct link_server *s, const struct link_route *route,
 				   const void *data, size_t len);
 
-/* Whether bytes of the newest connection of user_id that has spoken came within the last ms, also if
- * they are no whole message yet. */
+/* True if bytes arrived within the last `ms` milliseconds on the connection that link_server_send()
+ * would use, even if they are not a whole message yet. */
 bool link_server_is_receiving(struct link_server *s, const char *user_id, unsigned ms);
 
 /* Forget a user id whose key was revoked: from now on we drop the messages of all its connections
@@ -163,7 +167,7 @@ struct link_client_config { /* zero is the default where one is named */
 	unsigned backoff_max_ms; /* 10000 */
 	unsigned handshake_ms; /* 5000: for connection and handshake together */
 	unsigned stable_ms; /* 10000 */
-	bool is_quiet; /* the log does not tell when it comes up and ends */
+	bool is_quiet; /* do not log when the link comes up or ends */
 };
 
 struct link_client_handler { /* each but on_message may be NULL */
@@ -196,14 +200,15 @@ void link_client_destroy(struct link_client *c, int linger_ms);
  * ERR_INVALID: empty or too long. */
 int MUST_CHECK link_client_send(struct link_client *c, const void *data, size_t len);
 
-/* Drop the connection, after a peer's protocol error or silence, and try again after the backoff.
+/* Drop the connection, after a peer's protocol error or a timeout, and try again after the backoff.
  * No more messages are delivered. The loop calls on_down (or on_failed) later, with
  * LINK_END_RESTART. `why` is a word for the log. May be called in callbacks. */
 void link_client_restart(struct link_client *c, const char *why);
 
 bool link_client_is_up(const struct link_client *c);
 
-/* Whether bytes came within the last ms, also if they are no whole message yet. */
+/* True if bytes arrived within the last `ms` milliseconds, even if they are not a whole message
+ * yet. */
 bool link_client_is_receiving(const struct link_client *c, unsigned ms);
 
 const char *link_client_endpoint(const struct link_client *c);

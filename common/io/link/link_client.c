@@ -1,20 +1,18 @@
 /* The client's end of a link; stores and relays call it. Each attempt has a DEALER socket of its
  * own, because a DEALER does not connect again after ZAP refused it.
- *
  *             backoff            handshake
  *   WAITING ──────────> TRYING ────────────> UP
  *    ^   ^                │  │                │
  *    │   └── end_attempt ─┴──│────────────────┤
  *    │                       v                v
  *    └──── zero timer ─── CLOSING <── link_client_restart
- *
  * The socket is open in UP, and in TRYING once the host's address is known. A look-up of its name
  * may outlast its attempt; the next one then waits for the same. CLOSING exists so that
  * link_client_restart never calls back into its caller.
- *
  * When a connection ends, we must still be able to read the messages that came before. libzmq 4.3
- * drops them if the socket has ZMQ_IMMEDIATE, or if it is told never to reconnect. So we set
- * neither, and close the socket long before it would reconnect by itself (NEVER_MS). */
+ * drops them if the socket has ZMQ_IMMEDIATE, or if it is configured never to reconnect. So we set
+ * neither, and close the socket long before it would reconnect by itself (NEVER_MS).
+ */
 #include "common/io/link/link_internal.h"
 
 #include <errno.h>
@@ -64,7 +62,7 @@ struct link_client {
 	enum link_end last_logged; /* we log a reason only once while attempts fail for it */
 	bool has_logged;
 	bool is_reached; /* this attempt got a TCP connection */
-	bool has_ended; /* an attempt has ended; the next two tell how */
+	bool has_ended; /* an attempt has ended; the next two fields say how */
 	enum link_end last_end;
 	bool was_reached;
 	struct background *look_up; /* of the host's name; NULL: none is under way */
@@ -74,7 +72,7 @@ struct link_client {
 	struct link_pump data_pump;
 	struct link_pump monitor_pump;
 	ev_timer timer; /* WAITING: next attempt; TRYING: give up; UP: stable; CLOSING: now */
-	ev_timer writable; /* runs while a caller was told ERR_AGAIN */
+	ev_timer writable; /* runs after a send returned ERR_AGAIN */
 	struct link_client_stats stats;
 };
 
@@ -186,7 +184,7 @@ static unsigned next_backoff_ms(const struct link_client *c)
 
 	if (ms > c->backoff_max_ms)
 		ms = c->backoff_max_ms;
-	/* At random from half of it up, so that a thousand shops do not reconnect all at once. */
+	/* At random from half of it up, so that a thousand stores do not reconnect all at once. */
 	return (unsigned)(ms / 2 + randombytes_uniform((uint32_t)(ms - ms / 2 + 1)));
 }
 
@@ -252,8 +250,8 @@ static void on_found(void *ctx, const char *endpoint)
 	} else if (c->state == TRYING) {
 		connect_to(c, endpoint);
 	} else if (c->state == WAITING && endpoint != NULL) {
-		/* The attempt has ended, because the first name server was silent. If the next one
-		 * looked again, it would end in the same way. */
+		/* The attempt has ended, because the first name server did not answer. If the next
+		 * attempt resolved the name again, it would end in the same way. */
 		c->stats.attempts++;
 		c->is_reached = false;
 		move(c, TRYING);
@@ -459,7 +457,8 @@ int link_client_send(struct link_client *c, const void *data, size_t len)
 		c->stats.sent++;
 		return 0;
 	}
-	/* A DEALER also says EAGAIN when its connection has just ended; the monitor tells us. */
+	/* A DEALER also says EAGAIN when its connection has just ended; the monitor reports
+	 * that. */
 	if (r != -EAGAIN)
 		log_event(LOG_LEVEL_ERROR, "link_send_failed", "endpoint=%s why=\"%s\"",
 			  c->endpoint, zmq_strerror(-r));

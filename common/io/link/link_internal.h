@@ -1,4 +1,4 @@
-/* What the parts of the link share. Used by link*.c only. */
+/* Declares what the files of the link module share. Only link*.c include it. */
 #ifndef TRIB_IO_LINK_INTERNAL_H
 #define TRIB_IO_LINK_INTERNAL_H
 

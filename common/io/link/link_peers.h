@@ -1,4 +1,7 @@
-/* A server's bounded table of user ids: which connections of each still count, and the newest. */
+/* Keeps a link server's bounded table of user ids.
+ *
+ * For each user id, the table records which connections are still valid, and which is the newest.
+ */
 #ifndef TRIB_IO_LINK_PEERS_H
 #define TRIB_IO_LINK_PEERS_H
 

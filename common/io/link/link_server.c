@@ -1,4 +1,4 @@
-/* The server's end of a link: admits peers, receives and sends; relays and headquarters call it. */
+/* The server's end of a link: admits peers, receives and sends; relays and HQ call it. */
 #include "common/io/link/link_internal.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@ struct link_server {
 	struct link_server_handler handler;
 	void *router;
 	struct link_pump pump;
-	ev_timer writable; /* runs while a caller was told ERR_AGAIN */
+	ev_timer writable; /* runs after a send returned ERR_AGAIN */
 	char domain[32]; /* ZAP domain of this server only */
 	char endpoint[LINK_ENDPOINT_BYTES]; /* bound */
 	uint8_t public_key[LINK_KEY_BYTES];
@@ -259,7 +259,7 @@ void link_server_forget(struct link_server *s, const char *user_id)
 		link_peers_forget(&s->peers, user_id);
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 /* Open a socket into which nobody gets except through the ZAP handler. */
 static int open_router(struct link_server *s, const struct link_server_config *config)

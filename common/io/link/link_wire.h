@@ -1,8 +1,11 @@
-/* Tells whether a peer's bytes arrive. A long message on a slow line may take longer than our
- * patience, and ZeroMQ shows nothing of it before it is whole.
+/* Detects whether bytes from a peer are arriving, even before they form a whole message.
  *
- * libzmq owns the TCP socket and may close it at any time, so its number may be another socket's by
- * now. Therefore we compare the peer's address, and never do more than look. */
+ * On a slow network, a long message may take longer than the link's timeout, and ZeroMQ shows
+ * nothing of a message until it is complete. Without this check, such a link would count as dead.
+ *
+ * libzmq owns the TCP socket and may close it at any time, after which the descriptor may belong to
+ * another socket. So this module compares the peer's address, and only ever queries the socket.
+ */
 #ifndef TRIB_IO_LINK_WIRE_H
 #define TRIB_IO_LINK_WIRE_H
 
@@ -17,7 +20,7 @@ struct link_wire { /* zero is none */
 /* Note the socket of a connection; fd below 0: it is not known. */
 void link_wire_note(struct link_wire *w, int fd);
 
-/* Whether the peer has sent bytes within the last ms. */
+/* True if the peer has sent bytes within the last `ms` milliseconds. */
 bool link_wire_is_alive(const struct link_wire *w, unsigned ms);
 
 #endif
