@@ -1,5 +1,7 @@
-/* Runs a call that may block in a thread of its own, so that the loop goes on: looking up a host's
- * name, for example, takes a minute if no name server answers. */
+/* Runs a blocking call in a separate thread, so that the event loop keeps running.
+ *
+ * For example, resolving a host name takes a minute if no name server answers.
+ */
 #ifndef TRIB_IO_BACKGROUND_H
 #define TRIB_IO_BACKGROUND_H
 
@@ -20,12 +22,13 @@ struct background_job {
 struct background *background_start(struct ev_loop *loop, const struct background_job *how,
 				    void *job);
 
-/* Wait no longer: done() does not run. The thread ends by itself. b may be NULL. */
+/* Stop waiting for the job: done() will not run. The thread ends by itself. b may be NULL. */
 void background_abandon(struct background *b);
 
-/* Call this when all is closed and written, with the process's status, and return what it returns.
- * While a thread is at work, even if nobody waits for it, exit() would free what libraries still use
- * there. Then this ends the process at once. */
+/* Call this last in main(), when everything is written and closed, and return its result. It
+ * returns `status` if no thread is running. Otherwise it ends the process at once with that status,
+ * because exit() would free memory that libraries still use in the thread, even in an abandoned
+ * one. */
 int background_leave(int status);
 
 #endif

@@ -4,9 +4,10 @@
 
 #include <stdio.h>
 
-/* Write one value, in quotes where it needs them. A spreadsheet takes a text for a formula if it begins
- * with = + - or @, a tab or a line end, and a formula can send what the file holds to anybody. Tills
- * choose such texts, so we put an apostrophe before them. Negative numbers stay numbers. */
+/* Write one value, in quotes if it needs them. A spreadsheet treats a text as a formula if it
+ * begins with = + - or @, a tab or a line end, and a formula can leak the file's contents. Such
+ * texts can come from tills, so the function puts an apostrophe before them. Negative numbers stay
+ * numbers. */
 void csv_put(FILE *f, const char *s);
 
 #endif

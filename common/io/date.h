@@ -1,4 +1,4 @@
-/* Dates as people write them, "2027-01-31", and as days since 1970-01-01. */
+/* Converts between dates as text, such as "2027-01-31", and days since 1970-01-01. */
 #ifndef TRIB_IO_DATE_H
 #define TRIB_IO_DATE_H
 

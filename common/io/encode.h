@@ -1,4 +1,6 @@
-/* Bytes as text: RFC 4648 base32 (upper case, no padding) and Z85 for CURVE keys. */
+/* Encodes bytes as text and back: RFC 4648 base32 (upper case, no padding), and Z85 for CURVE
+ * keys.
+ */
 #ifndef TRIB_IO_ENCODE_H
 #define TRIB_IO_ENCODE_H
 

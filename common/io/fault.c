@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 static struct {
-	const char *name; /* a copy, kept for the life of the process */
+	const char *name; /* a copy, kept until the process ends */
 	size_t passes_left;
 	int is_read;
 } fault;
 
-/* Read TRIB_FAULT, "name:N" with N from 1. Any other form ends the process: a test that believes it
+/* Read TRIB_FAULT, "name:N" with N from 1. Any other form ends the process: a test that meant to
  * set a fault must not run without one. */
 static void fault_read(void)
 {

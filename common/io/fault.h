@@ -1,7 +1,9 @@
-/* Named points at which a test may kill the process.
+/* Defines named fault points, at which a test can kill the process to simulate a crash.
  *
- * TRIB_FAULT=name:N in the environment kills it with SIGKILL at the Nth pass of point `name`
- * (N from 1). Without -Dfault_points=true the points compile to nothing. */
+ * With `TRIB_FAULT=name:N` in its environment, the process gets SIGKILL when it passes the point
+ * `name` for the Nth time (N counts from 1). Without `-Dfault_points=true`, the points compile to
+ * nothing.
+ */
 #ifndef TRIB_IO_FAULT_H
 #define TRIB_IO_FAULT_H
 

@@ -1,4 +1,4 @@
-/* Small files that must be there whole or not at all. */
+/* Reads small files, and writes them atomically, so that a crash never leaves a partial file. */
 #ifndef TRIB_IO_FILE_H
 #define TRIB_IO_FILE_H
 

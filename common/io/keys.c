@@ -142,7 +142,7 @@ int key_file_read(const char *path, char *ret_text, size_t cap, char *why)
 	size_t len = 0;
 	int fd, r;
 
-	/* O_NONBLOCK: a FIFO in the file's place must not hang the start. */
+	/* O_NONBLOCK: if the path is a FIFO, the start must not hang. */
 	fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0) {
 		int error = errno;

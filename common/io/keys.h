@@ -1,9 +1,12 @@
-/* Secrets on disk: a node's keys and small fixed-size secrets, in files of mode 0600.
+/* Stores a node's keys and other small secrets of fixed size, in files of mode 0600.
  *
- * We refuse a file that group or others may read, write or execute, and one that is not a regular
- * file. We create files with O_EXCL; they are durable (file and directory fsynced) when the call
- * returns. `why` is NULL or has KEYS_WHY_BYTES: on failure it gets one sentence for the operator,
- * with the file's name and, if a command can repair the file, that command. */
+ * The readers refuse a file that group or others may read, write or execute, and one that is not a
+ * regular file. The writers create files with O_EXCL, and fsync the file and its directory before
+ * they return.
+ *
+ * The parameter `why` is NULL or has KEYS_WHY_BYTES. On failure it receives one sentence for the
+ * operator, with the file's name and, if a command can repair the file, that command.
+ */
 #ifndef TRIB_IO_KEYS_H
 #define TRIB_IO_KEYS_H
 

@@ -33,7 +33,7 @@ static void write_line(char *line, size_t len)
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)
-			return; /* stderr is gone, so we cannot tell anybody */
+			return; /* stderr is gone, so we cannot report this */
 		line += n;
 		len -= (size_t)n;
 	}

@@ -1,8 +1,9 @@
-/* One line on stderr per event, in the form that systemd's journal and a grep both read.
+/* Writes the log: one line on stderr for each event, in a form that suits both systemd and grep.
  *
  *   <6>event=uplink_up peer=relay-1 seq=381 why="certificate renewed"
  *
- * Never log a secret, a phone number, a card number or a payload. */
+ * Never log a secret, a phone number, a card number or a payload.
+ */
 #ifndef TRIB_IO_LOG_H
 #define TRIB_IO_LOG_H
 

@@ -44,7 +44,7 @@ void metrics_begin(struct metrics *m, const struct metrics_label *common)
 
 char *metrics_end(struct metrics *m, size_t *ret_len)
 {
-	m->text[m->len] = '\0'; /* there is always room for it */
+	m->text[m->len] = '\0'; /* there is always space for it */
 	*ret_len = m->len;
 	return m->text;
 }

@@ -1,14 +1,19 @@
-/* Figures of a daemon: counters that cost only an addition, and Prometheus' text format (0.0.4) in
- * which we report them.
+/* Collects a daemon's metrics, and writes them in Prometheus' text format (0.0.4).
+ *
+ * Counting an event costs only an addition. The text is built when a client asks for it:
  *
  *   metrics_begin ──> metrics_family ──> metrics_sample ... ──> metrics_family ... ──> metrics_end
  *
- * Names follow Prometheus' conventions: tributary_PART_..., base units, _total of counters. We
- * write numbers as integers with a decimal point, so that no locale and no rounding changes them.
+ * Names follow Prometheus' conventions: `tributary_PART_...`, base units, and `_total` for
+ * counters. Numbers are formatted from integers, with a decimal point inserted, so neither the
+ * locale nor rounding can change them.
  *
- * MX1 All samples of a family stand together, and each family comes only once.
- * MX2 The number of different labels is bounded: they hold stores, regions and our own words, never
- *     an account, a card, a phone number or a lane. */
+ * Invariants
+ *   MX1  All samples of a family are written together, and each family appears only once, as the
+ *        format requires.
+ *   MX2  The number of different label values is bounded. Labels contain stores, regions and our
+ *        own fixed words, never an account, a card, a phone number or a lane.
+ */
 #ifndef TRIB_IO_METRICS_H
 #define TRIB_IO_METRICS_H
 
@@ -26,7 +31,7 @@ struct histogram_scale {
 	unsigned decimals;
 	uint64_t bounds[HISTOGRAM_BOUNDS]; /* highest value of each bucket, rising */
 };
-extern const struct histogram_scale histogram_us; /* 100 µs to 10 s, told in seconds */
+extern const struct histogram_scale histogram_us; /* 100 µs to 10 s, reported in seconds */
 extern const struct histogram_scale histogram_count; /* 1 to 32768, by powers of two */
 
 struct histogram { /* zero is empty */
@@ -87,7 +92,7 @@ void metrics_gauge(struct metrics *m, const char *name, const char *help, int64_
 /* ---- metrics_process.c ---- */
 
 /* Add the families process_*, named as all exporters name them: CPU time, memory, open files,
- * start. We leave out what /proc does not tell. */
+ * start. We leave out what /proc does not provide. */
 void metrics_process(struct metrics *m);
 
 #endif

@@ -1,4 +1,4 @@
-/* "Did you mean ...": the word that a typing error was meant to be. */
+/* Finds the known word that is closest to a mistyped one, for "did you mean ...?" messages. */
 #ifndef TRIB_IO_NEAREST_H
 #define TRIB_IO_NEAREST_H
 

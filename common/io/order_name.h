@@ -1,12 +1,15 @@
-/* An order's name. With the verb it tells an order of a shop from all others, for ever.
+/* Builds an order's name, which together with the verb identifies the order in its store for ever.
+ *
+ * Some tills reuse their order numbers, so the number alone is not always enough:
  *
  *   the till's order numbers        the name                 example
  *   are never used again            the number               "S-481"
  *   start anew each business day    number, lane and day     "481 L3 2027-01-31"
  *
- * Tills can't send a blank in a number, so no two orders get the same name. The shop makes the name
- * when it reads a request. From there on the journal, headquarters and other shops only compare
- * names; they are split again for people and tills. */
+ * A till cannot send a space in a number, so two orders never get the same name. The store builds
+ * the name when it reads a request. After that, the journal, HQ and other stores only compare
+ * names. A name is split again only for output to users and tills.
+ */
 #ifndef TRIB_IO_ORDER_NAME_H
 #define TRIB_IO_ORDER_NAME_H
 

@@ -1,10 +1,14 @@
-/* Hashes and checks PINs in a thread of its own: argon2id takes milliseconds and 8 MiB, on purpose.
+/* Hashes and verifies PINs in a separate thread.
+ *
+ * argon2id deliberately takes milliseconds and 8 MiB for each PIN, which would stall the event
+ * loop.
  *
  *   pin_hash ─┐                          ┌─> done(ctx, verifier)
  *             ├─> queue ─> one thread ───┤      on the loop
  *   pin_check ┘                          └─> done(ctx, is_right)
  *
- * Jobs are done in the order in which they came. The thread uses nothing but its jobs. */
+ * Jobs run in the order in which they were queued. The thread accesses no data except its jobs.
+ */
 #ifndef TRIB_IO_PIN_H
 #define TRIB_IO_PIN_H
 
@@ -43,10 +47,12 @@ int MUST_CHECK pin_hash(struct pin_worker *w, uint32_t lane, const char *pin, pi
 int MUST_CHECK pin_check(struct pin_worker *w, const char *pin, const char *verifier,
 			 pin_done *done, void *ctx);
 
-/* Make the verifier of a PIN that is known to be right. It waits like a check, and takes no lane's share. */
+/* Make the verifier of a PIN that is known to be right. The job is limited like a check, and does
+ * not count against any lane's share. */
 int MUST_CHECK pin_learn(struct pin_worker *w, const char *pin, pin_done *done, void *ctx);
 
-/* Whether the text costs as much to check as our own verifiers. A peer's could ask for gigabytes. */
+/* True if the text is a verifier with the same cost parameters as our own. Without this check, a
+ * verifier from a peer could demand gigabytes of memory. */
 bool pin_is_verifier(const char *text);
 
 #endif

@@ -1,10 +1,13 @@
-/* Encrypts ("seals") PINs and their verifiers for headquarters.
+/* Encrypts ("seals") PINs and their verifiers, so that only HQ can read them.
  *
- * A PIN has few digits, so whoever has its verifier can find it by trying all numbers. So only HQ can
- * open a seal. Its key follows from HQ's signing key, which each box knows from its enrolment. A seal
- * says what it is for, and opens for nothing else.
+ * A PIN has few digits, so anyone who has its verifier (its hash) can find the PIN by trying all
+ * numbers. The encryption key is derived from HQ's public signing key, which each host receives at
+ * enrolment. The encrypted data names its account and, for a typed PIN, its want. Decrypting it for
+ * another account or want fails.
  *
- * Older boxes seal a verifier under the chain's account key. HQ wraps such a seal in one of its own. */
+ * Hosts of older versions encrypt a verifier with the chain's account key. HQ encrypts such data a
+ * second time ("wraps" it) with its own key.
+ */
 #ifndef TRIB_IO_PIN_SEAL_H
 #define TRIB_IO_PIN_SEAL_H
 
@@ -25,7 +28,7 @@ struct pin_try {
 	uint64_t want;
 };
 
-/* Seal a verifier, a PIN, or an older box's seal. hq_key is HQ's public signing key. */
+/* Seal a verifier, a PIN, or an older host's seal. hq_key is HQ's public signing key. */
 void pin_seal(const uint8_t *hq_key, const uint8_t *account, const char *verifier,
 	      uint8_t ret[PIN_SEALED_BYTES]);
 void pin_seal_try(const uint8_t *hq_key, const struct pin_try *of, const char *pin,
@@ -33,8 +36,9 @@ void pin_seal_try(const uint8_t *hq_key, const struct pin_try *of, const char *p
 void pin_wrap(const uint8_t *hq_key, const uint8_t *account, const uint8_t old[PIN_OLD_BYTES],
 	      uint8_t ret[PIN_WRAPPED_BYTES]);
 
-/* The opposites. pin_unseal() takes a verifier in all three forms, but none that pin_hash() would not make.
- * ERR_INVALID: not sealed for this by this chain. */
+/* Decrypt what the functions above have encrypted. pin_unseal() accepts a verifier in all three
+ * forms (current, old, wrapped), but only one that pin_hash() could have made. ERR_INVALID: the
+ * data was not encrypted for this account or want, or not in this chain. */
 int MUST_CHECK pin_unseal(const struct node_keys *hq, const uint8_t account_key[ACCOUNT_KEY_BYTES],
 			  const uint8_t *account, const void *sealed, size_t len,
 			  char ret_verifier[PIN_VERIFIER_BYTES]);

@@ -52,7 +52,8 @@ static double watchdog_s(void)
 	return errno != 0 || end == us || *end != '\0' ? 0. : (double)v / 1e6;
 }
 
-/* Tell the manager once that the daemon is ready, and its status whenever that has changed. */
+/* Notify the manager once that the daemon is ready, and send its status whenever that has
+ * changed. */
 static void tell(struct service *s)
 {
 	char status[SERVICE_STATUS_BYTES] = "", text[SERVICE_STATUS_BYTES + 64];

@@ -1,23 +1,30 @@
-/* A daemon tells its service manager that it is ready, that it is alive, and what its status is.
+/* Reports to the service manager (systemd) that the daemon is ready and alive, and its status.
+ *
+ * The daemon sends watchdog notifications ("beats") at intervals. If they stop, the manager
+ * restarts the daemon.
  *
  *   systemd ── NOTIFY_SOCKET, WATCHDOG_USEC ──> daemon
  *      ^                                          │  timers of its loop
  *      │                                          v
- *      │                              prove(): the work got on, down to the disk
+ *      │                              prove(): work makes progress, down to the disk
  *      │                                          │
- *      └── READY=1, WATCHDOG=1, STATUS=… ─────────┘  else silence, and a restart in the end
+ *      └── READY=1, WATCHDOG=1, STATUS=… ─────────┘  else no beat, and finally a restart
  *
- * S1  The daemon sends a watchdog beat only from its loop, right after prove() returned true. So a
- *     loop that hangs in a handler, a lock or a write to a dead disk sends none. No thread or child
- *     process sends beats.
- * S2  prove() tests real work and does not read a flag: trib-store and trib-relay commit a write of
- *     their own into journal and spool; trib-hq checks that something attends to all work that
- *     waits for the books.
- * S3  Beats go on where a restart would not help: a disk is full, a database or network is away.
- * S4  Three beats fit into the manager's watchdog time, so one late beat causes no restart.
- * S5  A manager that does not listen never blocks the loop. We repeat what it could not take,
- *     except beats.
- * S6  Without a manager there are no timers and no writes. */
+ * Invariants
+ *   S1  The daemon sends a beat only from its event loop, right after prove() returned true. No
+ *       thread or child process sends beats. So a loop that hangs in a handler, on a lock or in a
+ *       write to a dead disk sends none.
+ *   S2  prove() tests real work instead of reading a flag. trib-store and trib-relay commit a write
+ *       to the journal or the spool. trib-hq checks that all work that waits for the books is being
+ *       handled.
+ *   S3  Beats continue during failures that a restart would not fix: a full disk, or an unreachable
+ *       database or network.
+ *   S4  The daemon sends three beats within the manager's watchdog time, so one late beat causes no
+ *       restart.
+ *   S5  Sending never blocks the loop, even if the manager does not read. The daemon retries
+ *       notifications that it could not send, except beats.
+ *   S6  Without a manager, the module starts no timers and causes no writes.
+ */
 #ifndef TRIB_IO_SERVICE_H
 #define TRIB_IO_SERVICE_H
 
@@ -31,7 +38,7 @@
 
 struct service_daemon {
 	bool (*prove)(void *ctx); /* S2, S3 */
-	/* One line for people, as `systemctl status` shows it: "online, 0 unsent". */
+	/* One line for the operator, as `systemctl status` shows it: "online, 0 unsent". */
 	void (*describe)(void *ctx, char *ret, size_t cap);
 	void *ctx;
 };
@@ -44,15 +51,15 @@ struct service { /* embedded; zero: not started */
 	char told[SERVICE_STATUS_BYTES]; /* the status that the manager knows */
 };
 
-/* Tell the manager that the daemon is ready. From now on, timers tell it the daemon's status and
- * send beats; so s must not move. */
+/* Notify the manager that the daemon is ready. From now on, timers send the daemon's status and the
+ * beats, so s must not move. */
 void service_start(struct service *s, struct ev_loop *loop, const struct service_daemon *daemon);
 
 /* Read a secret that the administrator gave the manager for this service (LoadCredential=NAME),
  * without its last newline. ERR_NOT_FOUND: none was given. ERR_FULL: over cap - 1 bytes. ERR_IO. */
 int MUST_CHECK service_credential(const char *name, char *ret, size_t cap);
 
-/* Tell the manager that the daemon stops. Does nothing where it was not started. */
+/* Notify the manager that the daemon is stopping. Does nothing if s was not started. */
 void service_stop(struct service *s);
 
 #endif

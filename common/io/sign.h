@@ -1,5 +1,9 @@
-/* Ed25519 signatures over domain ‖ 0x00 ‖ payload. The domain makes a signature valid in one place
- * of the protocol only. The code that verifies has it as a constant, never from a message. */
+/* Creates and verifies Ed25519 signatures over domain ‖ 0x00 ‖ payload.
+ *
+ * The domain is a fixed text for each type of signed message, so a signature for one type is never
+ * valid for another. The verifying code must take the domain from a constant, never from the
+ * message.
+ */
 #ifndef TRIB_IO_SIGN_H
 #define TRIB_IO_SIGN_H
 

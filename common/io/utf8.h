@@ -1,4 +1,4 @@
-/* Cutting text without cutting a character. */
+/* Truncates UTF-8 text without splitting a character. */
 #ifndef TRIB_IO_UTF8_H
 #define TRIB_IO_UTF8_H
 

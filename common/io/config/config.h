@@ -1,10 +1,11 @@
-/* Strict configuration files: each key must be declared, stand in the file only once, and have a
- * valid value.
+/* Reads configuration files strictly: each key must be declared, appear once, and have a valid
+ * value.
  *
- * inih accepts duplicate keys, joins indented lines and splits long ones. Here each of these is an
- * error that names the file and the line:
+ * The parser, inih, accepts duplicate keys, joins indented lines and splits long ones, which would
+ * hide mistakes. This module reports each of these as an error, with the file and the line:
  *
- *   hq.conf:12: unknown key 'listne' in [hq]; did you mean 'listen'? */
+ *   hq.conf:12: unknown key 'listne' in [hq]; did you mean 'listen'?
+ */
 #ifndef TRIB_IO_CONFIG_H
 #define TRIB_IO_CONFIG_H
 
@@ -43,8 +44,7 @@ struct endpoint {
 };
 
 /* Read the file at `path` and check it against the n_keys declared keys, which the config borrows
- * for its whole life. On failure, err (CONFIG_ERROR_BYTES) gets one line without a newline.
- *
+ * for its whole lifetime. On failure, err (CONFIG_ERROR_BYTES) gets one line without a newline.
  * ERR_IO: the file cannot be read. ERR_INVALID: everything else. */
 int MUST_CHECK config_read(const char *path, const struct config_key *keys, size_t n_keys,
 			   struct config **ret, char *err);

@@ -1,8 +1,8 @@
-/* Checks by `config check` that need more than the file's text: do this machine and this user fit
- * the configuration?
+/* Implements the checks of `config check` that depend on this machine and this user.
  *
- * Each function checks the value of a declared key. If it is wrong, the function returns
- * ERR_INVALID and writes the reason, with file and line, to err (CONFIG_ERROR_BYTES). */
+ * Each function checks the value of a declared key. If the value cannot work here, the function
+ * returns ERR_INVALID and writes the reason, with file and line, to err (CONFIG_ERROR_BYTES).
+ */
 #ifndef TRIB_IO_CONFIG_CHECK_H
 #define TRIB_IO_CONFIG_CHECK_H
 

@@ -1,5 +1,8 @@
-/* Settings of an HTTP API. Plain HTTP is only for programs on the same machine, because tokens and card
- * numbers must not cross a network in the clear. Others connect with TLS. */
+/* Reads and checks the listening addresses of an HTTP API from the configuration.
+ *
+ * Plain HTTP may listen only on a loopback address, because tokens and card numbers must not cross
+ * a network unencrypted. Clients on other machines connect with TLS.
+ */
 #ifndef TRIB_IO_CONFIG_HTTP_H
 #define TRIB_IO_CONFIG_HTTP_H
 

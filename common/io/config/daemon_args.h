@@ -1,4 +1,4 @@
-/* The command line that the daemons share, and how a daemon begins. */
+/* Parses the command line that all daemons share, and prepares the process at its start. */
 #ifndef TRIB_IO_DAEMON_ARGS_H
 #define TRIB_IO_DAEMON_ARGS_H
 

@@ -1,4 +1,4 @@
-/* A daemon's data directory: who owns it, and whether the daemon can use it. */
+/* Creates and checks a daemon's data directory, and switches from root to the directory's owner. */
 #ifndef TRIB_IO_DATA_DIR_H
 #define TRIB_IO_DATA_DIR_H
 
@@ -8,11 +8,11 @@
 
 #define DATA_DIR_WHY_BYTES 512 /* as CONFIG_ERROR_BYTES */
 
-/* Make the folder (0700) if there is none. If root runs this process, it becomes the folder's owner
- * for good. Otherwise the service could not read what root makes by hand, for example at an
- * enrolment.
+/* Create the folder (0700) if it is missing. If the process runs as root, it permanently switches
+ * to the user who owns the folder. Otherwise the service could not read the files that root creates
+ * by a manual command, for example at enrolment.
  *
- * `user` is the service's own user, or NULL. If this user exists, root does not make the folder,
+ * `user` is the service's own user, or NULL. If this user exists, root does not create the folder,
  * for the same reason, and gets ERR_NOT_FOUND.
  *
  * ERR_NOT_FOUND, ERR_IO, ERR_DENIED, with one sentence in why (DATA_DIR_WHY_BYTES). */

@@ -1,4 +1,7 @@
-/* Addresses, folders and files of each daemon, for itself and for programs that examine it. */
+/* Defines each daemon's default addresses and folders, and the names of its files.
+ *
+ * The daemons use them, and so do the programs that examine a daemon.
+ */
 #ifndef TRIB_IO_PLACES_H
 #define TRIB_IO_PLACES_H
 
@@ -15,8 +18,8 @@
 #define ADMIN_TOKEN_FILE "admin.token"
 #define ENDPOINTS_FILE "endpoints.json"
 #define CERTIFICATE_FILE "certificate.bin" /* a store's or relay's; enrolment writes it last */
-#define ACCOUNT_KEY_FILE "account.key" /* headquarters' */
-#define LOCK_FILE "lock" /* headquarters' */
+#define ACCOUNT_KEY_FILE "account.key" /* HQ's */
+#define LOCK_FILE "lock" /* HQ's */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
 #define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */

@@ -1,11 +1,14 @@
-/* What headquarters and relays share to serve the console: its files, and the cookie of its sessions.
+/* Serves the console's static files and handles its session cookie, for both HQ and relays.
  *
  * Invariants
- *   CS1 only files of the console's folder are sent, and only those of a known type
- *   CS2 a page runs no script and loads nothing but from ourselves, and no other site can frame it
- *   CS3 the cookie counts only together with the header Trib-Console. Another site's page cannot send that
- *       without our leave, so it cannot act for a person who is signed in
- *   CS4 no script can read the cookie, and no answer to the console has a session's token */
+ *   CS1  The server sends only files of the console's folder, and only files of a known type.
+ *   CS2  A page runs scripts and loads resources only from this server, and no other site can show
+ *        it in a frame.
+ *   CS3  The server accepts the cookie only together with the header `Trib-Console`. A browser lets
+ *        another site's page send that header only if this server allows it. So such a page cannot
+ *        act for a user who is signed in.
+ *   CS4  No script can read the cookie, and no answer to the console contains a session's token.
+ */
 #ifndef TRIB_IO_CONSOLE_H
 #define TRIB_IO_CONSOLE_H
 
@@ -20,7 +23,8 @@ bool console_serve(const char *dir, struct http_request *req);
 /* True if a page of the console has sent the request. */
 bool console_is_caller(const struct http_request *req);
 
-/* True if a person has caused it. A page that only refreshes itself does not keep its session alive. */
+/* True if a user's action caused the request. A page that only refreshes itself does not keep its
+ * session alive. */
 bool console_is_active(const struct http_request *req);
 
 /* The session's token in the cookie, in ret; NULL if there is none, or CS3 forbids it. */

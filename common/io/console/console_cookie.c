@@ -17,8 +17,9 @@ bool console_is_active(const struct http_request *req)
 	return console_is_caller(req) && strcmp(http_header(req, CALLER_HEADER), "refresh") != 0;
 }
 
-/* Browsers keep cookies by host, and a relay may have headquarters' host: so the name has the port.
- * With __Host- they take the cookie only over TLS, and from no other host of the domain. */
+/* Browsers store cookies by host name, and a relay may run on the same host as HQ. So the cookie's
+ * name contains the port. With the prefix __Host-, browsers accept the cookie only over TLS, and
+ * from no other host of the domain. */
 static const char *cookie_name(const struct http_request *req, char ret[NAME_BYTES])
 {
 	snprintf(ret, NAME_BYTES, "%strib_%u", http_is_encrypted(req) ? "__Host-" : "",

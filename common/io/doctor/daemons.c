@@ -32,7 +32,7 @@ const struct daemon_facts daemon_relay = {
 	.lock = SPOOL_FILE,
 	.damaged = "spool_damaged",
 	.enrolled = CERTIFICATE_FILE,
-	.reserve_bytes = 64 * MIB, /* with less, the spool may run out of room at any moment */
+	.reserve_bytes = 64 * MIB, /* with less, the spool may run out of space at any moment */
 	.stops = "uploads",
 	.secrets = { { KEYS_FILE, false },
 		     { ADMIN_TOKEN_FILE, true },

@@ -1,5 +1,7 @@
-/* What there is to examine of each daemon. The daemon examines itself; if it does not answer,
- * tribctl examines it. */
+/* Lists what the doctor examines for each daemon: its address, folder, files and disk reserve.
+ *
+ * A running daemon examines itself. If the daemon does not answer, tribctl examines it instead.
+ */
 #ifndef TRIB_IO_DAEMONS_H
 #define TRIB_IO_DAEMONS_H
 
@@ -11,7 +13,8 @@ struct daemon_facts {
 	const char *lock; /* file that a running daemon keeps locked */
 	const char *damaged; /* the finding's code if that file is damaged; NULL: it holds nothing */
 	const char *enrolled; /* file that enrolment writes last; NULL: it does not enrol */
-	/* `stops` stop with less room on the data folder's disk. A store can set its own value. */
+	/* With less free space than this on the data folder's disk, the activity that `stops` names
+	 * stops. A store can configure its own value. */
 	uint64_t reserve_bytes;
 	const char *stops;
 	struct doctor_secret secrets[7]; /* ended by one without a name */

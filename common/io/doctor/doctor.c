@@ -32,7 +32,7 @@ void doctor_add(json_t *findings, enum doctor_state state, const char *check, co
 	va_list ap;
 
 	va_start(ap, facts);
-	if (facts != NULL) /* `more` stays NULL for text that is not UTF-8: the code tells enough */
+	if (facts != NULL) /* `more` stays NULL for text that is not UTF-8: the code is enough */
 		more = json_vpack_ex(NULL, 0, facts, ap);
 	va_end(ap);
 	if (more != NULL)
@@ -79,7 +79,7 @@ void doctor_check_sync(json_t *findings, const char *dir, const struct sync_resu
 	if (r->error == ETIMEDOUT)
 		doctor_add(findings, DOCTOR_PROBLEM, "sync", "sync_stuck", "{s:s, s:i}", "dir", dir,
 			   "waited_ms", SYNC_PROBE_PATIENCE_MS);
-	else if (r->error == ENOSPC || r->error == EDQUOT) /* doctor_check_room() tells more */
+	else if (r->error == ENOSPC || r->error == EDQUOT) /* doctor_check_room() reports more */
 		doctor_add(findings, DOCTOR_WARNING, "sync", "sync_no_room", "{s:s}", "dir", dir);
 	else if (is_short_of_means(r->error))
 		doctor_add(findings, DOCTOR_WARNING, "sync", "sync_not_measured", "{s:s}", "detail",

@@ -1,11 +1,15 @@
-/* A daemon examines itself. The administrator gets its findings by GET /v1/doctor:
+/* Provides the checks with which a daemon examines itself, for `GET /v1/doctor`.
+ *
+ * The answer is a list of findings:
  *
  *   {"service":"store","name":"0107","version":"0.1.0","findings":[
  *     {"check":"disk","state":"problem","code":"disk_low","free_bytes":31457280,...}, ...]}
  *
- * A finding is data, not text: a code that never changes its meaning, and flat facts whose names
- * end in their units (_bytes, _ms, _us, _at). tribctl explains what a code means, its cause and
- * what to do (ctl/doctor/doctor_text.c). It makes some of the checks itself if a daemon does not answer. */
+ * A finding is data, not text. It has a code, whose meaning never changes, and flat facts, whose
+ * names end in their units (_bytes, _ms, _us, _at). tribctl turns a code into an explanation, a
+ * cause and a remedy (ctl/doctor_text.c). If a daemon does not answer, tribctl runs some of the
+ * checks itself.
+ */
 #ifndef TRIB_IO_DOCTOR_H
 #define TRIB_IO_DOCTOR_H
 
@@ -29,7 +33,7 @@ enum doctor_state {
 void doctor_add(json_t *findings, enum doctor_state state, const char *check, const char *code,
 		const char *facts, ...);
 
-/* Check the free room on a folder's disk. Below reserve_bytes it is a problem, and `stops` names
+/* Check the free space on a folder's disk. Below reserve_bytes it is a problem, and `stops` names
  * what stops then. Below four times reserve_bytes it is a warning. */
 void doctor_check_room(json_t *findings, const char *dir, uint64_t reserve_bytes,
 		       const char *stops);
@@ -47,7 +51,7 @@ struct doctor_secret {
  * next start fails. True if there was nothing to report. */
 bool doctor_check_secrets(json_t *findings, const char *dir, const struct doctor_secret *secrets);
 
-/* What a relay or headquarters knows of one store. */
+/* What a relay or HQ knows of one store. */
 struct doctor_store {
 	const char *store;
 	bool is_online;
@@ -56,14 +60,14 @@ struct doctor_store {
 	const struct store_health *health; /* what the store says of itself */
 };
 
-/* Report the stores that are in trouble, silent or behind: the worst by name, the others as a
+/* Report the stores that are in trouble, offline or behind: the worst by name, the others as a
  * number. Sorts list. */
 void doctor_check_stores(json_t *findings, struct doctor_store *list, size_t n);
 
-/* Check headquarters' database. The caller runs DOCTOR_DATABASE_SQL and passes the row, as text, to
+/* Check HQ's database. The caller runs DOCTOR_DATABASE_SQL and passes the row, as text, to
  * doctor_check_database(), which returns whether a commit is possible now. DOCTOR_SCHEMA_SQL counts
- * the applied migrations for doctor_check_schema(); it fails where there are none.
- * DOCTOR_ROLES_SQL gives names for doctor_check_roles(); NULL or "": all is well. */
+ * the applied migrations for doctor_check_schema(); it fails where there are none. DOCTOR_ROLES_SQL
+ * gives names for doctor_check_roles(); NULL or "": all is well. */
 #define DOCTOR_DATABASE_COLUMNS 7
 #define DOCTOR_DATABASE_SQL                                                                    \
 	"SELECT current_setting('server_version_num'), current_setting('server_version'),"     \
@@ -80,7 +84,7 @@ void doctor_check_roles(json_t *findings, const char *names);
 struct doctor_uplink {
 	const char *above; /* "relay" or "hq" */
 	const struct link_client *client;
-	bool is_open; /* the node above has welcomed us, and we heard it recently */
+	bool is_open; /* the node above has welcomed us, and has sent something recently */
 	bool is_stalled; /* although it is open, entries have waited for long, and none was taken */
 	int64_t since_ms; /* wall time of its last change; 0: unknown */
 	const char *refused; /* code of its last refusal, or "" */

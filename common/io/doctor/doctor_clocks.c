@@ -8,7 +8,7 @@
 #include "common/io/http/api_error.h"
 
 #define WORST 3
-#define VOTES_MAX 256 /* of relays; headquarters has no more regions */
+#define VOTES_MAX 256 /* of relays; HQ has no more regions */
 #define WARN_MS (20 * 1000)
 #define DISPUTED_MS (2 * 60 * 1000) /* then a relay's stores do not follow its clock */
 
@@ -114,7 +114,7 @@ static void tell_own(json_t *findings, const struct doctor_clock *own, int64_t w
 		   wrong_ms > 0 ? "fast" : "slow");
 }
 
-/* Nobody can tell which clock is wrong: name the first one that differs from ours. */
+/* It is undecided which clock is wrong: report the first one that differs from ours. */
 static void tell_apart(json_t *findings, const struct doctor_clock *list, size_t n)
 {
 	static const char *const words[] = {

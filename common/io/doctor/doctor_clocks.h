@@ -1,18 +1,19 @@
-/* Judges whose clock is wrong, by what the clocks of a chain's machines show. All daemons do it here.
+/* Decides which machine's clock is wrong, by comparing the clocks of the chain's machines.
  *
- *       store    relay    headquarters    PostgreSQL
+ *       store    relay    HQ    PostgreSQL
  *       12:00    12:00       12:06          12:00      the middle one is right: 12:00
  *
- * As long as less than half of the clocks are wrong, the middle one is right, or between two right
- * ones. Two rules say who has a vote:
+ * Each clock has a vote, and the median counts as the right time. If less than half of the clocks
+ * are wrong, the median is a right clock, or lies between two right ones. There are two exceptions:
  *
- *   * PostgreSQL has none if its clock agrees with headquarters'. Mostly both are one machine, and
- *     one clock must not count twice
- *   * all stores together have one, that of their middle clock: a power cut sets many boxes back at
- *     a time
+ *   * PostgreSQL has no vote if its clock agrees with HQ's. Both usually run on one machine, and
+ *     one clock must not count twice.
+ *   * All stores together have one vote, the median of their clocks. A power cut can reset the
+ *     clocks of many hosts at once.
  *
- * With an even number of votes there may be two middle clocks that differ. Then nobody can tell
- * which one is wrong, and we say that. */
+ * With an even number of votes, the two middle clocks may differ. Then the result is undecided, and
+ * the finding says so.
+ */
 #ifndef TRIB_IO_DOCTOR_CLOCKS_H
 #define TRIB_IO_DOCTOR_CLOCKS_H
 
@@ -36,7 +37,7 @@ struct doctor_clock {
 	int64_t off_ms; /* what it shows, less what our own clock shows */
 };
 
-/* Set *ret to the right time, less what our own clock shows. False: nobody can tell. */
+/* Set *ret to the right time minus our own clock's time, in ms. False: the votes are undecided. */
 bool doctor_clocks_judge(const struct doctor_clock *list, size_t n, int64_t *ret);
 
 /* Report whose clocks are wrong, and by how much. list[0] is our own, with off_ms 0. is_own_told: the

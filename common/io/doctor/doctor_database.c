@@ -1,4 +1,4 @@
-/* Checks headquarters' database and its schema; trib-hq and tribctl call it. */
+/* Checks HQ's database and its schema; trib-hq and tribctl call it. */
 #include <stdlib.h>
 #include <string.h>
 

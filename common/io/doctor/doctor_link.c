@@ -3,8 +3,9 @@
 #include "common/io/http/api_error.h"
 #include "common/io/link/link.h"
 
-/* The code tells how far the last attempt came. If we were told a wrong key for the peer, it cannot
- * read our handshake and cuts the connection. If it does not know our key, it does not answer. */
+/* The code shows how far the last attempt got. If we have a wrong key for the peer, the peer cannot
+ * read our handshake and closes the connection. If the peer does not know our key, it does not
+ * answer. */
 static const char *code_of_end(enum link_end why, bool was_reached)
 {
 	switch (why) {

@@ -1,4 +1,4 @@
-/* Checks the stores below a node; relays and headquarters call it. */
+/* Checks the stores below a node; relays and HQ call it. */
 #include <stdlib.h>
 #include <time.h>
 
@@ -10,13 +10,13 @@
 #define LONG_SILENT_MS (INT64_C(24) * 3600 * 1000) /* longer than any night */
 #define BEHIND 1000 /* entries; a busy moment leaves fewer */
 
-/* 0: the store stopped something; 1: it is silent; 2: neither. The lowest rank comes first. */
+/* 0: the store stopped something; 1: it is offline; 2: neither. The lowest rank comes first. */
 static int rank_of(const struct doctor_store *s)
 {
 	return !s->is_online ? 1 : s->health->whys != 0 ? 0 : 2;
 }
 
-/* Sort by rank, then the longest silence first, then the most unbooked entries first. */
+/* Sort by rank, then the longest offline first, then the most unbooked entries first. */
 static int by_trouble(const void *a, const void *b)
 {
 	const struct doctor_store *x = a, *y = b;

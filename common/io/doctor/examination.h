@@ -1,5 +1,7 @@
-/* A GET /v1/doctor request that the daemon is working on. It measures the disk first, which takes a
- * while, and then makes its other checks. */
+/* Holds the state of a `GET /v1/doctor` request while the daemon works on it.
+ *
+ * The daemon first measures its disk, which takes a while, and then runs its other checks.
+ */
 #ifndef TRIB_IO_EXAMINATION_H
 #define TRIB_IO_EXAMINATION_H
 

@@ -1,18 +1,22 @@
-/* What a daemon tells monitoring, in the form that Kubernetes and Prometheus ask for:
+/* Serves a daemon's health and metrics endpoints, in the forms that Kubernetes and Prometheus
+ * expect.
  *
  *   GET /livez     200 while the loop turns
  *   GET /readyz    200 while it can do its job, else 503 and why; with ?verbose each check
  *   GET /metrics   figures, in Prometheus' text format
  *
- * O1  Monitoring never needs a token that can do more than read figures. /livez and /readyz need
- *     none. /metrics needs none on the machine itself; callers from elsewhere need the token in
- *     DATA/metrics.token. At its own address (`metrics_listen`) /metrics always needs that token,
- *     since that address may be on any network and takes requests under any host name.
- * O2  A request that a proxy marked as passed on (Forwarded, X-Forwarded-For, Via) counts as one
- *     from elsewhere. If a proxy does not mark it, we cannot tell it from a program on the machine.
- * O3  An answer waits for no database, no commit and no peer.
- * O4  A daemon works even when nobody can monitor it: if it cannot listen at `metrics_listen`, it
- *     tries again every MONITOR_RETRY_S. */
+ * Invariants
+ *   O1  Monitoring never needs a token that can do more than read metrics. /livez and /readyz need
+ *       no token. /metrics needs none from the same machine; callers on other machines need the
+ *       token in DATA/metrics.token. On the separate address `metrics_listen`, /metrics always
+ *       needs that token, because that address may be on any network and accepts any host name.
+ *   O2  A request that a proxy has marked as forwarded (Forwarded, X-Forwarded-For, Via) counts as
+ *       coming from another machine. If a local proxy does not mark a request, the daemon cannot
+ *       distinguish it from a local program's request.
+ *   O3  An answer never waits for a database, a commit or a peer.
+ *   O4  A daemon keeps working even if it cannot be monitored. If it cannot listen at
+ *       `metrics_listen`, it retries every MONITOR_RETRY_S.
+ */
 #ifndef TRIB_IO_MONITOR_H
 #define TRIB_IO_MONITOR_H
 

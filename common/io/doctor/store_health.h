@@ -1,9 +1,14 @@
-/* What a store says of its own health, signed in its newest heartbeat. Relay and headquarters keep
- * it in memory, one for each store, and report it.
+/* Holds a store's latest report on its own health, and presents it as JSON and as metrics.
  *
- * SH1 It holds only what the store's own signature covers, and when the store said it.
- * SH2 We keep the store's words as our own numbers. A word that only a newer store knows becomes
- *     "other", so no store can invent a label or a column. */
+ * The store signs the report and sends it in its heartbeat. The relay and HQ keep the newest report
+ * of each store in memory.
+ *
+ * Invariants
+ *   SH1  The struct holds only data that the store's own signature covers, with the time of the
+ *        report.
+ *   SH2  The report's words (mode and troubles) are stored as our own numbers. An unknown word, for
+ *        example from a newer store, becomes "other". So no store can create a new label or column.
+ */
 #ifndef TRIB_IO_STORE_HEALTH_H
 #define TRIB_IO_STORE_HEALTH_H
 
@@ -16,13 +21,13 @@
 #include "common/io/metrics.h"
 #include "wire.pb-c.h"
 
-struct store_health { /* zero: nothing was heard */
+struct store_health { /* zero: no report was received */
 	int64_t said_ms; /* by the store's clock */
-	int64_t mode_since_ms; /* by the store's clock; 0: not told */
+	int64_t mode_since_ms; /* by the store's clock; 0: not reported */
 	uint64_t disk_free_bytes;
 	int64_t clock_offset_ms; /* the relay's clock less the store's */
 	uint32_t commit_us; /* the slowest one of the last minutes */
-	uint8_t mode; /* as store_health_read() numbers them; 0: not told */
+	uint8_t mode; /* as store_health_read() numbers them; 0: not reported */
 	uint8_t whys; /* a bit for each trouble */
 	bool has_disk, has_clock_offset, has_commit;
 };
@@ -35,18 +40,18 @@ void store_health_read(const Trib__V1__Health *m, struct store_health *ret);
 void store_health_trouble(const struct store_health *h, char ret[STORE_TROUBLE_BYTES]);
 
 /* Add the members mode, trouble ("disk_low clock_untrusted"; "": none), mode_since, disk_free_mib,
- * clock_offset_ms, commit_ms and health_at. What the store did not tell is null. Returns 0, or -1
+ * clock_offset_ms, commit_ms and health_at. What the store did not report is null. Returns 0, or -1
  * when memory ran out. */
 int MUST_CHECK store_health_put(const struct store_health *h, json_t *to);
 
-/* What a relay or headquarters knows of one store. */
+/* What a relay or HQ knows of one store. */
 struct store_report {
 	const char *store;
 	int32_t region; /* 0: a common label has it already */
-	bool is_up; /* heard recently */
+	bool is_up; /* it has sent something recently */
 	int64_t seen_ms; /* wall time; 0: never */
 	uint64_t unbooked; /* known entries that are not booked yet */
-	uint64_t rules_version; /* 0: not told */
+	uint64_t rules_version; /* 0: not reported */
 	const struct store_health *health;
 };
 
@@ -55,7 +60,8 @@ struct store_report {
 void store_reports_measure(struct metrics *m, const char *prefix, size_t n,
 			   bool (*at)(void *ctx, size_t i, struct store_report *ret), void *ctx);
 
-/* The run that a packed, Signed Health claims; none if that key has not signed it. Uses the arena. */
+/* The run that a packed, Signed Health claims. "No run" if sign_key has not signed it. Uses the
+ * arena. */
 struct run store_health_claim(ProtobufCBinaryData health, const uint8_t *sign_key, struct arena *a);
 
 #endif

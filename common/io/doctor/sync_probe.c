@@ -155,7 +155,7 @@ struct probe {
 
 static LIST_HEAD(, probe) probes; /* only the loop's thread uses them */
 
-/*   start ──> at work ── result ──────────────────────────────────> gone, its callers told
+/*   start ──> at work ── result ──────────────────────────────────> gone, callers notified
  *                └── the last caller's patience ends ──> left behind
  *                          ^── the next caller joins it ──┴── finds it ended ──> gone, a new one */
 

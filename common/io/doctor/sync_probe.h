@@ -1,8 +1,9 @@
-/* Measures how long a write takes until it is safe on a folder's disk. Each sale waits for such a
- * write.
+/* Measures how long a durable write takes on a folder's disk. Each sale waits for such a write.
  *
- * A separate thread writes and syncs a small file, so that neither the loop nor the caller hangs
- * when the disk hangs. We leave a hanging thread behind; it ends when the disk answers. */
+ * A separate thread writes and syncs a small file, so that a hanging disk blocks neither the event
+ * loop nor the caller. If the thread hangs, the caller gets a timeout, and the thread ends by
+ * itself when the disk responds.
+ */
 #ifndef TRIB_IO_SYNC_PROBE_H
 #define TRIB_IO_SYNC_PROBE_H
 

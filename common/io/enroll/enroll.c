@@ -166,8 +166,8 @@ static void seal_key(const struct enroll_code *c, const struct enroll_exchange *
 	       crypto_aead_xchacha20poly1305_ietf_KEYBYTES);
 }
 
-/* The same code and keys make the same nonce, and so the same request. A box that lost HQ's answer,
- * or crashed before it saved the answer, can ask again and gets the same answer. */
+/* The same code and keys make the same nonce, and so the same request. A host that lost HQ's
+ * answer, or crashed before it saved the answer, can ask again and gets the same answer. */
 static void request_nonce(const struct enroll_code *c, struct enroll_exchange *x)
 {
 	uint8_t keys[SIGN_KEY_BYTES + CURVE_KEY_BYTES];
@@ -280,7 +280,7 @@ int enroll_reply_seal(struct arena *a, const struct enroll_code *c, const struct
 	return 0;
 }
 
-/* Check that the grant is from the HQ that the code names, and its certificate for this box. */
+/* Check that the grant is from the HQ that the code names, and its certificate for this host. */
 static int check_grant(const struct enroll_code *c, const struct enroll_exchange *x,
 		       const Trib__V1__EnrollGrant *grant, struct arena *a,
 		       const Trib__V1__Certificate **ret)

@@ -1,4 +1,8 @@
-/* Enrols a box: takes the code that a person was told, and fills the box's data directory. */
+/* Implements a daemon's `enroll` command.
+ *
+ * It sends an enrolment request with the code that the operator entered, and writes HQ's answer to
+ * the host's data directory.
+ */
 #ifndef TRIB_IO_ENROLL_CLIENT_H
 #define TRIB_IO_ENROLL_CLIENT_H
 

@@ -1,4 +1,4 @@
-/* Makes one number of all the ways in which people type a phone number; see member_record.h. */
+/* Normalises the different ways in which users type a phone number; see member_record.h. */
 #include <stdbool.h>
 #include <string.h>
 
@@ -40,8 +40,8 @@ static size_t read_digits(const char *text, char ret[MEMBER_PHONE_MAX + 1], bool
 	return n;
 }
 
-/* What people in China put in front of these digits, which came after the country code 86. NULL:
- * they are no number of China. */
+/* The prefix that is dialled within China before these digits, which followed the country code 86.
+ * NULL: they are not a Chinese number. */
 static const char *chinese_prefix(const char *digits)
 {
 	size_t n = strlen(digits);

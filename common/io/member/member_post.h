@@ -1,6 +1,9 @@
-/* Seals the messages of member.proto for their way through relays, which must learn nothing from them.
- * It is libsodium's sealed box of the message's type name and its bytes, padded to hide a name's length.
- * The type name keeps one kind of message from passing for another, or for a PIN. */
+/* Encrypts ("seals") the messages of member.proto, so that relays cannot read members' data.
+ *
+ * It applies libsodium's `crypto_box_seal()` to the message's type name and its bytes, padded to
+ * hide the length of a member's name. The type name prevents one type of message from being
+ * accepted as another, or as a PIN.
+ */
 #ifndef TRIB_IO_MEMBER_POST_H
 #define TRIB_IO_MEMBER_POST_H
 
@@ -16,18 +19,21 @@ struct member_post_keys { /* X25519 */
 /* The keys that open what member_post_seal_for_hq() has sealed. */
 void member_post_keys_of_hq(const struct node_keys *hq, struct member_post_keys *ret);
 
-/* Seal m; the caller frees the result's data. That is NULL if the public key is no sound one. */
+/* Encrypt m for the public key. The caller frees the result's data, which is NULL if the key is
+ * invalid. */
 ProtobufCBinaryData member_post_seal(const uint8_t *public_key, const ProtobufCMessage *m);
 
-/* The same with the key by which HQ signs, which is always sound. */
+/* The same for HQ's public signing key, which is always valid. */
 ProtobufCBinaryData member_post_seal_for_hq(const uint8_t *hq_key, const ProtobufCMessage *m);
 
-/* A message of that type, for its free_unpacked(). NULL: it is none, or not sealed for these keys. */
+/* Decrypt and unpack a message of that type; free it with the type's free_unpacked(). NULL: the
+ * data is not such a message, or was not encrypted for these keys. */
 void *member_post_open(const struct member_post_keys *k, const ProtobufCMessageDescriptor *type,
 		       ProtobufCBinaryData sealed);
 
-/* How the list of a day's birthdays names an account, in as many bytes: only a box that knows the account
- * finds it there. ret may be account. */
+/* Compute the hash that stands for an account in the list of a day's birthdays. It has as many
+ * bytes as an account id. Only a host that knows the account can recognise it there. ret may be
+ * account. */
 void member_post_birthday(const uint8_t *account, int32_t day, uint8_t *ret);
 
 #endif

@@ -1,7 +1,10 @@
-/* A member's record, or a change of it, as a JSON object. Each field may be absent:
+/* Reads, validates and masks a member's personal data.
+ *
+ * A record, or a change of one, is a JSON object. Each field may be absent:
  *
  *   {"name": "王小明", "phone": "13800135678", "birthday": "1990-02-28",
- *    "consent": {"text": "what the member agreed to", "given_on": "2026-12-01", "until": "2027-11-30"}} */
+ *    "consent": {"text": "what the member agreed to", "given_on": "2026-12-01", "until": "2027-11-30"}}
+ */
 #ifndef TRIB_IO_MEMBER_RECORD_H
 #define TRIB_IO_MEMBER_RECORD_H
 
@@ -19,8 +22,8 @@
 #define MEMBER_SEARCH_MAX 20 /* accounts that a search shows */
 #define MEMBER_PAGE 32 /* records in a message */
 
-/* Read these fields of s into a new object, each in its one form. A consent without a date is of today.
- * Mistakes are noted in the body. Aborts when out of memory. */
+/* Read the record's fields from s into a new object, each in its canonical form. A consent without
+ * a date gets today's date. Errors are recorded in the body. Aborts when out of memory. */
 json_t *member_read(struct body_scope *s);
 
 /* Read only "phone" into MEMBER_PHONE_MAX + 1 bytes; "" if it is absent or wrong. */
@@ -40,7 +43,7 @@ struct member_search { /* exactly one is given; the pointers are the body's */
 /* Read what POST /v1/cards/search looks for. */
 void member_read_search(struct json_body *b, struct member_search *ret);
 
-/* Read a phone number as people type it: 5 to 20 digits with an optional '+' in front, and between
+/* Read a phone number as a user types it: 5 to 20 digits with an optional '+' in front, and between
  * them blanks, dashes, dots and parentheses. All ways to type a number give the same text: without
  * the country code if it is of China, else with '+' and the code. ret has MEMBER_PHONE_MAX + 1
  * bytes. ERR_INVALID. */

@@ -39,7 +39,7 @@ static int price_once(struct pricer *p, struct price_note *notes)
 
 	p->out.notes = notes;
 	r = rule_book_price(p->book, &p->in.receipt, &p->out);
-	/* Only a set of many rules that stack needs more room than usual. */
+	/* Only a set of many rules that stack needs more space than usual. */
 	while (r == ERR_FULL) {
 		size_t n = p->out.max_discounts * 4;
 		struct price_discount *more = realloc(p->out.discounts, n * sizeof(*more));

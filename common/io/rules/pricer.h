@@ -1,11 +1,11 @@
-/* Prices receipts by a rule file that need not be published, and says why rules did nothing. */
+/* Prices receipts by a rule file, published or not, and reports why rules did not apply. */
 #ifndef TRIB_IO_PRICER_H
 #define TRIB_IO_PRICER_H
 
 #include "common/io/rules/receipt.h"
 #include "common/io/rules/rule_file.h"
 
-/* Room for the results; used for one receipt after the other. */
+/* Space for the results; used for one receipt after the other. */
 struct pricer {
 	const struct rule_file *rules; /* borrowed */
 	struct rule_book *book;

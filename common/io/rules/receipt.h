@@ -1,4 +1,4 @@
-/* Receipts as people write them to try rules on them. */
+/* Reads the sample receipts that users write in JSON to test their rules. */
 #ifndef TRIB_IO_RECEIPT_H
 #define TRIB_IO_RECEIPT_H
 

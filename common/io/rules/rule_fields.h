@@ -1,4 +1,4 @@
-/* Reads the fields that rules of several kinds have. For the files of this folder. */
+/* Reads the fields that several kinds of rules share. Only this folder's files include it. */
 #ifndef TRIB_IO_RULE_FIELDS_H
 #define TRIB_IO_RULE_FIELDS_H
 

@@ -1,8 +1,11 @@
-/* Reads a rule file as people write it, with all kinds of rules, for pricing and for checking it.
- * docs/guides/rules.md describes the file; rules_json.h reads plain sets, which older shops run too.
+/* Reads and validates a rule file as users write it, with all kinds of rules.
+ *
+ * The result can be compiled for pricing, or examined for likely mistakes. docs/rules.md describes
+ * the file. rules_json.h reads the simpler "plain" sets, which older stores can run too.
  *
  *   text, price lists ── rule_file_read() ──> struct rule_file ── rule_file_book() ──> struct rule_book
- *                                                       └──────── rule_findings() ──> what looks wrong */
+ *                                                       └──────── rule_findings() ──> what looks wrong
+ */
 #ifndef TRIB_IO_RULE_FILE_H
 #define TRIB_IO_RULE_FILE_H
 
@@ -22,15 +25,16 @@ typedef char *rule_list_reader(void *data, const char *name, size_t *ret_len, ch
 struct rule_file { /* opaque but for these; all is owned by the file */
 	const struct rule_def *defs; /* points, prices, promotions, points_pay, in this order */
 	size_t n_defs, n_prices, n_promotions, n_points;
-	/* What top-up rules ask for; their gifts are in `set`. They follow `defs`, in the book too. */
+	/* What top-up rules ask for; their bonuses are in `set`. They follow `defs`, in the book
+	 * too. */
 	const struct rule_def *top_up_defs;
 	size_t n_tiers;
 	const Trib__V1__RuleSet *set; /* name, account types and top-up rules */
 };
 
-/* Read a rule file and the price lists that it names. ERR_INVALID: a mistake; err (RULES_ERROR_BYTES)
- * is one line with the place, such as "promotions[1].value: is required (line 7, column 3)".
- * ERR_FULL: memory ran out. */
+/* Read a rule file and the price lists that it names. ERR_INVALID: a mistake; err
+ * (RULES_ERROR_BYTES) is one line with the location, such as "promotions[1].value: is required
+ * (line 7, column 3)". ERR_FULL: memory ran out. */
 int MUST_CHECK rule_file_read(const char *text, size_t len, rule_list_reader *read_list, void *data,
 			      struct rule_file **ret, char *err);
 void rule_file_destroy(struct rule_file *f);
@@ -47,8 +51,9 @@ const char *rule_file_place(const struct rule_file *f, const struct rule_def *de
 /* "2026-12-01" or "2026-12-01T09:00" as seconds since 1970; -1: it is neither. */
 int64_t rule_time_parse(const char *text);
 
-/* The place of a path such as "promotions[1].steps[0].min" in a JSON text that has been parsed; of its
- * nearest parent if the path itself is not there. Both count from 1; false: only the whole text. */
+/* The line and column of a path such as "promotions[1].steps[0].min" in a JSON text that has been
+ * parsed; of its nearest parent if the path itself is not there. Both count from 1; false: only the
+ * whole text. */
 bool json_place(const char *text, size_t len, const char *path, int *ret_line, int *ret_column);
 
 #endif

@@ -1,5 +1,8 @@
-/* Finds what is probably a mistake in a rule file that can be read: rules that can never apply, that
- * give more than they should, or that say what has no effect. */
+/* Finds likely mistakes in a valid rule file.
+ *
+ * It reports rules that can never apply, rules that give more than they should, and settings that
+ * have no effect.
+ */
 #ifndef TRIB_IO_RULE_FINDINGS_H
 #define TRIB_IO_RULE_FINDINGS_H
 

@@ -103,8 +103,8 @@ int rule_source_read(const uint8_t *source, size_t len, struct rule_file **ret, 
 
 /* ---- parts ---- */
 
-/* A gear hash, as in FastCDC: it depends on the last 64 bytes alone. Behind the least size, one
- * place in 2,048 ends a part. */
+/* A gear hash, as in FastCDC: it depends only on the last 64 bytes. After the minimum size, one
+ * position in 2,048 ends a part. */
 static size_t source_part_len(const uint8_t *p, size_t max)
 {
 	uint64_t hash = 0;

@@ -1,12 +1,16 @@
-/* The source of a rule set is its file with its price lists, as one run of bytes. It travels in parts.
+/* Splits the source of a rule set into parts for sending to stores, and joins the parts again.
+ *
+ * The source is the rule file with its price lists, as one byte string.
  *
  *   source   rule file ‖ 0 ‖ name ‖ 0 ‖ price list ‖ 0 ‖ name ‖ 0 ‖ price list …
  *   parts    pieces of the source; each is named by its SHA-256
  *   index    these names in their order, cut into parts too
- *   top      the names of the index's parts: what headquarters signs
+ *   top      the names of the index's parts: what HQ signs
  *
- * A part ends where the bytes before look a certain way, not at a certain length. So a changed or
- * added line changes one part of the source and one of the index, and moves no other. */
+ * The content decides where a part ends, not a fixed length. So a changed or added line changes one
+ * part of the source and one of the index, and shifts no other part. A store keeps its parts, so HQ
+ * sends only those that changed.
+ */
 #ifndef TRIB_IO_RULE_SOURCE_H
 #define TRIB_IO_RULE_SOURCE_H
 

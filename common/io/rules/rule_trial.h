@@ -1,4 +1,6 @@
-/* Prices booked receipts anew by a rule file, and adds up what each rule did cost and would cost. */
+/* Prices booked receipts again by a rule file, to compare what each rule did cost and would
+ * cost.
+ */
 #ifndef TRIB_IO_RULE_TRIAL_H
 #define TRIB_IO_RULE_TRIAL_H
 
@@ -26,7 +28,7 @@ bool rule_trial_add(struct rule_trial *t, const char *base64);
 /* The sums, with their rows by_rule and by_store. The result is borrowed. */
 json_t *rule_trial_sums(struct rule_trial *t);
 
-/* A row for each shop and rule; a new reference. */
+/* A row for each store and rule; a new reference. */
 json_t *rule_trial_cells(const struct rule_trial *t);
 
 #endif

@@ -1,4 +1,4 @@
-/* One published version of the rules, compiled: what shops price by, and headquarters prices again by. */
+/* Compiles one published version of the rules. Stores price by it, and HQ verifies prices by it. */
 #ifndef TRIB_IO_RULE_VERSION_H
 #define TRIB_IO_RULE_VERSION_H
 
@@ -14,8 +14,8 @@ struct rule_version { /* zero is empty */
 	size_t bytes; /* about what both take */
 };
 
-/* Compile the RuleSet that headquarters signed. If it has `parts`, source is what they make up.
- * Borrows all. ERR_INVALID or ERR_FULL (memory ran out), with one line in err (RULES_ERROR_BYTES). */
+/* Compile the RuleSet that HQ signed. If it has `parts`, source is what they make up. Borrows all.
+ * ERR_INVALID or ERR_FULL (memory ran out), with one line in err (RULES_ERROR_BYTES). */
 int MUST_CHECK rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,
 				 size_t len, struct rule_version *ret, char *err);
 
@@ -24,8 +24,7 @@ int MUST_CHECK rule_version_init_read(const Trib__V1__RuleSet *published,
 				      const struct rule_file *file, struct rule_version *ret,
 				      char *err);
 
-/* The built-in rules, as version 0: a shop has them until headquarters' come. Aborts when out of
- * memory. */
+/* The built-in rules, as version 0: a store has them until HQ's come. Aborts when out of memory. */
 void rule_version_init_base(struct rule_version *ret);
 
 void rule_version_finish(struct rule_version *v);

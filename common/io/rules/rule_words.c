@@ -10,7 +10,7 @@
 static const struct {
 	const char *en, *zh;
 } sentences[] = {
-	/* of people and proposals */
+	/* about users and proposals */
 	{ "a regional manager needs them, and no other role has any",
 	  "区域经理必须指定区域，其他角色不能指定" },
 	{ "there is no such region", "没有这个区域" },
@@ -195,8 +195,8 @@ static void translate(const char *en, char *ret, size_t cap)
 	snprintf(ret, cap, "%s", en);
 }
 
-/* A line is "PLACE: SENTENCE (line L, column C)", and may lack its first or its last part. The place
- * may be "LIST, line L" or "line L, column C". */
+/* A line is "LOCATION: SENTENCE (line L, column C)", and may lack its first or its last part. The
+ * location may be "LIST, line L" or "line L, column C". */
 const char *rule_words_zh(const char *english, char ret[RULE_TEXT_BYTES])
 {
 	char line[RULE_TEXT_BYTES / 2], words[RULE_TEXT_BYTES / 2], place[RULE_TEXT_BYTES / 4] = "";

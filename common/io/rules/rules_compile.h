@@ -1,5 +1,7 @@
-/* Reads the parts that all rule files have: ids, multipliers, account types and top-up rules. For the
- * files of this folder. */
+/* Reads the parts that all rule files have: ids, multipliers, account types and top-up rules.
+ *
+ * Only this folder's files include it.
+ */
 #ifndef TRIB_IO_RULES_COMPILE_H
 #define TRIB_IO_RULES_COMPILE_H
 
@@ -14,9 +16,9 @@ struct compile {
 	struct json_body body;
 	struct arena *arena;
 	Trib__V1__RuleSet *set;
-	json_t *ids; /* {id: its place} */
+	json_t *ids; /* {id: its location in the file} */
 	bool full;
-	/* Reads what a top-up rule says besides its gifts; NULL: the rule must not say more. */
+	/* Reads what a top-up rule says besides its bonuses; NULL: the rule must not say more. */
 	void (*read_conditions)(struct compile *c, struct body_scope *s, Trib__V1__TopUpRule *t);
 };
 
@@ -45,7 +47,7 @@ void compile_refuse(struct body_scope *s, const char *const *names);
 /* Whether the set has an account type of that name; "default" always exists. */
 bool compile_has_type(const Trib__V1__RuleSet *set, const char *name);
 
-/* Tell which required part the set lacks, or NULL. */
+/* The required part that the set lacks, or NULL. */
 const char *compile_what_lacks(const Trib__V1__RuleSet *set);
 
 #endif

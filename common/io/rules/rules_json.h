@@ -1,20 +1,23 @@
-/* Rule sets as people write them: JSON in, Trib__V1__RuleSet out, and back.
+/* Converts plain rule sets between the JSON that users write and Trib__V1__RuleSet.
+ *
+ * A plain set has no prices, promotions or conditions; rule_file.h reads sets that have them.
  *
  *   {"name": "summer",
  *    "points": [{"id": "points", "points": 1, "per": 100, "multiplier": "3/2"}],
- *    "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 5000, "points": 100}],
+ *    "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000, "points": 100}],
  *                 "repeat": true, "expires_days": 365, "account_types": ["default"]}],
  *    "account_types": [{"name": "default", "consumption": "pro_rata", "clawback": "debt",
  *                       "offline_keep": 100000, "offline_keep_away": 0, "idle_days": 30,
  *                       "top_up_max": 500000, "balance_max": 500000, "principal_days": 1095}]}
  *
- * top_up_max limits what one top-up pays in, and balance_max the money paid that a card then has.
- * Without them the limit is 500000, and for a card without a member 100000.
+ * `top_up_max` limits the payment of one top-up, and `balance_max` the paid money on the card after
+ * a top-up. Without them the limit is 500000, or 100000 for a card without a member.
  *
- * Amounts are fen. The names, id, points, per, steps, paid and the account type "default" are
- * required; all else may be absent, the other lists too. A gift lapses after expires_days; what was
- * paid lapses only after principal_days, or never. Errors name their place:
- * "top_ups[1].steps[0].paid: must be ...". */
+ * Amounts are in fen. The names, `id`, `points`, `per`, `steps`, `paid` and the account type
+ * "default" are required. Everything else may be absent, including the other lists. A bonus expires
+ * after `expires_days`. Paid money expires only after `principal_days`, or never. An error names
+ * its location: "top_ups[1].steps[0].paid: must be ...".
+ */
 #ifndef TRIB_IO_RULES_JSON_H
 #define TRIB_IO_RULES_JSON_H
 
@@ -29,14 +32,13 @@
 #define RULES_ERROR_BYTES 384
 #define RULES_TEXT_MAX_BYTES (256 * 1024)
 
-/* The built-in rule set: no gifts, 1 point per 100 fen, the default account type pro_rata/debt.
+/* The built-in rule set: no bonuses, 1 point per 100 fen, the default account type pro_rata/debt.
  * The same text as deploy/rules/base.json. NUL-terminated. */
 extern const char rules_base_json[];
 
 /* Compile a rule set from JSON. The result has passed rules_validate and lies in the arena, with
  * the compact JSON as its `source`. It gets version and effective_ms from the caller.
- *
- * ERR_INVALID with one line in err (RULES_ERROR_BYTES); ERR_FULL when the arena has no room. */
+ * ERR_INVALID with one line in err (RULES_ERROR_BYTES); ERR_FULL when the arena has no space. */
 int MUST_CHECK rules_from_json(const json_t *json, uint64_t version, int64_t effective_ms,
 			       struct arena *a, Trib__V1__RuleSet **ret, char *err);
 

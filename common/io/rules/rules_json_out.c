@@ -1,4 +1,4 @@
-/* The built-in rule set, for headquarters and stores; and rule sets as JSON, for tests. */
+/* The built-in rule set, for HQ and stores; and rule sets as JSON, for tests. */
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,6 +1,9 @@
-/* Remembers that SQLite found a database file damaged. The daemon ends then; but it is restarted and
- * may work on until it reads the damaged place again, so without a note it would seem to be well.
- * The note is a file beside the database, NAME-damaged: removing NAME* removes it, too. */
+/* Records that SQLite found a database file damaged, so that the finding survives a restart.
+ *
+ * The daemon exits when it finds damage. After its restart, it may work until it reads the damaged
+ * page again, so without a record it would appear healthy. The record (the "note") is a file beside
+ * the database, NAME-damaged. Removing NAME* therefore removes the note too.
+ */
 #ifndef TRIB_IO_DAMAGE_H
 #define TRIB_IO_DAMAGE_H
 

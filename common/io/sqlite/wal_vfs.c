@@ -1,27 +1,29 @@
-/* A layer between SQLite and its own VFS. It opens all files with that VFS, and stands before the
- * WAL only:
+/* A layer between SQLite and its default VFS. It opens all files with that VFS, and intercepts only
+ * the WAL, whose new frames it holds in a buffer:
  *
  *   BEGIN   spilled pages        commit's pages               last page   sync
  *     │     header page …        header page … header             │        │
  *     └──────── held ───────────────── held ─────────────> one write ──> fdatasync
  *
- * What must hold, whatever `PRAGMA synchronous` says:
+ * These invariants hold for every value of `PRAGMA synchronous`:
  *
- * WV1 The file with the held bytes laid over it is what SQLite wrote. Reads and the size show that.
- * WV2 When the write of a commit's last page has succeeded, nothing is held. So SQLite counts a
- *     transaction as committed only if all of it is in the file, and a full disk is reported by the
- *     same call as without this layer.
- * WV3 If held bytes could not be written, the transaction has failed. They can still be read, since
- *     SQLite may look at its pages during the rollback; but they are never written later, since a
- *     crash would then bring the transaction back. Each further write fails, until SQLite goes back
- *     and writes the first of the lost frames again.
- * WV4 At most HELD_BYTES are held for a file.
+ *   WV1  The file, overlaid with the held bytes, equals what SQLite wrote. Reads and the file size
+ *        reflect the held bytes.
+ *   WV2  When the write of a commit's last page has succeeded, no bytes are held. So SQLite counts
+ *        a transaction as committed only if all of it is in the file, and the same call reports a
+ *        full disk as without this layer.
+ *   WV3  If held bytes could not be written, the transaction has failed. The bytes can still be
+ *        read, because SQLite may read its pages during the rollback. They are never written later,
+ *        because a crash would then bring the transaction back. Each further write fails, until
+ *        SQLite writes the first of the lost frames again.
+ *   WV4  At most HELD_BYTES are held for a file.
  *
  * SQLite appends frames one after the other: a header of 24 bytes, then the page. The header's
  * second number is not 0 in the last frame of a commit. Only new frames are held. All else is
  * written at once: the WAL's own header, pages that are written a second time in their transaction,
  * and the headers that then need new checksums. New frames begin behind all earlier ones; after a
- * rollback they do not, and are written at once, too, until they pass that point. */
+ * rollback they do not, and are written at once, too, until they pass that point.
+ */
 #include "common/io/sqlite/wal_vfs.h"
 
 #include <stdbool.h>
@@ -98,8 +100,9 @@ static int hold(sqlite3_file *f, const void *p, int n, sqlite3_int64 at)
 	return SQLITE_OK;
 }
 
-/* Where writes may harm the bytes around them, SQLite fills up sectors after a commit, and then cuts
- * its writes at their bounds. We cannot tell such pieces from headers, so nothing is held there. */
+/* Where writes may harm the bytes around them, SQLite fills up sectors after a commit, and then
+ * cuts its writes at their bounds. We cannot distinguish such pieces from headers, so nothing is
+ * held there. */
 static bool is_padded(sqlite3_file *f)
 {
 	return (file_traits(f) & SQLITE_IOCAP_POWERSAFE_OVERWRITE) == 0;

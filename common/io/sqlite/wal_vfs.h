@@ -1,7 +1,9 @@
 /* Opens SQLite databases whose write-ahead log (WAL) is written in large pieces.
  *
- * SQLite writes each page of a transaction to the WAL in two calls: a frame's header and the page.
- * We hold these bytes back and write them together, so a commit costs one write and one sync. */
+ * SQLite writes each page of a transaction to the WAL in two calls: the frame's header, and the
+ * page. This module buffers those bytes and writes them together, so a commit costs one write and
+ * one sync. wal_vfs.c lists the invariants.
+ */
 #ifndef TRIB_IO_WAL_VFS_H
 #define TRIB_IO_WAL_VFS_H
 
