@@ -30,7 +30,7 @@ static const char usage[] =
 
 static const struct daemon_cli cli = { "trib-relay", usage, "hq", "enroll", settings_print_help };
 
-/* ---- what the service manager hears: service.h ---- */
+/* ---- notifications for the service manager: service.h ---- */
 
 /* Commit a write to show that the spool works. A full disk is no reason to restart (S3); any other
  * failure of the spool ends the process. */
@@ -43,7 +43,7 @@ static bool prove(void *ctx)
 	return true;
 }
 
-/* The status line, such as "headquarters up, 12 of 14 stores online, 0 entries wait". */
+/* The status line, such as "HQ up, 12 of 14 stores online, 0 entries wait". */
 static void describe(void *ctx, char *ret, size_t cap)
 {
 	const struct relayd *d = ctx;

@@ -36,7 +36,8 @@ static void commit_up(struct relay *r, struct relay_store *s, uint64_t now_ms)
 	if (s->up_in.accepted.seq == s->up_in.durable.seq)
 		return;
 	if (s->up_out.acked_seq == s->up_out.end_seq || s->up_out.end_seq == s->base_seq)
-		s->moved_ms = now_ms; /* all before was booked: the wait for HQ starts now */
+		/* all earlier entries are booked: the wait for HQ starts now */
+		s->moved_ms = now_ms;
 	sync_in_persisted(&s->up_in, s->up_in.accepted.seq, s->up_in.accepted.head);
 	sync_out_extend(&s->up_out, s->up_in.durable.seq);
 	relay_queue_up(r, s);

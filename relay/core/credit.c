@@ -15,8 +15,8 @@ bool relay_credit_take(struct credit *c, size_t bytes)
 	return was_open;
 }
 
-/* Whether the peer must hear that bytes are durable here, or that we can grant at least a quarter
- * of the window again. */
+/* Whether to send the peer a Credit: more of its bytes are durable here than it knows, or we can
+ * grant at least a quarter of the window again. */
 bool relay_credit_is_due(const struct credit *c, uint64_t window_bytes)
 {
 	uint64_t done = c->received - c->pending, total = done + window_bytes;
@@ -24,7 +24,8 @@ bool relay_credit_is_due(const struct credit *c, uint64_t window_bytes)
 	return c->told != done || (total > c->total && total - c->total >= window_bytes / 4);
 }
 
-/* Grant what is free again. Returns the new running total. The peer must be told it, and c->told. */
+/* Grant the part of the window that is free again. Returns the new running total, which the caller
+ * must send to the peer together with `c->told`. */
 uint64_t relay_credit_renew(struct credit *c, uint64_t window_bytes)
 {
 	uint64_t total = c->received - c->pending + window_bytes;
@@ -35,7 +36,7 @@ uint64_t relay_credit_renew(struct credit *c, uint64_t window_bytes)
 	return c->total;
 }
 
-/* Let the peer be told all again. */
+/* Make a Credit due, even if nothing has changed since the last one. */
 void relay_credit_repeat(struct credit *c)
 {
 	c->told = UINT64_MAX;

@@ -1,4 +1,7 @@
-/* The region view: sums over each store's entries that go up and its grants that come down.
+/* Computes the region view: the relay's own sums of each store's sales and holdings.
+ *
+ * With these sums the relay can report on its region while HQ is offline. They are made from the
+ * entries that a store sends up, and from the grants that HQ sends down.
  *
  *   journal    base ─── counted ───> up ─── behind ───> end of the spool     day totals, holdings
  *   down log        ─── counted ───> down ─ behind ───> end of the spool     grants: holdings
@@ -8,17 +11,18 @@
  * cursors as rows.
  *
  * Invariants
- *   V1  a view is the sum of the items that it counted, each once. Their order does not matter, so
- *       neither log waits for the other one
- *   V2  a view continues only if the spool still holds the entry that the view counted last. If the
- *       spool started again after that entry, or holds another history, a new view starts with what
- *       the spool has
- *   V3  a view that starts in the middle of a journal (base_seq > 0) misses what was before, so an
- *       account's sum may be below zero. We then report the least that the store can hold: zero
- *   V4  such a view leaves out the grants that its first entry covers, because the store may have
- *       spent them before that entry
- *   V5  an invalid entry is in no sum, as at HQ, but counts in `skipped`. An entry of a kind that
- *       is not known here still changes what its header says */
+ *   V1  A view is the sum of the items that it has counted, each once. Their order does not matter,
+ *       so the journal and the down log are counted independently.
+ *   V2  A view continues only if the spool still holds the entry that the view counted last. If the
+ *       spool was restarted after that entry, or holds different entries, a new view starts with
+ *       what the spool has.
+ *   V3  A view that starts in the middle of a journal (base_seq > 0) lacks the earlier entries, so
+ *       an account's sum may be below zero. The relay then reports zero, which is the least that
+ *       the store can hold.
+ *   V4  Such a view leaves out the grants that its first entry covers, because the store may have
+ *       spent them before that entry.
+ *   V5  An invalid entry is in no sum, as at HQ, but counts in `skipped`. An entry of a kind that
+ *       this relay does not know still changes the holdings, as its header says. */
 #ifndef TRIB_RELAY_REGION_H
 #define TRIB_RELAY_REGION_H
 
@@ -43,7 +47,8 @@ struct region_day {
 	struct region_sum refunds; /* of sales and of top-ups */
 };
 
-/* How a store has closed a day. The numbers are stored; of two lives' words, the higher one holds. */
+/* How a store has closed a day. The numbers are stored. If two incarnations differ, the higher
+ * number applies. */
 enum region_seal {
 	REGION_SEAL_NONE = 0,
 	REGION_SEAL_UNKNOWN = 1, /* an earlier version has counted the day */
@@ -86,7 +91,7 @@ void region_view_init(struct region_view *v, const struct position *base);
 /* Whether the view can continue (V2). own_head: the spool's head at v->up.seq, NULL if none. */
 bool region_view_goes_on(const struct region_view *v, const uint8_t *own_head);
 
-/* Read the entry that follows v->up; *ret tells what it changes. The first entry of a view that
+/* Read the entry that follows v->up; *ret describes what it changes. The first entry of a view that
  * starts in the middle of a journal also sets v->covered_seq (V4). Uses the arena; overwrites
  * `scratch`. ERR_INVALID: the entry is invalid (V5). */
 int MUST_CHECK region_read_entry(struct region_view *v, int32_t node, uint32_t incarnation,

@@ -1,5 +1,7 @@
-/* The relay's core. It forwards two durable streams for each store, the journal up to HQ and the
- * down log to the store, and shares the link to HQ fairly between the stores.
+/* Decides what the relay stores, acks and forwards. This is the interface of the relay's core.
+ *
+ * For each store, the relay forwards two durable streams: the journal up to HQ, and the down log to
+ * the store. All stores of the region share one link to HQ, and the core divides it fairly.
  *
  *            batch           PERSIST        COMMITTED          SEND, by turns
  *   store ──────────> up_in ─────────> spool ────────> up_out ───────────────> HQ
@@ -9,16 +11,16 @@
  *   store <────────── down_out <─────── spool <─────── down_in <────────────── HQ
  *           within its window                            batch, signed by HQ
  *
- *   store ──want──> passed on as it is ──> HQ; while HQ is away the region view answers it here
+ *   store ──want──> passed on as it is ──> HQ; while HQ is offline the region view answers it here
  *
  * A store's link:
  *
  *   OFFLINE ──hello──> WAITING ──welcome──> ONLINE
  *      ^                  │                   │
- *      └──── gone, silent, unlisted ──────────┘      (a new hello starts again at WAITING)
+ *      └──── gone, timeout, unlisted ─────────┘      (a new hello starts again at WAITING)
  *
- *   A store stays in WAITING only while its spool here is empty, because HQ may still tell where
- *   its books end. WAITING ends with HQ's Resume, when HQ cannot be reached, or after
+ *   A store stays in WAITING only while its spool here is empty, because HQ may still report up to
+ *   where the journal is booked. WAITING ends with HQ's Resume, when HQ cannot be reached, or after
  *   RELAY_WELCOME_WAIT_MS.
  *
  * The link to HQ: DOWN ──up──> GREETING ──welcome──> OPEN; when the link ends, it is DOWN again.
@@ -30,22 +32,28 @@
  * restored from a backup), the spool starts again where the books end.
  *
  * Invariants
- *   R1  no list of effects holds both a write (PERSIST, REBASE, KEEP_BOOKED, EVIDENCE) and a
- *       promise (WELCOME, ACK)
- *   R2  a promise to a store or HQ covers only what a COMMITTED event has confirmed as durable
- *   R3  the relay forwards only what is durable here: sync_out.end_seq <= sync_in.durable.seq
- *   R4  the relay sends at most one ack per store and direction in RELAY_ACK_INTERVAL_MS
- *   R5  bytes under way to HQ exceed its window by at most one batch, and stores take turns of one
- *       batch; so one store's backlog delays another store's next entry by at most one window.
- *       Stores with at most RELAY_FEW entries go before those with more, whose turn is each
- *       RELAY_FEW_TURNS-th at least: an answer to a recall does not wait for others' backlogs
- *   R6  bytes received from a peer and not yet durable exceed its window by at most one batch
- *   R7  the relay sends a store's journal to HQ only after HQ's Resume on this connection
- *   R8  a want is never stored: the relay passes it on, answers it, or drops it if the store sends
- *       more than RELAY_WANTS_BURST at once and RELAY_WANTS_PER_S from then on
+ *   R1  No list of effects contains both a write (PERSIST, REBASE, KEEP_BOOKED, EVIDENCE) and a
+ *       promise (WELCOME, ACK). Otherwise io could send the promise before the write is committed.
+ *   R2  A promise to a store or to HQ covers only items that a COMMITTED event has confirmed as
+ *       durable.
+ *   R3  The relay forwards only items that are durable here: sync_out.end_seq <=
+ *       sync_in.durable.seq.
+ *   R4  The relay sends at most one ack per store and direction in RELAY_ACK_INTERVAL_MS.
+ *   R5  The bytes in flight to HQ exceed HQ's window by at most one batch, and stores take turns to
+ *       send one batch each. So one store's backlog delays another store's next entry by at most
+ *       one window. Stores with at most RELAY_FEW waiting entries go first, so that an answer to a
+ *       recall does not wait behind the backlogs of other stores. Stores with more entries get at
+ *       least one of every RELAY_FEW_TURNS turns.
+ *   R6  The bytes that were received from a peer and are not yet durable exceed that peer's window
+ *       by at most one batch.
+ *   R7  The relay sends a store's journal to HQ only after HQ has sent Resume for it on this
+ *       connection.
+ *   R8  The relay never stores a want. It forwards the want, answers it, or drops it. It drops
+ *       wants if a store sends more than RELAY_WANTS_BURST at once and RELAY_WANTS_PER_S from then
+ *       on.
  *
- * io verifies everything before it makes an event of it, and puts the time into the event. It runs
- * the effects in their order, before the next event. The caller provides the memory. */
+ * io verifies each message before it makes an event of it, and puts the time into the event. It
+ * runs the effects in their order, before the next event. The caller provides the core's memory. */
 #ifndef TRIB_RELAY_RELAY_H
 #define TRIB_RELAY_RELAY_H
 
@@ -140,7 +148,7 @@ enum relay_event_kind {
 	RELAY_HQ_GONE, /* or could not be reached */
 	RELAY_SENT, /* answer to SEND */
 	RELAY_BLOCKED, /* answer to SEND: a queue is full */
-	RELAY_WRITABLE, /* queues may have room again */
+	RELAY_WRITABLE, /* queues may have space again */
 };
 
 struct relay_known {
@@ -176,8 +184,8 @@ struct relay_booked {
 
 struct relay_credit {
 	uint64_t total; /* that we may send on this connection */
-	uint64_t received; /* of what we sent; 0: not told */
-	bool tells_received; /* HQ_WELCOME: its credit will say so */
+	uint64_t received; /* bytes that the peer has received of us; 0: not reported */
+	bool tells_received; /* HQ_WELCOME: HQ's credits will report `received` */
 };
 
 struct relay_sent {
@@ -228,7 +236,7 @@ enum relay_effect_kind {
 	RELAY_DO_PRESENT, /* to HQ: spooled is `at`, down is `down` */
 	RELAY_DO_RESTART, /* the link to HQ */
 	RELAY_DO_ALARM,
-	RELAY_DO_CALM, /* the alarm is over */
+	RELAY_DO_CALM, /* clear the alarm */
 };
 
 struct relay_effect {
@@ -258,8 +266,8 @@ struct relay_effects {
 /* Bytes that relay_init needs for config. */
 size_t relay_size(const struct relay_config *config);
 
-/* Make a relay that knows no store. It lives in `memory`: relay_size() bytes, aligned to 16, which
- * the caller keeps as long as it uses the relay. */
+/* Create a relay that knows no store. Its state is in `memory`: relay_size() bytes, aligned to 16,
+ * which the caller keeps as long as it uses the relay. */
 struct relay *relay_init(void *memory, const struct relay_config *config);
 
 /* Handle one event. *ret_fx gets the effects to run, also when an error is returned.
@@ -277,8 +285,8 @@ struct relay_ends { /* as Ends in wire.proto */
 	bool is_complete;
 };
 
-/* What to tell an HQ that may have been set back. Our spool may be an old copy, too, so only the box
- * can confirm it. ERR_NOT_FOUND. */
+/* Get the ends of an incarnation's streams, for an HQ that may have been restored. Our spool may be
+ * an old copy too, so only the host can confirm that they are complete. ERR_NOT_FOUND. */
 int MUST_CHECK relay_ends(const struct relay *r, int32_t node, uint32_t incarnation,
 			  struct relay_ends *ret);
 
@@ -300,7 +308,7 @@ struct relay_store_view {
 enum relay_hq_link relay_hq(const struct relay *r);
 uint32_t relay_n_stores(const struct relay *r);
 
-/* The i-th store, in order of first acquaintance. */
+/* The i-th store, in the order in which the stores became known. */
 void relay_view(const struct relay *r, uint32_t i, struct relay_store_view *ret);
 
 /* ERR_NOT_FOUND */

@@ -1,4 +1,6 @@
-/* What the relay's core keeps; for the files of this core only. */
+/* Declares the state of the relay's core, and the functions that its files share.
+ *
+ * Only files in this folder include it. The core's interface and its invariants are in relay.h. */
 #ifndef TRIB_RELAY_STATE_H
 #define TRIB_RELAY_STATE_H
 
@@ -70,8 +72,8 @@ struct relay_store {
 	bool wants_down; /* down_out opens at down_want_seq once that is durable here */
 	uint64_t down_want_seq;
 	uint64_t applied_seq;
-	bool was_greeted; /* by its box, since our start; then down_want_seq is what the box had */
-	uint64_t hello_seq; /* and this was the end of its journal */
+	bool was_greeted; /* by its host, since our start; down_want_seq is then from its Hello */
+	uint64_t hello_seq; /* the end of its journal in that Hello */
 
 	struct credit credit;
 	struct sync_window window; /* that the store grants us */
@@ -139,7 +141,7 @@ void relay_effect_calm(struct relay_effects *fx, const struct relay_store *s,
 void relay_effect_refuse(struct relay_effects *fx, const struct relay_store *s, enum relay_peer to,
 			 int direction, const char *code);
 
-/* Room for the effects of one more store. */
+/* Whether the list has space for the effects of one more store. */
 static inline bool effects_have_room(const struct relay_effects *fx)
 {
 	return fx->n + 8 <= RELAY_MAX_EFFECTS;

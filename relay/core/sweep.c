@@ -1,5 +1,6 @@
-/* Looks at all links once in RELAY_SWEEP_MS: ends silent ones, sends heartbeats, welcomes stores
- * that waited long enough, and finds out whether HQ books nothing. Called by work.c. */
+/* Checks all links once in RELAY_SWEEP_MS: ends those on which nothing arrives, sends heartbeats,
+ * welcomes stores that have waited long enough, and detects that HQ books nothing. Called by
+ * work.c. */
 #include "relay/core/state.h"
 
 static void sweep_store(struct relay *r, struct relay_store *s, uint64_t now_ms,
@@ -50,7 +51,7 @@ static void sweep_end(struct relay *r, uint64_t now_ms, struct relay_effects *fx
 	r->sweep_at = UINT32_MAX;
 }
 
-/* If there is no room for all effects, the next call continues the sweep. */
+/* If there is no space for all effects, the next call continues the sweep. */
 void relay_sweep(struct relay *r, uint64_t now_ms, struct relay_effects *fx)
 {
 	if (r->sweep_at == UINT32_MAX) {

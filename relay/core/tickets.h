@@ -1,7 +1,9 @@
-/* A ticket for each enrolment request that the relay passes to HQ: it tells to which connection
- * HQ's answer goes. Tickets also limit the requests per second.
+/* Remembers which connection sent each enrolment request that the relay forwards to HQ.
  *
- * Tickets are only in memory: a box that gets no answer asks again. */
+ * The request gets a ticket number, which HQ repeats in its answer. By that number the relay finds
+ * the connection to which the answer goes. Tickets also limit the requests per second.
+ *
+ * Tickets are only in memory, because a host that gets no answer asks again. */
 #ifndef TRIB_RELAY_TICKETS_H
 #define TRIB_RELAY_TICKETS_H
 

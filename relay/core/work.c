@@ -111,7 +111,7 @@ void relay_on_sent(struct relay *r, const struct relay_event *ev)
 	if (ev->sent.to == RELAY_TO_HQ) {
 		sync_window_sent(&r->hq_window, ev->sent.bytes, ev->now_ms);
 		sync_out_sent(&s->up_out, ev->sent.last_seq);
-		relay_queue_up(r, s); /* behind its like: R5 */
+		relay_queue_up(r, s); /* to the end of its queue: R5 */
 	} else {
 		sync_window_sent(&s->window, ev->sent.bytes, ev->now_ms);
 		sync_out_sent(&s->down_out, ev->sent.last_seq);
@@ -160,7 +160,7 @@ static void tell_store(struct relay *r, struct relay_store *s, struct relay_effe
 		e = relay_effect_add(fx, RELAY_DO_WELCOME, s);
 		e->at = s->up_in.durable;
 		e->total = s->credit.total;
-		s->due &= ~(unsigned)(DUE_ACK | DUE_BOOKED); /* the welcome tells both */
+		s->due &= ~(unsigned)(DUE_ACK | DUE_BOOKED); /* the welcome reports both */
 		relay_queue_push(r, QUEUE_DOWN, s);
 	}
 	if ((s->due & DUE_ACK) != 0) {

@@ -48,7 +48,7 @@ void alarm_raise(struct alarms *a, enum relay_alarm kind, int32_t node, uint32_t
 	x->count++;
 	x->last_ms = wall_ms;
 	if (x->logged_ms != 0 && wall_ms < x->logged_ms + LOG_AGAIN_MS && wall_ms >= x->logged_ms)
-		return; /* if it is earlier than that, the clock was set back */
+		return; /* an earlier time means that the clock was moved backwards */
 	x->logged_ms = wall_ms;
 	log_event(LOG_LEVEL_WARNING, "alarm", "kind=%s peer=%d.%u count=%llu",
 		  relay_alarm_name(kind), node, incarnation, (unsigned long long)x->count);

@@ -1,5 +1,7 @@
-/* The alarms that stand now, for the log and the health page. When the list is full, a new alarm
- * replaces the oldest one. */
+/* Keeps the relay's active alarms, for the log and the health page.
+ *
+ * The list has a fixed size. When it is full, a new alarm replaces the one that was raised longest
+ * ago. */
 #ifndef TRIB_RELAY_ALARMS_H
 #define TRIB_RELAY_ALARMS_H
 
@@ -29,10 +31,10 @@ struct alarms {
 void alarm_raise(struct alarms *a, enum relay_alarm kind, int32_t node, uint32_t incarnation,
 		 int64_t wall_ms);
 
-/* How many alarms of that kind stand. */
+/* How many alarms of that kind are active. */
 size_t alarm_count(const struct alarms *a, enum relay_alarm kind);
 
-/* End an alarm; does nothing if it does not stand. */
+/* End an alarm; does nothing if it is not active. */
 void alarm_calm(struct alarms *a, enum relay_alarm kind, int32_t node, uint32_t incarnation);
 
 #endif

@@ -7,7 +7,7 @@
 #include "relay/io/holders.h"
 #include "relay/io/relayd.h"
 
-/* The relay is ready if it can take what stores send. It does not need headquarters for that. */
+/* The relay is ready if it can take what stores send. It does not need HQ for that. */
 static size_t check(void *ctx, struct monitor_check ret[MONITOR_CHECKS_MAX])
 {
 	const struct relayd *d = ctx;

@@ -1,4 +1,6 @@
-/* The relay's figures and checks for Prometheus and Kubernetes: see monitor.h. */
+/* Provides the relay's metrics for Prometheus and its readiness checks for Kubernetes.
+ *
+ * monitor.h serves them over HTTP. */
 #ifndef TRIB_RELAY_DAEMON_METRICS_H
 #define TRIB_RELAY_DAEMON_METRICS_H
 

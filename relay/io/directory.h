@@ -1,11 +1,17 @@
-/* HQ's signed Directory: who may sign in at this relay's page, and what its shops are called. It is kept in a file,
- * so that people can sign in after a restart while HQ is away. Sessions end with the process.
+/* Keeps HQ's signed Directory: the users who may sign in at this relay, and its stores' names.
+ *
+ * The relay saves the Directory in a file, so that users can sign in after a restart while HQ is
+ * offline. Sessions are only in memory, and end with the process.
  *
  * Invariants
- *   DY1 only HQ's signature for this chain and region counts, and only with a higher version than ours
- *   DY2 none counts that is older than our roster: it is from an HQ that was set back or replaced
- *   DY3 a session lives only as long as its person is listed with the same verifier
- *   DY4 the file never has an older Directory than the memory. If we cannot write it, we remove it */
+ *   DY1 The relay accepts a Directory only if HQ signed it for this chain and region, and its
+ *       version is higher than that of the current one.
+ *   DY2 The relay rejects a Directory that is older than its roster. Such a Directory comes from an
+ *       HQ that was restored or replaced.
+ *   DY3 A session is valid only as long as the Directory lists its user with the same verifier. So
+ *       removing a user or changing their password ends their sessions.
+ *   DY4 The file never has an older Directory than the memory. If the relay cannot write the file,
+ *       it removes it. Otherwise a restart could bring back a removed user or an old password. */
 #ifndef TRIB_RELAY_DIRECTORY_H
 #define TRIB_RELAY_DIRECTORY_H
 
@@ -37,11 +43,12 @@ struct directory { /* zero: HQ has sent none */
 /* Take a Directory from HQ. Uses the reader's arena. ERR_SIGNATURE, ERR_INVALID, ERR_VERSION (DY1, DY2). */
 int MUST_CHECK directory_take(struct relayd *d, const Trib__V1__Signed *m);
 
-/* At the start: read the file. Without a sound one nobody can sign in until HQ is heard. */
+/* Read the file at the start. Without a valid file, nobody can sign in until HQ sends a
+ * Directory. */
 void directory_load(struct relayd *d);
 void directory_finish(struct directory *y);
 
-/* NULL: it is not listed. A person's name may have any case. */
+/* Find a user (in any letter case) or a store by name. NULL: the Directory does not list it. */
 struct manager *directory_manager(const struct directory *y, const char *name);
 const Trib__V1__Shop *directory_shop(const struct directory *y, const char *store);
 

@@ -60,7 +60,7 @@ static void check_alarms(struct relayd *d, json_t *f)
 	}
 }
 
-/* Compare our clock with headquarters' and PostgreSQL's, and with those of the linked stores. */
+/* Compare our clock with HQ's and PostgreSQL's, and with those of the linked stores. */
 static void check_clocks(struct relayd *d, json_t *f)
 {
 	struct doctor_clock *list = calloc(d->peers.n + 3, sizeof(*list));
@@ -96,7 +96,7 @@ static void check_clocks(struct relayd *d, json_t *f)
 	free(list);
 }
 
-/* Report on the stores, and on how many of their entries wait here for headquarters. */
+/* Report on the stores, and on how many of their entries wait here for HQ. */
 static void check_stores(struct relayd *d, json_t *f)
 {
 	struct doctor_store *list = calloc(d->peers.n + 1, sizeof(*list));

@@ -1,4 +1,4 @@
-/* Passes the enrolment requests of new boxes to HQ, and its answers back, without reading them.
+/* Passes the enrolment requests of new hosts to HQ, and its answers back, without reading them.
  * Called by the enrolment link and by hq_messages.c. */
 #include <string.h>
 
@@ -103,7 +103,7 @@ void relayd_on_enroll_reply(struct relayd *d, const Trib__V1__EnrollReply *reply
 	(void)!relayd_step(d, &ev, NULL);
 	if (!reply->has_ticket ||
 	    tickets_close(&d->tickets, relayd_now_ms(), reply->ticket, asker.bytes) != 0)
-		return; /* the box has given up, or asked another relay */
+		return; /* the host has given up, or asked another relay */
 	r.has_ticket = 0;
 	reply_to(d, &asker, &r);
 }

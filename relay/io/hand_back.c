@@ -1,6 +1,6 @@
-/* Tells an HQ that may have been set back what we have of its messages, and hands them back. What only
- * a box has, we ask the box for. Nothing is kept: HQ asks again. Called by the files that handle
- * messages. */
+/* Returns HQ's own messages to an HQ that may have been restored, and reports where each stream
+ * ends. If only a host has the messages, the relay asks that host. The relay keeps no answer,
+ * because HQ asks again. Called by the files that handle messages. */
 #include "relay/io/relayd.h"
 
 static void send_back(struct relayd *d, Trib__V1__Back *m)

@@ -18,7 +18,7 @@ int64_t peer_seen_ms(const struct peer *p)
 {
 	int64_t heard_ms = peer_heard_ms(p);
 
-	/* What lies ahead was noted while our clock was. */
+	/* A time in the future was noted while our own clock was ahead. */
 	return heard_ms > p->region.seen_ms || p->region.seen_ms > relayd_wall_ms() ?
 		       heard_ms :
 		       p->region.seen_ms;
@@ -69,7 +69,7 @@ int holders_find(struct relayd *d, const uint8_t account[ACCOUNT_ID_BYTES], stru
 	if (ret->list == NULL)
 		return ERR_FULL;
 	region_each_holding(d->spool, account, add_holder, &f);
-	if (f.n_homes != 1) /* two shops, cut off from each other, opened it: only HQ knows */
+	if (f.n_homes != 1) /* two stores opened it while offline: only HQ knows its home */
 		ret->home_store = NULL;
 	return 0;
 }

@@ -1,4 +1,6 @@
-/* Who in the region holds an account, as the region view knows it. */
+/* Finds the stores of the region that hold value or points of an account.
+ *
+ * The figures come from the region view (region.h), so they are available while HQ is offline. */
 #ifndef TRIB_RELAY_HOLDERS_H
 #define TRIB_RELAY_HOLDERS_H
 
@@ -26,14 +28,15 @@ struct holders {
 	struct holder *list; /* the largest value first; in the arena */
 };
 
-/* Find who holds an account. ERR_FULL: the arena has no room. */
+/* Find who holds an account. ERR_FULL: the arena has no space. */
 int MUST_CHECK holders_find(struct relayd *d, const uint8_t account[ACCOUNT_ID_BYTES],
 			    struct arena *a, struct holders *ret);
 
-/* Wall time at which we last heard the store; 0: not since the start. */
+/* Wall time of the store's last message; 0: none since the relay started. */
 int64_t peer_heard_ms(const struct peer *p);
 
-/* Wall time at which the store last surely ran: we heard it, or it wrote an entry. 0: not known. */
+/* The last wall time at which the store is known to have run: it sent a message, or wrote an entry.
+ * 0: not known. */
 int64_t peer_seen_ms(const struct peer *p);
 
 #endif

@@ -148,8 +148,8 @@ static void on_ack(struct relayd *d, const Trib__V1__Ack *m)
 		(void)!relayd_step(d, &ev, &(struct step_input){ .peer = p, .booked = m->booked });
 }
 
-/* We keep nothing of this batch. The core counts its bytes all the same, as of an unknown store: HQ
- * sends no more until it hears that they have arrived. */
+/* Drop a batch. The core still counts its bytes, as those of an unknown store, because HQ sends no
+ * more until we report that they have arrived. */
 static void drop_batch(struct relayd *d, const Trib__V1__Batch *b)
 {
 	struct relay_event ev = { .kind = RELAY_HQ_BATCH };
@@ -245,8 +245,8 @@ static void on_refuse(struct relayd *d, const Trib__V1__Refuse *m)
 	link_client_restart(d->hq, "refused");
 }
 
-/* Note HQ's clocks. If its steady clock has jumped, HQ was started again, or we hear it for the first
- * time. Our stores must know it before HQ's next recall reaches them. */
+/* Note HQ's clocks. If its steady clock has jumped, HQ was restarted, or this is its first message.
+ * Our stores must get the new value before HQ's next recall reaches them. */
 static void hear_clock(struct relayd *d, int64_t clock_ms, const Trib__V1__Clocks *clocks)
 {
 	uint64_t steady_ms = clocks != NULL ? clocks->steady_ms : 0;

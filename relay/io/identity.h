@@ -1,4 +1,6 @@
-/* Who this relay is and whom it trusts. Enrolment writes this into the data folder:
+/* Loads and saves the relay's identity: its keys and certificate, and HQ's keys and address.
+ *
+ * Enrolment writes these files into the data folder:
  *
  *   node.keys        its own keys
  *   hq.sign          HQ's Ed25519 key, hq.curve its CURVE key, both public

@@ -1,5 +1,5 @@
-/* Keeps a copy of a box from taking its link, as core/twins.h decides. Called by the stores' link, and by
- * store_messages.c and hq_messages.c. */
+/* Keeps a clone from taking the link of a connected host, as core/twins.h decides. Called by the
+ * stores' link, and by store_messages.c and hq_messages.c. */
 #include "common/io/log.h"
 #include "relay/io/relayd.h"
 
@@ -27,7 +27,7 @@ static void turn_away(struct relayd *d, const struct peer *p, const struct link_
 		  old->name, p->twins.known.name);
 	m.has_proof = 1;
 	m.proof = p->claim;
-	(void)send_twin(d, p, route, &m); /* if it is lost, the box comes again */
+	(void)send_twin(d, p, route, &m); /* if it is lost, the host comes again */
 }
 
 static bool on_hello(struct relayd *d, struct peer *p, const struct link_route *route,

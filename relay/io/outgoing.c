@@ -297,7 +297,7 @@ static void send_batch(struct relayd *d, const struct relay_effect *fx, const st
 		b.head = relayd_unpack_signed(d, run.signed_head.data, run.signed_head.len);
 		err = b.head == NULL ? ERR_CHAIN : 0;
 	}
-	if (err != 0) { /* the spool has lost data: only a person can help */
+	if (err != 0) { /* the spool has lost data: only an operator can fix that */
 		log_event(LOG_LEVEL_CRITICAL, "spool_unreadable", "peer=%s seq=%llu err=%d",
 			  p->user_id, (unsigned long long)fx->at.seq, err);
 		_Exit(1);

@@ -1,4 +1,7 @@
-/* The stores that this relay serves or once served: keys, certificate, streams, health. */
+/* Keeps io's table of peers: the incarnations that this relay serves or once served.
+ *
+ * A peer has its keys, its certificate, the bounds of its two streams and its latest health
+ * report. */
 #ifndef TRIB_RELAY_PEERS_H
 #define TRIB_RELAY_PEERS_H
 
@@ -23,7 +26,7 @@ struct peer {
 	uint8_t curve_pub[LINK_KEY_BYTES];
 	bool is_listed;
 	bool hands_back, is_asked_back; /* its program answers AskBack; it owes us that answer */
-	bool is_fenced; /* its box was replaced: it may still deliver, but is no shop any more */
+	bool is_fenced; /* its host was replaced: it may still deliver, but is no store any more */
 	uint8_t *certificate; /* Signed; owned */
 	size_t certificate_len;
 	uint8_t *health; /* newest, Signed; owned */
@@ -34,14 +37,14 @@ struct peer {
 	uint64_t health_at_ms; /* when it came, by relayd_now_ms(); 0: not since the start */
 	uint64_t heard_ms; /* the last time, by relayd_now_ms(); 0: not since the start */
 	struct twins twins;
-	ProtobufCBinaryData claim; /* the Signed Health with twins.known; owned */
+	ProtobufCBinaryData claim; /* the Signed Health that claimed `twins.known`; owned */
 	bool is_claim_of_link; /* it came by the newest connection */
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
 	struct spool_stream up, down;
 	struct region_row region; /* what the region view counted of them */
 };
 
-/* Whether reports count it as a shop of the region. */
+/* Whether reports count it as a store of the region. */
 static inline bool peer_is_shop(const struct peer *p)
 {
 	return p->is_listed && !p->is_fenced;
@@ -56,7 +59,7 @@ struct peers {
 	uint8_t (*revoked)[LINK_KEY_BYTES]; /* owned */
 };
 
-/* Room for cap peers. Aborts when out of memory. */
+/* Allocate space for cap peers. Aborts when out of memory. */
 void peers_init(struct peers *p, size_t cap);
 void peers_finish(struct peers *p);
 
@@ -67,12 +70,12 @@ struct peer *peers_find_user(struct peers *p, const char *user_id);
 struct peer *peers_find_curve(struct peers *p, const uint8_t key[LINK_KEY_BYTES]);
 
 /* Add a peer by its verified certificate; signed_bytes, its Signed form, is copied. The caller then
- * loads the peer's streams. NULL: no room. */
+ * loads the peer's streams. NULL: the table is full. */
 struct peer *peers_add(struct peers *p, const Trib__V1__Certificate *c,
 		       const ProtobufCBinaryData *payload, const void *signed_bytes, size_t len);
 
 /* Keep a store's newest health and a copy of its Signed form. The newest one is the last to arrive,
- * whatever its time says: the store's clock may have been set back. */
+ * whatever its time says: the store's clock may have been moved backwards. */
 void peer_keep_health(struct peer *p, const Trib__V1__Health *health, const void *signed_bytes,
 		      size_t len);
 

@@ -11,8 +11,9 @@ static void begin_view(struct peer *p)
 	region_view_init(&p->region.view, &p->up.base);
 }
 
-/* Note when the store last surely ran: at most the present, as the store's clock may be ahead. What was
- * noted while our own clock was ahead does not count. */
+/* Note the last time at which the store is known to have run. The time is capped at now, because
+ * the store's clock may be ahead. A time that was noted while our own clock was ahead is
+ * replaced. */
 static void see(struct peer *p, int64_t wall_ms, int64_t now_ms)
 {
 	if (wall_ms > now_ms)
@@ -43,7 +44,7 @@ static void check_view(struct relayd *d, struct peer *p)
 }
 
 /* The sums of `day`, to which the caller adds. The view has those of the last entry's day. That may
- * be an earlier one than before, if the clock of the shop's box was days ahead. */
+ * be an earlier one than before, if the clock of the store's host was days ahead. */
 static struct region_day *open_day(struct relayd *d, struct region_row *row, int32_t day)
 {
 	struct region_view *v = &row->view;
@@ -146,8 +147,8 @@ static uint64_t smaller(uint64_t a, uint64_t b)
 	return a < b ? a : b;
 }
 
-/* Count up to what the spool had of the store when the round came to it, or up to its present end
- * if the spool has started again since and is shorter. */
+/* Set the targets of the count: what the spool had of the store when this pass reached it, or the
+ * spool's present end if it has restarted since and is shorter. */
 static void aim(struct region *g, const struct peer *p)
 {
 	g->up_target = smaller(g->is_aimed ? g->up_target : UINT64_MAX, p->up.end.seq);

@@ -1,7 +1,7 @@
-/* Answers GET /v1/days in the form that HQ does, with what this relay knows. Called by region_page.c.
+/* Answers GET /v1/days in the same form as HQ, with what this relay knows. Called by region_page.c.
  *
- * The relay sees what stores send, and nothing that HQ or its people have made of it. So it never says that a
- * day is matched, and each answer names what it cannot know. */
+ * The relay sees what stores send, but not what HQ or its users have done with it. So it never
+ * reports a day as matched, and each answer lists what the relay cannot know. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -88,7 +88,7 @@ bool region_days_read(struct http_request *req, struct region_question *ret)
 	*ret = (struct region_question){
 		.topic = REGION_DAYS,
 		.request = req,
-		/* It may be tomorrow in the shop, which may have closed that early. */
+		/* It may be tomorrow in the store, which may have closed that early. */
 		.last_day = (int32_t)(relayd_wall_ms() / DAY_MS) + 2
 	};
 	if (!read_day(req, "to", &ret->last_day))

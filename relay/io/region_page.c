@@ -86,7 +86,7 @@ static int by_store(const void *a, const void *b)
 	return strcmp((*x)->store, (*y)->store);
 }
 
-/* The shops in the order of their codes, for free(). */
+/* The stores in the order of their codes, for free(). */
 static const struct peer **sorted_shops(struct relayd *d, size_t *ret_n)
 {
 	const struct peer **list = calloc(d->peers.n + 1, sizeof(*list));

@@ -27,7 +27,7 @@ static int count_step(struct region *g)
 	return ERR_FULL;
 }
 
-/* ---- rounds ---- */
+/* ---- passes ---- */
 
 /* Do a step in each turn of the loop while a question waits, else only when the loop is idle. */
 static void set_pace(struct region *g)
@@ -43,7 +43,7 @@ static void set_pace(struct region *g)
 	ev_idle_start(g->d->loop, &g->idle);
 }
 
-/* Answer the questions whose round has ended or whose time is over; is_all: answer all. */
+/* Answer the questions whose pass has ended or whose time is over; is_all: answer all. */
 static void answer(struct region *g, bool is_all)
 {
 	uint64_t done = g->is_under_way ? g->round - 1 : g->round, now_ms = relayd_now_ms();

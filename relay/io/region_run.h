@@ -1,16 +1,19 @@
-/* Runs the region view: counts what came into the spool, and answers questions.
+/* Keeps the region view (region.h) up to date with the spool, and answers questions from it.
  *
- *   commit of the spool ──in REGION_LAG_MS──> round ── while the loop has nothing else to do
- *   question ───────────────at once─────────> round ── a step in each turn ──> answer
+ * Counting must not delay forwarding, so it is done later, in passes. A pass (`round` in the code)
+ * visits each store once, and counts what the spool has of that store at that moment. A question is
+ * an HTTP request or a want that needs the view.
  *
- * A round visits each store once, and counts what the spool has of it at that moment.
+ *   commit of the spool ──in REGION_LAG_MS──> pass ── while the loop has nothing else to do
+ *   question ───────────────at once─────────> pass ── a step in each turn ──> answer
  *
  * Invariants
- *   Q1  a step is a transaction of its own, of at most REGION_STEP_ITEMS items: so it delays a turn
- *       only briefly, and if the disk is full nothing but the step is undone
- *   Q2  a question is answered after a whole round that began after the question came. So all that
- *       was durable when it came is counted. Only if the disk is full, or a want's time is over, is
- *       it answered earlier, with what is counted so far */
+ *   Q1  Each step of a pass is a transaction of its own, with at most REGION_STEP_ITEMS items. So
+ *       it delays a turn of the loop only briefly, and a full disk undoes nothing but that step.
+ *   Q2  The relay answers a question after a whole pass that began after the question arrived. So
+ *       the answer includes every item that was durable when the question arrived. Only if the disk
+ *       is full, or a want times out, does the relay answer earlier, with what it has counted so
+ *       far. */
 #ifndef TRIB_RELAY_REGION_RUN_H
 #define TRIB_RELAY_REGION_RUN_H
 
@@ -31,10 +34,10 @@ struct peer;
 struct relayd;
 
 enum region_topic {
-	REGION_NOTHING, /* a free place */
+	REGION_NOTHING, /* an unused slot */
 	REGION_STORES, /* HTTP: the stores' sums */
 	REGION_TODAY, /* HTTP: the page Today */
-	REGION_SHOPS, /* HTTP: the page Shops */
+	REGION_SHOPS, /* HTTP: the page Stores */
 	REGION_DAYS, /* HTTP: the stores' days */
 	REGION_ACCOUNT, /* HTTP: who holds an account */
 	REGION_WANT, /* a store's want: who holds an account */
@@ -49,17 +52,17 @@ struct region_question {
 	uint32_t incarnation;
 	uint64_t want;
 	uint64_t until_ms; /* WANT: answer by then */
-	uint64_t round; /* answer after this one (Q2) */
+	uint64_t round; /* answer after this pass (Q2) */
 };
 
 struct region {
 	struct relayd *d; /* borrowed */
 	ev_timer timer;
 	ev_idle idle;
-	uint64_t round; /* how many have begun */
+	uint64_t round; /* how many passes have begun */
 	bool is_under_way; /* the last one has not ended */
 	bool is_due; /* another one is needed */
-	size_t at; /* index of the peer that the round is at */
+	size_t at; /* index of the peer that the pass is at */
 	bool is_aimed; /* that peer has more to count, up to the two targets */
 	uint64_t up_target, down_target;
 	size_t n_questions;
@@ -70,7 +73,7 @@ struct region {
 struct region *region_create(struct relayd *d);
 void region_destroy(struct region *g);
 
-/* Something was committed: begin a round in REGION_LAG_MS. */
+/* Something was committed: begin a pass in REGION_LAG_MS. */
 void region_wake(struct region *g);
 
 /* Ask a question; q is copied. relayd_answer() is called once all that is durable now is counted.
@@ -82,8 +85,8 @@ int MUST_CHECK region_ask(struct region *g, const struct region_question *q);
 /* Load the peer's view from the spool, or start a new one. The peer's streams must be loaded. */
 void region_load(struct relayd *d, struct peer *p);
 
-/* Count up to `max` items of p, the store that the round is at, in the open transaction. Returns
- * how many; g->is_aimed then tells whether there are more. */
+/* Count up to `max` items of p, the store that the pass is at, in the open transaction. Returns how
+ * many; g->is_aimed then says whether there are more. */
 size_t region_count(struct region *g, struct peer *p, size_t max);
 
 #endif

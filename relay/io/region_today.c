@@ -13,7 +13,7 @@
 
 struct shop {
 	const struct peer *peer;
-	const Trib__V1__Shop *listed; /* NULL: HQ has not told its name, nor when its day begins */
+	const Trib__V1__Shop *listed; /* NULL: HQ has not sent its name, nor when its day begins */
 	bool is_online;
 	int32_t today;
 	struct region_day_facts day;
@@ -29,8 +29,8 @@ static int64_t chain_ms(const struct relayd *d)
 	return relayd_wall_ms() + off_ms;
 }
 
-/* A life of which we have counted nothing may have sold that day by way of a relay before this one. It has not if
- * we have an earlier day of the present life. */
+/* An incarnation of which we have counted nothing may have sold that day by way of a relay before
+ * this one. It has not if we have an earlier day of the present incarnation. */
 static bool may_lack_a_life(struct relayd *d, const struct peer *p, int32_t day)
 {
 	if (p->region.no != 0 && region_has_day_before(d->spool, p->region.no, day))
@@ -47,8 +47,7 @@ static bool may_lack_a_life(struct relayd *d, const struct peer *p, int32_t day)
 static struct shop shop_of(struct relayd *d, const struct peer *p)
 {
 	struct shop s = { .peer = p, .listed = directory_shop(&d->directory, p->store) };
-	uint64_t stored_seq =
-		p->stored_seq; /* only its health tells that, which may not have come yet */
+	uint64_t stored_seq = p->stored_seq; /* from its Health, which may not have arrived yet */
 	struct relay_store_view v;
 
 	if (relay_find(d->core, p->node, p->incarnation, &v) == 0) {
@@ -126,7 +125,7 @@ static json_t *sum_json(const struct region_sum *sum)
 			 (json_int_t)sum->count, "last_week");
 }
 
-/* Sums over the shops. */
+/* Sums over the stores. */
 struct totals {
 	struct region_day day;
 	uint64_t unbooked;

@@ -40,8 +40,9 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	arm_timer(d);
 }
 
-/* The core ends links that are silent, but sees whole messages only. On a slow line a long one may
- * take longer than its patience, so tell it whose bytes are coming in. */
+/* The core ends a link on which nothing arrives, but it sees only whole messages. On a slow line a
+ * long message may take longer than the timeout, so report the links on which bytes are
+ * arriving. */
 static void listen_to_all(struct relayd *d)
 {
 	uint64_t now = relayd_now_ms();
@@ -202,7 +203,7 @@ static int bind_stores(struct relayd *d)
 static int connect_hq(struct relayd *d)
 {
 	struct link_client_config config = { .endpoint = d->id.hq_endpoint,
-					     /* room for a Present and two acks of every store */
+					     /* space for a Present and two acks of every store */
 					     .queue_messages =
 						     (int)(4 * d->settings->max_stores + 1024),
 					     .backoff_max_ms = 5000 };

@@ -1,8 +1,11 @@
-/* The daemon around the relay's core: one loop, one spool, three sockets.
+/* Connects the relay's core to the event loop, the spool and three sockets.
  *
- * In each turn of the loop we verify the messages that came in and hand them to the core as events.
- * The core's effects write into the spool's transaction or send messages. Before the loop sleeps we
- * commit the transaction and tell the core. */
+ * The sockets are those for stores, for enrolment and to HQ. In each turn of the loop, the daemon
+ * verifies the messages that arrived and passes them to the core as events. The core's effects
+ * write into the spool's transaction or send messages. Before the loop sleeps, the daemon commits
+ * the transaction and reports the result to the core.
+ *
+ * This header also declares the functions that the files of this folder share. */
 #ifndef TRIB_RELAY_RELAYD_H
 #define TRIB_RELAY_RELAYD_H
 
@@ -53,15 +56,15 @@ struct relayd {
 	struct link_server *enroll;
 	struct link_client *hq;
 	uint64_t hq_since_ms; /* when that link last went up or down, by relayd_now_ms() */
-	int64_t hq_clock_ms; /* what HQ's clock showed when we last heard it; 0: not heard yet */
+	int64_t hq_clock_ms; /* HQ's clock in its last Welcome or Heartbeat; 0: none yet */
 	uint64_t hq_clock_at_ms; /* when that was, by relayd_now_ms() */
-	uint64_t hq_steady_ms; /* what HQ's steady clock showed then; 0: HQ has not told it */
-	int64_t database_ms; /* what PostgreSQL's clock showed then; 0: HQ has not told it */
-	uint64_t listened_ms; /* when we last looked whose bytes come in */
+	uint64_t hq_steady_ms; /* what HQ's steady clock showed then; 0: not reported */
+	int64_t database_ms; /* what PostgreSQL's clock showed then; 0: not reported */
+	uint64_t listened_ms; /* when we last checked on which links bytes arrive */
 	char hq_refused[32]; /* HQ's last Refuse that ended the link; "" after a Welcome */
 	struct http_server *http; /* for this machine */
 	struct tls_listener tls; /* for other machines, if the configuration wants it */
-	char listen_endpoint[LINK_ENDPOINT_BYTES]; /* as told to HQ */
+	char listen_endpoint[LINK_ENDPOINT_BYTES]; /* as reported to HQ */
 	char enroll_endpoint[LINK_ENDPOINT_BYTES];
 
 	struct envelope_reader reader; /* of the current message */
@@ -87,13 +90,13 @@ int64_t relayd_wall_ms(void);
 /* The wall time of a moment that relayd_now_ms() gave. It stays right if our clock is corrected. */
 int64_t relayd_since_ms(uint64_t at_ms);
 
-/* HQ's clock minus ours; also while HQ is away. False: HQ has not told it yet. */
+/* Get HQ's clock minus ours, also while HQ is offline. False: HQ has not reported its clock yet. */
 bool relayd_clock_off(const struct relayd *d, int64_t *ret_ms);
 
-/* Fill in what the clocks above our stores show now. */
+/* Fill in what HQ's and PostgreSQL's clocks show now, for our stores. */
 void relayd_clocks(const struct relayd *d, Trib__V1__Clocks *ret);
 
-/* Whether the two clocks differ so much that stores must not judge theirs by ours. */
+/* Whether our clock and HQ's differ so much that stores must not check theirs against ours. */
 bool relayd_is_clock_disputed(const struct relayd *d);
 
 /* ---- step.c ---- */
@@ -114,7 +117,7 @@ int relayd_step(struct relayd *d, struct relay_event *ev, const struct step_inpu
 /* Raise an alarm about a store, or (p is NULL) about none. */
 void relayd_raise(struct relayd *d, enum relay_alarm kind, const struct peer *p);
 
-/* Commit the turn and tell the core. */
+/* Commit the turn's transaction, and report the result to the core. */
 void relayd_commit(struct relayd *d);
 
 /* ---- outgoing.c: packs and sends; errors as of envelope_pack() and link.h ---- */
@@ -122,7 +125,7 @@ int relayd_send_store(struct relayd *d, const struct peer *p, const Trib__V1__En
 int relayd_send_hq(struct relayd *d, const Trib__V1__Envelope *e);
 void relayd_refuse_store(struct relayd *d, const struct peer *p, const char *code);
 
-/* Send a small message to a store. If its queue is full, the store takes nothing: end its link. */
+/* Send a small message to a store. If its queue is full, the store is not reading: end its link. */
 void relayd_tell_store(struct relayd *d, const struct peer *p, const Trib__V1__Envelope *e);
 
 /* Send a small message to HQ. It must not get lost: if the queue is full, start the link anew. */
@@ -132,14 +135,14 @@ void relayd_tell_hq(struct relayd *d, const Trib__V1__Envelope *e);
 bool relayd_run_effect(struct relayd *d, const struct relay_effect *fx,
 		       struct relay_event *ret_answer);
 
-/* Tell each linked store the clocks now, without waiting for the next heartbeat. */
+/* Send the clocks to each connected store now, without waiting for the next heartbeat. */
 void relayd_tell_clocks(struct relayd *d);
 void relayd_send_hello(struct relayd *d, uint64_t window_bytes);
 
 /* Stored Signed bytes as a message in the scratch arena; NULL where there are none. */
 Trib__V1__Signed *relayd_unpack_signed(struct relayd *d, const void *data, size_t len);
 
-/* ---- hand_back.c: HQ's question, and a box's answer to it ---- */
+/* ---- hand_back.c: HQ's question, and a host's answer to it ---- */
 
 void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e);
 void relayd_on_back(struct relayd *d, struct peer *p, const Trib__V1__Back *m);
@@ -159,11 +162,12 @@ void relayd_answer_want(struct relayd *d, const struct region_question *q);
 /* ---- newcomers.c; `health` is a packed, Signed Health ---- */
 bool relayd_on_newcomer(void *ctx, const struct link_peer *from, const uint8_t *data, size_t len);
 
-/* The linked box claims a run. False: that is old, and the box has lost the link. */
+/* The connected host claims a run. False: the run is old, and the host has lost the link. */
 bool relayd_take_claim(struct relayd *d, struct peer *p, const Trib__V1__Run *claimed,
 		       ProtobufCBinaryData health);
 
-/* HQ tells of the newest run that it knows. */
+/* HQ reports the newest run that it knows. If that makes the connected host's run old, the host
+ * loses the link. */
 void relayd_learn_claim(struct relayd *d, struct peer *p, ProtobufCBinaryData health);
 
 /* ---- doctor.c ---- */
@@ -209,7 +213,7 @@ void relayd_on_enroll_message(void *ctx, const struct link_peer *from, const uin
 void relayd_on_enroll_reply(struct relayd *d, const Trib__V1__EnrollReply *reply);
 void relayd_on_http(void *ctx, struct http_request *req);
 
-/* If the store's message asks for its next life, pass it to HQ and return true. */
+/* If the store's message asks for its next incarnation, pass it to HQ and return true. */
 bool relayd_pass_life_request(struct relayd *d, const struct link_peer *from,
 			      const Trib__V1__Envelope *e);
 
@@ -225,7 +229,8 @@ void relayd_batch_event(struct relayd *d, struct peer *p, const Trib__V1__Batch 
 
 /* ---- sessions.c ---- */
 
-/* Whether the request has the cookie of a session that lives. A person's click keeps that alive. */
+/* Whether the request has the cookie of a valid session. A request that a user's click caused also
+ * resets the session's idle timeout. */
 bool sessions_admit(struct relayd *d, const struct http_request *req);
 
 /* POST /v1/session; and GET or DELETE /v1/session, DELETE /v1/sessions. */
@@ -239,7 +244,7 @@ json_t *region_today(struct relayd *d, const struct peer *const *shops, size_t n
 
 /* ---- region_days.c ---- */
 
-/* A day over all lives of a store. */
+/* A day over all incarnations of a store. */
 struct region_day_facts {
 	struct region_day sums;
 	enum region_seal seal;

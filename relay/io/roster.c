@@ -15,7 +15,7 @@ void relayd_load_streams(struct relayd *d, struct peer *p)
 			  p->down_seed, &p->down);
 }
 
-/* Tell the core of a peer whose streams are loaded. */
+/* Report a peer to the core. Its streams must be loaded. */
 static int announce(struct relayd *d, const struct peer *p, uint64_t booked_seq)
 {
 	struct relay_event ev = { .kind = RELAY_KNOWN,
@@ -123,7 +123,8 @@ int relayd_apply_roster(struct relayd *d, const Trib__V1__Signed *roster, bool f
 			continue;
 		if (relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
 		    v.link != RELAY_STORE_OFFLINE)
-			relayd_refuse_store(d, p, "not_listed"); /* so it seeks its relay at once */
+			/* so it starts discovery at once */
+			relayd_refuse_store(d, p, "not_listed");
 		(void)!announce(d, p, 0);
 		link_server_forget(d->stores, p->user_id);
 	}

@@ -74,7 +74,7 @@ static json_t *session_json(const struct relayd *d, const struct manager *m)
 			 "is_relay", true);
 }
 
-/* If need be, it takes the place of his oldest one. */
+/* Begin a session. If the user has no free slot, it replaces their oldest session. */
 static void begin(struct relayd *d, struct manager *m, struct http_request *req)
 {
 	struct session *s = &m->sessions[0];
@@ -117,7 +117,8 @@ static void on_checked(void *ctx, const char *verifier)
 	free(a);
 }
 
-/* An unknown name is refused as late as any other, but takes no thread from real people. */
+/* An unknown name is refused after the same delay as a wrong password, but takes no thread from
+ * real users. */
 static void on_pretended(int revents, void *ctx)
 {
 	(void)revents;

@@ -1,4 +1,4 @@
-/* What the configuration file says. */
+/* Reads and checks the relay's configuration file. */
 #ifndef TRIB_RELAY_SETTINGS_H
 #define TRIB_RELAY_SETTINGS_H
 
@@ -10,7 +10,7 @@
 struct settings {
 	struct config *config; /* owned; the pointers below point into it */
 	const char *data_dir, *console_dir;
-	char hq[LINK_ENDPOINT_BYTES]; /* "": the one that enrolment told */
+	char hq[LINK_ENDPOINT_BYTES]; /* "": the address from enrolment */
 	char listen[LINK_ENDPOINT_BYTES];
 	char enroll_listen[LINK_ENDPOINT_BYTES];
 	bool has_metrics;

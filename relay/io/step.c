@@ -187,7 +187,7 @@ void relayd_commit(struct relayd *d)
 		reload_streams(d);
 		ev.kind = RELAY_COMMIT_FAILED;
 	} else {
-		if (d->has_items) /* a smaller write does not prove that the disk has room */
+		if (d->has_items) /* a smaller write does not prove that the disk has space */
 			alarm_calm(&d->alarms, RELAY_ALARM_DISK_FULL, 0, 0);
 		region_wake(d->region);
 	}

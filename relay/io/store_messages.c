@@ -1,5 +1,5 @@
-/* Handles the stores' messages. The link's user id tells who sent a message, never one of its
- * fields. Called by the stores' link. */
+/* Handles the stores' messages. Only the link's user id identifies the sender, never a field of the
+ * message. Called by the stores' link. */
 #include <string.h>
 
 #include "common/io/log.h"

@@ -132,7 +132,7 @@ bool relayd_run_want(struct relayd *d, const struct relay_effect *fx, const stru
 	return true;
 }
 
-/* ---- HQ's word ---- */
+/* ---- HQ's answer ---- */
 
 void relayd_on_want_end(struct relayd *d, const Trib__V1__WantEnd *m)
 {

@@ -1,4 +1,6 @@
-/* The region view's rows in the spool. Writes belong to the spool's transaction. */
+/* Reads and writes the rows of the region view (region.h) in the spool's database.
+ *
+ * Writes are part of the spool's open transaction, so spool_commit() makes them durable. */
 #ifndef TRIB_RELAY_REGION_ROWS_H
 #define TRIB_RELAY_REGION_ROWS_H
 
@@ -9,10 +11,10 @@
 struct region_row {
 	int64_t no; /* 0: nothing of it is kept yet */
 	struct region_view view;
-	int64_t seen_ms; /* wall time at which the store last surely ran: heard, or it wrote */
+	int64_t seen_ms; /* last wall time at which the store sent a message or wrote an entry */
 };
 
-/* The newest view of a store's life. ERR_NOT_FOUND. */
+/* The newest view of a store's incarnation. ERR_NOT_FOUND. */
 int MUST_CHECK region_row_load(struct spool *sp, int32_t node, uint32_t incarnation,
 			       struct region_row *ret);
 

@@ -1,9 +1,9 @@
-/* The spool: one SQLite database with what stores and HQ sent through this relay.
+/* Keeps the spool: the SQLite database with the items that stores and HQ sent through this relay.
  *
- * All writes of a loop's turn are one transaction, which ends with spool_commit(). Reads see them
- * at once. If the disk is full, the transaction is rolled back and the relay goes on. Every other
- * error of the database ends the process. That loses only uncommitted writes, which were not acked;
- * a restart opens the spool again. */
+ * All writes of one turn of the loop are one transaction, which ends with spool_commit(). Reads see
+ * these writes at once. If the disk is full, the transaction is rolled back and the relay
+ * continues. Every other database error ends the process. That loses only uncommitted writes, which
+ * the relay has not acked, and a restart opens the spool again. */
 #ifndef TRIB_RELAY_SPOOL_H
 #define TRIB_RELAY_SPOOL_H
 
@@ -68,11 +68,11 @@ void spool_add_store(struct spool *sp, int32_t node, uint32_t incarnation, const
 void spool_keep_booked(struct spool *sp, int32_t node, uint32_t incarnation, uint64_t seq,
 		       const void *booked, size_t len);
 
-/* Copy the newest BookedAck into the arena. ERR_NOT_FOUND. ERR_FULL: the arena has no room. */
+/* Copy the newest BookedAck into the arena. ERR_NOT_FOUND. ERR_FULL: the arena has no space. */
 int MUST_CHECK spool_booked(struct spool *sp, int32_t node, uint32_t incarnation, struct arena *a,
 			    ProtobufCBinaryData *ret);
 
-/* Keep the roster as Signed bytes, in place of the one before; or copy it into the arena. */
+/* Keep the roster as Signed bytes, replacing the one before; or copy it into the arena. */
 void spool_keep_roster(struct spool *sp, uint64_t version, const void *roster, size_t len);
 int MUST_CHECK spool_roster(struct spool *sp, struct arena *a, ProtobufCBinaryData *ret);
 
@@ -110,8 +110,9 @@ struct spool_run {
 };
 
 /* Read one batch: as many items from from_seq on as max_bytes allow, at most up to last_seq, and
- * ending at a signed head. If none comes so early, the batch is longer, up to the first one. ERR_NOT_FOUND: from_seq is not in the spool, or no signed head follows within a
- * batch's bounds. ERR_FULL: the arena has no room. */
+ * ending at a signed head. If none comes so early, the batch is longer, up to the first one.
+ * ERR_NOT_FOUND: from_seq is not in the spool, or no signed head follows within a batch's bounds.
+ * ERR_FULL: the arena has no space. */
 int MUST_CHECK spool_read(struct spool *sp, const struct spool_stream *st, uint64_t from_seq,
 			  uint64_t last_seq, size_t max_bytes, struct arena *a,
 			  struct spool_run *ret);

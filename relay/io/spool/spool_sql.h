@@ -1,4 +1,6 @@
-/* The spool's connection and statements; for spool.c, spool_stream.c and region_rows.c only. */
+/* Declares the spool's SQLite connection and its prepared statements.
+ *
+ * Only spool.c, spool_stream.c and region_rows.c include this header. Other files use spool.h. */
 #ifndef TRIB_RELAY_SPOOL_SQL_H
 #define TRIB_RELAY_SPOOL_SQL_H
 
