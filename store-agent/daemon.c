@@ -38,7 +38,7 @@ static void keep_acks(struct store *s)
 	(void)!turn_commit(s); /* if the disk is full, a later tick tries again */
 }
 
-/* Take in new rules for the shop's time zone, or a zone that this machine has learnt to know. */
+/* Take in new rules for the store's time zone, or a zone that this machine has learnt to know. */
 static void refresh_zone(struct daemon *d)
 {
 	uint64_t now = clock_monotonic_ms();
@@ -130,7 +130,7 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	(void)loop;
 	(void)revents;
 
-	/* A busy shop without its line has no ticks, since each turn puts the next one off. */
+	/* A busy store that is offline has no ticks, since each turn postpones the next tick. */
 	renew_certificate(d);
 	refresh_zone(d);
 	has_more = holdings_run_step(s);

@@ -1,4 +1,7 @@
-/* The whole trib-store daemon: opens its parts in the right order and runs them on one loop. */
+/* Assembles the trib-store daemon: opens its parts in the right order, and runs them on one loop.
+ *
+ * Before the loop sleeps, the daemon ends the turn: it commits once, sends the answers to the
+ * tills, and then sends new entries to the relay. */
 #ifndef TRIB_STORE_DAEMON_H
 #define TRIB_STORE_DAEMON_H
 
@@ -22,11 +25,11 @@ struct daemon {
 	ev_timer tick; /* at the core's deadline, and for housekeeping */
 	ev_signal sigterm, sigint;
 	int64_t maintained_ms;
-	int64_t certificate_ms; /* when we last looked whether the certificate needs a successor */
+	int64_t certificate_ms; /* when we last checked whether the TLS certificate needs renewal */
 	uint64_t zone_ms; /* monotonic: when we last looked for new rules of the time zone */
 	bool is_looking; /* holdings_run_look() has more accounts to look at */
 	bool is_stopping;
-	bool is_to_reopen; /* it stops only to go on as the next life */
+	bool is_to_reopen; /* it stops only to reopen as the next incarnation */
 };
 
 /* Open all parts, bind the listeners and write DATA/endpoints.json. Borrows loop and settings; d

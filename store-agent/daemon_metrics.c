@@ -97,7 +97,7 @@ static void measure(void *ctx, struct metrics *m)
 	struct daemon *d = ctx;
 	const struct store *s = &d->store;
 
-	/* The shop may have been moved. */
+	/* The store may have been moved. */
 	snprintf(d->metrics.region, sizeof(d->metrics.region), "%d", s->agent->region);
 	metrics_gauge(m, "tributary_store_online",
 		      "1 while the link to the relay is open and headquarters books.",

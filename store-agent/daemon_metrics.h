@@ -1,4 +1,6 @@
-/* The store's health checks and metrics, which monitor.h serves. */
+/* Provides the store's metrics for Prometheus and its readiness checks.
+ *
+ * monitor.h serves them over HTTP. */
 #ifndef TRIB_STORE_DAEMON_METRICS_H
 #define TRIB_STORE_DAEMON_METRICS_H
 

@@ -1,4 +1,6 @@
-/* Writes what enrolment leaves in the data directory: the files of identity.h. */
+/* Writes the result of an enrolment into the data folder.
+ *
+ * identity.h lists the files, and reads them when the agent starts. */
 #ifndef TRIB_STORE_IDENTITY_WRITE_H
 #define TRIB_STORE_IDENTITY_WRITE_H
 

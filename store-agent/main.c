@@ -1,4 +1,4 @@
-/* trib-store: the agent on a shop's own box. */
+/* trib-store: the agent on a store's own host. */
 #include <ev.h>
 #include <signal.h>
 #include <stdio.h>
@@ -35,7 +35,7 @@ static const char usage[] =
 static const struct daemon_cli cli = { "trib-store", usage, "relay", "enroll",
 				       settings_print_help };
 
-/* ---- what we tell the service manager: service.h ---- */
+/* ---- notifications for the service manager: service.h ---- */
 
 /* Prove that the journal still commits. A full disk counts as alive (S3); after any other failure
  * the journal ends the process. */

@@ -100,7 +100,7 @@ static void on_disk(struct agent *a, const struct agent_event *ev, struct agent_
 	}
 }
 
-/* Tell io once of each change of a level, or of the clock by which we go. */
+/* Notify io once of each change of a level, or of the clock that dates entries. */
 static void tell_levels(struct agent *a, struct agent_effects *out)
 {
 	if (a->clock.level != a->clock.told_level || a->clock.why != a->clock.told_why)

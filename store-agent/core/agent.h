@@ -1,7 +1,9 @@
-/* The store agent's state machine. It takes one event (a till's command, a message of the relay, a
- * commit) and returns the effects that io has to run.
+/* Decides everything that the store agent does. This is the interface of the agent's core.
  *
- * One turn of the daemon's loop is one transaction of its journal:
+ * The core takes one event (a till's command, a message of the relay, a commit) and returns the
+ * effects that io must run. It uses no socket, file or clock itself.
+ *
+ * One turn of the daemon's loop is one transaction of the journal:
  *
  *   COMMAND ──> LOAD ──> LOADED ──> APPEND or ANSWER      any number of times
  *      ^                    │            │
@@ -15,7 +17,7 @@
  *                    │                                    │
  *              RELEASE the answers, SEND_BATCH      REFUSE them all (disk_low)
  *
- * and the link to the relay:
+ * The link to the relay has these states:
  *
  *            LINK_UP / SEND_HELLO        WELCOME, positions are ours
  *   DOWN ─────────────────────> GREETING ───────────────────────────> OPEN ──> SEND_BATCH ...
@@ -26,34 +28,45 @@
  *    └─────────── LINK_DOWN ────────┴──────────────────────┴────── from each
  *
  * Invariants
- *   E1  durable.seq <= head.seq; the entries between them belong to the turn under way
- *   E2  a request is answered only after the commit of the turn in which its answer was decided. A
- *       replay waits too, because the answer that it repeats may be of the same turn
- *   E3  an entry covers the down log up to down.accepted, because its decision may rest on it. What
- *       is not durable of that is written in the entry's own transaction
- *   E4  up.end_seq = durable.seq: an entry leaves the shop only after it is fsynced there
- *   E5  at most one success per (verb, order number): the order's record is written with the entry
- *   E6  booked_seq <= durable.seq, relayed_seq <= durable.seq, and both fall only as told below
- *   E7  an entry's business day is the clock's, or the next one that is not sealed (agent_days.h)
- *   E8  a down message is acked after DOWN_COMMITTED, never in the effects that persist it
- *   E9  the step after LOAD is its LOADED
- *   E10 once the signature of HQ or of a twin has proved that there is another journal than this
- *       one, we decide no entry any more, not even after a restart. We send only if HQ asks for it
- *   E11 a command is not decided while its PIN is checked or its day is summed. Its second COMMAND
- *       loads and judges anew, and so sees what happened meanwhile: a cancel, a lock, a success
- *       from another lane
- *   E12 a wrong PIN is written as an entry before the till is told
- *   E13 a cancelled order never succeeds later, whatever its Idempotency-Key
- *   E14 no entry belongs to a day that was sealed before it. The seal itself may belong to the day
- *       that it seals
- *   E15 trouble of level n (agent_clock.h, agent_disk.h) refuses the verbs of rank n and below, see
- *       agent_gate.c. Replays are still answered, and the link goes on
- *   E16 value that HQ grants is here as soon as the grant's message is written. Each recall gets
- *       one entry as its answer, however often the process dies in between
- *   E17 once HQ has fenced this life, it writes only one more entry, which says that it has ended
+ *   E1  durable.seq <= head.seq. The entries between the two belong to the current turn.
+ *   E2  The agent answers a request only after it has committed the turn that decided the answer.
+ *       Otherwise a crash could lose an order that the till counts as done. A replay waits too,
+ *       because the answer that it repeats may be from the same turn.
+ *   E3  An entry covers the down log up to down.accepted, because its decision may depend on those
+ *       messages. Any of them that are not yet durable are written in the entry's own transaction.
+ *   E4  up.end_seq = durable.seq: the agent sends an entry only after it is fsynced. Otherwise,
+ *       after a crash, the store could sign a different entry with the same seq.
+ *   E5  Each pair of verb and order number succeeds at most once. The order's record is written in
+ *       the same transaction as its entry.
+ *   E6  booked_seq <= durable.seq and relayed_seq <= durable.seq. The last paragraph says when they
+ *       can decrease.
+ *   E7  An entry's business day is the day that the clock shows or, if that day is sealed, the next
+ *       day that is not sealed (agent_days.h).
+ *   E8  The core acks a down message after DOWN_COMMITTED, never in the list of effects that writes
+ *       it. Otherwise a crash could lose a message that was acked.
+ *   E9  After the effect LOAD, the next event is its LOADED.
+ *   E10 Once a signature of HQ or of a clone has proved that this incarnation has another journal,
+ *       the agent decides no more entries, not even after a restart. The other journal may already
+ *       have spent the same value. The agent then sends entries only if HQ asks for them.
+ *   E11 The core does not decide a command while io checks its PIN or sums its day. The second
+ *       COMMAND loads and judges the command again, and so sees what happened meanwhile: a cancel,
+ *       a lock, or a success from another lane.
+ *   E12 The agent writes an entry for a wrong PIN before it answers the till. So a restart cannot
+ *       reset the count of wrong PINs.
+ *   E13 A cancelled order never succeeds later, whatever its Idempotency-Key.
+ *   E14 No entry belongs to a day that was sealed earlier in the journal. The seal itself may
+ *       belong to the day that it seals.
+ *   E15 A problem of level n with the clock or the disk (agent_clock.h, agent_disk.h) makes the
+ *       agent refuse the verbs of rank n and below; see agent_gate.c. The agent still answers
+ *       replays, and keeps its link.
+ *   E16 The store holds granted value as soon as it has written the grant's message. It answers
+ *       each recall with exactly one entry, however often the process dies in between.
+ *   E17 Once HQ has fenced this incarnation, the agent writes only one more entry, which says that
+ *       the incarnation has ended.
  *
- * relayed_seq is how much the relay says it holds; it falls if a later message, or a new Welcome,
- * says less. booked_seq is what HQ has signed, and never falls. */
+ * relayed_seq is the position up to which the relay claims to have the journal. It decreases if a
+ * later message, or a new Welcome, claims less. booked_seq is the position that HQ has signed, and
+ * never decreases. */
 #ifndef TRIB_AGENT_AGENT_H
 #define TRIB_AGENT_AGENT_H
 
@@ -112,8 +125,8 @@ enum agent_event_kind {
 	AGENT_EV_ROLLED_BACK,
 	AGENT_EV_RULES, /* the rule sets known now */
 	AGENT_EV_SETTINGS,
-	AGENT_EV_PAST, /* what the journal has of earlier lives; only between turns */
-	AGENT_EV_OUTRUN, /* a twin has signed a run that makes ours old (run.h) */
+	AGENT_EV_PAST, /* what the journal has of earlier incarnations; only between turns */
+	AGENT_EV_OUTRUN, /* a clone has signed a run that makes ours old (run.h) */
 	AGENT_EV_LINK_UP,
 	AGENT_EV_LINK_LOST,
 	AGENT_EV_WELCOME,
@@ -128,10 +141,10 @@ enum agent_event_kind {
 	AGENT_EV_DOWN_WRITTEN, /* but not committed: the orders that it helps join the transaction */
 	AGENT_EV_DOWN_COMMITTED,
 	AGENT_EV_DOWN_FAILED,
-	AGENT_EV_WANT_ENDED, /* without a grant; io has stored what HQ told of the account */
+	AGENT_EV_WANT_ENDED, /* without a grant; io has stored the account's facts from HQ */
 	AGENT_EV_HEARD, /* any other message of the relay */
 	AGENT_EV_TICK,
-	AGENT_EV_DISK, /* how much room the disk has; about once a second */
+	AGENT_EV_DISK, /* the disk's free space; about once a second */
 };
 
 /* A position in our journal that the relay or HQ names, and our own head at the same seq. */
@@ -145,8 +158,9 @@ struct agent_event {
 	enum agent_event_kind kind;
 	uint64_t now_ms; /* monotonic */
 	int64_t wall_ms;
-	uint64_t steady_ms; /* WELCOME, HEARD: HQ's steady clock; 0: the relay does not know it */
-	enum agent_clock_check clock_check; /* WELCOME, HEARD: of the relay's wall clock */
+	/* `WELCOME`, `HEARD`: HQ's steady clock; 0: the relay does not know it */
+	uint64_t steady_ms;
+	enum agent_clock_check clock_check; /* `WELCOME`, `HEARD`: of the relay's wall clock */
 	union {
 		const struct agent_command *command;
 		struct {
@@ -160,23 +174,24 @@ struct agent_event {
 		} rules;
 		struct {
 			int32_t cutoff_min;
-			int32_t region; /* 0: not told */
-			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not told */
+			int32_t region; /* 0: not known */
+			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not known */
 			bool is_fenced; /* the down log ends with Ended */
 		} settings;
 		struct {
 			bool is_awaited;
-			const struct agent_days *sealed; /* by any life */
+			const struct agent_days *sealed; /* by any incarnation */
 		} past;
 		struct {
 			struct agent_claim relayed;
 			struct agent_claim booked; /* HQ's signature verified */
-			bool is_rest_wanted; /* HQ has fenced this life, and lacks its end (W1) */
+			/* HQ has fenced this incarnation, and lacks its end (W1) */
+			bool is_rest_wanted;
 			uint64_t window_bytes;
 			bool tells_received; /* its credit says how many bytes arrived */
 			int64_t clock_ms; /* the relay's wall clock; 0: it vouches for none */
 		} welcome;
-		int64_t heard_clock_ms; /* HEARD: the same */
+		int64_t heard_clock_ms; /* `HEARD`: like welcome.clock_ms */
 		struct agent_disk_facts disk;
 		struct {
 			bool is_booked; /* by HQ; false: received by the relay */
@@ -186,7 +201,7 @@ struct agent_event {
 		uint64_t pull_from;
 		struct {
 			uint64_t total; /* that we may send */
-			uint64_t received; /* of what we sent; 0: not told */
+			uint64_t received; /* bytes that the relay has received; 0: not reported */
 		} credit;
 		struct {
 			uint64_t last_seq;
@@ -195,13 +210,13 @@ struct agent_event {
 		struct {
 			uint64_t id;
 			enum agent_verdict verdict;
-			bool is_total_known; /* HQ told it, and is in touch with all holders */
+			bool is_total_known; /* HQ reported the total, and all holders are online */
 			uint32_t card_outcome;
 			uint32_t waited_ms; /* how long HQ kept the want */
 			struct pin_verdict pin;
 			const char *holder; /* has the receipt, or most of the account; or NULL */
 			int64_t holder_amount; /* of value */
-			int64_t holder_since_ms; /* when it fell silent; 0: it did not */
+			int64_t holder_since_ms; /* when it went offline; 0: it is online */
 		} ended;
 		struct {
 			size_t n;
@@ -223,8 +238,8 @@ enum agent_effect_kind {
 	AGENT_DO_SUM_DAY, /* sum its durable entries, set command->close.sum, step COMMAND again */
 	AGENT_DO_ASK, /* send this want to HQ; when it has ended, JUDGE names its command */
 	AGENT_DO_JUDGE, /* step COMMAND again for each of these commands */
-	AGENT_DO_SETTLE, /* this command of the shop's own needs no entry: it is done */
-	AGENT_DO_POSTPONE, /* this command of the shop's own can't be done now: try again later */
+	AGENT_DO_SETTLE, /* this command of the store's own needs no entry: it is done */
+	AGENT_DO_POSTPONE, /* this command of the store's own can't be done now: try again later */
 	AGENT_DO_APPEND, /* write entry, account and records in the turn's transaction */
 	AGENT_DO_ANSWER, /* keep this answer, which has no entry; it is sent after the commit too */
 	AGENT_DO_RELEASE, /* answer these requests as decided */
@@ -240,7 +255,7 @@ enum agent_effect_kind {
 	AGENT_DO_HEARTBEAT,
 	AGENT_DO_RESTART_LINK,
 	AGENT_DO_ALARM,
-	AGENT_DO_MAKE_BALLAST, /* the next AGENT_EV_DISK tells whether that worked */
+	AGENT_DO_MAKE_BALLAST, /* the next AGENT_EV_DISK reports whether that worked */
 	AGENT_DO_GIVE_UP_BALLAST,
 	AGENT_DO_TELL_CLOCK, /* the clock's level changed, or whose clock we go by */
 	AGENT_DO_TELL_DISK, /* the disk's level changed */
@@ -272,13 +287,13 @@ struct agent_append {
 	bool is_new_account;
 	bool is_new_standing; /* the entry has changed it: see standing.h */
 	bool is_new_day; /* the entry before it belongs to another business day */
-	struct balance here; /* what the shop holds of the account after the entry */
+	struct balance here; /* what the store holds of the account after the entry */
 	struct agent_receipt_change receipt;
 	int64_t receipt_refunded; /* the receipt's new sum of refunds */
 	bool sets_pin;
 	struct agent_pin pin; /* its new state */
 	bool is_reversing; /* cancel: the entry undoes something */
-	bool has_surplus; /* the shop now holds more value than the keep rules let stay */
+	bool has_surplus; /* the store now holds more value than the keep rules let stay */
 };
 
 enum agent_outcome {
@@ -301,9 +316,9 @@ struct agent_answer {
 	 * Valid until the next LOADED. */
 	const char *held_store;
 	int64_t held_amount; /* of money */
-	int64_t held_since_ms; /* when that store fell silent; 0: it did not */
+	int64_t held_since_ms; /* when that store went offline; 0: it is online */
 	bool lacks_past; /* ORDER_IN_PROGRESS: by P1 or P2 */
-	bool is_held_for_good; /* it is in reach and keeps the receipt, which is a top-up's */
+	bool is_held_for_good; /* that store is online, but keeps the receipt of a top-up */
 	uint64_t cancel_seq; /* ORDER_CANCELLED: of the entry that reversed the order, or 0 */
 	uint64_t met_seq; /* ORDER_CONFLICT, KEY_REUSED: of the entry that is in the way, or 0 */
 	uint64_t seal_seq; /* DAY_CLOSED: of the day's seal */
@@ -347,7 +362,7 @@ struct agent_effect {
 		} down_ack;
 		struct {
 			uint64_t from_seq;
-			uint64_t credit_total; /* makes room for the dropped batch again */
+			uint64_t credit_total; /* returns the credit of the dropped batch */
 		} down_pull;
 		const char *why; /* RESTART_LINK */
 		struct {
@@ -369,7 +384,7 @@ struct agent_identity {
 	char store[STORE_CODE_MAX];
 	int32_t region;
 	uint8_t account_key[ACCOUNT_KEY_BYTES];
-	bool is_branch; /* this life only carries a wrong branch (branch.h) */
+	bool is_branch; /* this incarnation only carries a wrong branch (branch.h) */
 };
 
 /* What the agent starts with: its journal's state, its settings and the time. */
@@ -409,7 +424,7 @@ struct agent {
 	size_t n_rule_sets;
 	const Trib__V1__RuleSet *rule_sets[AGENT_MAX_RULE_SETS]; /* borrowed; rising versions */
 	const struct rule_book *rule_books[AGENT_MAX_RULE_SETS]; /* borrowed; NULL: a plain set */
-	int32_t region; /* that of the certificate, until the shop is moved */
+	int32_t region; /* that of the certificate, until the store is moved */
 	int32_t cutoff_min;
 	uint64_t kinds; /* as in the event SETTINGS */
 	char held_store[STORE_CODE_MAX]; /* of the answer under way */
@@ -425,7 +440,7 @@ struct agent {
 	struct sync_window window; /* how much the relay lets us send */
 	uint64_t down_bytes; /* received on this connection */
 	uint64_t relayed_seq, booked_seq;
-	uint64_t heard_ms, heartbeat_ms; /* monotonic: last heard, next heartbeat */
+	uint64_t heard_ms, heartbeat_ms; /* monotonic: last message, next heartbeat */
 	uint64_t steady_ms, steady_at_ms; /* HQ's steady clock, and when it showed that */
 
 	/* Only HQ's signature proves that the relay passes our entries on; its own acks do not. So
@@ -447,41 +462,42 @@ struct agent {
 /* Start from the state in r. The agent points into itself, so it must not be moved. */
 void agent_init(struct agent *a, const struct agent_identity *id, const struct agent_resume *r);
 
-/* Take one event. ret->list tells what to do, in order. Pointers in the effects are valid until
- * the next step, or as their own comment says.
+/* Handle one event. ret->list gets the effects to run, in order. Pointers in the effects are valid
+ * until the next step, or as their own comment says.
  *
- * ERR_FULL: AGENT_EV_COMMAND only. AGENT_MAX_PENDING requests wait for the commit: commit, and try
- * again. ERR_STATE: the event does not belong here (a second Welcome, an ack before it); nothing
- * changed. */
+ * ERR_FULL (only for AGENT_EV_COMMAND): AGENT_MAX_PENDING requests wait for the commit; commit, and
+ * try again. ERR_STATE: the event is not allowed in this state (a second Welcome, an ack before the
+ * Welcome); nothing changed. */
 int MUST_CHECK agent_step(struct agent *a, const struct agent_event *ev, struct agent_effects *ret);
 
 /* Set *ret to what the entry changes of a receipt. ret->no is 0 if it changes none, and -1 if the
- * receipt is another store's or an earlier life's. */
+ * receipt is another store's or an earlier incarnation's. */
 void agent_receipt_change_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret);
 
 /* Monotonic time at which AGENT_EV_TICK is due, or AGENT_NEVER. */
 uint64_t agent_deadline_ms(const struct agent *a);
 
-/* Whether the link is open, and the relay was heard within AGENT_SILENCE_MS. */
+/* Whether the link is open, and a message of the relay arrived within AGENT_SILENCE_MS. */
 bool agent_is_linked(const struct agent *a, uint64_t now_ms);
 
-/* Whether our Health may say that our run is the life's newest. */
+/* Whether our Health may claim that our run is the incarnation's newest (run.h). */
 bool agent_claims_run(const struct agent *a);
 
-/* Whether the box has to ask HQ for the next life before it can sell again. */
+/* Whether the host has to ask HQ for the next incarnation before it can sell again. */
 bool agent_needs_next_life(const struct agent *a);
 
-/* Whether the till has seen a state of the shop's journal that this one does not lead to. own_head is ours
- * at the witness's seq, or NULL. */
+/* Whether the till's witness (the Trib-Witness of an earlier answer) names a state that this
+ * journal never had. Then the host may run on an old copy of its disk. own_head is our head at the
+ * witness's seq, or NULL. */
 bool agent_witness_objects(const struct agent *a, const struct agent_witness *w,
 			   const uint8_t *own_head);
 
-/* Whether the shop is linked, and headquarters signs for what it writes: for AGENT_STALL_MS at most,
- * entries may wait without any being booked. */
+/* Whether the store is linked and HQ books its entries: they have not waited for AGENT_STALL_MS
+ * without progress. */
 bool agent_is_online(const struct agent *a, uint64_t now_ms);
 
-/* What HQ's steady clock shows now; 0: not told yet. It tells how old a message is, which the wall
- * clocks of two machines cannot. */
+/* What HQ's steady clock shows now; 0: not known yet. That clock measures the age of a message,
+ * which the wall clocks of two machines cannot do. */
 uint64_t agent_steady_ms(const struct agent *a, uint64_t now_ms);
 
 /* Whether an order still waits for the end of that want. */
@@ -501,8 +517,8 @@ size_t agent_mode_whys(const struct agent *a, const char *ret[AGENT_MAX_WHYS]);
 /* The first of them; NULL in normal mode. */
 const char *agent_mode_why(const struct agent *a);
 
-/* The time that an entry would be dated by now: wall_ms, which the box's clock shows, if we believe
- * it; else the time that agent_clock_time() puts in its place. */
+/* The time that an entry would get now: wall_ms, which the host's clock shows, if that clock is
+ * trusted; else the replacement from agent_clock_time(). */
 int64_t agent_time_ms(const struct agent *a, int64_t wall_ms, uint64_t now_ms);
 
 /* The moment's wall time. If the clock was corrected since, it follows from the monotonic clock. */
@@ -519,10 +535,10 @@ const Trib__V1__RuleSet *agent_rules_at(const struct agent *a, int64_t wall_ms);
 /* The book of that set; NULL: it is a plain one, or there is none. */
 const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms);
 
-/* Whether link, clock and headquarters allow any expiry to be written now. */
+/* Whether link, clock and HQ allow any expiry to be written now. */
 bool agent_can_expire(const struct agent *a);
 
-/* Whether the shop holds more of the account's value on that day than the keep rules let stay. */
+/* Whether the store holds more of the account's value on that day than the keep rules let stay. */
 bool agent_has_surplus(const struct agent *a, const struct account *acc,
 		       const Trib__V1__RuleSet *rules, int32_t today);
 

@@ -1,12 +1,12 @@
-/* Completes a decided entry: its header, its place in the chain, and what it changes of account and
- * receipt. Called by agent_decide.c, agent_holdings.c and agent_pin.c. */
+/* Completes a decided entry: its header, its position in the hash chain, and what it changes of
+ * account and receipt. Called by agent_decide.c, agent_holdings.c and agent_pin.c. */
 #include <string.h>
 
 #include "common/core/holdings.h"
 #include "common/core/standing.h"
 #include "store-agent/core/agent_internal.h"
 
-/* Let the entry use a string of the command, which lives longer than the entry. */
+/* Let the entry use a string of the command, which outlasts the entry. */
 static char *borrow(const char *s)
 {
 	return (char *)(uintptr_t)s;
@@ -41,7 +41,8 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 				AGENT_FINGERPRINT_BYTES);
 }
 
-/* The number of a receipt: its entry's seq, or -1 if it is another store's or an earlier life's. */
+/* The number of a receipt: its entry's seq, or -1 if it is another store's or an earlier
+ * incarnation's. */
 static int64_t receipt_no(const Trib__V1__Entry *e, bool has_of_node, uint32_t of_life,
 			  uint64_t of_seq)
 {

@@ -1,7 +1,7 @@
 /* Judges cards: whether an order may use one, and a manager's changes. Called by agent_till.c and
  * agent_decide.c.
  *
- * A block is the shop's own entry, so it needs no line. All other changes are HQ's to decide. */
+ * A block is the store's own entry, so it needs no line. All other changes are HQ's to decide. */
 #include <assert.h>
 #include <string.h>
 
@@ -63,7 +63,7 @@ static void write_block(struct agent *a, const struct agent_command *c, struct a
 		agent_refuse(out, c, CODE_INTERNAL);
 }
 
-/* If HQ is in reach, it first tells whether there is such a card, or which cards the account has now. */
+/* If HQ is reachable, first ask it whether the card exists, or which cards the account has now. */
 static void block(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		  struct agent_effects *out)
 {

@@ -32,7 +32,7 @@ void agent_clock_signed(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms)
 		c->certificate = moment(wall_ms, now_ms);
 }
 
-/* Whether the relay told us this time, and it can be true. */
+/* Whether the relay sent us this time, and it can be true. */
 static bool knows(const struct agent_clock *c, const struct agent_moment *told)
 {
 	return told->is_known && told->wall_ms >= c->certificate.wall_ms - AGENT_CLOCK_TOLERANCE_MS;

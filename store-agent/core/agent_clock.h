@@ -1,36 +1,44 @@
-/* Decides whether we believe the clock of the shop's box, and which time we use if we don't.
+/* Decides whether the clock of the store's host is trusted, and which time to use if it is not.
  *
- *   we know                  we believe the box's clock
- *   the relay's clock        within 5 min of it; otherwise we go by the relay's clock, and sell on
+ * The time decides an entry's business day, the rules in force and what has expired. A host's clock
+ * can be wrong, for example after its battery ran out. So the agent compares it with what it knows:
+ *
+ *   the agent knows          it trusts the host's clock
+ *   the relay's clock        within 5 min of it; otherwise it sells by the relay's clock
  *   only the last entry      from 5 min before the last entry to 7 days after it
- *   neither                  from 5 min before headquarters signed the store's certificate on
+ *   neither                  from 5 min before HQ signed the store's certificate on
  *
- * The relay tells its clock in its Welcome and its heartbeats. We let its time, and for the 7 days
- * also the last entry's, go on by our monotonic clock. So after a moment of connection a box with
- * an empty battery knows the time until it is switched off. A relay's clock that is earlier than
- * the certificate is no clock at all.
+ * The relay sends its clock in its Welcome and its heartbeats. The agent advances that time by its
+ * own monotonic clock, and for the 7 days also the time of the last entry. So after a short
+ * connection, a host with an empty battery knows the time until it is switched off. The agent
+ * ignores a relay's clock that is earlier than the certificate.
  *
- * The first line holds if headquarters agrees with the relay. Otherwise we take the first of these:
+ * The first row applies if HQ's clock agrees with the relay's. If HQ has not checked the relay's
+ * clock, or disputes it, the agent takes the first of these that is available:
  *
- *   unchecked   the box's clock, if the relay's is the same; the time last agreed on; then as below
- *   disputed    the box's clock, if the other two lines allow it; the time last agreed on; the
- *               relay's clock, if those lines allow it
+ *   unchecked   the host's clock, if the relay's is the same; the time on which HQ and relay last
+ *               agreed; then as below
+ *   disputed    the host's clock, if the other two rows allow it; the time last agreed on; the
+ *               relay's clock, if those rows allow it
  *
- * If no time is believed, the level is 1, which refuses spends. If the clock is off by more than
- * 12 h, even the business day would be wrong: level 2 refuses all but cancels and the day's close.
+ * If no time is trusted, the level is 1, and the agent refuses spends. If the clock is off by more
+ * than 12 h, even the business day would be wrong. The level is then 2, and the agent refuses
+ * everything but cancels and the day's close.
  *
  * Invariants
- *   K1  no entry is dated by a clock that we don't believe. agent_clock_time() then gives the
- *       relay's time; without one, the last entry's or the certificate's time, plus what passed
- *       since by our monotonic clock
- *   K2  so a wrong clock can't become credible by an entry that it dated, also not after a restart
- *   K3  the last entry's time yields to the relay's clock. It also yields if the box's clock leapt
- *       ahead and back again while we ran, for then the time before the leap and the present one
- *       agree. An entry that was dated by the relay's clock alone is no reason to doubt the box's
- *   K4  a level ends only when the clock is 10 s better than the limit at which the level began, so
- *       that a clock near the limit does not change it all the time
- *   K5  what can't be taken back waits until the clocks of box and relay agree: the entry that value has
- *       expired, and the one that returns an idle account's value to headquarters */
+ *   K1  No entry is dated by an untrusted clock. agent_clock_time() then returns the relay's time.
+ *       Without one, it returns the time of the last entry or of the certificate, plus what has
+ *       passed since by the monotonic clock.
+ *   K2  Therefore a wrong clock cannot become trusted through an entry that it dated, not even
+ *       after a restart.
+ *   K3  The relay's clock overrides the time of the last entry. That time is also ignored if the
+ *       host's clock jumped ahead and back again while the agent ran, because the time before the
+ *       jump and the present time then agree. An entry that was dated by the relay's clock alone
+ *       does not count against the host's clock.
+ *   K4  A level ends only when the clock is 10 s better than the limit at which the level began.
+ *       Otherwise a clock near the limit would change the level all the time.
+ *   K5  Two entries cannot be undone, so they wait until the clocks of host and relay agree: the
+ *       entry that expires value, and the entry that returns an idle account's value to HQ. */
 #ifndef TRIB_AGENT_CLOCK_H
 #define TRIB_AGENT_CLOCK_H
 
@@ -46,15 +54,15 @@
 enum agent_clock_why {
 	AGENT_CLOCK_BELIEVED,
 	AGENT_CLOCK_OFF_RELAY, /* too far from the relay's, by which we go */
-	AGENT_CLOCK_BEFORE_CERTIFICATE, /* headquarters signed the certificate later */
+	AGENT_CLOCK_BEFORE_CERTIFICATE, /* HQ signed the certificate later */
 	AGENT_CLOCK_BEFORE_ENTRY, /* the last entry is later */
 	AGENT_CLOCK_AFTER_ENTRY, /* the last entry is long ago, and no relay confirms it */
 };
 
-/* What headquarters says of the relay's clock. */
+/* What HQ says of the relay's clock. */
 enum agent_clock_check {
 	AGENT_CLOCK_AGREED,
-	AGENT_CLOCK_UNCHECKED, /* the relay has not heard headquarters since its start */
+	AGENT_CLOCK_UNCHECKED, /* the relay has had no message from HQ since its start */
 	AGENT_CLOCK_DISPUTED, /* one of the two is wrong */
 };
 
@@ -69,41 +77,41 @@ struct agent_clock {
 	struct agent_moment certificate; /* when it was signed, as if that were at our start */
 	struct agent_moment entry; /* the last entry; an older one counts as written at our start */
 	struct agent_moment durable_entry; /* the last committed one */
-	struct agent_moment relay; /* its clock when last heard */
+	struct agent_moment relay; /* its clock in its last message */
 	enum agent_clock_check check; /* of that */
-	struct agent_moment agreed; /* its clock when headquarters last agreed with it */
+	struct agent_moment agreed; /* its clock when HQ last agreed with it */
 	bool is_confirmed; /* K5 */
-	struct agent_moment steady; /* the box's clock when last believed without the relay's help */
+	struct agent_moment steady; /* the host's clock when it was last trusted on its own */
 	struct agent_moment before; /* the same before the last leap of more than 5 min */
 	unsigned level; /* 0: we know the time */
 	enum agent_clock_why why;
-	int64_t off_ms; /* how far the box's clock is off; 0: we believe it */
+	int64_t off_ms; /* how far the host's clock is off; 0: it is trusted */
 	unsigned told_level; /* the level and its reason that io knows */
 	enum agent_clock_why told_why;
 };
 
-/* At the start: when headquarters signed the certificate (0: not known), and the last entry's wall
- * time, or has_entry false for an empty journal. */
+/* At the start: when HQ signed the certificate (0: not known), and the last entry's wall time, or
+ * has_entry false for an empty journal. */
 void agent_clock_init(struct agent_clock *c, int64_t certificate_ms, bool has_entry,
 		      int64_t entry_wall_ms, uint64_t now_ms);
 
-/* Headquarters has signed a message at that time. If this is before the certificate, its clock was
- * ahead when it signed that, and the message counts. */
+/* Note that HQ has signed a message at that time. If the time is before the certificate's, HQ's
+ * clock was ahead when it signed the certificate, and the message's time replaces it. */
 void agent_clock_signed(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
 
 /* Set level, why and off_ms for this reading of the wall clock. */
 void agent_clock_judge(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
 
-/* Take over the relay's clock, from its Welcome or from a later message on the same link. After a 0
- * we know none. False: the message's clock is more than AGENT_CLOCK_STALE_MS behind what earlier
- * ones said, and we ignore it. Either it was delayed, or the relay's clock was set back; only a new
- * Welcome can tell. */
+/* Note the relay's clock, from its Welcome or from a later message on the same link. 0 means that
+ * the relay's clock is unknown. False: the message's clock is more than AGENT_CLOCK_STALE_MS behind
+ * that of earlier messages, and is ignored. Either the message was delayed, or the relay's clock
+ * was moved backwards; only a new Welcome can show which. */
 void agent_clock_welcome(struct agent_clock *c, int64_t relay_wall_ms, enum agent_clock_check check,
 			 uint64_t now_ms);
 bool agent_clock_hear(struct agent_clock *c, int64_t relay_wall_ms, enum agent_clock_check check,
 		      uint64_t now_ms);
 
-/* The time by which entries are dated: wall_ms if we believe it, else that of K1. */
+/* The time by which entries are dated: wall_ms if it is trusted, else that of K1. */
 int64_t agent_clock_time(const struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
 
 /* Note that an entry with that time was decided, and later that its turn was committed or rolled
@@ -112,15 +120,15 @@ void agent_clock_on_entry(struct agent_clock *c, int64_t entry_wall_ms, uint64_t
 void agent_clock_on_committed(struct agent_clock *c);
 void agent_clock_on_rolled_back(struct agent_clock *c);
 
-/* The relay's clock less the box's, as they show now. False: the relay has told no clock, or a
+/* The relay's clock minus the host's, as they show now. False: the relay has sent no clock, or a
  * disputed one. */
 bool agent_clock_offset(const struct agent_clock *c, int64_t wall_ms, uint64_t now_ms,
 			int64_t *ret_ms);
 
-/* Whether the box's clock and the relay's agree (K5). */
+/* Whether the host's clock and the relay's agree (K5). */
 bool agent_clock_is_confirmed(const struct agent_clock *c);
 
-/* "believed", "off_relay", "before_certificate", "before_last_entry" or "after_last_entry";
+/* `"believed"`, "off_relay", "before_certificate", "before_last_entry" or "after_last_entry";
  * static. */
 const char *agent_clock_why_name(enum agent_clock_why why);
 

@@ -4,23 +4,23 @@
 #include "common/core/day_sum.h"
 #include "store-agent/core/agent_internal.h"
 
-/* Closing a business day.
+/* The steps of closing a business day:
  *
  *             LOADED               COMMAND again, summed up to the day's last entry
  *   (asked) ─────────> SUMMING ──────────────────────────────────────────────────> entry "day sealed"
  *                         ^ │
  *                         └─┘ COMMAND again, but the day got more entries meanwhile
  *
- * Every day that has ended can be closed once, in any order, even if it has no entries. The present
- * day can be closed early by a manager's lane. It goes on until its seal is decided, so what is sold
- * while it is summed still belongs to it. After the seal the next day is open, however early that
- * is. If the till's own figures differ, we seal the day all the same, because the journal tells what
- * happened; the seal says that they differ. */
+ * Every day that has ended can be closed once, in any order, even if it has no entries. A manager's
+ * lane can close the present day early. That day continues until its seal is decided, so what is
+ * sold while it is summed still belongs to it. After the seal the next day is open, however early
+ * that is. If the till's own figures differ, we still seal the day, because the journal records
+ * what happened. The seal says that the figures differ. */
 
 /* A day that begins within 5 min has begun already if the last entry is in it: the clock may have
- * been set back a little. Apart from that only the clock counts, not the last entry's day: after an
- * early close that is tomorrow, and if tomorrow could be closed too, the shop could close one day
- * after the other ahead of time. */
+ * been moved backwards a little. Apart from that only the clock counts, not the last entry's day:
+ * after an early close that is tomorrow, and if tomorrow could be closed too, the store could close
+ * one day after the other ahead of time. */
 int32_t agent_begun_day(const struct agent *a, int64_t wall_ms, int32_t utc_offset_min)
 {
 	int32_t soon = agent_business_day(wall_ms + AGENT_CLOCK_TOLERANCE_MS, utc_offset_min,
@@ -85,7 +85,8 @@ static int add_range(struct agent *a, uint32_t life, uint64_t first_seq, uint64_
 	return x->head.data != NULL ? 0 : ERR_FULL;
 }
 
-/* Name the day's entries: a range for each earlier life that has some, and one of this life. */
+/* Name the day's entries: a range for each earlier incarnation that has some, and one of this
+ * incarnation. */
 static int fill_ranges(struct agent *a, const struct past_day *past, const struct agent_day *day,
 		       Trib__V1__DaySealed *b)
 {
@@ -123,7 +124,7 @@ static enum code seal(struct agent *a, const struct agent_command *c, const stru
 		arena_memdup(&a->arena, c->close.sum->unanswered, sizeof(c->close.sum->unanswered));
 	if (b->unanswered == NULL)
 		return CODE_INTERNAL;
-	/* The totals come first: D4 of day_sum.h leaves no room for hints. */
+	/* The totals come first: D4 of day_sum.h leaves no space for hints. */
 	if (trib__v1__day_sealed__get_packed_size(b) + DAY_LIST_HEADER_BYTES > ENTRY_MAX_BYTES)
 		b->n_unanswered = 0;
 	if (c->close.listed.items != NULL &&

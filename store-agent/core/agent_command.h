@@ -1,4 +1,8 @@
-/* A till's command as the core takes it, and what io has to load so that the core can judge it. */
+/* Defines a command as the core takes it, and the data that io must load to judge it.
+ *
+ * Most commands are requests of a till; the others are the store's own, such as the answer to a
+ * recall. The core cannot read the journal. So it returns the effect LOAD, and io answers with a
+ * `struct agent_loaded`: the account, the receipt and the stored answers (see agent.h). */
 #ifndef TRIB_AGENT_COMMAND_H
 #define TRIB_AGENT_COMMAND_H
 
@@ -26,14 +30,14 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 	AGENT_VERB_CLOSE_DAY = 7,
 	AGENT_VERB_LOOK_UP = 8, /* read an account, or the orders of a number; changes nothing */
 	AGENT_VERB_CHANGE_CARD = 12, /* block a card, or ask HQ for another change */
-	/* the shop's own commands: no till waits for them */
+	/* the store's own commands: no till waits for them */
 	AGENT_VERB_RETURN = 9, /* give HQ the value that the keep rules don't let stay here */
 	AGENT_VERB_ANSWER_HQ = 10, /* answer a recall, or return a grant that did not fit */
 	AGENT_VERB_EXPIRE = 11, /* write what of an account has expired */
 };
 
 #define AGENT_VERBS 32 /* greater than every verb's number */
-#define AGENT_NO_REQUEST UINT32_MAX /* the request of the shop's own commands */
+#define AGENT_NO_REQUEST UINT32_MAX /* the request of the store's own commands */
 
 /* State of a sale's PIN. io checks the PIN between the request's first and second COMMAND. */
 enum agent_pin_word {
@@ -57,13 +61,13 @@ struct agent_day {
 struct agent_day_sum {
 	struct agent_day of;
 	struct day_sum *sum; /* NULL: it failed */
-	const struct past_day *past; /* what it includes of earlier lives; or NULL */
+	const struct past_day *past; /* what it includes of earlier incarnations; or NULL */
 	struct day_orders orders; /* of the journal; only if the till has listed its own */
 	size_t n_unanswered; /* entries whose answer did not reach the till */
 	uint64_t unanswered[SEAL_MAX_UNANSWERED];
 };
 
-/* The end of our journal as the till last heard it, in an answer's Trib-Witness. */
+/* The end of our journal as the till last received it, in an answer's Trib-Witness. */
 struct agent_witness {
 	bool present;
 	uint32_t incarnation;
@@ -108,7 +112,7 @@ struct agent_command {
 		struct {
 			struct sale_command sale;
 			enum agent_pin_word pin;
-			bool is_quote; /* only tell what the sale would be; order_no may be NULL */
+			bool is_quote; /* only return a quote; order_no may be NULL */
 		};
 		struct redemption_command redemption;
 		struct {
@@ -160,7 +164,7 @@ struct agent_record {
 /* An account's PIN as the journal keeps it. */
 struct agent_pin {
 	bool is_set;
-	bool is_elsewhere; /* this box has no verifier, so HQ must check it */
+	bool is_elsewhere; /* this host has no verifier, so HQ must check it */
 	uint32_t failures; /* in a row */
 	int64_t locked_until_ms; /* wall */
 };
@@ -203,8 +207,9 @@ struct agent_loaded {
 	 * the receipt that it refunded. */
 	int64_t receipt_no; /* seq of our own entry; another store's: io's number for it, below 0 */
 	bool is_receipt_away; /* it was handed over: only another node can refund it now */
-	bool is_receipt_left; /* away too: an earlier life has left it, and it was never here */
-	bool is_txn_ambiguous; /* tills were told it on a wrong branch (branch.h) */
+	/* away too: an earlier incarnation has left it, and it was never here */
+	bool is_receipt_left;
+	bool is_txn_ambiguous; /* a till also got this txn on a wrong branch (branch.h) */
 	bool is_receipt_vague; /* NULL because orders of several days have that number */
 	struct agent_receipt_name receipt_name; /* by its entry's number */
 	int64_t receipt_refunded; /* sum of its refunds so far */
@@ -216,16 +221,18 @@ struct agent_loaded {
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct agent_day day; /* CLOSE_DAY: its entries so far */
-	struct past_span lacks; /* entries of earlier lives that must be here first (P2) */
-	const uint8_t *past_account; /* of the order, if an earlier life has made it; else NULL */
-	bool has_stranded; /* REFUND of an earlier life's receipt: a fenced box holds of its account */
+	struct past_span lacks; /* entries of earlier incarnations that must be here first (P2) */
+	/* of the order, if an earlier incarnation has made it; else NULL */
+	const uint8_t *past_account;
+	/* REFUND of an earlier incarnation's receipt: its account has stranded value */
+	bool has_stranded;
 	const uint8_t *witness_head; /* our own head at witness.seq; NULL: there is none */
 };
 
 /* "sale" and so on; static. */
 const char *agent_verb_name(enum agent_verb v);
 
-/* Whether it is a verb of the shop's own commands, which no till sends. */
+/* Whether it is a verb of the store's own commands, which no till sends. */
 static inline bool agent_verb_is_own(enum agent_verb v)
 {
 	return v == AGENT_VERB_RETURN || v == AGENT_VERB_ANSWER_HQ || v == AGENT_VERB_EXPIRE;

@@ -1,11 +1,11 @@
-/* Decides to which business day an entry belongs, and which day may be closed.
+/* Decides to which business day an entry belongs, and tracks which days are sealed.
  *
  *   the clock's day ──sealed?──> the next day that is not
  *
  * A business day begins cutoff_min after local midnight. If the clock was days ahead, the entries
- * that it dated stay on the days that it showed. When it is right again, so is the business day,
- * unless that day was closed meanwhile. The days that were begun ahead of time get more entries
- * when they come. */
+ * that it dated stay on the days that it showed. When the clock is corrected, new entries get the
+ * correct business day again, unless that day was sealed meanwhile. A day that was begun too early
+ * gets more entries when it really comes. */
 #ifndef TRIB_AGENT_DAYS_H
 #define TRIB_AGENT_DAYS_H
 

@@ -117,7 +117,8 @@ static enum code verb_decide(const struct agent_case *x)
 	enum code code = v->needs_account ? agent_judge_card(x->c, x->l) : CODE_OK;
 
 	if (code !=
-	    CODE_OK) { /* HQ tells only the shops that hold value, so ours may be old news */
+	    /* HQ notifies only the stores that hold value, so our state may be outdated */
+	    CODE_OK) {
 		(void)agent_want_once(x->a, x->c, x->l->named, false, x->out);
 		return code;
 	}
@@ -137,7 +138,7 @@ static bool has_too_many_lots(const struct agent_command *c, const struct agent_
 	return l->has_account && l->account->n_slices + more > ACCOUNT_MAX_SLICES;
 }
 
-/* Whether HQ told the account's total while this order waited. */
+/* Whether HQ reported the account's total while this order waited. */
 static bool is_total_known(struct agent *a, const struct agent_command *c)
 {
 	const struct agent_want *w = agent_want_find(a, c);
@@ -173,10 +174,10 @@ bool agent_is_kind_announced(const struct agent *a, int kind)
 	return a->kinds == 0 || (kind < 64 && (a->kinds >> kind & 1) != 0);
 }
 
-/* Whether an HQ that knows the entry's kind, but not yet EXPIRED, would book it wrongly or put it into
- * quarantine. It knows nothing of what a refund of a top-up pays out now, of money that a refund puts
- * onto the card, of goods that come back for nothing, or of top-ups that are counted apart because
- * they have no gift. */
+/* Whether an HQ that knows the entry's kind, but not yet EXPIRED, would book it wrongly or put it
+ * into quarantine. It knows nothing of what a refund of a top-up pays out now, of money that a
+ * refund puts onto the card, of goods that come back for nothing, or of top-ups that are counted
+ * apart because they have no bonus. */
 static bool is_newer_than_its_kind(const Trib__V1__Entry *e)
 {
 	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP ||
@@ -258,8 +259,8 @@ static void tell_holder(struct agent *a, const char *store, const struct agent_w
 	x->held_since_ms = w != NULL ? w->holder_since_ms : 0;
 }
 
-/* Whether the sale fails only because this shop does not know the card and HQ did not answer. The
- * card's money may then be in another shop. */
+/* Whether the sale fails only because this store does not know the card and HQ did not answer. The
+ * card's money may then be in another store. */
 static bool may_be_elsewhere(const struct agent_command *c, const struct agent_want *w,
 			     enum code code)
 {

@@ -1,5 +1,8 @@
-/* Decides what the shop may still do when its disk fills up. R is the configured reserve. F is what
- * the file system has free. The ballast is a file of R/8 that we delete to get some last room.
+/* Decides what the store may still do when its disk fills up.
+ *
+ * The agent refuses verbs in three levels, so that the last free space is left for cancels and the
+ * day's close. R is the configured reserve. F is the free space of the file system. The ballast is
+ * a file of R/8, which the agent deletes to gain some last space.
  *
  *   F                        R = 64 MiB   what happens
  *   above 5/4 R              80 MiB       a ballast is made where there is none
@@ -9,21 +12,22 @@
  *   below R/16, no ballast    4 MiB       level 3: no cancels, no day's close; ends at 3/16 R
  *
  * For each command, a commit writes a few pages of 4 KiB to SQLite's log. At about 1000 pages,
- * SQLite copies the log to the database, where new pages need room a second time. When level 3
- * begins, there is still room to copy the whole log. Down messages and acks are written at every
- * level.
+ * SQLite copies the log to the database, where new pages need space a second time. When level 3
+ * begins, there is still enough space to copy the whole log. The agent writes down messages and
+ * acks at every level.
  *
  * Invariants
- *   U1  deleting the ballast ends no level, because R/4 + R/8 is below R/2
- *   U2  making the ballast begins no level, because 5/4 R - R/8 is 9/8 R
- *   U3  level 3 never begins while there is a ballast, even if the disk fills up suddenly
- *   U4  a level ends R/8 above the limit at which it began, so that it does not change all the time
- *   U5  if a write found no room, we delete the ballast and stay at level 2 at least, whatever the
- *       file system says is free (a quota, or another process's files, may be the cause). This ends
- *       when a ballast can be made again, of twice its size at first, or when making it fails for
- *       another reason than room
- *   U6  fewer than 64 free inodes mean level 1, fewer than 16 level 2. The files in use need no
- *       more of them, but the next start does */
+ *   U1  Deleting the ballast ends no level, because R/4 + R/8 is below R/2.
+ *   U2  Creating the ballast begins no level, because 5/4 R - R/8 is 9/8 R.
+ *   U3  Level 3 never begins while there is a ballast, even if the disk fills up suddenly.
+ *   U4  A level ends R/8 above the limit at which it began. Otherwise free space near the limit
+ *       would change the level all the time.
+ *   U5  If a write fails for lack of space, the agent deletes the ballast and stays at level 2 or
+ *       higher, whatever the file system reports as free. (The cause may be a quota, or another
+ *       process's files.) This ends when the agent can create a ballast again, at first of twice
+ *       its size, or when creating it fails for a reason other than space.
+ *   U6  Fewer than 64 free inodes mean level 1, and fewer than 16 mean level 2. The open files need
+ *       no more inodes, but the next start does. */
 #ifndef TRIB_AGENT_DISK_H
 #define TRIB_AGENT_DISK_H
 
@@ -48,12 +52,12 @@ enum agent_disk_wish {
 struct agent_disk_facts {
 	uint64_t free_bytes, free_inodes; /* for this process; or AGENT_DISK_UNKNOWN */
 	enum agent_ballast ballast; /* when free_bytes was read */
-	bool is_full; /* a write found no room since the last facts */
+	bool is_full; /* a write failed for lack of space since the last facts */
 };
 
 struct agent_disk {
 	uint64_t reserve_bytes; /* 0: not watched */
-	unsigned level; /* 0: enough room */
+	unsigned level; /* 0: enough space */
 	uint64_t free_bytes;
 	bool is_full; /* U5 */
 	uint64_t retry_ms; /* monotonic: make no ballast before */

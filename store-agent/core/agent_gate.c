@@ -1,4 +1,4 @@
-/* Refuses commands because of the box's state; called by agent_decide.c and agent_holdings.c. */
+/* Refuses commands because of the host's state; called by agent_decide.c and agent_holdings.c. */
 #include <string.h>
 
 #include "store-agent/core/agent_internal.h"
@@ -7,14 +7,14 @@
 /* Which state refuses which verbs, and with which code:
  *
  *   the journal was rolled back       all                  journal_rolled_back
- *   the life was fenced               all                  store_fenced
- *   the past is awaited (past.h)      all                  order_in_progress
+ *   the incarnation was fenced        all                  store_fenced
+ *   the backfill's index is missing   all                  order_in_progress (past.h)
  *   disk, level n (agent_disk.h)      ranks 1 to n         disk_low
  *   clock, level n (agent_clock.h)    ranks 1 to n         clock_untrusted
  *   the till's witness                all                  journal_rolled_back, store_fenced
  *
- * Spends are refused first, because the shop can take cash instead. Cancels and the day's close are
- * refused last: a customer disputes the order, or a manager waits for the close at night. */
+ * Spends are refused first, because the store can take cash instead. Cancels and the day's close
+ * are refused last: a customer disputes the order, or a manager waits for the close at night. */
 
 bool agent_witness_objects(const struct agent *a, const struct agent_witness *w,
 			   const uint8_t *own_head)

@@ -1,4 +1,4 @@
-/* Judges the shop's own commands: they give value back to HQ, and answer its recalls. Called by
+/* Judges the store's own commands: they give value back to HQ, and answer its recalls. Called by
  * agent_till.c. */
 #include <assert.h>
 #include <string.h>
@@ -98,9 +98,9 @@ static size_t choose_surplus(const struct agent_command *c, const struct agent_l
 	return choose(l, &need, moves);
 }
 
-/* Whether an idle account may be emptied: only if nobody waits for it, and box and relay agree on the time
- * (K5). By a clock that is a month ahead all accounts are idle, and what has gone to HQ cannot be spent
- * here while HQ is away. */
+/* Whether an idle account may be emptied: only if nobody waits for it, and host and relay agree on
+ * the time (K5). By a clock that is a month ahead all accounts are idle, and what has gone to HQ
+ * cannot be spent here while HQ is away. */
 static bool may_empty(const struct agent *a, const struct agent_loaded *l)
 {
 	return agent_clock_is_confirmed(&a->clock) &&
@@ -155,8 +155,8 @@ bool agent_can_expire(const struct agent *a)
 	       agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_EXPIRED);
 }
 
-/* Write what has expired. It is gone for good, so box and relay must agree on the time (K5); until then
- * it just cannot be spent. What an order waits with may be a part of it. */
+/* Write what has expired. It is gone for good, so host and relay must agree on the time (K5); until
+ * then it just cannot be spent. What an order waits with may be a part of it. */
 static void expire(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		   const struct till_context *t, Trib__V1__Entry *e, struct agent_effects *out)
 {
@@ -175,7 +175,7 @@ static void expire(struct agent *a, const struct agent_command *c, struct agent_
 
 /* As in the messages Recall and ReceiptRecall. */
 struct recall_end {
-	uint64_t asked_ms; /* 0: not told. Far ahead: from before HQ was started again */
+	uint64_t asked_ms; /* 0: not known. Far ahead: from before a restart of HQ */
 	uint32_t ttl_ms;
 	int64_t until_ms;
 };
@@ -207,8 +207,9 @@ static void refuse_recall(struct agent *a, const struct agent_command *c, struct
 	append_own(a, c, l, t, e, out);
 }
 
-/* Whether HQ waits no more for the answer to a recall. `end` tells it by HQ's steady clock. Where we
- * don't know that clock, it tells until_ms, for which HQ allows that our clocks differ. */
+/* Whether HQ no longer waits for the answer to a recall. `end` has the deadline by HQ's steady
+ * clock. If we do not know that clock, we use until_ms, to which HQ has added a margin for
+ * differing wall clocks. */
 static bool is_too_late(const struct agent *a, const struct till_context *t,
 			const struct recall_end *end)
 {

@@ -1,4 +1,6 @@
-/* What the files of the agent's core share. */
+/* Declares the functions that the files of the agent's core share, grouped by file.
+ *
+ * The core's interface for io, and its invariants, are in agent.h. */
 #ifndef TRIB_AGENT_INTERNAL_H
 #define TRIB_AGENT_INTERNAL_H
 
@@ -25,7 +27,7 @@ struct agent_answer *agent_refuse(struct agent_effects *out, const struct agent_
 void agent_refuse_value(struct agent_effects *out, const struct agent_command *c, const char *param,
 			const char *detail);
 
-/* agent_gate.c: whether the state of the box allows the command; CODE_OK, or why not. */
+/* agent_gate.c: whether the state of the host allows the command; CODE_OK, or why not. */
 enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		     const struct agent_loaded *l);
 
@@ -55,8 +57,8 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 		       const struct till_context *t, Trib__V1__Entry *e);
 
 /* Fold the decided entry into its account, put it into the chain and add APPEND. After that only a
- * rollback of the turn undoes it. *e lives in the agent's arena. NULL: the entry is too large, or
- * it can't be folded; nothing changed. */
+ * rollback of the turn undoes it. *e is in the agent's arena. NULL: the entry is too large, or it
+ * can't be folded; nothing changed. */
 struct agent_append *agent_append_entry(struct agent *a, const struct agent_command *c,
 					struct agent_loaded *l, const struct till_context *t,
 					const Trib__V1__Entry *e, enum agent_keeps keeps,
@@ -73,7 +75,8 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 		     const struct till_context *t, enum code code, const struct till_facts *facts,
 		     struct agent_effects *out);
 
-/* The same for entries of earlier lives, and for the account of an order that one of them made. */
+/* The same for entries of earlier incarnations, and for the account of an order that one of them
+ * made. */
 bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		     struct agent_effects *out);
 
@@ -90,7 +93,7 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 void agent_wants_tick(struct agent *a, bool is_all, struct agent_effects *out);
 uint64_t agent_wants_deadline_ms(const struct agent *a);
 
-/* agent_holdings.c: judge one of the shop's own commands. Adds one effect. */
+/* agent_holdings.c: judge one of the store's own commands. Adds one effect. */
 void agent_settle(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		  struct agent_effects *out);
 

@@ -63,7 +63,7 @@ uint64_t agent_deadline_ms(const struct agent *a)
 	return stall < at ? stall : at;
 }
 
-/* The shop has become online, or offline, though its link has not changed. */
+/* The store has become online, or offline, though its link has not changed. */
 static void set_stalled(struct agent *a, bool is_stalled, int64_t wall_ms)
 {
 	if (a->is_stalled != is_stalled && a->link == AGENT_LINK_OPEN)
@@ -171,8 +171,8 @@ static bool judge_booked(struct agent *a, const struct agent_claim *c, struct ag
 	return true;
 }
 
-/* Judge what the relay says it holds. Nobody signed that, so it only tells from where on to
- * send. */
+/* Judge the position up to which the relay claims to have our journal. Nobody signed that claim, so
+ * it only decides where sending resumes. */
 static bool judge_relayed(struct agent *a, const struct agent_claim *c, struct agent_effects *out)
 {
 	if (is_beyond(a, c)) {
@@ -248,7 +248,7 @@ static void on_tick(struct agent *a, uint64_t now_ms, struct agent_effects *out)
 	if (a->link == AGENT_LINK_DOWN)
 		return;
 	if (now_ms >= a->heard_ms + AGENT_SILENCE_MS) {
-		a->heard_ms = now_ms; /* restart once per silence; then LINK_LOST comes */
+		a->heard_ms = now_ms; /* restart once per timeout; then LINK_LOST comes */
 		agent_effect_add(out, AGENT_DO_RESTART_LINK)->why = "silence";
 		return;
 	}
@@ -284,7 +284,7 @@ static int on_peer_message(struct agent *a, const struct agent_event *ev, struct
 	return 0;
 }
 
-/* A message that only tells us that the relay is alive, and what its clock shows. */
+/* A message that only shows that the relay is alive, and what its clock shows. */
 static void on_heard(struct agent *a, const struct agent_event *ev, struct agent_effects *out)
 {
 	if (!is_welcomed(a))

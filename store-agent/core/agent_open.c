@@ -14,7 +14,7 @@ static bool is_account_type(const Trib__V1__RuleSet *rules, const char *type)
 	return false;
 }
 
-/* The account's id is computed from the card number, so that it is the same in every shop. */
+/* The account's id is computed from the card number, so that it is the same in every store. */
 enum code agent_open_card(struct agent *a, const struct agent_command *c,
 			  const struct agent_loaded *l, const struct till_context *t,
 			  Trib__V1__Entry *e, struct agent_effects *out)

@@ -2,7 +2,7 @@
 #include "common/core/fold.h"
 #include "store-agent/core/agent_internal.h"
 
-/* The way of a PIN:
+/* The steps of a PIN check:
  *
  *               LOADED, pin given            COMMAND again, pin right
  *   (no check) ──────────────────> CHECKING ──────────────────────────> the sale's own decision
@@ -12,9 +12,10 @@
  *
  * A lock ends after AGENT_PIN_LOCK_MS. After that, a single wrong PIN locks again, so that guessing
  * stays slow. If its end is further away than that, it was made by a clock that was ahead, or the
- * clock was set back; then it has ended, and costs a guesser at most one more try.
+ * clock was moved backwards; then it has ended, and costs a guesser at most one more try.
  *
- * A box that has no verifier sends the PIN to HQ with a want. So does any box that wants value. */
+ * A host that has no verifier sends the PIN to HQ with a want. So does any host that wants
+ * value. */
 
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l)
 {

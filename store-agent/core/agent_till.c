@@ -4,23 +4,23 @@
 
 #include "store-agent/core/agent_internal.h"
 
-/* The order in which a command is judged. If several lines apply, the till is told the first:
+/* The order in which a command is judged. If several rows apply, the first one decides the answer:
  *
- *   entries of earlier lives lack   a want; if that fails, order_in_progress
- *   the order was cancelled         order_cancelled             a cancel: the cancel's answer
- *   record of the Idempotency-Key   same request: replay        another: key_reused
- *   record of (verb, order number)  same request: replay        another: order_conflict
- *   seal of the day to be closed    same request: replay        another: day_closed
- *   the order waits for PIN or HQ   order_in_progress
- *   the day is being summed         order_in_progress
- *   state of the box                see agent_gate.c
- *   witness                         refused, for verbs that may pay out
- *   the verb's own decision         an entry, or a refusal that changes nothing
+ *   entries of the history are missing  a want; if that fails, order_in_progress
+ *   the order was cancelled             order_cancelled         a cancel: the cancel's answer
+ *   record of the Idempotency-Key       same request: replay    another: key_reused
+ *   record of (verb, order number)      same request: replay    another: order_conflict
+ *   seal of the day to be closed        same request: replay    another: day_closed
+ *   the order waits for PIN or HQ       order_in_progress
+ *   the day is being summed             order_in_progress
+ *   state of the host                   see agent_gate.c
+ *   witness                             refused, for verbs that may pay out
+ *   the verb's own decision             an entry, or a refusal that changes nothing
  *
  * For a cancel the key comes first: a repeated key gets its own answer again, whether the order is
  * cancelled by now or not. */
 
-/* The command is no longer held: io checked the PIN, summed the day or heard of HQ. */
+/* The command is no longer held: io checked the PIN, summed the day or got HQ's answer. */
 static void forget_check(struct agent *a, const struct agent_command *c)
 {
 	for (size_t i = 0; i < a->n_checking; i++) {
@@ -139,7 +139,7 @@ static bool is_in_progress(const struct agent *a, const struct agent_command *c)
 	return false;
 }
 
-/* Ask HQ for what the command needs of earlier lives. False: it can be judged now. */
+/* Ask HQ for what the command needs of earlier incarnations. False: it can be judged now. */
 static bool awaits_past(struct agent *a, const struct agent_command *c,
 			const struct agent_loaded *l, struct agent_effects *out)
 {

@@ -19,7 +19,7 @@ static enum code sale(const struct agent_case *x)
 	if (code == CODE_OK)
 		return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, x->facts);
 	if (code ==
-	    CODE_PIN_UNAVAILABLE) { /* one want can bring HQ's word on the PIN, and the value */
+	    CODE_PIN_UNAVAILABLE) { /* one want can bring HQ's check of the PIN, and the value */
 		(void)!sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, &unseen);
 		if (unseen.need.unit == TRIB__V1__UNIT__UNIT_VALUE && unseen.need.amount > 0)
 			x->facts->need = unseen.need;
@@ -97,7 +97,7 @@ static const struct agent_verb_row rows[] = {
 	[AGENT_VERB_CHANGE_CARD] = { "change_card", AGENT_RANK_END, .asks_for_account = true },
 	[AGENT_VERB_RETURN] = { "return", AGENT_RANK_VALUE },
 	[AGENT_VERB_ANSWER_HQ] = { "answer_hq", AGENT_RANK_END },
-	[AGENT_VERB_EXPIRE] = { "expire", AGENT_RANK_SPEND }, /* not by a clock that is doubted */
+	[AGENT_VERB_EXPIRE] = { "expire", AGENT_RANK_SPEND }, /* never by an untrusted clock */
 };
 
 _Static_assert(sizeof(rows) / sizeof(rows[0]) <= AGENT_VERBS, "AGENT_VERBS is too small");

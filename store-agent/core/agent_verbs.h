@@ -1,4 +1,7 @@
-/* One table tells how the agent's verbs differ. */
+/* Describes each verb (type of command) of the agent in one table.
+ *
+ * A row has the verb's name, its rank, the function that decides it, and what it asks HQ for. Other
+ * code looks a verb up here instead of listing verbs itself. */
 #ifndef TRIB_AGENT_VERBS_H
 #define TRIB_AGENT_VERBS_H
 
@@ -20,7 +23,7 @@ struct agent_case {
 /* If the disk is nearly full or the clock is wrong, the verbs of low ranks are refused first
  * (agent_gate.c). */
 enum agent_rank {
-	AGENT_RANK_SPEND = 1, /* the shop can take cash instead */
+	AGENT_RANK_SPEND = 1, /* the store can take cash instead */
 	AGENT_RANK_VALUE = 2, /* it brings value in or back */
 	AGENT_RANK_END = 3, /* it ends an order or a day */
 };
@@ -35,8 +38,8 @@ struct agent_verb_row {
 	 * has an effect for it. NULL: the verb is judged elsewhere. */
 	enum code (*decide)(const struct agent_case *x);
 
-	/* Whether we may ask HQ for an account that this shop does not know. If `want` is not NULL,
-	 * it adds how much of the account the command needs. */
+	/* Whether we may ask HQ for an account that this store does not know. If `want` is not
+	 * NULL, it adds how much of the account the command needs. */
 	bool asks_for_account;
 	void (*want)(const struct agent_command *c, const struct till_context *t,
 		     struct agent_want *ret);

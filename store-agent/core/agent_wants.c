@@ -43,7 +43,7 @@ bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYT
 
 /* ---- what an order wants ---- */
 
-/* Want an account that this shop does not know, and at once what the order takes of it. False: the
+/* Want an account that this store does not know, and at once what the order takes of it. False: the
  * verb does not ask HQ. */
 static bool want_unknown(const struct agent *a, const struct agent_command *c,
 			 const struct agent_loaded *l, const struct till_context *t,
@@ -144,8 +144,8 @@ static struct agent_want *want_slot(struct agent *a, const struct agent_command 
 	return NULL;
 }
 
-/* The time that we leave for HQ's answer to arrive: the measured round trip, but at most half of
- * what a till waits. Otherwise, after one late answer, we might ask HQ no more. */
+/* The time that we leave for HQ's answer to arrive: the measured `round_trip_ms`, but at most half
+ * of what a till waits. Otherwise, after one late answer, we might ask HQ no more. */
 static uint32_t margin_ms(const struct agent *a)
 {
 	uint32_t ms = a->wants.round_trip_ms < a->wants.wait_ms / 2 ? a->wants.round_trip_ms :

@@ -1,22 +1,27 @@
-/* Orders that need value, a receipt or an account of other nodes. Each waits for HQ a short time.
+/* Tracks the orders that wait for HQ, because they need value, a receipt or an account from it.
  *
- *            decided, and short; the link is open            grant applied, or HQ told
+ * If the store cannot serve an order by itself and the link is open, the core sends a want to HQ.
+ * It holds the order for a short time, while other orders continue, and judges it again when the
+ * want has ended.
+ *
+ *            decided, and short; the link is open            grant applied, or facts came
  *   FREE ───────────────────────────────────────> ASKED ───────────────────────────────> MET
  *    ^                                              │                                     │
- *    │                                              │ verdict, end of its time,           │ judged
+ *    │                                              │ verdict, timeout,                   │ judged
  *    │                                              │ link lost                           │ again
- *    │              judged for good                 v                                     │
+ *    │              judged finally                  v                                     │
  *    └──────────────────────────────────────────── OVER                                   │
- *    └──────────────── judged for good ───────────────────────────────────────────────────┤
+ *    └──────────────── judged finally ────────────────────────────────────────────────────┤
  *                                                 ASKED <── short of something else ──────┘
  *
  * Invariants
- *   N1  an order has at most one want under way, and a want's number is never used again
- *   N2  an order in OVER asks HQ no more: it is decided with what the shop holds
- *   N3  while an order waits, what the shop holds of its account is pinned: no recall and no keep
- *       rule takes it away
- *   N4  a till waits at most wait_ms in all, however many wants its order has
- *   N5  lanes share the wants: however busy some lanes are, another lane's order can still ask */
+ *   N1  An order has at most one open want, and a want's number is never used again.
+ *   N2  An order in OVER sends no more wants. The core decides it with what the store holds.
+ *   N3  While an order waits, what the store holds of its account is pinned: no recall and no keep
+ *       rule takes it away. Otherwise the order could be short again when its grant arrives.
+ *   N4  A till waits at most wait_ms in total, however many wants its order needs.
+ *   N5  Each lane gets only a share of the want slots. So however busy some lanes are, an order of
+ *       another lane can still send a want. */
 #ifndef TRIB_AGENT_WANTS_H
 #define TRIB_AGENT_WANTS_H
 
@@ -41,14 +46,14 @@ enum agent_want_state {
 	AGENT_WANT_OVER
 };
 
-/* How HQ, or the relay in its place, ended a want without a grant. */
+/* How HQ, or the relay while HQ is offline, ended a want without a grant. */
 enum agent_verdict {
 	AGENT_VERDICT_TOLD, /* a look-up's answer */
 	AGENT_VERDICT_SHORT,
 	AGENT_VERDICT_UNKNOWN, /* no such account or receipt */
 	AGENT_VERDICT_HELD, /* the receipt is at a store out of reach */
 	AGENT_VERDICT_BUSY,
-	AGENT_VERDICT_LIMIT, /* HQ grants this shop no more for now */
+	AGENT_VERDICT_LIMIT, /* HQ grants this store no more for now */
 	AGENT_VERDICT_UNREACHED, /* HQ did not answer in time, or there is no link to it */
 };
 
@@ -59,12 +64,12 @@ struct agent_want {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* zeroes: a receipt is wanted */
 	struct till_need need; /* amount 0: a look-up */
 	struct agent_receipt_name receipt; /* store NULL: none */
-	struct past_span past; /* entries of an earlier life that are wanted instead */
-	bool is_pin_open; /* the shop has not checked a PIN itself */
+	struct past_span past; /* entries of an earlier incarnation that are wanted instead */
+	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_card; /* that was shown */
 	uint8_t card[ACCOUNT_ID_BYTES];
 	bool is_card_ask; /* the command's change of a card is wanted instead */
-	uint32_t card_outcome; /* of that, as HQ told it */
+	uint32_t card_outcome; /* of that change, as HQ reported it */
 	bool has_pin; /* io sends the sale's PIN along */
 	struct pin_verdict pin; /* by this want, or an earlier one of the order */
 	int32_t today;
@@ -73,10 +78,10 @@ struct agent_want {
 	uint64_t until_ms; /* N4 */
 	unsigned rounds; /* wants of this order so far */
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
-	bool is_total_known; /* HQ told the account's total, and is in touch with all holders */
+	bool is_total_known; /* HQ reported the account's total, and all holders are online */
 	char holder[16]; /* has the receipt, or most of the account; "": HQ named none */
 	int64_t holder_amount; /* of value */
-	int64_t holder_since_ms; /* when it fell silent; 0: it did not */
+	int64_t holder_since_ms; /* when it went offline; 0: it is online */
 };
 
 struct agent_wants {

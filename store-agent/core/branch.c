@@ -43,7 +43,7 @@ bool branch_keeps(const Trib__V1__Entry *e)
 	return true;
 }
 
-/* If (*life, *seq) is an entry of e's branch, give it its new number. */
+/* If (`*life`, `*seq`) is an entry of e's branch, give it its new number. */
 static void move_entry(const struct branch *b, const Trib__V1__Entry *e, uint32_t *life,
 		       uint64_t *seq)
 {

@@ -1,13 +1,18 @@
-/* Finds what an old or copied journal has that HQ will never book from it, and writes that again.
+/* Finds the entries of a restored or cloned journal that HQ cannot book, and rewrites them.
  *
- *   life 1   1 ── 2 ── 3 ── 4 ── 5       what HQ has booked
- *                      └─── 4'── 5'      the wrong branch, which tills were told of too
- *   life 2                  1 ── 2 ── life ended
- *   life 3   sells, and gets both as its past (past.h)
+ * Such a host may have written entries after its journal diverged from the booked one. These
+ * entries are the branch. Tills got answers for them, so they must reach the books. The host finds
+ * where the branch begins, and writes it again as the journal of an incarnation of its own.
+ *
+ *   incarnation 1   1 ── 2 ── 3 ── 4 ── 5       what HQ has booked
+ *                             └─── 4'── 5'      the wrong branch, for which tills got answers too
+ *   incarnation 2                  1 ── 2 ── incarnation ended
+ *   incarnation 3   sells, and gets both as its history (past.h)
  *
  * Invariants
- *   W1  the branch begins where HQ has booked something else. What only continues HQ's history is sent as
- *       it is, since a twin or a spool may have it too, and it would be booked twice */
+ *   W1  The branch begins at the first seq at which HQ has booked a different entry. The host sends
+ *       entries that only continue the booked journal unchanged. A clone or a spool may have them
+ *       too, so rewriting them could book them twice. */
 #ifndef TRIB_STORE_BRANCH_H
 #define TRIB_STORE_BRANCH_H
 
@@ -26,7 +31,8 @@ enum branch_step {
 	BRANCH_FOUND, /* it is all that follows `common`, which may be nothing */
 };
 
-/* Take in what HQ has signed of a journal that ends at end_seq here. is_final: it books no more of it. */
+/* Update the search with the positions that HQ has signed for our journal, which ends at end_seq
+ * here. is_final: HQ will book no more of it. Returns what the host must do next. */
 enum branch_step branch_hear(struct branch_search *b, uint64_t end_seq,
 			     const struct agent_claim *booked, const struct agent_claim *probed,
 			     bool is_final);
@@ -34,8 +40,9 @@ uint64_t branch_probe(const struct branch_search *b);
 
 /* ---- writing it again ---- */
 
-/* Whether an entry of the branch is written again. What answered HQ or went back to it is left out, since
- * HQ never acted on it. So is a seal, which lacks the other branch: that day is closed anew. */
+/* Whether an entry of the branch is rewritten. Entries that answered HQ or returned something to it
+ * are left out, since HQ never acted on them. A seal is left out too, because it lacks the entries
+ * of the other branch; that day is closed again. */
 bool branch_keeps(const Trib__V1__Entry *e);
 
 struct branch {
@@ -44,8 +51,8 @@ struct branch {
 	const uint64_t *seqs; /* of the entries that are kept, rising; the i-th becomes entry i + 1 */
 };
 
-/* Change a kept entry in place: its number, and those of the branch's lots and receipts that it names.
- * It then points to *late_of. */
+/* Rewrite the kept entry *e: change its number, and those of the branch's lots and receipts that it
+ * names. It then points to *late_of. */
 void branch_rewrite(const struct branch *b, Trib__V1__Entry *e, Trib__V1__LateOf *late_of);
 
 #endif

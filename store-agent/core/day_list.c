@@ -30,7 +30,8 @@ bool day_order_of(const Trib__V1__Entry *e, struct day_order *ret)
 	return true;
 }
 
-/* The first order from *at on that was not cancelled; *at is then its place. NULL: there is none. */
+/* The first order from *at on that was not cancelled; *at is then its index. NULL: there is
+ * none. */
 static struct day_order *next_booked(const struct day_orders *booked, size_t *at)
 {
 	for (; *at < booked->n; ++*at) {
@@ -44,7 +45,7 @@ static struct day_order *next_booked(const struct day_orders *booked, size_t *at
 	return NULL;
 }
 
-/* Count a difference, and keep it if it fits into *room. One of the two orders may be NULL. */
+/* Count a difference, and keep it if it fits into `*room`. One of the two orders may be NULL. */
 static int add_difference(struct day_order *listed, struct day_order *booked, struct arena *a,
 			  size_t *room, Trib__V1__DaySealed *seal)
 {

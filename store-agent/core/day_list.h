@@ -1,4 +1,7 @@
-/* Compares the orders that a till lists for a business day with those of the journal.
+/* Compares the orders that a till lists for a business day with the orders in the journal.
+ *
+ * A till can send its own list when it closes the day. The day's seal then records each order that
+ * only one side has, or whose amounts differ.
  *
  *   the till's list ────────────────────────────┐
  *                                               ├──> differences, in the day's seal
@@ -31,9 +34,10 @@ int day_order_compare(const void *a, const void *b);
 /* False: the entry is neither an order nor a cancel. */
 bool day_order_of(const Trib__V1__Entry *e, struct day_order *ret);
 
-/* Give the seal the number of listed orders and of differences, and as many of the differences as its
- * entry has room for. All other fields of the seal must be set. `listed` has no order twice, and no
- * cancel. The differences are in the arena, and borrow their names. ERR_FULL: the arena is full. */
+/* Give the seal the number of listed orders and of differences, and as many of the differences as
+ * its entry has space for. All other fields of the seal must be set. `listed` has no order twice,
+ * and no cancel. The differences are in the arena, and borrow their names. ERR_FULL: the arena is
+ * full. */
 int MUST_CHECK day_list_compare(const struct day_orders *listed, const struct day_orders *booked,
 				struct arena *a, Trib__V1__DaySealed *seal);
 

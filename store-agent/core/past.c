@@ -3,7 +3,7 @@
 #include <string.h>
 
 #define FIRST_PAGE_BYTES (16u * 1024)
-#define PAGE_MS 400u /* that a page may take, besides the round trip */
+#define PAGE_MS 400u /* that a page may take, besides the line's latency */
 
 struct position past_fence(const Trib__V1__Certificate *c)
 {
@@ -63,7 +63,8 @@ void past_pace_answered(struct past_pace *p, uint64_t took_ms)
 {
 	if (took_ms < p->quickest_ms)
 		p->quickest_ms = took_ms;
-	/* No round trip is longer than that: the quickest page was slow itself. */
+	/* Subtract the latency, but at most PAGE_MS: the quickest page may have been slow
+	 * itself. */
 	took_ms -= p->quickest_ms < PAGE_MS ? p->quickest_ms : PAGE_MS;
 	if (took_ms < PAGE_MS / 2 && p->page_bytes < PAST_PAGE_MAX_BYTES)
 		p->page_bytes *= 2;

@@ -1,15 +1,16 @@
-/* Decides when a shop asks headquarters where its relay is.
+/* Decides when a store runs discovery: when it asks HQ for its relay assignment.
  *
- * A shop cannot tell a relay that is away for a moment from one that was replaced, or that serves it
- * no more. So it asks whenever it is not served: soon at first, then less often. It also asks once
- * an hour while all seems well, since a relay that is no longer its own may keep that from it. */
+ * A store cannot distinguish a relay that is briefly offline from one that was replaced, or that no
+ * longer serves this store. So it asks whenever it has no link or its entries are not booked: soon
+ * at first, then less often. It also asks once an hour while all seems well, because a former relay
+ * may hide that the store was moved. */
 #ifndef TRIB_STORE_SEEK_H
 #define TRIB_STORE_SEEK_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SEEK_LOOK_MS 1000u /* between two calls of seek_is_due() */
+#define SEEK_LOOK_MS 1000u /* between two calls of `seek_is_due()` */
 #define SEEK_UNLINKED_MS 2000u /* until the first question, without a link */
 #define SEEK_UNBOOKED_MS 10000u /* the same with a link over which nothing gets booked */
 #define SEEK_PAUSE_MAX_MS 30000u
@@ -29,7 +30,7 @@ struct seek_look {
 /* Begin, or begin anew with another relay. */
 void seek_init(struct seek *k, uint64_t now_ms);
 
-/* True: ask now. */
+/* Call this every `SEEK_LOOK_MS`. True: ask HQ for the relay assignment now. */
 bool seek_is_due(struct seek *k, const struct seek_look *l);
 
 #endif

@@ -1,4 +1,6 @@
-/* Clocks, and the offset of the store's time zone. */
+/* Reads the host's wall clock and monotonic clock, and the UTC offset of the store's time zone.
+ *
+ * Whether the wall clock is trusted is decided in agent_clock.h. */
 #ifndef TRIB_STORE_CLOCK_H
 #define TRIB_STORE_CLOCK_H
 

@@ -59,7 +59,7 @@ fail:
 	return ERR_INVALID;
 }
 
-/* Check that HQ signed the certificate for this box's keys, and take the identity from it. */
+/* Check that HQ signed the certificate for this host's keys, and take the identity from it. */
 static int take_certificate(struct identity *id, struct arena *a, char *err)
 {
 	const Trib__V1__Signed *s;
@@ -88,7 +88,7 @@ static int take_certificate(struct identity *id, struct arena *a, char *err)
 	id->agent.region = c->region;
 	id->issued_ms = c->issued_ms;
 	id->agent.is_branch = c->has_branch_of;
-	if (!id->agent.is_branch) /* else it decides no order, and needs no past */
+	if (!id->agent.is_branch) /* a branch decides no order, and needs no history */
 		id->fence = past_fence(c);
 	memcpy(id->payload, s->payload.data, s->payload.len); /* fits: part of certificate[] */
 	id->payload_len = s->payload.len;

@@ -1,4 +1,6 @@
-/* Writes JSON text straight into a reused buffer: answers are frequent, so we build no tree. */
+/* Writes JSON text directly into a buffer that is reused.
+ *
+ * The agent answers tills very often, so it builds no tree of JSON values for an answer. */
 #ifndef TRIB_STORE_JSON_WRITER_H
 #define TRIB_STORE_JSON_WRITER_H
 

@@ -1,12 +1,14 @@
-/* The listeners to which tills connect: plain HTTP on this box, a unix socket, and TLS for the
- * shop's network. One handler serves all of them.
+/* Opens the listeners to which tills connect: plain HTTP, a unix socket, and TLS.
  *
- * DATA/endpoints.json tells where they listen:
+ * Plain HTTP and the socket are for tills on this host, and TLS is for the store's network. One
+ * handler serves all of them. DATA/endpoints.json says where they listen:
  *
  *   {"http":"http://127.0.0.1:7311","socket":"/run/tributary/store.sock",
  *    "https":"https://192.168.1.5:7312","fingerprint":"0a:1b:..."}
  *
- * LN1 Plain HTTP is on loopback only: tokens and card numbers never leave the box in the clear. */
+ * Invariants
+ *   LN1 Plain HTTP listens only on loopback. Otherwise tokens and card numbers would cross the
+ *       network unencrypted. */
 #ifndef TRIB_STORE_LISTENERS_H
 #define TRIB_STORE_LISTENERS_H
 
@@ -46,7 +48,7 @@ struct listeners {
 };
 
 /* Bind all listeners and write endpoints.json. l must be zeroed; call listeners_close after a
- * failure too. Borrows options for l's life. On failure err (LISTENERS_ERROR_BYTES) has one
+ * failure too. Borrows options as long as l is open. On failure err (LISTENERS_ERROR_BYTES) has one
  * line. */
 int MUST_CHECK listeners_open(struct listeners *l, struct ev_loop *loop,
 			      const struct listeners_options *options,
@@ -54,7 +56,7 @@ int MUST_CHECK listeners_open(struct listeners *l, struct ev_loop *loop,
 			      const struct http_handler *handler, char *err);
 void listeners_close(struct listeners *l);
 
-/* Call this once in a while: a box may run for longer than its certificate lasts. */
+/* Call this once in a while: a host may run for longer than its certificate lasts. */
 void listeners_renew(struct listeners *l, const struct listeners_place *place);
 
 /* http_server_drain and http_server_pending for all listeners. */

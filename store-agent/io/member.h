@@ -1,5 +1,7 @@
-/* Members' names, phone numbers and birthdays as we store them: sealed (encrypted), and found again
- * by keyed hashes.
+/* Seals (encrypts) members' names, phone numbers and birthdays for storage on the host.
+ *
+ * The agent finds a sealed member by keyed hashes of the phone number. All keys derive from one
+ * file:
  *
  *   DATA/member.key ──KDF──> 1 seal ── XChaCha20-Poly1305 of (name, phone, birthday), padded to one
  *                            │         length, random nonce; the account's id is authenticated
@@ -12,11 +14,12 @@
  *                                               or found until the file is back, or HQ answers
  *
  * Invariants
- *   M1  a name, phone number or birthday is in clear text only in an answer that is not stored;
- *       what is stored, logged or sent to HQ has it sealed, as a keyed hash, or not at all
- *   M2  while any member is sealed, the agent makes another key only when HQ can send the members
- *       again. What the old key sealed is neither shown nor found by phone
- *   M3  what was sealed for one account cannot be opened for another one */
+ *   M1  A name, phone number or birthday is in clear text only in an answer that is not stored.
+ *       Whatever the agent stores, logs or sends to HQ has it sealed, as a keyed hash, or not at
+ *       all.
+ *   M2  While any sealed member exists, the agent creates a new key only when HQ can send the
+ *       members again. Members that the old key sealed can be neither shown nor found by phone.
+ *   M3  A record that was sealed for one account cannot be opened for another account. */
 #ifndef TRIB_STORE_MEMBER_H
 #define TRIB_STORE_MEMBER_H
 

@@ -1,4 +1,4 @@
-/* A token bucket: it limits requests per second, and allows those of two seconds at once.
+/* Limits the requests per second with a token bucket, which allows a burst of two seconds' worth.
  *
  * Levels are in thousandths of a request. So a rate of n per second adds n per millisecond. */
 #ifndef TRIB_STORE_RATE_H

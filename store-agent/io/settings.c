@@ -115,7 +115,7 @@ static bool is_origin(const char *s)
 	return strchr(s, '/') == NULL && endpoint_parse(s, &e) == 0 && config_is_host(e.host);
 }
 
-/* Split the list in place; trim and check its items. */
+/* Split the list within `text`, which is modified; trim and check its items. */
 static int split(const struct settings *s, char *err, const char *key, char *text,
 		 bool (*is_good)(const char *), const char *what,
 		 const char *ret[LISTENERS_NAMES_MAX + 1])

@@ -1,4 +1,4 @@
-/* What the configuration file says. */
+/* Reads and checks the store agent's configuration file. */
 #ifndef TRIB_STORE_SETTINGS_H
 #define TRIB_STORE_SETTINGS_H
 

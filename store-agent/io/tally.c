@@ -46,7 +46,7 @@ static const char *operation_name(unsigned operation)
 	return operation == 0 ? "quote" : agent_verb_name((enum agent_verb)operation);
 }
 
-/* The numbers in between, and the shop's own verbs, are no operations of a till. */
+/* The numbers in between, and the store's own verbs, are no operations of a till. */
 static bool is_operation(unsigned operation)
 {
 	enum agent_verb v = (enum agent_verb)operation;

@@ -1,4 +1,4 @@
-/* Counts and times the store's own work: tills' operations, and the journal's commits. */
+/* Counts and times the tills' operations and the journal's commits, for the agent's metrics. */
 #ifndef TRIB_STORE_TALLY_H
 #define TRIB_STORE_TALLY_H
 

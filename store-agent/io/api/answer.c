@@ -26,7 +26,8 @@ static bool witness_objects(struct store *s, const char *text)
 				     journal_head_at(s->journal, w.seq, head) ? head : NULL);
 }
 
-/* A till keeps the last witness. So one that objects is given back, or the till's second try would pass. */
+/* A till keeps the last witness that it received. So if its witness does not fit our journal, we
+ * return the same witness. Otherwise the till's second try would pass. */
 void answer_headers(struct store *s, struct http_request *http)
 {
 	const char *sent = http_header(http, "Trib-Witness");
@@ -42,7 +43,7 @@ void answer_retry(struct http_request *http, enum code c)
 		http_reply_header(http, "Retry-After", RETRY_AFTER_S);
 }
 
-/* Log an error of our own, with the trace id that the till was told: so it can be looked up. */
+/* Log an internal error with the trace id that the till received, so that it can be looked up. */
 static void log_internal(enum code c, const char *trace_id, const char *detail)
 {
 	if (c == CODE_INTERNAL)

@@ -1,7 +1,11 @@
-/* Writes the tills' answers as JSON. A stored answer lacks "today's members": whether it is a
- * replay, sync_state and uplink change, so answer_add_today adds them when the answer is sent, and
- * with them the entry's time and business day. It also lacks who an account belongs to, since stored
- * answers can't be erased. */
+/* Writes the answers to tills as JSON.
+ *
+ * The agent stores an order's answer, and replays it if the till retries. Some fields change over
+ * time, so a stored answer lacks them: `replayed`, `sync_state` and `uplink`. answer_add_today()
+ * adds these current fields when the answer is sent, together with the entry's time and business
+ * day.
+ *
+ * A stored answer also lacks the account's member, because stored answers cannot be erased. */
 #ifndef TRIB_STORE_ANSWER_H
 #define TRIB_STORE_ANSWER_H
 
@@ -24,14 +28,14 @@ void answer_of_refund(struct store *s, const struct agent_append *x, struct json
 void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w);
 void answer_of_cancel(struct store *s, const struct agent_append *x, struct json_writer *w);
 
-/* Write the answer to an earlier life's order or cancel into w (cleared first). Its balances are those
- * that the box knows now. What the journal has loaded is gone afterwards. */
+/* Write the answer to an earlier incarnation's order or cancel into w (cleared first). Its balances
+ * are those that the host knows now. What the journal has loaded is gone afterwards. */
 void answer_of_past(struct store *s, uint64_t ref, struct json_writer *w);
 
 /* Write the list of what was done under an order's name into w (cleared first). False: nothing. */
 bool answer_of_orders(struct store *s, const char *name, struct json_writer *w);
 
-/* Name an entry of this life or of an earlier one (past.h). */
+/* Name an entry of this incarnation or of an earlier one (past.h). */
 void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 
 /* Write a quote into w (cleared first). */
@@ -50,18 +54,19 @@ void answer_put_found(struct store *s, const struct account *a, const char *mask
 		      struct json_writer *w);
 
 /* Put member and has_pin before the closing brace of the stored account object (*data)[0..*len),
- * which is malloc'ed and keeps room for ANSWER_TODAY_BYTES more. */
+ * which is malloc'ed and keeps space for ANSWER_TODAY_BYTES more. */
 void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char **data,
 		      size_t *len);
 
 /* Append "uplink":{...}. */
 void answer_put_uplink(struct store *s, struct json_writer *w);
 
-/* Put today's members before the closing brace of the object data[0..*len), which has room for
+/* Put the current fields before the closing brace of the object data[0..*len), which has space for
  * ANSWER_TODAY_BYTES more. q: a request that an entry answers. */
 void answer_add_today(struct store *s, const struct request *q, char *data, size_t *len);
 
-/* Put `replayed` into the error of a refusal, whose text is data[0..*len), with as much room. */
+/* Put `replayed` into the error of a refusal, whose text is data[0..*len), with the same spare
+ * space. */
 void answer_add_replayed(struct store *s, const struct request *q, char *data, size_t *len);
 
 /* Write the error object of a refusal into w (cleared first). */
@@ -72,7 +77,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 struct http_request;
 void answer_headers(struct store *s, struct http_request *http);
 
-/* Add Retry-After if the cause lies in the box and may pass by itself: its disk or its clock. */
+/* Add Retry-After if the cause lies in the host and may pass by itself: its disk or its clock. */
 void answer_retry(struct http_request *http, enum code c);
 
 /* Answer with an error at once. Takes the reference to facts, which may be NULL. */

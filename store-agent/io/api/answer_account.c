@@ -99,11 +99,12 @@ static void put_lots(struct json_writer *w, const struct account *a)
 		writer_raw(w, "{");
 		snprintf(lot, sizeof(lot), "%lld", (long long)s->lot);
 		writer_key_string(w, "lot",
-				  lot); /* a number past 2^53 loses digits in some tills */
+				  lot); /* a number above 2^53 loses digits in some tills */
 		writer_key_string(w, "unit", unit_name(s->unit));
 		writer_key_int(w, "principal", s->principal);
 		writer_key_int(w, "bonus", s->bonus);
-		/* Of value this is the last day of the gift, so without a gift it means nothing. */
+		/* For value, this is the last day of the bonus, so without a bonus it means
+		 * nothing. */
 		writer_key_day(w, "expires", is_value && s->bonus == 0 ? LOT_NEVER : s->expires);
 		writer_key_day(w, "principal_expires", is_value ? s->principal_expires : LOT_NEVER);
 		writer_raw(w, "}");

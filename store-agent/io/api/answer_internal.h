@@ -1,4 +1,6 @@
-/* Writes parts of the tills' answers; shared by the files that write whole ones. */
+/* Declares the functions that write parts of the tills' answers.
+ *
+ * The handlers and the other files that write whole answers (answer.h) share them. */
 #ifndef TRIB_STORE_ANSWER_INTERNAL_H
 #define TRIB_STORE_ANSWER_INTERNAL_H
 
@@ -13,7 +15,7 @@ struct clock_text {
 	const char *zh, *en; /* NULL: nothing is wrong */
 };
 
-/* clock_text.c: what is wrong with the box's clock, and what to do. */
+/* clock_text.c: what is wrong with the host's clock, and what to do. */
 struct clock_text clock_text_of(enum agent_clock_why why);
 
 void answer_put_balance(struct json_writer *w, const char *name, const struct balance *b);
@@ -57,7 +59,7 @@ void answer_tell_limits(const struct till_facts *f, json_t *error);
 /* Say in the error's message how much a till that is no manager's may refund onto a card. */
 void answer_tell_credit_limit(const struct till_facts *f, json_t *error);
 
-/* The same for money that comes back to a top-up of which this shop holds all. */
+/* The same for money that comes back to a top-up of which this store holds all. */
 void answer_tell_overfull(json_t *error);
 
 /* For an order that lacks money or a receipt here: say in the refusal's message what to do, if the

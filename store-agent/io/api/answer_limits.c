@@ -7,7 +7,7 @@
 
 #define MONEY_BYTES 32
 
-/* An amount as people write it: 1,234.50. */
+/* Format an amount for display: 1,234.50. */
 static const char *money(int64_t minor, char ret[MONEY_BYTES])
 {
 	char digits[24];

@@ -1,4 +1,4 @@
-/* Says in words what an order lacks in this shop: money, or a receipt. Called by answer.c. */
+/* Says in words what an order lacks in this store: money, or a receipt. Called by answer.c. */
 #include <stdio.h>
 #include <string.h>
 
@@ -10,8 +10,8 @@ static void set_message(json_t *error, const char *zh, const char *en)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
-/* Name the shop that has the receipt, since the person at the till must send the customer there, or
- * wait for its connection. */
+/* Name the store that has the receipt, since the cashier must send the customer there, or wait for
+ * its connection. */
 static void tell_receipt(const struct agent_answer *x, json_t *error)
 {
 	char zh[256], en[256];

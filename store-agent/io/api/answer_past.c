@@ -1,5 +1,5 @@
-/* Answers for orders of earlier lives; called by requests.c and handle_order.c. The first answers were
- * lost with their box, so they are written anew from the entries. */
+/* Answers for orders of earlier incarnations; called by requests.c and handle_order.c. The first
+ * answers were lost with their host, so they are written anew from the entries. */
 #include <string.h>
 
 #include "store-agent/io/api/answer.h"
@@ -22,7 +22,7 @@ void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES])
 		   ret);
 }
 
-/* The entry's account as we know it now. Reading it ends the entry's life. */
+/* The entry's account as we know it now. Reading the account invalidates the entry. */
 static const struct account *account_of(struct store *s, const Trib__V1__Entry *e)
 {
 	static struct account unknown;

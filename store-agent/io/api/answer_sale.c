@@ -47,7 +47,7 @@ static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
 	writer_raw(w, "]");
 }
 
-/* Append why rules did nothing, in the order of their file. If they are too many, we tell of those
+/* Append why rules did nothing, in the order of their file. If they are too many, we list those
  * that came nearest to applying. */
 static void put_not_applied(const struct till_facts *f, struct json_writer *w)
 {

@@ -1,4 +1,6 @@
-/* What the tills' HTTP API keeps in memory. */
+/* Defines `struct api`: all state that the tills' HTTP API keeps in memory.
+ *
+ * The calls of the API are listed in routes.h. */
 #ifndef TRIB_STORE_API_H
 #define TRIB_STORE_API_H
 

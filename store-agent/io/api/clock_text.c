@@ -1,8 +1,8 @@
-/* Says in words what is wrong with the box's clock, and what to do; called by answer.c and
+/* Says in words what is wrong with the host's clock, and what to do; called by answer.c and
  * handle_health.c. */
 #include "store-agent/io/api/answer_internal.h"
 
-/* The guide for shops lists the code's own message, so each text begins with it. */
+/* The guide for stores lists the code's own message, so each text begins with it. */
 #define UNTRUSTED_ZH "本机时钟不可信，暂停交易。"
 #define UNTRUSTED_EN "This machine's clock cannot be trusted; trading is paused. "
 

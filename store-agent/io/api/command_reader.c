@@ -216,7 +216,7 @@ void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t
 	answer_error_detail(call->store, call->http, CODE_BAD_VALUE, name, detail);
 }
 
-/* Seal the PIN's verifier for the entry, which takes it to headquarters. */
+/* Seal the PIN's verifier for the entry, which takes it to HQ. */
 static void seal_pin(struct command_reader *r)
 {
 	const uint8_t *key = r->call.store->identity.agent.account_key;

@@ -1,10 +1,12 @@
-/* Closes business days. Sums their entries in small steps between the turns of the loop, one day
- * after the other, so that the tills can go on.
+/* Queues the requests that close a business day, and sums each day for its seal.
+ *
+ * A day can have many entries. So the agent sums them in small steps between the turns of the loop,
+ * one day after the other, while the tills continue to sell. day_run.h does the steps.
  *
  *   SUM_DAY ──> queue ──> step ... step ──> COMMAND again, in the turn in which the sum caught up
  *
- * A request in the queue is carried out even if its client no longer waits, and a stopping daemon
- * finishes it first. */
+ * A request in the queue is carried out even if its client no longer waits. A daemon that is
+ * stopping finishes the request first. */
 #ifndef TRIB_STORE_DAY_CLOSE_H
 #define TRIB_STORE_DAY_CLOSE_H
 

@@ -16,7 +16,7 @@ struct day_run {
 	int32_t day;
 	struct agent_day_sum result;
 	struct agent_day seen; /* the day at the last step */
-	size_t n_parts; /* of result.past that are summed */
+	size_t n_parts; /* parts of `result.past` that are summed */
 	uint64_t past_ref; /* the last entry of them that is */
 	struct json_writer rows;
 	size_t n_rows;
@@ -148,7 +148,8 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 	return true;
 }
 
-/* What HQ could not book of an earlier life is left out, or the day could never be closed. */
+/* What HQ could not book of an earlier incarnation is left out, or the day could never be
+ * closed. */
 static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
 {
 	struct day_run *r = ctx;
@@ -195,7 +196,7 @@ bool day_run_step(struct day_run *r, size_t n)
 		return r->result.sum == NULL;
 	}
 	journal_day(r->journal, r->day, &now);
-	if (of->last.seq < of->first_seq) /* nothing yet: an empty day's place may have moved */
+	if (of->last.seq < of->first_seq) /* nothing yet: an empty day's range may have moved */
 		*of = (struct agent_day){ .first_seq = now.first_seq,
 					  .last = { .seq = now.first_seq - 1 } };
 	end = of->last.seq + n + (now.last.seq - r->seen.last.seq);

@@ -1,11 +1,12 @@
-/* Sums a business day's entries in small steps, for its close.
+/* Sums the entries of one business day in small steps, for the day's close (day_close.h).
  *
  *   start ──> step ... step ──> all of the day that is durable is in the sum ──> finish
  *               ^        │
  *               └────────┘ the day goes on
  *
- * A step takes as many entries as came since the last one, and some more: however busy the tills
- * are, the sum catches up with them. */
+ * Tills may add entries to the day while it is summed. Each step therefore takes as many entries as
+ * were added since the last step, and some more. So the sum catches up, however busy the tills
+ * are. */
 #ifndef TRIB_STORE_DAY_RUN_H
 #define TRIB_STORE_DAY_RUN_H
 
@@ -25,7 +26,8 @@ struct day_run;
 /* Borrows j, and id until it is finished. Aborts when out of memory. */
 struct day_run *day_run_start(struct journal *j, const struct agent_identity *id, int32_t day);
 
-/* Before the first step: begin with these entries of earlier lives. Borrows past, which may be NULL. */
+/* Before the first step: begin with these entries of earlier incarnations. Borrows the list, which
+ * may be NULL. */
 void day_run_include(struct day_run *r, const struct past_day *past);
 
 /* Before the first step: the result is to have all orders, so that they can be compared with a list. */
@@ -35,7 +37,8 @@ void day_run_keep_orders(struct day_run *r);
  * outside of a transaction, so that no summed entry can be rolled back. */
 bool day_run_step(struct day_run *r, size_t n);
 
-/* The result so far; it lives until day_run_finish. Its sum is NULL if an entry can't be summed. */
+/* The result so far; it is valid until day_run_finish. Its sum is NULL if an entry can't be
+ * summed. */
 const struct agent_day_sum *day_run_sum(const struct day_run *r);
 
 /* The day's first orders and cancels, as the items of a JSON array; *ret_has_more: there are more

@@ -66,8 +66,8 @@ static void check_clocks(const struct store *s, json_t *f, bool is_own_told)
 	doctor_check_clocks(f, list, n, is_own_told);
 }
 
-/* For how many business days nothing was written, by the clock of the box; *ret_last: the last day before
- * them. 0: there is no such gap. After a gap that never was, the clock is ahead. */
+/* For how many business days nothing was written, by the clock of the host; *ret_last: the last day
+ * before them. 0: there is no such gap. After a gap that never was, the clock is ahead. */
 static int32_t days_without_entries(const struct store *s, int64_t now, int32_t *ret_last)
 {
 	const struct agent *a = s->agent;
@@ -93,7 +93,7 @@ static void check_clock(const struct store *s, json_t *f)
 	int32_t last_day;
 
 	if (is_told) {
-		if (c->why == AGENT_CLOCK_AFTER_ENTRY) /* tell how long ago the last entry was */
+		if (c->why == AGENT_CLOCK_AFTER_ENTRY) /* report how long ago the last entry was */
 			off_ms += AGENT_CLOCK_OFFLINE_MS;
 		doctor_add(f, c->level > 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING, "clock",
 			   codes[c->why], "{s:I, s:o, s:i, s:s}", "off_ms", (json_int_t)off_ms,
@@ -115,7 +115,7 @@ static void check_link(const struct store *s, json_t *f)
 {
 	const struct agent *a = s->agent;
 
-	if (a->link == AGENT_LINK_HALTED) { /* check_journal() tells why */
+	if (a->link == AGENT_LINK_HALTED) { /* check_journal() reports why */
 		doctor_add(f, DOCTOR_PROBLEM, "link", "link_halted", "{s:s, s:s}", "above", "relay",
 			   "endpoint", link_client_endpoint(s->uplink->client));
 		return;
@@ -141,7 +141,7 @@ static bool read_time(void *ctx, const struct position *at, const uint8_t *bytes
 	return false;
 }
 
-/* How much headquarters has not booked yet, and how long the oldest of it has waited. */
+/* How much HQ has not booked yet, and how long the oldest of it has waited. */
 static void check_lag(struct store *s, json_t *f)
 {
 	const struct agent *a = s->agent;
@@ -230,7 +230,7 @@ static void check_lanes(const struct store *s, json_t *f)
 		   (int)l->n - called);
 }
 
-/* The listener on the shop's network. */
+/* The listener on the store's network. */
 static void check_lan(const struct store *s, json_t *f)
 {
 	const struct tls_listener *l = &s->api->listeners.lan;

@@ -1,12 +1,15 @@
-/* Makes 16 bytes of a request, the same for all bodies that say the same, whatever their layout.
+/* Computes a request's fingerprint: 16 bytes that depend on its fields, but not on their layout.
+ *
+ * By the fingerprint, the agent distinguishes a retry from a different request with the same order
+ * number or Idempotency-Key.
  *
  *   BLAKE2b-128(verb ‖ for each field, by name: name ‖ kind ‖ value)
  *
  *   of an array: BLAKE2b-128(for each item: its own 16 bytes), as kind "a"
  *
  * A field counts only if the request has it and it differs from its default. So a later version
- * with more fields still recognises the requests of this one. Fingerprints are stored for ever:
- * never change how they are made. */
+ * with more fields still recognises the requests of this version. Fingerprints are stored for ever:
+ * never change how they are computed. */
 #ifndef TRIB_STORE_FINGERPRINT_H
 #define TRIB_STORE_FINGERPRINT_H
 

@@ -1,8 +1,11 @@
-/* Who sent wrong pairing codes lately. Whoever sends too many must wait a minute; other addresses can
- * still pair, so nobody on the shop's network can keep the honest tills from it.
+/* Limits the wrong pairing codes that one network address may send.
  *
- * An attacker with many addresses gets more guesses. That is no danger: there are 2^40 codes, and each
- * lives for ten minutes. The limit only saves the work that a wrong code costs. */
+ * An address that sends too many must wait up to a minute. Other addresses can still pair, so an
+ * attacker on the store's network cannot block the pairing of real tills.
+ *
+ * An attacker with many addresses gets more guesses. That is no danger, because there are 2^40
+ * codes and each is valid for ten minutes. The limit only saves the work that a wrong code
+ * costs. */
 #ifndef TRIB_STORE_GUESSERS_H
 #define TRIB_STORE_GUESSERS_H
 

@@ -63,7 +63,7 @@ static bool put_entry(void *ctx, uint64_t seq, const uint8_t *bytes, size_t len)
 	p->last_seq = seq;
 	e = trib__v1__entry__unpack(NULL, len, bytes);
 	if (e == NULL)
-		return true; /* damaged: POST /v1/journal/verify tells */
+		return true; /* damaged: POST /v1/journal/verify reports it */
 	put_activity(p->store, seq, e);
 	trib__v1__entry__free_unpacked(e, NULL);
 	return true;

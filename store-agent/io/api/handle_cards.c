@@ -37,7 +37,7 @@ static void print_member(struct command_reader *r)
 			 members_has_other(s, id, r->member) ? "another" : "its own", NULL);
 }
 
-/* The account as it is stored: today's members, and who it belongs to, are added later. */
+/* The account as it is stored: the current fields and its member are added later. */
 static void answer(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	answer_of_account(s, x->account, x->command->card_no, x->command->wall_ms, w);

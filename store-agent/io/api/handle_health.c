@@ -1,4 +1,4 @@
-/* GET /v1/health: the store's state, for tills and people; routes.c calls it. */
+/* GET /v1/health: the store's state, for tills and operators; routes.c calls it. */
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
@@ -26,8 +26,8 @@ static void put_mode(struct json_writer *w, const struct agent *a)
 	writer_raw(w, "]");
 }
 
-/* Append whose clock the shop goes by: its own, the relay's, or none; what that shows; and what to do
- * if it is not its own. */
+/* Append whose clock the store goes by: its own, the relay's, or none; what that shows; and what to
+ * do if it is not its own. */
 static void put_clock(const struct store *s, struct json_writer *w)
 {
 	const struct agent_clock *c = &s->agent->clock;

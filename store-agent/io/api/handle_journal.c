@@ -34,7 +34,7 @@ static bool put_entry(void *ctx, const struct position *at, const uint8_t *bytes
 	char account[ACCOUNT_TEXT_BYTES] = "", txn[TXN_TEXT_BYTES];
 
 	if (e == NULL)
-		return true; /* damaged: handle_journal_verify() tells */
+		return true; /* damaged: handle_journal_verify() reports it */
 	if (e->has_account && e->account.len == ACCOUNT_ID_BYTES)
 		account_format(e->account.data, account);
 	txn_format(s->identity.agent.store, s->identity.agent.incarnation, at->seq, txn);

@@ -1,4 +1,5 @@
-/* POST /v1/sales sells, and POST /v1/quotes tells what a sale would be; routes.c calls them. */
+/* POST /v1/sales sells, and POST /v1/quotes prices a sale without making it; routes.c calls
+ * them. */
 #include <stdlib.h>
 
 #include "common/core/money.h"

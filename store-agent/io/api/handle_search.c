@@ -36,7 +36,8 @@ struct findings {
 	bool is_by_card, is_of_chain;
 };
 
-/* Add the account, or the one that it was merged into, unless it is there already. There must be room. */
+/* Add the account, or the one that it was merged into, unless it is there already. The list must
+ * not be full. */
 static void add(struct store *s, const uint8_t *id, const char *masked, struct findings *f)
 {
 	const struct account *a = journal_read_named(s->journal, NULL, id);
@@ -60,10 +61,10 @@ static void answer_found(struct store *s, struct http_request *http, const struc
 	for (size_t i = 0; i < f->n && i < MEMBER_SEARCH_MAX; i++) {
 		const struct account *a = journal_read_account(s->journal, f->ids[i]);
 
-		if (a == NULL) /* the disk had no room for HQ's facts */
+		if (a == NULL) /* the disk had no space for HQ's facts */
 			continue;
 		if (f->is_of_chain && f->masked[i] == NULL && a->home_store[0] != '\0')
-			continue; /* only the home hears of a new number, so ours is an old one */
+			continue; /* only the home gets a changed number, so ours is outdated */
 		writer_comma(w);
 		answer_put_found(s, a, f->masked[i], w);
 	}
@@ -81,7 +82,7 @@ static void answer_found(struct store *s, struct http_request *http, const struc
 struct asking {
 	struct member_call call;
 	struct http_request *http;
-	struct findings found; /* our own members first: HQ may not have heard of them yet */
+	struct findings found; /* our own members first: HQ may not know them yet */
 };
 
 static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct findings *f)

@@ -1,6 +1,8 @@
-/* Who may call the API, and how often. Each lane has a bearer token, of which the journal keeps
- * only a hash; the administrator's is in a file. We read the lanes again from the journal after
- * each change of a token, so the next request on any listener is judged by the new state. */
+/* Authenticates the callers of the API, pairs lanes, and limits each lane's request rate.
+ *
+ * Each lane has a bearer token, of which the journal keeps only a hash. The administrator's token
+ * is in a file. After each change of a token, the agent reads the lanes from the journal again. So
+ * the change applies to the next request on any listener. */
 #ifndef TRIB_STORE_LANES_H
 #define TRIB_STORE_LANES_H
 

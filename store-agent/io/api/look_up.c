@@ -1,5 +1,5 @@
-/* Asks HQ for accounts that other shops opened, while the till waits. From then on this shop knows
- * them. Called by handle_account.c, handle_search.c and requests.c. */
+/* Asks HQ for accounts that other stores opened, while the till waits. From then on this store
+ * knows them. Called by handle_account.c, handle_search.c and requests.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

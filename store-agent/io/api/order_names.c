@@ -22,8 +22,8 @@ static bool parse_day(struct body_scope *s, const char *text, int32_t *ret)
 	return false;
 }
 
-/* The business day that the clock says. Entries may be of a later one, because the shop can close the
- * day early, but tills go on counting. */
+/* The business day that the clock says. Entries may be of a later one, because the store can close
+ * the day early, but tills go on counting. */
 static int32_t day_at(const struct store *s, int64_t wall_ms)
 {
 	return agent_business_day(wall_ms, clock_utc_offset_min(wall_ms), s->agent->cutoff_min);
@@ -104,8 +104,8 @@ static const struct command_reader *find_held(const struct command_reader *r)
 	return NULL;
 }
 
-/* For which other days the number may have been given a moment ago: since then the day has changed, or
- * the clock was set back, or headquarters has moved the hour at which the day begins. */
+/* For which other days the number may have been given a moment ago: since then the day has changed,
+ * or the clock was moved backwards, or HQ has moved the hour at which the day begins. */
 static const int32_t near_days[] = { -1, 1 };
 #define N_NEAR (sizeof(near_days) / sizeof(near_days[0]))
 
@@ -142,7 +142,8 @@ static bool stands_before(struct store *s, enum agent_verb verb, const char *nam
 	       store_entry_date(s->journal, record.seq).business_day >= before;
 }
 
-#define PAST_DAYS 3 /* an earlier life's last days, of which a till may still repeat an order */
+/* an earlier incarnation's last days, of which a till may still repeat an order */
+#define PAST_DAYS 3
 
 struct key_match {
 	const char *key;
@@ -161,8 +162,8 @@ static bool match_key(void *ctx, const struct position *at, const uint8_t *bytes
 	return false;
 }
 
-/* A box died in the evening, and in the morning the till repeats its request to the new one. Only the
- * key tells that it is not the new day's order of that number. */
+/* A host died in the evening, and in the morning the till repeats its request to the new one. Only
+ * the key shows that it is not the new day's order of that number. */
 static bool find_past_key(struct command_reader *r, enum agent_verb verb)
 {
 	struct store *s = r->call.store;

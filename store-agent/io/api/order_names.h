@@ -1,15 +1,20 @@
-/* Gives the orders of tills their names (common/io/order_name.h).
+/* Works out which order a till's request means, and gives it its name (common/io/order_name.h).
+ *
+ * Some tills start their order numbers anew each day, so the number alone does not identify an
+ * order:
  *
  *   the till's numbers       the request says     the order's name
  *   are unique               nothing              its number
  *   start anew each day      "day"                its number on this lane and that day
  *                            nothing              its number on this lane today
  *
- * In the last case the day may have changed since the till first sent the order. So for
- * ORDER_PATIENCE_MS a number may still mean the order that had it on the day before: if the request
- * is the same, or cancels or looks up that order. Otherwise a repeat after the cut-off would be a
- * second sale. Later repeats need "day" or an Idempotency-Key. A later cancel or look-up is refused
- * if it may mean that order: a cancel of today's number would leave the sale as it is. */
+ * In the last case, the day may have changed since the till first sent the order. A retry after the
+ * cutoff would then be a second sale. So for ORDER_PATIENCE_MS, a number may still mean the order
+ * that had it on the day before: if the request is the same, or if it cancels or looks up that
+ * order.
+ *
+ * Later retries need "day" or an Idempotency-Key. The agent refuses a later cancel or look-up if it
+ * may mean that order, because a cancel of today's number would not undo the sale. */
 #ifndef TRIB_STORE_ORDER_NAMES_H
 #define TRIB_STORE_ORDER_NAMES_H
 
@@ -24,7 +29,7 @@
  * made the order. */
 void order_names_read(struct command_reader *r, bool has_lane);
 
-/* Name the order of the command, which has its fingerprint. */
+/* Set the name of the command's order. The command must already have its fingerprint. */
 void order_names_give(struct command_reader *r);
 
 /* Read which earlier order `of` names by order_no, and perhaps by lane and day. NULL: it has no

@@ -1,5 +1,6 @@
-/* Remembers the latest quotes, so that `payable_changed` can say which rule has changed the price. No
- * decision depends on them, and a restart forgets them. */
+/* Remembers the latest quotes, so that `payable_changed` can name the rule that changed the price.
+ *
+ * The quotes are only in memory. No decision depends on them, so a restart may forget them. */
 #ifndef TRIB_STORE_QUOTES_H
 #define TRIB_STORE_QUOTES_H
 
@@ -20,7 +21,7 @@ struct quotes { /* all zeroes: none yet */
 
 void quotes_finish(struct quotes *q);
 
-/* Remember a quote in place of the oldest one. */
+/* Remember a quote. It replaces the oldest one. */
 void quotes_keep(struct quotes *q, const struct account *a, const Trib__V1__Sale *priced);
 
 /* Add to a refusal's facts the sale's "discounts". If the account was quoted `expected` for the same

@@ -168,7 +168,7 @@ void requests_load(struct store *s, const struct agent_command *c)
 	s->api->requests.loaded = NULL;
 }
 
-/* Keep a copy of the answer with room for today's members. */
+/* Keep a copy of the answer with space for the current fields. */
 static void keep_answer(struct request *q, const char *answer, size_t len)
 {
 	q->answer = malloc(len + ANSWER_TODAY_BYTES);

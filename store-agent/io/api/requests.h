@@ -1,5 +1,7 @@
-/* The tills' requests that the core judges. Its decisions become their answers, which are sent at
- * the turn's end. */
+/* Keeps the tills' requests while the core judges them, and runs the core's effects for them.
+ *
+ * This module loads what the core asks for, writes the entries, and turns each decision into an
+ * answer. It sends the answers at the end of the turn, after the commit (E2 of agent.h). */
 #ifndef TRIB_STORE_REQUESTS_H
 #define TRIB_STORE_REQUESTS_H
 
@@ -15,7 +17,7 @@ struct journal_loaded;
 
 struct request {
 	struct http_request *http; /* borrowed; NULL: a free slot */
-	char *answer; /* owned: the stored text, with room for today's members */
+	char *answer; /* owned: the stored text, with space for the current fields */
 	size_t len;
 	int status;
 	enum code code; /* of a refusal; else CODE_OK */

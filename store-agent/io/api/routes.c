@@ -73,7 +73,8 @@ bool call_commit(struct call *call)
 	return false;
 }
 
-/* A day's close lists orders. Strangers get no more memory by that. */
+/* Only a day's close may have a large body, because it lists orders. It needs a valid token, so
+ * that unauthenticated clients cannot use more memory. */
 bool routes_may_be_large(void *ctx, const struct http_request *req)
 {
 	struct store *s = ctx;

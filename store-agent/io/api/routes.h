@@ -1,5 +1,6 @@
-/* The tills' HTTP API: its paths, who may call them, and functions with which the handlers read
- * requests. */
+/* Routes the calls of the tills' HTTP API, and helps their handlers to read requests.
+ *
+ * ROUTES, at the end, lists each call with its path, who may call it, and its handler. */
 #ifndef TRIB_STORE_ROUTES_H
 #define TRIB_STORE_ROUTES_H
 
@@ -35,8 +36,8 @@ struct call {
  *   ... read the fields of &r->body.top with command_* and body_* ...
  *   command_finish(r);
  *
- * It lives until the command is judged for good, which may have to wait for a PIN, a day's sum or
- * HQ. */
+ * The reader exists until the command is finally judged, which may have to wait for a PIN, a day's
+ * sum or HQ. */
 struct command_reader {
 	struct call call;
 	struct json_body body;
@@ -81,12 +82,12 @@ struct command_reader *command_reader_of(const struct agent_command *c);
 /* Wipe and free. */
 void command_destroy(struct command_reader *r);
 
-/* Ask HQ for an account that this shop does not know, and answer the request afterwards. The
+/* Ask HQ for an account that this store does not know, and answer the request afterwards. The
  * account is named by card_no or, if that is NULL, by its id. False: HQ cannot be asked now, and
  * nothing was done. */
 bool look_up_start(struct call *call, const uint8_t *account, const char *card_no);
 
-/* Answer with the orders of that name, after HQ has sent what earlier lives did under it. */
+/* Answer with the orders of that name, after HQ has sent what earlier incarnations did under it. */
 void look_up_order(struct call *call, const char *name);
 
 /* Write the answer to a look-up into w (cleared first). a: the account; NULL: it was not found. */
@@ -105,7 +106,7 @@ int64_t command_int(struct command_reader *r, struct body_scope *s, const char *
 		    enum body_need need, int64_t min, int64_t max, int64_t fallback);
 bool command_bool(struct command_reader *r, struct body_scope *s, const char *name);
 
-/* Read "card_no", or "account" in its place. */
+/* Read "card_no", or "account" instead. */
 void command_card(struct command_reader *r);
 
 /* Read the PIN. It does not go into the fingerprint. */

@@ -37,7 +37,7 @@ void unanswered_write(struct store *s)
 
 	if (u->n == 0)
 		return;
-	turn_end(s); /* so that no order is refused because a note finds no room */
+	turn_end(s); /* so that no order is refused because the disk is too full for a note */
 	for (size_t i = 0; i < u->n && !s->is_turn_broken; i++) {
 		if (journal_put_unanswered(s->journal, u->notes[i].seq, u->notes[i].is_lost) < 0)
 			s->is_turn_broken = true;

@@ -1,10 +1,13 @@
-/* Checks the journal against itself, in small steps between the turns of the loop:
+/* Serves POST /v1/journal/verify, which checks that the journal is consistent with itself.
+ *
+ * The check (journal_verify.h) runs in small steps between the turns of the loop, so that tills can
+ * continue. It has two parts:
  *
  *   chain   every head is the hash of the head before it and the entry; the first is the
  *           certificate's
  *   folds   slices, points owed, receipts and order records are what the entries add up to
  *
- * One run at a time; a second request waits for the same answer. */
+ * Only one check runs at a time. A second request waits for the same answer. */
 #ifndef TRIB_STORE_VERIFY_H
 #define TRIB_STORE_VERIFY_H
 

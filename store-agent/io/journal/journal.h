@@ -1,14 +1,16 @@
-/* The store's journal and tables in one SQLite file, DATA/journal.db.
+/* Keeps the store's journal, its down log and all other tables in one SQLite file, DATA/journal.db.
+ *
+ * All writes until the next journal_commit() are one transaction:
  *
  *   first write ──> BEGIN IMMEDIATE ──> writes ──> journal_commit ──> answers leave
  *                                          │             │
  *                                    disk is full     disk is full
  *                                          └── rolled back: ERR_FULL, the journal goes on ──┘
  *
- * One connection locks the file while the process lives. In WAL mode with synchronous=FULL, a
- * commit is one write (wal_vfs.h) and one fdatasync. Any error of SQLite other than a full disk ends
- * the process: we cannot know what the operating system did with the writes, and the next start
- * recovers. */
+ * One connection locks the file as long as the process runs. In WAL mode with synchronous=FULL, a
+ * commit is one write (wal_vfs.h) and one fdatasync. Any error of SQLite other than a full disk
+ * ends the process, because the agent cannot know what the operating system did with the writes.
+ * SQLite recovers at the next start. */
 #ifndef TRIB_STORE_JOURNAL_H
 #define TRIB_STORE_JOURNAL_H
 
@@ -42,8 +44,8 @@ int MUST_CHECK journal_create(const char *dir, const void *certificate, size_t c
 int MUST_CHECK journal_open(const char *dir, const void *certificate, size_t certificate_len,
 			    struct journal **ret, char *err);
 
-/* Tell the journal whose it is: it finds cards that HQ told of by their hash, and knows its own
- * receipts by the store's code. Call this once, before the first load. */
+/* Give the journal the store's identity. It needs the account key to find cards by their hash, and
+ * the store's code to recognise its own receipts. Call this once, before the first load. */
 void journal_know(struct journal *j, const struct agent_identity *id);
 
 /* Close the journal and roll back what is not committed. */
@@ -74,7 +76,7 @@ struct journal_loaded {
 	const char *cancel_answer; /* of the order's cancel */
 	size_t cancel_answer_len;
 	const char *pin_verifier; /* of the account; NULL: it has no PIN */
-	const struct past_day *past_day; /* CLOSE_DAY; NULL: there are no earlier lives */
+	const struct past_day *past_day; /* CLOSE_DAY; NULL: there are no earlier incarnations */
 };
 
 /* Load what is needed to judge c. j owns the result, which is valid until the next call. */
@@ -85,7 +87,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 int MUST_CHECK journal_append(struct journal *j, const struct agent_append *x, const char *answer,
 			      size_t len);
 
-/* Set the verifier of an account's PIN; NULL: it has none; "": headquarters must check it. */
+/* Set the verifier of an account's PIN; NULL: it has none; "": HQ must check it. */
 int MUST_CHECK journal_set_pin(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 			       const char *verifier);
 
@@ -96,8 +98,8 @@ int MUST_CHECK journal_keep_key(struct journal *j, const struct agent_command *c
 
 /* ---- business days ---- */
 
-/* Where the day's entries lie, committed or not. If the box's clock was days ahead once, entries of
- * other days may lie between them. A day without entries has an empty range, just before the
+/* Where the day's entries lie, committed or not. If the host's clock was days ahead once, entries
+ * of other days may lie between them. A day without entries has an empty range, just before the
  * entries of later days. */
 void journal_day(struct journal *j, int32_t day, struct agent_day *ret);
 
@@ -137,8 +139,8 @@ struct journal_holder {
 	int64_t silent_since_ms;
 };
 
-/* Call `each` for the other nodes that hold value of the account, as HQ or the relay last told, and
- * for those out of reach that may hold some. */
+/* Call `each` for the other nodes that hold value of the account, as HQ or the relay last reported,
+ * and for those out of reach that may hold some. */
 void journal_each_holder(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 			 void (*each)(void *ctx, const struct journal_holder *h), void *ctx);
 
@@ -150,7 +152,8 @@ size_t journal_read_lots(struct journal *j, const uint8_t account[ACCOUNT_ID_BYT
 struct journal_order {
 	enum agent_verb verb;
 	uint64_t seq; /* of the success; of an order that never arrived: of the cancel */
-	const char *answer; /* of the success; "" if there is none, NULL if an earlier life gave it */
+	/* of the success; "" if there is none, NULL if an earlier incarnation gave it */
+	const char *answer;
 	size_t len;
 	uint64_t cancel_seq; /* or 0 */
 	bool is_reversed;
@@ -169,13 +172,14 @@ bool journal_find_order(struct journal *j, enum agent_verb verb, const char *ord
 bool journal_find_order_before(struct journal *j, enum agent_verb verb, const char *order_no,
 			       struct agent_record *ret);
 
-/* Read which order the same request was about that came with the command's key before. False: there
- * was none. */
+/* Find the earlier request with the command's Idempotency-Key, verb and fingerprint, and read the
+ * name of its order. False: there was none. */
 bool journal_find_key(struct journal *j, const struct agent_command *c,
 		      char ret_order[ORDER_NO_MAX + 1]);
 
 /* Call `each` for the entries from first_seq to last_seq, until it returns false. bytes are valid
- * during the call. With refs (past.h) they are the entries of earlier lives that are here. */
+ * during the call. With refs (past.h) they are the entries of earlier incarnations that are
+ * here. */
 void journal_each_entry(struct journal *j, uint64_t first_seq, uint64_t last_seq,
 			bool (*each)(void *ctx, const struct position *at, const uint8_t *bytes,
 				     size_t len),
@@ -199,7 +203,7 @@ void journal_down_end(struct journal *j, struct position *ret);
 
 /* ---- members ---- */
 
-/* Keep an account's member as member.h sealed it, in place of an earlier one. The indexes are NULL
+/* Keep an account's member as member.h sealed it; it replaces an earlier one. The indexes are NULL
  * if the phone number is not known. ERR_FULL: the disk is full. */
 int MUST_CHECK journal_put_member(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 				  const uint8_t sealed[MEMBER_SEALED_BYTES],
@@ -224,7 +228,8 @@ int MUST_CHECK journal_send_changes_again(struct journal *j);
 /* Delete an account's member and change. Older pages stay in the WAL until journal_empty_wal(). */
 int MUST_CHECK journal_forget_member(struct journal *j, const uint8_t *id);
 
-/* False: a transaction or a reader is in the way. */
+/* Move SQLite's log into the file, and empty the log. False: a transaction or a reader prevents
+ * it. */
 bool journal_empty_wal(struct journal *j);
 
 struct journal_owner {
@@ -268,9 +273,9 @@ int MUST_CHECK journal_put_rule_part(struct journal *j, uint64_t down_seq, const
 int MUST_CHECK journal_put_rule_set(struct journal *j, uint64_t version, int64_t effective_ms,
 				    const void *payload, size_t len);
 
-/* ---- journal_holdings.c: what HQ tells of accounts, grants and recalls ---- */
+/* ---- journal_holdings.c: HQ's facts of accounts, grants and recalls ---- */
 
-/* Keep HQ's facts of an account, unless we have newer ones. An account that this shop never saw is
+/* Keep HQ's facts of an account, unless we have newer ones. An account that this store never saw is
  * made if the facts have its type; otherwise *ret_known is false and nothing is written. */
 int MUST_CHECK journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				 bool *ret_known);
@@ -278,12 +283,12 @@ int MUST_CHECK journal_put_facts(struct journal *j, const Trib__V1__AccountFacts
 /* Keep the holders that a relay named for a known account. A relay's other facts are not used. */
 int MUST_CHECK journal_put_holders(struct journal *j, const Trib__V1__AccountFacts *f);
 
-/* Take in a grant's facts and value. *ret_taken is false if the account is not known, has no room
+/* Take in a grant's facts and value. *ret_taken is false if the account is not known, has no space
  * for the value or contradicts it: then no value was taken in. */
 int MUST_CHECK journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_taken);
 
-/* Take in a receipt that HQ granted: another shop's, an earlier life's, or an own one that comes back.
- * ERR_INVALID: it cannot be read. ERR_FULL. */
+/* Take in a receipt that HQ granted: another store's, an earlier incarnation's, or an own one that
+ * comes back. ERR_INVALID: it cannot be read. ERR_FULL. */
 int MUST_CHECK journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g);
 
 /* Note that the down message at seq has to be answered by an entry: it is a question. */
@@ -307,7 +312,7 @@ int MUST_CHECK journal_put_surplus(struct journal *j, const struct journal_surpl
 int MUST_CHECK journal_look_again(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],
 				  uint64_t after_seq);
 
-/* A command of the shop's own is done: drop the question or surplus that it came from. */
+/* A command of the store's own is done: drop the question or surplus that it came from. */
 int MUST_CHECK journal_drop_own(struct journal *j, const struct agent_command *c);
 
 /* Seq of the account's last entry by a till; 0: none. */

@@ -1,5 +1,5 @@
-/* Keeps what HQ tells of accounts, grants and recalls, and notes what goes back to it; called by
- * uplink/, turn/ and journal_command.c. */
+/* Keeps HQ's facts of accounts, its grants and its recalls, and notes what must go back to HQ;
+ * called by uplink/, turn/ and journal_command.c. */
 #include <string.h>
 
 #include "common/core/holdings.h"
@@ -70,7 +70,7 @@ int journal_put_standing(struct journal *j, const struct account *a)
 	return journal_write(j, st);
 }
 
-/* Make an account that HQ told of, in j->account and in its table. */
+/* Create an account from HQ's facts, in j->account and in its table. */
 static int make_account(struct journal *j, const Trib__V1__AccountFacts *f)
 {
 	struct account *a = &j->account;
@@ -125,7 +125,8 @@ static int add_returned(struct journal *j, uint64_t booked_seq)
 	return is_any ? add_to_pool(j, &more) : 0;
 }
 
-/* Take over the points debt of earlier boxes. HQ tells all that ever passed, so none is added twice. */
+/* Take over the points debt of earlier hosts. HQ reports the total that was ever passed on, so none
+ * is added twice. */
 static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PASSED);
@@ -305,7 +306,7 @@ uint64_t journal_last_by_till(struct journal *j, const uint8_t account[ACCOUNT_I
 	return seq;
 }
 
-/* ---- the shop's own entries ---- */
+/* ---- the store's own entries ---- */
 
 /* Note that HQ's pool now holds what the entry gave back: it still belongs to the member. */
 static int put_returned(struct journal *j, const struct agent_append *x)

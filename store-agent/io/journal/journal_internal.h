@@ -1,4 +1,7 @@
-/* What the journal's files share: the connection and its prepared statements. */
+/* Declares what the journal's files share: the SQLite connection and its prepared statements.
+ *
+ * JOURNAL_STATEMENTS lists the statements, which are prepared when the journal is opened. Other
+ * folders use journal.h. */
 #ifndef TRIB_STORE_JOURNAL_INTERNAL_H
 #define TRIB_STORE_JOURNAL_INTERNAL_H
 
@@ -361,22 +364,22 @@ void journal_load_day(struct journal *j, const struct agent_command *c);
 int MUST_CHECK journal_put_seal(struct journal *j, const struct agent_append *x, const char *answer,
 				size_t len);
 
-/* journal_receipt.c: unpack an entry into j's arena and check it, at whatever place it names. NULL: it
- * is unsound. */
+/* journal_receipt.c: unpack an entry into j's arena and check it, whichever node, incarnation and
+ * seq it names. NULL: it is unsound. */
 const Trib__V1__Entry *journal_entry_unpack(struct journal *j, const void *bytes, size_t len);
 
 /* journal_past.c: the part of the span that ends with the last entry that we lack. */
 struct past_span journal_past_lacking(struct journal *j, struct past_span span);
 
-/* Whether the entry of an earlier life is here, with this head. */
+/* Whether the entry of an earlier incarnation is here, with this head. */
 bool journal_past_has_head(struct journal *j, uint64_t ref, const uint8_t head[HEAD_BYTES]);
 
-/* journal_past_load.c: add what earlier lives did under the name to this life's record of an order.
- * An entry that is not here yet is noted in j->loaded. */
+/* journal_past_load.c: add what earlier incarnations did under the name to this incarnation's
+ * record of an order. An entry that is not here yet is noted in j->loaded. */
 void journal_past_order(struct journal *j, enum agent_verb verb, const char *order_no,
 			struct agent_record *r);
 
-/* Add to j->loaded what else the command needs of earlier lives. */
+/* Add to j->loaded what else the command needs of earlier incarnations. */
 void journal_load_past(struct journal *j, const struct agent_command *c);
 
 /* journal_read.c: read a lane from the statement's first four columns. */
@@ -393,14 +396,14 @@ void journal_bind_blob(sqlite3_stmt *st, int at, const void *p, size_t len);
 /* Load the card and the account that a till's command names. */
 void journal_load_named(struct journal *j, const struct agent_command *c);
 
-/* Keep what HQ tells of the cards of j->account; is_new: no later facts of it are known. */
+/* Keep what HQ reports about the cards of j->account; is_new: no later facts of it are known. */
 int MUST_CHECK journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				      bool is_new);
 
 /* Write j->account.cards. */
 int MUST_CHECK journal_put_account_cards(struct journal *j);
 
-/* Keep the shop's own block of a card. */
+/* Keep the store's own block of a card. */
 int MUST_CHECK journal_put_block(struct journal *j, const Trib__V1__Entry *e);
 
 /* Write the account's tier, and what is known of its purchases. */
@@ -408,7 +411,7 @@ int MUST_CHECK journal_put_standing(struct journal *j, const struct account *a);
 
 /* ---- journal_pin.c ---- */
 
-/* Take over what HQ tells of the PIN of the account that was just read. */
+/* Take over what HQ reports about the PIN of the account that was just read. */
 int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f);
 
 /* Whether we have taken a verifier out of this down message, so that it no longer fits its head. */

@@ -8,7 +8,7 @@
 
 #define OF_MEMBERS "WHERE account IN (SELECT account FROM member)"
 
-/* An account comes without value and debt, which stay with the old life. */
+/* An account comes without value and debt, which stay with the old incarnation. */
 static const struct table {
 	const char *name, *columns, *where;
 } tables[] = {
@@ -66,7 +66,7 @@ static int copy_table(struct journal *j, const struct table *t, struct journal *
 struct walk {
 	struct journal *j, *next; /* without `next` it ends at the first entry that is kept */
 	struct branch branch;
-	uint64_t *seqs; /* the branch's, with room for all */
+	uint64_t *seqs; /* the branch's, with space for all */
 	uint8_t head[HEAD_BYTES]; /* of the last entry read */
 	int err;
 };

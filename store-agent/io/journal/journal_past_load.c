@@ -1,4 +1,5 @@
-/* Loads what a command needs of earlier lives; called by journal_command.c and journal_receipt.c. */
+/* Loads what a command needs of earlier incarnations; called by journal_command.c and
+ * journal_receipt.c. */
 #include <string.h>
 
 #include "store-agent/io/journal/journal_internal.h"
@@ -35,7 +36,7 @@ struct finding {
 	struct agent_record record;
 };
 
-/* If two lives have used the name, the later one counts: it has answered the till last. */
+/* If two incarnations have used the name, the later one counts: it has answered the till last. */
 static bool add_entry(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
 {
 	struct finding *f = ctx;
@@ -78,7 +79,7 @@ void journal_past_order(struct journal *j, enum agent_verb verb, const char *ord
 		if (!note_lack(j, (struct past_span){ ref, ref }))
 			journal_each_entry(j, ref, ref, add_entry, &f);
 	}
-	if (r->is_found) { /* this life has cancelled it */
+	if (r->is_found) { /* this incarnation has cancelled it */
 		f.record.cancel_seq = r->cancel_seq;
 		f.record.is_reversed = r->is_reversed;
 	}
@@ -86,7 +87,7 @@ void journal_past_order(struct journal *j, enum agent_verb verb, const char *ord
 		*r = f.record;
 }
 
-/* The answer to an old order tells its account's balance, and a cancel changes that. */
+/* The answer to an old order includes its account's balance, and a cancel changes that. */
 static void load_account(struct journal *j, const struct agent_record *r)
 {
 	struct agent_loaded *l = &j->loaded.core;
@@ -153,7 +154,7 @@ static void load_day(struct journal *j, int32_t day)
 	journal_reset(st);
 }
 
-/* The record of an earlier life's seal has no verb, so no request counts as its repeat. */
+/* The record of an earlier incarnation's seal has no verb, so no request counts as its repeat. */
 static void load_close(struct journal *j, const struct agent_command *c)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_SEAL_GET);

@@ -1,11 +1,12 @@
-/* Keeps what HQ tells of PINs, and no verifier that this box did not make. Called by journal_holdings.c
- * and journal_set_up.c. */
+/* Keeps HQ's facts about PINs, but no verifier that this host did not make. Called by
+ * journal_holdings.c and journal_set_up.c. */
 #include <string.h>
 
 #include "common/io/pin_seal.h"
 #include "store-agent/io/journal/journal_internal.h"
 
-/* HQ's count lacks our entries that it has not booked. It tells again if these lead to another count. */
+/* HQ's count lacks our entries that it has not booked. HQ reports again if these lead to another
+ * count. */
 static int put_count(struct journal *j, const Trib__V1__AccountFacts *f)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PIN_TOLD);
@@ -19,7 +20,8 @@ static int put_count(struct journal *j, const Trib__V1__AccountFacts *f)
 	return journal_write(j, st);
 }
 
-/* A verifier of our own is surely that of the account's first PIN only if we are its home. */
+/* Only if this store is the account's home is its own verifier certain to be that of the account's
+ * first PIN. */
 int journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f)
 {
 	const char *now = j->loaded.pin_verifier;

@@ -7,8 +7,8 @@
 #include "common/core/sold.h"
 #include "store-agent/io/journal/journal_internal.h"
 
-/* Receipts are of this shop's own sales and top-ups, or of other shops' sales that HQ granted.
- * Those of earlier lives are foreign too: HQ has to grant them.
+/* Receipts are of this store's own sales and top-ups, or of other stores' sales that HQ granted.
+ * Those of earlier incarnations are foreign too: HQ has to grant them.
  *
  *   own       row in receipt, by the entry's seq; none while nothing was refunded and it never left
  *   foreign   row in foreign_receipt; the core knows it by its number times -1 */
@@ -104,7 +104,7 @@ static enum journal_place load_refunded(struct journal *j, uint64_t seq)
 	return place;
 }
 
-/* Seq of the receipt's last refund after that at `seq`; 0: this shop made none. */
+/* Seq of the receipt's last refund after that at `seq`; 0: this store made none. */
 static uint64_t later_refund(struct journal *j, int64_t of_no, uint64_t seq)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_REFUND_LATER);
@@ -131,7 +131,7 @@ static bool is_order_cancelled(struct journal *j, const Trib__V1__Entry *e)
 }
 
 /* Whether r is the receipt's last refund: what came back is still the same as after r. Later
- * refunds of a receipt that was at other shops may be missing in our journal, so we can't look for
+ * refunds of a receipt that was at other stores may be missing in our journal, so we can't look for
  * them. */
 static bool is_last_of(const Trib__V1__Refund *r, int64_t payable, const struct agent_loaded *l)
 {
@@ -140,7 +140,7 @@ static bool is_last_of(const Trib__V1__Refund *r, int64_t payable, const struct 
 		returned_equal(r->returned, l->receipt_returned));
 }
 
-/* ---- other shops' receipts ---- */
+/* ---- other stores' receipts ---- */
 
 /* Read the row that st finds, and its sale; NULL: there is none. */
 static const Trib__V1__Entry *foreign_read(struct journal *j, sqlite3_stmt *st)
@@ -184,7 +184,7 @@ static void load_foreign(struct journal *j, const char *store, uint32_t incarnat
 	journal_load_lots(j, l->receipt);
 }
 
-/* Load a foreign receipt that an entry names. NULL: only an earlier life had it. */
+/* Load a foreign receipt that an entry names. NULL: only an earlier incarnation had it. */
 static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32_t life,
 					 uint64_t seq)
 {
@@ -203,7 +203,7 @@ static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32
 	return of;
 }
 
-/* Load the foreign receipt of a refund that this shop has made. */
+/* Load the foreign receipt of a refund that this store has made. */
 static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e, int32_t node,
 				   uint32_t life, uint64_t seq)
 {
@@ -272,7 +272,7 @@ static void load_refund_of(struct journal *j, const Trib__V1__Entry *e, int32_t 
 		load_refund_of_foreign(j, e, node, life, seq);
 }
 
-/* Money that came onto a card is refunded only by the shop that took it. */
+/* Money that came onto a card is refunded only by the store that took it. */
 static bool can_be_refunded(const Trib__V1__Entry *e, bool is_own)
 {
 	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ||

@@ -59,7 +59,7 @@ enum adding {
 	N_ADDING
 };
 
-/* Each lists the places where a table differs from the entries. */
+/* Each query lists the rows in which a table differs from the entries. */
 static const struct {
 	const char *what, *sql;
 } comparisons[] = {
@@ -69,13 +69,13 @@ static const struct {
 		   "EXCEPT SELECT account, unit, lot, principal, bonus FROM slice) UNION "
 		   "SELECT * FROM (SELECT account, unit, lot, principal, bonus FROM slice "
 		   "EXCEPT SELECT account, unit, lot, principal, bonus FROM v_slice))" },
-	/* An account that HQ told of has no entry before a till uses it. */
+	/* An account that was created from HQ's facts has no entry until a till uses it. */
 	{ "account", "SELECT hex(account) FROM (SELECT * FROM (SELECT account, owed FROM v_account "
 		     "EXCEPT SELECT account, points_owed - points_passed FROM account) UNION "
 		     "SELECT * FROM (SELECT account, points_owed - points_passed FROM account "
 		     "WHERE points_owed <> points_passed "
 		     "EXCEPT SELECT account, owed FROM v_account))" },
-	/* If a receipt was at other shops, the entries here don't tell all its refunds. */
+	/* If a receipt was at other stores, the entries here don't show all its refunds. */
 	{ "receipt",
 	  "SELECT 'seq ' || seq FROM (SELECT * FROM (SELECT seq, refunded FROM v_receipt "
 	  "WHERE seq NOT IN (SELECT seq FROM receipt WHERE place <> 0) "
@@ -121,7 +121,8 @@ struct journal_verify {
 	size_t n_chain; /* entries that break the chain or can't be read */
 	uint64_t chain[MAX_CHAIN_DIFFERENCES];
 	uint64_t end_seq;
-	struct position past_at; /* in the entries of earlier lives, which are checked first */
+	/* in the entries of earlier incarnations, which are checked first */
+	struct position past_at;
 	size_t past_left; /* of this step */
 };
 
@@ -195,7 +196,7 @@ static void add_order(struct journal_verify *v, const Trib__V1__Entry *e)
 	run(v, st);
 }
 
-/* Whether the shop made the entry by itself, not a till: then no account's history has it. */
+/* Whether the store made the entry by itself, not a till: then no account's history has it. */
 static bool is_own(const Trib__V1__Entry *e)
 {
 	return e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED ||
@@ -235,7 +236,8 @@ static void add_slices(struct journal_verify *v, const ProtobufCBinaryData *acco
 	}
 }
 
-/* Add what HQ granted. For a grant that had no room here, an entry subtracts the same again. */
+/* Add what HQ granted. For a grant that the account could not take, an entry subtracts the same
+ * again. */
 static void add_grants(struct journal_verify *v)
 {
 	static const char sql[] = "SELECT bytes FROM down ORDER BY seq";
@@ -295,7 +297,7 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 	chain_next(v->at.head, bytes, len, head);
 	if (at->seq != v->at.seq + 1 || !head_equal(head, at->head))
 		chain_differs(v, at->seq);
-	v->at = *at; /* go on from the stored head, to tell a difference only once */
+	v->at = *at; /* continue from the stored head, to report a difference only once */
 	arena_reset(&v->arena);
 	if (entry_unpack(bytes, len, v->id.node, v->id.incarnation, at->seq, &v->arena, &e, &why) <
 	    0)
@@ -305,7 +307,7 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 	return true;
 }
 
-/* Entries of earlier lives must follow from each other, as far as they are here. */
+/* Entries of earlier incarnations must follow from each other, as far as they are here. */
 static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
 {
 	struct journal_verify *v = ctx;

@@ -1,4 +1,8 @@
-/* Checks the journal: computes its chain and all that its entries add up to again, and compares. */
+/* Checks that the journal agrees with itself.
+ *
+ * The check computes the hash chain again. It also adds up all entries in temporary tables, and
+ * compares the sums with the tables that the agent keeps beside the entries. It runs in steps, so
+ * that the caller can serve tills in between. */
 #ifndef TRIB_STORE_JOURNAL_VERIFY_H
 #define TRIB_STORE_JOURNAL_VERIFY_H
 

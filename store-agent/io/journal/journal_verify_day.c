@@ -57,7 +57,7 @@ struct verify_days {
 	uint64_t run_seq; /* first one of its entries that no other day's entry follows */
 	bool is_broken; /* an entry of the day could not be summed */
 	struct day_sum sum; /* of the day so far */
-	struct day_sum joined; /* of a day that earlier lives have begun */
+	struct day_sum joined; /* of a day that earlier incarnations have begun */
 	struct arena arena; /* over memory */
 	void *memory; /* owned */
 	uint8_t want[ENTRY_MAX_BYTES], have[ENTRY_MAX_BYTES];
@@ -238,8 +238,8 @@ static bool is_sound(struct verify_days *v, const Trib__V1__DaySealed *b, size_t
 	return memcmp(v->have, v->want, len) == 0;
 }
 
-/* Add the day's entries in a range to v->joined. False: an earlier life had another head there, or the
- * sum overflows. */
+/* Add the day's entries in a range to v->joined. False: an earlier incarnation had another head
+ * there, or the sum overflows. */
 static bool join_range(struct verify_days *v, int32_t day, const Trib__V1__SeqRange *x)
 {
 	uint32_t life = x->incarnation != v->incarnation ? x->incarnation : 0;
@@ -257,8 +257,9 @@ static bool join_range(struct verify_days *v, int32_t day, const Trib__V1__SeqRa
 	return holds;
 }
 
-/* v->want has the right seal for this life alone. Add the ranges of earlier lives that b names: only
- * the seal knows which late entries had come by then. Returns the new length; 0: there is no seal. */
+/* v->want has the right seal for this incarnation alone. Add the ranges of earlier incarnations
+ * that b names: only the seal knows which late entries had come by then. Returns the new length; 0:
+ * there is no seal. */
 static size_t join_lives(struct verify_days *v, const Trib__V1__DaySealed *b, size_t len,
 			 struct figures *ret)
 {

@@ -1,5 +1,7 @@
-/* Checks business days for journal_verify.c: a sealed day gets no more entries, and each seal says
- * what the entries of its day add up to. */
+/* Checks the business days of the journal, as a part of journal_verify.c's check.
+ *
+ * A sealed day must get no more entries, and each seal must have the totals of its day's
+ * entries. */
 #ifndef TRIB_STORE_JOURNAL_VERIFY_DAY_H
 #define TRIB_STORE_JOURNAL_VERIFY_DAY_H
 

@@ -1,4 +1,7 @@
-/* Asks HQ one question about members, in a want. Only HQ can read it, and only this call the answer. */
+/* Sends HQ one question about members in a want, and waits for the answer.
+ *
+ * The question is sealed for HQ's key, and the answer for a key that only this call has. So the
+ * relay can read neither. */
 #ifndef TRIB_STORE_MEMBER_CALL_H
 #define TRIB_STORE_MEMBER_CALL_H
 
@@ -22,8 +25,8 @@ struct member_call {
 	struct member_post_keys keys;
 };
 
-/* Send the question, and wait at most wait_ms. c must stay in place until done(). False: there is no
- * link, or too many calls wait; then done() is not called. */
+/* Send the question, and wait at most wait_ms. c must stay valid, and must not move, until done().
+ * False: there is no link, or too many calls wait; then done() is not called. */
 bool member_call_start(struct member_call *c, Trib__V1__MemberAsk *ask, uint32_t wait_ms);
 
 /* See uplink.on_member_answer. */

@@ -165,7 +165,7 @@ void member_sync_wake(struct store *s, enum member_errand_kind kind)
 		wait_ms(e, SOON_MS);
 }
 
-/* HQ was set back, so all begins again. */
+/* HQ was restored, so send and fetch everything again. */
 static int begin_epoch(struct store *s, uint32_t epoch)
 {
 	for (size_t i = 0; i < MEMBER_ERRANDS; i++)

@@ -1,12 +1,15 @@
-/* Keeps the box's members and HQ's in step, by three errands. Each asks until HQ has answered:
+/* Synchronises the members on this host with those at HQ.
  *
- *   SEND       our tills' changes go up
- *   FETCH      the records of our own accounts come down: after HQ's news, in a new box, with a new key
- *   BIRTHDAYS  who in the chain has one today, if a rule asks for it; this is kept only in memory
+ * Three background tasks (errands) do this. Each repeats its question until HQ has answered:
+ *
+ *   SEND       sends the changes that our tills made to HQ
+ *   FETCH      gets our own accounts' records: after MemberNews, on a new host, with a new key
+ *   BIRTHDAYS  gets who in the chain has a birthday today, if a rule needs it; only kept in memory
  *
  * Invariants
- *   M4  the journal says what is left to send and to fetch, so a restart loses nothing
- *   M5  an answer that was under way when news came is dropped: it may have a forgotten member */
+ *   M4  The journal records what is left to send and to fetch, so a restart loses nothing.
+ *   M5  If MemberNews arrives while a fetch is waiting for its answer, the agent drops that answer.
+ *       It may contain a member whom HQ has just instructed the host to delete. */
 #ifndef TRIB_STORE_MEMBER_SYNC_H
 #define TRIB_STORE_MEMBER_SYNC_H
 
@@ -37,8 +40,8 @@ struct member_birthdays {
 
 struct member_sync {
 	struct member_errand errands[MEMBER_ERRANDS];
-	uint8_t sent_to[ACCOUNT_ID_BYTES]; /* so that a change that HQ puts off holds up no other */
-	bool has_other_key; /* than the one that sealed our members, or none */
+	uint8_t sent_to[ACCOUNT_ID_BYTES]; /* so that a change that HQ postpones delays no other */
+	bool has_other_key; /* our key is not the one that sealed our members, or is lost */
 	struct member_birthdays birthdays;
 };
 

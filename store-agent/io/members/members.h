@@ -1,4 +1,7 @@
-/* Keeps members in the journal, sealed and with the hashes by which they are found. */
+/* Stores and reads the store's members in the journal.
+ *
+ * Each member is sealed, and has the keyed hashes by which a search finds it (member.h). A record
+ * from a till is also queued for HQ; member_sync.h sends it. */
 #ifndef TRIB_STORE_MEMBERS_H
 #define TRIB_STORE_MEMBERS_H
 
@@ -14,7 +17,7 @@ struct members {
 	struct member_sync sync;
 };
 
-/* Keep who an account belongs to. The member's key must be ready. ERR_FULL: the disk is full. */
+/* Store the member of an account. The members' key must be ready. ERR_FULL: the disk is full. */
 int MUST_CHECK members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES],
 			    const struct member *m);
 
@@ -37,7 +40,7 @@ bool members_has_other(struct store *s, const uint8_t *id, const json_t *record)
 /* A member that an older version took, as a change sealed for HQ, for free(). Empty: it cannot be read. */
 ProtobufCBinaryData members_old_change(struct store *s, const uint8_t *id);
 
-/* Fill in the birthday of the account's member, if this shop has the record or if it is today. */
+/* Fill in the birthday of the account's member, if this store has the record or if it is today. */
 void members_load_birthday(struct store *s, struct account *a);
 
 /* Earlier versions took some ways to type a phone number for different numbers. Write those that

@@ -1,5 +1,7 @@
-/* Keeps in the journal how much of it HQ and the relay have acked. The next transaction writes new
- * acks along with its own changes; if none comes soon, they get a transaction of their own. */
+/* Saves in the journal up to which position HQ and the relay have acked it.
+ *
+ * The next transaction writes new acks together with its own changes, which saves a commit. If no
+ * transaction comes soon, the acks get one of their own. */
 #ifndef TRIB_STORE_ACKS_H
 #define TRIB_STORE_ACKS_H
 

@@ -42,7 +42,7 @@ void disk_init(struct store *s, uint64_t reserve_bytes)
 		(void)unlink(path); /* incomplete, or of another reserve; or there is none */
 }
 
-/* Ask the file system for its free room; *ret stays unknown if it does not tell. */
+/* Read the file system's free space; *ret stays unknown if that fails. */
 static void read_room(struct store *s, struct agent_disk_facts *ret)
 {
 	struct statvfs v;
@@ -111,7 +111,7 @@ static bool is_lack_of_room(int code)
 }
 
 /* Make the ballast, with its blocks allocated. We allocate twice the size at first, to prove that
- * there is more room than just for the ballast (U5). Returns 0 or an errno. */
+ * there is more space than just for the ballast (U5). Returns 0 or an errno. */
 static int write_ballast(const char *path, uint64_t bytes)
 {
 	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);

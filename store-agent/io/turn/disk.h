@@ -1,5 +1,7 @@
-/* Tells the core about once a second how much room the data directory's file system has. Makes and
- * removes the ballast file DATA/ballast when the core asks for it (agent_disk.h). */
+/* Watches the free space of the data folder's file system, and manages the ballast file.
+ *
+ * About once a second, this module reports the free space to the core. It creates or removes
+ * DATA/ballast when the core asks for it. agent_disk.h has the rules. */
 #ifndef TRIB_STORE_DISK_H
 #define TRIB_STORE_DISK_H
 
@@ -16,20 +18,20 @@ struct store;
 struct disk {
 	ev_timer poll;
 	enum agent_ballast ballast;
-	bool is_full; /* a write found no room: the next poll tells the core */
-	bool is_told_full; /* the log says so already; until there is room again */
+	bool is_full; /* a write failed for lack of space; the next poll reports it */
+	bool is_told_full; /* that is logged already; until there is space again */
 	bool is_stat_failing;
 };
 
 /* Look for the ballast that belongs to this reserve; remove one of another size. */
 void disk_init(struct store *s, uint64_t reserve_bytes);
 
-/* Tell the core about the room now, and then every second. */
+/* Report the free space to the core now, and then every second. */
 void disk_start(struct store *s);
 void disk_stop(struct store *s);
 
-/* A write found the disk full: log it, and tell the core before the loop sleeps. `doing` names the
- * write in the log. */
+/* A write found the disk full: log it, and notify the core before the loop sleeps. `doing` names
+ * the write in the log. */
 void disk_saw_full(struct store *s, const char *doing);
 
 /* Effects of the core. */

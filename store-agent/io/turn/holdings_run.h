@@ -1,9 +1,12 @@
-/* Runs the shop's own commands, which no till sends: answers what HQ asks for, and returns value
- * that the keep rules don't let stay here.
+/* Runs the store's own commands, which no till sends.
+ *
+ * They answer HQ's recalls, return the value that the keep rules do not let stay here, and write
+ * what has expired. A row in the journal marks each pending answer ("question") and each account
+ * that may hold too much ("surplus"). A daily scan of all accounts finds the idle ones.
  *
  *   down messages ──> question ─┐
- *   entries ────────> surplus ──┼──> one command each ──> entry, and its row goes ──> HQ
- *   a day's look ───> (idle) ───┘
+ *   entries ────────> surplus ──┼──> one command each ──> entry, and its row is deleted ──> HQ
+ *   daily scan ─────> (idle) ───┘
  *
  * A row stays until its entry is written, so a crash in between neither loses nor doubles value. */
 #ifndef TRIB_STORE_HOLDINGS_RUN_H
@@ -33,11 +36,12 @@ void holdings_run_init(struct holdings_run *h);
 /* Run some of the commands in the turn's transaction. True: there are more, so do not sleep. */
 bool holdings_run_step(struct store *s);
 
-/* Call this once in a while. It has postponed commands tried again, and once a day looks for
- * accounts that nobody used for long: a bounded number per call; true: there are more. */
+/* Call this once in a while. It makes postponed commands run again. Once a day it scans the
+ * accounts for idle, surplus or expired value, a bounded number per call. True: the scan has more
+ * to do. */
 bool holdings_run_look(struct store *s);
 
-/* The rules changed, and so may what can stay here: look at all accounts again. */
+/* The rules have changed, so the keep rules may have too: scan all accounts again. */
 void holdings_run_rules_changed(struct holdings_run *h);
 
 #endif

@@ -16,8 +16,8 @@ struct loading {
 	int64_t wall_ms;
 };
 
-/* When the shop's clocks show that time. Where summer time begins or ends they may show it never or
- * twice; we then take the later instant, from which on they show no earlier time. */
+/* When the store's clocks show that time. Where summer time begins or ends they may show it never
+ * or twice; we then take the later instant, from which on they show no earlier time. */
 static int64_t instant_ms(int64_t local_s)
 {
 	int64_t ms = local_s * 1000;
@@ -83,8 +83,8 @@ static bool read_version(void *ctx, const struct position *at, const uint8_t *by
 	return true;
 }
 
-/* End the process if the shop has sold by this version, which it can't compile now. Memory is short
- * then, or the journal damaged. Headquarters would book no sale by an older version (G14). */
+/* End the process if the store has sold by this version, which it can't compile now. Memory is
+ * short then, or the journal damaged. HQ would book no sale by an older version (G14). */
 static void stop_if_in_use(struct journal *j, uint64_t version)
 {
 	struct position end;
@@ -100,7 +100,7 @@ static void stop_if_in_use(struct journal *j, uint64_t version)
 	exit(EXIT_FAILURE);
 }
 
-/* Takes v, which is older than all that c has. If there is no room, the newest set waits for a later
+/* Takes v, which is older than all that c has. If c is full, the newest set waits for a later
  * load. */
 static void put_first(struct rule_cache *c, const struct rule_version *v)
 {

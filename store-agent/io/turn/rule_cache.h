@@ -1,4 +1,4 @@
-/* The rule sets that are in force or will be, compiled for the core. */
+/* Loads the current and future rule sets from the journal, and compiles them for the core. */
 #ifndef TRIB_STORE_RULE_CACHE_H
 #define TRIB_STORE_RULE_CACHE_H
 
@@ -15,15 +15,16 @@ struct rule_cache { /* zero is empty */
 	uint64_t refused; /* the newest version that we should run but cannot; or 0 */
 };
 
-/* Fill ret with the journal's rule sets for wall_ms: the one in force, later ones, and the one before
- * if a clock that is set back a little would need it. A set that can't be compiled is left out whole.
- * Before headquarters' first set, the built-in rules are version 0. What `old` has compiled already
- * is moved out of it. */
+/* Fill ret with the journal's rule sets for wall_ms: the one in force, later ones, and the one
+ * before if a clock that is moved backwards a little would need it. A set that can't be compiled is
+ * left out whole. Before HQ's first set, the built-in rules are version 0. What `old` has compiled
+ * already is moved out of it. */
 void rule_cache_load(struct rule_cache *old, struct journal *j, int64_t wall_ms,
 		     struct rule_cache *ret);
 void rule_cache_finish(struct rule_cache *c);
 
-/* True if the clock was set back to before the start of all sets of c. It must be loaded again. */
+/* True if the clock was moved backwards to before the start of all sets of c. The caller must then
+ * load c again. */
 bool rule_cache_is_ahead(const struct rule_cache *c, int64_t wall_ms);
 
 #endif

@@ -1,4 +1,7 @@
-/* Connects the core with its journal and clocks: each event goes through store_step().
+/* Defines `struct store`, and connects the agent's core with its journal and clocks.
+ *
+ * Each event goes through store_step(), which adds the time to it, steps the core and runs the
+ * effects.
  *
  *   requests, messages ──> store_step ──> effects: journal writes ... held answers
  *                                                         │
@@ -23,8 +26,8 @@
 
 #define STORE_ERROR_BYTES 1024
 
-/* Journal's meta: the time of a message that HQ signed after the certificate, but by an earlier clock:
- * it was ahead when it signed that. */
+/* A key in the journal's table `meta`. Its value is the time of a message that HQ signed after the
+ * certificate, but dated before it. HQ's clock was then ahead when it signed the certificate. */
 #define STORE_SIGNED_MS "signed_ms"
 
 struct store {
@@ -43,7 +46,7 @@ struct store {
 	struct holdings_run holdings;
 	struct disk disk;
 	struct tally tally;
-	char unknown_zone[64]; /* the shop's time zone if this machine doesn't know it; or "" */
+	char unknown_zone[64]; /* the store's time zone if this machine doesn't know it; or "" */
 	struct uplink *uplink; /* these three are for the folders above; turn/ does not use them */
 	struct members *members;
 	struct api *api;
@@ -53,10 +56,10 @@ struct store {
  * event, we log that and return its error. */
 int store_step(struct store *s, struct agent_event *ev);
 
-/* Wall time: that of the box's clock or, while it is not believed, the one that dates entries. */
+/* Wall time: that of the host's clock or, while it is untrusted, the one that dates entries. */
 int64_t store_time_ms(const struct store *s);
 
-/* The relay's clock less ours. False: it has not told its clock. */
+/* The relay's clock minus ours. False: the relay has sent no clock, or a disputed one. */
 bool store_clock_offset(const struct store *s, int64_t *ret_ms);
 
 /* The moment's wall time, as agent_since_ms() has it. */
@@ -77,8 +80,8 @@ void store_load_rules(struct store *s);
 /* HQ's newest StoreSettings, for trib__v1__store_settings__free_unpacked(); NULL: none. */
 Trib__V1__StoreSettings *store_read_settings(struct store *s);
 
-/* Read HQ's StoreSettings from the journal: set the time zone, and give the core the cut-off and
- * the kinds of entries that HQ books. */
+/* Read HQ's StoreSettings from the journal: set the time zone, and give the core the cutoff and the
+ * kinds of entries that HQ books. */
 void store_load_settings(struct store *s);
 
 #endif

@@ -40,7 +40,8 @@ int turn_commit(struct store *s)
 	return r;
 }
 
-/* Tell the core first what became of HQ's messages: entries of the same turn may rest on them. */
+/* First report to the core what became of HQ's messages: entries of the same turn may rest on
+ * them. */
 static void end_down(struct store *s, bool is_committed)
 {
 	struct agent_event ev = { .kind = is_committed ? AGENT_EV_DOWN_COMMITTED :

@@ -42,7 +42,7 @@ static int apply_settings(struct store *s, uint64_t seq, const Trib__V1__StoreSe
 }
 
 /* When the rules take effect, by our clock: HQ's clock may show another time. Mostly that is at
- * once, and 0 says so: then they also stay in force if our clock is set back. */
+ * once, and 0 says so: then they also stay in force if our clock is moved backwards. */
 static int64_t effective_ms(struct store *s, const Trib__V1__DownMessage *m,
 			    const Trib__V1__RuleSet *r)
 {
@@ -164,7 +164,7 @@ static int apply_facts(struct store *s, uint64_t seq, const Trib__V1__AccountFac
 	r = journal_put_facts(s->journal, f, &is_known);
 	if (r == 0 && !is_known)
 		return keep_unread(seq, "facts_of_an_unknown_account");
-	s->holdings.has_surplus = true; /* less may stay if another shop is the home */
+	s->holdings.has_surplus = true; /* less may stay if another store is the home */
 	return r == 0 ? journal_look_again(s->journal, f->account.data, 0) : r;
 }
 

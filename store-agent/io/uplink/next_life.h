@@ -1,9 +1,12 @@
-/* Asks HQ for the next life, if the journal is old or copied, or only carries a branch (branch.h).
+/* Asks HQ for the host's next incarnation, if the host cannot continue its journal.
  *
- *   ask ──> HQ waits, or waits for a person ──> it has fenced this life ──> send, probe ──> certificate
+ * That is so if the journal was restored or cloned, or if it only carries a branch (branch.h).
  *
- * Such a box says no Hello, so it takes no twin's link. It only does so to send what continues HQ's
- * history. Every question is complete in itself, so either side may restart at any time. */
+ *   ask ──> HQ waits, maybe for an operator ──> HQ fences this one ──> send, probe ──> certificate
+ *
+ * A restored or cloned host sends no Hello, so that it does not take the link from the other host.
+ * It sends a Hello only to deliver entries that continue the journal that HQ has booked. Each
+ * request is complete in itself, so either side may restart at any time. */
 #ifndef TRIB_STORE_NEXT_LIFE_H
 #define TRIB_STORE_NEXT_LIFE_H
 
@@ -25,17 +28,18 @@ struct next_life {
 	bool is_complete; /* close the daemon, and open it again */
 };
 
-/* Start asking if the core says so. Call it after the start, and after each message of the relay. */
+/* Start asking HQ if the core needs the next incarnation. Call this after the start, and after each
+ * message of the relay. */
 void next_life_review(struct store *s);
 void next_life_close(struct store *s);
 
-/* A connection is up. False: say no Hello on it. */
+/* Call this when a connection is up. False: do not send a Hello on it. */
 bool next_life_linked(struct store *s);
 
-/* Whether HQ waits for the entries that continue its history. */
+/* Whether HQ waits for our entries that continue the journal that it has booked. */
 bool next_life_wants_rest(const struct store *s);
 
-/* False: HQ did not sign it for us. */
+/* Handle HQ's reply to our request. False: HQ did not sign the reply for this host. */
 bool next_life_on_reply(struct store *s, const Trib__V1__EnrollReply *m);
 
 #endif

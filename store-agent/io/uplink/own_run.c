@@ -118,7 +118,8 @@ bool own_run_on_twin(struct store *s, const Trib__V1__Twin *m)
 		stop(s);
 		(void)!journal_put_int(s->journal, "run_is_old", 1);
 		(void)!journal_commit(
-			s->journal); /* if the disk is full, the relay tells the next start again */
+			/* if the disk is full, the relay sends the proof again at the next start */
+			s->journal);
 	}
 	link_client_restart(u->client, "twin");
 	return true;

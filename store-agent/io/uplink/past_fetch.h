@@ -1,5 +1,7 @@
-/* Fetches the journals of earlier lives from HQ, one page at a time: see store-agent/core/past.h. What
- * to ask next follows from the journal alone, so the box goes on after a restart. */
+/* Runs the backfill: fetches the journals of earlier incarnations from HQ, one page at a time.
+ *
+ * store-agent/core/past.h has the design. The next request follows from the journal alone, so the
+ * backfill continues after a restart. */
 #ifndef TRIB_STORE_PAST_FETCH_H
 #define TRIB_STORE_PAST_FETCH_H
 
@@ -17,7 +19,8 @@ struct past_fetch {
 	struct past_span lacks; /* the entries that are to be fetched next */
 };
 
-/* Tell the core what the journal has. Does nothing in a shop's first life. */
+/* Report to the core what the journal has of the history. Does nothing in a store's first
+ * incarnation. */
 void past_fetch_open(struct store *s);
 void past_fetch_close(struct store *s);
 
@@ -30,7 +33,7 @@ bool past_fetch_take(struct store *s, const Trib__V1__Verdict *v);
 /* Ask for these entries, or for the index if there are none, as want number `id`. */
 void past_fetch_ask(struct store *s, uint64_t id, struct past_span span);
 
-/* "awaited", "fetching", "complete" or "disproved"; NULL in a shop's first life. */
+/* "awaited", "fetching", "complete" or "disproved"; NULL in a store's first incarnation. */
 const char *past_fetch_state(const struct store *s);
 
 #endif

@@ -40,8 +40,8 @@ static void add_doors(struct whereabouts *w, Trib__V1__Door *const *doors, size_
 	}
 }
 
-/* Read a Signed Place. False: HQ did not sign it for this box, or not for that question (if nonce
- * is not NULL). */
+/* Read a signed relay assignment. False: HQ did not sign it for this host, or not for that question
+ * (if nonce is not NULL). */
 static bool read_place(struct store *s, const void *bytes, size_t len, const uint8_t *nonce,
 		       struct whereabouts *ret)
 {
@@ -74,7 +74,8 @@ static bool is_elsewhere(const struct address *a, const char *endpoint, const ui
 	return strcmp(a->endpoint, endpoint) != 0 && memcmp(a->key, key, sizeof(a->key)) != 0;
 }
 
-/* If this fails, the next answer is written. After a restart the shop would only have to ask again. */
+/* If this fails, the next answer is written. After a restart the store would only have to ask
+ * again. */
 static void keep(struct store *s, const uint8_t *bytes, size_t len)
 {
 	struct place *p = &s->uplink->place;

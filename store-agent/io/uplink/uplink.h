@@ -1,4 +1,7 @@
-/* The link to the relay: makes its messages events of the core, and the core's effects messages. */
+/* Runs the store's link to its relay.
+ *
+ * This module verifies the relay's messages and turns them into events of the core. It also turns
+ * the core's effects into messages: Hello, batches, acks, heartbeats and wants. */
 #ifndef TRIB_STORE_UPLINK_H
 #define TRIB_STORE_UPLINK_H
 
@@ -49,8 +52,8 @@ struct uplink {
 	char refused[32]; /* the relay's last refusal since a Welcome, or "" */
 	uint32_t n_faults; /* links that we cut since the relay broke the protocol */
 	char contact[256]; /* whom to call about the limit, as HQ last said; or "" */
-	uint64_t quarantined; /* entries that headquarters could not book, as its last ack says */
-	int64_t relay_ms, hq_ms, database_ms; /* what these clocks showed then; 0: not told */
+	uint64_t quarantined; /* entries that HQ could not book, as its last ack says */
+	int64_t relay_ms, hq_ms, database_ms; /* what these clocks last showed; 0: not reported */
 	uint64_t clocks_at_ms; /* when that was, by our monotonic clock */
 };
 

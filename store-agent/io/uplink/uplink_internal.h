@@ -1,4 +1,6 @@
-/* What the files of the uplink share. */
+/* Declares the functions that the files of the uplink share, to connect, sign and send.
+ *
+ * The uplink's interface for the rest of the agent is uplink.h. */
 #ifndef TRIB_STORE_UPLINK_INTERNAL_H
 #define TRIB_STORE_UPLINK_INTERNAL_H
 
@@ -27,7 +29,8 @@ bool uplink_is_own(const struct store *s, const Trib__V1__Stream *stream, Trib__
 /* uplink_want.c: a want ended. False: it is not ours, or HQ did not sign its verdict. */
 bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w);
 
-/* For link_client_handler: decode and verify a message, then tell the core. ctx is the store. */
+/* For link_client_handler: decode and verify a message, then pass it to the core. ctx is the
+ * store. */
 void uplink_on_message(void *ctx, const uint8_t *data, size_t len);
 
 /* uplink_want.c: fill in who asks and when, then sign and send the want. */

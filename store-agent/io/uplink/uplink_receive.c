@@ -15,7 +15,7 @@ bool uplink_is_own(const struct store *s, const Trib__V1__Stream *stream, Trib__
 	       stream->incarnation == s->identity.agent.incarnation;
 }
 
-/* The relay broke the protocol: cut the link and connect anew. Our next heartbeat tells HQ how
+/* The relay broke the protocol: cut the link and connect anew. Our next heartbeat reports to HQ how
  * often that happened. */
 static void distrust(struct store *s, const char *why)
 {
@@ -52,8 +52,8 @@ static bool read_booked(struct store *s, const Trib__V1__Signed *signed_ack,
 	return true;
 }
 
-/* Note what the clocks above us show, and return what headquarters says of the relay's. An older
- * relay does not tell whether it has heard headquarters. */
+/* Note the clocks of relay, HQ and database, and return what HQ says of the relay's. An older relay
+ * does not report whether it has HQ's clock. */
 static enum agent_clock_check take_clocks(struct store *s, int64_t clock_ms, bool is_disputed,
 					  const Trib__V1__Clocks *above)
 {

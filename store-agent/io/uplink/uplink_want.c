@@ -163,7 +163,7 @@ static bool is_all_heard(const Trib__V1__AccountFacts *f)
 	return true;
 }
 
-/* Tell the core how a want ended. If a holder or HQ is out of reach, also name who holds the
+/* Report to the core how a want ended. If a holder or HQ is out of reach, also name who holds the
  * receipt, or most of the account. */
 static void tell_core(struct store *s, struct agent_event *ev, const Trib__V1__AccountFacts *f)
 {
@@ -215,7 +215,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		if (w->region != NULL && agent_is_asking(s->agent, w->want))
 			r = journal_put_holders(s->journal, w->region);
 	}
-	if (r < 0) /* the disk is full: the turn's end tells the tills */
+	if (r < 0) /* the disk is full: the turn's end refuses the requests */
 		s->is_turn_broken = true;
 	tell_core(s, &ev, v != NULL ? v->facts : w->region);
 	return true;
