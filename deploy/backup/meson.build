@@ -1,4 +1,4 @@
-# What the machine needs that keeps the backups of head office's database.
+# Files for the machine that keeps the backups of HQ's database.
 install_data('trib-backup', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 unit_dir = get_option('prefix') / 'lib/systemd/system'
 foreach name : ['trib-backup.service', 'trib-backup-tend.service']

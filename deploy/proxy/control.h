@@ -1,4 +1,6 @@
-/* The proxy's control socket: one command a line, one line of answer each.
+/* The proxy's control socket, through which tests and the demo change the proxy's mode.
+ *
+ * A client sends one command per line, and the proxy answers each command with one line:
  *
  *   mode pass | mode blackhole | mode reset | mode delay MS      ok mode=... links=...
  *   mode line KBIT MS LOSS                                      the same

@@ -1,4 +1,7 @@
-/* Bytes that wait to be sent in one direction: a ring, with the times from which they may leave. */
+/* Buffers the bytes of one direction of a proxied connection, until it is time to send them.
+ *
+ * The buffer is a ring of fixed size. Marks record the earliest time at which each range of bytes
+ * may be sent. This is how the proxy simulates a delay or a slow line. */
 #ifndef TRIB_PROXY_FLOW_H
 #define TRIB_PROXY_FLOW_H
 
@@ -31,10 +34,12 @@ int flow_init(struct flow *f) __attribute__((warn_unused_result));
 /* Also allowed on a zeroed flow. */
 void flow_finish(struct flow *f);
 
-/* Lend the free room as at most two pieces; returns how many, 0 when the ring is full. */
+/* Lend the free space as at most two pieces. Returns their number, which is 0 if the ring is
+ * full. */
 int flow_room(const struct flow *f, struct iovec ret_iov[2]);
 
-/* The first n bytes of the room were filled; they may leave from `due` on. */
+/* Record that the caller has filled the first n bytes of the free space. They may be sent from the
+ * time `due` on. */
 void flow_put(struct flow *f, size_t n, double due);
 
 /* Lend the bytes that may leave now as at most two pieces; returns how many. */

@@ -1,4 +1,7 @@
-/* One proxied connection: a client's end, the target's end, and the bytes between. */
+/* Forwards the bytes of one proxied TCP connection between a client and the target.
+ *
+ * A link has a socket for each of the two ends, and a buffer (flow.h) for each direction. The proxy
+ * (proxy.h) owns the links, and can slow each one down, hold it or reset it. */
 #ifndef TRIB_PROXY_LINK_H
 #define TRIB_PROXY_LINK_H
 
@@ -40,7 +43,7 @@ struct link_line {
 
 struct link;
 
-/* What the link tells its owner: that bytes have moved, and that it destroys itself next. */
+/* Callbacks to the link's owner: bytes have moved, or the link is about to destroy itself. */
 struct link_owner {
 	void (*on_moved)(struct link_owner *o, enum link_end from, size_t n);
 	void (*on_gone)(struct link_owner *o, struct link *l);
@@ -57,7 +60,7 @@ struct link {
 	ev_timer due[2]; /* when the flow's next bytes may leave */
 	struct flow flow[2]; /* by the end that it comes from */
 	bool has_ended[2]; /* this end sends no more */
-	bool is_shut[2]; /* and we have told the other end */
+	bool is_shut[2]; /* and we have passed that on to the other end */
 	struct link_line line;
 	double free_at[2]; /* when the line has sent all that was read, by the end that it comes from */
 	unsigned int n_packets[2];

@@ -1,4 +1,5 @@
-/* trib-proxy: a TCP proxy for one link of a chain, which tests and the demo cut, mend and slow. */
+/* trib-proxy: a TCP proxy for one link of a chain. Tests and the demo use it to break the link, to
+ * slow it down and to make it work again. */
 #include <errno.h>
 #include <ev.h>
 #include <getopt.h>

@@ -22,7 +22,7 @@ struct proxy {
 	struct proxy_status status;
 };
 
-#define RTO_S 0.2 /* how much later than after a round trip TCP sends a lost packet again */
+#define RTO_S 0.2 /* TCP resends a lost packet this long after its ack was due */
 
 static struct link_line line_of(const struct proxy *p)
 {

@@ -1,4 +1,7 @@
-/* A TCP proxy for one link, which can cut the link or slow it down. control.c sets its mode. */
+/* A TCP proxy that simulates network failures on one link of a chain.
+ *
+ * The proxy accepts connections and forwards each to one target. Its mode decides whether it
+ * passes, delays or blocks the bytes, or resets the connections. control.c sets the mode. */
 #ifndef TRIB_PROXY_PROXY_H
 #define TRIB_PROXY_PROXY_H
 

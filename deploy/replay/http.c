@@ -184,7 +184,7 @@ int http_call_init(struct http_call *c, struct http *h, long timeout_ms)
 	curl_easy_setopt(c->easy, CURLOPT_HEADERDATA, c);
 	curl_easy_setopt(c->easy, CURLOPT_TIMEOUT_MS, timeout_ms);
 	curl_easy_setopt(c->easy, CURLOPT_NOSIGNAL, 1L);
-	/* A till calls its own shop directly, so we ignore proxies that the environment names. */
+	/* A till calls its own store directly, so we ignore proxies that the environment names. */
 	curl_easy_setopt(c->easy, CURLOPT_PROXY, "");
 	return 0;
 }

@@ -1,5 +1,6 @@
-/* Many HTTP calls at once on the event loop. libcurl's multi interface makes them; libev watches
- * its sockets and its timer. */
+/* Makes many concurrent HTTP calls on the replay tool's event loop.
+ *
+ * libcurl's multi interface makes the calls, and libev watches libcurl's sockets and its timer. */
 #ifndef TRIB_REPLAY_HTTP_H
 #define TRIB_REPLAY_HTTP_H
 

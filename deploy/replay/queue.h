@@ -1,4 +1,6 @@
-/* The cards that wait for one shop: a binary heap with the lowest turn in front. */
+/* A priority queue of the cards whose next operation waits to be sent to one store.
+ *
+ * The queue is a binary heap. The card with the lowest `turn` is at the front. */
 #ifndef TRIB_REPLAY_QUEUE_H
 #define TRIB_REPLAY_QUEUE_H
 

@@ -1,4 +1,7 @@
-/* Counts what a replay did, shows its progress on stderr, and prints a summary as JSON. */
+/* Collects the statistics of a replay: counts of operations, and their latencies.
+ *
+ * During the replay, this module shows the progress on stderr. At the end it prints a summary as
+ * JSON. */
 #ifndef TRIB_REPLAY_REPORT_H
 #define TRIB_REPLAY_REPORT_H
 
@@ -18,7 +21,7 @@ struct refusals {
 enum latency_of {
 	LATENCY_ALL,
 	LATENCY_LOCAL,
-	LATENCY_FOREIGN, /* another shop holds the value or the receipt */
+	LATENCY_FOREIGN, /* another store holds the value or the receipt */
 	LATENCY_KINDS,
 };
 

@@ -25,7 +25,7 @@ const char *row_kind_name(enum row_kind kind)
 	return "?";
 }
 
-/* Double the room of an array when it is full. */
+/* Double the capacity of an array when it is full. */
 static int grow(void **array, size_t item_bytes, size_t n_needed, size_t *room)
 {
 	size_t more = *room == 0 ? 4096 : *room;
@@ -233,7 +233,7 @@ static void rows_sort(struct rows *r)
 	}
 }
 
-/* Find the shop of each refunded order. If it is not in the file, we assume the refund's shop. */
+/* Find the store of each refunded order. If it is not in the file, we assume the refund's store. */
 static void find_refunded(struct rows *r, uint32_t first)
 {
 	for (uint32_t i = first; i != ROW_NONE; i = r->rows[i].next) {

@@ -1,9 +1,9 @@
-/* The operations of a CSV file, each card's in order:
+/* Reads the CSV file with the operations to replay, and lists each card's operations in order.
  *
  *   order_no,store,card_no,at,kind(topup|spend|refund),amount[,of_order]
  *
- * The file is plain or gzip, with or without that first line. Operations are ordered by `at`; where
- * it is equal, they keep the file's order. */
+ * The file is plain text or gzip, and the header line above is optional. Operations are sorted by
+ * `at`. Operations with the same `at` keep the order that they have in the file. */
 #ifndef TRIB_REPLAY_ROWS_H
 #define TRIB_REPLAY_ROWS_H
 
@@ -31,7 +31,7 @@ struct row {
 	uint32_t card_no;
 	uint32_t of_order; /* of a refund */
 	uint32_t next; /* the card's next row, or ROW_NONE */
-	uint16_t shop; /* index into shops */
+	uint16_t shop; /* index into stores */
 	uint16_t of_shop; /* where of_order was */
 	uint8_t kind; /* enum row_kind */
 };
@@ -51,7 +51,7 @@ struct rows {
 };
 
 /* Read at most `limit` rows of the file; "-" is standard input. 0, or -1 after saying on stderr
- * what is wrong, and in which line. Borrows shops. */
+ * what is wrong, and in which line. Borrows stores. */
 int rows_load(struct rows *r, const char *path, uint32_t limit, const struct shops *shops)
 	__attribute__((warn_unused_result));
 

@@ -14,8 +14,8 @@
 #define BACKOFF_MAX_S 1.0
 #define RELOAD_EVERY_S 0.5
 
-/* What the tills know of a card. It waits in the queue of the shop of its next operation, or has
- * a call in flight. */
+/* What the tills know of a card. It waits in the queue of the store of its next operation, or has a
+ * call in flight. */
 struct progress {
 	uint32_t row; /* next operation, or ROW_NONE */
 	bool is_issued;
@@ -24,7 +24,7 @@ struct progress {
 	bool was_sent; /* this operation, at least once */
 	double failed_since; /* 0: this operation did not fail */
 	bool has_balance;
-	struct till_balance balance; /* as last told */
+	struct till_balance balance; /* from the last answer */
 };
 
 /*          a call got no answer            time is over: one call goes
@@ -39,7 +39,7 @@ enum counter_state {
 	COUNTER_PROBING,
 };
 
-/* A shop as its tills see it. */
+/* A store as its tills see it. */
 struct counter {
 	enum counter_state state;
 	struct queue waiting;
@@ -66,7 +66,7 @@ struct run {
 	struct report *report;
 	struct http *http;
 	struct progress *cards; /* by card */
-	struct counter *counters; /* by shop */
+	struct counter *counters; /* by store */
 	struct lane *lanes;
 	struct lane *idle;
 	uint32_t n_sent; /* operations */
@@ -94,8 +94,8 @@ static const struct row *row_of(const struct run *r, uint32_t card)
 	return &r->rows->rows[r->cards[card].row];
 }
 
-/* True if another shop has what the operation needs. The shop of a card's first operation holds its
- * money; the shop that sold has the receipt. */
+/* True if another store has what the operation needs. The store of a card's first operation holds
+ * its money; the store that sold has the receipt. */
 static bool is_foreign(const struct run *r, uint32_t card)
 {
 	const struct row *row = row_of(r, card);
@@ -105,7 +105,7 @@ static bool is_foreign(const struct run *r, uint32_t card)
 				     r->rows->rows[r->rows->cards[card].first].shop);
 }
 
-/* Let the card wait for the shop of its next operation. */
+/* Let the card wait for the store of its next operation. */
 static void run_enqueue(struct run *r, uint32_t card, uint32_t turn)
 {
 	if (queue_push(&r->counters[row_of(r, card)->shop].waiting, card, turn) < 0)
@@ -165,7 +165,7 @@ static void counter_close(struct run *r, struct counter *c)
 	ev_timer_stop(r->loop, &c->closed);
 	ev_timer_set(&c->closed, c->backoff_s, 0.);
 	ev_timer_start(r->loop, &c->closed);
-	/* The shop may have been started again with another URL or token. */
+	/* The store may have been started again with another URL or token. */
 	if (now - r->reloaded > RELOAD_EVERY_S) {
 		r->reloaded = now;
 		shops_reload(r->shops);
@@ -188,7 +188,7 @@ static bool counter_can_send(const struct counter *c)
 	       (c->state == COUNTER_CLOSED && !ev_is_active(&c->closed));
 }
 
-/* Of the shops that we may call now, the one whose front card has the lowest turn; or NULL. */
+/* Of the stores that we may call now, the one whose front card has the lowest turn; or NULL. */
 static struct counter *run_next_counter(const struct run *r)
 {
 	struct counter *best = NULL;
@@ -251,7 +251,7 @@ static bool run_is_due(struct run *r)
 	return false;
 }
 
-/* Send operations while there are idle lanes and shops to call. */
+/* Send operations while there are idle lanes and stores to call. */
 static void run_fill(struct run *r)
 {
 	while (r->idle != NULL) {

@@ -1,4 +1,8 @@
-/* The replay itself: which card's next operation is sent when, and what its answer means. */
+/* Runs a replay: acts as the tills of all stores, and sends the operations of rows.h.
+ *
+ * Each card has at most one call in flight, so its operations arrive in order. Different cards run
+ * concurrently. If a call gets no answer or a temporary refusal, the run repeats the call until
+ * `patience_s` has passed. */
 #ifndef TRIB_REPLAY_RUN_H
 #define TRIB_REPLAY_RUN_H
 
@@ -10,8 +14,8 @@
 #include "deploy/replay/shops.h"
 
 struct run_options {
-	unsigned int n_connections; /* calls in flight over all shops */
-	double patience_s; /* how long one operation, or a silent shop, is tried again */
+	unsigned int n_connections; /* calls in flight over all stores */
+	double patience_s; /* how long to retry one operation, or an unresponsive store */
 	double rate; /* operations started per second at most; 0: no limit */
 };
 
@@ -24,7 +28,8 @@ struct run *run_create(struct ev_loop *loop, const struct run_options *o, const 
 /* Start. Ends the loop when every operation has its answer or was given up. */
 void run_start(struct run *r);
 
-/* Write `card_no,principal,bonus,points` of each card as the tills were last told. 0, or -1. */
+/* Write `card_no,principal,bonus,points` of each card, from the last answer that the tills
+ * received. Returns 0, or -1. */
 int run_write_accounts(const struct run *r, FILE *to) __attribute__((warn_unused_result));
 
 void run_destroy(struct run *r);

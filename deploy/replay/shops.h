@@ -1,4 +1,6 @@
-/* The shops of a running chain, read from its chain.json: their URLs and their tills' tokens. */
+/* Reads the stores of a running chain from its `chain.json`.
+ *
+ * The replay tool needs each store's URL and the token of one lane, to call the store as a till. */
 #ifndef TRIB_REPLAY_SHOPS_H
 #define TRIB_REPLAY_SHOPS_H
 
@@ -27,7 +29,7 @@ void shops_reload(struct shops *s);
 
 void shops_finish(struct shops *s);
 
-/* Index of the shop, or -1. */
+/* Index of the store, or -1. */
 int shops_find(const struct shops *s, const char *code);
 
 #endif

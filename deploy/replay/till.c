@@ -96,7 +96,7 @@ void till_read(long status, const char *body, struct till_answer *ret_answer)
 		snprintf(a.code, sizeof(a.code), "http_%ld", status);
 	a.has_balance = read_balance(json, &a.balance);
 	a.verdict = judge(status, a.code);
-	/* An answer without whole JSON was cut off: it counts as none. */
+	/* An answer with incomplete JSON was truncated. It counts as no answer. */
 	if (a.verdict == TILL_DONE && json == NULL)
 		a.verdict = TILL_AGAIN;
 	json_decref(json);

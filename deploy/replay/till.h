@@ -1,4 +1,6 @@
-/* Turns an operation into a call to a shop's HTTP interface, and reads the answer. */
+/* Translates between the replay tool's operations and a store's HTTP API.
+ *
+ * It builds the request that a till would send for an operation, and classifies the answer. */
 #ifndef TRIB_REPLAY_TILL_H
 #define TRIB_REPLAY_TILL_H
 
