@@ -1,4 +1,4 @@
-/* Changes the numbers of an entry slightly, to test which wrong entries the fold refuses. */
+/* Mutates the numbers of an entry, to test that the fold rejects inconsistent entries. */
 #ifndef TRIB_TESTS_NUDGE_H
 #define TRIB_TESTS_NUDGE_H
 

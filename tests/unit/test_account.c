@@ -5,7 +5,7 @@
 
 static const uint8_t id[ACCOUNT_ID_BYTES] = "an account's id";
 
-/* An entry with room for eight effects. */
+/* An entry with space for eight effects. */
 struct built {
 	Trib__V1__Entry e;
 	Trib__V1__SliceEffect effects[8], *list[8];
@@ -37,7 +37,7 @@ static Trib__V1__SliceEffect *add(struct built *b, Trib__V1__Unit unit, int64_t 
 	return f;
 }
 
-/* Add a change of value of the lot that the shop's entry `seq` issued. By its terms, `issued` of
+/* Add a change of value of the lot that the store's entry `seq` issued. By its terms, `issued` of
  * principal and as much bonus were issued. */
 static Trib__V1__SliceEffect *add_value(struct built *b, uint64_t seq, int64_t principal,
 					int64_t bonus, int64_t issued)
@@ -291,7 +291,7 @@ static void the_balance_leaves_out_what_is_expired(void **state)
 	assert_int_equal(b.uses, 4);
 	assert_int_equal(b.points, 0);
 	account_balance(a, 20001, &b);
-	assert_int_equal(b.principal, 130); /* what was paid does not expire with its gift */
+	assert_int_equal(b.principal, 130); /* the principal does not expire with its bonus */
 	assert_int_equal(b.bonus, 3);
 }
 

@@ -1,4 +1,5 @@
-/* Worked money examples X1 to X6: who bears a gift that is spent in another shop than its issuer. */
+/* Worked money examples X1 to X6: who bears a bonus that is spent at a store other than its
+ * issuer. */
 #include "tests/unit/till_fixture.h"
 
 #define SELLER (SHOP_NODE + 1)
@@ -29,7 +30,7 @@ static void post(const struct shop *s, enum code code)
 	}
 }
 
-/* Issue P50000 B10000, and sell in another shop, when the rule is long gone. */
+/* Issue P50000 B10000, and sell in another store, when the rule is long gone. */
 static struct receipt sell(struct shop *s, uint32_t hq, uint32_t issuer, int64_t amount)
 {
 	static char id[] = "gift";

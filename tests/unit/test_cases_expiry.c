@@ -1,4 +1,4 @@
-/* Worked money examples E1 to E3: a gift expires, and what was paid stays. */
+/* Worked money examples E1 to E3: the bonus expires, and the principal stays. */
 #include "tests/unit/till_fixture.h"
 
 static char rule_id[] = "gift";
@@ -49,7 +49,7 @@ static void E2_after_a_sale_the_rest_of_the_gift_lapses(void **state)
 
 	assert_int_equal(shop_sell(s, 11000), CODE_OK);
 	check(s, 40000, 4000);
-	/* What lapsed was not used. */
+	/* Expired value does not count as used. */
 	assert_int_equal(shop_refund_top_up(s, &of, 39000), CODE_OK);
 	assert_int_equal(s->entry->refund_top_up->lapsed, 4000);
 }

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* The shop with one lot, number 1, of P50000 B10000. */
+/* The store with one lot, number 1, of P50000 B10000. */
 static struct shop *with_lot(void **state)
 {
 	struct shop *s = *state;

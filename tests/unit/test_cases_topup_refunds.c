@@ -29,7 +29,7 @@ static struct used use(struct shop *s, Trib__V1__Consumption how, int64_t used)
 }
 
 /* Check what is paid out after `used` was used, for each order of consumption; nothing of the lot
- * may be left. Then all goods come back: in the end the member has what he paid. */
+ * may be left. Then all goods come back: in the end the member has what they paid. */
 static void check(int64_t used, bool is_by_merchant, int64_t paid_out)
 {
 	for (int how = 1; how <= 3; how++) {

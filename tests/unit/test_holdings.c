@@ -1,4 +1,4 @@
-/* Tests holdings.h: value that moves from HQ's pool to a shop. */
+/* Tests holdings.h: value that moves from HQ's pool to a store. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +15,7 @@
 static uint8_t id[ACCOUNT_ID_BYTES] = { 7 };
 static uint8_t memory[256 * 1024];
 
-/* HQ's pool and a shop's account, with an arena for the entries that move value between them. */
+/* HQ's pool and a store's account, with an arena for the entries that move value between them. */
 struct pair {
 	struct account pool, shop;
 	struct arena arena;
@@ -45,7 +45,7 @@ static struct slice lot_of(uint64_t seq, int32_t expires, int64_t principal, int
 			       .bonus = bonus };
 }
 
-/* Take what is needed out of the pool by an entry of HQ, and put it into the shop by a grant.
+/* Take what is needed out of the pool by an entry of HQ, and put it into the store by a grant.
  * Returns the sum that was moved. */
 static int64_t give(struct pair *p, const struct holdings_need *need)
 {
@@ -160,7 +160,7 @@ static void what_expires_first_goes_first_or_last_as_asked(void **state)
 	assert_int_equal(holdings_choose(&p->pool, &need, moves, &n), 100);
 }
 
-/* H5: twice as many lots of one fen as one grant has room for, and then the real money. */
+/*   H5  twice as many lots of one fen as one grant can carry, and then the real money. */
 static void tiny_lots_do_not_hide_larger_ones(void **state)
 {
 	struct pair *p = start();
@@ -224,7 +224,7 @@ static void facts_tell_what_is_elsewhere_and_older_ones_nothing(void **state)
 	assert_int_equal(p->shop.elsewhere.principal, 701);
 	assert_string_equal(p->shop.home_store, "0101");
 
-	/* HQ's clock was ahead and has been set back. The down log's position then tells which
+	/* HQ's clock was ahead and has been corrected. The down log's position then shows which
 	 * facts are newer. */
 	f.has_down_seq = 1;
 	f.down_seq = 7;

@@ -5,7 +5,7 @@
 
 #define BARCODE INT64_C(690123456789)
 
-/* A shop whose rules set no limits, as those of older versions. */
+/* A store whose rules set no limits, as those of older versions. */
 static struct shop *start(void **state, enum account_member member)
 {
 	struct shop *s = *state;

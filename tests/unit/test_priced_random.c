@@ -1,7 +1,8 @@
-/* Random carts are sold by random rule sets, and come back in random pieces. The fixture prices each
- * entry again from its bytes, as headquarters does.
+/* Random carts are sold by random rule sets, and come back in random pieces. The fixture prices
+ * each entry again from its bytes, as HQ does.
  *
- * TRIB_TEST_CARTS says how many carts (default 3000), TRIB_TEST_SEED with which rule set to begin. */
+ * TRIB_TEST_CARTS says how many carts (default 3000), TRIB_TEST_SEED with which rule set to
+ * begin. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -139,7 +140,7 @@ static void check_lines(const Trib__V1__Sale *b)
 	assert_true(b->n_lines == 0 || by_points == b->paid_by_points);
 }
 
-/* The shop changes one number of its result. Headquarters must notice. */
+/* The store changes one number of its result. HQ must notice. */
 static void lie(struct shop *s)
 {
 	Trib__V1__Sale *b = s->entry->sale;

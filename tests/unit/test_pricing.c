@@ -18,7 +18,7 @@
 
 static const char *const words[] = { "a", "b", "c", "d", "e", "f", "g", "h" };
 
-/* A repeatable dice (splitmix64). */
+/* A repeatable prng (splitmix64). */
 static uint64_t throw_dice(uint64_t *state, uint64_t sides)
 {
 	uint64_t z = *state += UINT64_C(0x9e3779b97f4a7c15);

@@ -6,7 +6,7 @@
 static char charge[] = "charge", other[] = "other", gold[] = "gold", points[] = "points";
 static const int64_t steps[][2] = { { 50000, 10000 }, { 100000, 25000 } };
 
-/* The shop, with a top-up ladder in its rules. */
+/* The store, with a top-up ladder in its rules. */
 static struct shop *start(void **state)
 {
 	struct shop *s = *state;

@@ -222,7 +222,7 @@ static void what_is_elsewhere_is_told_from_what_is_nowhere(void **state)
 	assert_int_equal(s->facts.total, 11000);
 	assert_int_equal(s->facts.available_here, 5000);
 	assert_int_equal(shop_sell(s, 11001), CODE_INSUFFICIENT_HERE); /* the total may be old */
-	s->t.is_total_known = true; /* HQ told just now */
+	s->t.is_total_known = true; /* HQ has just reported the total */
 	assert_int_equal(shop_sell(s, 11001), CODE_INSUFFICIENT_BALANCE);
 	assert_int_equal(s->facts.need.amount, 6001);
 	s->t.is_total_known = false;

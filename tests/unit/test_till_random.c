@@ -229,7 +229,7 @@ static void refund_top_up(struct shop *s, struct followed *f)
 	const struct lot_story *lot = shop_story(s, id);
 	const struct lot_record *r = lot_records_find(s->records, s->n_records, id);
 	bool is_whole = lot->consumed[0] + lot->consumed[1] == 0 &&
-			(r == NULL || r->refunds == 0); /* an unused gift may have lapsed */
+			(r == NULL || r->refunds == 0); /* an unused bonus may have expired */
 	enum code c;
 
 	c = is_cancel ? shop_cancel_top_up(s, &f->of) :

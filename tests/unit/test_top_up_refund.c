@@ -75,7 +75,7 @@ static void goods_that_were_bought_come_off_what_is_paid_back(void **state)
 	assert_int_equal(s->entry->refund_top_up->points_clawed_back, 100);
 	assert_int_equal(shop_balance(s).points, 0);
 	assert_int_equal(s->clearing[TENDER_CASH], 12345);
-	/* The member pays for the 2057 of the gift that he used. */
+	/* The member pays for the 2057 of the bonus that they used. */
 	assert_int_equal(s->ledger[LEDGER_PROMOTION_COST][LEDGER_UNIT_MONEY], 0);
 }
 
@@ -193,7 +193,7 @@ static void a_top_up_whose_gift_expired_is_paid_back_whole(void **state)
 	assert_int_equal(s->clearing[TENDER_CASH], 0);
 }
 
-/* Put a slice of the top-up's lot into the account, as if another shop had returned it. */
+/* Put a slice of the top-up's lot into the account, as if another store had returned it. */
 static void put_rest(struct shop *s, const struct receipt *of, int64_t principal, int64_t bonus)
 {
 	const Trib__V1__SliceEffect *issued = of->entry->effects[0];
@@ -235,10 +235,11 @@ static void a_gift_that_lapses_out_of_reach_costs_the_customer_nothing(void **st
 	struct receipt of = top_up(s);
 	struct lot_record known = { .lot = of.entry->effects[0]->lot };
 
-	put_rest(s, &of, 25000, 5000); /* the other half is in a shop that is cut off */
+	put_rest(s, &of, 25000, 5000); /* the other half is in a store that is offline */
 	assert_int_equal(pays(s, &of, &known), 20000);
 	of.refunded = 20000;
-	known.lapsed += 5000; /* it writes off its part of the gift, and returns the rest */
+	/* that store writes off its part of the bonus, and returns the rest */
+	known.lapsed += 5000;
 	known.lapsed_gift += 5000;
 	put_rest(s, &of, 25000, 0);
 	assert_int_equal(pays(s, &of, &known), 30000);
@@ -267,7 +268,7 @@ static void another_top_up_s_lot_is_not_touched(void **state)
 	s->acc.id[0]++;
 	assert_int_equal(shop_refund_top_up(s, &other, 0), CODE_INTERNAL);
 	s->acc.id[0]--;
-	s->t.node = 205; /* only the shop that took the money has the lot */
+	s->t.node = 205; /* only the store that took the money has the lot */
 	assert_int_equal(shop_refund_top_up(s, &other, 0), CODE_INTERNAL);
 	s->t.node = SHOP_NODE;
 	assert_int_equal(shop_sell(s, 100), CODE_OK);

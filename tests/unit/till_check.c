@@ -89,7 +89,7 @@ static void tell_refund(struct shop *s, const Trib__V1__Refund *b, int64_t sign)
 	}
 }
 
-/* Tell what the refund issued; one that is undone takes it all off the card again. */
+/* Record what the refund issued. Undoing the refund takes all of that off the card again. */
 static void tell_credited(struct shop *s, const Trib__V1__Refund *b, int64_t sign, uint64_t seq)
 {
 	for (size_t i = 0; i < b->n_credited; i++)
@@ -234,7 +234,7 @@ static void check_lots(const struct shop *s)
 	}
 }
 
-/* Add the last entry's postings to the shop's ledger, and check F1. */
+/* Add the last entry's postings to the store's ledger, and check F1. */
 static void book(struct shop *s)
 {
 	int64_t debit[LEDGER_UNIT_USES + 1] = { 0 }, credit[LEDGER_UNIT_USES + 1] = { 0 };

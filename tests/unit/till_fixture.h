@@ -1,10 +1,14 @@
-/* A shop with one account, for tests. Each operation is decided, packed to bytes, unpacked again,
- * and folded into the account and into the books.
+/* Test fixture for the till's verbs: a store with one account.
  *
- * After every operation the fixture checks the account's invariants A1-A5 (account.h), that the
- * books balance (F1 of fold.h), that the books' principal, bonus and points are what the account
- * holds, and that every lot is conserved (issued - consumed - lapsed - refunded = held). A refusal
- * must have changed nothing (T1 of till.h).
+ * The fixture decides each operation, packs its entry into bytes and unpacks it again. It then
+ * folds the entry into the account and into the books.
+ *
+ * After every operation, the fixture checks that:
+ *   - the account's invariants A1 to A5 hold (account.h);
+ *   - the books balance (F1 of fold.h);
+ *   - the books have the same principal, bonus and points as the account;
+ *   - every lot is conserved: issued - consumed - expired - refunded = held;
+ *   - a refusal has changed nothing (T1 of till.h).
  *
  * Comments of these tests write P100 B20 for 100 fen of principal and 20 fen of bonus. */
 #ifndef TRIB_TESTS_TILL_FIXTURE_H
@@ -72,8 +76,8 @@ struct shop {
 	Trib__V1__LadderStep *step_lists[SHOP_MAX_RULES][SHOP_MAX_STEPS];
 };
 
-/* cmocka's setup and teardown; *state is a new struct shop on 2026-12-01, whose account holds
- * nothing. Rules: a point for each 100 fen, no gifts, bonus is spent pro rata, missing points
+/* cmocka's setup and teardown; *state is a new `struct shop` on 2026-12-01, whose account holds
+ * nothing. Rules: a point for each 100 fen, no bonus, bonus is spent pro rata, missing points
  * become debt, and the highest limits that there are. */
 int shop_setup(void **state);
 int shop_teardown(void **state);
@@ -81,7 +85,7 @@ int shop_teardown(void **state);
 /* Days since 1970-01-01. */
 int32_t day_of(int year, int month, int day);
 
-/* Set the shop's calendar day and business day. */
+/* Set the store's calendar day and business day. */
 void shop_set_day(struct shop *s, int32_t day);
 
 /* Add a top-up rule of n steps of (paid, bonus). */
@@ -97,14 +101,14 @@ enum code shop_top_up(struct shop *s, int64_t paid);
 enum code shop_sell(struct shop *s, int64_t amount); /* all stored value */
 enum code shop_sell_command(struct shop *s, const struct sale_command *cmd);
 
-/* The last operation's entry as a receipt, which is valid as long as the shop. */
+/* The last operation's entry as a receipt, which is valid as long as the store. */
 struct receipt shop_keep_receipt(struct shop *s);
 
 /* Refund `amount` of a sale (0: all that is left) and add it to of->refunded. */
 enum code shop_refund(struct shop *s, struct receipt *of, int64_t amount);
 enum code shop_refund_command(struct shop *s, struct receipt *of, const struct refund_command *cmd);
 
-/* Price the last entry again, as headquarters does. */
+/* Price the last entry again, as HQ does. */
 bool shop_reprices(struct shop *s, char ret_why[REPRICE_WHY_BYTES]);
 
 /* Refund a top-up; `amount` is what the till expects to be paid out, or 0. */
@@ -127,7 +131,7 @@ void assert_slice(const struct shop *s, uint64_t seq, int64_t principal, int64_t
 void assert_moved(const struct shop *s, int64_t principal, int64_t bonus);
 void assert_same_holdings(const struct account *x, const struct account *y);
 
-/* Number of the lot that the shop's entry `seq` issues. */
+/* Number of the lot that the store's entry `seq` issues. */
 int64_t shop_lot(uint64_t seq);
 
 /* ---- till_check.c ---- */

@@ -1,4 +1,7 @@
-/* Test fixture for wants.h: a table of wants at headquarters, with one account and its pool. */
+/* Test fixture for wants.h: HQ's wants core, with one account and its pool.
+ *
+ * A test gives events to the core, supplies what the database would return, and checks the
+ * effects. */
 #ifndef TRIB_TESTS_DESK_H
 #define TRIB_TESTS_DESK_H
 
@@ -26,7 +29,7 @@ struct desk {
 	struct wants_account account; /* the answer to the next READ */
 };
 
-/* cmocka's setup and teardown; *state is a struct desk. */
+/* cmocka's setup and teardown; *state is a `struct desk`. */
 int desk_set_up(void **state);
 int desk_tear_down(void **state);
 

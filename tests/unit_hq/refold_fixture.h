@@ -28,7 +28,7 @@ void entry_begin(Trib__V1__Entry *e, int32_t node, uint64_t seq);
 /* Principal that a node holds of the lot, as these cells say; 0 where there is no row. */
 int64_t held_of_lot(struct growing *cells, int32_t node);
 
-/* What headquarters owes for lots of store 1, in money. */
+/* What HQ owes for lots of store 1, in money. */
 const struct refold_liability *money_owed(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* Tests what a shop needs to change a card, also one whose box asks for what no till could. */
+/* Tests what a store needs to change a card, also one whose host asks for what no till could. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Tests what the relays' clocks together say of headquarters'. */
+/* Tests what the relays' clocks together say of HQ's. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -14,7 +14,7 @@
 #define ISSUER 101
 
 static struct revival all;
-static struct lot_record records[2]; /* what the shops are told */
+static struct lot_record records[2]; /* the records that HQ sends to the stores */
 static size_t n_records;
 static _Alignas(16) uint8_t memory[512 * 1024];
 static const uint8_t account[ACCOUNT_ID_BYTES] = { 7 };
@@ -86,7 +86,7 @@ static void principal_comes_back_and_gifts_do_not(void **state)
 	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), 0, -5000);
 	assert_int_equal(revived(), 0);
 	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), -30000, 0);
-	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), -1000, 0); /* in another shop */
+	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), -1000, 0); /* in another store */
 	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(2), -200, 0);
 	assert_int_equal(revived(), 31200);
 }
@@ -107,7 +107,7 @@ static void what_came_back_no_longer_counts_as_lapsed(void **state)
 	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), -30000, -5000);
 	add(TRIB__V1__ENTRY__BODY_REVIVED, lot_credit(lot(1)), 30000, 0);
 	assert_int_equal(n_records, 1);
-	assert_int_equal(records[0].lapsed, 5000); /* the gift */
+	assert_int_equal(records[0].lapsed, 5000); /* the bonus */
 	assert_int_equal(records[0].lapsed_gift, 5000);
 }
 

@@ -1,4 +1,5 @@
-/* Tiers: what HQ decides from a history, and what a shop makes of its own entries and of HQ's word. */
+/* Tests tiers: what HQ decides from an account's history, and what a store derives from its own
+ * entries and from HQ's decision. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -50,7 +51,7 @@ static void without_days_one_top_up_must_be_enough(void **state)
 
 	(void)state;
 	expect(&two, 10, "", TIER_FOR_EVER);
-	expect(&one, 9, "vip", 375); /* a shop further east */
+	expect(&one, 9, "vip", 375); /* a store further east */
 	expect(&one, 375, "vip", 375);
 	expect(&one, 376, "", TIER_FOR_EVER);
 	assert_string_equal(tiers_decide(NULL, &one, 10).tier, "");
@@ -130,7 +131,7 @@ static void a_decision_holds_on_all_days_that_it_names(void **state)
 	}
 }
 
-/* ---- in a shop ---- */
+/* ---- in a store ---- */
 
 static struct account account;
 

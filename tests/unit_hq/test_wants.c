@@ -1,4 +1,4 @@
-/* Tests wants.h: stores that ask headquarters for value, and stores that misbehave. */
+/* Tests wants.h: stores that ask HQ for value, and stores that misbehave. */
 #include "tests/unit_hq/desk.h"
 
 /* ---- value ---- */
@@ -255,7 +255,7 @@ static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
 	ask(d, a);
 	read_it(d);
 	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
-	ask(d, value(1, 8, 100)); /* that the shop says it has checked the PIN is not enough */
+	ask(d, value(1, 8, 100)); /* that the store says it has checked the PIN is not enough */
 	read_it(d);
 	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
 	a.id = 9;

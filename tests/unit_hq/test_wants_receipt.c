@@ -1,4 +1,4 @@
-/* Tests wants.h: stores that ask headquarters for receipts, each of which is in one place. */
+/* Tests wants.h: stores that ask HQ for receipts. Each receipt has one holder at a time. */
 #include "tests/unit_hq/desk.h"
 
 static void ask_receipt(struct desk *d, uint32_t stream, uint64_t id)

@@ -1,4 +1,4 @@
-/* Test fixture for ingest.h: an ingest with three stores, and batches of entries for it. */
+/* Test fixture for ingest.h: an ingest core with three stores, and helpers that build batches. */
 #ifndef TRIB_TESTS_INGEST_FIXTURE_H
 #define TRIB_TESTS_INGEST_FIXTURE_H
 

@@ -250,7 +250,7 @@ static void a_lost_connection_changes_nothing(void **state)
 	assert_int_equal(book(f), 1);
 }
 
-/* After the queue was dropped, another entry may come first. It must not be quarantined in place of
+/* After the queue was dropped, another entry may come first. It must not be quarantined instead of
  * the one that the database refused. */
 static void a_dropped_queue_forgets_the_culprit(void **state)
 {

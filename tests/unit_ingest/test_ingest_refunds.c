@@ -231,7 +231,8 @@ static void assert_refused(struct fixture *f, struct draft *d, const char *reaso
 	book(f);
 }
 
-/* Only the database knows which store has the receipt: the group tells it which store refunds. */
+/* Only the database knows which store has the receipt, so the group names the store that
+ * refunds. */
 static void a_refund_elsewhere_names_who_refunds(void **state)
 {
 	struct fixture *f = *state;

@@ -1,4 +1,6 @@
-/* Test fixture for envelope.h: a valid message of each kind, which the tests then make invalid. */
+/* Test fixture for envelope.h: a valid sample message of each kind.
+ *
+ * A test changes a sample to make it invalid, and checks that the reader rejects it. */
 #ifndef TRIB_TESTS_ENVELOPE_SAMPLES_H
 #define TRIB_TESTS_ENVELOPE_SAMPLES_H
 

@@ -1,5 +1,6 @@
-/* Test fixture for http_server.h: a server and its clients in one thread. Each step of a client
- * runs the event loop for a moment. */
+/* Test fixture for http_server.h: a server and its clients in one thread.
+ *
+ * Each step of a client runs the event loop for a moment, so that the server can respond. */
 #ifndef TRIB_TEST_HTTP_FIXTURE_H
 #define TRIB_TEST_HTTP_FIXTURE_H
 

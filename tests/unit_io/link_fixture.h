@@ -1,4 +1,6 @@
-/* Test fixture for link.h: a server (host) that knows some keys, and clients (guests). */
+/* Test fixture for link.h: a server that admits a list of keys, and its clients.
+ *
+ * The server is a `struct host`, and each client is a `struct guest`. All run on one event loop. */
 #ifndef TRIB_TESTS_LINK_FIXTURE_H
 #define TRIB_TESTS_LINK_FIXTURE_H
 

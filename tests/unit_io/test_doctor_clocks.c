@@ -36,12 +36,12 @@ static void examine(const struct doctor_clock *list, size_t n, char ret[512])
 	json_decref(findings);
 }
 
-/* Each clock alone is wrong, as the box, the relay and headquarters see it. */
+/* Each clock alone is wrong, as the host, the relay and HQ see it. */
 static void the_one_wrong_clock_is_named(void **state)
 {
 	static const struct {
 		int64_t store, relay, hq, database; /* what they show, less the right time */
-		const char *found[3]; /* by the store, the relay and headquarters */
+		const char *found[3]; /* by the store, the relay and HQ */
 	} rows[] = {
 		{ 2000,
 		  0,
@@ -71,7 +71,7 @@ static void the_one_wrong_clock_is_named(void **state)
 		  { "clock_ok 0 slow ok; clock_database_off 31536000000 fast warning",
 		    "clock_ok 0 slow ok; clock_database_off 31536000000 fast warning",
 		    "clock_ok 0 slow ok; clock_database_off 31536000000 fast warning" } },
-		/* headquarters and PostgreSQL are one machine: its clock does not count twice */
+		/* HQ and PostgreSQL are one machine: its clock does not count twice */
 		{ 0,
 		  0,
 		  -YEAR,
@@ -119,7 +119,7 @@ static void of_two_clocks_nobody_can_tell(void **state)
 	assert_string_equal(found, "clock_alone 0 - ok");
 }
 
-/* After a power cut the boxes of a town come back with empty batteries. */
+/* After a power cut the hosts of a town come back with empty batteries. */
 static void many_wrong_shops_have_one_vote(void **state)
 {
 	const struct doctor_clock list[] = { { HQ, "", 0 },

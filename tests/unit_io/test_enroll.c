@@ -1,4 +1,4 @@
-/* Tests enroll.h: the code that people type, a box's request, and headquarters' reply. */
+/* Tests enroll.h: the code that users type, a host's request, and HQ's reply. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -178,7 +178,7 @@ static void requests_at_work_never_make_room(void **state)
 	send_text(body, "POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{");
 	turn(f, 0.02);
 	assert_int_equal(f->n_pending, 1);
-	a = accepted(f); /* in the place of `idle` */
+	a = accepted(f); /* replaces `idle` */
 	expect_closed(f, idle);
 	send_text(a, GET("/slow"));
 	turn(f, 0.02);

@@ -36,7 +36,7 @@ static void taken_port_is_told(void **state)
 	stop(f);
 }
 
-/* Tills in a shop's network may have IPv4 addresses only. */
+/* Tills in a store's network may have IPv4 addresses only. */
 static void any_ipv6_address_of_a_lan_serves_ipv4(void **state)
 {
 	const struct http_server_options lan = { .host = "::", .awaits_address = true };
@@ -164,7 +164,8 @@ static void served_sockets_and_other_files_are_left_alone(void **state)
 	send_text(fd, GET("/a"));
 	expect_status(receive(f, fd), 201);
 	close(fd);
-	/* If somebody puts another file in the socket's place, the server must not remove it. */
+	/* If another process replaces the socket by a different file, the server must not remove
+	 * that file. */
 	assert_int_equal(unlink(path), 0);
 	fd = open(path, O_CREAT | O_WRONLY, 0600);
 	assert_true(fd >= 0);

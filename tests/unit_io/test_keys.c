@@ -162,7 +162,7 @@ static void damaged_key_file_is_refused(void **state)
 	damaged[len] = 'x';
 	spill(damaged, len + 1);
 	assert_int_equal(node_keys_load(dir, &k, why), ERR_INVALID);
-	assert_null(strstr(why, "ed25519")); /* the error never tells the content */
+	assert_null(strstr(why, "ed25519")); /* the error never reveals the content */
 	assert_memory_equal(&k, &untouched, sizeof(k));
 	sodium_memzero(text, sizeof(text));
 }

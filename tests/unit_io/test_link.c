@@ -211,7 +211,7 @@ static void enrolment_socket_takes_any_key_and_little(void **state)
 	run_until(&h.n_messages, 1);
 	assert_string_equal(h.last_user, "any");
 	guest_say(&b, "me too");
-	run_until(&h.n_messages, 2); /* b does not replace a: both are strangers */
+	run_until(&h.n_messages, 2); /* b does not replace a: both are unauthenticated clients */
 	assert_int_equal(link_server_send(h.server, "any", "x", 1), ERR_NOT_FOUND);
 	assert_int_equal(link_server_send_to(h.server, &h.last_route, "x", 1), 0);
 	run_until(&b.n_messages, 1);
@@ -242,7 +242,7 @@ static void full_table_of_peers_refuses_for_now(void **state)
 	run_until(&b.n_up, 1);
 	guest_say(&b, "in");
 	run_until(&h.n_messages, 1);
-	guest_say(&a, "out"); /* its place is taken by s2 */
+	guest_say(&a, "out"); /* s2 has replaced it */
 	run_until_u64(&link_server_stats(h.server)->dropped_forgotten, 1);
 	assert_int_equal(h.n_messages, 1);
 	link_client_destroy(a.client, 0);

@@ -1,5 +1,5 @@
-/* Tests the layer before SQLite's log with SQLite itself, on real files. SQLite's own VFS beside it
- * tells what has to be in them. */
+/* Tests the VFS layer for SQLite's write-ahead log, with SQLite itself and real files. SQLite's own
+ * VFS serves as the reference for what the files must contain. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>

@@ -213,7 +213,7 @@ void simple(struct fixture *f, enum relay_event_kind kind, int32_t node, uint64_
 {
 	struct relay_event ev = { .kind = kind, .node = node, .incarnation = 1 };
 
-	ev.seq = value; /* in the union, credit.total is at the same place */
+	ev.seq = value; /* in the union, credit.total has the same offset */
 	step(f, ev);
 }
 

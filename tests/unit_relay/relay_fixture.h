@@ -1,7 +1,8 @@
-/* A relay core with made-up journals of stores and HQ's down logs, and a log of its effects.
+/* Test fixture for the relay's core: generated journals and down logs, and a log of the effects.
  *
- * An item is eight bytes that name its node and seq, and a stream's heads follow from its seed, so
- * every batch can be made again. The fixture answers each SEND with `send_items` items. */
+ * An item is eight bytes that contain its node and seq, and a stream's heads follow from its seed.
+ * So the fixture can build any batch again without a spool. It answers each SEND effect with
+ * `send_items` items. */
 #ifndef TRIB_TESTS_RELAY_FIXTURE_H
 #define TRIB_TESTS_RELAY_FIXTURE_H
 

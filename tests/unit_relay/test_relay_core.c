@@ -379,7 +379,7 @@ static void down_message_is_durable_before_it_goes_on(void **state)
 	tick(f, 20);
 	assert_int_equal(find(f, RELAY_DO_ACK, 1)->stage, TRIB__V1__STAGE__APPLIED);
 	f->now_ms += 20;
-	simple(f, RELAY_STORE_ACK, 1, 9); /* never sent, so HQ is not told */
+	simple(f, RELAY_STORE_ACK, 1, 9); /* never sent, so the relay does not forward the ack */
 	assert_null(find(f, RELAY_DO_ACK, 1));
 }
 
@@ -479,7 +479,7 @@ static void rolled_back_store_alarms(void **state)
 	ev.hello = (struct relay_hello){ .window_bytes = 4096, .journal_seq = 12 };
 	step(f, ev);
 	assert_true(has_alarm(f, RELAY_ALARM_STORE_BEHIND));
-	assert_int_equal(find(f, RELAY_DO_WELCOME, 1)->at.seq, 20); /* this tells the store */
+	assert_int_equal(find(f, RELAY_DO_WELCOME, 1)->at.seq, 20); /* this notifies the store */
 }
 
 int main(void)

@@ -92,7 +92,7 @@ static void few_entries_go_before_backlogs(void **state)
 		for (int turns = 0; turns < 2 && count(f, RELAY_DO_SEND, node) == 0; turns++) {
 			step(f, (struct relay_event){ .kind = RELAY_HQ_CREDIT,
 						      .credit.total = granted });
-			granted += 1000; /* room for one batch */
+			granted += 1000; /* enough for one batch */
 			n_backlog += count(f, RELAY_DO_SEND, node) == 0;
 		}
 		assert_int_equal(count(f, RELAY_DO_SEND, node), 1);

@@ -47,7 +47,7 @@ static void requests_are_limited_by_rate_and_number(void **state)
 	unsigned n = 0;
 
 	(void)state;
-	tickets_init(&t, UINT64_MAX - 3); /* numbers wrap past 0 */
+	tickets_init(&t, UINT64_MAX - 3); /* numbers wrap through 0 */
 	while (tickets_open(&t, now, route, &no) == 0) {
 		assert_int_not_equal(no, 0);
 		n++;

@@ -1,4 +1,4 @@
-/* Tests run numbers, and which of two boxes gets the link. */
+/* Tests run numbers, and which of two hosts gets the link. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* A shop whose calendar the test controls. */
+/* Test fixture for business days: a store whose calendar the test controls. */
 #ifndef TRIB_TEST_DAYS_H
 #define TRIB_TEST_DAYS_H
 

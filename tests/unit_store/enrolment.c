@@ -42,7 +42,8 @@ void enrolment_make(const char *dir, const char *code, int32_t node, const char 
 	c.region = 1;
 	c.sign_key = bytes(keys.sign_pub, sizeof(keys.sign_pub));
 	c.curve_key = bytes(keys.curve_pub, sizeof(keys.curve_pub));
-	c.issued_ms = INT64_C(1600000000000); /* 2020: a clock that says less is not believed */
+	/* 2020: the agent rejects a clock that shows an earlier time */
+	c.issued_ms = INT64_C(1600000000000);
 	len = trib__v1__certificate__pack(&c, payload);
 	assert(len <= sizeof(payload));
 	r = sign_payload(&a, SIGN_DOMAIN_CERT, payload, len, ret->hq_secret, &g.certificate);

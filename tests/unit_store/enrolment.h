@@ -1,4 +1,6 @@
-/* An enrolled store without an HQ: what a test needs to open a journal or to start an agent. */
+/* Test fixture that writes the files of an enrolled store, without a running HQ.
+ *
+ * A test needs these files to open a journal or to start an agent. */
 #ifndef TRIB_TEST_ENROLMENT_H
 #define TRIB_TEST_ENROLMENT_H
 

@@ -1,5 +1,7 @@
-/* A shop for tests: the agent's core with a real journal in a scratch folder. The test controls the
- * time, and there is no network. */
+/* Test fixture for the agent: its core, with a real journal in a temporary folder.
+ *
+ * The test controls the time. There is no network, so the test supplies the link's events
+ * itself. */
 #ifndef TRIB_TEST_SHOP_H
 #define TRIB_TEST_SHOP_H
 
@@ -58,7 +60,7 @@ struct shop {
 	int64_t wall_ms;
 	int32_t utc_offset_min;
 	uint32_t next_request;
-	struct agent_claim kept_booked, kept_proof; /* what the next start is told */
+	struct agent_claim kept_booked, kept_proof; /* passed to the core at the next start */
 	struct shop_answer answers[SHOP_MAX_ANSWERS];
 	const struct journal_loaded *loaded;
 	const struct agent_command *summed; /* the last command with a day to sum, or NULL */
@@ -77,7 +79,7 @@ struct shop {
 	uint64_t disk_reserve_bytes; /* for the next start */
 };
 
-/* Group setup and teardown for cmocka: *state is the shop. */
+/* Group setup and teardown for cmocka: *state is the store. */
 int shop_setup(void **state);
 int shop_teardown(void **state);
 

@@ -332,7 +332,7 @@ static void kinds_that_hq_does_not_book_are_not_written(void **state)
 	c = cancel(s, "o1", AGENT_VERB_SALE);
 	assert_int_equal(shop_do(s, &c)->code, CODE_NO_RULE);
 	c = shop_open(s, "4002");
-	c.open.has_pin = true; /* HQ could not be told of wrong PINs */
+	c.open.has_pin = true; /* the store could not report wrong PINs to this HQ */
 	assert_int_equal(shop_do(s, &c)->code, CODE_NO_RULE);
 	c = shop_sale(s, "o1", "4001", 100);
 	assert_true(shop_do(s, &c)->is_append);

@@ -1,4 +1,5 @@
-/* Tests which readings of the box's clock are believed, and how entries are dated if none is. */
+/* Tests which readings of the host's clock the agent accepts, and how it dates entries if it
+ * accepts none. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -12,7 +13,7 @@
 #define T0 INT64_C(1800000000000) /* time of the last entry; if there is none, now */
 #define NOW 1000000u /* monotonic */
 #define NONE INT64_MIN
-#define SIGNED (-100 * DAY) /* headquarters signed the certificate */
+#define SIGNED (-100 * DAY) /* HQ signed the certificate */
 
 /* All times count from T0. `passed` is the monotonic time since the start. */
 static void readings_follow_the_table(void **state)
@@ -144,7 +145,8 @@ static void after_a_wrong_minute_offline_today_is_today_again(void **state)
 
 	agent_clock_init(&c, 0, true, T0, NOW);
 	write_entry(&c, T0 + HOUR, NOW);
-	write_entry(&c, T0 + 3 * DAY, NOW + MIN); /* believed: who knows how long the shop rested */
+	/* accepted: the store may have been idle for that long */
+	write_entry(&c, T0 + 3 * DAY, NOW + MIN);
 	assert_int_equal(c.entry.wall_ms, T0 + 3 * DAY);
 	agent_clock_judge(&c, T0 + HOUR + 2 * MIN, NOW + 2 * MIN);
 	assert_int_equal(c.level, 0);
@@ -164,7 +166,8 @@ static void a_moment_of_connection_tells_the_time_until_the_box_is_switched_off(
 
 	agent_clock_init(&c, T0, false, 0, NOW);
 	agent_clock_welcome(&c, T0 + HOUR, AGENT_CLOCK_AGREED, NOW);
-	agent_clock_judge(&c, 0, NOW + 30 * DAY); /* dead battery; nobody was heard since */
+	/* dead battery; no peer has sent the time since */
+	agent_clock_judge(&c, 0, NOW + 30 * DAY);
 	assert_int_equal(c.level, 0);
 	assert_int_equal(agent_clock_time(&c, 0, NOW + 30 * DAY), T0 + HOUR + 30 * DAY);
 	assert_false(agent_clock_is_confirmed(&c));
@@ -298,7 +301,7 @@ static void a_relay_that_headquarters_does_not_vouch_for_follows_the_table(void 
 	static const struct {
 		const char *what;
 		bool is_disputed; /* else unchecked */
-		int64_t agreed, relay, wall, time; /* time NONE: the shop does not sell */
+		int64_t agreed, relay, wall, time; /* time NONE: the store does not sell */
 		bool is_confirmed;
 	} rows[] = {
 		{ "the box is right", true, NONE, DAY, HOUR, HOUR, false },

@@ -1,4 +1,4 @@
-/* Tests to which business day an entry belongs, also when the box's clock is wrong. */
+/* Tests to which business day an entry belongs, also when the host's clock is wrong. */
 #include "tests/unit_store/days.h"
 
 static void a_day_begins_at_the_cutoff(void **state)
@@ -34,7 +34,7 @@ static void a_day_stays_begun_where_the_clock_is_set_back_a_little(void **state)
 
 	days_set_clock(s, TODAY, 3); /* after midnight */
 	shop_fill(s, "4001", 1000);
-	days_set_clock(s, TODAY, -1); /* set back by 4 minutes */
+	days_set_clock(s, TODAY, -1); /* the clock goes back by 4 minutes */
 	(void)days_sell(s, "o1", 1);
 	assert_int_equal(s->entry_business_day, TODAY);
 	(void)days_close(s, TODAY);
@@ -58,7 +58,7 @@ static void closing_early_does_not_run_ahead_of_the_clock(void **state)
 	assert_int_equal(shop_do_close(s, &c)->code, CODE_BAD_VALUE);
 }
 
-/* Let the box's clock show another time, though no time passes. */
+/* Let the host's clock show another time, though no time passes. */
 static void jump_days(struct shop *s, int days)
 {
 	s->wall_ms += days * INT64_C(86400000);

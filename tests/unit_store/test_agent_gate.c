@@ -1,4 +1,4 @@
-/* Tests what the box still does when its disk is nearly full, or its clock is not believed. */
+/* Tests what the host still does when its disk is nearly full, or the agent rejects its clock. */
 #include <string.h>
 
 #include "store-agent/core/agent_internal.h"
@@ -42,7 +42,7 @@ static void welcome(struct shop *s, int64_t clock_ms)
 	assert_int_equal(shop_step(s, &ev), 0);
 }
 
-/* Set the box's clock so far ahead of its last entry that this level follows. */
+/* Set the host's clock so far ahead of its last entry that the clock gets this level. */
 static void set_clock(struct shop *s, unsigned level)
 {
 	static const int64_t ahead[] = { 0, 7 * DAY + HOUR, 30 * DAY };

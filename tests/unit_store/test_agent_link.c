@@ -1,4 +1,4 @@
-/* Tests the core's side of the link: what it sends, whose acks it believes, and the down log. */
+/* Tests the core's side of the link: what it sends, whose acks it accepts, and the down log. */
 #include <string.h>
 
 #include "tests/unit_store/shop.h"
@@ -95,7 +95,7 @@ static void a_relay_that_is_ahead_gets_nothing(void **state)
 	assert_false(agent_is_online(s->agent, s->now_ms));
 	assert_string_equal(agent_mode(s->agent), "degraded");
 	assert_int_equal(s->agent->relayed_seq, 0);
-	c = shop_sale(s, "o1", "4001", 100); /* HQ did not sign that: the shop goes on */
+	c = shop_sale(s, "o1", "4001", 100); /* HQ did not sign that: the store goes on */
 	assert_true(shop_do(s, &c)->is_append);
 }
 
@@ -112,7 +112,7 @@ static void a_relay_with_another_history_gets_nothing(void **state)
 	assert_int_equal(shop_effect(s, AGENT_DO_ALARM)->alarm.what, AGENT_ALARM_RELAY_FORK);
 	assert_int_equal(s->agent->link, AGENT_LINK_HALTED);
 	assert_int_equal(shop_step(s, &lost), 0);
-	shop_go_online(s); /* another relay, or the same one mended */
+	shop_go_online(s); /* another relay, or the same one after a fix */
 	assert_string_equal(agent_mode(s->agent), "normal");
 }
 
@@ -182,7 +182,7 @@ static void an_ack_of_another_history_stops_all_writing(void **state)
 	assert_int_equal(shop_step(s, &ev), 0); /* the same again: no second alarm */
 	assert_null(shop_effect(s, AGENT_DO_ALARM));
 	assert_int_equal(shop_step(s, &lost), 0);
-	shop_link_up(s); /* to a relay that does not tell of it */
+	shop_link_up(s); /* to a relay that does not report it */
 	ev = shop_welcome(s, 0);
 	assert_int_equal(shop_step(s, &ev), 0);
 	assert_int_equal(s->agent->link, AGENT_LINK_HALTED);
@@ -359,7 +359,7 @@ static void chatter_without_hqs_signature_is_a_stall(void **state)
 	assert_int_equal(chat(s, 59000), 0);
 	assert_string_equal(agent_mode(s->agent), "normal");
 	assert_true(agent_is_online(s->agent, s->now_ms));
-	assert_int_equal(chat(s, 300000), 1); /* told once */
+	assert_int_equal(chat(s, 300000), 1); /* reported once */
 	assert_true(agent_is_linked(s->agent, s->now_ms));
 	assert_false(agent_is_online(s->agent, s->now_ms));
 	assert_true(s->agent->uplink_since.wall_ms < s->wall_ms - 230000);

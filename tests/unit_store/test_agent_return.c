@@ -1,4 +1,4 @@
-/* Tests how value leaves a shop: by the keep rule, when it is idle, and by a recall. */
+/* Tests how value leaves a store: by the keep rule, when it is idle, and by a recall. */
 #include <string.h>
 
 #include "common/core/holdings.h"
@@ -6,7 +6,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit_store/gift.h"
 
-/* Case H1, on the shop's side. */
+/* Case H1, on the store's side. */
 static void what_passes_the_keep_rule_goes_back_when_it_is_booked(void **state)
 {
 	struct shop *s = *state;
@@ -33,8 +33,8 @@ static void what_passes_the_keep_rule_goes_back_when_it_is_booked(void **state)
 	assert_false(journal_next_surplus(s->journal, first, &x));
 }
 
-/* Let HQ tell what its pool has, as of our entry booked_seq. Returns what the shop then takes to be
- * elsewhere. */
+/* Let HQ report what its pool has, as of our entry booked_seq. Returns the amount that the store
+ * then counts as held elsewhere. */
 static int64_t learn(struct shop *s, const uint8_t *account, uint64_t booked_seq, int64_t pool)
 {
 	Trib__V1__AccountFacts f = TRIB__V1__ACCOUNT_FACTS__INIT;
@@ -113,7 +113,7 @@ static void the_parts_of_a_refusal_add_up_to_its_total(void **state)
 	}
 }
 
-/* Return a grant that the shop could not take in. */
+/* Return a grant that the store could not take in. */
 static void refuse_grant(struct shop *s, struct gift *g)
 {
 	struct agent_command c = { .verb = AGENT_VERB_ANSWER_HQ, .own = { .down = &g->message } };
@@ -194,8 +194,8 @@ static void a_recall_gets_what_is_free(void **state)
 	assert_int_equal(gift_held(s), 3000);
 }
 
-/* The shop's clock is an hour ahead of HQ's, so that until_ms is long over. What counts is how long
- * ago HQ asked, by its steady clock. */
+/* The store's clock is an hour ahead of HQ's, so that until_ms is long over. What counts is how
+ * long ago HQ asked, by its steady clock. */
 static void a_recall_ends_after_its_time_whatever_the_clocks_show(void **state)
 {
 	struct shop *s = *state;

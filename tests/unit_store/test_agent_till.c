@@ -276,7 +276,7 @@ static void the_business_day_turns_at_the_cutoff_and_never_back(void **state)
 	c = shop_open(s, "4002");
 	(void)shop_do(s, &c);
 	assert_int_equal(s->entry_business_day, 20000);
-	s->wall_ms = midnight; /* the clock was set back */
+	s->wall_ms = midnight; /* the clock was turned back */
 	c = shop_open(s, "4003");
 	(void)shop_do(s, &c);
 	assert_int_equal(s->entry_business_day, 20000);

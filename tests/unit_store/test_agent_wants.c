@@ -1,4 +1,4 @@
-/* Tests how an order waits for value that headquarters or another shop holds. */
+/* Tests how an order waits for value that HQ or another store holds. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -118,8 +118,8 @@ static void the_same_order_is_in_progress_while_it_waits(void **state)
 	assert_int_equal(a->code, CODE_ORDER_IN_PROGRESS);
 }
 
-/* Top up the card, which has 50000 here. HQ said that 60000 more are at HOME, and is asked again.
- * Now it tells of `rest`. */
+/* Top up the card, which has 50000 here. HQ has reported 60000 more at HOME. The store asks HQ
+ * again, and HQ now reports `rest`. */
 static struct shop_answer *top_up_at_the_limit(struct shop *s, const char *order_no, int64_t rest,
 					       bool has_member)
 {
@@ -161,7 +161,7 @@ static void a_top_up_above_the_limit_is_refused_by_what_hq_tells_now(void **stat
 	assert_int_equal(a->facts.limits.balance_max, 100000);
 	assert_int_equal(top_up_at_the_limit(s, "t2", 49000, false)->code, CODE_OK);
 	assert_int_equal(top_up_at_the_limit(s, "t3", 60000, true)->code, CODE_OK);
-	c = shop_top_up(s, "t4", CARD, 1000); /* from now on this shop knows */
+	c = shop_top_up(s, "t4", CARD, 1000); /* from now on this store knows */
 	assert_int_equal(shop_do(s, &c)->code, CODE_OK);
 	c = shop_top_up(s, "t5", CARD, INT64_C(690123456789));
 	assert_int_equal(shop_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* whatever HQ may know */

@@ -1,4 +1,4 @@
-/* Tests the proof of earlier lives, and the pace at which a new box asks for them. */
+/* Tests the proof of earlier incarnations, and the pace at which a new host asks for them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Tests when a shop asks where its relay is. */
+/* Tests when a store asks where its relay is. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,7 +7,8 @@
 
 #include "store-agent/core/seek.h"
 
-/* How often a shop with a backlog asks in so many seconds, if `pace` entries are booked in each. */
+/* How often a store with a backlog asks in so many seconds, if `pace` entries are booked in
+ * each. */
 static unsigned questions(unsigned seconds, bool is_linked, uint64_t pace)
 {
 	struct seek_look l = { .is_linked = is_linked, .stored_seq = 1000000 };

@@ -1,4 +1,4 @@
-/* Tests how a store's health is told: from the agent's words to what relay and headquarters
+/* Tests how a store's health is reported: from the agent's message to what the relay and HQ
  * show. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -91,8 +91,8 @@ static void what_an_older_store_does_not_say_is_null(void **state)
 	json_decref(o);
 }
 
-/* People look at a store's health only now and then. So a slow commit must show for minutes, but
- * not for ever. */
+/* Operators look at a store's health only now and then. So a slow commit must stay visible for some
+ * minutes, but not for ever. */
 static void a_slow_commit_is_told_for_five_to_ten_minutes(void **state)
 {
 	const uint64_t minute = 60000000, start = 1000 * minute;

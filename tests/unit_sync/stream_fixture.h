@@ -1,4 +1,4 @@
-/* Test fixture for sync.h: a stream of made-up items with their heads, and batches of it. */
+/* Test fixture for sync.h: builds a stream of generated items with their heads, and its batches. */
 #ifndef TRIB_TESTS_STREAM_FIXTURE_H
 #define TRIB_TESTS_STREAM_FIXTURE_H
 

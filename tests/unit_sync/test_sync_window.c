@@ -23,7 +23,7 @@ struct line {
 struct run {
 	struct sync_window w;
 	uint64_t now_us, free_us; /* when the line has carried all that was sent */
-	uint64_t total[BATCHES_MAX], heard_us[BATCHES_MAX]; /* when the sender hears of it */
+	uint64_t total[BATCHES_MAX], heard_us[BATCHES_MAX]; /* when the sender receives it */
 	size_t sent, heard;
 	uint64_t longest_ms; /* that a question would have waited, after the first seconds */
 };
