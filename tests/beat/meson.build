@@ -1,2 +1,2 @@
-# To be preloaded into daemons that are beaten.
+# The chaos tests preload this library into daemons, to simulate a slow disk or a power failure.
 shared_module('disk', 'disk.c', name_prefix: '')

@@ -1,11 +1,10 @@
 /* bench-feed FILE ENDPOINT KEY [STEP]: plays a relay whose spool has the entries that
  * bench-journals wrote.
  *
- * It says hello to headquarters at ENDPOINT (KEY is headquarters' CURVE key as text) and presents
- * all stores. Then it sends the stores' batches in turn, as fast as headquarters' window allows. It
- * ends when headquarters has acked the last entry of each store. It prints a line of JSON: the
- * number of entries, the seconds from the first batch to the last ack, and the time after each STEP
- * acked entries. */
+ * It says hello to HQ at ENDPOINT (KEY is HQ's CURVE key as text) and presents all stores. Then it
+ * sends the stores' batches in turn, as fast as HQ's window allows. It ends when HQ has acked the
+ * last entry of each store. It prints a line of JSON: the number of entries, the seconds from the
+ * first batch to the last ack, and the time after each STEP acked entries. */
 #include <ev.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -20,7 +19,7 @@
 #include "common/io/sign.h"
 #include "tests/bench/journals.h"
 
-#define WINDOW_BYTES (16u << 20) /* for what headquarters sends */
+#define WINDOW_BYTES (16u << 20) /* for what HQ sends */
 #define MAX_MARKS 1000
 
 static struct journals all;
@@ -61,7 +60,7 @@ static ProtobufCBinaryData bytes(const void *p, size_t len)
 	return (ProtobufCBinaryData){ .len = len, .data = (uint8_t *)(uintptr_t)p };
 }
 
-/* ---- to headquarters ---- */
+/* ---- to HQ ---- */
 
 static bool send_envelope(const Trib__V1__Envelope *e)
 {
@@ -168,7 +167,7 @@ static void go_on(void)
 	}
 }
 
-/* ---- from headquarters ---- */
+/* ---- from HQ ---- */
 
 static uint32_t store_of(int32_t node)
 {
@@ -193,8 +192,8 @@ static void on_booked(uint32_t i, uint64_t seq)
 		ev_break(loop, EVBREAK_ALL);
 }
 
-/* Headquarters says where its books end, and we send from there on. It says so again after it lost
- * its database. */
+/* HQ says where its books end, and we send from there on. It says so again after it lost its
+ * database. */
 static void on_resume(const Trib__V1__Resume *m)
 {
 	uint32_t i = store_of(m->node);
@@ -272,7 +271,7 @@ static void on_beat(struct ev_loop *l, struct ev_timer *w, int revents)
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_HEARTBEAT;
 	e.heartbeat = &m;
-	(void)send_envelope(&e); /* if the queue is full, its messages show that we live */
+	(void)send_envelope(&e); /* if the queue is full, its messages show that we are running */
 }
 
 int main(int argc, char **argv)

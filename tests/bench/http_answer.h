@@ -1,4 +1,6 @@
-/* Reads just enough of an HTTP/1.1 answer for a load generator: status, length and Trib-Witness. */
+/* Parses HTTP/1.1 answers for the benchmarks' load generator.
+ *
+ * It reads only what the generator needs: the status, the length and the `Trib-Witness` header. */
 #ifndef TRIB_BENCH_HTTP_ANSWER_H
 #define TRIB_BENCH_HTTP_ANSWER_H
 

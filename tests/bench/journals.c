@@ -1,13 +1,12 @@
 /* bench-journals HQ_DATA FIRST STORES ENTRIES BATCH FILE [LAST_MS]: writes the journals of STORES
- * shops that were cut off while each did ENTRIES operations, in December 2020 or up to the Unix time
- * LAST_MS. The shops' nodes are FIRST, FIRST + 1 and so on.
- * The entries are in signed batches of BATCH, as the shops' relay has them.
+ * stores that were offline while each did ENTRIES operations, in December 2020 or up to the Unix
+ * time LAST_MS. The stores' nodes are FIRST, FIRST + 1 and so on. The entries are in signed batches
+ * of BATCH, as the stores' relay has them.
  *
  * The agent's own core decides each entry from the state of its account. A tenth of the entries
  * open a card. Most others are sales from stored value; cards are topped up when they run low, and
- * one sale in fifty is refunded. The program prints SQL with the rows of the relay and the shops
- * for headquarters' database. It signs their certificates with headquarters' key, which it reads
- * from HQ_DATA. */
+ * one sale in fifty is refunded. The program prints SQL with the rows of the relay and the stores
+ * for HQ's database. It signs their certificates with HQ's key, which it reads from HQ_DATA. */
 #include "tests/bench/journals.h"
 
 #include <sodium.h>
@@ -27,7 +26,7 @@
 
 #define FIRST_MS INT64_C(1606780800000) /* 2020-12-01T00:00:00Z */
 #define DAY_MS 86400000
-#define A_DAY 1000 /* operations of a shop in a day */
+#define A_DAY 1000 /* operations of a store in a day */
 #define TOP_UP 20000
 #define ARENA_BYTES (1u << 20)
 #define MAX_BATCH 1000
@@ -83,7 +82,7 @@ static void put(const void *p, size_t len)
 	check(fwrite(p, 1, len, out) == len, "cannot write");
 }
 
-/* ---- the shop ---- */
+/* ---- the store ---- */
 
 /* Make a certificate of HQ's for these keys. `payload` gets its content, ret_signed the signed
  * whole. */
@@ -244,7 +243,7 @@ static void fill_header(const struct shop *s, Trib__V1__Entry *e)
 	e->down_head = bytes(s->head.down_seed, HEAD_BYTES);
 }
 
-/* Do the shop's next operation, and pack its entry into buf. Returns its length. */
+/* Do the store's next operation, and pack its entry into buf. Returns its length. */
 static size_t operate(struct shop *s, uint8_t *buf, size_t cap)
 {
 	static Trib__V1__Entry last; /* a sale of `card` that will be refunded next */
@@ -374,7 +373,7 @@ int main(int argc, char **argv)
 	out = fopen(argv[6], "wb");
 	check(out != NULL, argv[6]);
 	arena_init(&arena, malloc(ARENA_BYTES), ARENA_BYTES);
-	rules.version = 0; /* the built-in rules, by which headquarters prices again */
+	rules.version = 0; /* the built-in rules, by which HQ prices again */
 	points.id = id;
 	points.points = 1;
 	points.per = 100;

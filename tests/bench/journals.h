@@ -1,5 +1,6 @@
-/* The file that bench-journals writes. It has the journals of stores, as the messages in which a
- * relay sends them to headquarters.
+/* Defines the file of prepared journals that `bench-journals` writes and other benchmarks read.
+ *
+ * The file contains the journals of stores, as the messages in which a relay sends them to HQ.
  *
  *   struct relay_head
  *   for each store:  struct journal_head, certificate

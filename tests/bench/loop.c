@@ -63,7 +63,7 @@ static double cpu_seconds(void)
 	       (double)(u.ru_utime.tv_usec + u.ru_stime.tv_usec) / 1e6;
 }
 
-/* Make room for one more element; the array doubles when it is full. */
+/* Reserve space for one more element. The array doubles when it is full. */
 static void *grow(void *array, size_t n, size_t size)
 {
 	if ((n & (n - 1)) != 0)

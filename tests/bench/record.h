@@ -1,4 +1,7 @@
-/* What bench-record writes and bench-loop reads: how a program wrote to its SQLite file.
+/* Defines the format of a recording of one program's writes to its SQLite file.
+ *
+ * `bench-record` writes the recording, and `bench-loop` reads it. It is a sequence of these
+ * records:
  *
  *   RECORD_EXEC       u32 length, text        run by sqlite3_exec(): pragmas
  *   RECORD_STATEMENT  u32 length, text        a writing statement; numbered from 0 as they come

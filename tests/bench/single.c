@@ -1,9 +1,9 @@
-/* bench-single CONNINFO FILE ACCOUNT_KEY ENTRIES CONNECTIONS: measures what headquarters' books
- * would cost with one transaction for each entry.
+/* bench-single CONNINFO FILE ACCOUNT_KEY ENTRIES CONNECTIONS: measures what HQ's books would cost
+ * with one transaction for each entry.
  *
  * Books ENTRIES entries of the FILE that bench-journals wrote. Each connection books a share of the
- * stores, with exactly the statements and sums that trib-hq uses. An entry's transaction is one
- * round trip. Prints a line of JSON. */
+ * stores, with exactly the statements and sums that trib-hq uses. A transaction takes one request
+ * to the database. Prints a line of JSON. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,10 @@
-/* A fuzz target: one function that gets hostile bytes.
+/* The interface of a fuzz target: one function that receives arbitrary bytes.
  *
- * It must not crash, hang or leak. It asserts what must be true of each input that the code
- * accepts. libFuzzer calls it (tests/fuzz/run), and replay.c calls it with the stored inputs (suite
- * fuzz). */
+ * A target must not crash, hang or leak memory. For each input that the tested code accepts, the
+ * target also asserts the properties that such an input must have.
+ *
+ * libFuzzer calls the target with generated inputs (tests/fuzz/run). In the suite `fuzz`, replay.c
+ * calls it with the stored inputs. */
 #ifndef TRIB_TESTS_FUZZ_H
 #define TRIB_TESTS_FUZZ_H
 

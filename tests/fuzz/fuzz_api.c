@@ -8,7 +8,7 @@
  *   GET /v1/orders/s2
  *
  * We add the lane's token, or the administrator's if a header line says "admin". For any input,
- * each answer must be JSON, and none may say that the shop itself failed. An order that succeeded
+ * each answer must be JSON, and none may say that the store itself failed. An order that succeeded
  * must not succeed a second time when it is sent again. Afterwards the journal must pass its
  * check. */
 #include <jansson.h>
@@ -84,7 +84,7 @@ static void parse(const char *at, const char *end, struct request *ret)
 	ret->len = (size_t)(end - at);
 }
 
-/* True for the pages of monitor.h: they are plain text, and may say that the shop cannot work. */
+/* True for the pages of monitor.h: they are plain text, and may say that the store cannot work. */
 static bool is_plain(const char *target)
 {
 	static const char *const pages[] = { "/livez", "/readyz", "/metrics" };
@@ -124,7 +124,7 @@ static void check_answer(const struct request *r, const struct shop_answer *a)
 }
 
 /* Send a successful request again, like a till whose network failed. It must write no new entry,
- * and an order must succeed as before. A new card or a closed day has no order number, so the shop
+ * and an order must succeed as before. A new card or a closed day has no order number, so the store
  * may refuse it the second time. */
 static void ask_again(const struct request *r)
 {

@@ -46,7 +46,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	FILE *loud = stderr;
 	bool is_sound = true;
 
-	stderr = fopen("/dev/null", "we"); /* the readers tell people why they refuse a file */
+	stderr = fopen("/dev/null", "we"); /* the readers print why they refuse a file */
 	for (int form = 0; form < 3; form++) {
 		struct bill b = { .path = path };
 

@@ -166,7 +166,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const char *why = NULL;
 	Trib__V1__Entry *e;
 
-	/* An entry must name its place in the stream, so we read it at the place that it names. */
+	/* An entry must name its position in the stream, so we read it at the position that it
+	 * names. */
 	if (wire_find_uint32(data, size, 1, &node) != 0 ||
 	    wire_find_uint32(data, size, 2, &incarnation) != 0 ||
 	    wire_find_uint32(data, size, 3, &seq) != 0)

@@ -1,8 +1,8 @@
-/* Target: entries of two stores, as headquarters books them. An input is a list of records
- * (messages.h). A record's kind says which store's entry it is; it becomes the next entry of that
- * store's journal. We play the database, which refuses some entries. For any input, each entry must
- * be booked or quarantined, and the result must be the same for entries booked one by one and in
- * groups (G3, G5, G7 of ingest.h). */
+/* Target: entries of two stores, as HQ books them. An input is a list of records (messages.h). A
+ * record's kind says which store's entry it is; it becomes the next entry of that store's journal.
+ * We play the database, which refuses some entries. For any input, each entry must be booked or
+ * quarantined, and the result must be the same for entries booked one by one and in groups (G3, G5,
+ * G7 of ingest.h). */
 #include <string.h>
 #include <sys/mman.h>
 

@@ -1,14 +1,14 @@
-/* Target: what comes over a shop's link. A relay may send anything, but does not have headquarters'
- * key. What headquarters signed may still make no sense. An input is a list of records
+/* Target: the messages that a store receives over its link. A relay may send anything, but does not
+ * have HQ's key. Even a message that HQ has signed may make no sense. An input is a list of records
  * (messages.h):
  *
- *   ENVELOPE  an envelope of the relay's, sent as it is
- *   DOWN      a DownMessage: addressed to this shop, chained and signed as the next of its down log
- *   BOOKED    headquarters has booked all entries but the last n; n is the first byte
+ *   ENVELOPE  an envelope from the relay, sent as it is
+ *   DOWN      a DownMessage to this store, chained and signed as the next of its down log
+ *   BOOKED    HQ has booked all entries but the last n; n is the first byte
  *
- * For any input, all that the shop sends must be sound messages, it must still answer its tills,
- * and its journal must pass its check. We skip that check after a grant that made so little sense
- * that the shop can neither take it in nor return it. */
+ * For any input, the store must send only valid messages, it must still answer its tills, and its
+ * journal must pass its check. We skip that check after a grant that is so malformed that the store
+ * can neither apply it nor return it. */
 #include <string.h>
 
 #include "common/io/link/envelope.h"
@@ -21,7 +21,7 @@
 #include "tests/fuzz/messages.h"
 
 #define MAX_RECORDS 32
-#define TURNS 3 /* of the loop; enough for 96 commands of the shop's own */
+#define TURNS 3 /* of the loop; enough for 96 commands of the store's own */
 
 enum kind {
 	ENVELOPE,
@@ -30,9 +30,9 @@ enum kind {
 	N_KINDS
 };
 
-static bool is_cut; /* the shop asked for a new connection */
+static bool is_cut; /* the store asked for a new connection */
 
-/* ---- linked in place of the real ones: see meson.build ---- */
+/* ---- linked instead of the real functions: see meson.build ---- */
 
 int __wrap_link_client_send(struct link_client *c, const void *data, size_t len);
 void __wrap_link_client_restart(struct link_client *c, const char *why);

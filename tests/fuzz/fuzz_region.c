@@ -117,7 +117,7 @@ static void welcome(void)
 	region_hq_says(&e);
 }
 
-/* ---- the relay's life ---- */
+/* ---- starting and stopping the relay ---- */
 
 static Trib__V1__Signed *certify(Trib__V1__Certificate *c, const uint8_t *sign_pub,
 				 uint8_t *curve_pub)

@@ -1,9 +1,11 @@
-/* A whole trib-relay in this process. The fuzz target speaks for headquarters and for two stores
- * that follow no rules. The relay's links lead to this module; all else is real.
+/* Runs a complete `trib-relay` inside a fuzz target's process.
+ *
+ * The target acts as HQ and as two stores, and may send any message in their names. Only the
+ * relay's links are replaced: they lead to this module. All other code of the relay is real.
  *
  *   region_begin() ── region_say(), region_hq_says(), ev_run(relay->loop) ... ── region_end() ...
  *
- * region_begin() makes a new spool. It lets headquarters send the list of the region's stores, and
+ * region_begin() creates a new spool, sends HQ's roster of the region's stores to the relay, and
  * connects both stores. */
 #ifndef TRIB_TESTS_FUZZ_REGION_H
 #define TRIB_TESTS_FUZZ_REGION_H
@@ -36,7 +38,7 @@ void region_begin(void);
  * entry that it acked. Then stop it. */
 void region_end(void);
 
-/* Give the relay an envelope from that store, or from headquarters. */
+/* Give the relay an envelope from that store, or from HQ. */
 void region_say(const struct box *b, const Trib__V1__Envelope *e);
 void region_hq_says(const Trib__V1__Envelope *e);
 

@@ -1,18 +1,18 @@
-/* Target: what comes to a relay from headquarters and from two stores of its region, which have
- * their own keys and may send anything. An input is a list of records (messages.h). The kinds count
- * from 0 in the order below; for the second store add 16:
+/* Target: the messages that a relay receives from HQ and from two stores of its region. These peers
+ * have their own keys and may send anything. An input is a list of records (messages.h). The kinds
+ * count from 0 in the order below; for the second store, add 16:
  *
- *   SAYS       an envelope of the store's, sent as it is
- *   ENTRY      an entry of its journal: the next, chained and signed by it
- *   WANT       a Want, with its name, signed by it
- *   HQ_SAYS    an envelope of headquarters', sent as it is
- *   DOWN       a DownMessage to the store: the next of its down log, chained and signed
- *   BOOKED     headquarters has booked all entries but the last n; n is the first byte
- *   TURN       the relay's loop runs once, and commits
- *   STRANGER   an envelope from a peer that has no certificate yet
+ *   `SAYS`      an envelope from the store, sent as it is
+ *   `ENTRY`     the next entry of the store's journal, chained and signed by the store
+ *   `WANT`      a Want with the store's name, signed by the store
+ *   `HQ_SAYS`   an envelope from HQ, sent as it is
+ *   `DOWN`      a DownMessage to the store: the next of its down log, chained and signed
+ *   `BOOKED`    HQ has booked all entries but the last n; n is the first byte
+ *   `TURN`      the relay's loop runs once, and commits
+ *   `STRANGER`  an envelope from a peer that has no certificate yet
  *
- * For any input, all that the relay sends must be sound messages. It must be able to start again
- * from its spool, and must still have every entry that it acked. */
+ * For any input, the relay must send only valid messages. It must be able to start again from its
+ * spool, and must still have every entry that it acked. */
 #include "common/io/sign.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/fuzz_region.h"

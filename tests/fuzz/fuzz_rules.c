@@ -1,4 +1,4 @@
-/* Target: a rule set as people write it, in JSON. A set that compiles must be valid for a store,
+/* Target: a rule set as users write it, in JSON. A set that compiles must be valid for a store,
  * must be the same when it is written out and compiled again, and must never give a negative bonus
  * or points. The text is also read as a whole rule file, by which a receipt must add up. */
 #include <stdlib.h>

@@ -27,7 +27,7 @@ static struct daemon d;
 static const char *dir;
 static char lane[AUTHORIZATION_BYTES], admin[AUTHORIZATION_BYTES];
 
-/* The shop's state after shop_open(), which shop_rewind() restores. */
+/* The store's state after shop_open(), which shop_rewind() restores. */
 static struct {
 	struct agent *agent; /* without its scratch memory */
 	struct lanes lanes;
@@ -38,7 +38,7 @@ static struct {
 
 static struct enrolment enrolment;
 
-/* ---- linked in place of the real ones: see meson.build ---- */
+/* ---- linked instead of the real functions: see meson.build ---- */
 
 static int64_t ticks; /* the clock in ms: it moves on by 1 each time it is read */
 
@@ -168,7 +168,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 		till.is_done = read_answer();
 		return;
 	}
-	if (till.is_done) /* the shop closed after its answer */
+	if (till.is_done) /* the store closed after its answer */
 		hang_up();
 	else
 		till.answer = (struct shop_answer){ .status = 0, .body = "" };
@@ -212,7 +212,7 @@ void shop_call(const char *method, const char *target, const char *headers, cons
 	till.is_done = false;
 	till.is_head = strcmp(method, "HEAD") == 0;
 	sent = sendmsg(till.fd, &m, MSG_NOSIGNAL);
-	if (sent < 0 && errno == EPIPE) { /* the shop closed after its last answer */
+	if (sent < 0 && errno == EPIPE) { /* the store closed after its last answer */
 		hang_up();
 		dial();
 		sent = sendmsg(till.fd, &m, MSG_NOSIGNAL);

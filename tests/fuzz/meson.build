@@ -6,8 +6,8 @@ fuzz_link = get_option('libfuzzer') ? ['-fsanitize=fuzzer'] : []
 relay_settings = static_library('fuzz_relay_settings', 'relay_settings.c',
   c_args: console_args, dependencies: common_io)
 
-# Time stands still in the shop, a PIN is compared at once, and its end is a finding; its link leads into
-# the target.
+# In a fuzzed store the clock is simulated, PINs are compared without hashing, and an exit is a
+# finding. The store's link leads into the target.
 wrap_shop = []
 foreach name : ['clock_wall_ms', 'clock_monotonic_ms', 'pin_hash', 'pin_check', '_Exit']
   wrap_shop += '-Wl,--wrap=' + name
@@ -20,7 +20,7 @@ foreach name : ['link_context_create', 'link_context_destroy', 'link_server_crea
   wrap_relay += '-Wl,--wrap=' + name
 endforeach
 
-# What targets died of, as files in found/.
+# Inputs that once made a target fail, as files in found/.
 found = {
   'api': [
     'api-plain-text-page', # the target took it for a broken answer
@@ -32,7 +32,7 @@ found = {
   'link': [
     'link-receipt-of-no-entry', # the agent ended, and would have at each start
     'link-grant-to-nobody', # it was left alone, and the journal's proof missed it
-    'link-grant-out-of-time', # its entry about it was none that headquarters books
+    'link-grant-out-of-time', # HQ could not book the store's entry about it
   ],
 }
 

@@ -1,6 +1,8 @@
-/* For targets that play a peer, and whose input is a list of records. These functions make messages
- * of the link from the records, with the right position and signature. All that they return is in
- * one arena, and valid until the next messages_begin(). */
+/* Builds valid link messages from fuzz input, for targets that act as a peer.
+ *
+ * Random bytes would almost never pass the checks of hash chain and signature. So the input is a
+ * list of records, and these functions turn a record into a message with the correct position and
+ * signature. Their results are in one arena, and are valid until the next messages_begin(). */
 #ifndef TRIB_TESTS_FUZZ_MESSAGES_H
 #define TRIB_TESTS_FUZZ_MESSAGES_H
 

@@ -1,5 +1,5 @@
-/* A relay's links that lead nowhere: meson.build links these functions in place of the real ones.
- * They check that all that the relay sends is a sound message. Used by fuzz_relay. */
+/* Stubs for a relay's links, which meson.build links instead of the real functions. They use no
+ * network, and check that each message that the relay sends is valid. Used by fuzz_relay. */
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/fuzz_region.h"
 

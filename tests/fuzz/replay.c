@@ -82,7 +82,7 @@ static size_t run_archive(const char *path, const uint8_t *data, size_t len)
 			return 0;
 		run(path, header.ar_name, strcspn(header.ar_name, "/ "), data + at, size);
 		at += size;
-		at += at < len && size % 2 == 1; /* members begin at even places */
+		at += at < len && size % 2 == 1; /* members begin at even offsets */
 		n++;
 	}
 	return at == len ? n : 0;

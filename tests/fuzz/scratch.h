@@ -1,4 +1,4 @@
-/* A temporary folder that lives as long as the program. */
+/* Creates a temporary folder that is removed when the program exits. */
 #ifndef TRIB_TESTS_FUZZ_SCRATCH_H
 #define TRIB_TESTS_FUZZ_SCRATCH_H
 
