@@ -8,7 +8,7 @@
 #include "tests/sim/setup.h"
 #include "tests/sim/tills.h"
 
-#define DOWN_MS 5000 /* at most, until a box that lost power starts again */
+#define DOWN_MS 5000 /* at most, until a host that lost power starts again */
 #define ONLINE_WAIT_MS 3000 /* a till waits at most so long for HQ */
 
 struct position box_entry_at(const struct box_tables *t, uint64_t seq)
@@ -65,7 +65,7 @@ void box_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_hea
 	chain_seed(direction, certificate, sizeof(certificate), ret_head);
 }
 
-/* ---- a process's life ---- */
+/* ---- starting and stopping the process ---- */
 
 /* Read what the core starts with from the tables, as daemon_open() does. */
 static void resume(struct box *b, struct agent_resume *ret)

@@ -1,10 +1,10 @@
-/* A shop's box: the agent's core, the model of its io, and its disk.
+/* Simulates a store's host: the real agent core, a model of the agent's io, and a disk.
  *
  *   event ──> agent_step ──> effects ──> tables, messages, answers    (store-agent/io/turn/store.c)
  *   one commit a turn; before and after it the power may fail         (store-agent/io/turn/turn.c)
  *
- * A box that lost power starts again from its tables. A replaced box goes on running: when it is
- * linked again, HQ books its late entries. */
+ * After a power failure, the host starts again from its tables (box_tables.h). A host that was
+ * replaced keeps running. When it gets a link again, HQ books its late entries. */
 #ifndef TRIB_SIM_BOX_H
 #define TRIB_SIM_BOX_H
 
@@ -28,19 +28,20 @@ struct box_answer {
 };
 
 struct box_request {
-	struct order *order; /* NULL: the place is free */
+	struct order *order; /* NULL: this slot is free */
 	struct agent_command command;
 	struct box_answer answer;
 };
 
-/* What a box was started from that has another one's keys and stream. It is not in world.boxes. */
+/* The origin of a clone: a host that starts from a disk image of another host, and so has the same
+ * keys and stream. A clone is not in `world.boxes`. */
 struct twin {
 	struct box *of;
-	struct box *before; /* the twin that was started before it; or NULL */
+	struct box *before; /* the clone that was started before it; or NULL */
 	struct box_tables *image;
 	uint64_t n_entries, run_counter; /* when the image was taken */
-	bool is_copy; /* it runs beside the box, not in its place */
-	uint32_t connection; /* of that box when the copy was started, like the next two */
+	bool is_copy; /* a copy runs beside the original host, instead of replacing it */
+	uint32_t connection; /* of that host when the copy was started, like the next two */
 	uint64_t cuts, slept_ms;
 };
 
@@ -50,11 +51,13 @@ struct box {
 	uint32_t stream; /* HQ's number for its journal */
 	struct agent_identity id;
 	bool is_stolen; /* so it is revoked when it is replaced */
-	bool is_given_up; /* a person replaces it, or closes its store */
-	uint64_t misjudged_ms; /* until then HQ takes its rules for wrong */
+	bool is_given_up; /* an operator replaces the host, or closes its store */
+	uint64_t misjudged_ms; /* until then HQ treats the host's rules as wrong */
 	const struct twin *twin; /* or NULL */
-	struct box *put_back; /* the twin in its place. Its own tables are then only the oracle's */
-	struct box *next; /* the life that it has asked for, once that is certified */
+	/* The clone that replaced this host. From then on, only the oracle uses this host's
+	 * tables. */
+	struct box *put_back;
+	struct box *next; /* the incarnation that it has asked for, once that is certified */
 
 	struct disk disk;
 	struct box_tables *t;
@@ -67,7 +70,7 @@ struct box {
 	struct agent_loaded loaded;
 	struct account account; /* as box_load() last read it */
 	struct lot_record lots[ENTRY_MAX_EFFECTS]; /* of the loaded receipt */
-	const Trib__V1__AccountFacts *told; /* what HQ last told of an account */
+	const Trib__V1__AccountFacts *told; /* the facts that HQ last sent about an account */
 	struct position claimed; /* end of what is booked, by the ack that the core judges now */
 	struct position booked; /* the same by the newest ack, which may not be on the disk yet */
 	const struct sync_batch *down; /* HQ's batch that the core judges now, or NULL */
@@ -81,13 +84,13 @@ struct box {
 	struct seek seek;
 	struct run run;
 
-	struct line line; /* its station is on the disk too */
+	struct line line; /* `line.station` is stored on the disk too */
 };
 
-/* A new box for store number `store`, switched on. */
+/* A new host for store number `store`, switched on. */
 struct box *box_create(struct world *w, size_t store, uint32_t incarnation);
 
-/* A box that starts from the image. */
+/* A host that starts from the image. */
 struct box *box_create_twin(const struct twin *t);
 
 static inline bool box_is_copy(const struct box *b)
@@ -95,7 +98,7 @@ static inline bool box_is_copy(const struct box *b)
 	return b->twin != NULL && b->twin->is_copy;
 }
 
-/* Whether HQ has fenced its life. The box itself may not know it. */
+/* Whether HQ has fenced its incarnation. The host itself may not know it. */
 bool box_is_replaced(const struct box *b);
 
 static inline int32_t box_holder(const struct box *b)
@@ -103,17 +106,18 @@ static inline int32_t box_holder(const struct box *b)
 	return holder_of(b->id.node, b->id.incarnation);
 }
 
-/* Tell the core what the down log says of this life, like store_load_settings(). */
+/* Give the core the settings that the down log has for this incarnation, like
+ * store_load_settings(). */
 void box_load_settings(struct box *b);
 
-/* The power fails: what was not committed is gone. The box starts again after a while. */
+/* The power fails: what was not committed is gone. The host starts again after a while. */
 void box_die(struct box *b);
 
 /* The same in two parts. */
 void box_switch_off(struct box *b);
 void box_switch_on(struct box *b, uint64_t after_ms);
 
-/* Let the core judge a till's order. False: all lanes are busy, or the box is off. */
+/* Let the core judge a till's order. False: all lanes are busy, or the host is off. */
 bool box_take(struct box *b, struct order *o);
 
 /* box_turn.c */
@@ -121,17 +125,19 @@ int box_step(struct box *b, struct agent_event *ev);
 void box_judge(struct box *b, const struct agent_command *c);
 void box_turn_end(struct box *b);
 
-/* Every event of a box ends with this: commit the turn, and do what follows from the commit. */
+/* Every event of a host ends with this: commit the turn, and do what follows from the commit. */
 void box_settle(struct box *b);
 
 /* box_load.c: read from the tables what the core needs to judge c. */
 void box_load(struct box *b, const struct agent_command *c);
 
-/* box_past.c: get what HQ has of earlier lives, if it is in reach; tell the core whether that is here. */
+/* box_past.c: fetch the store's history from HQ, if HQ is reachable; report to the core whether the
+ * host has the history. */
 void box_fetch_past(struct box *b);
 void box_tell_past(struct box *b);
 
-/* The same file: an entry by its seq or past_ref(), or NULL; the record of an order of any life. */
+/* The same file: an entry by its seq or past_ref(), or NULL; the record of an order of any
+ * incarnation. */
 const Trib__V1__Entry *box_entry(const struct box *b, uint64_t ref);
 struct agent_record box_order(const struct box *b, const char *order_no);
 
@@ -149,7 +155,7 @@ void box_learn(struct box *b, const Trib__V1__AccountFacts *f);
 void box_run_own(struct box *b);
 void box_look_for_idle(struct box *b);
 
-/* box_run.c. Boxes have runs only in chains with twins; in others they are of an older version. */
+/* box_run.c. Hosts have runs only in chains with clones; in others they are of an older version. */
 void box_open_run(struct box *b);
 void box_on_welcomed(struct box *b);
 const struct run *box_named_run(struct box *b); /* for a message; or NULL */
@@ -157,7 +163,7 @@ void box_send_heartbeat(struct box *b);
 void box_on_challenge(struct box *b);
 void box_on_turned_away(struct box *b, const struct run *proof);
 
-/* box_next.c: take the next step towards a life in which the store can sell again. */
+/* box_next.c: take the next step towards an incarnation in which the store can sell again. */
 void box_ask_for_life(struct box *b);
 
 /* box_link.c */
@@ -170,10 +176,10 @@ void box_send(struct box *b, struct message *m);
 void box_on_message(struct box *b, const struct message *m);
 void box_on_lost(struct box *b, uint32_t connection);
 
-/* Whether the whole way between the box and HQ is open. Only for oracles. */
+/* Whether the whole way between the host and HQ is open. Only for oracles. */
 bool box_is_served(const struct box *b);
 
-/* Begin to watch whether the relay serves the box, like place.c. */
+/* Begin to watch whether the relay serves the host, like place.c. */
 void box_seek(struct box *b);
 
 #endif

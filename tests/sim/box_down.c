@@ -28,7 +28,7 @@ static bool has_stranded(const Trib__V1__AccountFacts *f)
 	return false;
 }
 
-/* Load the account into b->account, and add HQ's facts. False: the shop does not know the account,
+/* Load the account into b->account, and add HQ's facts. False: the store does not know the account,
  * and the facts are not enough to create it. */
 static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
 {

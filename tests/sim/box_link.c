@@ -1,5 +1,5 @@
-/* The box's end of its link, like uplink.c, uplink_receive.c and uplink_want.c. Called by net.c and
- * by the box's other files. */
+/* The host's end of its link, like uplink.c, uplink_receive.c and uplink_want.c. Called by net.c
+ * and by the host's other files. */
 #include <string.h>
 
 #include "tests/sim/box.h"
@@ -320,7 +320,7 @@ void box_on_message(struct box *b, const struct message *m)
 	case MESSAGE_TURNED_AWAY:
 		box_on_turned_away(b, m->run);
 		break;
-	case MESSAGE_HELLO: /* these are not for a box */
+	case MESSAGE_HELLO: /* these are not for a host */
 	case MESSAGE_ROSTER:
 	case MESSAGE_BACK:
 	case MESSAGE_PRESENT:

@@ -20,7 +20,8 @@ static const struct entry_row *entry_at(const struct box *b, uint64_t seq)
 	return seq >= 1 && seq <= b->t->n_entries ? &b->t->entries[seq] : NULL;
 }
 
-/* Load what became of the receipt's lots: by this journal, and by all others as HQ last told. */
+/* Load the records of the receipt's lots. They combine this journal with what HQ last reported
+ * about all other journals. */
 static void load_lots(struct box *b, const Trib__V1__Entry *receipt)
 {
 	const Trib__V1__AccountFacts *f;
@@ -77,7 +78,7 @@ static bool is_cancelled(const struct box *b, const Trib__V1__Entry *e)
 	       r.seq == past_ref(e->incarnation != b->id.incarnation ? e->incarnation : 0, e->seq);
 }
 
-/* ---- receipts of other stores and of earlier lives ---- */
+/* ---- receipts of other stores and of earlier incarnations ---- */
 
 static void load_foreign_row(struct box *b, size_t i)
 {
@@ -117,7 +118,7 @@ static void load_foreign(struct box *b, const struct agent_receipt_name *n)
 	}
 }
 
-/* NULL: only an earlier life had it. */
+/* NULL: only an earlier incarnation had it. */
 static const Trib__V1__Entry *load_named(struct box *b, int32_t node, uint32_t life, uint64_t seq)
 {
 	for (size_t i = 0; i < b->t->n_foreign; i++) {
@@ -258,8 +259,8 @@ static void load_question(struct box *b, const Trib__V1__DownMessage *m)
 	}
 }
 
-/* Find the account by its card, from whose number its id is made. So we also find an account that
- * HQ told us of and that no till of this shop opened. */
+/* Find the account by its card; the account's id is derived from the card number. This also finds
+ * an account that HQ has reported, and that no till of this store opened. */
 static void load_card(struct box *b, const struct agent_command *c)
 {
 	uint8_t id[ACCOUNT_ID_BYTES];

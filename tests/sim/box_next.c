@@ -1,4 +1,4 @@
-/* Leads a box that is stopped into its store's next life, like next_life.c, journal_next.c and HQ's
+/* Moves a stopped host to its store's next incarnation, like next_life.c, journal_next.c and HQ's
  * requests.c. A request and its answer take one step here. Called by box_link.c. */
 #include <sys/param.h>
 
@@ -9,7 +9,7 @@
 
 #define QUIET_MS 6000 /* the setting twin_quiet_s */
 
-/* ---- headquarters ---- */
+/* ---- HQ ---- */
 
 static bool is_agreed(struct hq *h, const struct box *b)
 {
@@ -28,7 +28,7 @@ static bool is_agreed(struct hq *h, const struct box *b)
 	return verdict == SUCCESSION_AGREED;
 }
 
-/* The next life's box stays off until its journal is written. */
+/* The next incarnation's host stays off until its journal is written. */
 static void certify(struct box *b, bool has_branch)
 {
 	struct world *w = b->w;
@@ -41,7 +41,7 @@ static void certify(struct box *b, bool has_branch)
 	hq_kick(w->hq);
 }
 
-/* ---- the box ---- */
+/* ---- the host ---- */
 
 static struct agent_claim booked_at(struct box *b, uint64_t seq)
 {

@@ -1,4 +1,4 @@
-/* Runs the shop's own commands, like holdings_run.c: one for each question of HQ, and one for each
+/* Runs the store's own commands, like holdings_run.c: one for each question of HQ, and one for each
  * surplus whose time has come. Called by box_settle(). */
 #include "common/core/expired.h"
 #include "tests/sim/box.h"

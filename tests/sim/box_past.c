@@ -1,5 +1,6 @@
-/* What a box has of its store's earlier lives, like past_fetch.c and journal_past_load.c. Here the index
- * and its entries come together, in one step. Called by box.c, box_link.c and box_load.c. */
+/* Fetches and reads a store's history, which is the journals of its earlier incarnations, like
+ * past_fetch.c and journal_past_load.c. Here the index and its entries come together, in one step.
+ * Called by box.c, box_link.c and box_load.c. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -12,7 +13,7 @@ static const struct box_tables *booked_of(const struct box *b, uint32_t life)
 	return b->w->hq->t->streams[hq_stream_of(b->w->hq, b->id.node, life)].t;
 }
 
-/* What the box has fetched, it keeps if HQ is set back. */
+/* The host keeps the history that it has fetched, even if HQ is restored from a backup. */
 static const struct box_tables *fetched_of(const struct box *b, uint32_t life)
 {
 	return b->w->boxes[hq_stream_of(b->w->hq, b->id.node, life)]->t;
@@ -82,7 +83,7 @@ struct agent_record box_order(const struct box *b, const char *order_no)
 				add_entry(e, &past);
 		}
 	}
-	if (own.is_found) { /* this life has cancelled it */
+	if (own.is_found) { /* this incarnation has cancelled it */
 		past.cancel_seq = own.cancel_seq;
 		past.is_reversed = own.is_reversed;
 	}

@@ -1,4 +1,4 @@
-/* Draws and keeps a box's run numbers, like own_run.c. Called by box.c and box_link.c. */
+/* Draws and keeps a host's run numbers, like own_run.c. Called by box.c and box_link.c. */
 #include "tests/sim/box.h"
 #include "tests/sim/oracle.h"
 

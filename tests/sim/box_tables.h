@@ -1,10 +1,13 @@
-/* A box's disk: the tables that a store's journal has, and that its io writes.
+/* The tables on a simulated host's disk. They model the SQLite database of a store's agent.
+ *
+ * The model of io writes them in these transactions:
  *
  *   one transaction a turn      entry, account and its slices, order, key, receipt, and the
  *                               question or surplus that the entry settles
  *   one for each down batch     down messages, what they bring, questions that they ask
  *
- * Readers use the rows in place. Writers call disk_touch() first (disk.h). */
+ * Readers access the rows directly. A writer must call disk_touch() first (disk.h). Otherwise a
+ * simulated power failure could not undo the uncommitted write. */
 #ifndef TRIB_SIM_BOX_TABLES_H
 #define TRIB_SIM_BOX_TABLES_H
 
@@ -33,7 +36,8 @@ struct entry_row {
 
 	/* only at HQ: what its own entry about this one says */
 	int64_t lost; /* value and points that were spent twice */
-	int64_t points_forgiven; /* that it paid, though its life collected no such debt any more */
+	/* that it paid, though its incarnation collected no such debt any more */
+	int64_t points_forgiven;
 	bool is_off_receipt;
 	bool is_quarantined, was_quarantined;
 	size_t n_lacks; /* that were written off */
@@ -47,10 +51,11 @@ struct down_row {
 	const Trib__V1__DownMessage *message;
 	bool is_question; /* HQ asks something, and no entry has answered it yet */
 	bool is_redo; /* at HQ: a grant that is back, and not booked again */
-	bool is_refused; /* a grant that the box could not take in */
+	bool is_refused; /* a grant that the host could not take in */
 };
 
-struct foreign_row { /* another life's receipt that lies here; the core knows it as -(index + 1) */
+/* another incarnation's receipt that lies here; the core knows it as -(index + 1) */
+struct foreign_row {
 	const Trib__V1__ReceiptName *name;
 	const Trib__V1__Entry *entry;
 	int64_t refunded;
@@ -65,10 +70,10 @@ struct surplus_row {
 struct account_row {
 	bool is_known;
 	uint64_t used_ms; /* when a till last used it */
-	bool has_stranded; /* as HQ last told */
-	int64_t points_passed; /* debt that it has taken over from other lives */
+	bool has_stranded; /* as HQ last reported */
+	int64_t points_passed; /* debt that it has taken over from other incarnations */
 	struct surplus_row surplus;
-	/* HQ's last facts that tell what became of the account's lots; or NULL */
+	/* HQ's last facts that include the records of the account's lots; or NULL */
 	const Trib__V1__AccountFacts *lots_told;
 	struct account account;
 };
@@ -82,7 +87,7 @@ struct box_tables {
 	uint64_t n_entries, n_down; /* row 0 of each holds only the chain's first head */
 	size_t n_foreign;
 	bool has_past;
-	uint64_t n_past[WORLD_MAX_BOXES]; /* entries, by earlier life */
+	uint64_t n_past[WORLD_MAX_BOXES]; /* entries, by earlier incarnation */
 	struct position booked; /* end of what is booked, by HQ's newest ack on the disk */
 	uint64_t relayed_seq;
 	struct position proof; /* HQ has booked this, and the journal does not have it */
@@ -105,7 +110,7 @@ struct box_tables *box_tables_copy(struct world *w, const struct box_tables *t);
 /* Head 0 of the stream that goes in that direction. */
 void box_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_head[HEAD_BYTES]);
 
-/* Copy an account, but only the slices in use: it has room for a thousand. */
+/* Copy an account. Only the slices in use are copied, because the array is large. */
 void account_copy(struct account *to, const struct account *from);
 
 /* The position after entry seq, and after down message seq. */

@@ -1,5 +1,5 @@
 /* Steps the agent's core, runs its effects and commits once a turn, like store.c and turn.c. Called
- * by the box's other files. */
+ * by the host's other files. */
 #include <assert.h>
 #include <string.h>
 
@@ -236,7 +236,7 @@ static void keep_booked(struct box *b)
 		DISK_SET(&b->disk, b->t->relayed_seq, b->agent->relayed_seq);
 }
 
-/* Tell the core first what became of HQ's messages, like turn.c. */
+/* First report to the core what became of HQ's messages, like turn.c. */
 static void end_down(struct box *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_COMMITTED };

@@ -133,7 +133,8 @@ static void settle(struct box *b, const struct agent_append *x)
 
 /* ---- the entry ---- */
 
-/* PLANT_DOWN_POSITION: pack the entry again without its down position, and chain those bytes. */
+/* For the mutant `PLANT_DOWN_POSITION`: pack the entry again without its down position, and chain
+ * those bytes. */
 static const uint8_t *strip_position(struct box *b, const struct agent_append *x, size_t *len)
 {
 	Trib__V1__Entry e = *x->entry;

@@ -1,4 +1,6 @@
-/* Random numbers that follow from a seed, the same on every machine. */
+/* The simulator's pseudo-random number generator (prng).
+ *
+ * A seed gives the same numbers on every machine, so a failed run can be repeated from its seed. */
 #ifndef TRIB_SIM_DICE_H
 #define TRIB_SIM_DICE_H
 

@@ -48,7 +48,7 @@ void disk_commit(struct disk *d)
 
 void disk_roll_back(struct disk *d)
 {
-	while (d->n > 0) { /* backwards: a place gets its oldest bytes last */
+	while (d->n > 0) { /* backwards, so that the oldest bytes are written last */
 		const struct disk_note *x = &d->notes[--d->n];
 
 		d->used -= x->len;

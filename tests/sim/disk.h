@@ -1,11 +1,11 @@
-/* A disk that keeps what was committed.
+/* Simulates a transactional disk, which keeps only committed writes when the power fails.
  *
- *   disk_touch ──> old bytes are noted, the table is written in place ──> disk_commit: forgotten
- *                                                                └──────> disk_roll_back: put back
+ *   disk_touch ──> old bytes are saved, the table is written ──> disk_commit: they are dropped
+ *                                                        └─────> disk_roll_back: they are put back
  *
- * The tables in place are the working state; with the noted bytes put back, they are the durable
- * state. Whoever writes to a table calls disk_touch() first, so that a crash loses exactly what was
- * not committed. */
+ * The tables in memory are the working state. With the saved bytes put back, they are the durable
+ * state. Code that writes to a table must call disk_touch() first, so that a crash loses exactly
+ * the writes that were not committed. */
 #ifndef TRIB_SIM_DISK_H
 #define TRIB_SIM_DISK_H
 

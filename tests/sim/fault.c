@@ -5,7 +5,7 @@
 #include "tests/sim/station.h"
 
 #define CUT_MS 40000 /* at most: longer than either end of a link waits */
-#define MAX_DAYS 5 /* agents believe an unconfirmed clock for a week only */
+#define MAX_DAYS 5 /* agents accept an unconfirmed clock for a week only */
 #define DAY_MS (UINT64_C(26) * 3600 * 1000)
 
 void fault_begin(struct world *w)
@@ -62,7 +62,7 @@ void fault_point(struct world *w, struct box *b, enum mark m)
 
 /* ---- relays ---- */
 
-/* A relay commits far more often than a box, and takes a whole region with it. */
+/* A relay commits far more often than a host, and takes a whole region with it. */
 void fault_station_point(struct station *s, enum mark m)
 {
 	if (!dice_chance(&s->w->dice, 100) || !fault_strikes(s->w, m))
@@ -89,8 +89,9 @@ void fault_replace_relay(struct world *w, size_t region)
 	enrol_relay(w, station_create(w, region), 0);
 }
 
-/* A store leaves its relay, or all do. That is likelier while the relay is cut off, and its spool fills.
- * The box may be lost at the same time: then the spool has the only copy. */
+/* Move one store, or all stores, away from their relay. This is more likely while the relay is
+ * offline and its spool fills. The host may be lost at the same time: then the spool has the only
+ * copy of its entries. */
 static void draw_places(struct world *w, struct box *b)
 {
 	struct station *s = hq_station_of(w->hq, b->stream);

@@ -1,4 +1,5 @@
-/* What brings entries into quarantine, and the person who gets them out. Called by fault.c. */
+/* Faults that cause entries to be quarantined, and the operator who repairs those entries. Called
+ * by fault.c. */
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"

@@ -1,11 +1,12 @@
-/* What people do when they give a box up: see fault.h. Called by fault.c, rest.c and scenes. */
+/* Simulates the operators who replace a host, close its store or release its value: see fault.h.
+ * Called by fault.c, rest.c and scenes. */
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/station.h"
 
 #define SPOOLED_MS 5000
-#define LOST_MS 90000 /* at most, until a lost box is found; and until its value is released */
+#define LOST_MS 90000 /* at most, until a lost host is found; and until its value is released */
 
 static void try_replace(struct world *w, void *subject, uint64_t n)
 {

@@ -1,7 +1,8 @@
-/* Backups, the restores that set HQ and relays back to them, and the person who then stops waiting.
- * Called by fault.c.
+/* Simulates backups and restores of HQ and the relays, and the operator who overrides HQ's wait for
+ * recovery. Called by fault.c.
  *
- * Certificates and places are no messages here, so a restore keeps them, as if they had come back. */
+ * The simulator does not send certificates and relay assignments as messages. So a restore keeps
+ * them, as if HQ had recovered them. */
 #include <string.h>
 
 #include "tests/sim/box.h"
@@ -35,7 +36,7 @@ bool fault_may_lose(const struct world *w)
 	       (has_lost_box || w->faults.has_gone_on || w->faults.has_doubts);
 }
 
-/* ---- the person ---- */
+/* ---- the operator ---- */
 
 static void give_leave(struct world *w, enum mend_leave leave)
 {
@@ -62,7 +63,7 @@ static bool is_anybody_silent(const struct hq *h)
 	return h->awaited != 0;
 }
 
-/* n: when he last looked before the lines were healed for good. */
+/* n is the time of the operator's last check before the chain began to come to rest. */
 static void look_at_doctor(struct world *w, void *subject, uint64_t n)
 {
 	const struct mend *m = w->hq->mend;
@@ -133,7 +134,7 @@ static void set_back(struct world *w)
 	for (size_t i = 0; i < w->n_stations && has_relays; i++)
 		restore_relay(w->stations[i]);
 	for (size_t i = 0; i < w->n_stores; i++) {
-		if (was_closed[i]) /* nobody may have heard of it */
+		if (was_closed[i]) /* the restore may have lost every record of the closing */
 			fault_close(w, w->stores[i]);
 	}
 }

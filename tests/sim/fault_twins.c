@@ -1,9 +1,10 @@
-/* Takes an image of a box's disk, and later starts a box from it: see fault.h. Called by fault.c. */
+/* Takes an image of a host's disk, and later starts a host from it: see fault.h. Called by
+ * fault.c. */
 #include "tests/sim/hq.h"
 #include "tests/sim/station.h"
 
 #define IMAGE_MS 20000 /* at most, until an image is used */
-#define CUT_MS 30000 /* at most, until a box that was put back has a line */
+#define CUT_MS 30000 /* at most, until a host that was put back has a line */
 #define RESTART_MS 300
 
 static struct box *start_twin(struct world *w, struct twin *t, uint64_t cut_ms)
@@ -18,7 +19,7 @@ static struct box *start_twin(struct world *w, struct twin *t, uint64_t cut_ms)
 	return b;
 }
 
-/* ---- in place of the box ---- */
+/* ---- a clone that replaces the host ---- */
 
 static void put_back(struct world *w, struct twin *t)
 {
@@ -35,7 +36,7 @@ static void put_back(struct world *w, struct twin *t)
 		fault_release(w, of);
 }
 
-/* ---- beside the box ---- */
+/* ---- a clone that runs beside the host ---- */
 
 static void restart(struct world *w, void *subject, uint64_t n)
 {

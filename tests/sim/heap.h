@@ -1,4 +1,7 @@
-/* Memory of one simulated chain: taken piece by piece, forgotten all at once. */
+/* Allocates the memory of one simulated chain.
+ *
+ * Allocations are never freed one by one. heap_reset() discards all of them before the next
+ * chain. */
 #ifndef TRIB_SIM_HEAP_H
 #define TRIB_SIM_HEAP_H
 

@@ -10,7 +10,7 @@
 
 #define DOWN_MS 3000 /* at most, until a dead HQ starts again */
 
-/* ---- a process's life ---- */
+/* ---- starting and stopping the process ---- */
 
 /* Zeroed memory, as a new process has it. Most of it is never used, so we have the kernel drop the
  * used pages rather than clear all of it. */

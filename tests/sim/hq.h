@@ -1,9 +1,10 @@
-/* Headquarters: the cores of ingest and of wants, the model of their io, and the database.
+/* Simulates HQ: the real cores of ingest, wants and recovery, a model of their io, and a database.
  *
  *   entries ──> sync_in ──> ingest ──> group ─┐                                    hq/io/books
  *   wants ────> wants core ──> READ ──> GRANT ┴──> one writing connection ──> done
  *
- * HQ learns of a commit only some time after it, and may die or lose its database in between. */
+ * HQ receives the result of a commit only some time after the commit. In between, HQ may crash or
+ * lose its database connection, and must then find out whether the transaction committed. */
 #ifndef TRIB_SIM_HQ_H
 #define TRIB_SIM_HQ_H
 
@@ -15,7 +16,7 @@
 #include "tests/sim/world.h"
 
 #define HQ_EARLY_WANTS 16
-#define HQ_REACH_MS 20000 /* a store that was heard within this time is reachable */
+#define HQ_REACH_MS 20000 /* a store is reachable for this long after its last message */
 
 struct hq_link { /* what the process has in memory of a stream */
 	struct sync_in up;
@@ -47,12 +48,12 @@ enum op_kind {
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
 	OP_NEW_RELAY,
 	OP_FENCE, /* `to` is 1 for a revocation */
-	OP_PROMISE, /* the next life to the box that asks; with a fence */
+	OP_PROMISE, /* the next incarnation to the host that asks; with a fence */
 	OP_CLOSE,
 	OP_ALLOW_RELEASE,
 	OP_RELEASE,
 	OP_REPAIR,
-	OP_MEND, /* `to` is the step; MEND_WAIT: write the state, and what has come back */
+	OP_MEND, /* `to` is the step; `MEND_WAIT`: write the state, and what was recovered */
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -63,7 +64,7 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	int64_t amount;
 	uint32_t ttl_ms;
 	size_t member; /* for OP_FACTS, OP_RELEASE and OP_REPAIR */
-	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the station; OP_CLOSE: the heir */
+	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the relay; OP_CLOSE: the successor store */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
 	bool is_written;
@@ -104,7 +105,7 @@ struct hq {
 
 void hq_create(struct world *w);
 
-/* Enrol the box. Returns the number of its stream. */
+/* Enrol the host. Returns the number of its stream. */
 uint32_t hq_enrol(struct world *w, struct box *b);
 
 static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
@@ -112,12 +113,12 @@ static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
 	return h->t->streams[stream].life != LIFE_ACTIVE;
 }
 
-/* hq_lives.c: end a life, close its store, and release what it held of an account. */
+/* hq_lives.c: end an incarnation, close its store, and release what it held of an account. */
 void hq_write_fence(struct hq *h, struct hq_op *op);
 void hq_write_close(struct hq *h, size_t store, size_t heir);
 void hq_write_release(struct hq *h, uint32_t stream, size_t member);
 
-/* The same file: all that the life holds now is to be released. */
+/* The same file: all that the incarnation holds now is to be released. */
 void hq_note_release(struct hq *h, uint32_t stream);
 
 /* The same file: parts of these transactions. */
@@ -126,7 +127,7 @@ void hq_end_log(struct hq *h, struct hq_op *op);
 void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
 void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of);
 
-/* hq_mend.c: books that may have been set back. */
+/* hq_mend.c: recovery of books that may have been restored from a backup. */
 void hq_mend_start(struct hq *h);
 void hq_mend_load(struct hq *h);
 void hq_mend_wake(struct hq *h);
@@ -151,7 +152,8 @@ void hq_load_blocks(struct hq *h);
 bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account);
 struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size_t member);
 
-/* The same file: book what is in quarantine of a life and a member, one transaction for each entry. */
+/* The same file: book what is in quarantine of an incarnation and a member, one transaction for
+ * each entry. */
 void hq_repair(struct hq *h, uint32_t stream, size_t member);
 bool hq_write_repair(struct hq *h, const struct hq_op *op);
 void hq_on_repaired(struct hq *h, const struct hq_op *op);
@@ -182,7 +184,8 @@ struct station *hq_station_of(const struct hq *h, uint32_t stream);
 /* Let each stream use the relay that the database names, and send the rosters that have changed. */
 void hq_follow_places(struct hq *h);
 
-/* hq_decide.c: a person gives a command, which is lost if HQ is off; its transaction. */
+/* hq_decide.c: submit an operator's command, which is lost if HQ is off; write the command's
+ * transaction. */
 void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to);
 bool hq_write_decision(struct hq *h, struct hq_op *op);
 void hq_follow_decisions(struct hq *h); /* let the memory agree with the database */
@@ -215,11 +218,12 @@ void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t);
 void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream);
 void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
 
-/* hq_facts.c: what HQ tells of an account, and of the store where a receipt is. */
+/* hq_facts.c: the facts that HQ reports about an account, and about the store that has a
+ * receipt. */
 Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader);
 const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream);
 
-/* hq_wants.c: step the wants core and run its effects; tell it how an op ended. */
+/* hq_wants.c: step the wants core and run its effects; report to the core how an op ended. */
 void hq_want(struct hq *h, struct wants_event *ev);
 void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done);
 

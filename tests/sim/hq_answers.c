@@ -1,5 +1,5 @@
-/* Tells the wants core what a booked group means for it: answers to recalls, and accounts of which
- * something new is in the books. Called by hq_write.c. */
+/* Reports a booked group to the wants core: the answers to recalls, and the accounts that have
+ * changed in the books. Called by hq_write.c. */
 #include <string.h>
 
 #include "tests/sim/box.h"

@@ -1,5 +1,5 @@
-/* Writes what people decide, each in a transaction of the writing connection. Called by the faults,
- * and by hq_op.c. */
+/* Writes the operators' decisions, each in one transaction of the writing connection. Called by the
+ * faults, and by hq_op.c. */
 #include "tests/sim/hq.h"
 #include "tests/sim/station.h"
 

@@ -1,5 +1,5 @@
-/* What HQ tells stores of an account: how much is in the pool, and what each store holds or gets.
- * Called by hq_op.c and hq_wants.c. */
+/* Builds the facts that HQ sends to stores about an account: how much is in the pool, and how much
+ * each store holds or has in transit. Called by hq_op.c and hq_wants.c. */
 #include <string.h>
 
 #include "common/core/holdings.h"
@@ -75,7 +75,7 @@ static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__A
 	f->n_holders -= x->principal + x->bonus + x->points == 0;
 }
 
-/* Tell what became of the account's lots by all journals but the reader's. */
+/* Add the records of the account's lots, summed over all journals except the reader's. */
 static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1__AccountFacts *f)
 {
 	struct lot_record list[MAX_LOTS];

@@ -32,7 +32,7 @@ static void on_present(struct hq *h, struct station *s, const struct message *m)
 	hq_resume(h, s, m->stream);
 }
 
-/* We need not copy the batch's items: they live as long as the chain. */
+/* We need not copy the batch's items: they stay valid until the chain ends. */
 static struct ingest_batch *take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b,
 				       size_t skip)
 {

@@ -1,5 +1,5 @@
-/* Ends lives and releases what they held, like hq/io/lives and the functions of its migration. Called
- * by hq_decide.c. */
+/* Ends incarnations and releases what they held, like `hq/io/lives` and the functions of its
+ * migration. Called by hq_decide.c. */
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/setup.h"
@@ -154,7 +154,7 @@ void hq_note_release(struct hq *h, uint32_t stream)
 		DISK_SET(&h->disk, h->t->streams[stream].is_release_due[i], true);
 }
 
-/* While fences are booked again, the store's first active life is not its newest. */
+/* While fences are booked again, the store's first active incarnation is not its newest. */
 static const struct box *collector_of(const struct hq *h, size_t store)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
@@ -164,7 +164,8 @@ static const struct box *collector_of(const struct hq *h, size_t store)
 	return h->w->stores[store];
 }
 
-/* Points debt goes to the store's next life, which may not be enrolled yet, or to its heir. */
+/* Points debt goes to the store's next incarnation, which may not be enrolled yet, or to the
+ * successor store. */
 void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
 {
 	const struct box *heir = collector_of(h, h->t->heir_of[of->store]);

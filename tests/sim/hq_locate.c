@@ -32,7 +32,7 @@ const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_recei
 	return NULL;
 }
 
-/* What a life held that is not active lies at HQ. */
+/* A receipt whose holder is a fenced incarnation counts as held by HQ. */
 static void set_place(struct hq *h, int32_t holder, struct wants_located *ret)
 {
 	ret->stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));

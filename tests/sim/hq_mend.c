@@ -1,5 +1,5 @@
-/* Asks relays for what HQ may have lost, and steps the core that mends the books, like relays_ask.c and
- * mending.c. Called by HQ's other files. */
+/* Asks relays for the data that HQ may have lost, and steps the recovery core, like relays_ask.c
+ * and mending.c. Called by HQ's other files. */
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"

@@ -24,7 +24,7 @@ static uint64_t some_ms(struct hq *h, int64_t most)
 
 /* ---- reading an account ---- */
 
-/* After a loss the pool may have more of a lot than was issued, but no box holds that much. */
+/* After a loss the pool may have more of a lot than was issued, but no host holds that much. */
 static int64_t fitting(int64_t pooled, int64_t room)
 {
 	return room < 0 ? 0 : pooled < room ? pooled : room;
@@ -94,7 +94,7 @@ static void add_holder(struct wants_account *to, const struct wants_holder *x)
 	to->holders[i] = *x;
 }
 
-/* True if the read fails by a fault; then the core was told so. */
+/* True if an injected fault makes the read fail. The failure has then been reported to the core. */
 static bool has_failed(const struct read *r)
 {
 	struct wants_event ev = { .kind = WANTS_FAILED, .want = r->want };

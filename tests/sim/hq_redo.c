@@ -1,5 +1,5 @@
-/* The transactions that mend books which were set back, like hq/io/mend and the functions of its
- * migration. Called by hq_op.c. */
+/* The transactions that recover the books after a restore, like `hq/io/mend` and the functions of
+ * its migration. Called by hq_op.c. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -239,7 +239,8 @@ static bool awaits_return(const struct hq *h, size_t member)
 	return false;
 }
 
-/* Fill the pool from a life's cell or, with the pool's own, as a loss. */
+/* Cover a negative pool with value from an incarnation's cell. If `cell` is HQ_POOL, book the
+ * missing amount as a loss. */
 static void fill_pool(struct hq *h, size_t member, struct lot_row *row, size_t cell)
 {
 	struct hq_cell x = { MAX(0, -row->cells[HQ_POOL].principal),

@@ -1,4 +1,4 @@
-/* Keeps the quarantine, and books an entry of it, like hq/io/people/repair.c. Called by hq_group.c,
+/* Keeps the quarantine and repairs its entries, like `hq/io/people/repair.c`. Called by hq_group.c,
  * hq_decide.c and hq.c. */
 #include "hq/core/ingest_repair.h"
 #include "tests/sim/box.h"
@@ -123,7 +123,8 @@ static bool try_repair(struct hq *h, struct ingest_repair *x)
 	return x->group != NULL && hq_write_sums(h, x->group);
 }
 
-/* A person has the entry judged anew. If the books refuse it, he has it written off. */
+/* An operator asks HQ to judge the entry again. If the books still refuse the entry, the operator
+ * requests a write-off. */
 static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 {
 	const Trib__V1__Entry *e = row->entry;

@@ -1,11 +1,13 @@
-/* HQ's database: those tables of migrations/ that moving value needs.
+/* The tables of the simulated HQ. They model the PostgreSQL tables that are needed to move value.
+ *
+ * The model of io writes them in these transactions:
  *
  *   one transaction a group     journal rows, cursors, accounts, holdings, receipts, and transit
  *                               that arrived
  *   one for each grant, recall  HQ's own entry, pool, transit, down message
  *
- * Here a lot has one row with a cell for each node that may hold some of it. In the real table each
- * of these nodes has a row of its own; `has` says which of those rows exist. */
+ * Here a lot has one row, with a cell for each holder. In the real table, each holder has its own
+ * row. The field `has` says which of those rows would exist. */
 #ifndef TRIB_SIM_HQ_TABLES_H
 #define TRIB_SIM_HQ_TABLES_H
 
@@ -18,7 +20,7 @@
 #define HQ_MAX_TRANSITS 1024
 #define HQ_MAX_RECEIPTS 1024
 
-/* Cells: the pool, and each life. */
+/* Cells: the pool, and each incarnation. */
 #define HQ_POOL 0
 #define HQ_LIFE(stream) (1 + (stream))
 #define HQ_CELLS (1 + WORLD_MAX_BOXES)
@@ -62,20 +64,20 @@ struct receipt_row {
 	int64_t amount, refunded;
 	bool is_at_hq;
 	unsigned n_moves; /* times that it was handed over to HQ */
-	int32_t holder; /* if not at HQ: the life that may refund from it */
+	int32_t holder; /* if not at HQ: the incarnation that may refund from it */
 	uint32_t has_left; /* bit i: cell i has a row in trib.receipt_left */
 	int64_t own_refunded[HQ_CELLS];
 };
 
-struct stream_row { /* of one box: its journal as booked, its down log */
+struct stream_row { /* of one host: its journal as booked, its down log */
 	struct box *box; /* whose stream it is */
 	enum life life;
 	uint64_t fenced_seq; /* later entries are late */
 	uint64_t prev_seq; /* as in its certificate */
-	uint64_t late_due, revoked_due; /* these four as in struct mend_life */
+	uint64_t late_due, revoked_due; /* these four are as in `struct mend_life` */
 	int32_t heir_due;
 	bool is_end_due;
-	bool is_promised; /* its box gets the next life */
+	bool is_promised; /* its host gets the next incarnation */
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
 	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
@@ -83,13 +85,14 @@ struct stream_row { /* of one box: its journal as booked, its down log */
 	struct box_tables *t; /* only its entries and down messages are used */
 };
 
-struct saved_row { /* of struct mend */
+struct saved_row { /* the stored part of `struct mend` */
 	enum mend_state state; /* ASKING: the database is another one */
 	enum mend_leave leave;
 	uint32_t untold; /* a bit for each stream */
 };
 
-struct settled_row { /* so much the pool got as a loss, or a life counts that the books do not give it */
+/* so much the pool got as a loss, or an incarnation counts that the books do not give it */
+struct settled_row {
 	const struct settled_row *before;
 	size_t member, cell;
 	int64_t lot;

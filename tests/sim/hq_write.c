@@ -72,7 +72,8 @@ static void end_mending(struct hq *h, const struct hq_op *op, bool has_changed)
 	hq_mend_wake(h);
 }
 
-/* First tell ingest what is under way, then send the message: the store may answer at once. */
+/* First report to ingest what is in transit, and only then send the message, because the store may
+ * answer at once. */
 static void on_op_done(struct hq *h)
 {
 	const struct hq_op *op = h->op;
@@ -126,8 +127,8 @@ static void on_done(struct world *w, void *subject, uint64_t n)
 	hq_kick(h);
 }
 
-/* HQ does not know whether the transaction committed, so it reads its state again, and tells the
- * wants core what it found. */
+/* HQ does not know whether the transaction committed. So it reads its state again, and reports the
+ * result to the wants core. */
 static void lose_database(struct hq *h, enum mark m)
 {
 	struct hq_op *op = h->op;
@@ -145,7 +146,7 @@ static void lose_database(struct hq *h, enum mark m)
 	if (op != NULL && world_has_plant(h->w, PLANT_POOL_UNGUARDED)) {
 		op->is_written = false;
 		hq_submit(h, op);
-	} else if (op != NULL) { /* the end of the down log tells whether it was committed */
+	} else if (op != NULL) { /* the end of the down log shows whether it was committed */
 		op->is_written = op->is_written &&
 				 h->t->streams[op->stream].t->n_down >= op->down_seq;
 		if (op->is_written && op->kind == OP_GRANT)
@@ -207,7 +208,7 @@ static void submit_due(struct hq *h)
 	}
 }
 
-/* PLANT_ACK_EARLY */
+/* The mutant `PLANT_ACK_EARLY`. */
 static void ack_early(struct hq *h)
 {
 	for (size_t i = 0; i < h->group->n_cursors; i++) {

@@ -1,5 +1,7 @@
-/* Counts of the faults and recoveries that a chain met. The seeds of a suite together must reach
- * each mark: a simulator that never meets a fault proves nothing about it. */
+/* Counts how often each fault and each recovery path occurred in a simulated chain.
+ *
+ * Each such situation has a mark. Together, the seeds of a suite must reach every mark. Otherwise
+ * the suite could pass without ever testing that situation. */
 #ifndef TRIB_SIM_MARKS_H
 #define TRIB_SIM_MARKS_H
 

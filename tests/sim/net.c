@@ -149,7 +149,7 @@ void net_cut(struct world *w, struct line *l, uint64_t ms)
 	world_trouble(w);
 	world_say(w, "%s is cut off", l->name);
 	world_mark(w, l->box != NULL ? MARK_STORE_CUT : MARK_RELAY_CUT);
-	if (dice_chance(&w->dice, 500)) /* otherwise the ends notice only the silence */
+	if (dice_chance(&w->dice, 500)) /* otherwise the ends notice only that nothing arrives */
 		net_hang_up(w, l, l->connection);
 	world_after(w, ms, heal, l, l->cuts);
 }

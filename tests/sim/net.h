@@ -1,9 +1,11 @@
-/* The lines from boxes to relays, and from relays to HQ: messages that come late, doubled, out of
- * order or never.
+/* Simulates the network between hosts and relays, and between relays and HQ.
  *
- * A line has one connection at a time. Its lower end opens it, and only that end hears when it has
- * ended, as with ZeroMQ. Messages on an older connection are ignored. A connection that lost a
- * message breaks soon, like that of a real transport that cannot send the message again. */
+ * Messages may be delayed, duplicated, reordered or lost.
+ *
+ * A line joins two nodes, and has one connection at a time. Its lower end, which is the node
+ * farther from HQ, opens the connection. As with ZeroMQ, only that end is notified when the
+ * connection ends. Messages on an older connection are ignored. A connection that has lost a
+ * message breaks soon afterwards, as it does when a real transport cannot resend a message. */
 #ifndef TRIB_SIM_NET_H
 #define TRIB_SIM_NET_H
 
@@ -24,7 +26,7 @@ struct station;
 
 struct line {
 	char name[32]; /* of its lower end */
-	struct box *box; /* that end; NULL: it is the station, and HQ is the other one */
+	struct box *box; /* that end; NULL: the lower end is the relay, and the upper end is HQ */
 	struct station *station;
 	uint32_t connection; /* 0: none */
 	bool is_cut;
@@ -40,22 +42,23 @@ struct net { /* how bad the links are */
 };
 
 enum message_kind {
-	MESSAGE_HELLO, /* own: the end of the box's journal; peer: of its copy of the down log */
-	MESSAGE_WELCOME, /* to a box, own: where the spool ends; peer: what is booked */
+	MESSAGE_HELLO, /* own: the end of the host's journal; peer: of its copy of the down log */
+	MESSAGE_WELCOME, /* to a host, own: where the spool ends; peer: what is booked */
 	MESSAGE_BATCH, /* either way */
 	MESSAGE_ACK, /* own.seq: what the sender has on its disk */
 	MESSAGE_BOOKED, /* own: signed by HQ */
 	MESSAGE_PULL, /* own.seq: send again from there */
 	MESSAGE_WANT,
 	MESSAGE_WANT_END,
-	MESSAGE_HEARTBEAT, /* to HQ, streams: whose boxes were heard since the last one */
+	/* to HQ, streams: whose hosts have sent something since the last heartbeat */
+	MESSAGE_HEARTBEAT,
 	MESSAGE_ROSTER, /* streams: who is listed */
 	MESSAGE_PRESENT, /* own, peer: where the spool ends, up and down */
 	MESSAGE_RESUME, /* own: what is booked; peer.seq: the end of the down log */
 	MESSAGE_ASK_BACK, /* own.seq: from there on */
 	MESSAGE_BACK, /* ends, perhaps a batch; peer: what was booked */
-	MESSAGE_CHALLENGE, /* a Twin with a newcomer */
-	MESSAGE_TURNED_AWAY, /* any other Twin; run: its proof */
+	MESSAGE_CHALLENGE, /* a `Twin` message that reports a duplicate connection */
+	MESSAGE_TURNED_AWAY, /* any other `Twin` message; run: its proof */
 };
 
 struct message {
@@ -65,8 +68,8 @@ struct message {
 	uint32_t streams; /* a bit for each */
 	uint32_t connection;
 	struct position own, peer;
-	const struct run *run; /* that a box's Hello names, or its heartbeat claims; or NULL */
-	struct sync_batch batch; /* what it points at lives as long as the chain */
+	const struct run *run; /* that a host's Hello names, or its heartbeat claims; or NULL */
+	struct sync_batch batch; /* the data that it points to stays valid until the chain ends */
 	struct wants_asked want;
 	struct relay_ends ends;
 	struct {
@@ -81,10 +84,10 @@ struct message {
 void net_send_up(struct world *w, struct line *l, const struct message *m);
 void net_send_down(struct world *w, struct line *l, uint32_t connection, const struct message *m);
 
-/* End a connection. The lower end hears of it in a step of its own. */
+/* End a connection. The lower end is notified in a separate step. */
 void net_hang_up(struct world *w, struct line *l, uint32_t connection);
 
-/* Cut the line for ms milliseconds, in place of an earlier cut. */
+/* Cut the line for ms milliseconds. This replaces an earlier cut. */
 #define NET_FOR_EVER (UINT64_C(1) << 40)
 void net_cut(struct world *w, struct line *l, uint64_t ms);
 

@@ -51,7 +51,7 @@ void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t p
 	struct truth *t = &b->w->oracle->truths[member];
 
 	t->phantom[truth_index(b->w, t, lot)][b->stream].principal += principal;
-	if (b->w->oracle->backup != NULL) /* no restore heals the box */
+	if (b->w->oracle->backup != NULL) /* restoring HQ does not undo the host's damage */
 		b->w->oracle->backup->truths[member]
 			.phantom[truth_index(b->w, t, lot)][b->stream]
 			.principal += principal;
@@ -93,8 +93,8 @@ int64_t oracle_points(const struct world *w, size_t member)
 
 /* ---- journals ---- */
 
-/* What entries have refunded of the receipt that were not booked when their life was fenced.
- * With the sign -1: what such entries have taken back. */
+/* The amount refunded from the receipt by entries that were not yet booked when their incarnation
+ * was fenced. If `sign` is -1, the amount of refunds that such entries have undone. */
 static int64_t refunded_late(const struct world *w, const struct receipt_key *key, int sign)
 {
 	struct receipt_change c;
@@ -168,7 +168,7 @@ static bool is_overspent(const struct truth *t, size_t lot)
 	return most.principal < 0 || most.bonus < 0;
 }
 
-/* Whether b carries a branch of the older box, which took the order after the image was made. */
+/* Whether b carries a branch of the older host, which took the order after the image was made. */
 static bool is_forgotten(const struct box *older, const struct box *b, const char *order_no)
 {
 	return b->id.is_branch && older->put_back != NULL && older->put_back->next == b &&
@@ -198,7 +198,7 @@ static void see_success(struct world *w, const struct box *b, const char *order_
 	*boxes |= 1u << b->stream;
 }
 
-/* If an old and a new box reverse the same entry, the books refuse the second one. */
+/* If an old and a new host reverse the same entry, the books refuse the second one. */
 static void see_reversal(struct world *w, const Trib__V1__Entry *e)
 {
 	struct seen *of =

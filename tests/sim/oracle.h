@@ -1,45 +1,62 @@
-/* The oracle sees the whole chain, and fails it when an invariant does not hold.
+/* The oracle checks the invariants of a simulated chain, and fails the run if one is broken.
  *
- * Invariants, after each step
- *   I1  conservation: what is left of a lot by the journals of all stores is what stores hold, plus
- *       what is in HQ's pool, plus what is under way in either direction. Only what was
- *       released while a box still had it may be there twice
- *   I2  HQ's books: what HQ says a store holds, with what is under way to it, is what the store
- *       held by its booked entries, plus what it was sent since. This holds for each life, less what
- *       was released of it
- *   I3  no holding is below 0, neither at stores nor in the pool; no more of a lot is spent than
- *       came in
- *   I4  the refunds of a receipt, wherever they are made, are never below 0 nor above the receipt,
- *       but for late ones
- *   I5  one success for each (store, verb, order) over all lives, but for late ones
- *   I6  a question of HQ gets one answer, and a receipt handed over is the one that was asked for
- *   I7  what a store holds for a waiting order stays there while the order waits
- *   I8  a store never believes that more is booked than HQ has booked
- *   I9  in each group that HQ books, debits equal credits in each unit
- *   I12 a relay acks and forwards only what is on its disk
- *   I13 only a store's own relay gets its down messages
- *   I14 a life's value is released only by a person's word, or after its last entry; none follows that.
- *       Nothing is released of an account that has entries of the life in quarantine
- *   I15 the loss that HQ names for an entry is just what was spent twice by it
- *   I17 an entry is quarantined only after a fault that explains it, and no later one of its life and
- *       account is booked before it
- *   I18 I1 and I2 hold also while books that were set back are mended. So members have what the journals
- *       say, as without the restore, and more only by a named loss. There is none unless a box was
- *       given up, an entry was in doubt, or a person went on: fault_may_lose(). Only then can value
- *       and receipts be used twice, against I3 to I5. The pool is below 0 only until the end
- *   I19 no down log splits
- *   I20 a revocation that has come back holds
- *   I21 a box with the true journal is never stopped or taken for a copy, however often it restarts
- *   I22 a copy never gets the link of a shop, and so no message of HQ. A box that starts from an image is
- *       known to be old as soon as the shop has claimed one more run
- * and at rest (rest.h)
- *   I10 everything is booked that a box or a relay in reach has,
- *       no want, question or quarantine is left, the keep rules hold
- *   I11 what HQ says of debts and receipts is what the booked journals add up to
- *   I16 nothing is stranded, each box collects the debts that HQ has for it, and no account is at home
- *       in a closed store
- *   I23 of a box that was put back, each entry of the image and each order of the wrong branch is booked
- *       exactly once. For I1, I2 and I15 an entry of the branch counts from when it is booked */
+ * Unlike a node, the oracle can read the state of all nodes. It computes from the stores' journals
+ * what each account should have, and compares that with the hosts' tables and HQ's books.
+ *
+ * Invariants that hold after each step
+ *   I1  Value is conserved. What remains of a lot according to the journals of all stores equals
+ *       what the stores hold, plus what is in HQ's pool, plus what is on its way in either
+ *       direction. Only value that HQ released while a host still had it may exist twice.
+ *   I2  HQ's books agree with each incarnation. Its holdings in the books, plus the grants in
+ *       transit to it, equal what it held after its booked entries, plus what HQ has sent to it
+ *       since, less what HQ has released from it.
+ *   I3  No holding is negative, at a store or in the pool. The stores never spend more of a lot
+ *       than was put into it.
+ *   I4  The sum of a receipt's refunds at all stores is never negative, and never exceeds the
+ *       receipt's amount. Late entries are exempt.
+ *   I5  An order, identified by store, verb and order number, succeeds at most once in all
+ *       incarnations of its store. Late entries are exempt.
+ *   I6  A store answers each recall from HQ only once. If the store hands over a receipt, it is the
+ *       receipt that HQ asked for.
+ *   I7  While an order waits for a grant, the store does not return the value that it already holds
+ *       for that order.
+ *   I8  A store never counts more of its entries as booked than HQ has booked.
+ *   I9  In each group that HQ books, debits equal credits in each unit.
+ *   I12 A relay acks and forwards only entries that are on its disk. Otherwise a power failure
+ *       could lose an entry that the store counts as relayed.
+ *   I13 HQ sends a store's down messages only to the relay that is assigned to the store.
+ *   I14 HQ releases an incarnation's value only after an operator's confirmation, or after the
+ *       incarnation's final entry. No entry follows the final entry. HQ releases nothing of an
+ *       account while entries of that incarnation and account are quarantined, because those
+ *       entries may have spent the value.
+ *   I15 The loss that HQ records for an entry is exactly the amount that the entry spent a second
+ *       time.
+ *   I17 HQ quarantines an entry only after an injected fault that explains it. HQ books no later
+ *       entry of the same incarnation and account before the quarantined entry.
+ *   I18 I1 and I2 also hold while HQ recovers from a restore. So each member has what the journals
+ *       say, as if there had been no restore, and has more only if HQ has recorded a loss. Such a
+ *       loss is allowed only if a host was given up, a fault may have caused a quarantine, or an
+ *       operator overrode the wait for recovery: see fault_may_lose(). Only then may value and
+ *       receipts be used twice, as an exception to I3, I4 and I5. The pool may be negative during
+ *       the recovery, but not after it.
+ *   I19 A down log never forks: HQ never writes a new message at a seq that the host already has.
+ *   I20 If HQ has recovered a revocation after a restore, the incarnation stays revoked.
+ *   I21 A host that has the true journal is never stopped or treated as a clone, however often it
+ *       restarts.
+ *   I22 A clone that runs beside the original host never gets the store's link, and so receives no
+ *       message from HQ. The relay detects that a host started from an old disk image as soon as
+ *       the original host has claimed one more run number.
+ *
+ * Invariants that hold at rest, when faults and orders have stopped (rest.h)
+ *   I10 HQ has booked every entry that a reachable host or relay has. No want or recall is open, no
+ *       entry is quarantined, and no store holds more than the keep rules allow.
+ *   I11 HQ's points debts and its refunded amounts of receipts equal the sums over the booked
+ *       journals.
+ *   I16 No value is stranded. Each host collects exactly the points debts that HQ has recorded for
+ *       it. No account has a closed store as its home.
+ *   I23 If a host was restored from a disk image, HQ has booked each entry of the image and each
+ *       order of the resulting branch exactly once. For I1, I2 and I15, an entry of the branch
+ *       counts only from the time when HQ books it. */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
@@ -51,14 +68,15 @@ struct box;
 
 void oracle_create(struct world *w);
 
-/* Call this when the box writes an entry, before the commit. Checks I7. */
+/* Call this when the host writes an entry, before the commit. Checks I7. */
 void oracle_on_entry(struct box *b, const struct agent_append *x);
 
 /* Call these when a relay sends a message, and when HQ sends it one. They check I12 and I13. */
 void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m);
 void oracle_on_hq_message(const struct station *to, const struct message *m);
 
-/* Call these when a box learns that its journal is old, and when a relay has judged a Hello (I21, I22). */
+/* Call these when a host learns that its journal is old, and when a relay has judged a Hello (I21,
+ * I22). */
 void oracle_on_stop(const struct box *b);
 void oracle_on_newcomer(const struct box *b, const struct message *hello, const struct run *known,
 			enum twins_verdict verdict);
@@ -66,16 +84,16 @@ void oracle_on_newcomer(const struct box *b, const struct message *hello, const 
 /* Check I1 to I6 and I8; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
 
-/* A person says that the life's value shall be released. */
+/* Record that an operator has confirmed the release of the incarnation's value. */
 void oracle_allow_release(struct world *w, uint32_t stream);
 
-/* A fault gives the box's slice so much more principal. */
+/* A fault gives the host's slice so much more principal. */
 void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t principal);
 
-/* Whether the box counts value of the member that the books do not have for it. */
+/* Whether the host counts value of the member that the books do not have for it. */
 bool oracle_has_phantom(const struct box *b, size_t member);
 
-/* HQ is backed up; is about to be set back; has mended its books. */
+/* Call these when HQ is backed up, before HQ is restored, and when its recovery has ended. */
 void oracle_back_up(struct world *w);
 void oracle_restore(struct world *w);
 void oracle_on_mended(struct world *w);

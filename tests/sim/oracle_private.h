@@ -1,4 +1,4 @@
-/* What the oracle's files share. */
+/* Declares the state and the functions that the oracle's files share. See oracle.h. */
 #ifndef TRIB_SIM_ORACLE_PRIVATE_H
 #define TRIB_SIM_ORACLE_PRIVATE_H
 
@@ -17,17 +17,17 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 	int64_t lots[HQ_MAX_LOTS];
 	struct sum left[HQ_MAX_LOTS];
 	struct sum twice[HQ_MAX_LOTS]; /* spent by booked entries, though the member still has it */
-	/* by life: what its box counts, though the books do not have it there */
+	/* by incarnation: what its host counts, though the books do not have it there */
 	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_BOXES];
 	uint64_t n_releases[WORLD_MAX_BOXES];
 	int32_t expires[HQ_MAX_LOTS];
 	uint16_t slots[SLOTS]; /* hash table by lot: index + 1, or 0 */
 };
 
-struct seen { /* what the oracle has read of one box's journal */
+struct seen { /* what the oracle has read of one host's journal */
 	uint64_t n_entries;
-	int64_t refunded[BOX_MAX_ENTRIES + 1]; /* of the receipt at that place */
-	uint32_t undone_by[BOX_MAX_ENTRIES + 1]; /* the life that has reversed that entry */
+	int64_t refunded[BOX_MAX_ENTRIES + 1]; /* of the receipt with that seq */
+	uint32_t undone_by[BOX_MAX_ENTRIES + 1]; /* the incarnation that has reversed that entry */
 	bool is_answered[BOX_MAX_DOWN + 1];
 };
 
@@ -42,9 +42,9 @@ struct oracle {
 	const struct entry_row *last_booked; /* by then */
 	const struct settled_row *settled;
 	struct oracle_backup *backup; /* or NULL */
-	uint64_t once_booked[WORLD_MAX_BOXES]; /* before HQ was set back */
+	uint64_t once_booked[WORLD_MAX_BOXES]; /* before HQ was restored */
 	bool may_release[WORLD_MAX_BOXES];
-	uint32_t *successes; /* by order number, a bit for each life */
+	uint32_t *successes; /* by order number, a bit for each incarnation */
 	struct truth truths[WORLD_MAX_ACCOUNTS];
 	struct seen *seen[WORLD_MAX_BOXES];
 	/* of the account at hand, by lot */

@@ -1,5 +1,6 @@
-/* Follows books that are set back: I18 to I20 of oracle.h. What the journals say stays true. Only what HQ
- * has released and lost goes back with its books. Called by the faults and by oracle.c. */
+/* Checks I18 to I20 of oracle.h when HQ is restored from a backup. A restore does not change what
+ * the journals say, so the oracle rolls back only its record of HQ's releases and losses. Called by
+ * the faults and by oracle.c. */
 #include <string.h>
 
 #include "tests/sim/box.h"

@@ -1,4 +1,4 @@
-/* Checks I21 to I23 of oracle.h. Called by boxes, relays and oracle_books.c. */
+/* Checks I21 to I23 of oracle.h. Called by hosts, relays and oracle_books.c. */
 #include <string.h>
 
 #include "tests/sim/oracle_private.h"
@@ -45,7 +45,7 @@ static unsigned count_booked(const struct box *b, const struct entry_row *row)
 	return n;
 }
 
-/* I23. What a till was told of is in the journal, by J3. */
+/* I23. By J3, every success that a till has received is in the journal. */
 void oracle_check_branches(struct world *w)
 {
 	for (const struct box *b = w->faults.last_twin; b != NULL; b = b->twin->before) {

@@ -88,7 +88,7 @@ static void take_transits(struct world *w, size_t member)
 	}
 }
 
-/* After a release the books have nothing for the life, whatever its box counts. */
+/* After a release the books have nothing for the incarnation, whatever its host counts. */
 static void see_release(struct world *w, size_t member, uint32_t stream)
 {
 	const struct stream_row *row = &w->hq->t->streams[stream];
@@ -109,13 +109,14 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 		t->phantom[i][stream] = w->oracle->cells[HQ_LIFE(stream)][i];
 }
 
-/* A life counts less than nothing if it has spent a grant that HQ has lost. */
+/* An incarnation's count is negative if it has spent a grant that HQ has lost. */
 static int64_t lack_of(const struct world *w, int64_t counted, int64_t phantom)
 {
 	return (counted >= 0 || fault_may_lose(w)) && phantom > counted ? phantom - counted : 0;
 }
 
-/* A write-off has found no room in the lot for what came back. Its box counts it all the same. */
+/* The lot was too full for a refund, so HQ wrote the refund off. The host still counts the refunded
+ * value. */
 static void see_unbooked_refund(struct world *w, struct truth *t, uint32_t stream,
 				const Trib__V1__SliceEffect *lack)
 {
@@ -127,7 +128,8 @@ static void see_unbooked_refund(struct world *w, struct truth *t, uint32_t strea
 	sum_add(&t->twice[lot], lack->principal, lack->bonus);
 }
 
-/* The stream of the life whose slice e changes. A branch has only the lots that it made itself. */
+/* The stream of the incarnation whose slice e changes. A branch has only the lots that it made
+ * itself. */
 static uint32_t stream_of_slice(const struct world *w, const Trib__V1__Entry *e, int64_t lot)
 {
 	bool is_own = e->late_of == NULL ||
@@ -136,7 +138,8 @@ static uint32_t stream_of_slice(const struct world *w, const Trib__V1__Entry *e,
 	return hq_stream_of(w->hq, e->node, is_own ? e->incarnation : e->late_of->incarnation);
 }
 
-/* No box counts what a branch has changed: the old life's still has what the branch has spent. */
+/* No host counts the changes of a branch: the old incarnation's host still has the value that the
+ * branch has spent. */
 static void see_branch(struct world *w, struct truth *t, const struct entry_row *row)
 {
 	for (size_t i = 0; i < row->entry->n_effects; i++) {
@@ -151,7 +154,8 @@ static void see_branch(struct world *w, struct truth *t, const struct entry_row 
 		world_mark(w, MARK_BRANCH_LOSS);
 }
 
-/* The entry was just booked. If its box has less left than is phantom, the entry has taken of that. */
+/* HQ has just booked the entry. If its host now has less than the phantom value, the entry has
+ * spent some phantom value. */
 static void see_loss(struct world *w, size_t member, const struct entry_row *row)
 {
 	const Trib__V1__Entry *e = row->entry;

@@ -1,5 +1,5 @@
 /* Orders of the tills: how they are sent, and what their answers must be (tills.h). Called by
- * tills.c, rest.c, scene.c and the boxes. */
+ * tills.c, rest.c, scene.c and the hosts. */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,8 +1,9 @@
-/* Bugs on purpose. The simulator must find each of them; otherwise a run without failures would
- * prove nothing.
+/* Lists the mutants: deliberate bugs that show that the simulator detects such bugs.
  *
- * They are in the model of io, never in a core. Each breaks one rule of what must be written
- * when. */
+ * The simulator must find every mutant. Otherwise a run without failures would prove nothing.
+ *
+ * Mutants are in the model of io, never in a core. Each breaks one rule about what must be written,
+ * and when. */
 #ifndef TRIB_SIM_PLANTS_H
 #define TRIB_SIM_PLANTS_H
 
@@ -54,7 +55,7 @@ enum plant {
 const char *plant_word(enum plant p);
 const char *plant_text(enum plant p);
 
-/* The plant with that word; N_PLANTS if there is none. */
+/* The mutant with that name; N_PLANTS if there is none. */
 enum plant plant_parse(const char *word);
 
 #endif

@@ -20,7 +20,7 @@ static bool is_lost(const struct box *b)
 
 /* ---- I10 ---- */
 
-/* What is still to be done at the box, or NULL. */
+/* What is still to be done at the host, or NULL. */
 static const char *box_unrest(const struct box *b)
 {
 	const struct box_tables *booked = b->w->hq->t->streams[b->stream].t;
@@ -44,7 +44,7 @@ static const char *box_unrest(const struct box *b)
 	return NULL;
 }
 
-/* True if the box holds more than the keep rules let it keep. */
+/* True if the host holds more than the keep rules let it keep. */
 static bool keeps_too_much(const struct box *b, size_t member)
 {
 	const struct account_row *row = &b->t->accounts[member];
@@ -122,8 +122,9 @@ static void wait_for_rest(struct world *w)
 
 /* ---- and what can be done then ---- */
 
-/* True if the refund was refused for a good reason: its points are spent, and the rules refuse it
- * then; or there was an earlier refund, of which its till never heard; or its lot is full (J6). */
+/* True if the refund was refused for a valid reason: its points are spent, and the rules refuse it
+ * then; or there was an earlier refund whose answer the till never received; or its lot is full
+ * (J6). */
 static bool is_kept_back(const struct order *o)
 {
 	return o->verb == AGENT_VERB_REFUND &&
@@ -144,7 +145,7 @@ static void must_succeed(struct world *w, struct order *o, const char *what)
 			   o->box->id.incarnation, what, code_name(o->answer.code));
 }
 
-/* What the member can spend at once. No box holds more of a lot than was issued. */
+/* What the member can spend at once. No host holds more of a lot than was issued. */
 static int64_t spendable(struct world *w, size_t member)
 {
 	struct hq_account *a = &w->hq->t->accounts[member];
@@ -164,7 +165,7 @@ static int64_t spendable(struct world *w, size_t member)
 	return sum;
 }
 
-/* The box of the first store from this one on that is not closed. */
+/* The host of the first store from this one on that is not closed. */
 static struct box *open_store(const struct world *w, size_t from)
 {
 	while (w->stores[from % w->n_stores]->is_given_up)
@@ -172,7 +173,8 @@ static struct box *open_store(const struct world *w, size_t from)
 	return w->stores[from % w->n_stores];
 }
 
-/* Such a box gives what the books refuse, and the order's time ends before that is written off. */
+/* True if a host counts value of the member that the books do not have. The books refuse that value
+ * when the host returns it, and the order times out before the write-off. */
 static bool is_miscounted(const struct world *w, size_t member)
 {
 	for (size_t i = 0; i < w->n_stores; i++) {
@@ -227,7 +229,7 @@ void rest(struct world *w)
 		b->misjudged_ms = 0;
 		b->line.cuts++; /* no cut ends by itself any more */
 		if (is_lost(b) && dice_chance(&w->dice, 500))
-			continue; /* some replaced boxes are never found */
+			continue; /* some replaced hosts are never found */
 		b->line.is_cut = false;
 	}
 	for (size_t i = 0; i < w->n_stations; i++)

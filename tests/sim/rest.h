@@ -1,4 +1,7 @@
-/* The end of a chain: faults and new orders stop, and all work that is under way must end. */
+/* Brings a simulated chain to rest at the end of its run, and makes the final checks.
+ *
+ * Some invariants of oracle.h hold only when nothing is in progress. So faults and new orders stop,
+ * and all work that has begun must then finish. */
 #ifndef TRIB_SIM_REST_H
 #define TRIB_SIM_REST_H
 

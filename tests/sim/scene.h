@@ -1,5 +1,7 @@
-/* For worked cases: a chain with one card, good links and stores A, B, ..., in which only the test
- * sends orders and causes faults. */
+/* Helpers for scenes: simulator tests that follow a fixed script instead of random choices.
+ *
+ * A scene is a chain with one card, reliable links and the stores A, B and so on. Only the test
+ * sends orders and causes faults. The oracle checks the invariants as in any other run. */
 #ifndef TRIB_SIM_SCENE_H
 #define TRIB_SIM_SCENE_H
 
@@ -49,15 +51,16 @@ void scene_wait(const struct order *o);
 /* Let time pass until nothing is under way any more. */
 void scene_settle(void);
 
-/* Cut a store off, which it notices at once; link it again. */
+/* Take a store offline, which it notices at once; link it again. */
 void scene_cut(size_t store);
 void scene_heal(size_t store);
 
-/* Cut the store off, and give it a new box. Returns the old one, which scene_find() links again. */
+/* Take the store offline, and give it a new host. Returns the old one, which scene_find() links
+ * again. */
 struct box *scene_replace(size_t store);
 void scene_find(struct box *old);
 
-/* Principal plus bonus: what a box really holds; in a cell of HQ's books; under way by those
+/* Principal plus bonus: what a host really holds; in a cell of HQ's books; under way by those
  * books. */
 int64_t scene_held(const struct box *b);
 int64_t scene_books(size_t cell);

@@ -32,7 +32,7 @@ static Trib__V1__PointsRule *points_rule(struct world *w)
 	return r;
 }
 
-/* Random gifts, so that the ratio of bonus is rarely a round number. */
+/* Random bonuses, so that the ratio of bonus to principal is rarely a simple fraction. */
 static Trib__V1__TopUpRule *top_up_rule(struct world *w)
 {
 	Trib__V1__TopUpRule *r = heap_alloc(&w->heap, sizeof(*r));

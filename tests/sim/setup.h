@@ -1,4 +1,6 @@
-/* Makes a chain from its seed: its rules, members and shops, and how bad its links are. */
+/* Creates a simulated chain from its seed.
+ *
+ * The seed decides the chain's rules, members and stores, and how unreliable its links are. */
 #ifndef TRIB_SIM_SETUP_H
 #define TRIB_SIM_SETUP_H
 

@@ -1,9 +1,9 @@
-/* A relay's machine: the relay's core, the model of its io, and its spool.
+/* Simulates a relay: the real relay core, a model of the relay's io, and a spool.
  *
  *   message ──> relay_step ──> effects ──> spool, messages                     (relay/io/step.c)
  *   the commit follows a moment later; before and after it the power may fail
  *
- * A station that was replaced may go on running: it then only delivers its spool. */
+ * A relay that was replaced may keep running. It then only delivers the entries in its spool. */
 #ifndef TRIB_SIM_STATION_H
 #define TRIB_SIM_STATION_H
 
@@ -35,7 +35,7 @@ struct station_peer { /* the newest connection that has spoken for a stream */
 
 struct station {
 	struct world *w;
-	size_t no; /* in world.stations */
+	size_t no; /* index in `world.stations` */
 	size_t region;
 	bool is_destroyed;
 	struct line line;
@@ -71,10 +71,11 @@ void station_apply_roster(struct station *s, uint32_t roster);
  * NULL. */
 void station_step(struct station *s, struct relay_event *ev, const struct message *m);
 
-/* The same file: answer HQ's question, or pass a box's answer on, like hand_back.c. */
+/* The same file: answer HQ's question, or pass a host's answer on, like hand_back.c. */
 void station_hand_back(struct station *s, const struct message *cause);
 
-/* station_twins.c: judge the run of a Hello, and of a heartbeat. False: the box was turned away. */
+/* station_twins.c: judge the run of a Hello, and of a heartbeat. False: the host was turned
+ * away. */
 bool station_takes_newcomer(struct station *s, struct box *b, const struct message *m);
 bool station_takes_claim(struct station *s, struct box *b, const struct message *m);
 
@@ -88,7 +89,7 @@ void station_on_hq_message(struct station *s, const struct message *m);
 struct relay_event station_event(const struct station *s, enum relay_event_kind kind,
 				 uint32_t stream);
 
-/* End the connection of the stream's box. */
+/* End the connection of the stream's host. */
 void station_hang_up(struct station *s, uint32_t stream);
 
 #endif

@@ -27,7 +27,7 @@ static struct relay_batch batch_of(const struct spool_log *log, const struct syn
 				     .own_head = head_at(log, b->signed_seq) };
 }
 
-/* ---- boxes ---- */
+/* ---- hosts ---- */
 
 void station_hang_up(struct station *s, uint32_t stream)
 {

@@ -1,5 +1,5 @@
 /* Steps the relay's core, runs its effects and commits, like step.c and outgoing.c. Called by the
- * station's other files. */
+ * relay's other files. */
 #include <string.h>
 
 #include "tests/sim/hq.h"
@@ -119,7 +119,7 @@ void station_hand_back(struct station *s, const struct message *cause)
 	tell(s, RELAY_TO_HQ, MESSAGE_BACK, &m);
 }
 
-/* That a box has applied messages tells HQ only that it is there. */
+/* An ack of applied messages also shows HQ that the host is reachable. */
 static void send_ack(struct station *s, const struct relay_effect *e, struct message *m)
 {
 	m->streams = e->stage == TRIB__V1__STAGE__APPLIED ? 1u << m->stream : 0;

@@ -1,4 +1,5 @@
-/* Keeps a copy of a box from taking its link, like newcomers.c. Called by station_link.c. */
+/* Prevents a clone from taking over the link of the original host, like newcomers.c. Called by
+ * station_link.c. */
 #include "tests/sim/oracle.h"
 #include "tests/sim/station.h"
 

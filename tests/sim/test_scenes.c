@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Case H1: the home shop keeps 2000 of what it took, and the rest goes to the pool. */
+/* Case H1: the home store keeps 2000 of what it took, and the rest goes to the pool. */
 static void begin_h1(void)
 {
 	scene_begin(2, 2000);
@@ -149,10 +149,10 @@ static void h8_late_entries_of_a_replaced_box_spend_what_was_stranded(void **sta
 	scene_find(old);
 	assert_int_equal(scene.hq->t->streams[old->stream].t->n_entries, old->t->n_entries);
 	assert_int_equal(scene_books(HQ_LIFE(old->stream)), 0);
-	assert_int_equal(scene_books(HQ_POOL), 8500); /* its life has ended */
+	assert_int_equal(scene_books(HQ_POOL), 8500); /* its incarnation has ended */
 }
 
-/* Another shop's sale may reach HQ before the top-up that it needs is booked. */
+/* Another store's sale may reach HQ before the top-up that it needs is booked. */
 static void a_want_that_overtakes_its_top_up_is_met(void **state)
 {
 	struct order *o;
@@ -202,7 +202,7 @@ static void points_of_an_idle_account_stay_while_an_order_wants_more(void **stat
 	assert_int_equal(o->answer.code, CODE_POINTS_SHORT);
 }
 
-/* The store's old box and its new one each have a sale in their third entry. */
+/* The store's old host and its new one each have a sale in their third entry. */
 static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
 {
 	struct order *sale, *refund;
@@ -226,7 +226,7 @@ static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
 	assert_int_equal(refund->box->t->entries[refund->seq].entry->refund->of_incarnation, 1);
 }
 
-/* The store's new box never held the lot, though its store issued it. */
+/* The store's new host never held the lot, though its store issued it. */
 static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life(void **state)
 {
 	struct order *sale, *refund;
@@ -261,7 +261,7 @@ static struct order *refund_at(size_t store, const struct order *sale)
 	return refund;
 }
 
-/* A's old box and B each sell all of one top-up of 1000. */
+/* A's old host and B each sell all of one top-up of 1000. */
 static void spend_twice(struct order *ret[2])
 {
 	struct box *old;
@@ -311,7 +311,8 @@ static void a_refund_that_overfills_a_lot_is_refused_until_there_is_room(void **
 	assert_int_equal(refund_at(STORE_B, sales[1])->answer.code, CODE_OK);
 }
 
-/* The cancel's entry names a higher number than its own, which is of the earlier life. */
+/* The cancel's entry refers to a seq of the earlier incarnation, which is higher than the entry's
+ * own seq. */
 static void a_new_box_cancels_an_old_sale_of_which_nothing_is_left(void **state)
 {
 	struct order *sale, *cancel;
@@ -331,7 +332,7 @@ static void a_new_box_cancels_an_old_sale_of_which_nothing_is_left(void **state)
 	scene_settle();
 }
 
-/* Seeds seldom come to the second write-off: the lot has no room for the refund. */
+/* Random seeds seldom reach the second write-off, where the lot is too full for the refund. */
 static void a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund(void **state)
 {
 	const uint64_t repair_ms = 30000;

@@ -1,5 +1,5 @@
 /* Many chains, each from its seed. None may break an invariant; all together must meet every fault
- * and every recovery; and every planted bug must be found.
+ * and every recovery; and every mutant must be found.
  *
  *   test_sim_seeds N    seeds 1 to N (1000) */
 #include <stdarg.h>

@@ -15,7 +15,7 @@ static bool chance(struct world *w, unsigned permille)
 	return dice_chance(&w->dice, permille);
 }
 
-/* The box that the store's tills reach. */
+/* The host that the store's tills reach. */
 static struct box *box_of(const struct world *w, size_t store)
 {
 	struct box *b = w->stores[store];
@@ -23,7 +23,7 @@ static struct box *box_of(const struct world *w, size_t store)
 	return b->put_back != NULL ? b->put_back : b;
 }
 
-/* Some tills go on with a box that was replaced. */
+/* Some tills go on with a host that was replaced. */
 static struct box *some_box(struct world *w)
 {
 	struct box *b = w->boxes[roll(w, 0, (int64_t)w->n_boxes - 1)];
@@ -44,7 +44,7 @@ static struct order *some_order(struct world *w)
 
 /* ---- what a till may want ---- */
 
-/* A new order at a random shop for a random member. Each draw is a statement of its own, since
+/* A new order at a random store for a random member. Each draw is a statement of its own, since
  * compilers differ in the order in which they evaluate arguments (Z1). */
 static struct order *some_new(struct world *w, enum agent_verb verb, int64_t amount)
 {
@@ -81,7 +81,7 @@ static struct order *sale(struct world *w)
 	return o;
 }
 
-/* A refund at any shop, of a receipt of any shop. */
+/* A refund at any store, of a receipt of any store. */
 static struct order *refund(struct world *w)
 {
 	const struct order *of = some_order(w);
@@ -103,7 +103,7 @@ static struct order *refund(struct world *w)
 	return o;
 }
 
-/* Most tills of a replaced box go on with the new one. */
+/* Most tills of a replaced host go on with the new one. */
 static struct box *box_now(struct world *w, const struct order *o)
 {
 	return o->box->is_given_up && chance(w, 700) ? box_of(w, o->box->store) : o->box;
@@ -150,7 +150,8 @@ static struct order *again(struct world *w)
 	return o;
 }
 
-/* A box that was put back cancels or refunds what it knows, and what the other branch may have undone. */
+/* A host that was put back cancels or refunds what it knows, and what the other branch may have
+ * undone. */
 static struct order *undo_on_branch(struct world *w, struct box *b)
 {
 	const Trib__V1__Entry *e = b->t->entries[roll(w, 0, (int64_t)b->t->n_entries)].entry;
@@ -177,7 +178,7 @@ static struct order *choose(struct world *w)
 
 	if (twin != NULL && twin->line.is_cut && !box_is_copy(twin) && chance(w, 250))
 		return undo_on_branch(w, twin);
-	/* Tills repeat their orders as soon as there is a new box. */
+	/* Tills repeat their orders as soon as there is a new host. */
 	if (old != NULL && old->box != box_of(w, old->box->store) &&
 	    box_of(w, old->box->store)->twin == NULL && !box_of(w, old->box->store)->t->has_past)
 		return at_new_box(w, old);

@@ -1,13 +1,19 @@
-/* The tills of all shops: what they order, send again and cancel, and which answers they get.
+/* Simulates the tills of all stores, and checks the answers that they receive.
+ *
+ * The tills send random orders. Like real tills, they also retry and cancel orders.
  *
  * Invariants, checked at each answer
- *   J1  an order that succeeded always gets the same answer, under any key, until it is cancelled
- *   J2  the same key gets the same answer, even if it is a refusal
- *   J3  a till is told of a success only when it is durable, and the success is never lost
- *   J4  no answer says that the shop itself made an error
- *   J5  every store can spend all that an account has, if nothing is in the way: all links are
- *       open, nothing broke since the order was sent, and no other order uses the account
- *   J6  what comes back fits into its lot, unless a box has counted value that the books did not */
+ *   J1  After an order has succeeded, each retry gets the same answer, with any idempotency key,
+ *       until the order is cancelled.
+ *   J2  A retry with the same idempotency key gets the same answer, even if that is a refusal.
+ *   J3  A store reports a success to a till only when the entry is on its disk, and never loses
+ *       that entry.
+ *   J4  No answer reports an internal error of the store.
+ *   J5  Every store can spend an account's whole balance, if nothing is in the way. That means that
+ *       all links work, no fault has occurred since the order was sent, and no other order uses the
+ *       account.
+ *   J6  Refunded value always fits into its lot, unless a host has counted value that the books did
+ *       not have. */
 #ifndef TRIB_SIM_TILLS_H
 #define TRIB_SIM_TILLS_H
 
@@ -18,7 +24,7 @@
 struct order {
 	uint32_t number, key_no;
 	char order_no[16], key[16];
-	struct box *box; /* the order is always sent to this box */
+	struct box *box; /* the order is always sent to this host */
 	enum agent_verb verb, cancel;
 	size_t member;
 	int64_t amount; /* 0: a refund of all that is left */
@@ -32,7 +38,7 @@ struct order {
 	bool is_alone; /* nothing is in its way (J5) */
 	uint64_t sent_ms;
 	int64_t total, points; /* of the account, when it was sent */
-	bool is_done; /* a till heard of its success */
+	bool is_done; /* a till has received its success */
 	bool is_cancelled; /* a cancel of it was sent */
 	uint64_t seq; /* of its entry */
 	bool is_key_told; /* its present key has an answer that must not change: */
@@ -58,7 +64,7 @@ struct order *order_create(struct world *w, struct box *b, enum agent_verb verb,
 			   int64_t amount);
 void order_new_key(struct world *w, struct order *o);
 
-/* Send the order. False: the shop takes no orders now. */
+/* Send the order. False: the store takes no orders now. */
 bool order_send(struct order *o);
 
 /* The order as the core takes it. */
@@ -67,10 +73,10 @@ void order_command(const struct order *o, struct agent_command *ret);
 /* The till gets this answer. Checks J1 to J6. */
 void order_answered(struct world *w, struct order *o, const struct box_answer *a);
 
-/* The shop's box died: the till does not know what became of the order. */
+/* The store's host died: the till does not know what became of the order. */
 void order_lost(struct order *o);
 
-/* Check J3 after a box has started again. */
+/* Check J3 after a host has started again. */
 void tills_check(const struct box *b);
 
 /* The number in an order number ("N7") or a key ("K7"). */

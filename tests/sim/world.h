@@ -1,17 +1,21 @@
-/* A whole chain in one process, on virtual time, from one seed.
+/* Simulates a whole chain in one process, on virtual time, from one seed.
  *
- *   till ──command──> box ══════════════> station ════════> HQ     ══ late, lost, doubled
+ *   till ──command──> host ═════════════> relay ══════════> HQ     ══ late, lost, doubled
  *                     │ agent core        │ relay core      │ ingest and wants cores
  *                     │ box_tables.h      │ spool           │ hq_tables.h
  *
- * The cores are the product's own code. Their io is modelled here: what it writes in which
- * transaction, and what it tells whom after which commit. One event is one step: it runs to its
- * end, or to the point at which the power fails. After each step the oracle checks the whole chain.
+ * The cores are the product's own code. The simulator replaces their io by a model, which defines
+ * what is written in each transaction, and which messages are sent after each commit.
+ *
+ * One event is one step. A step runs to its end, or to the point at which the power fails. After
+ * each step, the oracle (oracle.h) checks the whole chain.
  *
  * Invariants of the simulator itself
- *   Z1  one seed gives one history: nothing depends on addresses, clocks or what ran before
- *   Z2  a process that dies loses its memory and what its disk had not committed, nothing else
- *   Z3  nodes learn of each other only by messages; only the oracle sees all of them */
+ *   Z1  The same seed always gives the same run. Nothing depends on memory addresses, real clocks
+ *       or earlier runs. Otherwise a failure could not be reproduced from its seed.
+ *   Z2  A process that crashes loses its memory and its uncommitted writes, and nothing else.
+ *   Z3  A node gets information about other nodes only from messages. Only the oracle reads the
+ *       state of all nodes. */
 #ifndef TRIB_SIM_WORLD_H
 #define TRIB_SIM_WORLD_H
 
@@ -60,8 +64,8 @@ struct member { /* an account and its one card */
 	bool is_in_doubt; /* a fault has struck after which the books may refuse its entries */
 };
 
-/* At at_ms the world calls run(w, subject, n). n says for which life, connection or tick of the
- * subject the event was made, so that the handler can ignore an outdated one. */
+/* At at_ms the world calls run(w, subject, n). n says for which process start, connection or tick
+ * of the subject the event was made, so that the handler can ignore an outdated one. */
 struct event {
 	uint64_t at_ms, order;
 	void (*run)(struct world *w, void *subject, uint64_t n);
@@ -85,7 +89,7 @@ struct world {
 	const Trib__V1__RuleSet *rules;
 	size_t n_members, n_stores, n_boxes, n_stations;
 	struct member members[WORLD_MAX_ACCOUNTS];
-	struct box *stores[WORLD_MAX_STORES]; /* each store's present box */
+	struct box *stores[WORLD_MAX_STORES]; /* each store's present host */
 	struct box *boxes[WORLD_MAX_BOXES];
 	struct station *stations[WORLD_MAX_STATIONS];
 	struct hq *hq;
@@ -152,7 +156,7 @@ static inline bool world_has_plant(const struct world *w, enum plant p)
 	return w->how.plant == p;
 }
 
-/* An arena with room for at least one unpacked message. */
+/* An arena with space for at least one unpacked message. */
 struct arena *world_arena(struct world *w);
 
 /* The index of the member whose account it is. Fails the chain if nobody has it. */
