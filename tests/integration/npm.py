@@ -1,5 +1,6 @@
-"""Installs programs of others that read the tills' contract into a cache, and runs them: Redocly, which
-lints it and plays a till's day, and openapi-typescript with its compiler, which make a client of it.
+"""Installs the npm packages that the tests need into a cache, and runs them. Redocly lints the tills'
+contract and plays a till's day. openapi-typescript and the TypeScript compiler generate a client from
+the contract. Prettier formats the console.
 
 npm installs exactly what tests/contract/package-lock.json names, by hashes, and runs no script of a
 package. The cache is in $XDG_CACHE_HOME/tributary (else ~/.cache/tributary). Its name is made from
@@ -19,6 +20,7 @@ FILES = ("package.json", "package-lock.json", ".npmrc")
 REDOCLY = "node_modules/@redocly/cli/bin/cli.js"
 GENERATOR = "node_modules/openapi-typescript/bin/cli.js"
 COMPILER = "node_modules/typescript/bin/tsc"
+PRETTIER = "node_modules/prettier/bin/prettier.cjs"
 ENV = {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true", "NO_COLOR": "1",
        "NO_UPDATE_NOTIFIER": "1"}
 
