@@ -2,16 +2,25 @@
 import { onUnmounted, reactive, ref, watch } from './libraries.js'
 
 export const REFRESH_MS = 60_000
-const UNREACHABLE = { code: 'unreachable', message: { zh: '连不上服务器，请检查网络。', en: 'The server cannot be reached. Check the network.' } }
-const UNKNOWN = { code: 'outcome_unknown', message: { zh: '上一次提交被中断，可能已经生效。请刷新页面查看；确实没有生效时再重新提交。',
-  en: 'The last try was broken off, and may have been done. Load the page again and look. Send it anew only if it was not done.' } }
+const UNREACHABLE = {
+  code: 'unreachable',
+  message: { zh: '连不上服务器，请检查网络。', en: 'The server cannot be reached. Check the network.' },
+}
+const UNKNOWN = {
+  code: 'outcome_unknown',
+  message: {
+    zh: '上一次提交被中断，可能已经生效。请刷新页面查看；确实没有生效时再重新提交。',
+    en: 'The last try was broken off, and may have been done. Load the page again and look. Send it anew only if it was not done.',
+  },
+}
 
 /* True while the server does not know our session. The page stays as it is, and asks for the password. */
 export const isLocked = ref(false)
 
-const unlocked = () => new Promise(resolve => {
-  const stop = watch(isLocked, locked => locked || (stop(), resolve()))
-})
+const unlocked = () =>
+  new Promise(resolve => {
+    const stop = watch(isLocked, locked => locked || (stop(), resolve()))
+  })
 
 /* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
 const newKey = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), n => n.toString(16)).join('-')
@@ -38,7 +47,7 @@ async function call(method, path, body, { isRefresh = false } = {}) {
     await unlocked()
     return call(method, path, body)
   }
-  throw isUnknown ? UNKNOWN : answer?.error ?? UNREACHABLE
+  throw isUnknown ? UNKNOWN : (answer?.error ?? UNREACHABLE)
 }
 
 export const get = (path, options) => call('GET', path, undefined, options)

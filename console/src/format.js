@@ -18,7 +18,8 @@ const zones = new Map()
 export function local(time) {
   const timeZone = user.value.time_zone
   if (time.length === 10) return time
-  if (!zones.has(timeZone)) zones.set(timeZone, new Intl.DateTimeFormat('sv', { timeZone, dateStyle: 'short', timeStyle: 'short' }))
+  if (!zones.has(timeZone))
+    zones.set(timeZone, new Intl.DateTimeFormat('sv', { timeZone, dateStyle: 'short', timeStyle: 'short' }))
   return zones.get(timeZone).format(new Date(time))
 }
 
@@ -50,4 +51,7 @@ export function lasting(since, now) {
 }
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-const WEEKDAYS = { zh: [...'日一二三四五六'].map(d => '星期' + d), en: ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'] }
+const WEEKDAYS = {
+  zh: [...'日一二三四五六'].map(d => '星期' + d),
+  en: ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'],
+}

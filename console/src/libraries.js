@@ -6,8 +6,19 @@ export { default as zhCn } from '/vendor/element-plus-2.14.9.zh-cn.js'
 
 export const { computed, createApp, h, onMounted, onUnmounted, reactive, ref, toRaw, watch } = window.Vue
 export const {
-  ElButton, ElConfigProvider, ElDialog, ElDrawer, ElInput, ElMessage, ElMessageBox, ElOption, ElRadioButton,
-  ElRadioGroup, ElSelect, ElStep, ElSteps,
+  ElButton,
+  ElConfigProvider,
+  ElDialog,
+  ElDrawer,
+  ElInput,
+  ElMessage,
+  ElMessageBox,
+  ElOption,
+  ElRadioButton,
+  ElRadioGroup,
+  ElSelect,
+  ElStep,
+  ElSteps,
 } = window.ElementPlus
 
 /* Markup as tagged templates: html`<p>${text}</p>`. Nothing is compiled by eval(). */

@@ -21,23 +21,35 @@ const Header = () => html`<header class="top">
 </header>`
 
 const Console = () => {
-  const screens = SCREENS.filter(screen => (may(screen.right) || may(screen.orRight)) && (screen.isAtRelay || !user.value.is_relay))
+  const screens = SCREENS.filter(
+    screen => (may(screen.right) || may(screen.orRight)) && (screen.isAtRelay || !user.value.is_relay),
+  )
   const current = screens.find(screen => screen.path === route.path) ?? screens[0]
   return html`<div class="console">
     <button type="button" class="skip" onClick=${() => document.getElementById('content').focus()}>${t('跳到内容', 'Skip to the content')}</button>
     <${Header}/>
-    <nav aria-label=${t('主菜单', 'Main menu')}>${screens.map(screen => html`<a key=${screen.path} href=${'#' + screen.path} aria-current=${screen === current ? 'page' : null}>
-      <${Icon} of=${screen.path}/><span>${screen.title()}</span></a>`)}</nav>
-    <main id="content" tabindex="-1">${route.path.length > 1 && route.path !== current.path && html`<p class="note warning">${
-      t('该网址的页面不存在，或您的角色无权查看。下面是您的首页。', 'That page is not here, or your role may not see it. This is your first page.')}</p>`}
+    <nav aria-label=${t('主菜单', 'Main menu')}>${screens.map(
+      screen => html`<a key=${screen.path} href=${'#' + screen.path} aria-current=${screen === current ? 'page' : null}>
+      <${Icon} of=${screen.path}/><span>${screen.title()}</span></a>`,
+    )}</nav>
+    <main id="content" tabindex="-1">${
+      route.path.length > 1 &&
+      route.path !== current.path &&
+      html`<p class="note warning">${t(
+        '该网址的页面不存在，或您的角色无权查看。下面是您的首页。',
+        'That page is not here, or your role may not see it. This is your first page.',
+      )}</p>`
+    }
       <${current.screen} key=${current.path}/></main>
     <${Form}/>
     ${isLocked.value && html`<${Lock}/>`}
   </div>`
 }
 
-const App = () => html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>${{
-  default: () => (user.value ? html`<${Console}/>` : html`<${SignIn}/>`) }}<//>`
+const App = () =>
+  html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>${{
+    default: () => (user.value ? html`<${Console}/>` : html`<${SignIn}/>`),
+  }}<//>`
 
 /* "/" goes to the card search, from everywhere but a field or a form. */
 addEventListener('keydown', event => {

@@ -35,20 +35,26 @@ window.probe = (() => {
   }
 
   for (const kind of ['pointerdown', 'mousedown', 'pointerup', 'mouseup', 'click']) {
-    addEventListener(kind, event => {
-      if (!target || !event.isTrusted) return
-      if (!target.contains(event.target)) {
-        event.stopImmediatePropagation()
-        event.preventDefault()
-      } else if (kind === 'click') target = null
-    }, true)
+    addEventListener(
+      kind,
+      event => {
+        if (!target || !event.isTrusted) return
+        if (!target.contains(event.target)) {
+          event.stopImmediatePropagation()
+          event.preventDefault()
+        } else if (kind === 'click') target = null
+      },
+      true,
+    )
   }
 
   return {
     calls: 0,
     passMinute: () => minutes.forEach(act => act()),
     /* Vue marks what comes or goes two frames before its animation begins. */
-    isStill: () => document.getAnimations().length === 0 && !document.querySelector('[class*=-enter-active], [class*=-leave-active]'),
+    isStill: () =>
+      document.getAnimations().length === 0 &&
+      !document.querySelector('[class*=-enter-active], [class*=-leave-active]'),
     /* Until this element is clicked, the mouse does nothing elsewhere. */
     aim: element => (target = element),
     /* Returns true if it was not clicked. */

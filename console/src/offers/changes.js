@@ -21,31 +21,56 @@ function compare(now, before, words) {
   const order = [...before.keys()].filter(id => now.has(id))
   let kept = 0
   const rows = [...now].map(([id, rule]) => {
-    const text = () => words(rule), was = () => words(before.get(id))
+    const text = () => words(rule),
+      was = () => words(before.get(id))
     if (!before.has(id)) return { id, text, change: 'added' }
     const isMoved = order[kept++] !== id
     const isChanged = JSON.stringify(rule) !== JSON.stringify(before.get(id)) && text() !== was()
     return isChanged ? { id, text, was, change: 'changed' } : { id, text, change: isMoved ? 'moved' : 'same' }
   })
-  return [...rows, ...[...before].filter(([id]) => !now.has(id)).map(([id, rule]) => ({ id, was: () => words(rule), change: 'removed' }))]
+  return [
+    ...rows,
+    ...[...before]
+      .filter(([id]) => !now.has(id))
+      .map(([id, rule]) => ({ id, was: () => words(rule), change: 'removed' })),
+  ]
 }
 
-const pricesOf = (text = '') => new Map(text.split(/\r?\n/).map(line => /^"?(.*?)"?,\s*"?(\d+)"?\s*$/.exec(line)).filter(Boolean).map(([, sku, fen]) => [sku, Number(fen)]))
+const pricesOf = (text = '') =>
+  new Map(
+    text
+      .split(/\r?\n/)
+      .map(line => /^"?(.*?)"?,\s*"?(\d+)"?\s*$/.exec(line))
+      .filter(Boolean)
+      .map(([, sku, fen]) => [sku, Number(fen)]),
+  )
 
 function listChange(name, text, textBefore) {
-  const now = pricesOf(text), before = pricesOf(textBefore)
+  const now = pricesOf(text),
+    before = pricesOf(textBefore)
   const size = () => t(`${count(now.size)} 种商品`, `Articles: ${count(now.size)}`)
-  if (text === textBefore || textBefore === undefined) return { id: name, text: size, change: textBefore === undefined ? 'added' : 'same' }
+  if (text === textBefore || textBefore === undefined)
+    return { id: name, text: size, change: textBefore === undefined ? 'added' : 'same' }
   const differing = [...new Set([...now.keys(), ...before.keys()])].filter(sku => now.get(sku) !== before.get(sku))
   const named = differing.slice(0, PRICES_MAX).map(sku => `${sku} ${money(before.get(sku))} → ${money(now.get(sku))}`)
-  return { id: name, change: 'changed', text: () => [size(), t(`${count(differing.length)} 个价格有变`, `prices that change: ${count(differing.length)}`), ...named].join(' · ') }
+  return {
+    id: name,
+    change: 'changed',
+    text: () =>
+      [
+        size(),
+        t(`${count(differing.length)} 个价格有变`, `prices that change: ${count(differing.length)}`),
+        ...named,
+      ].join(' · '),
+  }
 }
 
 /* A list may have 100,000 prices, so it is not read anew with each key that a person presses. */
 function listChanges() {
   const known = new Map()
   return (name, text, textBefore) => {
-    if (known.get(name)?.text !== text || known.get(name).textBefore !== textBefore) known.set(name, { text, textBefore, row: listChange(name, text, textBefore) })
+    if (known.get(name)?.text !== text || known.get(name).textBefore !== textBefore)
+      known.set(name, { text, textBefore, row: listChange(name, text, textBefore) })
     return known.get(name).row
   }
 }
@@ -55,8 +80,16 @@ function groupsOf(source, before, changeOfList) {
   const rest = file => new Map(restOf(file).map(text => [text.split(':')[0], text]))
   const used = rulesOf(source.file, { key: 'prices' }).map(rule => rule.list)
   return [
-    ...sections().map(section => ({ title: section.title, rows: compare(byId(source.file, section), byId(before.file, section), rule => inWords(section, rule)) })),
-    { title: t('价目表', 'Price lists'), rows: Object.entries(source.lists).filter(([name]) => used.includes(name)).map(([name, text]) => changeOfList(name, text, before.lists[name])) },
+    ...sections().map(section => ({
+      title: section.title,
+      rows: compare(byId(source.file, section), byId(before.file, section), rule => inWords(section, rule)),
+    })),
+    {
+      title: t('价目表', 'Price lists'),
+      rows: Object.entries(source.lists)
+        .filter(([name]) => used.includes(name))
+        .map(([name, text]) => changeOfList(name, text, before.lists[name])),
+    },
     { title: t('其他', 'Other'), rows: compare(rest(source.file), rest(before.file), text => text) },
   ]
 }
@@ -71,16 +104,31 @@ const Row = ({ row: { id, text, was, change } }) => {
 export const Changes = {
   props: ['source', 'before', 'title', 'onlyChanges'],
   setup(props) {
-    const showsAll = ref(false), changeOfList = listChanges()
+    const showsAll = ref(false),
+      changeOfList = listChanges()
     return () => {
       const isNews = row => row.change !== 'same'
       const groups = groupsOf(props.source, props.before ?? props.source, changeOfList)
-        .map(({ title, rows }) => ({ title, rows: props.onlyChanges ? rows.filter(isNews) : rows })).filter(group => group.rows.length > 0)
-      const shown = rows => (showsAll.value || rows.length <= SHOWN_MAX ? rows : [...rows.filter(isNews), ...rows.filter(row => !isNews(row))].slice(0, SHOWN_MAX))
+        .map(({ title, rows }) => ({ title, rows: props.onlyChanges ? rows.filter(isNews) : rows }))
+        .filter(group => group.rows.length > 0)
+      const shown = rows =>
+        showsAll.value || rows.length <= SHOWN_MAX
+          ? rows
+          : [...rows.filter(isNews), ...rows.filter(row => !isNews(row))].slice(0, SHOWN_MAX)
       return html`<section class="card changes"><h2>${props.title}</h2>
         ${groups.length === 0 && html`<p class="nothing">${t('规则还没有改动。', 'No rule is changed yet.')}</p>`}
-        ${groups.map(({ title, rows }) => html`<div key=${title}><h3>${title}</h3><ul>${shown(rows).map(row => html`<${Row} key=${row.id} row=${row}/>`)}</ul>
-          ${shown(rows).length < rows.length && html`<button type="button" class="link" onClick=${() => { showsAll.value = true }}>${t(`显示全部 ${count(rows.length)} 条`, `Show all ${count(rows.length)}`)}</button>`}</div>`)}
+        ${groups.map(
+          ({
+            title,
+            rows,
+          }) => html`<div key=${title}><h3>${title}</h3><ul>${shown(rows).map(row => html`<${Row} key=${row.id} row=${row}/>`)}</ul>
+          ${
+            shown(rows).length < rows.length &&
+            html`<button type="button" class="link" onClick=${() => {
+              showsAll.value = true
+            }}>${t(`显示全部 ${count(rows.length)} 条`, `Show all ${count(rows.length)}`)}</button>`
+          }</div>`,
+        )}
       </section>`
     }
   },

@@ -1,6 +1,16 @@
 // Edits a rule file, as sentences with fields or as text. Both change the one file in place: nothing is built anew
 // from what the sentences know, so a rule or a key that they do not know stays as it is.
-import { ElButton, ElMessageBox, ElRadioButton, ElRadioGroup, computed, html, reactive, ref, toRaw } from '../libraries.js'
+import {
+  ElButton,
+  ElMessageBox,
+  ElRadioButton,
+  ElRadioGroup,
+  computed,
+  html,
+  reactive,
+  ref,
+  toRaw,
+} from '../libraries.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { openForm } from '../parts/form.js'
@@ -27,17 +37,32 @@ const fitted = text => (isTooLarge(text) && parse(text) ? write(parse(text)) : t
 /* If the newest version waits for its time, so does the draft. Or a small change would start all of that version now. */
 export function beginDraft(source, versions, before) {
   const at = versions[0]?.state === 'waiting' ? versions[0].starts_at.replace('T', ' ') : ''
-  draft.value = { text: fitted(source.text), file: parse(source.text), lists: {}, at, source, versions, newest: versions[0]?.version ?? 0, before }
+  draft.value = {
+    text: fitted(source.text),
+    file: parse(source.text),
+    lists: {},
+    at,
+    source,
+    versions,
+    newest: versions[0]?.version ?? 0,
+    before,
+  }
   go('/offers', { edit: 1 })
 }
 
 const minuteOf = time => (time ? (time.replace('T', ' ') + ' 00:00').slice(0, 16) : '')
 
 /* Rules that start at `at` call off the versions that wait for a later time. */
-export const Overtaken = ({ versions, at }) => versions.filter(other => other.state === 'waiting' && minuteOf(other.starts_at) > minuteOf(at))
-  .map(({ version, starts_at: startsAt }) => html`<p key=${version} class="note warning">${t(
-    `第 ${version} 版原定 ${minuteOf(startsAt)} 生效。这些规则生效更早，该版将被取消；从该版沿用的内容会随之提前生效。`,
-    `Version ${version} waits for ${minuteOf(startsAt)}. These rules start before it, and call it off. What they keep of it starts earlier, too.`)}</p>`)
+export const Overtaken = ({ versions, at }) =>
+  versions
+    .filter(other => other.state === 'waiting' && minuteOf(other.starts_at) > minuteOf(at))
+    .map(
+      ({ version, starts_at: startsAt }) =>
+        html`<p key=${version} class="note warning">${t(
+          `第 ${version} 版原定 ${minuteOf(startsAt)} 生效。这些规则生效更早，该版将被取消；从该版沿用的内容会随之提前生效。`,
+          `Version ${version} waits for ${minuteOf(startsAt)}. These rules start before it, and call it off. What they keep of it starts earlier, too.`,
+        )}</p>`,
+    )
 
 addEventListener('beforeunload', event => draft.value && event.preventDefault())
 
@@ -77,7 +102,9 @@ const Rule = ({ file, section, rule }) => {
   const steps = section.step && Array.isArray(rule.steps) && isObject(rule.steps.at(-1)) ? rule.steps : []
   const choices = [
     steps.length > 0 && { title: t('再加一档', 'One more step'), add: () => steps.push(section.step(steps.at(-1))) },
-    ...section.clauses.filter(clause => !clauses.some(part => part.clause === clause)).map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
+    ...section.clauses
+      .filter(clause => !clauses.some(part => part.clause === clause))
+      .map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
   ].filter(Boolean)
   return html`<li class="edited" data-rule=${idOf(section, rule)}>
     <p class="sentence"><${Sentence} of=${sentence}/>${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()}/>`}</p>
@@ -102,8 +129,17 @@ const Sentences = {
           const all = rulesOf(file, section)
           const shown = all.filter(rule => !isLarge || idOf(section, rule).includes(search.id)).slice(-SHOWN_MAX)
           return html`<div key=${section.key} data-section=${section.key}>
-            <div class="section-head"><h3>${section.title}</h3>${!(section.isSingle && all.length > 0) && html`<${Add} title=${t('添加', 'Add')}
-              choices=${section.kinds.map(([title, model]) => ({ title, add: () => { search.id = ''; addRule(file, section, model) } }))}/>`}</div>
+            <div class="section-head"><h3>${section.title}</h3>${
+              !(section.isSingle && all.length > 0) &&
+              html`<${Add} title=${t('添加', 'Add')}
+              choices=${section.kinds.map(([title, model]) => ({
+                title,
+                add: () => {
+                  search.id = ''
+                  addRule(file, section, model)
+                },
+              }))}/>`
+            }</div>
             ${shown.length < all.length && html`<p class="hint">${t(`共 ${all.length} 条，显示 ${shown.length} 条。`, `${shown.length} of ${all.length} are shown.`)}</p>`}
             <ul>${shown.map(rule => html`<${Rule} key=${all.indexOf(rule)} file=${file} section=${section} rule=${rule}/>`)}</ul></div>`
         })}
@@ -124,8 +160,14 @@ async function open({ target }) {
 const bodyOf = ({ text, lists, source }) => ({ file: text, lists, ...source.from })
 
 const REFUSALS = {
-  version: { zh: '在您编辑期间，同事发布了新版本。请保存文件，再从最新版本开始编辑。', en: 'A colleague has published a version meanwhile. Save your file, and begin again from the newest version.' },
-  at: { zh: '生效时间应写作 2026-12-01 或 2026-12-01 09:00，且不能已经过去；最多四个版本可以等待生效。', en: 'The start must be like 2026-12-01 or 2026-12-01 09:00, and not be over. At most four versions can wait.' },
+  version: {
+    zh: '在您编辑期间，同事发布了新版本。请保存文件，再从最新版本开始编辑。',
+    en: 'A colleague has published a version meanwhile. Save your file, and begin again from the newest version.',
+  },
+  at: {
+    zh: '生效时间应写作 2026-12-01 或 2026-12-01 09:00，且不能已经过去；最多四个版本可以等待生效。',
+    en: 'The start must be like 2026-12-01 or 2026-12-01 09:00, and not be over. At most four versions can wait.',
+  },
 }
 
 /* The version must follow the one that the author began with, or he would undo a colleague's change unseen. */
@@ -133,22 +175,43 @@ async function propose(check, reason) {
   const { file, newest, at } = draft.value
   const hasLists = rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
   const rules = hasLists ? await post('/rule-drafts', bodyOf(draft.value)) : { rules: toRaw(file) }
-  const answer = await post('/rules', { ...rules, reason, version: check.newest_version === newest ? check.next_version : newest + 1, at: at.replace(' ', 'T') || undefined })
-  tell(answer.id ? t('已提出，等待审批', 'Proposed. It waits for approval.') : t('已发布，正在下发', 'Published. It is on its way to the shops.'))
+  const answer = await post('/rules', {
+    ...rules,
+    reason,
+    version: check.newest_version === newest ? check.next_version : newest + 1,
+    at: at.replace(' ', 'T') || undefined,
+  })
+  tell(
+    answer.id
+      ? t('已提出，等待审批', 'Proposed. It waits for approval.')
+      : t('已发布，正在下发', 'Published. It is on its way to the shops.'),
+  )
   draft.value = null
   go('/offers', answer.id ? { proposal: answer.id } : { version: answer.version })
 }
 
-const askToPropose = check => openForm({
-  title: () => t('提出新规则', 'Propose these rules'),
-  effect: () => (user.value.rules_need_approval ? t('由另一个人批准后才下发到各门店。', 'They go to the shops when a second person has approved them.')
-    : t('提交后立即下发到各门店，无须审批。', 'They go to the shops as soon as you submit them. Nobody has to approve.')),
-  submit: ({ reason }) => propose(check, reason).catch(error => Promise.reject(REFUSALS[error.param] ? { message: REFUSALS[error.param] } : error)),
-})
+const askToPropose = check =>
+  openForm({
+    title: () => t('提出新规则', 'Propose these rules'),
+    effect: () =>
+      user.value.rules_need_approval
+        ? t('由另一个人批准后才下发到各门店。', 'They go to the shops when a second person has approved them.')
+        : t(
+            '提交后立即下发到各门店，无须审批。',
+            'They go to the shops as soon as you submit them. Nobody has to approve.',
+          ),
+    submit: ({ reason }) =>
+      propose(check, reason).catch(error =>
+        Promise.reject(REFUSALS[error.param] ? { message: REFUSALS[error.param] } : error),
+      ),
+  })
 
 async function discard() {
-  const isSure = await ElMessageBox.confirm(t('您所做的修改将会丢失。', 'Your changes will be lost.'), t('放弃草稿', 'Discard the draft'),
-    { confirmButtonText: t('放弃', 'Discard'), cancelButtonText: t('返回', 'Back') }).catch(() => false)
+  const isSure = await ElMessageBox.confirm(
+    t('您所做的修改将会丢失。', 'Your changes will be lost.'),
+    t('放弃草稿', 'Discard the draft'),
+    { confirmButtonText: t('放弃', 'Discard'), cancelButtonText: t('返回', 'Back') },
+  ).catch(() => false)
   if (isSure) draft.value = null
 }
 
@@ -169,7 +232,9 @@ export const Editor = {
 
     return () => {
       const { file, text, lists, source, before } = mine
-      const unused = Object.keys(lists).filter(name => !rulesOf(parsed.value, { key: 'prices' }).some(rule => rule.list === name))
+      const unused = Object.keys(lists).filter(
+        name => !rulesOf(parsed.value, { key: 'prices' }).some(rule => rule.list === name),
+      )
       const isSound = !check.isBusy && check.answer && !check.answer.mistake && unused.length === 0
       const isText = showsText.value || !file
       return html`<section class="page editor">
@@ -180,10 +245,15 @@ export const Editor = {
             <${ElButton} onClick=${discard}>${{ default: () => t('放弃…', 'Discard…') }}<//>
             <${ElButton} type="primary" disabled=${!isSound} onClick=${() => askToPropose(check.answer)}>${{ default: () => t('提交…', 'Propose…') }}<//></div></header>
         <div class="stack findings" aria-live="polite" aria-busy=${check.isBusy}>
-          ${isTooLarge(rules()) ? html`<p class="note danger">${t('文件和新的价目表合计超过 1 MB，请用 tribctl rules publish 发布。', 'The file and its new price lists have more than 1 MB. Publish them with tribctl rules publish.')}</p>`
-            : html`<${Findings} of=${check} file=${isText ? null : parsed.value}/>`}
-          ${unused.map(name => html`<p key=${name} class="note danger">${t(`没有规则使用价目表“${name}”，请核对文件名。`, `No rule uses the price list “${name}”. Check its name. `)}
-            <button type="button" class="link" onClick=${() => delete lists[name]}>${t('不用这份价目表', 'Leave it out')}</button></p>`)}
+          ${
+            isTooLarge(rules())
+              ? html`<p class="note danger">${t('文件和新的价目表合计超过 1 MB，请用 tribctl rules publish 发布。', 'The file and its new price lists have more than 1 MB. Publish them with tribctl rules publish.')}</p>`
+              : html`<${Findings} of=${check} file=${isText ? null : parsed.value}/>`
+          }
+          ${unused.map(
+            name => html`<p key=${name} class="note danger">${t(`没有规则使用价目表“${name}”，请核对文件名。`, `No rule uses the price list “${name}”. Check its name. `)}
+            <button type="button" class="link" onClick=${() => delete lists[name]}>${t('不用这份价目表', 'Leave it out')}</button></p>`,
+          )}
           <${Overtaken} versions=${mine.versions} at=${mine.at}/>
           ${check.answer && check.answer.newest_version !== mine.newest && html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`}</div>
         <div class="columns">
@@ -191,10 +261,22 @@ export const Editor = {
             <div class="section-head"><p class="clauses">
               ${file && html`<span class="clause"><${Sentence} of=${say`${t('名称', 'Name')} ${field(file, 'name', 'text', t('名称', 'Name'))}`}/></span>`}
               <span class="clause"><${Sentence} of=${say`${t('生效时间（如 2026-12-01 09:00，不填为立即）', 'Starts (as 2026-12-01 09:00; empty: at once)')} ${field(mine, 'at', 'text', t('生效时间', 'Starts'))}`}/></span></p>
-              <${ElRadioGroup} size="small" aria-label=${t('编辑方式', 'Edit as')} modelValue=${isText} onChange=${value => { showsText.value = value }}>${{ default: () => html`
-                <${ElRadioButton} value=${false} disabled=${!file} label=${t('句子', 'Sentences')}/><${ElRadioButton} value=${true} label=${t('文件', 'File')}/>` }}<//></div>
-            ${isText ? html`<textarea aria-label=${t('规则文件', 'The rule file')} spellcheck="false" value=${text} onInput=${({ target }) => { showsText.value = true; setText(target.value) }}></textarea>`
-              : html`<${Sentences} file=${file}/>`}
+              <${ElRadioGroup} size="small" aria-label=${t('编辑方式', 'Edit as')} modelValue=${isText} onChange=${value => {
+                showsText.value = value
+              }}>${{
+                default: () => html`
+                <${ElRadioButton} value=${false} disabled=${!file} label=${t('句子', 'Sentences')}/><${ElRadioButton} value=${true} label=${t('文件', 'File')}/>`,
+              }}<//></div>
+            ${
+              isText
+                ? html`<textarea aria-label=${t('规则文件', 'The rule file')} spellcheck="false" value=${text} onInput=${({
+                    target,
+                  }) => {
+                    showsText.value = true
+                    setText(target.value)
+                  }}></textarea>`
+                : html`<${Sentences} file=${file}/>`
+            }
           </section>
           <div class="stack">
             ${file && html`<${Changes} title=${t('有哪些改动', 'What changes')} onlyChanges=${true} source=${{ file: parsed.value, lists: { ...source.lists, ...lists } }} before=${before}/>`}

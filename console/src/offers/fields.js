@@ -21,7 +21,11 @@ function shareOf(value) {
 
 const percent = share => (share % 10_000 === 0 ? share / 10_000 : String(share / 10_000))
 const asWritten = value => (typeof value === 'string' ? value : JSON.stringify(value))
-const items = text => text.split(/[,，、]/).map(item => item.trim()).filter(Boolean)
+const items = text =>
+  text
+    .split(/[,，、]/)
+    .map(item => item.trim())
+    .filter(Boolean)
 
 function readJson(text) {
   try {
@@ -33,7 +37,8 @@ function readJson(text) {
 
 /* A list with a name such as 烟、酒 is written as JSON, so that the name stays one. */
 const list = read => ({
-  write: value => (Array.isArray(value) && !value.some(item => /^\[|[,，、]/.test(item)) ? value.join(', ') : asWritten(value)),
+  write: value =>
+    Array.isArray(value) && !value.some(item => /^\[|[,，、]/.test(item)) ? value.join(', ') : asWritten(value),
   read: text => (text.startsWith('[') ? readJson(text) : items(text).map(read)),
 })
 
@@ -51,7 +56,8 @@ const KINDS = {
     write: value => (shareOf(value) === null ? asWritten(value) : String(shareOf(value) / 10_000)),
     read: text => (scaled(text, 4) === null ? text : percent(scaled(text, 4))),
   },
-  tenths: { // 折: what is paid
+  tenths: {
+    // 折: what is paid
     write: value => (shareOf(value) === null ? asWritten(value) : String((WHOLE - shareOf(value)) / 100_000)),
     read(text) {
       const paid = /^\d[1-9]$/.test(text) ? scaled(text, 4) : scaled(text, 5)
@@ -74,7 +80,7 @@ export const say = (words, ...fields) => words.flatMap((word, i) => [word, field
 function shown({ of, key, kind, usual }) {
   const value = of[key] ?? usual
   if (value === undefined) return '…'
-  return typeof kind === 'object' ? kind[value] ?? asWritten(value) : (KINDS[kind].show ?? KINDS[kind].write)(value)
+  return typeof kind === 'object' ? (kind[value] ?? asWritten(value)) : (KINDS[kind].show ?? KINDS[kind].write)(value)
 }
 
 export const plain = sentence => sentence.map(part => (typeof part === 'string' ? part : shown(part))).join('')
@@ -93,7 +99,9 @@ const Input = {
         of[key] = read(value.trim())
       }
       return html`<span class="field">${before}<input aria-label=${label} title=${label} value=${text} style=${{ width: Math.min(Math.max(width, 5), 32) + 'ch' }}
-        onInput=${onInput} onBlur=${() => { typed.value = null }}/>${remark?.(text) && html`<b class="remark" role="alert">（${remark(text)}）</b>`}</span>`
+        onInput=${onInput} onBlur=${() => {
+          typed.value = null
+        }}/>${remark?.(text) && html`<b class="remark" role="alert">（${remark(text)}）</b>`}</span>`
     }
   },
 }
@@ -108,9 +116,13 @@ const Choice = ({ field: { of, key, kind, label, usual } }) => {
     ${Object.entries({ [value]: value, ...kind }).map(([choice, words]) => html`<option key=${choice} value=${choice} selected=${choice === value}>${words}</option>`)}</select>`
 }
 
-export const Sentence = ({ of }) => of.map(part => (typeof part === 'string' ? part : html`<${typeof part.kind === 'object' ? Choice : Input} field=${part}/>`))
+export const Sentence = ({ of }) =>
+  of.map(part =>
+    typeof part === 'string' ? part : html`<${typeof part.kind === 'object' ? Choice : Input} field=${part}/>`,
+  )
 
-export const Remove = ({ what, remove }) => html`<button type="button" class="link remove" aria-label=${t(`删除：${what}`, `Remove: ${what}`)} onClick=${remove}>×</button>`
+export const Remove = ({ what, remove }) =>
+  html`<button type="button" class="link remove" aria-label=${t(`删除：${what}`, `Remove: ${what}`)} onClick=${remove}>×</button>`
 
 /* A menu that adds something. choices: [{title, add()}] */
 export const Add = ({ title, choices }) => {
@@ -119,7 +131,8 @@ export const Add = ({ title, choices }) => {
     target.value = ''
     chosen?.add()
   }
-  function onKeydown(event) { // on a closed menu, an arrow or a letter would choose at once
+  function onKeydown(event) {
+    // on a closed menu, an arrow or a letter would choose at once
     if (!/^(Arrow.*|Page.*|Home|End|\S)$/.test(event.key) || event.ctrlKey || event.metaKey) return
     event.preventDefault()
     event.target.showPicker?.()

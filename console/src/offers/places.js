@@ -8,8 +8,15 @@ const NO_AMOUNT = { zh: '必须是金额，例如 100 或 19.90', en: 'must be a
 
 /* Keys that the server's sentences name, or that have no field of their own. */
 const keyWords = () => ({
-  id: t('编号', 'Id'), name: t('名称', 'Name'), steps: t('各档', 'Steps'), when: t('时间条件', 'When'), bearer: t('承担比例', 'Who bears it'),
-  starts_at: t('开始', 'Begins'), ends_at: t('结束', 'Ends'), min_qty: t('最少件数', 'Pieces at least'), sku: t('商品', 'Articles'),
+  id: t('编号', 'Id'),
+  name: t('名称', 'Name'),
+  steps: t('各档', 'Steps'),
+  when: t('时间条件', 'When'),
+  bearer: t('承担比例', 'Who bears it'),
+  starts_at: t('开始', 'Begins'),
+  ends_at: t('结束', 'Ends'),
+  min_qty: t('最少件数', 'Pieces at least'),
+  sku: t('商品', 'Articles'),
 })
 
 /* {words, field} of a place; null if the sentences do not show it. */
@@ -20,8 +27,13 @@ function find(file, place) {
   if (!section || !isObject(rule)) return null
   const { sentence, clauses } = describe(section, rule)
   const fields = [...sentence, ...clauses.flatMap(part => part.sentence)].filter(isObject)
-  const words = [section.id ? t(`${section.title}“${idOf(section, rule)}”`, `${section.title} “${idOf(section, rule)}”`) : section.title]
-  if (path[0] === 'steps' && path.length > 1 && rule.steps?.length > 1) words.push(t(`第 ${Number(path[1]) + 1} 档`, `step ${Number(path[1]) + 1}`))
+  const words = [
+    section.id
+      ? t(`${section.title}“${idOf(section, rule)}”`, `${section.title} “${idOf(section, rule)}”`)
+      : section.title,
+  ]
+  if (path[0] === 'steps' && path.length > 1 && rule.steps?.length > 1)
+    words.push(t(`第 ${Number(path[1]) + 1} 档`, `step ${Number(path[1]) + 1}`))
   let of = rule
   for (const step of path) {
     const field = fields.find(other => other.of === of && other.key === step)
@@ -41,7 +53,9 @@ export function findingInWords(file, place, text) {
   const hasAmounts = (isMoney && /^must be (from|more than)/.test(text.en)) || /^(fall:|take \d)/.test(text.en)
   const sentence = withoutLine(said(isMoney && text.en.startsWith('must be a whole number') ? NO_AMOUNT : text))
     .replace(/\d+/g, fen => (hasAmounts ? money(Number(fen)) : fen))
-    .replace(/\w+\[\d+\](?:, '(.*?)',?|“(.*?)”)?/, (other, en, zh) => (en ?? zh ? `“${en ?? zh}”` : find(file, other)?.words[0] ?? other))
+    .replace(/\w+\[\d+\](?:, '(.*?)',?|“(.*?)”)?/, (other, en, zh) =>
+      (en ?? zh) ? `“${en ?? zh}”` : (find(file, other)?.words[0] ?? other),
+    )
     .replace(/\b(starts_at|ends_at|min_qty)\b/g, key => `“${keyWords()[key]}”`)
   return found.words.join(' · ') + t('：', ': ') + sentence
 }
@@ -49,7 +63,9 @@ export function findingInWords(file, place, text) {
 /* A mistake begins with its place, if it has one. */
 function split({ zh, en }) {
   const [, place] = /^([\w.[\]]+): /.exec(en) ?? []
-  return place && zh.startsWith(place + '：') ? [place, { zh: zh.slice(place.length + 1), en: en.slice(place.length + 2) }] : []
+  return place && zh.startsWith(place + '：')
+    ? [place, { zh: zh.slice(place.length + 1), en: en.slice(place.length + 2) }]
+    : []
 }
 
 export function mistakeInWords(file, mistake) {
@@ -62,6 +78,16 @@ export function receiptMistakeInWords(labels, mistake) {
   const [place, text] = split(mistake)
   const [, line, key] = /^(?:lines\[(\d+)\]\.)?(\w+)/.exec(place ?? '') ?? []
   if (!labels[key]) return said(mistake)
-  const sentence = key === 'amount' ? NO_AMOUNT : key === 'qty' ? { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' } : text
-  return (line ? t(`第 ${Number(line) + 1} 行 · `, `Line ${Number(line) + 1} · `) : '') + labels[key] + t('：', ': ') + said(sentence)
+  const sentence =
+    key === 'amount'
+      ? NO_AMOUNT
+      : key === 'qty'
+        ? { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' }
+        : text
+  return (
+    (line ? t(`第 ${Number(line) + 1} 行 · `, `Line ${Number(line) + 1} · `) : '') +
+    labels[key] +
+    t('：', ': ') +
+    said(sentence)
+  )
 }

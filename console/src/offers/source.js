@@ -4,7 +4,10 @@ import { download } from '../parts/save.js'
 import { isObject } from './sentences.js'
 
 const INDENTED_MAX = 100_000 // characters
-const LOST = { code: 'source_lost', message: { zh: '总部已丢失这一版的文件。', en: 'Head office has lost the files of this version.' } }
+const LOST = {
+  code: 'source_lost',
+  message: { zh: '总部已丢失这一版的文件。', en: 'Head office has lost the files of this version.' },
+}
 
 /* null: it is no JSON object. */
 export function parse(text) {
@@ -20,14 +23,19 @@ export function parse(text) {
 export function write(file) {
   const indented = JSON.stringify(file, null, 2) + '\n'
   if (indented.length <= INDENTED_MAX) return indented
-  const lines = value => (Array.isArray(value) ? `[\n${value.map(rule => JSON.stringify(rule)).join(',\n')}\n]` : JSON.stringify(value))
-  return `{\n${Object.entries(file).map(([key, value]) => `${JSON.stringify(key)}: ${lines(value)}`).join(',\n')}\n}\n`
+  const lines = value =>
+    Array.isArray(value) ? `[\n${value.map(rule => JSON.stringify(rule)).join(',\n')}\n]` : JSON.stringify(value)
+  return `{\n${Object.entries(file)
+    .map(([key, value]) => `${JSON.stringify(key)}: ${lines(value)}`)
+    .join(',\n')}\n}\n`
 }
 
 async function read(path, from, options) {
   const { source } = await get(path, options)
   if (!source) throw LOST
-  const [text, ...pieces] = new TextDecoder().decode(Uint8Array.from(atob(source), letter => letter.charCodeAt(0))).split('\0')
+  const [text, ...pieces] = new TextDecoder()
+    .decode(Uint8Array.from(atob(source), letter => letter.charCodeAt(0)))
+    .split('\0')
   const lists = Object.fromEntries(pieces.flatMap((name, i) => (i % 2 === 0 ? [[name, pieces[i + 1]]] : [])))
   return Object.freeze({ text, file: parse(text) ?? {}, lists, from }) // so Vue does not watch each of its rules
 }

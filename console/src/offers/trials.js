@@ -31,40 +31,60 @@ const Trouble = ({ text }) => html`<p class="note danger" role="alert">${text}</
 /* Asks the server whenever body() gives something new. {answer, error, isBusy, ask}; an answer is never of an older body. */
 export function keepTrying(body) {
   const state = reactive({ answer: null, error: null, isBusy: true, ask })
-  let timer, newest = 0, underWay
+  let timer,
+    newest = 0,
+    underWay
 
   /* It waits for the last question's answer. A large file takes the server seconds, and it tries only a few at a time. */
   async function ask() {
     const mine = ++newest
     await underWay
     if (mine !== newest) return
-    underWay = post('/rule-trials', body()).then(answer => ({ answer, error: null }), error => ({ answer: null, error }))
+    underWay = post('/rule-trials', body()).then(
+      answer => ({ answer, error: null }),
+      error => ({ answer: null, error }),
+    )
     const result = await underWay
     if (mine === newest) Object.assign(state, result, { isBusy: false })
   }
 
-  watch(() => JSON.stringify(body()), () => {
+  watch(
+    () => JSON.stringify(body()),
+    () => {
+      newest++
+      state.isBusy = true
+      clearTimeout(timer)
+      timer = setTimeout(ask, PAUSE_MS)
+    },
+  )
+  onUnmounted(() => {
     newest++
-    state.isBusy = true
     clearTimeout(timer)
-    timer = setTimeout(ask, PAUSE_MS)
   })
-  onUnmounted(() => { newest++; clearTimeout(timer) })
   ask()
   return state
 }
 
 /* Problems come first. Only a few are open, or fifty would push the rules out of sight. */
 function Remarks({ findings, file }) {
-  const notes = [...findings].sort((a, b) => b.is_problem - a.is_problem)
-    .map(({ place, text, is_problem: isProblem }) => html`<p class=${['note', isProblem && 'warning']}>${findingInWords(file, place, text)}</p>`)
+  const notes = [...findings]
+    .sort((a, b) => b.is_problem - a.is_problem)
+    .map(
+      ({ place, text, is_problem: isProblem }) =>
+        html`<p class=${['note', isProblem && 'warning']}>${findingInWords(file, place, text)}</p>`,
+    )
   const rest = notes.splice(REMARKS_OPEN)
-  return [...notes, rest.length > 0 && html`<details><summary>${t(`另有 ${rest.length} 条提示`, `More remarks: ${rest.length}`)}</summary><div class="stack">${rest}</div></details>`]
+  return [
+    ...notes,
+    rest.length > 0 &&
+      html`<details><summary>${t(`另有 ${rest.length} 条提示`, `More remarks: ${rest.length}`)}</summary><div class="stack">${rest}</div></details>`,
+  ]
 }
 
 /* With `file`, places are named as the sentences show them. */
 export const Findings = ({ of: { answer, error, ask }, file }) => [
-  error && html`<p class="note danger" role="alert">${said(error.message)} <button type="button" class="link" onClick=${ask}>${t('现在重试', 'Try now')}</button></p>`,
+  error &&
+    html`<p class="note danger" role="alert">${said(error.message)} <button type="button" class="link" onClick=${ask}>${t('现在重试', 'Try now')}</button></p>`,
   answer?.mistake && html`<${Trouble} text=${mistakeInWords(file, answer.mistake)}/>`,
   answer?.findings?.length > 0 && html`<${Remarks} findings=${answer.findings} file=${file}/>`,
 ]
@@ -74,13 +94,18 @@ const isGiven = ([, value]) => value !== '' && value?.length !== 0
 
 function receiptOf({ lines, tenders, ...rest }) {
   const given = object => Object.fromEntries(Object.entries(object).filter(isGiven))
-  return given({ ...rest, at: rest.at.replace(' ', 'T'), tenders: tenders.map(type => ({ type })),
-    lines: lines.map(({ pieces, ...line }) => given({ ...line, qty: Math.round(Number(pieces) * 1000) || 0 })) })
+  return given({
+    ...rest,
+    at: rest.at.replace(' ', 'T'),
+    tenders: tenders.map(type => ({ type })),
+    lines: lines.map(({ pieces, ...line }) => given({ ...line, qty: Math.round(Number(pieces) * 1000) || 0 })),
+  })
 }
 
 function Quote({ quote }) {
   const off = new Map()
-  for (const { rule, amount } of quote.lines.flatMap(line => line.discounts)) off.set(rule, (off.get(rule) ?? 0) + amount)
+  for (const { rule, amount } of quote.lines.flatMap(line => line.discounts))
+    off.set(rule, (off.get(rule) ?? 0) + amount)
   const idle = quote.not_applied
   return html`<div class="quote"><dl class="metrics small">
       <${Metric} title=${t('应付', 'To pay')} value=${money(quote.payable)}/>
@@ -93,26 +118,48 @@ function Quote({ quote }) {
 
 /* Those of a receipt's fields in which the server can find a mistake. */
 const labels = () => ({
-  sku: t('商品', 'Article'), category: t('类别', 'Category'), qty: t('数量', 'Quantity'), amount: t('小计', 'Sum'), tier: t('会员等级', 'Tier'),
-  account_type: t('卡种', 'Card type'), coupons: t('优惠券', 'Coupons'), use_points: t('抵扣积分', 'Points to use'), at: t('时间', 'Time'),
-  store: t('门店编号', 'Shop'), region: t('区域编号', 'Region'), tenders: t('付款方式', 'Paid by'),
+  sku: t('商品', 'Article'),
+  category: t('类别', 'Category'),
+  qty: t('数量', 'Quantity'),
+  amount: t('小计', 'Sum'),
+  tier: t('会员等级', 'Tier'),
+  account_type: t('卡种', 'Card type'),
+  coupons: t('优惠券', 'Coupons'),
+  use_points: t('抵扣积分', 'Points to use'),
+  at: t('时间', 'Time'),
+  store: t('门店编号', 'Shop'),
+  region: t('区域编号', 'Region'),
+  tenders: t('付款方式', 'Paid by'),
 })
 
 /* `rules` is a function that gives the body of a trial. */
 export const ReceiptTrial = {
   props: ['rules'],
   setup(props) {
-    const receipt = reactive({ at: local(new Date().toISOString()), store: '', region: '', tier: '', account_type: 'default', use_points: 0, coupons: [], tenders: [], lines: [newLine(1)] })
+    const receipt = reactive({
+      at: local(new Date().toISOString()),
+      store: '',
+      region: '',
+      tier: '',
+      account_type: 'default',
+      use_points: 0,
+      coupons: [],
+      tenders: [],
+      lines: [newLine(1)],
+    })
     const trial = keepTrying(() => ({ ...props.rules(), receipt: receiptOf(receipt) }))
-    const labelled = (of, key, kind, label = labels()[key], usual) => html`<span class="clause"><${Sentence} of=${say`${label} ${field(of, key, kind, label, usual)}`}/></span>`
+    const labelled = (of, key, kind, label = labels()[key], usual) =>
+      html`<span class="clause"><${Sentence} of=${say`${label} ${field(of, key, kind, label, usual)}`}/></span>`
 
     return () => {
       const yesNo = { true: t('是', 'yes'), false: t('否', 'no') }
       return html`<section class="card receipt"><h2>${t('拿一张小票试算', 'Try a receipt')}</h2>
-        ${receipt.lines.map((line, i) => html`<p key=${i} class="clauses">
+        ${receipt.lines.map(
+          (line, i) => html`<p key=${i} class="clauses">
           ${labelled(line, 'sku', 'text')}${labelled(line, 'category', 'text')}
           ${labelled(line, 'pieces', 'text', labels().qty)}${labelled(line, 'amount', 'money')}
-          ${receipt.lines.length > 1 && html`<${Remove} what=${line.sku} remove=${() => receipt.lines.splice(i, 1)}/>`}</p>`)}
+          ${receipt.lines.length > 1 && html`<${Remove} what=${line.sku} remove=${() => receipt.lines.splice(i, 1)}/>`}</p>`,
+        )}
         <button type="button" class="link" onClick=${() => receipt.lines.push(newLine(receipt.lines.length + 1))}>${t('+ 加一行', '+ One more line')}</button>
         <details><summary>${t('顾客、时间和门店', 'Customer, time and shop')}</summary><p class="clauses">
           ${labelled(receipt, 'tier', 'text')}${labelled(receipt, 'account_type', 'text')}
@@ -122,8 +169,14 @@ export const ReceiptTrial = {
           ${labelled(receipt, 'region', 'text')}${labelled(receipt, 'tenders', 'names')}</p></details>
         <div aria-live="polite" aria-busy=${trial.isBusy}>
           ${trial.error && html`<${Findings} of=${trial}/>`}
-          ${trial.answer?.quote ? html`<${Quote} quote=${trial.answer.quote}/>`
-            : trial.answer?.findings ? html`<${Trouble} text=${receiptMistakeInWords(labels(), trial.answer.mistake)}/>` : trial.answer && html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`}</div>
+          ${
+            trial.answer?.quote
+              ? html`<${Quote} quote=${trial.answer.quote}/>`
+              : trial.answer?.findings
+                ? html`<${Trouble} text=${receiptMistakeInWords(labels(), trial.answer.mistake)}/>`
+                : trial.answer &&
+                  html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`
+          }</div>
       </section>`
     }
   },
@@ -135,7 +188,10 @@ const costColumns = (title, key) => [
   { title: t('按此规则', 'Would cost'), kind: 'money', total: true, value: row => row.cost },
 ]
 
-const Costs = ({ costs }) => (costs.receipts + costs.left_out === 0 ? html`<p class="nothing">${t('账上没有这一天的小票。', 'The books have no receipts of that day.')}</p>` : html`<div>
+const Costs = ({ costs }) =>
+  costs.receipts + costs.left_out === 0
+    ? html`<p class="nothing">${t('账上没有这一天的小票。', 'The books have no receipts of that day.')}</p>`
+    : html`<div>
   <dl class="metrics small">
     <${Metric} title=${t('小票', 'Receipts')} value=${count(costs.receipts)}/>
     <${Metric} title=${t('优惠和赠送', 'Would cost')} value=${money(costs.cost)}/>
@@ -145,20 +201,21 @@ const Costs = ({ costs }) => (costs.receipts + costs.left_out === 0 ? html`<p cl
   ${costs.left_out > 0 && html`<p class="note warning">${t(`有 ${costs.left_out} 张小票未计入：按此规则，其优惠或积分超出上限。`, `Receipts left out, since these rules give them too many discounts or points: ${costs.left_out}.`)}</p>`}
   <p class="hint">${t('每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。', 'Each receipt keeps its time, tier and coupons. So a rule that begins later, a new tier and a new coupon cost nothing here.')}
     ${costs.priced_by_till > 0 && t(`有 ${costs.priced_by_till} 张小票由收银机自行计价，不参与促销。`, ` No promotion applies to receipts that the till priced itself: ${costs.priced_by_till}.`)}
-    ${costs.asks_customer && t('生日和首单规则的实际成本可能更高。', ' Rules for birthdays and first purchases may cost more.')}</p></div>`)
+    ${costs.asks_customer && t('生日和首单规则的实际成本可能更高。', ' Rules for birthdays and first purchases may cost more.')}</p></div>`
 
 /* It reads a whole day, so it waits for a click. Its figures go as soon as the rules or the day change. */
 export const DayTrial = {
   props: ['rules'],
   setup(props) {
     const chosen = reactive({ day: local(new Date(Date.now() - DAY_MS).toISOString()).slice(0, 10) })
-    const result = ref(null), isBusy = ref(false)
+    const result = ref(null),
+      isBusy = ref(false)
     const body = () => ({ ...props.rules(), day: chosen.day })
 
     async function run() {
       const asked = JSON.stringify(body())
       isBusy.value = true
-      result.value = { asked, ...await post('/rule-trials', body()).catch(error => ({ mistake: error.message })) }
+      result.value = { asked, ...(await post('/rule-trials', body()).catch(error => ({ mistake: error.message }))) }
       isBusy.value = false
     }
 

@@ -10,7 +10,9 @@ const REASON_MAX = 200
 const current = ref(null)
 
 /* It is about what the screen shows, so it does not stay over another one. */
-addEventListener('hashchange', () => { if (!current.value?.isBusy) current.value = null })
+addEventListener('hashchange', () => {
+  if (!current.value?.isBusy) current.value = null
+})
 
 export const isFormOpen = () => current.value !== null
 
@@ -18,7 +20,15 @@ export const isFormOpen = () => current.value !== null
  * submit(values) gets the fields and `reason`; what it throws as an error of the API is shown. */
 export function openForm({ title, effect, fields = [], submit }) {
   const values = Object.fromEntries(fields.map(field => [field.name, field.options?.[0][0] ?? '']))
-  current.value = reactive({ title, effect, fields, submit, values: { ...values, reason: '' }, error: null, isBusy: false })
+  current.value = reactive({
+    title,
+    effect,
+    fields,
+    submit,
+    values: { ...values, reason: '' },
+    error: null,
+    isBusy: false,
+  })
 }
 
 /* For submit() to throw, if it finds a mistake by itself. */
@@ -32,11 +42,17 @@ const NUMBER = /(?<!\d)((86)?1\d{2}[ -]?\d{4}[ -]?\d{4}|(\d{4}[ -]?){3}\d{4,7})(
 
 async function send(form) {
   if (form.isBusy) return
-  const values = Object.fromEntries(Object.entries(form.values).map(([name, text]) => [name, (name === 'reason' ? text : plain(text)).replace(/\s+/g, ' ').trim()]))
+  const values = Object.fromEntries(
+    Object.entries(form.values).map(([name, text]) => [
+      name,
+      (name === 'reason' ? text : plain(text)).replace(/\s+/g, ' ').trim(),
+    ]),
+  )
   Object.assign(form, { isBusy: true, error: null })
   try {
     if (!values.reason) throw mistake('请写明原因。', 'Please give a reason.')
-    if (NUMBER.test(plain(values.reason))) throw mistake('请从原因中删去手机号或卡号。', 'Take the phone or card number out of the reason.')
+    if (NUMBER.test(plain(values.reason)))
+      throw mistake('请从原因中删去手机号或卡号。', 'Take the phone or card number out of the reason.')
     await form.submit(values)
     if (current.value === form) current.value = null
   } catch (error) {
@@ -49,26 +65,42 @@ async function send(form) {
 
 const Field = ({ form, field: { name, label, options, isLong } }) => html`<div class="form-field">
   <label for=${'field-' + name}>${label()}</label>
-  ${options ? html`<select id=${'field-' + name} class="choose" onChange=${event => { form.values[name] = event.target.value }}>
+  ${
+    options
+      ? html`<select id=${'field-' + name} class="choose" onChange=${event => {
+          form.values[name] = event.target.value
+        }}>
       ${options.map(([value, text]) => html`<option value=${value} selected=${value === form.values[name]}>${text()}</option>`)}</select>`
-    : html`<${ElInput} id=${'field-' + name} type=${isLong ? 'textarea' : 'text'} maxlength=${REASON_MAX} autocomplete="off"
-      modelValue=${form.values[name]} onInput=${value => { form.values[name] = value }}/>`}
+      : html`<${ElInput} id=${'field-' + name} type=${isLong ? 'textarea' : 'text'} maxlength=${REASON_MAX} autocomplete="off"
+      modelValue=${form.values[name]} onInput=${value => {
+        form.values[name] = value
+      }}/>`
+  }
 </div>`
 
 const REASON = { name: 'reason', isLong: true, label: () => t('原因', 'Reason') }
 
 export const Form = () => {
   const form = current.value
-  const close = () => { if (!form.isBusy) current.value = null } // or nobody would see that it failed
+  const close = () => {
+    if (!form.isBusy) current.value = null
+  } // or nobody would see that it failed
   const focus = () => document.querySelector('.change-form :is(input, select, textarea)')?.focus()
-  return form && html`<${ElDialog} modelValue=${true} title=${form.title()} width="min(480px, 94%)" closeOnClickModal=${false}
+  return (
+    form &&
+    html`<${ElDialog} modelValue=${true} title=${form.title()} width="min(480px, 94%)" closeOnClickModal=${false}
     beforeClose=${close} onOpenAutoFocus=${() => setTimeout(focus)}>${{
-    default: () => html`<form class="change-form" onSubmit=${event => { event.preventDefault(); send(form) }}>
+      default: () => html`<form class="change-form" onSubmit=${event => {
+        event.preventDefault()
+        send(form)
+      }}>
       <p>${form.effect()}</p>
       ${[...form.fields, REASON].map(field => html`<${Field} key=${field.name} form=${form} field=${field}/>`)}
       <p class="hint">${t('原因会永久保存，请勿写入手机号或卡号。', 'The reason is kept for good. Put no phone or card number into it.')}</p>
       ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error)}</p>`}
       <div class="buttons"><${ElButton} onClick=${close}>${t('返回', 'Back')}<//>
         <${ElButton} type="primary" native-type="submit" aria-disabled=${form.isBusy}>${t('提交', 'Submit')}<//></div>
-    </form>` }}<//>`
+    </form>`,
+    }}<//>`
+  )
 }

@@ -28,8 +28,11 @@ export const symbol = state => look(state)[1]
 export const tone = state => look(state)[0]
 export const word = state => t(look(state)[2], look(state)[3])
 
-export const State = ({ of, as }) => html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
+export const State = ({ of, as }) =>
+  html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
 
-export const Shop = ({ of }) => html`<span class="shop"><span class="code">${of.store}</span>${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}</span>`
+export const Shop = ({ of }) =>
+  html`<span class="shop"><span class="code">${of.store}</span>${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}</span>`
 
-export const Metric = ({ title, value, hint }) => html`<div class="metric"><dt>${title}</dt><dd>${value}</dd><dd class="hint">${hint}</dd></div>`
+export const Metric = ({ title, value, hint }) =>
+  html`<div class="metric"><dt>${title}</dt><dd>${value}</dd><dd class="hint">${hint}</dd></div>`

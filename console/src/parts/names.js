@@ -13,6 +13,10 @@ export async function withNames(promise, options) {
 }
 
 /* {store, name, silent_since}, as the part Shop wants it. */
-export const shopOf = store => known.value.get(store) ?? { store, name: store === 'HQ' ? { zh: '总部', en: 'Head office' } : { zh: store, en: store } }
+export const shopOf = store =>
+  known.value.get(store) ?? {
+    store,
+    name: store === 'HQ' ? { zh: '总部', en: 'Head office' } : { zh: store, en: store },
+  }
 
 export const shopName = store => (store ? said(shopOf(store).name) : t('总部', 'Head office'))

@@ -5,16 +5,36 @@ import { clock, day, lasting, moment } from '../format.js'
 
 const NAMED_MAX = 3
 
-const lateShop = (shop, now) => (shop.state === 'online' ? t(`${said(shop.name)}的流水正在上传`, `${said(shop.name)} is still sending`)
-  : shop.state === 'partial' ? t(`中继还没有${said(shop.name)}今天的全部流水`, `the relay lacks some of today’s entries of ${said(shop.name)}`)
-  : !shop.since ? t(`${said(shop.name)}没有消息`, `${said(shop.name)} is not heard`)
-    : t(`${said(shop.name)}自 ${moment(shop.since)} 起失联（${lasting(shop.since, now)}）`, `${said(shop.name)} is silent since ${moment(shop.since)} (${lasting(shop.since, now)})`))
+const lateShop = (shop, now) =>
+  shop.state === 'online'
+    ? t(`${said(shop.name)}的流水正在上传`, `${said(shop.name)} is still sending`)
+    : shop.state === 'partial'
+      ? t(`中继还没有${said(shop.name)}今天的全部流水`, `the relay lacks some of today’s entries of ${said(shop.name)}`)
+      : !shop.since
+        ? t(`${said(shop.name)}没有消息`, `${said(shop.name)} is not heard`)
+        : t(
+            `${said(shop.name)}自 ${moment(shop.since)} 起失联（${lasting(shop.since, now)}）`,
+            `${said(shop.name)} is silent since ${moment(shop.since)} (${lasting(shop.since, now)})`,
+          )
 
-const Coverage = ({ data: { coverage: { stores, complete, behind }, as_of: now } }) => behind.length > 0 &&
+const Coverage = ({
+  data: {
+    coverage: { stores, complete, behind },
+    as_of: now,
+  },
+}) =>
+  behind.length > 0 &&
   html`<p class="note warning"><b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} shops are complete.`)}</b>
-    ${' '}${behind.slice(0, NAMED_MAX).map(shop => lateShop(shop, now)).join(t('；', '; '))}${behind.length > NAMED_MAX && t(' 等', ' and more')}${behind.some(shop => shop.state === 'partial') ? t('。完整数字以总部为准。', '. Head office gets the whole figures.') : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')}</p>`
+    ${' '}${behind
+      .slice(0, NAMED_MAX)
+      .map(shop => lateShop(shop, now))
+      .join(
+        t('；', '; '),
+      )}${behind.length > NAMED_MAX && t(' 等', ' and more')}${behind.some(shop => shop.state === 'partial') ? t('。完整数字以总部为准。', '. Head office gets the whole figures.') : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')}</p>`
 
-const HqAway = ({ hq }) => html`<p class="note warning"><b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>
+const HqAway = ({
+  hq,
+}) => html`<p class="note warning"><b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>
   ${' '}${t(`这里是本区域的数据。门店照常营业，${hq.waiting} 笔流水稍后自动上传，不用处理。`, `These are your region’s own figures. The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`)}</p>`
 
 export const Failure = ({ error, retry }) => html`<div class="failure" role="alert">
@@ -24,14 +44,17 @@ export const Failure = ({ error, retry }) => html`<div class="failure" role="ale
 </div>`
 
 /* Below a list that has a further page. */
-export const More = ({ words = t('显示更早的', 'Show earlier ones'), show }) => html`<p class="more"><button type="button" class="link save" onClick=${show}>${words}</button></p>`
+export const More = ({ words = t('显示更早的', 'Show earlier ones'), show }) =>
+  html`<p class="more"><button type="button" class="link save" onClick=${show}>${words}</button></p>`
 
 /* Slots: default(data), actions(data). `of` is what load() returned. */
 export const Page = {
   props: ['title', 'of'],
-  setup: (props, { slots }) => () => {
-    const { data, error, reload } = props.of
-    return html`<section class="page">
+  setup:
+    (props, { slots }) =>
+    () => {
+      const { data, error, reload } = props.of
+      return html`<section class="page">
       <header class="page-head">
         <h1>${props.title}</h1>
         ${data?.as_of && html`<p class="as-of">${t('截至', 'As of')} <time datetime=${data.as_of}>${day(data.as_of)} ${clock(data.as_of)}</time></p>`}
@@ -43,5 +66,5 @@ export const Page = {
       ${data?.coverage && html`<${Coverage} data=${data}/>`}
       ${data ? slots.default(data) : !error && html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`}
     </section>`
-  },
+    },
 }

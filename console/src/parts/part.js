@@ -6,9 +6,18 @@ import { Failure } from './page.js'
 /* Slot: default(data). `of` is what load() returned. */
 export const Part = {
   props: ['of'],
-  setup: (props, { slots }) => () => {
-    const { data, error, reload } = props.of
-    if (!data) return error ? html`<${Failure} error=${error} retry=${reload}/>` : html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`
-    return [error && html`<p class="note danger">${said(error.message)} ${t('下面的内容可能已过时。', 'What follows may be out of date.')}</p>`, slots.default(data)]
-  },
+  setup:
+    (props, { slots }) =>
+    () => {
+      const { data, error, reload } = props.of
+      if (!data)
+        return error
+          ? html`<${Failure} error=${error} retry=${reload}/>`
+          : html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`
+      return [
+        error &&
+          html`<p class="note danger">${said(error.message)} ${t('下面的内容可能已过时。', 'What follows may be out of date.')}</p>`,
+        slots.default(data),
+      ]
+    },
 }

@@ -20,54 +20,135 @@ export const BEARERS = {
 
 /* The ways to end an exception: what each is called, and what it does. */
 export const WAYS_OUT = {
-  judge_anew: () => [t('重新审核', 'Judge it anew'), t('原因已排除时使用。按顺序入账，遇到仍不通过的流水即停止，试一试没有坏处。', 'For a cause that is mended. Entries are booked in order, up to the first that still fails. Trying does no harm.')],
-  write_off: () => [t('核销', 'Write it off'), t('按门店记的金额入账，差额记入所选科目。不能撤销。', 'The entry is booked as the shop made it, and what it lacks goes to a ledger account. This cannot be undone.')],
-  discard: () => [t('作废', 'Discard it'), t('已吊销主机的这条流水不入账。不能撤销。', 'This entry of a revoked box is left out of the books. This cannot be undone.')],
-  refund: () => [t('退款', 'Refund it'), t('从卡上扣回这笔充值，由总部把钱退给顾客。不能撤销。', 'The top-up is taken off the card, and head office pays the customer. This cannot be undone.')],
-  close: () => [t('关闭', 'Close it'), t('账目不变，只记下此事已查清。', 'No figure changes. It is noted that the matter was looked into.')],
+  judge_anew: () => [
+    t('重新审核', 'Judge it anew'),
+    t(
+      '原因已排除时使用。按顺序入账，遇到仍不通过的流水即停止，试一试没有坏处。',
+      'For a cause that is mended. Entries are booked in order, up to the first that still fails. Trying does no harm.',
+    ),
+  ],
+  write_off: () => [
+    t('核销', 'Write it off'),
+    t(
+      '按门店记的金额入账，差额记入所选科目。不能撤销。',
+      'The entry is booked as the shop made it, and what it lacks goes to a ledger account. This cannot be undone.',
+    ),
+  ],
+  discard: () => [
+    t('作废', 'Discard it'),
+    t(
+      '已吊销主机的这条流水不入账。不能撤销。',
+      'This entry of a revoked box is left out of the books. This cannot be undone.',
+    ),
+  ],
+  refund: () => [
+    t('退款', 'Refund it'),
+    t(
+      '从卡上扣回这笔充值，由总部把钱退给顾客。不能撤销。',
+      'The top-up is taken off the card, and head office pays the customer. This cannot be undone.',
+    ),
+  ],
+  close: () => [
+    t('关闭', 'Close it'),
+    t('账目不变，只记下此事已查清。', 'No figure changes. It is noted that the matter was looked into.'),
+  ],
 }
 
-export const amounts = ({ principal, bonus, points }) => [principal && t('本金 ', 'principal ') + signed(principal), bonus && t('赠送金 ', 'bonus ') + signed(bonus),
-  points && t('积分 ', 'points ') + (points > 0 ? '+' : '') + count(points)].filter(Boolean).join(t('，', ', '))
+export const amounts = ({ principal, bonus, points }) =>
+  [
+    principal && t('本金 ', 'principal ') + signed(principal),
+    bonus && t('赠送金 ', 'bonus ') + signed(bonus),
+    points && t('积分 ', 'points ') + (points > 0 ? '+' : '') + count(points),
+  ]
+    .filter(Boolean)
+    .join(t('，', ', '))
 
-const borne = p => (p.ledger_account ? t('，记入', ', booked as ') + (BEARERS[p.ledger_account]?.() ?? p.ledger_account) : '')
+const borne = p =>
+  p.ledger_account ? t('，记入', ', booked as ') + (BEARERS[p.ledger_account]?.() ?? p.ledger_account) : ''
 const ofAccount = id => t(`，账户 ${id.slice(0, 8)}`, `, account ${id.slice(0, 8)}`)
 const card = id => '/cards?account=' + id
 
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
-  exception: (p, id) => [t(`异常 ${id}：`, `Exception ${id}: `) + (WAYS_OUT[p.action]?.()[0] ?? p.action) + borne(p)
-    + (p.through ? t(`，直到异常 ${p.through}`, `, through exception ${p.through}`) : ''), '/exceptions?id=' + id],
+  exception: (p, id) => [
+    t(`异常 ${id}：`, `Exception ${id}: `) +
+      (WAYS_OUT[p.action]?.()[0] ?? p.action) +
+      borne(p) +
+      (p.through ? t(`，直到异常 ${p.through}`, `, through exception ${p.through}`) : ''),
+    '/exceptions?id=' + id,
+  ],
   account: (p, id) => [t('调整余额：', 'Adjust a balance: ') + amounts(p) + borne(p) + ofAccount(id), card(id)],
   merge: (p, id) => [t(`把账户 ${id} 并入 ${p.into}`, `Merge the account ${id} into ${p.into}`), card(id)],
   link: (p, id) => [t(`绑定副卡 ${p.card_no_masked}`, `Link the second card ${p.card_no_masked}`), card(id)],
   pin: (p, id) => [t('重设卡密码', 'Set a new PIN') + ofAccount(id), card(id)],
   period: (p, id) => [t(`${id} 结账`, `Close the month ${id}`), '/settlements?period=' + id],
-  rules: (p, id) => [t(`发布第 ${id} 版优惠规则`, `Publish version ${id} of the offers`) + (p.starts_at ? t(`，${p.starts_at} 起生效`, `, from ${p.starts_at}`) : ''), '/offers?proposal=' + p.id],
-  limit: (p, id) => [t(`${id ? shopName(id) : '所有门店'}每日可调取的他店余额：`, `What ${id ? shopName(id) : 'each shop'} may fetch in a day: `) + (p.away_limit == null ? t('默认值', 'the default') : money(p.away_limit))],
-  store: (p, id) => [t(`释放${shopName(id)}旧主机持有的余额`, `Release the value that an old box of ${shopName(id)} holds`), '/stores?store=' + id],
-  import: (p, id) => [t(`从旧系统导入${shopName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`, `Take over the old cards of ${shopName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`)],
-  way_back: (p, id) => [t(`把${shopName(id)}的卡转回旧系统`, `Send the cards of ${shopName(id)} back to the old system`)],
+  rules: (p, id) => [
+    t(`发布第 ${id} 版优惠规则`, `Publish version ${id} of the offers`) +
+      (p.starts_at ? t(`，${p.starts_at} 起生效`, `, from ${p.starts_at}`) : ''),
+    '/offers?proposal=' + p.id,
+  ],
+  limit: (p, id) => [
+    t(
+      `${id ? shopName(id) : '所有门店'}每日可调取的他店余额：`,
+      `What ${id ? shopName(id) : 'each shop'} may fetch in a day: `,
+    ) + (p.away_limit == null ? t('默认值', 'the default') : money(p.away_limit)),
+  ],
+  store: (p, id) => [
+    t(`释放${shopName(id)}旧主机持有的余额`, `Release the value that an old box of ${shopName(id)} holds`),
+    '/stores?store=' + id,
+  ],
+  import: (p, id) => [
+    t(
+      `从旧系统导入${shopName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
+      `Take over the old cards of ${shopName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
+    ),
+  ],
+  way_back: (p, id) => [
+    t(`把${shopName(id)}的卡转回旧系统`, `Send the cards of ${shopName(id)} back to the old system`),
+  ],
 }
 
-export const describe = p => KINDS[p.subject.kind]?.(p, p.subject.id) ?? [`${p.subject.kind} ${p.subject.id}: ${p.action}`]
+export const describe = p =>
+  KINDS[p.subject.kind]?.(p, p.subject.id) ?? [`${p.subject.kind} ${p.subject.id}: ${p.action}`]
 
 /* [tone, words]. An approval does not mean that it could be done: the outcome says so. */
 export function standing(p) {
   const [who, when] = [p.decided_by, moment(p.decided_at)]
-  if (p.state === 'waiting') return ['warning', mayApprove(p.by) ? t('等待您审批。', 'It waits for you.') : t('等待另一个人批准。', 'Another person must approve.')]
-  if (p.state === 'lapsed') return ['quiet', t('所涉事项已了结，提议自动失效。', 'It has lapsed, because its matter has ended.')]
-  if (p.state !== 'approved') return ['quiet', who === p.by ? t(`${who} 已于 ${when} 撤回。`, `Taken back by ${who}, ${when}.`) : t(`${who} 已于 ${when} 驳回。`, `Rejected by ${who}, ${when}.`)]
+  if (p.state === 'waiting')
+    return [
+      'warning',
+      mayApprove(p.by)
+        ? t('等待您审批。', 'It waits for you.')
+        : t('等待另一个人批准。', 'Another person must approve.'),
+    ]
+  if (p.state === 'lapsed')
+    return ['quiet', t('所涉事项已了结，提议自动失效。', 'It has lapsed, because its matter has ended.')]
+  if (p.state !== 'approved')
+    return [
+      'quiet',
+      who === p.by
+        ? t(`${who} 已于 ${when} 撤回。`, `Taken back by ${who}, ${when}.`)
+        : t(`${who} 已于 ${when} 驳回。`, `Rejected by ${who}, ${when}.`),
+    ]
   const approved = t(`${who} 已于 ${when} 批准`, `Approved by ${who}, ${when}`)
   if (!p.outcome) return ['warning', approved + t('，正在执行。', '. It is being carried out.')]
-  if (p.outcome.stopped_at) return ['danger', approved + t(`，但异常 ${p.outcome.stopped_at} 仍未通过：`, `, but exception ${p.outcome.stopped_at} still fails: `) + reasonInWords(p.outcome.why)]
-  if (p.outcome.why) return ['danger', approved + t('，但未能执行：', ', but it could not be done: ') + reasonInWords(p.outcome.why)]
+  if (p.outcome.stopped_at)
+    return [
+      'danger',
+      approved +
+        t(`，但异常 ${p.outcome.stopped_at} 仍未通过：`, `, but exception ${p.outcome.stopped_at} still fails: `) +
+        reasonInWords(p.outcome.why),
+    ]
+  if (p.outcome.why)
+    return ['danger', approved + t('，但未能执行：', ', but it could not be done: ') + reasonInWords(p.outcome.why)]
   return ['good', approved + t('，已执行。', ', and done.')]
 }
 
 /* For the dialog of a new proposal. */
-export const whenDone = () => (user.value.has_approver ? t('由另一个人批准后才生效。', ' It is done when a second person has approved.')
-  : t('目前没有其他审批人，提交后立即生效。', ' Nobody else may approve, so it is done as soon as you submit it.'))
+export const whenDone = () =>
+  user.value.has_approver
+    ? t('由另一个人批准后才生效。', ' It is done when a second person has approved.')
+    : t('目前没有其他审批人，提交后立即生效。', ' Nobody else may approve, so it is done as soon as you submit it.')
 
 /* Say what came of a new proposal: who has no approver decides alone. */
 export function tellProposed(p) {
@@ -83,28 +164,44 @@ async function send(p, verb, reason) {
   } catch (error) {
     if (error.code !== 'already_decided') throw error
     const words = standing(await get('/proposals/' + p.id))[1]
-    throw mistake('此提议已有结论，您的操作未生效。' + words, 'This was decided before you, so your decision changed nothing. ' + words)
+    throw mistake(
+      '此提议已有结论，您的操作未生效。' + words,
+      'This was decided before you, so your decision changed nothing. ' + words,
+    )
   }
 }
 
-const VERBS = { approve: () => t('批准', 'Approve'), reject: () => t('驳回', 'Reject'), withdraw: () => t('撤回', 'Take back') }
+const VERBS = {
+  approve: () => t('批准', 'Approve'),
+  reject: () => t('驳回', 'Reject'),
+  withdraw: () => t('撤回', 'Take back'),
+}
 
 /* `verb` is a key of VERBS. */
-export const decide = (p, verb, reload) => openForm({
-  title: VERBS[verb],
-  effect: () => `${describe(p)[0]}${t(`（提议 ${p.id}，${p.by}：${p.reason}）`, ` (proposal ${p.id} of ${p.by}: ${p.reason})`)}`,
-  async submit({ reason }) {
-    const decided = await send(p, verb === 'approve' ? verb : 'reject', reason).finally(reload)
-    const [tone, words] = standing(decided)
-    if (tone === 'danger') throw mistake(words, words)
-    tell(words)
-  },
-})
+export const decide = (p, verb, reload) =>
+  openForm({
+    title: VERBS[verb],
+    effect: () =>
+      `${describe(p)[0]}${t(`（提议 ${p.id}，${p.by}：${p.reason}）`, ` (proposal ${p.id} of ${p.by}: ${p.reason})`)}`,
+    async submit({ reason }) {
+      const decided = await send(p, verb === 'approve' ? verb : 'reject', reason).finally(reload)
+      const [tone, words] = standing(decided)
+      if (tone === 'danger') throw mistake(words, words)
+      tell(words)
+    },
+  })
 
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {
   const [[text, link], [tone, words]] = [describe(p), standing(p)]
-  const verbs = p.state !== 'waiting' ? [] : mayApprove(p.by) ? ['approve', 'reject'] : p.by === user.value.name && may('propose') ? ['withdraw'] : []
+  const verbs =
+    p.state !== 'waiting'
+      ? []
+      : mayApprove(p.by)
+        ? ['approve', 'reject']
+        : p.by === user.value.name && may('propose')
+          ? ['withdraw']
+          : []
   return html`<div class=${'note decision ' + tone} data-proposal=${p.id}>
     <div><b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
       <p>${p.by}${t('：', ': ')}${p.reason}</p>

@@ -17,7 +17,8 @@ const CHINESE = {
   'a part of the top-up is stranded, or lies in another shop': '这笔充值有一部分还在已停用的主机中，或在其他门店',
   'nothing of the top-up is left': '这笔充值已没有余额',
   'the lot has changed meanwhile: propose it again': '这笔充值的余额刚有变动，请重新提议',
-  'it takes more than the shop holds, or does not fit the terms of its lot': '扣款超过了该店持有的余额，或与所用批次的条件不符',
+  'it takes more than the shop holds, or does not fit the terms of its lot':
+    '扣款超过了该店持有的余额，或与所用批次的条件不符',
   'its account is unknown, or does not have these points': '账户不存在，或积分不足',
   'what it refunds or undoes is unknown, elsewhere or used up': '要退款或撤销的交易不存在、在其他门店，或已退完',
   'its box was shut out before it arrived': '流水到达之前，主机已被吊销',
@@ -30,4 +31,5 @@ const CHINESE = {
 export const reasonInWords = english => t(CHINESE[english] ?? `请把这条技术信息转告运维人员：${english}`, english)
 
 /* An error of the API. Its `message` is the same for all of its code, so a `detail` that we know says more. */
-export const errorInWords = ({ message, detail }) => (CHINESE[detail] ? t(CHINESE[detail] + '。', `${detail[0].toUpperCase()}${detail.slice(1)}.`) : said(message))
+export const errorInWords = ({ message, detail }) =>
+  CHINESE[detail] ? t(CHINESE[detail] + '。', `${detail[0].toUpperCase()}${detail.slice(1)}.`) : said(message)

@@ -19,7 +19,10 @@ export function download(name, blob) {
 }
 
 /* Excel would run a text that begins like a formula. */
-const quoted = text => `"${String(text).replace(/^(?=[=+\-@\t\r])/, "'").replaceAll('"', '""')}"`
+const quoted = text =>
+  `"${String(text)
+    .replace(/^(?=[=+\-@\t\r])/, "'")
+    .replaceAll('"', '""')}"`
 
 function csvField({ kind, value }, row) {
   const content = value(row)
@@ -30,30 +33,47 @@ function csvField({ kind, value }, row) {
 /* Excel wants the byte order mark. */
 export function saveCsv(name, shown, rows) {
   const columns = savedColumns(shown)
-  const lines = [columns.map(column => quoted(heading(column))), ...rows.map(row => columns.map(column => csvField(column, row)))]
+  const lines = [
+    columns.map(column => quoted(heading(column))),
+    ...rows.map(row => columns.map(column => csvField(column, row))),
+  ]
   download(name + '.csv', new Blob(['\ufeff' + lines.join('\r\n') + '\r\n'], { type: 'text/csv' }))
 }
 
-const cell = (kind, value, style) => (value == null ? null : { value: inUnit(kind, value), format: FORMATS[kind], ...style })
+const cell = (kind, value, style) =>
+  value == null ? null : { value: inUnit(kind, value), format: FORMATS[kind], ...style }
 
 /* A Chinese character is as wide as two digits. */
 const width = value => String(value ?? '').replace(/[^\0-\xff]/g, '00').length
 
 /* The library leaves out the style "Normal", and some readers warn of that. */
-const withNormalStyle = xml => xml
-  .replace('<cellXfs', '<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/></cellStyleXfs>$&')
-  .replace('</cellXfs>', '$&<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles>')
+const withNormalStyle = xml =>
+  xml
+    .replace(
+      '<cellXfs',
+      '<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/></cellStyleXfs>$&',
+    )
+    .replace('</cellXfs>', '$&<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles>')
 const FEATURES = [{ files: { transform: { 'xl/styles.xml': { transform: withNormalStyle } } } }]
 
 export async function saveXlsx(name, shown, rows) {
   const columns = savedColumns(shown)
   const bold = { fontWeight: 'bold' }
   const sum = column => rows.reduce((all, row) => all + column.value(row), 0)
-  const sheet = [columns.map(column => cell('text', heading(column), bold)), ...rows.map(row => columns.map(column => cell(column.kind, column.value(row))))]
+  const sheet = [
+    columns.map(column => cell('text', heading(column), bold)),
+    ...rows.map(row => columns.map(column => cell(column.kind, column.value(row)))),
+  ]
   if (columns.some(column => column.total)) {
-    sheet.push(columns.map((column, i) => (column.total ? cell(column.kind, sum(column), bold) : cell('text', i === 0 ? t('合计', 'Total') : null, bold))))
+    sheet.push(
+      columns.map((column, i) =>
+        column.total ? cell(column.kind, sum(column), bold) : cell('text', i === 0 ? t('合计', 'Total') : null, bold),
+      ),
+    )
   }
-  const widths = columns.map((_, i) => ({ width: Math.min(WIDTH_MAX, 5 + sheet.reduce((most, line) => Math.max(most, width(line[i]?.value)), 0)) }))
+  const widths = columns.map((_, i) => ({
+    width: Math.min(WIDTH_MAX, 5 + sheet.reduce((most, line) => Math.max(most, width(line[i]?.value)), 0)),
+  }))
   const write = await loadSheetWriter()
   download(name + '.xlsx', await write(sheet, { stickyRowsCount: 1, columns: widths }, { features: FEATURES }).toBlob())
 }

@@ -13,50 +13,98 @@ import { BEARERS, Proposal, tellProposed, waitingFor, whenDone } from '../parts/
 import { may } from '../session.js'
 
 const KINDS = {
-  account_opened: ['开卡', 'Opened'], top_up: ['充值', 'Top-up'], sale: ['消费', 'Sale'], refund: ['退款', 'Refund'],
-  refund_top_up: ['退充值', 'Top-up refunded'], points_redeemed: ['积分兑换', 'Points redeemed'], expired: ['过期', 'Expired'],
-  order_cancelled: ['撤单', 'Order cancelled'], reversal: ['冲正', 'Reversed'], tier_changed: ['等级变更', 'Tier changed'],
-  repaired: ['核销', 'Written off'], revived: ['恢复过期余额', 'Revived'], booked_late: ['补记', 'Booked late'], adjusted: ['余额调整', 'Adjusted'],
-  made_good: ['补偿', 'Made good'], issued: ['从旧系统转入', 'Taken over'], booked_out: ['转回旧系统', 'Sent back'],
-  block: ['挂失', 'Blocked'], unblock: ['解除挂失', 'Unblocked'], replace: ['补卡', 'Replaced'], link: ['绑定副卡', 'Linked'],
-  adjust: ['余额调整', 'Adjusted'], merge: ['并户', 'Merged'], pin: ['重设密码', 'New PIN'],
+  account_opened: ['开卡', 'Opened'],
+  top_up: ['充值', 'Top-up'],
+  sale: ['消费', 'Sale'],
+  refund: ['退款', 'Refund'],
+  refund_top_up: ['退充值', 'Top-up refunded'],
+  points_redeemed: ['积分兑换', 'Points redeemed'],
+  expired: ['过期', 'Expired'],
+  order_cancelled: ['撤单', 'Order cancelled'],
+  reversal: ['冲正', 'Reversed'],
+  tier_changed: ['等级变更', 'Tier changed'],
+  repaired: ['核销', 'Written off'],
+  revived: ['恢复过期余额', 'Revived'],
+  booked_late: ['补记', 'Booked late'],
+  adjusted: ['余额调整', 'Adjusted'],
+  made_good: ['补偿', 'Made good'],
+  issued: ['从旧系统转入', 'Taken over'],
+  booked_out: ['转回旧系统', 'Sent back'],
+  block: ['挂失', 'Blocked'],
+  unblock: ['解除挂失', 'Unblocked'],
+  replace: ['补卡', 'Replaced'],
+  link: ['绑定副卡', 'Linked'],
+  adjust: ['余额调整', 'Adjusted'],
+  merge: ['并户', 'Merged'],
+  pin: ['重设密码', 'New PIN'],
 }
 export const kindWord = kind => (KINDS[kind] ? t(...KINDS[kind]) : kind)
 
-const STATES = { blocked: ['blocked', '已挂失', 'Blocked'], replaced: ['resolved', '已补卡', 'Replaced'], closed: ['resolved', '已并户', 'Merged'] }
-export const CardState = ({ of }) => html`<${State} of=${STATES[of]?.[0] ?? of} as=${STATES[of] && t(...STATES[of].slice(1))}/>`
+const STATES = {
+  blocked: ['blocked', '已挂失', 'Blocked'],
+  replaced: ['resolved', '已补卡', 'Replaced'],
+  closed: ['resolved', '已并户', 'Merged'],
+}
+export const CardState = ({ of }) =>
+  html`<${State} of=${STATES[of]?.[0] ?? of} as=${STATES[of] && t(...STATES[of].slice(1))}/>`
 
 // ---- changes ----
 
 /* "-12.5" is -1250 with two decimals. No floating point touches it. */
 function whole(text, decimals) {
   const [, sign, before, after = ''] = /^([-+−]?)(\d{1,9})(?:\.(\d+))?$/.exec(text || '0') ?? []
-  if (before === undefined || after.length > decimals) throw mistake('金额请写成 12.50 或 -12.50，积分须为整数。', 'Write an amount as 12.50 or -12.50, and points as a whole number.')
+  if (before === undefined || after.length > decimals)
+    throw mistake(
+      '金额请写成 12.50 或 -12.50，积分须为整数。',
+      'Write an amount as 12.50 or -12.50, and points as a whole number.',
+    )
   return (sign && sign !== '+' ? -1 : 1) * Number(before + after.padEnd(decimals, '0'))
 }
 
 const CHANGES = {
-  block: () => [t('挂失', 'Block'), t('联网的门店立即拒收这张卡，余额不变。断网的门店恢复后才会拒收。', 'Shops refuse the card at once, and its balance stays. A shop that is cut off does so when it is back.')],
+  block: () => [
+    t('挂失', 'Block'),
+    t(
+      '联网的门店立即拒收这张卡，余额不变。断网的门店恢复后才会拒收。',
+      'Shops refuse the card at once, and its balance stays. A shop that is cut off does so when it is back.',
+    ),
+  ],
   unblock: () => [t('解除挂失', 'Unblock'), t('这张卡可以重新使用。', 'The card pays again.')],
-  replace: () => [t('补卡', 'Replace'), t('旧卡永久作废，余额、积分和密码转到新卡。请先核实顾客身份。', 'The old card never pays again. Balance, points and PIN go with the new one. Check the customer’s identity first.')],
+  replace: () => [
+    t('补卡', 'Replace'),
+    t(
+      '旧卡永久作废，余额、积分和密码转到新卡。请先核实顾客身份。',
+      'The old card never pays again. Balance, points and PIN go with the new one. Check the customer’s identity first.',
+    ),
+  ],
 }
 const CHANGES_OF = { active: ['block', 'replace'], blocked: ['unblock', 'replace'] }
 
 /* Two cards of an account may end alike. Then this tells them apart. */
-const since = ({ status, since: at }) => (!at ? '' : status === 'active' ? t(`${local(at)} 起可用`, `in use since ${local(at)}`) : t(`${local(at)} 起停用`, `out of use since ${local(at)}`))
+const since = ({ status, since: at }) =>
+  !at
+    ? ''
+    : status === 'active'
+      ? t(`${local(at)} 起可用`, `in use since ${local(at)}`)
+      : t(`${local(at)} 起停用`, `out of use since ${local(at)}`)
 
-const changeCard = (account, card, action, reload) => openForm({
-  title: () => `${CHANGES[action]()[0]} ${card.card_no}`,
-  effect: () => CHANGES[action]()[1] + t(`（${since(card)}）`, ` (${since(card)})`),
-  fields: action === 'replace' ? [{ name: 'number', label: () => t('新卡卡号', 'Number of the new card') }] : [],
-  async submit({ number, reason }) {
-    if (number === '') throw mistake('请填写新卡卡号。', 'Please give the number of the new card.')
-    await post('/cards/' + action, { account, card_id: card.card_id, new_card_no: number?.replace(/(?<=\d) (?=\d)/g, ''), reason })
-      .catch(error => error.code === 'already_done' || Promise.reject(error)) // only the answer to an earlier try was lost
-    await reload()
-    tell(t('已办理。', 'Done.'))
-  },
-})
+const changeCard = (account, card, action, reload) =>
+  openForm({
+    title: () => `${CHANGES[action]()[0]} ${card.card_no}`,
+    effect: () => CHANGES[action]()[1] + t(`（${since(card)}）`, ` (${since(card)})`),
+    fields: action === 'replace' ? [{ name: 'number', label: () => t('新卡卡号', 'Number of the new card') }] : [],
+    async submit({ number, reason }) {
+      if (number === '') throw mistake('请填写新卡卡号。', 'Please give the number of the new card.')
+      await post('/cards/' + action, {
+        account,
+        card_id: card.card_id,
+        new_card_no: number?.replace(/(?<=\d) (?=\d)/g, ''),
+        reason,
+      }).catch(error => error.code === 'already_done' || Promise.reject(error)) // only the answer to an earlier try was lost
+      await reload()
+      tell(t('已办理。', 'Done.'))
+    },
+  })
 
 /* With what is under way, and what is still to come from merged accounts. */
 const sumOf = ({ held = [] }, unit) => held.reduce((all, part) => all + part[unit], 0)
@@ -65,28 +113,38 @@ const sumOf = ({ held = [] }, unit) => held.reduce((all, part) => all + part[uni
 function checkCovered(change, data) {
   const [principal, bonus, points] = ['principal', 'bonus', 'points'].map(unit => sumOf(data, unit))
   if (-change.principal <= principal && -change.bonus <= bonus && -change.points <= points) return
-  throw mistake(`余额不足：现有本金 ${money(principal)}、赠送金 ${money(bonus)}、积分 ${count(points)}。`,
-    `The account has less than that: principal ${money(principal)}, bonus ${money(bonus)}, points ${count(points)}.`)
+  throw mistake(
+    `余额不足：现有本金 ${money(principal)}、赠送金 ${money(bonus)}、积分 ${count(points)}。`,
+    `The account has less than that: principal ${money(principal)}, bonus ${money(bonus)}, points ${count(points)}.`,
+  )
 }
 
-const adjust = (account, card, reload) => openForm({
-  title: () => t(`调整 ${card} 的余额`, `Adjust the balance of ${card}`),
-  effect: () => t('填写要增加的数额；要扣减则加负号。', 'Say how much to add, or with a minus how much to take.') + whenDone(),
-  fields: [
-    { name: 'principal', label: () => t('本金（元）', 'Principal, in yuan') },
-    { name: 'bonus', label: () => t('赠送金（元）', 'Bonus, in yuan') },
-    { name: 'points', label: () => t('积分', 'Points') },
-    { name: 'bearer', label: () => t('记入', 'Booked as'), options: ['chain_loss', 'opening_balance'].map(name => [name, BEARERS[name]]) },
-  ],
-  async submit({ principal, bonus, points, bearer, reason }) {
-    const change = { principal: whole(principal, 2), bonus: whole(bonus, 2), points: whole(points, 0) }
-    const [adds, takes] = [Object.values(change).some(n => n > 0), Object.values(change).some(n => n < 0)]
-    if (!adds && !takes) throw mistake('请至少填写一项。', 'Give at least one amount.')
-    if (adds && takes) throw mistake('各项须同为增加或同为扣减。', 'All amounts must add, or all must take.')
-    if (takes) checkCovered(change, await get('/accounts/' + account))
-    tellProposed(await post(`/accounts/${account}/adjust`, { ...change, ledger_account: bearer, reason }).finally(reload))
-  },
-})
+const adjust = (account, card, reload) =>
+  openForm({
+    title: () => t(`调整 ${card} 的余额`, `Adjust the balance of ${card}`),
+    effect: () =>
+      t('填写要增加的数额；要扣减则加负号。', 'Say how much to add, or with a minus how much to take.') + whenDone(),
+    fields: [
+      { name: 'principal', label: () => t('本金（元）', 'Principal, in yuan') },
+      { name: 'bonus', label: () => t('赠送金（元）', 'Bonus, in yuan') },
+      { name: 'points', label: () => t('积分', 'Points') },
+      {
+        name: 'bearer',
+        label: () => t('记入', 'Booked as'),
+        options: ['chain_loss', 'opening_balance'].map(name => [name, BEARERS[name]]),
+      },
+    ],
+    async submit({ principal, bonus, points, bearer, reason }) {
+      const change = { principal: whole(principal, 2), bonus: whole(bonus, 2), points: whole(points, 0) }
+      const [adds, takes] = [Object.values(change).some(n => n > 0), Object.values(change).some(n => n < 0)]
+      if (!adds && !takes) throw mistake('请至少填写一项。', 'Give at least one amount.')
+      if (adds && takes) throw mistake('各项须同为增加或同为扣减。', 'All amounts must add, or all must take.')
+      if (takes) checkCovered(change, await get('/accounts/' + account))
+      tellProposed(
+        await post(`/accounts/${account}/adjust`, { ...change, ledger_account: bearer, reason }).finally(reload),
+      )
+    },
+  })
 
 // ---- what is shown ----
 
@@ -96,24 +154,38 @@ const Held = ({ held, now }) => html`<section class="card held"><h2>${t('余额�
   ${held.some(({ store }) => shopOf(store).silent_since) && html`<p class="note warning">${t('失联门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。', 'What a silent shop holds can be spent only there, and a part may be spent already.')}</p>`}
 </section>`
 
-const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => html`<section class="card plastic"><h2>${t('卡片', 'Cards')}</h2>
-  <ul>${cards.map(card => html`<li><span>${card.card_no} <${CardState} of=${card.status}/><small class="hint">${since(card)}</small></span>
-    <span class="buttons">${may('propose') && CHANGES_OF[card.status]?.map(action => html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>${CHANGES[action]()[0]}<//>`)}</span></li>`)}</ul>
+const CardList = ({
+  data: { account, cards = [], changes = [] },
+  reload,
+}) => html`<section class="card plastic"><h2>${t('卡片', 'Cards')}</h2>
+  <ul>${cards.map(
+    card => html`<li><span>${card.card_no} <${CardState} of=${card.status}/><small class="hint">${since(card)}</small></span>
+    <span class="buttons">${may('propose') && CHANGES_OF[card.status]?.map(action => html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>${CHANGES[action]()[0]}<//>`)}</span></li>`,
+  )}</ul>
   <ol class="history hint">${changes.map(step => html`<li><time>${local(step.at)}</time> ${kindWord(step.action)} · ${[step.by || shopName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}</li>`)}</ol>
 </section>`
 
-const booked = (item, ...units) => (item.quarantined || !item.change ? null : units.reduce((sum, unit) => sum + item.change[unit], 0))
+const booked = (item, ...units) =>
+  item.quarantined || !item.change ? null : units.reduce((sum, unit) => sum + item.change[unit], 0)
 
-const Activities = ({ items }) => html`<${DataTable} id=${item => item.txn} rows=${items} file="activities" empty=${t('这张卡还没有往来。', 'Nothing has happened on this card.')} columns=${[
-  { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
-  { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
-  { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => shopName(item.store) },
-  { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
-  { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
-  { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
-  { title: t('余额变动', 'Change'), kind: 'money', value: item => booked(item, 'principal', 'bonus'),
-    show: item => (item.quarantined ? html`<${State} of="incomplete" as=${t('未入账', 'Not booked')}/>` : signed(booked(item, 'principal', 'bonus'))) },
-]}/>`
+const Activities = ({ items }) =>
+  html`<${DataTable} id=${item => item.txn} rows=${items} file="activities" empty=${t('这张卡还没有往来。', 'Nothing has happened on this card.')} columns=${[
+    { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
+    { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
+    { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => shopName(item.store) },
+    { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
+    { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
+    { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
+    {
+      title: t('余额变动', 'Change'),
+      kind: 'money',
+      value: item => booked(item, 'principal', 'bonus'),
+      show: item =>
+        item.quarantined
+          ? html`<${State} of="incomplete" as=${t('未入账', 'Not booked')}/>`
+          : signed(booked(item, 'principal', 'bonus')),
+    },
+  ]}/>`
 
 export const Card = {
   props: ['account'],
@@ -132,20 +204,42 @@ export const Card = {
     }
 
     const state = load(async options => {
-      const [account, { member }, history, proposals] = await withNames(Promise.all([get(path, options), get(path + '/member', options),
-        activities(options), waitingFor(['account', 'merge', 'link', 'pin'], props.account, options)]), options)
+      const [account, { member }, history, proposals] = await withNames(
+        Promise.all([
+          get(path, options),
+          get(path + '/member', options),
+          activities(options),
+          waitingFor(['account', 'merge', 'link', 'pin'], props.account, options),
+        ]),
+        options,
+      )
       return { ...account, ...history, member, proposals }
     })
 
-    return () => html`<${Page} title=${[state.data?.member?.name, state.data?.member?.phone].filter(Boolean).join(' ') || state.data?.card_no_masked || t('会员与卡', 'Members and cards')} of=${state}>${{
-      actions: ({ merged_into: into, cards = [] }) => html`<a href="#/cards">${t('查找其他卡', 'Find another card')}</a>
+    return () =>
+      html`<${Page} title=${[state.data?.member?.name, state.data?.member?.phone].filter(Boolean).join(' ') || state.data?.card_no_masked || t('会员与卡', 'Members and cards')} of=${state}>${{
+        actions: ({
+          merged_into: into,
+          cards = [],
+        }) => html`<a href="#/cards">${t('查找其他卡', 'Find another card')}</a>
         ${may('propose') && !into && html`<${ElButton} onClick=${() => adjust(props.account, (cards.find(card => card.status === 'active') ?? cards.at(-1))?.card_no, state.reload)}>${t('调整余额', 'Adjust the balance')}<//>`}`,
-      default: data => {
-        const held = (data.held ?? []).filter(part => part.amount > 0)
-        const sum = unit => sumOf(data, unit)
-        const lapsing = data.holdings.filter(lot => lot.unit === 'value' && lot.expires).map(lot => lot.expires).sort()[0]
-        return html`<p class="standing"><${CardState} of=${data.status}/> · ${[data.account_type !== 'default' && data.account_type, data.tier,
-            t(`${local(data.opened_at).slice(0, 10)} 在${shopName(data.home_store)}开卡`, `opened at ${shopName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`)].filter(Boolean).join(' · ')}</p>
+        default: data => {
+          const held = (data.held ?? []).filter(part => part.amount > 0)
+          const sum = unit => sumOf(data, unit)
+          const lapsing = data.holdings
+            .filter(lot => lot.unit === 'value' && lot.expires)
+            .map(lot => lot.expires)
+            .sort()[0]
+          return html`<p class="standing"><${CardState} of=${data.status}/> · ${[
+            data.account_type !== 'default' && data.account_type,
+            data.tier,
+            t(
+              `${local(data.opened_at).slice(0, 10)} 在${shopName(data.home_store)}开卡`,
+              `opened at ${shopName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
+            ),
+          ]
+            .filter(Boolean)
+            .join(' · ')}</p>
           ${data.merged_into && html`<p class="note">${t('此账户已并入另一个账户，下面是两者合计。', 'This account was merged into another one. The figures are those of both. ')}<a href=${'#/cards?account=' + data.merged_into}>${t('打开该账户', 'Open that one')}</a></p>`}
           ${data.in_old_system && html`<p class="note warning">${t('这张卡的余额目前在旧系统中。', 'This card’s value is in the old system now.')}</p>`}
           ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload}/>`)}
@@ -157,8 +251,14 @@ export const Card = {
           </dl>
           <div class="columns even"><${Held} held=${held} now=${data.as_of}/><${CardList} data=${data} reload=${state.reload}/></div>
           <section class="card"><h2>${t('往来明细', 'What happened')}</h2><${Activities} items=${data.items}/>
-            ${data.next && html`<${More} show=${() => { pages++; state.reload() }}/>`}</section>`
-      },
-    }}<//>`
+            ${
+              data.next &&
+              html`<${More} show=${() => {
+                pages++
+                state.reload()
+              }}/>`
+            }</section>`
+        },
+      }}<//>`
   },
 }

@@ -13,11 +13,29 @@ import { may } from '../session.js'
 
 const HINTS = {
   open: () => t('这一天还没有结束。', 'The day is not over.'),
-  late: () => t('门店还没有日结，请打电话提醒。三天后总部代为日结，前提是已收到该店更晚的流水。', 'The shop has not closed the day. Call it. After three days head office closes it, if later entries of the shop have come.'),
-  incomplete: d => (d.quarantined > 0 ? t(`有 ${d.quarantined} 条流水被隔离，请先处理异常。`, `Entries in quarantine: ${d.quarantined}. End their exceptions first.`)
-    : t('被更换的主机上可能还有这一天的流水。', 'A box that was replaced may still have entries of this day.')),
-  differs: d => (d.till === 'list' ? '' : t('收银系统只报了合计，所以只能列出可疑的订单。', 'The tills gave only totals, so only suspects can be listed.')),
-  matched: d => (d.till === 'nothing' ? t('收银系统没有报数，无从比对。', 'The tills gave no figures, so there was nothing to compare.') : t('账和收银系统一分不差。', 'The books and the tills agree to the fen.')),
+  late: () =>
+    t(
+      '门店还没有日结，请打电话提醒。三天后总部代为日结，前提是已收到该店更晚的流水。',
+      'The shop has not closed the day. Call it. After three days head office closes it, if later entries of the shop have come.',
+    ),
+  incomplete: d =>
+    d.quarantined > 0
+      ? t(
+          `有 ${d.quarantined} 条流水被隔离，请先处理异常。`,
+          `Entries in quarantine: ${d.quarantined}. End their exceptions first.`,
+        )
+      : t('被更换的主机上可能还有这一天的流水。', 'A box that was replaced may still have entries of this day.'),
+  differs: d =>
+    d.till === 'list'
+      ? ''
+      : t(
+          '收银系统只报了合计，所以只能列出可疑的订单。',
+          'The tills gave only totals, so only suspects can be listed.',
+        ),
+  matched: d =>
+    d.till === 'nothing'
+      ? t('收银系统没有报数，无从比对。', 'The tills gave no figures, so there was nothing to compare.')
+      : t('账和收银系统一分不差。', 'The books and the tills agree to the fen.'),
 }
 
 export const Day = {
@@ -27,20 +45,28 @@ export const Day = {
     const path = `/days/${encodeURIComponent(props.store)}/${props.day}`
     const state = load(path)
 
-    const explain = () => openForm({
-      title: () => t(`说明${shopName(props.store)} ${props.day} 的差异`, `Explain ${props.day} of ${shopName(props.store)}`),
-      effect: () => t('账目不变，说明记在这一天。此后数字若有变动，须重新说明。', 'No figure changes. If the day’s figures change afterwards, it must be explained again.'),
-      async submit({ reason }) {
-        state.data = await post(path + '/explanation', { reason })
-        emit('explained')
-        tell(t('已记下。', 'Noted.'))
-      },
-    })
+    const explain = () =>
+      openForm({
+        title: () =>
+          t(`说明${shopName(props.store)} ${props.day} 的差异`, `Explain ${props.day} of ${shopName(props.store)}`),
+        effect: () =>
+          t(
+            '账目不变，说明记在这一天。此后数字若有变动，须重新说明。',
+            'No figure changes. If the day’s figures change afterwards, it must be explained again.',
+          ),
+        async submit({ reason }) {
+          state.data = await post(path + '/explanation', { reason })
+          emit('explained')
+          tell(t('已记下。', 'Noted.'))
+        },
+      })
 
     /* Of a silent shop we have only what it sent before. */
     const known = (d, fen) => (!d.silent_since ? money(fen) : fen > 0 ? '≥ ' + money(fen) : t('未知', 'Not known'))
 
-    return () => html`<${Part} of=${state}>${{ default: d => html`<div class="details">
+    return () =>
+      html`<${Part} of=${state}>${{
+        default: d => html`<div class="details">
       <p><${State} of=${d.state}/>${d.closed_by === 'hq' ? t(' · 总部代结', ' · closed by head office') : d.closed_at && ` · ${d.operator ?? ''} ${moment(d.closed_at)}`}</p>
       ${d.silent_since && html`<p class="note warning">${t(`门店自 ${moment(d.silent_since)} 起失联，数字可能不全。`, `The shop is silent since ${moment(d.silent_since)}, so figures may lack.`)}</p>`}
       ${HINTS[d.state]?.(d) && html`<p class="note">${HINTS[d.state](d)}</p>`}
@@ -50,15 +76,25 @@ export const Day = {
         <dt>${t('差异', 'Difference')}</dt><dd><b>${signed(d.difference)}</b></dd>
         <dt>${t('充值', 'Top-ups')}</dt><dd>${known(d, d.top_ups)}</dd>
       </dl>
-      ${d.orders.length > 0 && html`<h3>${t('有差异的订单', 'Orders that differ')}</h3>
+      ${
+        d.orders.length > 0 &&
+        html`<h3>${t('有差异的订单', 'Orders that differ')}</h3>
         <${DataTable} id=${order => d.orders.indexOf(order)} rows=${d.orders} file=${`orders-${props.store}-${props.day}`} columns=${[
-          { title: t('订单', 'Order'), kind: 'text', value: order => order.order_no, show: order => html`${order.order_no}<small>${[order.at && clock(order.at), said(order.why)].filter(Boolean).join(' · ')}</small>` },
+          {
+            title: t('订单', 'Order'),
+            kind: 'text',
+            value: order => order.order_no,
+            show: order =>
+              html`${order.order_no}<small>${[order.at && clock(order.at), said(order.why)].filter(Boolean).join(' · ')}</small>`,
+          },
           { title: t('账上', 'Books'), kind: 'money', value: order => order.books },
           { title: t('收银系统', 'Tills'), kind: 'money', value: order => order.tills },
-        ]}/>`}
+        ]}/>`
+      }
       ${d.left_out > 0 && html`<p class="hint">${t(`另有 ${d.left_out} 单未列出，请用 tribctl day compare 核对。`, `${d.left_out} more are not listed; tribctl day compare finds them.`)}</p>`}
       ${d.explanation && html`<p class="note">${d.explanation.text}<br/><small>${d.explanation.by} ${moment(d.explanation.at)}</small></p>`}
       ${['differs', 'late', 'incomplete'].includes(d.state) && may('books') && may('propose') && html`<${ElButton} type="primary" onClick=${explain}>${t('填写说明', 'Explain')}<//>`}
-    </div>` }}<//>`
+    </div>`,
+      }}<//>`
   },
 }

@@ -18,17 +18,42 @@ const PAGE_ITEMS = 100
 
 const address = id => '#/exceptions?' + new URLSearchParams({ ...route.query, id })
 
-const Standing = ({ of: { state, behind } }) => (state === 'proposed' ? html`<${State} of="proposed"/>` : state !== 'open' ? html`<${State} of="resolved"/>`
-  : behind ? html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)}/>` : html`<${State} of="late" as=${t('待处理', 'Open')}/>`)
+const Standing = ({ of: { state, behind } }) =>
+  state === 'proposed'
+    ? html`<${State} of="proposed"/>`
+    : state !== 'open'
+      ? html`<${State} of="resolved"/>`
+      : behind
+        ? html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)}/>`
+        : html`<${State} of="late" as=${t('待处理', 'Open')}/>`
 
-const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">${items.map(item => html`<li key=${item.id} class=${item.id === chosen && 'chosen'}>
+const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">${items.map(
+  item => html`<li key=${item.id} class=${item.id === chosen && 'chosen'}>
   <a href=${address(item.id)} aria-current=${item.id === chosen ? 'true' : null}><b>${title(item)}</b>
-    <span>${t('编号', 'No.')} ${item.id} · ${shopName(item.store)}</span><span><${Standing} of=${item}/><time>${lasting(item.opened_at, now)}</time></span></a></li>`)}
+    <span>${t('编号', 'No.')} ${item.id} · ${shopName(item.store)}</span><span><${Standing} of=${item}/><time>${lasting(item.opened_at, now)}</time></span></a></li>`,
+)}
   ${more && html`<li><${More} words=${t('显示更多', 'Show more')} show=${more}/></li>`}</ul>`
 
 const facts = e => [
-  ...(e.entry ? [[t('流水', 'Entry'), [kindWord(e.entry.kind), e.entry.order_no?.split(' ')[0], day(e.entry.business_day)].filter(Boolean).join(' · ')]] : []),
-  ...(e.lacks ? [[t('差额', 'It lacks'), money(e.lacks.principal + e.lacks.bonus) + (e.lacks.points ? t(`，${e.lacks.points} 积分`, `, ${e.lacks.points} points`) : '')]] : []),
+  ...(e.entry
+    ? [
+        [
+          t('流水', 'Entry'),
+          [kindWord(e.entry.kind), e.entry.order_no?.split(' ')[0], day(e.entry.business_day)]
+            .filter(Boolean)
+            .join(' · '),
+        ],
+      ]
+    : []),
+  ...(e.lacks
+    ? [
+        [
+          t('差额', 'It lacks'),
+          money(e.lacks.principal + e.lacks.bonus) +
+            (e.lacks.points ? t(`，${e.lacks.points} 积分`, `, ${e.lacks.points} points`) : ''),
+        ],
+      ]
+    : []),
   ...e.evidence.map(fact),
 ]
 
@@ -37,17 +62,39 @@ const Detail = {
   emits: ['changed'],
   setup(props, { emit }) {
     const state = load('/exceptions/' + props.id)
-    const reload = () => { emit('changed', props.id); return state.reload() }
+    const reload = () => {
+      emit('changed', props.id)
+      return state.reload()
+    }
 
-    const propose = action => openForm({
-      title: () => t(`异常 ${props.id}：`, `Exception ${props.id}: `) + WAYS_OUT[action]()[0],
-      effect: () => WAYS_OUT[action]()[1] + whenDone(),
-      fields: action !== 'write_off' ? [] : [{ name: 'ledger_account', label: () => t('记入', 'Booked as'),
-        options: ['chain_loss', 'receivable', 'promotion_cost', 'rounding'].map(name => [name, BEARERS[name]]) }],
-      submit: async values => tellProposed(await post('/proposals', { subject: { kind: 'exception', id: props.id }, action, ...values }).finally(reload)),
-    })
+    const propose = action =>
+      openForm({
+        title: () => t(`异常 ${props.id}：`, `Exception ${props.id}: `) + WAYS_OUT[action]()[0],
+        effect: () => WAYS_OUT[action]()[1] + whenDone(),
+        fields:
+          action !== 'write_off'
+            ? []
+            : [
+                {
+                  name: 'ledger_account',
+                  label: () => t('记入', 'Booked as'),
+                  options: ['chain_loss', 'receivable', 'promotion_cost', 'rounding'].map(name => [
+                    name,
+                    BEARERS[name],
+                  ]),
+                },
+              ],
+        submit: async values =>
+          tellProposed(
+            await post('/proposals', { subject: { kind: 'exception', id: props.id }, action, ...values }).finally(
+              reload,
+            ),
+          ),
+      })
 
-    return () => html`<article class="card details"><${Part} of=${state}>${{ default: e => html`
+    return () =>
+      html`<article class="card details"><${Part} of=${state}>${{
+        default: e => html`
       <h2>${title(e)}</h2>
       <p class="standing"><${Standing} of=${e}/> · ${t('编号', 'No.')} ${e.id} · ${shopName(e.store)} · ${moment(e.opened_at)}
         ${e.account && may('cards') && html` · <a class="inline" href=${'#/cards?account=' + e.account}>${t('查看这张卡', 'See the card')}</a>`}</p>
@@ -57,9 +104,17 @@ const Detail = {
       <h3>${t('处理', 'Way out')}</h3>
       ${e.behind && html`<p class="note">${t('同一张卡有更早的流水在隔离中。', 'An earlier entry of this card is in quarantine. ')}<a class="inline" href=${address(e.behind)}>${t(`请先处理异常 ${e.behind}`, `Begin with no. ${e.behind}`)}</a></p>`}
       ${e.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${reload}/>`)}
-      ${e.state !== 'proposed' && e.choices.filter(action => WAYS_OUT[action]).map(action => html`<div class="choice" key=${action}><div><b>${WAYS_OUT[action]()[0]}</b><p>${WAYS_OUT[action]()[1]}</p></div>
-        ${may('propose') && html`<${ElButton} aria-label=${t('提议：', 'Propose: ') + WAYS_OUT[action]()[0]} onClick=${() => propose(action)}>${t('提议', 'Propose')}<//>`}</div>`)}
-      ${!['open', 'proposed'].includes(e.state) && e.proposals.length === 0 && html`<p class="note">${t('此异常已自动结束。', 'It has ended by itself.')}</p>`}` }}<//></article>`
+      ${
+        e.state !== 'proposed' &&
+        e.choices
+          .filter(action => WAYS_OUT[action])
+          .map(
+            action => html`<div class="choice" key=${action}><div><b>${WAYS_OUT[action]()[0]}</b><p>${WAYS_OUT[action]()[1]}</p></div>
+        ${may('propose') && html`<${ElButton} aria-label=${t('提议：', 'Propose: ') + WAYS_OUT[action]()[0]} onClick=${() => propose(action)}>${t('提议', 'Propose')}<//>`}</div>`,
+          )
+      }
+      ${!['open', 'proposed'].includes(e.state) && e.proposals.length === 0 && html`<p class="note">${t('此异常已自动结束。', 'It has ended by itself.')}</p>`}`,
+      }}<//></article>`
   },
 }
 
@@ -69,7 +124,10 @@ const Cases = {
     let pages = 1
     const path = `/exceptions?limit=${PAGE_ITEMS}` + (props.isAll ? '&state=all&order=newest' : '')
     const state = load(options => withNames(getPages(path, pages, options), options))
-    const more = () => { pages++; state.reload() }
+    const more = () => {
+      pages++
+      state.reload()
+    }
 
     /* It stays in sight when it leaves the list. */
     function keep(id) {
@@ -77,16 +135,20 @@ const Cases = {
       state.reload()
     }
 
-    return () => html`<${Page} title=${t('异常', 'Exceptions')} of=${state}>${{
-      actions: () => html`<${ElRadioGroup} modelValue=${props.isAll} onChange=${value => go('/exceptions', value ? { state: 'all' } : {})}>
+    return () =>
+      html`<${Page} title=${t('异常', 'Exceptions')} of=${state}>${{
+        actions:
+          () => html`<${ElRadioGroup} modelValue=${props.isAll} onChange=${value => go('/exceptions', value ? { state: 'all' } : {})}>
         <${ElRadioButton} value=${false}>${t('待处理', 'Open')}<//><${ElRadioButton} value=${true}>${t('全部', 'All')}<//><//>`,
-      default: ({ items, next, as_of: now }) => {
-        const chosen = Number(route.query.id) || items[0]?.id
-        const none = html`<p class="card nothing">${t('没有待处理的异常。对不上的流水会先停在这里，不计入任何合计。', 'None is open. An entry that does not add up stops here first, and is in no sum.')}</p>`
-        return !chosen ? none : html`<div class="columns list-detail">${items.length > 0 ? html`<${List} items=${items} now=${now} chosen=${chosen} more=${next && more}/>` : none}
+        default: ({ items, next, as_of: now }) => {
+          const chosen = Number(route.query.id) || items[0]?.id
+          const none = html`<p class="card nothing">${t('没有待处理的异常。对不上的流水会先停在这里，不计入任何合计。', 'None is open. An entry that does not add up stops here first, and is in no sum.')}</p>`
+          return !chosen
+            ? none
+            : html`<div class="columns list-detail">${items.length > 0 ? html`<${List} items=${items} now=${now} chosen=${chosen} more=${next && more}/>` : none}
           <${Detail} key=${chosen} id=${chosen} onChanged=${keep}/></div>`
-      },
-    }}<//>`
+        },
+      }}<//>`
   },
 }
 

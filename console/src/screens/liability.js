@@ -17,14 +17,23 @@ const amounts = total => [
 
 const cards = n => t(`${count(n)} 张卡`, n === 1 ? '1 card' : `${count(n)} cards`)
 
-const age = ({ from_days: from, to_days: to }) => (to === null ? t(`${from} 天以上`, `${from} days ago or more`) : t(`${from}–${to} 天`, `${from}–${to} days ago`))
+const age = ({ from_days: from, to_days: to }) =>
+  to === null ? t(`${from} 天以上`, `${from} days ago or more`) : t(`${from}–${to} 天`, `${from}–${to} days ago`)
 
 /* One of the lists that each add up to all that is owed. */
 const Split = ({ title, all, by, heading, name, order = name }) => html`<section class=${['card', by]}><h2>${title}</h2>
   <${DataTable} id=${order} rows=${all[by]} file=${'owed-' + by.replaceAll('_', '-')} empty=${NOTHING()} columns=${[
-    { title: heading, kind: 'text', value: order, show: name, saved: { title: heading, kind: 'text', value: name } }, ...amounts(true),
-    { title: t('占比', 'Share'), kind: 'count', minor: true, saved: [], value: row => row.principal,
-      show: row => html`<${Share} of=${row.principal} whole=${all.principal || 1}/>` }]}/>
+    { title: heading, kind: 'text', value: order, show: name, saved: { title: heading, kind: 'text', value: name } },
+    ...amounts(true),
+    {
+      title: t('占比', 'Share'),
+      kind: 'count',
+      minor: true,
+      saved: [],
+      value: row => row.principal,
+      show: row => html`<${Share} of=${row.principal} whole=${all.principal || 1}/>`,
+    },
+  ]}/>
 </section>`
 
 /* Its lines have an order, so it is no table to sort. */
@@ -37,7 +46,9 @@ const Movement = ({ rows }) => {
 }
 
 /* Each legal entity keeps its own custody, so one may be short although the sums look well. */
-const Custody = ({ of: { basis, basis_day: basisDay, percent, required, short, deposited, statement_day: statementDay } }) => html`<section class="card custody">
+const Custody = ({
+  of: { basis, basis_day: basisDay, percent, required, short, deposited, statement_day: statementDay },
+}) => html`<section class="card custody">
   <h2>${t('资金存管', 'Money in custody')}</h2>
   ${short > 0 && html`<p class="note warning"><b>${t(`还差 ${money(short)}`, `${money(short)} short`)}</b></p>`}
   <dl class="facts">
@@ -50,18 +61,29 @@ const Custody = ({ of: { basis, basis_day: basisDay, percent, required, short, d
 
 const Expiring = ({ rows }) => html`<section class="card expiring"><h2>${t('即将到期', 'What lapses soon')}</h2>
   <${DataTable} id=${row => row.within_days} rows=${rows} file="owed-expiring" columns=${[
-    { title: t('期限', 'Within'), kind: 'text', value: row => row.within_days, show: row => t(`${row.within_days} 天内`, `${row.within_days} days`) },
-    { title: t('卡数', 'Cards'), kind: 'count', value: row => row.cards }, ...amounts(false)]}/></section>`
+    {
+      title: t('期限', 'Within'),
+      kind: 'text',
+      value: row => row.within_days,
+      show: row => t(`${row.within_days} 天内`, `${row.within_days} days`),
+    },
+    { title: t('卡数', 'Cards'), kind: 'count', value: row => row.cards },
+    ...amounts(false),
+  ]}/></section>`
 
-const Elsewhere = ({ all }) => (all.in_transit > 0 || all.stranded > 0) && html`<p class="hint">${t(
-  `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
-  `The total includes ${money(all.in_transit)} that is on its way to shops, and ${money(all.stranded)} in boxes that were replaced.`)}</p>`
+const Elsewhere = ({ all }) =>
+  (all.in_transit > 0 || all.stranded > 0) &&
+  html`<p class="hint">${t(
+    `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
+    `The total includes ${money(all.in_transit)} that is on its way to shops, and ${money(all.stranded)} in boxes that were replaced.`,
+  )}</p>`
 
 export const Liability = {
   setup() {
     const liability = load('/liability', { isCostly: true })
-    return () => html`<${Page} title=${t('储值余额', 'Owed to customers')} of=${liability}>${{
-      default: all => html`
+    return () =>
+      html`<${Page} title=${t('储值余额', 'Owed to customers')} of=${liability}>${{
+        default: all => html`
         <dl class="card metrics">
           <${Metric} title=${t('欠顾客合计', 'Owed in all')} value=${money(all.principal + all.bonus)} hint=${cards(all.cards)}/>
           <${Metric} title=${t('本金', 'Principal')} value=${money(all.principal)} hint=${t('顾客实付的金额', 'what customers paid')}/>
@@ -82,6 +104,6 @@ export const Liability = {
             <${Split} all=${all} by="by_entity" title=${t('按法人主体', 'By legal entity')} heading=${t('法人主体', 'Legal entity')} name=${row => row.entity}/>
           </div>
         </div>`,
-    }}<//>`
+      }}<//>`
   },
 }

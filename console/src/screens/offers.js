@@ -36,13 +36,22 @@ const STATES = {
 }
 const look = state => STATES[state]?.() ?? [state, state]
 const Mark = ({ of }) => html`<${State} of=${look(of)[0]} as=${look(of)[1]}/>`
-const stateColumn = () => ({ title: t('状态', 'State'), kind: 'text', value: row => look(row.state)[1], show: row => html`<${Mark} of=${row.state}/>` })
+const stateColumn = () => ({
+  title: t('状态', 'State'),
+  kind: 'text',
+  value: row => look(row.state)[1],
+  show: row => html`<${Mark} of=${row.state}/>`,
+})
 const storeTime = time => time?.replace('T', ' ') ?? t('立即', 'At once')
 
 async function readProposals(options) {
   const all = []
-  for (let cursor = 0; ;) {
-    const { items, next, as_of: now } = await get(`/proposals?kind=rules&state=all&limit=1000&cursor=${cursor}`, options)
+  for (let cursor = 0; ; ) {
+    const {
+      items,
+      next,
+      as_of: now,
+    } = await get(`/proposals?kind=rules&state=all&limit=1000&cursor=${cursor}`, options)
     all.push(...items)
     if (!next) return { proposals: all.reverse(), as_of: now }
     cursor = next
@@ -59,9 +68,15 @@ function stateOf(proposal) {
 async function readAll(options) {
   const [{ items }, { proposals, as_of: now }] = await Promise.all([get('/rules', options), readProposals(options)])
   const versions = items.map((version, i) => {
-    const later = items[i - 1]?.stores_running ?? 0, shops = version.stores_running - later
+    const later = items[i - 1]?.stores_running ?? 0,
+      shops = version.stores_running - later
     const state = shops > 0 ? 'in_force' : later > 0 ? 'replaced' : version.starts_at ? 'waiting' : 'on_its_way'
-    return { ...version, shops, state, proposal: proposals.find(proposal => proposal.outcome?.version === version.version) }
+    return {
+      ...version,
+      shops,
+      state,
+      proposal: proposals.find(proposal => proposal.outcome?.version === version.version),
+    }
   })
   return { versions, proposals, as_of: now }
 }
@@ -75,37 +90,80 @@ const Versions = {
     const sources = sourceReader()
 
     async function edit(versions) {
-      const source = versions[0] && await unlessLost(sources.version(versions[0].version))
+      const source = versions[0] && (await unlessLost(sources.version(versions[0].version)))
       beginDraft(source ?? NO_RULES, versions, source)
     }
 
-    return () => html`<${Page} title=${t('优惠规则', 'Offers')} of=${all}>${{
-      actions: ({ versions }) => may('propose') && html`<${ElButton} type="primary" onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(tellError))}>${{
-        default: () => (draft.value ? t('继续编辑草稿', 'Go on with the draft') : t('编辑新版本', 'Edit a new version')) }}<//>`,
-      default({ versions, proposals }) {
-        const open = proposals.filter(proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0))
-          .map(proposal => ({ ...proposal, state: stateOf(proposal) }))
-        return html`
-          ${open.length > 0 && html`<section class="card proposed"><h2>${t('提议', 'Proposals')}</h2>
+    return () =>
+      html`<${Page} title=${t('优惠规则', 'Offers')} of=${all}>${{
+        actions: ({ versions }) =>
+          may('propose') &&
+          html`<${ElButton} type="primary" onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(tellError))}>${{
+            default: () =>
+              draft.value ? t('继续编辑草稿', 'Go on with the draft') : t('编辑新版本', 'Edit a new version'),
+          }}<//>`,
+        default({ versions, proposals }) {
+          const open = proposals
+            .filter(
+              proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0),
+            )
+            .map(proposal => ({ ...proposal, state: stateOf(proposal) }))
+          return html`
+          ${
+            open.length > 0 &&
+            html`<section class="card proposed"><h2>${t('提议', 'Proposals')}</h2>
             <${DataTable} id=${row => row.id} rows=${open} open=${row => go('/offers', { proposal: row.id })} columns=${[
-              { title: t('原因', 'Reason'), kind: 'text', value: row => row.reason, show: row => html`<span class="clip">${row.reason}</span>` },
+              {
+                title: t('原因', 'Reason'),
+                kind: 'text',
+                value: row => row.reason,
+                show: row => html`<span class="clip">${row.reason}</span>`,
+              },
               stateColumn(),
               { title: t('提出人', 'Proposed by'), kind: 'text', minor: true, value: row => row.by },
-              { title: t('时间', 'Time'), kind: 'text', minor: true, value: row => row.at, show: row => moment(row.at) },
-            ]}/></section>`}
+              {
+                title: t('时间', 'Time'),
+                kind: 'text',
+                minor: true,
+                value: row => row.at,
+                show: row => moment(row.at),
+              },
+            ]}/></section>`
+          }
           <section class="card versions"><h2>${t('所有版本', 'All versions')}</h2>
             <${DataTable} id=${row => row.version} rows=${versions} file="rules" open=${row => go('/offers', { version: row.version })}
               empty=${t('还没有规则。第一家门店入网时会得到基础规则。', 'There are no rules yet. The first shop gets the base rules when it enrols.')} columns=${[
-              { title: t('版本', 'Version'), kind: 'text', value: row => row.version },
-              { title: t('名称', 'Name'), kind: 'text', value: row => row.name, show: row => html`<span class="clip">${row.name}</span>` },
-              stateColumn(),
-              { title: t('发布', 'Published'), kind: 'text', minor: true, value: row => row.published_at, show: row => moment(row.published_at) },
-              { title: t('生效时间', 'Starts'), kind: 'text', minor: true, value: row => storeTime(row.starts_at) },
-              { title: t('提出 / 批准', 'By / approved by'), kind: 'text', minor: true, value: ({ proposal }) => (proposal ? `${proposal.by} / ${proposal.decided_by}` : '—') },
-              { title: t('生效门店', 'Shops'), kind: 'count', value: row => row.shops, show: row => `${row.shops} / ${row.stores}` },
-            ]}/></section>`
-      },
-    }}<//>`
+                { title: t('版本', 'Version'), kind: 'text', value: row => row.version },
+                {
+                  title: t('名称', 'Name'),
+                  kind: 'text',
+                  value: row => row.name,
+                  show: row => html`<span class="clip">${row.name}</span>`,
+                },
+                stateColumn(),
+                {
+                  title: t('发布', 'Published'),
+                  kind: 'text',
+                  minor: true,
+                  value: row => row.published_at,
+                  show: row => moment(row.published_at),
+                },
+                { title: t('生效时间', 'Starts'), kind: 'text', minor: true, value: row => storeTime(row.starts_at) },
+                {
+                  title: t('提出 / 批准', 'By / approved by'),
+                  kind: 'text',
+                  minor: true,
+                  value: ({ proposal }) => (proposal ? `${proposal.by} / ${proposal.decided_by}` : '—'),
+                },
+                {
+                  title: t('生效门店', 'Shops'),
+                  kind: 'count',
+                  value: row => row.shops,
+                  show: row => `${row.shops} / ${row.stores}`,
+                },
+              ]}/></section>`
+        },
+      }}<//>`
   },
 }
 
@@ -127,8 +185,11 @@ const Story = ({ version, proposal, state }) => html`<section class="card"><dl c
   <dt>${t('状态', 'State')}</dt><dd><${Mark} of=${state}/>${state === 'failed' && ' ' + reasonInWords(proposal.outcome.why)}</dd>
   <dt>${t('原因', 'Reason')}</dt><dd>${(version ?? proposal).reason}</dd>
   ${proposal && html`<dt>${t('提出', 'Proposed')}</dt><dd>${proposal.by} · ${moment(proposal.at)}</dd>`}
-  ${proposal?.decided_by && html`<dt>${proposal.state === 'approved' ? t('批准', 'Approved') : proposal.decided_by === proposal.by ? t('撤回', 'Taken back') : t('驳回', 'Rejected')}</dt>
-    <dd>${[proposal.decided_by, moment(proposal.decided_at), proposal.decided_reason].filter(Boolean).join(' · ')}</dd>`}
+  ${
+    proposal?.decided_by &&
+    html`<dt>${proposal.state === 'approved' ? t('批准', 'Approved') : proposal.decided_by === proposal.by ? t('撤回', 'Taken back') : t('驳回', 'Rejected')}</dt>
+    <dd>${[proposal.decided_by, moment(proposal.decided_at), proposal.decided_reason].filter(Boolean).join(' · ')}</dd>`
+  }
   <dt>${t('生效时间', 'Starts')}</dt><dd>${storeTime((version ?? proposal).starts_at)}</dd></dl></section>`
 
 /* The approver sees what `tribctl rules check` would tell the author. */
@@ -136,7 +197,8 @@ const Checked = {
   props: ['rules', 'file'],
   setup(props) {
     const check = keepTrying(props.rules)
-    return () => html`<div class="stack findings" aria-busy=${check.isBusy}><${Findings} of=${check} file=${props.file}/></div>`
+    return () =>
+      html`<div class="stack findings" aria-busy=${check.isBusy}><${Findings} of=${check} file=${props.file}/></div>`
   },
 }
 
@@ -152,34 +214,49 @@ const One = {
       if (!version && !asked) throw NOT_FOUND
       const number = version?.version ?? Number(asked.subject.id)
       const earlier = versions.find(other => other.version < number)
-      const before = earlier && await unlessLost(sources.version(earlier.version, options))
+      const before = earlier && (await unlessLost(sources.version(earlier.version, options)))
       return {
-        as_of: now, number, version, proposal: asked ?? version.proposal, versions,
+        as_of: now,
+        number,
+        version,
+        proposal: asked ?? version.proposal,
+        versions,
         source: await (version ? sources.version(number, options) : sources.proposal(asked.id, options)),
-        before, earlier: before && earlier,
-        rollout: version && (await get(`/rules/${number}?with=names`, options)).rollout.sort((a, b) => a.store.localeCompare(b.store)),
+        before,
+        earlier: before && earlier,
+        rollout:
+          version &&
+          (await get(`/rules/${number}?with=names`, options)).rollout.sort((a, b) => a.store.localeCompare(b.store)),
       }
     })
     const rules = () => ({ file: one.data.source.text, ...one.data.source.from })
 
     async function edit({ source, versions }) {
-      beginDraft(source, versions, versions[0] && await unlessLost(sources.version(versions[0].version)))
+      beginDraft(source, versions, versions[0] && (await unlessLost(sources.version(versions[0].version))))
     }
 
-    const button = (words, onClick, type) => html`<${ElButton} type=${type} onClick=${onClick}>${{ default: () => words }}<//>`
-    const title = () => (one.data ? t(`第 ${one.data.number} 版：${one.data.source.file.name}`, `Version ${one.data.number}: ${one.data.source.file.name}`) : t('优惠规则', 'Offers'))
+    const button = (words, onClick, type) =>
+      html`<${ElButton} type=${type} onClick=${onClick}>${{ default: () => words }}<//>`
+    const title = () =>
+      one.data
+        ? t(
+            `第 ${one.data.number} 版：${one.data.source.file.name}`,
+            `Version ${one.data.number}: ${one.data.source.file.name}`,
+          )
+        : t('优惠规则', 'Offers')
 
-    return () => html`<${Page} class="offer" title=${title()} of=${one}>${{
-      actions({ proposal, source, number }) {
-        const waits = proposal?.state === 'waiting'
-        return html`<a href="#/offers">${t('所有版本', 'All versions')}</a>
+    return () =>
+      html`<${Page} class="offer" title=${title()} of=${one}>${{
+        actions({ proposal, source, number }) {
+          const waits = proposal?.state === 'waiting'
+          return html`<a href="#/offers">${t('所有版本', 'All versions')}</a>
           <button type="button" class="link" onClick=${() => save(`rules-${number}.json`, source.text)}>${t('保存文件', 'Save the file')}</button>
           ${may('propose') && !draft.value && !waits && button(t('以此为基础编辑', 'Edit from here'), () => edit(one.data).catch(tellError))}
           ${waits && may('propose') && proposal.by === user.value.name && button(t('撤回…', 'Take back…'), () => decide(proposal, 'withdraw', one.reload))}
           ${waits && mayApprove(proposal.by) && button(t('驳回…', 'Reject…'), () => decide(proposal, 'reject', one.reload))}
           ${waits && mayApprove(proposal.by) && button(t('批准并下发…', 'Approve and roll out…'), () => decide(proposal, 'approve', one.reload), 'primary')}`
-      },
-      default: ({ versions, version, proposal, source, before, earlier, rollout }) => html`
+        },
+        default: ({ versions, version, proposal, source, before, earlier, rollout }) => html`
         ${!version && html`<${Checked} rules=${rules} file=${source.file}/>`}
         ${proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at}/>`}
         <div class="columns">
@@ -187,12 +264,14 @@ const One = {
           <div class="stack"><${Story} version=${version} proposal=${proposal} state=${version?.state ?? stateOf(proposal)}/>
             ${rollout && html`<${Rollout} shops=${rollout} reload=${one.reload}/>`}
             <${DayTrial} rules=${rules}/><${ReceiptTrial} rules=${rules}/></div></div>`,
-    }}<//>`
+      }}<//>`
   },
 }
 
 export function Offers() {
   const { edit, version, proposal } = route.query
   if (edit && draft.value) return html`<${Editor}/>`
-  return version || proposal ? html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal}/>` : html`<${Versions}/>`
+  return version || proposal
+    ? html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal}/>`
+    : html`<${Versions}/>`
 }

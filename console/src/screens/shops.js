@@ -9,26 +9,68 @@ import { Shop, State, word } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { go, route } from '../route.js'
 
-const NO_SHOPS = () => t('还没有门店。运维人员用 tribctl store enroll 为门店入网。', 'There is no shop yet. The sysadmin enrols one with tribctl store enroll.')
+const NO_SHOPS = () =>
+  t(
+    '还没有门店。运维人员用 tribctl store enroll 为门店入网。',
+    'There is no shop yet. The sysadmin enrols one with tribctl store enroll.',
+  )
 
 /* What a box says of itself, with what to do about it. */
 const TROUBLES = {
-  disk_low: () => t('磁盘快满了，已暂停部分业务。请运维人员清理或更换主机。', 'Its disk is nearly full, so it refuses some orders. Ask the sysadmin to make room.'),
-  clock_untrusted: () => t('主机时间不对，已暂停消费。请校准时间或恢复网络。', 'Its clock is wrong, so it refuses sales. Set the clock, or mend its line.'),
-  journal_rolled_back: () => t('主机被还原或复制过，已停止记账。请立即联系运维人员。', 'Its box was restored or copied, and writes nothing more. Call the sysadmin at once.'),
-  booking_stalled: () => t('流水迟迟没有入账。门店照常营业，请运维人员检查中继。', 'Its entries are not being booked. It sells on; ask the sysadmin to look at the relay.'),
+  disk_low: () =>
+    t(
+      '磁盘快满了，已暂停部分业务。请运维人员清理或更换主机。',
+      'Its disk is nearly full, so it refuses some orders. Ask the sysadmin to make room.',
+    ),
+  clock_untrusted: () =>
+    t(
+      '主机时间不对，已暂停消费。请校准时间或恢复网络。',
+      'Its clock is wrong, so it refuses sales. Set the clock, or mend its line.',
+    ),
+  journal_rolled_back: () =>
+    t(
+      '主机被还原或复制过，已停止记账。请立即联系运维人员。',
+      'Its box was restored or copied, and writes nothing more. Call the sysadmin at once.',
+    ),
+  booking_stalled: () =>
+    t(
+      '流水迟迟没有入账。门店照常营业，请运维人员检查中继。',
+      'Its entries are not being booked. It sells on; ask the sysadmin to look at the relay.',
+    ),
 }
 
 function health(shop) {
   const notes = (shop.trouble ? shop.trouble.split(' ') : []).map(code => ({
     level: 'danger',
-    text: TROUBLES[code]?.() ?? t(`主机报告故障（${code}）。请运维人员运行 tribctl doctor。`, `Its box reports ${code}. Ask the sysadmin to run tribctl doctor.`),
+    text:
+      TROUBLES[code]?.() ??
+      t(
+        `主机报告故障（${code}）。请运维人员运行 tribctl doctor。`,
+        `Its box reports ${code}. Ask the sysadmin to run tribctl doctor.`,
+      ),
   }))
   if (shop.state === 'silent') {
-    notes.unshift({ level: 'warning', text: t('联系不上门店。门店照常营业，恢复后自动补账。请先致电确认能否收银；如能，请检查路由器。', 'It is not heard. It sells on, and sends all later. Call the shop: if its tills sell, look at the router.') })
+    notes.unshift({
+      level: 'warning',
+      text: t(
+        '联系不上门店。门店照常营业，恢复后自动补账。请先致电确认能否收银；如能，请检查路由器。',
+        'It is not heard. It sells on, and sends all later. Call the shop: if its tills sell, look at the router.',
+      ),
+    })
   }
-  if (shop.state === 'fenced') notes.unshift({ level: 'danger', text: t('旧主机已停用，新主机尚未入网。', 'Its old box was stopped, and no new one has enrolled.') })
-  if (shop.days_late > 0) notes.push({ level: 'warning', text: t(`近两周有 ${shop.days_late} 天没有日结。`, `Days of the last two weeks that it has not closed: ${shop.days_late}.`) })
+  if (shop.state === 'fenced')
+    notes.unshift({
+      level: 'danger',
+      text: t('旧主机已停用，新主机尚未入网。', 'Its old box was stopped, and no new one has enrolled.'),
+    })
+  if (shop.days_late > 0)
+    notes.push({
+      level: 'warning',
+      text: t(
+        `近两周有 ${shop.days_late} 天没有日结。`,
+        `Days of the last two weeks that it has not closed: ${shop.days_late}.`,
+      ),
+    })
   return notes
 }
 
@@ -42,31 +84,51 @@ const open = shop => go('/stores', { store: shop.store })
 
 /* What a silent shop has sold is not known: we have only what it sent before. */
 const figure = (title, field, more) => ({
-  title, kind: 'money', total: true, value: shop => (isPartial(shop) && !shop.today[field] ? null : shop.today[field]), ...more,
+  title,
+  kind: 'money',
+  total: true,
+  value: shop => (isPartial(shop) && !shop.today[field] ? null : shop.today[field]),
+  ...more,
   show: shop => (isPartial(shop) ? atLeast : money)(shop.today[field]),
   showTotal: (sum, shops) => (shops.some(isPartial) ? atLeast : money)(sum),
 })
 
 const shopColumn = () => ({
-  title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store, show: shop => html`<${Shop} of=${shop}/>`,
-  saved: [{ title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store }, { title: t('名称', 'Name'), kind: 'text', value: shop => said(shop.name) }],
+  title: t('门店', 'Shop'),
+  kind: 'text',
+  value: shop => shop.store,
+  show: shop => html`<${Shop} of=${shop}/>`,
+  saved: [
+    { title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store },
+    { title: t('名称', 'Name'), kind: 'text', value: shop => said(shop.name) },
+  ],
 })
 
 const stateColumn = now => ({
-  title: t('状态', 'State'), kind: 'text', value: shop => stateWord(shop),
-  show: shop => html`<${State} of=${shop.state} as=${stateWord(shop) + (now && shop.state === 'silent' && shop.last_seen ? ' ' + lasting(shop.last_seen, now) : '')}/>`,
+  title: t('状态', 'State'),
+  kind: 'text',
+  value: shop => stateWord(shop),
+  show: shop =>
+    html`<${State} of=${shop.state} as=${stateWord(shop) + (now && shop.state === 'silent' && shop.last_seen ? ' ' + lasting(shop.last_seen, now) : '')}/>`,
 })
 
 const stateWord = shop => (shop.state === 'closed' ? t('已闭店', 'Closed') : word(shop.state))
 
-export const ShopsToday = ({ shops }) => html`<${DataTable} id=${shop => shop.store} rows=${shops} open=${open} file="today" empty=${NO_SHOPS()} columns=${[
-  shopColumn(),
-  stateColumn(),
-  figure(t('消费', 'Sales'), 'sales'),
-  shops.some(shop => shop.today.sales_last_week !== null) && { title: t('上周同时段', 'Last week, same time'), kind: 'money', minor: true, total: true, value: shop => shop.today.sales_last_week },
-  figure(t('充值', 'Top-ups'), 'top_ups'),
-  figure(t('退款', 'Refunds'), 'refunds', { minor: true }),
-].filter(Boolean)}/>`
+export const ShopsToday = ({ shops }) =>
+  html`<${DataTable} id=${shop => shop.store} rows=${shops} open=${open} file="today" empty=${NO_SHOPS()} columns=${[
+    shopColumn(),
+    stateColumn(),
+    figure(t('消费', 'Sales'), 'sales'),
+    shops.some(shop => shop.today.sales_last_week !== null) && {
+      title: t('上周同时段', 'Last week, same time'),
+      kind: 'money',
+      minor: true,
+      total: true,
+      value: shop => shop.today.sales_last_week,
+    },
+    figure(t('充值', 'Top-ups'), 'top_ups'),
+    figure(t('退款', 'Refunds'), 'refunds', { minor: true }),
+  ].filter(Boolean)}/>`
 
 const Health = ({ shop, now }) => html`<div class="details">
   <p><${State} of=${shop.state} as=${stateWord(shop)}/>${shop.last_seen && t(` · 最近通信：${moment(shop.last_seen)}（${lasting(shop.last_seen, now)}前）`, ` · last heard ${moment(shop.last_seen)}, ${lasting(shop.last_seen, now)} ago`)}</p>
@@ -90,27 +152,53 @@ export const Shops = {
     const care = ref(false)
     const search = ref('')
 
-    const matches = shop => (!care.value || health(shop).length > 0) && (shop.store + shop.name.zh + shop.name.en).toLowerCase().includes(search.value.toLowerCase())
+    const matches = shop =>
+      (!care.value || health(shop).length > 0) &&
+      (shop.store + shop.name.zh + shop.name.en).toLowerCase().includes(search.value.toLowerCase())
 
-    return () => html`<${Page} title=${t('门店', 'Shops')} of=${shops}>${{
-      actions: () => html`
-        <${ElInput} class="filter" clearable aria-label=${t('编号或店名', 'Number or name')} placeholder=${t('编号或店名', 'Number or name')} modelValue=${search.value} onInput=${value => { search.value = value }}/>
+    return () =>
+      html`<${Page} title=${t('门店', 'Shops')} of=${shops}>${{
+        actions: () => html`
+        <${ElInput} class="filter" clearable aria-label=${t('编号或店名', 'Number or name')} placeholder=${t('编号或店名', 'Number or name')} modelValue=${search.value} onInput=${value => {
+          search.value = value
+        }}/>
         <${CareFilter} care=${care}/>`,
-      default: ({ items, as_of: now }) => {
-        const chosen = items.find(shop => shop.store === route.query.store)
-        return html`<section class="card"><${DataTable} id=${shop => shop.store} rows=${items.filter(matches)} open=${open} file="stores"
+        default: ({ items, as_of: now }) => {
+          const chosen = items.find(shop => shop.store === route.query.store)
+          return html`<section class="card"><${DataTable} id=${shop => shop.store} rows=${items.filter(matches)} open=${open} file="stores"
             empty=${items.length === 0 ? NO_SHOPS() : t('没有这样的门店。', 'No shop is like that.')} columns=${[
-            shopColumn(),
-            { title: t('区域', 'Region'), kind: 'text', minor: true, value: shop => shop.region_name },
-            stateColumn(now),
-            { title: t('未入账', 'Not booked'), kind: 'count', minor: true, value: waiting, show: shop => (waiting(shop) === null ? t('未知', 'Not known') : count(waiting(shop))) },
-            { title: t('最近日结', 'Last day closed'), kind: 'text', minor: true, value: shop => shop.last_day_closed, show: shop => (shop.days_late > 0 ? html`<${State} of="late" as=${shop.last_day_closed && day(shop.last_day_closed)}/>` : day(shop.last_day_closed)) },
-            { title: t('运行状况', 'Health'), kind: 'text', minor: true, value: firstNote, show: shop => html`<span class="clip">${firstNote(shop)}</span>` },
-            figure(t('今天消费', 'Sales today'), 'sales'),
-          ]}/></section>
+              shopColumn(),
+              { title: t('区域', 'Region'), kind: 'text', minor: true, value: shop => shop.region_name },
+              stateColumn(now),
+              {
+                title: t('未入账', 'Not booked'),
+                kind: 'count',
+                minor: true,
+                value: waiting,
+                show: shop => (waiting(shop) === null ? t('未知', 'Not known') : count(waiting(shop))),
+              },
+              {
+                title: t('最近日结', 'Last day closed'),
+                kind: 'text',
+                minor: true,
+                value: shop => shop.last_day_closed,
+                show: shop =>
+                  shop.days_late > 0
+                    ? html`<${State} of="late" as=${shop.last_day_closed && day(shop.last_day_closed)}/>`
+                    : day(shop.last_day_closed),
+              },
+              {
+                title: t('运行状况', 'Health'),
+                kind: 'text',
+                minor: true,
+                value: firstNote,
+                show: shop => html`<span class="clip">${firstNote(shop)}</span>`,
+              },
+              figure(t('今天消费', 'Sales today'), 'sales'),
+            ]}/></section>
           <${ElDrawer} modelValue=${!!chosen} size="min(460px, 100%)" title=${chosen && [...new Set([chosen.store, said(chosen.name)])].join(' ')} onClose=${() => go('/stores')}>
             ${{ default: () => chosen && html`<${Health} shop=${chosen} now=${now}/>` }}<//>`
-      },
-    }}<//>`
+        },
+      }}<//>`
   },
 }

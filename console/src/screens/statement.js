@@ -11,14 +11,16 @@ import { kindWord } from './card.js'
 
 const LINES_MAX = 5000 // about a hundred sheets of paper
 
-export const MonthState = ({ of }) => (of === 'closed' ? html`<${State} of="closed" as=${t('已结账', 'Closed')}/>`
-  : html`<${State} of="open" as=${of === 'open' ? t('未结账，数字仍会变动', 'Not closed: the figures may still change') : t('正在结账', 'Being closed')}/>`)
+export const MonthState = ({ of }) =>
+  of === 'closed'
+    ? html`<${State} of="closed" as=${t('已结账', 'Closed')}/>`
+    : html`<${State} of="open" as=${of === 'open' ? t('未结账，数字仍会变动', 'Not closed: the figures may still change') : t('正在结账', 'Being closed')}/>`
 
 /* `lines` is null if there are too many: a statement is never shown in part. */
 async function read(period, party) {
   const month = await withNames(get('/periods/' + encodeURIComponent(period)))
   const lines = []
-  for (let cursor = '0'; cursor && lines.length <= LINES_MAX;) {
+  for (let cursor = '0'; cursor && lines.length <= LINES_MAX; ) {
     const page = await get(`/settlements/${month.period}/lines?` + new URLSearchParams({ ...party, cursor }))
     lines.push(...page.items)
     cursor = page.next
@@ -37,15 +39,15 @@ const Lines = ({ lines, file }) => {
     </dl>
     <section class="card lines"><p class="hint">${t('正数为应付，负数为应收。带 * 的业务发生在已结账的月份。', 'An amount above 0 is to be paid, and one below 0 is to be received. A line with * is of a month that was closed before it came.')}</p>
       <${DataTable} id=${line => `${line.txn} ${line.store} ${line.other_store} ${line.principal} ${line.bonus}`} rows=${lines} file=${file} empty=${t('本月没有往来。', 'There is no line in this month.')} columns=${[
-      { title: t('营业日', 'Day'), kind: 'text', value: line => line.business_day + (line.carried ? ' *' : '') },
-      { title: t('门店', 'Shop'), kind: 'text', minor: true, value: line => line.store },
-      { title: t('对方门店', 'Other shop'), kind: 'text', value: line => line.other_store },
-      { title: t('对方主体', 'Its entity'), kind: 'text', minor: true, value: line => line.other_entity },
-      { title: t('事项', 'What'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
-      { title: t('订单', 'Order'), kind: 'text', minor: true, value: line => line.order_no },
-      { title: t('交易号', 'Transaction'), kind: 'text', minor: true, value: line => line.txn },
-      { title: t('金额', 'Amount'), kind: 'money', total: true, value: line => line.amount },
-    ]}/></section>`
+        { title: t('营业日', 'Day'), kind: 'text', value: line => line.business_day + (line.carried ? ' *' : '') },
+        { title: t('门店', 'Shop'), kind: 'text', minor: true, value: line => line.store },
+        { title: t('对方门店', 'Other shop'), kind: 'text', value: line => line.other_store },
+        { title: t('对方主体', 'Its entity'), kind: 'text', minor: true, value: line => line.other_entity },
+        { title: t('事项', 'What'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
+        { title: t('订单', 'Order'), kind: 'text', minor: true, value: line => line.order_no },
+        { title: t('交易号', 'Transaction'), kind: 'text', minor: true, value: line => line.txn },
+        { title: t('金额', 'Amount'), kind: 'money', total: true, value: line => line.amount },
+      ]}/></section>`
 }
 
 export const Statement = {
@@ -55,13 +57,19 @@ export const Statement = {
     const state = load(async ({ isRefresh }) => (isRefresh && state.data) || read(props.period, props.party))
     const name = () => props.party.entity ?? shopName(props.party.store)
 
-    return () => html`<${Page} title=${t(`结算单：${name()}，${props.period}`, `Statement for ${name()}, ${props.period}`)} of=${state}>${{
-      actions: () => html`<a href=${'#/settlements?period=' + props.period}>${t('返回本月结算', 'Back to the month')}</a><${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>`,
-      default: ({ state: standing, lines }) => html`<p class="standing"><${MonthState} of=${standing}/></p>
-        ${lines ? html`<${Lines} lines=${lines} file=${`statement-${props.period}-${props.party.entity ?? props.party.store}`}/>`
-          : html`<p class="card nothing">${t(`此结算单超过 ${count(LINES_MAX)} 行，不在页面上显示。合计见本月结算；明细请用 tribctl settlement statement 导出。`,
-            `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. The month has its total, and tribctl settlement statement saves the lines.`)}${
-            props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}</p>`}`,
-    }}<//>`
+    return () =>
+      html`<${Page} title=${t(`结算单：${name()}，${props.period}`, `Statement for ${name()}, ${props.period}`)} of=${state}>${{
+        actions: () =>
+          html`<a href=${'#/settlements?period=' + props.period}>${t('返回本月结算', 'Back to the month')}</a><${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>`,
+        default: ({ state: standing, lines }) => html`<p class="standing"><${MonthState} of=${standing}/></p>
+        ${
+          lines
+            ? html`<${Lines} lines=${lines} file=${`statement-${props.period}-${props.party.entity ?? props.party.store}`}/>`
+            : html`<p class="card nothing">${t(
+                `此结算单超过 ${count(LINES_MAX)} 行，不在页面上显示。合计见本月结算；明细请用 tribctl settlement statement 导出。`,
+                `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. The month has its total, and tribctl settlement statement saves the lines.`,
+              )}${props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}</p>`
+        }`,
+      }}<//>`
   },
 }

@@ -11,12 +11,28 @@ import { ShopsToday, atLeast } from './shops.js'
 /* Title and detail of each kind of task. `shop` is the first one that it is about. */
 const TASKS = {
   exception: n => [t(`${n} 个异常待处理`, `Open exceptions: ${n}`), t('先看最早的一个', 'Begin with the oldest')],
-  store_silent: (n, shop) => [n === 1 ? t(`${shop}失联`, `${shop} is silent`) : t(`${shop}等 ${n} 家店失联`, `${n} shops are silent, first ${shop}`),
-    t('门店照常营业，今天的数字还不全', 'Shops sell on, so today’s figures are not complete')],
-  day_late: (n, shop) => [t(`${n} 个营业日没有日结`, `Days that are not closed: ${n}`), t(`最早的是${shop}`, `The oldest is of ${shop}`)],
-  day_differs: (n, shop) => [t(`${n} 个营业日有差异`, `Days that differ: ${n}`), t(`最早的是${shop}`, `The oldest is of ${shop}`)],
-  day_incomplete: (n, shop) => [t(`${n} 个营业日缺流水`, `Days that lack entries: ${n}`), t(`最早的是${shop}`, `The oldest is of ${shop}`)],
-  proposal: n => [t(`${n} 项提议等您审批`, `Proposals that wait for you: ${n}`), t('批准前不会生效', 'Nothing changes until they are approved')],
+  store_silent: (n, shop) => [
+    n === 1
+      ? t(`${shop}失联`, `${shop} is silent`)
+      : t(`${shop}等 ${n} 家店失联`, `${n} shops are silent, first ${shop}`),
+    t('门店照常营业，今天的数字还不全', 'Shops sell on, so today’s figures are not complete'),
+  ],
+  day_late: (n, shop) => [
+    t(`${n} 个营业日没有日结`, `Days that are not closed: ${n}`),
+    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+  ],
+  day_differs: (n, shop) => [
+    t(`${n} 个营业日有差异`, `Days that differ: ${n}`),
+    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+  ],
+  day_incomplete: (n, shop) => [
+    t(`${n} 个营业日缺流水`, `Days that lack entries: ${n}`),
+    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+  ],
+  proposal: n => [
+    t(`${n} 项提议等您审批`, `Proposals that wait for you: ${n}`),
+    t('批准前不会生效', 'Nothing changes until they are approved'),
+  ],
 }
 
 const Task = ({ task, now }) => {
@@ -35,14 +51,20 @@ const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orde
 /* While a shop is silent, the sum is only the least that came in, and cannot be compared with last week's. */
 function Sum({ title, of: { amount, count: n, last_week: before }, coverage, isCompared }) {
   const isWhole = coverage.behind.every(shop => shop.state === 'online')
-  const compared = isWhole && isCompared && before ? t(`，比上周同时段 ${change(amount, before)}`, `, ${change(amount, before)} on last week`) : ''
+  const compared =
+    isWhole && isCompared && before
+      ? t(`，比上周同时段 ${change(amount, before)}`, `, ${change(amount, before)} on last week`)
+      : ''
   return html`<${Metric} title=${title} value=${isWhole ? money(amount) : atLeast(amount)} hint=${isWhole || n > 0 ? orders(n) + compared : ''}/>`
 }
 
 /* A relay has no books. While it lacks entries of a shop, its sums are the least that was sold. */
 function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
   const isWhole = coverage.behind.length === 0
-  const metric = (title, { amount, count: n }) => html`<${Metric} title=${title} hint=${isWhole || n > 0 ? orders(n) : ''}
+  const metric = (
+    title,
+    { amount, count: n },
+  ) => html`<${Metric} title=${title} hint=${isWhole || n > 0 ? orders(n) : ''}
     value=${isWhole ? money(amount) : atLeast(amount)}/>`
   return html`<dl class="card metrics">
     ${metric(t('持卡消费', 'Sales with a card'), sales)}${metric(t('充值', 'Top-ups'), topUps)}${metric(t('退款', 'Refunds'), refunds)}
@@ -56,8 +78,23 @@ const AtRelay = ({ today }) => html`<${RelayMetrics} of=${today}/><${Tasks} task
 export const Today = {
   setup() {
     const today = load('/today')
-    return () => html`<${Page} title=${t('今日', 'Today')} of=${today}>${{
-      default: ({ as_of: now, sales, top_ups: topUps, refunds, owed, by_hour: hours, tasks, stores, coverage, hq }) => (hq ? html`<${AtRelay} today=${today.data}/>` : html`
+    return () =>
+      html`<${Page} title=${t('今日', 'Today')} of=${today}>${{
+        default: ({
+          as_of: now,
+          sales,
+          top_ups: topUps,
+          refunds,
+          owed,
+          by_hour: hours,
+          tasks,
+          stores,
+          coverage,
+          hq,
+        }) =>
+          hq
+            ? html`<${AtRelay} today=${today.data}/>`
+            : html`
         <dl class="card metrics">
           <${Sum} title=${t('持卡消费', 'Sales with a card')} of=${sales} coverage=${coverage} isCompared/>
           <${Sum} title=${t('充值', 'Top-ups')} of=${topUps} coverage=${coverage} isCompared/>
@@ -69,7 +106,7 @@ export const Today = {
           <section class="card"><h2>${t('每小时消费', 'Sales by hour')}</h2>
             ${hours.length > 0 ? html`<${HourBars} hours=${hours}/>` : html`<p class="nothing">${t('今天还没有消费。', 'Nothing was sold yet today.')}</p>`}</section>
         </div>
-        <section class="card"><h2>${t('各店今日', 'Shops today')}</h2><${ShopsToday} shops=${stores}/></section>`),
-    }}<//>`
+        <section class="card"><h2>${t('各店今日', 'Shops today')}</h2><${ShopsToday} shops=${stores}/></section>`,
+      }}<//>`
   },
 }
