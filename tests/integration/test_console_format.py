@@ -1,0 +1,31 @@
+"""Shows that the console's JavaScript and CSS are formatted, by asking the pinned Prettier which files it
+would change. Skipped, with the reason, if npm cannot install Prettier."""
+
+import os
+import shlex
+import unittest
+
+import npm
+from harness import TOP
+
+PATTERNS = ("console/**/*.{js,css}", "tests/integration/**/console_probe.js")
+
+
+class Format(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        try:
+            cls.folder = npm.prepare()
+        except npm.Unavailable as error:
+            raise unittest.SkipTest(str(error)) from None
+
+    def test_prettier_would_change_no_file(self):
+        fix = shlex.join(["node", os.path.join(self.folder, npm.PRETTIER), "--write", *PATTERNS])
+
+        status, output = npm.run(self.folder, npm.PRETTIER, "--list-different", *PATTERNS, cwd=TOP)
+
+        self.assertEqual(status, 0, f"these files are not formatted:\n{output}To fix them, run in {TOP}:\n{fix}")
+
+
+if __name__ == "__main__":
+    unittest.main()
