@@ -11,12 +11,18 @@ import { Lock, SignIn } from './screens/sign-in.js'
 import { may, resume, signOut, user } from './session.js'
 
 const Header = () => html`<header class="top">
-  <a class="brand" href="#/"><img src="icon.svg" alt="" width="28" height="28"/><b>${user.value.chain}</b></a>
+  <a class="brand" href="#/"><img src="icon.svg" alt="" width="28" height="28" /><b>${user.value.chain}</b></a>
   <div class="me">
-    <button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>${t('English', '中文')}</button>
+    <button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>
+      ${t('English', '中文')}
+    </button>
     <span><b>${user.value.name}</b> ${said(user.value.role)}</span>
-    <button type="button" class="link" onClick=${() => signOut(false).catch(tellError)}>${t('退出', 'Sign out')}</button>
-    <button type="button" class="link" onClick=${() => signOut(true).catch(tellError)}>${t('退出所有设备', 'Sign out everywhere')}</button>
+    <button type="button" class="link" onClick=${() => signOut(false).catch(tellError)}>
+      ${t('退出', 'Sign out')}
+    </button>
+    <button type="button" class="link" onClick=${() => signOut(true).catch(tellError)}>
+      ${t('退出所有设备', 'Sign out everywhere')}
+    </button>
   </div>
 </header>`
 
@@ -26,30 +32,46 @@ const Console = () => {
   )
   const current = screens.find(screen => screen.path === route.path) ?? screens[0]
   return html`<div class="console">
-    <button type="button" class="skip" onClick=${() => document.getElementById('content').focus()}>${t('跳到内容', 'Skip to the content')}</button>
-    <${Header}/>
-    <nav aria-label=${t('主菜单', 'Main menu')}>${screens.map(
-      screen => html`<a key=${screen.path} href=${'#' + screen.path} aria-current=${screen === current ? 'page' : null}>
-      <${Icon} of=${screen.path}/><span>${screen.title()}</span></a>`,
-    )}</nav>
-    <main id="content" tabindex="-1">${
-      route.path.length > 1 &&
-      route.path !== current.path &&
-      html`<p class="note warning">${t(
-        '该网址的页面不存在，或您的角色无权查看。下面是您的首页。',
-        'That page is not here, or your role may not see it. This is your first page.',
-      )}</p>`
-    }
-      <${current.screen} key=${current.path}/></main>
-    <${Form}/>
-    ${isLocked.value && html`<${Lock}/>`}
+    <button type="button" class="skip" onClick=${() => document.getElementById('content').focus()}>
+      ${t('跳到内容', 'Skip to the content')}
+    </button>
+    <${Header} />
+    <nav aria-label=${t('主菜单', 'Main menu')}>
+      ${screens.map(
+        screen => html`<a
+          key=${screen.path}
+          href=${'#' + screen.path}
+          aria-current=${screen === current ? 'page' : null}
+        >
+          <${Icon} of=${screen.path} />
+          <span>${screen.title()}</span>
+        </a>`,
+      )}
+    </nav>
+    <main id="content" tabindex="-1">
+      ${
+        route.path.length > 1 &&
+        route.path !== current.path &&
+        html`<p class="note warning">
+          ${t(
+            '该网址的页面不存在，或您的角色无权查看。下面是您的首页。',
+            'That page is not here, or your role may not see it. This is your first page.',
+          )}
+        </p>`
+      }
+      <${current.screen} key=${current.path} />
+    </main>
+    <${Form} />
+    ${isLocked.value && html`<${Lock} />`}
   </div>`
 }
 
 const App = () =>
-  html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>${{
-    default: () => (user.value ? html`<${Console}/>` : html`<${SignIn}/>`),
-  }}<//>`
+  html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>
+    ${{
+      default: () => (user.value ? html`<${Console} />` : html`<${SignIn} />`),
+    }}
+  <//>`
 
 /* "/" goes to the card search, from everywhere but a field or a form. */
 addEventListener('keydown', event => {

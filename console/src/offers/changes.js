@@ -96,8 +96,11 @@ function groupsOf(source, before, changeOfList) {
 
 const Row = ({ row: { id, text, was, change } }) => {
   const [sign, word] = MARKS[change]()
-  return html`<li class=${'rule ' + change}><span class="change" aria-hidden="true">${sign}</span>
-    <div><span class="code">${id}</span>${was && html`<del>${was()}</del>`}${text?.()}</div><small>${word}</small></li>`
+  return html`<li class=${'rule ' + change}>
+    <span class="change" aria-hidden="true">${sign}</span>
+    <div><span class="code">${id}</span>${was && html`<del>${was()}</del>`}${text?.()}</div>
+    <small>${word}</small>
+  </li>`
 }
 
 /* Without `before` nothing is marked. With `onlyChanges` what stays is left out. */
@@ -115,19 +118,26 @@ export const Changes = {
         showsAll.value || rows.length <= SHOWN_MAX
           ? rows
           : [...rows.filter(isNews), ...rows.filter(row => !isNews(row))].slice(0, SHOWN_MAX)
-      return html`<section class="card changes"><h2>${props.title}</h2>
+      return html`<section class="card changes">
+        <h2>${props.title}</h2>
         ${groups.length === 0 && html`<p class="nothing">${t('规则还没有改动。', 'No rule is changed yet.')}</p>`}
         ${groups.map(
-          ({
-            title,
-            rows,
-          }) => html`<div key=${title}><h3>${title}</h3><ul>${shown(rows).map(row => html`<${Row} key=${row.id} row=${row}/>`)}</ul>
-          ${
-            shown(rows).length < rows.length &&
-            html`<button type="button" class="link" onClick=${() => {
-              showsAll.value = true
-            }}>${t(`显示全部 ${count(rows.length)} 条`, `Show all ${count(rows.length)}`)}</button>`
-          }</div>`,
+          ({ title, rows }) => html`<div key=${title}>
+            <h3>${title}</h3>
+            <ul>${shown(rows).map(row => html`<${Row} key=${row.id} row=${row} />`)}</ul>
+            ${
+              shown(rows).length < rows.length &&
+              html`<button
+                type="button"
+                class="link"
+                onClick=${() => {
+                  showsAll.value = true
+                }}
+              >
+                ${t(`显示全部 ${count(rows.length)} 条`, `Show all ${count(rows.length)}`)}
+              </button>`
+            }
+          </div>`,
         )}
       </section>`
     }

@@ -58,10 +58,12 @@ export const Overtaken = ({ versions, at }) =>
     .filter(other => other.state === 'waiting' && minuteOf(other.starts_at) > minuteOf(at))
     .map(
       ({ version, starts_at: startsAt }) =>
-        html`<p key=${version} class="note warning">${t(
-          `第 ${version} 版原定 ${minuteOf(startsAt)} 生效。这些规则生效更早，该版将被取消；从该版沿用的内容会随之提前生效。`,
-          `Version ${version} waits for ${minuteOf(startsAt)}. These rules start before it, and call it off. What they keep of it starts earlier, too.`,
-        )}</p>`,
+        html`<p key=${version} class="note warning">
+          ${t(
+            `第 ${version} 版原定 ${minuteOf(startsAt)} 生效。这些规则生效更早，该版将被取消；从该版沿用的内容会随之提前生效。`,
+            `Version ${version} waits for ${minuteOf(startsAt)}. These rules start before it, and call it off. What they keep of it starts earlier, too.`,
+          )}
+        </p>`,
     )
 
 addEventListener('beforeunload', event => draft.value && event.preventDefault())
@@ -107,13 +109,44 @@ const Rule = ({ file, section, rule }) => {
       .map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
   ].filter(Boolean)
   return html`<li class="edited" data-rule=${idOf(section, rule)}>
-    <p class="sentence"><${Sentence} of=${sentence}/>${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()}/>`}</p>
-    <button type="button" class="link" aria-label=${t(`删除 ${idOf(section, rule)}`, `Remove ${idOf(section, rule)}`)} onClick=${() => removeRule(file, section, rule)}>${t('删除', 'Remove')}</button>
+    <p class="sentence">
+      <${Sentence} of=${sentence} />
+      ${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()} />`}
+    </p>
+    <button
+      type="button"
+      class="link"
+      aria-label=${t(`删除 ${idOf(section, rule)}`, `Remove ${idOf(section, rule)}`)}
+      onClick=${() => removeRule(file, section, rule)}
+    >
+      ${t('删除', 'Remove')}
+    </button>
     <p class="clauses">
-      ${section.id && html`<span class="clause"><${Sentence} of=${say`${t('编号', 'Id')} ${field(rule, section.id, 'text', t('编号', 'Id'))}`}/></span>`}
-      ${clauses.map(part => html`<span class="clause" key=${part.clause.path}><${Sentence} of=${part.sentence}/><${Remove} what=${part.clause.title} remove=${() => removeClause(rule, part.clause)}/></span>`)}
-      ${rest.map(text => html`<code key=${text} title=${t('原样保留，可在“文件”中修改', 'It is kept as it is. Change it under “File”.')}>${text}</code>`)}
-      ${choices.length > 0 && html`<${Add} title=${t('条件', 'Condition')} choices=${choices}/>`}</p></li>`
+      ${
+        section.id &&
+        html`<span class="clause">
+          <${Sentence} of=${say`${t('编号', 'Id')} ${field(rule, section.id, 'text', t('编号', 'Id'))}`} />
+        </span>`
+      }
+      ${clauses.map(
+        part =>
+          html`<span class="clause" key=${part.clause.path}>
+            <${Sentence} of=${part.sentence} />
+            <${Remove} what=${part.clause.title} remove=${() => removeClause(rule, part.clause)} />
+          </span>`,
+      )}
+      ${rest.map(
+        text =>
+          html`<code
+            key=${text}
+            title=${t('原样保留，可在“文件”中修改', 'It is kept as it is. Change it under “File”.')}
+          >
+            ${text}
+          </code>`,
+      )}
+      ${choices.length > 0 && html`<${Add} title=${t('条件', 'Condition')} choices=${choices} />`}
+    </p>
+  </li>`
 }
 
 const Sentences = {
@@ -124,26 +157,51 @@ const Sentences = {
       const { file } = props
       const isLarge = sections().some(section => rulesOf(file, section).length > SHOWN_MAX)
       return html`<div>
-        ${isLarge && html`<p class="clauses"><span class="clause"><${Sentence} of=${say`${t('按编号查找', 'Find by id')} ${field(search, 'id', 'text', t('按编号查找', 'Find by id'))}`}/></span></p>`}
+        ${
+          isLarge &&
+          html`<p class="clauses">
+            <span class="clause">
+              <${Sentence}
+                of=${say`${t('按编号查找', 'Find by id')} ${field(search, 'id', 'text', t('按编号查找', 'Find by id'))}`}
+              />
+            </span>
+          </p>`
+        }
         ${sections().map(section => {
           const all = rulesOf(file, section)
           const shown = all.filter(rule => !isLarge || idOf(section, rule).includes(search.id)).slice(-SHOWN_MAX)
           return html`<div key=${section.key} data-section=${section.key}>
-            <div class="section-head"><h3>${section.title}</h3>${
-              !(section.isSingle && all.length > 0) &&
-              html`<${Add} title=${t('添加', 'Add')}
-              choices=${section.kinds.map(([title, model]) => ({
-                title,
-                add: () => {
-                  search.id = ''
-                  addRule(file, section, model)
-                },
-              }))}/>`
-            }</div>
-            ${shown.length < all.length && html`<p class="hint">${t(`共 ${all.length} 条，显示 ${shown.length} 条。`, `${shown.length} of ${all.length} are shown.`)}</p>`}
-            <ul>${shown.map(rule => html`<${Rule} key=${all.indexOf(rule)} file=${file} section=${section} rule=${rule}/>`)}</ul></div>`
+            <div class="section-head">
+              <h3>${section.title}</h3>
+              ${
+                !(section.isSingle && all.length > 0) &&
+                html`<${Add}
+                  title=${t('添加', 'Add')}
+                  choices=${section.kinds.map(([title, model]) => ({
+                    title,
+                    add: () => {
+                      search.id = ''
+                      addRule(file, section, model)
+                    },
+                  }))}
+                />`
+              }
+            </div>
+            ${
+              shown.length < all.length &&
+              html`<p class="hint">
+                ${t(`共 ${all.length} 条，显示 ${shown.length} 条。`, `${shown.length} of ${all.length} are shown.`)}
+              </p>`
+            }
+            <ul>
+              ${shown.map(
+                rule => html`<${Rule} key=${all.indexOf(rule)} file=${file} section=${section} rule=${rule} />`,
+              )}
+            </ul>
+          </div>`
         })}
-        ${restOf(file).map(text => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}</div>`
+        ${restOf(file).map(text => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}
+      </div>`
     }
   },
 }
@@ -238,50 +296,112 @@ export const Editor = {
       const isSound = !check.isBusy && check.answer && !check.answer.mistake && unused.length === 0
       const isText = showsText.value || !file
       return html`<section class="page editor">
-        <header class="page-head"><h1>${t('编辑规则', 'Edit the rules')}</h1>
+        <header class="page-head">
+          <h1>${t('编辑规则', 'Edit the rules')}</h1>
           <div class="page-actions">
-            <label class="file">${t('打开文件…', 'Open files…')}<input type="file" multiple accept=".json,.csv" onChange=${open}/></label>
-            <button type="button" class="link" onClick=${() => save('rules.json', text)}>${t('保存文件', 'Save the file')}</button>
+            <label class="file">
+              ${t('打开文件…', 'Open files…')}
+              <input type="file" multiple accept=".json,.csv" onChange=${open} />
+            </label>
+            <button type="button" class="link" onClick=${() => save('rules.json', text)}>
+              ${t('保存文件', 'Save the file')}
+            </button>
             <${ElButton} onClick=${discard}>${{ default: () => t('放弃…', 'Discard…') }}<//>
-            <${ElButton} type="primary" disabled=${!isSound} onClick=${() => askToPropose(check.answer)}>${{ default: () => t('提交…', 'Propose…') }}<//></div></header>
+            <${ElButton} type="primary" disabled=${!isSound} onClick=${() => askToPropose(check.answer)}>
+              ${{ default: () => t('提交…', 'Propose…') }}
+            <//>
+          </div>
+        </header>
         <div class="stack findings" aria-live="polite" aria-busy=${check.isBusy}>
           ${
             isTooLarge(rules())
-              ? html`<p class="note danger">${t('文件和新的价目表合计超过 1 MB，请用 tribctl rules publish 发布。', 'The file and its new price lists have more than 1 MB. Publish them with tribctl rules publish.')}</p>`
-              : html`<${Findings} of=${check} file=${isText ? null : parsed.value}/>`
+              ? html`<p class="note danger">
+                  ${t(
+                    '文件和新的价目表合计超过 1 MB，请用 tribctl rules publish 发布。',
+                    'The file and its new price lists have more than 1 MB. Publish them with tribctl rules publish.',
+                  )}
+                </p>`
+              : html`<${Findings} of=${check} file=${isText ? null : parsed.value} />`
           }
           ${unused.map(
-            name => html`<p key=${name} class="note danger">${t(`没有规则使用价目表“${name}”，请核对文件名。`, `No rule uses the price list “${name}”. Check its name. `)}
-            <button type="button" class="link" onClick=${() => delete lists[name]}>${t('不用这份价目表', 'Leave it out')}</button></p>`,
+            name => html`<p key=${name} class="note danger">
+              ${t(
+                `没有规则使用价目表“${name}”，请核对文件名。`,
+                `No rule uses the price list “${name}”. Check its name. `,
+              )}
+              <button type="button" class="link" onClick=${() => delete lists[name]}>
+                ${t('不用这份价目表', 'Leave it out')}
+              </button>
+            </p>`,
           )}
-          <${Overtaken} versions=${mine.versions} at=${mine.at}/>
-          ${check.answer && check.answer.newest_version !== mine.newest && html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`}</div>
+          <${Overtaken} versions=${mine.versions} at=${mine.at} />
+          ${
+            check.answer &&
+            check.answer.newest_version !== mine.newest &&
+            html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`
+          }
+        </div>
         <div class="columns">
           <section class="card" onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
-            <div class="section-head"><p class="clauses">
-              ${file && html`<span class="clause"><${Sentence} of=${say`${t('名称', 'Name')} ${field(file, 'name', 'text', t('名称', 'Name'))}`}/></span>`}
-              <span class="clause"><${Sentence} of=${say`${t('生效时间（如 2026-12-01 09:00，不填为立即）', 'Starts (as 2026-12-01 09:00; empty: at once)')} ${field(mine, 'at', 'text', t('生效时间', 'Starts'))}`}/></span></p>
-              <${ElRadioGroup} size="small" aria-label=${t('编辑方式', 'Edit as')} modelValue=${isText} onChange=${value => {
-                showsText.value = value
-              }}>${{
-                default: () => html`
-                <${ElRadioButton} value=${false} disabled=${!file} label=${t('句子', 'Sentences')}/><${ElRadioButton} value=${true} label=${t('文件', 'File')}/>`,
-              }}<//></div>
+            <div class="section-head">
+              <p class="clauses">
+                ${
+                  file &&
+                  html`<span class="clause">
+                    <${Sentence} of=${say`${t('名称', 'Name')} ${field(file, 'name', 'text', t('名称', 'Name'))}`} />
+                  </span>`
+                }
+                <span class="clause">
+                  <${Sentence}
+                    of=${say`${t('生效时间（如 2026-12-01 09:00，不填为立即）', 'Starts (as 2026-12-01 09:00; empty: at once)')} ${field(mine, 'at', 'text', t('生效时间', 'Starts'))}`}
+                  />
+                </span>
+              </p>
+              <${ElRadioGroup}
+                size="small"
+                aria-label=${t('编辑方式', 'Edit as')}
+                modelValue=${isText}
+                onChange=${value => {
+                  showsText.value = value
+                }}
+              >
+                ${{
+                  default: () => html`
+                    <${ElRadioButton} value=${false} disabled=${!file} label=${t('句子', 'Sentences')} />
+                    <${ElRadioButton} value=${true} label=${t('文件', 'File')} />
+                  `,
+                }}
+              <//>
+            </div>
             ${
               isText
-                ? html`<textarea aria-label=${t('规则文件', 'The rule file')} spellcheck="false" value=${text} onInput=${({
-                    target,
-                  }) => {
-                    showsText.value = true
-                    setText(target.value)
-                  }}></textarea>`
-                : html`<${Sentences} file=${file}/>`
+                ? html`<textarea
+                    aria-label=${t('规则文件', 'The rule file')}
+                    spellcheck="false"
+                    value=${text}
+                    onInput=${({ target }) => {
+                      showsText.value = true
+                      setText(target.value)
+                    }}
+                  ></textarea>`
+                : html`<${Sentences} file=${file} />`
             }
           </section>
           <div class="stack">
-            ${file && html`<${Changes} title=${t('有哪些改动', 'What changes')} onlyChanges=${true} source=${{ file: parsed.value, lists: { ...source.lists, ...lists } }} before=${before}/>`}
-            <${ReceiptTrial} rules=${rules}/><${DayTrial} rules=${rules}/></div>
-        </div></section>`
+            ${
+              file &&
+              html`<${Changes}
+                title=${t('有哪些改动', 'What changes')}
+                onlyChanges=${true}
+                source=${{ file: parsed.value, lists: { ...source.lists, ...lists } }}
+                before=${before}
+              />`
+            }
+            <${ReceiptTrial} rules=${rules} />
+            <${DayTrial} rules=${rules} />
+          </div>
+        </div>
+      </section>`
     }
   },
 }

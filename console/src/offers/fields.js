@@ -98,10 +98,20 @@ const Input = {
         typed.value = value
         of[key] = read(value.trim())
       }
-      return html`<span class="field">${before}<input aria-label=${label} title=${label} value=${text} style=${{ width: Math.min(Math.max(width, 5), 32) + 'ch' }}
-        onInput=${onInput} onBlur=${() => {
-          typed.value = null
-        }}/>${remark?.(text) && html`<b class="remark" role="alert">（${remark(text)}）</b>`}</span>`
+      return html`<span class="field">
+        ${before}
+        <input
+          aria-label=${label}
+          title=${label}
+          value=${text}
+          style=${{ width: Math.min(Math.max(width, 5), 32) + 'ch' }}
+          onInput=${onInput}
+          onBlur=${() => {
+            typed.value = null
+          }}
+        />
+        ${remark?.(text) && html`<b class="remark" role="alert">（${remark(text)}）</b>`}
+      </span>`
     }
   },
 }
@@ -113,16 +123,21 @@ const Choice = ({ field: { of, key, kind, label, usual } }) => {
     else of[key] = { true: true, false: false }[target.value] ?? target.value
   }
   return html`<select class="field" aria-label=${label} title=${label} onChange=${onChange}>
-    ${Object.entries({ [value]: value, ...kind }).map(([choice, words]) => html`<option key=${choice} value=${choice} selected=${choice === value}>${words}</option>`)}</select>`
+    ${Object.entries({ [value]: value, ...kind }).map(
+      ([choice, words]) => html`<option key=${choice} value=${choice} selected=${choice === value}>${words}</option>`,
+    )}
+  </select>`
 }
 
 export const Sentence = ({ of }) =>
   of.map(part =>
-    typeof part === 'string' ? part : html`<${typeof part.kind === 'object' ? Choice : Input} field=${part}/>`,
+    typeof part === 'string' ? part : html`<${typeof part.kind === 'object' ? Choice : Input} field=${part} />`,
   )
 
 export const Remove = ({ what, remove }) =>
-  html`<button type="button" class="link remove" aria-label=${t(`删除：${what}`, `Remove: ${what}`)} onClick=${remove}>×</button>`
+  html`<button type="button" class="link remove" aria-label=${t(`删除：${what}`, `Remove: ${what}`)} onClick=${remove}>
+    ×
+  </button>`
 
 /* A menu that adds something. choices: [{title, add()}] */
 export const Add = ({ title, choices }) => {
@@ -137,6 +152,8 @@ export const Add = ({ title, choices }) => {
     event.preventDefault()
     event.target.showPicker?.()
   }
-  return html`<select class="add" aria-label=${title} onChange=${onChange} onKeydown=${onKeydown}><option value="">+ ${title}</option>
-    ${choices.map((choice, i) => html`<option key=${choice.title} value=${i}>${choice.title}</option>`)}</select>`
+  return html`<select class="add" aria-label=${title} onChange=${onChange} onKeydown=${onKeydown}>
+    <option value="">+ ${title}</option>
+    ${choices.map((choice, i) => html`<option key=${choice.title} value=${i}>${choice.title}</option>`)}
+  </select>`
 }

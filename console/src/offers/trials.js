@@ -77,16 +77,21 @@ function Remarks({ findings, file }) {
   return [
     ...notes,
     rest.length > 0 &&
-      html`<details><summary>${t(`另有 ${rest.length} 条提示`, `More remarks: ${rest.length}`)}</summary><div class="stack">${rest}</div></details>`,
+      html`<details>
+        <summary>${t(`另有 ${rest.length} 条提示`, `More remarks: ${rest.length}`)}</summary>
+        <div class="stack">${rest}</div>
+      </details>`,
   ]
 }
 
 /* With `file`, places are named as the sentences show them. */
 export const Findings = ({ of: { answer, error, ask }, file }) => [
   error &&
-    html`<p class="note danger" role="alert">${said(error.message)} <button type="button" class="link" onClick=${ask}>${t('现在重试', 'Try now')}</button></p>`,
-  answer?.mistake && html`<${Trouble} text=${mistakeInWords(file, answer.mistake)}/>`,
-  answer?.findings?.length > 0 && html`<${Remarks} findings=${answer.findings} file=${file}/>`,
+    html`<p class="note danger" role="alert">
+      ${said(error.message)} <button type="button" class="link" onClick=${ask}>${t('现在重试', 'Try now')}</button>
+    </p>`,
+  answer?.mistake && html`<${Trouble} text=${mistakeInWords(file, answer.mistake)} />`,
+  answer?.findings?.length > 0 && html`<${Remarks} findings=${answer.findings} file=${file} />`,
 ]
 
 const newLine = n => ({ sku: `A${n}`, category: '', pieces: 1, amount: 12000 })
@@ -107,13 +112,25 @@ function Quote({ quote }) {
   for (const { rule, amount } of quote.lines.flatMap(line => line.discounts))
     off.set(rule, (off.get(rule) ?? 0) + amount)
   const idle = quote.not_applied
-  return html`<div class="quote"><dl class="metrics small">
-      <${Metric} title=${t('应付', 'To pay')} value=${money(quote.payable)}/>
-      <${Metric} title=${t('使用积分', 'Points used')} value=${count(quote.points_used)}/>
-      <${Metric} title=${t('获得积分', 'Points earned')} value=${count(quote.points_earned)}/></dl>
-    <dl class="facts">${[...off].map(([rule, amount]) => html`<dt>${rule}</dt><dd><b>${money(-amount)}</b></dd>`)}
-      ${idle.slice(0, WHYS_MAX).map(({ rule, why, lacks }) => html`<dt>${rule}</dt><dd>${WHYS[why]?.(lacks) ?? why}</dd>`)}</dl>
-    ${idle.length > WHYS_MAX && html`<p class="hint">${t(`另有 ${idle.length - WHYS_MAX} 条规则不适用。`, `More rules that do nothing: ${idle.length - WHYS_MAX}.`)}</p>`}</div>`
+  return html`<div class="quote">
+    <dl class="metrics small">
+      <${Metric} title=${t('应付', 'To pay')} value=${money(quote.payable)} />
+      <${Metric} title=${t('使用积分', 'Points used')} value=${count(quote.points_used)} />
+      <${Metric} title=${t('获得积分', 'Points earned')} value=${count(quote.points_earned)} />
+    </dl>
+    <dl class="facts">
+      ${[...off].map(([rule, amount]) => html`<dt>${rule}</dt><dd><b>${money(-amount)}</b></dd>`)}
+      ${idle
+        .slice(0, WHYS_MAX)
+        .map(({ rule, why, lacks }) => html`<dt>${rule}</dt><dd>${WHYS[why]?.(lacks) ?? why}</dd>`)}
+    </dl>
+    ${
+      idle.length > WHYS_MAX &&
+      html`<p class="hint">
+        ${t(`另有 ${idle.length - WHYS_MAX} 条规则不适用。`, `More rules that do nothing: ${idle.length - WHYS_MAX}.`)}
+      </p>`
+    }
+  </div>`
 }
 
 /* Those of a receipt's fields in which the server can find a mistake. */
@@ -149,34 +166,53 @@ export const ReceiptTrial = {
     })
     const trial = keepTrying(() => ({ ...props.rules(), receipt: receiptOf(receipt) }))
     const labelled = (of, key, kind, label = labels()[key], usual) =>
-      html`<span class="clause"><${Sentence} of=${say`${label} ${field(of, key, kind, label, usual)}`}/></span>`
+      html`<span class="clause"><${Sentence} of=${say`${label} ${field(of, key, kind, label, usual)}`} /></span>`
 
     return () => {
       const yesNo = { true: t('是', 'yes'), false: t('否', 'no') }
-      return html`<section class="card receipt"><h2>${t('拿一张小票试算', 'Try a receipt')}</h2>
+      return html`<section class="card receipt">
+        <h2>${t('拿一张小票试算', 'Try a receipt')}</h2>
         ${receipt.lines.map(
           (line, i) => html`<p key=${i} class="clauses">
-          ${labelled(line, 'sku', 'text')}${labelled(line, 'category', 'text')}
-          ${labelled(line, 'pieces', 'text', labels().qty)}${labelled(line, 'amount', 'money')}
-          ${receipt.lines.length > 1 && html`<${Remove} what=${line.sku} remove=${() => receipt.lines.splice(i, 1)}/>`}</p>`,
+            ${labelled(line, 'sku', 'text')}
+            ${labelled(line, 'category', 'text')}
+            ${labelled(line, 'pieces', 'text', labels().qty)}
+            ${labelled(line, 'amount', 'money')}
+            ${
+              receipt.lines.length > 1 &&
+              html`<${Remove} what=${line.sku} remove=${() => receipt.lines.splice(i, 1)} />`
+            }
+          </p>`,
         )}
-        <button type="button" class="link" onClick=${() => receipt.lines.push(newLine(receipt.lines.length + 1))}>${t('+ 加一行', '+ One more line')}</button>
-        <details><summary>${t('顾客、时间和门店', 'Customer, time and shop')}</summary><p class="clauses">
-          ${labelled(receipt, 'tier', 'text')}${labelled(receipt, 'account_type', 'text')}
-          ${labelled(receipt, 'coupons', 'names')}${labelled(receipt, 'use_points', 'whole')}
-          ${labelled(receipt, 'birthday', yesNo, t('当天生日', 'Has birthday'), false)}${labelled(receipt, 'first_purchase', yesNo, t('首次消费', 'Buys first'), false)}
-          ${labelled(receipt, 'at', 'text')}${labelled(receipt, 'store', 'text')}
-          ${labelled(receipt, 'region', 'text')}${labelled(receipt, 'tenders', 'names')}</p></details>
+        <button type="button" class="link" onClick=${() => receipt.lines.push(newLine(receipt.lines.length + 1))}>
+          ${t('+ 加一行', '+ One more line')}
+        </button>
+        <details>
+          <summary>${t('顾客、时间和门店', 'Customer, time and shop')}</summary>
+          <p class="clauses">
+            ${labelled(receipt, 'tier', 'text')}
+            ${labelled(receipt, 'account_type', 'text')}
+            ${labelled(receipt, 'coupons', 'names')}
+            ${labelled(receipt, 'use_points', 'whole')}
+            ${labelled(receipt, 'birthday', yesNo, t('当天生日', 'Has birthday'), false)}
+            ${labelled(receipt, 'first_purchase', yesNo, t('首次消费', 'Buys first'), false)}
+            ${labelled(receipt, 'at', 'text')}
+            ${labelled(receipt, 'store', 'text')}
+            ${labelled(receipt, 'region', 'text')}
+            ${labelled(receipt, 'tenders', 'names')}
+          </p>
+        </details>
         <div aria-live="polite" aria-busy=${trial.isBusy}>
-          ${trial.error && html`<${Findings} of=${trial}/>`}
+          ${trial.error && html`<${Findings} of=${trial} />`}
           ${
             trial.answer?.quote
-              ? html`<${Quote} quote=${trial.answer.quote}/>`
+              ? html`<${Quote} quote=${trial.answer.quote} />`
               : trial.answer?.findings
-                ? html`<${Trouble} text=${receiptMistakeInWords(labels(), trial.answer.mistake)}/>`
+                ? html`<${Trouble} text=${receiptMistakeInWords(labels(), trial.answer.mistake)} />`
                 : trial.answer &&
                   html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`
-          }</div>
+          }
+        </div>
       </section>`
     }
   },
@@ -192,16 +228,54 @@ const Costs = ({ costs }) =>
   costs.receipts + costs.left_out === 0
     ? html`<p class="nothing">${t('账上没有这一天的小票。', 'The books have no receipts of that day.')}</p>`
     : html`<div>
-  <dl class="metrics small">
-    <${Metric} title=${t('小票', 'Receipts')} value=${count(costs.receipts)}/>
-    <${Metric} title=${t('优惠和赠送', 'Would cost')} value=${money(costs.cost)}/>
-    <${Metric} title=${t('较实际增减', 'Difference')} value=${signed(costs.cost - costs.cost_was)}/></dl>
-  <${DataTable} id=${row => row.rule} rows=${costs.by_rule} file="costs-by-rule" empty=${t('没有规则给出优惠。', 'No rule gives anything.')} columns=${costColumns(t('规则', 'Rule'), 'rule')}/>
-  <details><summary>${t('按门店', 'By shop')}</summary><${DataTable} id=${row => row.store} rows=${costs.by_store} file="costs-by-shop" columns=${costColumns(t('门店', 'Shop'), 'store')}/></details>
-  ${costs.left_out > 0 && html`<p class="note warning">${t(`有 ${costs.left_out} 张小票未计入：按此规则，其优惠或积分超出上限。`, `Receipts left out, since these rules give them too many discounts or points: ${costs.left_out}.`)}</p>`}
-  <p class="hint">${t('每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。', 'Each receipt keeps its time, tier and coupons. So a rule that begins later, a new tier and a new coupon cost nothing here.')}
-    ${costs.priced_by_till > 0 && t(`有 ${costs.priced_by_till} 张小票由收银机自行计价，不参与促销。`, ` No promotion applies to receipts that the till priced itself: ${costs.priced_by_till}.`)}
-    ${costs.asks_customer && t('生日和首单规则的实际成本可能更高。', ' Rules for birthdays and first purchases may cost more.')}</p></div>`
+        <dl class="metrics small">
+          <${Metric} title=${t('小票', 'Receipts')} value=${count(costs.receipts)} />
+          <${Metric} title=${t('优惠和赠送', 'Would cost')} value=${money(costs.cost)} />
+          <${Metric} title=${t('较实际增减', 'Difference')} value=${signed(costs.cost - costs.cost_was)} />
+        </dl>
+        <${DataTable}
+          id=${row => row.rule}
+          rows=${costs.by_rule}
+          file="costs-by-rule"
+          empty=${t('没有规则给出优惠。', 'No rule gives anything.')}
+          columns=${costColumns(t('规则', 'Rule'), 'rule')}
+        />
+        <details>
+          <summary>${t('按门店', 'By shop')}</summary>
+          <${DataTable}
+            id=${row => row.store}
+            rows=${costs.by_store}
+            file="costs-by-shop"
+            columns=${costColumns(t('门店', 'Shop'), 'store')}
+          />
+        </details>
+        ${
+          costs.left_out > 0 &&
+          html`<p class="note warning">
+            ${t(
+              `有 ${costs.left_out} 张小票未计入：按此规则，其优惠或积分超出上限。`,
+              `Receipts left out, since these rules give them too many discounts or points: ${costs.left_out}.`,
+            )}
+          </p>`
+        }
+        <p class="hint">
+          ${t(
+            '每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。',
+            'Each receipt keeps its time, tier and coupons. So a rule that begins later, a new tier and a new coupon cost nothing here.',
+          )}
+          ${
+            costs.priced_by_till > 0 &&
+            t(
+              `有 ${costs.priced_by_till} 张小票由收银机自行计价，不参与促销。`,
+              ` No promotion applies to receipts that the till priced itself: ${costs.priced_by_till}.`,
+            )
+          }
+          ${
+            costs.asks_customer &&
+            t('生日和首单规则的实际成本可能更高。', ' Rules for birthdays and first purchases may cost more.')
+          }
+        </p>
+      </div>`
 
 /* It reads a whole day, so it waits for a click. Its figures go as soon as the rules or the day change. */
 export const DayTrial = {
@@ -221,10 +295,21 @@ export const DayTrial = {
 
     return () => {
       const { costs, mistake } = result.value?.asked === JSON.stringify(body()) ? result.value : {}
-      return html`<section class="card costs"><h2>${t('按昨天的订单测算成本', 'What yesterday would have cost')}</h2>
-        <p class="clauses"><span class="clause"><${Sentence} of=${say`${t('营业日', 'Business day')} ${field(chosen, 'day', 'text', t('营业日', 'Business day'))}`}/></span>
-          <${ElButton} loading=${isBusy.value} onClick=${run}>${{ default: () => t('测算这一天', 'Price that day') }}<//></p>
-        ${mistake && html`<${Trouble} text=${said(mistake)}/>`}${costs && html`<${Costs} costs=${costs}/>`}</section>`
+      return html`<section class="card costs">
+        <h2>${t('按昨天的订单测算成本', 'What yesterday would have cost')}</h2>
+        <p class="clauses">
+          <span class="clause">
+            <${Sentence}
+              of=${say`${t('营业日', 'Business day')} ${field(chosen, 'day', 'text', t('营业日', 'Business day'))}`}
+            />
+          </span>
+          <${ElButton} loading=${isBusy.value} onClick=${run}>
+            ${{ default: () => t('测算这一天', 'Price that day') }}
+          <//>
+        </p>
+        ${mistake && html`<${Trouble} text=${said(mistake)} />`}
+        ${costs && html`<${Costs} costs=${costs} />`}
+      </section>`
     }
   },
 }

@@ -67,14 +67,27 @@ const Field = ({ form, field: { name, label, options, isLong } }) => html`<div c
   <label for=${'field-' + name}>${label()}</label>
   ${
     options
-      ? html`<select id=${'field-' + name} class="choose" onChange=${event => {
-          form.values[name] = event.target.value
-        }}>
-      ${options.map(([value, text]) => html`<option value=${value} selected=${value === form.values[name]}>${text()}</option>`)}</select>`
-      : html`<${ElInput} id=${'field-' + name} type=${isLong ? 'textarea' : 'text'} maxlength=${REASON_MAX} autocomplete="off"
-      modelValue=${form.values[name]} onInput=${value => {
-        form.values[name] = value
-      }}/>`
+      ? html`<select
+          id=${'field-' + name}
+          class="choose"
+          onChange=${event => {
+            form.values[name] = event.target.value
+          }}
+        >
+          ${options.map(
+            ([value, text]) => html`<option value=${value} selected=${value === form.values[name]}>${text()}</option>`,
+          )}
+        </select>`
+      : html`<${ElInput}
+          id=${'field-' + name}
+          type=${isLong ? 'textarea' : 'text'}
+          maxlength=${REASON_MAX}
+          autocomplete="off"
+          modelValue=${form.values[name]}
+          onInput=${value => {
+            form.values[name] = value
+          }}
+        />`
   }
 </div>`
 
@@ -88,19 +101,37 @@ export const Form = () => {
   const focus = () => document.querySelector('.change-form :is(input, select, textarea)')?.focus()
   return (
     form &&
-    html`<${ElDialog} modelValue=${true} title=${form.title()} width="min(480px, 94%)" closeOnClickModal=${false}
-    beforeClose=${close} onOpenAutoFocus=${() => setTimeout(focus)}>${{
-      default: () => html`<form class="change-form" onSubmit=${event => {
-        event.preventDefault()
-        send(form)
-      }}>
-      <p>${form.effect()}</p>
-      ${[...form.fields, REASON].map(field => html`<${Field} key=${field.name} form=${form} field=${field}/>`)}
-      <p class="hint">${t('原因会永久保存，请勿写入手机号或卡号。', 'The reason is kept for good. Put no phone or card number into it.')}</p>
-      ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error)}</p>`}
-      <div class="buttons"><${ElButton} onClick=${close}>${t('返回', 'Back')}<//>
-        <${ElButton} type="primary" native-type="submit" aria-disabled=${form.isBusy}>${t('提交', 'Submit')}<//></div>
-    </form>`,
-    }}<//>`
+    html`<${ElDialog}
+      modelValue=${true}
+      title=${form.title()}
+      width="min(480px, 94%)"
+      closeOnClickModal=${false}
+      beforeClose=${close}
+      onOpenAutoFocus=${() => setTimeout(focus)}
+    >
+      ${{
+        default: () => html`<form
+          class="change-form"
+          onSubmit=${event => {
+            event.preventDefault()
+            send(form)
+          }}
+        >
+          <p>${form.effect()}</p>
+          ${[...form.fields, REASON].map(field => html`<${Field} key=${field.name} form=${form} field=${field} />`)}
+          <p class="hint">
+            ${t(
+              '原因会永久保存，请勿写入手机号或卡号。',
+              'The reason is kept for good. Put no phone or card number into it.',
+            )}
+          </p>
+          ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error)}</p>`}
+          <div class="buttons">
+            <${ElButton} onClick=${close}>${t('返回', 'Back')}<//>
+            <${ElButton} type="primary" native-type="submit" aria-disabled=${form.isBusy}>${t('提交', 'Submit')}<//>
+          </div>
+        </form>`,
+      }}
+    <//>`
   )
 }

@@ -32,7 +32,14 @@ export const State = ({ of, as }) =>
   html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
 
 export const Shop = ({ of }) =>
-  html`<span class="shop"><span class="code">${of.store}</span>${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}</span>`
+  html`<span class="shop">
+    <span class="code">${of.store}</span>
+    ${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}
+  </span>`
 
 export const Metric = ({ title, value, hint }) =>
-  html`<div class="metric"><dt>${title}</dt><dd>${value}</dd><dd class="hint">${hint}</dd></div>`
+  html`<div class="metric">
+    <dt>${title}</dt>
+    <dd>${value}</dd>
+    <dd class="hint">${hint}</dd>
+  </div>`

@@ -24,22 +24,37 @@ const Coverage = ({
   },
 }) =>
   behind.length > 0 &&
-  html`<p class="note warning"><b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} shops are complete.`)}</b>
-    ${' '}${behind
+  html`<p class="note warning">
+    <b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} shops are complete.`)}</b>${' '}
+    ${behind
       .slice(0, NAMED_MAX)
       .map(shop => lateShop(shop, now))
-      .join(
-        t('；', '; '),
-      )}${behind.length > NAMED_MAX && t(' 等', ' and more')}${behind.some(shop => shop.state === 'partial') ? t('。完整数字以总部为准。', '. Head office gets the whole figures.') : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')}</p>`
+      .join(t('；', '; '))}
+    ${behind.length > NAMED_MAX && t(' 等', ' and more')}
+    ${
+      behind.some(shop => shop.state === 'partial')
+        ? t('。完整数字以总部为准。', '. Head office gets the whole figures.')
+        : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')
+    }
+  </p>`
 
-const HqAway = ({
-  hq,
-}) => html`<p class="note warning"><b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>
-  ${' '}${t(`这里是本区域的数据。门店照常营业，${hq.waiting} 笔流水稍后自动上传，不用处理。`, `These are your region’s own figures. The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`)}</p>`
+const HqAway = ({ hq }) => html`<p class="note warning">
+  <b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>${' '}
+  ${t(
+    `这里是本区域的数据。门店照常营业，${hq.waiting} 笔流水稍后自动上传，不用处理。`,
+    `These are your region’s own figures. The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`,
+  )}
+</p>`
 
 export const Failure = ({ error, retry }) => html`<div class="failure" role="alert">
   <h2>${said(error.message)}</h2>
-  <p>${t('每分钟自动重试。如果一直这样，请把这个编号告诉运维人员：', 'This is tried again each minute. If it stays so, tell your sysadmin this number: ')}<code>${error.trace_id ?? error.code}</code></p>
+  <p>
+    ${t(
+      '每分钟自动重试。如果一直这样，请把这个编号告诉运维人员：',
+      'This is tried again each minute. If it stays so, tell your sysadmin this number: ',
+    )}
+    <code>${error.trace_id ?? error.code}</code>
+  </p>
   <button type="button" class="link" onClick=${retry}>${t('现在重试', 'Try now')}</button>
 </div>`
 
@@ -55,16 +70,32 @@ export const Page = {
     () => {
       const { data, error, reload } = props.of
       return html`<section class="page">
-      <header class="page-head">
-        <h1>${props.title}</h1>
-        ${data?.as_of && html`<p class="as-of">${t('截至', 'As of')} <time datetime=${data.as_of}>${day(data.as_of)} ${clock(data.as_of)}</time></p>`}
-        <div class="page-actions">${data && slots.actions?.(data)}</div>
-      </header>
-      ${error && data && html`<p class="note danger" role="alert"><b>${said(error.message)}</b> ${t('下面是', 'Below is what was known at')} ${clock(data.as_of)}${t(' 的数据。', '.')}</p>`}
-      ${error && !data && html`<${Failure} error=${error} retry=${reload}/>`}
-      ${data?.hq?.state === 'unreachable' && html`<${HqAway} hq=${data.hq}/>`}
-      ${data?.coverage && html`<${Coverage} data=${data}/>`}
-      ${data ? slots.default(data) : !error && html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`}
-    </section>`
+        <header class="page-head">
+          <h1>${props.title}</h1>
+          ${
+            data?.as_of &&
+            html`<p class="as-of">
+              ${t('截至', 'As of')} <time datetime=${data.as_of}>${day(data.as_of)} ${clock(data.as_of)}</time>
+            </p>`
+          }
+          <div class="page-actions">${data && slots.actions?.(data)}</div>
+        </header>
+        ${
+          error &&
+          data &&
+          html`<p class="note danger" role="alert">
+            <b>${said(error.message)}</b> ${t('下面是', 'Below is what was known at')} ${clock(data.as_of)}
+            ${t(' 的数据。', '.')}
+          </p>`
+        }
+        ${error && !data && html`<${Failure} error=${error} retry=${reload} />`}
+        ${data?.hq?.state === 'unreachable' && html`<${HqAway} hq=${data.hq} />`}
+        ${data?.coverage && html`<${Coverage} data=${data} />`}
+        ${
+          data
+            ? slots.default(data)
+            : !error && html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`
+        }
+      </section>`
     },
 }

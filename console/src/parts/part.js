@@ -12,11 +12,13 @@ export const Part = {
       const { data, error, reload } = props.of
       if (!data)
         return error
-          ? html`<${Failure} error=${error} retry=${reload}/>`
+          ? html`<${Failure} error=${error} retry=${reload} />`
           : html`<p class="opening" aria-busy="true">${t('正在读取…', 'Reading…')}</p>`
       return [
         error &&
-          html`<p class="note danger">${said(error.message)} ${t('下面的内容可能已过时。', 'What follows may be out of date.')}</p>`,
+          html`<p class="note danger">
+            ${said(error.message)} ${t('下面的内容可能已过时。', 'What follows may be out of date.')}
+          </p>`,
         slots.default(data),
       ]
     },

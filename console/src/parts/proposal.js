@@ -203,11 +203,24 @@ export const Proposal = ({ of: p, reload, isLinked }) => {
           ? ['withdraw']
           : []
   return html`<div class=${'note decision ' + tone} data-proposal=${p.id}>
-    <div><b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
+    <div>
+      <b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
       <p>${p.by}${t('：', ': ')}${p.reason}</p>
       ${p.decided_reason && html`<p>${p.decided_by}${t('：', ': ')}${p.decided_reason}</p>`}
-      <small>${t(`提议 ${p.id}`, `Proposal ${p.id}`)} · ${moment(p.at)} · ${words}</small></div>
-    <div class="buttons">${verbs.map(verb => html`<${ElButton} key=${verb} type=${verb === 'approve' ? 'primary' : ''} onClick=${() => decide(p, verb, reload)}>${VERBS[verb]()}<//>`)}</div>
+      <small>${t(`提议 ${p.id}`, `Proposal ${p.id}`)} · ${moment(p.at)} · ${words}</small>
+    </div>
+    <div class="buttons">
+      ${verbs.map(
+        verb =>
+          html`<${ElButton}
+            key=${verb}
+            type=${verb === 'approve' ? 'primary' : ''}
+            onClick=${() => decide(p, verb, reload)}
+          >
+            ${VERBS[verb]()}
+          <//>`,
+      )}
+    </div>
   </div>`
 }
 

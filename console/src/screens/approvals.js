@@ -23,31 +23,45 @@ const List = {
     )
 
     return () =>
-      html`<${Page} title=${t('审批', 'Approvals')} of=${proposals}>${{
-        actions:
-          () => html`<${ElRadioGroup} modelValue=${props.isDecided} onChange=${value => go('/approvals', value ? { state: 'decided' } : {})}>
-        <${ElRadioButton} value=${false}>${t('待审批', 'Waiting')}<//><${ElRadioButton} value=${true}>${t('最近已处理', 'Last decided')}<//><//>`,
-        default: ({ items, next }) =>
-          items.length > 0
-            ? html`<section class="card stack">${items.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${proposals.reload} isLinked=${true}/>`)}
-          ${
-            next &&
-            html`<${More} show=${() => {
-              pages++
-              proposals.reload()
-            }}/>`
-          }</section>`
-            : html`<p class="card nothing">${
-                props.isDecided
-                  ? t('还没有处理过提议。', 'No proposal has been decided yet.')
-                  : t(
-                      '没有待审批的事项。调整余额、核销、结账和新的优惠规则，都要在这里由另一个人批准。',
-                      'Nothing waits. Adjusted balances, write-offs, months and new offers wait here for a second person.',
-                    )
-              }</p>`,
-      }}<//>`
+      html`<${Page} title=${t('审批', 'Approvals')} of=${proposals}>
+        ${{
+          actions: () => html`<${ElRadioGroup}
+            modelValue=${props.isDecided}
+            onChange=${value => go('/approvals', value ? { state: 'decided' } : {})}
+          >
+            <${ElRadioButton} value=${false}>${t('待审批', 'Waiting')}<//>
+            <${ElRadioButton} value=${true}>${t('最近已处理', 'Last decided')}<//>
+          <//>`,
+          default: ({ items, next }) =>
+            items.length > 0
+              ? html`<section class="card stack">
+                  ${items.map(
+                    p => html`<${Proposal} key=${p.id} of=${p} reload=${proposals.reload} isLinked=${true} />`,
+                  )}
+                  ${
+                    next &&
+                    html`<${More}
+                      show=${() => {
+                        pages++
+                        proposals.reload()
+                      }}
+                    />`
+                  }
+                </section>`
+              : html`<p class="card nothing">
+                  ${
+                    props.isDecided
+                      ? t('还没有处理过提议。', 'No proposal has been decided yet.')
+                      : t(
+                          '没有待审批的事项。调整余额、核销、结账和新的优惠规则，都要在这里由另一个人批准。',
+                          'Nothing waits. Adjusted balances, write-offs, months and new offers wait here for a second person.',
+                        )
+                  }
+                </p>`,
+        }}
+      <//>`
   },
 }
 
 export const Approvals = () =>
-  html`<${List} key=${route.query.state ?? ''} isDecided=${route.query.state === 'decided'}/>`
+  html`<${List} key=${route.query.state ?? ''} isDecided=${route.query.state === 'decided'} />`

@@ -39,31 +39,50 @@ export const BillItems = {
         },
       })
 
-    return () => html`<section class="card bill-items"><h2>${t('渠道账单的未了差异', 'Open items of the channels’ bills')}</h2>
-      <${Part} of=${state}>${{
-        default: ({ items, next }) => html`
-        ${next && html`<p class="hint">${t(`这里只列出最早的 ${LISTED_MAX} 个。`, `Only the oldest ${LISTED_MAX} are listed here.`)}</p>`}
-        <${DataTable} id=${item => item.item} rows=${items} open=${may('propose') ? explain : null} file=${next ? null : 'bill-items'}
-          empty=${t('没有未了差异。账单用 tribctl channel match 导入。', 'No item is open. Bills come in by tribctl channel match.')} columns=${[
-            { title: t('差异', 'What'), kind: 'text', value: item => inWords(item.result) },
-            { title: t('日期', 'Day'), kind: 'text', value: item => item.day, show: item => day(item.day) },
-            { title: t('渠道', 'Channel'), kind: 'text', minor: true, value: item => inWords(item.channel) },
-            {
-              title: t('门店', 'Shop'),
-              kind: 'text',
-              minor: true,
-              value: item => (item.store ? shopName(item.store) : ''),
-            },
-            { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
-            {
-              title: t('渠道单号', 'Channel’s number'),
-              kind: 'text',
-              minor: true,
-              value: item => item.channel_no ?? '',
-            },
-            { title: t('账单', 'Bill'), kind: 'money', value: item => item.billed },
-            { title: t('账上', 'Books'), kind: 'money', value: item => item.books },
-          ]}/>`,
-      }}<//></section>`
+    return () => html`<section class="card bill-items">
+      <h2>${t('渠道账单的未了差异', 'Open items of the channels’ bills')}</h2>
+      <${Part} of=${state}>
+        ${{
+          default: ({ items, next }) => html`
+            ${
+              next &&
+              html`<p class="hint">
+                ${t(`这里只列出最早的 ${LISTED_MAX} 个。`, `Only the oldest ${LISTED_MAX} are listed here.`)}
+              </p>`
+            }
+            <${DataTable}
+              id=${item => item.item}
+              rows=${items}
+              open=${may('propose') ? explain : null}
+              file=${next ? null : 'bill-items'}
+              empty=${t(
+                '没有未了差异。账单用 tribctl channel match 导入。',
+                'No item is open. Bills come in by tribctl channel match.',
+              )}
+              columns=${[
+                { title: t('差异', 'What'), kind: 'text', value: item => inWords(item.result) },
+                { title: t('日期', 'Day'), kind: 'text', value: item => item.day, show: item => day(item.day) },
+                { title: t('渠道', 'Channel'), kind: 'text', minor: true, value: item => inWords(item.channel) },
+                {
+                  title: t('门店', 'Shop'),
+                  kind: 'text',
+                  minor: true,
+                  value: item => (item.store ? shopName(item.store) : ''),
+                },
+                { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
+                {
+                  title: t('渠道单号', 'Channel’s number'),
+                  kind: 'text',
+                  minor: true,
+                  value: item => item.channel_no ?? '',
+                },
+                { title: t('账单', 'Bill'), kind: 'money', value: item => item.billed },
+                { title: t('账上', 'Books'), kind: 'money', value: item => item.books },
+              ]}
+            />
+          `,
+        }}
+      <//>
+    </section>`
   },
 }

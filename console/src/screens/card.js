@@ -46,7 +46,7 @@ const STATES = {
   closed: ['resolved', '已并户', 'Merged'],
 }
 export const CardState = ({ of }) =>
-  html`<${State} of=${STATES[of]?.[0] ?? of} as=${STATES[of] && t(...STATES[of].slice(1))}/>`
+  html`<${State} of=${STATES[of]?.[0] ?? of} as=${STATES[of] && t(...STATES[of].slice(1))} />`
 
 // ---- changes ----
 
@@ -148,44 +148,93 @@ const adjust = (account, card, reload) =>
 
 // ---- what is shown ----
 
-const Held = ({ held, now }) => html`<section class="card held"><h2>${t('余额在哪里', 'Where the value is held')}</h2>
+const Held = ({ held, now }) => html`<section class="card held">
+  <h2>${t('余额在哪里', 'Where the value is held')}</h2>
   ${held.length === 0 && html`<p class="nothing">${t('没有余额。', 'There is none.')}</p>`}
-  <dl class="facts">${held.map(({ store, amount }) => html`<dt>${shopName(store)} ${shopOf(store).silent_since && html`<${State} of="silent" as=${t('失联 ', 'Silent ') + lasting(shopOf(store).silent_since, now)}/>`}</dt><dd>${money(amount)}</dd>`)}</dl>
-  ${held.some(({ store }) => shopOf(store).silent_since) && html`<p class="note warning">${t('失联门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。', 'What a silent shop holds can be spent only there, and a part may be spent already.')}</p>`}
+  <dl class="facts">
+    ${held.map(
+      ({ store, amount }) =>
+        html`
+          <dt>
+            ${shopName(store)}${' '}
+            ${
+              shopOf(store).silent_since &&
+              html`<${State} of="silent" as=${t('失联 ', 'Silent ') + lasting(shopOf(store).silent_since, now)} />`
+            }
+          </dt>
+          <dd>${money(amount)}</dd>
+        `,
+    )}
+  </dl>
+  ${
+    held.some(({ store }) => shopOf(store).silent_since) &&
+    html`<p class="note warning">
+      ${t(
+        '失联门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。',
+        'What a silent shop holds can be spent only there, and a part may be spent already.',
+      )}
+    </p>`
+  }
 </section>`
 
-const CardList = ({
-  data: { account, cards = [], changes = [] },
-  reload,
-}) => html`<section class="card plastic"><h2>${t('卡片', 'Cards')}</h2>
-  <ul>${cards.map(
-    card => html`<li><span>${card.card_no} <${CardState} of=${card.status}/><small class="hint">${since(card)}</small></span>
-    <span class="buttons">${may('propose') && CHANGES_OF[card.status]?.map(action => html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>${CHANGES[action]()[0]}<//>`)}</span></li>`,
-  )}</ul>
-  <ol class="history hint">${changes.map(step => html`<li><time>${local(step.at)}</time> ${kindWord(step.action)} · ${[step.by || shopName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}</li>`)}</ol>
+const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => html`<section class="card plastic">
+  <h2>${t('卡片', 'Cards')}</h2>
+  <ul>
+    ${cards.map(
+      card => html`<li>
+        <span>${card.card_no} <${CardState} of=${card.status} /><small class="hint">${since(card)}</small></span>
+        <span class="buttons">
+          ${
+            may('propose') &&
+            CHANGES_OF[card.status]?.map(
+              action =>
+                html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>
+                  ${CHANGES[action]()[0]}
+                <//>`,
+            )
+          }
+        </span>
+      </li>`,
+    )}
+  </ul>
+  <ol class="history hint">
+    ${changes.map(
+      step =>
+        html`<li>
+          <time>${local(step.at)}</time> ${kindWord(step.action)} ·${' '}
+          ${[step.by || shopName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}
+        </li>`,
+    )}
+  </ol>
 </section>`
 
 const booked = (item, ...units) =>
   item.quarantined || !item.change ? null : units.reduce((sum, unit) => sum + item.change[unit], 0)
 
 const Activities = ({ items }) =>
-  html`<${DataTable} id=${item => item.txn} rows=${items} file="activities" empty=${t('这张卡还没有往来。', 'Nothing has happened on this card.')} columns=${[
-    { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
-    { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
-    { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => shopName(item.store) },
-    { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
-    { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
-    { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
-    {
-      title: t('余额变动', 'Change'),
-      kind: 'money',
-      value: item => booked(item, 'principal', 'bonus'),
-      show: item =>
-        item.quarantined
-          ? html`<${State} of="incomplete" as=${t('未入账', 'Not booked')}/>`
-          : signed(booked(item, 'principal', 'bonus')),
-    },
-  ]}/>`
+  html`<${DataTable}
+    id=${item => item.txn}
+    rows=${items}
+    file="activities"
+    empty=${t('这张卡还没有往来。', 'Nothing has happened on this card.')}
+    columns=${[
+      { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
+      { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
+      { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => shopName(item.store) },
+      { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
+      { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
+      { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
+      {
+        title: t('余额变动', 'Change'),
+        kind: 'money',
+        value: item => booked(item, 'principal', 'bonus'),
+        show: item =>
+          item.quarantined
+            ? html`<${State} of="incomplete" as=${t('未入账', 'Not booked')} />`
+            : signed(booked(item, 'principal', 'bonus')),
+      },
+    ]}
+  />`
 
 export const Card = {
   props: ['account'],
@@ -217,48 +266,108 @@ export const Card = {
     })
 
     return () =>
-      html`<${Page} title=${[state.data?.member?.name, state.data?.member?.phone].filter(Boolean).join(' ') || state.data?.card_no_masked || t('会员与卡', 'Members and cards')} of=${state}>${{
-        actions: ({
-          merged_into: into,
-          cards = [],
-        }) => html`<a href="#/cards">${t('查找其他卡', 'Find another card')}</a>
-        ${may('propose') && !into && html`<${ElButton} onClick=${() => adjust(props.account, (cards.find(card => card.status === 'active') ?? cards.at(-1))?.card_no, state.reload)}>${t('调整余额', 'Adjust the balance')}<//>`}`,
-        default: data => {
-          const held = (data.held ?? []).filter(part => part.amount > 0)
-          const sum = unit => sumOf(data, unit)
-          const lapsing = data.holdings
-            .filter(lot => lot.unit === 'value' && lot.expires)
-            .map(lot => lot.expires)
-            .sort()[0]
-          return html`<p class="standing"><${CardState} of=${data.status}/> · ${[
-            data.account_type !== 'default' && data.account_type,
-            data.tier,
-            t(
-              `${local(data.opened_at).slice(0, 10)} 在${shopName(data.home_store)}开卡`,
-              `opened at ${shopName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
-            ),
-          ]
-            .filter(Boolean)
-            .join(' · ')}</p>
-          ${data.merged_into && html`<p class="note">${t('此账户已并入另一个账户，下面是两者合计。', 'This account was merged into another one. The figures are those of both. ')}<a href=${'#/cards?account=' + data.merged_into}>${t('打开该账户', 'Open that one')}</a></p>`}
-          ${data.in_old_system && html`<p class="note warning">${t('这张卡的余额目前在旧系统中。', 'This card’s value is in the old system now.')}</p>`}
-          ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload}/>`)}
-          <dl class="card metrics">
-            <${Metric} title=${t('余额', 'Balance')} value=${money(sum('amount'))} hint=${lapsing ? t(`有余额于 ${lapsing} 到期`, `a part expires on ${lapsing}`) : t('本金加赠送金', 'principal and bonus')}/>
-            <${Metric} title=${t('本金', 'Principal')} value=${money(sum('principal'))}/>
-            <${Metric} title=${t('赠送金', 'Bonus')} value=${money(sum('bonus'))}/>
-            <${Metric} title=${t('积分', 'Points')} value=${count(sum('points'))} hint=${data.points_owed ? t(`另欠 ${data.points_owed}`, `owes ${data.points_owed}`) : ''}/>
-          </dl>
-          <div class="columns even"><${Held} held=${held} now=${data.as_of}/><${CardList} data=${data} reload=${state.reload}/></div>
-          <section class="card"><h2>${t('往来明细', 'What happened')}</h2><${Activities} items=${data.items}/>
+      html`<${Page}
+        title=${
+          [state.data?.member?.name, state.data?.member?.phone].filter(Boolean).join(' ') ||
+          state.data?.card_no_masked ||
+          t('会员与卡', 'Members and cards')
+        }
+        of=${state}
+      >
+        ${{
+          actions: ({ merged_into: into, cards = [] }) => html`
+            <a href="#/cards">${t('查找其他卡', 'Find another card')}</a>
             ${
-              data.next &&
-              html`<${More} show=${() => {
-                pages++
-                state.reload()
-              }}/>`
-            }</section>`
-        },
-      }}<//>`
+              may('propose') &&
+              !into &&
+              html`<${ElButton}
+                onClick=${() =>
+                  adjust(
+                    props.account,
+                    (cards.find(card => card.status === 'active') ?? cards.at(-1))?.card_no,
+                    state.reload,
+                  )}
+              >
+                ${t('调整余额', 'Adjust the balance')}
+              <//>`
+            }
+          `,
+          default: data => {
+            const held = (data.held ?? []).filter(part => part.amount > 0)
+            const sum = unit => sumOf(data, unit)
+            const lapsing = data.holdings
+              .filter(lot => lot.unit === 'value' && lot.expires)
+              .map(lot => lot.expires)
+              .sort()[0]
+            return html`
+              <p class="standing">
+                <${CardState} of=${data.status} /> ·${' '}
+                ${[
+                  data.account_type !== 'default' && data.account_type,
+                  data.tier,
+                  t(
+                    `${local(data.opened_at).slice(0, 10)} 在${shopName(data.home_store)}开卡`,
+                    `opened at ${shopName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
+                  ),
+                ]
+                  .filter(Boolean)
+                  .join(' · ')}
+              </p>
+              ${
+                data.merged_into &&
+                html`<p class="note">
+                  ${t(
+                    '此账户已并入另一个账户，下面是两者合计。',
+                    'This account was merged into another one. The figures are those of both. ',
+                  )}
+                  <a href=${'#/cards?account=' + data.merged_into}>${t('打开该账户', 'Open that one')}</a>
+                </p>`
+              }
+              ${
+                data.in_old_system &&
+                html`<p class="note warning">
+                  ${t('这张卡的余额目前在旧系统中。', 'This card’s value is in the old system now.')}
+                </p>`
+              }
+              ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload} />`)}
+              <dl class="card metrics">
+                <${Metric}
+                  title=${t('余额', 'Balance')}
+                  value=${money(sum('amount'))}
+                  hint=${
+                    lapsing
+                      ? t(`有余额于 ${lapsing} 到期`, `a part expires on ${lapsing}`)
+                      : t('本金加赠送金', 'principal and bonus')
+                  }
+                />
+                <${Metric} title=${t('本金', 'Principal')} value=${money(sum('principal'))} />
+                <${Metric} title=${t('赠送金', 'Bonus')} value=${money(sum('bonus'))} />
+                <${Metric}
+                  title=${t('积分', 'Points')}
+                  value=${count(sum('points'))}
+                  hint=${data.points_owed ? t(`另欠 ${data.points_owed}`, `owes ${data.points_owed}`) : ''}
+                />
+              </dl>
+              <div class="columns even">
+                <${Held} held=${held} now=${data.as_of} />
+                <${CardList} data=${data} reload=${state.reload} />
+              </div>
+              <section class="card">
+                <h2>${t('往来明细', 'What happened')}</h2>
+                <${Activities} items=${data.items} />
+                ${
+                  data.next &&
+                  html`<${More}
+                    show=${() => {
+                      pages++
+                      state.reload()
+                    }}
+                  />`
+                }
+              </section>
+            `
+          },
+        }}
+      <//>`
   },
 }

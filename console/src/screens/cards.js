@@ -40,9 +40,24 @@ async function find(text) {
 const open = hit => go('/cards', { account: hit.account })
 
 const Found = ({ hits }) => html`<section class="card">
-  ${hits.length >= FOUND_MAX && html`<p class="note warning">${t('只列出了最新的 200 个。请用完整的手机号查找。', 'Only the newest 200 are listed. Ask for the whole phone number.')}</p>`}
-  <${DataTable} id=${hit => hit.account} rows=${hits} open=${open}
-    empty=${t('没有找到。新卡要等门店的流水入账；也可以换用卡号或手机号再找。', 'Nothing found. A new card is here when its shop’s entries are booked. Try the other number, too.')} columns=${[
+  ${
+    hits.length >= FOUND_MAX &&
+    html`<p class="note warning">
+      ${t(
+        '只列出了最新的 200 个。请用完整的手机号查找。',
+        'Only the newest 200 are listed. Ask for the whole phone number.',
+      )}
+    </p>`
+  }
+  <${DataTable}
+    id=${hit => hit.account}
+    rows=${hits}
+    open=${open}
+    empty=${t(
+      '没有找到。新卡要等门店的流水入账；也可以换用卡号或手机号再找。',
+      'Nothing found. A new card is here when its shop’s entries are booked. Try the other number, too.',
+    )}
+    columns=${[
       { title: t('卡号', 'Card'), kind: 'text', value: hit => hit.card_no_masked },
       {
         title: t('会员', 'Member'),
@@ -54,9 +69,11 @@ const Found = ({ hits }) => html`<section class="card">
         title: t('状态', 'State'),
         kind: 'text',
         value: hit => hit.status,
-        show: hit => html`<${CardState} of=${hit.status}/>`,
+        show: hit => html`<${CardState} of=${hit.status} />`,
       },
-    ]}/></section>`
+    ]}
+  />
+</section>`
 
 const Search = {
   setup() {
@@ -81,14 +98,29 @@ const Search = {
     return () => html`<section class="page">
       <header class="page-head"><h1>${t('会员与卡', 'Members and cards')}</h1></header>
       <form class="card search" role="search" onSubmit=${search}>
-        <${ElInput} ref=${field} size="large" required pattern=".*\\S.*" autocomplete="off" aria-label=${label()} placeholder=${label()} modelValue=${text.value} onInput=${value => {
-          text.value = value
-        }}/>
+        <${ElInput}
+          ref=${field}
+          size="large"
+          required
+          pattern=".*\\S.*"
+          autocomplete="off"
+          aria-label=${label()}
+          placeholder=${label()}
+          modelValue=${text.value}
+          onInput=${value => {
+            text.value = value
+          }}
+        />
         <${ElButton} type="primary" size="large" native-type="submit">${t('查找', 'Find')}<//>
       </form>
       ${error.value && html`<p class="note danger" role="alert">${errorInWords(error.value)}</p>`}
-      ${hits.value && html`<${Found} hits=${hits.value}/>`}
-      <p class="hint">${t('在任何页面按 / 键都能回到这里。每次查找和查看都有记录。', 'The key / brings you here from every screen. Each search and each look is logged.')}</p>
+      ${hits.value && html`<${Found} hits=${hits.value} />`}
+      <p class="hint">
+        ${t(
+          '在任何页面按 / 键都能回到这里。每次查找和查看都有记录。',
+          'The key / brings you here from every screen. Each search and each look is logged.',
+        )}
+      </p>
     </section>`
   },
 }
@@ -96,5 +128,5 @@ const Search = {
 /* Only what looks like an account is sent on, so a card number that somebody types here reaches no log. */
 export const Cards = () =>
   /^[a-z2-7]{26}$/i.test(route.query.account ?? '')
-    ? html`<${Card} key=${route.query.account} account=${route.query.account}/>`
-    : html`<${Search}/>`
+    ? html`<${Card} key=${route.query.account} account=${route.query.account} />`
+    : html`<${Search} />`

@@ -65,36 +65,87 @@ export const Day = {
     const known = (d, fen) => (!d.silent_since ? money(fen) : fen > 0 ? '≥ ' + money(fen) : t('未知', 'Not known'))
 
     return () =>
-      html`<${Part} of=${state}>${{
-        default: d => html`<div class="details">
-      <p><${State} of=${d.state}/>${d.closed_by === 'hq' ? t(' · 总部代结', ' · closed by head office') : d.closed_at && ` · ${d.operator ?? ''} ${moment(d.closed_at)}`}</p>
-      ${d.silent_since && html`<p class="note warning">${t(`门店自 ${moment(d.silent_since)} 起失联，数字可能不全。`, `The shop is silent since ${moment(d.silent_since)}, so figures may lack.`)}</p>`}
-      ${HINTS[d.state]?.(d) && html`<p class="note">${HINTS[d.state](d)}</p>`}
-      <dl class="facts">
-        <dt>${t('账上的储值支付（已扣退款）', 'Paid by cards, less refunds, in the books')}</dt><dd>${d.silent_since ? t('未知', 'Not known') : money(d.books)}</dd>
-        <dt>${t('收银系统报的', 'As the tills say')}</dt><dd>${money(d.tills)}</dd>
-        <dt>${t('差异', 'Difference')}</dt><dd><b>${signed(d.difference)}</b></dd>
-        <dt>${t('充值', 'Top-ups')}</dt><dd>${known(d, d.top_ups)}</dd>
-      </dl>
-      ${
-        d.orders.length > 0 &&
-        html`<h3>${t('有差异的订单', 'Orders that differ')}</h3>
-        <${DataTable} id=${order => d.orders.indexOf(order)} rows=${d.orders} file=${`orders-${props.store}-${props.day}`} columns=${[
-          {
-            title: t('订单', 'Order'),
-            kind: 'text',
-            value: order => order.order_no,
-            show: order =>
-              html`${order.order_no}<small>${[order.at && clock(order.at), said(order.why)].filter(Boolean).join(' · ')}</small>`,
-          },
-          { title: t('账上', 'Books'), kind: 'money', value: order => order.books },
-          { title: t('收银系统', 'Tills'), kind: 'money', value: order => order.tills },
-        ]}/>`
-      }
-      ${d.left_out > 0 && html`<p class="hint">${t(`另有 ${d.left_out} 单未列出，请用 tribctl day compare 核对。`, `${d.left_out} more are not listed; tribctl day compare finds them.`)}</p>`}
-      ${d.explanation && html`<p class="note">${d.explanation.text}<br/><small>${d.explanation.by} ${moment(d.explanation.at)}</small></p>`}
-      ${['differs', 'late', 'incomplete'].includes(d.state) && may('books') && may('propose') && html`<${ElButton} type="primary" onClick=${explain}>${t('填写说明', 'Explain')}<//>`}
-    </div>`,
-      }}<//>`
+      html`<${Part} of=${state}>
+        ${{
+          default: d => html`<div class="details">
+            <p>
+              <${State} of=${d.state} />
+              ${
+                d.closed_by === 'hq'
+                  ? t(' · 总部代结', ' · closed by head office')
+                  : d.closed_at && ` · ${d.operator ?? ''} ${moment(d.closed_at)}`
+              }
+            </p>
+            ${
+              d.silent_since &&
+              html`<p class="note warning">
+                ${t(
+                  `门店自 ${moment(d.silent_since)} 起失联，数字可能不全。`,
+                  `The shop is silent since ${moment(d.silent_since)}, so figures may lack.`,
+                )}
+              </p>`
+            }
+            ${HINTS[d.state]?.(d) && html`<p class="note">${HINTS[d.state](d)}</p>`}
+            <dl class="facts">
+              <dt>${t('账上的储值支付（已扣退款）', 'Paid by cards, less refunds, in the books')}</dt>
+              <dd>${d.silent_since ? t('未知', 'Not known') : money(d.books)}</dd>
+              <dt>${t('收银系统报的', 'As the tills say')}</dt>
+              <dd>${money(d.tills)}</dd>
+              <dt>${t('差异', 'Difference')}</dt>
+              <dd><b>${signed(d.difference)}</b></dd>
+              <dt>${t('充值', 'Top-ups')}</dt>
+              <dd>${known(d, d.top_ups)}</dd>
+            </dl>
+            ${
+              d.orders.length > 0 &&
+              html`
+                <h3>${t('有差异的订单', 'Orders that differ')}</h3>
+                <${DataTable}
+                  id=${order => d.orders.indexOf(order)}
+                  rows=${d.orders}
+                  file=${`orders-${props.store}-${props.day}`}
+                  columns=${[
+                    {
+                      title: t('订单', 'Order'),
+                      kind: 'text',
+                      value: order => order.order_no,
+                      show: order =>
+                        html`
+                          ${order.order_no}
+                          <small>${[order.at && clock(order.at), said(order.why)].filter(Boolean).join(' · ')}</small>
+                        `,
+                    },
+                    { title: t('账上', 'Books'), kind: 'money', value: order => order.books },
+                    { title: t('收银系统', 'Tills'), kind: 'money', value: order => order.tills },
+                  ]}
+                />
+              `
+            }
+            ${
+              d.left_out > 0 &&
+              html`<p class="hint">
+                ${t(
+                  `另有 ${d.left_out} 单未列出，请用 tribctl day compare 核对。`,
+                  `${d.left_out} more are not listed; tribctl day compare finds them.`,
+                )}
+              </p>`
+            }
+            ${
+              d.explanation &&
+              html`<p class="note">
+                ${d.explanation.text}
+                <br />
+                <small>${d.explanation.by} ${moment(d.explanation.at)}</small>
+              </p>`
+            }
+            ${
+              ['differs', 'late', 'incomplete'].includes(d.state) &&
+              may('books') &&
+              may('propose') &&
+              html`<${ElButton} type="primary" onClick=${explain}>${t('填写说明', 'Explain')}<//>`
+            }
+          </div>`,
+        }}
+      <//>`
   },
 }

@@ -27,12 +27,19 @@ const Row = {
     const { store, days } = props.shop
     const name = shopName(store)
     const cells = new Map(days.map(cell => [cell.day, cell.state]))
-    return html`<tr data-store=${store}><th scope="row"><${Shop} of=${shopOf(store)}/></th>${props.dates.map(date => {
-      const state = cells.get(date)
-      return !state
-        ? html`<td></td>`
-        : html`<td class=${`day ${tone(state)} is-${state}`}><button type="button" tabindex="-1" data-day=${date} aria-label=${`${name} ${date}: ${word(state)}`}>${symbol(state)}</button></td>`
-    })}</tr>`
+    return html`<tr data-store=${store}>
+      <th scope="row"><${Shop} of=${shopOf(store)} /></th>
+      ${props.dates.map(date => {
+        const state = cells.get(date)
+        return !state
+          ? html`<td></td>`
+          : html`<td class=${`day ${tone(state)} is-${state}`}>
+              <button type="button" tabindex="-1" data-day=${date} aria-label=${`${name} ${date}: ${word(state)}`}>
+                ${symbol(state)}
+              </button>
+            </td>`
+      })}
+    </tr>`
   },
 }
 
@@ -56,37 +63,65 @@ function openCell({ target }) {
   if (target.dataset.day) show({ store: target.closest('tr').dataset.store, day: target.dataset.day })
 }
 
-const Grid = ({
-  shops,
-  dates,
-}) => html`<div class="grid-box" tabindex="0" role="group" aria-label=${t('各店日结，用方向键移动', 'The shops’ days; the arrow keys move')} onKeydown=${move} onClick=${openCell}>
-  <table class="data days"><thead><tr><th scope="col">${t('门店', 'Shop')}</th>
-    ${dates.map(date => html`<th scope="col" title=${date} class=${new Date(date).getUTCDay() % 6 === 0 && 'weekend'}><small>${weekday(date).replace('星期', '')}</small>${Number(date.slice(8))}</th>`)}</tr></thead>
-    <tbody>${shops.map(shop => html`<${Row} key=${shop.store} shop=${shop} dates=${dates}/>`)}</tbody></table></div>`
+const Grid = ({ shops, dates }) => html`<div
+  class="grid-box"
+  tabindex="0"
+  role="group"
+  aria-label=${t('各店日结，用方向键移动', 'The shops’ days; the arrow keys move')}
+  onKeydown=${move}
+  onClick=${openCell}
+>
+  <table class="data days">
+    <thead>
+      <tr>
+        <th scope="col">${t('门店', 'Shop')}</th>
+        ${dates.map(
+          date =>
+            html`<th scope="col" title=${date} class=${new Date(date).getUTCDay() % 6 === 0 && 'weekend'}>
+              <small>${weekday(date).replace('星期', '')}</small>
+              ${Number(date.slice(8))}
+            </th>`,
+        )}
+      </tr>
+    </thead>
+    <tbody>${shops.map(shop => html`<${Row} key=${shop.store} shop=${shop} dates=${dates} />`)}</tbody>
+  </table>
+</div>`
 
-const OpenDays = ({
-  cells,
-}) => html`<section class="card open-days"><h2>${t('待处理的营业日', 'Days that need somebody')} <small>${count(cells.length)}</small></h2>
-  ${cells.length > LISTED_MAX && html`<p class="hint">${t(`这里只列出最早的 ${LISTED_MAX} 个。`, `Only the oldest ${LISTED_MAX} are listed here.`)}</p>`}
-  <${DataTable} id=${cell => cell.store + cell.day} rows=${cells.slice(0, LISTED_MAX)} open=${cell => show({ store: cell.store, day: cell.day })} file=${cells.length <= LISTED_MAX ? 'open-days' : null}
-    empty=${t('没有待处理的营业日。', 'No day needs anybody.')} columns=${[
+const OpenDays = ({ cells }) => html`<section class="card open-days">
+  <h2>${t('待处理的营业日', 'Days that need somebody')} <small>${count(cells.length)}</small></h2>
+  ${
+    cells.length > LISTED_MAX &&
+    html`<p class="hint">
+      ${t(`这里只列出最早的 ${LISTED_MAX} 个。`, `Only the oldest ${LISTED_MAX} are listed here.`)}
+    </p>`
+  }
+  <${DataTable}
+    id=${cell => cell.store + cell.day}
+    rows=${cells.slice(0, LISTED_MAX)}
+    open=${cell => show({ store: cell.store, day: cell.day })}
+    file=${cells.length <= LISTED_MAX ? 'open-days' : null}
+    empty=${t('没有待处理的营业日。', 'No day needs anybody.')}
+    columns=${[
       {
         title: t('门店', 'Shop'),
         kind: 'text',
         value: cell => cell.store,
-        show: cell => html`<${Shop} of=${shopOf(cell.store)}/>`,
+        show: cell => html`<${Shop} of=${shopOf(cell.store)} />`,
       },
       { title: t('营业日', 'Day'), kind: 'text', value: cell => cell.day, show: cell => day(cell.day) },
       {
         title: t('状态', 'State'),
         kind: 'text',
         value: cell => word(cell.state),
-        show: cell => html`<${State} of=${cell.state}/>`,
+        show: cell => html`<${State} of=${cell.state} />`,
       },
       { title: t('账上', 'Books'), kind: 'money', minor: true, value: cell => (cell.silent_since ? null : cell.books) },
       { title: t('收银系统', 'Tills'), kind: 'money', minor: true, value: cell => cell.tills },
       { title: t('差异', 'Difference'), kind: 'money', value: cell => cell.difference },
-    ]}/></section>`
+    ]}
+  />
+</section>`
 
 /* The month that is `n` after "2026-12", and its last day. */
 const lastDay = (month, n = 0) =>
@@ -113,39 +148,76 @@ const Range = {
     const months = now => Array.from({ length: MONTHS_BACK }, (_, n) => lastDay(local(now), -n).slice(0, 7))
 
     return () =>
-      html`<${Page} title=${t('日结', 'Day close')} of=${days}>${{
-        actions: ({ as_of: now }) => html`
-        <select class="choose" aria-label=${t('期间', 'Period')} onChange=${({ target }) => go('/days', target.value ? { month: target.value } : {})}>
-          <option value="">${t('最近两周', 'Last two weeks')}</option>${months(now).map(month => html`<option selected=${month === props.month}>${month}</option>`)}</select>
-        <${ElInput} class="filter" clearable aria-label=${t('编号或店名', 'Number or name')} placeholder=${t('编号或店名', 'Number or name')} modelValue=${search.value} onInput=${value => {
-          search.value = value
-        }}/>
-        <${CareFilter} care=${care}/>`,
-        default: ({ items, dates }) => {
-          const shops = items.filter(matches)
-          const open = shops
-            .flatMap(({ store, days: cells }) => cells.filter(needsCare).map(cell => ({ ...cell, store })))
-            .sort((a, b) => (a.day > b.day) - (a.day < b.day))
-          const { store, day: date } = route.query
-          const isChosen = !!store && /^\d{4}-\d\d-\d\d$/.test(date)
-          return html`<section class="card grid">${
-            shops.length > 0
-              ? html`<h2>${[...new Set([dates[0], dates.at(-1)])].map(day).join(' – ')}</h2><${Grid} shops=${shops} dates=${dates}/>
-              <p class="legend">${STATES.map(state => html`<${State} of=${state}/>`)}</p>`
-              : html`<p class="nothing">${items.length === 0 ? t('这段时间没有门店营业。', 'No shop had a business day in this time.') : t('没有这样的门店。', 'No shop is like that.')}</p>`
-          }</section>
-          <${OpenDays} cells=${open}/>
-          ${may('books') && html`<${BillItems}/>`}
-          <${ElDrawer} modelValue=${isChosen} size="min(560px, 100%)" title=${isChosen ? `${said(shopOf(store).name)} · ${day(date)} ${weekday(date)}` : ''} onClose=${() => route.path === '/days' && show({})}>${{
-            default: () =>
-              isChosen && html`<${Day} key=${store + date} store=${store} day=${date} onExplained=${days.reload}/>`,
-          }}<//>`
-        },
-      }}<//>`
+      html`<${Page} title=${t('日结', 'Day close')} of=${days}>
+        ${{
+          actions: ({ as_of: now }) => html`
+            <select
+              class="choose"
+              aria-label=${t('期间', 'Period')}
+              onChange=${({ target }) => go('/days', target.value ? { month: target.value } : {})}
+            >
+              <option value="">${t('最近两周', 'Last two weeks')}</option>
+              ${months(now).map(month => html`<option selected=${month === props.month}>${month}</option>`)}
+            </select>
+            <${ElInput}
+              class="filter"
+              clearable
+              aria-label=${t('编号或店名', 'Number or name')}
+              placeholder=${t('编号或店名', 'Number or name')}
+              modelValue=${search.value}
+              onInput=${value => {
+                search.value = value
+              }}
+            />
+            <${CareFilter} care=${care} />
+          `,
+          default: ({ items, dates }) => {
+            const shops = items.filter(matches)
+            const open = shops
+              .flatMap(({ store, days: cells }) => cells.filter(needsCare).map(cell => ({ ...cell, store })))
+              .sort((a, b) => (a.day > b.day) - (a.day < b.day))
+            const { store, day: date } = route.query
+            const isChosen = !!store && /^\d{4}-\d\d-\d\d$/.test(date)
+            return html`
+              <section class="card grid">
+                ${
+                  shops.length > 0
+                    ? html`
+                        <h2>${[...new Set([dates[0], dates.at(-1)])].map(day).join(' – ')}</h2>
+                        <${Grid} shops=${shops} dates=${dates} />
+                        <p class="legend">${STATES.map(state => html`<${State} of=${state} />`)}</p>
+                      `
+                    : html`<p class="nothing">
+                        ${
+                          items.length === 0
+                            ? t('这段时间没有门店营业。', 'No shop had a business day in this time.')
+                            : t('没有这样的门店。', 'No shop is like that.')
+                        }
+                      </p>`
+                }
+              </section>
+              <${OpenDays} cells=${open} />
+              ${may('books') && html`<${BillItems} />`}
+              <${ElDrawer}
+                modelValue=${isChosen}
+                size="min(560px, 100%)"
+                title=${isChosen ? `${said(shopOf(store).name)} · ${day(date)} ${weekday(date)}` : ''}
+                onClose=${() => route.path === '/days' && show({})}
+              >
+                ${{
+                  default: () =>
+                    isChosen &&
+                    html`<${Day} key=${store + date} store=${store} day=${date} onExplained=${days.reload} />`,
+                }}
+              <//>
+            `
+          },
+        }}
+      <//>`
   },
 }
 
 export const Days = () => {
   const month = /^2\d{3}-(0[1-9]|1[0-2])$/.exec(route.query.month)?.[0] ?? ''
-  return html`<${Range} key=${month} month=${month}/>`
+  return html`<${Range} key=${month} month=${month} />`
 }

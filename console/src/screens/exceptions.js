@@ -20,19 +20,25 @@ const address = id => '#/exceptions?' + new URLSearchParams({ ...route.query, id
 
 const Standing = ({ of: { state, behind } }) =>
   state === 'proposed'
-    ? html`<${State} of="proposed"/>`
+    ? html`<${State} of="proposed" />`
     : state !== 'open'
-      ? html`<${State} of="resolved"/>`
+      ? html`<${State} of="resolved" />`
       : behind
-        ? html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)}/>`
-        : html`<${State} of="late" as=${t('待处理', 'Open')}/>`
+        ? html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)} />`
+        : html`<${State} of="late" as=${t('待处理', 'Open')} />`
 
-const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">${items.map(
-  item => html`<li key=${item.id} class=${item.id === chosen && 'chosen'}>
-  <a href=${address(item.id)} aria-current=${item.id === chosen ? 'true' : null}><b>${title(item)}</b>
-    <span>${t('编号', 'No.')} ${item.id} · ${shopName(item.store)}</span><span><${Standing} of=${item}/><time>${lasting(item.opened_at, now)}</time></span></a></li>`,
-)}
-  ${more && html`<li><${More} words=${t('显示更多', 'Show more')} show=${more}/></li>`}</ul>`
+const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">
+  ${items.map(
+    item => html`<li key=${item.id} class=${item.id === chosen && 'chosen'}>
+      <a href=${address(item.id)} aria-current=${item.id === chosen ? 'true' : null}>
+        <b>${title(item)}</b>
+        <span>${t('编号', 'No.')} ${item.id} · ${shopName(item.store)}</span>
+        <span><${Standing} of=${item} /><time>${lasting(item.opened_at, now)}</time></span>
+      </a>
+    </li>`,
+  )}
+  ${more && html`<li><${More} words=${t('显示更多', 'Show more')} show=${more} /></li>`}
+</ul>`
 
 const facts = e => [
   ...(e.entry
@@ -93,28 +99,64 @@ const Detail = {
       })
 
     return () =>
-      html`<article class="card details"><${Part} of=${state}>${{
-        default: e => html`
-      <h2>${title(e)}</h2>
-      <p class="standing"><${Standing} of=${e}/> · ${t('编号', 'No.')} ${e.id} · ${shopName(e.store)} · ${moment(e.opened_at)}
-        ${e.account && may('cards') && html` · <a class="inline" href=${'#/cards?account=' + e.account}>${t('查看这张卡', 'See the card')}</a>`}</p>
-      <p class="story">${story(e)}</p>
-      <h3>${t('证据', 'Evidence')}</h3>
-      <dl class="facts wide">${facts(e).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
-      <h3>${t('处理', 'Way out')}</h3>
-      ${e.behind && html`<p class="note">${t('同一张卡有更早的流水在隔离中。', 'An earlier entry of this card is in quarantine. ')}<a class="inline" href=${address(e.behind)}>${t(`请先处理异常 ${e.behind}`, `Begin with no. ${e.behind}`)}</a></p>`}
-      ${e.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${reload}/>`)}
-      ${
-        e.state !== 'proposed' &&
-        e.choices
-          .filter(action => WAYS_OUT[action])
-          .map(
-            action => html`<div class="choice" key=${action}><div><b>${WAYS_OUT[action]()[0]}</b><p>${WAYS_OUT[action]()[1]}</p></div>
-        ${may('propose') && html`<${ElButton} aria-label=${t('提议：', 'Propose: ') + WAYS_OUT[action]()[0]} onClick=${() => propose(action)}>${t('提议', 'Propose')}<//>`}</div>`,
-          )
-      }
-      ${!['open', 'proposed'].includes(e.state) && e.proposals.length === 0 && html`<p class="note">${t('此异常已自动结束。', 'It has ended by itself.')}</p>`}`,
-      }}<//></article>`
+      html`<article class="card details">
+        <${Part} of=${state}>
+          ${{
+            default: e => html`
+              <h2>${title(e)}</h2>
+              <p class="standing">
+                <${Standing} of=${e} /> · ${t('编号', 'No.')} ${e.id} · ${shopName(e.store)} · ${moment(e.opened_at)}
+                ${
+                  e.account &&
+                  may('cards') &&
+                  html`
+                    ${' '}·${' '}
+                    <a class="inline" href=${'#/cards?account=' + e.account}>${t('查看这张卡', 'See the card')}</a>
+                  `
+                }
+              </p>
+              <p class="story">${story(e)}</p>
+              <h3>${t('证据', 'Evidence')}</h3>
+              <dl class="facts wide">${facts(e).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
+              <h3>${t('处理', 'Way out')}</h3>
+              ${
+                e.behind &&
+                html`<p class="note">
+                  ${t('同一张卡有更早的流水在隔离中。', 'An earlier entry of this card is in quarantine. ')}
+                  <a class="inline" href=${address(e.behind)}>
+                    ${t(`请先处理异常 ${e.behind}`, `Begin with no. ${e.behind}`)}
+                  </a>
+                </p>`
+              }
+              ${e.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${reload} />`)}
+              ${
+                e.state !== 'proposed' &&
+                e.choices
+                  .filter(action => WAYS_OUT[action])
+                  .map(
+                    action => html`<div class="choice" key=${action}>
+                      <div><b>${WAYS_OUT[action]()[0]}</b><p>${WAYS_OUT[action]()[1]}</p></div>
+                      ${
+                        may('propose') &&
+                        html`<${ElButton}
+                          aria-label=${t('提议：', 'Propose: ') + WAYS_OUT[action]()[0]}
+                          onClick=${() => propose(action)}
+                        >
+                          ${t('提议', 'Propose')}
+                        <//>`
+                      }
+                    </div>`,
+                  )
+              }
+              ${
+                !['open', 'proposed'].includes(e.state) &&
+                e.proposals.length === 0 &&
+                html`<p class="note">${t('此异常已自动结束。', 'It has ended by itself.')}</p>`
+              }
+            `,
+          }}
+        <//>
+      </article>`
   },
 }
 
@@ -136,20 +178,37 @@ const Cases = {
     }
 
     return () =>
-      html`<${Page} title=${t('异常', 'Exceptions')} of=${state}>${{
-        actions:
-          () => html`<${ElRadioGroup} modelValue=${props.isAll} onChange=${value => go('/exceptions', value ? { state: 'all' } : {})}>
-        <${ElRadioButton} value=${false}>${t('待处理', 'Open')}<//><${ElRadioButton} value=${true}>${t('全部', 'All')}<//><//>`,
-        default: ({ items, next, as_of: now }) => {
-          const chosen = Number(route.query.id) || items[0]?.id
-          const none = html`<p class="card nothing">${t('没有待处理的异常。对不上的流水会先停在这里，不计入任何合计。', 'None is open. An entry that does not add up stops here first, and is in no sum.')}</p>`
-          return !chosen
-            ? none
-            : html`<div class="columns list-detail">${items.length > 0 ? html`<${List} items=${items} now=${now} chosen=${chosen} more=${next && more}/>` : none}
-          <${Detail} key=${chosen} id=${chosen} onChanged=${keep}/></div>`
-        },
-      }}<//>`
+      html`<${Page} title=${t('异常', 'Exceptions')} of=${state}>
+        ${{
+          actions: () => html`<${ElRadioGroup}
+            modelValue=${props.isAll}
+            onChange=${value => go('/exceptions', value ? { state: 'all' } : {})}
+          >
+            <${ElRadioButton} value=${false}>${t('待处理', 'Open')}<//>
+            <${ElRadioButton} value=${true}>${t('全部', 'All')}<//>
+          <//>`,
+          default: ({ items, next, as_of: now }) => {
+            const chosen = Number(route.query.id) || items[0]?.id
+            const none = html`<p class="card nothing">
+              ${t(
+                '没有待处理的异常。对不上的流水会先停在这里，不计入任何合计。',
+                'None is open. An entry that does not add up stops here first, and is in no sum.',
+              )}
+            </p>`
+            return !chosen
+              ? none
+              : html`<div class="columns list-detail">
+                  ${
+                    items.length > 0
+                      ? html`<${List} items=${items} now=${now} chosen=${chosen} more=${next && more} />`
+                      : none
+                  }
+                  <${Detail} key=${chosen} id=${chosen} onChanged=${keep} />
+                </div>`
+          },
+        }}
+      <//>`
   },
 }
 
-export const Exceptions = () => html`<${Cases} key=${route.query.state ?? ''} isAll=${route.query.state === 'all'}/>`
+export const Exceptions = () => html`<${Cases} key=${route.query.state ?? ''} isAll=${route.query.state === 'all'} />`

@@ -21,28 +21,50 @@ const age = ({ from_days: from, to_days: to }) =>
   to === null ? t(`${from} 天以上`, `${from} days ago or more`) : t(`${from}–${to} 天`, `${from}–${to} days ago`)
 
 /* One of the lists that each add up to all that is owed. */
-const Split = ({ title, all, by, heading, name, order = name }) => html`<section class=${['card', by]}><h2>${title}</h2>
-  <${DataTable} id=${order} rows=${all[by]} file=${'owed-' + by.replaceAll('_', '-')} empty=${NOTHING()} columns=${[
-    { title: heading, kind: 'text', value: order, show: name, saved: { title: heading, kind: 'text', value: name } },
-    ...amounts(true),
-    {
-      title: t('占比', 'Share'),
-      kind: 'count',
-      minor: true,
-      saved: [],
-      value: row => row.principal,
-      show: row => html`<${Share} of=${row.principal} whole=${all.principal || 1}/>`,
-    },
-  ]}/>
+const Split = ({ title, all, by, heading, name, order = name }) => html`<section class=${['card', by]}>
+  <h2>${title}</h2>
+  <${DataTable}
+    id=${order}
+    rows=${all[by]}
+    file=${'owed-' + by.replaceAll('_', '-')}
+    empty=${NOTHING()}
+    columns=${[
+      { title: heading, kind: 'text', value: order, show: name, saved: { title: heading, kind: 'text', value: name } },
+      ...amounts(true),
+      {
+        title: t('占比', 'Share'),
+        kind: 'count',
+        minor: true,
+        saved: [],
+        value: row => row.principal,
+        show: row => html`<${Share} of=${row.principal} whole=${all.principal || 1} />`,
+      },
+    ]}
+  />
 </section>`
 
 /* Its lines have an order, so it is no table to sort. */
 const Movement = ({ rows }) => {
   const columns = [{ title: t('项目', 'Item'), kind: 'text', value: row => said(row.name) }, ...amounts(false)]
-  return html`<section class="card movement"><h2>${t('本月变动', 'This month’s movement')}</h2>
-    <table class="data statement"><thead><tr>${columns.map((column, i) => html`<th scope="col" class=${i > 0 && 'number'}>${column.title}</th>`)}</tr></thead>
-      <tbody>${rows.map(row => html`<tr key=${row.kind} class=${row.kind}><th scope="row">${said(row.name)}</th><td class="number">${money(row.principal)}</td><td class="number">${money(row.bonus)}</td></tr>`)}</tbody>
-    </table><${SaveButtons} file="owed-movement" columns=${columns} rows=${rows}/></section>`
+  return html`<section class="card movement">
+    <h2>${t('本月变动', 'This month’s movement')}</h2>
+    <table class="data statement">
+      <thead>
+        <tr>${columns.map((column, i) => html`<th scope="col" class=${i > 0 && 'number'}>${column.title}</th>`)}</tr>
+      </thead>
+      <tbody>
+        ${rows.map(
+          row =>
+            html`<tr key=${row.kind} class=${row.kind}>
+              <th scope="row">${said(row.name)}</th>
+              <td class="number">${money(row.principal)}</td>
+              <td class="number">${money(row.bonus)}</td>
+            </tr>`,
+        )}
+      </tbody>
+    </table>
+    <${SaveButtons} file="owed-movement" columns=${columns} rows=${rows} />
+  </section>`
 }
 
 /* Each legal entity keeps its own custody, so one may be short although the sums look well. */
@@ -52,58 +74,121 @@ const Custody = ({
   <h2>${t('资金存管', 'Money in custody')}</h2>
   ${short > 0 && html`<p class="note warning"><b>${t(`还差 ${money(short)}`, `${money(short)} short`)}</b></p>`}
   <dl class="facts">
-    <dt>${t(`上季末本金（${day(basisDay)}）`, `Principal at the quarter’s end (${day(basisDay)})`)}</dt><dd>${money(basis)}</dd>
-    <dt>${t('应存', 'Required')}${percent !== null && ` ${percent}%`}</dt><dd>${money(required)}</dd>
-    <dt>${t('已存及担保', 'Deposited or guaranteed')}${statementDay && t(`（${day(statementDay)}）`, ` (${day(statementDay)})`)}</dt><dd>${money(deposited)}</dd>
+    <dt>${t(`上季末本金（${day(basisDay)}）`, `Principal at the quarter’s end (${day(basisDay)})`)}</dt>
+    <dd>${money(basis)}</dd>
+    <dt>${t('应存', 'Required')}${percent !== null && ` ${percent}%`}</dt>
+    <dd>${money(required)}</dd>
+    <dt>
+      ${t('已存及担保', 'Deposited or guaranteed')}
+      ${statementDay && t(`（${day(statementDay)}）`, ` (${day(statementDay)})`)}
+    </dt>
+    <dd>${money(deposited)}</dd>
   </dl>
-  ${required === null && basis > 0 && html`<p class="hint">${t('还没有设置存管比例。请用这条命令设置：', 'The percent is not set yet. This command sets it: ')}<code>tribctl custody set</code></p>`}
+  ${
+    required === null &&
+    basis > 0 &&
+    html`<p class="hint">
+      ${t('还没有设置存管比例。请用这条命令设置：', 'The percent is not set yet. This command sets it: ')}
+      <code>tribctl custody set</code>
+    </p>`
+  }
 </section>`
 
-const Expiring = ({ rows }) => html`<section class="card expiring"><h2>${t('即将到期', 'What lapses soon')}</h2>
-  <${DataTable} id=${row => row.within_days} rows=${rows} file="owed-expiring" columns=${[
-    {
-      title: t('期限', 'Within'),
-      kind: 'text',
-      value: row => row.within_days,
-      show: row => t(`${row.within_days} 天内`, `${row.within_days} days`),
-    },
-    { title: t('卡数', 'Cards'), kind: 'count', value: row => row.cards },
-    ...amounts(false),
-  ]}/></section>`
+const Expiring = ({ rows }) => html`<section class="card expiring">
+  <h2>${t('即将到期', 'What lapses soon')}</h2>
+  <${DataTable}
+    id=${row => row.within_days}
+    rows=${rows}
+    file="owed-expiring"
+    columns=${[
+      {
+        title: t('期限', 'Within'),
+        kind: 'text',
+        value: row => row.within_days,
+        show: row => t(`${row.within_days} 天内`, `${row.within_days} days`),
+      },
+      { title: t('卡数', 'Cards'), kind: 'count', value: row => row.cards },
+      ...amounts(false),
+    ]}
+  />
+</section>`
 
 const Elsewhere = ({ all }) =>
   (all.in_transit > 0 || all.stranded > 0) &&
-  html`<p class="hint">${t(
-    `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
-    `The total includes ${money(all.in_transit)} that is on its way to shops, and ${money(all.stranded)} in boxes that were replaced.`,
-  )}</p>`
+  html`<p class="hint">
+    ${t(
+      `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
+      `The total includes ${money(all.in_transit)} that is on its way to shops, and ${money(all.stranded)} in boxes that were replaced.`,
+    )}
+  </p>`
 
 export const Liability = {
   setup() {
     const liability = load('/liability', { isCostly: true })
     return () =>
-      html`<${Page} title=${t('储值余额', 'Owed to customers')} of=${liability}>${{
-        default: all => html`
-        <dl class="card metrics">
-          <${Metric} title=${t('欠顾客合计', 'Owed in all')} value=${money(all.principal + all.bonus)} hint=${cards(all.cards)}/>
-          <${Metric} title=${t('本金', 'Principal')} value=${money(all.principal)} hint=${t('顾客实付的金额', 'what customers paid')}/>
-          <${Metric} title=${t('赠送金', 'Bonus')} value=${money(all.bonus)} hint=${t('充值时赠送的金额', 'what we gave')}/>
-          <${Metric} title=${t('积分', 'Points')} value=${count(all.points)} hint=${t('未兑换', 'not redeemed')}/>
-        </dl>
-        <${Elsewhere} all=${all}/>
-        <div class="columns even">
-          <div class="stack">
-            <${Movement} rows=${all.movement}/>
-            <${Split} all=${all} by="by_age" title=${t('按充值时间', 'By age of the top-up')} heading=${t('账龄', 'Topped up')} name=${age} order=${row => row.from_days}/>
-            <${Split} all=${all} by="by_card_type" title=${t('按卡种', 'By kind of card')} heading=${t('卡种', 'Card')} name=${row => said(row.name)}/>
-          </div>
-          <div class="stack">
-            <${Custody} of=${all.custody}/>
-            <${Expiring} rows=${all.expiring}/>
-            <${Split} all=${all} by="by_region" title=${t('按发卡区域', 'By the region that sold it')} heading=${t('区域', 'Region')} name=${row => said(row.name)} order=${row => row.region}/>
-            <${Split} all=${all} by="by_entity" title=${t('按法人主体', 'By legal entity')} heading=${t('法人主体', 'Legal entity')} name=${row => row.entity}/>
-          </div>
-        </div>`,
-      }}<//>`
+      html`<${Page} title=${t('储值余额', 'Owed to customers')} of=${liability}>
+        ${{
+          default: all => html`
+            <dl class="card metrics">
+              <${Metric}
+                title=${t('欠顾客合计', 'Owed in all')}
+                value=${money(all.principal + all.bonus)}
+                hint=${cards(all.cards)}
+              />
+              <${Metric}
+                title=${t('本金', 'Principal')}
+                value=${money(all.principal)}
+                hint=${t('顾客实付的金额', 'what customers paid')}
+              />
+              <${Metric}
+                title=${t('赠送金', 'Bonus')}
+                value=${money(all.bonus)}
+                hint=${t('充值时赠送的金额', 'what we gave')}
+              />
+              <${Metric} title=${t('积分', 'Points')} value=${count(all.points)} hint=${t('未兑换', 'not redeemed')} />
+            </dl>
+            <${Elsewhere} all=${all} />
+            <div class="columns even">
+              <div class="stack">
+                <${Movement} rows=${all.movement} />
+                <${Split}
+                  all=${all}
+                  by="by_age"
+                  title=${t('按充值时间', 'By age of the top-up')}
+                  heading=${t('账龄', 'Topped up')}
+                  name=${age}
+                  order=${row => row.from_days}
+                />
+                <${Split}
+                  all=${all}
+                  by="by_card_type"
+                  title=${t('按卡种', 'By kind of card')}
+                  heading=${t('卡种', 'Card')}
+                  name=${row => said(row.name)}
+                />
+              </div>
+              <div class="stack">
+                <${Custody} of=${all.custody} />
+                <${Expiring} rows=${all.expiring} />
+                <${Split}
+                  all=${all}
+                  by="by_region"
+                  title=${t('按发卡区域', 'By the region that sold it')}
+                  heading=${t('区域', 'Region')}
+                  name=${row => said(row.name)}
+                  order=${row => row.region}
+                />
+                <${Split}
+                  all=${all}
+                  by="by_entity"
+                  title=${t('按法人主体', 'By legal entity')}
+                  heading=${t('法人主体', 'Legal entity')}
+                  name=${row => row.entity}
+                />
+              </div>
+            </div>
+          `,
+        }}
+      <//>`
   },
 }

@@ -35,12 +35,12 @@ const STATES = {
   failed: () => ['blocked', t('已批准，但未能发布', 'Approved, but not published')],
 }
 const look = state => STATES[state]?.() ?? [state, state]
-const Mark = ({ of }) => html`<${State} of=${look(of)[0]} as=${look(of)[1]}/>`
+const Mark = ({ of }) => html`<${State} of=${look(of)[0]} as=${look(of)[1]} />`
 const stateColumn = () => ({
   title: t('状态', 'State'),
   kind: 'text',
   value: row => look(row.state)[1],
-  show: row => html`<${Mark} of=${row.state}/>`,
+  show: row => html`<${Mark} of=${row.state} />`,
 })
 const storeTime = time => time?.replace('T', ' ') ?? t('立即', 'At once')
 
@@ -95,102 +95,179 @@ const Versions = {
     }
 
     return () =>
-      html`<${Page} title=${t('优惠规则', 'Offers')} of=${all}>${{
-        actions: ({ versions }) =>
-          may('propose') &&
-          html`<${ElButton} type="primary" onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(tellError))}>${{
-            default: () =>
-              draft.value ? t('继续编辑草稿', 'Go on with the draft') : t('编辑新版本', 'Edit a new version'),
-          }}<//>`,
-        default({ versions, proposals }) {
-          const open = proposals
-            .filter(
-              proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0),
-            )
-            .map(proposal => ({ ...proposal, state: stateOf(proposal) }))
-          return html`
-          ${
-            open.length > 0 &&
-            html`<section class="card proposed"><h2>${t('提议', 'Proposals')}</h2>
-            <${DataTable} id=${row => row.id} rows=${open} open=${row => go('/offers', { proposal: row.id })} columns=${[
-              {
-                title: t('原因', 'Reason'),
-                kind: 'text',
-                value: row => row.reason,
-                show: row => html`<span class="clip">${row.reason}</span>`,
-              },
-              stateColumn(),
-              { title: t('提出人', 'Proposed by'), kind: 'text', minor: true, value: row => row.by },
-              {
-                title: t('时间', 'Time'),
-                kind: 'text',
-                minor: true,
-                value: row => row.at,
-                show: row => moment(row.at),
-              },
-            ]}/></section>`
-          }
-          <section class="card versions"><h2>${t('所有版本', 'All versions')}</h2>
-            <${DataTable} id=${row => row.version} rows=${versions} file="rules" open=${row => go('/offers', { version: row.version })}
-              empty=${t('还没有规则。第一家门店入网时会得到基础规则。', 'There are no rules yet. The first shop gets the base rules when it enrols.')} columns=${[
-                { title: t('版本', 'Version'), kind: 'text', value: row => row.version },
-                {
-                  title: t('名称', 'Name'),
-                  kind: 'text',
-                  value: row => row.name,
-                  show: row => html`<span class="clip">${row.name}</span>`,
-                },
-                stateColumn(),
-                {
-                  title: t('发布', 'Published'),
-                  kind: 'text',
-                  minor: true,
-                  value: row => row.published_at,
-                  show: row => moment(row.published_at),
-                },
-                { title: t('生效时间', 'Starts'), kind: 'text', minor: true, value: row => storeTime(row.starts_at) },
-                {
-                  title: t('提出 / 批准', 'By / approved by'),
-                  kind: 'text',
-                  minor: true,
-                  value: ({ proposal }) => (proposal ? `${proposal.by} / ${proposal.decided_by}` : '—'),
-                },
-                {
-                  title: t('生效门店', 'Shops'),
-                  kind: 'count',
-                  value: row => row.shops,
-                  show: row => `${row.shops} / ${row.stores}`,
-                },
-              ]}/></section>`
-        },
-      }}<//>`
+      html`<${Page} title=${t('优惠规则', 'Offers')} of=${all}>
+        ${{
+          actions: ({ versions }) =>
+            may('propose') &&
+            html`<${ElButton}
+              type="primary"
+              onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(tellError))}
+            >
+              ${{
+                default: () =>
+                  draft.value ? t('继续编辑草稿', 'Go on with the draft') : t('编辑新版本', 'Edit a new version'),
+              }}
+            <//>`,
+          default({ versions, proposals }) {
+            const open = proposals
+              .filter(
+                proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0),
+              )
+              .map(proposal => ({ ...proposal, state: stateOf(proposal) }))
+            return html`
+              ${
+                open.length > 0 &&
+                html`<section class="card proposed">
+                  <h2>${t('提议', 'Proposals')}</h2>
+                  <${DataTable}
+                    id=${row => row.id}
+                    rows=${open}
+                    open=${row => go('/offers', { proposal: row.id })}
+                    columns=${[
+                      {
+                        title: t('原因', 'Reason'),
+                        kind: 'text',
+                        value: row => row.reason,
+                        show: row => html`<span class="clip">${row.reason}</span>`,
+                      },
+                      stateColumn(),
+                      { title: t('提出人', 'Proposed by'), kind: 'text', minor: true, value: row => row.by },
+                      {
+                        title: t('时间', 'Time'),
+                        kind: 'text',
+                        minor: true,
+                        value: row => row.at,
+                        show: row => moment(row.at),
+                      },
+                    ]}
+                  />
+                </section>`
+              }
+              <section class="card versions">
+                <h2>${t('所有版本', 'All versions')}</h2>
+                <${DataTable}
+                  id=${row => row.version}
+                  rows=${versions}
+                  file="rules"
+                  open=${row => go('/offers', { version: row.version })}
+                  empty=${t(
+                    '还没有规则。第一家门店入网时会得到基础规则。',
+                    'There are no rules yet. The first shop gets the base rules when it enrols.',
+                  )}
+                  columns=${[
+                    { title: t('版本', 'Version'), kind: 'text', value: row => row.version },
+                    {
+                      title: t('名称', 'Name'),
+                      kind: 'text',
+                      value: row => row.name,
+                      show: row => html`<span class="clip">${row.name}</span>`,
+                    },
+                    stateColumn(),
+                    {
+                      title: t('发布', 'Published'),
+                      kind: 'text',
+                      minor: true,
+                      value: row => row.published_at,
+                      show: row => moment(row.published_at),
+                    },
+                    {
+                      title: t('生效时间', 'Starts'),
+                      kind: 'text',
+                      minor: true,
+                      value: row => storeTime(row.starts_at),
+                    },
+                    {
+                      title: t('提出 / 批准', 'By / approved by'),
+                      kind: 'text',
+                      minor: true,
+                      value: ({ proposal }) => (proposal ? `${proposal.by} / ${proposal.decided_by}` : '—'),
+                    },
+                    {
+                      title: t('生效门店', 'Shops'),
+                      kind: 'count',
+                      value: row => row.shops,
+                      show: row => `${row.shops} / ${row.stores}`,
+                    },
+                  ]}
+                />
+              </section>
+            `
+          },
+        }}
+      <//>`
   },
 }
 
 const Rollout = ({ shops, reload }) => {
   const ready = shops.filter(shop => ['in_force', 'waiting', 'replaced'].includes(shop.state))
-  return html`<section class="card rollout"><div class="section-head"><h2>${t('下发', 'Roll-out')}</h2>
-      <button type="button" class="link" onClick=${reload}>${t('刷新', 'Look again')}</button></div>
-    <div class="progress" aria-hidden="true"><span style=${{ width: `${(100 * ready.length) / Math.max(shops.length, 1)}%` }}></span></div>
-    <p>${t(`${shops.length} 家店中 ${ready.length} 家已收到。`, `${ready.length} of ${shops.length} shops have got them.`)}
-      ${ready.length < shops.length && t('其余门店收到前沿用原有规则；断网的门店联网后会自动收到。', ' The others keep their rules until they do. A shop without its line gets them when that is back.')}</p>
-    <${DataTable} id=${shop => shop.store} rows=${[...shops.filter(shop => !ready.includes(shop)), ...ready]} file="roll-out" empty=${t('还没有门店。', 'There is no shop yet.')} columns=${[
-      { title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store, show: shop => html`<${Shop} of=${shop}/>` },
-      stateColumn(),
-      { title: t('当前版本', 'Runs'), kind: 'count', minor: true, value: shop => shop.rules_version },
-    ]}/></section>`
+  return html`<section class="card rollout">
+    <div class="section-head">
+      <h2>${t('下发', 'Roll-out')}</h2>
+      <button type="button" class="link" onClick=${reload}>${t('刷新', 'Look again')}</button>
+    </div>
+    <div class="progress" aria-hidden="true">
+      <span style=${{ width: `${(100 * ready.length) / Math.max(shops.length, 1)}%` }}></span>
+    </div>
+    <p>
+      ${t(
+        `${shops.length} 家店中 ${ready.length} 家已收到。`,
+        `${ready.length} of ${shops.length} shops have got them.`,
+      )}
+      ${
+        ready.length < shops.length &&
+        t(
+          '其余门店收到前沿用原有规则；断网的门店联网后会自动收到。',
+          ' The others keep their rules until they do. A shop without its line gets them when that is back.',
+        )
+      }
+    </p>
+    <${DataTable}
+      id=${shop => shop.store}
+      rows=${[...shops.filter(shop => !ready.includes(shop)), ...ready]}
+      file="roll-out"
+      empty=${t('还没有门店。', 'There is no shop yet.')}
+      columns=${[
+        {
+          title: t('门店', 'Shop'),
+          kind: 'text',
+          value: shop => shop.store,
+          show: shop => html`<${Shop} of=${shop} />`,
+        },
+        stateColumn(),
+        { title: t('当前版本', 'Runs'), kind: 'count', minor: true, value: shop => shop.rules_version },
+      ]}
+    />
+  </section>`
 }
 
-const Story = ({ version, proposal, state }) => html`<section class="card"><dl class="facts wide">
-  <dt>${t('状态', 'State')}</dt><dd><${Mark} of=${state}/>${state === 'failed' && ' ' + reasonInWords(proposal.outcome.why)}</dd>
-  <dt>${t('原因', 'Reason')}</dt><dd>${(version ?? proposal).reason}</dd>
-  ${proposal && html`<dt>${t('提出', 'Proposed')}</dt><dd>${proposal.by} · ${moment(proposal.at)}</dd>`}
-  ${
-    proposal?.decided_by &&
-    html`<dt>${proposal.state === 'approved' ? t('批准', 'Approved') : proposal.decided_by === proposal.by ? t('撤回', 'Taken back') : t('驳回', 'Rejected')}</dt>
-    <dd>${[proposal.decided_by, moment(proposal.decided_at), proposal.decided_reason].filter(Boolean).join(' · ')}</dd>`
-  }
-  <dt>${t('生效时间', 'Starts')}</dt><dd>${storeTime((version ?? proposal).starts_at)}</dd></dl></section>`
+const Story = ({ version, proposal, state }) => html`<section class="card">
+  <dl class="facts wide">
+    <dt>${t('状态', 'State')}</dt>
+    <dd><${Mark} of=${state} />${state === 'failed' && ' ' + reasonInWords(proposal.outcome.why)}</dd>
+    <dt>${t('原因', 'Reason')}</dt>
+    <dd>${(version ?? proposal).reason}</dd>
+    ${proposal && html`<dt>${t('提出', 'Proposed')}</dt><dd>${proposal.by} · ${moment(proposal.at)}</dd>`}
+    ${
+      proposal?.decided_by &&
+      html`
+        <dt>
+          ${
+            proposal.state === 'approved'
+              ? t('批准', 'Approved')
+              : proposal.decided_by === proposal.by
+                ? t('撤回', 'Taken back')
+                : t('驳回', 'Rejected')
+          }
+        </dt>
+        <dd>
+          ${[proposal.decided_by, moment(proposal.decided_at), proposal.decided_reason].filter(Boolean).join(' · ')}
+        </dd>
+      `
+    }
+    <dt>${t('生效时间', 'Starts')}</dt>
+    <dd>${storeTime((version ?? proposal).starts_at)}</dd>
+  </dl>
+</section>`
 
 /* The approver sees what `tribctl rules check` would tell the author. */
 const Checked = {
@@ -198,7 +275,7 @@ const Checked = {
   setup(props) {
     const check = keepTrying(props.rules)
     return () =>
-      html`<div class="stack findings" aria-busy=${check.isBusy}><${Findings} of=${check} file=${props.file}/></div>`
+      html`<div class="stack findings" aria-busy=${check.isBusy}><${Findings} of=${check} file=${props.file} /></div>`
   },
 }
 
@@ -246,32 +323,76 @@ const One = {
         : t('优惠规则', 'Offers')
 
     return () =>
-      html`<${Page} class="offer" title=${title()} of=${one}>${{
-        actions({ proposal, source, number }) {
-          const waits = proposal?.state === 'waiting'
-          return html`<a href="#/offers">${t('所有版本', 'All versions')}</a>
-          <button type="button" class="link" onClick=${() => save(`rules-${number}.json`, source.text)}>${t('保存文件', 'Save the file')}</button>
-          ${may('propose') && !draft.value && !waits && button(t('以此为基础编辑', 'Edit from here'), () => edit(one.data).catch(tellError))}
-          ${waits && may('propose') && proposal.by === user.value.name && button(t('撤回…', 'Take back…'), () => decide(proposal, 'withdraw', one.reload))}
-          ${waits && mayApprove(proposal.by) && button(t('驳回…', 'Reject…'), () => decide(proposal, 'reject', one.reload))}
-          ${waits && mayApprove(proposal.by) && button(t('批准并下发…', 'Approve and roll out…'), () => decide(proposal, 'approve', one.reload), 'primary')}`
-        },
-        default: ({ versions, version, proposal, source, before, earlier, rollout }) => html`
-        ${!version && html`<${Checked} rules=${rules} file=${source.file}/>`}
-        ${proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at}/>`}
-        <div class="columns">
-          <${Changes} source=${source} before=${before} title=${earlier ? t(`规则，与第 ${earlier.version} 版相比`, `The rules, and what changes from version ${earlier.version}`) : t('规则', 'The rules')}/>
-          <div class="stack"><${Story} version=${version} proposal=${proposal} state=${version?.state ?? stateOf(proposal)}/>
-            ${rollout && html`<${Rollout} shops=${rollout} reload=${one.reload}/>`}
-            <${DayTrial} rules=${rules}/><${ReceiptTrial} rules=${rules}/></div></div>`,
-      }}<//>`
+      html`<${Page} class="offer" title=${title()} of=${one}>
+        ${{
+          actions({ proposal, source, number }) {
+            const waits = proposal?.state === 'waiting'
+            return html`
+              <a href="#/offers">${t('所有版本', 'All versions')}</a>
+              <button type="button" class="link" onClick=${() => save(`rules-${number}.json`, source.text)}>
+                ${t('保存文件', 'Save the file')}
+              </button>
+              ${
+                may('propose') &&
+                !draft.value &&
+                !waits &&
+                button(t('以此为基础编辑', 'Edit from here'), () => edit(one.data).catch(tellError))
+              }
+              ${
+                waits &&
+                may('propose') &&
+                proposal.by === user.value.name &&
+                button(t('撤回…', 'Take back…'), () => decide(proposal, 'withdraw', one.reload))
+              }
+              ${
+                waits &&
+                mayApprove(proposal.by) &&
+                button(t('驳回…', 'Reject…'), () => decide(proposal, 'reject', one.reload))
+              }
+              ${
+                waits &&
+                mayApprove(proposal.by) &&
+                button(
+                  t('批准并下发…', 'Approve and roll out…'),
+                  () => decide(proposal, 'approve', one.reload),
+                  'primary',
+                )
+              }
+            `
+          },
+          default: ({ versions, version, proposal, source, before, earlier, rollout }) => html`
+            ${!version && html`<${Checked} rules=${rules} file=${source.file} />`}
+            ${proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at} />`}
+            <div class="columns">
+              <${Changes}
+                source=${source}
+                before=${before}
+                title=${
+                  earlier
+                    ? t(
+                        `规则，与第 ${earlier.version} 版相比`,
+                        `The rules, and what changes from version ${earlier.version}`,
+                      )
+                    : t('规则', 'The rules')
+                }
+              />
+              <div class="stack">
+                <${Story} version=${version} proposal=${proposal} state=${version?.state ?? stateOf(proposal)} />
+                ${rollout && html`<${Rollout} shops=${rollout} reload=${one.reload} />`}
+                <${DayTrial} rules=${rules} />
+                <${ReceiptTrial} rules=${rules} />
+              </div>
+            </div>
+          `,
+        }}
+      <//>`
   },
 }
 
 export function Offers() {
   const { edit, version, proposal } = route.query
-  if (edit && draft.value) return html`<${Editor}/>`
+  if (edit && draft.value) return html`<${Editor} />`
   return version || proposal
-    ? html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal}/>`
-    : html`<${Versions}/>`
+    ? html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal} />`
+    : html`<${Versions} />`
 }

@@ -17,21 +17,31 @@ import { MonthState, Statement } from './statement.js'
 const isObstacle = ({ kind }) => kind.startsWith('period_')
 
 /* Each kind once, since a month may lack thousands of days. */
-const Blockers = ({
-  data: { blockers, state, period },
-}) => html`<section class="card blockers"><h2>${state === 'open' ? t('结账前的未了事项', 'What lacks') : t('结账时的未了事项', 'What lacked when it was closed')}</h2>
-  <ul class="checklist">${[...new Set(blockers.map(({ kind }) => kind))].map(kind => {
-    const all = blockers.filter(blocker => blocker.kind === kind)
-    const { text, store, business_day: date } = all[0]
-    const link =
-      kind === 'quarantined'
-        ? '/exceptions'
-        : '/days?' + new URLSearchParams({ month: period, ...(kind.startsWith('day_') && { store, day: date }) })
-    return isObstacle(all[0])
-      ? html`<li key=${kind}>${said(text)}</li>`
-      : html`<li key=${kind}><a href=${'#' + link}>${said(text)}</a>
-      <p class="hint">${count(all.reduce((sum, blocker) => sum + (blocker.count ?? 1), 0))}${t(' 项，最早：', ' in all; the first: ')}${store && shopName(store)} ${day(date)}</p></li>`
-  })}</ul></section>`
+const Blockers = ({ data: { blockers, state, period } }) => html`<section class="card blockers">
+  <h2>
+    ${state === 'open' ? t('结账前的未了事项', 'What lacks') : t('结账时的未了事项', 'What lacked when it was closed')}
+  </h2>
+  <ul class="checklist">
+    ${[...new Set(blockers.map(({ kind }) => kind))].map(kind => {
+      const all = blockers.filter(blocker => blocker.kind === kind)
+      const { text, store, business_day: date } = all[0]
+      const link =
+        kind === 'quarantined'
+          ? '/exceptions'
+          : '/days?' + new URLSearchParams({ month: period, ...(kind.startsWith('day_') && { store, day: date }) })
+      return isObstacle(all[0])
+        ? html`<li key=${kind}>${said(text)}</li>`
+        : html`<li key=${kind}>
+            <a href=${'#' + link}>${said(text)}</a>
+            <p class="hint">
+              ${count(all.reduce((sum, blocker) => sum + (blocker.count ?? 1), 0))}
+              ${t(' 项，最早：', ' in all; the first: ')}
+              ${store && shopName(store)} ${day(date)}
+            </p>
+          </li>`
+    })}
+  </ul>
+</section>`
 
 /* What each party owes and is owed. With `partyOf` shops count as one party, whose own debts are left out. */
 function parties(cells, partyOf = store => store) {
@@ -55,10 +65,24 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
   const entityOf = new Map(stores.map(shop => [shop.store, shop.entity.en]))
   const byEntity = parties(cells, store => entityOf.get(store))
   if (cells.length === 0)
-    return html`<p class="card nothing">${t('本月没有跨店消费，门店之间互不相欠。', 'No card was used in another shop in this month, so nobody owes anything.')}</p>`
-  return html`<section class="card between"><h2>${t('法人主体之间', 'Between legal entities')}</h2>
-      <${DataTable} id=${row => JSON.stringify([row.debtor.id, row.creditor.id])} rows=${entities} file=${'settlement-' + period}
-        empty=${t('这些门店属于同一个法人主体，无须划款。', 'These shops are of one legal entity, so no money has to be sent.')} columns=${[
+    return html`<p class="card nothing">
+      ${t(
+        '本月没有跨店消费，门店之间互不相欠。',
+        'No card was used in another shop in this month, so nobody owes anything.',
+      )}
+    </p>`
+  return html`
+    <section class="card between">
+      <h2>${t('法人主体之间', 'Between legal entities')}</h2>
+      <${DataTable}
+        id=${row => JSON.stringify([row.debtor.id, row.creditor.id])}
+        rows=${entities}
+        file=${'settlement-' + period}
+        empty=${t(
+          '这些门店属于同一个法人主体，无须划款。',
+          'These shops are of one legal entity, so no money has to be sent.',
+        )}
+        columns=${[
           { title: t('付款方', 'Pays'), kind: 'text', value: row => said(row.debtor.name) },
           { title: t('收款方', 'To'), kind: 'text', value: row => said(row.creditor.name) },
           { title: t('应付', 'Owes'), kind: 'money', minor: true, value: row => row.owes },
@@ -70,24 +94,46 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
             show: row => html`<b>${money(row.net)}</b>`,
           },
           { title: t('其中赠送金和优惠', 'Of it gifts'), kind: 'money', minor: true, value: row => row.bonus },
-        ]}/></section>
+        ]}
+      />
+    </section>
     ${
       byEntity.length > 0 &&
-      html`<section class="card by-entity"><h2>${t('各法人主体', 'Each legal entity')} <small>${t('点击查看结算单', 'Open one for its statement')}</small></h2>
-      <${DataTable} id=${row => row.party} rows=${byEntity} file=${'entities-' + period} open=${row => go('/settlements', { period, entity: row.party })}
-        columns=${[{ title: t('法人主体', 'Legal entity'), kind: 'text', value: row => row.party }, ...sums()]}/></section>`
+      html`<section class="card by-entity">
+        <h2>
+          ${t('各法人主体', 'Each legal entity')} <small>${t('点击查看结算单', 'Open one for its statement')}</small>
+        </h2>
+        <${DataTable}
+          id=${row => row.party}
+          rows=${byEntity}
+          file=${'entities-' + period}
+          open=${row => go('/settlements', { period, entity: row.party })}
+          columns=${[{ title: t('法人主体', 'Legal entity'), kind: 'text', value: row => row.party }, ...sums()]}
+        />
+      </section>`
     }
-    <section class="card by-shop"><h2>${t('各门店', 'Each shop')} <small>${t('含同一法人主体内的往来', 'Also within its own legal entity')}</small></h2>
-      <${DataTable} id=${row => row.party} rows=${parties(cells)} file=${'shops-' + period} open=${row => go('/settlements', { period, store: row.party })} columns=${[
-        {
-          title: t('门店', 'Shop'),
-          kind: 'text',
-          value: row => row.party,
-          show: row => html`<${Shop} of=${shopOf(row.party)}/>`,
-        },
-        { title: t('法人主体', 'Legal entity'), kind: 'text', minor: true, value: row => entityOf.get(row.party) },
-        ...sums(),
-      ]}/></section>`
+    <section class="card by-shop">
+      <h2>
+        ${t('各门店', 'Each shop')} <small>${t('含同一法人主体内的往来', 'Also within its own legal entity')}</small>
+      </h2>
+      <${DataTable}
+        id=${row => row.party}
+        rows=${parties(cells)}
+        file=${'shops-' + period}
+        open=${row => go('/settlements', { period, store: row.party })}
+        columns=${[
+          {
+            title: t('门店', 'Shop'),
+            kind: 'text',
+            value: row => row.party,
+            show: row => html`<${Shop} of=${shopOf(row.party)} />`,
+          },
+          { title: t('法人主体', 'Legal entity'), kind: 'text', minor: true, value: row => entityOf.get(row.party) },
+          ...sums(),
+        ]}
+      />
+    </section>
+  `
 }
 
 const Month = {
@@ -126,30 +172,55 @@ const Month = {
       })
 
     return () =>
-      html`<${Page} title=${t('跨店结算', 'Settlement') + (state.data ? ' ' + state.data.period : '')} of=${state}>${{
-        actions:
-          data => html`<select class="choose" aria-label=${t('月份', 'Month')} onChange=${({ target }) => go('/settlements', { period: target.value })}>
-          ${data.months.map(month => html`<option value=${month.period} selected=${month.period === data.period}>${month.period}${month.state === 'closed' ? t(' 已结账', ' closed') : ''}</option>`)}</select>
-        ${
-          data.state === 'open' &&
-          may('propose') &&
-          data.proposals.length === 0 &&
-          html`<${ElButton} type="primary" disabled=${data.blockers.some(isObstacle)} onClick=${() => propose(data)}>${t('申请结账', 'Propose to close')}<//>`
-        }`,
-        default: data => html`<p class="standing"><${MonthState} of=${data.state}/>${
-          data.closed &&
-          ` · ${t(`${data.closed.by} 提议，${data.closed.approved_by} 批准，`, `proposed by ${data.closed.by}, approved by ${data.closed.approved_by}, `)}${moment(data.closed.at)}`
-        }</p>
-        ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload}/>`)}
-        ${data.blockers.length > 0 && html`<${Blockers} data=${data}/>`}
-        <${Debts} data=${data}/>`,
-      }}<//>`
+      html`<${Page} title=${t('跨店结算', 'Settlement') + (state.data ? ' ' + state.data.period : '')} of=${state}>
+        ${{
+          actions: data => html`
+            <select
+              class="choose"
+              aria-label=${t('月份', 'Month')}
+              onChange=${({ target }) => go('/settlements', { period: target.value })}
+            >
+              ${data.months.map(
+                month =>
+                  html`<option value=${month.period} selected=${month.period === data.period}>
+                    ${month.period}
+                    ${month.state === 'closed' ? t(' 已结账', ' closed') : ''}
+                  </option>`,
+              )}
+            </select>
+            ${
+              data.state === 'open' &&
+              may('propose') &&
+              data.proposals.length === 0 &&
+              html`<${ElButton}
+                type="primary"
+                disabled=${data.blockers.some(isObstacle)}
+                onClick=${() => propose(data)}
+              >
+                ${t('申请结账', 'Propose to close')}
+              <//>`
+            }
+          `,
+          default: data => html`
+            <p class="standing">
+              <${MonthState} of=${data.state} />
+              ${
+                data.closed &&
+                ` · ${t(`${data.closed.by} 提议，${data.closed.approved_by} 批准，`, `proposed by ${data.closed.by}, approved by ${data.closed.approved_by}, `)}${moment(data.closed.at)}`
+              }
+            </p>
+            ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload} />`)}
+            ${data.blockers.length > 0 && html`<${Blockers} data=${data} />`}
+            <${Debts} data=${data} />
+          `,
+        }}
+      <//>`
   },
 }
 
 export const Settlement = () => {
   const { period = '', entity, store } = route.query
   return period && (entity || store)
-    ? html`<${Statement} key=${location.hash} period=${period} party=${entity ? { entity } : { store }}/>`
-    : html`<${Month} key=${period} period=${period}/>`
+    ? html`<${Statement} key=${location.hash} period=${period} party=${entity ? { entity } : { store }} />`
+    : html`<${Month} key=${period} period=${period} />`
 }

@@ -97,7 +97,7 @@ const shopColumn = () => ({
   title: t('门店', 'Shop'),
   kind: 'text',
   value: shop => shop.store,
-  show: shop => html`<${Shop} of=${shop}/>`,
+  show: shop => html`<${Shop} of=${shop} />`,
   saved: [
     { title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store },
     { title: t('名称', 'Name'), kind: 'text', value: shop => said(shop.name) },
@@ -109,41 +109,84 @@ const stateColumn = now => ({
   kind: 'text',
   value: shop => stateWord(shop),
   show: shop =>
-    html`<${State} of=${shop.state} as=${stateWord(shop) + (now && shop.state === 'silent' && shop.last_seen ? ' ' + lasting(shop.last_seen, now) : '')}/>`,
+    html`<${State}
+      of=${shop.state}
+      as=${
+        stateWord(shop) + (now && shop.state === 'silent' && shop.last_seen ? ' ' + lasting(shop.last_seen, now) : '')
+      }
+    />`,
 })
 
 const stateWord = shop => (shop.state === 'closed' ? t('已闭店', 'Closed') : word(shop.state))
 
 export const ShopsToday = ({ shops }) =>
-  html`<${DataTable} id=${shop => shop.store} rows=${shops} open=${open} file="today" empty=${NO_SHOPS()} columns=${[
-    shopColumn(),
-    stateColumn(),
-    figure(t('消费', 'Sales'), 'sales'),
-    shops.some(shop => shop.today.sales_last_week !== null) && {
-      title: t('上周同时段', 'Last week, same time'),
-      kind: 'money',
-      minor: true,
-      total: true,
-      value: shop => shop.today.sales_last_week,
-    },
-    figure(t('充值', 'Top-ups'), 'top_ups'),
-    figure(t('退款', 'Refunds'), 'refunds', { minor: true }),
-  ].filter(Boolean)}/>`
+  html`<${DataTable}
+    id=${shop => shop.store}
+    rows=${shops}
+    open=${open}
+    file="today"
+    empty=${NO_SHOPS()}
+    columns=${[
+      shopColumn(),
+      stateColumn(),
+      figure(t('消费', 'Sales'), 'sales'),
+      shops.some(shop => shop.today.sales_last_week !== null) && {
+        title: t('上周同时段', 'Last week, same time'),
+        kind: 'money',
+        minor: true,
+        total: true,
+        value: shop => shop.today.sales_last_week,
+      },
+      figure(t('充值', 'Top-ups'), 'top_ups'),
+      figure(t('退款', 'Refunds'), 'refunds', { minor: true }),
+    ].filter(Boolean)}
+  />`
 
 const Health = ({ shop, now }) => html`<div class="details">
-  <p><${State} of=${shop.state} as=${stateWord(shop)}/>${shop.last_seen && t(` · 最近通信：${moment(shop.last_seen)}（${lasting(shop.last_seen, now)}前）`, ` · last heard ${moment(shop.last_seen)}, ${lasting(shop.last_seen, now)} ago`)}</p>
+  <p>
+    <${State} of=${shop.state} as=${stateWord(shop)} />
+    ${
+      shop.last_seen &&
+      t(
+        ` · 最近通信：${moment(shop.last_seen)}（${lasting(shop.last_seen, now)}前）`,
+        ` · last heard ${moment(shop.last_seen)}, ${lasting(shop.last_seen, now)} ago`,
+      )
+    }
+  </p>
   ${health(shop).map(({ level, text }) => html`<p key=${text} class=${'note ' + level}>${text}</p>`)}
-  ${health(shop).length === 0 && shop.state === 'online' && shop.mode !== null && html`<p class="note good">${t('没有问题：磁盘、时钟、线路和账本都正常。', 'All is well: disk, clock, line and journal.')}</p>`}
+  ${
+    health(shop).length === 0 &&
+    shop.state === 'online' &&
+    shop.mode !== null &&
+    html`<p class="note good">
+      ${t('没有问题：磁盘、时钟、线路和账本都正常。', 'All is well: disk, clock, line and journal.')}
+    </p>`
+  }
   <dl class="facts">
-    <dt>${t('区域', 'Region')}</dt><dd>${shop.region_name}</dd>
-    <dt>${t('法人主体', 'Legal entity')}</dt><dd>${shop.entity ?? '—'}</dd>
-    <dt>${t('未入账流水', 'Entries not booked')}</dt><dd>${waiting(shop) ?? t('未知', 'Not known')}</dd>
-    <dt>${t('最近一次日结', 'Last day closed')}</dt><dd>${day(shop.last_day_closed)}</dd>
-    <dt>${t('规则版本', 'Rules version')}</dt><dd>${shop.rules_version ?? unknown()}</dd>
-    <dt>${t('今天消费', 'Sales today')}</dt><dd>${figure('', 'sales').show(shop)}</dd>
-    <dt>${t('本店售出、尚未消费的储值', 'Value that it sold, still unspent')}</dt><dd>${shop.owed === null ? unknown() : money(shop.owed)}</dd>
+    <dt>${t('区域', 'Region')}</dt>
+    <dd>${shop.region_name}</dd>
+    <dt>${t('法人主体', 'Legal entity')}</dt>
+    <dd>${shop.entity ?? '—'}</dd>
+    <dt>${t('未入账流水', 'Entries not booked')}</dt>
+    <dd>${waiting(shop) ?? t('未知', 'Not known')}</dd>
+    <dt>${t('最近一次日结', 'Last day closed')}</dt>
+    <dd>${day(shop.last_day_closed)}</dd>
+    <dt>${t('规则版本', 'Rules version')}</dt>
+    <dd>${shop.rules_version ?? unknown()}</dd>
+    <dt>${t('今天消费', 'Sales today')}</dt>
+    <dd>${figure('', 'sales').show(shop)}</dd>
+    <dt>${t('本店售出、尚未消费的储值', 'Value that it sold, still unspent')}</dt>
+    <dd>${shop.owed === null ? unknown() : money(shop.owed)}</dd>
   </dl>
-  ${shop.days_late === null && html`<p class="hint">${t('法人主体、未消费储值以及日结是否逾期，只有总部知道。', 'Only head office knows its legal entity, what is unspent, and whether a day’s close is late.')}</p>`}
+  ${
+    shop.days_late === null &&
+    html`<p class="hint">
+      ${t(
+        '法人主体、未消费储值以及日结是否逾期，只有总部知道。',
+        'Only head office knows its legal entity, what is unspent, and whether a day’s close is late.',
+      )}
+    </p>`
+  }
 </div>`
 
 export const Shops = {
@@ -157,48 +200,74 @@ export const Shops = {
       (shop.store + shop.name.zh + shop.name.en).toLowerCase().includes(search.value.toLowerCase())
 
     return () =>
-      html`<${Page} title=${t('门店', 'Shops')} of=${shops}>${{
-        actions: () => html`
-        <${ElInput} class="filter" clearable aria-label=${t('编号或店名', 'Number or name')} placeholder=${t('编号或店名', 'Number or name')} modelValue=${search.value} onInput=${value => {
-          search.value = value
-        }}/>
-        <${CareFilter} care=${care}/>`,
-        default: ({ items, as_of: now }) => {
-          const chosen = items.find(shop => shop.store === route.query.store)
-          return html`<section class="card"><${DataTable} id=${shop => shop.store} rows=${items.filter(matches)} open=${open} file="stores"
-            empty=${items.length === 0 ? NO_SHOPS() : t('没有这样的门店。', 'No shop is like that.')} columns=${[
-              shopColumn(),
-              { title: t('区域', 'Region'), kind: 'text', minor: true, value: shop => shop.region_name },
-              stateColumn(now),
-              {
-                title: t('未入账', 'Not booked'),
-                kind: 'count',
-                minor: true,
-                value: waiting,
-                show: shop => (waiting(shop) === null ? t('未知', 'Not known') : count(waiting(shop))),
-              },
-              {
-                title: t('最近日结', 'Last day closed'),
-                kind: 'text',
-                minor: true,
-                value: shop => shop.last_day_closed,
-                show: shop =>
-                  shop.days_late > 0
-                    ? html`<${State} of="late" as=${shop.last_day_closed && day(shop.last_day_closed)}/>`
-                    : day(shop.last_day_closed),
-              },
-              {
-                title: t('运行状况', 'Health'),
-                kind: 'text',
-                minor: true,
-                value: firstNote,
-                show: shop => html`<span class="clip">${firstNote(shop)}</span>`,
-              },
-              figure(t('今天消费', 'Sales today'), 'sales'),
-            ]}/></section>
-          <${ElDrawer} modelValue=${!!chosen} size="min(460px, 100%)" title=${chosen && [...new Set([chosen.store, said(chosen.name)])].join(' ')} onClose=${() => go('/stores')}>
-            ${{ default: () => chosen && html`<${Health} shop=${chosen} now=${now}/>` }}<//>`
-        },
-      }}<//>`
+      html`<${Page} title=${t('门店', 'Shops')} of=${shops}>
+        ${{
+          actions: () => html`
+            <${ElInput}
+              class="filter"
+              clearable
+              aria-label=${t('编号或店名', 'Number or name')}
+              placeholder=${t('编号或店名', 'Number or name')}
+              modelValue=${search.value}
+              onInput=${value => {
+                search.value = value
+              }}
+            />
+            <${CareFilter} care=${care} />
+          `,
+          default: ({ items, as_of: now }) => {
+            const chosen = items.find(shop => shop.store === route.query.store)
+            return html`
+              <section class="card">
+                <${DataTable}
+                  id=${shop => shop.store}
+                  rows=${items.filter(matches)}
+                  open=${open}
+                  file="stores"
+                  empty=${items.length === 0 ? NO_SHOPS() : t('没有这样的门店。', 'No shop is like that.')}
+                  columns=${[
+                    shopColumn(),
+                    { title: t('区域', 'Region'), kind: 'text', minor: true, value: shop => shop.region_name },
+                    stateColumn(now),
+                    {
+                      title: t('未入账', 'Not booked'),
+                      kind: 'count',
+                      minor: true,
+                      value: waiting,
+                      show: shop => (waiting(shop) === null ? t('未知', 'Not known') : count(waiting(shop))),
+                    },
+                    {
+                      title: t('最近日结', 'Last day closed'),
+                      kind: 'text',
+                      minor: true,
+                      value: shop => shop.last_day_closed,
+                      show: shop =>
+                        shop.days_late > 0
+                          ? html`<${State} of="late" as=${shop.last_day_closed && day(shop.last_day_closed)} />`
+                          : day(shop.last_day_closed),
+                    },
+                    {
+                      title: t('运行状况', 'Health'),
+                      kind: 'text',
+                      minor: true,
+                      value: firstNote,
+                      show: shop => html`<span class="clip">${firstNote(shop)}</span>`,
+                    },
+                    figure(t('今天消费', 'Sales today'), 'sales'),
+                  ]}
+                />
+              </section>
+              <${ElDrawer}
+                modelValue=${!!chosen}
+                size="min(460px, 100%)"
+                title=${chosen && [...new Set([chosen.store, said(chosen.name)])].join(' ')}
+                onClose=${() => go('/stores')}
+              >
+                ${{ default: () => chosen && html`<${Health} shop=${chosen} now=${now} />` }}
+              <//>
+            `
+          },
+        }}
+      <//>`
   },
 }

@@ -19,30 +19,61 @@ const Form = {
     }
 
     return () => html`<form onSubmit=${submit}>
-      <img src="icon.svg" alt="" width="44" height="44"/>
-      <h1 id="sign-in-title">${known ? t('请重新登录', 'Sign in again') : t('百川 · 储值管理', 'Tributary · stored value')}</h1>
-      ${known && html`<p>${t('登录已失效。您填写的内容都还在，登录后自动继续。', 'Your session has ended. All that you typed is kept, and goes on afterwards.')}</p>`}
+      <img src="icon.svg" alt="" width="44" height="44" />
+      <h1 id="sign-in-title">
+        ${known ? t('请重新登录', 'Sign in again') : t('百川 · 储值管理', 'Tributary · stored value')}
+      </h1>
+      ${
+        known &&
+        html`<p>
+          ${t(
+            '登录已失效。您填写的内容都还在，登录后自动继续。',
+            'Your session has ended. All that you typed is kept, and goes on afterwards.',
+          )}
+        </p>`
+      }
       <label for="name">${t('用户名', 'Name')}</label>
-      <${ElInput} id="name" size="large" required autofocus=${!known} disabled=${!!known} autocomplete="username" modelValue=${name.value} onInput=${value => {
-        name.value = value
-      }}/>
+      <${ElInput}
+        id="name"
+        size="large"
+        required
+        autofocus=${!known}
+        disabled=${!!known}
+        autocomplete="username"
+        modelValue=${name.value}
+        onInput=${value => {
+          name.value = value
+        }}
+      />
       <label for="password">${t('密码', 'Password')}</label>
-      <${ElInput} id="password" size="large" required type="password" autocomplete="current-password" modelValue=${password.value} onInput=${value => {
-        password.value = value
-      }}/>
+      <${ElInput}
+        id="password"
+        size="large"
+        required
+        type="password"
+        autocomplete="current-password"
+        modelValue=${password.value}
+        onInput=${value => {
+          password.value = value
+        }}
+      />
       ${error.value && html`<p class="note danger" role="alert">${said(error.value.message)}</p>`}
       <${ElButton} type="primary" size="large" native-type="submit">${t('登录', 'Sign in')}<//>
       <p class="hint">${t('忘记密码？请找运维人员。', 'Forgot the password? Ask your sysadmin.')}</p>
       ${
         known
-          ? html`<button type="button" class="link" onClick=${leave}>${t('换一个人登录', 'Sign in as somebody else')}</button>`
-          : html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>${t('English', '中文')}</button>`
+          ? html`<button type="button" class="link" onClick=${leave}>
+              ${t('换一个人登录', 'Sign in as somebody else')}
+            </button>`
+          : html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>
+              ${t('English', '中文')}
+            </button>`
       }
     </form>`
   },
 }
 
-export const SignIn = () => html`<main class="sign-in"><${Form}/></main>`
+export const SignIn = () => html`<main class="sign-in"><${Form} /></main>`
 
 /* It covers the whole page, so that a passer-by sees nothing of it. A dialog of the page below must not
  * hear its keys, nor take the focus back. */
@@ -51,7 +82,16 @@ export const Lock = {
     const dialog = ref(null)
     const keep = event => event.stopPropagation()
     onMounted(() => dialog.value.showModal())
-    return () => html`<dialog ref=${dialog} class="lock sign-in" aria-labelledby="sign-in-title" onClose=${() => dialog.value?.showModal()}
-      onKeydown=${keep} onFocusin=${keep} onFocusout=${keep}><${Form}/></dialog>`
+    return () => html`<dialog
+      ref=${dialog}
+      class="lock sign-in"
+      aria-labelledby="sign-in-title"
+      onClose=${() => dialog.value?.showModal()}
+      onKeydown=${keep}
+      onFocusin=${keep}
+      onFocusout=${keep}
+    >
+      <${Form} />
+    </dialog>`
   },
 }

@@ -13,8 +13,15 @@ const LINES_MAX = 5000 // about a hundred sheets of paper
 
 export const MonthState = ({ of }) =>
   of === 'closed'
-    ? html`<${State} of="closed" as=${t('已结账', 'Closed')}/>`
-    : html`<${State} of="open" as=${of === 'open' ? t('未结账，数字仍会变动', 'Not closed: the figures may still change') : t('正在结账', 'Being closed')}/>`
+    ? html`<${State} of="closed" as=${t('已结账', 'Closed')} />`
+    : html`<${State}
+        of="open"
+        as=${
+          of === 'open'
+            ? t('未结账，数字仍会变动', 'Not closed: the figures may still change')
+            : t('正在结账', 'Being closed')
+        }
+      />`
 
 /* `lines` is null if there are too many: a statement is never shown in part. */
 async function read(period, party) {
@@ -31,23 +38,41 @@ async function read(period, party) {
 
 const Lines = ({ lines, file }) => {
   const sum = field => lines.reduce((all, line) => all + line[field], 0)
-  return html`<dl class="card metrics">
-      <${Metric} title=${sum('amount') < 0 ? t('净应收', 'Gets, net') : t('净应付', 'Pays, net')} value=${money(Math.abs(sum('amount')))}/>
-      <${Metric} title=${t('本金', 'Principal')} value=${money(sum('principal'))}/>
-      <${Metric} title=${t('赠送金和优惠', 'Gifts and discounts')} value=${money(sum('bonus'))}/>
-      <${Metric} title=${t('笔数', 'Lines')} value=${count(lines.length)}/>
+  return html`
+    <dl class="card metrics">
+      <${Metric}
+        title=${sum('amount') < 0 ? t('净应收', 'Gets, net') : t('净应付', 'Pays, net')}
+        value=${money(Math.abs(sum('amount')))}
+      />
+      <${Metric} title=${t('本金', 'Principal')} value=${money(sum('principal'))} />
+      <${Metric} title=${t('赠送金和优惠', 'Gifts and discounts')} value=${money(sum('bonus'))} />
+      <${Metric} title=${t('笔数', 'Lines')} value=${count(lines.length)} />
     </dl>
-    <section class="card lines"><p class="hint">${t('正数为应付，负数为应收。带 * 的业务发生在已结账的月份。', 'An amount above 0 is to be paid, and one below 0 is to be received. A line with * is of a month that was closed before it came.')}</p>
-      <${DataTable} id=${line => `${line.txn} ${line.store} ${line.other_store} ${line.principal} ${line.bonus}`} rows=${lines} file=${file} empty=${t('本月没有往来。', 'There is no line in this month.')} columns=${[
-        { title: t('营业日', 'Day'), kind: 'text', value: line => line.business_day + (line.carried ? ' *' : '') },
-        { title: t('门店', 'Shop'), kind: 'text', minor: true, value: line => line.store },
-        { title: t('对方门店', 'Other shop'), kind: 'text', value: line => line.other_store },
-        { title: t('对方主体', 'Its entity'), kind: 'text', minor: true, value: line => line.other_entity },
-        { title: t('事项', 'What'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
-        { title: t('订单', 'Order'), kind: 'text', minor: true, value: line => line.order_no },
-        { title: t('交易号', 'Transaction'), kind: 'text', minor: true, value: line => line.txn },
-        { title: t('金额', 'Amount'), kind: 'money', total: true, value: line => line.amount },
-      ]}/></section>`
+    <section class="card lines">
+      <p class="hint">
+        ${t(
+          '正数为应付，负数为应收。带 * 的业务发生在已结账的月份。',
+          'An amount above 0 is to be paid, and one below 0 is to be received. A line with * is of a month that was closed before it came.',
+        )}
+      </p>
+      <${DataTable}
+        id=${line => `${line.txn} ${line.store} ${line.other_store} ${line.principal} ${line.bonus}`}
+        rows=${lines}
+        file=${file}
+        empty=${t('本月没有往来。', 'There is no line in this month.')}
+        columns=${[
+          { title: t('营业日', 'Day'), kind: 'text', value: line => line.business_day + (line.carried ? ' *' : '') },
+          { title: t('门店', 'Shop'), kind: 'text', minor: true, value: line => line.store },
+          { title: t('对方门店', 'Other shop'), kind: 'text', value: line => line.other_store },
+          { title: t('对方主体', 'Its entity'), kind: 'text', minor: true, value: line => line.other_entity },
+          { title: t('事项', 'What'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
+          { title: t('订单', 'Order'), kind: 'text', minor: true, value: line => line.order_no },
+          { title: t('交易号', 'Transaction'), kind: 'text', minor: true, value: line => line.txn },
+          { title: t('金额', 'Amount'), kind: 'money', total: true, value: line => line.amount },
+        ]}
+      />
+    </section>
+  `
 }
 
 export const Statement = {
@@ -58,18 +83,34 @@ export const Statement = {
     const name = () => props.party.entity ?? shopName(props.party.store)
 
     return () =>
-      html`<${Page} title=${t(`结算单：${name()}，${props.period}`, `Statement for ${name()}, ${props.period}`)} of=${state}>${{
-        actions: () =>
-          html`<a href=${'#/settlements?period=' + props.period}>${t('返回本月结算', 'Back to the month')}</a><${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>`,
-        default: ({ state: standing, lines }) => html`<p class="standing"><${MonthState} of=${standing}/></p>
-        ${
-          lines
-            ? html`<${Lines} lines=${lines} file=${`statement-${props.period}-${props.party.entity ?? props.party.store}`}/>`
-            : html`<p class="card nothing">${t(
-                `此结算单超过 ${count(LINES_MAX)} 行，不在页面上显示。合计见本月结算；明细请用 tribctl settlement statement 导出。`,
-                `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. The month has its total, and tribctl settlement statement saves the lines.`,
-              )}${props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}</p>`
-        }`,
-      }}<//>`
+      html`<${Page}
+        title=${t(`结算单：${name()}，${props.period}`, `Statement for ${name()}, ${props.period}`)}
+        of=${state}
+      >
+        ${{
+          actions: () =>
+            html`
+              <a href=${'#/settlements?period=' + props.period}>${t('返回本月结算', 'Back to the month')}</a>
+              <${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>
+            `,
+          default: ({ state: standing, lines }) => html`
+            <p class="standing"><${MonthState} of=${standing} /></p>
+            ${
+              lines
+                ? html`<${Lines}
+                    lines=${lines}
+                    file=${`statement-${props.period}-${props.party.entity ?? props.party.store}`}
+                  />`
+                : html`<p class="card nothing">
+                    ${t(
+                      `此结算单超过 ${count(LINES_MAX)} 行，不在页面上显示。合计见本月结算；明细请用 tribctl settlement statement 导出。`,
+                      `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. The month has its total, and tribctl settlement statement saves the lines.`,
+                    )}
+                    ${props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}
+                  </p>`
+            }
+          `,
+        }}
+      <//>`
   },
 }

@@ -37,13 +37,19 @@ const TASKS = {
 
 const Task = ({ task, now }) => {
   const [title, detail] = TASKS[task.kind](task.count, said(task.name))
-  return html`<li class=${task.level}><a href=${'#' + task.link}><b>${title}</b><span>${detail}</span><time>${task.since && lasting(task.since, now)}</time></a></li>`
+  return html`<li class=${task.level}>
+    <a href=${'#' + task.link}>
+      <b>${title}</b>
+      <span>${detail}</span>
+      <time>${task.since && lasting(task.since, now)}</time>
+    </a>
+  </li>`
 }
 
 const Tasks = ({ tasks, now }) => html`<section class="card tasks">
   <h2>${t('需要处理', 'Needs you')}${tasks.length > 0 && html`<span class="badge">${tasks.length}</span>`}</h2>
   ${tasks.length === 0 && html`<p class="nothing">${t('没有要您处理的事。', 'Nothing needs you.')}</p>`}
-  <ul>${tasks.map(task => html`<${Task} key=${task.kind} task=${task} now=${now}/>`)}</ul>
+  <ul>${tasks.map(task => html`<${Task} key=${task.kind} task=${task} now=${now} />`)}</ul>
 </section>`
 
 const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orders`)
@@ -55,58 +61,99 @@ function Sum({ title, of: { amount, count: n, last_week: before }, coverage, isC
     isWhole && isCompared && before
       ? t(`，比上周同时段 ${change(amount, before)}`, `, ${change(amount, before)} on last week`)
       : ''
-  return html`<${Metric} title=${title} value=${isWhole ? money(amount) : atLeast(amount)} hint=${isWhole || n > 0 ? orders(n) + compared : ''}/>`
+  return html`<${Metric}
+    title=${title}
+    value=${isWhole ? money(amount) : atLeast(amount)}
+    hint=${isWhole || n > 0 ? orders(n) + compared : ''}
+  />`
 }
 
 /* A relay has no books. While it lacks entries of a shop, its sums are the least that was sold. */
 function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
   const isWhole = coverage.behind.length === 0
-  const metric = (
-    title,
-    { amount, count: n },
-  ) => html`<${Metric} title=${title} hint=${isWhole || n > 0 ? orders(n) : ''}
-    value=${isWhole ? money(amount) : atLeast(amount)}/>`
+  const metric = (title, { amount, count: n }) => html`<${Metric}
+    title=${title}
+    hint=${isWhole || n > 0 ? orders(n) : ''}
+    value=${isWhole ? money(amount) : atLeast(amount)}
+  />`
   return html`<dl class="card metrics">
-    ${metric(t('持卡消费', 'Sales with a card'), sales)}${metric(t('充值', 'Top-ups'), topUps)}${metric(t('退款', 'Refunds'), refunds)}
-    <${Metric} title=${t('欠顾客的余额', 'Owed to customers')} value=${t('未知', 'Not known')} hint=${t('只有总部知道', 'Only head office knows it')}/></dl>`
+    ${metric(t('持卡消费', 'Sales with a card'), sales)}
+    ${metric(t('充值', 'Top-ups'), topUps)}
+    ${metric(t('退款', 'Refunds'), refunds)}
+    <${Metric}
+      title=${t('欠顾客的余额', 'Owed to customers')}
+      value=${t('未知', 'Not known')}
+      hint=${t('只有总部知道', 'Only head office knows it')}
+    />
+  </dl>`
 }
 
-const AtRelay = ({ today }) => html`<${RelayMetrics} of=${today}/><${Tasks} tasks=${today.tasks} now=${today.as_of}/>
-  <section class="card"><h2>${t('各店今日', 'Shops today')}</h2><${ShopsToday} shops=${today.stores}/>
-    <p class="hint">${t('这些数字来自本区域的中继，未经总部核对。每小时消费和上周对比只在总部的页面上。', 'These figures are from your region’s relay, and head office has not checked them. Only its page has the hours and last week.')}</p></section>`
+const AtRelay = ({ today }) => html`
+  <${RelayMetrics} of=${today} />
+  <${Tasks} tasks=${today.tasks} now=${today.as_of} />
+  <section class="card">
+    <h2>${t('各店今日', 'Shops today')}</h2>
+    <${ShopsToday} shops=${today.stores} />
+    <p class="hint">
+      ${t(
+        '这些数字来自本区域的中继，未经总部核对。每小时消费和上周对比只在总部的页面上。',
+        'These figures are from your region’s relay, and head office has not checked them. Only its page has the hours and last week.',
+      )}
+    </p>
+  </section>
+`
 
 export const Today = {
   setup() {
     const today = load('/today')
     return () =>
-      html`<${Page} title=${t('今日', 'Today')} of=${today}>${{
-        default: ({
-          as_of: now,
-          sales,
-          top_ups: topUps,
-          refunds,
-          owed,
-          by_hour: hours,
-          tasks,
-          stores,
-          coverage,
-          hq,
-        }) =>
-          hq
-            ? html`<${AtRelay} today=${today.data}/>`
-            : html`
-        <dl class="card metrics">
-          <${Sum} title=${t('持卡消费', 'Sales with a card')} of=${sales} coverage=${coverage} isCompared/>
-          <${Sum} title=${t('充值', 'Top-ups')} of=${topUps} coverage=${coverage} isCompared/>
-          <${Sum} title=${t('退款', 'Refunds')} of=${refunds} coverage=${coverage}/>
-          <${Metric} title=${t('欠顾客的余额', 'Owed to customers')} value=${money(owed.amount)} hint=${t(`比昨天 ${signed(owed.amount - owed.yesterday)}`, `${signed(owed.amount - owed.yesterday)} since yesterday`)}/>
-        </dl>
-        <div class="columns">
-          <${Tasks} tasks=${tasks.filter(task => task.kind in TASKS)} now=${now}/>
-          <section class="card"><h2>${t('每小时消费', 'Sales by hour')}</h2>
-            ${hours.length > 0 ? html`<${HourBars} hours=${hours}/>` : html`<p class="nothing">${t('今天还没有消费。', 'Nothing was sold yet today.')}</p>`}</section>
-        </div>
-        <section class="card"><h2>${t('各店今日', 'Shops today')}</h2><${ShopsToday} shops=${stores}/></section>`,
-      }}<//>`
+      html`<${Page} title=${t('今日', 'Today')} of=${today}>
+        ${{
+          default: ({
+            as_of: now,
+            sales,
+            top_ups: topUps,
+            refunds,
+            owed,
+            by_hour: hours,
+            tasks,
+            stores,
+            coverage,
+            hq,
+          }) =>
+            hq
+              ? html`<${AtRelay} today=${today.data} />`
+              : html`
+                  <dl class="card metrics">
+                    <${Sum} title=${t('持卡消费', 'Sales with a card')} of=${sales} coverage=${coverage} isCompared />
+                    <${Sum} title=${t('充值', 'Top-ups')} of=${topUps} coverage=${coverage} isCompared />
+                    <${Sum} title=${t('退款', 'Refunds')} of=${refunds} coverage=${coverage} />
+                    <${Metric}
+                      title=${t('欠顾客的余额', 'Owed to customers')}
+                      value=${money(owed.amount)}
+                      hint=${t(
+                        `比昨天 ${signed(owed.amount - owed.yesterday)}`,
+                        `${signed(owed.amount - owed.yesterday)} since yesterday`,
+                      )}
+                    />
+                  </dl>
+                  <div class="columns">
+                    <${Tasks} tasks=${tasks.filter(task => task.kind in TASKS)} now=${now} />
+                    <section class="card">
+                      <h2>${t('每小时消费', 'Sales by hour')}</h2>
+                      ${
+                        hours.length > 0
+                          ? html`<${HourBars} hours=${hours} />`
+                          : html`<p class="nothing">${t('今天还没有消费。', 'Nothing was sold yet today.')}</p>`
+                      }
+                    </section>
+                  </div>
+                  <section class="card">
+                    <h2>${t('各店今日', 'Shops today')}</h2>
+                    <${ShopsToday} shops=${stores} />
+                  </section>
+                `,
+        }}
+      <//>`
   },
 }
