@@ -10,7 +10,9 @@ const UNKNOWN = {
   code: 'outcome_unknown',
   message: {
     zh: '上一次提交被中断，可能已经生效。请刷新页面查看；确实没有生效时再重新提交。',
-    en: 'The last try was broken off, and may have been done. Load the page again and look. Send it anew only if it was not done.',
+    en:
+      'The last try was broken off, and may have been done. ' +
+      'Load the page again and look. Send it anew only if it was not done.',
   },
 }
 

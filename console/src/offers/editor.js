@@ -61,7 +61,8 @@ export const Overtaken = ({ versions, at }) =>
         html`<p key=${version} class="note warning">
           ${t(
             `第 ${version} 版原定 ${minuteOf(startsAt)} 生效。这些规则生效更早，该版将被取消；从该版沿用的内容会随之提前生效。`,
-            `Version ${version} waits for ${minuteOf(startsAt)}. These rules start before it, and call it off. What they keep of it starts earlier, too.`,
+            `Version ${version} waits for ${minuteOf(startsAt)}. ` +
+              'These rules start before it, and call it off. What they keep of it starts earlier, too.',
           )}
         </p>`,
     )

@@ -261,7 +261,8 @@ const Costs = ({ costs }) =>
         <p class="hint">
           ${t(
             '每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。',
-            'Each receipt keeps its time, tier and coupons. So a rule that begins later, a new tier and a new coupon cost nothing here.',
+            'Each receipt keeps its time, tier and coupons. ' +
+              'So a rule that begins later, a new tier and a new coupon cost nothing here.',
           )}
           ${
             costs.priced_by_till > 0 &&

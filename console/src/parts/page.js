@@ -42,7 +42,8 @@ const HqAway = ({ hq }) => html`<p class="note warning">
   <b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>${' '}
   ${t(
     `这里是本区域的数据。门店照常营业，${hq.waiting} 笔流水稍后自动上传，不用处理。`,
-    `These are your region’s own figures. The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`,
+    'These are your region’s own figures. ' +
+      `The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`,
   )}
 </p>`
 

@@ -54,7 +54,8 @@ const List = {
                       ? t('还没有处理过提议。', 'No proposal has been decided yet.')
                       : t(
                           '没有待审批的事项。调整余额、核销、结账和新的优惠规则，都要在这里由另一个人批准。',
-                          'Nothing waits. Adjusted balances, write-offs, months and new offers wait here for a second person.',
+                          'Nothing waits. ' +
+                            'Adjusted balances, write-offs, months and new offers wait here for a second person.',
                         )
                   }
                 </p>`,

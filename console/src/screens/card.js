@@ -74,7 +74,8 @@ const CHANGES = {
     t('补卡', 'Replace'),
     t(
       '旧卡永久作废，余额、积分和密码转到新卡。请先核实顾客身份。',
-      'The old card never pays again. Balance, points and PIN go with the new one. Check the customer’s identity first.',
+      'The old card never pays again. Balance, points and PIN go with the new one. ' +
+        'Check the customer’s identity first.',
     ),
   ],
 }

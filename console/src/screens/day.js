@@ -16,7 +16,8 @@ const HINTS = {
   late: () =>
     t(
       '门店还没有日结，请打电话提醒。三天后总部代为日结，前提是已收到该店更晚的流水。',
-      'The shop has not closed the day. Call it. After three days head office closes it, if later entries of the shop have come.',
+      'The shop has not closed the day. Call it. ' +
+        'After three days head office closes it, if later entries of the shop have come.',
     ),
   incomplete: d =>
     d.quarantined > 0

@@ -18,7 +18,8 @@ const KINDS = {
     '流水无法入账',
     'An entry could not be booked',
     '这条流水已被隔离，不计入任何合计；该主机上同一张卡的后续流水也一并等待。门店照常营业，数据没有丢失。请勿改动门店主机。',
-    'The entry is in quarantine and in no sum. That box’s later entries of the same card wait behind it. The shop sells on, and nothing is lost. Leave the box as it is.',
+    'The entry is in quarantine and in no sum. That box’s later entries of the same card wait behind it. ' +
+      'The shop sells on, and nothing is lost. Leave the box as it is.',
   ],
   spent_twice: ['旧主机消费了已释放的余额', 'A replaced box spent value that was released', ...LOSS],
   refunded_twice: ['同一张小票退了两次款', 'A receipt was refunded twice', ...LOSS],

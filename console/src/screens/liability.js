@@ -118,7 +118,8 @@ const Elsewhere = ({ all }) =>
   html`<p class="hint">
     ${t(
       `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
-      `The total includes ${money(all.in_transit)} that is on its way to shops, and ${money(all.stranded)} in boxes that were replaced.`,
+      `The total includes ${money(all.in_transit)} that is on its way to shops, ` +
+        `and ${money(all.stranded)} in boxes that were replaced.`,
     )}
   </p>`
 

@@ -52,7 +52,8 @@ const Lines = ({ lines, file }) => {
       <p class="hint">
         ${t(
           '正数为应付，负数为应收。带 * 的业务发生在已结账的月份。',
-          'An amount above 0 is to be paid, and one below 0 is to be received. A line with * is of a month that was closed before it came.',
+          'An amount above 0 is to be paid, and one below 0 is to be received. ' +
+            'A line with * is of a month that was closed before it came.',
         )}
       </p>
       <${DataTable}
@@ -104,7 +105,8 @@ export const Statement = {
                 : html`<p class="card nothing">
                     ${t(
                       `此结算单超过 ${count(LINES_MAX)} 行，不在页面上显示。合计见本月结算；明细请用 tribctl settlement statement 导出。`,
-                      `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. The month has its total, and tribctl settlement statement saves the lines.`,
+                      `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. ` +
+                        'The month has its total, and tribctl settlement statement saves the lines.',
                     )}
                     ${props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}
                   </p>`

@@ -97,7 +97,8 @@ const AtRelay = ({ today }) => html`
     <p class="hint">
       ${t(
         '这些数字来自本区域的中继，未经总部核对。每小时消费和上周对比只在总部的页面上。',
-        'These figures are from your region’s relay, and head office has not checked them. Only its page has the hours and last week.',
+        'These figures are from your region’s relay, and head office has not checked them. ' +
+          'Only its page has the hours and last week.',
       )}
     </p>
   </section>
