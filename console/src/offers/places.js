@@ -5,6 +5,7 @@ import { money } from '../format.js'
 import { describe, idOf, isObject, sections } from './sentences.js'
 
 const NO_AMOUNT = { zh: '必须是金额，例如 100 或 19.90', en: 'must be an amount such as 100 or 19.90' }
+const NO_QUANTITY = { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' }
 
 /* Keys that the server's sentences name, or that have no field of their own. */
 const keyWords = () => ({
@@ -78,12 +79,9 @@ export function receiptMistakeInWords(labels, mistake) {
   const [place, text] = split(mistake)
   const [, line, key] = /^(?:lines\[(\d+)\]\.)?(\w+)/.exec(place ?? '') ?? []
   if (!labels[key]) return said(mistake)
-  const sentence =
-    key === 'amount'
-      ? NO_AMOUNT
-      : key === 'qty'
-        ? { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' }
-        : text
+  let sentence = text
+  if (key === 'amount') sentence = NO_AMOUNT
+  else if (key === 'qty') sentence = NO_QUANTITY
   return (
     (line ? t(`第 ${Number(line) + 1} 行 · `, `Line ${Number(line) + 1} · `) : '') +
     labels[key] +

@@ -24,12 +24,9 @@ function price(rule) {
 function promotion(rule) {
   const buy = field(rule, 'buy', 'whole', t('购买件数', 'Pieces to buy')),
     get = field(rule, 'get', 'whole', t('优惠件数', 'Pieces given'))
-  const pieces =
-    'get' in rule
-      ? t(say`每买 ${buy} 件，另 ${get} 件`, say`Buy ${buy}, and for ${get} more: `)
-      : 'buy' in rule
-        ? t(say`任选 ${buy} 件`, say`Any ${buy} pieces: `)
-        : []
+  let pieces = []
+  if ('get' in rule) pieces = t(say`每买 ${buy} 件，另 ${get} 件`, say`Buy ${buy}, and for ${get} more: `)
+  else if ('buy' in rule) pieces = t(say`任选 ${buy} 件`, say`Any ${buy} pieces: `)
   const steps = stepsOf(rule).map(step => {
     const min = field(step, 'min', 'money', t('门槛', 'Threshold'))
     return rule.repeat

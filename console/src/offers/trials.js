@@ -149,6 +149,12 @@ const labels = () => ({
   tenders: t('付款方式', 'Paid by'),
 })
 
+function receiptResult(answer) {
+  if (answer?.quote) return html`<${Quote} quote=${answer.quote} />`
+  if (answer?.findings) return html`<${Trouble} text=${receiptMistakeInWords(labels(), answer.mistake)} />`
+  return answer && html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`
+}
+
 /* `rules` is a function that gives the body of a trial. */
 export const ReceiptTrial = {
   props: ['rules'],
@@ -204,14 +210,7 @@ export const ReceiptTrial = {
         </details>
         <div aria-live="polite" aria-busy=${trial.isBusy}>
           ${trial.error && html`<${Findings} of=${trial} />`}
-          ${
-            trial.answer?.quote
-              ? html`<${Quote} quote=${trial.answer.quote} />`
-              : trial.answer?.findings
-                ? html`<${Trouble} text=${receiptMistakeInWords(labels(), trial.answer.mistake)} />`
-                : trial.answer &&
-                  html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`
-          }
+          ${receiptResult(trial.answer)}
         </div>
       </section>`
     }

@@ -5,17 +5,17 @@ import { clock, day, lasting, moment } from '../format.js'
 
 const NAMED_MAX = 3
 
-const lateShop = (shop, now) =>
-  shop.state === 'online'
-    ? t(`${said(shop.name)}的流水正在上传`, `${said(shop.name)} is still sending`)
-    : shop.state === 'partial'
-      ? t(`中继还没有${said(shop.name)}今天的全部流水`, `the relay lacks some of today’s entries of ${said(shop.name)}`)
-      : !shop.since
-        ? t(`${said(shop.name)}没有消息`, `${said(shop.name)} is not heard`)
-        : t(
-            `${said(shop.name)}自 ${moment(shop.since)} 起失联（${lasting(shop.since, now)}）`,
-            `${said(shop.name)} is silent since ${moment(shop.since)} (${lasting(shop.since, now)})`,
-          )
+function lateShop(shop, now) {
+  const name = said(shop.name)
+  if (shop.state === 'online') return t(`${name}的流水正在上传`, `${name} is still sending`)
+  if (shop.state === 'partial')
+    return t(`中继还没有${name}今天的全部流水`, `the relay lacks some of today’s entries of ${name}`)
+  if (!shop.since) return t(`${name}没有消息`, `${name} is not heard`)
+  return t(
+    `${name}自 ${moment(shop.since)} 起失联（${lasting(shop.since, now)}）`,
+    `${name} is silent since ${moment(shop.since)} (${lasting(shop.since, now)})`,
+  )
+}
 
 const Coverage = ({
   data: {

@@ -191,17 +191,16 @@ export const decide = (p, verb, reload) =>
     },
   })
 
+function allowedVerbs(p) {
+  if (p.state !== 'waiting') return []
+  if (mayApprove(p.by)) return ['approve', 'reject']
+  return p.by === user.value.name && may('propose') ? ['withdraw'] : []
+}
+
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {
   const [[text, link], [tone, words]] = [describe(p), standing(p)]
-  const verbs =
-    p.state !== 'waiting'
-      ? []
-      : mayApprove(p.by)
-        ? ['approve', 'reject']
-        : p.by === user.value.name && may('propose')
-          ? ['withdraw']
-          : []
+  const verbs = allowedVerbs(p)
   return html`<div class=${'note decision ' + tone} data-proposal=${p.id}>
     <div>
       <b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>

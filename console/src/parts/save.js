@@ -8,7 +8,11 @@ const FORMATS = { money: '#,##0.00', count: '0' }
 /* A column of the page may be several in a file (`saved`), or none. Money is in yuan; what is not known stays empty. */
 const savedColumns = columns => columns.flatMap(column => column.saved ?? column)
 const heading = ({ title, kind }) => (kind === 'money' ? t(`${title}（元）`, `${title} (yuan)`) : title)
-const inUnit = (kind, value) => (kind === 'money' ? value / 100 : kind === 'text' ? String(value) : value)
+
+function inUnit(kind, value) {
+  if (kind === 'money') return value / 100
+  return kind === 'text' ? String(value) : value
+}
 
 export function download(name, blob) {
   const anchor = document.createElement('a')
@@ -27,7 +31,8 @@ const quoted = text =>
 function csvField({ kind, value }, row) {
   const content = value(row)
   if (content == null) return ''
-  return kind === 'text' ? quoted(content) : kind === 'money' ? (content / 100).toFixed(2) : content
+  if (kind === 'text') return quoted(content)
+  return kind === 'money' ? (content / 100).toFixed(2) : content
 }
 
 /* Excel wants the byte order mark. */

@@ -82,12 +82,11 @@ const CHANGES = {
 const CHANGES_OF = { active: ['block', 'replace'], blocked: ['unblock', 'replace'] }
 
 /* Two cards of an account may end alike. Then this tells them apart. */
-const since = ({ status, since: at }) =>
-  !at
-    ? ''
-    : status === 'active'
-      ? t(`${local(at)} 起可用`, `in use since ${local(at)}`)
-      : t(`${local(at)} 起停用`, `out of use since ${local(at)}`)
+function since({ status, since: at }) {
+  if (!at) return ''
+  if (status === 'active') return t(`${local(at)} 起可用`, `in use since ${local(at)}`)
+  return t(`${local(at)} 起停用`, `out of use since ${local(at)}`)
+}
 
 const changeCard = (account, card, action, reload) =>
   openForm({

@@ -14,11 +14,9 @@ const FOUND_MAX = 200 // of one search at the server
 /* The searches for what was typed. Digits may be a phone's or a card's, so both are asked. */
 function searches(text) {
   const joined = text.replace(/[\s-]/g, '')
-  const byPhone = /^\d{4}$/.test(joined)
-    ? [{ phone_last4: joined }]
-    : /^\+?\d{5,15}$/.test(joined)
-      ? [{ phone: joined }]
-      : []
+  let byPhone = []
+  if (/^\d{4}$/.test(joined)) byPhone = [{ phone_last4: joined }]
+  else if (/^\+?\d{5,15}$/.test(joined)) byPhone = [{ phone: joined }]
   return [...byPhone, { card_no: /^\d+$/.test(joined) ? joined : text }]
 }
 

@@ -63,7 +63,10 @@ export const Day = {
       })
 
     /* Of a silent shop we have only what it sent before. */
-    const known = (d, fen) => (!d.silent_since ? money(fen) : fen > 0 ? '≥ ' + money(fen) : t('未知', 'Not known'))
+    function known(d, fen) {
+      if (!d.silent_since) return money(fen)
+      return fen > 0 ? '≥ ' + money(fen) : t('未知', 'Not known')
+    }
 
     return () =>
       html`<${Part} of=${state}>

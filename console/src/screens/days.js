@@ -54,8 +54,13 @@ function move(event) {
   const from = event.target.closest('td')
   let [row, column] = from ? [from.parentNode.rowIndex, from.cellIndex] : []
   let next = from ? null : event.currentTarget.querySelector('button')
-  while (from && !next && rows[(row += down)]?.cells[(column += right)])
-    next = rows[row].cells[column].querySelector('button')
+  while (from && !next) {
+    row += down
+    column += right
+    const cell = rows[row]?.cells[column]
+    if (!cell) break
+    next = cell.querySelector('button')
+  }
   next?.focus()
 }
 

@@ -18,14 +18,12 @@ const PAGE_ITEMS = 100
 
 const address = id => '#/exceptions?' + new URLSearchParams({ ...route.query, id })
 
-const Standing = ({ of: { state, behind } }) =>
-  state === 'proposed'
-    ? html`<${State} of="proposed" />`
-    : state !== 'open'
-      ? html`<${State} of="resolved" />`
-      : behind
-        ? html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)} />`
-        : html`<${State} of="late" as=${t('待处理', 'Open')} />`
+const Standing = ({ of: { state, behind } }) => {
+  if (state === 'proposed') return html`<${State} of="proposed" />`
+  if (state !== 'open') return html`<${State} of="resolved" />`
+  if (behind) return html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)} />`
+  return html`<${State} of="late" as=${t('待处理', 'Open')} />`
+}
 
 const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">
   ${items.map(

@@ -64,13 +64,19 @@ function stateOf(proposal) {
   return proposal.outcome?.why ? 'failed' : 'on_its_way'
 }
 
+function versionState(version, shops, later) {
+  if (shops > 0) return 'in_force'
+  if (later > 0) return 'replaced'
+  return version.starts_at ? 'waiting' : 'on_its_way'
+}
+
 /* Versions and the proposals that have not become one, the newest first. `stores_running` counts later versions too. */
 async function readAll(options) {
   const [{ items }, { proposals, as_of: now }] = await Promise.all([get('/rules', options), readProposals(options)])
   const versions = items.map((version, i) => {
     const later = items[i - 1]?.stores_running ?? 0,
       shops = version.stores_running - later
-    const state = shops > 0 ? 'in_force' : later > 0 ? 'replaced' : version.starts_at ? 'waiting' : 'on_its_way'
+    const state = versionState(version, shops, later)
     return {
       ...version,
       shops,
@@ -240,6 +246,11 @@ const Rollout = ({ shops, reload }) => {
   </section>`
 }
 
+function decisionInWords(proposal) {
+  if (proposal.state === 'approved') return t('批准', 'Approved')
+  return proposal.decided_by === proposal.by ? t('撤回', 'Taken back') : t('驳回', 'Rejected')
+}
+
 const Story = ({ version, proposal, state }) => html`<section class="card">
   <dl class="facts wide">
     <dt>${t('状态', 'State')}</dt>
@@ -250,15 +261,7 @@ const Story = ({ version, proposal, state }) => html`<section class="card">
     ${
       proposal?.decided_by &&
       html`
-        <dt>
-          ${
-            proposal.state === 'approved'
-              ? t('批准', 'Approved')
-              : proposal.decided_by === proposal.by
-                ? t('撤回', 'Taken back')
-                : t('驳回', 'Rejected')
-          }
-        </dt>
+        <dt>${decisionInWords(proposal)}</dt>
         <dd>
           ${[proposal.decided_by, moment(proposal.decided_at), proposal.decided_reason].filter(Boolean).join(' · ')}
         </dd>
