@@ -296,6 +296,10 @@ export const Editor = {
       )
       const isSound = !check.isBusy && check.answer && !check.answer.mistake && unused.length === 0
       const isText = showsText.value || !file
+      const startLabel = t(
+        '生效时间（如 2026-12-01 09:00，不填为立即）',
+        'Starts (as 2026-12-01 09:00; empty: at once)',
+      )
       return html`<section class="page editor">
         <header class="page-head">
           <h1>${t('编辑规则', 'Edit the rules')}</h1>
@@ -354,7 +358,7 @@ export const Editor = {
                 }
                 <span class="clause">
                   <${Sentence}
-                    of=${say`${t('生效时间（如 2026-12-01 09:00，不填为立即）', 'Starts (as 2026-12-01 09:00; empty: at once)')} ${field(mine, 'at', 'text', t('生效时间', 'Starts'))}`}
+                    of=${say`${startLabel} ${field(mine, 'at', 'text', t('生效时间', 'Starts'))}`}
                   />
                 </span>
               </p>

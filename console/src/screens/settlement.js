@@ -16,6 +16,9 @@ import { MonthState, Statement } from './statement.js'
 /* Nobody can pass over these. */
 const isObstacle = ({ kind }) => kind.startsWith('period_')
 
+const closingInWords = ({ by, approved_by: approver, at }) =>
+  ` · ${t(`${by} 提议，${approver} 批准，`, `proposed by ${by}, approved by ${approver}, `)}${moment(at)}`
+
 /* Each kind once, since a month may lack thousands of days. */
 const Blockers = ({ data: { blockers, state, period } }) => html`<section class="card blockers">
   <h2>
@@ -204,10 +207,7 @@ const Month = {
           default: data => html`
             <p class="standing">
               <${MonthState} of=${data.state} />
-              ${
-                data.closed &&
-                ` · ${t(`${data.closed.by} 提议，${data.closed.approved_by} 批准，`, `proposed by ${data.closed.by}, approved by ${data.closed.approved_by}, `)}${moment(data.closed.at)}`
-              }
+              ${data.closed && closingInWords(data.closed)}
             </p>
             ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload} />`)}
             ${data.blockers.length > 0 && html`<${Blockers} data=${data} />`}
