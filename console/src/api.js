@@ -1,4 +1,5 @@
-// Talks to the server: JSON under /v1/. A failure is thrown as {code, message: {zh, en}, trace_id?}.
+// The client of the server's API, which is JSON under `/v1/`. A failed call throws
+// `{code, message: {zh, en}, trace_id?}`.
 import { onUnmounted, reactive, ref, watch } from './libraries.js'
 
 export const REFRESH_MS = 60_000
@@ -16,7 +17,7 @@ const UNKNOWN = {
   },
 }
 
-/* True while the server does not know our session. The page stays as it is, and asks for the password. */
+/* True while the server does not accept the session. The page keeps its state and asks for the password. */
 export const isLocked = ref(false)
 
 const unlocked = () =>
@@ -27,10 +28,12 @@ const unlocked = () =>
 /* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
 const newKey = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), n => n.toString(16)).join('-')
 
-/* The keys of changes whose answers never came. If a person sends the same again, it is not done twice. */
+/* The idempotency keys of changes that got no answer. If the user sends the same change again, it has the same key,
+ * so the server does not apply it twice. */
 const unanswered = new Map()
 
-/* Returns the JSON of a success. The server takes the cookie only beside the header Trib-Console. */
+/* Returns the JSON of a successful answer. The server accepts the cookie only together with the header
+ * `Trib-Console`. */
 async function call(method, path, body, { isRefresh = false } = {}) {
   const text = body && JSON.stringify(body)
   const headers = { 'Trib-Console': isRefresh ? 'refresh' : 'click' }
@@ -41,7 +44,8 @@ async function call(method, path, body, { isRefresh = false } = {}) {
   const response = await fetch('/v1' + path, { method, headers, body: text }).catch(() => null)
   const answer = await response?.json().catch(() => null)
   const isUnknown = answer?.error?.code === 'outcome_unknown'
-  const isSettled = answer && !isUnknown && response.status !== 401 && response.status < 500 // else an earlier try may have been done
+  // If the answer is not settled, this attempt or an earlier one may have been applied, so the key must be kept.
+  const isSettled = answer && !isUnknown && response.status !== 401 && response.status < 500
   if (isSettled || path === '/session') unanswered.delete(path + text)
   if (answer && response.ok) return answer
   if (response?.status === 401 && !path.startsWith('/session')) {
@@ -95,7 +99,7 @@ export function load(source, { isCostly = false } = {}) {
     if (isDue) refresh()
   }
 
-  /* It waits for the answer that is on its way. Otherwise a slow server would only get more to do. */
+  /* A refresh waits until the pending answer has arrived. Otherwise it would add to the load of a slow server. */
   function refresh() {
     isDue = isReading
     if (!isReading && !document.hidden && !isLocked.value && (!isCostly || state.error)) read({ isRefresh: true })

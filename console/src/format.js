@@ -1,4 +1,5 @@
-// Amounts are whole fen. Times are shown in the chain's time zone, never in the browser's.
+// Formats amounts, counts and times. Amounts are whole fen. Times are shown in the chain's time zone, never in the
+// browser's.
 import { language, t } from './language.js'
 import { user } from './session.js'
 

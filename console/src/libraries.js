@@ -1,5 +1,6 @@
-// Vue and Element Plus are classic scripts of index.html. As ES modules they would need an import map,
-// which is an inline script, and the content security policy allows none.
+// Exports the third-party libraries to the other modules. `index.html` loads Vue and Element Plus as classic scripts.
+// As ES modules they would need an import map, which is an inline script, and the content security policy forbids
+// inline scripts.
 import htm from '/vendor/htm-3.1.1.js'
 
 export { default as zhCn } from '/vendor/element-plus-2.14.9.zh-cn.js'
@@ -24,5 +25,5 @@ export const {
 /* Markup as tagged templates: html`<p>${text}</p>`. Nothing is compiled by eval(). */
 export const html = htm.bind(h)
 
-/* It is loaded when somebody first saves a spreadsheet. */
+/* The spreadsheet library is loaded when the user first saves a spreadsheet. */
 export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)

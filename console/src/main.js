@@ -1,4 +1,4 @@
-// The console: who is signed in sees the screens that he has a right to.
+// Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
 import { isLocked } from './api.js'
 import { ElConfigProvider, createApp, html, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'

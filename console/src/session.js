@@ -1,4 +1,4 @@
-// Who is signed in, and what he may do. The server checks each right again.
+// Keeps the signed-in user and their rights. The server checks each right again.
 import { REFRESH_MS, get, isLocked, post, remove } from './api.js'
 import { ref } from './libraries.js'
 
@@ -6,8 +6,8 @@ export const user = ref(null)
 
 const hasEnded = error => ['unauthorized', 'token_ended'].includes(error.code)
 
-/* All tabs have one cookie. So a tab that shows another person would act in the name of whoever signed in last.
- * It is locked first, because a draft lets its author refuse to leave. */
+/* All tabs share one cookie, so a tab that still shows another user would act in the name of whoever signed in last.
+ * Such a tab is reloaded. It is locked first, because the author of a draft can cancel the reload. */
 const tabs = new BroadcastChannel('session')
 tabs.onmessage = ({ data: name }) => {
   if (!user.value || name === user.value.name) return
@@ -15,12 +15,13 @@ tabs.onmessage = ({ data: name }) => {
   leave()
 }
 
-/* Not every screen refreshes itself. So this locks the page when the session has ended, and learns of changed rights. */
+/* Not every screen refreshes itself. So this check locks the page when the session has ended, and picks up changed
+ * rights. */
 async function look() {
   const known = user.value
   if (!known || isLocked.value) return
   const now = await get('/session', { isRefresh: true }).catch(error => (hasEnded(error) ? null : known))
-  if (user.value !== known) return // he has signed in anew meanwhile
+  if (user.value !== known) return // the user has signed in again meanwhile
   if (now?.name === known.name) Object.assign(known, now)
   else isLocked.value = true
 }
@@ -29,7 +30,7 @@ document.addEventListener('visibilitychange', look)
 
 export const may = right => user.value?.rights.includes(right) ?? false
 
-/* Two people: nobody approves what he proposed. */
+/* Dual approval: no user may approve their own proposal. */
 export const mayApprove = proposer => may('approve') && proposer !== user.value.name
 
 export async function resume() {
@@ -42,7 +43,7 @@ export async function signIn(name, password) {
   isLocked.value = false
 }
 
-/* The page is loaded anew, so that nothing of this person stays in it. Throws if the session may live on. */
+/* Reloads the page, so that none of this user's data stays in it. Throws if the session may still be valid. */
 export async function signOut(isEverywhere) {
   await remove(isEverywhere ? '/sessions' : '/session').catch(error => {
     if (isEverywhere || !hasEnded(error)) throw error

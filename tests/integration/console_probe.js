@@ -1,5 +1,6 @@
-// Runs before each page in the tests' Chromium (console_case.py, which defines JITTER_MS). It tells a test what the page
-// still waits for, and takes two kinds of chance away: the page's own minute, and a click on something that moves.
+// Runs before each page in the tests' Chromium; `console_case.py` injects it and defines `JITTER_MS`. It reports to a
+// test what the page is still waiting for. It also removes two sources of randomness: the page's refresh each minute,
+// and a click that misses because its element moves.
 window.probe = (() => {
   const { clearInterval, fetch, requestAnimationFrame, setInterval } = window
   const MINUTE_MS = 60_000

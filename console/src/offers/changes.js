@@ -1,10 +1,10 @@
-// The rules of a file as sentences, and what changes from the file before.
+// Shows the rules of a rule file as sentences, and marks how they differ from the previous version.
 import { html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { count, money } from '../format.js'
 import { idOf, inWords, restOf, rulesOf, sections } from './sentences.js'
 
-const SHOWN_MAX = 100 // rules of a section, until a person asks for all
+const SHOWN_MAX = 100 // rules of a section, until the user asks for all
 const PRICES_MAX = 10
 
 const MARKS = {
@@ -65,7 +65,7 @@ function listChange(name, text, textBefore) {
   }
 }
 
-/* A list may have 100,000 prices, so it is not read anew with each key that a person presses. */
+/* A price list may have 100,000 prices, so it is not parsed again at each keystroke. */
 function listChanges() {
   const known = new Map()
   return (name, text, textBefore) => {

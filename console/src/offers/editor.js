@@ -1,5 +1,5 @@
-// Edits a rule file, as sentences with fields or as text. Both change the one file in place: nothing is built anew
-// from what the sentences know, so a rule or a key that they do not know stays as it is.
+// The editor of a rule file. The user edits either sentences with fields or the file's text. Both views modify the same
+// file, which is never rebuilt from the sentences. So a rule or key that no sentence covers is preserved.
 import {
   ElButton,
   ElMessageBox,
@@ -24,9 +24,10 @@ import { parse, save, write } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 
 const SHOWN_MAX = 30 // rules of a section; the others are found by their ids
-const BODY_MAX_BYTES = 2 ** 20 - 4096 // the server's limit, less room for a receipt
+const BODY_MAX_BYTES = 2 ** 20 - 4096 // the server's limit, minus space for a receipt
 
-/* It outlives a visit to other screens. `newest` is the newest version at its start, and `lists` are new price lists. */
+/* The draft is kept while the user visits other screens. `newest` is the version that was newest when the draft was
+ * begun, and `lists` are new price lists. */
 export const draft = ref(null)
 
 const isTooLarge = body => new Blob([JSON.stringify(body)]).size > BODY_MAX_BYTES
@@ -34,7 +35,8 @@ const isTooLarge = body => new Blob([JSON.stringify(body)]).size > BODY_MAX_BYTE
 /* A file that is too large for the server may fit without its indentation. */
 const fitted = text => (isTooLarge(text) && parse(text) ? write(parse(text)) : text)
 
-/* If the newest version waits for its time, so does the draft. Or a small change would start all of that version now. */
+/* If the newest version has a future start time, the draft gets the same time. Otherwise publishing a small change
+ * would start all of that version's rules at once. */
 export function beginDraft(source, versions, before) {
   const at = versions[0]?.state === 'waiting' ? versions[0].starts_at.replace('T', ' ') : ''
   draft.value = {
@@ -229,7 +231,8 @@ const REFUSALS = {
   },
 }
 
-/* The version must follow the one that the author began with, or he would undo a colleague's change unseen. */
+/* The new version must directly follow the version that the author began with. Otherwise the author could undo a
+ * colleague's change without noticing. */
 async function propose(check, reason) {
   const { file, newest, at } = draft.value
   const hasLists = rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
@@ -282,8 +285,8 @@ export const Editor = {
     const check = keepTrying(rules)
     const parsed = computed(() => parse(mine.text)) // a copy that Vue does not watch, for all that only reads
 
-    /* Only a change through a field writes the text anew. What a person types as text keeps his layout.
-     * It follows each event of the fields, since to watch thousands of rules would make typing slow. */
+    /* The text is regenerated only after a change in a field, so text that the user typed keeps its layout. This
+     * runs after each event of the fields, because watching thousands of rules would make typing slow. */
     function rewrite() {
       const file = toRaw(mine.file)
       if (file && JSON.stringify(file) !== JSON.stringify(parsed.value)) mine.text = write(file)

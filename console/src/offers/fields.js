@@ -1,4 +1,5 @@
-// The fields of a sentence. A field is one key of one object of the rule file: it shows that, and changes nothing else.
+// The input fields within a rule's sentence. Each field shows one key of one object of the rule file, and changes only
+// that key.
 import { html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { money } from '../format.js'
@@ -63,7 +64,8 @@ const KINDS = {
       const paid = /^\d[1-9]$/.test(text) ? scaled(text, 4) : scaled(text, 5)
       return paid === null || paid > WHOLE ? text + '折' : percent(WHOLE - paid)
     },
-    remark: text => /^0\.\d*[1-9]\d*$/.test(text) && `顾客只付 ${Number((text * 10).toFixed(4))}%。如要打八折，请填 8`, // many write 0.8 for that
+    // Many users write 0.8 when they mean 八折 (20% off).
+    remark: text => /^0\.\d*[1-9]\d*$/.test(text) && `顾客只付 ${Number((text * 10).toFixed(4))}%。如要打八折，请填 8`,
   },
   ratio: { write: value => (value?.den ? `${value.num}/${value.den}` : asWritten(value)), read: text => text },
   text: { write: asWritten, read: text => text },

@@ -1,5 +1,6 @@
-// The server names a mistake as the file has it: "promotions[4].steps[0].min", and amounts in fen.
-// A person who edits sentences knows the rule by its id, the field by its label, and amounts in yuan.
+// Rewords the server's messages about a rule file for a user who edits sentences. The server names a JSON path, such as
+// `promotions[4].steps[0].min`, and gives amounts in fen. The user knows the rule by its id, the field by its label,
+// and amounts in yuan.
 import { said, t } from '../language.js'
 import { money } from '../format.js'
 import { describe, idOf, isObject, sections } from './sentences.js'
@@ -20,7 +21,7 @@ const keyWords = () => ({
   sku: t('商品', 'Articles'),
 })
 
-/* {words, field} of a place; null if the sentences do not show it. */
+/* Returns `{words, field}` for a JSON path, or null if no sentence shows that path. */
 function find(file, place) {
   const [key, ...path] = place.split(/[.[\]]+/).filter(Boolean)
   const section = sections().find(other => other.key === key)
@@ -46,7 +47,7 @@ function find(file, place) {
 
 const withoutLine = text => text.replace(/ \(line \d+, column \d+\)$|（第 \d+ 行第 \d+ 列）$/, '')
 
-/* `text` is {zh, en}. Without `file`, the person has the file's own text before him, and nothing is changed. */
+/* `text` is `{zh, en}`. Without `file`, the user is editing the file's text, so the message is not reworded. */
 export function findingInWords(file, place, text) {
   const found = file && find(file, place)
   if (!found) return place + t('：', ': ') + said(text)
@@ -61,7 +62,7 @@ export function findingInWords(file, place, text) {
   return found.words.join(' · ') + t('：', ': ') + sentence
 }
 
-/* A mistake begins with its place, if it has one. */
+/* Splits a message into the JSON path that it begins with and the rest. Returns [] if it has no path. */
 function split({ zh, en }) {
   const [, place] = /^([\w.[\]]+): /.exec(en) ?? []
   return place && zh.startsWith(place + '：')

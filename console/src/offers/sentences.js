@@ -1,5 +1,5 @@
-// Each kind of rule as a sentence in both languages. Whatever a sentence does not say of its rule is shown as it stands
-// in the file, so nothing is hidden from who approves it.
+// Describes each kind of rule as a sentence, in both languages. Any part of a rule that its sentence does not cover is
+// shown as it is written in the file, so nothing is hidden from the approver.
 import { t } from '../language.js'
 import { field, plain, say } from './fields.js'
 
@@ -87,7 +87,8 @@ const tier = rule => [
   ...(isObject(rule.keep) ? t(say`；${bound(rule.keep)} 即可保级`, say`; kept by ${bound(rule.keep)}`) : []),
 ]
 
-/* What a rule may add to its sentence: {path, title, first, words(field), kind}. `first` is its value when it is added. */
+/* The optional clauses of a rule's sentence: `{path, title, first, words(field), kind}`. `first` is the value that a
+ * clause has when it is added. */
 function clauses() {
   const clause = (path, title, first, kind, words = value => say`${title}${t('：', ': ')}${value}`) => ({
     path,
@@ -160,7 +161,8 @@ function clauses() {
   }
 }
 
-/* The parts of a file. `kinds` are the rules that a person can add, and `step` makes the step after the last one. */
+/* The sections of a rule file. `kinds` are the rules that the user can add, and `step` creates the step that follows
+ * the last one. */
 export const sections = () => {
   const all = clauses()
   const from = (type, value, more) => ({ type, ...more, steps: [{ min: 10000, value }] })

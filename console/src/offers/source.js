@@ -1,4 +1,6 @@
-// A rule file with its price lists: {text, file, lists: {name: text}, from}. `from` tells the server where the lists are.
+// Reads and writes the source of a version, which is a rule file with its price lists:
+// `{text, file, lists: {name: text}, from}`. `from` is sent to the server, and names the version or proposal that has
+// the lists.
 import { get } from '../api.js'
 import { download } from '../parts/save.js'
 import { isObject } from './sentences.js'
@@ -19,7 +21,8 @@ export function parse(text) {
   }
 }
 
-/* The text of a file. A large one gets a line for each rule: indenting would double it, and the server takes only 1 MB. */
+/* Returns the text of a rule file. A large file gets one line for each rule, because indenting would double its
+ * size, and the server accepts only 1 MB. */
 export function write(file) {
   const indented = JSON.stringify(file, null, 2) + '\n'
   if (indented.length <= INDENTED_MAX) return indented

@@ -1,4 +1,5 @@
-// Tries rules on a receipt, and on a day's booked receipts. The server prices both, with the engine of the shops.
+// Tries rules on a sample receipt, and on one day's booked receipts. The server prices both with the same engine that
+// the stores use.
 import { ElButton, html, onUnmounted, reactive, ref, watch } from '../libraries.js'
 import { said, t } from '../language.js'
 import { post } from '../api.js'
@@ -28,14 +29,16 @@ const REMARKS_OPEN = 3
 
 const Trouble = ({ text }) => html`<p class="note danger" role="alert">${text}</p>`
 
-/* Asks the server whenever body() gives something new. {answer, error, isBusy, ask}; an answer is never of an older body. */
+/* Sends a trial whenever `body()` returns something new. Returns `{answer, error, isBusy, ask}`. The answer to an
+ * outdated body is dropped. */
 export function keepTrying(body) {
   const state = reactive({ answer: null, error: null, isBusy: true, ask })
   let timer,
     newest = 0,
     underWay
 
-  /* It waits for the last question's answer. A large file takes the server seconds, and it tries only a few at a time. */
+  /* Waits for the previous request's answer first. A large file takes the server seconds, and the server runs only a
+   * few trials at a time. */
   async function ask() {
     const mine = ++newest
     await underWay
@@ -84,7 +87,7 @@ function Remarks({ findings, file }) {
   ]
 }
 
-/* With `file`, places are named as the sentences show them. */
+/* With `file`, a finding names its rule and field as the sentences show them. */
 export const Findings = ({ of: { answer, error, ask }, file }) => [
   error &&
     html`<p class="note danger" role="alert">

@@ -1,6 +1,6 @@
-// The dialog before each change: it says what will happen, asks for what is needed and for a reason, and
-// stays open with all that was typed until the server has agreed. There is one for the whole console, so
-// no refresh of a screen can take it away.
+// The dialog that confirms each change. It describes the effect and asks for the needed values and a reason. It stays
+// open, with everything that was typed, until the server has accepted the change. The whole console shares one dialog,
+// so refreshing a screen cannot close it.
 import { ElButton, ElDialog, ElInput, html, reactive, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { errorInWords } from './reasons.js'
@@ -9,7 +9,7 @@ const REASON_MAX = 200
 
 const current = ref(null)
 
-/* It is about what the screen shows, so it does not stay over another one. */
+/* The dialog belongs to the current screen, so it closes when the user goes to another screen. */
 addEventListener('hashchange', () => {
   if (!current.value?.isBusy) current.value = null
 })
@@ -95,9 +95,10 @@ const REASON = { name: 'reason', isLong: true, label: () => t('原因', 'Reason'
 
 export const Form = () => {
   const form = current.value
+  // The dialog stays open while it sends. Otherwise the user would not see a failure.
   const close = () => {
     if (!form.isBusy) current.value = null
-  } // or nobody would see that it failed
+  }
   const focus = () => document.querySelector('.change-form :is(input, select, textarea)')?.focus()
   return (
     form &&

@@ -1,4 +1,5 @@
-// Small signs. Each state has a colour, a shape and a word: no meaning hangs on colour alone.
+// Small labels for states and stores. Each state has a colour, a shape and a word, so no meaning depends on colour
+// alone.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 

@@ -1,4 +1,4 @@
-// What shops are called, for screens whose answers have only their codes.
+// Looks up the names of stores, for screens whose answers contain only store codes.
 import { ref } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get } from '../api.js'
@@ -12,7 +12,7 @@ export async function withNames(promise, options) {
   return data
 }
 
-/* {store, name, silent_since}, as the part Shop wants it. */
+/* Returns `{store, name, silent_since}`, as the component `Shop` expects it. */
 export const shopOf = store =>
   known.value.get(store) ?? {
     store,

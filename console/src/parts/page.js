@@ -1,4 +1,5 @@
-// The frame of every screen: its title, the time its figures are from, what lacks in them, and its error.
+// The frame of every screen. It shows the title, the time of the figures, which stores are missing from them, and any
+// error.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { clock, day, lasting, moment } from '../format.js'

@@ -1,4 +1,5 @@
-// A part of a screen that reads its own figures: what Page does for a whole screen, without the title.
+// The frame for a part of a screen that loads its own data. It shows loading and errors as `Page` does, but has no
+// title.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { Failure } from './page.js'

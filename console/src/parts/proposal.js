@@ -1,4 +1,4 @@
-// What two people decide: a proposal in words, what came of it, and the buttons to decide it.
+// Shows a proposal that needs dual approval: its description, its outcome, and the buttons to decide it.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, post } from '../api.js'
@@ -150,14 +150,14 @@ export const whenDone = () =>
     ? t('由另一个人批准后才生效。', ' It is done when a second person has approved.')
     : t('目前没有其他审批人，提交后立即生效。', ' Nobody else may approve, so it is done as soon as you submit it.')
 
-/* Say what came of a new proposal: who has no approver decides alone. */
+/* Reports the outcome of a new proposal. If the user has no approver, the proposal is decided at once. */
 export function tellProposed(p) {
   const [tone, words] = standing(p)
   if (tone === 'danger') throw mistake(words, words)
   tell(p.state === 'waiting' ? t('已提交，等待另一个人批准。', 'Proposed. Another person must approve.') : words)
 }
 
-/* If somebody was quicker, the error says who, and how he decided. */
+/* If another user has already decided, the error says who that was and what they decided. */
 async function send(p, verb, reason) {
   try {
     return await post(`/proposals/${p.id}/${verb}`, { reason })

@@ -1,5 +1,6 @@
-// Why the server did not do something. It says so in English, in an error's `detail` or an outcome's `why`.
-// These are the sentences that people meet on the pages; a test checks that the server still has each.
+// Translates the server's reasons for a refusal. The server gives them in English, in an error's `detail` or an
+// outcome's `why`. The table has the sentences that users see on the pages. A test checks that the server's source
+// still contains each of them.
 import { said, t } from '../language.js'
 
 const CHINESE = {

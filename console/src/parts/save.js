@@ -1,4 +1,5 @@
-// Saves a table as CSV or XLSX. The browser makes the file, so it has the rows that the person sees, and costs no server work.
+// Saves a table as CSV or XLSX. The browser creates the file, so the file has the rows that the user sees and costs the
+// server no work.
 import { t } from '../language.js'
 import { loadSheetWriter } from '../libraries.js'
 

@@ -1,4 +1,4 @@
-// A short message at the top of the page, which goes away by itself.
+// Shows a short notification at the top of the page, which disappears by itself.
 import { ElMessage } from '../libraries.js'
 import { errorInWords } from './reasons.js'
 

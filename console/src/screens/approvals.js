@@ -1,4 +1,4 @@
-// What waits for a second person, and what was decided?
+// The Approvals screen: the proposals that wait for a second user's approval, and those that were decided.
 import { ElRadioButton, ElRadioGroup, html } from '../libraries.js'
 import { t } from '../language.js'
 import { getAll, getPages, load } from '../api.js'

@@ -1,4 +1,4 @@
-// What do the channels' bills have that the books lack, and the other way round? A part of Day close.
+// A part of the Day close screen: the payments that are in a channel's bill but not in the books, and the reverse.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'

@@ -1,4 +1,4 @@
-// One account: how much is on it, where can it be spent, and what happened?
+// The page of one account: its balance, where the balance can be spent, its history, and the dialogs that change it.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
@@ -81,7 +81,7 @@ const CHANGES = {
 }
 const CHANGES_OF = { active: ['block', 'replace'], blocked: ['unblock', 'replace'] }
 
-/* Two cards of an account may end alike. Then this tells them apart. */
+/* Two cards of an account may have the same last digits. This text distinguishes them. */
 function since({ status, since: at }) {
   if (!at) return ''
   if (status === 'active') return t(`${local(at)} 起可用`, `in use since ${local(at)}`)
@@ -95,12 +95,13 @@ const changeCard = (account, card, action, reload) =>
     fields: action === 'replace' ? [{ name: 'number', label: () => t('新卡卡号', 'Number of the new card') }] : [],
     async submit({ number, reason }) {
       if (number === '') throw mistake('请填写新卡卡号。', 'Please give the number of the new card.')
+      // `already_done` means that an earlier attempt succeeded and only its answer was lost.
       await post('/cards/' + action, {
         account,
         card_id: card.card_id,
         new_card_no: number?.replace(/(?<=\d) (?=\d)/g, ''),
         reason,
-      }).catch(error => error.code === 'already_done' || Promise.reject(error)) // only the answer to an earlier try was lost
+      }).catch(error => error.code === 'already_done' || Promise.reject(error))
       await reload()
       tell(t('已办理。', 'Done.'))
     },

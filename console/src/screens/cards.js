@@ -1,4 +1,5 @@
-// A customer asks about a card: which account is it? card.js shows the one that was found.
+// The card search, which finds a customer's account by card or phone number. `card.js` shows the account that was
+// found.
 import { ElButton, ElInput, html, onMounted, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { post } from '../api.js'

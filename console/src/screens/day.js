@@ -1,4 +1,4 @@
-// One shop's day: which orders differ, and why?
+// One business day of one store: which orders differ between the books and the tills, and why.
 import { ElButton, html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { load, post } from '../api.js'
@@ -62,7 +62,7 @@ export const Day = {
         },
       })
 
-    /* Of a silent shop we have only what it sent before. */
+    /* For an offline store, HQ has only the entries that the store sent before it went offline. */
     function known(d, fen) {
       if (!d.silent_since) return money(fen)
       return fen > 0 ? '≥ ' + money(fen) : t('未知', 'Not known')

@@ -1,4 +1,4 @@
-// Is every shop's day in the books, and does it agree with the tills?
+// The Day close screen: whether each store's business day is booked, and whether it agrees with the tills.
 import { ElDrawer, ElInput, html, ref } from '../libraries.js'
 import { said, t } from '../language.js'
 import { getAll, load } from '../api.js'
@@ -20,7 +20,7 @@ const MONTHS_BACK = 24
 const needsCare = cell => ['differs', 'incomplete', 'late'].includes(cell.state)
 const show = query => go('/days', { ...(route.query.month && { month: route.query.month }), ...query })
 
-/* A component, so that it is drawn again only when its shop's days have changed. */
+/* This is a component so that Vue redraws a row only when the days of its store have changed. */
 const Row = {
   props: ['shop', 'dates'],
   setup: props => () => {

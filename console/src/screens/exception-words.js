@@ -1,4 +1,4 @@
-// What each kind of exception means, and what its evidence is called. The admin guide has the same table.
+// The texts for exceptions: what each kind means, and the labels of its evidence. The admin guide has the same table.
 import { t } from '../language.js'
 import { local, money } from '../format.js'
 import { reasonInWords } from '../parts/reasons.js'

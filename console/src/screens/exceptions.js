@@ -1,4 +1,4 @@
-// What went wrong, what proves it, and which two people decide?
+// The Exceptions screen: what went wrong, the evidence, and the ways to resolve it by dual approval.
 import { ElButton, ElRadioButton, ElRadioGroup, html } from '../libraries.js'
 import { t } from '../language.js'
 import { getPages, load, post } from '../api.js'
@@ -169,7 +169,7 @@ const Cases = {
       state.reload()
     }
 
-    /* It stays in sight when it leaves the list. */
+    /* The chosen exception stays visible when it drops out of the list. */
     function keep(id) {
       if (route.path === '/exceptions') location.hash = address(id)
       state.reload()

@@ -1,4 +1,4 @@
-// What do we owe the customers, and how did it change?
+// The Owed screen: how much the chain owes its customers, and how that amount has changed.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { load } from '../api.js'

@@ -1,5 +1,5 @@
-// The screens in the order of the menu, each with the right that it needs. A region's relay has only some.
-// An auditor proposes nothing, but reads what others have decided.
+// Lists the screens in the order of the menu, each with the right that it needs. A relay serves only some of them. An
+// auditor cannot propose anything, but may read what others have decided.
 import { t } from '../language.js'
 import { Approvals } from './approvals.js'
 import { Cards } from './cards.js'

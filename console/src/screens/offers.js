@@ -1,4 +1,4 @@
-// What do our rules give, what would the next ones change, and which shops have them?
+// The Offers screen: the current rules, what a new version would change, and which stores run which version.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'
@@ -87,7 +87,7 @@ async function readAll(options) {
   return { versions, proposals, as_of: now }
 }
 
-/* A source that a restore has lost must not keep people from publishing anew. */
+/* A restore may have lost a version's source. Users must still be able to publish new rules then. */
 const unlessLost = source => source.catch(error => (error.code === 'source_lost' ? undefined : Promise.reject(error)))
 
 const Versions = {
@@ -272,7 +272,7 @@ const Story = ({ version, proposal, state }) => html`<section class="card">
   </dl>
 </section>`
 
-/* The approver sees what `tribctl rules check` would tell the author. */
+/* The approver sees the findings that `tribctl rules check` would report to the author. */
 const Checked = {
   props: ['rules', 'file'],
   setup(props) {

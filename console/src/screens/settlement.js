@@ -1,4 +1,5 @@
-// Who owes whom this month? A customer pays in at one shop and buys at another: the first owes the second.
+// The Settlement screen: who owes whom for a month. If a customer tops up at one store and spends at another, the first
+// store owes the second.
 import { ElButton, html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get, load, post } from '../api.js'
@@ -46,7 +47,8 @@ const Blockers = ({ data: { blockers, state, period } }) => html`<section class=
   </ul>
 </section>`
 
-/* What each party owes and is owed. With `partyOf` shops count as one party, whose own debts are left out. */
+/* Returns what each party owes and is owed. `partyOf` groups stores into one party, and debts within a party are
+ * left out. */
 function parties(cells, partyOf = store => store) {
   const all = new Map()
   const row = party => all.get(party) ?? all.set(party, { party, owes: 0, is_owed: 0 }).get(party)

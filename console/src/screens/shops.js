@@ -1,4 +1,4 @@
-// Which shop is behind, since when, and what is to be done?
+// The screen of the stores' status: which store is behind, since when, and what to do about it.
 import { ElDrawer, ElInput, html, ref } from '../libraries.js'
 import { said, t } from '../language.js'
 import { load } from '../api.js'
@@ -15,7 +15,7 @@ const NO_SHOPS = () =>
     'There is no shop yet. The sysadmin enrols one with tribctl store enroll.',
   )
 
-/* What a box says of itself, with what to do about it. */
+/* The problems that a host reports about itself, each with what to do about it. */
 const TROUBLES = {
   disk_low: () =>
     t(
@@ -82,7 +82,7 @@ export const atLeast = fen => (fen > 0 ? '≥ ' + money(fen) : unknown())
 const waiting = shop => (isUnheard(shop) ? null : shop.lag)
 const open = shop => go('/stores', { store: shop.store })
 
-/* What a silent shop has sold is not known: we have only what it sent before. */
+/* The sales of an offline store are unknown: the server has only what the store sent before it went offline. */
 const figure = (title, field, more) => ({
   title,
   kind: 'money',

@@ -1,11 +1,11 @@
-// Asks for name and password: at first, and when a session has ended under an open page.
+// Asks for the user's name and password: at the start, and when the session ends while a page is open.
 import { ElButton, ElInput, html, onMounted, ref } from '../libraries.js'
 import { said, speak, t } from '../language.js'
 import { leave, signIn, user } from '../session.js'
 
 const Form = {
   setup() {
-    const known = user.value?.name // only he may go on with what he has typed
+    const known = user.value?.name // only the same user may continue with what they have typed
     const name = ref(known ?? '')
     const password = ref('')
     const error = ref(null)
@@ -75,8 +75,8 @@ const Form = {
 
 export const SignIn = () => html`<main class="sign-in"><${Form} /></main>`
 
-/* It covers the whole page, so that a passer-by sees nothing of it. A dialog of the page below must not
- * hear its keys, nor take the focus back. */
+/* The lock covers the whole page, so that a passer-by sees nothing of it. A dialog on the page below must not
+ * receive the lock's key events, nor take the focus back. */
 export const Lock = {
   setup() {
     const dialog = ref(null)

@@ -1,4 +1,4 @@
-// A month's statement for one legal entity or shop, to print: a line for each receipt and other shop.
+// The printable monthly statement of one legal entity or store. It has a line for each receipt and other store.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'

@@ -1,4 +1,4 @@
-// What came in today, and what needs you?
+// The Today screen: today's sales and top-ups, and the tasks that need the user's attention.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { load } from '../api.js'
@@ -54,7 +54,7 @@ const Tasks = ({ tasks, now }) => html`<section class="card tasks">
 
 const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orders`)
 
-/* While a shop is silent, the sum is only the least that came in, and cannot be compared with last week's. */
+/* While a store is offline, the sum is only a lower bound, and cannot be compared with last week's. */
 function Sum({ title, of: { amount, count: n, last_week: before }, coverage, isCompared }) {
   const isWhole = coverage.behind.every(shop => shop.state === 'online')
   const compared =
@@ -68,7 +68,7 @@ function Sum({ title, of: { amount, count: n, last_week: before }, coverage, isC
   />`
 }
 
-/* A relay has no books. While it lacks entries of a shop, its sums are the least that was sold. */
+/* A relay has no books. While it lacks entries of a store, its sums are only lower bounds. */
 function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
   const isWhole = coverage.behind.length === 0
   const metric = (title, { amount, count: n }) => html`<${Metric}
