@@ -178,7 +178,8 @@ class Reasons(unittest.TestCase):
     def test_the_server_still_says_what_the_pages_translate(self):
         sources = "".join(path.read_text("utf-8") for pattern in ("hq/**/*.c", "common/**/*.[ch]", "schema/*.sql")
                           for path in pathlib.Path(TOP).glob(pattern) if path.name != "rule_words.c")
-        sentences = re.findall(r"^  '(.*)': '", pathlib.Path(TOP, "console/src/parts/reasons.js").read_text("utf-8"), re.M)
+        table = pathlib.Path(TOP, "console/src/parts/reasons.js").read_text("utf-8")
+        sentences = re.findall(r"^  '(.*)':\s+'", table, re.M)
         self.assertGreater(len(sentences), 10)
         self.assertEqual([sentence for sentence in sentences if sentence not in sources], [])
 
