@@ -7,6 +7,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
+#include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
 
@@ -253,4 +254,18 @@ void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char 
 	memcpy(whole + *len, w->data, w->len);
 	*data = whole;
 	*len += w->len;
+}
+
+void card_change_answer(struct store *s, const struct account *a, bool was_done,
+			struct json_writer *w)
+{
+	writer_clear(w);
+	writer_raw(w, "{\"account\":");
+	if (a != NULL)
+		answer_put_account(s, a, w);
+	else
+		writer_raw(w, "null");
+	writer_key_bool(w, "replayed", was_done);
+	answer_put_uplink(s, w);
+	writer_raw(w, "}");
 }

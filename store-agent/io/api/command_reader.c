@@ -272,3 +272,12 @@ void command_finish(struct command_reader *r)
 	if (!r->is_held)
 		command_destroy(r);
 }
+
+bool call_commit(struct call *call)
+{
+	if (turn_commit(call->store) == 0)
+		return true;
+	journal_rollback(call->store->journal);
+	answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);
+	return false;
+}

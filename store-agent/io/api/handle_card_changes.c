@@ -6,20 +6,6 @@
 
 static const struct body_text card_text = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 
-void card_change_answer(struct store *s, const struct account *a, bool was_done,
-			struct json_writer *w)
-{
-	writer_clear(w);
-	writer_raw(w, "{\"account\":");
-	if (a != NULL)
-		answer_put_account(s, a, w);
-	else
-		writer_raw(w, "null");
-	writer_key_bool(w, "replayed", was_done);
-	answer_put_uplink(s, w);
-	writer_raw(w, "}");
-}
-
 /* Nobody knows the number of a lost card, so its account may stand for it. */
 static void read_lost_card(struct command_reader *r)
 {

@@ -1,20 +1,7 @@
 /* POST /v1/points/redemptions: takes points for an item; routes.c calls it. */
 #include "common/core/money.h"
-#include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
-
-void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w)
-{
-	const Trib__V1__PointsRedeemed *b = x->entry->points_redeemed;
-
-	writer_raw(w, "{");
-	answer_put_txn(s, x, w);
-	writer_key_int(w, "points", b->points);
-	writer_key_string(w, "item", b->item);
-	answer_put_balances(x, w);
-	writer_raw(w, "}");
-}
 
 void handle_redemptions(struct call *call)
 {

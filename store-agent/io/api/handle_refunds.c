@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "common/core/money.h"
-#include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/order_names.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -63,18 +62,6 @@ static void read_lines(struct command_reader *r, struct refund_command *how)
 	fingerprint_array_final(&prints, &r->print, "lines");
 	how->n_lines = n;
 	how->lines = r->refund_lines;
-}
-
-void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w)
-{
-	writer_raw(w, "{");
-	answer_put_txn(s, x, w);
-	if (x->entry->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-		answer_put_refund(x, w);
-	else
-		answer_put_top_up_refund(x, w);
-	answer_put_balances(x, w);
-	writer_raw(w, "}");
 }
 
 void handle_refunds(struct call *call)

@@ -1,36 +1,7 @@
 /* POST /v1/top-ups: puts money onto a card; routes.c calls it. */
 #include "common/core/money.h"
-#include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
-
-void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
-{
-	const Trib__V1__TopUp *b = x->entry->top_up;
-	int64_t bonus = 0, points = 0, uses = 0;
-	const char *tier = NULL;
-
-	for (size_t i = 0; i < b->n_gives; i++) {
-		bonus += b->gives[i]->bonus;
-		points += b->gives[i]->points;
-		uses += b->gives[i]->uses;
-		if (b->gives[i]->tier != NULL)
-			tier = b->gives[i]->tier;
-	}
-	writer_raw(w, "{");
-	answer_put_txn(s, x, w);
-	writer_key(w, "gives");
-	writer_raw(w, "{");
-	writer_key_int(w, "principal", b->paid);
-	writer_key_int(w, "bonus", bonus);
-	writer_key_int(w, "points", points);
-	writer_key_int(w, "uses", uses);
-	if (tier != NULL)
-		writer_key_string(w, "tier", tier);
-	writer_raw(w, "}");
-	answer_put_balances(x, w);
-	writer_raw(w, "}");
-}
 
 void handle_top_ups(struct call *call)
 {

@@ -64,15 +64,6 @@ static bool may_call(const struct route *r, bool has_token, const struct caller 
 	return false;
 }
 
-bool call_commit(struct call *call)
-{
-	if (turn_commit(call->store) == 0)
-		return true;
-	journal_rollback(call->store->journal);
-	answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);
-	return false;
-}
-
 /* Only a day's close may have a large body, because it lists orders. It needs a valid token, so
  * that unauthenticated clients cannot use more memory. */
 bool routes_may_be_large(void *ctx, const struct http_request *req)

@@ -1,0 +1,115 @@
+/* Writes the answers to a top-up, a refund, a redemption and a cancel. */
+#include "store-agent/io/api/answer.h"
+#include "store-agent/io/api/answer_internal.h"
+#include "store-agent/io/turn/store.h"
+
+void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__TopUp *b = x->entry->top_up;
+	int64_t bonus = 0, points = 0, uses = 0;
+	const char *tier = NULL;
+
+	for (size_t i = 0; i < b->n_gives; i++) {
+		bonus += b->gives[i]->bonus;
+		points += b->gives[i]->points;
+		uses += b->gives[i]->uses;
+		if (b->gives[i]->tier != NULL)
+			tier = b->gives[i]->tier;
+	}
+	writer_raw(w, "{");
+	answer_put_txn(s, x, w);
+	writer_key(w, "gives");
+	writer_raw(w, "{");
+	writer_key_int(w, "principal", b->paid);
+	writer_key_int(w, "bonus", bonus);
+	writer_key_int(w, "points", points);
+	writer_key_int(w, "uses", uses);
+	if (tier != NULL)
+		writer_key_string(w, "tier", tier);
+	writer_raw(w, "}");
+	answer_put_balances(x, w);
+	writer_raw(w, "}");
+}
+
+void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	writer_raw(w, "{");
+	answer_put_txn(s, x, w);
+	if (x->entry->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+		answer_put_refund(x, w);
+	else
+		answer_put_top_up_refund(x, w);
+	answer_put_balances(x, w);
+	writer_raw(w, "}");
+}
+
+void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__PointsRedeemed *b = x->entry->points_redeemed;
+
+	writer_raw(w, "{");
+	answer_put_txn(s, x, w);
+	writer_key_int(w, "points", b->points);
+	writer_key_string(w, "item", b->item);
+	answer_put_balances(x, w);
+	writer_raw(w, "}");
+}
+
+/* Append the amount of an undone refund, and what of it the till paid out and has to collect. */
+static void put_collect(const Trib__V1__Reversal *r, struct json_writer *w)
+{
+	switch ((int)r->what_case) {
+	case TRIB__V1__REVERSAL__WHAT_REFUND:
+		writer_key_int(w, "amount", r->refund->amount);
+		answer_put_tenders(w, "collect", "tender", r->refund->paid_out,
+				   r->refund->n_paid_out);
+		break;
+	case TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP:
+		writer_key_int(w, "amount", r->refund_top_up->amount);
+		answer_put_tenders(w, "collect", "tender", &r->refund_top_up->paid_out, 1);
+		break;
+	}
+}
+
+/* Append what was moved to undo a refund or redemption. */
+static void put_reversal(const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__Entry *e = x->entry;
+	int64_t principal, bonus, points, unused;
+
+	put_collect(e->reversal, w);
+	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
+	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_POINTS, &points, &unused);
+	answer_put_moved(w, "restored", principal, bonus, points - e->points_owed);
+}
+
+/* Append the entry that reversed the order. */
+static void put_reversing(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	answer_put_txn(s, x, w);
+	switch ((int)x->entry->body_case) {
+	case TRIB__V1__ENTRY__BODY_REFUND:
+		answer_put_refund(x, w);
+		break;
+	case TRIB__V1__ENTRY__BODY_REFUND_TOP_UP:
+		answer_put_top_up_refund(x, w);
+		break;
+	default:
+		put_reversal(x, w);
+		break;
+	}
+	answer_put_balances(x, w);
+}
+
+void answer_of_cancel(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	writer_raw(w, "{");
+	writer_key_string(w, "state", "cancelled");
+	writer_key_string(w, "verb", agent_verb_name(x->command->cancel));
+	writer_key_bool(w, "reversed", x->is_reversing);
+	if (x->is_reversing)
+		put_reversing(s, x, w);
+	else
+		answer_put_order(w, x->command->order_no);
+	writer_raw(w, "}");
+}
