@@ -12,6 +12,7 @@ from store_case import Shop
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 HAS_FAKETIME = bool(FAKETIME)
 CHINA = datetime.timezone(datetime.timedelta(hours=8))  # where the test helper's shops are
+LIBRARY = "/usr/lib/*/faketime/libfaketime.so.1"
 
 
 class ClockBox(Shop):
@@ -50,3 +51,11 @@ class ClockBox(Shop):
             for left in glob.glob(f"/dev/shm/*faketime_*_{pid}"):
                 with contextlib.suppress(PermissionError):  # another user's, of an older process
                     os.unlink(left)
+
+
+def ahead(days):
+    """The environment variables that move a process's clock so many days ahead."""
+    if days == 0:
+        return {}
+    return {"LD_PRELOAD": glob.glob(LIBRARY)[0], "FAKETIME": f"+{days}d",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}

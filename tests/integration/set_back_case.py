@@ -4,11 +4,11 @@ import os
 import shutil
 import subprocess
 
+from doctor_case import Examining
 from harness import http, wait_until
 from lives_case import REASON, LivesCase
 from place_case import RelayChain
 from programs import pick_psql, run_program
-from test_doctor import Examining
 
 
 class BackedUpChain(RelayChain):

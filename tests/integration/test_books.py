@@ -1,20 +1,15 @@
 """The proof of the books passes on a chain that has traded. It finds one fen that was changed by
 hand in any table, and names its cell."""
 
-import json
 import unittest
 
 from harness import Chain
+from outputs import answer_in
 
 CARD = "6001000100010001"
 # Node numbers are given in the order of enrolment, which may be any.
 FIRST, SECOND = (f"(select store from trib.store where code = '{code}')" for code in
                  ("0101", "0102"))
-
-
-def answer_in(output):
-    """The JSON object in a program's output, which may have messages, too."""
-    return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
 
 
 class Books(unittest.TestCase):

@@ -6,8 +6,8 @@ import subprocess
 import unittest
 
 from harness import wait_until
+from hq_link_case import Lock
 from prometheus import get
-from test_hq_link import Lock
 from wants_case import TOLD, WantsCase, now_ms
 from wire import entries, envelope, messages
 

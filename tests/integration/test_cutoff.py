@@ -6,28 +6,18 @@ restarted each day, as if it were switched off at night.
 """
 
 import datetime
-import glob
 import os
 import re
 import signal
 import unittest
 from unittest import mock
 
+from clock_box import CHINA, ahead
 from harness import TOP, Chain, http as call, wait_until
 from store_case import Shop
 
 DOCS = ("docs/guides/till.md", "docs/guides/till.zh-CN.md")
 ROW = re.compile(r"^\| (C[0-9]+) \|", re.M)
-LIBRARY = "/usr/lib/*/faketime/libfaketime.so.1"
-CHINA = datetime.timezone(datetime.timedelta(hours=8))
-
-
-def ahead(days):
-    """The environment variables that move a process's clock so many days ahead."""
-    if days == 0:
-        return {}
-    return {"LD_PRELOAD": glob.glob(LIBRARY)[0], "FAKETIME": f"+{days}d",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}
 
 
 class CutOff(unittest.TestCase):

@@ -15,11 +15,8 @@ import wire
 from clock_box import HAS_FAKETIME, ClockBox
 from harness import BUILD, scratch_dir, wait_until
 from store_case import Shop
-from volume import Volume
+from volume import KIB, MIB, Volume
 from wire import PROTOCOL, envelope, messages
-
-KIB = 1024
-MIB = 1024 * KIB
 
 
 class Trading:

@@ -15,57 +15,17 @@ import unittest
 
 import process
 from clock_box import HAS_FAKETIME, ClockBox
+from doctor_case import TRIBCTL, Examining, run_doctor
+from fake_service import Service
 from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
 from store_case import Shop
-from test_degraded import KIB, MIB
-from test_tribctl_usage import Service
-from volume import Volume
-
-TRIBCTL = os.path.join(BUILD, "ctl/tribctl")
-
-
-def run_doctor(*args, token="", **env):
-    """Run tribctl with no other environment; returns (exit status, output)."""
-    done = subprocess.run([TRIBCTL, *args], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, timeout=60, check=False,
-                          env={"PATH": os.environ["PATH"], "TRIB_TOKEN": token, **env})
-    return done.returncode, done.stdout
+from volume import KIB, MIB, Volume
 
 
 def spoil(path):
     """Overwrite the beginning of a file, as a failing disk may."""
     with open(path, "r+b") as f:
         f.write(b"\x5a" * 4096)
-
-
-class Examining(unittest.TestCase):
-    """What all examinations share."""
-
-    def examine(self, *args, token=""):
-        """Run the doctor in both languages; returns {code: finding}. Each finding that is not ok
-        must name its cause and what to do, and the exit status must be right."""
-        found = {}
-        for lang in ("en", "zh"):
-            status, output = run_doctor("doctor", *args, "--lang", lang, "-o", "json", token=token)
-            findings = json.loads(output)
-            self.assertEqual(status, any(f["state"] == "problem" for f in findings), output)
-            for f in findings:
-                self.assertLessEqual({"service", "name", "at", "check", "state", "code", "found"},
-                                     set(f))
-                self.assertEqual("cause" in f and "fix" in f, f["state"] != "ok", f)
-                for text in (f["found"], f.get("cause", ""), f.get("fix", "")):
-                    self.assertNotRegex(text, r"[{}]|\?$|unknown to this|不认识：")
-                    self.assertEqual(any("一" <= c <= "鿿" for c in text),
-                                     lang == "zh" and text != "", text)
-                found[f["code"]] = f
-        return found
-
-    def examine_shop(self, shop):
-        return self.examine("--store", shop.url, token=shop.admin)
-
-    def wait_for(self, code, shop):
-        """Wait until the shop has a finding of that code; returns it."""
-        return wait_until(lambda: self.examine_shop(shop).get(code), 60, f"{code} is found, which")
 
 
 class Words(unittest.TestCase):

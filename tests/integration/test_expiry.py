@@ -6,9 +6,9 @@ import os
 import unittest
 from unittest import mock
 
+from clock_box import CHINA, ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
-from test_cutoff import CHINA, ahead
 
 KIND = {"consumption": "pro_rata", "clawback": "debt", "idle_days": 2000}
 RULES = {

@@ -3,9 +3,9 @@
 import unittest
 from unittest import mock
 
+from clock_box import ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
-from test_cutoff import ahead
 
 IDLE_DAYS = 30  # unless the rules of an account type say otherwise
 

@@ -6,10 +6,10 @@ import unittest
 import pytest
 
 import old_system
-import test_replay
+import purchases
 from harness import DATA, Chain, read_rows
 from old_system import REASON, write_csv, yuan
-from test_replay import TRAVELS
+from purchases import TRAVELS
 
 ROWS = int(os.environ.get("TRIB_TEST_ROWS", "3000"))
 
@@ -34,7 +34,7 @@ class Changeover(unittest.TestCase):
         rows = [r for r in self.rows if self.now <= self.time_of[r["of_order"] or r["order_no"]] < time]
         self.now = time
         self.ours |= {r["card_no"] for r in rows if self.shop_of[r["card_no"]] in self.moved}
-        for card, change in test_replay.expected_accounts([r for r in rows if r["card_no"] not in self.ours]).items():
+        for card, change in purchases.expected_accounts([r for r in rows if r["card_no"] not in self.ours]).items():
             self.old[card] = tuple(map(sum, zip(self.old.get(card, (0, 0)), change)))
         here = [r.values() for r in rows if r["card_no"] in self.ours]
         if here:

@@ -5,7 +5,7 @@ import os
 import unittest
 
 from harness import Chain, wait_until
-from test_books import answer_in
+from outputs import answer_in
 from tills import Card, Lane
 
 HOME, AWAY = "0101", "0201"

@@ -9,9 +9,9 @@ import unittest
 
 from harness import http, wait_until
 from lives_case import REASON, LivesCase
+from outputs import files_of
 from set_back_case import SetBackCase
-from test_stolen_box_pins import files_of
-from test_tiers import TEA, publish
+from tier_rules import TEA, publish
 
 NAME, PIN = "欧阳小明", "271828"
 

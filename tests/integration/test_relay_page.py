@@ -9,7 +9,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 import console
-import test_hq_link
+import hq_link_case
 import wire
 from harness import Chain, http, wait_until
 from relay_case import REGION, RelayCase
@@ -141,7 +141,7 @@ class Sending(unittest.TestCase):
     def test_only_a_relay_that_asks_gets_a_directory_and_one_above_its_own(self):
         chain = self.enterContext(Chain(stores=2, regions=2))
         chain.kill(chain.relay(1))
-        relay = test_hq_link.Relay(chain, chain.relay(1))
+        relay = hq_link_case.Relay(chain, chain.relay(1))
         self.addCleanup(relay.hq.close)
         relay.hello()
         relay.expect_roster()
@@ -149,7 +149,7 @@ class Sending(unittest.TestCase):
         # HQ sends to all relays in one go. So when region 2 has its own, one for region 1 would be on the line.
         kept = pathlib.Path(chain.relay(2)["data"], "directory")
         wait_until(lambda: kept.exists() and b"region2" in kept.read_bytes())
-        relay.send(heartbeat=wire.messages().Heartbeat(clock_ms=test_hq_link.now_ms()))
+        relay.send(heartbeat=wire.messages().Heartbeat(clock_ms=hq_link_case.now_ms()))
         self.assertNotIn("directory", list(iter(lambda: relay.hq.receive(30)[0] or self.fail("silence"), "heartbeat")))
 
         relay.hello(directory_version=1000)

@@ -14,10 +14,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from harness import DATA, Chain, program, read_rows, scratch_dir, wait_until
+from purchases import TRAVELS, expected_accounts
 from set_back_case import BackedUpChain
 
 HISTORY = os.path.join(DATA, "cdnow-home.csv.gz")
-TRAVELS = os.path.join(DATA, "cdnow-replay.csv.gz")  # one purchase in five is made elsewhere
 ROWS = 5000
 # 0: the whole file, which takes some minutes
 TRAVEL_ROWS = int(os.environ.get("TRIB_TEST_ROWS", "20000"))
@@ -252,32 +252,6 @@ class Client(unittest.TestCase):
                     self.assertEqual(status, 1)
                     self.assertIn("line 8: ", errors)
                     self.assertIn(words, errors)
-
-
-def expected_accounts(rows):
-    """What the rows leave on each card under the base rules: {card_no: (principal, points)}. Owed
-    points are subtracted.
-
-    One point per whole 100 fen of a receipt's net; a refund claws back earned(before) −
-    earned(after)."""
-    accounts = {}
-    nets = {}
-    for row in rows:
-        principal, points = accounts.get(row["card_no"], (0, 0))
-        amount = int(row["amount"])
-        if row["kind"] == "topup":
-            principal += amount
-        elif row["kind"] == "spend":
-            nets[row["order_no"]] = amount
-            principal -= amount
-            points += amount // 100
-        else:
-            before = nets[row["of_order"]]
-            nets[row["of_order"]] = before - amount
-            principal += amount
-            points -= before // 100 - (before - amount) // 100
-        accounts[row["card_no"]] = (principal, points)
-    return accounts
 
 
 @unittest.skipUnless(os.path.exists(HISTORY), f"{HISTORY} is not there")

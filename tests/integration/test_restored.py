@@ -5,9 +5,9 @@ import shutil
 import subprocess
 import unittest
 
+from doctor_case import Examining
 from harness import TOP, Chain, scratch_dir, wait_until
 from programs import pick_psql, run_program
-from test_doctor import Examining
 
 POSTGRES = f"{TOP}/deploy/postgres.sh"
 

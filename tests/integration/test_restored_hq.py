@@ -6,7 +6,7 @@ from harness import TOP, ChainError, wait_until
 from lives_case import REASON
 from set_back_case import SetBackCase
 from standby import Standby
-from test_tiers import RULES, TEA, publish
+from tier_rules import RULES, TEA, publish
 
 STATE = (
     "SELECT account, principal + bonus + in_transit, points, home_store, tier FROM book.account_balance",

@@ -6,7 +6,7 @@ from harness import TOP, ChainError, wait_until
 from lives_case import REASON
 from people import People
 from set_back_case import SetBackCase
-from test_tiers import RULES, publish
+from tier_rules import RULES, publish
 
 
 class Gone(SetBackCase):

@@ -3,7 +3,6 @@
 import base64
 import contextlib
 import os
-import pathlib
 import sqlite3
 import struct
 import unittest
@@ -12,16 +11,13 @@ import store_case
 import wire
 from harness import wait_until
 from hostile import account_key_of
+from hq_link_case import enroll
 from lives_case import REASON, LivesCase
-from test_hq_link import enroll
+from outputs import files_of
 from wants_case import Shop, WantsCase
 
 PIN = "271828"
 RIGHT, WRONG, LOCKED, REFUSED = 1, 2, 3, 4
-
-
-def files_of(folder):
-    return b"".join(p.read_bytes() for p in pathlib.Path(folder).iterdir() if p.is_file() and p.name != "ballast")
 
 
 class Shops(LivesCase):

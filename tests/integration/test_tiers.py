@@ -4,37 +4,18 @@ Also who bears a gift, which travels between the shops as well."""
 import copy
 import datetime
 import itertools
-import json
-import os
 import unittest
 from unittest import mock
 
+from clock_box import CHINA, ahead
 from harness import Chain, wait_until
 from hostile import HostileCase, NOW_MS
-from test_cutoff import CHINA, ahead
+from tier_rules import RULES, TEA, publish
 from tills import Card, Lane
 from wire import entries
 
-RULES = {
-    "name": "tiers", "account_types": [{"name": "default", "idle_days": 2000}],
-    "tiers": [{"name": "vip", "reach": {"top_up": 50000}, "keep": {"spent": 3000, "days": 10},
-               "days": 3},
-              {"name": "gold", "reach": {"spent": 100000, "days": 365}, "days": 365}],
-    "prices": [{"id": "vip", "tiers": ["vip"], "type": "percentage", "value": 5},
-               {"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}]}
 WELCOME = {"id": "welcome", "type": "fixed", "value": 300, "when": {"first_purchase": True}}
 GIFT = {"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 50, "issuer": 20}}
-TEA = [{"sku": "tea", "qty": 1000, "amount": 10000}]
-
-
-def publish(chain, rules):
-    path = os.path.join(chain.dir, "tiers.json")
-    with open(path, "w", encoding="ascii") as f:
-        json.dump(rules, f)
-    version = chain.publish_rules(path)
-    wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()),
-               30, "the rules at every shop")
-    return version
 
 
 def wait_reviewed(chain):

@@ -4,7 +4,6 @@ here."""
 import contextlib
 import csv
 import fcntl
-import http.server
 import io
 import json
 import os
@@ -14,10 +13,10 @@ import shutil
 import struct
 import subprocess
 import termios
-import threading
 import unicodedata
 import unittest
 
+from fake_service import Service, error
 from harness import BUILD, TOP, scratch_dir
 
 TRIBCTL = os.path.join(BUILD, "ctl", "tribctl")
@@ -30,55 +29,6 @@ STORES = [
     {"name": "人民广场店", "code": "0101", "region": 1, "state": "enrolled", "extra": None},
     {"name": "Pudong \x1b[31m", "code": "0102", "region": 1, "state": "new", "booked_seq": 12345},
 ]
-
-
-def error(status, code, **facts):
-    """An answer as every service gives it for errors."""
-    return status, {"error": {"type": "t", "code": code, "retryable": False, "trace_id": "abc",
-                              "message": {"zh": "没有找到。", "en": "Not found."}, **facts}}
-
-
-class Service:
-    """An HTTP server with canned answers by method and path; keeps what it was asked."""
-
-    def __init__(self, answers):
-        self.asked = []
-        service = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def answer(self):
-                length = int(self.headers.get("Content-Length") or 0)
-                body = self.rfile.read(length).decode()
-                service.asked.append((self.command, self.path, self.headers.get("Authorization"),
-                                      json.loads(body) if body else None))
-                status, data = answers.get((self.command, self.path),
-                                           error(404, "not_found"))
-                text = data if isinstance(data, bytes) else json.dumps(data).encode()
-                self.send_response(status)
-                self.send_header("Content-Length", str(len(text)))
-                self.end_headers()
-                self.wfile.write(text)
-
-            do_GET = do_POST = answer
-
-            def log_message(self, *args):
-                pass
-
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
-        self.thread = threading.Thread(target=self.server.serve_forever, args=(0.02,),
-                                       daemon=True)
-        self.thread.start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *exc):
-        self.server.shutdown()
-        self.server.server_close()
-        self.thread.join()
 
 
 def width(text):

@@ -5,7 +5,7 @@ import os
 import unittest
 
 from harness import wait_until
-from test_hq_link import Lock
+from hq_link_case import Lock
 from wants_case import WantsCase
 
 

@@ -8,7 +8,7 @@ import threading
 import unittest
 
 from harness import http, wait_until
-from test_hq_link import Lock
+from hq_link_case import Lock
 from wants_case import SHORT, TOLD, WantsCase, now_ms
 from wire import entries, envelope, messages
 

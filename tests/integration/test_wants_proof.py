@@ -3,7 +3,7 @@
 import base64
 import unittest
 
-from test_books import answer_in
+from outputs import answer_in
 from wants_case import WantsCase
 from wire import entries
 

@@ -9,6 +9,8 @@ import unittest
 from harness import scratch_dir
 
 CLONE_NEWNS = 0x20000
+KIB = 1024
+MIB = 1024 * KIB
 
 
 def private_mounts():

@@ -1,0 +1,25 @@
+"""A rule set with tiers, for the tests that publish it."""
+
+import json
+import os
+
+from harness import wait_until
+
+RULES = {
+    "name": "tiers", "account_types": [{"name": "default", "idle_days": 2000}],
+    "tiers": [{"name": "vip", "reach": {"top_up": 50000}, "keep": {"spent": 3000, "days": 10},
+               "days": 3},
+              {"name": "gold", "reach": {"spent": 100000, "days": 365}, "days": 365}],
+    "prices": [{"id": "vip", "tiers": ["vip"], "type": "percentage", "value": 5},
+               {"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}]}
+TEA = [{"sku": "tea", "qty": 1000, "amount": 10000}]
+
+
+def publish(chain, rules):
+    path = os.path.join(chain.dir, "tiers.json")
+    with open(path, "w", encoding="ascii") as f:
+        json.dump(rules, f)
+    version = chain.publish_rules(path)
+    wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()),
+               30, "the rules at every shop")
+    return version
