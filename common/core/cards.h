@@ -10,8 +10,8 @@
 #define TRIB_CORE_CARDS_H
 
 #include "common/core/code.h"
-#include "common/core/entry.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
 
 #define CARDS_MAX 100 /* of one account, with those that were replaced */
 #define CARD_PREFIX "9907"

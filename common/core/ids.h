@@ -7,8 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
 #include "common/core/err.h"
+#include "common/core/ledger/account.h"
 
 #define ACCOUNT_TEXT_BYTES 27 /* 26 base32 characters and NUL */
 #define ACCOUNT_KEY_BYTES 32

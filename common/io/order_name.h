@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/date.h"
 
 #define ORDER_NAME_BYTES (ORDER_NO_MAX + 1)

@@ -1,7 +1,7 @@
 /* `tribctl custody`: shows and records what each legal entity must keep in a custody account. */
 #include <string.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"

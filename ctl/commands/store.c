@@ -1,8 +1,8 @@
 /* `tribctl store`: enrolls stores, changes their settings, and replaces or revokes their hosts. */
 #include <string.h>
 
-#include "common/core/account.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
 #include "ctl/client.h"
 #include "ctl/commands/enrollment.h"
 #include "ctl/commands/options.h"

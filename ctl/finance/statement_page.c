@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/kinds.h"
+#include "common/core/ledger/kinds.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "ctl/finance/figures.h"
 #include "ctl/import/cell.h"
 #include "ctl/text.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 #include "common/io/member/member_record.h"
 #include "ctl/import/cell.h"
 #include "ctl/text.h"

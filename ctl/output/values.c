@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/core/kinds.h"
+#include "common/core/ledger/kinds.h"
 #include "ctl/output/output.h"
 #include "ctl/text.h"
 

@@ -1,7 +1,7 @@
 #include "hq/core/adjustment.h"
 
-#include "common/core/account.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
 
 static void add(struct adjustment *a, int64_t lot, int64_t principal, int64_t bonus)
 {

@@ -7,7 +7,7 @@
 #ifndef TRIB_HQ_DEBTS_H
 #define TRIB_HQ_DEBTS_H
 
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 
 struct debt { /* in fen; below 0: the node owes it to the debtor */
 	int32_t debtor;

@@ -70,13 +70,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
 #include "common/core/arena.h"
 #include "common/core/chain.h"
-#include "common/core/entry.h"
-#include "common/core/fold.h"
 #include "common/core/ids.h"
-#include "common/core/reprice.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/till/reprice.h"
 #include "hq/core/cells.h"
 #include "hq/core/lapse.h"
 #include "hq/core/late.h"

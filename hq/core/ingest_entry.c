@@ -2,8 +2,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/core/ledger/standing.h"
 #include "common/core/money.h"
-#include "common/core/standing.h"
 #include "hq/core/ingest_private.h"
 
 /* An entry that does not fit into an empty group would stop ingest for ever. */

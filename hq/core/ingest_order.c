@@ -1,7 +1,7 @@
 /* Makes the keys of the cells that an entry changes, and orders them; for ingest and refold. */
 #include <string.h>
 
-#include "common/core/lot_records.h"
+#include "common/core/ledger/lot_records.h"
 #include "hq/core/ingest_private.h"
 
 #define BY(field)                                   \

@@ -6,7 +6,7 @@
 #ifndef TRIB_HQ_LAPSE_H
 #define TRIB_HQ_LAPSE_H
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 
 struct lapse { /* zeroed: no value has expired */
 	bool is_claimed;

@@ -1,6 +1,6 @@
 #include "hq/core/late.h"
 
-#include "common/core/draft.h"
+#include "common/core/ledger/draft.h"
 #include "hq/core/ingest.h"
 
 static int64_t lacking(int64_t held, int64_t change)

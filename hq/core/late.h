@@ -27,7 +27,7 @@
 #define TRIB_HQ_LATE_H
 
 #include "common/core/arena.h"
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 
 struct late_slice {
 	int64_t principal, bonus;

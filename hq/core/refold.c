@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/core/refold_private.h"
 #include "hq/core/write_off.h"
 

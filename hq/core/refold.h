@@ -33,7 +33,7 @@
 #include <stdbool.h>
 
 #include "common/core/chain.h"
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/ids.h"
 #include "down.pb-c.h"
 #include "hq/core/growing.h"

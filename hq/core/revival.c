@@ -1,7 +1,7 @@
 #include "hq/core/revival.h"
 
-#include "common/core/draft.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/draft.h"
 
 static struct revival_lot *lot_at(struct revival *r, int64_t lot)
 {

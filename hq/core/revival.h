@@ -7,7 +7,7 @@
 #define TRIB_HQ_REVIVAL_H
 
 #include "common/core/arena.h"
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 
 #define REVIVAL_MAX_LOTS 4096
 

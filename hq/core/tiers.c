@@ -1,6 +1,6 @@
 #include "hq/core/tiers.h"
 
-#include "common/core/standing.h"
+#include "common/core/ledger/standing.h"
 
 /* What counts for a bound, up to a day that only moves ahead. */
 struct window {

@@ -56,10 +56,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
 #include "common/core/err.h"
-#include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/holdings.h"
 #include "common/core/pin_verdict.h"
 
 #define WANTS_MAX 4096u

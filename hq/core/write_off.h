@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 #include "common/core/arena.h"
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 
 struct write_off_lot { /* [0] is principal or points, [1] is bonus */
 	int64_t lot;

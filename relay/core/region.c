@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/money.h"
 #include "down.pb-c.h"
 

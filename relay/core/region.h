@@ -30,11 +30,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
 #include "common/core/arena.h"
 #include "common/core/chain.h"
 #include "common/core/err.h"
-#include "common/core/fold.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/fold.h"
 
 struct region_sum {
 	int64_t count, amount; /* minor units */

@@ -22,7 +22,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 #include "relay/core/region.h"
 
 #define REGION_LAG_MS 1000

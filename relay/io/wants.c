@@ -2,7 +2,7 @@
  * them. Called by the links' handlers and by step.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "relay/io/holders.h"

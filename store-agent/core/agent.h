@@ -76,9 +76,9 @@
 
 #include "common/core/arena.h"
 #include "common/core/chain.h"
-#include "common/core/entry.h"
-#include "common/core/fold.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/sync.h"
 #include "store-agent/core/agent_clock.h"
 #include "store-agent/core/agent_command.h"

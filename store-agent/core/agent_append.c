@@ -2,8 +2,8 @@
  * account and receipt. Called by agent_decide.c, agent_holdings.c and agent_pin.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
-#include "common/core/standing.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/standing.h"
 #include "store-agent/core/agent_internal.h"
 
 /* Let the entry use a string of the command, which outlasts the entry. */

@@ -1,5 +1,5 @@
 /* Decides what a till's cancel of an order does; called by agent_verbs.c. */
-#include "common/core/sold.h"
+#include "common/core/ledger/sold.h"
 #include "store-agent/core/agent_internal.h"
 
 /* What a cancel does depends on the order:

@@ -1,7 +1,7 @@
 /* Decides the entry that seals a business day; called by agent_verbs.c. */
 #include <string.h>
 
-#include "common/core/day_sum.h"
+#include "common/core/ledger/day_sum.h"
 #include "store-agent/core/agent_internal.h"
 
 /* The steps of closing a business day:

@@ -10,9 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 #include "common/core/chain.h"
-#include "common/core/till.h"
+#include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
 #include "store-agent/core/past.h"
 #include "common/core/cards.h"

@@ -2,10 +2,10 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/core/holdings.h"
-#include "common/core/refund_to_card.h"
-#include "common/core/sold.h"
-#include "common/core/top_up_limits.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/sold.h"
+#include "common/core/till/refund_to_card.h"
+#include "common/core/till/top_up_limits.h"
 #include "store-agent/core/agent_internal.h"
 #include "store-agent/core/agent_verbs.h"
 

@@ -3,8 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/core/expired.h"
-#include "common/core/holdings.h"
+#include "common/core/ledger/expired.h"
+#include "common/core/ledger/holdings.h"
 #include "common/core/money.h"
 #include "store-agent/core/agent_internal.h"
 

@@ -1,5 +1,5 @@
 /* Judges a sale's PIN; called by agent_verbs.c and agent_decide.c. */
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 #include "store-agent/core/agent_internal.h"
 
 /* The steps of a PIN check:

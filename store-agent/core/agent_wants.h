@@ -29,9 +29,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 #include "common/core/pin_verdict.h"
-#include "common/core/till.h"
+#include "common/core/till/till.h"
 #include "store-agent/core/agent_command.h"
 
 #define AGENT_MAX_WANTS 256

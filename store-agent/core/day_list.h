@@ -11,7 +11,7 @@
 #ifndef TRIB_AGENT_DAY_LIST_H
 #define TRIB_AGENT_DAY_LIST_H
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 
 #define DAY_LIST_MAX 20000 /* orders of a till's list */
 #define DAY_LIST_HEADER_BYTES 1024 /* more than the header of a seal's entry takes */

@@ -27,7 +27,7 @@
 #include <stdint.h>
 
 #include "common/core/chain.h"
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/past_name.h"
 #include "wire.pb-c.h"
 

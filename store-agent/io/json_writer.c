@@ -6,7 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 
 #define DAY_S INT64_C(86400)
 

@@ -15,10 +15,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/sync.h"
-#include "common/core/till.h"
+#include "common/core/till/till.h"
 #include "common/io/keys.h"
 #include "common/io/link/envelope.h"
 #include "common/io/sign.h"

@@ -2,11 +2,11 @@
  * books, into its account and into its day. */
 #include <string.h>
 
-#include "common/core/account.h"
-#include "common/core/day_sum.h"
-#include "common/core/entry.h"
-#include "common/core/fold.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/day_sum.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/wire_check.h"
 #include "tests/fuzz/fuzz.h"
 

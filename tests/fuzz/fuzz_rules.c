@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "common/io/rules/rule_findings.h"
 #include "tests/fuzz/fuzz.h"
 

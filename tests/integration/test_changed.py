@@ -31,7 +31,7 @@ class Chosen(unittest.TestCase):
         self.assertNotIn("test_store_upgrade", integration)
 
     def test_a_header_of_the_common_core_breaks_whoever_includes_it(self):
-        unit, integration = self.chosen("common/core/account.h")
+        unit, integration = self.chosen("common/core/ledger/account.h")
         self.assertLessEqual({"account", "ingest", "store_journal", "sim_seeds"}, unit)
         self.assertLessEqual({"test_store", "test_relay", "test_books"}, integration)
 

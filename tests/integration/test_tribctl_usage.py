@@ -309,7 +309,7 @@ class Output(Tribctl):
         self.assertIn("T23:30:00.125+01:00", self.ask("store", "list", "-ocsv")[0])
 
     def test_codes_are_words_in_chinese_tables_only(self):
-        with open(os.path.join(TOP, "common/core/kinds.h"), encoding="utf-8") as f:
+        with open(os.path.join(TOP, "common/core/ledger/kinds.h"), encoding="utf-8") as f:
             kinds = re.findall(r"^\tX\([A-Z_]+, (\w+)\)", f.read(), re.M)
         self.assertIn("slices_returned", kinds)
         rows = [{"kind": kind, "name": "new", "trouble": "disk_low clock_untrusted"}

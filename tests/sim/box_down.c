@@ -2,7 +2,7 @@
  * all that they bring are one transaction. Called by box_turn.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 #include "tests/sim/box.h"
 
 #define MAX_GRANTED 64

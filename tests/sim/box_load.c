@@ -2,7 +2,7 @@
  * receipts, journal_receipt.c. Called by box_turn.c. */
 #include <string.h>
 
-#include "common/core/refund_to_card.h"
+#include "common/core/till/refund_to_card.h"
 #include "tests/sim/box.h"
 #include "tests/sim/tills.h"
 

@@ -1,6 +1,6 @@
 /* Runs the store's own commands, like holdings_run.c: one for each question of HQ, and one for each
  * surplus whose time has come. Called by box_settle(). */
-#include "common/core/expired.h"
+#include "common/core/ledger/expired.h"
 #include "tests/sim/box.h"
 
 #define LATER_MS 500

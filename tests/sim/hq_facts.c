@@ -2,8 +2,8 @@
  * each store holds or has in transit. Called by hq_op.c and hq_wants.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
-#include "common/core/lot_records.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/lot_records.h"
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 

@@ -3,7 +3,7 @@
  * hq_write.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/setup.h"

@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"
 #include "tests/sim/oracle.h"

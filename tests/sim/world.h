@@ -24,9 +24,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
 #include "common/core/arena.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
 #include "down.pb-c.h"
 #include "tests/sim/dice.h"
 #include "tests/sim/fault.h"

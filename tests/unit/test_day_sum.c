@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "common/core/account.h"
-#include "common/core/day_sum.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/day_sum.h"
 
 #define NODE 107
 #define LOT 5 /* seq of the top-up whose lot the sales spend */

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/holdings.h"
 
 #define TODAY 20000
 

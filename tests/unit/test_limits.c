@@ -1,5 +1,5 @@
 /* Tests top_up_limits.h: what top-ups may bring onto an account. */
-#include "common/core/top_up_limits.h"
+#include "common/core/till/top_up_limits.h"
 
 #include "tests/unit/till_fixture.h"
 

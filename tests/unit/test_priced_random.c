@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/reprice.h"
-#include "common/core/sold.h"
+#include "common/core/ledger/sold.h"
+#include "common/core/till/reprice.h"
 #include "tests/unit/till_fixture.h"
 
 #define MAX_RULES 16

@@ -1,5 +1,5 @@
 /* Tests refund_to_card.h: money of other tenders that a refund puts onto the card. */
-#include "common/core/refund_to_card.h"
+#include "common/core/till/refund_to_card.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/expired.h"
+#include "common/core/ledger/expired.h"
 
 #define ARENA_BYTES (1024u * 1024)
 #define START_MS INT64_C(1796083200000) /* 2026-12-01T00:00:00Z */

@@ -21,13 +21,13 @@
 
 #include <cmocka.h>
 
-#include "common/core/account.h"
-#include "common/core/entry.h"
-#include "common/core/fold.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/money.h"
-#include "common/core/reprice.h"
-#include "common/core/till.h"
+#include "common/core/till/reprice.h"
+#include "common/core/till/till.h"
 
 #define SHOP_NODE 107
 #define SHOP_MAX_RULES 4

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "common/core/fold.h"
 #include "common/core/ids.h"
-#include "common/core/lot_records.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/ledger/lot_records.h"
 #include "hq/core/revival.h"
 
 #define ISSUER 101

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 
 struct envelope_reader reader;
 struct samples x;

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/sync.h"
 #include "tests/unit_io/envelope_samples.h"
 

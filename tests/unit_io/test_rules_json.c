@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "common/io/rules/rules_json.h"
 
 static uint8_t buffer[2][64 * 1024];

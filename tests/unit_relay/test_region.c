@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "common/core/entry.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
 #include "relay/core/region.h"
 #include "wire.pb-c.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 
 void gift_name_account(struct shop *s, uint8_t id[ACCOUNT_ID_BYTES])
 {

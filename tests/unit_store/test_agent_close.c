@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/day_sum.h"
+#include "common/core/ledger/day_sum.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit_store/days.h"
 

@@ -1,8 +1,8 @@
 /* Tests how value leaves a store: by the keep rule, when it is idle, and by a recall. */
 #include <string.h>
 
-#include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/holdings.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit_store/gift.h"
 

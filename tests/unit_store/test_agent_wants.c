@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/holdings.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit_store/gift.h"
 

@@ -1,6 +1,6 @@
 /* Tests that verifying the journal finds seals that do not match the entries, and entries that were
  * added to a sealed day. */
-#include "common/core/day_sum.h"
+#include "common/core/ledger/day_sum.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit_store/days.h"
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "common/core/chain.h"
-#include "common/core/entry.h"
-#include "common/core/holdings.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/holdings.h"
 #include "common/core/money.h"
 #include "common/core/past_name.h"
 #include "common/core/run.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/core/fold.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/money.h"
 #include "common/io/date.h"
 #include "common/io/nearest.h"

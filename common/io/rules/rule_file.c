@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "common/io/rules/price_list.h"
 #include "common/io/rules/rule_fields.h"
 

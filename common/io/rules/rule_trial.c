@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
-#include "common/core/sold.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/sold.h"
 
 #define ARENA_BYTES (8u << 20) /* for an entry, and for pricing it again */
 

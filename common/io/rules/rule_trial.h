@@ -4,7 +4,7 @@
 #ifndef TRIB_IO_RULE_TRIAL_H
 #define TRIB_IO_RULE_TRIAL_H
 
-#include "common/core/reprice.h"
+#include "common/core/till/reprice.h"
 #include "common/io/rules/rule_file.h"
 
 struct rule_trial {

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 
 #define BASE_ARENA_BYTES 16384
 #define UNPACKED_TIMES 8 /* about so much larger than its bytes is a message in memory */

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 #include "common/core/money.h"
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 
 const struct body_text rule_id_text = { 1, RULE_ID_MAX, BODY_ANY };
 const struct body_text rule_type_text = { 1, ACCOUNT_TYPE_MAX - 1, BODY_ANY };

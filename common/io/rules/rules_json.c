@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "common/io/rules/rules_compile.h"
 
 static void read_points(struct compile *c, struct body_scope *list, size_t n)

@@ -2,8 +2,8 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "common/core/entry.h"
-#include "common/core/fold.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/api_activities.sql.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/account_view.h"

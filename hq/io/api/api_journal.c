@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/order_name.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/streams.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/money.h"
 #include "common/io/date.h"
 #include "hq/io/api/api_reports.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/standing.h"
+#include "common/core/ledger/standing.h"
 #include "common/io/date.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/review.h"

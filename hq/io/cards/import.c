@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/rules.h"
-#include "common/core/standing.h"
+#include "common/core/till/rules.h"
+#include "common/core/ledger/standing.h"
 #include "common/io/card_number.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/io/hqd.h"
 
 #define IMPORT_PAGE 250 /* rows; a till's want waits for one page at most */

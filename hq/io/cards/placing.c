@@ -6,7 +6,7 @@
  * Only an entry of the shop covers grants, and at night it writes none. But it answers each recall by one. */
 #include <string.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/review.h"
 #include "hq/io/streams.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/io/check/check_run.h"
 #include "hq/io/db/journal.h"
 #include "hq/io/check/check_journal.sql.h"

@@ -2,7 +2,7 @@
  * check_journal.c. */
 #include <inttypes.h>
 
-#include "common/core/reprice.h"
+#include "common/core/till/reprice.h"
 #include "hq/io/check/check_run.h"
 
 static ProtobufCBinaryData bytes_of(const struct pgcursor *rows, int col)

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
-#include "common/core/fold.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/fold.h"
 #include "hq/core/growing.h"
 #include "hq/io/db/journal.h"
 #include "hq/io/check/trace.sql.h"

@@ -5,7 +5,7 @@
 set_config('synchronous_commit', 'on', true)
 
 -- fragment: HELD_MAX
--- The most that one slice may hold: HELD_MAX of common/core/account.h.
+-- The most that one slice may hold: HELD_MAX of common/core/ledger/account.h.
 2251799813685248
 
 -- fragment: DOWN_BYTES

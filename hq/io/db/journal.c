@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/utf8.h"
 #include "hq/io/db/journal_prices.h"
 #include "hq/io/db/sqltext.h"

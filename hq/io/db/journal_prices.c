@@ -3,8 +3,8 @@
 #include <endian.h>
 #include <string.h>
 
-#include "common/core/entry.h"
-#include "common/core/sold.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/sold.h"
 
 #define NAME_MAX_BYTES 256
 

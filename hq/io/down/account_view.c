@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/down/down.h"

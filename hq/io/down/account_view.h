@@ -7,8 +7,8 @@
 #ifndef TRIB_HQ_ACCOUNT_VIEW_H
 #define TRIB_HQ_ACCOUNT_VIEW_H
 
-#include "common/core/holdings.h"
-#include "common/core/lot_records.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/lot_records.h"
 #include "hq/core/wants.h"
 #include "hq/io/hqd.h"
 #include "common/core/cards.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/expired.h"
+#include "common/core/ledger/expired.h"
 #include "common/io/log.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/expiry.h"

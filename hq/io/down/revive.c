@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/core/revival.h"
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/own_entries.h"

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/hqd.h"
 

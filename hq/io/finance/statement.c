@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/date.h"
 #include "common/io/http/api_error.h"
 #include "hq/core/debts.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/core/till.h"
+#include "common/core/till/till.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/people/exceptions.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/kinds.h"
+#include "common/core/ledger/kinds.h"
 #include "common/core/past_name.h"
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"

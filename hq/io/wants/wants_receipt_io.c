@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/entry.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"

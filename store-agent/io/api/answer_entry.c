@@ -1,5 +1,5 @@
 /* Writes what the answers to several verbs share; called by answer_sale.c and the handlers. */
-#include "common/core/sold.h"
+#include "common/core/ledger/sold.h"
 #include "common/io/order_name.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/core/holdings.h"
+#include "common/core/ledger/holdings.h"
 #include "store-agent/io/api/answer_internal.h"
 
 static void set_message(json_t *error, const char *zh, const char *en)

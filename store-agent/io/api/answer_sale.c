@@ -1,5 +1,5 @@
 /* Writes the answers to sales and quotes; called by requests.c. */
-#include "common/core/sold.h"
+#include "common/core/ledger/sold.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 

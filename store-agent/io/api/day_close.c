@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/day_sum.h"
+#include "common/core/ledger/day_sum.h"
 #include "common/io/fault.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/day_sum.h"
-#include "common/core/entry.h"
+#include "common/core/ledger/day_sum.h"
+#include "common/core/ledger/entry.h"
 #include "common/io/log.h"
 #include "store-agent/io/api/answer_internal.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "common/core/sold.h"
+#include "common/core/ledger/sold.h"
 
 void quotes_finish(struct quotes *q)
 {

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "common/core/till.h"
+#include "common/core/till/till.h"
 
 #define QUOTES_KEPT 64
 

@@ -2,8 +2,8 @@
  * called by uplink/, turn/ and journal_command.c. */
 #include <string.h>
 
-#include "common/core/holdings.h"
-#include "common/core/standing.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/standing.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* ---- facts ---- */

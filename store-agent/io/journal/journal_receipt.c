@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/holdings.h"
-#include "common/core/refund_to_card.h"
-#include "common/core/sold.h"
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/sold.h"
+#include "common/core/till/refund_to_card.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* Receipts are of this store's own sales and top-ups, or of other stores' sales that HQ granted.

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/day_sum.h"
+#include "common/core/ledger/day_sum.h"
 
 #define ARENA_BYTES (1024u * 1024)
 

@@ -5,8 +5,8 @@
 #ifndef TRIB_STORE_MEMBERS_H
 #define TRIB_STORE_MEMBERS_H
 
-#include "common/core/account.h"
 #include "common/core/ids.h"
+#include "common/core/ledger/account.h"
 #include "store-agent/io/member.h"
 #include "store-agent/io/members/member_sync.h"
 

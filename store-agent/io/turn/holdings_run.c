@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "common/core/expired.h"
-#include "common/core/rules.h"
+#include "common/core/ledger/expired.h"
+#include "common/core/till/rules.h"
 #include "common/io/log.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"

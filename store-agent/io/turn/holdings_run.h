@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/core/account.h"
+#include "common/core/ledger/account.h"
 
 struct store;
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/rules.h"
+#include "common/core/till/rules.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "down.pb-c.h"

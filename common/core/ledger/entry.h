@@ -1,0 +1,71 @@
+/* Packs, unpacks and validates journal entries, and reads the properties that all kinds have.
+ *
+ * An entry is packed once. Only those bytes are hashed, signed, stored and forwarded, because
+ * packing the entry again could give other bytes and so another hash.
+ */
+#ifndef TRIB_CORE_ENTRY_H
+#define TRIB_CORE_ENTRY_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "common/core/arena.h"
+#include "common/core/err.h"
+#include "common/core/ledger/kinds.h"
+#include "entry.pb-c.h"
+
+#define ENTRY_MAX_BYTES (64u * 1024)
+#define ENTRY_MAX_EFFECTS 1100
+#define ORDER_NO_MAX 64
+#define OPERATOR_MAX 64
+#define REASON_MAX 200 /* of a refund, bytes */
+#define DECISION_REASON_MAX 800 /* of a decision at HQ: 200 characters */
+#define SEAL_MAX_RANGES 64
+#define SEAL_MAX_TOTALS 4096
+#define SEAL_MAX_DIFFERENCES 4096
+#define SEAL_MAX_UNANSWERED 64
+
+/* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
+int entry_kind(const Trib__V1__Entry *e);
+
+/* The holder whose holdings the entry changes: see holder_of(). */
+int32_t entry_holder(const Trib__V1__Entry *e);
+
+/* The holder of a lot or receipt that the holder `maker` created, and the holder that an effect
+ * changes. Both equal entry_holder(), unless the entry has `late_of`, which means that it was
+ * copied from a wrong branch of a journal. Then what the branch itself created belongs to the
+ * incarnation that carries the branch, and everything else to the old incarnation. */
+int32_t entry_holder_of(const Trib__V1__Entry *e, int32_t maker);
+int32_t entry_slice_holder(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s);
+
+/* The enum order_verb of the order that succeeded by this entry; ORDER_NONE: none did. An entry
+ * that cancels an order is never the success of one. */
+int entry_order_verb(const Trib__V1__Entry *e);
+
+/* The entry's main amount in fen: what was paid, payable or refunded, or the refund that was
+ * undone. 0 if it moves no money. */
+int64_t entry_amount(const Trib__V1__Entry *e);
+
+/* The refund of a sale that the entry is, or undoes; NULL if it is neither. */
+const Trib__V1__Refund *entry_refund(const Trib__V1__Entry *e);
+
+/* Pack into buf[0..cap). ERR_FULL if the entry does not fit or is longer than ENTRY_MAX_BYTES. */
+int MUST_CHECK entry_pack(const Trib__V1__Entry *e, uint8_t *buf, size_t cap, size_t *ret_len);
+
+/* Check what must hold for entries of every kind: ids have their lengths, texts are UTF-8 within
+ * their bounds and without control characters, dates are in range, and effects have a known unit
+ * and appear at most once per (unit, lot). Also check what the kind's `fault` checks (kinds.h).
+ * ERR_INVALID with a static reason in *ret_why. */
+int MUST_CHECK entry_check(const Trib__V1__Entry *e, const char **ret_why);
+
+/* Unpack an entry. It must pass wire_check() and entry_check(), and be from (node, incarnation,
+ * seq). Memory comes from the arena; the entry borrows nothing from `bytes`. ERR_INVALID with a
+ * static reason in *ret_why. */
+int MUST_CHECK entry_unpack(const void *bytes, size_t len, int32_t node, uint32_t incarnation,
+			    uint64_t seq, struct arena *a, Trib__V1__Entry **ret_entry,
+			    const char **ret_why);
+
+/* True if s is valid UTF-8 of 0..max bytes without control characters. */
+int text_is_valid(const char *s, size_t max);
+
+#endif

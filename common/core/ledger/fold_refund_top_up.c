@@ -1,0 +1,180 @@
+/* Posts refunds of top-ups, and their reversals, to the books; called by fold_entry(). */
+#include "common/core/ledger/folding.h"
+
+#include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/lot_records.h"
+#include "common/core/money.h"
+
+/* What the value effects take from the top-up's lot and from its credit lot. */
+struct taken {
+	const Trib__V1__SliceEffect *lot, *credit; /* or NULL */
+	int64_t principal; /* of both */
+};
+
+static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
+{
+	int64_t least = b->has_cause ? 0 : 1; /* an older version refunded no top-up for nothing */
+
+	if (!money_is_amount(b->amount, least) || !money_is_amount(b->bonus, 0) ||
+	    !money_is_amount(b->rest, 0) || b->amount + b->rest > AMOUNT_MAX)
+		return fold_refuse(f, "the refund's amount or rest is out of bounds");
+	if (!money_is_amount(b->points_clawed_back, 0))
+		return fold_refuse(f, "the points clawed back are out of bounds");
+	if (!money_is_amount(b->used, 0) || !money_is_amount(b->given, 0) ||
+	    !money_is_amount(b->lapsed, 0) || !money_is_amount(b->back, 0) ||
+	    !money_is_amount(b->gift, 0))
+		return fold_refuse(f, "what was used of the lot, or given for it, is impossible");
+	if (b->of_seq < 1 || b->of_seq > LOT_SEQ_MAX || b->of_incarnation > INCARNATION_MAX)
+		return fold_refuse(f, "the receipt's number is out of bounds");
+	if (f->e->node != 0 && !fold_is_earlier(f, b->of_incarnation, b->of_seq))
+		return fold_refuse(f, "the receipt is later than its refund");
+	return 0;
+}
+
+/* Find what the effects take. They may take nothing but the lot and its credit lot. */
+static int find_taken(struct folding *f, const Trib__V1__RefundTopUp *b, struct taken *ret)
+{
+	const Trib__V1__Entry *e = f->e;
+	int64_t lot = lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq);
+	int64_t sign = f->is_undo ? 1 : -1, bonus = 0;
+
+	*ret = (struct taken){ 0 };
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *x = e->effects[i];
+
+		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE)
+			continue;
+		if (x->lot == lot)
+			ret->lot = x;
+		else if (x->lot == lot_credit(lot) && b->has_cause)
+			ret->credit = x;
+		else
+			return fold_refuse(f, "the lot taken is not the top-up's");
+		if (x->principal * sign < 0 || x->bonus * sign < 0)
+			return fold_refuse(f, "a refund of a top-up gives value");
+		ret->principal += sign * x->principal;
+		bonus += sign * x->bonus;
+	}
+	if (ret->lot == NULL && ret->credit == NULL)
+		return fold_refuse(f, "a refund of a top-up must take its lot");
+	if (bonus != b->bonus || (ret->credit != NULL && ret->credit->bonus != 0))
+		return fold_refuse(f, "the lot's effect does not match the refund");
+	return 0;
+}
+
+/* Check that the refund pays out what lot_due() says. */
+static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const struct taken *t)
+{
+	int64_t sign = f->is_undo ? 1 : -1;
+	int64_t pays = t->credit != NULL ? sign * t->credit->principal : 0;
+	const Trib__V1__LotTerms *terms = t->lot != NULL ? t->lot->terms : t->credit->terms;
+	/* A credit lot's terms have what was issued in all as its principal. */
+	int64_t paid = terms == NULL ? 0 : terms->principal - (t->lot == NULL ? b->gift : 0);
+	bool is_by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
+	int64_t due, left;
+
+	if (!b->has_cause) {
+		if (t->principal != b->amount)
+			return fold_refuse(f, "the lot's effect does not match the refund");
+		return 0;
+	}
+	if (b->cause == TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE)
+		return fold_refuse(f, "the refund has no cause");
+	if (terms == NULL || paid < 1)
+		return fold_refuse(f, "a refund of a top-up must have its lot's terms");
+	if (t->lot != NULL) {
+		left = paid + b->gift - b->used - b->lapsed - b->back -
+		       sign * (t->lot->principal + t->lot->bonus);
+		if (terms->bonus != b->gift || (b->is_again ? left < 0 : left != 0))
+			return fold_refuse(f, "what was used, lapsed and is taken is not the lot");
+	}
+	if (t->lot != NULL || b->is_again) {
+		due = lot_due(paid, b->gift, b->used, is_by_merchant);
+		pays += due > b->given ? due - b->given : 0;
+	}
+	if (pays != b->amount)
+		return fold_refuse(f, "the amount is not what the use of the lot leaves");
+	return 0;
+}
+
+/* Post what is paid out and what the lot loses. If the member gets less than the principal that was
+ * left, the difference is for the bonus that was used; if more, the store pays for a part of it. */
+static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, enum tender_kind tender,
+		      int64_t principal)
+{
+	int32_t store = f->e->node, issuer = top_up_store(f->e, b);
+	int r = fold_debit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, principal);
+
+	if (r == 0)
+		r = fold_credit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store,
+				(int32_t)tender, b->amount);
+	if (r == 0 && principal > b->amount)
+		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, 0,
+				principal - b->amount);
+	else if (r == 0)
+		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, 0,
+			       b->amount - principal);
+	if (r == 0)
+		r = fold_debit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
+	return r < 0 ? r : fold_credit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
+}
+
+static int fold(struct folding *f)
+{
+	const Trib__V1__RefundTopUp *b = KIND_BODY(f->e, refund_top_up);
+	enum total_kind kind = f->is_undo ? TOTAL_REVERSAL_REFUND_TOP_UP : TOTAL_REFUND_TOP_UP;
+	enum tender_kind tender = tender_parse(b->paid_out->type);
+	struct taken t;
+	int r = check_body(f, b);
+
+	if (r == 0)
+		r = find_taken(f, b, &t);
+	if (r == 0)
+		r = check_amount(f, b, &t);
+	if (r < 0)
+		return r;
+	if (tender == TENDER_NONE || tender == TENDER_KIND_STORED_VALUE ||
+	    b->paid_out->amount != b->amount)
+		return fold_refuse(f, "the tender does not match the refund's amount");
+	r = fold_money(f, b, tender, t.principal);
+	if (r == 0)
+		r = fold_total(f, kind, tender, LEDGER_UNIT_MONEY, b->amount);
+	if (r == 0)
+		r = fold_total(f, kind, TENDER_NONE, LEDGER_UNIT_BONUS, b->bonus);
+	return r < 0 ? r : fold_points_taken(f, kind, b->points_clawed_back);
+}
+
+static int64_t amount(const Trib__V1__Entry *e)
+{
+	return KIND_BODY(e, refund_top_up)->amount;
+}
+
+static const char *fault(const Trib__V1__Entry *e)
+{
+	const char *reason = e->refund_top_up->reason;
+
+	return reason == NULL || text_is_valid(reason, REASON_MAX) ? NULL :
+								     "the reason is not valid";
+}
+
+static int64_t undo(const Trib__V1__Entry *of, Trib__V1__Reversal *ret)
+{
+	ret->refund_top_up = of->refund_top_up;
+	return of->refund_top_up->points_clawed_back;
+}
+
+const struct entry_kind kind_refund_top_up = {
+	.zh = "充值退款",
+	.verb = ORDER_REFUND,
+	.ends = ORDER_TOP_UP,
+	.is_from_store = true,
+	.moves_value = true,
+	.amount = amount,
+	.fault = fault,
+	.fold = fold,
+	.total = { TOTAL_REFUND_TOP_UP, "refund_top_up" },
+	.undone_as = TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP,
+	.undo = undo,
+	.undone_total = { TOTAL_REVERSAL_REFUND_TOP_UP, "reversal_refund_top_up" },
+};

@@ -1,0 +1,115 @@
+/* Posts top-ups to the books; called by fold_entry(). */
+#include "common/core/ledger/folding.h"
+
+#include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/standing.h"
+#include "common/core/money.h"
+#include "common/core/till/rules.h"
+
+/* Add up what the rules gave. */
+static int add_gives(struct folding *f, const Trib__V1__TopUp *b, int64_t *ret_bonus,
+		     int64_t *ret_points)
+{
+	int64_t bonus = 0, points = 0;
+
+	if (b->n_gives - (entry_tier_given(f->e) != NULL) > RULES_MAX_TOP_UPS)
+		return fold_refuse(f, "too many gifts");
+	for (size_t i = 0; i < b->n_gives; i++) {
+		const Trib__V1__RuleGive *g = b->gives[i];
+
+		if (!money_is_amount(g->bonus, 0) || !money_is_amount(g->points, 0))
+			return fold_refuse(f, "a gift is out of bounds");
+		if (g->uses != 0)
+			return fold_refuse(f, "a gift must not have uses");
+		bonus += g->bonus;
+		points += g->points;
+	}
+	if (bonus > AMOUNT_MAX || points > AMOUNT_MAX)
+		return fold_refuse(f, "the gifts are larger than an operation may be");
+	*ret_bonus = bonus;
+	*ret_points = points;
+	return 0;
+}
+
+/* Check that there is one value effect, and that it issues all of this entry's own lot. */
+static int check_lot(struct folding *f, int64_t paid, int64_t bonus)
+{
+	const Trib__V1__Entry *e = f->e;
+	const Trib__V1__SliceEffect *x = NULL;
+
+	if (f->n_value != 1)
+		return fold_refuse(f, "a top-up must issue exactly one lot");
+	for (size_t i = 0; i < e->n_effects; i++) {
+		if (e->effects[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
+			x = e->effects[i];
+	}
+	if (x == NULL || x->lot != lot_id(e->node, e->incarnation, e->seq))
+		return fold_refuse(f, "a top-up issues a lot that is not its own");
+	if (x->principal != paid)
+		return fold_refuse(f, "the principal issued is not the amount paid");
+	if (x->bonus != bonus)
+		return fold_refuse(f, "the bonus issued is not what the rules gave");
+	if (x->terms == NULL || x->terms->principal != paid || x->terms->bonus != bonus)
+		return fold_refuse(f, "the lot's terms do not match what was issued");
+	return 0;
+}
+
+static int fold(struct folding *f)
+{
+	const Trib__V1__TopUp *b = f->e->top_up;
+	enum total_kind kind = b->without_gift ? TOTAL_TOP_UP_WITHOUT_GIFT : TOTAL_TOP_UP;
+	enum tender_kind tender = tender_parse(b->tender);
+	int32_t store = f->e->node; /* the lot's issuer as well */
+	int64_t bonus, points;
+	int r = add_gives(f, b, &bonus, &points);
+
+	if (r < 0)
+		return r;
+	if (!money_is_amount(b->paid, 1))
+		return fold_refuse(f, "paid is out of bounds");
+	if (tender == TENDER_NONE || tender == TENDER_KIND_STORED_VALUE)
+		return fold_refuse(f, "this tender cannot pay for a top-up");
+	if (b->without_gift && b->n_gives > 0)
+		return fold_refuse(f, "a top-up without a gift has one");
+	r = check_lot(f, b->paid, bonus);
+	if (r == 0)
+		r = fold_debit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store, (int32_t)tender,
+			       b->paid);
+	if (r == 0)
+		r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, store, 0, b->paid);
+	if (r == 0)
+		r = fold_debit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, store, 0, bonus);
+	if (r == 0)
+		r = fold_credit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, store, 0, bonus);
+	if (r == 0)
+		r = fold_total(f, kind, tender, LEDGER_UNIT_MONEY, b->paid);
+	if (r == 0)
+		r = fold_total(f, kind, TENDER_NONE, LEDGER_UNIT_BONUS, bonus);
+	return r < 0 ? r : fold_points_given(f, kind, points);
+}
+
+static int64_t amount(const Trib__V1__Entry *e)
+{
+	return e->top_up->paid;
+}
+
+static const char *fault(const Trib__V1__Entry *e)
+{
+	const char *reason = e->top_up->reason;
+
+	return reason == NULL || text_is_valid(reason, REASON_MAX) ? NULL :
+								     "the reason is not valid";
+}
+
+const struct entry_kind kind_top_up = {
+	.zh = "充值",
+	.verb = ORDER_TOP_UP,
+	.is_from_store = true,
+	.moves_value = true,
+	.amount = amount,
+	.fault = fault,
+	.fold = fold,
+	.total = { TOTAL_TOP_UP, "top_up" },
+	.other_total = { TOTAL_TOP_UP_WITHOUT_GIFT, "top_up_without_gift" },
+};

@@ -1,0 +1,203 @@
+#include "common/core/ledger/lot_records.h"
+
+#include "common/core/ids.h"
+#include "common/core/money.h"
+
+static int64_t clamp(int64_t x, int64_t low, int64_t high)
+{
+	return x < low ? low : x > high ? high : x;
+}
+
+int64_t lot_due(int64_t paid, int64_t bonus, int64_t used, bool is_by_merchant)
+{
+	int64_t charged = used;
+
+	/* It can't fail: used is clamped to the lot's value, which is above 0. */
+	if (is_by_merchant &&
+	    money_mul_div(clamp(used, 0, paid + bonus), paid, paid + bonus, &charged) < 0)
+		charged = paid;
+	return clamp(paid - charged, 0, paid);
+}
+
+int64_t lot_used(const struct lot_record *r)
+{
+	return r->gone > r->lapsed_gift ? r->gone - r->lapsed_gift : 0;
+}
+
+int64_t lot_due_again(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t back)
+{
+	int64_t due = lot_due(paid, bonus, lot_used(r) - back, r->by_merchant > 0);
+
+	return clamp(due - r->given, 0, back);
+}
+
+const struct lot_record *lot_records_find(const struct lot_record *list, size_t n, int64_t lot)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (list[i].lot == lot)
+			return &list[i];
+	}
+	return NULL;
+}
+
+int lot_records_merge(struct lot_record *list, size_t cap, size_t *n, const struct lot_record *more)
+{
+	struct lot_record *to = (struct lot_record *)lot_records_find(list, *n, more->lot);
+
+	if (to == NULL) {
+		if (*n == cap)
+			return ERR_FULL;
+		to = &list[(*n)++];
+		*to = (struct lot_record){ .lot = more->lot };
+	}
+	to->lapsed += more->lapsed;
+	if (more->lapsed_on > to->lapsed_on)
+		to->lapsed_on = more->lapsed_on;
+	to->refunds += more->refunds;
+	to->by_merchant += more->by_merchant;
+	to->lapsed_gift += more->lapsed_gift;
+	to->gone += more->gone;
+	to->given += more->given;
+	return 0;
+}
+
+/* ---- what entries change ---- */
+
+struct adding {
+	struct lot_record *list;
+	size_t cap, *n;
+	int64_t sign; /* -1: the entry undoes the body at hand */
+	int32_t day; /* business day of the entry */
+	int err;
+};
+
+static void add(struct adding *x, const struct lot_record *one)
+{
+	struct lot_record change = { .lot = one->lot,
+				     .lapsed = x->sign * one->lapsed,
+				     .lapsed_on = one->lapsed != 0 ? x->day : 0,
+				     .refunds = x->sign * one->refunds,
+				     .by_merchant = x->sign * one->by_merchant,
+				     .lapsed_gift = x->sign * one->lapsed_gift,
+				     .gone = x->sign * one->gone,
+				     .given = x->sign * one->given };
+
+	if (lot_records_merge(x->list, x->cap, x->n, &change) < 0)
+		x->err = ERR_FULL;
+}
+
+static void add_refund(struct adding *x, const Trib__V1__Refund *b)
+{
+	for (size_t i = 0; i < b->n_back; i++) {
+		const Trib__V1__SliceBack *s = b->back[i];
+		struct lot_record one = { .lot = lot_uncredit(s->lot) };
+
+		if (s->of_closed > 0) {
+			one.gone = -s->of_closed;
+			one.given = s->of_closed - s->expired_bonus;
+		} else {
+			one.lapsed = one.lapsed_gift = s->expired_bonus;
+		}
+		if (one.gone != 0 || one.lapsed != 0)
+			add(x, &one);
+	}
+}
+
+static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
+			      const Trib__V1__RefundTopUp *b)
+{
+	struct lot_record one = {
+		.lot = lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq),
+		.refunds = 1,
+		.by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT,
+		.gone = b->is_again ? 0 : b->used + b->back + b->lapsed,
+		.given = b->amount,
+	};
+
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+		int64_t taken = -x->sign * (f->principal + f->bonus);
+
+		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
+			continue;
+		if (f->lot != one.lot)
+			one.given -= taken; /* the credit lot's: it had been given before */
+		else if (b->is_again)
+			one.gone -= taken;
+		else if (!b->has_cause && f->terms != NULL) /* of an older version */
+			one.gone = f->terms->principal + f->terms->bonus - taken;
+	}
+	add(x, &one);
+}
+
+static void add_expired(struct adding *x, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+		const struct lot_record one = { .lot = f->lot,
+						.lapsed = -f->principal - f->bonus,
+						.lapsed_gift = -f->bonus };
+
+		if (f->unit == TRIB__V1__UNIT__UNIT_VALUE)
+			add(x, &one);
+	}
+}
+
+/* HQ put it into the lot's credit lot. */
+static void add_revived(struct adding *x, const Trib__V1__Entry *e)
+{
+	x->day = 0; /* nothing expired on this day */
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+		const struct lot_record one = { .lot = lot_uncredit(f->lot),
+						.lapsed = -f->principal };
+
+		add(x, &one);
+	}
+}
+
+int lot_records_add(struct lot_record *list, size_t cap, size_t *n, const Trib__V1__Entry *e)
+{
+	struct adding x = { .list = list, .cap = cap, .n = n, .sign = 1, .day = e->business_day };
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED) {
+		add_expired(&x, e);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE) {
+		x.day = 0; /* it takes back what a late expiry lacked */
+		if (e->booked_late->missing == TRIB__V1__MISSING__MISSING_EXPIRED)
+			add_expired(&x, e);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REVIVED) {
+		add_revived(&x, e);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND) {
+		add_refund(&x, e->refund);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP) {
+		add_top_up_refund(&x, e, e->refund_top_up);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL) {
+		x.sign = -1;
+		if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND)
+			add_refund(&x, e->reversal->refund);
+		else if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP)
+			add_top_up_refund(&x, e, e->reversal->refund_top_up);
+	}
+	return x.err;
+}
+
+bool lot_records_differ(const Trib__V1__Entry *e)
+{
+	struct lot_record any;
+	size_t n = 0;
+
+	(void)!lot_records_add(&any, 1, &n, e);
+	return n > 0;
+}
+
+bool lot_records_are_as_after(const struct lot_record *list, size_t n,
+			      const Trib__V1__Entry *refund)
+{
+	const Trib__V1__RefundTopUp *b = refund->refund_top_up;
+	int64_t lot = lot_id(refund->node, b->of_incarnation, b->of_seq);
+	const struct lot_record *r = lot_records_find(list, n, lot);
+
+	/* Goods that came back made `gone` smaller. */
+	return r == NULL || !b->has_cause || r->gone >= b->used + b->lapsed;
+}

@@ -1,0 +1,209 @@
+/* Decides refunds of sales (till.h); called by trib-store's core. */
+#include "common/core/till/till.h"
+
+#include "common/core/ids.h"
+#include "common/core/ledger/draft.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/ledger/lots.h"
+#include "common/core/till/refund_lines.h"
+#include "common/core/till/refund_to_card.h"
+
+/* What is refunded of a receipt, over all tenders, before and after this refund. */
+struct progress {
+	int64_t before, after;
+};
+
+static bool is_receipt_of(const struct receipt *of, const struct account *acc)
+{
+	const Trib__V1__Entry *e = of->entry;
+
+	return e->body_case == TRIB__V1__ENTRY__BODY_SALE && draft_is_entry_of(e, acc) &&
+	       of->refunded >= 0 && of->refunded <= e->sale->payable;
+}
+
+/* The part of this refund that goes to a tender of `amount`. Tenders get their money back one after
+ * the other; those before this one come to `offset`. */
+static int64_t part_of(const struct progress *p, int64_t offset, int64_t amount)
+{
+	int64_t from = p->before > offset ? p->before : offset;
+	int64_t to = p->after < offset + amount ? p->after : offset + amount;
+
+	return to > from ? to - from : 0;
+}
+
+/* Add what goes back to the tenders other than stored value. *ret_others is all that these paid. */
+static int pay_out(const Trib__V1__Sale *sale, const struct progress *p, struct arena *a,
+		   Trib__V1__Refund *body, int64_t *ret_others)
+{
+	int64_t offset = 0;
+
+	body->paid_out = arena_alloc(a, sale->n_tenders * sizeof(Trib__V1__Tender *));
+	if (body->paid_out == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < sale->n_tenders; i++) {
+		const Trib__V1__Tender *from = sale->tenders[i];
+		int64_t part;
+		Trib__V1__Tender *t;
+
+		if (tender_parse(from->type) == TENDER_KIND_STORED_VALUE)
+			continue;
+		part = part_of(p, offset, from->amount);
+		offset += from->amount;
+		if (part == 0)
+			continue;
+		t = draft_tender(a, from->type, part, from->payment_ref);
+		if (t == NULL)
+			return ERR_FULL;
+		body->paid_out[body->n_paid_out++] = t;
+	}
+	*ret_others = offset;
+	return 0;
+}
+
+static int add_back(const struct lot_back *b, struct draft *d, Trib__V1__Refund *body)
+{
+	Trib__V1__SliceBack *s = arena_alloc(d->arena, sizeof(*s));
+	Trib__V1__LotTerms *terms = draft_terms_copy(d, b->taken->terms);
+
+	if (s == NULL || terms == NULL)
+		return ERR_FULL;
+	trib__v1__slice_back__init(s);
+	s->lot = b->lot;
+	s->principal = b->principal;
+	s->bonus = b->bonus;
+	s->has_bonus = b->bonus != 0;
+	s->expired_bonus = b->expired_bonus;
+	s->has_expired_bonus = b->expired_bonus != 0;
+	s->issuer = lot_issuer(s->lot);
+	s->of_closed = b->of_closed;
+	s->has_of_closed = b->of_closed != 0;
+	s->by_hq = b->borne.hq;
+	s->has_by_hq = s->by_hq != 0;
+	s->by_issuer = b->borne.issuer;
+	s->has_by_issuer = s->by_issuer != 0;
+	if (b->lot != b->taken->lot) { /* a credit lot has neither a bonus nor a last day */
+		terms->principal += terms->bonus;
+		terms->has_bonus = terms->has_expires = terms->has_principal_expires = 0;
+		terms->bonus = terms->expires = terms->principal_expires = 0;
+		bearers_put(terms, (struct bearers){ 0 });
+	}
+	body->back[body->n_back++] = s;
+	if (b->principal == 0 && b->bonus == 0)
+		return 0;
+	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, s->lot, s->principal, s->bonus, terms);
+}
+
+/* Put stored value back into its lots. It comes after the other tenders, which paid `others`. */
+static int put_back(const struct receipt *of, const struct progress *p, int64_t others,
+		    int32_t today, struct draft *d, Trib__V1__Refund *body)
+{
+	const struct lots_known known = { .today = today, .n = of->n_lots, .records = of->lots };
+	const Trib__V1__Entry *sale = of->entry;
+	int64_t before = p->before > others ? p->before - others : 0;
+	int64_t after = p->after > others ? p->after - others : 0;
+	struct lot_back *back = arena_alloc(d->arena, sale->n_effects * sizeof(*back));
+	size_t n;
+	int r;
+
+	body->back = arena_alloc(d->arena, sale->n_effects * sizeof(Trib__V1__SliceBack *));
+	if (back == NULL || body->back == NULL)
+		return ERR_FULL;
+	r = lots_give_back(sale, &known, before, after, back, &n);
+	for (size_t i = 0; i < n && r == 0; i++)
+		r = add_back(&back[i], d, body);
+	return r;
+}
+
+static Trib__V1__Refund *make_body(const struct till_context *t, const struct receipt *of,
+				   const struct refund_command *cmd, struct arena *a)
+{
+	Trib__V1__Refund *body = arena_alloc(a, sizeof(*body));
+
+	if (body == NULL)
+		return NULL;
+	trib__v1__refund__init(body);
+	body->of_incarnation = of->entry->incarnation;
+	body->of_seq = of->entry->seq;
+	body->has_of_node = of->entry->node != t->node;
+	body->of_node = body->has_of_node ? of->entry->node : 0;
+	if (cmd->is_by_merchant) {
+		body->has_cause = 1;
+		body->cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
+	}
+	if (cmd->reason != NULL) {
+		body->reason = arena_strdup(a, cmd->reason);
+		if (body->reason == NULL)
+			return NULL;
+	}
+	return body;
+}
+
+/* What other nodes may know better. Points come first. Then what became of the sale's lots: another
+ * store may have refunded their top-up. */
+static struct till_need need_of(const struct till_context *t, const struct receipt *of,
+				const struct till_facts *facts, bool takes_less)
+{
+	struct till_need need = draft_need_points(facts, takes_less);
+
+	for (size_t i = 0; i < of->entry->n_effects && need.amount == 0 && need.lot == 0; i++) {
+		const Trib__V1__SliceEffect *f = of->entry->effects[i];
+		const struct lot_record *r = lot_records_find(of->lots, of->n_lots, f->lot);
+
+		if (f->unit == TRIB__V1__UNIT__UNIT_VALUE &&
+		    (lot_issuer(f->lot) != t->node || (r != NULL && r->refunds > 0)))
+			need = (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+						   .lot = f->lot,
+						   .takes_less = true };
+	}
+	return need;
+}
+
+enum code refund_decide(const struct till_context *t, const struct account *acc,
+			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
+			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
+{
+	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
+	Trib__V1__Entry e = *ret_entry;
+	struct till_facts facts = { 0 };
+	struct progress p;
+	struct draft d;
+	bool is_refusing;
+	int64_t others, points;
+	enum code c;
+
+	*ret_facts = facts;
+	if (!is_receipt_of(of, acc))
+		return CODE_INTERNAL;
+	facts = draft_facts(acc, t->today);
+	facts.payable = of->entry->sale->payable;
+	facts.rest = facts.payable - of->refunded;
+	e.body_case = TRIB__V1__ENTRY__BODY_REFUND;
+	e.refund = make_body(t, of, cmd, a);
+	if (e.refund == NULL)
+		return CODE_INTERNAL;
+	c = refund_lines(of, cmd, a, e.refund, &facts);
+	points = e.refund->points_returned - e.refund->points_clawed_back;
+	facts.points_wanted = points < 0 ? -points : 0;
+	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE && !cmd->is_cancel;
+	if (c == CODE_OK)
+		facts.need = need_of(t, of, &facts, !is_refusing);
+	*ret_facts = facts;
+	if (c != CODE_OK)
+		return c;
+	if (is_refusing && facts.need.amount > 0)
+		return CODE_POINTS_SHORT;
+
+	p = (struct progress){ of->refunded, of->refunded + e.refund->amount };
+	if (draft_init(&d, a, of->entry->n_effects + (size_t)acc->n_slices + 1) < 0 ||
+	    pay_out(of->entry->sale, &p, a, e.refund, &others) < 0 ||
+	    put_back(of, &p, others, t->today, &d, e.refund) < 0 ||
+	    (cmd->to_card && refund_to_card(t, &d, e.refund) < 0) ||
+	    draft_undo_points(&d, acc, t->today, of->entry, points) < 0)
+		return CODE_INTERNAL;
+	if (draft_overfills(&d, acc, ret_facts))
+		return CODE_FORBIDDEN;
+	if (draft_finish(&d, t, acc, &e) < 0)
+		return CODE_INTERNAL;
+	*ret_entry = e;
+	return CODE_OK;
+}

@@ -1,0 +1,172 @@
+#include "common/core/till/refund_lines.h"
+
+#include "common/core/ledger/sold.h"
+#include "common/core/money.h"
+#include "common/core/pricing/share.h"
+
+static enum code refuse(struct till_facts *facts, enum code code, const char *detail)
+{
+	facts->param = "lines";
+	facts->detail = detail;
+	return code;
+}
+
+static enum code take_pieces(const Trib__V1__Sale *sale, const struct refund_command *cmd,
+			     struct sold *s, struct till_facts *facts)
+{
+	int64_t amount, points;
+
+	if (!sold_has_lines(sale))
+		return refuse(facts, CODE_BAD_VALUE, "the sale has no lines: refund an amount");
+	for (size_t i = 0; i < cmd->n_lines; i++) {
+		const struct refund_line *l = &cmd->lines[i];
+
+		if (l->line >= s->n)
+			return refuse(facts, CODE_BAD_VALUE,
+				      "the sale has no such line; lines are counted from 1");
+		if (pricing_return_pieces(&s->lines[l->line], l->qty_milli, &amount, &points) < 0)
+			return refuse(facts, CODE_REFUND_EXCEEDS_SALE,
+				      "more of a line would come back than is left of it");
+	}
+	return CODE_OK;
+}
+
+/* Let come back what the command names. A refund of the whole rest returns all pieces, too. */
+static enum code take(const struct receipt *of, const struct refund_command *cmd, struct sold *s,
+		      struct till_facts *facts)
+{
+	if (cmd->has_amount && (cmd->n_lines > 0 || !money_is_amount(cmd->amount, 1)))
+		return CODE_BAD_VALUE;
+	if (cmd->n_lines > 0)
+		return take_pieces(of->entry->sale, cmd, s, facts);
+	if (cmd->has_amount && cmd->amount != of->entry->sale->payable - of->refunded)
+		return pricing_return_amount(s->lines, s->n, cmd->amount) < 0 ?
+			       CODE_REFUND_EXCEEDS_SALE :
+			       CODE_OK;
+	if (sold_is_all_back(of))
+		return CODE_REFUND_EXCEEDS_SALE;
+	for (struct sold_line *l = s->lines; l < s->lines + s->n; l++) {
+		l->back_qty = l->qty;
+		l->back = l->net;
+		l->back_points = l->points;
+	}
+	return CODE_OK;
+}
+
+/* What of a discount lies on the pieces that are back. */
+static int64_t discount_back(const Trib__V1__Discount *d, const struct sold *s)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < d->n_lines; i++) {
+		const struct sold_line *l = &s->lines[d->lines[i]];
+
+		sum += mul_div_down(d->line_amounts[i], l->back_qty, l->qty);
+	}
+	return sum;
+}
+
+/* Each part is the difference of two running totals, so that all parts add up to the whole (T5). */
+static int put_discounts(const Trib__V1__Sale *sale, const struct sold *before,
+			 const struct sold *after, struct arena *a, Trib__V1__Refund *body)
+{
+	body->discounts = arena_alloc(a, sale->n_discounts * sizeof(Trib__V1__DiscountBack *));
+	if (body->discounts == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < sale->n_discounts; i++) {
+		const Trib__V1__Discount *d = sale->discounts[i];
+		int64_t from = discount_back(d, before), to = discount_back(d, after);
+		Trib__V1__DiscountBack *back;
+
+		if (from == to)
+			continue;
+		back = arena_alloc(a, sizeof(*back));
+		if (back == NULL)
+			return ERR_FULL;
+		trib__v1__discount_back__init(back);
+		back->rule = d->rule;
+		back->amount = to - from;
+		back->by_hq = sold_by_hq(d, to) - sold_by_hq(d, from);
+		back->has_by_hq = back->by_hq != 0;
+		body->discounts[body->n_discounts++] = back;
+	}
+	return 0;
+}
+
+static int put_sums(const Trib__V1__Sale *sale, const struct sold *before, const struct sold *after,
+		    Trib__V1__Refund *body)
+{
+	int64_t from = 0, to = 0, earned, kept;
+
+	if (pricing_points_kept(before->lines, before->n, &earned) < 0 ||
+	    pricing_points_kept(after->lines, after->n, &kept) < 0)
+		return ERR_OVERFLOW;
+	for (size_t i = 0; i < after->n; i++) {
+		body->amount += after->lines[i].back - before->lines[i].back;
+		body->rest += after->lines[i].net - after->lines[i].back;
+		from += before->lines[i].back_points;
+		to += after->lines[i].back_points;
+	}
+	body->points_clawed_back = earned - kept;
+	body->has_points_clawed_back = earned != kept;
+	if (from == to)
+		return 0;
+	body->has_points_returned = body->has_paid_by_points = 1;
+	body->points_returned = to - from;
+	body->paid_by_points = mul_div_down(sale->paid_by_points, to, sale->points_used) -
+			       mul_div_down(sale->paid_by_points, from, sale->points_used);
+	return 0;
+}
+
+static Trib__V1__Returned *returned_of(const struct sold *s, struct arena *a)
+{
+	Trib__V1__Returned *x = arena_alloc(a, sizeof(*x));
+
+	if (x == NULL)
+		return NULL;
+	trib__v1__returned__init(x);
+	x->qty_milli = arena_alloc(a, s->n * sizeof(*x->qty_milli));
+	x->amounts = arena_alloc(a, s->n * sizeof(*x->amounts));
+	if (x->qty_milli == NULL || x->amounts == NULL)
+		return NULL;
+	x->n_qty_milli = x->n_amounts = s->n;
+	for (size_t i = 0; i < s->n; i++) {
+		x->qty_milli[i] = s->lines[i].back_qty;
+		x->amounts[i] = s->lines[i].back;
+	}
+	return x;
+}
+
+static int put_returned(const struct receipt *of, const struct sold *before,
+			const struct sold *after, struct arena *a, Trib__V1__Refund *body)
+{
+	if (!sold_has_lines(of->entry->sale))
+		return 0;
+	if (of->refunded > 0 || of->returned != NULL) {
+		body->returned_before = returned_of(before, a);
+		if (body->returned_before == NULL)
+			return ERR_FULL;
+	}
+	body->returned = returned_of(after, a);
+	return body->returned != NULL ? 0 : ERR_FULL;
+}
+
+enum code refund_lines(const struct receipt *of, const struct refund_command *cmd, struct arena *a,
+		       Trib__V1__Refund *body, struct till_facts *facts)
+{
+	const Trib__V1__Sale *sale = of->entry->sale;
+	struct sold before, after;
+	enum code c;
+
+	sold_init(&before, sale);
+	sold_resume(&before, of);
+	after = before;
+	c = take(of, cmd, &after, facts);
+	if (c != CODE_OK)
+		return c;
+	if (put_sums(sale, &before, &after, body) < 0 ||
+	    put_discounts(sale, &before, &after, a, body) < 0 ||
+	    put_returned(of, &before, &after, a, body) < 0)
+		return CODE_INTERNAL;
+	return CODE_OK;
+}

@@ -1,0 +1,333 @@
+/* Decides and quotes sales (till.h); called by trib-store's core. */
+#include "common/core/till/till.h"
+
+#include <string.h>
+
+#include "common/core/ledger/draft.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/ledger/lots.h"
+#include "common/core/ledger/sold.h"
+#include "common/core/money.h"
+#include "common/core/till/sale_price.h"
+
+/* How a receipt is paid. */
+struct payment {
+	int64_t stored_value, others;
+	int64_t rest; /* what the tender with TENDER_REST pays; it is in the sums above */
+};
+
+static bool are_lines_valid(const struct sale_command *cmd)
+{
+	int64_t sum = 0; /* at most SALE_MAX_LINES times AMOUNT_MAX, which fits */
+
+	if (cmd->n_lines > SALE_MAX_LINES)
+		return false;
+	for (size_t i = 0; i < cmd->n_lines; i++) {
+		const struct sale_line *l = &cmd->lines[i];
+
+		if (l->sku == NULL || !money_is_amount(l->amount, 0) ||
+		    !money_is_amount(l->qty_milli, 1))
+			return false;
+		sum += l->amount;
+	}
+	return cmd->n_lines == 0 || sum == cmd->amount;
+}
+
+/* The command's tenders. Without any, stored value pays all. */
+static const struct tender *tenders_of(const struct sale_command *cmd, size_t *ret_n)
+{
+	static const struct tender all = { .type = TENDER_STORED_VALUE, .amount = TENDER_REST };
+
+	*ret_n = cmd->n_tenders > 0 ? cmd->n_tenders : 1;
+	return cmd->n_tenders > 0 ? cmd->tenders : &all;
+}
+
+/* Check the tenders, and add them up into *ret. */
+static bool add_tenders(const struct sale_command *cmd, int64_t payable, struct payment *ret)
+{
+	struct payment p = { 0 };
+	int64_t *takes_rest = NULL;
+	size_t n, n_stored = 0;
+	const struct tender *list = tenders_of(cmd, &n);
+
+	if (n > SALE_MAX_TENDERS)
+		return false;
+	for (size_t i = 0; i < n; i++) {
+		enum tender_kind kind = tender_parse(list[i].type);
+		int64_t *sum = kind == TENDER_KIND_STORED_VALUE ? &p.stored_value : &p.others;
+
+		n_stored += kind == TENDER_KIND_STORED_VALUE;
+		if (kind == TENDER_NONE || n_stored > 1)
+			return false;
+		if (list[i].amount == TENDER_REST && takes_rest == NULL)
+			takes_rest = sum;
+		else if (money_is_amount(list[i].amount, n > 1 ? 1 : 0))
+			*sum += list[i].amount;
+		else
+			return false;
+	}
+	if (takes_rest != NULL && p.stored_value + p.others < payable) {
+		p.rest = payable - p.stored_value - p.others;
+		*takes_rest += p.rest;
+	}
+	*ret = p;
+	return true;
+}
+
+bool sale_may_want_less(const struct till_context *t, const struct sale_command *cmd)
+{
+	return t->book != NULL && cmd->n_tenders == 0 &&
+	       (cmd->n_lines > 0 || cmd->prices_amount || cmd->use_points > 0);
+}
+
+int64_t sale_value_wanted(const struct sale_command *cmd)
+{
+	struct payment p;
+
+	return money_is_amount(cmd->amount, 1) && add_tenders(cmd, cmd->amount, &p) ?
+		       p.stored_value :
+		       0;
+}
+
+static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__Sale *body)
+{
+	body->lines = arena_alloc(a, cmd->n_lines * sizeof(Trib__V1__SaleLine *));
+	if (body->lines == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < cmd->n_lines; i++) {
+		const struct sale_line *from = &cmd->lines[i];
+		Trib__V1__SaleLine *l = arena_alloc(a, sizeof(*l));
+
+		if (l == NULL)
+			return ERR_FULL;
+		trib__v1__sale_line__init(l);
+		l->sku = arena_strdup(a, from->sku);
+		if (from->category != NULL)
+			l->category = arena_strdup(a, from->category);
+		if (l->sku == NULL || (from->category != NULL && l->category == NULL))
+			return ERR_FULL;
+		l->qty_milli = from->qty_milli;
+		l->amount = from->amount;
+		l->min_price = from->min_price;
+		l->has_min_price = from->min_price != 0;
+		body->lines[body->n_lines++] = l;
+	}
+	return 0;
+}
+
+static int copy_tenders(const struct sale_command *cmd, struct arena *a, Trib__V1__Sale *body)
+{
+	const struct tender *from = tenders_of(cmd, &body->n_tenders);
+
+	body->tenders = arena_alloc(a, body->n_tenders * sizeof(Trib__V1__Tender *));
+	if (body->tenders == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < body->n_tenders; i++) {
+		body->tenders[i] =
+			draft_tender(a, from[i].type, from[i].amount, from[i].payment_ref);
+		if (body->tenders[i] == NULL)
+			return ERR_FULL;
+	}
+	return 0;
+}
+
+/* A body that has the inputs of its price; NULL: the arena is full. */
+static Trib__V1__Sale *make_body(const struct till_context *t, const struct account *acc,
+				 const struct sale_command *cmd, struct arena *a)
+{
+	Trib__V1__Sale *body = arena_alloc(a, sizeof(*body));
+	struct draft_customer c;
+
+	if (body == NULL || draft_customer(t, acc, a, &c) < 0)
+		return NULL;
+	trib__v1__sale__init(body);
+	body->list_amount = cmd->amount;
+	body->account_type = c.account_type;
+	body->tier = c.tier;
+	body->has_is_birthday = body->is_birthday = c.is_birthday;
+	body->has_is_first_purchase = body->is_first_purchase = c.is_first_purchase;
+	body->has_is_amount_priced = body->is_amount_priced = cmd->prices_amount &&
+							      cmd->n_lines == 0;
+	body->n_coupons = cmd->n_coupons;
+	body->coupons = (char **)(uintptr_t)cmd->coupons;
+	body->staff = (char *)(uintptr_t)cmd->staff;
+	return add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
+}
+
+static int add_taken(const struct lot_taken *taken, size_t n, struct draft *d)
+{
+	for (size_t i = 0; i < n; i++) {
+		Trib__V1__LotTerms *terms = draft_terms(d, taken[i].slice);
+		int r;
+
+		if (terms == NULL)
+			return ERR_FULL;
+		r = draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, taken[i].slice->lot,
+			      -taken[i].principal, -taken[i].bonus, terms);
+		if (r < 0)
+			return r;
+	}
+	return 0;
+}
+
+static enum code refuse(struct till_facts *facts, enum code code, const char *param,
+			const char *detail)
+{
+	facts->param = param;
+	facts->detail = detail;
+	return code;
+}
+
+/* A sale while it is decided. */
+struct selling {
+	Trib__V1__Sale *body; /* NULL until it has a price, and tenders that pay it */
+	struct payment payment;
+	struct price_note *notes; /* or NULL */
+};
+
+/* Price the sale, and see whether the tenders pay it. What the account holds is not looked at. */
+static enum code price(const struct till_context *t, const struct account *acc,
+		       const struct sale_command *cmd, struct arena *a, struct selling *s,
+		       struct till_facts *facts)
+{
+	struct payment *p = &s->payment;
+	Trib__V1__Sale *body;
+	int r;
+
+	if (!money_is_amount(cmd->amount, 1) || !are_lines_valid(cmd) || cmd->use_points < 0 ||
+	    cmd->n_coupons > SALE_MAX_COUPONS || !add_tenders(cmd, cmd->amount, p))
+		return CODE_BAD_VALUE;
+	if (cmd->use_points > 0 && (t->book == NULL || !rule_book_takes_points(t->book)))
+		return refuse(facts, CODE_NO_RULE, NULL,
+			      "points cannot pay for a sale: remove use_points");
+	body = make_body(t, acc, cmd, a);
+	if (body == NULL)
+		return CODE_INTERNAL;
+	r = sale_price(t, cmd->use_points, s->notes, a, body);
+	if (r == ERR_FULL && t->book != NULL)
+		return refuse(facts, CODE_BAD_VALUE, "lines",
+			      "the sale has too many discounts for one entry: split it");
+	if (r < 0 || !add_tenders(cmd, body->payable, p))
+		return r == ERR_INVALID ? CODE_BAD_VALUE : CODE_INTERNAL;
+	for (size_t i = 0; i < body->n_tenders; i++) {
+		if (body->tenders[i]->amount == TENDER_REST)
+			body->tenders[i]->amount = p->rest;
+	}
+	facts->priced = body;
+	facts->payable = body->payable;
+	facts->points_wanted = body->points_used;
+	if (p->stored_value + p->others == body->payable)
+		s->body = body;
+	if (cmd->has_expected_payable && cmd->expected_payable != body->payable)
+		return CODE_PAYABLE_CHANGED;
+	if (s->body != NULL)
+		return CODE_OK;
+	facts->tendered = p->stored_value + p->others;
+	return refuse(facts, CODE_BAD_VALUE, facts->tendered > 0 ? "tenders" : "tenders[0].amount",
+		      "the tenders must add up to the payable");
+}
+
+/* The card pays `lacking` fen less than it should. The receipt is then what was paid. */
+static int make_partial(Trib__V1__Sale *body, int64_t lacking)
+{
+	int r;
+
+	for (size_t i = 0; i < body->n_tenders; i++) {
+		if (tender_parse(body->tenders[i]->type) == TENDER_KIND_STORED_VALUE)
+			body->tenders[i]->amount -= lacking;
+	}
+	body->payable -= lacking;
+	r = sold_points(body, &body->points_earned);
+	body->has_points_earned = body->points_earned != 0;
+	return r;
+}
+
+/* A lot may stand only once in an entry, so the effects are the difference of earned and used. */
+static int add_points(const struct till_context *t, const struct account *acc,
+		      const Trib__V1__Sale *body, struct draft *d)
+{
+	int64_t gain = body->points_earned - body->points_used, rest;
+
+	return gain >= 0 ? draft_gain_points(d, acc, gain) :
+			   draft_take_points(d, acc, t->today, -gain, POINTS_SOONEST_FIRST, &rest);
+}
+
+/* Take what the priced sale costs from the account, and make the entry. */
+static enum code pay(const struct till_context *t, const struct account *acc, bool allow_partial,
+		     const struct selling *s, struct arena *a, Trib__V1__Entry *ret_entry,
+		     struct till_facts *facts)
+{
+	struct lot_taken *taken = arena_alloc(a, acc->n_slices * sizeof(*taken));
+	int64_t wanted = s->payment.stored_value, sum;
+	Trib__V1__Entry e = *ret_entry;
+	struct draft d;
+	size_t n;
+
+	if (acc->status != ACCOUNT_ACTIVE)
+		return CODE_CARD_BLOCKED;
+	if (facts->points_wanted > facts->points_held) {
+		facts->need = draft_need_points(facts, false);
+		return CODE_POINTS_SHORT;
+	}
+	if (taken == NULL || draft_init(&d, a, (size_t)acc->n_slices + 1) < 0)
+		return CODE_INTERNAL;
+	sum = lots_take(acc, t->today, rules_account_type(t->rules, acc->type)->consumption, wanted,
+			taken, &n);
+	if (sum < wanted && allow_partial && !sale_may_be_partial(t, s->body)) {
+		allow_partial = false;
+		facts->detail = "the price depends on how the rest is paid: name all tenders";
+	}
+	facts->need = (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+					  .amount = wanted - sum,
+					  .takes_less = allow_partial };
+	if (sum < wanted && !(allow_partial && sum > 0))
+		return facts->total >= wanted ? CODE_INSUFFICIENT_HERE : draft_shortage(t, acc);
+	if (n > SALE_MAX_LOTS)
+		return refuse(facts, CODE_BAD_VALUE, "amount",
+			      "the sale would use more than 512 separate lots: split it");
+	e.body_case = TRIB__V1__ENTRY__BODY_SALE;
+	e.sale = s->body;
+	if ((sum < wanted && make_partial(e.sale, wanted - sum) < 0) ||
+	    add_taken(taken, n, &d) < 0 || add_points(t, acc, e.sale, &d) < 0 ||
+	    draft_finish(&d, t, acc, &e) < 0)
+		return CODE_INTERNAL;
+	*ret_entry = e;
+	return CODE_OK;
+}
+
+static enum code decide(const struct till_context *t, const struct account *acc,
+			const struct sale_command *cmd, struct selling *s, struct arena *a,
+			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
+{
+	enum code c;
+
+	*ret_facts = draft_facts(acc, t->today);
+	c = price(t, acc, cmd, a, s, ret_facts);
+	return c != CODE_OK ? c : pay(t, acc, cmd->allow_partial, s, a, ret_entry, ret_facts);
+}
+
+enum code sale_decide(const struct till_context *t, const struct account *acc,
+		      const struct sale_command *cmd, struct arena *a, Trib__V1__Entry *ret_entry,
+		      struct till_facts *ret_facts)
+{
+	struct selling s = { 0 };
+
+	return decide(t, acc, cmd, &s, a, ret_entry, ret_facts);
+}
+
+enum code sale_quote(const struct till_context *t, const struct account *acc,
+		     const struct sale_command *cmd, struct arena *a, Trib__V1__Sale **ret_sale,
+		     struct till_facts *ret_facts)
+{
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	struct selling s = { 0 };
+	enum code c;
+
+	if (t->book != NULL)
+		s.notes = arena_alloc(a, rule_book_count(t->book) * sizeof(*s.notes));
+	c = decide(t, acc, cmd, &s, a, &e, ret_facts);
+	ret_facts->notes = s.notes;
+	ret_facts->book = t->book;
+	*ret_sale = c != CODE_INTERNAL ? s.body : NULL;
+	return c;
+}

@@ -1,0 +1,249 @@
+/* Decides the result of a till's command: a top-up, a sale, a refund, a redemption or a reversal.
+ *
+ * Each decision takes the command, the account and the rules. It returns an entry's body and
+ * effects, or a refusal. The store and HQ then fold the same entry, so both arrive at the same
+ * balance.
+ *
+ *   command ──> *_decide ──> entry (body, effects) ──> account_fold ──> journal
+ *                  │
+ *                  └──> enum code + facts (nothing changes)
+ *
+ * Invariants
+ *   T1  A decision never changes the account. Only account_fold() of the resulting entry does.
+ *   T2  account_fold() accepts the entry for the account on which the decision was made.
+ *   T3  The payable equals the sum of the tenders. The stored-value tender equals the sum of the
+ *       slices taken.
+ *   T4  The refunds of a receipt add up to at most the receipt's amount (design invariant 12).
+ *   T5  Several partial refunds of a receipt give exactly the same result as one refund of their
+ *       sum.
+ */
+#ifndef TRIB_CORE_TILL_H
+#define TRIB_CORE_TILL_H
+
+#include "common/core/arena.h"
+#include "common/core/code.h"
+#include "common/core/ledger/account.h"
+#include "common/core/ledger/lot_records.h"
+#include "common/core/pricing/pricing.h"
+#include "common/core/till/rules.h"
+
+#define TENDER_STORED_VALUE "stored_value"
+#define SALE_MAX_LINES 500
+#define SALE_MAX_TENDERS 16
+#define SALE_MAX_COUPONS PRICING_MAX_COUPONS
+#define SALE_MAX_DISCOUNTS 500 /* rules that take something off */
+#define SALE_MAX_DISCOUNT_PARTS 4096 /* pairs of such a rule and a line */
+#define TENDER_REST INT64_MIN /* as the amount of one tender: it pays what the others leave */
+/* Lots that one sale may take. So a refund of it, and the reversal of that refund, fit an entry. */
+#define SALE_MAX_LOTS 512
+
+/* Where and when an operation happens, and by which rules. */
+struct till_context {
+	int32_t node;
+	uint32_t incarnation;
+	uint64_t seq; /* of the entry to come; a top-up's lot is named after it */
+	int64_t wall_ms;
+	int32_t today; /* the store's calendar day, days since 1970-01-01; for expiry */
+	int32_t business_day;
+	int32_t utc_offset_min; /* of the store's wall clock */
+	const char *store; /* its code, and the region that it is in */
+	int32_t region;
+	const Trib__V1__RuleSet *rules;
+	/* The same set, compiled for pricing. NULL: it is a plain set, which has no prices,
+	 * promotions or conditions; `rules` then says all. */
+	const struct rule_book *book;
+	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
+	bool is_total_known; /* HQ has just reported the account's total */
+};
+
+struct tender {
+	const char *type;
+	int64_t amount;
+	const char *payment_ref; /* or NULL */
+};
+
+struct sale_line {
+	const char *sku;
+	const char *category; /* or NULL */
+	int64_t qty_milli;
+	int64_t amount;
+	int64_t min_price; /* of one piece */
+};
+
+struct top_up_command {
+	int64_t paid;
+	const char *tender;
+	const char *payment_ref; /* or NULL */
+	bool without_gift; /* the rules give nothing */
+	const char *reason; /* or NULL */
+};
+
+struct sale_command {
+	int64_t amount; /* list amount; with lines it is their sum */
+	size_t n_lines;
+	const struct sale_line *lines;
+	size_t n_tenders; /* 0: all stored value */
+	const struct tender *tenders;
+	size_t n_coupons;
+	const char *const *coupons;
+	bool prices_amount; /* rules price an amount without lines, too */
+	int64_t use_points; /* at most */
+	bool allow_partial;
+	bool has_expected_payable;
+	int64_t expected_payable;
+	const char *staff; /* who sold; or NULL */
+};
+
+struct redemption_command {
+	int64_t points;
+	const char *item;
+};
+
+/* The receipt to refund: the entry of the sale or top-up, and what was refunded of it so far. */
+struct receipt {
+	const Trib__V1__Entry *entry; /* body: sale or top-up */
+	int64_t refunded; /* sum over all tenders, fen */
+	const Trib__V1__Returned *returned; /* as its last refund left it; or NULL */
+	/* What became of the sale's lots, or of the top-up's, as far as this node knows. */
+	size_t n_lots;
+	const struct lot_record *lots;
+};
+
+struct refund_line {
+	uint32_t line; /* of the sale, from 0 */
+	int64_t qty_milli;
+};
+
+struct refund_command {
+	bool has_amount;
+	int64_t amount; /* without it and without lines, all that is left is refunded */
+	size_t n_lines;
+	const struct refund_line *lines;
+	const char *reason; /* or NULL */
+	bool is_by_merchant; /* the merchant is the cause, not the customer's wish */
+	bool to_card; /* of a sale: no other tender gets money back (refund_to_card.h) */
+	/* The refund cancels the order. Of a sale: points that the member lacks become a debt,
+	 * whatever the account type's policy is. Of a top-up: refused if any of it was spent. */
+	bool is_cancel;
+};
+
+/* What the operation lacks at this node, and other nodes may hold. While HQ is reachable, the agent
+ * asks HQ for it before it accepts or refuses the operation. */
+struct till_need {
+	int32_t unit; /* Trib__V1__Unit */
+	int64_t amount; /* 0: nothing, or with a lot only what became of the account's lots */
+	int64_t lot; /* only from this one; 0: any */
+	bool takes_less; /* the operation can also be done with less */
+};
+
+/* What top-ups may bring onto an account, in fen (top_up_limits.h). */
+struct top_up_limits {
+	int64_t top_up_max; /* one top-up */
+	int64_t balance_max; /* the money paid that the account then has */
+};
+
+/* Facts that go with a refusal; 0 where they do not apply. */
+struct till_facts {
+	struct till_need need; /* also with CODE_OK, if more value here would change the entry */
+	int64_t total; /* value of the whole account, as last known */
+	int64_t available_here;
+	int64_t payable;
+	int64_t rest; /* what can still be refunded of a receipt */
+	int64_t points_held; /* here, and not expired */
+	int64_t points_wanted; /* by a redemption, or to be taken back by a refund */
+	const Trib__V1__Sale *priced; /* the sale as the rules price it; in the arena */
+	const struct price_note *notes; /* of a quote: one for each rule of `book`, or NULL */
+	const struct rule_book *book;
+	int64_t tendered; /* sum of the tenders, if it is not the payable */
+	struct top_up_limits limits; /* that a top-up would exceed */
+	int64_t principal; /* then: paid money of the whole account, as last known */
+	bool is_old_news; /* then: HQ may know that the top-up is within the limits */
+	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
+	const char *param, *detail; /* if there is more to say than the code; static, or NULL */
+};
+
+/* Each function below whose name ends in _decide decides one verb:
+ *
+ * On CODE_OK it fills in the entry's body, effects, account, points_owed and rules_version. The
+ * caller sets node, seq, times, order and down position. The memory is in the arena `a`, which must
+ * outlive the entry. On a refusal *ret_entry is untouched. *ret_facts is filled either way, with
+ * the state before the operation. After a partial sale, facts.payable less the receipt's payable is
+ * still to be paid. CODE_INTERNAL: the arena is full, a bound is reached, or the receipt belongs to
+ * another account. All inputs are borrowed;
+ * the entry may point into the command, the receipt and the rule set.
+ *
+ * Slice effects are in the order in which slices are taken (sale) or refilled (refund), value
+ * before points. Effects of value always have their lot's terms: a refund, perhaps in another
+ * store, needs them when the slice is gone.
+ *
+ * Top-up: every rule for the account's type gives, and the entry records what. The lot expires when
+ * the last of the rules that gave says so; if none gave, never. Refused are top-ups of a closed
+ * account, and those above its limits (CODE_LIMIT_EXCEEDED, top_up_limits.h). */
+enum code top_up_decide(const struct till_context *t, const struct account *acc,
+			const struct top_up_command *cmd, struct arena *a,
+			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
+
+/* The stored value that the sale would take at its shelf prices; 0 if the command is invalid. */
+int64_t sale_value_wanted(const struct sale_command *cmd);
+
+/* True if rules may let the sale take less than that, depending on who buys. */
+bool sale_may_want_less(const struct till_context *t, const struct sale_command *cmd);
+
+/* Sale: takes stored value for the stored-value tender, or for everything if there are no tenders.
+ * The rules say what is payable (sale_price.h). Points that pay must be held here, else
+ * CODE_POINTS_SHORT; CODE_NO_RULE if the set lets no points pay. Only an active account may buy. */
+enum code sale_decide(const struct till_context *t, const struct account *acc,
+		      const struct sale_command *cmd, struct arena *a, Trib__V1__Entry *ret_entry,
+		      struct till_facts *ret_facts);
+
+/* Refund of a sale: first the other tenders get their money back, in receipt order
+ * (Refund.paid_out), then stored value (Refund.back). In Refund.back, expired_bonus is not part of
+ * bonus: it came back and expired at once. of->refunded must be the sum of all refunds so far:
+ * where this one begins depends only on it. */
+enum code refund_decide(const struct till_context *t, const struct account *acc,
+			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
+			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
+
+/* Price a sale without doing it. Returns the code and facts that sale_decide would. With CODE_OK,
+ * *ret_sale is the body that the sale would have. With a refusal, it is the body as if there were
+ * enough stored value and the payable were the expected one. It is NULL if the command can't be
+ * priced: after CODE_NO_RULE and CODE_INTERNAL, after CODE_BAD_VALUE (except for too many lots),
+ * and after CODE_PAYABLE_CHANGED if the tenders do not add up to the payable. */
+enum code sale_quote(const struct till_context *t, const struct account *acc,
+		     const struct sale_command *cmd, struct arena *a, Trib__V1__Sale **ret_sale,
+		     struct till_facts *ret_facts);
+
+/* Refund of a top-up of this node. It takes all that this node holds of the top-up's lot, even
+ * if the lot is expired, and closes the lot. What is paid out, to the top-up's tender, follows from
+ * what was used of the lot: see lot_due(). It may be 0. Value that other nodes hold counts as used
+ * until it is here. All points that the top-up gave are taken back, by the account type's policy.
+ *
+ * A closed lot can be refunded again, if value of it has come here since, or if a refund of a sale
+ * put principal into its credit lot.
+ *
+ * facts->rest is what would be paid out now. An amount in the command must be exactly that: less is
+ * CODE_BAD_VALUE, more is CODE_REFUND_EXCEEDS_SALE, and so is any refund if nothing of the lot is
+ * here. With is_cancel, nothing of the lot may be used; else CODE_INSUFFICIENT_BALANCE, or
+ * CODE_INSUFFICIENT_HERE if more may be elsewhere. */
+enum code top_up_refund_decide(const struct till_context *t, const struct account *acc,
+			       const struct receipt *of, const struct refund_command *cmd,
+			       struct arena *a, Trib__V1__Entry *ret_entry,
+			       struct till_facts *ret_facts);
+
+/* Redemption of points for an item. It takes the points that expire first. CODE_POINTS_SHORT. Only
+ * an active account may redeem. */
+enum code redemption_decide(const struct till_context *t, const struct account *acc,
+			    const struct redemption_command *cmd, struct arena *a,
+			    Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
+
+/* Undo the entry `of`: a refund of a sale or of a top-up, or a redemption. The caller must ensure
+ * that a refund is the last one of its receipt. This node must still hold all value that the entry
+ * put back, else CODE_INSUFFICIENT_BALANCE, or CODE_INSUFFICIENT_HERE if more may be elsewhere.
+ * Bonus that expired when it came back stays expired, since nobody holds it. Points that the entry
+ * took first pay what the member owes, and then go back to their lots. *ret_entry borrows the body
+ * of `of`, which must outlive it. */
+enum code reversal_decide(const struct till_context *t, const struct account *acc,
+			  const Trib__V1__Entry *of, struct arena *a, Trib__V1__Entry *ret_entry,
+			  struct till_facts *ret_facts);
+
+#endif

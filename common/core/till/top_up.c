@@ -1,0 +1,100 @@
+/* Decides top-ups (till.h); called by trib-store's core. */
+#include "common/core/till/till.h"
+
+#include <string.h>
+
+#include "common/core/ids.h"
+#include "common/core/ledger/draft.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/money.h"
+#include "common/core/till/gifts.h"
+#include "common/core/till/top_up_limits.h"
+
+static int issue_lot(const struct till_context *t, const struct gifts *g, int64_t paid,
+		     struct draft *d)
+{
+	struct slice lot = {
+		.lot = lot_id(t->node, t->incarnation, t->seq),
+		.unit = TRIB__V1__UNIT__UNIT_VALUE,
+		.issuer = t->node,
+		.expires = g->expires,
+		.principal_expires = g->principal_expires,
+		.issued_ms = t->wall_ms,
+		.issued_principal = paid,
+		.issued_bonus = g->bonus,
+		.bearers = g->bearers,
+	};
+	Trib__V1__LotTerms *terms = draft_terms(d, &lot);
+
+	if (terms == NULL)
+		return ERR_FULL;
+	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, lot.lot, paid, g->bonus, terms);
+}
+
+static Trib__V1__TopUp *make_body(const struct top_up_command *cmd, struct arena *a)
+{
+	Trib__V1__TopUp *body = arena_alloc(a, sizeof(*body));
+
+	if (body == NULL)
+		return NULL;
+	trib__v1__top_up__init(body);
+	body->paid = cmd->paid;
+	body->tender = arena_strdup(a, cmd->tender);
+	if (cmd->payment_ref != NULL)
+		body->payment_ref = arena_strdup(a, cmd->payment_ref);
+	if (body->tender == NULL || (cmd->payment_ref != NULL && body->payment_ref == NULL))
+		return NULL;
+	body->has_without_gift = body->without_gift = cmd->without_gift;
+	if (cmd->reason != NULL) {
+		body->reason = arena_strdup(a, cmd->reason);
+		if (body->reason == NULL)
+			return NULL;
+	}
+	return body;
+}
+
+/* Record what rules may ask about the customer: nobody can find it out later. */
+static int put_customer(const struct till_context *t, const struct account *acc, struct arena *a,
+			Trib__V1__TopUp *body)
+{
+	struct draft_customer c;
+	int r = draft_customer(t, acc, a, &c);
+
+	if (r < 0)
+		return r;
+	body->account_type = c.account_type;
+	body->tier = c.tier;
+	body->has_is_birthday = body->is_birthday = c.is_birthday;
+	body->has_is_first_purchase = body->is_first_purchase = c.is_first_purchase;
+	return 0;
+}
+
+enum code top_up_decide(const struct till_context *t, const struct account *acc,
+			const struct top_up_command *cmd, struct arena *a,
+			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
+{
+	enum tender_kind tender = tender_parse(cmd->tender);
+	Trib__V1__Entry e = *ret_entry;
+	struct till_facts facts = draft_facts(acc, t->today);
+	struct draft d;
+	struct gifts g;
+
+	facts.payable = cmd->paid;
+	*ret_facts = facts;
+	if (cmd->paid < 1 || cmd->paid > AMOUNT_MAX || tender == TENDER_NONE ||
+	    tender == TENDER_KIND_STORED_VALUE)
+		return CODE_BAD_VALUE;
+	if (acc->status == ACCOUNT_CLOSED)
+		return CODE_CARD_BLOCKED;
+	if (limits_check(t, acc, cmd->paid, ret_facts) != CODE_OK)
+		return CODE_LIMIT_EXCEEDED;
+	e.body_case = TRIB__V1__ENTRY__BODY_TOP_UP;
+	e.top_up = make_body(cmd, a);
+	if (e.top_up == NULL || put_customer(t, acc, a, e.top_up) < 0 ||
+	    gifts_collect(t, a, e.top_up, &g) < 0 || draft_init(&d, a, 2) < 0 ||
+	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, acc, g.points) < 0 ||
+	    draft_finish(&d, t, acc, &e) < 0)
+		return CODE_INTERNAL;
+	*ret_entry = e;
+	return CODE_OK;
+}

@@ -1,0 +1,23 @@
+/* Limits the amount of a top-up, and the balance that top-ups may create.
+ *
+ * Without a limit, a number that a cashier scans into the amount by mistake would become money.
+ * Only the money paid counts: bonuses may exceed the limits. Refunds onto a card have no limit.
+ */
+#ifndef TRIB_CORE_TOP_UP_LIMITS_H
+#define TRIB_CORE_TOP_UP_LIMITS_H
+
+#include "common/core/till/till.h"
+
+#define LIMIT_WITH_MEMBER 500000 /* of an account type that sets none */
+#define LIMIT_WITHOUT_MEMBER 100000
+
+/* The limits of an account type, for an account with or without a member. */
+struct top_up_limits limits_of(const Trib__V1__AccountType *type, bool has_member);
+
+/* Check a top-up of `paid`. The account is taken as a whole, as far as this node knows. If it is
+ * unknown whether it has a member, we assume that it has one.
+ * CODE_LIMIT_EXCEEDED: facts->limits, facts->principal and facts->is_old_news are filled. */
+enum code limits_check(const struct till_context *t, const struct account *acc, int64_t paid,
+		       struct till_facts *facts);
+
+#endif

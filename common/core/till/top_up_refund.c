@@ -1,0 +1,201 @@
+/* Decides refunds of top-ups (till.h); called by trib-store's core. */
+#include "common/core/till/till.h"
+
+#include "common/core/ids.h"
+#include "common/core/ledger/draft.h"
+#include "common/core/ledger/fold.h"
+#include "common/core/money.h"
+
+/* A top-up's lot, and what its refund does now. */
+struct issue {
+	const Trib__V1__TopUp *top_up;
+	int64_t lot;
+	int64_t bonus, points; /* that the rules gave for the top-up */
+	struct lot_record record;
+	const struct slice *held; /* of the lot, here; or NULL */
+	const struct slice *credit; /* of its credit lot, here; or NULL */
+	bool is_again; /* the lot was closed before */
+	int64_t used; /* of the lot, after this refund */
+	int64_t given; /* for the top-up before this refund */
+	int64_t pays; /* paid out now */
+	int64_t credited; /* the part of it that is taken from the credit lot */
+};
+
+static bool is_receipt_of(const struct receipt *of, const struct till_context *t,
+			  const struct account *acc)
+{
+	const Trib__V1__Entry *e = of->entry;
+
+	return e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && e->node == t->node &&
+	       draft_is_entry_of(e, acc) && of->refunded >= 0 && of->refunded <= e->top_up->paid;
+}
+
+static int64_t value_of(const struct slice *s)
+{
+	return s != NULL ? s->principal + s->bonus : 0;
+}
+
+static struct issue issue_of(const struct account *acc, const struct receipt *of,
+			     const struct refund_command *cmd)
+{
+	const Trib__V1__Entry *e = of->entry;
+	struct issue x = { .top_up = e->top_up, .lot = lot_id(e->node, e->incarnation, e->seq) };
+	const struct lot_record *r = lot_records_find(of->lots, of->n_lots, x.lot);
+	int64_t due, most;
+
+	for (size_t i = 0; i < e->top_up->n_gives; i++) { /* top_up_decide() kept them in bounds */
+		x.bonus += e->top_up->gives[i]->bonus;
+		x.points += e->top_up->gives[i]->points;
+	}
+	if (r != NULL)
+		x.record = *r;
+	x.held = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, x.lot);
+	x.credit = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, lot_credit(x.lot));
+	x.is_again = x.record.refunds > 0;
+	x.used = x.record.gone - x.record.lapsed_gift - value_of(x.held);
+	if (!x.is_again) /* then `gone` is only what came back during a refund that was undone */
+		x.used += e->top_up->paid + x.bonus;
+	if (x.used < 0)
+		x.used = 0;
+	x.given = x.record.given;
+	most = e->top_up->paid - of->refunded; /* T4 */
+	x.credited = value_of(x.credit) < most ? value_of(x.credit) : most;
+	x.pays = x.credited;
+	if (x.held == NULL && (!x.is_again || x.credited == 0))
+		return x;
+	due = lot_due(e->top_up->paid, x.bonus, x.used, cmd->is_by_merchant);
+	most -= x.pays; /* other stores may have given more than we know of */
+	if (due - x.given > most)
+		x.given = due - most;
+	if (due > x.given)
+		x.pays += due - x.given;
+	return x;
+}
+
+/* What other nodes may hold of the lot. All that is not here may be spent as well, but only HQ
+ * knows. */
+static struct till_need missing(const struct issue *x, const struct receipt *of, bool is_cancel)
+{
+	int64_t credit = x->is_again ? x->top_up->paid - of->refunded - value_of(x->credit) : 0;
+
+	return (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+				   .amount = x->used + credit,
+				   .lot = x->lot,
+				   .takes_less = !is_cancel };
+}
+
+static enum code check_amount(const struct till_context *t, const struct refund_command *cmd,
+			      const struct account *acc, const struct issue *x)
+{
+	if (cmd->has_amount && !money_is_amount(cmd->amount, 1))
+		return CODE_BAD_VALUE;
+	if (cmd->is_cancel && (x->is_again || x->used > 0))
+		return draft_shortage(t, acc);
+	if ((x->held == NULL && x->credited == 0) || (cmd->has_amount && cmd->amount > x->pays))
+		return CODE_REFUND_EXCEEDS_SALE;
+	return cmd->has_amount && cmd->amount < x->pays ? CODE_BAD_VALUE : CODE_OK;
+}
+
+static Trib__V1__RefundTopUp *make_body(const struct receipt *of, const struct issue *x,
+					int64_t points, const struct refund_command *cmd,
+					struct arena *a)
+{
+	Trib__V1__RefundTopUp *body = arena_alloc(a, sizeof(*body));
+
+	if (body == NULL)
+		return NULL;
+	trib__v1__refund_top_up__init(body);
+	body->of_incarnation = of->entry->incarnation;
+	body->of_seq = of->entry->seq;
+	body->amount = x->pays;
+	body->bonus = x->held != NULL ? x->held->bonus : 0;
+	body->has_bonus = body->bonus != 0;
+	body->points_clawed_back = points;
+	body->has_points_clawed_back = points != 0;
+	body->rest = x->top_up->paid - of->refunded - x->pays;
+	body->has_cause = body->has_used = body->has_given = 1;
+	body->cause = cmd->is_by_merchant ? TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT :
+					    TRIB__V1__REFUND_CAUSE__REFUND_BY_CUSTOMER;
+	body->used = x->used;
+	body->given = x->given;
+	body->has_is_again = body->is_again = x->is_again;
+	if (!x->is_again) {
+		body->back = -x->record.gone;
+		body->lapsed =
+			x->top_up->paid + x->bonus - x->used - body->back - value_of(x->held);
+	}
+	body->has_lapsed = body->lapsed != 0;
+	body->has_back = body->back != 0;
+	body->has_gift = x->bonus != 0;
+	body->gift = x->bonus;
+	body->paid_out = draft_tender(a, x->top_up->tender, x->pays, x->top_up->payment_ref);
+	if (body->paid_out == NULL)
+		return NULL;
+	if (cmd->reason != NULL) {
+		body->reason = arena_strdup(a, cmd->reason);
+		if (body->reason == NULL)
+			return NULL;
+	}
+	return body;
+}
+
+static int take_slice(const struct slice *held, int64_t principal, struct draft *d)
+{
+	Trib__V1__LotTerms *terms;
+
+	if (held == NULL || principal + held->bonus == 0)
+		return 0;
+	terms = draft_terms(d, held);
+	if (terms == NULL)
+		return ERR_FULL;
+	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, held->lot, -principal, -held->bonus, terms);
+}
+
+enum code top_up_refund_decide(const struct till_context *t, const struct account *acc,
+			       const struct receipt *of, const struct refund_command *cmd,
+			       struct arena *a, Trib__V1__Entry *ret_entry,
+			       struct till_facts *ret_facts)
+{
+	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
+	Trib__V1__Entry e = *ret_entry;
+	struct till_facts facts = { 0 };
+	struct issue x;
+	struct draft d;
+	bool is_refusing;
+	enum code c;
+
+	*ret_facts = facts;
+	if (!is_receipt_of(of, t, acc))
+		return CODE_INTERNAL;
+	x = issue_of(acc, of, cmd);
+	facts = draft_facts(acc, t->today);
+	facts.payable = x.top_up->paid;
+	facts.rest = x.pays;
+	facts.need = missing(&x, of, cmd->is_cancel);
+	c = check_amount(t, cmd, acc, &x);
+	if (c == CODE_BAD_VALUE) {
+		facts.param = "amount";
+		facts.detail = "a top-up can be refunded only as a whole: remove amount";
+	}
+	if (c == CODE_OK && !x.is_again)
+		facts.points_wanted = x.points;
+	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE;
+	if (c == CODE_OK && facts.need.amount == 0)
+		facts.need = draft_need_points(&facts, !is_refusing);
+	*ret_facts = facts;
+	if (c != CODE_OK)
+		return c;
+	if (is_refusing && facts.points_wanted > facts.points_held)
+		return CODE_POINTS_SHORT;
+
+	e.body_case = TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
+	e.refund_top_up = make_body(of, &x, facts.points_wanted, cmd, a);
+	if (e.refund_top_up == NULL || draft_init(&d, a, 2 + (size_t)acc->n_slices) < 0 ||
+	    take_slice(x.held, x.held != NULL ? x.held->principal : 0, &d) < 0 ||
+	    take_slice(x.credit, x.credited, &d) < 0 ||
+	    draft_claw_points(&d, acc, t->today, facts.points_wanted) < 0 ||
+	    draft_finish(&d, t, acc, &e) < 0)
+		return CODE_INTERNAL;
+	*ret_entry = e;
+	return CODE_OK;
+}
