@@ -1,4 +1,4 @@
-/* Answers for orders of earlier incarnations; called by requests.c and handle_order.c. The first
+/* Answers for orders of earlier incarnations; called by requests.c and handlers/order.c. The first
  * answers were lost with their host, so they are written anew from the entries. */
 #include <string.h>
 

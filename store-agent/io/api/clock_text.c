@@ -1,5 +1,5 @@
 /* Says in words what is wrong with the host's clock, and what to do; called by answer.c and
- * handle_health.c. */
+ * health.c. */
 #include "store-agent/io/api/answer_internal.h"
 
 /* The guide for stores lists the code's own message, so each text begins with it. */

@@ -1,5 +1,5 @@
 /* Asks HQ for accounts that other stores opened, while the till waits. From then on this store
- * knows them. Called by handle_account.c, handle_search.c and requests.c. */
+ * knows them. Called by handlers/account.c, search.c and requests.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
