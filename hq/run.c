@@ -16,7 +16,7 @@
 #include "common/io/log.h"
 #include "common/io/service.h"
 #include "hq/io/api/api.h"
-#include "hq/io/api/daemon_metrics.h"
+#include "hq/io/api/admin/daemon_metrics.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/backup.h"

@@ -1,4 +1,4 @@
-/* Counts HQ's own work. api/daemon_metrics.c shows the figures to Prometheus. */
+/* Counts HQ's own work. api/admin/daemon_metrics.c shows the figures to Prometheus. */
 #ifndef TRIB_HQ_COUNTERS_H
 #define TRIB_HQ_COUNTERS_H
 

@@ -110,7 +110,7 @@ struct examination;
 /* Check the database; done runs once, from the loop, with all findings added. */
 void api_examine_books(struct examination *e, void (*done)(struct examination *e));
 
-/* api_doctor_backup.c: add the finding about the backups; and whether that is a problem. */
+/* doctor_backup.c: add the finding about the backups; and whether that is a problem. */
 void api_examine_backup(json_t *findings);
 bool api_is_backup_failing(void);
 

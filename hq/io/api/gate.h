@@ -53,7 +53,7 @@ void action_log_end(const struct http_request *req, int status, const char *answ
 /* Log a request that changes nothing in the books, and is answered with this status now. */
 void action_log_note(struct http_request *req, const char *who, int status);
 
-/* ---- api_proposals.c ---- */
+/* ---- admin/proposals.c ---- */
 
 struct proposal_kind;
 
@@ -61,7 +61,7 @@ struct proposal_kind;
 void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
 			 const char *subject, json_t *terms, const char *reason);
 
-/* ---- api_permits.c ---- */
+/* ---- permits.c ---- */
 
 /* Go on if the caller needs no approval, or has it. Otherwise as api_propose_instead(). */
 typedef void api_permitted(struct http_request *req, const char *store, const char *reason);

@@ -1,0 +1,301 @@
+/* GET /v1/doctor: headquarters examines itself: its disk, its database (doctor_books.c), then
+ * what it knows in memory. ctl/doctor/doctor_texts_*.c explain the findings. Called by gate.c. */
+#include "common/io/doctor/doctor.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/doctor/daemons.h"
+#include "common/io/doctor/doctor_clocks.h"
+#include "common/io/doctor/examination.h"
+#include "hq/io/api/routes.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/db_clock.h"
+#include "hq/io/down/down.h"
+#include "hq/io/relays/relays.h"
+#include "hq/io/streams.h"
+
+#define UNDER_WAY_MS 15000 /* a Health waits in the store, then in the relay */
+#define ROLL_OUT_MS (5 * 60 * 1000) /* how long rules may take to reach every linked store */
+#define NAMES_BYTES 200
+
+/* ---- what is known in memory ---- */
+
+static void check_regions(const struct hqd *h, json_t *f)
+{
+	int regions = 0, up = 0;
+
+	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
+		const struct hq_region *r = &h->regions[i];
+
+		if (r->region == 0 || !r->is_enrolled)
+			continue;
+		regions++;
+		up += r->is_up;
+		if (!r->is_up)
+			doctor_add(f, DOCTOR_PROBLEM, "regions",
+				   r->last_seen_ms != 0 ? "region_silent" : "region_never_seen",
+				   "{s:i, s:o}", "region", r->region, "since_at",
+				   api_time(r->last_seen_ms));
+	}
+	if (regions == 0)
+		doctor_add(f, DOCTOR_WARNING, "regions", "regions_none", NULL);
+	else if (up == regions)
+		doctor_add(f, DOCTOR_OK, "regions", "regions_ok", "{s:i}", "regions", regions);
+}
+
+/* Set *ret to the store's clock less ours. The store compares it with its relay's, which is exact; its
+ * Health tells it, too, but was under way for some seconds. If these two differ, the relay's clock was
+ * set since: false, until the next Health. */
+static bool store_clock_off(const struct hqd *h, const struct hq_stream *s, int64_t *ret)
+{
+	const struct hq_region *r = streams_find_region((struct hqd *)(uintptr_t)h, s->region);
+
+	if (s->health_ms == 0 || !s->health.has_clock_offset)
+		return false;
+	*ret = streams_relay_clock_off(r) - s->health.clock_offset_ms;
+	return llabs(streams_clock_ms(s) - hq_wall_ms() - *ret) < UNDER_WAY_MS;
+}
+
+/* Compare our clock with PostgreSQL's, and with those of the linked relays and stores. */
+static void check_clocks(const struct hqd *h, json_t *f)
+{
+	struct doctor_clock *list = calloc(HQ_MAX_REGIONS + h->n_streams + 2, sizeof(*list));
+	char names[HQ_MAX_REGIONS][16];
+	size_t n = 0;
+	int64_t ms;
+
+	if (list == NULL)
+		abort();
+	list[n++] = (struct doctor_clock){ DOCTOR_CLOCK_OF_HQ, "", 0 };
+	if (db_clock_ms(&ms))
+		list[n++] =
+			(struct doctor_clock){ DOCTOR_CLOCK_OF_DATABASE, "", ms - hq_wall_ms() };
+	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
+		const struct hq_region *r = &h->regions[i];
+
+		snprintf(names[i], sizeof(names[i]), "%d", r->region);
+		if (r->region != 0 && r->is_up)
+			list[n++] = (struct doctor_clock){ DOCTOR_CLOCK_OF_RELAY, names[i],
+							   streams_relay_clock_off(r) };
+	}
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+
+		if (s->is_active && s->node != 0 && streams_is_reachable(h, s) &&
+		    store_clock_off(h, s, &ms))
+			list[n++] = (struct doctor_clock){ DOCTOR_CLOCK_OF_STORE, s->code, ms };
+	}
+	doctor_check_clocks(f, list, n, false);
+	free(list);
+}
+
+static void check_stores(const struct hqd *h, json_t *f)
+{
+	struct doctor_store *list = calloc(h->n_streams + 1, sizeof(*list));
+	size_t n = 0;
+
+	if (list == NULL)
+		abort();
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+
+		if (!s->is_active || s->node == 0)
+			continue;
+		list[n++] = (struct doctor_store){
+			.store = s->code,
+			.health = &s->health,
+			.is_online = streams_is_reachable(h, s),
+			.seen_ms = s->last_seen_ms,
+			.unbooked = s->stored_seq > s->up.durable.seq ?
+					    s->stored_seq - s->up.durable.seq :
+					    0,
+		};
+	}
+	doctor_check_stores(f, list, n);
+	free(list);
+}
+
+/* Nodes that share one finding: how many they are, and the first ones' names. */
+struct names {
+	int n;
+	size_t len;
+	char text[NAMES_BYTES];
+};
+
+static void names_add(struct names *to, const char *name)
+{
+	if (to->len + strlen(name) + 3 < sizeof(to->text))
+		to->len += (size_t)snprintf(to->text + to->len, sizeof(to->text) - to->len, "%s%s",
+					    to->n > 0 ? ", " : "", name);
+	to->n++;
+}
+
+static void check_rules(const struct hqd *h, json_t *f)
+{
+	int64_t now_ms = (int64_t)(ev_now(h->loop) * 1000);
+	const struct published_rules *due = rule_sets_due(&h->rule_sets, now_ms);
+	struct names late = { .n = 0 };
+	int64_t since_ms;
+
+	if (due == NULL)
+		return;
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+
+		if (s->is_active && s->node != 0 && streams_is_reachable(h, s) &&
+		    s->rules_version != 0 && s->rules_version < due->version)
+			names_add(&late, s->code);
+	}
+	since_ms = now_ms - due->effective_ms; /* below 0: our clock was ahead at that time */
+	if (since_ms >= 0 && since_ms < ROLL_OUT_MS)
+		late.n = 0;
+	doctor_add(f, late.n > 0 ? DOCTOR_WARNING : DOCTOR_OK, "rules",
+		   late.n > 0 ? "rules_late" : "rules_ok", "{s:I, s:i, s:s}", "rules_version",
+		   (json_int_t)due->version, "stores", late.n, "names", late.text);
+}
+
+/* False for our own version, as in "trib-store 0.1.0" or "trib-relay/0.1.0". */
+static bool is_other_version(const char *software)
+{
+	size_t n = strlen(software), own = strlen(TRIB_VERSION);
+
+	return n > 0 && (n < own || strcmp(software + n - own, TRIB_VERSION) != 0);
+}
+
+static void add_stores(json_t *f, bool is_problem, const char *code, const struct names *stores)
+{
+	if (stores->n > 0)
+		doctor_add(f, is_problem ? DOCTOR_PROBLEM : DOCTOR_WARNING, "stores", code,
+			   "{s:i, s:s}", "stores", stores->n, "names", stores->text);
+}
+
+static void check_set_back(const struct hqd *h, json_t *f)
+{
+	static const char *const codes[] = { NULL, "books_asking", "books_mending",
+					     "books_going_on" };
+	struct names lacking = { .n = 0 }, untold = { .n = 0 }, waiting = { .n = 0 };
+	const struct mend *m = h->mend;
+	json_int_t entries = 0, messages = 0;
+
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+		bool is_lacking = m->lives[i].is_untold && s->asking.down_seq > s->down_end.seq;
+
+		entries += (json_int_t)mend_unbooked(m, i);
+		messages += is_lacking ? (json_int_t)(s->asking.down_seq - s->down_end.seq) : 0;
+		if (is_lacking)
+			names_add(&lacking, s->code);
+		else if (mend_is_silent(m, i))
+			names_add(&untold, s->code);
+		else if (m->lives[i].redo_seq != 0 ||
+			 ingest_stream_at(h->ingest, i)->wait.why != WAIT_NONE ||
+			 (mend_is_set_back(m) && mend_unbooked(m, i) > 0))
+			names_add(&waiting, s->code);
+	}
+	if (m->state != MEND_SURE)
+		doctor_add(f, DOCTOR_PROBLEM, "database", codes[m->state], "{s:I, s:I}", "entries",
+			   entries, "messages", messages);
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_awaited && !streams_may_decide(h))
+			doctor_add(f, DOCTOR_PROBLEM, "regions", "region_awaited", "{s:i}",
+				   "region", r->region);
+	}
+	add_stores(f, true, "store_set_back", &lacking);
+	add_stores(f, mend_is_set_back(m), "store_untold", &untold);
+	add_stores(f, true, "store_waits", &waiting);
+}
+
+static void check_versions(const struct hqd *h, json_t *f)
+{
+	struct names others = { .n = 0 };
+	char name[32];
+
+	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
+		const struct hq_region *r = &h->regions[i];
+
+		snprintf(name, sizeof(name), "relay-%d", r->region);
+		if (r->region != 0 && is_other_version(r->software))
+			names_add(&others, name);
+	}
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+
+		if (s->is_active && s->node != 0 && is_other_version(s->software))
+			names_add(&others, s->code);
+	}
+	doctor_add(f, others.n > 0 ? DOCTOR_WARNING : DOCTOR_OK, "versions",
+		   others.n > 0 ? "versions_differ" : "versions_ok", "{s:s, s:i, s:s}", "version",
+		   TRIB_VERSION, "nodes", others.n, "names", others.text);
+}
+
+/* Find addresses such as 0.0.0.0 in what relays are told: nobody can connect to them. */
+static void check_advertised(const struct hqd *h, json_t *f)
+{
+	const char *const told[] = { h->advertise, h->advertise_enroll };
+	static const char *const keys[] = { "advertise", "advertise_enroll" };
+
+	for (size_t i = 0; i < 2; i++)
+		if (told[i] != NULL &&
+		    (strstr(told[i], "0.0.0.0") != NULL || strstr(told[i], "[::]") != NULL ||
+		     strchr(told[i], '*') != NULL))
+			doctor_add(f, DOCTOR_WARNING, "regions", "advertise_missing", "{s:s, s:s}",
+				   "key", keys[i], "endpoint", told[i]);
+}
+
+static void check_booking(const struct hqd *h, json_t *f)
+{
+	const char *refusal = book_refusal(h->book);
+	struct names stopped = { .n = 0 };
+
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (ingest_stream_at(h->ingest, i)->is_stopped)
+			names_add(&stopped, h->streams[i]->code);
+	}
+	if (refusal != NULL)
+		doctor_add(f, DOCTOR_PROBLEM, "database", "booking_refused", "{s:s}", "detail",
+			   refusal);
+	if (stopped.n > 0)
+		doctor_add(f, DOCTOR_PROBLEM, "stores", "booking_stopped", "{s:i, s:s}", "stores",
+			   stopped.n, "names", stopped.text);
+}
+
+static void finish(struct examination *e)
+{
+	const struct hqd *h = e->daemon;
+
+	if (h->is_ready) {
+		check_booking(h, e->findings);
+		api_examine_backup(e->findings);
+		check_advertised(h, e->findings);
+		check_clocks(h, e->findings);
+		check_regions(h, e->findings);
+		check_stores(h, e->findings);
+		check_set_back(h, e->findings);
+		check_rules(h, e->findings);
+		check_versions(h, e->findings);
+	}
+	examination_end(e, "hq", "");
+}
+
+/* ---- this machine ---- */
+
+static void check(struct examination *e)
+{
+	const struct hqd *h = e->daemon;
+	const char *dir = h->data_dir;
+
+	doctor_check_room(e->findings, dir, daemon_hq.reserve_bytes, daemon_hq.stops);
+	doctor_check_sync(e->findings, dir, &e->sync);
+	if (doctor_check_secrets(e->findings, dir, daemon_hq.secrets))
+		doctor_add(e->findings, DOCTOR_OK, "keys", "keys_ok", "{s:s}", "dir", dir);
+	doctor_add(e->findings, DOCTOR_OK, "keys", "hq_keys_copy", "{s:s}", "dir", dir);
+	api_examine_books(e, finish);
+}
+
+void api_examine(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	(void)m;
+	examination_begin(h->loop, h->data_dir, req, check, h);
+}

@@ -1,0 +1,104 @@
+-- include: hq/io/db/fragments.sql
+-- include: hq/io/people/exceptions.sql
+-- include: hq/io/api/admin/proposals.sql
+
+-- fragment: EXCEPTION
+-- The exception `e` as JSON, without its account. `u` is the first unbooked entry behind it. `behind` is the exception
+-- that must end first.
+jsonb_build_object(
+	'id', e.id,
+	'kind', e.kind,
+	'opened_at', trib.rfc3339(e.opened_at),
+	'store', (SELECT code FROM trib.store s WHERE s.store = e.store),
+	'state', CASE WHEN EXISTS (
+		SELECT
+		FROM trib.proposal p
+		WHERE p.kind = 'exception' AND p.subject = e.id::text AND p.state = 'waiting'
+	) THEN 'proposed' ELSE e.state END,
+	'reason', e.evidence->'reason',
+	'behind', CASE WHEN e.state = 'open' THEN nullif(u.exception, e.id) END
+)
+
+-- name: oldest_exceptions(cursor, state, limit)
+-- columns: id, account, item
+-- A page of the exceptions in a state, or of 'all', oldest first.
+SELECT e.id, e.account, {EXCEPTION}
+FROM trib.exception e
+LEFT JOIN LATERAL trib.first_unbooked(e) u ON true
+WHERE @state IN (e.state, 'all') AND e.id > @cursor::int8
+ORDER BY e.id
+LIMIT @limit::int4;
+
+-- name: newest_exceptions(cursor, state, limit)
+-- The same columns, newest first.
+SELECT e.id, e.account, {EXCEPTION}
+FROM trib.exception e
+LEFT JOIN LATERAL trib.first_unbooked(e) u ON true
+WHERE @state IN (e.state, 'all') AND e.id < @cursor::int8
+ORDER BY e.id DESC
+LIMIT @limit::int4;
+
+-- name: show_exception(id)
+-- columns: entry_exception, entry_store, entry_incarnation, entry_seq, entry_account, entry_reason, entry_bytes, held,
+--   account, item
+-- One exception, with its evidence, the actions that a user may propose, and its proposals.
+SELECT {REPAIR_COLUMNS}, e.account, {EXCEPTION} || jsonb_strip_nulls(jsonb_build_object(
+	'owner', e.owner,
+	'evidence', (
+		SELECT coalesce(jsonb_agg(jsonb_build_object('name', key, 'value', value)), '[]')
+		FROM jsonb_each_text(e.evidence)
+	),
+	'entry', CASE WHEN u.exception = e.id THEN jsonb_build_object(
+		'kind', trib.kind_name(j.kind),
+		'order_no', j.order_no,
+		'business_day', j.business_day
+	) END,
+	'choices', CASE
+		WHEN u.exception = e.id THEN ARRAY['judge_anew', 'write_off'] || ARRAY(
+			SELECT 'discard'
+			FROM trib.incarnation i
+			WHERE i.store = u.store AND i.incarnation = u.incarnation AND i.state = 'revoked'
+		)
+		WHEN e.state = 'open' AND e.kind = 'refund_claimed' THEN ARRAY['refund', 'close']
+		WHEN e.state = 'open' AND u.seq IS NULL THEN ARRAY['close']
+		ELSE '{}'
+	END,
+	'proposals', (
+		SELECT coalesce(jsonb_agg({PROPOSAL} ORDER BY p.id), '[]')
+		FROM trib.proposal p
+		WHERE p.kind = 'exception' AND p.subject = e.id::text OR p.id = e.closed_by
+	)
+))
+{REPAIR_FROM}
+WHERE e.id = @id::int8;
+
+-- name: claim_refund(store, incarnation, seq, reason)
+-- Opens an exception for the refund of a closed store's top-up, and returns its id. A repeated request gets the
+-- exception that it has opened. There is no row if the entry is not a booked top-up of a closed store.
+WITH t AS (
+	SELECT j.*
+	FROM trib.store s, trib.entry_at(s.store, @incarnation::int4, @seq::int8) j
+	WHERE s.code = @store AND s.state = 'closed'
+		AND j.kind = 35 -- top_up
+		AND NOT EXISTS (
+			SELECT
+			FROM trib.quarantine q
+			WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq)
+		)
+), o AS (
+	SELECT e.id
+	FROM trib.exception e
+	JOIN t USING (store)
+	WHERE e.kind = 'refund_claimed' AND e.state = 'open'
+		AND e.evidence @> jsonb_build_object('incarnation', @incarnation, 'seq', @seq)
+), i AS (
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT 'refund_claimed', store, account,
+		jsonb_build_object('incarnation', @incarnation, 'seq', @seq, 'paid', amount, 'reason', @reason::text)
+	FROM t, {DURABLY}
+	WHERE NOT EXISTS (SELECT FROM o)
+	RETURNING id
+)
+SELECT id FROM o
+UNION ALL
+SELECT id FROM i;

@@ -1,0 +1,173 @@
+/* Admin API: takes cards over from the old system, and sends a shop's cards back. Called by api.c. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "common/core/money.h"
+#include "common/io/date.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/cards/cards.h"
+#include "hq/io/cards/import.h"
+#include "hq/io/people/approvals.h"
+#include "common/io/member/member_record.h"
+#include "hq/io/members/member_news.h"
+#include "hq/io/api/cards/imports.sql.h"
+
+static const struct body_text store_text = { 1, STORE_CODE_MAX - 1, BODY_ANY };
+
+struct import_call {
+	struct import_page page; /* first; it borrows from the body */
+	struct hqd *h;
+	struct http_request *req;
+	struct json_body body;
+};
+
+static int32_t read_day(struct body_scope *s, const char *name)
+{
+	const char *text = body_text(s, name, BODY_OPTIONAL,
+				     &(struct body_text){ 1, DATE_TEXT_BYTES - 1, BODY_PRINTABLE });
+	int32_t day = IMPORT_NO_DAY;
+
+	if (text != NULL && date_parse(text, &day) < 0)
+		body_fail(s, name, CODE_BAD_VALUE, "must be a date such as 2027-01-31");
+	return day <= 365 * 1000 ? day : IMPORT_NO_DAY; /* old systems write 9999-12-31 for never */
+}
+
+static void read_row(struct body_scope *s, struct import_row *r)
+{
+	static const struct body_text name = { 1, ACCOUNT_TYPE_MAX - 1, BODY_ANY };
+	struct body_scope member;
+
+	r->card_no = body_text(s, "card_no", BODY_REQUIRED,
+			       &(struct body_text){ 1, CARD_NO_MAX, BODY_PRINTABLE });
+	r->store = body_text(s, "store", BODY_OPTIONAL, &store_text);
+	r->principal = body_int(s, "principal", BODY_OPTIONAL, 0, AMOUNT_MAX / 2, 0);
+	r->bonus = body_int(s, "bonus", BODY_OPTIONAL, 0, AMOUNT_MAX / 2, 0);
+	r->points = body_int(s, "points", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
+	r->bonus_expires = read_day(s, "bonus_expires");
+	r->account_type = body_text(s, "account_type", BODY_OPTIONAL, &name);
+	r->tier = body_text(s, "tier", BODY_OPTIONAL, &name);
+	r->tier_until = read_day(s, "tier_until");
+	r->last_used = read_day(s, "last_used");
+	r->had_password = body_bool(s, "had_password", BODY_OPTIONAL, false);
+	if (body_object(s, "member", BODY_OPTIONAL, &member)) {
+		r->member = member_read(&member);
+		body_end(&member);
+	}
+	body_end(s);
+}
+
+static void destroy(struct import_call *c)
+{
+	for (size_t i = 0; i < c->page.n; i++)
+		json_decref(c->page.rows[i].member);
+	body_finish(&c->body);
+	free(c);
+}
+
+static void on_imported(struct import_page *p, int err, const char *message, json_t *items)
+{
+	struct import_call *c = (struct import_call *)p;
+
+	member_news_send(c->h);
+	if (err == 0)
+		api_reply_items(c->req, items);
+	else if (err == ERR_STATE && p->needs_permit)
+		api_refuse(c->req, HQ_ERROR_IMPORT_NEEDS_APPROVAL);
+	else
+		api_reply_failed(c->req, err, message);
+	destroy(c);
+}
+
+void api_import(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct import_call *c = calloc(1, sizeof(*c));
+	struct body_scope rows, row;
+	struct import_page *p;
+
+	(void)m;
+	if (c == NULL)
+		abort();
+	c->h = h;
+	c->req = req;
+	p = &c->page;
+	p->done = on_imported;
+	p->by = api_who(req);
+	p->needs_permit = api_needs_approval(req);
+	api_open_body(req, &c->body);
+	p->reason = api_body_reason(&c->body);
+	p->store = body_text(&c->body.top, "store", BODY_OPTIONAL, &store_text);
+	p->is_dry_run = body_bool(&c->body.top, "dry_run", BODY_OPTIONAL, false);
+	p->is_again = body_bool(&c->body.top, "again", BODY_OPTIONAL, false);
+	p->n = body_array(&c->body.top, "rows", BODY_REQUIRED, 1, IMPORT_PAGE, &rows);
+	for (size_t i = 0; i < p->n && body_item(&rows, i, &row); i++)
+		read_row(&row, &p->rows[i]);
+	if (!api_check_body(req, &c->body)) {
+		destroy(c);
+	} else if (mend_is_set_back(
+			   h->mend)) { /* a silent region may know that these were taken over */
+		api_put_off(h, req);
+		destroy(c);
+	} else {
+		import_page(h, p);
+	}
+}
+
+/* ---- a shop's cards ---- */
+
+static void on_state(void *req, int err, const PGresult *rows, const char *message)
+{
+	if (api_check_row(req, err, rows, message))
+		api_reply(req, 200, json_loads(pg_text(rows, 0, 0), 0, NULL));
+}
+
+static bool check_store(struct http_request *req, const char *code)
+{
+	if (!store_code_is_valid(code))
+		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
+	return store_code_is_valid(code);
+}
+
+void api_show_import(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	if (check_store(req, m->arg[0]))
+		db_query(api_reader(h, req), show_import_sql, 1, (const char *const[]){ m->arg[0] },
+			 on_state, req);
+}
+
+static void on_sent_back(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	(void)rows;
+	cards_do_due(c->h);
+	if (err == 0)
+		db_query(api_reader(c->h, c->req), show_import_sql, 1,
+			 (const char *const[]){ c->text }, on_state, c->req);
+	else
+		api_reply_failed(c->req, err, message);
+	free(c);
+}
+
+static void send_back(struct http_request *req, const char *store, const char *reason)
+{
+	struct hqd *h = api_caller(req)->h;
+	struct api_call *c = api_call_create(h, req);
+
+	snprintf(c->text, sizeof(c->text), "%.*s", STORE_CODE_MAX, store);
+	db_query(h->decisions, send_back_sql, 3,
+		 (const char *const[]){ c->text, api_who(req), reason }, on_sent_back, c);
+}
+
+void api_send_back(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *reason;
+	struct json_body b;
+
+	(void)h;
+	api_open_body(req, &b);
+	reason = api_body_reason(&b);
+	if (api_check_body(req, &b) && check_store(req, m->arg[0]))
+		api_with_permit(req, &way_back_proposals, m->arg[0], json_object(), reason,
+				send_back);
+	body_finish(&b);
+}

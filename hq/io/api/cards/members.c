@@ -1,0 +1,284 @@
+/* Finds, shows, edits, exports and forgets members; routes.h has the paths. */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "hq/io/api/routes.h"
+#include "hq/io/members/member_news.h"
+#include "hq/io/members/member_rows.h"
+#include "hq/io/streams.h"
+#include "hq/io/api/cards/members.sql.h"
+
+static const char *const fields[] = { "name", "phone", "birthday", "consent" };
+#define N_FIELDS (sizeof(fields) / sizeof(fields[0]))
+
+/* The first two columns of each query here are an account and changes of its member. */
+static json_t *record_at(const struct hqd *h, const PGresult *rows, int row)
+{
+	uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
+
+	(void)!pg_uuid(rows, row, MEMBER_ACCOUNT, id); /* the column has this type */
+	return member_vault_read(h, id, pg_text(rows, row, MEMBER_CHANGES));
+}
+
+/* Books that were set back may have forgotten members again. False: the request has been dealt with. */
+static bool may_read(struct hqd *h, struct http_request *req)
+{
+	if (streams_may_decide(h))
+		return true;
+	api_put_off(h, req);
+	return false;
+}
+
+/* ---- searches ---- */
+
+static json_t *found_json(struct hqd *h, const PGresult *r, int row)
+{
+	json_t *record = record_at(h, r, row),
+	       *masked = pg_null(r, row, BY_PHONE_CHANGES) ? NULL : member_masked(record);
+
+	json_decref(record);
+	return json_pack("{s:o, s:o?, s:s, s:s, s:s}", "account",
+			 api_account(r, row, BY_PHONE_ACCOUNT), "member", masked, "card_no_masked",
+			 pg_text(r, row, BY_PHONE_CARD_NO_MASKED), "status",
+			 pg_text(r, row, BY_PHONE_STATUS), "home_store",
+			 pg_text(r, row, BY_PHONE_HOME_CODE));
+}
+
+static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	api_reply_list(ctx, err, rows, message, found_json);
+}
+
+static void search(struct hqd *h, struct http_request *req, const struct member_search *x)
+{
+	const char *sql = by_phone_sql;
+	char hash[MEMBER_HASH_TEXT_BYTES];
+
+	member_vault_hash(h, x->last4 != NULL ? x->last4 : x->phone, hash);
+	if (x->last4 != NULL)
+		sql = by_last4_sql;
+	if (x->card_no != NULL)
+		sql = by_card_no_sql;
+	db_query(api_reader(h, req), sql, 1,
+		 (const char *const[]){ x->card_no != NULL ? x->card_no : hash }, on_found,
+		 api_call_create(h, req));
+}
+
+void api_search_members(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct member_search x;
+	struct json_body b;
+
+	(void)m;
+	api_open_body(req, &b);
+	member_read_search(&b, &x);
+	if (api_check_body(req, &b) && may_read(h, req))
+		search(h, req, &x);
+	body_finish(&b);
+}
+
+/* ---- one member ---- */
+
+struct member_call {
+	struct hqd *h;
+	struct http_request *req;
+	uint8_t id[ACCOUNT_ID_BYTES];
+	char account[2 * ACCOUNT_ID_BYTES + 1], years[8]; /* parameters */
+	struct book_op op;
+	struct member_rows changes;
+};
+
+/* NULL: the request has been answered. */
+static struct member_call *call_create(struct hqd *h, struct http_request *req,
+				       const struct http_match *m)
+{
+	struct member_call *c = malloc(sizeof(*c));
+
+	if (c == NULL)
+		abort();
+	*c = (struct member_call){ .h = h, .req = req };
+	if (account_parse(m->arg[0], c->id) < 0) {
+		api_reply_error(req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
+		free(c);
+		return NULL;
+	}
+	sodium_bin2hex(c->account, sizeof(c->account), c->id, sizeof(c->id));
+	return c;
+}
+
+static void add_export(const struct member_call *c, const PGresult *r, json_t *answer)
+{
+	json_t *history = json_loads(pg_text(r, 0, EXPORT_HISTORY), 0, NULL);
+
+	for (size_t i = 0; i < json_array_size(history); i++) {
+		json_t *change = json_array_get(history, i);
+
+		json_object_set_new(change, "member",
+				    member_vault_read(c->h, c->id, member_text(change, "member")));
+	}
+	json_object_set_new(answer, "changes", history);
+	json_object_set_new(answer, "balance", json_loads(pg_text(r, 0, EXPORT_BALANCE), 0, NULL));
+	json_object_set_new(answer, "activities",
+			    json_loads(pg_text(r, 0, EXPORT_ACTIVITIES), 0, NULL));
+}
+
+static json_t *accounts_json(const char *hex)
+{
+	char name[ACCOUNT_TEXT_BYTES];
+	uint8_t id[ACCOUNT_ID_BYTES];
+	json_t *list = json_array();
+
+	while (*hex != '\0' &&
+	       sodium_hex2bin(id, sizeof(id), hex, 2 * sizeof(id), NULL, NULL, &hex) == 0) {
+		account_format(id, name);
+		api_items_add(&list, json_string(name));
+	}
+	return list;
+}
+
+/* Only an export has the whole phone number. */
+static json_t *member_json(const struct member_call *c, const PGresult *r)
+{
+	json_t *record = pg_null(r, 0, MEMBER_CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
+	bool is_export = PQnfields(r) > EXPORT_HISTORY;
+	char masked[MEMBER_PHONE_MAX + 1];
+
+	member_phone_mask(member_text(record, "phone"), masked);
+	if (!is_export && masked[0] != '\0' &&
+	    json_object_set_new(record, "phone", json_string(masked)) < 0)
+		abort();
+	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
+			   "member", record, "forgotten",
+			   record == NULL && pg_bool(r, 0, MEMBER_IS_FORGOTTEN), "locked_until",
+			   api_text(r, 0, MEMBER_LOCKED_UNTIL));
+	if (!pg_null(r, 0, MEMBER_MERGED_WITH))
+		json_object_set_new(answer, "merged_with",
+				    accounts_json(pg_text(r, 0, MEMBER_MERGED_WITH)));
+	if (is_export)
+		add_export(c, r, answer);
+	return answer;
+}
+
+static void on_member(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct member_call *c = ctx;
+
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
+	else
+		api_reply(c->req, 200, member_json(c, rows));
+	member_rows_finish(&c->changes);
+	free(c);
+}
+
+static void show(struct member_call *c, const char *sql)
+{
+	if (c != NULL)
+		db_query(api_reader(c->h, c->req), sql, 1, (const char *const[]){ c->account },
+			 on_member, c);
+}
+
+void api_show_member(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	if (may_read(h, req))
+		show(call_create(h, req, m), member_sql);
+}
+
+void api_export_member(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct json_body b;
+
+	api_open_body(req, &b);
+	(void)api_body_reason(&b);
+	if (api_check_body(req, &b) && may_read(h, req))
+		show(call_create(h, req, m), export_sql);
+	body_finish(&b);
+}
+
+/* ---- changes ---- */
+
+static void on_changed(struct book_op *op, int err, const char *message)
+{
+	struct member_call *c = op->ctx;
+
+	member_news_send(c->h);
+	if (err == 0)
+		show(c, member_sql);
+	else
+		on_member(c, err, NULL, message);
+}
+
+static void change(struct member_call *c, struct book_statement s)
+{
+	c->op = (struct book_op){
+		.done = on_changed, .ctx = c, .n_statements = 1, .statements = { s }
+	};
+	book_submit(c->h->book, &c->op);
+}
+
+/* Set the fields that "clear" names to null. */
+static void read_cleared(struct body_scope *top, json_t *record)
+{
+	struct body_scope list;
+	size_t n = body_array(top, "clear", BODY_OPTIONAL, 1, N_FIELDS, &list);
+
+	for (size_t i = 0; i < n; i++) {
+		const char *name = body_item_text(&list, i, &(struct body_text){ 1, 32, BODY_ANY });
+		bool is_field = false;
+
+		for (size_t k = 0; k < N_FIELDS && name != NULL; k++)
+			is_field |= strcmp(name, fields[k]) == 0;
+		if (!is_field || json_object_get(record, name) != NULL)
+			body_fail_item(
+				&list, i, CODE_BAD_VALUE,
+				"must be name, phone, birthday or consent, and not be set as well");
+		else if (json_object_set_new(record, name, json_null()) < 0)
+			abort();
+	}
+}
+
+void api_edit_member(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct member_call *c;
+	struct json_body b;
+	json_t *record;
+
+	api_open_body(req, &b);
+	(void)api_body_reason(&b);
+	record = member_read(&b.top);
+	read_cleared(&b.top, record);
+	if (json_object_size(record) == 0)
+		body_fail(&b.top, "name", CODE_MISSING_FIELD,
+			  "one of name, phone, birthday, consent and clear is required");
+	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
+		member_rows_add(&c->changes, h, c->id, record, 0);
+		change(c, member_rows_statement(&c->changes, MEMBER_EDITED));
+	}
+	json_decref(record);
+	body_finish(&b);
+}
+
+void api_forget_member(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct member_call *c;
+	struct json_body b;
+
+	api_open_body(req, &b);
+	(void)api_body_reason(&b);
+	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
+		snprintf(c->years, sizeof(c->years), "%u",
+			 (uint8_t)config_int(h->config, "hq", "keep_buyers_years"));
+		change(c,
+		       (struct book_statement){
+			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = $1",
+			       .n_params = 2,
+			       .values = { c->account, c->years },
+			       .want_rows = -1 });
+	}
+	body_finish(&b);
+}

@@ -1,0 +1,17 @@
+/* Admin API: what came in today, and what needs the caller. Called by gate.c. */
+#include <stdlib.h>
+
+#include "hq/io/api/api_reports.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/db/sqljson.h"
+#include "hq/io/api/finance/today.sql.h"
+
+void api_show_today(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	char *rights = sqljson_finish(rights_json(api_caller(req)->rights));
+
+	(void)m;
+	db_query(api_reader(h, req), today_sql, 2, (const char *const[]){ api_who(req), rights },
+		 api_reply_written, req);
+	free(rights);
+}

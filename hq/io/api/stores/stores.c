@@ -1,0 +1,287 @@
+/* Admin API: shows stores, and issues codes for their boxes. Called by gate.c. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/encode.h"
+#include "hq/io/api/routes.h"
+#include "hq/io/down/down.h"
+#include "hq/io/down/settings.h"
+#include "hq/io/relays/enrolment.h"
+#include "hq/io/relays/relays.h"
+#include "hq/io/relays/roster.h"
+#include "hq/io/streams.h"
+#include "hq/io/api/stores/stores.sql.h"
+
+#define RELAY_WAIT_S 10.
+#define RELAY_POLL_S 0.1
+
+static int64_t max64(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* One store as JSON: the database's row, updated by what this process has heard since. */
+static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
+{
+	int64_t booked = pg_int(r, row, STORES_BOOKED_SEQ),
+		stored = max64(pg_int(r, row, STORES_STORED_SEQ), booked);
+	int64_t relayed = max64(pg_int(r, row, STORES_RELAYED_SEQ), booked),
+		down = pg_int(r, row, STORES_DOWN_SEQ);
+	int64_t applied = pg_int(r, row, STORES_DOWN_APPLIED),
+		rules = pg_int(r, row, STORES_RULES_VERSION);
+	int64_t seen = api_ago(r, row, STORES_SEEN);
+	const char *state = pg_text(r, row, STORES_STATE),
+		   *software = pg_text(r, row, STORES_SOFTWARE);
+	const struct store_health unheard = { 0 };
+	json_t *o;
+
+	if (s != NULL) {
+		booked = max64(booked, (int64_t)s->up.durable.seq);
+		stored = max64(max64(stored, (int64_t)s->stored_seq), booked);
+		relayed = max64(max64(relayed, (int64_t)s->relayed_seq), booked);
+		down = max64(down, (int64_t)s->down_end.seq);
+		applied = max64(applied, (int64_t)s->down_applied);
+		seen = s->last_seen_ms != 0 ? s->last_seen_ms : seen;
+		if (s->rules_version != 0)
+			rules = (int64_t)s->rules_version;
+		if (s->software[0] != '\0')
+			software = s->software;
+	}
+	if (strcmp(state, "enrolled") == 0)
+		state = streams_is_online(s, seen) ? "online" : "silent";
+	o = json_pack("{s:s, s:o, s:o, s:s, s:s, s:o, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:o,"
+		      " s:s, s:I}",
+		      "store", pg_text(r, row, STORES_CODE), "node", api_int(r, row, STORES_STORE),
+		      "region", api_int(r, row, STORES_REGION), "entity",
+		      pg_text(r, row, STORES_ENTITY), "state", state, "incarnation",
+		      api_int(r, row, STORES_INCARNATION), "stored_seq", (json_int_t)stored,
+		      "relayed_seq", (json_int_t)relayed, "booked_seq", (json_int_t)booked, "lag",
+		      (json_int_t)(stored - booked), "down_seq", (json_int_t)down, "down_applied",
+		      (json_int_t)applied, "rules_version", (json_int_t)rules, "software", software,
+		      "last_seen", api_time(seen), "time_zone", pg_text(r, row, STORES_TIME_ZONE),
+		      "cutoff_min", (json_int_t)pg_int(r, row, STORES_CUTOFF_MIN));
+	if (o != NULL &&
+	    (store_health_put(s != NULL ? &s->health : &unheard, o) < 0 ||
+	     (!pg_null(r, row, STORES_MORE) &&
+	      json_object_update_new(o, json_loads(pg_text(r, row, STORES_MORE), 0, NULL)) < 0))) {
+		json_decref(o);
+		return NULL;
+	}
+	return o;
+}
+
+/* Streams by node number, so that a long list is joined in one pass. */
+static const struct hq_stream **streams_by_node(const struct hqd *h)
+{
+	const struct hq_stream **by_node = calloc(NODE_MAX + 1, sizeof(*by_node));
+
+	if (by_node == NULL)
+		abort();
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (h->streams[i]->is_active)
+			by_node[h->streams[i]->node] = h->streams[i];
+	}
+	return by_node;
+}
+
+static void on_list(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0) {
+		api_reply_failed(c->req, err, message);
+	} else {
+		const struct hq_stream **by_node = streams_by_node(c->h);
+		json_t *items = json_array();
+
+		for (int i = 0; i < PQntuples(rows); i++)
+			api_items_add(&items,
+				      store_json(by_node[pg_int(rows, i, STORES_STORE)], rows, i));
+		free(by_node);
+		api_reply_items(c->req, items);
+	}
+	free(c);
+}
+
+void api_list_stores(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *with = http_query(req, "with");
+
+	(void)m;
+	if (with != NULL && strcmp(with, "today") != 0)
+		api_reply_error(req, CODE_BAD_VALUE, "with", NULL);
+	else
+		db_query(with != NULL ? api_reader(h, req) : api_quick_reader(h, req),
+			 with != NULL ? stores_today_sql : stores_sql, 1,
+			 (const char *const[]){ NULL }, on_list, api_call_create(h, req));
+}
+
+static void on_show(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_error(c->req, CODE_NOT_FOUND, "store", NULL);
+	else
+		api_reply(c->req, 200,
+			  store_json(streams_find_active(c->h, pg_text(rows, 0, STORES_CODE)), rows,
+				     0));
+	free(c);
+}
+
+void api_show_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	db_query(api_quick_reader(h, req), stores_sql, 1, (const char *const[]){ m->arg[0] },
+		 on_show, api_call_create(h, req));
+}
+
+/* ---- enrolment ---- */
+
+json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
+		       int64_t expires_ms)
+{
+	char key[Z85_TEXT_BYTES], command[512];
+	json_t *o;
+
+	z85_format_key(region->curve_key, key);
+	snprintf(command, sizeof(command),
+		 "trib-store enroll --config /etc/tributary/store.conf --code %s --relay %s"
+		 " --relay-key '%s'",
+		 code, region->enroll_endpoint, key);
+	o = json_pack("{s:s, s:s, s:o, s:s, s:s, s:s}", "store", store, "code", code, "expires_at",
+		      api_time(expires_ms), "relay_endpoint", region->enroll_endpoint, "relay_key",
+		      key, "command", command);
+	sodium_memzero(command, sizeof(command));
+	return o;
+}
+
+static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
+{
+	struct api_call *c = ctx;
+	struct hq_region *region = streams_find_region(c->h, (int32_t)c->number);
+
+	if (err == 0 && region != NULL) {
+		api_reply(c->req, 201, api_store_code(region, c->text, code, expires_ms));
+	} else if (err == ERR_STATE) {
+		api_refuse(c->req, HQ_ERROR_STORE_ENROLLED);
+	} else if (err == ERR_INVALID) {
+		api_reply_error(c->req, CODE_BAD_VALUE, "time_zone",
+				json_pack("{s:s}", "detail", SETTINGS_ZONE_WRONG));
+	} else {
+		api_reply_failed(c->req, err, message);
+	}
+	free(c);
+}
+
+static bool relay_is_known(const struct hq_region *r)
+{
+	return r != NULL && r->is_enrolled && r->listen_endpoint[0] != '\0' &&
+	       r->enroll_endpoint[0] != '\0';
+}
+
+static void refuse_for_relay(struct http_request *req, const struct hq_region *r, int32_t region)
+{
+	char number[12];
+
+	snprintf(number, sizeof(number), "%d", region);
+	if (r == NULL || !r->is_enrolled)
+		api_refuse_with(req, HQ_ERROR_REGION_HAS_NO_RELAY, number);
+	else
+		api_refuse_with(req, HQ_ERROR_RELAY_NEVER_CONNECTED, number);
+}
+
+/* A request that waits until a relay that was just enrolled has connected. */
+struct relay_wait {
+	struct hqd *h;
+	struct http_request *req;
+	struct http_match match;
+	int32_t region;
+	ev_timer timer;
+	ev_tstamp until;
+};
+
+static void on_wait(struct ev_loop *loop, ev_timer *t, int revents)
+{
+	struct relay_wait *w = t->data;
+	const struct hq_region *r = streams_find_region(w->h, w->region);
+
+	(void)revents;
+	if (!relay_is_known(r) && ev_now(loop) < w->until)
+		return;
+	ev_timer_stop(loop, t);
+	if (relay_is_known(r))
+		api_enroll_store(w->h, w->req, &w->match);
+	else
+		refuse_for_relay(w->req, r, w->region);
+	free(w);
+}
+
+static void wait_for_relay(struct hqd *h, struct http_request *req, const struct http_match *m,
+			   int32_t region)
+{
+	struct relay_wait *w = calloc(1, sizeof(*w));
+
+	if (w == NULL)
+		abort();
+	w->h = h;
+	w->req = req;
+	w->match = *m;
+	w->region = region;
+	w->until = ev_now(h->loop) + RELAY_WAIT_S;
+	ev_timer_init(&w->timer, on_wait, RELAY_POLL_S, RELAY_POLL_S);
+	w->timer.data = w;
+	ev_timer_start(h->loop, &w->timer);
+}
+
+/* True if the store's region has an enrolled relay whose addresses we know: the store's box talks
+ * to HQ through it. False: the request was answered, or will be. */
+static bool relay_is_ready(struct hqd *h, struct http_request *req, const struct http_match *m,
+			   int32_t region)
+{
+	struct hq_region *r = streams_find_region(h, region);
+
+	if (relay_is_known(r))
+		return true;
+	if (r != NULL && r->is_enrolled)
+		wait_for_relay(h, req, m, region);
+	else
+		refuse_for_relay(req, r, region);
+	return false;
+}
+
+void api_enroll_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct enroll_issue_store store = { .code = m->arg[0] };
+	const struct body_text name = { 1, 64, BODY_ANY }, zone = { 1, 64, BODY_PRINTABLE };
+	struct json_body b;
+	const char *text, *reason;
+	int32_t region;
+	size_t len;
+
+	text = http_body(req, &len);
+	body_init(&b, text, len);
+	region = (int32_t)body_int(&b.top, "region", BODY_REQUIRED, 1, INT32_MAX, 0);
+	store.entity = body_text(&b.top, "entity", BODY_OPTIONAL, &name);
+	store.time_zone = body_text(&b.top, "time_zone", BODY_OPTIONAL, &zone);
+	store.cutoff_min = (int)body_int(&b.top, "cutoff_min", BODY_OPTIONAL, 0, 1439, -1);
+	reason = api_body_reason(&b);
+	if (body_result(&b) != CODE_OK) {
+		api_reply_error(req, b.code, b.param, body_facts(&b));
+	} else if (!store_code_is_valid(store.code)) {
+		api_reply_error(req, CODE_BAD_VALUE, "store",
+				json_pack("{s:s}", "detail",
+					  "a store code is 1 to 15 letters, digits or '_'"));
+	} else if (!roster_has_room(h, region, ENROLL_CERTIFICATE_MAX)) {
+		api_refuse(req, HQ_ERROR_REGION_FULL);
+	} else if (relay_is_ready(h, req, m, region)) {
+		struct api_call *c = api_call_create(h, req);
+
+		c->number = region;
+		strncpy(c->text, store.code, sizeof(c->text) - 1);
+		enroll_issue(h, region, NULL, &store, reason, on_issued, c);
+	}
+	body_finish(&b);
+}
