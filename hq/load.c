@@ -14,10 +14,10 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"
-#include "hq/io/mend/mending.h"
-#include "hq/io/people/users.h"
+#include "hq/io/recovery/mending.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+#include "hq/io/users/users.h"
 #include "hq/load.sql.h"
 
 /* This empty file says that the keys beside it have kept books. On an empty database they would give

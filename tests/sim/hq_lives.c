@@ -1,4 +1,4 @@
-/* Ends incarnations and releases what they held, like `hq/io/lives` and the functions of its
+/* Ends incarnations and releases what they held, like `hq/io/incarnations` and the functions of its
  * migration. Called by hq_decide.c. */
 #include "tests/sim/box.h"
 #include "tests/sim/hq.h"

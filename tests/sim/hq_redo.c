@@ -1,4 +1,4 @@
-/* The transactions that recover the books after a restore, like `hq/io/mend` and the functions of
+/* The transactions that recover the books after a restore, like `hq/io/recovery` and the functions of
  * its migration. Called by hq_op.c. */
 #include <string.h>
 #include <sys/param.h>

@@ -1,4 +1,4 @@
-/* Keeps the quarantine and repairs its entries, like `hq/io/people/repair.c`. Called by hq_group.c,
+/* Keeps the quarantine and repairs its entries, like `hq/io/approvals/repair.c`. Called by hq_group.c,
  * hq_decide.c and hq.c. */
 #include "hq/core/ingest_repair.h"
 #include "tests/sim/box.h"

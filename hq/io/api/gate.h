@@ -6,7 +6,7 @@
 #define TRIB_HQ_GATE_H
 
 #include "hq/io/api/routes.h"
-#include "hq/io/people/users.h"
+#include "hq/io/users/users.h"
 
 enum caller_kind {
 	CALLER_STRANGER,

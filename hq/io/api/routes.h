@@ -3,7 +3,7 @@
 #define TRIB_HQ_ROUTES_H
 
 #include "hq/io/api/api.h"
-#include "hq/io/people/rights.h"
+#include "hq/io/users/rights.h"
 
 enum route_flag {
 	ROUTE_OPEN = 1 << 0, /* needs no token */

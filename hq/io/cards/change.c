@@ -1,4 +1,4 @@
-/* Carries out one request about a card. Called by ask.c, hq/io/people and hq/io/api.
+/* Carries out one request about a card. Called by ask.c, hq/io/approvals and hq/io/api.
  *
  *   hash the new PIN ──> job ──┬──> done
  *                         ^    ├──> check the PIN ──right──┐

@@ -1,5 +1,5 @@
 /* Keeps a closed month in the boxes' down logs, from where it comes back if the books are set back. It is
- * sealed, since franchisees need not read who closed it and why. Called by periods.c and hq/io/mend. */
+ * sealed, since franchisees need not read who closed it and why. Called by periods.c and hq/io/recovery. */
 #include <stdlib.h>
 
 #include "hq/io/cards/cards.h"

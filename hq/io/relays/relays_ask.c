@@ -1,6 +1,6 @@
 /* Asks relays for what we may have lost: first for the roster, then for each down log that is in doubt.
  * A question is repeated until nothing is in doubt, so relays keep no state for it. Called by relays.c
- * and hq/io/mend. */
+ * and hq/io/recovery. */
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "hq/io/api/routes.h"
-#include "hq/io/people/exceptions.h"
+#include "hq/io/approvals/exceptions.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/admin/exceptions.sql.h"
 

@@ -1,5 +1,5 @@
 -- include: hq/io/db/fragments.sql
--- include: hq/io/people/exceptions.sql
+-- include: hq/io/approvals/exceptions.sql
 -- include: hq/io/api/admin/proposals.sql
 
 -- fragment: EXCEPTION

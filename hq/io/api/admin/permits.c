@@ -5,7 +5,7 @@
 
 #include "common/core/money.h"
 #include "hq/io/api/gate.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 
 struct asking {
 	struct http_request *req;

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "hq/io/api/gate.h"
-#include "hq/io/people/proposals.h"
+#include "hq/io/approvals/proposals.h"
 #include "hq/io/api/admin/proposals.sql.h"
 
 #define SUBJECT_MAX 64

@@ -4,7 +4,7 @@
 
 #include "common/core/money.h"
 #include "hq/io/api/gate.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 
 static json_t *read_terms(struct body_scope *s)
 {

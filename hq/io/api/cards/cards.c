@@ -6,8 +6,8 @@
 
 #include "hq/io/api/api.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/approvals/card_proposals.h"
 #include "hq/io/cards/cards.h"
-#include "hq/io/people/card_proposals.h"
 
 static void propose(const struct api_call *c, const struct card_request *r, const uint8_t *id)
 {

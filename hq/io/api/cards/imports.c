@@ -7,7 +7,7 @@
 #include "hq/io/api/gate.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/cards/import.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 #include "common/io/member/member_record.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/api/cards/imports.sql.h"

@@ -6,7 +6,7 @@
 #include "hq/io/api/rules/rules.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/down/rules.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/api/rules/rules.sql.h"
 
 #define PARTS_OF_A_CALL 1024

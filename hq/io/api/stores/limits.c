@@ -9,7 +9,7 @@
 #include "hq/io/books/book.h"
 #include "hq/io/db/db.h"
 #include "hq/io/db/sqltext.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/api/stores/limits.sql.h"
 
 static json_t *limit_json(struct hqd *h, const PGresult *r, int row)

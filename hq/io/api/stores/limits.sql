@@ -1,4 +1,4 @@
--- include: hq/io/people/approvals.sql
+-- include: hq/io/approvals/approvals.sql
 
 -- name: limits(store)
 -- columns: store_code, most, is_default, in_day, in_hour, needed

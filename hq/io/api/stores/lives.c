@@ -10,10 +10,10 @@
 #include "hq/core/incarnation_end.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
-#include "hq/io/lives/lives.h"
+#include "hq/io/incarnations/lives.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/api/stores/lives.sql.h"
 
 #define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 
 #include "common/core/till/till.h"
+#include "hq/io/approvals/exceptions.h"
+#include "hq/io/approvals/pay_back.sql.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/own_entries.h"
-#include "hq/io/people/exceptions.h"
-#include "hq/io/people/pay_back.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 

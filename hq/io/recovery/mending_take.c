@@ -9,7 +9,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/finance/periods.h"
-#include "hq/io/mend/mending_private.h"
+#include "hq/io/recovery/mending_private.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/cards.h"

@@ -2,7 +2,7 @@
 #ifndef TRIB_HQ_APPROVALS_H
 #define TRIB_HQ_APPROVALS_H
 
-#include "hq/io/people/proposals.h"
+#include "hq/io/approvals/proposals.h"
 
 /* The subject is the version to be. Terms: `starts_at`, and `source` with `rules` as text or `parts`. */
 extern const struct proposal_kind rules_proposals;

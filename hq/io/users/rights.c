@@ -1,4 +1,4 @@
-#include "hq/io/people/rights.h"
+#include "hq/io/users/rights.h"
 
 #include <string.h>
 

@@ -14,11 +14,11 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/journal.h"
 #include "hq/io/db/sqltext.h"
-#include "hq/io/lives/lives.h"
+#include "hq/io/incarnations/lives.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
 #include "hq/io/db/journal.sql.h"
-#include "hq/io/lives/requests.sql.h"
+#include "hq/io/incarnations/requests.sql.h"
 
 #define ARENA_BYTES (32u * 1024)
 

@@ -1,4 +1,4 @@
--- include: hq/io/people/exceptions.sql
+-- include: hq/io/approvals/exceptions.sql
 
 -- name: next(exception, through)
 -- columns: exception, store, incarnation, seq, account, reason, bytes, held

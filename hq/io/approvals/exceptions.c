@@ -1,7 +1,7 @@
-#include "hq/io/people/exceptions.h"
+#include "hq/io/approvals/exceptions.h"
 
 #include <string.h>
-#include "hq/io/people/exceptions.sql.h"
+#include "hq/io/approvals/exceptions.sql.h"
 
 static const char *const actions[] = {
 	"judge_anew", "write_off", "discard", "refund", "close", NULL

@@ -5,7 +5,7 @@
 
 #include "common/io/console/passwords.h"
 #include "hq/io/hqd.h"
-#include "hq/io/people/rights.h"
+#include "hq/io/users/rights.h"
 
 #define USER_NAME_MAX 64 /* bytes */
 #define USER_MAX_REGIONS 32

@@ -1,4 +1,4 @@
-#include "hq/io/people/card_proposals.h"
+#include "hq/io/approvals/card_proposals.h"
 
 #include <stdio.h>
 #include <sodium.h>

@@ -2,7 +2,7 @@
 #ifndef TRIB_HQ_CARD_PROPOSALS_H
 #define TRIB_HQ_CARD_PROPOSALS_H
 
-#include "hq/io/people/proposals.h"
+#include "hq/io/approvals/proposals.h"
 #include "hq/io/cards/cards.h"
 
 /* The subject is the account that ends. Terms: `into`. */

@@ -1,9 +1,9 @@
-#include "hq/io/people/period_proposals.h"
+#include "hq/io/approvals/period_proposals.h"
 
 #include <string.h>
 
+#include "hq/io/approvals/period_proposals.sql.h"
 #include "hq/io/finance/periods.h"
-#include "hq/io/people/period_proposals.sql.h"
 
 static const struct proposal *at_hand; /* proposals are carried out one after the other */
 

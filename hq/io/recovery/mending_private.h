@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "hq/io/down/own_entries.h"
-#include "hq/io/mend/mending.h"
+#include "hq/io/recovery/mending.h"
 
 #define MENDING_REASON "decided before the books were set back"
 

@@ -3,8 +3,8 @@
  * Called by mending.c. */
 #include <stdlib.h>
 
-#include "hq/io/mend/mending_private.h"
-#include "hq/io/mend/mending_settle.sql.h"
+#include "hq/io/recovery/mending_private.h"
+#include "hq/io/recovery/mending_settle.sql.h"
 
 enum {
 	HOLDER,

@@ -2,7 +2,7 @@
 #ifndef TRIB_HQ_EXCEPTIONS_H
 #define TRIB_HQ_EXCEPTIONS_H
 
-#include "hq/io/people/proposals.h"
+#include "hq/io/approvals/proposals.h"
 
 extern const struct proposal_kind exception_proposals;
 

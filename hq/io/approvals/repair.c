@@ -15,11 +15,11 @@
 #include "hq/io/db/rule_rows.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/down/review.h"
-#include "hq/io/lives/lives.h"
-#include "hq/io/people/exceptions.h"
+#include "hq/io/incarnations/lives.h"
+#include "hq/io/approvals/exceptions.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
-#include "hq/io/people/repair.sql.h"
+#include "hq/io/approvals/repair.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 

@@ -8,7 +8,7 @@
 
 #include "common/io/http/json_body.h"
 #include "hq/io/hqd.h"
-#include "hq/io/people/rights.h"
+#include "hq/io/users/rights.h"
 
 struct proposal { /* an approved one */
 	struct hqd *h;

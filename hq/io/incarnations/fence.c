@@ -4,7 +4,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
-#include "hq/io/lives/lives.h"
+#include "hq/io/incarnations/lives.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 

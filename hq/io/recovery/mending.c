@@ -1,4 +1,4 @@
-#include "hq/io/mend/mending_private.h"
+#include "hq/io/recovery/mending_private.h"
 
 #include <string.h>
 

@@ -1,15 +1,15 @@
-#include "hq/io/people/proposals.h"
+#include "hq/io/approvals/proposals.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/log.h"
 #include "hq/io/db/sqltext.h"
-#include "hq/io/people/exceptions.h"
-#include "hq/io/people/approvals.h"
-#include "hq/io/people/card_proposals.h"
-#include "hq/io/people/period_proposals.h"
-#include "hq/io/people/proposals.sql.h"
+#include "hq/io/approvals/exceptions.h"
+#include "hq/io/approvals/approvals.h"
+#include "hq/io/approvals/card_proposals.h"
+#include "hq/io/approvals/period_proposals.h"
+#include "hq/io/approvals/proposals.sql.h"
 
 #define RETRY_S 2.0
 

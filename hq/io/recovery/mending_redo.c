@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/lives/lives.h"
-#include "hq/io/mend/mending_private.h"
+#include "hq/io/incarnations/lives.h"
+#include "hq/io/recovery/mending_private.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/wants_rows.h"
-#include "hq/io/mend/mending_redo.sql.h"
+#include "hq/io/recovery/mending_redo.sql.h"
 
 /* ---- grants ---- */
 

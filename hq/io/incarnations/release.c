@@ -11,9 +11,9 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
-#include "hq/io/lives/lives.h"
+#include "hq/io/incarnations/lives.h"
 #include "hq/io/streams.h"
-#include "hq/io/lives/release.sql.h"
+#include "hq/io/incarnations/release.sql.h"
 
 #define ROWS_AT_ONCE ROWS_AT_ONCE_IN_SQL
 #define N_COLUMNS (ROWS_BONUS + 1) /* of rows_sql */

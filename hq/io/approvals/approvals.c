@@ -1,13 +1,13 @@
-#include "hq/io/people/approvals.h"
+#include "hq/io/approvals/approvals.h"
 
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "hq/io/down/rules.h"
-#include "hq/io/lives/lives.h"
+#include "hq/io/incarnations/lives.h"
 #include "hq/io/cards/adjust.h"
-#include "hq/io/people/approvals.sql.h"
+#include "hq/io/approvals/approvals.sql.h"
 
 static const char *text_of(const json_t *object, const char *name)
 {

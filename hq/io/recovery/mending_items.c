@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "common/io/config/config.h"
-#include "hq/io/mend/mending_private.h"
+#include "hq/io/recovery/mending_private.h"
 #include "hq/io/db/sqljson.h"
 
 static void *need(void *p)

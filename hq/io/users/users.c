@@ -1,4 +1,4 @@
-#include "hq/io/people/users.h"
+#include "hq/io/users/users.h"
 
 #include <sodium.h>
 #include <stdio.h>
