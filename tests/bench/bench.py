@@ -150,7 +150,7 @@ class Shop:
         self.url = f"http://127.0.0.1:{self.port}"
         self.process = None
         os.makedirs(directory, exist_ok=True)
-        subprocess.run([self.program("tests/unit_store/make-enrolment"), self.data, "0107"],
+        subprocess.run([self.program("tests/unit/store/make-enrolment"), self.data, "0107"],
                        check=True, timeout=30)
         with open(self.config, "w", encoding="ascii") as f:
             f.write(f"[store]\ndata_dir = {self.data}\nhttp_listen = 127.0.0.1:{self.port}\n"

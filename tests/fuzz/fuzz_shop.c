@@ -17,7 +17,7 @@
 #include "store-agent/daemon.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/fuzz/scratch.h"
-#include "tests/unit_store/enrolment.h"
+#include "tests/unit/store/enrolment.h"
 
 #define NOW_MS INT64_C(1795392000000)
 #define HEAD_MAX 16384

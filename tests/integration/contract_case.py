@@ -24,16 +24,16 @@ CARD_CHANGES = ("unblockCard", "replaceCard", "linkCard", "mergeCards", "setPin"
 
 # Answers that no client can cause: a code, or (operation, code); and the test that causes it.
 ELSEWHERE = {
-    "internal": ("tests/unit/test_till.c", "a_lot_s_number_out_of_bounds_issues_nothing"),
-    "disk_low": ("tests/unit_store/test_journal.c",
+    "internal": ("tests/unit/common/test_till.c", "a_lot_s_number_out_of_bounds_issues_nothing"),
+    "disk_low": ("tests/unit/store/test_journal.c",
                  "a_full_disk_refuses_the_turn_and_the_journal_goes_on"),
     "clock_untrusted": ("tests/integration/test_degraded.py",
                         "test_a_clock_set_back_stops_spends_until_it_is_right"),
     "journal_rolled_back": ("tests/integration/test_store_rollback.py",
                             "test_an_older_image_of_the_journal_sells_nothing"),
-    "store_fenced": ("tests/unit_store/test_agent_till.c",
+    "store_fenced": ("tests/unit/store/test_agent_till.c",
                      "a_witness_of_another_history_stops_orders"),
-    **{(operation, "no_rule"): ("tests/unit_store/test_agent_till.c",
+    **{(operation, "no_rule"): ("tests/unit/store/test_agent_till.c",
                                 "what_headquarters_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay", "blockCard",
                          *CARD_CHANGES)},
@@ -50,7 +50,7 @@ ELSEWHERE = {
     "in_old_system": ("tests/integration/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
     "support_needed": ("tests/integration/test_cards.py", "test_a_shop_changes_only_so_many_cards_a_day"),
-    "card_blocked": ("tests/unit/test_till.c",
+    "card_blocked": ("tests/unit/common/test_till.c",
                      "a_blocked_card_buys_nothing_but_gets_its_refund"),
 }
 

@@ -12,7 +12,7 @@ import urllib.parse
 from harness import BUILD, http as call, scratch_dir, wait_until
 
 STORE = os.path.join(BUILD, "store-agent/trib-store")
-ENROL = os.path.join(BUILD, "tests/unit_store/make-enrolment")
+ENROL = os.path.join(BUILD, "tests/unit/store/make-enrolment")
 
 
 # Makes the tables of a journal what they were in version 3.

@@ -231,7 +231,7 @@ class Quota(Trading, unittest.TestCase):
         self.addCleanup(shutil.rmtree, folder)
         self.used_up = os.path.join(folder, "used-up")
         self.shop = Shop("disk_reserve_mib = 1\n", before=(
-            "env", f"LD_PRELOAD={BUILD}/tests/unit_store/quota.so", f"TRIB_QUOTA={self.used_up}"))
+            "env", f"LD_PRELOAD={BUILD}/tests/unit/store/quota.so", f"TRIB_QUOTA={self.used_up}"))
         self.addCleanup(self.shop.close)
         self.fill()
 

@@ -1,0 +1,512 @@
+/* Tests wants.h: stores that ask HQ for value, and stores that misbehave. */
+#include "tests/unit/hq/desk.h"
+
+/* ---- value ---- */
+
+static void a_want_that_overtakes_its_top_up_waits_for_it(void **state)
+{
+	static const uint8_t other[ACCOUNT_ID_BYTES] = { 2 };
+	struct desk *d = *state;
+	const struct wants_effect *e;
+
+	d->account.is_known = false;
+	ask(d, value(1, 7, 300));
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	assert_true(wants_is_waiting(d->t, member));
+	assert_false(wants_is_waiting(d->t, other));
+	d->account.is_known = true;
+	fill_pool(d, 1000);
+	book_it(d);
+	read_it(d);
+	e = only(d, WANTS_DO_GRANT);
+	assert_int_equal(e->stream, 1);
+	assert_int_equal(granted(e), 300);
+	store_it(d, e->want, 1);
+	assert_int_equal(d->fx.n, 0);
+	assert_int_equal(wants_n(d->t), 0);
+	assert_int_equal(wants_deadline_ms(d->t), UINT64_MAX);
+}
+
+static void something_booked_while_the_account_is_read_is_seen(void **state)
+{
+	struct desk *d = *state;
+	uint32_t want;
+
+	ask(d, value(1, 7, 300));
+	want = only(d, WANTS_DO_READ)->want;
+	book_it(d);
+	assert_int_equal(d->fx.n, 0);
+	step(d, (struct wants_event){ .kind = WANTS_READ, .want = want, .account = &d->account });
+	fill_pool(d, 300);
+	read_it(d);
+	only(d, WANTS_DO_GRANT);
+}
+
+static void wants_of_an_account_are_served_in_their_order(void **state)
+{
+	struct desk *d = *state;
+	const struct wants_effect *e;
+	uint32_t first;
+
+	fill_pool(d, 100);
+	add_holder(d, 3, 220, true);
+	ask(d, value(1, 7, 300));
+	read_it(d);
+	only(d, WANTS_DO_RECALL);
+	ask(d, value(2, 7, 50)); /* it waits, though the pool has enough for it */
+	assert_int_equal(d->fx.n, 0);
+	fill_pool(d, 320);
+	d->account.n_holders = 0;
+	book_it(d);
+	read_it(d);
+	e = only(d, WANTS_DO_GRANT);
+	assert_int_equal(e->stream, 1);
+	first = e->want;
+	book_it(d);
+	assert_int_equal(d->fx.n, 0); /* W1 */
+	fill_pool(d, 20);
+	store_it(d, first, 1);
+	assert_int_equal(only(d, WANTS_DO_READ)->stream, 2);
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+}
+
+static void a_want_that_cannot_be_met_holds_up_nobody(void **state)
+{
+	struct desk *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	ask(d, value(1, 7, 900000));
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	ask(d, value(1, 8, 800000));
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	ask(d, value(2, 7, 500));
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 500);
+	ask(d, value(2, 8, 100)); /* it waits, since the one before can be met */
+	assert_int_equal(d->fx.n, 0);
+
+	fill_pool(d, 500);
+	d->account.holders[0].amount = 500;
+	answer(d, 3, 1, WANTS_RECALL_GIVEN, 0);
+	assert_int_equal(only(d, WANTS_DO_READ)->asked->id, 7); /* all are tried again */
+	assert_int_equal(d->fx.list[0].stream, 1);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_READ)->asked->id, 8);
+	assert_int_equal(d->fx.list[0].stream, 1);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_READ)->stream, 2);
+	read_it(d);
+	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 500);
+}
+
+static void bookings_without_end_starve_no_want(void **state)
+{
+	struct wants_event ev = { .kind = WANTS_READ };
+	struct desk *d = *state;
+
+	fill_pool(d, 500);
+	ev.account = &d->account;
+	ask(d, value(1, 7, 900000));
+	ev.want = only(d, WANTS_DO_READ)->want;
+	ask(d, value(2, 7, 500));
+	book_it(d); /* while the first one is read */
+	step(d, ev);
+	assert_int_equal(only(d, WANTS_DO_READ)->stream, 2);
+	ev.want = d->fx.list[0].want;
+	book_it(d);
+	step(d, ev);
+	only(d, WANTS_DO_GRANT);
+}
+
+static void the_rest_is_recalled_from_holders_in_reach(void **state)
+{
+	struct desk *d = *state;
+
+	fill_pool(d, 100);
+	add_holder(d, 3, 600, true);
+	add_holder(d, 4, 500, false);
+	add_holder(d, 1, 450, true); /* the store that asks */
+	add_holder(d, 5, 400, true);
+	add_holder(d, 6, 300, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	assert_int_equal(d->fx.n, 2);
+	assert_int_equal(d->fx.list[0].kind, WANTS_DO_RECALL);
+	assert_int_equal(d->fx.list[0].stream, 3);
+	assert_int_equal(d->fx.list[0].amount, 600);
+	assert_int_equal(d->fx.list[0].ttl_ms, TTL_MS);
+	assert_int_equal(d->fx.list[1].stream, 5);
+	assert_int_equal(d->fx.list[1].amount, 300);
+
+	answer(d, 3, 1, WANTS_RECALL_REFUSED, 0); /* then others are asked for its part */
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->stream, 6);
+	assert_int_equal(d->fx.list[0].amount, 300);
+	fill_pool(d, 1000);
+	answer(d, 5, 1, WANTS_RECALL_GIVEN, 0);
+	read_it(d);
+	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 1000);
+}
+
+static void a_want_is_told_that_the_account_is_short_when_its_time_is_over(void **state)
+{
+	struct desk *d = *state;
+	const struct wants_effect *e;
+
+	fill_pool(d, 100);
+	add_holder(d, 3, 900, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	only(d, WANTS_DO_RECALL);
+	answer(d, 3, 1, WANTS_RECALL_REFUSED, 0);
+	read_it(d);
+	assert_int_equal(d->fx.n, 0); /* W3 */
+	wait_for_it(d);
+	assert_int_equal(d->now_ms, 5000 + TTL_MS);
+	read_it(d);
+	e = only(d, WANTS_DO_VERDICT);
+	assert_int_equal(e->verdict, WANTS_SHORT);
+	assert_int_equal(e->waited_ms, TTL_MS);
+	assert_int_equal(e->asked->id, 7);
+	assert_int_equal(wants_n(d->t), 0);
+}
+
+static void nothing_is_recalled_for_a_want_that_cannot_be_met(void **state)
+{
+	struct desk *d = *state;
+
+	fill_pool(d, 100);
+	add_holder(d, 3, 899, true);
+	add_holder(d, 4, 500, false);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	assert_int_equal(d->fx.n, 0); /* W6 */
+	d->account.holders[0].amount = 900;
+	book_it(d);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 900);
+}
+
+static void a_want_that_takes_less_gets_what_there_is_in_the_end(void **state)
+{
+	struct desk *d = *state;
+	struct wants_asked a = value(1, 7, 1000);
+
+	a.takes_less = true;
+	fill_pool(d, 100);
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 100);
+}
+
+static void a_later_want_whose_time_ends_is_judged_first(void **state)
+{
+	struct desk *d = *state;
+	struct wants_asked a = value(2, 7, 1000);
+
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	a.ttl_ms = 100;
+	ask(d, a);
+	read_it(d);
+	wait_for_it(d);
+	assert_int_equal(d->now_ms, 5100);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->stream, 2);
+	book_it(d);
+	assert_int_equal(only(d, WANTS_DO_READ)->stream, 1);
+}
+
+static void one_lot_is_gathered_from_all_in_reach(void **state)
+{
+	struct desk *d = *state;
+	struct wants_asked a = value(1, 7, 1);
+
+	a.lot = LOT;
+	fill_pool(d, 100);
+	add_holder(d, 3, 600, true);
+	add_holder(d, 4, 500, false); /* out of reach: not waited for (W3) */
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 600);
+	fill_pool(d, 700);
+	d->account.n_holders = 0;
+	add_holder(d, 4, 500, false);
+	answer(d, 3, 1, WANTS_RECALL_GIVEN, 0);
+	read_it(d);
+	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 700);
+}
+
+static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
+{
+	struct desk *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.is_pin_open = true;
+	d->account.has_pin = true;
+	fill_pool(d, 100);
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
+	ask(d, value(1, 8, 100)); /* that the store says it has checked the PIN is not enough */
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
+	a.id = 9;
+	a.has_pin = true;
+	ask(d, a);
+	read_it(d);
+	step(d, (struct wants_event){ .kind = WANTS_PIN_CHECKED,
+				      .want = only(d, WANTS_DO_CHECK_PIN)->want,
+				      .pin.found = PIN_RIGHT });
+	read_it(d);
+	only(d, WANTS_DO_GRANT);
+}
+
+/* ---- bad stores, bad times ---- */
+
+static void a_number_that_comes_again_is_served_once(void **state)
+{
+	struct desk *d = *state;
+
+	fill_pool(d, 1000);
+	ask(d, value(1, 7, 100));
+	read_it(d);
+	ask(d, value(1, 7, 100));
+	assert_int_equal(only(d, WANTS_DO_ALARM)->alarm, WANTS_ALARM_REPLAYED);
+	assert_int_equal(d->fx.list[0].stream, 1);
+	ask(d, value(1, 7, 100));
+	assert_int_equal(d->fx.n, 0); /* one alarm only */
+	assert_int_equal(wants_n(d->t), 1);
+	ask(d, value(2, 7, 100)); /* stores may use the same numbers */
+	assert_int_equal(wants_n(d->t), 2);
+}
+
+static void serve(struct desk *d, uint64_t id)
+{
+	ask(d, value(1, id, 100));
+	read_it(d);
+	store_it(d, only(d, WANTS_DO_GRANT)->want, 1);
+}
+
+static void a_number_that_comes_again_after_many_others_is_not_served(void **state)
+{
+	const uint64_t runs[] = { UINT64_C(1) << 40, UINT64_MAX - 50, UINT64_C(1) << 63 };
+	struct desk *d = *state;
+
+	fill_pool(d, 1000);
+	for (size_t i = 0; i < 3; i++) {
+		for (uint64_t n = 0; n < 100; n++)
+			serve(d, runs[i] + n);
+	}
+	for (size_t i = 0; i < 3; i++) {
+		wants_forgive(d->t, 1);
+		ask(d, value(1, runs[i], 100));
+		assert_int_equal(only(d, WANTS_DO_ALARM)->alarm, WANTS_ALARM_REPLAYED);
+	}
+	assert_int_equal(wants_n(d->t), 0);
+}
+
+static void a_number_that_others_overtook_is_served(void **state)
+{
+	struct desk *d = *state;
+
+	fill_pool(d, 1000);
+	serve(d, 8);
+	serve(d, 10);
+	serve(d, 7);
+	serve(d, 9);
+	ask(d, value(1, 8, 100));
+	assert_int_equal(only(d, WANTS_DO_ALARM)->alarm, WANTS_ALARM_REPLAYED);
+}
+
+static void a_flood_is_bounded_and_told_once(void **state)
+{
+	struct desk *d = *state;
+
+	for (uint64_t i = 1; i <= WANTS_MAX_OF_STORE; i++)
+		ask(d, value(1, i, 100));
+	ask(d, value(1, WANTS_MAX_OF_STORE + 1, 100));
+	assert_int_equal(d->fx.n, 2);
+	assert_int_equal(d->fx.list[0].kind, WANTS_DO_ALARM);
+	assert_int_equal(d->fx.list[0].alarm, WANTS_ALARM_FLOOD);
+	assert_int_equal(d->fx.list[1].verdict, WANTS_BUSY);
+	assert_int_equal(d->fx.list[1].asked->id, WANTS_MAX_OF_STORE + 1);
+	ask(d, value(1, WANTS_MAX_OF_STORE + 2, 100));
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_BUSY);
+	assert_int_equal(wants_n(d->t), WANTS_MAX_OF_STORE);
+	ask(d, value(2, 1, 100)); /* other stores are served */
+	assert_int_equal(wants_n(d->t), WANTS_MAX_OF_STORE + 1);
+}
+
+static void many_busy_stores_leave_places_for_the_others(void **state)
+{
+	const uint32_t busy = WANTS_MAX / WANTS_MAX_OF_STORE;
+	struct desk *d = *state;
+
+	for (uint32_t store = 1; store <= busy; store++)
+		for (uint64_t i = 1; i <= WANTS_MAX_OF_STORE; i++)
+			ask(d, value(store, i, 100));
+	assert_true(wants_n(d->t) < WANTS_MAX);
+	ask(d, value(busy + 1, 1, 100));
+	for (size_t i = 0; i < d->fx.n; i++)
+		assert_int_not_equal(d->fx.list[i].kind, WANTS_DO_VERDICT);
+}
+
+static void a_store_that_takes_nothing_in_is_granted_no_more(void **state)
+{
+	struct desk *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.n_uncovered = WANTS_MAX_UNCOVERED;
+	ask(d, a);
+	assert_int_equal(d->fx.n, 2);
+	assert_int_equal(d->fx.list[0].alarm, WANTS_ALARM_NOT_TAKEN);
+	assert_int_equal(d->fx.list[1].verdict, WANTS_BUSY);
+}
+
+/* Ask for value that only store 3 holds. Returns how many recalls were made: 1 or 0. */
+static size_t try_recall(struct desk *d, uint64_t id)
+{
+	size_t n = 0;
+
+	ask(d, value(1, id, 1000));
+	read_it(d);
+	for (size_t i = 0; i < d->fx.n; i++)
+		n += d->fx.list[i].kind == WANTS_DO_RECALL;
+	return n;
+}
+
+static void a_store_that_ignores_recalls_is_told_of_and_left_alone(void **state)
+{
+	struct desk *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	assert_int_equal(try_recall(d, 7), 1);
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(try_recall(d, 8), 1);
+	wait_for_it(d);
+	read_it(d);
+	d->now_ms += WANTS_PATIENCE_MS;
+	assert_int_equal(try_recall(d, 9), 0); /* W5 */
+	assert_int_equal(d->fx.list[0].kind, WANTS_DO_ALARM);
+	assert_int_equal(d->fx.list[0].alarm, WANTS_ALARM_IGNORED);
+	assert_int_equal(d->fx.list[0].stream, 3);
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(try_recall(d, 10), 0);
+	assert_int_equal(d->fx.n, 0); /* one alarm only */
+	wait_for_it(d);
+	read_it(d);
+	wants_forgive(d->t, 3);
+	assert_int_equal(try_recall(d, 11), 1);
+}
+
+static void a_read_that_fails_is_tried_again_until_the_till_is_gone(void **state)
+{
+	struct desk *d = *state;
+
+	ask(d, value(1, 7, 100));
+	while (only(d, d->fx.list[0].kind)->kind == WANTS_DO_READ) {
+		step(d, (struct wants_event){ .kind = WANTS_FAILED, .want = d->fx.list[0].want });
+		if (d->fx.n == 0)
+			wait_for_it(d);
+	}
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_BUSY);
+	assert_true(d->now_ms > 5000 + TTL_MS);
+	assert_int_equal(wants_n(d->t), 0);
+}
+
+static void a_grant_that_fails_is_judged_anew(void **state)
+{
+	struct desk *d = *state;
+
+	fill_pool(d, 100);
+	ask(d, value(1, 7, 100));
+	read_it(d);
+	step(d,
+	     (struct wants_event){ .kind = WANTS_FAILED, .want = only(d, WANTS_DO_GRANT)->want });
+	assert_int_equal(d->fx.n, 0);
+	fill_pool(d, 60); /* another want took the rest */
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	fill_pool(d, 100);
+	book_it(d);
+	read_it(d);
+	only(d, WANTS_DO_GRANT);
+}
+
+static void a_grant_that_fails_again_and_again_holds_up_nobody(void **state)
+{
+	struct wants_event failed = { .kind = WANTS_FAILED };
+	struct desk *d = *state;
+
+	fill_pool(d, 200);
+	ask(d, value(1, 7, 100));
+	read_it(d);
+	failed.want = only(d, WANTS_DO_GRANT)->want;
+	ask(d, value(2, 7, 100));
+	step(d, failed);
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_GRANT)->stream, 2);
+	store_it(d, d->fx.list[0].want, 1);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_GRANT)->stream, 1); /* it is tried again */
+}
+
+static void answers_that_nobody_told_of_are_looked_for(void **state)
+{
+	struct desk *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	only(d, WANTS_DO_RECALL);
+	wants_look_again(d->t);
+	fill_pool(d, 1000);
+	wait_for_it(d);
+	assert_int_equal(d->now_ms, 5000); /* at once */
+	read_it(d);
+	store_it(d, only(d, WANTS_DO_GRANT)->want, 1);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, desk_set_up, desk_tear_down)
+	const struct CMUnitTest tests[] = {
+		TEST(a_want_that_overtakes_its_top_up_waits_for_it),
+		TEST(something_booked_while_the_account_is_read_is_seen),
+		TEST(wants_of_an_account_are_served_in_their_order),
+		TEST(a_want_that_cannot_be_met_holds_up_nobody),
+		TEST(bookings_without_end_starve_no_want),
+		TEST(the_rest_is_recalled_from_holders_in_reach),
+		TEST(a_want_is_told_that_the_account_is_short_when_its_time_is_over),
+		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),
+		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),
+		TEST(a_later_want_whose_time_ends_is_judged_first),
+		TEST(one_lot_is_gathered_from_all_in_reach),
+		TEST(a_pin_that_the_shop_does_not_know_of_is_told_first),
+		TEST(a_number_that_comes_again_is_served_once),
+		TEST(a_number_that_comes_again_after_many_others_is_not_served),
+		TEST(a_number_that_others_overtook_is_served),
+		TEST(a_flood_is_bounded_and_told_once),
+		TEST(many_busy_stores_leave_places_for_the_others),
+		TEST(a_store_that_takes_nothing_in_is_granted_no_more),
+		TEST(a_store_that_ignores_recalls_is_told_of_and_left_alone),
+		TEST(a_read_that_fails_is_tried_again_until_the_till_is_gone),
+		TEST(a_grant_that_fails_is_judged_anew),
+		TEST(a_grant_that_fails_again_and_again_holds_up_nobody),
+		TEST(answers_that_nobody_told_of_are_looked_for),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
