@@ -1,8 +1,8 @@
 /* Faults that cause entries to be quarantined, and the operator who repairs those entries. Called
  * by fault.c. */
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/store/box.h"
 
 #define MISJUDGED_MS 5000 /* at most, beyond what the caller wants */
 #define ROUND_MS 20000 /* at most, between two looks at the exceptions */

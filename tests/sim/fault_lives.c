@@ -1,9 +1,9 @@
 /* Simulates the operators who replace a host, close its store or release its value: see fault.h.
  * Called by fault.c, rest.c and scenes. */
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/station.h"
+#include "tests/sim/relay/station.h"
+#include "tests/sim/store/box.h"
 
 #define SPOOLED_MS 5000
 #define LOST_MS 90000 /* at most, until a lost host is found; and until its value is released */

@@ -5,10 +5,10 @@
  * them, as if HQ had recovered them. */
 #include <string.h>
 
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/station.h"
+#include "tests/sim/relay/station.h"
+#include "tests/sim/store/box.h"
 
 #define MAX_TIMES 3
 #define LATER_MS 1500

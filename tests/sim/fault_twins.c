@@ -1,7 +1,7 @@
 /* Takes an image of a host's disk, and later starts a host from it: see fault.h. Called by
  * fault.c. */
-#include "tests/sim/hq.h"
-#include "tests/sim/station.h"
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/relay/station.h"
 
 #define IMAGE_MS 20000 /* at most, until an image is used */
 #define CUT_MS 30000 /* at most, until a host that was put back has a line */

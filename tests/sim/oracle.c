@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tests/sim/oracle_private.h"
-#include "tests/sim/station.h"
+#include "tests/sim/relay/station.h"
 #include "tests/sim/tills.h"
 
 void oracle_create(struct world *w)

@@ -2,9 +2,9 @@
 #ifndef TRIB_SIM_ORACLE_PRIVATE_H
 #define TRIB_SIM_ORACLE_PRIVATE_H
 
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/store/box.h"
 
 #define SLOTS 4096u /* of a hash table that holds HQ_MAX_LOTS */
 

@@ -3,10 +3,10 @@
  * the faults and by oracle.c. */
 #include <string.h>
 
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/oracle_private.h"
+#include "tests/sim/store/box.h"
 
 static void copy_decided(struct truth *to, const struct truth *from, size_t n)
 {

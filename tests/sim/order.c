@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/tills.h"
 

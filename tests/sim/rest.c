@@ -3,10 +3,10 @@
 #include <sys/param.h>
 
 #include "common/core/till/rules.h"
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/station.h"
+#include "tests/sim/relay/station.h"
+#include "tests/sim/store/box.h"
 #include "tests/sim/tills.h"
 
 #define LONGEST_MS 120000 /* at most, until the chain is at rest */

@@ -10,8 +10,8 @@
 #include <setjmp.h>
 #include <cmocka.h>
 
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/store/box.h"
 #include "tests/sim/tills.h"
 #include "tests/sim/world.h"
 

@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/sim/box.h"
-#include "tests/sim/hq.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/rest.h"
 #include "tests/sim/setup.h"
+#include "tests/sim/store/box.h"
 #include "tests/sim/tills.h"
 
 #define MAX_EVENTS 65536u

@@ -1,0 +1,242 @@
+/* Simulates HQ: the real cores of ingest, wants and recovery, a model of their io, and a database.
+ *
+ *   entries ──> sync_in ──> ingest ──> group ─┐                                    hq/io/books
+ *   wants ────> wants core ──> READ ──> GRANT ┴──> one writing connection ──> done
+ *
+ * HQ receives the result of a commit only some time after the commit. In between, HQ may crash or
+ * lose its database connection, and must then find out whether the transaction committed. */
+#ifndef TRIB_SIM_HQ_H
+#define TRIB_SIM_HQ_H
+
+#include "common/core/sync.h"
+#include "hq/core/ingest.h"
+#include "hq/core/wants.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/hq/hq_tables.h"
+#include "tests/sim/world.h"
+
+#define HQ_EARLY_WANTS 16
+#define HQ_REACH_MS 20000 /* a store is reachable for this long after its last message */
+
+struct hq_link { /* what the process has in memory of a stream */
+	struct sync_in up;
+	struct sync_out down;
+	struct station *home; /* the relay that serves it */
+	uint64_t heard_ms;
+	struct sync_batch back; /* the last one that was handed back */
+};
+
+struct hq_asking { /* as in hqd.h */
+	uint64_t from_seq, again_ms, down_seq;
+	bool is_answered;
+};
+
+struct hq_relay { /* and of a relay */
+	uint32_t connection; /* the one whose Hello has come; 0: none */
+	uint32_t roster, presented; /* on that connection; a bit for each stream */
+	uint64_t down_seq[WORLD_MAX_BOXES]; /* as presented */
+	uint64_t up_ms;
+	struct hq_asking asking[WORLD_MAX_BOXES];
+};
+
+enum op_kind {
+	OP_GRANT,
+	OP_RECALL,
+	OP_GRANT_RECEIPT,
+	OP_RECALL_RECEIPT,
+	OP_FACTS, /* from here on, no want waits for it */
+	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
+	OP_NEW_RELAY,
+	OP_FENCE, /* `to` is 1 for a revocation */
+	OP_PROMISE, /* the next incarnation to the host that asks; with a fence */
+	OP_CLOSE,
+	OP_ALLOW_RELEASE,
+	OP_RELEASE,
+	OP_REPAIR,
+	OP_MEND, /* `to` is the step; `MEND_WAIT`: write the state, and what was recovered */
+};
+
+struct hq_op { /* a transaction that is not a group of ingest */
+	struct hq_op *next;
+	enum op_kind kind;
+	uint32_t want, stream;
+	struct wants_asked asked;
+	int64_t amount;
+	uint32_t ttl_ms;
+	size_t member; /* for OP_FACTS, OP_RELEASE and OP_REPAIR */
+	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the relay; OP_CLOSE: the successor store */
+	size_t n_moves;
+	struct holdings_move *moves; /* they point to copies of the slices */
+	bool is_written;
+	uint64_t down_seq; /* of its message, once it is written */
+};
+
+struct hq {
+	struct world *w;
+	struct disk disk;
+	struct hq_tables *t;
+
+	/* memory of the process */
+	bool is_on;
+	uint64_t life;
+	struct ingest *ingest;
+	struct wants *wants;
+	struct mend *mend;
+	bool is_mending; /* an OP_MEND has not ended */
+	uint32_t awaited; /* a bit for each region */
+	uint64_t mend_tick_ms;
+	struct hq_link links[WORLD_MAX_BOXES];
+	struct hq_relay relays[WORLD_MAX_STATIONS];
+	bool is_writing; /* a transaction is under way */
+	const struct ingest_group *group; /* the group that is being written, or NULL */
+	const struct ingest_group *ahead; /* built meanwhile; written next, before any op */
+	struct hq_op *op; /* the op that is being written, or NULL */
+	struct hq_op *ops, **ops_tail; /* a queue of those that wait */
+	uint64_t tick_ms;
+	jmp_buf refused; /* hq_refuse() jumps here */
+	const char *refusal;
+
+	/* only for marks: the newest wants that the books could not meet when they were read, and
+	 * by member the stream that wanted last */
+	uint64_t early_wants[HQ_EARLY_WANTS];
+	size_t n_early_wants;
+	uint32_t wanted_by[WORLD_MAX_ACCOUNTS];
+};
+
+void hq_create(struct world *w);
+
+/* Enrol the host. Returns the number of its stream. */
+uint32_t hq_enrol(struct world *w, struct box *b);
+
+static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
+{
+	return h->t->streams[stream].life != LIFE_ACTIVE;
+}
+
+/* hq_lives.c: end an incarnation, close its store, and release what it held of an account. */
+void hq_write_fence(struct hq *h, struct hq_op *op);
+void hq_write_close(struct hq *h, size_t store, size_t heir);
+void hq_write_release(struct hq *h, uint32_t stream, size_t member);
+
+/* The same file: all that the incarnation holds now is to be released. */
+void hq_note_release(struct hq *h, uint32_t stream);
+
+/* The same file: parts of these transactions. */
+void hq_end_life(struct hq *h, uint32_t stream, bool is_revoked);
+void hq_end_log(struct hq *h, struct hq_op *op);
+void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
+void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of);
+
+/* hq_mend.c: recovery of books that may have been restored from a backup. */
+void hq_mend_start(struct hq *h);
+void hq_mend_load(struct hq *h);
+void hq_mend_wake(struct hq *h);
+struct saved_row hq_mend_state(const struct hq *h);
+void hq_on_back(struct hq *h, struct station *s, const struct message *m);
+bool hq_is_log_open(const struct hq *h, uint32_t stream);
+
+/* hq_redo.c */
+bool hq_write_mending(struct hq *h, struct hq_op *op);
+void hq_take_fence(struct hq *h, uint32_t stream, uint64_t seq);
+uint64_t hq_next_redo(const struct hq *h, uint32_t stream); /* 0: there is none */
+
+/* hq_late.c: ingest's next group, or NULL; what a late entry's group writes before its sums. */
+const struct ingest_group *hq_build(struct hq *h);
+void hq_raise_lot(struct hq *h, struct hq_account *a, int64_t lot, int64_t fen);
+void hq_write_late(struct hq *h, const struct ingest_group *g);
+void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret);
+
+/* hq_repair.c: the quarantine. */
+void hq_quarantine(struct hq *h, const struct quarantine_row *q);
+void hq_load_blocks(struct hq *h);
+bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account);
+struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size_t member);
+
+/* The same file: book what is in quarantine of an incarnation and a member, one transaction for
+ * each entry. */
+void hq_repair(struct hq *h, uint32_t stream, size_t member);
+bool hq_write_repair(struct hq *h, const struct hq_op *op);
+void hq_on_repaired(struct hq *h, const struct hq_op *op);
+
+/* hq_link.c */
+void hq_on_message(struct world *w, struct station *s, const struct message *m);
+
+/* hq.c */
+void hq_load_logs(struct hq *h); /* the down logs, and what is under way; no group may be out */
+void hq_die(struct world *w);
+void hq_load(struct hq *h); /* read the state in memory again from the database */
+
+/* hq_send.c */
+bool hq_is_reachable(const struct hq *h, uint32_t stream);
+void hq_send_to(struct hq *h, struct station *s, const struct message *m);
+void hq_send(struct hq *h, uint32_t stream, struct message *m); /* to the stream's own relay */
+void hq_send_all(struct hq *h, uint32_t stream,
+		 struct message *m); /* to all that have presented it */
+struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uint64_t first,
+				uint64_t end);
+void hq_send_down(struct hq *h, uint32_t stream);
+void hq_send_ack(struct hq *h, uint32_t stream);
+void hq_resume(struct hq *h, struct station *s, uint32_t stream); /* if s has presented it */
+
+/* The stream's relay by the database. */
+struct station *hq_station_of(const struct hq *h, uint32_t stream);
+
+/* Let each stream use the relay that the database names, and send the rosters that have changed. */
+void hq_follow_places(struct hq *h);
+
+/* hq_decide.c: submit an operator's command, which is lost if HQ is off; write the command's
+ * transaction. */
+void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to);
+bool hq_write_decision(struct hq *h, struct hq_op *op);
+void hq_follow_decisions(struct hq *h); /* let the memory agree with the database */
+
+/* hq_write.c: the writing connection. */
+void hq_submit(struct hq *h, struct hq_op *op);
+void hq_kick(struct hq *h);
+
+/* hq_group.c: what a group writes; only its sums. False: the books refuse it, and all is rolled back. */
+bool hq_write_group(struct hq *h, const struct ingest_group *g);
+bool hq_write_sums(struct hq *h, const struct ingest_group *g);
+uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation);
+struct debt_row *hq_debt_of(struct hq_account *a, int32_t holder);
+struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key); /* may add it */
+struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key);
+
+/* hq_holdings.c */
+size_t hq_cell_of(const struct hq *h, int32_t holder);
+struct hq_cell hq_all_of(const struct hq *h, const struct lot_row *row); /* of a lot of value */
+struct lot_row *hq_lot_at(struct hq *h, struct hq_account *a, int64_t lot, int32_t unit);
+void hq_change_holdings(struct hq *h, const struct ingest_group *g);
+void hq_drop_transits(struct hq *h, const struct cursor_row *c);
+void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
+	__attribute__((noreturn));
+
+/* hq_op.c: write what op asks for. False: it is not possible, and nothing was written. */
+bool hq_write_op(struct hq *h, struct hq_op *op);
+struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes);
+void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t);
+void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream);
+void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
+
+/* hq_facts.c: the facts that HQ reports about an account, and about the store that has a
+ * receipt. */
+Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader);
+const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream);
+
+/* hq_wants.c: step the wants core and run its effects; report to the core how an op ended. */
+void hq_want(struct hq *h, struct wants_event *ev);
+void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done);
+
+/* hq_read.c: answer the core's READ and LOCATE, some milliseconds later. */
+void hq_read_account(struct hq *h, const struct wants_effect *e);
+void hq_read_place(struct hq *h, const struct wants_effect *e);
+
+/* hq_answers.c */
+void hq_wants_on_group(struct hq *h, const struct ingest_group *g);
+
+/* hq_locate.c: the booked entry that a receipt's name means, or NULL; and where the receipt is. */
+const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_receipt *r,
+				    uint32_t *ret_stream);
+void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located *ret);
+
+#endif

@@ -1,0 +1,75 @@
+/* Writes the operators' decisions, each in one transaction of the writing connection. Called by the
+ * faults, and by hq_op.c. */
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/relay/station.h"
+
+void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to)
+{
+	const struct hq_op op = { .kind = kind, .stream = stream, .to = to };
+
+	if (h->is_on)
+		hq_submit(h, heap_copy(&h->w->heap, &op, sizeof(op)));
+}
+
+bool hq_write_decision(struct hq *h, struct hq_op *op)
+{
+	const struct box *b = h->t->streams[op->stream].box;
+	struct world *w = h->w;
+
+	if (op->kind != OP_MEND && !mend_may_decide(h->mend))
+		return false;
+	if (op->kind != OP_MEND && op->kind >= OP_FENCE &&
+	    h->mend->lives[op->stream].late_seq + h->mend->lives[op->stream].revoked_seq != 0)
+		return false;
+	world_trouble(w);
+	switch ((int)op->kind) {
+	case OP_MEND:
+		if (!hq_write_mending(h, op))
+			return false;
+		break;
+	case OP_MOVE:
+		world_say(w, "%s is moved to region %zu", b->id.store, op->to);
+		world_mark(w, MARK_MOVED);
+		DISK_SET(&h->disk, h->t->region_of[b->store], op->to);
+		break;
+	case OP_NEW_RELAY:
+		world_say(w, "relay %zu has region %zu now", op->to, w->stations[op->to]->region);
+		world_mark(w, MARK_RELAY_REPLACED);
+		DISK_SET(&h->disk, h->t->relay_of[w->stations[op->to]->region],
+			 w->stations[op->to]);
+		break;
+	case OP_FENCE:
+		hq_write_fence(h, op);
+		break;
+	case OP_PROMISE:
+		hq_write_fence(h, op);
+		DISK_SET(&h->disk, h->t->streams[op->stream].is_promised, true);
+		break;
+	case OP_CLOSE:
+		if (box_is_replaced(w->stores[op->to]) || h->t->heir_of[b->store] != b->store)
+			return false;
+		hq_write_fence(h, op);
+		hq_write_close(h, b->store, op->to);
+		break;
+	case OP_ALLOW_RELEASE:
+		hq_note_release(h, op->stream);
+		break;
+	case OP_REPAIR:
+		if (!hq_write_repair(h, op))
+			return false;
+		break;
+	case OP_RELEASE:
+		hq_write_release(h, op->stream, op->member);
+		break;
+	}
+	DISK_SET(&h->disk, h->t->n_decisions, h->t->n_decisions + 1);
+	return true;
+}
+
+void hq_follow_decisions(struct hq *h)
+{
+	for (uint32_t i = 0; i < h->t->n_streams; i++)
+		ingest_set_life(h->ingest, i, h->t->streams[i].life);
+	hq_mend_load(h);
+	hq_follow_places(h);
+}

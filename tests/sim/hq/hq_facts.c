@@ -1,0 +1,153 @@
+/* Builds the facts that HQ sends to stores about an account: how much is in the pool, and how much
+ * each store holds or has in transit. Called by hq_op.c and hq_wants.c. */
+#include <string.h>
+
+#include "common/core/ledger/holdings.h"
+#include "common/core/ledger/lot_records.h"
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/store/box.h"
+
+#define MAX_LOTS 256
+
+static Trib__V1__HolderFact *add_holder(struct hq *h, Trib__V1__AccountFacts *f, const char *store)
+{
+	Trib__V1__HolderFact *x = heap_alloc(&h->w->heap, sizeof(*x));
+
+	trib__v1__holder_fact__init(x);
+	x->store = (char *)(uintptr_t)store;
+	x->has_bonus = x->has_points = 1;
+	f->holders[f->n_holders++] = x;
+	return x;
+}
+
+static void count(Trib__V1__AccountFacts *f, Trib__V1__HolderFact *x, int32_t unit,
+		  int64_t principal, int64_t bonus)
+{
+	if (principal < 0 || bonus < 0)
+		return;
+	if (unit == TRIB__V1__UNIT__UNIT_POINTS) {
+		x->points += principal;
+		f->points += principal;
+		return;
+	}
+	x->principal += principal;
+	x->bonus += bonus;
+	f->principal += principal;
+	f->bonus += bonus;
+}
+
+static void count_cells(const struct hq_account *a, size_t cell, Trib__V1__AccountFacts *f,
+			Trib__V1__HolderFact *x)
+{
+	for (size_t i = 0; i < a->n_lots; i++)
+		count(f, x, a->rows[i].terms.unit, a->rows[i].cells[cell].principal,
+		      a->rows[i].cells[cell].bonus);
+}
+
+static void count_store(struct hq *h, size_t member, size_t store, Trib__V1__AccountFacts *f)
+{
+	const struct box *b = h->w->stores[store];
+	Trib__V1__HolderFact *x = add_holder(h, f, b->id.store);
+
+	count_cells(&h->t->accounts[member], HQ_LIFE(b->stream), f, x);
+	for (size_t i = 0; i < h->t->n_transits; i++) {
+		const struct transit_row *row = &h->t->transits[i];
+
+		if (row->stream == b->stream && world_member(h->w, row->t.account) == member)
+			count(f, x, row->t.unit, row->t.principal, row->t.bonus);
+	}
+	x->has_silent_since_ms = !hq_is_reachable(h, b->stream);
+	if (x->has_silent_since_ms)
+		x->silent_since_ms = world_wall_ms(h->w) -
+				     (int64_t)(h->w->now_ms - h->links[b->stream].heard_ms);
+}
+
+static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__AccountFacts *f)
+{
+	Trib__V1__HolderFact *x = add_holder(h, f, HOLDINGS_STRANDED);
+
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (hq_is_fenced(h, i))
+			count_cells(a, HQ_LIFE(i), f, x);
+	}
+	x->has_silent_since_ms = 1;
+	x->silent_since_ms = world_wall_ms(h->w);
+	f->n_holders -= x->principal + x->bonus + x->points == 0;
+}
+
+/* Add the records of the account's lots, summed over all journals except the reader's. */
+static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1__AccountFacts *f)
+{
+	struct lot_record list[MAX_LOTS];
+	size_t n = 0;
+
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		const struct box_tables *t = h->t->streams[i].t;
+
+		for (uint64_t k = 1; i != reader && k <= t->n_entries; k++) {
+			const Trib__V1__Entry *e = t->entries[k].entry;
+
+			if (!t->entries[k].is_quarantined && e->has_account &&
+			    memcmp(e->account.data, id, ACCOUNT_ID_BYTES) == 0 &&
+			    lot_records_add(list, MAX_LOTS, &n, e) < 0)
+				world_fail(h->w, "facts have room for %d lots", MAX_LOTS);
+		}
+	}
+	f->lots = heap_room(&h->w->heap, n * sizeof(f->lots[0]));
+	for (size_t i = 0; i < n; i++) {
+		Trib__V1__LotFact *x = heap_alloc(&h->w->heap, sizeof(*x));
+
+		trib__v1__lot_fact__init(x);
+		x->has_lapsed = x->has_refunds = x->has_by_merchant = 1;
+		x->has_gone = x->has_lapsed_gift = x->has_given = 1;
+		x->lot = list[i].lot;
+		x->lapsed = list[i].lapsed;
+		x->refunds = list[i].refunds;
+		x->by_merchant = list[i].by_merchant;
+		x->gone = list[i].gone;
+		x->lapsed_gift = list[i].lapsed_gift;
+		x->given = list[i].given;
+		f->lots[f->n_lots++] = x;
+	}
+}
+
+Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
+{
+	struct hq_account *a = &h->t->accounts[member];
+	Trib__V1__AccountFacts *f;
+
+	if (!a->is_known)
+		return NULL;
+	f = heap_alloc(&h->w->heap, sizeof(*f));
+	trib__v1__account_facts__init(f);
+	f->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, h->w->members[member].id };
+	f->home_store = h->w->stores[a->home]->id.store;
+	f->as_of_ms = world_wall_ms(h->w);
+	f->account_type = (char *)(uintptr_t)a->type;
+	f->has_status = 1;
+	f->status = ACCOUNT_ACTIVE;
+	f->has_bonus = f->has_points = f->has_has_member = 1;
+	f->has_member = a->has_member;
+	f->holders =
+		heap_room(&h->w->heap, (WORLD_MAX_STORES + 2) * sizeof(Trib__V1__HolderFact *));
+	count_cells(a, HQ_POOL, f, add_holder(h, f, HOLDINGS_HQ));
+	for (size_t i = 0; i < h->w->n_stores; i++) {
+		if (!box_is_replaced(h->w->stores[i]))
+			count_store(h, member, i, f);
+	}
+	count_stranded(h, a, f);
+	f->points_passed = hq_debt_of(a, box_holder(h->t->streams[reader].box))->passed;
+	f->has_points_passed = f->points_passed > 0;
+	tell_lots(h, h->w->members[member].id, reader, f);
+	return f;
+}
+
+const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream)
+{
+	Trib__V1__AccountFacts *f = heap_alloc(&h->w->heap, sizeof(*f));
+
+	trib__v1__account_facts__init(f);
+	f->holders = heap_room(&h->w->heap, sizeof(Trib__V1__HolderFact *));
+	add_holder(h, f, h->t->streams[stream].box->id.store);
+	return f;
+}

@@ -1,0 +1,195 @@
+/* Keeps the quarantine and repairs its entries, like `hq/io/approvals/repair.c`. Called by hq_group.c,
+ * hq_decide.c and hq.c. */
+#include "hq/core/ingest_repair.h"
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/store/box.h"
+#include <string.h>
+
+/* ---- the quarantine ---- */
+
+void hq_quarantine(struct hq *h, const struct quarantine_row *q)
+{
+	struct stream_row *of = &h->t->streams[hq_stream_of(h, q->store, q->incarnation)];
+	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
+	size_t member;
+
+	if (!q->has_account && (of->life == LIFE_REVOKED || of->revoked_due != 0))
+		return; /* it moves nothing */
+	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_in_doubt)
+		world_fail(h->w, "entry %llu of %s is quarantined: %s, %s",
+			   (unsigned long long)q->seq, of->box->line.name, q->reason, q->detail);
+	member = world_member(h->w, q->account);
+	world_say(h->w, "entry %llu of %s is quarantined: %s", (unsigned long long)q->seq,
+		  of->box->line.name, q->detail);
+	world_mark(h->w, of->n_quarantined[member] > 0 ? MARK_BLOCKED : MARK_QUARANTINED);
+	row->is_quarantined = row->was_quarantined = true;
+	DISK_SET(&h->disk, of->n_quarantined[member], of->n_quarantined[member] + 1);
+}
+
+void hq_load_blocks(struct hq *h)
+{
+	ingest_forget_blocks(h->ingest);
+	if (world_has_plant(h->w, PLANT_BLOCK_FORGOTTEN))
+		return;
+	for (size_t i = 0; i < h->t->n_streams; i++) {
+		const struct stream_row *of = &h->t->streams[i];
+
+		for (size_t k = 0; k < h->w->n_members; k++) {
+			if (of->n_quarantined[k] > 0)
+				ingest_block(h->ingest, of->box->id.node, of->box->id.incarnation,
+					     h->w->members[k].id, of->n_quarantined[k]);
+		}
+	}
+}
+
+bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account)
+{
+	const struct agent_identity *id = &h->t->streams[stream].box->id;
+
+	return ingest_is_blocked(h->ingest, id->node, id->incarnation, account);
+}
+
+struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size_t member)
+{
+	struct entry_row *row = h->t->streams[stream].t->entries;
+
+	if (h->t->streams[stream].n_quarantined[member] == 0)
+		return NULL;
+	while (!row->is_quarantined || world_member(h->w, row->entry->account.data) != member)
+		row++;
+	return row;
+}
+
+/* ---- a repair ---- */
+
+/* Like trib.held_of(). */
+static void read_books(struct hq *h, const struct hq_op *op, struct write_off_books *ret)
+{
+	struct hq_account *a = &h->t->accounts[op->member];
+	struct write_off_lot *lots = heap_alloc(&h->w->heap, a->n_lots * sizeof(*lots));
+	const Trib__V1__Entry *e = hq_first_quarantined(h, op->stream, op->member)->entry;
+
+	for (size_t i = 0; i < a->n_lots; i++) {
+		const struct lot_row *row = &a->rows[i];
+		const Trib__V1__SliceEffect s = { .lot = a->lots[i] };
+		size_t cell = hq_cell_of(h, entry_slice_holder(e, &s));
+		struct hq_cell here = row->cells[cell], all = hq_all_of(h, row);
+		int64_t bonus = row->terms.issued_bonus;
+
+		if (world_has_plant(h->w, PLANT_WHOLE_WRITE_OFF))
+			here = (struct hq_cell){ 0 };
+		lots[i] = (struct write_off_lot){
+			.lot = a->lots[i],
+			.here = { here.principal, here.bonus },
+			.all = { all.principal, all.bonus },
+			.issued = { row->terms.issued_principal + row->excess,
+				    bonus > 0 ? bonus + row->excess : 0 },
+		};
+	}
+	ret->lots = lots;
+	ret->n_lots = a->n_lots;
+	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
+}
+
+static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)
+{
+	bool is_spent = !x->is_move && row->entry->body_case != TRIB__V1__ENTRY__BODY_EXPIRED;
+
+	row->points_forgiven = x->points_owed;
+	row->is_off_receipt = x->has_refunded;
+	row->n_lacks = x->n_lacks;
+	row->lacks = heap_alloc(&h->w->heap, x->n_lacks * sizeof(*row->lacks));
+	for (size_t i = 0; i < x->n_lacks; i++) {
+		int64_t lack = x->lacks[i]->principal + x->lacks[i]->bonus;
+
+		row->lacks[i] = *x->lacks[i];
+		row->lost += is_spent && lack > 0 ? lack : 0;
+		world_mark(h->w, MARK_WRITTEN_OFF);
+	}
+}
+
+static bool try_repair(struct hq *h, struct ingest_repair *x)
+{
+	static struct late_facts facts;
+
+	if (x->write_off != NULL)
+		trib__v1__write_off__init(x->write_off);
+	ingest_repair(h->ingest, x);
+	if (x->lacks_late) {
+		hq_read_late(h, x->row.entry, &facts);
+		x->late = &facts;
+		ingest_repair(h->ingest, x);
+	}
+	return x->group != NULL && hq_write_sums(h, x->group);
+}
+
+/* An operator asks HQ to judge the entry again. If the books still refuse the entry, the operator
+ * requests a write-off. */
+static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
+{
+	const Trib__V1__Entry *e = row->entry;
+	Trib__V1__WriteOff write_off;
+	struct ingest_repair x = { .stream = op->stream,
+				   .row = { .store = e->node,
+					    .incarnation = e->incarnation,
+					    .seq = e->seq,
+					    .bytes = row->bytes,
+					    .len = row->len } };
+
+	if (try_repair(h, &x)) {
+		world_mark(h->w, MARK_JUDGED_ANEW);
+		return true;
+	}
+	if (x.lacking_rules != 0)
+		return false; /* HQ lacks the rules still */
+	x.write_off = &write_off;
+	read_books(h, op, &x.books);
+	if (!try_repair(h, &x)) {
+		x.books.is_receipt_refused = true;
+		if (!try_repair(h, &x))
+			return false;
+	}
+	disk_touch(&h->disk, row, sizeof(*row));
+	note_write_off(h, &write_off, row);
+	return true;
+}
+
+bool hq_write_repair(struct hq *h, const struct hq_op *op)
+{
+	struct entry_row *row = hq_first_quarantined(h, op->stream, op->member);
+	struct hq_account *a = &h->t->accounts[op->member];
+	struct stream_row *of = &h->t->streams[op->stream];
+
+	if (row != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
+		/* Its opening is lost, so the card is opened again. */
+		DISK_SET(&h->disk, a->is_known, true);
+		DISK_SET(&h->disk, a->home, h->t->heir_of[of->box->store]);
+		strcpy(a->type, "default");
+	}
+	if (row == NULL || !book(h, op, row))
+		return false;
+	world_say(h->w, "entry %llu of %s is repaired", (unsigned long long)row->entry->seq,
+		  of->box->line.name);
+	DISK_SET(&h->disk, row->is_quarantined, false);
+	DISK_SET(&h->disk, of->n_quarantined[op->member], of->n_quarantined[op->member] - 1);
+	DISK_SET(&h->disk, h->t->last_booked, row);
+	if (of->life == LIFE_ENDED && !world_has_plant(h->w, PLANT_REPAIR_STRANDS))
+		DISK_SET(&h->disk, of->is_release_due[op->member], true);
+	return true;
+}
+
+void hq_repair(struct hq *h, uint32_t stream, size_t member)
+{
+	const struct hq_op op = { .kind = OP_REPAIR, .stream = stream, .member = member };
+
+	if (h->is_on && h->t->streams[stream].n_quarantined[member] > 0)
+		hq_submit(h, heap_copy(&h->w->heap, &op, sizeof(op)));
+}
+
+void hq_on_repaired(struct hq *h, const struct hq_op *op)
+{
+	const struct agent_identity *id = &h->t->streams[op->stream].box->id;
+
+	ingest_unblock(h->ingest, id->node, id->incarnation, h->w->members[op->member].id);
+	hq_repair(h, op->stream, op->member);
+}
