@@ -21,7 +21,7 @@ TESTS = os.path.join(TOP, "tests/integration")
 PROGRAMS = {"trib-store": "store-agent/trib-store", "trib-relay": "relay/trib-relay",
             "trib-hq": "hq/trib-hq", "tribctl": "ctl/tribctl", "trib-replay": "deploy/trib-replay",
             "trib-proxy": "deploy/trib-proxy"}
-MODULES = ("deploy/lib", "tests/beat", "tests/bench")  # what tests import besides their own
+MODULES = ("deploy/lib", "tests/chaos", "tests/bench")  # what tests import besides their own
 EVERYTHING = ("meson.build", "meson_options.txt", "tests/run", "deploy/packages",
               "tests/integration/conftest.py", "tests/integration/pytest.ini")
 

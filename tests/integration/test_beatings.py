@@ -9,7 +9,7 @@ import subprocess
 import sys
 import unittest
 
-sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "beat"))
+sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chaos"))
 
 import beat_power  # noqa: E402
 from beat_proof import Lost  # noqa: E402
@@ -38,7 +38,7 @@ except sqlite3.Error as error:
 
 
 class Killed(unittest.TestCase):
-    """A short run; tests/beat/run makes longer ones."""
+    """A short run; tests/chaos/run makes longer ones."""
 
     def test_forty_kills_lose_and_double_nothing(self):
         with Beating(SEED, ("kill", "power"), is_quiet=True) as beating:
@@ -90,7 +90,7 @@ class PowerCuts(unittest.TestCase):
         with subprocess.Popen(
                 ["/usr/bin/python3", "-c", COMMITS, path, synchronous], stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE, text=True,
-                env={"LD_PRELOAD": f"{BUILD}/tests/beat/disk.so", "TRIB_POWER": kept}) as child:
+                env={"LD_PRELOAD": f"{BUILD}/tests/chaos/disk.so", "TRIB_POWER": kept}) as child:
             self.assertEqual(child.stdout.readline(), "told\n")
             child.send_signal(signal.SIGKILL)
         beat_power.cut(kept, data, random.Random(seed))

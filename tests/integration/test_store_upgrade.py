@@ -8,7 +8,7 @@ import sys
 import unittest
 from contextlib import closing
 
-sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "beat"))
+sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chaos"))
 
 import beat_power  # noqa: E402
 from harness import BUILD  # noqa: E402
@@ -101,7 +101,7 @@ class Upgrade(unittest.TestCase):
         os.mkdir(kept)
         with self.assertRaises(AssertionError):
             self.shop.start("store.mid_upgrade:1",
-                            ("env", f"LD_PRELOAD={BUILD}/tests/beat/disk.so", f"TRIB_POWER={kept}"))
+                            ("env", f"LD_PRELOAD={BUILD}/tests/chaos/disk.so", f"TRIB_POWER={kept}"))
         self.assertEqual(self.shop.process.returncode, -signal.SIGKILL)
         beat_power.cut(kept, self.shop.data, random.Random(1))
         self.shop.start()

@@ -1,5 +1,5 @@
 """Does to files what a power cut does: of all that was written since the last fsync, only some
-sectors remain. tests/beat/disk.c records these writes."""
+sectors remain. tests/chaos/disk.c records these writes."""
 
 import os
 import struct

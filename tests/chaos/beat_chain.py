@@ -93,7 +93,7 @@ class BeatenChain(Chain):
             if not os.path.exists(self.switch(node, "clock")):
                 self.set_clock(node, 0)
         if self.faults & {"slow", "power"}:
-            preloaded.append(os.path.join(BUILD, "tests/beat/disk.so"))
+            preloaded.append(os.path.join(BUILD, "tests/chaos/disk.so"))
             env["TRIB_SLOW"] = self.switch(node, "slow")
         if "power" in self.faults:
             env["TRIB_POWER"] = self.switch(node, "power")
