@@ -92,7 +92,7 @@ def imports(path, seen):
     if path not in seen:
         seen.add(path)
         for name in re.findall(r"^\s*(?:from|import) (\w+)", read(path), re.M):
-            for folder in (TESTS, *(os.path.join(TOP, f) for f in MODULES)):
+            for folder in (os.path.dirname(path), os.path.join(TESTS, "lib"), *(os.path.join(TOP, f) for f in MODULES)):
                 if os.path.exists(other := os.path.join(folder, name + ".py")):
                     imports(other, seen)
     return seen
@@ -103,7 +103,7 @@ def integration_tests(programs, change):
     broken = {name for name, target in PROGRAMS.items() if programs.sources(target) & change}
     is_chain_changed = bool(broken) or any(f.startswith(("deploy/", "migrations/", "schema/")) for f in change)
     found = []
-    for path in sorted(glob.glob(os.path.join(TESTS, "test_*.py"))):
+    for path in sorted(glob.glob(os.path.join(TESTS, "*/test_*.py"))):
         files = imports(path, set())
         # Every test imports harness.py, which can start all there is; what counts is who does.
         text = "".join(read(f) for f in files if not f.startswith(os.path.join(TOP, "deploy/"))

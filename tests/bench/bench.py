@@ -44,7 +44,7 @@ def build():
 def load_harness(programs):
     """The integration tests' harness, for chains of these programs."""
     os.environ["TRIB_BUILD"] = programs
-    sys.path.insert(0, os.path.join(TOP, "tests/integration"))
+    sys.path.insert(0, os.path.join(TOP, "tests/integration/lib"))
     import harness  # pylint: disable=import-outside-toplevel
 
     return harness

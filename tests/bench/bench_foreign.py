@@ -112,7 +112,7 @@ def write_backlog(chain, programs, n):
 def run(programs, _, quick):
     """Run the benchmark; returns its results."""
     os.environ["TRIB_BUILD"] = programs
-    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration"))
+    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration/lib"))
     import harness  # pylint: disable=import-outside-toplevel
     import tills  # pylint: disable=import-outside-toplevel
 

@@ -33,7 +33,7 @@ def write_operations(path, stores, n):
 def run(programs, _, quick):
     """Run the benchmark; returns its results."""
     os.environ["TRIB_BUILD"] = programs
-    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration"))
+    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration/lib"))
     import harness  # pylint: disable=import-outside-toplevel
 
     seconds = 2 if quick else 20

@@ -19,7 +19,7 @@ PATIENCE_S = 180
 def run(programs, _, quick):
     """Run the benchmark; returns its results."""
     os.environ["TRIB_BUILD"] = programs
-    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration"))
+    sys.path.insert(0, os.path.join(bench.TOP, "tests/integration/lib"))
     import harness  # pylint: disable=import-outside-toplevel
     import slow_line  # pylint: disable=import-outside-toplevel
 

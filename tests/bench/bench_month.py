@@ -17,7 +17,7 @@ import time
 from bench import TOP, BenchError, Result, say
 from office import Office
 
-sys.path.insert(0, os.path.join(TOP, "tests/integration"))
+sys.path.insert(0, os.path.join(TOP, "tests/integration/lib"))
 
 GUESTS = 10  # cards of each shop that also pay in others
 

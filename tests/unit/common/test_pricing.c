@@ -1,5 +1,5 @@
 /* Tests pricing.h where no rule file reaches: the index, bounds, spreading and refunds. What receipts
- * cost is in tests/integration/test_rules_price.py. */
+ * cost is in tests/integration/rules/test_rules_price.py. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import unittest
 
-sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chaos"))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 import beat_power  # noqa: E402
 from beat_proof import Lost  # noqa: E402

@@ -10,6 +10,8 @@ import subprocess
 import sys
 import unittest
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lib"))  # when run as a program
+
 import price_carts
 import price_reference
 from harness import BUILD, DATA, scratch_dir

@@ -19,7 +19,7 @@ import time
 import zmq
 import zmq.utils.z85
 
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 PROTOCOL = 1
 UP, DOWN = 1, 2
 RELAYED, BOOKED, APPLIED = 1, 2, 3

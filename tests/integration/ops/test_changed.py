@@ -48,7 +48,7 @@ class Chosen(unittest.TestCase):
         self.assertNotIn("test_store", integration)
 
     def test_a_module_of_the_tests_breaks_those_that_import_it(self):
-        unit, integration = self.chosen("tests/integration/relay_case.py")
+        unit, integration = self.chosen("tests/integration/lib/relay_case.py")
         self.assertEqual(unit, set())
         self.assertIn("test_relay", integration)
         self.assertNotIn("test_store", integration)

@@ -11,7 +11,7 @@ import sys
 import threading
 import unittest
 
-sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chaos"))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 from beat_chain import BeatenChain  # noqa: E402
 from harness import Chain, cluster, wait_until  # noqa: E402

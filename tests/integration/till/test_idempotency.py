@@ -5,8 +5,8 @@ killed at random and at each fault point. An independent model must explain ever
 order of the calls that ran side by side. At the end every call is repeated. The second half shows
 that the checks can fail: they find planted bugs and forged answers.
 
-    tests/integration/test_idempotency.py --seeds 1..200     more than the suite's, by hand
-    tests/integration/test_idempotency.py --chain 1..20      the same in chains
+    tests/integration/till/test_idempotency.py --seeds 1..200     more than the suite's, by hand
+    tests/integration/till/test_idempotency.py --chain 1..20      the same in chains
 """
 
 import collections
@@ -16,6 +16,8 @@ import shutil
 import signal
 import sys
 import unittest
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lib"))  # when run as a program
 
 from harness import Chain
 from till_chain import ChainRun

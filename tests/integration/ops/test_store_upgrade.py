@@ -8,7 +8,7 @@ import sys
 import unittest
 from contextlib import closing
 
-sys.path.append(os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chaos"))
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 import beat_power  # noqa: E402
 from harness import BUILD  # noqa: E402

@@ -26,7 +26,8 @@ def alone(test):
         if tried.returncode != 0:
             raise unittest.SkipTest(f"no network of our own here: {tried.stderr.strip()[:100]}")
         done = subprocess.run([*enter, sys.executable, "-m", "unittest", "-v", self.id()], cwd=HERE,
-                              env={**os.environ, INSIDE: "1"}, stdin=subprocess.DEVNULL, text=True,
+                              env={**os.environ, INSIDE: "1", "PYTHONPATH": os.pathsep.join(sys.path)},
+                              stdin=subprocess.DEVNULL, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, 0, done.stdout)
         if "skipped=1" in done.stdout:
