@@ -41,7 +41,7 @@ console_args = '-DTRIB_CONSOLE_DIR="@0@"'.format(get_option('prefix') / console_
 
 subdir('proto')
 subdir('common/core')
-foreach room : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'deploy', 'examples',
+foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'deploy', 'examples',
   'tests']
-  subdir(room)
+  subdir(folder)
 endforeach

@@ -5,7 +5,7 @@ executable('trib-proxy',
 zlib = dependency('zlib')
 executable('trib-replay',
   'replay/main.c', 'replay/http.c', 'replay/queue.c', 'replay/report.c', 'replay/rows.c',
-  'replay/run.c', 'replay/shops.c', 'replay/till.c', '../common/io/csv.c',
+  'replay/run.c', 'replay/stores.c', 'replay/till.c', '../common/io/csv.c',
   dependencies: [ev, curl, jansson, zlib], include_directories: root_inc)
 
 examples = get_option('datadir') / 'doc/tributary/examples'

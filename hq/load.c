@@ -14,7 +14,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"
-#include "hq/io/recovery/mending.h"
+#include "hq/io/recovery/recovery_job.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/users/users.h"

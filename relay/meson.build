@@ -1,7 +1,8 @@
 relay_core_lib = static_library('tribrelaycore', files(
+    'core/clones.c',
     'core/commit.c',
-    'core/effect.c',
     'core/credit.c',
+    'core/effect.c',
     'core/hq_side.c',
     'core/inbound.c',
     'core/region.c',
@@ -10,7 +11,6 @@ relay_core_lib = static_library('tribrelaycore', files(
     'core/sweep.c',
     'core/table.c',
     'core/tickets.c',
-    'core/twins.c',
     'core/work.c',
   ),
   dependencies: common_core)
@@ -30,15 +30,16 @@ relay_spool = declare_dependency(link_with: relay_spool_lib, dependencies: [rela
 
 relay_io_lib = static_library('tribrelay', files(
     'io/alarms.c',
+    'io/daemon_metrics.c',
     'io/directory.c',
     'io/doctor.c',
+    'io/duplicate_connections.c',
     'io/enroll_relay.c',
     'io/hand_back.c',
-  'io/health_page.c',
+    'io/health_page.c',
     'io/holders.c',
     'io/hq_messages.c',
     'io/identity.c',
-    'io/newcomers.c',
     'io/outgoing.c',
     'io/peers.c',
     'io/region_count.c',
@@ -53,7 +54,6 @@ relay_io_lib = static_library('tribrelay', files(
     'io/step.c',
     'io/store_messages.c',
     'io/wants.c',
-    'io/daemon_metrics.c',
   ),
   c_args: console_args, dependencies: [relay_core, relay_spool, common_io])
 relay_io = declare_dependency(link_with: relay_io_lib,

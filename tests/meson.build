@@ -1,5 +1,5 @@
 test_env = {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}
 
-foreach room : ['unit', 'sim', 'purity', 'calls', 'bench', 'fuzz', 'chaos']
-  subdir(room)
+foreach folder : ['unit', 'sim', 'purity', 'calls', 'bench', 'fuzz', 'chaos']
+  subdir(folder)
 endforeach

@@ -2,7 +2,7 @@
 import { isLocked } from './api.js'
 import { ElConfigProvider, createApp, html, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'
-import { tellError } from './parts/tell.js'
+import { tellError } from './parts/notify.js'
 import { Form, isFormOpen } from './parts/form.js'
 import { Icon } from './parts/icons.js'
 import { go, route } from './route.js'

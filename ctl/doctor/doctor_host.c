@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "common/io/config/config.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/doctor/daemons.h"
 #include "common/io/doctor/doctor.h"
 #include "common/io/http/http_server.h"

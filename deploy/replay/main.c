@@ -10,7 +10,7 @@
 #include "deploy/replay/report.h"
 #include "deploy/replay/rows.h"
 #include "deploy/replay/run.h"
-#include "deploy/replay/shops.h"
+#include "deploy/replay/stores.h"
 
 #define CONNECTIONS_MAX 1024
 

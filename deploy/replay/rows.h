@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "deploy/replay/shops.h"
+#include "deploy/replay/stores.h"
 
 #define ROW_COLUMNS "order_no,store,card_no,at,kind,amount,of_order"
 #define ROW_NONE UINT32_MAX

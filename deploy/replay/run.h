@@ -11,7 +11,7 @@
 
 #include "deploy/replay/report.h"
 #include "deploy/replay/rows.h"
-#include "deploy/replay/shops.h"
+#include "deploy/replay/stores.h"
 
 struct run_options {
 	unsigned int n_connections; /* calls in flight over all stores */

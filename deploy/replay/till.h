@@ -9,7 +9,7 @@
 
 #include "deploy/replay/report.h"
 #include "deploy/replay/rows.h"
-#include "deploy/replay/shops.h"
+#include "deploy/replay/stores.h"
 
 struct till_call {
 	const char *path;

@@ -58,7 +58,7 @@
  *       tomorrow posts on HQ's today, and an entry of HQ records this.
  *   G17 During the recovery after a restore, an entry may need something that the books do not
  *       have again yet. Ingest does not quarantine such an entry. The entry waits, and so do the
- *       later entries of its stream (mend.h).
+ *       later entries of its stream (recovery.h).
  *   G18 Nothing posts into a closed month, because its statements may have been paid. An entry
  *       dated in such a month posts on the first open day, and an entry of HQ records this. If a
  *       restore has lost a closed month, only the entries that the month had before the restore
@@ -78,7 +78,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/core/till/reprice.h"
 #include "hq/core/cells.h"
-#include "hq/core/lapse.h"
+#include "hq/core/expiry_record.h"
 #include "hq/core/late.h"
 
 #define INGEST_MAX_ENTRIES 8192u /* of one group */

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
 #include "hq/core/ingest_private.h"
 

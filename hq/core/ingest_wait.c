@@ -1,5 +1,5 @@
 /* During the recovery after a restore, holds back entries that need something that the books
- * still lack (G17); called by the rest of ingest, and by mend.c. A stream whose next entry waits
+ * still lack (G17); called by the rest of ingest, and by recovery.c. A stream whose next entry waits
  * is set apart, so that it delays no other stream. */
 #include "hq/core/ingest_private.h"
 

@@ -34,7 +34,7 @@ void refold_set_pin(struct refold *r, const uint8_t *account, uint64_t no,
 /* Take in what an entry of HQ decides about cards, after its effects. */
 void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b);
 
-/* ---- refold_lives.c ---- */
+/* ---- refold_incarnations.c ---- */
 
 /* Take in what an entry decides about an incarnation, if anything. Returns why it cannot be in
  * the books, or NULL. */

@@ -1,6 +1,6 @@
 #include "hq/core/tiers.h"
 
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 
 /* What counts for a bound, up to a day that only moves ahead. */
 struct window {

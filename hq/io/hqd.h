@@ -18,7 +18,7 @@
 #include "common/io/worker.h"
 #include "down.pb-c.h"
 #include "hq/core/ingest.h"
-#include "hq/core/mend.h"
+#include "hq/core/recovery.h"
 #include "hq/io/books/book.h"
 #include "hq/io/counters.h"
 #include "hq/io/db/db.h"
@@ -58,7 +58,7 @@ enum hq_telling { /* how far a relay is on its present connection */
 	HQ_ASKED, /* for its roster */
 };
 
-/* A relay that has presented a stream which it does not serve: see relays_guests.c. */
+/* A relay that has presented a stream which it does not serve: see relays_former.c. */
 struct hq_guest {
 	struct hq_guest *next;
 	struct hq_region *relay;

@@ -74,7 +74,7 @@ bool streams_is_reachable(const struct hqd *h, const struct hq_stream *s);
 /* True if a sign of life of the store is overdue. Then we may not know what it took in lately. */
 bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s);
 
-/* False while the books may be older than what we have told others: see mend.h. */
+/* False while the books may be older than what we have told others: see recovery.h. */
 static inline bool streams_may_decide(const struct hqd *h)
 {
 	return mend_may_decide(h->mend);

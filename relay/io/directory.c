@@ -8,7 +8,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
 #include "relay/io/relayd.h"

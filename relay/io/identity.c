@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
-#include "common/io/config/places.h"
 #include "common/io/file.h"
 #include "common/io/sign.h"
 

@@ -13,7 +13,7 @@
 #include "common/io/doctor/store_health.h"
 #include "common/io/link/link.h"
 #include "common/io/sign.h"
-#include "relay/core/twins.h"
+#include "relay/core/clones.h"
 #include "relay/io/spool/region_rows.h"
 #include "relay/io/spool/spool.h"
 

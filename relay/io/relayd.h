@@ -159,7 +159,7 @@ bool relayd_run_want(struct relayd *d, const struct relay_effect *fx, const stru
 /* End a want with what the region view knows of its account. */
 void relayd_answer_want(struct relayd *d, const struct region_question *q);
 
-/* ---- newcomers.c; `health` is a packed, Signed Health ---- */
+/* ---- duplicate_connections.c; `health` is a packed, Signed Health ---- */
 bool relayd_on_newcomer(void *ctx, const struct link_peer *from, const uint8_t *data, size_t len);
 
 /* The connected host claims a run. False: the run is old, and the host has lost the link. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/io/config/config_check.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
 

@@ -285,7 +285,7 @@ struct agent_append {
 	struct position at; /* of the entry */
 	struct account *account; /* with the entry folded in; NULL: the entry has none */
 	bool is_new_account;
-	bool is_new_standing; /* the entry has changed it: see standing.h */
+	bool is_new_standing; /* the entry has changed it: see tier_status.h */
 	bool is_new_day; /* the entry before it belongs to another business day */
 	struct balance here; /* what the store holds of the account after the entry */
 	struct agent_receipt_change receipt;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "store-agent/core/agent_internal.h"
 
 /* Let the entry use a string of the command, which outlasts the entry. */

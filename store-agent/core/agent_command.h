@@ -14,7 +14,7 @@
 #include "common/core/chain.h"
 #include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
-#include "store-agent/core/past.h"
+#include "store-agent/core/history.h"
 #include "common/core/cards.h"
 
 #define AGENT_FINGERPRINT_BYTES 16

@@ -8,7 +8,7 @@
  *
  *   the journal was rolled back       all                  journal_rolled_back
  *   the incarnation was fenced        all                  store_fenced
- *   the backfill's index is missing   all                  order_in_progress (past.h)
+ *   the backfill's index is missing   all                  order_in_progress (history.h)
  *   disk, level n (agent_disk.h)      ranks 1 to n         disk_low
  *   clock, level n (agent_clock.h)    ranks 1 to n         clock_untrusted
  *   the till's witness                all                  journal_rolled_back, store_fenced

@@ -7,7 +7,7 @@
  *   incarnation 1   1 ── 2 ── 3 ── 4 ── 5       what HQ has booked
  *                             └─── 4'── 5'      the wrong branch, for which tills got answers too
  *   incarnation 2                  1 ── 2 ── incarnation ended
- *   incarnation 3   sells, and gets both as its history (past.h)
+ *   incarnation 3   sells, and gets both as its history (history.h)
  *
  * Invariants
  *   W1  The branch begins at the first seq at which HQ has booked a different entry. The host sends

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "common/core/err.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/keys.h"
 #include "store-agent/core/agent.h"
 #include "wire.pb-c.h"

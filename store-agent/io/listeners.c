@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
 #include "store-agent/io/json_writer.h"

@@ -29,7 +29,7 @@
 
 #include "common/core/err.h"
 #include "common/core/ids.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/member/member_record.h"
 
 #define MEMBER_KEY_BYTES 32

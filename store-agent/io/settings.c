@@ -8,7 +8,7 @@
 
 #include "common/io/config/config_check.h"
 #include "common/io/config/config_http.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "store-agent/io/rate.h"
 
 #define SECTION "store"

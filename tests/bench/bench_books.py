@@ -10,7 +10,7 @@ import subprocess
 import time
 
 from bench import BenchError, Result, median, say
-from office import Office
+from hq_alone import Office
 
 ENTRIES = 10_000  # of each shop
 FIRST = 1001

@@ -9,7 +9,7 @@ import threading
 import time
 
 from bench import BenchError, Result, median, say, wait_until
-from office import Office
+from hq_alone import Office
 from web import call
 
 PAGES = 50

@@ -5,7 +5,7 @@ to row. For the rows with many past entries, SQL first fills the books with copi
 entries, accounts and holdings, as if other shops had made them."""
 
 from bench import BenchError, Result, say
-from office import Office
+from hq_alone import Office
 
 FILL = """INSERT INTO trib.{table} ({columns}) SELECT {values} FROM trib.{table} t,
     generate_series({first}, {last}) k WHERE t.{store} BETWEEN {low} AND {high}"""

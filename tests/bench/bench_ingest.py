@@ -13,7 +13,7 @@ import time
 
 import leaf
 from bench import BenchError, Result, median, run_program, say, wait_until
-from office import GROUP, Office
+from hq_alone import GROUP, Office
 
 CONNECTIONS = 8
 # trib-hq packs many entries into a row. To compare with that, plain rows stay as they are, whatever

@@ -15,7 +15,7 @@ import sys
 import time
 
 from bench import TOP, BenchError, Result, say
-from office import Office
+from hq_alone import Office
 
 sys.path.insert(0, os.path.join(TOP, "tests/integration/lib"))
 

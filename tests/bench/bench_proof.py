@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from bench import BenchError, Result, say
-from office import Office
+from hq_alone import Office
 
 ENTRIES = 10_000  # of each shop
 FIRST = 1001

@@ -3,7 +3,7 @@
  * TRIB_SLOW names a file with a number of milliseconds: each fsync takes so much longer.
  *
  * TRIB_POWER names a folder. There we keep a file for each inode, with the old and new bytes of all
- * writes since its last fsync. After kill -9, beat_power.py undoes some of these writes, as a power
+ * writes since its last fsync. After kill -9, chaos_power.py undoes some of these writes, as a power
  * cut does. */
 #include <dlfcn.h>
 #include <fcntl.h>

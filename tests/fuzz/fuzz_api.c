@@ -18,7 +18,7 @@
 #include <string.h>
 
 #include "tests/fuzz/fuzz.h"
-#include "tests/fuzz/fuzz_shop.h"
+#include "tests/fuzz/fuzz_store.h"
 
 #define TEXT_BYTES 4096
 #define HEADERS_MAX 8192

@@ -17,7 +17,7 @@
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink_internal.h"
 #include "tests/fuzz/fuzz.h"
-#include "tests/fuzz/fuzz_shop.h"
+#include "tests/fuzz/fuzz_store.h"
 #include "tests/fuzz/messages.h"
 
 #define MAX_RECORDS 32

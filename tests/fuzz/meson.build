@@ -8,9 +8,9 @@ relay_settings = static_library('fuzz_relay_settings', 'relay_settings.c',
 
 # In a fuzzed store the clock is simulated, PINs are compared without hashing, and an exit is a
 # finding. The store's link leads into the target.
-wrap_shop = []
+wrap_store = []
 foreach name : ['clock_wall_ms', 'clock_monotonic_ms', 'pin_hash', 'pin_check', '_Exit']
-  wrap_shop += '-Wl,--wrap=' + name
+  wrap_store += '-Wl,--wrap=' + name
 endforeach
 wrap_link = ['-Wl,--wrap=link_client_send', '-Wl,--wrap=link_client_restart']
 wrap_relay = wrap_link
@@ -45,9 +45,9 @@ foreach name, parts : {
   'export': [[], ctl_readers, [], []],
   'bill': [[], ctl_readers, [], []],
   'config': [[], store_io, [relay_settings], []],
-  'api': [['fuzz_shop.c', 'scratch.c'], store_io, [store_enrolment], wrap_shop],
-  'link': [['fuzz_shop.c', 'scratch.c', 'messages.c'], store_io, [store_enrolment],
-    wrap_shop + wrap_link],
+  'api': [['fuzz_store.c', 'scratch.c'], store_io, [store_enrolment], wrap_store],
+  'link': [['fuzz_store.c', 'scratch.c', 'messages.c'], store_io, [store_enrolment],
+    wrap_store + wrap_link],
   'relay': [['fuzz_region.c', 'relay_links.c', 'scratch.c', 'messages.c'], relay_io, [], wrap_relay],
 }
   program = executable('fuzz_' + name, 'fuzz_@0@.c'.format(name), parts[0], fuzz_main,

@@ -1,8 +1,8 @@
 #include "tests/sim/fault.h"
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/relay/station.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/relay/sim_relay.h"
+#include "tests/sim/store/host.h"
 
 #define CUT_MS 40000 /* at most: longer than either end of a link waits */
 #define MAX_DAYS 5 /* agents accept an unconfirmed clock for a week only */

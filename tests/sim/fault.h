@@ -50,7 +50,7 @@ bool fault_strikes(struct world *w, enum mark m);
 /* Call this between two orders: something may break. */
 void fault_draw(struct world *w);
 
-/* fault_lives.c: an operator gives b's store a new host, closes the store, or releases the value
+/* fault_incarnations.c: an operator gives b's store a new host, closes the store, or releases the value
  * that b held. The operator retries until it is done. The old host keeps working until it is
  * notified. */
 void fault_replace(struct world *w, struct box *b);
@@ -76,7 +76,7 @@ void fault_doubt(struct world *w, size_t member);
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);
 
-/* fault_twins.c: perhaps an image of b's disk is taken now. Later the host is put back to it, if HQ
+/* fault_clones.c: perhaps an image of b's disk is taken now. Later the host is put back to it, if HQ
  * has booked more by then; or a copy starts from it, if the host is linked. No store moves in such
  * a chain. */
 void fault_draw_image(struct world *w, struct box *b);
@@ -85,7 +85,7 @@ void fault_draw_image(struct world *w, struct box *b);
  * it is switched off then, and this returns true. */
 bool fault_ends_copy(struct box *b);
 
-/* fault_set_back.c: perhaps a backup or a restore happens soon. */
+/* fault_restore.c: perhaps a backup or a restore happens soon. */
 void fault_draw_restore(struct world *w);
 
 /* The same file: whether HQ was restored from a backup, and another fault explains why the recovery

@@ -2,7 +2,7 @@
  * by fault.c. */
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 #define MISJUDGED_MS 5000 /* at most, beyond what the caller wants */
 #define ROUND_MS 20000 /* at most, between two looks at the exceptions */

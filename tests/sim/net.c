@@ -1,8 +1,8 @@
 #include "tests/sim/net.h"
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/relay/station.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/relay/sim_relay.h"
+#include "tests/sim/store/host.h"
 
 #define BREAKS_WITHIN_MS 3000 /* after a message was lost */
 #define SILENT_WITHIN_MS 30000 /* after a message met a cut; at times the ends give up earlier */

@@ -1,9 +1,9 @@
 /* Reads every new entry of every journal and checks I4 to I8 of oracle.h. Called by world.c after
- * each step, and by box_write.c. */
+ * each step, and by host_write.c. */
 #include <string.h>
 
 #include "tests/sim/oracle_private.h"
-#include "tests/sim/relay/station.h"
+#include "tests/sim/relay/sim_relay.h"
 #include "tests/sim/tills.h"
 
 void oracle_create(struct world *w)

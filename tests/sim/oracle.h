@@ -60,7 +60,7 @@
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
-#include "relay/core/twins.h"
+#include "relay/core/clones.h"
 #include "store-agent/core/agent.h"
 #include "tests/sim/world.h"
 

@@ -4,7 +4,7 @@
 
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 #define SLOTS 4096u /* of a hash table that holds HQ_MAX_LOTS */
 
@@ -65,10 +65,10 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 /* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
 
-/* oracle_twins.c */
+/* oracle_clones.c */
 void oracle_check_branches(struct world *w);
 
-/* oracle_set_back.c */
+/* oracle_restore.c */
 void oracle_see_settled(struct world *w);
 
 #endif

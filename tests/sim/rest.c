@@ -5,8 +5,8 @@
 #include "common/core/till/rules.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/relay/station.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/relay/sim_relay.h"
+#include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
 #define LONGEST_MS 120000 /* at most, until the chain is at rest */

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 #include "tests/sim/world.h"
 

@@ -6,7 +6,7 @@
 #include "common/core/money.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
 const uint8_t setup_account_key[ACCOUNT_KEY_BYTES] = "a simulated chain's own account";

@@ -18,7 +18,7 @@
 #define TRIB_SIM_TILLS_H
 
 #include "store-agent/core/agent_command.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 #include "tests/sim/world.h"
 
 struct order {

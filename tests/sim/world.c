@@ -10,7 +10,7 @@
 #include "tests/sim/oracle.h"
 #include "tests/sim/rest.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
 #define MAX_EVENTS 65536u

@@ -2,7 +2,7 @@
  *
  *   till ──command──> host ═════════════> relay ══════════> HQ     ══ late, lost, doubled
  *                     │ agent core        │ relay core      │ ingest and wants cores
- *                     │ box_tables.h      │ spool           │ hq_tables.h
+ *                     │ host_tables.h     │ spool           │ hq_tables.h
  *
  * The cores are the product's own code. The simulator replaces their io by a model, which defines
  * what is written in each transaction, and which messages are sent after each commit.
@@ -28,12 +28,12 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/account.h"
 #include "down.pb-c.h"
-#include "tests/sim/dice.h"
 #include "tests/sim/fault.h"
 #include "tests/sim/heap.h"
 #include "tests/sim/marks.h"
+#include "tests/sim/mutants.h"
 #include "tests/sim/net.h"
-#include "tests/sim/plants.h"
+#include "tests/sim/prng.h"
 
 #define WORLD_MAX_STORES 8
 #define WORLD_MAX_BOXES 12 /* with those that were replaced */

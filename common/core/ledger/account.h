@@ -87,7 +87,7 @@ struct account {
 	uint8_t birth_month, birth_day; /* of its member, from 1; 0: not known here */
 	bool is_first_purchase; /* its next sale is known to be its first one */
 	bool has_bought; /* a sale of it is known; if neither is set, we don't know */
-	uint64_t tier_no; /* number of HQ's last tier decision known here: see standing.h */
+	uint64_t tier_no; /* number of HQ's last tier decision known here: see tier_status.h */
 	uint64_t tier_seq; /* our last top-up that gave a tier; 0: none */
 	int64_t points_owed;
 	char home_store[16]; /* "": this store */

@@ -3,7 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
 #include "common/core/till/rules.h"
 

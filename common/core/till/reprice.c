@@ -4,7 +4,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
-#include "common/core/till/gifts.h"
+#include "common/core/till/bonuses.h"
 #include "common/core/till/sale_price.h"
 
 #define SIDE_BYTES (REPRICE_WHY_BYTES / 2 - 1) /* of the text about one computation */

@@ -7,7 +7,7 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/money.h"
-#include "common/core/till/gifts.h"
+#include "common/core/till/bonuses.h"
 #include "common/core/till/top_up_limits.h"
 
 static int issue_lot(const struct till_context *t, const struct gifts *g, int64_t paid,

@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/http/tls_cert.h"
 #include "common/io/keys.h"
 #include "common/io/sqlite/damage.h"

@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "common/core/chain.h"
+#include "common/core/history_name.h"
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/holdings.h"
 #include "common/core/money.h"
-#include "common/core/past_name.h"
 #include "common/core/run.h"
 #include "common/core/sync.h"
 #include "common/io/enroll/enroll.h"

@@ -7,7 +7,7 @@ import { count, local, money, signed } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric } from '../parts/marks.js'
 import { Remove, Sentence, field, say } from './fields.js'
-import { findingInWords, mistakeInWords, receiptMistakeInWords } from './places.js'
+import { findingInWords, mistakeInWords, receiptMistakeInWords } from './mistakes.js'
 
 const PAUSE_MS = 300 // in typing, before the server is asked
 const DAY_MS = 86_400_000

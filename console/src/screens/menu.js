@@ -8,7 +8,7 @@ import { Exceptions } from './exceptions.js'
 import { Liability } from './liability.js'
 import { Offers } from './offers.js'
 import { Settlement } from './settlement.js'
-import { Shops } from './shops.js'
+import { Shops } from './stores.js'
 import { Today } from './today.js'
 
 export const SCREENS = [

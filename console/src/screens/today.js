@@ -6,7 +6,7 @@ import { change, count, lasting, money, signed } from '../format.js'
 import { HourBars } from '../parts/charts.js'
 import { Metric } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
-import { ShopsToday, atLeast } from './shops.js'
+import { ShopsToday, atLeast } from './stores.js'
 
 /* Title and detail of each kind of task. `shop` is the first one that it is about. */
 const TASKS = {

@@ -4,7 +4,7 @@
 #include "common/io/log.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/rules.h"
-#include "hq/io/recovery/mending.h"
+#include "hq/io/recovery/recovery_job.h"
 
 #define SKIPPED_RULES 100u /* versions, which those who are silent may have got */
 

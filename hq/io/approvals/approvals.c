@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "hq/io/down/rules.h"
-#include "hq/io/incarnations/lives.h"
+#include "hq/io/incarnations/incarnations.h"
 #include "hq/io/cards/adjust.h"
 #include "hq/io/approvals/approvals.sql.h"
 

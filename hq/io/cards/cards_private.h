@@ -82,7 +82,7 @@ int MUST_CHECK cards_add_notes(struct card_batch *b);
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
 		    int column, Trib__V1__CardChanged *c, uint8_t ret[PIN_SEALED_BYTES]);
 
-/* ---- placing.c ---- */
+/* ---- prefunding.c ---- */
 
 /* Place some of what is due. Then done() runs, with ERR_NOT_FOUND if nothing could be placed now. */
 void cards_place(struct hqd *h, void (*done)(void *ctx, int err, const char *message));

@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "common/core/till/rules.h"
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/account_view.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/cards/import.sql.h"
 
 #define IN_USE_DAYS 60

@@ -226,7 +226,7 @@ void check_holdings(struct check_run *c, int32_t node, struct growing *cells);
 /* check_moves.c: check the pool and what is under way, after all journals and down logs. */
 void check_moves(struct check_run *c);
 
-/* check_lives.c: check states of lives and points debts, after all journals. */
+/* check_incarnations.c: check states of lives and points debts, after all journals. */
 void check_lives(struct check_run *c);
 
 /* check_chain.c: check what spans stores. Load the accounts before the first entry is folded. */

@@ -9,7 +9,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/down/down.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"
 
 #define DAY_MS INT64_C(86400000)

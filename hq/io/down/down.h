@@ -54,7 +54,7 @@ int MUST_CHECK down_op_end_log(struct down_op *op, struct hq_stream *s);
 void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__DownMessage *m,
 		       ProtobufCBinaryData bytes);
 
-/* Write the holders for which a test of mend.h gives `wanted`, as an array. */
+/* Write the holders for which a test of recovery.h gives `wanted`, as an array. */
 void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, uint32_t stream),
 		       bool wanted, struct sqltext *ret);
 

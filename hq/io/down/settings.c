@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
-#include "hq/io/down/doors.h"
+#include "hq/io/down/endpoints.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
 #include "hq/io/down/settings.sql.h"

@@ -1,10 +1,10 @@
-/* Fences a life, and closes a store: see lives.h. Called by hq/io/api. */
+/* Fences a life, and closes a store: see incarnations.h. Called by hq/io/api. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
-#include "hq/io/incarnations/lives.h"
+#include "hq/io/incarnations/incarnations.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 

@@ -11,7 +11,7 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/down/own_entries.h"
-#include "hq/io/incarnations/lives.h"
+#include "hq/io/incarnations/incarnations.h"
 #include "hq/io/streams.h"
 #include "hq/io/incarnations/release.sql.h"
 

@@ -14,7 +14,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/journal.h"
 #include "hq/io/db/sqltext.h"
-#include "hq/io/incarnations/lives.h"
+#include "hq/io/incarnations/incarnations.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
 #include "hq/io/db/journal.sql.h"

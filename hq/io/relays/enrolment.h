@@ -20,7 +20,7 @@
 void enroll_request(struct hqd *h, struct enroll_bucket *from, const Trib__V1__Enroll *e,
 		    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 
-/* enroll_place.c: answer a store that asks where its relay is. reply is called once, at once. */
+/* enroll_assignment.c: answer a store that asks where its relay is. reply is called once, at once. */
 void enroll_tell_place(struct hqd *h, const Trib__V1__Enroll *e,
 		       void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 

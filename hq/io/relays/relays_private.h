@@ -29,7 +29,7 @@ extern struct relays relays;
 /* The stream's own relay has presented it, and has its down log up to down_seq. Sends nothing. */
 void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
 
-/* ---- relays_guests.c ---- */
+/* ---- relays_former.c ---- */
 
 /* A relay that does not serve the stream has presented it: a Resume is due. */
 void relays_guest_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/past_name.h"
+#include "common/core/history_name.h"
 #include "common/io/config/config.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
@@ -12,7 +12,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/wants/hq_wants_private.h"
 
 #define VERDICT_BYTES (2 * PAST_PAGE_MAX_BYTES) /* a page of the index has its days too */

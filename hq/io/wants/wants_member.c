@@ -8,7 +8,7 @@
 #include "common/io/config/config.h"
 #include "common/io/member/member_post.h"
 #include "hq/io/clock.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/wants/hq_wants_private.h"

@@ -7,7 +7,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/down/down.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_receipt_io.sql.h"
 

@@ -15,7 +15,7 @@
 #include "common/core/chain.h"
 #include "common/core/err.h"
 #include "common/core/sync.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "wire.pb-c.h"
 
 #define SPOOL_WHY_BYTES 4608

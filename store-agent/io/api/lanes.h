@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "common/core/err.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "store-agent/io/api/guessers.h"
 #include "store-agent/io/journal/journal.h"
 #include "store-agent/io/rate.h"

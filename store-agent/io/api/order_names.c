@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "store-agent/io/clock.h"
-#include "store-agent/io/journal/journal_past.h"
+#include "store-agent/io/journal/journal_history.h"
 #include "store-agent/io/turn/store.h"
 
 static const struct body_text day_bounds = { DATE_TEXT_BYTES - 1, DATE_TEXT_BYTES - 1,

@@ -19,7 +19,7 @@
 #include <stdint.h>
 
 #include "common/core/err.h"
-#include "common/io/config/places.h"
+#include "common/io/config/daemon_paths.h"
 #include "common/io/rules/rule_source.h"
 #include "store-agent/core/agent.h"
 #include "store-agent/io/member.h"
@@ -178,7 +178,7 @@ bool journal_find_key(struct journal *j, const struct agent_command *c,
 		      char ret_order[ORDER_NO_MAX + 1]);
 
 /* Call `each` for the entries from first_seq to last_seq, until it returns false. bytes are valid
- * during the call. With refs (past.h) they are the entries of earlier incarnations that are
+ * during the call. With refs (history.h) they are the entries of earlier incarnations that are
  * here. */
 void journal_each_entry(struct journal *j, uint64_t first_seq, uint64_t last_seq,
 			bool (*each)(void *ctx, const struct position *at, const uint8_t *bytes,

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* ---- facts ---- */

@@ -9,7 +9,7 @@
 
 #include "common/core/arena.h"
 #include "store-agent/io/journal/journal.h"
-#include "store-agent/io/journal/journal_past.h"
+#include "store-agent/io/journal/journal_history.h"
 
 #define JOURNAL_ARENA_BYTES (2u * 1024 * 1024)
 
@@ -368,13 +368,13 @@ int MUST_CHECK journal_put_seal(struct journal *j, const struct agent_append *x,
  * seq it names. NULL: it is unsound. */
 const Trib__V1__Entry *journal_entry_unpack(struct journal *j, const void *bytes, size_t len);
 
-/* journal_past.c: the part of the span that ends with the last entry that we lack. */
+/* journal_history.c: the part of the span that ends with the last entry that we lack. */
 struct past_span journal_past_lacking(struct journal *j, struct past_span span);
 
 /* Whether the entry of an earlier incarnation is here, with this head. */
 bool journal_past_has_head(struct journal *j, uint64_t ref, const uint8_t head[HEAD_BYTES]);
 
-/* journal_past_load.c: add what earlier incarnations did under the name to this incarnation's
+/* journal_history_load.c: add what earlier incarnations did under the name to this incarnation's
  * record of an order. An entry that is not here yet is noted in j->loaded. */
 void journal_past_order(struct journal *j, enum agent_verb verb, const char *order_no,
 			struct agent_record *r);

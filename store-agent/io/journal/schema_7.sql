@@ -11,7 +11,7 @@ CREATE TABLE past_life (
   fence_seq INTEGER,
   fence_head BLOB
 ) STRICT;
--- past_name: as in past_name.h.
+-- past_name: as in history_name.h.
 CREATE TABLE past_name (
   name BLOB NOT NULL,
   ref INTEGER NOT NULL,

@@ -12,10 +12,10 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
-#include "store-agent/io/uplink/next_life.h"
+#include "store-agent/io/uplink/backfill.h"
+#include "store-agent/io/uplink/next_incarnation.h"
 #include "store-agent/io/uplink/own_run.h"
-#include "store-agent/io/uplink/past_fetch.h"
-#include "store-agent/io/uplink/place.h"
+#include "store-agent/io/uplink/relay_assignment.h"
 
 struct store;
 

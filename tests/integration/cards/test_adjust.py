@@ -1,9 +1,9 @@
 """Two people adjust a balance."""
 
+from approvers import People
 from harness import wait_until
-from lives_case import REASON
-from people import People
-from set_back_case import SetBackCase
+from incarnations_case import REASON
+from restore_case import SetBackCase
 
 
 class Adjust(SetBackCase):

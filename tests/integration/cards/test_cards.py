@@ -4,7 +4,7 @@ import json
 
 from cards_case import CardsCase
 from harness import wait_until
-from office_case import WHY, OfficeCase
+from hq_case import WHY, OfficeCase
 
 
 class Blocks(CardsCase):

@@ -6,7 +6,7 @@ import os
 import unittest
 from unittest import mock
 
-from clock_box import CHINA, ahead
+from clock_host import CHINA, ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
 

@@ -10,7 +10,7 @@ import xlsxwriter
 
 import old_system
 from harness import wait_until
-from lives_case import LivesCase
+from incarnations_case import LivesCase
 from old_system import REASON, balances
 
 

@@ -8,9 +8,9 @@ import struct
 import unittest
 
 from harness import http, wait_until
-from lives_case import REASON, LivesCase
+from incarnations_case import REASON, LivesCase
 from outputs import files_of
-from set_back_case import SetBackCase
+from restore_case import SetBackCase
 from tier_rules import TEA, publish
 
 NAME, PIN = "欧阳小明", "271828"

@@ -7,7 +7,7 @@ import itertools
 import unittest
 from unittest import mock
 
-from clock_box import CHINA, ahead
+from clock_host import CHINA, ahead
 from harness import Chain, wait_until
 from hostile import HostileCase, NOW_MS
 from tier_rules import RULES, TEA, publish

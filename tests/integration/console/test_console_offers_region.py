@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from console_case import ConsoleCase, yuan
 from harness import TOP, http, wait_until
-from lives_case import REASON
+from incarnations_case import REASON
 
 ENTER = "\ue007"
 RULES = pathlib.Path(TOP, "deploy/rules")

@@ -9,8 +9,8 @@ import sys
 import unittest
 
 import console
-from doors import address_of, tls_context
 from harness import BUILD, TOP, Chain, wait_until
+from listeners import address_of, tls_context
 
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
 

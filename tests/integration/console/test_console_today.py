@@ -5,7 +5,7 @@ import zoneinfo
 
 from console_case import ConsoleCase, yuan
 from harness import http, wait_until
-from lives_case import REASON
+from incarnations_case import REASON
 
 NAMES = {"0101": ("人民广场店", "People’s Square"), "0102": ("静安寺店", "Jing’an Temple"), "0201": ("武林门店", "Wulinmen"),
          "0202": ("滨江店", "Binjiang")}

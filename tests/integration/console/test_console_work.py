@@ -10,7 +10,7 @@ import sqlite3
 import bill_files
 from console_case import ConsoleCase, yuan
 from harness import http, wait_until
-from lives_case import REASON
+from incarnations_case import REASON
 
 SHOPS = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("静安寺店", "Jing’an Temple", "Nanxi"),
          "0201": ("武林门店", "Wulinmen", "Hupan"), "0202": ("滨江店", "Binjiang", "Binjiang & Co")}

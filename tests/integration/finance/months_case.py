@@ -9,13 +9,13 @@ import subprocess
 import time
 import unittest
 
-from clock_box import FAKETIME
+from approvers import People
 from clock_chain import ClockChain
+from clock_host import FAKETIME
 from harness import http
-from lives_case import REASON, LivesCase
-from office_case import HQ
-from people import People
-from set_back_case import BackedUpChain
+from hq_case import HQ
+from incarnations_case import REASON, LivesCase
+from restore_case import BackedUpChain
 
 DECEMBER, JANUARY = "2025-12", "2026-01"
 ENTITIES = {"0101": "Nanxi", "0102": "Nanxi", "0201": "湖畔 <b>&", "0202": "Binjiang"}

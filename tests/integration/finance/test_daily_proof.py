@@ -5,8 +5,8 @@ import os
 import sqlite3
 
 from harness import http, wait_until
-from lives_case import REASON, LivesCase
-from office_case import HQ
+from hq_case import HQ
+from incarnations_case import REASON, LivesCase
 
 
 class DailyProof(LivesCase):

@@ -8,10 +8,10 @@ import subprocess
 import unittest
 from unittest import mock
 
+from approvers import People
 from harness import Chain, cluster, http, wait_until
 from hostile import NOW_MS, HostileCase
-from lives_case import LivesCase
-from people import People
+from incarnations_case import LivesCase
 from prometheus import get
 from wire import entries
 

@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 import sheets
 from harness import TOP, wait_until
-from lives_case import REASON
+from incarnations_case import REASON
 from months_case import DECEMBER, ENTITIES, JANUARY, RULES, MonthsCase
 
 QUARTER = "2025-Q4"

@@ -4,7 +4,7 @@ import concurrent.futures
 
 import sheets
 from harness import wait_until
-from lives_case import REASON
+from incarnations_case import REASON
 from months_case import DECEMBER, ENTITIES, JANUARY, MonthsCase
 from settlement_reference import assert_settled
 

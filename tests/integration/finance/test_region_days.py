@@ -5,7 +5,7 @@ import os
 import subprocess
 
 from harness import wait_until
-from office_case import WHY, OfficeCase
+from hq_case import WHY, OfficeCase
 
 
 class RegionDays(OfficeCase):

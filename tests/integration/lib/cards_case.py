@@ -3,8 +3,8 @@
 import time
 
 from harness import Chain, http, wait_until
-from lives_case import LivesCase
-from office_case import HQ, WHY
+from hq_case import HQ, WHY
+from incarnations_case import LivesCase
 
 TODAY = time.strftime("%Y-%m-%d")
 

@@ -8,7 +8,7 @@ import json
 import os
 import subprocess
 
-from clock_box import FAKETIME
+from clock_host import FAKETIME
 from harness import Chain
 
 OWN = ("clock_set", "clock_unset", "clock_alone", "clock_ok")  # these name no wrong clock

@@ -3,8 +3,8 @@
 import collections
 import datetime
 
-from clock_box import CHINA
 from clock_chain import ClockChain
+from clock_host import CHINA
 from harness import wait_until
 from store_case import call
 

@@ -37,15 +37,15 @@ ELSEWHERE = {
                                 "what_headquarters_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay", "blockCard",
                          *CARD_CHANGES)},
-    **{(operation, "order_in_progress"): ("tests/integration/recovery/test_new_box.py",
+    **{(operation, "order_in_progress"): ("tests/integration/recovery/test_new_host.py",
                                           "test_it_takes_no_order_before_it_has_the_numbers")
        for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder", "blockCard",
                          *CARD_CHANGES)},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
-    "shop_limit_reached": ("tests/integration/recovery/test_stolen_box.py",
+    "shop_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
                            "test_a_till_is_told_of_the_limit_and_whom_to_call"),
-    "pin_unavailable": ("tests/integration/recovery/test_stolen_box_pins.py",
+    "pin_unavailable": ("tests/integration/recovery/test_stolen_host_pins.py",
                         "test_without_headquarters_only_the_home_sells"),
     "in_old_system": ("tests/integration/cards/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/cards/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),

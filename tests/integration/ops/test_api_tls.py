@@ -6,9 +6,9 @@ import os
 import subprocess
 import unittest
 
-from doors import address_of, tls_context
 from harness import Chain
 from harness import http as call
+from listeners import address_of, tls_context
 
 
 class Remote(unittest.TestCase):

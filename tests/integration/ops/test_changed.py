@@ -36,9 +36,9 @@ class Chosen(unittest.TestCase):
         self.assertLessEqual({"test_store", "test_relay", "test_books"}, integration)
 
     def test_beatings_and_benches_count_too(self):
-        self.assertLessEqual({"test_beatings", "test_ingest"},
+        self.assertLessEqual({"test_chaos", "test_ingest"},
                              self.chosen("hq/io/books/book_write.c")[1])
-        self.assertIn("test_beatings", self.chosen("store-agent/io/journal/journal_write.c")[1])
+        self.assertIn("test_chaos", self.chosen("store-agent/io/journal/journal_write.c")[1])
         self.assertIn("test_installed", self.chosen("deploy/systemd/common.conf")[1])
 
     def test_a_page_breaks_what_reads_pages(self):

@@ -1,8 +1,8 @@
-"""A shop's clock is wrong: a few rows of the table that tests/clocks/shop prints."""
+"""A shop's clock is wrong: a few rows of the table that tests/clocks/store prints."""
 
 import unittest
 
-from clock_box import HAS_FAKETIME
+from clock_host import HAS_FAKETIME
 from clock_rows import DAY, MINUTE, Row, Said, ShopClock, name_of
 
 

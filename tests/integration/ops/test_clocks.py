@@ -6,8 +6,8 @@ import json
 import os
 import unittest
 
-from clock_box import HAS_FAKETIME
 from clock_chain import ClockChain
+from clock_host import HAS_FAKETIME
 from harness import wait_until
 
 DAY = 86400

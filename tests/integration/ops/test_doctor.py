@@ -14,7 +14,7 @@ import subprocess
 import unittest
 
 import process
-from clock_box import HAS_FAKETIME, ClockBox
+from clock_host import HAS_FAKETIME, ClockBox
 from doctor_case import TRIBCTL, Examining, run_doctor
 from fake_service import Service
 from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until

@@ -15,7 +15,7 @@ import pytest
 
 from harness import DATA, Chain, program, read_rows, scratch_dir, wait_until
 from purchases import TRAVELS, expected_accounts
-from set_back_case import BackedUpChain
+from restore_case import BackedUpChain
 
 HISTORY = os.path.join(DATA, "cdnow-home.csv.gz")
 ROWS = 5000

@@ -7,7 +7,7 @@ import pathlib
 import re
 
 from harness import TOP
-from office_case import HQ, PASSWORD, WHY, OfficeCase
+from hq_case import HQ, PASSWORD, WHY, OfficeCase
 
 ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编辑", "support": "客服",
          "regional_manager": "区域经理", "auditor": "审计", "admin": "管理员令牌"}

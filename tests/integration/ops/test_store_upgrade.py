@@ -10,7 +10,7 @@ from contextlib import closing
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
-import beat_power  # noqa: E402
+import chaos_power  # noqa: E402
 from harness import BUILD  # noqa: E402
 from store_case import JOURNAL_TO_VERSION_3, Shop  # noqa: E402
 
@@ -103,7 +103,7 @@ class Upgrade(unittest.TestCase):
             self.shop.start("store.mid_upgrade:1",
                             ("env", f"LD_PRELOAD={BUILD}/tests/chaos/disk.so", f"TRIB_POWER={kept}"))
         self.assertEqual(self.shop.process.returncode, -signal.SIGKILL)
-        beat_power.cut(kept, self.shop.data, random.Random(1))
+        chaos_power.cut(kept, self.shop.data, random.Random(1))
         self.shop.start()
         self.assertEqual(self.shop.verified(), 4)
 

@@ -1,7 +1,7 @@
 """A shop is closed: its value and its receipts go to headquarters, and its cards get a new home."""
 
-from lives_case import REASON, LivesCase
-from people import People
+from approvers import People
+from incarnations_case import REASON, LivesCase
 
 LINES = [{"sku": "tea", "qty": 3000, "amount": 900}, {"sku": "cup", "qty": 1000, "amount": 2000}]
 

@@ -13,7 +13,7 @@ import unittest
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
-from beat_chain import BeatenChain  # noqa: E402
+from chaos_chain import BeatenChain  # noqa: E402
 from harness import Chain, cluster, wait_until  # noqa: E402
 
 CARD = "600100020003"

@@ -4,10 +4,10 @@ import base64
 import json
 import pathlib
 
+from approvers import People
 from harness import TOP, http, wait_until
 from hostile import DAY, NOW_MS
-from lives_case import REASON, LivesCase, findings
-from people import People
+from incarnations_case import REASON, LivesCase, findings
 from wants_case import Shop, WantsCase
 from wire import entries
 

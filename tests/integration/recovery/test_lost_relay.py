@@ -5,8 +5,8 @@ import shutil
 import unittest
 
 import console
+from assignment_case import WHY, PlaceCase
 from harness import http, wait_until
-from place_case import WHY, PlaceCase
 from ports import free_port
 
 

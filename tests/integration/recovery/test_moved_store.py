@@ -4,7 +4,7 @@ import json
 import os
 import unittest
 
-from place_case import WHY, PlaceCase
+from assignment_case import WHY, PlaceCase
 
 RULES = {"name": "by region", "account_types": [{"name": "default"}],
          "promotions": [{"id": "south", "type": "percentage", "value": 10, "regions": ["2"]}]}

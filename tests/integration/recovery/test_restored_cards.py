@@ -2,7 +2,7 @@
 
 from cards_case import TODAY, Cards
 from harness import wait_until
-from set_back_case import SetBackCase
+from restore_case import SetBackCase
 
 TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE no > 0",
           "SELECT account, merged_into, pin_no, pin_sealed, old_system, is_sent_back, points_owed FROM trib.account",

@@ -3,8 +3,8 @@
 import unittest
 
 from harness import TOP, ChainError, wait_until
-from lives_case import REASON
-from set_back_case import SetBackCase
+from incarnations_case import REASON
+from restore_case import SetBackCase
 from standby import Standby
 from tier_rules import RULES, TEA, publish
 

@@ -5,9 +5,9 @@ import os
 import sqlite3
 import unittest
 
+from approvers import People
+from clones_case import TwinsCase
 from harness import http, wait_until
-from people import People
-from twins_case import TwinsCase
 
 
 class RestoredCase(TwinsCase):

@@ -3,7 +3,7 @@
 import unittest
 from unittest import mock
 
-from clock_box import ahead
+from clock_host import ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
 

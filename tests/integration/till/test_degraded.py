@@ -12,7 +12,7 @@ import time
 import unittest
 
 import wire
-from clock_box import HAS_FAKETIME, ClockBox
+from clock_host import HAS_FAKETIME, ClockBox
 from harness import BUILD, scratch_dir, wait_until
 from store_case import Shop
 from volume import KIB, MIB, Volume

@@ -5,9 +5,9 @@ import hashlib
 import http.client
 import unittest
 
-from clock_box import HAS_FAKETIME, ClockBox
-from doors import address_of, tls_context
+from clock_host import HAS_FAKETIME, ClockBox
 from harness import wait_until
+from listeners import address_of, tls_context
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")

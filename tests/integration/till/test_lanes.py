@@ -5,8 +5,8 @@ import json
 import signal
 import unittest
 
-from doors import Doors, address_of
 from harness import http as call, wait_until
+from listeners import Doors, address_of
 
 
 class Lanes(Doors):

@@ -4,7 +4,7 @@ a repeat is still the same order."""
 import datetime
 import unittest
 
-from clock_box import HAS_FAKETIME, ClockBox
+from clock_host import HAS_FAKETIME, ClockBox
 from harness import Chain, http as call
 from tills import Card, Lane
 

@@ -15,8 +15,8 @@ import subprocess
 import time
 import unittest
 
-from doors import DOORS, Door, Doors, address_of, tls_context
 from harness import scratch_dir
+from listeners import DOORS, Door, Doors, address_of, tls_context
 from store_case import STORE, Shop
 
 PROMPT_MS = 1000  # a request_timeout_ms that is short enough for tests

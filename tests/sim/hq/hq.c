@@ -4,9 +4,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "tests/sim/relay/station.h"
+#include "tests/sim/relay/sim_relay.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 #define DOWN_MS 3000 /* at most, until a dead HQ starts again */
 

@@ -113,7 +113,7 @@ static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
 	return h->t->streams[stream].life != LIFE_ACTIVE;
 }
 
-/* hq_lives.c: end an incarnation, close its store, and release what it held of an account. */
+/* hq_incarnations.c: end an incarnation, close its store, and release what it held of an account. */
 void hq_write_fence(struct hq *h, struct hq_op *op);
 void hq_write_close(struct hq *h, size_t store, size_t heir);
 void hq_write_release(struct hq *h, uint32_t stream, size_t member);
@@ -127,7 +127,7 @@ void hq_end_log(struct hq *h, struct hq_op *op);
 void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
 void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of);
 
-/* hq_mend.c: recovery of books that may have been restored from a backup. */
+/* hq_recovery.c: recovery of books that may have been restored from a backup. */
 void hq_mend_start(struct hq *h);
 void hq_mend_load(struct hq *h);
 void hq_mend_wake(struct hq *h);

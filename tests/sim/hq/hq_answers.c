@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 /* False: the entry answers no recall. */
 static bool read_answer(uint32_t stream, const Trib__V1__Entry *e, struct wants_recall_answer *ret)

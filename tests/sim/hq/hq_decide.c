@@ -1,7 +1,7 @@
 /* Writes the operators' decisions, each in one transaction of the writing connection. Called by the
  * faults, and by hq_op.c. */
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/relay/station.h"
+#include "tests/sim/relay/sim_relay.h"
 
 void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to)
 {

@@ -5,7 +5,7 @@
 #include "common/core/ledger/holdings.h"
 #include "common/core/ledger/lot_records.h"
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 #define MAX_LOTS 256
 

@@ -4,7 +4,7 @@
 
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation)
 {

@@ -3,7 +3,7 @@
 
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
 {

@@ -2,7 +2,7 @@
  * book_fill_late.c. Called by hq_write.c and hq_group.c. */
 #include "common/core/money.h"
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 static void read_receipt(struct hq *h, const struct receipt_key *key, size_t cell,
 			 struct late_facts *ret)

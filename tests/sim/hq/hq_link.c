@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/relay/station.h"
+#include "tests/sim/relay/sim_relay.h"
 
 static void on_hello(struct hq *h, struct station *s, const struct message *m)
 {

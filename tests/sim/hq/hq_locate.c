@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 static bool is_named(const Trib__V1__Entry *e, const struct wants_receipt *r)
 {

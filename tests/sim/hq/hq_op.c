@@ -6,7 +6,7 @@
 #include "common/core/ledger/holdings.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 /* ---- the down log ---- */
 

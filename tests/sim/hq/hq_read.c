@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 struct read { /* an answer on its way */
 	struct hq *h;

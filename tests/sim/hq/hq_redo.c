@@ -5,7 +5,7 @@
 
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 /* ---- what comes back ---- */
 

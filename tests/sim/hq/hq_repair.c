@@ -2,7 +2,7 @@
  * hq_decide.c and hq.c. */
 #include "hq/core/ingest_repair.h"
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 #include <string.h>
 
 /* ---- the quarantine ---- */

@@ -1,7 +1,7 @@
-/* Sends relays what is due, like relays_send.c and relays_guests.c. Called by HQ's other files. */
+/* Sends relays what is due, like relays_send.c and relays_former.c. Called by HQ's other files. */
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
-#include "tests/sim/relay/station.h"
+#include "tests/sim/relay/sim_relay.h"
 
 #define DOWN_BATCH 20 /* messages */
 

@@ -12,8 +12,8 @@
 #define TRIB_SIM_HQ_TABLES_H
 
 #include "hq/core/ingest.h"
-#include "hq/core/mend.h"
-#include "tests/sim/store/box_tables.h"
+#include "hq/core/recovery.h"
+#include "tests/sim/store/host_tables.h"
 #include "tests/sim/world.h"
 
 #define HQ_MAX_LOTS 1024 /* of one account */

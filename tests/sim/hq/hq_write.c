@@ -4,7 +4,7 @@
  *   start ──────> commit ──────> done: the memory follows, acks and messages leave
  *      │ HQ dies     │ HQ dies, or loses the database: hq_load() finds out what committed */
 #include "tests/sim/hq/hq.h"
-#include "tests/sim/store/box.h"
+#include "tests/sim/store/host.h"
 
 #define RESUME_MS 10000
 

@@ -1,5 +1,5 @@
 till_fixture = declare_dependency(
-  link_with: static_library('till_fixture', 'till_fixture.c', 'till_check.c', 'nudge.c',
+  link_with: static_library('till_fixture', 'till_fixture.c', 'till_check.c', 'mutate.c',
     dependencies: [common_core, cmocka]),
   dependencies: [common_core, cmocka])
 

@@ -1,5 +1,5 @@
 /* Tests fold.h: what top-ups, sales and refunds post; it must refuse contradictory entries. */
-#include "tests/unit/common/nudge.h"
+#include "tests/unit/common/mutate.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Tests fold.h: refunds of top-ups, redemptions and reversals, sound and contradictory ones. */
-#include "tests/unit/common/nudge.h"
+#include "tests/unit/common/mutate.h"
 
 static char rule_id[] = "charge";
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "tests/unit/common/nudge.h"
+#include "tests/unit/common/mutate.h"
 #include "tests/unit/common/till_fixture.h"
 
 /* Sell for `stored` of the card's money and the rest in cash and by wechat. Returns the receipt. */

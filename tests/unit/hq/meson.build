@@ -1,11 +1,11 @@
-desk = declare_dependency(
-  link_with: static_library('desk', 'desk.c', 'refold_fixture.c', dependencies: [hq_core, cmocka]),
+wants_fixture = declare_dependency(
+  link_with: static_library('wants_fixture', 'wants_fixture.c', 'refold_fixture.c', dependencies: [hq_core, cmocka]),
   dependencies: [hq_core, cmocka])
 
 foreach name : ['card_change', 'clock_vote', 'incarnation_end', 'refold', 'refold_moves', 'revival',
     'tiers', 'wants', 'wants_receipt']
   test(name,
-    executable('test_' + name, 'test_@0@.c'.format(name), dependencies: desk),
+    executable('test_' + name, 'test_@0@.c'.format(name), dependencies: wants_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)
 endforeach
 
@@ -14,7 +14,7 @@ ingest_fixture = declare_dependency(
   dependencies: [hq_core, cmocka])
 
 foreach name : ['cells', 'ingest', 'ingest_apart', 'ingest_refunds', 'ingest_rules',
-    'ingest_transit', 'mend']
+    'ingest_transit', 'recovery']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: ingest_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)

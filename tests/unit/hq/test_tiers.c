@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "hq/core/tiers.h"
 
 static char vip_name[] = "vip", gold_name[] = "gold", staff_name[] = "staff", home[] = "0101";

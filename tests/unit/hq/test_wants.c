@@ -1,5 +1,5 @@
 /* Tests wants.h: stores that ask HQ for value, and stores that misbehave. */
-#include "tests/unit/hq/desk.h"
+#include "tests/unit/hq/wants_fixture.h"
 
 /* ---- value ---- */
 

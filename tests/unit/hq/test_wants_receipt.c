@@ -1,5 +1,5 @@
 /* Tests wants.h: stores that ask HQ for receipts. Each receipt has one holder at a time. */
-#include "tests/unit/hq/desk.h"
+#include "tests/unit/hq/wants_fixture.h"
 
 static void ask_receipt(struct desk *d, uint32_t stream, uint64_t id)
 {

@@ -19,6 +19,6 @@ test('relay_tickets',
 test('relay_spool',
   executable('test_spool', 'test_spool.c', dependencies: [relay_core, relay_spool, cmocka]),
   suite: 'unit', protocol: 'tap', env: test_env)
-test('relay_twins',
-  executable('test_twins', 'test_twins.c', dependencies: [relay_core, cmocka]),
+test('relay_clones',
+  executable('test_clones', 'test_clones.c', dependencies: [relay_core, cmocka]),
   suite: 'unit', protocol: 'tap', env: test_env)

@@ -2,7 +2,7 @@
 #ifndef TRIB_TEST_DAYS_H
 #define TRIB_TEST_DAYS_H
 
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 #define TODAY 20000 /* days since 1970-01-01 */
 

@@ -7,13 +7,14 @@ executable('make-enrolment', 'make_enrolment.c', link_with: store_enrolment,
 # For integration tests, to be preloaded.
 shared_module('quota', 'quota.c', name_prefix: '')
 
-shop = static_library('shop', 'shop.c', 'days.c', 'gift.c', dependencies: [store_io, cmocka])
+store_fixture = static_library('store_fixture', 'store_fixture.c', 'days.c', 'grant_fixture.c',
+  dependencies: [store_io, cmocka])
 foreach name : ['agent_cancel', 'agent_clock', 'agent_close', 'agent_day', 'agent_disk',
     'agent_gate', 'agent_link', 'agent_return', 'agent_till', 'agent_wants', 'clock', 'fingerprint',
-    'journal', 'member', 'members', 'pin', 'past', 'rate', 'seal_verify', 'seek',
+    'journal', 'member', 'members', 'pin', 'history', 'rate', 'seal_verify', 'discovery',
     'store_health']
   test('store_' + name,
-    executable('test_store_' + name, 'test_@0@.c'.format(name), link_with: shop,
+    executable('test_store_' + name, 'test_@0@.c'.format(name), link_with: store_fixture,
       dependencies: [store_io, cmocka]),
     suite: 'unit', protocol: 'tap', env: test_env)
 endforeach

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "common/core/money.h"
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 static struct agent_command cancel(struct shop *s, const char *order_no, enum agent_verb verb)
 {

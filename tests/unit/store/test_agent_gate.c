@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "store-agent/core/agent_internal.h"
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 #define MIN INT64_C(60000)
 #define HOUR (60 * MIN)

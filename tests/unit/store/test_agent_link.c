@@ -1,7 +1,7 @@
 /* Tests the core's side of the link: what it sends, whose acks it accepts, and the down log. */
 #include <string.h>
 
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 /* Do the SEND_BATCH that the core asked for. Returns the batch's last seq. */
 static uint64_t send_wanted(struct shop *s)

@@ -4,7 +4,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/holdings.h"
 #include "store-agent/io/journal/journal_internal.h"
-#include "tests/unit/store/gift.h"
+#include "tests/unit/store/grant_fixture.h"
 
 /* Case H1, on the store's side. */
 static void what_passes_the_keep_rule_goes_back_when_it_is_booked(void **state)

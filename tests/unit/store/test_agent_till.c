@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 static struct agent_command with_key(struct agent_command c, const char *key)
 {

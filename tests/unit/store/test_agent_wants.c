@@ -6,7 +6,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/holdings.h"
 #include "store-agent/io/journal/journal_internal.h"
-#include "tests/unit/store/gift.h"
+#include "tests/unit/store/grant_fixture.h"
 
 static void a_card_that_was_never_here_is_sold_with_what_hq_grants(void **state)
 {

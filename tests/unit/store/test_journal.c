@@ -6,7 +6,7 @@
 
 #include "store-agent/io/journal/journal_internal.h"
 #include "store-agent/io/journal/journal_verify.h"
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 static const char certificate[] = "a certificate's payload";
 

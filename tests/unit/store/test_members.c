@@ -3,7 +3,7 @@
 
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
-#include "tests/unit/store/shop.h"
+#include "tests/unit/store/store_fixture.h"
 
 static struct members members;
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/ledger/standing.h"
+#include "common/core/ledger/tier_status.h"
 #include "common/io/date.h"
 #include "hq/io/api/routes.h"
-#include "hq/io/down/review.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/api/cards/tiers.sql.h"
 
 #define PAGE 5000

@@ -1,0 +1,121 @@
+#include "common/core/ledger/tier_status.h"
+
+#include <string.h>
+
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/kinds.h"
+
+size_t tier_rank(const Trib__V1__RuleSet *r, const char *name)
+{
+	for (size_t i = 0; r != NULL && name != NULL && i < r->n_tiers; i++) {
+		if (strcmp(r->tiers[i]->name, name) == 0)
+			return i + 1;
+	}
+	return 0;
+}
+
+const char *tier_of_top_up(const Trib__V1__RuleSet *r, const char *has, int64_t paid)
+{
+	size_t least = tier_rank(r, has);
+
+	for (size_t rank = r != NULL ? r->n_tiers : 0; rank > 0 && rank >= least; rank--) {
+		const Trib__V1__Tier *t = r->tiers[rank - 1];
+
+		if (t->reach != NULL && t->reach->is_top_up && paid >= t->reach->amount)
+			return t->name;
+	}
+	return NULL;
+}
+
+const char *entry_tier(const Trib__V1__Entry *e)
+{
+	const char *tier = NULL;
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
+		tier = e->sale->tier;
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+		tier = e->top_up->tier;
+	return tier != NULL && tier[0] != '\0' ? tier : NULL;
+}
+
+const char *entry_tier_given(const Trib__V1__Entry *e)
+{
+	if (e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP)
+		return NULL;
+	for (size_t i = 0; i < e->top_up->n_gives; i++) {
+		if (e->top_up->gives[i]->tier != NULL)
+			return e->top_up->gives[i]->tier;
+	}
+	return NULL;
+}
+
+static void set_tier(struct account *a, const char *tier)
+{
+	memset(a->tier, 0, sizeof(a->tier));
+	memcpy(a->tier, tier, strnlen(tier, sizeof(a->tier) - 1));
+}
+
+static bool set_purchases(struct account *a, bool has_bought, bool is_first)
+{
+	if (a->has_bought || (!has_bought && a->is_first_purchase == is_first))
+		return false;
+	a->has_bought = has_bought;
+	a->is_first_purchase = is_first;
+	return true;
+}
+
+bool standing_fold(struct account *a, const Trib__V1__Entry *e)
+{
+	const char *given = entry_tier_given(e);
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
+		return set_purchases(a, false, true);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
+		return set_purchases(a, true, false);
+	if (given == NULL)
+		return false;
+	set_tier(a, given);
+	a->tier_seq = e->seq;
+	return true;
+}
+
+static bool learn_tier(struct account *a, const Trib__V1__AccountFacts *f)
+{
+	const char *tier = f->tier != NULL ? f->tier : "";
+
+	if (!f->has_tier_no || f->booked_seq < a->tier_seq || f->tier_no < a->tier_no)
+		return false; /* ST2, ST3 */
+	if (f->tier_no == a->tier_no && strcmp(tier, a->tier) == 0)
+		return false;
+	set_tier(a, tier);
+	a->tier_no = f->tier_no;
+	return true;
+}
+
+bool standing_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store)
+{
+	bool is_changed = learn_tier(a, f);
+
+	if (f->has_has_bought)
+		is_changed |= set_purchases(a, f->has_bought, !f->has_bought);
+	else if (strcmp(f->home_store, own_store) != 0) /* we lack its history */
+		is_changed |= set_purchases(a, false, false);
+	return is_changed;
+}
+
+static const char *fault(const Trib__V1__Entry *e)
+{
+	const Trib__V1__TierChanged *b = e->tier_changed;
+
+	if (!e->has_account)
+		return "names no account";
+	if (!text_is_valid(b->tier, ACCOUNT_TYPE_MAX - 1) ||
+	    !text_is_valid(b->was, ACCOUNT_TYPE_MAX - 1) ||
+	    (b->given != NULL && !text_is_valid(b->given, ACCOUNT_TYPE_MAX - 1)))
+		return "the tier is not valid text";
+	if (b->reason != NULL && !text_is_valid(b->reason, REASON_MAX))
+		return "the reason is not valid";
+	return NULL;
+}
+
+const struct entry_kind kind_tier_changed = { .zh = "等级变更", .fault = fault };

@@ -1,0 +1,117 @@
+#include "common/core/till/bonuses.h"
+
+#include "common/core/ledger/tier_status.h"
+#include "common/core/money.h"
+#include "common/core/till/sale_price.h"
+
+/* The last day of a lot, by a rule that gave something for it. */
+static int32_t rule_expires(const Trib__V1__TopUpRule *rule, int32_t business_day)
+{
+	int64_t day = (int64_t)business_day + rule->expires_days;
+
+	return rule->has_expires_days && day < LOT_NEVER ? (int32_t)day : LOT_NEVER;
+}
+
+/* The last day on which what was paid can be spent. */
+static int32_t principal_expires(const struct till_context *t, const char *type)
+{
+	const Trib__V1__AccountType *a = rules_account_type(t->rules, type);
+	int64_t day = (int64_t)t->business_day + a->principal_days;
+
+	return a->has_principal_days && day < LOT_NEVER ? (int32_t)day : LOT_NEVER;
+}
+
+static int add_give(struct arena *a, const char *rule, int64_t bonus, int64_t points,
+		    Trib__V1__TopUp *body)
+{
+	Trib__V1__RuleGive *g = arena_alloc(a, sizeof(*g));
+
+	if (g == NULL)
+		return ERR_FULL;
+	trib__v1__rule_give__init(g);
+	g->rule = arena_strdup(a, rule);
+	g->bonus = bonus;
+	g->has_bonus = bonus != 0;
+	g->points = points;
+	g->has_points = points != 0;
+	body->gives[body->n_gives++] = g;
+	return g->rule != NULL ? 0 : ERR_FULL;
+}
+
+/* Give the tier for which the top-up is enough. The top-up's other bonuses are still those of the
+ * previous tier. */
+static int add_tier(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body)
+{
+	const char *name = tier_of_top_up(t->rules, body->tier, body->paid);
+	char *tier;
+
+	if (name == NULL || body->without_gift)
+		return 0;
+	tier = arena_strdup(a, name);
+	if (tier == NULL || add_give(a, TIER_GIVE_RULE, 0, 0, body) < 0)
+		return ERR_FULL;
+	body->gives[body->n_gives - 1]->tier = tier;
+	return 0;
+}
+
+/* True if all holds that the i-th top-up rule asks for. */
+static bool is_met(const struct till_context *t, size_t i, const Trib__V1__TopUp *body)
+{
+	char region[REGION_TEXT_BYTES];
+	struct cart c;
+
+	if (!top_up_rule_applies(t->rules->top_ups[i], body->account_type))
+		return false;
+	if (t->book == NULL)
+		return true;
+	c = cart_of_context(t, region);
+	c.tier = body->tier;
+	c.birthday = body->is_birthday;
+	c.first_purchase = body->is_first_purchase;
+	c.tenders = (const char *const *)&body->tender;
+	c.n_tenders = 1;
+	return rule_book_gives(t->book, i, &c);
+}
+
+int gifts_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
+		  struct gifts *ret)
+{
+	struct gifts sum = { .expires = LOT_NEVER,
+			     .principal_expires = principal_expires(t, body->account_type) };
+	size_t n = t->rules != NULL && !body->without_gift ? t->rules->n_top_ups : 0;
+
+	body->gives = arena_alloc(a, (n + 1) * sizeof(Trib__V1__RuleGive *));
+	if (body->gives == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__TopUpRule *rule = t->rules->top_ups[i];
+		int32_t expires = rule_expires(rule, t->business_day);
+		int64_t bonus, points;
+		int r;
+
+		if (!is_met(t, i, body))
+			continue;
+		r = ladder_give(rule, body->paid, &bonus, &points);
+		if (r < 0)
+			return r;
+		if (bonus == 0 && points == 0)
+			continue;
+		if (body->n_gives == 0 || expires > sum.expires)
+			sum.expires = expires;
+		r = add_give(a, rule->id, bonus, points, body);
+		if (r == 0)
+			r = money_add(sum.bonus, bonus, &sum.bonus);
+		if (r == 0)
+			r = money_add(sum.points, points, &sum.points);
+		if (r < 0)
+			return r;
+		if (sum.bonus > AMOUNT_MAX)
+			return ERR_FULL;
+		sum.bearers.hq += bonus * rule->hq_percent;
+		sum.bearers.issuer += bonus * rule->issuer_percent;
+	}
+	if (add_tier(t, a, body) < 0)
+		return ERR_FULL;
+	*ret = sum;
+	return sum.points <= AMOUNT_MAX ? 0 : ERR_FULL;
+}

@@ -1,0 +1,24 @@
+/* Computes the bonus, points and tier that the rules give for a top-up.
+ *
+ * The store computes them when it takes the top-up. HQ computes them again to verify the entry
+ * (reprice.h).
+ */
+#ifndef TRIB_CORE_BONUSES_H
+#define TRIB_CORE_BONUSES_H
+
+#include "common/core/till/till.h"
+
+struct gifts {
+	int64_t bonus, points;
+	int32_t expires; /* the bonus's last day, or LOT_NEVER */
+	int32_t principal_expires; /* the same of what was paid */
+	struct bearers bearers;
+};
+
+/* Collect what each rule gives in body->gives, which must be empty, and the sums in *ret. The
+ * body's other fields are the inputs; it must have an account_type. ERR_FULL: the arena is full, or
+ * the bonuses are larger than an entry may be. ERR_OVERFLOW. */
+int MUST_CHECK gifts_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
+			     struct gifts *ret);
+
+#endif

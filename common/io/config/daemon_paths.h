@@ -1,0 +1,29 @@
+/* Defines each daemon's default addresses and folders, and the names of its files.
+ *
+ * The daemons use them, and so do the programs that examine a daemon.
+ */
+#ifndef TRIB_IO_DAEMON_PATHS_H
+#define TRIB_IO_DAEMON_PATHS_H
+
+/* Defaults, which the configuration can change. */
+#define HQ_DATA_DIR "/var/lib/trib-hq"
+#define HQ_HTTP_LISTEN "127.0.0.1:7403"
+#define RELAY_DATA_DIR "/var/lib/trib-relay"
+#define RELAY_HTTP_LISTEN "127.0.0.1:5613"
+#define STORE_DATA_DIR "/var/lib/trib-store"
+#define STORE_HTTP_LISTEN "127.0.0.1:7311"
+#define STORE_RESERVE_MIB 64
+
+/* Files in the daemon's data folder. */
+#define ADMIN_TOKEN_FILE "admin.token"
+#define ENDPOINTS_FILE "endpoints.json"
+#define CERTIFICATE_FILE "certificate.bin" /* a store's or relay's; enrolment writes it last */
+#define ACCOUNT_KEY_FILE "account.key" /* HQ's */
+#define LOCK_FILE "lock" /* HQ's */
+#define SPOOL_FILE "spool.db" /* a relay's */
+#define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
+#define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */
+#define JOURNAL_FILE "journal.db"
+#define MEMBER_KEY_FILE "member.key"
+
+#endif

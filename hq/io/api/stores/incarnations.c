@@ -1,0 +1,362 @@
+/* Admin API: shows a store's lives, replaces or revokes its box, closes it, and releases what is stranded. Called by
+ * api.c.
+ *
+ *   read the lives ──> fence ──> release, if it was asked for ──> a code for the next box ──> answer
+ *
+ * Each step can be repeated, so whoever got no answer just asks again. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/core/incarnation_end.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/clock.h"
+#include "hq/io/incarnations/incarnations.h"
+#include "hq/io/relays/enrolment.h"
+#include "hq/io/streams.h"
+#include "hq/io/approvals/approvals.h"
+#include "hq/io/api/stores/incarnations.sql.h"
+
+#define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */
+
+/* ---- the lives ---- */
+
+static struct hq_stream *life_at(struct hqd *h, const PGresult *r, int row)
+{
+	return streams_find(h, (int32_t)pg_int(r, row, LIVES_STORE),
+			    (uint32_t)pg_int(r, row, LIVES_INCARNATION));
+}
+
+static json_t *life_json(struct hqd *h, const PGresult *r, int row)
+{
+	const struct hq_stream *s = life_at(h, r, row);
+
+	return json_pack("{s:s, s:i, s:s, s:I, s:o, s:o, s:I, s:I, s:I}", "store", s->code,
+			 "incarnation", (int)s->incarnation, "state", pg_text(r, row, LIVES_STATE),
+			 "booked_seq", (json_int_t)s->up.durable.seq, "last_seen",
+			 api_time(s->last_seen_ms), "fenced_at", api_text(r, row, LIVES_FENCED_AT),
+			 "held", (json_int_t)pg_int(r, row, LIVES_VALUE), "points",
+			 (json_int_t)pg_int(r, row, LIVES_POINTS), "accounts",
+			 (json_int_t)pg_int(r, row, LIVES_ACCOUNTS));
+}
+
+/* False if the rows show no lives: the request is answered then. */
+static bool has_lives(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
+		      const char *message)
+{
+	if (err != 0)
+		api_reply_failed(req, err, message);
+	else if (PQntuples(rows) == 0)
+		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
+	else if (life_at(h, rows, PQntuples(rows) - 1) == NULL)
+		api_refuse(req, HQ_ERROR_NO_HOST);
+	else
+		return true;
+	return false;
+}
+
+static void on_listed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (has_lives(c->h, c->req, err, rows, message))
+		api_reply_list(c, err, rows, message, life_json);
+	else
+		free(c);
+}
+
+void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	db_query(api_reader(h, req), lives_sql, 1, (const char *const[]){ m->arg[0] }, on_listed,
+		 api_call_create(h, req));
+}
+
+/* ---- their end ---- */
+
+struct ending {
+	struct hqd *h;
+	struct http_request *req;
+	enum end_verb verb;
+	struct json_body body; /* owns the texts */
+	struct fence fence;
+	const char *home; /* END_CLOSE; NULL: we choose one */
+	uint32_t incarnation; /* 0: the newest; for END_RELEASE, all that are not active */
+	uint8_t successor[32]; /* END_ACCEPT */
+	bool is_sure, releases;
+	json_t *answer; /* owned */
+};
+
+static void finish(struct ending *x)
+{
+	json_decref(x->answer);
+	body_finish(&x->body);
+	free(x);
+}
+
+static void refuse(struct ending *x, enum hq_error error)
+{
+	api_refuse(x->req, error);
+	finish(x);
+}
+
+static void answer(struct ending *x, int err, const char *message)
+{
+	if (err == ERR_STATE) {
+		refuse(x, HQ_ERROR_CHANGED_MEANWHILE);
+		return;
+	}
+	if (err != 0)
+		api_reply_failed(x->req, err, message);
+	else
+		api_reply(x->req, x->verb == END_REPLACE ? 201 : 200, json_incref(x->answer));
+	finish(x);
+}
+
+static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
+{
+	struct ending *x = ctx;
+	const struct hq_stream *s = x->fence.life;
+
+	if (err == 0)
+		json_object_update_new(x->answer,
+				       api_store_code(streams_find_region(x->h, s->region), s->code,
+						      code, expires_ms));
+	answer(x, err, message);
+}
+
+static void on_released(void *ctx, int err, const char *message)
+{
+	struct ending *x = ctx;
+	const struct enroll_issue_store store = { .code = x->fence.life->code,
+						  .is_next_box = true };
+
+	if (err == 0 && x->verb == END_REPLACE)
+		enroll_issue(x->h, x->fence.life->region, NULL, &store, x->fence.reason, on_issued,
+			     x);
+	else
+		answer(x, err, message);
+}
+
+static void on_fenced(void *ctx, int err, const char *message)
+{
+	struct ending *x = ctx;
+
+	if (err == 0 && x->releases)
+		lives_release(x->h, x->fence.life->node, x->incarnation, x->fence.reason,
+			      on_released, x);
+	else
+		on_released(x, err, message);
+}
+
+/* The store with that code; without one, the first other store of the region, or else of the chain. */
+static const struct hq_stream *find_heir(struct hqd *h, const struct hq_stream *of,
+					 const char *code)
+{
+	const struct hq_stream *best = NULL;
+
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+		int nearer =
+			best == NULL ? 1 : (s->region == of->region) - (best->region == of->region);
+
+		if (s->is_active && s->node != of->node &&
+		    (code == NULL || strcmp(s->code, code) == 0) &&
+		    (nearer > 0 || (nearer == 0 && strcmp(s->code, best->code) < 0)))
+			best = s;
+	}
+	return best;
+}
+
+/* Sum up the lives that are meant. Their value is the most that can be spent twice. NULL: there are none. */
+static json_t *sum_lives(const struct ending *x, const PGresult *r)
+{
+	json_int_t value = 0, points = 0, accounts = 0;
+	const struct hq_stream *last = NULL;
+
+	for (int i = 0; i < PQntuples(r); i++) {
+		const struct hq_stream *s = life_at(x->h, r, i);
+
+		if ((x->verb == END_RELEASE && s->is_active) ||
+		    (x->incarnation != 0 && x->incarnation != s->incarnation))
+			continue;
+		last = s;
+		value += pg_int(r, i, LIVES_VALUE);
+		points += pg_int(r, i, LIVES_POINTS);
+		accounts += pg_int(r, i, LIVES_ACCOUNTS);
+	}
+	if (last == NULL)
+		return NULL;
+	return json_pack("{s:s, s:o, s:I, s:I, s:I, s:b, s:s*}", "store", last->code, "last_seen",
+			 api_time(last->last_seen_ms), "stranded", value, "points", points,
+			 "accounts", accounts, "released", x->releases, "home_store",
+			 x->fence.heir != NULL ? x->fence.heir->code : NULL);
+}
+
+static bool is_alive(const struct hq_stream *s)
+{
+	return s->is_active && (hq_wall_ms() - s->last_seen_ms < ALIVE_MS ||
+				(s->linked_ms != 0 && hq_mono_ms() - s->linked_ms < ALIVE_MS));
+}
+
+static void propose_release(struct ending *x, const PGresult *rows)
+{
+	uint32_t life = x->incarnation;
+
+	for (int i = 0; x->incarnation == 0 && i < PQntuples(rows); i++) {
+		if (!life_at(x->h, rows, i)->is_active)
+			life = life_at(x->h, rows, i)->incarnation;
+	}
+	api_propose_instead(x->req, &release_proposals, x->fence.life->code,
+			    json_pack("{s:i, s:O}",
+				      x->incarnation != 0 ? "incarnation" : "last_life", (int)life,
+				      "stranded", json_object_get(x->answer, "stranded")),
+			    x->fence.reason);
+	finish(x);
+}
+
+static enum end_outcome decide(const struct ending *x, const PGresult *rows)
+{
+	return incarnation_end_decide(&(struct end_case){
+		.verb = x->verb,
+		.has_incarnation = x->answer != NULL,
+		.releases = x->releases,
+		.needs_approval = api_needs_approval(x->req),
+		.is_store_closed = strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0,
+		.has_successor_store = x->fence.heir != NULL,
+		.is_alive = x->fence.life != NULL && is_alive(x->fence.life),
+		.is_confirmed = x->is_sure,
+	});
+}
+
+static void on_lives(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	static const enum hq_error errors[] = {
+		[END_NOTHING_STRANDED] = HQ_ERROR_NOTHING_STRANDED,
+		[END_RELEASE_NEEDS_APPROVAL] = HQ_ERROR_RELEASE_NEEDS_APPROVAL,
+		[END_STORE_CLOSED] = HQ_ERROR_STORE_CLOSED,
+		[END_NO_SUCCESSOR_STORE] = HQ_ERROR_NO_HOME,
+		[END_STILL_ALIVE] = HQ_ERROR_STORE_IS_ALIVE,
+	};
+	struct ending *x = ctx;
+	enum end_outcome outcome;
+
+	if (!has_lives(x->h, x->req, err, rows, message)) {
+		finish(x);
+		return;
+	}
+	x->fence.life = life_at(x->h, rows, PQntuples(rows) - 1);
+	if (x->verb != END_RELEASE && x->incarnation == 0)
+		x->incarnation = x->fence.life->incarnation;
+	if (x->verb == END_REVOKE) /* NULL if there is none, and then the answer is NULL too */
+		x->fence.life = streams_find(x->h, x->fence.life->node, x->incarnation);
+	if (x->verb == END_CLOSE)
+		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
+	x->answer = sum_lives(x, rows);
+	outcome = decide(x, rows);
+	if (outcome == END_DO_FENCE)
+		lives_fence(x->h, &x->fence, on_fenced, x);
+	else if (outcome == END_DO_RELEASE)
+		on_fenced(x, 0, NULL);
+	else if (outcome == END_PROPOSE_RELEASE)
+		propose_release(x, rows);
+	else
+		refuse(x, errors[outcome]);
+}
+
+static void on_box(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct ending *x = ctx;
+
+	x->fence.successor = x->successor;
+	if (err != 0)
+		answer(x, err, message);
+	else if (PQntuples(rows) > 1)
+		refuse(x, HQ_ERROR_HOST_AMBIGUOUS);
+	else if (PQntuples(rows) == 0 ||
+		 pg_bytes(rows, 0, WAITING_HOST_SIGN_KEY, x->successor, sizeof(x->successor)) < 0)
+		refuse(x, HQ_ERROR_NO_SUCH_HOST);
+	else
+		db_query(x->h->patient, lives_sql, 1,
+			 (const char *const[]){ pg_text(rows, 0, WAITING_HOST_STORE_CODE) },
+			 on_lives, x);
+}
+
+static struct ending *ending_create(struct hqd *h, struct http_request *req, enum end_verb verb)
+{
+	struct ending *x = malloc(sizeof(*x));
+	const char *text;
+	size_t len;
+
+	if (x == NULL)
+		abort();
+	*x = (struct ending){
+		.h = h, .req = req, .verb = verb, .is_sure = true, .releases = verb == END_RELEASE
+	};
+	text = http_body(req, &len);
+	body_init(&x->body, text, len);
+	x->fence.reason = api_body_reason(&x->body);
+	return x;
+}
+
+/* False: the request is answered, and x is gone. */
+static bool is_body_valid(struct ending *x)
+{
+	if (body_result(&x->body) == CODE_OK)
+		return true;
+	api_reply_error(x->req, x->body.code, x->body.param, body_facts(&x->body));
+	finish(x);
+	return false;
+}
+
+void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct ending *x = ending_create(h, req, END_ACCEPT);
+	const char *box = body_text(&x->body.top, "box", BODY_REQUIRED,
+				    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
+
+	if (is_body_valid(x))
+		db_query(h->patient, waiting_host_sql, 2, (const char *const[]){ m->arg[0], box },
+			 on_box, x);
+}
+
+static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
+		  enum end_verb verb)
+{
+	struct ending *x = ending_create(h, req, verb);
+	struct body_scope *top = &x->body.top;
+
+	x->fence.is_revoked =
+		verb == END_REVOKE ||
+		(verb == END_REPLACE && body_bool(top, "stolen", BODY_OPTIONAL, false));
+	if (verb == END_RELEASE || verb == END_REVOKE)
+		x->incarnation = (uint32_t)body_int(top, "incarnation", BODY_OPTIONAL, 1,
+						    INCARNATION_MAX, 0);
+	if (verb != END_RELEASE) {
+		x->is_sure = body_bool(top, "yes", BODY_OPTIONAL, false);
+		x->releases = body_bool(top, "release", BODY_OPTIONAL, false);
+	}
+	if (verb == END_CLOSE)
+		x->home = body_text(top, "home", BODY_OPTIONAL,
+				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
+	if (is_body_valid(x))
+		db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_lives, x);
+}
+
+void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, END_REPLACE);
+}
+
+void api_revoke_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, END_REVOKE);
+}
+
+void api_close_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, END_CLOSE);
+}
+
+void api_release_store(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	begin(h, req, m, END_RELEASE);
+}

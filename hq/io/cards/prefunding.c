@@ -1,0 +1,207 @@
+/* Places value of cards that were taken over in their shop, by grants that nobody wanted, so that they pay
+ * on a first morning without a line. Called by due.c.
+ *
+ *   trib.place_due of one shop ──> the accounts ──one op──> grants, and a recall of nothing
+ *
+ * Only an entry of the shop covers grants, and at night it writes none. But it answers each recall by one. */
+#include <string.h>
+
+#include "common/core/till/rules.h"
+#include "hq/io/cards/cards_private.h"
+#include "hq/io/down/tier_review.h"
+#include "hq/io/streams.h"
+#include "hq/io/wants/wants_rows.h"
+
+#define AT_ONCE 100
+#define SLICES_OF_CARD 4
+#define UNDER_WAY_MAX 1024u /* to one shop; the rest of the room is for its tills */
+
+static struct {
+	struct hqd *h;
+	void (*done)(void *ctx, int err, const char *message);
+	struct hq_stream *stream;
+	size_t n, n_granted;
+	uint8_t ids[AT_ONCE][ACCOUNT_ID_BYTES];
+	PGresult *views; /* owned */
+	struct wants_write granted[AT_ONCE];
+	struct card_bulk bulk;
+} placing; /* a process has one HQ */
+
+static const char due_sql[] =
+	"SELECT store, account FROM trib.place_due WHERE store = (SELECT s FROM unnest($1::int4[]) s"
+	" WHERE EXISTS (SELECT FROM trib.place_due WHERE store = s OFFSET 0) LIMIT 1) LIMIT 100";
+_Static_assert(AT_ONCE == 100, "as in the statement above");
+
+static bool has_room(const struct hqd *h, const struct hq_stream *s)
+{
+	return s->is_active && streams_is_log_open(h, s) &&
+	       ingest_n_transits(h->ingest, s->index) < UNDER_WAY_MAX &&
+	       ingest_transit_room(h->ingest) > INGEST_MAX_TRANSITS / 2;
+}
+
+/* Returns how many moves there are. They borrow from memory that the next call uses again. */
+static size_t choose(const struct account_view *v, const uint8_t *id, struct holdings_move *ret)
+{
+	static struct account pool;
+	struct holdings_need need = { .unit = TRIB__V1__UNIT__UNIT_VALUE, .today = v->today };
+	struct wants_account a;
+	size_t n = 0;
+
+	account_view_wanted(v, id, &pool, &a);
+	need.amount = rules_account_type(review_rules(v->h), pool.type)->offline_keep;
+	for (size_t i = 0; i < a.n_holders;
+	     i++) { /* after a restore it may have been placed before */
+		if (a.holders[i].stream == placing.stream->index)
+			need.amount -= a.holders[i].amount;
+	}
+	if (a.is_active && need.amount > 0 && account_view_serves(v, id, id))
+		(void)holdings_choose(&pool, &need, ret, &n);
+	return n < SLICES_OF_CARD ? n : SLICES_OF_CARD;
+}
+
+static int add_grant(const struct account_view *v, uint8_t *id, struct wants_rows *t,
+		     struct down_op *op)
+{
+	static _Alignas(16) uint8_t memory[GRANT_ARENA_BYTES];
+	static struct account_facts facts;
+	struct wants_write *w = &placing.granted[placing.n_granted];
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	struct holdings_move moves[HOLDINGS_MAX_MOVES];
+	Trib__V1__Grant g = TRIB__V1__GRANT__INIT;
+	size_t n = choose(v, id, moves);
+	struct arena a;
+	int r;
+
+	if (n == 0)
+		return 0;
+	arena_init(&a, memory, sizeof(memory));
+	hq_wants_set_slices(moves, n, &a, &g);
+	account_view_facts(v, placing.stream, moves, n, &facts);
+	review_told(placing.stream, &facts.m);
+	g.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, id };
+	g.facts = &facts.m;
+	g.has_is_placed = g.is_placed = 1;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
+	m.grant = &g;
+	r = down_op_add(op, placing.stream, &m);
+	*w = (struct wants_write){ .kind = WANTS_DO_GRANT,
+				   .stream = placing.stream,
+				   .message = down_message_copy(&m) };
+	memcpy(w->account, id, ACCOUNT_ID_BYTES);
+	placing.n_granted++;
+	wants_rows_add(t, w);
+	return r;
+}
+
+static int add_recall(struct down_op *op)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__Recall recall = TRIB__V1__RECALL__INIT;
+	uint8_t nobody[ACCOUNT_ID_BYTES] = { 0 };
+
+	recall.account = (ProtobufCBinaryData){ sizeof(nobody), nobody };
+	recall.unit = TRIB__V1__UNIT__UNIT_VALUE;
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
+	m.recall = &recall;
+	return down_op_add(op, placing.stream, &m);
+}
+
+static void state_placed(struct down_op *op)
+{
+	struct sqltext store = { 0 }, accounts = { 0 };
+
+	sqltext_addf(&store, "%d", placing.stream->node);
+	for (size_t i = 0; i < placing.n; i++)
+		sqltext_item_uuid(&accounts, placing.ids[i]);
+	sqltext_array_end(&accounts);
+	down_op_statement(op, &(struct book_statement){ .sql = "SELECT trib.placed($1, $2)",
+							.n_params = 2,
+							.values = { store.data, accounts.data },
+							.want_rows = 1 });
+	sqltext_finish(&store);
+	sqltext_finish(&accounts);
+}
+
+static int fill(void *ctx, struct down_op *op)
+{
+	int at = 0, r = has_room(placing.h, placing.stream) ? 0 : ERR_AGAIN;
+	struct account_view view;
+	struct wants_rows t;
+
+	(void)ctx;
+	wants_rows_init(&t, placing.h);
+	for (size_t i = 0; i < placing.n && r == 0; i++) {
+		if (account_view_at(placing.h, placing.views, i, account_view_day(placing.h, 0),
+				    &at, &view))
+			r = add_grant(&view, placing.ids[i], &t, op);
+	}
+	wants_rows_state(&t, op);
+	wants_rows_finish(&t);
+	state_placed(op);
+	return r < 0 ? r : add_recall(op);
+}
+
+static void on_written(void *ctx, int err, const char *message)
+{
+	if (err == 0)
+		facts_send_due(placing.h);
+	for (size_t i = 0; i < placing.n_granted; i++) {
+		if (err == 0)
+			hq_wants_add_transits(&placing.granted[i]);
+		trib__v1__down_message__free_unpacked(placing.granted[i].message, NULL);
+	}
+	placing.n_granted = 0;
+	PQclear(placing.views);
+	placing.done(ctx, err, message);
+}
+
+static void write_grants(void *ctx)
+{
+	down_append(placing.h, fill, on_written, ctx);
+}
+
+static void on_views(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	if (err != 0) {
+		placing.done(ctx, err, message);
+		return;
+	}
+	placing.views = pg_copy(rows);
+	placing.bulk = (struct card_bulk){ .h = placing.h, .start = write_grants, .ctx = ctx };
+	cards_give_way(&placing.bulk);
+}
+
+static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct account_reader readers[AT_ONCE];
+
+	if (err != 0 || PQntuples(rows) == 0) {
+		placing.done(ctx, err != 0 ? err : ERR_NOT_FOUND, message);
+		return;
+	}
+	placing.stream = placing.h->by_node[pg_int(rows, 0, 0)];
+	placing.n = (size_t)PQntuples(rows);
+	for (int i = 0; i < PQntuples(rows); i++) {
+		(void)!pg_uuid(rows, i, 1, placing.ids[i]); /* the column has that type */
+		readers[i] = (struct account_reader){ .store = placing.stream->node,
+						      .unit = TRIB__V1__UNIT__UNIT_VALUE,
+						      .today = account_view_day(placing.h, 0) };
+	}
+	account_views_read(placing.h, (const uint8_t(*)[ACCOUNT_ID_BYTES])placing.ids, readers,
+			   placing.n, true, on_views, ctx);
+}
+
+void cards_place(struct hqd *h, void (*done)(void *ctx, int err, const char *message))
+{
+	struct sqltext stores = { 0 };
+
+	placing.h = h;
+	placing.done = done;
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (has_room(h, h->streams[i]))
+			sqltext_item_int(&stores, h->streams[i]->node);
+	}
+	sqltext_array_end(&stores);
+	db_query(h->db, due_sql, 1, (const char *const[]){ stores.data }, on_due, NULL);
+	sqltext_finish(&stores);
+}

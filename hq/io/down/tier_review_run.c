@@ -1,0 +1,244 @@
+#include "hq/io/down/tier_review_run.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/money.h"
+#include "common/io/fault.h"
+#include "hq/io/clock.h"
+#include "hq/io/down/own_entries.h"
+#include "hq/io/streams.h"
+#include "hq/io/down/tier_review_run.sql.h"
+
+_Static_assert(REVIEW_AT_ONCE <= JOURNAL_ROW_MAX, "each account may get an entry");
+_Static_assert(AMOUNT_MAX == AMOUNT_MAX_IN_SQL, "read_sql has the same bound");
+
+enum {
+	PUT_ACCOUNT,
+	PUT_TIER,
+	PUT_WAS_NO,
+	PUT_TIER_NO,
+	PUT_UNTIL,
+	PUT_FROM,
+	PUT_TO,
+	PUT_HAS_BOUGHT,
+	PUT_TOP_UP_NO,
+	KNOWN_ACCOUNT,
+	KNOWN_STORE,
+	KNOWN_SOLD,
+	DONE_ACCOUNT,
+	N_COLUMNS
+};
+
+static int64_t next_number(const char **list)
+{
+	char *end;
+	int64_t n = strtoll(*list, &end, 10);
+
+	*list = end;
+	return n;
+}
+
+static struct tier_decision decide(const struct review_round *x, int row)
+{
+	const char *list = pg_text(x->rows, row, READ_DAYS);
+	size_t room = strlen(list) / 10 + 1; /* a day is five numbers, and a space after each */
+	struct tier_day *days = calloc(room, sizeof(*days));
+	struct tier_history h = { .days = days,
+				  .given = pg_text(x->rows, row, READ_GIVEN),
+				  .given_until = (int32_t)pg_int(x->rows, row, READ_GIVEN_UNTIL) };
+	struct tier_decision decision;
+
+	if (days == NULL)
+		abort();
+	while (*list != '\0' && h.n_days < room) {
+		struct tier_day *d = &days[h.n_days++];
+
+		d->day = (int32_t)next_number(&list);
+		d->spent.sum = next_number(&list);
+		d->spent.most = next_number(&list);
+		d->topped_up.sum = next_number(&list);
+		d->topped_up.most = next_number(&list);
+	}
+	if (x->gift != NULL) {
+		h.given = x->gift->tier;
+		h.given_until = x->gift->until;
+	}
+	decision = tiers_decide(review_rules(x->h), &h, (int32_t)pg_int(x->rows, row, READ_TODAY));
+	free(days);
+	return decision;
+}
+
+static void add_entry(struct review_round *x, uint8_t id[ACCOUNT_ID_BYTES], const char *was,
+		      struct own_entries *own)
+{
+	const Trib__V1__RuleSet *rules = review_rules(x->h);
+	Trib__V1__TierChanged body = TRIB__V1__TIER_CHANGED__INIT;
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+
+	body.tier = x->tier;
+	body.was = (char *)(uintptr_t)was;
+	body.has_until = x->until != TIER_FOR_EVER;
+	body.until = x->until;
+	if (x->gift != NULL) {
+		body.given = (char *)(uintptr_t)x->gift->tier;
+		body.has_given_until = x->gift->tier[0] != '\0';
+		body.given_until = x->gift->until;
+		body.reason = (char *)(uintptr_t)x->gift->reason;
+	}
+	e.has_rules_version = rules != NULL;
+	e.rules_version = rules != NULL ? rules->version : 0;
+	e.has_account = 1;
+	e.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, id };
+	e.body_case = TRIB__V1__ENTRY__BODY_TIER_CHANGED;
+	e.tier_changed = &body;
+	own_entries_add(own, &e);
+}
+
+/* Add the stores that have entries of the account. True if one of them has sold to it. */
+static bool add_stores(const char *list, const uint8_t id[ACCOUNT_ID_BYTES],
+		       struct sqltext *columns)
+{
+	bool has_bought = false;
+
+	while (*list != '\0') {
+		int64_t store = next_number(&list);
+		int64_t sold = next_number(&list);
+
+		sqltext_item_uuid(&columns[KNOWN_ACCOUNT], id);
+		sqltext_item_int(&columns[KNOWN_STORE], store);
+		sqltext_item_int(&columns[KNOWN_SOLD], sold);
+		has_bought |= sold != 0;
+	}
+	return has_bought;
+}
+
+static void add_account(struct review_round *x, int row, uint8_t id[ACCOUNT_ID_BYTES],
+			struct own_entries *own, struct sqltext *columns)
+{
+	const char *was = pg_text(x->rows, row, READ_TIER);
+	int64_t no = pg_int(x->rows, row, READ_TIER_NO),
+		top_up_no = pg_int(x->rows, row, READ_TOP_UP_NO);
+	struct tier_decision d = decide(x, row);
+	bool is_changed = x->gift != NULL || strcmp(d.tier, was) != 0;
+
+	snprintf(x->tier, sizeof(x->tier), "%s", d.tier);
+	x->until = d.until;
+	if (is_changed)
+		add_entry(x, id, was, own);
+	sqltext_item_uuid(&columns[PUT_ACCOUNT], id);
+	sqltext_item_bytes(&columns[PUT_TIER], d.tier, strlen(d.tier));
+	sqltext_item_int(&columns[PUT_WAS_NO], no);
+	/* A store whose top-up gave a tier waits for our word, even if that is the old one (ST2). */
+	sqltext_item_int(&columns[PUT_TIER_NO], no + (is_changed || top_up_no != 0));
+	sqltext_item_int(&columns[PUT_UNTIL], d.until);
+	sqltext_item_int(&columns[PUT_FROM], d.from);
+	sqltext_item_int(&columns[PUT_TO], d.to);
+	sqltext_item_int(&columns[PUT_HAS_BOUGHT],
+			 add_stores(pg_text(x->rows, row, READ_STORES), id, columns));
+	sqltext_item_int(&columns[PUT_TOP_UP_NO], top_up_no);
+}
+
+static void state_gift(const struct review_gift *gift, const char *accounts, struct down_op *op)
+{
+	struct book_statement give = { .sql = give_sql, .n_params = 4, .want_rows = 1 };
+	char until[16];
+
+	snprintf(until, sizeof(until), "%d", gift->until);
+	give.values[0] = accounts;
+	if (gift->tier[0] != '\0') {
+		give.values[1] = gift->tier;
+		give.values[2] = until;
+		give.values[3] = gift->reason;
+	}
+	down_op_statement(op, &give);
+}
+
+static int fill(void *ctx, struct down_op *op)
+{
+	struct review_round *x = ctx;
+	struct sqltext columns[N_COLUMNS] = { 0 };
+	struct book_statement put = { .sql = put_sql, .n_params = N_COLUMNS };
+	struct book_statement tell = { .sql = tell_sql, .n_params = 2, .want_rows = -1 };
+	struct own_entries own;
+
+	own_entries_init(&own, x->h);
+	for (int i = 0; i < PQntuples(x->rows); i++) {
+		uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
+
+		(void)!pg_uuid(x->rows, i, READ_ACCOUNT, id); /* the column has that type */
+		sqltext_item_uuid(&columns[DONE_ACCOUNT], id);
+		if (pg_null(x->rows, i, READ_TIER))
+			continue;
+		add_account(x, i, id, &own, columns);
+		put.want_rows++;
+	}
+	for (int i = 0; i < N_COLUMNS; i++) {
+		sqltext_array_end(&columns[i]);
+		put.values[i] = columns[i].data;
+	}
+	tell.values[0] = columns[PUT_ACCOUNT].data;
+	tell.values[1] = review_wants_purchases(x->h) ? "true" : "false";
+	own_entries_state(&own, op);
+	down_op_statement(op, &put);
+	down_op_statement(op, &tell);
+	if (x->gift != NULL)
+		state_gift(x->gift, columns[PUT_ACCOUNT].data, op);
+	own_entries_finish(&own);
+	for (int i = 0; i < N_COLUMNS; i++)
+		sqltext_finish(&columns[i]);
+	FAULT_POINT("hq.mid_review");
+	return 0;
+}
+
+static void on_written(void *ctx, int err, const char *message)
+{
+	struct review_round *x = ctx;
+
+	PQclear(x->rows);
+	x->rows = NULL;
+	if (err == 0)
+		facts_send_due(x->h);
+	x->done(err == ERR_STATE ? ERR_AGAIN : err, message);
+}
+
+static int check_gift(const struct review_gift *gift, const PGresult *rows)
+{
+	if (pg_null(rows, 0, READ_TIER))
+		return ERR_NOT_FOUND;
+	return gift->tier[0] != '\0' && gift->until < pg_int(rows, 0, READ_TODAY) ? ERR_UNDERFLOW :
+										    0;
+}
+
+static void on_read(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct review_round *x = ctx;
+
+	if (err == 0 && x->gift != NULL)
+		err = check_gift(x->gift, rows);
+	if (err != 0 || PQntuples(rows) == 0) {
+		x->done(err, message);
+		return;
+	}
+	x->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
+	if (x->rows == NULL)
+		abort();
+	down_append(x->h, fill, on_written, x);
+}
+
+void review_round_run(struct review_round *x)
+{
+	struct sqltext named = { 0 };
+	char limit[16], now[24];
+
+	if (x->gift != NULL)
+		sqltext_item_uuid(&named, x->gift->account);
+	sqltext_array_end(&named);
+	snprintf(limit, sizeof(limit), "%d", x->gift != NULL ? 0 : x->at_once);
+	snprintf(now, sizeof(now), "%lld",
+		 (long long)(streams_is_clock_agreed(x->h) ? hq_wall_ms() : streams_sure_ms(x->h)));
+	db_query(x->h->reviews, read_sql, 3, (const char *const[]){ limit, named.data, now },
+		 on_read, x);
+	sqltext_finish(&named);
+}

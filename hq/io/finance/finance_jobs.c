@@ -1,0 +1,70 @@
+#include "hq/io/finance/finance_jobs.h"
+
+#include <stdio.h>
+
+#include "common/io/config/config.h"
+#include "common/io/log.h"
+#include "hq/io/streams.h"
+
+#define FIRST_S 1.0
+#define PAUSE_S 0.02
+
+/* Each returns whether it is to be run again. $1 is the hour at which late days are told of. */
+static const struct {
+	const char *sql;
+	int n_params;
+} steps[] = {
+	{ "SELECT false FROM trib.tell_late_days($1::int4)", 1 },
+	{ "SELECT trib.sum_slots()", 0 },
+	{ "SELECT trib.compare_again()", 0 },
+	{ "SELECT trib.match_again()", 0 },
+};
+#define N_STEPS (sizeof(steps) / sizeof(steps[0]))
+
+static struct {
+	struct hqd *h;
+	size_t step;
+} rounds; /* a process has one HQ */
+
+static void run(void *ctx);
+static struct worker worker = { .run = run };
+
+static void on_done(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct log_value v;
+
+	(void)ctx;
+	if (err == ERR_INVALID) /* others tell that the database is away */
+		log_event(LOG_LEVEL_WARNING, "finance_step_failed", "step=%zu why=%s", rounds.step,
+			  log_quote(&v, message));
+	if (err != 0 || !pg_bool(rows, 0, 0))
+		rounds.step++;
+	if (rounds.step < N_STEPS) {
+		worker_done(&worker, PAUSE_S);
+		return;
+	}
+	rounds.step = 0;
+	worker_done(&worker, (double)config_int(rounds.h->config, "hq", "finance_round_s"));
+}
+
+static void run(void *ctx)
+{
+	struct hqd *h = ctx;
+	char hour[24];
+
+	if (!streams_may_decide(h)) { /* unverified books may lack seals */
+		worker_done(&worker, FIRST_S);
+		return;
+	}
+	snprintf(hour, sizeof(hour), "%d", (int)config_int(h->config, "hq", "late_day_hour"));
+	db_query_long(h->finance, steps[rounds.step].sql, steps[rounds.step].n_params,
+		      (const char *const[]){ hour }, on_done, NULL);
+}
+
+void rounds_start(struct hqd *h)
+{
+	if (rounds.h != NULL)
+		return;
+	rounds.h = h;
+	worker_wake(&worker, &h->workers, FIRST_S);
+}

@@ -1,0 +1,206 @@
+/* Says what certificates and messages that came back mean for the books, as rows of the type trib.back.
+ * We have signed them all, so one that cannot be unpacked means that memory has run out. Called by
+ * recovery_take.c. */
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "common/io/config/config.h"
+#include "hq/io/recovery/recovery_private.h"
+#include "hq/io/db/sqljson.h"
+
+static void *need(void *p)
+{
+	if (p == NULL)
+		abort();
+	return p;
+}
+
+/* Add an item about a life. Takes its other fields. */
+static void add(json_t *items, const char *what, int32_t node, uint32_t incarnation, json_t *fields)
+{
+	json_t *about =
+		json_pack("{s:s, s:i, s:i}", "what", what, "store", node, "life", (int)incarnation);
+
+	if (json_object_update_new(about, fields) < 0 || json_array_append_new(items, about) < 0)
+		abort();
+}
+
+static json_t *bytea(ProtobufCBinaryData b)
+{
+	return b.len > 0 ? sqljson_bytea(b.data, b.len) : json_null();
+}
+
+static json_t *uuid(ProtobufCBinaryData id)
+{
+	return sqljson_uuid(id.data);
+}
+
+/* ---- lives ---- */
+
+static json_t *seed(Trib__V1__Direction direction, const Trib__V1__Signed *certificate)
+{
+	uint8_t head[HEAD_BYTES];
+
+	chain_seed(direction, certificate->payload.data, certificate->payload.len, head);
+	return bytea((ProtobufCBinaryData){ sizeof(head), head });
+}
+
+static void add_fence(json_t *items, int32_t node, uint32_t incarnation, uint64_t seq)
+{
+	add(items, "fence", node, incarnation, json_pack("{s:I}", "seq", (json_int_t)seq));
+}
+
+void mending_add_certificate(json_t *items, const Trib__V1__Signed *m,
+			     const Trib__V1__Certificate *c)
+{
+	Trib__V1__Signed bare = *m; /* whoever shows it may have added fields */
+	ProtobufCBinaryData packed = { .data = need(malloc(trib__v1__signed__get_packed_size(m))) };
+
+	bare.base.n_unknown_fields = 0;
+	packed.len = trib__v1__signed__pack(&bare, packed.data);
+	add(items, c->has_node ? "life" : "relay", c->node, c->incarnation,
+	    json_pack("{s:i, s:s?, s:I, s:o, s:o, s:o, s:o, s:o}", "region", c->region, "code",
+		      c->store, "seq", (json_int_t)c->prev_seq, "signed", bytea(packed), "sign_key",
+		      bytea(c->sign_key), "curve_key", bytea(c->curve_key), "head",
+		      seed(TRIB__V1__DIRECTION__UP, m), "down_head",
+		      seed(TRIB__V1__DIRECTION__DOWN, m)));
+	if (c->has_branch_of) /* such a life is fenced from its beginning */
+		add_fence(items, c->node, c->incarnation, 0);
+	free(packed.data);
+}
+
+void mending_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
+			    const Trib__V1__FenceNote *at)
+{
+	add(items, "revoked", node, incarnation,
+	    at != NULL ?
+		    json_pack("{s:I, s:o}", "seq", (json_int_t)at->seq, "head", bytea(at->head)) :
+		    json_pack("{s:i}", "seq", 0));
+}
+
+static void add_note(json_t *items, const Trib__V1__FenceNote *n)
+{
+	Trib__V1__Signed *m =
+		need(trib__v1__signed__unpack(NULL, n->certificate.len, n->certificate.data));
+	Trib__V1__Certificate *c =
+		need(trib__v1__certificate__unpack(NULL, m->payload.len, m->payload.data));
+
+	mending_add_certificate(items, m, c);
+	if (n->is_revoked)
+		mending_add_revocation(items, c->node, c->incarnation, n);
+	else
+		add_fence(items, c->node, c->incarnation, n->seq);
+	if (n->has_heir)
+		add(items, "closed", c->node, c->incarnation, json_pack("{s:i}", "heir", n->heir));
+	trib__v1__certificate__free_unpacked(c, NULL);
+	trib__v1__signed__free_unpacked(m, NULL);
+}
+
+/* ---- settings and rules ---- */
+
+static json_t *settings_of(const Trib__V1__StoreSettings *s)
+{
+	return json_pack("{s:s, s:s, s:i, s:o}", "entity", s->entity, "time_zone", s->time_zone,
+			 "cutoff_min", s->cutoff_min, "region",
+			 s->has_region ? json_integer(s->region) : json_null());
+}
+
+static json_t *rules_of(ProtobufCBinaryData bytes)
+{
+	Trib__V1__Signed *m = need(trib__v1__signed__unpack(NULL, bytes.len, bytes.data));
+	Trib__V1__RuleSet *set =
+		need(trib__v1__rule_set__unpack(NULL, m->payload.len, m->payload.data));
+	json_t *fields = json_pack("{s:I, s:s?, s:o, s:o, s:o, s:I, s:I}", "version",
+				   (json_int_t)set->version, "name", set->name, "signed",
+				   bytea(bytes), "bytes", bytea(set->source), "parts",
+				   bytea(set->parts), "starts_s", (json_int_t)set->starts_s,
+				   "at_ms", (json_int_t)set->effective_ms);
+
+	trib__v1__rule_set__free_unpacked(set, NULL);
+	trib__v1__signed__free_unpacked(m, NULL);
+	return fields;
+}
+
+/* ---- accounts ---- */
+
+static void add_facts(json_t *items, const Trib__V1__DownMessage *m,
+		      const Trib__V1__AccountFacts *f)
+{
+	if (f != NULL && f->tier_no != 0)
+		add(items, "tier", m->node, m->incarnation,
+		    json_pack("{s:o, s:s?, s:I}", "account", uuid(f->account), "tier", f->tier,
+			      "tier_no", (json_int_t)f->tier_no));
+}
+
+static void add_grant(json_t *items, const Trib__V1__DownMessage *m)
+{
+	json_t *slices = json_array();
+
+	for (size_t i = 0; i < m->grant->n_slices; i++) {
+		const Trib__V1__SliceEffect *s = m->grant->slices[i];
+
+		if (json_array_append_new(slices, json_pack("[I, I, I]", (json_int_t)s->lot,
+							    (json_int_t)s->principal,
+							    (json_int_t)s->bonus)) < 0)
+			abort();
+	}
+	add(items, "grant", m->node, m->incarnation,
+	    json_pack("{s:I, s:I, s:o, s:o}", "seq", (json_int_t)m->seq, "at_ms",
+		      (json_int_t)m->wall_ms, "account", uuid(m->grant->account), "slices",
+		      slices));
+	add_facts(items, m, m->grant->facts);
+}
+
+static void add_receipt(json_t *items, const Trib__V1__DownMessage *m)
+{
+	const Trib__V1__ReceiptGrant *g = m->receipt_grant;
+
+	add(items, "grant", m->node, m->incarnation,
+	    json_pack("{s:I, s:I, s:o, s:s, s:i, s:I, s:I}", "seq", (json_int_t)m->seq, "at_ms",
+		      (json_int_t)m->wall_ms, "account", uuid(g->facts->account), "code",
+		      g->receipt->store, "of_life", (int)g->receipt->incarnation, "of_seq",
+		      (json_int_t)g->receipt->seq, "refunded", (json_int_t)g->refunded));
+	add_facts(items, m, g->facts);
+}
+
+bool mending_add_message(json_t *items, const Trib__V1__DownMessage *m)
+{
+	switch ((int)m->body_case) {
+	case TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS:
+		add(items, "settings", m->node, m->incarnation, settings_of(m->store_settings));
+		return true;
+	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET:
+	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET_IN_PARTS: /* the same bytes of the union */
+		add(items, "rules", m->node, m->incarnation, rules_of(m->rule_set));
+		return true;
+	case TRIB__V1__DOWN_MESSAGE__BODY_ENDED:
+		add_fence(items, m->node, m->incarnation, m->ended->seq);
+		add(items, "ended", m->node, m->incarnation, json_object());
+		return true;
+	case TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE:
+		add_note(items, m->fence_note);
+		return true;
+	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_PART:
+		add(items, "part", m->node, m->incarnation,
+		    json_pack("{s:o}", "bytes", bytea(m->rule_part)));
+		break;
+	case TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS:
+		add_facts(items, m, m->account_facts);
+		break;
+	case TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS:
+		if (m->member_news->has_forgotten)
+			add(items, "forgotten", m->node, m->incarnation,
+			    json_pack("{s:o, s:I}", "account", uuid(m->member_news->forgotten),
+				      "years",
+				      (json_int_t)config_int(mending.h->config, "hq",
+							     "keep_buyers_years")));
+		break;
+	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:
+		add_grant(items, m);
+		break;
+	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
+		add_receipt(items, m);
+		break;
+	}
+	return false;
+}

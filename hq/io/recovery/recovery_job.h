@@ -1,0 +1,23 @@
+/* Finds out whether the books were set back, and mends them. hq/core/recovery.h decides; relays_ask.c asks
+ * the relays. One transaction runs at a time, and all that it needs to go on is in the database. */
+#ifndef TRIB_HQ_RECOVERY_JOB_H
+#define TRIB_HQ_RECOVERY_JOB_H
+
+#include "hq/io/hqd.h"
+
+/* Take over a row of trib.chain with the column is_doubted, and the rows of trib.mend_life. The streams
+ * must be loaded. */
+void mending_load(struct hqd *h, const PGresult *chain, const PGresult *lives);
+
+/* Called whenever the books were opened. */
+void mending_start(struct hqd *h);
+
+/* Something has happened after which there may be more to do. */
+void mending_wake(void);
+
+/* These two as in struct hq_up. */
+bool mending_on_certificate(const Trib__V1__Signed *certificate);
+void mending_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
+		     struct arena *a);
+
+#endif

@@ -1,0 +1,101 @@
+/* Settles what does not add up when all is back. A release leaves no message, so only the grants that
+ * followed it show that it was made. What is missing even then is the chain's loss, never a member's.
+ * Called by recovery_job.c. */
+#include <stdlib.h>
+
+#include "hq/io/recovery/recovery_private.h"
+#include "hq/io/recovery/recovery_settle.sql.h"
+
+enum {
+	HOLDER,
+	HEIR,
+	ACCOUNT,
+	LOT,
+	UNIT,
+	PRINCIPAL,
+	BONUS,
+	N_COLUMNS
+};
+
+static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_t *account)
+{
+	Trib__V1__SliceEffect slice = TRIB__V1__SLICE_EFFECT__INIT, *list = &slice;
+	Trib__V1__MadeGood made_good = TRIB__V1__MADE_GOOD__INIT;
+	Trib__V1__Released released = TRIB__V1__RELEASED__INIT;
+	int32_t holder = (int32_t)pg_int(r, row, HOLDER);
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	const char *why;
+
+	slice.lot = pg_int(r, row, LOT);
+	slice.unit = (Trib__V1__Unit)pg_int(r, row, UNIT);
+	slice.principal = pg_int(r, row, PRINCIPAL);
+	slice.bonus = pg_int(r, row, BONUS);
+	slice.has_bonus = slice.bonus != 0;
+	e.has_account = 1;
+	e.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, account };
+	e.n_effects = slice.lot != 0;
+	e.effects = &list;
+	if (holder == 0) {
+		e.body_case = TRIB__V1__ENTRY__BODY_MADE_GOOD;
+		e.made_good = &made_good;
+		return own_entries_post(own, &e, &why);
+	}
+	released.node = holder_node(holder);
+	released.incarnation = holder_incarnation(holder);
+	released.reason = (char *)(uintptr_t)MENDING_REASON;
+	released.has_points_owed = released.has_heir = slice.lot == 0;
+	released.points_owed = slice.principal;
+	released.heir = (int32_t)pg_int(r, row, HEIR);
+	e.body_case = TRIB__V1__ENTRY__BODY_RELEASED;
+	e.released = &released;
+	own_entries_add(own, &e);
+	return 0;
+}
+
+static int fill(struct down_op *op)
+{
+	struct book_statement settle = {
+		.sql = settle_sql,
+		.n_params = N_COLUMNS,
+		.want_rows = PQntuples(mending.rows),
+	};
+	struct sqltext columns[N_COLUMNS] = { 0 };
+	struct own_entries own;
+	int r = 0;
+
+	own_entries_init(&own, mending.h);
+	for (int row = 0; row < PQntuples(mending.rows) && r == 0; row++) {
+		uint8_t account[ACCOUNT_ID_BYTES];
+
+		if (pg_uuid(mending.rows, row, ACCOUNT, account) < 0)
+			abort(); /* the column is a uuid */
+		r = add_entry(&own, mending.rows, row, account);
+		for (int i = 0; i < N_COLUMNS; i++) {
+			if (i == ACCOUNT)
+				sqltext_item_uuid(&columns[i], account);
+			else
+				sqltext_item_int(&columns[i], pg_int(mending.rows, row, i));
+		}
+	}
+	own_entries_state(&own, op);
+	own_entries_finish(&own);
+	for (int i = 0; i < N_COLUMNS; i++) {
+		sqltext_array_end(&columns[i]);
+		settle.values[i] = columns[i].data;
+	}
+	down_op_statement(op, &settle);
+	for (int i = 0; i < N_COLUMNS; i++)
+		sqltext_finish(&columns[i]);
+	return r;
+}
+
+_Static_assert(JOURNAL_ROW_MAX >= 256, "each row of these queries gets an entry");
+const struct mending_task mending_pass_debts = {
+	.query = "SELECT * FROM trib.stranded_debt LIMIT 256",
+	.fill = fill
+};
+const struct mending_task mending_settle = {
+	.query =
+		"SELECT * FROM trib.pool_short WHERE NOT EXISTS (SELECT FROM trib.card_redo_ready) LIMIT 256",
+	.fill = fill
+};

@@ -1,0 +1,262 @@
+/* Verifies what relays and boxes hand back, and writes it into the database. Only our own signature
+ * proves that the books were set back: what a relay merely claims holds up no other region. Called
+ * through hq_up, and by recovery_job.c. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "common/io/sign.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/exception.h"
+#include "hq/io/finance/periods.h"
+#include "hq/io/recovery/recovery_private.h"
+#include "hq/io/relays/roster.h"
+#include "hq/io/streams.h"
+#include "hq/io/cards/cards.h"
+
+#define BYTES_AT_ONCE (2u << 20)
+
+static struct {
+	json_t *items; /* certificates and revocations; owned */
+	size_t n_writing; /* the first so many are in the transaction */
+} takings;
+
+static json_t *items(void)
+{
+	if (takings.items == NULL && (takings.items = json_array()) == NULL)
+		abort();
+	return takings.items;
+}
+
+static void notice(uint32_t epoch, const char *what)
+{
+	mending.h->is_taking_back = true;
+	mending_notice(epoch, what);
+}
+
+static bool is_ours(const Trib__V1__Signed *m, const char *domain)
+{
+	return m != NULL && verify_signed(m, domain, mending.h->keys.sign_pub) == 0;
+}
+
+/* ---- certificates ---- */
+
+/* Whether the life is unknown, and can be added: lives have no gaps, and a code names one store. */
+static bool is_next_life(struct hqd *h, const Trib__V1__Certificate *c)
+{
+	const struct hq_stream *last = h->by_node[c->node],
+			       *same = streams_find(h, c->node, c->incarnation);
+	bool is_taken = same != NULL &&
+			memcmp(same->sign_key, c->sign_key.data, SIGN_KEY_BYTES) != 0;
+
+	for (uint32_t i = 0; i < h->n_streams && last == NULL; i++) {
+		if (strcmp(h->streams[i]->code, c->store) == 0) {
+			same = h->streams[i];
+			is_taken = true;
+		}
+	}
+	if (is_taken)
+		exception_open(h, "enrolled_twice", same->node, "{}");
+	return !is_taken && c->incarnation == (last != NULL ? last->incarnation : 0) + 1;
+}
+
+bool mending_on_certificate(const Trib__V1__Signed *m)
+{
+	_Alignas(16) uint8_t memory[4096];
+	const Trib__V1__Certificate *c;
+	struct hqd *h = mending.h;
+	struct arena a;
+
+	arena_init(&a, memory, sizeof(memory));
+	if (!is_ours(m, SIGN_DOMAIN_CERT) ||
+	    payload_unpack_certificate(&a, m->payload.data, m->payload.len, &c) < 0)
+		return false;
+	if (c->has_node ? !is_next_life(h, c) : streams_find_relay(h, c->curve_key.data) != NULL)
+		return false;
+	if (json_array_size(items()) < INGEST_MAX_STREAMS)
+		mending_add_certificate(items(), m, c);
+	h->mend->news_ms = (uint64_t)hq_mono_ms();
+	notice(c->hq_epoch, "certificate");
+	return true;
+}
+
+/* ---- rosters, acks and messages ---- */
+
+static void take_revoked(struct hqd *h, ProtobufCBinaryData key)
+{
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		const struct hq_stream *s = h->streams[i];
+
+		if (memcmp(s->curve_key, key.data, key.len) != 0 || streams_is_shut_out(h, s))
+			continue;
+		mending_add_revocation(items(), s->node, s->incarnation, NULL);
+		notice(0, "revocation");
+	}
+}
+
+static void take_roster(struct hqd *h, const struct hq_region *r, const Trib__V1__Signed *m,
+			struct arena *a)
+{
+	const Trib__V1__Roster *roster;
+	uint32_t epoch;
+
+	if (!is_ours(m, SIGN_DOMAIN_ROSTER) ||
+	    payload_unpack_roster(a, m->payload.data, m->payload.len, &roster) < 0 ||
+	    roster->region != r->region)
+		return;
+	/* An epoch that we have just begun may have been begun before, from the same backup. */
+	epoch = roster_epoch(roster->version);
+	if (roster->version > h->roster_version ||
+	    (epoch > mending.first_epoch && !r->has_our_roster))
+		notice(epoch, "roster");
+	for (size_t i = 0; i < roster->n_revoked; i++)
+		take_revoked(h, roster->revoked[i]);
+}
+
+/* What an earlier epoch has booked may be lost for good, and that is no news. */
+static void take_ack(const struct hq_stream *s, const Trib__V1__Signed *m, struct arena *a)
+{
+	const Trib__V1__BookedAck *b;
+
+	if (m != NULL && payload_unpack_booked_ack(a, m->payload.data, m->payload.len, &b) == 0 &&
+	    b->node == s->node && b->incarnation == s->incarnation &&
+	    b->hq_epoch >= mending.epoch && b->seq > s->up.durable.seq &&
+	    is_ours(m, SIGN_DOMAIN_ACK))
+		notice(b->hq_epoch, "ack");
+}
+
+/* The chain begins at the life's certificate, so a head that we have signed is of no other log. */
+static bool continues_log(const struct hq_stream *s, const Trib__V1__Batch *b, struct arena *a)
+{
+	const Trib__V1__SignedHead *signed_head;
+	struct position at = s->down_end;
+
+	for (size_t i = 0; i < b->n_items; i++)
+		chain_next(at.head, b->items[i].data, b->items[i].len, at.head);
+	return is_ours(b->head, SIGN_DOMAIN_HEAD) &&
+	       payload_unpack_head(a, b->head->payload.data, b->head->payload.len, &signed_head) ==
+		       0 &&
+	       head_equal(at.head, signed_head->head.data);
+}
+
+static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct arena *a)
+{
+	uint8_t *bytes;
+
+	if (s->back != NULL || b->first_seq != s->down_end.seq + 1)
+		return;
+	if (!continues_log(s, b, a)) {
+		log_event(LOG_LEVEL_ERROR, "handed_back_refused", "store=%s incarnation=%u",
+			  s->code, s->incarnation);
+		return;
+	}
+	bytes = malloc(trib__v1__batch__get_packed_size(b));
+	if (bytes == NULL ||
+	    (s->back = trib__v1__batch__unpack(NULL, trib__v1__batch__pack(b, bytes), bytes)) ==
+		    NULL)
+		abort();
+	free(bytes);
+	mending.h->mend->lives[s->index].is_untold = true;
+	notice(0, "message");
+}
+
+void mending_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
+		     struct arena *a)
+{
+	if (s == NULL) {
+		take_roster(mending.h, r, m->roster, a);
+		return;
+	}
+	take_ack(s, m->ends->booked, a);
+	if (m->batch != NULL)
+		take_batch(s, m->batch, a);
+}
+
+/* ---- the transaction ---- */
+
+bool mending_has_takings(void)
+{
+	struct hqd *h = mending.h;
+	bool has_any = json_array_size(takings.items) > 0;
+
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		struct hq_stream *s = h->streams[i];
+
+		if (s->back != NULL && s->back->first_seq <= s->down_end.seq) {
+			trib__v1__batch__free_unpacked(s->back, NULL);
+			s->back = NULL;
+		}
+		has_any |= s->back != NULL;
+	}
+	return has_any;
+}
+
+/* Returns the batch's bytes. Its first grant counts as due at once: if we fail, entries wait for it
+ * all the same. */
+static size_t add_batch(struct down_op *op, struct hq_stream *s, json_t *all, json_t *cards,
+			json_t *periods)
+{
+	struct mend_life *l = &mending.h->mend->lives[s->index];
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < s->back->n_items; i++) {
+		ProtobufCBinaryData item = s->back->items[i];
+		Trib__V1__DownMessage *m =
+			trib__v1__down_message__unpack(NULL, item.len, item.data);
+
+		if (m == NULL)
+			abort(); /* we have signed it, so memory has run out */
+		down_op_add_again(op, s, m, item);
+		if (period_notes_read(mending.h, m, periods))
+			mending.must_reload = true;
+		else
+			cards_read_note(mending.h, m, cards);
+		mending.must_reload |= mending_add_message(all, m);
+		if (l->redo_seq == 0 &&
+		    (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT ||
+		     m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT))
+			l->redo_seq = m->seq;
+		trib__v1__down_message__free_unpacked(m, NULL);
+		bytes += item.len;
+	}
+	return bytes;
+}
+
+static int fill(struct down_op *op)
+{
+	struct book_statement take = { .sql = "SELECT trib.take_back($1::jsonb)",
+				       .n_params = 1,
+				       .want_rows = 1 };
+	struct hqd *h = mending.h;
+	json_t *all = json_copy(items()), *cards = json_array(), *periods = json_array();
+	size_t bytes = 0;
+	char *text;
+
+	takings.n_writing = json_array_size(all);
+	mending.must_reload = takings.n_writing > 0;
+	for (uint32_t i = 0; i < h->n_streams && bytes < BYTES_AT_ONCE; i++) {
+		struct hq_stream *s = h->streams[i];
+
+		if (s->back != NULL && s->back->first_seq == s->down_end.seq + 1)
+			bytes += add_batch(op, s, all, cards, periods);
+	}
+	take.values[0] = text = json_dumps(all, JSON_COMPACT);
+	if (text == NULL)
+		abort();
+	down_op_statement(op, &take);
+	cards_state_redo(cards, op);
+	period_notes_state(periods, op);
+	if (mending.must_reload)
+		down_op_numbers(op, ROSTER_RAISE_VERSION, 0, NULL);
+	free(text);
+	json_decref(all);
+	return 0;
+}
+
+static void on_taken(void)
+{
+	while (takings.n_writing > 0)
+		(void)json_array_remove(takings.items, --takings.n_writing);
+}
+
+const struct mending_task mending_take = { .fill = fill, .committed = on_taken };

@@ -1,0 +1,192 @@
+#include "store-agent/io/uplink/next_incarnation.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "store-agent/io/journal/journal_next.h"
+#include "store-agent/io/turn/next_dir.h"
+#include "store-agent/io/uplink/uplink_internal.h"
+
+#define AGAIN_S 1.0
+
+static bool is_at(const struct next_life *n, enum branch_step step)
+{
+	return n->state == TRIB__V1__LIFE_STATE__LIFE_AGREED && n->step == step;
+}
+
+static bool succeeds(int r, const char *err)
+{
+	if (r < 0)
+		log_event(LOG_LEVEL_ERROR, "next_life_not_written", "why=%s",
+			  log_quote(&(struct log_value){ 0 }, err));
+	return r == 0;
+}
+
+static bool get_keys(struct store *s, struct next_life *n)
+{
+	char err[STORE_ERROR_BYTES];
+	struct node_keys keys;
+
+	if (n->has_keys || !succeeds(next_dir_keys(s->data_dir, &keys, err), err))
+		return n->has_keys;
+	memcpy(n->sign_pub, keys.sign_pub, sizeof(n->sign_pub));
+	memcpy(n->curve_pub, keys.curve_pub, sizeof(n->curve_pub));
+	node_keys_wipe(&keys);
+	n->has_keys = true;
+	return true;
+}
+
+static void ask(struct store *s)
+{
+	struct next_life *n = &s->uplink->next;
+	Trib__V1__LifeRequest p = TRIB__V1__LIFE_REQUEST__INIT;
+	Trib__V1__Enroll m = TRIB__V1__ENROLL__INIT;
+	Trib__V1__Run run = run_message(&s->uplink->run);
+	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
+	Trib__V1__Envelope e;
+
+	if (n->is_complete || !get_keys(s, n))
+		return;
+	p.node = s->identity.agent.node;
+	p.incarnation = s->identity.agent.incarnation;
+	p.sign_key = uplink_bytes(n->sign_pub, sizeof(n->sign_pub));
+	p.curve_key = uplink_bytes(n->curve_pub, sizeof(n->curve_pub));
+	p.run = &run;
+	p.unbooked = s->agent->durable.seq - s->agent->booked_seq;
+	p.has_probe_seq = is_at(n, BRANCH_PROBE);
+	p.probe_seq = branch_probe(&n->search);
+	p.has_has_branch = is_at(n, BRANCH_FOUND);
+	p.has_branch = p.has_has_branch && journal_has_branch(s->journal, n->search.common);
+	arena_reset(&s->uplink->arena);
+	m.request = uplink_bytes(
+		bytes, trib__v1__signed__pack(uplink_sign(s, SIGN_DOMAIN_LIFE, &p.base), bytes));
+	m.mac = p.sign_key;
+	m.has_is_for_life = m.is_for_life = 1;
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_ENROLL;
+	e.enroll = &m;
+	uplink_send(s, &e);
+}
+
+bool next_life_wants_rest(const struct store *s)
+{
+	return is_at(&s->uplink->next, BRANCH_SEND);
+}
+
+static bool needs_link(const struct store *s)
+{
+	return !s->agent->is_rolled_back || next_life_wants_rest(s);
+}
+
+static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct store *s = w->data;
+	struct uplink *u = s->uplink;
+
+	(void)loop;
+	(void)revents;
+	if (!link_client_is_up(u->client))
+		return;
+	if (needs_link(s) != (s->agent->link != AGENT_LINK_DOWN))
+		link_client_restart(u->client, "next_life");
+	else if (!needs_link(s) && ++u->next.n_unanswered > AGENT_SILENCE_MS / 1000)
+		link_client_restart(u->client, "silence");
+	else if (s->agent->link != AGENT_LINK_GREETING)
+		ask(s);
+}
+
+void next_life_review(struct store *s)
+{
+	struct next_life *n = &s->uplink->next;
+
+	if (ev_is_active(&n->timer) || !agent_needs_next_life(s->agent))
+		return;
+	ev_timer_init(&n->timer, on_timer, 0., AGAIN_S);
+	n->timer.data = s;
+	ev_timer_start(s->loop, &n->timer);
+}
+
+void next_life_close(struct store *s)
+{
+	ev_timer_stop(s->loop, &s->uplink->next.timer);
+}
+
+bool next_life_linked(struct store *s)
+{
+	s->uplink->next.n_unanswered = 0;
+	if (!needs_link(s))
+		ask(s);
+	return needs_link(s);
+}
+
+static struct agent_claim claim_of(struct store *s, const Trib__V1__Position *p,
+				   uint8_t storage[HEAD_BYTES])
+{
+	struct agent_claim c = { .present = p != NULL };
+
+	if (p == NULL)
+		return c;
+	c.at.seq = p->seq;
+	memcpy(c.at.head, p->head.data, HEAD_BYTES);
+	c.own_head = journal_head_at(s->journal, p->seq, storage) ? storage : NULL;
+	return c;
+}
+
+static void complete(struct store *s, const Trib__V1__Signed *m)
+{
+	struct next_life *n = &s->uplink->next;
+	const Trib__V1__Certificate *c;
+	char err[STORE_ERROR_BYTES];
+
+	if (payload_unpack_certificate(&s->uplink->reader.arena, m->payload.data, m->payload.len,
+				       &c) < 0)
+		return;
+	n->is_complete =
+		succeeds(next_dir_complete(s, m, c->incarnation, n->search.common, err), err);
+	if (n->is_complete)
+		log_event(LOG_LEVEL_NOTICE, "next_life", "incarnation=%u common_seq=%llu",
+			  c->incarnation, (unsigned long long)n->search.common);
+}
+
+static void on_answer(struct store *s, const Trib__V1__LifeAnswer *a)
+{
+	struct next_life *n = &s->uplink->next, was = *n;
+	uint8_t heads[2][HEAD_BYTES];
+	struct agent_claim booked = claim_of(s, a->booked, heads[0]);
+	struct agent_claim probed = claim_of(s, a->probed, heads[1]);
+
+	n->state = a->state;
+	if (a->state != TRIB__V1__LIFE_STATE__LIFE_AGREED) {
+		n->search = (struct branch_search){ 0 };
+		return;
+	}
+	n->step = branch_hear(&n->search, s->agent->durable.seq, &booked, &probed, a->is_final);
+	if (n->step == BRANCH_FOUND && a->certificate != NULL)
+		complete(s, a->certificate);
+	else if (n->step != BRANCH_SEND &&
+		 (!is_at(&was, n->step) ||
+		  memcmp(&was.search, &n->search, sizeof(was.search)) != 0))
+		ask(s);
+}
+
+bool next_life_on_reply(struct store *s, const Trib__V1__EnrollReply *m)
+{
+	struct next_life *n = &s->uplink->next;
+	struct arena *arena = &s->uplink->reader.arena;
+	const Trib__V1__LifeAnswer *a;
+	const Trib__V1__Signed *answer;
+
+	n->n_unanswered = 0;
+	if (!n->has_keys || !m->has_sealed || n->is_complete)
+		return n->has_keys; /* if HQ is away or busy, the timer asks again */
+	if (payload_unpack_signed(arena, m->sealed.data, m->sealed.len, &answer) < 0 ||
+	    verify_signed(answer, SIGN_DOMAIN_LIFE_ANSWER, s->identity.hq_key) < 0 ||
+	    payload_unpack_life_answer(arena, answer->payload.data, answer->payload.len, &a) < 0 ||
+	    a->node != s->identity.agent.node || a->incarnation != s->identity.agent.incarnation ||
+	    memcmp(a->sign_key.data, n->sign_pub, SIGN_KEY_BYTES) != 0)
+		return false;
+	turn_end(s);
+	on_answer(s, a);
+	return true;
+}

@@ -1,0 +1,138 @@
+"""What the tests of a headquarters that is set back share."""
+
+import os
+import shutil
+import subprocess
+
+from assignment_case import RelayChain
+from doctor_case import Examining
+from harness import http, wait_until
+from incarnations_case import REASON, LivesCase
+from programs import pick_psql, run_program
+
+
+class BackedUpChain(RelayChain):
+    """A chain whose database and relays can be put back to an earlier state."""
+
+    def dump(self):
+        return run_program([os.path.join(os.path.dirname(pick_psql()), "pg_dump"), self.hq()["postgres"]])
+
+    def load(self, dump):
+        """Put the dump in the place of the database. Headquarters does not run."""
+        script = ("\\connect postgres\nDROP DATABASE tributary WITH (FORCE); CREATE DATABASE tributary;\n"
+                  f"\\connect tributary\n{dump}")
+        subprocess.run([pick_psql(), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.hq()["postgres"]],
+                       input=script, text=True, stdout=subprocess.DEVNULL, check=True)
+
+    def set_back(self, dump):
+        self.kill(self.hq())
+        self.load(dump)
+        self.start(self.hq())
+
+    def save_relay(self, region):
+        relay = self.relay(region)
+        self.kill(relay)
+        shutil.copytree(relay["data"], relay["data"] + ".night")
+        self.start(relay)
+
+    def restore_relay(self, region):
+        relay = self.relay(region)
+        self.kill(relay)
+        shutil.rmtree(relay["data"])
+        shutil.copytree(relay["data"] + ".night", relay["data"])
+        self.start(relay)
+
+    def add_region(self, region):
+        self._create_relay(region)
+        self._save()
+
+    def state_of_books(self):
+        """(state, epoch)"""
+        health = http(f"{self.hq()['url']}/v1/health")[2]
+        return health["books"], health["hq_epoch"]
+
+    def wait_books(self, state="sure", epoch=2):
+        """Wait until the books are in this state, and at least in this epoch."""
+        def has_come():
+            now = self.state_of_books()
+            return now[0] == state and now[1] >= epoch
+
+        wait_until(has_come, 180, f"the books are {state}, which")
+
+    def wait_in_books(self):
+        """Wait until the books have all entries of all shops. A box cannot tell: it has old acks."""
+        def has_all():
+            booked = dict(self.sql("SELECT code, booked_seq FROM trib.incarnation i JOIN trib.store"
+                                   " USING (store) WHERE i.state = 'active'"))
+            return all(booked.get(s["store"]) == str(self.health(s)["seq"]["stored"]) for s in self.stores())
+
+        wait_until(has_all, 180, "all is in the books, which")
+
+    def forget(self, box):
+        """Nobody waits for this box any more."""
+        self.state["stores"] = [s for s in self.stores() if s["name"] != box["name"]]
+        self._save()
+
+
+class SetBackCase(LivesCase, Examining):
+    """Each test has a chain of its own: shops a and b in region 1, c and d in region 2."""
+
+    @classmethod
+    def setUpClass(cls):
+        pass
+
+    def setUp(self):
+        self.chain = self.enterContext(BackedUpChain(stores=4, regions=2, online_wait_ms=3000))
+        self.a, self.b, self.c, self.d = map(self.chain.store, ("0101", "0102", "0201", "0202"))
+
+    def insist(self, box, path, **body):
+        """An order that needs headquarters. It is repeated while a link is not up again."""
+        body["order_no"] = f"o{next(self.numbers)}"
+
+        def attempt():
+            status, answer = self.ask(box, "POST", path, body, {"Idempotency-Key": f"key-{next(self.numbers)}"})
+            return answer if status == 201 else None
+
+        return wait_until(attempt, 120, f"{path} at {box['name']} succeeds, which")
+
+    def spend(self, box, card, amount):
+        return self.insist(box, "sales", card_no=card, amount=amount)
+
+    def night(self):
+        """A dump with all that has happened so far."""
+        self.chain.wait_in_books()
+        return self.chain.dump()
+
+    def settle(self):
+        """Wait until all is booked, and each shop has all of its messages."""
+        self.chain.wait_in_books()
+        wait_until(lambda: not self.chain.sql(
+            "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active' AND down_applied < down_seq"
+            " UNION ALL SELECT 1 FROM trib.facts_due JOIN trib.store USING (store) WHERE state = 'enrolled'"))
+        self.chain.wait_in_books()
+
+    def finds(self, *codes):
+        """Wait until the doctor finds these at headquarters; returns all findings."""
+        def found():
+            findings = self.examine("--config", self.chain.hq()["config"])
+            return findings if set(codes) <= set(findings) else None
+
+        return wait_until(found, 90, f"{codes} are found, which")
+
+    def refused(self, said, *args):
+        status, text = self.chain.tribctl_status(*args, *REASON)
+        self.assertNotEqual(status, 0, text)
+        self.assertIn(said, text)
+
+    def prove(self, *exceptions, loss=0):
+        self.chain.wait_in_books()
+        status, output = self.chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+        found = self.chain.tribctl("exception", "list")
+        self.assertEqual(sorted(x["kind"] for x in found), sorted(exceptions), found)
+        self.assertEqual(self.chain.sql("SELECT * FROM trib.holding WHERE principal < 0 OR bonus < 0"), [])
+        self.assertEqual(self.chain.sql(
+            "SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance WHERE unit = 'money'"
+            " AND ledger_account LIKE 'chain_loss%'"), [[str(loss)]])
+        for box in self.chain.stores():
+            self.assertNotIn("down_fork", str(self.chain.health(box)))

@@ -1,0 +1,265 @@
+"""People at head office: passwords and tokens, two people for one decision, the log, and regions."""
+
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import os
+import subprocess
+
+from harness import TOP, ChainError, cluster, wait_until
+from hq_case import PASSWORD, WHY, OfficeCase
+from old_system import balances, write_csv
+
+REASON = ("--reason", "a test")
+
+
+class Growing(OfficeCase):
+    def test_one_person_is_enough_until_a_second_may_approve(self):
+        limit = ("POST limits", {"away_limit": 5, **WHY})
+        self.hire("lin", "finance")
+        self.hire("wu", "auditor")
+        self.expect(200, "admin", *limit)
+        self.expect(200, "lin", *limit)
+        (it,), = self.chain.sql("INSERT INTO trib.exception (kind, store, evidence)"
+                                " VALUES ('down_stalled', 1, '{}') RETURNING id")
+        account = self.card()[1]
+        self.assertTrue(self.tribctl("admin", "account", "adjust", account, "--points", 1, *REASON)["outcome"]["adjusted"])
+        self.assertEqual(self.tribctl("lin", "exception", "propose", it, "close", *REASON)["outcome"], {"closed": 1})
+
+        self.hire("zhao", "operations")
+        self.expect(200, "zhao", *limit)  # nobody could approve it
+        self.expect(202, "lin", *limit)
+        self.assertIn("only manages people", self.tribctl("admin", "store", "list", status=4))
+
+        self.tribctl("admin", "user", "role", "zhao", "auditor")
+        self.tribctl("admin", "user", "disable", "zhao")
+        self.chain.restart_with(self.chain.hq(), "two_people = yes")
+        self.expect(202, "lin", *limit)
+        self.expect("forbidden", "admin", *limit)
+
+        self.chain.restart_with(self.chain.hq(), "two_people = no")
+        self.expect(200, "lin", *limit)
+        self.expect(200, "admin", *limit)
+
+
+class Office(OfficeCase):
+    staff = {"lin": "finance", "zhao": "operations", "qian": "operations", "chen": "rule_author",
+             "he": "support", "zhou": "regional_manager", "wu": "auditor"}
+
+    def restart(self):
+        self.chain.kill(self.chain.hq())
+        self.chain.start(self.chain.hq())
+
+    # Passwords and tokens
+
+    def newcomer(self):
+        name = f"p{next(self.numbers)}"
+        self.hire(name, "support")
+        self.tribctl("admin", "user", "password", name, stdin=PASSWORD + "\n")
+        return name
+
+    def sign_in(self, name, password=PASSWORD, address="127.0.0.1"):
+        """The status of a try from that address."""
+        with contextlib.closing(http.client.HTTPConnection(self.chain.hq()["url"].removeprefix("http://"),
+                                                           source_address=(address, 0))) as line:
+            line.request("POST", "/v1/session", json.dumps({"user": name, "password": password}),
+                         {"Content-Type": "application/json"})
+            return line.getresponse().status
+
+    def test_guessing_slows_down_only_that_person_at_that_address(self):
+        victim, colleague = self.newcomer(), self.newcomer()
+        for name in ("nobody", victim):
+            with concurrent.futures.ThreadPoolExecutor(12) as pool:
+                tries = pool.map(self.sign_in, [name, name.upper()] * 6, "abcdefghijkl")
+            self.assertEqual(sorted(tries), [401] * 5 + [429] * 7)
+        self.assertEqual(self.sign_in(victim), 429)
+        self.assertEqual(self.sign_in(victim, address="127.0.0.2"), 201)
+        self.assertEqual(self.sign_in(victim), 429)
+        self.assertEqual(self.sign_in(colleague), 201)
+        self.assertEqual(self.sign_in("wu"), 401)  # who has no password
+        self.expect(200, victim, "GET session")
+        self.assertEqual([(a["from"], a["status"]) for a in self.tribctl("wu", "log", "list", "--user", victim)],
+                         [("127.0.0.1", 401)] * 5 + [("127.0.0.2", 201)])
+
+    def test_invented_names_take_nobody_s_turn(self):
+        with concurrent.futures.ThreadPoolExecutor(40) as pool:
+            tries = pool.map(self.sign_in, [*(f"x{i}" for i in range(39)), self.newcomer()])
+        self.assertEqual(list(tries), [401] * 39 + [201])
+
+    def test_a_token_ends_and_only_the_password_renews_it(self):
+        name = self.newcomer()
+        self.assertIn("--sign-in", self.tribctl(name, "user", "token", name, status=4))
+        self.chain.sql(f"UPDATE trib.person SET token_ends_ms = token_ends_ms - 91 * 864e5 WHERE name = '{name}'")
+        self.restart()
+        self.expect("token_ended", name, "GET session")
+        token = self.tribctl(name, "user", "token", name, "--sign-in", stdin=PASSWORD)["token"]
+        self.assertEqual(self.expect(200, token, "GET session")["rights"], ["cards", "propose"])
+        self.expect("unauthorized", name, "GET session")
+
+    def test_what_ends_a_session(self):
+        name = self.newcomer()
+
+        def session(password):
+            return self.expect(201, None, "POST session", {"user": name, "password": password})["token"]
+
+        first, second = session(PASSWORD), session(PASSWORD)
+        self.expect(200, first, "DELETE session")
+        self.expect("unauthorized", first, "GET session")
+        self.expect("forbidden", second, "POST users/zhao/token", {})
+        self.tribctl("", "user", "password", name, "--sign-in", stdin=f"{PASSWORD}\nanother password\n")
+        self.expect("unauthorized", second, "GET session")
+        self.expect("token_ended", name, "GET session")
+        third = session("another password")
+        self.tribctl("admin", "user", "disable", name)
+        self.expect("unauthorized", third, "GET session")
+        self.expect("user_disabled", "admin", f"POST users/{name}/token", {})
+        self.tribctl("admin", "user", "role", name, "finance")
+        for token in (name, third):
+            self.expect("unauthorized", token, "GET session")
+        self.assertEqual(self.sign_in(name, "another password"), 401)
+
+    def test_bad_people_are_refused(self):
+        for args, said in ((("add", "(admin)"), "brackets"), (("add", "x", "--role", "boss"), "one of finance"),
+                           (("add", "x", "--role", "regional_manager"), "needs them"),
+                           (("role", "lin", "finance", "--region", "1"), "no other role"),
+                           (("role", "zhou", "regional_manager", "--region", "1,9"), "no such region"),
+                           (("disable", "x"), "There is no user x"), (("password", "lin"), "10 to 256")):
+            self.assertIn(said, self.tribctl("admin", "user", *args, status=1, stdin="short"))
+
+    # Two people
+
+    def test_rules_wait_for_approval_and_a_restart_publishes_them_once(self):
+        for name in ("example", "autumn"):
+            path = os.path.join(TOP, f"deploy/rules/{name}.json")
+            before = self.tribctl("chen", "rules", "show")[0]["version"]
+            it = self.tribctl("chen", "rules", "publish", path, *REASON)["id"]
+            self.tribctl("zhao", "rules", "diff", f"proposal:{it}", status=5)
+            self.tribctl("zhao", "rules", "diff", f"proposal:{it}", path)
+            self.assertEqual(self.tribctl("lin", "proposal", "list"), [])
+            self.tribctl("lin", "proposal", "show", it, status=4)
+            self.tribctl("lin", "proposal", "reject", it, *REASON, status=4)
+            self.tribctl("zhao", "proposal", "approve", it)
+            self.chain.sql(f"UPDATE trib.proposal SET outcome = NULL WHERE id = {it}")
+            self.restart()
+            outcome = wait_until(lambda it=it: self.tribctl("chen", "proposal", "show", it).get("outcome"))
+            self.assertEqual(outcome, {"version": before + 1})
+            self.assertEqual(self.tribctl("chen", "rules", "show")[0]["version"], before + 1)
+            self.tribctl("zhao", "rules", "diff", path)
+        self.tribctl("chen", "rules", "try", path, "--since", "yesterday")
+
+    def test_a_limit_says_who_when_from_where_and_why(self):
+        it = self.tribctl("qian", "store", "limit", "0201", "--set", 7000000, "--reason", "a fair")["id"]
+        self.expect("own_proposal", "qian", f"POST proposals/{it}/approve", {})
+        self.assertTrue(self.tribctl("lin", "store", "limit", "0201")["by_default"])
+        done = self.tribctl("zhao", "proposal", "approve", it, "--reason", "agreed")
+        self.assertEqual([done[k] for k in ("by", "from", "reason", "decided_by", "decided_from", "decided_reason")],
+                         ["qian", "127.0.0.1", "a fair", "zhao", "127.0.0.1", "agreed"])
+        self.assertEqual(self.tribctl("lin", "store", "limit", "0201")["away_limit"], 7000000)
+        self.expect("forbidden", "qian", "POST users", {"name": "me2"})
+        self.assertEqual([(a["call"], a["status"], a["reason"], a["request"])
+                          for a in self.tribctl("wu", "log", "list", "--user", "qian")],
+                         [("POST /v1/stores/0201/limit", 202, "a fair", {"away_limit": 7000000}),
+                          (f"POST /v1/proposals/{it}/approve", 403, None, None), ("POST /v1/users", 403, None, None)])
+
+    def test_there_is_no_way_round_the_approval_of_a_release(self):
+        code = self.shop("zhao")
+        self.card(code)
+        self.chain.kill(self.chain.store(code))
+        for verb in ("replace", "revoke", "close"):
+            self.expect("needs_approval", "zhao", f"POST stores/{code}/{verb}", {"yes": True, "release": True, **WHY})
+        self.tribctl("zhao", "store", "revoke", code, "--yes", *REASON)
+        proposal = self.tribctl("lin", "store", "release", code, *REASON)
+        held = self.tribctl("lin", "store", "incarnations", code)[0]["held"]
+        self.assertEqual((proposal["stranded"], held), (1000, 1000))
+        self.tribctl("zhao", "proposal", "approve", proposal["id"])
+        wait_until(lambda: self.tribctl("lin", "store", "incarnations", code)[0]["held"] == 0)
+
+    def test_one_person_makes_no_money_by_an_import(self):
+        self.hire("sun", "operations")
+        path = write_csv(self.chain.dir + "/old.csv", [("card", "shop", "balance", "name"), ("7001", "0201", 50, "王")])
+        more = ("POST imports", {"rows": [{"card_no": "7002", "principal": 1}], **WHY})
+        for command in (("run", path), ("back", "0201", path, "--out", path + ".back")):
+            self.expect("needs_approval", "sun", *more)
+            proposal = self.tribctl("sun", "import", *command, *REASON, status=6)
+            self.tribctl("zhao", "proposal", "approve", proposal["id"])
+            self.expect("needs_approval", "zhao", *more)
+            done = self.tribctl("sun", "import", *command, *REASON)
+        self.assertEqual((done["now"], balances(self.chain, "700")), (5000, {"7001": (0, 0, 0)}))
+
+    # The log
+
+    def test_the_log_only_grows_and_nothing_is_done_without_it(self):
+        for sql in ("DELETE FROM trib.action", "UPDATE trib.action SET who = ''", "TRUNCATE trib.action_end"):
+            self.assertRaisesRegex(ChainError, "only grows", self.chain.sql, sql)
+        self.chain.sql("ALTER TABLE trib.action ADD CHECK (reason <> 'unlogged')")
+        self.expect("database_unavailable", "admin", "POST users", {"name": "ghost", "reason": "unlogged"})
+        self.assertNotIn("ghost", [u["name"] for u in self.tribctl("wu", "user", "list")])
+
+    def test_no_secret_gets_into_the_log_by_a_mistake(self):
+        self.newcomer()
+        self.expect("unknown_field", "admin", "POST users", {"name": "x", "password": PASSWORD})
+        self.expect("unknown_account", "he", "GET accounts/13800135678/member")
+        self.assertNotRegex(str(self.tribctl("wu", "log", "list")), f"{PASSWORD}|13800135678")
+
+    def test_each_look_at_a_card_is_in_the_log_without_its_number(self):
+        name, card = self.newcomer(), self.card()[0]
+        account = self.expect(200, name, "POST accounts/search", {"card_no": card})["items"][0]["account"]
+        self.expect(200, name, f"GET accounts/{account}")
+        for number in ("6001", "6217003810026885" + "0" * 10):
+            self.expect("bad_value", name, f"GET accounts/{number}")
+        self.expect(200, name, "GET accounts?expiring=30")
+        self.expect("unknown_tier", name, "GET tiers/accounts?tier=none")
+        expected = [("POST /v1/accounts/search", {"account": account}), *((f"GET /v1/{path}", None) for path in (
+            f"accounts/{account}", "accounts/****", "accounts/" + "*" * 26, "accounts", "tiers/accounts"))]
+        self.assertEqual([(a["call"], a["request"]) for a in self.tribctl("wu", "log", "list", "--user", name)], expected)
+
+    def test_a_late_repeat_undoes_no_newer_block(self):
+        card = {"card_no": self.card()[0], **WHY}
+        for expected in (200, "already_done"):
+            self.expect(200, "he", "POST cards/block", card)
+            self.expect(expected, "he", "POST cards/unblock", card, {"Idempotency-Key": "k2"})
+
+    def test_a_key_gets_its_first_answer_also_after_a_restart(self):
+        key = {"Idempotency-Key": "k1"}
+        self.expect("user_exists", "admin", "POST users", {"name": "lin"}, key)
+        request = ("admin", "POST users", {"name": "once", "role": "auditor"}, key)
+        first = self.expect(201, *request)
+        self.expect("key_reused", "admin", "POST users", {"name": "other"}, key)
+        self.expect("not_found", "zhao", "POST proposals/999/approve", {}, key)
+        self.restart()
+        self.assertEqual(self.expect(201, *request), first)
+        self.assertNotIn(first["token"].encode().hex(), str(self.chain.sql("SELECT answer FROM trib.action_key")))
+        self.chain.sql("UPDATE trib.action_key SET answer = NULL")  # as if HQ had died before it answered
+        self.expect("outcome_unknown", *request)
+
+    # Regions
+
+    def psql(self, login, sql):
+        done = subprocess.run([cluster.pick_psql(), "-XAtq", "-d", f"{self.chain.hq()['postgres']} user={login}",
+                               "-c", sql], capture_output=True, text=True, check=False)
+        return (done.stdout + done.stderr).strip()
+
+    def check_regions(self):
+        def regions(who):
+            return {s["region"] for s in self.expect(200, who, "GET stores")["items"]}
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            self.assertEqual(list(pool.map(regions, ["zhou", "lin"] * 10)), [{1}, {1, 2}] * 10)
+        for path in ("stores/0201", "stores/0201/lives", "stores/0201/limit", "regions/2"):
+            self.expect("not_found", "zhou", f"GET {path}")
+        self.assertNotIn("0201", [s["store"] for s in self.tribctl("zhou", "store", "limit")])
+
+    def test_postgresql_leaves_out_other_regions_and_only_one_login_names_them(self):
+        self.check_regions()
+        self.chain.sql("CREATE ROLE people LOGIN IN ROLE tributary_people; CREATE ROLE report LOGIN IN ROLE tributary_report")
+        self.chain.restart_with(self.chain.hq(), f"postgres_people = {self.chain.hq()['postgres']} user=people")
+        self.check_regions()
+        self.assertTrue(self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE usename = 'people'"))
+        role, read = "SET ROLE tributary_people;", "SELECT DISTINCT store FROM book.store_status"
+        self.assertEqual(self.psql("people", f"{role} SET trib.regions = '2'; {read}"), "0201")
+        self.assertEqual(self.psql("people", role + read), "")
+        for named in ("2", "all"):
+            self.assertEqual(self.psql("report", f"SET trib.regions = '{named}'; {read}"), "")
+        for login, sql in (("report", role), ("people", "DELETE FROM trib.holding"), ("people", "TABLE trib.person")):
+            self.assertIn("permission denied", self.psql(login, sql))

@@ -1,0 +1,95 @@
+"""Headquarters' books are in doubt or set back, and boxes or relays are gone."""
+
+import unittest
+
+from approvers import People
+from harness import TOP, ChainError, wait_until
+from incarnations_case import REASON
+from restore_case import SetBackCase
+from tier_rules import RULES, publish
+
+
+class Gone(SetBackCase):
+
+    def test_only_another_database_waits_for_a_region_that_is_cut_off(self):
+        chain = self.chain
+        card = self.card(self.a, 1000)
+        chain.tribctl("region", "enroll", "7", *REASON)  # it never gets a relay
+        chain.cut(chain.relay(2), "reset")
+        chain.restart(chain.hq())
+        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.refused("waits for nobody", "books", "resume")
+
+        chain.kill(chain.hq())
+        chain.load(chain.dump())
+        chain.start(chain.hq())
+        self.finds("books_asking", "region_awaited")
+        self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": card, "amount": 1})[0], 201)
+        chain.heal(chain.relay(2))
+        self.spend(self.c, card, 100)
+        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.prove()
+
+        chain.kill(chain.hq())
+        chain.load("")
+        chain.tribctl_status("db", "migrate", "--postgres", chain.hq()["postgres"], "--dir", f"{TOP}/migrations")
+        with self.assertRaisesRegex(ChainError, "books_missing"):
+            chain.start(chain.hq())
+
+    def test_a_release_a_closing_a_move_and_a_new_relay_are_lost(self):
+        chain = self.chain
+        once, twice = self.card(self.a, 1000), self.card(self.a, 1000)
+        receipt = self.sell(self.a, once, 100)
+        dump = self.night()
+        self.cut(self.a)
+        self.sell(self.a, twice, 800)
+        self.refund(self.a, receipt)
+        chain.tribctl("store", "close", "0101", "--yes", "--release", "--home", "0102", *REASON)
+        chain.forget(self.a)
+        chain.kill(chain.replace_relay(2))
+        chain.tribctl("store", "move", "0102", "--region", "2", *REASON)
+        self.spend(self.c, once, 400)
+        self.spend(self.b, twice, 1000)
+        self.insist(self.d, "refunds", of={"txn": receipt["txn"]})
+        chain.heal(self.a)
+        wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
+        self.settle()
+        self.prove("spent_twice", "refunded_twice", loss=900)
+        places = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")
+        balances = self.of_card(once), self.of_card(twice)
+
+        chain.set_back(dump)
+        chain.wait_books()
+        # Once for the money, and once for the point that both refunds took back.
+        self.prove("set_back", "granted_twice", "granted_twice", "refunded_twice", loss=900)
+        self.assertEqual(chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1"), places)
+        self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
+        publish(chain, RULES)
+
+    def test_a_sale_waits_for_a_top_up_that_nobody_has_until_a_person_gives_up(self):
+        chain = self.chain
+        card = self.card(self.c, 100)
+        self.sell(self.c, card, 100)
+        dump = self.night()
+        self.top_up(self.c, card, 1000)
+        self.spend(self.a, card, 300)
+        for box in (self.c, self.d):
+            chain.kill(box)
+            chain.forget(box)
+        chain.kill(chain.relay(2))
+        chain.set_back(dump)
+        self.finds("books_mending")
+        chain.tribctl("books", "resume", *REASON)
+        self.assertEqual(self.finds("books_going_on", "store_waits")["store_waits"]["names"], "0101")
+        self.assertEqual(chain.sql("SELECT * FROM trib.quarantine"), [])
+
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        chain.wait_books()
+        self.prove("set_back", "grant_lost", "quarantined")
+        (exception,), = chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined'")
+        People(chain).write_off(exception)
+        self.prove("set_back", "grant_lost", loss=300)
+
+
+if __name__ == "__main__":
+    unittest.main()

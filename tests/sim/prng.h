@@ -1,0 +1,22 @@
+/* The simulator's pseudo-random number generator (prng).
+ *
+ * A seed gives the same numbers on every machine, so a failed run can be repeated from its seed. */
+#ifndef TRIB_SIM_PRNG_H
+#define TRIB_SIM_PRNG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct dice {
+	uint64_t state;
+};
+
+uint64_t dice_next(struct dice *d);
+
+/* low..high */
+int64_t dice_between(struct dice *d, int64_t low, int64_t high);
+
+/* True with a probability of permille / 1000. */
+bool dice_chance(struct dice *d, unsigned permille);
+
+#endif

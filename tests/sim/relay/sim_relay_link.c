@@ -1,0 +1,169 @@
+/* Makes events of what a relay gets, like store_messages.c and hq_messages.c. Called by net.c. */
+#include "tests/sim/hq/hq.h"
+#include "tests/sim/relay/sim_relay.h"
+
+#define RETRY_MS 1000
+
+struct relay_event station_event(const struct station *s, enum relay_event_kind kind,
+				 uint32_t stream)
+{
+	const struct agent_identity *id =
+		&s->w->hq->t->streams[stream].box->id; /* its certificate */
+
+	return (struct relay_event){ .kind = kind,
+				     .node = id->node,
+				     .incarnation = id->incarnation };
+}
+
+static const uint8_t *head_at(const struct spool_log *log, uint64_t seq)
+{
+	return seq >= log->base_seq && seq <= log->end_seq ? log->rows[seq].head : NULL;
+}
+
+static struct relay_batch batch_of(const struct spool_log *log, const struct sync_batch *b)
+{
+	return (struct relay_batch){ .batch = b,
+				     .bytes = b->n,
+				     .own_head = head_at(log, b->signed_seq) };
+}
+
+/* ---- hosts ---- */
+
+void station_hang_up(struct station *s, uint32_t stream)
+{
+	struct station_peer *p = &s->peers[stream];
+
+	if (p->box != NULL)
+		net_hang_up(s->w, &p->box->line, p->connection);
+	*p = (struct station_peer){ 0 };
+}
+
+static bool is_admitted(const struct station *s, const struct message *m)
+{
+	uint32_t newest = s->peers[m->stream].connection;
+
+	return s->is_on && (s->roster >> m->stream & 1) != 0 &&
+	       (m->kind == MESSAGE_HELLO ? m->connection >= newest : m->connection == newest);
+}
+
+void station_on_box_message(struct station *s, struct box *b, const struct message *m)
+{
+	struct relay_event ev = station_event(s, RELAY_STORE_HEARD, m->stream);
+
+	if (!is_admitted(s, m)) {
+		net_hang_up(s->w, &b->line, m->connection);
+		return;
+	}
+	switch ((int)m->kind) {
+	case MESSAGE_HELLO:
+		if (m->run != NULL && !station_takes_newcomer(s, b, m))
+			return;
+		s->peers[m->stream] = (struct station_peer){ b, m->connection };
+		ev.kind = RELAY_STORE_HELLO;
+		ev.hello = (struct relay_hello){ .window_bytes = NET_WINDOW_BYTES,
+						 .journal_seq = m->own.seq,
+						 .down_seq = m->peer.seq };
+		break;
+	case MESSAGE_BATCH:
+		ev.kind = RELAY_STORE_BATCH;
+		ev.batch = batch_of(&s->spool[m->stream].up, &m->batch);
+		break;
+	case MESSAGE_ACK:
+	case MESSAGE_PULL:
+		ev.kind = m->kind == MESSAGE_ACK ? RELAY_STORE_ACK : RELAY_STORE_PULL;
+		ev.seq = m->own.seq;
+		break;
+	case MESSAGE_BACK:
+		station_hand_back(s, m);
+		break;
+	case MESSAGE_WANT:
+		ev.kind = RELAY_STORE_WANT;
+		break;
+	case MESSAGE_HEARTBEAT:
+		if (m->run != NULL && !station_takes_claim(s, b, m))
+			ev.kind = RELAY_STORE_GONE;
+		else
+			s->heard |= 1u << m->stream;
+		break;
+	}
+	station_step(s, &ev, m);
+}
+
+/* ---- HQ ---- */
+
+static void try_again(struct world *w, void *subject, uint64_t n)
+{
+	struct station *s = subject;
+	(void)w;
+
+	if (s->is_on && s->life == n)
+		station_connect(s);
+}
+
+static void connect_later(struct station *s)
+{
+	world_after(s->w, (uint64_t)dice_between(&s->w->dice, 100, RETRY_MS), try_again, s,
+		    s->life);
+	station_step(s, &(struct relay_event){ .kind = RELAY_HQ_GONE }, NULL);
+}
+
+void station_connect(struct station *s)
+{
+	if (s->line.is_cut) {
+		connect_later(s);
+		return;
+	}
+	s->line.connection = ++s->w->net.connections;
+	station_step(s, &(struct relay_event){ .kind = RELAY_HQ_UP }, NULL);
+}
+
+void station_on_lost(struct station *s, uint32_t connection)
+{
+	if (connection == 0 || s->line.connection != connection)
+		return;
+	s->line.connection = 0;
+	world_trouble(s->w);
+	connect_later(s);
+}
+
+void station_on_hq_message(struct station *s, const struct message *m)
+{
+	struct relay_event ev = station_event(s, RELAY_HQ_HEARD, m->stream);
+	const struct station_peer *p = &s->peers[m->stream];
+	const struct spooled *x = &s->spool[m->stream];
+
+	if (s->line.connection != m->connection)
+		return;
+	switch ((int)m->kind) {
+	case MESSAGE_WELCOME:
+		ev.kind = RELAY_HQ_WELCOME;
+		ev.credit = (struct relay_credit){ .total = NET_WINDOW_BYTES };
+		break;
+	case MESSAGE_ROSTER:
+		station_apply_roster(s, m->streams);
+		break;
+	case MESSAGE_RESUME:
+	case MESSAGE_BOOKED:
+		ev.kind = m->kind == MESSAGE_RESUME ? RELAY_HQ_RESUME : RELAY_HQ_ACK;
+		ev.booked = (struct relay_booked){ .at = m->own,
+						   .own_head = head_at(&x->up, m->own.seq),
+						   .down_seq = m->peer.seq };
+		break;
+	case MESSAGE_BATCH:
+		ev.kind = RELAY_HQ_BATCH;
+		ev.batch = batch_of(&x->down, &m->batch);
+		break;
+	case MESSAGE_PULL:
+		ev.kind = RELAY_HQ_PULL;
+		ev.seq = m->own.seq;
+		break;
+	case MESSAGE_ASK_BACK:
+		station_hand_back(s, m);
+		break;
+	case MESSAGE_WANT_END:
+		if (p->box != NULL)
+			net_send_down(s->w, &p->box->line, p->connection, m);
+		break;
+	}
+	station_step(s, &ev, m);
+}

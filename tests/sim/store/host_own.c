@@ -1,0 +1,102 @@
+/* Runs the store's own commands, like holdings_run.c: one for each question of HQ, and one for each
+ * surplus whose time has come. Called by box_settle(). */
+#include "common/core/ledger/expired.h"
+#include "tests/sim/store/host.h"
+
+#define LATER_MS 500
+#define IDLE_MS (UINT64_C(24) * 3600 * 1000)
+
+static struct agent_command own_command(const struct box *b, enum agent_verb verb)
+{
+	return (struct agent_command){ .verb = verb,
+				       .request = AGENT_NO_REQUEST,
+				       .wall_ms = world_wall_ms(b->w) };
+}
+
+static void answer_questions(struct box *b)
+{
+	b->has_questions = false;
+	for (uint64_t seq = 1; seq <= b->t->n_down; seq++) {
+		struct agent_command c = own_command(b, AGENT_VERB_ANSWER_HQ);
+
+		if (!b->t->down[seq].is_question)
+			continue;
+		c.own.down = b->t->down[seq].message;
+		box_judge(b, &c);
+	}
+}
+
+static void return_surplus(struct box *b)
+{
+	b->has_surplus = false;
+	for (size_t i = 0; i < b->w->n_members; i++) {
+		const struct account_row *row = &b->t->accounts[i];
+		struct agent_command c = own_command(b, AGENT_VERB_RETURN);
+		size_t n_wants = b->agent->wants.n;
+
+		if (!row->surplus.is_there || row->surplus.after_seq > b->agent->booked_seq)
+			continue;
+		c.account = row->account.id;
+		c.own.after_seq = row->surplus.after_seq;
+		c.own.is_idle = row->surplus.is_idle;
+		if (world_has_plant(b->w, PLANT_PINS_IGNORED))
+			b->agent->wants.n = 0;
+		box_judge(b, &c);
+		b->agent->wants.n = n_wants;
+	}
+}
+
+static void look_again(struct world *w, void *subject, uint64_t n)
+{
+	struct box *b = subject;
+	(void)w;
+
+	if (!b->is_on || b->life != n)
+		return;
+	b->has_questions = b->has_surplus = true;
+	box_settle(b);
+}
+
+void box_run_own(struct box *b)
+{
+	if (b->seen_booked_seq != b->agent->booked_seq) {
+		b->seen_booked_seq = b->agent->booked_seq;
+		b->has_surplus = true;
+	}
+	if (b->has_questions)
+		answer_questions(b);
+	/* Offline, returned value would only wait in the journal. Kept here, it can be sold. */
+	if (b->has_surplus && b->agent->link == AGENT_LINK_OPEN)
+		return_surplus(b);
+	if (b->is_later)
+		world_after(b->w, LATER_MS, look_again, b, b->life);
+	b->is_later = false;
+}
+
+static void expire(struct box *b, const struct account_row *row)
+{
+	struct agent_command c = own_command(b, AGENT_VERB_EXPIRE);
+
+	if (!account_has_expired(&row->account, world_today(b->w)))
+		return;
+	c.account = row->account.id;
+	box_judge(b, &c);
+}
+
+void box_look_for_idle(struct box *b)
+{
+	for (size_t i = 0; i < b->w->n_members; i++) {
+		const struct account_row *row = &b->t->accounts[i];
+		struct surplus_row s = { .is_there = true, .is_idle = true };
+
+		if (row->is_known)
+			expire(b, row);
+		if (!row->is_known || row->account.n_slices == 0 ||
+		    b->w->now_ms < row->used_ms + IDLE_MS)
+			continue;
+		s.after_seq = b->t->n_entries;
+		DISK_SET(&b->disk, b->t->accounts[i].surplus, s);
+		b->has_surplus = true;
+	}
+	box_settle(b);
+}

@@ -1,0 +1,136 @@
+/* Test fixture for the agent: its core, with a real journal in a temporary folder.
+ *
+ * The test controls the time. There is no network, so the test supplies the link's events
+ * itself. */
+#ifndef TRIB_TEST_STORE_FIXTURE_H
+#define TRIB_TEST_STORE_FIXTURE_H
+
+#include <stdarg.h>
+#include <stddef.h>
+#include <setjmp.h>
+#include <cmocka.h>
+
+#include "store-agent/core/agent.h"
+#include "store-agent/io/api/day_run.h"
+#include "store-agent/io/journal/journal.h"
+
+#define SHOP_MAX_ANSWERS 16
+
+/* The answer to one request. */
+struct shop_answer {
+	bool is_decided; /* APPEND or ANSWER came */
+	bool is_out; /* RELEASE or REFUSE came: the till has the answer */
+	enum agent_outcome outcome; /* if it was an ANSWER */
+	bool is_append;
+	enum code code; /* CODE_OK: a success or a replay */
+	uint64_t seq; /* of the entry, appended or replayed */
+	struct till_facts facts;
+	const char *param, *held_store;
+	uint64_t seal_seq;
+};
+
+/* SQL that makes the tables of a journal what they were in version 4. */
+#define SHOP_TO_VERSION_4                                                                            \
+	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
+	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
+	"ALTER TABLE down DROP COLUMN signed;"                                                       \
+	"DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;"                    \
+	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                     \
+	"ALTER TABLE receipt DROP COLUMN returned;"                                                  \
+	"ALTER TABLE foreign_receipt DROP COLUMN returned;"                                          \
+	"ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;"               \
+	"ALTER TABLE slice DROP COLUMN principal_expires;"                                           \
+	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"         \
+	"ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;" \
+	"ALTER TABLE account DROP COLUMN pin_seq;"                                                   \
+	"ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;"        \
+	"ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';"                   \
+	"ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;"             \
+	"ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;"       \
+	"CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;"    \
+	"INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;"              \
+	"DROP TABLE day_run; ALTER TABLE account DROP COLUMN has_member;"
+
+struct shop {
+	char dir[64];
+	struct journal *journal;
+	struct agent *agent;
+	struct agent_identity id;
+	uint64_t now_ms;
+	int64_t wall_ms;
+	int32_t utc_offset_min;
+	uint32_t next_request;
+	struct agent_claim kept_booked, kept_proof; /* passed to the core at the next start */
+	struct shop_answer answers[SHOP_MAX_ANSWERS];
+	const struct journal_loaded *loaded;
+	const struct agent_command *summed; /* the last command with a day to sum, or NULL */
+	struct day_run *run; /* owned: the sum of that day; NULL: not begun */
+	struct agent_effects effects; /* of the core's last step */
+	uint8_t entry_head[HEAD_BYTES]; /* header fields of the last entry appended */
+	uint64_t entry_down_seq;
+	uint8_t entry_down_head[HEAD_BYTES];
+	int32_t entry_business_day;
+	uint8_t seal_bytes[64 * 1024]; /* the last seal, packed */
+	size_t seal_len;
+	int64_t entry_wall_ms;
+	int entry_kind;
+	struct agent_want want; /* the last one asked */
+	size_t n_wants;
+	uint64_t disk_reserve_bytes; /* for the next start */
+};
+
+/* Group setup and teardown for cmocka: *state is the store. */
+int shop_setup(void **state);
+int shop_teardown(void **state);
+
+/* Close and open the journal again, as after a crash: what is not committed is gone. */
+void shop_restart(struct shop *s);
+
+/* Step the core with an event, and run the effects that need no network. That may step the core
+ * again; s->effects has the effects of its last step. */
+int shop_step(struct shop *s, struct agent_event *ev);
+
+/* Judge a command in the present turn. Returns where its answer is, or will be. */
+struct shop_answer *shop_take(struct shop *s, struct agent_command *c);
+void shop_commit(struct shop *s);
+void shop_roll_back(struct shop *s);
+
+/* Judge a command, and commit. Returns its answer. */
+struct shop_answer *shop_do(struct shop *s, struct agent_command *c);
+
+/* Commands of lane 1. The fingerprint is made from these arguments; a key that is set later does
+ * not change it. */
+struct agent_command shop_open(struct shop *s, const char *card_no);
+struct agent_command shop_top_up(struct shop *s, const char *order_no, const char *card_no,
+				 int64_t paid);
+struct agent_command shop_sale(struct shop *s, const char *order_no, const char *card_no,
+			       int64_t amount);
+struct agent_command shop_refund(struct shop *s, const char *order_no, const char *store,
+				 const char *of_order_no, int64_t amount);
+
+struct agent_command shop_close(struct shop *s, int32_t day);
+
+/* For a close that was taken: sum the entries that came since the last step and n more, and judge
+ * the close again when the sum has all entries. With n = 0 it is judged in any case. Call this
+ * outside of a turn. */
+void shop_sum(struct shop *s, struct agent_command *c, size_t n);
+
+/* Close a day: judge the command, sum the day and commit. Returns the answer. One close at a
+ * time. */
+struct shop_answer *shop_do_close(struct shop *s, struct agent_command *c);
+
+/* Open a card, and top it up with `paid`. */
+void shop_fill(struct shop *s, const char *card_no, int64_t paid);
+
+/* Let the link come up. shop_go_online() also gives the core the relay's Welcome. */
+void shop_link_up(struct shop *s);
+void shop_go_online(struct shop *s);
+
+/* Events: the relay's Welcome, and HQ's ack that it booked the journal up to seq. */
+struct agent_event shop_welcome(struct shop *s, uint64_t relayed);
+struct agent_event shop_booked(struct shop *s, uint64_t seq);
+
+/* The effect of that kind in s->effects, or NULL. */
+const struct agent_effect *shop_effect(const struct shop *s, enum agent_effect_kind kind);
+
+#endif
