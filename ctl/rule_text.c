@@ -36,7 +36,7 @@ const char *rule_why_text(const struct price_note *note, char ret[RULE_TEXT_BYTE
 	case WHY_TIME:
 		text = T("not at this time", "不在活动时间");
 		break;
-	case WHY_PLACE:
+	case WHY_LOCATION:
 		text = T("not in this shop", "本店不适用");
 		break;
 	case WHY_CUSTOMER:

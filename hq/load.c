@@ -209,13 +209,14 @@ static int reload_stream(struct hqd *h, struct hq_stream *s, const struct hq_str
 	return 0;
 }
 
-static enum life life_of(const PGresult *r, int row)
+static enum incarnation_state incarnation_state_of(const PGresult *r, int row)
 {
-	enum life life = LIFE_ACTIVE;
+	enum incarnation_state state = INCARNATION_ACTIVE;
 
-	while (life < LIFE_REVOKED && strcmp(life_name(life), pg_text(r, row, STREAMS_STATE)) != 0)
-		life++;
-	return life;
+	while (state < INCARNATION_REVOKED &&
+	       strcmp(incarnation_state_name(state), pg_text(r, row, STREAMS_STATE)) != 0)
+		state++;
+	return state;
 }
 
 static int load_stream(struct hqd *h, const PGresult *r, int i)
@@ -223,7 +224,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	struct hq_stream row = { .node = atoi(PQgetvalue(r, i, STREAMS_STORE)),
 				 .incarnation = (uint32_t)get_u64(r, i, STREAMS_INCARNATION),
 				 .region = atoi(PQgetvalue(r, i, STREAMS_REGION)),
-				 .is_active = life_of(r, i) == LIFE_ACTIVE };
+				 .is_active = incarnation_state_of(r, i) == INCARNATION_ACTIVE };
 	struct position booked = { .seq = get_u64(r, i, STREAMS_BOOKED_SEQ) };
 	struct hq_stream *s;
 	const struct rules_used used = { .newest = get_u64(r, i, STREAMS_RULES_NEWEST),
@@ -252,7 +253,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 		free(s->moved_to);
 		s->moved_to = pg_ints_dup(PQgetvalue(r, i, STREAMS_MOVED_TO), &s->n_moves);
 		ingest_set_rules_used(h->ingest, s->index, &used);
-		ingest_set_life(h->ingest, s->index, life_of(r, i));
+		ingest_set_incarnation_state(h->ingest, s->index, incarnation_state_of(r, i));
 		return reload_stream(h, s, &row, &booked);
 	}
 	if (!get_bytes(r, i, STREAMS_CURVE_KEY, row.curve_key, 32) ||
@@ -274,7 +275,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	if (streams_add(h, &row, &booked, &s) < 0)
 		return ERR_FULL;
 	ingest_set_rules_used(h->ingest, s->index, &used);
-	ingest_set_life(h->ingest, s->index, life_of(r, i));
+	ingest_set_incarnation_state(h->ingest, s->index, incarnation_state_of(r, i));
 	return 0;
 }
 
@@ -352,7 +353,7 @@ int load_state(struct hqd *h, PGresult *const *results)
 	if (r == 0)
 		load_cuts(h, results[7]);
 	if (r == 0)
-		mending_load(h, results[0], results[HQ_LOAD_RESULTS - 1]);
+		recovery_job_load(h, results[0], results[HQ_LOAD_RESULTS - 1]);
 	if (r < 0)
 		log_event(LOG_LEVEL_CRITICAL, "state_unusable", "error=%d", r);
 	return r;

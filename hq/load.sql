@@ -15,7 +15,7 @@ ON CONFLICT DO NOTHING
 
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted
--- mending_load() finds some of these columns by their names.
+-- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
 	witness IS DISTINCT FROM trib.witness() AS is_doubted

@@ -135,7 +135,7 @@ static int create_readers(const struct config *c)
 	int r = 0;
 
 	for (size_t i = 0; i < HQ_READERS && r == 0; i++)
-		r = db_create(hq.loop, login, &hq.people[i]);
+		r = db_create(hq.loop, login, &hq.user_readers[i]);
 	return r;
 }
 
@@ -194,12 +194,12 @@ static void on_books_opened(struct hqd *h)
 	}
 	relays_reset(h);
 	expiry_start(h);
-	review_start(h);
+	tier_review_start(h);
 	db_clock_start(h);
 	book_pack_start(h);
-	rounds_start(h);
+	finance_jobs_start(h);
 	hq_wants_wrap_pins();
-	mending_start(h);
+	recovery_job_start(h);
 }
 
 static void on_may_decide(struct hqd *h)
@@ -208,7 +208,7 @@ static void on_may_decide(struct hqd *h)
 	facts_send_due(h);
 	member_news_send(h);
 	settings_announce_due(h);
-	lives_release_due(h);
+	incarnations_release_due(h);
 	periods_resume(h);
 	proposals_resume(h);
 }
@@ -219,12 +219,12 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 	relays_booked(h, g, released);
 	if (g != NULL) {
 		hq_wants_booked(g);
-		review_booked(g);
+		tier_review_booked(g);
 	}
 	if (g != NULL && g->late != NULL)
-		lives_release_due(h);
-	if (g != NULL && mend_is_set_back(h->mend))
-		mending_wake();
+		incarnations_release_due(h);
+	if (g != NULL && recovery_is_restored(h->recovery))
+		recovery_job_wake();
 	if (are_facts_due)
 		facts_send_due(h);
 }
@@ -239,16 +239,16 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .books_opened = on_books_opened,
 				       .books_grew = on_books_grew,
 				       .may_decide = on_may_decide,
-				       .certificate_shown = mending_on_certificate,
-				       .handed_back = mending_on_back,
-				       .was_told = mending_wake,
+				       .certificate_shown = recovery_job_on_certificate,
+				       .handed_back = recovery_job_on_back,
+				       .on_relay_report = recovery_job_wake,
 				       .stream_is_apart = relays_apart,
 				       .is_grant_likely = hq_wants_are_about,
 				       .is_grant_due = hq_wants_are_due,
 				       .is_want_open = hq_wants_are_open,
 				       .cards_due = cards_do_due,
 				       .card_asked = cards_on_ask,
-				       .life_asked = lives_on_request,
+				       .incarnation_asked = incarnations_on_request,
 				       .pool_grew = hq_wants_look_again,
 				       .down_extended = relays_down_extended,
 				       .want_came = hq_wants_on_message,
@@ -331,15 +331,16 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	hq.up = &handlers;
 	hq.streams = calloc(INGEST_MAX_STREAMS, sizeof(struct hq_stream *));
 	hq.by_node = calloc(NODE_MAX + 1, sizeof(struct hq_stream *));
-	hq.mend = calloc(1, sizeof(*hq.mend));
-	if (memory == NULL || hq.mend == NULL || hq.streams == NULL || hq.by_node == NULL)
+	hq.recovery = calloc(1, sizeof(*hq.recovery));
+	if (memory == NULL || hq.recovery == NULL || hq.streams == NULL || hq.by_node == NULL)
 		abort();
 	if (load_keys() < 0 || lock_data_dir() < 0)
 		return 1;
 	hq.started_ms = hq_mono_ms();
 	hq.loop = ev_default_loop(0);
 	hq.workers = (struct worker_group){ .loop = hq.loop, .ctx = &hq };
-	hq.ingest = hq.mend->ingest = ingest_init(memory, HQ_INCARNATION, &origin, hq.account_key);
+	hq.ingest = hq.recovery->ingest =
+		ingest_init(memory, HQ_INCARNATION, &origin, hq.account_key);
 	load_prepare(&hq);
 	hq.config = c;
 	hq_wants_create(&hq);
@@ -351,7 +352,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create(hq.loop, hq.postgres, &hq.actions) < 0 || create_readers(c) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.members) < 0 ||
-	    db_create_planned(hq.loop, hq.postgres, &hq.reviews) < 0 ||
+	    db_create_planned(hq.loop, hq.postgres, &hq.tier_reviews) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || book_create(&hq, &hq.book) < 0)
 		return 1;
 	ev_signal_init(&term, on_signal, SIGTERM);
@@ -372,10 +373,10 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	db_destroy(hq.members);
 	db_destroy(hq.live);
 	db_destroy(hq.patient);
-	db_destroy(hq.reviews);
+	db_destroy(hq.tier_reviews);
 	db_destroy(hq.db);
 	for (size_t i = 0; i < HQ_READERS; i++)
-		db_destroy(hq.people[i]);
+		db_destroy(hq.user_readers[i]);
 	relays_destroy(&hq);
 	db_destroy(hq.actions); /* after all that may answer a request */
 	http_server_destroy(hq.http);

@@ -84,17 +84,17 @@ static int serve(struct settings *settings)
 
 static int run(const struct daemon_args *a, struct settings *settings)
 {
-	const struct enroll_client box = { .data_dir = settings->data_dir,
-					   .is_store = false,
-					   .is_enrolled = identity_exists,
-					   .write = identity_store };
+	const struct enroll_client host = { .data_dir = settings->data_dir,
+					    .is_store = false,
+					    .is_enrolled = identity_exists,
+					    .write = identity_store };
 	char why[DATA_DIR_WHY_BYTES];
 
 	if (data_dir_enter(settings->data_dir, cli.program, why) < 0) {
 		fprintf(stderr, "trib-relay: %s\n", why);
 		return 1;
 	}
-	return daemon_args_are(a, "enroll", NULL) ? enroll_client_main(&cli, a, &box) :
+	return daemon_args_are(a, "enroll", NULL) ? enroll_client_main(&cli, a, &host) :
 						    serve(settings);
 }
 

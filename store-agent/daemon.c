@@ -57,11 +57,11 @@ static void refresh_zone(struct daemon *d)
 	}
 }
 
-static struct listeners_place place_of(const struct daemon *d)
+static struct listeners_site site_of(const struct daemon *d)
 {
 	const struct store *s = &d->store;
 
-	return (struct listeners_place){
+	return (struct listeners_site){
 		.data_dir = s->data_dir,
 		.store = s->identity.agent.store,
 		.wall_ms = s->agent->clock.level == 0 ? store_time_ms(s) : 0,
@@ -71,12 +71,12 @@ static struct listeners_place place_of(const struct daemon *d)
 
 static void renew_certificate(struct daemon *d)
 {
-	const struct listeners_place place = place_of(d);
+	const struct listeners_site site = site_of(d);
 
-	if (place.wall_ms >= d->certificate_ms && place.wall_ms < d->certificate_ms + MAINTAIN_MS)
+	if (site.wall_ms >= d->certificate_ms && site.wall_ms < d->certificate_ms + MAINTAIN_MS)
 		return;
-	d->certificate_ms = place.wall_ms;
-	listeners_renew(&d->api.listeners, &place);
+	d->certificate_ms = site.wall_ms;
+	listeners_renew(&d->api.listeners, &site);
 }
 
 /* Refusals are kept for 90 days. A clock that is ahead must not make them older, so we forget some only
@@ -230,9 +230,8 @@ static int open_listeners(struct daemon *d, const struct settings *settings, cha
 					      .ctx = s,
 					      .may_be_large = routes_may_be_large };
 	char why[LISTENERS_ERROR_BYTES];
-	const struct listeners_place place = place_of(d);
-	int r = listeners_open(&d->api.listeners, s->loop, &settings->listen, &place, &handler,
-			       why);
+	const struct listeners_site site = site_of(d);
+	int r = listeners_open(&d->api.listeners, s->loop, &settings->listen, &site, &handler, why);
 
 	if (r < 0)
 		snprintf(err, STORE_ERROR_BYTES, "%s", why);
@@ -294,7 +293,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 		daemon_close(d);
 		return r;
 	}
-	if (!agent_needs_next_life(s->agent))
+	if (!agent_needs_next_incarnation(s->agent))
 		next_dir_drop(s->data_dir);
 	d->maintained_ms = store_time_ms(s);
 	watch(d);

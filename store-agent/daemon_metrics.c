@@ -72,7 +72,7 @@ static void measure_journal(struct daemon *d, struct metrics *m)
 		      unsent_age_ms(d), 3);
 }
 
-static void measure_box(const struct store *s, struct metrics *m)
+static void measure_host(const struct store *s, struct metrics *m)
 {
 	const struct agent *a = s->agent;
 	const Trib__V1__RuleSet *rules = agent_rules_at(a, store_time_ms(s));
@@ -104,7 +104,7 @@ static void measure(void *ctx, struct metrics *m)
 		      agent_is_online(s->agent, clock_monotonic_ms()), 0);
 	measure_mode(s->agent, m);
 	measure_journal(d, m);
-	measure_box(s, m);
+	measure_host(s, m);
 	tally_measure(&s->tally, m);
 	http_server_measure(d->api.listeners.list, LISTENERS_MAX, m);
 }

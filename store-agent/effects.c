@@ -125,11 +125,11 @@ void effects_run(struct store *s, const struct agent_effect *e)
 	case AGENT_DO_GIVE_UP_BALLAST:
 		disk_give_up_ballast(s);
 		break;
-	case AGENT_DO_TELL_CLOCK:
+	case AGENT_DO_REPORT_CLOCK:
 		on_clock_level(s);
 		break;
-	case AGENT_DO_TELL_DISK:
-		disk_tell(s);
+	case AGENT_DO_REPORT_DISK:
+		disk_report(s);
 		break;
 	}
 }

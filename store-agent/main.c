@@ -82,13 +82,13 @@ static int serve(const struct settings *settings)
 {
 	static struct daemon daemon; /* large, and must not move */
 	static struct service service;
-	const struct service_daemon told = { prove, describe, &daemon.store };
+	const struct service_daemon reported = { prove, describe, &daemon.store };
 	struct ev_loop *loop = ev_default_loop(0);
 
 	signal(SIGPIPE, SIG_IGN);
 	if (!start(&daemon, loop, settings))
 		return identity_exists(settings->data_dir) ? 1 : 3;
-	service_start(&service, loop, &told);
+	service_start(&service, loop, &reported);
 	for (ev_run(loop, 0); daemon.is_to_reopen; ev_run(loop, 0)) {
 		daemon_close(&daemon);
 		memset(&daemon, 0, sizeof(daemon));
@@ -103,17 +103,17 @@ static int serve(const struct settings *settings)
 
 static int run(const struct daemon_args *a, const struct settings *settings)
 {
-	const struct enroll_client box = { .data_dir = settings->data_dir,
-					   .is_store = true,
-					   .is_enrolled = identity_exists,
-					   .write = identity_write };
+	const struct enroll_client client = { .data_dir = settings->data_dir,
+					      .is_store = true,
+					      .is_enrolled = identity_exists,
+					      .write = identity_write };
 	char why[DATA_DIR_WHY_BYTES];
 
 	if (data_dir_enter(settings->data_dir, cli.program, why) < 0) {
 		fprintf(stderr, "trib-store: %s\n", why);
 		return 1;
 	}
-	return daemon_args_are(a, "enroll", NULL) ? enroll_client_main(&cli, a, &box) :
+	return daemon_args_are(a, "enroll", NULL) ? enroll_client_main(&cli, a, &client) :
 						    serve(settings);
 }
 

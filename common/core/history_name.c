@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
-void past_name(int verb, const void *what, size_t len, uint8_t ret[PAST_NAME_BYTES])
+void history_name(int verb, const void *what, size_t len, uint8_t ret[HISTORY_NAME_BYTES])
 {
 	uint8_t first = (uint8_t)verb, hash[16];
 	crypto_generichash_state st;
@@ -12,5 +12,5 @@ void past_name(int verb, const void *what, size_t len, uint8_t ret[PAST_NAME_BYT
 	crypto_generichash_update(&st, &first, 1);
 	crypto_generichash_update(&st, what, len);
 	crypto_generichash_final(&st, hash, sizeof(hash));
-	memcpy(ret, hash, PAST_NAME_BYTES);
+	memcpy(ret, hash, HISTORY_NAME_BYTES);
 }

@@ -6,7 +6,7 @@
  *
  *   the entry                         its name is a hash of
  *   is an order, or cancels one       the verb and the order's name
- *   opens an account                  PAST_OPENING and the account's id
+ *   opens an account                  HISTORY_OPENING and the account's id
  *   does something else               nothing: it is 0
  *
  * Two orders may have the same hash, so only the entry itself proves that an order number was used.
@@ -17,12 +17,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define PAST_NAME_BYTES 8
-#define PAST_OPENING 1 /* no verb of orders has this number */
-#define PAST_PAGE_MAX_BYTES (128u * 1024)
-#define PAST_PAGE_MAX_ENTRIES 512
+#define HISTORY_NAME_BYTES 8
+#define HISTORY_OPENING 1 /* no verb of orders has this number */
+#define HISTORY_PAGE_MAX_BYTES (128u * 1024)
+#define HISTORY_PAGE_MAX_ENTRIES 512
 
 /* The first bytes of BLAKE2b-128(verb, as one byte ‖ what). */
-void past_name(int verb, const void *what, size_t len, uint8_t ret[PAST_NAME_BYTES]);
+void history_name(int verb, const void *what, size_t len, uint8_t ret[HISTORY_NAME_BYTES]);
 
 #endif

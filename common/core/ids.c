@@ -19,9 +19,9 @@ int32_t lot_issuer(int64_t lot)
 
 int32_t lot_holder(int64_t lot)
 {
-	uint32_t life = (uint32_t)(lot >> 32) & INCARNATION_MAX;
+	uint32_t incarnation = (uint32_t)(lot >> 32) & INCARNATION_MAX;
 
-	return life != 0 ? holder_of(lot_issuer(lot), life) : 0;
+	return incarnation != 0 ? holder_of(lot_issuer(lot), incarnation) : 0;
 }
 
 #define CREDIT_BIT (INT64_C(1) << 62) /* above the 62 bits of lot_id() */

@@ -14,8 +14,8 @@ struct run run_read(const Trib__V1__Run *m)
 	r.process = m->process;
 	r.machine = m->machine;
 	memcpy(r.name, m->name, strnlen(m->name, RUN_NAME_MAX));
-	if (m->twin != NULL)
-		memcpy(r.twin, m->twin, strnlen(m->twin, RUN_NAME_MAX));
+	if (m->clone != NULL)
+		memcpy(r.clone, m->clone, strnlen(m->clone, RUN_NAME_MAX));
 	return r;
 }
 
@@ -29,7 +29,7 @@ Trib__V1__Run run_message(const struct run *r)
 	m.process = r->process;
 	m.machine = r->machine;
 	m.name = (char *)(uintptr_t)r->name;
-	m.twin = r->twin[0] != '\0' ? (char *)(uintptr_t)r->twin : NULL;
+	m.clone = r->clone[0] != '\0' ? (char *)(uintptr_t)r->clone : NULL;
 	return m;
 }
 

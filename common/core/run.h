@@ -27,7 +27,7 @@
 struct run { /* as the message Run */
 	uint64_t counter; /* 0: there is no run */
 	uint64_t id, last_id, process, machine;
-	char name[RUN_NAME_MAX + 1], twin[RUN_NAME_MAX + 1];
+	char name[RUN_NAME_MAX + 1], clone[RUN_NAME_MAX + 1];
 };
 
 /* Convert a validated message to a run. NULL gives "no run". */

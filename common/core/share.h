@@ -8,9 +8,9 @@
 /* True if a caller that has `own` of the `taken` slots may take one more. It may while it has fewer
  * slots than are free. So one busy caller gets half of the table, two get a third each, and a slot
  * remains for the next caller. */
-static inline bool share_has_place(size_t own, size_t taken, size_t places)
+static inline bool share_has_slot(size_t own, size_t taken, size_t slots)
 {
-	return own < places - taken;
+	return own < slots - taken;
 }
 
 #endif

@@ -1,21 +1,21 @@
 #include "common/core/sync_window.h"
 
-void sync_window_start(struct sync_window *w, uint64_t granted, bool is_told)
+void sync_window_start(struct sync_window *w, uint64_t granted, bool is_reported)
 {
 	*w = (struct sync_window){ .granted = granted,
-				   .is_told = is_told,
+				   .is_reported = is_reported,
 				   .line = SYNC_LINE_MIN_BYTES };
 }
 
 bool sync_window_is_open(const struct sync_window *w)
 {
 	return w->used < w->granted &&
-	       (!w->is_told || w->used - w->received + sync_window_batch_bytes(w) <= w->line);
+	       (!w->is_reported || w->used - w->received + sync_window_batch_bytes(w) <= w->line);
 }
 
 size_t sync_window_batch_bytes(const struct sync_window *w)
 {
-	if (!w->is_told)
+	if (!w->is_reported)
 		return SYNC_BATCH_BLIND_BYTES;
 	if (w->line / 4 < SYNC_BATCH_MIN_BYTES)
 		return SYNC_BATCH_MIN_BYTES;

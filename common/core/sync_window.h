@@ -39,7 +39,7 @@
 struct sync_window {
 	uint64_t granted; /* bytes that may have been sent */
 	uint64_t used; /* bytes that were sent */
-	bool is_told; /* the peer reports what it has received; if not, the rest is unused */
+	bool is_reported; /* the peer reports what it has received; if not, the rest is unused */
 	uint64_t received;
 	uint64_t line;
 	uint64_t timed_from,
@@ -49,7 +49,7 @@ struct sync_window {
 };
 
 /* Start a connection, on which the peer grants so many bytes at first. */
-void sync_window_start(struct sync_window *w, uint64_t granted, bool is_told);
+void sync_window_start(struct sync_window *w, uint64_t granted, bool is_reported);
 
 /* Whether a batch may be sent now. */
 bool sync_window_is_open(const struct sync_window *w);

@@ -231,7 +231,7 @@ int pin_hash(struct pin_worker *w, uint32_t lane, const char *pin, pin_done *don
 
 	for (size_t i = 0; i < w->n_hashes; i++)
 		own += w->hashing[i] == lane;
-	if (w->n_jobs >= PIN_MAX_HASHES || !share_has_place(own, w->n_jobs, PIN_MAX_HASHES))
+	if (w->n_jobs >= PIN_MAX_HASHES || !share_has_slot(own, w->n_jobs, PIN_MAX_HASHES))
 		return ERR_FULL;
 	job = calloc(1, sizeof(*job));
 	if (job == NULL)

@@ -54,7 +54,7 @@ static double watchdog_s(void)
 
 /* Notify the manager once that the daemon is ready, and send its status whenever that has
  * changed. */
-static void tell(struct service *s)
+static void report(struct service *s)
 {
 	char status[SERVICE_STATUS_BYTES] = "", text[SERVICE_STATUS_BYTES + 64];
 
@@ -62,20 +62,21 @@ static void tell(struct service *s)
 	for (char *c = status; *c != '\0'; c++)
 		if (*c == '\n')
 			*c = ' ';
-	if (s->is_ready_told && strcmp(status, s->told) == 0)
+	if (s->is_ready_reported && strcmp(status, s->reported) == 0)
 		return;
-	snprintf(text, sizeof(text), "%sSTATUS=%s\n", s->is_ready_told ? "" : "READY=1\n", status);
+	snprintf(text, sizeof(text), "%sSTATUS=%s\n", s->is_ready_reported ? "" : "READY=1\n",
+		 status);
 	if (!notify(text))
 		return;
-	s->is_ready_told = true;
-	memcpy(s->told, status, sizeof(status));
+	s->is_ready_reported = true;
+	memcpy(s->reported, status, sizeof(status));
 }
 
 static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
 {
 	(void)loop;
 	(void)revents;
-	tell(w->data);
+	report(w->data);
 }
 
 static void on_beat(struct ev_loop *loop, ev_timer *w, int revents)
@@ -102,7 +103,7 @@ void service_start(struct service *s, struct ev_loop *loop, const struct service
 	ev_timer_start(loop, &s->look);
 	if (every_s > 0)
 		ev_timer_start(loop, &s->beat);
-	tell(s);
+	report(s);
 }
 
 int service_credential(const char *name, char *ret, size_t cap)

@@ -47,8 +47,8 @@ struct service { /* embedded; zero: not started */
 	struct ev_loop *loop;
 	struct service_daemon daemon;
 	ev_timer beat, look;
-	bool is_ready_told;
-	char told[SERVICE_STATUS_BYTES]; /* the status that the manager knows */
+	bool is_ready_reported;
+	char reported[SERVICE_STATUS_BYTES]; /* the status that the manager knows */
 };
 
 /* Notify the manager that the daemon is ready. From now on, timers send the daemon's status and the

@@ -70,9 +70,9 @@ static void on_finding(void *data, const struct rule_finding *finding)
 	r->n_problems += finding->is_problem;
 	if (r->n_findings++ >= FINDINGS_SHOWN)
 		return;
-	(void)json_place(r->text, r->len, finding->place, &at_line, &column);
-	snprintf(line, sizeof(line), "%s: %s (line %d, column %d)", finding->place, finding->text,
-		 at_line, column);
+	(void)json_position(r->text, r->len, finding->position, &at_line, &column);
+	snprintf(line, sizeof(line), "%s: %s (line %d, column %d)", finding->position,
+		 finding->text, at_line, column);
 	say(T("%s: %s", "%s：%s"), r->path, rule_text(line, words));
 }
 

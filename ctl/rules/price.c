@@ -85,7 +85,7 @@ static json_t *answer_for_humans(const struct pricer *p)
 	for (size_t i = 0; i < p->rules->n_defs; i++) {
 		char why[RULE_TEXT_BYTES];
 
-		if (pricer_is_told(p, i))
+		if (pricer_is_reported(p, i))
 			json_array_append_new(
 				others, json_pack("{s:s, s:s}", "rule", p->rules->defs[i].id, "why",
 						  rule_why_text(&p->out.notes[i], why)));

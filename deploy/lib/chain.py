@@ -86,11 +86,11 @@ def make_parser():
     add = verb("add", "Enrol one more store, with a box and a till.", "增加一家门店，连同主机和一台收银机。")
     add.add_argument("--store", type=store_code, metavar="S", required=True)
     add.add_argument("--region", type=int, metavar="N", default=1)
-    box = verb("new-box", "Set up a new box for a store, after `tribctl store replace`.",
-               "执行 tribctl store replace 之后，为门店装一台新主机。")
-    box.add_argument("--store", type=store_code, metavar="S", required=True)
-    box.add_argument("--code", metavar="CODE", required=True,
-                     help=tr("the code that tribctl printed", "tribctl 给出的入网码"))
+    host = verb("new-box", "Set up a new box for a store, after `tribctl store replace`.",
+                "执行 tribctl store replace 之后，为门店装一台新主机。")
+    host.add_argument("--store", type=store_code, metavar="S", required=True)
+    host.add_argument("--code", metavar="CODE", required=True,
+                      help=tr("the code that tribctl printed", "tribctl 给出的入网码"))
     env = verb("env", "Print shell variables: a till's STORE and TOKEN; TRIB_HQ and TRIB_TOKEN for "
                "tribctl; PGHOST, PGPORT, PGUSER and PGDATABASE for psql. With --region: the relay's "
                "TRIB_RELAY and TRIB_TOKEN instead of a till's and head office's.",
@@ -230,7 +230,7 @@ def run(args):
         chain.up(args.stores, args.regions, args.rules)
         say(f"chain: up in {chain.dir}", f"chain：已启动于 {chain.dir}")
         console.build(chain)
-        pages = console.open_to_people(chain)
+        pages = console.open_to_users(chain)
         for words in (console.words(pages), *console.region_words(pages)):
             say(*words)
     elif args.verb == "down":
@@ -246,7 +246,7 @@ def run(args):
         check_up(chain)
         chain.add_store(args.store, args.region)
     elif args.verb == "new-box":
-        chain.new_box(chain.store(args.store), args.code)
+        chain.new_host(chain.store(args.store), args.code)
     elif args.verb == "cut":
         chain.cut(pick_node(chain, args), args.mode)
     elif args.verb == "heal":

@@ -247,13 +247,13 @@ class Chain:
         for region in range(1, regions + 1):
             self._create_relay(region)
         codes = store_codes(stores, regions)
-        shops = "1 store" if len(codes) == 1 else f"{len(codes)} stores"
-        say(f"chain: enrolling {shops}", f"chain：{len(codes)} 家门店入网")
+        stores_text = "1 store" if len(codes) == 1 else f"{len(codes)} stores"
+        say(f"chain: enrolling {stores_text}", f"chain：{len(codes)} 家门店入网")
         # Headquarters numbers the stores as it issues their codes. We ask for one code after the
         # other, so that two chains of the same size have the same numbers.
-        boxes = [(f"store-{code}", code, region, self._issue_code(code, region))
+        hosts = [(f"store-{code}", code, region, self._issue_code(code, region))
                  for code, region in codes]
-        self.state["stores"] = self._side_by_side(lambda box: self._create_box(*box), boxes)
+        self.state["stores"] = self._side_by_side(lambda host: self._create_host(*host), hosts)
 
     @staticmethod
     def _side_by_side(start, items):
@@ -445,9 +445,9 @@ class Chain:
                             *options, *REASON)["code"]
 
     def _create_store(self, code, region):
-        return self._create_box(f"store-{code}", code, region, self._issue_code(code, region))
+        return self._create_host(f"store-{code}", code, region, self._issue_code(code, region))
 
-    def _create_box(self, name, code, region, enrol):
+    def _create_host(self, name, code, region, enrol):
         relay = self.relay(region)
         store = self._new_node(name, "trib-store", "store")
         store.update(store=code, region=region)
@@ -588,18 +588,18 @@ class Chain:
         self._wait_online([store])
         return store
 
-    def new_box(self, old, enrol):
+    def new_host(self, old, enrol):
         """Put a new box in the place of a store's, with the code that `tribctl store replace`
         printed. Returns it when it is online. The old one is left as it is."""
         with self._lock():
-            life = 2
-            while os.path.exists(os.path.join(self.dir, f"store-{old['store']}-{life}")):
-                life += 1
-            box = self._create_box(f"store-{old['store']}-{life}", old["store"], old["region"], enrol)
-            self.state["stores"] = [box if s["store"] == box["store"] else s for s in self.stores()]
+            incarnation = 2
+            while os.path.exists(os.path.join(self.dir, f"store-{old['store']}-{incarnation}")):
+                incarnation += 1
+            host = self._create_host(f"store-{old['store']}-{incarnation}", old["store"], old["region"], enrol)
+            self.state["stores"] = [host if s["store"] == host["store"] else s for s in self.stores()]
             self._save()
-            self._wait_online([box])
-        return box
+            self._wait_online([host])
+        return host
 
     def cut(self, node, mode="blackhole"):
         """Break the link of a relay or store upwards."""

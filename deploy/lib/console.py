@@ -42,7 +42,7 @@ def _post(chain, path, body):
         raise ChainError(f"{path}: {answer}")
 
 
-def open_to_people(chain):
+def open_to_users(chain):
     """Add one person of each role, unless that was done. Returns "console" of chain.json."""
     users = chain.state.get("console", {}).get("users")
     if users is None:

@@ -54,13 +54,13 @@ def work(chain, args, screen):
     the books were proved."""
     with Watch(chain) as watch, Load(chain, args.seed, args.seconds) as load:
         screen.open(watch)
-        story = Story(chain, screen.tell, args.seconds)
+        story = Story(chain, screen.report, args.seconds)
         story.play()
-        summary, told = load.finish()
+        summary, reported = load.finish()
         demo_proof.wait_booked(chain)
-        screen.tell("The shops close. Head office has booked every entry, and checks the books.",
-                    "门店打烊。总部已全部入账，开始核对账目。")
-        proof = demo_proof.prove(chain, {**told, **story.tills.told})
+        screen.report("The shops close. Head office has booked every entry, and checks the books.",
+                      "门店打烊。总部已全部入账，开始核对账目。")
+        proof = demo_proof.prove(chain, {**reported, **story.tills.reported})
         watch.look()
         kinds, own = summary["by_kind"], story.tills.counts
         result = {"entries": proof.entries, "sales": kinds["spend"]["count"] + own["spend"],
@@ -69,7 +69,7 @@ def work(chain, args, screen):
                   "refused": sum(summary["refused"].values()) + own["refused"],
                   "cuts": story.cuts, "kills": story.kills, "replayed": summary["replayed"],
                   "difference": proof.difference, "seed": args.seed, "seconds": args.seconds}
-        demo_proof.tell(screen.tell, result, proof, args.stores)
+        demo_proof.print_result(screen.report, result, proof, args.stores)
     if result["refused"] != load.wrong + own["refused"]:
         refused = summary["refused"]
         raise ChainError(tr(f"{load.wrong} operations should have been refused: {refused}",
@@ -110,7 +110,7 @@ def run(args):
     try:
         handle_signals(on_early_signal)
         chain.up(args.stores, regions)
-        say(*console.words(console.open_to_people(chain)))
+        say(*console.words(console.open_to_users(chain)))
         handle_signals(on_signal)
         with console.building(chain), \
                 make_screen(sys.stderr if args.json else sys.stdout, args.headless) as screen:

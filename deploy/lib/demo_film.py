@@ -62,10 +62,10 @@ class Film:
             "width": COLUMNS * CELL + 2 * MARGIN, "height": page + 2 * MARGIN, "margin": MARGIN,
             "inner": COLUMNS * CELL, "page": page, "end": steps * page, "steps": max(1, steps),
             "seconds": seconds, "moving": 100 * steps * FRAME_SECONDS / seconds})
-        to.write(TEXT.sub(_place, svg))
+        to.write(TEXT.sub(_position, svg))
 
 
-def _place(match):
+def _position(match):
     """Split a piece of text into Chinese and other parts, and put each at its true place. Rich
     assumes that all characters are equally wide."""
     parts, x = [], float(match[2])

@@ -36,7 +36,7 @@ COLUMNS = {
     "refunds": (("refunds", "今日退款"), 10, lambda row: money(row["refunds"])),
 }
 DISPENSABLE = ("refunds", "seen", "top_ups", "sales", "unsent")  # left out in this order if narrow
-ONLINE, CUT_OFF, DOWN = (("online", "在线"), "green"), (("cut off", "断线"), "yellow"), \
+ONLINE, OFFLINE, DOWN = (("online", "在线"), "green"), (("cut off", "断线"), "yellow"), \
     (("down", "停机"), "bold red")
 MOODS = {"": "", "trouble": "yellow", "refused": "red", "good": "green"}
 
@@ -103,8 +103,8 @@ class Board:
         if hidden:
             table.add_row(tr(f" {hidden} more", f" 另有 {hidden} 家"), style="dim")
         total = sum_up([r.sums for r in regions])
-        shops = sum(len(r.stores) for r in regions)
-        table.add_row(tr(" 1 shop" if shops == 1 else f" {shops} shops", f" {shops} 家合计"), "",
+        stores = sum(len(r.stores) for r in regions)
+        table.add_row(tr(" 1 shop" if stores == 1 else f" {stores} shops", f" {stores} 家合计"), "",
                       *(text(total) for _, _, text in columns), style="bold")
         return table
 
@@ -112,7 +112,7 @@ class Board:
     def _state(region, store):
         if store and not store["is_up"]:
             return DOWN
-        return ONLINE if region.is_hq_reached else CUT_OFF
+        return ONLINE if region.is_hq_reached else OFFLINE
 
     def _story(self, width):
         for seconds, said, mood in self.screen.story:

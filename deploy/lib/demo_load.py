@@ -44,7 +44,7 @@ class Load:
         if self._replay.returncode != 0:
             raise ChainError(tr("not every operation was answered", "有业务未得到应答"))
         with open(self._accounts, encoding="ascii") as f:
-            told = {row["card_no"]: tuple(int(row[unit])
-                                          for unit in ("principal", "bonus", "points"))
-                    for row in csv.DictReader(f)}
-        return json.loads(summary), told
+            reported = {row["card_no"]: tuple(int(row[unit])
+                                              for unit in ("principal", "bonus", "points"))
+                        for row in csv.DictReader(f)}
+        return json.loads(summary), reported

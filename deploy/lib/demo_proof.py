@@ -40,36 +40,36 @@ def _check_books(chain):
     return done.returncode == 0, done.stdout
 
 
-def _difference(chain, told):
+def _difference(chain, reported):
     """How far the books are from what the tills were told, over all cards and units."""
     booked = {card: tuple(map(int, units)) for card, *units in chain.sql(
         "select c.card_no, b.principal, b.bonus, b.points from book.account_balance b "
         "join book.card c on c.account = b.account")}
-    return sum(abs(a - b) for card in booked.keys() | told.keys()
-               for a, b in zip(booked.get(card, (0, 0, 0)), told.get(card, (0, 0, 0))))
+    return sum(abs(a - b) for card in booked.keys() | reported.keys()
+               for a, b in zip(booked.get(card, (0, 0, 0)), reported.get(card, (0, 0, 0))))
 
 
-def prove(chain, told):
+def prove(chain, reported):
     """The Proof for told, {card_no: (principal, bonus, points)}."""
     entries = int(chain.sql("select coalesce(sum(booked_seq), 0) from book.store_status")[0][0])
-    difference = _difference(chain, told)
+    difference = _difference(chain, reported)
     is_balanced, report = _check_books(chain)
     return Proof(is_balanced and difference == 0, entries, difference, report)
 
 
-def tell(to, result, proof, stores):
+def print_result(to, result, proof, stores):
     """Tell what happened, in plain words."""
     r = result
-    shops = "1 store" if stores == 1 else f"{stores} stores"
+    stores_text = "1 store" if stores == 1 else f"{stores} stores"
     to(f"{r['topups']:,} top-ups, {r['sales']:,} sales, {r['refunds']:,} refunds; {r['refused']:,} "
        "were refused: not enough money.",
        f"共充值 {r['topups']:,} 笔、消费 {r['sales']:,} 笔、退款 {r['refunds']:,} 笔；"
        f"{r['refused']:,} 笔因超额被拒绝。")
     if proof.is_right:
-        to(f"books proved: {proof.entries:,} entries of {shops}, 0 differences",
+        to(f"books proved: {proof.entries:,} entries of {stores_text}, 0 differences",
            f"账目核对无误：{stores} 家门店 {proof.entries:,} 条流水，差异为 0", "good")
     else:
-        to(f"BOOKS NOT PROVED: {proof.entries:,} entries of {shops}; they differ by "
+        to(f"BOOKS NOT PROVED: {proof.entries:,} entries of {stores_text}; they differ by "
            f"{proof.difference:,} from what the tills were told",
            f"账目存在差异：{stores} 家门店 {proof.entries:,} 条流水，"
            f"与收银机所得答复相差 {proof.difference:,}", "refused")

@@ -32,7 +32,7 @@ class Plain:
         """Seconds since the tills began."""
         return int(time.monotonic() - self.began)
 
-    def tell(self, english, chinese, mood=""):
+    def report(self, english, chinese, mood=""):
         """Tell the next line of the story. The mood is "", "trouble", "refused" or "good"."""
         seconds, text = self.seconds(), tr(english, chinese)
         self.story.append((seconds, text, mood))

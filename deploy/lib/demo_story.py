@@ -15,7 +15,7 @@ SECOND_RULES = os.path.join(TOP, "deploy/rules/demo-second.json")
 BOUND_SECONDS = 60  # to wait for what should happen soon
 CARD, REGULAR, VIP = "6001", "6002", "6003"
 PAID, FIRST, WANTED = 50000, 3000, 40000
-GIFT = 5000  # for PAID, by FIRST_RULES
+BONUS = 5000  # for PAID, by FIRST_RULES
 TEA = {"sku": "TEA", "qty": 1000, "amount": 12000}
 UNITS = ("principal", "bonus", "points")
 
@@ -26,7 +26,7 @@ class Tills:
     def __init__(self, chain):
         self.chain = chain
         self.counts = {"topup": 0, "spend": 0, "refused": 0}
-        self.told = {}  # card_no: [principal, bonus, points]
+        self.reported = {}  # card_no: [principal, bonus, points]
 
     def _call(self, store, path, body):
         node = self.chain.store(store)
@@ -42,15 +42,15 @@ class Tills:
         return f"story-{sum(self.counts.values())}"
 
     def _note(self, card, answer, sign, points):
-        told = self.told[card]
+        reported = self.reported[card]
         for i, unit in enumerate(UNITS):
-            told[i] += sign * answer[unit]
-        told[2] += points
+            reported[i] += sign * answer[unit]
+        reported[2] += points
 
     def open(self, store, card, account_type="default"):
         """Issue a card."""
         self._done(store, "cards", {"card_no": card, "account_type": account_type})
-        self.told[card] = [0, 0, 0]
+        self.reported[card] = [0, 0, 0]
 
     def top_up(self, store, card, paid):
         """Pay money in. Returns the answer."""
@@ -100,9 +100,9 @@ class Tills:
 class Story:
     """The acts of the story, each at its time."""
 
-    def __init__(self, chain, tell, seconds):
+    def __init__(self, chain, report, seconds):
         self.chain = chain
-        self.tell = tell  # (english, chinese)
+        self.report = report  # (english, chinese)
         self.seconds = seconds
         self.began = time.monotonic()
         self.tills = Tills(chain)
@@ -136,10 +136,10 @@ class Story:
     def play(self):
         """All acts, in order."""
         n, regions = len(self.chain.stores()), len(self.chain.state["relays"])
-        shops = "A shop is" if n == 1 else f"{n} shops are" if regions == 1 else \
+        stores = "A shop is" if n == 1 else f"{n} shops are" if regions == 1 else \
             f"{n} shops in {regions} regions are"
-        self.tell(f"{shops} open: customers top up, buy and return goods.",
-                  f"{n} 家门店开门营业（{regions} 个区域）：顾客充值、消费、退款。")
+        self.report(f"{stores} open: customers top up, buy and return goods.",
+                    f"{n} 家门店开门营业（{regions} 个区域）：顾客充值、消费、退款。")
         self._pause(0.1)
         if self.holding:
             self.pay_elsewhere()
@@ -151,8 +151,8 @@ class Story:
         if self.holding:
             self.spend_twice()
         else:
-            self.tell("One card in two shops at once is left out: there is only one shop.",
-                      "仅一家门店，略过“一卡两店”一幕。")
+            self.report("One card in two shops at once is left out: there is only one shop.",
+                        "仅一家门店，略过“一卡两店”一幕。")
         self._pause(0.54)
         self.kill()
         self._pause(0.68)
@@ -167,10 +167,10 @@ class Story:
         self.tills.open(self.holding, CARD)
         self.tills.top_up(self.holding, CARD, PAID)
         waited = self.tills.buy_soon(self.asking, CARD, FIRST)
-        self.tell(f"A card is topped up with {money(PAID)} in {self.holding} and pays "
-                  f"{money(FIRST)} in {self.asking}: its money arrived in {waited:.0f} ms.",
-                  f"顾客在 {self.holding} 充值 {money(PAID)} 元，到 {self.asking} 消费 {money(FIRST)} 元："
-                  f"余额 {waited:.0f} 毫秒后到店。")
+        self.report(f"A card is topped up with {money(PAID)} in {self.holding} and pays "
+                    f"{money(FIRST)} in {self.asking}: its money arrived in {waited:.0f} ms.",
+                    f"顾客在 {self.holding} 充值 {money(PAID)} 元，到 {self.asking} 消费 {money(FIRST)} 元："
+                    f"余额 {waited:.0f} 毫秒后到店。")
 
     def cut(self):
         """Break the region's line to head office. Returns the region as it is then."""
@@ -179,8 +179,8 @@ class Story:
         self.cuts += 1
         self._expect(lambda: not Region(self.relay).is_hq_reached,
                      f"region {number} is cut off", f"区域 {number} 断线")
-        self.tell(f"Region {number} loses its line to head office. Its shops keep selling.",
-                  f"区域 {number} 与总部断线，门店照常营业。", "trouble")
+        self.report(f"Region {number} loses its line to head office. Its shops keep selling.",
+                    f"区域 {number} 与总部断线，门店照常营业。", "trouble")
         return Region(self.relay)
 
     def sell_on(self, before):
@@ -198,9 +198,9 @@ class Story:
 
         now = self._expect(sold, f"region {number} sells while cut off", f"区域 {number} 断线期间营业")
         sales = now.sums["sale_count"] - before.sums["sale_count"]
-        self.tell(f"{sales:,} sales later region {number} is still cut off; "
-                  f"{now.sums['unsent']:,} entries wait for the line.",
-                  f"断线期间，区域 {number} 又成交 {sales:,} 笔，{now.sums['unsent']:,} 条流水待上传。")
+        self.report(f"{sales:,} sales later region {number} is still cut off; "
+                    f"{now.sums['unsent']:,} entries wait for the line.",
+                    f"断线期间，区域 {number} 又成交 {sales:,} 笔，{now.sums['unsent']:,} 条流水待上传。")
 
     def buy_here(self):
         """The regular customer buys."""
@@ -213,16 +213,16 @@ class Story:
         error = self.tills.buy(self.asking, CARD, WANTED)
         if error is None or error["code"] != "insufficient_here":
             raise ChainError(f"{self.asking}: {CARD}: {error}")
-        self.tell(f"The same card in two shops that can't reach each other: {self.asking} is asked "
-                  f"for {money(WANTED)} and refuses. “{error['message']['en']}”",
-                  f"还是那张卡，两家店此时互不相通：{self.asking} 要收 {money(WANTED)} 元，被拒："
-                  f"“{error['message']['zh']}”", "refused")
+        self.report(f"The same card in two shops that can't reach each other: {self.asking} is asked "
+                    f"for {money(WANTED)} and refuses. “{error['message']['en']}”",
+                    f"还是那张卡，两家店此时互不相通：{self.asking} 要收 {money(WANTED)} 元，被拒："
+                    f"“{error['message']['zh']}”", "refused")
         error = self.tills.buy(self.holding, CARD, WANTED)
         if error is not None:
             raise ChainError(f"{self.holding}: {CARD}: {error}")
-        self.tell(f"{self.holding} has the money and takes the {money(WANTED)}. Nothing is spent "
-                  "twice.",
-                  f"余额在 {self.holding}，由它收下 {money(WANTED)} 元。同一笔钱不会花两次。")
+        self.report(f"{self.holding} has the money and takes the {money(WANTED)}. Nothing is spent "
+                    "twice.",
+                    f"余额在 {self.holding}，由它收下 {money(WANTED)} 元。同一笔钱不会花两次。")
 
     def kill(self):
         """Kill a shop's agent and start it again: it must still have every entry it confirmed."""
@@ -230,8 +230,8 @@ class Story:
         before = self._entries()
         self.chain.kill(store)
         self.kills += 1
-        self.tell(f"kill -9 for the agent of {self.killed}, in the middle of its sales.",
-                  f"营业中强制终止（kill -9）{self.killed} 的门店程序。", "trouble")
+        self.report(f"kill -9 for the agent of {self.killed}, in the middle of its sales.",
+                    f"营业中强制终止（kill -9）{self.killed} 的门店程序。", "trouble")
         self._pause(0.6)
         began = time.monotonic()
         self.chain.start(store)
@@ -240,9 +240,9 @@ class Story:
         after = self._entries()
         if after < before:
             raise ChainError(f"{self.killed}: {after} < {before}")
-        self.tell(f"{self.killed} sells again {took:.0f} ms after its start. All its {after:,} "
-                  "entries are there.",
-                  f"{self.killed} 启动后 {took:.0f} 毫秒恢复营业，{after:,} 条流水一条不少。", "good")
+        self.report(f"{self.killed} sells again {took:.0f} ms after its start. All its {after:,} "
+                    "entries are there.",
+                    f"{self.killed} 启动后 {took:.0f} 毫秒恢复营业，{after:,} 条流水一条不少。", "good")
 
     def _entries(self):
         """How many entries the shop's journal has."""
@@ -263,14 +263,14 @@ class Story:
 
         self._expect(is_drained, f"all entries of region {number} are booked", f"区域 {number} 上传完毕")
         took = time.monotonic() - began
-        self.tell(f"Region {number} has its line again. After {took:.1f} s the {waiting:,} entries "
-                  "that waited are in the books.",
-                  f"区域 {number} 恢复联网，积压的 {waiting:,} 条流水 {took:.1f} 秒内全部入账。", "good")
+        self.report(f"Region {number} has its line again. After {took:.1f} s the {waiting:,} entries "
+                    "that waited are in the books.",
+                    f"区域 {number} 恢复联网，积压的 {waiting:,} 条流水 {took:.1f} 秒内全部入账。", "good")
         if self.holding:
             rest = PAID - FIRST - WANTED
             self.tills.buy_soon(self.asking, CARD, rest)
-            self.tell(f"Now {self.asking} can take the card's last {money(rest)}.",
-                      f"{self.asking} 现在可以收下卡里最后的 {money(rest)} 元。")
+            self.report(f"Now {self.asking} can take the card's last {money(rest)}.",
+                        f"{self.asking} 现在可以收下卡里最后的 {money(rest)} 元。")
 
     def _spooled(self, which):
         """{store: a position} of the region's stores, as their relay knows it."""
@@ -293,26 +293,26 @@ class Story:
     def change_rules(self):
         """Publish new rules. They must reach every shop, and apply to the next customer."""
         took, n = self._publish(FIRST_RULES), len(self.chain.stores())
-        self.tell("Head office publishes a gift, a tier, a member price and 20 off from 100 on. "
-                  f"In use in {n} of {n} shops after {took:.1f} s.",
-                  f"总部发布新规则：充值赠送、金卡等级、会员价、满100减20。{took:.1f} 秒后 {n} 家门店全部生效。")
-        shop = self.chain.stores()[0]["store"]
-        self.tills.open(shop, VIP, "vip")
-        gives = self.tills.top_up(shop, VIP, PAID)["gives"]
-        if (gives["bonus"], gives.get("tier")) != (GIFT, "gold"):
-            raise ChainError(f"{shop}: {VIP}: {gives}")
-        self.tell(f"A VIP in {shop} pays in {money(PAID)}, has {money(PAID + GIFT)}, and is a gold "
-                  "member at once.",
-                  f"{shop} 的一位贵宾充值 {money(PAID)} 元，到账 {money(PAID + GIFT)} 元，当场升为金卡。")
-        selling, off, paid = self.tills.buy_tea(shop, VIP, 8800)
-        self.tell(f"She buys tea for {money(TEA['amount'])}: member price {selling}, {off} off, and "
-                  f"the till takes {paid}.",
-                  f"她买了一盒标价 {money(TEA['amount'])} 元的茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。")
+        self.report("Head office publishes a gift, a tier, a member price and 20 off from 100 on. "
+                    f"In use in {n} of {n} shops after {took:.1f} s.",
+                    f"总部发布新规则：充值赠送、金卡等级、会员价、满100减20。{took:.1f} 秒后 {n} 家门店全部生效。")
+        store = self.chain.stores()[0]["store"]
+        self.tills.open(store, VIP, "vip")
+        gives = self.tills.top_up(store, VIP, PAID)["gives"]
+        if (gives["bonus"], gives.get("tier")) != (BONUS, "gold"):
+            raise ChainError(f"{store}: {VIP}: {gives}")
+        self.report(f"A VIP in {store} pays in {money(PAID)}, has {money(PAID + BONUS)}, and is a gold "
+                    "member at once.",
+                    f"{store} 的一位贵宾充值 {money(PAID)} 元，到账 {money(PAID + BONUS)} 元，当场升为金卡。")
+        selling, off, paid = self.tills.buy_tea(store, VIP, 8800)
+        self.report(f"She buys tea for {money(TEA['amount'])}: member price {selling}, {off} off, and "
+                    f"the till takes {paid}.",
+                    f"她买了一盒标价 {money(TEA['amount'])} 元的茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。")
 
     def change_prices(self):
         """The same goods cost less at the same till, which was not touched."""
         took = self._publish(SECOND_RULES)
         selling, off, paid = self.tills.buy_tea(self.chain.stores()[0]["store"], VIP, 7000)
-        self.tell(f"Head office changes the offers. {took:.1f} s later the same tea: member price "
-                  f"{selling}, {off} off, and the till takes {paid}.",
-                  f"总部调整优惠。{took:.1f} 秒后再买同一盒茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。", "good")
+        self.report(f"Head office changes the offers. {took:.1f} s later the same tea: member price "
+                    f"{selling}, {off} off, and the till takes {paid}.",
+                    f"总部调整优惠。{took:.1f} 秒后再买同一盒茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。", "good")

@@ -42,22 +42,22 @@ class Workload:
 
     def _operation(self, order, member):
         """(kind, amount, of_order) of the member's next operation, with its effect noted."""
-        dice = self.random.random()
-        if dice < 0.02:
+        prng = self.random.random()
+        if prng < 0.02:
             self.wrong += 1
             return "spend", member[2] + self.random.randint(1, 5000), ""
-        if dice < 0.03 and member[3]:
+        if prng < 0.03 and member[3]:
             self.wrong += 1
             sale, rest = self.random.choice(member[3])
             return "refund", rest + self.random.randint(1, 500), sale
-        if dice < 0.08 and member[3] and member[2] + max(r for _, r in member[3]) <= KEPT:
+        if prng < 0.08 and member[3] and member[2] + max(r for _, r in member[3]) <= KEPT:
             sale, rest = member[3].pop(self.random.randrange(len(member[3])))
             amount = self.random.randint(1, rest)
             member[2] += amount
             if amount < rest:
                 member[3].append((sale, rest - amount))
             return "refund", amount, sale
-        if (dice < 0.75 and member[2] > 0) or member[2] > KEPT - max(TOP_UPS):
+        if (prng < 0.75 and member[2] > 0) or member[2] > KEPT - max(TOP_UPS):
             amount = self.random.randint(1, min(member[2], 8000))
             member[2] -= amount
             member[3].append((order, amount))

@@ -157,7 +157,7 @@ static int write_accounts(const struct run *run, const char *path)
 
 /* Returns the exit status. */
 static int replay(struct ev_loop *loop, const struct options *o, const struct rows *rows,
-		  struct shops *shops)
+		  struct stores *stores)
 {
 	struct report report;
 	struct run *run = NULL;
@@ -166,7 +166,7 @@ static int replay(struct ev_loop *loop, const struct options *o, const struct ro
 	ev_now_update(loop);
 	if (report_init(&report, rows->n_rows, ev_now(loop)) < 0)
 		goto out;
-	run = run_create(loop, &o->run, rows, shops, &report);
+	run = run_create(loop, &o->run, rows, stores, &report);
 	if (run == NULL)
 		goto out;
 	run_start(run);
@@ -189,7 +189,7 @@ out:
 int main(int argc, char **argv)
 {
 	struct ev_loop *loop = ev_default_loop(0);
-	struct shops shops = { 0 };
+	struct stores stores = { 0 };
 	struct rows rows = { 0 };
 	struct options o;
 	ev_signal term, intr;
@@ -205,9 +205,9 @@ int main(int argc, char **argv)
 	ev_signal_init(&intr, on_signal, SIGINT);
 	ev_signal_start(loop, &term);
 	ev_signal_start(loop, &intr);
-	if (shops_load(&shops, o.dir) == 0 && rows_load(&rows, o.input, o.n_rows, &shops) == 0)
-		status = replay(loop, &o, &rows, &shops);
+	if (stores_load(&stores, o.dir) == 0 && rows_load(&rows, o.input, o.n_rows, &stores) == 0)
+		status = replay(loop, &o, &rows, &stores);
 	rows_finish(&rows);
-	shops_finish(&shops);
+	stores_finish(&stores);
 	return status;
 }

@@ -137,13 +137,13 @@ static bool is_name(const char *text, size_t max)
 }
 
 /* Append the row of one line. Returns NULL, or what is wrong. */
-static const char *rows_add(struct rows *r, char *line, const struct shops *shops)
+static const char *rows_add(struct rows *r, char *line, const struct stores *stores)
 {
 	const char *f[FIELDS];
 	const char *wrong = split(line, f);
 	size_t room = r->rows_room;
 	struct row row = { .next = ROW_NONE };
-	int shop;
+	int store;
 
 	if (wrong != NULL)
 		return wrong;
@@ -151,8 +151,8 @@ static const char *rows_add(struct rows *r, char *line, const struct shops *shop
 		return "not an order number of up to 48 printable characters";
 	if (!is_name(f[2], CARD_NO_MAX))
 		return "not a card number";
-	shop = shops_find(shops, f[1]);
-	if (shop < 0)
+	store = stores_find(stores, f[1]);
+	if (store < 0)
 		return "the chain has no such store";
 	if (parse_at(f[3], &row.at_ms) < 0)
 		return "not a date, nor a time of RFC 3339";
@@ -162,7 +162,7 @@ static const char *rows_add(struct rows *r, char *line, const struct shops *shop
 		return "amount is not a whole number above 0";
 	if ((row.kind == ROW_REFUND) != (f[6][0] != '\0'))
 		return "of_order is required for a refund and must be empty otherwise";
-	row.shop = row.of_shop = (uint16_t)shop;
+	row.store = row.of_store = (uint16_t)store;
 	if (rows_add_text(r, f[0], &row.order_no) < 0 || rows_add_text(r, f[2], &row.card_no) < 0 ||
 	    rows_add_text(r, f[6], &row.of_order) < 0 ||
 	    grow((void **)&r->rows, sizeof(*r->rows), (size_t)r->n_rows + 1, &room) < 0)
@@ -173,7 +173,7 @@ static const char *rows_add(struct rows *r, char *line, const struct shops *shop
 }
 
 static int rows_read(struct rows *r, gzFile file, const char *path, uint32_t limit,
-		     const struct shops *shops)
+		     const struct stores *stores)
 {
 	char line[LINE_BYTES];
 	unsigned long n_line = 0;
@@ -190,7 +190,7 @@ static int rows_read(struct rows *r, gzFile file, const char *path, uint32_t lim
 		if (line[0] == '\0' || (n_line == 1 && strncmp(line, "order_no,", 9) == 0))
 			continue;
 		if (wrong == NULL)
-			wrong = rows_add(r, line, shops);
+			wrong = rows_add(r, line, stores);
 		if (wrong != NULL) {
 			fprintf(stderr, "trib-replay: %s line %lu: %s\n", path, n_line, wrong);
 			return -1;
@@ -246,7 +246,7 @@ static void find_refunded(struct rows *r, uint32_t first)
 
 			if (of->kind != ROW_REFUND &&
 			    strcmp(r->text + of->order_no, r->text + refund->of_order) == 0)
-				refund->of_shop = of->shop;
+				refund->of_store = of->store;
 		}
 	}
 }
@@ -282,7 +282,7 @@ static int rows_link(struct rows *r)
 	return 0;
 }
 
-int rows_load(struct rows *r, const char *path, uint32_t limit, const struct shops *shops)
+int rows_load(struct rows *r, const char *path, uint32_t limit, const struct stores *stores)
 {
 	gzFile file = strcmp(path, "-") == 0 ? gzdopen(dup(STDIN_FILENO), "rb") :
 					       gzopen(path, "rbe");
@@ -299,7 +299,7 @@ int rows_load(struct rows *r, const char *path, uint32_t limit, const struct sho
 		fprintf(stderr, "trib-replay: cannot open %s\n", path);
 		return -1;
 	}
-	status = rows_read(r, file, path, limit, shops);
+	status = rows_read(r, file, path, limit, stores);
 	gzclose(file);
 	if (status == 0) {
 		rows_sort(r);

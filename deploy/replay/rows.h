@@ -31,8 +31,8 @@ struct row {
 	uint32_t card_no;
 	uint32_t of_order; /* of a refund */
 	uint32_t next; /* the card's next row, or ROW_NONE */
-	uint16_t shop; /* index into stores */
-	uint16_t of_shop; /* where of_order was */
+	uint16_t store; /* index into stores */
+	uint16_t of_store; /* where of_order was */
 	uint8_t kind; /* enum row_kind */
 };
 
@@ -52,7 +52,7 @@ struct rows {
 
 /* Read at most `limit` rows of the file; "-" is standard input. 0, or -1 after saying on stderr
  * what is wrong, and in which line. Borrows stores. */
-int rows_load(struct rows *r, const char *path, uint32_t limit, const struct shops *shops)
+int rows_load(struct rows *r, const char *path, uint32_t limit, const struct stores *stores)
 	__attribute__((warn_unused_result));
 
 void rows_finish(struct rows *r);

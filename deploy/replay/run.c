@@ -54,7 +54,7 @@ struct lane {
 	struct http_call call;
 	struct lane *next; /* in the list of idle lanes */
 	uint32_t card;
-	uint16_t shop;
+	uint16_t store;
 	double sent; /* by the monotonic clock */
 };
 
@@ -62,7 +62,7 @@ struct run {
 	struct ev_loop *loop; /* borrowed, as the next five */
 	struct run_options options;
 	const struct rows *rows;
-	struct shops *shops;
+	struct stores *stores;
 	struct report *report;
 	struct http *http;
 	struct progress *cards; /* by card */
@@ -100,15 +100,15 @@ static bool is_foreign(const struct run *r, uint32_t card)
 {
 	const struct row *row = row_of(r, card);
 
-	return row->shop != (row->kind == ROW_REFUND ?
-				     row->of_shop :
-				     r->rows->rows[r->rows->cards[card].first].shop);
+	return row->store != (row->kind == ROW_REFUND ?
+				      row->of_store :
+				      r->rows->rows[r->rows->cards[card].first].store);
 }
 
 /* Let the card wait for the store of its next operation. */
 static void run_enqueue(struct run *r, uint32_t card, uint32_t turn)
 {
-	if (queue_push(&r->counters[row_of(r, card)->shop].waiting, card, turn) < 0)
+	if (queue_push(&r->counters[row_of(r, card)->store].waiting, card, turn) < 0)
 		run_fail(r);
 }
 
@@ -168,7 +168,7 @@ static void counter_close(struct run *r, struct counter *c)
 	/* The store may have been started again with another URL or token. */
 	if (now - r->reloaded > RELOAD_EVERY_S) {
 		r->reloaded = now;
-		shops_reload(r->shops);
+		stores_reload(r->stores);
 	}
 }
 
@@ -193,7 +193,7 @@ static struct counter *run_next_counter(const struct run *r)
 {
 	struct counter *best = NULL;
 
-	for (size_t i = 0; i < r->shops->n_shops; i++) {
+	for (size_t i = 0; i < r->stores->n_stores; i++) {
 		struct counter *c = &r->counters[i];
 
 		if (counter_can_send(c) &&
@@ -208,7 +208,7 @@ static void run_send(struct run *r, struct lane *lane, struct counter *c)
 	uint32_t card = queue_pop(&c->waiting);
 	struct progress *p = &r->cards[card];
 	const struct row *row = row_of(r, card);
-	const struct shop *shop = &r->shops->shops[row->shop];
+	const struct store *store = &r->stores->stores[row->store];
 	struct till_call call;
 	char url[512];
 	int status;
@@ -216,13 +216,13 @@ static void run_send(struct run *r, struct lane *lane, struct counter *c)
 	if (c->state == COUNTER_CLOSED)
 		c->state = COUNTER_PROBING;
 	lane->card = card;
-	lane->shop = row->shop;
+	lane->store = row->store;
 	lane->sent = monotonic_s();
 	status = p->is_issuing ? till_issue(r->rows, row, &call) :
-				 till_operate(r->rows, r->shops, row, &call);
+				 till_operate(r->rows, r->stores, row, &call);
 	if (status == 0) {
-		snprintf(url, sizeof(url), "%s%s", shop->url, call.path);
-		status = http_post(&lane->call, url, shop->token, call.key, call.body);
+		snprintf(url, sizeof(url), "%s%s", store->url, call.path);
+		status = http_post(&lane->call, url, store->token, call.key, call.body);
 		free(call.body);
 	}
 	if (status < 0) {
@@ -324,7 +324,7 @@ static void on_done(struct http_call *call, long status)
 {
 	struct lane *lane = call->data;
 	struct run *r = lane->run;
-	struct counter *c = &r->counters[lane->shop];
+	struct counter *c = &r->counters[lane->store];
 	struct till_answer a;
 
 	till_read(status, call->answer, &a);
@@ -359,24 +359,24 @@ static void on_paced(struct ev_loop *loop, ev_timer *w, int events)
 }
 
 struct run *run_create(struct ev_loop *loop, const struct run_options *o, const struct rows *rows,
-		       struct shops *shops, struct report *report)
+		       struct stores *stores, struct report *report)
 {
 	struct run *r = calloc(1, sizeof(*r));
 
 	if (r == NULL)
 		return NULL;
 	*r = (struct run){
-		.loop = loop, .options = *o, .rows = rows, .shops = shops, .report = report
+		.loop = loop, .options = *o, .rows = rows, .stores = stores, .report = report
 	};
 	ev_init(&r->paced, on_paced);
 	r->paced.data = r;
 	r->cards = calloc(rows->n_cards + (size_t)1, sizeof(*r->cards));
-	r->counters = calloc(shops->n_shops, sizeof(*r->counters));
+	r->counters = calloc(stores->n_stores, sizeof(*r->counters));
 	r->lanes = calloc(o->n_connections, sizeof(*r->lanes));
 	r->http = http_create(loop, (long)o->n_connections * 4);
 	if (r->cards == NULL || r->counters == NULL || r->lanes == NULL || r->http == NULL)
 		goto fail;
-	for (size_t i = 0; i < shops->n_shops; i++) {
+	for (size_t i = 0; i < stores->n_stores; i++) {
 		struct counter *c = &r->counters[i];
 
 		c->run = r;
@@ -433,7 +433,7 @@ void run_destroy(struct run *r)
 		return;
 	for (unsigned int i = 0; r->lanes != NULL && i < r->options.n_connections; i++)
 		http_call_finish(&r->lanes[i].call);
-	for (size_t i = 0; r->counters != NULL && i < r->shops->n_shops; i++) {
+	for (size_t i = 0; r->counters != NULL && i < r->stores->n_stores; i++) {
 		ev_timer_stop(r->loop, &r->counters[i].closed);
 		queue_finish(&r->counters[i].waiting);
 	}

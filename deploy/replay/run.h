@@ -23,7 +23,7 @@ struct run;
 
 /* Borrows all arguments. NULL if there is no memory. */
 struct run *run_create(struct ev_loop *loop, const struct run_options *o, const struct rows *rows,
-		       struct shops *shops, struct report *report);
+		       struct stores *stores, struct report *report);
 
 /* Start. Ends the loop when every operation has its answer or was given up. */
 void run_start(struct run *r);

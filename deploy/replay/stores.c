@@ -7,34 +7,34 @@
 
 static int by_code(const void *a, const void *b)
 {
-	return strcmp(((const struct shop *)a)->code, ((const struct shop *)b)->code);
+	return strcmp(((const struct store *)a)->code, ((const struct store *)b)->code);
 }
 
-static void shop_finish(struct shop *s)
+static void store_finish(struct store *s)
 {
 	free(s->code);
 	free(s->url);
 	free(s->token);
 }
 
-static int shop_parse(const json_t *store, struct shop *ret_shop)
+static int store_parse(const json_t *store, struct store *ret_store)
 {
 	const char *code, *url, *token;
-	struct shop s;
+	struct store s;
 
 	if (json_unpack((json_t *)store, "{s:s,s:s,s:s}", "store", &code, "url", &url, "token",
 			&token) < 0)
 		return -1;
-	s = (struct shop){ .code = strdup(code), .url = strdup(url), .token = strdup(token) };
+	s = (struct store){ .code = strdup(code), .url = strdup(url), .token = strdup(token) };
 	if (s.code == NULL || s.url == NULL || s.token == NULL) {
-		shop_finish(&s);
+		store_finish(&s);
 		return -1;
 	}
-	*ret_shop = s;
+	*ret_store = s;
 	return 0;
 }
 
-static int shops_read(struct shops *s)
+static int stores_read(struct stores *s)
 {
 	json_error_t error;
 	json_t *file = json_load_file(s->path, JSON_REJECT_DUPLICATES, &error);
@@ -45,15 +45,15 @@ static int shops_read(struct shops *s)
 		fprintf(stderr, "trib-replay: %s: %s\n", s->path, error.text);
 		return -1;
 	}
-	if (n == 0 || n > SHOPS_MAX)
+	if (n == 0 || n > STORES_MAX)
 		goto fail;
-	s->shops = calloc(n, sizeof(*s->shops));
-	if (s->shops == NULL)
+	s->stores = calloc(n, sizeof(*s->stores));
+	if (s->stores == NULL)
 		goto fail;
-	for (; s->n_shops < n; s->n_shops++)
-		if (shop_parse(json_array_get(stores, s->n_shops), &s->shops[s->n_shops]) < 0)
+	for (; s->n_stores < n; s->n_stores++)
+		if (store_parse(json_array_get(stores, s->n_stores), &s->stores[s->n_stores]) < 0)
 			goto fail;
-	qsort(s->shops, n, sizeof(*s->shops), by_code);
+	qsort(s->stores, n, sizeof(*s->stores), by_code);
 	json_decref(file);
 	return 0;
 fail:
@@ -62,54 +62,54 @@ fail:
 	return -1;
 }
 
-int shops_load(struct shops *s, const char *dir)
+int stores_load(struct stores *s, const char *dir)
 {
-	*s = (struct shops){ 0 };
+	*s = (struct stores){ 0 };
 	if (asprintf(&s->path, "%s/chain.json", dir) < 0) {
 		s->path = NULL;
 		return -1;
 	}
-	if (shops_read(s) < 0) {
-		shops_finish(s);
+	if (stores_read(s) < 0) {
+		stores_finish(s);
 		return -1;
 	}
 	return 0;
 }
 
-void shops_reload(struct shops *s)
+void stores_reload(struct stores *s)
 {
-	struct shops fresh = { .path = s->path };
+	struct stores fresh = { .path = s->path };
 
-	if (shops_read(&fresh) == 0) {
-		for (size_t i = 0; i < fresh.n_shops; i++) {
-			int at = shops_find(s, fresh.shops[i].code);
-			struct shop old;
+	if (stores_read(&fresh) == 0) {
+		for (size_t i = 0; i < fresh.n_stores; i++) {
+			int at = stores_find(s, fresh.stores[i].code);
+			struct store old;
 
 			if (at < 0)
 				continue;
-			old = s->shops[at];
-			s->shops[at] = fresh.shops[i];
-			fresh.shops[i] = old;
+			old = s->stores[at];
+			s->stores[at] = fresh.stores[i];
+			fresh.stores[i] = old;
 		}
 	}
 	fresh.path = NULL;
-	shops_finish(&fresh);
+	stores_finish(&fresh);
 }
 
-void shops_finish(struct shops *s)
+void stores_finish(struct stores *s)
 {
-	for (size_t i = 0; i < s->n_shops; i++)
-		shop_finish(&s->shops[i]);
-	free(s->shops);
+	for (size_t i = 0; i < s->n_stores; i++)
+		store_finish(&s->stores[i]);
+	free(s->stores);
 	free(s->path);
-	*s = (struct shops){ 0 };
+	*s = (struct stores){ 0 };
 }
 
-int shops_find(const struct shops *s, const char *code)
+int stores_find(const struct stores *s, const char *code)
 {
-	const struct shop wanted = { .code = (char *)code };
-	const struct shop *found =
-		bsearch(&wanted, s->shops, s->n_shops, sizeof(*s->shops), by_code);
+	const struct store wanted = { .code = (char *)code };
+	const struct store *found =
+		bsearch(&wanted, s->stores, s->n_stores, sizeof(*s->stores), by_code);
 
-	return found == NULL ? -1 : (int)(found - s->shops);
+	return found == NULL ? -1 : (int)(found - s->stores);
 }

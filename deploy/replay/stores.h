@@ -7,29 +7,29 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define SHOPS_MAX 20000
+#define STORES_MAX 20000
 
-struct shop {
+struct store {
 	char *code;
 	char *url;
 	char *token; /* of a lane */
 };
 
-struct shops {
+struct stores {
 	char *path; /* of chain.json */
-	struct shop *shops; /* by code */
-	size_t n_shops;
+	struct store *stores; /* by code */
+	size_t n_stores;
 };
 
 /* Read DIR/chain.json. 0, or -1 after saying on stderr what is wrong. */
-int shops_load(struct shops *s, const char *dir) __attribute__((warn_unused_result));
+int stores_load(struct stores *s, const char *dir) __attribute__((warn_unused_result));
 
 /* Read the file again for new URLs and tokens; a file that cannot be read changes nothing. */
-void shops_reload(struct shops *s);
+void stores_reload(struct stores *s);
 
-void shops_finish(struct shops *s);
+void stores_finish(struct stores *s);
 
 /* Index of the store, or -1. */
-int shops_find(const struct shops *s, const char *code);
+int stores_find(const struct stores *s, const char *code);
 
 #endif

@@ -28,7 +28,7 @@ int till_issue(const struct rows *rows, const struct row *row, struct till_call 
 			      json_pack("{s:s}", "card_no", rows->text + row->card_no), ret_call);
 }
 
-int till_operate(const struct rows *rows, const struct shops *shops, const struct row *row,
+int till_operate(const struct rows *rows, const struct stores *stores, const struct row *row,
 		 struct till_call *ret_call)
 {
 	const char *order_no = rows->text + row->order_no;
@@ -51,7 +51,7 @@ int till_operate(const struct rows *rows, const struct shops *shops, const struc
 	case ROW_REFUND:
 		path = "/v1/refunds";
 		body = json_pack("{s:s,s:{s:s,s:s},s:I}", "order_no", order_no, "of", "store",
-				 shops->shops[row->of_shop].code, "order_no",
+				 stores->stores[row->of_store].code, "order_no",
 				 rows->text + row->of_order, "amount", amount);
 		break;
 	}

@@ -20,7 +20,7 @@ struct till_call {
 /* The call that issues the row's card, and the one that does its operation. 0, or -1: no memory. */
 int till_issue(const struct rows *rows, const struct row *row, struct till_call *ret_call)
 	__attribute__((warn_unused_result));
-int till_operate(const struct rows *rows, const struct shops *shops, const struct row *row,
+int till_operate(const struct rows *rows, const struct stores *stores, const struct row *row,
 		 struct till_call *ret_call) __attribute__((warn_unused_result));
 
 struct till_balance {

@@ -8,16 +8,18 @@
 
 #include "common/core/ledger/account.h"
 
-struct lapse { /* zeroed: no value has expired */
+struct expiry_record { /* zeroed: no value has expired */
 	bool is_claimed;
 	/* The earliest last days that were claimed. LOT_NEVER: nothing of that part has expired. */
 	int32_t expires, principal_expires;
 };
 
 /* Note an effect of an entry that fold_entry() has accepted, if value expires by it. */
-void lapse_note(struct lapse *l, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *s);
+void expiry_record_note(struct expiry_record *l, const Trib__V1__Entry *e,
+			const Trib__V1__SliceEffect *s);
 
 /* Whether a lot with these last days lasts longer than an expiry has claimed. */
-bool lapse_is_early(const struct lapse *l, int32_t expires, int32_t principal_expires);
+bool expiry_record_is_early(const struct expiry_record *l, int32_t expires,
+			    int32_t principal_expires);
 
 #endif

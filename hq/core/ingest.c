@@ -430,8 +430,8 @@ void ingest_booked(struct ingest *g, struct ingest_batch **ret_released)
 			continue;
 		g->streams[c->stream].booked = c->to;
 		g->streams[c->stream].rules = c->rules;
-		if (c->is_ended && g->streams[c->stream].life == LIFE_ENDING)
-			g->streams[c->stream].life = LIFE_ENDED;
+		if (c->is_ended && g->streams[c->stream].state == INCARNATION_ENDING)
+			g->streams[c->stream].state = INCARNATION_ENDED;
 		ingest_drop_covered(g, c);
 	}
 	g->hq_journal = r->hq_end;

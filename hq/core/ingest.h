@@ -90,15 +90,15 @@
 #define INGEST_MAX_CUTS 12u /* closed months that one restore may lose */
 #define INGEST_APART_EVERY 4u /* groups of all others, at most, between two of stores set apart */
 
-enum life {
-	LIFE_ACTIVE,
-	LIFE_ENDING, /* it was fenced: its entries are late, and its value is stranded */
-	LIFE_ENDED, /* its last entry is booked */
-	LIFE_REVOKED,
+enum incarnation_state {
+	INCARNATION_ACTIVE,
+	INCARNATION_ENDING, /* it was fenced: its entries are late, and its value is stranded */
+	INCARNATION_ENDED, /* its last entry is booked */
+	INCARNATION_REVOKED,
 };
 
 /* "active" and so on, as in trib.incarnation; static. */
-const char *life_name(enum life life);
+const char *incarnation_state_name(enum incarnation_state state);
 
 /* One batch that waits to be booked. io allocates it, with all that it points to. ingest_push takes
  * it; ingest_booked and ingest_reset give it back in their list of released batches. */
@@ -140,7 +140,7 @@ struct holding_delta {
 	/* The lowest and highest values that the sums had while entries were added, beginning at 0.
 	 * With them the database refuses a group if it would refuse one of its entries (G7). */
 	int64_t min_principal, max_principal, min_bonus, max_bonus;
-	struct lapse lapse; /* the database checks it (G15) */
+	struct expiry_record expiry_record; /* the database checks it (G15) */
 	int32_t principal_spent_on,
 		bonus_spent_on; /* and these, the latest days of sales; 0: none */
 	int64_t returned; /* to the pool, in fen */
@@ -398,7 +398,7 @@ struct ingest_stream { /* the part of a store's stream that ingest keeps */
 	struct position booked;
 	struct rules_used rules; /* up to there */
 	struct ingest_batch *last; /* its last batch in the queue */
-	enum life life;
+	enum incarnation_state state;
 	uint32_t branch_of; /* the incarnation whose wrong branch it carries; 0: none */
 	uint64_t down_seq; /* end of its down log */
 	uint32_t transit, last_transit; /* oldest and newest slice in transit; index + 1, 0: none */
@@ -480,7 +480,7 @@ void ingest_forget_transits(struct ingest *g);
 /* Set the state of the stream's incarnation. No group may be out. Nothing is in transit to an
  * incarnation that is not active: the transaction that fenced it has added those slices to its
  * holdings. */
-void ingest_set_life(struct ingest *g, uint32_t stream, enum life life);
+void ingest_set_incarnation_state(struct ingest *g, uint32_t stream, enum incarnation_state state);
 
 /* Note what the stream's certificate says in `branch_of`. */
 void ingest_set_branch_of(struct ingest *g, uint32_t stream, uint32_t incarnation);

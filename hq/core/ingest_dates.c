@@ -65,7 +65,8 @@ int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e)
 	return is_ahead(g, e, day) ? day_at(e, g->clock_ms) : day;
 }
 
-bool ingest_takes_lapsed(const Trib__V1__SliceEffect *s, const struct holding_delta *d, int32_t day)
+bool ingest_takes_expired(const Trib__V1__SliceEffect *s, const struct holding_delta *d,
+			  int32_t day)
 {
 	int32_t last;
 

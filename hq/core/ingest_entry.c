@@ -85,8 +85,8 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
 
-	if (ingest_life_fault(of, e) != NULL)
-		return ingest_life_fault(of, e);
+	if (ingest_incarnation_fault(of, e) != NULL)
+		return ingest_incarnation_fault(of, e);
 	if (e->down_seq > of->down_seq)
 		return "names a message from headquarters that was never sent";
 	if (e->utc_offset_min < -24 * 60 || e->utc_offset_min > 24 * 60)
@@ -124,7 +124,7 @@ static const char *group_fault(const struct ingest_group *out, const Trib__V1__E
 		struct holding_key key = holding_key_of(e, s);
 		const struct holding_delta *d = cells_find(&out->holdings, &key);
 
-		if (spent_on != 0 && ingest_takes_lapsed(s, d, spent_on))
+		if (spent_on != 0 && ingest_takes_expired(s, d, spent_on))
 			return "spends what had lapsed by then";
 		if (d == NULL)
 			continue;
@@ -229,7 +229,7 @@ static void add_to_pool(struct ingest_group *out, const Trib__V1__Entry *e,
 }
 
 /* True if the same incarnation of a node issued both lots. */
-static bool is_same_life(int64_t lot, int64_t other)
+static bool is_same_incarnation(int64_t lot, int64_t other)
 {
 	return lot >> 32 == other >> 32;
 }
@@ -246,7 +246,7 @@ static void note_earned(struct holding_delta *d)
 static void note_taken(struct holding_delta *d, const Trib__V1__Entry *e,
 		       const Trib__V1__SliceEffect *s, int32_t spent_on)
 {
-	lapse_note(&d->lapse, e, s);
+	expiry_record_note(&d->expiry_record, e, s);
 	if (s->principal < 0 && spent_on > d->principal_spent_on)
 		d->principal_spent_on = spent_on;
 	if (s->bonus < 0 && spent_on > d->bonus_spent_on)
@@ -267,7 +267,7 @@ static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int
 		note_taken(d, e, s, spent_on);
 		if (s->unit == TRIB__V1__UNIT__UNIT_POINTS && s->principal > 0)
 			note_earned(d);
-		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && !is_same_life(s->lot, own_lot))
+		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && !is_same_incarnation(s->lot, own_lot))
 			d->may_be_new = true; /* a refund may bring a slice that was never here */
 		if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 			add_to_pool(out, e, s);
@@ -411,7 +411,7 @@ static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 			      const struct journal_row *row, const char **ret_detail)
 {
 	*ret_detail = "its box was shut out before it arrived";
-	if (of->life == LIFE_REVOKED)
+	if (of->state == INCARNATION_REVOKED)
 		return "revoked";
 	*ret_detail = "an earlier entry is in quarantine";
 	if (is_blocked(g, row))
@@ -494,7 +494,7 @@ bool ingest_add_entry(struct ingest *g, struct cursor_row *cursor, struct journa
 	return true;
 }
 
-static bool tells_of_pin(const Trib__V1__Entry *e)
+static bool mentions_pin(const Trib__V1__Entry *e)
 {
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		return e->account_opened->has_pin;
@@ -516,7 +516,7 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;
 	add_tiers(out, e);
-	if (tells_of_pin(e))
+	if (mentions_pin(e))
 		out->pins[out->n_pins++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		out->opened[out->n_opened++] = (struct opened_row){ .entry = e, .store = e->node };

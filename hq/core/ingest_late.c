@@ -6,20 +6,20 @@
 
 #include "hq/core/ingest_private.h"
 
-const char *life_name(enum life life)
+const char *incarnation_state_name(enum incarnation_state state)
 {
 	static const char *const names[] = { "active", "ending", "ended", "revoked" };
 
-	return names[life];
+	return names[state];
 }
 
-void ingest_set_life(struct ingest *g, uint32_t stream, enum life life)
+void ingest_set_incarnation_state(struct ingest *g, uint32_t stream, enum incarnation_state state)
 {
 	struct ingest_stream *s = &g->streams[stream];
 
 	assert(g->n_out == 0);
-	s->life = life;
-	if (life != LIFE_ACTIVE)
+	s->state = state;
+	if (state != INCARNATION_ACTIVE)
 		ingest_drop_covered(g, &(struct cursor_row){ .stream = stream,
 							     .n_covered = s->n_transits });
 }
@@ -43,17 +43,17 @@ void ingest_set_late(struct ingest *g, const struct late_facts *facts)
 bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e)
 {
 	(void)e;
-	return of->life != LIFE_ACTIVE;
+	return of->state != INCARNATION_ACTIVE;
 }
 
-const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e)
+const char *ingest_incarnation_fault(const struct ingest_stream *of, const Trib__V1__Entry *e)
 {
-	if (of->life == LIFE_ENDED && e->seq > of->booked.seq)
+	if (of->state == INCARNATION_ENDED && e->seq > of->booked.seq)
 		return "follows the last entry of its life";
-	if (of->life == LIFE_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
+	if (of->state == INCARNATION_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
 		return "ends a life that was not fenced";
 	if (e->late_of != NULL &&
-	    (of->life == LIFE_ACTIVE || e->late_of->incarnation != of->branch_of))
+	    (of->state == INCARNATION_ACTIVE || e->late_of->incarnation != of->branch_of))
 		return "is of a branch that its life does not carry";
 	return NULL;
 }

@@ -119,7 +119,7 @@ void ingest_add_own(struct ingest *g, Trib__V1__Entry *e, int64_t wall_ms);
 bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e);
 
 /* Why an incarnation in this state cannot have the entry, or NULL. */
-const char *ingest_life_fault(const struct ingest_stream *of, const Trib__V1__Entry *e);
+const char *ingest_incarnation_fault(const struct ingest_stream *of, const Trib__V1__Entry *e);
 
 /* False: the late entry must wait for the next group. */
 bool ingest_has_late_facts(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e);
@@ -137,8 +137,8 @@ int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e);
 
 /* Whether the effect takes a part that had expired by that day, as far as the group knows. d may
  * be NULL. */
-bool ingest_takes_lapsed(const Trib__V1__SliceEffect *s, const struct holding_delta *d,
-			 int32_t day);
+bool ingest_takes_expired(const Trib__V1__SliceEffect *s, const struct holding_delta *d,
+			  int32_t day);
 
 /* Note the date of an entry that is being booked, after its verdict if it is late. Returns its posting day. */
 int32_t ingest_note_date(struct ingest *g, const struct cursor_row *c, const Trib__V1__Entry *e);

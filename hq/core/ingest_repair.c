@@ -107,7 +107,7 @@ void ingest_repair(struct ingest *g, struct ingest_repair *x)
 		write_off(g, x, e);
 	} else if (e != NULL) {
 		judge_anew(g, x);
-	} else if (x->write_off != NULL && g->streams[x->stream].life != LIFE_ACTIVE) {
+	} else if (x->write_off != NULL && g->streams[x->stream].state != INCARNATION_ACTIVE) {
 		/* An entry may be left out only when its host can no longer sell. */
 		x->write_off->has_is_void = x->write_off->is_void = 1;
 		x->reason = NULL;

@@ -29,7 +29,7 @@ int ingest_add_transit(struct ingest *g, uint32_t stream, const struct transit *
 	struct ingest_stream *s = &g->streams[stream];
 	uint32_t i = g->free_transit; /* index + 1 of a free slot that was used before; 0: none */
 
-	assert(stream < g->n_streams && s->life == LIFE_ACTIVE);
+	assert(stream < g->n_streams && s->state == INCARNATION_ACTIVE);
 	if (g->n_transits == INGEST_MAX_TRANSITS)
 		return ERR_FULL;
 	if (i != 0)

@@ -64,7 +64,7 @@ bool ingest_must_wait(struct ingest *g, uint32_t stream, const Trib__V1__Entry *
 
 	if (is_held(&s->hold, e->seq, e->down_seq))
 		why = WAIT_HELD;
-	else if (s->life == LIFE_ENDING && is_patient(s, e, WAIT_RECEIPT) &&
+	else if (s->state == INCARNATION_ENDING && is_patient(s, e, WAIT_RECEIPT) &&
 		 receipt_change_of(e, &c))
 		why = WAIT_RECEIPT;
 	if (why == WAIT_NONE)

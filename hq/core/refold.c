@@ -20,9 +20,9 @@ void refold_init(struct refold *r, const struct grower *grower)
 	growing_init(&r->accounts, grower, sizeof(struct refold_account), ACCOUNT_ID_BYTES);
 	growing_init(&r->cards, grower, sizeof(struct refold_card), CARD_NO_MAX);
 	growing_init(&r->quarantine, grower, sizeof(struct refold_quarantine),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 	growing_init(&r->receipts, grower, sizeof(struct refold_receipt),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 	growing_init(&r->liabilities, grower, sizeof(struct refold_liability),
 		     sizeof(struct refold_liability_key));
 	growing_init(&r->lots, grower, sizeof(struct refold_lot), sizeof(struct refold_lot_key));
@@ -34,9 +34,9 @@ void refold_init(struct refold *r, const struct grower *grower)
 	growing_init(&r->released, grower, sizeof(struct refold_released),
 		     sizeof(struct holding_key));
 	growing_init(&r->verdicts, grower, sizeof(struct refold_verdict),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 	growing_init(&r->redated, grower, sizeof(struct refold_redated),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 	growing_init(&r->debts, grower, sizeof(struct refold_debt), sizeof(struct owed_key));
 	growing_init(&r->texts, grower, sizeof(struct refold_text), sizeof(struct refold_text));
 	growing_init(&r->decided, grower, sizeof(struct refold_decided), ACCOUNT_ID_BYTES);
@@ -59,9 +59,9 @@ void refold_finish(struct refold *r)
 
 /* ---- quarantine ---- */
 
-struct refold_place refold_place(int32_t store, uint32_t incarnation, uint64_t seq)
+struct refold_position refold_position(int32_t store, uint32_t incarnation, uint64_t seq)
 {
-	struct refold_place p;
+	struct refold_position p;
 
 	memset(&p, 0, sizeof(p));
 	p.store = store;
@@ -73,7 +73,7 @@ struct refold_place refold_place(int32_t store, uint32_t incarnation, uint64_t s
 void refold_quarantined(struct refold *r, int32_t store, uint32_t incarnation, uint64_t seq,
 			const char *reason)
 {
-	struct refold_place key = refold_place(store, incarnation, seq);
+	struct refold_position key = refold_position(store, incarnation, seq);
 	struct refold_quarantine *q = growing_at(&r->quarantine, &key);
 
 	if (q->reason[0] == '\0')
@@ -82,7 +82,7 @@ void refold_quarantined(struct refold *r, int32_t store, uint32_t incarnation, u
 
 bool refold_is_quarantined(struct refold *r, int32_t store, uint32_t incarnation, uint64_t seq)
 {
-	struct refold_place key = refold_place(store, incarnation, seq);
+	struct refold_position key = refold_position(store, incarnation, seq);
 	struct refold_quarantine *q = growing_find(&r->quarantine, &key);
 
 	if (q != NULL)
@@ -121,11 +121,11 @@ static int add_effect(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	h = growing_at(&r->holdings, &key);
 	h->principal += s->principal;
 	h->bonus += s->bonus;
-	lapse_note(&h->lapse, e, s);
+	expiry_record_note(&h->expiry_record, e, s);
 	if (s->unit != TRIB__V1__UNIT__UNIT_POINTS &&
 	    s->lot == lot_id(e->node, e->incarnation, e->seq) && s->terms != NULL)
 		refold_set_terms(h, s->terms);
-	if (is_late) /* refold_end_lives() completes its incarnation's cells */
+	if (is_late) /* refold_end_incarnations() completes its incarnation's cells */
 		return 0;
 	if (h->principal < 0 || h->bonus < 0) {
 		*ret_why = "a holding falls below zero";
@@ -177,11 +177,11 @@ static int add_refund(struct refold *r, const Trib__V1__Entry *e,
 {
 	struct receipt_change c;
 	struct refold_receipt *receipt;
-	struct refold_place key;
+	struct refold_position key;
 
 	if (!receipt_change_of(e, &c))
 		return 0;
-	key = refold_place(c.key.store, c.key.incarnation, (uint64_t)c.key.seq);
+	key = refold_position(c.key.store, c.key.incarnation, (uint64_t)c.key.seq);
 	receipt = growing_at(&r->receipts, &key);
 	if (receipt->kind != 0 && receipt->kind != c.kind) {
 		*ret_why = "a receipt is refunded as a sale and as a top-up";
@@ -200,7 +200,7 @@ static int add_refund(struct refold *r, const Trib__V1__Entry *e,
 
 static int32_t posting_day(struct refold *r, const Trib__V1__Entry *e)
 {
-	struct refold_place key = refold_place(e->node, e->incarnation, e->seq);
+	struct refold_position key = refold_position(e->node, e->incarnation, e->seq);
 	const struct refold_redated *x = growing_find(&r->redated, &key);
 
 	return x != NULL ? x->posting_day : e->business_day;

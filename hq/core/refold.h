@@ -47,7 +47,7 @@ struct refold_holding {
 	int64_t issued_ms, issued_principal, issued_bonus;
 	struct bearers bearers;
 	int64_t moved; /* only in the pool: what was granted so far */
-	struct lapse lapse;
+	struct expiry_record expiry_record;
 	int64_t proven_principal, proven_bonus;
 	uint64_t row_hash;
 	bool is_issued; /* the terms above are set */
@@ -130,13 +130,13 @@ struct refold_decided {
 	bool is_seen;
 };
 
-struct refold_place {
+struct refold_position {
 	int32_t store;
 	uint32_t incarnation;
 	uint64_t seq;
 };
 struct refold_quarantine {
-	struct refold_place key;
+	struct refold_position key;
 	char reason[48];
 	uint8_t hash[HEAD_BYTES]; /* of the entry, if it is seen */
 	bool is_seen; /* the journal has the entry */
@@ -145,7 +145,7 @@ struct refold_quarantine {
 };
 
 struct refold_receipt { /* a sale or top-up that was refunded, in part or whole, or that moved */
-	struct refold_place key;
+	struct refold_position key;
 	int64_t refunded; /* less what was undone */
 	int16_t kind; /* that the receipt's entry must have */
 	bool has_moved, is_seen;
@@ -181,24 +181,24 @@ struct refold_stream_key {
 struct refold_stream {
 	struct refold_stream_key key;
 	uint32_t covering, last; /* oldest grant that is not covered, and newest grant; row + 1 */
-	enum life state;
+	enum incarnation_state state;
 	uint64_t fenced_seq; /* later entries are late */
 	int64_t ended_no; /* the booking of its last entry, */
 	int64_t released_no; /* and of its first automatic release; 0: none */
 	/* In a store's first incarnation: the successor store if it is closed; else 0. */
-	int32_t heir;
+	int32_t successor_store;
 };
 struct refold_released {
 	struct holding_key key;
 	int64_t principal, bonus;
 };
 struct refold_verdict { /* HQ's entry about a late entry */
-	struct refold_place key;
+	struct refold_position key;
 	uint8_t *bytes; /* from `grower`; owned */
 	size_t len;
 };
 struct refold_redated { /* an entry whose posting day HQ has named */
-	struct refold_place key;
+	struct refold_position key;
 	int32_t posting_day;
 	bool is_carried, is_seen;
 };
@@ -306,7 +306,7 @@ struct refold_stream *refold_stream_at(struct refold *r, int32_t store, uint32_t
 struct refold_debt *refold_debt_at(struct refold *r, int32_t holder, const uint8_t *account);
 
 /* Before refold_end(): add to the store's cells what its fences stranded, and take what was released. */
-void refold_end_lives(struct refold *r, int32_t store);
+void refold_end_incarnations(struct refold *r, int32_t store);
 
 /* The store's entries are complete: add its cells to the chain's sums (X3, X5). */
 void refold_end(struct refold *r);

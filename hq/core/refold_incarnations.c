@@ -15,13 +15,13 @@ static const char *take_release(struct refold *r, const Trib__V1__Entry *e,
 				const struct refold_booking *booking)
 {
 	const Trib__V1__Released *b = e->released;
-	struct refold_stream *life = refold_stream_at(r, b->node, b->incarnation);
+	struct refold_stream *incarnation = refold_stream_at(r, b->node, b->incarnation);
 	int32_t holder = holder_of(b->node, b->incarnation);
 
-	if (life->state == LIFE_ACTIVE)
+	if (incarnation->state == INCARNATION_ACTIVE)
 		return "releases the value of a life that was not fenced";
-	if (b->reason == NULL && life->released_no == 0)
-		life->released_no = booking->no;
+	if (b->reason == NULL && incarnation->released_no == 0)
+		incarnation->released_no = booking->no;
 	for (size_t i = 0; i < e->n_effects; i++) {
 		struct holding_key key = holding_key_of(e, e->effects[i]);
 		struct refold_released *x;
@@ -33,7 +33,7 @@ static const char *take_release(struct refold *r, const Trib__V1__Entry *e,
 	}
 	if (b->points_owed != 0) {
 		refold_debt_at(r, holder, e->account.data)->owed -= b->points_owed;
-		refold_debt_at(r, b->heir, e->account.data)->owed += b->points_owed;
+		refold_debt_at(r, b->successor_store, e->account.data)->owed += b->points_owed;
 	}
 	return NULL;
 }
@@ -41,7 +41,7 @@ static const char *take_release(struct refold *r, const Trib__V1__Entry *e,
 static const char *keep_verdict(struct refold *r, const Trib__V1__Entry *e)
 {
 	const Trib__V1__BookedLate *b = e->booked_late;
-	struct refold_place key = refold_place(b->node, b->incarnation, b->seq);
+	struct refold_position key = refold_position(b->node, b->incarnation, b->seq);
 	struct refold_verdict *v = growing_at(&r->verdicts, &key);
 
 	if (v->bytes != NULL)
@@ -57,7 +57,8 @@ static const char *keep_redated(struct refold *r, const Trib__V1__Redated *b)
 	if (b->last_seq - b->first_seq >= INGEST_MAX_ENTRIES)
 		return "names more entries than a group has";
 	for (uint64_t i = 0; i <= b->last_seq - b->first_seq; i++) {
-		struct refold_place key = refold_place(b->node, b->incarnation, b->first_seq + i);
+		struct refold_position key =
+			refold_position(b->node, b->incarnation, b->first_seq + i);
 		struct refold_redated *x = growing_at(&r->redated, &key);
 
 		x->posting_day = b->posting_day; /* replaces the day of its earlier verdict */
@@ -69,21 +70,21 @@ static const char *keep_redated(struct refold *r, const Trib__V1__Redated *b)
 /* The store's active incarnation, or the one that it would get next. */
 static int32_t next_holder(struct refold *r, int32_t store)
 {
-	uint32_t life = 1;
+	uint32_t incarnation = 1;
 
-	while (refold_stream_at(r, store, life)->state != LIFE_ACTIVE)
-		life++;
-	return holder_of(store, life);
+	while (refold_stream_at(r, store, incarnation)->state != INCARNATION_ACTIVE)
+		incarnation++;
+	return holder_of(store, incarnation);
 }
 
 /* Points debt may have waited for the store's next host, which a closed store never gets. */
-static const char *close_store(struct refold *r, int32_t store, int32_t heir)
+static const char *close_store(struct refold *r, int32_t store, int32_t successor_store)
 {
-	int32_t from = next_holder(r, store), to = next_holder(r, heir);
+	int32_t from = next_holder(r, store), to = next_holder(r, successor_store);
 
-	if (heir == store)
+	if (successor_store == store)
 		return "makes a closed store its own heir";
-	refold_stream_at(r, store, 1)->heir = heir;
+	refold_stream_at(r, store, 1)->successor_store = successor_store;
 	for (size_t i = 0; i < growing_n(&r->debts); i++) {
 		const struct refold_debt d = *(struct refold_debt *)growing_row(&r->debts, i);
 
@@ -110,17 +111,19 @@ static void raise_lots(struct refold *r, const Trib__V1__Entry *e)
 const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 			    const struct refold_booking *booking)
 {
-	struct refold_stream *life;
+	struct refold_stream *incarnation;
 
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_FENCED:
-		life = refold_stream_at(r, e->fenced->node, e->fenced->incarnation);
-		if (life->state == LIFE_ACTIVE)
-			life->fenced_seq = e->fenced->seq;
-		life->state = e->fenced->is_revoked ? LIFE_REVOKED : LIFE_ENDING;
+		incarnation = refold_stream_at(r, e->fenced->node, e->fenced->incarnation);
+		if (incarnation->state == INCARNATION_ACTIVE)
+			incarnation->fenced_seq = e->fenced->seq;
+		incarnation->state = e->fenced->is_revoked ? INCARNATION_REVOKED :
+							     INCARNATION_ENDING;
 		return NULL;
 	case TRIB__V1__ENTRY__BODY_STORE_CLOSED:
-		return close_store(r, e->store_closed->node, refold_home(r, e->store_closed->heir));
+		return close_store(r, e->store_closed->node,
+				   refold_home(r, e->store_closed->successor_store));
 	case TRIB__V1__ENTRY__BODY_REDATED:
 		return keep_redated(r, e->redated);
 	case TRIB__V1__ENTRY__BODY_MADE_GOOD:
@@ -131,10 +134,10 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:
 		return keep_verdict(r, e);
 	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
-		life = refold_stream_at(r, e->node, e->incarnation);
-		if (life->state == LIFE_ENDING)
-			life->state = LIFE_ENDED;
-		life->ended_no = booking->no;
+		incarnation = refold_stream_at(r, e->node, e->incarnation);
+		if (incarnation->state == INCARNATION_ENDING)
+			incarnation->state = INCARNATION_ENDED;
+		incarnation->ended_no = booking->no;
 		return NULL;
 	}
 	return NULL;
@@ -142,8 +145,8 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 
 int32_t refold_home(struct refold *r, int32_t store)
 {
-	while (refold_stream_at(r, store, 1)->heir != 0)
-		store = refold_stream_at(r, store, 1)->heir;
+	while (refold_stream_at(r, store, 1)->successor_store != 0)
+		store = refold_stream_at(r, store, 1)->successor_store;
 	return store;
 }
 
@@ -151,14 +154,15 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 			const Trib__V1__BookedLate **ret)
 {
 	const Trib__V1__Entry *late = *e, *verdict;
-	const struct refold_stream *life = refold_stream_at(r, late->node, late->incarnation);
-	struct refold_place key = refold_place(late->node, late->incarnation, late->seq);
+	const struct refold_stream *incarnation =
+		refold_stream_at(r, late->node, late->incarnation);
+	struct refold_position key = refold_position(late->node, late->incarnation, late->seq);
 	const struct refold_verdict *v = growing_find(&r->verdicts, &key);
 	struct arena a;
 
 	*ret = NULL;
-	if (v == NULL &&
-	    (life->state == LIFE_ACTIVE || late->seq <= life->fenced_seq || !late->has_account))
+	if (v == NULL && (incarnation->state == INCARNATION_ACTIVE ||
+			  late->seq <= incarnation->fenced_seq || !late->has_account))
 		return NULL;
 	if (v == NULL)
 		return "is late, but headquarters has no entry for it";
@@ -179,13 +183,14 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 	return NULL;
 }
 
-void refold_end_lives(struct refold *r, int32_t store)
+void refold_end_incarnations(struct refold *r, int32_t store)
 {
 	Trib__V1__Entry all = TRIB__V1__ENTRY__INIT;
 
 	all.node = store;
 	all.down_seq = UINT64_MAX;
-	for (all.incarnation = 1; refold_stream_at(r, store, all.incarnation)->state != LIFE_ACTIVE;
+	for (all.incarnation = 1;
+	     refold_stream_at(r, store, all.incarnation)->state != INCARNATION_ACTIVE;
 	     all.incarnation++)
 		refold_cover(r, &all, &(struct refold_booking){ 0 }); /* as the fence did */
 	for (size_t i = 0; all.incarnation > 1 && i < growing_n(&r->released); i++) {

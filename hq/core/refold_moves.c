@@ -21,7 +21,7 @@ void refold_pool_changed(struct refold *r, const Trib__V1__Entry *e)
 
 		h->principal += e->effects[i]->principal;
 		h->bonus += e->effects[i]->bonus;
-		lapse_note(&h->lapse, e, e->effects[i]);
+		expiry_record_note(&h->expiry_record, e, e->effects[i]);
 	}
 }
 
@@ -108,7 +108,7 @@ void refold_granted(struct refold *r, const Trib__V1__Entry *e,
 		    const struct refold_booking *booking)
 {
 	const Trib__V1__Granted *b = e->granted;
-	struct refold_place key;
+	struct refold_position key;
 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
@@ -121,7 +121,7 @@ void refold_granted(struct refold *r, const Trib__V1__Entry *e,
 	}
 	if (!b->has_receipt_seq)
 		return;
-	key = refold_place(b->receipt_node, b->receipt_incarnation, b->receipt_seq);
+	key = refold_position(b->receipt_node, b->receipt_incarnation, b->receipt_seq);
 	refold_receipt_moved(growing_at(&r->receipts, &key), holder_of(b->node, b->incarnation),
 			     booking);
 }

@@ -5,7 +5,7 @@
 
 #include "hq/core/refold.h"
 
-struct refold_place refold_place(int32_t store, uint32_t incarnation, uint64_t seq);
+struct refold_position refold_position(int32_t store, uint32_t incarnation, uint64_t seq);
 struct refold_liability *refold_liability_at(struct refold *r, int32_t issuer, int32_t unit);
 
 /* Add what is held of a slice, or in transit, to the lot's sum and to its issuer's liability. */

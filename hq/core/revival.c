@@ -30,7 +30,7 @@ int revival_add(struct revival *r, const Trib__V1__Entry *e)
 		lot = lot_at(r, lot_uncredit(x->lot));
 		if (lot == NULL)
 			return ERR_FULL;
-		lot->lapsed -= x->principal;
+		lot->expired -= x->principal;
 		if (x->terms == NULL)
 			continue;
 		lot->issued_ms = x->terms->issued_ms;
@@ -59,12 +59,12 @@ int revival_decide(const struct revival *r, const uint8_t id[ACCOUNT_ID_BYTES], 
 					      .issued_principal = x->issued_principal };
 		Trib__V1__LotTerms *terms;
 
-		if (x->lapsed <= 0)
+		if (x->expired <= 0)
 			continue;
 		terms = draft_terms(&d, &credit);
 		err = terms == NULL ? ERR_FULL :
 				      draft_add(&d, TRIB__V1__UNIT__UNIT_VALUE, credit.lot,
-						x->lapsed, 0, terms);
+						x->expired, 0, terms);
 	}
 	if (err < 0)
 		return err;

@@ -13,7 +13,7 @@
 
 struct revival_lot {
 	int64_t lot;
-	int64_t lapsed; /* principal, less what was brought back */
+	int64_t expired; /* principal, less what was brought back */
 	int64_t issued_ms, issued_principal;
 };
 

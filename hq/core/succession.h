@@ -9,22 +9,22 @@
 
 #include "hq/core/ingest.h"
 
-#define SUCCESSION_SILENT_MS 20000 /* a connected host sends more often than that */
+#define SUCCESSION_OFFLINE_MS 20000 /* a connected host sends more often than that */
 
 struct succession_facts {
-	enum life life; /* of the incarnation that asks */
+	enum incarnation_state state; /* of the incarnation that asks */
 	bool is_promised; /* the next incarnation, to the keys of this request */
 	bool is_carrier; /* the asking incarnation was promised, and carries a branch */
-	bool has_twin; /* another host was active after this one had connected */
+	bool has_clone; /* another host was active after this one had connected */
 	bool is_same_machine; /* as in the incarnation's newest run */
 	/* For so long HQ could have received from the incarnation, but did not. */
-	int64_t silent_ms;
+	int64_t offline_ms;
 	int64_t quiet_ms; /* the setting `twin_quiet_s` */
 };
 
 enum succession {
 	SUCCESSION_WAIT,
-	SUCCESSION_FOR_A_PERSON,
+	SUCCESSION_NEEDS_OPERATOR,
 	SUCCESSION_PROMISE, /* and fence the store's active incarnation, if it has one */
 	SUCCESSION_AGREED,
 };

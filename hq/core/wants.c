@@ -102,7 +102,7 @@ struct wants_effect *wants_verdict(struct wants *t, uint32_t i, enum wants_verdi
 	e->verdict = v;
 	e->pin = t->wants[i].pin;
 	e->holder = t->wants[i].holder;
-	e->silent = t->silent;
+	e->offline = t->offline;
 	wants_free(t, i); /* e->asked stays valid: this step does not reuse the slot */
 	return e;
 }
@@ -185,7 +185,7 @@ static bool take_number(struct wants_stream *s, uint64_t id)
 	return true;
 }
 
-static uint32_t find_place(const struct wants *t)
+static uint32_t find_slot(const struct wants *t)
 {
 	for (uint32_t i = 0; i < WANTS_MAX; i++) {
 		if (t->wants[i].state == WANT_FREE)
@@ -209,7 +209,7 @@ static void on_asked(struct wants *t, const struct wants_asked *a, struct wants_
 {
 	struct wants_stream *s = &t->streams[a->stream];
 	uint32_t ttl_ms = a->ttl_ms < WANTS_TTL_MAX_MS ? a->ttl_ms : WANTS_TTL_MAX_MS;
-	uint32_t i = find_place(t);
+	uint32_t i = find_slot(t);
 	struct want *w;
 
 	if (!take_number(s, a->id)) {
@@ -223,8 +223,7 @@ static void on_asked(struct wants *t, const struct wants_asked *a, struct wants_
 	else
 		s->is_alarmed[WANTS_ALARM_NOT_TAKEN] = false;
 	if (i == NONE || s->n_wants >= WANTS_MAX_OF_STORE ||
-	    !share_has_place(s->n_wants, t->n, WANTS_MAX) ||
-	    a->n_uncovered >= WANTS_MAX_UNCOVERED) {
+	    !share_has_slot(s->n_wants, t->n, WANTS_MAX) || a->n_uncovered >= WANTS_MAX_UNCOVERED) {
 		refuse(t, a, out); /* W5 */
 		return;
 	}
@@ -247,7 +246,7 @@ static void on_asked(struct wants *t, const struct wants_asked *a, struct wants_
 /* ---- answers to effects ---- */
 
 /* The want's slot in the table; NONE if it has ended. */
-static uint32_t place_of(const struct wants *t, uint32_t want)
+static uint32_t slot_of(const struct wants *t, uint32_t want)
 {
 	uint32_t i = want & (WANTS_MAX - 1);
 	const struct want *w = &t->wants[i];
@@ -257,7 +256,7 @@ static uint32_t place_of(const struct wants *t, uint32_t want)
 
 static void on_result(struct wants *t, const struct wants_event *ev, struct wants_effects *out)
 {
-	uint32_t i = place_of(t, ev->want);
+	uint32_t i = slot_of(t, ev->want);
 	bool is_receipt;
 
 	if (i == NONE)

@@ -81,7 +81,7 @@
 struct wants; /* use wants_size() bytes of zeroed memory */
 
 enum wants_verdict { /* as Trib__V1__VerdictCode */
-	WANTS_TOLD = 1,
+	WANTS_ANSWERED = 1,
 	WANTS_SHORT = 2,
 	WANTS_UNKNOWN = 3,
 	WANTS_HELD = 4,
@@ -161,13 +161,13 @@ struct wants_account {
 	struct wants_holder holders[WANTS_MAX_HOLDERS]; /* largest first */
 };
 
-enum wants_place {
+enum wants_location {
 	WANTS_AT_HQ,
 	WANTS_AT_STORE,
 	WANTS_NOWHERE, /* no such store or receipt */
 };
 struct wants_located {
-	enum wants_place place;
+	enum wants_location location;
 	uint32_t stream; /* AT_STORE */
 	bool is_reachable;
 	uint32_t incarnation; /* these name the receipt's entry */
@@ -231,8 +231,8 @@ struct wants_effect {
 	struct pin_verdict pin; /* VERDICT */
 	uint32_t holder; /* VERDICT with HELD: the stream of the store where the receipt is */
 	uint32_t waited_ms; /* how long the want has waited, if the effect names one */
-	size_t n_silent; /* VERDICT: number of stores that did not answer a recall for this want */
-	const uint32_t *silent; /* their streams; valid until the next step */
+	size_t n_offline; /* VERDICT: number of stores that did not answer a recall for this want */
+	const uint32_t *offline; /* their streams; valid until the next step */
 	enum wants_alarm alarm;
 };
 

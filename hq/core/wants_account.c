@@ -154,7 +154,7 @@ static void end_front(struct wants *t, struct subject *s, enum wants_verdict v,
 
 	for (size_t i = 0; i < s->n_recalls; i++) {
 		if (!s->recalls[i].is_answered)
-			t->silent[e->n_silent++] = s->recalls[i].stream;
+			t->offline[e->n_offline++] = s->recalls[i].stream;
 	}
 	pop(t, s, out);
 }
@@ -285,7 +285,7 @@ static bool may_take(struct wants *t, struct subject *s, const struct wants_acco
 
 	if (room == ROOM_NONE)
 		end_front(t, s, WANTS_LIMIT, out);
-	else if (room == ROOM_UNSURE)
+	else if (room == ROOM_UNKNOWN)
 		wants_account_on_failed(t, s->first, out);
 	return room == ROOM_ENOUGH;
 }
@@ -392,7 +392,7 @@ void wants_account_on_read(struct wants *t, uint32_t i, const struct wants_accou
 	else if (asked->has_pin && is_guarded(asked, a) && t->wants[i].pin.found == PIN_UNCHECKED)
 		check_pin(t, s, out);
 	else if (asked->shortfall == 0 || !a->is_active || lacks_pin(&t->wants[i], a))
-		end_front(t, s, WANTS_TOLD, out);
+		end_front(t, s, WANTS_ANSWERED, out);
 	else if (asked->lot != 0)
 		judge_lot(t, s, a, out);
 	else

@@ -30,7 +30,7 @@ enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_a
 	}
 	return s->promised[w->asked.is_receipt] - w->settled_before <= (uint64_t)left ?
 		       ROOM_ENOUGH :
-		       ROOM_UNSURE;
+		       ROOM_UNKNOWN;
 }
 
 void wants_promise(struct wants *t, uint32_t i, const struct wants_away *away, int64_t amount)

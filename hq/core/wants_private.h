@@ -91,7 +91,7 @@ struct wants {
 	size_t n_moves;
 	struct holdings_move moves[HOLDINGS_MAX_MOVES]; /* of the last GRANT */
 	struct wants_asked ended; /* of the last VERDICT for a want that got no slot */
-	uint32_t silent[WANTS_MAX_RECALLS]; /* of the last VERDICT that names such stores */
+	uint32_t offline[WANTS_MAX_RECALLS]; /* of the last VERDICT that names such stores */
 };
 
 struct wants_effect *wants_add(struct wants_effects *out, enum wants_effect_kind kind);
@@ -123,7 +123,7 @@ bool wants_may_recall(struct wants *t, uint32_t stream, bool is_reachable,
 enum wants_room {
 	ROOM_ENOUGH,
 	ROOM_NONE, /* the alarm is raised */
-	ROOM_UNSURE, /* ask the books again in a moment */
+	ROOM_UNKNOWN, /* ask the books again in a moment */
 };
 
 /* Whether the store of want i may be granted so many fen or receipts (W7). */

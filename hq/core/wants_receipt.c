@@ -39,13 +39,13 @@ static void recall(struct wants *t, uint32_t i, uint32_t stream, struct wants_ef
 static bool may_take(struct wants *t, uint32_t i, const struct wants_located *at,
 		     const struct wants_away *away, struct wants_effects *out)
 {
-	bool would_move = at->place == WANTS_AT_HQ ||
-			  (at->place == WANTS_AT_STORE && at->stream != t->wants[i].asked.stream);
+	bool would_move = at->location == WANTS_AT_HQ || (at->location == WANTS_AT_STORE &&
+							  at->stream != t->wants[i].asked.stream);
 	enum wants_room room = wants_room_for(t, i, away, would_move, out);
 
 	if (room == ROOM_NONE)
 		wants_verdict(t, i, WANTS_LIMIT, out);
-	else if (room == ROOM_UNSURE)
+	else if (room == ROOM_UNKNOWN)
 		wants_receipt_on_failed(t, i, out);
 	else
 		wants_promise(t, i, away, would_move);
@@ -62,12 +62,12 @@ void wants_receipt_on_located(struct wants *t, uint32_t i, const struct wants_lo
 	w->holder = at->stream;
 	if (at->seq != 0)
 		rename_receipt(w, at->incarnation, at->seq);
-	if (at->place == WANTS_AT_HQ)
+	if (at->location == WANTS_AT_HQ)
 		write_grant(t, i, out);
-	else if (at->place == WANTS_NOWHERE)
+	else if (at->location == WANTS_NOWHERE)
 		wants_verdict(t, i, WANTS_UNKNOWN, out);
 	else if (at->stream == w->asked.stream) /* the store has it already */
-		wants_verdict(t, i, WANTS_TOLD, out);
+		wants_verdict(t, i, WANTS_ANSWERED, out);
 	else if (t->now_ms < w->deadline_ms &&
 		 wants_may_recall(t, at->stream, at->is_reachable, out))
 		recall(t, i, at->stream, out);
@@ -141,6 +141,6 @@ void wants_receipt_on_tick(struct wants *t, uint32_t i, struct wants_effects *ou
 		return;
 	}
 	e = wants_verdict(t, i, WANTS_HELD, out);
-	e->n_silent = 1;
-	e->silent = &t->wants[i].holder;
+	e->n_offline = 1;
+	e->offline = &t->wants[i].holder;
 }

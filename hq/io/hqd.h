@@ -51,21 +51,21 @@ struct hq_asking {
 	uint64_t down_seq; /* where the relay says that the log ends */
 };
 
-enum hq_telling { /* how far a relay is on its present connection */
-	HQ_TOLD, /* only now it gets rosters: its own may have a revocation that we lack */
+enum hq_report_state { /* how far a relay is on its present connection */
+	HQ_REPORTED, /* only now it gets rosters: its own may have a revocation that we lack */
 	HQ_PRESENTING,
 	HQ_KNOWS_MORE, /* it has presented a life that we had lost, and must do so again */
 	HQ_ASKED, /* for its roster */
 };
 
 /* A relay that has presented a stream which it does not serve: see relays_former.c. */
-struct hq_guest {
-	struct hq_guest *next;
+struct hq_former_relay {
+	struct hq_former_relay *next;
 	struct hq_region *relay;
 	uint32_t connection; /* on which it did so; with a later one, this record is void */
 	uint64_t spooled_seq, down_seq; /* where its spool ends, as far as we know */
 	struct hq_asking asking;
-	uint64_t told_seq; /* of the last ack that became due */
+	uint64_t reported_seq; /* of the last ack that became due */
 	unsigned due; /* these two as in struct hq_stream */
 	int64_t acked_ms;
 };
@@ -93,13 +93,13 @@ struct hq_stream {
 	int64_t acked_ms; /* when the last ack was sent, by hq_mono_ms() */
 	bool is_reading; /* a query for its next down messages is under way */
 	uint64_t read_from; /* the seq at which that query begins */
-	unsigned n_past_reads; /* queries under way for the journals of its earlier lives */
+	unsigned n_history_reads; /* queries under way for the journals of its earlier lives */
 	unsigned n_card_asks; /* under way */
 	uint64_t parked; /* bytes of its batches that wait, but count against no window */
 	bool is_pull_due; /* later batches were dropped: ask for them when none is parked */
 	uint64_t stored_seq, relayed_seq, down_applied; /* as reported */
 	uint64_t quarantined; /* its entries in quarantine that nobody has dealt with */
-	bool is_set_back; /* its relay has down messages that the database lacks */
+	bool is_restored; /* its relay has down messages that the database lacks */
 	uint64_t presented_seq; /* where they end */
 	struct hq_asking asking; /* its own relay */
 	Trib__V1__Batch *back; /* verified messages that wait to be written; owned */
@@ -120,7 +120,7 @@ struct hq_stream {
 	int32_t *moved_to; /* the regions that it has been in since; owned */
 	size_t n_moves;
 	bool is_immovable; /* its Health says that its program cannot find another relay */
-	struct hq_guest *guests; /* owned */
+	struct hq_former_relay *former_relays; /* owned */
 	unsigned n_member_asks; /* that are not answered yet */
 	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
 	struct run run; /* the newest that a box of it has claimed */
@@ -161,7 +161,7 @@ struct hq_region {
 	bool hands_back; /* its program answers AskBack */
 	bool is_awaited; /* our books are in doubt, and it has not told what it knows */
 	bool has_our_roster; /* from this process */
-	enum hq_telling telling;
+	enum hq_report_state report_state;
 	int64_t ask_again_ms; /* for its roster; by hq_mono_ms() */
 	uint32_t n_unpresented;
 	struct enroll_bucket enrolments;
@@ -182,8 +182,8 @@ struct hq_region {
 struct down_fresh;
 struct route;
 
-/* Gets the code of a refusal, or else a Signed LifeAnswer. */
-typedef void life_answered(void *ctx, const char *refused, const void *answer, size_t len);
+/* Gets the code of a refusal, or else a Signed IncarnationAnswer. */
+typedef void incarnation_answered(void *ctx, const char *refused, const void *answer, size_t len);
 
 /* Functions of higher folders that lower folders need. run.c fills this table before anything runs,
  * so that no folder calls one above it directly. */
@@ -222,9 +222,9 @@ struct hq_up {
 	/* True if some till waits for our answer, and so perhaps for an entry to be booked. */
 	bool (*is_want_open)(void);
 
-	/* Somebody sent a Signed LifeRequest. done() is called once, maybe later. */
-	void (*life_asked)(struct hqd *h, ProtobufCBinaryData request, life_answered *done,
-			   void *ctx);
+	/* Somebody sent a Signed IncarnationRequest. done() is called once, maybe later. */
+	void (*incarnation_asked)(struct hqd *h, ProtobufCBinaryData request,
+				  incarnation_answered *done, void *ctx);
 
 	/* Rows may have come into trib.card_due: that happens only together with facts that are due. */
 	void (*cards_due)(struct hqd *h);
@@ -250,7 +250,7 @@ struct hq_up {
 			    struct arena *a);
 
 	/* A relay has told something of what it knows, or an entry was repaired. */
-	void (*was_told)(void);
+	void (*on_relay_report)(void);
 
 	/* A relay passed on a store's want. The callee may use the arena to unpack it. */
 	void (*want_came)(struct hq_region *r, const Trib__V1__Signed *want, struct arena *a);
@@ -276,9 +276,9 @@ struct hqd {
 	uint64_t roster_version;
 
 	struct ingest *ingest;
-	struct mend *mend;
+	struct recovery *recovery;
 	bool is_taking_back; /* something has come back that our state does not show yet */
-	int64_t strangers_until_ms; /* so long unknown relays may show a certificate; by hq_mono_ms() */
+	int64_t unknown_relays_until_ms; /* so long unknown relays may show a certificate; by hq_mono_ms() */
 	struct hq_stream **streams; /* by index; INGEST_MAX_STREAMS of room */
 	struct hq_stream **by_node; /* newest incarnation of each node; NODE_MAX + 1 of room */
 	uint32_t n_streams;
@@ -296,9 +296,9 @@ struct hqd {
 	struct db *live; /* reads that a till may wait for: wants, and down logs with grants */
 	struct db *patient; /* reads of accounts that may take long */
 	struct db *members; /* pages of members for shops */
-	struct db *reviews; /* reads of histories, for tiers */
+	struct db *tier_reviews; /* reads of histories, for tiers */
 	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
-	struct db *people[HQ_READERS]; /* reads for a person: see api_reader() */
+	struct db *user_readers[HQ_READERS]; /* reads for a person: see api_reader() */
 	struct db *actions; /* the log of what people do */
 	struct db *finance; /* writes what is known of days and bills, one change at a time */
 	struct link_context *links;

@@ -7,7 +7,7 @@
 #include "common/io/sign.h"
 
 /* How many listed versions are older. */
-static size_t place_of(const struct rule_sets *s, uint64_t version)
+static size_t position_of(const struct rule_sets *s, uint64_t version)
 {
 	size_t low = 0, high = s->n;
 
@@ -24,14 +24,14 @@ static size_t place_of(const struct rule_sets *s, uint64_t version)
 
 struct published_rules *rule_sets_find(const struct rule_sets *s, uint64_t version)
 {
-	size_t i = place_of(s, version);
+	size_t i = position_of(s, version);
 
 	return i < s->n && s->list[i].version == version ? &s->list[i] : NULL;
 }
 
 struct published_rules *rule_sets_add(struct rule_sets *s, const struct published_rules *p)
 {
-	size_t i = place_of(s, p->version);
+	size_t i = position_of(s, p->version);
 
 	if (rule_sets_find(s, p->version) == NULL) {
 		s->list = reallocarray(s->list, s->n + 1, sizeof(*p));

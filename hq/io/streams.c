@@ -265,7 +265,7 @@ bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s)
 	return unheard_ms(r, s) > STORE_OVERDUE_MS || hq_mono_ms() - r->heard_ms > RELAY_OVERDUE_MS;
 }
 
-int64_t streams_sure_ms(const struct hqd *h)
+int64_t streams_verified_ms(const struct hqd *h)
 {
 	int64_t off_ms[HQ_MAX_REGIONS];
 

@@ -52,7 +52,7 @@ size_t streams_relay_clocks(const struct hqd *h, int64_t ret_off_ms[HQ_MAX_REGIO
 
 /* Our wall time, or that of most relays if they are behind us. So nothing ends early because our clock
  * is ahead. */
-int64_t streams_sure_ms(const struct hqd *h);
+int64_t streams_verified_ms(const struct hqd *h);
 
 /* True if most relays agree with our clock. A machine may have a wrong time until it has asked a time
  * server. */
@@ -77,20 +77,20 @@ bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s);
 /* False while the books may be older than what we have told others: see recovery.h. */
 static inline bool streams_may_decide(const struct hqd *h)
 {
-	return mend_may_decide(h->mend);
+	return recovery_may_decide(h->recovery);
 }
 
 /* Whether we may decide, and append to this down log. */
 static inline bool streams_is_log_open(const struct hqd *h, const struct hq_stream *s)
 {
-	return streams_may_decide(h) && mend_is_log_open(h->mend, s->index);
+	return streams_may_decide(h) && recovery_is_log_open(h->recovery, s->index);
 }
 
 /* Whether the life is revoked, also if that has come back and is not booked again yet. */
 static inline bool streams_is_shut_out(const struct hqd *h, const struct hq_stream *s)
 {
-	return ingest_stream_at(h->ingest, s->index)->life == LIFE_REVOKED ||
-	       h->mend->lives[s->index].revoked_seq != 0;
+	return ingest_stream_at(h->ingest, s->index)->state == INCARNATION_REVOKED ||
+	       h->recovery->incarnations[s->index].revoked_seq != 0;
 }
 
 #endif

@@ -15,27 +15,27 @@
 
 #include "common/core/run.h"
 
-#define TWINS_PATIENCE_MS 6000u /* longer than the time between two heartbeats of a store */
+#define CLONES_PATIENCE_MS 6000u /* longer than the time between two heartbeats of a store */
 
-struct twins { /* of one incarnation; zero: nothing is known */
+struct clones { /* of one incarnation; zero: nothing is known */
 	struct run known; /* the newest that it has claimed */
 	uint64_t challenged_ms; /* monotonic; 0: no challenge is open */
 };
 
-enum twins_verdict {
-	TWINS_TAKE,
-	TWINS_CHALLENGE, /* challenge the connected host; the new one must retry */
-	TWINS_OLD, /* send it the Health that claimed `known`, as proof */
+enum clones_verdict {
+	CLONES_TAKE,
+	CLONES_CHALLENGE, /* challenge the connected host; the new one must retry */
+	CLONES_OLD, /* send it the Health that claimed `known`, as proof */
 };
 
 /* Judge the Hello of a new connection. is_linked: an earlier one seems to be open. */
-enum twins_verdict twins_judge(struct twins *t, const struct run *newcomer, bool is_linked,
-			       uint64_t now_ms);
+enum clones_verdict clones_judge(struct clones *t, const struct run *duplicate, bool is_linked,
+				 uint64_t now_ms);
 
 /* The connected host claims this run. Returns false, and changes nothing, if the run is old. */
-bool twins_claim(struct twins *t, const struct run *r);
+bool clones_claim(struct clones *t, const struct run *r);
 
 /* HQ reports this run. Returns true if it has replaced `known`. */
-bool twins_learn(struct twins *t, const struct run *r);
+bool clones_learn(struct clones *t, const struct run *r);
 
 #endif

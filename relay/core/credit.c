@@ -21,7 +21,7 @@ bool relay_credit_is_due(const struct credit *c, uint64_t window_bytes)
 {
 	uint64_t done = c->received - c->pending, total = done + window_bytes;
 
-	return c->told != done || (total > c->total && total - c->total >= window_bytes / 4);
+	return c->reported != done || (total > c->total && total - c->total >= window_bytes / 4);
 }
 
 /* Grant the part of the window that is free again. Returns the new running total, which the caller
@@ -32,12 +32,12 @@ uint64_t relay_credit_renew(struct credit *c, uint64_t window_bytes)
 
 	if (total > c->total)
 		c->total = total;
-	c->told = c->received - c->pending;
+	c->reported = c->received - c->pending;
 	return c->total;
 }
 
 /* Make a Credit due, even if nothing has changed since the last one. */
 void relay_credit_repeat(struct credit *c)
 {
-	c->told = UINT64_MAX;
+	c->reported = UINT64_MAX;
 }

@@ -80,9 +80,9 @@ const char *relay_alarm_name(enum relay_alarm a)
 		return "store_behind";
 	case RELAY_ALARM_HQ_BEHIND:
 		return "hq_behind";
-	case RELAY_ALARM_STORE_SILENT:
+	case RELAY_ALARM_STORE_OFFLINE:
 		return "store_silent";
-	case RELAY_ALARM_HQ_SILENT:
+	case RELAY_ALARM_HQ_OFFLINE:
 		return "hq_silent";
 	case RELAY_ALARM_STALLED:
 		return "uplink_stalled";

@@ -33,8 +33,8 @@ static void on_welcome(struct relay *r, const struct relay_event *ev, struct rel
 		return;
 	r->hq = RELAY_HQ_OPEN;
 	r->hq_heartbeat_ms = ev->now_ms;
-	sync_window_start(&r->hq_window, ev->credit.total, ev->credit.tells_received);
-	relay_effect_calm(fx, NULL, RELAY_ALARM_HQ_SILENT);
+	sync_window_start(&r->hq_window, ev->credit.total, ev->credit.reports_received);
+	relay_effect_calm(fx, NULL, RELAY_ALARM_HQ_OFFLINE);
 	for (uint32_t i = 0; i < r->n_stores; i++) {
 		r->stores[i].moved_ms = ev->now_ms;
 		r->stores[i].hq_due_ms = 0;

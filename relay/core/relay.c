@@ -55,7 +55,7 @@ static int on_known(struct relay *r, const struct relay_event *ev, struct relay_
 		s->is_listed = k->is_listed;
 		if (!s->is_listed) {
 			relay_store_go_offline(s);
-			relay_effect_calm(fx, s, RELAY_ALARM_STORE_SILENT);
+			relay_effect_calm(fx, s, RELAY_ALARM_STORE_OFFLINE);
 		}
 		return 0;
 	}
@@ -172,7 +172,7 @@ int relay_ends(const struct relay *r, int32_t node, uint32_t incarnation, struct
 							   0 :
 							   s->up_in.durable.seq };
 	if (s->link == RELAY_STORE_ONLINE) {
-		ret->box_seq = s->hello_seq > s->booked_seq ? s->hello_seq : s->booked_seq;
+		ret->host_seq = s->hello_seq > s->booked_seq ? s->hello_seq : s->booked_seq;
 		if (ret->down_seq < s->down_want_seq)
 			ret->down_seq = s->down_want_seq;
 	}

@@ -109,8 +109,8 @@ enum relay_alarm {
 	RELAY_ALARM_WANTS_FLOOD, /* a store sends too many wants (R8); once for each flood */
 	RELAY_ALARM_STORE_BEHIND, /* the store has less than it had sent: it was rolled back */
 	RELAY_ALARM_HQ_BEHIND, /* HQ has less than it had acked or sent: it was restored */
-	RELAY_ALARM_STORE_SILENT,
-	RELAY_ALARM_HQ_SILENT,
+	RELAY_ALARM_STORE_OFFLINE,
+	RELAY_ALARM_HQ_OFFLINE,
 	RELAY_ALARM_STALLED, /* HQ is connected but books nothing, though entries wait */
 	RELAY_ALARM_DISK_FULL,
 	RELAY_ALARM_TABLE_FULL, /* more stores than max_stores */
@@ -162,7 +162,7 @@ struct relay_known {
 
 struct relay_hello {
 	uint64_t window_bytes;
-	bool tells_received; /* its credit says how many bytes arrived */
+	bool reports_received; /* its credit says how many bytes arrived */
 	uint64_t journal_seq;
 	uint64_t down_seq;
 };
@@ -185,7 +185,7 @@ struct relay_booked {
 struct relay_credit {
 	uint64_t total; /* that we may send on this connection */
 	uint64_t received; /* bytes that the peer has received of us; 0: not reported */
-	bool tells_received; /* HQ_WELCOME: HQ's credits will report `received` */
+	bool reports_received; /* HQ_WELCOME: HQ's credits will report `received` */
 };
 
 struct relay_sent {
@@ -281,7 +281,7 @@ int MUST_CHECK relay_step(struct relay *r, const struct relay_event *ev,
 uint64_t relay_deadline_ms(const struct relay *r);
 
 struct relay_ends { /* as Ends in wire.proto */
-	uint64_t down_seq, applied_seq, spooled_seq, box_seq;
+	uint64_t down_seq, applied_seq, spooled_seq, host_seq;
 	bool is_complete;
 };
 

@@ -38,7 +38,7 @@ struct credit {
 	uint64_t received;
 	uint64_t pending; /* received, but not durable yet */
 	uint64_t total; /* granted so far */
-	uint64_t told; /* received and durable, as the peer knows */
+	uint64_t reported; /* received and durable, as the peer knows */
 };
 
 /* The last Pull sent. We repeat the same one at most once in RELAY_PULL_REPEAT_MS. */

@@ -70,13 +70,13 @@ static int on_hello(struct relay *r, struct relay_store *s, const struct relay_e
 	s->link = RELAY_STORE_WAITING;
 	s->waiting_since_ms = ev->now_ms;
 	relay_credit_open(&s->credit, r->config.store_window_bytes);
-	sync_window_start(&s->window, ev->hello.window_bytes, ev->hello.tells_received);
+	sync_window_start(&s->window, ev->hello.window_bytes, ev->hello.reports_received);
 	s->wants_down = true;
 	s->down_want_seq = ev->hello.down_seq;
 	s->hello_seq = ev->hello.journal_seq;
 	s->was_greeted = true;
 	s->pull = (struct question){ 0 };
-	relay_effect_calm(fx, s, RELAY_ALARM_STORE_SILENT);
+	relay_effect_calm(fx, s, RELAY_ALARM_STORE_OFFLINE);
 	if (ev->hello.journal_seq < s->up_in.durable.seq)
 		relay_effect_alarm(fx, s, RELAY_ALARM_STORE_BEHIND);
 	else

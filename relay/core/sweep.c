@@ -8,7 +8,7 @@ static void sweep_store(struct relay *r, struct relay_store *s, uint64_t now_ms,
 {
 	if (s->link != RELAY_STORE_OFFLINE && now_ms >= s->heard_ms + RELAY_SILENCE_MS) {
 		relay_store_go_offline(s);
-		relay_effect_alarm(fx, s, RELAY_ALARM_STORE_SILENT);
+		relay_effect_alarm(fx, s, RELAY_ALARM_STORE_OFFLINE);
 	}
 	relay_store_try_welcome(r, s, now_ms);
 	if (s->link == RELAY_STORE_ONLINE && now_ms >= s->heartbeat_ms + RELAY_HEARTBEAT_MS) {
@@ -28,7 +28,7 @@ static void sweep_hq(struct relay *r, uint64_t now_ms, struct relay_effects *fx)
 	if (r->hq == RELAY_HQ_DOWN)
 		return;
 	if (now_ms >= r->hq_heard_ms + RELAY_SILENCE_MS) {
-		relay_effect_alarm(fx, NULL, RELAY_ALARM_HQ_SILENT);
+		relay_effect_alarm(fx, NULL, RELAY_ALARM_HQ_OFFLINE);
 		relay_effect_add(fx, RELAY_DO_RESTART, NULL)->code = "silence";
 		r->hq_heard_ms = now_ms; /* so we do this only once before HQ_GONE comes */
 		return;

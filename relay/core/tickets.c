@@ -25,7 +25,7 @@ int tickets_open(struct tickets *t, uint64_t now_ms, const uint8_t route[TICKET_
 			continue;
 		t->last_no += t->last_no == UINT64_MAX ? 2 : 1; /* never 0 */
 		e->no = t->last_no;
-		e->until_ms = now_ms + TICKET_LIFE_MS;
+		e->until_ms = now_ms + TICKET_LIFETIME_MS;
 		memcpy(e->route, route, TICKET_ROUTE_BYTES);
 		*ret_no = e->no;
 		return 0;

@@ -13,7 +13,7 @@
 #include "common/core/err.h"
 
 #define TICKETS_MAX 64u
-#define TICKET_LIFE_MS 30000u
+#define TICKET_LIFETIME_MS 30000u
 #define TICKET_ROUTE_BYTES 32u
 #define ENROLL_PER_SECOND 20u
 

@@ -149,10 +149,10 @@ void relay_on_writable(struct relay *r)
 static void credit(struct credit *c, uint64_t window_bytes, struct relay_effect *e)
 {
 	e->total = relay_credit_renew(c, window_bytes);
-	e->received = c->told;
+	e->received = c->reported;
 }
 
-static void tell_store(struct relay *r, struct relay_store *s, struct relay_effects *fx)
+static void report_store(struct relay *r, struct relay_store *s, struct relay_effects *fx)
 {
 	struct relay_effect *e;
 
@@ -182,7 +182,7 @@ static void tell_store(struct relay *r, struct relay_store *s, struct relay_effe
 	s->due &= ~(unsigned)DUE_TO_STORE;
 }
 
-static void tell_hq(struct relay_store *s, struct relay_effects *fx)
+static void notify_hq(struct relay_store *s, struct relay_effects *fx)
 {
 	struct relay_effect *e;
 
@@ -218,7 +218,7 @@ static void work_stores(struct relay *r, uint64_t now_ms, struct relay_effects *
 		relay_queue_pop(r, QUEUE_DUE);
 		if ((s->due & DUE_TO_STORE) == 0)
 			continue;
-		tell_store(r, s, fx);
+		report_store(r, s, fx);
 		s->due_ms = now_ms + RELAY_ACK_INTERVAL_MS; /* R4 */
 	}
 }
@@ -245,7 +245,7 @@ static void work_hq(struct relay *r, uint64_t now_ms, struct relay_effects *fx)
 	while ((s = relay_queue_head(r, QUEUE_HQ_DUE)) != NULL && s->hq_due_ms <= now_ms &&
 	       effects_have_room(fx)) {
 		relay_queue_pop(r, QUEUE_HQ_DUE);
-		tell_hq(s, fx);
+		notify_hq(s, fx);
 		s->hq_due_ms = now_ms + RELAY_ACK_INTERVAL_MS; /* R4 */
 	}
 }

@@ -55,7 +55,7 @@ static bool report(void *ctx, size_t i, struct store_report *ret)
 	struct relay_store_view v;
 	uint64_t known;
 
-	if (!peer_is_shop(p) || relay_find(d->core, p->node, p->incarnation, &v) != 0)
+	if (!peer_is_store(p) || relay_find(d->core, p->node, p->incarnation, &v) != 0)
 		return false;
 	known = p->stored_seq > v.spooled_seq ? p->stored_seq : v.spooled_seq;
 	*ret = (struct store_report){ .store = p->store,

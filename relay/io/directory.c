@@ -22,11 +22,11 @@ struct manager *directory_manager(const struct directory *y, const char *name)
 	return NULL;
 }
 
-const Trib__V1__Shop *directory_shop(const struct directory *y, const char *store)
+const Trib__V1__Store *directory_store(const struct directory *y, const char *store)
 {
-	for (size_t i = 0; y->said != NULL && i < y->said->n_shops; i++) {
-		if (strcmp(y->said->shops[i]->store, store) == 0)
-			return y->said->shops[i];
+	for (size_t i = 0; y->said != NULL && i < y->said->n_stores; i++) {
+		if (strcmp(y->said->stores[i]->store, store) == 0)
+			return y->said->stores[i];
 	}
 	return NULL;
 }
@@ -71,7 +71,7 @@ static void replace(struct directory *y, ProtobufCBinaryData payload)
 	directory_finish(y);
 	*y = next;
 	log_event(LOG_LEVEL_NOTICE, "directory", "version=%llu managers=%zu shops=%zu",
-		  (unsigned long long)y->said->version, y->n_managers, y->said->n_shops);
+		  (unsigned long long)y->said->version, y->n_managers, y->said->n_stores);
 }
 
 static void keep(struct relayd *d, const Trib__V1__Signed *m)

@@ -50,6 +50,6 @@ void directory_finish(struct directory *y);
 
 /* Find a user (in any letter case) or a store by name. NULL: the Directory does not list it. */
 struct manager *directory_manager(const struct directory *y, const char *name);
-const Trib__V1__Shop *directory_shop(const struct directory *y, const char *store);
+const Trib__V1__Store *directory_store(const struct directory *y, const char *store);
 
 #endif

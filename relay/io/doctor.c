@@ -36,8 +36,8 @@ static const char *code_of_alarm(enum relay_alarm a)
 		return "alarm_disk_full";
 	case RELAY_ALARM_TABLE_FULL:
 		return "alarm_table_full";
-	case RELAY_ALARM_STORE_SILENT:
-	case RELAY_ALARM_HQ_SILENT:
+	case RELAY_ALARM_STORE_OFFLINE:
+	case RELAY_ALARM_HQ_OFFLINE:
 	case RELAY_ALARM_COUNT:
 		break;
 	}
@@ -83,7 +83,7 @@ static void check_clocks(struct relayd *d, json_t *f)
 		const struct peer *p = &d->peers.list[i];
 		struct relay_store_view v;
 
-		if (peer_is_shop(p) && p->health_at_ms != 0 &&
+		if (peer_is_store(p) && p->health_at_ms != 0 &&
 		    relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
 		    v.link == RELAY_STORE_ONLINE)
 			list[n++] = (struct doctor_clock){
@@ -115,7 +115,7 @@ static void check_stores(struct relayd *d, json_t *f)
 			continue;
 		waits = v.spooled_seq > v.booked_seq ? v.spooled_seq - v.booked_seq : 0;
 		unbooked += waits;
-		if (peer_is_shop(p))
+		if (peer_is_store(p))
 			list[n++] =
 				(struct doctor_store){ .store = p->store,
 						       .is_online = v.link == RELAY_STORE_ONLINE,

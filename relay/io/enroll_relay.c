@@ -81,13 +81,13 @@ void relayd_on_enroll_message(void *ctx, const struct link_peer *from, const uin
 		log_event(LOG_LEVEL_INFO, "enroll_passed", "ticket=%llu", (unsigned long long)no);
 }
 
-bool relayd_pass_life_request(struct relayd *d, const struct link_peer *from,
-			      const Trib__V1__Envelope *e)
+bool relayd_pass_incarnation_request(struct relayd *d, const struct link_peer *from,
+				     const Trib__V1__Envelope *e)
 {
 	union asker asker = { .route = from->route, .is_store = true };
 	uint64_t no;
 
-	if (e->body_case != TRIB__V1__ENVELOPE__BODY_ENROLL || !e->enroll->is_for_life)
+	if (e->body_case != TRIB__V1__ENVELOPE__BODY_ENROLL || !e->enroll->is_for_incarnation)
 		return false;
 	if (open_ticket(d, &asker, &no))
 		(void)pass(d, &asker, *e->enroll, no);

@@ -13,7 +13,7 @@ static void send_back(struct relayd *d, Trib__V1__Back *m)
 	(void)relayd_send_hq(d, &e);
 }
 
-static void tell_roster(struct relayd *d)
+static void send_roster(struct relayd *d)
 {
 	Trib__V1__Back m = TRIB__V1__BACK__INIT;
 	ProtobufCBinaryData bytes;
@@ -26,8 +26,8 @@ static void tell_roster(struct relayd *d)
 		send_back(d, &m);
 }
 
-static void tell_life(struct relayd *d, const struct peer *p, Trib__V1__Stream *stream,
-		      Trib__V1__Batch *batch)
+static void send_incarnation(struct relayd *d, const struct peer *p, Trib__V1__Stream *stream,
+			     Trib__V1__Batch *batch)
 {
 	Trib__V1__Back m = TRIB__V1__BACK__INIT;
 	Trib__V1__Ends ends = TRIB__V1__ENDS__INIT;
@@ -40,7 +40,7 @@ static void tell_life(struct relayd *d, const struct peer *p, Trib__V1__Stream *
 	ends.down_seq = at.down_seq;
 	ends.applied_seq = at.applied_seq;
 	ends.spooled_seq = at.spooled_seq;
-	ends.box_seq = at.box_seq;
+	ends.host_seq = at.host_seq;
 	ends.is_complete = at.is_complete;
 	if (spool_booked(d->spool, p->node, p->incarnation, &d->scratch, &booked) == 0)
 		ends.booked = relayd_unpack_signed(d, booked.data, booked.len);
@@ -63,7 +63,7 @@ static void hand_back(struct relayd *d, const struct peer *p, const Trib__V1__Pu
 		b.items = run.items;
 		b.head = relayd_unpack_signed(d, run.signed_head.data, run.signed_head.len);
 	}
-	tell_life(d, p, ask->stream, b.head != NULL ? &b : NULL);
+	send_incarnation(d, p, ask->stream, b.head != NULL ? &b : NULL);
 }
 
 void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
@@ -75,7 +75,7 @@ void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
 	relayd_commit(d); /* a Resume of this turn may have moved the spool */
 	arena_reset(&d->scratch);
 	if (ask == NULL) {
-		tell_roster(d);
+		send_roster(d);
 		return;
 	}
 	p = peers_find(&d->peers, ask->stream->node, ask->stream->incarnation);
@@ -83,7 +83,7 @@ void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
 		return;
 	if (p->hands_back && ask->from_seq > p->down.end.seq && ask->from_seq <= at.down_seq) {
 		p->is_asked_back = true;
-		relayd_tell_store(d, p, e);
+		relayd_send_to_store(d, p, e);
 	}
 	hand_back(d, p, ask);
 }
@@ -95,5 +95,5 @@ void relayd_on_back(struct relayd *d, struct peer *p, const Trib__V1__Back *m)
 		return;
 	p->is_asked_back = false;
 	arena_reset(&d->scratch);
-	tell_life(d, p, m->batch->stream, m->batch);
+	send_incarnation(d, p, m->batch->stream, m->batch);
 }

@@ -95,7 +95,7 @@ static void on_region(struct relayd *d, struct http_request *req, const char *ar
 
 /* Each may do what those before it may. */
 enum caller {
-	CALLER_STRANGER,
+	CALLER_UNAUTHENTICATED,
 	CALLER_MANAGER,
 	CALLER_ADMIN
 };
@@ -105,12 +105,12 @@ static const struct page {
 	enum caller least;
 	void (*answer)(struct relayd *d, struct http_request *req, const char *arg);
 } pages[] = {
-	{ "POST", "/v1/session", CALLER_STRANGER, sessions_on_sign_in },
+	{ "POST", "/v1/session", CALLER_UNAUTHENTICATED, sessions_on_sign_in },
 	{ "GET", "/v1/session", CALLER_MANAGER, sessions_on_session },
 	{ "DELETE", "/v1/session", CALLER_MANAGER, sessions_on_session },
 	{ "DELETE", "/v1/sessions", CALLER_MANAGER, sessions_on_session },
 	{ "GET", "/v1/today", CALLER_MANAGER, relayd_on_today },
-	{ "GET", "/v1/stores", CALLER_MANAGER, relayd_on_shops },
+	{ "GET", "/v1/stores", CALLER_MANAGER, relayd_on_stores },
 	{ "GET", "/v1/health", CALLER_ADMIN, on_health },
 	{ "GET", "/v1/doctor", CALLER_ADMIN, on_doctor },
 	{ "GET", "/v1/region", CALLER_ADMIN, on_region },
@@ -145,12 +145,12 @@ void relayd_on_http(void *ctx, struct http_request *req)
 		return;
 	caller = is_authorized(d, req)  ? CALLER_ADMIN :
 		 sessions_admit(d, req) ? CALLER_MANAGER :
-					  CALLER_STRANGER;
-	http_set_known(req, caller != CALLER_STRANGER);
+					  CALLER_UNAUTHENTICATED;
+	http_set_known(req, caller != CALLER_UNAUTHENTICATED);
 	page = find_page(req, &m, &why_not);
 	if (page != NULL && caller >= page->least)
 		page->answer(d, req, m.arg[0]);
-	else if (caller == CALLER_STRANGER)
+	else if (caller == CALLER_UNAUTHENTICATED)
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
 	else if (page == NULL)
 		api_reply_error(req, why_not, NULL, NULL);

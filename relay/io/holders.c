@@ -40,7 +40,7 @@ static void add_holder(void *ctx, int32_t node, uint32_t incarnation, int64_t vi
 	struct relay_store_view link;
 
 	/* Skip former incarnations: what they held is not at the store any more. */
-	if (p == NULL || !peer_is_shop(p) || p->region.no != view ||
+	if (p == NULL || !peer_is_store(p) || p->region.no != view ||
 	    relay_find(f->d->core, node, incarnation, &link) != 0)
 		return;
 	to->is_known = true;
@@ -55,8 +55,8 @@ static void add_holder(void *ctx, int32_t node, uint32_t incarnation, int64_t vi
 	add(&to->sum.points, v.points);
 	to->list[to->n++] = (struct holder){ .peer = p,
 					     .value = v,
-					     .is_silent = link.link != RELAY_STORE_ONLINE,
-					     .silent_since_ms = peer_seen_ms(p) };
+					     .is_offline = link.link != RELAY_STORE_ONLINE,
+					     .offline_since_ms = peer_seen_ms(p) };
 }
 
 int holders_find(struct relayd *d, const uint8_t account[ACCOUNT_ID_BYTES], struct arena *a,

@@ -16,8 +16,8 @@ struct relayd;
 struct holder {
 	const struct peer *peer;
 	struct region_value value; /* at least that: V3 of region.h */
-	bool is_silent;
-	int64_t silent_since_ms; /* wall time; 0: not known */
+	bool is_offline;
+	int64_t offline_since_ms; /* wall time; 0: not known */
 };
 
 struct holders {

@@ -30,8 +30,8 @@ void relayd_send_hello(struct relayd *d, uint64_t window_bytes)
 	h.roster_version = d->roster_version;
 	h.has_directory_version = 1;
 	h.directory_version = d->directory.said != NULL ? d->directory.said->version : 0;
-	h.has_hands_back = h.hands_back = h.has_lives = 1;
-	h.lives = relay_n_stores(d->core);
+	h.has_hands_back = h.hands_back = h.has_incarnations = 1;
+	h.incarnations = relay_n_stores(d->core);
 	h.listen_endpoint = d->listen_endpoint;
 	h.enroll_endpoint = d->enroll_endpoint;
 	len = trib__v1__hello_payload__get_packed_size(&h);
@@ -45,11 +45,11 @@ void relayd_send_hello(struct relayd *d, uint64_t window_bytes)
 		return;
 	m.certificate = (Trib__V1__Signed *)(uintptr_t)certificate;
 	m.window_bytes = window_bytes;
-	m.has_tells_received = m.tells_received = 1;
+	m.has_reports_received = m.reports_received = 1;
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_HELLO;
 	e.hello = &m;
-	relayd_tell_hq(d, &e);
+	relayd_send_to_hq(d, &e);
 }
 
 void relayd_on_hq_up(void *ctx)
@@ -260,7 +260,7 @@ static void hear_clock(struct relayd *d, int64_t clock_ms, const Trib__V1__Clock
 	d->hq_steady_ms = steady_ms;
 	d->database_ms = clocks != NULL ? clocks->database_ms : 0;
 	if (steady_ms != 0 && llabs((int64_t)(steady_ms - before.steady_ms)) > STEADY_APART_MS)
-		relayd_tell_clocks(d);
+		relayd_send_clocks(d);
 	if (relayd_is_clock_disputed(d) == was_disputed)
 		return;
 	(void)relayd_clock_off(d, &off_ms);
@@ -288,8 +288,9 @@ void relayd_on_hq_message(void *ctx, const uint8_t *data, size_t len)
 		log_event(LOG_LEVEL_NOTICE, "uplink_up", "clock_off_ms=%lld",
 			  (long long)(e->welcome->clock_ms - relayd_wall_ms()));
 		ev.kind = RELAY_HQ_WELCOME;
-		ev.credit = (struct relay_credit){ .total = e->welcome->window_bytes,
-						   .tells_received = e->welcome->tells_received };
+		ev.credit =
+			(struct relay_credit){ .total = e->welcome->window_bytes,
+					       .reports_received = e->welcome->reports_received };
 		(void)!relayd_step(d, &ev, NULL);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ROSTER:

@@ -33,7 +33,7 @@ void relayd_refuse_store(struct relayd *d, const struct peer *p, const char *cod
 	(void)!link_server_send(d->stores, p->user_id, d->out.data, d->out.len);
 }
 
-void relayd_tell_store(struct relayd *d, const struct peer *p, const Trib__V1__Envelope *e)
+void relayd_send_to_store(struct relayd *d, const struct peer *p, const Trib__V1__Envelope *e)
 {
 	int err = relayd_send_store(d, p, e);
 
@@ -43,7 +43,7 @@ void relayd_tell_store(struct relayd *d, const struct peer *p, const Trib__V1__E
 	link_server_forget(d->stores, p->user_id);
 }
 
-void relayd_tell_hq(struct relayd *d, const Trib__V1__Envelope *e)
+void relayd_send_to_hq(struct relayd *d, const Trib__V1__Envelope *e)
 {
 	int err = relayd_send_hq(d, e);
 
@@ -52,13 +52,13 @@ void relayd_tell_hq(struct relayd *d, const Trib__V1__Envelope *e)
 	link_client_restart(d->hq, "queue full");
 }
 
-static void tell(struct relayd *d, const struct relay_effect *fx, const struct peer *p,
-		 const Trib__V1__Envelope *e)
+static void notify(struct relayd *d, const struct relay_effect *fx, const struct peer *p,
+		   const Trib__V1__Envelope *e)
 {
 	if (fx->to == RELAY_TO_HQ)
-		relayd_tell_hq(d, e);
+		relayd_send_to_hq(d, e);
 	else if (p != NULL)
-		relayd_tell_store(d, p, e);
+		relayd_send_to_store(d, p, e);
 }
 
 static Trib__V1__Stream stream_of(const struct relay_effect *fx)
@@ -112,7 +112,7 @@ static void send_welcome(struct relayd *d, const struct relay_effect *fx, const 
 	e.welcome = &w;
 	w.protocol = ENVELOPE_PROTOCOL;
 	w.window_bytes = fx->total;
-	w.has_tells_received = w.tells_received = 1;
+	w.has_reports_received = w.reports_received = 1;
 	w.clock_ms = relayd_wall_ms();
 	w.has_is_clock_disputed = w.is_clock_disputed = relayd_is_clock_disputed(d);
 	w.clocks = &clocks;
@@ -121,7 +121,7 @@ static void send_welcome(struct relayd *d, const struct relay_effect *fx, const 
 	w.software = (char *)(uintptr_t)"trib-relay/" TRIB_VERSION;
 	log_event(LOG_LEVEL_INFO, "store_up", "peer=%s relayed=%llu", p->user_id,
 		  (unsigned long long)fx->at.seq);
-	relayd_tell_store(d, p, &e);
+	relayd_send_to_store(d, p, &e);
 }
 
 static void send_ack(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -136,7 +136,7 @@ static void send_ack(struct relayd *d, const struct relay_effect *fx, const stru
 	a.stream = &s;
 	a.stage = (Trib__V1__Stage)fx->stage;
 	a.seq = fx->at.seq;
-	tell(d, fx, p, &e);
+	notify(d, fx, p, &e);
 }
 
 static void pass_booked(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -157,7 +157,7 @@ static void pass_booked(struct relayd *d, const struct relay_effect *fx, const s
 							  a.booked->payload.len, &b) != 0)
 		return;
 	a.seq = b->seq;
-	tell(d, fx, p, &e);
+	notify(d, fx, p, &e);
 }
 
 static void send_credit(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -171,7 +171,7 @@ static void send_credit(struct relayd *d, const struct relay_effect *fx, const s
 	c.total_bytes = fx->total;
 	c.has_received_bytes = 1;
 	c.received_bytes = fx->received;
-	tell(d, fx, p, &e);
+	notify(d, fx, p, &e);
 }
 
 static void send_pull(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -185,7 +185,7 @@ static void send_pull(struct relayd *d, const struct relay_effect *fx, const str
 	e.pull = &pull;
 	pull.stream = &s;
 	pull.from_seq = fx->at.seq;
-	tell(d, fx, p, &e);
+	notify(d, fx, p, &e);
 }
 
 static void send_refuse(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -202,7 +202,7 @@ static void send_refuse(struct relayd *d, const struct relay_effect *fx, const s
 		r.stream = &s;
 	log_event(LOG_LEVEL_WARNING, "refused", "peer=%s code=%s to=%s",
 		  p != NULL ? p->user_id : "hq", fx->code, fx->to == RELAY_TO_HQ ? "hq" : "store");
-	tell(d, fx, p, &e);
+	notify(d, fx, p, &e);
 }
 
 static void send_present(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
@@ -218,7 +218,7 @@ static void send_present(struct relayd *d, const struct relay_effect *fx, const 
 	m.spooled = &up;
 	m.down = &down;
 	if (m.certificate != NULL)
-		relayd_tell_hq(d, &e);
+		relayd_send_to_hq(d, &e);
 }
 
 /* Put the health reports that HQ does not have yet into h, starting at index *at of the peers.
@@ -260,11 +260,11 @@ static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, cons
 	do {
 		if (fx->to == RELAY_TO_HQ)
 			add_health(d, &at, &h);
-		tell(d, fx, p, &e);
+		notify(d, fx, p, &e);
 	} while (fx->to == RELAY_TO_HQ && at < d->peers.n);
 }
 
-void relayd_tell_clocks(struct relayd *d)
+void relayd_send_clocks(struct relayd *d)
 {
 	const struct relay_effect fx = { .kind = RELAY_DO_HEARTBEAT, .to = RELAY_TO_STORE };
 	struct relay_store_view v;

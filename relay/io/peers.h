@@ -36,7 +36,7 @@ struct peer {
 	bool health_is_news; /* not sent to HQ yet */
 	uint64_t health_at_ms; /* when it came, by relayd_now_ms(); 0: not since the start */
 	uint64_t heard_ms; /* the last time, by relayd_now_ms(); 0: not since the start */
-	struct twins twins;
+	struct clones clones;
 	ProtobufCBinaryData claim; /* the Signed Health that claimed `twins.known`; owned */
 	bool is_claim_of_link; /* it came by the newest connection */
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
@@ -45,7 +45,7 @@ struct peer {
 };
 
 /* Whether reports count it as a store of the region. */
-static inline bool peer_is_shop(const struct peer *p)
+static inline bool peer_is_store(const struct peer *p)
 {
 	return p->is_listed && !p->is_fenced;
 }

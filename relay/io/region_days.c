@@ -25,18 +25,18 @@ struct region_day_facts region_day_facts(struct relayd *d, const struct peer *p,
 	struct region_day part;
 
 	for (uint32_t i = 1; i <= p->incarnation; i++) {
-		const struct peer *life = peers_find(&d->peers, p->node, i);
+		const struct peer *incarnation = peers_find(&d->peers, p->node, i);
 		enum region_seal own;
 
-		if (life == NULL || life->region.no == 0)
+		if (incarnation == NULL || incarnation->region.no == 0)
 			continue;
-		own = region_seal_load(d->spool, life->region.no, day);
+		own = region_seal_load(d->spool, incarnation->region.no, day);
 		f.seal = own > f.seal ? own : f.seal;
-		f.is_known |= region_day_load(d->spool, life->region.no, day, &part);
+		f.is_known |= region_day_load(d->spool, incarnation->region.no, day, &part);
 		f.is_whole &= region_add_day(&f.sums, &part) == 0 &&
-			      life->region.view.skipped == 0 &&
-			      (life->region.view.base_seq == 0 ||
-			       region_has_day_before(d->spool, life->region.no, day));
+			      incarnation->region.view.skipped == 0 &&
+			      (incarnation->region.view.base_seq == 0 ||
+			       region_has_day_before(d->spool, incarnation->region.no, day));
 	}
 	return f;
 }

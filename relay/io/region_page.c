@@ -32,8 +32,8 @@ struct store_sums {
 	struct region_day day;
 };
 
-static void add_life(struct relayd *d, const struct peer *p, const struct region_view *today,
-		     struct store_sums *to)
+static void add_incarnation(struct relayd *d, const struct peer *p, const struct region_view *today,
+			    struct store_sums *to)
 {
 	const struct region_view *v = &p->region.view;
 	struct relay_store_view s;
@@ -58,10 +58,10 @@ static json_t *store_json(struct relayd *d, const struct peer *p)
 	json_t *o;
 
 	for (uint32_t i = 1; i <= p->incarnation; i++) {
-		const struct peer *life = peers_find(&d->peers, p->node, i);
+		const struct peer *incarnation = peers_find(&d->peers, p->node, i);
 
-		if (life != NULL)
-			add_life(d, life, v, &sums);
+		if (incarnation != NULL)
+			add_incarnation(d, incarnation, v, &sums);
 	}
 	is_online = relay_find(d->core, p->node, p->incarnation, &s) == 0 &&
 		    s.link == RELAY_STORE_ONLINE;
@@ -87,7 +87,7 @@ static int by_store(const void *a, const void *b)
 }
 
 /* The stores in the order of their codes, for free(). */
-static const struct peer **sorted_shops(struct relayd *d, size_t *ret_n)
+static const struct peer **sorted_stores(struct relayd *d, size_t *ret_n)
 {
 	const struct peer **list = calloc(d->peers.n + 1, sizeof(*list));
 	size_t n = 0;
@@ -95,7 +95,7 @@ static const struct peer **sorted_shops(struct relayd *d, size_t *ret_n)
 	if (list == NULL)
 		abort();
 	for (size_t i = 0; i < d->peers.n; i++) {
-		if (peer_is_shop(&d->peers.list[i]))
+		if (peer_is_store(&d->peers.list[i]))
 			list[n++] = &d->peers.list[i];
 	}
 	qsort(list, n, sizeof(*list), by_store);
@@ -106,16 +106,16 @@ static const struct peer **sorted_shops(struct relayd *d, size_t *ret_n)
 static void show_today(struct relayd *d, const struct region_question *q)
 {
 	size_t n;
-	const struct peer **list = sorted_shops(d, &n);
+	const struct peer **list = sorted_stores(d, &n);
 
-	api_reply(q->request, 200, region_today(d, list, n, q->topic == REGION_SHOPS));
+	api_reply(q->request, 200, region_today(d, list, n, q->topic == REGION_STORES_PAGE));
 	free(list);
 }
 
 static json_t *list_stores(struct relayd *d, const struct region_question *q)
 {
 	size_t n;
-	const struct peer **list = sorted_shops(d, &n);
+	const struct peer **list = sorted_stores(d, &n);
 	json_t *items = json_array();
 
 	for (size_t i = 0; i < n; i++)
@@ -149,10 +149,10 @@ static void show_stores(struct relayd *d, const struct region_question *q)
 static json_t *holder_json(const struct holder *h)
 {
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:o, s:I}", "store", h->peer->store, "state",
-			 h->is_silent ? "offline" : "online", "principal",
+			 h->is_offline ? "offline" : "online", "principal",
 			 (json_int_t)h->value.principal, "bonus", (json_int_t)h->value.bonus,
 			 "points", (json_int_t)h->value.points, "silent_since",
-			 h->is_silent ? api_time(h->silent_since_ms) : json_null(), "from_seq",
+			 h->is_offline ? api_time(h->offline_since_ms) : json_null(), "from_seq",
 			 (json_int_t)(h->peer->region.view.base_seq + 1));
 }
 
@@ -202,10 +202,10 @@ void relayd_on_today(struct relayd *d, struct http_request *req, const char *unu
 	ask(d, &(struct region_question){ .topic = REGION_TODAY, .request = req });
 }
 
-void relayd_on_shops(struct relayd *d, struct http_request *req, const char *unused)
+void relayd_on_stores(struct relayd *d, struct http_request *req, const char *unused)
 {
 	(void)unused;
-	ask(d, &(struct region_question){ .topic = REGION_SHOPS, .request = req });
+	ask(d, &(struct region_question){ .topic = REGION_STORES_PAGE, .request = req });
 }
 
 void relayd_on_days(struct relayd *d, struct http_request *req, const char *unused)
@@ -236,7 +236,7 @@ void relayd_answer(struct relayd *d, const struct region_question *q)
 		show_stores(d, q);
 		break;
 	case REGION_TODAY:
-	case REGION_SHOPS:
+	case REGION_STORES_PAGE:
 		show_today(d, q);
 		break;
 	case REGION_DAYS:

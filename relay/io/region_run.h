@@ -37,7 +37,7 @@ enum region_topic {
 	REGION_NOTHING, /* an unused slot */
 	REGION_STORES, /* HTTP: the stores' sums */
 	REGION_TODAY, /* HTTP: the page Today */
-	REGION_SHOPS, /* HTTP: the page Stores */
+	REGION_STORES_PAGE, /* HTTP: the page Stores */
 	REGION_DAYS, /* HTTP: the stores' days */
 	REGION_ACCOUNT, /* HTTP: who holds an account */
 	REGION_WANT, /* a store's want: who holds an account */

@@ -11,9 +11,9 @@
 #define DAY_S 86400
 #define CLOSED_DAYS_SOUGHT 31
 
-struct shop {
+struct store {
 	const struct peer *peer;
-	const Trib__V1__Shop *listed; /* NULL: HQ has not sent its name, nor when its day begins */
+	const Trib__V1__Store *listed; /* NULL: HQ has not sent its name, nor when its day begins */
 	bool is_online;
 	int32_t today;
 	struct region_day_facts day;
@@ -31,22 +31,23 @@ static int64_t chain_ms(const struct relayd *d)
 
 /* An incarnation of which we have counted nothing may have sold that day by way of a relay before
  * this one. It has not if we have an earlier day of the present incarnation. */
-static bool may_lack_a_life(struct relayd *d, const struct peer *p, int32_t day)
+static bool may_lack_an_incarnation(struct relayd *d, const struct peer *p, int32_t day)
 {
 	if (p->region.no != 0 && region_has_day_before(d->spool, p->region.no, day))
 		return false;
 	for (uint32_t i = 1; i <= p->incarnation; i++) {
-		const struct peer *life = peers_find(&d->peers, p->node, i);
+		const struct peer *incarnation = peers_find(&d->peers, p->node, i);
 
-		if (life == NULL || (life->region.no == 0 && life->up.base.seq > 0))
+		if (incarnation == NULL ||
+		    (incarnation->region.no == 0 && incarnation->up.base.seq > 0))
 			return true;
 	}
 	return false;
 }
 
-static struct shop shop_of(struct relayd *d, const struct peer *p)
+static struct store store_of(struct relayd *d, const struct peer *p)
 {
-	struct shop s = { .peer = p, .listed = directory_shop(&d->directory, p->store) };
+	struct store s = { .peer = p, .listed = directory_store(&d->directory, p->store) };
 	uint64_t stored_seq = p->stored_seq; /* from its Health, which may not have arrived yet */
 	struct relay_store_view v;
 
@@ -62,18 +63,19 @@ static struct shop shop_of(struct relayd *d, const struct peer *p)
 		return s;
 	s.today = (int32_t)((chain_ms(d) / 1000 + s.listed->day_shift_s) / DAY_S);
 	s.day = region_day_facts(d, p, s.today);
-	s.day.is_whole &= !may_lack_a_life(d, p, s.today) && stored_seq <= p->region.view.up.seq;
+	s.day.is_whole &= !may_lack_an_incarnation(d, p, s.today) &&
+			  stored_seq <= p->region.view.up.seq;
 	return s;
 }
 
-static json_t *name_json(const struct shop *s)
+static json_t *name_json(const struct store *s)
 {
 	return json_pack("{s:s, s:s}", "zh",
 			 s->listed != NULL ? s->listed->name_zh : s->peer->store, "en",
 			 s->listed != NULL ? s->listed->name_en : s->peer->store);
 }
 
-static json_t *last_day_closed(struct relayd *d, const struct shop *s)
+static json_t *last_day_closed(struct relayd *d, const struct store *s)
 {
 	char date[DATE_TEXT_BYTES];
 
@@ -87,7 +89,7 @@ static json_t *last_day_closed(struct relayd *d, const struct shop *s)
 	return json_null();
 }
 
-static json_t *shop_json(const struct shop *s)
+static json_t *store_json(const struct store *s)
 {
 	const struct region_day *sums = &s->day.sums;
 
@@ -101,10 +103,10 @@ static json_t *shop_json(const struct shop *s)
 			 (json_int_t)sums->sales.count, "sales_last_week");
 }
 
-static json_t *details_json(struct relayd *d, const struct shop *s)
+static json_t *details_json(struct relayd *d, const struct store *s)
 {
 	const struct peer *p = s->peer;
-	json_t *o = shop_json(s);
+	json_t *o = store_json(s);
 
 	(void)json_object_update_new(
 		o,
@@ -129,20 +131,20 @@ static json_t *sum_json(const struct region_sum *sum)
 struct totals {
 	struct region_day day;
 	uint64_t unbooked;
-	json_t *shops, *behind;
-	size_t n_silent;
-	struct shop first_silent;
+	json_t *stores, *behind;
+	size_t n_offline;
+	struct store first_offline;
 };
 
-static void add_shop(struct relayd *d, const struct shop *s, bool has_details, struct totals *t)
+static void add_store(struct relayd *d, const struct store *s, bool has_details, struct totals *t)
 {
 	bool is_added = region_add_day(&t->day, &s->day.sums) ==
 			0; /* it overflows only if a store lies */
 
 	t->unbooked += s->unbooked;
-	(void)json_array_append_new(t->shops, has_details ? details_json(d, s) : shop_json(s));
-	if (!s->is_online && t->n_silent++ == 0)
-		t->first_silent = *s;
+	(void)json_array_append_new(t->stores, has_details ? details_json(d, s) : store_json(s));
+	if (!s->is_online && t->n_offline++ == 0)
+		t->first_offline = *s;
 	if (!s->is_online || !s->day.is_whole || !is_added)
 		(void)json_array_append_new(t->behind,
 					    json_pack("{s:s, s:o, s:s, s:o}", "store",
@@ -153,33 +155,34 @@ static void add_shop(struct relayd *d, const struct shop *s, bool has_details, s
 
 static json_t *tasks_json(const struct totals *t)
 {
-	const struct shop *s = &t->first_silent;
+	const struct store *s = &t->first_offline;
 
-	if (t->n_silent == 0)
+	if (t->n_offline == 0)
 		return json_array();
 	return json_pack("[{s:s, s:I, s:s, s:s+, s:o, s:o}]", "kind", "store_silent", "count",
-			 (json_int_t)t->n_silent, "level", "warning", "link",
+			 (json_int_t)t->n_offline, "level", "warning", "link",
 			 "/stores?store=", s->peer->store, "name", name_json(s), "since",
 			 api_time(peer_seen_ms(s->peer)));
 }
 
-json_t *region_today(struct relayd *d, const struct peer *const *shops, size_t n, bool is_of_shops)
+json_t *region_today(struct relayd *d, const struct peer *const *stores, size_t n,
+		     bool is_of_stores)
 {
-	struct totals t = { .shops = json_array(), .behind = json_array() };
+	struct totals t = { .stores = json_array(), .behind = json_array() };
 	json_t *o;
 
 	for (size_t i = 0; i < n; i++) {
-		const struct shop s = shop_of(d, shops[i]);
+		const struct store s = store_of(d, stores[i]);
 
-		add_shop(d, &s, is_of_shops, &t);
+		add_store(d, &s, is_of_stores, &t);
 	}
-	if (is_of_shops)
-		o = json_pack("{s:o, s:n}", "items", t.shops, "next");
+	if (is_of_stores)
+		o = json_pack("{s:o, s:n}", "items", t.stores, "next");
 	else
 		o = json_pack("{s:o, s:o, s:o, s:n, s:n, s:o, s:o, s:{s:I, s:I, s:O}}", "sales",
 			      sum_json(&t.day.sales), "top_ups", sum_json(&t.day.top_ups),
 			      "refunds", sum_json(&t.day.refunds), "owed", "by_hour", "tasks",
-			      tasks_json(&t), "stores", t.shops, "coverage", "stores",
+			      tasks_json(&t), "stores", t.stores, "coverage", "stores",
 			      (json_int_t)n, "complete",
 			      (json_int_t)(n - json_array_size(t.behind)), "behind", t.behind);
 	json_decref(t.behind);

@@ -174,7 +174,7 @@ static int bind_stores(struct relayd *d)
 					     .max_peers = d->settings->max_stores };
 	const struct link_server_handler handler = { .admit = relayd_admit,
 						     .on_message = relayd_on_store_message,
-						     .on_newcomer = relayd_on_newcomer,
+						     .on_duplicate = relayd_on_duplicate,
 						     .on_writable = relayd_on_writable,
 						     .ctx = d };
 	struct link_server_config enroll_config = { .endpoint = d->settings->enroll_listen,

@@ -126,17 +126,17 @@ int relayd_send_hq(struct relayd *d, const Trib__V1__Envelope *e);
 void relayd_refuse_store(struct relayd *d, const struct peer *p, const char *code);
 
 /* Send a small message to a store. If its queue is full, the store is not reading: end its link. */
-void relayd_tell_store(struct relayd *d, const struct peer *p, const Trib__V1__Envelope *e);
+void relayd_send_to_store(struct relayd *d, const struct peer *p, const Trib__V1__Envelope *e);
 
 /* Send a small message to HQ. It must not get lost: if the queue is full, start the link anew. */
-void relayd_tell_hq(struct relayd *d, const Trib__V1__Envelope *e);
+void relayd_send_to_hq(struct relayd *d, const Trib__V1__Envelope *e);
 
 /* Run one effect other than a write. A SEND fills ret_answer and returns true. */
 bool relayd_run_effect(struct relayd *d, const struct relay_effect *fx,
 		       struct relay_event *ret_answer);
 
 /* Send the clocks to each connected store now, without waiting for the next heartbeat. */
-void relayd_tell_clocks(struct relayd *d);
+void relayd_send_clocks(struct relayd *d);
 void relayd_send_hello(struct relayd *d, uint64_t window_bytes);
 
 /* Stored Signed bytes as a message in the scratch arena; NULL where there are none. */
@@ -160,7 +160,7 @@ bool relayd_run_want(struct relayd *d, const struct relay_effect *fx, const stru
 void relayd_answer_want(struct relayd *d, const struct region_question *q);
 
 /* ---- duplicate_connections.c; `health` is a packed, Signed Health ---- */
-bool relayd_on_newcomer(void *ctx, const struct link_peer *from, const uint8_t *data, size_t len);
+bool relayd_on_duplicate(void *ctx, const struct link_peer *from, const uint8_t *data, size_t len);
 
 /* The connected host claims a run. False: the run is old, and the host has lost the link. */
 bool relayd_take_claim(struct relayd *d, struct peer *p, const Trib__V1__Run *claimed,
@@ -178,7 +178,7 @@ void relayd_on_doctor(struct relayd *d, struct http_request *req);
 /* GET /v1/region, /v1/today, /v1/stores, /v1/days and /v1/accounts/{account}: ask the region view. */
 void relayd_on_region(struct relayd *d, struct http_request *req);
 void relayd_on_today(struct relayd *d, struct http_request *req, const char *unused);
-void relayd_on_shops(struct relayd *d, struct http_request *req, const char *unused);
+void relayd_on_stores(struct relayd *d, struct http_request *req, const char *unused);
 void relayd_on_days(struct relayd *d, struct http_request *req, const char *unused);
 void relayd_on_account(struct relayd *d, struct http_request *req, const char *account);
 
@@ -214,8 +214,8 @@ void relayd_on_enroll_reply(struct relayd *d, const Trib__V1__EnrollReply *reply
 void relayd_on_http(void *ctx, struct http_request *req);
 
 /* If the store's message asks for its next incarnation, pass it to HQ and return true. */
-bool relayd_pass_life_request(struct relayd *d, const struct link_peer *from,
-			      const Trib__V1__Envelope *e);
+bool relayd_pass_incarnation_request(struct relayd *d, const struct link_peer *from,
+				     const Trib__V1__Envelope *e);
 
 /* Check that the batch's head is signed by pub and belongs to the batch's stream. *ret: the head's
  * content, in the arena. ERR_SIGNATURE, ERR_INVALID. */
@@ -239,8 +239,9 @@ void sessions_on_session(struct relayd *d, struct http_request *req, const char 
 
 /* ---- region_today.c ---- */
 
-/* The answer to GET /v1/today or, with is_of_shops, to GET /v1/stores; a new reference. */
-json_t *region_today(struct relayd *d, const struct peer *const *shops, size_t n, bool is_of_shops);
+/* The answer to GET /v1/today or, with is_of_stores, to GET /v1/stores; a new reference. */
+json_t *region_today(struct relayd *d, const struct peer *const *stores, size_t n,
+		     bool is_of_stores);
 
 /* ---- region_days.c ---- */
 

@@ -89,7 +89,7 @@ static void on_hello(struct relayd *d, struct peer *p, const Trib__V1__Hello *m)
 	}
 	p->hands_back = h->hands_back;
 	ev.hello = (struct relay_hello){ .window_bytes = m->window_bytes,
-					 .tells_received = m->tells_received,
+					 .reports_received = m->reports_received,
 					 .journal_seq = h->journal->seq,
 					 .down_seq = h->down->seq };
 	if (simple_event(d, p, &ev) != 0)
@@ -272,7 +272,7 @@ void relayd_on_store_message(void *ctx, const struct link_peer *from, const uint
 	} else if (err != 0) {
 		log_event(LOG_LEVEL_DEBUG, "malformed", "peer=%s len=%zu", p->user_id, len);
 		relayd_refuse_store(d, p, "malformed");
-	} else if (!relayd_pass_life_request(d, from, e)) {
+	} else if (!relayd_pass_incarnation_request(d, from, e)) {
 		on_body(d, p, e);
 	}
 }

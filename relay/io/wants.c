@@ -49,7 +49,7 @@ static void end_want(struct relayd *d, const struct region_question *q,
 	e.body_case = TRIB__V1__ENVELOPE__BODY_WANT_END;
 	e.want_end = &end;
 	if (p != NULL)
-		relayd_tell_store(d, p, &e);
+		relayd_send_to_store(d, p, &e);
 }
 
 static void set_holder(const struct holder *h, Trib__V1__HolderFact *ret)
@@ -60,8 +60,8 @@ static void set_holder(const struct holder *h, Trib__V1__HolderFact *ret)
 	ret->has_bonus = ret->has_points = 1;
 	ret->bonus = h->value.bonus;
 	ret->points = h->value.points;
-	ret->has_silent_since_ms = h->is_silent;
-	ret->silent_since_ms = h->silent_since_ms;
+	ret->has_offline_since_ms = h->is_offline;
+	ret->offline_since_ms = h->offline_since_ms;
 }
 
 void relayd_answer_want(struct relayd *d, const struct region_question *q)
@@ -147,5 +147,5 @@ void relayd_on_want_end(struct relayd *d, const Trib__V1__WantEnd *m)
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_WANT_END;
 	e.want_end = (Trib__V1__WantEnd *)(uintptr_t)m;
-	relayd_tell_store(d, p, &e);
+	relayd_send_to_store(d, p, &e);
 }

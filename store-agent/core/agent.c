@@ -77,11 +77,11 @@ static void on_rules(struct agent *a, const struct agent_event *ev)
 	a->n_rule_sets = ev->rules.n;
 }
 
-static void on_past(struct agent *a, const struct agent_event *ev)
+static void on_history(struct agent *a, const struct agent_event *ev)
 {
 	assert(a->head.seq == a->durable.seq);
-	a->is_past_awaited = ev->past.is_awaited;
-	memcpy(a->days.sealed, ev->past.sealed->sealed, sizeof(a->days.sealed));
+	a->is_history_awaited = ev->history.is_awaited;
+	memcpy(a->days.sealed, ev->history.sealed->sealed, sizeof(a->days.sealed));
 	a->durable_days = a->days;
 }
 
@@ -101,15 +101,15 @@ static void on_disk(struct agent *a, const struct agent_event *ev, struct agent_
 }
 
 /* Notify io once of each change of a level, or of the clock that dates entries. */
-static void tell_levels(struct agent *a, struct agent_effects *out)
+static void report_levels(struct agent *a, struct agent_effects *out)
 {
-	if (a->clock.level != a->clock.told_level || a->clock.why != a->clock.told_why)
-		agent_effect_add(out, AGENT_DO_TELL_CLOCK);
-	if (a->disk.level != a->disk.told_level)
-		agent_effect_add(out, AGENT_DO_TELL_DISK);
-	a->clock.told_level = a->clock.level;
-	a->clock.told_why = a->clock.why;
-	a->disk.told_level = a->disk.level;
+	if (a->clock.level != a->clock.reported_level || a->clock.why != a->clock.reported_why)
+		agent_effect_add(out, AGENT_DO_REPORT_CLOCK);
+	if (a->disk.level != a->disk.reported_level)
+		agent_effect_add(out, AGENT_DO_REPORT_DISK);
+	a->clock.reported_level = a->clock.level;
+	a->clock.reported_why = a->clock.why;
+	a->disk.reported_level = a->disk.level;
 }
 
 static void note_mode(struct agent *a, int64_t wall_ms)
@@ -151,8 +151,8 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
 		a->is_fenced = ev->settings.is_fenced;
 		break;
-	case AGENT_EV_PAST:
-		on_past(a, ev);
+	case AGENT_EV_HISTORY:
+		on_history(a, ev);
 		break;
 	case AGENT_EV_OUTRUN:
 		a->is_rolled_back = true;
@@ -197,7 +197,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		break;
 	}
 	agent_watch_booking(a, ev->now_ms, ev->wall_ms, ret);
-	tell_levels(a, ret);
+	report_levels(a, ret);
 	note_mode(a, ev->wall_ms);
 	check_invariants(a);
 	return r;
@@ -224,19 +224,19 @@ const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms)
 
 const char *agent_sync_state(const struct agent *a, uint64_t seq)
 {
-	if (seq <= a->booked_seq || past_life(seq) != 0)
+	if (seq <= a->booked_seq || history_incarnation(seq) != 0)
 		return "booked";
 	return seq <= a->relayed_seq ? "relayed" : "stored";
 }
 
-bool agent_needs_next_life(const struct agent *a)
+bool agent_needs_next_incarnation(const struct agent *a)
 {
 	return a->is_rolled_back || a->id.is_branch;
 }
 
 const char *agent_mode(const struct agent *a)
 {
-	if (a->is_fenced && !agent_needs_next_life(a))
+	if (a->is_fenced && !agent_needs_next_incarnation(a))
 		return "fenced";
 	return agent_mode_why(a) != NULL ? "degraded" : "normal";
 }
@@ -246,7 +246,7 @@ size_t agent_mode_whys(const struct agent *a, const char *ret[AGENT_MAX_WHYS])
 	bool is_clock_graver = a->clock.level > a->disk.level;
 	size_t n = 0;
 
-	if (agent_needs_next_life(a))
+	if (agent_needs_next_incarnation(a))
 		ret[n++] = "journal_rolled_back";
 	if (is_clock_graver)
 		ret[n++] = "clock_untrusted";

@@ -125,7 +125,7 @@ enum agent_event_kind {
 	AGENT_EV_ROLLED_BACK,
 	AGENT_EV_RULES, /* the rule sets known now */
 	AGENT_EV_SETTINGS,
-	AGENT_EV_PAST, /* what the journal has of earlier incarnations; only between turns */
+	AGENT_EV_HISTORY, /* what the journal has of earlier incarnations; only between turns */
 	AGENT_EV_OUTRUN, /* a clone has signed a run that makes ours old (run.h) */
 	AGENT_EV_LINK_UP,
 	AGENT_EV_LINK_LOST,
@@ -181,14 +181,14 @@ struct agent_event {
 		struct {
 			bool is_awaited;
 			const struct agent_days *sealed; /* by any incarnation */
-		} past;
+		} history;
 		struct {
 			struct agent_claim relayed;
 			struct agent_claim booked; /* HQ's signature verified */
 			/* HQ has fenced this incarnation, and lacks its end (W1) */
 			bool is_rest_wanted;
 			uint64_t window_bytes;
-			bool tells_received; /* its credit says how many bytes arrived */
+			bool reports_received; /* its credit says how many bytes arrived */
 			int64_t clock_ms; /* the relay's wall clock; 0: it vouches for none */
 		} welcome;
 		int64_t heard_clock_ms; /* `HEARD`: like welcome.clock_ms */
@@ -257,8 +257,8 @@ enum agent_effect_kind {
 	AGENT_DO_ALARM,
 	AGENT_DO_MAKE_BALLAST, /* the next AGENT_EV_DISK reports whether that worked */
 	AGENT_DO_GIVE_UP_BALLAST,
-	AGENT_DO_TELL_CLOCK, /* the clock's level changed, or whose clock we go by */
-	AGENT_DO_TELL_DISK, /* the disk's level changed */
+	AGENT_DO_REPORT_CLOCK, /* the clock's level changed, or whose clock we go by */
+	AGENT_DO_REPORT_DISK, /* the disk's level changed */
 };
 
 /* What an entry changes of the receipt of a sale or top-up. */
@@ -285,7 +285,7 @@ struct agent_append {
 	struct position at; /* of the entry */
 	struct account *account; /* with the entry folded in; NULL: the entry has none */
 	bool is_new_account;
-	bool is_new_standing; /* the entry has changed it: see tier_status.h */
+	bool is_new_tier_status; /* the entry has changed it: see tier_status.h */
 	bool is_new_day; /* the entry before it belongs to another business day */
 	struct balance here; /* what the store holds of the account after the entry */
 	struct agent_receipt_change receipt;
@@ -317,7 +317,7 @@ struct agent_answer {
 	const char *held_store;
 	int64_t held_amount; /* of money */
 	int64_t held_since_ms; /* when that store went offline; 0: it is online */
-	bool lacks_past; /* ORDER_IN_PROGRESS: by P1 or P2 */
+	bool lacks_history; /* ORDER_IN_PROGRESS: by P1 or P2 */
 	bool is_held_for_good; /* that store is online, but keeps the receipt of a top-up */
 	uint64_t cancel_seq; /* ORDER_CANCELLED: of the entry that reversed the order, or 0 */
 	uint64_t met_seq; /* ORDER_CONFLICT, KEY_REUSED: of the entry that is in the way, or 0 */
@@ -433,7 +433,7 @@ struct agent {
 	bool is_blocked;
 	bool is_degraded; /* the relay or HQ disagreed with our journal or down log */
 	bool is_rolled_back; /* a signature proved it: no entries (E10) */
-	bool is_past_awaited; /* P1 */
+	bool is_history_awaited; /* P1 */
 	bool is_fenced; /* E17 */
 	struct sync_out up;
 	struct sync_in down;
@@ -484,7 +484,7 @@ bool agent_is_linked(const struct agent *a, uint64_t now_ms);
 bool agent_claims_run(const struct agent *a);
 
 /* Whether the host has to ask HQ for the next incarnation before it can sell again. */
-bool agent_needs_next_life(const struct agent *a);
+bool agent_needs_next_incarnation(const struct agent *a);
 
 /* Whether the till's witness (the Trib-Witness of an earlier answer) names a state that this
  * journal never had. Then the host may run on an old copy of its disk. own_head is our head at the

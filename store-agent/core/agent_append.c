@@ -43,10 +43,10 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 
 /* The number of a receipt: its entry's seq, or -1 if it is another store's or an earlier
  * incarnation's. */
-static int64_t receipt_no(const Trib__V1__Entry *e, bool has_of_node, uint32_t of_life,
+static int64_t receipt_no(const Trib__V1__Entry *e, bool has_of_node, uint32_t of_incarnation,
 			  uint64_t of_seq)
 {
-	return has_of_node || of_life != e->incarnation ? -1 : (int64_t)of_seq;
+	return has_of_node || of_incarnation != e->incarnation ? -1 : (int64_t)of_seq;
 }
 
 static void reversed_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret)
@@ -69,7 +69,7 @@ static void reversed_of(const Trib__V1__Entry *e, struct agent_receipt_change *r
 		return;
 	}
 	ret->undone_seq =
-		past_ref(r->of_incarnation != e->incarnation ? r->of_incarnation : 0, r->of_seq);
+		history_ref(r->of_incarnation != e->incarnation ? r->of_incarnation : 0, r->of_seq);
 }
 
 void agent_receipt_change_of(const Trib__V1__Entry *e, struct agent_receipt_change *ret)
@@ -131,7 +131,7 @@ struct agent_append *agent_append_entry(struct agent *a, const struct agent_comm
 	x->is_new_account = e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
 	if (has_account) {
 		x->account = l->account;
-		x->is_new_standing = standing_fold(l->account, e);
+		x->is_new_tier_status = tier_status_fold(l->account, e);
 		if (is_return)
 			holdings_add_returned(&l->account->elsewhere, e);
 		else

@@ -92,7 +92,7 @@ enum code agent_cancel(struct agent *a, const struct agent_command *c, const str
 	e->cancels = (uint32_t)c->cancel;
 	if (!l->by_order.is_found)
 		return end_order(a, c, l, e);
-	if (l->is_receipt_left || (l->past_account != NULL && !l->has_account))
+	if (l->is_receipt_left || (l->history_account != NULL && !l->has_account))
 		return CODE_INSUFFICIENT_HERE;
 	if (l->receipt == NULL || !l->has_account)
 		return CODE_INTERNAL;

@@ -10,15 +10,16 @@
 
 enum code agent_judge_card(const struct agent_command *c, const struct agent_loaded *l)
 {
-	const struct account_cards *told = &l->account->cards;
+	const struct account_cards *reported = &l->account->cards;
 
 	if (l->card.state != CARD_ACTIVE)
 		return CODE_CARD_BLOCKED;
 	if (!l->has_account)
 		return CODE_OK;
-	if (told->is_sent_back || (c->verb == AGENT_VERB_TOP_UP && told->old_system[0] != '\0'))
+	if (reported->is_sent_back ||
+	    (c->verb == AGENT_VERB_TOP_UP && reported->old_system[0] != '\0'))
 		return CODE_IN_OLD_SYSTEM;
-	return c->verb != AGENT_VERB_TOP_UP && told->needs_pin && agent_is_pin_needed(c, l) ?
+	return c->verb != AGENT_VERB_TOP_UP && reported->needs_pin && agent_is_pin_needed(c, l) ?
 		       CODE_PIN_NOT_SET :
 		       CODE_OK;
 }

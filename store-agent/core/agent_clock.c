@@ -33,9 +33,10 @@ void agent_clock_signed(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms)
 }
 
 /* Whether the relay sent us this time, and it can be true. */
-static bool knows(const struct agent_clock *c, const struct agent_moment *told)
+static bool knows(const struct agent_clock *c, const struct agent_moment *reported)
 {
-	return told->is_known && told->wall_ms >= c->certificate.wall_ms - AGENT_CLOCK_TOLERANCE_MS;
+	return reported->is_known &&
+	       reported->wall_ms >= c->certificate.wall_ms - AGENT_CLOCK_TOLERANCE_MS;
 }
 
 /* Whether the clock shows what it would have shown without its last leap (K3). */

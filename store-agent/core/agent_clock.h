@@ -86,8 +86,8 @@ struct agent_clock {
 	unsigned level; /* 0: we know the time */
 	enum agent_clock_why why;
 	int64_t off_ms; /* how far the host's clock is off; 0: it is trusted */
-	unsigned told_level; /* the level and its reason that io knows */
-	enum agent_clock_why told_why;
+	unsigned reported_level; /* the level and its reason that io knows */
+	enum agent_clock_why reported_why;
 };
 
 /* At the start: when HQ signed the certificate (0: not known), and the last entry's wall time, or

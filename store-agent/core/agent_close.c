@@ -68,7 +68,7 @@ static bool differs(const struct agent_command *c)
 	       (c->close.has_count && c->close.count != sum->orders);
 }
 
-static int add_range(struct agent *a, uint32_t life, uint64_t first_seq, uint64_t last_seq,
+static int add_range(struct agent *a, uint32_t incarnation, uint64_t first_seq, uint64_t last_seq,
 		     const uint8_t *head, Trib__V1__DaySealed *b)
 {
 	Trib__V1__SeqRange *x = arena_alloc(&a->arena, sizeof(*x));
@@ -76,7 +76,7 @@ static int add_range(struct agent *a, uint32_t life, uint64_t first_seq, uint64_
 	if (x == NULL)
 		return ERR_FULL;
 	trib__v1__seq_range__init(x);
-	x->incarnation = life;
+	x->incarnation = incarnation;
 	x->first_seq = first_seq;
 	x->last_seq = last_seq;
 	x->head.data = arena_memdup(&a->arena, head, HEAD_BYTES);
@@ -87,17 +87,17 @@ static int add_range(struct agent *a, uint32_t life, uint64_t first_seq, uint64_
 
 /* Name the day's entries: a range for each earlier incarnation that has some, and one of this
  * incarnation. */
-static int fill_ranges(struct agent *a, const struct past_day *past, const struct agent_day *day,
-		       Trib__V1__DaySealed *b)
+static int fill_ranges(struct agent *a, const struct history_day *history,
+		       const struct agent_day *day, Trib__V1__DaySealed *b)
 {
 	b->ranges = arena_alloc(&a->arena, SEAL_MAX_RANGES * sizeof(*b->ranges));
 	if (b->ranges == NULL)
 		return ERR_FULL;
-	for (size_t i = 0; past != NULL && i < past->n; i++) {
-		const struct past_span *x = &past->parts[i].span;
+	for (size_t i = 0; history != NULL && i < history->n; i++) {
+		const struct history_span *x = &history->parts[i].span;
 
-		if (add_range(a, past_life(x->last), past_seq(x->first), past_seq(x->last),
-			      past->parts[i].head, b) < 0)
+		if (add_range(a, history_incarnation(x->last), history_seq(x->first),
+			      history_seq(x->last), history->parts[i].head, b) < 0)
 			return ERR_FULL;
 	}
 	return add_range(a, a->id.incarnation, day->first_seq, day->last.seq, day->last.head, b);
@@ -112,7 +112,7 @@ static enum code seal(struct agent *a, const struct agent_command *c, const stru
 		return CODE_INTERNAL;
 	trib__v1__day_sealed__init(b);
 	b->day = c->close.day;
-	if (fill_ranges(a, c->close.sum->past, day, b) < 0 ||
+	if (fill_ranges(a, c->close.sum->history, day, b) < 0 ||
 	    day_sum_fill(c->close.sum->sum, &a->arena, b) < 0)
 		return CODE_INTERNAL;
 	b->has_pos_stored_value = c->close.has_stored_value;

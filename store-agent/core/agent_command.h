@@ -61,7 +61,7 @@ struct agent_day {
 struct agent_day_sum {
 	struct agent_day of;
 	struct day_sum *sum; /* NULL: it failed */
-	const struct past_day *past; /* what it includes of earlier incarnations; or NULL */
+	const struct history_day *history; /* what it includes of earlier incarnations; or NULL */
 	struct day_orders orders; /* of the journal; only if the till has listed its own */
 	size_t n_unanswered; /* entries whose answer did not reach the till */
 	uint64_t unanswered[SEAL_MAX_UNANSWERED];
@@ -221,9 +221,9 @@ struct agent_loaded {
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct agent_day day; /* CLOSE_DAY: its entries so far */
-	struct past_span lacks; /* entries of earlier incarnations that must be here first (P2) */
+	struct history_span lacks; /* entries of earlier incarnations that must be here first (P2) */
 	/* of the order, if an earlier incarnation has made it; else NULL */
-	const uint8_t *past_account;
+	const uint8_t *history_account;
 	/* REFUND of an earlier incarnation's receipt: its account has stranded value */
 	bool has_stranded;
 	const uint8_t *witness_head; /* our own head at witness.seq; NULL: there is none */

@@ -247,8 +247,8 @@ static bool is_too_long(const Trib__V1__Entry *e)
 	       trib__v1__entry__get_packed_size(e) > ENTRY_MAX_BYTES;
 }
 
-static void tell_holder(struct agent *a, const char *store, const struct agent_want *w,
-			struct agent_answer *x)
+static void report_holder(struct agent *a, const char *store, const struct agent_want *w,
+			  struct agent_answer *x)
 {
 	if (w != NULL && w->holder[0] != '\0')
 		store = w->holder;
@@ -285,12 +285,12 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 		code = CODE_IN_OLD_SYSTEM;
 	x = agent_refuse(out, c, code);
 	if (is_elsewhere && w->holder[0] != '\0') /* the relay knows who in the region has it */
-		tell_holder(a, w->holder, w, x);
+		report_holder(a, w->holder, w, x);
 	else if (code == CODE_INSUFFICIENT_HERE && l->is_receipt_away)
-		tell_holder(a, l->is_receipt_left ? HOLDINGS_HQ : l->receipt_name.store, w, x);
+		report_holder(a, l->is_receipt_left ? HOLDINGS_HQ : l->receipt_name.store, w, x);
 	else if (code == CODE_INSUFFICIENT_HERE && c->verb == AGENT_VERB_REFUND &&
 		 l->receipt == NULL) {
-		tell_holder(a, c->refund.store, w, x);
+		report_holder(a, c->refund.store, w, x);
 		x->is_held_for_good = w != NULL && w->verdict == AGENT_VERDICT_HELD &&
 				      w->holder_since_ms == 0;
 	}

@@ -61,7 +61,7 @@ struct agent_disk {
 	uint64_t free_bytes;
 	bool is_full; /* U5 */
 	uint64_t retry_ms; /* monotonic: make no ballast before */
-	unsigned told_level; /* the level that io knows */
+	unsigned reported_level; /* the level that io knows */
 };
 
 void agent_disk_init(struct agent_disk *d, uint64_t reserve_bytes);

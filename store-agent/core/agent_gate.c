@@ -52,7 +52,7 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		return CODE_JOURNAL_ROLLED_BACK;
 	if (a->is_fenced != is_last_word(c)) /* E17 */
 		return CODE_STORE_FENCED;
-	if (a->is_past_awaited && !a->is_fenced) /* P1 */
+	if (a->is_history_awaited && !a->is_fenced) /* P1 */
 		return CODE_ORDER_IN_PROGRESS;
 	if (rank <= a->disk.level)
 		return CODE_DISK_LOW;

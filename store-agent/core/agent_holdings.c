@@ -328,8 +328,9 @@ static void return_grant(struct agent *a, const struct agent_command *c, struct 
 	append_own(a, c, l, t, e, out);
 }
 
-static void end_life(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
-		     const struct till_context *t, Trib__V1__Entry *e, struct agent_effects *out)
+static void end_incarnation(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
+			    const struct till_context *t, Trib__V1__Entry *e,
+			    struct agent_effects *out)
 {
 	e->body_case = TRIB__V1__ENTRY__BODY_LIFE_ENDED;
 	e->life_ended = arena_alloc(&a->arena, sizeof(*e->life_ended));
@@ -362,7 +363,7 @@ void agent_settle(struct agent *a, const struct agent_command *c, struct agent_l
 	else if (c->own.down->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT)
 		return_grant(a, c, l, &t, e, out);
 	else if (c->own.down->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
-		end_life(a, c, l, &t, e, out);
+		end_incarnation(a, c, l, &t, e, out);
 	else
 		agent_effect_add(out, AGENT_DO_SETTLE)->load = c;
 }

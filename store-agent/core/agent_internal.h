@@ -77,8 +77,8 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 
 /* The same for entries of earlier incarnations, and for the account of an order that one of them
  * made. */
-bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		     struct agent_effects *out);
+bool agent_want_history(struct agent *a, const struct agent_command *c,
+			const struct agent_loaded *l, struct agent_effects *out);
 
 /* The same for the account's facts, or the command's change of a card, unless the command has asked before. */
 bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,

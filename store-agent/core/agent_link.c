@@ -225,7 +225,7 @@ static int on_welcome(struct agent *a, const struct agent_event *ev, struct agen
 	if (sync_out_open(&a->up, relayed) < 0)
 		return ERR_STATE; /* not reached: relayed is not beyond durable */
 	a->relayed_seq = relayed;
-	sync_window_start(&a->window, ev->welcome.window_bytes, ev->welcome.tells_received);
+	sync_window_start(&a->window, ev->welcome.window_bytes, ev->welcome.reports_received);
 	link_move(a, AGENT_LINK_OPEN);
 	agent_send_next(a, out);
 	return 0;

@@ -140,16 +140,16 @@ static bool is_in_progress(const struct agent *a, const struct agent_command *c)
 }
 
 /* Ask HQ for what the command needs of earlier incarnations. False: it can be judged now. */
-static bool awaits_past(struct agent *a, const struct agent_command *c,
-			const struct agent_loaded *l, struct agent_effects *out)
+static bool awaits_history(struct agent *a, const struct agent_command *c,
+			   const struct agent_loaded *l, struct agent_effects *out)
 {
 	if (a->is_fenced || (c->verb == AGENT_VERB_LOOK_UP && c->order_no == NULL))
 		return false;
-	if (!a->is_past_awaited && agent_want_past(a, c, l, out))
+	if (!a->is_history_awaited && agent_want_history(a, c, l, out))
 		return true;
-	if (!a->is_past_awaited && l->lacks.last == 0)
+	if (!a->is_history_awaited && l->lacks.last == 0)
 		return false;
-	agent_refuse(out, c, CODE_ORDER_IN_PROGRESS)->lacks_past = true;
+	agent_refuse(out, c, CODE_ORDER_IN_PROGRESS)->lacks_history = true;
 	return true;
 }
 
@@ -164,7 +164,7 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 	}
 	if (is_quote)
 		agent_quote(a, c, l, out);
-	else if (awaits_past(a, c, l, out))
+	else if (awaits_history(a, c, l, out))
 		;
 	else if (c->verb == AGENT_VERB_LOOK_UP)
 		agent_look_up(a, c, l, out);

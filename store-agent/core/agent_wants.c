@@ -131,7 +131,7 @@ static struct agent_want *want_slot(struct agent *a, const struct agent_command 
 	struct agent_want *w = agent_want_find(a, c);
 
 	if (w != NULL || a->wants.wait_ms == 0 ||
-	    !share_has_place(count_of_lane(a, c->lane), a->wants.n, AGENT_MAX_WANTS))
+	    !share_has_slot(count_of_lane(a, c->lane), a->wants.n, AGENT_MAX_WANTS))
 		return w;
 	for (size_t i = 0; i < AGENT_MAX_WANTS; i++) {
 		w = &a->wants.list[i];
@@ -171,7 +171,7 @@ static bool ask(struct agent *a, const struct agent_command *c, struct agent_wan
 	want.id = ++a->wants.last_id; /* N1 */
 	want.asked_ms = a->now_ms;
 	want.until_ms = w->until_ms;
-	want.rounds = w->rounds + (want.past.last == 0); /* a day may take many pages */
+	want.rounds = w->rounds + (want.history.last == 0); /* a day may take many pages */
 	want.ttl_ms = (uint32_t)(w->until_ms - a->now_ms) - margin_ms(a);
 	*w = want;
 	agent_effect_add(out, AGENT_DO_ASK)->want = w;
@@ -204,18 +204,18 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
 }
 
-bool agent_want_past(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		     struct agent_effects *out)
+bool agent_want_history(struct agent *a, const struct agent_command *c,
+			const struct agent_loaded *l, struct agent_effects *out)
 {
-	struct agent_want want = { .past = l->lacks };
+	struct agent_want want = { .history = l->lacks };
 
 	if (l->lacks.last != 0)
 		return ask(a, c, want, out);
-	if (l->past_account == NULL || l->has_account)
+	if (l->history_account == NULL || l->has_account)
 		return false;
 	if (c->verb == AGENT_VERB_CANCEL && l->by_order.cancel_seq == 0 && l->is_receipt_left)
 		return false; /* the receipt will bring its account along */
-	memcpy(want.account, l->past_account, ACCOUNT_ID_BYTES);
+	memcpy(want.account, l->history_account, ACCOUNT_ID_BYTES);
 	return ask(a, c, want, out);
 }
 
@@ -239,7 +239,7 @@ static void judge(struct agent *a, struct agent_want *w, enum agent_want_state s
 	a->wants.due[a->wants.n_due++] = w->command;
 }
 
-static void tell_due(struct agent *a, struct agent_effects *out)
+static void report_due(struct agent *a, struct agent_effects *out)
 {
 	struct agent_effect *e;
 
@@ -278,7 +278,7 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 			w->pin.found = PIN_RIGHT;
 		judge(a, w, AGENT_WANT_MET);
 	}
-	tell_due(a, out);
+	report_due(a, out);
 }
 
 void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct agent_effects *out)
@@ -299,8 +299,8 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		       strnlen(ev->ended.holder, sizeof(w->holder) - 1));
 	w->holder_amount = ev->ended.holder_amount;
 	w->holder_since_ms = ev->ended.holder_since_ms;
-	judge(a, w, w->verdict == AGENT_VERDICT_TOLD ? AGENT_WANT_MET : AGENT_WANT_OVER);
-	tell_due(a, out);
+	judge(a, w, w->verdict == AGENT_VERDICT_ANSWERED ? AGENT_WANT_MET : AGENT_WANT_OVER);
+	report_due(a, out);
 }
 
 void agent_wants_tick(struct agent *a, bool is_all, struct agent_effects *out)
@@ -314,7 +314,7 @@ void agent_wants_tick(struct agent *a, bool is_all, struct agent_effects *out)
 			judge(a, w, AGENT_WANT_OVER);
 		}
 	}
-	tell_due(a, out);
+	report_due(a, out);
 }
 
 uint64_t agent_wants_deadline_ms(const struct agent *a)

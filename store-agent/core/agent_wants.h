@@ -48,7 +48,7 @@ enum agent_want_state {
 
 /* How HQ, or the relay while HQ is offline, ended a want without a grant. */
 enum agent_verdict {
-	AGENT_VERDICT_TOLD, /* a look-up's answer */
+	AGENT_VERDICT_ANSWERED, /* a look-up's answer */
 	AGENT_VERDICT_SHORT,
 	AGENT_VERDICT_UNKNOWN, /* no such account or receipt */
 	AGENT_VERDICT_HELD, /* the receipt is at a store out of reach */
@@ -64,7 +64,7 @@ struct agent_want {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* zeroes: a receipt is wanted */
 	struct till_need need; /* amount 0: a look-up */
 	struct agent_receipt_name receipt; /* store NULL: none */
-	struct past_span past; /* entries of an earlier incarnation that are wanted instead */
+	struct history_span history; /* entries of an earlier incarnation that are wanted instead */
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_card; /* that was shown */
 	uint8_t card[ACCOUNT_ID_BYTES];

@@ -44,16 +44,16 @@ bool branch_keeps(const Trib__V1__Entry *e)
 }
 
 /* If (`*life`, `*seq`) is an entry of e's branch, give it its new number. */
-static void move_entry(const struct branch *b, const Trib__V1__Entry *e, uint32_t *life,
+static void move_entry(const struct branch *b, const Trib__V1__Entry *e, uint32_t *incarnation,
 		       uint64_t *seq)
 {
-	size_t low = 0, high = *life == e->late_of->incarnation ? b->n : 0;
+	size_t low = 0, high = *incarnation == e->late_of->incarnation ? b->n : 0;
 
 	while (low < high) {
 		size_t i = (low + high) / 2;
 
 		if (b->seqs[i] == *seq) {
-			*life = b->life;
+			*incarnation = b->incarnation;
 			*seq = i + 1;
 			return;
 		}
@@ -67,13 +67,13 @@ static void move_entry(const struct branch *b, const Trib__V1__Entry *e, uint32_
 static void move_lot(const struct branch *b, const Trib__V1__Entry *e, int64_t *lot)
 {
 	uint64_t seq = (uint64_t)*lot & LOT_SEQ_MAX;
-	uint32_t life;
+	uint32_t incarnation;
 
 	if (*lot < 0 || holder_node(lot_holder(*lot)) != e->node)
 		return; /* a lot of points is named by its month */
-	life = holder_incarnation(lot_holder(*lot));
-	move_entry(b, e, &life, &seq);
-	*lot += lot_id(e->node, life, seq) - lot_uncredit(*lot);
+	incarnation = holder_incarnation(lot_holder(*lot));
+	move_entry(b, e, &incarnation, &seq);
+	*lot += lot_id(e->node, incarnation, seq) - lot_uncredit(*lot);
 }
 
 static void move_refund(const struct branch *b, const Trib__V1__Entry *e, Trib__V1__Refund *r)

@@ -46,7 +46,7 @@ uint64_t branch_probe(const struct branch_search *b);
 bool branch_keeps(const Trib__V1__Entry *e);
 
 struct branch {
-	uint32_t life; /* in which it is written again */
+	uint32_t incarnation; /* in which it is written again */
 	size_t n;
 	const uint64_t *seqs; /* of the entries that are kept, rising; the i-th becomes entry i + 1 */
 };

@@ -10,27 +10,27 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SEEK_LOOK_MS 1000u /* between two calls of `seek_is_due()` */
-#define SEEK_UNLINKED_MS 2000u /* until the first question, without a link */
-#define SEEK_UNBOOKED_MS 10000u /* the same with a link over which nothing gets booked */
-#define SEEK_PAUSE_MAX_MS 30000u
-#define SEEK_ROUTINE_MS 3600000u
+#define DISCOVERY_LOOK_MS 1000u /* between two calls of `discovery_is_due()` */
+#define DISCOVERY_UNLINKED_MS 2000u /* until the first question, without a link */
+#define DISCOVERY_UNBOOKED_MS 10000u /* the same with a link over which nothing gets booked */
+#define DISCOVERY_PAUSE_MAX_MS 30000u
+#define DISCOVERY_ROUTINE_MS 3600000u
 
-struct seek {
+struct discovery {
 	uint64_t served_ms, asked_ms; /* the last time of each; monotonic */
 	uint64_t booked_seq; /* at the last look */
 };
 
-struct seek_look {
+struct discovery_look {
 	uint64_t now_ms;
 	bool is_linked;
 	uint64_t stored_seq, booked_seq;
 };
 
 /* Begin, or begin anew with another relay. */
-void seek_init(struct seek *k, uint64_t now_ms);
+void discovery_init(struct discovery *k, uint64_t now_ms);
 
-/* Call this every `SEEK_LOOK_MS`. True: ask HQ for the relay assignment now. */
-bool seek_is_due(struct seek *k, const struct seek_look *l);
+/* Call this every `DISCOVERY_LOOK_MS`. True: ask HQ for the relay assignment now. */
+bool discovery_is_due(struct discovery *k, const struct discovery_look *l);
 
 #endif

@@ -33,55 +33,55 @@
 
 /* Make a ref: a number that names an entry of an earlier incarnation. An entry of this incarnation
  * is named by its plain seq. Wherever a record or an answer has a seq, it may be a ref. */
-static inline uint64_t past_ref(uint32_t life, uint64_t seq)
+static inline uint64_t history_ref(uint32_t incarnation, uint64_t seq)
 {
-	return (uint64_t)life << 32 | seq;
+	return (uint64_t)incarnation << 32 | seq;
 }
 
 /* The incarnation of a ref; 0: the entry is of this incarnation. */
-static inline uint32_t past_life(uint64_t ref)
+static inline uint32_t history_incarnation(uint64_t ref)
 {
 	return (uint32_t)(ref >> 32);
 }
 
-static inline uint64_t past_seq(uint64_t ref)
+static inline uint64_t history_seq(uint64_t ref)
 {
 	return ref & UINT32_MAX;
 }
 
 /* Entries of one earlier incarnation, by their refs. last 0: none. */
-struct past_span {
+struct history_span {
 	uint64_t first, last;
 };
 
 /* Where the entries of a business day lie in earlier incarnations, the oldest first. */
-struct past_day {
+struct history_day {
 	size_t n;
-	struct past_day_part {
-		struct past_span span;
+	struct history_day_part {
+		struct history_span span;
 		uint8_t head[HEAD_BYTES]; /* of the last one */
 	} parts[SEAL_MAX_RANGES - 1];
 };
 
 /* Where the incarnation before this certificate's was fenced, with a ref as its seq; 0: there was
  * none. */
-struct position past_fence(const Trib__V1__Certificate *c);
+struct position history_fence(const Trib__V1__Certificate *c);
 
 /* Compute the head of each entry of a page. If the page ends at *unproven, move that back to where
  * the page begins, or to the fence of the incarnation before. ERR_CHAIN: it ends there, but with
  * another head, or it begins with another seed than its certificate's. */
-int MUST_CHECK past_prove(const Trib__V1__PastEntries *page, struct arena *a,
-			  struct position *unproven,
-			  uint8_t ret_heads[PAST_PAGE_MAX_ENTRIES][HEAD_BYTES]);
+int MUST_CHECK history_prove(const Trib__V1__HistoryEntries *page, struct arena *a,
+			     struct position *unproven,
+			     uint8_t ret_heads[HISTORY_PAGE_MAX_ENTRIES][HEAD_BYTES]);
 
 /* ---- when to ask, and for how much ---- */
 
-#define PAST_PAUSE_MIN_MS 250u
-#define PAST_PAUSE_MAX_MS 30000u
-#define PAST_PATIENCE_MS 4000u /* for an answer, besides the pause */
-#define PAST_PAGE_MIN_BYTES 2048u
+#define BACKFILL_PAUSE_MIN_MS 250u
+#define BACKFILL_PAUSE_MAX_MS 30000u
+#define BACKFILL_PATIENCE_MS 4000u /* for an answer, besides the pause */
+#define HISTORY_PAGE_MIN_BYTES 2048u
 
-struct past_pace {
+struct backfill_pace {
 	uint32_t page_bytes;
 	uint32_t pause_ms;
 	uint64_t quickest_ms; /* of all answers: about the line's latency */
@@ -89,24 +89,24 @@ struct past_pace {
 	bool is_disproved; /* HQ's entries are not those that the certificate names */
 };
 
-struct past_look {
+struct history_look {
 	uint64_t now_ms;
 	bool is_awaited;
 	bool is_newest; /* no entry is proven yet */
 	bool has_room; /* the disk is far from stopping sales */
 };
 
-void past_pace_init(struct past_pace *p);
+void backfill_pace_init(struct backfill_pace *p);
 
 /* Note that a page arrived after took_ms; the caller asks for the next one at once. Tills' wants
  * wait behind a page, so on a slow line the pages get smaller. */
-void past_pace_answered(struct past_pace *p, uint64_t took_ms);
+void backfill_pace_answered(struct backfill_pace *p, uint64_t took_ms);
 
 /* Whether to ask for the entries that the host lacks now, and not for the index. */
-bool past_pace_wants_entries(const struct past_pace *p, const struct past_look *l);
+bool backfill_pace_wants_entries(const struct backfill_pace *p, const struct history_look *l);
 
 /* Call this for each request. Returns how long to pause if the request brings nothing new; the
  * pause grows each time. */
-uint32_t past_pace_pause(struct past_pace *p);
+uint32_t backfill_pace_pause(struct backfill_pace *p);
 
 #endif

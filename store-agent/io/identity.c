@@ -89,7 +89,7 @@ static int take_certificate(struct identity *id, struct arena *a, char *err)
 	id->issued_ms = c->issued_ms;
 	id->agent.is_branch = c->has_branch_of;
 	if (!id->agent.is_branch) /* a branch decides no order, and needs no history */
-		id->fence = past_fence(c);
+		id->fence = history_fence(c);
 	memcpy(id->payload, s->payload.data, s->payload.len); /* fits: part of certificate[] */
 	id->payload_len = s->payload.len;
 	return 0;

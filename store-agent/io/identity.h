@@ -30,7 +30,7 @@ struct identity { /* wipe with identity_wipe */
 	char relay_endpoint[256];
 	struct agent_identity agent;
 	int64_t issued_ms; /* when HQ signed the certificate */
-	struct position fence; /* of the incarnation before, as past_fence() has it */
+	struct position fence; /* of the incarnation before, as history_fence() has it */
 	size_t certificate_len; /* the whole Signed message */
 	uint8_t certificate[IDENTITY_CERTIFICATE_MAX];
 	size_t payload_len; /* of the certificate: seeds the chains */

@@ -61,24 +61,24 @@ static int open_one(struct http_server **ret, struct ev_loop *loop, const char *
 
 /* The result borrows `subject`. */
 static struct tls_listener_options lan_options(const struct listeners_options *o,
-					       const struct listeners_place *place,
+					       const struct listeners_site *site,
 					       char subject[SUBJECT_BYTES])
 {
-	snprintf(subject, SUBJECT_BYTES, "store-%s", place->store);
+	snprintf(subject, SUBJECT_BYTES, "store-%s", site->store);
 	return (struct tls_listener_options){ .key = "lan_listen",
 					      .at = &o->lan,
-					      .data_dir = place->data_dir,
+					      .data_dir = site->data_dir,
 					      .subject = subject,
-					      .wall_ms = place->wall_ms,
-					      .is_fingerprint_known = place->has_lanes };
+					      .wall_ms = site->wall_ms,
+					      .is_fingerprint_known = site->has_lanes };
 }
 
 static int open_lan(struct listeners *l, struct ev_loop *loop, const struct listeners_options *o,
-		    const struct listeners_place *place, const struct http_server_options *common,
+		    const struct listeners_site *site, const struct http_server_options *common,
 		    const struct http_handler *handler, char *err)
 {
 	char subject[SUBJECT_BYTES];
-	const struct tls_listener_options tls = lan_options(o, place, subject);
+	const struct tls_listener_options tls = lan_options(o, site, subject);
 	int r = tls_listener_open(&l->lan, loop, &tls, *common, handler, err);
 
 	l->list[LISTENER_LAN] = l->lan.server;
@@ -87,7 +87,7 @@ static int open_lan(struct listeners *l, struct ev_loop *loop, const struct list
 
 /* Write endpoints.json, unless it says the same already. A failure is only logged, since serving
  * the tills matters more. */
-static void tell_endpoints(const char *data_dir, const char *text, size_t text_len)
+static void report_endpoints(const char *data_dir, const char *text, size_t text_len)
 {
 	char kept[2048], path[4200];
 	size_t len;
@@ -121,13 +121,12 @@ static void write_endpoints(const struct listeners *l, const struct listeners_op
 		writer_key_string(&w, "fingerprint", l->lan.certificate.fingerprint);
 	}
 	writer_raw(&w, "}\n");
-	tell_endpoints(data_dir, w.data, w.len);
+	report_endpoints(data_dir, w.data, w.len);
 	writer_finish(&w);
 }
 
 int listeners_open(struct listeners *l, struct ev_loop *loop, const struct listeners_options *o,
-		   const struct listeners_place *place, const struct http_handler *handler,
-		   char *err)
+		   const struct listeners_site *site, const struct http_handler *handler, char *err)
 {
 	struct http_server_options common = { .connections_max = raise_file_limit(o),
 					      .request_timeout_ms = o->request_timeout_ms,
@@ -139,7 +138,7 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 
 	l->options = o;
 	if (o->lan.is_set)
-		r = open_lan(l, loop, o, place, &common, handler, err);
+		r = open_lan(l, loop, o, site, &common, handler, err);
 	http.host = o->http.host;
 	http.port = o->http.port;
 	if (r == 0)
@@ -148,21 +147,21 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 	if (r == 0 && o->socket_path != NULL)
 		r = open_one(&l->list[LISTENER_SOCKET], loop, "http_socket", &socket, handler, err);
 	if (r == 0)
-		write_endpoints(l, o, place->data_dir);
+		write_endpoints(l, o, site->data_dir);
 	return r;
 }
 
-void listeners_renew(struct listeners *l, const struct listeners_place *place)
+void listeners_renew(struct listeners *l, const struct listeners_site *site)
 {
 	char subject[SUBJECT_BYTES];
 	struct tls_listener_options tls;
 
 	if (l->lan.server == NULL)
 		return;
-	tls = lan_options(l->options, place, subject);
+	tls = lan_options(l->options, site, subject);
 	tls.is_fingerprint_known = true; /* it may just have been shown with a pairing code */
 	if (tls_listener_renew(&l->lan, &tls))
-		write_endpoints(l, l->options, place->data_dir);
+		write_endpoints(l, l->options, site->data_dir);
 }
 
 void listeners_close(struct listeners *l)

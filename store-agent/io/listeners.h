@@ -34,7 +34,7 @@ struct listeners_options {
 	const char *allowed_origins[LISTENERS_NAMES_MAX + 1];
 };
 
-struct listeners_place { /* borrowed for the call */
+struct listeners_site { /* borrowed for the call */
 	const char *data_dir;
 	const char *store; /* its code */
 	int64_t wall_ms; /* 0: not known */
@@ -52,12 +52,12 @@ struct listeners {
  * line. */
 int MUST_CHECK listeners_open(struct listeners *l, struct ev_loop *loop,
 			      const struct listeners_options *options,
-			      const struct listeners_place *place,
-			      const struct http_handler *handler, char *err);
+			      const struct listeners_site *site, const struct http_handler *handler,
+			      char *err);
 void listeners_close(struct listeners *l);
 
 /* Call this once in a while: a host may run for longer than its certificate lasts. */
-void listeners_renew(struct listeners *l, const struct listeners_place *place);
+void listeners_renew(struct listeners *l, const struct listeners_site *site);
 
 /* http_server_drain and http_server_pending for all listeners. */
 void listeners_drain(struct listeners *l);

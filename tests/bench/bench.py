@@ -137,7 +137,7 @@ class Plan:
         self._file.close()
 
 
-class Shop:
+class Store:
     """One trib-store in a folder, enrolled by the tests' helper. There is no relay that it can
     reach."""
 

@@ -13,19 +13,19 @@ from bench import BenchError, Result, load_harness
 NUMBERS = itertools.count()
 
 
-def post(chain, box, path, card, **body):
+def post(chain, host, path, card, **body):
     order = {} if path == "cards" else {"order_no": f"B{next(NUMBERS)}"}
-    return chain.till(box["store"], "POST", f"/v1/{path}", {"card_no": card, **order, **body})[2]
+    return chain.till(host["store"], "POST", f"/v1/{path}", {"card_no": card, **order, **body})[2]
 
 
-def until_refused(chain, boxes, card, began):
+def until_refused(chain, hosts, card, began):
     """The ms after which the last of these shops refused the card."""
-    for box in boxes:
-        while post(chain, box, "quotes", card, amount=1).get("why") != "card_blocked":
+    for host in hosts:
+        while post(chain, host, "quotes", card, amount=1).get("why") != "card_blocked":
             if time.monotonic() - began > 60:
-                raise BenchError(f"{box['store']} still takes the card")
+                raise BenchError(f"{host['store']} still takes the card")
     took = (time.monotonic() - began) * 1000
-    if any("error" not in post(chain, box, "sales", card, amount=1) for box in boxes):
+    if any("error" not in post(chain, host, "sales", card, amount=1) for host in hosts):
         raise BenchError("a shop has sold on the blocked card")
     return took
 
@@ -35,8 +35,8 @@ def measure(harness, chain, card):
     *online, away = chain.stores()
     post(chain, away, "cards", card)
     chain.wait_booked()
-    for box in chain.stores():
-        post(chain, box, "top-ups", card, paid=10000, tender="cash")
+    for host in chain.stores():
+        post(chain, host, "top-ups", card, paid=10000, tender="cash")
     chain.wait_booked()
     chain.cut(away, "reset")
     harness.wait_until(lambda: not chain.is_online(away))
@@ -56,7 +56,7 @@ def run(programs, _directory, quick):
     with harness.Chain(stores=12, regions=3) as chain:
         version = harness.http(f"{chain.hq()['url']}/v1/rules", "POST", chain.hq()["token"],
                                {"rules": rules, "reason": "bench"})[2]["version"]
-        harness.wait_until(lambda: all(chain.health(box)["rules_version"] == version for box in chain.stores()))
+        harness.wait_until(lambda: all(chain.health(host)["rules_version"] == version for host in chain.stores()))
         online, back, sold = zip(*(measure(harness, chain, f"6001{n:06}") for n in range(1 if quick else 7)))
         chain.wait_booked()
         (named,), = chain.sql("SELECT sum((evidence ->> 'amount')::int8) FROM trib.exception"

@@ -10,28 +10,28 @@ import subprocess
 import time
 
 from bench import BenchError, Result, median, say
-from hq_alone import Office
+from hq_alone import HqAlone
 
 ENTRIES = 10_000  # of each shop
 FIRST = 1001
 
 
-def seconds_of(office, queries):
+def seconds_of(hq, queries):
     """The median time of the queries, from sending one to having all of its rows."""
     took = []
     for query in queries:
-        *rows, (timing,) = office.sql(r"\timing on", query)
+        *rows, (timing,) = hq.sql(r"\timing on", query)
         if not rows:
             raise BenchError(f"no rows: {query}")
         took.append(float(re.search(r"[0-9.]+", timing)[0]) / 1e3)
     return median(took)
 
 
-def prove(office):
+def prove(hq):
     """Run the proof. Returns its seconds, and the most megabytes that it had."""
     began = time.perf_counter()
-    with subprocess.Popen([office.program("hq/trib-hq"), "books-check", "--config",
-                           os.path.join(office.dir, "hq.conf")], stdin=subprocess.DEVNULL,
+    with subprocess.Popen([hq.program("hq/trib-hq"), "books-check", "--config",
+                           os.path.join(hq.dir, "hq.conf")], stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, text=True) as process:
         output = process.stdout.read()
         _, status, used = os.wait4(process.pid, 0)
@@ -45,14 +45,14 @@ def run(programs, directory, quick):
     stores, at_once = (6, 3) if quick else (500, 50)
     n = stores * ENTRIES
     result = Result("books", f"{n:,} entries of {stores} shops", ("what", "figure", "unit"))
-    with Office(programs, directory) as office:
+    with HqAlone(programs, directory) as hq:
         for done in range(0, stores, at_once):
             say(f"books: {done * ENTRIES:,} entries are booked")
-            office.feed(office.write_journals(at_once, ENTRIES, 100, FIRST + done))
-        office.sql("VACUUM ANALYZE", "CHECKPOINT")
-        (size,), = office.sql("SELECT pg_total_relation_size('trib.journal')")
+            hq.feed(hq.write_journals(at_once, ENTRIES, 100, FIRST + done))
+        hq.sql("VACUUM ANALYZE", "CHECKPOINT")
+        (size,), = hq.sql("SELECT pg_total_relation_size('trib.journal')")
         result.row("the journal with its indexes", int(size) / n, "bytes an entry")
-        accounts = office.sql("SELECT account FROM trib.account ORDER BY account LIMIT 3")
+        accounts = hq.sql("SELECT account FROM trib.account ORDER BY account LIMIT 3")
         for what, queries in (
                 ("a store's day", [f"SELECT * FROM book.journal_entry WHERE store = 'B{FIRST + i}'"
                                    " AND business_day = '2020-12-05'" for i in range(3)]),
@@ -61,9 +61,9 @@ def run(programs, directory, quick):
                 ("a sum of all entries", ["SELECT sum(amount) FROM book.journal_entry"] * 3),
                 ("sums by store and kind", ["SELECT store, kind, sum(amount)"
                                             " FROM book.journal_entry GROUP BY 1, 2"] * 3)):
-            result.row(what, seconds_of(office, queries), "s")
+            result.row(what, seconds_of(hq, queries), "s")
         say("books: the proof")
-        seconds, megabytes = prove(office)
+        seconds, megabytes = prove(hq)
         result.row("books check", seconds, "s")
         result.row("its memory at most", megabytes, "MB")
     return [result]

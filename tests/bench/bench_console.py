@@ -9,7 +9,7 @@ import threading
 import time
 
 from bench import BenchError, Result, median, say, wait_until
-from hq_alone import Office
+from hq_alone import HqAlone
 from web import call
 
 PAGES = 50
@@ -24,17 +24,17 @@ SUMS_SQL = """SELECT coalesce(sum(amount) FILTER (WHERE business_day = '{day}'),
 class Pages:
     """What the pages of somebody in finance ask."""
 
-    def __init__(self, office):
-        self.office, self.stores = office, 0
-        office.start()
-        with open(os.path.join(office.data, "admin.token"), encoding="ascii") as f:
+    def __init__(self, hq):
+        self.hq, self.stores = hq, 0
+        hq.start()
+        with open(os.path.join(hq.data, "admin.token"), encoding="ascii") as f:
             self.token = f.read().strip()
         wait_until(lambda: self.ask("stores")[0] == 200, 60)
         self.token = self.ask("users", {"name": "lin", "role": "finance"})[1]["token"]
-        office.stop()
+        hq.stop()
 
     def ask(self, path, body=None):
-        status, _, answer = call(f"{self.office.endpoints()['http']}/v1/{path}", "POST" if body else "GET", self.token, body,
+        status, _, answer = call(f"{self.hq.endpoints()['http']}/v1/{path}", "POST" if body else "GET", self.token, body,
                                  timeout=300)
         return status, answer
 
@@ -47,21 +47,21 @@ class Pages:
 
     def book(self, stores, entries, meanwhile=contextlib.nullcontext):
         """Book new shops. Returns the entries a second."""
-        journals = self.office.write_journals(stores, entries, 100, FIRST + self.stores, last_ms=int(time.time() * 1000))
+        journals = self.hq.write_journals(stores, entries, 100, FIRST + self.stores, last_ms=int(time.time() * 1000))
         self.stores += stores
-        self.office.sql("CHECKPOINT")
-        got = self.office.feed(journals, meanwhile=meanwhile)
+        self.hq.sql("CHECKPOINT")
+        got = self.hq.feed(journals, meanwhile=meanwhile)
         return got["entries"] / got["seconds"]
 
     def check_today(self):
         today = self.ask("today")[1]
         for name, kind in (("top_ups", 35), ("sales", 36), ("refunds", 37)):
-            sums = self.office.sql(SUMS_SQL.format(day=today["business_day"], now=today["as_of"], kind=kind))[0]
+            sums = self.hq.sql(SUMS_SQL.format(day=today["business_day"], now=today["as_of"], kind=kind))[0]
             if [today[name][field] for field in ("amount", "count", "last_week")] != list(map(int, sums)):
                 raise BenchError(f"Today has {today[name]} for {name}, but the journal has {sums}")
 
     def await_sums(self):
-        if not wait_until(lambda: not self.office.sql("SELECT 1 FROM trib.unsummed(1) LIMIT 1"), 1800, every=0.5):
+        if not wait_until(lambda: not self.hq.sql("SELECT 1 FROM trib.unsummed(1) LIMIT 1"), 1800, every=0.5):
             raise BenchError("headquarters does not sum the new entries")
 
     @contextlib.contextmanager
@@ -88,17 +88,17 @@ class Pages:
 
 def time_calls(pages, title):
     result = Result("console", title, ("call", "median ms of 5", "slowest"))
-    pages.office.sql("VACUUM ANALYZE")
-    pages.office.start()
+    pages.hq.sql("VACUUM ANALYZE")
+    pages.hq.start()
     wait_until(lambda: pages.ask("session")[0] == 200, 60)
     pages.await_sums()
-    pages.office.sql("ANALYZE trib.slot_total, trib.slot_cursor")  # as autovacuum does within a minute
+    pages.hq.sql("ANALYZE trib.slot_total, trib.slot_cursor")  # as autovacuum does within a minute
     pages.check_today()
     took = {path: [pages.seconds(path) * 1e3 for _ in range(5)] for path in CALLS}
     for path, times in took.items():
         result.row(f"GET /v1/{path}", median(times), max(times))
     result.target("Today", median(took["today"]), " ms", 500, 500)
-    pages.office.stop()
+    pages.hq.stop()
     return result
 
 
@@ -110,20 +110,20 @@ def time_ingest(pages, stores, entries):
         took = []
         rates.append(pages.book(stores, entries, (lambda: pages.open(pause, took)) if pause else contextlib.nullcontext))
         result.row(name, rates[-1], rates[-1] / rates[0], len(took), median(took) * 1e3 if took else None)
-        pages.office.start()
+        pages.hq.start()
         wait_until(lambda: pages.ask("session")[0] == 200, 60)
         if pause is None:
             pages.check_today()  # while some entries are not summed yet
         pages.await_sums()
-        pages.office.stop()
+        pages.hq.stop()
     return result
 
 
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     parts, stores, entries, more = (1, 2, 9000, (1, 8000)) if quick else (15, 20, 33_334, (20, 33_334))
-    with Office(programs, directory) as office:
-        pages = Pages(office)
+    with HqAlone(programs, directory) as hq:
+        pages = Pages(hq)
         for _ in range(parts):
             pages.book(stores, entries)
             say(f"console: {pages.stores * entries:,} entries are booked")

@@ -5,7 +5,7 @@ to row. For the rows with many past entries, SQL first fills the books with copi
 entries, accounts and holdings, as if other shops had made them."""
 
 from bench import BenchError, Result, say
-from hq_alone import Office
+from hq_alone import HqAlone
 
 FILL = """INSERT INTO trib.{table} ({columns}) SELECT {values} FROM trib.{table} t,
     generate_series({first}, {last}) k WHERE t.{store} BETWEEN {low} AND {high}"""
@@ -13,34 +13,34 @@ ACCOUNT = "md5(t.account::text || k)::uuid"
 ACCOUNTS = "ARRAY(SELECT md5(a::text || k)::uuid FROM unnest(t.account) a)"
 
 
-def fill(office, low, high, first, last):
+def fill(hq, low, high, first, last):
     """Add to the books the copies first..last of all that the stores low..high did."""
     for table, store, changed in (
             ("account", "home_store", {"account": ACCOUNT}),
             ("holding", "node", {"node": "t.node + 2000 * k", "account": ACCOUNT}),
             ("journal", "store", {"store": "t.store + 2000 * k", "account": ACCOUNTS})):
-        columns = [row[0] for row in office.sql(
+        columns = [row[0] for row in hq.sql(
             "SELECT attname FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped"
             f" AND attrelid = 'trib.{table}'::regclass ORDER BY attnum")]
-        office.sql(FILL.format(table=table, columns=", ".join(columns), first=first, last=last,
-                               values=", ".join(changed.get(c, f"t.{c}") for c in columns),
-                               store=store, low=low, high=high))
-    office.sql("VACUUM ANALYZE", "CHECKPOINT")
+        hq.sql(FILL.format(table=table, columns=", ".join(columns), first=first, last=last,
+                           values=", ".join(changed.get(c, f"t.{c}") for c in columns),
+                           store=store, low=low, high=high))
+    hq.sql("VACUUM ANALYZE", "CHECKPOINT")
 
 
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
-    n, past = (10_000, (60_000, 100_000)) if quick else (100_000, (1_000_000, 5_000_000))
+    n, earlier = (10_000, (60_000, 100_000)) if quick else (100_000, (1_000_000, 5_000_000))
     result = Result("flat", f"{n:,} entries each time; microseconds an entry",
                     ("shops", "past entries", "time", "trib-hq's CPU", "PostgreSQL's CPU"))
-    with Office(programs, directory) as office:
+    with HqAlone(programs, directory) as hq:
         first, booked = 1001, 0
 
         def measure(stores):
             nonlocal first, booked
-            journals = office.write_journals(stores, n // stores, min(100, n // stores), first)
-            office.sql("CHECKPOINT")
-            got = office.feed(journals)
+            journals = hq.write_journals(stores, n // stores, min(100, n // stores), first)
+            hq.sql("CHECKPOINT")
+            got = hq.feed(journals)
             result.row(str(stores), f"{booked:,}", *(got[key] / got["entries"] * 1e6 for key in (
                 "seconds", "hq_cpu_seconds", "server_cpu_seconds")))
             first += stores
@@ -53,13 +53,13 @@ def run(programs, directory, quick):
             if stores == 100:
                 source = low
         copies = 0
-        for size in past:
+        for size in earlier:
             say(f"flat: {size:,} past entries")
             more = (size - booked) // n
-            fill(office, source, source + 99, copies + 1, copies + more)
+            fill(hq, source, source + 99, copies + 1, copies + more)
             copies += more
             booked += more * n
-            if int(office.sql("SELECT count(*) FROM trib.entry")[0][0]) != booked:
+            if int(hq.sql("SELECT count(*) FROM trib.entry")[0][0]) != booked:
                 raise BenchError("the books are not as full as they should be")
             measure(100)
     return [result]

@@ -29,7 +29,7 @@ class Sales:
     def __init__(self, chain, lane_of):
         self.chain = chain
         self.home = lane_of("0101")
-        self.shop = lane_of("0102")
+        self.store = lane_of("0102")
         self.number = self.in_pool = 0
 
     def cards(self, n, paid, at=None):
@@ -38,7 +38,7 @@ class Sales:
         if paid > KEEP:
             self.in_pool += n
         cards = []
-        for lane in (self.home, self.shop):
+        for lane in (self.home, self.store):
             lane.close()  # its shop may have closed the connection, if that was idle for long
         for _ in range(n):
             self.number += 1
@@ -65,11 +65,11 @@ class Sales:
         """Make a sale on each card; stops early when until() is true. Returns the milliseconds of
         each sale."""
         took = []
-        self.shop.close()
+        self.store.close()
         for card, _ in cards:
             began = time.perf_counter()
-            self.done(self.shop, "/v1/sales", {"order_no": f"S{card}", "card_no": card,
-                                               "amount": 1000})
+            self.done(self.store, "/v1/sales", {"order_no": f"S{card}", "card_no": card,
+                                                "amount": 1000})
             took.append((time.perf_counter() - began) * 1e3)
             if len(took) % 50 == 0 and until():
                 break
@@ -80,7 +80,7 @@ class Sales:
         took = []
         for card, account in cards:
             began = time.perf_counter()
-            answer = self.shop.get(f"/v1/accounts/{account}")
+            answer = self.store.get(f"/v1/accounts/{account}")
             took.append((time.perf_counter() - began) * 1e3)
             if answer.status != 200:
                 raise BenchError(f"{card}: {answer}")
@@ -123,22 +123,22 @@ def run(programs, _, quick):
         chain.lift_limit()
         sales = Sales(chain, lambda code: tills.Lane(chain.store(code)["url"],
                                                      chain.store(code)["token"]))
-        local = sales.sell(sales.cards(n, 10_000, at=sales.shop))
+        local = sales.sell(sales.cards(n, 10_000, at=sales.store))
         there = sales.look_up(sales.cards(n, 10_000))
         pool = sales.sell(sales.cards(n, KEEP + 10_000))
-        shop = sales.sell(sales.cards(n, 10_000))
+        store = sales.sell(sales.cards(n, 10_000))
         more = sales.cards(2 * n, KEEP + 10_000)
         say("foreign: a backlog for headquarters")
         write_backlog(chain, programs, 2000 if quick else 60_000)
         busy = sales.sell(more, until=chain.is_booked)
     for name, took in (("local", local), ("there and back: a look-up", there),
-                       ("out of the pool", pool), ("out of another shop", shop),
+                       ("out of the pool", pool), ("out of another shop", store),
                        ("out of the pool, while HQ ingests", busy)):
         result.row(name, len(took), median(took), p99(took))
     extra = max(0, median(there))
     result.target("out of the pool, less its round trip, beside local",
                   (median(pool) - extra) / median(local), " times", 3, 3)
     result.target("out of another shop, less two round trips, beside local",
-                  (median(shop) - 2 * extra) / median(local), " times", 3, 3)
+                  (median(store) - 2 * extra) / median(local), " times", 3, 3)
     result.target("p99 while HQ ingests beside idle", p99(busy) / p99(pool), " times", 3, 3)
     return [result]

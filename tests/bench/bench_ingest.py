@@ -13,7 +13,7 @@ import time
 
 import leaf
 from bench import BenchError, Result, median, run_program, say, wait_until
-from hq_alone import GROUP, Office
+from hq_alone import GROUP, HqAlone
 
 CONNECTIONS = 8
 # trib-hq packs many entries into a row. To compare with that, plain rows stay as they are, whatever
@@ -31,72 +31,72 @@ ROWS = """SELECT store, incarnation, seq, kind, business_day, at, account, amoun
         FROM trib.journal) e"""
 
 
-def replicate(office, rows):
+def replicate(hq, rows):
     """Rows a second by logical replication from the database `copied`. Its slot `bench` was made
     before the rows were written, so it starts with the first of them."""
-    end = office.sql("SELECT pg_current_wal_lsn()")[0][0]
-    publisher = office.database("copied").replace("'", "''")
-    office.sql(f"CREATE SUBSCRIPTION bench CONNECTION '{publisher}' PUBLICATION bench WITH"
-               " (create_slot = false, slot_name = 'bench', copy_data = false)",
-               database="replica")
+    end = hq.sql("SELECT pg_current_wal_lsn()")[0][0]
+    publisher = hq.database("copied").replace("'", "''")
+    hq.sql(f"CREATE SUBSCRIPTION bench CONNECTION '{publisher}' PUBLICATION bench WITH"
+           " (create_slot = false, slot_name = 'bench', copy_data = false)",
+           database="replica")
     began = time.perf_counter()
-    if not wait_until(lambda: office.sql("SELECT confirmed_flush_lsn >= "
-                                         f"'{end}' FROM pg_replication_slots")[0][0] == "t", 300):
+    if not wait_until(lambda: hq.sql("SELECT confirmed_flush_lsn >= "
+                                     f"'{end}' FROM pg_replication_slots")[0][0] == "t", 300):
         raise BenchError("the replica did not catch up")
     took = time.perf_counter() - began
-    if int(office.sql("SELECT count(*) FROM plain_journal", database="replica")[0][0]) != rows:
+    if int(hq.sql("SELECT count(*) FROM plain_journal", database="replica")[0][0]) != rows:
         raise BenchError("the replica has not the same rows")
-    office.sql("DROP SUBSCRIPTION bench", database="replica")
+    hq.sql("DROP SUBSCRIPTION bench", database="replica")
     return rows / took
 
 
-def one_round(office, journals, singles):
+def one_round(hq, journals, singles):
     """Run each side once, with empty books. Returns {side: entries a second}, and {side: CPU µs of
     the server for an entry}, which only trib-hq and COPY have."""
     for name in ("tributary", "copied", "replica", "single"):
-        office.sql(f"DROP DATABASE IF EXISTS {name}", f"CREATE DATABASE {name} TEMPLATE fresh",
-                   database="postgres")
-    path = os.path.join(office.dir, "pg", "rows")
-    office.sql("CHECKPOINT")
-    got = office.feed(journals)
+        hq.sql(f"DROP DATABASE IF EXISTS {name}", f"CREATE DATABASE {name} TEMPLATE fresh",
+               database="postgres")
+    path = os.path.join(hq.dir, "pg", "rows")
+    hq.sql("CHECKPOINT")
+    got = hq.feed(journals)
     rates = {"trib-hq": got["entries"] / got["seconds"]}
-    if office.sql("SELECT count(*), (SELECT count(*) FROM trib.quarantine) FROM trib.entry") != \
+    if hq.sql("SELECT count(*), (SELECT count(*) FROM trib.quarantine) FROM trib.entry") != \
             [[str(got["entries"]), "0"]]:
         raise BenchError("the books have not the entries that were sent")
-    office.sql(f"COPY ({ROWS}) TO '{path}' (FORMAT binary)",
-               f"COPY (SELECT unnest(bytes) FROM trib.journal) TO '{path}.bytes' (FORMAT binary)")
-    office.sql(*TABLE, database="replica")
-    office.sql(*TABLE, "CREATE PUBLICATION bench FOR TABLE plain_journal",
-               "SELECT pg_create_logical_replication_slot('bench', 'pgoutput')", "CHECKPOINT",
-               database="copied")
+    hq.sql(f"COPY ({ROWS}) TO '{path}' (FORMAT binary)",
+           f"COPY (SELECT unnest(bytes) FROM trib.journal) TO '{path}.bytes' (FORMAT binary)")
+    hq.sql(*TABLE, database="replica")
+    hq.sql(*TABLE, "CREATE PUBLICATION bench FOR TABLE plain_journal",
+           "SELECT pg_create_logical_replication_slot('bench', 'pgoutput')", "CHECKPOINT",
+           database="copied")
     cpu = {"trib-hq": got["server_cpu_seconds"] / got["entries"] * 1e6}
-    copied = run_program(office.program("tests/bench/bench-copy"), office.database("copied"),
+    copied = run_program(hq.program("tests/bench/bench-copy"), hq.database("copied"),
                          "plain_journal", path, str(GROUP))
     rates["raw COPY"] = copied["rows"] / copied["seconds"]
     cpu["raw COPY"] = copied["server_cpu_seconds"] / copied["rows"] * 1e6
-    office.sql("CHECKPOINT")
-    rates["logical replication"] = replicate(office, copied["rows"])
-    office.sql("CHECKPOINT")
-    single = run_program(office.program("tests/bench/bench-single"), office.database("single"),
-                         journals, os.path.join(office.data, "account.key"), str(singles),
+    hq.sql("CHECKPOINT")
+    rates["logical replication"] = replicate(hq, copied["rows"])
+    hq.sql("CHECKPOINT")
+    single = run_program(hq.program("tests/bench/bench-single"), hq.database("single"),
+                         journals, os.path.join(hq.data, "account.key"), str(singles),
                          str(CONNECTIONS))
     rates["one transaction an entry"] = single["entries"] / single["seconds"]
     if shutil.which("nats-server"):
-        rates["NATS leaf to hub"] = leaf.measure(os.path.join(office.dir, "nats"), path + ".bytes")
-        shutil.rmtree(os.path.join(office.dir, "nats"))
+        rates["NATS leaf to hub"] = leaf.measure(os.path.join(hq.dir, "nats"), path + ".bytes")
+        shutil.rmtree(os.path.join(hq.dir, "nats"))
     return rates, cpu
 
 
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     stores, entries, singles, rounds = (20, 1000, 4000, 1) if quick else (100, 2000, 8000, 3)
-    with Office(programs, directory) as office:
-        journals = office.write_journals(stores, entries, 100)
-        office.sql("CREATE DATABASE fresh TEMPLATE tributary", database="postgres")
+    with HqAlone(programs, directory) as hq:
+        journals = hq.write_journals(stores, entries, 100)
+        hq.sql("CREATE DATABASE fresh TEMPLATE tributary", database="postgres")
         got = []
         for i in range(rounds):
             say(f"ingest: round {i + 1} of {rounds}")
-            got.append(one_round(office, journals, singles))
+            got.append(one_round(hq, journals, singles))
     rates, cpu = zip(*got)
     result = Result("ingest", f"{stores * entries:,} entries of {stores} shops, in signed batches "
                     f"of 100; medians of {rounds} rounds", ("side", "entries/s", "trib-hq beside it", "server CPU us"))

@@ -10,28 +10,28 @@ import base64
 import os
 import sqlite3
 
-from bench import BenchError, Result, Shop, say, wait_until
+from bench import BenchError, Result, Store, say, wait_until
 
 CONNECTIONS = 32
 MB = 1024 * 1024
 
 
-def fill(shop, accounts):
+def fill(store, accounts):
     """Open the accounts, each with a top-up."""
-    plan = shop.plan("fill")
+    plan = store.plan("fill")
     for n in range(accounts):
         card = f"6001{n:012}"
         plan.add(n % CONNECTIONS, "POST", "/v1/cards", {"card_no": card})
         plan.add(n % CONNECTIONS, "POST", "/v1/top-ups", {
             "order_no": f"T{n:07}", "card_no": card, "paid": 10000, "tender": "cash"})
-    with shop.running():
-        shop.load(plan)
+    with store.running():
+        store.load(plan)
 
 
-def plan_reads(shop):
+def plan_reads(store):
     """Read each account once, like a till that shows it."""
-    plan = shop.plan("reads")
-    path = os.path.join(shop.data, "journal.db")
+    plan = store.plan("reads")
+    path = os.path.join(store.data, "journal.db")
     db = sqlite3.connect(f"file:{path}?mode=ro", uri=True)
     for n, (account,) in enumerate(db.execute("SELECT account FROM account")):
         name = base64.b32encode(account).decode().rstrip("=").lower()
@@ -40,9 +40,9 @@ def plan_reads(shop):
     return plan
 
 
-def plan_sales(shop, accounts):
+def plan_sales(store, accounts):
     """A sale on each account."""
-    plan = shop.plan("sales")
+    plan = store.plan("sales")
     for n in range(accounts):
         plan.add(n % CONNECTIONS, "POST", "/v1/sales", {
             "order_no": f"S{n:07}", "card_no": f"6001{n:012}", "amount": 1000})
@@ -88,19 +88,19 @@ def mappings_of(pid):
     return sums
 
 
-def play(shop, plan):
+def play(store, plan):
     """Play the plan, and wait until the agent has closed the tills' connections."""
     def n_open():
-        return len(os.listdir(f"/proc/{shop.process.pid}/fd"))
+        return len(os.listdir(f"/proc/{store.process.pid}/fd"))
     before = n_open()
-    shop.load(plan)
+    store.load(plan)
     if not wait_until(lambda: n_open() <= before + 2, 60):  # its link to a relay comes and goes
         raise BenchError("the agent keeps the tills' connections")
 
 
-def look(shop, accounts, when, result):
+def look(store, accounts, when, result):
     """Add a row. Returns the agent's own memory in MB: now, and at its peak."""
-    pid = shop.process.pid
+    pid = store.process.pid
     status = status_of(pid)
     parts = mappings_of(pid)
     own = [(status[what] - parts["clean"]) / MB for what in ("VmRSS", "VmHWM")]
@@ -117,16 +117,16 @@ def run(programs, directory, quick):
         "when", "accounts", "own", "own peak", "RSS", "peak RSS", "PSS", "heap", "other anonymous",
         "program", "libraries", "stack", "other"))
     for accounts in sizes:
-        shop = Shop(programs, os.path.join(directory, f"shop-{accounts}"), lanes=CONNECTIONS)
+        store = Store(programs, os.path.join(directory, f"shop-{accounts}"), lanes=CONNECTIONS)
         say(f"memory: {accounts:,} accounts")
-        fill(shop, accounts)
-        reads, sales = plan_reads(shop), plan_sales(shop, accounts)
-        with shop.running():
-            look(shop, accounts, "after the start", result)
-            play(shop, reads)
-            look(shop, accounts, "every account was read", result)
-            play(shop, sales)
-            own, peak = look(shop, accounts, "a sale on each", result)
+        fill(store, accounts)
+        reads, sales = plan_reads(store), plan_sales(store, accounts)
+        with store.running():
+            look(store, accounts, "after the start", result)
+            play(store, reads)
+            look(store, accounts, "every account was read", result)
+            play(store, sales)
+            own, peak = look(store, accounts, "a sale on each", result)
     result.target(f"own memory with {accounts:,} accounts", own, " MB", 10, 6)
     result.target(f"its peak, with {CONNECTIONS} connections", peak, " MB", 10, 6)
     return [result]

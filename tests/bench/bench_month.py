@@ -15,11 +15,11 @@ import sys
 import time
 
 from bench import TOP, BenchError, Result, say
-from hq_alone import Office
+from hq_alone import HqAlone
 
 sys.path.insert(0, os.path.join(TOP, "tests/integration/lib"))
 
-GUESTS = 10  # cards of each shop that also pay in others
+VISITORS = 10  # cards of each shop that also pay in others
 
 # Who owes whom for the month's sales, from their slices alone: the issuer owes the principal, and the bearers their
 # parts of the gift.
@@ -43,10 +43,10 @@ WHERE d.store = x.debtor AND c.store = slice.store AND d.store <> c.store GROUP 
 class Finance:
     """Runs tribctl, and keeps the seconds and the most megabytes of each step."""
 
-    def __init__(self, office):
-        self.office = office
-        with open(os.path.join(office.data, "admin.token"), encoding="ascii") as f:
-            self.env = {**os.environ, "TRIB_TOKEN": f.read().strip(), "TRIB_HQ": office.endpoints()["http"]}
+    def __init__(self, hq):
+        self.hq = hq
+        with open(os.path.join(hq.data, "admin.token"), encoding="ascii") as f:
+            self.env = {**os.environ, "TRIB_TOKEN": f.read().strip(), "TRIB_HQ": hq.endpoints()["http"]}
         self.hq_megabytes = 0
         self.seconds, self.megabytes = collections.Counter(), collections.Counter()
 
@@ -54,8 +54,8 @@ class Finance:
         """Returns its JSON. Differences are no failure. A child of ours would count our memory as its own, so
         we look at it while it runs."""
         step, began = " ".join(args[:2]), time.perf_counter()
-        with open(os.path.join(self.office.dir, "answer"), "w+b") as out, subprocess.Popen(
-                [self.office.program("ctl/tribctl"), "-o", "json", *map(str, args)], env=self.env, stdout=out,
+        with open(os.path.join(self.hq.dir, "answer"), "w+b") as out, subprocess.Popen(
+                [self.hq.program("ctl/tribctl"), "-o", "json", *map(str, args)], env=self.env, stdout=out,
                 stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
             while process.poll() is None:
                 self.megabytes[step] = max(self.megabytes[step], peak_megabytes(process.pid))
@@ -68,18 +68,18 @@ class Finance:
 
     def await_round(self):
         """The tills' lists may tell of more lines that had a card. Headquarters looks for that when it starts."""
-        self.hq_megabytes = peak_megabytes(self.office.process.pid)
-        self.office.stop()
-        self.office.start()
-        self.env["TRIB_HQ"] = self.office.endpoints()["http"]
+        self.hq_megabytes = peak_megabytes(self.hq.process.pid)
+        self.hq.stop()
+        self.hq.start()
+        self.env["TRIB_HQ"] = self.hq.endpoints()["http"]
         for _ in range(3600):
-            if not self.office.sql("SELECT 1 FROM trib.bill WHERE basis <> trib.bill_basis(day) LIMIT 1"):
+            if not self.hq.sql("SELECT 1 FROM trib.bill WHERE basis <> trib.bill_basis(day) LIMIT 1"):
                 return
             time.sleep(1)
         raise BenchError("the bills are not matched again")
 
     def file(self, content):
-        path = os.path.join(self.office.dir, "file")
+        path = os.path.join(self.hq.dir, "file")
         with open(path, "wb") as f:
             f.write(content)
         return path
@@ -90,47 +90,47 @@ def peak_megabytes(pid):
         return max((int(line.split()[1]) / 1e3 for line in f if line.startswith("VmHWM")), default=0)
 
 
-def open_shops(trade, first):
+def open_stores(trade, first):
     """On the first morning each shop issues cards, and other shops are granted a part of their value."""
     from month_trade import CHANNELS, Slice, entries  # pylint: disable=import-outside-toplevel
-    relay, shops, wants = trade.relay, trade.shops, [[] for _ in range(GUESTS)]
-    for i, shop in enumerate(shops):
-        shop.begin(first)
-        for k in range(GUESTS):
-            held = shop.top_up(list(CHANNELS)[k % 3])
-            shop.write(account=held.account, effects=[held.take(44000)], slices_returned=entries().SlicesReturned())
-            wants[k].append((shops[(i + k + 1) % len(shops)].box, held.account, 44000))
-    relay.sync([shop.box for shop in shops])
+    relay, stores, wants = trade.relay, trade.stores, [[] for _ in range(VISITORS)]
+    for i, store in enumerate(stores):
+        store.begin(first)
+        for k in range(VISITORS):
+            held = store.top_up(list(CHANNELS)[k % 3])
+            store.write(account=held.account, effects=[held.take(44000)], slices_returned=entries().SlicesReturned())
+            wants[k].append((stores[(i + k + 1) % len(stores)].host, held.account, 44000))
+    relay.sync([store.host for store in stores])
     for some in wants:
         relay.fetch(some)
-    for shop in shops:
-        shop.slices += [Slice(m.grant.account, s.lot, s.terms, s.principal, s.bonus)
-                        for m in shop.box.grants.values() for s in m.grant.slices]
+    for store in stores:
+        store.slices += [Slice(m.grant.account, s.lot, s.terms, s.principal, s.bonus)
+                         for m in store.host.grants.values() for s in m.grant.slices]
     # Otherwise the month's entries would seem to be dated back: they cover grants that were made just now.
-    relay.office.sql(f"UPDATE trib.down_log SET at = '{first}'")
+    relay.hq.sql(f"UPDATE trib.down_log SET at = '{first}'")
 
 
 def trade_month(trade, days, orders, n_faults):
     """Book the days, and the first one of the next month. A shop has so many orders with a card in a day."""
-    from month_trade import CHANNELS, FAULTS, silent_shop  # pylint: disable=import-outside-toplevel
-    plants = {}
-    for n, shop in enumerate(trade.dice.sample(trade.shops, n_faults)):
+    from month_trade import CHANNELS, FAULTS, offline_store  # pylint: disable=import-outside-toplevel
+    seeded_faults = {}
+    for n, store in enumerate(trade.prng.sample(trade.stores, n_faults)):
         fault = FAULTS[n % len(FAULTS)]
-        day = days[-3] if fault is silent_shop else trade.dice.choice(days[:-2])
-        plants[shop.code, day] = (fault, list(CHANNELS)[(n + n // len(FAULTS)) % 3])
-    open_shops(trade, days[0])
+        day = days[-3] if fault is offline_store else trade.prng.choice(days[:-2])
+        seeded_faults[store.code, day] = (fault, list(CHANNELS)[(n + n // len(FAULTS)) % 3])
+    open_stores(trade, days[0])
     for day in days:
-        for shop in trade.shops:
+        for store in trade.stores:
             if day != days[0]:
-                shop.begin(day)
-            if (shop.code, day) in plants:
-                plants[shop.code, day][0](shop, plants[shop.code, day][1])
-            if day == days[-1] and shop.to_refund:
-                shop.refund(*shop.to_refund)
+                store.begin(day)
+            if (store.code, day) in seeded_faults:
+                seeded_faults[store.code, day][0](store, seeded_faults[store.code, day][1])
+            if day == days[-1] and store.to_refund:
+                store.refund(*store.to_refund)
             for _ in range(orders if day != days[-1] else 0):
-                shop.serve()
-            shop.close()
-        trade.relay.sync([shop.box for shop in trade.shops if not shop.is_silent])
+                store.serve()
+            store.close()
+        trade.relay.sync([store.host for store in trade.stores if not store.is_offline])
 
 
 def match_bills(trade, finance, days, without_card):
@@ -154,29 +154,29 @@ def match_bills(trade, finance, days, without_card):
 
 def findings(trade, finance, days):
     """All that headquarters names, after each day that differs was compared with the tills' list."""
-    found, shops = [], {shop.code: shop for shop in trade.shops}
+    found, stores = [], {store.code: store for store in trade.stores}
     for day in finance.run("day", "list", "--open", "--from", days[0], "--to", days[-1]):
         found.append(("day", day["store"], day["day"], day["state"]))
         if day["state"] == "differs":
-            rows = [("verb", "order_no", "amount"), *shops[day["store"]].listed[datetime.date.fromisoformat(day["day"])]]
+            rows = [("verb", "order_no", "amount"), *stores[day["store"]].listed[datetime.date.fromisoformat(day["day"])]]
             path = finance.file("".join(f"{verb},{order_no},{amount}\n" for verb, order_no, amount in rows).encode())
             found += [("order", day["store"], day["day"], o["order_no"], o["finding"])
                       for o in finance.run("day", "compare", day["store"], day["day"], path)["orders"]]
     finance.await_round()
     found += [("bill", item["order_no"], item["result"]) for item in finance.run("channel", "list")]
-    found += [("discount", *row) for row in finance.office.sql(
+    found += [("discount", *row) for row in finance.hq.sql(
         "SELECT merchant_no, result, discount FROM book.bill_line WHERE discount <> 0")]
-    found += [("next month", *row) for row in finance.office.sql(
+    found += [("next month", *row) for row in finance.hq.sql(
         f"SELECT merchant_no, result FROM book.bill_line WHERE day = '{days[-1]}' AND amount < 0")]
-    return found + [("exception", *row) for row in finance.office.sql("SELECT kind, store, evidence FROM book.exception")]
+    return found + [("exception", *row) for row in finance.hq.sql("SELECT kind, store, evidence FROM book.exception")]
 
 
 def settle(finance, days):
     """Returns how many pairs owe each other something, and how much in all."""
     month = f"{days[0]:%Y-%m}"
-    ours = {tuple(row) for row in finance.office.sql(
+    ours = {tuple(row) for row in finance.hq.sql(
         f"SELECT debtor, creditor, net FROM book.settlement WHERE period = '{month}' AND net <> 0")}
-    theirs = {tuple(row) for row in finance.office.sql(DEBTS_SQL.format(days[0], days[-2]))}
+    theirs = {tuple(row) for row in finance.hq.sql(DEBTS_SQL.format(days[0], days[-2]))}
     if ours != theirs or not any(row[0] != "HQ" for row in ours):
         raise BenchError(f"the settlement is not the journal's: {sorted(ours ^ theirs)[:10]}")
     paid, net = finance.run("settlement", "show", month, "--by-store", "--pool"), collections.Counter()
@@ -194,23 +194,23 @@ def run(programs, directory, quick):
     from month_pages import time_screens  # pylint: disable=import-outside-toplevel
     from month_trade import FAULTS, RULES, Trade  # pylint: disable=import-outside-toplevel
     after = (datetime.date.today() - datetime.timedelta(10)).replace(day=1)
-    n_shops, n_days, n_faults = (13, 5, 12) if quick else (300, (after - datetime.timedelta(1)).day, 40)
+    n_stores, n_days, n_faults = (13, 5, 12) if quick else (300, (after - datetime.timedelta(1)).day, 40)
     days = [after - datetime.timedelta(n) for n in range(n_days, -1, -1)]
     a_day = 3_000_000 // 300 // n_days + 1 if not quick else 100  # orders of a shop
-    with Office(programs, directory) as office:
-        relay = Relay(office, n_shops, days[0])
-        office.start()
-        finance, began = Finance(office), time.perf_counter()
+    with HqAlone(programs, directory) as hq:
+        relay = Relay(hq, n_stores, days[0])
+        hq.start()
+        finance, began = Finance(hq), time.perf_counter()
         relay.connect()
         finance.run("store", "limit", "--set", 10**12, "--reason", "a month's grants come in a minute")
         rules = finance.run("rules", "publish", finance.file(json.dumps(RULES).encode()), "--reason", "gifts")
-        relay.pump(lambda: all(box.has_rules for box in relay.boxes.values()))
+        relay.pump(lambda: all(host.has_rules for host in relay.hosts.values()))
         trade = Trade(relay, rules["version"])
         trade_month(trade, days, a_day // 10, n_faults)
         relay.link.close()
         booking = time.perf_counter() - began
         say("month: it is booked")
-        n_lines = match_bills(trade, finance, days, n_shops * (a_day - a_day // 10))
+        n_lines = match_bills(trade, finance, days, n_stores * (a_day - a_day // 10))
         say("month: its bills are matched")
         found = findings(trade, finance, days)
         if sorted(found) != sorted(trade.expected):
@@ -219,14 +219,14 @@ def run(programs, directory, quick):
         pairs, fen = settle(finance, days)
         if finance.run("books", "check")["differences"]:
             raise BenchError("the books are not proven")
-        (n_plain, size), = office.sql("SELECT sum(count), pg_total_relation_size('trib.bill_line') / 1e6"
-                                      " FROM book.channel_day WHERE result = 'without_card'")
-        n_cards = sum(len(orders) for shop in trade.shops for orders in shop.listed.values())
-        result = Result("month", f"{n_shops} shops, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
+        (n_plain, size), = hq.sql("SELECT sum(count), pg_total_relation_size('trib.bill_line') / 1e6"
+                                  " FROM book.channel_day WHERE result = 'without_card'")
+        n_cards = sum(len(orders) for store in trade.stores for orders in store.listed.values())
+        result = Result("month", f"{n_stores} shops, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
                         f" lines of bills in {float(size):.0f} MB. {n_faults} faults of {len(FAULTS)} kinds gave just the"
                         f" {len(found)} expected findings. The settlement has {pairs:,} debts of {fen:,} fen, as the journal",
                         ("what", "seconds", "MB at most"))
         result.row("generating and booking; memory of trib-hq", booking, finance.hq_megabytes)
         for step in sorted(set(finance.seconds) - {"rules publish", "store limit", "channel set"}):
             result.row(f"all of tribctl {step}", finance.seconds[step], finance.megabytes[step])
-        return [result, *([] if quick else time_screens(office, finance.env["TRIB_TOKEN"], days))]
+        return [result, *([] if quick else time_screens(hq, finance.env["TRIB_TOKEN"], days))]

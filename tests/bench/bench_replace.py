@@ -18,18 +18,18 @@ CARD = f"6001{0:012}"
 
 def fill(chain, programs, directory, entries):
     """Give the shop a journal of so many orders, all booked."""
-    box, cards = chain.add_store(STORE, 1), entries // PER_CARD
-    port = box["url"].rsplit(":", 1)[1]
+    host, cards = chain.add_store(STORE, 1), entries // PER_CARD
+    port = host["url"].rsplit(":", 1)[1]
     for first in range(0, cards, CHUNK // PER_CARD):
         say(f"replace: {first * PER_CARD:,} of {entries:,} entries")
-        plan = Plan(os.path.join(directory, "fill"), port, [box["token"]])
+        plan = Plan(os.path.join(directory, "fill"), port, [host["token"]])
         for number in range(first, min(first + CHUNK // PER_CARD, cards)):
             plan_card(plan, number % CONNECTIONS, number)
         plan.close()
         if run_program(os.path.join(programs, "tests/bench/bench-load"), port, plan.path)["other"]:
             raise BenchError("the old box has refused orders")
         chain.wait_booked(600)
-    chain.kill(box)
+    chain.kill(host)
 
 
 def measure(chain):

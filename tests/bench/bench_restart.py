@@ -7,7 +7,7 @@ reads its last row. "cold" means that all file caches were dropped before (only 
 
 import os
 
-from bench import BenchError, Result, Shop, median, run_program, say
+from bench import BenchError, Result, Store, median, run_program, say
 
 CONNECTIONS = 256
 PER_CARD = 50
@@ -36,17 +36,17 @@ def plan_sale(plan, connection, card, order, amount=1234):
                                                "amount": amount})
 
 
-def fill(shop, entries):
+def fill(store, entries):
     """Give the shop a journal of so many entries."""
     cards = entries // PER_CARD
-    with shop.running():
+    with store.running():
         for first in range(0, cards, CHUNK // PER_CARD):
-            plan = shop.plan("fill")
+            plan = store.plan("fill")
             for number in range(first, min(first + CHUNK // PER_CARD, cards)):
                 plan_card(plan, number % CONNECTIONS, number)
-            shop.load(plan)
+            store.load(plan)
             say(f"restart: {min(first * PER_CARD + CHUNK, entries):,} of {entries:,} entries")
-        if entries != shop.verified_entries():
+        if entries != store.verified_entries():
             raise BenchError("the journal has another number of entries")
 
 
@@ -64,10 +64,10 @@ def drop_caches():
 class Starts:
     """Timed starts of one shop; each sells once, on a new order."""
 
-    def __init__(self, shop):
-        self.shop = shop
+    def __init__(self, store):
+        self.store = store
         self.sold = 0
-        self.request = os.path.join(shop.dir, "request")
+        self.request = os.path.join(store.dir, "request")
 
     def order(self):
         """An order number not used yet."""
@@ -77,33 +77,33 @@ class Starts:
     def start(self):
         """Start the shop. Returns the seconds until it listened, and until the first sale was
         answered."""
-        plan = self.shop.plan("unused")
+        plan = self.store.plan("unused")
         with open(self.request, "wb") as f:
             f.write(plan.render(0, "POST", "/v1/sales", {
                 "order_no": self.order(), "card_no": f"6001{0:012}", "amount": 1}))
-        got = run_program(self.shop.program("tests/bench/bench-start"), str(self.shop.port),
-                          self.request, *self.shop.argv())
+        got = run_program(self.store.program("tests/bench/bench-start"), str(self.store.port),
+                          self.request, *self.store.argv())
         if got["status"] != 201:
             raise BenchError(f"the first sale: status {got['status']}")
         return got["listens_s"], got["answers_s"]
 
     def read_last_row(self):
         """Run the program that only reads the last row. Returns its seconds."""
-        got = run_program(self.shop.program("tests/bench/bench-start"), "0", "-",
-                          self.shop.program("tests/bench/bench-last-row"),
-                          os.path.join(self.shop.data, "journal.db"), "entry")
+        got = run_program(self.store.program("tests/bench/bench-start"), "0", "-",
+                          self.store.program("tests/bench/bench-last-row"),
+                          os.path.join(self.store.data, "journal.db"), "entry")
         if got["status"] != 0:
             raise BenchError("the last row cannot be read")
         return got["ends_s"]
 
     def leave_a_log(self):
         """Sell some and kill it, so that the next start finds a write-ahead log."""
-        with self.shop.running():
-            plan = self.shop.plan("wal")
+        with self.store.running():
+            plan = self.store.plan("wal")
             for _ in range(WAL_SALES):
                 plan_sale(plan, 0, f"6001{0:012}", self.order(), amount=1)
-            self.shop.load(plan)
-            self.shop.process.kill()
+            self.store.load(plan)
+            self.store.process.kill()
 
 
 def measure(starts, name, times, prepare, result, entries):
@@ -132,11 +132,11 @@ def run(programs, directory, quick):
                     "sale", ("start", "entries", "listens ms", "first sale ms", "bare ms",
                              "ratio"))
     for entries in sizes:
-        shop = Shop(programs, os.path.join(directory, f"shop-{entries}"))
-        fill(shop, entries)
-        size = os.path.getsize(os.path.join(shop.data, "journal.db")) / 1e6
+        store = Store(programs, os.path.join(directory, f"shop-{entries}"))
+        fill(store, entries)
+        size = os.path.getsize(os.path.join(store.data, "journal.db")) / 1e6
         say(f"restart: journal.db has {size:,.0f} MB")
-        starts = Starts(shop)
+        starts = Starts(store)
         starts.start()  # so that the first one timed is warm
         warm = measure(starts, "warm", times, lambda: True, result, entries)
         killed = measure(starts, "after kill -9", times,

@@ -17,35 +17,35 @@ CARDS, ROUNDS, SALES, FOREIGN_EVERY = 10, 5, 40, 20
 COUNTS = "SELECT sum(booked_seq), sum(down_seq) FROM trib.incarnation WHERE store > 0"
 
 
-def card(shop, n):
+def card(store, n):
     """The number of one of a shop's cards."""
-    return f"6001{shop:06}{n % CARDS:06}"
+    return f"6001{store:06}{n % CARDS:06}"
 
 
-def openings(shop):
+def openings(store):
     """A shop's calls before the night."""
     for n in range(CARDS):
-        yield "cards", {"card_no": card(shop, n)}
-        yield "top-ups", {"order_no": f"T{n}", "card_no": card(shop, n), "paid": 50000, "tender": "cash"}
+        yield "cards", {"card_no": card(store, n)}
+        yield "top-ups", {"order_no": f"T{n}", "card_no": card(store, n), "paid": 50000, "tender": "cash"}
 
 
-def sales(shop, shops, turn):
+def sales(store, stores, turn):
     """Its calls in one part of the day."""
     for n in range(turn * SALES, (turn + 1) * SALES):
-        home = (shop + 1 + n % (shops - 1)) % shops if n % FOREIGN_EVERY == 0 else shop
+        home = (store + 1 + n % (stores - 1)) % stores if n % FOREIGN_EVERY == 0 else store
         yield "sales", {"order_no": f"S{n}", "card_no": card(home, n), "amount": 100}
 
 
 def trade(chain, directory, calls_of, *more):
     """Each shop makes its calls, and all is booked."""
-    def serve(shop, box):
-        port = box["url"].rsplit(":", 1)[1]
-        plan = Plan(os.path.join(directory, box["name"]), port, [box["token"]])
-        for path, body in calls_of(shop, *more):
+    def serve(store, host):
+        port = host["url"].rsplit(":", 1)[1]
+        plan = Plan(os.path.join(directory, host["name"]), port, [host["token"]])
+        for path, body in calls_of(store, *more):
             plan.add(0, "POST", f"/v1/{path}", body)
         plan.close()
         if run_program(os.path.join(chain.programs, "tests/bench/bench-load"), port, plan.path)["other"]:
-            raise BenchError(f"{box['name']} has refused orders")
+            raise BenchError(f"{host['name']} has refused orders")
 
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(serve, itertools.count(), chain.stores()))
@@ -77,13 +77,13 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     result = Result("restore", "seconds from the start of trib-hq",
                     ("shops", "entries lost", "messages lost", "first grant"))
-    shops = 12 if quick else 300
+    stores = 12 if quick else 300
     load_harness(programs)
-    with importlib.import_module("restore_case").BackedUpChain(shops, 6, online_wait_ms=10000) as chain:
+    with importlib.import_module("restore_case").BackedUpChain(stores, 6, online_wait_ms=10000) as chain:
         trade(chain, directory, openings)
         dump = chain.dump()
         for turn in range(ROUNDS):
             say(f"restore: part {turn + 1} of {ROUNDS} of the day")
-            trade(chain, directory, sales, shops, turn)
-        result.row(str(shops), *measure(chain, dump))
+            trade(chain, directory, sales, stores, turn)
+        result.row(str(stores), *measure(chain, dump))
     return [result]

@@ -14,26 +14,26 @@ ARTICLES = 100_000
 MB = 1024 * 1024
 
 
-def span(dice, days):
+def span(prng, days):
     """So many days of 2027."""
-    first = dice.randint(0, 364 - days)
+    first = prng.randint(0, 364 - days)
     dates = [f"2027-{month:02}-{day:02}" for month in range(1, 13) for day in range(1, 29)]
     return {"starts_at": dates[first * 336 // 365], "ends_at": dates[(first + days) * 336 // 365]}
 
 
-def make_rule(dice):
+def make_rule(prng):
     """A rule that few receipts meet."""
-    rule = dice.choice([{"type": "percentage", "value": dice.randint(5, 50)},
+    rule = prng.choice([{"type": "percentage", "value": prng.randint(5, 50)},
                         {"type": "fixed", "steps": [{"min": 5000, "value": 500},
                                                     {"min": 20000, "value": 3000}]},
                         {"type": "percentage", "value": 50, "buy": 1, "get": 1}])
-    what = dice.random()
+    what = prng.random()
     if what < 0.6:
-        rule["sku"] = [f"A{dice.randrange(ARTICLES)}" for _ in range(dice.randint(1, 20))]
+        rule["sku"] = [f"A{prng.randrange(ARTICLES)}" for _ in range(prng.randint(1, 20))]
     elif what < 0.8:
-        rule.update(span(dice, 7), categories=[f"C{dice.randrange(200)}"])
+        rule.update(span(prng, 7), categories=[f"C{prng.randrange(200)}"])
     elif what < 0.9:
-        rule.update(span(dice, 30), stores=[f"{dice.randrange(300):04}" for _ in range(3)])
+        rule.update(span(prng, 30), stores=[f"{prng.randrange(300):04}" for _ in range(3)])
     else:
         rule["group"] = "coupon"
     return rule
@@ -41,7 +41,7 @@ def make_rule(dice):
 
 def make_set(rules, with_prices):
     """A rule set with so many rules."""
-    dice = random.Random(1)
+    prng = random.Random(1)
     prices = [{"id": "vip-95", "tiers": ["vip"], "type": "percentage", "value": 5}]
     if with_prices:
         prices.append({"id": "member-price", "tiers": ["vip"], "list": "members.csv"})
@@ -55,7 +55,7 @@ def make_set(rules, with_prices):
     points = [{"id": "base", "points": 1, "per": 100},
               {"id": "double-day", "multiplier": "2", "when": {"weekdays": [3]}}]
     fixed = len(prices) + len(promotions) + len(points) + 1
-    promotions += [{"id": f"coupon-{n}", **make_rule(dice)} for n in range(rules - fixed)]
+    promotions += [{"id": f"coupon-{n}", **make_rule(prng)} for n in range(rules - fixed)]
     return {"name": "bench", "account_types": [{"name": "default"}], "tiers": [{"name": "vip"}],
             "prices": prices, "promotions": promotions, "points": points,
             "points_pay": {"points": 100, "value": 100, "max_percent": 50}}

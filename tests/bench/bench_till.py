@@ -8,7 +8,7 @@ first."""
 import os
 import random
 
-from bench import Result, Shop, copy_on_disk, fdatasync_ms, median, run_program, say
+from bench import Result, Store, copy_on_disk, fdatasync_ms, median, run_program, say
 
 CONNECTIONS = 32
 BATCH = 32
@@ -20,15 +20,15 @@ def cards_of(connection, cards):
     return [f"6001{n:012}" for n in range(connection, cards, CONNECTIONS)]
 
 
-def open_cards(shop, cards):
+def open_cards(store, cards):
     """Open cards through HTTP, and top them up."""
-    plan = shop.plan("cards")
+    plan = store.plan("cards")
     for connection in range(CONNECTIONS):
         for card in cards_of(connection, cards):
             plan.add(connection, "POST", "/v1/cards", {"card_no": card})
             plan.add(connection, "POST", "/v1/top-ups", {
                 "order_no": f"T{card}", "card_no": card, "paid": PAID, "tender": "cash"})
-    shop.load(plan)
+    store.load(plan)
 
 
 def plan_sales(plan, cards, operations, with_key):
@@ -44,16 +44,16 @@ def plan_sales(plan, cards, operations, with_key):
 
 def plan_mixed(plan, cards, operations):
     """Seven of ten are sales, two refunds of a sale at this till, one a top-up; all with keys."""
-    dice = random.Random(1)
+    prng = random.Random(1)
     own = [cards_of(c, cards) for c in range(CONNECTIONS)]
     sold = [[] for _ in range(CONNECTIONS)]
     for n in range(operations):
         c, i = n % CONNECTIONS, n // CONNECTIONS
         order = f"20270131-{c + 1:02}-{i:06}"
         card = own[c][i % len(own[c])]
-        chance = dice.random()
+        chance = prng.random()
         if chance < 0.2 and sold[c]:
-            of = sold[c].pop(dice.randrange(len(sold[c])))
+            of = sold[c].pop(prng.randrange(len(sold[c])))
             path, body = "/v1/refunds", {"order_no": order, "amount": 500,
                                          "of": {"store": "0107", "order_no": of}}
         elif chance < 0.3:
@@ -66,42 +66,42 @@ def plan_mixed(plan, cards, operations):
         plan.add(c, "POST", path, body, key=f"{order}-a1b2c3d4e5f6")
 
 
-def record(shop, base, plan):
+def record(store, base, plan):
     """Record the statements that the agent runs for the plan. Returns the file's path."""
-    path = os.path.join(shop.dir, "record")
-    copy_on_disk(base, shop.data)
-    with shop.running(LD_PRELOAD=shop.program("tests/bench/bench-record.so"), BENCH_RECORD=path):
-        shop.load(plan)
+    path = os.path.join(store.dir, "record")
+    copy_on_disk(base, store.data)
+    with store.running(LD_PRELOAD=store.program("tests/bench/bench-record.so"), BENCH_RECORD=path):
+        store.load(plan)
     return path
 
 
-def agent_round(shop, base, plan):
+def agent_round(store, base, plan):
     """Play the plan with the agent. Returns its figures."""
-    copy_on_disk(base, shop.data)
-    with shop.running():
-        return shop.load(plan)
+    copy_on_disk(base, store.data)
+    with store.running():
+        return store.load(plan)
 
 
-def loop_round(shop, base, record_path, operations):
+def loop_round(store, base, record_path, operations):
     """Run the recorded statements with the loop. Returns its figures."""
-    folder = os.path.join(shop.dir, "loop")
+    folder = os.path.join(store.dir, "loop")
     copy_on_disk(base, folder)
-    return run_program(shop.program("tests/bench/bench-loop"), record_path,
+    return run_program(store.program("tests/bench/bench-loop"), record_path,
                        os.path.join(folder, "journal.db"), str(operations), str(BATCH))
 
 
-def compare(shop, base, name, plan, rounds, result):
+def compare(store, base, name, plan, rounds, result):
     """Run both sides in rounds, and add a row of medians. Returns the ratio."""
     n = plan.count
-    path = record(shop, base, plan)
+    path = record(store, base, plan)
     agent, loop = [], []
     for i in range(rounds):
         say(f"till: {name}, round {i + 1} of {rounds}")
         if i % 2 == 0:
-            agent.append(agent_round(shop, base, plan))
-        loop.append(loop_round(shop, base, path, n))
+            agent.append(agent_round(store, base, plan))
+        loop.append(loop_round(store, base, path, n))
         if i % 2 == 1:
-            agent.append(agent_round(shop, base, plan))
+            agent.append(agent_round(store, base, plan))
     ratio = median([b["seconds"] / a["seconds"] for a, b in zip(agent, loop)])
     agent_cpu = median([a["daemon_cpu_seconds"] for a in agent])
     loop_cpu = median([b["cpu_seconds"] for b in loop])
@@ -119,22 +119,22 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     cards, operations, rounds = (1600, 3200, 2) if quick else (8000, 40000, 5)
     base = os.path.join(directory, "base")
-    shop = Shop(programs, os.path.join(directory, "shop"), lanes=CONNECTIONS)
+    store = Store(programs, os.path.join(directory, "shop"), lanes=CONNECTIONS)
     result = Result("till", f"{CONNECTIONS} connections; {operations:,} operations on {cards:,} "
                     f"cards a round, medians of {rounds} rounds; one fdatasync of a page takes "
                     f"{fdatasync_ms(directory):.3f} ms here",
                     ("operations", "agent/s", "loop/s", "ratio", "p50 ms", "p99 ms", "a commit",
                      "agent CPU us", "loop CPU us", "CPU ratio", "load CPU us", "statements"))
-    with shop.running():
-        open_cards(shop, cards)
-    copy_on_disk(shop.data, base)
+    with store.running():
+        open_cards(store, cards)
+    copy_on_disk(store.data, base)
     for name, with_key in (("sales", False), ("sales, with keys", True)):
-        plan = shop.plan("sales")
+        plan = store.plan("sales")
         plan_sales(plan, cards, operations, with_key)
-        ratio = compare(shop, base, name, plan, rounds, result)
+        ratio = compare(store, base, name, plan, rounds, result)
         result.target(f"{name}, of the loop", ratio, "", 0.25, 0.85, at_least=True)
-    plan = shop.plan("mixed")
+    plan = store.plan("mixed")
     plan_mixed(plan, cards, operations)
-    ratio = compare(shop, base, "mixed, with keys", plan, rounds, result)
+    ratio = compare(store, base, "mixed, with keys", plan, rounds, result)
     result.target("mixed, of the loop", ratio, "", 0.25, 0.85, at_least=True)
     return [result]

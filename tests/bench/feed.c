@@ -202,7 +202,7 @@ static void on_resume(const Trib__V1__Resume *m)
 	if (payload_unpack_booked_ack(&reader.arena, m->booked->payload.data,
 				      m->booked->payload.len, &booked) < 0)
 		fail("resume");
-	journal_seek(&all.stores[i], booked->seq);
+	journal_skip_to(&all.stores[i], booked->seq);
 	if (!progress[i].is_resumed)
 		n_resumed++;
 	progress[i].is_resumed = true;

@@ -16,7 +16,7 @@ SETTINGS = ("shared_buffers=1GB", "max_wal_size=16GB", "checkpoint_timeout=1h",
 GROUP = 8192  # rows that trib-hq commits at a time, if it has so many
 
 
-class Office:
+class HqAlone:
     """Headquarters in a folder of its own. PostgreSQL runs during the `with`."""
 
     def __init__(self, programs, directory):

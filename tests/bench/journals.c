@@ -31,7 +31,7 @@
 #define ARENA_BYTES (1u << 20)
 #define MAX_BATCH 1000
 
-struct shop {
+struct store {
 	struct journal_head head;
 	char code[STORE_CODE_MAX];
 	struct node_keys keys;
@@ -64,7 +64,7 @@ static void check(bool ok, const char *what)
 }
 
 /* Random numbers that are the same in each run, so that only the keys in the journals differ. */
-static uint32_t dice(uint32_t sides)
+static uint32_t prng(uint32_t sides)
 {
 	static uint64_t state = 1;
 
@@ -105,7 +105,7 @@ static void certify(Trib__V1__Certificate *c, const struct node_keys *keys, uint
 	*ret_signed_len = (uint32_t)trib__v1__signed__pack(sealed, ret_signed);
 }
 
-static void enrol(struct shop *s)
+static void enrol(struct store *s)
 {
 	Trib__V1__Certificate c = TRIB__V1__CERTIFICATE__INIT;
 	uint8_t payload[512];
@@ -138,7 +138,7 @@ static void print_keys(const uint8_t *certificate, size_t len, const struct node
 	print_hex(keys->curve_pub, sizeof(keys->curve_pub));
 }
 
-static void print_shop(const struct shop *s)
+static void print_store(const struct store *s)
 {
 	uint32_t kinds[ENTRY_KINDS_MAX];
 	size_t n_kinds = kinds_from_stores(kinds);
@@ -180,7 +180,7 @@ static void write_relay(uint32_t n_stores)
 
 /* ---- its operations ---- */
 
-static void open_card(struct shop *s, struct account *card, Trib__V1__Entry *e)
+static void open_card(struct store *s, struct account *card, Trib__V1__Entry *e)
 {
 	static Trib__V1__AccountOpened body;
 	static char type[] = "default", number[CARD_NO_MAX];
@@ -199,7 +199,7 @@ static void open_card(struct shop *s, struct account *card, Trib__V1__Entry *e)
 }
 
 /* Refund a sale whose entry is still in the arena. */
-static bool refund(const struct shop *s, const struct account *card, const Trib__V1__Entry *sale,
+static bool refund(const struct store *s, const struct account *card, const Trib__V1__Entry *sale,
 		   Trib__V1__Entry *e)
 {
 	struct receipt of = { .entry = sale };
@@ -209,21 +209,21 @@ static bool refund(const struct shop *s, const struct account *card, const Trib_
 	return refund_decide(&s->till, card, &of, &cmd, &arena, e, &facts) == CODE_OK;
 }
 
-static void sell_or_top_up(const struct shop *s, const struct account *card, Trib__V1__Entry *e)
+static void sell_or_top_up(const struct store *s, const struct account *card, Trib__V1__Entry *e)
 {
 	struct sale_line line = { .sku = "6901234567892", .qty_milli = 1000, .amount = 800 };
 	struct sale_command sale = { .n_lines = 1, .lines = &line };
 	struct top_up_command top_up = { .paid = TOP_UP, .tender = "wechat" };
 	struct till_facts facts;
 
-	line.amount += dice(30) * 100;
+	line.amount += prng(30) * 100;
 	sale.amount = line.amount;
 	if (sale_decide(&s->till, card, &sale, &arena, e, &facts) != CODE_OK)
 		check(top_up_decide(&s->till, card, &top_up, &arena, e, &facts) == CODE_OK,
 		      "neither a sale nor a top-up");
 }
 
-static void fill_header(const struct shop *s, Trib__V1__Entry *e)
+static void fill_header(const struct store *s, Trib__V1__Entry *e)
 {
 	static char order[32], cashier[] = "0107";
 	static uint8_t fingerprint[16];
@@ -244,7 +244,7 @@ static void fill_header(const struct shop *s, Trib__V1__Entry *e)
 }
 
 /* Do the store's next operation, and pack its entry into buf. Returns its length. */
-static size_t operate(struct shop *s, uint8_t *buf, size_t cap)
+static size_t operate(struct store *s, uint8_t *buf, size_t cap)
 {
 	static Trib__V1__Entry last; /* a sale of `card` that will be refunded next */
 	static struct account *card;
@@ -258,7 +258,7 @@ static size_t operate(struct shop *s, uint8_t *buf, size_t cap)
 		last.body_case = TRIB__V1__ENTRY__BODY__NOT_SET;
 	} else {
 		arena_reset(&arena);
-		card = &s->cards[dice((uint32_t)s->n_cards)];
+		card = &s->cards[prng((uint32_t)s->n_cards)];
 		if (card->type[0] == '\0')
 			open_card(s, card, &e);
 		else
@@ -268,14 +268,14 @@ static size_t operate(struct shop *s, uint8_t *buf, size_t cap)
 	check(entry_pack(&e, buf, cap, &len) == 0, "entry_pack");
 	check(account_fold(card, &e) == 0, "account_fold");
 	last = e;
-	if (dice(50) != 0 || s->at.seq + 1 == s->head.n_entries)
+	if (prng(50) != 0 || s->at.seq + 1 == s->head.n_entries)
 		last.body_case = TRIB__V1__ENTRY__BODY__NOT_SET;
 	return len;
 }
 
 /* ---- its batches ---- */
 
-static void send_batch(struct shop *s, size_t n)
+static void send_batch(struct store *s, size_t n)
 {
 	static ProtobufCBinaryData items[MAX_BATCH];
 	uint8_t prev[HEAD_BYTES], payload[256], memory[1024];
@@ -323,7 +323,7 @@ static void send_batch(struct shop *s, size_t n)
 	put(message.data, message.len);
 }
 
-static void write_shop(struct shop *s, int32_t node, uint32_t n_entries, uint32_t batch)
+static void write_store(struct store *s, int32_t node, uint32_t n_entries, uint32_t batch)
 {
 	long start = ftell(out);
 
@@ -336,7 +336,7 @@ static void write_shop(struct shop *s, int32_t node, uint32_t n_entries, uint32_
 	s->till.node = s->head.node;
 	arena_reset(&arena);
 	enrol(s);
-	print_shop(s);
+	print_store(s);
 	put(&s->head, sizeof(s->head));
 	put(s->certificate, s->head.certificate_len);
 	for (uint32_t left = n_entries; left > 0; left -= left < batch ? left : batch)
@@ -352,7 +352,7 @@ int main(int argc, char **argv)
 	Trib__V1__RuleSet rules = TRIB__V1__RULE_SET__INIT;
 	Trib__V1__PointsRule points = TRIB__V1__POINTS_RULE__INIT, *all[] = { &points };
 	static char id[] = "points";
-	static struct shop s;
+	static struct store s;
 	char path[4096], why[KEYS_WHY_BYTES] = "";
 	uint32_t stores, entries, batch;
 	int32_t first;
@@ -386,7 +386,7 @@ int main(int argc, char **argv)
 	check(s.cards != NULL && arena.base != NULL, "memory");
 	write_relay(stores);
 	for (uint32_t i = 0; i < stores; i++)
-		write_shop(&s, first + (int32_t)i, entries, batch);
+		write_store(&s, first + (int32_t)i, entries, batch);
 	check(fclose(out) == 0, "cannot write");
 	return 0;
 }

@@ -66,6 +66,6 @@ const uint8_t *journal_peek(const struct journal *j, struct batch_head *ret);
 void journal_take(struct journal *j);
 
 /* Go to the first batch that has an entry after `seq`. */
-void journal_seek(struct journal *j, uint64_t seq);
+void journal_skip_to(struct journal *j, uint64_t seq);
 
 #endif

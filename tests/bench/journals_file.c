@@ -37,7 +37,7 @@ void journal_take(struct journal *j)
 	j->n_taken++;
 }
 
-void journal_seek(struct journal *j, uint64_t seq)
+void journal_skip_to(struct journal *j, uint64_t seq)
 {
 	struct batch_head b;
 
@@ -68,9 +68,9 @@ bool journals_open(const char *path, struct journals *ret)
 
 		memcpy(&j->head, p, sizeof(j->head));
 		j->certificate = p + sizeof(j->head);
-		journal_seek(j, j->head.n_entries);
+		journal_skip_to(j, j->head.n_entries);
 		p = j->next;
-		journal_seek(j, 0);
+		journal_skip_to(j, 0);
 		ret->n_entries += j->head.n_entries;
 	}
 	return ret->stores != NULL;

@@ -21,7 +21,7 @@ def quoted(*values):
     return ", ".join(f"'\\x{value.hex()}'" for value in values)
 
 
-class Box:
+class Host:
     """A shop's journal and down log."""
 
     def __init__(self, relay, node):
@@ -45,27 +45,28 @@ class Box:
 class Relay:
     """Enrols itself and its shops by SQL, as bench-journals does, and then links to headquarters."""
 
-    def __init__(self, office, n_shops, since):
-        self.office = office
-        self.hq_key, _ = wire.read_node_keys(os.path.join(office.data, "node.keys"))
-        with open(os.path.join(office.data, "account.key"), encoding="ascii") as f:
+    def __init__(self, hq, n_stores, since):
+        self.hq = hq
+        self.hq_key, _ = wire.read_node_keys(os.path.join(hq.data, "node.keys"))
+        with open(os.path.join(hq.data, "account.key"), encoding="ascii") as f:
             self.account_key = bytes.fromhex(f.read().strip())
-        self.chain = bytes.fromhex(office.sql("SELECT encode(chain, 'hex') FROM trib.chain")[0][0])
+        self.chain = bytes.fromhex(hq.sql("SELECT encode(chain, 'hex') FROM trib.chain")[0][0])
         self.key, self.curve = wire.SignKey(), wire.CurveKey()
         self.certificate = self.certify(self.key.public, self.curve.public)
-        self.boxes = {node: Box(self, node) for node in range(FIRST_NODE, FIRST_NODE + n_shops)}
+        self.hosts = {node: Host(self, node) for node in range(FIRST_NODE, FIRST_NODE + n_stores)}
         self.link = None
-        office.sql("INSERT INTO trib.region (region, name, state, certificate, sign_key, curve_key) VALUES (1, 'bench',"
-                   f" 'enrolled', {quoted(self.certificate.SerializeToString(), self.key.public, self.curve.public)})",
-                   *(f"INSERT INTO trib.store VALUES ({b.node}, '{b.code}', 1, 'entity {b.node % 7}', 'Asia/Shanghai', 0,"
-                     " 'enrolled'); INSERT INTO trib.incarnation (store, incarnation, state, created_at, certificate,"
-                     f" sign_key, curve_key, booked_head, down_head) VALUES ({b.node}, 1, 'active', '{since} 12:00+08', "
-                     f"{quoted(b.certificate.SerializeToString(), b.key.public, b.curve_key, b.log.heads[0], b.down_seed)})"
-                     for b in self.boxes.values()))
+        hq.sql("INSERT INTO trib.region (region, name, state, certificate, sign_key, curve_key) VALUES (1, 'bench',"
+               f" 'enrolled', {quoted(self.certificate.SerializeToString(), self.key.public, self.curve.public)})",
+               *(f"INSERT INTO trib.store VALUES ({b.node}, '{b.code}', 1, 'entity {b.node % 7}', 'Asia/Shanghai', 0,"
+                 " 'enrolled'); INSERT INTO trib.incarnation (store, incarnation, state, created_at, certificate,"
+                 f" sign_key, curve_key, booked_head, down_head) VALUES ({b.node}, 1, 'active', '{since} 12:00+08', "
+                 f"{quoted(b.certificate.SerializeToString(), b.key.public, b.curve_key, b.log.heads[0], b.down_seed)})"
+                 for b in self.hosts.values()))
 
-    def certify(self, sign_key, curve_key, **shop):
+    def certify(self, sign_key, curve_key, **store):
         return self.hq_key.sign("trib.cert.v1", messages().Certificate(
-            chain=self.chain, hq_epoch=1, region=1, sign_key=sign_key, curve_key=curve_key, issued_ms=now_ms(), **shop))
+            chain=self.chain, hq_epoch=1, region=1, sign_key=sign_key, curve_key=curve_key, issued_ms=now_ms(),
+            **store))
 
     def account(self, card_no):
         return blake2b(card_no.encode(), 16, self.account_key)
@@ -74,17 +75,17 @@ class Relay:
         self.link.send(envelope(**body))
 
     def connect(self):
-        at = self.office.endpoints()
+        at = self.hq.endpoints()
         self.link = wire.Dealer(at["listen"], at["curve_key"].encode(), self.curve)
         hello = messages().HelloPayload(chain=self.chain, region=1, protocol_min=PROTOCOL, protocol_max=PROTOCOL,
                                         software="bench", clock_ms=now_ms())
         self.send(hello=messages().Hello(hello=self.key.sign("trib.hello.v1", hello), certificate=self.certificate,
                                          window_bytes=64 << 20))
         self.link.expect("welcome", 60)
-        for b in self.boxes.values():
+        for b in self.hosts.values():
             self.send(present=messages().Present(certificate=b.certificate, spooled=b.log.position(0),
                                                  down=messages().Position(seq=0, head=b.down_seed)))
-        self.pump(lambda: all(b.is_open for b in self.boxes.values()))
+        self.pump(lambda: all(b.is_open for b in self.hosts.values()))
 
     def pump(self, until):
         """Take headquarters' messages until the condition holds."""
@@ -98,24 +99,24 @@ class Relay:
                 body = messages().Verdict.FromString(body.verdict.payload)
             if name in ("refuse", "want_end") or time.monotonic() > end:
                 raise BenchError(f"headquarters does not go on: {name} {body}"
-                                 f" {self.office.sql('SELECT reason, detail FROM trib.quarantine LIMIT 3')}")
+                                 f" {self.hq.sql('SELECT reason, detail FROM trib.quarantine LIMIT 3')}")
             if name == "resume":
-                self.boxes[body.node].is_open = True
+                self.hosts[body.node].is_open = True
             elif name == "ack" and body.stage == BOOKED:
-                self.boxes[body.stream.node].booked = body.seq
+                self.hosts[body.stream.node].booked = body.seq
             elif name == "batch":
-                self.take_down(self.boxes[body.stream.node], body)
+                self.take_down(self.hosts[body.stream.node], body)
 
-    def take_down(self, box, batch):
+    def take_down(self, host, batch):
         for message in map(downs().DownMessage.FromString, batch.items):
-            box.has_rules |= message.HasField("rule_set_in_parts")
+            host.has_rules |= message.HasField("rule_set_in_parts")
             if message.HasField("grant"):
-                box.grants[message.grant.want] = message
+                host.grants[message.grant.want] = message
         self.send(ack=messages().Ack(stream=batch.stream, stage=wire.APPLIED, seq=batch.first_seq + len(batch.items) - 1))
 
-    def sync(self, boxes):
+    def sync(self, hosts):
         """Have all that these boxes have written booked."""
-        for some in (boxes[i:i + AT_ONCE] for i in range(0, len(boxes), AT_ONCE)):
+        for some in (hosts[i:i + AT_ONCE] for i in range(0, len(hosts), AT_ONCE)):
             for b in some:
                 for first in range(b.sent + 1, b.log.end + 1, BATCH):
                     self.send(batch=b.log.batch(first, min(first + BATCH - 1, b.log.end)))

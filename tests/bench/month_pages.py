@@ -12,30 +12,30 @@ from web import call
 PASSWORD = "a month of orders"
 
 
-def sign_in(office, token):
+def sign_in(hq, token):
     """Returns the browser of somebody in finance."""
-    url = office.endpoints()["http"]
+    url = hq.endpoints()["http"]
     call(f"{url}/v1/users", "POST", token, {"name": "lin", "role": "finance"})
     call(f"{url}/v1/users/lin/password", "POST", token, {"password": PASSWORD})
     console = {"url": url + "/", "users": [{"password": PASSWORD}]}
-    page = Browser(types.SimpleNamespace(programs=office.programs, state={"console": console}), office.dir)
+    page = Browser(types.SimpleNamespace(programs=hq.programs, state={"console": console}), hq.dir)
     page.sign_in("lin")
     return page
 
 
-def time_screens(office, token, days):
+def time_screens(hq, token, days):
     """Returns a list with the result; it is empty if this machine cannot open the pages."""
-    if lacking() or subprocess.run([os.path.join(TOP, "deploy/console.sh"), office.programs], check=False).returncode != 0:
+    if lacking() or subprocess.run([os.path.join(TOP, "deploy/console.sh"), hq.programs], check=False).returncode != 0:
         say(f"month: the console is left out: {lacking() or 'its libraries are missing'}")
         return []
     month = f"{days[0]:%Y-%m}"
-    (store, day), = office.sql("SELECT store, business_day FROM book.day WHERE state = 'differs' LIMIT 1")
+    (store, day), = hq.sql("SELECT store, business_day FROM book.day WHERE state = 'differs' LIMIT 1")
     screens = {"today": "/today", "shops": "/stores", "days": f"/days?month={month}",
                "day": f"/days?month={month}&store={store}&day={day}", "owed": "/liability",
                "settlement": f"/settlements?period={month}", "statement": f"/settlements?period={month}&store={store}",
                "exceptions": "/exceptions"}
     result = Result("month", "the console on these books", ("screen", "seconds until it is drawn", "rows"))
-    page = sign_in(office, token)
+    page = sign_in(hq, token)
     try:
         for name, address in screens.items():
             began = time.perf_counter()

@@ -9,9 +9,9 @@ from bill_files import Line
 from wire import entries
 
 CHANNELS = {"wechat": "wechat", "alipay": "alipay", "bank": "unionpay"}  # with their tenders
-PAID, GIFT = 50000, 5000
+PAID, BONUS = 50000, 5000
 RULES = {"name": "month", "account_types": [{"name": "default"}],
-         "top_ups": [{"id": "gift", "steps": [{"paid": PAID, "bonus": GIFT}], "bearer": {"hq": 50, "issuer": 20}}]}
+         "top_ups": [{"id": "gift", "steps": [{"paid": PAID, "bonus": BONUS}], "bearer": {"hq": 50, "issuer": 20}}]}
 OPENS_S, CLOSES_S = 8 * 3600, 22 * 3600
 EPOCH = datetime.date(1970, 1, 1)
 
@@ -39,34 +39,34 @@ class Trade:
 
     def __init__(self, relay, rules_version):
         self.relay, self.rules_version = relay, rules_version
-        self.dice = random.Random(1)
+        self.prng = random.Random(1)
         self.numbers = itertools.count(10**9)
         self.bills = collections.defaultdict(list)  # by (channel, day)
         self.expected = set()
-        self.shops = [Shop(self, box) for box in relay.boxes.values()]
+        self.stores = [Store(self, host) for host in relay.hosts.values()]
 
     def fill(self, channel, day, n):
         """The whole bill, with so many sales without a card."""
-        pick, lines = self.dice.random, list(self.bills[channel, day])
+        pick, lines = self.prng.random, list(self.bills[channel, day])
         times = [clock(second) for second in range(OPENS_S, CLOSES_S, 7)]
         for number in itertools.islice(self.numbers, n):
-            code, amount = self.shops[int(pick() * len(self.shops))].code, 100 + int(pick() * 20000)
+            code, amount = self.stores[int(pick() * len(self.stores))].code, 100 + int(pick() * 20000)
             lines.append(Line(times[int(pick() * len(times))], code, f"42000000{number}", f"{code}X{number}", amount, 0,
                               amount * 6 // 1000))
         return sorted(lines, key=lambda line: line.time)
 
 
-class Shop:
+class Store:
     """A box, and the tills before it."""
 
-    def __init__(self, trade, box):
-        self.trade, self.box, self.code = trade, box, box.code
+    def __init__(self, trade, host):
+        self.trade, self.host, self.code = trade, host, host.code
         self.day, self.second = None, 0
         self.slices, self.accounts = [], []
         self.listed = collections.defaultdict(list)  # by day: the tills' (verb, order_no, amount)
         self.tills = collections.Counter()  # by day: their stored value
         self.booked = collections.defaultdict(lambda: [0, 0])  # by day: the box's stored value and count
-        self.is_silent = False
+        self.is_offline = False
         self.to_refund = None
 
     def begin(self, day):
@@ -74,9 +74,9 @@ class Shop:
 
     def write(self, ahead=0, **fields):
         day = (self.day - EPOCH).days + ahead
-        self.second = min(self.second + self.trade.dice.randrange(1, 600), CLOSES_S)
+        self.second = min(self.second + self.trade.prng.randrange(1, 600), CLOSES_S)
         self.ms = (day * 86400 + self.second - 8 * 3600) * 1000
-        return self.box.write(day, self.ms, **fields)
+        return self.host.write(day, self.ms, **fields)
 
     def order(self, order_no, stored_value=0, ahead=0, **fields):
         sums = self.booked[self.day + datetime.timedelta(ahead)]
@@ -102,7 +102,7 @@ class Shop:
     # ---- ordinary orders ----
 
     def open_card(self):
-        card_no = f"8{self.box.node:06d}{len(self.accounts):08d}"
+        card_no = f"8{self.host.node:06d}{len(self.accounts):08d}"
         self.accounts.append(self.trade.relay.account(card_no))
         self.write(account=self.accounts[-1],
                    account_opened=entries().AccountOpened(account_type="default", card_no=card_no.encode()))
@@ -111,18 +111,18 @@ class Shop:
         """Returns the new slice."""
         if len(self.accounts) < 100:
             self.open_card()
-        account = self.accounts[-1] if len(self.accounts) < 100 else self.trade.dice.choice(self.accounts)
+        account = self.accounts[-1] if len(self.accounts) < 100 else self.trade.prng.choice(self.accounts)
         order_no, ref = self.number("CZ"), self.number("N")
-        terms = entries().LotTerms(issuer=self.box.node, principal=PAID, bonus=GIFT, issued_ms=self.ms,
-                                   hq_bears=50 * GIFT, issuer_bears=20 * GIFT)
-        new = Slice(account, self.box.node << 42 | 1 << 32 | self.box.log.end + 1, terms, PAID, GIFT)
+        terms = entries().LotTerms(issuer=self.host.node, principal=PAID, bonus=BONUS, issued_ms=self.ms,
+                                   hq_bears=50 * BONUS, issuer_bears=20 * BONUS)
+        new = Slice(account, self.host.node << 42 | 1 << 32 | self.host.log.end + 1, terms, PAID, BONUS)
         self.order(order_no, account=account,
-                   effects=[entries().SliceEffect(lot=new.lot, unit=1, principal=PAID, bonus=GIFT, terms=terms)],
+                   effects=[entries().SliceEffect(lot=new.lot, unit=1, principal=PAID, bonus=BONUS, terms=terms)],
                    top_up=entries().TopUp(paid=PAID, tender=CHANNELS[channel], payment_ref=ref, account_type="default",
-                                          gives=[entries().RuleGive(rule="gift", bonus=GIFT)]))
+                                          gives=[entries().RuleGive(rule="gift", bonus=BONUS)]))
         self.ring("top_up", order_no, PAID)
         self.bill(channel, ref, order_no, PAID)
-        if self.is_silent:
+        if self.is_offline:
             self.expect("bill", order_no, "paid_not_booked")
         self.slices.append(new)
         return new
@@ -130,7 +130,7 @@ class Shop:
     def book_spend(self, amount, ahead=0):
         """Book a sale from stored value; returns its number."""
         self.slices = [s for s in self.slices if s.principal + s.bonus >= amount]
-        held = self.trade.dice.choice(self.slices) if self.slices else self.top_up("wechat")
+        held = self.trade.prng.choice(self.slices) if self.slices else self.top_up("wechat")
         order_no = self.number("S")
         self.order(order_no, amount, ahead, account=held.account, effects=[held.take(amount)], sale=entries().Sale(
             list_amount=amount, payable=amount, tenders=[entries().Tender(type="stored_value", amount=amount)]))
@@ -140,9 +140,9 @@ class Shop:
         """Book a member's sale that a channel pays; returns (its number, the channel's, its seq)."""
         order_no, ref = self.number("S"), self.number("N")
         tender = entries().Tender(type=CHANNELS[channel], amount=amount, payment_ref=ref)
-        if self.box.node % 3 == 0:  # some tills give the merchant's number, and some none
+        if self.host.node % 3 == 0:  # some tills give the merchant's number, and some none
             tender.payment_ref = order_no
-        elif self.box.node % 3 == 1:
+        elif self.host.node % 3 == 1:
             tender.ClearField("payment_ref")
         seq = self.order(order_no, 0, ahead, account=self.accounts[0],
                          sale=entries().Sale(list_amount=amount, payable=amount, tenders=[tender]))
@@ -159,8 +159,8 @@ class Shop:
 
     def serve(self):
         """One customer with a card."""
-        dice = self.trade.dice
-        what, channel, amount = dice.random(), dice.choice(list(CHANNELS)), dice.randrange(8, 90) * 100
+        prng = self.trade.prng
+        what, channel, amount = prng.random(), prng.choice(list(CHANNELS)), prng.randrange(8, 90) * 100
         if what < 0.08:
             self.top_up(channel)
         elif what < 0.70:
@@ -168,7 +168,7 @@ class Shop:
         else:
             order_no, ref, sold = self.book_paid(channel, amount)
             self.bill(channel, ref, order_no, amount)
-            if what > 0.99 and not self.is_silent:
+            if what > 0.99 and not self.is_offline:
                 self.refund(channel, order_no, ref, sold)
 
     def close(self):
@@ -176,7 +176,7 @@ class Shop:
         figures = [self.tills[self.day], len(self.listed[self.day])]
         self.write(day_sealed=entries().DaySealed(day=(self.day - EPOCH).days, pos_stored_value=figures[0],
                                                   pos_count=figures[1], is_mismatch=figures != self.booked[self.day]))
-        if self.is_silent:
+        if self.is_offline:
             self.expect("day", self.code, str(self.day), "late")
 
     def differs(self, order_no, finding, ahead=0):
@@ -186,80 +186,80 @@ class Shop:
 
 # ---- the faults. No ordinary amount has a fen at its end ----
 
-def lost_callback(shop, channel):
-    order_no = shop.number("S")
-    shop.ring("sale", order_no, 4321)
-    shop.bill(channel, shop.number("N"), order_no, 4321)
-    shop.differs(order_no, "not_in_books")
-    shop.expect("bill", order_no, "paid_not_booked")
+def lost_callback(store, channel):
+    order_no = store.number("S")
+    store.ring("sale", order_no, 4321)
+    store.bill(channel, store.number("N"), order_no, 4321)
+    store.differs(order_no, "not_in_books")
+    store.expect("bill", order_no, "paid_not_booked")
 
 
-def double_payment(shop, channel):
-    order_no, ref, _ = shop.book_paid(channel, 3300)
-    shop.bill(channel, ref, order_no, 3300)
-    shop.second += 40
-    shop.bill(channel, shop.number("N"), order_no, 3300)
-    shop.expect("bill", order_no, "paid_not_booked")
+def double_payment(store, channel):
+    order_no, ref, _ = store.book_paid(channel, 3300)
+    store.bill(channel, ref, order_no, 3300)
+    store.second += 40
+    store.bill(channel, store.number("N"), order_no, 3300)
+    store.expect("bill", order_no, "paid_not_booked")
 
 
-def wrong_tender(shop, channel):
-    order_no, ref, _ = shop.book_paid("alipay" if channel == "wechat" else "wechat", 2500)
-    shop.bill(channel, ref, order_no, 2500)
-    shop.expect("bill", order_no, "paid_not_booked")
-    shop.expect("bill", order_no, "booked_not_paid")
+def wrong_tender(store, channel):
+    order_no, ref, _ = store.book_paid("alipay" if channel == "wechat" else "wechat", 2500)
+    store.bill(channel, ref, order_no, 2500)
+    store.expect("bill", order_no, "paid_not_booked")
+    store.expect("bill", order_no, "booked_not_paid")
 
 
-def coupon_of_the_channel(shop, channel):
-    order_no, ref, _ = shop.book_paid(channel, 6000)
-    shop.bill(channel, ref, order_no, 6000, 888)
-    shop.expect("discount", order_no, "matched", "888")
+def coupon_of_the_channel(store, channel):
+    order_no, ref, _ = store.book_paid(channel, 6000)
+    store.bill(channel, ref, order_no, 6000, 888)
+    store.expect("discount", order_no, "matched", "888")
 
 
-def refund_in_the_next_month(shop, channel):
-    order_no, ref, sold = shop.book_paid(channel, 7000)
-    shop.bill(channel, ref, order_no, 7000)
-    shop.to_refund = (channel, order_no, ref, sold)
-    shop.expect("next month", order_no, "refund")
+def refund_in_the_next_month(store, channel):
+    order_no, ref, sold = store.book_paid(channel, 7000)
+    store.bill(channel, ref, order_no, 7000)
+    store.to_refund = (channel, order_no, ref, sold)
+    store.expect("next month", order_no, "refund")
 
 
-def cancelled_only_at_the_till(shop, _channel):
-    shop.differs(shop.book_spend(1999), "not_in_tills")
+def cancelled_only_at_the_till(store, _channel):
+    store.differs(store.book_spend(1999), "not_in_tills")
 
 
-def silent_shop(shop, _channel):
-    shop.is_silent = True
+def offline_store(store, _channel):
+    store.is_offline = True
 
 
-def clock_a_day_ahead(shop, channel):
-    order_no, ref, _ = shop.book_paid(channel, 5100, ahead=1)
-    shop.bill(channel, ref, order_no, 5100)
-    shop.differs(order_no, "other_day")
-    shop.differs(order_no, "not_in_tills", ahead=1)
+def clock_a_day_ahead(store, channel):
+    order_no, ref, _ = store.book_paid(channel, 5100, ahead=1)
+    store.bill(channel, ref, order_no, 5100)
+    store.differs(order_no, "other_day")
+    store.differs(order_no, "not_in_tills", ahead=1)
 
 
-def other_amount_paid(shop, channel):
-    order_no, ref, _ = shop.book_paid(channel, 4500)
-    shop.bill(channel, ref, order_no, 450)
-    shop.expect("bill", order_no, "other_amount")
+def other_amount_paid(store, channel):
+    order_no, ref, _ = store.book_paid(channel, 4500)
+    store.bill(channel, ref, order_no, 450)
+    store.expect("bill", order_no, "other_amount")
 
 
-def never_paid(shop, channel):
-    shop.expect("bill", shop.book_paid(channel, 8800)[0], "booked_not_paid")
+def never_paid(store, channel):
+    store.expect("bill", store.book_paid(channel, 8800)[0], "booked_not_paid")
 
 
-def stored_value_rung_as_cash(shop, _channel):
-    order_no = shop.book_spend(2777)
-    shop.ring("sale", order_no, 2777)
-    shop.differs(order_no, "same_amount")
+def stored_value_rung_as_cash(store, _channel):
+    order_no = store.book_spend(2777)
+    store.ring("sale", order_no, 2777)
+    store.differs(order_no, "same_amount")
 
 
-def refunded_only_by_the_channel(shop, channel):
-    order_no, ref, _ = shop.book_paid(channel, 3900)
-    shop.bill(channel, ref, order_no, 3900)
-    shop.bill(channel, ref, order_no, -3900, refund_no=shop.number("R"))
-    shop.expect("bill", order_no, "paid_not_booked")
+def refunded_only_by_the_channel(store, channel):
+    order_no, ref, _ = store.book_paid(channel, 3900)
+    store.bill(channel, ref, order_no, 3900)
+    store.bill(channel, ref, order_no, -3900, refund_no=store.number("R"))
+    store.expect("bill", order_no, "paid_not_booked")
 
 
 FAULTS = (lost_callback, double_payment, wrong_tender, coupon_of_the_channel, refund_in_the_next_month,
-          cancelled_only_at_the_till, silent_shop, clock_a_day_ahead, other_amount_paid, never_paid,
+          cancelled_only_at_the_till, offline_store, clock_a_day_ahead, other_amount_paid, never_paid,
           stored_value_rung_as_cash, refunded_only_by_the_channel)

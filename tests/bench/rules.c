@@ -22,11 +22,11 @@ struct sale {
 	char sku[LINES][12], category[LINES][12], store[12], coupon_text[12];
 };
 
-static uint64_t dice = 1;
+static uint64_t prng = 1;
 
-static uint64_t throw_dice(uint64_t sides)
+static uint64_t draw_number(uint64_t sides)
 {
-	uint64_t z = dice += UINT64_C(0x9e3779b97f4a7c15);
+	uint64_t z = prng += UINT64_C(0x9e3779b97f4a7c15);
 
 	z = (z ^ z >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
 	z = (z ^ z >> 27) * UINT64_C(0x94d049bb133111eb);
@@ -64,7 +64,7 @@ static void make_sale(struct sale *s, uint64_t articles)
 	const int64_t year = 20819; /* 2027-01-01 */
 
 	for (size_t i = 0; i < LINES; i++) {
-		uint64_t article = throw_dice(articles), pieces = 1 + throw_dice(3);
+		uint64_t article = draw_number(articles), pieces = 1 + draw_number(3);
 
 		snprintf(s->sku[i], sizeof(s->sku[i]), "A%u", (unsigned int)article);
 		snprintf(s->category[i], sizeof(s->category[i]), "C%u",
@@ -76,19 +76,20 @@ static void make_sale(struct sale *s, uint64_t articles)
 			.amount = (int64_t)(pieces * (500 + article * 7919 % 9500)),
 		};
 	}
-	snprintf(s->store, sizeof(s->store), "%04u", (unsigned int)throw_dice(STORES));
-	snprintf(s->coupon_text, sizeof(s->coupon_text), "coupon-%u", (unsigned int)throw_dice(10));
+	snprintf(s->store, sizeof(s->store), "%04u", (unsigned int)draw_number(STORES));
+	snprintf(s->coupon_text, sizeof(s->coupon_text), "coupon-%u",
+		 (unsigned int)draw_number(10));
 	s->coupon = s->coupon_text;
 	s->receipt = (struct cart){
-		.at_s = (year + (int64_t)throw_dice(365)) * 86400 + 36000 +
-			(int64_t)throw_dice(36000),
+		.at_s = (year + (int64_t)draw_number(365)) * 86400 + 36000 +
+			(int64_t)draw_number(36000),
 		.lines = s->lines,
 		.n_lines = LINES,
 		.store = s->store,
-		.tier = throw_dice(2) == 0 ? "vip" : NULL,
+		.tier = draw_number(2) == 0 ? "vip" : NULL,
 		.coupons = &s->coupon,
-		.n_coupons = throw_dice(10) == 0,
-		.use_points = throw_dice(5) == 0 ? 500 : 0,
+		.n_coupons = draw_number(10) == 0,
+		.use_points = draw_number(5) == 0 ? 500 : 0,
 	};
 }
 

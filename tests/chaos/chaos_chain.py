@@ -1,7 +1,7 @@
 """A chain whose boxes have clocks that can be set, disks that can be slow, and small file systems
 that can be full.
 
-    chain = BeatenChain({"clock", "slow", "disk"}, seed, stores=4, regions=2)
+    chain = ChaosChain({"clock", "slow", "disk"}, seed, stores=4, regions=2)
     chain.set_clock(node, 3600); chain.set_delay(node, 500); chain.rooms[name].leave(0)
 
 With "power" among the faults, each kill of a store or relay is like a power cut: only a part of
@@ -18,7 +18,7 @@ import unittest
 
 import chaos_power
 from harness import BUILD, Chain, cluster
-from volume import Room, private_mounts
+from volume import SmallDisk, private_mounts
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 FAKETIME = "/usr/lib/*/faketime/libfaketimeMT.so.1"
@@ -27,7 +27,7 @@ VOLUME_MIB = 256
 BOOKS_MIB = 1024
 
 
-class BeatenChain(Chain):
+class ChaosChain(Chain):
     """A chain that is prepared for these faults. Faults that need no preparation are always
     possible."""
 
@@ -38,7 +38,7 @@ class BeatenChain(Chain):
         self.end_mounts = None
         self.pids = []
         self.rng = random.Random(seed)
-        self.unsure = 0  # writes that were not fsynced before a power cut
+        self.unsynced = 0  # writes that were not fsynced before a power cut
         if "clock" in faults and not glob.glob(FAKETIME):
             raise unittest.SkipTest("libfaketime is not installed")
         if "disk" in faults:
@@ -123,19 +123,19 @@ class BeatenChain(Chain):
         if "power" in self.faults:
             kept = self.switch(node, "power")
             os.makedirs(kept, exist_ok=True)
-            self.unsure += chaos_power.cut(kept, node["data"], self.rng)
+            self.unsynced += chaos_power.cut(kept, node["data"], self.rng)
         self.pids.append(super().spawn(node))
         return self.pids[-1]
 
     def _new_node(self, name, program, section):
         node = super()._new_node(name, program, section)
         if "disk" in self.faults:
-            self.rooms[name] = Room(os.path.dirname(node["config"]), VOLUME_MIB)
+            self.rooms[name] = SmallDisk(os.path.dirname(node["config"]), VOLUME_MIB)
         return node
 
     def _start_postgres(self):
         if "disk" in self.faults:
             path = os.path.join(self.dir, "pg")
             os.mkdir(path, 0o700)
-            self.rooms["pg"] = Room(path, BOOKS_MIB)
+            self.rooms["pg"] = SmallDisk(path, BOOKS_MIB)
         return super()._start_postgres()

@@ -59,7 +59,7 @@ class Striker:
 
     def answers_of(self, store):
         """How many operations the store's tills were told."""
-        return sum(len(t.told) for t in self.tills if t.store == store["store"])
+        return sum(len(t.reported) for t in self.tills if t.store == store["store"])
 
     def booked_of(self, store):
         """The last entry that the store knows to be booked; -1 if the store does not answer."""
@@ -112,10 +112,10 @@ class Striker:
             self.kills += 1
         self.say(f"kill -9 {' '.join(n['name'] for n in struck)}")
         for node in struck:
-            dice = self.rng.random()
-            if dice < 0.15:
+            prng = self.rng.random()
+            if prng < 0.15:
                 self.kill_at_start(node)
-            elif dice < 0.4:
+            elif prng < 0.4:
                 self.die_at_work(node)
             self.chain.start(node)
         if self.rng.random() < 0.8:  # otherwise the next fault strikes while they start

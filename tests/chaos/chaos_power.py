@@ -47,7 +47,7 @@ def cut(kept, data, rng):
     fsynced."""
     paths = {os.stat(path).st_ino: path for folder, _, names in os.walk(data)
              for path in (os.path.join(folder, name) for name in names)}
-    unsure = 0
+    unsynced = 0
     for name in sorted(os.listdir(kept)):
         records = read_records(os.path.join(kept, name))
         if records and int(name) in paths:
@@ -56,6 +56,6 @@ def cut(kept, data, rng):
                 lose(fd, records, rng)
             finally:
                 os.close(fd)
-            unsure += len(records)
+            unsynced += len(records)
         os.unlink(os.path.join(kept, name))
-    return unsure
+    return unsynced

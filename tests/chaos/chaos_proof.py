@@ -37,16 +37,16 @@ class Proof:
         for store, entries in self.journals.items():
             if entries != self.booked[store]:
                 faults.append(self.first_difference(store, entries, self.booked[store]))
-        told = [t for till in self.tills for t in till.told]
-        found = min(self.find(told, self.journals, "journal", faults),
-                    self.find(told, self.booked, "books", faults))
+        reported = [t for till in self.tills for t in till.reported]
+        found = min(self.find(reported, self.journals, "journal", faults),
+                    self.find(reported, self.booked, "books", faults))
         doubled = self.count_doubled(faults)
-        self.find_untold(told, faults)
+        self.find_unanswered(reported, faults)
         self.compare_values(faults)
         differences = self.check_books(faults)
         if faults:
             raise Lost("\n".join([f"{len(faults)} faults", *faults[:20]]))
-        return {"acknowledged": len(told), "found": found, "doubled": doubled,
+        return {"acknowledged": len(reported), "found": found, "doubled": doubled,
                 "entries": sum(map(len, self.journals.values())), "differences": differences}
 
     # Reading
@@ -87,7 +87,7 @@ class Proof:
     # Judging
 
     @staticmethod
-    def find(told, entries, where, faults):
+    def find(reported, entries, where, faults):
         """Count the operations that are there as the tills were told. Adds the others to
         `faults`."""
         known = {}
@@ -95,7 +95,7 @@ class Proof:
             for txn, kind, order, amount in rows:
                 known[store, kind, order] = (txn, amount)
         found = 0
-        for t in told:
+        for t in reported:
             txn, amount = known.get((t.store, t.kind, t.order), (None, None))
             if txn is not None and t.txn in (None, txn) and t.amount in (None, amount):
                 found += 1
@@ -115,10 +115,10 @@ class Proof:
                     doubled += 1
         return doubled
 
-    def find_untold(self, told, faults):
+    def find_unanswered(self, reported, faults):
         """Check that a till was told of each order in the journals, or gave up waiting for its
         answer."""
-        known = {(t.store, t.kind, t.order) for t in told}
+        known = {(t.store, t.kind, t.order) for t in reported}
         known.update(*(till.unheard for till in self.tills))
         refused = set().union(*(till.refused for till in self.tills))
         for store, rows in self.journals.items():
@@ -129,9 +129,9 @@ class Proof:
 
     def compare_values(self, faults):
         """Check that each card has in the books what the answers add up to."""
-        told = collections.Counter()
+        reported = collections.Counter()
         for till in self.tills:
-            told.update(till.value)
+            reported.update(till.value)
         for card, *booked in self.chain.sql(
                 "SELECT c.card_no, sum(principal) FILTER (WHERE unit = 1), sum(bonus),"
                 "  coalesce(sum(principal) FILTER (WHERE unit = 2), 0) - a.points_owed"
@@ -139,7 +139,7 @@ class Proof:
                 "  SELECT account, unit, principal, bonus FROM trib.holding UNION ALL"
                 "  SELECT account, unit, principal, bonus FROM trib.transit) h USING (account)"
                 " GROUP BY c.card_no, a.points_owed"):
-            expected = [told[card, name] for name in ("principal", "bonus", "points")]
+            expected = [reported[card, name] for name in ("principal", "bonus", "points")]
             if [int(value or 0) for value in booked] != expected:
                 faults.append(f"card {card}: {booked} in the books, {expected} told")
 

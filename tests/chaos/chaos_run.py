@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 
-from chaos_chain import BeatenChain
+from chaos_chain import ChaosChain
 from chaos_faults import Striker
 from chaos_proof import Proof
 from chaos_tills import Cards, Shift, Till, Wedged
@@ -23,7 +23,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROUND = 10  # kills between two checks
 
 
-class Beating:
+class ChaosRun:
     """A chain, its tills, and what strikes them."""
 
     def __init__(self, seed, faults=("kill",), stores=4, regions=2, lanes=2, is_quiet=False):
@@ -32,8 +32,8 @@ class Beating:
         self.began = time.monotonic()
         self.lanes = lanes
         self.faults = [fault for fault in faults if fault not in ("kill", "power")]
-        self.chain = BeatenChain(set(faults), seed, stores=stores, regions=regions,
-                                 rules=os.path.join(HERE, "rules.json"))
+        self.chain = ChaosChain(set(faults), seed, stores=stores, regions=regions,
+                                rules=os.path.join(HERE, "rules.json"))
         self.shift = Shift()
         self.tills = []
         self.figures = {}
@@ -116,8 +116,8 @@ class Beating:
         for till in self.tills:
             counts += till.counts
         self.figures.update(kills=self.striker.kills, faults=dict(self.striker.struck),
-                            unsure_writes=self.chain.unsure,
+                            unsure_writes=self.chain.unsynced,
                             **dict(sorted(counts.items())))
 
 
-__all__ = ["Beating", "Wedged"]
+__all__ = ["ChaosRun", "Wedged"]

@@ -27,24 +27,24 @@ class Soak:
     """Samples of each daemon, each with the number of operations that the tills had been told by
     then."""
 
-    def __init__(self, beating):
-        self.beating = beating
-        self.samples = {node["name"]: [] for node in beating.chain.nodes()}
+    def __init__(self, chaos_run):
+        self.chaos_run = chaos_run
+        self.samples = {node["name"]: [] for node in chaos_run.chain.nodes()}
 
-    def told(self):
+    def reported(self):
         """The number of operations so far."""
-        return sum(len(till.told) for till in self.beating.tills)
+        return sum(len(till.reported) for till in self.chaos_run.tills)
 
     def run(self, minutes):
         """Let the tills work for so many minutes, and take samples."""
         began = time.monotonic()
-        self.beating.shift.open()
+        self.chaos_run.shift.open()
         while time.monotonic() < began + 60 * minutes:
             time.sleep(EVERY_SECONDS)
-            self.beating.striker.failed_tills()
+            self.chaos_run.striker.failed_tills()
             for name, samples in self.samples.items():
-                samples.append((self.told(), *look(self.beating.chain.process(name).pid)))
-        self.beating.account()
+                samples.append((self.reported(), *look(self.chaos_run.chain.process(name).pid)))
+        self.chaos_run.account()
 
     def rows(self):
         """Per daemon: KiB and descriptors after the warm-up and at the end, KiB gained per 100,000
@@ -54,7 +54,7 @@ class Soak:
             part = max(1, len(warm) // 4)
             first, last = ([statistics.median(column) for column in zip(*rows)]
                            for rows in (warm[:part], warm[-part:]))
-            gained = 100000 * slope([(told, memory) for told, memory, _ in warm])
+            gained = 100000 * slope([(reported, memory) for reported, memory, _ in warm])
             yield {"daemon": name, "kib": [round(first[1]), round(last[1])],
                    "kib_per_100000": round(gained), "descriptors": [first[2], last[2]],
                    "grows": gained > GROWTH_KIB or last[2] > first[2]}

@@ -23,7 +23,7 @@ UNDOING = {"top_up": "refund_top_up", "sale": "refund", "refund": "reversal",
            "redemption": "reversal"}
 
 # What an answer told of an entry. `txn` is None if it told no number, `amount` if it told no sum.
-Told = collections.namedtuple("Told", "store kind order txn amount")
+Reported = collections.namedtuple("Reported", "store kind order txn amount")
 # A sale that may be undone.
 Sale = collections.namedtuple("Sale", "order txn amount card")
 
@@ -94,7 +94,7 @@ class Till(threading.Thread):
         self.cards = []
         self.sales = []
         self.n_orders = 0
-        self.told = []
+        self.reported = []
         self.refused = set()  # (store, kind, order) that no journal may have
         self.unheard = set()  # the same of orders that were done, but whose answer was lost
         self.value = collections.Counter()  # by (card, "principal", "bonus" or "points")
@@ -142,8 +142,8 @@ class Till(threading.Thread):
 
     def top_up(self, card=None):
         """Put money onto a card."""
-        self.place("top_up", "/v1/top-ups", card or self.card(), paid=self.rng.randrange(1, 100) * 100,
-                   tender="cash")
+        self.position("top_up", "/v1/top-ups", card or self.card(), paid=self.rng.randrange(1, 100) * 100,
+                      tender="cash")
 
     def sell(self):
         """Sell something. Now and then it costs more than the card has; then the shop has to ask
@@ -154,7 +154,7 @@ class Till(threading.Thread):
             self.top_up(card)
             return
         amount = self.rng.randrange(1, max(2, min(there, 5000))) if there > 0 else 5000
-        answer = self.place("sale", "/v1/sales", card, amount=amount)
+        answer = self.position("sale", "/v1/sales", card, amount=amount)
         if answer:
             sale = Sale(answer["order_no"], answer["txn"], amount, card)
             self.sales.append(sale)
@@ -166,13 +166,13 @@ class Till(threading.Thread):
         sales = self.travelling.sales if self.rng.random() < 0.2 else self.sales[-50:]
         if sales:
             sale = self.rng.choice(sales)
-            self.place("refund", "/v1/refunds", sale.card, of={"txn": sale.txn},
-                       amount=self.rng.randrange(1, sale.amount + 1))
+            self.position("refund", "/v1/refunds", sale.card, of={"txn": sale.txn},
+                          amount=self.rng.randrange(1, sale.amount + 1))
 
     def redeem(self):
         """Give a cup for points."""
-        self.place("redemption", "/v1/points/redemptions", self.card(),
-                   points=self.rng.randrange(1, 40), item="cup")
+        self.position("redemption", "/v1/points/redemptions", self.card(),
+                      points=self.rng.randrange(1, 40), item="cup")
 
     def cancel(self):
         """Cancel a sale of this till."""
@@ -182,7 +182,7 @@ class Till(threading.Thread):
 
     # How a till asks
 
-    def place(self, verb, path, card, **fields):
+    def position(self, verb, path, card, **fields):
         """Send an order with a number and a key. Returns the answer's body if it succeeded, else
         None."""
         order = self.order()
@@ -229,13 +229,13 @@ class Till(threading.Thread):
             raise AssertionError(f"{self.name}: cancel of {verb} {order}: {answer}")
         body = answer.body
         if body["reversed"]:
-            self.told.append(Told(self.store, UNDOING[verb], order, body["txn"], None))
+            self.reported.append(Reported(self.store, UNDOING[verb], order, body["txn"], None))
             if is_unheard:
                 self.unheard.add((self.store, KINDS[verb], order))
             else:
                 self.move(card, body["restored"], -body["points_clawed_back"])
         else:
-            self.told.append(Told(self.store, "order_cancelled", order, None, None))
+            self.reported.append(Reported(self.store, "order_cancelled", order, None, None))
             if is_unheard:
                 self.refused.add((self.store, KINDS[verb], order))
         return True
@@ -268,7 +268,7 @@ class Till(threading.Thread):
         """Keep a success, and check the balance that the answer told."""
         amount = {"top_up": lambda: body["gives"]["principal"], "sale": lambda: body["payable"],
                   "refund": lambda: body["amount"], "redemption": lambda: 0}[verb]()
-        self.told.append(Told(self.store, KINDS[verb], order, body["txn"], amount))
+        self.reported.append(Reported(self.store, KINDS[verb], order, body["txn"], amount))
         if verb == "top_up":
             self.move(card, body["gives"])
         elif verb == "sale":

@@ -46,7 +46,7 @@ static bool next_line(const char **at, const char *end, char *ret, size_t cap)
 	return true;
 }
 
-/* True for headers that shop_call() or parse() writes, for those that define where a message ends,
+/* True for headers that fuzz_store_call() or parse() writes, for those that define where a message ends,
  * and for lines that are no header. */
 static bool is_framing(const char *line)
 {
@@ -64,7 +64,7 @@ static bool is_framing(const char *line)
 static void parse(const char *at, const char *end, struct request *ret)
 {
 	char line[TEXT_BYTES];
-	const char *who = shop_lane();
+	const char *who = fuzz_store_lane();
 	size_t n = 0;
 
 	ret->method[0] = ret->target[0] = ret->headers[0] = '\0';
@@ -74,7 +74,7 @@ static void parse(const char *at, const char *end, struct request *ret)
 		size_t len = strlen(line);
 
 		if (strcmp(line, "admin") == 0)
-			who = shop_admin();
+			who = fuzz_store_admin();
 		if (is_framing(line) || n + len + 256 > sizeof(ret->headers))
 			continue;
 		n += (size_t)snprintf(ret->headers + n, sizeof(ret->headers) - n, "%s\r\n", line);
@@ -101,7 +101,7 @@ static bool is_plain(const char *target)
 
 /* True if libmicrohttpd itself refused the request with an HTML page, since it was no valid HTTP.
  * Our code never saw it. */
-static bool is_no_http(const struct shop_answer *a)
+static bool is_no_http(const struct fuzz_store_answer *a)
 {
 	static const char page[] = "<html><head><title>";
 
@@ -109,7 +109,7 @@ static bool is_no_http(const struct shop_answer *a)
 	       memcmp(a->body, page, sizeof(page) - 1) == 0;
 }
 
-static void check_answer(const struct request *r, const struct shop_answer *a)
+static void check_answer(const struct request *r, const struct fuzz_store_answer *a)
 {
 	json_t *json;
 
@@ -130,11 +130,11 @@ static void ask_again(const struct request *r)
 {
 	bool is_order = strncmp(r->target, "/v1/cards", strlen("/v1/cards")) != 0 &&
 			strncmp(r->target, "/v1/days/", strlen("/v1/days/")) != 0;
-	uint64_t entries = shop_entries();
-	struct shop_answer a;
+	uint64_t entries = fuzz_store_entries();
+	struct fuzz_store_answer a;
 
-	shop_call(r->method, r->target, r->headers, r->body, r->len, &a);
-	if (shop_entries() == entries && (a.status == 201 || (a.status < 500 && !is_order)))
+	fuzz_store_call(r->method, r->target, r->headers, r->body, r->len, &a);
+	if (fuzz_store_entries() == entries && (a.status == 201 || (a.status < 500 && !is_order)))
 		return;
 	fprintf(stderr, "again %s %s: %d %s\n", r->method, r->target, a.status, a.body);
 	abort();
@@ -142,13 +142,13 @@ static void ask_again(const struct request *r)
 
 static void ask(const char *at, const char *end)
 {
-	struct shop_answer a;
+	struct fuzz_store_answer a;
 	struct request r;
 
 	parse(at, end, &r);
 	if (r.method[0] == '\0' || r.target[0] == '\0')
 		return;
-	shop_call(r.method, r.target, r.headers, r.body, r.len, &a);
+	fuzz_store_call(r.method, r.target, r.headers, r.body, r.len, &a);
 	check_answer(&r, &a);
 	if (a.status == 201 && strcmp(r.method, "POST") == 0 && strstr(r.target, "pair") == NULL)
 		ask_again(&r);
@@ -161,18 +161,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint64_t entries;
 
 	if (!is_open)
-		shop_open();
+		fuzz_store_open();
 	is_open = true;
-	entries = shop_entries();
-	shop_begin();
+	entries = fuzz_store_entries();
+	fuzz_store_begin();
 	for (int i = 0; i < MAX_REQUESTS && at < end; i++) {
 		const char *next = memmem(at, (size_t)(end - at), "\n%%\n", 4);
 
 		ask(at, next != NULL ? next : end);
 		at = next != NULL ? next + 4 : end;
 	}
-	if (shop_entries() != entries)
-		shop_prove();
-	shop_rewind();
+	if (fuzz_store_entries() != entries)
+		fuzz_store_prove();
+	fuzz_store_rewind();
 	return 0;
 }

@@ -44,8 +44,8 @@ PAYLOAD(hello, Trib__V1__HelloPayload)
 PAYLOAD(health, Trib__V1__Health)
 PAYLOAD(roster, Trib__V1__Roster)
 PAYLOAD(directory, Trib__V1__Directory)
-PAYLOAD(life_request, Trib__V1__LifeRequest)
-PAYLOAD(life_answer, Trib__V1__LifeAnswer)
+PAYLOAD(incarnation_request, Trib__V1__IncarnationRequest)
+PAYLOAD(incarnation_answer, Trib__V1__IncarnationAnswer)
 PAYLOAD(want, Trib__V1__Want)
 PAYLOAD(verdict, Trib__V1__Verdict)
 PAYLOAD(enroll_request, Trib__V1__EnrollRequest)
@@ -75,12 +75,12 @@ static void read_payloads(const Trib__V1__Envelope *e)
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ENROLL:
 		read_enroll_request(e->enroll->request);
-		read_life_request(e->enroll->request); /* as if it were not signed */
+		read_incarnation_request(e->enroll->request); /* as if it were not signed */
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ENROLL_REPLY:
 		if (e->enroll_reply->has_sealed) /* as if it were not encrypted */
 			read_enroll_grant(e->enroll_reply->sealed);
-		read_life_answer(e->enroll_reply->sealed);
+		read_incarnation_answer(e->enroll_reply->sealed);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ROSTER:
 		read_roster(e->roster->payload);
@@ -106,7 +106,7 @@ static void read_payloads(const Trib__V1__Envelope *e)
 		read_directory(e->directory->payload);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
-	case TRIB__V1__ENVELOPE__BODY_TWIN:
+	case TRIB__V1__ENVELOPE__BODY_CLONE:
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 	case TRIB__V1__ENVELOPE__BODY_CREDIT:
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:

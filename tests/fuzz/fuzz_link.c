@@ -67,7 +67,7 @@ static void take(struct store *s, const Trib__V1__Envelope *e)
 		uplink_on_message(s, packed.data, packed.len);
 }
 
-static void connect_shop(struct store *s)
+static void connect_store(struct store *s)
 {
 	struct agent_event up = { .kind = AGENT_EV_LINK_UP };
 	Trib__V1__Welcome welcome = TRIB__V1__WELCOME__INIT;
@@ -91,7 +91,7 @@ static void reconnect(struct store *s)
 	is_cut = false;
 	s->uplink->has_send = false;
 	(void)store_step(s, &lost);
-	connect_shop(s);
+	connect_store(s);
 }
 
 static void send_down(struct store *s, const struct record *r)
@@ -101,14 +101,14 @@ static void send_down(struct store *s, const struct record *r)
 	ProtobufCBinaryData item;
 
 	journal_down_end(s->journal, &at);
-	item = message_down(node, at.seq + 1, r->data, r->len, shop_hq_secret());
+	item = message_down(node, at.seq + 1, r->data, r->len, fuzz_store_hq_secret());
 	take(s, message_batch(s->identity.chain, TRIB__V1__DIRECTION__DOWN, node, &at, item,
-			      shop_hq_secret()));
+			      fuzz_store_hq_secret()));
 }
 
 static void send_booked(struct store *s, uint64_t but)
 {
-	uint64_t entries = shop_entries();
+	uint64_t entries = fuzz_store_entries();
 	struct position at = { .seq = entries > but ? entries - but : 0 };
 	Trib__V1__Ack ack = TRIB__V1__ACK__INIT;
 	Trib__V1__Stream stream;
@@ -120,8 +120,8 @@ static void send_booked(struct store *s, uint64_t but)
 	ack.stream = &stream;
 	ack.stage = TRIB__V1__STAGE__BOOKED;
 	ack.seq = at.seq;
-	ack.booked =
-		message_booked(s->identity.chain, s->identity.agent.node, &at, shop_hq_secret());
+	ack.booked = message_booked(s->identity.chain, s->identity.agent.node, &at,
+				    fuzz_store_hq_secret());
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_ACK;
 	e.ack = &ack;
@@ -148,9 +148,9 @@ static void send_record(struct store *s, const struct record *r)
 static void sell(void)
 {
 	static const char sale[] = "{\"order_no\":\"last\",\"card_no\":\"6001\",\"amount\":1}";
-	struct shop_answer a;
+	struct fuzz_store_answer a;
 
-	shop_call("POST", "/v1/sales", shop_lane(), sale, strlen(sale), &a);
+	fuzz_store_call("POST", "/v1/sales", fuzz_store_lane(), sale, strlen(sale), &a);
 	if (a.status == 0 || a.status == 500)
 		fuzz_fail(a.body);
 }
@@ -170,17 +170,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct record r;
 
 	if (s == NULL)
-		s = shop_open();
-	shop_begin();
-	connect_shop(s);
+		s = fuzz_store_open();
+	fuzz_store_begin();
+	connect_store(s);
 	for (int i = 0; i < MAX_RECORDS && record_next(&data, &size, &r); i++)
 		send_record(s, &r);
 	for (int i = 0; i < TURNS; i++)
 		ev_run(s->loop, EVRUN_NOWAIT);
 	sell();
 	if (!has_questions(s))
-		shop_prove();
+		fuzz_store_prove();
 	is_cut = false;
-	shop_rewind();
+	fuzz_store_rewind();
 	return 0;
 }

@@ -11,7 +11,7 @@
 
 #define REGION 3
 
-struct box boxes[REGION_STORES];
+struct host hosts[REGION_STORES];
 struct relayd *relay;
 uint8_t region_chain[CHAIN_ID_BYTES], region_hq_secret[SIGN_SECRET_BYTES];
 
@@ -19,7 +19,7 @@ static uint8_t hq_pub[SIGN_KEY_BYTES];
 static const char *dir;
 static struct settings settings;
 
-void region_say(const struct box *b, const Trib__V1__Envelope *e)
+void region_say(const struct host *b, const Trib__V1__Envelope *e)
 {
 	const struct link_peer from = { .user_id = b->user_id };
 	ProtobufCBinaryData p = message_pack(&e->base);
@@ -37,12 +37,12 @@ void region_hq_says(const Trib__V1__Envelope *e)
 void region_on_sent(const char *user_id, const Trib__V1__Envelope *e)
 {
 	for (size_t i = 0; i < REGION_STORES; i++) {
-		struct box *b = &boxes[i];
+		struct host *b = &hosts[i];
 
 		if (strcmp(b->user_id, user_id) == 0 &&
 		    e->body_case == TRIB__V1__ENVELOPE__BODY_ACK &&
-		    e->ack->stage == TRIB__V1__STAGE__RELAYED && e->ack->seq > b->told)
-			b->told = e->ack->seq;
+		    e->ack->stage == TRIB__V1__STAGE__RELAYED && e->ack->seq > b->reported)
+			b->reported = e->ack->seq;
 	}
 }
 
@@ -60,7 +60,7 @@ static void position_set(Trib__V1__Position *ret, struct position *p)
 	ret->head = bytes(p->head, HEAD_BYTES);
 }
 
-static void greet(struct box *b)
+static void greet(struct host *b)
 {
 	static char software[] = "fuzz";
 	Trib__V1__HelloPayload p = TRIB__V1__HELLO_PAYLOAD__INIT;
@@ -87,7 +87,7 @@ static void greet(struct box *b)
 	region_say(b, &e);
 }
 
-static void resume(struct box *b)
+static void resume(struct host *b)
 {
 	Trib__V1__Resume resume = TRIB__V1__RESUME__INIT;
 	Trib__V1__Envelope e;
@@ -152,7 +152,7 @@ static void enroll(void)
 		fuzz_fail(why);
 }
 
-static void make_box(struct box *b, int32_t node)
+static void make_host(struct host *b, int32_t node)
 {
 	char store[8];
 	uint8_t pub[SIGN_KEY_BYTES], curve_pub[CURVE_KEY_BYTES];
@@ -176,14 +176,14 @@ static void make_box(struct box *b, int32_t node)
 		   b->certificate->payload.len, b->down_start.head);
 }
 
-static void list_boxes(void)
+static void list_hosts(void)
 {
 	Trib__V1__Signed *certificates[REGION_STORES];
 	Trib__V1__Roster roster = TRIB__V1__ROSTER__INIT;
 	Trib__V1__Envelope e;
 
 	for (size_t i = 0; i < REGION_STORES; i++)
-		certificates[i] = boxes[i].certificate;
+		certificates[i] = hosts[i].certificate;
 	roster.chain = bytes(region_chain, sizeof(region_chain));
 	roster.region = REGION;
 	roster.version = 1;
@@ -219,7 +219,7 @@ static void prepare(void)
 	memset(region_chain, 7, sizeof(region_chain));
 	enroll();
 	for (int32_t i = 0; i < REGION_STORES; i++)
-		make_box(&boxes[i], 101 + i);
+		make_host(&hosts[i], 101 + i);
 	settings = (struct settings){ .data_dir = dir,
 				      .listen = "tcp://127.0.0.1:0",
 				      .enroll_listen = "tcp://127.0.0.1:0",
@@ -238,14 +238,14 @@ void region_begin(void)
 	start();
 	messages_begin();
 	welcome();
-	list_boxes();
+	list_hosts();
 	for (size_t i = 0; i < REGION_STORES; i++) {
-		struct box *b = &boxes[i];
+		struct host *b = &hosts[i];
 
 		b->up[0] = b->up_start;
 		b->down = b->down_start;
 		b->n_up = 0;
-		b->told = 0;
+		b->reported = 0;
 		greet(b);
 		resume(b);
 	}
@@ -257,8 +257,8 @@ static void check_spool(void)
 	struct relay_store_view v;
 
 	for (size_t i = 0; i < REGION_STORES; i++)
-		if (boxes[i].told > 0 && (relay_find(relay->core, boxes[i].node, 1, &v) != 0 ||
-					  v.spooled_seq < boxes[i].told))
+		if (hosts[i].reported > 0 && (relay_find(relay->core, hosts[i].node, 1, &v) != 0 ||
+					      v.spooled_seq < hosts[i].reported))
 			fuzz_fail("the relay lost what it said it has");
 }
 

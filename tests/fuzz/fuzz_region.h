@@ -16,7 +16,7 @@
 #define REGION_STORES 2
 #define REGION_MAX_ENTRIES 32
 
-struct box {
+struct host {
 	int32_t node;
 	char user_id[LINK_USER_ID_BYTES];
 	uint8_t secret[SIGN_SECRET_BYTES];
@@ -25,10 +25,10 @@ struct box {
 	/* of the present input */
 	struct position up[REGION_MAX_ENTRIES + 1], down;
 	size_t n_up;
-	uint64_t told; /* the newest entry that the relay acked */
+	uint64_t reported; /* the newest entry that the relay acked */
 };
 
-extern struct box boxes[REGION_STORES];
+extern struct host hosts[REGION_STORES];
 extern struct relayd *relay;
 extern uint8_t region_chain[CHAIN_ID_BYTES], region_hq_secret[SIGN_SECRET_BYTES];
 
@@ -39,7 +39,7 @@ void region_begin(void);
 void region_end(void);
 
 /* Give the relay an envelope from that store, or from HQ. */
-void region_say(const struct box *b, const Trib__V1__Envelope *e);
+void region_say(const struct host *b, const Trib__V1__Envelope *e);
 void region_hq_says(const Trib__V1__Envelope *e);
 
 /* relay_links.c calls this with each envelope that the relay sends to a store. */

@@ -9,7 +9,7 @@
  *   `DOWN`      a DownMessage to the store: the next of its down log, chained and signed
  *   `BOOKED`    HQ has booked all entries but the last n; n is the first byte
  *   `TURN`      the relay's loop runs once, and commits
- *   `STRANGER`  an envelope from a peer that has no certificate yet
+ *   `UNAUTHENTICATED`  an envelope from a peer that has no certificate yet
  *
  * For any input, the relay must send only valid messages. It must be able to start again from its
  * spool, and must still have every entry that it acked. */
@@ -28,11 +28,11 @@ enum kind {
 	DOWN,
 	BOOKED,
 	TURN,
-	STRANGER,
+	UNAUTHENTICATED,
 	N_KINDS
 };
 
-static void send_want(struct box *b, const struct record *r)
+static void send_want(struct host *b, const struct record *r)
 {
 	struct arena a;
 	static uint8_t memory[1 << 18];
@@ -52,7 +52,7 @@ static void send_want(struct box *b, const struct record *r)
 	region_say(b, &e);
 }
 
-static void send_booked(struct box *b, size_t but)
+static void send_booked(struct host *b, size_t but)
 {
 	const struct position *at = &b->up[b->n_up > but ? b->n_up - but : 0];
 	Trib__V1__Stream stream = TRIB__V1__STREAM__INIT;
@@ -72,7 +72,7 @@ static void send_booked(struct box *b, size_t but)
 	region_hq_says(&e);
 }
 
-static void send_entry(struct box *b, const struct record *r)
+static void send_entry(struct host *b, const struct record *r)
 {
 	struct position *at = &b->up[b->n_up + 1];
 	ProtobufCBinaryData item;
@@ -85,7 +85,7 @@ static void send_entry(struct box *b, const struct record *r)
 				    b->secret));
 }
 
-static void send_down(struct box *b, const struct record *r)
+static void send_down(struct host *b, const struct record *r)
 {
 	ProtobufCBinaryData item =
 		message_down(b->node, b->down.seq + 1, r->data, r->len, region_hq_secret);
@@ -97,8 +97,8 @@ static void send_down(struct box *b, const struct record *r)
 
 static void take(const struct record *r)
 {
-	static const struct link_peer stranger = { .user_id = "any" };
-	struct box *b = &boxes[r->kind / SECOND % REGION_STORES];
+	static const struct link_peer unauthenticated = { .user_id = "any" };
+	struct host *b = &hosts[r->kind / SECOND % REGION_STORES];
 
 	messages_begin();
 	switch ((enum kind)(r->kind % SECOND % N_KINDS)) {
@@ -121,8 +121,8 @@ static void take(const struct record *r)
 	case BOOKED:
 		send_booked(b, r->len > 0 ? r->data[0] : 0);
 		break;
-	case STRANGER:
-		relayd_on_enroll_message(relay, &stranger, r->data, r->len);
+	case UNAUTHENTICATED:
+		relayd_on_enroll_message(relay, &unauthenticated, r->data, r->len);
 		break;
 	case TURN:
 	case N_KINDS:

@@ -54,7 +54,7 @@ static void check_json(const Trib__V1__RuleSet *r, const uint8_t *bytes, size_t 
 }
 
 /* Who pays more never gets less: at each step a ladder gives at least what that step says. */
-static void check_gifts(const Trib__V1__RuleSet *r)
+static void check_bonuses(const Trib__V1__RuleSet *r)
 {
 	struct points_rate rate = rules_points(r);
 	int64_t points, bonus;
@@ -92,7 +92,7 @@ static char *read_list(void *data, const char *name, size_t *ret_len, char *err)
 static void ignore_finding(void *data, const struct rule_finding *finding)
 {
 	(void)data;
-	assert(finding->place[0] != '\0' && finding->text[0] != '\0');
+	assert(finding->position[0] != '\0' && finding->text[0] != '\0');
 }
 
 /* Price a receipt with and without a look at every rule. The engine asserts that it adds up. */
@@ -161,6 +161,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	bytes = pack(r, &a, &len);
 	check_binary(bytes, len);
 	check_json(r, bytes, len, &a);
-	check_gifts(r);
+	check_bonuses(r);
 	return 0;
 }

@@ -27,7 +27,7 @@ static struct daemon d;
 static const char *dir;
 static char lane[AUTHORIZATION_BYTES], admin[AUTHORIZATION_BYTES];
 
-/* The store's state after shop_open(), which shop_rewind() restores. */
+/* The store's state after fuzz_store_open(), which fuzz_store_rewind() restores. */
 static struct {
 	struct agent *agent; /* without its scratch memory */
 	struct lanes lanes;
@@ -59,7 +59,7 @@ uint64_t __wrap_clock_monotonic_ms(void)
 	return (uint64_t)++ticks;
 }
 
-static bool is_at_work; /* between shop_begin() and shop_rewind() */
+static bool is_at_work; /* between fuzz_store_begin() and fuzz_store_rewind() */
 
 void __wrap__Exit(int status) __attribute__((noreturn));
 void __real__Exit(int status) __attribute__((noreturn));
@@ -127,8 +127,8 @@ static struct {
 	bool is_head; /* a HEAD request: its answer has no body */
 	bool is_done;
 	size_t len;
-	char bytes[SHOP_ANSWER_BYTES + 1];
-	struct shop_answer answer;
+	char bytes[FUZZ_STORE_ANSWER_BYTES + 1];
+	struct fuzz_store_answer answer;
 } till = { .fd = -1 };
 
 static void hang_up(void)
@@ -159,7 +159,8 @@ static bool read_answer(void)
 
 static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 {
-	ssize_t n = recv(w->fd, till.bytes + till.len, SHOP_ANSWER_BYTES - till.len, MSG_DONTWAIT);
+	ssize_t n = recv(w->fd, till.bytes + till.len, FUZZ_STORE_ANSWER_BYTES - till.len,
+			 MSG_DONTWAIT);
 
 	(void)loop;
 	(void)revents;
@@ -171,7 +172,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 	if (till.is_done) /* the store closed after its answer */
 		hang_up();
 	else
-		till.answer = (struct shop_answer){ .status = 0, .body = "" };
+		till.answer = (struct fuzz_store_answer){ .status = 0, .body = "" };
 	if (till.fd >= 0)
 		hang_up();
 	till.is_done = true;
@@ -191,8 +192,8 @@ static void dial(void)
 	ev_io_start(d.store.loop, &till.readable);
 }
 
-void shop_call(const char *method, const char *target, const char *headers, const char *body,
-	       size_t len, struct shop_answer *ret)
+void fuzz_store_call(const char *method, const char *target, const char *headers, const char *body,
+		     size_t len, struct fuzz_store_answer *ret)
 {
 	char head[HEAD_MAX];
 	struct iovec parts[2] = { { .iov_base = head },
@@ -226,12 +227,12 @@ void shop_call(const char *method, const char *target, const char *headers, cons
 	*ret = till.answer;
 }
 
-const char *shop_lane(void)
+const char *fuzz_store_lane(void)
 {
 	return lane;
 }
 
-const char *shop_admin(void)
+const char *fuzz_store_admin(void)
 {
 	return admin;
 }
@@ -255,13 +256,13 @@ static void execute(const char *sql)
 	}
 }
 
-void shop_begin(void)
+void fuzz_store_begin(void)
 {
 	execute("BEGIN IMMEDIATE");
 	is_at_work = true;
 }
 
-void shop_rewind(void)
+void fuzz_store_rewind(void)
 {
 	is_at_work = false;
 	execute("ROLLBACK");
@@ -278,23 +279,23 @@ void shop_rewind(void)
 	store_load_rules(&d.store); /* the agent may still have rules that are rolled back */
 }
 
-uint64_t shop_entries(void)
+uint64_t fuzz_store_entries(void)
 {
 	return d.store.agent->durable.seq;
 }
 
-void shop_prove(void)
+void fuzz_store_prove(void)
 {
-	struct shop_answer a;
+	struct fuzz_store_answer a;
 
-	shop_call("POST", "/v1/journal/verify", shop_admin(), "", 0, &a);
+	fuzz_store_call("POST", "/v1/journal/verify", fuzz_store_admin(), "", 0, &a);
 	if (a.status == 200 && strstr(a.body, "\"ok\":true") != NULL)
 		return;
 	fprintf(stderr, "%d %s\n", a.status, a.body);
 	abort();
 }
 
-const uint8_t *shop_hq_secret(void)
+const uint8_t *fuzz_store_hq_secret(void)
 {
 	return enrolment.hq_secret;
 }
@@ -345,9 +346,10 @@ static void take_rules(void)
 	store_load_rules(&d.store);
 }
 
-static void must(const char *who, const char *target, const char *body, struct shop_answer *ret)
+static void must(const char *who, const char *target, const char *body,
+		 struct fuzz_store_answer *ret)
 {
-	shop_call("POST", target, who, body, strlen(body), ret);
+	fuzz_store_call("POST", target, who, body, strlen(body), ret);
 	if (ret->status == 200 || ret->status == 201)
 		return;
 	fprintf(stderr, "%s: %d %s\n", target, ret->status, ret->body);
@@ -356,7 +358,7 @@ static void must(const char *who, const char *target, const char *body, struct s
 
 static void pair_lane(void)
 {
-	struct shop_answer answer;
+	struct fuzz_store_answer answer;
 	char body[64];
 	json_t *json;
 
@@ -387,7 +389,7 @@ static void read_admin_token(void)
 
 static void sell_something(void)
 {
-	struct shop_answer answer;
+	struct fuzz_store_answer answer;
 
 	must(lane, "/v1/cards", "{\"card_no\":\"6001\"}", &answer);
 	must(lane, "/v1/cards",
@@ -404,7 +406,7 @@ static void sell_something(void)
 	     &answer);
 }
 
-struct store *shop_open(void)
+struct store *fuzz_store_open(void)
 {
 	log_set_level(LOG_LEVEL_CRITICAL);
 	if (sodium_init() < 0)

@@ -15,7 +15,7 @@ void __sanitizer_set_death_callback(void (*callback)(void)) __attribute__((weak)
 
 static char current[256]; /* the input under test, to be named if the target dies */
 
-static void tell_current(void)
+static void report_current(void)
 {
 	ssize_t n = write(STDERR_FILENO, current, strlen(current));
 
@@ -24,7 +24,7 @@ static void tell_current(void)
 
 static void on_signal(int number)
 {
-	tell_current();
+	report_current();
 	(void)signal(number, SIG_DFL);
 	(void)raise(number);
 }
@@ -93,7 +93,7 @@ int main(int argc, char **argv)
 	int status = EXIT_SUCCESS;
 
 	if (__sanitizer_set_death_callback != NULL)
-		__sanitizer_set_death_callback(tell_current);
+		__sanitizer_set_death_callback(report_current);
 	(void)signal(SIGABRT, on_signal);
 	(void)signal(SIGSEGV, on_signal);
 	printf("1..%d\n", argc - 1);

@@ -29,10 +29,10 @@ void disk_init(struct disk *d, struct heap *h);
 /* Call this before you write len bytes at `at`. The first call begins the transaction. */
 void disk_touch(struct disk *d, void *at, size_t len);
 
-#define DISK_SET(d, place, value)                         \
-	do {                                              \
-		disk_touch((d), &(place), sizeof(place)); \
-		(place) = (value);                        \
+#define DISK_SET(d, position, value)                            \
+	do {                                                    \
+		disk_touch((d), &(position), sizeof(position)); \
+		(position) = (value);                           \
 	} while (0)
 
 void disk_commit(struct disk *d);

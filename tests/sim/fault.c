@@ -15,15 +15,15 @@ void fault_begin(struct world *w)
 	w->faults.next = N_MARKS;
 	if (w->how.is_scene)
 		return;
-	w->faults.deaths = deaths[dice_between(&w->dice, 0, 3)];
-	w->faults.hq_deaths = deaths[dice_between(&w->dice, 0, 3)];
-	w->faults.cuts = dice_chance(&w->dice, 600) ? 30 : 0;
-	w->faults.fences = dice_chance(&w->dice, 400) ? 12 : 0;
-	w->faults.moves = dice_chance(&w->dice, 400) ? 8 : 0;
-	w->faults.doubts = dice_chance(&w->dice, 250) ? 15 : 0;
-	w->faults.idle = dice_chance(&w->dice, 200) ? 15 : 0;
+	w->faults.deaths = deaths[prng_between(&w->prng, 0, 3)];
+	w->faults.hq_deaths = deaths[prng_between(&w->prng, 0, 3)];
+	w->faults.cuts = prng_chance(&w->prng, 600) ? 30 : 0;
+	w->faults.fences = prng_chance(&w->prng, 400) ? 12 : 0;
+	w->faults.moves = prng_chance(&w->prng, 400) ? 8 : 0;
+	w->faults.unverified_starts = prng_chance(&w->prng, 250) ? 15 : 0;
+	w->faults.idle = prng_chance(&w->prng, 200) ? 15 : 0;
 	w->faults.restores = w->how.seed % 3 == 0 ? 12 : 0;
-	w->faults.twins = w->how.seed % 3 == 2 && w->faults.moves == 0 ? 15 : 0;
+	w->faults.clones = w->how.seed % 3 == 2 && w->faults.moves == 0 ? 15 : 0;
 }
 
 static bool is_of_hq(enum mark m)
@@ -38,21 +38,21 @@ bool fault_strikes(struct world *w, enum mark m)
 		return true;
 	}
 	return !w->is_resting &&
-	       dice_chance(&w->dice, is_of_hq(m) ? w->faults.hq_deaths : w->faults.deaths);
+	       prng_chance(&w->prng, is_of_hq(m) ? w->faults.hq_deaths : w->faults.deaths);
 }
 
-static void die(struct world *w, struct box *b, enum mark m)
+static void die(struct world *w, struct host *b, enum mark m)
 {
 	world_mark(w, m);
 	world_trouble(w);
 	world_say(w, "%s: %s", b != NULL ? b->id.store : "HQ", mark_text(m));
 	if (b != NULL)
-		box_die(b);
+		host_die(b);
 	else
 		hq_die(w);
 }
 
-void fault_point(struct world *w, struct box *b, enum mark m)
+void fault_point(struct world *w, struct host *b, enum mark m)
 {
 	if (!fault_strikes(w, m))
 		return;
@@ -63,20 +63,20 @@ void fault_point(struct world *w, struct box *b, enum mark m)
 /* ---- relays ---- */
 
 /* A relay commits far more often than a host, and takes a whole region with it. */
-void fault_station_point(struct station *s, enum mark m)
+void fault_relay_point(struct sim_relay *s, enum mark m)
 {
-	if (!dice_chance(&s->w->dice, 100) || !fault_strikes(s->w, m))
+	if (!prng_chance(&s->w->prng, 100) || !fault_strikes(s->w, m))
 		return;
 	world_mark(s->w, m);
 	world_say(s->w, "%s: %s", s->line.name, mark_text(m));
-	station_die(s);
+	sim_relay_die(s);
 	longjmp(s->w->power, 1);
 }
 
 /* Try until this machine, or a later one, is the region's relay. */
 static void enrol_relay(struct world *w, void *subject, uint64_t n)
 {
-	struct station *s = subject;
+	struct sim_relay *s = subject;
 
 	if (w->hq->t->relay_of[s->region]->no >= s->no)
 		return;
@@ -86,30 +86,30 @@ static void enrol_relay(struct world *w, void *subject, uint64_t n)
 
 void fault_replace_relay(struct world *w, size_t region)
 {
-	enrol_relay(w, station_create(w, region), 0);
+	enrol_relay(w, sim_relay_create(w, region), 0);
 }
 
 /* Move one store, or all stores, away from their relay. This is more likely while the relay is
  * offline and its spool fills. The host may be lost at the same time: then the spool has the only
  * copy of its entries. */
-static void draw_places(struct world *w, struct box *b)
+static void draw_assignments(struct world *w, struct host *b)
 {
-	struct station *s = hq_station_of(w->hq, b->stream);
+	struct sim_relay *s = hq_relay_of(w->hq, b->stream);
 
-	if (!s->line.is_cut && dice_chance(&w->dice, w->faults.cuts / 8 + w->faults.moves / 2))
-		net_cut(w, &s->line, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
-	if (!dice_chance(&w->dice, w->faults.moves * (s->line.is_cut ? 5 : 1)))
+	if (!s->line.is_cut && prng_chance(&w->prng, w->faults.cuts / 8 + w->faults.moves / 2))
+		net_cut(w, &s->line, (uint64_t)prng_between(&w->prng, 50, CUT_MS));
+	if (!prng_chance(&w->prng, w->faults.moves * (s->line.is_cut ? 5 : 1)))
 		return;
-	if (w->faults.fences > 0 && dice_chance(&w->dice, 500))
+	if (w->faults.fences > 0 && prng_chance(&w->prng, 500))
 		fault_lose(w, b);
-	if (w->n_stations == WORLD_MAX_STATIONS || dice_chance(&w->dice, 600)) {
+	if (w->n_relays == WORLD_MAX_RELAYS || prng_chance(&w->prng, 600)) {
 		hq_command(w->hq, OP_MOVE, b->stream, (s->region + 1) % WORLD_REGIONS);
 		return;
 	}
-	if (dice_chance(&w->dice, 500)) {
+	if (prng_chance(&w->prng, 500)) {
 		world_mark(w, MARK_RELAY_DESTROYED);
 		s->is_destroyed = true;
-		station_die(s);
+		sim_relay_die(s);
 	}
 	fault_replace_relay(w, s->region);
 }
@@ -125,26 +125,26 @@ static void pass_a_day(struct world *w)
 	world_trouble(w);
 	for (size_t i = 0; i < w->n_stores; i++) {
 		if (w->stores[i]->is_on)
-			box_look_for_idle(w->stores[i]);
+			host_look_for_idle(w->stores[i]);
 	}
 }
 
 void fault_draw(struct world *w)
 {
-	struct box *b = w->stores[dice_between(&w->dice, 0, (int64_t)w->n_stores - 1)];
+	struct host *b = w->stores[prng_between(&w->prng, 0, (int64_t)w->n_stores - 1)];
 
-	if (b->is_on && dice_chance(&w->dice, w->faults.deaths))
+	if (b->is_on && prng_chance(&w->prng, w->faults.deaths))
 		die(w, b, MARK_DIED_IDLE);
-	if (!b->line.is_cut && dice_chance(&w->dice, w->faults.cuts))
-		net_cut(w, &b->line, (uint64_t)dice_between(&w->dice, 50, CUT_MS));
-	if (dice_chance(&w->dice, w->faults.fences * (b->line.is_cut ? 4 : 1)))
+	if (!b->line.is_cut && prng_chance(&w->prng, w->faults.cuts))
+		net_cut(w, &b->line, (uint64_t)prng_between(&w->prng, 50, CUT_MS));
+	if (prng_chance(&w->prng, w->faults.fences * (b->line.is_cut ? 4 : 1)))
 		fault_lose(w, b);
-	draw_places(w, w->stores[b->store]);
-	if (dice_chance(&w->dice, w->faults.doubts))
-		fault_misjudge(w, w->boxes[dice_between(&w->dice, 0, (int64_t)w->n_boxes - 1)], 0);
-	if (dice_chance(&w->dice, w->faults.doubts))
+	draw_assignments(w, w->stores[b->store]);
+	if (prng_chance(&w->prng, w->faults.unverified_starts))
+		fault_misjudge(w, w->hosts[prng_between(&w->prng, 0, (int64_t)w->n_hosts - 1)], 0);
+	if (prng_chance(&w->prng, w->faults.unverified_starts))
 		fault_damage(w, b, 0);
-	if (dice_chance(&w->dice, w->faults.idle))
+	if (prng_chance(&w->prng, w->faults.idle))
 		pass_a_day(w);
 	fault_draw_restore(w);
 	fault_draw_image(w, b);

@@ -11,7 +11,7 @@ static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
 {
 	int64_t most_ms = w->is_resting ? FAULT_AGAIN_MS : ROUND_MS;
 
-	world_after(w, (uint64_t)dice_between(&w->dice, FAULT_AGAIN_MS, most_ms),
+	world_after(w, (uint64_t)prng_between(&w->prng, FAULT_AGAIN_MS, most_ms),
 		    look_at_exceptions, subject, n);
 	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {
 		for (size_t k = 0; k < w->n_members; k++)
@@ -19,23 +19,23 @@ static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
 	}
 }
 
-void fault_doubt(struct world *w, size_t member)
+void fault_unverify(struct world *w, size_t member)
 {
-	if (!w->faults.has_doubts)
+	if (!w->faults.has_unverified_starts)
 		world_after(w, FAULT_AGAIN_MS, look_at_exceptions, NULL, 0);
-	w->faults.has_doubts = w->members[member].is_in_doubt = true;
+	w->faults.has_unverified_starts = w->members[member].is_unverified = true;
 	world_trouble(w);
 }
 
-void fault_misjudge(struct world *w, struct box *b, uint64_t least_ms)
+void fault_misjudge(struct world *w, struct host *b, uint64_t least_ms)
 {
 	world_say(w, "HQ forgets which rules %s has", b->line.name);
-	b->misjudged_ms = w->now_ms + least_ms + (uint64_t)dice_between(&w->dice, 1, MISJUDGED_MS);
+	b->misjudged_ms = w->now_ms + least_ms + (uint64_t)prng_between(&w->prng, 1, MISJUDGED_MS);
 	for (size_t i = 0; i < w->n_members; i++)
-		fault_doubt(w, i);
+		fault_unverify(w, i);
 }
 
-void fault_damage(struct world *w, struct box *b, size_t member)
+void fault_damage(struct world *w, struct host *b, size_t member)
 {
 	struct account *a = &b->t->accounts[member].account;
 
@@ -49,7 +49,7 @@ void fault_damage(struct world *w, struct box *b, size_t member)
 		oracle_on_damage(b, member, s->lot, s->issued_principal - s->principal);
 		s->principal = s->issued_principal;
 		b->t->accounts[member].surplus.is_there = b->has_surplus = true;
-		fault_doubt(w, member);
+		fault_unverify(w, member);
 		return;
 	}
 }

@@ -6,7 +6,7 @@
 #include "tests/sim/world.h"
 
 static const char usage[] =
-	"usage: trib-sim --seeds A..B [--stores N] [--steps N] [--verbose] [--plant BUG] [--marks]\n"
+	"usage: trib-sim --seeds A..B [--stores N] [--steps N] [--verbose] [--mutant BUG] [--marks]\n"
 	"\n"
 	"Runs a whole chain for each seed: HQ, relays and 2 to 8 stores in one process, on virtual\n"
 	"time, with everything that may go wrong. A seed that fails prints itself, the step, and what\n"
@@ -17,7 +17,7 @@ static const char usage[] =
 	"  --steps N      orders of tills, at most 4000 (400)\n"
 	"  --verbose      print what happens\n"
 	"  --marks        print how often each fault and each recovery was reached\n"
-	"  --plant BUG    a bug in the model of io, which must be found:\n";
+	"  --mutant BUG    a bug in the model of io, which must be found:\n";
 
 struct job {
 	uint64_t first, last;
@@ -28,9 +28,9 @@ struct job {
 static void print_usage(FILE *to)
 {
 	fputs(usage, to);
-	for (int p = 1; p < N_PLANTS; p++)
-		fprintf(to, "                   %-19s %s\n", plant_word((enum plant)p),
-			plant_text((enum plant)p));
+	for (int p = 1; p < N_MUTANTS; p++)
+		fprintf(to, "                   %-19s %s\n", mutant_word((enum mutant)p),
+			mutant_text((enum mutant)p));
 }
 
 static bool parse_number(const char *s, uint64_t max, uint64_t *ret)
@@ -61,9 +61,9 @@ static bool parse_value(const char *name, char *value, struct job *r)
 		return false;
 	if (strcmp(name, "--seeds") == 0)
 		return parse_seeds(value, r);
-	if (strcmp(name, "--plant") == 0) {
-		r->how.plant = plant_parse(value);
-		return r->how.plant < N_PLANTS;
+	if (strcmp(name, "--mutant") == 0) {
+		r->how.mutant = mutant_parse(value);
+		return r->how.mutant < N_MUTANTS;
 	}
 	if (strcmp(name, "--stores") == 0 && parse_number(value, WORLD_MAX_STORES, &n) && n >= 2) {
 		r->how.n_stores = (unsigned)n;

@@ -42,8 +42,8 @@
 	X(DEBT_PASSED, "points debt passed to another life")                                   \
 	X(SPENT_TWICE, "a late entry spent what had been released")                            \
 	X(RETURNED_TWICE, "a late entry returned what had been released")                      \
-	X(PAST_REPLAYED, "a new box repeated the answer of an old one")                        \
-	X(PAST_REFUNDED, "a new box refunded a receipt of an old one")                         \
+	X(HISTORY_REPLAYED, "a new box repeated the answer of an old one")                     \
+	X(HISTORY_REFUNDED, "a new box refunded a receipt of an old one")                      \
 	X(DOUBLE_ORDER, "an order succeeded at a new box, and late at an old one")             \
 	X(GROUP_REFUSED, "the books refused a group")                                          \
 	X(QUARANTINED, "an entry was quarantined")                                             \
@@ -58,8 +58,8 @@
 	X(MOVED, "a store was moved to another region")                                        \
 	X(RELAY_REPLACED, "a relay was replaced")                                              \
 	X(RELAY_DESTROYED, "a relay was destroyed with its spool")                             \
-	X(PLACED, "a box found its new relay")                                                 \
-	X(OLD_BOX_PLACED, "a replaced box found its new relay")                                \
+	X(ASSIGNED, "a box found its new relay")                                               \
+	X(OLD_HOST_ASSIGNED, "a replaced box found its new relay")                             \
 	X(OLD_SPOOL, "HQ took entries from a relay that does not serve their store")           \
 	X(SPOOL_BEGUN, "an empty spool began where the books end")                             \
 	X(RELAY_ANSWERED, "a relay without HQ ended a want")                                   \
@@ -97,7 +97,7 @@
 	X(WANT_FIRST, "a want came before its top-up was booked, and was met")                 \
 	X(WANT_QUEUED, "two stores wanted one account at the same time")                       \
 	X(WANT_TIMED_OUT, "an order's time ended without a word of HQ")                        \
-	X(VERDICT_TOLD, "a want was answered with what HQ knows")                              \
+	X(VERDICT_ANSWERED, "a want was answered with what HQ knows")                          \
 	X(VERDICT_SHORT, "a want was told that the account is short")                          \
 	X(VERDICT_UNKNOWN, "a want was told that HQ does not know it")                         \
 	X(VERDICT_HELD, "a want was told that the receipt is out of reach")                    \
@@ -114,10 +114,10 @@
 	X(RECEIPT_RECALLED, "a receipt was handed over")                                       \
 	X(RECEIPT_MOVED_TWICE, "a receipt moved twice")                                        \
 	X(RECEIPT_BACK, "a receipt came back to the store that sold")                          \
-	X(SET_BACK, "HQ was set back")                                                         \
-	X(SET_BACK_AGAIN, "HQ was set back while it mended its books")                         \
-	X(RELAY_SET_BACK, "a relay was set back with it")                                      \
-	X(BOX_HANDED_BACK, "a box handed messages back")                                       \
+	X(RESTORED, "HQ was set back")                                                         \
+	X(RESTORED_AGAIN, "HQ was set back while it mended its books")                         \
+	X(RELAY_RESTORED, "a relay was set back with it")                                      \
+	X(HOST_HANDED_BACK, "a box handed messages back")                                      \
 	X(POOL_BELOW, "a grant was booked again before the pool had it")                       \
 	X(RECEIPT_AGAIN, "a receipt's grant was booked again")                                 \
 	X(FENCE_BACK, "a fence came back")                                                     \
@@ -127,8 +127,8 @@
 	X(GRANT_VOID, "a grant could not be booked again")                                     \
 	X(RELEASED_AGAIN, "a grant showed that a release was lost")                            \
 	X(MADE_GOOD, "the chain bore what was granted twice")                                  \
-	X(MENDED, "books were mended where something may be lost")                             \
-	X(MENDED_EXACTLY, "books were mended where nothing may be lost")                       \
+	X(RECOVERED, "books were mended where something may be lost")                          \
+	X(RECOVERED_EXACTLY, "books were mended where nothing may be lost")                    \
 	X(ROLLED_BACK, "a box that was put back was stopped by HQ's ack")                      \
 	X(OUTRUN, "a box that was put back was stopped by a newer run")                        \
 	X(NO_BRANCH, "such a box had no branch, and got the next life")                        \

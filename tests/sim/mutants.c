@@ -2,33 +2,33 @@
 
 #include <string.h>
 
-const char *plant_word(enum plant p)
+const char *mutant_word(enum mutant p)
 {
 	static const char *const words[] = {
 #define X(name, word, text) word,
-		PLANTS(X)
+		MUTANTS(X)
 #undef X
 	};
 
 	return words[p];
 }
 
-const char *plant_text(enum plant p)
+const char *mutant_text(enum mutant p)
 {
 	static const char *const texts[] = {
 #define X(name, word, text) text,
-		PLANTS(X)
+		MUTANTS(X)
 #undef X
 	};
 
 	return texts[p];
 }
 
-enum plant plant_parse(const char *word)
+enum mutant mutant_parse(const char *word)
 {
-	enum plant p = PLANT_NONE;
+	enum mutant p = MUTANT_NONE;
 
-	while (p < N_PLANTS && strcmp(plant_word(p), word) != 0)
+	while (p < N_MUTANTS && strcmp(mutant_word(p), word) != 0)
 		p++;
 	return p;
 }

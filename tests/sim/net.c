@@ -5,11 +5,11 @@
 #include "tests/sim/store/host.h"
 
 #define BREAKS_WITHIN_MS 3000 /* after a message was lost */
-#define SILENT_WITHIN_MS 30000 /* after a message met a cut; at times the ends give up earlier */
+#define OFFLINE_WITHIN_MS 30000 /* after a message met a cut; at times the ends give up earlier */
 
 struct parcel {
 	struct line *line;
-	struct station *station; /* of the line, when the message left */
+	struct sim_relay *sim_relay; /* of the line, when the message left */
 	struct message m;
 };
 
@@ -18,10 +18,10 @@ static void on_hung_up(struct world *w, void *subject, uint64_t n)
 	struct line *l = subject;
 
 	w->net.n_breaking--;
-	if (l->box != NULL)
-		box_on_lost(l->box, (uint32_t)n);
+	if (l->host != NULL)
+		host_on_lost(l->host, (uint32_t)n);
 	else
-		station_on_lost(l->station, (uint32_t)n);
+		sim_relay_on_lost(l->sim_relay, (uint32_t)n);
 }
 
 /* The connection lost a message: it breaks within within_ms. */
@@ -29,7 +29,7 @@ static void break_soon(struct world *w, struct line *l, uint32_t connection, int
 {
 	w->net.n_breaking++;
 	world_trouble(w);
-	world_after(w, (uint64_t)dice_between(&w->dice, 0, within_ms), on_hung_up, l, connection);
+	world_after(w, (uint64_t)prng_between(&w->prng, 0, within_ms), on_hung_up, l, connection);
 }
 
 void net_hang_up(struct world *w, struct line *l, uint32_t connection)
@@ -49,7 +49,7 @@ static void say(const struct world *w, const struct parcel *p)
 	if (w->how.is_verbose && m->kind != MESSAGE_HEARTBEAT)
 		world_say(w, "%s %s %s: %s %llu of stream %u", p->line->name,
 			  m->is_up ? "->" : "<-",
-			  p->line->box != NULL ? p->station->line.name : "HQ", names[m->kind],
+			  p->line->host != NULL ? p->sim_relay->line.name : "HQ", names[m->kind],
 			  (unsigned long long)seq, m->stream);
 }
 
@@ -59,19 +59,19 @@ static void deliver(struct world *w, void *subject, uint64_t n)
 	struct line *l = p->line;
 	(void)n;
 
-	if (l->box != NULL && box_is_copy(l->box) && fault_ends_copy(l->box))
+	if (l->host != NULL && host_is_copy(l->host) && fault_ends_copy(l->host))
 		return;
 	say(w, p);
 	if (l->is_cut)
-		break_soon(w, l, p->m.connection, SILENT_WITHIN_MS);
-	else if (l->box != NULL && p->m.is_up)
-		station_on_box_message(p->station, l->box, &p->m);
-	else if (l->box != NULL)
-		box_on_message(l->box, &p->m);
+		break_soon(w, l, p->m.connection, OFFLINE_WITHIN_MS);
+	else if (l->host != NULL && p->m.is_up)
+		sim_relay_on_host_message(p->sim_relay, l->host, &p->m);
+	else if (l->host != NULL)
+		host_on_message(l->host, &p->m);
 	else if (p->m.is_up)
-		hq_on_message(w, p->station, &p->m);
+		hq_on_message(w, p->sim_relay, &p->m);
 	else
-		station_on_hq_message(p->station, &p->m);
+		sim_relay_on_hq_message(p->sim_relay, &p->m);
 }
 
 /* Relay and HQ rely on the order of a connection, except for what a relay passes upwards. */
@@ -79,7 +79,7 @@ static bool may_stray(const struct parcel *p)
 {
 	if (p->m.run != NULL || p->m.kind == MESSAGE_CHALLENGE)
 		return false; /* runs rely on it too */
-	return p->line->box != NULL ||
+	return p->line->host != NULL ||
 	       (p->m.is_up && (p->m.kind == MESSAGE_BATCH || p->m.kind == MESSAGE_WANT));
 }
 
@@ -87,9 +87,9 @@ static void post(struct world *w, struct parcel *p)
 {
 	uint64_t *last = &p->line->last_ms[p->m.is_up];
 	uint64_t at = w->now_ms +
-		      (uint64_t)(w->net.delay_ms + dice_between(&w->dice, 0, w->net.jitter_ms));
+		      (uint64_t)(w->net.delay_ms + prng_between(&w->prng, 0, w->net.jitter_ms));
 
-	if (at < *last && may_stray(p) && dice_chance(&w->dice, w->net.overtaking))
+	if (at < *last && may_stray(p) && prng_chance(&w->prng, w->net.overtaking))
 		world_mark(w, MARK_MESSAGE_OVERTAKEN);
 	else if (at < *last)
 		at = *last;
@@ -103,17 +103,17 @@ static void send(struct world *w, struct line *l, bool is_up, uint32_t connectio
 {
 	struct parcel *p = heap_room(&w->heap, sizeof(*p));
 
-	*p = (struct parcel){ l, l->station, *m };
+	*p = (struct parcel){ l, l->sim_relay, *m };
 	p->m.is_up = is_up;
 	p->m.connection = connection;
 	if (w->is_resting ||
-	    !dice_chance(&w->dice, l->box != NULL ? w->net.lost : w->net.lost / 5)) {
+	    !prng_chance(&w->prng, l->host != NULL ? w->net.lost : w->net.lost / 5)) {
 		post(w, p);
 	} else {
 		world_mark(w, MARK_MESSAGE_LOST);
 		break_soon(w, l, connection, BREAKS_WITHIN_MS);
 	}
-	if (!w->is_resting && may_stray(p) && dice_chance(&w->dice, w->net.doubled)) {
+	if (!w->is_resting && may_stray(p) && prng_chance(&w->prng, w->net.doubled)) {
 		world_mark(w, MARK_MESSAGE_DOUBLED);
 		post(w, p);
 	}
@@ -148,8 +148,8 @@ void net_cut(struct world *w, struct line *l, uint64_t ms)
 	l->cuts++;
 	world_trouble(w);
 	world_say(w, "%s is cut off", l->name);
-	world_mark(w, l->box != NULL ? MARK_STORE_CUT : MARK_RELAY_CUT);
-	if (dice_chance(&w->dice, 500)) /* otherwise the ends notice only that nothing arrives */
+	world_mark(w, l->host != NULL ? MARK_STORE_CUT : MARK_RELAY_CUT);
+	if (prng_chance(&w->prng, 500)) /* otherwise the ends notice only that nothing arrives */
 		net_hang_up(w, l, l->connection);
 	world_after(w, ms, heal, l, l->cuts);
 }

@@ -19,15 +19,15 @@
 #include "store-agent/core/agent.h"
 
 struct world;
-struct box;
-struct station;
+struct host;
+struct sim_relay;
 
 #define NET_WINDOW_BYTES (UINT64_C(1) << 40) /* nobody waits for credit here */
 
 struct line {
 	char name[32]; /* of its lower end */
-	struct box *box; /* that end; NULL: the lower end is the relay, and the upper end is HQ */
-	struct station *station;
+	struct host *host; /* that end; NULL: the lower end is the relay, and the upper end is HQ */
+	struct sim_relay *sim_relay;
 	uint32_t connection; /* 0: none */
 	bool is_cut;
 	uint64_t cuts;
@@ -57,8 +57,8 @@ enum message_kind {
 	MESSAGE_RESUME, /* own: what is booked; peer.seq: the end of the down log */
 	MESSAGE_ASK_BACK, /* own.seq: from there on */
 	MESSAGE_BACK, /* ends, perhaps a batch; peer: what was booked */
-	MESSAGE_CHALLENGE, /* a `Twin` message that reports a duplicate connection */
-	MESSAGE_TURNED_AWAY, /* any other `Twin` message; run: its proof */
+	MESSAGE_CHALLENGE, /* a `Clone` message that reports a duplicate connection */
+	MESSAGE_TURNED_AWAY, /* any other `Clone` message; run: its proof */
 };
 
 struct message {

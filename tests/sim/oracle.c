@@ -46,7 +46,7 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot)
 	return t->slots[i] - 1u;
 }
 
-void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t principal)
+void oracle_on_damage(const struct host *b, size_t member, int64_t lot, int64_t principal)
 {
 	struct truth *t = &b->w->oracle->truths[member];
 
@@ -57,7 +57,7 @@ void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t p
 			.principal += principal;
 }
 
-bool oracle_has_phantom(const struct box *b, size_t member)
+bool oracle_has_phantom(const struct host *b, size_t member)
 {
 	const struct truth *t = &b->w->oracle->truths[member];
 
@@ -100,11 +100,11 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 	struct receipt_change c;
 	int64_t sum = 0;
 
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		const struct box *b = w->boxes[i];
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		const struct host *b = w->hosts[i];
 		const struct stream_row *of = &w->hq->t->streams[b->stream];
 
-		for (uint64_t seq = 1; box_is_replaced(b) && seq <= b->t->n_entries; seq++) {
+		for (uint64_t seq = 1; host_is_replaced(b) && seq <= b->t->n_entries; seq++) {
 			if (seq <= of->fenced_seq && !of->t->entries[seq].was_quarantined)
 				continue;
 			if (receipt_change_of(b->t->entries[seq].entry, &c) &&
@@ -118,14 +118,14 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 static void see_receipt(struct world *w, const Trib__V1__Entry *e)
 {
 	struct receipt_change c;
-	const struct box_tables *t;
+	const struct host_tables *t;
 	uint32_t i;
 	int64_t *refunded;
 
 	if (!receipt_change_of(e, &c) || fault_may_lose(w))
 		return;
 	i = hq_stream_of(w->hq, c.key.store, c.key.incarnation);
-	t = w->boxes[i]->t;
+	t = w->hosts[i]->t;
 	refunded = &w->oracle->seen[i]->refunded[c.key.seq];
 	*refunded += c.amount;
 	if (*refunded < refunded_late(w, &c.key, -1) ||
@@ -151,7 +151,7 @@ static uint64_t question_of(const Trib__V1__Entry *e)
 }
 
 /* True if HQ asked for a receipt by its number, and x is another one. */
-static bool is_wrong_receipt(const struct box *b, const Trib__V1__ReceiptHandedOver *x)
+static bool is_wrong_receipt(const struct host *b, const Trib__V1__ReceiptHandedOver *x)
 {
 	const Trib__V1__ReceiptName *n = b->t->down[x->recall_seq].message->receipt_recall->receipt;
 
@@ -163,39 +163,39 @@ static bool is_overspent(const struct truth *t, size_t lot)
 	struct sum most = t->left[lot];
 
 	sum_add(&most, t->twice[lot].principal, t->twice[lot].bonus);
-	for (size_t i = 0; i < WORLD_MAX_BOXES; i++)
+	for (size_t i = 0; i < WORLD_MAX_HOSTS; i++)
 		sum_add(&most, t->phantom[lot][i].principal, t->phantom[lot][i].bonus);
 	return most.principal < 0 || most.bonus < 0;
 }
 
 /* Whether b carries a branch of the older host, which took the order after the image was made. */
-static bool is_forgotten(const struct box *older, const struct box *b, const char *order_no)
+static bool is_forgotten(const struct host *older, const struct host *b, const char *order_no)
 {
 	return b->id.is_branch && older->put_back != NULL && older->put_back->next == b &&
-	       older->t->orders[order_number(order_no)].seq > older->put_back->twin->n_entries;
+	       older->t->orders[order_number(order_no)].seq > older->put_back->clone->n_entries;
 }
 
 /* I5 */
-static void see_success(struct world *w, const struct box *b, const char *order_no)
+static void see_success(struct world *w, const struct host *b, const char *order_no)
 {
-	uint32_t *boxes = &w->oracle->successes[order_number(order_no)];
+	uint32_t *hosts = &w->oracle->successes[order_number(order_no)];
 
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		const struct box *older = w->boxes[i]->stream < b->stream ? w->boxes[i] : b;
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		const struct host *older = w->hosts[i]->stream < b->stream ? w->hosts[i] : b;
 
-		if ((*boxes >> i & 1) == 0)
+		if ((*hosts >> i & 1) == 0)
 			continue;
 		if (is_forgotten(older, b, order_no)) {
 			world_mark(w, MARK_BRANCH_DOUBLE);
 			continue;
 		}
-		if (w->boxes[i] == b ||
+		if (w->hosts[i] == b ||
 		    (!fault_may_lose(w) && older->t->orders[order_number(order_no)].seq <=
 						   w->hq->t->streams[older->stream].fenced_seq))
 			world_fail(w, "order %s succeeds twice", order_no);
 		world_mark(w, MARK_DOUBLE_ORDER);
 	}
-	*boxes |= 1u << b->stream;
+	*hosts |= 1u << b->stream;
 }
 
 /* If an old and a new host reverse the same entry, the books refuse the second one. */
@@ -206,11 +206,11 @@ static void see_reversal(struct world *w, const Trib__V1__Entry *e)
 	uint32_t *by = &of->undone_by[e->reversal->of_seq];
 
 	if (*by != 0 && *by != e->incarnation)
-		fault_doubt(w, world_member(w, e->account.data));
+		fault_unverify(w, world_member(w, e->account.data));
 	*by = e->incarnation;
 }
 
-static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
+static void see_entry(struct world *w, struct host *b, const Trib__V1__Entry *e)
 {
 	struct seen *seen = w->oracle->seen[b->stream];
 	uint64_t question = question_of(e);
@@ -249,7 +249,7 @@ static void see_entry(struct world *w, struct box *b, const Trib__V1__Entry *e)
 	}
 }
 
-static void see_journal(struct world *w, struct box *b)
+static void see_journal(struct world *w, struct host *b)
 {
 	struct seen **seen = &w->oracle->seen[b->stream];
 
@@ -271,7 +271,7 @@ static void see_journal(struct world *w, struct box *b)
 /* ---- steps ---- */
 
 /* I7 */
-void oracle_on_entry(struct box *b, const struct agent_append *x)
+void oracle_on_entry(struct host *b, const struct agent_append *x)
 {
 	const Trib__V1__Entry *e = x->entry;
 
@@ -288,7 +288,7 @@ void oracle_on_entry(struct box *b, const struct agent_append *x)
 	}
 }
 
-void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m)
+void oracle_on_relay_message(const struct sim_relay *s, bool is_up, const struct message *m)
 {
 	uint64_t seq = 0;
 
@@ -300,7 +300,7 @@ void oracle_on_relay_message(const struct station *s, bool is_up, const struct m
 		world_fail(s->w, "%s tells of an entry that is not on its disk", s->line.name);
 }
 
-void oracle_on_hq_message(const struct station *to, const struct message *m)
+void oracle_on_hq_message(const struct sim_relay *to, const struct message *m)
 {
 	if (m->kind == MESSAGE_BATCH && to != to->w->hq->links[m->stream].home)
 		world_fail(to->w, "%s gets messages for a store that it does not serve",
@@ -311,10 +311,10 @@ void oracle_on_hq_message(const struct station *to, const struct message *m)
  * check anything while the sum stays the same. */
 static uint64_t count_changes(const struct world *w)
 {
-	uint64_t sum = w->n_boxes + w->hq->t->n_decisions;
+	uint64_t sum = w->n_hosts + w->hq->t->n_decisions;
 
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		const struct box_tables *own = w->boxes[i]->t, *hq = w->hq->t->streams[i].t;
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		const struct host_tables *own = w->hosts[i]->t, *hq = w->hq->t->streams[i].t;
 
 		sum += own->n_entries + own->n_down + hq->n_entries + hq->n_down;
 	}
@@ -329,8 +329,8 @@ void oracle_check(struct world *w)
 		return;
 	w->oracle->changes = changes;
 	oracle_see_settled(w);
-	for (size_t i = 0; i < w->n_boxes; i++)
-		see_journal(w, w->boxes[i]);
+	for (size_t i = 0; i < w->n_hosts; i++)
+		see_journal(w, w->hosts[i]);
 	for (size_t i = 0; i < w->n_members; i++)
 		oracle_check_value(w, i);
 	w->oracle->last_booked = w->hq->t->last_booked;

@@ -64,22 +64,22 @@
 #include "store-agent/core/agent.h"
 #include "tests/sim/world.h"
 
-struct box;
+struct host;
 
 void oracle_create(struct world *w);
 
 /* Call this when the host writes an entry, before the commit. Checks I7. */
-void oracle_on_entry(struct box *b, const struct agent_append *x);
+void oracle_on_entry(struct host *b, const struct agent_append *x);
 
 /* Call these when a relay sends a message, and when HQ sends it one. They check I12 and I13. */
-void oracle_on_relay_message(const struct station *s, bool is_up, const struct message *m);
-void oracle_on_hq_message(const struct station *to, const struct message *m);
+void oracle_on_relay_message(const struct sim_relay *s, bool is_up, const struct message *m);
+void oracle_on_hq_message(const struct sim_relay *to, const struct message *m);
 
 /* Call these when a host learns that its journal is old, and when a relay has judged a Hello (I21,
  * I22). */
-void oracle_on_stop(const struct box *b);
-void oracle_on_newcomer(const struct box *b, const struct message *hello, const struct run *known,
-			enum twins_verdict verdict);
+void oracle_on_stop(const struct host *b);
+void oracle_on_duplicate(const struct host *b, const struct message *hello, const struct run *known,
+			 enum clones_verdict verdict);
 
 /* Check I1 to I6 and I8; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
@@ -88,15 +88,15 @@ void oracle_check(struct world *w);
 void oracle_allow_release(struct world *w, uint32_t stream);
 
 /* A fault gives the host's slice so much more principal. */
-void oracle_on_damage(const struct box *b, size_t member, int64_t lot, int64_t principal);
+void oracle_on_damage(const struct host *b, size_t member, int64_t lot, int64_t principal);
 
 /* Whether the host counts value of the member that the books do not have for it. */
-bool oracle_has_phantom(const struct box *b, size_t member);
+bool oracle_has_phantom(const struct host *b, size_t member);
 
 /* Call these when HQ is backed up, before HQ is restored, and when its recovery has ended. */
 void oracle_back_up(struct world *w);
 void oracle_restore(struct world *w);
-void oracle_on_mended(struct world *w);
+void oracle_on_recovered(struct world *w);
 
 /* Check I11, I16 and I23. */
 void oracle_check_books(struct world *w);

@@ -25,7 +25,7 @@ static void add_entry(struct world *w, const struct entry_row *booked, struct su
 }
 
 /* I16. Returns what the member owes in all. */
-static int64_t check_lives(struct world *w, size_t member)
+static int64_t check_incarnations(struct world *w, size_t member)
 {
 	struct hq_account *a = &w->hq->t->accounts[member];
 	int64_t sum = 0;
@@ -35,17 +35,17 @@ static int64_t check_lives(struct world *w, size_t member)
 		    0) /* I18 */
 			world_fail(w, "member %zu bears what the pool lacks", member);
 	}
-	if (a->is_known && box_is_replaced(w->stores[a->home]))
+	if (a->is_known && host_is_replaced(w->stores[a->home]))
 		world_fail(w, "member %zu is at home in a closed store", member);
 	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {
-		const struct box *b = w->hq->t->streams[i].box;
-		int64_t owed = hq_debt_of(a, box_holder(b))->owed;
+		const struct host *b = w->hq->t->streams[i].host;
+		int64_t owed = hq_debt_of(a, host_holder(b))->owed;
 
-		if (owed != (box_is_replaced(b) ? 0 : b->t->accounts[member].account.points_owed))
+		if (owed != (host_is_replaced(b) ? 0 : b->t->accounts[member].account.points_owed))
 			world_fail(w, "HQ says wrongly that %s collects %lld points", b->line.name,
 				   (long long)owed);
-		for (size_t k = 0; k < a->n_lots && box_is_replaced(b); k++) {
-			const struct hq_cell *c = &a->rows[k].cells[HQ_LIFE(i)];
+		for (size_t k = 0; k < a->n_lots && host_is_replaced(b); k++) {
+			const struct hq_cell *c = &a->rows[k].cells[HQ_INCARNATION(i)];
 
 			if (c->principal + c->bonus > 0)
 				world_fail(w, "something of %s stays stranded", b->line.name);
@@ -66,7 +66,7 @@ void oracle_check_books(struct world *w)
 			add_entry(w, &t->streams[i].t->entries[seq], s);
 	}
 	for (size_t i = 0; i < w->n_members; i++) {
-		int64_t owed = check_lives(w, i);
+		int64_t owed = check_incarnations(w, i);
 
 		if (s->owed[i] != owed)
 			world_fail(w, "member %zu owes %lld points, and HQ says %lld", i,

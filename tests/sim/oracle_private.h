@@ -18,17 +18,17 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 	struct sum left[HQ_MAX_LOTS];
 	struct sum twice[HQ_MAX_LOTS]; /* spent by booked entries, though the member still has it */
 	/* by incarnation: what its host counts, though the books do not have it there */
-	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_BOXES];
-	uint64_t n_releases[WORLD_MAX_BOXES];
+	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_HOSTS];
+	uint64_t n_releases[WORLD_MAX_HOSTS];
 	int32_t expires[HQ_MAX_LOTS];
 	uint16_t slots[SLOTS]; /* hash table by lot: index + 1, or 0 */
 };
 
 struct seen { /* what the oracle has read of one host's journal */
 	uint64_t n_entries;
-	int64_t refunded[BOX_MAX_ENTRIES + 1]; /* of the receipt with that seq */
-	uint32_t undone_by[BOX_MAX_ENTRIES + 1]; /* the incarnation that has reversed that entry */
-	bool is_answered[BOX_MAX_DOWN + 1];
+	int64_t refunded[HOST_MAX_ENTRIES + 1]; /* of the receipt with that seq */
+	uint32_t undone_by[HOST_MAX_ENTRIES + 1]; /* the incarnation that has reversed that entry */
+	bool is_answered[HOST_MAX_DOWN + 1];
 };
 
 struct oracle_backup {
@@ -42,11 +42,11 @@ struct oracle {
 	const struct entry_row *last_booked; /* by then */
 	const struct settled_row *settled;
 	struct oracle_backup *backup; /* or NULL */
-	uint64_t once_booked[WORLD_MAX_BOXES]; /* before HQ was restored */
-	bool may_release[WORLD_MAX_BOXES];
+	uint64_t once_booked[WORLD_MAX_HOSTS]; /* before HQ was restored */
+	bool may_release[WORLD_MAX_HOSTS];
 	uint32_t *successes; /* by order number, a bit for each incarnation */
 	struct truth truths[WORLD_MAX_ACCOUNTS];
-	struct seen *seen[WORLD_MAX_BOXES];
+	struct seen *seen[WORLD_MAX_HOSTS];
 	/* of the account at hand, by lot */
 	const struct lot_row *rows[HQ_MAX_LOTS];
 	struct sum everywhere[HQ_MAX_LOTS];

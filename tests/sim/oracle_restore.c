@@ -35,7 +35,7 @@ void oracle_restore(struct world *w)
 	o->settled = o->backup->settled;
 	for (size_t i = 0; i < w->n_members; i++)
 		copy_decided(&o->truths[i], &o->backup->truths[i], o->truths[i].n);
-	for (size_t i = 0; i < w->n_boxes; i++) {
+	for (size_t i = 0; i < w->n_hosts; i++) {
 		if (o->once_booked[i] < w->hq->t->streams[i].t->n_entries)
 			o->once_booked[i] = w->hq->t->streams[i].t->n_entries;
 	}
@@ -56,12 +56,12 @@ void oracle_see_settled(struct world *w)
 	w->oracle->settled = w->hq->t->settled;
 }
 
-void oracle_on_mended(struct world *w)
+void oracle_on_recovered(struct world *w)
 {
 	const struct hq_tables *t = w->hq->t;
 
 	world_say(w, "the books are mended");
-	world_mark(w, fault_may_lose(w) ? MARK_MENDED : MARK_MENDED_EXACTLY);
+	world_mark(w, fault_may_lose(w) ? MARK_RECOVERED : MARK_RECOVERED_EXACTLY);
 	for (size_t i = 0; i < t->n_streams; i++) {
 		for (uint64_t seq = 1; seq <= t->streams[i].t->n_down; seq++) {
 			const Trib__V1__DownMessage *m = t->streams[i].t->down[seq].message;
@@ -71,9 +71,9 @@ void oracle_on_mended(struct world *w)
 			    !m->fence_note->is_revoked)
 				continue;
 			of = &t->streams[m->fence_note->certificate.data[0]];
-			if (of->life <= LIFE_ENDING) /* I20 */
+			if (of->state <= INCARNATION_ENDING) /* I20 */
 				world_fail(w, "%s was revoked, and is let in again",
-					   of->box->line.name);
+					   of->host->line.name);
 		}
 	}
 }

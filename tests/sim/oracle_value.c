@@ -43,12 +43,12 @@ static void count_unbooked(struct world *w, size_t member, const Trib__V1__Entry
 	}
 }
 
-static void count_box(struct world *w, size_t member, const struct box *b)
+static void count_host(struct world *w, size_t member, const struct host *b)
 {
 	struct truth *t = &w->oracle->truths[member];
 	const struct account_row *row = &b->t->accounts[member];
-	const struct box_tables *booked = w->hq->t->streams[b->stream].t;
-	struct sum *cell = w->oracle->cells[HQ_LIFE(b->stream)];
+	const struct host_tables *booked = w->hq->t->streams[b->stream].t;
+	struct sum *cell = w->oracle->cells[HQ_INCARNATION(b->stream)];
 
 	for (uint32_t i = 0; row->is_known && i < row->account.n_slices; i++) {
 		const struct slice *s = &row->account.slices[i];
@@ -82,7 +82,7 @@ static void take_transits(struct world *w, size_t member)
 		const struct transit_row *row = &w->hq->t->transits[i];
 
 		if (world_member(w, row->t.account) == member)
-			sum_add(&w->oracle->cells[HQ_LIFE(row->stream)]
+			sum_add(&w->oracle->cells[HQ_INCARNATION(row->stream)]
 						 [truth_index(w, t, row->t.lot)],
 				-row->t.principal, -row->t.bonus);
 	}
@@ -100,13 +100,13 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 	t->n_releases[stream] = row->n_releases[member];
 	if (row->n_quarantined[member] > 0)
 		world_fail(w, "what entries of %s in quarantine may have spent is released",
-			   row->box->line.name);
+			   row->host->line.name);
 	if (!w->oracle->may_release[stream] &&
 	    (last == NULL || last->body_case != TRIB__V1__ENTRY__BODY_LIFE_ENDED))
 		world_fail(w, "what %s may still spend is released, and nobody said so",
-			   row->box->line.name); /* I14 */
+			   row->host->line.name); /* I14 */
 	for (size_t i = 0; i < t->n; i++)
-		t->phantom[i][stream] = w->oracle->cells[HQ_LIFE(stream)][i];
+		t->phantom[i][stream] = w->oracle->cells[HQ_INCARNATION(stream)][i];
 }
 
 /* An incarnation's count is negative if it has spent a grant that HQ has lost. */
@@ -169,7 +169,7 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 	for (size_t i = 0; i < e->n_effects; i++) {
 		size_t lot = truth_index(w, t, e->effects[i]->lot);
 		uint32_t stream = stream_of_slice(w, e, e->effects[i]->lot);
-		const struct sum *counted = &w->oracle->cells[HQ_LIFE(stream)][lot];
+		const struct sum *counted = &w->oracle->cells[HQ_INCARNATION(stream)][lot];
 		struct sum *phantom = &t->phantom[lot][stream];
 		const struct sum lack = { lack_of(w, counted->principal, phantom->principal),
 					  lack_of(w, counted->bonus, phantom->bonus) };
@@ -196,8 +196,8 @@ static void compare(struct world *w, size_t member, const struct lot_row *row, s
 	const struct hq_cell none = { 0 };
 
 	for (size_t i = 0; i < w->hq->t->n_streams; i++) {
-		const struct hq_cell *c = row != NULL ? &row->cells[HQ_LIFE(i)] : &none;
-		struct sum s = o->cells[HQ_LIFE(i)][lot];
+		const struct hq_cell *c = row != NULL ? &row->cells[HQ_INCARNATION(i)] : &none;
+		struct sum s = o->cells[HQ_INCARNATION(i)][lot];
 
 		sum_add(&s, -t->phantom[lot][i].principal, -t->phantom[lot][i].bonus);
 		if (c->principal != s.principal || c->bonus != s.bonus) /* I2 */
@@ -205,7 +205,7 @@ static void compare(struct world *w, size_t member, const struct lot_row *row, s
 				w,
 				"HQ says that %s holds %lld + %lld of lot %lld of member %zu, and "
 				"it is %lld + %lld",
-				w->hq->t->streams[i].box->line.name, (long long)c->principal,
+				w->hq->t->streams[i].host->line.name, (long long)c->principal,
 				(long long)c->bonus, (long long)t->lots[lot], member,
 				(long long)s.principal, (long long)s.bonus);
 	}
@@ -221,8 +221,8 @@ void oracle_check_value(struct world *w, size_t member)
 	memset(o->everywhere, 0, t->n * sizeof(o->everywhere[0]));
 	for (size_t i = 1; i <= w->hq->t->n_streams; i++)
 		memset(o->cells[i], 0, t->n * sizeof(o->cells[i][0]));
-	for (size_t i = 0; i < w->n_boxes; i++)
-		count_box(w, member, w->boxes[i]);
+	for (size_t i = 0; i < w->n_hosts; i++)
+		count_host(w, member, w->hosts[i]);
 	take_transits(w, member);
 	for (uint32_t i = 0; i < w->hq->t->n_streams; i++)
 		see_release(w, member, i);
@@ -248,7 +248,7 @@ void oracle_check_value(struct world *w, size_t member)
 				   (long long)t->left[i].bonus);
 		if (row != NULL &&
 		    (row->cells[HQ_POOL].principal < 0 || row->cells[HQ_POOL].bonus < 0) &&
-		    w->faults.n_set_back == 0) /* I3 */
+		    w->faults.n_restored == 0) /* I3 */
 			world_fail(w, "the pool is below nothing");
 		compare(w, member, row, i);
 	}
@@ -265,7 +265,7 @@ static void say_lot(const struct world *w, size_t member, const struct lot_row *
 		if (c->principal + c->bonus > 0)
 			n += (size_t)snprintf(
 				text + n, sizeof(text) - n, " %s: %lld + %lld",
-				i == HQ_POOL ? "pool" : w->hq->t->streams[i - 1].box->line.name,
+				i == HQ_POOL ? "pool" : w->hq->t->streams[i - 1].host->line.name,
 				(long long)c->principal, (long long)c->bonus);
 	}
 	if (n > 0)
@@ -286,7 +286,7 @@ void oracle_say(const struct world *w)
 		const struct transit_row *row = &w->hq->t->transits[i];
 
 		world_say(w, "under way to %s, lot %lld: %lld + %lld",
-			  w->boxes[row->stream]->id.store, (long long)row->t.lot,
+			  w->hosts[row->stream]->id.store, (long long)row->t.lot,
 			  (long long)row->t.principal, (long long)row->t.bonus);
 	}
 }

@@ -14,7 +14,7 @@ uint32_t order_number(const char *text)
 	return (uint32_t)strtoul(text + 1, NULL, 10);
 }
 
-struct order *order_create(struct world *w, struct box *b, enum agent_verb verb, size_t member,
+struct order *order_create(struct world *w, struct host *b, enum agent_verb verb, size_t member,
 			   int64_t amount)
 {
 	struct tills *t = w->tills;
@@ -22,7 +22,7 @@ struct order *order_create(struct world *w, struct box *b, enum agent_verb verb,
 
 	assert(t->n < t->n_max);
 	o->number = (uint32_t)t->n;
-	o->box = b;
+	o->host = b;
 	o->verb = verb;
 	o->member = member;
 	o->amount = amount;
@@ -39,7 +39,7 @@ void order_new_key(struct world *w, struct order *o)
 	if (t->n_keys == t->n_max)
 		return; /* no key is left: the order keeps its own */
 	o->key_no = t->n_keys++;
-	o->is_key_told = false;
+	o->is_key_reported = false;
 	snprintf(o->key, sizeof(o->key), "K%u", o->key_no);
 }
 
@@ -53,7 +53,7 @@ static void fingerprint(const struct order *o, uint8_t ret[AGENT_FINGERPRINT_BYT
 /* Two branches give the same numbers to different entries. */
 static bool is_number_clear(const struct order *o)
 {
-	return o->box == o->of->box || (o->box->twin == NULL && o->of->box->twin == NULL);
+	return o->host == o->of->host || (o->host->clone == NULL && o->of->host->clone == NULL);
 }
 
 static void set_refund(const struct order *o, struct agent_command *c)
@@ -64,9 +64,9 @@ static void set_refund(const struct order *o, struct agent_command *c)
 	c->refund.how.is_by_merchant = o->of->seq % 2 == 0;
 	c->refund.how.to_card = o->to_card;
 	c->refund.is_manager = true;
-	c->refund.store = o->of->box->id.store;
+	c->refund.store = o->of->host->id.store;
 	if (o->is_by_number && o->of->seq != 0 && is_number_clear(o)) {
-		c->refund.incarnation = o->of->box->id.incarnation;
+		c->refund.incarnation = o->of->host->id.incarnation;
 		c->refund.seq = o->of->seq;
 	} else {
 		c->refund.order_no = o->of->order_no;
@@ -78,7 +78,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 	struct agent_command c = { .verb = o->verb, .lane = 1, .order_no = o->order_no };
 
 	c.key = o->key;
-	c.card_no = o->box->w->members[o->member].card_no;
+	c.card_no = o->host->w->members[o->member].card_no;
 	fingerprint(o, c.fingerprint);
 	switch ((int)o->verb) { /* a verb that the tills of this simulator never send needs no case */
 	case AGENT_VERB_OPEN_CARD:
@@ -115,10 +115,10 @@ void order_command(const struct order *o, struct agent_command *ret)
 /* True if nothing is in the way of an order that is sent now (J5). */
 static bool is_calm(const struct world *w)
 {
-	if (w->net.n_breaking > 0 || !w->hq->is_on || w->faults.has_doubts)
+	if (w->net.n_breaking > 0 || !w->hq->is_on || w->faults.has_unverified_starts)
 		return false;
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		if (w->boxes[i]->is_given_up || !box_is_served(w->boxes[i]))
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		if (w->hosts[i]->is_given_up || !host_is_served(w->hosts[i]))
 			return false;
 	}
 	return true;
@@ -142,11 +142,11 @@ static void look_around(struct world *w, struct order *o)
 
 bool order_send(struct order *o)
 {
-	if (o->is_under_way || !o->box->is_on)
+	if (o->is_under_way || !o->host->is_on)
 		return false;
-	look_around(o->box->w, o);
+	look_around(o->host->w, o);
 	o->is_under_way = true;
-	if (box_take(o->box, o))
+	if (host_take(o->host, o))
 		return true;
 	o->is_under_way = false;
 	return false;
@@ -161,7 +161,7 @@ void order_lost(struct order *o)
 
 static void fail(struct world *w, const struct order *o, const char *why, enum code code)
 {
-	world_fail(w, "%s.%u: order %s (%s): %s: %s", o->box->id.store, o->box->id.incarnation,
+	world_fail(w, "%s.%u: order %s (%s): %s: %s", o->host->id.store, o->host->id.incarnation,
 		   o->order_no, agent_verb_name(o->verb), why, code_name(code));
 }
 
@@ -171,7 +171,7 @@ static bool is_own_error(enum code c)
 }
 
 /* True if nothing has been in the order's way since it was sent (J5). */
-static bool is_sure(const struct world *w, const struct order *o)
+static bool is_certain(const struct world *w, const struct order *o)
 {
 	return o->is_alone && w->trouble_ms < o->sent_ms;
 }
@@ -197,35 +197,35 @@ static bool may_be_overfull(const struct world *w, const struct order *o)
 		if (a->rows[i].excess > 0)
 			return true;
 	}
-	return w->members[o->member].is_in_doubt;
+	return w->members[o->member].is_unverified;
 }
 
-static void check_answer(struct world *w, const struct order *o, const struct box_answer *a)
+static void check_answer(struct world *w, const struct order *o, const struct host_answer *a)
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
 
 	if (is_own_error(a->code) &&
 	    !(a->code == CODE_JOURNAL_ROLLED_BACK &&
-	      (o->box->twin != NULL || o->box->id.is_branch)) &&
+	      (o->host->clone != NULL || o->host->id.is_branch)) &&
 	    !(a->code == CODE_STORE_FENCED &&
-	      (box_is_replaced(o->box) || (o->box->is_given_up && fault_may_lose(w)))))
+	      (host_is_replaced(o->host) || (o->host->is_given_up && fault_may_lose(w)))))
 		fail(w, o, "is answered by a fault of the shop's own", a->code); /* J4 */
 	if (o->is_done && !is_over && a->code != CODE_ORDER_IN_PROGRESS &&
 	    (a->code != CODE_OK || a->seq != o->seq))
 		fail(w, o, "succeeded, and is answered otherwise now", a->code); /* J1 */
-	if (o->is_key_told && !is_over && a->code != o->key_code)
+	if (o->is_key_reported && !is_over && a->code != o->key_code)
 		fail(w, o, "is answered otherwise under the same key", a->code); /* J2 */
-	if (a->code == CODE_OK && disk_has_writes(&o->box->disk))
+	if (a->code == CODE_OK && disk_has_writes(&o->host->disk))
 		fail(w, o, "is answered before it is on the disk", a->code); /* J3 */
-	if (is_sure(w, o) && !a->is_replay && is_refused_wrongly(o, a->code))
+	if (is_certain(w, o) && !a->is_replay && is_refused_wrongly(o, a->code))
 		fail(w, o, "is refused, and nothing is in its way", a->code); /* J5 */
 	if (a->facts.is_overfull && !may_be_overfull(w, o))
 		fail(w, o, "does not fit into its lot", a->code); /* J6 */
 }
 
-static void mark_sale(struct world *w, const struct order *o, const struct box_answer *a)
+static void mark_sale(struct world *w, const struct order *o, const struct host_answer *a)
 {
-	const Trib__V1__Entry *e = o->box->t->entries[a->seq].entry;
+	const Trib__V1__Entry *e = o->host->t->entries[a->seq].entry;
 
 	if (e->sale->n_tenders > 1)
 		world_mark(w, MARK_SOLD_FOR_CASH);
@@ -236,7 +236,7 @@ static void mark_sale(struct world *w, const struct order *o, const struct box_a
 		    lot_issuer(e->effects[i]->lot) == e->node)
 			continue;
 		world_mark(w, MARK_SOLD_ELSEWHERE);
-		if (is_sure(w, o))
+		if (is_certain(w, o))
 			world_mark(w, MARK_SERVED_AT_ONCE);
 	}
 }
@@ -249,19 +249,20 @@ static void mark_refund(struct world *w, const struct order *o)
 		world_mark(w, MARK_TOP_UP_REFUNDED);
 	if (of->verb == AGENT_VERB_REFUND)
 		world_mark(w, MARK_CREDIT_PAID_OUT);
-	if (of->box->store != o->box->store)
+	if (of->host->store != o->host->store)
 		world_mark(w, MARK_REFUNDED_ELSEWHERE);
-	else if (of->box != o->box)
-		world_mark(w, MARK_PAST_REFUNDED);
-	of->refunded_at |= 1u << o->box->store;
+	else if (of->host != o->host)
+		world_mark(w, MARK_HISTORY_REFUNDED);
+	of->refunded_at |= 1u << o->host->store;
 	if ((of->refunded_at & (of->refunded_at - 1)) != 0)
 		world_mark(w, MARK_REFUNDED_IN_PIECES);
 }
 
-static void mark_answer(struct world *w, const struct order *o, const struct box_answer *a)
+static void mark_answer(struct world *w, const struct order *o, const struct host_answer *a)
 {
 	if (a->is_replay)
-		world_mark(w, past_life(a->seq) != 0 ? MARK_PAST_REPLAYED : MARK_REPLAYED);
+		world_mark(w, history_incarnation(a->seq) != 0 ? MARK_HISTORY_REPLAYED :
+								 MARK_REPLAYED);
 	else if (a->code == CODE_OK && o->verb == AGENT_VERB_SALE)
 		mark_sale(w, o, a);
 	else if (a->code == CODE_OK && o->verb == AGENT_VERB_REFUND)
@@ -280,9 +281,9 @@ static void mark_answer(struct world *w, const struct order *o, const struct box
 		world_mark(w, MARK_LIMITED);
 }
 
-void order_answered(struct world *w, struct order *o, const struct box_answer *a)
+void order_answered(struct world *w, struct order *o, const struct host_answer *a)
 {
-	world_say(w, "%s.%u answers %s %s: %s%s", o->box->id.store, o->box->id.incarnation,
+	world_say(w, "%s.%u answers %s %s: %s%s", o->host->id.store, o->host->id.incarnation,
 		  agent_verb_name(o->verb), o->order_no, code_name(a->code),
 		  a->is_replay ? " again" : "");
 	check_answer(w, o, a);
@@ -296,19 +297,20 @@ void order_answered(struct world *w, struct order *o, const struct box_answer *a
 		o->seq = a->seq;
 	}
 	if (a->code == CODE_OK || code_status(a->code) == 422) {
-		o->is_key_told = true;
+		o->is_key_reported = true;
 		o->key_code = a->code;
 	}
 }
 
-void tills_check(const struct box *b)
+void tills_check(const struct host *b)
 {
 	const struct tills *t = b->w->tills;
 
 	for (size_t i = 0; t != NULL && i < t->n; i++) {
 		const struct order *o = t->orders[i];
 
-		if (o->box == b && o->is_done && past_life(o->seq) == 0 && o->seq > b->t->n_entries)
+		if (o->host == b && o->is_done && history_incarnation(o->seq) == 0 &&
+		    o->seq > b->t->n_entries)
 			fail(b->w, o, "succeeded, and is not in the journal any more", CODE_OK);
 	}
 }

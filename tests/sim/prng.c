@@ -1,6 +1,6 @@
 #include "tests/sim/prng.h"
 
-uint64_t dice_next(struct dice *d)
+uint64_t prng_next(struct prng *d)
 {
 	uint64_t z = d->state += UINT64_C(0x9e3779b97f4a7c15);
 
@@ -9,12 +9,12 @@ uint64_t dice_next(struct dice *d)
 	return z ^ (z >> 31);
 }
 
-int64_t dice_between(struct dice *d, int64_t low, int64_t high)
+int64_t prng_between(struct prng *d, int64_t low, int64_t high)
 {
-	return low + (int64_t)(dice_next(d) % (uint64_t)(high - low + 1));
+	return low + (int64_t)(prng_next(d) % (uint64_t)(high - low + 1));
 }
 
-bool dice_chance(struct dice *d, unsigned permille)
+bool prng_chance(struct prng *d, unsigned permille)
 {
-	return permille > 0 && dice_next(d) % 1000 < permille;
+	return permille > 0 && prng_next(d) % 1000 < permille;
 }

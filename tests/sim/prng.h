@@ -7,16 +7,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct dice {
+struct prng {
 	uint64_t state;
 };
 
-uint64_t dice_next(struct dice *d);
+uint64_t prng_next(struct prng *d);
 
 /* low..high */
-int64_t dice_between(struct dice *d, int64_t low, int64_t high);
+int64_t prng_between(struct prng *d, int64_t low, int64_t high);
 
 /* True with a probability of permille / 1000. */
-bool dice_chance(struct dice *d, unsigned permille);
+bool prng_chance(struct prng *d, unsigned permille);
 
 #endif

@@ -12,20 +12,20 @@
 #define LONGEST_MS 120000 /* at most, until the chain is at rest */
 #define LOOK_MS 1000
 
-static bool is_lost(const struct box *b)
+static bool is_lost(const struct host *b)
 {
-	return (box_is_replaced(b) && b->line.is_cut && !b->id.is_branch) || b->put_back != NULL ||
-	       b->w->hq->t->streams[b->stream].life == LIFE_REVOKED;
+	return (host_is_replaced(b) && b->line.is_cut && !b->id.is_branch) || b->put_back != NULL ||
+	       b->w->hq->t->streams[b->stream].state == INCARNATION_REVOKED;
 }
 
 /* ---- I10 ---- */
 
 /* What is still to be done at the host, or NULL. */
-static const char *box_unrest(const struct box *b)
+static const char *host_unrest(const struct host *b)
 {
-	const struct box_tables *booked = b->w->hq->t->streams[b->stream].t;
+	const struct host_tables *booked = b->w->hq->t->streams[b->stream].t;
 
-	if (!box_is_served(b))
+	if (!host_is_served(b))
 		return "has no link";
 	if (b->agent->booked_seq != b->t->n_entries || booked->n_entries != b->t->n_entries)
 		return "has entries that are not booked";
@@ -33,9 +33,11 @@ static const char *box_unrest(const struct box *b)
 		return "has not got all messages of HQ";
 	if (b->agent->wants.n > 0)
 		return "wants something still";
-	if (box_is_replaced(b))
-		return b->w->hq->t->streams[b->stream].life != LIFE_ENDED ? "has not ended" : NULL;
-	if (b->agent->is_past_awaited)
+	if (host_is_replaced(b))
+		return b->w->hq->t->streams[b->stream].state != INCARNATION_ENDED ?
+			       "has not ended" :
+			       NULL;
+	if (b->agent->is_history_awaited)
 		return "waits for its past";
 	for (uint64_t i = 1; i <= b->t->n_down; i++) {
 		if (b->t->down[i].is_question)
@@ -45,7 +47,7 @@ static const char *box_unrest(const struct box *b)
 }
 
 /* True if the host holds more than the keep rules let it keep. */
-static bool keeps_too_much(const struct box *b, size_t member)
+static bool keeps_too_much(const struct host *b, size_t member)
 {
 	const struct account_row *row = &b->t->accounts[member];
 	const Trib__V1__AccountType *type = rules_account_type(b->w->rules, "default");
@@ -53,7 +55,7 @@ static bool keeps_too_much(const struct box *b, size_t member)
 							    type->offline_keep_away;
 	struct balance here;
 
-	if (!row->is_known || box_is_replaced(b))
+	if (!row->is_known || host_is_replaced(b))
 		return false;
 	account_balance(&row->account, world_today(b->w), &here);
 	return here.principal + here.bonus > keep;
@@ -61,8 +63,8 @@ static bool keeps_too_much(const struct box *b, size_t member)
 
 static bool is_spooled(const struct world *w, uint32_t stream)
 {
-	for (size_t i = 0; i < w->n_stations; i++) {
-		const struct station *s = w->stations[i];
+	for (size_t i = 0; i < w->n_relays; i++) {
+		const struct sim_relay *s = w->relays[i];
 
 		if (!s->is_destroyed &&
 		    s->safe_seq[stream] > w->hq->t->streams[stream].t->n_entries)
@@ -71,36 +73,36 @@ static bool is_spooled(const struct world *w, uint32_t stream)
 	return false;
 }
 
-static const char *unrest(const struct world *w, const struct box **ret)
+static const char *unrest(const struct world *w, const struct host **ret)
 {
 	const char *why = NULL;
 
 	*ret = w->stores[0];
 	if (w->net.n_breaking > 0)
 		return "has a link that breaks still";
-	if (w->hq->mend->state != MEND_SURE)
+	if (w->hq->recovery->state != RECOVERY_VERIFIED)
 		return "waits for the books to be mended";
 	if (w->faults.n_busy > 0)
 		return "waits for a person";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
 		return "waits for HQ";
-	for (size_t i = 0; i < w->n_stations; i++) {
-		if (w->hq->t->relay_of[w->stations[i]->region]->no < i)
+	for (size_t i = 0; i < w->n_relays; i++) {
+		if (w->hq->t->relay_of[w->relays[i]->region]->no < i)
 			return "waits for a new relay";
 	}
-	for (size_t i = 0; i < w->n_boxes && why == NULL; i++) {
-		*ret = w->boxes[i];
-		if (is_spooled(w, w->boxes[i]->stream))
+	for (size_t i = 0; i < w->n_hosts && why == NULL; i++) {
+		*ret = w->hosts[i];
+		if (is_spooled(w, w->hosts[i]->stream))
 			return "has entries in a relay's spool that are not booked";
 		for (size_t k = 0; k < w->n_members; k++) {
-			if (hq_first_quarantined(w->hq, w->boxes[i]->stream, k) != NULL)
+			if (hq_first_quarantined(w->hq, w->hosts[i]->stream, k) != NULL)
 				return "has entries in quarantine";
 		}
-		if (is_lost(w->boxes[i]) || w->boxes[i]->next != NULL)
+		if (is_lost(w->hosts[i]) || w->hosts[i]->next != NULL)
 			continue;
-		why = box_unrest(w->boxes[i]);
+		why = host_unrest(w->hosts[i]);
 		for (size_t k = 0; k < w->n_members && why == NULL; k++) {
-			if (keeps_too_much(w->boxes[i], k))
+			if (keeps_too_much(w->hosts[i], k))
 				why = "holds more than the keep rules leave there";
 		}
 	}
@@ -109,9 +111,9 @@ static const char *unrest(const struct world *w, const struct box **ret)
 
 static void wait_for_rest(struct world *w)
 {
-	const struct box *b;
+	const struct host *b;
 
-	for (uint64_t ms = 0; ms < LONGEST_MS * (w->faults.n_set_back > 0 ? 4 : 1); ms += LOOK_MS) {
+	for (uint64_t ms = 0; ms < LONGEST_MS * (w->faults.n_restored > 0 ? 4 : 1); ms += LOOK_MS) {
 		world_go_on(w, LOOK_MS);
 		if (unrest(w, &b) == NULL)
 			return;
@@ -137,12 +139,12 @@ static void must_succeed(struct world *w, struct order *o, const char *what)
 {
 	if (!order_send(o))
 		world_fail(w, "at rest no order is taken");
-	box_settle(o->box);
+	host_settle(o->host);
 	while (o->is_under_way)
 		world_go_on(w, 50);
 	if (o->answer.code != CODE_OK && !is_kept_back(o))
-		world_fail(w, "%s.%u: at rest %s is refused: %s", o->box->id.store,
-			   o->box->id.incarnation, what, code_name(o->answer.code));
+		world_fail(w, "%s.%u: at rest %s is refused: %s", o->host->id.store,
+			   o->host->id.incarnation, what, code_name(o->answer.code));
 }
 
 /* What the member can spend at once. No host holds more of a lot than was issued. */
@@ -166,7 +168,7 @@ static int64_t spendable(struct world *w, size_t member)
 }
 
 /* The host of the first store from this one on that is not closed. */
-static struct box *open_store(const struct world *w, size_t from)
+static struct host *open_store(const struct world *w, size_t from)
 {
 	while (w->stores[from % w->n_stores]->is_given_up)
 		from++;
@@ -178,7 +180,7 @@ static struct box *open_store(const struct world *w, size_t from)
 static bool is_miscounted(const struct world *w, size_t member)
 {
 	for (size_t i = 0; i < w->n_stores; i++) {
-		if (!box_is_replaced(w->stores[i]) && oracle_has_phantom(w->stores[i], member))
+		if (!host_is_replaced(w->stores[i]) && oracle_has_phantom(w->stores[i], member))
 			return true;
 	}
 	return false;
@@ -188,7 +190,7 @@ static void spend_all(struct world *w)
 {
 	for (size_t i = 0; i < w->n_members; i++) {
 		int64_t sum = spendable(w, i);
-		struct box *b = open_store(w, (size_t)dice_between(&w->dice, 0, WORLD_MAX_STORES));
+		struct host *b = open_store(w, (size_t)prng_between(&w->prng, 0, WORLD_MAX_STORES));
 
 		if (sum == 0 || is_miscounted(w, i))
 			continue;
@@ -207,10 +209,10 @@ static void refund_one(struct world *w)
 		const struct order *of = t->orders[i - 1];
 		struct order *o;
 
-		if (!of->is_done || of->verb != AGENT_VERB_SALE || is_lost(of->box) ||
+		if (!of->is_done || of->verb != AGENT_VERB_SALE || is_lost(of->host) ||
 		    of->is_cancelled || of->refunded_at != 0)
 			continue;
-		o = order_create(w, open_store(w, of->box->store + 1), AGENT_VERB_REFUND,
+		o = order_create(w, open_store(w, of->host->store + 1), AGENT_VERB_REFUND,
 				 of->member, 0);
 		o->of = of;
 		must_succeed(w, o, "a refund of another store's sale");
@@ -223,21 +225,21 @@ void rest(struct world *w)
 {
 	w->is_resting = true;
 	world_say(w, "now all comes to rest");
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		struct box *b = w->boxes[i];
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		struct host *b = w->hosts[i];
 
 		b->misjudged_ms = 0;
 		b->line.cuts++; /* no cut ends by itself any more */
-		if (is_lost(b) && dice_chance(&w->dice, 500))
+		if (is_lost(b) && prng_chance(&w->prng, 500))
 			continue; /* some replaced hosts are never found */
 		b->line.is_cut = false;
 	}
-	for (size_t i = 0; i < w->n_stations; i++)
-		w->stations[i]->line.is_cut = false;
+	for (size_t i = 0; i < w->n_relays; i++)
+		w->relays[i]->line.is_cut = false;
 	wait_for_rest(w);
-	for (size_t i = 0; i < w->n_boxes; i++) {
-		if (is_lost(w->boxes[i]))
-			fault_release(w, w->boxes[i]);
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		if (is_lost(w->hosts[i]))
+			fault_release(w, w->hosts[i]);
 	}
 	wait_for_rest(w);
 	spend_all(w);

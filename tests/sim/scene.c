@@ -30,7 +30,7 @@ void scene_keep_away(int64_t amount)
 void scene_send(struct order *o)
 {
 	assert_true(order_send(o));
-	box_settle(o->box);
+	host_settle(o->host);
 }
 
 void scene_wait(const struct order *o)
@@ -61,10 +61,10 @@ void scene_settle(void)
 
 void scene_cut(size_t store)
 {
-	struct box *b = scene.stores[store];
+	struct host *b = scene.stores[store];
 
 	net_cut(&scene, &b->line, NET_FOR_EVER);
-	box_on_lost(b, b->line.connection);
+	host_on_lost(b, b->line.connection);
 }
 
 void scene_heal(size_t store)
@@ -73,9 +73,9 @@ void scene_heal(size_t store)
 	scene_settle();
 }
 
-struct box *scene_replace(size_t store)
+struct host *scene_replace(size_t store)
 {
-	struct box *old = scene.stores[store];
+	struct host *old = scene.stores[store];
 
 	scene_cut(store);
 	fault_replace(&scene, old);
@@ -83,13 +83,13 @@ struct box *scene_replace(size_t store)
 	return old;
 }
 
-void scene_find(struct box *old)
+void scene_find(struct host *old)
 {
 	old->line.is_cut = false;
 	scene_settle();
 }
 
-int64_t scene_held(const struct box *b)
+int64_t scene_held(const struct host *b)
 {
 	struct balance here;
 

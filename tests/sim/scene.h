@@ -57,12 +57,12 @@ void scene_heal(size_t store);
 
 /* Take the store offline, and give it a new host. Returns the old one, which scene_find() links
  * again. */
-struct box *scene_replace(size_t store);
-void scene_find(struct box *old);
+struct host *scene_replace(size_t store);
+void scene_find(struct host *old);
 
 /* Principal plus bonus: what a host really holds; in a cell of HQ's books; under way by those
  * books. */
-int64_t scene_held(const struct box *b);
+int64_t scene_held(const struct host *b);
 int64_t scene_books(size_t cell);
 int64_t scene_under_way(void);
 

@@ -28,7 +28,7 @@ static Trib__V1__PointsRule *points_rule(struct world *w)
 	trib__v1__points_rule__init(r);
 	r->id = text(w, "points");
 	r->points = 1;
-	r->per = w->how.is_scene ? 100 : dice_between(&w->dice, 10, 100);
+	r->per = w->how.is_scene ? 100 : prng_between(&w->prng, 10, 100);
 	return r;
 }
 
@@ -40,13 +40,13 @@ static Trib__V1__TopUpRule *top_up_rule(struct world *w)
 
 	trib__v1__top_up_rule__init(r);
 	trib__v1__ladder_step__init(s);
-	s->paid = dice_between(&w->dice, 1, 700);
-	s->bonus = dice_between(&w->dice, 0, 300);
-	s->points = dice_between(&w->dice, 0, 50);
+	s->paid = prng_between(&w->prng, 1, 700);
+	s->bonus = prng_between(&w->prng, 0, 300);
+	s->points = prng_between(&w->prng, 0, 50);
 	r->id = text(w, "gift");
 	r->repeat = r->has_repeat = 1;
-	r->has_expires_days = dice_chance(&w->dice, 200);
-	r->expires_days = (int32_t)dice_between(&w->dice, 1, 3);
+	r->has_expires_days = prng_chance(&w->prng, 200);
+	r->expires_days = (int32_t)prng_between(&w->prng, 1, 3);
 	r->steps = heap_copy(&w->heap, &s, sizeof(Trib__V1__LadderStep *));
 	r->n_steps = 1;
 	return r;
@@ -56,19 +56,19 @@ static Trib__V1__AccountType *account_type(struct world *w)
 {
 	static const int64_t keeps[] = { 0, 300, 2000, 100000 };
 	Trib__V1__AccountType *t = heap_alloc(&w->heap, sizeof(*t));
-	bool is_refusing = dice_chance(&w->dice, 300);
+	bool is_refusing = prng_chance(&w->prng, 300);
 
 	trib__v1__account_type__init(t);
 	t->name = text(w, "default");
-	t->consumption = (Trib__V1__Consumption)dice_between(&w->dice, 1, 3);
+	t->consumption = (Trib__V1__Consumption)prng_between(&w->prng, 1, 3);
 	t->clawback = is_refusing ? TRIB__V1__CLAWBACK__CLAWBACK_REFUSE :
 				    TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
-	t->offline_keep = keeps[dice_between(&w->dice, 0, 3)];
-	t->offline_keep_away = dice_chance(&w->dice, 250) ? 200 : 0;
+	t->offline_keep = keeps[prng_between(&w->prng, 0, 3)];
+	t->offline_keep_away = prng_chance(&w->prng, 250) ? 200 : 0;
 	t->idle_days = 1;
 	t->has_top_up_max = t->has_balance_max = 1;
 	t->top_up_max = AMOUNT_MAX;
-	t->balance_max = dice_chance(&w->dice, 200) ? 20000 : AMOUNT_MAX;
+	t->balance_max = prng_chance(&w->prng, 200) ? 20000 : AMOUNT_MAX;
 	if (w->how.is_scene) {
 		t->consumption = TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA;
 		t->offline_keep = w->how.offline_keep;
@@ -81,13 +81,13 @@ static void make_rules(struct world *w)
 {
 	Trib__V1__RuleSet *r = heap_alloc(&w->heap, sizeof(*r));
 	Trib__V1__PointsRule *points = points_rule(w);
-	Trib__V1__TopUpRule *gift = top_up_rule(w);
+	Trib__V1__TopUpRule *bonus = top_up_rule(w);
 	Trib__V1__AccountType *type = account_type(w);
 
 	trib__v1__rule_set__init(r);
 	r->version = 1;
 	r->points = heap_copy(&w->heap, &points, sizeof(Trib__V1__PointsRule *));
-	r->top_ups = heap_copy(&w->heap, &gift, sizeof(Trib__V1__TopUpRule *));
+	r->top_ups = heap_copy(&w->heap, &bonus, sizeof(Trib__V1__TopUpRule *));
 	r->account_types = heap_copy(&w->heap, &type, sizeof(Trib__V1__AccountType *));
 	r->n_top_ups = w->how.is_scene ? 0 : 1;
 	r->n_points = r->n_account_types = 1;
@@ -96,7 +96,7 @@ static void make_rules(struct world *w)
 
 static void make_members(struct world *w)
 {
-	w->n_members = w->how.is_scene ? 1 : (size_t)dice_between(&w->dice, 1, WORLD_MAX_ACCOUNTS);
+	w->n_members = w->how.is_scene ? 1 : (size_t)prng_between(&w->prng, 1, WORLD_MAX_ACCOUNTS);
 	for (size_t i = 0; i < w->n_members; i++) {
 		struct member *m = &w->members[i];
 
@@ -109,13 +109,13 @@ static void make_weather(struct world *w)
 {
 	static const unsigned rates[] = { 0, 0, 5, 20 };
 
-	w->net.delay_ms = w->how.is_scene ? 10 : dice_between(&w->dice, 1, 30);
+	w->net.delay_ms = w->how.is_scene ? 10 : prng_between(&w->prng, 1, 30);
 	if (w->how.is_scene)
 		return;
-	w->net.jitter_ms = dice_between(&w->dice, 0, 40);
-	w->net.lost = rates[dice_between(&w->dice, 0, 3)];
-	w->net.doubled = rates[dice_between(&w->dice, 0, 3)];
-	w->net.overtaking = rates[dice_between(&w->dice, 0, 3)];
+	w->net.jitter_ms = prng_between(&w->prng, 0, 40);
+	w->net.lost = rates[prng_between(&w->prng, 0, 3)];
+	w->net.doubled = rates[prng_between(&w->prng, 0, 3)];
+	w->net.overtaking = rates[prng_between(&w->prng, 0, 3)];
 }
 
 void setup_chain(struct world *w)
@@ -125,10 +125,10 @@ void setup_chain(struct world *w)
 	make_weather(w);
 	fault_begin(w);
 	w->n_stores = w->how.n_stores != 0 ? w->how.n_stores :
-					     (size_t)dice_between(&w->dice, 2, WORLD_MAX_STORES);
+					     (size_t)prng_between(&w->prng, 2, WORLD_MAX_STORES);
 	oracle_create(w);
 	hq_create(w);
 	for (size_t i = 0; i < w->n_stores; i++)
-		w->stores[i] = box_create(w, i, 1);
+		w->stores[i] = host_create(w, i, 1);
 	tills_create(w);
 }

@@ -11,17 +11,17 @@ static void begin_h1(void)
 	scene_settle();
 }
 
-static void h1_the_home_shop_keeps_its_part_and_returns_the_rest(void **state)
+static void h1_the_home_store_keeps_its_part_and_returns_the_rest(void **state)
 {
 	(void)state;
 	SCENE_WATCH();
 	begin_h1();
 	assert_int_equal(scene_held(scene.stores[STORE_A]), 2000);
-	assert_int_equal(scene_books(HQ_LIFE(STORE_A)), 2000);
+	assert_int_equal(scene_books(HQ_INCARNATION(STORE_A)), 2000);
 	assert_int_equal(scene_books(HQ_POOL), 8000);
 }
 
-static void h2_another_shop_spends_from_the_pool(void **state)
+static void h2_another_store_spends_from_the_pool(void **state)
 {
 	(void)state;
 	SCENE_WATCH();
@@ -41,7 +41,7 @@ static struct order *begin_h3(void)
 
 	scene_begin(2, 2000);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 10000)->answer.code, CODE_OK);
-	while (scene_books(HQ_LIFE(STORE_A)) == 0)
+	while (scene_books(HQ_INCARNATION(STORE_A)) == 0)
 		world_go_on(&scene, 1);
 	scene_cut(STORE_A);
 	world_go_on(&scene, 2 * HQ_REACH_MS);
@@ -50,7 +50,7 @@ static struct order *begin_h3(void)
 	return o;
 }
 
-static void h3_what_a_cut_shop_holds_is_told_and_not_sold(void **state)
+static void h3_what_an_offline_store_holds_is_reported_and_not_sold(void **state)
 {
 	const Trib__V1__AccountFacts *f;
 	const struct order *o;
@@ -60,12 +60,12 @@ static void h3_what_a_cut_shop_holds_is_told_and_not_sold(void **state)
 	o = begin_h3();
 	assert_int_equal(o->answer.facts.total, 10000);
 	assert_int_equal(o->answer.facts.available_here, 0);
-	f = scene.stores[STORE_B]->told;
+	f = scene.stores[STORE_B]->reported;
 	for (size_t i = 0; i < f->n_holders; i++) {
 		bool is_a = strcmp(f->holders[i]->store, scene.stores[STORE_A]->id.store) == 0;
 
 		assert_int_equal(f->holders[i]->principal, is_a ? 10000 : 0);
-		assert_int_equal(f->holders[i]->has_silent_since_ms, is_a);
+		assert_int_equal(f->holders[i]->has_offline_since_ms, is_a);
 	}
 }
 
@@ -92,7 +92,7 @@ static void h4_a_refusal_is_repeated_and_a_new_key_succeeds_once(void **state)
 	assert_int_equal(o->answer.seq, seq);
 }
 
-static void h5_cut_shops_spend_what_they_hold_and_no_more(void **state)
+static void h5_offline_stores_spend_what_they_hold_and_no_more(void **state)
 {
 	(void)state;
 	SCENE_WATCH();
@@ -105,9 +105,9 @@ static void h5_cut_shops_spend_what_they_hold_and_no_more(void **state)
 }
 
 /* The oracle checks conservation after each step. */
-static void h6_a_grant_arrives_once_though_its_shop_died_before_it(void **state)
+static void h6_a_grant_arrives_once_though_its_store_died_before_it(void **state)
 {
-	struct box *b;
+	struct host *b;
 	(void)state;
 
 	SCENE_WATCH();
@@ -129,9 +129,9 @@ static void h6_a_grant_arrives_once_though_its_shop_died_before_it(void **state)
 	assert_int_equal(scene_books(HQ_POOL), 5000);
 }
 
-static void h8_late_entries_of_a_replaced_box_spend_what_was_stranded(void **state)
+static void h8_late_entries_of_a_replaced_host_spend_what_was_stranded(void **state)
 {
-	struct box *old;
+	struct host *old;
 	(void)state;
 
 	SCENE_WATCH();
@@ -142,13 +142,13 @@ static void h8_late_entries_of_a_replaced_box_spend_what_was_stranded(void **sta
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 500)->answer.code, CODE_OK);
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 300)->answer.code, CODE_OK);
 	(void)scene_replace(STORE_A);
-	assert_int_equal(scene_books(HQ_LIFE(old->stream)), 2000);
-	assert_int_equal(scene_books(HQ_LIFE(scene.stores[STORE_A]->stream)), 0);
+	assert_int_equal(scene_books(HQ_INCARNATION(old->stream)), 2000);
+	assert_int_equal(scene_books(HQ_INCARNATION(scene.stores[STORE_A]->stream)), 0);
 	assert_int_equal(scene_held(scene.stores[STORE_A]), 0);
 
 	scene_find(old);
 	assert_int_equal(scene.hq->t->streams[old->stream].t->n_entries, old->t->n_entries);
-	assert_int_equal(scene_books(HQ_LIFE(old->stream)), 0);
+	assert_int_equal(scene_books(HQ_INCARNATION(old->stream)), 0);
 	assert_int_equal(scene_books(HQ_POOL), 8500); /* its incarnation has ended */
 }
 
@@ -167,7 +167,7 @@ static void a_want_that_overtakes_its_top_up_is_met(void **state)
 
 /* HQ recalls 300 from A, which has just sold 200 of them, and the other 50 from B. So B has to give
  * more than it was first asked for. */
-static void a_shop_that_gave_its_part_is_asked_for_more(void **state)
+static void a_store_that_gave_its_part_is_asked_for_more(void **state)
 {
 	(void)state;
 	SCENE_WATCH();
@@ -184,7 +184,7 @@ static void a_shop_that_gave_its_part_is_asked_for_more(void **state)
 static void points_of_an_idle_account_stay_while_an_order_wants_more(void **state)
 {
 	struct order *o;
-	struct box *b;
+	struct host *b;
 	(void)state;
 
 	SCENE_WATCH();
@@ -197,13 +197,13 @@ static void points_of_an_idle_account_stay_while_an_order_wants_more(void **stat
 	scene_send(o);
 	assert_true(o->is_under_way);
 	scene.now_ms += UINT64_C(25) * 3600 * 1000;
-	box_look_for_idle(b); /* I7 */
+	host_look_for_idle(b); /* I7 */
 	scene_wait(o);
 	assert_int_equal(o->answer.code, CODE_POINTS_SHORT);
 }
 
 /* The store's old host and its new one each have a sale in their third entry. */
-static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
+static void a_receipt_of_a_former_incarnation_is_not_mistaken_for_another(void **state)
 {
 	struct order *sale, *refund;
 	(void)state;
@@ -223,14 +223,14 @@ static void a_receipt_of_a_former_life_is_not_mistaken_for_another(void **state)
 	refund->is_by_number = true;
 	scene_again(refund); /* I6 */
 	assert_int_equal(refund->answer.code, CODE_OK);
-	assert_int_equal(refund->box->t->entries[refund->seq].entry->refund->of_incarnation, 1);
+	assert_int_equal(refund->host->t->entries[refund->seq].entry->refund->of_incarnation, 1);
 }
 
 /* The store's new host never held the lot, though its store issued it. */
-static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life(void **state)
+static void a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_incarnation(void **state)
 {
 	struct order *sale, *refund;
-	struct box *old;
+	struct host *old;
 	(void)state;
 
 	SCENE_WATCH();
@@ -264,7 +264,7 @@ static struct order *refund_at(size_t store, const struct order *sale)
 /* A's old host and B each sell all of one top-up of 1000. */
 static void spend_twice(struct order *ret[2])
 {
-	struct box *old;
+	struct host *old;
 
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
 	scene_settle();
@@ -278,7 +278,7 @@ static void spend_twice(struct order *ret[2])
 	assert_int_equal(scene.marks.count[MARK_SPENT_TWICE], 1);
 }
 
-static void a_box_that_has_a_whole_lot_is_granted_another_one(void **state)
+static void a_host_that_has_a_whole_lot_is_granted_another_one(void **state)
 {
 	struct order *sales[2];
 	(void)state;
@@ -313,7 +313,7 @@ static void a_refund_that_overfills_a_lot_is_refused_until_there_is_room(void **
 
 /* The cancel's entry refers to a seq of the earlier incarnation, which is higher than the entry's
  * own seq. */
-static void a_new_box_cancels_an_old_sale_of_which_nothing_is_left(void **state)
+static void a_new_host_cancels_an_old_sale_of_which_nothing_is_left(void **state)
 {
 	struct order *sale, *cancel;
 	(void)state;
@@ -351,27 +351,28 @@ static void a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund(void *
 	assert_int_equal(refund_at(STORE_A, second)->answer.code, CODE_OK);
 	world_go_on(&scene, repair_ms);
 	assert_int_equal(scene.marks.count[MARK_WRITTEN_OFF], 2);
-	assert_int_equal(scene_books(HQ_POOL) + scene_books(HQ_LIFE(STORE_A)), 1000);
+	assert_int_equal(scene_books(HQ_POOL) + scene_books(HQ_INCARNATION(STORE_A)), 1000);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(h1_the_home_shop_keeps_its_part_and_returns_the_rest),
-		cmocka_unit_test(h2_another_shop_spends_from_the_pool),
-		cmocka_unit_test(h3_what_a_cut_shop_holds_is_told_and_not_sold),
+		cmocka_unit_test(h1_the_home_store_keeps_its_part_and_returns_the_rest),
+		cmocka_unit_test(h2_another_store_spends_from_the_pool),
+		cmocka_unit_test(h3_what_an_offline_store_holds_is_reported_and_not_sold),
 		cmocka_unit_test(h4_a_refusal_is_repeated_and_a_new_key_succeeds_once),
-		cmocka_unit_test(h5_cut_shops_spend_what_they_hold_and_no_more),
-		cmocka_unit_test(h6_a_grant_arrives_once_though_its_shop_died_before_it),
-		cmocka_unit_test(h8_late_entries_of_a_replaced_box_spend_what_was_stranded),
+		cmocka_unit_test(h5_offline_stores_spend_what_they_hold_and_no_more),
+		cmocka_unit_test(h6_a_grant_arrives_once_though_its_store_died_before_it),
+		cmocka_unit_test(h8_late_entries_of_a_replaced_host_spend_what_was_stranded),
 		cmocka_unit_test(a_want_that_overtakes_its_top_up_is_met),
-		cmocka_unit_test(a_shop_that_gave_its_part_is_asked_for_more),
+		cmocka_unit_test(a_store_that_gave_its_part_is_asked_for_more),
 		cmocka_unit_test(points_of_an_idle_account_stay_while_an_order_wants_more),
-		cmocka_unit_test(a_receipt_of_a_former_life_is_not_mistaken_for_another),
-		cmocka_unit_test(a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_life),
-		cmocka_unit_test(a_box_that_has_a_whole_lot_is_granted_another_one),
+		cmocka_unit_test(a_receipt_of_a_former_incarnation_is_not_mistaken_for_another),
+		cmocka_unit_test(
+			a_refund_brings_a_lot_to_a_store_that_issued_it_in_a_former_incarnation),
+		cmocka_unit_test(a_host_that_has_a_whole_lot_is_granted_another_one),
 		cmocka_unit_test(a_refund_that_overfills_a_lot_is_refused_until_there_is_room),
-		cmocka_unit_test(a_new_box_cancels_an_old_sale_of_which_nothing_is_left),
+		cmocka_unit_test(a_new_host_cancels_an_old_sale_of_which_nothing_is_left),
 		cmocka_unit_test(a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund),
 	};
 

@@ -62,26 +62,26 @@ static void a_seed_replays_exactly(void **state)
 }
 
 /* For each bug we stop at the first seed that finds it. */
-static void every_planted_bug_is_found(void **state)
+static void every_mutant_is_found(void **state)
 {
 	size_t n_hidden = 0;
 	(void)state;
 
-	for (int p = PLANT_NONE + 1; p < N_PLANTS; p++) {
+	for (int p = MUTANT_NONE + 1; p < N_MUTANTS; p++) {
 		uint64_t seed = 0;
 		bool is_found = false;
 
 		while (!is_found && seed < n_seeds) {
 			struct world_options how = chain_of(++seed);
 
-			how.plant = (enum plant)p;
+			how.mutant = (enum mutant)p;
 			is_found = !world_run(&w, &how);
 		}
 		if (is_found)
-			print_message("# %s: seed %llu: %s\n", plant_word((enum plant)p),
+			print_message("# %s: seed %llu: %s\n", mutant_word((enum mutant)p),
 				      (unsigned long long)seed, w.why);
 		else
-			print_message("# %s: not found\n", plant_word((enum plant)p));
+			print_message("# %s: not found\n", mutant_word((enum mutant)p));
 		n_hidden += !is_found;
 	}
 	assert_int_equal(n_hidden, 0);
@@ -92,7 +92,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_seed_breaks_an_invariant_and_all_faults_are_met),
 		cmocka_unit_test(a_seed_replays_exactly),
-		cmocka_unit_test(every_planted_bug_is_found),
+		cmocka_unit_test(every_mutant_is_found),
 	};
 
 	if (argc > 1)

@@ -7,32 +7,32 @@
 
 static int64_t roll(struct world *w, int64_t low, int64_t high)
 {
-	return dice_between(&w->dice, low, high);
+	return prng_between(&w->prng, low, high);
 }
 
 static bool chance(struct world *w, unsigned permille)
 {
-	return dice_chance(&w->dice, permille);
+	return prng_chance(&w->prng, permille);
 }
 
 /* The host that the store's tills reach. */
-static struct box *box_of(const struct world *w, size_t store)
+static struct host *host_of(const struct world *w, size_t store)
 {
-	struct box *b = w->stores[store];
+	struct host *b = w->stores[store];
 
 	return b->put_back != NULL ? b->put_back : b;
 }
 
 /* Some tills go on with a host that was replaced. */
-static struct box *some_box(struct world *w)
+static struct host *some_host(struct world *w)
 {
-	struct box *b = w->boxes[roll(w, 0, (int64_t)w->n_boxes - 1)];
+	struct host *b = w->hosts[roll(w, 0, (int64_t)w->n_hosts - 1)];
 
 	if (b->put_back != NULL)
-		return box_of(w, b->store);
+		return host_of(w, b->store);
 	if (b->is_given_up && b->line.is_cut && chance(w, 600))
 		return b;
-	return box_of(w, (size_t)roll(w, 0, (int64_t)w->n_stores - 1));
+	return host_of(w, (size_t)roll(w, 0, (int64_t)w->n_stores - 1));
 }
 
 static struct order *some_order(struct world *w)
@@ -48,7 +48,7 @@ static struct order *some_order(struct world *w)
  * compilers differ in the order in which they evaluate arguments (Z1). */
 static struct order *some_new(struct world *w, enum agent_verb verb, int64_t amount)
 {
-	struct box *b = some_box(w);
+	struct host *b = some_host(w);
 	size_t member = (size_t)roll(w, 0, (int64_t)w->n_members - 1);
 
 	return order_create(w, b, verb, member, amount);
@@ -87,14 +87,14 @@ static struct order *refund(struct world *w)
 	const struct order *of = some_order(w);
 	bool is_sale = of != NULL && of->verb == AGENT_VERB_SALE;
 	struct order *o;
-	struct box *b;
+	struct host *b;
 
 	if (of == NULL || !of->is_done ||
 	    (!is_sale && of->verb != AGENT_VERB_TOP_UP && !of->to_card))
 		return NULL;
-	b = !is_sale || chance(w, 300) ? box_of(w, of->box->store) : some_box(w);
-	if (of->box->is_given_up && chance(w, 400))
-		b = of->box;
+	b = !is_sale || chance(w, 300) ? host_of(w, of->host->store) : some_host(w);
+	if (of->host->is_given_up && chance(w, 400))
+		b = of->host;
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member,
 			 !is_sale || chance(w, 400) ? 0 : roll(w, 1, of->amount));
 	o->of = of;
@@ -104,9 +104,9 @@ static struct order *refund(struct world *w)
 }
 
 /* Most tills of a replaced host go on with the new one. */
-static struct box *box_now(struct world *w, const struct order *o)
+static struct host *host_now(struct world *w, const struct order *o)
 {
-	return o->box->is_given_up && chance(w, 700) ? box_of(w, o->box->store) : o->box;
+	return o->host->is_given_up && chance(w, 700) ? host_of(w, o->host->store) : o->host;
 }
 
 static struct order *cancel(struct world *w)
@@ -116,19 +116,19 @@ static struct order *cancel(struct world *w)
 
 	if (of == NULL || !agent_verb_has_orders(of->verb))
 		return NULL;
-	o = order_create(w, box_now(w, of), AGENT_VERB_CANCEL, of->member, 0);
+	o = order_create(w, host_now(w, of), AGENT_VERB_CANCEL, of->member, 0);
 	o->of = of;
 	o->cancel = of->verb;
 	of->is_cancelled = true;
 	return o;
 }
 
-static struct order *at_new_box(struct world *w, const struct order *old)
+static struct order *at_new_host(struct world *w, const struct order *old)
 {
 	struct order *o = heap_copy(&w->heap, old, sizeof(*o));
 
-	o->box = box_of(w, old->box->store);
-	o->is_under_way = o->is_done = o->is_key_told = false;
+	o->host = host_of(w, old->host->store);
+	o->is_under_way = o->is_done = o->is_key_reported = false;
 	return o;
 }
 
@@ -139,8 +139,8 @@ static struct order *again(struct world *w)
 
 	if (o == NULL)
 		return NULL;
-	if (box_now(w, o) != o->box)
-		return at_new_box(w, o);
+	if (host_now(w, o) != o->host)
+		return at_new_host(w, o);
 	if (o->is_under_way) { /* from another lane */
 		o = heap_copy(&w->heap, o, sizeof(*o));
 		o->is_under_way = false;
@@ -152,7 +152,7 @@ static struct order *again(struct world *w)
 
 /* A host that was put back cancels or refunds what it knows, and what the other branch may have
  * undone. */
-static struct order *undo_on_branch(struct world *w, struct box *b)
+static struct order *undo_on_branch(struct world *w, struct host *b)
 {
 	const Trib__V1__Entry *e = b->t->entries[roll(w, 0, (int64_t)b->t->n_entries)].entry;
 	struct order *of, *o;
@@ -174,14 +174,15 @@ static struct order *choose(struct world *w)
 {
 	int64_t what = roll(w, 1, 100);
 	const struct order *old = some_order(w);
-	struct box *twin = w->faults.last_twin;
+	struct host *clone = w->faults.last_clone;
 
-	if (twin != NULL && twin->line.is_cut && !box_is_copy(twin) && chance(w, 250))
-		return undo_on_branch(w, twin);
+	if (clone != NULL && clone->line.is_cut && !host_is_copy(clone) && chance(w, 250))
+		return undo_on_branch(w, clone);
 	/* Tills repeat their orders as soon as there is a new host. */
-	if (old != NULL && old->box != box_of(w, old->box->store) &&
-	    box_of(w, old->box->store)->twin == NULL && !box_of(w, old->box->store)->t->has_past)
-		return at_new_box(w, old);
+	if (old != NULL && old->host != host_of(w, old->host->store) &&
+	    host_of(w, old->host->store)->clone == NULL &&
+	    !host_of(w, old->host->store)->t->has_history)
+		return at_new_host(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
 	if (what <= 24)
@@ -213,12 +214,12 @@ static void next_order(struct world *w, void *subject, uint64_t n)
 	o = choose(w);
 	if (o == NULL)
 		return;
-	world_say(w, "%s.%u is asked for %s %s of %lld on %s%s%s", o->box->id.store,
-		  o->box->id.incarnation, agent_verb_name(o->verb), o->order_no,
+	world_say(w, "%s.%u is asked for %s %s of %lld on %s%s%s", o->host->id.store,
+		  o->host->id.incarnation, agent_verb_name(o->verb), o->order_no,
 		  (long long)o->amount, w->members[o->member].card_no, o->of != NULL ? " of " : "",
 		  o->of != NULL ? o->of->order_no : "");
 	if (order_send(o))
-		box_settle(o->box);
+		host_settle(o->host);
 }
 
 void tills_create(struct world *w)

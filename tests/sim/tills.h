@@ -24,7 +24,7 @@
 struct order {
 	uint32_t number, key_no;
 	char order_no[16], key[16];
-	struct box *box; /* the order is always sent to this host */
+	struct host *host; /* the order is always sent to this host */
 	enum agent_verb verb, cancel;
 	size_t member;
 	int64_t amount; /* 0: a refund of all that is left */
@@ -41,10 +41,10 @@ struct order {
 	bool is_done; /* a till has received its success */
 	bool is_cancelled; /* a cancel of it was sent */
 	uint64_t seq; /* of its entry */
-	bool is_key_told; /* its present key has an answer that must not change: */
+	bool is_key_reported; /* its present key has an answer that must not change: */
 	enum code key_code;
 	unsigned refunded_at; /* bit i: at store i */
-	struct box_answer answer; /* the last one */
+	struct host_answer answer; /* the last one */
 };
 
 struct tills {
@@ -60,7 +60,7 @@ void tills_create(struct world *w);
 bool tills_are_done(const struct world *w);
 
 /* A new order for b, not sent yet. */
-struct order *order_create(struct world *w, struct box *b, enum agent_verb verb, size_t member,
+struct order *order_create(struct world *w, struct host *b, enum agent_verb verb, size_t member,
 			   int64_t amount);
 void order_new_key(struct world *w, struct order *o);
 
@@ -71,13 +71,13 @@ bool order_send(struct order *o);
 void order_command(const struct order *o, struct agent_command *ret);
 
 /* The till gets this answer. Checks J1 to J6. */
-void order_answered(struct world *w, struct order *o, const struct box_answer *a);
+void order_answered(struct world *w, struct order *o, const struct host_answer *a);
 
 /* The store's host died: the till does not know what became of the order. */
 void order_lost(struct order *o);
 
 /* Check J3 after a host has started again. */
-void tills_check(const struct box *b);
+void tills_check(const struct host *b);
 
 /* The number in an order number ("N7") or a key ("K7"). */
 uint32_t order_number(const char *text);

@@ -148,7 +148,7 @@ void world_begin(struct world *w, const struct world_options *how)
 	w->heap = heap;
 	heap_reset(&w->heap);
 	w->how = *how;
-	w->dice.state = how->seed;
+	w->prng.state = how->seed;
 	w->events = heap_room(&w->heap, MAX_EVENTS * sizeof(*w->events));
 	setup_chain(w);
 }
@@ -157,10 +157,10 @@ uint64_t world_digest(const struct world *w)
 {
 	uint64_t sum = w->step ^ w->now_ms << 32;
 
-	for (size_t i = 0; i < w->n_boxes; i++) {
+	for (size_t i = 0; i < w->n_hosts; i++) {
 		uint64_t head;
 
-		memcpy(&head, w->boxes[i]->agent->durable.head, sizeof(head));
+		memcpy(&head, w->hosts[i]->agent->durable.head, sizeof(head));
 		sum = sum * UINT64_C(0x100000001b3) ^ head;
 	}
 	return sum;

@@ -36,14 +36,14 @@
 #include "tests/sim/prng.h"
 
 #define WORLD_MAX_STORES 8
-#define WORLD_MAX_BOXES 12 /* with those that were replaced */
+#define WORLD_MAX_HOSTS 12 /* with those that were replaced */
 #define WORLD_REGIONS 2
-#define WORLD_MAX_STATIONS 5 /* relays, with those that were replaced */
+#define WORLD_MAX_RELAYS 5 /* relays, with those that were replaced */
 #define WORLD_MAX_ACCOUNTS 3
 #define WORLD_WHY_BYTES 1024
 #define WORLD_STEPS 400 /* orders of a chain, unless n_steps says otherwise */
 
-struct box;
+struct host;
 struct hq;
 struct oracle;
 struct tills;
@@ -52,7 +52,7 @@ struct world_options {
 	uint64_t seed;
 	unsigned n_stores; /* 0: the seed decides */
 	unsigned n_steps; /* orders that the tills send */
-	enum plant plant;
+	enum mutant mutant;
 	bool is_verbose;
 	bool is_scene; /* a test sends the orders and causes the faults */
 	int64_t offline_keep; /* used by scenes only */
@@ -61,7 +61,7 @@ struct world_options {
 struct member { /* an account and its one card */
 	uint8_t id[ACCOUNT_ID_BYTES];
 	char card_no[16];
-	bool is_in_doubt; /* a fault has struck after which the books may refuse its entries */
+	bool is_unverified; /* a fault has struck after which the books may refuse its entries */
 };
 
 /* At at_ms the world calls run(w, subject, n). n says for which process start, connection or tick
@@ -75,7 +75,7 @@ struct event {
 
 struct world {
 	struct world_options how;
-	struct dice dice;
+	struct prng prng;
 	struct marks marks;
 	struct heap heap;
 	struct arena *arena; /* unpacked messages, kept until the chain ends */
@@ -87,11 +87,11 @@ struct world {
 	struct event *events; /* the earliest first, as a binary heap */
 
 	const Trib__V1__RuleSet *rules;
-	size_t n_members, n_stores, n_boxes, n_stations;
+	size_t n_members, n_stores, n_hosts, n_relays;
 	struct member members[WORLD_MAX_ACCOUNTS];
-	struct box *stores[WORLD_MAX_STORES]; /* each store's present host */
-	struct box *boxes[WORLD_MAX_BOXES];
-	struct station *stations[WORLD_MAX_STATIONS];
+	struct host *stores[WORLD_MAX_STORES]; /* each store's present host */
+	struct host *hosts[WORLD_MAX_HOSTS];
+	struct sim_relay *relays[WORLD_MAX_RELAYS];
 	struct hq *hq;
 	struct tills *tills;
 	struct oracle *oracle;
@@ -151,9 +151,9 @@ static inline void world_mark(struct world *w, enum mark m)
 	w->marks.count[m]++;
 }
 
-static inline bool world_has_plant(const struct world *w, enum plant p)
+static inline bool world_has_mutant(const struct world *w, enum mutant p)
 {
-	return w->how.plant == p;
+	return w->how.mutant == p;
 }
 
 /* An arena with space for at least one unpacked message. */

@@ -224,10 +224,11 @@ static const char *handed_over_fault(const Trib__V1__Entry *e)
 static const char *cancelled_fault(const Trib__V1__Entry *e)
 {
 	const Trib__V1__OrderCancelled *b = e->order_cancelled;
-	bool is_of_earlier_life = b->of_incarnation >= 1 && b->of_incarnation < e->incarnation &&
-				  b->of_seq <= LOT_SEQ_MAX;
+	bool is_of_earlier_incarnation = b->of_incarnation >= 1 &&
+					 b->of_incarnation < e->incarnation &&
+					 b->of_seq <= LOT_SEQ_MAX;
 
-	if (b->has_of_seq && (!is_of_earlier_life && b->of_seq >= e->seq))
+	if (b->has_of_seq && (!is_of_earlier_incarnation && b->of_seq >= e->seq))
 		return "cancels an entry that was not written yet";
 	return order_verb_is_known(b->verb) ? NULL : "cancels an unknown verb";
 }

@@ -6,7 +6,7 @@
 #include "common/core/ledger/folding.h"
 #include "common/core/money.h"
 
-static const char *life_fault(int32_t node, uint32_t incarnation, const char *reason)
+static const char *incarnation_fault(int32_t node, uint32_t incarnation, const char *reason)
 {
 	if (node < 1 || node > NODE_MAX || incarnation < 1 || incarnation > INCARNATION_MAX)
 		return "the store or its life is out of bounds";
@@ -19,14 +19,14 @@ const struct entry_kind kind_life_ended = { .zh = "主机退役", .is_from_store
 
 static const char *fenced_fault(const Trib__V1__Entry *e)
 {
-	return life_fault(e->fenced->node, e->fenced->incarnation, e->fenced->reason);
+	return incarnation_fault(e->fenced->node, e->fenced->incarnation, e->fenced->reason);
 }
 
 const struct entry_kind kind_fenced = { .zh = "停用主机", .fault = fenced_fault };
 
 static const char *closed_fault(const Trib__V1__Entry *e)
 {
-	return life_fault(e->store_closed->node, 1, e->store_closed->reason);
+	return incarnation_fault(e->store_closed->node, 1, e->store_closed->reason);
 }
 
 const struct entry_kind kind_store_closed = { .zh = "闭店", .fault = closed_fault };
@@ -35,7 +35,7 @@ const struct entry_kind kind_store_closed = { .zh = "闭店", .fault = closed_fa
 
 static const char *released_fault(const Trib__V1__Entry *e)
 {
-	return life_fault(e->released->node, e->released->incarnation, e->released->reason);
+	return incarnation_fault(e->released->node, e->released->incarnation, e->released->reason);
 }
 
 /* Value only changes its holder, so nothing is posted. */
@@ -107,7 +107,7 @@ static int fold_booked_late(struct folding *f)
 
 static const char *booked_late_fault(const Trib__V1__Entry *e)
 {
-	return life_fault(e->booked_late->node, e->booked_late->incarnation, NULL);
+	return incarnation_fault(e->booked_late->node, e->booked_late->incarnation, NULL);
 }
 
 const struct entry_kind kind_booked_late = {

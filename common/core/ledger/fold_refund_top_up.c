@@ -22,8 +22,8 @@ static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
 	if (!money_is_amount(b->points_clawed_back, 0))
 		return fold_refuse(f, "the points clawed back are out of bounds");
 	if (!money_is_amount(b->used, 0) || !money_is_amount(b->given, 0) ||
-	    !money_is_amount(b->lapsed, 0) || !money_is_amount(b->back, 0) ||
-	    !money_is_amount(b->gift, 0))
+	    !money_is_amount(b->expired, 0) || !money_is_amount(b->back, 0) ||
+	    !money_is_amount(b->issued_bonus, 0))
 		return fold_refuse(f, "what was used of the lot, or given for it, is impossible");
 	if (b->of_seq < 1 || b->of_seq > LOT_SEQ_MAX || b->of_incarnation > INCARNATION_MAX)
 		return fold_refuse(f, "the receipt's number is out of bounds");
@@ -70,7 +70,8 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 	int64_t pays = t->credit != NULL ? sign * t->credit->principal : 0;
 	const Trib__V1__LotTerms *terms = t->lot != NULL ? t->lot->terms : t->credit->terms;
 	/* A credit lot's terms have what was issued in all as its principal. */
-	int64_t paid = terms == NULL ? 0 : terms->principal - (t->lot == NULL ? b->gift : 0);
+	int64_t paid = terms == NULL ? 0 :
+				       terms->principal - (t->lot == NULL ? b->issued_bonus : 0);
 	bool is_by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
 	int64_t due, left;
 
@@ -84,13 +85,13 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 	if (terms == NULL || paid < 1)
 		return fold_refuse(f, "a refund of a top-up must have its lot's terms");
 	if (t->lot != NULL) {
-		left = paid + b->gift - b->used - b->lapsed - b->back -
+		left = paid + b->issued_bonus - b->used - b->expired - b->back -
 		       sign * (t->lot->principal + t->lot->bonus);
-		if (terms->bonus != b->gift || (b->is_again ? left < 0 : left != 0))
+		if (terms->bonus != b->issued_bonus || (b->is_again ? left < 0 : left != 0))
 			return fold_refuse(f, "what was used, lapsed and is taken is not the lot");
 	}
 	if (t->lot != NULL || b->is_again) {
-		due = lot_due(paid, b->gift, b->used, is_by_merchant);
+		due = lot_due(paid, b->issued_bonus, b->used, is_by_merchant);
 		pays += due > b->given ? due - b->given : 0;
 	}
 	if (pays != b->amount)

@@ -21,7 +21,7 @@ int64_t lot_due(int64_t paid, int64_t bonus, int64_t used, bool is_by_merchant)
 
 int64_t lot_used(const struct lot_record *r)
 {
-	return r->gone > r->lapsed_gift ? r->gone - r->lapsed_gift : 0;
+	return r->gone > r->expired_bonus ? r->gone - r->expired_bonus : 0;
 }
 
 int64_t lot_due_again(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t back)
@@ -50,12 +50,12 @@ int lot_records_merge(struct lot_record *list, size_t cap, size_t *n, const stru
 		to = &list[(*n)++];
 		*to = (struct lot_record){ .lot = more->lot };
 	}
-	to->lapsed += more->lapsed;
-	if (more->lapsed_on > to->lapsed_on)
-		to->lapsed_on = more->lapsed_on;
+	to->expired += more->expired;
+	if (more->expired_on > to->expired_on)
+		to->expired_on = more->expired_on;
 	to->refunds += more->refunds;
 	to->by_merchant += more->by_merchant;
-	to->lapsed_gift += more->lapsed_gift;
+	to->expired_bonus += more->expired_bonus;
 	to->gone += more->gone;
 	to->given += more->given;
 	return 0;
@@ -74,11 +74,11 @@ struct adding {
 static void add(struct adding *x, const struct lot_record *one)
 {
 	struct lot_record change = { .lot = one->lot,
-				     .lapsed = x->sign * one->lapsed,
-				     .lapsed_on = one->lapsed != 0 ? x->day : 0,
+				     .expired = x->sign * one->expired,
+				     .expired_on = one->expired != 0 ? x->day : 0,
 				     .refunds = x->sign * one->refunds,
 				     .by_merchant = x->sign * one->by_merchant,
-				     .lapsed_gift = x->sign * one->lapsed_gift,
+				     .expired_bonus = x->sign * one->expired_bonus,
 				     .gone = x->sign * one->gone,
 				     .given = x->sign * one->given };
 
@@ -96,9 +96,9 @@ static void add_refund(struct adding *x, const Trib__V1__Refund *b)
 			one.gone = -s->of_closed;
 			one.given = s->of_closed - s->expired_bonus;
 		} else {
-			one.lapsed = one.lapsed_gift = s->expired_bonus;
+			one.expired = one.expired_bonus = s->expired_bonus;
 		}
-		if (one.gone != 0 || one.lapsed != 0)
+		if (one.gone != 0 || one.expired != 0)
 			add(x, &one);
 	}
 }
@@ -110,7 +110,7 @@ static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
 		.lot = lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq),
 		.refunds = 1,
 		.by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT,
-		.gone = b->is_again ? 0 : b->used + b->back + b->lapsed,
+		.gone = b->is_again ? 0 : b->used + b->back + b->expired,
 		.given = b->amount,
 	};
 
@@ -135,8 +135,8 @@ static void add_expired(struct adding *x, const Trib__V1__Entry *e)
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		const struct lot_record one = { .lot = f->lot,
-						.lapsed = -f->principal - f->bonus,
-						.lapsed_gift = -f->bonus };
+						.expired = -f->principal - f->bonus,
+						.expired_bonus = -f->bonus };
 
 		if (f->unit == TRIB__V1__UNIT__UNIT_VALUE)
 			add(x, &one);
@@ -150,7 +150,7 @@ static void add_revived(struct adding *x, const Trib__V1__Entry *e)
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		const struct lot_record one = { .lot = lot_uncredit(f->lot),
-						.lapsed = -f->principal };
+						.expired = -f->principal };
 
 		add(x, &one);
 	}
@@ -199,5 +199,5 @@ bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 	const struct lot_record *r = lot_records_find(list, n, lot);
 
 	/* Goods that came back made `gone` smaller. */
-	return r == NULL || !b->has_cause || r->gone >= b->used + b->lapsed;
+	return r == NULL || !b->has_cause || r->gone >= b->used + b->expired;
 }

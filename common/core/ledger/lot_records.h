@@ -17,11 +17,11 @@
 struct lot_record {
 	int64_t lot;
 	/* Principal and bonus that nobody spent in time, less what HQ brought back. */
-	int64_t lapsed;
-	int32_t lapsed_on; /* the last business day on which some of it did; 0: none */
+	int64_t expired;
+	int32_t expired_on; /* the last business day on which some of it did; 0: none */
 	int64_t refunds; /* of its top-up, less those that were undone; above 0: the lot is closed */
 	int64_t by_merchant; /* how many of these were for a cause of the merchant's */
-	int64_t lapsed_gift; /* the bonus's part of it */
+	int64_t expired_bonus; /* the bonus's part of it */
 	/* Of a closed lot: all that its refunds did not take, less what came back later. Without
 	 * the bonus that expired, this is what was used. */
 	int64_t gone;

@@ -64,7 +64,7 @@ static bool set_purchases(struct account *a, bool has_bought, bool is_first)
 	return true;
 }
 
-bool standing_fold(struct account *a, const Trib__V1__Entry *e)
+bool tier_status_fold(struct account *a, const Trib__V1__Entry *e)
 {
 	const char *given = entry_tier_given(e);
 
@@ -92,7 +92,7 @@ static bool learn_tier(struct account *a, const Trib__V1__AccountFacts *f)
 	return true;
 }
 
-bool standing_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store)
+bool tier_status_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store)
 {
 	bool is_changed = learn_tier(a, f);
 

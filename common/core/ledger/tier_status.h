@@ -32,9 +32,9 @@ const char *entry_tier(const Trib__V1__Entry *e);
 const char *entry_tier_given(const Trib__V1__Entry *e);
 
 /* Apply one of the store's own entries to the account. True if the tier status has changed. */
-bool standing_fold(struct account *a, const Trib__V1__Entry *e);
+bool tier_status_fold(struct account *a, const Trib__V1__Entry *e);
 
 /* Apply HQ's facts of the account, however old they are. True if the tier status has changed. */
-bool standing_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store);
+bool tier_status_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store);
 
 #endif

@@ -397,7 +397,7 @@ static void hang_rules(struct rule_book *b)
 	}
 }
 
-static void place_listed(struct rule_book *b, const struct rule_def *defs)
+static void index_listed(struct rule_book *b, const struct rule_def *defs)
 {
 	uint32_t first = 0;
 
@@ -451,7 +451,7 @@ const struct rule_book *rule_book_build(const struct rule_def *defs, size_t n, u
 	b->stored_value = term_find(b, NAMES_TENDERS, "stored_value");
 	b->default_type = term_find(b, NAMES_ACCOUNT_TYPES, "default");
 	hang_rules(b);
-	place_listed(b, defs);
+	index_listed(b, defs);
 	b->used = (size_t)(at - (uint8_t *)mem) + b->n_texts;
 	return b;
 }

@@ -173,7 +173,7 @@ enum price_why match_rule(struct run *run, const struct rule *rule)
 		return WHY_TIME;
 	if (!is_met(run, rule, NAMES_STORES, run->store) ||
 	    !is_met(run, rule, NAMES_REGIONS, run->region))
-		return WHY_PLACE;
+		return WHY_LOCATION;
 	if (!is_met(run, rule, NAMES_TIERS, run->tier) ||
 	    !is_met(run, rule, NAMES_ACCOUNT_TYPES, run->account_type) ||
 	    !is_as_asked(rule->birthday, run->r->birthday) ||

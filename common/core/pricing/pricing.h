@@ -198,7 +198,7 @@ struct priced_line {
 enum price_why {
 	WHY_NONE, /* it applied */
 	WHY_TIME,
-	WHY_PLACE,
+	WHY_LOCATION,
 	WHY_CUSTOMER,
 	WHY_TENDER,
 	WHY_COUPON,

@@ -73,11 +73,11 @@ static bool is_met(const struct till_context *t, size_t i, const Trib__V1__TopUp
 	return rule_book_gives(t->book, i, &c);
 }
 
-int gifts_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
-		  struct gifts *ret)
+int bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
+		    struct bonuses *ret)
 {
-	struct gifts sum = { .expires = LOT_NEVER,
-			     .principal_expires = principal_expires(t, body->account_type) };
+	struct bonuses sum = { .expires = LOT_NEVER,
+			       .principal_expires = principal_expires(t, body->account_type) };
 	size_t n = t->rules != NULL && !body->without_gift ? t->rules->n_top_ups : 0;
 
 	body->gives = arena_alloc(a, (n + 1) * sizeof(Trib__V1__RuleGive *));

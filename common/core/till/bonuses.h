@@ -8,7 +8,7 @@
 
 #include "common/core/till/till.h"
 
-struct gifts {
+struct bonuses {
 	int64_t bonus, points;
 	int32_t expires; /* the bonus's last day, or LOT_NEVER */
 	int32_t principal_expires; /* the same of what was paid */
@@ -18,7 +18,7 @@ struct gifts {
 /* Collect what each rule gives in body->gives, which must be empty, and the sums in *ret. The
  * body's other fields are the inputs; it must have an account_type. ERR_FULL: the arena is full, or
  * the bonuses are larger than an entry may be. ERR_OVERFLOW. */
-int MUST_CHECK gifts_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
-			     struct gifts *ret);
+int MUST_CHECK bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
+			       struct bonuses *ret);
 
 #endif

@@ -49,7 +49,7 @@ static void put_name(struct text *t, const char *before, const char *name)
 	put(t, text_is_valid(name, RULE_ID_MAX) ? name : "?");
 }
 
-static struct text side_of_shop(char *why)
+static struct text side_of_store(char *why)
 {
 	struct text t = { why, why + SIDE_BYTES };
 
@@ -188,7 +188,7 @@ static bool sale_agrees(const struct till_context *t, const Trib__V1__Entry *e, 
 	    (e->sale->payable == ours.payable || sale_may_be_partial(t, &ours)))
 		return true;
 	line = is_priced ? find_other_line(e->sale, &ours) : SIZE_MAX;
-	text = side_of_shop(why);
+	text = side_of_store(why);
 	put_sale(&text, e->sale, line);
 	side_of_rules(&text, e);
 	if (is_priced)
@@ -200,9 +200,9 @@ static bool sale_agrees(const struct till_context *t, const Trib__V1__Entry *e, 
 
 /* ---- top-ups ---- */
 
-static struct gifts gifts_of_entry(const Trib__V1__Entry *e)
+static struct bonuses bonuses_of_entry(const Trib__V1__Entry *e)
 {
-	struct gifts g = { .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
+	struct bonuses g = { .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
 
 	for (size_t i = 0; i < e->top_up->n_gives; i++) {
 		g.bonus += e->top_up->gives[i]->bonus;
@@ -221,18 +221,18 @@ static struct gifts gifts_of_entry(const Trib__V1__Entry *e)
 	return g;
 }
 
-/* Work out into *ret and *ret_gifts what an account of that type gets, and compare it. */
+/* Work out into *ret and *ret_bonuses what an account of that type gets, and compare it. */
 static bool gives_same(const struct till_context *t, const Trib__V1__Entry *e, char *type,
-		       struct arena *a, Trib__V1__TopUp *ret, struct gifts *ret_gifts)
+		       struct arena *a, Trib__V1__TopUp *ret, struct bonuses *ret_bonuses)
 {
 	const Trib__V1__TopUp *b = e->top_up;
-	struct gifts g = gifts_of_entry(e);
+	struct bonuses g = bonuses_of_entry(e);
 
 	*ret = *b;
 	ret->n_gives = 0;
 	ret->account_type = type;
-	*ret_gifts = (struct gifts){ .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
-	if (gifts_collect(t, a, ret, ret_gifts) < 0 || ret->n_gives != b->n_gives)
+	*ret_bonuses = (struct bonuses){ .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
+	if (bonuses_collect(t, a, ret, ret_bonuses) < 0 || ret->n_gives != b->n_gives)
 		return false;
 	for (size_t i = 0; i < b->n_gives; i++) {
 		const Trib__V1__RuleGive *x = b->gives[i], *y = ret->gives[i];
@@ -242,13 +242,13 @@ static bool gives_same(const struct till_context *t, const Trib__V1__Entry *e, c
 			return false;
 	}
 	/* Older versions let nothing expire that was paid. */
-	return g.principal_expires >= ret_gifts->principal_expires &&
-	       g.expires == ret_gifts->expires && g.bearers.hq == ret_gifts->bearers.hq &&
-	       g.bearers.issuer == ret_gifts->bearers.issuer;
+	return g.principal_expires >= ret_bonuses->principal_expires &&
+	       g.expires == ret_bonuses->expires && g.bearers.hq == ret_bonuses->bearers.hq &&
+	       g.bearers.issuer == ret_bonuses->bearers.issuer;
 }
 
 static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1__TopUp *b,
-		       struct gifts g)
+		       struct bonuses g)
 {
 	put_number(t, " gift ", g.bonus);
 	if (g.expires != LOT_NEVER) {
@@ -281,7 +281,7 @@ static bool top_up_agrees(const struct till_context *t, const Trib__V1__Entry *e
 	size_t mark = a->used;
 	Trib__V1__TopUp ours;
 	struct text text;
-	struct gifts g;
+	struct bonuses g;
 
 	/* Older versions did not record the account's type. They run plain sets only. */
 	if (type == NULL && t->book == NULL && t->rules != NULL) {
@@ -292,8 +292,8 @@ static bool top_up_agrees(const struct till_context *t, const Trib__V1__Entry *e
 	}
 	if (gives_same(t, e, type != NULL ? type : unknown, a, &ours, &g))
 		return true;
-	text = side_of_shop(why);
-	put_top_up(&text, e, e->top_up, gifts_of_entry(e));
+	text = side_of_store(why);
+	put_top_up(&text, e, e->top_up, bonuses_of_entry(e));
 	side_of_rules(&text, e);
 	put_top_up(&text, e, &ours, g);
 	return false;
@@ -344,11 +344,11 @@ int reprice_top_up(const struct reprice_by *by, const Trib__V1__Entry *e, struct
 {
 	static char usual[] = "default";
 	const struct till_context t = context_of(by, e);
-	struct gifts sums;
+	struct bonuses sums;
 
 	*ret = *e->top_up;
 	ret->n_gives = 0;
 	if (ret->account_type == NULL)
 		ret->account_type = usual;
-	return gifts_collect(&t, a, ret, &sums);
+	return bonuses_collect(&t, a, ret, &sums);
 }

@@ -36,7 +36,7 @@ bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struc
 		    char ret_why[REPRICE_WHY_BYTES]);
 
 /* *ret = the body that a sale, or a top-up, would have by these rules. It borrows from the entry and
- * the rules, and lies in the arena. Errors as of sale_price() and gifts_collect(). */
+ * the rules, and lies in the arena. Errors as of sale_price() and bonuses_collect(). */
 int MUST_CHECK reprice_sale(const struct reprice_by *by, const Trib__V1__Entry *e, struct arena *a,
 			    Trib__V1__Sale *ret);
 int MUST_CHECK reprice_top_up(const struct reprice_by *by, const Trib__V1__Entry *e,

@@ -10,7 +10,7 @@
 #include "common/core/till/bonuses.h"
 #include "common/core/till/top_up_limits.h"
 
-static int issue_lot(const struct till_context *t, const struct gifts *g, int64_t paid,
+static int issue_lot(const struct till_context *t, const struct bonuses *g, int64_t paid,
 		     struct draft *d)
 {
 	struct slice lot = {
@@ -77,7 +77,7 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	Trib__V1__Entry e = *ret_entry;
 	struct till_facts facts = draft_facts(acc, t->today);
 	struct draft d;
-	struct gifts g;
+	struct bonuses g;
 
 	facts.payable = cmd->paid;
 	*ret_facts = facts;
@@ -91,7 +91,7 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	e.body_case = TRIB__V1__ENTRY__BODY_TOP_UP;
 	e.top_up = make_body(cmd, a);
 	if (e.top_up == NULL || put_customer(t, acc, a, e.top_up) < 0 ||
-	    gifts_collect(t, a, e.top_up, &g) < 0 || draft_init(&d, a, 2) < 0 ||
+	    bonuses_collect(t, a, e.top_up, &g) < 0 || draft_init(&d, a, 2) < 0 ||
 	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, acc, g.points) < 0 ||
 	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;

@@ -52,7 +52,7 @@ static struct issue issue_of(const struct account *acc, const struct receipt *of
 	x.held = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, x.lot);
 	x.credit = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, lot_credit(x.lot));
 	x.is_again = x.record.refunds > 0;
-	x.used = x.record.gone - x.record.lapsed_gift - value_of(x.held);
+	x.used = x.record.gone - x.record.expired_bonus - value_of(x.held);
 	if (!x.is_again) /* then `gone` is only what came back during a refund that was undone */
 		x.used += e->top_up->paid + x.bonus;
 	if (x.used < 0)
@@ -121,13 +121,13 @@ static Trib__V1__RefundTopUp *make_body(const struct receipt *of, const struct i
 	body->has_is_again = body->is_again = x->is_again;
 	if (!x->is_again) {
 		body->back = -x->record.gone;
-		body->lapsed =
+		body->expired =
 			x->top_up->paid + x->bonus - x->used - body->back - value_of(x->held);
 	}
-	body->has_lapsed = body->lapsed != 0;
+	body->has_expired = body->expired != 0;
 	body->has_back = body->back != 0;
-	body->has_gift = x->bonus != 0;
-	body->gift = x->bonus;
+	body->has_issued_bonus = x->bonus != 0;
+	body->issued_bonus = x->bonus;
 	body->paid_out = draft_tender(a, x->top_up->tender, x->pays, x->top_up->payment_ref);
 	if (body->paid_out == NULL)
 		return NULL;

@@ -89,7 +89,7 @@ static enum doctor_state state_of(enum doctor_clock_of of, int64_t wrong_ms)
 	return llabs(wrong_ms) >= WARN_MS ? DOCTOR_WARNING : DOCTOR_OK;
 }
 
-static void tell(json_t *findings, const struct doctor_clock *c, int64_t wrong_ms)
+static void report(json_t *findings, const struct doctor_clock *c, int64_t wrong_ms)
 {
 	static const char *const codes[] = {
 		[DOCTOR_CLOCK_OF_STORE] = "clock_store_off",
@@ -103,7 +103,7 @@ static void tell(json_t *findings, const struct doctor_clock *c, int64_t wrong_m
 		   wrong_ms > 0 ? "fast" : "slow");
 }
 
-static void tell_own(json_t *findings, const struct doctor_clock *own, int64_t wrong_ms)
+static void report_own(json_t *findings, const struct doctor_clock *own, int64_t wrong_ms)
 {
 	bool is_off = llabs(wrong_ms) > DOCTOR_CLOCKS_AGREE_MS;
 
@@ -115,7 +115,7 @@ static void tell_own(json_t *findings, const struct doctor_clock *own, int64_t w
 }
 
 /* It is undecided which clock is wrong: report the first one that differs from ours. */
-static void tell_apart(json_t *findings, const struct doctor_clock *list, size_t n)
+static void report_disagreement(json_t *findings, const struct doctor_clock *list, size_t n)
 {
 	static const char *const words[] = {
 		[DOCTOR_CLOCK_OF_STORE] = "shops",
@@ -133,12 +133,12 @@ static void tell_apart(json_t *findings, const struct doctor_clock *list, size_t
 }
 
 /* Report the stores whose clocks are the furthest off. */
-static void tell_stores(json_t *findings, const struct doctor_clock *list, size_t n,
-			int64_t right_ms)
+static void report_stores(json_t *findings, const struct doctor_clock *list, size_t n,
+			  int64_t right_ms)
 {
 	int64_t limit_ms = INT64_MAX;
 
-	for (int told = 0; told < WORST; told++) {
+	for (int reported = 0; reported < WORST; reported++) {
 		const struct doctor_clock *worst = NULL;
 		int64_t worst_ms = DOCTOR_CLOCKS_AGREE_MS;
 
@@ -152,31 +152,31 @@ static void tell_stores(json_t *findings, const struct doctor_clock *list, size_
 		}
 		if (worst == NULL)
 			return;
-		tell(findings, worst, worst->off_ms - right_ms);
+		report(findings, worst, worst->off_ms - right_ms);
 		limit_ms = worst_ms;
 	}
 }
 
 void doctor_check_clocks(json_t *findings, const struct doctor_clock *list, size_t n,
-			 bool is_own_told)
+			 bool is_own_reported)
 {
 	int64_t right_ms;
 
-	if (n < 2 && !is_own_told)
+	if (n < 2 && !is_own_reported)
 		doctor_add(findings, DOCTOR_OK, "clock", "clock_alone", "{s:o}", "clock_at",
 			   api_time((int64_t)time(NULL) * 1000));
 	if (n < 2)
 		return;
 	if (!doctor_clocks_judge(list, n, &right_ms)) {
-		if (!is_own_told)
-			tell_apart(findings, list, n);
+		if (!is_own_reported)
+			report_disagreement(findings, list, n);
 		return;
 	}
-	if (!is_own_told)
-		tell_own(findings, &list[0], -right_ms);
+	if (!is_own_reported)
+		report_own(findings, &list[0], -right_ms);
 	for (size_t i = 1; i < n; i++)
 		if (list[i].of != DOCTOR_CLOCK_OF_STORE &&
 		    llabs(list[i].off_ms - right_ms) > DOCTOR_CLOCKS_AGREE_MS)
-			tell(findings, &list[i], list[i].off_ms - right_ms);
-	tell_stores(findings, list, n, right_ms);
+			report(findings, &list[i], list[i].off_ms - right_ms);
+	report_stores(findings, list, n, right_ms);
 }

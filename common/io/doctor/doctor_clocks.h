@@ -40,9 +40,9 @@ struct doctor_clock {
 /* Set *ret to the right time minus our own clock's time, in ms. False: the votes are undecided. */
 bool doctor_clocks_judge(const struct doctor_clock *list, size_t n, int64_t *ret);
 
-/* Report whose clocks are wrong, and by how much. list[0] is our own, with off_ms 0. is_own_told: the
+/* Report whose clocks are wrong, and by how much. list[0] is our own, with off_ms 0. is_own_reported: the
  * caller has reported on our own. */
 void doctor_check_clocks(json_t *findings, const struct doctor_clock *list, size_t n,
-			 bool is_own_told);
+			 bool is_own_reported);
 
 #endif

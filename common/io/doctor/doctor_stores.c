@@ -7,7 +7,7 @@
 #include "common/io/http/api_error.h"
 
 #define WORST 5
-#define LONG_SILENT_MS (INT64_C(24) * 3600 * 1000) /* longer than any night */
+#define LONG_OFFLINE_MS (INT64_C(24) * 3600 * 1000) /* longer than any night */
 #define BEHIND 1000 /* entries; a busy moment leaves fewer */
 
 /* 0: the store stopped something; 1: it is offline; 2: neither. The lowest rank comes first. */
@@ -28,9 +28,9 @@ static int by_trouble(const void *a, const void *b)
 	return x->unbooked > y->unbooked ? -1 : x->unbooked < y->unbooked;
 }
 
-static void tell_store(json_t *findings, const struct doctor_store *s)
+static void report_store(json_t *findings, const struct doctor_store *s)
 {
-	bool is_long = (int64_t)time(NULL) * 1000 - s->seen_ms > LONG_SILENT_MS;
+	bool is_long = (int64_t)time(NULL) * 1000 - s->seen_ms > LONG_OFFLINE_MS;
 	const char *code = s->is_online ? "store_behind" : "store_silent";
 	char trouble[STORE_TROUBLE_BYTES];
 
@@ -49,18 +49,18 @@ static void tell_store(json_t *findings, const struct doctor_store *s)
 
 void doctor_check_stores(json_t *findings, struct doctor_store *list, size_t n)
 {
-	size_t silent = 0, troubled = 0;
+	size_t offline = 0, troubled = 0;
 
 	qsort(list, n, sizeof(*list), by_trouble);
 	while (troubled < n && (rank_of(&list[troubled]) < 2 || list[troubled].unbooked > BEHIND)) {
-		silent += !list[troubled].is_online;
+		offline += !list[troubled].is_online;
 		troubled++;
 	}
 	doctor_add(findings, n > 0 ? DOCTOR_OK : DOCTOR_WARNING, "stores",
 		   n > 0 ? "stores_ok" : "stores_none", "{s:I, s:I}", "stores", (json_int_t)n,
-		   "online", (json_int_t)(n - silent));
+		   "online", (json_int_t)(n - offline));
 	for (size_t i = 0; i < troubled && i < WORST; i++)
-		tell_store(findings, &list[i]);
+		report_store(findings, &list[i]);
 	if (troubled > WORST)
 		doctor_add(findings, DOCTOR_WARNING, "stores", "stores_more", "{s:I}", "more",
 			   (json_int_t)(troubled - WORST));

@@ -167,7 +167,7 @@ static void probe_destroy(struct probe *p)
 	free(p);
 }
 
-static void tell(struct waiting *w, const struct sync_result *r)
+static void report(struct waiting *w, const struct sync_result *r)
 {
 	LIST_REMOVE(w, others);
 	ev_timer_stop(w->probe->loop, &w->patience);
@@ -184,7 +184,7 @@ static void on_result(struct ev_loop *loop, ev_io *io, int revents)
 	(void)revents;
 	(void)take(io->fd, &r);
 	while (!LIST_EMPTY(&p->waiting))
-		tell(LIST_FIRST(&p->waiting), &r);
+		report(LIST_FIRST(&p->waiting), &r);
 	probe_destroy(p);
 }
 
@@ -194,7 +194,7 @@ static void on_patience(struct ev_loop *loop, ev_timer *timer, int revents)
 	struct probe *p = w->probe;
 
 	(void)revents;
-	tell(w, &(struct sync_result){ .error = ETIMEDOUT });
+	report(w, &(struct sync_result){ .error = ETIMEDOUT });
 	if (LIST_EMPTY(&p->waiting))
 		ev_io_stop(loop, &p->io);
 }

@@ -15,7 +15,7 @@
 #define TIMEOUT_S 30.
 #define RESEND_S 3. /* a message may be lost; HQ answers the same request alike */
 
-struct box {
+struct enrolment {
 	const struct daemon_cli *cli;
 	const struct daemon_args *args;
 	const struct enroll_client *options;
@@ -34,7 +34,7 @@ struct box {
 	char *err;
 };
 
-static void done(struct box *b, int result)
+static void done(struct enrolment *b, int result)
 {
 	b->is_done = true;
 	b->result = result;
@@ -53,7 +53,7 @@ static const char *refusal_text(int r)
 	}
 }
 
-static void on_reply(struct box *b, const Trib__V1__EnrollReply *reply)
+static void on_reply(struct enrolment *b, const Trib__V1__EnrollReply *reply)
 {
 	const Trib__V1__EnrollGrant *grant;
 	const Trib__V1__Certificate *certificate;
@@ -97,7 +97,7 @@ static void on_reply(struct box *b, const Trib__V1__EnrollReply *reply)
 
 static void on_message(void *ctx, const uint8_t *data, size_t len)
 {
-	struct box *b = ctx;
+	struct enrolment *b = ctx;
 	const Trib__V1__Envelope *e;
 
 	if (b->is_done || envelope_unpack(&b->reader, data, len, &e) < 0)
@@ -106,7 +106,7 @@ static void on_message(void *ctx, const uint8_t *data, size_t len)
 		on_reply(b, e->enroll_reply);
 }
 
-static void send_request(struct box *b)
+static void send_request(struct enrolment *b)
 {
 	if (link_client_is_up(b->client) &&
 	    link_client_send(b->client, b->request.data, b->request.len) < 0)
@@ -120,7 +120,7 @@ static void on_up(void *ctx)
 
 static void on_failed(void *ctx, enum link_end why)
 {
-	((struct box *)ctx)->last_end = why;
+	((struct enrolment *)ctx)->last_end = why;
 }
 
 static void on_resend(struct ev_loop *loop, ev_timer *w, int revents)
@@ -132,7 +132,7 @@ static void on_resend(struct ev_loop *loop, ev_timer *w, int revents)
 
 static void on_timeout(struct ev_loop *loop, ev_timer *w, int revents)
 {
-	struct box *b = w->data;
+	struct enrolment *b = w->data;
 	(void)loop;
 	(void)revents;
 
@@ -153,7 +153,7 @@ static void on_timeout(struct ev_loop *loop, ev_timer *w, int revents)
 	done(b, ERR_AGAIN);
 }
 
-static int prepare(struct box *b)
+static int prepare(struct enrolment *b)
 {
 	const char *dir = b->options->data_dir;
 	char why[ENROLL_WHY_BYTES];
@@ -188,7 +188,7 @@ static int prepare(struct box *b)
 	return envelope_pack(&b->request, &e);
 }
 
-static int run(struct box *b)
+static int run(struct enrolment *b)
 {
 	char endpoint[LINK_ENDPOINT_BYTES];
 	const struct link_client_handler handler = {
@@ -238,7 +238,7 @@ static int run(struct box *b)
 	return r;
 }
 
-static int enrol(struct box *b)
+static int enrol(struct enrolment *b)
 {
 	int r;
 
@@ -258,7 +258,7 @@ int enroll_client_main(const struct daemon_cli *cli, const struct daemon_args *a
 		       const struct enroll_client *options)
 {
 	char err[ENROLL_CLIENT_ERROR_BYTES];
-	struct box b = { .cli = cli, .args = args, .options = options, .err = err };
+	struct enrolment b = { .cli = cli, .args = args, .options = options, .err = err };
 
 	if (args->code == NULL || args->above == NULL || args->above_key == NULL) {
 		snprintf(err, sizeof(err), "enroll needs --code, --%s and --%s-key", cli->above,

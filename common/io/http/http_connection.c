@@ -8,14 +8,14 @@
 #include "common/io/log.h"
 
 #define SWEEP_POLL_MAX 256
-#define EVICTED_TOLD_MS 60000
+#define EVICTED_REPORTED_MS 60000
 
 static void queue_leave(struct http_request *req)
 {
 	struct http_server *s = req->server;
 
-	if (req->queue == HTTP_QUEUE_STRANGERS)
-		TAILQ_REMOVE(&s->strangers, req, queued);
+	if (req->queue == HTTP_QUEUE_UNAUTHENTICATED)
+		TAILQ_REMOVE(&s->unauthenticated, req, queued);
 	else if (req->queue == HTTP_QUEUE_IDLE)
 		TAILQ_REMOVE(&s->idle, req, queued);
 	req->queue = HTTP_QUEUE_NONE;
@@ -31,15 +31,15 @@ static void queue_choose(struct http_request *req)
 		to = HTTP_QUEUE_IDLE;
 	else if (req->state == HTTP_READING ||
 		 (!req->is_known && (req->state == HTTP_BODY || req->state == HTTP_ANSWERING)))
-		to = HTTP_QUEUE_STRANGERS;
+		to = HTTP_QUEUE_UNAUTHENTICATED;
 	if (req->is_cut || to == req->queue)
 		return;
 	queue_leave(req);
 	req->queue = to;
 	if (to == HTTP_QUEUE_IDLE)
 		TAILQ_INSERT_TAIL(&s->idle, req, queued);
-	else if (to == HTTP_QUEUE_STRANGERS)
-		TAILQ_INSERT_HEAD(&s->strangers, req, queued);
+	else if (to == HTTP_QUEUE_UNAUTHENTICATED)
+		TAILQ_INSERT_HEAD(&s->unauthenticated, req, queued);
 }
 
 static uint64_t limit_of(const struct http_request *req)
@@ -91,15 +91,15 @@ static void cut(struct http_request *req)
 }
 
 /* Close one connection if the new one, which is in no queue yet, exceeds connections_max. */
-static void make_room(struct http_server *s, struct http_request *newcomer)
+static void make_room(struct http_server *s, struct http_request *duplicate)
 {
-	struct http_request *victim = TAILQ_FIRST(&s->strangers);
+	struct http_request *victim = TAILQ_FIRST(&s->unauthenticated);
 
 	if (s->n_open <= s->options.connections_max)
 		return;
 	if (victim == NULL)
 		victim = TAILQ_FIRST(&s->idle);
-	cut(victim != NULL ? victim : newcomer); /* all others are at work */
+	cut(victim != NULL ? victim : duplicate); /* all others are at work */
 	s->n_evicted++;
 	s->evictions++;
 }
@@ -123,8 +123,8 @@ static struct http_request *connection_create(struct http_server *s,
 	s->n_open++;
 	make_room(s, req);
 	if (!req->is_cut) {
-		req->queue = HTTP_QUEUE_STRANGERS;
-		TAILQ_INSERT_TAIL(&s->strangers, req, queued);
+		req->queue = HTTP_QUEUE_UNAUTHENTICATED;
+		TAILQ_INSERT_TAIL(&s->unauthenticated, req, queued);
 	}
 	http_handshake_begin(req);
 	return req;
@@ -167,8 +167,8 @@ bool http_has_hung_up(const struct http_request *req)
 }
 
 /* Report to the daemon which of these n pending clients hung up. */
-static void tell_gone(struct http_server *s, struct http_request **reqs, struct pollfd *fds,
-		      nfds_t n)
+static void notify_gone(struct http_server *s, struct http_request **reqs, struct pollfd *fds,
+			nfds_t n)
 {
 	if (n == 0 || poll(fds, n, 0) <= 0)
 		return;
@@ -184,18 +184,18 @@ static void tell_gone(struct http_server *s, struct http_request **reqs, struct 
 	}
 }
 
-static void tell_evicted(struct http_server *s)
+static void report_evicted(struct http_server *s)
 {
 	struct log_value v;
 	char name[HTTP_ERROR_BYTES];
 
-	if (s->n_evicted == 0 || s->now_ms < s->tell_evicted_ms)
+	if (s->n_evicted == 0 || s->now_ms < s->report_evicted_ms)
 		return;
 	log_event(LOG_LEVEL_WARNING, "connections_full", "listener=%s max=%u cut=%u",
 		  log_quote(&v, http_listener_name(s, name, sizeof(name))),
 		  s->options.connections_max, s->n_evicted);
 	s->n_evicted = 0;
-	s->tell_evicted_ms = s->now_ms + EVICTED_TOLD_MS;
+	s->report_evicted_ms = s->now_ms + EVICTED_REPORTED_MS;
 }
 
 void http_on_sweep(struct ev_loop *loop, ev_timer *w, int revents)
@@ -207,7 +207,7 @@ void http_on_sweep(struct ev_loop *loop, ev_timer *w, int revents)
 
 	(void)revents;
 	http_look_at_clock(s);
-	tell_evicted(s);
+	report_evicted(s);
 	if (LIST_EMPTY(&s->connections)) {
 		ev_timer_stop(loop, w);
 		return;
@@ -225,9 +225,9 @@ void http_on_sweep(struct ev_loop *loop, ev_timer *w, int revents)
 		reqs[n] = req;
 		fds[n++] = (struct pollfd){ .fd = req->fd, .events = POLLRDHUP };
 		if (n == SWEEP_POLL_MAX) {
-			tell_gone(s, reqs, fds, n);
+			notify_gone(s, reqs, fds, n);
 			n = 0;
 		}
 	}
-	tell_gone(s, reqs, fds, n);
+	notify_gone(s, reqs, fds, n);
 }

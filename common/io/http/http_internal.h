@@ -53,7 +53,7 @@ enum http_state {
  *       connections_max. */
 enum http_queue {
 	HTTP_QUEUE_NONE,
-	HTTP_QUEUE_STRANGERS,
+	HTTP_QUEUE_UNAUTHENTICATED,
 	HTTP_QUEUE_IDLE,
 };
 
@@ -118,12 +118,12 @@ struct http_server {
 	uint64_t now_ms; /* at the last look; monotonic, since a host's wall clock may be set */
 	uint64_t now_us; /* the same */
 	struct http_connections connections;
-	struct http_requests strangers, idle;
+	struct http_requests unauthenticated, idle;
 	struct http_requests shaking; /* in a TLS handshake, and awake */
 	struct http_successor *successor; /* of the first certificate; owned. NULL: none */
 	unsigned n_open;
 	unsigned n_evicted; /* evictions that are not logged yet */
-	uint64_t tell_evicted_ms; /* do not log evictions before this time */
+	uint64_t report_evicted_ms; /* do not log evictions before this time */
 	unsigned n_pending;
 	unsigned n_bodies_due; /* connections with is_body_due, also those that were closed since */
 	uint64_t statuses[STATUS_END - STATUS_MIN]; /* answers so far */

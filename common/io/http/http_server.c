@@ -94,7 +94,7 @@ int http_server_create(struct ev_loop *loop, const struct http_server_options *o
 	s->options = *options;
 	fill_defaults(&s->options);
 	LIST_INIT(&s->connections);
-	TAILQ_INIT(&s->strangers);
+	TAILQ_INIT(&s->unauthenticated);
 	TAILQ_INIT(&s->idle);
 	TAILQ_INIT(&s->shaking);
 	ev_init(&s->sweep, http_on_sweep);

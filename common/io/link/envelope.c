@@ -164,10 +164,12 @@ PAYLOAD(hello, Trib__V1__HelloPayload, trib__v1__hello_payload__descriptor, hell
 PAYLOAD(health, Trib__V1__Health, trib__v1__health__descriptor, health_is_sound)
 PAYLOAD(roster, Trib__V1__Roster, trib__v1__roster__descriptor, roster_is_sound)
 PAYLOAD(directory, Trib__V1__Directory, trib__v1__directory__descriptor, directory_is_sound)
-PAYLOAD(place, Trib__V1__Place, trib__v1__place__descriptor, place_is_sound)
-PAYLOAD(life_request, Trib__V1__LifeRequest, trib__v1__life_request__descriptor,
-	life_request_is_sound)
-PAYLOAD(life_answer, Trib__V1__LifeAnswer, trib__v1__life_answer__descriptor, life_answer_is_sound)
+PAYLOAD(assignment, Trib__V1__RelayAssignment, trib__v1__relay_assignment__descriptor,
+	assignment_is_sound)
+PAYLOAD(incarnation_request, Trib__V1__IncarnationRequest,
+	trib__v1__incarnation_request__descriptor, incarnation_request_is_sound)
+PAYLOAD(incarnation_answer, Trib__V1__IncarnationAnswer, trib__v1__incarnation_answer__descriptor,
+	incarnation_answer_is_sound)
 PAYLOAD(want, Trib__V1__Want, trib__v1__want__descriptor, want_is_sound)
 PAYLOAD(verdict, Trib__V1__Verdict, trib__v1__verdict__descriptor, verdict_is_sound)
 PAYLOAD(enroll_request, Trib__V1__EnrollRequest, trib__v1__enroll_request__descriptor,

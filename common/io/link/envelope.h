@@ -40,8 +40,8 @@
 #define REFUSE_CODE_MAX 32
 #define REFUSE_DETAIL_MAX 256
 #define ENDPOINT_MAX 255
-#define DOORS_MAX 4 /* in one message */
-#define PLACE_NONCE_BYTES 32
+#define ENDPOINTS_MAX 4 /* in one message */
+#define ASSIGNMENT_NONCE_BYTES 32
 
 /* Packed bytes, reused from message to message; zero is empty. */
 struct send_buffer {
@@ -98,12 +98,12 @@ int MUST_CHECK payload_unpack_directory(struct arena *a, const void *data, size_
 					const Trib__V1__Directory **ret);
 int MUST_CHECK payload_unpack_roster(struct arena *a, const void *data, size_t len,
 				     const Trib__V1__Roster **ret);
-int MUST_CHECK payload_unpack_place(struct arena *a, const void *data, size_t len,
-				    const Trib__V1__Place **ret);
-int MUST_CHECK payload_unpack_life_request(struct arena *a, const void *data, size_t len,
-					   const Trib__V1__LifeRequest **ret);
-int MUST_CHECK payload_unpack_life_answer(struct arena *a, const void *data, size_t len,
-					  const Trib__V1__LifeAnswer **ret);
+int MUST_CHECK payload_unpack_assignment(struct arena *a, const void *data, size_t len,
+					 const Trib__V1__RelayAssignment **ret);
+int MUST_CHECK payload_unpack_incarnation_request(struct arena *a, const void *data, size_t len,
+						  const Trib__V1__IncarnationRequest **ret);
+int MUST_CHECK payload_unpack_incarnation_answer(struct arena *a, const void *data, size_t len,
+						 const Trib__V1__IncarnationAnswer **ret);
 int MUST_CHECK payload_unpack_want(struct arena *a, const void *data, size_t len,
 				   const Trib__V1__Want **ret);
 int MUST_CHECK payload_unpack_verdict(struct arena *a, const void *data, size_t len,

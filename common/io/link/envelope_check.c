@@ -115,7 +115,7 @@ bool booked_ack_is_sound(const Trib__V1__BookedAck *a)
 static bool run_is_sound(const Trib__V1__Run *r)
 {
 	return r == NULL || (r->counter <= COUNTER_MAX && run_is_name(r->name) &&
-			     (r->twin == NULL || run_is_name(r->twin)));
+			     (r->clone == NULL || run_is_name(r->clone)));
 }
 
 bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
@@ -181,25 +181,25 @@ bool directory_is_sound(const Trib__V1__Directory *d)
 	return true;
 }
 
-bool door_is_sound(const Trib__V1__Door *d)
+bool endpoint_is_sound(const Trib__V1__Endpoint *d)
 {
 	return is_text(d->endpoint, ENDPOINT_MAX) && has_len(d->curve_key, CURVE_KEY_BYTES);
 }
 
-bool place_is_sound(const Trib__V1__Place *p)
+bool assignment_is_sound(const Trib__V1__RelayAssignment *p)
 {
-	return is_node(p->node, p->incarnation) && has_len(p->nonce, PLACE_NONCE_BYTES) &&
-	       door_is_sound(p->relay);
+	return is_node(p->node, p->incarnation) && has_len(p->nonce, ASSIGNMENT_NONCE_BYTES) &&
+	       endpoint_is_sound(p->relay);
 }
 
-bool life_request_is_sound(const Trib__V1__LifeRequest *r)
+bool incarnation_request_is_sound(const Trib__V1__IncarnationRequest *r)
 {
 	return is_node(r->node, r->incarnation) && has_len(r->sign_key, SIGN_KEY_BYTES) &&
 	       has_len(r->curve_key, CURVE_KEY_BYTES) && run_is_sound(r->run) &&
 	       is_seq(r->unbooked) && is_seq(r->probe_seq);
 }
 
-bool life_answer_is_sound(const Trib__V1__LifeAnswer *a)
+bool incarnation_answer_is_sound(const Trib__V1__IncarnationAnswer *a)
 {
 	return has_len(a->sign_key, SIGN_KEY_BYTES) && position_is_sound(a->booked) &&
 	       (a->probed == NULL || position_is_sound(a->probed)) &&
@@ -219,10 +219,10 @@ static bool receipt_name_is_sound(const Trib__V1__ReceiptName *n)
 	return !n->has_incarnation && n->order_no != NULL && is_text(n->order_no, ORDER_NO_MAX);
 }
 
-static bool past_ask_is_sound(const Trib__V1__PastAsk *p, uint32_t asker)
+static bool history_request_is_sound(const Trib__V1__HistoryRequest *p, uint32_t asker)
 {
-	return p->life < asker && p->n_indexed < asker && is_seq(p->first_seq) &&
-	       is_seq(p->last_seq) && p->max_bytes >= PAST_NAME_BYTES;
+	return p->incarnation < asker && p->n_indexed < asker && is_seq(p->first_seq) &&
+	       is_seq(p->last_seq) && p->max_bytes >= HISTORY_NAME_BYTES;
 }
 
 /* Whether there can be n entries from first_seq on. */
@@ -231,18 +231,19 @@ static bool is_run(uint64_t first_seq, size_t n)
 	return first_seq >= 1 && first_seq <= LOT_SEQ_MAX && first_seq - 1 + n <= LOT_SEQ_MAX;
 }
 
-static bool past_is_sound(const Trib__V1__Verdict *v)
+static bool history_is_sound(const Trib__V1__Verdict *v)
 {
-	const Trib__V1__PastIndex *x = v->past_index;
-	const Trib__V1__PastEntries *e = v->past_entries;
+	const Trib__V1__HistoryIndex *x = v->history_index;
+	const Trib__V1__HistoryEntries *e = v->history_entries;
 
 	if (x != NULL)
-		return e == NULL && x->life < v->incarnation &&
-		       x->names.len % PAST_NAME_BYTES == 0 &&
-		       is_run(x->first_seq, x->names.len / PAST_NAME_BYTES);
+		return e == NULL && x->incarnation < v->incarnation &&
+		       x->names.len % HISTORY_NAME_BYTES == 0 &&
+		       is_run(x->first_seq, x->names.len / HISTORY_NAME_BYTES);
 	return e == NULL ||
-	       (e->life >= 1 && e->life < v->incarnation && is_run(e->first_seq, e->n_items) &&
-		e->n_items <= PAST_PAGE_MAX_ENTRIES && has_len(e->prev_head, HEAD_BYTES));
+	       (e->incarnation >= 1 && e->incarnation < v->incarnation &&
+		is_run(e->first_seq, e->n_items) && e->n_items <= HISTORY_PAGE_MAX_ENTRIES &&
+		has_len(e->prev_head, HEAD_BYTES));
 }
 
 static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
@@ -262,7 +263,7 @@ bool want_is_sound(const Trib__V1__Want *w)
 		return false;
 	if (w->card_ask != NULL && (w->receipt != NULL || !card_ask_is_sound(w->card_ask)))
 		return false;
-	if (w->past != NULL && !past_ask_is_sound(w->past, w->incarnation))
+	if (w->history != NULL && !history_request_is_sound(w->history, w->incarnation))
 		return false;
 	if (w->receipt != NULL)
 		return !w->has_account && receipt_name_is_sound(w->receipt);
@@ -294,7 +295,7 @@ static bool facts_are_sound(const Trib__V1__AccountFacts *f)
 bool verdict_is_sound(const Trib__V1__Verdict *v)
 {
 	return has_len(v->chain, CHAIN_ID_BYTES) && is_node(v->node, v->incarnation) &&
-	       v->code != TRIB__V1__VERDICT_CODE__VERDICT_NONE && past_is_sound(v) &&
+	       v->code != TRIB__V1__VERDICT_CODE__VERDICT_NONE && history_is_sound(v) &&
 	       (v->facts == NULL || facts_are_sound(v->facts));
 }
 
@@ -439,7 +440,7 @@ static bool resume_is_sound(const Trib__V1__Resume *r)
 static bool ends_are_sound(const Trib__V1__Ends *e)
 {
 	return stream_is_sound(e->stream) && is_seq(e->down_seq) && is_seq(e->applied_seq) &&
-	       is_seq(e->spooled_seq) && is_seq(e->box_seq) &&
+	       is_seq(e->spooled_seq) && is_seq(e->host_seq) &&
 	       (e->booked == NULL || small_signed_is_sound(e->booked));
 }
 
@@ -479,8 +480,8 @@ bool envelope_is_sound(const Trib__V1__Envelope *e)
 		return signed_is_sound(e->directory);
 	case TRIB__V1__ENVELOPE__BODY_PRESENT:
 		return present_is_sound(e->present);
-	case TRIB__V1__ENVELOPE__BODY_TWIN:
-		return e->twin->newcomer == NULL || run_is_name(e->twin->newcomer);
+	case TRIB__V1__ENVELOPE__BODY_CLONE:
+		return e->clone->duplicate == NULL || run_is_name(e->clone->duplicate);
 	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
 		return e->ask_back->log == NULL || pull_is_sound(e->ask_back->log);
 	case TRIB__V1__ENVELOPE__BODY_BACK:

@@ -83,8 +83,8 @@ struct link_server_handler {
 	 * duplicate connection. Return true to accept the connection; on_message then follows.
 	 * Return false to keep the older one. If the callback is NULL, every connection is
 	 * accepted. */
-	bool (*on_newcomer)(void *ctx, const struct link_peer *peer, const uint8_t *data,
-			    size_t len);
+	bool (*on_duplicate)(void *ctx, const struct link_peer *peer, const uint8_t *data,
+			     size_t len);
 	/* Some sends found a full queue; try again now. Called about 10 ms after ERR_AGAIN, once
 	 * for all of them. May be NULL. */
 	void (*on_writable)(void *ctx);

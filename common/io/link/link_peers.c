@@ -102,7 +102,7 @@ static enum link_heard read_label(struct link_peers *p, const char *label,
 	return *ret_serial < p->slots[i].newest_serial ? LINK_HEARD_STALE : LINK_HEARD;
 }
 
-const struct link_peer_slot *link_peers_newcomer(struct link_peers *p, const char *label)
+const struct link_peer_slot *link_peers_duplicate(struct link_peers *p, const char *label)
 {
 	struct link_peer_slot *slot = NULL;
 	uint64_t serial;

@@ -53,7 +53,7 @@ enum link_heard link_peers_hear(struct link_peers *p, const char *label,
 				const struct link_route *route, int fd, const char **ret_user_id);
 
 /* The slot whose newest connection the one with this label would become; else NULL. */
-const struct link_peer_slot *link_peers_newcomer(struct link_peers *p, const char *label);
+const struct link_peer_slot *link_peers_duplicate(struct link_peers *p, const char *label);
 
 /* Slot of user_id, or NULL. */
 struct link_peer_slot *link_peers_find(struct link_peers *p, const char *user_id);

@@ -98,11 +98,12 @@ int link_server_admit(struct link_server *s, const uint8_t key[LINK_KEY_BYTES],
 static bool is_kept_out(struct link_server *s, const char *label, const struct link_route *route,
 			zmq_msg_t *body)
 {
-	const struct link_peer_slot *slot = link_peers_newcomer(&s->peers, label);
+	const struct link_peer_slot *slot = link_peers_duplicate(&s->peers, label);
 
 	return slot != NULL &&
-	       !s->handler.on_newcomer(s->handler.ctx, &(struct link_peer){ slot->user_id, *route },
-				       zmq_msg_data(body), zmq_msg_size(body));
+	       !s->handler.on_duplicate(s->handler.ctx,
+					&(struct link_peer){ slot->user_id, *route },
+					zmq_msg_data(body), zmq_msg_size(body));
 }
 
 static void deliver(struct link_server *s, const struct link_route *route, zmq_msg_t *body)
@@ -116,7 +117,7 @@ static void deliver(struct link_server *s, const struct link_route *route, zmq_m
 
 	if (label == NULL || label[0] == '\0' || zmq_msg_size(body) == 0)
 		heard = LINK_HEARD_MALFORMED;
-	else if (s->handler.on_newcomer != NULL && is_kept_out(s, label, route, body))
+	else if (s->handler.on_duplicate != NULL && is_kept_out(s, label, route, body))
 		return;
 	else if (s->handler.admit != NULL)
 		heard = link_peers_hear(&s->peers, label, route, zmq_msg_get(body, ZMQ_SRCFD),

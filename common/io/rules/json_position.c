@@ -81,7 +81,7 @@ static const char *enter_member(struct scan *s, const char *path, const char **r
 	return NULL;
 }
 
-bool json_place(const char *text, size_t len, const char *path, int *ret_line, int *ret_column)
+bool json_position(const char *text, size_t len, const char *path, int *ret_line, int *ret_column)
 {
 	struct scan s = { text, text + len };
 	const char *found = NULL, *line = text;

@@ -86,7 +86,7 @@ static json_t *discounts_of(const struct pricer *p, uint32_t line)
 	return list;
 }
 
-bool pricer_is_told(const struct pricer *p, size_t rule)
+bool pricer_is_reported(const struct pricer *p, size_t rule)
 {
 	enum rule_kind kind = p->rules->defs[rule].kind;
 
@@ -101,7 +101,7 @@ static json_t *not_applied(const struct pricer *p)
 		const struct price_note *note = &p->out.notes[i];
 		json_t *o;
 
-		if (!pricer_is_told(p, i))
+		if (!pricer_is_reported(p, i))
 			continue;
 		o = json_pack("{s:s, s:s}", "rule", p->rules->defs[i].id, "why",
 			      price_why_word((enum price_why)note->why));

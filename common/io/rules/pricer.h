@@ -23,7 +23,7 @@ void pricer_destroy(struct pricer *p);
 int MUST_CHECK pricer_run(struct pricer *p);
 
 /* Whether that definition is a price or a promotion which did nothing. */
-bool pricer_is_told(const struct pricer *p, size_t rule);
+bool pricer_is_reported(const struct pricer *p, size_t rule);
 
 /* The result as `tribctl rules price -o json` prints it; a new reference. */
 json_t *pricer_answer(const struct pricer *p);

@@ -353,13 +353,13 @@ static void read_all(struct file_reader *f)
 }
 
 /* Say what is wrong, and where. */
-static void tell(const struct json_body *b, const char *text, size_t len, char *err)
+static void report(const struct json_body *b, const char *text, size_t len, char *err)
 {
 	int line, column;
 
 	if (b->param[0] == '\0')
 		snprintf(err, RULES_ERROR_BYTES, "%s", b->detail);
-	else if (json_place(text, len, b->param, &line, &column))
+	else if (json_position(text, len, b->param, &line, &column))
 		snprintf(err, RULES_ERROR_BYTES, "%s: %s (line %d, column %d)", b->param, b->detail,
 			 line, column);
 	else
@@ -393,7 +393,7 @@ static int read_file(struct file_reader *f, const char *text, size_t len, char *
 		snprintf(err, RULES_ERROR_BYTES, "out of memory");
 		r = ERR_FULL;
 	} else if (body_result(&c->body) != CODE_OK) {
-		tell(&c->body, text, len, err);
+		report(&c->body, text, len, err);
 	} else if ((lacks = compile_what_lacks(c->set)) != NULL) {
 		snprintf(err, RULES_ERROR_BYTES, "%s", lacks);
 	} else {
@@ -459,17 +459,17 @@ struct rule_book *rule_file_book(const struct rule_file *f, uint64_t version)
 	return mem;
 }
 
-const char *rule_file_place(const struct rule_file *f, const struct rule_def *def,
-			    char buf[RULE_PLACE_BYTES])
+const char *rule_file_position(const struct rule_file *f, const struct rule_def *def,
+			       char buf[RULE_POSITION_BYTES])
 {
 	static const char *const lists[] = { "points", "prices", "promotions" };
 	size_t counts[] = { f->n_points, f->n_prices, f->n_promotions };
 	size_t i = (size_t)(def - f->defs);
 
-	snprintf(buf, RULE_PLACE_BYTES, "points_pay");
+	snprintf(buf, RULE_POSITION_BYTES, "points_pay");
 	for (size_t k = 0; k < 3; k++) {
 		if (i < counts[k]) {
-			snprintf(buf, RULE_PLACE_BYTES, "%s[%zu]", lists[k], i);
+			snprintf(buf, RULE_POSITION_BYTES, "%s[%zu]", lists[k], i);
 			break;
 		}
 		i -= counts[k];

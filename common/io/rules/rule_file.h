@@ -44,9 +44,9 @@ void rule_file_destroy(struct rule_file *f);
 struct rule_book *rule_file_book(const struct rule_file *f, uint64_t version);
 
 /* "promotions[3]" for a definition, in buf. */
-#define RULE_PLACE_BYTES 64
-const char *rule_file_place(const struct rule_file *f, const struct rule_def *def,
-			    char buf[RULE_PLACE_BYTES]);
+#define RULE_POSITION_BYTES 64
+const char *rule_file_position(const struct rule_file *f, const struct rule_def *def,
+			       char buf[RULE_POSITION_BYTES]);
 
 /* "2026-12-01" or "2026-12-01T09:00" as seconds since 1970; -1: it is neither. */
 int64_t rule_time_parse(const char *text);
@@ -54,6 +54,6 @@ int64_t rule_time_parse(const char *text);
 /* The line and column of a path such as "promotions[1].steps[0].min" in a JSON text that has been
  * parsed; of its nearest parent if the path itself is not there. Both count from 1; false: only the
  * whole text. */
-bool json_place(const char *text, size_t len, const char *path, int *ret_line, int *ret_column);
+bool json_position(const char *text, size_t len, const char *path, int *ret_line, int *ret_column);
 
 #endif

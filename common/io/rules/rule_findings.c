@@ -15,18 +15,18 @@ struct search {
 	const char *const **sorted; /* by definition and enum rule_names: the names in order */
 };
 
-static void tell(const struct search *s, const struct rule_def *def, const char *field,
-		 bool is_problem, const char *fmt, ...) __attribute__((format(printf, 5, 6)));
+static void report(const struct search *s, const struct rule_def *def, const char *field,
+		   bool is_problem, const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 
-static void tell(const struct search *s, const struct rule_def *def, const char *field,
-		 bool is_problem, const char *fmt, ...)
+static void report(const struct search *s, const struct rule_def *def, const char *field,
+		   bool is_problem, const char *fmt, ...)
 {
 	struct rule_finding finding = { .is_problem = is_problem };
-	char place[RULE_PLACE_BYTES];
+	char position[RULE_POSITION_BYTES];
 	va_list ap;
 
-	snprintf(finding.place, sizeof(finding.place), "%s%s%s",
-		 rule_file_place(s->file, def, place), field != NULL ? "." : "",
+	snprintf(finding.position, sizeof(finding.position), "%s%s%s",
+		 rule_file_position(s->file, def, position), field != NULL ? "." : "",
 		 field != NULL ? field : "");
 	va_start(ap, fmt);
 	vsnprintf(finding.text, sizeof(finding.text), fmt, ap);
@@ -129,14 +129,14 @@ static void check_lines(const struct search *s, const struct rule_def *def)
 
 	if (in->n > 0 && is_part(names_of(s, def, NAMES_CATEGORIES), in->n,
 				 names_of(s, def, NAMES_CATEGORIES_EXCEPT), except->n))
-		tell(s, def, "categories_except", true,
-		     "has all categories of the rule, so it covers nothing");
+		report(s, def, "categories_except", true,
+		       "has all categories of the rule, so it covers nothing");
 	if (!has_a_day(def))
-		tell(s, def, "when", true, "has no weekday between starts_at and ends_at");
+		report(s, def, "when", true, "has no weekday between starts_at and ends_at");
 	if (def->type == RULE_LIST && def->n_listed == 0)
-		tell(s, def, "list", true, "has no articles");
+		report(s, def, "list", true, "has no articles");
 	if (def->names[NAMES_TIERS].n > 0 && s->file->n_tiers == 0)
-		tell(s, def, "tiers", false, "names tiers, but the set defines none");
+		report(s, def, "tiers", false, "names tiers, but the set defines none");
 }
 
 /* Whether a value takes nothing off, whatever is bought. */
@@ -150,29 +150,29 @@ static void check_values(const struct search *s, const struct rule_def *def)
 	const struct rule_step *steps = def->steps;
 
 	if (def->n_steps == 0 && is_idle(def, def->value))
-		tell(s, def, "value", true, "takes nothing off");
+		report(s, def, "value", true, "takes nothing off");
 	for (size_t i = 1; i < def->n_steps && def->type != RULE_TO_PAY && !def->repeat; i++)
 		if (steps[i].value < steps[i - 1].value) {
-			tell(s, def, "steps", true,
-			     "fall: who buys for %lld gets less than who buys for %lld",
-			     (long long)steps[i].min, (long long)steps[i - 1].min);
+			report(s, def, "steps", true,
+			       "fall: who buys for %lld gets less than who buys for %lld",
+			       (long long)steps[i].min, (long long)steps[i - 1].min);
 			break;
 		}
 	if (def->kind != RULE_PROMOTION)
 		return;
 	for (size_t i = 0; i < def->n_steps && def->type == RULE_FIXED && def->max_value == 0; i++)
 		if (steps[i].min > 1 && steps[i].value > steps[i].min) {
-			tell(s, def, "steps", false,
-			     "take %lld off from %lld on, so such goods are free",
-			     (long long)steps[i].value, (long long)steps[i].min);
+			report(s, def, "steps", false,
+			       "take %lld off from %lld on, so such goods are free",
+			       (long long)steps[i].value, (long long)steps[i].min);
 			break;
 		}
 	if (def->max_times > 0 && def->buy == 0 && !def->repeat)
-		tell(s, def, "max_times", false, "has no effect without buy or repeat");
+		report(s, def, "max_times", false, "has no effect without buy or repeat");
 	if (def->min_on != BASE_SELLING && def->n_steps == 0 && def->min_qty == 0)
-		tell(s, def, "min_on", false, "has no effect without steps or min_qty");
+		report(s, def, "min_on", false, "has no effect without steps or min_qty");
 	if (def->min_qty > 0 && def->min_qty <= def->buy + def->get)
-		tell(s, def, "min_qty", false, "has no effect: buy and get want as many pieces");
+		report(s, def, "min_qty", false, "has no effect: buy and get want as many pieces");
 }
 
 /* The largest share of a receipt that a value can take off, in millionths. min: what the receipt has
@@ -207,10 +207,10 @@ static void check_share(const struct search *s, const struct rule_def *def)
 		most = share > most ? share : most;
 	}
 	if (most > s->max_share)
-		tell(s, def, NULL, true,
-		     "can take %.4g %% off a receipt; at most %.4g %% are allowed",
-		     (double)most * 100 / PRICING_WHOLE,
-		     (double)s->max_share * 100 / PRICING_WHOLE);
+		report(s, def, NULL, true,
+		       "can take %.4g %% off a receipt; at most %.4g %% are allowed",
+		       (double)most * 100 / PRICING_WHOLE,
+		       (double)s->max_share * 100 / PRICING_WHOLE);
 }
 
 /* Whether a takes off at least as much as b, whatever the lines cost. */
@@ -268,7 +268,7 @@ static bool beats(const struct search *s, const struct rule_def *a, const struct
 
 static void check_beaten(const struct search *s, const struct rule_def *def)
 {
-	char place[RULE_PLACE_BYTES];
+	char position[RULE_POSITION_BYTES];
 
 	for (size_t i = 0; i < s->file->n_defs; i++) {
 		const struct rule_def *other = &s->file->defs[i];
@@ -277,11 +277,11 @@ static void check_beaten(const struct search *s, const struct rule_def *def)
 			continue;
 		/* Such points rules were allowed before this was checked. */
 		if (def->kind == RULE_RATE)
-			tell(s, def, NULL, false, "never applies, because %s, '%s', comes first",
-			     rule_file_place(s->file, other, place), other->id);
+			report(s, def, NULL, false, "never applies, because %s, '%s', comes first",
+			       rule_file_position(s->file, other, position), other->id);
 		else
-			tell(s, def, NULL, true, "never takes off more than %s, '%s'",
-			     rule_file_place(s->file, other, place), other->id);
+			report(s, def, NULL, true, "never takes off more than %s, '%s'",
+			       rule_file_position(s->file, other, position), other->id);
 		return;
 	}
 }
@@ -314,8 +314,8 @@ static void check_multipliers(const struct search *s, const struct rule_def *def
 		}
 	}
 	if (num * rate_num > (double)PRICING_RATE_MAX || den * rate_den > (double)PRICING_RATE_MAX)
-		tell(s, def, NULL, true,
-		     "begins while others multiply, too: together they overflow");
+		report(s, def, NULL, true,
+		       "begins while others multiply, too: together they overflow");
 }
 
 static void check_top_ups(const struct search *s)
@@ -330,8 +330,8 @@ static void check_top_ups(const struct search *s)
 
 			if (t->steps[k]->bonus >= t->steps[k - 1]->bonus)
 				continue;
-			snprintf(finding.place, sizeof(finding.place), "top_ups[%zu].steps[%zu]", i,
-				 k);
+			snprintf(finding.position, sizeof(finding.position),
+				 "top_ups[%zu].steps[%zu]", i, k);
 			snprintf(finding.text, sizeof(finding.text),
 				 "gives less than the step before");
 			s->sink(s->data, &finding);

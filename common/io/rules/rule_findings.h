@@ -12,7 +12,7 @@
 
 struct rule_finding {
 	bool is_problem; /* false: it may be intended */
-	char place[2 * RULE_PLACE_BYTES]; /* "promotions[3].steps" */
+	char position[2 * RULE_POSITION_BYTES]; /* "promotions[3].steps" */
 	char text[FINDING_BYTES]; /* in English */
 };
 

@@ -199,7 +199,8 @@ static void translate(const char *en, char *ret, size_t cap)
  * location may be "LIST, line L" or "line L, column C". */
 const char *rule_words_zh(const char *english, char ret[RULE_TEXT_BYTES])
 {
-	char line[RULE_TEXT_BYTES / 2], words[RULE_TEXT_BYTES / 2], place[RULE_TEXT_BYTES / 4] = "";
+	char line[RULE_TEXT_BYTES / 2], words[RULE_TEXT_BYTES / 2],
+		position[RULE_TEXT_BYTES / 4] = "";
 	struct part parts[MAX_PARTS];
 	char where[64] = "", *sentence = line;
 
@@ -210,18 +211,18 @@ const char *rule_words_zh(const char *english, char ret[RULE_TEXT_BYTES])
 		line[parts[0].n] = '\0';
 	}
 	if (matches(line, "line *, column *: *", parts)) {
-		snprintf(place, sizeof(place), "第 %.*s 行第 %.*s 列：", (int)parts[0].n,
+		snprintf(position, sizeof(position), "第 %.*s 行第 %.*s 列：", (int)parts[0].n,
 			 parts[0].at, (int)parts[1].n, parts[1].at);
 		sentence = line + (parts[2].at - line);
 	} else if (matches(line, "*, line *: *", parts)) {
-		snprintf(place, sizeof(place), "%.*s 第 %.*s 行：", (int)parts[0].n, parts[0].at,
-			 (int)parts[1].n, parts[1].at);
+		snprintf(position, sizeof(position), "%.*s 第 %.*s 行：", (int)parts[0].n,
+			 parts[0].at, (int)parts[1].n, parts[1].at);
 		sentence = line + (parts[2].at - line);
 	} else if (matches(line, "*: *", parts)) {
-		snprintf(place, sizeof(place), "%.*s：", (int)parts[0].n, parts[0].at);
+		snprintf(position, sizeof(position), "%.*s：", (int)parts[0].n, parts[0].at);
 		sentence = line + (parts[1].at - line);
 	}
 	translate(sentence, words, sizeof(words));
-	snprintf(ret, RULE_TEXT_BYTES, "%s%s%s", place, words, where);
+	snprintf(ret, RULE_TEXT_BYTES, "%s%s%s", position, words, where);
 	return ret;
 }

@@ -59,14 +59,14 @@ const char *compile_id(struct compile *c, struct body_scope *s)
 {
 	const char *id = body_text(s, "id", BODY_REQUIRED, &rule_id_text);
 	const json_t *other = id != NULL ? json_object_get(c->ids, id) : NULL;
-	char place[64];
+	char position[64];
 
 	if (id == NULL)
 		return NULL;
 	if (other != NULL)
 		compile_fail(s, "id", "%s has this id already", json_string_value(other));
-	snprintf(place, sizeof(place), "%s[%zu]", s->parent->name, s->index);
-	if (json_object_set_new(c->ids, id, json_string(place)) != 0)
+	snprintf(position, sizeof(position), "%s[%zu]", s->parent->name, s->index);
+	if (json_object_set_new(c->ids, id, json_string(position)) != 0)
 		c->full = true;
 	return id;
 }

@@ -11,7 +11,7 @@
 #define PATH_BYTES 4200
 
 /* Split the database's path into its folder and the note's name in it. */
-static bool place_of(sqlite3 *db, char dir[PATH_BYTES], const char **ret_name)
+static bool path_of(sqlite3 *db, char dir[PATH_BYTES], const char **ret_name)
 {
 	const char *path = sqlite3_db_filename(db, "main");
 	char *slash;
@@ -34,7 +34,7 @@ bool damage_note(sqlite3 *db)
 
 	if (code != SQLITE_CORRUPT && code != SQLITE_NOTADB)
 		return false;
-	if (place_of(db, dir, &name) && file_write(dir, name, why, strlen(why), 0600) < 0)
+	if (path_of(db, dir, &name) && file_write(dir, name, why, strlen(why), 0600) < 0)
 		log_event(LOG_LEVEL_ERROR, "note_not_written", "file=%s/%s", dir, name);
 	return true;
 }
@@ -45,7 +45,7 @@ void damage_review(sqlite3 *db)
 	char path[PATH_BYTES];
 	const char *name;
 
-	if (!place_of(db, path, &name))
+	if (!path_of(db, path, &name))
 		return;
 	path[strlen(path)] = '/'; /* name follows: the whole path again */
 	if (access(path, F_OK) != 0)

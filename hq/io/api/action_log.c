@@ -81,36 +81,36 @@ static void add_fingerprint(const struct http_request *req, const char *call, st
 
 static void add_sealed(const struct hqd *h, const char *answer, size_t len, struct sqltext *t)
 {
-	uint8_t key[32], *box = malloc(SEAL_BYTES + len);
+	uint8_t key[32], *sealed = malloc(SEAL_BYTES + len);
 
-	if (box == NULL)
+	if (sealed == NULL)
 		abort();
 	derive_key(h, "trib.answer.v1", key);
-	randombytes_buf(box, NONCE_BYTES);
-	crypto_secretbox_easy(box + NONCE_BYTES, (const uint8_t *)answer, len, box, key);
-	sqltext_add_hex(t, box, SEAL_BYTES + len);
-	free(box);
+	randombytes_buf(sealed, NONCE_BYTES);
+	crypto_secretbox_easy(sealed + NONCE_BYTES, (const uint8_t *)answer, len, sealed, key);
+	sqltext_add_hex(t, sealed, SEAL_BYTES + len);
+	free(sealed);
 }
 
 static void replay(struct http_request *req, const PGresult *rows)
 {
-	uint8_t key[32], *box = NULL;
+	uint8_t key[32], *sealed = NULL;
 	size_t len;
 
 	derive_key(api_caller(req)->h, "trib.answer.v1", key);
 	if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 &&
-	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &box, &len) == 0 && len > SEAL_BYTES &&
-	    crypto_secretbox_open_easy(box + SEAL_BYTES, box + NONCE_BYTES, len - NONCE_BYTES, box,
-				       key) == 0) {
+	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &sealed, &len) == 0 && len > SEAL_BYTES &&
+	    crypto_secretbox_open_easy(sealed + SEAL_BYTES, sealed + NONCE_BYTES, len - NONCE_BYTES,
+				       sealed, key) == 0) {
 		http_reply_header(req, "Idempotent-Replayed", "true");
-		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS), (char *)box + SEAL_BYTES,
-			   len - SEAL_BYTES);
+		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS),
+			   (char *)sealed + SEAL_BYTES, len - SEAL_BYTES);
 	} else if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 && api_caller(req)->is_private) {
 		api_refuse(req, HQ_ERROR_ANSWER_NOT_KEPT);
 	} else {
 		api_refuse(req, HQ_ERROR_OUTCOME_UNKNOWN);
 	}
-	free(box);
+	free(sealed);
 }
 
 static bool is_key(const char *key)

@@ -222,7 +222,7 @@ void api_show_health(struct hqd *h, struct http_request *req, const struct http_
 	api_reply(req, 200,
 		  json_pack("{s:s, s:b, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:s}", "mode",
 			    h->is_ready ? "normal" : "degraded", "ready", (int)h->is_ready, "books",
-			    books[h->mend->state], "regions", regions, "regions_up", regions_up,
+			    books[h->recovery->state], "regions", regions, "regions_up", regions_up,
 			    "stores", stores, "backlog",
 			    (json_int_t)(h->is_ready ? ingest_backlog(h->ingest) : 0),
 			    "rules_version",

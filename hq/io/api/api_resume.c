@@ -12,7 +12,7 @@ struct resuming {
 	struct book_op op;
 	struct hqd *h;
 	struct http_request *req;
-	enum mend_leave leave;
+	enum recovery_override override;
 	struct sqltext number, reason, first_rules;
 };
 
@@ -21,13 +21,14 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 	struct resuming *x = op->ctx;
 
 	if (err == 0) {
-		x->h->mend->leave = x->leave;
-		x->h->mend->n_changes++;
-		mending_wake();
-		log_event(LOG_LEVEL_NOTICE, "books_resumed", "leave=%d", (int)x->leave);
+		x->h->recovery->override = x->override;
+		x->h->recovery->n_changes++;
+		recovery_job_wake();
+		log_event(LOG_LEVEL_NOTICE, "books_resumed", "leave=%d", (int)x->override);
 		api_reply(x->req, 200,
 			  json_pack("{s:s}", "state",
-				    x->leave == MEND_LEAVE_GO_ON ? "going_on" : "given_up"));
+				    x->override == RECOVERY_OVERRIDE_GO_ON ? "going_on" :
+									     "given_up"));
 	} else {
 		api_reply_failed(x->req, err, message);
 	}
@@ -37,7 +38,7 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 	free(x);
 }
 
-static void resume(struct hqd *h, struct http_request *req, enum mend_leave leave,
+static void resume(struct hqd *h, struct http_request *req, enum recovery_override override,
 		   const char *reason)
 {
 	struct resuming *x = malloc(sizeof(*x));
@@ -47,8 +48,8 @@ static void resume(struct hqd *h, struct http_request *req, enum mend_leave leav
 	*x = (struct resuming){ .op = { .done = on_resumed, .ctx = x, .n_statements = 1 },
 				.h = h,
 				.req = req,
-				.leave = leave };
-	sqltext_addf(&x->number, "%d", (int)leave);
+				.override = override };
+	sqltext_addf(&x->number, "%d", (int) override);
 	sqltext_add(&x->reason, reason);
 	h->first_rules = rules_next_version(h) + SKIPPED_RULES;
 	sqltext_addf(&x->first_rules, "%llu", (unsigned long long)h->first_rules);
@@ -75,9 +76,10 @@ void api_resume_books(struct hqd *h, struct http_request *req, const struct http
 	reason = api_body_reason(&b);
 	if (body_result(&b) != CODE_OK)
 		api_reply_error(req, b.code, b.param, body_facts(&b));
-	else if (h->mend->state == MEND_SURE)
+	else if (h->recovery->state == RECOVERY_VERIFIED)
 		api_refuse(req, HQ_ERROR_NOTHING_AWAITED);
 	else
-		resume(h, req, gives_up ? MEND_LEAVE_GIVE_UP : MEND_LEAVE_GO_ON, reason);
+		resume(h, req, gives_up ? RECOVERY_OVERRIDE_GIVE_UP : RECOVERY_OVERRIDE_GO_ON,
+		       reason);
 	body_finish(&b);
 }

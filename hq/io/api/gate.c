@@ -25,7 +25,7 @@ static bool is_admin(const struct hqd *h, const struct http_request *req)
 	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
 }
 
-static bool wants_two_people(const struct hqd *h)
+static bool needs_dual_approval(const struct hqd *h)
 {
 	return config_bool(h->config, "hq", "two_people");
 }
@@ -55,18 +55,18 @@ static void identify(struct caller *c, const struct http_request *req)
 	if (u != NULL && !users_has_ended(token)) {
 		if (token->idle_ms != 0 && console_is_active(req))
 			api_keep_alive(c->h, token);
-		c->kind = CALLER_PERSON;
+		c->kind = CALLER_USER;
 		c->rights = u->role->rights;
 		c->is_signed_in = token != &u->token;
 		strcpy(c->name, u->name);
 		strcpy(c->regions, u->regions);
 	} else if (is_admin(c->h, req)) {
 		c->kind = CALLER_ADMIN;
-		c->rights = wants_two_people(c->h) && users_are_two() ? RIGHT_USERS : RIGHTS_ALL;
+		c->rights = needs_dual_approval(c->h) && users_are_two() ? RIGHT_USERS : RIGHTS_ALL;
 		strcpy(c->name, "(admin)");
 		strcpy(c->regions, "all");
 	} else {
-		c->kind = u != NULL ? CALLER_LATE : CALLER_STRANGER;
+		c->kind = u != NULL ? CALLER_LATE : CALLER_UNAUTHENTICATED;
 	}
 }
 
@@ -111,7 +111,7 @@ const char *api_who(const struct http_request *req)
 /* Costly reports have the last connection to themselves. So no card's page waits behind them. */
 static struct db *reader_for(const struct caller *c)
 {
-	struct db *const *readers = c->h->people, *freest = readers[0];
+	struct db *const *readers = c->h->user_readers, *freest = readers[0];
 
 	if (c->is_costly)
 		return readers[HQ_READERS - 1];
@@ -133,7 +133,7 @@ struct db *api_reader(struct hqd *h, const struct http_request *req)
 
 	if (c->kind == CALLER_ADMIN)
 		return h->patient;
-	return db_for_person(reader_for(c), &(struct db_person){ c->regions, has_left, req });
+	return db_for_user(reader_for(c), &(struct db_user){ c->regions, has_left, req });
 }
 
 struct db *api_quick_reader(struct hqd *h, const struct http_request *req)
@@ -147,7 +147,7 @@ bool api_needs_approval(const struct http_request *req)
 {
 	const struct caller *c = api_caller(req);
 
-	return c->kind == CALLER_PERSON && wants_two_people(c->h) &&
+	return c->kind == CALLER_USER && needs_dual_approval(c->h) &&
 	       users_has_approver_for(c->name);
 }
 
@@ -203,8 +203,8 @@ void api_put_off(struct hqd *h, struct http_request *req)
 {
 	struct put_off *p;
 
-	if (h->mend->state != MEND_ASKING || h->is_stopping ||
-	    (uint64_t)hq_mono_ms() > h->mend->news_ms + MEND_GRACE_MS + 1000) {
+	if (h->recovery->state != RECOVERY_ASKING || h->is_stopping ||
+	    (uint64_t)hq_mono_ms() > h->recovery->news_ms + RECOVERY_GRACE_MS + 1000) {
 		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
 		return;
 	}
@@ -244,10 +244,10 @@ static void admit(struct hqd *h, struct http_request *req, const struct route *r
 	api_caller(req)->is_costly = (r->flags & ROUTE_COSTLY) != 0;
 	if (!(r->flags & ROUTE_WITHOUT_BOOKS) && !h->is_ready)
 		api_reply_failed(req, ERR_IO, "the books are not connected");
-	else if (r->rights != 0 && !route_changes(r) && api_caller(req)->kind == CALLER_PERSON &&
+	else if (r->rights != 0 && !route_changes(r) && api_caller(req)->kind == CALLER_USER &&
 		 db_queued(reader_for(api_caller(req))) >= READS_MAX)
 		api_reply_failed(req, ERR_AGAIN, "too many reads for people wait");
-	else if (route_changes(r) && !(r->flags & ROUTE_IN_DOUBT) && !streams_may_decide(h))
+	else if (route_changes(r) && !(r->flags & ROUTE_UNVERIFIED) && !streams_may_decide(h))
 		api_put_off(h, req);
 	else if ((route_changes(r) || (r->flags & ROUTE_LOGGED)) &&
 		 api_caller(req)->action[0] == '\0')
@@ -273,8 +273,8 @@ void api_on_request(void *ctx, struct http_request *req)
 	if (c == NULL)
 		c = caller_create(h, req);
 	identify(c, req);
-	http_set_known(req, c->kind == CALLER_ADMIN || c->kind == CALLER_PERSON);
-	if (!is_open && c->kind == CALLER_STRANGER)
+	http_set_known(req, c->kind == CALLER_ADMIN || c->kind == CALLER_USER);
+	if (!is_open && c->kind == CALLER_UNAUTHENTICATED)
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
 	else if (!is_open && c->kind == CALLER_LATE)
 		api_refuse(req, HQ_ERROR_TOKEN_ENDED);

@@ -9,10 +9,10 @@
 #include "hq/io/users/users.h"
 
 enum caller_kind {
-	CALLER_STRANGER,
+	CALLER_UNAUTHENTICATED,
 	CALLER_LATE, /* with a token that has ended */
 	CALLER_ADMIN,
-	CALLER_PERSON,
+	CALLER_USER,
 };
 
 struct caller { /* lives until the request is answered */

@@ -9,7 +9,7 @@ enum route_flag {
 	ROUTE_OPEN = 1 << 0, /* needs no token */
 	ROUTE_WITHOUT_BOOKS = 1 << 1, /* also before the state has been read */
 	ROUTE_READS = 1 << 2, /* changes nothing, though it is no GET */
-	ROUTE_IN_DOUBT = 1 << 3, /* a change that is also made while HQ may not decide */
+	ROUTE_UNVERIFIED = 1 << 3, /* a change that is also made while HQ may not decide */
 	ROUTE_LOGGED = 1 << 4, /* a read that stands in the log, as all changes do */
 	ROUTE_PRIVATE = 1 << 5, /* neither request nor answer is kept, not even a hash */
 	ROUTE_ADMIN = 1 << 6, /* also for an administrator who only manages people */
@@ -35,27 +35,27 @@ bool route_changes(const struct route *r);
 #define ROUTES(X) \
 	X("GET", "/v1/version", api_show_version, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS) \
 	X("GET", "/v1/health", api_show_health, 0, ROUTE_OPEN | ROUTE_WITHOUT_BOOKS) \
-	X("GET", "/v1/doctor", api_examine, RIGHT_SHOPS, ROUTE_ADMIN | ROUTE_WITHOUT_BOOKS) \
-	X("GET", "/v1/today", api_show_today, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("GET", "/v1/stores", api_list_stores, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/doctor", api_examine, RIGHT_STORES, ROUTE_ADMIN | ROUTE_WITHOUT_BOOKS) \
+	X("GET", "/v1/today", api_show_today, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores", api_list_stores, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("GET", "/v1/store-names", api_list_store_names, 0, ROUTE_REGIONAL) \
-	X("GET", "/v1/stores/{}", api_show_store, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("GET", "/v1/stores/{}/lives", api_list_lives, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/accept", api_accept_box, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/release", api_release_store, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
-	X("POST", "/v1/stores/{}/close", api_close_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/enroll", api_enroll_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/settings", api_set_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/move", api_move_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/remove", api_remove_store, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("POST", "/v1/stores/{}/limit", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
-	X("GET", "/v1/limits", api_show_limits, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("POST", "/v1/limits", api_set_limit, RIGHT_SHOPS | RIGHT_PROPOSE, 0) \
-	X("GET", "/v1/days", api_list_days, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("GET", "/v1/days/{}/{}", api_show_day, RIGHT_SHOPS, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores/{}", api_show_store, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores/{}/lives", api_list_incarnations, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/accept", api_accept_host, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/release", api_release_store, RIGHT_STORES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/stores/{}/close", api_close_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/enroll", api_enroll_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/settings", api_set_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/move", api_move_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/remove", api_remove_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("POST", "/v1/stores/{}/limit", api_set_limit, RIGHT_STORES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/limits", api_show_limits, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("POST", "/v1/limits", api_set_limit, RIGHT_STORES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/days", api_list_days, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/days/{}/{}", api_show_day, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("POST", "/v1/days/{}/{}/explanation", api_explain_day, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/days/{}/{}/comparison", api_compare_day, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/merchants", api_list_merchants, RIGHT_BOOKS, 0) \
@@ -67,10 +67,10 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/bills/{}/withdrawal", api_withdraw_bill, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/bill-items", api_list_bill_items, RIGHT_BOOKS, 0) \
 	X("POST", "/v1/bill-items/{}/explanation", api_explain_bill_item, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
-	X("GET", "/v1/regions", api_list_regions, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("GET", "/v1/regions/{}", api_show_region, RIGHT_SHOPS, ROUTE_REGIONAL) \
-	X("POST", "/v1/regions/{}/enroll", api_enroll_region, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/regions/{}/replace", api_replace_region, RIGHT_SHOPS | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/regions", api_list_regions, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/regions/{}", api_show_region, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("POST", "/v1/regions/{}/enroll", api_enroll_region, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/regions/{}/replace", api_replace_region, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/accounts/search", api_search_accounts, RIGHT_CARDS, ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE) \
 	X("GET", "/v1/accounts", api_list_accounts, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("GET", "/v1/accounts/{}", api_show_account, RIGHT_CARDS, ROUTE_LOGGED) \
@@ -99,7 +99,7 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/journal/{}/verify", api_verify_journal, RIGHT_BOOKS, ROUTE_READS) \
 	X("POST", "/v1/books/check", api_check_books, RIGHT_BOOKS, ROUTE_WITHOUT_BOOKS | ROUTE_READS) \
 	X("GET", "/v1/books/checks/{}", api_show_check, RIGHT_BOOKS, ROUTE_WITHOUT_BOOKS) \
-	X("POST", "/v1/books/resume", api_resume_books, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_IN_DOUBT) \
+	X("POST", "/v1/books/resume", api_resume_books, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("GET", "/v1/periods", api_list_periods, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/periods/{}", api_show_period, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/periods/{}/vouchers", api_list_vouchers, RIGHT_BOOKS, ROUTE_COSTLY) \
@@ -119,11 +119,11 @@ bool route_changes(const struct route *r);
 	X("DELETE", "/v1/sessions", api_sign_out_everywhere, 0, ROUTE_REGIONAL | ROUTE_READS) \
 	X("GET", "/v1/users", api_list_users, RIGHTS_TO_READ, ROUTE_ADMIN) \
 	/* Books in doubt wait for a person's word, and his token may be lost with them. */ \
-	X("POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_IN_DOUBT) \
-	X("POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_IN_DOUBT) \
-	X("POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_IN_DOUBT) \
-	X("POST", "/v1/users/{}/token", api_renew_token, 0, ROUTE_IN_DOUBT | ROUTE_REGIONAL) \
-	X("POST", "/v1/users/{}/password", api_set_password, 0, ROUTE_IN_DOUBT | ROUTE_REGIONAL | ROUTE_PRIVATE) \
+	X("POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/users/{}/token", api_renew_token, 0, ROUTE_UNVERIFIED | ROUTE_REGIONAL) \
+	X("POST", "/v1/users/{}/password", api_set_password, 0, ROUTE_UNVERIFIED | ROUTE_REGIONAL | ROUTE_PRIVATE) \
 	X("GET", "/v1/log", api_list_actions, RIGHTS_TO_READ, ROUTE_ADMIN | ROUTE_LOGGED) \
 	X("GET", "/v1/exceptions", api_list_exceptions, RIGHT_EXCEPTIONS, 0) \
 	X("GET", "/v1/exceptions/{}", api_show_exception, RIGHT_EXCEPTIONS, 0) \

@@ -85,7 +85,7 @@ static void carry_out_limit(const struct proposal *p)
 
 const struct proposal_kind limit_proposals = {
 	.name = "limit",
-	.rights = RIGHT_SHOPS,
+	.rights = RIGHT_STORES,
 	.actions = (const char *const[]){ "set", NULL },
 	.obstacle_sql =
 		"SELECT NULL FROM trib.store WHERE CASE store WHEN 0 THEN '' ELSE code END = $1",
@@ -121,12 +121,12 @@ static void carry_out_release(const struct proposal *p)
 	if (only == 0 && has_later)
 		proposals_end(json_pack("{s:s}", "why", "another box was stopped meanwhile"));
 	else
-		lives_release(p->h, node, (uint32_t)only, p->reason, on_released, NULL);
+		incarnations_release(p->h, node, (uint32_t)only, p->reason, on_released, NULL);
 }
 
 const struct proposal_kind release_proposals = {
 	.name = "store",
-	.rights = RIGHT_SHOPS,
+	.rights = RIGHT_STORES,
 	.actions = (const char *const[]){ "release", NULL },
 	.carry_out = carry_out_release,
 };

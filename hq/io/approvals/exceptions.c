@@ -51,7 +51,7 @@ static void carry_out(const struct proposal *p)
 const struct proposal_kind exception_proposals = {
 	.name = "exception",
 	.rights = RIGHT_EXCEPTIONS,
-	.needs_person = true,
+	.needs_user = true,
 	.actions = actions,
 	.read_terms = read_terms,
 	.obstacle_sql = obstacle_sql,

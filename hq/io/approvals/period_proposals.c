@@ -52,7 +52,7 @@ static void carry_out(const struct proposal *p)
 const struct proposal_kind period_proposals = {
 	.name = "period",
 	.rights = RIGHT_BOOKS,
-	.needs_person = true,
+	.needs_user = true,
 	.actions = (const char *const[]){ "close", "reopen", NULL },
 	.read_terms = read_terms,
 	.obstacle_sql = obstacle_sql,

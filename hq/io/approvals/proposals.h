@@ -19,7 +19,7 @@ struct proposal { /* an approved one */
 struct proposal_kind {
 	const char *name; /* of its subjects */
 	unsigned rights; /* of whoever sees, makes or decides such a proposal */
-	bool needs_person; /* the administrator's token never does */
+	bool needs_user; /* the administrator's token never does */
 	const char *const *actions; /* NULL ends them */
 
 	/* Read from a request what else the action needs, into the object `terms`.

@@ -240,10 +240,10 @@ static void on_booked(struct repair *x)
 
 	if (pg_uuid(x->row, 0, NEXT_ACCOUNT, account) == 0)
 		ingest_unblock(h->ingest, s->node, s->incarnation, account);
-	review_booked(x->entry.group);
+	tier_review_booked(x->entry.group);
 	relays_repaired(s);
 	if (!s->is_active)
-		lives_release_due(h);
+		incarnations_release_due(h);
 	facts_send_due(h);
 	read_next(x);
 }

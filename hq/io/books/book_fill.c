@@ -268,36 +268,36 @@ bool book_fill_issues(const struct ingest_group *g, struct pg_params *p)
 	return n > 0;
 }
 
-#define EACH_LAPSED(d)                                                       \
+#define EACH_EXPIRED(d)                                                      \
 	for (const struct holding_delta *d = (const void *)g->holdings.rows, \
 					*end_ = d + g->holdings.n;           \
 	     d < end_; d++)                                                  \
-		if (d->lapse.is_claimed)
+		if (d->expiry_record.is_claimed)
 
-bool book_fill_lapses(const struct ingest_group *g, struct pg_params *p)
+bool book_fill_expiries(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;
 	size_t n = 0;
 
-	EACH_LAPSED(d)
+	EACH_EXPIRED(d)
 	n++;
 	if (n == 0)
 		return false;
 	b = pg_array(p, PG_INT4, n);
-	EACH_LAPSED(d)
+	EACH_EXPIRED(d)
 	pg_field_i32(b, d->key.node);
 	b = pg_array(p, PG_UUID, n);
-	EACH_LAPSED(d)
+	EACH_EXPIRED(d)
 	pg_field(b, d->key.account, ACCOUNT_ID_BYTES);
 	b = pg_array(p, PG_INT8, n);
-	EACH_LAPSED(d)
+	EACH_EXPIRED(d)
 	pg_field_i64(b, d->key.lot);
 	b = pg_array(p, PG_DATE, n);
-	EACH_LAPSED(d)
-	fill_last_day(b, d->lapse.expires);
+	EACH_EXPIRED(d)
+	fill_last_day(b, d->expiry_record.expires);
 	b = pg_array(p, PG_DATE, n);
-	EACH_LAPSED(d)
-	fill_last_day(b, d->lapse.principal_expires);
+	EACH_EXPIRED(d)
+	fill_last_day(b, d->expiry_record.principal_expires);
 	pg_value_i64(p, (int64_t)n);
 	return true;
 }

@@ -12,7 +12,7 @@ bool book_fill_raised(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_points(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_rules_notes(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_covered(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_lapses(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_expiries(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_owed(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_undone(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p);

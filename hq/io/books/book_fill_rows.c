@@ -214,7 +214,7 @@ static const uint8_t *paid_with(const Trib__V1__Entry *e)
 }
 
 /* Add three arrays: the entries' accounts or else cards, their lives and their numbers. */
-static void put_places(const Trib__V1__Entry *const *entries, size_t n, struct pg_params *p)
+static void put_positions(const Trib__V1__Entry *const *entries, size_t n, struct pg_params *p)
 {
 	struct pg_buffer *ids = pg_array(p, PG_UUID, n), *holders = pg_array(p, PG_INT4, n);
 	struct pg_buffer *seqs = pg_array(p, PG_INT8, n);
@@ -233,7 +233,7 @@ bool book_fill_card_uses(const struct ingest_group *g, struct pg_params *p)
 	static const uint8_t none[ACCOUNT_ID_BYTES]; /* an array with nulls has no quick index */
 	struct pg_buffer *cards;
 
-	put_places(g->of_accounts, g->n_of_accounts, p);
+	put_positions(g->of_accounts, g->n_of_accounts, p);
 	cards = pg_array(p, PG_UUID, g->n_of_accounts);
 	for (size_t i = 0; i < g->n_of_accounts; i++) {
 		const uint8_t *card = paid_with(g->of_accounts[i]);
@@ -247,7 +247,7 @@ bool book_fill_card_dues(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *points, *operators;
 
-	put_places(g->card_dues, g->n_card_dues, p);
+	put_positions(g->card_dues, g->n_card_dues, p);
 	points = pg_array(p, PG_INT8, g->n_card_dues);
 	operators = pg_array(p, PG_TEXT, g->n_card_dues);
 	for (size_t i = 0; i < g->n_card_dues; i++) {

@@ -186,7 +186,7 @@ void prefetch_drop(struct book *b)
 		roll_back(b); /* else on_end() does, after the COPY */
 }
 
-static void change_places(struct book *b)
+static void swap_connections(struct book *b)
 {
 	struct book_prefetch *a = &b->prefetch;
 	struct book_prepared prepared = b->prepared;
@@ -209,7 +209,7 @@ bool prefetch_take(struct book *b)
 		return false;
 	if (a->state != PREFETCH_READY && a->state != PREFETCH_REFUSED)
 		return true; /* on_end() then calls book_kick() */
-	change_places(b);
+	swap_connections(b);
 	book_begin_group(b, a->group, a->began_us);
 	b->was_ahead = true;
 	a->group = NULL;

@@ -24,7 +24,7 @@ const struct book_sql book_sqls[] = {
 	{ "holding_change", holding_change_sql, book_fill_changes },
 	{ "holding_arrival", holding_arrival_sql, book_fill_arrivals },
 	{ "holding_sum", holding_sum_sql, book_fill_raised },
-	{ "holding_lapse", holding_lapse_sql, book_fill_lapses },
+	{ "holding_lapse", holding_expire_sql, book_fill_expiries },
 	{ "holding_bearers", holding_bearers_sql, book_fill_claims },
 	{ "holding_points", holding_points_sql, book_fill_points },
 	{ "owed", owed_sql, book_fill_owed },

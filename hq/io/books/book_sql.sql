@@ -270,7 +270,7 @@ CROSS JOIN LATERAL (
 ) s
 WHERE s.p + d.more_p <= {MOST_PRINCIPAL} AND s.b + d.more_b <= {MOST_BONUS}
 
--- name: holding_lapse(holders, accounts, lots, expires, principal_expires, expected)
+-- name: holding_expire(holders, accounts, lots, expires, principal_expires, expected)
 -- Checks G15: no value (unit 1) expired before its last day. By now each slice has its row, with its issuer's terms.
 SELECT trib.expect('TB002', count(*), @expected::int8)
 FROM unnest(@holders::int4[], @accounts::uuid[], @lots::int8[], @expires::date[], @principal_expires::date[])

@@ -131,7 +131,7 @@ void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w)
 	x->want = trib__v1__want__unpack(NULL, trib__v1__want__pack(w, bytes), bytes);
 	free(bytes);
 	x->verdict.want = w->id;
-	x->verdict.code = TRIB__V1__VERDICT_CODE__VERDICT_TOLD;
+	x->verdict.code = TRIB__V1__VERDICT_CODE__VERDICT_ANSWERED;
 	if (++s->n_card_asks > ASKS_OF_STORE || x->want == NULL)
 		end(x);
 	else

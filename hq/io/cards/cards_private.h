@@ -85,6 +85,6 @@ void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *ro
 /* ---- prefunding.c ---- */
 
 /* Place some of what is due. Then done() runs, with ERR_NOT_FOUND if nothing could be placed now. */
-void cards_place(struct hqd *h, void (*done)(void *ctx, int err, const char *message));
+void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message));
 
 #endif

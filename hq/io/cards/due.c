@@ -184,8 +184,8 @@ static void on_done(void *ctx, int err, const char *message)
 
 static void on_redone(void *ctx, int err, const char *message)
 {
-	due.h->mend->n_changes++; /* grants and entries may have waited for these */
-	due.h->up->was_told();
+	due.h->recovery->n_changes++; /* grants and entries may have waited for these */
+	due.h->up->on_relay_report();
 	on_done(ctx, err, message);
 }
 
@@ -195,7 +195,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 
 	if (err != 0) {
 		on_done(ctx, err, message);
-	} else if (pg_bool(rows, 0, 0) && !due.h->mend->is_gathering) {
+	} else if (pg_bool(rows, 0, 0) && !due.h->recovery->is_gathering) {
 		due.job = (struct card_job){
 			.sql = "SELECT bytes, old_key FROM trib.card_redo_ready ORDER BY no LIMIT $1::int4",
 			.param = json_integer(REDOS_AT_ONCE),
@@ -211,7 +211,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 					     .done = on_done };
 		cards_submit(due.h, &due.job);
 	} else if (pg_bool(rows, 0, 2) && may_decide) {
-		cards_place(due.h, on_done);
+		cards_prefund(due.h, on_done);
 	} else {
 		on_done(ctx, ERR_NOT_FOUND, NULL);
 	}

@@ -131,8 +131,8 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 	/* Whoever knew the number could have opened it with a PIN of his own before the first import. */
 	x.body.has_needs_pin = x.body.needs_pin =
 		r->had_password && (pg_null(rows, i, IS_WAITING) || !pg_bool(rows, i, HAS_PIN));
-	if (r->tier != NULL && tier_rank(review_rules(b->h), r->tier) >=
-				       tier_rank(review_rules(b->h), pg_text(rows, i, TIER))) {
+	if (r->tier != NULL && tier_rank(tier_review_rules(b->h), r->tier) >=
+				       tier_rank(tier_review_rules(b->h), pg_text(rows, i, TIER))) {
 		x.body.tier = (char *)(uintptr_t)r->tier;
 		x.body.has_tier_until = 1;
 		x.body.tier_until = r->tier_until != IMPORT_NO_DAY ? r->tier_until :
@@ -145,9 +145,9 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 		m->fen += r->principal + r->bonus;
 		m->points += r->points;
 	}
-	x.body.has_is_placed = x.body.is_placed = has_money && x.body.store != 0 &&
-						  !r->had_password &&
-						  r->last_used >= today - IN_USE_DAYS;
+	x.body.has_is_prefunded = x.body.is_prefunded = has_money && x.body.store != 0 &&
+							!r->had_password &&
+							r->last_used >= today - IN_USE_DAYS;
 	b->old_keys[b->own.n_entries] = old_key;
 	sqljson_set(cards_add_entry(b, &x.e), json_pack("{s:o}", "old_key", sqljson_uuid(old_key)));
 }
@@ -208,7 +208,7 @@ static void set_amounts(json_t *answer, const char *name, int64_t principal, int
 			      "bonus", (json_int_t)bonus, "points", (json_int_t)points));
 }
 
-static void tell_past(json_t *answer, enum takeover_state state, const PGresult *r, int i)
+static void put_earlier_state(json_t *answer, enum takeover_state state, const PGresult *r, int i)
 {
 	if (state >= TAKEOVER_HERE)
 		set_amounts(answer, "taken", pg_int(r, i, TAKEN), pg_int(r, i, TAKEN + 1),
@@ -244,7 +244,7 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 	if (step.has_money)
 		set_amounts(answer, "taken", c->row->principal, c->row->bonus, c->row->points);
 	else
-		tell_past(answer, now.state, rows, i);
+		put_earlier_state(answer, now.state, rows, i);
 	return answer;
 }
 
@@ -270,7 +270,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	struct import *m = ctx;
 
 	for (int i = 0; i < PQntuples(rows); i++) {
-		const char *why = fault_of(m, review_rules(b->h), rows, i);
+		const char *why = fault_of(m, tier_review_rules(b->h), rows, i);
 
 		sqljson_append(m->answers, why == NULL ? take_row(m, rows, i, b) :
 							 json_pack("{s:s, s:s}", "state", "refused",

@@ -66,7 +66,7 @@ static void set_issued(json_t *item, const Trib__V1__Entry *e)
 
 	sqljson_set(item, json_pack("{s:s, s:i, s:b, s:b, s:b, s:s*, s:s*, s:i}", "what", "issued",
 				    "store", x->store, "is_waiting", x->is_waiting, "is_placed",
-				    x->is_placed, "has_member",
+				    x->is_prefunded, "has_member",
 				    x->opened != NULL && x->opened->has_member, "pin",
 				    x->needs_pin ? "" : NULL, "tier", x->tier, "tier_until",
 				    x->tier_until));

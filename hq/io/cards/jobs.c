@@ -107,7 +107,8 @@ static void on_read(struct book_op *op, int err, const char *message)
 	if (err != 0)
 		on_written(op->ctx, err == ERR_STATE ? ERR_AGAIN : err, message);
 	else
-		(jobs.first->is_redo ? down_mend : down_append)(jobs.h, fill, on_written, op->ctx);
+		(jobs.first->is_redo ? down_recovery : down_append)(jobs.h, fill, on_written,
+								    op->ctx);
 }
 
 static void start(void *ctx)

@@ -25,7 +25,7 @@ static struct {
 	PGresult *views; /* owned */
 	struct wants_write granted[AT_ONCE];
 	struct card_bulk bulk;
-} placing; /* a process has one HQ */
+} prefunding; /* a process has one HQ */
 
 static const char due_sql[] =
 	"SELECT store, account FROM trib.place_due WHERE store = (SELECT s FROM unnest($1::int4[]) s"
@@ -48,10 +48,10 @@ static size_t choose(const struct account_view *v, const uint8_t *id, struct hol
 	size_t n = 0;
 
 	account_view_wanted(v, id, &pool, &a);
-	need.amount = rules_account_type(review_rules(v->h), pool.type)->offline_keep;
+	need.amount = rules_account_type(tier_review_rules(v->h), pool.type)->offline_keep;
 	for (size_t i = 0; i < a.n_holders;
 	     i++) { /* after a restore it may have been placed before */
-		if (a.holders[i].stream == placing.stream->index)
+		if (a.holders[i].stream == prefunding.stream->index)
 			need.amount -= a.holders[i].amount;
 	}
 	if (a.is_active && need.amount > 0 && account_view_serves(v, id, id))
@@ -64,7 +64,7 @@ static int add_grant(const struct account_view *v, uint8_t *id, struct wants_row
 {
 	static _Alignas(16) uint8_t memory[GRANT_ARENA_BYTES];
 	static struct account_facts facts;
-	struct wants_write *w = &placing.granted[placing.n_granted];
+	struct wants_write *w = &prefunding.granted[prefunding.n_granted];
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	struct holdings_move moves[HOLDINGS_MAX_MOVES];
 	Trib__V1__Grant g = TRIB__V1__GRANT__INIT;
@@ -76,19 +76,19 @@ static int add_grant(const struct account_view *v, uint8_t *id, struct wants_row
 		return 0;
 	arena_init(&a, memory, sizeof(memory));
 	hq_wants_set_slices(moves, n, &a, &g);
-	account_view_facts(v, placing.stream, moves, n, &facts);
-	review_told(placing.stream, &facts.m);
+	account_view_facts(v, prefunding.stream, moves, n, &facts);
+	tier_review_on_facts_sent(prefunding.stream, &facts.m);
 	g.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, id };
 	g.facts = &facts.m;
-	g.has_is_placed = g.is_placed = 1;
+	g.has_is_prefunded = g.is_prefunded = 1;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	m.grant = &g;
-	r = down_op_add(op, placing.stream, &m);
+	r = down_op_add(op, prefunding.stream, &m);
 	*w = (struct wants_write){ .kind = WANTS_DO_GRANT,
-				   .stream = placing.stream,
+				   .stream = prefunding.stream,
 				   .message = down_message_copy(&m) };
 	memcpy(w->account, id, ACCOUNT_ID_BYTES);
-	placing.n_granted++;
+	prefunding.n_granted++;
 	wants_rows_add(t, w);
 	return r;
 }
@@ -103,16 +103,16 @@ static int add_recall(struct down_op *op)
 	recall.unit = TRIB__V1__UNIT__UNIT_VALUE;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
 	m.recall = &recall;
-	return down_op_add(op, placing.stream, &m);
+	return down_op_add(op, prefunding.stream, &m);
 }
 
-static void state_placed(struct down_op *op)
+static void state_prefunded(struct down_op *op)
 {
 	struct sqltext store = { 0 }, accounts = { 0 };
 
-	sqltext_addf(&store, "%d", placing.stream->node);
-	for (size_t i = 0; i < placing.n; i++)
-		sqltext_item_uuid(&accounts, placing.ids[i]);
+	sqltext_addf(&store, "%d", prefunding.stream->node);
+	for (size_t i = 0; i < prefunding.n; i++)
+		sqltext_item_uuid(&accounts, prefunding.ids[i]);
 	sqltext_array_end(&accounts);
 	down_op_statement(op, &(struct book_statement){ .sql = "SELECT trib.placed($1, $2)",
 							.n_params = 2,
@@ -124,51 +124,52 @@ static void state_placed(struct down_op *op)
 
 static int fill(void *ctx, struct down_op *op)
 {
-	int at = 0, r = has_room(placing.h, placing.stream) ? 0 : ERR_AGAIN;
+	int at = 0, r = has_room(prefunding.h, prefunding.stream) ? 0 : ERR_AGAIN;
 	struct account_view view;
 	struct wants_rows t;
 
 	(void)ctx;
-	wants_rows_init(&t, placing.h);
-	for (size_t i = 0; i < placing.n && r == 0; i++) {
-		if (account_view_at(placing.h, placing.views, i, account_view_day(placing.h, 0),
-				    &at, &view))
-			r = add_grant(&view, placing.ids[i], &t, op);
+	wants_rows_init(&t, prefunding.h);
+	for (size_t i = 0; i < prefunding.n && r == 0; i++) {
+		if (account_view_at(prefunding.h, prefunding.views, i,
+				    account_view_day(prefunding.h, 0), &at, &view))
+			r = add_grant(&view, prefunding.ids[i], &t, op);
 	}
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
-	state_placed(op);
+	state_prefunded(op);
 	return r < 0 ? r : add_recall(op);
 }
 
 static void on_written(void *ctx, int err, const char *message)
 {
 	if (err == 0)
-		facts_send_due(placing.h);
-	for (size_t i = 0; i < placing.n_granted; i++) {
+		facts_send_due(prefunding.h);
+	for (size_t i = 0; i < prefunding.n_granted; i++) {
 		if (err == 0)
-			hq_wants_add_transits(&placing.granted[i]);
-		trib__v1__down_message__free_unpacked(placing.granted[i].message, NULL);
+			hq_wants_add_transits(&prefunding.granted[i]);
+		trib__v1__down_message__free_unpacked(prefunding.granted[i].message, NULL);
 	}
-	placing.n_granted = 0;
-	PQclear(placing.views);
-	placing.done(ctx, err, message);
+	prefunding.n_granted = 0;
+	PQclear(prefunding.views);
+	prefunding.done(ctx, err, message);
 }
 
 static void write_grants(void *ctx)
 {
-	down_append(placing.h, fill, on_written, ctx);
+	down_append(prefunding.h, fill, on_written, ctx);
 }
 
 static void on_views(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	if (err != 0) {
-		placing.done(ctx, err, message);
+		prefunding.done(ctx, err, message);
 		return;
 	}
-	placing.views = pg_copy(rows);
-	placing.bulk = (struct card_bulk){ .h = placing.h, .start = write_grants, .ctx = ctx };
-	cards_give_way(&placing.bulk);
+	prefunding.views = pg_copy(rows);
+	prefunding.bulk =
+		(struct card_bulk){ .h = prefunding.h, .start = write_grants, .ctx = ctx };
+	cards_give_way(&prefunding.bulk);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
@@ -176,27 +177,27 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	struct account_reader readers[AT_ONCE];
 
 	if (err != 0 || PQntuples(rows) == 0) {
-		placing.done(ctx, err != 0 ? err : ERR_NOT_FOUND, message);
+		prefunding.done(ctx, err != 0 ? err : ERR_NOT_FOUND, message);
 		return;
 	}
-	placing.stream = placing.h->by_node[pg_int(rows, 0, 0)];
-	placing.n = (size_t)PQntuples(rows);
+	prefunding.stream = prefunding.h->by_node[pg_int(rows, 0, 0)];
+	prefunding.n = (size_t)PQntuples(rows);
 	for (int i = 0; i < PQntuples(rows); i++) {
-		(void)!pg_uuid(rows, i, 1, placing.ids[i]); /* the column has that type */
-		readers[i] = (struct account_reader){ .store = placing.stream->node,
+		(void)!pg_uuid(rows, i, 1, prefunding.ids[i]); /* the column has that type */
+		readers[i] = (struct account_reader){ .store = prefunding.stream->node,
 						      .unit = TRIB__V1__UNIT__UNIT_VALUE,
-						      .today = account_view_day(placing.h, 0) };
+						      .today = account_view_day(prefunding.h, 0) };
 	}
-	account_views_read(placing.h, (const uint8_t(*)[ACCOUNT_ID_BYTES])placing.ids, readers,
-			   placing.n, true, on_views, ctx);
+	account_views_read(prefunding.h, (const uint8_t(*)[ACCOUNT_ID_BYTES])prefunding.ids,
+			   readers, prefunding.n, true, on_views, ctx);
 }
 
-void cards_place(struct hqd *h, void (*done)(void *ctx, int err, const char *message))
+void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message))
 {
 	struct sqltext stores = { 0 };
 
-	placing.h = h;
-	placing.done = done;
+	prefunding.h = h;
+	prefunding.done = done;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		if (has_room(h, h->streams[i]))
 			sqltext_item_int(&stores, h->streams[i]->node);

@@ -213,7 +213,7 @@ static void load_incarnations(struct check_run *c)
 	pgcursor_close(&rows);
 }
 
-static int by_place(const void *key, const void *item)
+static int by_position(const void *key, const void *item)
 {
 	const struct check_incarnation *a = key, *b = item;
 
@@ -227,7 +227,7 @@ struct check_incarnation *check_find_incarnation(struct check_run *c, int32_t st
 {
 	const struct check_incarnation key = { .store = store, .incarnation = incarnation };
 
-	return bsearch(&key, c->incarnations, c->n_incarnations, sizeof(key), by_place);
+	return bsearch(&key, c->incarnations, c->n_incarnations, sizeof(key), by_position);
 }
 
 static int print_result(struct check_run *c, json_t *result)
@@ -260,7 +260,7 @@ static void compare_all(struct check_run *c)
 		check_store_tables(c, &c->stores[i]);
 		check_down(c, &c->stores[i]);
 		check_daily_end_store(c);
-		if (c->doubt != NULL)
+		if (c->full_proof_reason != NULL)
 			return;
 	}
 	check_bookings_end(c);
@@ -268,7 +268,7 @@ static void compare_all(struct check_run *c)
 	check_holdings_end(c);
 	check_chain_tables(c);
 	check_cards(c);
-	check_lives(c);
+	check_incarnations(c);
 	check_periods(c);
 	c->proof.n_entries += c->n_entries;
 }
@@ -353,9 +353,9 @@ static void finish(struct check_run *c)
 /* A proof for the running trib-hq. */
 static void prove(struct check_run *c, const char *postgres, const char *data_dir, bool wants_last)
 {
-	c->tells_progress = true;
+	c->reports_progress = true;
 	check_daily_begin(c, data_dir, postgres, wants_last);
-	if (c->doubt == NULL)
+	if (c->full_proof_reason == NULL)
 		compare_all(c);
 	check_daily_end(c);
 }
@@ -380,8 +380,8 @@ int check_main(const char *postgres, const char *data_dir)
 		compare_all(&c);
 	else
 		prove(&c, postgres, data_dir, strcmp(task, "daily") == 0);
-	if (c.doubt != NULL) {
-		why_full = c.doubt;
+	if (c.full_proof_reason != NULL) {
+		why_full = c.full_proof_reason;
 		finish(&c);
 		if (begin(&c, postgres, data_dir) < 0)
 			return 1;

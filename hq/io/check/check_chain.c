@@ -91,7 +91,7 @@ static void check_account(struct check_run *c, const struct refold_account *a)
 	if (!a->is_mask_right)
 		differ_text(c, a, "card_no_masked", a->mask, a->found_mask);
 	if (!a->is_pin_right && c->goes_on)
-		c->doubt =
+		c->full_proof_reason =
 			"pin_changed"; /* HQ seals old verifiers anew, and writes no entry for that */
 	if (!a->is_pin_right)
 		differ_account(c, a, "pin", "as in its opening", "another");
@@ -129,7 +129,7 @@ static void check_quarantine(struct check_run *c)
 		      "SELECT store, incarnation, seq, reason, is_void FROM trib.quarantine");
 	while (pgcursor_next(&rows)) {
 		struct refold_quarantine *q;
-		struct refold_place key;
+		struct refold_position key;
 
 		memset(&key, 0, sizeof(key));
 		key.store = (int32_t)pgc_int(&rows, 0);
@@ -159,7 +159,7 @@ static void check_quarantine(struct check_run *c)
 
 /* ---- receipts ---- */
 
-static void differ_receipt(struct check_run *c, const struct refold_place *k, const char *column,
+static void differ_receipt(struct check_run *c, const struct refold_position *k, const char *column,
 			   int64_t expected, int64_t found)
 {
 	char want[24], have[24];
@@ -171,8 +171,8 @@ static void differ_receipt(struct check_run *c, const struct refold_place *k, co
 }
 
 /* Compare where the receipt lies and, if it has moved, the order by which it is found. */
-static void compare_place(struct check_run *c, const struct refold_receipt *r,
-			  const struct refold_place *k, const struct pgcursor *row)
+static void compare_holder(struct check_run *c, const struct refold_receipt *r,
+			   const struct refold_position *k, const struct pgcursor *row)
 {
 	bool has_moved = r->has_moved;
 	const char *order = has_moved ? pgc_text(row, RECEIPTS_SALE_ORDER_NO) : "";
@@ -201,7 +201,7 @@ static void check_receipts(struct check_run *c)
 	pgcursor_open(&rows, c->conn, "receipts", receipts_sql, c->changed);
 	while (pgcursor_next(&rows)) {
 		struct refold_receipt *r;
-		struct refold_place key;
+		struct refold_position key;
 
 		memset(&key, 0, sizeof(key));
 		key.store = (int32_t)pgc_int(&rows, RECEIPTS_STORE);
@@ -218,7 +218,7 @@ static void check_receipts(struct check_run *c)
 		if (pgc_int(&rows, RECEIPTS_SALE_AMOUNT) != pgc_int(&rows, RECEIPTS_AMOUNT))
 			differ_receipt(c, &key, "amount", pgc_int(&rows, RECEIPTS_SALE_AMOUNT),
 				       pgc_int(&rows, RECEIPTS_AMOUNT));
-		compare_place(c, r, &key, &rows);
+		compare_holder(c, r, &key, &rows);
 	}
 	pgcursor_close(&rows);
 	for (size_t i = 0; i < growing_n(&c->refold.receipts); i++) {

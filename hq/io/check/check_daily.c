@@ -60,7 +60,7 @@ struct check_daily {
 	struct source sources[N_LARGE];
 	int32_t store; /* at hand */
 	PGconn *digester; /* computes the digests meanwhile; or NULL */
-	bool is_mended; /* false: books that were set back still lack something */
+	bool is_recovered; /* false: books that were set back still lack something */
 };
 
 static struct growing *table_of(struct check_run *c, enum kept table)
@@ -256,7 +256,7 @@ static bool read_books(struct check_run *c, const struct check_proof *last, stru
 		ret->booking_no = pgc_int(&rows, BOOKS_BOOKING_NO);
 		ret->booking_us = pgc_us(&rows, BOOKS_BOOKING_AT);
 		ret->xid = pgc_int(&rows, BOOKS_XID);
-		c->daily->is_mended = pgc_int(&rows, BOOKS_IS_RECOVERED) != 0;
+		c->daily->is_recovered = pgc_int(&rows, BOOKS_IS_RECOVERED) != 0;
 		has_booking = pgc_us(&rows, BOOKS_PROVEN_BOOKING_AT) == last->booking_us;
 		snprintf(snapshot, 64, "%s", pgc_text(&rows, BOOKS_SNAPSHOT));
 	}
@@ -284,7 +284,7 @@ static void compare_digests(struct check_run *c)
 		pg_die(c->daily->digester, "digests");
 	for (int i = 0; i < CHECK_TABLES; i++) {
 		if ((uint64_t)pg_int(r, 0, i) != c->proof.digests[i])
-			c->doubt = "rows_changed";
+			c->full_proof_reason = "rows_changed";
 	}
 	PQclear(r);
 }
@@ -309,7 +309,7 @@ static void resume(struct check_run *c, const struct check_proof *last)
 	}
 	hash_texts(c, texts);
 	if (memcmp(texts, last->texts, sizeof(texts)) != 0)
-		c->doubt = "no_proof";
+		c->full_proof_reason = "no_proof";
 	for (size_t n = 0; get_nth(c, KEPT_ENDS, n, &x, sizeof(x)); n++) {
 		struct check_incarnation *i =
 			check_find_incarnation(c, x.key.store, x.key.incarnation);
@@ -317,7 +317,7 @@ static void resume(struct check_run *c, const struct check_proof *last)
 		if (i != NULL)
 			i->proven = x.ends;
 		else
-			c->doubt = "restored";
+			c->full_proof_reason = "restored";
 	}
 }
 
@@ -331,7 +331,7 @@ void check_daily_begin(struct check_run *c, const char *data_dir, const char *po
 
 	if (proof_file_open(data_dir, !wants_last, &file) < 0) {
 		if (wants_last)
-			c->doubt = "no_proof";
+			c->full_proof_reason = "no_proof";
 		else
 			fputs("trib-hq: books-check: this proof cannot be kept: another one runs, or " PROOF_FILE
 			      " cannot be made\n",
@@ -348,9 +348,9 @@ void check_daily_begin(struct check_run *c, const char *data_dir, const char *po
 	if (!wants_last)
 		return;
 	if (memcmp(last.program, c->proof.program, sizeof(last.program)) != 0) {
-		c->doubt = "no_proof";
-	} else if (!has_booking || !c->daily->is_mended || last.epoch != c->proof.epoch) {
-		c->doubt = "restored";
+		c->full_proof_reason = "no_proof";
+	} else if (!has_booking || !c->daily->is_recovered || last.epoch != c->proof.epoch) {
+		c->full_proof_reason = "restored";
 	} else {
 		c->goes_on = true;
 		c->proven_booking_no = last.booking_no;
@@ -384,10 +384,10 @@ void check_daily_end(struct check_run *c)
 	if (d == NULL)
 		return;
 	if (c->goes_on && proof_file_failure(d->file) != NULL)
-		c->doubt = "no_proof";
-	if (c->goes_on && c->doubt == NULL && c->n_differences == 0)
+		c->full_proof_reason = "no_proof";
+	if (c->goes_on && c->full_proof_reason == NULL && c->n_differences == 0)
 		compare_digests(c);
-	if (c->doubt == NULL && c->n_differences == 0 && d->is_mended)
+	if (c->full_proof_reason == NULL && c->n_differences == 0 && d->is_recovered)
 		keep_all(c);
 	else if (!c->goes_on)
 		proof_file_forget(d->file);

@@ -12,17 +12,20 @@ static void check_states(struct check_run *c)
 	pgcursor_open(&rows, c->conn, "lives",
 		      "SELECT store, incarnation, state FROM trib.incarnation WHERE store > 0");
 	while (pgcursor_next(&rows)) {
-		const struct refold_stream *life = refold_stream_at(
+		const struct refold_stream *incarnation = refold_stream_at(
 			&c->refold, (int32_t)pgc_int(&rows, 0), (uint32_t)pgc_int(&rows, 1));
-		const char *code = check_code(c, life->key.store);
+		const char *code = check_code(c, incarnation->key.store);
 
-		if (strcmp(life_name(life->state), pgc_text(&rows, 2)) != 0)
-			check_differ(c, "life", life_name(life->state), pgc_text(&rows, 2),
-				     "store %s, incarnation %u", code, life->key.incarnation);
-		if (life->released_no != 0 &&
-		    (life->ended_no == 0 || life->released_no < life->ended_no))
+		if (strcmp(incarnation_state_name(incarnation->state), pgc_text(&rows, 2)) != 0)
+			check_differ(c, "life", incarnation_state_name(incarnation->state),
+				     pgc_text(&rows, 2), "store %s, incarnation %u", code,
+				     incarnation->key.incarnation);
+		if (incarnation->released_no != 0 &&
+		    (incarnation->ended_no == 0 ||
+		     incarnation->released_no < incarnation->ended_no))
 			check_differ(c, "life", "stranded", "released, though nobody decided it",
-				     "store %s, incarnation %u", code, life->key.incarnation);
+				     "store %s, incarnation %u", code,
+				     incarnation->key.incarnation);
 	}
 	pgcursor_close(&rows);
 }
@@ -53,7 +56,7 @@ static void check_debts(struct check_run *c)
 	}
 }
 
-void check_lives(struct check_run *c)
+void check_incarnations(struct check_run *c)
 {
 	check_states(c);
 	check_debts(c);

@@ -224,7 +224,7 @@ static void note_quarantined(struct journal *j, const struct journal_value *byte
 {
 	struct refold_quarantine *q = growing_find(
 		&j->c->refold.quarantine,
-		&(struct refold_place){ j->i->store, j->i->incarnation, j->entries.seq });
+		&(struct refold_position){ j->i->store, j->i->incarnation, j->entries.seq });
 
 	crypto_generichash(q->hash, sizeof(q->hash), bytes->data, bytes->len, NULL, 0);
 }
@@ -269,7 +269,7 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 		check_period_note(c, e->period_closed);
 	/* It changes the home of accounts that no entry names. */
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_STORE_CLOSED && c->goes_on)
-		c->doubt = "store_closed";
+		c->full_proof_reason = "store_closed";
 	if (e == NULL || refold_entry(&c->refold, e, &booking, &why) < 0)
 		differ(j, "bytes", "a valid entry", why);
 	else
@@ -389,6 +389,6 @@ void check_journal(struct check_run *c, const struct check_store *s)
 			end_incarnation(&j);
 		}
 	}
-	refold_end_lives(&c->refold, s->store);
+	refold_end_incarnations(&c->refold, s->store);
 	refold_end(&c->refold);
 }

@@ -17,7 +17,7 @@ static const char *run_text(int32_t day, bool is_carried, char ret[32])
 	return ret;
 }
 
-static void differ_day(struct check_run *c, const struct refold_place *k, const char *expected,
+static void differ_day(struct check_run *c, const struct refold_position *k, const char *expected,
 		       const char *found)
 {
 	check_differ(c, "posting_day", expected, found, "store %s, incarnation %u, entry %" PRIu64,
@@ -26,9 +26,9 @@ static void differ_day(struct check_run *c, const struct refold_place *k, const 
 
 static void compare_run(struct check_run *c, const struct pgcursor *row)
 {
-	struct refold_place k = { (int32_t)pgc_int(row, RUNS_STORE),
-				  (uint32_t)pgc_int(row, RUNS_INCARNATION),
-				  (uint64_t)pgc_int(row, RUNS_FIRST_SEQ) };
+	struct refold_position k = { (int32_t)pgc_int(row, RUNS_STORE),
+				     (uint32_t)pgc_int(row, RUNS_INCARNATION),
+				     (uint64_t)pgc_int(row, RUNS_FIRST_SEQ) };
 	char expected[32], found[32];
 
 	if (c->goes_on && growing_find(&c->refold.redated, &k) == NULL)

@@ -9,7 +9,7 @@
 #include "hq/io/check/check_run.h"
 
 struct repair {
-	struct refold_place key;
+	struct refold_position key;
 	Trib__V1__Entry *own; /* HQ's entry; owned */
 	struct refold_booking booking;
 	uint8_t *bytes; /* the repaired entry; owned */
@@ -18,16 +18,16 @@ struct repair {
 };
 
 struct moment {
-	struct refold_place key;
+	struct refold_position key;
 	size_t first, last; /* row + 1 */
 };
 
 void check_repairs_init(struct check_run *c)
 {
 	growing_init(&c->repairs.all, c->refold.grower, sizeof(struct repair),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 	growing_init(&c->repairs.moments, c->refold.grower, sizeof(struct moment),
-		     sizeof(struct refold_place));
+		     sizeof(struct refold_position));
 }
 
 static struct repair *repair_at(const struct check_run *c, size_t number)
@@ -47,7 +47,7 @@ void check_repairs_finish(struct check_run *c)
 	growing_finish(&c->repairs.moments);
 }
 
-static void differ(struct check_run *c, const struct refold_place *k, const char *expected,
+static void differ(struct check_run *c, const struct refold_position *k, const char *expected,
 		   const char *found)
 {
 	check_differ(c, "repair", expected, found, "store %s, incarnation %u, entry %" PRIu64,
@@ -57,7 +57,7 @@ static void differ(struct check_run *c, const struct refold_place *k, const char
 /* Mark the entry as repaired. True if it is to be folded. */
 static bool end_quarantine(struct check_run *c, const Trib__V1__Repaired *b)
 {
-	struct refold_place key = { b->node, b->incarnation, b->seq };
+	struct refold_position key = { b->node, b->incarnation, b->seq };
 	struct refold_quarantine *q = growing_find(&c->refold.quarantine, &key);
 
 	if (strcmp(b->proposed_by, b->approved_by) == 0)
@@ -86,11 +86,12 @@ void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
 		trib__v1__entry__free_unpacked(own, NULL);
 		return;
 	}
-	x = growing_at(&c->repairs.all, &(struct refold_place){ b->node, b->incarnation, b->seq });
+	x = growing_at(&c->repairs.all,
+		       &(struct refold_position){ b->node, b->incarnation, b->seq });
 	x->own = own;
 	x->booking = *booking;
 	m = growing_at(&c->repairs.moments,
-		       &(struct refold_place){ b->node, b->incarnation, b->after_seq });
+		       &(struct refold_position){ b->node, b->incarnation, b->after_seq });
 	if (m->last != 0)
 		repair_at(c, m->last)->next = growing_n(&c->repairs.all);
 	else
@@ -102,7 +103,7 @@ bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, 
 			const uint8_t *bytes, size_t len)
 {
 	struct repair *x = growing_find(&c->repairs.all,
-					&(struct refold_place){ i->store, i->incarnation, seq });
+					&(struct refold_position){ i->store, i->incarnation, seq });
 
 	if (x == NULL)
 		return false;
@@ -115,7 +116,7 @@ bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, 
 static void read_again(struct check_run *c, const struct check_incarnation *i, uint64_t seq)
 {
 	const struct refold_quarantine *q = growing_find(
-		&c->refold.quarantine, &(struct refold_place){ i->store, i->incarnation, seq });
+		&c->refold.quarantine, &(struct refold_position){ i->store, i->incarnation, seq });
 	uint8_t hash[HEAD_BYTES] = { 0 };
 	struct pgcursor rows;
 	size_t len;
@@ -131,7 +132,7 @@ static void read_again(struct check_run *c, const struct check_incarnation *i, u
 	}
 	pgcursor_close(&rows);
 	if (memcmp(hash, q->hash, sizeof(hash)) != 0)
-		c->doubt = "logs_differ";
+		c->full_proof_reason = "logs_differ";
 }
 
 static void fold(struct check_run *c, const struct check_incarnation *i, const struct repair *x)
@@ -156,7 +157,7 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq)
 {
 	const struct moment *m = growing_find(
-		&c->repairs.moments, &(struct refold_place){ i->store, i->incarnation, seq });
+		&c->repairs.moments, &(struct refold_position){ i->store, i->incarnation, seq });
 
 	if (m == NULL)
 		return;

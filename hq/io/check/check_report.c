@@ -31,7 +31,7 @@ void check_note_row(struct check_run *c, enum check_table table, uint64_t *hash,
 
 void check_count_entry(struct check_run *c)
 {
-	if (c->n_entries++ % PROGRESS_EVERY != 0 || !c->tells_progress)
+	if (c->n_entries++ % PROGRESS_EVERY != 0 || !c->reports_progress)
 		return;
 	printf("%llu %llu\n", (unsigned long long)c->n_entries - 1,
 	       (unsigned long long)c->n_to_fold);
@@ -46,7 +46,7 @@ void check_differ(struct check_run *c, const char *check, const char *expected, 
 
 	c->n_differences++;
 	if (c->goes_on && is_of_logs(check))
-		c->doubt = "logs_differ";
+		c->full_proof_reason = "logs_differ";
 	if (json_array_size(c->differences) >= CHECK_MAX_LISTED)
 		return;
 	va_start(ap, cell);

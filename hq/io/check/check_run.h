@@ -99,13 +99,13 @@ struct check_run {
 	PGconn *conn;
 	struct check_daily *daily; /* owned; NULL: nothing is kept for the next proof */
 	bool goes_on; /* from the last proof; else from the first entry */
-	const char *doubt; /* why only a full proof can tell; static */
+	const char *full_proof_reason; /* why only a full proof can tell; static */
 	char changed[96]; /* SQL: true for each row that may have changed since the last proof */
 	int64_t proven_booking_no;
 	struct check_proof proof; /* the last one at first, and this one in the end */
 	struct growing periods;
 	int32_t first_posted_day; /* of all sums that this proof has looked at */
-	bool tells_progress;
+	bool reports_progress;
 	uint64_t n_to_fold;
 	uint8_t chain[16], hq_key[32];
 	struct check_store *stores; /* ascending; owned */
@@ -227,7 +227,7 @@ void check_holdings(struct check_run *c, int32_t node, struct growing *cells);
 void check_moves(struct check_run *c);
 
 /* check_incarnations.c: check states of lives and points debts, after all journals. */
-void check_lives(struct check_run *c);
+void check_incarnations(struct check_run *c);
 
 /* check_chain.c: check what spans stores. Load the accounts before the first entry is folded. */
 void check_load_accounts(struct check_run *c);

@@ -119,8 +119,8 @@ static void compare_holding(struct check_run *c, int32_t node, struct growing *c
 			       held_text(principal, bonus, found));
 	compare_terms(c, h, row);
 	compare_moved(c, h, row);
-	if (lapse_is_early(&h->lapse, last_day(row, SLICES_EXPIRES),
-			   last_day(row, SLICES_PRINCIPAL_EXPIRES)))
+	if (expiry_record_is_early(&h->expiry_record, last_day(row, SLICES_EXPIRES),
+				   last_day(row, SLICES_PRINCIPAL_EXPIRES)))
 		differ_holding(c, &key, "holding_terms", "kept until its last day",
 			       "expired early");
 	if (!h->is_inherited && (h->bearers.hq != pgc_int(row, SLICES_HQ_BEARS) ||

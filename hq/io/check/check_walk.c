@@ -39,7 +39,7 @@ static const char *head_text(const void *head, char ret[24])
 	return ret;
 }
 
-#define PLACE "store %s, incarnation %u"
+#define POSITION "store %s, incarnation %u"
 
 void check_walk_item(struct check_run *c, struct check_walk *w, const char *what,
 		     const struct check_incarnation *i, uint64_t seq, const void *bytes, size_t len,
@@ -49,7 +49,7 @@ void check_walk_item(struct check_run *c, struct check_walk *w, const char *what
 	char expected[24], found[24];
 
 	if (seq != w->at.seq + 1) {
-		check_differ(c, what, "present", "missing", PLACE ", entries %llu to %llu",
+		check_differ(c, what, "present", "missing", POSITION ", entries %llu to %llu",
 			     check_code(c, i->store), i->incarnation,
 			     (unsigned long long)w->at.seq + 1, (unsigned long long)seq - 1);
 		w->has_alternative = false;
@@ -76,7 +76,7 @@ void check_walk_item(struct check_run *c, struct check_walk *w, const char *what
 	if (w->has_alternative)
 		memcpy(w->alternative, head, HEAD_BYTES);
 	check_differ(c, what, head_text(w->at.head, expected),
-		     is_whole ? head_text(head, found) : "no head", PLACE ", entry %llu, head",
+		     is_whole ? head_text(head, found) : "no head", POSITION ", entry %llu, head",
 		     check_code(c, i->store), i->incarnation, (unsigned long long)seq);
 }
 
@@ -119,13 +119,13 @@ void check_walk_signed(struct check_run *c, struct check_walk *w, const char *wh
 	} else if (fault == NULL && memcmp(head, w->at.head, HEAD_BYTES) != 0 &&
 		   !(w->has_alternative && memcmp(head, w->alternative, HEAD_BYTES) == 0)) {
 		check_differ(c, what, head_text(head, expected), head_text(w->at.head, found),
-			     PLACE ", entry %llu, head", check_code(c, i->store), i->incarnation,
+			     POSITION ", entry %llu, head", check_code(c, i->store), i->incarnation,
 			     (unsigned long long)w->at.seq);
 		memcpy(w->alternative, head, HEAD_BYTES);
 		w->has_alternative = true;
 	}
 	if (fault != NULL)
-		check_differ(c, "signature", "the signed head", fault, PLACE ", %s %llu",
+		check_differ(c, "signature", "the signed head", fault, POSITION ", %s %llu",
 			     check_code(c, i->store), i->incarnation,
 			     strcmp(what, "journal") == 0 ? "entry" : "down message",
 			     (unsigned long long)w->at.seq);
@@ -144,6 +144,7 @@ void check_walk_end(struct check_run *c, const struct check_walk *w, const char 
 		 head_text(w->at.head, head));
 	snprintf(found, sizeof(found), "%llu, %s", (unsigned long long)cursor->seq,
 		 head_text(cursor->head, head));
-	check_differ(c, "cursor", expected, found, PLACE ", end of its %s", check_code(c, i->store),
-		     i->incarnation, strcmp(what, "journal") == 0 ? "journal" : "down log");
+	check_differ(c, "cursor", expected, found, POSITION ", end of its %s",
+		     check_code(c, i->store), i->incarnation,
+		     strcmp(what, "journal") == 0 ? "journal" : "down log");
 }

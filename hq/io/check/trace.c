@@ -15,14 +15,14 @@
 struct line {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* these two are the key */
 	int32_t issuer;
-	int64_t principal, lapsed;
+	int64_t principal, expired;
 };
 
 struct merged {
 	uint8_t account[ACCOUNT_ID_BYTES], into[ACCOUNT_ID_BYTES];
 };
 
-struct shop {
+struct store {
 	int32_t store, first_of_entity;
 };
 
@@ -36,7 +36,7 @@ struct trace {
 	PGconn *conn;
 	int32_t basis_day;
 	struct arena arena;
-	struct growing lines, merged, shops;
+	struct growing lines, merged, stores;
 };
 
 static void *alloc_zeroed(size_t bytes)
@@ -64,7 +64,7 @@ static void load(struct trace *t)
 		"SELECT store, min(store) OVER (PARTITION BY entity) FROM trib.store ORDER BY store");
 	while (pgcursor_next(&rows)) {
 		int32_t store = (int32_t)pgc_int(&rows, 0);
-		struct shop *s = growing_at(&t->shops, &store);
+		struct store *s = growing_at(&t->stores, &store);
 
 		s->first_of_entity = (int32_t)pgc_int(&rows, 1);
 	}
@@ -100,17 +100,17 @@ static void add_postings(struct trace *t, const Trib__V1__Entry *e, const struct
 	if (e->has_account)
 		memcpy(key.account, m != NULL ? m->into : e->account.data, ACCOUNT_ID_BYTES);
 	for (const struct posting *p = f->postings; p < f->postings + f->n_postings; p++) {
-		const struct shop *issuer;
+		const struct store *issuer;
 		struct line *line;
 
 		if (p->account != LEDGER_PRINCIPAL && p->account != LEDGER_BREAKAGE)
 			continue;
-		issuer = growing_find(&t->shops, &p->party1);
+		issuer = growing_find(&t->stores, &p->party1);
 		if (issuer == NULL)
 			fail("a lot is of an unknown shop");
 		key.issuer = issuer->first_of_entity;
 		line = growing_at(&t->lines, &key);
-		*(p->account == LEDGER_PRINCIPAL ? &line->principal : &line->lapsed) +=
+		*(p->account == LEDGER_PRINCIPAL ? &line->principal : &line->expired) +=
 			p->credit - p->debit;
 	}
 }
@@ -171,7 +171,7 @@ static int64_t write_lines(const struct trace *t)
 	for (size_t i = 0; i < growing_n(&t->lines); i++) {
 		const struct line *l = growing_row(&t->lines, i);
 
-		if (l->principal == 0 && l->lapsed == 0)
+		if (l->principal == 0 && l->expired == 0)
 			continue;
 		pg_put_i16(&b, 6);
 		pg_field_i32(&b, pg_date(t->basis_day));
@@ -179,7 +179,7 @@ static int64_t write_lines(const struct trace *t)
 		pg_field_i32(&b, l->issuer);
 		pg_field(&b, l->account, ACCOUNT_ID_BYTES);
 		pg_field_i64(&b, l->principal);
-		pg_field_i64(&b, l->lapsed);
+		pg_field_i64(&b, l->expired);
 		if (PQputCopyData(t->conn, (const char *)b.data, (int)b.len) != 1)
 			pg_die(t->conn, "custody_account");
 		b.len = 0;
@@ -206,17 +206,17 @@ int trace_main(const char *postgres, int32_t basis_day)
 	arena_init(&t.arena, alloc_zeroed(ARENA_BYTES), ARENA_BYTES);
 	growing_init(&t.lines, &grower, sizeof(struct line), ACCOUNT_ID_BYTES + sizeof(int32_t));
 	growing_init(&t.merged, &grower, sizeof(struct merged), ACCOUNT_ID_BYTES);
-	growing_init(&t.shops, &grower, sizeof(struct shop), sizeof(int32_t));
+	growing_init(&t.stores, &grower, sizeof(struct store), sizeof(int32_t));
 	pg_run(t.conn, begin_trace_sql);
 	load(&t);
-	for (size_t i = 0; i < growing_n(&t.shops); i++)
-		trace_journal(&t, ((const struct shop *)growing_row(&t.shops, i))->store);
+	for (size_t i = 0; i < growing_n(&t.stores); i++)
+		trace_journal(&t, ((const struct store *)growing_row(&t.stores, i))->store);
 	n = write_lines(&t);
 	pg_run(t.conn, "COMMIT; ANALYZE trib.custody_account");
 	PQfinish(t.conn);
 	growing_finish(&t.lines);
 	growing_finish(&t.merged);
-	growing_finish(&t.shops);
+	growing_finish(&t.stores);
 	free(t.arena.base);
 	return printf("{\"accounts\":%lld}\n", (long long)n) < 0 || fflush(stdout) != 0;
 }

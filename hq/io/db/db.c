@@ -32,7 +32,7 @@ struct query {
 	int n_params;
 	const char **values; /* point into this allocation */
 	char *sql;
-	struct db_person person; /* all 0: none */
+	struct db_user user; /* all 0: none */
 };
 
 /*   CLOSED ──query──> CONNECTING ──> READY <──> BUSY
@@ -62,9 +62,9 @@ struct db {
 	PGresult *result; /* the last result of the query that runs */
 	bool is_planned; /* see db_create_planned() */
 	bool is_planning; /* the result will be that of preparing the query, not yet its own */
-	bool is_for_people;
+	bool is_for_users;
 	bool is_naming; /* the result will be that of naming the query's regions */
-	struct db_person next_person;
+	struct db_user next_user;
 	size_t n_plans;
 	char *plans[PLANS_MAX]; /* the texts of prepared queries, owned; their names are numbers */
 	char last_error[256];
@@ -213,7 +213,7 @@ static bool send_query(struct db *d, const struct query *q)
 static bool send_regions(struct db *d, const struct query *q)
 {
 	d->is_naming = true;
-	return PQsendQueryParams(d->conn, restrict_to_user_sql, 1, NULL, &q->person.regions, NULL,
+	return PQsendQueryParams(d->conn, restrict_to_user_sql, 1, NULL, &q->user.regions, NULL,
 				 NULL, 0) == 1;
 }
 
@@ -303,7 +303,7 @@ static void fail_rejected(struct db *d, const char *why)
 
 static bool is_abandoned(const struct query *q)
 {
-	return q != NULL && q->person.has_left != NULL && q->person.has_left(q->person.ctx);
+	return q != NULL && q->user.has_left != NULL && q->user.has_left(q->user.ctx);
 }
 
 static void pump(struct db *d)
@@ -320,7 +320,7 @@ static void pump(struct db *d)
 	if (d->state == DB_READY) {
 		q = d->head;
 		d->state = DB_BUSY;
-		if (d->is_for_people ? send_regions(d, q) : send_query(d, q))
+		if (d->is_for_users ? send_regions(d, q) : send_query(d, q))
 			flush(d);
 		else
 			disconnect(d, PQerrorMessage(d->conn));
@@ -387,10 +387,10 @@ int db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **re
 	return create(loop, conninfo, true, ret);
 }
 
-struct db *db_for_person(struct db *d, const struct db_person *person)
+struct db *db_for_user(struct db *d, const struct db_user *user)
 {
-	d->is_for_people = true;
-	d->next_person = *person;
+	d->is_for_users = true;
+	d->next_user = *user;
 	return d;
 }
 
@@ -459,8 +459,8 @@ void db_query(struct db *d, const char *sql, int n_params, const char *const *va
 
 	q->cb = cb;
 	q->ctx = ctx;
-	q->person = d->next_person;
-	d->next_person = (struct db_person){ 0 };
+	q->user = d->next_user;
+	d->next_user = (struct db_user){ 0 };
 	q->due_ms = hq_mono_ms() + PATIENCE_MS;
 	if (d->n_queued >= QUEUE_MAX) {
 		*d->rejected_tail = q;

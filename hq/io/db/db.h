@@ -29,7 +29,7 @@ int MUST_CHECK db_create(struct ev_loop *loop, const char *conninfo, struct db *
 int MUST_CHECK db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **ret);
 
 /* The person for whom a query reads. What it points to is borrowed until the query's callback. */
-struct db_person {
+struct db_user {
 	const char *regions; /* that he sees: "1,2", or "all" */
 	/* If he has left, his query is not begun, and fails with ERR_AGAIN. */
 	bool (*has_left)(const void *ctx);
@@ -38,7 +38,7 @@ struct db_person {
 
 /* Let the next db_query() read for this person. From now on the connection can only read, and a query
  * without this call sees no region. Returns d. */
-struct db *db_for_person(struct db *d, const struct db_person *person);
+struct db *db_for_user(struct db *d, const struct db_user *user);
 
 /* How many queries run or wait. */
 unsigned db_queued(const struct db *d);

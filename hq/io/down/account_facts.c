@@ -17,8 +17,8 @@ void account_facts_holder(const struct hqd *h, int32_t node, Trib__V1__HolderFac
 	ret->has_bonus = ret->has_points = 1;
 	ret->store = (char *)(uintptr_t)(s != NULL ? s->code : node == 0 ? HOLDINGS_HQ : "?");
 	if (s != NULL && streams_is_overdue(h, s)) {
-		ret->has_silent_since_ms = 1;
-		ret->silent_since_ms = s->last_seen_ms;
+		ret->has_offline_since_ms = 1;
+		ret->offline_since_ms = s->last_seen_ms;
 	}
 }
 
@@ -50,15 +50,15 @@ static void add_fact(Trib__V1__HolderFact *f, const Trib__V1__HolderFact *more)
  * may have taken in more than the books know. */
 static bool is_nothing(const Trib__V1__HolderFact *f)
 {
-	return f->principal == 0 && f->bonus == 0 && f->points == 0 && !f->has_silent_since_ms;
+	return f->principal == 0 && f->bonus == 0 && f->points == 0 && !f->has_offline_since_ms;
 }
 
 /* The member still has what a fenced box held, so a till must not say that the card is empty. */
 static void add_stranded(Trib__V1__HolderFact *f, const struct hq_stream *of,
 			 const struct account_part *x)
 {
-	f->has_silent_since_ms = 1;
-	f->silent_since_ms = of->last_seen_ms;
+	f->has_offline_since_ms = 1;
+	f->offline_since_ms = of->last_seen_ms;
 	add(f, x->unit, x->principal, x->bonus);
 }
 
@@ -159,15 +159,15 @@ static void put_lots(const struct account_view *v, struct account_facts *ret)
 		Trib__V1__LotFact *x = ret->lot_list[i] = &ret->lots[i];
 
 		trib__v1__lot_fact__init(x);
-		x->has_lapsed = x->has_refunds = x->has_by_merchant = 1;
-		x->has_gone = x->has_lapsed_gift = x->has_given = x->has_lapsed_on = 1;
-		x->lapsed_on = r->lapsed_on;
+		x->has_expired = x->has_refunds = x->has_by_merchant = 1;
+		x->has_gone = x->has_expired_bonus = x->has_given = x->has_expired_on = 1;
+		x->expired_on = r->expired_on;
 		x->lot = r->lot;
-		x->lapsed = r->lapsed;
+		x->expired = r->expired;
 		x->refunds = r->refunds;
 		x->by_merchant = r->by_merchant;
 		x->gone = r->gone;
-		x->lapsed_gift = r->lapsed_gift;
+		x->expired_bonus = r->expired_bonus;
 		x->given = r->given;
 	}
 }

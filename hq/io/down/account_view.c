@@ -18,12 +18,12 @@
 
 _Static_assert(ACCOUNT_MAX_SLICES == ACCOUNT_MAX_SLICES_IN_SQL, "a view fits into an account");
 
-int32_t account_view_day(const struct hqd *h, int32_t told)
+int32_t account_view_day(const struct hqd *h, int32_t reported)
 {
-	int64_t now_ms = h != NULL ? streams_sure_ms(h) : hq_wall_ms();
+	int64_t now_ms = h != NULL ? streams_verified_ms(h) : hq_wall_ms();
 	int32_t earliest = (int32_t)((now_ms - LAST_ZONE_MS) / DAY_MS);
 
-	return told > earliest ? told : earliest;
+	return reported > earliest ? reported : earliest;
 }
 
 /* Only the variants that need it read the journal. */
@@ -60,7 +60,7 @@ void account_views_read(struct hqd *h, const uint8_t (*ids)[ACCOUNT_ID_BYTES],
 	}
 	values[6] = is_patient ? "true" : "false";
 	db_query(is_patient ? h->patient : h->live,
-		 choose_variant(review_wants_purchases(h), needs_lots), 7, values, cb, ctx);
+		 choose_variant(tier_review_wants_purchases(h), needs_lots), 7, values, cb, ctx);
 	for (int i = 0; i < 6; i++)
 		sqltext_finish(&columns[i]);
 }

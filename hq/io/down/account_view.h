@@ -21,7 +21,7 @@
 /* The day that a store says it has, or the earliest that it is anywhere now if that is later. If our
  * clock is ahead of most relays', theirs counts: otherwise value would seem to have expired that
  * the store can still spend. With h = NULL only our clock counts. */
-int32_t account_view_day(const struct hqd *h, int32_t told);
+int32_t account_view_day(const struct hqd *h, int32_t reported);
 
 struct account_reader {
 	int32_t store; /* it may be told of the account */

@@ -169,7 +169,7 @@ struct down_op {
 	void (*done)(void *ctx, int err, const char *message);
 	void *ctx;
 
-	bool is_mending; /* it decides nothing new */
+	bool is_recovering; /* it decides nothing new */
 	struct down_rows rows;
 	struct sqltext store, incarnation, from, to, head; /* of the UPDATE */
 	struct moved *moved; /* owned */
@@ -241,7 +241,7 @@ int down_op_end_log(struct down_op *op, struct hq_stream *s)
 	bool is_open = streams_is_log_open(op->h, s);
 
 	at->is_ended = true;
-	if (!is_open || op->is_mending)
+	if (!is_open || op->is_recovering)
 		down_op_numbers(op,
 				"UPDATE trib.incarnation SET is_end_due = $3::int4 = 0"
 				" WHERE store = $1::int4 AND incarnation = $2::int4",
@@ -263,11 +263,11 @@ void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__
 	add_row(op->h, &op->rows, &moved_at(op, s)->to, m, &x);
 }
 
-void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, uint32_t stream),
+void down_list_holders(const struct hqd *h, bool (*test)(const struct recovery *m, uint32_t stream),
 		       bool wanted, struct sqltext *ret)
 {
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (test(h->mend, i) == wanted)
+		if (test(h->recovery, i) == wanted)
 			sqltext_item_int(ret, holder_of(h->streams[i]->node,
 							h->streams[i]->incarnation));
 	}
@@ -351,7 +351,7 @@ static int on_prepare(struct book_op *base)
 	struct down_op *op = base->ctx;
 	int r;
 
-	if (!op->is_mending && !streams_may_decide(op->h))
+	if (!op->is_recovering && !streams_may_decide(op->h))
 		return ERR_AGAIN;
 	forget(op);
 	op->moved_of = calloc((size_t)op->h->n_streams + 1, sizeof(*op->moved_of));
@@ -379,7 +379,8 @@ static void on_done(struct book_op *base, int err, const char *message)
 
 		m->stream->down_end = m->to;
 		if (m->is_ended)
-			op->h->mend->lives[m->stream->index].is_end_due = m->to.seq == m->from_seq;
+			op->h->recovery->incarnations[m->stream->index].is_end_due = m->to.seq ==
+										     m->from_seq;
 		ingest_set_down(op->h->ingest, m->stream->index, m->to.seq);
 	}
 	/* This precedes done(), which may start an op or a group that continues the journal. */
@@ -397,7 +398,7 @@ static void on_done(struct book_op *base, int err, const char *message)
 	free(op);
 }
 
-static void submit(struct hqd *h, bool is_mending, int (*fill)(void *ctx, struct down_op *op),
+static void submit(struct hqd *h, bool is_recovering, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	struct down_op *op = calloc(1, sizeof(*op));
@@ -405,7 +406,7 @@ static void submit(struct hqd *h, bool is_mending, int (*fill)(void *ctx, struct
 	if (op == NULL)
 		abort();
 	op->h = h;
-	op->is_mending = is_mending;
+	op->is_recovering = is_recovering;
 	op->fill = fill;
 	op->done = done;
 	op->ctx = ctx;
@@ -421,8 +422,8 @@ void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 	submit(h, false, fill, done, ctx);
 }
 
-void down_mend(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
-	       void (*done)(void *ctx, int err, const char *message), void *ctx)
+void down_recovery(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	submit(h, true, fill, done, ctx);
 }

@@ -55,7 +55,7 @@ void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__
 		       ProtobufCBinaryData bytes);
 
 /* Write the holders for which a test of recovery.h gives `wanted`, as an array. */
-void down_list_holders(const struct hqd *h, bool (*test)(const struct mend *m, uint32_t stream),
+void down_list_holders(const struct hqd *h, bool (*test)(const struct recovery *m, uint32_t stream),
 		       bool wanted, struct sqltext *ret);
 
 /* Add a statement, which runs before those of the down logs. Copies its values. */
@@ -80,8 +80,8 @@ void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
 
 /* The same for what mends the books, which also runs while HQ may not decide. */
-void down_mend(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
-	       void (*done)(void *ctx, int err, const char *message), void *ctx);
+void down_recovery(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+		   void (*done)(void *ctx, int err, const char *message), void *ctx);
 
 /* ---- facts.c ---- */
 

@@ -4,17 +4,17 @@
 
 #include "hq/io/hqd.h"
 
-struct doors { /* must not move; borrows from the struct hqd */
+struct endpoints { /* must not move; borrows from the struct hqd */
 	size_t n;
-	Trib__V1__Door *list[DOORS_MAX];
-	Trib__V1__Door door[DOORS_MAX];
+	Trib__V1__Endpoint *list[ENDPOINTS_MAX];
+	Trib__V1__Endpoint endpoint[ENDPOINTS_MAX];
 };
 
 /* Borrows both. */
-Trib__V1__Door door_of(const char *endpoint, const uint8_t curve_key[CURVE_KEY_BYTES]);
+Trib__V1__Endpoint endpoint_of(const char *endpoint, const uint8_t curve_key[CURVE_KEY_BYTES]);
 
 /* HQ's, those of the two regions with the next numbers, and the region's own. By the last one, a
  * store that reaches only relays hears of regions that were added later. */
-void doors_choose(struct hqd *h, int32_t region, struct doors *ret);
+void endpoints_choose(struct hqd *h, int32_t region, struct endpoints *ret);
 
 #endif

@@ -252,7 +252,7 @@ static void run(void *ctx)
 
 	expiry.h = ctx;
 	if (!streams_is_clock_agreed(expiry.h) ||
-	    expiry.h->mend->state != MEND_SURE) { /* an expiry is for good */
+	    expiry.h->recovery->state != RECOVERY_VERIFIED) { /* an expiry is for good */
 		worker_done(&worker, AGAIN_S);
 		return;
 	}

@@ -39,8 +39,8 @@ static int add_message(struct down_op *op, struct hq_stream *s, const struct acc
 }
 
 /* The same, but skip an account whose facts fit into no message: it would hold up all others. */
-static int tell(struct down_op *op, struct hq_stream *s, const struct account_view *view,
-		const uint8_t id[ACCOUNT_ID_BYTES])
+static int notify(struct down_op *op, struct hq_stream *s, const struct account_view *view,
+		  const uint8_t id[ACCOUNT_ID_BYTES])
 {
 	char account[ACCOUNT_TEXT_BYTES];
 	int r = add_message(op, s, view);
@@ -75,7 +75,7 @@ static int fill(void *ctx, struct down_op *op)
 		    account_view_at(f->h, f->views, (size_t)i, account_view_day(f->h, 0), &at,
 				    &view) &&
 		    s != NULL && s->is_active)
-			ret = tell(op, s, &view, id);
+			ret = notify(op, s, &view, id);
 		sqltext_item_int(&stores, pg_int(r, i, DUE_STORE));
 		sqltext_item_uuid(&accounts, id);
 		sqltext_item_int(&turns, pg_int(r, i, DUE_TURN));
@@ -168,7 +168,7 @@ static void run(void *ctx)
 		return;
 	}
 	sqltext_addf(&limit, "%d", VIEW_MAX_ACCOUNTS);
-	down_list_holders(f->h, mend_is_log_open, false, &closed);
+	down_list_holders(f->h, recovery_is_log_open, false, &closed);
 	db_query(f->h->db, due_sql, 2, (const char *const[]){ limit.data, closed.data }, on_due, f);
 	sqltext_finish(&closed);
 	sqltext_finish(&limit);

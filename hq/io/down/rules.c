@@ -154,7 +154,7 @@ static int fill(void *ctx, struct down_op *op)
 		r = seal(p);
 	if (r < 0)
 		return r;
-	down_list_holders(p->h, mend_is_log_open, false, &closed);
+	down_list_holders(p->h, recovery_is_log_open, false, &closed);
 	add_insert(p, closed.data, op);
 	sqltext_finish(&closed);
 	for (uint32_t i = 0; r == 0 && !p->set.has_parts && i < p->h->n_streams; i++) {

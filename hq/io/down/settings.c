@@ -16,8 +16,8 @@
 struct announcement {
 	struct hqd *h;
 	PGresult *rows; /* a copy; owned while the op is out */
-	struct hq_stream **told; /* owned, like rows */
-	size_t n_told;
+	struct hq_stream **reported; /* owned, like rows */
+	size_t n_reported;
 };
 
 static struct announcement announcement; /* a process has one HQ */
@@ -43,13 +43,13 @@ void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *ent
 
 void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region)
 {
-	static struct doors doors;
+	static struct endpoints endpoints;
 
-	doors_choose(h, region, &doors);
+	endpoints_choose(h, region, &endpoints);
 	m->has_region = 1;
 	m->region = region;
-	m->n_doors = doors.n;
-	m->doors = doors.list;
+	m->n_endpoints = endpoints.n;
+	m->endpoints = endpoints.list;
 }
 
 const char *settings_kinds(void)
@@ -80,10 +80,10 @@ static bool is_any_due(const struct hqd *h)
 static void end_run(struct announcement *a, bool is_failed)
 {
 	PQclear(a->rows);
-	free(a->told);
+	free(a->reported);
 	a->rows = NULL;
-	a->told = NULL;
-	a->n_told = 0;
+	a->reported = NULL;
+	a->n_reported = 0;
 	if (is_failed)
 		worker_fail(&worker, RETRY_S);
 	else /* settings may have changed during the run */
@@ -116,7 +116,7 @@ static int fill(void *ctx, struct down_op *op)
 	};
 	int ret = 0;
 
-	a->n_told = 0;
+	a->n_reported = 0;
 	for (int i = 0; i < PQntuples(a->rows) && ret == 0; i++) {
 		struct hq_stream *s = streams_find(a->h, (int32_t)pg_int(a->rows, i, DUE_STORE),
 						   (uint32_t)pg_int(a->rows, i, DUE_INCARNATION));
@@ -129,7 +129,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_bytes(&zones, pg_text(a->rows, i, DUE_TIME_ZONE),
 				   strlen(pg_text(a->rows, i, DUE_TIME_ZONE)));
 		sqltext_item_int(&cutoffs, pg_int(a->rows, i, DUE_CUTOFF_MIN));
-		a->told[a->n_told++] = s;
+		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
 	sqltext_array_end(&incarnations);
@@ -140,7 +140,7 @@ static int fill(void *ctx, struct down_op *op)
 	record.values[2] = settings_kinds();
 	record.values[3] = zones.data;
 	record.values[4] = cutoffs.data;
-	record.want_rows = (int)a->n_told;
+	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
 	sqltext_finish(&incarnations);
@@ -154,10 +154,10 @@ static void on_appended(void *ctx, int err, const char *message)
 	struct announcement *a = ctx;
 
 	(void)message; /* logged by the op */
-	for (size_t i = 0; err == 0 && i < a->n_told; i++)
-		a->told[i]->has_kinds = true;
+	for (size_t i = 0; err == 0 && i < a->n_reported; i++)
+		a->reported[i]->has_kinds = true;
 	if (err == 0)
-		log_event(LOG_LEVEL_NOTICE, "kinds_announced", "stores=%zu", a->n_told);
+		log_event(LOG_LEVEL_NOTICE, "kinds_announced", "stores=%zu", a->n_reported);
 	end_run(a, err != 0);
 }
 
@@ -173,8 +173,8 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 		return;
 	}
 	a->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	a->told = calloc((size_t)PQntuples(rows), sizeof(struct hq_stream *));
-	if (a->rows == NULL || a->told == NULL)
+	a->reported = calloc((size_t)PQntuples(rows), sizeof(struct hq_stream *));
+	if (a->rows == NULL || a->reported == NULL)
 		abort();
 	down_append(a->h, fill, on_appended, a);
 }

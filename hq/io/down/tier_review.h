@@ -12,22 +12,22 @@
 #include "hq/io/hqd.h"
 
 /* Called whenever the books can be written again. */
-void review_start(struct hqd *h);
+void tier_review_start(struct hqd *h);
 
 /* Group g is in the books. */
-void review_booked(const struct ingest_group *g);
+void tier_review_booked(const struct ingest_group *g);
 
 /* The store is being told these facts, so it must hear of later changes, too. If the process dies
  * within a moment, it hears of them after its first sale or top-up of the account. */
-void review_told(const struct hq_stream *to, const Trib__V1__AccountFacts *f);
+void tier_review_on_facts_sent(const struct hq_stream *to, const Trib__V1__AccountFacts *f);
 
 /* The rule set whose tiers hold now; NULL: there are none. Valid until the loop's next turn. */
-const Trib__V1__RuleSet *review_rules(const struct hqd *h);
+const Trib__V1__RuleSet *tier_review_rules(const struct hqd *h);
 
 /* True if rules ask for first purchases, or will do so. */
-bool review_wants_purchases(const struct hqd *h);
+bool tier_review_wants_purchases(const struct hqd *h);
 
-struct review_gift {
+struct tier_award {
 	uint8_t account[ACCOUNT_ID_BYTES];
 	char tier[ACCOUNT_TYPE_MAX]; /* "": take back what was given */
 	int32_t until; /* its last day */
@@ -39,6 +39,6 @@ struct review_gift {
 };
 
 /* Give a tier by hand, in place of one that was given before. Copies the gift. */
-void review_give(const struct review_gift *gift);
+void tier_review_give(const struct tier_award *award);
 
 #endif

@@ -11,7 +11,7 @@
 #include "hq/io/streams.h"
 #include "hq/io/down/tier_review_run.sql.h"
 
-_Static_assert(REVIEW_AT_ONCE <= JOURNAL_ROW_MAX, "each account may get an entry");
+_Static_assert(TIER_REVIEW_AT_ONCE <= JOURNAL_ROW_MAX, "each account may get an entry");
 _Static_assert(AMOUNT_MAX == AMOUNT_MAX_IN_SQL, "read_sql has the same bound");
 
 enum {
@@ -40,7 +40,7 @@ static int64_t next_number(const char **list)
 	return n;
 }
 
-static struct tier_decision decide(const struct review_round *x, int row)
+static struct tier_decision decide(const struct tier_review_run *x, int row)
 {
 	const char *list = pg_text(x->rows, row, READ_DAYS);
 	size_t room = strlen(list) / 10 + 1; /* a day is five numbers, and a space after each */
@@ -61,19 +61,20 @@ static struct tier_decision decide(const struct review_round *x, int row)
 		d->topped_up.sum = next_number(&list);
 		d->topped_up.most = next_number(&list);
 	}
-	if (x->gift != NULL) {
-		h.given = x->gift->tier;
-		h.given_until = x->gift->until;
+	if (x->award != NULL) {
+		h.given = x->award->tier;
+		h.given_until = x->award->until;
 	}
-	decision = tiers_decide(review_rules(x->h), &h, (int32_t)pg_int(x->rows, row, READ_TODAY));
+	decision = tiers_decide(tier_review_rules(x->h), &h,
+				(int32_t)pg_int(x->rows, row, READ_TODAY));
 	free(days);
 	return decision;
 }
 
-static void add_entry(struct review_round *x, uint8_t id[ACCOUNT_ID_BYTES], const char *was,
+static void add_entry(struct tier_review_run *x, uint8_t id[ACCOUNT_ID_BYTES], const char *was,
 		      struct own_entries *own)
 {
-	const Trib__V1__RuleSet *rules = review_rules(x->h);
+	const Trib__V1__RuleSet *rules = tier_review_rules(x->h);
 	Trib__V1__TierChanged body = TRIB__V1__TIER_CHANGED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 
@@ -81,11 +82,11 @@ static void add_entry(struct review_round *x, uint8_t id[ACCOUNT_ID_BYTES], cons
 	body.was = (char *)(uintptr_t)was;
 	body.has_until = x->until != TIER_FOR_EVER;
 	body.until = x->until;
-	if (x->gift != NULL) {
-		body.given = (char *)(uintptr_t)x->gift->tier;
-		body.has_given_until = x->gift->tier[0] != '\0';
-		body.given_until = x->gift->until;
-		body.reason = (char *)(uintptr_t)x->gift->reason;
+	if (x->award != NULL) {
+		body.given = (char *)(uintptr_t)x->award->tier;
+		body.has_given_until = x->award->tier[0] != '\0';
+		body.given_until = x->award->until;
+		body.reason = (char *)(uintptr_t)x->award->reason;
 	}
 	e.has_rules_version = rules != NULL;
 	e.rules_version = rules != NULL ? rules->version : 0;
@@ -114,14 +115,14 @@ static bool add_stores(const char *list, const uint8_t id[ACCOUNT_ID_BYTES],
 	return has_bought;
 }
 
-static void add_account(struct review_round *x, int row, uint8_t id[ACCOUNT_ID_BYTES],
+static void add_account(struct tier_review_run *x, int row, uint8_t id[ACCOUNT_ID_BYTES],
 			struct own_entries *own, struct sqltext *columns)
 {
 	const char *was = pg_text(x->rows, row, READ_TIER);
 	int64_t no = pg_int(x->rows, row, READ_TIER_NO),
 		top_up_no = pg_int(x->rows, row, READ_TOP_UP_NO);
 	struct tier_decision d = decide(x, row);
-	bool is_changed = x->gift != NULL || strcmp(d.tier, was) != 0;
+	bool is_changed = x->award != NULL || strcmp(d.tier, was) != 0;
 
 	snprintf(x->tier, sizeof(x->tier), "%s", d.tier);
 	x->until = d.until;
@@ -140,27 +141,27 @@ static void add_account(struct review_round *x, int row, uint8_t id[ACCOUNT_ID_B
 	sqltext_item_int(&columns[PUT_TOP_UP_NO], top_up_no);
 }
 
-static void state_gift(const struct review_gift *gift, const char *accounts, struct down_op *op)
+static void state_award(const struct tier_award *award, const char *accounts, struct down_op *op)
 {
 	struct book_statement give = { .sql = give_sql, .n_params = 4, .want_rows = 1 };
 	char until[16];
 
-	snprintf(until, sizeof(until), "%d", gift->until);
+	snprintf(until, sizeof(until), "%d", award->until);
 	give.values[0] = accounts;
-	if (gift->tier[0] != '\0') {
-		give.values[1] = gift->tier;
+	if (award->tier[0] != '\0') {
+		give.values[1] = award->tier;
 		give.values[2] = until;
-		give.values[3] = gift->reason;
+		give.values[3] = award->reason;
 	}
 	down_op_statement(op, &give);
 }
 
 static int fill(void *ctx, struct down_op *op)
 {
-	struct review_round *x = ctx;
+	struct tier_review_run *x = ctx;
 	struct sqltext columns[N_COLUMNS] = { 0 };
 	struct book_statement put = { .sql = put_sql, .n_params = N_COLUMNS };
-	struct book_statement tell = { .sql = tell_sql, .n_params = 2, .want_rows = -1 };
+	struct book_statement notify = { .sql = notify_sql, .n_params = 2, .want_rows = -1 };
 	struct own_entries own;
 
 	own_entries_init(&own, x->h);
@@ -178,13 +179,13 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_array_end(&columns[i]);
 		put.values[i] = columns[i].data;
 	}
-	tell.values[0] = columns[PUT_ACCOUNT].data;
-	tell.values[1] = review_wants_purchases(x->h) ? "true" : "false";
+	notify.values[0] = columns[PUT_ACCOUNT].data;
+	notify.values[1] = tier_review_wants_purchases(x->h) ? "true" : "false";
 	own_entries_state(&own, op);
 	down_op_statement(op, &put);
-	down_op_statement(op, &tell);
-	if (x->gift != NULL)
-		state_gift(x->gift, columns[PUT_ACCOUNT].data, op);
+	down_op_statement(op, &notify);
+	if (x->award != NULL)
+		state_award(x->award, columns[PUT_ACCOUNT].data, op);
 	own_entries_finish(&own);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
@@ -194,7 +195,7 @@ static int fill(void *ctx, struct down_op *op)
 
 static void on_written(void *ctx, int err, const char *message)
 {
-	struct review_round *x = ctx;
+	struct tier_review_run *x = ctx;
 
 	PQclear(x->rows);
 	x->rows = NULL;
@@ -203,20 +204,21 @@ static void on_written(void *ctx, int err, const char *message)
 	x->done(err == ERR_STATE ? ERR_AGAIN : err, message);
 }
 
-static int check_gift(const struct review_gift *gift, const PGresult *rows)
+static int check_award(const struct tier_award *award, const PGresult *rows)
 {
 	if (pg_null(rows, 0, READ_TIER))
 		return ERR_NOT_FOUND;
-	return gift->tier[0] != '\0' && gift->until < pg_int(rows, 0, READ_TODAY) ? ERR_UNDERFLOW :
-										    0;
+	return award->tier[0] != '\0' && award->until < pg_int(rows, 0, READ_TODAY) ?
+		       ERR_UNDERFLOW :
+		       0;
 }
 
 static void on_read(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	struct review_round *x = ctx;
+	struct tier_review_run *x = ctx;
 
-	if (err == 0 && x->gift != NULL)
-		err = check_gift(x->gift, rows);
+	if (err == 0 && x->award != NULL)
+		err = check_award(x->award, rows);
 	if (err != 0 || PQntuples(rows) == 0) {
 		x->done(err, message);
 		return;
@@ -227,18 +229,19 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 	down_append(x->h, fill, on_written, x);
 }
 
-void review_round_run(struct review_round *x)
+void tier_review_run_start(struct tier_review_run *x)
 {
 	struct sqltext named = { 0 };
 	char limit[16], now[24];
 
-	if (x->gift != NULL)
-		sqltext_item_uuid(&named, x->gift->account);
+	if (x->award != NULL)
+		sqltext_item_uuid(&named, x->award->account);
 	sqltext_array_end(&named);
-	snprintf(limit, sizeof(limit), "%d", x->gift != NULL ? 0 : x->at_once);
+	snprintf(limit, sizeof(limit), "%d", x->award != NULL ? 0 : x->at_once);
 	snprintf(now, sizeof(now), "%lld",
-		 (long long)(streams_is_clock_agreed(x->h) ? hq_wall_ms() : streams_sure_ms(x->h)));
-	db_query(x->h->reviews, read_sql, 3, (const char *const[]){ limit, named.data, now },
+		 (long long)(streams_is_clock_agreed(x->h) ? hq_wall_ms() :
+							     streams_verified_ms(x->h)));
+	db_query(x->h->tier_reviews, read_sql, 3, (const char *const[]){ limit, named.data, now },
 		 on_read, x);
 	sqltext_finish(&named);
 }

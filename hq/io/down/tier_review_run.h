@@ -4,13 +4,13 @@
 
 #include "hq/io/down/tier_review.h"
 
-#define REVIEW_AT_ONCE 200 /* accounts */
+#define TIER_REVIEW_AT_ONCE 200 /* accounts */
 
-struct review_round {
+struct tier_review_run {
 	struct hqd *h;
-	int at_once; /* at most REVIEW_AT_ONCE of the accounts that are due, */
-	const struct review_gift *gift; /* or only the account of this one; borrowed */
-	void (*done)(int err, const char *message); /* errors as of review_gift.done */
+	int at_once; /* at most TIER_REVIEW_AT_ONCE of the accounts that are due, */
+	const struct tier_award *award; /* or only the account of this one; borrowed */
+	void (*done)(int err, const char *message); /* errors as of tier_award.done */
 
 	char tier[ACCOUNT_TYPE_MAX]; /* as decided for the last account */
 	int32_t until;
@@ -18,6 +18,6 @@ struct review_round {
 };
 
 /* Run the round, which must stay in place until its done(). */
-void review_round_run(struct review_round *x);
+void tier_review_run_start(struct tier_review_run *x);
 
 #endif

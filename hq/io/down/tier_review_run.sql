@@ -116,7 +116,7 @@ SELECT 1
 FROM d
 WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.standing o WHERE o.account = d.account), 0)
 
--- name: tell(accounts, with_purchases)
+-- name: notify(accounts, with_purchases)
 -- Facts become due for the stores that do not have an account's present tier status (B19). With @with_purchases, they
 -- must also know whether the member has bought.
 WITH k AS (

@@ -24,7 +24,7 @@ static const struct {
 static struct {
 	struct hqd *h;
 	size_t step;
-} rounds; /* a process has one HQ */
+} finance_jobs; /* a process has one HQ */
 
 static void run(void *ctx);
 static struct worker worker = { .run = run };
@@ -35,16 +35,16 @@ static void on_done(void *ctx, int err, const PGresult *rows, const char *messag
 
 	(void)ctx;
 	if (err == ERR_INVALID) /* others tell that the database is away */
-		log_event(LOG_LEVEL_WARNING, "finance_step_failed", "step=%zu why=%s", rounds.step,
-			  log_quote(&v, message));
+		log_event(LOG_LEVEL_WARNING, "finance_step_failed", "step=%zu why=%s",
+			  finance_jobs.step, log_quote(&v, message));
 	if (err != 0 || !pg_bool(rows, 0, 0))
-		rounds.step++;
-	if (rounds.step < N_STEPS) {
+		finance_jobs.step++;
+	if (finance_jobs.step < N_STEPS) {
 		worker_done(&worker, PAUSE_S);
 		return;
 	}
-	rounds.step = 0;
-	worker_done(&worker, (double)config_int(rounds.h->config, "hq", "finance_round_s"));
+	finance_jobs.step = 0;
+	worker_done(&worker, (double)config_int(finance_jobs.h->config, "hq", "finance_round_s"));
 }
 
 static void run(void *ctx)
@@ -57,14 +57,14 @@ static void run(void *ctx)
 		return;
 	}
 	snprintf(hour, sizeof(hour), "%d", (int)config_int(h->config, "hq", "late_day_hour"));
-	db_query_long(h->finance, steps[rounds.step].sql, steps[rounds.step].n_params,
+	db_query_long(h->finance, steps[finance_jobs.step].sql, steps[finance_jobs.step].n_params,
 		      (const char *const[]){ hour }, on_done, NULL);
 }
 
-void rounds_start(struct hqd *h)
+void finance_jobs_start(struct hqd *h)
 {
-	if (rounds.h != NULL)
+	if (finance_jobs.h != NULL)
 		return;
-	rounds.h = h;
+	finance_jobs.h = h;
 	worker_wake(&worker, &h->workers, FIRST_S);
 }

@@ -11,6 +11,6 @@
 #include "hq/io/hqd.h"
 
 /* Called whenever the books can be written again. */
-void rounds_start(struct hqd *h);
+void finance_jobs_start(struct hqd *h);
 
 #endif

@@ -146,7 +146,7 @@ static int fill_redone(void *ctx, struct down_op *op)
 {
 	(void)ctx;
 	down_op_numbers(op, "UPDATE trib.period SET is_redone = false WHERE is_redone", 0, NULL);
-	return sealing.h->mend->state == MEND_SURE ? 0 : ERR_AGAIN;
+	return sealing.h->recovery->state == RECOVERY_VERIFIED ? 0 : ERR_AGAIN;
 }
 
 static void on_redone(void *ctx, int err, const char *message)
@@ -171,7 +171,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		PQclear(sealing.month);
 		sealing.month = pg_copy(rows);
 		ask_of_month("SELECT trib.sum_period($1::date)", on_summed);
-	} else if (sealing.h->mend->state == MEND_SURE) {
+	} else if (sealing.h->recovery->state == RECOVERY_VERIFIED) {
 		down_append(sealing.h, fill_redone, on_redone, NULL);
 	} else {
 		rest(ERR_AGAIN, "the books are being mended");

@@ -17,18 +17,19 @@ struct fencing {
 
 static bool must_fence(const struct hqd *h, const struct fence *f)
 {
-	return f->life->is_active ||
-	       (f->is_revoked && ingest_stream_at(h->ingest, f->life->index)->life == LIFE_ENDING);
+	return f->incarnation->is_active ||
+	       (f->is_revoked &&
+		ingest_stream_at(h->ingest, f->incarnation->index)->state == INCARNATION_ENDING);
 }
 
-void lives_add_fenced(const struct fence *f, struct own_entries *own)
+void incarnations_add_fenced(const struct fence *f, struct own_entries *own)
 {
 	Trib__V1__Fenced body = TRIB__V1__FENCED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 
-	body.node = f->life->node;
-	body.incarnation = f->life->incarnation;
-	body.seq = ingest_stream_at(own->h->ingest, f->life->index)->booked.seq;
+	body.node = f->incarnation->node;
+	body.incarnation = f->incarnation->incarnation;
+	body.seq = ingest_stream_at(own->h->ingest, f->incarnation->index)->booked.seq;
 	body.reason = (char *)(uintptr_t)f->reason;
 	body.has_is_revoked = body.is_revoked = f->is_revoked;
 	e.body_case = TRIB__V1__ENTRY__BODY_FENCED;
@@ -39,15 +40,15 @@ void lives_add_fenced(const struct fence *f, struct own_entries *own)
 static int add_fence(const struct fence *f, struct own_entries *own, struct down_op *op)
 {
 	const int64_t at[] = {
-		f->life->node, f->life->incarnation,
-		(int64_t)ingest_stream_at(own->h->ingest, f->life->index)->booked.seq
+		f->incarnation->node, f->incarnation->incarnation,
+		(int64_t)ingest_stream_at(own->h->ingest, f->incarnation->index)->booked.seq
 	};
 
-	lives_add_fenced(f, own);
-	if (f->life->is_active)
+	incarnations_add_fenced(f, own);
+	if (f->incarnation->is_active)
 		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3, at);
 	if (!f->is_revoked)
-		return down_op_end_log(op, f->life);
+		return down_op_end_log(op, f->incarnation);
 	down_op_numbers(op, "SELECT trib.revoke($1::int4, $2::int4)", 2, at);
 	return 0;
 }
@@ -55,50 +56,52 @@ static int add_fence(const struct fence *f, struct own_entries *own, struct down
 /* All other boxes keep a note of it. So it outlives a restore of HQ and relays together. */
 static int add_notes(const struct hqd *h, const struct fence *f, struct down_op *op)
 {
-	struct position booked = ingest_stream_at(h->ingest, f->life->index)->booked;
+	struct position booked = ingest_stream_at(h->ingest, f->incarnation->index)->booked;
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__FenceNote note = TRIB__V1__FENCE_NOTE__INIT;
 	int r = 0;
 
-	note.certificate = (ProtobufCBinaryData){ f->life->certificate_len, f->life->certificate };
+	note.certificate = (ProtobufCBinaryData){ f->incarnation->certificate_len,
+						  f->incarnation->certificate };
 	note.seq = booked.seq;
 	note.head = (ProtobufCBinaryData){ HEAD_BYTES, booked.head };
 	note.has_is_revoked = note.is_revoked = f->is_revoked;
-	note.has_heir = f->heir != NULL;
-	note.heir = f->heir != NULL ? f->heir->node : 0;
+	note.has_successor_store = f->successor_store != NULL;
+	note.successor_store = f->successor_store != NULL ? f->successor_store->node : 0;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE;
 	m.fence_note = &note;
 	for (uint32_t i = 0; i < h->n_streams && r == 0; i++) {
-		if (h->streams[i] != f->life && streams_is_log_open(h, h->streams[i]))
+		if (h->streams[i] != f->incarnation && streams_is_log_open(h, h->streams[i]))
 			r = down_op_add(op, h->streams[i], &m);
 	}
 	return r;
 }
 
-void lives_add_close(const struct fence *f, struct own_entries *own, struct down_op *op)
+void incarnations_add_close(const struct fence *f, struct own_entries *own, struct down_op *op)
 {
 	Trib__V1__StoreClosed body = TRIB__V1__STORE_CLOSED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 
-	body.node = f->life->node;
-	body.heir = f->heir->node;
+	body.node = f->incarnation->node;
+	body.successor_store = f->successor_store->node;
 	body.reason = (char *)(uintptr_t)f->reason;
 	e.body_case = TRIB__V1__ENTRY__BODY_STORE_CLOSED;
 	e.store_closed = &body;
 	own_entries_add(own, &e);
 	down_op_numbers(op, "SELECT trib.close_store($1::int4, $2::int4)", 2,
-			(const int64_t[]){ body.node, body.heir });
+			(const int64_t[]){ body.node, body.successor_store });
 }
 
 static void add_promise(const struct fence *f, struct down_op *op)
 {
 	struct sqltext node = { 0 }, key = { 0 }, before = { 0 };
 
-	sqltext_addf(&node, "%d", f->life->node);
+	sqltext_addf(&node, "%d", f->incarnation->node);
 	if (f->successor != NULL)
-		sqltext_add_hex(&key, f->successor, sizeof(f->life->sign_key));
-	if (f->is_unattended && !f->life->is_active)
-		sqltext_add_hex(&before, f->life->sign_key, sizeof(f->life->sign_key));
+		sqltext_add_hex(&key, f->successor, sizeof(f->incarnation->sign_key));
+	if (f->is_unattended && !f->incarnation->is_active)
+		sqltext_add_hex(&before, f->incarnation->sign_key,
+				sizeof(f->incarnation->sign_key));
 	down_op_statement(
 		op,
 		&(struct book_statement){
@@ -119,19 +122,20 @@ static int fill(void *ctx, struct down_op *op)
 	struct own_entries own;
 	int r = 0;
 
-	if ((x->h->by_node[f->life->node] != f->life && !f->is_revoked) ||
-	    (f->heir != NULL && !f->heir->is_active))
+	if ((x->h->by_node[f->incarnation->node] != f->incarnation && !f->is_revoked) ||
+	    (f->successor_store != NULL && !f->successor_store->is_active))
 		return ERR_STATE;
-	if (!f->life->is_active &&
-	    ingest_stream_at(x->h->ingest, f->life->index)->life == LIFE_ACTIVE)
+	if (!f->incarnation->is_active &&
+	    ingest_stream_at(x->h->ingest, f->incarnation->index)->state == INCARNATION_ACTIVE)
 		return ERR_AGAIN; /* a fence that was lost is being booked again */
-	if (x->h->by_node[f->life->node] == f->life) /* revoking an earlier one breaks no promise */
+	if (x->h->by_node[f->incarnation->node] ==
+	    f->incarnation) /* revoking an earlier one breaks no promise */
 		add_promise(f, op);
 	own_entries_init(&own, x->h);
 	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);
-	if (f->heir != NULL)
-		lives_add_close(f, &own, op);
+	if (f->successor_store != NULL)
+		incarnations_add_close(f, &own, op);
 	if (r == 0 && own.n_entries > 0)
 		r = add_notes(x->h, f, op);
 	own_entries_state(&own, op);
@@ -142,27 +146,29 @@ static int fill(void *ctx, struct down_op *op)
 static void on_done(void *ctx, int err, const char *message)
 {
 	struct fencing *x = ctx;
-	struct hq_stream *s = x->f.life;
+	struct hq_stream *s = x->f.incarnation;
 	struct hqd *h = x->h;
 
 	if (err == 0 && must_fence(h, &x->f)) {
 		h->roster_version += (unsigned)s->is_active + x->f.is_revoked;
 		s->is_active = false;
-		ingest_set_life(h->ingest, s->index, x->f.is_revoked ? LIFE_REVOKED : LIFE_ENDING);
+		ingest_set_incarnation_state(h->ingest, s->index,
+					     x->f.is_revoked ? INCARNATION_REVOKED :
+							       INCARNATION_ENDING);
 		relays_roster_changed(h, s->region);
 		log_event(LOG_LEVEL_NOTICE, x->f.is_revoked ? "life_revoked" : "life_fenced",
 			  "store=%s incarnation=%u", s->code, s->incarnation);
 	}
 	if (err == 0) {
 		facts_send_due(h);
-		lives_release_due(h); /* points debt may have waited for an heir */
+		incarnations_release_due(h); /* points debt may have waited for an heir */
 	}
 	x->done(x->ctx, err, message);
 	free(x);
 }
 
-void lives_fence(struct hqd *h, const struct fence *f,
-		 void (*done)(void *ctx, int err, const char *message), void *ctx)
+void incarnations_fence(struct hqd *h, const struct fence *f,
+			void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	struct fencing *x = malloc(sizeof(*x));
 

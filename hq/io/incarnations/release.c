@@ -22,7 +22,7 @@
 
 static struct {
 	struct hqd *h;
-	PGresult *life, *rows; /* copies; owned while they are released */
+	PGresult *incarnation, *rows; /* copies; owned while they are released */
 	char from[sizeof(FIRST_ACCOUNT)]; /* the accounts before it are done */
 } release; /* a process has one HQ */
 
@@ -45,7 +45,7 @@ static const char done_sql[] =
 static int add_entry(struct own_entries *own, const PGresult *r, int row, struct sqltext *columns)
 {
 	static Trib__V1__SliceEffect effects[ROWS_AT_ONCE], *list[ROWS_AT_ONCE];
-	int32_t holder = (int32_t)pg_int(release.life, 0, LIFE_HOLDER);
+	int32_t holder = (int32_t)pg_int(release.incarnation, 0, INCARNATION_HOLDER);
 	const char *account = pg_text(r, row, ROWS_ACCOUNT);
 	Trib__V1__Released body = TRIB__V1__RELEASED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
@@ -60,9 +60,10 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, struct
 		for (int i = ROWS_LOT; i < N_COLUMNS; i++)
 			sqltext_item_int(&columns[i], pg_int(r, row, i));
 		if (pg_int(r, row, ROWS_LOT) == 0) {
-			body.has_points_owed = body.has_heir = 1;
+			body.has_points_owed = body.has_successor_store = 1;
 			body.points_owed = pg_int(r, row, ROWS_PRINCIPAL);
-			body.heir = (int32_t)pg_int(release.life, 0, LIFE_COLLECTOR);
+			body.successor_store =
+				(int32_t)pg_int(release.incarnation, 0, INCARNATION_COLLECTOR);
 			continue;
 		}
 		trib__v1__slice_effect__init(s);
@@ -75,9 +76,9 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, struct
 	}
 	body.node = holder_node(holder);
 	body.incarnation = holder_incarnation(holder);
-	body.reason = pg_null(release.life, 0, LIFE_RELEASE_REASON) ?
+	body.reason = pg_null(release.incarnation, 0, INCARNATION_RELEASE_REASON) ?
 			      NULL :
-			      PQgetvalue(release.life, 0, LIFE_RELEASE_REASON);
+			      PQgetvalue(release.incarnation, 0, INCARNATION_RELEASE_REASON);
 	e.has_account = 1;
 	e.account = (ProtobufCBinaryData){ sizeof(id), id };
 	e.effects = list;
@@ -105,15 +106,16 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_array_end(&columns[i]);
 		move.values[i] = columns[i].data;
 	}
-	move.values[N_COLUMNS] = pg_text(release.life, 0, LIFE_HOLDER);
-	move.values[N_COLUMNS + 1] = pg_text(release.life, 0, LIFE_COLLECTOR);
+	move.values[N_COLUMNS] = pg_text(release.incarnation, 0, INCARNATION_HOLDER);
+	move.values[N_COLUMNS + 1] = pg_text(release.incarnation, 0, INCARNATION_COLLECTOR);
 	down_op_statement(op, &move);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
 	if (PQntuples(release.rows) == 0)
 		down_op_numbers(op, done_sql, 2,
-				(const int64_t[]){ pg_int(release.life, 0, LIFE_HOLDER),
-						   pg_int(release.life, 0, LIFE_STRANDED_NO) });
+				(const int64_t[]){
+					pg_int(release.incarnation, 0, INCARNATION_HOLDER),
+					pg_int(release.incarnation, 0, INCARNATION_STRANDED_NO) });
 	return 0;
 }
 
@@ -121,8 +123,8 @@ static int fill(void *ctx, struct down_op *op)
 
 static void end_run(int err, double next_s)
 {
-	PQclear(release.life);
-	release.life = NULL;
+	PQclear(release.incarnation);
+	release.incarnation = NULL;
 	if (err != 0)
 		worker_fail(&worker, AGAIN_S);
 	else
@@ -174,18 +176,19 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 static void read_rows(void)
 {
 	db_query(release.h->patient, rows_sql, 2,
-		 (const char *const[]){ pg_text(release.life, 0, LIFE_HOLDER), release.from },
+		 (const char *const[]){ pg_text(release.incarnation, 0, INCARNATION_HOLDER),
+					release.from },
 		 on_rows, NULL);
 }
 
-static void on_life(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_incarnation(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
-	release.life = keep(err, rows, message);
+	release.incarnation = keep(err, rows, message);
 	memcpy(release.from, FIRST_ACCOUNT, sizeof(release.from));
-	if (release.life != NULL && PQntuples(release.life) == 0)
+	if (release.incarnation != NULL && PQntuples(release.incarnation) == 0)
 		end_run(0, WORKER_UNTIL_WOKEN);
-	else if (release.life != NULL)
+	else if (release.incarnation != NULL)
 		read_rows();
 }
 
@@ -193,12 +196,12 @@ static void run(void *ctx)
 {
 	release.h = ctx;
 	if (streams_may_decide(release.h))
-		db_query(release.h->db, life_sql, 0, NULL, on_life, NULL);
+		db_query(release.h->db, incarnation_sql, 0, NULL, on_incarnation, NULL);
 	else
 		worker_done(&worker, WORKER_UNTIL_WOKEN);
 }
 
-void lives_release_due(struct hqd *h)
+void incarnations_release_due(struct hqd *h)
 {
 	worker_wake(&worker, &h->workers, 0.);
 }
@@ -217,7 +220,7 @@ static void on_decided(struct book_op *op, int err, const char *message)
 {
 	struct decision *d = op->ctx;
 
-	lives_release_due(d->h);
+	incarnations_release_due(d->h);
 	d->done(d->ctx, err, message);
 	sqltext_finish(&d->node);
 	sqltext_finish(&d->incarnation);
@@ -225,8 +228,8 @@ static void on_decided(struct book_op *op, int err, const char *message)
 	free(d);
 }
 
-void lives_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
-		   void (*done)(void *ctx, int err, const char *message), void *ctx)
+void incarnations_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
+			  void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	struct decision *d = malloc(sizeof(*d));
 

@@ -3,7 +3,7 @@
 -- fragment: ROWS_AT_ONCE
 256
 
--- name: life
+-- name: incarnation
 -- columns: holder, stranded_no, release_reason, collector
 -- An incarnation whose stranded value is to be released: because a user has ordered it, or because the incarnation has
 -- ended and the store has promised no next one (B35). Its points debt passes to the collector.

@@ -25,10 +25,10 @@
 struct request {
 	struct hqd *h;
 	struct hq_stream *s; /* that asks */
-	const Trib__V1__LifeRequest *m; /* in memory */
-	Trib__V1__LifeAnswer answer;
+	const Trib__V1__IncarnationRequest *m; /* in memory */
+	Trib__V1__IncarnationAnswer answer;
 	struct enroll_subject subject; /* its texts lie in memory */
-	life_answered *done;
+	incarnation_answered *done;
 	void *ctx;
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
@@ -49,10 +49,10 @@ static Trib__V1__Position position_of(struct position *at)
 	return p;
 }
 
-static void answer(struct request *q, Trib__V1__LifeState state, Trib__V1__Position *probed)
+static void answer(struct request *q, Trib__V1__IncarnationState state, Trib__V1__Position *probed)
 {
 	Trib__V1__Position booked = position_of(&q->s->up.durable);
-	Trib__V1__LifeAnswer a = q->answer;
+	Trib__V1__IncarnationAnswer a = q->answer;
 	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
 	Trib__V1__Signed *m;
 
@@ -63,8 +63,9 @@ static void answer(struct request *q, Trib__V1__LifeState state, Trib__V1__Posit
 	a.booked = &booked;
 	a.is_final = q->s->up.is_forked && q->s->up.accepted.seq == booked.seq;
 	a.probed = probed;
-	if (sign_payload(&q->arena, SIGN_DOMAIN_LIFE_ANSWER, bytes,
-			 trib__v1__life_answer__pack(&a, bytes), q->h->keys.sign_secret, &m) < 0) {
+	if (sign_payload(&q->arena, SIGN_DOMAIN_INCARNATION_ANSWER, bytes,
+			 trib__v1__incarnation_answer__pack(&a, bytes), q->h->keys.sign_secret,
+			 &m) < 0) {
 		refuse(q, "unavailable");
 		return;
 	}
@@ -101,7 +102,7 @@ static void on_probed(void *ctx, int err, const PGresult *rows, const char *mess
 	    journal_head(rows, seed, at.head) < 0)
 		refuse(q, "unavailable");
 	else
-		answer(q, TRIB__V1__LIFE_STATE__LIFE_AGREED, &probed);
+		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED, &probed);
 }
 
 /* The life that has the request's keys already; or NULL. */
@@ -129,18 +130,18 @@ static void on_step(void *ctx, int err, const char *message)
 static void on_certified(void *ctx, int err, const char *refused, const ProtobufCBinaryData *sealed)
 {
 	(void)sealed;
-	lives_release_due(((struct request *)ctx)->h); /* B35 */
+	incarnations_release_due(((struct request *)ctx)->h); /* B35 */
 	on_step(ctx, err, refused);
 }
 
-static void promise(struct request *q, struct hq_stream *life, const char *reason)
+static void promise(struct request *q, struct hq_stream *incarnation, const char *reason)
 {
-	const struct fence f = { .life = life,
+	const struct fence f = { .incarnation = incarnation,
 				 .reason = reason,
 				 .successor = q->m->sign_key.data,
 				 .is_unattended = true };
 
-	lives_fence(q->h, &f, on_step, q);
+	incarnations_fence(q->h, &f, on_step, q);
 }
 
 static void go_on(struct request *q)
@@ -159,7 +160,7 @@ static void go_on(struct request *q)
 		if (next != NULL)
 			q->answer.certificate = trib__v1__signed__unpack(
 				&q->arena.allocator, next->certificate_len, next->certificate);
-		answer(q, TRIB__V1__LIFE_STATE__LIFE_AGREED, NULL);
+		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED, NULL);
 	}
 }
 
@@ -185,7 +186,7 @@ static bool read_subject(struct request *q, const PGresult *rows)
 }
 
 /* Silence counts only while the shop's relay is linked, and is heard itself. */
-static int64_t silent_ms(struct hqd *h, const struct hq_stream *s)
+static int64_t offline_ms(struct hqd *h, const struct hq_stream *s)
 {
 	const struct hq_region *r = streams_find_region(h, s->region);
 
@@ -198,12 +199,12 @@ static enum succession judge(const struct request *q, const PGresult *rows)
 {
 	const struct hq_stream *s = q->s;
 	const struct succession_facts f = {
-		.life = ingest_stream_at(q->h->ingest, s->index)->life,
+		.state = ingest_stream_at(q->h->ingest, s->index)->state,
 		.is_promised = pg_bool(rows, 0, LOOK_IS_PROMISED) || certified(q) != NULL,
 		.is_carrier = pg_bool(rows, 0, LOOK_IS_CARRIER),
-		.has_twin = pg_bool(rows, 0, LOOK_HAS_CLONE),
+		.has_clone = pg_bool(rows, 0, LOOK_HAS_CLONE),
 		.is_same_machine = s->run.counter != 0 && s->run.machine == q->m->run->machine,
-		.silent_ms = silent_ms(q->h, s),
+		.offline_ms = offline_ms(q->h, s),
 		.quiet_ms = config_int(q->h->config, "hq", "twin_quiet_s") * 1000,
 	};
 
@@ -221,10 +222,10 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	}
 	switch (judge(q, rows)) {
 	case SUCCESSION_WAIT:
-		answer(q, TRIB__V1__LIFE_STATE__LIFE_WAIT, NULL);
+		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_WAIT, NULL);
 		break;
-	case SUCCESSION_FOR_A_PERSON:
-		answer(q, TRIB__V1__LIFE_STATE__LIFE_FOR_A_PERSON, NULL);
+	case SUCCESSION_NEEDS_OPERATOR:
+		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR, NULL);
 		break;
 	case SUCCESSION_PROMISE:
 		promise(q, q->s, "its box came back with an old journal");
@@ -246,15 +247,16 @@ static void look(struct request *q)
 		sqltext_add(&v[4], q->m->run->name);
 	sqltext_add(&v[5], s->run.name);
 	sqltext_addf(&v[6], "%llu", (unsigned long long)q->m->unbooked);
-	if (strcmp(s->run.twin, q->m->run->name) == 0)
+	if (strcmp(s->run.clone, q->m->run->name) == 0)
 		sqltext_add(&v[7], "0");
 	else if (s->claimed_ms != 0) /* a Health takes some time to come here */
 		sqltext_addf(&v[7], "%lld",
-			     (long long)(hq_mono_ms() - s->claimed_ms + SUCCESSION_SILENT_MS));
+			     (long long)(hq_mono_ms() - s->claimed_ms + SUCCESSION_OFFLINE_MS));
 	query(q, look_sql, v, 8, on_looked);
 }
 
-void lives_on_request(struct hqd *h, ProtobufCBinaryData bytes, life_answered *done, void *ctx)
+void incarnations_on_request(struct hqd *h, ProtobufCBinaryData bytes, incarnation_answered *done,
+			     void *ctx)
 {
 	struct request *q = malloc(sizeof(*q));
 	const Trib__V1__Signed *m = NULL;
@@ -262,13 +264,14 @@ void lives_on_request(struct hqd *h, ProtobufCBinaryData bytes, life_answered *d
 	if (q == NULL)
 		abort();
 	*q = (struct request){
-		.h = h, .answer = TRIB__V1__LIFE_ANSWER__INIT, .done = done, .ctx = ctx
+		.h = h, .answer = TRIB__V1__INCARNATION_ANSWER__INIT, .done = done, .ctx = ctx
 	};
 	arena_init(&q->arena, q->memory, sizeof(q->memory));
 	if (payload_unpack_signed(&q->arena, bytes.data, bytes.len, &m) == 0 &&
-	    payload_unpack_life_request(&q->arena, m->payload.data, m->payload.len, &q->m) == 0)
+	    payload_unpack_incarnation_request(&q->arena, m->payload.data, m->payload.len, &q->m) ==
+		    0)
 		q->s = streams_find(h, q->m->node, q->m->incarnation);
-	if (q->s == NULL || verify_signed(m, SIGN_DOMAIN_LIFE, q->s->sign_key) < 0)
+	if (q->s == NULL || verify_signed(m, SIGN_DOMAIN_INCARNATION, q->s->sign_key) < 0)
 		refuse(q, "signature");
 	else
 		look(q);

@@ -15,7 +15,7 @@ static struct {
 static void run(void *ctx);
 static struct worker worker = { .run = run };
 
-static int tell(struct down_op *op, int row)
+static int notify(struct down_op *op, int row)
 {
 	struct hq_stream *s = streams_find(news.h, (int32_t)pg_int(news.due, row, DUE_STORE),
 					   (uint32_t)pg_int(news.due, row, DUE_INCARNATION));
@@ -35,19 +35,19 @@ static int fill(void *ctx, struct down_op *op)
 	struct book_statement drop = { .sql = "SELECT trib.news_sent($1::int8[])",
 				       .n_params = 1,
 				       .want_rows = -1 };
-	struct sqltext told = { 0 };
+	struct sqltext reported = { 0 };
 
 	(void)ctx;
 	for (int i = 0; i < PQntuples(news.due); i++) {
-		if (tell(op, i) == 0)
-			sqltext_item_int(&told, pg_int(news.due, i, DUE_NO));
+		if (notify(op, i) == 0)
+			sqltext_item_int(&reported, pg_int(news.due, i, DUE_NO));
 	}
-	if (told.len > 0)
+	if (reported.len > 0)
 		member_news_send(news.h); /* more may be due than one run handles */
-	sqltext_array_end(&told);
-	drop.values[0] = told.data;
+	sqltext_array_end(&reported);
+	drop.values[0] = reported.data;
 	down_op_statement(op, &drop);
-	sqltext_finish(&told);
+	sqltext_finish(&reported);
 	return 0;
 }
 
@@ -78,7 +78,7 @@ static void run(void *ctx)
 	struct sqltext closed = { 0 };
 
 	news.h = ctx;
-	down_list_holders(news.h, mend_is_log_open, false, &closed);
+	down_list_holders(news.h, recovery_is_log_open, false, &closed);
 	db_query(news.h->db, due_sql, 1, (const char *const[]){ closed.data }, on_due, NULL);
 	sqltext_finish(&closed);
 }

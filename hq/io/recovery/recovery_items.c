@@ -50,8 +50,8 @@ static void add_fence(json_t *items, int32_t node, uint32_t incarnation, uint64_
 	add(items, "fence", node, incarnation, json_pack("{s:I}", "seq", (json_int_t)seq));
 }
 
-void mending_add_certificate(json_t *items, const Trib__V1__Signed *m,
-			     const Trib__V1__Certificate *c)
+void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *m,
+				  const Trib__V1__Certificate *c)
 {
 	Trib__V1__Signed bare = *m; /* whoever shows it may have added fields */
 	ProtobufCBinaryData packed = { .data = need(malloc(trib__v1__signed__get_packed_size(m))) };
@@ -69,8 +69,8 @@ void mending_add_certificate(json_t *items, const Trib__V1__Signed *m,
 	free(packed.data);
 }
 
-void mending_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
-			    const Trib__V1__FenceNote *at)
+void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
+				 const Trib__V1__FenceNote *at)
 {
 	add(items, "revoked", node, incarnation,
 	    at != NULL ?
@@ -85,13 +85,14 @@ static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 	Trib__V1__Certificate *c =
 		need(trib__v1__certificate__unpack(NULL, m->payload.len, m->payload.data));
 
-	mending_add_certificate(items, m, c);
+	recovery_job_add_certificate(items, m, c);
 	if (n->is_revoked)
-		mending_add_revocation(items, c->node, c->incarnation, n);
+		recovery_job_add_revocation(items, c->node, c->incarnation, n);
 	else
 		add_fence(items, c->node, c->incarnation, n->seq);
-	if (n->has_heir)
-		add(items, "closed", c->node, c->incarnation, json_pack("{s:i}", "heir", n->heir));
+	if (n->has_successor_store)
+		add(items, "closed", c->node, c->incarnation,
+		    json_pack("{s:i}", "heir", n->successor_store));
 	trib__v1__certificate__free_unpacked(c, NULL);
 	trib__v1__signed__free_unpacked(m, NULL);
 }
@@ -163,7 +164,7 @@ static void add_receipt(json_t *items, const Trib__V1__DownMessage *m)
 	add_facts(items, m, g->facts);
 }
 
-bool mending_add_message(json_t *items, const Trib__V1__DownMessage *m)
+bool recovery_job_add_message(json_t *items, const Trib__V1__DownMessage *m)
 {
 	switch ((int)m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS:
@@ -192,7 +193,7 @@ bool mending_add_message(json_t *items, const Trib__V1__DownMessage *m)
 			add(items, "forgotten", m->node, m->incarnation,
 			    json_pack("{s:o, s:I}", "account", uuid(m->member_news->forgotten),
 				      "years",
-				      (json_int_t)config_int(mending.h->config, "hq",
+				      (json_int_t)config_int(recovery_job.h->config, "hq",
 							     "keep_buyers_years")));
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:

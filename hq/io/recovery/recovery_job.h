@@ -7,17 +7,17 @@
 
 /* Take over a row of trib.chain with the column is_doubted, and the rows of trib.mend_life. The streams
  * must be loaded. */
-void mending_load(struct hqd *h, const PGresult *chain, const PGresult *lives);
+void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *incarnations);
 
 /* Called whenever the books were opened. */
-void mending_start(struct hqd *h);
+void recovery_job_start(struct hqd *h);
 
 /* Something has happened after which there may be more to do. */
-void mending_wake(void);
+void recovery_job_wake(void);
 
 /* These two as in struct hq_up. */
-bool mending_on_certificate(const Trib__V1__Signed *certificate);
-void mending_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
-		     struct arena *a);
+bool recovery_job_on_certificate(const Trib__V1__Signed *certificate);
+void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
+			  struct arena *a);
 
 #endif

@@ -7,52 +7,52 @@
 #include "hq/io/down/own_entries.h"
 #include "hq/io/recovery/recovery_job.h"
 
-#define MENDING_REASON "decided before the books were set back"
+#define RECOVERY_REASON "decided before the books were set back"
 
 /* A transaction. If it has a query, it is written only when that returns rows. */
-struct mending_task {
+struct recovery_job_task {
 	const char *query; /* $1: the holders that want grants */
 	int (*fill)(struct down_op *op);
 	void (*committed)(void); /* or NULL */
 };
 
-struct mending {
+struct recovery_job {
 	struct hqd *h;
 	uint32_t first_epoch, epoch; /* of the database at our start; the one that it shall have */
 	uint32_t n_open; /* 0: HQ may not decide; else one more than there are open down logs */
 	struct sqltext saved, saving; /* the state that the database has, and that it is getting */
 
-	const struct mending_task *task; /* under way; or NULL. The rest is of this task */
+	const struct recovery_job_task *task; /* under way; or NULL. The rest is of this task */
 	struct hq_stream *stream; /* that it is about */
 	PGresult *rows; /* owned; of its query */
 	bool must_reload; /* the state is to be read again after it */
 	int64_t retry_ms; /* after a failure, none begins before this time of hq_mono_ms() */
 };
 
-extern struct mending mending;
+extern struct recovery_job recovery_job;
 
 /* ---- recovery_job.c ---- */
 
 /* We have signed something in that epoch that the books do not have; 0: in an unknown one. */
-void mending_notice(uint32_t epoch, const char *what);
+void recovery_job_notice(uint32_t epoch, const char *what);
 
 /* ---- recovery_take.c, recovery_redo.c, recovery_settle.c ---- */
 
-bool mending_has_takings(void);
+bool recovery_job_has_takings(void);
 
-extern const struct mending_task mending_take, mending_redo, mending_void, mending_fence,
-	mending_end_log, mending_pass_debts, mending_settle;
+extern const struct recovery_job_task recovery_job_take, recovery_job_redo, recovery_job_void,
+	recovery_job_fence, recovery_job_end_log, recovery_job_pass_debts, recovery_job_settle;
 
 /* ---- recovery_items.c: says what verified things mean, as items for trib.take_back() ---- */
 
-void mending_add_certificate(json_t *items, const Trib__V1__Signed *certificate,
-			     const Trib__V1__Certificate *c);
+void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *certificate,
+				  const Trib__V1__Certificate *c);
 
 /* `at` may be NULL: then nothing of the life counts that is not booked. */
-void mending_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
-			    const Trib__V1__FenceNote *at);
+void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
+				 const Trib__V1__FenceNote *at);
 
 /* True if the message changes more of the state in memory than its own down log. */
-bool mending_add_message(json_t *items, const Trib__V1__DownMessage *m);
+bool recovery_job_add_message(json_t *items, const Trib__V1__DownMessage *m);
 
 #endif

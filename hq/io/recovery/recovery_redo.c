@@ -22,20 +22,20 @@ static int n_granted; /* rows that are in the transaction */
 /* The caller frees its message. */
 static struct wants_write grant_at(int row)
 {
-	struct wants_write x = { .receipt_node = (int32_t)pg_int(mending.rows, row, SOLD_BY) };
+	struct wants_write x = { .receipt_node = (int32_t)pg_int(recovery_job.rows, row, SOLD_BY) };
 	Trib__V1__DownMessage *m;
 	uint8_t *bytes;
 	bool is_value;
 	size_t len;
 
-	if (pg_bytes_dup(mending.rows, row, BYTES, &bytes, &len) < 0 ||
+	if (pg_bytes_dup(recovery_job.rows, row, BYTES, &bytes, &len) < 0 ||
 	    (m = trib__v1__down_message__unpack(NULL, len, bytes)) == NULL)
 		abort(); /* it was unpacked when it came back */
 	free(bytes);
 	is_value = m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	x.kind = is_value ? WANTS_DO_GRANT : WANTS_DO_GRANT_RECEIPT;
 	x.message = m;
-	x.stream = streams_find(mending.h, m->node, m->incarnation);
+	x.stream = streams_find(recovery_job.h, m->node, m->incarnation);
 	memcpy(x.account, is_value ? m->grant->account.data : m->receipt_grant->facts->account.data,
 	       ACCOUNT_ID_BYTES);
 	return x;
@@ -50,11 +50,11 @@ static int fill_grants(struct down_op *op)
 	struct sqltext holders = { 0 }, seqs = { 0 };
 	struct wants_rows t;
 
-	wants_rows_init(&t, mending.h);
+	wants_rows_init(&t, recovery_job.h);
 	t.is_again = true;
 	for (n_granted = 0;
-	     n_granted < PQntuples(mending.rows) &&
-	     t.n_slices + ENTRY_MAX_EFFECTS <= ingest_transit_room(mending.h->ingest);
+	     n_granted < PQntuples(recovery_job.rows) &&
+	     t.n_slices + ENTRY_MAX_EFFECTS <= ingest_transit_room(recovery_job.h->ingest);
 	     n_granted++) {
 		struct wants_write x = grant_at(n_granted);
 
@@ -81,16 +81,17 @@ static void on_granted(void)
 	for (int i = 0; i < n_granted; i++) {
 		struct wants_write x = grant_at(i);
 
-		if (ingest_stream_at(mending.h->ingest, x.stream->index)->life == LIFE_ACTIVE)
+		if (ingest_stream_at(recovery_job.h->ingest, x.stream->index)->state ==
+		    INCARNATION_ACTIVE)
 			hq_wants_add_transits(&x);
-		mending.h->mend->lives[x.stream->index].redo_seq =
-			(uint64_t)pg_int(mending.rows, i, NEXT_SEQ);
+		recovery_job.h->recovery->incarnations[x.stream->index].redo_seq =
+			(uint64_t)pg_int(recovery_job.rows, i, NEXT_SEQ);
 		trib__v1__down_message__free_unpacked(x.message, NULL);
 	}
 }
 
 _Static_assert(JOURNAL_ROW_MAX >= 512, "each row of the query gets an entry");
-const struct mending_task mending_redo = {
+const struct recovery_job_task recovery_job_redo = {
 	.query = "SELECT * FROM trib.ready_grants($1::int4[], 512)",
 	.fill = fill_grants,
 	.committed = on_granted
@@ -99,41 +100,42 @@ const struct mending_task mending_redo = {
 static int fill_void(struct down_op *op)
 {
 	down_op_numbers(op, "SELECT trib.void_oldest_grant()", 0, NULL);
-	mending.must_reload = true;
+	recovery_job.must_reload = true;
 	return 0;
 }
 
-const struct mending_task mending_void = { .fill = fill_void };
+const struct recovery_job_task recovery_job_void = { .fill = fill_void };
 
 /* ---- fences ---- */
 
 static int fill_fence(struct down_op *op)
 {
-	const struct mend_life *l = &mending.h->mend->lives[mending.stream->index];
-	struct fence f = { .life = mending.stream, .reason = MENDING_REASON };
+	const struct recovery_incarnation *l =
+		&recovery_job.h->recovery->incarnations[recovery_job.stream->index];
+	struct fence f = { .incarnation = recovery_job.stream, .reason = RECOVERY_REASON };
 	struct own_entries own;
 
-	own_entries_init(&own, mending.h);
-	if (mend_next_fence(l, &f.is_revoked) != 0) {
-		lives_add_fenced(&f, &own);
+	own_entries_init(&own, recovery_job.h);
+	if (recovery_next_fence(l, &f.is_revoked) != 0) {
+		incarnations_add_fenced(&f, &own);
 		down_op_numbers(op, "SELECT trib.fence_again($1::int4, $2::int4, $3::int4 = 1)", 3,
-				(const int64_t[]){ f.life->node, f.life->incarnation,
+				(const int64_t[]){ f.incarnation->node, f.incarnation->incarnation,
 						   f.is_revoked });
-	} else if (l->heir != 0) {
-		f.heir = mending.h->by_node[l->heir];
-		lives_add_close(&f, &own, op);
+	} else if (l->successor_store != 0) {
+		f.successor_store = recovery_job.h->by_node[l->successor_store];
+		incarnations_add_close(&f, &own, op);
 	}
 	own_entries_state(&own, op);
 	own_entries_finish(&own);
-	mending.must_reload = true;
+	recovery_job.must_reload = true;
 	return 0;
 }
 
-const struct mending_task mending_fence = { .fill = fill_fence };
+const struct recovery_job_task recovery_job_fence = { .fill = fill_fence };
 
 static int fill_end(struct down_op *op)
 {
-	return down_op_end_log(op, mending.stream);
+	return down_op_end_log(op, recovery_job.stream);
 }
 
-const struct mending_task mending_end_log = { .fill = fill_end };
+const struct recovery_job_task recovery_job_end_log = { .fill = fill_end };

@@ -8,7 +8,7 @@
 
 enum {
 	HOLDER,
-	HEIR,
+	SUCCESSOR_STORE,
 	ACCOUNT,
 	LOT,
 	UNIT,
@@ -42,10 +42,10 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	}
 	released.node = holder_node(holder);
 	released.incarnation = holder_incarnation(holder);
-	released.reason = (char *)(uintptr_t)MENDING_REASON;
-	released.has_points_owed = released.has_heir = slice.lot == 0;
+	released.reason = (char *)(uintptr_t)RECOVERY_REASON;
+	released.has_points_owed = released.has_successor_store = slice.lot == 0;
 	released.points_owed = slice.principal;
-	released.heir = (int32_t)pg_int(r, row, HEIR);
+	released.successor_store = (int32_t)pg_int(r, row, SUCCESSOR_STORE);
 	e.body_case = TRIB__V1__ENTRY__BODY_RELEASED;
 	e.released = &released;
 	own_entries_add(own, &e);
@@ -57,24 +57,24 @@ static int fill(struct down_op *op)
 	struct book_statement settle = {
 		.sql = settle_sql,
 		.n_params = N_COLUMNS,
-		.want_rows = PQntuples(mending.rows),
+		.want_rows = PQntuples(recovery_job.rows),
 	};
 	struct sqltext columns[N_COLUMNS] = { 0 };
 	struct own_entries own;
 	int r = 0;
 
-	own_entries_init(&own, mending.h);
-	for (int row = 0; row < PQntuples(mending.rows) && r == 0; row++) {
+	own_entries_init(&own, recovery_job.h);
+	for (int row = 0; row < PQntuples(recovery_job.rows) && r == 0; row++) {
 		uint8_t account[ACCOUNT_ID_BYTES];
 
-		if (pg_uuid(mending.rows, row, ACCOUNT, account) < 0)
+		if (pg_uuid(recovery_job.rows, row, ACCOUNT, account) < 0)
 			abort(); /* the column is a uuid */
-		r = add_entry(&own, mending.rows, row, account);
+		r = add_entry(&own, recovery_job.rows, row, account);
 		for (int i = 0; i < N_COLUMNS; i++) {
 			if (i == ACCOUNT)
 				sqltext_item_uuid(&columns[i], account);
 			else
-				sqltext_item_int(&columns[i], pg_int(mending.rows, row, i));
+				sqltext_item_int(&columns[i], pg_int(recovery_job.rows, row, i));
 		}
 	}
 	own_entries_state(&own, op);
@@ -90,11 +90,11 @@ static int fill(struct down_op *op)
 }
 
 _Static_assert(JOURNAL_ROW_MAX >= 256, "each row of these queries gets an entry");
-const struct mending_task mending_pass_debts = {
+const struct recovery_job_task recovery_job_pass_debts = {
 	.query = "SELECT * FROM trib.stranded_debt LIMIT 256",
 	.fill = fill
 };
-const struct mending_task mending_settle = {
+const struct recovery_job_task recovery_job_settle = {
 	.query =
 		"SELECT * FROM trib.pool_short WHERE NOT EXISTS (SELECT FROM trib.card_redo_ready) LIMIT 256",
 	.fill = fill

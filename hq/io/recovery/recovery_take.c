@@ -30,19 +30,19 @@ static json_t *items(void)
 
 static void notice(uint32_t epoch, const char *what)
 {
-	mending.h->is_taking_back = true;
-	mending_notice(epoch, what);
+	recovery_job.h->is_taking_back = true;
+	recovery_job_notice(epoch, what);
 }
 
 static bool is_ours(const Trib__V1__Signed *m, const char *domain)
 {
-	return m != NULL && verify_signed(m, domain, mending.h->keys.sign_pub) == 0;
+	return m != NULL && verify_signed(m, domain, recovery_job.h->keys.sign_pub) == 0;
 }
 
 /* ---- certificates ---- */
 
 /* Whether the life is unknown, and can be added: lives have no gaps, and a code names one store. */
-static bool is_next_life(struct hqd *h, const Trib__V1__Certificate *c)
+static bool is_next_incarnation(struct hqd *h, const Trib__V1__Certificate *c)
 {
 	const struct hq_stream *last = h->by_node[c->node],
 			       *same = streams_find(h, c->node, c->incarnation);
@@ -60,22 +60,23 @@ static bool is_next_life(struct hqd *h, const Trib__V1__Certificate *c)
 	return !is_taken && c->incarnation == (last != NULL ? last->incarnation : 0) + 1;
 }
 
-bool mending_on_certificate(const Trib__V1__Signed *m)
+bool recovery_job_on_certificate(const Trib__V1__Signed *m)
 {
 	_Alignas(16) uint8_t memory[4096];
 	const Trib__V1__Certificate *c;
-	struct hqd *h = mending.h;
+	struct hqd *h = recovery_job.h;
 	struct arena a;
 
 	arena_init(&a, memory, sizeof(memory));
 	if (!is_ours(m, SIGN_DOMAIN_CERT) ||
 	    payload_unpack_certificate(&a, m->payload.data, m->payload.len, &c) < 0)
 		return false;
-	if (c->has_node ? !is_next_life(h, c) : streams_find_relay(h, c->curve_key.data) != NULL)
+	if (c->has_node ? !is_next_incarnation(h, c) :
+			  streams_find_relay(h, c->curve_key.data) != NULL)
 		return false;
 	if (json_array_size(items()) < INGEST_MAX_STREAMS)
-		mending_add_certificate(items(), m, c);
-	h->mend->news_ms = (uint64_t)hq_mono_ms();
+		recovery_job_add_certificate(items(), m, c);
+	h->recovery->news_ms = (uint64_t)hq_mono_ms();
 	notice(c->hq_epoch, "certificate");
 	return true;
 }
@@ -89,7 +90,7 @@ static void take_revoked(struct hqd *h, ProtobufCBinaryData key)
 
 		if (memcmp(s->curve_key, key.data, key.len) != 0 || streams_is_shut_out(h, s))
 			continue;
-		mending_add_revocation(items(), s->node, s->incarnation, NULL);
+		recovery_job_add_revocation(items(), s->node, s->incarnation, NULL);
 		notice(0, "revocation");
 	}
 }
@@ -107,7 +108,7 @@ static void take_roster(struct hqd *h, const struct hq_region *r, const Trib__V1
 	/* An epoch that we have just begun may have been begun before, from the same backup. */
 	epoch = roster_epoch(roster->version);
 	if (roster->version > h->roster_version ||
-	    (epoch > mending.first_epoch && !r->has_our_roster))
+	    (epoch > recovery_job.first_epoch && !r->has_our_roster))
 		notice(epoch, "roster");
 	for (size_t i = 0; i < roster->n_revoked; i++)
 		take_revoked(h, roster->revoked[i]);
@@ -120,7 +121,7 @@ static void take_ack(const struct hq_stream *s, const Trib__V1__Signed *m, struc
 
 	if (m != NULL && payload_unpack_booked_ack(a, m->payload.data, m->payload.len, &b) == 0 &&
 	    b->node == s->node && b->incarnation == s->incarnation &&
-	    b->hq_epoch >= mending.epoch && b->seq > s->up.durable.seq &&
+	    b->hq_epoch >= recovery_job.epoch && b->seq > s->up.durable.seq &&
 	    is_ours(m, SIGN_DOMAIN_ACK))
 		notice(b->hq_epoch, "ack");
 }
@@ -156,15 +157,15 @@ static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct are
 		    NULL)
 		abort();
 	free(bytes);
-	mending.h->mend->lives[s->index].is_untold = true;
+	recovery_job.h->recovery->incarnations[s->index].is_unreported = true;
 	notice(0, "message");
 }
 
-void mending_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
-		     struct arena *a)
+void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
+			  struct arena *a)
 {
 	if (s == NULL) {
-		take_roster(mending.h, r, m->roster, a);
+		take_roster(recovery_job.h, r, m->roster, a);
 		return;
 	}
 	take_ack(s, m->ends->booked, a);
@@ -174,9 +175,9 @@ void mending_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__B
 
 /* ---- the transaction ---- */
 
-bool mending_has_takings(void)
+bool recovery_job_has_takings(void)
 {
-	struct hqd *h = mending.h;
+	struct hqd *h = recovery_job.h;
 	bool has_any = json_array_size(takings.items) > 0;
 
 	for (uint32_t i = 0; i < h->n_streams; i++) {
@@ -196,7 +197,7 @@ bool mending_has_takings(void)
 static size_t add_batch(struct down_op *op, struct hq_stream *s, json_t *all, json_t *cards,
 			json_t *periods)
 {
-	struct mend_life *l = &mending.h->mend->lives[s->index];
+	struct recovery_incarnation *l = &recovery_job.h->recovery->incarnations[s->index];
 	size_t bytes = 0;
 
 	for (size_t i = 0; i < s->back->n_items; i++) {
@@ -207,11 +208,11 @@ static size_t add_batch(struct down_op *op, struct hq_stream *s, json_t *all, js
 		if (m == NULL)
 			abort(); /* we have signed it, so memory has run out */
 		down_op_add_again(op, s, m, item);
-		if (period_notes_read(mending.h, m, periods))
-			mending.must_reload = true;
+		if (period_notes_read(recovery_job.h, m, periods))
+			recovery_job.must_reload = true;
 		else
-			cards_read_note(mending.h, m, cards);
-		mending.must_reload |= mending_add_message(all, m);
+			cards_read_note(recovery_job.h, m, cards);
+		recovery_job.must_reload |= recovery_job_add_message(all, m);
 		if (l->redo_seq == 0 &&
 		    (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT ||
 		     m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT))
@@ -227,13 +228,13 @@ static int fill(struct down_op *op)
 	struct book_statement take = { .sql = "SELECT trib.take_back($1::jsonb)",
 				       .n_params = 1,
 				       .want_rows = 1 };
-	struct hqd *h = mending.h;
+	struct hqd *h = recovery_job.h;
 	json_t *all = json_copy(items()), *cards = json_array(), *periods = json_array();
 	size_t bytes = 0;
 	char *text;
 
 	takings.n_writing = json_array_size(all);
-	mending.must_reload = takings.n_writing > 0;
+	recovery_job.must_reload = takings.n_writing > 0;
 	for (uint32_t i = 0; i < h->n_streams && bytes < BYTES_AT_ONCE; i++) {
 		struct hq_stream *s = h->streams[i];
 
@@ -246,7 +247,7 @@ static int fill(struct down_op *op)
 	down_op_statement(op, &take);
 	cards_state_redo(cards, op);
 	period_notes_state(periods, op);
-	if (mending.must_reload)
+	if (recovery_job.must_reload)
 		down_op_numbers(op, ROSTER_RAISE_VERSION, 0, NULL);
 	free(text);
 	json_decref(all);
@@ -259,4 +260,4 @@ static void on_taken(void)
 		(void)json_array_remove(takings.items, --takings.n_writing);
 }
 
-const struct mending_task mending_take = { .fill = fill, .committed = on_taken };
+const struct recovery_job_task recovery_job_take = { .fill = fill, .committed = on_taken };

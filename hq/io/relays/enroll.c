@@ -72,7 +72,7 @@ static void answer(struct request *q, const char *refused, const void *sealed, s
 	request_free(q);
 }
 
-static void on_life_answered(void *ctx, const char *refused, const void *bytes, size_t len)
+static void on_incarnation_answered(void *ctx, const char *refused, const void *bytes, size_t len)
 {
 	answer(ctx, refused, bytes, len);
 }
@@ -231,8 +231,8 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 		refuse(e, "bad_code", reply, ctx);
 		return;
 	}
-	if (e->is_for_place) {
-		enroll_tell_place(h, e, reply, ctx);
+	if (e->is_for_assignment) {
+		enroll_send_assignment(h, e, reply, ctx);
 		return;
 	}
 	if (!streams_may_decide(h)) {
@@ -250,8 +250,8 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 	q->ctx = ctx;
 	q->has_ticket = e->has_ticket;
 	q->ticket = e->ticket;
-	if (e->is_for_life)
-		h->up->life_asked(h, e->request, on_life_answered, q);
+	if (e->is_for_incarnation)
+		h->up->incarnation_asked(h, e->request, on_incarnation_answered, q);
 	else if (request_open(q, e) < 0)
 		answer(q, "bad_code", NULL, 0);
 	else

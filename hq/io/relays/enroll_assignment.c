@@ -36,27 +36,28 @@ static bool seal(struct hqd *h, const struct hq_stream *s, ProtobufCBinaryData n
 		 struct arena *a, ProtobufCBinaryData *ret)
 {
 	const struct hq_region *r = streams_find_region(h, s->region);
-	Trib__V1__Place place = TRIB__V1__PLACE__INIT;
+	Trib__V1__RelayAssignment assignment = TRIB__V1__RELAY_ASSIGNMENT__INIT;
 	uint8_t bytes[LINK_ENROLL_MAX_BYTES], *sealed;
-	Trib__V1__Door relay;
+	Trib__V1__Endpoint relay;
 	Trib__V1__Signed *m;
-	struct doors doors;
+	struct endpoints endpoints;
 	size_t len;
 
 	if (r == NULL || r->listen_endpoint[0] == '\0' || r->is_awaited ||
 	    (!streams_may_decide(h) && !r->is_up))
 		return false;
-	relay = door_of(r->listen_endpoint, r->curve_key);
-	doors_choose(h, s->region, &doors);
-	place.node = s->node;
-	place.incarnation = s->incarnation;
-	place.nonce = nonce;
-	place.relay = &relay;
-	place.n_doors = doors.n;
-	place.doors = doors.list;
-	if (trib__v1__place__get_packed_size(&place) > sizeof(bytes) / 2 ||
-	    sign_payload(a, SIGN_DOMAIN_PLACE, bytes, trib__v1__place__pack(&place, bytes),
-			 h->keys.sign_secret, &m) < 0)
+	relay = endpoint_of(r->listen_endpoint, r->curve_key);
+	endpoints_choose(h, s->region, &endpoints);
+	assignment.node = s->node;
+	assignment.incarnation = s->incarnation;
+	assignment.nonce = nonce;
+	assignment.relay = &relay;
+	assignment.n_endpoints = endpoints.n;
+	assignment.endpoints = endpoints.list;
+	if (trib__v1__relay_assignment__get_packed_size(&assignment) > sizeof(bytes) / 2 ||
+	    sign_payload(a, SIGN_DOMAIN_ASSIGNMENT, bytes,
+			 trib__v1__relay_assignment__pack(&assignment, bytes), h->keys.sign_secret,
+			 &m) < 0)
 		return false;
 	len = trib__v1__signed__pack(m, bytes);
 	sealed = arena_alloc(a, len + crypto_box_SEALBYTES);
@@ -66,8 +67,8 @@ static bool seal(struct hqd *h, const struct hq_stream *s, ProtobufCBinaryData n
 	return true;
 }
 
-void enroll_tell_place(struct hqd *h, const Trib__V1__Enroll *e,
-		       void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx)
+void enroll_send_assignment(struct hqd *h, const Trib__V1__Enroll *e,
+			    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx)
 {
 	Trib__V1__EnrollReply r = TRIB__V1__ENROLL_REPLY__INIT;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];

@@ -36,7 +36,7 @@ struct enroll_op {
 	struct down_rows rows;
 	/* parameters */
 	struct sqltext region, node, roster, code_id, hash, grant, cert, sign_key, curve_key,
-		booked_head, down_head, down_seq, rules, lowest, life;
+		booked_head, down_head, down_seq, rules, lowest, incarnation_text;
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
@@ -253,7 +253,7 @@ static int prepare_store(struct enroll_op *e)
 	}
 	common_params(e);
 	e->roster_version = e->h->roster_version + 1;
-	sqltext_addf(&e->life, "%u", e->incarnation);
+	sqltext_addf(&e->incarnation_text, "%u", e->incarnation);
 	sqltext_addf(&e->node, "%d", s->node);
 	sqltext_addf(&e->roster, "%llu", (unsigned long long)e->roster_version);
 	sqltext_addf(&e->down_seq, "%llu", (unsigned long long)e->down_end.seq);
@@ -275,7 +275,8 @@ static int prepare_store(struct enroll_op *e)
 	add(e, add_incarnation_sql, 1, 11,
 	    (const char *const[]){ e->node.data, e->cert.data, e->sign_key.data, e->curve_key.data,
 				   e->booked_head.data, e->down_seq.data, e->down_head.data,
-				   settings_kinds(), e->rules.data, e->lowest.data, e->life.data });
+				   settings_kinds(), e->rules.data, e->lowest.data,
+				   e->incarnation_text.data });
 	down_rows_statement(&e->rows, &e->op.statements[e->op.n_statements++]);
 	return 0;
 }
@@ -350,10 +351,11 @@ static void store_enrolled(struct enroll_op *e)
 
 static void finish(struct enroll_op *e)
 {
-	struct sqltext *all[] = { &e->region,    &e->node,        &e->roster,    &e->code_id,
-				  &e->hash,      &e->grant,       &e->cert,      &e->sign_key,
-				  &e->curve_key, &e->booked_head, &e->down_head, &e->down_seq,
-				  &e->rules,     &e->lowest,      &e->life };
+	struct sqltext *all[] = { &e->region,      &e->node,      &e->roster,
+				  &e->code_id,     &e->hash,      &e->grant,
+				  &e->cert,        &e->sign_key,  &e->curve_key,
+				  &e->booked_head, &e->down_head, &e->down_seq,
+				  &e->rules,       &e->lowest,    &e->incarnation_text };
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
 		sqltext_finish(all[i]);

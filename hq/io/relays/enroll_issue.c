@@ -16,7 +16,7 @@ struct issue {
 	void *ctx;
 	char text[ENROLL_CODE_TEXT_BYTES];
 	int64_t expires_ms;
-	struct sqltext region, cutoff, code_id, secret, life;
+	struct sqltext region, cutoff, code_id, secret, lifetime;
 	char *store, *entity, *time_zone, *name, *reason; /* owned; some NULL */
 };
 
@@ -39,7 +39,7 @@ static void on_done(struct book_op *op, int err, const char *message)
 	sqltext_finish(&i->cutoff);
 	sqltext_finish(&i->code_id);
 	sqltext_wipe(&i->secret);
-	sqltext_finish(&i->life);
+	sqltext_finish(&i->lifetime);
 	free(i->store);
 	free(i->entity);
 	free(i->time_zone);
@@ -69,7 +69,7 @@ static void add_store(struct issue *i)
 static void add_code(struct issue *i)
 {
 	const char *values[] = { i->code_id.data, i->secret.data, i->region.data,
-				 i->store,        i->reason,      i->life.data };
+				 i->store,        i->reason,      i->lifetime.data };
 
 	add(i, expire_codes_sql, -1, 2, (const char *const[]){ i->region.data, i->store });
 	add(i, add_code_sql, 1, 6, values);
@@ -92,8 +92,8 @@ static struct issue *issue_create(struct hqd *h, int32_t region, const char *rea
 	sqltext_add_hex(&i->code_id, id, sizeof(id));
 	sqltext_add_hex(&i->secret, code.secret, sizeof(code.secret));
 	enroll_code_wipe(&code);
-	i->expires_ms = hq_wall_ms() + ENROLL_CODE_LIFE_MS; /* for people */
-	sqltext_addf(&i->life, "%lld", (long long)ENROLL_CODE_LIFE_MS);
+	i->expires_ms = hq_wall_ms() + ENROLL_CODE_LIFETIME_MS; /* for people */
+	sqltext_addf(&i->lifetime, "%lld", (long long)ENROLL_CODE_LIFETIME_MS);
 	sqltext_addf(&i->region, "%d", region);
 	i->reason = dup_or_null(reason);
 	i->done = done;
@@ -125,7 +125,7 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 	struct issue *i = issue_create(h, region, reason, done, ctx);
 
 	i->name = dup_or_null(name);
-	if (store != NULL && store->is_next_box) {
+	if (store != NULL && store->is_next_host) {
 		i->store = dup_or_null(store->code);
 		add(i, "SELECT FROM trib.store WHERE code = $1 AND state = 'fenced'", 1, 1,
 		    (const char *const[]){ i->store });

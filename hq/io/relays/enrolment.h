@@ -10,7 +10,7 @@
 #include "hq/io/hqd.h"
 
 #define ENROLL_CERTIFICATE_MAX 320 /* the most bytes of a store's certificate, signed */
-#define ENROLL_CODE_LIFE_MS (24 * INT64_C(3600) * 1000)
+#define ENROLL_CODE_LIFETIME_MS (24 * INT64_C(3600) * 1000)
 
 /* ---- requests (enroll.c) ---- */
 
@@ -21,14 +21,14 @@ void enroll_request(struct hqd *h, struct enroll_bucket *from, const Trib__V1__E
 		    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 
 /* enroll_assignment.c: answer a store that asks where its relay is. reply is called once, at once. */
-void enroll_tell_place(struct hqd *h, const Trib__V1__Enroll *e,
-		       void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
+void enroll_send_assignment(struct hqd *h, const Trib__V1__Enroll *e,
+			    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 
 /* ---- issuing (enroll_issue.c) ---- */
 
 struct enroll_issue_store { /* NULL fields: as the store has them; for a new store, the default */
 	const char *code;
-	bool is_next_box; /* the store is fenced, and stays as it is */
+	bool is_next_host; /* the store is fenced, and stays as it is */
 	const char *entity; /* "default" */
 	const char *time_zone; /* "Asia/Shanghai" */
 	int cutoff_min; /* -1: as it is, or 0 */

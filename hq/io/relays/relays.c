@@ -31,7 +31,8 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 	struct hqd *h = ctx;
 	const struct hq_region *r = streams_find_relay(h, key);
 
-	if (r == NULL && (h->mend->state != MEND_SURE || hq_mono_ms() < h->strangers_until_ms)) {
+	if (r == NULL && (h->recovery->state != RECOVERY_VERIFIED ||
+			  hq_mono_ms() < h->unknown_relays_until_ms)) {
 		/* We may have lost its certificate. Few names, so that strangers fill no table. */
 		snprintf(ret_user_id, LINK_USER_ID_BYTES, "stranger-%u", key[0]);
 		return LINK_ADMIT;
@@ -95,7 +96,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	hear_clock(r, p->clock_ms);
 	r->heard_ms = r->up_ms = hq_mono_ms();
 	r->in = (struct sync_window){ .granted = RELAY_WINDOW_BYTES };
-	sync_window_start(&r->out, m->window_bytes, m->tells_received);
+	sync_window_start(&r->out, m->window_bytes, m->reports_received);
 	snprintf(r->software, sizeof(r->software), "%s", p->software);
 	if (p->listen_endpoint != NULL)
 		snprintf(r->listen_endpoint, sizeof(r->listen_endpoint), "%s", p->listen_endpoint);
@@ -121,7 +122,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	w.window_bytes = RELAY_WINDOW_BYTES;
 	w.clock_ms = hq_wall_ms();
 	w.clocks = &clocks;
-	w.has_tells_received = w.tells_received = 1;
+	w.has_reports_received = w.reports_received = 1;
 	w.software = (char *)(uintptr_t)TRIB_VERSION;
 	if (h->rules_version > 0) {
 		w.has_rules_version = 1;
@@ -146,8 +147,8 @@ void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq)
 	s->presented_seq = down_seq;
 	h->up->stream_presented(s);
 	sync_out_close(&s->down);
-	s->is_set_back = sync_out_open(&s->down, down_seq) < 0;
-	if (s->is_set_back) {
+	s->is_restored = sync_out_open(&s->down, down_seq) < 0;
+	if (s->is_restored) {
 		log_event(LOG_LEVEL_CRITICAL, "down_log_behind",
 			  "store=%s incarnation=%u relay_has=%llu end=%llu", s->code,
 			  s->incarnation, (unsigned long long)down_seq,
@@ -169,10 +170,10 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 		return;
 	}
 	r->n_unpresented -= r->n_unpresented > 0;
-	h->up->was_told();
+	h->up->on_relay_report();
 	s = streams_find(h, c->node, c->incarnation);
 	if (s == NULL && h->up->certificate_shown(m->certificate)) {
-		r->telling = HQ_KNOWS_MORE;
+		r->report_state = HQ_KNOWS_MORE;
 		return;
 	}
 	if (s == NULL) {
@@ -182,7 +183,7 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 	if (streams_is_served_by(s, r))
 		relays_open_stream(h, s, m->down->seq);
 	else
-		relays_guest_presents(s, r, m->spooled->seq, m->down->seq);
+		relays_former_presents(s, r, m->spooled->seq, m->down->seq);
 	relays_ask_presented(s, r, m);
 	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq)
 		s->relayed_seq = m->spooled->seq;
@@ -268,7 +269,7 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 	s->stored_seq = p->stored_seq;
 	s->relayed_seq = p->relayed_seq;
 	s->rules_version = p->rules_version;
-	s->is_immovable = !p->follows_place;
+	s->is_immovable = !p->follows_assignment;
 	s->rules.has_format = true;
 	s->rules.format = p->rules_format < INT32_MAX ? p->rules_format : INT32_MAX;
 	s->rules.ready = p->rules_ready;
@@ -407,7 +408,7 @@ static void on_message(void *ctx, const struct link_peer *peer, const uint8_t *d
 		return;
 	err = envelope_unpack(&relays.reader, data, len, &e);
 	if (r == NULL) {
-		relays_on_stranger(h, peer, err == 0 ? e : NULL);
+		relays_on_unknown_relay(h, peer, err == 0 ? e : NULL);
 		return;
 	}
 	if (err == ERR_VERSION) {

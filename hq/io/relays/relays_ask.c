@@ -15,19 +15,19 @@ void relays_await(struct hqd *h)
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		struct hq_region *r = streams_find_region(h, h->streams[i]->region);
 
-		if (r != NULL && h->mend->lives[i].is_untold)
+		if (r != NULL && h->recovery->incarnations[i].is_unreported)
 			r->is_awaited = true;
 	}
 }
 
 /* ---- what relays say ---- */
 
-static void has_told(struct hq_region *r)
+static void on_reported(struct hq_region *r)
 {
 	if (r->is_awaited)
-		relays.h->mend->news_ms = (uint64_t)hq_mono_ms();
+		relays.h->recovery->news_ms = (uint64_t)hq_mono_ms();
 	r->is_awaited = false;
-	r->telling = HQ_TOLD;
+	r->report_state = HQ_REPORTED;
 }
 
 void relays_ask_greeted(struct hq_region *r, const Trib__V1__HelloPayload *p)
@@ -35,17 +35,17 @@ void relays_ask_greeted(struct hq_region *r, const Trib__V1__HelloPayload *p)
 	const struct hqd *h = relays.h;
 
 	r->hands_back = p->hands_back;
-	r->n_unpresented = p->lives;
-	r->telling = HQ_PRESENTING;
-	if (!p->hands_back || (!r->is_awaited && h->mend->state == MEND_SURE &&
+	r->n_unpresented = p->incarnations;
+	r->report_state = HQ_PRESENTING;
+	if (!p->hands_back || (!r->is_awaited && h->recovery->state == RECOVERY_VERIFIED &&
 			       p->roster_version <= h->roster_version))
-		has_told(r);
-	h->up->was_told();
+		on_reported(r);
+	h->up->on_relay_report();
 }
 
 void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__V1__Present *m)
 {
-	const struct mend_told told = {
+	const struct recovery_report reported = {
 		.is_home = streams_is_served_by(s, r),
 		.is_complete = !r->hands_back, /* an older relay can tell no more */
 		.down_seq = m->down->seq,
@@ -58,27 +58,28 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 	/* An older relay cannot prove that we were set back. Only its upgrade or a person ends the doubt. */
 	r->is_awaited |= !r->hands_back && m->down->seq > s->down_end.seq &&
 			 !streams_may_decide(relays.h);
-	mend_tell(relays.h->mend, s->index, &told, (uint64_t)hq_mono_ms());
-	mend_hold(relays.h->mend);
+	recovery_on_report(relays.h->recovery, s->index, &reported, (uint64_t)hq_mono_ms());
+	recovery_hold(relays.h->recovery);
 }
 
 static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *x,
 		    const Trib__V1__Ends *m)
 {
 	struct hqd *h = relays.h;
-	const struct mend_told told = { .is_home = streams_is_served_by(s, r),
-					.is_complete = m->is_complete,
-					.down_seq = m->down_seq,
-					.spooled_seq = m->spooled_seq,
-					.box_seq = m->box_seq };
+	const struct recovery_report reported = { .is_home = streams_is_served_by(s, r),
+						  .is_complete = m->is_complete,
+						  .down_seq = m->down_seq,
+						  .spooled_seq = m->spooled_seq,
+						  .host_seq = m->host_seq };
 
 	x->down_seq = m->down_seq;
 	x->again_ms = hq_mono_ms() + AGAIN_MS;
 	if (x->epoch != h->hq_epoch)
 		return; /* the relay has not followed our Resume then */
 	x->is_answered = true;
-	mend_tell(h->mend, s->index, &told, (uint64_t)hq_mono_ms());
-	if (told.is_home && m->applied_seq > s->down_applied && m->applied_seq <= s->down_end.seq) {
+	recovery_on_report(h->recovery, s->index, &reported, (uint64_t)hq_mono_ms());
+	if (reported.is_home && m->applied_seq > s->down_applied &&
+	    m->applied_seq <= s->down_end.seq) {
 		s->down_applied = m->applied_seq;
 		s->is_status_dirty = true;
 	}
@@ -92,15 +93,16 @@ void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m)
 
 	if (x != NULL && x->from_seq != 0)
 		on_ends(s, r, x, m->ends);
-	else if (of == NULL && r->telling == HQ_ASKED)
-		has_told(r);
+	else if (of == NULL && r->report_state == HQ_ASKED)
+		on_reported(r);
 	else
 		return; /* we have not asked */
 	h->up->handed_back(r, s, m, &relays.reader.arena);
-	h->up->was_told();
+	h->up->on_relay_report();
 }
 
-void relays_on_stranger(struct hqd *h, const struct link_peer *peer, const Trib__V1__Envelope *e)
+void relays_on_unknown_relay(struct hqd *h, const struct link_peer *peer,
+			     const Trib__V1__Envelope *e)
 {
 	if (e != NULL && e->body_case == TRIB__V1__ENVELOPE__BODY_HELLO) {
 		(void)h->up->certificate_shown(e->hello->certificate);
@@ -140,15 +142,15 @@ static bool send_question(struct hq_region *r, const struct hq_stream *s)
 static bool ask_for_log(struct hq_stream *s, struct hq_region *r, struct hq_asking *x)
 {
 	const struct hqd *h = relays.h;
-	bool is_untold = h->mend->lives[s->index].is_untold, is_lacking;
+	bool is_unreported = h->recovery->incarnations[s->index].is_unreported, is_lacking;
 
 	if (r == NULL || !r->is_up || !r->hands_back)
 		return false;
 	if (x->epoch != h->hq_epoch)
 		*x = (struct hq_asking){ .epoch = h->hq_epoch, .down_seq = x->down_seq };
 	is_lacking = x->down_seq > s->down_end.seq ||
-		     (!x->is_answered && h->mend->state != MEND_SURE);
-	if ((is_lacking || is_untold) &&
+		     (!x->is_answered && h->recovery->state != RECOVERY_VERIFIED);
+	if ((is_lacking || is_unreported) &&
 	    (x->from_seq != s->down_end.seq + 1 || hq_mono_ms() >= x->again_ms) &&
 	    send_question(r, s)) {
 		x->from_seq = s->down_end.seq + 1;
@@ -162,10 +164,10 @@ static void ask_for_stream(struct hqd *h, struct hq_stream *s)
 	bool is_lacking = s->is_presented &&
 			  ask_for_log(s, streams_find_region(h, s->region), &s->asking);
 
-	for (struct hq_guest *g = s->guests; g != NULL; g = g->next)
-		is_lacking |= relays_guest_is_linked(g) && ask_for_log(s, g->relay, &g->asking);
-	h->mend->lives[s->index].is_lacking = is_lacking;
-	if (s->is_presented && s->is_set_back && s->presented_seq <= s->down_end.seq) {
+	for (struct hq_former_relay *g = s->former_relays; g != NULL; g = g->next)
+		is_lacking |= relays_former_is_linked(g) && ask_for_log(s, g->relay, &g->asking);
+	h->recovery->incarnations[s->index].is_lacking = is_lacking;
+	if (s->is_presented && s->is_restored && s->presented_seq <= s->down_end.seq) {
 		relays_open_stream(h, s, s->presented_seq);
 		relays_send_down(s);
 	}
@@ -173,14 +175,15 @@ static void ask_for_stream(struct hqd *h, struct hq_stream *s)
 
 static void ask_for_roster(struct hq_region *r)
 {
-	bool is_due = r->telling == HQ_ASKED ? hq_mono_ms() >= r->ask_again_ms :
-					       r->telling == HQ_PRESENTING && r->n_unpresented == 0;
+	bool is_due = r->report_state == HQ_ASKED ?
+			      hq_mono_ms() >= r->ask_again_ms :
+			      r->report_state == HQ_PRESENTING && r->n_unpresented == 0;
 
 	if (is_due && send_question(r, NULL)) {
-		r->telling = HQ_ASKED;
+		r->report_state = HQ_ASKED;
 		r->ask_again_ms = hq_mono_ms() + UNANSWERED_MS;
 	}
-	if (r->telling != HQ_KNOWS_MORE)
+	if (r->report_state != HQ_KNOWS_MORE)
 		return;
 	relays_refuse(r, NULL, "hello_first", "we know its stores now");
 	r->is_up = false;

@@ -375,7 +375,7 @@ void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *
 		give_back(r, m);
 		return;
 	}
-	relays_guest_sent(s, r, m->first_seq + m->n_items - 1);
+	relays_former_sent(s, r, m->first_seq + m->n_items - 1);
 	if (s->parked > PARKED_MAX_BYTES) {
 		s->is_pull_due = true;
 		give_back(r, m);

@@ -30,7 +30,8 @@ static void keep(struct hqd *h, struct hq_stream *s, const Trib__V1__Signed *hea
 	sqltext_addf(&v[1], "%u", s->incarnation);
 	sqltext_add_hex(&v[2], s->claim.data, s->claim.len);
 	db_query(h->db, keep_sql, 5,
-		 (const char *const[]){ v[0].data, v[1].data, v[2].data, s->run.twin, s->run.name },
+		 (const char *const[]){ v[0].data, v[1].data, v[2].data, s->run.clone,
+					s->run.name },
 		 on_kept, s);
 	for (size_t i = 0; i < 3; i++)
 		sqltext_finish(&v[i]);

@@ -31,26 +31,26 @@ static int add_row(Trib__V1__Directory *m, const PGresult *rows, int i, struct a
 {
 	char kind = pg_text(rows, i, DIRECTORY_KIND)[0],
 	     *name = borrowed(pg_text(rows, i, DIRECTORY_NAME));
-	Trib__V1__Manager *person;
-	Trib__V1__Shop *shop;
+	Trib__V1__Manager *manager;
+	Trib__V1__Store *store;
 
 	if (kind == 'r') {
 		m->region_name = name;
 	} else if (kind == 'p') {
-		if ((person = m->managers[m->n_managers++] = arena_alloc(a, sizeof(*person))) ==
+		if ((manager = m->managers[m->n_managers++] = arena_alloc(a, sizeof(*manager))) ==
 		    NULL)
 			return ERR_FULL;
-		trib__v1__manager__init(person);
-		person->name = name;
-		person->verifier = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
+		trib__v1__manager__init(manager);
+		manager->name = name;
+		manager->verifier = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
 	} else {
-		if ((shop = m->shops[m->n_shops++] = arena_alloc(a, sizeof(*shop))) == NULL)
+		if ((store = m->stores[m->n_stores++] = arena_alloc(a, sizeof(*store))) == NULL)
 			return ERR_FULL;
-		trib__v1__shop__init(shop);
-		shop->store = name;
-		shop->name_zh = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
-		shop->name_en = borrowed(pg_text(rows, i, DIRECTORY_NAME_EN));
-		shop->day_shift_s = (int32_t)pg_int(rows, i, DIRECTORY_DAY_SHIFT);
+		trib__v1__store__init(store);
+		store->store = name;
+		store->name_zh = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
+		store->name_en = borrowed(pg_text(rows, i, DIRECTORY_NAME_EN));
+		store->day_shift_s = (int32_t)pg_int(rows, i, DIRECTORY_DAY_SHIFT);
 	}
 	return 0;
 }
@@ -69,8 +69,8 @@ static int build(struct hqd *h, const struct hq_region *r, const PGresult *rows,
 	m->time_zone = borrowed(config_string(h->config, "hq", "console_time_zone"));
 	m->idle_s = (uint32_t)config_int(h->config, "hq", "console_idle_s");
 	m->managers = arena_alloc(a, room);
-	m->shops = arena_alloc(a, room);
-	if (m->managers == NULL || m->shops == NULL)
+	m->stores = arena_alloc(a, room);
+	if (m->managers == NULL || m->stores == NULL)
 		return ERR_FULL;
 	for (int i = 0; i < PQntuples(rows) && !r->is_replaced; i++) {
 		if (pg_int(rows, i, DIRECTORY_REGION) == r->region &&

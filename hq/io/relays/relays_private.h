@@ -32,17 +32,17 @@ void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
 /* ---- relays_former.c ---- */
 
 /* A relay that does not serve the stream has presented it: a Resume is due. */
-void relays_guest_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
-			   uint64_t down_seq);
+void relays_former_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
+			    uint64_t down_seq);
 
 /* A batch came from r, which may be a guest. */
-void relays_guest_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq);
+void relays_former_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq);
 
 /* As relays_due(), for the guests that wait for entries to be booked. */
-void relays_guests_due(struct hq_stream *s, unsigned due);
+void relays_former_due(struct hq_stream *s, unsigned due);
 
 /* False also for NULL. */
-bool relays_guest_is_linked(const struct hq_guest *g);
+bool relays_former_is_linked(const struct hq_former_relay *g);
 
 /* NULL: the relay has not presented the stream. */
 struct hq_asking *relays_asking(struct hq_stream *s, const struct hq_region *r);
@@ -54,7 +54,8 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m);
 
 /* A peer whose key we do not know can only show its certificate, and connect again. e may be NULL. */
-void relays_on_stranger(struct hqd *h, const struct link_peer *peer, const Trib__V1__Envelope *e);
+void relays_on_unknown_relay(struct hqd *h, const struct link_peer *peer,
+			     const Trib__V1__Envelope *e);
 
 /* ---- relays_batch.c ---- */
 

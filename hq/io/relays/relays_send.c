@@ -158,7 +158,7 @@ static void flush_region(struct hq_region *r, struct arena *a)
 	int err;
 
 	envelope_init(&e);
-	if (r->is_roster_due && r->telling == HQ_TOLD && !relays.h->is_taking_back) {
+	if (r->is_roster_due && r->report_state == HQ_REPORTED && !relays.h->is_taking_back) {
 		r->has_our_roster = true;
 		arena_reset(a);
 		e.body_case = TRIB__V1__ENVELOPE__BODY_ROSTER;
@@ -190,7 +190,7 @@ void relays_due(struct hq_stream *s, unsigned due)
 {
 	if (s->is_presented)
 		s->due |= due;
-	relays_guests_due(s, due);
+	relays_former_due(s, due);
 }
 
 void relays_flush_soon(void)
@@ -219,8 +219,8 @@ void relays_flush(void)
 		struct hq_stream *s = h->streams[i];
 		struct hq_region *r;
 
-		for (struct hq_guest *g = s->guests; g != NULL; g = g->next) {
-			if (g->due != 0 && relays_guest_is_linked(g) &&
+		for (struct hq_former_relay *g = s->former_relays; g != NULL; g = g->next) {
+			if (g->due != 0 && relays_former_is_linked(g) &&
 			    flush_stream(g->relay, s, &g->due, &g->acked_ms, &a))
 				is_waiting = is_waiting || g->due != 0;
 		}
@@ -264,8 +264,8 @@ void relays_booked(struct hqd *h, const struct ingest_group *g, struct ingest_ba
 void relays_repaired(struct hq_stream *s)
 {
 	s->quarantined -= s->quarantined > 0;
-	relays.h->mend->n_changes++;
-	relays.h->up->was_told();
+	relays.h->recovery->n_changes++;
+	relays.h->up->on_relay_report();
 	relays_due(s, HQ_DUE_ACK);
 	relays_flush();
 }

@@ -8,7 +8,7 @@ static const struct role roles[] = {
 	  RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE, false },
 	{ "rule_author", "规则编辑", "Rule author", RIGHT_RULES | RIGHT_PROPOSE, false },
 	{ "support", "客服", "Support", RIGHT_CARDS | RIGHT_PROPOSE, false },
-	{ "regional_manager", "区域经理", "Regional manager", RIGHT_SHOPS, true },
+	{ "regional_manager", "区域经理", "Regional manager", RIGHT_STORES, true },
 	{ "auditor", "审计", "Auditor", RIGHTS_TO_READ, false },
 };
 

@@ -8,7 +8,7 @@
 
 enum right { /* the numbers are stored */
 	RIGHT_BOOKS = 1 << 0,
-	RIGHT_SHOPS = 1 << 1,
+	RIGHT_STORES = 1 << 1,
 	RIGHT_EXCEPTIONS = 1 << 2,
 	RIGHT_CARDS = 1 << 3,
 	RIGHT_RULES = 1 << 4,
@@ -17,7 +17,7 @@ enum right { /* the numbers are stored */
 	RIGHT_USERS = 1 << 7,
 };
 
-#define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_SHOPS | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
+#define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_STORES | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
 #define RIGHTS_ALL (RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS)
 
 struct role {

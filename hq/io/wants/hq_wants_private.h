@@ -79,10 +79,10 @@ void hq_wants_do(const struct wants_effect *e, const struct account_view *view);
 void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v);
 
 /* ---- wants_history.c: answer a want that has `past` ---- */
-void hq_wants_tell_past(struct hq_stream *s, const Trib__V1__Want *w);
+void hq_wants_send_history(struct hq_stream *s, const Trib__V1__Want *w);
 
 /* ---- wants_member.c: answer a want that has `member_ask` ---- */
-void hq_wants_tell_members(struct hq_stream *s, const Trib__V1__Want *w);
+void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w);
 
 /* ---- wants_pin.c ---- */
 

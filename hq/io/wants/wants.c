@@ -161,15 +161,15 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 	if (!streams_is_log_open(h, s))
 		return; /* as if we were away: even our facts may be old */
 	if (w->has_member_ask) {
-		hq_wants_tell_members(s, w);
+		hq_wants_send_members(s, w);
 		return;
 	}
 	if (w->card_ask != NULL) {
 		h->up->card_asked(h, s, w);
 		return;
 	}
-	if (w->past != NULL) {
-		hq_wants_tell_past(s, w);
+	if (w->history != NULL) {
+		hq_wants_send_history(s, w);
 		return;
 	}
 	if (w->receipt != NULL || w->shortfall != 0)

@@ -15,7 +15,7 @@
 #include "hq/io/down/tier_review.h"
 #include "hq/io/wants/hq_wants_private.h"
 
-#define VERDICT_BYTES (2 * PAST_PAGE_MAX_BYTES) /* a page of the index has its days too */
+#define VERDICT_BYTES (2 * HISTORY_PAGE_MAX_BYTES) /* a page of the index has its days too */
 #define CLOCKS_APART_MS (INT64_C(5) * 60 * 1000) /* further off, a store does not sell */
 
 void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v)
@@ -68,18 +68,18 @@ static void held_facts(const struct wants_effect *e, Trib__V1__AccountFacts *fac
 
 /* Mark the stores that left a recall unanswered as silent: they are cut off, even if their relay
  * has not noticed yet. */
-static void mark_silent(const struct wants_effect *e, const Trib__V1__AccountFacts *facts)
+static void mark_offline(const struct wants_effect *e, const Trib__V1__AccountFacts *facts)
 {
-	for (size_t i = 0; i < e->n_silent; i++) {
-		const struct hq_stream *s = hq_wants.h->streams[e->silent[i]];
+	for (size_t i = 0; i < e->n_offline; i++) {
+		const struct hq_stream *s = hq_wants.h->streams[e->offline[i]];
 
 		for (size_t j = 0; j < facts->n_holders; j++) {
 			Trib__V1__HolderFact *f = facts->holders[j];
 
-			if (f->has_silent_since_ms || strcmp(f->store, s->code) != 0)
+			if (f->has_offline_since_ms || strcmp(f->store, s->code) != 0)
 				continue;
-			f->has_silent_since_ms = 1;
-			f->silent_since_ms = s->last_seen_ms;
+			f->has_offline_since_ms = 1;
+			f->offline_since_ms = s->last_seen_ms;
 		}
 	}
 }
@@ -108,10 +108,10 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	} else if (view != NULL) {
 		account_view_facts(view, s, NULL, 0, &facts);
 		v.facts = &facts.m;
-		review_told(s, v.facts);
+		tier_review_on_facts_sent(s, v.facts);
 	}
 	if (v.facts != NULL)
-		mark_silent(e, v.facts);
+		mark_offline(e, v.facts);
 	hq_wants_send_verdict(s, &v);
 	counters_add_want(&hq_wants.h->counters, e->verdict, e->waited_ms);
 }
@@ -152,7 +152,7 @@ static void do_grant(const struct wants_effect *e, const struct account_view *vi
 	g.want = e->asked->id;
 	g.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, w.account };
 	g.facts = &facts.m;
-	review_told(to, g.facts);
+	tier_review_on_facts_sent(to, g.facts);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	m.grant = &g;
 	hq_wants_write(&w, &m);

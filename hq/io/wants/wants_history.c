@@ -25,34 +25,34 @@ struct reading {
 	size_t max_bytes;
 };
 
-static void tell(const struct reading *x, Trib__V1__PastIndex *index,
-		 Trib__V1__PastEntries *entries)
+static void notify(const struct reading *x, Trib__V1__HistoryIndex *index,
+		   Trib__V1__HistoryEntries *entries)
 {
 	Trib__V1__Verdict v = TRIB__V1__VERDICT__INIT;
 
 	v.want = x->want;
-	v.code = index != NULL || entries != NULL ? TRIB__V1__VERDICT_CODE__VERDICT_TOLD :
+	v.code = index != NULL || entries != NULL ? TRIB__V1__VERDICT_CODE__VERDICT_ANSWERED :
 						    TRIB__V1__VERDICT_CODE__VERDICT_BUSY;
-	v.past_index = index;
-	v.past_entries = entries;
+	v.history_index = index;
+	v.history_entries = entries;
 	hq_wants_send_verdict(x->to, &v);
 }
 
 static void start(const struct reading *x, const char *sql, db_callback on_rows)
 {
 	struct reading *copy = malloc(sizeof(*copy));
-	char node[16], life[16], first[24], last[24];
+	char node[16], incarnation[16], first[24], last[24];
 
 	if (copy == NULL)
 		abort();
 	*copy = *x;
-	x->to->n_past_reads++;
+	x->to->n_history_reads++;
 	snprintf(node, sizeof(node), "%d", x->of->node);
-	snprintf(life, sizeof(life), "%u", x->of->incarnation);
+	snprintf(incarnation, sizeof(incarnation), "%u", x->of->incarnation);
 	snprintf(first, sizeof(first), "%llu", (unsigned long long)x->first_seq);
 	snprintf(last, sizeof(last), "%llu", (unsigned long long)x->last_seq);
-	db_query(hq_wants.h->patient, sql, 4, (const char *const[]){ node, life, first, last },
-		 on_rows, copy);
+	db_query(hq_wants.h->patient, sql, 4,
+		 (const char *const[]){ node, incarnation, first, last }, on_rows, copy);
 }
 
 static void end(struct reading *x, int err, const char *message)
@@ -64,9 +64,9 @@ static void end(struct reading *x, int err, const char *message)
 			  "store=%s incarnation=%u seq=%llu why=%s", x->of->code,
 			  x->of->incarnation, (unsigned long long)x->last_seq,
 			  log_quote(&v, err == ERR_NOT_FOUND ? "the journal has a gap" : message));
-		tell(x, NULL, NULL);
+		notify(x, NULL, NULL);
 	}
-	x->to->n_past_reads--;
+	x->to->n_history_reads--;
 	free(x);
 }
 
@@ -74,7 +74,7 @@ static void end(struct reading *x, int err, const char *message)
 
 struct days {
 	size_t n;
-	Trib__V1__PastDay days[MAX_DAYS], *list[MAX_DAYS];
+	Trib__V1__HistoryDay days[MAX_DAYS], *list[MAX_DAYS];
 };
 
 static void add_day(struct days *d, const PGresult *rows, int row, int column)
@@ -85,7 +85,7 @@ static void add_day(struct days *d, const PGresult *rows, int row, int column)
 	if (pg_null(rows, row, column))
 		return;
 	if (d->n == 0 || d->days[d->n - 1].day != day) {
-		trib__v1__past_day__init(&d->days[d->n]);
+		trib__v1__history_day__init(&d->days[d->n]);
 		d->days[d->n].day = day;
 		d->days[d->n].first_seq = seq;
 		d->list[d->n] = &d->days[d->n];
@@ -94,7 +94,7 @@ static void add_day(struct days *d, const PGresult *rows, int row, int column)
 	d->days[d->n - 1].last_seq = seq;
 }
 
-static void name_entry(const PGresult *rows, int row, uint8_t ret[PAST_NAME_BYTES])
+static void name_entry(const PGresult *rows, int row, uint8_t ret[HISTORY_NAME_BYTES])
 {
 	const struct entry_kind *k = kind_find((int)pg_int(rows, row, INDEX_KIND));
 	int verb = !pg_null(rows, row, INDEX_CANCELS) ? (int)pg_int(rows, row, INDEX_CANCELS) :
@@ -104,65 +104,65 @@ static void name_entry(const PGresult *rows, int row, uint8_t ret[PAST_NAME_BYTE
 	uint8_t account[ACCOUNT_ID_BYTES];
 
 	if (verb != ORDER_NONE && !pg_null(rows, row, INDEX_ORDER_NO))
-		past_name(verb, order, strlen(order), ret);
+		history_name(verb, order, strlen(order), ret);
 	else if (!pg_null(rows, row, INDEX_OPENED) &&
 		 pg_uuid(rows, row, INDEX_OPENED, account) == 0)
-		past_name(PAST_OPENING, account, sizeof(account), ret);
+		history_name(HISTORY_OPENING, account, sizeof(account), ret);
 	else
-		memset(ret, 0, PAST_NAME_BYTES);
+		memset(ret, 0, HISTORY_NAME_BYTES);
 }
 
-static int tell_index(const struct reading *x, const PGresult *rows)
+static int send_index(const struct reading *x, const PGresult *rows)
 {
-	static uint8_t names[PAST_PAGE_MAX_BYTES];
+	static uint8_t names[HISTORY_PAGE_MAX_BYTES];
 	static struct days runs, seals;
-	Trib__V1__PastIndex m = TRIB__V1__PAST_INDEX__INIT;
+	Trib__V1__HistoryIndex m = TRIB__V1__HISTORY_INDEX__INIT;
 
 	if ((uint64_t)PQntuples(rows) != x->last_seq - x->first_seq + 1)
 		return ERR_NOT_FOUND;
 	runs.n = seals.n = 0;
 	for (int i = 0; i < PQntuples(rows) && runs.n < MAX_DAYS && seals.n < MAX_DAYS; i++) {
 		name_entry(rows, i, names + m.names.len);
-		m.names.len += PAST_NAME_BYTES;
+		m.names.len += HISTORY_NAME_BYTES;
 		add_day(&runs, rows, i, INDEX_DAY);
 		add_day(&seals, rows, i, INDEX_SEALED_DAY);
 	}
-	m.life = x->of->incarnation;
+	m.incarnation = x->of->incarnation;
 	m.first_seq = x->first_seq;
 	m.names.data = names;
 	m.n_runs = runs.n;
 	m.runs = runs.list;
 	m.n_seals = seals.n;
 	m.seals = seals.list;
-	tell(x, &m, NULL);
+	notify(x, &m, NULL);
 	return 0;
 }
 
 static void on_index(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	end(ctx, err < 0 ? err : tell_index(ctx, rows), message);
+	end(ctx, err < 0 ? err : send_index(ctx, rows), message);
 }
 
 /* A box goes on asking, to learn of late entries. Mostly there are none, and that takes no query. */
-static void serve_index(struct reading *x, const Trib__V1__PastAsk *ask)
+static void serve_index(struct reading *x, const Trib__V1__HistoryRequest *ask)
 {
-	Trib__V1__PastIndex nothing = TRIB__V1__PAST_INDEX__INIT;
+	Trib__V1__HistoryIndex nothing = TRIB__V1__HISTORY_INDEX__INIT;
 
-	for (uint32_t life = 1; life < x->to->incarnation; life++) {
-		uint64_t has = life <= ask->n_indexed ? ask->indexed[life - 1] : 0;
+	for (uint32_t incarnation = 1; incarnation < x->to->incarnation; incarnation++) {
+		uint64_t has = incarnation <= ask->n_indexed ? ask->indexed[incarnation - 1] : 0;
 
-		x->of = streams_find(hq_wants.h, x->to->node, life);
+		x->of = streams_find(hq_wants.h, x->to->node, incarnation);
 		if (x->of == NULL || has >= x->of->up.durable.seq)
 			continue;
 		x->first_seq = has + 1;
-		x->last_seq = has + x->max_bytes / PAST_NAME_BYTES;
+		x->last_seq = has + x->max_bytes / HISTORY_NAME_BYTES;
 		if (x->last_seq > x->of->up.durable.seq)
 			x->last_seq = x->of->up.durable.seq;
 		start(x, index_sql, on_index);
 		return;
 	}
 	nothing.first_seq = 1;
-	tell(x, &nothing, NULL);
+	notify(x, &nothing, NULL);
 }
 
 /* ---- entries ---- */
@@ -170,7 +170,7 @@ static void serve_index(struct reading *x, const Trib__V1__PastAsk *ask)
 _Static_assert(JOURNAL_ROW_MAX - 1 == MORE_IN_ROW_IN_SQL, "entries_sql finds every row");
 
 /* Leave out entries at the beginning that were not asked for, or don't fit. */
-static void trim(const struct reading *x, Trib__V1__PastEntries *m)
+static void trim(const struct reading *x, Trib__V1__HistoryEntries *m)
 {
 	size_t bytes = 0;
 
@@ -185,11 +185,11 @@ static void trim(const struct reading *x, Trib__V1__PastEntries *m)
 	}
 }
 
-static int tell_entries(const struct reading *x, const PGresult *rows)
+static int send_entries(const struct reading *x, const PGresult *rows)
 {
 	_Alignas(16) uint8_t memory[CERTIFICATE_ARENA_BYTES];
-	ProtobufCBinaryData items[PAST_PAGE_MAX_ENTRIES] = { 0 };
-	Trib__V1__PastEntries m = TRIB__V1__PAST_ENTRIES__INIT;
+	ProtobufCBinaryData items[HISTORY_PAGE_MAX_ENTRIES] = { 0 };
+	Trib__V1__HistoryEntries m = TRIB__V1__HISTORY_ENTRIES__INIT;
 	size_t n = (size_t)PQntuples(rows) - 1;
 	const Trib__V1__Signed *certificate;
 	uint8_t head[HEAD_BYTES];
@@ -198,7 +198,7 @@ static int tell_entries(const struct reading *x, const PGresult *rows)
 
 	arena_init(&a, memory, sizeof(memory));
 	m.first_seq = (uint64_t)pg_int(rows, 0, ENTRIES_SEQ) + 1;
-	if (n > PAST_PAGE_MAX_ENTRIES || m.first_seq - 1 + n != x->last_seq ||
+	if (n > HISTORY_PAGE_MAX_ENTRIES || m.first_seq - 1 + n != x->last_seq ||
 	    payload_unpack_signed(&a, x->of->certificate, x->of->certificate_len, &certificate) < 0)
 		return ERR_NOT_FOUND;
 	m.certificate = certificate->payload;
@@ -209,14 +209,14 @@ static int tell_entries(const struct reading *x, const PGresult *rows)
 	for (size_t i = 0; i < n && r == 0; i++)
 		r = pg_bytes_dup(rows, (int)i + 1, ENTRIES_HEAD_OR_BYTES, &items[i].data,
 				 &items[i].len);
-	m.life = x->of->incarnation;
+	m.incarnation = x->of->incarnation;
 	m.prev_head = (ProtobufCBinaryData){ sizeof(head), head };
 	m.n_items = n;
 	m.items = items;
 	if (r == 0) {
 		trim(x, &m);
 		m.has_certificate = m.first_seq == 1;
-		tell(x, NULL, &m);
+		notify(x, NULL, &m);
 	}
 	for (size_t i = 0; i < n; i++)
 		free(items[i].data);
@@ -225,27 +225,27 @@ static int tell_entries(const struct reading *x, const PGresult *rows)
 
 static void on_entries(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	end(ctx, err < 0 ? err : tell_entries(ctx, rows), message);
+	end(ctx, err < 0 ? err : send_entries(ctx, rows), message);
 }
 
-void hq_wants_tell_past(struct hq_stream *s, const Trib__V1__Want *w)
+void hq_wants_send_history(struct hq_stream *s, const Trib__V1__Want *w)
 {
-	const Trib__V1__PastAsk *ask = w->past;
+	const Trib__V1__HistoryRequest *ask = w->history;
 	struct reading x = {
 		.to = s,
-		.of = streams_find(hq_wants.h, s->node, ask->life),
+		.of = streams_find(hq_wants.h, s->node, ask->incarnation),
 		.want = w->id,
 		.first_seq = ask->first_seq,
 		.last_seq = ask->last_seq,
-		.max_bytes = ask->max_bytes < PAST_PAGE_MAX_BYTES ? ask->max_bytes :
-								    PAST_PAGE_MAX_BYTES,
+		.max_bytes = ask->max_bytes < HISTORY_PAGE_MAX_BYTES ? ask->max_bytes :
+								       HISTORY_PAGE_MAX_BYTES,
 	};
-	bool has_room = s->n_past_reads < MAX_READS;
+	bool has_room = s->n_history_reads < MAX_READS;
 
-	if (has_room && ask->life == 0)
+	if (has_room && ask->incarnation == 0)
 		serve_index(&x, ask);
 	else if (has_room && x.of != NULL && x.last_seq <= x.of->up.durable.seq)
 		start(&x, entries_sql, on_entries);
 	else
-		tell(&x, NULL, NULL);
+		notify(&x, NULL, NULL);
 }

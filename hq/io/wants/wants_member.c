@@ -44,7 +44,7 @@ static void end(struct question *q, bool has_answer)
 	Trib__V1__Verdict v = TRIB__V1__VERDICT__INIT;
 
 	v.want = q->want;
-	v.code = has_answer ? TRIB__V1__VERDICT_CODE__VERDICT_TOLD :
+	v.code = has_answer ? TRIB__V1__VERDICT_CODE__VERDICT_ANSWERED :
 			      TRIB__V1__VERDICT_CODE__VERDICT_BUSY;
 	if (has_answer)
 		v.member_answer = member_post_seal(q->ask->reply_key.data, &q->answer.base);
@@ -87,7 +87,7 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
 	json_object_del(shown, "consent"); /* a shop sends no messages */
 	account_view_facts(view, q->from, NULL, 0, &facts);
-	review_told(q->from, &facts.m);
+	tier_review_on_facts_sent(q->from, &facts.m);
 	trib__v1__member_found__init(ret);
 	ret->record = json_dumps(shown, JSON_COMPACT);
 	ret->facts.data = malloc(trib__v1__account_facts__get_packed_size(&facts.m));
@@ -294,7 +294,7 @@ static void list_birthdays(struct question *q)
 		 on_page, q);
 }
 
-void hq_wants_tell_members(struct hq_stream *s, const Trib__V1__Want *w)
+void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 {
 	struct question *q = malloc(sizeof(*q));
 	struct member_post_keys keys;

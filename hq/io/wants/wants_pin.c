@@ -22,7 +22,7 @@ struct checking {
 	bool is_failed;
 	void (*done)(void *ctx, const struct pin_verdict *v);
 	void *ctx;
-	char account[2 * ACCOUNT_ID_BYTES + 1], node[16], life[16], id[24];
+	char account[2 * ACCOUNT_ID_BYTES + 1], node[16], incarnation[16], id[24];
 	bool is_pin_open;
 };
 
@@ -68,8 +68,8 @@ static void on_compared(void *ctx, const struct pin_result *result)
 	x->op.statements[0] = (struct book_statement){
 		.sql = "SELECT * FROM trib.try_pin($1, $2, $3, $4, $5, $6)",
 		.n_params = 6,
-		.values = { x->account, x->node, x->life, x->id, result->is_right ? "t" : "f",
-			    x->is_pin_open ? "f" : "t" },
+		.values = { x->account, x->node, x->incarnation, x->id,
+			    result->is_right ? "t" : "f", x->is_pin_open ? "f" : "t" },
 		.want_rows = 1,
 	};
 	book_submit(hq_wants.h->book, &x->op);
@@ -90,7 +90,7 @@ void hq_wants_try_pin(const struct pin_question *q,
 	x->is_pin_open = q->is_pin_open;
 	sodium_bin2hex(x->account, sizeof(x->account), q->account, ACCOUNT_ID_BYTES);
 	snprintf(x->node, sizeof(x->node), "%d", holder_node(q->of.holder));
-	snprintf(x->life, sizeof(x->life), "%u", holder_incarnation(q->of.holder));
+	snprintf(x->incarnation, sizeof(x->incarnation), "%u", holder_incarnation(q->of.holder));
 	snprintf(x->id, sizeof(x->id), "%lld", (long long)q->of.want);
 	if (pg_null(q->rows, q->row, q->column) ||
 	    pg_bytes_dup(q->rows, q->row, q->column, &sealed, &len) < 0 ||
@@ -103,7 +103,7 @@ void hq_wants_try_pin(const struct pin_question *q,
 	free(sealed);
 }
 
-static void tell_core(void *want, const struct pin_verdict *v)
+static void notify_core(void *want, const struct pin_verdict *v)
 {
 	struct wants_event ev = { .kind = v != NULL ? WANTS_PIN_CHECKED : WANTS_FAILED,
 				  .want = (uint32_t)(uintptr_t)want };
@@ -126,7 +126,7 @@ void hq_wants_check_pin(const struct wants_effect *e, const struct account_view 
 		.is_pin_open = e->asked->is_pin_open,
 	};
 
-	hq_wants_try_pin(&q, tell_core, (void *)(uintptr_t)e->want);
+	hq_wants_try_pin(&q, notify_core, (void *)(uintptr_t)e->want);
 }
 
 /* ---- old verifiers ---- */

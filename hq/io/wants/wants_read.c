@@ -19,7 +19,7 @@
  *   due ──one query for many──> read ──> the core
  *                                └── crowded ──> due alone ──one query for one──> the core */
 
-static void tell_unknown(uint32_t want)
+static void report_unknown(uint32_t want)
 {
 	static const struct wants_account unknown;
 	struct wants_event ev = { .kind = WANTS_READ, .want = want, .account = &unknown };
@@ -27,7 +27,7 @@ static void tell_unknown(uint32_t want)
 	hq_wants_step(&ev, NULL);
 }
 
-static void tell_account(const struct wants_read *x, const struct account_view *view)
+static void report_account(const struct wants_read *x, const struct account_view *view)
 {
 	static struct account pool;
 	struct wants_account account;
@@ -78,9 +78,9 @@ static void on_view_alone(void *ctx, int err, const PGresult *rows, const char *
 		log_event(LOG_LEVEL_WARNING, "wants_unread", "why=%s", log_quote(&v, message));
 		hq_wants_failed(x.want);
 	} else if (account_view_at(w->h, rows, 0, x.today, &at, &view)) {
-		tell_account(&x, &view);
+		report_account(&x, &view);
 	} else {
-		tell_unknown(x.want);
+		report_unknown(x.want);
 	}
 	start_alone();
 }
@@ -123,11 +123,11 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 		if (err < 0)
 			hq_wants_failed(x->want);
 		else if (!account_view_at(w->h, rows, i, x->today, &at, &view))
-			tell_unknown(x->want);
+			report_unknown(x->want);
 		else if (view.is_crowded)
 			w->alone_due[w->n_alone_due++] = *x;
 		else
-			tell_account(x, &view);
+			report_account(x, &view);
 	}
 	w->n_reading = 0;
 	start_alone();
@@ -192,7 +192,7 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 		hq_wants_failed(ev.want);
 		return;
 	}
-	ev.located.place = WANTS_NOWHERE;
+	ev.located.location = WANTS_NOWHERE;
 	if (PQntuples(rows) == 1) {
 		int32_t holder = (int32_t)pg_int(rows, 0, BY_NUMBER_HOLDER);
 
@@ -203,9 +203,9 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 		ev.away.receipts_in_hour = pg_int(rows, 0, BY_NUMBER_RECEIPTS_IN_HOUR);
 		ev.away.limit = pg_int(rows, 0, BY_NUMBER_MOST);
 		if (holder == 0)
-			ev.located.place = WANTS_AT_HQ;
+			ev.located.location = WANTS_AT_HQ;
 		if (s != NULL) {
-			ev.located.place = WANTS_AT_STORE;
+			ev.located.location = WANTS_AT_STORE;
 			ev.located.stream = s->index;
 			ev.located.is_reachable = streams_is_reachable(h, s);
 		}

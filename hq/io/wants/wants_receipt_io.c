@@ -129,7 +129,7 @@ static int give(struct giving *x, const struct account_view *view)
 		r = trim_sale(x->row, x->to, &a, &g);
 	if (r == 0) {
 		account_view_facts(view, x->to, NULL, 0, &facts);
-		review_told(x->to, &facts.m);
+		tier_review_on_facts_sent(x->to, &facts.m);
 		memcpy(w.account, x->account, ACCOUNT_ID_BYTES);
 		name.store = x->receipt.store;
 		name.has_incarnation = name.has_seq = 1;

@@ -160,7 +160,7 @@ static int fill(void *ctx, struct down_op *op)
 
 /* ---- what came of it ---- */
 
-static void tell(const struct wants_write *x)
+static void notify(const struct wants_write *x)
 {
 	struct wants_event ev = { .kind = WANTS_STORED, .want = x->want };
 
@@ -251,7 +251,7 @@ static void on_done(void *ctx, int err, const char *message)
 		struct wants_write *x = list;
 
 		list = x->next;
-		tell(x);
+		notify(x);
 		write_free(x);
 	}
 	start_in(err == ERR_AGAIN ? PATIENCE_MS / 1000. : 0.); /* then HQ may not decide */

@@ -173,8 +173,8 @@ static void add_held(void *ctx, const struct journal_holder *h)
 	json_t *item = json_pack("{s:s,s:I}", "store", h->store, "amount",
 				 (json_int_t)(h->principal + h->bonus));
 
-	if (h->has_silent_since)
-		set_time(item, "silent_since", h->silent_since_ms);
+	if (h->has_offline_since)
+		set_time(item, "silent_since", h->offline_since_ms);
 	json_array_append_new(ctx, item);
 }
 
@@ -258,8 +258,8 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		break;
 	case CODE_PAYABLE_CHANGED:
 		set_int(o, "payable", f->payable);
-		quotes_tell_change(&s->api->quotes, a, f->priced, x->command->sale.expected_payable,
-				   o);
+		quotes_explain_change(&s->api->quotes, a, f->priced,
+				      x->command->sale.expected_payable, o);
 		break;
 	case CODE_LIMIT_EXCEEDED:
 		answer_set_limits(f, o);
@@ -305,7 +305,7 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 	return o;
 }
 
-static void tell_clock(const struct store *s, json_t *error)
+static void explain_clock(const struct store *s, json_t *error)
 {
 	struct clock_text text = clock_text_of(s->agent->clock.why);
 
@@ -322,16 +322,16 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	char *dump;
 
 	if (x->code == CODE_INSUFFICIENT_HERE || x->code == CODE_INSUFFICIENT_BALANCE ||
-	    x->lacks_past)
-		answer_tell_missing(x, json_object_get(error, "error"));
+	    x->lacks_history)
+		answer_explain_missing(x, json_object_get(error, "error"));
 	if (x->code == CODE_LIMIT_EXCEEDED)
-		answer_tell_limits(&x->facts, json_object_get(error, "error"));
+		answer_explain_limits(&x->facts, json_object_get(error, "error"));
 	else if (x->facts.is_overfull)
-		answer_tell_overfull(json_object_get(error, "error"));
+		answer_explain_overfull(json_object_get(error, "error"));
 	else if (x->code == CODE_FORBIDDEN && x->command->verb == AGENT_VERB_REFUND)
-		answer_tell_credit_limit(&x->facts, json_object_get(error, "error"));
+		answer_explain_credit_limit(&x->facts, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)
-		tell_clock(s, json_object_get(error, "error"));
+		explain_clock(s, json_object_get(error, "error"));
 	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;
 	if (dump == NULL)
 		abort();

@@ -30,7 +30,7 @@ void answer_of_cancel(struct store *s, const struct agent_append *x, struct json
 
 /* Write the answer to an earlier incarnation's order or cancel into w (cleared first). Its balances
  * are those that the host knows now. What the journal has loaded is gone afterwards. */
-void answer_of_past(struct store *s, uint64_t ref, struct json_writer *w);
+void answer_of_history(struct store *s, uint64_t ref, struct json_writer *w);
 
 /* Write the list of what was done under an order's name into w (cleared first). False: nothing. */
 bool answer_of_orders(struct store *s, const char *name, struct json_writer *w);

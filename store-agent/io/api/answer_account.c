@@ -69,8 +69,8 @@ static void put_holder(void *ctx, const struct journal_holder *h)
 	writer_raw(x->w, "{");
 	writer_key_string(x->w, "store", h->store);
 	writer_key_int(x->w, "amount", h->principal + h->bonus);
-	if (h->has_silent_since)
-		writer_key_time(x->w, "silent_since", h->silent_since_ms, x->utc_offset_min);
+	if (h->has_offline_since)
+		writer_key_time(x->w, "silent_since", h->offline_since_ms, x->utc_offset_min);
 	writer_raw(x->w, "}");
 }
 
@@ -113,31 +113,31 @@ static void put_lots(struct json_writer *w, const struct account *a)
 	writer_raw(w, "]");
 }
 
-static int compare_lapsed(const void *a, const void *b)
+static int compare_expired(const void *a, const void *b)
 {
 	const struct lot_record *x = a, *y = b;
 
-	if (x->lapsed_on != y->lapsed_on)
-		return x->lapsed_on > y->lapsed_on ? -1 : 1;
+	if (x->expired_on != y->expired_on)
+		return x->expired_on > y->expired_on ? -1 : 1;
 	return (x->lot < y->lot) - (x->lot > y->lot);
 }
 
 /* List what nobody spent in time, the newest first. */
-static void put_lapsed(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w)
+static void put_expired(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w)
 {
 	static struct lot_record lots[ACCOUNT_MAX_SLICES];
 	size_t n = journal_read_lots(s->journal, id, lots, ACCOUNT_MAX_SLICES);
 
-	qsort(lots, n, sizeof(lots[0]), compare_lapsed);
+	qsort(lots, n, sizeof(lots[0]), compare_expired);
 	writer_key(w, "lapsed");
 	writer_raw(w, "[");
 	for (size_t i = 0; i < n; i++) {
-		if (lots[i].lapsed <= 0)
+		if (lots[i].expired <= 0)
 			continue;
 		writer_comma(w);
 		writer_raw(w, "{");
-		writer_key_int(w, "amount", lots[i].lapsed);
-		writer_key_day(w, "on", lots[i].lapsed_on);
+		writer_key_int(w, "amount", lots[i].expired);
+		writer_key_day(w, "on", lots[i].expired_on);
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");
@@ -184,7 +184,7 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	journal_each_holder(s->journal, a->id, put_holder, &holders);
 	writer_raw(w, "]");
 	put_lots(w, a);
-	put_lapsed(s, a->id, w);
+	put_expired(s, a->id, w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);
 }
 

@@ -109,17 +109,17 @@ static void put_returned(const Trib__V1__Refund *b, struct json_writer *w)
 void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 {
 	const Trib__V1__Refund *b = x->entry->refund;
-	int64_t principal, bonus, lapsed;
+	int64_t principal, bonus, expired;
 
 	answer_sum_effects(x->entry, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
-	lapsed = b->amount - principal - bonus;
+	expired = b->amount - principal - bonus;
 	for (size_t i = 0; i < b->n_paid_out; i++)
-		lapsed -= b->paid_out[i]->amount;
+		expired -= b->paid_out[i]->amount;
 	writer_key_int(w, "amount", b->amount);
 	answer_put_moved(w, "restored", principal, bonus, b->points_returned);
 	answer_put_tenders(w, "paid_out", "tender", b->paid_out, b->n_paid_out);
-	if (lapsed > 0)
-		writer_key_int(w, "gift_lapsed", lapsed);
+	if (expired > 0)
+		writer_key_int(w, "gift_lapsed", expired);
 	writer_key_int(w, "points_clawed_back", b->points_clawed_back);
 	writer_key_int(w, "rest", b->rest);
 	if (b->returned != NULL)

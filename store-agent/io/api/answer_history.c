@@ -18,8 +18,9 @@ void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES])
 {
 	const struct agent_identity *id = &s->identity.agent;
 
-	txn_format(id->store, past_life(ref) != 0 ? past_life(ref) : id->incarnation, past_seq(ref),
-		   ret);
+	txn_format(id->store,
+		   history_incarnation(ref) != 0 ? history_incarnation(ref) : id->incarnation,
+		   history_seq(ref), ret);
 }
 
 /* The entry's account as we know it now. Reading the account invalidates the entry. */
@@ -36,10 +37,10 @@ static const struct account *account_of(struct store *s, const Trib__V1__Entry *
 	return known != NULL ? known : &unknown;
 }
 
-void answer_of_past(struct store *s, uint64_t ref, struct json_writer *w)
+void answer_of_history(struct store *s, uint64_t ref, struct json_writer *w)
 {
-	const struct account *account = account_of(s, journal_past_entry(s->journal, ref));
-	const Trib__V1__Entry *e = journal_past_entry(s->journal, ref);
+	const struct account *account = account_of(s, journal_history_entry(s->journal, ref));
+	const Trib__V1__Entry *e = journal_history_entry(s->journal, ref);
 	struct agent_command c = { 0 };
 	struct agent_append x = { .command = &c,
 				  .entry = e,

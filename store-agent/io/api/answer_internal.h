@@ -54,17 +54,17 @@ void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *
 /* For a top-up that is above its limits: put the figures into the refusal's error object, and say
  * them in its message, in yuan. */
 void answer_set_limits(const struct till_facts *f, json_t *error);
-void answer_tell_limits(const struct till_facts *f, json_t *error);
+void answer_explain_limits(const struct till_facts *f, json_t *error);
 
 /* Say in the error's message how much a till that is no manager's may refund onto a card. */
-void answer_tell_credit_limit(const struct till_facts *f, json_t *error);
+void answer_explain_credit_limit(const struct till_facts *f, json_t *error);
 
 /* The same for money that comes back to a top-up of which this store holds all. */
-void answer_tell_overfull(json_t *error);
+void answer_explain_overfull(json_t *error);
 
 /* For an order that lacks money or a receipt here: say in the refusal's message what to do, if the
  * code's own message would mislead. */
-void answer_tell_missing(const struct agent_answer *x, json_t *error);
+void answer_explain_missing(const struct agent_answer *x, json_t *error);
 
 /* Sums of the entry's effects of one unit, signed. */
 void answer_sum_effects(const Trib__V1__Entry *e, int unit, int64_t *ret_principal,

@@ -31,7 +31,7 @@ void answer_set_limits(const struct till_facts *f, json_t *error)
 	json_object_set_new(error, "balance_max", json_integer(f->limits.balance_max));
 }
 
-void answer_tell_limits(const struct till_facts *f, json_t *error)
+void answer_explain_limits(const struct till_facts *f, json_t *error)
 {
 	int64_t room = f->limits.balance_max > f->principal ? f->limits.balance_max - f->principal :
 							      0;
@@ -59,7 +59,7 @@ void answer_tell_limits(const struct till_facts *f, json_t *error)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
-void answer_tell_credit_limit(const struct till_facts *f, json_t *error)
+void answer_explain_credit_limit(const struct till_facts *f, json_t *error)
 {
 	char max[MONEY_BYTES], credited[MONEY_BYTES], zh[256], en[256];
 
@@ -76,7 +76,7 @@ void answer_tell_credit_limit(const struct till_facts *f, json_t *error)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
-void answer_tell_overfull(json_t *error)
+void answer_explain_overfull(json_t *error)
 {
 	const char *zh =
 		"退回后，本店卡内这笔充值的余额将超过充值金额。请到其他门店退款，或在该卡消费后再试。";

@@ -12,7 +12,7 @@ static void set_message(json_t *error, const char *zh, const char *en)
 
 /* Name the store that has the receipt, since the cashier must send the customer there, or wait for
  * its connection. */
-static void tell_receipt(const struct agent_answer *x, json_t *error)
+static void explain_receipt(const struct agent_answer *x, json_t *error)
 {
 	char zh[256], en[256];
 
@@ -35,7 +35,7 @@ static void tell_receipt(const struct agent_answer *x, json_t *error)
 }
 
 /* A top-up is cancelled whole or not at all. More money on the card would not help. */
-static void tell_top_up(const struct agent_answer *x, json_t *error)
+static void explain_top_up(const struct agent_answer *x, json_t *error)
 {
 	if (x->code == CODE_INSUFFICIENT_HERE)
 		set_message(error,
@@ -54,11 +54,11 @@ static void tell_top_up(const struct agent_answer *x, json_t *error)
 			    "cancelled.");
 }
 
-void answer_tell_missing(const struct agent_answer *x, json_t *error)
+void answer_explain_missing(const struct agent_answer *x, json_t *error)
 {
 	const struct agent_command *c = x->command;
 
-	if (x->lacks_past)
+	if (x->lacks_history)
 		set_message(
 			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
 			"The new box is still getting this store's earlier orders from headquarters. "
@@ -70,9 +70,9 @@ void answer_tell_missing(const struct agent_answer *x, json_t *error)
 			"This receipt is from the earlier box, and headquarters has to hand it over. "
 			"Try again when the connection is back.");
 	else if (x->held_store != NULL && x->detail != NULL)
-		tell_receipt(x, error);
+		explain_receipt(x, error);
 	else if (c->verb == AGENT_VERB_CANCEL && c->cancel == AGENT_VERB_TOP_UP)
-		tell_top_up(x, error);
+		explain_top_up(x, error);
 	else if (x->code == CODE_INSUFFICIENT_HERE && x->detail == NULL &&
 		 json_array_size(json_object_get(error, "held_elsewhere")) == 0 &&
 		 x->facts.total <= x->facts.available_here)

@@ -15,15 +15,15 @@ static void put_order(void *ctx, const struct journal_order *o)
 {
 	struct found *f = ctx;
 	struct store *s = f->store;
-	struct json_writer *w = f->w, past = { 0 };
+	struct json_writer *w = f->w, history = { 0 };
 	struct entry_date date = store_entry_date(s->journal, o->seq);
 	char txn[TXN_TEXT_BYTES];
 
 	writer_comma(w);
 	if (o->answer == NULL) {
-		answer_of_past(s, o->seq, &past);
-		writer_bytes(w, past.data, past.len - 1);
-		writer_finish(&past);
+		answer_of_history(s, o->seq, &history);
+		writer_bytes(w, history.data, history.len - 1);
+		writer_finish(&history);
 	} else if (o->len > 0) {
 		writer_bytes(w, o->answer, o->len - 1); /* without the closing brace */
 	} else {

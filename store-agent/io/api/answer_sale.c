@@ -3,7 +3,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 
-#define NOTES_TOLD 200 /* of a quote; a set may have thousands of rules for other articles */
+#define NOTES_REPORTED 200 /* of a quote; a set may have thousands of rules for other articles */
 
 static void put_discount(struct json_writer *w, const char *rule, int64_t amount)
 {
@@ -51,25 +51,25 @@ static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
  * that came nearest to applying. */
 static void put_not_applied(const struct till_facts *f, struct json_writer *w)
 {
-	size_t n = f->notes != NULL ? rule_book_count(f->book) : 0, room = NOTES_TOLD;
-	size_t places[N_WHYS] = { 0 };
-	int64_t untold = 0;
+	size_t n = f->notes != NULL ? rule_book_count(f->book) : 0, room = NOTES_REPORTED;
+	size_t slots[N_WHYS] = { 0 };
+	int64_t unreported = 0;
 
 	for (size_t i = 0; i < n; i++)
-		places[f->notes[i].why]++;
+		slots[f->notes[i].why]++;
 	for (int why = N_WHYS - 1; why > WHY_NONE; why--) {
-		places[why] = places[why] < room ? places[why] : room;
-		room -= places[why];
+		slots[why] = slots[why] < room ? slots[why] : room;
+		room -= slots[why];
 	}
 	writer_key(w, "not_applied");
 	writer_raw(w, "[");
 	for (uint32_t i = 0; i < n; i++) {
 		const struct price_note *note = &f->notes[i];
 
-		untold += note->why != WHY_NONE && places[note->why] == 0;
-		if (note->why == WHY_NONE || places[note->why] == 0)
+		unreported += note->why != WHY_NONE && slots[note->why] == 0;
+		if (note->why == WHY_NONE || slots[note->why] == 0)
 			continue;
-		places[note->why]--;
+		slots[note->why]--;
 		writer_comma(w);
 		writer_raw(w, "{");
 		writer_key_string(w, "rule", rule_book_id(f->book, i));
@@ -79,8 +79,8 @@ static void put_not_applied(const struct till_facts *f, struct json_writer *w)
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");
-	if (untold > 0)
-		writer_key_int(w, "not_applied_more", untold);
+	if (unreported > 0)
+		writer_key_int(w, "not_applied_more", unreported);
 }
 
 /* Append the members that the answers to quotes and sales share. */

@@ -120,7 +120,7 @@ void command_destroy(struct command_reader *r)
 {
 	body_finish(&r->body);
 	free(r->lines);
-	free(r->past_day);
+	free(r->history_day);
 	free(r->listed);
 	free(r->refund_lines);
 	sodium_memzero(r->pin, sizeof(r->pin));

@@ -43,7 +43,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		turn_end(s);
 	if (x->run == NULL) {
 		x->run = day_run_start(s->journal, &s->identity.agent, c->close.day);
-		day_run_include(x->run, x->queue[0]->past_day);
+		day_run_include(x->run, x->queue[0]->history_day);
 		if (c->close.listed.items != NULL)
 			day_run_keep_orders(x->run);
 	}
@@ -68,18 +68,18 @@ void day_close_sum_day(struct store *s, const struct agent_command *c)
 {
 	struct day_close *x = &s->api->day_close;
 	struct command_reader *r = command_reader_of(c);
-	const struct past_day *past = s->api->requests.loaded->past_day;
+	const struct history_day *history = s->api->requests.loaded->history_day;
 
 	if (x->n > 0 && x->queue[0] == r) {
 		x->is_asked_again = true;
 		return;
 	}
 	assert(x->n < AGENT_MAX_CLOSES); /* the core asks for no more */
-	if (past != NULL) {
-		r->past_day = malloc(sizeof(*past));
-		if (r->past_day == NULL)
+	if (history != NULL) {
+		r->history_day = malloc(sizeof(*history));
+		if (r->history_day == NULL)
 			abort();
-		*r->past_day = *past;
+		*r->history_day = *history;
 	}
 	r->is_held = true;
 	x->queue[x->n++] = r;

@@ -17,7 +17,7 @@ struct day_run {
 	struct agent_day_sum result;
 	struct agent_day seen; /* the day at the last step */
 	size_t n_parts; /* parts of `result.past` that are summed */
-	uint64_t past_ref; /* the last entry of them that is */
+	uint64_t history_ref; /* the last entry of them that is */
 	struct json_writer rows;
 	size_t n_rows;
 	bool has_more_rows;
@@ -150,7 +150,7 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 
 /* What HQ could not book of an earlier incarnation is left out, or the day could never be
  * closed. */
-static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+static bool take_history(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
 {
 	struct day_run *r = ctx;
 	int64_t stored_value;
@@ -159,8 +159,8 @@ static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes
 	int err;
 
 	arena_reset(&r->arena);
-	if (entry_unpack(bytes, len, r->id->node, past_life(at->seq), past_seq(at->seq), &r->arena,
-			 &e, &why) < 0 ||
+	if (entry_unpack(bytes, len, r->id->node, history_incarnation(at->seq),
+			 history_seq(at->seq), &r->arena, &e, &why) < 0 ||
 	    e->business_day != r->day)
 		return true;
 	err = day_sum_add(&r->sum, e, &stored_value);
@@ -171,19 +171,19 @@ static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes
 	return r->result.sum != NULL;
 }
 
-static void step_past(struct day_run *r, size_t n)
+static void step_history(struct day_run *r, size_t n)
 {
-	const struct past_span *x = &r->result.past->parts[r->n_parts].span;
-	uint64_t first = r->past_ref < x->first ? x->first : r->past_ref + 1;
+	const struct history_span *x = &r->result.history->parts[r->n_parts].span;
+	uint64_t first = r->history_ref < x->first ? x->first : r->history_ref + 1;
 
-	r->past_ref = first + n < x->last ? first + n : x->last;
-	r->n_parts += r->past_ref == x->last;
-	journal_each_entry(r->journal, first, r->past_ref, take_past, r);
+	r->history_ref = first + n < x->last ? first + n : x->last;
+	r->n_parts += r->history_ref == x->last;
+	journal_each_entry(r->journal, first, r->history_ref, take_history, r);
 }
 
-void day_run_include(struct day_run *r, const struct past_day *past)
+void day_run_include(struct day_run *r, const struct history_day *history)
 {
-	r->result.past = past;
+	r->result.history = history;
 }
 
 bool day_run_step(struct day_run *r, size_t n)
@@ -191,8 +191,8 @@ bool day_run_step(struct day_run *r, size_t n)
 	struct agent_day *of = &r->result.of, now;
 	uint64_t end;
 
-	if (r->result.past != NULL && r->n_parts < r->result.past->n) {
-		step_past(r, n);
+	if (r->result.history != NULL && r->n_parts < r->result.history->n) {
+		step_history(r, n);
 		return r->result.sum == NULL;
 	}
 	journal_day(r->journal, r->day, &now);

@@ -28,7 +28,7 @@ struct day_run *day_run_start(struct journal *j, const struct agent_identity *id
 
 /* Before the first step: begin with these entries of earlier incarnations. Borrows the list, which
  * may be NULL. */
-void day_run_include(struct day_run *r, const struct past_day *past);
+void day_run_include(struct day_run *r, const struct history_day *history);
 
 /* Before the first step: the result is to have all orders, so that they can be compared with a list. */
 void day_run_keep_orders(struct day_run *r);

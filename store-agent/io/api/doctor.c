@@ -52,7 +52,7 @@ static size_t add_clock(struct doctor_clock *list, size_t n, enum doctor_clock_o
 }
 
 /* Compare our clock with those above us. */
-static void check_clocks(const struct store *s, json_t *f, bool is_own_told)
+static void check_clocks(const struct store *s, json_t *f, bool is_own_reported)
 {
 	const struct uplink *u = s->uplink;
 	struct doctor_clock list[4] = { { DOCTOR_CLOCK_OF_STORE, s->identity.agent.store, 0 } };
@@ -63,7 +63,7 @@ static void check_clocks(const struct store *s, json_t *f, bool is_own_told)
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_RELAY, region, u->relay_ms, u);
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_HQ, "", u->hq_ms, u);
 	n = add_clock(list, n, DOCTOR_CLOCK_OF_DATABASE, "", u->database_ms, u);
-	doctor_check_clocks(f, list, n, is_own_told);
+	doctor_check_clocks(f, list, n, is_own_reported);
 }
 
 /* For how many business days nothing was written, by the clock of the host; *ret_last: the last day
@@ -88,11 +88,11 @@ static void check_clock(const struct store *s, json_t *f)
 	};
 	const struct agent_clock *c = &s->agent->clock;
 	int64_t off_ms = c->off_ms, now = clock_wall_ms();
-	bool is_told = c->why != AGENT_CLOCK_BELIEVED;
+	bool is_reported = c->why != AGENT_CLOCK_BELIEVED;
 	char last[DATE_TEXT_BYTES];
 	int32_t last_day;
 
-	if (is_told) {
+	if (is_reported) {
 		if (c->why == AGENT_CLOCK_AFTER_ENTRY) /* report how long ago the last entry was */
 			off_ms += AGENT_CLOCK_OFFLINE_MS;
 		doctor_add(f, c->level > 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING, "clock",
@@ -100,12 +100,12 @@ static void check_clock(const struct store *s, json_t *f)
 			   "clock_at", api_time(now), "utc_offset_min",
 			   (int)clock_utc_offset_min(now), "stops", stops[c->level]);
 	} else if (!store_clock_offset(s, &off_ms) && days_without_entries(s, now, &last_day) > 0) {
-		is_told = true;
+		is_reported = true;
 		date_format(last_day, last);
 		doctor_add(f, DOCTOR_WARNING, "clock", "clock_gap", "{s:o, s:s}", "clock_at",
 			   api_time(now), "day", last);
 	}
-	check_clocks(s, f, is_told);
+	check_clocks(s, f, is_reported);
 	if (s->unknown_zone[0] != '\0')
 		doctor_add(f, DOCTOR_WARNING, "clock", "zone_unknown", "{s:s}", "zone",
 			   s->unknown_zone);
@@ -197,9 +197,9 @@ static void check_journal(const struct store *s, json_t *f)
 	enum doctor_state state = DOCTOR_PROBLEM;
 	const char *code = "journal_ok";
 
-	if (s->uplink->next.state == TRIB__V1__LIFE_STATE__LIFE_FOR_A_PERSON)
+	if (s->uplink->next.state == TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR)
 		code = "journal_for_a_person";
-	else if (agent_needs_next_life(a))
+	else if (agent_needs_next_incarnation(a))
 		code = "journal_rolled_back";
 	else if (a->is_fenced)
 		code = "journal_fenced";
@@ -207,7 +207,7 @@ static void check_journal(const struct store *s, json_t *f)
 		code = "journal_down_fork";
 	else if (a->is_degraded)
 		code = "journal_relay_disagrees";
-	else if (a->is_past_awaited)
+	else if (a->is_history_awaited)
 		code = "journal_history_awaited";
 	else
 		state = DOCTOR_OK;

@@ -11,7 +11,7 @@
 #include "store-agent/io/clock.h"
 
 #define ADMIN_TOKEN_MAX 128
-#define TELL_REFUSED_MS 60000
+#define REPORT_REFUSED_MS 60000
 #define TOKEN_RANDOM_BYTES 32
 
 static void hash(const char *text, uint8_t ret[JOURNAL_HASH_BYTES])
@@ -133,15 +133,15 @@ bool lanes_find(const struct lanes *l, const char *token, struct caller *ret)
 }
 
 /* Log rate limiting at most once a minute per lane. It shows a till that sends in a loop. */
-static void tell_refused(struct lane *lane, uint64_t now_ms)
+static void report_refused(struct lane *lane, uint64_t now_ms)
 {
 	lane->refused++;
-	if (now_ms < lane->tell_refused_ms)
+	if (now_ms < lane->report_refused_ms)
 		return;
 	log_event(LOG_LEVEL_WARNING, "lane_rate_limited", "lane=%u refused=%u",
 		  (unsigned)lane->number, lane->refused);
 	lane->refused = 0;
-	lane->tell_refused_ms = now_ms + TELL_REFUSED_MS;
+	lane->report_refused_ms = now_ms + REPORT_REFUSED_MS;
 }
 
 bool lanes_take(struct lanes *l, const struct caller *who, uint64_t now_ms)
@@ -153,7 +153,7 @@ bool lanes_take(struct lanes *l, const struct caller *who, uint64_t now_ms)
 		return true;
 	if (rate_take(&l->list[who->index].bucket, l->rate, now_ms))
 		return true;
-	tell_refused(&l->list[who->index], now_ms);
+	report_refused(&l->list[who->index], now_ms);
 	return false;
 }
 

@@ -29,7 +29,7 @@ struct lane {
 	struct rate_bucket bucket;
 	bool has_called; /* in this process */
 	unsigned refused; /* refused requests that the log lacks yet */
-	uint64_t tell_refused_ms; /* monotonic; the log gets no line before */
+	uint64_t report_refused_ms; /* monotonic; the log gets no line before */
 };
 
 struct lanes {

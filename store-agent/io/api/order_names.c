@@ -127,14 +127,14 @@ static bool is_recent(struct store *s, const struct agent_record *record)
 static bool stands_before(struct store *s, enum agent_verb verb, const char *name)
 {
 	int32_t before = journal_day_before(s->journal, day_at(s, store_time_ms(s)));
-	int32_t past = journal_past_day_before(s->journal, day_at(s, store_time_ms(s)));
+	int32_t history = journal_history_day_before(s->journal, day_at(s, store_time_ms(s)));
 	char old[ORDER_NAME_BYTES];
 	struct agent_record record;
 	struct order_name n;
 
 	order_name_split(name, &n);
-	if (past != INT32_MIN && past >= before &&
-	    order_name_make(n.number, n.lane, past, old) == 0 &&
+	if (history != INT32_MIN && history >= before &&
+	    order_name_make(n.number, n.lane, history, old) == 0 &&
 	    journal_find_order(s->journal, verb, old, &record))
 		return record.cancel_seq == 0;
 	return journal_find_order_before(s->journal, verb, name, &record) &&
@@ -143,7 +143,7 @@ static bool stands_before(struct store *s, enum agent_verb verb, const char *nam
 }
 
 /* an earlier incarnation's last days, of which a till may still repeat an order */
-#define PAST_DAYS 3
+#define HISTORY_DAYS 3
 
 struct key_match {
 	const char *key;
@@ -164,7 +164,7 @@ static bool match_key(void *ctx, const struct position *at, const uint8_t *bytes
 
 /* A host died in the evening, and in the morning the till repeats its request to the new one. Only
  * the key shows that it is not the new day's order of that number. */
-static bool find_past_key(struct command_reader *r, enum agent_verb verb)
+static bool find_history_key(struct command_reader *r, enum agent_verb verb)
 {
 	struct store *s = r->call.store;
 	struct key_match m = { .key = r->command.key };
@@ -172,10 +172,10 @@ static bool find_past_key(struct command_reader *r, enum agent_verb verb)
 	char name[ORDER_NAME_BYTES];
 	struct agent_record record;
 
-	for (int i = 0; i < PAST_DAYS && !m.is_same; i++) {
+	for (int i = 0; i < HISTORY_DAYS && !m.is_same; i++) {
 		uint64_t ref;
 
-		day = journal_past_day_before(s->journal, day);
+		day = journal_history_day_before(s->journal, day);
 		if (day == INT32_MIN || order_name_make(r->number, r->call.who.lane, day, name) < 0)
 			return false;
 		if (!journal_find_order(s->journal, verb, name, &record))
@@ -200,7 +200,7 @@ void order_names_give(struct command_reader *r)
 
 	if (!r->is_day_assumed ||
 	    (c->key != NULL &&
-	     (journal_find_key(s->journal, c, r->order_name) || find_past_key(r, verb))))
+	     (journal_find_key(s->journal, c, r->order_name) || find_history_key(r, verb))))
 		return;
 	held = find_held(r);
 	if (held != NULL) {

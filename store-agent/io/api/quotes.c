@@ -54,8 +54,8 @@ static json_t *changes(json_t *before, const Trib__V1__Sale *priced)
 	return list;
 }
 
-void quotes_tell_change(const struct quotes *q, const struct account *a,
-			const Trib__V1__Sale *priced, int64_t expected, json_t *facts)
+void quotes_explain_change(const struct quotes *q, const struct account *a,
+			   const Trib__V1__Sale *priced, int64_t expected, json_t *facts)
 {
 	json_t *list = json_array();
 

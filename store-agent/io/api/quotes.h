@@ -26,7 +26,7 @@ void quotes_keep(struct quotes *q, const struct account *a, const Trib__V1__Sale
 
 /* Add to a refusal's facts the sale's "discounts". If the account was quoted `expected` for the same
  * list amount, add "changed" too: each rule that now takes off another amount. */
-void quotes_tell_change(const struct quotes *q, const struct account *a,
-			const Trib__V1__Sale *priced, int64_t expected, json_t *facts);
+void quotes_explain_change(const struct quotes *q, const struct account *a,
+			   const Trib__V1__Sale *priced, int64_t expected, json_t *facts);
 
 #endif

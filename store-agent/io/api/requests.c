@@ -254,8 +254,8 @@ static void answer_replay(struct store *s, const struct agent_answer *x, struct 
 		q->status = 200;
 		q->seq = r->cancel_seq;
 	}
-	if (past_life(q->seq) != 0) {
-		answer_of_past(s, q->seq, &s->api->text);
+	if (history_incarnation(q->seq) != 0) {
+		answer_of_history(s, q->seq, &s->api->text);
 		answer = s->api->text.data;
 		len = s->api->text.len;
 	}
@@ -265,7 +265,7 @@ static void answer_replay(struct store *s, const struct agent_answer *x, struct 
 	if (x->command->verb == AGENT_VERB_OPEN_CARD && q->status == 201 && l->core.has_account)
 		keep_account(q, l->core.account->id);
 	q->is_replay = true;
-	if (x->keep_key && past_life(q->seq) == 0 &&
+	if (x->keep_key && history_incarnation(q->seq) == 0 &&
 	    journal_keep_key(s->journal, x->command, q->status, q->seq, answer, len) < 0)
 		s->is_turn_broken = true;
 }
@@ -334,7 +334,7 @@ static void note_delivery(struct store *s, const struct request *q)
 {
 	bool is_lost;
 
-	if (!q->is_order || q->seq == 0 || past_life(q->seq) != 0)
+	if (!q->is_order || q->seq == 0 || history_incarnation(q->seq) != 0)
 		return;
 	is_lost = http_has_hung_up(q->http);
 	/* A repeat that is lost too says nothing: the first answer may have arrived. */

@@ -57,7 +57,7 @@ struct command_reader {
 	char card_no[CARD_NO_MAX + 1];
 	bool is_search; /* a look-up that is answered as a search */
 	json_t *member; /* of a new card; owned, or NULL */
-	struct past_day *past_day; /* of a day that is being closed; owned, or NULL */
+	struct history_day *history_day; /* of a day that is being closed; owned, or NULL */
 	struct day_order *listed; /* the till's orders of that day; owned, or NULL */
 	struct sale_line *lines; /* owned */
 	struct refund_line *refund_lines; /* owned */

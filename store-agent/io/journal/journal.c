@@ -364,7 +364,7 @@ void journal_know(struct journal *j, const struct agent_identity *id)
 	memcpy(j->account_key, id->account_key, sizeof(j->account_key));
 	memcpy(j->store, id->store, sizeof(j->store));
 	j->node = id->node;
-	j->life = id->incarnation;
+	j->incarnation = id->incarnation;
 }
 
 void journal_end(struct journal *j, struct position *ret)

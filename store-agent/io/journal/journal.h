@@ -76,7 +76,8 @@ struct journal_loaded {
 	const char *cancel_answer; /* of the order's cancel */
 	size_t cancel_answer_len;
 	const char *pin_verifier; /* of the account; NULL: it has no PIN */
-	const struct past_day *past_day; /* CLOSE_DAY; NULL: there are no earlier incarnations */
+	const struct history_day
+		*history_day; /* CLOSE_DAY; NULL: there are no earlier incarnations */
 };
 
 /* Load what is needed to judge c. j owns the result, which is valid until the next call. */
@@ -135,8 +136,8 @@ const struct account *journal_read_named(struct journal *j, const char *card_no,
 struct journal_holder {
 	const char *store;
 	int64_t principal, bonus;
-	bool has_silent_since;
-	int64_t silent_since_ms;
+	bool has_offline_since;
+	int64_t offline_since_ms;
 };
 
 /* Call `each` for the other nodes that hold value of the account, as HQ or the relay last reported,
@@ -376,8 +377,8 @@ int MUST_CHECK journal_put_pairing(struct journal *j, const uint8_t code_hash[JO
 				   const struct journal_lane *lane, int64_t expires_ms);
 
 /* Use up a pairing code. ERR_NOT_FOUND: unknown, used or expired; or it would live for longer than
- * life_ms, because the clock was ahead when it was made. */
+ * lifetime_ms, because the clock was ahead when it was made. */
 int MUST_CHECK journal_take_pairing(struct journal *j, const uint8_t code_hash[JOURNAL_HASH_BYTES],
-				    int64_t wall_ms, int64_t life_ms, struct journal_lane *ret);
+				    int64_t wall_ms, int64_t lifetime_ms, struct journal_lane *ret);
 
 #endif

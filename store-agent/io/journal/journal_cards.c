@@ -168,13 +168,13 @@ int journal_put_account_cards(struct journal *j)
 	journal_bind_int(st, 4, x->needs_pin);
 	journal_bind_text(st, 5, x->old_system);
 	journal_bind_int(st, 6, x->is_sent_back);
-	journal_bind_int(st, 7, x->placed_ms);
+	journal_bind_int(st, 7, x->prefunded_ms);
 	return journal_write(j, st);
 }
 
 static int put_card(struct journal *j, const Trib__V1__AccountFacts *f, const Trib__V1__CardFact *c)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_TOLD);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_CARD_STATE_REPORTED);
 
 	if (c->card.len != ACCOUNT_ID_BYTES || !text_is_valid(c->masked, CARD_NO_MAX))
 		return 0;
@@ -190,27 +190,27 @@ static int put_card(struct journal *j, const Trib__V1__AccountFacts *f, const Tr
 int journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool is_new)
 {
 	struct account_cards *x = &j->account.cards;
-	const Trib__V1__CardFacts *told = f->cards;
+	const Trib__V1__CardFacts *reported = f->cards;
 	int r = 0;
 
-	if (told == NULL)
+	if (reported == NULL)
 		return 0;
-	for (size_t i = 0; i < told->n_cards && r == 0; i++)
-		r = put_card(j, f, told->cards[i]);
-	if (r == 0 && told->pin_no > x->pin_no) {
-		x->pin_no = told->pin_no;
-		x->needs_pin = told->needs_pin;
+	for (size_t i = 0; i < reported->n_cards && r == 0; i++)
+		r = put_card(j, f, reported->cards[i]);
+	if (r == 0 && reported->pin_no > x->pin_no) {
+		x->pin_no = reported->pin_no;
+		x->needs_pin = reported->needs_pin;
 		r = journal_set_pin(j, j->account.id, "");
 	}
-	if (told->merged_into.len == ACCOUNT_ID_BYTES) {
+	if (reported->merged_into.len == ACCOUNT_ID_BYTES) {
 		x->is_merged = true;
-		memcpy(x->merged_into, told->merged_into.data, ACCOUNT_ID_BYTES);
+		memcpy(x->merged_into, reported->merged_into.data, ACCOUNT_ID_BYTES);
 	}
 	if (is_new) {
-		x->is_sent_back = told->is_sent_back;
+		x->is_sent_back = reported->is_sent_back;
 		snprintf(x->old_system, sizeof(x->old_system), "%s",
-			 told->old_system != NULL && store_code_is_valid(told->old_system) ?
-				 told->old_system :
+			 reported->old_system != NULL && store_code_is_valid(reported->old_system) ?
+				 reported->old_system :
 				 "");
 	}
 	return r < 0 ? r : journal_put_account_cards(j);

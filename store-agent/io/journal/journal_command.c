@@ -52,7 +52,7 @@ bool journal_find_order(struct journal *j, enum agent_verb verb, const char *ord
 			struct agent_record *ret)
 {
 	(void)find_order(j, JOURNAL_ORDER_GET, verb, order_no, ret);
-	journal_past_order(j, verb, order_no, ret);
+	journal_history_order(j, verb, order_no, ret);
 	return ret->is_found;
 }
 
@@ -138,7 +138,7 @@ static void cards_read(sqlite3_stmt *st, int first, struct account_cards *ret)
 	ret->needs_pin = sqlite3_column_int(st, first + 2) != 0;
 	text_copy(ret->old_system, sizeof(ret->old_system), st, first + 3);
 	ret->is_sent_back = sqlite3_column_int(st, first + 4) != 0;
-	ret->placed_ms = sqlite3_column_int64(st, first + 5);
+	ret->prefunded_ms = sqlite3_column_int64(st, first + 5);
 }
 
 bool journal_account_read(struct journal *j, const void *id)
@@ -224,7 +224,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_bind_text(st, 2, c->order_no);
 		journal_record_read(j, st, &l->core.by_order, &l->order_answer,
 				    &l->order_answer_len);
-		journal_past_order(j, verb, c->order_no, &l->core.by_order);
+		journal_history_order(j, verb, c->order_no, &l->core.by_order);
 	}
 	if (c->verb == AGENT_VERB_CLOSE_DAY)
 		journal_load_day(j, c);
@@ -239,7 +239,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_load_named(j, c);
 	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
 		journal_load_receipt(j, l->core.by_order.seq);
-	journal_load_past(j, c);
+	journal_load_history(j, c);
 	if (c->witness.present && journal_head_at(j, c->witness.seq, j->witness_head))
 		l->core.witness_head = j->witness_head;
 	return l;
@@ -277,8 +277,8 @@ static int put_account(struct journal *j, const struct agent_append *x)
 		if (r < 0)
 			return r;
 	}
-	if (x->is_new_standing) {
-		r = journal_put_standing(j, a);
+	if (x->is_new_tier_status) {
+		r = journal_put_tier_status(j, a);
 		if (r < 0)
 			return r;
 	}

@@ -60,9 +60,9 @@ int32_t journal_day_before(struct journal *j, int32_t day)
 	return read_day(j, JOURNAL_DAY_BEFORE, day);
 }
 
-int32_t journal_past_day_before(struct journal *j, int32_t day)
+int32_t journal_history_day_before(struct journal *j, int32_t day)
 {
-	return read_day(j, JOURNAL_PAST_DAY_BEFORE, day);
+	return read_day(j, JOURNAL_HISTORY_DAY_BEFORE, day);
 }
 
 void journal_sealed_days(struct journal *j, struct agent_days *ret)

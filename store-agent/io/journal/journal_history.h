@@ -8,30 +8,30 @@
 #include "store-agent/io/journal/journal.h"
 
 /* Whether the host has ever received the whole index (P1 of history.h). */
-bool journal_past_is_indexed(struct journal *j);
+bool journal_history_is_indexed(struct journal *j);
 
 /* Set ret[incarnation - 1] to how far the index of each earlier incarnation goes. */
-void journal_past_indexed(struct journal *j, uint64_t ret[INCARNATION_MAX]);
+void journal_history_indexed(struct journal *j, uint64_t ret[INCARNATION_MAX]);
 
-int MUST_CHECK journal_past_put_index(struct journal *j, const Trib__V1__PastIndex *page);
+int MUST_CHECK journal_history_put_index(struct journal *j, const Trib__V1__HistoryIndex *page);
 
 /* The position from which the proof of the history continues backwards; seq 0: the proof is
  * complete. fence: the position that our certificate names. */
-struct position journal_past_unproven(struct journal *j, const struct position *fence);
+struct position journal_history_unproven(struct journal *j, const struct position *fence);
 
 /* Store the entries, and advance the proof if they are the next ones. ERR_CHAIN: they contradict
  * the certificate's hash chain, and nothing was written. */
-int MUST_CHECK journal_past_put_entries(struct journal *j, const struct position *fence,
-					const Trib__V1__PastEntries *page);
+int MUST_CHECK journal_history_put_entries(struct journal *j, const struct position *fence,
+					   const Trib__V1__HistoryEntries *page);
 
 /* Late entries that are in the index, but not here. */
-struct past_span journal_past_late(struct journal *j);
+struct history_span journal_history_late(struct journal *j);
 
 /* The entry, until the next load. NULL: it is not here, or HQ could not read it either. */
-const Trib__V1__Entry *journal_past_entry(struct journal *j, uint64_t ref);
+const Trib__V1__Entry *journal_history_entry(struct journal *j, uint64_t ref);
 
 /* The last business day before this one of which an earlier incarnation has entries; INT32_MIN:
  * none. */
-int32_t journal_past_day_before(struct journal *j, int32_t day);
+int32_t journal_history_day_before(struct journal *j, int32_t day);
 
 #endif

@@ -4,9 +4,9 @@
 
 #include "store-agent/io/journal/journal_internal.h"
 
-const Trib__V1__Entry *journal_past_entry(struct journal *j, uint64_t ref)
+const Trib__V1__Entry *journal_history_entry(struct journal *j, uint64_t ref)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_BYTES);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_BYTES);
 	const Trib__V1__Entry *e;
 
 	journal_bind_int(st, 1, (int64_t)ref);
@@ -15,14 +15,14 @@ const Trib__V1__Entry *journal_past_entry(struct journal *j, uint64_t ref)
 	e = journal_entry_unpack(j, sqlite3_column_blob(st, 0),
 				 (size_t)sqlite3_column_bytes(st, 0));
 	journal_reset(st);
-	return e != NULL && e->node == j->node && past_ref(e->incarnation, e->seq) == ref ? e :
-											    NULL;
+	return e != NULL && e->node == j->node && history_ref(e->incarnation, e->seq) == ref ? e :
+											       NULL;
 }
 
 /* Whether some of these entries are not here. If so, the command has to ask for them. */
-static bool note_lack(struct journal *j, struct past_span span)
+static bool note_lack(struct journal *j, struct history_span span)
 {
-	span = journal_past_lacking(j, span);
+	span = journal_history_lacking(j, span);
 	if (span.last != 0)
 		j->loaded.core.lacks = span;
 	return span.last != 0;
@@ -62,21 +62,21 @@ static bool add_entry(void *ctx, const struct position *at, const uint8_t *bytes
 	return true;
 }
 
-void journal_past_order(struct journal *j, enum agent_verb verb, const char *order_no,
-			struct agent_record *r)
+void journal_history_order(struct journal *j, enum agent_verb verb, const char *order_no,
+			   struct agent_record *r)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_NAME_GET);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_NAME_GET);
 	struct finding f = { .verb = verb, .order_no = order_no };
-	uint8_t name[PAST_NAME_BYTES];
+	uint8_t name[HISTORY_NAME_BYTES];
 
-	if (j->life <= 1 || r->status == 201)
+	if (j->incarnation <= 1 || r->status == 201)
 		return;
-	past_name((int)verb, order_no, strlen(order_no), name);
+	history_name((int)verb, order_no, strlen(order_no), name);
 	journal_bind_blob(st, 1, name, sizeof(name));
 	while (journal_row(j, st)) {
 		uint64_t ref = (uint64_t)sqlite3_column_int64(st, 0);
 
-		if (!note_lack(j, (struct past_span){ ref, ref }))
+		if (!note_lack(j, (struct history_span){ ref, ref }))
 			journal_each_entry(j, ref, ref, add_entry, &f);
 	}
 	if (r->is_found) { /* this incarnation has cancelled it */
@@ -91,11 +91,12 @@ void journal_past_order(struct journal *j, enum agent_verb verb, const char *ord
 static void load_account(struct journal *j, const struct agent_record *r)
 {
 	struct agent_loaded *l = &j->loaded.core;
-	const Trib__V1__Entry *e = past_life(r->seq) != 0 ? journal_past_entry(j, r->seq) : NULL;
+	const Trib__V1__Entry *e =
+		history_incarnation(r->seq) != 0 ? journal_history_entry(j, r->seq) : NULL;
 
-	if (e == NULL || !e->has_account || (l->past_account != NULL && !l->has_account))
+	if (e == NULL || !e->has_account || (l->history_account != NULL && !l->has_account))
 		return;
-	l->past_account = e->account.data;
+	l->history_account = e->account.data;
 	l->has_account = journal_account_read(j, e->account.data);
 }
 
@@ -114,12 +115,12 @@ static void load_orders(struct journal *j, const char *order_no)
 
 static bool was_opened(struct journal *j, const char *card_no)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_NAME_GET);
-	uint8_t id[ACCOUNT_ID_BYTES], name[PAST_NAME_BYTES];
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_NAME_GET);
+	uint8_t id[ACCOUNT_ID_BYTES], name[HISTORY_NAME_BYTES];
 	bool was;
 
 	account_id(j->account_key, card_no, strlen(card_no), id);
-	past_name(PAST_OPENING, id, sizeof(id), name);
+	history_name(HISTORY_OPENING, id, sizeof(id), name);
 	journal_bind_blob(st, 1, name, sizeof(name));
 	was = journal_row(j, st);
 	journal_reset(st);
@@ -136,18 +137,18 @@ static bool copy_head(void *ctx, const struct position *at, const uint8_t *bytes
 
 static void load_day(struct journal *j, int32_t day)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_DAY_GET);
-	struct past_day *d = &j->past_day;
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_DAY_GET);
+	struct history_day *d = &j->history_day;
 
 	d->n = 0;
-	j->loaded.past_day = d;
+	j->loaded.history_day = d;
 	journal_bind_int(st, 1, day);
 	while (d->n < SEAL_MAX_RANGES - 1 && journal_row(j, st)) {
-		uint32_t life = (uint32_t)sqlite3_column_int(st, 0);
-		struct past_day_part *x = &d->parts[d->n++];
+		uint32_t incarnation = (uint32_t)sqlite3_column_int(st, 0);
+		struct history_day_part *x = &d->parts[d->n++];
 
-		x->span.first = past_ref(life, (uint64_t)sqlite3_column_int64(st, 1));
-		x->span.last = past_ref(life, (uint64_t)sqlite3_column_int64(st, 2));
+		x->span.first = history_ref(incarnation, (uint64_t)sqlite3_column_int64(st, 1));
+		x->span.last = history_ref(incarnation, (uint64_t)sqlite3_column_int64(st, 2));
 		if (!note_lack(j, x->span))
 			journal_each_entry(j, x->span.last, x->span.last, copy_head, x->head);
 	}
@@ -157,7 +158,7 @@ static void load_day(struct journal *j, int32_t day)
 /* The record of an earlier incarnation's seal has no verb, so no request counts as its repeat. */
 static void load_close(struct journal *j, const struct agent_command *c)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_SEAL_GET);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_SEAL_GET);
 	struct agent_loaded *l = &j->loaded.core;
 
 	if (l->by_key.is_found || l->by_order.is_found)
@@ -171,11 +172,11 @@ static void load_close(struct journal *j, const struct agent_command *c)
 	journal_reset(st);
 }
 
-void journal_load_past(struct journal *j, const struct agent_command *c)
+void journal_load_history(struct journal *j, const struct agent_command *c)
 {
 	struct agent_loaded *l = &j->loaded.core;
 
-	if (j->life <= 1 || (c->verb == AGENT_VERB_SALE && c->is_quote))
+	if (j->incarnation <= 1 || (c->verb == AGENT_VERB_SALE && c->is_quote))
 		return;
 	if (c->verb == AGENT_VERB_OPEN_CARD)
 		l->has_card |= was_opened(j, c->card_no);

@@ -17,8 +17,8 @@ static int put_holder(struct journal *j, const Trib__V1__AccountFacts *f,
 	journal_bind_text(st, 2, h->store);
 	journal_bind_int(st, 3, h->principal);
 	journal_bind_int(st, 4, h->bonus);
-	if (h->has_silent_since_ms)
-		journal_bind_int(st, 5, h->silent_since_ms);
+	if (h->has_offline_since_ms)
+		journal_bind_int(st, 5, h->offline_since_ms);
 	journal_bind_int(st, 6, h->points);
 	return journal_write(j, st);
 }
@@ -57,9 +57,9 @@ static int put_known(struct journal *j)
 	return journal_write(j, st);
 }
 
-int journal_put_standing(struct journal *j, const struct account *a)
+int journal_put_tier_status(struct journal *j, const struct account *a)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_STANDING);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_TIER_STATUS);
 
 	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 	journal_bind_text(st, 2, a->tier);
@@ -150,8 +150,8 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 	}
 	if (r == 0 && f->points_passed > 0)
 		r = take_debt(j, f);
-	if (r == 0 && *ret_known && standing_learn(&j->account, f, j->store))
-		r = journal_put_standing(j, &j->account);
+	if (r == 0 && *ret_known && tier_status_learn(&j->account, f, j->store))
+		r = journal_put_tier_status(j, &j->account);
 	if (r < 0 || !*ret_known)
 		return r;
 	is_new = holdings_learn(&j->account, f, j->store);
@@ -198,8 +198,8 @@ int journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_ta
 	if (holdings_take_in(&j->account, g) < 0)
 		return 0;
 	r = journal_put_slices(j, &j->account, g->slices, g->n_slices);
-	if (r == 0 && g->is_placed) {
-		j->account.cards.placed_ms = j->account.facts_as_of_ms;
+	if (r == 0 && g->is_prefunded) {
+		j->account.cards.prefunded_ms = j->account.facts_as_of_ms;
 		r = journal_put_account_cards(j);
 	}
 	if (r < 0)

@@ -76,15 +76,15 @@
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
 		       "has_member, has_bought) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")              \
-	X(ACCOUNT_STANDING, "UPDATE account SET tier = ?2, tier_no = ?3, tier_seq = ?4, "          \
-			    "has_bought = ?5 WHERE account = ?1")                                  \
+	X(ACCOUNT_TIER_STATUS, "UPDATE account SET tier = ?2, tier_no = ?3, tier_seq = ?4, "       \
+			       "has_bought = ?5 WHERE account = ?1")                               \
 	X(ACCOUNT_SET_PIN, "UPDATE account SET pin_verifier = ?2 WHERE account = ?1")              \
 	X(ACCOUNT_PIN,                                                                             \
 	  "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = ?3, pin_seq = ?4 "          \
 	  "WHERE account = ?1")                                                                    \
-	X(ACCOUNT_PIN_TOLD, "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = "         \
-			    "iif(?2 = 0, 0, max(pin_locked_until_ms, ?3)) "                        \
-			    "WHERE account = ?1 AND pin_seq <= ?4")                                \
+	X(ACCOUNT_PIN_REPORTED, "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = "     \
+				"iif(?2 = 0, 0, max(pin_locked_until_ms, ?3)) "                    \
+				"WHERE account = ?1 AND pin_seq <= ?4")                            \
 	X(ACCOUNT_LAST, "SELECT max(seq) FROM account_entry WHERE account = ?1")                   \
 	X(ACCOUNT_ENTRY_PUT, "INSERT INTO account_entry (account, seq) VALUES (?1, ?2)")           \
 	X(RETURNED_PUT, "INSERT INTO returned (account, seq) VALUES (?1, ?2)")                     \
@@ -123,11 +123,11 @@
 	  "SELECT account, " JOURNAL_CARD_STATE " FROM card_state WHERE card = ?1")                \
 	X(CARD_STATE_ALL, "SELECT card, " JOURNAL_CARD_STATE ", masked FROM card_state "           \
 			  "WHERE account = ?1 ORDER BY masked")                                    \
-	X(CARD_STATE_TOLD, "INSERT INTO card_state VALUES (?1, ?2, ?3, ?4, ?5, NULL) "             \
-			   "ON CONFLICT DO UPDATE SET account = ?2, state = ?3, no = ?4, "         \
-			   "masked = ?5, blocked_seq = "                                           \
-			   "iif(blocked_seq > ?6 OR no = ?4, blocked_seq, NULL) "                  \
-			   "WHERE no <= ?4")                                                       \
+	X(CARD_STATE_REPORTED, "INSERT INTO card_state VALUES (?1, ?2, ?3, ?4, ?5, NULL) "         \
+			       "ON CONFLICT DO UPDATE SET account = ?2, state = ?3, no = ?4, "     \
+			       "masked = ?5, blocked_seq = "                                       \
+			       "iif(blocked_seq > ?6 OR no = ?4, blocked_seq, NULL) "              \
+			       "WHERE no <= ?4")                                                   \
 	X(CARD_STATE_BLOCK, "INSERT INTO card_state VALUES (?1, ?1, 0, 0, '', ?2) "                \
 			    "ON CONFLICT DO UPDATE SET blocked_seq = ?2")                          \
 	X(ACCOUNT_CARDS_PUT, "REPLACE INTO account_cards VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")     \
@@ -215,29 +215,29 @@
 	X(UNANSWERED_GET, "SELECT seq FROM unanswered WHERE seq = ?1")                             \
 	X(UNANSWERED_NEXT, "SELECT min(seq) FROM unanswered WHERE seq >= ?1")                      \
 	X(SEAL_ALL, "SELECT day FROM day_seal UNION ALL SELECT day FROM past_seal")                \
-	X(PAST_LIVES, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")            \
-	X(PAST_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "               \
-			"ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")     \
-	X(PAST_FENCE, "INSERT INTO past_life VALUES (?1, 0, ?2, ?3) "                              \
-		      "ON CONFLICT (life) DO UPDATE SET fence_seq = ?2, fence_head = ?3")          \
-	X(PAST_NAME_PUT, "INSERT OR IGNORE INTO past_name VALUES (?1, ?2)")                        \
-	X(PAST_NAME_GET, "SELECT ref FROM past_name WHERE name = ?1 ORDER BY ref")                 \
-	X(PAST_DAY_PUT, "INSERT INTO past_day VALUES (?1, ?2, ?3, ?4) "                            \
-			"ON CONFLICT (day, life) DO UPDATE SET last_seq = max(last_seq, ?4)")      \
-	X(PAST_DAY_GET, "SELECT life, first_seq, last_seq FROM past_day "                          \
-			"WHERE day = ?1 ORDER BY life")                                            \
-	X(PAST_DAY_BEFORE, "SELECT day FROM past_day WHERE day < ?1 ORDER BY day DESC LIMIT 1")    \
-	X(PAST_SEAL_PUT, "INSERT OR REPLACE INTO past_seal SELECT ?1, ?2 << 32 | ?4 "              \
-			 "WHERE NOT EXISTS (SELECT 1 FROM day_run WHERE day = ?1)")                \
-	X(PAST_SEAL_GET, "SELECT ref FROM past_seal WHERE day = ?1")                               \
-	X(PAST_PUT, "INSERT INTO past_entry VALUES (-?1, ?2, ?3) "                                 \
-		    "ON CONFLICT (back) DO UPDATE SET bytes = ?2, head = ?3 WHERE ?4")             \
-	X(PAST_BYTES, "SELECT bytes FROM past_entry WHERE back = -?1")                             \
-	X(PAST_HEAD, "SELECT head FROM past_entry WHERE back = -?1")                               \
-	X(PAST_REFS, "SELECT -back FROM past_entry WHERE back BETWEEN -?2 AND -?1 "                \
-		     "ORDER BY back")                                                              \
-	X(PAST_RANGE, "SELECT -back, bytes, head FROM past_entry "                                 \
-		      "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                         \
+	X(HISTORY_INCARNATIONS, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")  \
+	X(HISTORY_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "            \
+			   "ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")  \
+	X(HISTORY_FENCE, "INSERT INTO past_life VALUES (?1, 0, ?2, ?3) "                           \
+			 "ON CONFLICT (life) DO UPDATE SET fence_seq = ?2, fence_head = ?3")       \
+	X(HISTORY_NAME_PUT, "INSERT OR IGNORE INTO past_name VALUES (?1, ?2)")                     \
+	X(HISTORY_NAME_GET, "SELECT ref FROM past_name WHERE name = ?1 ORDER BY ref")              \
+	X(HISTORY_DAY_PUT, "INSERT INTO past_day VALUES (?1, ?2, ?3, ?4) "                         \
+			   "ON CONFLICT (day, life) DO UPDATE SET last_seq = max(last_seq, ?4)")   \
+	X(HISTORY_DAY_GET, "SELECT life, first_seq, last_seq FROM past_day "                       \
+			   "WHERE day = ?1 ORDER BY life")                                         \
+	X(HISTORY_DAY_BEFORE, "SELECT day FROM past_day WHERE day < ?1 ORDER BY day DESC LIMIT 1") \
+	X(HISTORY_SEAL_PUT, "INSERT OR REPLACE INTO past_seal SELECT ?1, ?2 << 32 | ?4 "           \
+			    "WHERE NOT EXISTS (SELECT 1 FROM day_run WHERE day = ?1)")             \
+	X(HISTORY_SEAL_GET, "SELECT ref FROM past_seal WHERE day = ?1")                            \
+	X(HISTORY_PUT, "INSERT INTO past_entry VALUES (-?1, ?2, ?3) "                              \
+		       "ON CONFLICT (back) DO UPDATE SET bytes = ?2, head = ?3 WHERE ?4")          \
+	X(HISTORY_BYTES, "SELECT bytes FROM past_entry WHERE back = -?1")                          \
+	X(HISTORY_HEAD, "SELECT head FROM past_entry WHERE back = -?1")                            \
+	X(HISTORY_REFS, "SELECT -back FROM past_entry WHERE back BETWEEN -?2 AND -?1 "             \
+			"ORDER BY back")                                                           \
+	X(HISTORY_RANGE, "SELECT -back, bytes, head FROM past_entry "                              \
+			 "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                      \
 	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, without_pin(?2), ?3)")        \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
 	X(DOWN_SIGN, "UPDATE down SET signed = ?2 WHERE seq = ?1")                                 \
@@ -289,8 +289,8 @@ struct journal {
 	uint8_t account_key[ACCOUNT_KEY_BYTES]; /* of journal_know() */
 	char store[STORE_CODE_MAX];
 	int32_t node;
-	uint32_t life;
-	struct past_day past_day; /* of the last load */
+	uint32_t incarnation;
+	struct history_day history_day; /* of the last load */
 	uint8_t witness_head[HEAD_BYTES];
 	struct arena arena; /* over memory: what the last load points at */
 	void *memory; /* owned */
@@ -321,10 +321,10 @@ void journal_record_read(struct journal *j, sqlite3_stmt *st, struct agent_recor
 bool journal_account_read(struct journal *j, const void *id);
 int MUST_CHECK journal_put_slice(struct journal *j, const struct account *a, const struct slice *s);
 
-enum journal_place { /* of an own receipt: never left, is at another node, came back */
-	JOURNAL_PLACE_HERE,
-	JOURNAL_PLACE_AWAY,
-	JOURNAL_PLACE_BACK
+enum journal_location { /* of an own receipt: never left, is at another node, came back */
+	JOURNAL_LOCATION_HERE,
+	JOURNAL_LOCATION_AWAY,
+	JOURNAL_LOCATION_BACK
 };
 
 /* Write the slices that these effects changed, as they are in `a` now. */
@@ -369,18 +369,18 @@ int MUST_CHECK journal_put_seal(struct journal *j, const struct agent_append *x,
 const Trib__V1__Entry *journal_entry_unpack(struct journal *j, const void *bytes, size_t len);
 
 /* journal_history.c: the part of the span that ends with the last entry that we lack. */
-struct past_span journal_past_lacking(struct journal *j, struct past_span span);
+struct history_span journal_history_lacking(struct journal *j, struct history_span span);
 
 /* Whether the entry of an earlier incarnation is here, with this head. */
-bool journal_past_has_head(struct journal *j, uint64_t ref, const uint8_t head[HEAD_BYTES]);
+bool journal_history_has_head(struct journal *j, uint64_t ref, const uint8_t head[HEAD_BYTES]);
 
 /* journal_history_load.c: add what earlier incarnations did under the name to this incarnation's
  * record of an order. An entry that is not here yet is noted in j->loaded. */
-void journal_past_order(struct journal *j, enum agent_verb verb, const char *order_no,
-			struct agent_record *r);
+void journal_history_order(struct journal *j, enum agent_verb verb, const char *order_no,
+			   struct agent_record *r);
 
 /* Add to j->loaded what else the command needs of earlier incarnations. */
-void journal_load_past(struct journal *j, const struct agent_command *c);
+void journal_load_history(struct journal *j, const struct agent_command *c);
 
 /* journal_read.c: read a lane from the statement's first four columns. */
 void journal_lane_read(sqlite3_stmt *st, struct journal_lane *ret);
@@ -407,7 +407,7 @@ int MUST_CHECK journal_put_account_cards(struct journal *j);
 int MUST_CHECK journal_put_block(struct journal *j, const Trib__V1__Entry *e);
 
 /* Write the account's tier, and what is known of its purchases. */
-int MUST_CHECK journal_put_standing(struct journal *j, const struct account *a);
+int MUST_CHECK journal_put_tier_status(struct journal *j, const struct account *a);
 
 /* ---- journal_pin.c ---- */
 

@@ -27,13 +27,13 @@ int journal_put_lot_facts(struct journal *j, const Trib__V1__AccountFacts *f)
 
 		journal_bind_blob(st, 1, f->account.data, f->account.len);
 		journal_bind_int(st, 2, x->lot);
-		journal_bind_int(st, 3, x->lapsed);
+		journal_bind_int(st, 3, x->expired);
 		journal_bind_int(st, 4, x->refunds);
 		journal_bind_int(st, 5, x->by_merchant);
 		journal_bind_int(st, 6, x->gone);
 		journal_bind_int(st, 7, x->given);
-		journal_bind_int(st, 8, x->lapsed_on);
-		journal_bind_int(st, 9, x->lapsed_gift);
+		journal_bind_int(st, 8, x->expired_on);
+		journal_bind_int(st, 9, x->expired_bonus);
 		r = journal_write(j, st);
 	}
 	return r;
@@ -86,13 +86,13 @@ static void add_elsewhere(struct journal *j, const void *account, struct adding 
 	journal_bind_blob(st, 1, account, ACCOUNT_ID_BYTES);
 	while (journal_row(j, st)) {
 		const struct lot_record x = { .lot = sqlite3_column_int64(st, 0),
-					      .lapsed = sqlite3_column_int64(st, 1),
+					      .expired = sqlite3_column_int64(st, 1),
 					      .refunds = sqlite3_column_int64(st, 2),
 					      .by_merchant = sqlite3_column_int64(st, 3),
 					      .gone = sqlite3_column_int64(st, 4),
 					      .given = sqlite3_column_int64(st, 5),
-					      .lapsed_on = sqlite3_column_int(st, 6),
-					      .lapsed_gift = sqlite3_column_int64(st, 7) };
+					      .expired_on = sqlite3_column_int(st, 6),
+					      .expired_bonus = sqlite3_column_int64(st, 7) };
 
 		(void)!lot_records_merge(to->list, to->cap, &to->n, &x);
 	}

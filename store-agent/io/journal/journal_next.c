@@ -96,7 +96,8 @@ static bool on_entry(void *ctx, const struct position *at, const uint8_t *bytes,
 
 	arena_reset(&w->j->arena);
 	chain_next(w->head, bytes, len, w->head);
-	w->err = entry_unpack(bytes, len, w->j->node, w->j->life, at->seq, &w->j->arena, &e, &why);
+	w->err = entry_unpack(bytes, len, w->j->node, w->j->incarnation, at->seq, &w->j->arena, &e,
+			      &why);
 	if (!head_equal(w->head, at->head))
 		w->err = ERR_INVALID;
 	if (w->err < 0 || !branch_keeps(e))
@@ -125,16 +126,17 @@ bool journal_has_branch(struct journal *j, uint64_t common_seq)
 	return walk(&w, common_seq) < 0 || w.branch.n > 0;
 }
 
-int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next, uint32_t life)
+int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next,
+		      uint32_t incarnation)
 {
 	sqlite3_stmt *st = journal_statement(next, JOURNAL_BRANCH_PUT);
 	uint64_t *seqs = calloc(j->end.seq - common_seq + 1, sizeof(*seqs));
-	struct walk w = { .j = j, .next = next, .branch = { life, 0, seqs }, .seqs = seqs };
+	struct walk w = { .j = j, .next = next, .branch = { incarnation, 0, seqs }, .seqs = seqs };
 	int r = seqs != NULL ? walk(&w, common_seq) : ERR_FULL;
 
 	if (r == 0 && w.branch.n > 0) {
-		journal_bind_int(st, 1, (int64_t)past_ref(j->life, seqs[0]));
-		journal_bind_int(st, 2, (int64_t)past_ref(j->life, seqs[w.branch.n - 1]));
+		journal_bind_int(st, 1, (int64_t)history_ref(j->incarnation, seqs[0]));
+		journal_bind_int(st, 2, (int64_t)history_ref(j->incarnation, seqs[w.branch.n - 1]));
 		r = journal_write(next, st);
 	}
 	free(seqs);

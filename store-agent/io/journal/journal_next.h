@@ -14,6 +14,6 @@ bool journal_has_branch(struct journal *j, uint64_t common_seq);
  * knows: lanes, members, and the branch after common_seq. ERR_FULL. ERR_INVALID: an entry is
  * damaged. */
 int MUST_CHECK journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next,
-				 uint32_t life);
+				 uint32_t incarnation);
 
 #endif

@@ -9,7 +9,7 @@
  * count. */
 static int put_count(struct journal *j, const Trib__V1__AccountFacts *f)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PIN_TOLD);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PIN_REPORTED);
 	bool is_locked = f->pin_lock_ms > 0 && f->pin_lock_ms <= 2 * AGENT_PIN_LOCK_MS &&
 			 f->as_of_ms < INT64_MAX / 2;
 

@@ -15,12 +15,12 @@ void journal_each_holder(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 			.store = (const char *)sqlite3_column_text(st, 0),
 			.principal = sqlite3_column_int64(st, 1),
 			.bonus = sqlite3_column_int64(st, 2),
-			.has_silent_since = sqlite3_column_type(st, 3) != SQLITE_NULL,
-			.silent_since_ms = sqlite3_column_int64(st, 3),
+			.has_offline_since = sqlite3_column_type(st, 3) != SQLITE_NULL,
+			.offline_since_ms = sqlite3_column_int64(st, 3),
 		};
 
 		if (strcmp(h.store, j->store) != 0 &&
-		    (h.principal + h.bonus > 0 || h.has_silent_since))
+		    (h.principal + h.bonus > 0 || h.has_offline_since))
 			each(ctx, &h);
 	}
 }
@@ -31,7 +31,8 @@ static void each_order_of(struct journal *j, enum agent_verb verb, const char *o
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ORDER_ALL);
 	struct agent_record r;
 
-	if (j->life > 1 && journal_find_order(j, verb, order_no, &r) && past_life(r.seq) != 0) {
+	if (j->incarnation > 1 && journal_find_order(j, verb, order_no, &r) &&
+	    history_incarnation(r.seq) != 0) {
 		each(ctx, &(struct journal_order){ verb, r.seq, r.status == 201 ? NULL : "", 0,
 						   r.cancel_seq, r.is_reversed });
 		return;
@@ -66,8 +67,9 @@ void journal_each_entry(struct journal *j, uint64_t first_seq, uint64_t last_seq
 				     size_t len),
 			void *ctx)
 {
-	sqlite3_stmt *st = journal_statement(j, past_life(first_seq) != 0 ? JOURNAL_PAST_RANGE :
-									    JOURNAL_ENTRY_RANGE);
+	sqlite3_stmt *st = journal_statement(j, history_incarnation(first_seq) != 0 ?
+							JOURNAL_HISTORY_RANGE :
+							JOURNAL_ENTRY_RANGE);
 
 	journal_bind_int(st, 1, (int64_t)first_seq);
 	journal_bind_int(st, 2, (int64_t)last_seq);

@@ -86,22 +86,22 @@ static const Trib__V1__Returned *returned_of(struct journal *j, sqlite3_stmt *st
 }
 
 /* Load what was refunded of the sale or top-up at seq, and return where its receipt is. */
-static enum journal_place load_refunded(struct journal *j, uint64_t seq)
+static enum journal_location load_refunded(struct journal *j, uint64_t seq)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_RECEIPT_GET);
 	struct agent_loaded *l = &j->loaded.core;
-	enum journal_place place;
+	enum journal_location location;
 
 	l->receipt_refunded = 0;
 	l->receipt_returned = NULL;
 	journal_bind_int(st, 1, (int64_t)seq);
 	if (!journal_row(j, st))
-		return JOURNAL_PLACE_HERE;
+		return JOURNAL_LOCATION_HERE;
 	l->receipt_refunded = sqlite3_column_int64(st, 0);
-	place = (enum journal_place)sqlite3_column_int(st, 1);
+	location = (enum journal_location)sqlite3_column_int(st, 1);
 	l->receipt_returned = returned_of(j, st, 2);
 	journal_reset(st);
-	return place;
+	return location;
 }
 
 /* Seq of the receipt's last refund after that at `seq`; 0: this store made none. */
@@ -127,7 +127,7 @@ static bool is_order_cancelled(struct journal *j, const Trib__V1__Entry *e)
 	return e != NULL && e->order_no != NULL &&
 	       journal_find_order(j, (enum agent_verb)entry_order_verb(e), e->order_no, &r) &&
 	       r.cancel_seq != 0 &&
-	       r.seq == past_ref(e->incarnation != j->life ? e->incarnation : 0, e->seq);
+	       r.seq == history_ref(e->incarnation != j->incarnation ? e->incarnation : 0, e->seq);
 }
 
 /* Whether r is the receipt's last refund: what came back is still the same as after r. Later
@@ -185,7 +185,7 @@ static void load_foreign(struct journal *j, const char *store, uint32_t incarnat
 }
 
 /* Load a foreign receipt that an entry names. NULL: only an earlier incarnation had it. */
-static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32_t life,
+static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32_t incarnation,
 					 uint64_t seq)
 {
 	struct agent_loaded *l = &j->loaded.core;
@@ -193,22 +193,23 @@ static const Trib__V1__Entry *load_named(struct journal *j, int32_t node, uint32
 	const Trib__V1__Entry *of;
 
 	journal_bind_int(st, 1, node);
-	journal_bind_int(st, 2, life);
+	journal_bind_int(st, 2, incarnation);
 	journal_bind_int(st, 3, (int64_t)seq);
 	of = foreign_read(j, st);
 	if (of == NULL) {
 		l->is_receipt_left = l->is_receipt_away = true;
-		l->receipt_name = (struct agent_receipt_name){ j->store, life, seq, NULL, node };
+		l->receipt_name =
+			(struct agent_receipt_name){ j->store, incarnation, seq, NULL, node };
 	}
 	return of;
 }
 
 /* Load the foreign receipt of a refund that this store has made. */
 static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e, int32_t node,
-				   uint32_t life, uint64_t seq)
+				   uint32_t incarnation, uint64_t seq)
 {
 	struct agent_loaded *l = &j->loaded.core;
-	const Trib__V1__Entry *of = load_named(j, node, life, seq);
+	const Trib__V1__Entry *of = load_named(j, node, incarnation, seq);
 	int64_t amount;
 
 	if (of == NULL)
@@ -216,7 +217,7 @@ static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e, 
 	l->is_receipt_cancelled = node == j->node && is_order_cancelled(j, of);
 	l->is_receipt_refund = of->body_case == TRIB__V1__ENTRY__BODY_REFUND;
 	l->later_refund_seq =
-		later_refund(j, l->receipt_no, e->incarnation == j->life ? e->seq : 0);
+		later_refund(j, l->receipt_no, e->incarnation == j->incarnation ? e->seq : 0);
 	amount = l->is_receipt_refund ? refund_credited(of->refund) : entry_amount(of);
 	l->is_last_refund = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ?
 				    is_last_of(e->refund, amount, l) :
@@ -229,11 +230,11 @@ static void note_stranded(void *ctx, const struct journal_holder *h)
 	*(bool *)ctx |= strcmp(h->store, HOLDINGS_STRANDED) == 0 && h->principal + h->bonus > 0;
 }
 
-static void load_past(struct journal *j, uint32_t life, uint64_t seq)
+static void load_history(struct journal *j, uint32_t incarnation, uint64_t seq)
 {
-	load_foreign(j, j->store, life, seq, NULL);
+	load_foreign(j, j->store, incarnation, seq, NULL);
 	if (j->loaded.core.receipt == NULL)
-		(void)load_named(j, j->node, life, seq);
+		(void)load_named(j, j->node, incarnation, seq);
 	else
 		journal_each_holder(j, j->loaded.core.receipt->account.data, note_stranded,
 				    &j->loaded.core.has_stranded);
@@ -246,30 +247,30 @@ static void load_own(struct journal *j, const Trib__V1__Entry *e, uint64_t of_se
 {
 	struct agent_loaded *l = &j->loaded.core;
 	const Trib__V1__Entry *of = of_seq != e->seq ? entry_read(j, of_seq) : e;
-	enum journal_place place = load_refunded(j, of_seq);
+	enum journal_location location = load_refunded(j, of_seq);
 
 	l->receipt_no = (int64_t)of_seq;
 	l->receipt_name = (struct agent_receipt_name){ .store = j->store,
 						       .incarnation = e->incarnation,
 						       .seq = of_seq };
-	l->is_receipt_away = place == JOURNAL_PLACE_AWAY;
+	l->is_receipt_away = location == JOURNAL_LOCATION_AWAY;
 	l->is_receipt_cancelled = is_order_cancelled(j, of);
 	l->is_receipt_refund = of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_REFUND;
 	if (of_seq == e->seq)
 		return;
 	l->later_refund_seq = later_refund(j, (int64_t)of_seq, e->seq);
 	l->is_last_refund = l->later_refund_seq == 0;
-	if (place != JOURNAL_PLACE_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+	if (location != JOURNAL_LOCATION_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		l->is_last_refund &= is_last_of(e->refund, entry_amount(of), l);
 }
 
-static void load_refund_of(struct journal *j, const Trib__V1__Entry *e, int32_t node, uint32_t life,
-			   uint64_t seq)
+static void load_refund_of(struct journal *j, const Trib__V1__Entry *e, int32_t node,
+			   uint32_t incarnation, uint64_t seq)
 {
-	if (node == j->node && life == j->life)
+	if (node == j->node && incarnation == j->incarnation)
 		load_own(j, e, seq);
 	else
-		load_refund_of_foreign(j, e, node, life, seq);
+		load_refund_of_foreign(j, e, node, incarnation, seq);
 }
 
 /* Money that came onto a card is refunded only by the store that took it. */
@@ -283,8 +284,8 @@ static bool can_be_refunded(const Trib__V1__Entry *e, bool is_own)
 void journal_load_receipt(struct journal *j, uint64_t seq)
 {
 	struct agent_loaded *l = &j->loaded.core;
-	const Trib__V1__Entry *e = past_life(seq) != 0 ? journal_past_entry(j, seq) :
-							 entry_read(j, seq);
+	const Trib__V1__Entry *e = history_incarnation(seq) != 0 ? journal_history_entry(j, seq) :
+								   entry_read(j, seq);
 
 	l->receipt = e;
 	if (e == NULL)
@@ -297,7 +298,7 @@ void journal_load_receipt(struct journal *j, uint64_t seq)
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		load_refund_of(j, e, e->node, e->refund_top_up->of_incarnation,
 			       e->refund_top_up->of_seq);
-	else if (past_life(seq) == 0)
+	else if (history_incarnation(seq) == 0)
 		load_own(j, e, seq);
 	else if (can_be_refunded(e, true))
 		(void)load_named(j, e->node, e->incarnation, e->seq);
@@ -324,11 +325,11 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		load_foreign(j, store, incarnation, seq, order_no);
 		return;
 	}
-	if (past_life(seq) != 0) /* no entry has such a seq */
+	if (history_incarnation(seq) != 0) /* no entry has such a seq */
 		return;
-	if (seq != 0 && incarnation < j->life)
-		seq = past_ref(incarnation, seq);
-	l->is_txn_ambiguous = past_life(seq) != 0 && is_of_branch(j, seq);
+	if (seq != 0 && incarnation < j->incarnation)
+		seq = history_ref(incarnation, seq);
+	l->is_txn_ambiguous = history_incarnation(seq) != 0 && is_of_branch(j, seq);
 	if (l->is_txn_ambiguous)
 		return;
 	/* The number alone could mean an order that had it before the till's numbers began to start
@@ -343,8 +344,8 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		seq = order_seq(j, AGENT_VERB_SALE, order_no);
 	if (seq == 0 && order_no != NULL)
 		seq = order_seq(j, AGENT_VERB_TOP_UP, order_no);
-	if (past_life(seq) != 0) {
-		load_past(j, past_life(seq), past_seq(seq));
+	if (history_incarnation(seq) != 0) {
+		load_history(j, history_incarnation(seq), history_seq(seq));
 		return;
 	}
 	journal_load_receipt(j, seq);
@@ -405,7 +406,7 @@ int journal_send_receipt(struct journal *j, int64_t no, const Trib__V1__ReceiptH
 
 	journal_bind_int(st, 1, no > 0 ? no : -no);
 	journal_bind_int(st, 2, b->refunded);
-	journal_bind_int(st, 3, JOURNAL_PLACE_AWAY);
+	journal_bind_int(st, 3, JOURNAL_LOCATION_AWAY);
 	bind_returned(st, 4, b->returned);
 	return journal_write(j, st);
 }
@@ -419,7 +420,7 @@ static int take_own(struct journal *j, const Trib__V1__ReceiptGrant *g)
 		return ERR_INVALID;
 	journal_bind_int(st, 1, (int64_t)g->receipt->seq);
 	journal_bind_int(st, 2, g->refunded);
-	journal_bind_int(st, 3, JOURNAL_PLACE_BACK);
+	journal_bind_int(st, 3, JOURNAL_LOCATION_BACK);
 	bind_returned(st, 4, g->returned);
 	return journal_write(j, st);
 }
@@ -433,7 +434,7 @@ int journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g)
 	if (returned_fault(g->returned) != NULL)
 		return ERR_INVALID;
 	arena_reset(&j->arena);
-	if (strcmp(n->store, j->store) == 0 && n->incarnation >= j->life)
+	if (strcmp(n->store, j->store) == 0 && n->incarnation >= j->incarnation)
 		return take_own(j, g);
 	e = journal_entry_unpack(j, g->entry.data, g->entry.len);
 	if (e == NULL || !can_be_refunded(e, e->node == j->node) || !e->has_account)

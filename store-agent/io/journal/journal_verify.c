@@ -122,8 +122,8 @@ struct journal_verify {
 	uint64_t chain[MAX_CHAIN_DIFFERENCES];
 	uint64_t end_seq;
 	/* in the entries of earlier incarnations, which are checked first */
-	struct position past_at;
-	size_t past_left; /* of this step */
+	struct position history_at;
+	size_t history_left; /* of this step */
 };
 
 static void run(struct journal_verify *v, sqlite3_stmt *st)
@@ -148,7 +148,7 @@ struct journal_verify *journal_verify_start(struct journal *j, const struct agen
 	v->journal = j;
 	v->id = *id;
 	v->day = INT32_MIN;
-	v->past_at.seq = past_ref(1, 0);
+	v->history_at.seq = history_ref(1, 0);
 	memcpy(v->at.head, j->seed_up, HEAD_BYTES);
 	arena_init(&v->arena, v->memory, ARENA_BYTES);
 	exec(v, tables_sql);
@@ -179,7 +179,7 @@ static void add_receipt(struct journal_verify *v, const Trib__V1__Entry *e)
 		return;
 	if (c.no > 0)
 		add_pair(v, ADD_RECEIPT, c.no, c.refunded);
-	if (past_life(c.undone_seq) == 0)
+	if (history_incarnation(c.undone_seq) == 0)
 		add_pair(v, ADD_REFUND, (int64_t)(c.undone_seq != 0 ? c.undone_seq : e->seq), c.no);
 }
 
@@ -308,31 +308,32 @@ static bool take(void *ctx, const struct position *at, const uint8_t *bytes, siz
 }
 
 /* Entries of earlier incarnations must follow from each other, as far as they are here. */
-static bool take_past(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+static bool take_history(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
 {
 	struct journal_verify *v = ctx;
 	uint8_t head[HEAD_BYTES];
 
-	chain_next(v->past_at.head, bytes, len, head);
-	if (at->seq == v->past_at.seq + 1 && past_seq(at->seq) > 1 && !head_equal(head, at->head))
+	chain_next(v->history_at.head, bytes, len, head);
+	if (at->seq == v->history_at.seq + 1 && history_seq(at->seq) > 1 &&
+	    !head_equal(head, at->head))
 		chain_differs(v, at->seq);
-	v->past_at = *at;
-	return --v->past_left > 0;
+	v->history_at = *at;
+	return --v->history_left > 0;
 }
 
 static void check_fences(struct journal_verify *v)
 {
 	struct journal *j = v->journal;
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAST_LIVES);
-	uint64_t unproven = journal_past_unproven(j, &(struct position){ 0 }).seq;
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_INCARNATIONS);
+	uint64_t unproven = journal_history_unproven(j, &(struct position){ 0 }).seq;
 
 	while (journal_row(j, st)) {
-		uint64_t ref = past_ref((uint32_t)sqlite3_column_int(st, 0),
-					(uint64_t)sqlite3_column_int64(st, 2));
+		uint64_t ref = history_ref((uint32_t)sqlite3_column_int(st, 0),
+					   (uint64_t)sqlite3_column_int64(st, 2));
 
-		if (past_seq(ref) > 0 && ref > unproven &&
+		if (history_seq(ref) > 0 && ref > unproven &&
 		    (sqlite3_column_bytes(st, 3) != HEAD_BYTES ||
-		     !journal_past_has_head(j, ref, sqlite3_column_blob(st, 3))))
+		     !journal_history_has_head(j, ref, sqlite3_column_blob(st, 3))))
 			chain_differs(v, ref);
 	}
 }
@@ -341,9 +342,9 @@ bool journal_verify_step(struct journal_verify *v, size_t n)
 {
 	uint64_t last = v->at.seq + n;
 
-	v->past_left = n;
-	journal_each_entry(v->journal, v->past_at.seq + 1, INT64_MAX, take_past, v);
-	if (v->past_left == 0)
+	v->history_left = n;
+	journal_each_entry(v->journal, v->history_at.seq + 1, INT64_MAX, take_history, v);
+	if (v->history_left == 0)
 		return false;
 	v->end_seq = v->journal->end.seq;
 	exec(v, "SAVEPOINT verify"); /* writes only temporary tables: no fsync */
@@ -379,11 +380,12 @@ size_t journal_verify_finish(struct journal_verify *v, size_t max,
 	n = v->n_chain;
 	add_grants(v);
 	for (size_t i = 0; i < v->n_chain && i < max && i < MAX_CHAIN_DIFFERENCES; i++) {
-		int len = snprintf(where, sizeof(where), "seq %u", (unsigned)past_seq(v->chain[i]));
+		int len = snprintf(where, sizeof(where), "seq %u",
+				   (unsigned)history_seq(v->chain[i]));
 
-		if (past_life(v->chain[i]) != 0)
+		if (history_incarnation(v->chain[i]) != 0)
 			snprintf(where + len, sizeof(where) - (size_t)len, " of life %u",
-				 past_life(v->chain[i]));
+				 history_incarnation(v->chain[i]));
 		each(ctx, "chain", where);
 	}
 	for (size_t i = 0; i < sizeof(comparisons) / sizeof(comparisons[0]); i++)

@@ -37,7 +37,7 @@ enum statement {
 	NEXT_RUN,
 	GET_SEAL,
 	ENTRIES,
-	PAST_ENTRIES,
+	HISTORY_ENTRIES,
 	N_STATEMENTS
 };
 
@@ -124,7 +124,7 @@ static void init_seal(const struct verify_days *v, int32_t day, uint64_t first_s
 }
 
 /* The next readable entry of the day that the statement finds; NULL: there are no more. */
-static Trib__V1__Entry *next_of_day(struct verify_days *v, sqlite3_stmt *st, uint32_t life,
+static Trib__V1__Entry *next_of_day(struct verify_days *v, sqlite3_stmt *st, uint32_t incarnation,
 				    int32_t day)
 {
 	const char *why;
@@ -133,8 +133,8 @@ static Trib__V1__Entry *next_of_day(struct verify_days *v, sqlite3_stmt *st, uin
 	while (journal_row(v->journal, st)) {
 		arena_reset(&v->arena);
 		if (entry_unpack(sqlite3_column_blob(st, 1), (size_t)sqlite3_column_bytes(st, 1),
-				 v->node, life, (uint64_t)sqlite3_column_int64(st, 0), &v->arena,
-				 &e, &why) == 0 &&
+				 v->node, incarnation, (uint64_t)sqlite3_column_int64(st, 0),
+				 &v->arena, &e, &why) == 0 &&
 		    e->business_day == day)
 			return e;
 	}
@@ -242,15 +242,16 @@ static bool is_sound(struct verify_days *v, const Trib__V1__DaySealed *b, size_t
  * there, or the sum overflows. */
 static bool join_range(struct verify_days *v, int32_t day, const Trib__V1__SeqRange *x)
 {
-	uint32_t life = x->incarnation != v->incarnation ? x->incarnation : 0;
-	sqlite3_stmt *st = v->statements[life != 0 ? PAST_ENTRIES : ENTRIES];
-	bool holds = life == 0 ||
-		     journal_past_has_head(v->journal, past_ref(life, x->last_seq), x->head.data);
+	uint32_t incarnation = x->incarnation != v->incarnation ? x->incarnation : 0;
+	sqlite3_stmt *st = v->statements[incarnation != 0 ? HISTORY_ENTRIES : ENTRIES];
+	bool holds = incarnation == 0 ||
+		     journal_history_has_head(v->journal, history_ref(incarnation, x->last_seq),
+					      x->head.data);
 	int64_t stored_value;
 	Trib__V1__Entry *e;
 
-	journal_bind_int(st, 1, (int64_t)past_ref(life, x->first_seq));
-	journal_bind_int(st, 2, (int64_t)past_ref(life, x->last_seq));
+	journal_bind_int(st, 1, (int64_t)history_ref(incarnation, x->first_seq));
+	journal_bind_int(st, 2, (int64_t)history_ref(incarnation, x->last_seq));
 	while (holds && (e = next_of_day(v, st, x->incarnation, day)) != NULL)
 		holds = day_sum_add(&v->joined, e, &stored_value) != ERR_OVERFLOW;
 	journal_reset(st);
@@ -260,8 +261,8 @@ static bool join_range(struct verify_days *v, int32_t day, const Trib__V1__SeqRa
 /* v->want has the right seal for this incarnation alone. Add the ranges of earlier incarnations
  * that b names: only the seal knows which late entries had come by then. Returns the new length; 0:
  * there is no seal. */
-static size_t join_lives(struct verify_days *v, const Trib__V1__DaySealed *b, size_t len,
-			 struct figures *ret)
+static size_t join_incarnations(struct verify_days *v, const Trib__V1__DaySealed *b, size_t len,
+				struct figures *ret)
 {
 	Trib__V1__DaySealed *own = trib__v1__day_sealed__unpack(NULL, len, v->want), all;
 	Trib__V1__SeqRange *ranges[SEAL_MAX_RANGES];
@@ -303,7 +304,7 @@ static void take_seal(struct verify_days *v, const struct position *before,
 		len = pack_empty(v, b->day);
 	}
 	if (b->n_ranges > 1)
-		len = join_lives(v, b, len, &f);
+		len = join_incarnations(v, b, len, &f);
 	if (b->day > e->business_day || !is_sound(v, b, len, &f))
 		put_fault(v, e->seq);
 	v->is_sealed |= b->day == v->day;

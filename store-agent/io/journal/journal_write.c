@@ -92,7 +92,7 @@ int journal_put_pairing(struct journal *j, const uint8_t code_hash[JOURNAL_HASH_
 }
 
 int journal_take_pairing(struct journal *j, const uint8_t code_hash[JOURNAL_HASH_BYTES],
-			 int64_t wall_ms, int64_t life_ms, struct journal_lane *ret)
+			 int64_t wall_ms, int64_t lifetime_ms, struct journal_lane *ret)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAIRING_GET);
 	struct journal_lane lane;
@@ -110,7 +110,7 @@ int journal_take_pairing(struct journal *j, const uint8_t code_hash[JOURNAL_HASH
 	r = journal_write(j, st);
 	if (r < 0)
 		return r;
-	if (expires_ms < wall_ms || expires_ms > wall_ms + life_ms)
+	if (expires_ms < wall_ms || expires_ms > wall_ms + lifetime_ms)
 		return ERR_NOT_FOUND;
 	*ret = lane;
 	return 0;

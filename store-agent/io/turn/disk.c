@@ -94,10 +94,10 @@ void disk_stop(struct store *s)
 
 void disk_saw_full(struct store *s, const char *doing)
 {
-	if (!s->disk.is_told_full)
+	if (!s->disk.is_reported_full)
 		log_event(LOG_LEVEL_CRITICAL, "disk_full", "doing=%s seq=%llu", doing,
 			  (unsigned long long)s->agent->durable.seq);
-	s->disk.is_full = s->disk.is_told_full = true;
+	s->disk.is_full = s->disk.is_reported_full = true;
 	if (ev_is_active(&s->disk.poll)) { /* else the store is closing */
 		ev_timer_stop(s->loop, &s->disk.poll);
 		ev_timer_set(&s->disk.poll, 0., POLL_S);
@@ -160,12 +160,12 @@ void disk_give_up_ballast(struct store *s)
 		  (unsigned long long)s->agent->disk.free_bytes);
 }
 
-void disk_tell(struct store *s)
+void disk_report(struct store *s)
 {
 	const struct agent_disk *d = &s->agent->disk;
 
 	if (d->level == 0)
-		s->disk.is_told_full = false;
+		s->disk.is_reported_full = false;
 	log_event(d->level > 0 ? LOG_LEVEL_CRITICAL : LOG_LEVEL_NOTICE,
 		  d->level > 0 ? "disk_low" : "disk_has_room",
 		  "level=%u free_bytes=%llu reserve_bytes=%llu", d->level,

@@ -19,7 +19,7 @@ struct disk {
 	ev_timer poll;
 	enum agent_ballast ballast;
 	bool is_full; /* a write failed for lack of space; the next poll reports it */
-	bool is_told_full; /* that is logged already; until there is space again */
+	bool is_reported_full; /* that is logged already; until there is space again */
 	bool is_stat_failing;
 };
 
@@ -37,6 +37,6 @@ void disk_saw_full(struct store *s, const char *doing);
 /* Effects of the core. */
 void disk_make_ballast(struct store *s, uint64_t bytes);
 void disk_give_up_ballast(struct store *s);
-void disk_tell(struct store *s); /* log the core's new level */
+void disk_report(struct store *s); /* log the core's new level */
 
 #endif

@@ -65,7 +65,7 @@ static bool is_idle(struct store *s, const struct account *a, uint64_t last)
 	const Trib__V1__RuleSet *rules = agent_rules_at(s->agent, store_time_ms(s));
 	int32_t since = today(s) - rules_account_type(rules, a->type)->idle_days;
 
-	return agent_calendar_day(a->cards.placed_ms, 0) < since &&
+	return agent_calendar_day(a->cards.prefunded_ms, 0) < since &&
 	       last < journal_first_since(s->journal, since, today(s) + 1);
 }
 

@@ -60,7 +60,7 @@ void next_dir_drop(const char *dir)
 	(void)rmdir(join(path, dir, NEXT));
 }
 
-int next_dir_complete(struct store *s, const Trib__V1__Signed *certificate, uint32_t life,
+int next_dir_complete(struct store *s, const Trib__V1__Signed *certificate, uint32_t incarnation,
 		      uint64_t common_seq, char *err)
 {
 	const ProtobufCBinaryData *payload = &certificate->payload;
@@ -73,7 +73,7 @@ int next_dir_complete(struct store *s, const Trib__V1__Signed *certificate, uint
 	r = journal_create(join(next, s->data_dir, NEXT), payload->data, payload->len, err);
 	if (r < 0 || (r = journal_open(next, payload->data, payload->len, &j, err)) < 0)
 		return r;
-	r = journal_fill_next(s->journal, common_seq, j, life);
+	r = journal_fill_next(s->journal, common_seq, j, incarnation);
 	journal_close(j);
 	FAULT_POINT("store.next_journal_written");
 	if (r == 0 && (has(next, WAL_FILE) || /* closing could not move it into the file */

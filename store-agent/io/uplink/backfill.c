@@ -13,69 +13,70 @@
 
 static void wait_ms(struct store *s, uint32_t ms)
 {
-	ev_timer *timer = &s->uplink->past.timer;
+	ev_timer *timer = &s->uplink->history.timer;
 
 	ev_timer_stop(s->loop, timer);
 	ev_timer_set(timer, ms / 1000., 0.);
 	ev_timer_start(s->loop, timer);
 }
 
-static void tell_core(struct store *s)
+static void notify_core(struct store *s)
 {
 	struct agent_days sealed;
-	struct agent_event ev = { .kind = AGENT_EV_PAST,
-				  .past = { !journal_past_is_indexed(s->journal), &sealed } };
+	struct agent_event ev = { .kind = AGENT_EV_HISTORY,
+				  .history = { !journal_history_is_indexed(s->journal), &sealed } };
 
 	agent_days_init(&sealed, INT32_MIN);
 	journal_sealed_days(s->journal, &sealed);
-	if (s->agent->is_past_awaited && !ev.past.is_awaited)
+	if (s->agent->is_history_awaited && !ev.history.is_awaited)
 		log_event(LOG_LEVEL_NOTICE, "history_indexed", NULL);
 	(void)store_step(s, &ev);
 }
 
-void past_fetch_ask(struct store *s, uint64_t id, struct past_span span)
+void backfill_ask(struct store *s, uint64_t id, struct history_span span)
 {
 	static const uint8_t nobody[ACCOUNT_ID_BYTES];
-	Trib__V1__PastAsk ask = TRIB__V1__PAST_ASK__INIT;
+	Trib__V1__HistoryRequest ask = TRIB__V1__HISTORY_REQUEST__INIT;
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
 	uint64_t indexed[INCARNATION_MAX];
 
-	ask.max_bytes = s->uplink->past.pace.page_bytes;
+	ask.max_bytes = s->uplink->history.pace.page_bytes;
 	if (span.last != 0) {
-		ask.has_life = ask.has_first_seq = ask.has_last_seq = 1;
-		ask.life = past_life(span.last);
-		ask.first_seq = past_seq(span.first);
-		ask.last_seq = past_seq(span.last);
+		ask.has_incarnation = ask.has_first_seq = ask.has_last_seq = 1;
+		ask.incarnation = history_incarnation(span.last);
+		ask.first_seq = history_seq(span.first);
+		ask.last_seq = history_seq(span.last);
 	} else {
-		journal_past_indexed(s->journal, indexed);
+		journal_history_indexed(s->journal, indexed);
 		ask.n_indexed = s->identity.agent.incarnation - 1;
 		ask.indexed = indexed;
 	}
 	m.id = id;
 	m.has_account = 1;
 	m.account = uplink_bytes(nobody, sizeof(nobody));
-	m.past = &ask;
+	m.history = &ask;
 	uplink_send_want(s, &m);
 }
 
-static struct past_span lacking(struct store *s)
+static struct history_span lacking(struct store *s)
 {
-	uint64_t unproven = journal_past_unproven(s->journal, &s->identity.fence).seq;
+	uint64_t unproven = journal_history_unproven(s->journal, &s->identity.fence).seq;
 
 	if (unproven != 0)
-		return (struct past_span){ past_ref(past_life(unproven), 1), unproven };
-	return journal_past_late(s->journal);
+		return (struct history_span){ history_ref(history_incarnation(unproven), 1),
+					      unproven };
+	return journal_history_late(s->journal);
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 {
 	struct store *s = w->data;
-	struct past_fetch *f = &s->uplink->past;
+	struct backfill *f = &s->uplink->history;
 	const struct agent *a = s->agent;
-	struct past_look look = { .now_ms = clock_monotonic_ms(),
-				  .is_awaited = a->is_past_awaited,
-				  .has_room = a->disk.level == 0 &&
-					      a->disk.free_bytes / 2 >= a->disk.reserve_bytes };
+	struct history_look look = { .now_ms = clock_monotonic_ms(),
+				     .is_awaited = a->is_history_awaited,
+				     .has_room = a->disk.level == 0 &&
+						 a->disk.free_bytes / 2 >= a->disk.reserve_bytes };
 	(void)loop;
 	(void)revents;
 
@@ -88,55 +89,55 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		f->asked_ms = look.now_ms;
 	}
 	look.is_newest = f->lacks.last == s->identity.fence.seq;
-	past_fetch_ask(s, f->want,
-		       f->lacks.last != 0 && past_pace_wants_entries(&f->pace, &look) ?
-			       f->lacks :
-			       (struct past_span){ 0 });
-	wait_ms(s, PAST_PATIENCE_MS + past_pace_pause(&f->pace));
+	backfill_ask(s, f->want,
+		     f->lacks.last != 0 && backfill_pace_wants_entries(&f->pace, &look) ?
+			     f->lacks :
+			     (struct history_span){ 0 });
+	wait_ms(s, BACKFILL_PATIENCE_MS + backfill_pace_pause(&f->pace));
 }
 
 /* Write the page in a transaction of its own: no till's order shall fail with it, or be decided
  * before the core knows which days it seals. */
 static int keep(struct store *s, const Trib__V1__Verdict *v)
 {
-	const Trib__V1__PastEntries *e = v->past_entries;
+	const Trib__V1__HistoryEntries *e = v->history_entries;
 	int r;
 
 	turn_end(s);
-	r = e != NULL ? journal_past_put_entries(s->journal, &s->identity.fence, e) :
-			journal_past_put_index(s->journal, v->past_index);
+	r = e != NULL ? journal_history_put_entries(s->journal, &s->identity.fence, e) :
+			journal_history_put_index(s->journal, v->history_index);
 	if (e != NULL && r == ERR_CHAIN) {
 		log_event(LOG_LEVEL_CRITICAL, "history_disproved", "incarnation=%u seq=%llu",
-			  e->life, (unsigned long long)e->first_seq);
-		s->uplink->past.pace.is_disproved = true;
+			  e->incarnation, (unsigned long long)e->first_seq);
+		s->uplink->history.pace.is_disproved = true;
 	}
 	if (!journal_has_writes(s->journal))
 		return r;
 	FAULT_POINT("store.mid_past");
 	r = turn_commit(s);
-	s->uplink->past.lacks = lacking(s);
+	s->uplink->history.lacks = lacking(s);
 	if (e == NULL)
-		tell_core(s);
+		notify_core(s);
 	return r;
 }
 
-bool past_fetch_take(struct store *s, const Trib__V1__Verdict *v)
+bool backfill_take(struct store *s, const Trib__V1__Verdict *v)
 {
-	struct past_fetch *f = &s->uplink->past;
-	const Trib__V1__PastIndex *index = v->past_index;
+	struct backfill *f = &s->uplink->history;
+	const Trib__V1__HistoryIndex *index = v->history_index;
 	uint64_t now_ms = clock_monotonic_ms();
-	bool was_awaited = s->agent->is_past_awaited, is_kept;
+	bool was_awaited = s->agent->is_history_awaited, is_kept;
 
-	if ((index == NULL && v->past_entries == NULL) || s->identity.fence.seq == 0)
+	if ((index == NULL && v->history_entries == NULL) || s->identity.fence.seq == 0)
 		return true;
 	is_kept = keep(s, v) == 0;
 	if (v->want != f->want)
 		return is_kept;
 	f->want = 0;
-	if (index != NULL && index->life == 0)
+	if (index != NULL && index->incarnation == 0)
 		f->pace.indexed_ms = now_ms;
-	if (is_kept && (index == NULL || index->life != 0 || was_awaited)) {
-		past_pace_answered(&f->pace, now_ms - f->asked_ms);
+	if (is_kept && (index == NULL || index->incarnation != 0 || was_awaited)) {
+		backfill_pace_answered(&f->pace, now_ms - f->asked_ms);
 		wait_ms(s, 0);
 	} else {
 		wait_ms(s, f->pace.pause_ms);
@@ -144,39 +145,39 @@ bool past_fetch_take(struct store *s, const Trib__V1__Verdict *v)
 	return is_kept;
 }
 
-const char *past_fetch_state(const struct store *s)
+const char *backfill_state(const struct store *s)
 {
-	const struct past_fetch *f = &s->uplink->past;
+	const struct backfill *f = &s->uplink->history;
 
 	if (s->identity.fence.seq == 0)
 		return NULL;
-	if (s->agent->is_past_awaited)
+	if (s->agent->is_history_awaited)
 		return "awaited";
 	return f->lacks.last == 0 ? "complete" : f->pace.is_disproved ? "disproved" : "fetching";
 }
 
-void past_fetch_open(struct store *s)
+void backfill_open(struct store *s)
 {
-	struct past_fetch *f = &s->uplink->past;
+	struct backfill *f = &s->uplink->history;
 
 	if (s->identity.fence.seq == 0)
 		return;
-	tell_core(s);
+	notify_core(s);
 	f->lacks = lacking(s);
 	ev_init(&f->timer, on_timer);
 	f->timer.data = s;
 }
 
-void past_fetch_linked(struct store *s)
+void backfill_linked(struct store *s)
 {
 	if (s->identity.fence.seq == 0)
 		return;
-	s->uplink->past.want = 0;
-	past_pace_init(&s->uplink->past.pace);
+	s->uplink->history.want = 0;
+	backfill_pace_init(&s->uplink->history.pace);
 	wait_ms(s, GREETING_MS);
 }
 
-void past_fetch_close(struct store *s)
+void backfill_close(struct store *s)
 {
-	ev_timer_stop(s->loop, &s->uplink->past.timer);
+	ev_timer_stop(s->loop, &s->uplink->history.timer);
 }

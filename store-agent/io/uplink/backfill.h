@@ -11,29 +11,29 @@
 
 struct store;
 
-struct past_fetch {
+struct backfill {
 	ev_timer timer; /* until the next question */
-	struct past_pace pace;
+	struct backfill_pace pace;
 	uint64_t want; /* of the question under way; 0: there is none */
 	uint64_t asked_ms; /* when it was first sent; monotonic */
-	struct past_span lacks; /* the entries that are to be fetched next */
+	struct history_span lacks; /* the entries that are to be fetched next */
 };
 
 /* Report to the core what the journal has of the history. Does nothing in a store's first
  * incarnation. */
-void past_fetch_open(struct store *s);
-void past_fetch_close(struct store *s);
+void backfill_open(struct store *s);
+void backfill_close(struct store *s);
 
 /* There is a new link: begin to ask. */
-void past_fetch_linked(struct store *s);
+void backfill_linked(struct store *s);
 
 /* Keep the page that HQ's verdict has, if any. False: that failed. */
-bool past_fetch_take(struct store *s, const Trib__V1__Verdict *v);
+bool backfill_take(struct store *s, const Trib__V1__Verdict *v);
 
 /* Ask for these entries, or for the index if there are none, as want number `id`. */
-void past_fetch_ask(struct store *s, uint64_t id, struct past_span span);
+void backfill_ask(struct store *s, uint64_t id, struct history_span span);
 
 /* "awaited", "fetching", "complete" or "disproved"; NULL in a store's first incarnation. */
-const char *past_fetch_state(const struct store *s);
+const char *backfill_state(const struct store *s);
 
 #endif

@@ -120,8 +120,8 @@ static bool is_amount(int64_t x)
 /* Sums of other nodes may be below 0: one refunds a top-up, another one gets goods back. */
 static bool is_lot_fact_sound(const Trib__V1__LotFact *x)
 {
-	const int64_t sums[] = { x->lapsed,      x->lapsed_gift, x->refunds,
-				 x->by_merchant, x->gone,        x->given };
+	const int64_t sums[] = { x->expired,     x->expired_bonus, x->refunds,
+				 x->by_merchant, x->gone,          x->given };
 
 	for (size_t i = 0; i < sizeof(sums) / sizeof(sums[0]); i++) {
 		if (sums[i] < -HELD_MAX || sums[i] > HELD_MAX)

@@ -10,9 +10,9 @@
 
 #define AGAIN_S 1.0
 
-static bool is_at(const struct next_life *n, enum branch_step step)
+static bool is_at(const struct next_incarnation *n, enum branch_step step)
 {
-	return n->state == TRIB__V1__LIFE_STATE__LIFE_AGREED && n->step == step;
+	return n->state == TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED && n->step == step;
 }
 
 static bool succeeds(int r, const char *err)
@@ -23,7 +23,7 @@ static bool succeeds(int r, const char *err)
 	return r == 0;
 }
 
-static bool get_keys(struct store *s, struct next_life *n)
+static bool get_keys(struct store *s, struct next_incarnation *n)
 {
 	char err[STORE_ERROR_BYTES];
 	struct node_keys keys;
@@ -39,8 +39,8 @@ static bool get_keys(struct store *s, struct next_life *n)
 
 static void ask(struct store *s)
 {
-	struct next_life *n = &s->uplink->next;
-	Trib__V1__LifeRequest p = TRIB__V1__LIFE_REQUEST__INIT;
+	struct next_incarnation *n = &s->uplink->next;
+	Trib__V1__IncarnationRequest p = TRIB__V1__INCARNATION_REQUEST__INIT;
 	Trib__V1__Enroll m = TRIB__V1__ENROLL__INIT;
 	Trib__V1__Run run = run_message(&s->uplink->run);
 	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
@@ -60,23 +60,24 @@ static void ask(struct store *s)
 	p.has_branch = p.has_has_branch && journal_has_branch(s->journal, n->search.common);
 	arena_reset(&s->uplink->arena);
 	m.request = uplink_bytes(
-		bytes, trib__v1__signed__pack(uplink_sign(s, SIGN_DOMAIN_LIFE, &p.base), bytes));
+		bytes,
+		trib__v1__signed__pack(uplink_sign(s, SIGN_DOMAIN_INCARNATION, &p.base), bytes));
 	m.mac = p.sign_key;
-	m.has_is_for_life = m.is_for_life = 1;
+	m.has_is_for_incarnation = m.is_for_incarnation = 1;
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_ENROLL;
 	e.enroll = &m;
 	uplink_send(s, &e);
 }
 
-bool next_life_wants_rest(const struct store *s)
+bool next_incarnation_wants_rest(const struct store *s)
 {
 	return is_at(&s->uplink->next, BRANCH_SEND);
 }
 
 static bool needs_link(const struct store *s)
 {
-	return !s->agent->is_rolled_back || next_life_wants_rest(s);
+	return !s->agent->is_rolled_back || next_incarnation_wants_rest(s);
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
@@ -96,23 +97,23 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		ask(s);
 }
 
-void next_life_review(struct store *s)
+void next_incarnation_review(struct store *s)
 {
-	struct next_life *n = &s->uplink->next;
+	struct next_incarnation *n = &s->uplink->next;
 
-	if (ev_is_active(&n->timer) || !agent_needs_next_life(s->agent))
+	if (ev_is_active(&n->timer) || !agent_needs_next_incarnation(s->agent))
 		return;
 	ev_timer_init(&n->timer, on_timer, 0., AGAIN_S);
 	n->timer.data = s;
 	ev_timer_start(s->loop, &n->timer);
 }
 
-void next_life_close(struct store *s)
+void next_incarnation_close(struct store *s)
 {
 	ev_timer_stop(s->loop, &s->uplink->next.timer);
 }
 
-bool next_life_linked(struct store *s)
+bool next_incarnation_linked(struct store *s)
 {
 	s->uplink->next.n_unanswered = 0;
 	if (!needs_link(s))
@@ -135,7 +136,7 @@ static struct agent_claim claim_of(struct store *s, const Trib__V1__Position *p,
 
 static void complete(struct store *s, const Trib__V1__Signed *m)
 {
-	struct next_life *n = &s->uplink->next;
+	struct next_incarnation *n = &s->uplink->next;
 	const Trib__V1__Certificate *c;
 	char err[STORE_ERROR_BYTES];
 
@@ -149,15 +150,15 @@ static void complete(struct store *s, const Trib__V1__Signed *m)
 			  c->incarnation, (unsigned long long)n->search.common);
 }
 
-static void on_answer(struct store *s, const Trib__V1__LifeAnswer *a)
+static void on_answer(struct store *s, const Trib__V1__IncarnationAnswer *a)
 {
-	struct next_life *n = &s->uplink->next, was = *n;
+	struct next_incarnation *n = &s->uplink->next, was = *n;
 	uint8_t heads[2][HEAD_BYTES];
 	struct agent_claim booked = claim_of(s, a->booked, heads[0]);
 	struct agent_claim probed = claim_of(s, a->probed, heads[1]);
 
 	n->state = a->state;
-	if (a->state != TRIB__V1__LIFE_STATE__LIFE_AGREED) {
+	if (a->state != TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED) {
 		n->search = (struct branch_search){ 0 };
 		return;
 	}
@@ -170,19 +171,20 @@ static void on_answer(struct store *s, const Trib__V1__LifeAnswer *a)
 		ask(s);
 }
 
-bool next_life_on_reply(struct store *s, const Trib__V1__EnrollReply *m)
+bool next_incarnation_on_reply(struct store *s, const Trib__V1__EnrollReply *m)
 {
-	struct next_life *n = &s->uplink->next;
+	struct next_incarnation *n = &s->uplink->next;
 	struct arena *arena = &s->uplink->reader.arena;
-	const Trib__V1__LifeAnswer *a;
+	const Trib__V1__IncarnationAnswer *a;
 	const Trib__V1__Signed *answer;
 
 	n->n_unanswered = 0;
 	if (!n->has_keys || !m->has_sealed || n->is_complete)
 		return n->has_keys; /* if HQ is away or busy, the timer asks again */
 	if (payload_unpack_signed(arena, m->sealed.data, m->sealed.len, &answer) < 0 ||
-	    verify_signed(answer, SIGN_DOMAIN_LIFE_ANSWER, s->identity.hq_key) < 0 ||
-	    payload_unpack_life_answer(arena, answer->payload.data, answer->payload.len, &a) < 0 ||
+	    verify_signed(answer, SIGN_DOMAIN_INCARNATION_ANSWER, s->identity.hq_key) < 0 ||
+	    payload_unpack_incarnation_answer(arena, answer->payload.data, answer->payload.len,
+					      &a) < 0 ||
 	    a->node != s->identity.agent.node || a->incarnation != s->identity.agent.incarnation ||
 	    memcmp(a->sign_key.data, n->sign_pub, SIGN_KEY_BYTES) != 0)
 		return false;

@@ -17,12 +17,12 @@
 
 struct store;
 
-struct next_life {
+struct next_incarnation {
 	ev_timer timer;
 	bool has_keys;
 	uint8_t sign_pub[SIGN_KEY_BYTES], curve_pub[CURVE_KEY_BYTES];
 	unsigned n_unanswered; /* seconds on this connection */
-	Trib__V1__LifeState state; /* as HQ said last */
+	Trib__V1__IncarnationState state; /* as HQ said last */
 	struct branch_search search;
 	enum branch_step step; /* once HQ has agreed */
 	bool is_complete; /* close the daemon, and open it again */
@@ -30,16 +30,16 @@ struct next_life {
 
 /* Start asking HQ if the core needs the next incarnation. Call this after the start, and after each
  * message of the relay. */
-void next_life_review(struct store *s);
-void next_life_close(struct store *s);
+void next_incarnation_review(struct store *s);
+void next_incarnation_close(struct store *s);
 
 /* Call this when a connection is up. False: do not send a Hello on it. */
-bool next_life_linked(struct store *s);
+bool next_incarnation_linked(struct store *s);
 
 /* Whether HQ waits for our entries that continue the journal that it has booked. */
-bool next_life_wants_rest(const struct store *s);
+bool next_incarnation_wants_rest(const struct store *s);
 
 /* Handle HQ's reply to our request. False: HQ did not sign the reply for this host. */
-bool next_life_on_reply(struct store *s, const Trib__V1__EnrollReply *m);
+bool next_incarnation_on_reply(struct store *s, const Trib__V1__EnrollReply *m);
 
 #endif

@@ -48,7 +48,7 @@ static bool keep(struct store *s, const struct run *r, bool is_welcomed)
 	return journal_commit(s->journal) == 0; /* it fails if a write has */
 }
 
-static void draw(struct store *s, const char *twin, bool is_welcomed)
+static void draw(struct store *s, const char *clone, bool is_welcomed)
 {
 	struct run next = s->uplink->run;
 	uint64_t id;
@@ -56,7 +56,7 @@ static void draw(struct store *s, const char *twin, bool is_welcomed)
 	randombytes_buf(&id, sizeof(id));
 	run_draw(&next, id);
 	set_name(&next);
-	snprintf(next.twin, sizeof(next.twin), "%s", twin);
+	snprintf(next.clone, sizeof(next.clone), "%s", clone);
 	if (keep(s, &next, is_welcomed)) /* N2 */
 		s->uplink->run = next;
 }
@@ -96,15 +96,15 @@ void own_run_welcomed(struct store *s)
 		(void)keep(s, &s->uplink->run, true); /* else the next start uses this run again */
 }
 
-bool own_run_on_twin(struct store *s, const Trib__V1__Twin *m)
+bool own_run_on_clone(struct store *s, const Trib__V1__Clone *m)
 {
 	struct uplink *u = s->uplink;
 
-	if (m->newcomer != NULL) {
+	if (m->duplicate != NULL) {
 		if (!agent_claims_run(s->agent))
 			return true;
-		log_event(LOG_LEVEL_WARNING, "twin_came", "box=%s", m->newcomer);
-		draw(s, m->newcomer, true);
+		log_event(LOG_LEVEL_WARNING, "twin_came", "box=%s", m->duplicate);
+		draw(s, m->duplicate, true);
 		uplink_heartbeat(s);
 		return true;
 	}

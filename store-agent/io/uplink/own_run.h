@@ -16,6 +16,6 @@ void own_run_open(struct store *s);
 void own_run_welcomed(struct store *s);
 
 /* Handle the relay's message about a clone. False: its proof does not show that our run is old. */
-bool own_run_on_twin(struct store *s, const Trib__V1__Twin *m);
+bool own_run_on_clone(struct store *s, const Trib__V1__Clone *m);
 
 #endif

@@ -24,45 +24,45 @@ static struct address address_of(const char *endpoint, const uint8_t *key)
 	return a;
 }
 
-static void add_doors(struct whereabouts *w, Trib__V1__Door *const *doors, size_t n)
+static void add_endpoints(struct whereabouts *w, Trib__V1__Endpoint *const *endpoints, size_t n)
 {
-	for (size_t i = 0; i < n && i < DOORS_MAX; i++) {
+	for (size_t i = 0; i < n && i < ENDPOINTS_MAX; i++) {
 		struct address a;
 		size_t k = 0;
 
-		if (!door_is_sound(doors[i]))
+		if (!endpoint_is_sound(endpoints[i]))
 			continue;
-		a = address_of(doors[i]->endpoint, doors[i]->curve_key.data);
-		while (k < w->n_doors && memcmp(&w->doors[k], &a, sizeof(a)) != 0)
+		a = address_of(endpoints[i]->endpoint, endpoints[i]->curve_key.data);
+		while (k < w->n_endpoints && memcmp(&w->endpoints[k], &a, sizeof(a)) != 0)
 			k++;
-		if (k == w->n_doors)
-			w->doors[w->n_doors++] = a;
+		if (k == w->n_endpoints)
+			w->endpoints[w->n_endpoints++] = a;
 	}
 }
 
 /* Read a signed relay assignment. False: HQ did not sign it for this host, or not for that question
  * (if nonce is not NULL). */
-static bool read_place(struct store *s, const void *bytes, size_t len, const uint8_t *nonce,
-		       struct whereabouts *ret)
+static bool read_assignment(struct store *s, const void *bytes, size_t len, const uint8_t *nonce,
+			    struct whereabouts *ret)
 {
 	struct arena *a = &s->uplink->arena;
 	const Trib__V1__Signed *m;
-	const Trib__V1__Place *p;
+	const Trib__V1__RelayAssignment *p;
 
 	arena_reset(a);
 	if (payload_unpack_signed(a, bytes, len, &m) < 0 ||
-	    verify_signed(m, SIGN_DOMAIN_PLACE, s->identity.hq_key) < 0 ||
-	    payload_unpack_place(a, m->payload.data, m->payload.len, &p) < 0 ||
+	    verify_signed(m, SIGN_DOMAIN_ASSIGNMENT, s->identity.hq_key) < 0 ||
+	    payload_unpack_assignment(a, m->payload.data, m->payload.len, &p) < 0 ||
 	    p->node != s->identity.agent.node || p->incarnation > s->identity.agent.incarnation ||
-	    (nonce != NULL && memcmp(p->nonce.data, nonce, PLACE_NONCE_BYTES) != 0))
+	    (nonce != NULL && memcmp(p->nonce.data, nonce, ASSIGNMENT_NONCE_BYTES) != 0))
 		return false;
 	memset(ret, 0, sizeof(*ret));
 	ret->relay = address_of(p->relay->endpoint, p->relay->curve_key.data);
-	add_doors(ret, p->doors, p->n_doors);
+	add_endpoints(ret, p->endpoints, p->n_endpoints);
 	return true;
 }
 
-static struct address way_to(const struct place *p, const struct whereabouts *w)
+static struct address way_to(const struct assignment *p, const struct whereabouts *w)
 {
 	bool holds = p->configured[0] != '\0' && strcmp(p->configured, w->set_aside) != 0;
 
@@ -78,19 +78,19 @@ static bool is_elsewhere(const struct address *a, const char *endpoint, const ui
  * again. */
 static void keep(struct store *s, const uint8_t *bytes, size_t len)
 {
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	char text[FILE_BYTES];
 	size_t n = (size_t)snprintf(text, sizeof(text), "%s\n", p->known.set_aside);
 
 	memcpy(text + n, bytes, len);
-	p->is_unwritten = file_write(s->data_dir, PLACE_FILE, text, n + len, 0600) < 0;
+	p->is_unwritten = file_write(s->data_dir, ASSIGNMENT_FILE, text, n + len, 0600) < 0;
 	if (p->is_unwritten)
 		log_event(LOG_LEVEL_WARNING, "place_not_kept", "why=\"%s\"", strerror(errno));
 }
 
 static void follow(struct store *s, struct whereabouts *w, const uint8_t *bytes, size_t len)
 {
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	const struct address *last = &p->known.relay;
 	struct address from = way_to(p, &p->known), to;
 	struct log_value v;
@@ -109,7 +109,7 @@ static void follow(struct store *s, struct whereabouts *w, const uint8_t *bytes,
 		}
 		log_event(LOG_LEVEL_NOTICE, "relay_changed", "endpoint=%s",
 			  log_quote(&v, to.endpoint));
-		seek_init(&p->seek, clock_monotonic_ms());
+		discovery_init(&p->discovery, clock_monotonic_ms());
 	}
 	if (p->is_unwritten || memcmp(w, &p->known, sizeof(*w)) != 0) {
 		p->known = *w;
@@ -126,21 +126,21 @@ static void on_up(void *ctx)
 	Trib__V1__Enroll m = TRIB__V1__ENROLL__INIT;
 	Trib__V1__Envelope e;
 
-	m.has_is_for_place = m.is_for_place = 1;
+	m.has_is_for_assignment = m.is_for_assignment = 1;
 	m.request = uplink_bytes(s->identity.certificate, s->identity.certificate_len);
-	m.mac = uplink_bytes(u->place.nonce, sizeof(u->place.nonce));
+	m.mac = uplink_bytes(u->assignment.nonce, sizeof(u->assignment.nonce));
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_ENROLL;
 	e.enroll = &m;
 	if (envelope_pack(&u->buffer, &e) < 0 ||
-	    link_client_send(u->place.client, u->buffer.data, u->buffer.len) < 0)
-		u->place.until_ms = 0;
+	    link_client_send(u->assignment.client, u->buffer.data, u->buffer.len) < 0)
+		u->assignment.until_ms = 0;
 }
 
 static void on_message(void *ctx, const uint8_t *data, size_t len)
 {
 	struct store *s = ctx;
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	const struct node_keys *keys = &s->identity.keys;
 	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
 	const Trib__V1__Envelope *e;
@@ -157,7 +157,7 @@ static void on_message(void *ctx, const uint8_t *data, size_t len)
 				 keys->curve_secret) != 0)
 		return;
 	len = sealed.len - crypto_box_SEALBYTES;
-	p->is_answered = read_place(s, bytes, len, p->nonce, &w);
+	p->is_answered = read_assignment(s, bytes, len, p->nonce, &w);
 	if (p->is_answered)
 		follow(s, &w, bytes, len);
 }
@@ -167,7 +167,7 @@ static void on_ended(void *ctx, enum link_end why)
 	struct store *s = ctx;
 
 	(void)why;
-	s->uplink->place.until_ms = 0;
+	s->uplink->assignment.until_ms = 0;
 }
 
 static void ask(struct store *s, uint64_t now_ms)
@@ -181,64 +181,66 @@ static void ask(struct store *s, uint64_t now_ms)
 						   .backoff_min_ms = PATIENCE_MS,
 						   .is_quiet = true };
 	Trib__V1__StoreSettings *settings = store_read_settings(s);
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	struct whereabouts w = p->known;
 
 	if (settings != NULL) {
-		add_doors(&w, settings->doors, settings->n_doors);
+		add_endpoints(&w, settings->endpoints, settings->n_endpoints);
 		trib__v1__store_settings__free_unpacked(settings, NULL);
 	}
-	if (w.n_doors == 0)
+	if (w.n_endpoints == 0)
 		return;
 	randombytes_buf(p->nonce, sizeof(p->nonce));
 	p->until_ms = now_ms + PATIENCE_MS;
 	p->is_answered = false;
-	if (uplink_dial(s, &w.doors[p->door % w.n_doors], config, &handler, &p->client) < 0)
-		p->door++;
+	if (uplink_dial(s, &w.endpoints[p->endpoint % w.n_endpoints], config, &handler,
+			&p->client) < 0)
+		p->endpoint++;
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *t, int revents)
 {
 	struct store *s = t->data;
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	uint64_t now_ms = clock_monotonic_ms();
-	const struct seek_look look = { .now_ms = now_ms,
-					.is_linked = agent_is_linked(s->agent, now_ms),
-					.stored_seq = s->agent->durable.seq,
-					.booked_seq = s->agent->booked_seq };
+	const struct discovery_look look = { .now_ms = now_ms,
+					     .is_linked = agent_is_linked(s->agent, now_ms),
+					     .stored_seq = s->agent->durable.seq,
+					     .booked_seq = s->agent->booked_seq };
 
 	(void)loop;
 	(void)revents;
 	if (p->client != NULL && now_ms >= p->until_ms) {
 		link_client_destroy(p->client, 0);
 		p->client = NULL;
-		p->door += !p->is_answered;
+		p->endpoint += !p->is_answered;
 	}
-	if (p->client == NULL && seek_is_due(&p->seek, &look))
+	if (p->client == NULL && discovery_is_due(&p->discovery, &look))
 		ask(s, now_ms);
 }
 
-struct address place_open(struct store *s, const char *configured)
+struct address assignment_open(struct store *s, const char *configured)
 {
-	struct place *p = &s->uplink->place;
+	struct assignment *p = &s->uplink->assignment;
 	char text[FILE_BYTES], *end = NULL;
 	size_t len = 0;
 
 	snprintf(p->configured, sizeof(p->configured), "%s", configured);
 	p->known.relay = address_of(s->identity.relay_endpoint, s->identity.relay_key);
-	if (file_read(s->data_dir, PLACE_FILE, text, sizeof(text), &len) == 0)
+	if (file_read(s->data_dir, ASSIGNMENT_FILE, text, sizeof(text), &len) == 0)
 		end = memchr(text, '\n', len < LINK_ENDPOINT_BYTES ? len : LINK_ENDPOINT_BYTES);
-	if (end != NULL && read_place(s, end + 1, len - (size_t)(end + 1 - text), NULL, &p->known))
+	if (end != NULL &&
+	    read_assignment(s, end + 1, len - (size_t)(end + 1 - text), NULL, &p->known))
 		memcpy(p->known.set_aside, text, (size_t)(end - text));
-	seek_init(&p->seek, clock_monotonic_ms());
-	ev_timer_init(&p->timer, on_timer, SEEK_LOOK_MS / 1000., SEEK_LOOK_MS / 1000.);
+	discovery_init(&p->discovery, clock_monotonic_ms());
+	ev_timer_init(&p->timer, on_timer, DISCOVERY_LOOK_MS / 1000., DISCOVERY_LOOK_MS / 1000.);
 	p->timer.data = s;
 	ev_timer_start(s->loop, &p->timer);
 	return way_to(p, &p->known);
 }
 
-void place_close(struct store *s)
+void assignment_close(struct store *s)
 {
-	ev_timer_stop(s->loop, &s->uplink->place.timer);
-	link_client_destroy(s->uplink->place.client, 0);
+	ev_timer_stop(s->loop, &s->uplink->assignment.timer);
+	link_client_destroy(s->uplink->assignment.client, 0);
 }

@@ -3,7 +3,7 @@
  * discovery.h decides when to ask. The store asks at an enrolment endpoint of HQ or of a relay. HQ
  * answers with a signed relay assignment, which the store saves in a file.
  *
- *   ask ──> an endpoint ──> HQ ──signed `Place`──> PLACE_FILE ──> the uplink connects there
+ *   ask ──> an endpoint ──> HQ ──signed `RelayAssignment`──> ASSIGNMENT_FILE ──> the uplink connects there
  *             └── no answer: the next endpoint
  *
  * The configuration key `relay` gives another address for one particular relay. So the store
@@ -17,7 +17,7 @@
 #include "common/io/link/link.h"
 #include "store-agent/core/discovery.h"
 
-#define PLACE_FILE "place"
+#define ASSIGNMENT_FILE "place"
 
 struct store;
 
@@ -29,27 +29,27 @@ struct address {
 /* What HQ said last. Unused bytes are 0, so that two can be compared whole. */
 struct whereabouts {
 	struct address relay;
-	size_t n_doors;
-	struct address doors[2 * DOORS_MAX]; /* with space for those of the settings */
+	size_t n_endpoints;
+	struct address endpoints[2 * ENDPOINTS_MAX]; /* with space for those of the settings */
 	char set_aside[LINK_ENDPOINT_BYTES];
 };
 
-struct place {
+struct assignment {
 	struct whereabouts known;
 	bool is_unwritten; /* the file does not have that yet */
 	char configured[LINK_ENDPOINT_BYTES]; /* the setting `relay`, or "" */
-	struct seek seek;
+	struct discovery discovery;
 	ev_timer timer;
 	struct link_client *client; /* to the endpoint being asked; NULL: none */
 	uint64_t until_ms; /* when that question is given up */
 	bool is_answered;
-	size_t door; /* whose turn it is */
-	uint8_t nonce[PLACE_NONCE_BYTES];
+	size_t endpoint; /* whose turn it is */
+	uint8_t nonce[ASSIGNMENT_NONCE_BYTES];
 };
 
 /* Read the saved relay assignment, and start the timer of discovery. Returns the address to connect
  * to. */
-struct address place_open(struct store *s, const char *configured);
-void place_close(struct store *s);
+struct address assignment_open(struct store *s, const char *configured);
+void assignment_close(struct store *s);
 
 #endif

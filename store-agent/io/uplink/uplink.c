@@ -90,7 +90,7 @@ void uplink_hello(struct store *s)
 	h.certificate = trib__v1__signed__unpack(&u->arena.allocator, s->identity.certificate_len,
 						 s->identity.certificate);
 	h.window_bytes = AGENT_DOWN_WINDOW_BYTES;
-	h.has_tells_received = h.tells_received = 1;
+	h.has_reports_received = h.reports_received = 1;
 	envelope_init(&e);
 	e.body_case = TRIB__V1__ENVELOPE__BODY_HELLO;
 	e.hello = &h;
@@ -145,7 +145,7 @@ void uplink_heartbeat(struct store *s)
 	p.has_mode_since_ms = 1;
 	p.mode_since_ms = store_since_ms(s, &a->mode_since);
 	p.run = agent_claims_run(a) && run.counter != 0 ? &run : NULL;
-	p.has_follows_place = p.follows_place = 1;
+	p.has_follows_assignment = p.follows_assignment = 1;
 	p.has_relay_faults = 1;
 	p.relay_faults = s->uplink->n_faults;
 	p.has_disk_free_bytes = a->disk.free_bytes != AGENT_DISK_UNKNOWN;
@@ -281,9 +281,9 @@ static void on_up(void *ctx)
 	struct store *s = ctx;
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
-	if (!next_life_linked(s))
+	if (!next_incarnation_linked(s))
 		return;
-	past_fetch_linked(s);
+	backfill_linked(s);
 	(void)store_step(s, &ev);
 }
 
@@ -365,9 +365,9 @@ int uplink_open(struct store *s, const char *configured, char *err)
 		return r;
 	}
 	own_run_open(s);
-	next_life_review(s);
-	past_fetch_open(s);
-	relay = place_open(s, configured);
+	next_incarnation_review(s);
+	backfill_open(s);
+	relay = assignment_open(s, configured);
 	r = uplink_connect(s, &relay);
 	if (r < 0)
 		snprintf(err, STORE_ERROR_BYTES, "the relay's endpoint %s cannot be used",
@@ -379,9 +379,9 @@ void uplink_close(struct store *s)
 {
 	struct uplink *u = s->uplink;
 
-	next_life_close(s);
-	past_fetch_close(s);
-	place_close(s);
+	next_incarnation_close(s);
+	backfill_close(s);
+	assignment_close(s);
 	if (u->client != NULL)
 		link_client_destroy(u->client, 200);
 	if (u->context != NULL)

@@ -22,14 +22,14 @@ struct store;
 struct uplink {
 	struct link_context *context;
 	struct link_client *client;
-	struct place place;
-	struct past_fetch past;
+	struct assignment assignment;
+	struct backfill history;
 	/* Both are of members/, which this folder must not call. `verdict` may be NULL; true: the want was
 	 * one about members. The news are applied in the down log's transaction; ERR_FULL. */
 	bool (*on_member_answer)(struct store *s, uint64_t want, const Trib__V1__Verdict *verdict);
 	int (*on_member_news)(struct store *s, const Trib__V1__MemberNews *news);
 	struct run run;
-	struct next_life next;
+	struct next_incarnation next;
 	struct envelope_reader reader;
 	struct send_buffer buffer;
 	struct arena arena; /* of the message under construction, over memory */

@@ -83,12 +83,12 @@ static void on_welcome(struct store *s, const Trib__V1__Welcome *w)
 		memcpy(ev.welcome.relayed.at.head, w->relayed->head.data, HEAD_BYTES);
 		ev.welcome.relayed.own_head = own_head(s, w->relayed->seq, relayed_head);
 	}
-	ev.welcome.is_rest_wanted = next_life_wants_rest(s);
+	ev.welcome.is_rest_wanted = next_incarnation_wants_rest(s);
 	ev.welcome.window_bytes = w->window_bytes;
 	ev.welcome.clock_ms = w->clock_ms;
 	ev.clock_check = take_clocks(s, w->clock_ms, w->is_clock_disputed, w->clocks);
 	ev.steady_ms = w->clocks != NULL ? w->clocks->steady_ms : 0;
-	ev.welcome.tells_received = w->tells_received;
+	ev.welcome.reports_received = w->reports_received;
 	if (store_step(s, &ev) < 0) {
 		distrust(s, "welcome_twice");
 		return;
@@ -329,12 +329,12 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 	case TRIB__V1__ENVELOPE__BODY_HEARTBEAT:
 		on_heartbeat(s, e->heartbeat);
 		break;
-	case TRIB__V1__ENVELOPE__BODY_TWIN:
-		if (!own_run_on_twin(s, e->twin))
+	case TRIB__V1__ENVELOPE__BODY_CLONE:
+		if (!own_run_on_clone(s, e->clone))
 			distrust(s, "twin_unproven");
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ENROLL_REPLY:
-		if (!next_life_on_reply(s, e->enroll_reply))
+		if (!next_incarnation_on_reply(s, e->enroll_reply))
 			distrust(s, "life_answer_invalid");
 		break;
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
@@ -345,7 +345,7 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 		break;
 	}
 	s->uplink->booked = NULL;
-	next_life_review(s);
+	next_incarnation_review(s);
 }
 
 /* Copy the ack being judged, if there is one that is not too large. */

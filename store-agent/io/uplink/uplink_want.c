@@ -84,8 +84,8 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 	Trib__V1__ReceiptName receipt;
 	uint8_t sealed[PIN_TRY_BYTES];
 
-	if (w->past.last != 0) {
-		past_fetch_ask(s, w->id, w->past);
+	if (w->history.last != 0) {
+		backfill_ask(s, w->id, w->history);
 		return;
 	}
 	m.id = w->id;
@@ -120,8 +120,8 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 static enum agent_verdict verdict_of(Trib__V1__VerdictCode code)
 {
 	switch (code) {
-	case TRIB__V1__VERDICT_CODE__VERDICT_TOLD:
-		return AGENT_VERDICT_TOLD;
+	case TRIB__V1__VERDICT_CODE__VERDICT_ANSWERED:
+		return AGENT_VERDICT_ANSWERED;
 	case TRIB__V1__VERDICT_CODE__VERDICT_UNKNOWN:
 		return AGENT_VERDICT_UNKNOWN;
 	case TRIB__V1__VERDICT_CODE__VERDICT_HELD:
@@ -157,7 +157,7 @@ static const Trib__V1__Verdict *read_verdict(struct store *s, const Trib__V1__Wa
 static bool is_all_heard(const Trib__V1__AccountFacts *f)
 {
 	for (size_t i = 0; i < f->n_holders; i++) {
-		if (f->holders[i]->has_silent_since_ms)
+		if (f->holders[i]->has_offline_since_ms)
 			return false;
 	}
 	return true;
@@ -165,7 +165,7 @@ static bool is_all_heard(const Trib__V1__AccountFacts *f)
 
 /* Report to the core how a want ended. If a holder or HQ is out of reach, also name who holds the
  * receipt, or most of the account. */
-static void tell_core(struct store *s, struct agent_event *ev, const Trib__V1__AccountFacts *f)
+static void notify_core(struct store *s, struct agent_event *ev, const Trib__V1__AccountFacts *f)
 {
 	const Trib__V1__HolderFact *most = NULL;
 	bool is_name_wanted = ev->ended.verdict == AGENT_VERDICT_HELD ||
@@ -180,7 +180,7 @@ static void tell_core(struct store *s, struct agent_event *ev, const Trib__V1__A
 	if (most != NULL) {
 		ev->ended.holder = most->store;
 		ev->ended.holder_amount = most->principal + most->bonus;
-		ev->ended.holder_since_ms = most->silent_since_ms;
+		ev->ended.holder_since_ms = most->offline_since_ms;
 	}
 	(void)store_step(s, ev);
 }
@@ -200,7 +200,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		return true;
 	if (v != NULL) {
 		ev.ended.is_total_known = v->facts != NULL && is_all_heard(v->facts);
-		ev.ended.verdict = past_fetch_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
+		ev.ended.verdict = backfill_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
 		ev.ended.card_outcome = v->card_outcome;
 		ev.ended.pin = (struct pin_verdict){ (enum pin_found)v->pin, v->pin_failures,
@@ -217,6 +217,6 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 	}
 	if (r < 0) /* the disk is full: the turn's end refuses the requests */
 		s->is_turn_broken = true;
-	tell_core(s, &ev, v != NULL ? v->facts : w->region);
+	notify_core(s, &ev, v != NULL ? v->facts : w->region);
 	return true;
 }

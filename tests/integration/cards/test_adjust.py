@@ -1,26 +1,26 @@
 """Two people adjust a balance."""
 
-from approvers import People
+from approvers import Approvers
 from harness import wait_until
 from incarnations_case import REASON
-from restore_case import SetBackCase
+from restore_case import RestoreCase
 
 
-class Adjust(SetBackCase):
+class Adjust(RestoreCase):
     def setUp(self):
         super().setUp()
-        self.people = People(self.chain)
+        self.approvers = Approvers(self.chain)
         self.card_no = self.card(self.a, 10000)
         self.sell(self.a, self.card_no, 2000)
         self.chain.wait_booked()
         (self.account,), = self.chain.sql("SELECT account FROM book.card")
 
     def propose(self, *amounts):
-        return self.people.run("lin", "account", "adjust", self.account, *amounts, *REASON)[1]
+        return self.approvers.run("lin", "account", "adjust", self.account, *amounts, *REASON)[1]
 
     def approve(self, proposal):
         """Returns why it was not done, or None."""
-        status, answer = self.people.run("zhao", "proposal", "approve", proposal["id"])
+        status, answer = self.approvers.run("zhao", "proposal", "approve", proposal["id"])
         self.assertEqual(status, 0 if answer["outcome"]["adjusted"] else 6)
         return answer["outcome"].get("why")
 
@@ -52,20 +52,20 @@ class Adjust(SetBackCase):
         chain.kill(chain.hq())
         with chain.fault("hq.after_card_job:1"):
             chain.start(chain.hq())
-        self.assertEqual(self.people.run(*command)[0], 3)
+        self.assertEqual(self.approvers.run(*command)[0], 3)
         wait_until(lambda: chain.process("hq").pid is None)
         chain.start(chain.hq())
         wait_until(lambda: "outcome" in chain.tribctl("proposal", "show", "1"))
-        self.assertIn("another reason", self.people.run(*command)[1])
+        self.assertIn("another reason", self.approvers.run(*command)[1])
         self.assertEqual(self.balance(), (8500, 0, 20))
 
-    def test_books_that_are_set_back_get_it_again_but_not_twice(self):
+    def test_books_that_are_restored_get_it_again_but_not_twice(self):
         proposal = self.propose("--principal", 500)
         night = self.night()
         self.approve(proposal)
         self.approve(self.propose("--principal", -1000))
         self.settle()
-        self.chain.set_back(night)
+        self.chain.restore(night)
         self.chain.wait_books()
         wait_until(lambda: self.balance() == (7500, 0, 20))
         self.assertIsNone(self.approve(proposal))

@@ -94,12 +94,12 @@ class Expiry(unittest.TestCase):
         """The shops' day."""
         return datetime.datetime.now(CHINA).date() + datetime.timedelta(days=self.days)
 
-    def wait_lapsed(self, card, *amounts):
+    def wait_expired(self, card, *amounts):
         """Wait until the till's answer lists these, as of today or yesterday."""
         wait_until(lambda: [x["amount"] for x in card.now()["lapsed"]] == list(amounts), 60,
                    f"{amounts} lapsed")
-        for lapsed in card.now()["lapsed"]:
-            day = datetime.date.fromisoformat(lapsed["on"])
+        for expired in card.now()["lapsed"]:
+            day = datetime.date.fromisoformat(expired["on"])
             self.assertLessEqual((self.today() - day).days, 1)
 
     def expect_proved(self):
@@ -115,28 +115,28 @@ class Expiry(unittest.TestCase):
         return {row["card_no_masked"][-2:]: (row["bonus"], row["principal"], (
             datetime.date.fromisoformat(row["expires"]) - self.today()).days) for row in rows}
 
-    def test_E1_the_gift_lapses_and_what_was_paid_stays(self):
+    def test_E1_the_bonus_expires_and_what_was_paid_stays(self):
         card = self.card("expiry-E1")
         self.pass_days(30, card)
         self.assertEqual(card.held()[:2], (50000, 5000))
         self.pass_days(1, card)
         self.assertEqual(card.held()[:2], (50000, 0))
-        self.wait_lapsed(card, 5000)
+        self.wait_expired(card, 5000)
         refused = card.lane.post("/v1/sales", card.sale_of(50001))
         self.assertEqual((refused.status, refused.code), (422, "insufficient_balance"), refused)
         card.sell(50000)
         self.expect_proved()
 
-    def test_E2_after_a_sale_the_rest_of_the_gift_lapses(self):
+    def test_E2_after_a_sale_the_rest_of_the_bonus_expires(self):
         card = self.card("expiry-E2")
         self.assertEqual(card.sell(11000)["paid_from"], {"principal": 10000, "bonus": 1000,
                                                          "points": 0})
         self.pass_days(31, card)
-        self.wait_lapsed(card, 4000)
+        self.wait_expired(card, 4000)
         self.assertEqual(card.held()[:2], (40000, 0))
         self.expect_proved()
 
-    def test_E3_what_was_paid_lapses_after_principal_days_and_can_be_brought_back(self):
+    def test_E3_what_was_paid_expires_after_principal_days_and_can_be_brought_back(self):
         card = self.card("expiry-E3", account_type="anonymous")
         self.pass_days(1095, card)
         self.assertEqual(card.held()[:2], (50000, 0))
@@ -148,14 +148,14 @@ class Expiry(unittest.TestCase):
         self.assertIn("No principal of this account has lapsed", output)
 
         self.pass_days(1, card)
-        self.wait_lapsed(card, 50000)
+        self.wait_expired(card, 50000)
         self.assertEqual(card.held()[:2], (0, 0))
         self.chain.wait_booked()
         self.assertEqual(self.chain.tribctl(*revive),
                          {"account": card.account, "principal": 50000})
         self.assertEqual(self.chain.tribctl_status(*revive)[0], 1)  # only once
         wait_until(lambda: card.held()[0] == 50000, 30, "the shop knows of it, which")
-        self.wait_lapsed(card)  # it can be spent again
+        self.wait_expired(card)  # it can be spent again
         self.expect_proved()
         card.lane = self.lane("0102")
         card.sell(50000)
@@ -177,10 +177,10 @@ class Expiry(unittest.TestCase):
         self.restart(above, self.days)
         for card in cards:
             card.lane = self.lane()
-            self.wait_lapsed(card, 5000)
+            self.wait_expired(card, 5000)
         self.expect_proved()
 
-    def test_the_pool_s_gifts_lapse_when_the_day_is_over_everywhere(self):
+    def test_the_pool_s_bonuses_expire_when_the_day_is_over_everywhere(self):
         cards = [self.card(f"pool-{n}", account_type="pool") for n in (10, 11)]
         held = ("SELECT sum(principal), sum(bonus) FROM book.holding JOIN book.card USING (account)"
                 " WHERE card_no LIKE 'pool-%' AND node = 'HQ'")
@@ -199,7 +199,7 @@ class Expiry(unittest.TestCase):
         wait_until(lambda: self.chain.sql(held) == [["100000", "0"]], 60, "the gifts lapsed")
         self.assertGreater(int(self.chain.sql("SELECT last_value FROM tries")[0][0]), 2)
         for card in cards:
-            self.wait_lapsed(card, 5000)
+            self.wait_expired(card, 5000)
         self.assertEqual(self.chain.sql("SELECT * FROM trib.pool_expiry"), [])
         self.assertEqual(self.chain.sql(
             "SELECT kind, unit, amount FROM book.store_day WHERE store = 'HQ' AND unit = 'bonus'"),

@@ -10,11 +10,11 @@ import xlsxwriter
 
 import old_system
 from harness import wait_until
-from incarnations_case import LivesCase
+from incarnations_case import IncarnationsCase
 from old_system import REASON, balances
 
 
-class Import(LivesCase):
+class Import(IncarnationsCase):
     def setUp(self):
         self.prefix = f"7{next(self.numbers):03d}"  # of this test's cards
 
@@ -76,12 +76,13 @@ class Import(LivesCase):
             self.assertEqual(self.held(), {"1": (330, 500, 0), "123456789012345": (1999, 0, 7)})
             self.assertEqual(self.member(1), ["A & B", "13800135679", "1960-05-06"])
 
-    def refused(self, path, said, place=None):
+    def refused(self, path, said, position=None):
         for verb in ("plan", "run"):
             got = self.do(verb, path, status=1)
             self.assertNotIn("1380013", str(got))
-            self.assertEqual([(p["line"], p["column"]) for p in got.get("problems", [])], [place] if place else [])
-            self.assertIn(said, got["problems"][0]["problem"] if place else got["said"])
+            self.assertEqual([(p["line"], p["column"]) for p in got.get("problems", [])], [position] if position
+                             else [])
+            self.assertIn(said, got["problems"][0]["problem"] if position else got["said"])
         self.assertEqual(self.held(), {})
 
     def test_each_bad_row_has_its_message_and_nothing_is_taken(self):
@@ -128,7 +129,7 @@ class Import(LivesCase):
             with self.subTest(said=said):
                 self.refused(self.path(content), *said)
 
-    def test_what_is_guessed_needs_a_mapping_that_people_correct(self):
+    def test_what_is_guessed_needs_a_mapping_that_users_correct(self):
         self.refused_run("卡号,余额,赠送金\n#1,10,2\n")
         self.refused_run("卡号,本金,赠送账户余额\n#1,10,2\n")
         self.refused_run("卡号,本金,交易密码\n#1,10,是\n")
@@ -198,22 +199,22 @@ class Import(LivesCase):
         self.assertEqual(balances(chain, "6225"), old_system.balances_in(path))
         chain.tribctl("books", "check")
 
-    def test_back_names_what_a_silent_shop_holds_and_that_follows(self):
-        box, silent = self.chain.add_store("0107", 1), self.chain.add_store("0108", 1)
-        self.call(silent, "cards", card_no=self.prefix + "1")  # a home keeps its top-ups
+    def test_back_names_what_an_offline_store_holds_and_that_follows(self):
+        host, offline = self.chain.add_store("0107", 1), self.chain.add_store("0108", 1)
+        self.call(offline, "cards", card_no=self.prefix + "1")  # a home keeps its top-ups
         self.chain.wait_booked()
         text = "card,shop,principal,gift,points\n#2,0108,1,0,0\n13900135678,0107,5,0,0\n"
         path, out = self.path(text + "#1,0107,300,50,120\n"), self.path()
         self.do("run", path, "--store", "0107")
         self.assertEqual(self.held(), {"1": (30000, 5000, 120), "2": (0, 0, 0)})
-        wait_until(lambda: self.ask(box, "POST", "sales", {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
-        self.top_up(silent, self.prefix + "1", 1000)
+        wait_until(lambda: self.ask(host, "POST", "sales", {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
+        self.top_up(offline, self.prefix + "1", 1000)
         self.chain.wait_booked()
-        self.chain.kill(silent)
+        self.chain.kill(offline)
         self.assertIn("in this file: 1", self.do("back", "0107", self.path(text), "--out", out, status=1)["said"])
         self.do("back", "0107", path, "--out", out, "--wait", "0", status=6)
         self.assertIn("0108=10.00", old_system.read_csv(out)[1]["still_here"])
-        self.chain.start(silent)
+        self.chain.start(offline)
         self.assertIn("there already", self.do("back", "0107", path, "--out", out, status=1)["said"])
         self.do("back", "0107", path, "--out", out + "2", "--wait", "120")
         self.assertEqual([list(r.values()) for r in old_system.read_csv(out + "2")],

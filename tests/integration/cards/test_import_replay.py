@@ -23,7 +23,7 @@ class Changeover(unittest.TestCase):
         rows = read_rows(TRAVELS)
         step = len(rows) // ROWS if ROWS else 1  # fewer customers, each with all his history
         self.rows = [r for r in rows if int(r["card_no"][1:]) % step == 0]
-        self.shop_of = {r["card_no"]: r["store"] for r in reversed(self.rows)}
+        self.store_of = {r["card_no"]: r["store"] for r in reversed(self.rows)}
         self.time_of = {r["order_no"]: i / len(self.rows) for i, r in enumerate(self.rows)}
         self.now, self.old, self.moved, self.ours = 0, {}, set(), set()
         self.chain = self.enterContext(Chain(stores=12, regions=3, online_wait_ms=10000))
@@ -33,7 +33,7 @@ class Changeover(unittest.TestCase):
         """The tills work up to this share of the history, each card in the system that has its money."""
         rows = [r for r in self.rows if self.now <= self.time_of[r["of_order"] or r["order_no"]] < time]
         self.now = time
-        self.ours |= {r["card_no"] for r in rows if self.shop_of[r["card_no"]] in self.moved}
+        self.ours |= {r["card_no"] for r in rows if self.store_of[r["card_no"]] in self.moved}
         for card, change in purchases.expected_accounts([r for r in rows if r["card_no"] not in self.ours]).items():
             self.old[card] = tuple(map(sum, zip(self.old.get(card, (0, 0)), change)))
         here = [r.values() for r in rows if r["card_no"] in self.ours]
@@ -44,17 +44,17 @@ class Changeover(unittest.TestCase):
 
     def export(self):
         return write_csv(self.chain.dir + "/export.csv", [("卡号", "门店", "余额", "积分"), *(
-            (card, self.shop_of[card], yuan(fen), points) for card, (fen, points) in self.old.items())], "gb18030")
+            (card, self.store_of[card], yuan(fen), points) for card, (fen, points) in self.old.items())], "gb18030")
 
-    def change_over(self, shop=None):
-        old_system.run(self.chain, "run", self.export(), *REASON, *(("--store", shop) if shop else ()))
-        self.moved |= {shop} if shop else set(self.shop_of.values())
-        self.ours |= {card for card in self.old if self.shop_of[card] in self.moved}
+    def change_over(self, store=None):
+        old_system.run(self.chain, "run", self.export(), *REASON, *(("--store", store) if store else ()))
+        self.moved |= {store} if store else set(self.store_of.values())
+        self.ours |= {card for card in self.old if self.store_of[card] in self.moved}
 
-    def go_back(self, shop):
+    def go_back(self, store):
         out = self.chain.dir + "/back.csv"
-        old_system.run(self.chain, "back", shop, self.export(), "--out", out, "--wait", "120", *REASON)
-        self.moved.remove(shop)
+        old_system.run(self.chain, "back", store, self.export(), "--out", out, "--wait", "120", *REASON)
+        self.moved.remove(store)
         for row in old_system.read_csv(out):
             fen, points = self.old[row["card_no"]]
             self.old[row["card_no"]] = (fen + int(row["difference"].replace(".", "")), points + int(row["points_difference"]))
@@ -67,18 +67,18 @@ class Changeover(unittest.TestCase):
             card, expected = row["card_no"], (int(row["principal"]), int(row["points"]))
             if card in self.ours:
                 self.assertEqual(here[card][::2], expected, card)
-            elif card in self.shop_of:
+            elif card in self.store_of:
                 self.assertEqual((self.old[card], here.get(card, (0,))[0]), (expected, 0), card)
         old_system.run(self.chain, "check", self.export(), "--store", "0101")
         self.chain.tribctl("books", "check")
-        print(f"{len(self.rows)} rows, {len(self.shop_of)} cards, {len(self.ours)} of them here")
+        print(f"{len(self.rows)} rows, {len(self.store_of)} cards, {len(self.ours)} of them here")
 
     def test_the_first_half_is_taken_over(self):
         self.trade_until(0.5)
         self.change_over()
         self.check_the_end()
 
-    def test_shops_change_over_one_by_one_and_one_goes_back(self):
+    def test_stores_change_over_one_by_one_and_one_goes_back(self):
         for i, store in enumerate(self.chain.stores()):
             self.trade_until(0.5 + i * 0.03)
             self.change_over(store["store"])

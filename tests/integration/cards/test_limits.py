@@ -76,7 +76,7 @@ class Limits(unittest.TestCase):
         self.assert_done(AWAY, card, 500000)
         self.assert_limited(AWAY, card, 1, 500000, 500000)
 
-    def test_a_member_whom_another_shop_names_counts_everywhere(self):
+    def test_a_member_whom_another_store_names_counts_everywhere(self):
         card = Card(self.lanes[HOME], "1003")
         card.top_up(100000)
         Card(self.lanes[AWAY], card.no, member={"phone": "13800138000"})

@@ -8,9 +8,9 @@ import struct
 import unittest
 
 from harness import http, wait_until
-from incarnations_case import REASON, LivesCase
+from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
-from restore_case import SetBackCase
+from restore_case import RestoreCase
 from tier_rules import TEA, publish
 
 NAME, PIN = "欧阳小明", "271828"
@@ -39,10 +39,10 @@ def hashes_of(phone, folder):
 
 
 class Joining:
-    def join(self, box, pin=PIN, card=None, **more):
+    def join(self, host, pin=PIN, card=None, **more):
         """A new member's (account, phone)."""
         phone = f"138{next(self.numbers):04}5678"
-        opened = self.call(box, "cards", card_no=card or f"m{phone[3:7]}", **({"pin": pin} if pin else {}),
+        opened = self.call(host, "cards", card_no=card or f"m{phone[3:7]}", **({"pin": pin} if pin else {}),
                            member={"name": NAME, "phone": phone, **more})
         return opened["account"], phone
 
@@ -50,21 +50,21 @@ class Joining:
         hq = self.chain.hq()
         return http(f"{hq['url']}/v1/accounts/{account}/member", "GET", hq["token"])[2].get("member")
 
-    def joined(self, box, **more):
-        account, phone = self.join(box, **more)
+    def joined(self, host, **more):
+        account, phone = self.join(host, **more)
         wait_until(lambda: self.at_hq(account))
         return account, phone
 
-    def find(self, box, **what):
-        answer = self.call(box, "cards/search", 200, **what)
+    def find(self, host, **what):
+        answer = self.call(host, "cards/search", 200, **what)
         return answer["searched"], [(a["account"], a["member"]["name"]) for a in answer["accounts"]]
 
-    def own(self, box, last4="5678"):
-        return sorted(self.find(box, phone_last4=last4)[1])
+    def own(self, host, last4="5678"):
+        return sorted(self.find(host, phone_last4=last4)[1])
 
-    def kept_in(self, box):
+    def kept_in(self, host):
         """The sealed records and hashes in a box's journal."""
-        with self.journal(box) as db:
+        with self.journal(host) as db:
             return [x for x, in db.execute("SELECT sealed FROM member UNION ALL SELECT phone_index FROM member"
                                            " UNION ALL SELECT sealed FROM member_change")]
 
@@ -72,14 +72,14 @@ class Joining:
         return self.chain.tribctl("member", *args, *REASON)
 
 
-class InTheChain(Joining, LivesCase):
+class InTheChain(Joining, IncarnationsCase):
 
-    def test_another_shop_finds_the_member_and_keeps_nothing_of_the_number(self):
+    def test_another_store_finds_the_member_and_keeps_nothing_of_the_number(self):
         chain = self.chain
-        account, phone = self.joined(self.box)
+        account, phone = self.joined(self.host)
         self.joined(self.other)  # so that it has a member.key
         self.assertEqual(self.find(self.other, phone="+86 " + phone, operator="Li"), ("chain", [(account, "欧**")]))
-        self.assertEqual(self.find(self.box, phone=phone), ("chain", [(account, NAME)]))
+        self.assertEqual(self.find(self.host, phone=phone), ("chain", [(account, NAME)]))
         self.assertNotIn(account, dict(self.own(self.other)))
         self.assertEqual(chain.sql("SELECT store, lane, found FROM book.phone_search WHERE operator = 'Li'"), [["0201", "1", "1"]])
 
@@ -87,38 +87,38 @@ class InTheChain(Joining, LivesCase):
             traces = [phone.encode(), NAME.encode(), *hashes_of(phone, node["data"])]
             return any(trace in piece for piece in pieces for trace in traces)
 
-        nodes = self.box, self.other, chain.relay(1), chain.relay(2)
+        nodes = self.host, self.other, chain.relay(1), chain.relay(2)
         self.assertEqual([has_trace(node, [files_of(node["data"])]) for node in nodes], [True, False, False, False])
-        self.assertEqual([has_trace(node, memory_of(chain.process(node["name"]).pid)) for node in (self.box, *nodes[2:])],
+        self.assertEqual([has_trace(node, memory_of(chain.process(node["name"]).pid)) for node in (self.host, *nodes[2:])],
                          [True, False, False])
-        self.cut(self.box)
-        self.assertEqual(self.find(self.box, phone=phone), ("store", [(account, NAME)]))
+        self.cut(self.host)
+        self.assertEqual(self.find(self.host, phone=phone), ("store", [(account, NAME)]))
 
     def test_a_phone_number_is_no_card(self):
-        account, open_account = self.joined(self.box)[0], self.joined(self.box, pin=None)[0]
-        for box in (self.box, self.other):
+        account, open_account = self.joined(self.host)[0], self.joined(self.host, pin=None)[0]
+        for host in (self.host, self.other):
             for who in (account, open_account):
-                self.order(box, "top-ups", account=who, paid=5000, tender="cash")
-                self.order(self.box, "sales", account=who, amount=900, tenders=[{"type": "cash", "amount": 900}])
-            self.wait_for(self.box)
+                self.order(host, "top-ups", account=who, paid=5000, tender="cash")
+                self.order(self.host, "sales", account=who, amount=900, tenders=[{"type": "cash", "amount": 900}])
+            self.wait_for(self.host)
             for path, body in (("sales", {"amount": 100}), ("points/redemptions", {"points": 5, "item": "cup"})):
-                self.order(box, path, "pin_required", account=account, **body)
-                wrong = self.order(box, path, "pin_wrong", account=account, pin="0000", **body)
+                self.order(host, path, "pin_required", account=account, **body)
+                wrong = self.order(host, path, "pin_wrong", account=account, pin="0000", **body)
                 self.assertEqual(wrong["error"]["tries_left"], 4)
-                self.order(box, path, account=account, pin=PIN, **body)
-                self.order(box, path, "pin_not_set", account=open_account, pin=PIN, **body)
-            self.wait_for(box)
+                self.order(host, path, account=account, pin=PIN, **body)
+                self.order(host, path, "pin_not_set", account=open_account, pin=PIN, **body)
+            self.wait_for(host)
             self.assertEqual(self.chain.sql("SELECT failures FROM trib.pin_count"), [["0"]])
-        self.order(self.box, "sales", "bad_value", account=account, card_no="1", amount=1)
-        self.order(self.box, "sales", "unknown_card", account="a" * 26, amount=1)
+        self.order(self.host, "sales", "bad_value", account=account, card_no="1", amount=1)
+        self.order(self.host, "sales", "unknown_card", account="a" * 26, amount=1)
         self.prove()
 
     def test_of_each_field_the_later_change_wins_and_all_are_exported(self):
-        self.cut(self.box)
-        account, old = self.join(self.box, card="twice", birthday="1990-02-28", consent={"text": '"' * 900})
+        self.cut(self.host)
+        account, old = self.join(self.host, card="twice", birthday="1990-02-28", consent={"text": '"' * 900})
         _, new = self.joined(self.other, card="twice")
         self.member("edit", account, "--name", "欧阳大明")
-        self.chain.heal(self.box)
+        self.chain.heal(self.host)
         wait_until(lambda: "birthday" in self.at_hq(account))
         self.assertEqual(self.at_hq(account)["consent"]["text"], '"' * 900)  # the longest in JSON
         self.member("edit", account, "--clear", "consent")
@@ -127,106 +127,106 @@ class InTheChain(Joining, LivesCase):
         self.assertEqual([(c["source"], c["member"].get("phone")) for c in export["changes"]],
                          [(self.code, old), ("0201", new), ("HQ", None), ("HQ", None)])
         self.assertEqual(self.find(self.other, phone=old), ("chain", []))
-        wait_until(lambda: self.find(self.box, phone=old) == ("chain", []))
+        wait_until(lambda: self.find(self.host, phone=old) == ("chain", []))
         wait_until(lambda: (account, "欧阳大明") in self.own(self.other))
         self.assertIn(account, [x["account"] for x in self.chain.tribctl("member", "search", "--last4", "5678")])
 
     def test_merged_accounts_are_found_as_one_and_forgotten_one_by_one(self):
-        (ends, phone), (stays, _) = self.joined(self.box), self.joined(self.other)
-        self.order(self.box, "top-ups", account=ends, paid=500, tender="cash")
-        self.wait_for(self.box)
+        (ends, phone), (stays, _) = self.joined(self.host), self.joined(self.other)
+        self.order(self.host, "top-ups", account=ends, paid=500, tender="cash")
+        self.wait_for(self.host)
         self.chain.tribctl("card", "merge", ends, "--into", stays, *REASON)
-        wait_until(lambda: self.find(self.box, phone=phone) == ("chain", [(stays, "欧**")]))
+        wait_until(lambda: self.find(self.host, phone=phone) == ("chain", [(stays, "欧**")]))
         self.assertEqual(self.member("forget", ends)["merged_with"], [stays])
         self.assertEqual((self.at_hq(stays)["name"], self.find(self.other, phone=phone)), (NAME, ("chain", [])))
 
-    def test_a_box_is_not_believed_about_a_card_that_it_has_not_opened(self):
+    def test_a_host_is_not_believed_about_a_card_that_it_has_not_opened(self):
         victim, phone = self.joined(self.other)
-        self.cut(self.box)
-        account, _ = self.join(self.box)
+        self.cut(self.host)
+        account, _ = self.join(self.host)
         with self.journal(self.other) as db:
             changes = db.execute("SELECT account, sealed FROM member_change").fetchall()
-        with self.journal(self.box) as db:
+        with self.journal(self.host) as db:
             db.executemany("INSERT INTO member_change (account, sealed) VALUES (?, ?)", changes)
-        self.chain.heal(self.box)
+        self.chain.heal(self.host)
         wait_until(lambda: self.at_hq(account) and self.chain.is_online(self.other))
         self.assertEqual([c["source"] for c in self.member("export", victim)["changes"]], ["0201"])
-        self.assertEqual(self.find(self.box, phone=phone), ("chain", [(victim, "欧**")]))
+        self.assertEqual(self.find(self.host, phone=phone), ("chain", [(victim, "欧**")]))
 
-    def test_members_of_an_older_version_go_up_and_come_back_to_a_new_key_and_a_new_box(self):
-        self.cut(self.box)
-        accounts = [self.join(self.box, pin=None)[0] for _ in range(40)]  # more than a page
-        with self.journal(self.box) as db:
+    def test_members_of_an_older_version_go_up_and_come_back_to_a_new_key_and_a_new_host(self):
+        self.cut(self.host)
+        accounts = [self.join(self.host, pin=None)[0] for _ in range(40)]  # more than a page
+        with self.journal(self.host) as db:
             db.execute("UPDATE member_change SET sealed = NULL")
-        self.chain.heal(self.box)
+        self.chain.heal(self.host)
         wait_until(lambda: all(map(self.at_hq, accounts)))
         self.member("edit", accounts[0], "--name", "renamed")
 
-        def has_all(box):
-            members = [self.ask(box, "GET", f"accounts/{account}")[1].get("member") for account in accounts]
+        def has_all(host):
+            members = [self.ask(host, "GET", f"accounts/{account}")[1].get("member") for account in accounts]
             return [m and m["name"] for m in members] == ["renamed"] + [NAME] * 39
 
-        wait_until(lambda: has_all(self.box))
-        with self.journal(self.box):
-            os.unlink(self.box["data"] + "/member.key")
-        wait_until(lambda: has_all(self.box))
-        box = self.replace()
-        wait_until(lambda: has_all(box))
+        wait_until(lambda: has_all(self.host))
+        with self.journal(self.host):
+            os.unlink(self.host["data"] + "/member.key")
+        wait_until(lambda: has_all(self.host))
+        host = self.replace()
+        wait_until(lambda: has_all(host))
         self.prove()
 
-    def test_a_box_that_nobody_knew_to_have_the_member_does_not_bring_him_back(self):
-        self.cut(self.box)
-        account, phone = self.join(self.box, card="again")
+    def test_a_host_that_nobody_knew_to_have_the_member_does_not_bring_him_back(self):
+        self.cut(self.host)
+        account, phone = self.join(self.host, card="again")
         self.joined(self.other, card="again")
         self.member("forget", account)
-        self.chain.heal(self.box)
-        wait_until(lambda: not self.own(self.box))
-        self.assertEqual((self.at_hq(account), self.find(self.box, phone=phone)), (None, ("chain", [])))
+        self.chain.heal(self.host)
+        wait_until(lambda: not self.own(self.host))
+        self.assertEqual((self.at_hq(account), self.find(self.host, phone=phone)), (None, ("chain", [])))
         self.member("edit", account, "--name", "is back")
         wait_until(lambda: self.ask(self.other, "GET", f"accounts/{account}")[1]["member"] == {"name": "is back", "phone": None})
 
 
-class WithSettings(Joining, LivesCase):
+class WithSettings(Joining, IncarnationsCase):
 
     def restart_hq(self, setting):
         self.chain.restart_with(self.chain.hq(), setting)
-        return self.joined(self.box)  # so the line is up again
+        return self.joined(self.host)  # so the line is up again
 
     def test_searches_are_counted_across_a_restart_and_half_raises_an_alarm(self):
         _, phone = self.restart_hq("phone_searches_hour = 4")
-        self.assertEqual([self.find(self.box, phone=phone)[0] for _ in range(6)], ["chain"] * 6)
+        self.assertEqual([self.find(self.host, phone=phone)[0] for _ in range(6)], ["chain"] * 6)
         for exceptions in ((), ("phones_searched",)):
-            self.find(self.box, phone="13900000000")
+            self.find(self.host, phone="13900000000")
             self.prove(*exceptions)
         self.restart_hq("phone_searches_hour = 4")
-        self.assertEqual([self.find(self.box, phone="13900000000")[0] for _ in range(3)], ["chain", "chain", "store"])
+        self.assertEqual([self.find(self.host, phone="13900000000")[0] for _ in range(3)], ["chain", "chain", "store"])
 
     def test_a_record_that_must_be_kept_is_locked_until_its_day(self):
         account, phone = self.restart_hq("keep_buyers_years = 5")
         answer = self.member("forget", account)
         self.assertEqual(self.chain.sql(f"SELECT (date '{answer['locked_until']}' - current_date) / 365"), [["5"]])
-        wait_until(lambda: not self.own(self.box))
-        self.assertEqual((self.member("export", account)["changes"], self.find(self.box, phone=phone)), ([], ("chain", [])))
+        wait_until(lambda: not self.own(self.host))
+        self.assertEqual((self.member("export", account)["changes"], self.find(self.host, phone=phone)), ([], ("chain", [])))
         self.chain.sql("UPDATE trib.member_locked SET until = current_date")
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.member_locked"))
 
-    def test_another_shop_knows_of_a_birthday_today(self):
+    def test_another_store_knows_of_a_birthday_today(self):
         days = self.chain.sql("SELECT to_char(now() AT TIME ZONE time_zone + n * interval '1 day', '1992-MM-DD')"
                               " FROM trib.store, generate_series(0, 2) n WHERE code = '0201' ORDER BY n")
-        accounts = [self.joined(self.box, pin=None, birthday=day)[0] for day, in days]
+        accounts = [self.joined(self.host, pin=None, birthday=day)[0] for day, in days]
         publish(self.chain, {"name": "cake", "account_types": [{"name": "default"}], "promotions": [
             {"id": "cake", "type": "fixed", "value": 300, "when": {"birthday": True}}]})
 
-        def prices(box):
-            return [self.call(box, "quotes", 200, account=account, lines=TEA)["payable"] for account in accounts]
+        def prices(host):
+            return [self.call(host, "quotes", 200, account=account, lines=TEA)["payable"] for account in accounts]
 
-        self.assertEqual(set(prices(self.box)), {9700, 10000})  # also if midnight has just passed
-        wait_until(lambda: prices(self.other) == prices(self.box))
+        self.assertEqual(set(prices(self.host)), {9700, 10000})  # also if midnight has just passed
+        wait_until(lambda: prices(self.other) == prices(self.host))
 
 
-class Forgotten(Joining, SetBackCase):
+class Forgotten(Joining, RestoreCase):
 
-    def test_while_his_shop_is_cut_off_and_then_headquarters_is_set_back(self):
+    def test_while_his_store_is_offline_and_then_hq_is_restored(self):
         chain = self.chain
         account, phone = self.joined(self.b, card="stays")
         self.top_up(self.b, "stays", 700)
@@ -240,7 +240,7 @@ class Forgotten(Joining, SetBackCase):
         chain.heal(self.b)
         wait_until(lambda: not any(x in files_of(self.b["data"]) for x in kept))
 
-        chain.set_back(dump)
+        chain.restore(dump)
         chain.wait_books()
         wait_until(lambda: self.at_hq(newer))
         self.spend(self.d, self.card(self.a, 100), 100)

@@ -9,25 +9,25 @@ from wire import entries
 class Merges(CardsCase):
     """self.box is shop C of the cases."""
 
-    def test_G1_a_cut_off_shop_sells_and_G2_refunds(self):
+    def test_G1_an_offline_store_sells_and_G2_refunds(self):
         home = self.chain.store("0101")
-        card_a, card_b = self.number(), self.booked_card(self.box, 10000)
+        card_a, card_b = self.number(), self.booked_card(self.host, 10000)
         a, b = self.call(home, "cards", card_no=card_a)["account"], self.account(card_b)
         self.top_up(self.other, card_a, 5000)
         wait_until(lambda: [x["store"] for x in self.at_hq("GET", f"accounts/{a}")["held"]] == ["HQ"])
-        self.cut(self.box)
-        self.office(f"accounts/{b}/merge", into=a)
-        sale = self.sell(self.box, card_b, 4000)
-        self.heal(self.box)
+        self.cut(self.host)
+        self.hq(f"accounts/{b}/merge", into=a)
+        sale = self.sell(self.host, card_b, 4000)
+        self.heal(self.host)
         self.wait_balance(a, 11000, 0, 40)
         self.assertEqual((self.balance(b), self.account(card_b)), ((0, 0, 0), a))
 
-        self.refund(self.box, sale)
+        self.refund(self.host, sale)
         self.wait_balance(a, 15000)
         wait_until(lambda: [self.at_hq("GET", f"accounts/{x}")["points_owed"] for x in (a, b)] == [40, 0])
-        self.told(self.box)
+        self.reported(self.host)
         self.prove()
-        sale = self.sell(self.box, card_b, 15000)  # the issuer spends its lot under the other account
+        sale = self.sell(self.host, card_b, 15000)  # the issuer spends its lot under the other account
         self.wait_balance(a, 0, 0, 150)
         self.refund(self.other, sale)
         self.wait_balance(a, 15000)
@@ -35,38 +35,38 @@ class Merges(CardsCase):
         self.assert_noticed("account", "merged_into = md5('')::uuid WHERE merged_into IS NULL",
                             "merged_into = NULL WHERE merged_into = md5('')::uuid")
 
-    def test_G3_a_cut_off_shop_takes_the_new_card_for_a_new_account(self):
+    def test_G3_an_offline_store_takes_the_new_card_for_a_new_account(self):
         old, new = self.booked_card(self.other, 5000), self.number()
-        self.cut(self.box)
-        a = self.office("cards/replace", card_no=old, new_card_no=new)["account"]
-        self.assertNotEqual(self.call(self.box, "cards", card_no=new)["account"], a)
-        self.top_up(self.box, new, 3000)
-        self.heal(self.box)
+        self.cut(self.host)
+        a = self.hq("cards/replace", card_no=old, new_card_no=new)["account"]
+        self.assertNotEqual(self.call(self.host, "cards", card_no=new)["account"], a)
+        self.top_up(self.host, new, 3000)
+        self.heal(self.host)
         self.wait_balance(a, 8000)
-        for box in (self.box, self.other, self.chain.store("0101")):
-            self.assertEqual(self.seen(box, new)["account"], a)
-        self.sell(self.box, new, 8000)
+        for host in (self.host, self.other, self.chain.store("0101")):
+            self.assertEqual(self.seen(host, new)["account"], a)
+        self.sell(self.host, new, 8000)
         self.prove()
 
     def test_the_finder_of_a_blocked_card_sets_no_pin_by_opening_it(self):
         own, lost = self.booked_card(self.other, 5000), self.number()
-        a = self.office("cards/link", card_no=own, new_card_no=lost)["account"]
-        self.office("cards/block", card_no=lost)
-        self.call(self.box, "cards", card_no=lost, pin="6666")
-        self.told(self.box, self.other)
-        self.assertEqual((self.seen(self.box, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
+        a = self.hq("cards/link", card_no=own, new_card_no=lost)["account"]
+        self.hq("cards/block", card_no=lost)
+        self.call(self.host, "cards", card_no=lost, pin="6666")
+        self.reported(self.host, self.other)
+        self.assertEqual((self.seen(self.host, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
         self.prove()
 
     def test_a_lane_needs_both_cards_and_a_pin_goes_along(self):
-        b, a, c = (self.booked_card(self.box, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))
-        self.change(self.box, "merge", "unknown_field", account=self.account(b), into_card_no=a)
-        self.change(self.box, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="1111")
-        self.change(self.box, "merge", "pin_required", card_no=b, into_card_no=a)
-        self.change(self.box, "merge", card_no=b, into_card_no=a, pin="1111")
+        b, a, c = (self.booked_card(self.host, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))
+        self.change(self.host, "merge", "unknown_field", account=self.account(b), into_card_no=a)
+        self.change(self.host, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="1111")
+        self.change(self.host, "merge", "pin_required", card_no=b, into_card_no=a)
+        self.change(self.host, "merge", card_no=b, into_card_no=a, pin="1111")
         self.wait_balance(self.account(a), 2000)
-        self.sell(self.box, a, 1500, "pin_required")
-        self.sell(self.box, a, 1500, pin="1111")
-        self.assertTrue(self.change(self.box, "merge", card_no=a, into_card_no=b)["replayed"])
+        self.sell(self.host, a, 1500, "pin_required")
+        self.sell(self.host, a, 1500, pin="1111")
+        self.assertTrue(self.change(self.host, "merge", card_no=a, into_card_no=b)["replayed"])
         both = {"card_no": b, "into_card_no": c, "pin": "1111"}
         self.assertEqual(self.change(self.other, "merge", "pin_required", **both)["error"]["param"], "into_pin")
         self.change(self.other, "merge", "pin_wrong", into_pin="1111", **both)
@@ -76,50 +76,50 @@ class Merges(CardsCase):
         self.sell(self.other, b, 1500, pin="3333")
         self.prove()
 
-    def test_what_a_lost_box_held_follows_when_it_is_released(self):
-        a, b = (self.account(self.booked_card(box, 1000)) for box in (self.other, self.box))
-        self.chain.kill(self.box)
-        self.office(f"accounts/{b}/merge", into=a)
-        self.told()
+    def test_what_a_lost_host_held_follows_when_it_is_released(self):
+        a, b = (self.account(self.booked_card(host, 1000)) for host in (self.other, self.host))
+        self.chain.kill(self.host)
+        self.hq(f"accounts/{b}/merge", into=a)
+        self.reported()
         self.replace("--release")
         self.wait_balance(a, 2000)
         self.prove()
 
     def test_many_lots_and_a_credit_lot_move(self):
         card, stays = self.number(), self.booked_card(self.other, 1)
-        self.call(self.box, "cards", card_no=card)
-        top_up, sale = self.top_up(self.box, card, 1000), self.sell(self.box, card, 60)
-        self.refund(self.box, top_up)
-        self.refund(self.box, sale)
+        self.call(self.host, "cards", card_no=card)
+        top_up, sale = self.top_up(self.host, card, 1000), self.sell(self.host, card, 60)
+        self.refund(self.host, top_up)
+        self.refund(self.host, sale)
         for _ in range(150):
-            top_up = self.top_up(self.box, card, 1)
-        self.change(self.box, "merge", card_no=card, into_card_no=stays)
+            top_up = self.top_up(self.host, card, 1)
+        self.change(self.host, "merge", card_no=card, into_card_no=stays)
         self.wait_balance(self.account(stays), 211)
-        self.refund(self.box, top_up, "bad_value")
-        self.sell(self.box, card, 211)
+        self.refund(self.host, top_up, "bad_value")
+        self.sell(self.host, card, 211)
         self.prove()
 
 
 class Killed(CardsCase):
 
-    def test_a_merge_goes_on_after_headquarters_died_in_it(self):
-        a, b = (self.account(self.booked_card(box, 1000)) for box in (self.other, self.box))
+    def test_a_merge_goes_on_after_hq_died_in_it(self):
+        a, b = (self.account(self.booked_card(host, 1000)) for host in (self.other, self.host))
         self.chain.kill(self.chain.hq())
         with self.chain.fault("hq.after_card_job:1"):
             self.chain.start(self.chain.hq())
-        self.assertRaises(OSError, self.office, f"accounts/{b}/merge", into=a)
+        self.assertRaises(OSError, self.hq, f"accounts/{b}/merge", into=a)
         wait_until(lambda: self.chain.process("hq").pid is None)
         self.chain.start(self.chain.hq())
         self.wait_balance(a, 2000)
-        self.assertEqual(len(self.office(f"accounts/{b}/merge", into=a)["changes"]), 1)
+        self.assertEqual(len(self.hq(f"accounts/{b}/merge", into=a)["changes"]), 1)
         self.prove()
 
 
 class Hostile(HostileCase):
-    stores = 2
-    office, at_hq, account, balance = Cards.office, Cards.at_hq, Cards.account, Cards.balance
+    n_stores = 2
+    hq, at_hq, account, balance = Cards.hq, Cards.at_hq, Cards.account, Cards.balance
 
-    def test_a_shop_cannot_link_merge_or_issue(self):
+    def test_a_store_cannot_link_merge_or_issue(self):
         store, e = self.take("0101"), entries()
         for card in "123":
             store.open(card)
@@ -143,7 +143,7 @@ class Hostile(HostileCase):
                     slices_returned=e.SlicesReturned())
         cash = store.sale("B", 1000)
         store.book(1)
-        a = self.office(f"accounts/{self.account('B')}/merge", into=self.account("A"))["account"]
+        a = self.hq(f"accounts/{self.account('B')}/merge", into=self.account("A"))["account"]
         wait_until(lambda: self.balance(a)[0] == 1000)
         forged = store.refund("B", cash, 1000, lot)
         store.book(forged)

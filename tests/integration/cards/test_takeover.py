@@ -15,14 +15,14 @@ class Money(CardsCase):
                                   f" AND store = '{store}' AND ledger_account = '{ledger}({self.code})'")[0][0])
 
     def go_back(self, *still_held):
-        self.office(f"imports/{self.code}/back")
+        self.hq(f"imports/{self.code}/back")
 
         def is_over():
             now = self.at_hq("GET", f"imports/{self.code}")
             return now["pending"] == 0 and tuple(x["store"] for x in now["held_by"]) == still_held
         wait_until(is_over)
 
-    def test_I1_spent_in_another_shop_and_I3_back(self):
+    def test_I1_spent_in_another_store_and_I3_back(self):
         row = self.row(principal=30000, bonus=5000, points=120)
         account = self.take(row)[0]["account"]
         self.assertEqual((self.posted("HQ", "opening_balance"), self.posted(self.code, "opening_balance")), (30000, 0))
@@ -59,7 +59,7 @@ class Money(CardsCase):
         more = {"order_no": "T", "card_no": large["card_no"], "paid": 1, "tender": "cash"}
         self.assertEqual(self.chain.till(self.code, "POST", "/v1/top-ups", more)[2]["error"]["code"], "limit_exceeded")
         for card in (row, large):
-            self.refund(self.box, self.sell(self.box, card["card_no"], 100))
+            self.refund(self.host, self.sell(self.host, card["card_no"], 100))
         self.prove()
 
     def test_money_is_in_one_system_at_a_time(self):
@@ -76,42 +76,42 @@ class Money(CardsCase):
         self.sell(self.other, row["card_no"], 4001)
         self.prove()
 
-    def test_cards_in_use_pay_without_a_line_and_follow_later_when_the_shop_goes_back(self):
+    def test_cards_in_use_pay_without_a_line_and_follow_later_when_the_store_goes_back(self):
         used, idle = self.row(principal=150000, last_used=TODAY), self.row(principal=500, last_used="2020-01-01")
         self.take(used, idle)
         for _ in range(6):  # more than may be under way to a shop that writes nothing
             self.take(*(self.row(principal=1, last_used=TODAY) for _ in range(200)))
-        self.told(self.box)
-        self.cut(self.box)
-        self.assertEqual(self.seen(self.box, used["card_no"])["available_here"]["principal"], 100000)
-        self.sell(self.box, idle["card_no"], 1, "unknown_card")
+        self.reported(self.host)
+        self.cut(self.host)
+        self.assertEqual(self.seen(self.host, used["card_no"])["available_here"]["principal"], 100000)
+        self.sell(self.host, idle["card_no"], 1, "unknown_card")
         self.go_back(self.code)
-        self.sell(self.box, used["card_no"], 30)
+        self.sell(self.host, used["card_no"], 30)
         item, = self.take(used, again=True)
         self.assertEqual((item["why"], item["returned"]["principal"]), ("still_held", 50000))
-        self.heal(self.box)
+        self.heal(self.host)
         self.go_back()
         self.assertEqual(self.take(used)[0]["returned"]["principal"], 149970)
         self.take({**used, "principal": 77}, again=True)
-        self.sell(self.box, used["card_no"], 77)
+        self.sell(self.host, used["card_no"], 77)
         self.prove()
 
     def test_a_merged_or_lost_card_stays_here_and_a_claimed_number_gets_nothing(self):
-        (merged, lost, claimed), stays = (self.row(principal=500) for _ in range(3)), self.booked_card(self.box, 100)
-        self.change(self.box, "link", card_no=stays, new_card_no=claimed["card_no"])
+        (merged, lost, claimed), stays = (self.row(principal=500) for _ in range(3)), self.booked_card(self.host, 100)
+        self.change(self.host, "link", card_no=stays, new_card_no=claimed["card_no"])
         self.assertEqual(self.take(merged, lost, claimed)[2]["why"], "linked")
-        self.change(self.box, "merge", card_no=merged["card_no"], into_card_no=stays)
-        self.office("cards/block", card_no=lost["card_no"])
+        self.change(self.host, "merge", card_no=merged["card_no"], into_card_no=stays)
+        self.hq("cards/block", card_no=lost["card_no"])
         self.go_back()
         self.assertEqual([(x["state"], self.balance(x["account"])[0]) for x in self.take(merged, lost)],
                          [("same", 600), ("same", 500)])
-        self.sell(self.box, stays, 600)
+        self.sell(self.host, stays, 600)
         self.prove()
 
-    def test_only_the_gift_lapses(self):
+    def test_only_the_bonus_expires(self):
         row = self.row(principal=500, bonus=100, bonus_expires="2020-01-01")
         self.take(row)
-        sale = self.sell(self.box, row["card_no"], 500)
+        sale = self.sell(self.host, row["card_no"], 500)
         self.assertEqual((sale["paid_from"]["principal"], sale["balance"]["bonus"]), (500, 0))
         self.prove()
 
@@ -121,15 +121,15 @@ class Members(CardsCase):
     def test_a_card_that_had_a_password_needs_a_new_pin(self):
         card = self.number()
         self.take({"card_no": card, "store": self.code, "principal": 90000, "had_password": True, "last_used": TODAY})
-        for box in (self.box, self.other):
-            self.sell(box, card, 1, "pin_not_set", pin="1234")
+        for host in (self.host, self.other):
+            self.sell(host, card, 1, "pin_not_set", pin="1234")
         self.prove()
-        self.change(self.box, "pin", "support_needed", card_no=card, new_pin="1234")
-        self.change(self.box, "merge", "pin_not_set", card_no=card, into_card_no=self.booked_card(self.box, 1))
-        self.office("cards/pin", card_no=card, new_pin="1234")
-        for box in (self.box, self.other):
-            self.sell(box, card, 1, "pin_required")
-            self.sell(box, card, 1, pin="1234")
+        self.change(self.host, "pin", "support_needed", card_no=card, new_pin="1234")
+        self.change(self.host, "merge", "pin_not_set", card_no=card, into_card_no=self.booked_card(self.host, 1))
+        self.hq("cards/pin", card_no=card, new_pin="1234")
+        for host in (self.host, self.other):
+            self.sell(host, card, 1, "pin_required")
+            self.sell(host, card, 1, pin="1234")
         self.prove()
 
     def test_a_phone_number_is_no_card_number(self):
@@ -142,7 +142,7 @@ class Members(CardsCase):
         self.order(self.other, "sales", account=first["account"], amount=500, pin="1234")
         self.chain.tribctl("member", "forget", first["account"], "--reason", "he asked")
         self.assertEqual([(x["state"], x.get("account")) for x in self.take(row)], [("same", None)])
-        self.assertNotEqual(self.call(self.box, "cards", card_no=row["card_no"])["account"], first["account"])
+        self.assertNotEqual(self.call(self.host, "cards", card_no=row["card_no"])["account"], first["account"])
         self.prove()
 
     def test_the_tier_outlasts_a_review_and_nobody_is_a_new_customer(self):
@@ -150,17 +150,17 @@ class Members(CardsCase):
                  "account_types": [{"name": "default"}],
                  "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}],
                  "promotions": [{"id": "welcome", "type": "fixed", "value": 300, "when": {"first_purchase": True}}]}
-        version = self.office("rules", 201, rules=rules)["version"]
-        wait_until(lambda: self.chain.health(self.box)["rules_version"] == version)
+        version = self.hq("rules", 201, rules=rules)["version"]
+        wait_until(lambda: self.chain.health(self.host)["rules_version"] == version)
         card = self.number()
         account = self.take({"card_no": card, "store": self.code, "principal": 9000, "tier": "gold",
                              "tier_until": "2099-01-01"})[0]["account"]
         self.chain.sql("INSERT INTO trib.review_due (account) SELECT account FROM trib.account ON CONFLICT DO NOTHING")
-        self.top_up(self.box, card, 1)
+        self.top_up(self.host, card, 1)
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.review_due"))
-        self.told(self.box)
+        self.reported(self.host)
         self.assertEqual([(x["account"], x["until"]) for x in self.at_hq("GET", "tiers/accounts?tier=gold")["items"]],
                          [(account, "2099-01-01")])
         tea = [{"sku": "tea", "qty": 1000, "amount": 1000}]
-        self.assertEqual(self.order(self.box, "sales", card_no=card, lines=tea)["payable"], 900)
+        self.assertEqual(self.order(self.host, "sales", card_no=card, lines=tea)["payable"], 900)
         self.prove()

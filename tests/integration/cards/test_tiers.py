@@ -15,7 +15,7 @@ from tills import Card, Lane
 from wire import entries
 
 WELCOME = {"id": "welcome", "type": "fixed", "value": 300, "when": {"first_purchase": True}}
-GIFT = {"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 50, "issuer": 20}}
+BONUS = {"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 50, "issuer": 20}}
 
 
 def wait_reviewed(chain):
@@ -28,7 +28,7 @@ def day(from_today):
     return str(datetime.datetime.now(CHINA).date() + datetime.timedelta(days=from_today))
 
 
-class Shops(unittest.TestCase):
+class Stores(unittest.TestCase):
     """Three shops. Cards are opened in the first one."""
 
     @classmethod
@@ -125,7 +125,7 @@ class Shops(unittest.TestCase):
         def borne():
             return [now - then for now, then in zip(costs(), before)]
 
-        self.run_rules({**RULES, "top_ups": [GIFT]})
+        self.run_rules({**RULES, "top_ups": [BONUS]})
         card, before = self.card(), costs()
         card.top_up(50000)
         self.run_rules(RULES)
@@ -141,7 +141,7 @@ class Shops(unittest.TestCase):
         wait_until(lambda: card.lane.post("/v1/sales", order).status == 201)
         self.assertEqual(borne(), [5000, 5000, 0, 0])
 
-    def test_a_top_up_gives_its_tier_at_once_in_a_shop_that_is_cut_off(self):
+    def test_a_top_up_gives_its_tier_at_once_in_a_store_that_is_offline(self):
         card, undone = self.card(), self.card()
         away = self.visit(card, "0102")
         self.chain.cut(self.chain.store("0101"), "reset")
@@ -155,15 +155,15 @@ class Shops(unittest.TestCase):
         self.buy_tea(undone, 9500)
         self.chain.heal(self.chain.store("0101"))
 
-        def is_told():
+        def is_reported():
             self.assertEqual(card.now()["tier"], "vip")
             return away.now()["tier"] == "vip"
 
-        wait_until(is_told)
+        wait_until(is_reported)
         self.wait_tier(None, undone)
         self.wait_tier("vip", card)
 
-    def test_a_person_gives_a_tier_with_a_reason_and_an_end(self):
+    def test_a_user_gives_a_tier_with_a_reason_and_an_end(self):
         card, until = self.card(), day(30)
         self.chain.wait_booked()
         give = ("tier", "set", card.account, "--reason", "店庆")
@@ -212,14 +212,14 @@ class Shops(unittest.TestCase):
         wait_until(lambda: (self.price(new), self.price(late)) == (10000, 10000))
 
     def test_time_ends_a_tier_also_after_a_crash_and_a_corrected_clock_brings_it_back(self):
-        lapses, kept, given = self.card(), self.card(), self.card()
-        for card in (lapses, kept):
+        expiries, kept, given = self.card(), self.card(), self.card()
+        for card in (expiries, kept):
             card.top_up(50000)
         kept.sell(3000)
         self.chain.wait_booked()
         self.chain.tribctl("tier", "set", given.account, "gold", "--until", day(2), "--reason", "x")
         self.wait_tier("gold", given)
-        self.wait_tier("vip", lapses)
+        self.wait_tier("vip", expiries)
         hq, relay = self.chain.hq(), self.chain.relay(1)
         wait_reviewed(self.chain)
         self.restart([hq], {**ahead(5), "TRIB_FAULT": "hq.mid_review:1"})
@@ -227,26 +227,26 @@ class Shops(unittest.TestCase):
         wait_until(lambda: self.chain.process(hq["name"]).pid is None, 30, "HQ dies, which")
         with mock.patch.dict("os.environ", ahead(5)):
             self.chain.start(hq)
-        self.wait_tier(None, lapses)
+        self.wait_tier(None, expiries)
         self.wait_tier(None, given)
         self.restart([hq, relay], {})
-        self.wait_tier("vip", lapses)
+        self.wait_tier("vip", expiries)
         self.wait_tier("gold", given)
-        self.assertEqual([c.tier for c in self.changes(lapses)], ["vip", "", "vip"])
+        self.assertEqual([c.tier for c in self.changes(expiries)], ["vip", "", "vip"])
         self.assertEqual([c.tier for c in self.changes(kept)], ["vip"])
 
 
 class Hostile(HostileCase):
     """A box claims tiers and bearers."""
 
-    stores = 3
+    n_stores = 3
 
     @classmethod
     def prepare(cls):
         cls.version = publish(cls.chain, {**RULES, "prices": [],
-                                          "top_ups": [{**GIFT, "tenders": ["wechat"]}]})
+                                          "top_ups": [{**BONUS, "tenders": ["wechat"]}]})
 
-    def test_a_sale_cannot_choose_who_bears_its_gift(self):
+    def test_a_sale_cannot_choose_who_bears_its_bonus(self):
         store = self.take("0103")
         store.header["rules_version"] = self.version
 

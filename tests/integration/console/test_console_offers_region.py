@@ -47,7 +47,7 @@ class Pages(ConsoleCase):
         cls.chain.wait_booked()
         cls.chain.cut(cls.chain.relay(2), "reset")
 
-    def as_person(self, name):
+    def as_user(self, name):
         """Headquarters, for tribctl."""
         password = self.chain.state["console"]["users"][0]["password"]
         answer = http(f"{self.chain.hq()['url']}/v1/session", "POST", None, {"user": name, "password": password})[2]
@@ -112,14 +112,14 @@ class Pages(ConsoleCase):
         self.page.see("By shop", ".costs")
         (self.folder / "draft.json").write_bytes(self.page.download("Save the file"))
         costs = self.chain.tribctl("rules", "try", str(self.folder / "draft.json"), "--since", self.day, "--until", self.day,
-                                   node=self.as_person("author1"))
+                                   node=self.as_user("author1"))
         self.assertIn(["promotion-1", "¥0.00", "¥79.60"], self.page.rows(".costs table"))
         self.assertEqual(self.page.texts(".costs .metric dd:not(.hint)")[:2], [str(costs["receipts"]), yuan(costs["cost"])])
         by_rule = self.page.saved(".costs > div > .table-box")
         self.page.click("By shop", "summary")
-        by_shop = self.page.saved(".costs details")
-        self.assertEqual([sum(int(row[2]) for row in rows) for rows in (by_rule, by_shop)], [costs["cost"]] * 2)
-        for rows, key in ((by_rule, "rule"), (by_shop, "store")):
+        by_store = self.page.saved(".costs details")
+        self.assertEqual([sum(int(row[2]) for row in rows) for rows in (by_rule, by_store)], [costs["cost"]] * 2)
+        for rows, key in ((by_rule, "rule"), (by_store, "store")):
             self.assertEqual({row[0]: row[1] for row in rows if row[1] != "0"},
                              dict(self.chain.sql(f"SELECT {key}, sum(amount) FROM book.discount GROUP BY 1")))
         self.page.js("scrollTo(0, 0)")
@@ -311,7 +311,7 @@ class Pages(ConsoleCase):
             list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"P{n}", card_no="60101", paid=1, tender="cash"), range(520)))
         self.chain.wait_booked()
         file = RULES / "demo-second.json"
-        theirs = self.chain.tribctl("rules", "try", str(file), "--since", self.day, "--until", self.day, node=self.as_person("author1"))
+        theirs = self.chain.tribctl("rules", "try", str(file), "--since", self.day, "--until", self.day, node=self.as_user("author1"))
         ours = self.ask("author1", "POST rule-trials", {"file": file.read_text("utf-8"), "day": self.day})[1]["costs"]
         self.assertGreater(ours["receipts"], 520)
         del theirs["by_store_and_rule"]
@@ -329,7 +329,7 @@ class Pages(ConsoleCase):
     def sold_today(self, store):
         return self.number(f"SELECT sum(sales) FROM book.day WHERE store = '{store}'")
 
-    def test_while_a_region_is_cut_off_it_sees_what_head_office_cannot(self):
+    def test_while_a_region_is_offline_it_sees_what_hq_cannot(self):
         before = self.sold_today("0201")
         self.till("0201", "sales", order_no="CUT", card_no="60201", amount=4321)
         self.open_region(2)
@@ -348,7 +348,7 @@ class Pages(ConsoleCase):
         self.assertEqual(self.page.rows()[0][2], f"≥ {yuan(before)}")
         self.page.look("region-cut-off-hq")
 
-    def test_without_headquarters_a_manager_signs_in_at_his_relay(self):
+    def test_without_hq_a_manager_signs_in_at_his_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
         self.chain.kill(self.chain.hq())
         self.chain.cut(self.chain.store("0102"), "reset")
@@ -397,8 +397,8 @@ class Pages(ConsoleCase):
             if cookie:
                 self.assertEqual(self.at_relay(1, "GET session", cookie=cookie)[0], 401)
             cookie = attempt("zhou", text)[1]["Set-Cookie"].split(";")[0]
-        self.addCleanup(self.chain.tribctl, "store", "set", "0101", "--name-en", NAMES["0101"][1], *REASON, node=self.as_person("approver1"))
-        self.chain.tribctl("store", "set", "0101", "--name-en", "Renamed", *REASON, node=self.as_person("approver1"))
+        self.addCleanup(self.chain.tribctl, "store", "set", "0101", "--name-en", NAMES["0101"][1], *REASON, node=self.as_user("approver1"))
+        self.chain.tribctl("store", "set", "0101", "--name-en", "Renamed", *REASON, node=self.as_user("approver1"))
         wait_until(lambda: self.at_relay(1, "GET stores", cookie=cookie)[2]["items"][0]["name"]["en"] == "Renamed")
         change("users/zhou/disable", {})
         wait_until(lambda: self.at_relay(1, "GET today", cookie=cookie)[0] == 401)

@@ -35,18 +35,19 @@ class History(ConsoleCase):
     def test_each_figure_of_today_and_its_files(self):
         self.visit("finance1", "/today")
         day = self.ask("finance1", "GET today")[1]["business_day"]
-        shops = [[store, *map(int, fen)] for store, *fen in self.chain.sql(
+        stores = [[store, *map(int, fen)] for store, *fen in self.chain.sql(
             "SELECT s.store, coalesce(sales, 0), 0, coalesce(top_ups, 0), coalesce(refunds, 0) FROM book.store_status s"
             f" LEFT JOIN book.day d ON d.store = s.store AND business_day = '{day}' ORDER BY 1")]
-        totals = [sum(shop[i] for shop in shops) for i in range(1, 5)]
+        totals = [sum(store_row[i] for store_row in stores) for i in range(1, 5)]
         self.assertEqual(list(self.page.metrics().values()), [*map(yuan, (totals[0], *totals[2:], sum(self.owed("true")[0])))])
-        self.assertEqual([row[2:] for row in self.page.rows()], [list(map(yuan, shop[1:])) for shop in shops])
+        self.assertEqual([row[2:] for row in self.page.rows()],
+                         [list(map(yuan, store_row[1:])) for store_row in stores])
         self.assertEqual(self.page.texts("tfoot td")[2:], list(map(yuan, totals)))
         bars = self.page.js("return [...document.querySelectorAll('.bars-hour')].map(e => e.title.split(/ +/)[1])")
         self.assertEqual([bar for bar in bars if bar != yuan(0)], [yuan(fen) for fen, in self.chain.sql(
             f"SELECT sum(amount) FROM book.journal_entry WHERE kind = 'sale' AND business_day = '{day}'"
             " GROUP BY date_trunc('hour', at) ORDER BY date_trunc('hour', at)")])
-        self.assertEqual([[row[0], *map(int, row[3:])] for row in self.page.saved()], shops)
+        self.assertEqual([[row[0], *map(int, row[3:])] for row in self.page.saved()], stores)
 
     def test_each_figure_of_owed_and_its_files(self):
         self.visit("finance1", "/liability")
@@ -73,12 +74,13 @@ class History(ConsoleCase):
 
     def test_each_figure_of_the_settlement_and_its_file(self):
         self.visit("finance1", "/settlements")
-        shops = [[shop, *map(int, fen)] for shop, *fen in self.chain.sql(
+        stores = [[store_row, *map(int, fen)] for store_row, *fen in self.chain.sql(
             "SELECT shop, sum(owes), sum(is_owed), sum(owes - is_owed) FROM book.settlement,"
             " LATERAL (VALUES (debtor, net, 0), (creditor, 0, net)) x(shop, owes, is_owed) GROUP BY 1 ORDER BY 1")]
-        self.assertGreater(len(shops), 6)
-        self.assertEqual(self.page.rows(".by-shop table"), [[shop, "default", *map(yuan, fen)] for shop, *fen in shops])
-        self.assertEqual([[row[0], *map(int, row[-3:])] for row in self.page.saved(".by-shop")], shops)
+        self.assertGreater(len(stores), 6)
+        self.assertEqual(self.page.rows(".by-shop table"),
+                         [[store_row, "default", *map(yuan, fen)] for store_row, *fen in stores])
+        self.assertEqual([[row[0], *map(int, row[-3:])] for row in self.page.saved(".by-shop")], stores)
 
     def test_a_large_sheet_has_text_as_text(self):
         self.visit("finance1", "/today")

@@ -30,7 +30,7 @@ class Server(unittest.TestCase):
             (cls.files / name).write_text(name, "ascii")
         cls.chain.restart_with(cls.chain.hq(), "tls_listen = 127.0.0.1:0")
         cls.set(f"console_dir = {cls.files}")
-        cls.password = console.open_to_people(cls.chain)["users"][0]["password"]
+        cls.password = console.open_to_users(cls.chain)["users"][0]["password"]
 
     @classmethod
     def set(cls, setting):
@@ -39,11 +39,11 @@ class Server(unittest.TestCase):
     def send(self, call, headers=None, body=None, scheme="http"):
         """The answer to a call such as "GET /", with its bytes as `text`."""
         url = json.loads(pathlib.Path(self.chain.hq()["data"], "endpoints.json").read_text("ascii"))[scheme]
-        door = http.client.HTTPSConnection(*address_of(url), timeout=90, context=tls_context()) if scheme == "https" else \
+        endpoint = http.client.HTTPSConnection(*address_of(url), timeout=90, context=tls_context()) if scheme == "https" else \
             http.client.HTTPConnection(*address_of(url), timeout=90)
-        self.addCleanup(door.close)
-        door.request(*call.split(), body and json.dumps(body), {**({"Content-Type": "application/json"} if body else {}), **(headers or {})})
-        answer = door.getresponse()
+        self.addCleanup(endpoint.close)
+        endpoint.request(*call.split(), body and json.dumps(body), {**({"Content-Type": "application/json"} if body else {}), **(headers or {})})
+        answer = endpoint.getresponse()
         answer.text = answer.read().decode()
         return answer
 
@@ -99,7 +99,7 @@ class Server(unittest.TestCase):
             with self.subTest(path[:40]):
                 self.assertIn(self.send(f"GET {path}").status, (400, 404))
 
-    def test_what_a_person_sends_is_never_sql(self):
+    def test_what_a_user_sends_is_never_sql(self):
         page = self.sign_in()[1]
         for path in ("liability?period=2026-01';DROP%20VIEW%20book.owed;--", "days/0101'%20OR%201=1--/2026-01-01"):
             self.assertIn(self.send(f"GET /v1/{path}", page).status, (400, 404, 422))
@@ -124,15 +124,15 @@ class Server(unittest.TestCase):
 
     def test_slow_reports_hold_up_no_other_page_and_those_that_nobody_awaits_are_dropped(self):
         page, hq = self.sign_in()[1], self.chain.hq()
-        doors = [http.client.HTTPConnection(*address_of(hq["url"]), timeout=90) for _ in range(5)]
+        endpoints = [http.client.HTTPConnection(*address_of(hq["url"]), timeout=90) for _ in range(5)]
         with self.chain.locked("trib.custody_setting"):  # only the report of what is owed reads it
-            for door in doors:
-                self.addCleanup(door.close)
-                door.request("GET", "/v1/liability", headers=page)
+            for endpoint in endpoints:
+                self.addCleanup(endpoint.close)
+                endpoint.request("GET", "/v1/liability", headers=page)
                 self.assertEqual(self.send("GET /v1/today", page).status, 200)
-            for door in doors[1:-1]:
-                door.close()
-        self.assertEqual([door.getresponse().status for door in (doors[0], doors[-1])], [200, 200])
+            for endpoint in endpoints[1:-1]:
+                endpoint.close()
+        self.assertEqual([endpoint.getresponse().status for endpoint in (endpoints[0], endpoints[-1])], [200, 200])
         self.assertEqual(pathlib.Path(self.chain.log(hq["name"])).read_text("utf-8").count("left before his turn"), 3)
 
     def test_without_the_database_pages_get_a_reason_and_keep_their_sessions(self):

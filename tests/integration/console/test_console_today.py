@@ -42,12 +42,12 @@ class Today(ConsoleCase):
             self.chain.cut(self.chain.store("0202"), "reset")
             type(self).is_cut = True
 
-    def expect_figures(self, shops):
+    def expect_figures(self, stores):
         def day(column):
-            return yuan(self.number(f"SELECT sum({column}) FROM book.day WHERE store LIKE '{shops}'"))
+            return yuan(self.number(f"SELECT sum({column}) FROM book.day WHERE store LIKE '{stores}'"))
         self.assertEqual(self.page.metrics(), {
             "Sales with a card": day("sales"), "Top-ups": day("top_ups"), "Refunds": day("refunds"),
-            "Owed to customers": yuan(self.number(f"SELECT sum(principal + bonus) FROM book.owed WHERE issuer LIKE '{shops}'"))})
+            "Owed to customers": yuan(self.number(f"SELECT sum(principal + bonus) FROM book.owed WHERE issuer LIKE '{stores}'"))})
 
     def test_all_online_today_has_the_figures_of_the_books(self):
         self.visit("finance1", "/today")
@@ -63,7 +63,7 @@ class Today(ConsoleCase):
         at = datetime.datetime.fromisoformat(self.page.js("return document.querySelector('.as-of time').dateTime"))
         self.assertIn(at.astimezone(zoneinfo.ZoneInfo("Asia/Shanghai")).strftime("%H:%M"), self.page.text(".as-of"))
 
-    def test_all_online_a_regional_manager_sees_only_his_shops(self):
+    def test_all_online_a_regional_manager_sees_only_his_stores(self):
         self.visit("region2", "/today")
         self.expect_figures("02%")
         self.page.look("today-region")
@@ -71,13 +71,13 @@ class Today(ConsoleCase):
         self.page.see("Last day closed")
         self.assertEqual([row[0] for row in self.page.rows()], ["0201Wulinmen", "0202Binjiang"])
 
-    def test_with_a_silent_shop_nothing_is_shown_as_zero(self):
-        def is_silent():
+    def test_with_an_offline_store_nothing_is_shown_as_zero(self):
+        def is_offline():
             """Today goes by the books, and Shops by what headquarters has heard since it last wrote there."""
-            behind, shops = self.ask("finance1", "GET today")[1]["coverage"]["behind"], self.ask("finance1", "GET stores")[1]["items"]
-            return [(shop["store"], shop["state"]) for shop in (*behind, *shops) if shop in behind or shop["state"] != "online"] \
+            behind, stores = self.ask("finance1", "GET today")[1]["coverage"]["behind"], self.ask("finance1", "GET stores")[1]["items"]
+            return [(store["store"], store["state"]) for store in (*behind, *stores) if store in behind or store["state"] != "online"] \
                 == [("0202", "silent")] * 2
-        wait_until(is_silent, bound=120, every=0.25)
+        wait_until(is_offline, bound=120, every=0.25)
         self.visit("approver1", "/today")
         self.page.see("Binjiang is silent", ".tasks")
         self.page.see("3 of 4 shops are complete")
@@ -88,7 +88,7 @@ class Today(ConsoleCase):
         self.page.see("look at the router", ".el-drawer")
         self.page.look("shops-detail")
 
-    def test_all_online_shops_are_found_and_opened_by_the_keyboard(self):
+    def test_all_online_stores_are_found_and_opened_by_the_keyboard(self):
         self.visit("finance1", "/stores")
         self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
             [store, NAMES[store][1], state.title(), *rest] for store, state, *rest in self.chain.sql(
@@ -116,7 +116,7 @@ class Today(ConsoleCase):
         self.assertEqual(self.page.js("return document.querySelectorAll('main script, main img').length"), 0)
         self.page.look("odd-names", phone=True)
 
-    def test_without_headquarters_old_figures_stay(self):
+    def test_without_hq_old_figures_stay(self):
         self.visit("finance1", "/stores")
         self.page.type("Number or name", "020")
         self.chain.kill(self.chain.hq())
@@ -156,14 +156,14 @@ class Today(ConsoleCase):
         self.page.refresh()
         self.page.see("Your session has ended", "dialog")
 
-    def test_people_without_an_approver_are_told_so_before_they_submit(self):
+    def test_users_without_an_approver_are_warned_before_they_submit(self):
         for name, words in (("finance1", "when a second person has approved"), ("approver1", "as soon as you submit it")):
             self.page.sign_in(name)
             self.page.go(f"/cards?account={self.account}")
             self.page.click("Adjust the balance")
             self.page.see(words, ".change-form")
 
-    def test_no_tab_goes_on_in_the_name_of_another_person(self):
+    def test_no_tab_goes_on_in_the_name_of_another_user(self):
         self.visit("finance1", "/today")
         first = self.page.driver.current_window_handle
         self.page.driver.switch_to.new_window("tab")

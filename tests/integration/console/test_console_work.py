@@ -12,8 +12,8 @@ from console_case import ConsoleCase, yuan
 from harness import http, wait_until
 from incarnations_case import REASON
 
-SHOPS = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("静安寺店", "Jing’an Temple", "Nanxi"),
-         "0201": ("武林门店", "Wulinmen", "Hupan"), "0202": ("滨江店", "Binjiang", "Binjiang & Co")}
+STORES = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("静安寺店", "Jing’an Temple", "Nanxi"),
+          "0201": ("武林门店", "Wulinmen", "Hupan"), "0202": ("滨江店", "Binjiang", "Binjiang & Co")}
 RULES = {"name": "gifts", "account_types": [{"name": "default"}],
          "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 33, "issuer": 20}}]}
 CARD, NEW_CARD, PHONE = "6217003810026885", "6217003810071234", "13800135678"
@@ -34,9 +34,9 @@ class Work(ConsoleCase):
         path = pathlib.Path(cls.chain.dir, "gifts.json")
         path.write_text(json.dumps(RULES))
         cls.chain.publish_rules(str(path))
-        wait_until(lambda: len(cls.chain.sql("SELECT store FROM book.store_status WHERE rules_version = (SELECT max(version) FROM trib.rule_set)")) == len(SHOPS))
+        wait_until(lambda: len(cls.chain.sql("SELECT store FROM book.store_status WHERE rules_version = (SELECT max(version) FROM trib.rule_set)")) == len(STORES))
         cls.accounts = {}
-        for store, (zh, en, entity) in SHOPS.items():
+        for store, (zh, en, entity) in STORES.items():
             cls.chain.tribctl("store", "set", store, "--name", zh, "--name-en", en, *REASON)
             cls.chain.sql(f"UPDATE trib.store SET entity = '{entity}' WHERE code = '{store}'")
             opened = cls.till(store, "cards", card_no=f"6{store}", member={"name": "李华", "phone": f"139{store}5678"})
@@ -162,11 +162,11 @@ class Work(ConsoleCase):
         self.assertEqual(self.ask("support1", f"GET accounts/{'a' * 26}/activities")[1]["error"]["code"], "unknown_account")
 
     def test_a_merged_account_leads_to_both_cards_and_to_earlier_activities(self):
-        page, twins = self.page, ("6217003810114321", "6217003810224321")
-        gone, kept = (self.till("0101", "cards", card_no=card)["account"] for card in twins)
-        self.till("0101", "top-ups", order_no="M", card_no=twins[0], paid=700, tender="cash")
+        page, similar_cards = self.page, ("6217003810114321", "6217003810224321")
+        gone, kept = (self.till("0101", "cards", card_no=card)["account"] for card in similar_cards)
+        self.till("0101", "top-ups", order_no="M", card_no=similar_cards[0], paid=700, tender="cash")
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
-            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"M{n}", card_no=twins[1], paid=n, tender="cash"), range(1, 101)))
+            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"M{n}", card_no=similar_cards[1], paid=n, tender="cash"), range(1, 101)))
         self.chain.wait_booked()
         self.assertEqual(self.ask("support1", f"POST accounts/{gone}/merge", {"into": kept, **WHY})[0], 200)
         self.visit("support1", f"/cards?account={gone}")
@@ -184,7 +184,7 @@ class Work(ConsoleCase):
         page.click("Block")  # the later of two cards that end alike
         page.submit("lost")
         page.see("Blocked", ".plastic ul")
-        for card, states in zip(twins, (["active", "blocked"], ["active", "active"])):
+        for card, states in zip(similar_cards, (["active", "blocked"], ["active", "active"])):
             self.assertEqual([one["status"] for one in self.ask("support1", "POST cards/unblock", {"card_no": card, **WHY})[1]["cards"]], states)
 
     def test_a_session_that_ends_in_a_form_loses_nothing(self):
@@ -283,7 +283,7 @@ class Work(ConsoleCase):
 
     # Exceptions and approvals
 
-    def expect_silent(self, store):
+    def expect_offline(self, store):
         """A card says which of its value lies in that shop, whose box is off. Nobody waits until it counts as silent."""
         def is_said():
             self.chain.sql(f"""UPDATE trib.incarnation SET last_seen = now() - interval '2 hours'
@@ -293,19 +293,19 @@ class Work(ConsoleCase):
         wait_until(is_said, what="a silent shop")
         self.page.see("can be spent only there", ".held")
 
-    def test_exception_is_written_off_by_two_people(self):
-        page, box = self.page, self.chain.store("0201")
+    def test_exception_is_written_off_by_two_users(self):
+        page, host = self.page, self.chain.store("0201")
         self.visit("finance1", "/exceptions")
         page.see("None is open")
         account = self.till("0201", "cards", card_no="7001")["account"]
         self.till("0201", "top-ups", order_no="T7", card_no="7001", paid=10000, tender="cash")
         self.till("0201", "sales", order_no="S6", card_no="7001", amount=2223)
         self.chain.wait_booked()
-        self.chain.kill(box)
-        self.expect_silent("0201")
-        with contextlib.closing(sqlite3.connect(box["data"] + "/journal.db")) as db, db:
+        self.chain.kill(host)
+        self.expect_offline("0201")
+        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
             db.execute("UPDATE slice SET principal = 9777 WHERE principal = 7777")
-        self.chain.start(box)
+        self.chain.start(host)
         self.till("0201", "sales", order_no="S7", card_no="7001", amount=9777)
         self.till("0201", "top-ups", order_no="T8", card_no="7001", paid=5000, tender="cash")
         self.chain.wait_booked()
@@ -331,7 +331,7 @@ class Work(ConsoleCase):
         self.assertEqual(self.number("SELECT count(*) FROM trib.exception WHERE state = 'open' AND kind = 'quarantined'"), 0)
         self.expect_activities_to_add_up(account)
 
-    def test_of_two_who_decide_at_once_the_second_is_told(self):
+    def test_of_two_who_decide_at_once_the_second_is_notified(self):
         page = self.page
         before = self.balance(self.accounts["0101"])
         theirs, own = self.propose_adjustment("support1", "0101", 700), self.propose_adjustment("approver1", "0201", 800)
@@ -363,7 +363,7 @@ class Work(ConsoleCase):
     def shown_proposals(self):
         return self.page.js("return [...document.querySelectorAll('.decision')].map(e => Number(e.dataset.proposal))")
 
-    def test_past_decisions_and_exceptions_come_in_pages_from_the_newest_on(self):
+    def test_earlier_decisions_and_exceptions_come_in_pages_from_the_newest_on(self):
         page = self.page
         self.chain.sql("""INSERT INTO trib.proposal (kind, subject, action, terms, reason, proposed_by, state, decided_by, decided_at)
                 SELECT 'period', '2019-01', 'close', '{}', 'old', 'finance1', 'rejected', 'approver1', now() - (1 + n % 7) * interval '1 day'
@@ -436,7 +436,7 @@ class Work(ConsoleCase):
         self.assertIn("X3", printed)
         self.assertNotIn("Print", printed)
 
-    def test_settlement_s_month_without_figures_is_closed_by_two_people(self):
+    def test_settlement_s_month_without_figures_is_closed_by_two_users(self):
         """test_settlement.py closes one with figures."""
         page = self.page
         month = str(datetime.date.fromisoformat(self.day) - datetime.timedelta(days=70))[:7]
@@ -469,7 +469,7 @@ class Work(ConsoleCase):
         page.see(outcome.get("why", "and done"), "article")
         return outcome
 
-    def test_what_a_revoked_box_wrote_is_judged_anew_or_discarded(self):
+    def test_what_a_revoked_host_wrote_is_judged_anew_or_discarded(self):
         account, waiting = self.till("0102", "cards", card_no="7002")["account"], []
         self.till("0102", "top-ups", order_no="T9", card_no="7002", paid=10000, tender="cash")
         self.chain.wait_booked()
@@ -485,12 +485,13 @@ class Work(ConsoleCase):
         self.assertEqual(self.end_exception(waiting[1], "Discard it", [*ways, "Discard it"])["closed"], 1)
         self.assertEqual((self.balance(account), self.balance(self.accounts["0102"])), (9000, before))
 
-    def test_what_was_paid_into_a_closed_shop_is_refunded_once(self):
+    def test_what_was_paid_into_a_closed_store_is_refunded_once(self):
         page, account = self.page, self.till("0202", "cards", card_no="7003")["account"]
         claim = {"txn": self.till("0202", "top-ups", order_no="T9", card_no="7003", paid=4000, tender="cash")["txn"], **WHY}
         wait_until(lambda: self.ask("support1", f"GET accounts/{account}")[1].get("principal") == 4000)
         self.chain.tribctl("store", "close", "0202", "--yes", *REASON)
-        wait_until(lambda: [life["held"] for life in self.chain.tribctl("store", "incarnations", "0202")] == [0])
+        wait_until(lambda: [incarnation["held"]
+                            for incarnation in self.chain.tribctl("store", "incarnations", "0202")] == [0])
         ways = ["Refund it", "Close it"]
         self.assertEqual(self.end_exception(self.ask("support1", "POST refund-claims", claim)[1]["exception"], "Refund it", ways),
                          {"closed": 1, "amount": 4000})
@@ -503,7 +504,7 @@ class Work(ConsoleCase):
         self.end_exception(again, "Close it", ways)
         self.assertEqual(self.chain.sql("SELECT id FROM book.exception WHERE kind = 'refund_claimed' AND state = 'open'"), [])
 
-    def test_with_300_shops_each_day_of_a_month_is_in_the_grid(self):
+    def test_with_300_stores_each_day_of_a_month_is_in_the_grid(self):
         page = self.page
         earlier = (datetime.date.fromisoformat(self.day) - datetime.timedelta(days=n) for n in range(2, 66))
         month = str(next(day for day in earlier if day.day == 31))[:7]

@@ -19,7 +19,7 @@ class FinanceCase(unittest.TestCase):
         cls.chain = cls.enterClassContext(Chain(stores=1, regions=1))
         cls.chain.restart_with(cls.chain.hq(), "finance_round_s = 1")
 
-    def shop(self):
+    def store(self):
         """The code of a new shop. It has one card."""
         code = self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]
         self.today = self.post(code, "cards", card_no=f"6000{code}")["business_day"]
@@ -28,19 +28,20 @@ class FinanceCase(unittest.TestCase):
     def day(self, offset):
         return str(datetime.date.fromisoformat(self.today) + datetime.timedelta(days=offset))
 
-    def post(self, shop, path, status=201, **body):
-        got, _, answer = self.chain.till(shop, "POST", f"/v1/{path}", body)
+    def post(self, store_code, path, status=201, **body):
+        got, _, answer = self.chain.till(store_code, "POST", f"/v1/{path}", body)
         self.assertEqual(got, status, answer)
         return answer
 
-    def top_up(self, shop, order_no, paid, tender="cash", **more):
-        return self.post(shop, "top-ups", order_no=order_no, card_no=f"6000{shop}", paid=paid, tender=tender, **more)
+    def top_up(self, store_code, order_no, paid, tender="cash", **more):
+        return self.post(store_code, "top-ups", order_no=order_no, card_no=f"6000{store_code}", paid=paid,
+                         tender=tender, **more)
 
-    def sell(self, shop, order_no, amount, **more):
-        return self.post(shop, "sales", order_no=order_no, card_no=f"6000{shop}", amount=amount, **more)
+    def sell(self, store_code, order_no, amount, **more):
+        return self.post(store_code, "sales", order_no=order_no, card_no=f"6000{store_code}", amount=amount, **more)
 
-    def close(self, shop, status=201, **pos):
-        answer = self.post(shop, f"days/{self.today}/close", status, early=True, pos=pos)
+    def close(self, store_code, status=201, **pos):
+        answer = self.post(store_code, f"days/{self.today}/close", status, early=True, pos=pos)
         self.chain.wait_booked()
         return answer
 

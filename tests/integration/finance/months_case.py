@@ -9,12 +9,12 @@ import subprocess
 import time
 import unittest
 
-from approvers import People
+from approvers import Approvers
 from clock_chain import ClockChain
 from clock_host import FAKETIME
 from harness import http
 from hq_case import HQ
-from incarnations_case import REASON, LivesCase
+from incarnations_case import REASON, IncarnationsCase
 from restore_case import BackedUpChain
 
 DECEMBER, JANUARY = "2025-12", "2026-01"
@@ -61,7 +61,7 @@ class MonthChain(ClockChain, BackedUpChain):
 
 
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
-class MonthsCase(LivesCase):
+class MonthsCase(IncarnationsCase):
     """Shops a (0101) and d (0102) are of one legal entity; b (0201) and c (0202) are franchisees."""
 
     @classmethod
@@ -72,39 +72,39 @@ class MonthsCase(LivesCase):
             json.dump(RULES, f)
         cls.chain.publish_rules(path)
         cls.chain.wait_rules()
-        cls.people = People(cls.chain)
+        cls.approvers = Approvers(cls.chain)
 
     def setUp(self):
         self.a, self.d, self.b, self.c = map(self.chain.store, ENTITIES)
 
-    def gift_card(self, box, bearer):
+    def bonus_card(self, host, bearer):
         """(number, its top-up) of a new card with 50000 and a gift of 10000."""
         card = f"6000{next(self.numbers):06d}"
-        self.call(box, "cards", card_no=card, account_type=bearer)
-        return card, self.top_up(box, card, 50000)
+        self.call(host, "cards", card_no=card, account_type=bearer)
+        return card, self.top_up(host, card, 50000)
 
     def lin(self, *args):
         """What tribctl answers to lin, who is in finance."""
-        status, said = self.people.run("lin", *args)
+        status, said = self.approvers.run("lin", *args)
         self.assertEqual(status, 0, said)
         return said
 
     def printed(self, *args, status=0):
         """The bytes that tribctl prints for lin; its errors if it fails."""
         done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], *args], check=False,
-                              capture_output=True, env={"TRIB_TOKEN": self.people.tokens["lin"], "LC_ALL": "C"})
+                              capture_output=True, env={"TRIB_TOKEN": self.approvers.tokens["lin"], "LC_ALL": "C"})
         self.assertEqual(done.returncode, status, done.stderr.decode())
         return done.stderr if status else done.stdout
 
     def get(self, path):
         """Headquarters' answer, which must be in its contract."""
-        status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.people.tokens["lin"])
+        status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
         HQ.check(HQ.find("GET", f"/v1/{path}"), status, headers, answer)
         return answer
 
     def close(self, month):
         """Two people close it; returns lin's proposal."""
         proposal = self.lin("period", "close", month, *REASON)
-        status, said = self.people.run("zhao", "proposal", "approve", proposal["id"])
+        status, said = self.approvers.run("zhao", "proposal", "approve", proposal["id"])
         self.assertEqual((status, said["outcome"]), (0, {"period": month}), said)
         return proposal

@@ -17,7 +17,7 @@ MAP = ("--map", os.path.join(TOP, "deploy/bills/acquirer.json"))
 class Bills(FinanceCase):
     def merchant(self, channel, *options):
         """A new shop, which is a legal entity of its own and has a merchant's number."""
-        self.code = self.shop()
+        self.code = self.store()
         self.number = f"208800000000{self.code}"
         self.chain.sql(f"UPDATE trib.store SET entity = code WHERE code = '{self.code}'")
         self.chain.tribctl("channel", "set", channel, self.number, "--entity", self.code, "--top-ups", "CZ*", *options, *WHY)
@@ -53,19 +53,19 @@ class Bills(FinanceCase):
                 for table in ("bill_line", "bill_result", "bill_sum")] + [self.chain.tribctl("channel", "bills")]
 
     def test_each_line_of_wechat_pay_gets_its_result(self):
-        shop = self.merchant("wechat")
-        self.top_up(shop, "CZ1", 50000, "wechat", payment_ref=f"{shop}w1")
+        store_code = self.merchant("wechat")
+        self.top_up(store_code, "CZ1", 50000, "wechat", payment_ref=f"{store_code}w1")
         self.pay("S2", 3000, "wechat", "m2")
         self.pay("S3", 2000, "wechat")
         self.pay("S4", 1000, "wechat", "w4")
         self.pay("S5", 777, "wechat", "mistyped")
         self.pay("S6", 600, "alipay", "w6")
         self.pay("S7", 700, "wechat", "unpaid")
-        self.post(shop, "orders/S7/cancel", 200, verb="sale")
-        self.post(shop, "refunds", order_no="R2", of={"store": shop, "order_no": "S2"}, amount=500)
-        self.close(shop, orders=[{"verb": "sale", "order_no": "S8", "amount": 800}])
+        self.post(store_code, "orders/S7/cancel", 200, verb="sale")
+        self.post(store_code, "refunds", order_no="R2", of={"store": store_code, "order_no": "S2"}, amount=500)
+        self.close(store_code, orders=[{"verb": "sale", "order_no": "S8", "amount": 800}])
         lines = {self.line("w1", "CZ1", 50000, 500, 297): "matched",
-                 self.line("w2", f"{shop}m2", 3000, 0, 18): "matched",
+                 self.line("w2", f"{store_code}m2", 3000, 0, 18): "matched",
                  self.line("w3", "S3", 2000): "matched",
                  self.line("w4", "S4", 1001): "other_amount",
                  self.line("w5", "X5", 777): "without_card",
@@ -73,7 +73,7 @@ class Bills(FinanceCase):
                  self.line("w8", "S8", 800): "paid_not_booked",
                  self.line("w9", "CZ9", 900): "paid_not_booked",
                  self.line("wa", "S3", 2000)._replace(time="00:00:00"): "paid_not_booked",
-                 self.line("w2", f"{shop}m2", -500, 0, -3, refund_no="R2"): "refund",
+                 self.line("w2", f"{store_code}m2", -500, 0, -3, refund_no="R2"): "refund",
                  self.line("w1", "X1", -100, refund_no="R1"): "paid_not_booked",
                  self.line("wb", "X11", 4000): "without_card",
                  self.line("wb", "X11", -4000, refund_no="R11"): "without_card"}
@@ -98,18 +98,18 @@ class Bills(FinanceCase):
         self.assertIn("already", self.match("wechat", text.encode("gbk")))
         self.assertEqual((self.tables(), self.open()), (before, {}))
 
-    def test_alipay_s_bill_is_matched_again_when_a_silent_shop_is_back(self):
-        shop = self.merchant("alipay")
+    def test_alipay_s_bill_is_matched_again_when_an_offline_store_is_back(self):
+        store_code = self.merchant("alipay")
         self.chain.wait_booked()
-        self.chain.cut(self.chain.store(shop), "reset")
-        self.top_up(shop, "CZ1", 50000, "alipay", payment_ref=f"{shop}a1")
-        self.post(shop, "refunds", order_no="R1", of={"store": shop, "order_no": "CZ1"})
+        self.chain.cut(self.chain.store(store_code), "reset")
+        self.top_up(store_code, "CZ1", 50000, "alipay", payment_ref=f"{store_code}a1")
+        self.post(store_code, "refunds", order_no="R1", of={"store": store_code, "order_no": "CZ1"})
         lines = [self.line("a1", "CZ1", 50000, 1000, 294), self.line("a1", "CZ1", -50000, -1000, -294, refund_no="R1"),
                  self.line("a2", "X2", 1234, 0, 7)]
         path = self.file(bill_files.alipay_zip(bill_files.alipay(self.number, self.today, lines)))
         self.assertEqual(self.chain.tribctl_status("channel", "match", "alipay", path)[0], 5)
         self.assertEqual(self.results(), ["paid_not_booked", "paid_not_booked", "without_card"])
-        self.chain.heal(self.chain.store(shop))
+        self.chain.heal(self.chain.store(store_code))
         wait_until(lambda: self.results() == ["matched", "refund", "without_card"])
         self.assertEqual((self.open(), self.sums()), ({}, [(1234, 0, 7, 1227)]))
 
@@ -129,12 +129,12 @@ class Bills(FinanceCase):
         self.assertEqual(list(self.open()), ["X1"])
 
     def test_a_bill_that_was_not_whole_is_withdrawn_and_settings_stay(self):
-        shop = self.merchant("wechat")
-        self.top_up(shop, "CZ1", 50000, "wechat", payment_ref=f"{shop}w1")
+        store_code = self.merchant("wechat")
+        self.top_up(store_code, "CZ1", 50000, "wechat", payment_ref=f"{store_code}w1")
         lines = [self.line("w1", "CZ1", 50000), self.line("w2", "CZ2", 100)]
         self.match("wechat", bill_files.wechat(self.number, self.today, lines[:1]))
         settings = self.chain.tribctl("channel", "set", "wechat", self.number, "--until", self.today, *WHY)
-        self.assertEqual((settings["entity"], settings["top_up_numbers"]), (shop, "CZ*"))
+        self.assertEqual((settings["entity"], settings["top_up_numbers"]), (store_code, "CZ*"))
         self.assertIn("channel withdraw", self.match("wechat", bill_files.wechat(self.number, self.today, lines), status=1))
         withdraw = ("channel", "withdraw", str(self.chain.tribctl("channel", "bills")[-1]["id"]), *WHY)
         self.chain.sql("INSERT INTO trib.period VALUES (trib.month_of(current_date + 1), now(), 'a', 'b', 'c', NULL, '')")
@@ -147,11 +147,11 @@ class Bills(FinanceCase):
         self.assertIsNone(self.chain.tribctl("channel", "set", "wechat", self.number, "--until", "none", *WHY)["until"])
 
     def test_a_number_that_starts_anew_each_day_matches_no_line_of_yesterday(self):
-        shop = self.merchant("wechat")
-        store = self.chain.store(shop)
+        store_code = self.merchant("wechat")
+        store = self.chain.store(store_code)
         code = self.chain.tribctl("lane", "pair", "--lane", "2", "--numbers", "daily", node=store)["code"]
         token = http(f"{store['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]
-        self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token, {"order_no": "7", "card_no": f"6000{shop}", "amount": 500,
+        self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token, {"order_no": "7", "card_no": f"6000{store_code}", "amount": 500,
                                                                           "tenders": [{"type": "wechat", "amount": 500}]})[0], 201)
         self.match("wechat", bill_files.wechat(self.number, self.day(-1), [self.line("w0", "7", 18)]))
         self.match("wechat", bill_files.wechat(self.number, self.today, [self.line("w1", "7", 500)]))

@@ -250,7 +250,7 @@ class Books(unittest.TestCase):
                             for d in result["differences"]), result)
         self.assertEqual(self.check()[0], 0)
 
-    def test_an_account_s_history_has_its_entries_of_all_shops(self):
+    def test_an_account_s_history_has_its_entries_of_all_stores(self):
         (account,), = self.chain.sql(f"select account from book.card where card_no = '{CARD}'")
         self.assertEqual(self.chain.sql(
             f"select store, kind, order_no, amount from book.account_history where account = '{account}'"

@@ -6,13 +6,13 @@ import sqlite3
 
 from harness import http, wait_until
 from hq_case import HQ
-from incarnations_case import REASON, LivesCase
+from incarnations_case import REASON, IncarnationsCase
 
 
-class DailyProof(LivesCase):
+class DailyProof(IncarnationsCase):
     def setUp(self):
-        self.box, self.other = self.chain.store("0101"), self.chain.store("0201")
-        self.old = self.card(self.box, 50000)
+        self.host, self.other = self.chain.store("0101"), self.chain.store("0201")
+        self.old = self.card(self.host, 50000)
         self.sale = self.sell(self.other, self.old, 3000)
         self.refund(self.other, self.sale, amount=1000)
         self.account = self.of_account(self.old)
@@ -37,7 +37,7 @@ class DailyProof(LivesCase):
         return answer
 
     @contextlib.contextmanager
-    def planted(self, change, undo):
+    def seeded(self, change, undo):
         self.chain.sql(change)
         try:
             yield
@@ -48,11 +48,11 @@ class DailyProof(LivesCase):
         second = self.card(self.other, 2000)
         self.finds()
         steps = (lambda: self.sell(self.other, self.old, 700),
-                 lambda: self.refund(self.box, self.sale, amount=500),
+                 lambda: self.refund(self.host, self.sale, amount=500),
                  lambda: self.chain.tribctl("card", "merge", self.id_of(second), "--into", self.id_of(self.old), *REASON),
-                 lambda: self.sell(self.box, second, 49000),
+                 lambda: self.sell(self.host, second, 49000),
                  lambda: self.chain.tribctl("account", "adjust", self.id_of(self.old), "--principal", "5", *REASON),
-                 lambda: self.order(self.box, "sales", card_no=self.old, amount=100))
+                 lambda: self.order(self.host, "sales", card_no=self.old, amount=100))
         for step in steps:
             before = self.check()["entries"]
             step()
@@ -64,7 +64,7 @@ class DailyProof(LivesCase):
         self.assertGreaterEqual(full["entries"], answer["entries"])
 
     def id_of(self, card):
-        return self.call(self.box, "cards/search", 200, card_no=card)["accounts"][0]["account"]
+        return self.call(self.host, "cards/search", 200, card_no=card)["accounts"][0]["account"]
 
     def test_it_finds_a_change_of_any_old_row_until_that_is_undone(self):
         for check, change in (
@@ -75,50 +75,50 @@ class DailyProof(LivesCase):
                 ("day_total", "UPDATE trib.day_total SET count = count {} 1"),
                 ("receipt", "UPDATE trib.receipt SET refunded = refunded {} 1")):
             with self.subTest(check=check):
-                with self.planted(change.format("-" if check == "holding" else "+"),
-                                  change.format("+" if check == "holding" else "-")):
+                with self.seeded(change.format("-" if check == "holding" else "+"),
+                                 change.format("+" if check == "holding" else "-")):
                     self.finds(check)
                     self.finds(check)
                 self.finds()
 
-    def test_it_tells_what_a_changed_text_of_an_old_account_was(self):
+    def test_it_reports_what_a_changed_text_of_an_old_account_was(self):
         self.card(self.other, 1)
         self.finds()
         for column, was in (("account_type", "default"), ("card_no_masked", "******" + self.old[-4:]), ("tier", "")):
             change = f"UPDATE trib.account SET {column} = '{{}}' WHERE {self.account}"
             with self.subTest(column=column):
-                with self.planted(change.format("gold"), change.format(was)):
+                with self.seeded(change.format("gold"), change.format(was)):
                     self.assertEqual([(d["expected"], d["found"]) for d in self.finds("account")["differences"]],
                                      [(was, "gold")])
                 self.finds()
 
     def test_an_error_does_not_prove_itself_when_new_entries_build_on_it(self):
         change = f"UPDATE trib.holding SET principal = principal {{}} 1 WHERE {self.account} AND principal > 9999"
-        with self.planted(change.format("-"), change.format("+")):
-            self.sell(self.box, self.old, 100)
+        with self.seeded(change.format("-"), change.format("+")):
+            self.sell(self.host, self.old, 100)
             self.finds("holding")
         self.finds()
 
     def test_it_finds_a_row_that_ingest_has_not_written(self):
-        self.sell(self.box, self.old, 1)
+        self.sell(self.host, self.old, 1)
         self.finds()
-        with self.planted("CREATE FUNCTION trib.skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
-                          " CREATE TRIGGER skip BEFORE UPDATE ON trib.posting FOR EACH ROW WHEN"
-                          " (old.ledger_account = 7) EXECUTE FUNCTION trib.skip()", "DROP FUNCTION trib.skip CASCADE"):
-            self.sell(self.box, self.old, 100)
+        with self.seeded("CREATE FUNCTION trib.skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
+                         " CREATE TRIGGER skip BEFORE UPDATE ON trib.posting FOR EACH ROW WHEN"
+                         " (old.ledger_account = 7) EXECUTE FUNCTION trib.skip()", "DROP FUNCTION trib.skip CASCADE"):
+            self.sell(self.host, self.old, 100)
             self.chain.wait_booked()
         self.finds("posting")
         self.chain.sql("UPDATE trib.posting SET credit = credit + 100 WHERE ledger_account = 7 AND (store, business_day)"
                        " = (SELECT store, max(business_day) FROM trib.posting JOIN trib.store USING (store)"
-                       f" WHERE code = '{self.box['store']}' GROUP BY store)")
+                       f" WHERE code = '{self.host['store']}' GROUP BY store)")
         self.finds()
 
     def test_it_finds_a_row_that_is_gone(self):
         for table, rows, check in (("holding", f"{self.account} AND principal > 9999", "holding"),
                                    ("card", f"card_no = '{self.old}'", "card")):
-            with self.planted(f"CREATE TABLE trib.kept AS SELECT * FROM trib.{table} WHERE {rows};"
-                              f" DELETE FROM trib.{table} WHERE {rows}",
-                              f"INSERT INTO trib.{table} SELECT * FROM trib.kept; DROP TABLE trib.kept"):
+            with self.seeded(f"CREATE TABLE trib.kept AS SELECT * FROM trib.{table} WHERE {rows};"
+                             f" DELETE FROM trib.{table} WHERE {rows}",
+                             f"INSERT INTO trib.{table} SELECT * FROM trib.kept; DROP TABLE trib.kept"):
                 answer = self.check()
                 self.assertEqual(answer["full_because"], "rows_changed")
                 self.assertIn(check, [d["check"] for d in answer["differences"]])
@@ -126,8 +126,8 @@ class DailyProof(LivesCase):
 
     def test_only_the_full_proof_reads_old_entries_and_what_it_finds_is_not_forgotten(self):
         flip = ("UPDATE trib.journal SET bytes[1] = set_byte(bytes[1], 40, get_byte(bytes[1], 40) # 1)"
-                f" WHERE store = (SELECT store FROM trib.store WHERE code = '{self.box['store']}') AND first_seq = 1")
-        with self.planted(flip, flip):
+                f" WHERE store = (SELECT store FROM trib.store WHERE code = '{self.host['store']}') AND first_seq = 1")
+        with self.seeded(flip, flip):
             self.finds()
             status, output = self.chain.tribctl_status("books", "check", "--full")
             self.assertEqual(status, 5, output)
@@ -151,20 +151,20 @@ class DailyProof(LivesCase):
 
     def test_both_proofs_find_a_character_behind_the_longest_masked_number(self):
         card = f"6{next(self.numbers):063d}"
-        self.call(self.box, "cards", card_no=card)
+        self.call(self.host, "cards", card_no=card)
         self.finds()
         change = f"UPDATE trib.account SET card_no_masked = {{}} WHERE {self.of_account(card)}"
-        with self.planted(change.format("card_no_masked || '0'"), change.format("left(card_no_masked, 64)")):
+        with self.seeded(change.format("card_no_masked || '0'"), change.format("left(card_no_masked, 64)")):
             self.finds("account")
             self.assertEqual([d["check"] for d in self.check("--full")["differences"]], ["account"])
 
-    def test_a_check_that_takes_long_tells_how_far_it_is(self):
+    def test_a_check_that_takes_long_reports_how_far_it_is(self):
         def ask(method, path, body=None):
             status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method, self.chain.hq()["token"], body)
             HQ.check(HQ.find(method, f"/v1/{path}"), status, headers, answer)
             return status, answer
 
-        self.sell(self.box, self.old, 1)
+        self.sell(self.host, self.old, 1)
         self.chain.wait_booked()
         with self.chain.locked("trib.points_debt"):
             status, begun = ask("POST", "books/check", {"full": True, "wait_s": 0})

@@ -18,212 +18,216 @@ def listed(*orders):
 
 
 class Days(FinanceCase):
-    def show(self, shop, offset=0):
-        return self.chain.tribctl("day", "show", shop, self.day(offset))
+    def show(self, store_code, offset=0):
+        return self.chain.tribctl("day", "show", store_code, self.day(offset))
 
-    def findings(self, shop):
-        return {o["order_no"]: o["finding"] for o in self.show(shop)["orders"]}
+    def findings(self, store_code):
+        return {o["order_no"]: o["finding"] for o in self.show(store_code)["orders"]}
 
-    def backdate(self, shop, days):
+    def backdate(self, store_code, days):
         for table in ("incarnation", "store"):
             self.chain.sql(f"UPDATE trib.{table} SET created_at = created_at - interval '{days} days'"
-                           f" WHERE store = (SELECT store FROM trib.store WHERE code = '{shop}')")
+                           f" WHERE store = (SELECT store FROM trib.store WHERE code = '{store_code}')")
 
-    def hang_up(self, shop, order_no, amount):
+    def hang_up(self, store_code, order_no, amount):
         """Send a sale, and hang up before the shop can answer."""
-        store = self.chain.store(shop)
+        store = self.chain.store(store_code)
         url = urllib.parse.urlsplit(store["url"])
-        body = json.dumps({"order_no": order_no, "card_no": f"6000{shop}", "amount": amount})
+        body = json.dumps({"order_no": order_no, "card_no": f"6000{store_code}", "amount": amount})
         with socket.create_connection((url.hostname, url.port)) as line:
             with self.chain.frozen(store):
                 line.sendall(f"POST /v1/sales HTTP/1.1\r\nHost: {url.netloc}\r\nAuthorization: Bearer {store['token']}\r\n"
                              f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
                 line.shutdown(socket.SHUT_WR)
-            wait_until(lambda: self.chain.till(shop, "GET", f"/v1/orders/{order_no}")[0] == 200)
+            wait_until(lambda: self.chain.till(store_code, "GET", f"/v1/orders/{order_no}")[0] == 200)
 
-    def test_a_shop_that_is_cut_off_compares_the_list_itself(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
+    def test_a_store_that_is_offline_compares_the_list_itself(self):
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
         for order_no in ("S1", "S2", "S3", "S4", "S5"):
-            self.sell(shop, order_no, 1000)
+            self.sell(store_code, order_no, 1000)
         for order_no in ("S4", "S5"):
-            self.post(shop, f"orders/{order_no}/cancel", 200, verb="sale")
+            self.post(store_code, f"orders/{order_no}/cancel", 200, verb="sale")
         orders = listed(("top_up", "T1", 50000), ("sale", "S1", 1000), ("sale", "S2", 1100), ("sale", "S4", 1000),
                         ("top_up", "S1", 700))
-        self.assertIn("sale S2 twice", self.close(shop, 400, orders=[*orders, orders[2]])["error"]["detail"])
-        self.assertEqual(self.show(shop)["state"], "open")
-        self.refused("nothing open", "day", "explain", shop, self.today, *WHY)
-        self.chain.cut(self.chain.store(shop), "reset")
-        answer = self.post(shop, f"days/{self.today}/close", early=True, pos={"orders": orders})
+        self.assertIn("sale S2 twice", self.close(store_code, 400, orders=[*orders, orders[2]])["error"]["detail"])
+        self.assertEqual(self.show(store_code)["state"], "open")
+        self.refused("nothing open", "day", "explain", store_code, self.today, *WHY)
+        self.chain.cut(self.chain.store(store_code), "reset")
+        answer = self.post(store_code, f"days/{self.today}/close", early=True, pos={"orders": orders})
         self.assertEqual((answer["state"], answer["different"]), ("mismatch", 4))
         self.assertEqual([(d["verb"], d["order_no"], d.get("pos"), d.get("journal")) for d in answer["differences"]],
                          [("top_up", "S1", 700, None), ("sale", "S2", 1100, 1000), ("sale", "S3", None, 1000),
                           ("sale", "S4", 1000, None)])
-        self.chain.heal(self.chain.store(shop))
-        self.assertTrue(self.close(shop, orders=orders)["replayed"])
-        self.assertEqual(self.close(shop, 422, orders=orders[1:])["error"]["code"], "day_closed")
-        self.assertEqual(self.findings(shop),
+        self.chain.heal(self.chain.store(store_code))
+        self.assertTrue(self.close(store_code, orders=orders)["replayed"])
+        self.assertEqual(self.close(store_code, 422, orders=orders[1:])["error"]["code"], "day_closed")
+        self.assertEqual(self.findings(store_code),
                          {"S1": "not_in_books", "S2": "other_amount", "S3": "not_in_tills", "S4": "cancelled"})
-        self.assertEqual([d["state"] for d in self.chain.tribctl("day", "list", "--open", "--store", shop)], ["differs"])
-        self.assertEqual(self.chain.tribctl("day", "explain", shop, self.today, *WHY)["explanation"]["text"], "a test")
-        self.assertEqual(self.chain.tribctl("day", "list", "--open", "--store", shop), [])
+        self.assertEqual([d["state"] for d in self.chain.tribctl("day", "list", "--open", "--store", store_code)], ["differs"])
+        self.assertEqual(self.chain.tribctl("day", "explain", store_code, self.today, *WHY)["explanation"]["text"],
+                         "a test")
+        self.assertEqual(self.chain.tribctl("day", "list", "--open", "--store", store_code), [])
         self.assertEqual([list(row) for row in self.chain.sql(
-            f"SELECT state, books, sales, top_ups, refunds FROM book.day WHERE store = '{shop}'")],
+            f"SELECT state, books, sales, top_ups, refunds FROM book.day WHERE store = '{store_code}'")],
             [["explained", "3000", "5000", "50000", "2000"]])
-        self.assertTrue(self.chain.tribctl("journal", "verify", node=self.chain.store(shop))["ok"])
+        self.assertTrue(self.chain.tribctl("journal", "verify", node=self.chain.store(store_code))["ok"])
 
     def test_a_seal_keeps_the_differences_that_fit_and_counts_all(self):
-        shop = self.shop()
+        store_code = self.store()
         orders = listed(*(("sale", f"{n:040d}", n) for n in range(5000)))
-        url = f"{self.chain.store(shop)['url']}/v1/days/{self.today}/close"
+        url = f"{self.chain.store(store_code)['url']}/v1/days/{self.today}/close"
         self.assertEqual(http(url, "POST", "a stranger", {"pos": {"orders": orders}})[0], 413)
-        answer = self.close(shop, orders=orders)
-        day = self.show(shop)
+        answer = self.close(store_code, orders=orders)
+        day = self.show(store_code)
         self.assertEqual((answer["different"], len(day["orders"]) + day["left_out"]), (5000, 5000))
         self.assertEqual(len(answer["differences"]), len(day["orders"]))
         self.assertGreater(len(day["orders"]), 1200)
 
     def test_totals_alone_give_suspects(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
-        self.sell(shop, "whole", 700)
-        self.sell(shop, "other", 900)
-        self.sell(shop, "part", 1000, tenders=[{"type": "stored_value", "amount": 700}, {"type": "cash", "amount": 300}])
-        self.hang_up(shop, "lost", 500)
-        self.hang_up(shop, "repeated", 400)
-        self.assertTrue(self.sell(shop, "repeated", 400)["replayed"])
-        self.sell(shop, "last", 100)
-        self.chain.kill(self.chain.store(shop))
-        self.chain.start(self.chain.store(shop))
-        self.close(shop, stored_value=2600)
-        self.assertEqual(self.show(shop)["difference"], 700)
-        self.assertEqual(self.findings(shop), {"whole": "same_amount", "part": "same_amount", "lost": "unanswered"})
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
+        self.sell(store_code, "whole", 700)
+        self.sell(store_code, "other", 900)
+        self.sell(store_code, "part", 1000, tenders=[{"type": "stored_value", "amount": 700}, {"type": "cash", "amount": 300}])
+        self.hang_up(store_code, "lost", 500)
+        self.hang_up(store_code, "repeated", 400)
+        self.assertTrue(self.sell(store_code, "repeated", 400)["replayed"])
+        self.sell(store_code, "last", 100)
+        self.chain.kill(self.chain.store(store_code))
+        self.chain.start(self.chain.store(store_code))
+        self.close(store_code, stored_value=2600)
+        self.assertEqual(self.show(store_code)["difference"], 700)
+        self.assertEqual(self.findings(store_code),
+                         {"whole": "same_amount", "part": "same_amount", "lost": "unanswered"})
 
     def test_a_list_is_compared_afterwards(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
-        self.sell(shop, "S1", 1250)
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
+        self.sell(store_code, "S1", 1250)
         right = self.file("类型,订单号,金额（元）\n充值,T1,500\n消费,S1,12.50\n消费,S2,1\n", "gbk")
         self.chain.wait_booked()
-        self.assertEqual(self.chain.tribctl_status("day", "compare", shop, self.today, right)[0], 5)
-        self.sell(shop, "S2", 100)
-        self.close(shop)
-        wait_until(lambda: self.show(shop)["state"] == "matched")
+        self.assertEqual(self.chain.tribctl_status("day", "compare", store_code, self.today, right)[0], 5)
+        self.sell(store_code, "S2", 100)
+        self.close(store_code)
+        wait_until(lambda: self.show(store_code)["state"] == "matched")
         for words, text in (("line 3: the order S1 is in line 2", "verb,order_no,amount\nsale,S1,1\nsale,S1,1\n"),
                             ("whole number of fen", "verb,order_no,amount\nsale,S1,12.50\n"),
                             ("headings", "S1,1250\n"), ("the verb", "verb,order_no,amount\nsold,S1,1\n")):
-            self.refused(words, "day", "compare", shop, self.today, self.file(text))
-        self.assertEqual((self.show(shop)["state"], self.show(shop)["till"]), ("matched", "list"))
+            self.refused(words, "day", "compare", store_code, self.today, self.file(text))
+        self.assertEqual((self.show(store_code)["state"], self.show(store_code)["till"]), ("matched", "list"))
         for text, named in (("sale,S1,1250\ntop_up,T1,50000", {"S2": "not_in_tills"}),
                             ("sale,S1,1250\ntop_up,T1,50000\nsale,S2,9", {"S2": "other_amount"})):
-            self.chain.tribctl_status("day", "compare", shop, self.today, self.file(f"verb,order_no,amount\n{text}"))
-            self.assertEqual((self.show(shop)["state"], self.findings(shop)), ("differs", named))
-            self.assertEqual(self.chain.tribctl("day", "explain", shop, self.today, *WHY)["state"], "explained")
+            self.chain.tribctl_status("day", "compare", store_code, self.today,
+                                      self.file(f"verb,order_no,amount\n{text}"))
+            self.assertEqual((self.show(store_code)["state"], self.findings(store_code)), ("differs", named))
+            self.assertEqual(self.chain.tribctl("day", "explain", store_code, self.today, *WHY)["state"], "explained")
 
-    def test_headquarters_closes_a_day_only_after_a_later_entry(self):
-        shop = self.chain.add_store("8001", 1)["store"]
-        self.backdate(shop, 6)
-        self.today = self.chain.tribctl("day", "list", "--store", shop)[-1]["day"]
+    def test_hq_closes_a_day_only_after_a_later_entry(self):
+        store_code = self.chain.add_store("8001", 1)["store"]
+        self.backdate(store_code, 6)
+        self.today = self.chain.tribctl("day", "list", "--store", store_code)[-1]["day"]
 
         def states():
-            return [(d["state"], d["closed_by"]) for d in self.chain.tribctl("day", "list", "--store", shop)]
+            return [(d["state"], d["closed_by"]) for d in self.chain.tribctl("day", "list", "--store", store_code)]
 
         self.assertEqual(states(), [("late", None)] * 6 + [("open", None)])
-        self.post(shop, "cards", card_no="60008001")
+        self.post(store_code, "cards", card_no="60008001")
         self.chain.wait_booked()
         self.assertEqual(states(), [("matched", "hq")] * 3 + [("late", None)] * 3 + [("open", None)])
-        self.assertIn("nothing was compared", self.chain.tribctl_status("day", "show", shop, self.day(-4))[1])
+        self.assertIn("nothing was compared", self.chain.tribctl_status("day", "show", store_code, self.day(-4))[1])
 
-    def test_a_shop_that_closes_no_day_is_told_of_at_the_hour(self):
-        shop = self.shop()
+    def test_a_store_that_closes_no_day_is_reported_at_the_hour(self):
+        store_code = self.store()
         # There it is between 12:00 and 13:00, so no day ends while we look.
         (zone,), = self.chain.sql("SELECT to_char(extract(hour FROM now() AT TIME ZONE 'UTC') - 12, '\"Etc/GMT\"SGFM90')")
-        self.chain.sql(f"UPDATE trib.store SET time_zone = '{zone.replace(' ', '')}' WHERE code = '{shop}'")
-        query = f"SELECT state, evidence->>'day' FROM book.exception WHERE store = '{shop}'"
+        self.chain.sql(f"UPDATE trib.store SET time_zone = '{zone.replace(' ', '')}' WHERE code = '{store_code}'")
+        query = f"SELECT state, evidence->>'day' FROM book.exception WHERE store = '{store_code}'"
         self.chain.restart_with(self.chain.hq(), "late_day_hour = 15")
-        self.backdate(shop, 1)
+        self.backdate(store_code, 1)
         self.chain.sql("SELECT trib.tell_late_days(15)")
         self.assertEqual(self.chain.sql(query), [])
         self.chain.restart_with(self.chain.hq(), "late_day_hour = 12")
         (state, day), = wait_until(lambda: self.chain.sql(query))
         self.assertEqual(state, "open")
-        self.chain.tribctl("day", "explain", shop, day, "--reason", "a holiday")
+        self.chain.tribctl("day", "explain", store_code, day, "--reason", "a holiday")
         wait_until(lambda: [row[0] for row in self.chain.sql(query)] == ["closed"])
 
-    def test_a_day_is_incomplete_until_the_lost_box_is_back(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
+    def test_a_day_is_incomplete_until_the_lost_host_is_back(self):
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
         self.chain.wait_booked()
-        self.chain.cut(self.chain.store(shop), "reset")
-        self.sell(shop, "S1", 1000)
-        old = self.chain.replace(shop)
-        wait_until(lambda: self.chain.till(shop, "POST", f"/v1/days/{self.today}/close",
+        self.chain.cut(self.chain.store(store_code), "reset")
+        self.sell(store_code, "S1", 1000)
+        old = self.chain.replace(store_code)
+        wait_until(lambda: self.chain.till(store_code, "POST", f"/v1/days/{self.today}/close",
                                            {"early": True, "pos": {"stored_value": 0}})[0] == 201)
-        wait_until(lambda: self.show(shop)["state"] == "incomplete")
-        self.chain.tribctl("day", "explain", shop, self.today, *WHY)
+        wait_until(lambda: self.show(store_code)["state"] == "incomplete")
+        self.chain.tribctl("day", "explain", store_code, self.today, *WHY)
         self.chain.heal(old)
-        wait_until(lambda: self.show(shop)["state"] == "differs")
-        self.assertEqual(self.findings(shop), {"S1": "same_amount"})
+        wait_until(lambda: self.show(store_code)["state"] == "differs")
+        self.assertEqual(self.findings(store_code), {"S1": "same_amount"})
 
-    def test_an_order_of_a_lost_box_that_the_till_never_had_is_named(self):
-        shop = self.shop()
+    def test_an_order_of_a_lost_host_that_the_till_never_had_is_named(self):
+        store_code = self.store()
         self.chain.wait_booked()
-        self.chain.cut(self.chain.store(shop), "reset")
-        self.top_up(shop, "T1", 50000)
-        old = self.chain.replace(shop)
-        wait_until(lambda: self.chain.till(shop, "POST", f"/v1/days/{self.today}/close",
+        self.chain.cut(self.chain.store(store_code), "reset")
+        self.top_up(store_code, "T1", 50000)
+        old = self.chain.replace(store_code)
+        wait_until(lambda: self.chain.till(store_code, "POST", f"/v1/days/{self.today}/close",
                                            {"early": True, "pos": {"orders": []}})[0] == 201)
         self.chain.heal(old)
-        wait_until(lambda: self.show(shop)["state"] == "differs")
-        self.assertEqual(self.findings(shop), {"T1": "other_box"})
-        self.chain.tribctl("day", "compare", shop, self.today, self.file("verb,order_no,amount\ntop_up,T1,50000\n"))
-        self.assertEqual(self.show(shop)["state"], "matched")
+        wait_until(lambda: self.show(store_code)["state"] == "differs")
+        self.assertEqual(self.findings(store_code), {"T1": "other_box"})
+        self.chain.tribctl("day", "compare", store_code, self.today,
+                           self.file("verb,order_no,amount\ntop_up,T1,50000\n"))
+        self.assertEqual(self.show(store_code)["state"], "matched")
 
     def test_a_sheet_of_days_has_all_its_money_in_yuan(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
-        self.sell(shop, "S1", 1250)
-        self.close(shop, stored_value=1000)
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
+        self.sell(store_code, "S1", 1250)
+        self.close(store_code, stored_value=1000)
         rows, = sheets.read(subprocess.check_output(
-            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "day", "list", "--store", shop],
+            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "day", "list", "--store", store_code],
             env={"TRIB_TOKEN": self.chain.hq()["token"]})).values()
         names = ("books", "tills", "difference", "top_ups", "sales", "refunds")
-        booked, = self.chain.sql(f"SELECT {', '.join(names)} FROM book.day WHERE store = '{shop}' AND sales > 0")
+        booked, = self.chain.sql(f"SELECT {', '.join(names)} FROM book.day WHERE store = '{store_code}' AND sales > 0")
         self.assertEqual(sheets.sums(rows), {f"{name.upper().replace('_', '-')} (YUAN)": int(fen) for name, fen in zip(names, booked)})
 
     def test_an_entry_of_1970_makes_one_day_and_not_twenty_thousand(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
         self.chain.wait_booked()
         self.chain.sql(f"UPDATE trib.day_total t SET business_day = '1970-01-05' FROM trib.store s"
-                       f" WHERE s.store = t.store AND code = '{shop}'")
-        self.assertEqual(self.chain.sql(f"SELECT business_day, top_ups FROM book.day WHERE store = '{shop}' ORDER BY 1"),
+                       f" WHERE s.store = t.store AND code = '{store_code}'")
+        self.assertEqual(self.chain.sql(f"SELECT business_day, top_ups FROM book.day WHERE store = '{store_code}' ORDER BY 1"),
                          [["1970-01-05", "50000"], [self.today, "0"]])
 
-    def test_numbers_that_start_anew_each_day_are_told_apart_by_their_lane(self):
-        shop = self.shop()
-        self.top_up(shop, "T1", 50000)
-        store = self.chain.store(shop)
+    def test_numbers_that_start_anew_each_day_are_distinguished_by_their_lane(self):
+        store_code = self.store()
+        self.top_up(store_code, "T1", 50000)
+        store = self.chain.store(store_code)
         for lane in ("2", "3"):
             code = self.chain.tribctl("lane", "pair", "--lane", lane, "--numbers", "daily", node=store)["code"]
             token = http(f"{store['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]
             self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token,
-                                  {"order_no": "1", "card_no": f"6000{shop}", "amount": 100})[0], 201)
-        answer = self.close(shop, orders=[*listed(("top_up", "T1", 50000)), {**listed(("sale", "1", 100))[0], "lane": 2}])
+                                  {"order_no": "1", "card_no": f"6000{store_code}", "amount": 100})[0], 201)
+        answer = self.close(store_code, orders=[*listed(("top_up", "T1", 50000)), {**listed(("sale", "1", 100))[0], "lane": 2}])
         self.assertEqual([d["lane"] for d in answer["differences"]], [3])
-        self.assertEqual([o["lane"] for o in self.show(shop)["orders"]], [3])
-        self.chain.tribctl_status("day", "compare", shop, self.today,
+        self.assertEqual([o["lane"] for o in self.show(store_code)["orders"]], [3])
+        self.chain.tribctl_status("day", "compare", store_code, self.today,
                                   self.file("verb,order_no,amount,lane\ntop_up,T1,50000,\nsale,1,100,3\n"))
-        self.assertEqual([o["lane"] for o in self.show(shop)["orders"]], [2])
+        self.assertEqual([o["lane"] for o in self.show(store_code)["orders"]], [2])
 
 
 class HostileDays(HostileCase):
     def test_a_day_with_an_entry_in_quarantine_is_incomplete_whatever_its_seal_says(self):
-        shop = self.take("0101")
-        shop.open("6001")
-        shop.sale("6001", 2000, shop.top_up("6001", 1000))
-        shop.write(None, day_sealed=entries().DaySealed(day=DAY, pos_stored_value=-2**63))
-        shop.book(1)
+        store = self.take("0101")
+        store.open("6001")
+        store.sale("6001", 2000, store.top_up("6001", 1000))
+        store.write(None, day_sealed=entries().DaySealed(day=DAY, pos_stored_value=-2**63))
+        store.book(1)
         self.assertEqual(self.chain.tribctl("day", "list", "--open")[0]["state"], "incomplete")
         day = self.chain.tribctl("day", "show", "0101", time.strftime("%F", time.gmtime(DAY * 86400)))
         self.assertEqual((day["quarantined"], day["difference"]), (1, None))

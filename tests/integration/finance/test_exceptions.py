@@ -8,31 +8,31 @@ import subprocess
 import unittest
 from unittest import mock
 
-from approvers import People
+from approvers import Approvers
 from harness import Chain, cluster, http, wait_until
 from hostile import NOW_MS, HostileCase
-from incarnations_case import LivesCase
+from incarnations_case import IncarnationsCase
 from prometheus import get
 from wire import entries
 
 ORDERS = itertools.count(1)
 
 
-class Shop(unittest.TestCase):
+class Store(unittest.TestCase):
     """Real shops, whose entries the books refuse."""
 
     @classmethod
     def setUpClass(cls):
         cls.chain = cls.enterClassContext(Chain(stores=2, regions=1))
-        cls.people = People(cls.chain)
+        cls.approvers = Approvers(cls.chain)
 
     def tearDown(self):
         self.chain.wait_booked()
-        self.assertEqual(self.people.open(), [])
+        self.assertEqual(self.approvers.open(), [])
         self.prove()
 
     def prove(self):
-        self.assertEqual(self.people.run("lin", "books", "check")[1]["differences"], [])
+        self.assertEqual(self.approvers.run("lin", "books", "check")[1]["differences"], [])
 
     def post(self, path, store="0101", **body):
         if path != "cards":
@@ -66,47 +66,47 @@ class Shop(unittest.TestCase):
         return [f["code"] for f in found["findings"] if "quarantined" in f["code"]]
 
     def test_six_entries_of_which_the_second_still_fails(self):
-        chain, people, box = self.chain, self.people, self.chain.store("0101")
+        chain, approvers, host = self.chain, self.approvers, self.chain.store("0101")
         account = self.card("6001", 10000)
         with self.wrong_constraint(7000):
             self.post("sales", card_no="6001", amount=3000)
-        chain.kill(box)
-        with contextlib.closing(sqlite3.connect(box["data"] + "/journal.db")) as db, db:
+        chain.kill(host)
+        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
             db.execute("update slice set principal = 9000 where principal = 7000")
-        chain.start(box)
+        chain.start(host)
         self.post("sales", card_no="6001", amount=9000)
         self.post("top-ups", card_no="6001", paid=5000, tender="cash")
         sale = self.post("sales", card_no="6001", amount=1000)
         self.post("refunds", of={"txn": sale["txn"]}, amount=400)
         self.post("sales", card_no="6001", amount=100)
         chain.wait_booked()
-        first, second, *later = people.open()
+        first, second, *later = approvers.open()
         self.assertEqual(len(later), 4)
-        self.assertEqual(people.run("lin", "doctor")[0], 1)
-        self.assertEqual(self.problems(box), ["lag_quarantined"])
+        self.assertEqual(approvers.run("lin", "doctor")[0], 1)
+        self.assertEqual(self.problems(host), ["lag_quarantined"])
         self.assertEqual(get(chain.hq()["url"] + "/readyz")[0], 200)
-        self.assertIn("earlier entry", people.propose(second, "judge_anew")[1])
-        self.assertIn("not booked", people.propose(first, "close")[1])
+        self.assertIn("earlier entry", approvers.propose(second, "judge_anew")[1])
+        self.assertIn("not booked", approvers.propose(first, "close")[1])
 
-        outcome = people.decide(first, "judge_anew")
+        outcome = approvers.decide(first, "judge_anew")
         self.assertEqual((outcome["closed"], outcome["stopped_at"]), (1, second))
-        self.assertIn("closed already", people.propose(first, "judge_anew")[1])
+        self.assertIn("closed already", approvers.propose(first, "judge_anew")[1])
         self.post("top-ups", card_no="6001", paid=700, tender="cash")  # nothing else would stop it
         self.post("sales", card_no="6001", amount=200)
         chain.wait_booked()
-        self.assertEqual((len(people.open()), self.balances(account)), (7, (4800, 7000)))
+        self.assertEqual((len(approvers.open()), self.balances(account)), (7, (4800, 7000)))
         self.assertEqual(self.problems(chain.hq()), ["store_quarantined"])
         self.prove()
 
-        self.assertEqual(people.run("zhao", "exception", "show", second)[1]["lacks"],
+        self.assertEqual(approvers.run("zhao", "exception", "show", second)[1]["lacks"],
                          {"principal": 2000, "bonus": 0, "points": 0})
-        self.assertEqual(people.decide(second, "write_off", "--to", "receivable"),
+        self.assertEqual(approvers.decide(second, "write_off", "--to", "receivable"),
                          {"closed": 7, "written_off": 2000})
         self.assertEqual(self.balances(account), (4800, 4800))
         self.assertEqual(chain.sql("select sum(debit - credit) from book.trial_balance"
                                    " where ledger_account like 'receivable%'"), [["2000"]])
         self.assertEqual(self.problems(chain.hq()), [])
-        wait_until(lambda: not self.problems(box), 30, "the box hears of it, which")
+        wait_until(lambda: not self.problems(host), 30, "the box hears of it, which")
         self.post("sales", "0102", card_no="6001", amount=4800)
 
     def test_no_entry_overtakes_those_that_are_being_booked(self):
@@ -119,7 +119,7 @@ class Shop(unittest.TestCase):
                 self.post("top-ups", card_no="6002", paid=10, tender="cash")
                 self.post("sales", card_no="6002", amount=10)
                 if i == 10:
-                    repair = pool.submit(self.people.decide, self.people.open()[0], "judge_anew")
+                    repair = pool.submit(self.approvers.decide, self.approvers.open()[0], "judge_anew")
         self.assertNotIn("stopped_at", repair.result())
         self.chain.wait_booked()
         self.assertEqual(self.balances(account), (0, 0))
@@ -135,22 +135,22 @@ class Shop(unittest.TestCase):
         chain.kill(hq)
         with mock.patch.dict("os.environ", TRIB_FAULT="hq.before_repair:2"):
             chain.start(hq)
-        first = self.people.open()[0]
-        self.people.propose(first, "judge_anew")
-        self.assertEqual(self.people.run("zhao", "exception", "approve", first)[0], 3)
+        first = self.approvers.open()[0]
+        self.approvers.propose(first, "judge_anew")
+        self.assertEqual(self.approvers.run("zhao", "exception", "approve", first)[0], 3)
         wait_until(lambda: chain.process(hq["name"]).pid is None, 30, "HQ dies, which")
         chain.start(hq)
-        wait_until(lambda: not self.people.open(), 30, "HQ goes on by itself, which")
+        wait_until(lambda: not self.approvers.open(), 30, "HQ goes on by itself, which")
         self.assertEqual(self.balances(account)[1], 28800)
 
     def test_one_token_cannot_approve_its_own_proposal(self):
-        people = self.people
+        approvers = self.approvers
         (it,), = self.chain.sql("insert into trib.exception (kind, store, evidence)"
                                 " values ('down_stalled', 1, '{}') returning id")
 
         def call(name, path, body=None):
             status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "POST",
-                                     people.tokens[name], body or {})
+                                     approvers.tokens[name], body or {})
             return status, answer["error"]["code"] if "error" in answer else answer["state"]
 
         good = {"subject": {"kind": "exception", "id": it}, "action": "close", "reason": "test"}
@@ -164,19 +164,19 @@ class Shop(unittest.TestCase):
         self.assertEqual(call("admin", "proposals", good), (403, "forbidden"))
         self.assertEqual(call("lin", "users", {"name": "me2"}), (403, "forbidden"))
         self.assertEqual(call("admin", "users", {"name": "LIN"}), (409, "user_exists"))
-        old = people.propose(it, "close")[1]["id"]
-        self.assertEqual(people.propose(it, "close")[1]["id"], old)
+        old = approvers.propose(it, "close")[1]["id"]
+        self.assertEqual(approvers.propose(it, "close")[1]["id"], old)
         self.assertEqual(call("zhao", "proposals", good), (409, "already_proposed"))
         self.assertEqual(call("lin", f"proposals/{old}/approve"), (403, "own_proposal"))
         self.assertEqual(call("admin", f"proposals/{old}/approve"), (403, "forbidden"))
-        self.assertEqual(people.run("zhao", "exception", "reject", it, "--reason", "no")[0], 0)
+        self.assertEqual(approvers.run("zhao", "exception", "reject", it, "--reason", "no")[0], 0)
         self.assertEqual(call("zhao", f"proposals/{old}/approve"), (409, "already_decided"))
-        new = people.propose(it, "close")[1]["id"]
-        self.assertEqual(people.run("zhao", "exception", "approve", it, "--proposal", old)[0], 1)
+        new = approvers.propose(it, "close")[1]["id"]
+        self.assertEqual(approvers.run("zhao", "exception", "approve", it, "--proposal", old)[0], 1)
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (200, "approved"))
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (409, "already_decided"))
 
-    def test_headquarters_is_not_ready_while_a_lock_stops_all_booking(self):
+    def test_hq_is_not_ready_while_a_lock_stops_all_booking(self):
         hq = self.chain.hq()
         with subprocess.Popen([cluster.pick_psql(), "-XAtq", "-d", hq["postgres"]], text=True,
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE) as psql:
@@ -188,35 +188,35 @@ class Shop(unittest.TestCase):
         self.assertEqual(get(hq["url"] + "/readyz")[0], 200)
 
 
-class EarlierLife(LivesCase):
-    def test_its_quarantine_stops_no_new_box_and_can_be_judged_anew(self):
-        people, card = People(self.chain), self.card(self.box, 10000)
+class EarlierIncarnation(IncarnationsCase):
+    def test_its_quarantine_stops_no_new_host_and_can_be_judged_anew(self):
+        approvers, card = Approvers(self.chain), self.card(self.host, 10000)
         self.chain.sql("alter table trib.holding add constraint wrong check (principal <> 7000) not valid")
-        sale = self.sell(self.box, card, 3000)
-        self.cut(self.box)
+        sale = self.sell(self.host, card, 3000)
+        self.cut(self.host)
         self.chain.sql("alter table trib.holding drop constraint wrong")
-        self.sell(self.box, card, 500)  # late, and behind the other one
+        self.sell(self.host, card, 500)  # late, and behind the other one
         new = self.replace()
         self.top_up(new, card, 100)
-        self.chain.heal(self.box)
-        self.wait_lives(("ended", 10000), ("active", 100))
+        self.chain.heal(self.host)
+        self.wait_incarnations(("ended", 10000), ("active", 100))
         self.assertTrue(self.sell(new, card, 3000, order_no=sale["order_no"])["replayed"])
-        self.assertEqual(people.decide(people.open()[0], "judge_anew"), {"closed": 2, "written_off": 0})
-        self.wait_lives(("ended", 0), ("active", 100))
+        self.assertEqual(approvers.decide(approvers.open()[0], "judge_anew"), {"closed": 2, "written_off": 0})
+        self.wait_incarnations(("ended", 0), ("active", 100))
         self.refund(new, sale)
         self.sell(new, card, 9600)
         self.prove("quarantined", "quarantined")
-        self.assertEqual((people.open(), self.of_card(card)), ([], 0))
+        self.assertEqual((approvers.open(), self.of_card(card)), ([], 0))
 
 
 class Lies(HostileCase):
     """Whatever a box has counted can be booked, as long as it can be read."""
 
-    stores = 2
+    n_stores = 2
 
     @classmethod
     def prepare(cls):
-        cls.people = People(cls.chain)
+        cls.approvers = Approvers(cls.chain)
 
     def test_each_lack_is_written_off(self):
         store, card, m = self.take("0101"), "6101", entries()
@@ -237,9 +237,9 @@ class Lies(HostileCase):
                                          bonus=50, terms=terms)],
                     top_up=m.TopUp(paid=1000, tender="cash", gives=[m.RuleGive(rule="x", bonus=50)]))
         store.book(1)
-        outcome, losses = {"stopped_at": self.people.open()[0]}, []
+        outcome, losses = {"stopped_at": self.approvers.open()[0]}, []
         while "stopped_at" in outcome:
-            outcome = self.people.write_off(outcome["stopped_at"])
+            outcome = self.approvers.write_off(outcome["stopped_at"])
             self.assertGreater(outcome["closed"], 0, outcome)
             losses.append(outcome["written_off"])
             self.prove()
@@ -247,14 +247,14 @@ class Lies(HostileCase):
         self.assertEqual(self.chain.sql("select principal, bonus from book.account_balance"
                                         " where home_store = '0101'"), [["1600", "50"]])
 
-    def test_what_a_living_box_wrote_is_never_skipped(self):
+    def test_what_a_living_host_wrote_is_never_skipped(self):
         store = self.take("0102")
         store.log.append(b"no entry")
         store.book(1)
-        it, = self.people.open()
-        self.assertEqual(self.people.write_off(it)["stopped_at"], it)
+        it, = self.approvers.open()
+        self.assertEqual(self.approvers.write_off(it)["stopped_at"], it)
         self.chain.tribctl("store", "replace", "0102", "--yes", "--reason", "it writes nonsense")
-        self.assertEqual(self.people.write_off(it), {"closed": 1, "written_off": 0})
+        self.assertEqual(self.approvers.write_off(it), {"closed": 1, "written_off": 0})
         self.prove()
 
 

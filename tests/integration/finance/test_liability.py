@@ -35,9 +35,9 @@ class Liability(MonthsCase):
         case.trade()
 
     def trade(self):
-        gifted, _ = self.gift_card(self.a, "half")
+        gifted, _ = self.bonus_card(self.a, "half")
         self.sell(self.b, gifted, 12000)  # takes 10000 of Nanxi's principal
-        charged, top_up = self.gift_card(self.a, "seller")
+        charged, top_up = self.bonus_card(self.a, "seller")
         self.sell(self.b, charged, 20000)
         self.wait_for(self.b)
         self.refund(self.a, top_up)  # case X8: nothing is left of it
@@ -46,9 +46,9 @@ class Liability(MonthsCase):
         self.card(self.a, 150000)  # the pool gets a third
         blocked = self.card(self.a, 3000)
         self.card(self.d, 20000)
-        silent = self.card(self.b, 9000)
+        offline = self.card(self.b, 9000)
         for order_no in HOSTILE:
-            self.sell(self.b, silent, 100, order_no=order_no)
+            self.sell(self.b, offline, 100, order_no=order_no)
         self.chain.wait_booked()
         self.lin("card", "block", self.account_of(blocked), *REASON)
         self.chain.set_day("2026-01-02")
@@ -104,14 +104,14 @@ class Liability(MonthsCase):
         (row,) = all_["by_age"]
         self.assertTrue(row["from_days"] - 1 <= age <= (row["to_days"] or age) + 1, row)
 
-    def test_a_silent_shop_is_named(self):
+    def test_an_offline_store_is_named(self):
         def is_named():
             self.chain.sql("UPDATE trib.incarnation SET last_seen = now() - interval '1 hour'"
                            " WHERE store = (SELECT store FROM trib.store WHERE code = '0201')")
-            return "0201" in [shop["store"] for shop in self.get("liability")["coverage"]["behind"]]
+            return "0201" in [store["store"] for store in self.get("liability")["coverage"]["behind"]]
         wait_until(is_named)
 
-    def test_the_change_is_told_by_kind(self):
+    def test_the_change_is_reported_by_kind(self):
         def steps(month):
             return {row["kind"]: (row["principal"], row["bonus"])
                     for row in self.get(f"liability?period={month}")["movement"]}
@@ -130,7 +130,7 @@ class Liability(MonthsCase):
 
     # Custody
 
-    def test_the_basis_is_principal_wherever_it_lies_and_no_gift(self):
+    def test_the_basis_is_principal_wherever_it_lies_and_no_bonus(self):
         """It has what is in transit, stranded, blocked, lapsed, or in a silent shop."""
         now = self.custody("2026-Q1")
         self.assertEqual({entity: row["basis"] for entity, row in now.items()}, {NANXI: 215000, HUPAN: 8600})

@@ -30,27 +30,27 @@ class ClosingCase(MonthsCase):
         for more in ((), ("--full",)):
             self.assertEqual(self.lin("books", "check", *more)["differences"], [])
 
-    def stock(self, box, issuer, fen):
+    def stock(self, host, issuer, fen):
         """A card of the issuer, of which the box holds so much: what a refund brings back stays in the shop."""
         card = self.card(issuer, fen)
-        self.refund(box, self.sell(box, card, fen))
+        self.refund(host, self.sell(host, card, fen))
         return card
 
-    def quarantine(self, box):
+    def quarantine(self, host):
         """The database refuses a sale of the box with a card of shop a. Returns the exception."""
         card = self.card(self.a, 4000)
-        self.sell(box, card, 1)
+        self.sell(host, card, 1)
         self.chain.wait_booked()
         self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
-        self.sell(box, card, 777)
-        exception, = wait_until(self.people.open)
+        self.sell(host, card, 777)
+        exception, = wait_until(self.approvers.open)
         self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
         return exception
 
 
 class Closing(ClosingCase):
     def test_x9_a_closed_month_never_changes(self):
-        self.sell(self.b, self.gift_card(self.a, "half")[0], 12000)
+        self.sell(self.b, self.bonus_card(self.a, "half")[0], 12000)
         for_b, for_c = self.stock(self.b, self.a, 5000), self.stock(self.c, self.a, 3000)
         for_a, for_d = self.card(self.a, 1), self.card(self.d, 1)
         exception = self.quarantine(self.d)
@@ -62,10 +62,10 @@ class Closing(ClosingCase):
             list(tills.map(lambda n: self.sell(self.b, for_b, 2, order_no=f"late{n}"), range(1000)))
         self.sell(self.c, for_c, 300)
         self.chain.set_day("2026-01-03")
-        for box, card in ((self.a, for_a), (self.d, for_d)):
-            wait_until(lambda box=box, card=card: self.top_up(box, card, 1)["business_day"] == "2026-01-03",
+        for host, card in ((self.a, for_a), (self.d, for_d)):
+            wait_until(lambda host=host, card=card: self.top_up(host, card, 1)["business_day"] == "2026-01-03",
                        what="the shop has believed its clock, which")
-            self.wait_for(box)
+            self.wait_for(host)
         self.sell(self.d, self.card(self.a, 1000), 50)
         self.wait_for(self.d)
 
@@ -75,7 +75,7 @@ class Closing(ClosingCase):
         proposal = self.lin("period", "close", DECEMBER, *REASON)
         self.assertIn(("quarantined", "0102", "2025-12-30", 1),
                       [(x["what"], x["store"], x["business_day"], x["count"]) for x in proposal["lacks"]])
-        self.assertIn("own_proposal", self.people.run("lin", "proposal", "approve", proposal["id"])[1])
+        self.assertIn("own_proposal", self.approvers.run("lin", "proposal", "approve", proposal["id"])[1])
         self.assertEqual(self.get(f"periods/{DECEMBER}")["state"], "open")
         self.close(DECEMBER)
         closed = self.reports()
@@ -98,7 +98,7 @@ class Closing(ClosingCase):
         self.chain.heal(self.c)
         self.wait_for(self.c)
         self.assertEqual(self.reports(), closed, "after a lost box came back")
-        self.people.decide(exception, "judge_anew")
+        self.approvers.decide(exception, "judge_anew")
         self.assertEqual(self.reports(), closed, "after a repair")
 
         self.assertEqual(assert_settled(self.chain.sql, JANUARY),
@@ -112,17 +112,17 @@ class Closing(ClosingCase):
         self.assertEqual([(x["store"], x["count"], x["amount"]) for x in self.lin("period", "show", JANUARY)
                           if (x["what"], x["kind"]) == ("carried", "sale")],
                          [("0102", 1, 777), ("0201", 1001, 3000), ("0202", 1, 300)])
-        self.assertEqual(self.people.open(), [])
+        self.assertEqual(self.approvers.open(), [])
         self.proven()
-        self.plant_in_closed_month()
+        self.seed_error_in_closed_month()
         self.close_through_a_crash()
 
-    def plant_in_closed_month(self):
+    def seed_error_in_closed_month(self):
         for change in ("UPDATE trib.settlement SET principal = principal {} 1",
                        "UPDATE trib.posting_run SET posting_day = posting_day {} 1"):
             self.chain.sql(change.format("+"))
             for more in ((), ("--full",)):
-                self.assertEqual(self.people.run("lin", "books", "check", *more)[0], 5, (change, more))
+                self.assertEqual(self.approvers.run("lin", "books", "check", *more)[0], 5, (change, more))
             self.chain.sql(change.format("-"))
             self.proven()
 
@@ -131,7 +131,7 @@ class Closing(ClosingCase):
         self.chain.kill(self.chain.hq())
         with self.chain.fault("hq.before_period_sealed:1"):
             self.chain.start(self.chain.hq())
-        self.people.run("zhao", "proposal", "approve", self.lin("period", "close", JANUARY, *REASON)["id"])
+        self.approvers.run("zhao", "proposal", "approve", self.lin("period", "close", JANUARY, *REASON)["id"])
         self.assertEqual(self.chain.sql("SELECT trib.period_state('2026-01-01')"), [["closing"]])
         wait_until(lambda: not self.chain.process("hq").pid)
         self.chain.start(self.chain.hq())
@@ -143,7 +143,7 @@ class Closing(ClosingCase):
         account = self.call(self.a, "cards/search", 200, card_no=card)["accounts"][0]["account"]
         proposal = self.lin("account", "adjust", account, "--principal", "5", *REASON)
         if proposal["state"] == "waiting":
-            self.people.run("zhao", "proposal", "approve", proposal["id"])
+            self.approvers.run("zhao", "proposal", "approve", proposal["id"])
         self.assertEqual(self.of_card(card), 105)
         self.assertEqual(self.reports(JANUARY), closed)
         self.assertEqual([(x["period"], x["approved_by"]) for x in self.lin("period", "list") if x["state"] == "closed"],
@@ -157,7 +157,7 @@ class Restored(ClosingCase):
         self.chain.wait_in_books()
         night = self.chain.dump()
         self.sell(self.b, for_b, 100)
-        self.sell(self.c, self.gift_card(self.a, "half")[0], 12000)
+        self.sell(self.c, self.bonus_card(self.a, "half")[0], 12000)
         self.cut(self.b)
         self.sell(self.b, for_b, 1000)
         self.wait_for(self.a)
@@ -170,7 +170,7 @@ class Restored(ClosingCase):
         closed = self.reports()
         self.proven()
 
-        self.chain.set_back(night)
+        self.chain.restore(night)
         self.chain.wait_books()
         wait_until(lambda: self.get(f"periods/{DECEMBER}")["state"] == "closed")
         self.assertEqual(self.reports(), closed)
@@ -179,7 +179,7 @@ class Restored(ClosingCase):
         self.proven()
 
         # What only headquarters had booked in the month does not come back as it was, and people are told.
-        self.chain.set_back(night + "INSERT INTO trib.posting VALUES (0, '2025-12-30', 13, 0, 0, 1, 5, 5);")
+        self.chain.restore(night + "INSERT INTO trib.posting VALUES (0, '2025-12-30', 13, 0, 0, 1, 5, 5);")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'period_changed'"), 120)
 
 
@@ -201,7 +201,7 @@ class RestoredWithoutNotes(ClosingCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation JOIN trib.store USING (store)"
                                               " WHERE region = 1 AND down_applied < down_seq"))
         closed = self.reports()["settlement"]
-        self.chain.set_back(night)
+        self.chain.restore(night)
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.period WHERE month = '2025-12-01'"), 120)
         self.chain.heal(self.chain.relay(2))
         self.chain.wait_books()

@@ -5,18 +5,18 @@ import os
 import subprocess
 
 from harness import wait_until
-from hq_case import WHY, OfficeCase
+from hq_case import WHY, HqCase
 
 
-class RegionDays(OfficeCase):
+class RegionDays(HqCase):
     staff = {"zhou": "regional_manager", "lin": "finance"}
 
-    def test_he_sees_his_own_shops_also_without_headquarters(self):
+    def test_he_sees_his_own_stores_also_without_hq(self):
         chain, relay = self.chain, self.chain.relay(1)
-        for shop in ("0101", "0201"):
-            card = self.card(shop, 5000)[0]
-            day = chain.till(shop, "POST", "/v1/sales", {"order_no": "S1", "card_no": card, "amount": 700})[2]["business_day"]
-            chain.till(shop, "POST", f"/v1/days/{day}/close", {"early": True, "pos": {"stored_value": 0}})
+        for store in ("0101", "0201"):
+            card = self.card(store, 5000)[0]
+            day = chain.till(store, "POST", "/v1/sales", {"order_no": "S1", "card_no": card, "amount": 700})[2]["business_day"]
+            chain.till(store, "POST", f"/v1/days/{day}/close", {"early": True, "pos": {"stored_value": 0}})
         wait_until(lambda: len(self.tribctl("lin", "day", "list", "--open")) == 2)
 
         def figures(days):

@@ -30,9 +30,9 @@ class Reports(unittest.TestCase):
             cls.till(store, "sales", {"order_no": "S", "card_no": card, "amount": 1200})
             entries = cls.chain.tribctl("journal", "show", node=cls.chain.store(store))
             today = date.fromisoformat(entries[0]["business_day"])
-            for day, told in ((today - timedelta(days=1), 0), (today, -7)):
+            for day, reported in ((today - timedelta(days=1), 0), (today, -7)):
                 cls.till(store, f"days/{day}/close",
-                         {"pos": {"stored_value": told}, "early": True, "operator": "W"})
+                         {"pos": {"stored_value": reported}, "early": True, "operator": "W"})
         cls.chain.wait_booked()
         cls.chain.sql("create role finance login in role tributary_finance")
         cls.chain.sql("create role region1 login in role tributary_report")
@@ -58,7 +58,7 @@ class Reports(unittest.TestCase):
                 # time.
                 self.assertEqual(len(self.rows("finance", view)), len(self.rows("tributary", view)))
 
-    def test_a_region_sees_its_own_shops_and_no_card_numbers(self):
+    def test_a_region_sees_its_own_stores_and_no_card_numbers(self):
         for view in self.views - {"card"}:
             with self.subTest(view=view):
                 all_rows, own = self.rows("tributary", view), self.rows("region1", view)
@@ -91,7 +91,7 @@ class Reports(unittest.TestCase):
                 counted = {int(n) for n in re.findall(r"actual time=\S+ rows=(\d+)", plan)}
                 self.assertLessEqual(counted, {own, 1}, plan)  # 1: of the Result
 
-    def test_a_plan_s_buffers_tell_no_other_shop_s_balance(self):
+    def test_a_plan_s_buffers_reveal_no_other_store_s_balance(self):
         account, balance = self.chain.sql("select account, principal from book.account_balance"
                                           " where home_store = '0201'")[0]
 
@@ -106,7 +106,7 @@ class Reports(unittest.TestCase):
 
         self.assertEqual(buffers(balance), buffers(int(balance) + 1))
 
-    def test_errors_and_messages_tell_of_no_other_shop(self):
+    def test_errors_and_messages_reveal_no_other_store(self):
         done = psql(self.chain, "region1", "set debug_print_plan = on; set client_min_messages = log;"
                     " select sum(1 / (store::int - 201)) from book.journal_entry")
         self.assertEqual((done.returncode, done.stdout), (0, "0\n"), done.stderr)
@@ -168,7 +168,7 @@ class Locks(unittest.TestCase):
         self.chain.start(hq)
         self.sell("1")
 
-    def test_an_older_head_office_and_this_one_exclude_each_other(self):
+    def test_an_older_hq_and_this_one_exclude_each_other(self):
         older = ("select trib.expect('TB005', (pg_try_advisory_lock(1414678850) and"
                  " pg_try_advisory_lock(1414678851))::int, 1)")  # as it opens the books
         with self.assertRaisesRegex(Exception, "another trib-hq has these books open"):

@@ -28,8 +28,8 @@ class Settlement(MonthsCase):
         for (debtor, creditor), fen in assert_settled(self.chain.sql, DECEMBER).items():
             expected[debtor, creditor] += sum(fen)
             expected[creditor, debtor] -= sum(fen)
-        for shop in (*ENTITIES, "HQ"):
-            for line in self.lin("settlement", "statement", DECEMBER, "--shop", shop):
+        for store in (*ENTITIES, "HQ"):
+            for line in self.lin("settlement", "statement", DECEMBER, "--shop", store):
                 found[line["store"], line["other_store"]] += line["amount"]
         self.assertEqual(found, expected)
 
@@ -65,12 +65,12 @@ class Settlement(MonthsCase):
             self.assertEqual(self.cost() - self.cost_before, b_bears)
 
     def test_x1_x2_the_issuer_owes_the_principal_and_a_refund_takes_it_back(self):
-        sale = self.sell(self.b, self.gift_card(self.a, "half")[0], 12000)
+        sale = self.sell(self.b, self.bonus_card(self.a, "half")[0], 12000)
         self.owes({(A, B): (10000, 0), ("HQ", B): (0, 1000)}, b_bears=1000)
         self.refund(self.b, sale, amount=6000)
         self.owes({(A, B): (5000, 0), ("HQ", B): (0, 500)}, b_bears=500)
 
-    def test_x3_two_shops_are_netted_and_both_gross_sums_are_listed(self):
+    def test_x3_two_stores_are_netted_and_both_gross_sums_are_listed(self):
         self.sell(self.c, self.card(self.d, 10000), 8000)
         self.sell(self.d, self.card(self.c, 10000), 3000)
         self.chain.wait_booked()
@@ -80,24 +80,24 @@ class Settlement(MonthsCase):
         self.assertEqual(sorted(x["amount"] for x in lines if x["other_store"] == C), [-3000, 8000])
 
     def test_x4_x5_parts_are_rounded_down_and_nothing_is_left_after_all_refunds(self):
-        sale = self.sell(self.b, self.gift_card(self.a, "half")[0], 12345)
+        sale = self.sell(self.b, self.bonus_card(self.a, "half")[0], 12345)
         self.owes({(A, B): (10288, 0), ("HQ", B): (0, 1028)}, b_bears=1029)
         self.refund(self.b, sale, amount=5000)
         self.owes({(A, B): (6121, 0), ("HQ", B): (0, 612)}, b_bears=612)
         self.refund(self.b, sale, amount=7345)
         self.owes({}, b_bears=0)
 
-    def test_x6_the_issuer_bears_the_whole_gift(self):
-        self.sell(self.b, self.gift_card(self.a, "issuer")[0], 12000)
+    def test_x6_the_issuer_bears_the_whole_bonus(self):
+        self.sell(self.b, self.bonus_card(self.a, "issuer")[0], 12000)
         self.assertEqual(self.new_payments(), {(A, B): 12000})
 
-    def test_x7_three_shops_settle_through_the_pool(self):
+    def test_x7_three_stores_settle_through_the_pool(self):
         for issuer, seller, fen in ((self.a, self.b, 10000), (self.b, self.c, 4000), (self.c, self.a, 1000)):
             self.sell(seller, self.card(issuer, 10000), fen)
         self.assertEqual(self.new_payments("--pool"), {A: 9000, B: -6000, C: -3000})
 
-    def test_x8_what_a_refund_charges_for_the_gift_goes_to_who_bore_it(self):
-        card, top_up = self.gift_card(self.a, "seller")
+    def test_x8_what_a_refund_charges_for_the_bonus_goes_to_who_bore_it(self):
+        card, top_up = self.bonus_card(self.a, "seller")
         sale = self.sell(self.b, card, 20000)
         self.owes({(A, B): (16667, 0)})
         self.assertEqual(self.refund(self.a, top_up)["amount"], 30000)
@@ -107,12 +107,12 @@ class Settlement(MonthsCase):
 
     def test_year_s_last_month_is_closed_in_the_console_with_the_figures_that_it_shows(self):
         """It is the last test, since December takes nothing after it."""
-        self.sell(self.b, self.gift_card(self.a, "mixed")[0], 6000)
+        self.sell(self.b, self.bonus_card(self.a, "mixed")[0], 6000)
         self.chain.wait_booked()
         self.chain.set_day("2026-01-02")
         page = open_browser(self.chain, self.addCleanup)
-        shops = self.chain.sql("SELECT sum(net * side) FROM book.settlement, LATERAL (VALUES (debtor, 1), (creditor, -1)) x(shop, side)"
-                               ' GROUP BY shop ORDER BY shop COLLATE "C"')
+        stores = self.chain.sql("SELECT sum(net * side) FROM book.settlement, LATERAL (VALUES (debtor, 1), (creditor, -1)) x(shop, side)"
+                                ' GROUP BY shop ORDER BY shop COLLATE "C"')
         for name, button in (("finance1", "Propose to close"), ("approver1", "Approve")):
             page.sign_in(name)
             page.move(f"/settlements?period={DECEMBER}")
@@ -120,12 +120,12 @@ class Settlement(MonthsCase):
             page.click(button)
             page.submit()
         page.see("proposed by finance1, approved by approver1", ".standing")
-        self.assertEqual([row[-1] for row in page.rows(".by-shop table")], [yuan(fen) for fen, in shops])
+        self.assertEqual([row[-1] for row in page.rows(".by-shop table")], [yuan(fen) for fen, in stores])
         self.assertEqual((self.chain.sql("SELECT DISTINCT is_closed FROM book.settlement"), page.texts("main .el-button"), page.errors()),
                          ([["t"]], [], []))
 
     def test_a_charge_is_shared_among_all_bearers_and_a_reversal_takes_it_back(self):
-        card, top_up = self.gift_card(self.a, "mixed")
+        card, top_up = self.bonus_card(self.a, "mixed")
         self.refund(self.b, self.sell(self.b, card, 18000), amount=6000)
         self.sell(self.c, card, 6000)
         sold = {(A, B): (10000, 400), (A, C): (5000, 200), ("HQ", B): (0, 660), ("HQ", C): (0, 330)}
@@ -135,8 +135,8 @@ class Settlement(MonthsCase):
         self.call(self.a, "orders/undone/cancel", 200, verb="refund")
         self.owes(sold)
 
-    def test_a_new_rule_changes_nothing_for_gifts_that_were_given(self):
-        card = self.gift_card(self.a, "half")[0]
+    def test_a_new_rule_changes_nothing_for_bonuses_that_were_given(self):
+        card = self.bonus_card(self.a, "half")[0]
         self.publish({**RULES, "top_ups": [{**rule, "bearer": {"issuer": 100}} for rule in RULES["top_ups"]]})
         try:
             self.sell(self.b, card, 12000)
@@ -145,10 +145,10 @@ class Settlement(MonthsCase):
         self.owes({(A, B): (10000, 0), ("HQ", B): (0, 1000)})
 
     def publish(self, rules):
-        status, _, answer = http(f"{self.chain.hq()['url']}/v1/rules", "POST", self.people.tokens["lin"],
+        status, _, answer = http(f"{self.chain.hq()['url']}/v1/rules", "POST", self.approvers.tokens["lin"],
                                  {"rules": rules, "reason": "a test"})
         self.assertEqual(status, 201, answer)
-        wait_until(lambda: all(self.chain.health(box)["rules_version"] == answer["version"] for box in self.chain.stores()))
+        wait_until(lambda: all(self.chain.health(host)["rules_version"] == answer["version"] for host in self.chain.stores()))
 
     def test_a_statement_names_no_customer_and_no_order_of_others(self):
         card = f"6000{next(self.numbers):06d}"
@@ -172,7 +172,7 @@ class Settlement(MonthsCase):
         self.assertIn("Draft", page)
         self.assertEqual(html.unescape(re.search("<h1>([^<]*)</h1>", page)[1]), f"Settlement statement 2025-12: {HUPAN}")
 
-    def test_shops_of_one_legal_entity_owe_it_nothing(self):
+    def test_stores_of_one_legal_entity_owe_it_nothing(self):
         def entities():
             self.chain.wait_booked()
             return self.lin("settlement", "show", DECEMBER)
@@ -189,7 +189,7 @@ class Settlement(MonthsCase):
                          from_books(self.chain.sql, DECEMBER))
         self.assertEqual(sum(x["amount"] for x in self.lin("settlement", "show", DECEMBER, "--pool")), 0)
 
-    def test_wrong_requests_are_told_why(self):
+    def test_wrong_requests_learn_why(self):
         for args, status, said in (
                 (("settlement", "show", "2025-13"), 2, "such as 2026-12"),
                 (("settlement", "statement", DECEMBER), 2, "either ENTITY or --shop"),

@@ -5,7 +5,7 @@ import os
 import subprocess
 
 
-class People:
+class Approvers:
     """lin proposes, zhao approves."""
 
     def __init__(self, chain):

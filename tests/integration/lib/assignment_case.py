@@ -40,7 +40,7 @@ class RelayChain(Chain):
         self.start(node)
 
 
-class PlaceCase(unittest.TestCase):
+class AssignmentCase(unittest.TestCase):
     """Each test starts a chain of its own."""
 
     numbers = itertools.count(1)
@@ -48,10 +48,10 @@ class PlaceCase(unittest.TestCase):
     def begin(self, **shape):
         """Start the chain, and wait until headquarters knows that each shop has its settings."""
         self.chain = self.enterContext(RelayChain(**shape))
-        self.wait_told()
+        self.wait_reported()
         return self.chain
 
-    def wait_told(self):
+    def wait_reported(self):
         """Wait until each shop has applied all that headquarters has to tell it."""
         wait_until(lambda: not self.chain.sql(
             "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active'"

@@ -4,7 +4,7 @@ import collections
 import io
 import zipfile
 
-Line = collections.namedtuple("Line", "time shop channel_no merchant_no amount discount fee refund_no",
+Line = collections.namedtuple("Line", "time store channel_no merchant_no amount discount fee refund_no",
                               defaults=(0, 0, ""))
 
 WECHAT = ("交易时间,公众账号ID,商户号,特约商户号,设备号,微信订单号,商户订单号,用户标识,交易类型,交易状态,付款银行,货币种类,应结订单金额,"
@@ -23,8 +23,8 @@ def yuan(fen):
 def wechat(merchant, day, lines):
     """The text of a bill of the type ALL. The name of its goods has a comma and a quotation mark."""
     rows = [WECHAT]
-    for time, shop, channel_no, merchant_no, amount, discount, fee, refund_no in lines:
-        head = f"`{day} {time},`wx2421b1c4370ec43b,`{merchant},`0,`{shop},`{channel_no},`{merchant_no},`oUpF8uMuAJO,`MICROPAY"
+    for time, store, channel_no, merchant_no, amount, discount, fee, refund_no in lines:
+        head = f"`{day} {time},`wx2421b1c4370ec43b,`{merchant},`0,`{store},`{channel_no},`{merchant_no},`oUpF8uMuAJO,`MICROPAY"
         if amount >= 0:
             rows.append(f'{head},`SUCCESS,`OTHERS,`CNY,`{yuan(amount - discount)},`{yuan(discount)},`0,`0,`0.00,`0.00,`,`,'
                         f'`蛋糕,"8寸,`,`{yuan(fee)}000,`0.60%,`{yuan(amount)},`0.00,`\r\n')
@@ -41,9 +41,9 @@ def alipay(merchant, day, lines):
     """The text of the 业务明细."""
     rows = [f"#支付宝业务明细查询\r\n#账号：[{merchant}0156]\r\n#起始日期：[{day[:4]}年{day[5:7]}月{day[8:]}日 00:00:00]\r\n"
             "#-------------业务明细列表-------------\r\n", ALIPAY]
-    for time, shop, channel_no, merchant_no, amount, discount, fee, refund_no in lines:
+    for time, store, channel_no, merchant_no, amount, discount, fee, refund_no in lines:
         rows.append(f"{channel_no}\t,{merchant_no}\t,{'交易' if amount >= 0 else '退款'}\t,蛋糕,{day} {time},{day} {time},"
-                    f"{shop}\t,\t,\t,\t,*明(138****5678)\t,{yuan(amount)},{yuan(amount - discount)},0.00,0.00,0.00,"
+                    f"{store}\t,\t,\t,\t,*明(138****5678)\t,{yuan(amount)},{yuan(amount - discount)},0.00,0.00,0.00,"
                     f"{yuan(discount)},0.00,\t,0.00,0.00,{refund_no}\t,{yuan(-fee)},0.00,\r\n")
     paid, back = ([x.amount - x.discount for x in lines if (x.amount >= 0) == is_paid] for is_paid in (True, False))
     return "".join((*rows, "#-------------业务明细列表结束-------------\r\n",
@@ -63,7 +63,7 @@ def alipay_zip(text):
 def acquirer(merchant, day, lines):
     """The text that deploy/bills/acquirer.json describes."""
     rows = ["商户交易明细\n商户编号,门店号,交易日期,交易时间,交易类型,参考号,商户订单号,退款单号,交易金额,优惠金额,手续费\n"]
-    rows += [f"{merchant},{x.shop},{day.replace('-', '')},{x.time.replace(':', '')},{'消费' if x.amount >= 0 else '退货'},"
+    rows += [f"{merchant},{x.store},{day.replace('-', '')},{x.time.replace(':', '')},{'消费' if x.amount >= 0 else '退货'},"
              f"{x.channel_no},{x.merchant_no},{x.refund_no},{yuan(abs(x.amount))},{yuan(abs(x.discount))},{yuan(-x.fee)}\n"
              for x in lines]
     return "".join((*rows, f"合计,,,,,,,,{yuan(sum(x.amount for x in lines))},,\n"))

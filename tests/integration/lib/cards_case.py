@@ -4,15 +4,15 @@ import time
 
 from harness import Chain, http, wait_until
 from hq_case import HQ, WHY
-from incarnations_case import LivesCase
+from incarnations_case import IncarnationsCase
 
 TODAY = time.strftime("%Y-%m-%d")
 
 
 class Cards:
-    """Calls for a LivesCase."""
+    """Calls for a IncarnationsCase."""
 
-    def office(self, path, expect=200, **body):
+    def hq(self, path, expect=200, **body):
         """POST to headquarters; the answer must be in its contract."""
         return self.at_hq("POST", path, {**WHY, **body}, expect)
 
@@ -25,23 +25,23 @@ class Cards:
         self.assertEqual(answer["error"]["code"] if "error" in answer else status, expect, answer)
         return answer
 
-    def change(self, box, what, expect=200, **body):
+    def change(self, host, what, expect=200, **body):
         """Ask for a change as the shop's manager."""
-        return self.order(box, f"cards/{what}", expect, **body)
+        return self.order(host, f"cards/{what}", expect, **body)
 
     def number(self):
         return f"6100{next(self.numbers):06d}"
 
-    def booked_card(self, box, paid, **more):
+    def booked_card(self, host, paid, **more):
         card = self.number()
-        self.call(box, "cards", card_no=card, **more)
-        self.top_up(box, card, paid)
-        self.wait_for(box)
+        self.call(host, "cards", card_no=card, **more)
+        self.top_up(host, card, paid)
+        self.wait_for(host)
         return card
 
-    def seen(self, box, card):
+    def seen(self, host, card):
         """The card's account as that shop knows it."""
-        return self.call(box, "cards/search", 200, card_no=card)["accounts"][0]
+        return self.call(host, "cards/search", 200, card_no=card)["accounts"][0]
 
     def account(self, card):
         return self.at_hq("POST", "accounts/search", {"card_no": card})["items"][0]["account"]
@@ -58,27 +58,27 @@ class Cards:
             self.chain.show_logs()
             self.assertEqual(self.balance(account)[:len(expected)], expected)
 
-    def told(self, *boxes):
+    def reported(self, *hosts):
         """Wait until headquarters has nothing left to do, and these shops have applied all its messages."""
-        for box in boxes:
-            self.wait_for(box)
+        for host in hosts:
+            self.wait_for(host)
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due UNION ALL SELECT 1 FROM trib.facts_due"
                                               " UNION ALL SELECT 1 FROM trib.place_due"))
         ends = dict(self.chain.sql("SELECT code, down_seq FROM trib.incarnation i JOIN trib.store USING (store)"
                                    " WHERE i.state = 'active'"))
-        wait_until(lambda: all(self.chain.health(box)["down_seq"] >= int(ends[box["store"]]) for box in boxes))
+        wait_until(lambda: all(self.chain.health(host)["down_seq"] >= int(ends[host["store"]]) for host in hosts))
 
-    def heal(self, box):
-        self.chain.heal(box)
-        wait_until(lambda: self.chain.is_online(box))
-        self.wait_for(box)
+    def heal(self, host):
+        self.chain.heal(host)
+        wait_until(lambda: self.chain.is_online(host))
+        self.wait_for(host)
 
     def take(self, *rows, **more):
         """Import a page; returns its items."""
-        return self.office("imports", rows=rows, **more)["items"]
+        return self.hq("imports", rows=rows, **more)["items"]
 
 
-class CardsCase(Cards, LivesCase):
+class CardsCase(Cards, IncarnationsCase):
     """Tills wait long for headquarters, so that a busy machine changes no answer."""
 
     @classmethod

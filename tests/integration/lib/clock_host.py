@@ -7,7 +7,7 @@ import os
 import shutil
 import tempfile
 
-from store_case import Shop
+from store_case import Store
 
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 HAS_FAKETIME = bool(FAKETIME)
@@ -15,7 +15,7 @@ CHINA = datetime.timezone(datetime.timedelta(hours=8))  # where the test helper'
 LIBRARY = "/usr/lib/*/faketime/libfaketime.so.1"
 
 
-class ClockBox(Shop):
+class ClockHost(Store):
     """A shop whose clock a test moves."""
 
     def __init__(self, settings=""):

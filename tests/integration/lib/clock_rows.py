@@ -25,7 +25,7 @@ def name_of(offset):
     return f"{abs(offset) // size} {unit} {'ahead' if offset > 0 else 'behind'}"
 
 
-class ShopClock(ClockChain):
+class StoreClock(ClockChain):
     """Two shops of one region. The clock of 0101 is moved; all others are right."""
 
     def __init__(self):
@@ -57,29 +57,29 @@ class ShopClock(ClockChain):
 
     def doctor(self):
         """The findings of the doctor of 0101 that are about time."""
-        shop = self.store("0101")
-        found = call(f"{shop['url']}/v1/doctor", token=shop["admin_token"])[2]["findings"]
+        store = self.store("0101")
+        found = call(f"{store['url']}/v1/doctor", token=store["admin_token"])[2]["findings"]
         return " ".join(f["code"] for f in found if f["check"] == "clock")
 
     def begin(self, row):
         """Make the clock wrong. A shop without a line has been switched on without it: otherwise it
         would still know the time from its relay."""
-        shop = self.store("0101")
+        store = self.store("0101")
         if row.has_line:
             self.set_clock("store-0101", row.offset)
             return
-        self.cut(shop, "reset")
-        self.kill(shop)
+        self.cut(store, "reset")
+        self.kill(store)
         self.set_clock("store-0101", row.offset)
-        self.start(shop)
+        self.start(store)
 
-    def mend(self, row):
+    def fix(self, row):
         """Set the clock right, and let the shop sell something by it."""
-        shop = self.store("0101")
+        store = self.store("0101")
         self.set_clock("store-0101", 0)
         if not row.has_line:
-            self.heal(shop)
-            wait_until(lambda: self.is_online(shop), 60, "0101 is online, which")
+            self.heal(store)
+            wait_until(lambda: self.is_online(store), 60, "0101 is online, which")
         wait_until(lambda: self.buy("0101", "own") == "sold", 60, "0101 sells today, which")
         self.wait_booked()
 
@@ -90,5 +90,5 @@ class ShopClock(ClockChain):
             self.buy("0101", "own")
             self.set_clock("store-0101", 0)
         said = Said(self.buy("0101", "own"), self.buy("0102", "shared"), self.doctor())
-        self.mend(row)
+        self.fix(row)
         return said

@@ -32,7 +32,7 @@ except ImportError:
 FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--force-prefers-reduced-motion",
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
-DESK, PHONE = (1280, 800), (390, 800)
+DESKTOP, PHONE = (1280, 800), (390, 800)
 FINANCE = ["Today", "Shops", "Day close", "Owed", "Settlement", "Exceptions", "Cards"]
 MENUS = {"finance": [*FINANCE, "Approvals"], "approver": [*FINANCE, "Offers", "Approvals"], "auditor": [*FINANCE, "Offers", "Approvals"],
          "author": ["Offers", "Approvals"], "support": ["Cards", "Approvals"], "region": FINANCE[:3]}
@@ -67,7 +67,7 @@ class Browser:
         self.driver.set_script_timeout(120)
         self.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "America/Lima"})
         self.probe_tab()
-        self.resize(DESK)
+        self.resize(DESKTOP)
 
     def probe_tab(self):
         """Each page that this tab loads from now on has `probe`."""
@@ -157,12 +157,12 @@ class Browser:
         self.click(text, selector)
         return self.downloaded("[!.]*")
 
-    def saved(self, box="main"):
+    def saved(self, host="main"):
         """The rows of the list in that part of the page, on which its XLSX and its CSV agree. Money is in fen, and all is
         text, as Chain.sql() gives it. Only XLSX may have a row of totals, which must be right."""
         with warnings.catch_warnings(action="error", category=UserWarning):
-            head, *rows = sheets.values(self.download("Save as XLSX", f"{box} button"))["Sheet1"]
-        lines = list(csv.reader(io.StringIO(self.download("Save as CSV", f"{box} button").decode("utf-8-sig"))))
+            head, *rows = sheets.values(self.download("Save as XLSX", f"{host} button"))["Sheet1"]
+        lines = list(csv.reader(io.StringIO(self.download("Save as CSV", f"{host} button").decode("utf-8-sig"))))
 
         def plain(row):
             return ["" if cell in (None, "") else str(sheets.fen(float(cell)) if title.endswith("(yuan)") else cell)
@@ -238,7 +238,7 @@ class Browser:
 
     def look(self, name, phone=False):
         """Judge the page as it is in both languages, and keep the pictures NAME.zh.png and NAME.en.png."""
-        self.resize(PHONE if phone else DESK)
+        self.resize(PHONE if phone else DESKTOP)
         self.js("ElementPlus.ElMessage.closeAll()")  # they would fade while the page is judged
         wait_until(lambda: not self.texts(".el-message"), what="a page without messages")
         if not self.js("return 'axe' in window"):
@@ -253,7 +253,7 @@ class Browser:
             if self.js(r"return /\bundefined\b|\bNaN\b|\[object /.test(document.body.innerText)"):
                 wrong.append(f"a value is missing: {self.text()}")
             assert not wrong, f"{name}.{language}: {wrong}"
-        self.resize(DESK)
+        self.resize(DESKTOP)
 
     def look_printed(self, name):
         """Keep the picture of the page on paper; returns its text there."""
@@ -262,7 +262,7 @@ class Browser:
         self.keep(f"{name}.print.png")
         text = self.text()
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": ""})
-        self.resize(DESK)
+        self.resize(DESKTOP)
         return text
 
     def keep(self, file):
@@ -296,7 +296,7 @@ def open_browser(chain, add_cleanup):
     built = subprocess.run([os.path.join(TOP, "deploy/console.sh"), chain.programs], capture_output=True, text=True, check=False)
     if built.returncode != 0:
         raise unittest.SkipTest(built.stderr.strip().splitlines()[-1])
-    console.open_to_people(chain)
+    console.open_to_users(chain)
     folder = scratch_dir()
     add_cleanup(shutil.rmtree, folder, ignore_errors=True)
     browser = Browser(chain, folder)

@@ -13,7 +13,7 @@ import urllib.parse
 from contract import Contract, Seen
 from harness import TOP, Chain, wait_until
 from misuse import Misuse
-from store_case import Shop, replay_of
+from store_case import Store, replay_of
 
 CONTRACT = Contract()
 SEEN = Seen(CONTRACT)
@@ -28,13 +28,13 @@ ELSEWHERE = {
     "disk_low": ("tests/unit/store/test_journal.c",
                  "a_full_disk_refuses_the_turn_and_the_journal_goes_on"),
     "clock_untrusted": ("tests/integration/till/test_degraded.py",
-                        "test_a_clock_set_back_stops_spends_until_it_is_right"),
+                        "test_a_clock_turned_back_stops_spends_until_it_is_right"),
     "journal_rolled_back": ("tests/integration/recovery/test_store_rollback.py",
                             "test_an_older_image_of_the_journal_sells_nothing"),
     "store_fenced": ("tests/unit/store/test_agent_till.c",
                      "a_witness_of_another_history_stops_orders"),
     **{(operation, "no_rule"): ("tests/unit/store/test_agent_till.c",
-                                "what_headquarters_does_not_book_yet_is_refused")
+                                "what_hq_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay", "blockCard",
                          *CARD_CHANGES)},
     **{(operation, "order_in_progress"): ("tests/integration/recovery/test_new_host.py",
@@ -44,12 +44,12 @@ ELSEWHERE = {
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "shop_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
-                           "test_a_till_is_told_of_the_limit_and_whom_to_call"),
+                           "test_a_till_learns_the_limit_and_whom_to_call"),
     "pin_unavailable": ("tests/integration/recovery/test_stolen_host_pins.py",
-                        "test_without_headquarters_only_the_home_sells"),
+                        "test_without_hq_only_the_home_sells"),
     "in_old_system": ("tests/integration/cards/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/cards/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
-    "support_needed": ("tests/integration/cards/test_cards.py", "test_a_shop_changes_only_so_many_cards_a_day"),
+    "support_needed": ("tests/integration/cards/test_cards.py", "test_a_store_changes_only_so_many_cards_a_day"),
     "card_blocked": ("tests/unit/common/test_till.c",
                      "a_blocked_card_buys_nothing_but_gets_its_refund"),
 }
@@ -65,8 +65,8 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop("lan_listen = 127.0.0.1:0\n")
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store("lan_listen = 127.0.0.1:0\n")
+        cls.addClassCleanup(cls.store.close)
         cls.number = 0
         cls.chain = cls.hasty = None
 
@@ -78,8 +78,8 @@ class Case(unittest.TestCase):
     def send(self, method, target, body=None, token="lane", headers=None, url=None):
         """Make a call; returns (status, JSON, headers). `body`: bytes as they are, or a JSON
         value."""
-        parts = urllib.parse.urlsplit(url or self.shop.url)
-        token = {"lane": self.shop.token, "admin": self.shop.admin}.get(token, token)
+        parts = urllib.parse.urlsplit(url or self.store.url)
+        token = {"lane": self.store.token, "admin": self.store.admin}.get(token, token)
         sent = {**({"Authorization": f"Bearer {token}"} if token else {}), **(headers or {})}
         data = body if isinstance(body, (bytes, type(None))) else json.dumps(body).encode()
         connection = http.client.HTTPConnection(parts.hostname, parts.port, timeout=20)
@@ -155,7 +155,7 @@ class Case(unittest.TestCase):
     def too_often(self, op, target):
         """A lane above its rate limit is refused, and told when to come again."""
         if self.hasty is None:
-            type(self).hasty = Shop("lane_rate = 1\n")
+            type(self).hasty = Store("lane_rate = 1\n")
             self.addClassCleanup(self.hasty.close)
         body = None if op.content() is None else op.example()
         for _ in range(100):
@@ -281,15 +281,15 @@ class Case(unittest.TestCase):
         """Stop the shop's process, send all requests, and let it go on: so it meets them together.
         Repeat this with other numbers until exactly the expected answers came."""
         op, seen = CONTRACT.find("POST", target), set()
-        parts = urllib.parse.urlsplit(self.shop.url)
-        token = {"lane": self.shop.token, "admin": self.shop.admin}[token]
+        parts = urllib.parse.urlsplit(self.store.url)
+        token = {"lane": self.store.token, "admin": self.store.admin}[token]
         for _ in range(20):
             lines = [http.client.HTTPConnection(parts.hostname, parts.port, timeout=60)
                      for _ in bodies]
-            self.shop.process.send_signal(signal.SIGSTOP)
+            self.store.process.send_signal(signal.SIGSTOP)
             for line, body in zip(lines, bodies):
                 line.request("POST", target, json.dumps(body), {"Authorization": f"Bearer {token}"})
-            self.shop.process.send_signal(signal.SIGCONT)
+            self.store.process.send_signal(signal.SIGCONT)
             for line in lines:
                 answer = line.getresponse()
                 got = CONTRACT.check(op, answer.status, answer.headers, json.loads(answer.read()))
@@ -305,7 +305,7 @@ class Case(unittest.TestCase):
     # What needs headquarters: a chain of two shops, with rules
 
     @classmethod
-    def two_shops(cls):
+    def two_stores(cls):
         """A chain whose shop 0102 knows that 0101 holds money of the card "both"; started when the
         first test needs it."""
         if cls.chain is not None:
@@ -325,9 +325,9 @@ class Case(unittest.TestCase):
         return chain
 
     @contextlib.contextmanager
-    def cut_off(self, code):
+    def offline(self, code):
         """Inside the `with` the shop has no link, so it cannot get what other shops hold."""
-        chain = self.two_shops()
+        chain = self.two_stores()
         chain.cut(chain.store(code), "reset")
         try:
             wait_until(lambda: not chain.is_online(chain.store(code)), 60, "it is cut off, which")
@@ -338,9 +338,9 @@ class Case(unittest.TestCase):
 
     def at(self, store, target, body):
         """A POST at a shop of the chain; (status, code, JSON)."""
-        shop = self.two_shops().store(store)
+        node = self.two_stores().store(store)
         op = CONTRACT.find("POST", target)
-        status, value, headers = self.send("POST", target, body, shop["token"], url=shop["url"])
+        status, value, headers = self.send("POST", target, body, node["token"], url=node["url"])
         seen = CONTRACT.check(op, status, headers, value)
         SEEN.add(op, seen)
         return *seen, value

@@ -40,9 +40,9 @@ class Examining(unittest.TestCase):
                 found[f["code"]] = f
         return found
 
-    def examine_shop(self, shop):
-        return self.examine("--store", shop.url, token=shop.admin)
+    def examine_store(self, store):
+        return self.examine("--store", store.url, token=store.admin)
 
-    def wait_for(self, code, shop):
+    def wait_for(self, code, store):
         """Wait until the shop has a finding of that code; returns it."""
-        return wait_until(lambda: self.examine_shop(shop).get(code), 60, f"{code} is found, which")
+        return wait_until(lambda: self.examine_store(store).get(code), 60, f"{code} is found, which")

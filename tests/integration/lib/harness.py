@@ -155,7 +155,7 @@ class Chain(cluster.Chain):
         """Give a store a new box, as its admin does. Returns the old one, which is left as it is."""
         old = self.store(code)
         answer = self.tribctl("store", "replace", code, "--yes", "--reason", "it is broken", *options)
-        self.new_box(old, answer["code"])
+        self.new_host(old, answer["code"])
         return old
 
     @contextlib.contextmanager
@@ -169,12 +169,12 @@ class Chain(cluster.Chain):
         finally:
             os.kill(pid, signal.SIGCONT)
 
-    def clone(self, box, image):
+    def clone(self, host, image):
         """Start one more box from a copy of this one's data, with a line of its own; returns it."""
-        copy = {**box, **self._new_node(f"{box['name']}-copy", "trib-store", "store")}
-        copy["settings"] = {**box["settings"], "http_listen": self._listen()}
+        copy = {**host, **self._new_node(f"{host['name']}-copy", "trib-store", "store")}
+        copy["settings"] = {**host["settings"], "http_listen": self._listen()}
         shutil.copytree(image, copy["data"])
-        self._start_link(copy, self.relay(box["region"]))
+        self._start_link(copy, self.relay(host["region"]))
         self._start_node(copy)
         return copy
 

@@ -50,7 +50,7 @@ class HostileStore:
     def __init__(self, chain, relay, code):
         data = chain.store(code)["data"]
         self.relay = relay
-        self.office = chain.hq()
+        self.hq = chain.hq()
         self.sign_key, _ = wire.read_node_keys(f"{data}/node.keys")
         with open(f"{data}/certificate.bin", "rb") as f:
             certificate = messages().Signed.FromString(f.read())
@@ -74,7 +74,7 @@ class HostileStore:
     def publish(self, **rules):
         """Have headquarters publish plain rules; this store's entries name them from now on."""
         rules = {"name": "test", "account_types": [{"name": "default"}], **rules}
-        _, _, answer = http(f"{self.office['url']}/v1/rules", "POST", self.office["token"],
+        _, _, answer = http(f"{self.hq['url']}/v1/rules", "POST", self.hq["token"],
                             {"rules": rules, "reason": "test"})
         self.header["rules_version"] = answer["version"]
 
@@ -157,11 +157,11 @@ class HostileStore:
 class HostileCase(unittest.TestCase):
     """A chain whose stores and relay are stopped; each test takes over some of them."""
 
-    stores = 1
+    n_stores = 1
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = Chain(stores=cls.stores, regions=1)
+        cls.chain = Chain(stores=cls.n_stores, regions=1)
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         cls.prepare()

@@ -13,7 +13,7 @@ WHY = {"reason": "a test"}
 PASSWORD = "correct horse"
 
 
-class OfficeContract(Contract):
+class HqContract(Contract):
     """Its times are in UTC, and all its errors have one schema."""
 
     formats = None
@@ -26,10 +26,10 @@ class OfficeContract(Contract):
             raise Broken(f"{op.name}: {status} {json.dumps(value)[:600]}\n" + "\n".join(wrong))
 
 
-HQ = OfficeContract(os.path.join(TOP, "api/hq.json"))
+HQ = HqContract(os.path.join(TOP, "api/hq.json"))
 
 
-class OfficeCase(unittest.TestCase):
+class HqCase(unittest.TestCase):
     """Shops 0101 and 0201, and the people of `staff`: {name: role}."""
 
     staff = {}
@@ -72,7 +72,7 @@ class OfficeCase(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stderr)
         return json.loads(done.stdout) if done.stdout else done.stderr
 
-    def shop(self, who):
+    def store(self, who):
         """The code of a new shop in region 1, which that person has enrolled."""
         self.chain.hq()["token"] = self.tokens[who]
         return self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]

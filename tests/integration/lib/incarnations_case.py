@@ -19,7 +19,7 @@ def findings(node):
     return [(f["code"], f.get("store")) for f in found["findings"]]
 
 
-class LivesCase(unittest.TestCase):
+class IncarnationsCase(unittest.TestCase):
     """self.box is the box of this test's shop, in region 1; self.other is a shop of region 2."""
 
     numbers = itertools.count(1)
@@ -30,22 +30,22 @@ class LivesCase(unittest.TestCase):
 
     def setUp(self):
         self.code = f"9{next(self.numbers):03d}"
-        self.box = self.chain.add_store(self.code, 1)
+        self.host = self.chain.add_store(self.code, 1)
         self.other = self.chain.store("0201")
 
     # The tills
 
     @staticmethod
-    def ask(box, method, path, body=None, headers=None):
+    def ask(host, method, path, body=None, headers=None):
         """Call as the box's till. The answer must be in the tills' contract."""
-        status, got, answer = http(f"{box['url']}/v1/{path}", method, box["token"], body, headers or {}, 30)
+        status, got, answer = http(f"{host['url']}/v1/{path}", method, host["token"], body, headers or {}, 30)
         CONTRACT.check(CONTRACT.find(method, f"/v1/{path}"), status, got, answer)
         return status, answer
 
-    def call(self, box, path, expect=201, headers=None, **body):
+    def call(self, host, path, expect=201, headers=None, **body):
         """POST as the box's till. `expect` is a status, or the code of an error."""
         began = time.monotonic()
-        status, answer = self.ask(box, "POST", path, body, headers)
+        status, answer = self.ask(host, "POST", path, body, headers)
         got = answer["error"]["code"] if "error" in answer else status
         if got != expect:  # a refusal alone does not tell whether another shop was asked, or what that said
             took = time.monotonic() - began
@@ -53,63 +53,63 @@ class LivesCase(unittest.TestCase):
             self.fail(f"{got} instead of {expect}, after {took:.1f} s: {answer}")
         return answer
 
-    def order(self, box, path, expect=201, order_no=None, **body):
+    def order(self, host, path, expect=201, order_no=None, **body):
         order_no = order_no or f"o{next(self.numbers)}"
-        return self.call(box, path, expect, order_no=order_no, **body)
+        return self.call(host, path, expect, order_no=order_no, **body)
 
-    def card(self, box, paid):
+    def card(self, host, paid):
         """The number of a new card with so much on it."""
         card = f"6000{next(self.numbers):06d}"
-        self.call(box, "cards", card_no=card)
-        self.top_up(box, card, paid)
+        self.call(host, "cards", card_no=card)
+        self.top_up(host, card, paid)
         return card
 
-    def top_up(self, box, card, paid, expect=201, **more):
-        return self.order(box, "top-ups", expect, card_no=card, paid=paid, tender="cash", **more)
+    def top_up(self, host, card, paid, expect=201, **more):
+        return self.order(host, "top-ups", expect, card_no=card, paid=paid, tender="cash", **more)
 
-    def sell(self, box, card, amount, expect=201, **more):
-        return self.order(box, "sales", expect, card_no=card, amount=amount, **more)
+    def sell(self, host, card, amount, expect=201, **more):
+        return self.order(host, "sales", expect, card_no=card, amount=amount, **more)
 
-    def refund(self, box, sale, expect=201, **more):
-        return self.order(box, "refunds", expect, of={"txn": sale["txn"]}, **more)
+    def refund(self, host, sale, expect=201, **more):
+        return self.order(host, "refunds", expect, of={"txn": sale["txn"]}, **more)
 
     # The boxes
 
-    def wait_for(self, box, stage="booked"):
+    def wait_for(self, host, stage="booked"):
         """Wait until all entries of the box have come so far."""
         def has_come():
-            health = self.chain.health(box)
+            health = self.chain.health(host)
             return health and health["seq"][stage] >= health["seq"]["stored"]
-        wait_until(has_come, what=f"all of {box['name']} is {stage}, which")
+        wait_until(has_come, what=f"all of {host['name']} is {stage}, which")
 
-    def cut(self, box):
+    def cut(self, host):
         """Cut a box off, after all that it has so far is booked."""
-        self.wait_for(box)
-        self.chain.cut(box, "reset")
-        wait_until(lambda: not self.chain.is_online(box))
+        self.wait_for(host)
+        self.chain.cut(host, "reset")
+        wait_until(lambda: not self.chain.is_online(host))
 
     @contextlib.contextmanager
-    def journal(self, box):
+    def journal(self, host):
         """The database of the box, which is stopped meanwhile."""
-        self.chain.kill(box)
-        with contextlib.closing(sqlite3.connect(box["data"] + "/journal.db")) as db, db:
+        self.chain.kill(host)
+        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
             yield db
-        self.chain.start(box)
+        self.chain.start(host)
 
     def replace(self, *options):
         """Give this test's shop a new box, and return that."""
         self.chain.replace(self.code, *options)
         return self.chain.store(self.code)
 
-    def wait_lives(self, *expected):
+    def wait_incarnations(self, *expected):
         """Wait until the shop's lives are these: (state, what it holds)."""
-        def lives():
+        def incarnations():
             return tuple((x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", self.code))
         try:
-            wait_until(lambda: lives() == expected)
+            wait_until(lambda: incarnations() == expected)
         except AssertionError:
             self.chain.show_logs()
-            self.assertEqual(lives(), expected)
+            self.assertEqual(incarnations(), expected)
 
     def release(self, *options):
         return self.chain.tribctl("store", "release", self.code, *options, *REASON)
@@ -127,10 +127,10 @@ class LivesCase(unittest.TestCase):
 
     def prove(self, *exceptions, loss=0):
         """The books are right, have just these exceptions of the shop, and it has cost so much."""
-        for box in (self.chain.store(self.code), self.other):
-            if self.chain.is_online(box):
-                self.wait_for(box)
-                self.assertTrue(self.chain.tribctl("journal", "verify", node=box)["ok"])
+        for host in (self.chain.store(self.code), self.other):
+            if self.chain.is_online(host):
+                self.wait_for(host)
+                self.assertTrue(self.chain.tribctl("journal", "verify", node=host)["ok"])
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
         found = self.exceptions()

@@ -9,10 +9,10 @@ import subprocess
 import urllib.parse
 
 from harness import BUILD
-from store_case import Case, Shop
+from store_case import Case, Store
 
 TRIBCTL = os.path.join(BUILD, "ctl/tribctl")
-DOORS = "lan_listen = 127.0.0.1:0\nhttp_socket = http.sock\n"
+ENDPOINTS = "lan_listen = 127.0.0.1:0\nhttp_socket = http.sock\n"
 
 
 def tls_context(**settings):
@@ -31,12 +31,12 @@ def address_of(url):
     return parts.hostname, parts.port
 
 
-class Door(http.client.HTTPConnection):
+class Endpoint(http.client.HTTPConnection):
     """A kept connection to one of a shop's listeners: http, https or socket."""
 
-    def __init__(self, shop, kind="http"):
+    def __init__(self, store, kind="http"):
         super().__init__("localhost", timeout=20)
-        self.endpoint = shop.endpoints[kind]
+        self.endpoint = store.endpoints[kind]
         self.kind = kind
 
     def connect(self):
@@ -59,33 +59,33 @@ class Door(http.client.HTTPConnection):
         return answer.status, answer.headers, json.loads(text) if text else None
 
 
-class Doors(Case):
+class Endpoints(Case):
     """A shop with all kinds of listeners."""
 
-    settings = DOORS
+    settings = ENDPOINTS
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop(cls.settings)
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store(cls.settings)
+        cls.addClassCleanup(cls.store.close)
 
-    def door(self, kind="http"):
+    def endpoint(self, kind="http"):
         """A kept connection, closed at the test's end."""
-        door = Door(self.shop, kind)
-        self.addCleanup(door.close)
-        return door
+        endpoint = Endpoint(self.store, kind)
+        self.addCleanup(endpoint.close)
+        return endpoint
 
     def tribctl(self, *args, status=0):
         """What tribctl prints as JSON, with the administrator's token."""
-        done = subprocess.run([TRIBCTL, "--store", self.shop.url, "-o", "json", *args],
-                              env={"PATH": "/usr/bin:/bin", "TRIB_TOKEN": self.shop.admin},
+        done = subprocess.run([TRIBCTL, "--store", self.store.url, "-o", "json", *args],
+                              env={"PATH": "/usr/bin:/bin", "TRIB_TOKEN": self.store.admin},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True,
                               timeout=30, check=False)
         self.assertEqual(done.returncode, status, done.stderr)
         return json.loads(done.stdout) if status == 0 else done.stderr
 
-    def sell(self, door, order, token=None):
+    def sell(self, endpoint, order, token=None):
         """A sale of 1 fen."""
-        status, _, answer = door.ask("POST", "/v1/sales", token or self.shop.token,
-                                     {"order_no": order, "card_no": "6001", "amount": 1})
+        status, _, answer = endpoint.ask("POST", "/v1/sales", token or self.store.token,
+                                         {"order_no": order, "card_no": "6001", "amount": 1})
         self.assertEqual(status, 201, answer)

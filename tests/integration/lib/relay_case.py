@@ -117,7 +117,7 @@ class RelayCase(unittest.TestCase):
         self.addCleanup(lambda: self.hq.close())
         self.relay = Relay(self.hq)
         self.addCleanup(self.relay.close)
-        self.addCleanup(self.tell_on_failure)
+        self.addCleanup(self.print_on_failure)
         self.relay.enroll()
         self.relay.start()
         self.a = wire.Store(self.hq, 101, "0101", REGION)
@@ -125,7 +125,7 @@ class RelayCase(unittest.TestCase):
         self.addCleanup(self.close_links)
         self.open_hq([self.a, self.b])
 
-    def tell_on_failure(self):
+    def print_on_failure(self):
         """Print the relay's log if the test failed."""
         outcome = getattr(self, "_outcome", None)
         if outcome is not None and not outcome.success:

@@ -7,7 +7,7 @@ import subprocess
 from assignment_case import RelayChain
 from doctor_case import Examining
 from harness import http, wait_until
-from incarnations_case import REASON, LivesCase
+from incarnations_case import REASON, IncarnationsCase
 from programs import pick_psql, run_program
 
 
@@ -24,7 +24,7 @@ class BackedUpChain(RelayChain):
         subprocess.run([pick_psql(), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.hq()["postgres"]],
                        input=script, text=True, stdout=subprocess.DEVNULL, check=True)
 
-    def set_back(self, dump):
+    def restore(self, dump):
         self.kill(self.hq())
         self.load(dump)
         self.start(self.hq())
@@ -68,13 +68,13 @@ class BackedUpChain(RelayChain):
 
         wait_until(has_all, 180, "all is in the books, which")
 
-    def forget(self, box):
+    def forget(self, host):
         """Nobody waits for this box any more."""
-        self.state["stores"] = [s for s in self.stores() if s["name"] != box["name"]]
+        self.state["stores"] = [s for s in self.stores() if s["name"] != host["name"]]
         self._save()
 
 
-class SetBackCase(LivesCase, Examining):
+class RestoreCase(IncarnationsCase, Examining):
     """Each test has a chain of its own: shops a and b in region 1, c and d in region 2."""
 
     @classmethod
@@ -85,18 +85,18 @@ class SetBackCase(LivesCase, Examining):
         self.chain = self.enterContext(BackedUpChain(stores=4, regions=2, online_wait_ms=3000))
         self.a, self.b, self.c, self.d = map(self.chain.store, ("0101", "0102", "0201", "0202"))
 
-    def insist(self, box, path, **body):
+    def insist(self, host, path, **body):
         """An order that needs headquarters. It is repeated while a link is not up again."""
         body["order_no"] = f"o{next(self.numbers)}"
 
         def attempt():
-            status, answer = self.ask(box, "POST", path, body, {"Idempotency-Key": f"key-{next(self.numbers)}"})
+            status, answer = self.ask(host, "POST", path, body, {"Idempotency-Key": f"key-{next(self.numbers)}"})
             return answer if status == 201 else None
 
-        return wait_until(attempt, 120, f"{path} at {box['name']} succeeds, which")
+        return wait_until(attempt, 120, f"{path} at {host['name']} succeeds, which")
 
-    def spend(self, box, card, amount):
-        return self.insist(box, "sales", card_no=card, amount=amount)
+    def spend(self, host, card, amount):
+        return self.insist(host, "sales", card_no=card, amount=amount)
 
     def night(self):
         """A dump with all that has happened so far."""
@@ -134,5 +134,5 @@ class SetBackCase(LivesCase, Examining):
         self.assertEqual(self.chain.sql(
             "SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance WHERE unit = 'money'"
             " AND ledger_account LIKE 'chain_loss%'"), [[str(loss)]])
-        for box in self.chain.stores():
-            self.assertNotIn("down_fork", str(self.chain.health(box)))
+        for host in self.chain.stores():
+            self.assertNotIn("down_fork", str(self.chain.health(host)))

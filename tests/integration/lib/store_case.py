@@ -48,7 +48,7 @@ def replay_of(answer):
     return {**answer, "replayed": True}
 
 
-class Shop:
+class Store:
     """One trib-store in a scratch folder. `settings` are further lines of its configuration, `data`
     is a data folder elsewhere, and `before` is put in front of the command line at each start.
     Lanes have no rate limit unless the settings say so, because tests call faster than tills."""
@@ -153,8 +153,8 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop()
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store()
+        cls.addClassCleanup(cls.store.close)
 
     def assertError(self, got, status, code, param=None):
         self.assertEqual((got[0], got[-1]["error"]["code"]), (status, code), got)

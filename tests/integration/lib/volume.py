@@ -40,7 +40,7 @@ def private_mounts():
     return end
 
 
-class Room:
+class SmallDisk:
     """A small tmpfs on a folder. A file in it takes as much room as the test wants."""
 
     def __init__(self, path, mib):
@@ -78,7 +78,7 @@ class Room:
         os.unlink(self.filler)
 
 
-class Volume(Room):
+class Volume(SmallDisk):
     """A Room on a new folder, which only we see."""
 
     def __init__(self, mib):

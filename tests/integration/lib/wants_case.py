@@ -7,7 +7,7 @@ from hostile import DAY, NOW_MS, FakeRelay, HostileCase, HostileStore
 from wire import BOOKED, DOWN, blake2b, downs, entries, envelope, messages
 
 VALUE = 1
-TOLD, SHORT, UNKNOWN, HELD, BUSY, LIMIT = 1, 2, 3, 4, 5, 6
+ANSWERED, SHORT, UNKNOWN, HELD, BUSY, LIMIT = 1, 2, 3, 4, 5, 6
 
 
 def now_ms():
@@ -20,7 +20,7 @@ class Region(FakeRelay):
 
     def __init__(self, chain, region=1):
         super().__init__(chain, region)
-        self.shops = {}
+        self.stores = {}
         self.refusals = []
         self.pulls = []
         self.hq_key, _ = wire.read_node_keys(f"{chain.hq()['data']}/node.keys")
@@ -28,13 +28,13 @@ class Region(FakeRelay):
     def hand_on(self, name, body):
         """Handle one message of HQ."""
         if name == "batch":
-            self.shops[body.stream.node].take_down(body)
+            self.stores[body.stream.node].take_down(body)
         elif name == "want_end":
-            self.shops[body.node].take_end(body)
+            self.stores[body.node].take_end(body)
         elif name == "ack" and body.stage == BOOKED:
-            self.shops[body.stream.node].booked = body.seq
+            self.stores[body.stream.node].booked = body.seq
         elif name == "resume":
-            self.shops[body.node].is_open = True
+            self.stores[body.node].is_open = True
         elif name == "pull":
             self.pulls.append(body)
         elif name == "refuse":
@@ -51,7 +51,7 @@ class Region(FakeRelay):
         return value
 
 
-class Shop(HostileStore):
+class Store(HostileStore):
     """A store that keeps its journal and its down log as it should, or as the test wants."""
 
     terms = {}  # {lot: terms}, of all shops
@@ -67,7 +67,7 @@ class Shop(HostileStore):
 
     def present(self):
         """Tell HQ that the shop is linked, with its down log as far as we have it."""
-        self.relay.shops[self.node] = self
+        self.relay.stores[self.node] = self
         self.is_open = False
         if self.head is None:
             self.head = wire.seed(DOWN, self.certificate.payload)
@@ -116,7 +116,7 @@ class Shop(HostileStore):
         """Apply the whole down log: later entries cover it."""
         self.down_seq = len(self.messages)
 
-    def tell_applied(self):
+    def report_applied(self):
         """Apply the whole down log, and ack that to HQ."""
         self.apply()
         stream = messages().Stream(direction=DOWN, node=self.node, incarnation=1)
@@ -183,9 +183,9 @@ class Shop(HostileStore):
                           slices_returned=entries().SlicesReturned(**more))
 
 
-    def refund_of(self, shop, card, seq, amount, lot=None):
+    def refund_of(self, store, card, seq, amount, lot=None):
         """A refund of another shop's sale: into the lot, or in cash."""
-        body = entries().Refund(of_node=shop.node, of_incarnation=1, of_seq=seq, amount=amount,
+        body = entries().Refund(of_node=store.node, of_incarnation=1, of_seq=seq, amount=amount,
                                 rest=0)
         if lot is None:
             body.paid_out.add(type="cash", amount=amount)
@@ -197,14 +197,14 @@ class Shop(HostileStore):
 class WantsCase(HostileCase):
     """Three shops that go on from test to test."""
 
-    stores = 3
+    n_stores = 3
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         cls.relay = Region(cls.chain)
-        cls.a, cls.b, cls.c = (Shop(cls.chain, cls.relay, f"010{i}") for i in (1, 2, 3))
-        cls.shops = (cls.a, cls.b, cls.c)
+        cls.a, cls.b, cls.c = (Store(cls.chain, cls.relay, f"010{i}") for i in (1, 2, 3))
+        cls.stores = (cls.a, cls.b, cls.c)
 
     @classmethod
     def tearDownClass(cls):
@@ -213,9 +213,9 @@ class WantsCase(HostileCase):
 
     def setUp(self):
         self.relay.refusals.clear()
-        for shop in self.shops:  # HQ may not have heard them for long
+        for store in self.stores:  # HQ may not have heard them for long
             self.relay.hq.send(envelope(heartbeat=messages().Heartbeat(
-                clock_ms=now_ms(), health=[shop.health()])))
+                clock_ms=now_ms(), health=[store.health()])))
 
     def restart_hq(self):
         """Kill headquarters, start it, and link everybody again."""
@@ -229,11 +229,11 @@ class WantsCase(HostileCase):
         cls = type(self)
         cls.relay.hq.close()
         cls.relay = Region(self.chain)
-        for shop in self.shops:
-            shop.relay = cls.relay
-            cls.relay.shops[shop.node] = shop
-        for shop in self.shops:
-            shop.present()
+        for store in self.stores:
+            store.relay = cls.relay
+            cls.relay.stores[store.node] = store
+        for store in self.stores:
+            store.present()
 
     def pool(self, card, paid, bonus=0):
         """Open an account of store 0101 with all its value in the pool; returns its lot."""
@@ -258,5 +258,5 @@ class WantsCase(HostileCase):
         return int(value)
 
 
-__all__ = ["DAY", "BUSY", "HELD", "SHORT", "TOLD", "UNKNOWN", "VALUE", "Region", "Shop",
+__all__ = ["DAY", "BUSY", "HELD", "SHORT", "ANSWERED", "UNKNOWN", "VALUE", "Region", "Store",
            "WantsCase", "now_ms"]

@@ -95,7 +95,7 @@ class Names:
         self.socket.sendto(query[:2] + struct.pack("!HHHHH", flags, 1, has_one, 0, 0) +
                            query[12:end] + (record if has_one else b""), sender)
 
-    def fall_silent(self):
+    def stop_answering(self):
         """Answer nothing until speak()."""
         with self.lock:
             self.held = []

@@ -124,11 +124,11 @@ def is_printed(shown, printed):
 
 
 class Reader:
-    """A bash that gets a page's commands one by one. `places()` gives pairs: what the page calls a
+    """A bash that gets a page's commands one by one. `positions()` gives pairs: what the page calls a
     place, and where it really is. `before` is put in front of the shell's command line."""
 
-    def __init__(self, places, env, before=()):
-        self.places, self.printed = places, ""
+    def __init__(self, positions, env, before=()):
+        self.positions, self.printed = positions, ""
         source, self.commands = os.pipe()
         # Commands come over a descriptor of their own, so that no command reads the next one.
         self.bash = subprocess.Popen(
@@ -158,8 +158,8 @@ class Reader:
             return last if isinstance(last, str) else next(filter(None, last))
 
         text = re.sub(rf"(?<![$\w{{])(?:{'|'.join(PLACEHOLDERS)})(?![\w=])", copy, text)
-        for name, place in self.places():
-            text = text.replace(name, place)
+        for name, position in self.positions():
+            text = text.replace(name, position)
         return text
 
     def run(self, text):
@@ -181,7 +181,7 @@ class Reader:
         self.printed += printed
         return int(status), printed
 
-    def follow(self, command, twin=None):
+    def follow(self, command, translation=None):
         """Run a command and judge it by what the page, and its twin, say of it."""
         text = self.fill(command.text)
         status, printed = self.run(text)
@@ -192,8 +192,8 @@ class Reader:
             if code not in command.comment:
                 raise Wrong(f"refused: {text}\n{printed}")
         self.compare(command, printed)
-        if twin is not None and twin.shown not in (None, command.shown):
-            self.compare(twin, self.run(f"LC_ALL=zh_CN.UTF-8\n{text}\nLC_ALL=C.UTF-8")[1])
+        if translation is not None and translation.shown not in (None, command.shown):
+            self.compare(translation, self.run(f"LC_ALL=zh_CN.UTF-8\n{text}\nLC_ALL=C.UTF-8")[1])
 
     @staticmethod
     def compare(command, printed):

@@ -142,7 +142,7 @@ class Alerts(unittest.TestCase):
         status, output = self.judge(*scenes)
         self.assertEqual(status, 0, output)
 
-    def test_what_to_do_is_told_in_both_languages(self):
+    def test_what_to_do_is_reported_in_both_languages(self):
         with open(RULES, encoding="utf-8") as f:
             alerts = f.read().split("- alert: ")[1:]
         for alert in alerts:

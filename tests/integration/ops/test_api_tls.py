@@ -62,12 +62,12 @@ class Remote(unittest.TestCase):
                 token = f.read().strip()
             for sent, status in ((token, 200), (node["token"], 401), ("", 401)):
                 with self.subTest(node=node["name"], status=status):
-                    door = http.client.HTTPSConnection(*address_of(self.endpoints(node)["https"]),
-                                                       timeout=20, context=tls_context())
-                    self.addCleanup(door.close)
-                    door.request("GET", "/metrics", headers={  # as from another machine
+                    endpoint = http.client.HTTPSConnection(*address_of(self.endpoints(node)["https"]),
+                                                           timeout=20, context=tls_context())
+                    self.addCleanup(endpoint.close)
+                    endpoint.request("GET", "/metrics", headers={  # as from another machine
                         "X-Forwarded-For": "192.0.2.1", "Authorization": f"Bearer {sent}"})
-                    self.assertEqual(door.getresponse().status, status)
+                    self.assertEqual(endpoint.getresponse().status, status)
 
     def test_nothing_is_answered_without_tls(self):
         for node in (self.chain.hq(), self.chain.relay(1)):

@@ -63,9 +63,9 @@ class Booted(unittest.TestCase):
         return json.loads(self.run_there(
             f"curl -sd '{{\"code\":\"{code}\"}}' http://127.0.0.1:7311/v1/pair"))["token"]
 
-    def till(self, token, door, path, **body):
+    def till(self, token, endpoint, path, **body):
         """One call by curl; door is its options and the URL."""
-        return json.loads(self.run_there(f"curl -s {door}/v1/{path} -H 'Authorization: Bearer {token}'"
+        return json.loads(self.run_there(f"curl -s {endpoint}/v1/{path} -H 'Authorization: Bearer {token}'"
                                          f" -d {shlex.quote(json.dumps(body))}"))
 
     def test_a_chain_of_services(self):

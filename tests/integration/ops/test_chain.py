@@ -135,7 +135,7 @@ class Usage(unittest.TestCase):
         self.assertIn("没有连锁环境", errors)
 
 
-class Life(unittest.TestCase):
+class Lifecycle(unittest.TestCase):
     """A small chain through the command line."""
 
     def setUp(self):
@@ -376,7 +376,7 @@ class Link(unittest.TestCase):
             resident = next(line for line in f if line.startswith("VmRSS"))
         self.assertLess(int(resident.split()[1]), 20_000)
 
-    def test_black_hole_keeps_silent_and_mending_resets(self):
+    def test_black_hole_stays_quiet_and_repairing_resets(self):
         old = self.connect()
         self.assertEqual(self.ask(old), b"hello")
         before = self.proxy.command("mode blackhole")

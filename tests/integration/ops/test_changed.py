@@ -35,7 +35,7 @@ class Chosen(unittest.TestCase):
         self.assertLessEqual({"account", "ingest", "store_journal", "sim_seeds"}, unit)
         self.assertLessEqual({"test_store", "test_relay", "test_books"}, integration)
 
-    def test_beatings_and_benches_count_too(self):
+    def test_chaos_tests_and_benches_count_too(self):
         self.assertLessEqual({"test_chaos", "test_ingest"},
                              self.chosen("hq/io/books/book_write.c")[1])
         self.assertIn("test_chaos", self.chosen("store-agent/io/journal/journal_write.c")[1])

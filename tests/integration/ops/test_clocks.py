@@ -43,12 +43,12 @@ class Clocks(unittest.TestCase):
                          {(code, home): "sold" for code in ("0101", "0201")
                           for home in ("0101", "0201")})
 
-    def test_two_seconds_between_a_shop_and_headquarters_refuse_nothing(self):
+    def test_two_seconds_between_a_store_and_hq_refuse_nothing(self):
         for seconds in (-240, -2, 2, 240):
             self.set_clock("store-0101", seconds)
             self.assert_all_sell()
 
-    def test_a_wrong_clock_above_the_shops_refuses_nothing_and_is_named(self):
+    def test_a_wrong_clock_above_the_stores_refuses_nothing_and_is_named(self):
         machines = (self.chain.store("0101"), self.chain.relay(1), self.chain.hq())
         for name, code, own in (("hq", "clock_hq_off", 2), ("relay-1", "clock_relay_off", 1)):
             self.set_clock(name, 330)
@@ -62,7 +62,7 @@ class Clocks(unittest.TestCase):
             self.set_clock(name, 0)
             self.assert_all_sell()
 
-    def test_a_year_that_only_headquarters_has_seen_holds_up_no_rules_and_ends_no_gift(self):
+    def test_a_year_that_only_hq_has_seen_holds_up_no_rules_and_ends_no_bonus(self):
         self.set_clock("hq", 365 * DAY)
         path = os.path.join(self.chain.dir, "gift.json")
         with open(path, "w", encoding="ascii") as f:
@@ -93,27 +93,27 @@ class Clocks(unittest.TestCase):
         self.assertLessEqual(abs((day - datetime.date.today()).days), 1)
         return day
 
-    def test_a_box_with_an_empty_battery_sells_while_headquarters_clock_is_wrong(self):
-        shop = self.chain.store("0101")
+    def test_a_host_with_an_empty_battery_sells_while_hq_clock_is_wrong(self):
+        store = self.chain.store("0101")
         self.set_clock("store-0101", -3650 * DAY)
         self.set_clock("hq", 330)
         self.wait_said(self.chain.relay(1), "clock_hq_off")
-        self.restart(shop)
-        self.wait_said(shop, "clock_hq_off")
+        self.restart(store)
+        self.wait_said(store, "clock_hq_off")
         self.assert_sells_today()
 
-    def test_a_relay_a_year_ahead_that_headquarters_has_not_seen_misleads_no_shop(self):
-        shop, relay, hq = self.chain.store("0101"), self.chain.relay(1), self.chain.hq()
+    def test_a_relay_a_year_ahead_that_hq_has_not_seen_misleads_no_store(self):
+        store, relay, hq = self.chain.store("0101"), self.chain.relay(1), self.chain.hq()
         self.chain.kill(hq)
         for node in self.chain.stores():
             self.addCleanup(wait_until, lambda node=node: self.chain.is_online(node), 60,
                             "the shop is online, which")
-        self.addCleanup(self.restart, shop)
+        self.addCleanup(self.restart, store)
         self.addCleanup(self.chain.start, hq)
         self.set_clock("relay-1", 365 * DAY)
         self.restart(relay)
-        self.restart(shop)
-        wait_until(lambda: self.chain.wrong_clocks(shop), 60, "the shop hears its relay, which")
+        self.restart(store)
+        wait_until(lambda: self.chain.wrong_clocks(store), 60, "the shop hears its relay, which")
         day = self.assert_sells_today() + datetime.timedelta(days=2)
         status, _, answer = self.chain.till("0101", "POST", f"/v1/days/{day}/close", {})
         self.assertEqual((status, answer["error"]["param"]), (400, "day"), answer)
@@ -125,32 +125,32 @@ class Clocks(unittest.TestCase):
         return [datetime.datetime.fromisoformat(row["last_seen"].replace("Z", "+00:00"))
                 for row in rows if row["last_seen"] is not None]
 
-    def test_signs_of_life_from_a_year_ahead_are_set_right(self):
-        shop = self.chain.store("0101")
+    def test_signs_of_incarnation_from_a_year_ahead_are_set_right(self):
+        store = self.chain.store("0101")
         for name in ("hq", "relay-1"):
             self.set_clock(name, 365 * DAY)
         wait_until(lambda: max(self.last_seen()).year > datetime.date.today().year, 30,
                    "a sign of life lies ahead, which")
-        self.chain.kill(shop)  # so that nobody hears it anew
-        self.addCleanup(wait_until, lambda: self.chain.is_online(shop), 60, "0101 is online, which")
-        self.addCleanup(self.chain.start, shop)
+        self.chain.kill(store)  # so that nobody hears it anew
+        self.addCleanup(wait_until, lambda: self.chain.is_online(store), 60, "0101 is online, which")
+        self.addCleanup(self.chain.start, store)
         for name in ("hq", "relay-1"):
             self.set_clock(name, 0)
         soon = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(minutes=5)
         wait_until(lambda: max(self.last_seen()) < soon, 60, "no sign of life lies ahead, which")
 
-    def test_a_sign_of_life_that_postgresql_s_clock_put_ahead_is_not_told(self):
-        shop, hq = self.chain.store("0101"), self.chain.hq()
-        self.chain.kill(shop)
-        self.addCleanup(wait_until, lambda: self.chain.is_online(shop), 60, "0101 is online, which")
-        self.addCleanup(self.chain.start, shop)
+    def test_a_heartbeat_that_postgresql_s_clock_put_ahead_is_not_reported(self):
+        store, hq = self.chain.store("0101"), self.chain.hq()
+        self.chain.kill(store)
+        self.addCleanup(wait_until, lambda: self.chain.is_online(store), 60, "0101 is online, which")
+        self.addCleanup(self.chain.start, store)
         self.chain.kill(hq)
         self.chain.sql("update trib.incarnation set last_seen = now() + interval '1 year'")
         self.chain.start(hq)
         row = next(row for row in self.chain.tribctl("store", "list") if row["store"] == "0101")
         self.assertEqual((row["state"], row["last_seen"]), ("silent", None))
 
-    def test_a_code_lives_for_a_day_by_whatever_clock_postgresql_has(self):
+    def test_a_code_is_valid_for_a_day_by_whatever_clock_postgresql_has(self):
         self.set_clock("postgres", 3 * DAY)
         self.assert_all_sell()
         self.chain.add_store("0102", 1)

@@ -34,7 +34,7 @@ class ForScripts(unittest.TestCase):
         self.assertIn("down", texts)
         self.assertIn("cut off", texts)
 
-    def test_the_story_is_told_and_the_last_line_is_json(self):
+    def test_the_story_is_shown_and_the_last_line_is_json(self):
         directory = scratch_dir()
         self.addCleanup(shutil.rmtree, directory)
         film = os.path.join(directory, "film.svg")
@@ -48,16 +48,16 @@ class ForScripts(unittest.TestCase):
                                         "kills", "replayed", "difference", "seed", "seconds"])
         self.assertGreaterEqual(min(result["cuts"], result["kills"]), 1)
         self.assertEqual((result["difference"], result["seed"], result["seconds"]), (0, 7, 5))
-        for told in ("keep selling", "refuses. “The balance available in this store", "kill -9",
-                     "sells again", "has its line again", "In use in 4 of 4 shops", "has 550.00",
-                     "gold member", "member price 108.00, 20.00 off, and the till takes 88.00",
-                     "member price 100.00, 30.00 off, and the till takes 70.00",
-                     f"books proved: {result['entries']:,} entries of 4 stores, 0 differences"):
-            self.assertIn(told, done.stderr)
+        for reported in ("keep selling", "refuses. “The balance available in this store", "kill -9",
+                         "sells again", "has its line again", "In use in 4 of 4 shops", "has 550.00",
+                         "gold member", "member price 108.00, 20.00 off, and the till takes 88.00",
+                         "member price 100.00, 30.00 off, and the till takes 70.00",
+                         f"books proved: {result['entries']:,} entries of 4 stores, 0 differences"):
+            self.assertIn(reported, done.stderr)
         self.assertNotIn("\x1b", done.stderr)
         self.check_film(film)
 
-    def test_books_that_differ_from_what_was_told_are_not_proved(self):
+    def test_books_that_differ_from_what_was_reported_are_not_proved(self):
         with Chain(stores=1) as chain:
             for path, body in (("cards", {"card_no": "1"}),
                                ("top-ups", {"order_no": "T", "card_no": "1", "paid": 500,
@@ -128,7 +128,7 @@ class InATerminal(unittest.TestCase):
                     return words[words.index("--dir") + 1]
         self.fail("no tills are at work")
 
-    def test_it_shows_shops_and_story_follows_the_size_and_ends_by_ctrl_c(self):
+    def test_it_shows_stores_and_story_follows_the_size_and_ends_by_ctrl_c(self):
         terminal = Terminal([DEMO, "--stores", "2", "--regions", "1", "--seconds", "600"], 80, 24)
         self.addCleanup(terminal.close)
         terminal.wait_for(r"0102 +.*online.*now")

@@ -28,7 +28,7 @@ ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md")
 INSTALLING = {"docs/guides/admin.md", "docs/runbooks/lost-database.md"}
 
 
-def twin_of(path):
+def translation_of(path):
     """The page in Chinese."""
     return path.replace(".md", ".zh-CN.md")
 
@@ -51,34 +51,34 @@ def anchors_of(path):
     return [re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings]
 
 
-def places_of(directory):
+def positions_of(directory):
     """[(what pages call a place, where it is here)] for a page that uses a chain in the folder."""
-    places = [("$PWD/build", BUILD), ("/tmp/chain", directory)]
+    positions = [("$PWD/build", BUILD), ("/tmp/chain", directory)]
     chain = cluster.Chain(directory)
     if chain.state is not None:
         store = chain.stores()[0]
         with open(os.path.join(store["data"], "endpoints.json"), encoding="ascii") as f:
             endpoints = json.load(f)
-        places += [("/var/lib/trib-store", store["data"]),
-                   ("/etc/tributary/relay.conf", chain.relay(1)["config"]),
-                   ("tcp://hq.example.cn:7402", chain.hq()["endpoints"]["enroll_listen"]),
-                   ("http://127.0.0.1:7311", endpoints["http"]),
-                   ("https://192.168.1.5:7312", endpoints.get("https", ""))]
-    return places
+        positions += [("/var/lib/trib-store", store["data"]),
+                      ("/etc/tributary/relay.conf", chain.relay(1)["config"]),
+                      ("tcp://hq.example.cn:7402", chain.hq()["endpoints"]["enroll_listen"]),
+                      ("http://127.0.0.1:7311", endpoints["http"]),
+                      ("https://192.168.1.5:7312", endpoints.get("https", ""))]
+    return positions
 
 
 class Languages(unittest.TestCase):
     """Both languages have the same commands, and what the pages name exists."""
 
     def test_both_have_the_same_commands(self):
-        translated = [path for path in ENGINEERS if os.path.exists(os.path.join(TOP, twin_of(path)))]
+        translated = [path for path in ENGINEERS if os.path.exists(os.path.join(TOP, translation_of(path)))]
         for path in all_pages() + translated:
             with self.subTest(page=path):
                 english, chinese = ([c.text for c in pages.read(page) if not c.is_hidden]
-                                    for page in (path, twin_of(path)))
+                                    for page in (path, translation_of(path)))
                 self.assertEqual(english, chinese)
 
-    def test_a_shop_s_page_quotes_what_tills_say(self):
+    def test_a_store_s_page_quotes_what_tills_say(self):
         with open(os.path.join(TOP, "api/openapi.json"), encoding="utf-8") as f:
             parts = json.load(f)["components"]
         said = [e["value"]["error"]["message"] for e in parts["examples"].values()
@@ -94,14 +94,14 @@ class Languages(unittest.TestCase):
         for path in ENGINEERS:
             for command in pages.read(path):
                 program, *words = shlex.split(command.text)
-                told = "".join(subprocess.run([program, option], cwd=TOP, capture_output=True,
-                                              text=True, check=True).stdout
-                               for option in ("--help", "--list") if option in ("--help", *words) or
-                               program.startswith("tests/bench/"))
+                reported = "".join(subprocess.run([program, option], cwd=TOP, capture_output=True,
+                                                  text=True, check=True).stdout
+                                   for option in ("--help", "--list") if option in ("--help", *words) or
+                                   program.startswith("tests/bench/"))
                 for word in words:
                     with self.subTest(page=path, command=command.text, word=word):
                         self.assertTrue(word.isdigit() or os.path.exists(os.path.join(TOP, word)) or
-                                        re.search(rf"(?<![\w-]){word}(?![\w-])", told))
+                                        re.search(rf"(?<![\w-]){word}(?![\w-])", reported))
 
     def test_every_body_that_curl_sends_is_called_json(self):
         for path in all_pages():
@@ -111,7 +111,7 @@ class Languages(unittest.TestCase):
                         self.assertRegex(command.text, r"Content-Type: application/json|\$JSON")
 
     def test_links_lead_somewhere(self):
-        for path in sorted({*all_pages(), *map(twin_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
+        for path in sorted({*all_pages(), *map(translation_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
                             *find("docs/**/*.md")}):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 links = re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)", f.read())
@@ -189,7 +189,7 @@ class Commands(unittest.TestCase):
                                          ("-C build", f"-C {BUILD}"), ("allow 192.0.2.7", "allow 127.0.0.1")],
                                 {"HOME": "/root"}, there.command())
         rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "relay", "store-agent")]
-        return pages.Reader(lambda: places_of(os.path.join(home, "chain")),
+        return pages.Reader(lambda: positions_of(os.path.join(home, "chain")),
                             {"HOME": home, "TRIB_BUILD": BUILD,
                              "PATH": ":".join([*rooms, os.environ["PATH"]])})
 
@@ -199,14 +199,14 @@ class Commands(unittest.TestCase):
         self.addCleanup(self.end, home)
         reader = self.reader_of(path, home)
         self.addCleanup(reader.close)
-        twins = iter([c for c in pages.read(twin_of(path)) if not c.is_hidden])
+        translations = iter([c for c in pages.read(translation_of(path)) if not c.is_hidden])
         for command in pages.read(path):
-            twin = None if command.is_hidden else next(twins)
+            translation = None if command.is_hidden else next(translations)
             if command.text in STAND_INS:
                 command.text, why = STAND_INS[command.text]
                 print(f"{path}:{command.line}: run as: {command.text}: {why}", flush=True)
             try:
-                reader.follow(command, twin)
+                reader.follow(command, translation)
             except pages.Wrong as wrong:
                 self.fail(f"{path}:{command.line}: {wrong}")
 

@@ -14,11 +14,11 @@ import subprocess
 import unittest
 
 import process
-from clock_host import HAS_FAKETIME, ClockBox
+from clock_host import HAS_FAKETIME, ClockHost
 from doctor_case import TRIBCTL, Examining, run_doctor
 from fake_service import Service
 from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
-from store_case import Shop
+from store_case import Store
 from volume import KIB, MIB, Volume
 
 
@@ -39,7 +39,7 @@ class Words(unittest.TestCase):
                 text += f.read()
         return text
 
-    def test_each_code_has_its_texts_and_each_fact_in_them_is_told(self):
+    def test_each_code_has_its_texts_and_each_fact_in_them_is_reported(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/commands/doctor.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
@@ -50,12 +50,12 @@ class Words(unittest.TestCase):
         kinds = "|".join({code.split("_")[0] for code in codes})
         facts = set(re.findall(r"\{([a-z_]+)\}", texts))
         self.assertEqual(facts - literals, set())
-        silent = {word for word in literals if re.match(rf"({kinds})_", word)}
-        self.assertEqual({w for w in silent - set(codes) - facts if not re.search(
+        offline = {word for word in literals if re.match(rf"({kinds})_", word)}
+        self.assertEqual({w for w in offline - set(codes) - facts if not re.search(
             r"_(dir|enroll|listen|at|ms|us|bytes|mib|version|min|message)$", w)}, set())
 
 
-class Told(Examining):
+class Reported(Examining):
     """A service whose findings are made up here."""
 
     def test_words_are_translated_and_a_newer_service_s_codes_are_shown(self):
@@ -92,63 +92,63 @@ class Alone(Examining):
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop()
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store()
+        cls.addClassCleanup(cls.store.close)
 
     def test_a_relay_that_does_not_run_is_the_one_problem(self):
-        link = self.wait_for("link_unreachable", self.shop)
+        link = self.wait_for("link_unreachable", self.store)
         self.assertEqual((link["service"], link["name"], link["endpoint"]),
                          ("store", "0107", "tcp://127.0.0.1:9"))
-        found = self.examine_shop(self.shop)
+        found = self.examine_store(self.store)
         self.assertEqual([c for c, f in found.items() if f["state"] == "problem"],
                          ["link_unreachable"])
         self.assertGreater(found["sync_ok"]["slowest_us"], 0)
 
-    def test_a_relay_whose_name_is_not_found_is_told(self):
-        shop = Shop("relay = tcp://no.such.host.invalid:5611\n")
-        self.addCleanup(shop.close)
-        link = self.wait_for("link_unknown_host", shop)
+    def test_a_relay_whose_name_is_not_found_is_reported(self):
+        store = Store("relay = tcp://no.such.host.invalid:5611\n")
+        self.addCleanup(store.close)
+        link = self.wait_for("link_unknown_host", store)
         self.assertEqual(link["endpoint"], "tcp://no.such.host.invalid:5611")
 
     def test_a_damaged_journal_is_named_and_not_to_be_removed(self):
-        shop = Shop()
-        self.addCleanup(shop.close)
-        shop.stop()
-        spoil(os.path.join(shop.data, "journal.db"))
+        store = Store()
+        self.addCleanup(store.close)
+        store.stop()
+        spoil(os.path.join(store.data, "journal.db"))
         with self.assertRaisesRegex(AssertionError, "journal.db is damaged; do not remove it"):
-            shop.start()
-        found = self.examine("--config", shop.config)
-        self.assertEqual(found["journal_damaged"]["file"], os.path.join(shop.data, "journal.db"))
+            store.start()
+        found = self.examine("--config", store.config)
+        self.assertEqual(found["journal_damaged"]["file"], os.path.join(store.data, "journal.db"))
         self.assertIn("service_stopped", found)
 
-    def test_for_people_each_check_is_a_line_with_cause_and_cure(self):
-        status, text = run_doctor("--store", self.shop.url, "doctor", token=self.shop.admin)
+    def test_in_text_output_each_check_is_a_line_with_cause_and_cure(self):
+        status, text = run_doctor("--store", self.store.url, "doctor", token=self.store.admin)
         self.assertEqual(status, 1)
-        self.assertIn(f"store 0107  {self.shop.url}\n", text)
+        self.assertIn(f"store 0107  {self.store.url}\n", text)
         self.assertRegex(text, r"\n  ok       disk        \S+ GiB free; ")
         self.assertRegex(text, r"\n  PROBLEM  link        .*\n +why: .*\n +do:  ")
         self.assertTrue(text.endswith("\nProblems: 1. Warnings: 1.\n"), text)
-        text = run_doctor("--store", self.shop.url, "doctor", token=self.shop.admin,
+        text = run_doctor("--store", self.store.url, "doctor", token=self.store.admin,
                           LANG="zh_CN.UTF-8")[1]
-        self.assertIn(f"门店 0107  {self.shop.url}\n", text)
+        self.assertIn(f"门店 0107  {self.store.url}\n", text)
         self.assertRegex(text, r"\n  故障     连接        .*\n +原因：.*\n +处理：")
 
     def test_many_may_ask_at_once(self):
         with concurrent.futures.ThreadPoolExecutor(16) as callers:
-            for found in callers.map(self.examine_shop, [self.shop] * 16):
+            for found in callers.map(self.examine_store, [self.store] * 16):
                 self.assertEqual([c for c in found if c.startswith("sync_")], ["sync_ok"])
 
     def test_csv_has_the_same_columns_in_every_row(self):
-        output = run_doctor("--store", self.shop.url, "-o", "csv", "doctor",
-                            token=self.shop.admin)[1]
+        output = run_doctor("--store", self.store.url, "-o", "csv", "doctor",
+                            token=self.store.admin)[1]
         self.assertEqual(set(output.split("\n")[0].split(",")),
                          {"service", "name", "at", "check", "state", "code", "found", "cause",
                           "fix"})
 
     def test_who_does_not_answer_or_let_us_in_is_a_finding(self):
-        for url, token, code in ((self.shop.url, "wrong", "service_denied"),
-                                 (self.shop.url, self.shop.token, "service_denied"),
-                                 (self.shop.url, "", "service_no_token"),
+        for url, token, code in ((self.store.url, "wrong", "service_denied"),
+                                 (self.store.url, self.store.token, "service_denied"),
+                                 (self.store.url, "", "service_no_token"),
                                  ("http://127.0.0.1:9", "", "service_down"),
                                  ("http://no.such.host.invalid", "", "service_unknown_host"),
                                  ("http://192.0.2.1", "secret", "service_in_clear")):
@@ -159,50 +159,50 @@ class Alone(Examining):
 class Network(Examining):
     """A store with tills on the shop's network."""
 
-    def test_an_address_that_is_gone_is_told(self):
-        shop = Shop("lan_listen = 127.0.0.1:0\n")
-        self.addCleanup(shop.close)
-        self.assertIn("lan_ok", self.examine_shop(shop))
-        shop.stop()
-        with open(shop.config, "r+", encoding="ascii") as f:
+    def test_an_address_that_is_gone_is_reported(self):
+        store = Store("lan_listen = 127.0.0.1:0\n")
+        self.addCleanup(store.close)
+        self.assertIn("lan_ok", self.examine_store(store))
+        store.stop()
+        with open(store.config, "r+", encoding="ascii") as f:
             text = f.read().replace("lan_listen = 127.0.0.1", "lan_listen = 192.0.2.1")
             f.seek(0)
             f.write(text)
-        shop.start()
-        self.assertEqual(self.examine_shop(shop)["lan_address_missing"]["address"], "192.0.2.1")
+        store.start()
+        self.assertEqual(self.examine_store(store)["lan_address_missing"]["address"], "192.0.2.1")
 
 
 class Disk(Examining):
     """A store on a small volume."""
 
-    def test_a_disk_that_fills_is_told_with_what_it_stops(self):
+    def test_a_disk_that_fills_is_reported_with_what_it_stops(self):
         volume = Volume(64)
         self.addCleanup(volume.end)
-        shop = Shop("disk_reserve_mib = 8\n", os.path.join(volume.path, "data"))
-        self.addCleanup(shop.close)
-        self.assertIn("disk_ok", self.examine_shop(shop))
+        store = Store("disk_reserve_mib = 8\n", os.path.join(volume.path, "data"))
+        self.addCleanup(store.close)
+        self.assertIn("disk_ok", self.examine_store(store))
         volume.leave(16 * MIB)
-        self.assertEqual(self.wait_for("disk_near", shop)["reserve_bytes"], 8 * MIB)
+        self.assertEqual(self.wait_for("disk_near", store)["reserve_bytes"], 8 * MIB)
         volume.leave(8 * MIB - 64 * KIB)
-        self.assertEqual(self.wait_for("disk_low", shop)["stops"], "sales")
+        self.assertEqual(self.wait_for("disk_low", store)["stops"], "sales")
         volume.leave(4 * MIB - 64 * KIB)
-        wait_until(lambda: self.wait_for("disk_low", shop)["stops"] == "top_ups", 60,
+        wait_until(lambda: self.wait_for("disk_low", store)["stops"] == "top_ups", 60,
                    "top-ups stop, which")
         volume.empty()
-        self.wait_for("disk_ok", shop)
+        self.wait_for("disk_ok", store)
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Clock(Examining):
     """A store whose clock a test moves."""
 
-    def test_a_clock_set_back_is_told_by_how_much(self):
-        shop = ClockBox()
-        self.addCleanup(shop.close)
-        shop.fill("6001", 100)
-        self.assertIn("clock_alone", self.examine_shop(shop))
-        shop.set_clock("-200m")
-        found = self.wait_for("clock_before_entry", shop)
+    def test_a_clock_turned_back_is_reported_by_how_much(self):
+        store = ClockHost()
+        self.addCleanup(store.close)
+        store.fill("6001", 100)
+        self.assertIn("clock_alone", self.examine_store(store))
+        store.set_clock("-200m")
+        found = self.wait_for("clock_before_entry", store)
         self.assertEqual((found["stops"], found["off_ms"] // 3600000), ("sales", 3))
 
 
@@ -250,7 +250,7 @@ class Whole(Examining):
         finally:
             self.chain.start(node)
 
-    def test_a_chain_that_is_well_has_nothing_to_tell(self):
+    def test_a_chain_that_is_well_has_nothing_to_report(self):
         for node in (self.hq, self.relay, self.store):
             self.wait_trouble(node)
             status, output = run_doctor("doctor", "--config", node["config"])
@@ -270,7 +270,7 @@ class Whole(Examining):
             self.chain.heal(self.store)
         self.wait_trouble(self.store)
 
-    def test_a_relay_with_another_key_than_we_were_told(self):
+    def test_a_relay_with_another_key_than_expected(self):
         path = os.path.join(self.store["data"], "relay")
         with open(path, encoding="ascii") as f:
             right = f.read()
@@ -389,7 +389,7 @@ class Whole(Examining):
             self.wait_trouble(node)
 
     @unittest.skipIf(os.geteuid() != 0, "only root has to become somebody else")
-    def test_root_asks_the_database_as_headquarters_would(self):
+    def test_root_asks_the_database_as_hq_would(self):
         """PostgreSQL knows a local user by the socket: it must see the owner of the data folder."""
         folder = scratch_dir()
         self.addCleanup(shutil.rmtree, folder)
@@ -411,7 +411,7 @@ class Whole(Examining):
         yield
 
 
-class Box(Examining):
+class Host(Examining):
     """A machine on which nothing runs yet."""
 
     def setUp(self):
@@ -474,8 +474,8 @@ class Box(Examining):
         os.mkdir(data)
         finding = {"check": "link", "state": "problem", "code": "link_takes_nothing",
                    "above": "relay", "endpoint": "tcp://10.0.0.1:7402"}
-        for code, probes, is_told in (("link_takes_nothing", "0", True), ("link_ok", "0", False),
-                                      ("link_takes_nothing", "1", False)):
+        for code, probes, is_reported in (("link_takes_nothing", "0", True), ("link_ok", "0", False),
+                                          ("link_takes_nothing", "1", False)):
             answer = {"service": "store", "name": "0107", "version": "1",
                       "findings": [{**finding, "code": code}]}
             with self.subTest(code=code, probes=probes), \
@@ -493,7 +493,7 @@ class Box(Examining):
                     self.skipTest(f"no mounts of our own here: {done.stderr.strip()[:100]}")
                 codes = [f["code"] for f in json.loads(done.stdout)]
                 self.assertIn(code, codes)
-                self.assertEqual("mtu_probing_off" in codes, is_told)
+                self.assertEqual("mtu_probing_off" in codes, is_reported)
 
     def test_what_is_no_configuration_is_a_mistake_of_the_caller(self):
         self.write("[shop]\n")
@@ -524,7 +524,7 @@ class Owner(Examining):
         with open(os.path.join(self.data, "endpoints.json"), "w", encoding="ascii") as f:
             json.dump({"http": url}, f)
 
-    def test_no_secret_of_root_s_is_read_or_told(self):
+    def test_no_secret_of_root_s_is_read_or_shown(self):
         secret, token = os.path.join(self.dir, "secret"), os.path.join(self.data, "admin.token")
         with open(os.open(secret, os.O_CREAT | os.O_WRONLY, 0o600), "w", encoding="ascii") as f:
             f.write("5" * 64 + "\n")
@@ -546,13 +546,13 @@ class Owner(Examining):
             os.mkfifo(os.path.join(self.data, name))
         self.assertIn("not_enrolled", self.examine("--config", self.config))
 
-    def test_an_examination_that_its_subject_ends_is_told(self):
+    def test_an_examination_that_its_subject_ends_is_reported(self):
         """The examination runs in a child that belongs to the folder's owner, so he may kill it."""
-        with socket.create_server(("127.0.0.1", 0)) as silent:
-            self.call_to(f"http://127.0.0.1:{silent.getsockname()[1]}")
+        with socket.create_server(("127.0.0.1", 0)) as offline:
+            self.call_to(f"http://127.0.0.1:{offline.getsockname()[1]}")
             with subprocess.Popen([TRIBCTL, "-o", "json", "doctor", "--config", self.config],
                                   stdout=subprocess.PIPE, text=True) as running:
-                with silent.accept()[0]:
+                with offline.accept()[0]:
                     with open(f"/proc/{running.pid}/task/{running.pid}/children",
                               encoding="ascii") as f:
                         child = f.read().split()

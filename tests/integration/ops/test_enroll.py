@@ -34,7 +34,7 @@ class Enrolment(unittest.TestCase):
         wait_until(lambda: http(f"{hq['url']}/v1/regions/1", "GET",
                                 hq["token"])[2]["state"] == "online", 60, "the relay's link")
 
-    def start_box(self, store, answer, code=None):
+    def start_host(self, store, answer, code=None):
         """Start a box that enrols; returns its process."""
         home = os.path.join(self.chain.dir, f"box-{store}")
         os.makedirs(home, mode=0o700, exist_ok=True)
@@ -49,7 +49,7 @@ class Enrolment(unittest.TestCase):
 
     def enroll(self, store, answer, code=None):
         """Enrol a box; returns (exit status, output)."""
-        running = self.start_box(store, answer, code)
+        running = self.start_host(store, answer, code)
         output, _ = running.communicate(timeout=60)
         return running.returncode, output
 
@@ -64,7 +64,7 @@ class Enrolment(unittest.TestCase):
         self.assertEqual(error["code"], "already_enrolled")
         self.assertIn("use tribctl store replace", error["message"]["en"])
 
-    def test_a_clone_of_an_enrolled_box_is_refused_until_it_has_keys_of_its_own(self):
+    def test_a_clone_of_an_enrolled_host_is_refused_until_it_has_keys_of_its_own(self):
         status, output = self.enroll("0157", self.issue("0157"))
         self.assertEqual(status, 0, output)
         keys = os.path.join(self.chain.dir, "box-{}", "data/node.keys")
@@ -128,13 +128,13 @@ class Enrolment(unittest.TestCase):
                                      " where store > 0")
         self.assertEqual(self.chain.tribctl("books", "check")["stores"], int(joined))
 
-    def test_a_store_without_a_relay_is_told_what_to_do(self):
+    def test_a_store_without_a_relay_learns_what_to_do(self):
         error = self.issue("0950", status=409, region=9)["error"]
         self.assertEqual(error["code"], "relay_not_enrolled")
         for text in error["message"].values():
             self.assertIn("tribctl region enroll 9", text)
 
-    def test_a_box_that_died_before_it_wrote_the_grant_may_try_again(self):
+    def test_a_host_that_died_before_it_wrote_the_grant_may_try_again(self):
         answer = self.issue("0155")
         os.environ["TRIB_FAULT"] = "enroll.before_write:1"
         try:
@@ -145,16 +145,16 @@ class Enrolment(unittest.TestCase):
         status, output = self.enroll("0155", answer)
         self.assertEqual(status, 0, output)
 
-    def test_a_box_waits_for_an_hq_that_is_away(self):
+    def test_a_host_waits_for_an_hq_that_is_away(self):
         answer = self.issue("0156")
         self.chain.kill(self.chain.hq())
-        box = self.start_box("0156", answer)
+        host = self.start_host("0156", answer)
         try:
             self.chain.start(self.chain.hq())
-            output, _ = box.communicate(timeout=60)
+            output, _ = host.communicate(timeout=60)
         finally:
-            box.kill()
-        self.assertEqual(box.returncode, 0, output)
+            host.kill()
+        self.assertEqual(host.returncode, 0, output)
 
     def test_a_lost_reply_does_not_burn_the_code(self):
         answer = self.issue("0154")
@@ -165,23 +165,23 @@ class Enrolment(unittest.TestCase):
         finally:
             del os.environ["TRIB_FAULT"]
         self.wait_for_relay()
-        box = self.start_box("0154", answer)
+        host = self.start_host("0154", answer)
         try:
             wait_until(lambda: self.chain.process("hq").pid is None, 30, "HQ's death after commit")
-            box.send_signal(signal.SIGSTOP)  # it must not hear that HQ is away
+            host.send_signal(signal.SIGSTOP)  # it must not hear that HQ is away
             used = self.chain.sql("select used_at is not null from trib.enroll_code"
                                   " where store = (select store from trib.store"
                                   " where code = '0154')")
             self.assertEqual(used, [["t"]])
             self.chain.start(self.chain.hq())
             self.wait_for_relay()
-            box.send_signal(signal.SIGCONT)
-            output, _ = box.communicate(timeout=60)
+            host.send_signal(signal.SIGCONT)
+            output, _ = host.communicate(timeout=60)
         finally:
-            if box.poll() is None:
-                box.kill()
-                box.communicate()
-        self.assertEqual(box.returncode, 0, output)
+            if host.poll() is None:
+                host.kill()
+                host.communicate()
+        self.assertEqual(host.returncode, 0, output)
         self.assertEqual(self.chain.sql("select count(*) from trib.incarnation"
                                         " join trib.store using (store) where code = '0154'"),
                          [["1"]])

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import prometheus
 from harness import TOP, Chain, http as call, wait_until
 from prometheus import Metrics, get
-from store_case import Shop
+from store_case import Store
 
 ELSEWHERE = {"X-Forwarded-For": "192.0.2.7"}  # what a proxy adds
 
@@ -19,40 +19,40 @@ def bearer(path):
         return {"Authorization": f"Bearer {f.read().strip()}"}
 
 
-class Store(unittest.TestCase):
+class StoreAlone(unittest.TestCase):
     """A store without a chain."""
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop()
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store()
+        cls.addClassCleanup(cls.store.close)
 
-    def test_it_lives_and_is_ready_and_asks_nobody_for_a_token(self):
+    def test_it_is_live_and_is_ready_and_asks_nobody_for_a_token(self):
         for headers in ({}, ELSEWHERE):
-            self.assertEqual(get(self.shop.url + "/livez", headers)[::2], (200, "ok\n"))
-            self.assertEqual(get(self.shop.url + "/readyz", headers)[::2], (200, "ok\n"))
-        text = get(self.shop.url + "/readyz?verbose")[2]
+            self.assertEqual(get(self.store.url + "/livez", headers)[::2], (200, "ok\n"))
+            self.assertEqual(get(self.store.url + "/readyz", headers)[::2], (200, "ok\n"))
+        text = get(self.store.url + "/readyz?verbose")[2]
         self.assertIn("[+]disk ok\n", text)
         self.assertTrue(text.endswith("readyz check passed\n"), text)
 
     def test_figures_are_for_the_machine_itself_and_for_who_has_their_token(self):
-        url = self.shop.url + "/metrics"
-        token = bearer(os.path.join(self.shop.data, "metrics.token"))
+        url = self.store.url + "/metrics"
+        token = bearer(os.path.join(self.store.data, "metrics.token"))
         self.assertEqual(get(url)[0], 200)
         self.assertEqual(get(url, ELSEWHERE)[0], 401)
         self.assertEqual(get(url, {**ELSEWHERE, "Authorization": "Bearer x"})[0], 401)
         self.assertEqual(get(url, {**ELSEWHERE, **token})[0], 200)
         # The token opens nothing else.
-        self.assertEqual(get(self.shop.url + "/v1/health", token)[0], 401)
+        self.assertEqual(get(self.store.url + "/v1/health", token)[0], 401)
 
     def test_it_counts_what_tills_do(self):
-        before = Metrics(self.shop.url)
+        before = Metrics(self.store.url)
         card = {"card_no": "6229000100010001"}
         sale = {"order_no": "M1", **card, "amount": 300}
-        self.shop.fill("6229000100010001", 1000)
+        self.store.fill("6229000100010001", 1000)
         for body in (sale, sale, {**sale, "order_no": "M2", "amount": 5000}):
-            self.shop.till("POST", "/v1/sales", body)
-        after = Metrics(self.shop.url)
+            self.store.till("POST", "/v1/sales", body)
+        after = Metrics(self.store.url)
 
         def more(name, **labels):
             return (after.sum(name, **labels) or 0) - (before.sum(name, **labels) or 0)
@@ -71,25 +71,25 @@ class Store(unittest.TestCase):
         self.assertEqual({labels["store"] for _, labels, _ in after.samples}, {"0107"})
 
     def test_no_card_or_account_is_in_any_figure(self):
-        account = self.shop.fill("6229000100010009", 1000)
-        text = Metrics(self.shop.url).text
+        account = self.store.fill("6229000100010009", 1000)
+        text = Metrics(self.store.url).text
         self.assertNotIn("622900", text)
         self.assertNotIn(account, text)
 
     def test_figures_stay_right_while_tills_are_at_work(self):
         """The figures of one page must fit together, and no counter may fall."""
         account = "6229000100010002"
-        self.shop.fill(account, 100000)
+        self.store.fill(account, 100000)
 
         def sell(n):
-            return self.shop.till("POST", "/v1/sales", {
+            return self.store.till("POST", "/v1/sales", {
                 "order_no": f"L{n}", "card_no": account, "amount": 1})[0]
 
         with ThreadPoolExecutor(8) as pool:
             sales = [pool.submit(sell, n) for n in range(400)]
             last = 0
             while not all(s.done() for s in sales):
-                m = Metrics(self.shop.url)
+                m = Metrics(self.store.url)
                 n = m.sum("tributary_store_operations_total", operation="sale")
                 self.assertEqual(m.sum("tributary_store_operation_duration_seconds_count",
                                        operation="sale"), n)
@@ -97,14 +97,14 @@ class Store(unittest.TestCase):
                 last = n
         self.assertEqual({s.result() for s in sales}, {201})
 
-    def test_a_box_that_cannot_sell_is_not_ready_but_lives(self):
-        shop = Shop(f"disk_reserve_mib = {1 << 20}\n")
-        self.addCleanup(shop.close)
-        status, _, text = get(shop.url + "/readyz")
+    def test_a_host_that_cannot_sell_is_not_ready_but_is_live(self):
+        store = Store(f"disk_reserve_mib = {1 << 20}\n")
+        self.addCleanup(store.close)
+        status, _, text = get(store.url + "/readyz")
         self.assertEqual(status, 503)
         self.assertIn("[-]disk failed: disk_low\n", text)
-        self.assertEqual(get(shop.url + "/livez")[0], 200)
-        m = Metrics(shop.url)
+        self.assertEqual(get(store.url + "/livez")[0], 200)
+        m = Metrics(store.url)
         self.assertEqual((m.sum("tributary_store_degraded"),
                           m.sum("tributary_store_trouble", why="disk_low")), (1, 1))
 
@@ -141,7 +141,7 @@ class Everywhere(unittest.TestCase):
                 self.assertEqual(get(node["url"] + "/readyz")[::2], (200, "ok\n"))
                 self.assertEqual(get(node["url"] + "/livez")[::2], (200, "ok\n"))
 
-    def test_a_store_s_own_word_reaches_relay_and_headquarters(self):
+    def test_a_store_s_own_word_reaches_relay_and_hq(self):
         """A shop's disk gets full: relay and headquarters show that, and when the shop said it."""
         store, hq, relay = self.chain.store("0102"), self.chain.hq(), self.chain.relay(1)
 
@@ -177,7 +177,7 @@ class Everywhere(unittest.TestCase):
         self.chain.restart_with(store, "disk_reserve_mib = 64")
         wait_until(lambda: all(s["mode"] == "normal" for s in said()), 30, "normal again")
 
-    def test_headquarters_counts_exceptions_and_what_shops_ask_for(self):
+    def test_hq_counts_exceptions_and_what_stores_ask_for(self):
         url = self.chain.hq()["url"]
         before = Metrics(url).sum("tributary_hq_wants_total", result="granted")
         self.assertEqual(self.chain.till("0102", "POST", "/v1/sales", {
@@ -191,7 +191,7 @@ class Everywhere(unittest.TestCase):
         wait_until(lambda: Metrics(url).sum("tributary_hq_exceptions_open", kind="a_test") == 1,
                    30, "the exception")
 
-    def test_headquarters_without_its_database_lives_and_is_not_ready(self):
+    def test_hq_without_its_database_is_live_and_is_not_ready(self):
         def postgres(verb):
             subprocess.run([os.path.join(TOP, "deploy/postgres.sh"), verb, self.chain.dir,
                             *(["immediate"] if verb == "stop" else [])], check=True,

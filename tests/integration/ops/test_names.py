@@ -11,7 +11,7 @@ import process
 from harness import TOP, Chain, http, scratch_dir
 from names import Names
 from relay_case import RelayCase
-from store_case import Shop
+from store_case import Store
 
 SERVICE = """[books]
 host=gone.test,books.test
@@ -53,12 +53,12 @@ class Books(unittest.TestCase):
 
     def lose_postgres(self):
         """End HQ's connections. Returns when HQ looks up the names to connect again."""
-        self.names.fall_silent()
+        self.names.stop_answering()
         self.chain.sql("select pg_terminate_backend(pid) from pg_stat_activity"
                        " where application_name like 'trib-hq%'")
         self.names.wait_asked("gone.test")
 
-    def test_hq_works_while_the_name_server_is_silent_and_books_when_it_answers(self):
+    def test_hq_works_while_the_name_server_is_down_and_books_when_it_answers(self):
         self.lose_postgres()
         status, _, answer = http(f"{self.chain.hq()['url']}/livez", timeout=30)
         self.assertEqual(status, 200, answer)
@@ -68,26 +68,26 @@ class Books(unittest.TestCase):
         self.chain.wait_booked()
         self.assertEqual(self.chain.sql("select count(*) from book.card"), [["1"]])
 
-    def test_hq_can_be_stopped_while_the_name_server_is_silent(self):
+    def test_hq_can_be_stopped_while_the_name_server_is_down(self):
         self.lose_postgres()
         self.assertEqual(process.end([self.chain.process("hq")], signal.SIGTERM, 30), [])
 
 
-class Shops(unittest.TestCase):
+class Stores(unittest.TestCase):
     """A shop finds its relay by a name."""
 
-    def test_a_shop_can_be_stopped_while_the_name_server_is_silent(self):
+    def test_a_store_can_be_stopped_while_the_name_server_is_down(self):
         folder = scratch_dir()
         self.addCleanup(shutil.rmtree, folder)
         names = Names(self, folder, {})
-        names.fall_silent()
-        shop = Shop("relay = relay.test:7001\n", before=names.command([]))
-        self.addCleanup(shop.close)
+        names.stop_answering()
+        store = Store("relay = relay.test:7001\n", before=names.command([]))
+        self.addCleanup(store.close)
         names.wait_asked("relay.test")
-        shop.fill("6001", 100)
-        self.assertEqual(shop.stop(), 0)  # within seconds; the look-up would take minutes
-        shop.start()
-        self.assertEqual(shop.verified(), 2)
+        store.fill("6001", 100)
+        self.assertEqual(store.stop(), 0)  # within seconds; the look-up would take minutes
+        store.start()
+        self.assertEqual(store.verified(), 2)
 
 
 class Uplink(RelayCase):
@@ -102,11 +102,11 @@ class Uplink(RelayCase):
                                     + self.hq.router.endpoint.rsplit(":", 1)[1])
         with open(self.relay.config, "w", encoding="ascii") as f:
             f.write(text)
-        self.names.fall_silent()
+        self.names.stop_answering()
         self.relay.start(around=self.names.command)
         self.names.wait_asked("hq.test")
 
-    def test_shops_are_served_while_the_name_server_is_silent(self):
+    def test_stores_are_served_while_the_name_server_is_down(self):
         self.a.connect(self.relay)
         self.a.hello()
         self.a.journal.append(b"x")
@@ -116,7 +116,7 @@ class Uplink(RelayCase):
         self.names.speak()
         self.hq.welcome(timeout=60)
 
-    def test_the_relay_can_be_stopped_while_the_name_server_is_silent(self):
+    def test_the_relay_can_be_stopped_while_the_name_server_is_down(self):
         self.assertEqual(self.relay.stop(), 0)
 
 

@@ -121,14 +121,14 @@ class Live(unittest.TestCase):
             "/livez", "/readyz", "/metrics", "/v1/health")], [200, 200, 401, 404])
 
     def test_the_dashboard_has_no_panel_twice_and_none_over_another(self):
-        places = set()
+        positions = set()
         for p in panels():
             at = p["gridPos"]
             cells = {(x, y) for x in range(at["x"], at["x"] + at["w"])
                      for y in range(at["y"], at["y"] + at["h"])}
-            self.assertFalse(cells & places, p["title"])
+            self.assertFalse(cells & positions, p["title"])
             self.assertLessEqual(at["x"] + at["w"], 24)
-            places |= cells
+            positions |= cells
         self.assertEqual(len({p["id"] for p in panels()}), len(panels()))
 
 

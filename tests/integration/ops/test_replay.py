@@ -23,7 +23,7 @@ ROWS = 5000
 TRAVEL_ROWS = int(os.environ.get("TRIB_TEST_ROWS", "20000"))
 
 
-class Shops:
+class Stores:
     """Two simulated shops, 0101 and 0102. They keep principal only, and know only cards issued
     there.
 
@@ -55,7 +55,7 @@ class Shops:
         shutil.rmtree(self.dir)
 
     def _serve(self, code):
-        shops = self
+        stores = self
 
         class Handler(BaseHTTPRequestHandler):
             """One till's connection."""
@@ -66,7 +66,7 @@ class Shops:
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 key = self.headers["Idempotency-Key"]
                 assert self.headers["Authorization"] == f"Bearer token-{code}"
-                answer = shops.answer(code, self.path, key, body)
+                answer = stores.answer(code, self.path, key, body)
                 if answer == "drop":
                     self.close_connection = True
                     return
@@ -147,10 +147,10 @@ class Client(unittest.TestCase):
             "O5,0101,C2,1997-01-03,spend,501,",
             "O6,0102,C2,1997-01-03,spend,500"]
 
-    def test_summary_counts_successes_refusals_and_tells_balances(self):
-        with Shops() as shops:
-            accounts = os.path.join(shops.dir, "accounts.csv")
-            status, summary, errors = shops.replay(self.rows, "--accounts", accounts)
+    def test_summary_counts_successes_refusals_and_reports_balances(self):
+        with Stores() as stores:
+            accounts = os.path.join(stores.dir, "accounts.csv")
+            status, summary, errors = stores.replay(self.rows, "--accounts", accounts)
             self.assertEqual(status, 0, errors)
             self.assertEqual(summary["by_kind"], {"topup": {"count": 2, "sum": 1500},
                                                   "spend": {"count": 2, "sum": 800},
@@ -160,8 +160,8 @@ class Client(unittest.TestCase):
             # C2 was unknown at the second shop, and issued there too.
             self.assertEqual(summary["cards_issued"], 3)
             with open(accounts, encoding="ascii") as f:
-                told = {row["card_no"]: row["principal"] for row in csv.DictReader(f)}
-            self.assertEqual(told, {"C1": "800", "C2": "0"})
+                reported = {row["card_no"]: row["principal"] for row in csv.DictReader(f)}
+            self.assertEqual(reported, {"C1": "800", "C2": "0"})
             self.assertIn("100 %", errors)
 
     def test_same_key_until_answered_and_one_success(self):
@@ -175,19 +175,19 @@ class Client(unittest.TestCase):
             failed.append(key)
             return kinds[len(failed) % len(kinds)]
 
-        with Shops(fail) as shops:
-            status, summary, errors = shops.replay(self.rows)
+        with Stores(fail) as stores:
+            status, summary, errors = stores.replay(self.rows)
             self.assertEqual(status, 0, errors)
-            self.assertEqual(shops.balances, {"C1": 800, "C2": 0})
+            self.assertEqual(stores.balances, {"C1": 800, "C2": 0})
             self.assertGreaterEqual(len(failed), len(self.rows))
-            keys = [key for _, _, key in shops.seen]
+            keys = [key for _, _, key in stores.seen]
             self.assertGreaterEqual(min(map(keys.count, failed)), 2)
             self.assertGreater(summary["retries"], 0)
 
     def test_lost_answer_is_replayed_not_done_twice(self):
-        with Shops() as shops:
+        with Stores() as stores:
             lose = {"spend-O2"}
-            answer = shops.answer
+            answer = stores.answer
 
             def losing(store, path, key, body):
                 result = answer(store, path, key, body)
@@ -196,21 +196,21 @@ class Client(unittest.TestCase):
                     return "drop"
                 return result
 
-            shops.answer = losing
-            status, summary, errors = shops.replay(self.rows)
+            stores.answer = losing
+            status, summary, errors = stores.replay(self.rows)
             self.assertEqual(status, 0, errors)
-            self.assertEqual(shops.balances["C1"], 800)
+            self.assertEqual(stores.balances["C1"], 800)
             self.assertEqual(summary["replayed"], 1)
 
     def test_operations_of_a_card_keep_the_order_of_time(self):
         rows = [f"T{i},0101,C{i},1997-01-01,topup,100," for i in range(100)]
         rows += [f"S{i}-{day},010{1 + day % 2},C{i},1997-02-{day:02},spend,1,"
                  for day in range(20, 0, -1) for i in range(100)]
-        with Shops() as shops:
-            status, summary, errors = shops.replay(rows)
+        with Stores() as stores:
+            status, summary, errors = stores.replay(rows)
             self.assertEqual((status, summary["refused"]), (0, {}), errors)
             days = {}
-            for _, path, key in shops.seen:
+            for _, path, key in stores.seen:
                 if path == "/v1/sales":
                     card, day = key.removeprefix("spend-S").split("-")
                     if int(day) not in days.setdefault(card, []):
@@ -221,20 +221,20 @@ class Client(unittest.TestCase):
         def fail(path, key, body):
             return "drop" if key == "spend-O2" else None
 
-        with Shops(fail) as shops:
-            status, summary, _ = shops.replay(self.rows, "--patience", "0.3")
+        with Stores(fail) as stores:
+            status, summary, _ = stores.replay(self.rows, "--patience", "0.3")
             self.assertEqual(status, 1)
             # O2 and the refund of it; the other card went on.
             self.assertEqual(summary["unanswered"], 2)
-            self.assertEqual(shops.balances["C2"], 0)
+            self.assertEqual(stores.balances["C2"], 0)
 
     def test_bad_values_and_folders_are_named(self):
-        with Shops() as shops:
-            status, _, errors = shops.replay(self.rows, "--rate", "x")
+        with Stores() as stores:
+            status, _, errors = stores.replay(self.rows, "--rate", "x")
             self.assertEqual(status, 2)
             self.assertIn("--rate: bad value x", errors)
-            done = subprocess.run([program("trib-replay"), "--dir", shops.dir, "--input",
-                                   shops.dir], capture_output=True, text=True, check=False)
+            done = subprocess.run([program("trib-replay"), "--dir", stores.dir, "--input",
+                                   stores.dir], capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 1)
             self.assertIn("is a folder", done.stderr)
 
@@ -245,10 +245,10 @@ class Client(unittest.TestCase):
                "O1,0101,C1,1997-01-01,gift,1,": "kind",
                "O1,0101,C1,1997-01-01,spend,-1,": "amount",
                "O1,0101,C1,1997-01-01,spend,1,O0": "a refund"}
-        with Shops() as shops:
+        with Stores() as stores:
             for row, words in bad.items():
                 with self.subTest(row=row):
-                    status, _, errors = shops.replay(self.rows + [row])
+                    status, _, errors = stores.replay(self.rows + [row])
                     self.assertEqual(status, 1)
                     self.assertIn("line 8: ", errors)
                     self.assertIn(words, errors)
@@ -365,20 +365,20 @@ class Travels(unittest.TestCase):
         self.assertIsNone(running.poll(), "the replay ended too early")
 
     @staticmethod
-    def tell(name, summary):
+    def report(name, summary):
         """The figures, for whoever reads the run's output."""
         print(f"{name}: {json.dumps({k: v for k, v in summary.items() if k != 'by_kind'})}")
 
-    def test_every_shop_serves_every_card(self):
+    def test_every_store_serves_every_card(self):
         # The default online_wait_ms is for shops on machines of their own; here 12 share one.
         with Chain(stores=12, regions=3, online_wait_ms=10000) as chain:
             chain.lift_limit()
             summary = chain.replay(TRAVELS, *self.options)
-            self.tell("all linked", summary)
+            self.report("all linked", summary)
             self.assertEqual((summary["refused"], summary["unanswered"]), ({}, 0))
             self.check_books(chain, self.rows)
 
-    def test_a_region_cut_off_refuses_what_it_cannot_cover_and_loses_nothing(self):
+    def test_an_offline_region_refuses_what_it_cannot_cover_and_loses_nothing(self):
         with Chain(stores=12, regions=3) as chain:
             chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
@@ -392,11 +392,11 @@ class Travels(unittest.TestCase):
             self.wait_for(chain, running, 0.7)
             chain.heal(chain.relay(2))
             summary = chain.finish_replay(running)
-            self.tell("region 2 cut off", summary)
+            self.report("region 2 cut off", summary)
             self.assertGreater(summary["refused"]["insufficient_here"], 0)
             self.check_what_succeeded(chain, summary)
 
-    def test_a_lost_relay_a_lost_box_and_old_books_cost_nothing_that_a_till_was_told(self):
+    def test_a_lost_relay_a_lost_host_and_old_books_cost_nothing_that_a_till_was_answered(self):
         with BackedUpChain(stores=12, regions=3, online_wait_ms=10000) as chain:
             chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
@@ -411,19 +411,19 @@ class Travels(unittest.TestCase):
                 dump = chain.dump()
             self.wait_for(chain, running, 0.4)
             with paused(running):
-                chain.set_back(dump)
+                chain.restore(dump)
                 chain.wait_books()
             self.wait_for(chain, running, 0.5)
-            box = chain.store("0101")
-            chain.kill(box)
+            host = chain.store("0101")
+            chain.kill(host)
             with paused(running):  # it runs once more, and delivers orders whose answers were lost
-                chain.start(box)
+                chain.start(host)
                 chain.wait_booked()
-                chain.kill(box)
-                shutil.rmtree(box["data"])
+                chain.kill(host)
+                shutil.rmtree(host["data"])
             chain.replace("0101", "--release")
             summary = chain.finish_replay(running)
-            self.tell("a relay and a box lost, the books set back", summary)
+            self.report("a relay and a box lost, the books set back", summary)
             self.assertLess(sum(summary["refused"].values()), len(self.rows) / 20)
             self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
             self.check_what_succeeded(chain, summary)

@@ -7,12 +7,12 @@ import pathlib
 import re
 
 from harness import TOP
-from hq_case import HQ, PASSWORD, WHY, OfficeCase
+from hq_case import HQ, PASSWORD, WHY, HqCase
 
 ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编辑", "support": "客服",
          "regional_manager": "区域经理", "auditor": "审计", "admin": "管理员令牌"}
 WORDS = {"done": "可以", "proposes": "提议", "–": "–"}
-SURE = {"yes": True, **WHY}
+CONFIRMED = {"yes": True, **WHY}
 ACTIONS = []
 MONTHS = itertools.count(2000)  # each proposal needs a month of its own
 
@@ -65,9 +65,9 @@ def _(_case):
 
 @action("Replace or revoke a host, close a store", "更换或吊销主机、闭店")
 def _(case):
-    code = case.shop("boss")
+    code = case.store("boss")
     return [(f"POST stores/{code}/accept", {"box": "x", **WHY}, "no_such_box"),
-            *((f"POST stores/{code}/{verb}", SURE) for verb in ("replace", "revoke", "close"))]
+            *((f"POST stores/{code}/{verb}", CONFIRMED) for verb in ("replace", "revoke", "close"))]
 
 
 @action("Change a limit, release value", "修改限额、释放余额")
@@ -236,15 +236,15 @@ def markdown(head, rows):
     return "".join(f"| {' | '.join(row)} |\n" for row in (["", *head], ["---"] * (len(head) + 1), *rows))
 
 
-class Roles(OfficeCase):
+class Roles(HqCase):
     staff = {"boss": "operations", **{role: role for role in ROLES if role != "admin"}}
     called = set()
 
     def prepare(self):
         self.card_no, self.account, _ = self.card()
-        self.closed = self.shop("boss")
+        self.closed = self.store("boss")
         self.old_txn = self.card(self.closed)[2]
-        self.expect(200, "boss", f"POST stores/{self.closed}/close", SURE)
+        self.expect(200, "boss", f"POST stores/{self.closed}/close", CONFIRMED)
         self.attempt("rule_author", "POST rules", rules())
 
     def attempt(self, role, call, body=None, error=None):
@@ -296,7 +296,7 @@ class Roles(OfficeCase):
                          {(method, path): re.findall(r"right_(\w+)", rest.lower())
                           for method, path, rest in re.findall(r'X\("(\w+)", "(.*?)",([^)]*)\)', text)})
 
-    def test_a_stranger_gets_only_what_is_open(self):
+    def test_an_unauthenticated_client_gets_only_what_is_open(self):
         for op in HQ.operations.values():
             if op.spec.get("security") != []:
                 self.expect("unauthorized", "guess", f"{op.method} {re.sub(r'{[^/]+}', '1', op.path[4:])}")

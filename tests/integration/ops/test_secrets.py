@@ -58,7 +58,7 @@ class Secrets(unittest.TestCase):
             for word in words:
                 self.assertNotIn(word, text, f"a secret stands in {os.path.basename(log)}")
 
-    def test_a_member_stays_in_the_shop_and_is_sealed_there(self):
+    def test_a_member_stays_in_the_store_and_is_sealed_there(self):
         got = self.chain.till("0101", "POST", "/v1/cards/search", {"phone": PHONE})[2]
         self.assertEqual(got["accounts"][0]["member"], {"name": NAME, "phone": "138****5678"})
         (whole,), = self.chain.sql("SELECT string_agg(encode(bytes, 'hex'), ' ') FROM trib.entry")

@@ -10,7 +10,7 @@ import unittest
 from unittest import mock
 
 from harness import BUILD, Chain, scratch_dir, wait_until
-from store_case import STORE, Shop
+from store_case import STORE, Store
 from volume import private_mounts
 
 HQ = os.path.join(BUILD, "hq/trib-hq")
@@ -46,18 +46,18 @@ class Manager:
         wait_until(lambda: self.hear().count(BEAT) >= until, 30, f"{n} beats came")
 
 
-class Life(unittest.TestCase):
+class Lifecycle(unittest.TestCase):
     """READY, STATUS and the watchdog's beats."""
 
-    def start_shop(self, data=None, settings=""):
+    def start_store(self, data=None, settings=""):
         """Start a shop; returns it and its manager."""
         manager = Manager(self)
         with mock.patch.dict(os.environ, manager.env):
-            shop = Shop(settings, data)
-        self.addCleanup(shop.close)
-        return shop, manager
+            store = Store(settings, data)
+        self.addCleanup(store.close)
+        return store, manager
 
-    def test_a_shop_beats_while_its_disk_takes_writes(self):
+    def test_a_store_beats_while_its_disk_takes_writes(self):
         """A shop on a frozen file system waits for its disk, and sends no beats meanwhile."""
         self.addCleanup(private_mounts())
         folder = scratch_dir()
@@ -70,21 +70,21 @@ class Life(unittest.TestCase):
         if done.returncode != 0:
             self.skipTest(f"no file system to freeze here: {done.stderr.strip()[:100]}")
         self.addCleanup(subprocess.run, ["umount", "-l", folder], check=False)
-        well, well_manager = self.start_shop()
-        shop, manager = self.start_shop(os.path.join(folder, "data"),
-                                        "disk_reserve_mib = 8\n")
+        well, well_manager = self.start_store()
+        store, manager = self.start_store(os.path.join(folder, "data"),
+                                          "disk_reserve_mib = 8\n")
         manager.wait("READY=1\nSTATUS=offline, 0 unsent\n")
         manager.wait_beats(3)
         subprocess.run(["fsfreeze", "-f", folder], check=True)
         try:
-            wait_until(lambda: self.is_blocked(shop.process.pid), 30, "the shop waits for its disk")
+            wait_until(lambda: self.is_blocked(store.process.pid), 30, "the shop waits for its disk")
             heard = len(manager.hear())
             well_manager.wait_beats(6)
             self.assertEqual(len(manager.hear()), heard)
         finally:
             subprocess.run(["fsfreeze", "-u", folder], check=True)
         manager.wait_beats(2)
-        self.assertEqual((shop.stop(), well.stop()), (0, 0))
+        self.assertEqual((store.stop(), well.stop()), (0, 0))
         manager.wait("STOPPING=1")
 
     @staticmethod
@@ -93,7 +93,7 @@ class Life(unittest.TestCase):
         with open(f"/proc/{pid}/stat", encoding="ascii") as f:
             return f.read().rsplit(")", 1)[1].split()[0] == "D"
 
-    def test_headquarters_live_without_a_database_and_unwatched(self):
+    def test_hq_live_without_a_database_and_unwatched(self):
         manager = Manager(self)
         config = os.path.join(manager.dir, "hq.conf")
         taken = socket.create_server(("127.0.0.1", 0))

@@ -57,20 +57,20 @@ class Replies(unittest.TestCase):
         curve = wire.CurveKey()
         relay = wire.Router(curve)
         self.addCleanup(relay.close)
-        box = subprocess.Popen([os.path.join(BUILD, "store-agent/trib-store"), "enroll", "--config", config,
-                                "--code", "-".join(["AAAA"] * 8), "--relay", relay.endpoint,
-                                "--relay-key", curve.z85_public.decode()],
-                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                               stderr=subprocess.STDOUT, text=True)
+        host = subprocess.Popen([os.path.join(BUILD, "store-agent/trib-store"), "enroll", "--config", config,
+                                 "--code", "-".join(["AAAA"] * 8), "--relay", relay.endpoint,
+                                 "--relay-key", curve.z85_public.decode()],
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, text=True)
         try:
             relay.expect("enroll", 20)
             for refused in ("used_code", "bad_code", "bad_code"):
                 reply = wire.messages().EnrollReply(refused=refused)
                 relay.send(wire.envelope(enroll_reply=reply))
-            output, _ = box.communicate(timeout=30)
+            output, _ = host.communicate(timeout=30)
         finally:
-            box.kill()
-        self.assertEqual(box.returncode, 1, output)
+            host.kill()
+        self.assertEqual(host.returncode, 1, output)
         self.assertIn("used_code", output)
         self.assertNotIn("bad_code", output)
 

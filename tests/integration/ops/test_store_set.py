@@ -30,10 +30,10 @@ class StoreSet(unittest.TestCase):
         before = self.chain.tribctl("store", "show", "0101")["down_seq"]
         shown = self.chain.tribctl("store", "set", "0101", *options, "--reason", "test")
 
-        def is_told():
+        def is_reported():
             now = self.chain.tribctl("store", "show", "0101")
             return now["down_applied"] == now["down_seq"] > before
-        wait_until(is_told, 60, "the store has its settings, which")
+        wait_until(is_reported, 60, "the store has its settings, which")
         return shown
 
     def business_day(self):
@@ -86,7 +86,7 @@ class StoreSet(unittest.TestCase):
                 self.assertNotEqual(status, 0)
                 self.assertIn(said, text)
 
-    def test_a_store_enrols_only_with_a_zone_that_its_box_knows(self):
+    def test_a_store_enrols_only_with_a_zone_that_its_host_knows(self):
         for zone in ("CST", "asia/shanghai"):
             status, text = self.chain.tribctl_status("store", "enroll", "0102", "--region", "1",
                                                      "--time-zone", zone, "--reason", "r")

@@ -167,7 +167,7 @@ class Rules(Tribctl):
         self.assertEqual(err, "tribctl: -: name: is required\n")
         self.assertEqual(self.run_ctl("rules", "check", EXAMPLE)[1], "")
 
-    def test_bad_file_names_the_place(self):
+    def test_bad_file_names_the_position(self):
         path = self.write("bad.json", '{"top_ups":[{"id":"a","stpes":[]}]}')
         out, err = self.run_ctl("rules", "check", path, status=FAILED)
         self.assertEqual(out, "")
@@ -188,7 +188,7 @@ class Rules(Tribctl):
         path = self.write("rules.json", "{" + text + "}")
         return self.run_ctl("rules", "check", path, *args, status=status)[1]
 
-    def test_each_mistake_has_its_words_and_its_place(self):
+    def test_each_mistake_has_its_words_and_its_position(self):
         rule = {"id": "r", "type": "fixed", "value": 100}
         steps = {"id": "r", "type": "fixed"}
         for says, rules in [
@@ -253,7 +253,7 @@ class Rules(Tribctl):
         self.assertIn("must be the name of a file in the same folder",
                       self.check_rules(prices=[{"id": "member", "list": "../m.csv"}]))
 
-    def test_mistakes_are_told_in_chinese_too(self):
+    def test_mistakes_are_reported_in_chinese_too(self):
         said = self.check_rules("--lang", "zh", promotions=[{"id": "r", "type": "fixed", "vlaue": 1}])
         self.assertIn("promotions[0].vlaue：没有这一项，是否想写“value”？（第 3 行第", said)
 
@@ -398,12 +398,12 @@ class Output(Tribctl):
                          [["ACCOUNT", account], ["PRINCIPAL", "100"], ["BONUS", "20"], [], ["LOTS"],
                           ["PRINCIPAL", "LOT"], ["100", "1"], ["0", "2"]])
 
-    def test_empty_list_is_told_on_stderr(self):
+    def test_empty_list_is_reported_on_stderr(self):
         self.answers["GET", "/v1/regions"] = (200, {"items": []})
         self.assertEqual(self.ask("region", "list"), ("", "tribctl: nothing found\n"))
         self.assertEqual(self.ask("region", "list", "-o", "json")[0], "[]\n")
 
-    def test_error_is_told_in_the_language_with_code_and_trace(self):
+    def test_error_is_reported_in_the_language_with_code_and_trace(self):
         self.answers["GET", "/v1/stores/9"] = error(404, "not_found", param="code")
         _, err = self.ask("store", "show", "9", status=FAILED)
         self.assertEqual(err, "tribctl: There is no store 9. [not_found, abc]\n")
@@ -501,8 +501,8 @@ class Output(Tribctl):
         os.mkdir(folder)
         os.chown(folder, 65534, 65534)
         self.write("tributary/profiles.ini", f"[default]\nhq={self.hq.url}\ntoken_file={token}\n")
-        for plant in (os.symlink, os.link, lambda _, path: os.mkfifo(path)):
-            plant(secret, token)
+        for seed_error in (os.symlink, os.link, lambda _, path: os.mkfifo(path)):
+            seed_error(secret, token)
             self.assertIn("must be a regular file owned by the owner",
                           self.run_ctl("store", "list", status=FAILED)[1])
             os.unlink(token)

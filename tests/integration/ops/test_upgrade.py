@@ -116,7 +116,7 @@ class Upgrade(unittest.TestCase):
             "select 1 from trib.incarnation join trib.store using (store)"
             f" where code = '{store}' and down_applied = down_seq") != []
 
-    def test_an_older_chain_is_migrated_and_its_stores_are_told_the_new_kinds_once(self):
+    def test_an_older_chain_is_migrated_and_its_stores_learn_the_new_kinds_once(self):
         hq = self.chain.hq()
         self.chain.kill(hq)
         self.make_older(2)

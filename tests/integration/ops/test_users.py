@@ -8,14 +8,14 @@ import os
 import subprocess
 
 from harness import TOP, ChainError, cluster, wait_until
-from hq_case import PASSWORD, WHY, OfficeCase
+from hq_case import PASSWORD, WHY, HqCase
 from old_system import balances, write_csv
 
 REASON = ("--reason", "a test")
 
 
-class Growing(OfficeCase):
-    def test_one_person_is_enough_until_a_second_may_approve(self):
+class Growing(HqCase):
+    def test_one_user_is_enough_until_a_second_may_approve(self):
         limit = ("POST limits", {"away_limit": 5, **WHY})
         self.hire("lin", "finance")
         self.hire("wu", "auditor")
@@ -43,7 +43,7 @@ class Growing(OfficeCase):
         self.expect(200, "admin", *limit)
 
 
-class Office(OfficeCase):
+class HqAlone(HqCase):
     staff = {"lin": "finance", "zhao": "operations", "qian": "operations", "chen": "rule_author",
              "he": "support", "zhou": "regional_manager", "wu": "auditor"}
 
@@ -53,7 +53,7 @@ class Office(OfficeCase):
 
     # Passwords and tokens
 
-    def newcomer(self):
+    def new_user(self):
         name = f"p{next(self.numbers)}"
         self.hire(name, "support")
         self.tribctl("admin", "user", "password", name, stdin=PASSWORD + "\n")
@@ -67,8 +67,8 @@ class Office(OfficeCase):
                          {"Content-Type": "application/json"})
             return line.getresponse().status
 
-    def test_guessing_slows_down_only_that_person_at_that_address(self):
-        victim, colleague = self.newcomer(), self.newcomer()
+    def test_guessing_slows_down_only_that_user_at_that_address(self):
+        victim, colleague = self.new_user(), self.new_user()
         for name in ("nobody", victim):
             with concurrent.futures.ThreadPoolExecutor(12) as pool:
                 tries = pool.map(self.sign_in, [name, name.upper()] * 6, "abcdefghijkl")
@@ -84,11 +84,11 @@ class Office(OfficeCase):
 
     def test_invented_names_take_nobody_s_turn(self):
         with concurrent.futures.ThreadPoolExecutor(40) as pool:
-            tries = pool.map(self.sign_in, [*(f"x{i}" for i in range(39)), self.newcomer()])
+            tries = pool.map(self.sign_in, [*(f"x{i}" for i in range(39)), self.new_user()])
         self.assertEqual(list(tries), [401] * 39 + [201])
 
     def test_a_token_ends_and_only_the_password_renews_it(self):
-        name = self.newcomer()
+        name = self.new_user()
         self.assertIn("--sign-in", self.tribctl(name, "user", "token", name, status=4))
         self.chain.sql(f"UPDATE trib.person SET token_ends_ms = token_ends_ms - 91 * 864e5 WHERE name = '{name}'")
         self.restart()
@@ -98,7 +98,7 @@ class Office(OfficeCase):
         self.expect("unauthorized", name, "GET session")
 
     def test_what_ends_a_session(self):
-        name = self.newcomer()
+        name = self.new_user()
 
         def session(password):
             return self.expect(201, None, "POST session", {"user": name, "password": password})["token"]
@@ -119,7 +119,7 @@ class Office(OfficeCase):
             self.expect("unauthorized", token, "GET session")
         self.assertEqual(self.sign_in(name, "another password"), 401)
 
-    def test_bad_people_are_refused(self):
+    def test_bad_users_are_refused(self):
         for args, said in ((("add", "(admin)"), "brackets"), (("add", "x", "--role", "boss"), "one of finance"),
                            (("add", "x", "--role", "regional_manager"), "needs them"),
                            (("role", "lin", "finance", "--region", "1"), "no other role"),
@@ -163,7 +163,7 @@ class Office(OfficeCase):
                           (f"POST /v1/proposals/{it}/approve", 403, None, None), ("POST /v1/users", 403, None, None)])
 
     def test_there_is_no_way_round_the_approval_of_a_release(self):
-        code = self.shop("zhao")
+        code = self.store("zhao")
         self.card(code)
         self.chain.kill(self.chain.store(code))
         for verb in ("replace", "revoke", "close"):
@@ -175,7 +175,7 @@ class Office(OfficeCase):
         self.tribctl("zhao", "proposal", "approve", proposal["id"])
         wait_until(lambda: self.tribctl("lin", "store", "incarnations", code)[0]["held"] == 0)
 
-    def test_one_person_makes_no_money_by_an_import(self):
+    def test_one_user_makes_no_money_by_an_import(self):
         self.hire("sun", "operations")
         path = write_csv(self.chain.dir + "/old.csv", [("card", "shop", "balance", "name"), ("7001", "0201", 50, "王")])
         more = ("POST imports", {"rows": [{"card_no": "7002", "principal": 1}], **WHY})
@@ -197,13 +197,13 @@ class Office(OfficeCase):
         self.assertNotIn("ghost", [u["name"] for u in self.tribctl("wu", "user", "list")])
 
     def test_no_secret_gets_into_the_log_by_a_mistake(self):
-        self.newcomer()
+        self.new_user()
         self.expect("unknown_field", "admin", "POST users", {"name": "x", "password": PASSWORD})
         self.expect("unknown_account", "he", "GET accounts/13800135678/member")
         self.assertNotRegex(str(self.tribctl("wu", "log", "list")), f"{PASSWORD}|13800135678")
 
     def test_each_look_at_a_card_is_in_the_log_without_its_number(self):
-        name, card = self.newcomer(), self.card()[0]
+        name, card = self.new_user(), self.card()[0]
         account = self.expect(200, name, "POST accounts/search", {"card_no": card})["items"][0]["account"]
         self.expect(200, name, f"GET accounts/{account}")
         for number in ("6001", "6217003810026885" + "0" * 10):

@@ -13,7 +13,7 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "
 
 import chaos_power  # noqa: E402
 from chaos_proof import Lost  # noqa: E402
-from chaos_run import Beating  # noqa: E402
+from chaos_run import ChaosRun  # noqa: E402
 from harness import BUILD, scratch_dir  # noqa: E402
 
 SEED = int(os.environ.get("TRIB_TEST_SEED", "1"))
@@ -41,10 +41,10 @@ class Killed(unittest.TestCase):
     """A short run; tests/chaos/run makes longer ones."""
 
     def test_forty_kills_lose_and_double_nothing(self):
-        with Beating(SEED, ("kill", "power"), is_quiet=True) as beating:
-            beating.strike(kills=40)
-            figures = beating.figures
-            self.forge(beating.proof)
+        with ChaosRun(SEED, ("kill", "power"), is_quiet=True) as chaos_run:
+            chaos_run.strike(kills=40)
+            figures = chaos_run.figures
+            self.forge(chaos_run.proof)
         print(f"    {figures}", flush=True)
         self.assertGreaterEqual(figures["kills"], 40)
         self.assertGreater(figures["acknowledged"], 0)
@@ -54,16 +54,16 @@ class Killed(unittest.TestCase):
 
     def forge(self, proof):
         """The proof must find entries that are lost, changed, doubled, or never told to a till."""
-        till = next(till for till in proof.tills if till.told)
-        store, told = till.store, till.told[-1]
-        lost = told._replace(order="never")
-        self.assert_found(proof, "told, and not in the journal", till.told, [*till.told, lost])
-        dearer = told._replace(amount=(told.amount or 0) + 1)
-        self.assert_found(proof, "told, and not in the books", till.told, [*till.told, dearer])
-        self.assert_found(proof, "nobody was told", till.told, till.told[:-1])
+        till = next(till for till in proof.tills if till.reported)
+        store, reported = till.store, till.reported[-1]
+        lost = reported._replace(order="never")
+        self.assert_found(proof, "told, and not in the journal", till.reported, [*till.reported, lost])
+        dearer = reported._replace(amount=(reported.amount or 0) + 1)
+        self.assert_found(proof, "told, and not in the books", till.reported, [*till.reported, dearer])
+        self.assert_found(proof, "nobody was told", till.reported, till.reported[:-1])
         entries = proof.journals[store]
         self.assert_found(proof, "2 times", entries, [*entries, next(
-            entry for entry in entries if entry[2] == told.order)])
+            entry for entry in entries if entry[2] == reported.order)])
         entries = proof.booked[store]
         self.assert_found(proof, " booked", entries, entries[:-1])
 

@@ -6,54 +6,54 @@ import os
 import random
 import unittest
 
-from store_case import Shop
+from store_case import Store
 
 SEEDS = range(1, 41)
 SECTOR = 512
 
 
-def damaged(data, dice):
+def damaged(data, prng):
     """Damage the data: flip some bits, lose or overwrite a sector, or cut off the end."""
     data = bytearray(data)
-    kind = dice.randrange(6)
+    kind = prng.randrange(6)
     if kind == 0:
-        at = dice.randrange(len(data) // SECTOR) * SECTOR
+        at = prng.randrange(len(data) // SECTOR) * SECTOR
         data[at:at + SECTOR] = bytes(SECTOR)
     elif kind == 1:
-        source, at = (dice.randrange(len(data) // SECTOR) * SECTOR for _ in range(2))
+        source, at = (prng.randrange(len(data) // SECTOR) * SECTOR for _ in range(2))
         data[at:at + SECTOR] = data[source:source + SECTOR]
     elif kind == 2:
-        del data[dice.randrange(1, len(data) // SECTOR) * SECTOR:]
+        del data[prng.randrange(1, len(data) // SECTOR) * SECTOR:]
     else:
-        for _ in range(dice.randint(1, 20)):
-            data[dice.randrange(len(data))] ^= 1 << dice.randrange(8)
+        for _ in range(prng.randint(1, 20)):
+            data[prng.randrange(len(data))] ^= 1 << prng.randrange(8)
     return bytes(data)
 
 
 class Damage(unittest.TestCase):
     def setUp(self):
-        self.shop = Shop()
-        self.addCleanup(self.shop.close)
-        self.shop.fill("4001", 100000)
-        self.shop.fill("4002", 5000)
-        self.shop.till("POST", "/v1/sales", {"order_no": "o1", "card_no": "4001", "amount": 700})
-        self.shop.stop()
-        self.journal = os.path.join(self.shop.data, "journal.db")
+        self.store = Store()
+        self.addCleanup(self.store.close)
+        self.store.fill("4001", 100000)
+        self.store.fill("4002", 5000)
+        self.store.till("POST", "/v1/sales", {"order_no": "o1", "card_no": "4001", "amount": 700})
+        self.store.stop()
+        self.journal = os.path.join(self.store.data, "journal.db")
         self.assertFalse(os.path.exists(self.journal + "-wal"))
 
     def work(self):
         """Make calls as tills and the administrator do; the agent may exit at any time."""
         try:
             for order in ("o2", "o1"):
-                self.shop.till("POST", "/v1/sales",
-                               {"order_no": order, "card_no": "4001", "amount": 700})
-            self.shop.till("POST", "/v1/refunds", {"order_no": "r1", "of": {"order_no": "o1"}})
-            self.shop.till("POST", "/v1/cards/search", {"card_no": "4002"})
-            self.shop.manage("POST", "/v1/journal/verify")
+                self.store.till("POST", "/v1/sales",
+                                {"order_no": order, "card_no": "4001", "amount": 700})
+            self.store.till("POST", "/v1/refunds", {"order_no": "r1", "of": {"order_no": "o1"}})
+            self.store.till("POST", "/v1/cards/search", {"card_no": "4002"})
+            self.store.manage("POST", "/v1/journal/verify")
         except (OSError, http.client.HTTPException):
             pass
 
-    def test_a_damaged_journal_is_told_or_read(self):
+    def test_a_damaged_journal_is_reported_or_read(self):
         with open(self.journal, "rb") as f:
             whole = f.read()
         only = os.environ.get("TRIB_TEST_SEED")
@@ -64,14 +64,14 @@ class Damage(unittest.TestCase):
             with open(self.journal, "wb") as f:
                 f.write(damaged(whole, random.Random(seed)))
             try:
-                self.shop.start()
+                self.store.start()
             except AssertionError:  # it ended at once
                 pass
             else:
                 self.work()
-                if self.shop.process.poll() is None:
-                    self.shop.stop()
-            self.assertIn(self.shop.process.returncode, (0, 1), f"TRIB_TEST_SEED={seed}")
+                if self.store.process.poll() is None:
+                    self.store.stop()
+            self.assertIn(self.store.process.returncode, (0, 1), f"TRIB_TEST_SEED={seed}")
 
 
 if __name__ == "__main__":

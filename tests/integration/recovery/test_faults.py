@@ -13,7 +13,7 @@ import unittest
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
-from chaos_chain import BeatenChain  # noqa: E402
+from chaos_chain import ChaosChain  # noqa: E402
 from harness import Chain, cluster, wait_until  # noqa: E402
 
 CARD = "600100020003"
@@ -153,7 +153,7 @@ class PowerCutAtStorePoints(PointCase):
 
     @staticmethod
     def make_chain(**shape):
-        return BeatenChain({"power"}, int(os.environ.get("TRIB_TEST_SEED", "1")), **shape)
+        return ChaosChain({"power"}, int(os.environ.get("TRIB_TEST_SEED", "1")), **shape)
 
     def die_in(self, point, path, body):
         """Sell, and then make a call that dies at the point. Its repetition must succeed."""

@@ -4,47 +4,47 @@ import base64
 import json
 import pathlib
 
-from approvers import People
+from approvers import Approvers
 from harness import TOP, http, wait_until
 from hostile import DAY, NOW_MS
-from incarnations_case import REASON, LivesCase, findings
-from wants_case import Shop, WantsCase
+from incarnations_case import REASON, IncarnationsCase, findings
+from wants_case import Store, WantsCase
 from wire import entries
 
 
-class Honest(LivesCase):
+class Honest(IncarnationsCase):
     def come_back(self):
-        self.chain.heal(self.box)
-        self.wait_lives(("ended", 0), ("active", 0))
+        self.chain.heal(self.host)
+        self.wait_incarnations(("ended", 0), ("active", 0))
 
-    def seal(self, box, day):
-        wait_until(lambda: http(f"{box['url']}/v1/days/{day}/close", "POST", box["token"],
+    def seal(self, host, day):
+        wait_until(lambda: http(f"{host['url']}/v1/days/{day}/close", "POST", host["token"],
                                 {"early": True})[0] == 201)
 
     def card_in_debt(self):
-        card = self.card(self.box, 20000)
-        sale = self.sell(self.box, card, 5000)
-        self.order(self.box, "points/redemptions", card_no=card, points=50, item="a cup")
-        self.refund(self.box, sale)
-        self.cut(self.box)
+        card = self.card(self.host, 20000)
+        sale = self.sell(self.host, card, 5000)
+        self.order(self.host, "points/redemptions", card_no=card, points=50, item="a cup")
+        self.refund(self.host, sale)
+        self.cut(self.host)
         return card
 
     def test_a_late_refund_makes_up_for_the_loss_of_its_sale(self):
-        card = self.card(self.box, 1000)
-        self.cut(self.box)
-        self.refund(self.box, self.sell(self.box, card, 1000))
-        self.refund(self.box, self.sell(self.box, card, 1000), amount=700)
+        card = self.card(self.host, 1000)
+        self.cut(self.host)
+        self.refund(self.host, self.sell(self.host, card, 1000))
+        self.refund(self.host, self.sell(self.host, card, 1000), amount=700)
         self.replace("--release")
-        self.wait_lives(("ending", 0), ("active", 0))
+        self.wait_incarnations(("ending", 0), ("active", 0))
         self.come_back()
         self.prove("spent_twice", "spent_twice", loss=300)
         self.assertEqual([json.loads(x)["came_back"] for _, x in self.exceptions()], [1000, 700])
         self.assertEqual(self.of_card(card), 1000)
 
     def test_an_upgrade_finds_the_posting_days_of_entries_that_are_booked(self):
-        card = self.card(self.box, 1000)
-        self.cut(self.box)
-        self.sell(self.box, card, 100)
+        card = self.card(self.host, 1000)
+        self.cut(self.host)
+        self.sell(self.host, card, 100)
         self.replace()
         self.come_back()
         runs = "SELECT * FROM trib.posting_run ORDER BY 1, 2, 3"
@@ -55,27 +55,27 @@ class Honest(LivesCase):
         self.assertEqual(self.chain.sql(runs), booked)
         self.prove()
 
-    def test_debt_that_both_boxes_collect_is_reported(self):
-        self.order(self.box, "sales", card_no=self.card_in_debt(), amount=3000,
+    def test_debt_that_both_hosts_collect_is_reported(self):
+        self.order(self.host, "sales", card_no=self.card_in_debt(), amount=3000,
                    tenders=[{"type": "cash", "amount": 3000}])
         self.replace("--release")
-        self.wait_lives(("ending", 0), ("active", 0))
+        self.wait_incarnations(("ending", 0), ("active", 0))
         self.come_back()
         self.prove("collected_twice")
 
-    def test_debt_that_waited_for_a_box_passes_to_the_heir(self):
+    def test_debt_that_waited_for_a_host_passes_to_the_successor_store(self):
         card = self.card_in_debt()
         self.chain.tribctl("store", "replace", self.code, "--yes", "--release", *REASON)
-        self.wait_lives(("ending", 0))
+        self.wait_incarnations(("ending", 0))
         self.chain.tribctl("store", "close", self.code, "--home", "0201", *REASON)
         self.assertEqual(self.sell(self.other, card, 3000)["points_owed"], 20)
         self.prove()
 
     def test_a_cancelled_order_is_found_whichever_is_booked_first(self):
-        card = self.card(self.box, 1000)
-        self.cut(self.box)
+        card = self.card(self.host, 1000)
+        self.cut(self.host)
         for order in ("first", "second"):
-            self.sell(self.box, card, 100, order_no=order)
+            self.sell(self.host, card, 100, order_no=order)
         new = self.replace()
         self.call(new, "orders/first/cancel", 200, verb="sale")
         self.cut(new)
@@ -86,30 +86,30 @@ class Honest(LivesCase):
         self.prove("cancelled_order", "cancelled_order")
 
     def test_a_repaired_entry_is_judged_as_a_late_one(self):
-        people, card = People(self.chain), self.card(self.box, 1000)
-        self.cut(self.box)
-        day = self.top_up(self.box, card, 777, order_no="both")["business_day"]
-        self.sell(self.box, card, 600)
-        self.seal(self.box, day)
+        approvers, card = Approvers(self.chain), self.card(self.host, 1000)
+        self.cut(self.host)
+        day = self.top_up(self.host, card, 777, order_no="both")["business_day"]
+        self.sell(self.host, card, 600)
+        self.seal(self.host, day)
         new = self.replace()
         self.top_up(new, card, 777, order_no="both")
         self.seal(new, day)
         self.wait_for(new)
         self.chain.sql("alter table trib.holding add constraint wrong check (principal <> 777) not valid")
-        self.chain.heal(self.box)
-        self.wait_lives(("ended", 1000), ("active", 777))
+        self.chain.heal(self.host)
+        self.wait_incarnations(("ended", 1000), ("active", 777))
         self.chain.sql("alter table trib.holding drop constraint wrong")
-        self.assertEqual(people.decide(people.open()[-2], "judge_anew")["closed"], 2)
+        self.assertEqual(approvers.decide(approvers.open()[-2], "judge_anew")["closed"], 2)
         self.assertEqual(self.chain.sql(f"SELECT business_day - '{day}' FROM book.trial_balance"
                                         f" WHERE ledger_account = 'revenue({self.code})'"), [["1"]])
         self.assertEqual(self.chain.sql(f"SELECT stored_value FROM book.day_seal WHERE store = '{self.code}'"),
                          [["600"]])
         self.prove("double_order", "quarantined", "quarantined")
 
-    def test_doctor_reminds_of_a_silent_box_and_tells_an_ended_one(self):
+    def test_doctor_reminds_of_an_offline_host_and_reports_an_ended_one(self):
         reminder = ("store_stranded", self.code)
-        self.card(self.box, 1000)
-        self.cut(self.box)
+        self.card(self.host, 1000)
+        self.cut(self.host)
         self.replace()
         self.assertNotIn(reminder, findings(self.chain.hq()))
         self.chain.sql("UPDATE trib.incarnation SET fenced_at = fenced_at - interval '8 days'")
@@ -117,7 +117,7 @@ class Honest(LivesCase):
         self.release()
         self.assertNotIn(reminder, findings(self.chain.hq()))
         self.come_back()
-        self.assertIn(("journal_fenced", None), findings(self.box))
+        self.assertIn(("journal_fenced", None), findings(self.host))
 
     def test_a_fence_ends_the_codes_that_nobody_has_used(self):
         codes = f"WHERE store = (SELECT store FROM trib.store WHERE code = '{self.code}') AND expires_at > now()"
@@ -128,13 +128,13 @@ class Honest(LivesCase):
 
 
 class Lying(WantsCase):
-    stores = 4
+    n_stores = 4
 
     def fence(self, code):
         self.chain.tribctl("store", "replace", code, "--yes", "--release", *REASON)
         wait_until(lambda: self.chain.tribctl("store", "incarnations", code)[0]["held"] == 0)
 
-    def test_refunds_need_a_receipt_that_the_box_had_and_must_fit_it(self):
+    def test_refunds_need_a_receipt_that_the_host_had_and_must_fit_it(self):
         old, other = self.a, self.b
         for card in "123":
             old.open(card)
@@ -168,7 +168,7 @@ class Lying(WantsCase):
         self.prove()
 
     def test_what_a_late_expiry_lacks_is_not_revived(self):
-        old, m = Shop(self.chain, self.relay, "0104"), entries()
+        old, m = Store(self.chain, self.relay, "0104"), entries()
         old.publish(account_types=[{"name": "default", "principal_days": 1095}])
         old.open("5")
         terms = m.LotTerms(issuer=old.node, principal=1000, issued_ms=NOW_MS, principal_expires=DAY + 1095)

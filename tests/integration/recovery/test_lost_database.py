@@ -113,8 +113,8 @@ class Lost(BackupCase):
         subprocess.run([os.path.join(TOP, "deploy/postgres.sh"), "start", self.chain.dir], check=True)
         kept = self.chain.sql("SELECT booked_seq FROM trib.incarnation JOIN trib.store USING (store)"
                               " WHERE store > 0 ORDER BY code")
-        for (has,), told in zip(kept, self.booked(), strict=True):
-            self.assertGreaterEqual(int(has), told)
+        for (has,), reported in zip(kept, self.booked(), strict=True):
+            self.assertGreaterEqual(int(has), reported)
 
         self.chain.start(self.chain.hq())
         wait_until(lambda: self.order("0102", "sales", amount=100) == 201)

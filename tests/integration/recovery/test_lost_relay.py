@@ -5,22 +5,22 @@ import shutil
 import unittest
 
 import console
-from assignment_case import WHY, PlaceCase
+from assignment_case import WHY, AssignmentCase
 from harness import http, wait_until
 from ports import free_port
 
 
-class LostRelay(PlaceCase):
+class LostRelay(AssignmentCase):
     """Shops 0101 and 0201, each with a relay."""
 
     def setUp(self):
         self.begin(stores=2, regions=2)
         self.open_card("0101", 10000)
 
-    def lives(self):
+    def incarnations(self):
         return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", "0101")]
 
-    def test_shops_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
+    def test_stores_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
         self.refused("no relay yet", "region", "replace", "3")
         self.refused("region replace", "region", "enroll", "1")
         self.chain.tribctl("region", "replace", "2", *WHY)  # a code that is not used does no harm
@@ -34,27 +34,27 @@ class LostRelay(PlaceCase):
         self.chain.wait_booked()
         self.prove(500)
 
-    def test_a_shop_that_cannot_reach_headquarters_asks_another_relay(self):
+    def test_a_store_that_cannot_reach_hq_asks_another_relay(self):
         self.chain.tribctl("store", "set", "0101", "--cutoff", "00:00", *WHY)
-        self.wait_told()  # of relay 2, too, which may have linked after the shop enrolled
+        self.wait_reported()  # of relay 2, too, which may have linked after the shop enrolled
         self.chain.restart_with(self.chain.hq(), f"enroll_listen = tcp://127.0.0.1:{free_port()}")
         self.chain.kill(self.chain.relay(1))
         self.chain.replace_relay(1)
         self.wait_at("0101", 1)
         self.prove(10000)
 
-    def test_a_relay_that_is_replaced_while_it_runs_sends_its_shops_away(self):
+    def test_a_relay_that_is_replaced_while_it_runs_sends_its_stores_away(self):
         def knows_manager(relay):
             kept = pathlib.Path(relay["data"], "directory")
             return kept.exists() and b"region1" in kept.read_bytes()
 
-        console.open_to_people(self.chain)
+        console.open_to_users(self.chain)
         wait_until(lambda: knows_manager(self.chain.relay(1)))
         old = self.chain.replace_relay(1)
         self.wait_at("0101", 1)
         wait_until(lambda: knows_manager(self.chain.relay(1)) and not knows_manager(old), what="only the new relay has verifiers")
         today = http(self.chain.relay(1)["url"] + "/v1/today", "GET", self.chain.relay(1)["token"])[2]
-        self.assertEqual([shop["partial"] for shop in today["stores"]], [True])  # it has not seen the top-up
+        self.assertEqual([store["partial"] for store in today["stores"]], [True])  # it has not seen the top-up
         before = self.seen_by(old)["0101"]
         self.order("0201", "sales", amount=4000)
         self.chain.wait_booked()
@@ -62,7 +62,7 @@ class LostRelay(PlaceCase):
         self.assertEqual((after["listed"], after["down_seq"]), (False, before["down_seq"]))
         self.prove(6000)
 
-    def test_the_old_relay_comes_back_with_entries_of_a_box_that_has_died_since(self):
+    def test_the_old_relay_comes_back_with_entries_of_a_host_that_has_died_since(self):
         self.fill_spool("0101", 20)
         self.chain.kill(self.chain.store("0101"))
         old = self.chain.replace_relay(1)
@@ -73,23 +73,23 @@ class LostRelay(PlaceCase):
         wait_until(lambda: self.chain.tribctl("region", "show", "1")["state"] == "online")
         self.assertEqual(self.chain.tribctl("region", "show", "1")["listen_endpoint"],
                          self.chain.relay(1)["endpoints"]["listen"])
-        self.assertEqual(self.lives(), [("ending", 12000), ("active", 0)])
+        self.assertEqual(self.incarnations(), [("ending", 12000), ("active", 0)])
         self.chain.tribctl("store", "release", "0101", *WHY)
         self.order("0101", "sales", amount=11900)
         self.chain.wait_booked()
         self.prove(100)
 
-    def test_a_replaced_box_finds_the_relay_that_its_shop_has_by_then(self):
-        self.wait_told()
+    def test_a_replaced_host_finds_the_relay_that_its_store_has_by_then(self):
+        self.wait_reported()
         self.fill_spool("0101", 5)
         self.chain.kill(self.chain.store("0101"))
         self.chain.kill(self.chain.relay(1))
         self.chain.replace_relay(1)
         old = self.chain.replace("0101")
-        self.wait_told()
+        self.wait_reported()
         self.chain.tribctl("store", "move", "0101", "--region", "2", *WHY)
         self.chain.start(old)
-        wait_until(lambda: self.lives() == [("ended", 0), ("active", 0)], 120)
+        wait_until(lambda: self.incarnations() == [("ended", 0), ("active", 0)], 120)
         self.order("0201", "sales", amount=10400)
         self.chain.wait_booked()
         self.prove(100)

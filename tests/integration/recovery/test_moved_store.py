@@ -4,13 +4,13 @@ import json
 import os
 import unittest
 
-from assignment_case import WHY, PlaceCase
+from assignment_case import WHY, AssignmentCase
 
 RULES = {"name": "by region", "account_types": [{"name": "default"}],
          "promotions": [{"id": "south", "type": "percentage", "value": 10, "regions": ["2"]}]}
 
 
-class MovedStore(PlaceCase):
+class MovedStore(AssignmentCase):
     """Shops 0101 and 0201, each with a relay."""
 
     def setUp(self):
@@ -26,7 +26,7 @@ class MovedStore(PlaceCase):
         return self.order("0101", "sales", amount=1000,
                           lines=[{"sku": "tea", "qty": 1000, "amount": 1000}])["payable"]
 
-    def test_a_shop_leaves_a_relay_that_is_cut_off_with_a_full_spool(self):
+    def test_a_store_leaves_a_relay_that_is_offline_with_a_full_spool(self):
         self.fill_spool("0101", 200)
         self.move(2)
         self.wait_at("0101", 2)
@@ -52,7 +52,7 @@ class MovedStore(PlaceCase):
         self.chain.wait_booked()
         self.prove(11500)
 
-    def test_each_sale_is_priced_again_by_the_region_that_its_shop_knew(self):
+    def test_each_sale_is_priced_again_by_the_region_that_its_store_knew(self):
         path = os.path.join(self.chain.dir, "rules.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
@@ -61,7 +61,7 @@ class MovedStore(PlaceCase):
         self.chain.cut(self.chain.store("0101"), "reset")
         self.assertEqual(self.price(), 1000)  # it is booked after the move
         self.move(2)
-        self.wait_told()
+        self.wait_reported()
         self.chain.heal(self.chain.store("0101"))
         self.assertEqual(self.price(), 900)
         self.chain.wait_booked()
@@ -69,7 +69,7 @@ class MovedStore(PlaceCase):
         self.assertEqual(self.price(), 900)
         self.chain.wait_booked()
         self.move(1)
-        self.wait_told()
+        self.wait_reported()
         self.assertEqual(self.price(), 1000)
         self.chain.wait_booked()
         self.prove(6200)
@@ -78,7 +78,7 @@ class MovedStore(PlaceCase):
         self.assertEqual(status, 5)
         self.assertIn("a region that its store was never in", text)
 
-    def test_only_a_shop_without_a_box_is_removed_and_its_number_is_not_given_again(self):
+    def test_only_a_store_without_a_host_is_removed_and_its_number_is_not_given_again(self):
         def enrol():
             self.chain.tribctl("store", "enroll", "0110", "--region", "1", *WHY)
             return self.chain.tribctl("store", "show", "0110")["node"]

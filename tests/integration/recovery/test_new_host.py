@@ -6,7 +6,7 @@ import unittest
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from harness import http, wait_until
-from incarnations_case import LivesCase, findings
+from incarnations_case import IncarnationsCase, findings
 
 OF_TODAY = ("balance", "available_here", "points_owed", "replayed", "sync_state", "uplink")
 
@@ -20,29 +20,29 @@ def wait_released(chain, code):
     wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)))
 
 
-class NewBox(LivesCase):
-    def next_box(self, history="complete"):
+class NewHost(IncarnationsCase):
+    def next_host(self, history="complete"):
         """The shop's box dies when all is booked. Returns the next one, when its history is so."""
-        box = self.chain.store(self.code)
-        self.wait_for(box)
-        self.chain.kill(box)
+        host = self.chain.store(self.code)
+        self.wait_for(host)
+        self.chain.kill(host)
         new = self.replace("--release")
         wait_released(self.chain, self.code)
         self.wait_history(new, history)
         return new
 
-    def wait_history(self, box, state):
-        wait_until(lambda: self.chain.health(box)["history"] == state, what=f"a history that is {state}")
+    def wait_history(self, host, state):
+        wait_until(lambda: self.chain.health(host)["history"] == state, what=f"a history that is {state}")
 
-    def cancel(self, box, answer, verb, expect=200):
-        return self.call(box, f"orders/{answer['order_no']}/cancel", expect, verb=verb)
+    def cancel(self, host, answer, verb, expect=200):
+        return self.call(host, f"orders/{answer['order_no']}/cancel", expect, verb=verb)
 
-    def orders(self, box, order_no):
-        answer = self.ask(box, "GET", f"orders/{order_no}")[1]
+    def orders(self, host, order_no):
+        answer = self.ask(host, "GET", f"orders/{order_no}")[1]
         return answer["error"]["code"] if "error" in answer else answer["orders"]
 
-    def close(self, box, day, expect=201, **totals):
-        return self.call(box, f"days/{day}/close", expect, early=True,
+    def close(self, host, day, expect=201, **totals):
+        return self.call(host, f"days/{day}/close", expect, early=True,
                          **({"pos": totals} if totals else {}))
 
     @contextlib.contextmanager
@@ -52,7 +52,7 @@ class NewBox(LivesCase):
         flip = (f"UPDATE trib.journal j SET {at} = set_byte({at}, length({at}) - 1,"
                 f" get_byte({at}, length({at}) - 1) # 1) FROM trib.store s WHERE s.store = j.store"
                 f" AND code = '{self.code}' AND incarnation = 1 AND {seq} BETWEEN first_seq AND last_seq")
-        self.wait_for(self.box)
+        self.wait_for(self.host)
         self.chain.sql(flip)
         try:
             yield
@@ -60,14 +60,14 @@ class NewBox(LivesCase):
             self.chain.sql(flip)
 
     def test_each_old_order_is_answered_again_and_not_done_again(self):
-        card = self.card(self.box, 10000)
+        card = self.card(self.host, 10000)
         sale = {"card_no": card, "amount": 3000}
         requests = [("top-ups", {"card_no": card, "paid": 500, "tender": "cash"}), ("sales", sale),
                     ("refunds", {"of": {"store": self.code, "order_no": "1"}, "amount": 100}),
                     ("points/redemptions", {"card_no": card, "points": 5, "item": "a cup"})]
-        first = [self.order(self.box, path, order_no="1", **body) for path, body in requests]
-        cancels = [self.cancel(self.box, x, "sale") for x in (self.sell(self.box, card, 7), {"order_no": "never"})]
-        new = self.next_box()
+        first = [self.order(self.host, path, order_no="1", **body) for path, body in requests]
+        cancels = [self.cancel(self.host, x, "sale") for x in (self.sell(self.host, card, 7), {"order_no": "never"})]
+        new = self.next_host()
         for _ in ("online", "offline after a restart"):
             for (path, body), was in zip(requests, first):
                 again = self.order(new, path, order_no="1", headers={"Idempotency-Key": path}, **body)
@@ -87,9 +87,9 @@ class NewBox(LivesCase):
         self.assertEqual(self.refund(new, first[1], "insufficient_here")["error"]["held_elsewhere"], [{"store": "HQ"}])
 
     def test_it_takes_no_order_before_it_has_the_numbers(self):
-        card = self.card(self.box, 2000)
-        self.sell(self.box, card, 700, order_no="last")
-        new = self.next_box()
+        card = self.card(self.host, 2000)
+        self.sell(self.host, card, 700, order_no="last")
+        new = self.next_host()
         self.sell(new, card, 700, order_no="last")  # so that it knows the card
         self.cut(new)
         with self.journal(new) as db:  # as if the line had failed just after the enrolment
@@ -115,10 +115,10 @@ class NewBox(LivesCase):
         self.prove()
 
     def test_an_altered_history_is_not_taken_and_what_is_needed_is_asked_for(self):
-        card = self.card(self.box, 2000)
-        sales = [self.sell(self.box, card, 100) for _ in range(5)]
+        card = self.card(self.host, 2000)
+        sales = [self.sell(self.host, card, 100) for _ in range(5)]
         with self.altered(7):
-            new = self.next_box("disproved")
+            new = self.next_host("disproved")
             self.assertEqual(lasting(self.sell(new, card, 100, order_no=sales[0]["order_no"])), lasting(sales[0]))
             self.assertEqual(self.orders(new, sales[1]["order_no"])[0]["txn"], sales[1]["txn"])
             self.assertEqual(self.cancel(new, sales[2], "sale")["amount"], 100)
@@ -134,19 +134,19 @@ class NewBox(LivesCase):
         self.assertIn("seq 3 of life 1", str(http(new["url"] + "/v1/journal/verify", "POST", new["admin_token"])[2]))
 
     def test_old_orders_are_refunded_and_cancelled(self):
-        cards = [self.card(self.box, 10000) for _ in range(2)]
-        top_ups = [self.top_up(self.box, cards[0], 500) for _ in range(3)]
-        sales = [self.sell(self.box, cards[0], 1000) for _ in range(3)]
-        refunds = [self.refund(self.box, sales[0], amount=100) for _ in range(2)]
-        paid_back = self.refund(self.box, top_ups[2])
-        self.wait_for(self.box)
+        cards = [self.card(self.host, 10000) for _ in range(2)]
+        top_ups = [self.top_up(self.host, cards[0], 500) for _ in range(3)]
+        sales = [self.sell(self.host, cards[0], 1000) for _ in range(3)]
+        refunds = [self.refund(self.host, sales[0], amount=100) for _ in range(2)]
+        paid_back = self.refund(self.host, top_ups[2])
+        self.wait_for(self.host)
         away = self.sell(self.other, cards[0], 300)
-        of_away = self.refund(self.box, away)
-        cash = self.sell(self.box, cards[0], 40, tenders=[{"type": "cash", "amount": 40}])
-        onto_card = self.refund(self.box, cash, to="stored_value")
-        self.sell(self.box, cards[1], 1000)
-        cup = self.order(self.box, "points/redemptions", card_no=cards[1], points=5, item="a cup")
-        new = self.next_box()
+        of_away = self.refund(self.host, away)
+        cash = self.sell(self.host, cards[0], 40, tenders=[{"type": "cash", "amount": 40}])
+        onto_card = self.refund(self.host, cash, to="stored_value")
+        self.sell(self.host, cards[1], 1000)
+        cup = self.order(self.host, "points/redemptions", card_no=cards[1], points=5, item="a cup")
+        new = self.next_host()
 
         self.refund(self.other, top_ups[0], "unknown_order")
         self.assertEqual(self.refund(new, top_ups[0])["amount"], 500)
@@ -168,34 +168,34 @@ class NewBox(LivesCase):
         self.assertEqual(self.of_card(cards[0]), 10000 + 500 - 300 + 40)
 
     def test_a_top_up_is_not_refunded_for_less_while_a_part_is_stranded(self):
-        card = self.card(self.box, 1)
-        top_up = self.top_up(self.box, card, 1000)
-        sale = self.sell(self.box, card, 301)
-        self.wait_for(self.box)
-        self.chain.kill(self.box)
+        card = self.card(self.host, 1)
+        top_up = self.top_up(self.host, card, 1000)
+        sale = self.sell(self.host, card, 301)
+        self.wait_for(self.host)
+        self.chain.kill(self.host)
         new = self.replace()
         self.refund(new, sale)
         self.refund(new, top_up, "insufficient_here")
         self.release()
-        self.wait_lives(("ending", 0), ("active", 301))
+        self.wait_incarnations(("ending", 0), ("active", 301))
         self.assertEqual(self.refund(new, top_up)["amount"], 1000)
         self.prove()
 
     def test_old_cards_keep_their_pin_and_are_not_opened_again(self):
-        self.call(self.box, "cards", card_no="7001", pin="1234")
-        self.top_up(self.box, "7001", 1000)
-        new = self.next_box()
+        self.call(self.host, "cards", card_no="7001", pin="1234")
+        self.top_up(self.host, "7001", 1000)
+        new = self.next_host()
         self.call(new, "cards", "card_exists", card_no="7001")
         self.sell(new, "7001", 100, "pin_required")
         self.sell(new, "7001", 100, pin="1234")
         self.prove()
 
-    def test_a_day_is_closed_over_all_lives_and_stays_closed(self):
-        card = self.card(self.box, 9000)
-        sales = [self.sell(self.box, card, 10) for _ in range(600)]  # more than a page
-        self.next_box()  # a life without entries
-        self.sell(self.next_box(), card, 200)
-        new = self.next_box()
+    def test_a_day_is_closed_over_all_incarnations_and_stays_closed(self):
+        card = self.card(self.host, 9000)
+        sales = [self.sell(self.host, card, 10) for _ in range(600)]  # more than a page
+        self.next_host()  # a life without entries
+        self.sell(self.next_host(), card, 200)
+        new = self.next_host()
         self.cancel(new, sales[0], "sale")
         day = self.sell(new, card, 30)["business_day"]
         if day != self.chain.sql(f"SELECT min(business_day) FROM book.journal_entry WHERE store = '{self.code}'")[0][0]:
@@ -205,21 +205,21 @@ class NewBox(LivesCase):
         self.prove()
         self.assertEqual(self.chain.sql(f"SELECT stored_value FROM book.day_seal WHERE store = '{self.code}'"),
                          [["6220"]])
-        new = self.next_box()
+        new = self.next_host()
         self.assertEqual(self.close(new, day, "day_closed")["error"]["txn"], seal["txn"])
         self.assertGreater(self.sell(new, card, 1)["business_day"], day)
         self.prove()
 
     def test_orders_of_late_entries_become_known(self):
-        card = self.card(self.box, 2000)
-        self.cut(self.box)
-        late = self.sell(self.box, card, 700)
+        card = self.card(self.host, 2000)
+        self.cut(self.host)
+        late = self.sell(self.host, card, 700)
         day = late["business_day"]
-        self.close(self.box, day)
+        self.close(self.host, day)
         new = self.replace()
         is_same_day = self.top_up(new, card, 100)["business_day"] == day
-        self.chain.heal(self.box)
-        self.wait_lives(("ended", 0), ("active", 100))
+        self.chain.heal(self.host)
+        self.wait_incarnations(("ended", 0), ("active", 100))
         wait_until(lambda: self.orders(new, late["order_no"]) != "unknown_order")
         self.assertEqual(lasting(self.sell(new, card, 700, order_no=late["order_no"])), lasting(late))
         if is_same_day:  # the late seal does not have the new box's entries
@@ -236,9 +236,9 @@ class NextMorning(unittest.TestCase):
         chain.open_cards()
 
         def pair():
-            box = chain.store("0101")
-            code = chain.tribctl("lane", "pair", "--lane", "2", "--numbers", "daily", node=box)["code"]
-            box["token"] = http(box["url"] + "/v1/pair", "POST", None, {"code": code})[2]["token"]
+            host = chain.store("0101")
+            code = chain.tribctl("lane", "pair", "--lane", "2", "--numbers", "daily", node=host)["code"]
+            host["token"] = http(host["url"] + "/v1/pair", "POST", None, {"code": code})[2]["token"]
 
         def sell(key):
             return chain.till("0101", "POST", "/v1/sales", {"order_no": "1", "card_no": "60000101", "amount": 10}, key)[2]

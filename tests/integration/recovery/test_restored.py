@@ -54,7 +54,7 @@ class Restored(Examining):
         wait_until(has_them, 60, f"{codes} are found, which")
         return found
 
-    def test_roles_that_were_no_part_of_the_dump_are_told_and_come_back(self):
+    def test_roles_that_were_no_part_of_the_dump_are_reported_and_come_back(self):
         self.copy()
         self.move()
         found = self.wait_codes(self.chain.hq(), "roles_lost", "regions_ok")

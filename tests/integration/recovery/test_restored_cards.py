@@ -2,7 +2,7 @@
 
 from cards_case import TODAY, Cards
 from harness import wait_until
-from restore_case import SetBackCase
+from restore_case import RestoreCase
 
 TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE no > 0",
           "SELECT account, merged_into, pin_no, pin_sealed, old_system, is_sent_back, points_owed FROM trib.account",
@@ -10,14 +10,14 @@ TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE
           "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
 
 
-class Restored(Cards, SetBackCase):
+class Restored(Cards, RestoreCase):
 
-    def manage(self, box, what, **body):
+    def manage(self, host, what, **body):
         body["order_no"] = self.number()
-        wait_until(lambda: self.ask(box, "POST", f"cards/{what}", body)[0] == 200)
+        wait_until(lambda: self.ask(host, "POST", f"cards/{what}", body)[0] == 200)
 
     def books(self):
-        self.told(*self.chain.stores())
+        self.reported(*self.chain.stores())
         self.settle()
         return [sorted(self.chain.sql(query)) for query in TABLES]
 
@@ -25,8 +25,8 @@ class Restored(Cards, SetBackCase):
         lost, found, stays = (self.booked_card(self.a, 1000) for _ in range(3))
         dump = self.night()
         gone, new = self.booked_card(self.c, 5000), self.number()
-        self.office("cards/replace", card_no=lost, new_card_no=new)
-        self.office("cards/pin", card_no=new, new_pin="2580")
+        self.hq("cards/replace", card_no=lost, new_card_no=new)
+        self.hq("cards/pin", card_no=new, new_pin="2580")
         self.call(self.a, "cards/block", 200, card_no=found)
         self.manage(self.a, "unblock", card_no=found)
         sale = self.spend(self.d, gone, 1000)
@@ -39,35 +39,35 @@ class Restored(Cards, SetBackCase):
         rows = [{"card_no": self.number(), "store": "0102", "principal": 700, "last_used": TODAY},
                 *({"card_no": f"1380013000{n}", "store": "0201", "principal": 300} for n in range(2))]
         taken = self.take(*rows)
-        self.told(self.b)
+        self.reported(self.b)
         self.spend(self.c, rows[0]["card_no"], 50)
-        self.office("imports/0102/back")
+        self.hq("imports/0102/back")
         wait_until(lambda: self.take(rows[0])[0].get("returned", {}).get("principal") == 650)
         before = self.books()
 
-        self.chain.set_back(dump)
+        self.chain.restore(dump)
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
         self.assertEqual([(x["state"], x["account"]) for x in self.take(*rows[::-1], dry_run=True)][::-1],
                          list(zip(("back", "same", "same"), (x["account"] for x in taken))))
         self.assertEqual(self.books(), before)
         self.insist(self.b, "sales", card_no=new, amount=1, pin="2580")
-        self.office("cards/block", card_no=found)
+        self.hq("cards/block", card_no=found)
         wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
         self.prove("set_back")
 
-    def test_no_card_is_taken_over_while_a_silent_region_may_know_of_it(self):
+    def test_no_card_is_taken_over_while_an_offline_region_may_know_of_it(self):
         card, row = self.booked_card(self.a, 1), {"card_no": self.number(), "store": "0201", "principal": 700}
         dump = self.night()
         account = self.take(row)[0]["account"]
-        self.office("cards/block", card_no=card)
-        self.told(self.a, self.c)
+        self.hq("cards/block", card_no=card)
+        self.reported(self.a, self.c)
         self.chain.kill(self.chain.relay(2))
-        self.chain.set_back(dump)
+        self.chain.restore(dump)
         self.chain.wait_books("mending")
         self.chain.tribctl("books", "resume", "--reason", "region 2 is cut off")
         self.chain.wait_books("going_on")
-        self.office("imports", "books_in_doubt", rows=[row])
+        self.hq("imports", "books_in_doubt", rows=[row])
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))

@@ -4,7 +4,7 @@ import unittest
 
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
-from restore_case import SetBackCase
+from restore_case import RestoreCase
 from standby import Standby
 from tier_rules import RULES, TEA, publish
 
@@ -21,7 +21,7 @@ STATE = (
 MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_log"
 
 
-class AfterABusyDay(SetBackCase):
+class AfterABusyDay(RestoreCase):
     """The dump is older than a new relay, a new shop, new rules, a replaced box and a revoked shop."""
 
     maxDiff = None
@@ -29,9 +29,9 @@ class AfterABusyDay(SetBackCase):
     def state(self):
         return [sorted(self.chain.sql(query)) for query in STATE]
 
-    def wait_ended(self, box):
+    def wait_ended(self, host):
         wait_until(lambda: [(x["state"], x["held"]) for x in self.chain.tribctl(
-            "store", "incarnations", box["store"])][0] == ("ended", 0))
+            "store", "incarnations", host["store"])][0] == ("ended", 0))
 
     def busy_day(self, old_card):
         chain = self.chain
@@ -41,8 +41,8 @@ class AfterABusyDay(SetBackCase):
         self.fresh = self.card(new, 9000)
         self.spend(self.a, self.fresh, 1000)
         sale = self.spend(self.b, old_card, 3000)  # money and receipt go through several hands
-        for box in (self.c, new, self.a):
-            self.insist(box, "refunds", of={"txn": sale["txn"]}, amount=500)
+        for host in (self.c, new, self.a):
+            self.insist(host, "refunds", of={"txn": sale["txn"]}, amount=500)
         self.spend(self.c, old_card, 8000)
         self.gold = self.card(self.a, 100)
         self.sell(self.a, self.gold, 100000, tenders=[{"type": "cash", "amount": 100000}])
@@ -59,7 +59,7 @@ class AfterABusyDay(SetBackCase):
         self.top_up(self.d, self.thief, 50000)
         self.settle()
 
-    def check_mended(self, before, messages, epoch):
+    def check_recovered(self, before, messages, epoch):
         chain = self.chain
         chain.wait_in_books()
         chain.wait_books(epoch=epoch)
@@ -84,8 +84,8 @@ class AfterABusyDay(SetBackCase):
         self.busy_day(card)
         before, messages = self.state(), chain.sql(MESSAGES + " JOIN trib.incarnation USING (store, incarnation)"
                                                    " WHERE state <> 'revoked'")
-        chain.set_back(dump)
-        self.check_mended(before, messages, 2)
+        chain.restore(dump)
+        self.check_recovered(before, messages, 2)
         self.prove("set_back")
 
         self.settle()
@@ -103,22 +103,22 @@ class AfterABusyDay(SetBackCase):
                 pass  # it has died already
         wait_until(lambda: chain.process("hq").pid is None)
         chain.start(chain.hq())
-        self.check_mended(before, messages, epoch + 1)
+        self.check_recovered(before, messages, epoch + 1)
         self.prove("set_back", "quarantined")
         self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
 
-    def test_all_comes_back_though_the_thiefs_region_was_silent(self):
+    def test_all_comes_back_though_the_thiefs_region_was_offline(self):
         chain = self.chain
         card, self.thief = self.card(self.a, 10000), self.card(self.d, 100)
         dump = self.night()
         self.busy_day(card)
         before = self.state()
         chain.cut(chain.relay(2), "reset")
-        chain.set_back(dump)
+        chain.restore(dump)
         self.finds("books_mending", "region_awaited")
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "revoked", 120)  # others knew
         chain.heal(chain.relay(2))
-        self.check_mended(before, [], 2)
+        self.check_recovered(before, [], 2)
         self.prove("set_back")
 
     def test_a_promoted_standby_lacks_the_last_seconds(self):
@@ -135,15 +135,15 @@ class AfterABusyDay(SetBackCase):
         promoted = f"host={standby.sockets} port=5433 user=tributary dbname=tributary"
         chain.restart_with(chain.hq(), f"postgres = {promoted}")
         chain.hq()["postgres"] = promoted
-        self.check_mended(before, [], 2)
+        self.check_recovered(before, [], 2)
         self.spend(self.c, card, 650)
         self.prove("set_back")
         self.assertEqual(self.of_card(card), 50)
 
 
-class WithASilentRegion(SetBackCase):
+class WithAnOfflineRegion(RestoreCase):
 
-    def test_a_person_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):
+    def test_a_user_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):
         chain = self.chain
         pooled, card = self.card(self.a, 101000), self.card(self.c, 1000)  # a keeps 100000
         wait_until(lambda: chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
@@ -155,7 +155,7 @@ class WithASilentRegion(SetBackCase):
         lost = chain.tribctl("rules", "publish", f"{TOP}/deploy/rules/base.json", *REASON)["version"]
         wait_until(lambda: chain.health(self.c)["rules_version"] == lost)
         chain.cut(chain.relay(2), "reset")
-        chain.set_back(dump)
+        chain.restore(dump)
         chain.heal(chain.relay(1))
         found = self.finds("books_mending", "region_awaited", "store_untold")
         self.assertEqual(found["region_awaited"]["region"], 2)

@@ -5,12 +5,12 @@ import os
 import sqlite3
 import unittest
 
-from approvers import People
-from clones_case import TwinsCase
+from approvers import Approvers
+from clones_case import ClonesCase
 from harness import http, wait_until
 
 
-class RestoredCase(TwinsCase):
+class RestoredCase(ClonesCase):
     """The image knows a card with 1000. Afterwards 600 of it were spent, and that is booked."""
 
     @classmethod
@@ -20,15 +20,15 @@ class RestoredCase(TwinsCase):
 
     def setUp(self):
         super().setUp()
-        self.old = self.card(self.box, 1100)
-        self.common = self.sell(self.box, self.old, 100)
+        self.old = self.card(self.host, 1100)
+        self.common = self.sell(self.host, self.old, 100)
         self.yesterday = self.live_image()
-        self.lost = self.sell(self.box, self.old, 600, order_no="lost")
-        self.wait_for(self.box)
+        self.lost = self.sell(self.host, self.old, 600, order_no="lost")
+        self.wait_for(self.host)
         self.wait_known()
 
     def restore_without_line(self):
-        self.cut(self.box)
+        self.cut(self.host)
         self.restore(self.yesterday)
 
 
@@ -36,78 +36,79 @@ class Restored(RestoredCase):
 
     def test_H9_with_the_line_up_it_goes_on_holding_nothing(self):
         self.restore(self.yesterday)
-        self.wait_life(self.box, 2)
-        self.wait_lives(("ending", 400), ("active", 0))
-        self.assertEqual(self.sell(self.box, self.old, 600, order_no="lost")["txn"], self.lost["txn"])
-        self.sell(self.box, self.old, 400, "insufficient_here")
+        self.wait_incarnation(self.host, 2)
+        self.wait_incarnations(("ending", 400), ("active", 0))
+        self.assertEqual(self.sell(self.host, self.old, 600, order_no="lost")["txn"], self.lost["txn"])
+        self.sell(self.host, self.old, 400, "insufficient_here")
         self.release()
-        self.wait_lives(("ending", 0), ("active", 0))
-        self.sell(self.box, self.old, 400)
-        self.assertTrue(os.path.exists(os.path.join(self.box["data"], "journal.old-1.db")))
+        self.wait_incarnations(("ending", 0), ("active", 0))
+        self.sell(self.host, self.old, 400)
+        self.assertTrue(os.path.exists(os.path.join(self.host["data"], "journal.old-1.db")))
         self.prove("journal_copied")
 
     def test_with_the_line_down_the_witness_stops_every_order_and_every_second_try(self):
-        witness = http(f"{self.box['url']}/v1/health", token=self.box["token"])[1]["Trib-Witness"]
+        witness = http(f"{self.host['url']}/v1/health", token=self.host["token"])[1]["Trib-Witness"]
         self.restore_without_line()
         for path, body in (("sales", {"order_no": "w", "card_no": self.old, "amount": 1}),
                            ("top-ups", {"order_no": "w", "card_no": self.old, "paid": 1, "tender": "cash"}),
                            ("cards", {"card_no": "77"})):
-            status, headers, answer = http(f"{self.box['url']}/v1/{path}", "POST", self.box["token"], body,
+            status, headers, answer = http(f"{self.host['url']}/v1/{path}", "POST", self.host["token"], body,
                                            {"Trib-Witness": witness})
             self.assertEqual((status, answer["error"]["code"]), (503, "journal_rolled_back"))
             witness = headers["Trib-Witness"]
-        self.chain.heal(self.box)
-        self.wait_life(self.box, 2)
-        self.top_up(self.box, self.old, 100, headers={"Trib-Witness": witness})
+        self.chain.heal(self.host)
+        self.wait_incarnation(self.host, 2)
+        self.top_up(self.host, self.old, 100, headers={"Trib-Witness": witness})
         self.prove("journal_copied")
 
     def test_without_a_witness_all_of_the_wrong_branch_is_booked(self):
         self.restore_without_line()
         new, phone = f"7{self.code}", "13800138000"
-        self.call(self.box, "cards", card_no=new, member={"name": "王芳", "phone": phone})
-        self.top_up(self.box, new, 5000, order_no="paid")
-        sale = self.sell(self.box, new, 800, order_no="bought")
-        self.refund(self.box, sale, amount=300)
-        self.refund(self.box, sale, amount=50, order_no="undone")
-        self.call(self.box, "orders/undone/cancel", 200, verb="refund")
-        self.refund(self.box, self.top_up(self.box, new, 70))
-        self.refund(self.box, self.common)
-        self.sell(self.box, self.old, 900)  # only 500 of it are still there
-        self.chain.heal(self.box)
+        self.call(self.host, "cards", card_no=new, member={"name": "王芳", "phone": phone})
+        self.top_up(self.host, new, 5000, order_no="paid")
+        sale = self.sell(self.host, new, 800, order_no="bought")
+        self.refund(self.host, sale, amount=300)
+        self.refund(self.host, sale, amount=50, order_no="undone")
+        self.call(self.host, "orders/undone/cancel", 200, verb="refund")
+        self.refund(self.host, self.top_up(self.host, new, 70))
+        self.refund(self.host, self.common)
+        self.sell(self.host, self.old, 900)  # only 500 of it are still there
+        self.chain.heal(self.host)
 
-        self.wait_life(self.box, 3)
-        self.wait_lives(("ending", 0), ("ended", 0), ("active", 0))
+        self.wait_incarnation(self.host, 3)
+        self.wait_incarnations(("ending", 0), ("ended", 0), ("active", 0))
         self.assertEqual((self.of_card(self.old), self.of_card(new)), (0, 4500))
-        self.top_up(self.box, new, 5000, order_no="paid")  # a repeat
-        self.refund(self.box, sale, "missing_field")  # its txn may be another sale's
-        self.order(self.box, "refunds", of={"store": self.code, "order_no": "bought"})
-        self.assertEqual(len(self.call(self.box, "cards/search", 200, phone=phone)["accounts"]), 1)
-        self.wait_for(self.box)
+        self.top_up(self.host, new, 5000, order_no="paid")  # a repeat
+        self.refund(self.host, sale, "missing_field")  # its txn may be another sale's
+        self.order(self.host, "refunds", of={"store": self.code, "order_no": "bought"})
+        self.assertEqual(len(self.call(self.host, "cards/search", 200, phone=phone)["accounts"]), 1)
+        self.wait_for(self.host)
         self.sell(self.other, new, 5000)
         self.prove("journal_copied", "spent_twice", loss=400)
         self.assertEqual(self.of_card(new), 0)
 
-    def test_a_write_off_on_the_branch_first_takes_what_the_old_life_holds(self):
+    def test_a_write_off_on_the_branch_first_takes_what_the_old_incarnation_holds(self):
         with contextlib.closing(sqlite3.connect(os.path.join(self.yesterday, "journal.db"))) as journal:
             journal.executescript("UPDATE slice SET principal = 5000, issued_principal = 5000 WHERE unit = 1")
         self.restore_without_line()
-        self.sell(self.box, self.old, 5000)
-        self.chain.heal(self.box)
-        self.wait_life(self.box, 3)
-        People(self.chain).write_off(self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'")[0][0])
+        self.sell(self.host, self.old, 5000)
+        self.chain.heal(self.host)
+        self.wait_incarnation(self.host, 3)
+        Approvers(self.chain).write_off(
+            self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'")[0][0])
         self.prove("journal_copied", "quarantined", loss=4600)
         self.assertEqual(self.of_card(self.old), 0)
 
-    def test_a_machine_that_is_not_known_waits_for_a_person(self):
+    def test_a_machine_that_is_not_known_waits_for_an_operator(self):
         self.chain.kill(self.chain.hq())
         self.restore_without_line()
         self.chain.kill(self.chain.relay(1))  # or it would tell of the run again
         self.chain.sql("DELETE FROM trib.claim")
         self.chain.start(self.chain.hq())
         self.chain.start(self.chain.relay(1))
-        self.chain.heal(self.box)
-        self.accept(self.wait_stopped(self.box))
-        self.wait_life(self.box, 2)
+        self.chain.heal(self.host)
+        self.accept(self.wait_stopped(self.host))
+        self.wait_incarnation(self.host, 2)
         self.prove("journal_copied")
 
 
@@ -118,20 +119,20 @@ class Killed(RestoredCase):
             self.chain.spawn(node)
         wait_until(lambda: self.chain.process(node["name"]).pid is None, what=f"it dies at {point}, which")
 
-    def test_box_and_headquarters_die_at_each_step_and_the_top_up_is_booked_once(self):
+    def test_host_and_hq_die_at_each_step_and_the_top_up_is_booked_once(self):
         self.restore_without_line()
-        self.top_up(self.box, self.old, 5000)
+        self.top_up(self.host, self.old, 5000)
         self.chain.kill(self.chain.hq())
-        self.chain.heal(self.box)
+        self.chain.heal(self.host)
         for _ in ("promised", "certified", "fenced"):
             self.die_at(self.chain.hq(), "hq.mid_next_life:1")
-        self.chain.kill(self.box)
+        self.chain.kill(self.host)
         self.chain.start(self.chain.hq())
-        self.die_at(self.box, "store.next_journal_written:1")
+        self.die_at(self.host, "store.next_journal_written:1")
         for n in (1, 2, 3, 4, 2):  # before each of the five renames; the last start skips three
-            self.die_at(self.box, f"store.mid_next_life:{n}")
-        self.chain.start(self.box)
-        self.wait_life(self.box, 3)
+            self.die_at(self.host, f"store.mid_next_life:{n}")
+        self.chain.start(self.host)
+        self.wait_incarnation(self.host, 3)
         self.assertEqual(self.of_card(self.old), 5400)
         self.prove("journal_copied")
 

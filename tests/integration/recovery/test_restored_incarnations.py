@@ -2,16 +2,16 @@
 
 import unittest
 
-from approvers import People
+from approvers import Approvers
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
-from restore_case import SetBackCase
+from restore_case import RestoreCase
 from tier_rules import RULES, publish
 
 
-class Gone(SetBackCase):
+class Gone(RestoreCase):
 
-    def test_only_another_database_waits_for_a_region_that_is_cut_off(self):
+    def test_only_another_database_waits_for_a_region_that_is_offline(self):
         chain = self.chain
         card = self.card(self.a, 1000)
         chain.tribctl("region", "enroll", "7", *REASON)  # it never gets a relay
@@ -55,29 +55,29 @@ class Gone(SetBackCase):
         wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
         self.settle()
         self.prove("spent_twice", "refunded_twice", loss=900)
-        places = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")
+        positions = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")
         balances = self.of_card(once), self.of_card(twice)
 
-        chain.set_back(dump)
+        chain.restore(dump)
         chain.wait_books()
         # Once for the money, and once for the point that both refunds took back.
         self.prove("set_back", "granted_twice", "granted_twice", "refunded_twice", loss=900)
-        self.assertEqual(chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1"), places)
+        self.assertEqual(chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1"), positions)
         self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
         publish(chain, RULES)
 
-    def test_a_sale_waits_for_a_top_up_that_nobody_has_until_a_person_gives_up(self):
+    def test_a_sale_waits_for_a_top_up_that_nobody_has_until_a_user_gives_up(self):
         chain = self.chain
         card = self.card(self.c, 100)
         self.sell(self.c, card, 100)
         dump = self.night()
         self.top_up(self.c, card, 1000)
         self.spend(self.a, card, 300)
-        for box in (self.c, self.d):
-            chain.kill(box)
-            chain.forget(box)
+        for host in (self.c, self.d):
+            chain.kill(host)
+            chain.forget(host)
         chain.kill(chain.relay(2))
-        chain.set_back(dump)
+        chain.restore(dump)
         self.finds("books_mending")
         chain.tribctl("books", "resume", *REASON)
         self.assertEqual(self.finds("books_going_on", "store_waits")["store_waits"]["names"], "0101")
@@ -87,7 +87,7 @@ class Gone(SetBackCase):
         chain.wait_books()
         self.prove("set_back", "grant_lost", "quarantined")
         (exception,), = chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined'")
-        People(chain).write_off(exception)
+        Approvers(chain).write_off(exception)
         self.prove("set_back", "grant_lost", loss=300)
 
 

@@ -23,7 +23,7 @@ class Epochs(RelayCase):
 
 class Claims(WantsCase):
 
-    def test_a_mere_claim_to_know_more_holds_up_no_other_shop(self):
+    def test_a_mere_claim_to_know_more_holds_up_no_other_store(self):
         self.pool("60010001", 1000)
         self.relay.hq.send(envelope(present=messages().Present(
             certificate=self.c.certificate, spooled=self.c.log.position(),

@@ -1,79 +1,79 @@
 """A box with valid keys is in the wrong hands: what it can do, and how it is shut out."""
 
-from approvers import People
+from approvers import Approvers
 from harness import wait_until
 from hostile import DAY, NOW_MS
-from incarnations_case import REASON, LivesCase, findings
-from wants_case import LIMIT, Shop, WantsCase
+from incarnations_case import REASON, IncarnationsCase, findings
+from wants_case import LIMIT, Store, WantsCase
 from wire import entries
 
 DAY_MS = 86400000
 
 
-class ShutOut(LivesCase):
+class ShutOut(IncarnationsCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.people = People(cls.chain)
+        cls.approvers = Approvers(cls.chain)
 
-    def wait_refused(self, box):
-        wait_until(lambda: {("link_refused", None), ("link_revoked", None)} & set(findings(box)))
+    def wait_refused(self, host):
+        wait_until(lambda: {("link_refused", None), ("link_revoked", None)} & set(findings(host)))
 
-    def test_what_a_relay_brings_afterwards_waits_for_two_people(self):
-        card, relay = self.card(self.box, 5000), self.chain.relay(1)
-        self.wait_for(self.box)
+    def test_what_a_relay_brings_afterwards_waits_for_two_users(self):
+        card, relay = self.card(self.host, 5000), self.chain.relay(1)
+        self.wait_for(self.host)
         self.chain.cut(relay, "reset")
         self.addCleanup(self.chain.heal, relay)
-        self.sell(self.box, card, 1000)  # before the theft
-        self.top_up(self.box, card, 90000, order_no="next")
-        self.card(self.box, 90000)
-        self.wait_for(self.box, "relayed")
+        self.sell(self.host, card, 1000)  # before the theft
+        self.top_up(self.host, card, 90000, order_no="next")
+        self.card(self.host, 90000)
+        self.wait_for(self.host, "relayed")
         self.chain.tribctl("store", "revoke", self.code, "--yes", *REASON)
         self.chain.heal(relay)
-        self.wait_refused(self.box)
-        wait_until(lambda: len(self.people.open()) == 4)
-        honest, first, _, last = self.people.open()
+        self.wait_refused(self.host)
+        wait_until(lambda: len(self.approvers.open()) == 4)
+        honest, first, _, last = self.approvers.open()
         self.assertEqual(self.of_card(card), 5000)
         new = self.replace()
         self.top_up(new, card, 100, order_no="next")
 
-        self.assertEqual(self.people.decide(honest, "judge_anew")["closed"], 1)
-        self.assertEqual(self.people.decide(first, "discard", "--through", last)["closed"], 3)
-        self.wait_lives(("revoked", 4000), ("active", 100))
+        self.assertEqual(self.approvers.decide(honest, "judge_anew")["closed"], 1)
+        self.assertEqual(self.approvers.decide(first, "discard", "--through", last)["closed"], 3)
+        self.wait_incarnations(("revoked", 4000), ("active", 100))
         self.release()
         self.sell(self.other, card, 4100)
         self.prove(*["quarantined"] * 4)
-        self.assertEqual((self.people.open(), self.of_card(card)), ([], 0))
+        self.assertEqual((self.approvers.open(), self.of_card(card)), ([], 0))
 
     def test_it_stays_out_when_all_restart(self):
-        card = self.card(self.box, 5000)
-        self.wait_for(self.box)
+        card = self.card(self.host, 5000)
+        self.wait_for(self.host)
         new = self.replace("--stolen", "--release")
-        self.wait_refused(self.box)
-        self.top_up(self.box, card, 90000)
-        for node in (self.chain.hq(), self.chain.relay(1), self.box):
+        self.wait_refused(self.host)
+        self.top_up(self.host, card, 90000)
+        for node in (self.chain.hq(), self.chain.relay(1), self.host):
             self.chain.kill(node)
             self.chain.start(node)
-        self.wait_refused(self.box)
+        self.wait_refused(self.host)
         self.card(new, 1)
         self.wait_for(new)
         self.sell(new, card, 5000)
         self.prove()
         self.assertEqual(self.of_card(card), 0)
 
-    def test_a_box_that_was_only_replaced_can_be_revoked_later(self):
-        self.cut(self.box)
+    def test_a_host_that_was_only_replaced_can_be_revoked_later(self):
+        self.cut(self.host)
         self.replace()
         self.assertEqual(self.chain.tribctl_status("store", "revoke", self.code, "--incarnation", "3", *REASON)[0], 1)
         for _ in range(2):
             self.chain.tribctl("store", "revoke", self.code, "--incarnation", "1", *REASON)
-        self.wait_lives(("revoked", 0), ("active", 0))
+        self.wait_incarnations(("revoked", 0), ("active", 0))
         self.prove()
 
     def test_former_names_work_but_are_hidden(self):
-        self.cut(self.box)
+        self.cut(self.host)
         self.replace()
-        self.wait_lives(("ending", 0), ("active", 0))
+        self.wait_incarnations(("ending", 0), ("active", 0))
         tribctl, status = self.chain.tribctl, self.chain.tribctl_status
 
         listed = [tribctl("store", verb, self.code) for verb in ("incarnations", "lives")]
@@ -85,37 +85,37 @@ class ShutOut(LivesCase):
 
         self.assertEqual([[row["incarnation"] for row in rows] for rows in listed], [[1, 2], [1, 2]])
         self.assertEqual(unknown, [1, 1, 1, 1])  # HQ refuses; an unknown option would give 2
-        self.wait_lives(("revoked", 0), ("active", 0))
+        self.wait_incarnations(("revoked", 0), ("active", 0))
         self.assertIn("store incarnations", helps)
         self.assertIn("--incarnation N", helps)
         self.assertNotRegex(helps, "store lives|--life")
 
 
-class AtTheTill(LivesCase):
+class AtTheTill(IncarnationsCase):
     def limit(self, *words):
         return self.chain.tribctl("store", "limit", *words)
 
-    def test_a_till_is_told_of_the_limit_and_whom_to_call(self):
+    def test_a_till_learns_the_limit_and_whom_to_call(self):
         self.chain.restart_with(self.chain.hq(), "contact = Ms Lin, 555 0100")
-        card, own = self.card(self.other, 5000), self.card(self.box, 100000)
+        card, own = self.card(self.other, 5000), self.card(self.host, 100000)
         self.wait_for(self.other)
-        self.wait_for(self.box)
+        self.wait_for(self.host)
         self.limit("--set", "3000", *REASON)
-        self.sell(self.box, card, 1000)
-        self.assertEqual(self.sell(self.box, card, 1, "shop_limit_reached")["error"]["contact"], "Ms Lin, 555 0100")
-        self.sell(self.box, own, 100000)
+        self.sell(self.host, card, 1000)
+        self.assertEqual(self.sell(self.host, card, 1, "shop_limit_reached")["error"]["contact"], "Ms Lin, 555 0100")
+        self.sell(self.host, own, 100000)
 
-        top_up = self.top_up(self.box, own, 900)
+        top_up = self.top_up(self.host, own, 900)
         self.refund(self.other, self.sell(self.other, own, 400))
         self.wait_for(self.other)
-        self.refund(self.box, top_up, "shop_limit_reached")  # and not: 500 paid out
+        self.refund(self.host, top_up, "shop_limit_reached")  # and not: 500 paid out
         self.assertEqual(self.limit(self.code, "--set", "9000", *REASON), {
             "store": self.code, "away_limit": 9000, "by_default": False, "needed": 3000, "last_day": 1000,
             "last_hour": 1000})
-        self.assertEqual(self.refund(self.box, top_up)["amount"], 900)
+        self.assertEqual(self.refund(self.host, top_up)["amount"], 900)
         self.assertEqual(self.limit(self.code, "--set", "default", *REASON)["away_limit"], 3000)
 
-        self.wait_for(self.box)
+        self.wait_for(self.host)
         self.sell(self.replace(), card, 1000, "shop_limit_reached")
         self.sell(self.replace("--stolen"), card, 1000, "shop_limit_reached")  # the first box took it
         self.prove("shop_limit_reached")
@@ -124,12 +124,12 @@ class AtTheTill(LivesCase):
 class Table(WantsCase):
     """A box that signs well and lies: each test takes a new one. Shop `a` is honest."""
 
-    stores = 10
+    n_stores = 10
     codes = iter(range(104, 111))
 
     def setUp(self):
-        self.shops = (self.a, Shop(self.chain, self.relay, f"{next(self.codes):04d}"))
-        self.thief = self.shops[1]
+        self.stores = (self.a, Store(self.chain, self.relay, f"{next(self.codes):04d}"))
+        self.thief = self.stores[1]
         super().setUp()
 
     def ends_with(self, *kinds):
@@ -219,13 +219,13 @@ class Table(WantsCase):
     def test_it_settles_only_its_own_points_debt(self):
         m = entries()
         self.a.open("debt")
-        for shop, owed in ((self.a, 50), (self.thief, 10)):
-            body = m.Refund(of_incarnation=1, of_seq=shop.sale("debt", 100), amount=100, rest=0,
+        for store, owed in ((self.a, 50), (self.thief, 10)):
+            body = m.Refund(of_incarnation=1, of_seq=store.sale("debt", 100), amount=100, rest=0,
                             points_clawed_back=owed, paid_out=[{"type": "cash", "amount": 100}])
-            shop.header["points_owed"] = owed
-            shop.write("debt", refund=body)
-            shop.header.clear()
-            shop.sync()
+            store.header["points_owed"] = owed
+            store.write("debt", refund=body)
+            store.header.clear()
+            store.sync()
         self.thief.publish(points=[{"id": "p", "points": 1, "per": 100}])
         for points in (10, 1):
             self.thief.header["points_owed"] = -points
@@ -237,11 +237,11 @@ class Table(WantsCase):
         self.ends_with("quarantined")
 
     def test_it_takes_60_receipts_an_hour_and_its_own(self):
-        def hand_over(shop):
-            seq = shop.sale("receipts", 100)
-            shop.write("receipts", receipt_handed_over=entries().ReceiptHandedOver(
+        def hand_over(store):
+            seq = store.sale("receipts", 100)
+            store.write("receipts", receipt_handed_over=entries().ReceiptHandedOver(
                 of_incarnation=1, of_seq=seq, refunded=0, recall_seq=1))
-            return {"store": shop.code, "incarnation": 1, "seq": seq}
+            return {"store": store.code, "incarnation": 1, "seq": seq}
         self.a.open("receipts")
         others, own = [hand_over(self.a) for _ in range(70)], hand_over(self.thief)
         self.a.sync()

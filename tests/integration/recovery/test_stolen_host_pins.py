@@ -12,29 +12,29 @@ import wire
 from harness import wait_until
 from hostile import account_key_of
 from hq_link_case import enroll
-from incarnations_case import REASON, LivesCase
+from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
-from wants_case import Shop, WantsCase
+from wants_case import Store, WantsCase
 
 PIN = "271828"
 RIGHT, WRONG, LOCKED, REFUSED = 1, 2, 3, 4
 
 
-class Shops(LivesCase):
+class Stores(IncarnationsCase):
     def setUp(self):
         super().setUp()
         self.no = f"pin{self.code}"
-        self.call(self.box, "cards", card_no=self.no, pin=PIN)
-        self.top_up(self.box, self.no, 150000)  # more than the home keeps
-        self.wait_lives(("active", 100000))
+        self.call(self.host, "cards", card_no=self.no, pin=PIN)
+        self.top_up(self.host, self.no, 150000)  # more than the home keeps
+        self.wait_incarnations(("active", 100000))
 
-    def pay(self, box, expect=201, amount=100):
-        return self.sell(box, self.no, amount, expect, pin=PIN)
+    def pay(self, host, expect=201, amount=100):
+        return self.sell(host, self.no, amount, expect, pin=PIN)
 
-    def guess(self, box, times):
-        return [self.sell(box, self.no, 100, "pin_wrong", pin="0000")["error"]["tries_left"] for _ in range(times)]
+    def guess(self, host, times):
+        return [self.sell(host, self.no, 100, "pin_wrong", pin="0000")["error"]["tries_left"] for _ in range(times)]
 
-    def wait_told(self):
+    def wait_reported(self):
         self.wait_for(self.chain.store(self.code))
         wait_until(lambda: self.chain.sql(
             "SELECT down_applied = down_seq AND store NOT IN (SELECT store FROM trib.facts_due) FROM"
@@ -42,85 +42,85 @@ class Shops(LivesCase):
             " AND i.state = 'active'") == [["t"]])
 
     def test_one_count_for_the_home_and_all_others(self):
-        self.assertEqual(self.guess(self.box, 4), [4, 3, 2, 1])
-        self.pay(self.box)
-        self.wait_told()
+        self.assertEqual(self.guess(self.host, 4), [4, 3, 2, 1])
+        self.pay(self.host)
+        self.wait_reported()
         self.assertEqual(self.guess(self.other, 2), [4, 3])
-        self.wait_told()
-        self.assertEqual(self.guess(self.box, 2), [2, 1])
-        self.wait_told()
+        self.wait_reported()
+        self.assertEqual(self.guess(self.host, 2), [2, 1])
+        self.wait_reported()
         self.assertEqual(self.guess(self.other, 1), [0])
         self.pay(self.other, "pin_locked")
-        self.wait_told()
-        self.pay(self.box, "pin_locked")
+        self.wait_reported()
+        self.pay(self.host, "pin_locked")
         self.chain.sql("UPDATE trib.pin_count SET failed_at = failed_at - interval '30 minutes'")
         self.pay(self.other)
-        self.wait_told()
-        self.pay(self.box, amount=120000)
+        self.wait_reported()
+        self.pay(self.host, amount=120000)
         self.prove()
 
-    def test_a_home_that_is_cut_off_counts_its_own_five(self):
-        self.cut(self.box)
-        self.pay(self.box)
+    def test_a_home_that_is_offline_counts_its_own_five(self):
+        self.cut(self.host)
+        self.pay(self.host)
         self.pay(self.other)
-        self.assertEqual((self.guess(self.other, 4)[-1], self.guess(self.box, 5)[-1]), (1, 0))
-        self.pay(self.box, "pin_locked")
-        self.chain.heal(self.box)
-        self.wait_for(self.box)
+        self.assertEqual((self.guess(self.other, 4)[-1], self.guess(self.host, 5)[-1]), (1, 0))
+        self.pay(self.host, "pin_locked")
+        self.chain.heal(self.host)
+        self.wait_for(self.host)
         self.pay(self.other, "pin_locked")
         self.prove()
 
-    def test_without_headquarters_only_the_home_sells(self):
+    def test_without_hq_only_the_home_sells(self):
         away = self.chain.add_store("8001", 1)
         self.pay(away)
         self.chain.kill(self.chain.hq())
         self.top_up(away, self.no, 500)
         self.pay(away, "pin_unavailable")
         self.sell(away, self.no, 100, "pin_required")
-        self.pay(self.box)
+        self.pay(self.host)
         self.chain.start(self.chain.hq())
         self.wait_for(away)
         self.pay(away)
         self.card(self.other, 1)
         self.prove()
 
-    def test_a_new_box_asks_once(self):
+    def test_a_new_host_asks_once(self):
         new = self.replace()
         self.assertEqual(self.guess(new, 1), [4])
         self.top_up(new, self.no, 500)
         self.pay(new)
-        self.wait_told()
+        self.wait_reported()
         self.cut(new)
         self.pay(new)
         self.assertEqual(self.guess(new, 1), [4])
         self.prove()
 
     def test_the_first_pin_of_any_opening_stays(self):
-        self.no = self.card(self.box, 5000)
-        for box, pin in ((self.other, PIN), (self.chain.store("0101"), "0000")):
-            self.wait_for(self.box)
-            self.call(box, "cards", card_no=self.no, pin=pin)
-            self.wait_for(box)
-        self.wait_told()
-        self.sell(self.box, self.no, 100, "pin_required")
+        self.no = self.card(self.host, 5000)
+        for host, pin in ((self.other, PIN), (self.chain.store("0101"), "0000")):
+            self.wait_for(self.host)
+            self.call(host, "cards", card_no=self.no, pin=pin)
+            self.wait_for(host)
+        self.wait_reported()
+        self.sell(self.host, self.no, 100, "pin_required")
         self.guess(self.chain.store("0101"), 1)
-        self.pay(self.box)
+        self.pay(self.host)
         self.prove()
 
-    def test_one_shop_gives_a_pin_to_ten_cards_of_others_a_day(self):
+    def test_one_store_gives_a_pin_to_ten_cards_of_others_a_day(self):
         cards = [self.card(self.other, 100) for _ in range(11)]
         self.wait_for(self.other)
-        self.cut(self.box)
+        self.cut(self.host)
         for card in cards:
-            self.call(self.box, "cards", card_no=card, pin=PIN)
-        self.chain.heal(self.box)
-        self.wait_for(self.box)
+            self.call(self.host, "cards", card_no=card, pin=PIN)
+        self.chain.heal(self.host)
+        self.wait_for(self.host)
         self.assertEqual(self.chain.sql("SELECT card_no FROM trib.card JOIN trib.account USING (account)"
                                         f" WHERE has_pin AND card_no IN {tuple(cards)} ORDER BY 1"),
                          [[card] for card in cards[:10]])
         self.prove("quarantined")
 
-    def test_no_file_of_another_box_or_of_a_relay_opens_a_verifier(self):
+    def test_no_file_of_another_host_or_of_a_relay_opens_a_verifier(self):
         away, relay = self.chain.add_store("8002", 1), self.chain.relay(1)
         self.pay(away)
         self.wait_for(away)
@@ -128,7 +128,7 @@ class Shops(LivesCase):
                                               f" USING (account) WHERE card_no = '{self.no}'")[0][0])
         self.assertEqual([wire.opens_with(sealed, wire.read_node_keys(f"{node['data']}/node.keys")[0])
                           for node in (self.chain.hq(), away, relay)], [True, False, False])
-        self.assertEqual([b"$argon2" in files_of(node["data"]) for node in (self.box, away, relay)],
+        self.assertEqual([b"$argon2" in files_of(node["data"]) for node in (self.host, away, relay)],
                          [True, False, False])
         self.assertFalse(sealed[:32] in files_of(away["data"]))
         self.assertFalse(account_key_of(self.chain) in files_of(relay["data"]))
@@ -138,7 +138,7 @@ class Shops(LivesCase):
 class Guessers(WantsCase):
     """The test plays the relay, and boxes that sign well."""
 
-    stores = 21
+    n_stores = 21
 
     def open(self, card, verifier=None, is_old=False):
         account, verifier = self.a.account(card), verifier or wire.verifier_of(PIN)
@@ -149,28 +149,28 @@ class Guessers(WantsCase):
         self.a.give_back(card, self.a.top_up(card, 1000), 1000)
         self.a.sync()
 
-    def seal(self, shop, card, pin):
+    def seal(self, store, card, pin):
         """For the shop's next want."""
-        return wire.seal_for(self.relay.hq_key.public, shop.account(card) + struct.pack(
-            "<QQ13s", shop.node, shop.last_want + 1, pin.encode()))
+        return wire.seal_for(self.relay.hq_key.public, store.account(card) + struct.pack(
+            "<QQ13s", store.node, store.last_want + 1, pin.encode()))
 
-    def ask(self, shop, card, pin):
-        return shop.want(card, 100, 60000, pin=self.seal(shop, card, pin), is_pin_open=True)
+    def ask(self, store, card, pin):
+        return store.want(card, 100, 60000, pin=self.seal(store, card, pin), is_pin_open=True)
 
-    def found(self, shop, card, pin):
-        return shop.verdict(self.ask(shop, card, pin)).pin
+    def found(self, store, card, pin):
+        return store.verdict(self.ask(store, card, pin)).pin
 
-    def test_20_shops_at_once_have_five_tries(self):
+    def test_20_stores_at_once_have_five_tries(self):
         self.open("crowd")
-        self.shops += tuple(Shop(self.chain, self.relay, f"01{i:02d}") for i in range(4, 22))
-        wants = [(shop, self.ask(shop, "crowd", "0000")) for shop in self.shops if shop is not self.c]
-        self.assertEqual(sorted(shop.verdict(want).pin for shop, want in wants), [WRONG] * 5 + [LOCKED] * 15)
+        self.stores += tuple(Store(self.chain, self.relay, f"01{i:02d}") for i in range(4, 22))
+        wants = [(store, self.ask(store, "crowd", "0000")) for store in self.stores if store is not self.c]
+        self.assertEqual(sorted(store.verdict(want).pin for store, want in wants), [WRONG] * 5 + [LOCKED] * 15)
         self.restart_hq()
         self.assertEqual(self.found(self.b, "crowd", PIN), LOCKED)
         self.assertEqual(self.held("crowd"), {"HQ": (1000, 0)})
         self.prove()
 
-    def test_one_shop_has_20_wrong_pins_an_hour(self):
+    def test_one_store_has_20_wrong_pins_an_hour(self):
         cards = [f"victim{i}" for i in range(25)]
         for card in cards:
             self.open(card)
@@ -201,11 +201,11 @@ class Guessers(WantsCase):
     def test_a_relay_is_not_given_the_account_key(self):
         code = self.chain.tribctl("region", "enroll", "2", *REASON)["code"]
         _, curve = wire.read_node_keys(f"{self.chain.hq()['data']}/node.keys")
-        door = wire.Dealer(self.chain.hq()["settings"]["enroll_listen"], curve.z85_public, wire.CurveKey())
-        self.addCleanup(door.close)
+        endpoint = wire.Dealer(self.chain.hq()["settings"]["enroll_listen"], curve.z85_public, wire.CurveKey())
+        self.addCleanup(endpoint.close)
         asked = enroll(code)
-        door.send(wire.envelope(enroll=asked))
-        grant = wire.open_grant(door.expect("enroll_reply", 30).sealed, asked,
+        endpoint.send(wire.envelope(enroll=asked))
+        grant = wire.open_grant(endpoint.expect("enroll_reply", 30).sealed, asked,
                                 base64.b32decode(code.replace("-", ""))[10:])
         self.assertEqual(grant.account_key, bytes(32))
         self.prove()
@@ -215,7 +215,7 @@ class Guessers(WantsCase):
         self.assertEqual(self.found(self.b, "costly", PIN), REFUSED)
         self.prove()
 
-    def test_the_verifier_of_an_older_box_is_sealed_anew(self):
+    def test_the_verifier_of_an_older_host_is_sealed_anew(self):
         self.open("older", is_old=True)
         self.b.granted(self.ask(self.b, "older", PIN))
         self.restart_hq()
@@ -225,18 +225,19 @@ class Guessers(WantsCase):
 
 
 class Upgrade(unittest.TestCase):
-    def test_a_box_erases_the_verifiers_of_other_shops(self):
-        shop, sealed = store_case.Shop(), os.urandom(168)
-        self.addCleanup(shop.close)
+    def test_a_host_erases_the_verifiers_of_other_stores(self):
+        store, sealed = store_case.Store(), os.urandom(168)
+        self.addCleanup(store.close)
         for card in ("own", "other"):
-            shop.till("POST", "/v1/cards", {"card_no": card, "pin": PIN})
-        shop.stop()
-        told = wire.downs().DownMessage(node=1, incarnation=1, seq=1, wall_ms=1, account_facts={
+            store.till("POST", "/v1/cards", {"card_no": card, "pin": PIN})
+        store.stop()
+        reported = wire.downs().DownMessage(node=1, incarnation=1, seq=1, wall_ms=1, account_facts={
             "account": bytes(16), "home_store": "0999", "as_of_ms": 1, "principal": 0, "pin_sealed": sealed})
-        with contextlib.closing(sqlite3.connect(shop.data + "/journal.db")) as db, db:
+        with contextlib.closing(sqlite3.connect(store.data + "/journal.db")) as db, db:
             db.executescript(store_case.JOURNAL_TO_VERSION_3 + "PRAGMA user_version = 3; UPDATE account SET home_store = '0999'"
                              " WHERE account = (SELECT account FROM card WHERE card_no = 'other')")
-            db.execute("INSERT INTO down (seq, bytes, head) VALUES (1, ?, zeroblob(32))", [told.SerializeToString()])
+            db.execute("INSERT INTO down (seq, bytes, head) VALUES (1, ?, zeroblob(32))",
+                       [reported.SerializeToString()])
             own, other = (v.encode() for v, in db.execute("SELECT pin_verifier FROM account ORDER BY home_store"))
-        shop.start()
-        self.assertEqual([x in files_of(shop.data) for x in (own, other, sealed)], [True, False, False])
+        store.start()
+        self.assertEqual([x in files_of(store.data) for x in (own, other, sealed)], [True, False, False])

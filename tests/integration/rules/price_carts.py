@@ -16,35 +16,35 @@ class World:
     """A rule set with its price lists, and receipts that meet its rules often."""
 
     def __init__(self, seed):
-        self.dice = random.Random(seed)
+        self.prng = random.Random(seed)
         self.lists = {}
         kinds = {"prices": self.price, "promotions": self.promotion, "points": self.points}
         self.rules = {"name": f"seed {seed}", "account_types": [{"name": t} for t in TYPES],
                       "tiers": [{"name": t} for t in TIERS]}
         for kind, make in kinds.items():
             self.rules[kind] = [{"id": f"{kind}-{n}", **make(), **self.asks(), **self.covers()}
-                                for n in range(self.dice.choice([0, 1, 3, 8]))]
+                                for n in range(self.prng.choice([0, 1, 3, 8]))]
         if self.maybe(0.6):
-            self.rules["points_pay"] = {"points": self.dice.choice([1, 3, 100]),
-                                        "value": self.dice.choice([1, 7, 100]),
-                                        "max_percent": self.dice.choice([0, 30, 50, 100]),
+            self.rules["points_pay"] = {"points": self.prng.choice([1, 3, 100]),
+                                        "value": self.prng.choice([1, 7, 100]),
+                                        "max_percent": self.prng.choice([0, 30, 50, 100]),
                                         **self.covers()}
 
     def maybe(self, chance):
         """True with this chance."""
-        return self.dice.random() < chance
+        return self.prng.random() < chance
 
     def some(self, of):
         """A part of a list, not empty."""
-        return self.dice.sample(of, self.dice.randint(1, len(of)))
+        return self.prng.sample(of, self.prng.randint(1, len(of)))
 
     def asks(self):
         """What a rule asks for; mostly little."""
         asks, when = {}, {}
-        day = self.dice.randint(1, 28)
+        day = self.prng.randint(1, 28)
         for chance, name, value in (
                 (0.15, "starts_at", f"2026-12-{day:02}"),
-                (0.15, "ends_at", f"2026-12-{min(day + 9, 31)}T{self.dice.choice(['09:00', '23:59'])}"),
+                (0.15, "ends_at", f"2026-12-{min(day + 9, 31)}T{self.prng.choice(['09:00', '23:59'])}"),
                 (0.15, "stores", self.some(STORES)), (0.1, "regions", self.some(REGIONS)),
                 (0.2, "tiers", self.some(TIERS)), (0.1, "account_types", self.some(TYPES)),
                 (0.1, "tenders", self.some(TENDERS))):
@@ -52,7 +52,7 @@ class World:
                 asks[name] = value
         for chance, name, value in (
                 (0.1, "weekdays", self.some([1, 2, 3, 4, 5, 6, 7])),
-                (0.1, "hours", self.dice.choice([["09:00", "12:30"], ["18:00", "02:00"]])),
+                (0.1, "hours", self.prng.choice([["09:00", "12:30"], ["18:00", "02:00"]])),
                 (0.07, "birthday", self.maybe(0.7)), (0.07, "first_purchase", self.maybe(0.7))):
             if self.maybe(chance):
                 when[name] = value
@@ -71,29 +71,29 @@ class World:
 
     def value(self, kind):
         """A value for a type of rule."""
-        return self.dice.choice(SHARES) if kind == "percentage" else self.dice.randint(0, 3000)
+        return self.prng.choice(SHARES) if kind == "percentage" else self.prng.randint(0, 3000)
 
     def price(self):
         """A rule of `prices`."""
         if self.maybe(0.3):
             name = f"list-{len(self.lists)}.csv"
-            self.lists[name] = {sku: self.dice.randint(0, 2500) for sku in self.some(list(SKUS))}
+            self.lists[name] = {sku: self.prng.randint(0, 2500) for sku in self.some(list(SKUS))}
             return {"list": name}
-        kind = self.dice.choice(["percentage", "fixed", "price"])
+        kind = self.prng.choice(["percentage", "fixed", "price"])
         return {"type": kind, "value": self.value(kind)}
 
     def promotion(self):
         """A rule of `promotions`."""
-        kind = self.dice.choice(["percentage", "fixed", "price"])
+        kind = self.prng.choice(["percentage", "fixed", "price"])
         rule = {"type": kind}
         if self.maybe(0.6):
-            rule["group"] = self.dice.choice(["member", "store", "coupon"])
+            rule["group"] = self.prng.choice(["member", "store", "coupon"])
         if self.maybe(0.35):
-            rule["buy"] = self.dice.randint(1, 4)
+            rule["buy"] = self.prng.randint(1, 4)
             if self.maybe(0.6):
-                rule["get"] = self.dice.randint(1, 2)
+                rule["get"] = self.prng.randint(1, 2)
         if self.maybe(0.5):
-            mins = sorted(self.dice.sample(range(1, 8000), self.dice.randint(1, 3)))
+            mins = sorted(self.prng.sample(range(1, 8000), self.prng.randint(1, 3)))
             rule["steps"] = [{"min": m, "value": self.value(kind)} for m in mins]
             if kind == "fixed" and "buy" not in rule and self.maybe(0.4):
                 rule["repeat"] = True
@@ -105,42 +105,42 @@ class World:
             if self.maybe(0.35):
                 rule["stacks"] = True
             if self.maybe(0.2):
-                rule["min_on"] = self.dice.choice(["selling", "paid", "shelf"])
+                rule["min_on"] = self.prng.choice(["selling", "paid", "shelf"])
         for name, high in (("min_qty", 6), ("max_times", 3), ("max_value", 1500)):
             if self.maybe(0.15):
-                rule[name] = self.dice.randint(1, high)
+                rule[name] = self.prng.randint(1, high)
         return rule
 
     def points(self):
         """A rule of `points`."""
-        factor = self.dice.choice(["2", "3/2", "1/3", "0"])
+        factor = self.prng.choice(["2", "3/2", "1/3", "0"])
         if self.maybe(0.4):
             return {"multiplier": factor}
-        return {"points": self.dice.randint(0, 3), "per": self.dice.choice([1, 100, 333]),
+        return {"points": self.prng.randint(0, 3), "per": self.prng.choice([1, 100, 333]),
                 **({"multiplier": factor} if self.maybe(0.3) else {})}
 
     def line(self):
         """A line of a receipt."""
-        sku = self.dice.choice([*SKUS, "unknown"])
-        qty = self.dice.choice([1000, 1000, 2000, 3000, 5000, 250, 1333, 999, 1])
-        piece = self.dice.choice([0, 1, 99, 1000, self.dice.randint(1, 4000)])
-        line = {"sku": sku, "qty": qty, "amount": piece * qty // 1000 + self.dice.choice([0, 0, 1])}
+        sku = self.prng.choice([*SKUS, "unknown"])
+        qty = self.prng.choice([1000, 1000, 2000, 3000, 5000, 250, 1333, 999, 1])
+        piece = self.prng.choice([0, 1, 99, 1000, self.prng.randint(1, 4000)])
+        line = {"sku": sku, "qty": qty, "amount": piece * qty // 1000 + self.prng.choice([0, 0, 1])}
         if SKUS.get(sku):
             line["category"] = SKUS[sku]
         if self.maybe(0.25):
-            line["min_price"] = self.dice.randint(0, piece + 100)
+            line["min_price"] = self.prng.randint(0, piece + 100)
         return line
 
     def receipt(self):
         """A receipt, of which everything comes back in the end, in random parts and order."""
-        receipt = {"at": f"2026-12-{self.dice.randint(1, 31):02}T{self.dice.randint(0, 23):02}:"
-                         f"{self.dice.randint(0, 59):02}:59.999+08:00",
-                   "lines": [self.line() for _ in range(self.dice.choice([1, 2, 3, 5, 10]))]}
+        receipt = {"at": f"2026-12-{self.prng.randint(1, 31):02}T{self.prng.randint(0, 23):02}:"
+                         f"{self.prng.randint(0, 59):02}:59.999+08:00",
+                   "lines": [self.line() for _ in range(self.prng.choice([1, 2, 3, 5, 10]))]}
         for chance, name, value in (
-                (0.6, "tier", self.dice.choice(TIERS)), (0.3, "account_type", self.dice.choice(TYPES)),
-                (0.6, "store", self.dice.choice(STORES)), (0.5, "region", self.dice.choice(REGIONS)),
+                (0.6, "tier", self.prng.choice(TIERS)), (0.3, "account_type", self.prng.choice(TYPES)),
+                (0.6, "store", self.prng.choice(STORES)), (0.5, "region", self.prng.choice(REGIONS)),
                 (0.3, "birthday", True), (0.3, "first_purchase", True),
-                (0.5, "use_points", self.dice.randint(0, 3000)),
+                (0.5, "use_points", self.prng.randint(0, 3000)),
                 (0.4, "tenders", [{"type": t} for t in self.some(TENDERS)])):
             if self.maybe(chance):
                 receipt[name] = value
@@ -150,10 +150,10 @@ class World:
         for n, line in enumerate(receipt["lines"], 1):
             left = line["qty"]
             while left:
-                part = self.dice.choice([left, self.dice.randint(1, left)])
+                part = self.prng.choice([left, self.prng.randint(1, left)])
                 receipt["returns"].append({"line": n, "qty": part})
                 left -= part
-        self.dice.shuffle(receipt["returns"])
+        self.prng.shuffle(receipt["returns"])
         return receipt
 
 

@@ -81,9 +81,9 @@ class Prices(unittest.TestCase):
         wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version["version"]
                                for s in cls.chain.stores()), 30, "the rules at every shop")
 
-    def post(self, path, body, expect=None, shop=HOME, token=None):
+    def post(self, path, body, expect=None, store_code=HOME, token=None):
         """Make a call that must succeed, or be refused with the code `expect`."""
-        store = self.chain.store(shop)
+        store = self.chain.store(store_code)
         status, headers, answer = http(store["url"] + path, "POST", token or store["token"], body,
                                        {}, 30)
         operation = CONTRACT.find("POST", path)
@@ -96,8 +96,8 @@ class Prices(unittest.TestCase):
         type(self).number += 1
         return f"N{self.number}"
 
-    def order(self, verb, expect=None, shop=HOME, token=None, **body):
-        return self.post(f"/v1/{verb}", {"order_no": self.next(), **body}, expect, shop, token)
+    def order(self, verb, expect=None, store_code=HOME, token=None, **body):
+        return self.post(f"/v1/{verb}", {"order_no": self.next(), **body}, expect, store_code, token)
 
     def card(self, paid=50000, **more):
         """The number of a new card at home. 50000 bring 500 points."""
@@ -136,7 +136,7 @@ class Prices(unittest.TestCase):
         self.assertEqual([self.sell(card, lines=cart)["payable"] for cart in carts],
                          [9975, 7975, 20000])
 
-    def test_R8_the_worked_example_in_a_shop_that_is_cut_off_and_then_in_the_books(self):
+    def test_R8_the_worked_example_in_a_store_that_is_offline_and_then_in_the_books(self):
         card, home = self.card(account_type="vip"), self.chain.store(HOME)
         self.chain.cut(home)
         try:
@@ -213,38 +213,38 @@ class Prices(unittest.TestCase):
         quote = self.quote(card, lines=lines(10500), allow_partial=True)
         self.assertEqual((quote["payable"], quote["remaining"]), (100, 8400))
 
-    def test_the_shop_that_knows_the_member_knows_the_birthday(self):
+    def test_the_store_that_knows_the_member_knows_the_birthday(self):
         today = self.sell(self.card(), amount=1)["at"][4:10]
         card = self.card(member={"birthday": f"2000{today}"})
         sale = self.sell(card, lines=lines(1000))
         self.assertEqual(sale["payable"], 900 if sale["at"][4:10] == today else 1000)
-        self.assertEqual(self.sell(card, lines=lines(1000), shop=AWAY)["payable"], 1000)
+        self.assertEqual(self.sell(card, lines=lines(1000), store_code=AWAY)["payable"], 1000)
 
-    def test_rules_know_the_place_and_a_top_up_s_tender(self):
+    def test_rules_know_the_location_and_a_top_up_s_tender(self):
         card = self.card()
-        self.assertEqual([self.sell(card, lines=lines(1000, sku="NORTH"), shop=shop)["payable"]
-                          for shop in (HOME, AWAY)], [1000, 700])
+        self.assertEqual([self.sell(card, lines=lines(1000, sku="NORTH"), store_code=store_code)["payable"]
+                          for store_code in (HOME, AWAY)], [1000, 700])
         self.assertEqual([self.order("top-ups", card_no=card, paid=1000, tender=tender,
-                                     shop=shop)["gives"]["bonus"] for shop, tender in
+                                     store_code=store_code)["gives"]["bonus"] for store_code, tender in
                           ((HOME, "wechat"), (HOME, "cash"), (AWAY, "wechat"))], [100, 0, 0])
 
-    def test_another_shop_asks_for_the_payable_and_not_for_the_shelf_price(self):
-        self.assertEqual(self.sell(self.card(8000), lines=lines(10000), shop=AWAY)["payable"], 8000)
+    def test_another_store_asks_for_the_payable_and_not_for_the_shelf_price(self):
+        self.assertEqual(self.sell(self.card(8000), lines=lines(10000), store_code=AWAY)["payable"], 8000)
 
-    def test_lines_come_back_once_in_whatever_shop(self):
-        sale = self.sell(self.card(account_type="vip"), **EXAMPLE, shop=AWAY)
-        parts = [self.refund(sale, lines=back(2, 400), shop=AWAY),
+    def test_lines_come_back_once_in_whatever_store(self):
+        sale = self.sell(self.card(account_type="vip"), **EXAMPLE, store_code=AWAY)
+        parts = [self.refund(sale, lines=back(2, 400), store_code=AWAY),
                  self.refund(sale, lines=back(2, 600))]
         self.assertEqual(sum(part["amount"] for part in parts), 6309)
         self.cancel(self.refund(sale, lines=back(1)), "refund")
-        self.refund(sale, lines=back(2, 1), shop=AWAY, expect="refund_exceeds_sale")
-        self.refund(sale, lines=back(4), shop=AWAY, expect="bad_value")
-        parts.append(self.refund(sale, lines=back(3) + back(1), shop=AWAY))
+        self.refund(sale, lines=back(2, 1), store_code=AWAY, expect="refund_exceeds_sale")
+        self.refund(sale, lines=back(4), store_code=AWAY, expect="bad_value")
+        parts.append(self.refund(sale, lines=back(3) + back(1), store_code=AWAY))
         self.assertEqual([sum(numbers) for numbers in zip(*(
             (p["amount"], p["restored"]["points"], p["points_clawed_back"]) for p in parts))],
             [17820, 500, 356])
 
-    def test_a_till_is_told_which_rule_changed_the_price(self):
+    def test_a_till_learns_which_rule_changed_the_price(self):
         card = self.card()
         quote = self.quote(card, lines=lines(10500))
         self.addCleanup(self.publish, RULES)
@@ -254,7 +254,7 @@ class Prices(unittest.TestCase):
         self.assertEqual((error["payable"], error["changed"]), (10000, [
             {"rule": "m100", "was": 2000, "now": 0}, {"rule": "five", "was": 0, "now": 500}]))
 
-    def test_a_quote_tells_of_the_rules_that_came_nearest(self):
+    def test_a_quote_reports_the_rules_that_came_nearest(self):
         self.addCleanup(self.publish, RULES)
         far = [{"id": f"far-{n}", **OFF_20, "sku": [f"S{n}"]} for n in range(300)]
         self.publish({**RULES, "prices": [], "promotions": [*far, {"id": "near", **OFF_20}]})
@@ -280,8 +280,8 @@ class Prices(unittest.TestCase):
 
     def test_rules_try_prices_the_receipts_anew(self):
         card = self.card()
-        for shop in (HOME, HOME, AWAY):
-            self.sell(card, lines=lines(10000, sku="TRIED"), shop=shop)
+        for store_code in (HOME, HOME, AWAY):
+            self.sell(card, lines=lines(10000, sku="TRIED"), store_code=store_code)
         self.chain.wait_booked()
         new = {"id": "new", "type": "fixed", "value": 3000, "sku": ["TRIED"], "bearer": {"hq": 10}}
         path = self.write({**RULES, "promotions": [*RULES["promotions"], new]})

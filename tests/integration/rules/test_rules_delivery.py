@@ -78,7 +78,7 @@ class Delivery(unittest.TestCase):
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
 
-    def test_a_shop_that_is_away_is_sent_little_and_gets_the_rest_after_crashes(self):
+    def test_a_store_that_is_away_is_sent_little_and_gets_the_rest_after_crashes(self):
         away, before = self.chain.store("0102"), self.sent()
         listed = price_list(20000, "b")
         self.chain.kill(away)
@@ -92,7 +92,7 @@ class Delivery(unittest.TestCase):
         self.assertEqual(self.number("select count(*) - count(distinct (store, part))"
                                      " from trib.down_log where part is not null"), 0)
 
-    def test_a_version_begins_by_each_shops_own_time(self):
+    def test_a_version_begins_by_each_stores_own_time(self):
         old = self.publish(PLAIN)["version"]
         self.chain.tribctl("store", "set", "0102", "--time-zone", "UTC", "--reason", "test")
         at = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=4)
@@ -143,16 +143,16 @@ class Delivery(unittest.TestCase):
                          before)
 
     def test_thousands_of_top_up_rules_are_run_also_after_an_upgrade(self):
-        gifts = [{"id": f"g{i}", "steps": [{"paid": 5000 - i, "bonus": 1}]} for i in range(5000)]
-        version = self.publish({**PLAIN, "top_ups": gifts})["version"]
+        bonuses = [{"id": f"g{i}", "steps": [{"paid": 5000 - i, "bonus": 1}]} for i in range(5000)]
+        version = self.publish({**PLAIN, "top_ups": bonuses})["version"]
         self.wait_for(version, version)
-        shop = self.chain.store("0101")
-        self.chain.kill(shop)
-        with closing(sqlite3.connect(os.path.join(shop["data"], "journal.db"))) as db:
+        store = self.chain.store("0101")
+        self.chain.kill(store)
+        with closing(sqlite3.connect(os.path.join(store["data"], "journal.db"))) as db:
             # So the journal is after its upgrade, if the program before it left these unread.
             db.executescript(f"DELETE FROM rule_part; DELETE FROM rule_set WHERE version = {version};"
                              "REPLACE INTO meta SELECT 'down_unread', max(seq) FROM down;")
-        self.chain.start(shop)
+        self.chain.start(store)
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": "7001"})
         _, _, answer = self.chain.till("0101", "POST", "/v1/top-ups", {
             "order_no": "T1", "card_no": "7001", "paid": 100, "tender": "cash"})
@@ -163,30 +163,30 @@ class Delivery(unittest.TestCase):
         self.chain.wait_booked()
         self.assertEqual(self.chain.sql("select kind from trib.exception"), [])
 
-    def test_the_rules_that_a_shop_has_sold_by_are_never_given_up_for_older_ones(self):
+    def test_the_rules_that_a_store_has_sold_by_are_never_given_up_for_older_ones(self):
         version = self.publish(LISTED, listed=price_list(10, "c"))["version"]
         self.wait_for(version, version)
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": "7002"})
         self.assertEqual(self.chain.till("0101", "POST", "/v1/top-ups", {
             "order_no": "T0", "card_no": "7002", "paid": 100, "tender": "cash"})[0], 201)
-        shop = self.chain.store("0101")
-        self.chain.kill(shop)
-        self.addCleanup(self.chain.start, shop)
+        store = self.chain.store("0101")
+        self.chain.kill(store)
+        self.addCleanup(self.chain.start, store)
 
         def move_parts(by):
-            with closing(sqlite3.connect(os.path.join(shop["data"], "journal.db"))) as db, db:
+            with closing(sqlite3.connect(os.path.join(store["data"], "journal.db"))) as db, db:
                 db.execute("UPDATE rule_part SET down_seq = down_seq + ?", (by,))
 
         move_parts(10**6)
         self.addCleanup(move_parts, -10**6)
-        done = subprocess.run(self.chain.command(shop), capture_output=True, text=True, timeout=60,
+        done = subprocess.run(self.chain.command(store), capture_output=True, text=True, timeout=60,
                               check=False)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn(f"rules_in_use_lost version={version}", done.stderr)
 
-    def down_log(self, shop, key):
+    def down_log(self, store, key):
         """The shop's down log, to be continued by hand."""
-        with open(f"{shop['data']}/certificate.bin", "rb") as f:
+        with open(f"{store['data']}/certificate.bin", "rb") as f:
             payload = messages().Signed.FromString(f.read()).payload
         who = messages().Certificate.FromString(payload)
         log = wire.Log(wire.DOWN, who.node, 1, payload, key, who.chain)
@@ -196,18 +196,18 @@ class Delivery(unittest.TestCase):
             log.append(bytes.fromhex(item))
         return who.node, log
 
-    def test_what_a_shop_cannot_trust_or_run_leaves_its_set_in_force(self):
+    def test_what_a_store_cannot_trust_or_run_leaves_its_set_in_force(self):
         version = self.publish(PLAIN)["version"]
         self.wait_for(version, version)
-        shop = self.chain.store("0101")
+        store = self.chain.store("0101")
         key, _ = wire.read_node_keys(f"{self.chain.hq()['data']}/node.keys")
-        node, log = self.down_log(shop, key)
+        node, log = self.down_log(store, key)
         self.chain.kill(self.chain.relay(1))
         relay = BadRelay(self.chain, self.chain.relay(1))
         relay.on_down = lambda batch: []
         relay.start()
         self.addCleanup(relay.end)
-        wait_until(lambda: node in relay.routes and self.chain.is_online(shop))
+        wait_until(lambda: node in relay.routes and self.chain.is_online(store))
 
         def send(says, step, rules=PLAIN, signer=key, **changes):
             source, first = json.dumps(rules).encode(), log.end + 1
@@ -220,10 +220,10 @@ class Delivery(unittest.TestCase):
                 log.append(downs().DownMessage(node=node, incarnation=1, seq=log.end + 1, wall_ms=0,
                                                **body).SerializeToString())
             relay.to_store(node, batch=log.batch(first, log.end))
-            wait_until(lambda: self.chain.health(shop)["down_seq"] == log.end)
-            with open(self.chain.log(shop["name"]), encoding="utf-8") as f:
+            wait_until(lambda: self.chain.health(store)["down_seq"] == log.end)
+            with open(self.chain.log(store["name"]), encoding="utf-8") as f:
                 self.assertIn(says, f.read())
-            return self.chain.health(shop)["rules_version"] - version
+            return self.chain.health(store)["rules_version"] - version
 
         self.assertEqual([send("rules_not_signed_by_hq", 1, signer=wire.SignKey()),
                           send(f"seq={log.end + 3} why=rules_version_goes_backwards", -1),
@@ -231,13 +231,13 @@ class Delivery(unittest.TestCase):
                           send("budgets: is not known", 2, {**PLAIN, "budgets": []}),
                           send("a part is missing", 3, parts=bytes(32)),
                           send("not what headquarters signed", 4, source_hash=bytes(32))], [0] * 6)
-        with open(f"{shop['data']}/admin.token", encoding="ascii") as f:
-            self.assertIn("rules_refused", str(http(shop["url"] + "/v1/doctor", "GET",
+        with open(f"{store['data']}/admin.token", encoding="ascii") as f:
+            self.assertIn("rules_refused", str(http(store["url"] + "/v1/doctor", "GET",
                                                     f.read().strip())[2]))
         self.assertEqual(send("rules_received", 5), 5)
 
-        self.chain.kill(shop)  # an older program takes its place
-        old = wire.read_node_keys(f"{shop['data']}/node.keys")[0].sign(
+        self.chain.kill(store)  # an older program takes its place
+        old = wire.read_node_keys(f"{store['data']}/node.keys")[0].sign(
             "trib.health.v1", messages().Health(
                 chain=relay.chain_id, node=node, incarnation=1, clock_ms=1, stored_seq=0,
                 relayed_seq=0, booked_seq=0, down_seq=0, rules_version=version, software="old"))

@@ -193,7 +193,7 @@ class Cases(Scratch):
                 self.assertEqual(answer["payable"], sum(costs))
                 self.assertEqual(answer, price_reference.price(rules, receipt, {}))
 
-    def test_each_reason_is_told_with_what_lacks(self):
+    def test_each_reason_is_reported_with_what_lacks(self):
         """The first that holds is told, though others hold, too."""
         rules = {"name": "why", "account_types": [{"name": "default"}], "promotions": [
             {"id": "time", **fixed(1, ends_at="2026-12-15", stores=["0102"])},

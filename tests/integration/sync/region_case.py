@@ -23,7 +23,7 @@ def account_text(account):
     return base64.b32encode(account).decode().rstrip("=").lower()
 
 
-class Shop:
+class Store:
     """Writes a store's entries, and keeps the sums to expect by its own arithmetic."""
 
     def __init__(self, store):
@@ -153,13 +153,13 @@ class RegionCase(RelayCase):
 
     def setUp(self):
         super().setUp()
-        self.shops = [Shop(self.a), Shop(self.b)]
-        for shop in self.shops:
-            shop.store.go_online(self.relay)
+        self.stores = [Store(self.a), Store(self.b)]
+        for store in self.stores:
+            store.store.go_online(self.relay)
 
-    def send(self, shop, first=None):
+    def send(self, sender, first=None):
         """Send what the relay does not have yet, and wait for its acks."""
-        store = shop.store
+        store = sender.store
         first = first or self.relay.store(store)["spooled_seq"] + 1
         while first <= store.journal.end:
             last = min(first + 499, store.journal.end)
@@ -167,11 +167,11 @@ class RegionCase(RelayCase):
             store.expect_relayed(last, 20)
             first = last + 1
 
-    def send_down(self, shop):
+    def send_down(self, store):
         """Send the shop's whole down log to the relay, and wait for its ack."""
-        self.hq.router.send(wire.envelope(batch=shop.store.down.batch(1)))
+        self.hq.router.send(wire.envelope(batch=store.store.down.batch(1)))
         self.hq.router.expect("ack", where=lambda a: a.stage == wire.RELAYED and
-                              a.seq == shop.store.down.end)
+                              a.seq == store.store.down.end)
 
     def get(self, path, timeout=30):
         """(status, answer) of the relay's admin API."""
@@ -195,10 +195,10 @@ class RegionCase(RelayCase):
     def assert_region_is_true(self):
         """The relay's sums must be those that each shop kept."""
         rows = self.region()
-        for shop in self.shops:
-            row = rows[shop.store.code]
-            expected = shop.sums()
-            self.assertEqual({name: row[name] for name in expected}, expected, shop.store.code)
+        for store in self.stores:
+            row = rows[store.store.code]
+            expected = store.sums()
+            self.assertEqual({name: row[name] for name in expected}, expected, store.store.code)
             self.assertEqual((row["uncounted"], row["from_seq"]), (0, 1))
 
     def tribctl(self, *args, status=0, **env):

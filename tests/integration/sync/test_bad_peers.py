@@ -9,7 +9,7 @@ import wire
 from harness import Chain, http, wait_until
 from hostile import account_key_of
 from tills import Card, Lane
-from wants_case import BUSY, SHORT, UNKNOWN, Region, Shop, WantsCase, now_ms
+from wants_case import BUSY, SHORT, UNKNOWN, Region, Store, WantsCase, now_ms
 from wire import PROTOCOL, entries, envelope, messages
 
 FAKETIME = "/usr/lib/*/faketime/libfaketimeMT.so.1"
@@ -17,7 +17,7 @@ KEPT = 256  # wants of one store that HQ keeps waiting
 PASSED = 2000  # wants of one store that a relay passes on at once
 
 
-class Told:
+class Reported:
     """What HQ says of bad stores."""
 
     def is_logged(self, alarm, code="0101"):
@@ -31,7 +31,7 @@ class Told:
             f"SELECT store FROM book.exception WHERE kind = '{kind}' AND state = 'open'")}
 
 
-class Greedy(Told, WantsCase):
+class Greedy(Reported, WantsCase):
     """0103 is the thief; 0101 and 0102 are honest."""
 
     def share(self, card):
@@ -126,7 +126,7 @@ class Clock:
 
 
 @unittest.skipUnless(glob.glob(FAKETIME), "libfaketime is not installed")
-class Patience(Told, WantsCase):
+class Patience(Reported, WantsCase):
     """The tests move headquarters' clock."""
 
     def live(self, card):
@@ -174,7 +174,7 @@ class Patience(Told, WantsCase):
         self.b.granted(want)
         self.prove()
 
-    def test_a_headquarters_that_starts_gives_every_shop_its_minute(self):
+    def test_an_hq_that_starts_gives_every_store_its_minute(self):
         card = "60010000"  # this test is first by its name: no shop has applied anything yet
         self.a.open(card)
         self.a.sync()
@@ -184,10 +184,10 @@ class Patience(Told, WantsCase):
         for _ in range(3):
             clock.move(2)
             self.live(card)
-        self.assertEqual([shop.code for shop in self.shops if self.is_logged("down_stalled",
-                                                                             shop.code)], [])
+        self.assertEqual([store.code for store in self.stores if self.is_logged("down_stalled",
+                                                                                store.code)], [])
 
-    def test_a_shop_that_does_not_get_what_it_is_sent_is_named(self):
+    def test_a_store_that_does_not_get_what_it_is_sent_is_named(self):
         card = "60010002"
         self.a.open(card)
         lot = self.a.top_up(card, 5000)
@@ -197,15 +197,15 @@ class Patience(Told, WantsCase):
         with clock:
             self.restart_hq()
         self.chain.tribctl("store", "list")  # HQ must reach its database before the clock moves
-        for shop in self.shops:
-            shop.tell_applied()
+        for store in self.stores:
+            store.report_applied()
         self.b.granted(self.b.want(card, 100))  # 0102 never applies it
         for part in range(2):
             for _ in range(3):
                 clock.move(15)
                 self.live(card)
-                self.a.tell_applied()
-                self.c.tell_applied()
+                self.a.report_applied()
+                self.c.report_applied()
             self.assertEqual(self.is_logged("down_stalled", "0102"), part == 1)
         wait_until(lambda: self.exceptions("down_stalled") == {"0102"}, 30, "the alarm")
 
@@ -218,7 +218,7 @@ class OwnLink(Region):
         relay = chain.relay(store["region"])["endpoints"]
         _, curve = wire.read_node_keys(f"{store['data']}/node.keys")
         self.hq = wire.Dealer(relay["listen"], relay["curve_key"].encode(), curve)
-        self.shops, self.refusals = {}, []
+        self.stores, self.refusals = {}, []
         self.account_key = account_key_of(chain)
         with open(f"{store['data']}/certificate.bin", "rb") as f:
             certificate = messages().Signed.FromString(f.read())
@@ -227,17 +227,17 @@ class OwnLink(Region):
 
     def hand_on(self, name, body):
         if name == "welcome":
-            for shop in self.shops.values():
-                shop.is_open = True
+            for store in self.stores.values():
+                store.is_open = True
         else:
             super().hand_on(name, body)
 
 
-class Peer(Shop):
+class Peer(Store):
     """A store with a link of its own."""
 
     def present(self):
-        self.relay.shops[self.node] = self
+        self.relay.stores[self.node] = self
         self.head = wire.seed(wire.DOWN, self.certificate.payload)
         hello = messages().HelloPayload(
             chain=self.relay.chain_id, node=self.node, incarnation=1, protocol_min=PROTOCOL,
@@ -249,7 +249,7 @@ class Peer(Shop):
         self.relay.pump(lambda: self.is_open, "the relay's welcome")
 
 
-class Neighbours(Told, unittest.TestCase):
+class Neighbours(Reported, unittest.TestCase):
     """Two shops at work behind a relay; the tests take over 0103 and 0104."""
 
     @classmethod
@@ -281,7 +281,7 @@ class Neighbours(Told, unittest.TestCase):
         _, _, health = http(f"{relay['url']}/v1/health", token=relay["token"])
         return [(a["kind"], a["node"], a["count"]) for a in health["alarms"]]
 
-    def test_a_flood_of_wants_is_cut_at_the_relay_and_at_headquarters(self):
+    def test_a_flood_of_wants_is_cut_at_the_relay_and_at_hq(self):
         card = Card(self.lanes["0101"], "60010001")
         card.top_up(5000)
         bad = self.take_over("0103")
@@ -304,7 +304,7 @@ class Neighbours(Told, unittest.TestCase):
 
         self.assertEqual(self.relay_alarms(), [("wants_flood", bad.node, 1)])
 
-    def test_an_order_ends_in_time_though_a_shop_answers_no_recall(self):
+    def test_an_order_ends_in_time_though_a_store_answers_no_recall(self):
         bad = self.take_over("0104")
         card = "60020001"
         bad.open(card)

@@ -106,7 +106,7 @@ class WantsCase(BadRelayCase):
 class Swaps(WantsCase):
     """The relay sends one shop's messages to the other."""
 
-    def test_each_shop_refuses_the_verdict_on_the_others_want(self):
+    def test_each_store_refuses_the_verdict_on_the_others_want(self):
         cards = {HOME: self.card(5000), AWAY: self.card(7000, AWAY)}
         kept = []
 
@@ -128,7 +128,7 @@ class Swaps(WantsCase):
         self.wait_balance(HOME, cards[AWAY], 7000)
         self.prove()
 
-    def test_each_shop_refuses_the_grant_for_the_other(self):
+    def test_each_store_refuses_the_grant_for_the_other(self):
         cards = {HOME: self.card(5000), AWAY: self.card(7000, AWAY)}
 
         def cross(batch):
@@ -223,9 +223,9 @@ class Delays(WantsCase):
         self.assertEqual(refused.code, "insufficient_here", refused)
         self.assertEqual(self.chain.sql("SELECT sum(principal) FROM trib.transit"), [["2000"]])
         self.assertEqual(self.sale(HOME, card, 3000).status, 201)  # the card's home does not wait
-        shop = self.chain.tribctl("store", "show", AWAY)
-        self.assertEqual(shop["state"], "online")
-        self.assertLess(shop["down_applied"], shop["down_seq"])
+        store = self.chain.tribctl("store", "show", AWAY)
+        self.assertEqual(store["state"], "online")
+        self.assertLess(store["down_applied"], store["down_seq"])
 
         for batch in late:
             self.relay.to_store(self.nodes[AWAY], batch=batch)
@@ -237,9 +237,9 @@ class Delays(WantsCase):
     def check_parts(self, card):
         """Headquarters does not know yet of the 80.00 that the card's home has returned, so its
         verdict lacks them. The shop must count them as held by headquarters."""
-        told = len(self.relay.ends)
+        reported = len(self.relay.ends)
         self.assertEqual(self.sale(HOME, card, 110000).status, 422)
-        wait_until(lambda: len(self.relay.ends) > told, 30, "headquarters' verdict")
+        wait_until(lambda: len(self.relay.ends) > reported, 30, "headquarters' verdict")
         facts = messages().Verdict.FromString(self.relay.ends[-1].verdict.payload).facts
         self.assertEqual([(h.store, h.principal) for h in facts.holders], [(HOME, 108000)])
         wait_until(lambda: ms_of(self.look_up(HOME, card).body["as_of"]) == facts.as_of_ms, 30,
@@ -248,7 +248,7 @@ class Delays(WantsCase):
         self.assertEqual((refused["total"], refused["available_here"], refused["held_elsewhere"]),
                          (108000, 100000, [{"store": "HQ", "amount": 8000}]))
 
-    def test_what_went_to_headquarters_is_counted_before_it_hears_of_it(self):
+    def test_what_went_to_hq_is_counted_before_it_hears_of_it(self):
         self.relay.on_up = lambda batch: [] if gives_back(batch) else [batch]
         card = Card(self.lanes[HOME], "kept-back")
         card.top_up(108000)  # a shop keeps 1000.00

@@ -8,7 +8,7 @@ import unittest
 from harness import wait_until
 from hq_link_case import Lock
 from prometheus import get
-from wants_case import TOLD, WantsCase, now_ms
+from wants_case import ANSWERED, WantsCase, now_ms
 from wire import entries, envelope, messages
 
 POINTS = 2
@@ -45,12 +45,12 @@ class NoNewConnections:
 class Bounds(WantsCase):
     """Each test has accounts of its own."""
 
-    def send(self, shop, at_once=500):
+    def send(self, store, at_once=500):
         """Send the shop's new entries, without waiting."""
-        first, shop.sent = shop.sent + 1, shop.log.end
-        while first <= shop.sent:
-            last = min(first + at_once - 1, shop.sent)
-            self.relay.hq.send(envelope(batch=shop.log.batch(first, last)))
+        first, store.sent = store.sent + 1, store.log.end
+        while first <= store.sent:
+            last = min(first + at_once - 1, store.sent)
+            self.relay.hq.send(envelope(batch=store.log.batch(first, last)))
             first = last + 1
 
     def wait_read(self):
@@ -61,10 +61,10 @@ class Bounds(WantsCase):
             name, body = self.relay.hq.receive(30)
             self.relay.hand_on(name, body)
 
-    def wait_booked(self, *shops):
+    def wait_booked(self, *stores):
         """Wait until HQ has booked what these shops have sent."""
-        for shop in shops:
-            self.relay.pump(lambda s=shop: s.booked >= s.sent, f"{shop.code} is booked", 60)
+        for store in stores:
+            self.relay.pump(lambda s=store: s.booked >= s.sent, f"{store.code} is booked", 60)
 
     def findings(self):
         """{code: finding} of the doctor at headquarters."""
@@ -81,20 +81,20 @@ class Bounds(WantsCase):
         self.send(self.a)
         self.wait_booked(self.a)
 
-    def give_points(self, shop, card, points):
+    def give_points(self, store, card, points):
         """A cash sale that earns so many points."""
-        if not shop.header:
-            shop.publish(points=[{"id": "p", "points": 1, "per": 1}])
+        if not store.header:
+            store.publish(points=[{"id": "p", "points": 1, "per": 1}])
         tender = entries().Tender(type="cash", amount=points)
         sale = entries().Sale(list_amount=points, payable=points, tenders=[tender],
                               points_earned=points,
                               points_rate=entries().PointsRate(rule="p", num=1, den=1))
-        return shop.write(card, [entries().SliceEffect(lot=POINTS_LOT, unit=POINTS,
-                                                       principal=points)], sale=sale)
+        return store.write(card, [entries().SliceEffect(lot=POINTS_LOT, unit=POINTS,
+                                                        principal=points)], sale=sale)
 
     # ---- booking ----
 
-    def test_refused_entries_of_one_shop_hold_up_no_other(self):
+    def test_refused_entries_of_one_store_hold_up_no_other(self):
         """Only the database knows that nobody opened these accounts."""
         first = self.a.log.end + 1
         self.b.open("62010001")
@@ -117,7 +117,7 @@ class Bounds(WantsCase):
         self.assertLess(int(before), 20, "groups of the one shop before the other's last one")
         self.prove()
 
-    def test_a_shop_set_apart_leaves_the_others_their_region_s_window(self):
+    def test_a_store_set_apart_leaves_the_others_their_region_s_window(self):
         """Of what a relay sends, 16 MiB may wait. Of a shop that is set apart, 32 MiB wait besides
         that; what is beyond is dropped, and asked for later."""
         self.a.top_up("62070001", 100)  # nobody opened it
@@ -138,7 +138,7 @@ class Bounds(WantsCase):
         self.send(self.a, 4)
         self.wait_booked(self.a)
 
-    def test_a_shop_gives_no_more_points_than_any_shop_may(self):
+    def test_a_store_gives_no_more_points_than_any_store_may(self):
         card = "62020001"
         self.a.open(card)
         n = HELD_MAX // AMOUNT_MAX
@@ -152,7 +152,7 @@ class Bounds(WantsCase):
         self.assertEqual(self.b.verdict(self.b.want(card)).facts.points, HELD_MAX)
         self.prove()
 
-    def test_a_shop_whose_points_overflow_stops_alone(self):
+    def test_a_store_whose_points_overflow_stops_alone(self):
         """Points on their way to a shop must arrive with its next entry, even if that goes into
         quarantine. With nine million entries a shop could have so many that they do not fit."""
         card = "62030001"
@@ -179,7 +179,7 @@ class Bounds(WantsCase):
         self.wait_booked(self.c)
         self.prove()
 
-    def test_headquarters_says_when_nothing_can_be_booked(self):
+    def test_hq_says_when_nothing_can_be_booked(self):
         def ready():
             return get(self.chain.hq()["url"] + "/readyz")
 
@@ -227,7 +227,7 @@ class Bounds(WantsCase):
         with NoNewConnections(self.chain):
             want = self.b.want(crowded, ttl=20000)
             verdict = self.b.verdict(self.b.want(usual))
-            self.assertEqual((verdict.code, verdict.facts.principal), (TOLD, 1000))
+            self.assertEqual((verdict.code, verdict.facts.principal), (ANSWERED, 1000))
             self.b.granted(self.b.want(usual, 700))
             self.assertNotIn(want, self.b.ends)
         self.assertEqual(self.b.verdict(want).facts.principal, 600)

@@ -27,7 +27,7 @@ class Holdings(unittest.TestCase):
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         cls.chain.lift_limit()
         cls.lanes = {}
-        cls.publish(flow=2000, gift=10000)
+        cls.publish(flow=2000, bonus=10000)
 
     @classmethod
     def lane(cls, code, fresh=False):
@@ -42,13 +42,13 @@ class Holdings(unittest.TestCase):
         return lane
 
     @classmethod
-    def publish(cls, flow, gift):
+    def publish(cls, flow, bonus):
         """Publish rules, and wait until every shop runs them. Accounts of the type `flow` keep
         `flow` in the shop, and a top-up of 50000 gives a bonus of `gift`."""
         kind = {"consumption": "pro_rata", "clawback": "debt"}
         rules = {"name": f"flow {flow}",
                  "points": [{"id": "points", "points": 1, "per": 100}],
-                 "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": gift}]}],
+                 "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": bonus}]}],
                  "account_types": [{"name": "default", **kind},
                                    {"name": "flow", "offline_keep": flow, **kind}]}
         path = os.path.join(cls.chain.dir, "holdings.json")
@@ -113,7 +113,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(sum(t["principal"] for t in taken), 10000)
         self.assertEqual(sum(t["bonus"] for t in taken), 2000)
 
-    def test_H1_H2_the_rest_goes_to_headquarters_and_is_spent_anywhere(self):
+    def test_H1_H2_the_rest_goes_to_hq_and_is_spent_anywhere(self):
         card = self.card(10000, "flow")
         self.wait_held(card, n0101=2000, hq=8000)
         self.assertEqual(card.now()["balance"]["principal"], 10000)
@@ -141,13 +141,13 @@ class Holdings(unittest.TestCase):
         self.chain.wait_booked()
         self.assertEqual(self.held(card), {})
 
-    def test_goods_of_another_shop_come_off_what_the_customer_paid(self):
+    def test_goods_of_another_store_come_off_what_the_customer_paid(self):
         self.pay_back_what_was_used_elsewhere("customer", 30000, 20000)
 
-    def test_the_merchant_pays_back_what_was_not_used_in_any_shop(self):
+    def test_the_merchant_pays_back_what_was_not_used_in_any_store(self):
         self.pay_back_what_was_used_elsewhere("merchant", 33334, 16666)
 
-    def test_H3_H4_a_shop_that_is_cut_off_is_named_and_the_order_done_later(self):
+    def test_H3_H4_a_store_that_is_offline_is_named_and_the_order_done_later(self):
         card = self.card(10000)
         self.chain.wait_booked()
         self.cut(HOME)
@@ -174,7 +174,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual((repeated.status, repeated.is_replay), (201, True))
         self.assertEqual(repeated.body["txn"], done.body["txn"])
 
-    def test_what_a_silent_home_took_in_may_be_there(self):
+    def test_what_an_offline_home_took_in_may_be_there(self):
         card = self.card()
         self.chain.wait_booked()
         self.cut(HOME)
@@ -191,7 +191,7 @@ class Holdings(unittest.TestCase):
         self.heal(HOME)
         self.assertEqual(self.sale(AWAY, card, 3000).status, 201)
 
-    def test_a_region_without_headquarters_knows_who_has_a_card_s_money(self):
+    def test_a_region_without_hq_knows_who_has_a_card_s_money(self):
         card = self.card(5000)
         self.chain.wait_booked()
         relay = self.chain.relay(1)
@@ -220,7 +220,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(self.sale(HOME, card, 1).status, 422)
         self.assert_refused(self.sale(AWAY, card, 1), "insufficient_here", available_here=0)
 
-    def test_H6_a_grant_reaches_a_shop_that_died_once(self):
+    def test_H6_a_grant_reaches_a_store_that_died_once(self):
         card = self.card(10000, "flow")
         self.wait_held(card, n0101=2000, hq=8000)
         store = self.chain.store("0204")
@@ -267,7 +267,7 @@ class Holdings(unittest.TestCase):
             thread.join()
         return answers
 
-    def test_two_shops_after_one_account_at_once_overdraw_nothing(self):
+    def test_two_stores_after_one_account_at_once_overdraw_nothing(self):
         for n in range(5):
             card = self.card(10000, name=n)
             orders = [(code, card.order_no()) for code in ("0102", "0202")]
@@ -279,7 +279,7 @@ class Holdings(unittest.TestCase):
             refused = next(a for a in answers if a.status == 422)
             self.assertIn(refused.code, ("insufficient_here", "insufficient_balance"))
 
-    def test_an_account_spread_over_ten_shops_is_spent_in_one(self):
+    def test_an_account_spread_over_ten_stores_is_spent_in_one(self):
         card = self.card(1000)
         codes = [s["store"] for s in self.chain.stores()]
         for code in codes[1:]:
@@ -312,11 +312,11 @@ class Holdings(unittest.TestCase):
                                     for part in parts))
             self.assertEqual(sum(failed, []), [])
 
-    def test_a_new_keep_rule_moves_what_lies_in_shops(self):
+    def test_a_new_keep_rule_moves_what_lies_in_stores(self):
         card = self.card(10000, "flow")
         self.wait_held(card, n0101=2000, hq=8000)
-        self.publish(flow=500, gift=10000)
-        self.addCleanup(self.publish, flow=2000, gift=10000)
+        self.publish(flow=500, bonus=10000)
+        self.addCleanup(self.publish, flow=2000, bonus=10000)
         self.wait_held(card, n0101=500, hq=9500)
 
     def test_an_account_is_looked_up_where_it_never_was(self):
@@ -331,7 +331,7 @@ class Holdings(unittest.TestCase):
         nobody = self.lane("0104").post("/v1/cards/search", {"card_no": "nobody-has-it"})
         self.assertEqual((nobody.status, nobody.body["accounts"]), (200, []))
 
-    def test_a_pin_is_asked_for_in_every_shop(self):
+    def test_a_pin_is_asked_for_in_every_store(self):
         card = Card(self.lane(HOME), "pin-everywhere", pin="271828")
         card.top_up(1000)
         self.assert_refused(self.sale(AWAY, card, 400), "pin_required")
@@ -369,7 +369,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(answer.status, 201, answer)
         return answer.body["order_no"]
 
-    def test_a_sale_is_refunded_in_pieces_at_several_shops(self):
+    def test_a_sale_is_refunded_in_pieces_at_several_stores(self):
         card = self.card(10000)
         order = self.sold(card)
         for code, amount, rest in ((AWAY, 1000, 2000), ("0102", 500, 1500), (HOME, 700, 800),
@@ -407,7 +407,7 @@ class Holdings(unittest.TestCase):
             self.assertIn(next(a for a in answers if a.status == 422).code,
                           ("refund_exceeds_sale", "insufficient_here"))
 
-    def test_a_refund_while_the_selling_shop_is_cut_off_names_it(self):
+    def test_a_refund_while_the_selling_store_is_offline_names_it(self):
         card = self.card(5000)
         order = self.sold(card)
         self.chain.wait_booked()
@@ -422,7 +422,7 @@ class Holdings(unittest.TestCase):
         self.heal(HOME)
         self.assertEqual(self.refund(AWAY, card, HOME, order).status, 201)
 
-    def test_a_refund_of_another_shop_s_top_up_says_where_to_go(self):
+    def test_a_refund_of_another_store_s_top_up_says_where_to_go(self):
         card = Card(self.lane(HOME), "top-up-of-another-shop")
         top_up = card.top_up(5000)
         self.chain.wait_booked()
@@ -444,7 +444,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual((cancelled.status, cancelled.body.get("reversed")), (200, True), cancelled)
         self.assertEqual(self.refund("0103", card, HOME, order).body["amount"], 3000)
 
-    def test_an_unknown_order_of_another_shop(self):
+    def test_an_unknown_order_of_another_store(self):
         card = self.card(100)
         refused = self.refund(AWAY, card, HOME, "never-sold")
         self.assertEqual((refused.status, refused.code), (404, "unknown_order"), refused)

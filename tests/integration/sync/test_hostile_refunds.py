@@ -18,7 +18,7 @@ def body_of(sale, amount):
 class HostileRefunds(HostileCase):
     """Each test takes over one or two of the stores."""
 
-    stores = 9
+    n_stores = 9
 
     def receipts(self, store):
         """{seq: (amount, refunded)}"""
@@ -26,7 +26,7 @@ class HostileRefunds(HostileCase):
                               f" WHERE store = {store.node}")
         return {int(seq): (int(amount), int(refunded)) for seq, amount, refunded in rows}
 
-    def open_shop(self, code):
+    def open_store(self, code):
         """Take over a store, and book a top-up of 10000 and a cash sale of 500 there. Returns
         (store, lot, sale)."""
         store = self.take(code)
@@ -37,7 +37,7 @@ class HostileRefunds(HostileCase):
         return store, lot, sale
 
     def test_refunds_and_their_undoing_are_booked_once(self):
-        store, lot, sale = self.open_shop("0101")
+        store, lot, sale = self.open_store("0101")
         paid, body = store.pay_back(CARD, lot, 10000, order_no="T1", cancels=2)
         store.undo(CARD, paid, body, [entries().SliceEffect(lot=lot, unit=1, principal=10000)],
                    order_no="R1", cancels=4)
@@ -63,7 +63,7 @@ class HostileRefunds(HostileCase):
         self.prove()
 
     def test_undone_twice(self):
-        store, _, sale = self.open_shop("0102")
+        store, _, sale = self.open_store("0102")
         back, body = store.cash_back(CARD, sale, 300)
         store.undo(CARD, back, body)
         again = store.undo(CARD, back, body)
@@ -75,7 +75,7 @@ class HostileRefunds(HostileCase):
     def test_undoing_that_a_refund_hides_in_the_same_batch(self):
         """HQ refuses the first reversal when it comes alone, so it must also refuse it in a batch
         with a refund that would hide it."""
-        store, _, sale = self.open_shop("0103")
+        store, _, sale = self.open_store("0103")
         undone = store.undo(CARD, sale + 1, body_of(sale, 300))  # claims to undo itself
         store.book(4)
         self.assertEqual(self.quarantined(store), [undone])
@@ -92,7 +92,7 @@ class HostileRefunds(HostileCase):
         self.prove()
 
     def test_refunds_beyond_the_receipt_that_an_undoing_hides(self):
-        store, _, sale = self.open_shop("0105")
+        store, _, sale = self.open_store("0105")
         store.cash_back(CARD, sale, 400)
         too_much, body = store.cash_back(CARD, sale, 400)
         hiding = store.undo(CARD, too_much, body)
@@ -128,7 +128,7 @@ class HostileRefunds(HostileCase):
         self.prove()
 
     def test_top_up_refunded_as_a_sale(self):
-        store, lot, _ = self.open_shop("0106")
+        store, lot, _ = self.open_store("0106")
         lie, _ = store.cash_back(CARD, lot & 0xffffffff, 100)
         store.book(4)
         self.assertEqual(self.quarantined(store), [lie])
@@ -137,7 +137,7 @@ class HostileRefunds(HostileCase):
 
     def test_top_up_paid_back_beyond_what_was_paid(self):
         """A refund of a cash sale would fill the lot again, so that it could be paid back twice."""
-        store, lot, _ = self.open_shop("0107")
+        store, lot, _ = self.open_store("0107")
         sale = store.sale(CARD, 9000)
         store.pay_back(CARD, lot, 10000)
         lies = [store.refund(CARD, sale, 9000, lot), store.pay_back(CARD, lot, 9000)[0]]
@@ -147,7 +147,7 @@ class HostileRefunds(HostileCase):
         self.prove()
 
     def test_top_up_paid_back_that_was_spent(self):
-        store, lot, _ = self.open_shop("0108")
+        store, lot, _ = self.open_store("0108")
         store.sale(CARD, 4000, lot)
         lie, _ = store.pay_back(CARD, lot, 10000)
         store.book(4)

@@ -13,7 +13,7 @@ from wire import entries, envelope
 class Hostile(HostileCase):
     """Each test takes over one of the stores."""
 
-    stores = 8
+    n_stores = 8
 
     def test_overdraft_that_a_refund_hides_in_the_same_batch(self):
         store = self.take("0101")

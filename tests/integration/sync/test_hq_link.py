@@ -13,7 +13,7 @@ from hq_link_case import Lock, Relay, enroll, now_ms
 from wire import DOWN, UP, envelope, messages
 
 
-class Box:
+class Host:
     """A store whose box is down: its keys, certificate and journal."""
 
     def __init__(self, chain, relay, code):
@@ -129,7 +129,7 @@ class Link(Api, unittest.TestCase):
         self.relay = Relay(self.chain, self.chain.relay(1))
         self.addCleanup(self.relay.hq.close)
         self.relay.hello()
-        self.box = Box(self.chain, self.relay, "0101")
+        self.host = Host(self.chain, self.relay, "0101")
 
     def store(self, code="0101"):
         """HQ's page of a store."""
@@ -139,30 +139,30 @@ class Link(Api, unittest.TestCase):
 
     # ---- down logs ----
 
-    def test_down_messages_are_sent_after_the_relay_said_another_place_during_a_read(self):
+    def test_down_messages_are_sent_after_the_relay_said_another_position_during_a_read(self):
         with Lock(self.chain) as lock:
-            self.box.present(0)
+            self.host.present(0)
             lock.wait_for()
             self.relay.hello()
-            self.box.present(1)
-        self.box.expect_down(2)
+            self.host.present(1)
+        self.host.expect_down(2)
 
     def test_down_messages_are_sent_after_a_read_failed(self):
         with Lock(self.chain) as lock:
-            self.box.present(0)
+            self.host.present(0)
             pid = lock.wait_for()
             self.chain.sql(f"select pg_terminate_backend({pid})")
-        self.box.expect_down(1)
+        self.host.expect_down(1)
 
     def test_messages_whose_commit_was_not_heard_of_are_not_sent_yet(self):
         """Until HQ hears that a commit succeeded, the down log is longer than HQ knows."""
-        where = f"where store = {self.box.node}"
+        where = f"where store = {self.host.node}"
         (end,), = self.chain.sql(f"select max(seq) from trib.down_log {where}")
         self.chain.sql("insert into trib.down_log select store, incarnation, seq + 1, bytes, head,"
                        f" signed from trib.down_log {where} and seq = {end}")
         try:
-            self.box.present(0)
-            self.assertEqual(len(self.box.expect_down(1).items), int(end))
+            self.host.present(0)
+            self.assertEqual(len(self.host.expect_down(1).items), int(end))
         finally:
             self.chain.sql(f"delete from trib.down_log {where} and seq > {end}")
 
@@ -175,7 +175,7 @@ class Link(Api, unittest.TestCase):
             " insert into trib.incarnation (store, incarnation, state, certificate, sign_key,"
             " curve_key, booked_head, down_head) select 900, 1, 'revoked', certificate, sign_key,"
             " '\\x" + "09" * 32 + "', booked_head, down_head from trib.incarnation"
-            f" where store = {self.box.node};"
+            f" where store = {self.host.node};"
             " update trib.chain set roster_version = roster_version + 1; commit")
         self.chain.sql("select pg_terminate_backend(pid) from pg_stat_activity"
                        " where application_name = 'trib-hq'")
@@ -187,7 +187,7 @@ class Link(Api, unittest.TestCase):
     def test_software_of_the_longest_name_is_shown_whole(self):
         name = "\u754c" * 21 + "a"  # 64 bytes
         self.relay.hello(software=name)
-        self.relay.heartbeat(self.box.health(now_ms(), software=name))
+        self.relay.heartbeat(self.host.health(now_ms(), software=name))
         self.assertEqual(self.store()["software"], name)
         shown = {s["store"]: s["software"] for s in self.api("GET", "/v1/stores")[1]["items"]}
         self.assertEqual(shown["0101"], name)
@@ -195,9 +195,9 @@ class Link(Api, unittest.TestCase):
         self.assertEqual(regions[1], name)
 
     def test_a_store_whose_clock_was_put_back_is_heard(self):
-        self.relay.heartbeat(self.box.health(now_ms() + 3600000, software="ahead"))
+        self.relay.heartbeat(self.host.health(now_ms() + 3600000, software="ahead"))
         self.assertEqual(self.store()["software"], "ahead")
-        report = self.box.health(now_ms(), software="right")
+        report = self.host.health(now_ms(), software="right")
         self.relay.heartbeat(report)
         heard = self.store()
         self.assertEqual((heard["software"], heard["state"]), ("right", "online"))
@@ -207,18 +207,18 @@ class Link(Api, unittest.TestCase):
     # ---- windows ----
 
     def test_what_hq_refuses_is_given_back_to_the_window(self):
-        self.box.present(0)
+        self.host.present(0)
         item = b"x" * 60000
-        self.box.journal.append(item)
+        self.host.journal.append(item)
         total = 0
         for _ in range(2):
-            batch = self.box.journal.batch(1)
+            batch = self.host.journal.batch(1)
             batch.head.signature = b"\0" * 64
             self.relay.send(batch=batch)
             got = self.relay.expect("credit").total_bytes
             self.assertEqual(got - total if total else len(item), len(item))
             total = got
-        batch = self.box.journal.batch(1)
+        batch = self.host.journal.batch(1)
         batch.stream.node = 4000
         self.relay.send(batch=batch)
         self.assertEqual(self.relay.expect("refuse").code, "not_listed")
@@ -253,18 +253,18 @@ class Link(Api, unittest.TestCase):
                          (503, "database_busy", True))
         self.issue("0161", 1)
 
-    def test_strangers_at_the_open_socket_do_not_keep_a_relay_from_enrolling(self):
+    def test_unauthenticated_clients_at_the_open_socket_do_not_keep_a_relay_from_enrolling(self):
         curve = wire.CurveKey()
         hq = self.chain.hq()
         _, hq_curve = wire.read_node_keys(f"{hq['data']}/node.keys")
-        stranger = wire.Dealer(hq["endpoints"]["enroll_listen"], hq_curve.z85_public, curve)
-        self.addCleanup(stranger.close)
+        unauthenticated = wire.Dealer(hq["endpoints"]["enroll_listen"], hq_curve.z85_public, curve)
+        self.addCleanup(unauthenticated.close)
         unknown = base64.b32encode(b"?" * 20).decode()
         requests = [envelope(enroll=enroll(unknown)) for _ in range(50)]
         for _ in range(6):  # HQ accepts 50 at a time, but not 300 in a row
             for request in requests:
-                stranger.send(request)
-            refused = [stranger.expect("enroll_reply").refused for _ in requests]
+                unauthenticated.send(request)
+            refused = [unauthenticated.expect("enroll_reply").refused for _ in requests]
         self.assertIn("unavailable", refused)
         self.assertEqual(ask(self.relay, unknown), "bad_code")
 

@@ -45,7 +45,7 @@ class Idle(unittest.TestCase):
                     "JOIN book.card USING (account) GROUP BY card_no, node "
                     "HAVING sum(principal + bonus) > 0")}
 
-    def test_what_lies_idle_goes_to_headquarters_and_is_spent_anywhere(self):
+    def test_what_lies_idle_goes_to_hq_and_is_spent_anywhere(self):
         cards = {name: Card(self.lane("0101"), name) for name in ("busy", "idle")}
         for card in cards.values():
             card.top_up(9000)

@@ -17,7 +17,7 @@ from harness import BUILD, TOP, scratch_dir, wait_until
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
 
 from cluster import pick_psql  # noqa: E402
-from hq_alone import Office  # noqa: E402
+from hq_alone import HqAlone  # noqa: E402
 
 STORES, ENTRIES, BATCH = 20, 1000, 100
 
@@ -28,15 +28,15 @@ class FullSpool(unittest.TestCase):
     def setUp(self):
         directory = scratch_dir()
         self.addCleanup(shutil.rmtree, directory, ignore_errors=True)
-        self.office = Office(BUILD, directory)
-        self.office.__enter__()
-        self.addCleanup(self.office.__exit__)
-        self.journals = self.office.write_journals(STORES, ENTRIES, BATCH)
-        self.office.start()
+        self.hq = HqAlone(BUILD, directory)
+        self.hq.__enter__()
+        self.addCleanup(self.hq.__exit__)
+        self.journals = self.hq.write_journals(STORES, ENTRIES, BATCH)
+        self.hq.start()
 
     def start_feed(self):
         """Start bench-feed, which sends the journals; returns its process."""
-        at = self.office.endpoints()
+        at = self.hq.endpoints()
         feed = subprocess.Popen([os.path.join(BUILD, "tests/bench/bench-feed"), self.journals,
                                  at["listen"], at["curve_key"]], stdin=subprocess.DEVNULL,
                                 stdout=subprocess.PIPE, text=True)
@@ -47,7 +47,7 @@ class FullSpool(unittest.TestCase):
 
     def booked(self):
         """How many entries are booked."""
-        return int(self.office.sql("SELECT sum(booked_seq) FROM trib.incarnation WHERE store > 0")
+        return int(self.hq.sql("SELECT sum(booked_seq) FROM trib.incarnation WHERE store > 0")
                    [0][0])
 
     def finish(self, feed):
@@ -60,10 +60,10 @@ class FullSpool(unittest.TestCase):
 
     def prove(self):
         """Check the books."""
-        with open(os.path.join(self.office.data, "admin.token"), encoding="ascii") as f:
+        with open(os.path.join(self.hq.data, "admin.token"), encoding="ascii") as f:
             token = f.read().strip()
         check = subprocess.run([os.path.join(BUILD, "ctl/tribctl"), "--hq",
-                                self.office.endpoints()["http"], "books", "check"],
+                                self.hq.endpoints()["http"], "books", "check"],
                                env={**os.environ, "TRIB_TOKEN": token}, text=True,
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                stderr=subprocess.STDOUT, check=False, timeout=300)
@@ -73,7 +73,7 @@ class FullSpool(unittest.TestCase):
     def holdings_locked(self):
         """Inside the `with` HQ can write a group's journal rows, but none of its holdings. A lock
         on the table would also stop a second connection that still prepares its statements."""
-        self.office.sql(
+        self.hq.sql(
             "CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql AS"
             " $$ BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN NULL; END $$",
             "CREATE TRIGGER wait BEFORE INSERT ON trib.holding EXECUTE FUNCTION wait()")
@@ -83,7 +83,7 @@ class FullSpool(unittest.TestCase):
     @contextlib.contextmanager
     def locked(self, key):
         """Inside the `with` another session has this advisory lock."""
-        with subprocess.Popen([pick_psql(), "-XAtq", "-d", self.office.postgres], text=True,
+        with subprocess.Popen([pick_psql(), "-XAtq", "-d", self.hq.postgres], text=True,
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
             other.stdin.write(f"select 'locked' from pg_advisory_lock({key});\n")
             other.stdin.flush()
@@ -93,21 +93,21 @@ class FullSpool(unittest.TestCase):
     def test_the_next_group_is_copied_while_one_is_written(self):
         with self.holdings_locked():
             feed = self.start_feed()
-            wait_until(lambda: self.office.sql(
+            wait_until(lambda: self.hq.sql(
                 "SELECT 1 FROM pg_stat_activity WHERE state = 'idle in transaction'"
                 " AND query LIKE '%COPY trib.journal%'"), 50, "a second group waits, which")
         self.finish(feed)
-        with urllib.request.urlopen(f"{self.office.endpoints()['http']}/metrics", timeout=30) as page:
+        with urllib.request.urlopen(f"{self.hq.endpoints()['http']}/metrics", timeout=30) as page:
             ahead = re.search(rb"^tributary_hq_commits_ahead_total (\d+)$", page.read(), re.M)
         self.assertGreater(int(ahead[1]), 0)
 
     def test_a_group_whose_copy_ends_late_has_the_next_one_copied_too(self):
         """Group n waits for lock n before its holdings, and the second also for lock 9 before its copy.
         The entries are new: old rows would be packed, and no group is built ahead while that waits."""
-        self.office.stop()
-        self.journals = self.office.write_journals(STORES, ENTRIES, BATCH, first=2001, last_ms=int(time.time() * 1000))
-        self.office.start()
-        self.office.sql(
+        self.hq.stop()
+        self.journals = self.hq.write_journals(STORES, ENTRIES, BATCH, first=2001, last_ms=int(time.time() * 1000))
+        self.hq.start()
+        self.hq.sql(
             "CREATE SEQUENCE groups",
             "CREATE FUNCTION copying() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
             " PERFORM pg_advisory_xact_lock_shared(9) WHERE nextval('groups') = 2; RETURN NULL; END $$",
@@ -117,7 +117,7 @@ class FullSpool(unittest.TestCase):
             "CREATE TRIGGER writing BEFORE INSERT ON trib.holding EXECUTE FUNCTION writing()")
 
         def wait_for_copy(n):
-            wait_until(lambda: self.office.sql("SELECT last_value FROM groups") == [[str(n)]], 50,
+            wait_until(lambda: self.hq.sql("SELECT last_value FROM groups") == [[str(n)]], 50,
                        f"group {n} is copied, which")
         with self.locked(2):
             with self.locked(9):
@@ -130,32 +130,32 @@ class FullSpool(unittest.TestCase):
 
     def test_small_rows_are_joined_when_their_day_is_over(self):
         """Two shops send a few entries at a time, all of one day that is long past."""
-        self.office.stop()
-        self.journals = self.office.write_journals(2, 200, 5, first=2001)
-        self.office.start()
+        self.hq.stop()
+        self.journals = self.hq.write_journals(2, 200, 5, first=2001)
+        self.hq.start()
         feed = self.start_feed()
         output, _ = feed.communicate(timeout=300)
         self.assertEqual(feed.returncode, 0, output)
         rows = "SELECT count(*) FROM trib.journal WHERE store > 2000"
-        self.assertGreater(int(self.office.sql(rows)[0][0]), 2)
-        self.office.stop()
-        self.office.start()  # it looks for such rows after ten seconds, and then each minute
-        wait_until(lambda: self.office.sql(rows) == [["2"]], 60, "the rows are joined, which")
-        self.assertEqual(self.office.sql("SELECT count(*) FROM trib.entry WHERE store > 2000"),
+        self.assertGreater(int(self.hq.sql(rows)[0][0]), 2)
+        self.hq.stop()
+        self.hq.start()  # it looks for such rows after ten seconds, and then each minute
+        wait_until(lambda: self.hq.sql(rows) == [["2"]], 60, "the rows are joined, which")
+        self.assertEqual(self.hq.sql("SELECT count(*) FROM trib.entry WHERE store > 2000"),
                          [["400"]])
         self.prove()
 
     def test_refused_entries_take_nobody_with_them(self):
         """The database refuses some top-ups in the middle of the spool."""
         lots = [(1005 << 42) + (1 << 32) + seq for seq in (500, 540)]
-        self.office.sql(
+        self.hq.sql(
             "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS"
             " $$ BEGIN RAISE check_violation; END $$",
             "CREATE TRIGGER refuse BEFORE INSERT ON trib.holding FOR EACH ROW WHEN"
             f" (NEW.lot BETWEEN {lots[0]} AND {lots[1]}) EXECUTE FUNCTION refuse()")
         self.finish(self.start_feed())
-        refused = self.office.sql("SELECT store, count(*) FROM trib.quarantine"
-                                  " WHERE reason = 'refused' GROUP BY store")
+        refused = self.hq.sql("SELECT store, count(*) FROM trib.quarantine"
+                              " WHERE reason = 'refused' GROUP BY store")
         self.assertEqual([row[0] for row in refused], ["1005"])
 
     def test_the_database_is_lost(self):
@@ -164,5 +164,5 @@ class FullSpool(unittest.TestCase):
         for share in (0.2, 0.6):
             wait_until(lambda share=share: self.booked() > share * STORES * ENTRIES, 120,
                        "the spool gets emptier, which")
-            self.office.restart_postgres()
+            self.hq.restart_postgres()
         self.finish(feed)

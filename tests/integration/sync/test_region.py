@@ -20,45 +20,45 @@ from relay_case import REGION
 X, Y, Z = b"x" * 16, b"y" * 16, b"z" * 16
 
 
-def live(shop, rng, n):
+def live(store, rng, n):
     """Write n random entries: top-ups, sales, refunds, reversals, and value given back."""
     for _ in range(n):
         account = rng.choice((X, Y, Z))
-        paid = shop.top_up(account, rng.randrange(1000, 90000), rng.choice((0, 500)))
-        lot, what = shop.lot(paid), rng.randrange(6)
+        paid = store.top_up(account, rng.randrange(1000, 90000), rng.choice((0, 500)))
+        lot, what = store.lot(paid), rng.randrange(6)
         if what == 0:
-            shop.refund_top_up(account, paid, rng.randrange(1, 1000))
+            store.refund_top_up(account, paid, rng.randrange(1, 1000))
         elif what == 1:
-            shop.give_back(account, lot, rng.randrange(1, 1000))
+            store.give_back(account, lot, rng.randrange(1, 1000))
         elif what == 2 and rng.randrange(4) == 0:
-            shop.day += rng.choice((1, 1, -1))
+            store.day += rng.choice((1, 1, -1))
         elif what > 2:
             principal = rng.randrange(1, 1000)
-            sold = shop.sale(account, lot, principal, cash=rng.choice((0, 300)))
+            sold = store.sale(account, lot, principal, cash=rng.choice((0, 300)))
             if what > 3:
-                refund = shop.refund(account, sold, lot, principal)
+                refund = store.refund(account, sold, lot, principal)
             if what > 4:
-                shop.undo(account, refund)
+                store.undo(account, refund)
 
 
 class Sums(RegionCase):
     """GET /v1/region shows exactly what the stores sent."""
 
     def test_a_day_is_summed_by_its_kinds(self):
-        shop = self.shops[0]
-        shop.open(X)
-        paid = shop.top_up(X, 50000, 10000)
-        sold = shop.sale(X, shop.lot(paid), 5000, 1000, cash=700)  # two tenders, one sale
-        self.send(shop)
+        store = self.stores[0]
+        store.open(X)
+        paid = store.top_up(X, 50000, 10000)
+        sold = store.sale(X, store.lot(paid), 5000, 1000, cash=700)  # two tenders, one sale
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["business_day"], row["state"], row["unsent"]),
                          ("2024-10-04", "online", 3))
         self.assertEqual((row["top_ups"], row["top_up_count"]), (50000, 1))
         self.assertEqual((row["sales"], row["sale_count"]), (6700, 1))
         self.assertEqual(row["liability"], 54000)
-        shop.refund(X, sold, shop.lot(paid), 5000, 1000)
-        shop.refund_top_up(X, paid, 30000, 10000)
-        self.send(shop)
+        store.refund(X, sold, store.lot(paid), 5000, 1000)
+        store.refund_top_up(X, paid, 30000, 10000)
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["refunds"], row["refund_count"]), (36000, 2))
         self.assertEqual(row["liability"], 20000)
@@ -67,17 +67,17 @@ class Sums(RegionCase):
         self.assert_region_is_true()
 
     def test_an_undone_refund_comes_off(self):
-        shop = self.shops[0]
-        paid = shop.top_up(X, 9000)
-        sold = shop.sale(X, shop.lot(paid), 4000)
-        shop.undo(X, shop.refund(X, sold, shop.lot(paid), 4000))
-        self.send(shop)
+        store = self.stores[0]
+        paid = store.top_up(X, 9000)
+        sold = store.sale(X, store.lot(paid), 4000)
+        store.undo(X, store.refund(X, sold, store.lot(paid), 4000))
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["refunds"], row["refund_count"], row["liability"]), (0, 0, 5000))
         self.assert_region_is_true()
 
     def test_grants_count_once_they_are_spooled(self):
-        a, b = self.shops
+        a, b = self.stores
         paid = a.top_up(X, 9000, 900)
         a.give_back(X, a.lot(paid), 5000, 500, recall_seq=1)
         self.send(a)
@@ -95,60 +95,60 @@ class Sums(RegionCase):
         self.assert_region_is_true()
 
     def test_the_day_of_the_last_entry_is_shown(self):
-        shop = self.shops[0]
-        shop.top_up(X, 9000)
-        shop.day += 1
-        shop.top_up(X, 500)
-        self.send(shop)
+        store = self.stores[0]
+        store.top_up(X, 9000)
+        store.day += 1
+        store.top_up(X, 500)
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["business_day"], row["top_ups"]), ("2024-10-05", 500))
-        shop.day = TODAY  # the clock of its box was a day ahead, and is right again
-        shop.top_up(X, 1)
-        self.send(shop)
+        store.day = TODAY  # the clock of its box was a day ahead, and is right again
+        store.top_up(X, 1)
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["business_day"], row["top_ups"]), ("2024-10-04", 9001))
         self.assert_region_is_true()
 
-    def test_what_is_no_entry_is_in_no_sum_but_told(self):
-        shop = self.shops[0]
-        shop.top_up(X, 9000)
+    def test_what_is_no_entry_is_in_no_sum_but_reported(self):
+        store = self.stores[0]
+        store.top_up(X, 9000)
         self.a.journal.append(b"no entry")
         wrong = wire.entries().Entry.FromString(self.a.journal.items[0])
         wrong.seq = 3
         self.a.journal.append(wrong.SerializeToString())  # its lot is another entry's
-        self.send(shop)
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["top_ups"], row["liability"], row["uncounted"]), (9000, 9000, 2))
 
     def test_a_kind_of_a_later_version_still_moves_value(self):
-        shop = self.shops[0]
-        paid = shop.top_up(X, 9000)
-        shop.write(X, [(shop.lot(paid), -1000, 0)])
+        store = self.stores[0]
+        paid = store.top_up(X, 9000)
+        store.write(X, [(store.lot(paid), -1000, 0)])
         later = self.a.journal.items.pop() + b"\xc2\x3e\x00"  # field 1000, an empty body
         self.a.journal.heads.pop()
         self.a.journal.append(later)
-        self.send(shop)
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["liability"], row["uncounted"]), (8000, 0))
 
     def test_hostile_sums_end_at_a_bound(self):
-        shop = self.shops[0]
-        shop.top_up(X, 9000)
+        store = self.stores[0]
+        store.top_up(X, 9000)
         for _ in range(3):  # unknown kinds may claim any value
-            shop.write(X, [(7, (1 << 63) - 1, 0)])
-            shop.write(Y, [(7, 1 << 49, 1 << 49)])
-        self.send(shop)
+            store.write(X, [(7, (1 << 63) - 1, 0)])
+            store.write(Y, [(7, 1 << 49, 1 << 49)])
+        self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["uncounted"], row["liability"]), (5, 9000 + (1 << 50)))
 
-    def test_random_lives_are_summed_to_the_fen(self):
+    def test_random_incarnations_are_summed_to_the_fen(self):
         seed = int(os.environ.get("TRIB_TEST_SEED") or random.randrange(1 << 32))
         rng = random.Random(seed)
         with self.subTest(seed=seed):
             for _ in range(4):
-                for shop in self.shops:
-                    live(shop, rng, 60)
-                    self.send(shop)
+                for store in self.stores:
+                    live(store, rng, 60)
+                    self.send(store)
                 self.assert_region_is_true()
 
 
@@ -163,52 +163,52 @@ class Crashes(RegionCase):
     def test_kill_9_before_and_after_a_step_of_counting(self):
         rng = random.Random(5)
         for nth in (1, 2, 5):
-            for shop in self.shops:
-                live(shop, rng, 400)  # several steps
-                self.send(shop)
+            for store in self.stores:
+                live(store, rng, 400)  # several steps
+                self.send(store)
             self.relay.stop(signal.SIGKILL)
             self.start(fault=f"relay.before_region_commit:{nth}")
             self.assertEqual(self.relay.process.wait(20), -signal.SIGKILL)
             self.relay.process = None
             self.start()
             self.assert_region_is_true()
-            for shop in self.shops:
-                shop.store.go_online(self.relay)
+            for store in self.stores:
+                store.store.go_online(self.relay)
 
-    def test_kill_9_at_any_commit_while_shops_trade(self):
+    def test_kill_9_at_any_commit_while_stores_trade(self):
         rng = random.Random(6)
-        for shop in self.shops:
-            live(shop, rng, 10)
-            self.send(shop)
+        for store in self.stores:
+            live(store, rng, 10)
+            self.send(store)
         for point in ("before_commit", "after_commit", "before_region_commit"):
             for nth in (1, 2, 4):
                 self.relay.stop(signal.SIGKILL)
                 self.relay.start(fault=f"relay.{point}:{nth}")
-                for shop in self.shops:
-                    shop.store.go_online(self.relay)
+                for store in self.stores:
+                    store.store.go_online(self.relay)
                 while self.relay.process.poll() is None:
                     self.trade(rng)
                 self.assertEqual(self.relay.process.returncode, -signal.SIGKILL)
                 self.relay.start()
-                for shop in self.shops:
-                    shop.store.go_online(self.relay)
-                    self.send(shop)
+                for store in self.stores:
+                    store.store.go_online(self.relay)
+                    self.send(store)
                 self.assert_region_is_true()
 
     def trade(self, rng):
         """A few entries in each shop, and a look at the sums; the relay may die meanwhile."""
-        for shop in self.shops:
-            first = shop.store.journal.end + 1
-            live(shop, rng, 3)
-            shop.store.send_batch(first)
+        for store in self.stores:
+            first = store.store.journal.end + 1
+            live(store, rng, 3)
+            store.store.send_batch(first)
         try:
             self.get("/v1/region")
         except OSError:
             pass
 
     def test_a_restart_keeps_who_was_heard_when(self):
-        self.shops[0].top_up(X, 9000)
-        self.send(self.shops[0])
+        self.stores[0].top_up(X, 9000)
+        self.send(self.stores[0])
         before = self.region()["0101"]
         self.assertEqual(self.relay.stop(), 0)
         self.relay.start()
@@ -218,9 +218,9 @@ class Crashes(RegionCase):
 
     def test_a_spool_of_the_version_before_is_summed_up_from_its_start(self):
         rng = random.Random(7)
-        for shop in self.shops:
-            live(shop, rng, 300)
-            self.send(shop)
+        for store in self.stores:
+            live(store, rng, 300)
+            self.send(store)
         self.relay.stop()
         self.forget()
         self.start()
@@ -236,16 +236,16 @@ class Crashes(RegionCase):
         db.close()
 
     def test_an_empty_relay_says_from_where_it_counts(self):
-        shop = self.shops[0]
-        paid = shop.top_up(X, 9000)
-        early = shop.grant(Y, 7 << 42 | 1, 700)  # spent before: not to be counted again
-        shop.sale(Y, 7 << 42 | 1, 700, down_seq=early)
+        store = self.stores[0]
+        paid = store.top_up(X, 9000)
+        early = store.grant(Y, 7 << 42 | 1, 700)  # spent before: not to be counted again
+        store.sale(Y, 7 << 42 | 1, 700, down_seq=early)
         self.restart_empty(2)
-        self.send_down(shop)
-        shop.sale(X, shop.lot(paid), 1000, down_seq=early)  # of value that it never saw
-        shop.top_up(Z, 400)
-        shop.grant(Z, 7 << 42 | 1, 30)
-        self.send(shop)
+        self.send_down(store)
+        store.sale(X, store.lot(paid), 1000, down_seq=early)  # of value that it never saw
+        store.top_up(Z, 400)
+        store.grant(Z, 7 << 42 | 1, 30)
+        self.send(store)
         self.hq.router.send(wire.envelope(batch=self.a.down.batch(2)))
         wait_until(lambda: self.region()["0101"]["liability"] == 430, 5, "the grant counts, which")
         row = self.region()["0101"]
@@ -265,25 +265,25 @@ class Crashes(RegionCase):
         self.assertEqual(self.a.go_online(self.relay).relayed.seq, seq)
 
     def test_entries_that_come_again_after_hq_was_restored_count_once(self):
-        shop = self.shops[0]
+        store = self.stores[0]
         for _ in range(10):
-            shop.top_up(X, 100)
+            store.top_up(X, 100)
         self.restart_empty(5)
-        self.send(shop)
+        self.send(store)
         self.assertEqual(self.region()["0101"]["top_ups"], 500)
         self.hq.resume(self.a, 3)  # before the spool's start
         self.assertEqual(self.a.link.expect("pull").from_seq, 4)
-        shop.top_up(X, 100)
-        self.send(shop, 4)
+        store.top_up(X, 100)
+        self.send(store, 4)
         row = self.region()["0101"]
         self.assertEqual((row["top_ups"], row["from_seq"], row["uncounted"]), (600, 6, 0))
 
     def test_another_history_is_summed_up_anew(self):
-        shop = self.shops[0]
+        store = self.stores[0]
         for _ in range(10):
-            shop.top_up(X, 100)
+            store.top_up(X, 100)
         self.restart_empty(5)
-        self.send(shop)
+        self.send(store)
         self.assertEqual(self.region()["0101"]["top_ups"], 500)
         self.hq.resume(self.a, 3)
         self.a.link.expect("pull")
@@ -292,15 +292,15 @@ class Crashes(RegionCase):
         other.append(*self.a.journal.items[:3])
         self.a.journal = other  # the box had been rolled back as well
         for _ in range(9):
-            shop.top_up(Y, 1000)
-        self.send(shop, 4)
+            store.top_up(Y, 1000)
+        self.send(store, 4)
         row = self.region()["0101"]
         self.assertEqual((row["top_ups"], row["liability"], row["from_seq"]), (9000, 9000, 4))
         holders = self.get("/v1/accounts/" + account_text(X))
         self.assertEqual(holders[0], 404)  # what was counted of the other history is gone
 
     def test_a_relay_far_behind_goes_on_relaying(self):
-        a, b = self.shops
+        a, b = self.stores
         b.top_up(Y, 1)
         self.send(b)
         top_up = a.top_up(X, 100_000)
@@ -345,14 +345,14 @@ class FullDisk(RegionCase):
         shutil.copytree(aside, data, dirs_exist_ok=True)
         self.relay.start()
         self.open_hq([self.a, self.b])
-        for shop in self.shops:
-            shop.top_up(X, 9000)
-            self.send_new(shop)
+        for store in self.stores:
+            store.top_up(X, 9000)
+            self.send_new(store)
 
-    def send_new(self, shop):
+    def send_new(self, store):
         """Link the shop, and send what the relay does not have."""
-        shop.store.go_online(self.relay)
-        self.send(shop)
+        store.store.go_online(self.relay)
+        self.send(store)
 
     def test_questions_are_answered_and_the_rest_is_counted_later(self):
         before = {code: row["liability"] for code, row in self.region().items()}
@@ -364,15 +364,15 @@ class FullDisk(RegionCase):
                     f.write(bytes(4096))
             except OSError:
                 pass
-        shop = self.shops[0]
-        first = shop.store.journal.end + 1
+        store = self.stores[0]
+        first = store.store.journal.end + 1
         for _ in range(2000):
-            shop.top_up(Y, 7)
-        shop.store.send_batch(first)
+            store.top_up(Y, 7)
+        store.store.send_batch(first)
         self.wait_alarm("disk_full")
         self.assertEqual({code: row["liability"] for code, row in self.region().items()}, before)
         os.remove(filler)
-        self.send_new(shop)
+        self.send_new(store)
         self.assertNotIn("disk_full", self.relay.alarms())
         self.assert_region_is_true()
 
@@ -382,13 +382,13 @@ class Tribctl(RegionCase):
 
     def setUp(self):
         super().setUp()
-        a, b = self.shops
+        a, b = self.stores
         a.open(X)
         paid = a.top_up(X, 9000, 900)
         a.sale(X, a.lot(paid), 1000)
         b.top_up(X, 500)
-        for shop in self.shops:
-            self.send(shop)
+        for store in self.stores:
+            self.send(store)
         self.lose_hq()
 
     def test_region_show_is_a_table_with_a_total(self):
@@ -413,7 +413,7 @@ class Tribctl(RegionCase):
         out, _ = self.tribctl("region", "show", "-o", "csv")
         self.assertEqual([row["sales"] for row in csv.DictReader(io.StringIO(out))], ["1000", "0"])
 
-    def test_account_show_tells_the_holders(self):
+    def test_account_show_reports_the_holders(self):
         out, _ = self.tribctl("account", "show", account_text(X), "-o", "json")
         account = json.loads(out)
         self.assertEqual((account["home_store"], account["principal"], account["bonus"]),

@@ -146,7 +146,7 @@ class Good(RelayCase):
         store.link.send(envelope(heartbeat=messages().Heartbeat(clock_ms=5, health=[health])))
         return health
 
-    def test_health_after_a_clock_was_set_back_counts(self):
+    def test_health_after_a_clock_was_turned_back_counts(self):
         self.a.go_online(self.relay)
         for clock_ms in (9_000_000, 5):
             health = self.say_health(self.a, clock_ms)
@@ -173,9 +173,9 @@ class Good(RelayCase):
         self.hq.router.expect("heartbeat", 15, hear)
 
     def test_enrolment_passes_through(self):
-        box = wire.CurveKey()
+        host = wire.CurveKey()
         link = wire.Dealer(self.relay.endpoints["enroll_listen"],
-                           self.relay.endpoints["curve_key"].encode(), box)
+                           self.relay.endpoints["curve_key"].encode(), host)
         self.addCleanup(link.close)
         request = messages().Enroll(request=b"opaque to the relay", mac=b"m" * 32)
         link.send(envelope(enroll=request))
@@ -342,15 +342,15 @@ class BadStore(RelayCase):
         self.still_works()
 
     def test_unknown_key_is_not_let_in(self):
-        stranger = wire.Store(self.hq, 103, "0103", REGION)
-        self.addCleanup(lambda: stranger.link.close())
-        stranger.connect(self.relay)
-        stranger.hello()
-        self.assertEqual(stranger.link.receive(0.5), (None, None))
-        self.hq.send_roster(REGION, [self.a, self.b, stranger])  # not yet known, now it is
-        self.hq.expect_present(stranger)
-        self.hq.resume(stranger, 0)
-        stranger.go_online(self.relay)
+        unauthenticated = wire.Store(self.hq, 103, "0103", REGION)
+        self.addCleanup(lambda: unauthenticated.link.close())
+        unauthenticated.connect(self.relay)
+        unauthenticated.hello()
+        self.assertEqual(unauthenticated.link.receive(0.5), (None, None))
+        self.hq.send_roster(REGION, [self.a, self.b, unauthenticated])  # not yet known, now it is
+        self.hq.expect_present(unauthenticated)
+        self.hq.resume(unauthenticated, 0)
+        unauthenticated.go_online(self.relay)
 
     def test_revoked_store_is_cut(self):
         self.hq.send_roster(REGION, [self.b], [self.a.curve.public])

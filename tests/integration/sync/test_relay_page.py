@@ -82,7 +82,7 @@ class Page(RelayCase):
         self.assertEqual((self.attempt("wu")[0], self.attempt("zhou")[0]), (201, 401))
         self.assertEqual(os.stat(self.relay.data("directory")).st_mode & 0o777, 0o600)
 
-    def test_sessions_end_with_the_password_or_the_person_and_no_others(self):
+    def test_sessions_end_with_the_password_or_the_user_and_no_others(self):
         self.send(1, {"zhou": ZHOU, "wu": WU})
         zhou, wu = self.sign_in("zhou"), self.sign_in("wu")
         self.send(2, {"wu": WU, "zhou": verifier("another")})
@@ -108,12 +108,12 @@ class Page(RelayCase):
         self.assertEqual(self.statuses(CLICK, {"Cookie": session["Cookie"]}, {**session, "Origin": "http://other.example"}),
                          [401, 401, 403])
 
-    def test_shops_that_were_never_heard_are_not_complete(self):
+    def test_stores_that_were_never_heard_are_not_complete(self):
         self.send(1, {"zhou": ZHOU})
         today = self.call("GET today", self.sign_in("zhou"))[2]
         self.assertEqual((today["coverage"]["complete"], today["owed"], today["by_hour"], today["sales"]["last_week"]),
                          (0, None, None, None))
-        self.assertEqual([(shop["state"], shop["partial"]) for shop in today["stores"]], [("silent", True)] * 2)
+        self.assertEqual([(store["state"], store["partial"]) for store in today["stores"]], [("silent", True)] * 2)
 
     def test_who_guesses_must_wait_and_stops_nobody_else(self):
         self.send(1, {"zhou": ZHOU, "wu": WU})
@@ -145,7 +145,7 @@ class Sending(unittest.TestCase):
         self.addCleanup(relay.hq.close)
         relay.hello()
         relay.expect_roster()
-        console.open_to_people(chain)
+        console.open_to_users(chain)
         # HQ sends to all relays in one go. So when region 2 has its own, one for region 1 would be on the line.
         kept = pathlib.Path(chain.relay(2)["data"], "directory")
         wait_until(lambda: kept.exists() and b"region2" in kept.read_bytes())
@@ -154,5 +154,5 @@ class Sending(unittest.TestCase):
 
         relay.hello(directory_version=1000)
         directory = wire.messages().Directory.FromString(relay.expect("directory", 30).payload)
-        self.assertEqual((directory.version, [m.name for m in directory.managers], [s.store for s in directory.shops]),
+        self.assertEqual((directory.version, [m.name for m in directory.managers], [s.store for s in directory.stores]),
                          (1001, ["region1"], ["0101"]))

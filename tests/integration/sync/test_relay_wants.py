@@ -76,8 +76,8 @@ class Wants(RegionCase):
         flood, = (a for a in self.relay.health()["alarms"] if a["kind"] == "wants_flood")
         self.assertEqual((flood["node"], flood["count"]), (self.a.node, 1))
 
-    def test_without_hq_the_relay_tells_the_regions_holders(self):
-        a, b = self.shops
+    def test_without_hq_the_relay_reports_the_regions_holders(self):
+        a, b = self.stores
         a.open(X)
         paid = a.top_up(X, 9000, 900)
         b.top_up(X, 500)
@@ -90,7 +90,7 @@ class Wants(RegionCase):
         facts = end.region
         self.assertEqual((facts.account, facts.home_store), (X, "0101"))
         self.assertEqual((facts.principal, facts.bonus), (9500, 900))
-        self.assertEqual([(h.store, h.principal, h.bonus, h.HasField("silent_since_ms"))
+        self.assertEqual([(h.store, h.principal, h.bonus, h.HasField("offline_since_ms"))
                           for h in facts.holders],
                          [("0101", 9000, 900, False), ("0102", 500, 0, False)])
         a.sale(X, a.lot(paid), 9000, 900)  # the answer is as new as what was relayed
@@ -103,16 +103,16 @@ class Wants(RegionCase):
         facts = self.b.link.expect("want_end").region
         self.assertEqual([(h.store, h.principal) for h in facts.holders], [("0102", 500)])
 
-    def test_a_silent_holder_is_told_as_silent(self):
-        self.shops[0].top_up(X, 9000)
-        self.send(self.shops[0])
+    def test_an_offline_holder_is_reported_as_offline(self):
+        self.stores[0].top_up(X, 9000)
+        self.send(self.stores[0])
         self.lose_hq()
         self.relay.stop()
         self.relay.start()
         self.b.go_online(self.relay)
         self.send_want(self.b, self.want(self.b, 1))
         holder, = self.b.link.expect("want_end").region.holders
-        self.assertGreater(holder.silent_since_ms, 0)
+        self.assertGreater(holder.offline_since_ms, 0)
 
     def test_of_receipts_and_unknown_accounts_there_are_no_facts(self):
         self.lose_hq()

@@ -3,7 +3,7 @@
 import unittest
 
 import wire
-from wants_case import BUSY, HELD, SHORT, TOLD, UNKNOWN, WantsCase, now_ms
+from wants_case import BUSY, HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
 from wire import entries, envelope, messages
 
 
@@ -45,7 +45,7 @@ class Value(WantsCase):
         self.assertEqual(self.held(card), {"HQ": (40000, 8000), "0102": (10000, 2000)})
         self.prove()
 
-    def test_what_another_shop_holds_is_recalled(self):
+    def test_what_another_store_holds_is_recalled(self):
         card = "60030001"
         self.a.open(card)
         lot = self.a.top_up(card, 5000)
@@ -74,7 +74,7 @@ class Value(WantsCase):
         self.assertEqual(self.b.granted(want).grant.slices[0].principal, 4000)
         self.b.apply()
 
-    def test_a_want_that_cannot_be_met_is_told_who_holds_what(self):
+    def test_a_want_that_cannot_be_met_learns_who_holds_what(self):
         card = "60050001"
         lot = self.pool(card, 5000)
         self.a.top_up(card, 700)
@@ -105,10 +105,10 @@ class Value(WantsCase):
         self.a.sync()
         for more in ({}, {"shortfall": 50, "is_pin_open": True}, {"shortfall": 50}):  # no PIN, no value
             verdict = self.b.verdict(self.b.want(card, **more))
-            self.assertEqual(verdict.code, TOLD)
+            self.assertEqual(verdict.code, ANSWERED)
             self.assertEqual((verdict.facts.has_pin, verdict.facts.pin_sealed), (True, b""))
         self.assertEqual(self.b.verdict(self.b.want("60069999", ttl=100)).code, UNKNOWN)
-        self.assertEqual(self.b.verdict(self.b.want(card, 50, lot=lot)).code, TOLD)
+        self.assertEqual(self.b.verdict(self.b.want(card, 50, lot=lot)).code, ANSWERED)
         self.a.granted(self.a.want(card, 50, lot=lot))  # for the refund of its own top-up
         self.prove()
 
@@ -122,7 +122,7 @@ class Value(WantsCase):
         self.assertEqual((self.held(card), self.under_way(card)), ({"HQ": (1000, 0)}, 0))
         self.prove()
 
-    def test_grants_under_way_survive_headquarters(self):
+    def test_grants_under_way_survive_hq(self):
         card = "60080001"
         lot = self.pool(card, 1000)
         self.b.granted(self.b.want(card, 600))
@@ -159,7 +159,7 @@ class Lies(WantsCase):
         return self.chain.sql(f"SELECT store FROM book.exception WHERE kind = '{kind}'"
                               " AND state = 'open'")
 
-    def test_a_want_that_another_store_signed_is_refused_and_told(self):
+    def test_a_want_that_another_store_signed_is_refused_and_reported(self):
         self.b.want("60010001", 100, key=self.a.sign_key)
         self.relay.pump(lambda: self.relay.refusals, "a refusal")
         self.assertEqual(self.relay.refusals, ["signature"])
@@ -238,27 +238,27 @@ class Receipts(WantsCase):
         self.a.sync()
         return seq
 
-    def hand_over(self, shop, card, seq, refunded, **more):
+    def hand_over(self, store, card, seq, refunded, **more):
         """Answer HQ's newest recall of a receipt; returns the entry's seq."""
-        n = len([m for m in shop.messages if m.HasField("receipt_recall")])
-        m = shop.next_message("receipt_recall") if n == 0 else \
-            [m for m in shop.messages if m.HasField("receipt_recall")][-1]
-        shop.apply()
-        entry = shop.write(card, receipt_handed_over=entries().ReceiptHandedOver(
+        n = len([m for m in store.messages if m.HasField("receipt_recall")])
+        m = store.next_message("receipt_recall") if n == 0 else \
+            [m for m in store.messages if m.HasField("receipt_recall")][-1]
+        store.apply()
+        entry = store.write(card, receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=seq, refunded=refunded, recall_seq=m.seq, **more))
-        shop.sync()
+        store.sync()
         return entry
 
-    def want(self, shop, **name):
+    def want(self, store, **name):
         """Ask HQ for a receipt of store 0101."""
-        return shop.want(receipt=downs_name(**name))
+        return store.want(receipt=downs_name(**name))
 
     def holder(self, seq):
         """[[holder, refunded sum]] of the receipt in the books."""
         return self.chain.sql(f"SELECT holder, refunded FROM trib.receipt WHERE store ="
                               f" {self.a.node} AND seq = {seq}")
 
-    def test_a_receipt_goes_to_the_shop_that_wants_it_and_on_to_the_next(self):
+    def test_a_receipt_goes_to_the_store_that_wants_it_and_on_to_the_next(self):
         card = "60010001"
         seq = self.sell(card, "S-1")
         self.a.cash_back(card, seq, 100)
@@ -315,7 +315,7 @@ class Receipts(WantsCase):
         self.assertEqual(self.held(card), {"0101": (100, 0), "0102": (700, 0)})
         self.prove()
 
-    def test_a_receipt_that_is_held_fast_is_told_with_its_holder(self):
+    def test_a_receipt_that_is_held_fast_is_reported_with_its_holder(self):
         card = "60020001"
         seq = self.sell(card, "S-2")
         want = self.want(self.b, incarnation=1, seq=seq)

@@ -9,7 +9,7 @@ import unittest
 
 from harness import http, wait_until
 from hq_link_case import Lock
-from wants_case import SHORT, TOLD, WantsCase, now_ms
+from wants_case import SHORT, ANSWERED, WantsCase, now_ms
 from wire import entries, envelope, messages
 
 SLICES = 512  # the most that one grant has
@@ -52,10 +52,10 @@ class UnheardCommits:
 class HostileWants(WantsCase):
     """Each test has accounts of its own."""
 
-    def send(self, shop):
+    def send(self, store):
         """Send the shop's new entries, without waiting."""
-        first, shop.sent = shop.sent + 1, shop.log.end
-        self.relay.hq.send(envelope(batch=shop.log.batch(first)))
+        first, store.sent = store.sent + 1, store.log.end
+        self.relay.hq.send(envelope(batch=store.log.batch(first)))
 
     def catch_up(self):
         """Wait until HQ has read all that was sent."""
@@ -66,10 +66,10 @@ class HostileWants(WantsCase):
             self.assertIsNotNone(name, "HQ hears nothing")
             self.relay.hand_on(name, body)
 
-    def n_grants(self, shop, want):
+    def n_grants(self, store, want):
         """How many grants came for the want."""
         return sum(m.WhichOneof("body") == "grant" and m.grant.want == want
-                   for m in shop.messages)
+                   for m in store.messages)
 
     # ---- the database and the process ----
 
@@ -100,18 +100,18 @@ class HostileWants(WantsCase):
             self.a.open("61020003")
             self.a.give_back("61020003", lot, 50)  # of another account's lot
             self.a.open("61020004")
-            for shop in (self.b, self.c):
+            for store in (self.b, self.c):
                 for i in range(10):
-                    shop.open(f"6102{shop.node}{i}")
-            for shop in self.shops:
-                self.send(shop)
+                    store.open(f"6102{store.node}{i}")
+            for store in self.stores:
+                self.send(store)
             self.catch_up()
-        for shop in self.shops:
-            self.relay.pump(lambda s=shop: s.booked >= s.sent, f"{shop.code} is booked")
+        for store in self.stores:
+            self.relay.pump(lambda s=store: s.booked >= s.sent, f"{store.code} is booked")
         self.assertEqual(self.quarantined(self.a), [self.a.sent - 1])
         self.prove()
 
-    def test_headquarters_stops_while_a_query_waits(self):
+    def test_hq_stops_while_a_query_waits(self):
         for i in range(3):
             self.b.open(f"6103000{i}")
         self.b.sync()
@@ -136,7 +136,7 @@ class HostileWants(WantsCase):
             lock.wait_for()
             verdict = self.b.verdict(self.b.want(card))
         admin.join()
-        self.assertEqual((verdict.code, verdict.facts.principal), (TOLD, 1000))
+        self.assertEqual((verdict.code, verdict.facts.principal), (ANSWERED, 1000))
 
     def test_a_look_up_cuts_no_group_short(self):
         """HQ makes groups shorter only if value on its way might wait for them."""
@@ -156,7 +156,7 @@ class HostileWants(WantsCase):
 
     # ---- shops ----
 
-    def test_no_shop_puts_into_anothers_lot_what_nobody_spent(self):
+    def test_no_store_puts_into_anothers_lot_what_nobody_spent(self):
         card = "61050001"
         self.a.open(card)
         lot = self.a.top_up(card, 1000)
@@ -188,7 +188,7 @@ class HostileWants(WantsCase):
         self.assertEqual(self.held(card), {"0102": (600, 0)})
         self.prove()
 
-    def test_a_shop_has_no_more_under_way_than_one_entry_takes_in(self):
+    def test_a_store_has_no_more_under_way_than_one_entry_takes_in(self):
         cards = [f"6107000{i}" for i in range(9)]
         for card in cards:
             self.a.open(card)
@@ -214,7 +214,7 @@ class HostileWants(WantsCase):
         self.b.sync()
         self.assertEqual(self.chain.sql(under_way), [["0"]])
 
-    def test_a_shop_whose_entries_are_in_quarantine_is_asked_for_nothing(self):
+    def test_a_store_whose_entries_are_in_quarantine_is_asked_for_nothing(self):
         card = "61080001"
         self.c.open(card)
         lot = self.c.top_up(card, 1000)
@@ -225,7 +225,7 @@ class HostileWants(WantsCase):
         before = self.chain.sql(down)
         self.assertEqual(self.b.verdict(self.b.want(card, 500, ttl=300)).code, SHORT)
         self.assertEqual(self.chain.sql(down), before)
-        self.assertEqual(self.c.verdict(self.c.want(card, 5000)).code, TOLD)
+        self.assertEqual(self.c.verdict(self.c.want(card, 5000)).code, ANSWERED)
 
     def test_a_want_that_cannot_be_met_holds_up_no_other(self):
         card = "61090001"

@@ -97,7 +97,7 @@ class Proof(WantsCase):
                           f"update trib.holding set issued_bonus = issued_bonus - 1 {where}",
                           "holding_terms")
 
-    def test_a_receipt_at_another_shop_than_its_own_is_found(self):
+    def test_a_receipt_at_another_store_than_its_own_is_found(self):
         self.assert_found("update trib.receipt set holder = 0",
                           f"update trib.receipt set holder = {self.b.node}", "receipt")
 

@@ -12,7 +12,7 @@ import unittest
 import urllib.parse
 
 from harness import scratch_dir
-from store_case import Shop
+from store_case import Store
 
 # Opens a card at each agent, and tells how that went.
 PAGE = b"""<!doctype html><script>
@@ -45,7 +45,7 @@ class Site(http.server.ThreadingHTTPServer):
     """The till's page, and what it told."""
 
     def __init__(self):
-        told = self.told = queue.Queue()
+        reported = self.reported = queue.Queue()
 
         class Handler(http.server.BaseHTTPRequestHandler):
             """Serves the page, and takes what it tells."""
@@ -57,7 +57,7 @@ class Site(http.server.ThreadingHTTPServer):
                 self.wfile.write(PAGE)
 
             def do_POST(self):  # pylint: disable=invalid-name
-                told.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                reported.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
                 self.send_response(204)
                 self.end_headers()
 
@@ -85,10 +85,10 @@ class Browser(unittest.TestCase):
         cls.site = Site()
         cls.addClassCleanup(cls.site.close)
         cls.page = f"http://{cls.site.address}"
-        cls.shop = Shop(f"lan_listen = 127.0.0.1:0\nallowed_origins = {cls.page}\n")
-        cls.addClassCleanup(cls.shop.close)
-        cls.agents = [cls.shop.endpoints["http"], cls.shop.endpoints["https"]]
-        cls.pin = cls.shop.manage("POST", "/v1/lanes/pair", {"lane": 3})[2]["tls_pin"]
+        cls.store = Store(f"lan_listen = 127.0.0.1:0\nallowed_origins = {cls.page}\n")
+        cls.addClassCleanup(cls.store.close)
+        cls.agents = [cls.store.endpoints["http"], cls.store.endpoints["https"]]
+        cls.pin = cls.store.manage("POST", "/v1/lanes/pair", {"lane": 3})[2]["tls_pin"]
 
     def visit(self, *flags, **policies):
         """What the page tells in a browser with these flags and policies. It knows the agent's key."""
@@ -98,7 +98,7 @@ class Browser(unittest.TestCase):
         with open(f"{folder}/etc/policies/managed/till.json", "w", encoding="ascii") as f:
             json.dump(policies, f)
         url = f"{self.page}/?" + urllib.parse.urlencode(
-            {"token": self.shop.token, "agent": self.agents}, doseq=True)
+            {"token": self.store.token, "agent": self.agents}, doseq=True)
         with open(f"{folder}/log", "wb") as log:
             browser = subprocess.Popen(
                 ["unshare", "--mount", "sh", "-c", WITH_POLICIES, f"{folder}/etc", "chromium",
@@ -107,7 +107,7 @@ class Browser(unittest.TestCase):
                  *flags, url], start_new_session=True, stdin=subprocess.DEVNULL, stdout=log,
                 stderr=log, env={**os.environ, "HOME": folder})
         try:
-            return self.site.told.get(timeout=60)
+            return self.site.reported.get(timeout=60)
         except queue.Empty:
             with open(f"{folder}/log", encoding="utf-8", errors="replace") as f:
                 raise AssertionError(f.read()[-3000:]) from None
@@ -118,7 +118,7 @@ class Browser(unittest.TestCase):
     def test_a_page_of_the_same_machine_calls_at_once(self):
         self.assertEqual(self.visit(), [OPENED, OPENED])
 
-    def test_a_page_of_the_internet_needs_leave(self):
+    def test_a_page_of_the_internet_needs_permission(self):
         """Here nobody answers the browser's question; an administrator's policies answer it."""
         spaces = f"--ip-address-space-overrides={self.site.address}=public," + \
             f"{self.agents[1].removeprefix('https://')}=local"

@@ -14,7 +14,7 @@ from tills import Card, Lane
 
 STORE = "0101"
 LANES = 6
-GIFT = [(50000, 10000)]
+BONUS = [(50000, 10000)]
 LADDER = [(50000, 10000), (100000, 25000)]
 
 
@@ -112,7 +112,7 @@ class Cases(unittest.TestCase):
 
     def card_with_lot(self, **rules):
         """A card with one lot, paid 50000 and given 10000."""
-        self.publish(steps=GIFT, **rules)
+        self.publish(steps=BONUS, **rules)
         card = self.card()
         card.top_up(50000)
         self.assertEqual(value(card.now()["balance"]), "P50000 B10000")
@@ -251,16 +251,16 @@ class Cases(unittest.TestCase):
 
     # Refunds of top-ups that gave something
 
-    def pay_back(self, used, cause, paid_out, *, gift=(50000, 10000), back=0):
+    def pay_back(self, used, cause, paid_out, *, bonus=(50000, 10000), back=0):
         """Top up, use some of it, and refund the top-up; then all goods come back."""
-        self.publish(steps=[gift], consumption="bonus_first")
+        self.publish(steps=[bonus], consumption="bonus_first")
         card = self.card()
-        top_up = card.top_up(gift[0])
+        top_up = card.top_up(bonus[0])
         sale = card.sell(used) if used else None
         if back:
             card.refund(sale, back)
         refund = card.refund(top_up, **({"cause": cause} if cause else {}))
-        self.expect(f"refund {gift[0]} + {gift[1]}, used {used - back}, {cause or 'any cause'}",
+        self.expect(f"refund {bonus[0]} + {bonus[1]}, used {used - back}, {cause or 'any cause'}",
                     refund["amount"], paid_out)
         self.assertEqual(refund["paid_out"],
                          [{"tender": "cash", "amount": paid_out}] if paid_out else [])
@@ -269,7 +269,7 @@ class Cases(unittest.TestCase):
         if sale:
             card.refund(sale)
             self.expect("all goods come back", value(card.now()["balance"]),
-                        f"P{gift[0] - paid_out} B0")
+                        f"P{bonus[0] - paid_out} B0")
 
     def test_U1(self):
         self.pay_back(0, None, 50000)
@@ -290,16 +290,16 @@ class Cases(unittest.TestCase):
         self.pay_back(20000, "customer", 35000, back=5000)
 
     def test_C1(self):
-        self.pay_back(359400, "merchant", 30450, gift=(300000, 100000))
+        self.pay_back(359400, "merchant", 30450, bonus=(300000, 100000))
 
     def test_C2(self):
-        self.pay_back(359400, "customer", 0, gift=(300000, 100000))
+        self.pay_back(359400, "customer", 0, bonus=(300000, 100000))
 
     def test_C3(self):
-        self.pay_back(100000, "merchant", 225000, gift=(300000, 100000))
+        self.pay_back(100000, "merchant", 225000, bonus=(300000, 100000))
 
     def test_C3_by_the_customer(self):
-        self.pay_back(100000, "customer", 200000, gift=(300000, 100000))
+        self.pay_back(100000, "customer", 200000, bonus=(300000, 100000))
 
     # Top-ups with gifts
 
@@ -313,16 +313,16 @@ class Cases(unittest.TestCase):
         self.assertEqual(self.lots(card), [gives])
 
     def test_T1(self):
-        self.top_up(50000, "P50000 B10000", GIFT, repeat=False)
+        self.top_up(50000, "P50000 B10000", BONUS, repeat=False)
 
     def test_T2(self):
-        self.top_up(49999, "P49999 B0", GIFT, repeat=False)
+        self.top_up(49999, "P49999 B0", BONUS, repeat=False)
 
     def test_T3(self):
-        self.top_up(100000, "P100000 B10000", GIFT, repeat=False)
+        self.top_up(100000, "P100000 B10000", BONUS, repeat=False)
 
     def test_T4(self):
-        self.top_up(100000, "P100000 B20000", GIFT, repeat=True)
+        self.top_up(100000, "P100000 B20000", BONUS, repeat=True)
 
     def test_T5(self):
         self.top_up(120000, "P120000 B25000", LADDER, repeat=False)

@@ -11,7 +11,7 @@ import unittest
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
 from harness import http as call
 from harness import wait_until
-from store_case import Shop, replay_of
+from store_case import Store, replay_of
 
 
 def tearDownModule():
@@ -84,7 +84,7 @@ class Calls(Case):
     def card_change(self, name, **more):
         """Cause each answer of a manager's call, in a chain of two shops."""
         op = CONTRACT.operations[name]
-        self.two_shops()
+        self.two_stores()
         store, card = self.chain.store("0101"), self.order("62224000")
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": card, "pin": "1234"})
 
@@ -116,7 +116,7 @@ class Calls(Case):
             self.chain.sql("DELETE FROM trib.pin_count")
             expect(None, pin="1234")
             expect("order_conflict", card_no="another")
-        self.expect(403, "forbidden", "POST", op.path, op.example(), token=self.shop.pair(77))
+        self.expect(403, "forbidden", "POST", op.path, op.example(), token=self.store.pair(77))
         self.misuse(name)
         self.complete(name)
 
@@ -245,7 +245,7 @@ class Calls(Case):
     def money_elsewhere(self):
         """Another shop holds the money: the refusal names that shop, and the quote says why."""
         body = {"order_no": self.order("S"), "card_no": "both", "amount": 5000}
-        with self.cut_off("0102"):
+        with self.offline("0102"):
             status, code, value = self.at("0102", "/v1/sales", body)
             self.assertEqual((status, code), (422, "insufficient_here"))
             quote = self.at("0102", "/v1/quotes", body)[2]
@@ -309,7 +309,7 @@ class Calls(Case):
                                                                       "amount": 600000}]})
         self.expect(403, "forbidden", "POST", "/v1/refunds", {
             "order_no": self.order("R"), "of": {"txn": dear["txn"]}, "to": "stored_value"},
-                    self.shop.pair(2))
+                    self.store.pair(2))
         self.points_that_are_spent(lambda sale: "/v1/refunds", lambda sale: {
             "order_no": self.order("R"), "of": {"txn": sale["txn"]}})
         self.misuse("refund")
@@ -421,7 +421,7 @@ class Calls(Case):
         spent = self.card(100)
         self.done("/v1/sales", {"order_no": self.order("S"), "card_no": spent, "amount": 1})
         self.refused(422, "insufficient_balance", cancel(f"T{self.number - 1}"), {"verb": "top_up"})
-        with self.cut_off("0102"):
+        with self.offline("0102"):
             order = self.order("T")
             self.at("0102", "/v1/top-ups", {"order_no": order, "card_no": "both", "paid": 100,
                                             "tender": "cash"})
@@ -461,8 +461,8 @@ class Calls(Case):
         self.complete("getOrder")
 
     def test_closeDay(self):
-        self.shop = Shop()  # a seal moves the business day for the whole shop
-        self.addCleanup(self.shop.close)
+        self.store = Store()  # a seal moves the business day for the whole shop
+        self.addCleanup(self.store.close)
         number, order = self.card(50000), self.order("S")
         self.done("/v1/sales", {"order_no": order, "card_no": number, "amount": 12345,
                                 "operator": "小王"})
@@ -473,7 +473,7 @@ class Calls(Case):
         days = [f"/v1/days/{today - datetime.timedelta(days=n)}/close" for n in range(4)]
         body = {"pos": {"stored_value": 7345, "count": 3}, "early": True, "operator": "小王"}
         self.refused(400, "bad_value", days[0], {**body, "early": False})
-        self.expect(403, "forbidden", "POST", days[0], body, self.shop.pair(2))
+        self.expect(403, "forbidden", "POST", days[0], body, self.store.pair(2))
         key = {"Idempotency-Key": self.order("key")}
         first = self.done(days[0], body, headers=key)
         self.assertEqual((first["state"], first["business_day"]), ("sealed", str(today)))
@@ -495,8 +495,8 @@ class Calls(Case):
         self.complete("closeDay")
 
     def test_pair(self):
-        self.shop = Shop()  # the whole shop counts wrong codes
-        self.addCleanup(self.shop.close)
+        self.store = Store()  # the whole shop counts wrong codes
+        self.addCleanup(self.store.close)
         code = self.done("/v1/lanes/pair", {"lane": 5}, token="admin")["code"]
         got = self.done("/v1/pair", {"code": code.lower()}, token=None)
         self.assertEqual(got["lane"], 5)

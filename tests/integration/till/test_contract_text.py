@@ -173,7 +173,7 @@ class Redocly(Packages):
                                    "till.arazzo.yaml")
         self.assertEqual(status, 0, output)
 
-    def test_a_planted_error_is_found(self):
+    def test_a_seeded_error_is_found(self):
         doc = json.loads(json.dumps(CONTRACT.doc))
         del doc["paths"]["/v1/sales"]["post"]["operationId"]
         with tempfile.TemporaryDirectory() as folder:
@@ -187,8 +187,8 @@ class Redocly(Packages):
         self.card()
         journal = self.expect(200, None, "GET", "/v1/journal", token="admin")["items"]
         status, output = npm.run(
-            self.folder, npm.REDOCLY, "respect", "till.arazzo.yaml", "--server", f"store={self.shop.url}",
-            "--input", f"admin={self.shop.admin}", "--input", "run=1",
+            self.folder, npm.REDOCLY, "respect", "till.arazzo.yaml", "--server", f"store={self.store.url}",
+            "--input", f"admin={self.store.admin}", "--input", "run=1",
             "--input", f"day={journal[-1]['business_day']}")
         self.assertEqual(status, 0, output)
         self.assertRegex(output, r"Workflows: 1 passed, 1 total")
@@ -211,8 +211,8 @@ class GeneratedClient(Packages):
         self.assertEqual(status, 0, output)
         self.assertEqual(npm.run(self.folder, npm.COMPILER, cwd=folder), (0, ""))
         number = self.order("62228000")
-        status, output = npm.run(self.folder, os.path.join(folder, "till.js"), self.shop.url,
-                                 self.shop.token, number)
+        status, output = npm.run(self.folder, os.path.join(folder, "till.js"), self.store.url,
+                                 self.store.token, number)
         self.assertEqual(status, 0, output)
         self.assertEqual(json.loads(output), {"payable": 12000, "left": 38000, "refused": 37500})
         got = self.expect(200, None, "POST", "/v1/cards/search", {"card_no": number})

@@ -16,7 +16,7 @@ import unittest
 import urllib.parse
 
 from harness import Chain, http as call, wait_until
-from store_case import Case, Shop, replay_of
+from store_case import Case, Store, replay_of
 from till_books import Till, seq_of
 
 ROWS_MAX = 1000
@@ -35,9 +35,9 @@ def has_time():
 class Lane:
     """A till with a connection that it keeps."""
 
-    def __init__(self, shop, token=None):
-        parts = urllib.parse.urlsplit(shop.url)
-        self.token = token or shop.token
+    def __init__(self, store, token=None):
+        parts = urllib.parse.urlsplit(store.url)
+        self.token = token or store.token
         self.connection = http.client.HTTPConnection(parts.hostname, parts.port, timeout=60)
 
     def post(self, path, body):
@@ -55,8 +55,8 @@ class DayCase(Case):
 
     def setUp(self):
         wait_until(has_time, 90, "a new day")
-        self.shop = Shop()
-        self.addCleanup(self.shop.close)
+        self.store = Store()
+        self.addCleanup(self.store.close)
 
     @classmethod
     def setUpClass(cls):
@@ -66,7 +66,7 @@ class DayCase(Case):
         """The journal from seq `first` on."""
         found = []
         while True:
-            page = self.shop.manage("GET", f"/v1/journal?from={first}&limit=1000")[2]["items"]
+            page = self.store.manage("GET", f"/v1/journal?from={first}&limit=1000")[2]["items"]
             found += page
             if not page:
                 return found
@@ -74,16 +74,16 @@ class DayCase(Case):
 
     def today(self):
         """The business day of the last entry."""
-        last = self.shop.till("GET", "/v1/health")[2]["seq"]["stored"]
+        last = self.store.till("GET", "/v1/health")[2]["seq"]["stored"]
         return self.entries(last)[0]["business_day"]
 
     def close_day(self, day, body=None, key=None):
         """Close a day as a manager, even if it has not ended."""
-        return self.shop.till("POST", f"/v1/days/{day}/close", {"early": True, **(body or {})}, key)
+        return self.store.till("POST", f"/v1/days/{day}/close", {"early": True, **(body or {})}, key)
 
     def sell_many(self, n, card="6001", amount=1, prefix="m"):
         """n sales in a row on one connection."""
-        lane = Lane(self.shop)
+        lane = Lane(self.store)
         for i in range(n):
             status, _, answer = lane.post("/v1/sales", {
                 "order_no": f"{prefix}{i}", "card_no": card, "amount": amount})
@@ -118,19 +118,19 @@ class Totals(DayCase):
             seal = self.entries(seq_of(answer["txn"]))[0]
             self.assertEqual((seal["kind"], seal["operator"], seal["order_no"]),
                              ("day_sealed", "boss", None))
-            self.shop.verified()
+            self.store.verified()
 
-    def test_a_difference_is_told_with_the_day_s_orders_and_sealed_all_the_same(self):
-        shop = self.shop
-        shop.fill("6001", 10000)
-        shop.till("POST", "/v1/sales", {"order_no": "s1", "card_no": "6001", "amount": 400,
-                                        "operator": "ann"})
-        shop.till("POST", "/v1/sales", {"order_no": "s2", "card_no": "6001", "amount": 30, "tenders":
-                                        [{"type": "cash", "amount": 30}]})
-        shop.till("POST", "/v1/refunds", {"order_no": "r1", "amount": 50,
-                                          "of": {"store": "0107", "order_no": "s1"}})
-        shop.till("POST", "/v1/orders/s2/cancel", {"verb": "sale"})
-        shop.till("POST", "/v1/orders/never/cancel", {"verb": "sale"})
+    def test_a_difference_is_reported_with_the_day_s_orders_and_sealed_all_the_same(self):
+        store = self.store
+        store.fill("6001", 10000)
+        store.till("POST", "/v1/sales", {"order_no": "s1", "card_no": "6001", "amount": 400,
+                                         "operator": "ann"})
+        store.till("POST", "/v1/sales", {"order_no": "s2", "card_no": "6001", "amount": 30, "tenders":
+                                         [{"type": "cash", "amount": 30}]})
+        store.till("POST", "/v1/refunds", {"order_no": "r1", "amount": 50,
+                                           "of": {"store": "0107", "order_no": "s1"}})
+        store.till("POST", "/v1/orders/s2/cancel", {"verb": "sale"})
+        store.till("POST", "/v1/orders/never/cancel", {"verb": "sale"})
         day = self.today()
         status, _, answer = self.close_day(day, {"pos": {"stored_value": 351, "count": 3}})
         self.assertEqual((status, answer["state"]), (201, "mismatch"))
@@ -146,10 +146,10 @@ class Totals(DayCase):
         again = self.close_day(day, {"pos": {"count": 3, "stored_value": 351}})
         self.assertEqual((again[0], again[1]["Idempotent-Replayed"], again[2]["rows"]),
                          (201, "true", answer["rows"]))
-        self.shop.verified()
+        self.store.verified()
 
     def test_a_long_day_lists_its_first_orders(self):
-        self.shop.fill("6001", 10000)
+        self.store.fill("6001", 10000)
         self.sell_many(ROWS_MAX)
         day = self.today()
         answer = self.close_day(day, {"pos": {"count": 7}})[2]
@@ -158,20 +158,20 @@ class Totals(DayCase):
         self.assertEqual(answer["rows"][-1]["order_no"], f"m{ROWS_MAX - 2}")
 
     def test_a_day_without_entries_has_no_totals(self):
-        self.shop.fill("6001", 10000)
+        self.store.fill("6001", 10000)
         status, _, answer = self.close_day("2026-01-01", {"pos": {"stored_value": 0, "count": 0}})
         self.assertEqual((status, answer["state"], answer["totals"]), (201, "sealed", []))
         status, _, answer = self.close_day("1970-01-01", {"pos": {"count": 1}})
         self.assertEqual((status, answer["state"], answer["rows"]), (201, "mismatch", []))
-        self.shop.verified()
+        self.store.verified()
 
 
 class Asking(DayCase):
     """Who may close which day, and what follows."""
 
     def test_what_is_no_day_or_no_good_body(self):
-        self.shop.fill("6001", 10000)
-        before = self.shop.till("GET", "/v1/health")[2]["seq"]
+        self.store.fill("6001", 10000)
+        before = self.store.till("GET", "/v1/health")[2]["seq"]
         for day in ("9999-12-31", "2027-02-29", "2027-13-01", "2027-1-1", "27-01-01", "20270101",
                     "1969-12-31", "0000-00-00", " 2027-01-1", "-027-01-01", "2027-01-01x",
                     "2027--1-01", "today"):
@@ -189,59 +189,59 @@ class Asking(DayCase):
             with self.subTest(body=body):
                 self.assertError(self.close_day("2026-01-01", body), 400, code, param)
         path = "/v1/days/2026-01-01/close"
-        self.assertError(self.shop.manage("POST", path), 401, "unauthorized")
-        self.assertError(call(self.shop.url + path, "POST"), 401, "unauthorized")
-        self.assertError(self.shop.till("GET", path), 405, "method_not_allowed")
-        self.assertEqual(self.shop.till("GET", "/v1/health")[2]["seq"], before)
+        self.assertError(self.store.manage("POST", path), 401, "unauthorized")
+        self.assertError(call(self.store.url + path, "POST"), 401, "unauthorized")
+        self.assertError(self.store.till("GET", path), 405, "method_not_allowed")
+        self.assertEqual(self.store.till("GET", "/v1/health")[2]["seq"], before)
 
     def test_a_day_that_goes_on_is_closed_early_and_only_by_a_manager(self):
-        shop = self.shop
-        shop.fill("6001", 10000)
-        day, before = self.today(), shop.till("GET", "/v1/health")[2]["seq"]
-        url, till = f"{shop.url}/v1/days/{day}/close", shop.pair(2)
-        for token in (shop.token, till):
+        store = self.store
+        store.fill("6001", 10000)
+        day, before = self.today(), store.till("GET", "/v1/health")[2]["seq"]
+        url, till = f"{store.url}/v1/days/{day}/close", store.pair(2)
+        for token in (store.token, till):
             for body in ({}, {"early": False}):
                 self.assertError(call(url, "POST", token, body), 400, "bad_value", "day")
         self.assertError(call(url, "POST", till, {"early": True}), 403, "forbidden", "early")
-        self.assertEqual(shop.till("GET", "/v1/health")[2]["seq"], before)
+        self.assertEqual(store.till("GET", "/v1/health")[2]["seq"], before)
         yesterday = (datetime.date.fromisoformat(day) - datetime.timedelta(1)).isoformat()
-        self.assertEqual(call(f"{shop.url}/v1/days/{yesterday}/close", "POST", till)[0], 201)
-        self.assertEqual(call(url, "POST", shop.token, {"early": True})[0], 201)
+        self.assertEqual(call(f"{store.url}/v1/days/{yesterday}/close", "POST", till)[0], 201)
+        self.assertEqual(call(url, "POST", store.token, {"early": True})[0], 201)
         again = call(url, "POST", till)  # the seal's answer is no secret
         self.assertEqual((again[0], again[1]["Idempotent-Replayed"]), (201, "true"))
-        till = shop.pair(2, manager=True)
+        till = store.pair(2, manager=True)
         self.assertEqual([(x["lane"], x["manager"]) for x in
-                          shop.manage("GET", "/v1/lanes")[2]["lanes"]], [(1, True), (2, True)])
+                          store.manage("GET", "/v1/lanes")[2]["lanes"]], [(1, True), (2, True)])
 
     def test_after_its_close_a_day_gets_no_entry(self):
-        self.shop.fill("6001", 10000)
+        self.store.fill("6001", 10000)
         day = self.today()
         self.assertEqual(self.close_day(day)[0], 201)
         later = (datetime.date.fromisoformat(day) + datetime.timedelta(1)).isoformat()
         self.sell_many(1, prefix="a")
         self.assertEqual(self.today(), later)
-        self.shop.stop(signal.SIGKILL)
-        self.shop.start()
+        self.store.stop(signal.SIGKILL)
+        self.store.start()
         self.sell_many(1, prefix="b")
         self.assertEqual(self.today(), later)
-        self.assertEqual(self.shop.stop(), 0)
-        self.shop.start()
+        self.assertEqual(self.store.stop(), 0)
+        self.store.start()
         self.assertEqual(self.close_day("2026-01-01")[0], 201)
         self.assertEqual(self.today(), later)
-        self.shop.verified()
+        self.store.verified()
 
     def test_a_day_is_closed_once_whoever_asks(self):
-        shop = self.shop
-        shop.fill("6001", 10000)
+        store = self.store
+        store.fill("6001", 10000)
         day = self.today()
         body = {"pos": {"count": 1}, "operator": "ann"}
         first = self.close_day(day, body, "k1")
         self.assertEqual((first[0], first[1]["Idempotent-Replayed"]), (201, None))
-        other = shop.pair(2)
-        for token in (shop.token, other):
+        other = store.pair(2)
+        for token in (store.token, other):
             for key in (None, "k1", "k2", "k2"):
                 headers = {"Idempotency-Key": key} if key else {}
-                got = call(f"{shop.url}/v1/days/{day}/close", "POST", token, body, headers)
+                got = call(f"{store.url}/v1/days/{day}/close", "POST", token, body, headers)
                 self.assertEqual((got[0], got[1]["Idempotent-Replayed"], got[2]),
                                  (201, "true", replay_of(first[2])))
         again = self.close_day(day, {**body, "operator": "bob"})
@@ -259,13 +259,13 @@ class Asking(DayCase):
         again = self.close_day(day, {}, "k3")
         self.assertEqual((again[1]["Idempotent-Replayed"], again[2]),
                          ("true", replay_of(refused[2])))
-        shop.stop(signal.SIGKILL)
-        shop.start()
+        store.stop(signal.SIGKILL)
+        store.start()
         for key in ("k1", "k2", None):
             got = self.close_day(day, body, key)
             self.assertEqual((got[0], got[1]["Idempotent-Replayed"], got[2]["totals"]),
                              (201, "true", first[2]["totals"]))
-        self.assertEqual(shop.verified(), seq_of(first[2]["txn"]))
+        self.assertEqual(store.verified(), seq_of(first[2]["txn"]))
 
 
 class Meanwhile(DayCase):
@@ -275,7 +275,7 @@ class Meanwhile(DayCase):
 
     def setUp(self):
         super().setUp()
-        self.shop.fill("6001", 500000)
+        self.store.fill("6001", 500000)
         threads = [threading.Thread(target=self.sell_many, args=(self.ENTRIES // 4, "6001", 1, p))
                    for p in "abcd"]
         for thread in threads:
@@ -288,25 +288,25 @@ class Meanwhile(DayCase):
     def send_at_once(self, requests):
         """Stop the store's process and send the requests, each on its own connection: so the store
         finds them all together when it goes on."""
-        parts = urllib.parse.urlsplit(self.shop.url)
+        parts = urllib.parse.urlsplit(self.store.url)
         for _ in requests:
             sock = socket.create_connection((parts.hostname, parts.port), timeout=60)
             self.addCleanup(sock.close)
             self.sockets.append(sock)
             sock.sendall(self.raw("GET", "/v1/health", None))
             self.answer(sock)
-        self.shop.process.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, self.shop.process.pid, os.WSTOPPED)
+        self.store.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.store.process.pid, os.WSTOPPED)
         for sock, request in zip(self.sockets, requests):
             sock.sendall(self.raw("POST", *request))
 
     def go_on(self):
-        self.shop.process.send_signal(signal.SIGCONT)
+        self.store.process.send_signal(signal.SIGCONT)
 
     def raw(self, method, path, body):
         data = json.dumps(body or {}).encode()
         return (f"{method} {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer "
-                f"{self.shop.token}\r\nContent-Length: {len(data)}\r\n\r\n").encode() + data
+                f"{self.store.token}\r\nContent-Length: {len(data)}\r\n\r\n").encode() + data
 
     @staticmethod
     def answer(sock):
@@ -336,7 +336,7 @@ class Meanwhile(DayCase):
         self.assertLess(seq_of(sale[2]["txn"]), seq_of(done[0]["txn"]))
         self.assertIn({"kind": "sale", "tender": "stored_value", "unit": "money",
                        "operator": "z", "count": 1, "amount": 5}, done[0]["totals"])
-        self.shop.verified()
+        self.store.verified()
 
     def test_a_client_that_goes_is_served_all_the_same(self):
         self.send_at_once([(f"/v1/days/{self.day}/close", {"early": True})])
@@ -346,7 +346,7 @@ class Meanwhile(DayCase):
         status, headers, answer = self.close_until(self.day)
         self.assertEqual((status, headers["Idempotent-Replayed"], answer["state"]),
                          (201, "true", "sealed"))
-        self.shop.verified()
+        self.store.verified()
 
     def close_until(self, day):
         """Close a day; try again while it is being summed."""
@@ -367,22 +367,22 @@ class Meanwhile(DayCase):
         for thread in threads:
             thread.start()
         wait_until(lambda: any(answers.values()), 60, "an answer")
-        self.assertEqual(self.shop.stop(), 0)
+        self.assertEqual(self.store.stop(), 0)
         for thread in threads:
             thread.join()
         self.assertEqual(sorted(a[0] for a in answers.values()), [201, 409])
         self.assertEqual(self.answer(self.sockets[1])[0], 201)
-        self.shop.start()
+        self.store.start()
         self.assertEqual(self.close_day(self.day)[1]["Idempotent-Replayed"], "true")
-        self.shop.verified()
+        self.store.verified()
 
     def test_other_lanes_sell_on_over_the_close(self):
-        tokens = [self.shop.pair(lane) for lane in range(2, 6)]
+        tokens = [self.store.pair(lane) for lane in range(2, 6)]
         closed = threading.Event()
         answers = []
 
         def sell(token, name):
-            lane = Lane(self.shop, token)
+            lane = Lane(self.store, token)
             for i in range(10000):
                 if closed.is_set() and i % 20 == 0:
                     break
@@ -407,20 +407,20 @@ class Meanwhile(DayCase):
         self.assertEqual((found["sale"]["count"], found["sale"]["amount"]),
                          (sum(e["kind"] == "sale" for e in in_day),
                           sum(e["amount"] for e in in_day if e["kind"] == "sale")))
-        self.shop.verified()
+        self.store.verified()
 
     def test_kill_9_amid_the_sum_leaves_the_day_open(self):
         for nth in (1, 3):
-            self.shop.stop(signal.SIGKILL)
-            self.shop.start(fault=f"store.mid_close:{nth}")
+            self.store.stop(signal.SIGKILL)
+            self.store.start(fault=f"store.mid_close:{nth}")
             with self.assertRaises(OSError):
                 self.close_day(self.day)
-            self.assertEqual(self.shop.process.wait(timeout=10), -signal.SIGKILL)
-            self.shop.start()
+            self.assertEqual(self.store.process.wait(timeout=10), -signal.SIGKILL)
+            self.store.start()
             self.assertNotIn("day_sealed", {e["kind"] for e in self.entries(self.ENTRIES)})
         status, headers, _ = self.close_day(self.day)
         self.assertEqual((status, headers["Idempotent-Replayed"]), (201, None))
-        self.shop.verified()
+        self.store.verified()
 
 
 class Kills(DayCase):
@@ -430,19 +430,19 @@ class Kills(DayCase):
               "store.before_commit", "store.after_commit", "store.mid_close")
 
     def test_each_point(self):
-        shop = self.shop
-        shop.fill("6001", 10000)
+        store = self.store
+        store.fill("6001", 10000)
         body = {"pos": {"stored_value": 1}}
         for n, point in enumerate(self.POINTS):
             day = f"2026-01-0{n + 1}"
             for key in (None, f"k{n}"):
                 with self.subTest(point=point, key=key):
-                    shop.stop(signal.SIGKILL)
-                    shop.start(fault=f"{point}:1")
+                    store.stop(signal.SIGKILL)
+                    store.start(fault=f"{point}:1")
                     with self.assertRaises(OSError):
                         self.close_day(day, body, key)
-                    self.assertEqual(shop.process.wait(timeout=10), -signal.SIGKILL)
-                    shop.start()
+                    self.assertEqual(store.process.wait(timeout=10), -signal.SIGKILL)
+                    store.start()
                     got = self.close_day(day, body, key)
                     self.assertEqual((got[0], got[2]["state"]), (201, "mismatch"))
                     self.assertEqual(got[1]["Idempotent-Replayed"],
@@ -452,10 +452,10 @@ class Kills(DayCase):
                                      (201, "true", got[2]["txn"]))
                     self.assertError(self.close_day(day), 422, "day_closed")
                 day = f"2026-02-0{n + 1}"
-        self.assertEqual(shop.verified(), 2 + 2 * len(self.POINTS))
+        self.assertEqual(store.verified(), 2 + 2 * len(self.POINTS))
 
 
-class Headquarters(unittest.TestCase):
+class HQ(unittest.TestCase):
     """Seals are booked like all entries."""
 
     def test_a_seal_is_booked_and_moves_nothing(self):

@@ -18,7 +18,7 @@ import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
 from harness import BUILD, TOP
-from store_case import Shop
+from store_case import Store
 
 TILLS = {
     "C": [os.path.join(BUILD, "examples/till-example")],
@@ -89,9 +89,9 @@ class Line:
             self.types |= set(re.findall(rb"^Content-Type: *(.*)\r$", request, re.M | re.I))
         if how == "drop":
             return
-        with socket.create_connection(self.target, timeout=20) as shop:
-            shop.sendall(request)
-            answer = self._read_message(shop)
+        with socket.create_connection(self.target, timeout=20) as store:
+            store.sendall(request)
+            answer = self._read_message(store)
         if how == "pass":
             till.sendall(answer)
         elif how == "swallow":
@@ -124,8 +124,8 @@ class Examples(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop()
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store()
+        cls.addClassCleanup(cls.store.close)
         cls.numbers = itertools.count(1)
 
     def sell(self, name, plan, paid=10000, amount=400):
@@ -133,11 +133,11 @@ class Examples(unittest.TestCase):
         printed, [(kind, txn)] of the order's entries, methods of its requests)."""
         number = next(self.numbers)
         order, card = f"{number}/%+?&", f"62{number:05}"
-        self.shop.fill(card, paid)
-        line = Line(self.shop.url, plan)
+        self.store.fill(card, paid)
+        line = Line(self.store.url, plan)
         try:
             done = run_till(name, [order, card, str(amount)],
-                            {"STORE": line.url, "TOKEN": self.shop.token})
+                            {"STORE": line.url, "TOKEN": self.store.token})
         finally:
             line.close()
         self.assertEqual(line.types, {b"application/json"})
@@ -145,7 +145,7 @@ class Examples(unittest.TestCase):
         self.assertTrue(words, done.stderr)
         self.assertEqual(done.returncode, STATUS[words[0]], done.stdout + done.stderr)
         self.assertEqual(words[1], order)
-        _, _, journal = self.shop.manage("GET", "/v1/journal?limit=1000")
+        _, _, journal = self.store.manage("GET", "/v1/journal?limit=1000")
         entries = [(e["kind"], e["txn"]) for e in journal["items"] if e["order_no"] == order]
         return words[0], words[2:], entries, [request.split()[0] for request in line.log]
 
@@ -186,7 +186,7 @@ class Examples(unittest.TestCase):
     def test_a_sale_whose_answers_all_were_lost_is_done_once(self):
         self.expect_sold(["cut", "drop", "cut", "cut"], ["POST", "GET", "POST", "GET", "POST"])
 
-    def test_a_till_that_gives_up_on_what_never_came_makes_sure_that_it_never_will(self):
+    def test_a_till_that_gives_up_on_what_never_came_ensures_that_it_never_will(self):
         self.expect_cancelled(["drop"] * 6, ["order_cancelled"])
 
     def test_a_till_that_gives_up_on_what_was_done_undoes_it(self):
@@ -197,16 +197,16 @@ class Examples(unittest.TestCase):
             with self.subTest(till=name):
                 self.assertEqual((outcome, entries), ("unknown", []))
 
-    def test_a_refusal_is_told(self):
+    def test_a_refusal_is_reported(self):
         for name, (outcome, words, entries, _) in self.sell_all(["cut"], paid=100).items():
             with self.subTest(till=name):
                 self.assertEqual((outcome, words, entries),
                                  ("refused", ["insufficient_balance", "余额不足。"], []))
 
-    def test_wrong_use_is_told_and_sells_nothing(self):
-        fine = {"STORE": self.shop.url, "TOKEN": self.shop.token}
-        self.shop.fill("6290001", 100000)
-        seq = self.shop.manage("GET", "/v1/health")[2]["seq"]["stored"]
+    def test_wrong_use_is_reported_and_sells_nothing(self):
+        fine = {"STORE": self.store.url, "TOKEN": self.store.token}
+        self.store.fill("6290001", 100000)
+        seq = self.store.manage("GET", "/v1/health")[2]["seq"]["stored"]
         for name in TILLS:
             for given, env in [
                     *((["U1", "6290001", amount], {}) for amount in (
@@ -218,9 +218,9 @@ class Examples(unittest.TestCase):
                     done = run_till(name, given, {**fine, **env})
                     self.assertEqual((done.returncode, done.stdout), (64, ""), done.stderr)
                     self.assertRegex(done.stderr, r"^usage: .* ORDER CARD FEN\n$")
-        self.assertEqual(self.shop.manage("GET", "/v1/health")[2]["seq"]["stored"], seq)
+        self.assertEqual(self.store.manage("GET", "/v1/health")[2]["seq"]["stored"], seq)
 
-    def test_why_it_does_not_know_is_told(self):
+    def test_why_it_does_not_know_is_reported(self):
         with socket.create_server(("127.0.0.1", 0)) as closed:
             port = closed.getsockname()[1]
         settings = {"STORE": f"http://127.0.0.1:{port}", "TOKEN": "x"}
@@ -235,22 +235,22 @@ class Network(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop("lan_listen = 127.0.0.1:0\n")
-        cls.addClassCleanup(cls.shop.close)
-        cls.told = cls.shop.manage("POST", "/v1/lanes/pair", {"lane": 3})[2]
+        cls.store = Store("lan_listen = 127.0.0.1:0\n")
+        cls.addClassCleanup(cls.store.close)
+        cls.reported = cls.store.manage("POST", "/v1/lanes/pair", {"lane": 3})[2]
 
     def curl(self, pin):
         """curl as in the guide; its exit status and what it printed."""
         done = subprocess.run(
             ["curl", "-sS", "--noproxy", "*", "--insecure", "--pinnedpubkey", pin, "-H",
-             f"Authorization: Bearer {self.shop.token}", self.told["https"] + "/v1/health"],
+             f"Authorization: Bearer {self.store.token}", self.reported["https"] + "/v1/health"],
             capture_output=True, text=True, timeout=60, check=False)
         return done.returncode, done.stdout
 
     def test_each_example_knows_the_agent_by_its_certificate_and_no_other(self):
-        self.shop.fill("6290003", 10000)
-        own = os.path.join(self.shop.data, "tls.crt")
-        settings = {"STORE": self.told["https"], "TOKEN": self.shop.token, "TIMEOUT": "20"}
+        self.store.fill("6290003", 10000)
+        own = os.path.join(self.store.data, "tls.crt")
+        settings = {"STORE": self.reported["https"], "TOKEN": self.store.token, "TIMEOUT": "20"}
         known = {**settings, "SSL_CERT_FILE": own}
         for name, done in run_all(["L1", "6290003", "5"], known).items():
             with self.subTest(till=name):
@@ -262,13 +262,13 @@ class Network(unittest.TestCase):
                 self.assertIn("certificate", done.stderr)
 
     def test_curl_knows_the_agent_by_its_pin_and_no_other(self):
-        status, output = self.curl(self.told["tls_pin"])
+        status, output = self.curl(self.reported["tls_pin"])
         self.assertEqual((status, json.loads(output)["store"]), (0, "0107"))
         self.assertEqual(self.curl("sha256//" + "A" * 43 + "="), (90, ""))  # pin not matched
 
     def test_python_knows_the_agent_by_its_certificate(self):
-        parts = urllib.parse.urlsplit(self.told["https"])
-        context = ssl.create_default_context(cafile=os.path.join(self.shop.data, "tls.crt"))
+        parts = urllib.parse.urlsplit(self.reported["https"])
+        context = ssl.create_default_context(cafile=os.path.join(self.store.data, "tls.crt"))
         line = http.client.HTTPSConnection(parts.hostname, parts.port, timeout=20, context=context)
         line.request("GET", "/v1/openapi.json")
         self.assertEqual(line.getresponse().status, 200)

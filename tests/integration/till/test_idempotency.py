@@ -77,7 +77,7 @@ class Generated(unittest.TestCase):
 class Booked(unittest.TestCase):
     """The same in a chain whose link breaks, too."""
 
-    def test_the_books_are_what_the_tills_were_told(self):
+    def test_the_books_are_what_the_tills_were_answered(self):
         counts = run_chains([1])
         show(counts)
         for mark in ("cuts", "kills", "replays", "booked accounts"):
@@ -184,18 +184,18 @@ class ForgetfulRun(Run):
     """A store that loses at each kill all that it wrote since its last start."""
 
     def restart(self, fault=None):
-        if self.shop.process.poll() is None:
-            self.shop.stop(signal.SIGKILL)
-        kept = os.path.join(self.shop.dir, "kept")
+        if self.store.process.poll() is None:
+            self.store.stop(signal.SIGKILL)
+        kept = os.path.join(self.store.dir, "kept")
         if os.path.exists(kept):
-            shutil.rmtree(self.shop.data)
-            shutil.copytree(kept, self.shop.data)
+            shutil.rmtree(self.store.data)
+            shutil.copytree(kept, self.store.data)
         else:
-            shutil.copytree(self.shop.data, kept)
+            shutil.copytree(self.store.data, kept)
         super().restart(fault)
 
 
-class PlantedBugs(unittest.TestCase):
+class Mutants(unittest.TestCase):
     """Stores that break the contract."""
 
     def assert_found(self, run):

@@ -31,7 +31,7 @@ class Shares(unittest.TestCase):
         self.addCleanup(lane.close)
         return lane
 
-    def test_two_busy_lanes_do_not_stop_a_third_s_sale_with_another_shop_s_money(self):
+    def test_two_busy_lanes_do_not_stop_a_third_s_sale_with_another_store_s_money(self):
         far, near = Card(self.lane("0102"), "60020001"), Card(self.lane("0103"), "60030001")
         far.top_up(100000)
         near.top_up(100000)

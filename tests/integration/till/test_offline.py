@@ -14,13 +14,13 @@ from unittest import mock
 
 from clock_host import CHINA, ahead
 from harness import TOP, Chain, http as call, wait_until
-from store_case import Shop
+from store_case import Store
 
 DOCS = ("docs/guides/till.md", "docs/guides/till.zh-CN.md")
 ROW = re.compile(r"^\| (C[0-9]+) \|", re.M)
 
 
-class CutOff(unittest.TestCase):
+class Offline(unittest.TestCase):
     """Helpers for a till at a shop without its link, and for passing days."""
 
     def next_day(self):
@@ -79,21 +79,21 @@ class CutOff(unittest.TestCase):
         return {"order_no": f"S{self.number()}", "card_no": card, "amount": amount, **more}
 
 
-class Alone(CutOff):
+class Alone(Offline):
     """A shop that had no contact with its chain since it was enrolled."""
 
     numbers = 0
 
     @classmethod
     def setUpClass(cls):
-        cls.shop = Shop()
-        cls.addClassCleanup(cls.shop.close)
+        cls.store = Store()
+        cls.addClassCleanup(cls.store.close)
         cls.days = 0
 
     def restart(self):
-        self.shop.stop()
+        self.store.stop()
         with mock.patch.dict(os.environ, ahead(self.days)):
-            self.shop.start()
+            self.store.start()
 
     def next_day(self):
         type(self).days += 1
@@ -103,19 +103,19 @@ class Alone(CutOff):
                                             for m in (0, 10)})
 
     def call(self, method, path, body=None, key=None):
-        return self.shop.till(method, path, body, key)
+        return self.store.till(method, path, body, key)
 
     def journal(self):
-        return self.shop.manage("GET", "/v1/journal?limit=1000")[2]["items"]
+        return self.store.manage("GET", "/v1/journal?limit=1000")[2]["items"]
 
-    def test_C1_a_known_card_pays_what_the_shop_holds(self):
+    def test_C1_a_known_card_pays_what_the_store_holds(self):
         card = self.card(50000)
         for day in self.each_day(3):
             sale = self.done("/v1/sales", self.sale(card, 10000))
             self.assertEqual(sale["available_here"]["principal"], 40000 - 10000 * day)
             self.assertEqual(sale["sync_state"], "stored")
 
-    def test_C2_more_than_the_shop_holds_is_refused(self):
+    def test_C2_more_than_the_store_holds_is_refused(self):
         card = self.card(50000)
         for _ in self.each_day(2):
             error = self.refused("/v1/sales", self.sale(card, 50001), "insufficient_balance")
@@ -149,7 +149,7 @@ class Alone(CutOff):
         self.next_day()
         self.done("/v1/sales", self.sale(card, 100, pin="482913"))
 
-    def test_C8_a_receipt_of_this_shop_is_refunded_days_later(self):
+    def test_C8_a_receipt_of_this_store_is_refunded_days_later(self):
         card = self.card(50000)
         sale = self.done("/v1/sales", self.sale(card, 12345))
         for rest in (9000, 5000, 0):
@@ -160,7 +160,7 @@ class Alone(CutOff):
             self.assertEqual(refund["rest"], rest)
         self.assertEqual(refund["balance"]["principal"], 50000)
 
-    def test_C9_a_receipt_of_another_shop_is_not(self):
+    def test_C9_a_receipt_of_another_store_is_not(self):
         for _ in self.each_day(2):
             error = self.refused("/v1/refunds", {
                 "order_no": f"R{self.number()}", "of": {"store": "0999", "order_no": "S1"}},
@@ -190,7 +190,7 @@ class Alone(CutOff):
         for order in (sale, never):
             self.refused("/v1/sales", order, "order_cancelled")
 
-    def test_C12_quotes_tell_what_a_sale_would_be(self):
+    def test_C12_quotes_report_what_a_sale_would_be(self):
         card = self.card(5000)
         for _ in self.each_day(2):
             quote = self.done("/v1/quotes", {"card_no": card, "amount": 5000}, 200)
@@ -208,7 +208,7 @@ class Alone(CutOff):
         self.refused("/v1/points/redemptions", {"order_no": f"P{self.number()}", "card_no": card,
                                                 "points": 200, "item": "C"}, "points_short")
 
-    def test_C14_accounts_of_this_shop_are_found(self):
+    def test_C14_accounts_of_this_store_are_found(self):
         phone = f"138{self.number():08}"
         card = self.card(100, member={"name": "王芳", "phone": phone})
         for _ in self.each_day(2):
@@ -253,20 +253,20 @@ class Alone(CutOff):
 
     def test_C19_a_new_till_is_paired_and_an_old_one_revoked(self):
         for _ in self.each_day(2):
-            token = self.shop.pair(7)
-            self.assertEqual(call(self.shop.url + "/v1/health", token=token)[0], 200)
-            self.assertEqual(self.shop.manage("DELETE", "/v1/lanes/7")[0], 200)
-            self.assertEqual(call(self.shop.url + "/v1/health", token=token)[0], 401)
+            token = self.store.pair(7)
+            self.assertEqual(call(self.store.url + "/v1/health", token=token)[0], 200)
+            self.assertEqual(self.store.manage("DELETE", "/v1/lanes/7")[0], 200)
+            self.assertEqual(call(self.store.url + "/v1/health", token=token)[0], 401)
 
     def test_C20_what_was_answered_survives_a_power_cut(self):
         card = self.card(50000)
         for day in self.each_day(2):
             self.done("/v1/sales", self.sale(card, 100))
-            self.shop.stop(signal.SIGKILL)
+            self.store.stop(signal.SIGKILL)
             self.restart()
             sale = self.done("/v1/sales", self.sale(card, 100))
             self.assertEqual(sale["balance"]["principal"], 50000 - 200 * (day + 1))
-        self.shop.verified()
+        self.store.verified()
 
     def test_C21_health_counts_what_waits(self):
         before = self.call("GET", "/v1/health")[2]["unsent"]
@@ -291,7 +291,7 @@ class Alone(CutOff):
             self.done("/v1/sales", self.sale(card, 100))
 
 
-class Behind(CutOff):
+class Behind(Offline):
     """A shop that was linked to its chain until now. Headquarters' rules give a bonus of 1000 for a
     top-up of 20000, and another shop holds money of a card that is known here."""
 
@@ -343,7 +343,7 @@ class Behind(CutOff):
         store = self.chain.store("0102")
         return call(f"{store['url']}/v1/journal?limit=1000", token=store["admin_token"])[2]["items"]
 
-    def test_C3_money_that_another_shop_holds_stays_there(self):
+    def test_C3_money_that_another_store_holds_stays_there(self):
         for _ in self.each_day(2):
             error = self.refused("/v1/sales", self.sale("both", 5000),
                                  "insufficient_here")
@@ -351,12 +351,12 @@ class Behind(CutOff):
             self.assertEqual([(h["store"], h["amount"]) for h in error["held_elsewhere"]],
                              [("0101", 10000)])
 
-    def test_C5_gifts_are_those_of_the_last_rules(self):
+    def test_C5_bonuses_are_those_of_the_last_rules(self):
         card = self.card()
         for _ in self.each_day(2):
             self.assertEqual(self.top_up(card, 20000)["gives"]["bonus"], 1000)
 
-    def test_C7_a_pin_of_another_shop_is_not_asked_for(self):
+    def test_C7_a_pin_of_another_store_is_not_asked_for(self):
         number = f"far-{self.number()}"
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": number, "pin": "482913"})
         for _ in self.each_day(2):

@@ -4,7 +4,7 @@ a repeat is still the same order."""
 import datetime
 import unittest
 
-from clock_host import HAS_FAKETIME, ClockBox
+from clock_host import HAS_FAKETIME, ClockHost
 from harness import Chain, http as call
 from tills import Card, Lane
 
@@ -14,23 +14,23 @@ class Daily(unittest.TestCase):
     """Lane 3 starts its numbers anew each day; lane 1 does not."""
 
     def setUp(self):
-        self.shop = ClockBox()
-        self.addCleanup(self.shop.close)
-        self.shop.set_time(1, "21:00")
+        self.store = ClockHost()
+        self.addCleanup(self.store.close)
+        self.store.set_time(1, "21:00")
         self.lane = self.pair(3, numbers="daily")
         self.card = Card(self.lane, "6001")
         self.assertEqual(self.pay(99, "top-ups", paid=1000, tender="cash").status, 201)
 
     def tearDown(self):
-        self.shop.verified()
+        self.store.verified()
 
     def pair(self, number, **more):
-        lane = Lane(self.shop.url, self.shop.pair(number, **more))
+        lane = Lane(self.store.url, self.store.pair(number, **more))
         self.addCleanup(lane.close)
         return lane
 
     def day(self, days):
-        return str(self.shop.today + datetime.timedelta(days=days))
+        return str(self.store.today + datetime.timedelta(days=days))
 
     def pay(self, number, path="sales", key=None, lane=None, **body):
         """Send an order with this number; a sale of 100 unless `body` says more."""
@@ -56,7 +56,7 @@ class Daily(unittest.TestCase):
         self.expect(self.pay(1), True, self.day(1), 100)
         self.assertEqual((first.body["order_no"], first.body["lane"], first.body["day"]),
                          ("1", 3, self.day(1)))
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         second = self.pay(1)
         self.expect(second, False, self.day(2), 200)
         self.expect(self.pay(1), True, self.day(2), 200)
@@ -68,56 +68,56 @@ class Daily(unittest.TestCase):
         self.expect(self.pay(1, lane=self.pair(4, numbers="daily")), False, self.day(1), 200)
         unique = self.pair(5)
         self.expect(self.pay(1, lane=unique), False, self.day(1), 300)
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.expect(self.pay(1, lane=unique), True, self.day(1), 300)
         self.refused(self.pay(2, lane=unique, day=self.day(2)), 400, "bad_value", "day")
 
     def test_a_repeat_just_after_midnight_is_no_second_sale(self):
-        self.shop.set_time(1, "23:58")
+        self.store.set_time(1, "23:58")
         self.expect(self.pay(480), False, self.day(1), 100)
         self.expect(self.pay(481), False, self.day(1), 200)
-        self.shop.set_time(2, "00:03")
+        self.store.set_time(2, "00:03")
         self.expect(self.pay(480), True, self.day(1), 200)
         self.expect(self.pay(480, amount=20), False, self.day(2), 220)  # another order
         self.expect(self.pay(480, amount=20), True, self.day(2), 220)
-        self.shop.set_time(2, "00:30")  # no till asks again after so long
+        self.store.set_time(2, "00:30")  # no till asks again after so long
         self.expect(self.pay(481), False, self.day(2), 320)
 
     def test_after_an_early_close_a_number_is_still_of_the_clock_s_day(self):
-        self.assertEqual(call(f"{self.shop.url}/v1/days/{self.day(1)}/close", "POST",
-                              self.shop.token, {"early": True})[0], 201)
+        self.assertEqual(call(f"{self.store.url}/v1/days/{self.day(1)}/close", "POST",
+                              self.store.token, {"early": True})[0], 201)
         sale = self.pay(120)
         self.expect(sale, False, self.day(2), 100)  # the shop's day is closed, not the till's
         self.assertEqual(sale.body["day"], self.day(1))
         self.expect(self.pay(120, day=self.day(1)), True, self.day(2), 100)
         self.refused(self.pay(121, day=self.day(3)), 400, "bad_value", "day")
-        self.shop.set_time(1, "23:58")
+        self.store.set_time(1, "23:58")
         self.assertEqual(self.pay(122).body["day"], self.day(1))
-        self.shop.set_time(2, "00:03")
+        self.store.set_time(2, "00:03")
         self.expect(self.pay(122), True, self.day(2), 200)
-        self.shop.set_time(2, "20:30")
+        self.store.set_time(2, "20:30")
         self.expect(self.pay(120), False, self.day(2), 300)
 
-    def test_a_clock_that_is_set_back_over_midnight_makes_no_second_sale(self):
-        self.shop.set_time(2, "00:02")
+    def test_a_clock_that_is_turned_back_over_midnight_makes_no_second_sale(self):
+        self.store.set_time(2, "00:02")
         self.expect(self.pay(1), False, self.day(2), 100)
-        self.shop.set_time(1, "23:58")
+        self.store.set_time(1, "23:58")
         self.expect(self.pay(1), True, self.day(2), 100)
 
     def test_an_order_dated_by_a_clock_that_was_ahead_is_repeated_for_ten_minutes_only(self):
-        self.shop.set_time(2, "21:00")
+        self.store.set_time(2, "21:00")
         self.expect(self.pay(1), False, self.day(2), 100)
-        self.shop.set_time(1, "21:02")
+        self.store.set_time(1, "21:02")
         self.expect(self.pay(1), True, self.day(2), 100)
         self.expect(self.pay(2), False, self.day(1), 200)
-        self.shop.set_time(1, "21:30")
+        self.store.set_time(1, "21:30")
         self.expect(self.pay(1), False, self.day(1), 300)
 
     def test_with_its_day_or_its_key_a_repeat_is_known_for_ever(self):
         self.pay(1, day=self.day(1))
         self.pay(2, key="k2")
         self.assertEqual(self.spent(), 200)
-        self.shop.set_time(4, "09:00")
+        self.store.set_time(4, "09:00")
         self.expect(self.pay(1, day=self.day(1)), True, self.day(1), 200)
         self.expect(self.pay(2, key="k2"), True, self.day(1), 200)
         self.expect(self.pay(1, day=self.day(4)), False, self.day(4), 300)
@@ -128,13 +128,13 @@ class Daily(unittest.TestCase):
 
     def test_a_repeat_may_add_the_day(self):
         self.pay(1)
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.expect(self.pay(1, day=self.day(1)), True, self.day(1), 100)
         self.refused(self.pay(1, day=self.day(1), amount=7), 409, "order_conflict")
 
     def test_a_key_is_for_the_order_of_one_day(self):
         first = self.pay(1, key="k")
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.refused(self.pay(1, key="k", day=self.day(2)), 409, "key_reused")
         self.expect(self.pay(1), False, self.day(2), 200)
         self.lane.post("/v1/orders/1/cancel", {"verb": "sale"})
@@ -149,15 +149,15 @@ class Daily(unittest.TestCase):
             answer = self.lane.get(f"/v1/orders/1{query}")
             return answer.code or [(o["txn"], o["state"]) for o in answer.body["orders"]]
 
-        self.shop.set_time(1, "23:58")
+        self.store.set_time(1, "23:58")
         first = self.pay(1).body["txn"]
-        self.shop.set_time(2, "00:03")
+        self.store.set_time(2, "00:03")
         self.assertEqual(states(), [(first, "done")])
         cancel = self.lane.post("/v1/orders/1/cancel", {"verb": "sale"})
         self.assertEqual((cancel.status, cancel.body["reversed"], self.spent()), (200, True, 0))
         self.assertEqual((cancel.body["lane"], cancel.body["day"]), (3, self.day(1)))
         self.refused(self.pay(1), 409, "order_cancelled")
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.assertEqual(states(), "unknown_order")
         second = self.pay(1).body["txn"]
         self.assertEqual(states(), [(second, "done")])
@@ -174,9 +174,9 @@ class Daily(unittest.TestCase):
                      "missing_field", "day")
 
     def test_a_late_cancel_without_a_day_does_not_miss_yesterday_s_sale(self):
-        self.shop.set_time(1, "23:55")
+        self.store.set_time(1, "23:55")
         self.pay(1)
-        self.shop.set_time(2, "00:10")
+        self.store.set_time(2, "00:10")
         self.refused(self.lane.post("/v1/orders/1/cancel", {"verb": "sale"}), 400,
                      "missing_field", "day")
         self.refused(self.lane.get("/v1/orders/1"), 400, "bad_value", "day")
@@ -190,9 +190,9 @@ class Daily(unittest.TestCase):
     def test_a_cancel_needs_no_day_for_the_numbers_of_earlier_days(self):
         self.pay(1)
         self.pay(2)
-        self.shop.set_time(2, "21:00")
+        self.store.set_time(2, "21:00")
         self.pay(2)
-        self.shop.set_time(4, "09:00")  # the shop had a day off
+        self.store.set_time(4, "09:00")  # the shop had a day off
         self.refused(self.lane.post("/v1/orders/2/cancel", {"verb": "sale"}), 400,
                      "missing_field", "day")
         cancel = self.lane.post("/v1/orders/1/cancel", {"verb": "sale"})
@@ -200,12 +200,12 @@ class Daily(unittest.TestCase):
         self.assertEqual(self.spent(), 300)
 
     def test_an_order_cancelled_before_it_arrives_stays_so_over_midnight(self):
-        self.shop.set_time(1, "23:58")
+        self.store.set_time(1, "23:58")
         cancel = self.lane.post("/v1/orders/1/cancel", {"verb": "sale"})
         self.assertEqual((cancel.status, cancel.body["reversed"]), (200, False))
-        self.shop.set_time(2, "00:03")
+        self.store.set_time(2, "00:03")
         self.refused(self.pay(1), 409, "order_cancelled")
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.expect(self.pay(1), False, self.day(2), 100)
 
     def test_a_refund_names_the_day(self):
@@ -214,7 +214,7 @@ class Daily(unittest.TestCase):
         of = {"store": "0107", "order_no": "1"}
         refund = {"order_no": "r1", "of": of}
         self.pay(1)
-        self.shop.set_time(2, "09:00")
+        self.store.set_time(2, "09:00")
         self.pay(1, amount=20)
         for lane in (unique, self.lane):  # which of the three?
             self.refused(lane.post("/v1/refunds", refund), 400, "missing_field", "of.day")
@@ -226,19 +226,19 @@ class Daily(unittest.TestCase):
 
     def test_the_day_s_orders_say_whose_numbers_they_are(self):
         self.pay(1)
-        answer = call(f"{self.shop.url}/v1/days/{self.day(1)}/close", "POST", self.shop.token,
+        answer = call(f"{self.store.url}/v1/days/{self.day(1)}/close", "POST", self.store.token,
                       {"pos": {"count": 0}, "early": True})
         self.assertEqual([(r["order_no"], r["lane"], r["day"]) for r in answer[2]["rows"]],
                          [("99", 3, self.day(1)), ("1", 3, self.day(1))])
-        entry = self.shop.manage("GET", "/v1/journal")[2]["items"][-2]
+        entry = self.store.manage("GET", "/v1/journal")[2]["items"][-2]
         self.assertEqual((entry["order_no"], entry["order_lane"], entry["order_day"]),
                          ("1", 3, self.day(1)))
 
 
-class Headquarters(unittest.TestCase):
+class HQ(unittest.TestCase):
     """Headquarters and other shops mean the same order."""
 
-    def test_another_shop_refunds_the_order_of_that_day(self):
+    def test_another_store_refunds_the_order_of_that_day(self):
         with Chain(stores=2) as chain:
             store = chain.store("0101")
             code = chain.tribctl("lane", "pair", "--lane", "3", "--numbers", "daily",

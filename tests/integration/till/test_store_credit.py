@@ -61,7 +61,7 @@ class StoreCredit(unittest.TestCase):
     def to_card(self, code, card, sale, **more):
         return self.refund(code, card, sale, to="stored_value", **more)
 
-    def test_goods_paid_in_cash_come_back_onto_the_card_without_a_gift(self):
+    def test_goods_paid_in_cash_come_back_onto_the_card_without_a_bonus(self):
         card = self.card("1001")
         sale = card.sell_for("cash", 120000)  # more than a top-up may bring onto this card
         refund = self.to_card(HOME, card, sale)
@@ -96,7 +96,7 @@ class StoreCredit(unittest.TestCase):
         self.assertEqual(till.post("/v1/orders/M2/cancel", {"verb": "refund"}).status, 200)
         self.assertEqual(card.now()["balance"]["principal"], 100000)
 
-    def test_another_shop_refunds_cancels_and_refunds_in_pieces(self):
+    def test_another_store_refunds_cancels_and_refunds_in_pieces(self):
         card = self.card("1002")
         card.top_up(1000)
         sale = card.sell(9000, tenders=[{"type": "stored_value", "amount": 1000},
@@ -155,7 +155,7 @@ class StoreCredit(unittest.TestCase):
                           404)["error"]
         self.assertEqual(error["code"], "unknown_order")
 
-    def test_a_top_up_without_a_gift_needs_a_reason(self):
+    def test_a_top_up_without_a_bonus_needs_a_reason(self):
         card = self.card("1005")
         body = {**card.top_up_of(1000), "gift": False}
         error = self.post(HOME, "/v1/top-ups", body, 400)["error"]
@@ -166,7 +166,7 @@ class StoreCredit(unittest.TestCase):
                          ["gives"]["bonus"], 100)
         self.assertEqual(card.refund(top_up)["paid_out"], [{"tender": "cash", "amount": 1000}])
 
-    def test_zz_a_day_tells_both_apart(self):
+    def test_zz_a_day_reports_both_apart(self):
         card = Card(self.lanes[AWAY], "1006")
         sale = card.sell_for("cash", 700)
         self.to_card(AWAY, card, sale, amount=500)

@@ -264,7 +264,7 @@ class CancelOfAnything(TillCase):
         self.assertEqual(self.orders(body["order_no"]), {
             "top_up": ("cancelled", False, None), "sale": ("done", True, None)})
 
-    def test_it_is_done_once_and_told_to_all_who_ask(self):
+    def test_it_is_done_once_and_reported_to_all_who_ask(self):
         card = self.card(1000)
         sale = card.sell(100)
         first = self.cancelled(sale["order_no"], "sale")
@@ -276,7 +276,7 @@ class CancelOfAnything(TillCase):
                 self.assertEqual(answer.stored, {k: v for k, v in first.items()
                                                  if k not in TODAY})
 
-    def test_a_cancel_that_never_came_is_told_alike(self):
+    def test_a_cancel_that_never_came_is_reported_alike(self):
         for key in (None, "never"):
             with self.subTest(key=key):
                 order = f"never-{key}"
@@ -345,7 +345,7 @@ class CancelOfAnything(TillCase):
                 with self.subTest(order=order):
                     self.assert_error(self.cancel(order, "sale"), 400, "bad_value",
                                       param="order_no")
-            self.assertEqual(self.shop.manage("POST", "/v1/orders/x/cancel", {"verb": "sale"})[0],
+            self.assertEqual(self.store.manage("POST", "/v1/orders/x/cancel", {"verb": "sale"})[0],
                              401)
             self.assertEqual(self.lane.get("/v1/orders/x/cancel").status, 405)
 

@@ -146,7 +146,7 @@ class Deaths(PinCase):
         self.restart(signal.SIGKILL, fault)
         with self.assertRaises(OSError):
             self.lane.post(path, body, key)
-        self.assertEqual(self.shop.process.wait(20), -signal.SIGKILL)
+        self.assertEqual(self.store.process.wait(20), -signal.SIGKILL)
         self.restart(signal.SIGKILL)
 
     def test_a_failure_counts_though_its_answer_never_left(self):
@@ -325,7 +325,7 @@ class ManyChecks(PinCase):
 
     LANES = 80
 
-    def test_too_many_at_once_are_told_to_come_again(self):
+    def test_too_many_at_once_are_asked_to_come_again(self):
         card = self.card(paid=LANES * 100)
         bodies = [card.sale_of(1) for _ in range(self.LANES)]
         todo = bodies
@@ -341,7 +341,7 @@ class ManyChecks(PinCase):
         card = self.card()
         bodies = [card.sale_of(1) for _ in range(10)]
         for at, body in zip(self.lanes, bodies):
-            lane = Lane(self.shop.url, at.token)
+            lane = Lane(self.store.url, at.token)
             lane.send("POST", "/v1/sales", body)
             lane.close()
         answers = [self.lane.post("/v1/sales", body) for body in bodies]
@@ -357,13 +357,13 @@ class ManyChecks(PinCase):
         for lane, body in zip(self.lanes, bodies):
             lane.send("POST", "/v1/sales", body)
         answers = [self.lanes[0].receive()]  # by now the others were taken, or come too late
-        self.shop.process.terminate()
+        self.store.process.terminate()
         for lane in self.lanes[1:len(bodies)]:
             try:
                 answers.append(lane.receive())
             except OSError:
                 pass
-        self.assertEqual(self.shop.process.wait(20), 0)
+        self.assertEqual(self.store.process.wait(20), 0)
         self.assertEqual({a.status for a in answers}, {201})
         done = self.stored_after_restart(card)
         self.assertEqual(done, len(answers))
@@ -398,10 +398,10 @@ class Nowhere(PinCase):
         self.assert_in_no_file()
 
     def assert_in_no_file(self):
-        names = [os.path.join(folder, name) for folder, _, names in os.walk(self.shop.dir)
+        names = [os.path.join(folder, name) for folder, _, names in os.walk(self.store.dir)
                  for name in names]
-        self.assertIn(os.path.join(self.shop.data, "journal.db"), names)
-        self.assertIn(os.path.join(self.shop.dir, "log"), names)
+        self.assertIn(os.path.join(self.store.data, "journal.db"), names)
+        self.assertIn(os.path.join(self.store.dir, "log"), names)
         read = b""
         for name in names:
             with open(name, "rb") as f:

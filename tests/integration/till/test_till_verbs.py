@@ -8,7 +8,7 @@ import unittest
 
 import wire
 from harness import Chain, http as call
-from store_case import Shop
+from store_case import Store
 from till_case import TillCase
 from tills import Card, Lane
 
@@ -118,8 +118,8 @@ class Redemptions(TillCase):
     def test_a_blocked_card_redeems_and_buys_nothing_but_gets_its_refund(self):
         card = self.card(1000)
         sale = card.sell(900)
-        self.shop.stop()
-        with sqlite3.connect(os.path.join(self.shop.data, "journal.db")) as db:
+        self.store.stop()
+        with sqlite3.connect(os.path.join(self.store.data, "journal.db")) as db:
             db.execute("UPDATE account SET status = 2 WHERE account ="
                        " (SELECT account FROM card WHERE card_no = ?)", (card.no,))
         db.close()
@@ -142,7 +142,7 @@ class Quotes(TillCase):
         self.assertEqual((answer.status, answer.is_replay), (200, False), answer)
         return answer.body
 
-    def test_it_tells_what_the_sale_then_tells(self):
+    def test_it_reports_what_the_sale_then_reports(self):
         card = self.card(1000)
         body = card.sale_of(700)
         with self.unchanged(card):
@@ -152,7 +152,7 @@ class Quotes(TillCase):
         self.assertEqual((quote["approvable"], quote["payable"], quote["points_earned"]),
                          (True, 700, 7))
 
-    def test_it_tells_what_a_partial_sale_then_tells(self):
+    def test_it_reports_what_a_partial_sale_then_reports(self):
         card = self.card(1000)
         body = {**card.sale_of(1700), "allow_partial": True,
                 "tenders": [{"type": "stored_value", "amount": 1500},
@@ -176,7 +176,7 @@ class Quotes(TillCase):
         self.assertEqual(self.lane.post("/v1/sales", body, "quoted").status, 201)
         self.assertTrue(self.quote({**body, "amount": 300})["approvable"])
 
-    def test_it_tells_why_not(self):
+    def test_it_reports_why_not(self):
         card = self.card(1000)
         with self.unchanged(card):
             for change, why in (({"amount": 1001}, "insufficient_balance"),
@@ -208,8 +208,8 @@ class LinesAndTenders(TillCase):
     def entry(self, txn):
         """The transaction's entry in the journal, from its signed bytes."""
         seq = int(txn.rsplit("-", 1)[1])
-        self.shop.stop()
-        with sqlite3.connect(os.path.join(self.shop.data, "journal.db")) as db:
+        self.store.stop()
+        with sqlite3.connect(os.path.join(self.store.data, "journal.db")) as db:
             row = db.execute("SELECT bytes FROM entry WHERE seq = ?", (seq,)).fetchone()
         db.close()
         self.restart(signal.SIGTERM)
@@ -236,7 +236,7 @@ class LinesAndTenders(TillCase):
                          [("wechat", 1000, "W-1"), ("stored_value", 2000, ""),
                           ("wechat", 200, "W-2")])
         seq = int(sale["txn"].rsplit("-", 1)[1])
-        listed = self.shop.manage("GET", f"/v1/journal?from={seq}&limit=1")[2]["items"][0]
+        listed = self.store.manage("GET", f"/v1/journal?from={seq}&limit=1")[2]["items"][0]
         self.assertEqual((listed["operator"], listed["lane"]), ("Li", 2))
         refund = card.refund(sale, 1100)
         self.assertEqual(refund["paid_out"], [
@@ -314,7 +314,7 @@ class LinesAndTenders(TillCase):
         self.assert_error(self.lane.post("/v1/sales", body), 409, "order_conflict")
 
 
-class GiftsOfTopUps(unittest.TestCase):
+class BonusesOfTopUps(unittest.TestCase):
     """What happens to the gifts that rules give with a top-up. Rules need a chain."""
 
     @classmethod
@@ -330,7 +330,7 @@ class GiftsOfTopUps(unittest.TestCase):
     def cancel(self, order_no, verb):
         return self.lane.post(f"/v1/orders/{order_no}/cancel", {"verb": verb})
 
-    def test_gifts_lapse_with_a_refund_and_return_with_its_cancel(self):
+    def test_bonuses_expire_with_a_refund_and_return_with_its_cancel(self):
         card = Card(self.lane, "G1")
         top_up = card.top_up(50000)
         self.assertEqual(card.held(), (50000, 5000, 100, 0))
@@ -346,7 +346,7 @@ class GiftsOfTopUps(unittest.TestCase):
         answer = self.cancel(top_up["order_no"], "top_up")
         self.assertEqual((answer.status, card.held()), (200, (0, 0, 0, 0)))
 
-    def test_of_a_spent_top_up_the_gift_that_is_left_lapses(self):
+    def test_of_a_spent_top_up_the_bonus_that_is_left_expires(self):
         card = Card(self.lane, "G2")
         top_up = card.top_up(50000)
         sale = card.sell(11000)
@@ -364,7 +364,7 @@ class GiftsOfTopUps(unittest.TestCase):
         cancel = self.cancel(refund["order_no"], "refund")
         self.assertEqual((cancel.status, cancel.code), (409, "order_conflict"), cancel)
 
-    def test_goods_that_come_back_after_their_top_up_bring_no_gift(self):
+    def test_goods_that_come_back_after_their_top_up_bring_no_bonus(self):
         card = Card(self.lane, "G5")
         top_up = card.top_up(50000)
         sale = card.sell(20000)
@@ -393,7 +393,7 @@ class GiftsOfTopUps(unittest.TestCase):
         rows = {row["order_no"]: row["stored_value"] for row in closed.body["rows"]}
         self.assertEqual({order: rows.get(order, 0) for order in expected}, expected)
 
-    def test_spent_gift_points_become_debt(self):
+    def test_spent_bonus_points_become_debt(self):
         card = Card(self.lane, "G3")
         top_up = card.top_up(50000)
         card.redeem(70)
@@ -422,9 +422,9 @@ class EveryVerb(unittest.TestCase):
     """All verbs on one card."""
 
     def test_what_was_done_and_undone_is_nothing_and_verifies(self):
-        shop = Shop()
-        self.addCleanup(shop.close)
-        lane = Lane(shop.url, shop.token)
+        store = Store()
+        self.addCleanup(store.close)
+        lane = Lane(store.url, store.token)
         self.addCleanup(lane.close)
         card = Card(lane, "1")
         first, second = card.top_up(1000), card.top_up(500)
@@ -436,11 +436,11 @@ class EveryVerb(unittest.TestCase):
             self.assertEqual(lane.post(f"/v1/orders/{order}/cancel", {"verb": verb}).status, 200)
         card.refund(second)
         self.assertEqual(card.held(), (0, 0, 0, 0))
-        self.assertEqual(shop.verified(), 12)
+        self.assertEqual(store.verified(), 12)
         lane.close()
-        self.assertEqual(shop.stop(), 0)
-        shop.start()
-        self.assertEqual(call(shop.url + f"/v1/accounts/{card.account}", token=shop.token)[2][
+        self.assertEqual(store.stop(), 0)
+        store.start()
+        self.assertEqual(call(store.url + f"/v1/accounts/{card.account}", token=store.token)[2][
             "balance"]["principal"], 0)
 
 

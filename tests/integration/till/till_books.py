@@ -52,7 +52,7 @@ class Till:
         if operator is not None and path != "/v1/cards":
             body = {**body, "operator": operator}
         self.operator = None if path == "/v1/cards" else operator
-        status, _, answer = self.case.shop.till("POST", path, body)
+        status, _, answer = self.case.store.till("POST", path, body)
         self.case.assertIn(status, (200, 201, 409, 422), answer)
         return answer if status < 300 else None
 
@@ -64,7 +64,7 @@ class Till:
         card = f"c{len(self.cards)}"
         self.post("/v1/cards", {"card_no": card, **({"pin": pin} if pin else {})})
         self.cards.append(card)
-        last = self.case.shop.till("GET", "/v1/health")[2]["seq"]["stored"]
+        last = self.case.store.till("GET", "/v1/health")[2]["seq"]["stored"]
         self.books.add(f"0107-1-{last}", None, [("account_opened", "none", "money", 0)])
 
     def top_up(self, card=None, paid=None):
@@ -162,7 +162,7 @@ class Till:
         self.ended.add((verb, order))
         if "txn" not in answer:
             if len(undone) > 1:  # it was done, but nothing was left to undo
-                seq = self.case.shop.till("GET", "/v1/health")[2]["seq"]["stored"]
+                seq = self.case.store.till("GET", "/v1/health")[2]["seq"]["stored"]
                 self.books.add(f"0107-1-{seq}", self.operator, [], 0, -1)
             return
         if verb == "sale":
@@ -186,7 +186,7 @@ class Till:
         """Do each kind once, on a new card, and send a wrong PIN."""
         self.open(pin="1234")
         card = self.cards[-1]
-        status, _, answer = self.case.shop.till("POST", "/v1/sales", {
+        status, _, answer = self.case.store.till("POST", "/v1/sales", {
             "order_no": self.order(), "card_no": card, "amount": 1, "pin": "4321"})
         self.case.assertEqual((status, answer["error"]["code"]), (422, "pin_wrong"))
         self.top_up(card, 5000)

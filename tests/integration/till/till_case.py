@@ -14,25 +14,25 @@ class TillCase(Case):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.lanes = [Lane(cls.shop.url, cls.shop.pair(n + 2)) for n in range(cls.LANES)]
+        cls.lanes = [Lane(cls.store.url, cls.store.pair(n + 2)) for n in range(cls.LANES)]
         for lane in cls.lanes:
             cls.addClassCleanup(lane.close)
         cls.lane = cls.lanes[0]
 
     @classmethod
     def tearDownClass(cls):
-        cls.shop.verified()
+        cls.store.verified()
         super().tearDownClass()
 
     @classmethod
     def restart(cls, number, fault=None):
         """Stop the shop if it runs, and start it; it may die at the fault."""
-        if cls.shop.process.poll() is None:
-            cls.shop.stop(number)
-        cls.shop.start(fault)
+        if cls.store.process.poll() is None:
+            cls.store.stop(number)
+        cls.store.start(fault)
         for lane in cls.lanes:
             lane.close()
-            lane.url = cls.shop.url
+            lane.url = cls.store.url
 
     def card(self, paid=0, pin=None):
         """A new card with that much on it."""
@@ -72,7 +72,7 @@ class TillCase(Case):
 
     def kinds(self, first):
         """Kinds of the entries from seq `first` on."""
-        status, _, answer = self.shop.manage("GET", f"/v1/journal?from={first}&limit=1000")
+        status, _, answer = self.store.manage("GET", f"/v1/journal?from={first}&limit=1000")
         self.assertEqual(status, 200)
         return [item["kind"] for item in answer["items"]]
 

@@ -38,7 +38,7 @@ class ChainProcess:
         return self.poll()
 
 
-class ChainShop:
+class ChainStore:
     """A store of a chain, with the methods of store_case.Shop."""
 
     def __init__(self, chain, code):
@@ -96,12 +96,12 @@ class ChainRun(Run):
 
     def __init__(self, chain, code, seed, **more):
         chain.lift_limit()
-        super().__init__(seed, shop=ChainShop(chain, code), **more)
+        super().__init__(seed, store=ChainStore(chain, code), **more)
         self.chain = chain
 
     def phase(self):
         """Now and then the link breaks, or is mended."""
-        node = self.shop.node
+        node = self.store.node
         if self.rng.random() < 0.2:
             self.chain.cut(node, self.rng.choice(("blackhole", "reset")))
             self.counts["cuts"] += 1
@@ -111,7 +111,7 @@ class ChainRun(Run):
 
     def finish(self):
         """Repeat all calls, wait until all is booked, and check the books."""
-        self.chain.heal(self.shop.node)
+        self.chain.heal(self.store.node)
         super().finish()
         self.chain.wait_booked()
         status, output = self.chain.tribctl_status("-o", "json", "books", "check")

@@ -128,9 +128,9 @@ class Search:
         for n, call in calls:
             if call.sent > first_heard:
                 break
-            is_hq_silent = self.has_hq and call.answer is not None and \
+            is_hq_offline = self.has_hq and call.answer is not None and \
                 call.answer.code == "insufficient_here"
-            outcome = decide(state, call.asked, is_hq_silent)
+            outcome = decide(state, call.asked, is_hq_offline)
             if call.answer is None:
                 if outcome.changes:
                     changing.append((n, state.after(outcome)))

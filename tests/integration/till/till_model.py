@@ -126,10 +126,10 @@ def frozen(facts):
 class Step:
     """One decision in progress: the state with the changes so far."""
 
-    def __init__(self, state, asked, is_hq_silent=False):
+    def __init__(self, state, asked, is_hq_offline=False):
         self.state = state
         self.asked = asked
-        self.is_hq_silent = is_hq_silent
+        self.is_hq_offline = is_hq_offline
         self.body = json.loads(asked.body)
         self.changes = {}
 
@@ -239,10 +239,10 @@ class Step:
         return self.succeed(201, facts, seq)
 
 
-def decide(state, asked, is_hq_silent=False):
-    """The only answer that the request may get in this state. is_hq_silent: headquarters was asked
+def decide(state, asked, is_hq_offline=False):
+    """The only answer that the request may get in this state. is_hq_offline: headquarters was asked
     about the card, and did not answer in time."""
-    step = Step(state, asked, is_hq_silent)
+    step = Step(state, asked, is_hq_offline)
     if asked.verb.startswith("look"):
         return LOOKS[asked.verb](step)
     known = answer_known(step)
@@ -339,7 +339,7 @@ def decide_sale(step):
     others = tuple(t for t in tenders if t[0] != "stored_value")
     wanted = amount - sum(x for _, x in others)
     if step.get("card", card) is None:
-        if step.is_hq_silent and wanted > 0:  # its money may be in another shop
+        if step.is_hq_offline and wanted > 0:  # its money may be in another shop
             return step.refuse("insufficient_balance", total=0, available_here=0)
         return step.refuse("unknown_card")
     refusal = judge_pin(step, card) if len(others) < len(tenders) else None
@@ -536,13 +536,13 @@ def cancel_refund(step, seq):
     """Only the last refund of a receipt can be undone, and only if its value is still there. If the
     receipt's order is cancelled nothing moves: that cancel would have given the same back."""
     refund = step.get("refund", seq)
-    standing = step.get("refunds", refund.of)
+    tier_status = step.get("refunds", refund.of)
     receipt = step.get("order", step.get("receipt", refund.of).verb,
                        step.get("entry", refund.of)[1])
     if receipt.cancel_seq is not None:
         return end_empty(step, seq)
-    if standing[-1] != seq:
-        return step.refuse("order_conflict", txn=step.txn(standing[-1]))
+    if tier_status[-1] != seq:
+        return step.refuse("order_conflict", txn=step.txn(tier_status[-1]))
     if refund.back is None and step.get("came_back", refund.of, default=0) > refund.came_back:
         return step.refuse("order_conflict")
     back = refund.back if refund.back is not None else ((refund.of, -refund.amount),)
@@ -552,7 +552,7 @@ def cancel_refund(step, seq):
         step.move_lot(refund.card, lot, -x)
     if refund.back is not None:
         add_came_back(step, refund.came_back, -1)
-    step.put("refunds", refund.of, fact=standing[:-1])
+    step.put("refunds", refund.of, fact=tier_status[:-1])
     value = sum(x for _, x in back)
     return restore(step, seq, refund.card, -value, refund.clawed,
                    value if refund.back is not None else 0)

@@ -13,7 +13,7 @@ import signal
 import threading
 import time
 
-from store_case import Shop
+from store_case import Store
 from till_history import Ledger, Unexplained, explain, make_call
 from till_model import VERBS, State, Step, answer_known, decide, request, send
 from tills import Lane
@@ -179,7 +179,7 @@ class Run:
 
     has_hq = False
 
-    def __init__(self, seed, phases=30, kills=True, lane=Lane, shop=None):
+    def __init__(self, seed, phases=30, kills=True, lane=Lane, store=None):
         self.seed = seed
         self.rng = random.Random(seed)
         self.phases = phases
@@ -188,10 +188,10 @@ class Run:
         self.ledger = Ledger()
         self.segments = []  # calls that ran side by side, in the order of the segments
         self.counts = collections.Counter(seeds=1)
-        self.shop = shop if shop is not None else Shop()
+        self.store = store if store is not None else Store()
         self.lanes = []
         try:
-            self.lanes += [lane(self.shop.url, self.shop.pair(n + 2, manager=True))
+            self.lanes += [lane(self.store.url, self.store.pair(n + 2, manager=True))
                            for n in range(LANES)]
             self.states = self.start = self.first_states()
         except BaseException:  # the caller cannot close it yet
@@ -203,7 +203,7 @@ class Run:
         """The state after one card is issued; its entry tells the business day."""
         asked = request("card", {"card_no": "first"})
         answer = send(self.lanes[0], asked)
-        entry = self.shop.manage("GET", "/v1/journal?from=1&limit=1")[2]["items"][0]
+        entry = self.store.manage("GET", "/v1/journal?from=1&limit=1")[2]["items"][0]
         if answer.status != 201 or entry["seq"] != 1:
             raise Unexplained(answer)
         store = entry["txn"].split("-")[0]
@@ -216,7 +216,7 @@ class Run:
         """End the store."""
         for lane in self.lanes:
             lane.close()
-        self.shop.close()
+        self.store.close()
 
     def __enter__(self):
         return self
@@ -290,8 +290,8 @@ class Run:
                 self.counts[f"died at {point}"] += 1
                 break
         else:
-            self.shop.process.kill()
-            self.shop.process.wait(20)
+            self.store.process.kill()
+            self.store.process.wait(20)
         self.recover()
 
     def leading_to(self, point):
@@ -331,16 +331,16 @@ class Run:
         for _ in range(kill_after or 0):
             n_heard.acquire()
         if kill_after:
-            self.shop.process.kill()
+            self.store.process.kill()
         for thread in threads:
             thread.join()
         if failures:
             raise failures[0]
-        lives = kill_after is None and all(c.answer is not None for c in calls)
-        if not lives and self.shop.process.wait(20) != -signal.SIGKILL:
+        incarnations = kill_after is None and all(c.answer is not None for c in calls)
+        if not incarnations and self.store.process.wait(20) != -signal.SIGKILL:
             raise Unexplained(f"calls without an answer, and the store ended otherwise: {calls}")
         self.take(calls)
-        return lives
+        return incarnations
 
     def take(self, calls):
         """Check the answers to calls that ran side by side."""
@@ -371,13 +371,13 @@ class Run:
 
     def restart(self, fault=None):
         """Kill the store and start it; it may die at the fault."""
-        if self.shop.process.poll() is None:
-            self.shop.stop(signal.SIGKILL)
+        if self.store.process.poll() is None:
+            self.store.stop(signal.SIGKILL)
         self.counts["kills"] += 1
-        self.shop.start(fault)
+        self.store.start(fault)
         for lane in self.lanes:
             lane.close()
-            lane.url = self.shop.url
+            lane.url = self.store.url
 
     def recover(self):
         """Start the store, and find out what became of the calls without an answer."""
@@ -410,7 +410,7 @@ class Run:
         """The journal must be the model's, and agree with its folds; returns {card: account}."""
         items = []
         while len(items) % 1000 == 0:
-            status, _, answer = self.shop.manage(
+            status, _, answer = self.store.manage(
                 "GET", f"/v1/journal?from={len(items) + 1}&limit=1000")
             if status != 200:
                 raise Unexplained(answer)
@@ -423,7 +423,7 @@ class Run:
             s.get("entry", seq)[:3] for seq in range(1, s.get("seq") + 1)]]
         if not self.states:
             raise Unexplained("the journal has other entries than the answers told of")
-        if self.shop.verified() != len(items):
+        if self.store.verified() != len(items):
             raise Unexplained("the journal has other entries than it lists")
         self.counts["entries"] += len(items)
         for item in items:

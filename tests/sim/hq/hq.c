@@ -26,25 +26,25 @@ static void renew(void **memory, size_t size)
 static void load_stream(struct hq *h, uint32_t i)
 {
 	const struct stream_row *row = &h->t->streams[i];
-	struct position booked = box_entry_at(row->t, row->t->n_entries);
-	int64_t index =
-		ingest_add_stream(h->ingest, row->box->id.node, row->box->id.incarnation, &booked);
+	struct position booked = host_entry_at(row->t, row->t->n_entries);
+	int64_t index = ingest_add_stream(h->ingest, row->host->id.node, row->host->id.incarnation,
+					  &booked);
 
 	if (index != i)
 		world_fail(h->w, "ingest numbers streams in another way");
-	if (row->box->id.is_branch)
-		ingest_set_branch_of(h->ingest, i, row->box->id.incarnation - 1);
-	if (row->life != LIFE_ACTIVE)
-		ingest_set_life(h->ingest, i, row->life);
+	if (row->host->id.is_branch)
+		ingest_set_branch_of(h->ingest, i, row->host->id.incarnation - 1);
+	if (row->state != INCARNATION_ACTIVE)
+		ingest_set_incarnation_state(h->ingest, i, row->state);
 	ingest_set_down(h->ingest, i, row->t->n_down);
-	h->links[i] = (struct hq_link){ .home = hq_station_of(h, i) };
+	h->links[i] = (struct hq_link){ .home = hq_relay_of(h, i) };
 	sync_in_init(&h->links[i].up, &booked);
 	sync_out_init(&h->links[i].down, row->t->n_down);
 }
 
 static void load_transits(struct hq *h)
 {
-	if (world_has_plant(h->w, PLANT_TRANSIT_FORGOTTEN))
+	if (world_has_mutant(h->w, MUTANT_TRANSIT_FORGOTTEN))
 		return;
 	for (size_t i = 0; i < h->t->n_transits; i++) {
 		const struct transit_row *row = &h->t->transits[i];
@@ -57,7 +57,7 @@ static void load_transits(struct hq *h)
 static struct ingest_rules find_rules(void *ctx, uint32_t stream, uint64_t version)
 {
 	const struct hq *h = ctx;
-	const struct box *b = h->t->streams[stream].box;
+	const struct host *b = h->t->streams[stream].host;
 	bool is_sent = version == h->w->rules->version && h->w->now_ms >= b->misjudged_ms;
 
 	return (struct ingest_rules){
@@ -68,12 +68,12 @@ static struct ingest_rules find_rules(void *ctx, uint32_t stream, uint64_t versi
 
 static void start(struct hq *h)
 {
-	static void *ingest_memory, *wants_memory, *mend_memory;
+	static void *ingest_memory, *wants_memory, *recovery_memory;
 
 	renew(&ingest_memory, ingest_size());
 	renew(&wants_memory, wants_size());
-	renew(&mend_memory, sizeof(*h->mend));
-	h->mend = mend_memory;
+	renew(&recovery_memory, sizeof(*h->recovery));
+	h->recovery = recovery_memory;
 	h->ingest = ingest_init(ingest_memory, 1, &h->t->journal, setup_account_key);
 	ingest_set_rules(h->ingest, find_rules, h);
 	h->wants = wants_init(wants_memory);
@@ -83,13 +83,13 @@ static void start(struct hq *h)
 	hq_load_blocks(h);
 	memset(h->relays, 0, sizeof(h->relays));
 	h->is_on = true;
-	h->life++;
+	h->boot_no++;
 	h->is_writing = false;
 	h->group = h->ahead = NULL;
 	h->op = h->ops = NULL;
 	h->ops_tail = &h->ops;
 	h->tick_ms = 0;
-	hq_mend_start(h);
+	hq_recovery_start(h);
 }
 
 void hq_load_logs(struct hq *h)
@@ -119,20 +119,20 @@ void hq_load(struct hq *h)
 	ingest_forget_transits(h->ingest);
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *row = &h->t->streams[i];
-		struct position booked = box_entry_at(row->t, row->t->n_entries);
+		struct position booked = host_entry_at(row->t, row->t->n_entries);
 
 		if (booked.seq < h->links[i].up.durable.seq ||
 		    row->t->n_down < h->links[i].down.end_seq)
 			world_fail(h->w,
 				   "HQ acked entries or sent messages to %s.%u that its "
 				   "database does not have",
-				   row->box->id.store, row->box->id.incarnation);
+				   row->host->id.store, row->host->id.incarnation);
 		sync_in_init(&h->links[i].up, &booked);
 		ingest_set_booked(h->ingest, i, &booked);
 		ingest_set_down(h->ingest, i, row->t->n_down);
 		sync_out_extend(&h->links[i].down, row->t->n_down);
-		for (size_t k = 0; k < h->w->n_stations; k++)
-			hq_resume(h, h->w->stations[k], i);
+		for (size_t k = 0; k < h->w->n_relays; k++)
+			hq_resume(h, h->w->relays[k], i);
 		hq_send_down(h, i);
 	}
 	load_transits(h);
@@ -145,7 +145,7 @@ static void switch_on(struct world *w, void *subject, uint64_t n)
 	struct hq *h = subject;
 	(void)w;
 
-	if (h->is_on || h->life != n)
+	if (h->is_on || h->boot_no != n)
 		return;
 	start(h);
 	hq_kick(h);
@@ -157,10 +157,10 @@ void hq_die(struct world *w)
 
 	disk_roll_back(&h->disk);
 	h->is_on = false;
-	for (size_t i = 0; i < w->n_stations; i++)
-		net_hang_up(w, &w->stations[i]->line, w->stations[i]->line.connection);
-	world_after(w, w->how.is_scene ? 100 : (uint64_t)dice_between(&w->dice, 1, DOWN_MS),
-		    switch_on, h, h->life);
+	for (size_t i = 0; i < w->n_relays; i++)
+		net_hang_up(w, &w->relays[i]->line, w->relays[i]->line.connection);
+	world_after(w, w->how.is_scene ? 100 : (uint64_t)prng_between(&w->prng, 1, DOWN_MS),
+		    switch_on, h, h->boot_no);
 }
 
 void hq_create(struct world *w)
@@ -172,10 +172,10 @@ void hq_create(struct world *w)
 	for (size_t i = 0; i < WORLD_MAX_ACCOUNTS; i++)
 		memset(&t->accounts[i], 0, offsetof(struct hq_account, lots));
 	for (size_t i = 0; i < WORLD_REGIONS; i++)
-		t->relay_of[i] = station_create(w, i);
+		t->relay_of[i] = sim_relay_create(w, i);
 	for (size_t i = 0; i < WORLD_MAX_STORES; i++) {
 		t->region_of[i] = i % WORLD_REGIONS;
-		t->heir_of[i] = i;
+		t->successor_store_of[i] = i;
 	}
 	h->w = w;
 	h->t = t;
@@ -184,19 +184,19 @@ void hq_create(struct world *w)
 	start(h);
 }
 
-uint32_t hq_enrol(struct world *w, struct box *b)
+uint32_t hq_enrol(struct world *w, struct host *b)
 {
 	struct hq *h = w->hq;
 	uint32_t i = (uint32_t)h->t->n_streams++;
 
 	h->t->streams[i] =
-		(struct stream_row){ .box = b,
-				     .t = box_tables_create(w, b->id.node, b->id.incarnation) };
+		(struct stream_row){ .host = b,
+				     .t = host_tables_create(w, b->id.node, b->id.incarnation) };
 	if (b->id.incarnation > 1)
 		h->t->streams[i].prev_seq =
 			h->t->streams[hq_stream_of(h, b->id.node, b->id.incarnation - 1)]
 				.t->n_entries;
 	load_stream(h, i);
-	hq_follow_places(h);
+	hq_follow_assignments(h);
 	return i;
 }

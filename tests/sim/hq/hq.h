@@ -21,7 +21,7 @@
 struct hq_link { /* what the process has in memory of a stream */
 	struct sync_in up;
 	struct sync_out down;
-	struct station *home; /* the relay that serves it */
+	struct sim_relay *home; /* the relay that serves it */
 	uint64_t heard_ms;
 	struct sync_batch back; /* the last one that was handed back */
 };
@@ -34,9 +34,9 @@ struct hq_asking { /* as in hqd.h */
 struct hq_relay { /* and of a relay */
 	uint32_t connection; /* the one whose Hello has come; 0: none */
 	uint32_t roster, presented; /* on that connection; a bit for each stream */
-	uint64_t down_seq[WORLD_MAX_BOXES]; /* as presented */
+	uint64_t down_seq[WORLD_MAX_HOSTS]; /* as presented */
 	uint64_t up_ms;
-	struct hq_asking asking[WORLD_MAX_BOXES];
+	struct hq_asking asking[WORLD_MAX_HOSTS];
 };
 
 enum op_kind {
@@ -53,7 +53,7 @@ enum op_kind {
 	OP_ALLOW_RELEASE,
 	OP_RELEASE,
 	OP_REPAIR,
-	OP_MEND, /* `to` is the step; `MEND_WAIT`: write the state, and what was recovered */
+	OP_RECOVERY, /* `to` is the step; `RECOVERY_WAIT`: write the state, and what was recovered */
 };
 
 struct hq_op { /* a transaction that is not a group of ingest */
@@ -78,15 +78,15 @@ struct hq {
 
 	/* memory of the process */
 	bool is_on;
-	uint64_t life;
+	uint64_t boot_no;
 	struct ingest *ingest;
 	struct wants *wants;
-	struct mend *mend;
-	bool is_mending; /* an OP_MEND has not ended */
+	struct recovery *recovery;
+	bool is_recovering; /* an OP_RECOVERY has not ended */
 	uint32_t awaited; /* a bit for each region */
-	uint64_t mend_tick_ms;
-	struct hq_link links[WORLD_MAX_BOXES];
-	struct hq_relay relays[WORLD_MAX_STATIONS];
+	uint64_t recovery_tick_ms;
+	struct hq_link links[WORLD_MAX_HOSTS];
+	struct hq_relay relays[WORLD_MAX_RELAYS];
 	bool is_writing; /* a transaction is under way */
 	const struct ingest_group *group; /* the group that is being written, or NULL */
 	const struct ingest_group *ahead; /* built meanwhile; written next, before any op */
@@ -106,37 +106,37 @@ struct hq {
 void hq_create(struct world *w);
 
 /* Enrol the host. Returns the number of its stream. */
-uint32_t hq_enrol(struct world *w, struct box *b);
+uint32_t hq_enrol(struct world *w, struct host *b);
 
 static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
 {
-	return h->t->streams[stream].life != LIFE_ACTIVE;
+	return h->t->streams[stream].state != INCARNATION_ACTIVE;
 }
 
 /* hq_incarnations.c: end an incarnation, close its store, and release what it held of an account. */
 void hq_write_fence(struct hq *h, struct hq_op *op);
-void hq_write_close(struct hq *h, size_t store, size_t heir);
+void hq_write_close(struct hq *h, size_t store, size_t successor_store);
 void hq_write_release(struct hq *h, uint32_t stream, size_t member);
 
 /* The same file: all that the incarnation holds now is to be released. */
 void hq_note_release(struct hq *h, uint32_t stream);
 
 /* The same file: parts of these transactions. */
-void hq_end_life(struct hq *h, uint32_t stream, bool is_revoked);
+void hq_end_incarnation(struct hq *h, uint32_t stream, bool is_revoked);
 void hq_end_log(struct hq *h, struct hq_op *op);
 void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
-void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of);
+void hq_pass_debt(struct hq *h, struct hq_account *a, const struct host *of);
 
 /* hq_recovery.c: recovery of books that may have been restored from a backup. */
-void hq_mend_start(struct hq *h);
-void hq_mend_load(struct hq *h);
-void hq_mend_wake(struct hq *h);
-struct saved_row hq_mend_state(const struct hq *h);
-void hq_on_back(struct hq *h, struct station *s, const struct message *m);
+void hq_recovery_start(struct hq *h);
+void hq_recovery_load(struct hq *h);
+void hq_recovery_wake(struct hq *h);
+struct saved_row hq_recovery_state(const struct hq *h);
+void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m);
 bool hq_is_log_open(const struct hq *h, uint32_t stream);
 
 /* hq_redo.c */
-bool hq_write_mending(struct hq *h, struct hq_op *op);
+bool hq_write_recovery(struct hq *h, struct hq_op *op);
 void hq_take_fence(struct hq *h, uint32_t stream, uint64_t seq);
 uint64_t hq_next_redo(const struct hq *h, uint32_t stream); /* 0: there is none */
 
@@ -159,7 +159,7 @@ bool hq_write_repair(struct hq *h, const struct hq_op *op);
 void hq_on_repaired(struct hq *h, const struct hq_op *op);
 
 /* hq_link.c */
-void hq_on_message(struct world *w, struct station *s, const struct message *m);
+void hq_on_message(struct world *w, struct sim_relay *s, const struct message *m);
 
 /* hq.c */
 void hq_load_logs(struct hq *h); /* the down logs, and what is under way; no group may be out */
@@ -168,21 +168,21 @@ void hq_load(struct hq *h); /* read the state in memory again from the database 
 
 /* hq_send.c */
 bool hq_is_reachable(const struct hq *h, uint32_t stream);
-void hq_send_to(struct hq *h, struct station *s, const struct message *m);
+void hq_send_to(struct hq *h, struct sim_relay *s, const struct message *m);
 void hq_send(struct hq *h, uint32_t stream, struct message *m); /* to the stream's own relay */
 void hq_send_all(struct hq *h, uint32_t stream,
 		 struct message *m); /* to all that have presented it */
-struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uint64_t first,
+struct sync_batch hq_down_batch(struct world *w, const struct host_tables *t, uint64_t first,
 				uint64_t end);
 void hq_send_down(struct hq *h, uint32_t stream);
 void hq_send_ack(struct hq *h, uint32_t stream);
-void hq_resume(struct hq *h, struct station *s, uint32_t stream); /* if s has presented it */
+void hq_resume(struct hq *h, struct sim_relay *s, uint32_t stream); /* if s has presented it */
 
 /* The stream's relay by the database. */
-struct station *hq_station_of(const struct hq *h, uint32_t stream);
+struct sim_relay *hq_relay_of(const struct hq *h, uint32_t stream);
 
 /* Let each stream use the relay that the database names, and send the rosters that have changed. */
-void hq_follow_places(struct hq *h);
+void hq_follow_assignments(struct hq *h);
 
 /* hq_decide.c: submit an operator's command, which is lost if HQ is off; write the command's
  * transaction. */
@@ -229,7 +229,7 @@ void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done);
 
 /* hq_read.c: answer the core's READ and LOCATE, some milliseconds later. */
 void hq_read_account(struct hq *h, const struct wants_effect *e);
-void hq_read_place(struct hq *h, const struct wants_effect *e);
+void hq_read_location(struct hq *h, const struct wants_effect *e);
 
 /* hq_answers.c */
 void hq_wants_on_group(struct hq *h, const struct ingest_group *g);

@@ -13,18 +13,20 @@ void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to)
 
 bool hq_write_decision(struct hq *h, struct hq_op *op)
 {
-	const struct box *b = h->t->streams[op->stream].box;
+	const struct host *b = h->t->streams[op->stream].host;
 	struct world *w = h->w;
 
-	if (op->kind != OP_MEND && !mend_may_decide(h->mend))
+	if (op->kind != OP_RECOVERY && !recovery_may_decide(h->recovery))
 		return false;
-	if (op->kind != OP_MEND && op->kind >= OP_FENCE &&
-	    h->mend->lives[op->stream].late_seq + h->mend->lives[op->stream].revoked_seq != 0)
+	if (op->kind != OP_RECOVERY && op->kind >= OP_FENCE &&
+	    h->recovery->incarnations[op->stream].late_seq +
+			    h->recovery->incarnations[op->stream].revoked_seq !=
+		    0)
 		return false;
 	world_trouble(w);
 	switch ((int)op->kind) {
-	case OP_MEND:
-		if (!hq_write_mending(h, op))
+	case OP_RECOVERY:
+		if (!hq_write_recovery(h, op))
 			return false;
 		break;
 	case OP_MOVE:
@@ -33,10 +35,9 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 		DISK_SET(&h->disk, h->t->region_of[b->store], op->to);
 		break;
 	case OP_NEW_RELAY:
-		world_say(w, "relay %zu has region %zu now", op->to, w->stations[op->to]->region);
+		world_say(w, "relay %zu has region %zu now", op->to, w->relays[op->to]->region);
 		world_mark(w, MARK_RELAY_REPLACED);
-		DISK_SET(&h->disk, h->t->relay_of[w->stations[op->to]->region],
-			 w->stations[op->to]);
+		DISK_SET(&h->disk, h->t->relay_of[w->relays[op->to]->region], w->relays[op->to]);
 		break;
 	case OP_FENCE:
 		hq_write_fence(h, op);
@@ -46,7 +47,8 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 		DISK_SET(&h->disk, h->t->streams[op->stream].is_promised, true);
 		break;
 	case OP_CLOSE:
-		if (box_is_replaced(w->stores[op->to]) || h->t->heir_of[b->store] != b->store)
+		if (host_is_replaced(w->stores[op->to]) ||
+		    h->t->successor_store_of[b->store] != b->store)
 			return false;
 		hq_write_fence(h, op);
 		hq_write_close(h, b->store, op->to);
@@ -69,7 +71,7 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 void hq_follow_decisions(struct hq *h)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++)
-		ingest_set_life(h->ingest, i, h->t->streams[i].life);
-	hq_mend_load(h);
-	hq_follow_places(h);
+		ingest_set_incarnation_state(h->ingest, i, h->t->streams[i].state);
+	hq_recovery_load(h);
+	hq_follow_assignments(h);
 }

@@ -46,20 +46,20 @@ static void count_cells(const struct hq_account *a, size_t cell, Trib__V1__Accou
 
 static void count_store(struct hq *h, size_t member, size_t store, Trib__V1__AccountFacts *f)
 {
-	const struct box *b = h->w->stores[store];
+	const struct host *b = h->w->stores[store];
 	Trib__V1__HolderFact *x = add_holder(h, f, b->id.store);
 
-	count_cells(&h->t->accounts[member], HQ_LIFE(b->stream), f, x);
+	count_cells(&h->t->accounts[member], HQ_INCARNATION(b->stream), f, x);
 	for (size_t i = 0; i < h->t->n_transits; i++) {
 		const struct transit_row *row = &h->t->transits[i];
 
 		if (row->stream == b->stream && world_member(h->w, row->t.account) == member)
 			count(f, x, row->t.unit, row->t.principal, row->t.bonus);
 	}
-	x->has_silent_since_ms = !hq_is_reachable(h, b->stream);
-	if (x->has_silent_since_ms)
-		x->silent_since_ms = world_wall_ms(h->w) -
-				     (int64_t)(h->w->now_ms - h->links[b->stream].heard_ms);
+	x->has_offline_since_ms = !hq_is_reachable(h, b->stream);
+	if (x->has_offline_since_ms)
+		x->offline_since_ms = world_wall_ms(h->w) -
+				      (int64_t)(h->w->now_ms - h->links[b->stream].heard_ms);
 }
 
 static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__AccountFacts *f)
@@ -68,21 +68,21 @@ static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__A
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		if (hq_is_fenced(h, i))
-			count_cells(a, HQ_LIFE(i), f, x);
+			count_cells(a, HQ_INCARNATION(i), f, x);
 	}
-	x->has_silent_since_ms = 1;
-	x->silent_since_ms = world_wall_ms(h->w);
+	x->has_offline_since_ms = 1;
+	x->offline_since_ms = world_wall_ms(h->w);
 	f->n_holders -= x->principal + x->bonus + x->points == 0;
 }
 
 /* Add the records of the account's lots, summed over all journals except the reader's. */
-static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1__AccountFacts *f)
+static void send_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1__AccountFacts *f)
 {
 	struct lot_record list[MAX_LOTS];
 	size_t n = 0;
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		const struct box_tables *t = h->t->streams[i].t;
+		const struct host_tables *t = h->t->streams[i].t;
 
 		for (uint64_t k = 1; i != reader && k <= t->n_entries; k++) {
 			const Trib__V1__Entry *e = t->entries[k].entry;
@@ -98,14 +98,14 @@ static void tell_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1
 		Trib__V1__LotFact *x = heap_alloc(&h->w->heap, sizeof(*x));
 
 		trib__v1__lot_fact__init(x);
-		x->has_lapsed = x->has_refunds = x->has_by_merchant = 1;
-		x->has_gone = x->has_lapsed_gift = x->has_given = 1;
+		x->has_expired = x->has_refunds = x->has_by_merchant = 1;
+		x->has_gone = x->has_expired_bonus = x->has_given = 1;
 		x->lot = list[i].lot;
-		x->lapsed = list[i].lapsed;
+		x->expired = list[i].expired;
 		x->refunds = list[i].refunds;
 		x->by_merchant = list[i].by_merchant;
 		x->gone = list[i].gone;
-		x->lapsed_gift = list[i].lapsed_gift;
+		x->expired_bonus = list[i].expired_bonus;
 		x->given = list[i].given;
 		f->lots[f->n_lots++] = x;
 	}
@@ -132,13 +132,13 @@ Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 		heap_room(&h->w->heap, (WORLD_MAX_STORES + 2) * sizeof(Trib__V1__HolderFact *));
 	count_cells(a, HQ_POOL, f, add_holder(h, f, HOLDINGS_HQ));
 	for (size_t i = 0; i < h->w->n_stores; i++) {
-		if (!box_is_replaced(h->w->stores[i]))
+		if (!host_is_replaced(h->w->stores[i]))
 			count_store(h, member, i, f);
 	}
 	count_stranded(h, a, f);
-	f->points_passed = hq_debt_of(a, box_holder(h->t->streams[reader].box))->passed;
+	f->points_passed = hq_debt_of(a, host_holder(h->t->streams[reader].host))->passed;
 	f->has_points_passed = f->points_passed > 0;
-	tell_lots(h, h->w->members[member].id, reader, f);
+	send_lots(h, h->w->members[member].id, reader, f);
 	return f;
 }
 
@@ -148,6 +148,6 @@ const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream)
 
 	trib__v1__account_facts__init(f);
 	f->holders = heap_room(&h->w->heap, sizeof(Trib__V1__HolderFact *));
-	add_holder(h, f, h->t->streams[stream].box->id.store);
+	add_holder(h, f, h->t->streams[stream].host->id.store);
 	return f;
 }

@@ -9,7 +9,7 @@
 uint32_t hq_stream_of(const struct hq *h, int32_t node, uint32_t incarnation)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		const struct agent_identity *id = &h->t->streams[i].box->id;
+		const struct agent_identity *id = &h->t->streams[i].host->id;
 
 		if (id->node == node && id->incarnation == incarnation)
 			return i;
@@ -35,7 +35,7 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 		const struct journal_row *row = &g->rows[i];
 		const struct stream_row *of =
 			&h->t->streams[hq_stream_of(h, row->store, row->incarnation)];
-		struct box_tables *t = of->t;
+		struct host_tables *t = of->t;
 		struct entry_row *to = &t->entries[row->seq];
 
 		*to = (struct entry_row){ .bytes = row->bytes, .len = row->len };
@@ -58,7 +58,8 @@ static void open_accounts(struct hq *h, const struct ingest_group *g)
 		struct hq_account *a = &h->t->accounts[member];
 
 		if (!a->is_known) {
-			DISK_SET(&h->disk, a->home, h->t->heir_of[setup_store_of(o->store)]);
+			DISK_SET(&h->disk, a->home,
+				 h->t->successor_store_of[setup_store_of(o->store)]);
 			DISK_SET(&h->disk, a->is_known, true);
 			strncpy(a->type, o->entry->account_opened->account_type,
 				sizeof(a->type) - 1);
@@ -101,7 +102,8 @@ struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key)
 
 static struct receipt_row *add_receipt(struct hq *h, const struct receipt_key *key)
 {
-	const struct box_tables *t = h->t->streams[hq_stream_of(h, key->store, key->incarnation)].t;
+	const struct host_tables *t =
+		h->t->streams[hq_stream_of(h, key->store, key->incarnation)].t;
 	struct receipt_row *row = &h->t->receipts[h->t->n_receipts];
 
 	if (h->t->n_receipts == HQ_MAX_RECEIPTS)
@@ -214,7 +216,7 @@ static void check_order(struct hq *h, const struct journal_row *row)
 	first = hq_first_quarantined(h, stream, world_member(h->w, row->entry->account.data));
 	if (first != NULL && first->entry->seq < row->seq)
 		world_fail(h->w, "an entry of %s overtakes one in quarantine",
-			   h->t->streams[stream].box->line.name);
+			   h->t->streams[stream].host->line.name);
 }
 
 bool hq_write_group(struct hq *h, const struct ingest_group *g)

@@ -8,7 +8,7 @@
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
 {
 	h->refusal = why;
-	if (h->w->members[world_member(h->w, account)].is_in_doubt || h->w->faults.n_set_back > 0)
+	if (h->w->members[world_member(h->w, account)].is_unverified || h->w->faults.n_restored > 0)
 		longjmp(h->refused, 1);
 	world_fail(h->w, "the books refuse an entry: %s (member %zu, lot %lld, node %d)", why,
 		   world_member(h->w, account), (long long)lot, node);
@@ -41,9 +41,9 @@ size_t hq_cell_of(const struct hq *h, int32_t holder)
 	if (holder == 0)
 		return HQ_POOL;
 	stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));
-	if (world_has_plant(h->w, PLANT_ONE_CELL) && hq_is_fenced(h, stream))
+	if (world_has_mutant(h->w, MUTANT_ONE_CELL) && hq_is_fenced(h, stream))
 		stream = hq_stream_of(h, holder_node(holder), 1);
-	return HQ_LIFE(stream);
+	return HQ_INCARNATION(stream);
 }
 
 /* Add the lot's row with its terms. Points never expire. */

@@ -36,7 +36,7 @@ static bool move_all(struct hq *h, struct hq_account *a, size_t from, size_t to)
 /* Nobody knows how much of what was under way has arrived, so it is stranded with the rest. */
 static void strand_transits(struct hq *h, uint32_t stream)
 {
-	size_t to = world_has_plant(h->w, PLANT_FENCE_TO_POOL) ? HQ_POOL : HQ_LIFE(stream);
+	size_t to = world_has_mutant(h->w, MUTANT_FENCE_TO_POOL) ? HQ_POOL : HQ_INCARNATION(stream);
 	struct transit_row *rows = h->t->transits;
 	size_t kept = 0, n = h->t->n_transits;
 
@@ -59,18 +59,18 @@ static void strand_transits(struct hq *h, uint32_t stream)
 		world_mark(h->w, MARK_FENCED_UNDER_WAY);
 }
 
-void hq_end_life(struct hq *h, uint32_t stream, bool is_revoked)
+void hq_end_incarnation(struct hq *h, uint32_t stream, bool is_revoked)
 {
 	struct stream_row *row = &h->t->streams[stream];
 
-	world_say(h->w, "%s is %s", row->box->line.name, is_revoked ? "revoked" : "fenced");
+	world_say(h->w, "%s is %s", row->host->line.name, is_revoked ? "revoked" : "fenced");
 	disk_touch(&h->disk, row, sizeof(*row));
-	if (row->life == LIFE_ACTIVE)
+	if (row->state == INCARNATION_ACTIVE)
 		row->fenced_seq = row->t->n_entries;
-	row->life = is_revoked ? LIFE_REVOKED : LIFE_ENDING;
+	row->state = is_revoked ? INCARNATION_REVOKED : INCARNATION_ENDING;
 	strand_transits(h, stream);
 	for (size_t i = 0; i < h->w->n_members && is_revoked; i++)
-		fault_doubt(h->w, i);
+		fault_unverify(h->w, i);
 }
 
 void hq_end_log(struct hq *h, struct hq_op *op)
@@ -97,9 +97,10 @@ static void put_notes(struct hq *h, const struct hq_op *op)
 
 	note.certificate = note.head = (ProtobufCBinaryData){ 1, &certificate };
 	note.seq = h->t->streams[op->stream].fenced_seq;
-	note.has_is_revoked = note.is_revoked = h->t->streams[op->stream].life == LIFE_REVOKED;
-	note.has_heir = op->kind == OP_CLOSE;
-	note.heir = h->w->stores[op->to]->id.node;
+	note.has_is_revoked = note.is_revoked = h->t->streams[op->stream].state ==
+						INCARNATION_REVOKED;
+	note.has_successor_store = op->kind == OP_CLOSE;
+	note.successor_store = h->w->stores[op->to]->id.node;
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE;
 	m.fence_note = &note;
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
@@ -113,36 +114,37 @@ void hq_write_fence(struct hq *h, struct hq_op *op)
 	struct stream_row *row = &h->t->streams[op->stream];
 	struct world *w = h->w;
 
-	if (row->life != LIFE_ACTIVE)
+	if (row->state != INCARNATION_ACTIVE)
 		return;
-	world_mark(w, row->box->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
-	hq_end_life(h, op->stream, op->kind == OP_FENCE && op->to == 1);
-	if (row->life == LIFE_ENDING)
+	world_mark(w, row->host->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
+	hq_end_incarnation(h, op->stream, op->kind == OP_FENCE && op->to == 1);
+	if (row->state == INCARNATION_ENDING)
 		hq_end_log(h, op);
 	if (w->faults.restores > 0)
 		put_notes(h, op);
-	for (size_t i = 0; i < w->n_members && world_has_plant(w, PLANT_ONE_CELL); i++)
-		(void)move_all(h, &h->t->accounts[i], HQ_LIFE(op->stream),
-			       hq_cell_of(h, box_holder(row->box)));
-	if (world_has_plant(w, PLANT_SILENT_RELEASED) &&
+	for (size_t i = 0; i < w->n_members && world_has_mutant(w, MUTANT_ONE_CELL); i++)
+		(void)move_all(h, &h->t->accounts[i], HQ_INCARNATION(op->stream),
+			       hq_cell_of(h, host_holder(row->host)));
+	if (world_has_mutant(w, MUTANT_OFFLINE_RELEASED) &&
 	    w->now_ms > h->links[op->stream].heard_ms + HQ_REACH_MS)
 		hq_note_release(h, op->stream);
 }
 
-void hq_write_close(struct hq *h, size_t store, size_t heir)
+void hq_write_close(struct hq *h, size_t store, size_t successor_store)
 {
 	world_mark(h->w, MARK_CLOSED);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
-		if (h->t->heir_of[i] == store)
-			DISK_SET(&h->disk, h->t->heir_of[i], heir);
+		if (h->t->successor_store_of[i] == store)
+			DISK_SET(&h->disk, h->t->successor_store_of[i], successor_store);
 	}
-	for (size_t i = 0; i < h->w->n_members && !world_has_plant(h->w, PLANT_HOME_CLOSED); i++) {
+	for (size_t i = 0; i < h->w->n_members && !world_has_mutant(h->w, MUTANT_HOME_CLOSED);
+	     i++) {
 		struct hq_account *a = &h->t->accounts[i];
 
 		if (!a->is_known || a->home != store)
 			continue;
-		DISK_SET(&h->disk, a->home, heir);
-		DISK_SET(&h->disk, a->are_facts_due[heir], true);
+		DISK_SET(&h->disk, a->home, successor_store);
+		DISK_SET(&h->disk, a->are_facts_due[successor_store], true);
 	}
 }
 
@@ -155,23 +157,25 @@ void hq_note_release(struct hq *h, uint32_t stream)
 }
 
 /* While fences are booked again, the store's first active incarnation is not its newest. */
-static const struct box *collector_of(const struct hq *h, size_t store)
+static const struct host *collector_of(const struct hq *h, size_t store)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (h->t->streams[i].box->store == store && !hq_is_fenced(h, i))
-			return h->t->streams[i].box;
+		if (h->t->streams[i].host->store == store && !hq_is_fenced(h, i))
+			return h->t->streams[i].host;
 	}
 	return h->w->stores[store];
 }
 
 /* Points debt goes to the store's next incarnation, which may not be enrolled yet, or to the
  * successor store. */
-void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
+void hq_pass_debt(struct hq *h, struct hq_account *a, const struct host *of)
 {
-	const struct box *heir = collector_of(h, h->t->heir_of[of->store]);
-	struct debt_row *from = hq_debt_of(a, box_holder(of));
-	struct debt_row *to = hq_debt_of(
-		a, holder_of(heir->id.node, heir->id.incarnation + hq_is_fenced(h, heir->stream)));
+	const struct host *successor_store = collector_of(h, h->t->successor_store_of[of->store]);
+	struct debt_row *from = hq_debt_of(a, host_holder(of));
+	struct debt_row *to =
+		hq_debt_of(a, holder_of(successor_store->id.node,
+					successor_store->id.incarnation +
+						hq_is_fenced(h, successor_store->stream)));
 
 	if (from->owed == 0)
 		return;
@@ -181,7 +185,7 @@ void hq_pass_debt(struct hq *h, struct hq_account *a, const struct box *of)
 	to->passed += from->owed;
 	DISK_SET(&h->disk, from->released, from->released + from->owed);
 	DISK_SET(&h->disk, from->owed, 0);
-	DISK_SET(&h->disk, a->are_facts_due[heir->store], true);
+	DISK_SET(&h->disk, a->are_facts_due[successor_store->store], true);
 }
 
 void hq_write_release(struct hq *h, uint32_t stream, size_t member)
@@ -190,13 +194,13 @@ void hq_write_release(struct hq *h, uint32_t stream, size_t member)
 	struct hq_account *a = &h->t->accounts[member];
 
 	DISK_SET(&h->disk, row->is_release_due[member], false);
-	if (row->n_quarantined[member] > 0 && !world_has_plant(h->w, PLANT_DOUBT_RELEASED))
+	if (row->n_quarantined[member] > 0 && !world_has_mutant(h->w, MUTANT_UNVERIFIED_RELEASED))
 		return; /* those entries may have spent what seems to be left */
 	DISK_SET(&h->disk, row->n_releases[member], row->n_releases[member] + 1);
-	world_say(h->w, "what %s held of member %zu is released", row->box->line.name, member);
-	hq_pass_debt(h, a, row->box);
-	if (!move_all(h, a, HQ_LIFE(stream), HQ_POOL))
+	world_say(h->w, "what %s held of member %zu is released", row->host->line.name, member);
+	hq_pass_debt(h, a, row->host);
+	if (!move_all(h, a, HQ_INCARNATION(stream), HQ_POOL))
 		return;
-	world_mark(h->w, row->life == LIFE_ENDED ? MARK_RELEASED : MARK_RELEASED_EARLY);
+	world_mark(h->w, row->state == INCARNATION_ENDED ? MARK_RELEASED : MARK_RELEASED_EARLY);
 	DISK_SET(&h->disk, a->are_facts_due[a->home], true);
 }

@@ -7,7 +7,8 @@
 static void read_receipt(struct hq *h, const struct receipt_key *key, size_t cell,
 			 struct late_facts *ret)
 {
-	const struct box_tables *t = h->t->streams[hq_stream_of(h, key->store, key->incarnation)].t;
+	const struct host_tables *t =
+		h->t->streams[hq_stream_of(h, key->store, key->incarnation)].t;
 	const struct receipt_row *row = hq_find_receipt(h, key);
 
 	ret->receipt.is_found = (uint64_t)key->seq <= t->n_entries;
@@ -101,7 +102,7 @@ static void note_missing(struct hq *h, const Trib__V1__Entry *verdict, struct en
 			struct hq_cell *pool = &lot->cells[HQ_POOL];
 
 			world_mark(h->w, MARK_RETURNED_TWICE);
-			if (world_has_plant(h->w, PLANT_WHOLE_RETURN))
+			if (world_has_mutant(h->w, MUTANT_WHOLE_RETURN))
 				DISK_SET(&h->disk, *pool,
 					 ((struct hq_cell){ pool->principal + s->principal,
 							    pool->bonus + s->bonus }));
@@ -120,7 +121,7 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 	world_mark(h->w, MARK_LATE_ENTRY);
 	DISK_SET(&h->disk, h->t->last_booked, row);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED) {
-		DISK_SET(&h->disk, of->life, LIFE_ENDED);
+		DISK_SET(&h->disk, of->state, INCARNATION_ENDED);
 		hq_note_release(h, stream);
 	}
 	if (!e->has_account)

@@ -4,7 +4,7 @@
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/relay/sim_relay.h"
 
-static void on_hello(struct hq *h, struct station *s, const struct message *m)
+static void on_hello(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	h->relays[s->no] = (struct hq_relay){ .connection = m->connection,
 					      .roster = UINT32_MAX,
@@ -15,18 +15,18 @@ static void on_hello(struct hq *h, struct station *s, const struct message *m)
 	}
 	if (h->t->relay_of[s->region] == s && (h->awaited >> s->region & 1) != 0) {
 		h->awaited &= ~(1u << s->region);
-		h->mend->news_ms = h->w->now_ms;
+		h->recovery->news_ms = h->w->now_ms;
 	}
 	hq_send_to(h, s, &(struct message){ .kind = MESSAGE_WELCOME });
-	hq_follow_places(h);
+	hq_follow_assignments(h);
 }
 
-static void on_present(struct hq *h, struct station *s, const struct message *m)
+static void on_present(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	h->relays[s->no].presented |= 1u << m->stream;
 	h->relays[s->no].down_seq[m->stream] = m->peer.seq;
 	h->relays[s->no].asking[m->stream] = (struct hq_asking){ .down_seq = m->peer.seq };
-	hq_mend_wake(h);
+	hq_recovery_wake(h);
 	if (h->links[m->stream].home == s)
 		sync_out_close(&h->links[m->stream].down);
 	hq_resume(h, s, m->stream);
@@ -48,7 +48,7 @@ static struct ingest_batch *take_batch(struct hq *h, uint32_t stream, const stru
 
 static const uint8_t *own_head(const struct hq *h, uint32_t stream, uint64_t seq)
 {
-	const struct box_tables *t = h->t->streams[stream].t;
+	const struct host_tables *t = h->t->streams[stream].t;
 
 	return seq <= t->n_entries ? t->entries[seq].head : NULL;
 }
@@ -87,8 +87,8 @@ static void on_batch(struct hq *h, uint32_t stream, bool is_home, const struct s
 	case SYNC_FORK:
 	case SYNC_TAMPERED:
 	case SYNC_STOPPED:
-		world_fail(h->w, "%s.%u has two histories", h->t->streams[stream].box->id.store,
-			   h->t->streams[stream].box->id.incarnation);
+		world_fail(h->w, "%s.%u has two histories", h->t->streams[stream].host->id.store,
+			   h->t->streams[stream].host->id.incarnation);
 	}
 }
 
@@ -127,7 +127,7 @@ static void on_home_message(struct hq *h, const struct message *m)
 		on_want(h, m->stream, &m->want);
 }
 
-void hq_on_message(struct world *w, struct station *s, const struct message *m)
+void hq_on_message(struct world *w, struct sim_relay *s, const struct message *m)
 {
 	struct hq *h = w->hq;
 	uint32_t newest = h->relays[s->no].connection;
@@ -150,7 +150,8 @@ void hq_on_message(struct world *w, struct station *s, const struct message *m)
 		hq_on_back(h, s, m);
 	else if (m->kind == MESSAGE_HEARTBEAT)
 		hq_send_to(h, s, m);
-	else if (m->kind == MESSAGE_BATCH && (is_home || !world_has_plant(w, PLANT_SPOOL_REFUSED)))
+	else if (m->kind == MESSAGE_BATCH &&
+		 (is_home || !world_has_mutant(w, MUTANT_SPOOL_REFUSED)))
 		on_batch(h, m->stream, is_home, &m->batch);
 	else if (is_home)
 		on_home_message(h, m);

@@ -18,9 +18,9 @@ const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_recei
 				    uint32_t *ret_stream)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		const struct box_tables *t = h->t->streams[i].t;
+		const struct host_tables *t = h->t->streams[i].t;
 
-		if (strcmp(h->t->streams[i].box->id.store, r->store) != 0)
+		if (strcmp(h->t->streams[i].host->id.store, r->store) != 0)
 			continue;
 		for (uint64_t seq = 1; seq <= t->n_entries; seq++) {
 			if (t->entries[seq].is_quarantined || !is_named(t->entries[seq].entry, r))
@@ -33,10 +33,10 @@ const Trib__V1__Entry *hq_find_sale(const struct hq *h, const struct wants_recei
 }
 
 /* A receipt whose holder is a fenced incarnation counts as held by HQ. */
-static void set_place(struct hq *h, int32_t holder, struct wants_located *ret)
+static void set_location(struct hq *h, int32_t holder, struct wants_located *ret)
 {
 	ret->stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));
-	ret->place = hq_is_fenced(h, ret->stream) ? WANTS_AT_HQ : WANTS_AT_STORE;
+	ret->location = hq_is_fenced(h, ret->stream) ? WANTS_AT_HQ : WANTS_AT_STORE;
 	ret->is_reachable = hq_is_reachable(h, ret->stream);
 }
 
@@ -46,13 +46,14 @@ void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located
 	const Trib__V1__Entry *sale;
 	uint32_t stream;
 
-	*ret = (struct wants_located){ .place = WANTS_NOWHERE };
+	*ret = (struct wants_located){ .location = WANTS_NOWHERE };
 	for (size_t i = 0; i < h->w->n_stores; i++) {
-		const struct box *b = h->w->stores[i];
+		const struct host *b = h->w->stores[i];
 
-		if (strcmp(b->id.store, r->store) == 0 && !box_is_replaced(b) &&
+		if (strcmp(b->id.store, r->store) == 0 && !host_is_replaced(b) &&
 		    (r->seq == 0 || r->incarnation == b->id.incarnation))
-			set_place(h, box_holder(b), ret); /* only it knows what is not booked yet */
+			set_location(h, host_holder(b),
+				     ret); /* only it knows what is not booked yet */
 	}
 	sale = hq_find_sale(h, r, &stream);
 	if (sale == NULL)
@@ -61,7 +62,7 @@ void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located
 	ret->seq = sale->seq;
 	row = hq_find_receipt(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 							sale->incarnation });
-	set_place(h, row != NULL ? row->holder : holder_of(sale->node, sale->incarnation), ret);
+	set_location(h, row != NULL ? row->holder : holder_of(sale->node, sale->incarnation), ret);
 	if (row != NULL && row->is_at_hq)
-		ret->place = WANTS_AT_HQ;
+		ret->location = WANTS_AT_HQ;
 }

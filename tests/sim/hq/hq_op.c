@@ -12,11 +12,11 @@
 
 struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes)
 {
-	struct box_tables *t = h->t->streams[stream].t;
+	struct host_tables *t = h->t->streams[stream].t;
 	struct down_row *row = &t->down[t->n_down + 1];
 
-	if (t->n_down == BOX_MAX_DOWN)
-		world_fail(h->w, "a down log has room for %d messages: fewer steps", BOX_MAX_DOWN);
+	if (t->n_down == HOST_MAX_DOWN)
+		world_fail(h->w, "a down log has room for %d messages: fewer steps", HOST_MAX_DOWN);
 	*row = (struct down_row){ .bytes = bytes.data, .len = bytes.len };
 	chain_next(row[-1].head, row->bytes, row->len, row->head);
 	row->message =
@@ -30,12 +30,12 @@ void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m)
 	const struct stream_row *of = &h->t->streams[op->stream];
 	ProtobufCBinaryData bytes;
 
-	m->node = of->box->id.node;
-	m->incarnation = of->box->id.incarnation;
+	m->node = of->host->id.node;
+	m->incarnation = of->host->id.incarnation;
 	m->seq = op->down_seq = of->t->n_down + 1;
 	m->wall_ms = world_wall_ms(h->w);
-	if (of->box->t->n_down >= m->seq) /* I19 of oracle.h */
-		world_fail(h->w, "the down log of %s splits", of->box->line.name);
+	if (of->host->t->n_down >= m->seq) /* I19 of oracle.h */
+		world_fail(h->w, "the down log of %s splits", of->host->line.name);
 	bytes.data = heap_room(&h->w->heap, trib__v1__down_message__get_packed_size(m));
 	bytes.len = trib__v1__down_message__pack(m, bytes.data);
 	(void)hq_put_bytes(h, op->stream, bytes);
@@ -52,8 +52,8 @@ static void put_own_entry(struct hq *h, const struct hq_op *op, Trib__V1__Entry 
 	const char *why = "";
 	size_t len;
 
-	body.node = h->t->streams[op->stream].box->id.node;
-	body.incarnation = h->t->streams[op->stream].box->id.incarnation;
+	body.node = h->t->streams[op->stream].host->id.node;
+	body.incarnation = h->t->streams[op->stream].host->id.incarnation;
 	body.down_seq = op->down_seq;
 	body.want = op->asked.id;
 	e->node = 0;
@@ -76,7 +76,7 @@ static bool take_from_pool(struct hq *h, struct hq_account *a, const struct hold
 	struct hq_cell *pool = &row->cells[HQ_POOL];
 
 	if ((pool->principal < m->principal || pool->bonus < m->bonus) &&
-	    !world_has_plant(h->w, PLANT_POOL_UNGUARDED))
+	    !world_has_mutant(h->w, MUTANT_POOL_UNGUARDED))
 		return false;
 	disk_touch(&h->disk, row, sizeof(*row));
 	pool->principal -= m->principal;
@@ -107,7 +107,7 @@ static void put_transit(struct hq *h, const struct hq_op *op, const struct holdi
 
 static void check_grant(struct hq *h, const struct hq_op *op)
 {
-	const struct box_tables *t = h->t->streams[op->stream].t;
+	const struct host_tables *t = h->t->streams[op->stream].t;
 
 	if (op->asked.unit == TRIB__V1__UNIT__UNIT_POINTS)
 		world_mark(h->w, MARK_POINTS_MOVED);
@@ -129,7 +129,7 @@ static void set_slices(struct hq *h, const struct draft *d, Trib__V1__Grant *g)
 
 		f->principal = -f->principal;
 		f->bonus = -f->bonus;
-		if (world_has_plant(h->w, PLANT_SPLIT) && f->bonus > 0) {
+		if (world_has_mutant(h->w, MUTANT_SPLIT) && f->bonus > 0) {
 			f->principal++;
 			f->bonus--;
 		}
@@ -155,7 +155,7 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 	}
 	check_grant(h, op);
 	world_say(h->w, "HQ grants %zu slices for %lld to %s", op->n_moves,
-		  (long long)op->asked.shortfall, h->t->streams[op->stream].box->id.store);
+		  (long long)op->asked.shortfall, h->t->streams[op->stream].host->id.store);
 	op->down_seq = h->t->streams[op->stream].t->n_down + 1;
 	for (size_t i = 0; i < op->n_moves; i++)
 		put_transit(h, op, &op->moves[i]);
@@ -183,7 +183,7 @@ static void write_recall(struct hq *h, struct hq_op *op)
 	Trib__V1__Recall r = TRIB__V1__RECALL__INIT;
 
 	world_say(h->w, "HQ recalls %lld from %s", (long long)op->amount,
-		  h->t->streams[op->stream].box->id.store);
+		  h->t->streams[op->stream].host->id.store);
 	r.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, op->asked.account };
 	r.unit = (Trib__V1__Unit)op->asked.unit;
 	r.amount = op->amount;
@@ -206,7 +206,7 @@ static void write_facts(struct hq *h, struct hq_op *op)
 	m.account_facts = hq_facts(h, op->member, op->stream);
 	hq_put_message(h, op, &m);
 	DISK_SET(&h->disk,
-		 h->t->accounts[op->member].are_facts_due[h->t->streams[op->stream].box->store],
+		 h->t->accounts[op->member].are_facts_due[h->t->streams[op->stream].host->store],
 		 false);
 }
 
@@ -246,8 +246,8 @@ void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream)
 		row->has_left |= 1u << hq_cell_of(h, row->holder);
 		row->own_refunded[hq_cell_of(h, row->holder)] = row->refunded;
 	}
-	row->holder = box_holder(h->t->streams[stream].box);
-	row->is_at_hq = world_has_plant(h->w, PLANT_RECEIPT_TWICE);
+	row->holder = host_holder(h->t->streams[stream].host);
+	row->is_at_hq = world_has_mutant(h->w, MUTANT_RECEIPT_TWICE);
 }
 
 /* The grant brings the receipt's sale, and the sum that was refunded of it so far. */
@@ -258,15 +258,15 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__ReceiptGrant g = TRIB__V1__RECEIPT_GRANT__INIT;
 	Trib__V1__ReceiptName name = TRIB__V1__RECEIPT_NAME__INIT;
-	struct wants_located place;
+	struct wants_located location;
 	struct receipt_row *row;
 
-	hq_locate(h, &op->asked.receipt, &place);
-	if (sale == NULL || place.place != WANTS_AT_HQ)
+	hq_locate(h, &op->asked.receipt, &location);
+	if (sale == NULL || location.location != WANTS_AT_HQ)
 		return false;
 	row = hq_receipt_at(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 						      sale->incarnation });
-	name.store = h->t->streams[stream].box->id.store;
+	name.store = h->t->streams[stream].host->id.store;
 	name.has_incarnation = name.has_seq = 1;
 	name.incarnation = sale->incarnation;
 	name.seq = sale->seq;
@@ -276,7 +276,7 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	g.entry.len = trib__v1__entry__get_packed_size(sale);
 	g.entry.data = heap_room(&h->w->heap, g.entry.len);
 	trib__v1__entry__pack(sale, g.entry.data);
-	g.refunded = world_has_plant(h->w, PLANT_REFUNDED_FORGOTTEN) ? 0 : row->refunded;
+	g.refunded = world_has_mutant(h->w, MUTANT_REFUNDED_FORGOTTEN) ? 0 : row->refunded;
 	g.facts = hq_facts(h, world_member(h->w, sale->account.data), op->stream);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 	m.receipt_grant = &g;

@@ -7,7 +7,7 @@
 
 struct read { /* an answer on its way */
 	struct hq *h;
-	uint64_t life;
+	uint64_t boot_no;
 	uint32_t want;
 	struct wants_account account;
 	size_t n_slices;
@@ -19,7 +19,7 @@ struct read { /* an answer on its way */
 
 static uint64_t some_ms(struct hq *h, int64_t most)
 {
-	return (uint64_t)dice_between(&h->w->dice, 0, most);
+	return (uint64_t)prng_between(&h->w->prng, 0, most);
 }
 
 /* ---- reading an account ---- */
@@ -37,7 +37,7 @@ static void read_pool(struct hq *h, const struct hq_account *a, uint32_t stream,
 	r->slices = to;
 	for (size_t i = 0; i < a->n_lots; i++) {
 		const struct lot_row *row = &a->rows[i];
-		const struct hq_cell *own = &row->cells[HQ_LIFE(stream)];
+		const struct hq_cell *own = &row->cells[HQ_INCARNATION(stream)];
 		struct slice s = row->terms;
 
 		s.principal = row->cells[HQ_POOL].principal;
@@ -62,14 +62,14 @@ static int64_t usable(const struct wants_asked *asked, const struct slice *terms
 	return asked->lot != 0 ? principal + bonus : hq_live(terms, principal, bonus, asked->today);
 }
 
-static int64_t held_by(struct hq *h, size_t member, const struct box *b,
+static int64_t held_by(struct hq *h, size_t member, const struct host *b,
 		       const struct wants_asked *asked)
 {
 	struct hq_account *a = &h->t->accounts[member];
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < a->n_lots; i++) {
-		const struct hq_cell *c = &a->rows[i].cells[HQ_LIFE(b->stream)];
+		const struct hq_cell *c = &a->rows[i].cells[HQ_INCARNATION(b->stream)];
 
 		sum += usable(asked, &a->rows[i].terms, c->principal, c->bonus);
 	}
@@ -115,7 +115,7 @@ static void on_read(struct world *w, void *subject, uint64_t n)
 	struct wants_account account = r->account;
 	(void)n;
 
-	if (!r->h->is_on || r->h->life != r->life || has_failed(r))
+	if (!r->h->is_on || r->h->boot_no != r->boot_no || has_failed(r))
 		return;
 	account_init(&pool, w->members[0].id, "default");
 	for (size_t i = 0; i < r->n_slices; i++) {
@@ -147,7 +147,7 @@ static struct read *new_read(struct hq *h, uint32_t want)
 	struct read *r = heap_alloc(&h->w->heap, sizeof(*r));
 
 	r->h = h;
-	r->life = h->life;
+	r->boot_no = h->boot_no;
 	r->want = want;
 	return r;
 }
@@ -163,14 +163,14 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 			       !hq_is_blocked(h, e->asked->stream, e->asked->account);
 	read_pool(h, a, e->asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
-		const struct box *b = h->w->stores[i];
+		const struct host *b = h->w->stores[i];
 		const struct wants_holder x = { .stream = b->stream,
 						.amount = held_by(h, member, b, e->asked),
 						.is_reachable = hq_is_reachable(h, b->stream) &&
 								!hq_is_blocked(h, b->stream,
 									       e->asked->account) };
 
-		if (x.amount > 0 && !box_is_replaced(b))
+		if (x.amount > 0 && !host_is_replaced(b))
 			add_holder(&r->account, &x);
 	}
 	r->id = e->asked->id;
@@ -187,11 +187,11 @@ static void on_located(struct world *w, void *subject, uint64_t n)
 	(void)w;
 	(void)n;
 
-	if (r->h->is_on && r->h->life == r->life && !has_failed(r))
+	if (r->h->is_on && r->h->boot_no == r->boot_no && !has_failed(r))
 		hq_want(r->h, &ev);
 }
 
-void hq_read_place(struct hq *h, const struct wants_effect *e)
+void hq_read_location(struct hq *h, const struct wants_effect *e)
 {
 	struct read *r = new_read(h, e->want);
 

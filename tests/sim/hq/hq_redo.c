@@ -13,7 +13,7 @@ void hq_take_fence(struct hq *h, uint32_t stream, uint64_t seq)
 {
 	struct stream_row *row = &h->t->streams[stream];
 
-	if (row->life != LIFE_ACTIVE)
+	if (row->state != INCARNATION_ACTIVE)
 		return;
 	disk_touch(&h->disk, row, sizeof(*row));
 	row->is_end_due |= row->late_due == 0;
@@ -24,12 +24,12 @@ static void take_note(struct hq *h, const Trib__V1__FenceNote *n)
 {
 	uint32_t stream = n->certificate.data[0];
 
-	if (n->is_revoked && !world_has_plant(h->w, PLANT_CERTIFICATE_WINS))
+	if (n->is_revoked && !world_has_mutant(h->w, MUTANT_CERTIFICATE_WINS))
 		DISK_SET(&h->disk, h->t->streams[stream].revoked_due, n->seq + 1);
 	else
 		hq_take_fence(h, stream, n->seq);
-	if (n->has_heir)
-		DISK_SET(&h->disk, h->t->streams[stream].heir_due, n->heir);
+	if (n->has_successor_store)
+		DISK_SET(&h->disk, h->t->streams[stream].successor_store_due, n->successor_store);
 }
 
 static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b)
@@ -38,7 +38,7 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 
 	if (b->first_seq != of->t->n_down + 1)
 		return;
-	world_say(h->w, "HQ has %zu messages to %s back", b->n, of->box->line.name);
+	world_say(h->w, "HQ has %zu messages to %s back", b->n, of->host->line.name);
 	for (size_t i = 0; i < b->n; i++) {
 		struct down_row *row = hq_put_bytes(h, stream, b->items[i]);
 		const Trib__V1__DownMessage *m = row->message;
@@ -53,14 +53,14 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 		DISK_SET(&h->disk, of->is_end_due, false);
 	}
 	if (!head_equal(of->t->down[of->t->n_down].head, b->signed_head))
-		world_fail(h->w, "the down log of %s has split", of->box->line.name);
+		world_fail(h->w, "the down log of %s has split", of->host->line.name);
 }
 
 /* ---- grants ---- */
 
 uint64_t hq_next_redo(const struct hq *h, uint32_t stream)
 {
-	const struct box_tables *t = h->t->streams[stream].t;
+	const struct host_tables *t = h->t->streams[stream].t;
 
 	for (uint64_t seq = 1; seq <= t->n_down; seq++) {
 		if (t->down[seq].is_redo)
@@ -78,7 +78,7 @@ static bool has_room(const struct hq *h, struct hq_account *a, uint32_t stream,
 
 	if (row == NULL)
 		return of != NULL;
-	sum = row->cells[HQ_LIFE(stream)];
+	sum = row->cells[HQ_INCARNATION(stream)];
 	for (const struct transit_row *x = h->t->transits; x < h->t->transits + h->t->n_transits;
 	     x++) {
 		if (x->stream == stream && x->t.lot == s->lot)
@@ -114,7 +114,7 @@ static bool grant_value(struct hq *h, uint32_t stream, const Trib__V1__DownMessa
 		if (row->cells[HQ_POOL].principal < 0)
 			world_mark(h->w, MARK_POOL_BELOW);
 		if (hq_is_fenced(h, stream))
-			hq_add_slice(h, row, HQ_LIFE(stream),
+			hq_add_slice(h, row, HQ_INCARNATION(stream),
 				     (struct hq_cell){ t.principal, t.bonus });
 		else
 			hq_put_transit(h, stream, &t);
@@ -127,7 +127,7 @@ static bool has_earlier_grant(const struct hq *h, const Trib__V1__DownMessage *m
 	const Trib__V1__ReceiptName *name = m->receipt_grant->receipt, *other;
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		const struct box_tables *t = h->t->streams[i].t;
+		const struct host_tables *t = h->t->streams[i].t;
 
 		for (const struct down_row *x = t->down + 1; x <= t->down + t->n_down; x++) {
 			if (!x->is_redo || x->message->wall_ms >= m->wall_ms ||
@@ -170,7 +170,7 @@ static bool redo(struct hq *h)
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		for (uint64_t seq;
-		     mend_wants_grants(h->mend, i) && (seq = hq_next_redo(h, i)) != 0;) {
+		     recovery_wants_grants(h->recovery, i) && (seq = hq_next_redo(h, i)) != 0;) {
 			struct down_row *row = &h->t->streams[i].t->down[seq];
 			bool is_value = row->message->body_case ==
 					TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
@@ -215,18 +215,19 @@ static void void_oldest(struct hq *h)
 	     m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT && i < m->grant->n_slices; i++) {
 		const Trib__V1__SliceEffect *s = m->grant->slices[i];
 
-		note_settled(h, (struct settled_row){
-					.member = world_member(h->w, m->grant->account.data),
-					.lot = s->lot,
-					.cell = HQ_LIFE(hq_stream_of(h, m->node, m->incarnation)),
-					.sum = { s->principal, s->bonus } });
+		note_settled(
+			h, (struct settled_row){
+				   .member = world_member(h->w, m->grant->account.data),
+				   .lot = s->lot,
+				   .cell = HQ_INCARNATION(hq_stream_of(h, m->node, m->incarnation)),
+				   .sum = { s->principal, s->bonus } });
 	}
 }
 
 static bool awaits_return(const struct hq *h, size_t member)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		const struct box_tables *t = h->t->streams[i].t;
+		const struct host_tables *t = h->t->streams[i].t;
 
 		for (const struct entry_row *q = hq_first_quarantined(h, i, member);
 		     q != NULL && q <= &t->entries[t->n_entries]; q++) {
@@ -273,9 +274,9 @@ static void settle(struct hq *h, size_t member)
 	for (size_t k = 0; k < a->n_lots; k++) {
 		for (uint32_t i = 0; i < h->t->n_streams; i++) {
 			if (hq_is_fenced(h, i))
-				fill_pool(h, member, &a->rows[k], HQ_LIFE(i));
+				fill_pool(h, member, &a->rows[k], HQ_INCARNATION(i));
 		}
-		if (!world_has_plant(h->w, PLANT_MEMBER_PAYS))
+		if (!world_has_mutant(h->w, MUTANT_MEMBER_PAYS))
 			fill_pool(h, member, &a->rows[k], HQ_POOL);
 	}
 }
@@ -284,7 +285,7 @@ static void pass_debts(struct hq *h, size_t member)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		if (hq_is_fenced(h, i))
-			hq_pass_debt(h, &h->t->accounts[member], h->t->streams[i].box);
+			hq_pass_debt(h, &h->t->accounts[member], h->t->streams[i].host);
 	}
 }
 
@@ -292,43 +293,43 @@ static void pass_debts(struct hq *h, size_t member)
 
 static void fence(struct hq *h, uint32_t stream)
 {
-	const struct mend_life *l = &h->mend->lives[stream];
+	const struct recovery_incarnation *l = &h->recovery->incarnations[stream];
 	bool is_revocation;
-	uint64_t seq = mend_next_fence(l, &is_revocation);
+	uint64_t seq = recovery_next_fence(l, &is_revocation);
 
 	if (seq == 0) {
-		hq_write_close(h, h->t->streams[stream].box->store,
-			       h->t->heir_of[setup_store_of(l->heir)]);
+		hq_write_close(h, h->t->streams[stream].host->store,
+			       h->t->successor_store_of[setup_store_of(l->successor_store)]);
 		return;
 	}
 	world_mark(h->w, is_revocation ? MARK_REVOCATION_BACK : MARK_FENCE_BACK);
-	hq_end_life(h, stream, is_revocation);
+	hq_end_incarnation(h, stream, is_revocation);
 	for (size_t i = 0; i < h->w->n_members && h->t->streams[stream].t->n_entries + 1 < seq; i++)
-		fault_doubt(h->w, i); /* others may have built on the entries that are lost */
+		fault_unverify(h->w, i); /* others may have built on the entries that are lost */
 }
 
-bool hq_write_mending(struct hq *h, struct hq_op *op)
+bool hq_write_recovery(struct hq *h, struct hq_op *op)
 {
-	switch ((enum mend_step_kind)op->to) {
-	case MEND_WAIT:
-		DISK_SET(&h->disk, h->t->saved, hq_mend_state(h));
+	switch ((enum recovery_step_kind)op->to) {
+	case RECOVERY_WAIT:
+		DISK_SET(&h->disk, h->t->saved, hq_recovery_state(h));
 		for (uint32_t i = 0; i < h->t->n_streams; i++)
 			take_batch(h, i, &h->links[i].back);
 		break;
-	case MEND_DO_FENCE:
+	case RECOVERY_DO_FENCE:
 		fence(h, op->stream);
 		break;
-	case MEND_DO_REDO:
+	case RECOVERY_DO_REDO:
 		return redo(h);
-	case MEND_DO_VOID:
+	case RECOVERY_DO_VOID:
 		void_oldest(h);
 		break;
-	case MEND_DO_PASS_DEBTS:
-	case MEND_DO_SETTLE:
+	case RECOVERY_DO_PASS_DEBTS:
+	case RECOVERY_DO_SETTLE:
 		for (size_t i = 0; i < h->w->n_members; i++)
-			(op->to == MEND_DO_SETTLE ? settle : pass_debts)(h, i);
+			(op->to == RECOVERY_DO_SETTLE ? settle : pass_debts)(h, i);
 		break;
-	case MEND_DO_END_LOG:
+	case RECOVERY_DO_END_LOG:
 		hq_end_log(h, op);
 		break;
 	}

@@ -13,14 +13,14 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
 	size_t member;
 
-	if (!q->has_account && (of->life == LIFE_REVOKED || of->revoked_due != 0))
+	if (!q->has_account && (of->state == INCARNATION_REVOKED || of->revoked_due != 0))
 		return; /* it moves nothing */
-	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_in_doubt)
+	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_unverified)
 		world_fail(h->w, "entry %llu of %s is quarantined: %s, %s",
-			   (unsigned long long)q->seq, of->box->line.name, q->reason, q->detail);
+			   (unsigned long long)q->seq, of->host->line.name, q->reason, q->detail);
 	member = world_member(h->w, q->account);
 	world_say(h->w, "entry %llu of %s is quarantined: %s", (unsigned long long)q->seq,
-		  of->box->line.name, q->detail);
+		  of->host->line.name, q->detail);
 	world_mark(h->w, of->n_quarantined[member] > 0 ? MARK_BLOCKED : MARK_QUARANTINED);
 	row->is_quarantined = row->was_quarantined = true;
 	DISK_SET(&h->disk, of->n_quarantined[member], of->n_quarantined[member] + 1);
@@ -29,14 +29,14 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 void hq_load_blocks(struct hq *h)
 {
 	ingest_forget_blocks(h->ingest);
-	if (world_has_plant(h->w, PLANT_BLOCK_FORGOTTEN))
+	if (world_has_mutant(h->w, MUTANT_BLOCK_FORGOTTEN))
 		return;
 	for (size_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *of = &h->t->streams[i];
 
 		for (size_t k = 0; k < h->w->n_members; k++) {
 			if (of->n_quarantined[k] > 0)
-				ingest_block(h->ingest, of->box->id.node, of->box->id.incarnation,
+				ingest_block(h->ingest, of->host->id.node, of->host->id.incarnation,
 					     h->w->members[k].id, of->n_quarantined[k]);
 		}
 	}
@@ -44,7 +44,7 @@ void hq_load_blocks(struct hq *h)
 
 bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account)
 {
-	const struct agent_identity *id = &h->t->streams[stream].box->id;
+	const struct agent_identity *id = &h->t->streams[stream].host->id;
 
 	return ingest_is_blocked(h->ingest, id->node, id->incarnation, account);
 }
@@ -76,7 +76,7 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 		struct hq_cell here = row->cells[cell], all = hq_all_of(h, row);
 		int64_t bonus = row->terms.issued_bonus;
 
-		if (world_has_plant(h->w, PLANT_WHOLE_WRITE_OFF))
+		if (world_has_mutant(h->w, MUTANT_WHOLE_WRITE_OFF))
 			here = (struct hq_cell){ 0 };
 		lots[i] = (struct write_off_lot){
 			.lot = a->lots[i],
@@ -163,17 +163,17 @@ bool hq_write_repair(struct hq *h, const struct hq_op *op)
 	if (row != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
 		/* Its opening is lost, so the card is opened again. */
 		DISK_SET(&h->disk, a->is_known, true);
-		DISK_SET(&h->disk, a->home, h->t->heir_of[of->box->store]);
+		DISK_SET(&h->disk, a->home, h->t->successor_store_of[of->host->store]);
 		strcpy(a->type, "default");
 	}
 	if (row == NULL || !book(h, op, row))
 		return false;
 	world_say(h->w, "entry %llu of %s is repaired", (unsigned long long)row->entry->seq,
-		  of->box->line.name);
+		  of->host->line.name);
 	DISK_SET(&h->disk, row->is_quarantined, false);
 	DISK_SET(&h->disk, of->n_quarantined[op->member], of->n_quarantined[op->member] - 1);
 	DISK_SET(&h->disk, h->t->last_booked, row);
-	if (of->life == LIFE_ENDED && !world_has_plant(h->w, PLANT_REPAIR_STRANDS))
+	if (of->state == INCARNATION_ENDED && !world_has_mutant(h->w, MUTANT_REPAIR_STRANDS))
 		DISK_SET(&h->disk, of->is_release_due[op->member], true);
 	return true;
 }
@@ -188,7 +188,7 @@ void hq_repair(struct hq *h, uint32_t stream, size_t member)
 
 void hq_on_repaired(struct hq *h, const struct hq_op *op)
 {
-	const struct agent_identity *id = &h->t->streams[op->stream].box->id;
+	const struct agent_identity *id = &h->t->streams[op->stream].host->id;
 
 	ingest_unblock(h->ingest, id->node, id->incarnation, h->w->members[op->member].id);
 	hq_repair(h, op->stream, op->member);

@@ -5,7 +5,7 @@
 
 #define DOWN_BATCH 20 /* messages */
 
-static bool has_presented(const struct hq *h, const struct station *s, uint32_t stream)
+static bool has_presented(const struct hq *h, const struct sim_relay *s, uint32_t stream)
 {
 	return (h->relays[s->no].presented >> stream & 1) != 0;
 }
@@ -19,7 +19,7 @@ bool hq_is_reachable(const struct hq *h, uint32_t stream)
 	       h->w->now_ms < (l->heard_ms > up_ms ? l->heard_ms : up_ms) + HQ_REACH_MS;
 }
 
-void hq_send_to(struct hq *h, struct station *s, const struct message *m)
+void hq_send_to(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	oracle_on_hq_message(s, m);
 	net_send_down(h->w, &s->line, h->relays[s->no].connection, m);
@@ -34,9 +34,9 @@ void hq_send(struct hq *h, uint32_t stream, struct message *m)
 void hq_send_all(struct hq *h, uint32_t stream, struct message *m)
 {
 	m->stream = stream;
-	for (size_t i = 0; i < h->w->n_stations; i++) {
-		if (has_presented(h, h->w->stations[i], stream))
-			hq_send_to(h, h->w->stations[i], m);
+	for (size_t i = 0; i < h->w->n_relays; i++) {
+		if (has_presented(h, h->w->relays[i], stream))
+			hq_send_to(h, h->w->relays[i], m);
 	}
 }
 
@@ -47,7 +47,7 @@ void hq_send_ack(struct hq *h, uint32_t stream)
 	hq_send_all(h, stream, &m);
 }
 
-struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uint64_t first,
+struct sync_batch hq_down_batch(struct world *w, const struct host_tables *t, uint64_t first,
 				uint64_t end)
 {
 	uint64_t n = end - first + 1;
@@ -73,14 +73,14 @@ struct sync_batch hq_down_batch(struct world *w, const struct box_tables *t, uin
 void hq_send_down(struct hq *h, uint32_t stream)
 {
 	struct hq_link *l = &h->links[stream];
-	const struct box_tables *t = h->t->streams[stream].t;
+	const struct host_tables *t = h->t->streams[stream].t;
 	uint64_t first;
 
 	while ((first = sync_out_next(&l->down)) != 0) {
 		struct message m = { .kind = MESSAGE_BATCH };
 
 		m.batch = hq_down_batch(h->w, t, first, l->down.end_seq);
-		if (world_has_plant(h->w, PLANT_DOWN_TO_ALL))
+		if (world_has_mutant(h->w, MUTANT_DOWN_TO_ALL))
 			hq_send_all(h, stream, &m);
 		else
 			hq_send(h, stream, &m);
@@ -88,7 +88,7 @@ void hq_send_down(struct hq *h, uint32_t stream)
 	}
 }
 
-void hq_resume(struct hq *h, struct station *s, uint32_t stream)
+void hq_resume(struct hq *h, struct sim_relay *s, uint32_t stream)
 {
 	struct hq_link *l = &h->links[stream];
 	const struct message m = { .kind = MESSAGE_RESUME,
@@ -102,7 +102,7 @@ void hq_resume(struct hq *h, struct station *s, uint32_t stream)
 	if (s != l->home || l->down.is_open)
 		return;
 	if (sync_out_open(&l->down, h->relays[s->no].down_seq[stream]) < 0 &&
-	    h->w->faults.n_set_back == 0)
+	    h->w->faults.n_restored == 0)
 		world_fail(h->w, "%s has down messages that HQ does not have", s->line.name);
 	wants_forgive(h->wants, stream);
 	hq_send_down(h, stream);
@@ -110,19 +110,20 @@ void hq_resume(struct hq *h, struct station *s, uint32_t stream)
 
 /* ---- who serves whom ---- */
 
-struct station *hq_station_of(const struct hq *h, uint32_t stream)
+struct sim_relay *hq_relay_of(const struct hq *h, uint32_t stream)
 {
-	return h->t->relay_of[h->t->region_of[h->t->streams[stream].box->store]];
+	return h->t->relay_of[h->t->region_of[h->t->streams[stream].host->store]];
 }
 
-static void send_roster(struct hq *h, struct station *s)
+static void send_roster(struct hq *h, struct sim_relay *s)
 {
 	struct message m = { .kind = MESSAGE_ROSTER };
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (hq_is_fenced(h, i) && world_has_plant(h->w, PLANT_ENDING_UNLISTED))
+		if (hq_is_fenced(h, i) && world_has_mutant(h->w, MUTANT_ENDING_UNLISTED))
 			continue;
-		if (h->t->streams[i].life == LIFE_REVOKED || h->mend->lives[i].revoked_seq != 0)
+		if (h->t->streams[i].state == INCARNATION_REVOKED ||
+		    h->recovery->incarnations[i].revoked_seq != 0)
 			continue;
 		m.streams |= (uint32_t)(h->links[i].home == s) << i;
 	}
@@ -131,18 +132,18 @@ static void send_roster(struct hq *h, struct station *s)
 	h->relays[s->no].roster = m.streams;
 }
 
-void hq_follow_places(struct hq *h)
+void hq_follow_assignments(struct hq *h)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		struct hq_link *l = &h->links[i];
 
-		if (l->home == hq_station_of(h, i))
+		if (l->home == hq_relay_of(h, i))
 			continue;
-		l->home = hq_station_of(h, i);
+		l->home = hq_relay_of(h, i);
 		world_trouble(h->w);
 		sync_out_close(&l->down);
 		hq_resume(h, l->home, i);
 	}
-	for (size_t i = 0; i < h->w->n_stations; i++)
-		send_roster(h, h->w->stations[i]);
+	for (size_t i = 0; i < h->w->n_relays; i++)
+		send_roster(h, h->w->relays[i]);
 }

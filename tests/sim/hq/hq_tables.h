@@ -22,8 +22,8 @@
 
 /* Cells: the pool, and each incarnation. */
 #define HQ_POOL 0
-#define HQ_LIFE(stream) (1 + (stream))
-#define HQ_CELLS (1 + WORLD_MAX_BOXES)
+#define HQ_INCARNATION(stream) (1 + (stream))
+#define HQ_CELLS (1 + WORLD_MAX_HOSTS)
 
 struct hq_cell {
 	int64_t principal, bonus;
@@ -47,7 +47,7 @@ struct hq_account {
 	size_t home; /* index of the store */
 	char type[ACCOUNT_TYPE_MAX];
 	bool has_member;
-	struct debt_row debts[WORLD_MAX_STORES][WORLD_MAX_BOXES + 1]; /* by store and incarnation */
+	struct debt_row debts[WORLD_MAX_STORES][WORLD_MAX_HOSTS + 1]; /* by store and incarnation */
 	bool are_facts_due[WORLD_MAX_STORES];
 	size_t n_lots;
 	int64_t lots[HQ_MAX_LOTS]; /* their numbers */
@@ -70,25 +70,25 @@ struct receipt_row {
 };
 
 struct stream_row { /* of one host: its journal as booked, its down log */
-	struct box *box; /* whose stream it is */
-	enum life life;
+	struct host *host; /* whose stream it is */
+	enum incarnation_state state;
 	uint64_t fenced_seq; /* later entries are late */
 	uint64_t prev_seq; /* as in its certificate */
-	uint64_t late_due, revoked_due; /* these four are as in `struct mend_life` */
-	int32_t heir_due;
+	uint64_t late_due, revoked_due; /* these four are as in `struct recovery_incarnation` */
+	int32_t successor_store_due;
 	bool is_end_due;
 	bool is_promised; /* its host gets the next incarnation */
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
 	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
 	uint64_t stranded_seq; /* the first grant under way when it was fenced; 0: none */
-	struct box_tables *t; /* only its entries and down messages are used */
+	struct host_tables *t; /* only its entries and down messages are used */
 };
 
-struct saved_row { /* the stored part of `struct mend` */
-	enum mend_state state; /* ASKING: the database is another one */
-	enum mend_leave leave;
-	uint32_t untold; /* a bit for each stream */
+struct saved_row { /* the stored part of `struct recovery` */
+	enum recovery_state state; /* ASKING: the database is another one */
+	enum recovery_override override;
+	uint32_t unreported; /* a bit for each stream */
 };
 
 /* so much the pool got as a loss, or an incarnation counts that the books do not give it */
@@ -105,11 +105,11 @@ struct hq_tables {
 	struct position journal; /* HQ's own */
 	uint64_t n_decisions; /* that move value without an entry or a message of a store */
 	const struct entry_row *last_booked; /* of those that were late or repaired */
-	size_t heir_of[WORLD_MAX_STORES]; /* itself, unless it is closed */
+	size_t successor_store_of[WORLD_MAX_STORES]; /* itself, unless it is closed */
 	size_t region_of[WORLD_MAX_STORES];
-	struct station *relay_of[WORLD_REGIONS];
+	struct sim_relay *relay_of[WORLD_REGIONS];
 	size_t n_streams, n_transits, n_receipts;
-	struct stream_row streams[WORLD_MAX_BOXES];
+	struct stream_row streams[WORLD_MAX_HOSTS];
 	struct hq_account accounts[WORLD_MAX_ACCOUNTS];
 	struct transit_row transits[HQ_MAX_TRANSITS];
 	struct receipt_row receipts[HQ_MAX_RECEIPTS];

@@ -52,9 +52,9 @@ void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done)
 static enum agent_verdict verdict_of(struct hq *h, enum wants_verdict v)
 {
 	switch (v) {
-	case WANTS_TOLD:
-		world_mark(h->w, MARK_VERDICT_TOLD);
-		return AGENT_VERDICT_TOLD;
+	case WANTS_ANSWERED:
+		world_mark(h->w, MARK_VERDICT_ANSWERED);
+		return AGENT_VERDICT_ANSWERED;
 	case WANTS_SHORT:
 		world_mark(h->w, MARK_VERDICT_SHORT);
 		return AGENT_VERDICT_SHORT;
@@ -72,7 +72,7 @@ static enum agent_verdict verdict_of(struct hq *h, enum wants_verdict v)
 	return AGENT_VERDICT_BUSY;
 }
 
-static void tell(struct hq *h, const struct wants_effect *e)
+static void notify(struct hq *h, const struct wants_effect *e)
 {
 	struct message m = { .kind = MESSAGE_WANT_END };
 
@@ -98,7 +98,7 @@ static void run(struct hq *h, const struct wants_effect *e)
 		world_fail(h->w, "a PIN is checked, though no member has one");
 		break;
 	case WANTS_DO_LOCATE:
-		hq_read_place(h, e);
+		hq_read_location(h, e);
 		break;
 	case WANTS_DO_GRANT:
 		submit(h, OP_GRANT, e);
@@ -113,7 +113,7 @@ static void run(struct hq *h, const struct wants_effect *e)
 		submit(h, OP_RECALL_RECEIPT, e);
 		break;
 	case WANTS_DO_VERDICT:
-		tell(h, e);
+		notify(h, e);
 		break;
 	case WANTS_DO_ALARM:
 		if (e->alarm == WANTS_ALARM_IGNORED && h->w->slept_ms != 0 &&
@@ -122,7 +122,7 @@ static void run(struct hq *h, const struct wants_effect *e)
 		if (e->alarm == WANTS_ALARM_REPLAYED)
 			break; /* the net doubles some messages */
 		world_fail(h->w, "HQ raises %s of %s", wants_alarm_name(e->alarm),
-			   h->t->streams[e->stream].box->id.store);
+			   h->t->streams[e->stream].host->id.store);
 	}
 }
 

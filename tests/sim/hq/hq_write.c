@@ -13,7 +13,7 @@ static void on_commit(struct world *w, void *subject, uint64_t n);
 static void commit_later(struct hq *h)
 {
 	h->is_writing = true;
-	world_after(h->w, (uint64_t)dice_between(&h->w->dice, 1, 30), on_commit, h, h->life);
+	world_after(h->w, (uint64_t)prng_between(&h->w->prng, 1, 30), on_commit, h, h->boot_no);
 }
 
 /* ---- groups ---- */
@@ -34,8 +34,8 @@ static void on_group_done(struct hq *h)
 		hq_send_ack(h, c->stream);
 	}
 	hq_wants_on_group(h, g);
-	if (mend_is_set_back(h->mend))
-		hq_mend_wake(h);
+	if (recovery_is_restored(h->recovery))
+		hq_recovery_wake(h);
 }
 
 static void resume(struct world *w, void *subject, uint64_t n)
@@ -43,7 +43,7 @@ static void resume(struct world *w, void *subject, uint64_t n)
 	struct hq *h = subject;
 
 	(void)w;
-	if (!h->is_on || h->life != n)
+	if (!h->is_on || h->boot_no != n)
 		return;
 	ingest_resume(h->ingest);
 	hq_kick(h);
@@ -54,9 +54,9 @@ static void on_group_refused(struct hq *h)
 {
 	world_mark(h->w, MARK_GROUP_REFUSED);
 	if (ingest_failed(h->ingest, true, h->refusal).what == INGEST_STOPS) {
-		if (!fault_may_lose(h->w) || !h->w->faults.has_doubts)
+		if (!fault_may_lose(h->w) || !h->w->faults.has_unverified_starts)
 			world_fail(h->w, "not even a quarantine is possible: %s", h->refusal);
-		world_after(h->w, RESUME_MS, resume, h, h->life);
+		world_after(h->w, RESUME_MS, resume, h, h->boot_no);
 	}
 	h->group = h->ahead = NULL;
 	h->is_writing = false;
@@ -65,11 +65,11 @@ static void on_group_refused(struct hq *h)
 
 /* ---- ops ---- */
 
-static void end_mending(struct hq *h, const struct hq_op *op, bool has_changed)
+static void end_recovery(struct hq *h, const struct hq_op *op, bool has_changed)
 {
-	h->is_mending &= op == NULL || op->kind != OP_MEND;
-	h->mend->n_changes += has_changed;
-	hq_mend_wake(h);
+	h->is_recovering &= op == NULL || op->kind != OP_RECOVERY;
+	h->recovery->n_changes += has_changed;
+	hq_recovery_wake(h);
 }
 
 /* First report to ingest what is in transit, and only then send the message, because the store may
@@ -95,7 +95,7 @@ static void on_op_done(struct hq *h)
 	if (op->kind > OP_FACTS) {
 		hq_follow_decisions(h);
 		hq_load_logs(h);
-		end_mending(h, op, op->is_written);
+		end_recovery(h, op, op->is_written);
 	}
 	if (op->kind == OP_REPAIR && op->is_written)
 		hq_on_repaired(h, op);
@@ -117,7 +117,7 @@ static void on_done(struct world *w, void *subject, uint64_t n)
 	struct hq *h = subject;
 	(void)w;
 
-	if (!h->is_on || h->life != n)
+	if (!h->is_on || h->boot_no != n)
 		return;
 	h->is_writing = false;
 	if (h->op != NULL)
@@ -142,8 +142,8 @@ static void lose_database(struct hq *h, enum mark m)
 	h->group = h->ahead = NULL;
 	h->is_writing = false;
 	hq_load(h);
-	end_mending(h, op, true);
-	if (op != NULL && world_has_plant(h->w, PLANT_POOL_UNGUARDED)) {
+	end_recovery(h, op, true);
+	if (op != NULL && world_has_mutant(h->w, MUTANT_POOL_UNGUARDED)) {
 		op->is_written = false;
 		hq_submit(h, op);
 	} else if (op != NULL) { /* the end of the down log shows whether it was committed */
@@ -161,7 +161,7 @@ static void on_commit(struct world *w, void *subject, uint64_t n)
 	struct hq *h = subject;
 	bool is_op = h->op != NULL;
 
-	if (!h->is_on || h->life != n)
+	if (!h->is_on || h->boot_no != n)
 		return;
 	if (fault_strikes(w, MARK_BOOKS_LOST_BEFORE)) {
 		disk_roll_back(&h->disk);
@@ -180,7 +180,7 @@ static void on_commit(struct world *w, void *subject, uint64_t n)
 	if (fault_strikes(w, MARK_BOOKS_LOST_AFTER))
 		lose_database(h, MARK_BOOKS_LOST_AFTER);
 	else
-		world_after(w, (uint64_t)dice_between(&w->dice, 0, 15), on_done, h, h->life);
+		world_after(w, (uint64_t)prng_between(&w->prng, 0, 15), on_done, h, h->boot_no);
 }
 
 /* Queue facts or a release that the database has as due. One at a time: it is due until it is written. */
@@ -188,14 +188,15 @@ static void submit_due(struct hq *h)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *row = &h->t->streams[i];
-		bool is_active = row->life == LIFE_ACTIVE;
+		bool is_active = row->state == INCARNATION_ACTIVE;
 
-		if (is_active ? !hq_is_log_open(h, i) || row->box->id.is_branch :
-				!mend_may_decide(h->mend) || h->mend->lives[i].revoked_seq != 0)
+		if (is_active ? !hq_is_log_open(h, i) || row->host->id.is_branch :
+				!recovery_may_decide(h->recovery) ||
+					h->recovery->incarnations[i].revoked_seq != 0)
 			continue;
 
 		for (size_t k = 0; k < h->w->n_members; k++) {
-			if (is_active ? !h->t->accounts[k].are_facts_due[row->box->store] :
+			if (is_active ? !h->t->accounts[k].are_facts_due[row->host->store] :
 					!row->is_release_due[k])
 				continue;
 			h->ops = heap_alloc(&h->w->heap, sizeof(*h->ops));
@@ -208,7 +209,7 @@ static void submit_due(struct hq *h)
 	}
 }
 
-/* The mutant `PLANT_ACK_EARLY`. */
+/* The mutant `MUTANT_ACK_EARLY`. */
 static void ack_early(struct hq *h)
 {
 	for (size_t i = 0; i < h->group->n_cursors; i++) {
@@ -221,7 +222,7 @@ static void ack_early(struct hq *h)
 
 static void build_ahead(struct hq *h)
 {
-	if (h->group == NULL || h->ops != NULL || !dice_chance(&h->w->dice, 300))
+	if (h->group == NULL || h->ops != NULL || !prng_chance(&h->w->prng, 300))
 		return;
 	h->ahead = ingest_build_ahead(h->ingest, 1, world_wall_ms(h->w));
 	if (h->ahead != NULL)
@@ -249,7 +250,7 @@ void hq_kick(struct hq *h)
 		if (h->ops == NULL)
 			h->ops_tail = &h->ops;
 		commit_later(h);
-		if (world_has_plant(h->w, PLANT_GRANT_UNWRITTEN) && h->op->kind == OP_GRANT &&
+		if (world_has_mutant(h->w, MUTANT_GRANT_UNWRITTEN) && h->op->kind == OP_GRANT &&
 		    hq_write_op(h, h->op)) {
 			h->op->is_written = true;
 			sync_out_extend(&h->links[h->op->stream].down, h->op->down_seq);
@@ -257,13 +258,13 @@ void hq_kick(struct hq *h)
 		}
 		return;
 	}
-	ingest_set_group_max(h->ingest, (size_t)(dice_chance(&h->w->dice, 300) ?
-							 dice_between(&h->w->dice, 1, 4) :
+	ingest_set_group_max(h->ingest, (size_t)(prng_chance(&h->w->prng, 300) ?
+							 prng_between(&h->w->prng, 1, 4) :
 							 INGEST_MAX_ENTRIES));
 	h->group = hq_build(h);
 	if (h->group == NULL)
 		return;
 	commit_later(h);
-	if (world_has_plant(h->w, PLANT_ACK_EARLY))
+	if (world_has_mutant(h->w, MUTANT_ACK_EARLY))
 		ack_early(h);
 }

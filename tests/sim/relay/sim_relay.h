@@ -28,12 +28,12 @@ struct spooled { /* of one stream */
 	struct position booked;
 };
 
-struct station_peer { /* the newest connection that has spoken for a stream */
-	struct box *box;
+struct sim_relay_peer { /* the newest connection that has spoken for a stream */
+	struct host *host;
 	uint32_t connection;
 };
 
-struct station {
+struct sim_relay {
 	struct world *w;
 	size_t no; /* index in `world.stations` */
 	size_t region;
@@ -42,54 +42,54 @@ struct station {
 
 	struct disk disk;
 	uint32_t roster; /* a bit for each stream */
-	struct spooled spool[WORLD_MAX_BOXES];
+	struct spooled spool[WORLD_MAX_HOSTS];
 
 	/* memory of the process */
 	bool is_on;
-	uint64_t life;
+	uint64_t boot_no;
 	void *memory;
 	struct relay *core;
-	struct station_peer peers[WORLD_MAX_BOXES];
-	struct twins twins[WORLD_MAX_BOXES];
+	struct sim_relay_peer peers[WORLD_MAX_HOSTS];
+	struct clones clones[WORLD_MAX_HOSTS];
 	uint32_t heard; /* streams whose health HQ does not have yet */
 	bool is_committing;
 	uint64_t tick_ms;
 
-	uint64_t safe_seq[WORLD_MAX_BOXES]; /* for the oracle: where each journal ends on the disk */
+	uint64_t safe_seq[WORLD_MAX_HOSTS]; /* for the oracle: where each journal ends on the disk */
 };
 
 /* A new machine for the region, switched on. HQ does not know it yet. */
-struct station *station_create(struct world *w, size_t region);
+struct sim_relay *sim_relay_create(struct world *w, size_t region);
 
 /* The power fails. Unless it is destroyed, it starts again after a while. */
-void station_die(struct station *s);
+void sim_relay_die(struct sim_relay *s);
 
 /* Serve the streams of this roster from now on. */
-void station_apply_roster(struct station *s, uint32_t roster);
+void sim_relay_apply_roster(struct sim_relay *s, uint32_t roster);
 
 /* sim_relay_step.c: give the core an event, and run the effects. m is the message that caused it, or
  * NULL. */
-void station_step(struct station *s, struct relay_event *ev, const struct message *m);
+void sim_relay_step(struct sim_relay *s, struct relay_event *ev, const struct message *m);
 
 /* The same file: answer HQ's question, or pass a host's answer on, like hand_back.c. */
-void station_hand_back(struct station *s, const struct message *cause);
+void sim_relay_hand_back(struct sim_relay *s, const struct message *cause);
 
 /* sim_relay_clones.c: judge the run of a Hello, and of a heartbeat. False: the host was turned
  * away. */
-bool station_takes_newcomer(struct station *s, struct box *b, const struct message *m);
-bool station_takes_claim(struct station *s, struct box *b, const struct message *m);
+bool sim_relay_takes_duplicate(struct sim_relay *s, struct host *b, const struct message *m);
+bool sim_relay_takes_claim(struct sim_relay *s, struct host *b, const struct message *m);
 
 /* sim_relay_link.c */
-void station_connect(struct station *s);
-void station_on_lost(struct station *s, uint32_t connection);
-void station_on_box_message(struct station *s, struct box *b, const struct message *m);
-void station_on_hq_message(struct station *s, const struct message *m);
+void sim_relay_connect(struct sim_relay *s);
+void sim_relay_on_lost(struct sim_relay *s, uint32_t connection);
+void sim_relay_on_host_message(struct sim_relay *s, struct host *b, const struct message *m);
+void sim_relay_on_hq_message(struct sim_relay *s, const struct message *m);
 
 /* An event about the stream. */
-struct relay_event station_event(const struct station *s, enum relay_event_kind kind,
-				 uint32_t stream);
+struct relay_event sim_relay_event(const struct sim_relay *s, enum relay_event_kind kind,
+				   uint32_t stream);
 
 /* End the connection of the stream's host. */
-void station_hang_up(struct station *s, uint32_t stream);
+void sim_relay_hang_up(struct sim_relay *s, uint32_t stream);
 
 #endif

@@ -3,46 +3,46 @@
 #include "tests/sim/oracle.h"
 #include "tests/sim/relay/sim_relay.h"
 
-static void turn_away(struct station *s, struct box *b, uint32_t connection, bool is_old)
+static void turn_away(struct sim_relay *s, struct host *b, uint32_t connection, bool is_old)
 {
 	struct message m = { .kind = MESSAGE_TURNED_AWAY, .stream = b->stream };
 
 	if (is_old)
-		m.run = heap_copy(&s->w->heap, &s->twins[b->stream].known, sizeof(*m.run));
+		m.run = heap_copy(&s->w->heap, &s->clones[b->stream].known, sizeof(*m.run));
 	net_send_down(s->w, &b->line, connection, &m);
 }
 
 /* A relay does not always notice that a connection has ended. */
-static bool seems_linked(struct station *s, const struct box *b)
+static bool seems_linked(struct sim_relay *s, const struct host *b)
 {
-	const struct station_peer *p = &s->peers[b->stream];
+	const struct sim_relay_peer *p = &s->peers[b->stream];
 	struct relay_store_view v;
 
-	return p->box != NULL && relay_find(s->core, b->id.node, b->id.incarnation, &v) == 0 &&
+	return p->host != NULL && relay_find(s->core, b->id.node, b->id.incarnation, &v) == 0 &&
 	       v.link != RELAY_STORE_OFFLINE &&
-	       (p->box->line.connection == p->connection || dice_chance(&s->w->dice, 600));
+	       (p->host->line.connection == p->connection || prng_chance(&s->w->prng, 600));
 }
 
-bool station_takes_newcomer(struct station *s, struct box *b, const struct message *m)
+bool sim_relay_takes_duplicate(struct sim_relay *s, struct host *b, const struct message *m)
 {
 	const struct message challenge = { .kind = MESSAGE_CHALLENGE, .stream = m->stream };
-	const struct station_peer *p = &s->peers[m->stream];
-	struct twins *t = &s->twins[m->stream];
-	bool is_linked = seems_linked(s, b) && !world_has_plant(s->w, PLANT_UNCHALLENGED);
-	enum twins_verdict verdict = twins_judge(t, m->run, is_linked, s->w->now_ms);
+	const struct sim_relay_peer *p = &s->peers[m->stream];
+	struct clones *t = &s->clones[m->stream];
+	bool is_linked = seems_linked(s, b) && !world_has_mutant(s->w, MUTANT_UNCHALLENGED);
+	enum clones_verdict verdict = clones_judge(t, m->run, is_linked, s->w->now_ms);
 
-	oracle_on_newcomer(b, m, &t->known, verdict);
-	if (verdict == TWINS_TAKE)
+	oracle_on_duplicate(b, m, &t->known, verdict);
+	if (verdict == CLONES_TAKE)
 		return true;
-	if (verdict == TWINS_CHALLENGE)
-		net_send_down(s->w, &p->box->line, p->connection, &challenge);
-	turn_away(s, b, m->connection, verdict == TWINS_OLD);
+	if (verdict == CLONES_CHALLENGE)
+		net_send_down(s->w, &p->host->line, p->connection, &challenge);
+	turn_away(s, b, m->connection, verdict == CLONES_OLD);
 	return false;
 }
 
-bool station_takes_claim(struct station *s, struct box *b, const struct message *m)
+bool sim_relay_takes_claim(struct sim_relay *s, struct host *b, const struct message *m)
 {
-	if (twins_claim(&s->twins[m->stream], m->run))
+	if (clones_claim(&s->clones[m->stream], m->run))
 		return true;
 	turn_away(s, b, m->connection, true);
 	return false;

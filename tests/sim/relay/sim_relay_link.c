@@ -4,11 +4,11 @@
 
 #define RETRY_MS 1000
 
-struct relay_event station_event(const struct station *s, enum relay_event_kind kind,
-				 uint32_t stream)
+struct relay_event sim_relay_event(const struct sim_relay *s, enum relay_event_kind kind,
+				   uint32_t stream)
 {
 	const struct agent_identity *id =
-		&s->w->hq->t->streams[stream].box->id; /* its certificate */
+		&s->w->hq->t->streams[stream].host->id; /* its certificate */
 
 	return (struct relay_event){ .kind = kind,
 				     .node = id->node,
@@ -29,16 +29,16 @@ static struct relay_batch batch_of(const struct spool_log *log, const struct syn
 
 /* ---- hosts ---- */
 
-void station_hang_up(struct station *s, uint32_t stream)
+void sim_relay_hang_up(struct sim_relay *s, uint32_t stream)
 {
-	struct station_peer *p = &s->peers[stream];
+	struct sim_relay_peer *p = &s->peers[stream];
 
-	if (p->box != NULL)
-		net_hang_up(s->w, &p->box->line, p->connection);
-	*p = (struct station_peer){ 0 };
+	if (p->host != NULL)
+		net_hang_up(s->w, &p->host->line, p->connection);
+	*p = (struct sim_relay_peer){ 0 };
 }
 
-static bool is_admitted(const struct station *s, const struct message *m)
+static bool is_admitted(const struct sim_relay *s, const struct message *m)
 {
 	uint32_t newest = s->peers[m->stream].connection;
 
@@ -46,9 +46,9 @@ static bool is_admitted(const struct station *s, const struct message *m)
 	       (m->kind == MESSAGE_HELLO ? m->connection >= newest : m->connection == newest);
 }
 
-void station_on_box_message(struct station *s, struct box *b, const struct message *m)
+void sim_relay_on_host_message(struct sim_relay *s, struct host *b, const struct message *m)
 {
-	struct relay_event ev = station_event(s, RELAY_STORE_HEARD, m->stream);
+	struct relay_event ev = sim_relay_event(s, RELAY_STORE_HEARD, m->stream);
 
 	if (!is_admitted(s, m)) {
 		net_hang_up(s->w, &b->line, m->connection);
@@ -56,9 +56,9 @@ void station_on_box_message(struct station *s, struct box *b, const struct messa
 	}
 	switch ((int)m->kind) {
 	case MESSAGE_HELLO:
-		if (m->run != NULL && !station_takes_newcomer(s, b, m))
+		if (m->run != NULL && !sim_relay_takes_duplicate(s, b, m))
 			return;
-		s->peers[m->stream] = (struct station_peer){ b, m->connection };
+		s->peers[m->stream] = (struct sim_relay_peer){ b, m->connection };
 		ev.kind = RELAY_STORE_HELLO;
 		ev.hello = (struct relay_hello){ .window_bytes = NET_WINDOW_BYTES,
 						 .journal_seq = m->own.seq,
@@ -74,50 +74,50 @@ void station_on_box_message(struct station *s, struct box *b, const struct messa
 		ev.seq = m->own.seq;
 		break;
 	case MESSAGE_BACK:
-		station_hand_back(s, m);
+		sim_relay_hand_back(s, m);
 		break;
 	case MESSAGE_WANT:
 		ev.kind = RELAY_STORE_WANT;
 		break;
 	case MESSAGE_HEARTBEAT:
-		if (m->run != NULL && !station_takes_claim(s, b, m))
+		if (m->run != NULL && !sim_relay_takes_claim(s, b, m))
 			ev.kind = RELAY_STORE_GONE;
 		else
 			s->heard |= 1u << m->stream;
 		break;
 	}
-	station_step(s, &ev, m);
+	sim_relay_step(s, &ev, m);
 }
 
 /* ---- HQ ---- */
 
 static void try_again(struct world *w, void *subject, uint64_t n)
 {
-	struct station *s = subject;
+	struct sim_relay *s = subject;
 	(void)w;
 
-	if (s->is_on && s->life == n)
-		station_connect(s);
+	if (s->is_on && s->boot_no == n)
+		sim_relay_connect(s);
 }
 
-static void connect_later(struct station *s)
+static void connect_later(struct sim_relay *s)
 {
-	world_after(s->w, (uint64_t)dice_between(&s->w->dice, 100, RETRY_MS), try_again, s,
-		    s->life);
-	station_step(s, &(struct relay_event){ .kind = RELAY_HQ_GONE }, NULL);
+	world_after(s->w, (uint64_t)prng_between(&s->w->prng, 100, RETRY_MS), try_again, s,
+		    s->boot_no);
+	sim_relay_step(s, &(struct relay_event){ .kind = RELAY_HQ_GONE }, NULL);
 }
 
-void station_connect(struct station *s)
+void sim_relay_connect(struct sim_relay *s)
 {
 	if (s->line.is_cut) {
 		connect_later(s);
 		return;
 	}
 	s->line.connection = ++s->w->net.connections;
-	station_step(s, &(struct relay_event){ .kind = RELAY_HQ_UP }, NULL);
+	sim_relay_step(s, &(struct relay_event){ .kind = RELAY_HQ_UP }, NULL);
 }
 
-void station_on_lost(struct station *s, uint32_t connection)
+void sim_relay_on_lost(struct sim_relay *s, uint32_t connection)
 {
 	if (connection == 0 || s->line.connection != connection)
 		return;
@@ -126,10 +126,10 @@ void station_on_lost(struct station *s, uint32_t connection)
 	connect_later(s);
 }
 
-void station_on_hq_message(struct station *s, const struct message *m)
+void sim_relay_on_hq_message(struct sim_relay *s, const struct message *m)
 {
-	struct relay_event ev = station_event(s, RELAY_HQ_HEARD, m->stream);
-	const struct station_peer *p = &s->peers[m->stream];
+	struct relay_event ev = sim_relay_event(s, RELAY_HQ_HEARD, m->stream);
+	const struct sim_relay_peer *p = &s->peers[m->stream];
 	const struct spooled *x = &s->spool[m->stream];
 
 	if (s->line.connection != m->connection)
@@ -140,7 +140,7 @@ void station_on_hq_message(struct station *s, const struct message *m)
 		ev.credit = (struct relay_credit){ .total = NET_WINDOW_BYTES };
 		break;
 	case MESSAGE_ROSTER:
-		station_apply_roster(s, m->streams);
+		sim_relay_apply_roster(s, m->streams);
 		break;
 	case MESSAGE_RESUME:
 	case MESSAGE_BOOKED:
@@ -158,12 +158,12 @@ void station_on_hq_message(struct station *s, const struct message *m)
 		ev.seq = m->own.seq;
 		break;
 	case MESSAGE_ASK_BACK:
-		station_hand_back(s, m);
+		sim_relay_hand_back(s, m);
 		break;
 	case MESSAGE_WANT_END:
-		if (p->box != NULL)
-			net_send_down(s->w, &p->box->line, p->connection, m);
+		if (p->host != NULL)
+			net_send_down(s->w, &p->host->line, p->connection, m);
 		break;
 	}
-	station_step(s, &ev, m);
+	sim_relay_step(s, &ev, m);
 }

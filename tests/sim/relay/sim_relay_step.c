@@ -9,7 +9,7 @@
 #define BATCH_ITEMS 20 /* a batch ends at the first signed head from here on */
 #define COMMIT_MS 4
 
-static struct spool_log *log_of(struct station *s, uint32_t stream, const struct relay_effect *e)
+static struct spool_log *log_of(struct sim_relay *s, uint32_t stream, const struct relay_effect *e)
 {
 	return e->direction == TRIB__V1__DIRECTION__DOWN ? &s->spool[stream].down :
 							   &s->spool[stream].up;
@@ -17,7 +17,7 @@ static struct spool_log *log_of(struct station *s, uint32_t stream, const struct
 
 /* ---- writes ---- */
 
-static void persist(struct station *s, struct spool_log *log, const struct sync_batch *b,
+static void persist(struct sim_relay *s, struct spool_log *log, const struct sync_batch *b,
 		    size_t skip)
 {
 	for (size_t i = skip; i < b->n; i++) {
@@ -30,7 +30,7 @@ static void persist(struct station *s, struct spool_log *log, const struct sync_
 	DISK_SET(&s->disk, log->end_seq, b->signed_seq);
 }
 
-static void rebase(struct station *s, struct spool_log *log, const struct position *at)
+static void rebase(struct sim_relay *s, struct spool_log *log, const struct position *at)
 {
 	disk_touch(&s->disk, log, sizeof(*log));
 	disk_touch(&s->disk, log->rows[at->seq].head, HEAD_BYTES);
@@ -42,33 +42,34 @@ static void rebase(struct station *s, struct spool_log *log, const struct positi
 static void on_commit(struct world *w, void *subject, uint64_t n)
 {
 	struct relay_event ev = { .kind = RELAY_COMMITTED };
-	struct station *s = subject;
+	struct sim_relay *s = subject;
 
-	if (s->life != n)
+	if (s->boot_no != n)
 		return;
-	if (world_has_plant(w, PLANT_RELAYED_EARLY))
-		station_step(s, &ev, NULL);
-	fault_station_point(s, MARK_RELAY_DIED_BEFORE);
+	if (world_has_mutant(w, MUTANT_RELAYED_EARLY))
+		sim_relay_step(s, &ev, NULL);
+	fault_relay_point(s, MARK_RELAY_DIED_BEFORE);
 	disk_commit(&s->disk);
-	for (size_t i = 0; i < WORLD_MAX_BOXES; i++)
+	for (size_t i = 0; i < WORLD_MAX_HOSTS; i++)
 		s->safe_seq[i] = s->spool[i].up.end_seq;
-	fault_station_point(s, MARK_RELAY_DIED_AFTER);
+	fault_relay_point(s, MARK_RELAY_DIED_AFTER);
 	s->is_committing = false;
-	station_step(s, &ev, NULL);
+	sim_relay_step(s, &ev, NULL);
 }
 
 /* ---- messages ---- */
 
-static void tell(struct station *s, enum relay_peer to, enum message_kind kind, struct message *m)
+static void notify(struct sim_relay *s, enum relay_peer to, enum message_kind kind,
+		   struct message *m)
 {
-	const struct station_peer *p = &s->peers[m->stream];
+	const struct sim_relay_peer *p = &s->peers[m->stream];
 
 	m->kind = kind;
 	oracle_on_relay_message(s, to == RELAY_TO_HQ, m);
 	if (to == RELAY_TO_HQ)
 		net_send_up(s->w, &s->line, m);
-	else if (p->box != NULL)
-		net_send_down(s->w, &p->box->line, p->connection, m);
+	else if (p->host != NULL)
+		net_send_down(s->w, &p->host->line, p->connection, m);
 }
 
 static struct sync_batch read_batch(struct heap *heap, const struct spool_log *log, uint64_t first,
@@ -93,19 +94,19 @@ static struct sync_batch read_batch(struct heap *heap, const struct spool_log *l
 }
 
 /* A SEND is the last effect of its list, so its answer may follow at once. */
-static void send_batch(struct station *s, const struct relay_effect *e, struct message *m)
+static void send_batch(struct sim_relay *s, const struct relay_effect *e, struct message *m)
 {
-	struct relay_event sent = station_event(s, RELAY_SENT, m->stream);
+	struct relay_event sent = sim_relay_event(s, RELAY_SENT, m->stream);
 
 	m->batch = read_batch(&s->w->heap, log_of(s, m->stream, e), e->at.seq, e->total);
-	tell(s, e->to, MESSAGE_BATCH, m);
+	notify(s, e->to, MESSAGE_BATCH, m);
 	sent.sent = (struct relay_sent){ e->to, m->batch.signed_seq, m->batch.n };
-	station_step(s, &sent, NULL);
+	sim_relay_step(s, &sent, NULL);
 }
 
-void station_hand_back(struct station *s, const struct message *cause)
+void sim_relay_hand_back(struct sim_relay *s, const struct message *cause)
 {
-	const struct relay_event of = station_event(s, RELAY_TICK, cause->stream);
+	const struct relay_event of = sim_relay_event(s, RELAY_TICK, cause->stream);
 	const struct spooled *x = &s->spool[cause->stream];
 	struct message m = *cause;
 
@@ -114,27 +115,27 @@ void station_hand_back(struct station *s, const struct message *cause)
 	if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= x->down.end_seq)
 		m.batch = read_batch(&s->w->heap, &x->down, m.own.seq, x->down.end_seq);
 	else if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= m.ends.down_seq)
-		tell(s, RELAY_TO_STORE, MESSAGE_ASK_BACK, &m);
+		notify(s, RELAY_TO_STORE, MESSAGE_ASK_BACK, &m);
 	m.peer = x->booked;
-	tell(s, RELAY_TO_HQ, MESSAGE_BACK, &m);
+	notify(s, RELAY_TO_HQ, MESSAGE_BACK, &m);
 }
 
 /* An ack of applied messages also shows HQ that the host is reachable. */
-static void send_ack(struct station *s, const struct relay_effect *e, struct message *m)
+static void send_ack(struct sim_relay *s, const struct relay_effect *e, struct message *m)
 {
 	m->streams = e->stage == TRIB__V1__STAGE__APPLIED ? 1u << m->stream : 0;
-	tell(s, e->to, MESSAGE_ACK, m);
+	notify(s, e->to, MESSAGE_ACK, m);
 }
 
-static void send_heartbeat(struct station *s, enum relay_peer to, struct message *m)
+static void send_heartbeat(struct sim_relay *s, enum relay_peer to, struct message *m)
 {
 	m->streams = s->heard;
 	if (to == RELAY_TO_HQ)
 		s->heard = 0;
-	tell(s, to, MESSAGE_HEARTBEAT, m);
+	notify(s, to, MESSAGE_HEARTBEAT, m);
 }
 
-static void send_want(struct station *s, bool is_passed, const struct wants_asked *want,
+static void send_want(struct sim_relay *s, bool is_passed, const struct wants_asked *want,
 		      struct message *m)
 {
 	m->want = *want;
@@ -142,22 +143,22 @@ static void send_want(struct station *s, bool is_passed, const struct wants_aske
 	m->end.verdict = AGENT_VERDICT_UNREACHED;
 	if (!is_passed)
 		world_mark(s->w, MARK_RELAY_ANSWERED);
-	tell(s, is_passed ? RELAY_TO_HQ : RELAY_TO_STORE,
-	     is_passed ? MESSAGE_WANT : MESSAGE_WANT_END, m);
+	notify(s, is_passed ? RELAY_TO_HQ : RELAY_TO_STORE,
+	       is_passed ? MESSAGE_WANT : MESSAGE_WANT_END, m);
 }
 
-static void on_alarm(struct station *s, enum relay_alarm a, uint32_t stream)
+static void on_alarm(struct sim_relay *s, enum relay_alarm a, uint32_t stream)
 {
-	if (a == RELAY_ALARM_HQ_BEHIND && s->w->faults.n_set_back > 0)
+	if (a == RELAY_ALARM_HQ_BEHIND && s->w->faults.n_restored > 0)
 		return;
 	/* A Hello may come again, or later than entries that were written after it. */
-	if (a != RELAY_ALARM_STORE_SILENT && a != RELAY_ALARM_HQ_SILENT &&
+	if (a != RELAY_ALARM_STORE_OFFLINE && a != RELAY_ALARM_HQ_OFFLINE &&
 	    a != RELAY_ALARM_STALLED && a != RELAY_ALARM_STORE_BEHIND)
 		world_fail(s->w, "%s raises %s of stream %u", s->line.name, relay_alarm_name(a),
 			   stream);
 }
 
-static void run(struct station *s, const struct relay_effect *e, const struct message *cause)
+static void run(struct sim_relay *s, const struct relay_effect *e, const struct message *cause)
 {
 	uint32_t stream = e->node != 0 ? hq_stream_of(s->w->hq, e->node, e->incarnation) : 0;
 	struct message m = { .stream = stream, .own = e->at, .peer = e->down };
@@ -175,17 +176,17 @@ static void run(struct station *s, const struct relay_effect *e, const struct me
 		break;
 	case RELAY_DO_WELCOME:
 		m.peer = x->booked;
-		tell(s, RELAY_TO_STORE, MESSAGE_WELCOME, &m);
+		notify(s, RELAY_TO_STORE, MESSAGE_WELCOME, &m);
 		break;
 	case RELAY_DO_ACK:
 		send_ack(s, e, &m);
 		break;
 	case RELAY_DO_PASS_BOOKED:
 		m.own = x->booked;
-		tell(s, RELAY_TO_STORE, MESSAGE_BOOKED, &m);
+		notify(s, RELAY_TO_STORE, MESSAGE_BOOKED, &m);
 		break;
 	case RELAY_DO_PULL:
-		tell(s, e->to, MESSAGE_PULL, &m);
+		notify(s, e->to, MESSAGE_PULL, &m);
 		break;
 	case RELAY_DO_SEND:
 		send_batch(s, e, &m);
@@ -195,15 +196,15 @@ static void run(struct station *s, const struct relay_effect *e, const struct me
 		send_want(s, e->kind == RELAY_DO_PASS_WANT, &cause->want, &m);
 		break;
 	case RELAY_DO_REFUSE:
-		station_hang_up(s, stream);
+		sim_relay_hang_up(s, stream);
 		break;
 	case RELAY_DO_HEARTBEAT:
 		send_heartbeat(s, e->to, &m);
 		break;
 	case RELAY_DO_HELLO:
 	case RELAY_DO_PRESENT:
-		tell(s, RELAY_TO_HQ, e->kind == RELAY_DO_HELLO ? MESSAGE_HELLO : MESSAGE_PRESENT,
-		     &m);
+		notify(s, RELAY_TO_HQ, e->kind == RELAY_DO_HELLO ? MESSAGE_HELLO : MESSAGE_PRESENT,
+		       &m);
 		break;
 	case RELAY_DO_RESTART:
 		net_hang_up(s->w, &s->line, s->line.connection);
@@ -222,16 +223,16 @@ static void run(struct station *s, const struct relay_effect *e, const struct me
 
 static void on_tick(struct world *w, void *subject, uint64_t n)
 {
-	struct station *s = subject;
+	struct sim_relay *s = subject;
 	(void)w;
 
 	if (!s->is_on || s->tick_ms != n)
 		return;
 	s->tick_ms = 0;
-	station_step(s, &(struct relay_event){ .kind = RELAY_TICK }, NULL);
+	sim_relay_step(s, &(struct relay_event){ .kind = RELAY_TICK }, NULL);
 }
 
-void station_step(struct station *s, struct relay_event *ev, const struct message *m)
+void sim_relay_step(struct sim_relay *s, struct relay_event *ev, const struct message *m)
 {
 	struct world *w = s->w;
 	struct relay_effects effects;
@@ -242,8 +243,8 @@ void station_step(struct station *s, struct relay_event *ev, const struct messag
 		run(s, &effects.list[i], m);
 	if (disk_has_writes(&s->disk) && !s->is_committing) {
 		s->is_committing = true;
-		world_after(w, (uint64_t)dice_between(&w->dice, 0, COMMIT_MS), on_commit, s,
-			    s->life);
+		world_after(w, (uint64_t)prng_between(&w->prng, 0, COMMIT_MS), on_commit, s,
+			    s->boot_no);
 	}
 	world_tick_at(w, relay_deadline_ms(s->core), &s->tick_ms, on_tick, s);
 }

@@ -12,7 +12,7 @@ struct granted {
 	uint64_t wants[MAX_GRANTED];
 };
 
-static void note_want(struct box *b, struct granted *g, uint64_t want)
+static void note_want(struct host *b, struct granted *g, uint64_t want)
 {
 	if (g->n == MAX_GRANTED)
 		world_fail(b->w, "more than %d grants in one batch", MAX_GRANTED);
@@ -30,7 +30,7 @@ static bool has_stranded(const Trib__V1__AccountFacts *f)
 
 /* Load the account into b->account, and add HQ's facts. False: the store does not know the account,
  * and the facts are not enough to create it. */
-static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
+static bool learn(struct host *b, const Trib__V1__AccountFacts *f)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, f->account.data)];
 
@@ -45,16 +45,16 @@ static bool learn(struct box *b, const Trib__V1__AccountFacts *f)
 	if (f->points_passed > row->points_passed) {
 		b->account.points_owed += f->points_passed - row->points_passed;
 		DISK_SET(&b->disk, row->points_passed, f->points_passed);
-		box_put_account(b, &b->account);
+		host_put_account(b, &b->account);
 	}
 	DISK_SET(&b->disk, row->has_stranded, has_stranded(f));
 	if (holdings_learn(&b->account, f, b->id.store) && f->n_lots > 0)
-		DISK_SET(&b->disk, row->lots_told, f);
+		DISK_SET(&b->disk, row->lots_reported, f);
 	return true;
 }
 
 /* Let the keep rules look at the account again: if its home has changed, less may stay here. */
-static void note_surplus(struct box *b, const uint8_t *id)
+static void note_surplus(struct host *b, const uint8_t *id)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, id)];
 	struct surplus_row s = { .is_there = true, .after_seq = b->t->n_entries };
@@ -64,41 +64,41 @@ static void note_surplus(struct box *b, const uint8_t *id)
 	b->has_surplus = true;
 }
 
-void box_learn(struct box *b, const Trib__V1__AccountFacts *f)
+void host_learn(struct host *b, const Trib__V1__AccountFacts *f)
 {
-	b->told = f;
+	b->reported = f;
 	if (!learn(b, f))
 		return;
-	box_put_account(b, &b->account);
+	host_put_account(b, &b->account);
 	note_surplus(b, f->account.data);
 }
 
 /* A full card refuses a grant. Here no card gets full, so we refuse some grants at random. */
-static bool has_room(struct box *b)
+static bool has_room(struct host *b)
 {
-	return b->w->is_resting || b->w->how.is_scene || !dice_chance(&b->w->dice, 20);
+	return b->w->is_resting || b->w->how.is_scene || !prng_chance(&b->w->prng, 20);
 }
 
-static bool take_grant(struct box *b, const Trib__V1__Grant *g)
+static bool take_grant(struct host *b, const Trib__V1__Grant *g)
 {
 	if (!learn(b, g->facts) || !has_room(b) || holdings_take_in(&b->account, g) < 0)
 		return false;
-	box_put_account(b, &b->account);
+	host_put_account(b, &b->account);
 	note_surplus(b, g->account.data); /* it goes back if the order does not take it */
 	return true;
 }
 
-static void take_receipt(struct box *b, const Trib__V1__ReceiptGrant *g)
+static void take_receipt(struct host *b, const Trib__V1__ReceiptGrant *g)
 {
 	struct foreign_row row = { .name = g->receipt, .refunded = g->refunded };
-	struct box_tables *t = b->t;
+	struct host_tables *t = b->t;
 	Trib__V1__Entry *e;
 	size_t i = 0;
 
 	if (strcmp(g->receipt->store, b->id.store) == 0 &&
 	    g->receipt->incarnation == b->id.incarnation) {
 		DISK_SET(&b->disk, t->entries[g->receipt->seq].refunded, g->refunded);
-		DISK_SET(&b->disk, t->entries[g->receipt->seq].place, BOX_PLACE_BACK);
+		DISK_SET(&b->disk, t->entries[g->receipt->seq].location, HOST_LOCATION_BACK);
 		world_mark(b->w, MARK_RECEIPT_BACK);
 		return;
 	}
@@ -110,26 +110,26 @@ static void take_receipt(struct box *b, const Trib__V1__ReceiptGrant *g)
 	       (t->foreign[i].entry->node != e->node || t->foreign[i].entry->seq != e->seq ||
 		t->foreign[i].entry->incarnation != e->incarnation))
 		i++;
-	if (i == BOX_MAX_FOREIGN)
-		world_fail(b->w, "a box has room for %d foreign receipts", BOX_MAX_FOREIGN);
+	if (i == HOST_MAX_FOREIGN)
+		world_fail(b->w, "a box has room for %d foreign receipts", HOST_MAX_FOREIGN);
 	if (i == t->n_foreign)
 		DISK_SET(&b->disk, t->n_foreign, i + 1);
 	DISK_SET(&b->disk, t->foreign[i], row);
 }
 
-static void ask(struct box *b, struct down_row *row)
+static void ask(struct host *b, struct down_row *row)
 {
 	row->is_question = true;
 	b->has_questions = true;
 }
 
-static void apply(struct box *b, struct down_row *row, struct granted *g)
+static void apply(struct host *b, struct down_row *row, struct granted *g)
 {
 	const Trib__V1__DownMessage *m = row->message;
 
 	switch ((int)m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS:
-		box_learn(b, m->account_facts);
+		host_learn(b, m->account_facts);
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:
 		if (take_grant(b, m->grant)) {
@@ -147,20 +147,20 @@ static void apply(struct box *b, struct down_row *row, struct granted *g)
 		ask(b, row);
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
-		box_learn(b, m->receipt_grant->facts);
+		host_learn(b, m->receipt_grant->facts);
 		take_receipt(b, m->receipt_grant);
 		note_want(b, g, m->receipt_grant->want);
 		break;
 	}
 }
 
-static void put_message(struct box *b, const ProtobufCBinaryData *item, struct granted *g)
+static void put_message(struct host *b, const ProtobufCBinaryData *item, struct granted *g)
 {
 	uint64_t seq = b->t->n_down + 1;
 	struct down_row *row = &b->t->down[seq];
 
-	if (seq > BOX_MAX_DOWN)
-		world_fail(b->w, "a box has room for %d down messages: fewer steps", BOX_MAX_DOWN);
+	if (seq > HOST_MAX_DOWN)
+		world_fail(b->w, "a box has room for %d down messages: fewer steps", HOST_MAX_DOWN);
 	*row = (struct down_row){ .bytes = item->data, .len = item->len };
 	chain_next(row[-1].head, item->data, item->len, row->head);
 	row->message = trib__v1__down_message__unpack(&world_arena(b->w)->allocator, item->len,
@@ -170,7 +170,7 @@ static void put_message(struct box *b, const ProtobufCBinaryData *item, struct g
 		world_fail(b->w, "%s.%u gets a message that is not its own", b->id.store,
 			   b->id.incarnation);
 	apply(b, row, g);
-	if (world_has_plant(b->w, PLANT_GRANT_APART)) {
+	if (world_has_mutant(b->w, MUTANT_GRANT_APART)) {
 		disk_commit(&b->disk);
 		fault_point(b->w, b, MARK_DIED_BEFORE_DOWN);
 	}
@@ -178,7 +178,7 @@ static void put_message(struct box *b, const ProtobufCBinaryData *item, struct g
 }
 
 /* Mark whether an order still waited for this grant. */
-static void mark_want(const struct box *b, uint64_t want)
+static void mark_want(const struct host *b, uint64_t want)
 {
 	for (size_t i = 0; i < AGENT_MAX_WANTS && b->agent->wants.n > 0; i++) {
 		const struct agent_want *x = &b->agent->wants.list[i];
@@ -193,7 +193,7 @@ static void mark_want(const struct box *b, uint64_t want)
 	world_mark(b->w, MARK_GRANT_LATE);
 }
 
-void box_down_persist(struct box *b, size_t skip)
+void host_down_persist(struct host *b, size_t skip)
 {
 	const struct sync_batch *batch = b->down;
 	struct granted g = { 0 };
@@ -206,19 +206,19 @@ void box_down_persist(struct box *b, size_t skip)
 	ev.granted.wants = g.wants;
 	for (size_t i = 0; i < g.n; i++)
 		mark_want(b, g.wants[i]);
-	(void)box_step(b, &ev);
+	(void)host_step(b, &ev);
 	if (b->has_questions)
-		box_run_own(b);
+		host_run_own(b);
 	fault_point(b->w, b, MARK_DIED_BEFORE_DOWN);
-	box_turn_end(b);
-	box_load_settings(b);
+	host_turn_end(b);
+	host_load_settings(b);
 }
 
-void box_down_compare(struct box *b, uint64_t seq)
+void host_down_compare(struct host *b, uint64_t seq)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_COMPARED };
 
 	ev.compared.batch = *b->down;
 	ev.compared.own_head = seq <= b->t->n_down ? b->t->down[seq].head : NULL;
-	(void)box_step(b, &ev);
+	(void)host_step(b, &ev);
 }

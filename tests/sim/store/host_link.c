@@ -10,40 +10,40 @@
 #define BATCH_MAX 40 /* entries */
 #define RETRY_MS 2000
 
-void box_send(struct box *b, struct message *m)
+void host_send(struct host *b, struct message *m)
 {
 	m->stream = b->stream;
 	net_send_up(b->w, &b->line, m);
 }
 
-void box_send_hello(struct box *b)
+void host_send_hello(struct host *b)
 {
 	struct message m = { .kind = MESSAGE_HELLO,
 			     .own = b->agent->durable,
 			     .peer = b->agent->down.durable,
-			     .run = box_named_run(b) };
+			     .run = host_named_run(b) };
 
-	box_send(b, &m);
+	host_send(b, &m);
 }
 
 /* ---- the connection ---- */
 
 static void try_again(struct world *w, void *subject, uint64_t n)
 {
-	struct box *b = subject;
+	struct host *b = subject;
 	(void)w;
 
-	if (b->is_on && b->life == n)
-		box_connect(b);
+	if (b->is_on && b->boot_no == n)
+		host_connect(b);
 }
 
-static void connect_later(struct box *b)
+static void connect_later(struct host *b)
 {
-	world_after(b->w, (uint64_t)dice_between(&b->w->dice, 100, RETRY_MS), try_again, b,
-		    b->life);
+	world_after(b->w, (uint64_t)prng_between(&b->w->prng, 100, RETRY_MS), try_again, b,
+		    b->boot_no);
 }
 
-void box_connect(struct box *b)
+void host_connect(struct host *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
@@ -54,11 +54,11 @@ void box_connect(struct box *b)
 		return;
 	}
 	b->line.connection = ++b->w->net.connections;
-	(void)box_step(b, &ev);
-	box_settle(b);
+	(void)host_step(b, &ev);
+	host_settle(b);
 }
 
-void box_on_lost(struct box *b, uint32_t connection)
+void host_on_lost(struct host *b, uint32_t connection)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_LOST };
 
@@ -68,65 +68,65 @@ void box_on_lost(struct box *b, uint32_t connection)
 	b->has_send = false;
 	world_trouble(b->w);
 	connect_later(b);
-	(void)box_step(b, &ev);
-	box_settle(b);
+	(void)host_step(b, &ev);
+	host_settle(b);
 }
 
-bool box_is_served(const struct box *b)
+bool host_is_served(const struct host *b)
 {
-	const struct station *s = b->line.station;
+	const struct sim_relay *s = b->line.sim_relay;
 	const struct hq *h = b->w->hq;
 
 	return b->is_on && !b->line.is_cut && agent_is_linked(b->agent, b->w->now_ms) && h->is_on &&
-	       s == hq_station_of(h, b->stream) && s == h->links[b->stream].home &&
-	       !s->line.is_cut && s->line.connection == h->relays[s->no].connection &&
+	       s == hq_relay_of(h, b->stream) && s == h->links[b->stream].home && !s->line.is_cut &&
+	       s->line.connection == h->relays[s->no].connection &&
 	       h->links[b->stream].down.is_open &&
-	       (box_is_replaced(b) ||
+	       (host_is_replaced(b) ||
 		(hq_is_reachable(h, b->stream) && hq_is_log_open(h, b->stream)));
 }
 
 /* ---- another relay ---- */
 
 /* The question and HQ's answer take one step here. */
-static void ask_for_place(struct box *b)
+static void ask_for_assignment(struct host *b)
 {
 	struct hq *h = b->w->hq;
 
-	if (b->line.is_cut || !h->is_on || h->links[b->stream].home == b->line.station)
+	if (b->line.is_cut || !h->is_on || h->links[b->stream].home == b->line.sim_relay)
 		return;
-	b->line.station = h->links[b->stream].home;
-	world_mark(b->w, box_is_replaced(b) ? MARK_OLD_BOX_PLACED : MARK_PLACED);
-	seek_init(&b->seek, b->w->now_ms);
-	box_on_lost(b, b->line.connection);
+	b->line.sim_relay = h->links[b->stream].home;
+	world_mark(b->w, host_is_replaced(b) ? MARK_OLD_HOST_ASSIGNED : MARK_ASSIGNED);
+	discovery_init(&b->discovery, b->w->now_ms);
+	host_on_lost(b, b->line.connection);
 }
 
 static void look(struct world *w, void *subject, uint64_t n)
 {
-	struct box *b = subject;
-	const struct seek_look l = { .now_ms = w->now_ms,
-				     .is_linked = agent_is_linked(b->agent, w->now_ms),
-				     .stored_seq = b->agent->durable.seq,
-				     .booked_seq = b->agent->booked_seq };
+	struct host *b = subject;
+	const struct discovery_look l = { .now_ms = w->now_ms,
+					  .is_linked = agent_is_linked(b->agent, w->now_ms),
+					  .stored_seq = b->agent->durable.seq,
+					  .booked_seq = b->agent->booked_seq };
 
-	if (!b->is_on || b->life != n)
+	if (!b->is_on || b->boot_no != n)
 		return;
-	world_after(w, SEEK_LOOK_MS, look, b, n);
-	if (seek_is_due(&b->seek, &l))
-		ask_for_place(b);
-	box_fetch_past(b);
-	if (agent_needs_next_life(b->agent))
-		box_ask_for_life(b);
+	world_after(w, DISCOVERY_LOOK_MS, look, b, n);
+	if (discovery_is_due(&b->discovery, &l))
+		ask_for_assignment(b);
+	host_fetch_history(b);
+	if (agent_needs_next_incarnation(b->agent))
+		host_ask_for_incarnation(b);
 }
 
-void box_seek(struct box *b)
+void host_discover(struct host *b)
 {
-	seek_init(&b->seek, b->w->now_ms);
-	world_after(b->w, SEEK_LOOK_MS, look, b, b->life);
+	discovery_init(&b->discovery, b->w->now_ms);
+	world_after(b->w, DISCOVERY_LOOK_MS, look, b, b->boot_no);
 }
 
 /* ---- entries up ---- */
 
-static void build_batch(struct box *b, uint64_t first, uint64_t n, struct sync_batch *ret)
+static void build_batch(struct host *b, uint64_t first, uint64_t n, struct sync_batch *ret)
 {
 	ProtobufCBinaryData *items = heap_room(&b->w->heap, n * sizeof(*items));
 
@@ -146,7 +146,7 @@ static void build_batch(struct box *b, uint64_t first, uint64_t n, struct sync_b
 	};
 }
 
-void box_send_entries(struct box *b)
+void host_send_entries(struct host *b)
 {
 	while (b->has_send && b->agent->link == AGENT_LINK_OPEN) {
 		struct message m = { .kind = MESSAGE_BATCH };
@@ -159,20 +159,20 @@ void box_send_entries(struct box *b)
 		n = b->agent->up.end_seq - first + 1;
 		if (n > BATCH_MAX)
 			n = BATCH_MAX;
-		if (dice_chance(&b->w->dice, 200)) /* a batch may end at any entry */
-			n = (uint64_t)dice_between(&b->w->dice, 1, (int64_t)n);
+		if (prng_chance(&b->w->prng, 200)) /* a batch may end at any entry */
+			n = (uint64_t)prng_between(&b->w->prng, 1, (int64_t)n);
 		build_batch(b, first, n, &m.batch);
-		box_send(b, &m);
+		host_send(b, &m);
 		ev.sent.last_seq = m.batch.signed_seq;
 		ev.sent.bytes = n;
-		(void)box_step(b, &ev);
+		(void)host_step(b, &ev);
 	}
 	b->has_send = false;
 }
 
 /* ---- wants ---- */
 
-void box_send_want(struct box *b, const struct agent_want *want)
+void host_send_want(struct host *b, const struct agent_want *want)
 {
 	struct message m = { .kind = MESSAGE_WANT };
 	struct wants_asked *x = &m.want;
@@ -199,10 +199,10 @@ void box_send_want(struct box *b, const struct agent_want *want)
 	}
 	if (want->rounds > 1)
 		world_mark(b->w, MARK_WANT_AGAIN);
-	box_send(b, &m);
+	host_send(b, &m);
 }
 
-static void on_want_end(struct box *b, const struct message *m)
+static void on_want_end(struct host *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WANT_ENDED };
 
@@ -212,17 +212,17 @@ static void on_want_end(struct box *b, const struct message *m)
 	ev.ended.waited_ms = m->end.waited_ms;
 	if (m->end.facts != NULL && m->end.verdict == AGENT_VERDICT_HELD) {
 		ev.ended.holder = m->end.facts->holders[0]->store;
-		ev.ended.holder_since_ms = m->end.facts->holders[0]->silent_since_ms;
+		ev.ended.holder_since_ms = m->end.facts->holders[0]->offline_since_ms;
 	} else if (m->end.facts != NULL) {
-		box_learn(b, m->end.facts);
+		host_learn(b, m->end.facts);
 	}
-	(void)box_step(b, &ev);
+	(void)host_step(b, &ev);
 }
 
 /* ---- what the relay says ---- */
 
 /* What HQ or the relay says of our journal, with our own head at that entry for comparison. */
-struct agent_claim box_claim_of(struct box *b, const struct position *at)
+struct agent_claim host_claim_of(struct host *b, const struct position *at)
 {
 	struct agent_claim c = { .present = true, .at = *at };
 
@@ -232,33 +232,33 @@ struct agent_claim box_claim_of(struct box *b, const struct position *at)
 	return c;
 }
 
-static void on_welcome(struct box *b, const struct message *m)
+static void on_welcome(struct host *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WELCOME };
 
-	ev.welcome.relayed = box_claim_of(b, &m->own);
+	ev.welcome.relayed = host_claim_of(b, &m->own);
 	if (m->peer.seq > 0)
-		ev.welcome.booked = box_claim_of(b, &m->peer);
+		ev.welcome.booked = host_claim_of(b, &m->peer);
 	ev.welcome.window_bytes = NET_WINDOW_BYTES;
 	ev.welcome.clock_ms = world_wall_ms(b->w);
 	ev.steady_ms = (uint64_t)world_wall_ms(b->w);
-	if (box_step(b, &ev) < 0) /* a second Welcome: give this connection up */
-		box_on_lost(b, b->line.connection);
-	box_on_welcomed(b);
+	if (host_step(b, &ev) < 0) /* a second Welcome: give this connection up */
+		host_on_lost(b, b->line.connection);
+	host_on_welcomed(b);
 }
 
-static void on_ack(struct box *b, const struct message *m)
+static void on_ack(struct host *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_ACK, .ack = { .seq = m->own.seq } };
 
 	ev.ack.is_booked = m->kind == MESSAGE_BOOKED;
 	if (ev.ack.is_booked)
-		ev.ack.booked = box_claim_of(b, &m->own);
-	if (box_step(b, &ev) < 0)
-		box_on_lost(b, b->line.connection);
+		ev.ack.booked = host_claim_of(b, &m->own);
+	if (host_step(b, &ev) < 0)
+		host_on_lost(b, b->line.connection);
 }
 
-static void on_batch(struct box *b, const struct message *m)
+static void on_batch(struct host *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_BATCH, .down = m->batch };
 	int r;
@@ -266,24 +266,24 @@ static void on_batch(struct box *b, const struct message *m)
 	b->down = &m->batch;
 	if (m->batch.signed_seq <= b->t->n_down)
 		world_mark(b->w, MARK_DOWN_DUPLICATE);
-	r = box_step(b, &ev);
+	r = host_step(b, &ev);
 	b->down = NULL;
 	if (r < 0)
-		box_on_lost(b, b->line.connection);
+		host_on_lost(b, b->line.connection);
 }
 
-static void hand_back(struct box *b, uint64_t first)
+static void hand_back(struct host *b, uint64_t first)
 {
 	struct message m = { .kind = MESSAGE_BACK };
 
 	if (first > b->t->n_down)
 		return;
-	world_mark(b->w, MARK_BOX_HANDED_BACK);
+	world_mark(b->w, MARK_HOST_HANDED_BACK);
 	m.batch = hq_down_batch(b->w, b->t, first, b->t->n_down);
-	box_send(b, &m);
+	host_send(b, &m);
 }
 
-void box_on_message(struct box *b, const struct message *m)
+void host_on_message(struct host *b, const struct message *m)
 {
 	struct agent_event ev = { .kind = AGENT_EV_HEARD, .heard_clock_ms = world_wall_ms(b->w) };
 
@@ -302,23 +302,23 @@ void box_on_message(struct box *b, const struct message *m)
 		break;
 	case MESSAGE_PULL:
 		ev = (struct agent_event){ .kind = AGENT_EV_PULL, .pull_from = m->own.seq };
-		if (box_step(b, &ev) < 0)
-			box_on_lost(b, b->line.connection);
+		if (host_step(b, &ev) < 0)
+			host_on_lost(b, b->line.connection);
 		break;
 	case MESSAGE_WANT_END:
 		on_want_end(b, m);
 		break;
 	case MESSAGE_HEARTBEAT:
-		(void)box_step(b, &ev);
+		(void)host_step(b, &ev);
 		break;
 	case MESSAGE_ASK_BACK:
 		hand_back(b, m->own.seq);
 		break;
 	case MESSAGE_CHALLENGE:
-		box_on_challenge(b);
+		host_on_challenge(b);
 		break;
 	case MESSAGE_TURNED_AWAY:
-		box_on_turned_away(b, m->run);
+		host_on_turned_away(b, m->run);
 		break;
 	case MESSAGE_HELLO: /* these are not for a host */
 	case MESSAGE_ROSTER:
@@ -328,5 +328,5 @@ void box_on_message(struct box *b, const struct message *m)
 	case MESSAGE_WANT:
 		break;
 	}
-	box_settle(b);
+	host_settle(b);
 }

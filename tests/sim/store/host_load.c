@@ -6,7 +6,7 @@
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
-static bool load_account(struct box *b, const uint8_t *id)
+static bool load_account(struct host *b, const uint8_t *id)
 {
 	const struct account_row *row = &b->t->accounts[world_member(b->w, id)];
 
@@ -15,14 +15,14 @@ static bool load_account(struct box *b, const uint8_t *id)
 	return row->is_known;
 }
 
-static const struct entry_row *entry_at(const struct box *b, uint64_t seq)
+static const struct entry_row *entry_at(const struct host *b, uint64_t seq)
 {
 	return seq >= 1 && seq <= b->t->n_entries ? &b->t->entries[seq] : NULL;
 }
 
 /* Load the records of the receipt's lots. They combine this journal with what HQ last reported
  * about all other journals. */
-static void load_lots(struct box *b, const Trib__V1__Entry *receipt)
+static void load_lots(struct host *b, const Trib__V1__Entry *receipt)
 {
 	const Trib__V1__AccountFacts *f;
 	size_t n = 0;
@@ -36,15 +36,15 @@ static void load_lots(struct box *b, const Trib__V1__Entry *receipt)
 		return;
 	for (uint64_t i = 1; i <= b->t->n_entries; i++)
 		(void)!lot_records_add(b->lots, n, &n, b->t->entries[i].entry);
-	f = b->t->accounts[world_member(b->w, receipt->account.data)].lots_told;
+	f = b->t->accounts[world_member(b->w, receipt->account.data)].lots_reported;
 	for (size_t i = 0; f != NULL && i < f->n_lots; i++) {
 		const Trib__V1__LotFact *x = f->lots[i];
 		const struct lot_record r = { .lot = x->lot,
-					      .lapsed = x->lapsed,
+					      .expired = x->expired,
 					      .refunds = x->refunds,
 					      .by_merchant = x->by_merchant,
 					      .gone = x->gone,
-					      .lapsed_gift = x->lapsed_gift,
+					      .expired_bonus = x->expired_bonus,
 					      .given = x->given };
 
 		(void)!lot_records_merge(b->lots, n, &n, &r);
@@ -58,7 +58,7 @@ static bool is_last_of(const Trib__V1__Refund *r, int64_t payable, int64_t refun
 	return refunded == payable - r->rest;
 }
 
-static bool has_later_refund(const struct box *b, int64_t of_no, uint64_t seq)
+static bool has_later_refund(const struct host *b, int64_t of_no, uint64_t seq)
 {
 	for (uint64_t i = seq + 1; i <= b->t->n_entries; i++) {
 		if (b->t->entries[i].refund_of == of_no && !b->t->entries[i].is_undone)
@@ -67,20 +67,21 @@ static bool has_later_refund(const struct box *b, int64_t of_no, uint64_t seq)
 	return false;
 }
 
-static bool is_cancelled(const struct box *b, const Trib__V1__Entry *e)
+static bool is_cancelled(const struct host *b, const Trib__V1__Entry *e)
 {
 	struct agent_record r;
 
 	if (e == NULL || e->order_no == NULL || e->node != b->id.node)
 		return false;
-	r = box_order(b, e->order_no);
+	r = host_order(b, e->order_no);
 	return r.cancel_seq != 0 &&
-	       r.seq == past_ref(e->incarnation != b->id.incarnation ? e->incarnation : 0, e->seq);
+	       r.seq == history_ref(e->incarnation != b->id.incarnation ? e->incarnation : 0,
+				    e->seq);
 }
 
 /* ---- receipts of other stores and of earlier incarnations ---- */
 
-static void load_foreign_row(struct box *b, size_t i)
+static void load_foreign_row(struct host *b, size_t i)
 {
 	const struct foreign_row *row = &b->t->foreign[i];
 	struct agent_loaded *l = &b->loaded;
@@ -103,7 +104,7 @@ static bool is_named(const struct foreign_row *row, const struct agent_receipt_n
 	       strcmp(row->entry->order_no, n->order_no) == 0;
 }
 
-static void load_foreign(struct box *b, const struct agent_receipt_name *n)
+static void load_foreign(struct host *b, const struct agent_receipt_name *n)
 {
 	for (size_t i = 0; i < b->t->n_foreign; i++) {
 		const struct foreign_row *row = &b->t->foreign[i];
@@ -119,22 +120,24 @@ static void load_foreign(struct box *b, const struct agent_receipt_name *n)
 }
 
 /* NULL: only an earlier incarnation had it. */
-static const Trib__V1__Entry *load_named(struct box *b, int32_t node, uint32_t life, uint64_t seq)
+static const Trib__V1__Entry *load_named(struct host *b, int32_t node, uint32_t incarnation,
+					 uint64_t seq)
 {
 	for (size_t i = 0; i < b->t->n_foreign; i++) {
 		const Trib__V1__Entry *of = b->t->foreign[i].entry;
 
-		if (of->node != node || of->incarnation != life || of->seq != seq)
+		if (of->node != node || of->incarnation != incarnation || of->seq != seq)
 			continue;
 		load_foreign_row(b, i);
 		return of;
 	}
 	b->loaded.is_receipt_left = b->loaded.is_receipt_away = true;
-	b->loaded.receipt_name = (struct agent_receipt_name){ b->id.store, life, seq, NULL, node };
+	b->loaded.receipt_name =
+		(struct agent_receipt_name){ b->id.store, incarnation, seq, NULL, node };
 	return NULL;
 }
 
-static void load_refund_of_foreign(struct box *b, const Trib__V1__Entry *e,
+static void load_refund_of_foreign(struct host *b, const Trib__V1__Entry *e,
 				   const Trib__V1__Entry *of)
 {
 	uint64_t seq = e->incarnation == b->id.incarnation ? e->seq : 0;
@@ -153,9 +156,10 @@ static void load_refund_of_foreign(struct box *b, const Trib__V1__Entry *e,
 				    l->receipt_refunded == amount - e->refund_top_up->rest;
 }
 
-static void load_past(struct box *b, uint64_t ref)
+static void load_history(struct host *b, uint64_t ref)
 {
-	const Trib__V1__Entry *e = load_named(b, b->id.node, past_life(ref), past_seq(ref));
+	const Trib__V1__Entry *e =
+		load_named(b, b->id.node, history_incarnation(ref), history_seq(ref));
 	struct agent_loaded *l = &b->loaded;
 
 	if (e == NULL)
@@ -169,7 +173,7 @@ static void load_past(struct box *b, uint64_t ref)
 
 /* ---- own receipts ---- */
 
-static void load_own(struct box *b, const Trib__V1__Entry *e, uint64_t of_seq)
+static void load_own(struct host *b, const Trib__V1__Entry *e, uint64_t of_seq)
 {
 	const struct entry_row *of = entry_at(b, of_seq);
 	struct agent_loaded *l = &b->loaded;
@@ -179,28 +183,28 @@ static void load_own(struct box *b, const Trib__V1__Entry *e, uint64_t of_seq)
 						       .incarnation = e->incarnation,
 						       .seq = of_seq };
 	l->receipt_refunded = of->refunded;
-	l->is_receipt_away = of->place == BOX_PLACE_AWAY;
+	l->is_receipt_away = of->location == HOST_LOCATION_AWAY;
 	if (of_seq == e->seq)
 		return;
 	l->is_last_refund = !has_later_refund(b, (int64_t)of_seq, e->seq);
-	if (of->place != BOX_PLACE_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+	if (of->location != HOST_LOCATION_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		l->is_last_refund &= is_last_of(e->refund, entry_amount(of->entry), of->refunded);
 	l->is_receipt_refund = of->entry->body_case == TRIB__V1__ENTRY__BODY_REFUND;
 	l->is_receipt_cancelled = is_cancelled(b, of->entry);
 }
 
-static void load_refund_of(struct box *b, const Trib__V1__Entry *e, int32_t node, uint32_t life,
-			   uint64_t seq)
+static void load_refund_of(struct host *b, const Trib__V1__Entry *e, int32_t node,
+			   uint32_t incarnation, uint64_t seq)
 {
-	if (holder_of(node, life) == box_holder(b))
+	if (holder_of(node, incarnation) == host_holder(b))
 		load_own(b, e, seq);
 	else
-		load_refund_of_foreign(b, e, load_named(b, node, life, seq));
+		load_refund_of_foreign(b, e, load_named(b, node, incarnation, seq));
 }
 
-static void load_receipt(struct box *b, uint64_t seq)
+static void load_receipt(struct host *b, uint64_t seq)
 {
-	const Trib__V1__Entry *e = box_entry(b, seq);
+	const Trib__V1__Entry *e = host_entry(b, seq);
 
 	b->loaded.receipt = e;
 	if (e == NULL)
@@ -213,29 +217,29 @@ static void load_receipt(struct box *b, uint64_t seq)
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		load_refund_of(b, e, e->node, e->refund_top_up->of_incarnation,
 			       e->refund_top_up->of_seq);
-	else if (past_life(seq) == 0)
+	else if (history_incarnation(seq) == 0)
 		load_own(b, e, seq);
 	else if (entry_order_verb(e) != AGENT_VERB_REDEMPTION)
 		(void)load_named(b, e->node, e->incarnation, e->seq);
 	load_lots(b, e);
 }
 
-static void load_refund(struct box *b, const struct agent_receipt_name *n)
+static void load_refund(struct host *b, const struct agent_receipt_name *n)
 {
-	uint64_t seq = past_ref(n->incarnation < b->id.incarnation ? n->incarnation : 0, n->seq);
+	uint64_t seq = history_ref(n->incarnation < b->id.incarnation ? n->incarnation : 0, n->seq);
 
 	if (strcmp(n->store, b->id.store) != 0) {
 		load_foreign(b, n);
 		return;
 	}
 	if (n->seq == 0 && n->order_no != NULL) {
-		struct agent_record order = box_order(b, n->order_no);
+		struct agent_record order = host_order(b, n->order_no);
 
 		if (order.status == 201 && order.verb != AGENT_VERB_REFUND)
 			seq = order.seq;
 	}
-	if (past_life(seq) != 0) {
-		load_past(b, seq);
+	if (history_incarnation(seq) != 0) {
+		load_history(b, seq);
 		return;
 	}
 	load_receipt(b, seq);
@@ -246,7 +250,7 @@ static void load_refund(struct box *b, const struct agent_receipt_name *n)
 
 /* ---- commands ---- */
 
-static void load_question(struct box *b, const Trib__V1__DownMessage *m)
+static void load_question(struct host *b, const Trib__V1__DownMessage *m)
 {
 	const Trib__V1__ReceiptName *n;
 
@@ -261,7 +265,7 @@ static void load_question(struct box *b, const Trib__V1__DownMessage *m)
 
 /* Find the account by its card; the account's id is derived from the card number. This also finds
  * an account that HQ has reported, and that no till of this store opened. */
-static void load_card(struct box *b, const struct agent_command *c)
+static void load_card(struct host *b, const struct agent_command *c)
 {
 	uint8_t id[ACCOUNT_ID_BYTES];
 
@@ -270,7 +274,7 @@ static void load_card(struct box *b, const struct agent_command *c)
 	b->loaded.has_card = b->loaded.has_account;
 }
 
-void box_load(struct box *b, const struct agent_command *c)
+void host_load(struct host *b, const struct agent_command *c)
 {
 	struct agent_loaded *l = &b->loaded;
 	struct agent_event ev = { .kind = AGENT_EV_LOADED, .loaded = { .command = c, .with = l } };
@@ -279,7 +283,7 @@ void box_load(struct box *b, const struct agent_command *c)
 	if (c->key != NULL)
 		l->by_key = b->t->keys[order_number(c->key)].record;
 	if (c->order_no != NULL)
-		l->by_order = box_order(b, c->order_no);
+		l->by_order = host_order(b, c->order_no);
 	if (c->verb == AGENT_VERB_REFUND)
 		load_refund(b,
 			    &(struct agent_receipt_name){ c->refund.store, c->refund.incarnation,
@@ -292,9 +296,10 @@ void box_load(struct box *b, const struct agent_command *c)
 		load_card(b, c);
 	else if (l->by_order.is_found && l->by_order.status == 201)
 		load_receipt(b, l->by_order.seq);
-	if (past_life(l->by_order.seq) != 0 && box_entry(b, l->by_order.seq)->has_account) {
-		l->past_account = box_entry(b, l->by_order.seq)->account.data;
-		l->has_account = load_account(b, l->past_account);
+	if (history_incarnation(l->by_order.seq) != 0 &&
+	    host_entry(b, l->by_order.seq)->has_account) {
+		l->history_account = host_entry(b, l->by_order.seq)->account.data;
+		l->has_account = load_account(b, l->history_account);
 	}
-	(void)box_step(b, &ev);
+	(void)host_step(b, &ev);
 }

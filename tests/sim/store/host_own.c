@@ -1,19 +1,19 @@
 /* Runs the store's own commands, like holdings_run.c: one for each question of HQ, and one for each
- * surplus whose time has come. Called by box_settle(). */
+ * surplus whose time has come. Called by host_settle(). */
 #include "common/core/ledger/expired.h"
 #include "tests/sim/store/host.h"
 
 #define LATER_MS 500
 #define IDLE_MS (UINT64_C(24) * 3600 * 1000)
 
-static struct agent_command own_command(const struct box *b, enum agent_verb verb)
+static struct agent_command own_command(const struct host *b, enum agent_verb verb)
 {
 	return (struct agent_command){ .verb = verb,
 				       .request = AGENT_NO_REQUEST,
 				       .wall_ms = world_wall_ms(b->w) };
 }
 
-static void answer_questions(struct box *b)
+static void answer_questions(struct host *b)
 {
 	b->has_questions = false;
 	for (uint64_t seq = 1; seq <= b->t->n_down; seq++) {
@@ -22,11 +22,11 @@ static void answer_questions(struct box *b)
 		if (!b->t->down[seq].is_question)
 			continue;
 		c.own.down = b->t->down[seq].message;
-		box_judge(b, &c);
+		host_judge(b, &c);
 	}
 }
 
-static void return_surplus(struct box *b)
+static void return_surplus(struct host *b)
 {
 	b->has_surplus = false;
 	for (size_t i = 0; i < b->w->n_members; i++) {
@@ -39,25 +39,25 @@ static void return_surplus(struct box *b)
 		c.account = row->account.id;
 		c.own.after_seq = row->surplus.after_seq;
 		c.own.is_idle = row->surplus.is_idle;
-		if (world_has_plant(b->w, PLANT_PINS_IGNORED))
+		if (world_has_mutant(b->w, MUTANT_PINS_IGNORED))
 			b->agent->wants.n = 0;
-		box_judge(b, &c);
+		host_judge(b, &c);
 		b->agent->wants.n = n_wants;
 	}
 }
 
 static void look_again(struct world *w, void *subject, uint64_t n)
 {
-	struct box *b = subject;
+	struct host *b = subject;
 	(void)w;
 
-	if (!b->is_on || b->life != n)
+	if (!b->is_on || b->boot_no != n)
 		return;
 	b->has_questions = b->has_surplus = true;
-	box_settle(b);
+	host_settle(b);
 }
 
-void box_run_own(struct box *b)
+void host_run_own(struct host *b)
 {
 	if (b->seen_booked_seq != b->agent->booked_seq) {
 		b->seen_booked_seq = b->agent->booked_seq;
@@ -69,21 +69,21 @@ void box_run_own(struct box *b)
 	if (b->has_surplus && b->agent->link == AGENT_LINK_OPEN)
 		return_surplus(b);
 	if (b->is_later)
-		world_after(b->w, LATER_MS, look_again, b, b->life);
+		world_after(b->w, LATER_MS, look_again, b, b->boot_no);
 	b->is_later = false;
 }
 
-static void expire(struct box *b, const struct account_row *row)
+static void expire(struct host *b, const struct account_row *row)
 {
 	struct agent_command c = own_command(b, AGENT_VERB_EXPIRE);
 
 	if (!account_has_expired(&row->account, world_today(b->w)))
 		return;
 	c.account = row->account.id;
-	box_judge(b, &c);
+	host_judge(b, &c);
 }
 
-void box_look_for_idle(struct box *b)
+void host_look_for_idle(struct host *b)
 {
 	for (size_t i = 0; i < b->w->n_members; i++) {
 		const struct account_row *row = &b->t->accounts[i];
@@ -98,5 +98,5 @@ void box_look_for_idle(struct box *b)
 		DISK_SET(&b->disk, b->t->accounts[i].surplus, s);
 		b->has_surplus = true;
 	}
-	box_settle(b);
+	host_settle(b);
 }

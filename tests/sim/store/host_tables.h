@@ -14,14 +14,14 @@
 #include "store-agent/core/agent.h"
 #include "tests/sim/world.h"
 
-#define BOX_MAX_ENTRIES 4096
-#define BOX_MAX_DOWN 4096
-#define BOX_MAX_FOREIGN 512
+#define HOST_MAX_ENTRIES 4096
+#define HOST_MAX_DOWN 4096
+#define HOST_MAX_FOREIGN 512
 
-enum box_place { /* of a receipt */
-	BOX_PLACE_HERE,
-	BOX_PLACE_AWAY,
-	BOX_PLACE_BACK, /* here again; other stores may have refunded from it */
+enum host_location { /* of a receipt */
+	HOST_LOCATION_HERE,
+	HOST_LOCATION_AWAY,
+	HOST_LOCATION_BACK, /* here again; other stores may have refunded from it */
 };
 
 struct entry_row {
@@ -30,7 +30,7 @@ struct entry_row {
 	uint8_t head[HEAD_BYTES];
 	const Trib__V1__Entry *entry;
 	int64_t refunded; /* if the entry is a receipt: the sum refunded so far */
-	enum box_place place;
+	enum host_location location;
 	int64_t refund_of; /* receipt number that the entry refunds; 0: none */
 	bool is_undone; /* a cancel undid that refund */
 
@@ -74,7 +74,7 @@ struct account_row {
 	int64_t points_passed; /* debt that it has taken over from other incarnations */
 	struct surplus_row surplus;
 	/* HQ's last facts that include the records of the account's lots; or NULL */
-	const Trib__V1__AccountFacts *lots_told;
+	const Trib__V1__AccountFacts *lots_reported;
 	struct account account;
 };
 
@@ -83,11 +83,11 @@ struct key_row {
 	enum code code; /* of a refusal */
 };
 
-struct box_tables {
+struct host_tables {
 	uint64_t n_entries, n_down; /* row 0 of each holds only the chain's first head */
 	size_t n_foreign;
-	bool has_past;
-	uint64_t n_past[WORLD_MAX_BOXES]; /* entries, by earlier incarnation */
+	bool has_history;
+	uint64_t n_history[WORLD_MAX_HOSTS]; /* entries, by earlier incarnation */
 	struct position booked; /* end of what is booked, by HQ's newest ack on the disk */
 	uint64_t relayed_seq;
 	struct position proof; /* HQ has booked this, and the journal does not have it */
@@ -96,25 +96,25 @@ struct box_tables {
 	struct agent_record *orders; /* by order number; each number has one verb */
 	struct key_row *keys;
 	struct account_row accounts[WORLD_MAX_ACCOUNTS];
-	struct foreign_row foreign[BOX_MAX_FOREIGN];
-	struct entry_row entries[BOX_MAX_ENTRIES + 1];
-	struct down_row down[BOX_MAX_DOWN + 1];
+	struct foreign_row foreign[HOST_MAX_FOREIGN];
+	struct entry_row entries[HOST_MAX_ENTRIES + 1];
+	struct down_row down[HOST_MAX_DOWN + 1];
 };
 
 /* Empty tables for (node, incarnation). */
-struct box_tables *box_tables_create(struct world *w, int32_t node, uint32_t incarnation);
+struct host_tables *host_tables_create(struct world *w, int32_t node, uint32_t incarnation);
 
 /* An image of the tables. */
-struct box_tables *box_tables_copy(struct world *w, const struct box_tables *t);
+struct host_tables *host_tables_copy(struct world *w, const struct host_tables *t);
 
 /* Head 0 of the stream that goes in that direction. */
-void box_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_head[HEAD_BYTES]);
+void host_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_head[HEAD_BYTES]);
 
 /* Copy an account. Only the slices in use are copied, because the array is large. */
 void account_copy(struct account *to, const struct account *from);
 
 /* The position after entry seq, and after down message seq. */
-struct position box_entry_at(const struct box_tables *t, uint64_t seq);
-struct position box_down_at(const struct box_tables *t, uint64_t seq);
+struct position host_entry_at(const struct host_tables *t, uint64_t seq);
+struct position host_down_at(const struct host_tables *t, uint64_t seq);
 
 #endif

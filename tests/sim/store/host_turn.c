@@ -7,28 +7,28 @@
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
-static struct box_request *request_of(struct box *b, const struct agent_command *c)
+static struct host_request *request_of(struct host *b, const struct agent_command *c)
 {
 	return &b->requests[c->request];
 }
 
 /* ---- effects ---- */
 
-static void on_append(struct box *b, const struct agent_append *x)
+static void on_append(struct host *b, const struct agent_append *x)
 {
-	struct box_answer *a;
+	struct host_answer *a;
 
-	box_append(b, x);
+	host_append(b, x);
 	if (x->keeps == AGENT_KEEPS_NOTHING)
 		return;
 	a = &request_of(b, x->command)->answer;
-	*a = (struct box_answer){ .is_decided = true, .code = CODE_OK, .seq = x->at.seq };
+	*a = (struct host_answer){ .is_decided = true, .code = CODE_OK, .seq = x->at.seq };
 }
 
-static void on_answer(struct box *b, const struct agent_answer *x)
+static void on_answer(struct host *b, const struct agent_answer *x)
 {
 	const struct order *o = request_of(b, x->command)->order;
-	struct box_answer a = { .is_decided = true, .code = x->code, .facts = x->facts };
+	struct host_answer a = { .is_decided = true, .code = x->code, .facts = x->facts };
 
 	a.is_replay = x->outcome != AGENT_OUTCOME_REFUSED && x->outcome != AGENT_OUTCOME_FOUND;
 	if (x->outcome == AGENT_OUTCOME_REPLAY_KEY) {
@@ -41,20 +41,20 @@ static void on_answer(struct box *b, const struct agent_answer *x)
 	}
 	request_of(b, x->command)->answer = a;
 	if (x->keep_key)
-		box_keep_key(b, x->command, a.code, a.seq);
+		host_keep_key(b, x->command, a.code, a.seq);
 }
 
 /* Give the tills their answers. */
-static void on_finish(struct box *b, const struct agent_effect *e)
+static void on_finish(struct host *b, const struct agent_effect *e)
 {
-	uint32_t requests[BOX_MAX_REQUESTS];
+	uint32_t requests[HOST_MAX_REQUESTS];
 	size_t n = e->finish.n;
 
-	assert(n <= BOX_MAX_REQUESTS);
+	assert(n <= HOST_MAX_REQUESTS);
 	memcpy(requests, e->finish.requests, n * sizeof(requests[0]));
 	for (size_t i = 0; i < n; i++) {
-		struct box_request *q = &b->requests[requests[i]];
-		struct box_answer a = q->answer;
+		struct host_request *q = &b->requests[requests[i]];
+		struct host_answer a = q->answer;
 		struct order *o = q->order;
 
 		if (e->kind == AGENT_DO_REFUSE || !a.is_decided)
@@ -65,7 +65,7 @@ static void on_finish(struct box *b, const struct agent_effect *e)
 	}
 }
 
-static void mark_end(struct box *b, const struct agent_command *c)
+static void mark_end(struct host *b, const struct agent_command *c)
 {
 	for (size_t i = 0; i < AGENT_MAX_WANTS; i++) {
 		const struct agent_want *x = &b->agent->wants.list[i];
@@ -77,24 +77,24 @@ static void mark_end(struct box *b, const struct agent_command *c)
 }
 
 /* Judge the waiting orders again. We copy the list first: the core's next step overwrites it. */
-static void on_judge(struct box *b, const struct agent_effect *e)
+static void on_judge(struct host *b, const struct agent_effect *e)
 {
-	const struct agent_command *commands[BOX_MAX_REQUESTS];
+	const struct agent_command *commands[HOST_MAX_REQUESTS];
 	size_t n = e->judge.n;
 
-	assert(n <= BOX_MAX_REQUESTS);
+	assert(n <= HOST_MAX_REQUESTS);
 	memcpy(commands, e->judge.commands, n * sizeof(commands[0]));
 	if (b->down != NULL)
 		fault_point(b->w, b, MARK_DIED_BEFORE_JUDGING);
 	for (size_t i = 0; i < n; i++) {
 		mark_end(b, commands[i]);
-		box_judge(b, commands[i]);
+		host_judge(b, commands[i]);
 	}
 }
 
-static void on_alarm(struct box *b, const struct agent_effect *e)
+static void on_alarm(struct host *b, const struct agent_effect *e)
 {
-	if (b->twin != NULL)
+	if (b->clone != NULL)
 		return; /* its journal is not the one that the others know */
 	if (e->alarm.what != AGENT_ALARM_BOOKING_STALLED)
 		world_fail(b->w, "%s.%u raises %s: own %llu, peer %llu", b->id.store,
@@ -103,14 +103,14 @@ static void on_alarm(struct box *b, const struct agent_effect *e)
 			   (unsigned long long)e->alarm.peer_seq);
 }
 
-static void keep_proof(struct box *b)
+static void keep_proof(struct host *b)
 {
 	oracle_on_stop(b);
 	world_mark(b->w, MARK_ROLLED_BACK);
 	DISK_SET(&b->disk, b->t->proof, b->claimed);
 }
 
-static void drop_own(struct box *b, const struct agent_command *c)
+static void drop_own(struct host *b, const struct agent_command *c)
 {
 	if (c->verb == AGENT_VERB_RETURN)
 		DISK_SET(&b->disk, b->t->accounts[world_member(b->w, c->account)].surplus.is_there,
@@ -119,21 +119,21 @@ static void drop_own(struct box *b, const struct agent_command *c)
 		DISK_SET(&b->disk, b->t->down[c->own.down->seq].is_question, false);
 }
 
-static void send_position(struct box *b, enum message_kind kind, uint64_t seq)
+static void send_position(struct host *b, enum message_kind kind, uint64_t seq)
 {
 	struct message m = { .kind = kind, .own.seq = seq };
 
-	box_send(b, &m);
+	host_send(b, &m);
 }
 
-static void run(struct box *b, const struct agent_effect *e)
+static void run(struct host *b, const struct agent_effect *e)
 {
 	switch (e->kind) {
 	case AGENT_DO_LOAD:
-		box_load(b, e->load);
+		host_load(b, e->load);
 		break;
 	case AGENT_DO_ASK:
-		box_send_want(b, e->want);
+		host_send_want(b, e->want);
 		break;
 	case AGENT_DO_JUDGE:
 		on_judge(b, e);
@@ -152,16 +152,16 @@ static void run(struct box *b, const struct agent_effect *e)
 		on_finish(b, e);
 		break;
 	case AGENT_DO_SEND_HELLO:
-		box_send_hello(b);
+		host_send_hello(b);
 		break;
 	case AGENT_DO_SEND_BATCH:
 		b->has_send = true;
 		break;
 	case AGENT_DO_DOWN_COMPARE:
-		box_down_compare(b, e->compare_seq);
+		host_down_compare(b, e->compare_seq);
 		break;
 	case AGENT_DO_DOWN_PERSIST:
-		box_down_persist(b, e->persist.skip);
+		host_down_persist(b, e->persist.skip);
 		break;
 	case AGENT_DO_DOWN_ACK:
 		send_position(b, MESSAGE_ACK, e->down_ack.seq);
@@ -171,7 +171,7 @@ static void run(struct box *b, const struct agent_effect *e)
 		send_position(b, MESSAGE_PULL, e->down_pull.from_seq);
 		break;
 	case AGENT_DO_HEARTBEAT:
-		box_send_heartbeat(b);
+		host_send_heartbeat(b);
 		break;
 	case AGENT_DO_RESTART_LINK:
 		world_say(b->w, "%s.%u begins its link anew: %s", b->id.store, b->id.incarnation,
@@ -197,14 +197,14 @@ static void run(struct box *b, const struct agent_effect *e)
 	case AGENT_DO_SUM_DAY:
 	case AGENT_DO_MAKE_BALLAST:
 	case AGENT_DO_GIVE_UP_BALLAST:
-	case AGENT_DO_TELL_CLOCK:
-	case AGENT_DO_TELL_DISK:
+	case AGENT_DO_REPORT_CLOCK:
+	case AGENT_DO_REPORT_DISK:
 		world_fail(b->w, "%s.%u: the core wants effect %d", b->id.store, b->id.incarnation,
 			   (int)e->kind);
 	}
 }
 
-int box_step(struct box *b, struct agent_event *ev)
+int host_step(struct host *b, struct agent_event *ev)
 {
 	struct agent_effects effects;
 	int r;
@@ -217,18 +217,18 @@ int box_step(struct box *b, struct agent_event *ev)
 	return r;
 }
 
-void box_judge(struct box *b, const struct agent_command *c)
+void host_judge(struct host *b, const struct agent_command *c)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = c };
 
-	if (box_step(b, &ev) < 0)
+	if (host_step(b, &ev) < 0)
 		world_fail(b->w, "%s.%u takes no command", b->id.store, b->id.incarnation);
 }
 
 /* ---- the turn's end ---- */
 
 /* Write the acks of HQ that came since the last commit. */
-static void keep_booked(struct box *b)
+static void keep_booked(struct host *b)
 {
 	if (b->booked.seq > b->t->booked.seq)
 		DISK_SET(&b->disk, b->t->booked, b->booked);
@@ -237,7 +237,7 @@ static void keep_booked(struct box *b)
 }
 
 /* First report to the core what became of HQ's messages, like turn.c. */
-static void end_down(struct box *b)
+static void end_down(struct host *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_COMMITTED };
 
@@ -245,10 +245,10 @@ static void end_down(struct box *b)
 		return;
 	fault_point(b->w, b, MARK_DIED_AFTER_DOWN);
 	b->has_down = false;
-	(void)box_step(b, &ev);
+	(void)host_step(b, &ev);
 }
 
-void box_turn_end(struct box *b)
+void host_turn_end(struct host *b)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMITTED };
 
@@ -256,35 +256,35 @@ void box_turn_end(struct box *b)
 		return;
 	keep_booked(b);
 	fault_point(b->w, b, MARK_DIED_BEFORE_COMMIT);
-	if (!world_has_plant(b->w, PLANT_ANSWER_EARLY))
+	if (!world_has_mutant(b->w, MUTANT_ANSWER_EARLY))
 		disk_commit(&b->disk);
 	fault_point(b->w, b, MARK_DIED_AFTER_COMMIT);
 	end_down(b);
-	(void)box_step(b, &ev);
-	if (world_has_plant(b->w, PLANT_ANSWER_EARLY))
+	(void)host_step(b, &ev);
+	if (world_has_mutant(b->w, MUTANT_ANSWER_EARLY))
 		disk_commit(&b->disk);
 }
 
 static void on_tick(struct world *w, void *subject, uint64_t n)
 {
-	struct box *b = subject;
+	struct host *b = subject;
 	struct agent_event ev = { .kind = AGENT_EV_TICK };
 	(void)w;
 
 	if (!b->is_on || b->tick_ms != n)
 		return;
 	b->tick_ms = 0;
-	(void)box_step(b, &ev);
-	box_settle(b);
+	(void)host_step(b, &ev);
+	host_settle(b);
 }
 
-void box_settle(struct box *b)
+void host_settle(struct host *b)
 {
 	do {
-		box_turn_end(b);
-		box_run_own(b);
-		box_turn_end(b);
-		box_send_entries(b); /* this may end an order whose time is over */
+		host_turn_end(b);
+		host_run_own(b);
+		host_turn_end(b);
+		host_send_entries(b); /* this may end an order whose time is over */
 	} while (b->agent->n_pending > 0 || disk_has_writes(&b->disk));
 	world_tick_at(b->w, agent_deadline_ms(b->agent), &b->tick_ms, on_tick, b);
 }

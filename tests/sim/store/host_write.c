@@ -1,5 +1,5 @@
 /* Writes an entry and all that belongs to it in the turn's transaction, like journal_append().
- * Called by host_turn.c; host_down.c uses box_put_account(). */
+ * Called by host_turn.c; host_down.c uses host_put_account(). */
 #include <assert.h>
 #include <string.h>
 
@@ -12,7 +12,7 @@ void account_copy(struct account *to, const struct account *from)
 	memcpy(to, from, offsetof(struct account, slices) + from->n_slices * sizeof(struct slice));
 }
 
-void box_put_account(struct box *b, const struct account *a)
+void host_put_account(struct host *b, const struct account *a)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, a->id)];
 
@@ -23,7 +23,7 @@ void box_put_account(struct box *b, const struct account *a)
 		DISK_SET(&b->disk, row->is_known, true);
 }
 
-void box_keep_key(struct box *b, const struct agent_command *c, enum code code, uint64_t seq)
+void host_keep_key(struct host *b, const struct agent_command *c, enum code code, uint64_t seq)
 {
 	struct key_row row = { .record = { .is_found = true,
 					   .verb = c->verb,
@@ -35,7 +35,7 @@ void box_keep_key(struct box *b, const struct agent_command *c, enum code code, 
 	DISK_SET(&b->disk, b->t->keys[order_number(c->key)], row);
 }
 
-static void put_order(struct box *b, const struct agent_append *x)
+static void put_order(struct host *b, const struct agent_append *x)
 {
 	const struct agent_command *c = x->command;
 	struct agent_record *row = &b->t->orders[order_number(c->order_no)];
@@ -59,7 +59,7 @@ static void put_order(struct box *b, const struct agent_append *x)
 
 /* ---- receipts ---- */
 
-static void put_refunded(struct box *b, int64_t no, int64_t refunded)
+static void put_refunded(struct host *b, int64_t no, int64_t refunded)
 {
 	if (no > 0)
 		DISK_SET(&b->disk, b->t->entries[no].refunded, refunded);
@@ -67,10 +67,10 @@ static void put_refunded(struct box *b, int64_t no, int64_t refunded)
 		DISK_SET(&b->disk, b->t->foreign[-no - 1].refunded, refunded);
 }
 
-static void put_receipt(struct box *b, const struct agent_append *x)
+static void put_receipt(struct host *b, const struct agent_append *x)
 {
 	put_refunded(b, x->receipt.no, x->receipt_refunded);
-	if (past_life(x->receipt.undone_seq) != 0)
+	if (history_incarnation(x->receipt.undone_seq) != 0)
 		return;
 	if (x->receipt.undone_seq != 0)
 		DISK_SET(&b->disk, b->t->entries[x->receipt.undone_seq].is_undone, true);
@@ -78,17 +78,17 @@ static void put_receipt(struct box *b, const struct agent_append *x)
 		b->t->entries[x->at.seq].refund_of = x->receipt.no; /* the row is new */
 }
 
-static void send_receipt(struct box *b, int64_t no)
+static void send_receipt(struct host *b, int64_t no)
 {
 	if (no > 0)
-		DISK_SET(&b->disk, b->t->entries[no].place, BOX_PLACE_AWAY);
+		DISK_SET(&b->disk, b->t->entries[no].location, HOST_LOCATION_AWAY);
 	else
 		DISK_SET(&b->disk, b->t->foreign[-no - 1].is_away, true);
 }
 
 /* ---- what the entry settles ---- */
 
-static void put_surplus(struct box *b, const struct account *a, uint64_t after_seq)
+static void put_surplus(struct host *b, const struct account *a, uint64_t after_seq)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, a->id)];
 	struct surplus_row s = { .is_there = true,
@@ -99,13 +99,13 @@ static void put_surplus(struct box *b, const struct account *a, uint64_t after_s
 	b->has_surplus = true;
 }
 
-static void answer_question(struct box *b, uint64_t seq)
+static void answer_question(struct host *b, uint64_t seq)
 {
-	if (seq != 0 && !world_has_plant(b->w, PLANT_RECALL_TWICE))
+	if (seq != 0 && !world_has_mutant(b->w, MUTANT_RECALL_TWICE))
 		DISK_SET(&b->disk, b->t->down[seq].is_question, false);
 }
 
-static void settle(struct box *b, const struct agent_append *x)
+static void settle(struct host *b, const struct agent_append *x)
 {
 	const Trib__V1__Entry *e = x->entry;
 
@@ -133,9 +133,9 @@ static void settle(struct box *b, const struct agent_append *x)
 
 /* ---- the entry ---- */
 
-/* For the mutant `PLANT_DOWN_POSITION`: pack the entry again without its down position, and chain
+/* For the mutant `MUTANT_DOWN_POSITION`: pack the entry again without its down position, and chain
  * those bytes. */
-static const uint8_t *strip_position(struct box *b, const struct agent_append *x, size_t *len)
+static const uint8_t *strip_position(struct host *b, const struct agent_append *x, size_t *len)
 {
 	Trib__V1__Entry e = *x->entry;
 	uint8_t *bytes;
@@ -151,16 +151,16 @@ static const uint8_t *strip_position(struct box *b, const struct agent_append *x
 	return bytes;
 }
 
-static void put_entry(struct box *b, const struct agent_append *x)
+static void put_entry(struct host *b, const struct agent_append *x)
 {
 	struct entry_row *row = &b->t->entries[x->at.seq];
 	Trib__V1__Entry *e = NULL;
 	const char *why = "";
 
-	if (x->at.seq > BOX_MAX_ENTRIES)
-		world_fail(b->w, "a box has room for %d entries: fewer steps", BOX_MAX_ENTRIES);
+	if (x->at.seq > HOST_MAX_ENTRIES)
+		world_fail(b->w, "a box has room for %d entries: fewer steps", HOST_MAX_ENTRIES);
 	*row = (struct entry_row){ .len = x->len };
-	row->bytes = world_has_plant(b->w, PLANT_DOWN_POSITION) ?
+	row->bytes = world_has_mutant(b->w, MUTANT_DOWN_POSITION) ?
 			     strip_position(b, x, &row->len) :
 			     heap_copy(&b->w->heap, x->bytes, x->len);
 	memcpy(row->head, b->agent->head.head, HEAD_BYTES);
@@ -172,7 +172,7 @@ static void put_entry(struct box *b, const struct agent_append *x)
 	DISK_SET(&b->disk, b->t->n_entries, x->at.seq);
 }
 
-static void say_entry(const struct box *b, const Trib__V1__Entry *e)
+static void say_entry(const struct host *b, const Trib__V1__Entry *e)
 {
 	int64_t value = 0;
 
@@ -183,7 +183,7 @@ static void say_entry(const struct box *b, const Trib__V1__Entry *e)
 		  e->n_effects);
 }
 
-static void mark_own(struct box *b, const struct agent_append *x)
+static void mark_own(struct host *b, const struct agent_append *x)
 {
 	const Trib__V1__Entry *e = x->entry;
 	bool is_surplus = e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED &&
@@ -198,7 +198,7 @@ static void mark_own(struct box *b, const struct agent_append *x)
 		world_mark(b->w, MARK_RECALL_PINNED);
 }
 
-static void mark_refund(struct box *b, const Trib__V1__Refund *r)
+static void mark_refund(struct host *b, const Trib__V1__Refund *r)
 {
 	for (size_t i = 0; i < r->n_back; i++) {
 		if (r->back[i]->of_closed > 0)
@@ -206,7 +206,7 @@ static void mark_refund(struct box *b, const Trib__V1__Refund *r)
 	}
 }
 
-void box_append(struct box *b, const struct agent_append *x)
+void host_append(struct host *b, const struct agent_append *x)
 {
 	const struct agent_command *c = x->command;
 	bool is_own = agent_verb_is_own(c->verb);
@@ -217,7 +217,7 @@ void box_append(struct box *b, const struct agent_append *x)
 	say_entry(b, x->entry);
 	oracle_on_entry(b, x);
 	if (x->account != NULL) {
-		box_put_account(b, x->account);
+		host_put_account(b, x->account);
 		if (!is_own)
 			DISK_SET(&b->disk,
 				 b->t->accounts[world_member(b->w, x->account->id)].used_ms,
@@ -239,5 +239,5 @@ void box_append(struct box *b, const struct agent_append *x)
 	if (c->order_no != NULL)
 		put_order(b, x);
 	if (c->key != NULL)
-		box_keep_key(b, c, CODE_OK, x->at.seq);
+		host_keep_key(b, c, CODE_OK, x->at.seq);
 }

@@ -31,7 +31,7 @@ static void add_refund(struct fields *f, Trib__V1__Refund *b)
 static void add_refund_top_up(struct fields *f, Trib__V1__RefundTopUp *b)
 {
 	add(f, &b->used);
-	add(f, &b->lapsed);
+	add(f, &b->expired);
 	add(f, &b->amount);
 	add(f, &b->bonus);
 	add(f, &b->rest);
@@ -102,7 +102,7 @@ static void mutate(Trib__V1__Entry *e, size_t which, int64_t by)
 }
 
 /* The postings of an accepted entry must move the same sums as its effects. */
-static void check_agrees(struct shop *s)
+static void check_agrees(struct store *s)
 {
 	int64_t principal = 0, bonus = 0, points = 0, diff[LEDGER_UNIT_USES + 1] = { 0 };
 	int64_t posted_principal = 0, posted_bonus = 0, posted_points = 0;
@@ -133,7 +133,7 @@ static void check_agrees(struct shop *s)
 	assert_int_equal(posted_points, points);
 }
 
-void nudge_all(struct shop *s)
+void mutate_all(struct store *s)
 {
 	static const int64_t by[] = { 1, -1, 100, INT64_MAX, INT64_MIN, AMOUNT_MAX, -AMOUNT_MAX };
 	size_t accepted = 0, refused = 0;

@@ -7,6 +7,6 @@
 /* Add an amount to one to three numbers of the last operation's entry, or subtract it, in all
  * combinations. The fold must refuse most of the results; it may accept one only if books and
  * holdings still agree. The entry is restored. */
-void nudge_all(struct shop *s);
+void mutate_all(struct store *s);
 
 #endif

@@ -45,19 +45,19 @@ static Trib__V1__SliceEffect *add_value(struct built *b, uint64_t seq, int64_t p
 	Trib__V1__LotTerms *t = &b->terms[b->e.n_effects];
 
 	trib__v1__lot_terms__init(t);
-	t->issuer = SHOP_NODE;
+	t->issuer = STORE_NODE;
 	t->principal = issued;
 	t->bonus = issued;
-	add(b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(seq), principal, bonus)->terms = t;
+	add(b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(seq), principal, bonus)->terms = t;
 	return b->list[b->e.n_effects - 1];
 }
 
 static struct slice value_slice(uint64_t seq, int64_t principal, int64_t bonus)
 {
 	struct slice s = {
-		.lot = shop_lot(seq),
+		.lot = store_lot(seq),
 		.unit = TRIB__V1__UNIT__UNIT_VALUE,
-		.issuer = SHOP_NODE,
+		.issuer = STORE_NODE,
 		.expires = LOT_NEVER,
 		.principal_expires = LOT_NEVER,
 		.issued_principal = 1000,
@@ -96,7 +96,7 @@ static void assert_refused(struct account *a, const struct built *b, int error)
 
 static struct account *start(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
 	return &s->acc;
 }
@@ -117,9 +117,9 @@ static void slices_stand_in_the_order_of_taking(void **state)
 	assert_int_equal(points_lot_expires(s.lot, &s.expires), 0);
 	put(a, s);
 	assert_int_equal(a->n_slices, 4);
-	assert_int_equal(a->slices[0].lot, shop_lot(2));
-	assert_int_equal(a->slices[1].lot, shop_lot(3));
-	assert_int_equal(a->slices[2].lot, shop_lot(1));
+	assert_int_equal(a->slices[0].lot, store_lot(2));
+	assert_int_equal(a->slices[1].lot, store_lot(3));
+	assert_int_equal(a->slices[2].lot, store_lot(1));
 	assert_int_equal(a->slices[3].lot, -202701);
 }
 
@@ -137,7 +137,7 @@ static void putting_a_slice_again_replaces_it(void **state)
 	assert_int_equal(a->slices[0].principal, 11);
 	put(a, value_slice(1, 0, 0));
 	assert_int_equal(a->n_slices, 1);
-	assert_null(account_find(a, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(1)));
+	assert_null(account_find(a, TRIB__V1__UNIT__UNIT_VALUE, store_lot(1)));
 }
 
 static void slices_that_break_an_invariant_are_not_put(void **state)
@@ -204,8 +204,8 @@ static void a_fold_is_all_or_nothing(void **state)
 	put(a, value_slice(1, 100, 10));
 	put(a, value_slice(2, 100, 10));
 	build(&b);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(1), -100, -10);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(2), -50, -11);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(1), -100, -10);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(2), -50, -11);
 	assert_refused(a, &b, ERR_UNDERFLOW);
 	b.effects[1].bonus = -10;
 	b.e.points_owed = -1;
@@ -216,7 +216,7 @@ static void a_fold_is_all_or_nothing(void **state)
 	assert_int_equal(account_fold(a, &b.e), 0);
 	assert_int_equal(a->points_owed, 5);
 	assert_int_equal(a->n_slices, 1); /* the empty slice is removed */
-	assert_int_equal(a->slices[0].lot, shop_lot(2));
+	assert_int_equal(a->slices[0].lot, store_lot(2));
 }
 
 static void what_is_not_held_cannot_be_taken(void **state)
@@ -236,8 +236,8 @@ static void a_lot_twice_in_one_entry_is_refused(void **state)
 
 	put(a, value_slice(1, 100, 0));
 	build(&b);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(1), -60, 0);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(1), -60, 0);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(1), -60, 0);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(1), -60, 0);
 	assert_refused(a, &b, ERR_INVALID);
 }
 
@@ -248,7 +248,7 @@ static void another_account_s_entry_is_refused(void **state)
 
 	put(a, value_slice(1, 100, 0));
 	build(&b);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(1), -60, 0);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(1), -60, 0);
 	b.account[3]++;
 	assert_refused(a, &b, ERR_INVALID);
 	b.e.has_account = 0;
@@ -266,10 +266,10 @@ static void a_full_account_may_exchange_a_lot_for_another(void **state)
 	build(&b);
 	add_value(&b, 5000, 5, 0, 100);
 	assert_refused(a, &b, ERR_FULL);
-	add(&b, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(7), -5, 0);
+	add(&b, TRIB__V1__UNIT__UNIT_VALUE, store_lot(7), -5, 0);
 	assert_int_equal(account_fold(a, &b.e), 0);
 	assert_int_equal(a->n_slices, ACCOUNT_MAX_SLICES);
-	assert_non_null(account_find(a, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(5000)));
+	assert_non_null(account_find(a, TRIB__V1__UNIT__UNIT_VALUE, store_lot(5000)));
 }
 
 static void the_balance_leaves_out_what_is_expired(void **state)
@@ -331,7 +331,7 @@ static void a_points_lot_expires_at_its_month_s_end(void **state)
 	assert_int_equal(points_lot_expires(INT64_MIN, &day), ERR_INVALID);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

@@ -8,10 +8,10 @@ static char rule_id[] = "charge";
 static void check_gives(void **state, bool repeat, size_t n, const int64_t steps[][2], int64_t paid,
 			int64_t bonus)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_add_ladder(s, rule_id, repeat, n, steps);
-	assert_int_equal(shop_top_up(s, paid), CODE_OK);
+	store_add_ladder(s, rule_id, repeat, n, steps);
+	assert_int_equal(store_top_up(s, paid), CODE_OK);
 	assert_balance(s, paid, bonus);
 	assert_moved(s, paid, bonus);
 	assert_int_equal(s->entry->top_up->n_gives, bonus > 0 ? 1 : 0);
@@ -48,7 +48,7 @@ static void T6_with_repeat_the_ladder_is_greedy_from_the_top(void **state)
 	check_gives(state, true, 2, two_steps, 160000, 35000);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

@@ -333,7 +333,7 @@ static void an_order_between_two_runs_of_the_day_is_of_another_day(void **state)
 	assert_int_equal(f->sum.orders, 0);
 }
 
-static void an_order_of_another_life_is_not_of_the_day(void **state)
+static void an_order_of_another_incarnation_is_not_of_the_day(void **state)
 {
 	struct fixture *f = *state;
 	uint64_t first = next_seq;
@@ -555,7 +555,7 @@ int main(void)
 		T(stored_value_is_what_the_till_s_tenders_come_to),
 		T(an_order_that_was_cancelled_on_its_day_counts_no_more),
 		T(an_order_between_two_runs_of_the_day_is_of_another_day),
-		T(an_order_of_another_life_is_not_of_the_day),
+		T(an_order_of_another_incarnation_is_not_of_the_day),
 		T(what_moves_nothing_is_in_no_total),
 		T(an_entry_that_does_not_fold_is_refused),
 		T(a_few_operators_are_all_listed),

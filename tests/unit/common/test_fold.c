@@ -5,7 +5,7 @@
 
 static char rule_id[] = "charge";
 
-static int64_t debit_of(const struct shop *s, enum ledger_account account, enum ledger_unit unit,
+static int64_t debit_of(const struct store *s, enum ledger_account account, enum ledger_unit unit,
 			int32_t party1, int32_t party2)
 {
 	int64_t sum = 0;
@@ -20,7 +20,7 @@ static int64_t debit_of(const struct shop *s, enum ledger_account account, enum 
 	return sum;
 }
 
-static int64_t total_of(const struct shop *s, enum total_kind kind, enum tender_kind tender,
+static int64_t total_of(const struct store *s, enum total_kind kind, enum tender_kind tender,
 			enum ledger_unit unit)
 {
 	for (size_t i = 0; i < s->fold.n_totals; i++) {
@@ -35,19 +35,19 @@ static int64_t total_of(const struct shop *s, enum total_kind kind, enum tender_
 }
 
 /* A top-up of 50000 that gives 10000 and 30 points; seq 1000. */
-static struct shop *top_up(void **state)
+static struct store *top_up(void **state)
 {
 	static const int64_t steps[][2] = { { 50000, 10000 } };
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_add_ladder(s, rule_id, false, 1, steps)->steps[0]->points = 30;
-	assert_int_equal(shop_top_up(s, 50000), CODE_OK);
+	store_add_ladder(s, rule_id, false, 1, steps)->steps[0]->points = 30;
+	assert_int_equal(store_top_up(s, 50000), CODE_OK);
 	return s;
 }
 
 /* After top_up(), sell for 12000 of stored value out of two lots, 3000 by WeChat, and twice 1000 in
  * cash. */
-static struct shop *sell(void **state)
+static struct store *sell(void **state)
 {
 	static const struct tender tenders[] = { { "cash", 1000, NULL },
 						 { "stored_value", 12000, NULL },
@@ -58,37 +58,37 @@ static struct shop *sell(void **state)
 	const struct sale_command cmd = {
 		.amount = 17000, .n_lines = 2, .lines = lines, .n_tenders = 4, .tenders = tenders
 	};
-	struct shop *s = top_up(state);
+	struct store *s = top_up(state);
 
-	shop_put_lot(s, 1, 400, 100, s->t.today, 1000);
-	assert_int_equal(shop_sell_command(s, &cmd), CODE_OK);
+	store_put_lot(s, 1, 400, 100, s->t.today, 1000);
+	assert_int_equal(store_sell_command(s, &cmd), CODE_OK);
 	return s;
 }
 
 /* Refund the whole receipt of sell() after the first lot has expired. */
-static struct shop *refund(void **state)
+static struct store *refund(void **state)
 {
-	struct shop *s = sell(state);
-	struct receipt of = shop_keep_receipt(s);
+	struct store *s = sell(state);
+	struct receipt of = store_keep_receipt(s);
 
-	shop_set_day(s, s->t.today + 1);
-	shop_put_points(s, POINTS_LOT_NEVER, 150);
-	assert_int_equal(shop_refund(s, &of, 0), CODE_OK);
+	store_set_day(s, s->t.today + 1);
+	store_put_points(s, POINTS_LOT_NEVER, 150);
+	assert_int_equal(store_refund(s, &of, 0), CODE_OK);
 	return s;
 }
 
 static void a_top_up_posts_tender_principal_bonus_and_points(void **state)
 {
-	struct shop *s = top_up(state);
+	struct store *s = top_up(state);
 
 	assert_int_equal(s->fold.n_postings, 6);
-	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, SHOP_NODE,
+	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, STORE_NODE,
 				  TENDER_CASH),
 			 50000);
-	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, SHOP_NODE, 0), -50000);
-	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, SHOP_NODE, 0), 10000);
-	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, SHOP_NODE, 0), -10000);
-	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_POINTS, SHOP_NODE, 0), 30);
+	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, STORE_NODE, 0), -50000);
+	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, STORE_NODE, 0), 10000);
+	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, STORE_NODE, 0), -10000);
+	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_POINTS, STORE_NODE, 0), 30);
 	assert_int_equal(debit_of(s, LEDGER_POINTS, LEDGER_UNIT_POINTS, 0, 0), -30);
 	assert_int_equal(s->fold.n_totals, 3);
 	assert_int_equal(total_of(s, TOTAL_TOP_UP, TENDER_CASH, LEDGER_UNIT_MONEY), 50000);
@@ -98,20 +98,21 @@ static void a_top_up_posts_tender_principal_bonus_and_points(void **state)
 
 static void a_sale_posts_revenue_against_tenders_principal_and_promotion(void **state)
 {
-	struct shop *s = sell(state);
+	struct store *s = sell(state);
 
 	/* Bonus: 100 from the first lot, floor(11500 * 10000 / 60000) from the second. */
-	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, SHOP_NODE, 0), 9984);
-	assert_int_equal(debit_of(s, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, SHOP_NODE, 0), 2016);
-	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, SHOP_NODE,
+	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, STORE_NODE, 0), 9984);
+	assert_int_equal(debit_of(s, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, STORE_NODE, 0),
+			 2016);
+	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, STORE_NODE,
 				  TENDER_CASH),
 			 2000);
-	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, SHOP_NODE,
+	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, STORE_NODE,
 				  TENDER_WECHAT),
 			 3000);
-	assert_int_equal(debit_of(s, LEDGER_REVENUE, LEDGER_UNIT_MONEY, SHOP_NODE, 0), -17000);
-	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, SHOP_NODE, 0), 2016);
-	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, SHOP_NODE, 0), -2016);
+	assert_int_equal(debit_of(s, LEDGER_REVENUE, LEDGER_UNIT_MONEY, STORE_NODE, 0), -17000);
+	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, STORE_NODE, 0), 2016);
+	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, STORE_NODE, 0), -2016);
 	assert_int_equal(debit_of(s, LEDGER_POINTS, LEDGER_UNIT_POINTS, 0, 0), -170);
 	assert_int_equal(s->fold.n_totals, 5);
 	assert_int_equal(total_of(s, TOTAL_SALE, TENDER_KIND_STORED_VALUE, LEDGER_UNIT_MONEY),
@@ -124,17 +125,17 @@ static void a_sale_posts_revenue_against_tenders_principal_and_promotion(void **
 
 static void a_refund_mirrors_its_sale_and_expired_bonus_goes_out_again(void **state)
 {
-	struct shop *s = refund(state);
+	struct store *s = refund(state);
 
-	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, SHOP_NODE, 0), -9984);
-	assert_int_equal(debit_of(s, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, SHOP_NODE, 0),
+	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, STORE_NODE, 0), -9984);
+	assert_int_equal(debit_of(s, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, STORE_NODE, 0),
 			 -2016);
-	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, SHOP_NODE,
+	assert_int_equal(debit_of(s, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, STORE_NODE,
 				  TENDER_CASH),
 			 -2000);
-	assert_int_equal(debit_of(s, LEDGER_REVENUE, LEDGER_UNIT_MONEY, SHOP_NODE, 0), 17000);
-	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, SHOP_NODE, 0), -1916);
-	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, SHOP_NODE, 0), 1916);
+	assert_int_equal(debit_of(s, LEDGER_REVENUE, LEDGER_UNIT_MONEY, STORE_NODE, 0), 17000);
+	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, STORE_NODE, 0), -1916);
+	assert_int_equal(debit_of(s, LEDGER_ISSUED, LEDGER_UNIT_BONUS, STORE_NODE, 0), 1916);
 	/* 170 points are clawed back; 20 of them become debt. */
 	assert_int_equal(debit_of(s, LEDGER_POINTS, LEDGER_UNIT_POINTS, 0, 0), 150);
 	assert_int_equal(total_of(s, TOTAL_REFUND, TENDER_NONE, LEDGER_UNIT_POINTS), 170);
@@ -143,15 +144,15 @@ static void a_refund_mirrors_its_sale_and_expired_bonus_goes_out_again(void **st
 			 12000);
 }
 
-static void a_lot_of_another_shop_is_that_shop_s_principal(void **state)
+static void a_lot_of_another_store_is_that_store_s_principal(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_put_lot(s, 1, 600, 60, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 600, 60, LOT_NEVER, 1000);
 	s->t.node = 205;
-	assert_int_equal(shop_sell(s, 110), CODE_OK);
-	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, SHOP_NODE, 0), 100);
-	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, SHOP_NODE, 0), 10);
+	assert_int_equal(store_sell(s, 110), CODE_OK);
+	assert_int_equal(debit_of(s, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, STORE_NODE, 0), 100);
+	assert_int_equal(debit_of(s, LEDGER_BONUS, LEDGER_UNIT_BONUS, STORE_NODE, 0), 10);
 	assert_int_equal(debit_of(s, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, 205, 0), 10);
 	assert_int_equal(debit_of(s, LEDGER_REVENUE, LEDGER_UNIT_MONEY, 205, 0), -110);
 }
@@ -173,7 +174,7 @@ static int fold_entry_error;
 
 static void a_header_out_of_bounds_is_refused(void **state)
 {
-	struct shop *s = sell(state);
+	struct store *s = sell(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__SliceEffect *x = e->effects[0];
 
@@ -202,7 +203,7 @@ static void a_header_out_of_bounds_is_refused(void **state)
 static void a_top_up_issues_what_was_paid_and_given_and_no_more(void **state)
 {
 	static char stored[] = "stored_value", unknown[] = "shells";
-	struct shop *s = top_up(state);
+	struct store *s = top_up(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__SliceEffect *x = e->effects[0], *points = e->effects[1];
 	Trib__V1__RuleGive *g = e->top_up->gives[0];
@@ -231,15 +232,15 @@ static void a_top_up_issues_what_was_paid_and_given_and_no_more(void **state)
 	ASSERT_REFUSED(s, e->points_owed, 1, "this kind of entry must not take points");
 }
 
-static void a_top_up_without_a_gift_is_told_apart(void **state)
+static void a_top_up_without_a_bonus_is_distinguished(void **state)
 {
 	static const int64_t steps[][2] = { { 50000, 10000 } };
-	struct shop *s = *state;
+	struct store *s = *state;
 	Trib__V1__RuleGive *gives[1];
 
-	shop_add_ladder(s, rule_id, true, 1, steps);
+	store_add_ladder(s, rule_id, true, 1, steps);
 	s->without_gift = true;
-	assert_int_equal(shop_top_up(s, 50000), CODE_OK);
+	assert_int_equal(store_top_up(s, 50000), CODE_OK);
 	assert_balance(s, 50000, 0);
 	assert_string_equal(s->entry->top_up->reason, "goods came back");
 	assert_int_equal(s->fold.n_totals, 1);
@@ -254,7 +255,7 @@ static void a_top_up_without_a_gift_is_told_apart(void **state)
 static void a_sale_takes_what_its_tender_says(void **state)
 {
 	static char unknown[] = "shells", stored[] = "stored_value";
-	struct shop *s = sell(state);
+	struct store *s = sell(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__Sale *b = e->sale;
 	Trib__V1__SliceEffect *x = e->effects[0], *points = e->effects[2];
@@ -290,7 +291,7 @@ static void a_sale_takes_what_its_tender_says(void **state)
 	ASSERT_REFUSED(s, b->points_rate->num, -1, "the points rate is out of bounds");
 	ASSERT_REFUSED(s, points->principal, 171, "the effects do not add up to the points given");
 	points->unit = TRIB__V1__UNIT__UNIT_VALUE;
-	points->lot = shop_lot(9);
+	points->lot = store_lot(9);
 	points->terms = NULL;
 	assert_int_equal(fold_entry(e, &s->fold, &why), ERR_INVALID);
 	assert_string_equal(why, "a sale must not put value on the card");
@@ -298,7 +299,7 @@ static void a_sale_takes_what_its_tender_says(void **state)
 
 static void a_discount_lowers_what_may_be_paid(void **state)
 {
-	struct shop *s = sell(state);
+	struct store *s = sell(state);
 	Trib__V1__Sale *b = s->entry->sale;
 	Trib__V1__Discount d, *list[] = { &d };
 	uint32_t line = 1;
@@ -330,7 +331,7 @@ static void a_discount_lowers_what_may_be_paid(void **state)
 static void a_refund_gives_back_what_its_body_says(void **state)
 {
 	static char stored[] = "stored_value";
-	struct shop *s = refund(state);
+	struct store *s = refund(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__Refund *b = e->refund;
 	Trib__V1__SliceEffect *x = e->effects[0], *points = e->effects[2];
@@ -352,7 +353,7 @@ static void a_refund_gives_back_what_its_body_says(void **state)
 	ASSERT_REFUSED(s, x->principal, x->principal + 1,
 		       "the effects do not match the returned slices");
 	ASSERT_REFUSED(s, x->bonus, x->bonus - 1, "the effects do not match the returned slices");
-	ASSERT_REFUSED(s, x->lot, shop_lot(77), "the effects do not match the returned slices");
+	ASSERT_REFUSED(s, x->lot, store_lot(77), "the effects do not match the returned slices");
 	ASSERT_REFUSED(s, e->n_effects, 0, "the effects do not match the returned slices");
 	ASSERT_REFUSED(s, b->n_back, 1, "a value effect is not a returned slice");
 	ASSERT_REFUSED(s, b->back[0]->principal, -1, "a returned slice is out of bounds");
@@ -375,18 +376,18 @@ static void a_refund_gives_back_what_its_body_says(void **state)
 
 static void an_entry_that_lies_moves_what_it_books_or_is_refused(void **state)
 {
-	struct shop *(*const make[])(void **) = { top_up, sell, refund };
+	struct store *(*const make[])(void **) = { top_up, sell, refund };
 
 	for (size_t i = 0; i < 3; i++) {
-		nudge_all(make[i](state));
-		shop_teardown(state);
-		shop_setup(state);
+		mutate_all(make[i](state));
+		store_teardown(state);
+		store_setup(state);
 	}
 }
 
 static void a_kind_that_moves_nothing_has_no_effects(void **state)
 {
-	struct shop *s = top_up(state);
+	struct store *s = top_up(state);
 	Trib__V1__AccountOpened opened;
 	Trib__V1__CardLinked linked;
 	const char *why;
@@ -412,7 +413,7 @@ static void a_kind_that_moves_nothing_has_no_effects(void **state)
 
 static void an_unknown_kind_may_not_move_anything(void **state)
 {
-	struct shop *s = top_up(state);
+	struct store *s = top_up(state);
 	const char *why;
 
 	s->entry->body_case = TRIB__V1__ENTRY__BODY__NOT_SET;
@@ -443,7 +444,7 @@ static void names_are_those_of_the_reporting_views(void **state)
 	assert_string_equal(total_kind_name((enum total_kind)0), "unknown");
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {
@@ -451,10 +452,10 @@ int main(void)
 		TEST(a_top_up_posts_tender_principal_bonus_and_points),
 		TEST(a_sale_posts_revenue_against_tenders_principal_and_promotion),
 		TEST(a_refund_mirrors_its_sale_and_expired_bonus_goes_out_again),
-		TEST(a_lot_of_another_shop_is_that_shop_s_principal),
+		TEST(a_lot_of_another_store_is_that_store_s_principal),
 		TEST(a_header_out_of_bounds_is_refused),
 		TEST(a_top_up_issues_what_was_paid_and_given_and_no_more),
-		TEST(a_top_up_without_a_gift_is_told_apart),
+		TEST(a_top_up_without_a_bonus_is_distinguished),
 		TEST(a_sale_takes_what_its_tender_says),
 		TEST(a_discount_lowers_what_may_be_paid),
 		TEST(a_refund_gives_back_what_its_body_says),

@@ -4,77 +4,77 @@
 static char rule_id[] = "charge";
 
 /* A top-up of P50000 B10000 and 30 points, of which a sale takes P10288 B2057. */
-static struct receipt top_up_and_sell(struct shop *s)
+static struct receipt top_up_and_sell(struct store *s)
 {
 	static const int64_t steps[][2] = { { 50000, 10000 } };
 	struct receipt of;
 
-	shop_add_ladder(s, rule_id, false, 1, steps)->steps[0]->points = 30;
-	assert_int_equal(shop_top_up(s, 50000), CODE_OK);
-	of = shop_keep_receipt(s);
-	assert_int_equal(shop_sell(s, 12345), CODE_OK);
+	store_add_ladder(s, rule_id, false, 1, steps)->steps[0]->points = 30;
+	assert_int_equal(store_top_up(s, 50000), CODE_OK);
+	of = store_keep_receipt(s);
+	assert_int_equal(store_sell(s, 12345), CODE_OK);
 	return of;
 }
 
-static struct shop *refund_top_up(void **state)
+static struct store *refund_top_up(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct receipt of = top_up_and_sell(s);
 
-	assert_int_equal(shop_refund_top_up(s, &of, 0), CODE_OK);
+	assert_int_equal(store_refund_top_up(s, &of, 0), CODE_OK);
 	return s;
 }
 
-static struct shop *redeem(void **state)
+static struct store *redeem(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
 	top_up_and_sell(s);
-	assert_int_equal(shop_redeem(s, 50), CODE_OK);
+	assert_int_equal(store_redeem(s, 50), CODE_OK);
 	return s;
 }
 
 /* Sell for WeChat and stored value out of two lots, and refund it after one lot has expired.
  * Returns the receipt of the sale. */
-static struct receipt refund_two_tenders(struct shop *s)
+static struct receipt refund_two_tenders(struct store *s)
 {
 	const struct tender tenders[] = { { "wechat", 300, NULL }, { "stored_value", 700, NULL } };
 	const struct sale_command cmd = { .amount = 1000, .n_tenders = 2, .tenders = tenders };
 	struct receipt of;
 
-	shop_put_lot(s, 1, 400, 100, s->t.today, 1000);
-	shop_put_lot(s, 2, 4000, 1000, LOT_NEVER, 1000);
-	assert_int_equal(shop_sell_command(s, &cmd), CODE_OK);
-	of = shop_keep_receipt(s);
-	shop_set_day(s, s->t.today + 1);
-	assert_int_equal(shop_refund(s, &of, 0), CODE_OK);
+	store_put_lot(s, 1, 400, 100, s->t.today, 1000);
+	store_put_lot(s, 2, 4000, 1000, LOT_NEVER, 1000);
+	assert_int_equal(store_sell_command(s, &cmd), CODE_OK);
+	of = store_keep_receipt(s);
+	store_set_day(s, s->t.today + 1);
+	assert_int_equal(store_refund(s, &of, 0), CODE_OK);
 	return of;
 }
 
-static struct shop *reverse_refund(void **state)
+static struct store *reverse_refund(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct receipt of = refund_two_tenders(s);
 
-	assert_int_equal(shop_reverse(s, shop_keep_receipt(s).entry, &of), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, &of), CODE_OK);
 	return s;
 }
 
-static struct shop *reverse_top_up_refund(void **state)
+static struct store *reverse_top_up_refund(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct receipt of = top_up_and_sell(s);
 
-	assert_int_equal(shop_refund_top_up(s, &of, 0), CODE_OK);
-	assert_int_equal(shop_reverse(s, shop_keep_receipt(s).entry, &of), CODE_OK);
+	assert_int_equal(store_refund_top_up(s, &of, 0), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, &of), CODE_OK);
 	return s;
 }
 
-static struct shop *reverse_redemption(void **state)
+static struct store *reverse_redemption(void **state)
 {
-	struct shop *s = redeem(state);
+	struct store *s = redeem(state);
 
-	assert_int_equal(shop_reverse(s, shop_keep_receipt(s).entry, NULL), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, NULL), CODE_OK);
 	return s;
 }
 
@@ -103,7 +103,7 @@ static int fold_entry_error;
 static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 {
 	static char stored[] = "stored_value", unknown[] = "shells";
-	struct shop *s = refund_top_up(state);
+	struct store *s = refund_top_up(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__RefundTopUp *b = e->refund_top_up;
 	Trib__V1__SliceEffect *x = e->effects[0], *points = e->effects[1];
@@ -137,7 +137,7 @@ static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 	ASSERT_REFUSED(s, b->points_clawed_back, -1, "the points clawed back are out of bounds");
 	ASSERT_REFUSED(s, b->points_clawed_back, 25,
 		       "the effects do not add up to the points taken");
-	ASSERT_REFUSED(s, x->lot, shop_lot(77), "the lot taken is not the top-up's");
+	ASSERT_REFUSED(s, x->lot, store_lot(77), "the lot taken is not the top-up's");
 	ASSERT_REFUSED(s, x->principal, 39712, "an effect gives and takes at once");
 	ASSERT_REFUSED(s, x->principal, -1, "what was used, lapsed and is taken is not the lot");
 	ASSERT_REFUSED(s, x->bonus, 0, "the lot's effect does not match the refund");
@@ -146,12 +146,12 @@ static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 	ASSERT_REFUSED(s, points->principal, 24, "this kind of entry must not give points");
 	ASSERT_REFUSED(s, e->points_owed, 1, "the effects do not add up to the points taken");
 	points->unit = TRIB__V1__UNIT__UNIT_VALUE;
-	ASSERT_LIE(s, points->lot, shop_lot(9), "the lot taken is not the top-up's");
+	ASSERT_LIE(s, points->lot, store_lot(9), "the lot taken is not the top-up's");
 }
 
 static void a_redemption_takes_points_and_nothing_else(void **state)
 {
-	struct shop *s = redeem(state);
+	struct store *s = redeem(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__SliceEffect *x = e->effects[0];
 
@@ -166,12 +166,12 @@ static void a_redemption_takes_points_and_nothing_else(void **state)
 	x->principal = -50;
 	ASSERT_REFUSED(s, e->points_owed, -1, "a redemption must not lead to a points debt");
 	x->unit = TRIB__V1__UNIT__UNIT_VALUE;
-	ASSERT_LIE(s, x->lot, shop_lot(9), "a redemption must not move value");
+	ASSERT_LIE(s, x->lot, store_lot(9), "a redemption must not move value");
 }
 
 static void a_reversal_takes_what_its_refund_gave(void **state)
 {
-	struct shop *s = reverse_refund(state);
+	struct store *s = reverse_refund(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__Reversal *b = e->reversal;
 	Trib__V1__SliceEffect *x = e->effects[0];
@@ -196,13 +196,13 @@ static void a_reversal_takes_what_its_refund_gave(void **state)
 
 static void a_reversal_gives_what_its_top_up_s_refund_took(void **state)
 {
-	struct shop *s = reverse_top_up_refund(state);
+	struct store *s = reverse_top_up_refund(state);
 	Trib__V1__Entry *e = s->entry;
 	Trib__V1__SliceEffect *x = e->effects[0];
 
 	ASSERT_REFUSED(s, x->principal, x->principal + 1,
 		       "what was used, lapsed and is taken is not the lot");
-	ASSERT_REFUSED(s, x->lot, shop_lot(77), "the lot taken is not the top-up's");
+	ASSERT_REFUSED(s, x->lot, store_lot(77), "the lot taken is not the top-up's");
 	ASSERT_REFUSED(s, e->reversal->refund_top_up->bonus, 0,
 		       "the lot's effect does not match the refund");
 	ASSERT_REFUSED(s, e->reversal->of_seq, e->reversal->refund_top_up->of_seq,
@@ -211,7 +211,7 @@ static void a_reversal_gives_what_its_top_up_s_refund_took(void **state)
 
 static void a_reversal_gives_the_points_that_were_redeemed(void **state)
 {
-	struct shop *s = reverse_redemption(state);
+	struct store *s = reverse_redemption(state);
 	Trib__V1__Entry *e = s->entry;
 
 	ASSERT_REFUSED(s, e->effects[0]->principal, 51,
@@ -224,13 +224,13 @@ static void a_reversal_gives_the_points_that_were_redeemed(void **state)
 
 static void an_entry_that_lies_moves_what_it_books_or_is_refused(void **state)
 {
-	struct shop *(*const make[])(void **) = { refund_top_up, redeem, reverse_refund,
-						  reverse_top_up_refund, reverse_redemption };
+	struct store *(*const make[])(void **) = { refund_top_up, redeem, reverse_refund,
+						   reverse_top_up_refund, reverse_redemption };
 
 	for (size_t i = 0; i < 5; i++) {
-		nudge_all(make[i](state));
-		shop_teardown(state);
-		shop_setup(state);
+		mutate_all(make[i](state));
+		store_teardown(state);
+		store_setup(state);
 	}
 }
 
@@ -262,17 +262,17 @@ static void assert_mirrors(const struct fold *x, const struct fold *y)
 static void a_reversal_posts_the_mirror_of_its_refund(void **state)
 {
 	static struct fold refund;
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct receipt of = refund_two_tenders(s);
 
 	refund = s->fold;
-	assert_int_equal(shop_reverse(s, shop_keep_receipt(s).entry, &of), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, &of), CODE_OK);
 	assert_mirrors(&s->fold, &refund);
 }
 
 static void an_entry_of_a_kind_that_moves_nothing_folds_to_nothing(void **state)
 {
-	struct shop *s = redeem(state);
+	struct store *s = redeem(state);
 	Trib__V1__OrderCancelled cancelled = TRIB__V1__ORDER_CANCELLED__INIT;
 	Trib__V1__DaySealed sealed = TRIB__V1__DAY_SEALED__INIT;
 	Trib__V1__PinEvent pin = TRIB__V1__PIN_EVENT__INIT;
@@ -299,7 +299,7 @@ static void an_entry_of_a_kind_that_moves_nothing_folds_to_nothing(void **state)
 	}
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

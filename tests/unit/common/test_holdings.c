@@ -17,7 +17,7 @@ static uint8_t memory[256 * 1024];
 
 /* HQ's pool and a store's account, with an arena for the entries that move value between them. */
 struct pair {
-	struct account pool, shop;
+	struct account pool, store;
 	struct arena arena;
 };
 
@@ -26,7 +26,7 @@ static struct pair *start(void)
 	static struct pair p;
 
 	account_init(&p.pool, id, "default");
-	account_init(&p.shop, id, "default");
+	account_init(&p.store, id, "default");
 	arena_init(&p.arena, memory, sizeof(memory));
 	return &p;
 }
@@ -70,7 +70,7 @@ static int64_t give(struct pair *p, const struct holdings_need *need)
 	g.account = e.account;
 	g.n_slices = e.n_effects;
 	g.slices = e.effects;
-	assert_int_equal(holdings_take_in(&p->shop, &g), 0);
+	assert_int_equal(holdings_take_in(&p->store, &g), 0);
 	return sum;
 }
 
@@ -92,8 +92,8 @@ static void twelve_grants_keep_the_lot_s_own_ratio(void **state)
 	assert_int_equal(account_put(&p->pool, &lot), 0);
 	for (int i = 0; i < 12; i++)
 		assert_int_equal(give(p, &need), 1000);
-	assert_int_equal(p->shop.slices[0].principal, 10000);
-	assert_int_equal(p->shop.slices[0].bonus, 2000);
+	assert_int_equal(p->store.slices[0].principal, 10000);
+	assert_int_equal(p->store.slices[0].bonus, 2000);
 	assert_int_equal(p->pool.slices[0].principal, 40000);
 	assert_int_equal(p->pool.slices[0].bonus, 8000);
 }
@@ -108,14 +108,14 @@ static void grants_of_one_fen_do_not_drain_the_principal(void **state)
 	assert_int_equal(account_put(&p->pool, &lot), 0);
 	for (int i = 0; i < 300; i++)
 		assert_int_equal(give(p, &need), 1);
-	assert_int_equal(p->shop.slices[0].principal, 250);
-	assert_int_equal(p->shop.slices[0].bonus, 50);
+	assert_int_equal(p->store.slices[0].principal, 250);
+	assert_int_equal(p->store.slices[0].bonus, 50);
 	for (int i = 0; i < 300; i++)
 		assert_int_equal(give(p, &need), 1);
 	assert_int_equal(give(p, &need), 0);
 	assert_int_equal(p->pool.n_slices, 0);
-	assert_int_equal(p->shop.slices[0].principal, 500);
-	assert_int_equal(p->shop.slices[0].bonus, 100);
+	assert_int_equal(p->store.slices[0].principal, 500);
+	assert_int_equal(p->store.slices[0].bonus, 100);
 }
 
 static void a_slice_without_its_share_of_bonus_gives_what_it_has(void **state)
@@ -128,10 +128,10 @@ static void a_slice_without_its_share_of_bonus_gives_what_it_has(void **state)
 	lot.bonus = 10;
 	assert_int_equal(account_put(&p->pool, &lot), 0);
 	assert_int_equal(give(p, &need), 400);
-	assert_int_equal(p->shop.slices[0].bonus, 10);
+	assert_int_equal(p->store.slices[0].bonus, 10);
 	assert_int_equal(give(p, &need), 110);
-	assert_int_equal(p->shop.slices[0].principal, 500);
-	assert_int_equal(p->shop.slices[0].bonus, 10);
+	assert_int_equal(p->store.slices[0].principal, 500);
+	assert_int_equal(p->store.slices[0].bonus, 10);
 }
 
 static void what_expires_first_goes_first_or_last_as_asked(void **state)
@@ -188,7 +188,7 @@ static void tiny_lots_do_not_hide_larger_ones(void **state)
 	assert_int_equal(n, HOLDINGS_MAX_MOVES);
 }
 
-static void facts_tell_what_is_elsewhere_and_older_ones_nothing(void **state)
+static void facts_report_what_is_elsewhere_and_older_ones_nothing(void **state)
 {
 	struct pair *p = start();
 	Trib__V1__AccountFacts f = TRIB__V1__ACCOUNT_FACTS__INIT;
@@ -209,20 +209,20 @@ static void facts_tell_what_is_elsewhere_and_older_ones_nothing(void **state)
 	f.holders = holders;
 	f.has_status = 1;
 	f.status = ACCOUNT_BLOCKED;
-	assert_true(holdings_learn(&p->shop, &f, "0101"));
-	assert_int_equal(p->shop.elsewhere.principal, 80);
-	assert_int_equal(p->shop.elsewhere.bonus, 5);
-	assert_int_equal(p->shop.elsewhere.points, 3);
-	assert_string_equal(p->shop.home_store, "");
-	assert_int_equal(p->shop.status, ACCOUNT_BLOCKED);
+	assert_true(holdings_learn(&p->store, &f, "0101"));
+	assert_int_equal(p->store.elsewhere.principal, 80);
+	assert_int_equal(p->store.elsewhere.bonus, 5);
+	assert_int_equal(p->store.elsewhere.points, 3);
+	assert_string_equal(p->store.home_store, "");
+	assert_int_equal(p->store.status, ACCOUNT_BLOCKED);
 	f.as_of_ms = 9;
 	hq.principal = 1;
-	assert_false(holdings_learn(&p->shop, &f, "0101"));
-	assert_int_equal(p->shop.elsewhere.principal, 80);
+	assert_false(holdings_learn(&p->store, &f, "0101"));
+	assert_int_equal(p->store.elsewhere.principal, 80);
 	f.as_of_ms = 11;
-	assert_true(holdings_learn(&p->shop, &f, "0102"));
-	assert_int_equal(p->shop.elsewhere.principal, 701);
-	assert_string_equal(p->shop.home_store, "0101");
+	assert_true(holdings_learn(&p->store, &f, "0102"));
+	assert_int_equal(p->store.elsewhere.principal, 701);
+	assert_string_equal(p->store.home_store, "0101");
 
 	/* HQ's clock was ahead and has been corrected. The down log's position then shows which
 	 * facts are newer. */
@@ -230,11 +230,11 @@ static void facts_tell_what_is_elsewhere_and_older_ones_nothing(void **state)
 	f.down_seq = 7;
 	f.as_of_ms = 5;
 	hq.principal = 2;
-	assert_true(holdings_learn(&p->shop, &f, "0101"));
-	assert_int_equal(p->shop.elsewhere.principal, 2);
+	assert_true(holdings_learn(&p->store, &f, "0101"));
+	assert_int_equal(p->store.elsewhere.principal, 2);
 	f.down_seq = 6;
 	f.as_of_ms = 20;
-	assert_false(holdings_learn(&p->shop, &f, "0101"));
+	assert_false(holdings_learn(&p->store, &f, "0101"));
 }
 
 int main(void)
@@ -245,7 +245,7 @@ int main(void)
 		cmocka_unit_test(a_slice_without_its_share_of_bonus_gives_what_it_has),
 		cmocka_unit_test(what_expires_first_goes_first_or_last_as_asked),
 		cmocka_unit_test(tiny_lots_do_not_hide_larger_ones),
-		cmocka_unit_test(facts_tell_what_is_elsewhere_and_older_ones_nothing),
+		cmocka_unit_test(facts_report_what_is_elsewhere_and_older_ones_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -19,7 +19,7 @@ static const char *const ids[MAX_RULES] = { "a", "b", "c", "d", "e", "f", "g", "
 					    "i", "j", "k", "l", "m", "n", "o", "p" };
 static const char *const tenders[] = { "stored_value", "cash", "wechat" };
 
-static uint64_t seed, dice;
+static uint64_t seed, prng;
 static struct {
 	int64_t discounted, free, by_points, partial, undone, for_nothing, lies;
 } seen;
@@ -27,7 +27,7 @@ static struct {
 /* A number from 0 to n - 1 (splitmix64). */
 static int64_t roll(int64_t n)
 {
-	uint64_t x = dice += UINT64_C(0x9e3779b97f4a7c15);
+	uint64_t x = prng += UINT64_C(0x9e3779b97f4a7c15);
 
 	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
 	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
@@ -92,7 +92,7 @@ static void *roll_book(void)
 	return book;
 }
 
-static enum code sell(struct shop *s)
+static enum code sell(struct store *s)
 {
 	const struct tender one = { tenders[roll(3)], TENDER_REST, NULL };
 	struct sale_line lines[MAX_LINES];
@@ -119,8 +119,8 @@ static enum code sell(struct shop *s)
 	s->acc.is_first_purchase = roll(2) == 0;
 	s->acc.birth_month = 12;
 	s->acc.birth_day = (uint8_t)(1 + roll(2));
-	shop_set_day(s, day_of(2026, 12, 1 + (int)roll(3)));
-	return shop_sell_command(s, &c);
+	store_set_day(s, day_of(2026, 12, 1 + (int)roll(3)));
+	return store_sell_command(s, &c);
 }
 
 /* No line costs less than nothing, and no discount is beyond its line. */
@@ -141,7 +141,7 @@ static void check_lines(const Trib__V1__Sale *b)
 }
 
 /* The store changes one number of its result. HQ must notice. */
-static void lie(struct shop *s)
+static void lie(struct store *s)
 {
 	Trib__V1__Sale *b = s->entry->sale;
 	char why[REPRICE_WHY_BYTES];
@@ -155,13 +155,13 @@ static void lie(struct shop *s)
 		b->points_rate->num++;
 	else
 		b->paid_by_points++;
-	assert_false(shop_reprices(s, why));
+	assert_false(store_reprices(s, why));
 	assert_non_null(strstr(why, "; rule set 1: payable "));
 	seen.lies++;
 }
 
 /* Let pieces or an amount come back; sometimes that is cancelled at once. */
-static void return_some(struct shop *s, struct receipt *of, int64_t *left)
+static void return_some(struct store *s, struct receipt *of, int64_t *left)
 {
 	const Trib__V1__Sale *b = of->entry->sale;
 	struct refund_line line = { .line = (uint32_t)roll((int64_t)sold_count(b)) };
@@ -174,24 +174,24 @@ static void return_some(struct shop *s, struct receipt *of, int64_t *left)
 	} else if (sold_has_lines(b)) {
 		c.n_lines = 1;
 		line.qty_milli = left[line.line] + 1;
-		assert_int_equal(shop_refund_command(s, of, &c), CODE_REFUND_EXCEEDS_SALE);
+		assert_int_equal(store_refund_command(s, of, &c), CODE_REFUND_EXCEEDS_SALE);
 		if (left[line.line] == 0)
 			return;
 		line.qty_milli = roll(2) == 0 ? left[line.line] : 1 + roll(left[line.line]);
 	} else {
 		return;
 	}
-	assert_int_equal(shop_refund_command(s, of, &c), CODE_OK);
+	assert_int_equal(store_refund_command(s, of, &c), CODE_OK);
 	seen.for_nothing += s->entry->refund->amount == 0;
 	if (roll(5) != 0) {
 		left[line.line] -= line.qty_milli;
 		return;
 	}
-	assert_int_equal(shop_reverse(s, shop_keep_receipt(s).entry, of), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, of), CODE_OK);
 	seen.undone++;
 }
 
-static void return_all(struct shop *s, struct receipt *of)
+static void return_all(struct store *s, struct receipt *of)
 {
 	const Trib__V1__Sale *b = of->entry->sale;
 	int64_t left[MAX_LINES] = { SOLD_PIECE };
@@ -208,13 +208,13 @@ static void return_all(struct shop *s, struct receipt *of)
 	}
 	if (c.n_lines > 0) {
 		c.n_lines = sold_has_lines(b) && roll(2) == 0 ? c.n_lines : 0;
-		assert_int_equal(shop_refund_command(s, of, &c), CODE_OK);
+		assert_int_equal(store_refund_command(s, of, &c), CODE_OK);
 	}
 	assert_int_equal(of->refunded, b->payable);
-	assert_int_equal(shop_refund(s, of, 0), CODE_REFUND_EXCEEDS_SALE);
+	assert_int_equal(store_refund(s, of, 0), CODE_REFUND_EXCEEDS_SALE);
 }
 
-static void play_cart(struct shop *s)
+static void play_cart(struct store *s)
 {
 	enum code c = sell(s);
 	const Trib__V1__Sale *b;
@@ -223,7 +223,7 @@ static void play_cart(struct shop *s)
 	if (c == CODE_INSUFFICIENT_BALANCE && s->facts.detail != NULL)
 		return; /* the price is for stored value alone, and there is too little of it */
 	assert_int_equal(c, CODE_OK);
-	of = shop_keep_receipt(s);
+	of = store_keep_receipt(s);
 	b = of.entry->sale;
 	check_lines(b);
 	seen.discounted += b->n_discounts > 0;
@@ -234,26 +234,26 @@ static void play_cart(struct shop *s)
 	return_all(s, &of);
 	arena_reset(&s->kept);
 	assert_balance(s, 15000, 3000);
-	assert_int_equal(shop_balance(s).points, 9000);
+	assert_int_equal(store_balance(s).points, 9000);
 	assert_int_equal(s->ledger[LEDGER_REVENUE][LEDGER_UNIT_MONEY], 0);
 	assert_int_equal(s->ledger[LEDGER_PROMOTION_COST][LEDGER_UNIT_MONEY], 0);
 	assert_int_equal(s->borne_by_hq, 0);
 }
 
-static void shop_and_headquarters_agree_and_all_returns_add_up(void **state)
+static void store_and_hq_agree_and_all_returns_add_up(void **state)
 {
 	const char *carts = getenv("TRIB_TEST_CARTS"), *first = getenv("TRIB_TEST_SEED");
 	long n = carts != NULL ? atol(carts) : 3000;
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_put_lot(s, 1, 15000, 3000, LOT_NEVER, 0);
-	shop_put_points(s, POINTS_LOT_NEVER, 9000);
+	store_put_lot(s, 1, 15000, 3000, LOT_NEVER, 0);
+	store_put_points(s, POINTS_LOT_NEVER, 9000);
 	s->t.store = ids[1];
 	seed = first != NULL ? strtoull(first, NULL, 10) : 1;
 	for (long done = 0; done < n; done += CARTS_OF_A_SET, seed++) {
 		void *book;
 
-		dice = seed;
+		prng = seed;
 		s->t.book = book = roll_book();
 		for (int i = 0; i < CARTS_OF_A_SET; i++)
 			play_cart(s);
@@ -269,20 +269,20 @@ static void shop_and_headquarters_agree_and_all_returns_add_up(void **state)
 static void paid_money_expires_no_sooner_than_the_rules_say(void **state)
 {
 	char why[REPRICE_WHY_BYTES];
-	struct shop *s = *state;
+	struct store *s = *state;
 
 	s->type.has_principal_days = 1;
 	s->type.principal_days = 1;
-	assert_int_equal(shop_top_up(s, 100), CODE_OK);
+	assert_int_equal(store_top_up(s, 100), CODE_OK);
 	s->type.has_principal_days = 0;
-	assert_false(shop_reprices(s, why));
+	assert_false(store_reprices(s, why));
 	assert_string_equal(why, "the shop: gift 0, paid money for 1 days, points 0; "
 				 "rule set 1: gift 0, points 0");
 }
 
 static void a_birthday_comes_once_a_year(void **state)
 {
-	struct account *a = &((struct shop *)*state)->acc;
+	struct account *a = &((struct store *)*state)->acc;
 	const int dates[][4] = { { 1, 1, 1, 1 }, { 12, 31, 31, 31 }, { 2, 29, 28, 29 } };
 
 	assert_false(account_has_birthday(a, day_of(2027, 1, 1)));
@@ -299,12 +299,12 @@ static void a_birthday_comes_once_a_year(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(shop_and_headquarters_agree_and_all_returns_add_up,
-						shop_setup, shop_teardown),
+		cmocka_unit_test_setup_teardown(store_and_hq_agree_and_all_returns_add_up,
+						store_setup, store_teardown),
 		cmocka_unit_test_setup_teardown(paid_money_expires_no_sooner_than_the_rules_say,
-						shop_setup, shop_teardown),
-		cmocka_unit_test_setup_teardown(a_birthday_comes_once_a_year, shop_setup,
-						shop_teardown),
+						store_setup, store_teardown),
+		cmocka_unit_test_setup_teardown(a_birthday_comes_once_a_year, store_setup,
+						store_teardown),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 

@@ -19,7 +19,7 @@
 static const char *const words[] = { "a", "b", "c", "d", "e", "f", "g", "h" };
 
 /* A repeatable prng (splitmix64). */
-static uint64_t throw_dice(uint64_t *state, uint64_t sides)
+static uint64_t draw_number(uint64_t *state, uint64_t sides)
 {
 	uint64_t z = *state += UINT64_C(0x9e3779b97f4a7c15);
 
@@ -69,22 +69,22 @@ static struct rule_def tenth_off(const char *id)
 }
 
 /* Rules that ask for one to three random things, and times that overlap in every way. */
-static void make_rules(uint64_t *dice, struct rule_def *defs, char ids[RULES][8])
+static void make_rules(uint64_t *prng, struct rule_def *defs, char ids[RULES][8])
 {
 	for (size_t i = 0; i < RULES; i++) {
 		snprintf(ids[i], 8, "r%zu", i);
 		defs[i] = tenth_off(ids[i]);
-		defs[i].kind = throw_dice(dice, 3) == 0 ? RULE_PRICE : RULE_PROMOTION;
-		defs[i].value = 1 + (int64_t)throw_dice(dice, 40) * 1000;
-		defs[i].stacks = defs[i].kind == RULE_PROMOTION && throw_dice(dice, 4) == 0;
-		defs[i].starts_s = (int64_t)throw_dice(dice, 2000);
-		defs[i].ends_s = defs[i].starts_s + 1 + (int64_t)throw_dice(dice, 1000);
-		for (uint64_t k = throw_dice(dice, 4); k > 0; k--) {
-			uint64_t first = throw_dice(dice, 8);
+		defs[i].kind = draw_number(prng, 3) == 0 ? RULE_PRICE : RULE_PROMOTION;
+		defs[i].value = 1 + (int64_t)draw_number(prng, 40) * 1000;
+		defs[i].stacks = defs[i].kind == RULE_PROMOTION && draw_number(prng, 4) == 0;
+		defs[i].starts_s = (int64_t)draw_number(prng, 2000);
+		defs[i].ends_s = defs[i].starts_s + 1 + (int64_t)draw_number(prng, 1000);
+		for (uint64_t k = draw_number(prng, 4); k > 0; k--) {
+			uint64_t first = draw_number(prng, 8);
 
-			defs[i].names[throw_dice(dice, N_NAMES)] =
+			defs[i].names[draw_number(prng, N_NAMES)] =
 				(struct rule_list){ words + first,
-						    1 + throw_dice(dice, 8 - first) };
+						    1 + draw_number(prng, 8 - first) };
 		}
 	}
 }
@@ -95,27 +95,27 @@ static void the_index_changes_no_price(void **state)
 	static struct price_note notes[RULES];
 	static struct sale s, again;
 	char ids[RULES][8];
-	uint64_t dice = 1;
+	uint64_t prng = 1;
 	size_t n_applied = 0;
 
 	(void)state;
 	for (int book = 0; book < 20; book++) {
 		struct rule_book *b;
 
-		make_rules(&dice, defs, ids);
+		make_rules(&prng, defs, ids);
 		b = build(defs, RULES);
 		for (int i = 0; i < 50; i++) {
 			start(&s, 8);
-			s.receipt.at_s = (int64_t)throw_dice(&dice, 3000);
-			s.receipt.store = words[throw_dice(&dice, 8)];
-			s.receipt.region = words[throw_dice(&dice, 8)];
-			s.receipt.tier = words[throw_dice(&dice, 8)];
-			s.receipt.account_type = words[throw_dice(&dice, 8)];
-			s.receipt.tenders = words + throw_dice(&dice, 8);
+			s.receipt.at_s = (int64_t)draw_number(&prng, 3000);
+			s.receipt.store = words[draw_number(&prng, 8)];
+			s.receipt.region = words[draw_number(&prng, 8)];
+			s.receipt.tier = words[draw_number(&prng, 8)];
+			s.receipt.account_type = words[draw_number(&prng, 8)];
+			s.receipt.tenders = words + draw_number(&prng, 8);
 			s.receipt.n_tenders = 1;
 			for (size_t k = 0; k < 8; k++) {
-				s.lines[k].sku = words[throw_dice(&dice, 8)];
-				s.lines[k].category = words[throw_dice(&dice, 8)];
+				s.lines[k].sku = words[draw_number(&prng, 8)];
+				s.lines[k].category = words[draw_number(&prng, 8)];
 			}
 			again = s;
 			again.receipt.lines = again.lines;
@@ -196,7 +196,7 @@ static void the_largest_receipt_does_not_overflow(void **state)
 	free(b);
 }
 
-static void headquarters_bears_its_part(void **state)
+static void hq_bears_its_part(void **state)
 {
 	struct rule_def def = tenth_off("r");
 	static struct sale s;
@@ -215,20 +215,20 @@ static void headquarters_bears_its_part(void **state)
 
 static void a_sum_is_spread_whole_and_within_its_limits(void **state)
 {
-	uint64_t dice = 2;
+	uint64_t prng = 2;
 
 	(void)state;
 	for (int i = 0; i < 5000; i++) {
 		int64_t weights[12], limits[12], parts[12], room = 0, sum = 0, given = 0;
-		size_t n = 1 + throw_dice(&dice, 12);
+		size_t n = 1 + draw_number(&prng, 12);
 		uint64_t size = i % 2 == 0 ? 50 : (uint64_t)PRICING_AMOUNT_MAX / 12;
 
 		for (size_t k = 0; k < n; k++) {
-			weights[k] = (int64_t)throw_dice(&dice, size);
-			limits[k] = (int64_t)throw_dice(&dice, (uint64_t)weights[k] + 1);
+			weights[k] = (int64_t)draw_number(&prng, size);
+			limits[k] = (int64_t)draw_number(&prng, (uint64_t)weights[k] + 1);
 			room += limits[k];
 		}
-		sum = (int64_t)throw_dice(&dice, (uint64_t)room + 1);
+		sum = (int64_t)draw_number(&prng, (uint64_t)room + 1);
 		share_spread(sum, weights, limits, n, parts);
 		for (size_t k = 0; k < n; k++) {
 			assert_in_range(parts[k], 0, limits[k]);
@@ -271,7 +271,7 @@ int main(void)
 		cmocka_unit_test(the_index_changes_no_price),
 		cmocka_unit_test(what_is_out_of_bounds_is_refused),
 		cmocka_unit_test(the_largest_receipt_does_not_overflow),
-		cmocka_unit_test(headquarters_bears_its_part),
+		cmocka_unit_test(hq_bears_its_part),
 		cmocka_unit_test(a_sum_is_spread_whole_and_within_its_limits),
 		cmocka_unit_test(an_amount_and_pieces_together_bring_back_all),
 	};

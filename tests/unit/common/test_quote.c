@@ -3,14 +3,14 @@
 
 /* Quote the command, then sell it: both must answer the same code and facts. *ret is the quote's
  * body. */
-static enum code quote(struct shop *s, const struct sale_command *cmd, Trib__V1__Sale **ret)
+static enum code quote(struct store *s, const struct sale_command *cmd, Trib__V1__Sale **ret)
 {
 	struct till_facts facts;
 	enum code c;
 
 	arena_reset(&s->kept);
 	c = sale_quote(&s->t, &s->acc, cmd, &s->kept, ret, &facts);
-	assert_int_equal(shop_sell_command(s, cmd), c);
+	assert_int_equal(store_sell_command(s, cmd), c);
 	assert_int_equal(facts.total, s->facts.total);
 	assert_int_equal(facts.available_here, s->facts.available_here);
 	assert_int_equal(facts.payable, s->facts.payable);
@@ -21,7 +21,7 @@ static enum code quote(struct shop *s, const struct sale_command *cmd, Trib__V1_
 
 static void a_quote_is_the_sale_that_would_be(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	const struct sale_line line = { "tea", "drinks", 1000, 12345, 0 };
 	const struct tender tenders[] = { { "wechat", 345, NULL },
 					  { "stored_value", 12000, NULL } };
@@ -30,7 +30,7 @@ static void a_quote_is_the_sale_that_would_be(void **state)
 	};
 	Trib__V1__Sale *body;
 
-	shop_put_lot(s, 1, 50000, 10000, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 50000, 10000, LOT_NEVER, 1000);
 	assert_int_equal(quote(s, &cmd, &body), CODE_OK);
 	assert_int_equal(body->payable, s->entry->sale->payable);
 	assert_int_equal(body->points_earned, s->entry->sale->points_earned);
@@ -42,11 +42,11 @@ static void a_quote_is_the_sale_that_would_be(void **state)
 
 static void what_is_not_there_is_quoted_and_refused(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct sale_command cmd = { .amount = 12000 };
 	Trib__V1__Sale *body;
 
-	shop_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
 	assert_int_equal(quote(s, &cmd, &body), CODE_INSUFFICIENT_BALANCE);
 	assert_int_equal(body->payable, 12000);
 	assert_int_equal(body->tenders[0]->amount, 12000);
@@ -58,7 +58,7 @@ static void what_is_not_there_is_quoted_and_refused(void **state)
 
 static void a_partial_sale_is_quoted_as_it_would_be_taken(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	const struct tender tenders[] = { { "wechat", 2000, NULL },
 					  { "stored_value", 10000, NULL } };
 	struct sale_command cmd = {
@@ -68,7 +68,7 @@ static void a_partial_sale_is_quoted_as_it_would_be_taken(void **state)
 
 	assert_int_equal(quote(s, &cmd, &body), CODE_INSUFFICIENT_BALANCE);
 	assert_int_equal(body->payable, 12000);
-	shop_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
 	assert_int_equal(quote(s, &cmd, &body), CODE_OK);
 	assert_int_equal(body->list_amount, 12000);
 	assert_int_equal(body->payable, 7000);
@@ -81,7 +81,7 @@ static void a_partial_sale_is_quoted_as_it_would_be_taken(void **state)
 
 static void what_cannot_be_priced_has_no_body(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	const struct tender cash = { "cash", 99, NULL };
 	struct sale_command cmd = { .amount = 0 };
 	Trib__V1__Sale *body;
@@ -104,13 +104,13 @@ static void what_cannot_be_priced_has_no_body(void **state)
 
 static void a_payable_that_changed_is_quoted(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct sale_command cmd = { .amount = 100,
 				    .has_expected_payable = true,
 				    .expected_payable = 99 };
 	Trib__V1__Sale *body;
 
-	shop_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
 	assert_int_equal(quote(s, &cmd, &body), CODE_PAYABLE_CHANGED);
 	assert_int_equal(body->payable, 100);
 }
@@ -118,12 +118,12 @@ static void a_payable_that_changed_is_quoted(void **state)
 static void a_quote_changes_nothing(void **state)
 {
 	static struct account before;
-	struct shop *s = *state;
+	struct store *s = *state;
 	struct sale_command cmd = { .amount = 100 };
 	struct till_facts facts;
 	Trib__V1__Sale *body;
 
-	shop_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
+	store_put_lot(s, 1, 5000, 0, LOT_NEVER, 1000);
 	before = s->acc;
 	for (size_t cap = 0; cap < 4096; cap += 64) {
 		struct arena a;
@@ -137,7 +137,7 @@ static void a_quote_changes_nothing(void **state)
 	assert_memory_equal(&s->acc, &before, sizeof(before));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

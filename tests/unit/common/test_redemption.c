@@ -1,7 +1,7 @@
 /* Tests redemption_decide() of till.h. */
 #include "tests/unit/common/till_fixture.h"
 
-static int64_t points_in(const struct shop *s, int64_t lot)
+static int64_t points_in(const struct store *s, int64_t lot)
 {
 	const struct slice *x = account_find(&s->acc, TRIB__V1__UNIT__UNIT_POINTS, lot);
 
@@ -10,13 +10,13 @@ static int64_t points_in(const struct shop *s, int64_t lot)
 
 static void points_that_expire_first_are_redeemed_first(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_put_points(s, POINTS_LOT_NEVER, 100);
-	shop_put_points(s, -202701, 40);
-	shop_put_points(s, -202612, 30);
-	shop_put_points(s, -202611, 500); /* expired */
-	assert_int_equal(shop_redeem(s, 50), CODE_OK);
+	store_put_points(s, POINTS_LOT_NEVER, 100);
+	store_put_points(s, -202701, 40);
+	store_put_points(s, -202612, 30);
+	store_put_points(s, -202611, 500); /* expired */
+	assert_int_equal(store_redeem(s, 50), CODE_OK);
 	assert_string_equal(s->entry->points_redeemed->item, "mug");
 	assert_int_equal(s->entry->points_redeemed->points, 50);
 	assert_int_equal(points_in(s, -202612), 0);
@@ -31,30 +31,30 @@ static void points_that_expire_first_are_redeemed_first(void **state)
 
 static void points_that_lack_are_never_debt(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_put_points(s, POINTS_LOT_NEVER, 100);
-	assert_int_equal(shop_redeem(s, 101), CODE_POINTS_SHORT);
+	store_put_points(s, POINTS_LOT_NEVER, 100);
+	assert_int_equal(store_redeem(s, 101), CODE_POINTS_SHORT);
 	assert_int_equal(s->facts.points_held, 100);
 	assert_int_equal(s->facts.points_wanted, 101);
-	assert_int_equal(shop_redeem(s, 100), CODE_OK);
+	assert_int_equal(store_redeem(s, 100), CODE_OK);
 	assert_int_equal(s->acc.points_owed, 0);
-	assert_int_equal(shop_redeem(s, 1), CODE_POINTS_SHORT);
+	assert_int_equal(store_redeem(s, 1), CODE_POINTS_SHORT);
 }
 
 static void a_redemption_of_a_bad_amount_is_refused(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_put_points(s, POINTS_LOT_NEVER, 100);
-	assert_int_equal(shop_redeem(s, 0), CODE_BAD_VALUE);
-	assert_int_equal(shop_redeem(s, -5), CODE_BAD_VALUE);
-	assert_int_equal(shop_redeem(s, AMOUNT_MAX + 1), CODE_BAD_VALUE);
+	store_put_points(s, POINTS_LOT_NEVER, 100);
+	assert_int_equal(store_redeem(s, 0), CODE_BAD_VALUE);
+	assert_int_equal(store_redeem(s, -5), CODE_BAD_VALUE);
+	assert_int_equal(store_redeem(s, AMOUNT_MAX + 1), CODE_BAD_VALUE);
 	s->acc.status = ACCOUNT_BLOCKED;
-	assert_int_equal(shop_redeem(s, 1), CODE_CARD_BLOCKED);
+	assert_int_equal(store_redeem(s, 1), CODE_CARD_BLOCKED);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

@@ -7,15 +7,15 @@ static char charge[] = "charge", other[] = "other", gold[] = "gold", points[] = 
 static const int64_t steps[][2] = { { 50000, 10000 }, { 100000, 25000 } };
 
 /* The store, with a top-up ladder in its rules. */
-static struct shop *start(void **state)
+static struct store *start(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
-	shop_add_ladder(s, charge, true, 2, steps);
+	store_add_ladder(s, charge, true, 2, steps);
 	return s;
 }
 
-static void assert_valid(const struct shop *s)
+static void assert_valid(const struct store *s)
 {
 	const char *why = "";
 
@@ -23,7 +23,7 @@ static void assert_valid(const struct shop *s)
 		fail_msg("%s", why);
 }
 
-static void assert_invalid(const struct shop *s, const char *reason)
+static void assert_invalid(const struct store *s, const char *reason)
 {
 	const char *why = "";
 
@@ -43,14 +43,14 @@ static void assert_invalid(const struct shop *s, const char *reason)
 
 static void a_sound_rule_set_is_valid(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 
 	assert_valid(s);
 }
 
 static void numbers_out_of_bounds_are_refused(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	Trib__V1__LadderStep *step = s->top_ups[0].steps[1];
 
 	ASSERT_REFUSED(s, s->rules.version, 0, "version is 0");
@@ -79,7 +79,7 @@ static void numbers_out_of_bounds_are_refused(void **state)
 
 static void unknown_words_are_refused(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 
 	ASSERT_REFUSED(s, s->type.consumption, 0, "an account type's consumption is unknown");
 	ASSERT_REFUSED(s, s->type.consumption, 9, "an account type's consumption is unknown");
@@ -90,7 +90,7 @@ static void names_are_texts_in_bounds_and_unique(void **state)
 {
 	static char empty[] = "", bad[] = "a\nb", not_text[] = "\xff";
 	static char long_id[RULE_ID_MAX + 2], long_type[ACCOUNT_TYPE_MAX + 1];
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	char *types[] = { gold };
 
 	memset(long_id, 'x', sizeof(long_id) - 1);
@@ -112,7 +112,7 @@ static void names_are_texts_in_bounds_and_unique(void **state)
 
 static void account_types_are_unique(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	Trib__V1__AccountType *twice[] = { &s->type, &s->type };
 
 	s->rules.n_account_types = 2;
@@ -122,7 +122,7 @@ static void account_types_are_unique(void **state)
 
 static void an_unnamed_account_type_has_the_default_s_settings(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 
 	s->type.offline_keep = 7;
 	assert_int_equal(rules_account_type(&s->rules, "default")->offline_keep, 7);
@@ -139,7 +139,7 @@ static void an_unnamed_account_type_has_the_default_s_settings(void **state)
 
 static void points_have_one_floor_and_no_overflow(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	struct points_rate rate = rules_points(&s->rules);
 	int64_t n = -7;
 
@@ -161,7 +161,7 @@ static void points_have_one_floor_and_no_overflow(void **state)
 
 static void a_ladder_s_points_follow_its_steps(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	int64_t bonus, n;
 
 	s->top_ups[0].steps[0]->points = 3;
@@ -183,7 +183,7 @@ static void a_ladder_s_points_follow_its_steps(void **state)
 
 static void a_ladder_that_gives_too_much_overflows(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	int64_t bonus = -7, n = -7;
 
 	s->top_ups[0].steps[0]->paid = 1;
@@ -192,12 +192,12 @@ static void a_ladder_that_gives_too_much_overflows(void **state)
 	assert_valid(s);
 	assert_int_equal(ladder_give(&s->top_ups[0], AMOUNT_MAX, &bonus, &n), ERR_OVERFLOW);
 	assert_int_equal(bonus, -7);
-	assert_int_equal(shop_top_up(s, AMOUNT_MAX), CODE_INTERNAL);
+	assert_int_equal(store_top_up(s, AMOUNT_MAX), CODE_INTERNAL);
 }
 
 static void a_rule_is_for_its_account_types(void **state)
 {
-	struct shop *s = start(state);
+	struct store *s = start(state);
 	char *types[] = { other, gold };
 
 	assert_true(top_up_rule_applies(&s->top_ups[0], "anything"));
@@ -208,7 +208,7 @@ static void a_rule_is_for_its_account_types(void **state)
 	assert_string_equal(rules_points(&s->rules).rule, points);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, store_setup, store_teardown)
 
 int main(void)
 {

@@ -71,7 +71,7 @@ static void overlap_is_skipped(void **state)
 	assert_int_equal(f->in.accepted.seq, 8);
 }
 
-static void duplicate_is_told_at_the_end_and_compared_before_it(void **state)
+static void duplicate_is_reported_at_the_end_and_compared_before_it(void **state)
 {
 	struct fixture *f = *state;
 	struct sync_batch b = stream_batch(&f->a, 2, 4);
@@ -118,7 +118,7 @@ static void fork_at_the_last_item_is_seen(void **state)
 	assert_int_equal(judge(f, &f->b, 15, 15).verdict, SYNC_FORK);
 }
 
-static void fork_in_the_past_is_seen_by_comparison(void **state)
+static void earlier_fork_is_seen_by_comparison(void **state)
 {
 	struct fixture *f = *state;
 	struct sync_batch b = stream_batch(&f->b, 11, 13);
@@ -215,11 +215,11 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(batch_that_extends_is_persisted),
 		T(overlap_is_skipped),
-		T(duplicate_is_told_at_the_end_and_compared_before_it),
+		T(duplicate_is_reported_at_the_end_and_compared_before_it),
 		T(gap_is_asked_for_and_not_kept),
 		T(other_history_is_a_fork_and_stops),
 		T(fork_at_the_last_item_is_seen),
-		T(fork_in_the_past_is_seen_by_comparison),
+		T(earlier_fork_is_seen_by_comparison),
 		T(changed_item_is_tampering_not_a_fork),
 		T(dropped_and_swapped_items_are_tampering),
 		T(batch_without_sense_is_tampering),

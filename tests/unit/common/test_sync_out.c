@@ -54,7 +54,7 @@ static void what_was_not_acked_is_sent_again_after_a_cut(void **state)
 	assert_int_equal(sync_out_next(&s), 7);
 }
 
-static void acks_move_forward_only_and_never_past_what_was_sent(void **state)
+static void acks_move_forward_only_and_never_beyond_what_was_sent(void **state)
 {
 	struct sync_out s;
 
@@ -111,7 +111,7 @@ int main(void)
 		cmocka_unit_test(open_sends_what_the_peer_lacks),
 		cmocka_unit_test(peer_ahead_of_us_is_not_opened),
 		cmocka_unit_test(what_was_not_acked_is_sent_again_after_a_cut),
-		cmocka_unit_test(acks_move_forward_only_and_never_past_what_was_sent),
+		cmocka_unit_test(acks_move_forward_only_and_never_beyond_what_was_sent),
 		cmocka_unit_test(pull_sends_again_even_what_was_acked),
 		cmocka_unit_test(window_moves_forward_only),
 	};

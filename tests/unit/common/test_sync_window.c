@@ -57,10 +57,10 @@ static void run_until(struct run *r, const struct line *l, uint64_t end_s)
 	}
 }
 
-static void start(struct run *r, bool is_told)
+static void start(struct run *r, bool is_reported)
 {
 	memset(r, 0, sizeof(*r));
-	sync_window_start(&r->w, UINT64_MAX, is_told);
+	sync_window_start(&r->w, UINT64_MAX, is_reported);
 }
 
 static struct run run; /* too large for the stack */
@@ -147,7 +147,7 @@ static void totals_that_cannot_be_change_nothing(void **state)
 	assert_int_equal(w.received, 3000);
 }
 
-static void a_peer_that_tells_nothing_gets_all_that_it_grants(void **state)
+static void a_peer_that_reports_nothing_gets_all_that_it_grants(void **state)
 {
 	struct sync_window w;
 
@@ -169,7 +169,7 @@ int main(void)
 		cmocka_unit_test(a_line_that_becomes_slow_is_noticed),
 		cmocka_unit_test(single_entries_do_not_open_the_window),
 		cmocka_unit_test(totals_that_cannot_be_change_nothing),
-		cmocka_unit_test(a_peer_that_tells_nothing_gets_all_that_it_grants),
+		cmocka_unit_test(a_peer_that_reports_nothing_gets_all_that_it_grants),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

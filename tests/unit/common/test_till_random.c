@@ -16,7 +16,7 @@ static uint64_t state_of_random, running_seed;
 
 /* Situations that the seeds together must have reached. */
 enum mark {
-	BONUS_LAPSED_IN_A_CLOSED_LOT,
+	BONUS_EXPIRED_IN_A_CLOSED_LOT,
 	TOP_UP_PAID_BACK_AFTER_SPENDING,
 	TOP_UP_PAID_BACK_AGAIN,
 	TOP_UP_CANCELLED,
@@ -75,19 +75,19 @@ struct history {
 	const Trib__V1__Entry *redeemed[REDEMPTIONS]; /* not undone */
 };
 
-static void draw_rules(struct shop *s)
+static void draw_rules(struct store *s)
 {
 	static char a[] = "a", b[] = "b";
 	const int64_t low = between(1, 50000);
 	const int64_t ladder[][2] = { { low, between(0, 20000) },
 				      { low + between(1, 90000), between(0, 50000) } };
-	Trib__V1__TopUpRule *rule = shop_add_ladder(s, a, chance(50), 2, ladder);
+	Trib__V1__TopUpRule *rule = store_add_ladder(s, a, chance(50), 2, ladder);
 
 	rule->has_expires_days = chance(50);
 	rule->expires_days = (int32_t)between(1, 20);
 	rule->steps[0]->points = between(0, 500);
 	if (chance(50))
-		shop_add_ladder(s, b, chance(50), 1, ladder);
+		store_add_ladder(s, b, chance(50), 1, ladder);
 	s->type.consumption = (Trib__V1__Consumption)between(1, 3);
 	s->type.clawback = chance(80) ? TRIB__V1__CLAWBACK__CLAWBACK_DEBT :
 					TRIB__V1__CLAWBACK__CLAWBACK_REFUSE;
@@ -97,12 +97,12 @@ static void draw_rules(struct shop *s)
 	s->points.multiplier_den = between(1, 3);
 }
 
-static void sell(struct shop *s, struct followed *f)
+static void sell(struct store *s, struct followed *f)
 {
 	static const char *const words[] = { "cash", "wechat", "alipay", "other" };
 	struct tender tenders[4];
 	struct sale_command cmd = { .allow_partial = chance(30), .tenders = tenders };
-	struct balance held = shop_balance(s);
+	struct balance held = store_balance(s);
 	enum code c;
 
 	if (held.principal + held.bonus > 0 && chance(80)) {
@@ -117,10 +117,10 @@ static void sell(struct shop *s, struct followed *f)
 			(struct tender){ words[between(0, 3)], some_amount(), "ref" };
 	for (size_t i = 0; i < cmd.n_tenders; i++)
 		cmd.amount += tenders[i].amount;
-	c = shop_sell_command(s, &cmd);
+	c = store_sell_command(s, &cmd);
 	assert_int_equal(c, CODE_OK);
 	memset(f, 0, sizeof(*f));
-	f->of = shop_keep_receipt(s);
+	f->of = store_keep_receipt(s);
 }
 
 /* Count a refund of the receipt (sign 1), or take back one that was undone (-1). */
@@ -149,7 +149,7 @@ static void check_whole(const struct followed *f)
 }
 
 /* A refund may be refused for missing points only if the rules say so. */
-static void check_points_short(const struct shop *s)
+static void check_points_short(const struct store *s)
 {
 	assert_int_equal(s->type.clawback, TRIB__V1__CLAWBACK__CLAWBACK_REFUSE);
 	assert_true(s->facts.points_wanted > s->facts.points_held);
@@ -157,7 +157,7 @@ static void check_points_short(const struct shop *s)
 }
 
 /* True if the member gets less for the goods than they cost, because the top-up was refunded. */
-static bool lapsed_in_closed(const struct shop *s)
+static bool expired_in_closed(const struct store *s)
 {
 	const Trib__V1__Refund *r = s->entry->refund;
 
@@ -168,17 +168,17 @@ static bool lapsed_in_closed(const struct shop *s)
 	return false;
 }
 
-static void refund_piece(struct shop *s, struct followed *f)
+static void refund_piece(struct store *s, struct followed *f)
 {
 	int64_t rest = f->of.entry->sale->payable - f->of.refunded;
 	enum code c;
 
 	if (rest == 0) {
-		assert_int_equal(shop_refund(s, &f->of, 1), CODE_REFUND_EXCEEDS_SALE);
+		assert_int_equal(store_refund(s, &f->of, 1), CODE_REFUND_EXCEEDS_SALE);
 		return;
 	}
-	assert_int_equal(shop_refund(s, &f->of, rest + 1), CODE_REFUND_EXCEEDS_SALE);
-	c = shop_refund(s, &f->of, chance(30) ? 0 : between(1, rest));
+	assert_int_equal(store_refund(s, &f->of, rest + 1), CODE_REFUND_EXCEEDS_SALE);
+	c = store_refund(s, &f->of, chance(30) ? 0 : between(1, rest));
 	if (c == CODE_POINTS_SHORT) {
 		check_points_short(s);
 		return;
@@ -186,27 +186,27 @@ static void refund_piece(struct shop *s, struct followed *f)
 	assert_int_equal(c, CODE_OK);
 	follow(f, s->entry->refund, 1);
 	marks[DEBT] += s->entry->points_owed > 0;
-	marks[BONUS_LAPSED_IN_A_CLOSED_LOT] += lapsed_in_closed(s);
+	marks[BONUS_EXPIRED_IN_A_CLOSED_LOT] += expired_in_closed(s);
 	if (s->entry->refund->rest == 0)
 		check_whole(f);
-	f->last = shop_keep_receipt(s).entry;
+	f->last = store_keep_receipt(s).entry;
 }
 
-static void top_up(struct shop *s, struct history *h)
+static void top_up(struct store *s, struct history *h)
 {
-	assert_int_equal(shop_top_up(s, some_amount()), CODE_OK);
+	assert_int_equal(store_top_up(s, some_amount()), CODE_OK);
 	if (h->n_top_ups < TOP_UPS)
-		h->top_ups[h->n_top_ups++] = (struct followed){ .of = shop_keep_receipt(s) };
+		h->top_ups[h->n_top_ups++] = (struct followed){ .of = store_keep_receipt(s) };
 }
 
 /* What a refund of the top-up must pay out now: what was paid, less what was used of the lot, less
  * what the member has got back already. That is paid out, or lies in the credit lot, or was spent
  * from there. */
-static int64_t expected_rest(struct shop *s, const struct followed *f, bool is_by_merchant)
+static int64_t expected_rest(struct store *s, const struct followed *f, bool is_by_merchant)
 {
 	const Trib__V1__Entry *e = f->of.entry;
 	int64_t id = lot_id(e->node, e->incarnation, e->seq);
-	const struct lot_story *lot = shop_story(s, id), *credit = shop_story(s, lot_credit(id));
+	const struct lot_story *lot = store_story(s, id), *credit = store_story(s, lot_credit(id));
 	int64_t paid = lot->issued[0], bonus = lot->issued[1], rest;
 	int64_t used = lot->consumed[0] + lot->consumed[1] - lot->back;
 
@@ -217,7 +217,7 @@ static int64_t expected_rest(struct shop *s, const struct followed *f, bool is_b
 	return (rest > 0 ? rest : 0) - f->of.refunded - credit->consumed[0];
 }
 
-static void refund_top_up(struct shop *s, struct followed *f)
+static void refund_top_up(struct store *s, struct followed *f)
 {
 	const Trib__V1__Entry *e = f->of.entry;
 	int64_t id = lot_id(e->node, e->incarnation, e->seq);
@@ -226,14 +226,14 @@ static void refund_top_up(struct shop *s, struct followed *f)
 		account_find(&s->acc, TRIB__V1__UNIT__UNIT_VALUE, lot_credit(id));
 	bool is_by_merchant = e->seq % 2 == 0, is_cancel = chance(30);
 	int64_t rest = expected_rest(s, f, is_by_merchant);
-	const struct lot_story *lot = shop_story(s, id);
+	const struct lot_story *lot = store_story(s, id);
 	const struct lot_record *r = lot_records_find(s->records, s->n_records, id);
 	bool is_whole = lot->consumed[0] + lot->consumed[1] == 0 &&
 			(r == NULL || r->refunds == 0); /* an unused bonus may have expired */
 	enum code c;
 
-	c = is_cancel ? shop_cancel_top_up(s, &f->of) :
-			shop_refund_top_up_by(s, &f->of, is_by_merchant);
+	c = is_cancel ? store_cancel_top_up(s, &f->of) :
+			store_refund_top_up_by(s, &f->of, is_by_merchant);
 	if (!is_cancel || is_whole)
 		assert_int_equal(s->facts.rest, rest);
 	if (is_cancel && !is_whole) {
@@ -248,24 +248,24 @@ static void refund_top_up(struct shop *s, struct followed *f)
 		marks[TOP_UP_CANCELLED] += is_cancel;
 		marks[TOP_UP_PAID_BACK_AGAIN] += f->of.refunded > rest;
 		marks[TOP_UP_PAID_BACK_AFTER_SPENDING] += s->entry->refund_top_up->rest > 0;
-		f->last = shop_keep_receipt(s).entry;
+		f->last = store_keep_receipt(s).entry;
 	}
 }
 
-static void redeem(struct shop *s, struct history *h)
+static void redeem(struct store *s, struct history *h)
 {
-	int64_t held = shop_balance(s).points;
+	int64_t held = store_balance(s).points;
 
-	assert_int_equal(shop_redeem(s, held + 1), CODE_POINTS_SHORT);
+	assert_int_equal(store_redeem(s, held + 1), CODE_POINTS_SHORT);
 	if (held == 0)
 		return;
-	assert_int_equal(shop_redeem(s, between(1, held)), CODE_OK);
+	assert_int_equal(store_redeem(s, between(1, held)), CODE_OK);
 	if (h->n_redeemed < REDEMPTIONS)
-		h->redeemed[h->n_redeemed++] = shop_keep_receipt(s).entry;
+		h->redeemed[h->n_redeemed++] = store_keep_receipt(s).entry;
 }
 
 /* True if the account no longer holds all the value that the entry put back. */
-static bool is_gone(const struct shop *s, const Trib__V1__Entry *undone)
+static bool is_gone(const struct store *s, const Trib__V1__Entry *undone)
 {
 	for (size_t i = 0; i < undone->n_effects; i++) {
 		const Trib__V1__SliceEffect *x = undone->effects[i];
@@ -280,7 +280,7 @@ static bool is_gone(const struct shop *s, const Trib__V1__Entry *undone)
 }
 
 /* Undo the last refund of a receipt; this must be refused if the value that came back was spent. */
-static void undo_refund(struct shop *s, struct followed *f)
+static void undo_refund(struct store *s, struct followed *f)
 {
 	bool gone;
 
@@ -288,7 +288,7 @@ static void undo_refund(struct shop *s, struct followed *f)
 				!lot_records_are_as_after(s->records, s->n_records, f->last)))
 		return;
 	gone = is_gone(s, f->last);
-	assert_int_equal(shop_reverse(s, f->last, &f->of),
+	assert_int_equal(store_reverse(s, f->last, &f->of),
 			 gone ? CODE_INSUFFICIENT_BALANCE : CODE_OK);
 	marks[REFUND_NOT_UNDONE] += gone;
 	if (gone)
@@ -300,28 +300,28 @@ static void undo_refund(struct shop *s, struct followed *f)
 	f->last = NULL;
 }
 
-static void undo_redemption(struct shop *s, struct history *h)
+static void undo_redemption(struct store *s, struct history *h)
 {
 	size_t i;
 
 	if (h->n_redeemed == 0)
 		return;
 	i = (size_t)between(0, (int64_t)h->n_redeemed - 1);
-	assert_int_equal(shop_reverse(s, h->redeemed[i], NULL), CODE_OK);
+	assert_int_equal(store_reverse(s, h->redeemed[i], NULL), CODE_OK);
 	h->redeemed[i] = h->redeemed[--h->n_redeemed];
 	marks[REDEMPTION_UNDONE]++;
 }
 
 /* T5: from the same state, refunding the rest of a receipt at once or in pieces must end alike. */
-static void compare_pieces_with_whole(struct shop *s, const struct followed *f)
+static void compare_pieces_with_whole(struct store *s, const struct followed *f)
 {
-	static struct shop kept, whole;
+	static struct store kept, whole;
 	struct followed g = *f;
 	int64_t points;
 
 	s->type.clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
 	memcpy(&kept, s, sizeof(kept));
-	assert_int_equal(shop_refund(s, &g.of, 0), CODE_OK);
+	assert_int_equal(store_refund(s, &g.of, 0), CODE_OK);
 	points = s->entry->refund->points_clawed_back;
 	memcpy(&whole, s, sizeof(whole));
 	memcpy(s, &kept, sizeof(kept));
@@ -330,7 +330,7 @@ static void compare_pieces_with_whole(struct shop *s, const struct followed *f)
 	while (g.of.refunded < g.of.entry->sale->payable) {
 		int64_t rest = g.of.entry->sale->payable - g.of.refunded;
 
-		assert_int_equal(shop_refund(s, &g.of, between(1, 1 + rest / 3)), CODE_OK);
+		assert_int_equal(store_refund(s, &g.of, between(1, 1 + rest / 3)), CODE_OK);
 		follow(&g, s->entry->refund, 1);
 	}
 	assert_same_holdings(&s->acc, &whole.acc);
@@ -344,7 +344,7 @@ static struct followed *one_of(struct followed *list, size_t n)
 	return &list[between(0, (int64_t)n - 1)];
 }
 
-static void step(struct shop *s, struct history *h)
+static void step(struct store *s, struct history *h)
 {
 	int64_t what = between(1, 16);
 
@@ -368,7 +368,7 @@ static void step(struct shop *s, struct history *h)
 
 /* After random operations, refund all that is left of each sale: no revenue and no promotion cost
  * may remain. */
-static void run_seed(struct shop *s, uint64_t seed)
+static void run_seed(struct store *s, uint64_t seed)
 {
 	static struct history h;
 
@@ -378,8 +378,8 @@ static void run_seed(struct shop *s, uint64_t seed)
 	for (int i = 0; i < STEPS; i++) {
 		step(s, &h);
 		if (chance(10))
-			shop_set_day(s, s->t.today + (int32_t)between(1, 5));
-		marks[EXPIRED] += chance(20) && shop_expire(s);
+			store_set_day(s, s->t.today + (int32_t)between(1, 5));
+		marks[EXPIRED] += chance(20) && store_expire(s);
 	}
 	for (size_t i = 0; i < h.n_sales; i++) {
 		if (h.sales[i].of.refunded < h.sales[i].of.entry->sale->payable)
@@ -397,9 +397,9 @@ static void random_operations_conserve_value_and_pieces_end_at_the_whole(void **
 
 	for (uint64_t seed = first; seed <= last; seed++) {
 		running_seed = seed;
-		assert_int_equal(shop_setup(state), 0);
+		assert_int_equal(store_setup(state), 0);
 		run_seed(*state, seed);
-		assert_int_equal(shop_teardown(state), 0);
+		assert_int_equal(store_teardown(state), 0);
 	}
 	running_seed = 0;
 	for (size_t i = 0; i < N_MARKS && only == NULL; i++)

@@ -1,21 +1,21 @@
 /* What till_fixture.h checks after each operation; till_fixture.c calls it. */
 #include "tests/unit/common/till_fixture.h"
 
-struct lot_story *shop_story(struct shop *s, int64_t lot)
+struct lot_story *store_story(struct store *s, int64_t lot)
 {
 	size_t i = 0;
 
 	while (i < s->n_lots && s->lots[i].lot != lot)
 		i++;
-	assert_true(i < SHOP_MAX_LOTS);
+	assert_true(i < STORE_MAX_LOTS);
 	if (i == s->n_lots)
 		s->lots[s->n_lots++] = (struct lot_story){ .lot = lot };
 	return &s->lots[i];
 }
 
-void shop_issued(struct shop *s, int64_t lot, int64_t principal, int64_t bonus)
+void store_issued(struct store *s, int64_t lot, int64_t principal, int64_t bonus)
 {
-	struct lot_story *x = shop_story(s, lot);
+	struct lot_story *x = store_story(s, lot);
 
 	x->issued[0] += principal;
 	x->issued[1] += bonus;
@@ -50,7 +50,7 @@ static void check_account(const struct account *a)
 }
 
 /* The books of all operations so far must hold the same sums as the account. */
-static void check_books(const struct shop *s)
+static void check_books(const struct store *s)
 {
 	struct balance held = { 0 };
 
@@ -69,34 +69,34 @@ static void check_books(const struct shop *s)
 	assert_int_equal(s->ledger[LEDGER_POINTS][LEDGER_UNIT_POINTS], held.points);
 }
 
-static void tell_refund(struct shop *s, const Trib__V1__Refund *b, int64_t sign)
+static void report_refund(struct store *s, const Trib__V1__Refund *b, int64_t sign)
 {
 	for (size_t i = 0; i < b->n_back; i++) {
 		const Trib__V1__SliceBack *k = b->back[i];
-		struct lot_story *x = shop_story(s, k->lot);
+		struct lot_story *x = store_story(s, k->lot);
 		int64_t credited = k->of_closed - k->expired_bonus;
 
 		if (k->of_closed != 0) { /* the member gets new principal for the closed lot */
-			shop_story(s, lot_uncredit(k->lot))->back += sign * k->of_closed;
-			x = shop_story(s, k->lot);
+			store_story(s, lot_uncredit(k->lot))->back += sign * k->of_closed;
+			x = store_story(s, k->lot);
 			x->issued[0] += sign * credited;
 			x->consumed[0] -= sign * (k->principal - credited);
 			continue;
 		}
 		x->consumed[0] -= sign * k->principal;
 		x->consumed[1] -= sign * (k->bonus + k->expired_bonus);
-		x->lapsed[1] += sign * k->expired_bonus;
+		x->expired[1] += sign * k->expired_bonus;
 	}
 }
 
 /* Record what the refund issued. Undoing the refund takes all of that off the card again. */
-static void tell_credited(struct shop *s, const Trib__V1__Refund *b, int64_t sign, uint64_t seq)
+static void report_credited(struct store *s, const Trib__V1__Refund *b, int64_t sign, uint64_t seq)
 {
 	for (size_t i = 0; i < b->n_credited; i++)
-		shop_issued(s, shop_lot(seq), sign * b->credited[i]->amount, 0);
+		store_issued(s, store_lot(seq), sign * b->credited[i]->amount, 0);
 }
 
-static void tell_top_up_refund(struct shop *s, const Trib__V1__RefundTopUp *b, int64_t sign)
+static void report_top_up_refund(struct store *s, const Trib__V1__RefundTopUp *b, int64_t sign)
 {
 	int64_t lot = lot_id(s->entry->node, b->of_incarnation, b->of_seq), bonus = 0;
 
@@ -106,65 +106,65 @@ static void tell_top_up_refund(struct shop *s, const Trib__V1__RefundTopUp *b, i
 		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
 			continue;
 		assert_int_equal(lot_uncredit(f->lot), lot);
-		shop_story(s, f->lot)->refunded[0] -= f->principal;
-		shop_story(s, f->lot)->lapsed[1] -= f->bonus;
+		store_story(s, f->lot)->refunded[0] -= f->principal;
+		store_story(s, f->lot)->expired[1] -= f->bonus;
 		bonus -= f->bonus;
 	}
 	assert_int_equal(bonus, sign * b->bonus);
 }
 
-static void tell_sale(struct shop *s)
+static void report_sale(struct store *s)
 {
 	for (size_t i = 0; i < s->entry->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = s->entry->effects[i];
 
 		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
 			continue;
-		shop_story(s, f->lot)->consumed[0] -= f->principal;
-		shop_story(s, f->lot)->consumed[1] -= f->bonus;
+		store_story(s, f->lot)->consumed[0] -= f->principal;
+		store_story(s, f->lot)->consumed[1] -= f->bonus;
 	}
 }
 
-static void tell_expired(struct shop *s)
+static void report_expired(struct store *s)
 {
 	for (size_t i = 0; i < s->entry->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = s->entry->effects[i];
 
 		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
 			continue;
-		shop_story(s, f->lot)->lapsed[0] -= f->principal;
-		shop_story(s, f->lot)->lapsed[1] -= f->bonus;
+		store_story(s, f->lot)->expired[0] -= f->principal;
+		store_story(s, f->lot)->expired[1] -= f->bonus;
 	}
 }
 
 /* Update the lots' stories by the last entry's body. */
-static void tell(struct shop *s)
+static void report(struct store *s)
 {
 	const Trib__V1__Entry *e = s->entry;
 
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_TOP_UP:
-		shop_issued(s, e->effects[0]->lot, e->effects[0]->principal, e->effects[0]->bonus);
+		store_issued(s, e->effects[0]->lot, e->effects[0]->principal, e->effects[0]->bonus);
 		break;
 	case TRIB__V1__ENTRY__BODY_SALE:
-		tell_sale(s);
+		report_sale(s);
 		break;
 	case TRIB__V1__ENTRY__BODY_REFUND:
-		tell_refund(s, e->refund, 1);
-		tell_credited(s, e->refund, 1, e->seq);
+		report_refund(s, e->refund, 1);
+		report_credited(s, e->refund, 1, e->seq);
 		break;
 	case TRIB__V1__ENTRY__BODY_REFUND_TOP_UP:
-		tell_top_up_refund(s, e->refund_top_up, 1);
+		report_top_up_refund(s, e->refund_top_up, 1);
 		break;
 	case TRIB__V1__ENTRY__BODY_EXPIRED:
-		tell_expired(s);
+		report_expired(s);
 		break;
 	case TRIB__V1__ENTRY__BODY_REVERSAL:
 		if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND) {
-			tell_refund(s, e->reversal->refund, -1);
-			tell_credited(s, e->reversal->refund, -1, e->reversal->of_seq);
+			report_refund(s, e->reversal->refund, -1);
+			report_credited(s, e->reversal->refund, -1, e->reversal->of_seq);
 		} else if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP)
-			tell_top_up_refund(s, e->reversal->refund_top_up, -1);
+			report_top_up_refund(s, e->reversal->refund_top_up, -1);
 		break;
 	default:
 		break;
@@ -216,7 +216,7 @@ static int64_t points_of(const struct account *a)
 	return sum;
 }
 
-static void check_lots(const struct shop *s)
+static void check_lots(const struct store *s)
 {
 	for (size_t i = 0; i < s->n_lots; i++) {
 		const struct lot_story *x = &s->lots[i];
@@ -225,8 +225,8 @@ static void check_lots(const struct shop *s)
 		int64_t rest[2];
 
 		for (int k = 0; k < 2; k++) {
-			rest[k] = x->issued[k] - x->consumed[k] - x->lapsed[k] - x->refunded[k];
-			assert_true(x->consumed[k] >= 0 && x->lapsed[k] >= 0 &&
+			rest[k] = x->issued[k] - x->consumed[k] - x->expired[k] - x->refunded[k];
+			assert_true(x->consumed[k] >= 0 && x->expired[k] >= 0 &&
 				    x->refunded[k] >= 0);
 		}
 		assert_int_equal(rest[0], held != NULL ? held->principal : 0);
@@ -235,7 +235,7 @@ static void check_lots(const struct shop *s)
 }
 
 /* Add the last entry's postings to the store's ledger, and check F1. */
-static void book(struct shop *s)
+static void book(struct store *s)
 {
 	int64_t debit[LEDGER_UNIT_USES + 1] = { 0 }, credit[LEDGER_UNIT_USES + 1] = { 0 };
 
@@ -254,10 +254,10 @@ static void book(struct shop *s)
 		assert_int_equal(debit[u], credit[u]);
 }
 
-void shop_check(struct shop *s)
+void store_check(struct store *s)
 {
 	book(s);
-	tell(s);
+	report(s);
 	check_account(&s->acc);
 	check_books(s);
 	check_lots(s);

@@ -13,7 +13,7 @@ static void arena_create(struct arena *a)
 	arena_init(a, test_malloc(ARENA_BYTES), ARENA_BYTES);
 }
 
-static void rules_start(struct shop *s)
+static void rules_start(struct store *s)
 {
 	static char points_id[] = "points", type_name[] = "default";
 
@@ -38,19 +38,19 @@ static void rules_start(struct shop *s)
 	s->rules.top_ups = s->top_up_list;
 }
 
-int shop_setup(void **state)
+int store_setup(void **state)
 {
 	static const uint8_t id[ACCOUNT_ID_BYTES] = "an account's id";
-	struct shop *s = test_calloc(1, sizeof(*s));
+	struct store *s = test_calloc(1, sizeof(*s));
 
 	account_init(&s->acc, id, "default");
-	s->t.node = SHOP_NODE;
+	s->t.node = STORE_NODE;
 	s->t.incarnation = 1;
-	s->t.seq = 1000; /* lower numbers are for shop_put_lot */
+	s->t.seq = 1000; /* lower numbers are for store_put_lot */
 	s->t.wall_ms = START_MS;
 	s->t.rules = &s->rules;
 	rules_start(s);
-	shop_set_day(s, day_of(2026, 12, 1));
+	store_set_day(s, day_of(2026, 12, 1));
 	arena_create(&s->draft);
 	arena_create(&s->unpacked);
 	arena_create(&s->kept);
@@ -58,9 +58,9 @@ int shop_setup(void **state)
 	return 0;
 }
 
-int shop_teardown(void **state)
+int store_teardown(void **state)
 {
-	struct shop *s = *state;
+	struct store *s = *state;
 
 	test_free(s->draft.base);
 	test_free(s->unpacked.base);
@@ -80,20 +80,20 @@ int32_t day_of(int year, int month, int day)
 	return days + (month > 2 && year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
 }
 
-void shop_set_day(struct shop *s, int32_t day)
+void store_set_day(struct store *s, int32_t day)
 {
 	s->t.today = day;
 	s->t.business_day = day;
 	s->t.wall_ms = day * INT64_C(86400000) + s->t.wall_ms % 86400000;
 }
 
-Trib__V1__TopUpRule *shop_add_ladder(struct shop *s, char *id, bool repeat, size_t n,
-				     const int64_t steps[][2])
+Trib__V1__TopUpRule *store_add_ladder(struct store *s, char *id, bool repeat, size_t n,
+				      const int64_t steps[][2])
 {
 	size_t k = s->rules.n_top_ups++;
 	Trib__V1__TopUpRule *rule = &s->top_ups[k];
 
-	assert_true(k < SHOP_MAX_RULES && n <= SHOP_MAX_STEPS);
+	assert_true(k < STORE_MAX_RULES && n <= STORE_MAX_STEPS);
 	trib__v1__top_up_rule__init(rule);
 	rule->id = id;
 	rule->has_repeat = 1;
@@ -110,18 +110,18 @@ Trib__V1__TopUpRule *shop_add_ladder(struct shop *s, char *id, bool repeat, size
 	return rule;
 }
 
-int64_t shop_lot(uint64_t seq)
+int64_t store_lot(uint64_t seq)
 {
-	return lot_id(SHOP_NODE, 1, seq);
+	return lot_id(STORE_NODE, 1, seq);
 }
 
-void shop_put_lot(struct shop *s, uint64_t seq, int64_t principal, int64_t bonus, int32_t expires,
-		  int64_t age)
+void store_put_lot(struct store *s, uint64_t seq, int64_t principal, int64_t bonus, int32_t expires,
+		   int64_t age)
 {
 	struct slice put = {
-		.lot = shop_lot(seq),
+		.lot = store_lot(seq),
 		.unit = TRIB__V1__UNIT__UNIT_VALUE,
-		.issuer = SHOP_NODE,
+		.issuer = STORE_NODE,
 		.expires = expires,
 		.principal_expires = LOT_NEVER,
 		.issued_ms = START_MS - age,
@@ -132,12 +132,12 @@ void shop_put_lot(struct shop *s, uint64_t seq, int64_t principal, int64_t bonus
 	};
 
 	assert_int_equal(account_put(&s->acc, &put), 0);
-	shop_issued(s, put.lot, principal, bonus);
+	store_issued(s, put.lot, principal, bonus);
 	s->ledger[LEDGER_PRINCIPAL][LEDGER_UNIT_MONEY] += principal;
 	s->ledger[LEDGER_BONUS][LEDGER_UNIT_BONUS] += bonus;
 }
 
-void shop_put_points(struct shop *s, int64_t lot, int64_t points)
+void store_put_points(struct store *s, int64_t lot, int64_t points)
 {
 	struct slice put = { .lot = lot, .unit = TRIB__V1__UNIT__UNIT_POINTS, .principal = points };
 	const struct slice *had = account_find(&s->acc, put.unit, lot);
@@ -147,7 +147,7 @@ void shop_put_points(struct shop *s, int64_t lot, int64_t points)
 	assert_int_equal(account_put(&s->acc, &put), 0);
 }
 
-bool shop_reprices(struct shop *s, char ret_why[REPRICE_WHY_BYTES])
+bool store_reprices(struct store *s, char ret_why[REPRICE_WHY_BYTES])
 {
 	const struct reprice_by by = { s->t.rules, s->t.book, s->t.store, s->t.region, NULL, 0 };
 
@@ -155,7 +155,7 @@ bool shop_reprices(struct shop *s, char ret_why[REPRICE_WHY_BYTES])
 }
 
 /* Pack the decided entry, unpack it, and fold it into the account and the books. */
-static void commit(struct shop *s, Trib__V1__Entry *e)
+static void commit(struct store *s, Trib__V1__Entry *e)
 {
 	char both[REPRICE_WHY_BYTES];
 	const char *why = "";
@@ -172,7 +172,7 @@ static void commit(struct shop *s, Trib__V1__Entry *e)
 		fail_msg("entry_unpack: %s", why);
 	if (fold_entry(s->entry, &s->fold, &why) != 0)
 		fail_msg("fold_entry: %s", why);
-	if (!shop_reprices(s, both))
+	if (!store_reprices(s, both))
 		fail_msg("reprice_agrees: %s", both);
 	for (size_t i = 0; i < s->fold.n_postings; i++) {
 		const struct posting *p = &s->fold.postings[i];
@@ -181,13 +181,14 @@ static void commit(struct shop *s, Trib__V1__Entry *e)
 			s->borne_by_hq += p->debit - p->credit;
 	}
 	assert_int_equal(account_fold(&s->acc, s->entry), 0);
-	assert_int_equal(lot_records_add(s->records, SHOP_MAX_RECORDS, &s->n_records, s->entry), 0);
-	shop_check(s);
+	assert_int_equal(lot_records_add(s->records, STORE_MAX_RECORDS, &s->n_records, s->entry),
+			 0);
+	store_check(s);
 	s->t.seq++;
 	s->t.wall_ms += 1000;
 }
 
-static Trib__V1__Entry begin(struct shop *s)
+static Trib__V1__Entry begin(struct store *s)
 {
 	Trib__V1__Entry e;
 
@@ -197,7 +198,7 @@ static Trib__V1__Entry begin(struct shop *s)
 	return e;
 }
 
-static enum code end(struct shop *s, enum code c, Trib__V1__Entry *e)
+static enum code end(struct store *s, enum code c, Trib__V1__Entry *e)
 {
 	assert_memory_equal(&s->acc, &s->before, sizeof(s->acc)); /* T1 */
 	if (c == CODE_OK)
@@ -208,7 +209,7 @@ static enum code end(struct shop *s, enum code c, Trib__V1__Entry *e)
 	return c;
 }
 
-enum code shop_top_up(struct shop *s, int64_t paid)
+enum code store_top_up(struct store *s, int64_t paid)
 {
 	struct top_up_command cmd = { .paid = paid,
 				      .tender = "cash",
@@ -220,14 +221,14 @@ enum code shop_top_up(struct shop *s, int64_t paid)
 	return end(s, c, &e);
 }
 
-enum code shop_sell(struct shop *s, int64_t amount)
+enum code store_sell(struct store *s, int64_t amount)
 {
 	struct sale_command cmd = { .amount = amount };
 
-	return shop_sell_command(s, &cmd);
+	return store_sell_command(s, &cmd);
 }
 
-enum code shop_sell_command(struct shop *s, const struct sale_command *cmd)
+enum code store_sell_command(struct store *s, const struct sale_command *cmd)
 {
 	Trib__V1__Entry e = begin(s);
 	enum code c = sale_decide(&s->t, &s->acc, cmd, &s->draft, &e, &s->facts);
@@ -255,7 +256,7 @@ enum code shop_sell_command(struct shop *s, const struct sale_command *cmd)
 	return c;
 }
 
-struct receipt shop_keep_receipt(struct shop *s)
+struct receipt store_keep_receipt(struct store *s)
 {
 	struct receipt of = { .refunded = 0 };
 	Trib__V1__Entry *e;
@@ -268,16 +269,17 @@ struct receipt shop_keep_receipt(struct shop *s)
 	return of;
 }
 
-enum code shop_refund(struct shop *s, struct receipt *of, int64_t amount)
+enum code store_refund(struct store *s, struct receipt *of, int64_t amount)
 {
 	struct refund_command cmd = { .has_amount = amount != 0,
 				      .amount = amount,
 				      .to_card = s->refunds_to_card };
 
-	return shop_refund_command(s, of, &cmd);
+	return store_refund_command(s, of, &cmd);
 }
 
-enum code shop_refund_command(struct shop *s, struct receipt *of, const struct refund_command *cmd)
+enum code store_refund_command(struct store *s, struct receipt *of,
+			       const struct refund_command *cmd)
 {
 	Trib__V1__Entry e = begin(s);
 	enum code c;
@@ -289,7 +291,7 @@ enum code shop_refund_command(struct shop *s, struct receipt *of, const struct r
 	if (c == CODE_OK) {
 		of->refunded += s->entry->refund->amount;
 		if (s->entry->refund->returned != NULL)
-			of->returned = shop_keep_receipt(s).entry->refund->returned;
+			of->returned = store_keep_receipt(s).entry->refund->returned;
 		assert_int_equal(s->entry->refund->rest, of->entry->sale->payable - of->refunded);
 		assert_true(s->entry->refund->rest >= 0); /* T4 */
 	}
@@ -301,7 +303,8 @@ static int64_t lot_of(const Trib__V1__Entry *top_up)
 	return lot_id(top_up->node, top_up->incarnation, top_up->seq);
 }
 
-static enum code refund_top_up(struct shop *s, struct receipt *of, const struct refund_command *cmd)
+static enum code refund_top_up(struct store *s, struct receipt *of,
+			       const struct refund_command *cmd)
 {
 	Trib__V1__Entry e = begin(s);
 	enum code c;
@@ -320,28 +323,28 @@ static enum code refund_top_up(struct shop *s, struct receipt *of, const struct 
 	return c;
 }
 
-enum code shop_refund_top_up(struct shop *s, struct receipt *of, int64_t amount)
+enum code store_refund_top_up(struct store *s, struct receipt *of, int64_t amount)
 {
 	struct refund_command cmd = { .has_amount = amount != 0, .amount = amount };
 
 	return refund_top_up(s, of, &cmd);
 }
 
-enum code shop_refund_top_up_by(struct shop *s, struct receipt *of, bool is_by_merchant)
+enum code store_refund_top_up_by(struct store *s, struct receipt *of, bool is_by_merchant)
 {
 	struct refund_command cmd = { .is_by_merchant = is_by_merchant };
 
 	return refund_top_up(s, of, &cmd);
 }
 
-enum code shop_cancel_top_up(struct shop *s, struct receipt *of)
+enum code store_cancel_top_up(struct store *s, struct receipt *of)
 {
 	struct refund_command cmd = { .is_cancel = true };
 
 	return refund_top_up(s, of, &cmd);
 }
 
-enum code shop_redeem(struct shop *s, int64_t points)
+enum code store_redeem(struct store *s, int64_t points)
 {
 	struct redemption_command cmd = { .points = points, .item = "mug" };
 	Trib__V1__Entry e = begin(s);
@@ -350,7 +353,7 @@ enum code shop_redeem(struct shop *s, int64_t points)
 	return end(s, c, &e);
 }
 
-bool shop_expire(struct shop *s)
+bool store_expire(struct store *s)
 {
 	Trib__V1__Entry e = begin(s);
 	int r = expired_decide(&s->t, &s->acc, &s->draft, &e);
@@ -361,7 +364,7 @@ bool shop_expire(struct shop *s)
 	return r == 0;
 }
 
-enum code shop_reverse(struct shop *s, const Trib__V1__Entry *undone, struct receipt *of_receipt)
+enum code store_reverse(struct store *s, const Trib__V1__Entry *undone, struct receipt *of_receipt)
 {
 	Trib__V1__Entry e = begin(s);
 	enum code c = reversal_decide(&s->t, &s->acc, undone, &s->draft, &e, &s->facts);
@@ -378,7 +381,7 @@ enum code shop_reverse(struct shop *s, const Trib__V1__Entry *undone, struct rec
 	return c;
 }
 
-struct balance shop_balance(const struct shop *s)
+struct balance store_balance(const struct store *s)
 {
 	struct balance b;
 
@@ -386,23 +389,23 @@ struct balance shop_balance(const struct shop *s)
 	return b;
 }
 
-void assert_balance(const struct shop *s, int64_t principal, int64_t bonus)
+void assert_balance(const struct store *s, int64_t principal, int64_t bonus)
 {
-	struct balance b = shop_balance(s);
+	struct balance b = store_balance(s);
 
 	assert_int_equal(b.principal, principal);
 	assert_int_equal(b.bonus, bonus);
 }
 
-void assert_slice(const struct shop *s, uint64_t seq, int64_t principal, int64_t bonus)
+void assert_slice(const struct store *s, uint64_t seq, int64_t principal, int64_t bonus)
 {
-	const struct slice *x = account_find(&s->acc, TRIB__V1__UNIT__UNIT_VALUE, shop_lot(seq));
+	const struct slice *x = account_find(&s->acc, TRIB__V1__UNIT__UNIT_VALUE, store_lot(seq));
 
 	assert_int_equal(x != NULL ? x->principal : 0, principal);
 	assert_int_equal(x != NULL ? x->bonus : 0, bonus);
 }
 
-void assert_moved(const struct shop *s, int64_t principal, int64_t bonus)
+void assert_moved(const struct store *s, int64_t principal, int64_t bonus)
 {
 	int64_t p = 0, b = 0;
 

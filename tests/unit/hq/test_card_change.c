@@ -24,7 +24,7 @@ static struct card_case bare(int action)
 	};
 }
 
-static void the_id_of_an_account_is_enough_only_for_head_office(void **state)
+static void the_id_of_an_account_is_enough_only_for_hq(void **state)
 {
 	(void)state;
 	for (int action = FIRST; action <= LAST; action++) {
@@ -83,7 +83,7 @@ static void no_account_gets_more_cards_than_its_facts_can_list(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_id_of_an_account_is_enough_only_for_head_office),
+		cmocka_unit_test(the_id_of_an_account_is_enough_only_for_hq),
 		cmocka_unit_test(a_card_without_its_pin_gets_only_another_card_with_that_pin),
 		cmocka_unit_test(a_blocked_card_can_only_be_unblocked_and_a_replaced_one_nothing),
 		cmocka_unit_test(no_account_gets_more_cards_than_its_facts_can_list),

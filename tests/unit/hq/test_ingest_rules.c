@@ -55,7 +55,7 @@ static void going_back_is_seen_across_groups_but_not_after_a_rollback(void **sta
 	assert_int_equal(ingest_build(f->g, NOW_MS)->n_quarantined, 1);
 }
 
-static void a_clock_that_is_set_back_leads_only_to_the_version_before(void **state)
+static void a_clock_that_goes_back_leads_only_to_the_version_before(void **state)
 {
 	struct ingest_rules versions[4] = { [3].starts_s = NOW_MS / 1000 };
 	const struct ingest_group *g;
@@ -95,7 +95,7 @@ int main(void)
 		TEST(each_entry_waits_for_the_start_of_its_version),
 		TEST(an_entry_waits_for_its_rules),
 		TEST(going_back_is_seen_across_groups_but_not_after_a_rollback),
-		TEST(a_clock_that_is_set_back_leads_only_to_the_version_before),
+		TEST(a_clock_that_goes_back_leads_only_to_the_version_before),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

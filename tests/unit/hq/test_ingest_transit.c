@@ -191,7 +191,7 @@ static void a_position_that_was_never_sent_is_quarantined(void **state)
 	book(f);
 }
 
-static void late_entries_of_a_fenced_life_move_what_was_stranded(void **state)
+static void late_entries_of_a_fenced_incarnation_move_what_was_stranded(void **state)
 {
 	static const struct late_facts facts = { .lots = { { .held.principal = 150,
 							     .released.principal = 50 } } };
@@ -202,7 +202,7 @@ static void late_entries_of_a_fenced_life_move_what_was_stranded(void **state)
 
 	ingest_set_down(f->g, 1, 1);
 	assert_int_equal(ingest_add_transit(f->g, 1, &t), 0);
-	ingest_set_life(f->g, 1, LIFE_ENDING);
+	ingest_set_incarnation_state(f->g, 1, INCARNATION_ENDING);
 	assert_int_equal(ingest_n_transits(f->g, 1), 0);
 	add_move(f, &w, 1, 200, false);
 	assert_null(push(f, &w));
@@ -223,7 +223,7 @@ int main(void)
 		TEST(what_was_spent_before_the_grant_came_is_seen),
 		TEST(what_is_returned_is_in_the_pool),
 		TEST(a_position_that_was_never_sent_is_quarantined),
-		TEST(late_entries_of_a_fenced_life_move_what_was_stranded),
+		TEST(late_entries_of_a_fenced_incarnation_move_what_was_stranded),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -174,7 +174,7 @@ static void a_lot_that_was_never_issued_does_not_fold(void **state)
 
 static const struct refold_receipt *top_up_receipt(void)
 {
-	struct refold_place key;
+	struct refold_position key;
 
 	memset(&key, 0, sizeof(key));
 	key.store = 1;
@@ -235,7 +235,7 @@ static void a_receipt_is_refunded_as_what_it_is(void **state)
 	assert_int_equal(fold_at(&f, 1, 1), ERR_INVALID);
 }
 
-static void quarantined_entries_are_known_by_place(void **state)
+static void quarantined_entries_are_known_by_position(void **state)
 {
 	(void)state;
 	refold_quarantined(&refold, 1, 1, 7, "inconsistent");
@@ -319,7 +319,7 @@ int main(void)
 		REFOLD_TEST(a_top_up_paid_back_and_undone_leaves_what_was_held),
 		REFOLD_TEST(what_was_never_refunded_is_not_undone),
 		REFOLD_TEST(a_receipt_is_refunded_as_what_it_is),
-		REFOLD_TEST(quarantined_entries_are_known_by_place),
+		REFOLD_TEST(quarantined_entries_are_known_by_position),
 		REFOLD_TEST(the_first_booking_gives_an_account_its_home),
 		REFOLD_TEST(a_later_booking_gives_no_home),
 		REFOLD_TEST(openings_of_one_transaction_may_come_in_any_order),

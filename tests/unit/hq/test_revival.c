@@ -79,7 +79,7 @@ static int64_t revived(void)
 	return sum;
 }
 
-static void principal_comes_back_and_gifts_do_not(void **state)
+static void principal_comes_back_and_bonuses_do_not(void **state)
 {
 	(void)state;
 	assert_int_equal(revived(), 0);
@@ -101,22 +101,22 @@ static void what_came_back_once_does_not_come_back_again(void **state)
 	assert_int_equal(revived(), 500);
 }
 
-static void what_came_back_no_longer_counts_as_lapsed(void **state)
+static void what_came_back_no_longer_counts_as_expired(void **state)
 {
 	(void)state;
 	add(TRIB__V1__ENTRY__BODY_EXPIRED, lot(1), -30000, -5000);
 	add(TRIB__V1__ENTRY__BODY_REVIVED, lot_credit(lot(1)), 30000, 0);
 	assert_int_equal(n_records, 1);
-	assert_int_equal(records[0].lapsed, 5000); /* the bonus */
-	assert_int_equal(records[0].lapsed_gift, 5000);
+	assert_int_equal(records[0].expired, 5000); /* the bonus */
+	assert_int_equal(records[0].expired_bonus, 5000);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup(principal_comes_back_and_gifts_do_not, setup),
+		cmocka_unit_test_setup(principal_comes_back_and_bonuses_do_not, setup),
 		cmocka_unit_test_setup(what_came_back_once_does_not_come_back_again, setup),
-		cmocka_unit_test_setup(what_came_back_no_longer_counts_as_lapsed, setup),
+		cmocka_unit_test_setup(what_came_back_no_longer_counts_as_expired, setup),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

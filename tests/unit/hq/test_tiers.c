@@ -100,28 +100,28 @@ static void a_given_tier_is_the_least_until_it_ends(void **state)
 	expect(&h, 376, "", TIER_FOR_EVER);
 }
 
-static int32_t roll(uint64_t *dice, uint32_t below)
+static int32_t roll(uint64_t *prng, uint32_t below)
 {
-	*dice = *dice * 6364136223846793005u + 1442695040888963407u;
-	return (int32_t)((*dice >> 33) % below);
+	*prng = *prng * 6364136223846793005u + 1442695040888963407u;
+	return (int32_t)((*prng >> 33) % below);
 }
 
 /* TR4 is why nobody has to look at an account on other days. */
 static void a_decision_holds_on_all_days_that_it_names(void **state)
 {
-	uint64_t dice = 1;
+	uint64_t prng = 1;
 
 	(void)state;
 	for (int round = 0; round < 2000; round++) {
 		struct tier_day days[12];
-		struct tier_history h = { days, 12, tiers[round % 3]->name, roll(&dice, 1500) };
-		int32_t day = 0, today = roll(&dice, 2000);
+		struct tier_history h = { days, 12, tiers[round % 3]->name, roll(&prng, 1500) };
+		int32_t day = 0, today = roll(&prng, 2000);
 		struct tier_decision d;
 
 		for (size_t i = 0; i < h.n_days; i++) {
-			int64_t spent = roll(&dice, 4000), paid = roll(&dice, 1200);
+			int64_t spent = roll(&prng, 4000), paid = roll(&prng, 1200);
 
-			day += 1 + roll(&dice, 200);
+			day += 1 + roll(&prng, 200);
 			days[i] = (struct tier_day){ day, { spent, spent }, { paid, paid } };
 		}
 		d = tiers_decide(&rules, &h, today);
@@ -143,7 +143,7 @@ static void hear(char *tier, uint64_t tier_no, uint64_t booked_seq, const char *
 				     .tier_no = tier_no,
 				     .booked_seq = booked_seq };
 
-	(void)standing_learn(&account, &f, home);
+	(void)tier_status_learn(&account, &f, home);
 	assert_string_equal(account.tier, then);
 }
 
@@ -167,7 +167,7 @@ static void old_facts_take_no_tier_away(void **state)
 
 	(void)state;
 	account_init(&account, (uint8_t[ACCOUNT_ID_BYTES]){ 0 }, "default");
-	assert_true(standing_fold(&account, &e));
+	assert_true(tier_status_fold(&account, &e));
 	hear(NULL, 1, 6, "vip"); /* not booked yet */
 	hear(NULL, 0, 7, "vip"); /* booked, but not reviewed */
 	hear(gold_name, 3, 7, "gold");
@@ -179,18 +179,18 @@ static void a_first_purchase_must_be_known(void **state)
 {
 	Trib__V1__Entry opened = { .body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED };
 	Trib__V1__Entry sale = { .body_case = TRIB__V1__ENTRY__BODY_SALE };
-	Trib__V1__AccountFacts silent = { .home_store = home };
+	Trib__V1__AccountFacts offline = { .home_store = home };
 	Trib__V1__AccountFacts nothing = { .home_store = home, .has_has_bought = 1 };
 
 	(void)state;
 	account_init(&account, (uint8_t[ACCOUNT_ID_BYTES]){ 0 }, "default");
-	assert_true(standing_fold(&account, &opened) && account.is_first_purchase);
-	assert_false(standing_learn(&account, &silent, home));
-	assert_true(standing_learn(&account, &silent, "0102") && !account.is_first_purchase);
-	assert_true(standing_learn(&account, &nothing, "0102") && account.is_first_purchase);
-	assert_true(standing_fold(&account, &sale) && !account.is_first_purchase);
-	assert_false(standing_fold(&account, &sale));
-	assert_false(standing_learn(&account, &nothing, "0102") || account.is_first_purchase);
+	assert_true(tier_status_fold(&account, &opened) && account.is_first_purchase);
+	assert_false(tier_status_learn(&account, &offline, home));
+	assert_true(tier_status_learn(&account, &offline, "0102") && !account.is_first_purchase);
+	assert_true(tier_status_learn(&account, &nothing, "0102") && account.is_first_purchase);
+	assert_true(tier_status_fold(&account, &sale) && !account.is_first_purchase);
+	assert_false(tier_status_fold(&account, &sale));
+	assert_false(tier_status_learn(&account, &nothing, "0102") || account.is_first_purchase);
 }
 
 int main(void)

@@ -6,7 +6,7 @@
 static void a_want_that_overtakes_its_top_up_waits_for_it(void **state)
 {
 	static const uint8_t other[ACCOUNT_ID_BYTES] = { 2 };
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	const struct wants_effect *e;
 
 	d->account.is_known = false;
@@ -30,7 +30,7 @@ static void a_want_that_overtakes_its_top_up_waits_for_it(void **state)
 
 static void something_booked_while_the_account_is_read_is_seen(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	uint32_t want;
 
 	ask(d, value(1, 7, 300));
@@ -45,7 +45,7 @@ static void something_booked_while_the_account_is_read_is_seen(void **state)
 
 static void wants_of_an_account_are_served_in_their_order(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	const struct wants_effect *e;
 	uint32_t first;
 
@@ -74,7 +74,7 @@ static void wants_of_an_account_are_served_in_their_order(void **state)
 
 static void a_want_that_cannot_be_met_holds_up_nobody(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	add_holder(d, 3, 1000, true);
 	ask(d, value(1, 7, 900000));
@@ -106,7 +106,7 @@ static void a_want_that_cannot_be_met_holds_up_nobody(void **state)
 static void bookings_without_end_starve_no_want(void **state)
 {
 	struct wants_event ev = { .kind = WANTS_READ };
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 500);
 	ev.account = &d->account;
@@ -124,7 +124,7 @@ static void bookings_without_end_starve_no_want(void **state)
 
 static void the_rest_is_recalled_from_holders_in_reach(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 100);
 	add_holder(d, 3, 600, true);
@@ -152,9 +152,9 @@ static void the_rest_is_recalled_from_holders_in_reach(void **state)
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 1000);
 }
 
-static void a_want_is_told_that_the_account_is_short_when_its_time_is_over(void **state)
+static void a_want_ends_as_short_when_its_time_is_over(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	const struct wants_effect *e;
 
 	fill_pool(d, 100);
@@ -177,7 +177,7 @@ static void a_want_is_told_that_the_account_is_short_when_its_time_is_over(void 
 
 static void nothing_is_recalled_for_a_want_that_cannot_be_met(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 100);
 	add_holder(d, 3, 899, true);
@@ -193,7 +193,7 @@ static void nothing_is_recalled_for_a_want_that_cannot_be_met(void **state)
 
 static void a_want_that_takes_less_gets_what_there_is_in_the_end(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	struct wants_asked a = value(1, 7, 1000);
 
 	a.takes_less = true;
@@ -208,7 +208,7 @@ static void a_want_that_takes_less_gets_what_there_is_in_the_end(void **state)
 
 static void a_later_want_whose_time_ends_is_judged_first(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	struct wants_asked a = value(2, 7, 1000);
 
 	ask(d, value(1, 7, 1000));
@@ -226,7 +226,7 @@ static void a_later_want_whose_time_ends_is_judged_first(void **state)
 
 static void one_lot_is_gathered_from_all_in_reach(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	struct wants_asked a = value(1, 7, 1);
 
 	a.lot = LOT;
@@ -244,9 +244,9 @@ static void one_lot_is_gathered_from_all_in_reach(void **state)
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 700);
 }
 
-static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
+static void a_pin_that_the_store_does_not_know_of_is_reported_first(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	struct wants_asked a = value(1, 7, 100);
 
 	a.is_pin_open = true;
@@ -254,10 +254,10 @@ static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
 	fill_pool(d, 100);
 	ask(d, a);
 	read_it(d);
-	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_ANSWERED);
 	ask(d, value(1, 8, 100)); /* that the store says it has checked the PIN is not enough */
 	read_it(d);
-	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_TOLD);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_ANSWERED);
 	a.id = 9;
 	a.has_pin = true;
 	ask(d, a);
@@ -273,7 +273,7 @@ static void a_pin_that_the_shop_does_not_know_of_is_told_first(void **state)
 
 static void a_number_that_comes_again_is_served_once(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 1000);
 	ask(d, value(1, 7, 100));
@@ -288,7 +288,7 @@ static void a_number_that_comes_again_is_served_once(void **state)
 	assert_int_equal(wants_n(d->t), 2);
 }
 
-static void serve(struct desk *d, uint64_t id)
+static void serve(struct wants_fixture *d, uint64_t id)
 {
 	ask(d, value(1, id, 100));
 	read_it(d);
@@ -298,7 +298,7 @@ static void serve(struct desk *d, uint64_t id)
 static void a_number_that_comes_again_after_many_others_is_not_served(void **state)
 {
 	const uint64_t runs[] = { UINT64_C(1) << 40, UINT64_MAX - 50, UINT64_C(1) << 63 };
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 1000);
 	for (size_t i = 0; i < 3; i++) {
@@ -315,7 +315,7 @@ static void a_number_that_comes_again_after_many_others_is_not_served(void **sta
 
 static void a_number_that_others_overtook_is_served(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 1000);
 	serve(d, 8);
@@ -326,9 +326,9 @@ static void a_number_that_others_overtook_is_served(void **state)
 	assert_int_equal(only(d, WANTS_DO_ALARM)->alarm, WANTS_ALARM_REPLAYED);
 }
 
-static void a_flood_is_bounded_and_told_once(void **state)
+static void a_flood_is_bounded_and_reported_once(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	for (uint64_t i = 1; i <= WANTS_MAX_OF_STORE; i++)
 		ask(d, value(1, i, 100));
@@ -345,10 +345,10 @@ static void a_flood_is_bounded_and_told_once(void **state)
 	assert_int_equal(wants_n(d->t), WANTS_MAX_OF_STORE + 1);
 }
 
-static void many_busy_stores_leave_places_for_the_others(void **state)
+static void many_busy_stores_leave_slots_for_the_others(void **state)
 {
 	const uint32_t busy = WANTS_MAX / WANTS_MAX_OF_STORE;
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	for (uint32_t store = 1; store <= busy; store++)
 		for (uint64_t i = 1; i <= WANTS_MAX_OF_STORE; i++)
@@ -361,7 +361,7 @@ static void many_busy_stores_leave_places_for_the_others(void **state)
 
 static void a_store_that_takes_nothing_in_is_granted_no_more(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	struct wants_asked a = value(1, 7, 100);
 
 	a.n_uncovered = WANTS_MAX_UNCOVERED;
@@ -372,7 +372,7 @@ static void a_store_that_takes_nothing_in_is_granted_no_more(void **state)
 }
 
 /* Ask for value that only store 3 holds. Returns how many recalls were made: 1 or 0. */
-static size_t try_recall(struct desk *d, uint64_t id)
+static size_t try_recall(struct wants_fixture *d, uint64_t id)
 {
 	size_t n = 0;
 
@@ -383,9 +383,9 @@ static size_t try_recall(struct desk *d, uint64_t id)
 	return n;
 }
 
-static void a_store_that_ignores_recalls_is_told_of_and_left_alone(void **state)
+static void a_store_that_ignores_recalls_is_reported_and_left_alone(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	add_holder(d, 3, 1000, true);
 	assert_int_equal(try_recall(d, 7), 1);
@@ -411,7 +411,7 @@ static void a_store_that_ignores_recalls_is_told_of_and_left_alone(void **state)
 
 static void a_read_that_fails_is_tried_again_until_the_till_is_gone(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	ask(d, value(1, 7, 100));
 	while (only(d, d->fx.list[0].kind)->kind == WANTS_DO_READ) {
@@ -426,7 +426,7 @@ static void a_read_that_fails_is_tried_again_until_the_till_is_gone(void **state
 
 static void a_grant_that_fails_is_judged_anew(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 100);
 	ask(d, value(1, 7, 100));
@@ -447,7 +447,7 @@ static void a_grant_that_fails_is_judged_anew(void **state)
 static void a_grant_that_fails_again_and_again_holds_up_nobody(void **state)
 {
 	struct wants_event failed = { .kind = WANTS_FAILED };
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	fill_pool(d, 200);
 	ask(d, value(1, 7, 100));
@@ -463,9 +463,9 @@ static void a_grant_that_fails_again_and_again_holds_up_nobody(void **state)
 	assert_int_equal(only(d, WANTS_DO_GRANT)->stream, 1); /* it is tried again */
 }
 
-static void answers_that_nobody_told_of_are_looked_for(void **state)
+static void answers_that_nobody_reported_are_looked_for(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	add_holder(d, 3, 1000, true);
 	ask(d, value(1, 7, 1000));
@@ -481,7 +481,8 @@ static void answers_that_nobody_told_of_are_looked_for(void **state)
 
 int main(void)
 {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, desk_set_up, desk_tear_down)
+#define TEST(name) \
+	cmocka_unit_test_setup_teardown(name, wants_fixture_set_up, wants_fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(a_want_that_overtakes_its_top_up_waits_for_it),
 		TEST(something_booked_while_the_account_is_read_is_seen),
@@ -489,23 +490,23 @@ int main(void)
 		TEST(a_want_that_cannot_be_met_holds_up_nobody),
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
-		TEST(a_want_is_told_that_the_account_is_short_when_its_time_is_over),
+		TEST(a_want_ends_as_short_when_its_time_is_over),
 		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),
 		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),
 		TEST(a_later_want_whose_time_ends_is_judged_first),
 		TEST(one_lot_is_gathered_from_all_in_reach),
-		TEST(a_pin_that_the_shop_does_not_know_of_is_told_first),
+		TEST(a_pin_that_the_store_does_not_know_of_is_reported_first),
 		TEST(a_number_that_comes_again_is_served_once),
 		TEST(a_number_that_comes_again_after_many_others_is_not_served),
 		TEST(a_number_that_others_overtook_is_served),
-		TEST(a_flood_is_bounded_and_told_once),
-		TEST(many_busy_stores_leave_places_for_the_others),
+		TEST(a_flood_is_bounded_and_reported_once),
+		TEST(many_busy_stores_leave_slots_for_the_others),
 		TEST(a_store_that_takes_nothing_in_is_granted_no_more),
-		TEST(a_store_that_ignores_recalls_is_told_of_and_left_alone),
+		TEST(a_store_that_ignores_recalls_is_reported_and_left_alone),
 		TEST(a_read_that_fails_is_tried_again_until_the_till_is_gone),
 		TEST(a_grant_that_fails_is_judged_anew),
 		TEST(a_grant_that_fails_again_and_again_holds_up_nobody),
-		TEST(answers_that_nobody_told_of_are_looked_for),
+		TEST(answers_that_nobody_reported_are_looked_for),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,7 @@
 /* Tests wants.h: stores that ask HQ for receipts. Each receipt has one holder at a time. */
 #include "tests/unit/hq/wants_fixture.h"
 
-static void ask_receipt(struct desk *d, uint32_t stream, uint64_t id)
+static void ask_receipt(struct wants_fixture *d, uint32_t stream, uint64_t id)
 {
 	struct wants_asked a = { .stream = stream,
 				 .id = id,
@@ -12,7 +12,7 @@ static void ask_receipt(struct desk *d, uint32_t stream, uint64_t id)
 	ask(d, a);
 }
 
-static void locate_it(struct desk *d, struct wants_located at)
+static void locate_it(struct wants_fixture *d, struct wants_located at)
 {
 	uint32_t want = only(d, WANTS_DO_LOCATE)->want;
 
@@ -21,7 +21,7 @@ static void locate_it(struct desk *d, struct wants_located at)
 
 static void a_receipt_is_recalled_and_granted(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	const struct wants_effect *e;
 
 	ask_receipt(d, 1, 7);
@@ -41,7 +41,7 @@ static void a_receipt_is_recalled_and_granted(void **state)
 
 static void a_receipt_that_has_moved_on_is_followed(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	ask_receipt(d, 1, 7);
 	locate_it(d, (struct wants_located){ WANTS_AT_STORE, 3, true, 0, 0 });
@@ -52,9 +52,9 @@ static void a_receipt_that_has_moved_on_is_followed(void **state)
 	only(d, WANTS_DO_GRANT_RECEIPT);
 }
 
-static void a_holder_that_always_names_another_place_is_left_alone(void **state)
+static void a_holder_that_always_names_another_holder_is_left_alone(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	size_t n = 0;
 
 	ask_receipt(d, 1, 7);
@@ -70,7 +70,7 @@ static void a_holder_that_always_names_another_place_is_left_alone(void **state)
 static void a_recall_that_was_not_written_is_held_against_nobody(void **state)
 {
 	struct wants_event failed = { .kind = WANTS_FAILED }, tick = { .kind = WANTS_TICK };
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	for (uint64_t id = 7; id < 9; id++) {
 		ask_receipt(d, 1, id);
@@ -88,9 +88,9 @@ static void a_recall_that_was_not_written_is_held_against_nobody(void **state)
 	only(d, WANTS_DO_RECALL_RECEIPT);
 }
 
-static void a_receipt_that_is_held_is_told_with_its_holder(void **state)
+static void a_receipt_that_is_held_is_reported_with_its_holder(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 	const struct wants_effect *e;
 
 	ask_receipt(d, 1, 7);
@@ -106,13 +106,13 @@ static void a_receipt_that_is_held_is_told_with_its_holder(void **state)
 	answer(d, 3, 12, WANTS_RECALL_GIVEN, 40); /* too late for this want */
 	assert_int_equal(d->fx.n, 0);
 	ask_receipt(d, 1, 9);
-	locate_it(d, (struct wants_located){ .place = WANTS_NOWHERE });
+	locate_it(d, (struct wants_located){ .location = WANTS_NOWHERE });
 	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_UNKNOWN);
 }
 
-static void an_answer_that_nobody_told_of_is_looked_for(void **state)
+static void an_answer_that_nobody_reported_is_looked_for(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	ask_receipt(d, 1, 8);
 	locate_it(d, (struct wants_located){ WANTS_AT_STORE, 3, true, 0, 0 });
@@ -125,14 +125,15 @@ static void an_answer_that_nobody_told_of_is_looked_for(void **state)
 
 int main(void)
 {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, desk_set_up, desk_tear_down)
+#define TEST(name) \
+	cmocka_unit_test_setup_teardown(name, wants_fixture_set_up, wants_fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(a_receipt_is_recalled_and_granted),
 		TEST(a_receipt_that_has_moved_on_is_followed),
-		TEST(a_holder_that_always_names_another_place_is_left_alone),
+		TEST(a_holder_that_always_names_another_holder_is_left_alone),
 		TEST(a_recall_that_was_not_written_is_held_against_nobody),
-		TEST(a_receipt_that_is_held_is_told_with_its_holder),
-		TEST(an_answer_that_nobody_told_of_is_looked_for),
+		TEST(a_receipt_that_is_held_is_reported_with_its_holder),
+		TEST(an_answer_that_nobody_reported_is_looked_for),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

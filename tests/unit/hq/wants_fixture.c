@@ -5,9 +5,9 @@
 
 const uint8_t member[ACCOUNT_ID_BYTES] = { 1 };
 
-int desk_set_up(void **state)
+int wants_fixture_set_up(void **state)
 {
-	struct desk *d = calloc(1, sizeof(*d));
+	struct wants_fixture *d = calloc(1, sizeof(*d));
 
 	d->memory = calloc(1, wants_size());
 	d->t = wants_init(d->memory);
@@ -19,9 +19,9 @@ int desk_set_up(void **state)
 	return 0;
 }
 
-int desk_tear_down(void **state)
+int wants_fixture_tear_down(void **state)
 {
-	struct desk *d = *state;
+	struct wants_fixture *d = *state;
 
 	free(d->memory);
 	free(d);
@@ -30,7 +30,7 @@ int desk_tear_down(void **state)
 
 /* ---- events ---- */
 
-void step(struct desk *d, struct wants_event ev)
+void step(struct wants_fixture *d, struct wants_event ev)
 {
 	ev.now_ms = d->now_ms;
 	wants_step(d->t, &ev, &d->fx);
@@ -49,44 +49,44 @@ struct wants_asked value(uint32_t stream, uint64_t id, int64_t shortfall)
 	return a;
 }
 
-void ask(struct desk *d, struct wants_asked a)
+void ask(struct wants_fixture *d, struct wants_asked a)
 {
 	step(d, (struct wants_event){ .kind = WANTS_ASKED, .asked = a });
 }
 
-const struct wants_effect *only(struct desk *d, enum wants_effect_kind kind)
+const struct wants_effect *only(struct wants_fixture *d, enum wants_effect_kind kind)
 {
 	assert_int_equal(d->fx.n, 1);
 	assert_int_equal(d->fx.list[0].kind, kind);
 	return &d->fx.list[0];
 }
 
-void read_it(struct desk *d)
+void read_it(struct wants_fixture *d)
 {
 	uint32_t want = only(d, WANTS_DO_READ)->want;
 
 	step(d, (struct wants_event){ .kind = WANTS_READ, .want = want, .account = &d->account });
 }
 
-void store_it(struct desk *d, uint32_t want, uint64_t down_seq)
+void store_it(struct wants_fixture *d, uint32_t want, uint64_t down_seq)
 {
 	step(d, (struct wants_event){ .kind = WANTS_STORED, .want = want, .down_seq = down_seq });
 }
 
-void book_it(struct desk *d)
+void book_it(struct wants_fixture *d)
 {
 	step(d, (struct wants_event){ .kind = WANTS_BOOKED, .booked = member });
 }
 
-void wait_for_it(struct desk *d)
+void wait_for_it(struct wants_fixture *d)
 {
 	assert_true(wants_deadline_ms(d->t) != UINT64_MAX);
 	d->now_ms = wants_deadline_ms(d->t);
 	step(d, (struct wants_event){ .kind = WANTS_TICK });
 }
 
-void answer(struct desk *d, uint32_t stream, uint64_t recall_seq, enum wants_recall_outcome outcome,
-	    uint64_t receipt_seq)
+void answer(struct wants_fixture *d, uint32_t stream, uint64_t recall_seq,
+	    enum wants_recall_outcome outcome, uint64_t receipt_seq)
 {
 	step(d, (struct wants_event){ .kind = WANTS_RECALL_ANSWERED,
 				      .answer = { .stream = stream,
@@ -97,7 +97,7 @@ void answer(struct desk *d, uint32_t stream, uint64_t recall_seq, enum wants_rec
 						  .seq = receipt_seq } });
 }
 
-void fill_pool(struct desk *d, int64_t principal)
+void fill_pool(struct wants_fixture *d, int64_t principal)
 {
 	const struct slice s = { .lot = LOT,
 				 .unit = TRIB__V1__UNIT__UNIT_VALUE,
@@ -110,7 +110,7 @@ void fill_pool(struct desk *d, int64_t principal)
 	assert_int_equal(account_put(&d->pool, &s), 0);
 }
 
-void add_holder(struct desk *d, uint32_t stream, int64_t amount, bool is_reachable)
+void add_holder(struct wants_fixture *d, uint32_t stream, int64_t amount, bool is_reachable)
 {
 	d->account.holders[d->account.n_holders++] =
 		(struct wants_holder){ stream, amount, is_reachable };

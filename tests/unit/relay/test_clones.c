@@ -29,52 +29,52 @@ static void no_earlier_run_of_a_journal_makes_it_old(void **state)
 	}
 }
 
-static void a_box_that_answers_the_challenge_keeps_the_link(void **state)
+static void a_host_that_answers_the_challenge_keeps_the_link(void **state)
 {
-	struct run shop = start((struct run){ 0 }, 1), copy = start(shop, 2);
-	struct twins t = { .known = shop };
+	struct run store = start((struct run){ 0 }, 1), copy = start(store, 2);
+	struct clones t = { .known = store };
 
 	(void)state;
-	assert_int_equal(twins_judge(&t, &copy, true, 1), TWINS_CHALLENGE);
-	assert_true(twins_claim(&t, &shop)); /* its disk is full, so it draws none */
-	assert_int_equal(twins_judge(&t, &copy, true, 1 + TWINS_PATIENCE_MS), TWINS_CHALLENGE);
-	run_draw(&shop, 3);
-	assert_true(twins_claim(&t, &shop));
-	assert_int_equal(twins_judge(&t, &copy, false, 99999), TWINS_OLD);
-	assert_int_equal(twins_judge(&t, &shop, true, 99999), TWINS_TAKE);
+	assert_int_equal(clones_judge(&t, &copy, true, 1), CLONES_CHALLENGE);
+	assert_true(clones_claim(&t, &store)); /* its disk is full, so it draws none */
+	assert_int_equal(clones_judge(&t, &copy, true, 1 + CLONES_PATIENCE_MS), CLONES_CHALLENGE);
+	run_draw(&store, 3);
+	assert_true(clones_claim(&t, &store));
+	assert_int_equal(clones_judge(&t, &copy, false, 99999), CLONES_OLD);
+	assert_int_equal(clones_judge(&t, &store, true, 99999), CLONES_TAKE);
 }
 
-static void a_box_whose_power_was_cut_gets_its_link_back(void **state)
+static void a_host_whose_power_was_cut_gets_its_link_back(void **state)
 {
 	struct run before = start((struct run){ 0 }, 1), after = start(before, 2);
-	struct twins t = { .known = before };
+	struct clones t = { .known = before };
 
 	(void)state;
-	assert_int_equal(twins_judge(&t, &after, true, 1), TWINS_CHALLENGE);
-	assert_int_equal(twins_judge(&t, &after, true, TWINS_PATIENCE_MS), TWINS_CHALLENGE);
-	assert_int_equal(twins_judge(&t, &after, true, 1 + TWINS_PATIENCE_MS), TWINS_TAKE);
+	assert_int_equal(clones_judge(&t, &after, true, 1), CLONES_CHALLENGE);
+	assert_int_equal(clones_judge(&t, &after, true, CLONES_PATIENCE_MS), CLONES_CHALLENGE);
+	assert_int_equal(clones_judge(&t, &after, true, 1 + CLONES_PATIENCE_MS), CLONES_TAKE);
 }
 
-static void headquarters_tells_only_what_is_newer_or_was_first(void **state)
+static void hq_reports_only_what_is_newer_or_was_first(void **state)
 {
 	struct run first = start((struct run){ 0 }, 1);
-	struct run shop = start(first, 2), copy = start(first, 3), again = start(copy, 4);
-	struct twins t = { .known = copy };
+	struct run store = start(first, 2), copy = start(first, 3), again = start(copy, 4);
+	struct clones t = { .known = copy };
 
 	(void)state;
-	assert_false(twins_learn(&t, &first));
-	assert_true(twins_learn(&t, &shop));
-	assert_false(twins_claim(&t, &copy));
-	assert_false(twins_claim(&t, &again));
+	assert_false(clones_learn(&t, &first));
+	assert_true(clones_learn(&t, &store));
+	assert_false(clones_claim(&t, &copy));
+	assert_false(clones_claim(&t, &again));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_earlier_run_of_a_journal_makes_it_old),
-		cmocka_unit_test(a_box_that_answers_the_challenge_keeps_the_link),
-		cmocka_unit_test(a_box_whose_power_was_cut_gets_its_link_back),
-		cmocka_unit_test(headquarters_tells_only_what_is_newer_or_was_first),
+		cmocka_unit_test(a_host_that_answers_the_challenge_keeps_the_link),
+		cmocka_unit_test(a_host_whose_power_was_cut_gets_its_link_back),
+		cmocka_unit_test(hq_reports_only_what_is_newer_or_was_first),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -217,7 +217,7 @@ static void empty_spool_waits_for_hq_and_starts_at_its_signed_position(void **st
 	assert_int_equal(find(f, RELAY_DO_SEND, 1)->at.seq, 41);
 }
 
-static void silent_hq_does_not_keep_a_store_waiting(void **state)
+static void offline_hq_does_not_keep_a_store_waiting(void **state)
 {
 	struct fixture *f = *state;
 
@@ -414,14 +414,14 @@ static void down_gap_is_pulled_from_hq(void **state)
 
 /* ---- links ---- */
 
-static void silent_store_is_gone(void **state)
+static void offline_store_is_gone(void **state)
 {
 	struct fixture *f = *state;
 	struct relay_store_view v;
 
 	spool_some(f, 0);
 	tick(f, RELAY_SILENCE_MS);
-	assert_true(has_alarm(f, RELAY_ALARM_STORE_SILENT));
+	assert_true(has_alarm(f, RELAY_ALARM_STORE_OFFLINE));
 	assert_int_equal(relay_find(f->relay, 1, 1, &v), 0);
 	assert_int_equal(v.link, RELAY_STORE_OFFLINE);
 }
@@ -444,13 +444,13 @@ static void heartbeats_go_both_ways(void **state)
 	assert_in_range(to_hq, 2, 4);
 }
 
-static void silent_hq_restarts_the_link(void **state)
+static void offline_hq_restarts_the_link(void **state)
 {
 	struct fixture *f = *state;
 
 	hq_open(f, 1 << 20);
 	tick(f, RELAY_SILENCE_MS);
-	assert_true(has_alarm(f, RELAY_ALARM_HQ_SILENT));
+	assert_true(has_alarm(f, RELAY_ALARM_HQ_OFFLINE));
 	assert_non_null(find(f, RELAY_DO_RESTART, 0));
 }
 
@@ -498,7 +498,7 @@ int main(void)
 		T(failed_commit_asks_for_it_again_later),
 		T(first_store_in_an_outage_starts_at_its_seed),
 		T(empty_spool_waits_for_hq_and_starts_at_its_signed_position),
-		T(silent_hq_does_not_keep_a_store_waiting),
+		T(offline_hq_does_not_keep_a_store_waiting),
 		T(spool_with_content_never_jumps),
 		T(restored_hq_gets_again_what_it_lost),
 		T(hq_before_the_spools_start_is_fetched_from_the_store),
@@ -510,9 +510,9 @@ int main(void)
 		T(down_message_is_durable_before_it_goes_on),
 		T(store_ahead_of_an_empty_relay_waits_for_hq),
 		T(down_gap_is_pulled_from_hq),
-		T(silent_store_is_gone),
+		T(offline_store_is_gone),
 		T(heartbeats_go_both_ways),
-		T(silent_hq_restarts_the_link),
+		T(offline_hq_restarts_the_link),
 		T(uplink_that_books_nothing_alarms),
 		T(rolled_back_store_alarms),
 	};

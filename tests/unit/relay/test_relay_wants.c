@@ -71,7 +71,7 @@ static void a_flood_is_cut_to_the_burst_and_then_to_the_rate(void **state)
 	assert_int_equal(want(f, 1, 2 * RELAY_WANTS_BURST), RELAY_WANTS_BURST);
 }
 
-static void a_flood_is_told_once_and_a_new_one_again(void **state)
+static void a_flood_is_reported_once_and_a_new_one_again(void **state)
 {
 	struct fixture *f = *state;
 
@@ -107,7 +107,7 @@ int main(void)
 		T(it_is_answered_here_until_hq_has_welcomed_us),
 		T(it_is_refused_before_a_hello),
 		T(a_flood_is_cut_to_the_burst_and_then_to_the_rate),
-		T(a_flood_is_told_once_and_a_new_one_again),
+		T(a_flood_is_reported_once_and_a_new_one_again),
 		T(a_new_link_brings_no_new_burst),
 	};
 

@@ -216,7 +216,7 @@ static void keep_holding(void *ctx, int32_t node, uint32_t incarnation, int64_t 
 	sum->is_home |= h->is_home;
 }
 
-static void the_newest_view_of_a_life_is_the_one_kept(void **state)
+static void the_newest_view_of_an_incarnation_is_the_one_kept(void **state)
 {
 	static const uint8_t account[ACCOUNT_ID_BYTES] = { 1, 2, 3 };
 	struct fixture *f = *state;
@@ -297,7 +297,7 @@ int main(void)
 		T(rebase_sets_aside_and_starts_again),
 		T(forked_mark_and_booked_ack_are_kept),
 		T(items_are_read_without_regard_to_signed_heads),
-		T(the_newest_view_of_a_life_is_the_one_kept),
+		T(the_newest_view_of_an_incarnation_is_the_one_kept),
 		T(second_opening_is_refused),
 		T(damaged_file_is_refused_and_noted_until_it_is_replaced),
 	};

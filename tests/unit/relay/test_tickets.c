@@ -36,7 +36,7 @@ static void ticket_expires(void **state)
 	(void)state;
 	tickets_init(&t, 0);
 	assert_int_equal(tickets_open(&t, 1000, route, &no), 0);
-	assert_int_equal(tickets_close(&t, 1000 + TICKET_LIFE_MS, no, route), ERR_NOT_FOUND);
+	assert_int_equal(tickets_close(&t, 1000 + TICKET_LIFETIME_MS, no, route), ERR_NOT_FOUND);
 }
 
 static void requests_are_limited_by_rate_and_number(void **state)
@@ -60,7 +60,7 @@ static void requests_are_limited_by_rate_and_number(void **state)
 	}
 	now += 1000;
 	assert_int_equal(tickets_open(&t, now, route, &no), ERR_FULL);
-	now += TICKET_LIFE_MS;
+	now += TICKET_LIFETIME_MS;
 	assert_int_equal(tickets_open(&t, now, route, &no), 0);
 }
 

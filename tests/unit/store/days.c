@@ -6,7 +6,7 @@
 
 #define DAY_MS (24 * INT64_C(3600000))
 
-void days_set_clock(struct shop *s, int32_t day, int minutes)
+void days_set_clock(struct store_fixture *s, int32_t day, int minutes)
 {
 	int64_t wall_ms = day * DAY_MS + (minutes - s->utc_offset_min) * INT64_C(60000);
 
@@ -17,25 +17,25 @@ void days_set_clock(struct shop *s, int32_t day, int minutes)
 
 int days_setup(void **state)
 {
-	int r = shop_setup(state);
+	int r = fixture_setup(state);
 
 	days_set_clock(*state, TODAY, 12 * 60);
 	return r;
 }
 
-uint64_t days_sell(struct shop *s, const char *order_no, int64_t amount)
+uint64_t days_sell(struct store_fixture *s, const char *order_no, int64_t amount)
 {
-	struct agent_command c = shop_sale(s, order_no, "4001", amount);
-	struct shop_answer *a = shop_do(s, &c);
+	struct agent_command c = fixture_sale(s, order_no, "4001", amount);
+	struct fixture_answer *a = fixture_do(s, &c);
 
 	assert_true(a->is_append);
 	return a->seq;
 }
 
-uint64_t days_close(struct shop *s, int32_t day)
+uint64_t days_close(struct store_fixture *s, int32_t day)
 {
-	struct agent_command c = shop_close(s, day);
-	struct shop_answer *a = shop_do_close(s, &c);
+	struct agent_command c = fixture_close(s, day);
+	struct fixture_answer *a = fixture_do_close(s, &c);
 
 	if (!a->is_append)
 		fail_msg("day %d: %s", day, code_name(a->code));
@@ -48,7 +48,7 @@ static void count(void *ctx, const char *what, const char *where)
 	*(int *)ctx += strcmp(what, "day_seal") == 0 ? 1 : 1000;
 }
 
-int days_verify(struct shop *s)
+int days_verify(struct store_fixture *s)
 {
 	struct journal_verify *v = journal_verify_start(s->journal, &s->id);
 	uint64_t entries;
@@ -60,7 +60,7 @@ int days_verify(struct shop *s)
 	return n;
 }
 
-Trib__V1__DaySealed *days_last_seal(const struct shop *s)
+Trib__V1__DaySealed *days_last_seal(const struct store_fixture *s)
 {
 	Trib__V1__DaySealed *b = trib__v1__day_sealed__unpack(NULL, s->seal_len, s->seal_bytes);
 
@@ -71,7 +71,7 @@ Trib__V1__DaySealed *days_last_seal(const struct shop *s)
 	return b;
 }
 
-void days_assert_sealed(const struct shop *s, int32_t day, uint64_t first, uint64_t last)
+void days_assert_sealed(const struct store_fixture *s, int32_t day, uint64_t first, uint64_t last)
 {
 	Trib__V1__DaySealed *b = days_last_seal(s);
 	uint8_t head[HEAD_BYTES];

@@ -4,15 +4,16 @@
 
 #include "common/core/ledger/holdings.h"
 
-void gift_name_account(struct shop *s, uint8_t id[ACCOUNT_ID_BYTES])
+void grant_fixture_name_account(struct store_fixture *s, uint8_t id[ACCOUNT_ID_BYTES])
 {
 	account_id(s->id.account_key, CARD, strlen(CARD), id);
 }
 
-void gift_init(struct shop *s, struct gift *g, int64_t principal, int64_t rest)
+void grant_fixture_init(struct store_fixture *s, struct grant_fixture *g, int64_t principal,
+			int64_t rest)
 {
 	memset(g, 0, sizeof(*g));
-	gift_name_account(s, g->account);
+	grant_fixture_name_account(s, g->account);
 	trib__v1__down_message__init(&g->message);
 	trib__v1__grant__init(&g->grant);
 	trib__v1__slice_effect__init(&g->slice);
@@ -41,7 +42,7 @@ void gift_init(struct shop *s, struct gift *g, int64_t principal, int64_t rest)
 	g->grant.facts = &g->facts;
 }
 
-void gift_give(struct shop *s, struct gift *g, uint64_t want)
+void grant_fixture_give(struct store_fixture *s, struct grant_fixture *g, uint64_t want)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_WRITTEN,
 				  .granted = { .n = 1, .wants = &want } };
@@ -49,11 +50,12 @@ void gift_give(struct shop *s, struct gift *g, uint64_t want)
 
 	assert_int_equal(journal_take_grant(s->journal, &g->grant, &is_taken), 0);
 	assert_true(is_taken);
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_int_equal(journal_commit(s->journal), 0);
 }
 
-void gift_end_want(struct shop *s, const struct gift *g, enum agent_verdict v)
+void grant_fixture_end_want(struct store_fixture *s, const struct grant_fixture *g,
+			    enum agent_verdict v)
 {
 	struct agent_event ev = {
 		.kind = AGENT_EV_WANT_ENDED,
@@ -63,10 +65,10 @@ void gift_end_want(struct shop *s, const struct gift *g, enum agent_verdict v)
 
 	if (g != NULL)
 		assert_int_equal(journal_put_facts(s->journal, &g->facts, &is_known), 0);
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
-void gift_settle(struct shop *s, struct agent_command *c)
+void grant_fixture_settle(struct store_fixture *s, struct agent_command *c)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = c };
 
@@ -74,26 +76,27 @@ void gift_settle(struct shop *s, struct agent_command *c)
 	c->wall_ms = s->wall_ms;
 	c->utc_offset_min = s->utc_offset_min;
 	s->entry_kind = 0;
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	if (journal_has_writes(s->journal))
-		shop_commit(s);
+		fixture_commit(s);
 }
 
-void gift_settle_surplus(struct shop *s, uint64_t after_seq, const uint8_t *account)
+void grant_fixture_settle_surplus(struct store_fixture *s, uint64_t after_seq,
+				  const uint8_t *account)
 {
 	struct agent_command c = { .verb = AGENT_VERB_RETURN,
 				   .account = account,
 				   .own = { .after_seq = after_seq } };
 
-	gift_settle(s, &c);
+	grant_fixture_settle(s, &c);
 }
 
-int64_t gift_held(struct shop *s)
+int64_t grant_fixture_held(struct store_fixture *s)
 {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct balance here;
 
-	gift_name_account(s, id);
+	grant_fixture_name_account(s, id);
 	account_balance(journal_read_account(s->journal, id), 0, &here);
 	return here.principal + here.bonus;
 }

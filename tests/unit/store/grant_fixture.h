@@ -9,7 +9,7 @@
 #define HOME "0101" /* another store */
 
 /* HQ's messages about a lot of another store, with all that they point to. */
-struct gift {
+struct grant_fixture {
 	Trib__V1__DownMessage message;
 	Trib__V1__Grant grant;
 	Trib__V1__Recall recall;
@@ -23,24 +23,27 @@ struct gift {
 };
 
 /* The account of CARD. */
-void gift_name_account(struct shop *s, uint8_t id[ACCOUNT_ID_BYTES]);
+void grant_fixture_name_account(struct store_fixture *s, uint8_t id[ACCOUNT_ID_BYTES]);
 
 /* Make a grant of `principal` to this store. The account has `rest` at HOME. */
-void gift_init(struct shop *s, struct gift *g, int64_t principal, int64_t rest);
+void grant_fixture_init(struct store_fixture *s, struct grant_fixture *g, int64_t principal,
+			int64_t rest);
 
 /* Take the grant in, and commit it with what it makes possible, like uplink_down_persist(). */
-void gift_give(struct shop *s, struct gift *g, uint64_t want);
+void grant_fixture_give(struct store_fixture *s, struct grant_fixture *g, uint64_t want);
 
 /* End the store's last want with this verdict. The store learns g's facts, unless g is NULL. */
-void gift_end_want(struct shop *s, const struct gift *g, enum agent_verdict v);
+void grant_fixture_end_want(struct store_fixture *s, const struct grant_fixture *g,
+			    enum agent_verdict v);
 
 /* Run a command of the store's own, like holdings_run.c. */
-void gift_settle(struct shop *s, struct agent_command *c);
+void grant_fixture_settle(struct store_fixture *s, struct agent_command *c);
 
 /* Run the command that gives back what the store need not keep. */
-void gift_settle_surplus(struct shop *s, uint64_t after_seq, const uint8_t *account);
+void grant_fixture_settle_surplus(struct store_fixture *s, uint64_t after_seq,
+				  const uint8_t *account);
 
 /* What the store holds of CARD, in fen. */
-int64_t gift_held(struct shop *s);
+int64_t grant_fixture_held(struct store_fixture *s);
 
 #endif

@@ -35,7 +35,7 @@ static const Trib__V1__RuleSet *rules(void)
 	return &set;
 }
 
-static void create_journal(struct shop *s)
+static void create_journal(struct store_fixture *s)
 {
 	char err[JOURNAL_ERROR_BYTES] = "";
 
@@ -57,7 +57,7 @@ static bool read_last(void *ctx, const struct position *at, const uint8_t *bytes
 	return false;
 }
 
-static void open_shop(struct shop *s)
+static void open_fixture(struct store_fixture *s)
 {
 	const struct agent_identity id = { .node = 107, .incarnation = 1, .store = "0107" };
 	struct agent_resume resume = { .business_day = INT32_MIN,
@@ -83,12 +83,12 @@ static void open_shop(struct shop *s)
 	ev.rules.n = 1;
 	ev.rules.sets = sets;
 	s->id = id;
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
-int shop_setup(void **state)
+int fixture_setup(void **state)
 {
-	struct shop *s = calloc(1, sizeof(*s));
+	struct store_fixture *s = calloc(1, sizeof(*s));
 
 	assert_true(sodium_init() >= 0);
 	s->agent = calloc(1, sizeof(*s->agent));
@@ -98,7 +98,7 @@ int shop_setup(void **state)
 	snprintf(s->dir, sizeof(s->dir), "/tmp/trib-shop.XXXXXX");
 	assert_non_null(mkdtemp(s->dir));
 	create_journal(s);
-	open_shop(s);
+	open_fixture(s);
 	*state = s;
 	return 0;
 }
@@ -118,9 +118,9 @@ static void remove_dir(const char *dir)
 	(void)rmdir(dir);
 }
 
-int shop_teardown(void **state)
+int fixture_teardown(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
 	day_run_finish(s->run);
 	journal_close(s->journal);
@@ -130,16 +130,16 @@ int shop_teardown(void **state)
 	return 0;
 }
 
-void shop_restart(struct shop *s)
+void fixture_restart(struct store_fixture *s)
 {
 	day_run_finish(s->run);
 	s->run = NULL;
 	journal_close(s->journal);
 	s->journal = NULL;
-	open_shop(s);
+	open_fixture(s);
 }
 
-static void keep_seal(struct shop *s, const Trib__V1__DaySealed *b)
+static void keep_seal(struct store_fixture *s, const Trib__V1__DaySealed *b)
 {
 	size_t len = trib__v1__day_sealed__get_packed_size(b);
 
@@ -147,9 +147,9 @@ static void keep_seal(struct shop *s, const Trib__V1__DaySealed *b)
 	s->seal_len = trib__v1__day_sealed__pack(b, s->seal_bytes);
 }
 
-static void run_append(struct shop *s, const struct agent_append *x)
+static void run_append(struct store_fixture *s, const struct agent_append *x)
 {
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
 	assert_int_equal(journal_append(s->journal, x, "{}", 2), 0);
 	s->entry_kind = entry_kind(x->entry);
@@ -170,9 +170,9 @@ static void run_append(struct shop *s, const struct agent_append *x)
 		keep_seal(s, x->entry->day_sealed);
 }
 
-static void run_answer(struct shop *s, const struct agent_answer *x)
+static void run_answer(struct store_fixture *s, const struct agent_answer *x)
 {
-	struct shop_answer *a = &s->answers[x->command->request];
+	struct fixture_answer *a = &s->answers[x->command->request];
 	const struct agent_record *r = x->outcome == AGENT_OUTCOME_REPLAY_KEY ?
 					       &s->loaded->core.by_key :
 					       &s->loaded->core.by_order;
@@ -193,18 +193,18 @@ static void run_answer(struct shop *s, const struct agent_answer *x)
 				 0);
 }
 
-static void run_load(struct shop *s, const struct agent_command *c)
+static void run_load(struct store_fixture *s, const struct agent_command *c)
 {
 	struct journal_loaded *l = journal_load(s->journal, c);
 	struct agent_event ev = { .kind = AGENT_EV_LOADED,
 				  .loaded = { .command = c, .with = &l->core } };
 
 	s->loaded = l;
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
 /* Judge each command again, like requests_judge_held(). */
-static void run_judge(struct shop *s, const struct agent_effect *e)
+static void run_judge(struct store_fixture *s, const struct agent_effect *e)
 {
 	const struct agent_command *commands[AGENT_MAX_WANTS];
 	size_t n = e->judge.n;
@@ -213,11 +213,11 @@ static void run_judge(struct shop *s, const struct agent_effect *e)
 	for (size_t i = 0; i < n; i++) {
 		struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = commands[i] };
 
-		assert_int_equal(shop_step(s, &ev), 0);
+		assert_int_equal(fixture_step(s, &ev), 0);
 	}
 }
 
-static void run(struct shop *s, const struct agent_effect *e)
+static void run(struct store_fixture *s, const struct agent_effect *e)
 {
 	switch ((int)e->kind) {
 	case AGENT_DO_LOAD:
@@ -245,7 +245,7 @@ static void run(struct shop *s, const struct agent_effect *e)
 	case AGENT_DO_RELEASE:
 	case AGENT_DO_REFUSE:
 		for (size_t i = 0; i < e->finish.n; i++) {
-			struct shop_answer *a = &s->answers[e->finish.requests[i]];
+			struct fixture_answer *a = &s->answers[e->finish.requests[i]];
 
 			assert_true(a->is_decided);
 			assert_false(a->is_out);
@@ -257,7 +257,7 @@ static void run(struct shop *s, const struct agent_effect *e)
 	}
 }
 
-int shop_step(struct shop *s, struct agent_event *ev)
+int fixture_step(struct store_fixture *s, struct agent_event *ev)
 {
 	struct agent_effects effects;
 	int r;
@@ -271,38 +271,38 @@ int shop_step(struct shop *s, struct agent_event *ev)
 	return r;
 }
 
-struct shop_answer *shop_take(struct shop *s, struct agent_command *c)
+struct fixture_answer *fixture_take(struct store_fixture *s, struct agent_command *c)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = c };
 
 	c->request = s->next_request;
-	s->next_request = (s->next_request + 1) % SHOP_MAX_ANSWERS;
+	s->next_request = (s->next_request + 1) % FIXTURE_MAX_ANSWERS;
 	memset(&s->answers[c->request], 0, sizeof(s->answers[0]));
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	return &s->answers[c->request];
 }
 
-void shop_commit(struct shop *s)
+void fixture_commit(struct store_fixture *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMITTED };
 
 	assert_int_equal(journal_commit(s->journal), 0);
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
-void shop_roll_back(struct shop *s)
+void fixture_roll_back(struct store_fixture *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_ROLLED_BACK };
 
 	journal_rollback(s->journal);
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
-struct shop_answer *shop_do(struct shop *s, struct agent_command *c)
+struct fixture_answer *fixture_do(struct store_fixture *s, struct agent_command *c)
 {
-	struct shop_answer *a = shop_take(s, c);
+	struct fixture_answer *a = fixture_take(s, c);
 
-	shop_commit(s);
+	fixture_commit(s);
 	assert_true(a->is_out);
 	return a;
 }
@@ -319,8 +319,8 @@ static void print_text(struct agent_command *c, const char *text)
 	crypto_generichash_final(&st, c->fingerprint, sizeof(c->fingerprint));
 }
 
-static struct agent_command command(struct shop *s, enum agent_verb verb, const char *order_no,
-				    const char *card_no, int64_t amount)
+static struct agent_command command(struct store_fixture *s, enum agent_verb verb,
+				    const char *order_no, const char *card_no, int64_t amount)
 {
 	struct agent_command c = { .verb = verb,
 				   .wall_ms = s->wall_ms,
@@ -338,13 +338,13 @@ static struct agent_command command(struct shop *s, enum agent_verb verb, const 
 	return c;
 }
 
-struct agent_command shop_open(struct shop *s, const char *card_no)
+struct agent_command fixture_open(struct store_fixture *s, const char *card_no)
 {
 	return command(s, AGENT_VERB_OPEN_CARD, NULL, card_no, 0);
 }
 
-struct agent_command shop_top_up(struct shop *s, const char *order_no, const char *card_no,
-				 int64_t paid)
+struct agent_command fixture_top_up(struct store_fixture *s, const char *order_no,
+				    const char *card_no, int64_t paid)
 {
 	struct agent_command c = command(s, AGENT_VERB_TOP_UP, order_no, card_no, paid);
 
@@ -353,8 +353,8 @@ struct agent_command shop_top_up(struct shop *s, const char *order_no, const cha
 	return c;
 }
 
-struct agent_command shop_sale(struct shop *s, const char *order_no, const char *card_no,
-			       int64_t amount)
+struct agent_command fixture_sale(struct store_fixture *s, const char *order_no,
+				  const char *card_no, int64_t amount)
 {
 	struct agent_command c = command(s, AGENT_VERB_SALE, order_no, card_no, amount);
 
@@ -362,8 +362,8 @@ struct agent_command shop_sale(struct shop *s, const char *order_no, const char 
 	return c;
 }
 
-struct agent_command shop_refund(struct shop *s, const char *order_no, const char *store,
-				 const char *of_order_no, int64_t amount)
+struct agent_command fixture_refund(struct store_fixture *s, const char *order_no,
+				    const char *store, const char *of_order_no, int64_t amount)
 {
 	struct agent_command c = command(s, AGENT_VERB_REFUND, order_no, NULL, amount);
 
@@ -375,7 +375,7 @@ struct agent_command shop_refund(struct shop *s, const char *order_no, const cha
 	return c;
 }
 
-struct agent_command shop_close(struct shop *s, int32_t day)
+struct agent_command fixture_close(struct store_fixture *s, int32_t day)
 {
 	struct agent_command c = command(s, AGENT_VERB_CLOSE_DAY, NULL, NULL, day);
 
@@ -384,7 +384,7 @@ struct agent_command shop_close(struct shop *s, int32_t day)
 	return c;
 }
 
-void shop_sum(struct shop *s, struct agent_command *c, size_t n)
+void fixture_sum(struct store_fixture *s, struct agent_command *c, size_t n)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = c };
 	bool is_done;
@@ -397,40 +397,41 @@ void shop_sum(struct shop *s, struct agent_command *c, size_t n)
 		return;
 	c->close.sum = day_run_sum(s->run);
 	s->summed = NULL;
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	if (s->summed == c)
 		return;
 	day_run_finish(s->run);
 	s->run = NULL;
 }
 
-struct shop_answer *shop_do_close(struct shop *s, struct agent_command *c)
+struct fixture_answer *fixture_do_close(struct store_fixture *s, struct agent_command *c)
 {
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
 	c->close.sum = NULL;
-	a = shop_take(s, c);
-	shop_commit(s);
+	a = fixture_take(s, c);
+	fixture_commit(s);
 	while (s->summed == c)
-		shop_sum(s, c, 2);
-	shop_commit(s);
+		fixture_sum(s, c, 2);
+	fixture_commit(s);
 	assert_true(a->is_out);
 	return a;
 }
 
-void shop_fill(struct shop *s, const char *card_no, int64_t paid)
+void fixture_fill(struct store_fixture *s, const char *card_no, int64_t paid)
 {
-	struct agent_command open = shop_open(s, card_no);
+	struct agent_command open = fixture_open(s, card_no);
 	char order_no[ORDER_NO_MAX];
 	struct agent_command top_up;
 
-	assert_int_equal(shop_do(s, &open)->code, CODE_OK);
+	assert_int_equal(fixture_do(s, &open)->code, CODE_OK);
 	snprintf(order_no, sizeof(order_no), "fill-%s", card_no);
-	top_up = shop_top_up(s, order_no, card_no, paid);
-	assert_int_equal(shop_do(s, &top_up)->code, CODE_OK);
+	top_up = fixture_top_up(s, order_no, card_no, paid);
+	assert_int_equal(fixture_do(s, &top_up)->code, CODE_OK);
 }
 
-const struct agent_effect *shop_effect(const struct shop *s, enum agent_effect_kind kind)
+const struct agent_effect *fixture_effect(const struct store_fixture *s,
+					  enum agent_effect_kind kind)
 {
 	for (size_t i = 0; i < s->effects.n; i++) {
 		if (s->effects.list[i].kind == kind)
@@ -441,15 +442,15 @@ const struct agent_effect *shop_effect(const struct shop *s, enum agent_effect_k
 
 /* ---- the link ---- */
 
-void shop_link_up(struct shop *s)
+void fixture_link_up(struct store_fixture *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_LINK_UP };
 
-	assert_int_equal(shop_step(s, &ev), 0);
-	assert_non_null(shop_effect(s, AGENT_DO_SEND_HELLO));
+	assert_int_equal(fixture_step(s, &ev), 0);
+	assert_non_null(fixture_effect(s, AGENT_DO_SEND_HELLO));
 }
 
-struct agent_event shop_welcome(struct shop *s, uint64_t relayed)
+struct agent_event fixture_welcome(struct store_fixture *s, uint64_t relayed)
 {
 	static uint8_t head[HEAD_BYTES];
 	struct agent_event ev = { .kind = AGENT_EV_WELCOME };
@@ -465,17 +466,17 @@ struct agent_event shop_welcome(struct shop *s, uint64_t relayed)
 	return ev;
 }
 
-void shop_go_online(struct shop *s)
+void fixture_go_online(struct store_fixture *s)
 {
 	struct agent_event ev;
 
-	shop_link_up(s);
-	ev = shop_welcome(s, 0);
-	assert_int_equal(shop_step(s, &ev), 0);
+	fixture_link_up(s);
+	ev = fixture_welcome(s, 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_true(agent_is_linked(s->agent, s->now_ms));
 }
 
-struct agent_event shop_booked(struct shop *s, uint64_t seq)
+struct agent_event fixture_booked(struct store_fixture *s, uint64_t seq)
 {
 	static uint8_t head[HEAD_BYTES];
 	struct agent_event ev = { .kind = AGENT_EV_ACK };

@@ -14,10 +14,10 @@
 #include "store-agent/io/api/day_run.h"
 #include "store-agent/io/journal/journal.h"
 
-#define SHOP_MAX_ANSWERS 16
+#define FIXTURE_MAX_ANSWERS 16
 
 /* The answer to one request. */
-struct shop_answer {
+struct fixture_answer {
 	bool is_decided; /* APPEND or ANSWER came */
 	bool is_out; /* RELEASE or REFUSE came: the till has the answer */
 	enum agent_outcome outcome; /* if it was an ANSWER */
@@ -30,7 +30,7 @@ struct shop_answer {
 };
 
 /* SQL that makes the tables of a journal what they were in version 4. */
-#define SHOP_TO_VERSION_4                                                                            \
+#define FIXTURE_TO_VERSION_4                                                                         \
 	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
 	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
 	"ALTER TABLE down DROP COLUMN signed;"                                                       \
@@ -51,7 +51,7 @@ struct shop_answer {
 	"INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;"              \
 	"DROP TABLE day_run; ALTER TABLE account DROP COLUMN has_member;"
 
-struct shop {
+struct store_fixture {
 	char dir[64];
 	struct journal *journal;
 	struct agent *agent;
@@ -61,7 +61,7 @@ struct shop {
 	int32_t utc_offset_min;
 	uint32_t next_request;
 	struct agent_claim kept_booked, kept_proof; /* passed to the core at the next start */
-	struct shop_answer answers[SHOP_MAX_ANSWERS];
+	struct fixture_answer answers[FIXTURE_MAX_ANSWERS];
 	const struct journal_loaded *loaded;
 	const struct agent_command *summed; /* the last command with a day to sum, or NULL */
 	struct day_run *run; /* owned: the sum of that day; NULL: not begun */
@@ -80,57 +80,58 @@ struct shop {
 };
 
 /* Group setup and teardown for cmocka: *state is the store. */
-int shop_setup(void **state);
-int shop_teardown(void **state);
+int fixture_setup(void **state);
+int fixture_teardown(void **state);
 
 /* Close and open the journal again, as after a crash: what is not committed is gone. */
-void shop_restart(struct shop *s);
+void fixture_restart(struct store_fixture *s);
 
 /* Step the core with an event, and run the effects that need no network. That may step the core
  * again; s->effects has the effects of its last step. */
-int shop_step(struct shop *s, struct agent_event *ev);
+int fixture_step(struct store_fixture *s, struct agent_event *ev);
 
 /* Judge a command in the present turn. Returns where its answer is, or will be. */
-struct shop_answer *shop_take(struct shop *s, struct agent_command *c);
-void shop_commit(struct shop *s);
-void shop_roll_back(struct shop *s);
+struct fixture_answer *fixture_take(struct store_fixture *s, struct agent_command *c);
+void fixture_commit(struct store_fixture *s);
+void fixture_roll_back(struct store_fixture *s);
 
 /* Judge a command, and commit. Returns its answer. */
-struct shop_answer *shop_do(struct shop *s, struct agent_command *c);
+struct fixture_answer *fixture_do(struct store_fixture *s, struct agent_command *c);
 
 /* Commands of lane 1. The fingerprint is made from these arguments; a key that is set later does
  * not change it. */
-struct agent_command shop_open(struct shop *s, const char *card_no);
-struct agent_command shop_top_up(struct shop *s, const char *order_no, const char *card_no,
-				 int64_t paid);
-struct agent_command shop_sale(struct shop *s, const char *order_no, const char *card_no,
-			       int64_t amount);
-struct agent_command shop_refund(struct shop *s, const char *order_no, const char *store,
-				 const char *of_order_no, int64_t amount);
+struct agent_command fixture_open(struct store_fixture *s, const char *card_no);
+struct agent_command fixture_top_up(struct store_fixture *s, const char *order_no,
+				    const char *card_no, int64_t paid);
+struct agent_command fixture_sale(struct store_fixture *s, const char *order_no,
+				  const char *card_no, int64_t amount);
+struct agent_command fixture_refund(struct store_fixture *s, const char *order_no,
+				    const char *store, const char *of_order_no, int64_t amount);
 
-struct agent_command shop_close(struct shop *s, int32_t day);
+struct agent_command fixture_close(struct store_fixture *s, int32_t day);
 
 /* For a close that was taken: sum the entries that came since the last step and n more, and judge
  * the close again when the sum has all entries. With n = 0 it is judged in any case. Call this
  * outside of a turn. */
-void shop_sum(struct shop *s, struct agent_command *c, size_t n);
+void fixture_sum(struct store_fixture *s, struct agent_command *c, size_t n);
 
 /* Close a day: judge the command, sum the day and commit. Returns the answer. One close at a
  * time. */
-struct shop_answer *shop_do_close(struct shop *s, struct agent_command *c);
+struct fixture_answer *fixture_do_close(struct store_fixture *s, struct agent_command *c);
 
 /* Open a card, and top it up with `paid`. */
-void shop_fill(struct shop *s, const char *card_no, int64_t paid);
+void fixture_fill(struct store_fixture *s, const char *card_no, int64_t paid);
 
-/* Let the link come up. shop_go_online() also gives the core the relay's Welcome. */
-void shop_link_up(struct shop *s);
-void shop_go_online(struct shop *s);
+/* Let the link come up. fixture_go_online() also gives the core the relay's Welcome. */
+void fixture_link_up(struct store_fixture *s);
+void fixture_go_online(struct store_fixture *s);
 
 /* Events: the relay's Welcome, and HQ's ack that it booked the journal up to seq. */
-struct agent_event shop_welcome(struct shop *s, uint64_t relayed);
-struct agent_event shop_booked(struct shop *s, uint64_t seq);
+struct agent_event fixture_welcome(struct store_fixture *s, uint64_t relayed);
+struct agent_event fixture_booked(struct store_fixture *s, uint64_t seq);
 
 /* The effect of that kind in s->effects, or NULL. */
-const struct agent_effect *shop_effect(const struct shop *s, enum agent_effect_kind kind);
+const struct agent_effect *fixture_effect(const struct store_fixture *s,
+					  enum agent_effect_kind kind);
 
 #endif

@@ -159,7 +159,7 @@ static void after_a_wrong_minute_offline_today_is_today_again(void **state)
 	assert_int_equal(c.why, AGENT_CLOCK_BEFORE_ENTRY);
 }
 
-static void a_moment_of_connection_tells_the_time_until_the_box_is_switched_off(void **state)
+static void a_moment_of_connection_reports_the_time_until_the_host_is_switched_off(void **state)
 {
 	struct agent_clock c;
 	(void)state;
@@ -175,7 +175,7 @@ static void a_moment_of_connection_tells_the_time_until_the_box_is_switched_off(
 	assert_true(agent_clock_is_confirmed(&c));
 }
 
-static void what_a_wrong_relay_dated_is_no_reason_to_doubt_the_box(void **state)
+static void what_a_wrong_relay_dated_is_no_reason_to_distrust_the_host(void **state)
 {
 	struct agent_clock c;
 	(void)state;
@@ -272,7 +272,7 @@ static void later_words_of_a_link_move_the_reference_but_not_far_back(void **sta
 	assert_int_equal(c.relay.wall_ms, T0);
 }
 
-static void a_relay_that_tells_no_clock_judges_nobody(void **state)
+static void a_relay_that_reports_no_clock_judges_nobody(void **state)
 {
 	struct agent_clock c;
 	(void)state;
@@ -296,7 +296,7 @@ static void a_relay_that_tells_no_clock_judges_nobody(void **state)
 }
 
 /* All times count from T0, the last entry. `agreed` is what the relay said earlier. */
-static void a_relay_that_headquarters_does_not_vouch_for_follows_the_table(void **state)
+static void a_relay_that_hq_does_not_vouch_for_follows_the_table(void **state)
 {
 	static const struct {
 		const char *what;
@@ -340,15 +340,15 @@ static void a_relay_that_headquarters_does_not_vouch_for_follows_the_table(void 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_relay_that_headquarters_does_not_vouch_for_follows_the_table),
-		cmocka_unit_test(a_relay_that_tells_no_clock_judges_nobody),
+		cmocka_unit_test(a_relay_that_hq_does_not_vouch_for_follows_the_table),
+		cmocka_unit_test(a_relay_that_reports_no_clock_judges_nobody),
 		cmocka_unit_test(readings_follow_the_table),
 		cmocka_unit_test(time_follows_the_table),
 		cmocka_unit_test(no_number_of_entries_makes_a_wrong_clock_credible),
 		cmocka_unit_test(after_a_wrong_minute_offline_today_is_today_again),
 		cmocka_unit_test(
-			a_moment_of_connection_tells_the_time_until_the_box_is_switched_off),
-		cmocka_unit_test(what_a_wrong_relay_dated_is_no_reason_to_doubt_the_box),
+			a_moment_of_connection_reports_the_time_until_the_host_is_switched_off),
+		cmocka_unit_test(what_a_wrong_relay_dated_is_no_reason_to_distrust_the_host),
 		cmocka_unit_test(
 			a_certificate_signed_by_a_clock_that_was_ahead_yields_to_later_messages),
 		cmocka_unit_test(a_rolled_back_entry_dates_nothing),

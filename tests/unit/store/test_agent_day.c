@@ -3,37 +3,37 @@
 
 static void a_day_begins_at_the_cutoff(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS, .settings = { .cutoff_min = 120 } };
 	struct agent_command c;
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	days_set_clock(s, TODAY, 119);
-	c = shop_close(s, TODAY);
+	c = fixture_close(s, TODAY);
 	c.key = "k";
-	a = shop_do_close(s, &c);
+	a = fixture_do_close(s, &c);
 	assert_int_equal(a->code, CODE_BAD_VALUE);
 	assert_string_equal(a->param, "day");
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	assert_int_equal(s->entry_business_day, TODAY - 1);
 	(void)days_close(s, TODAY - 1);
 	assert_int_equal(s->entry_business_day, TODAY - 1);
 	days_set_clock(s, TODAY, 120);
 	c.wall_ms = s->wall_ms;
-	assert_true(shop_do_close(s, &c)->is_append); /* the key was not bound */
+	assert_true(fixture_do_close(s, &c)->is_append); /* the key was not bound */
 	days_assert_sealed(s, TODAY, 4, 3);
-	c = shop_close(s, TODAY + 1);
-	assert_int_equal(shop_do_close(s, &c)->code, CODE_BAD_VALUE);
+	c = fixture_close(s, TODAY + 1);
+	assert_int_equal(fixture_do_close(s, &c)->code, CODE_BAD_VALUE);
 	assert_int_equal(days_verify(s), 0);
 }
 
-static void a_day_stays_begun_where_the_clock_is_set_back_a_little(void **state)
+static void a_day_stays_begun_where_the_clock_goes_back_a_little(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
 	days_set_clock(s, TODAY, 3); /* after midnight */
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	days_set_clock(s, TODAY, -1); /* the clock goes back by 4 minutes */
 	(void)days_sell(s, "o1", 1);
 	assert_int_equal(s->entry_business_day, TODAY);
@@ -46,33 +46,33 @@ static void a_day_stays_begun_where_the_clock_is_set_back_a_little(void **state)
 
 static void closing_early_does_not_run_ahead_of_the_clock(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_command c;
 
 	days_set_clock(s, TODAY, 12 * 60);
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	(void)days_close(s, TODAY);
 	(void)days_sell(s, "o1", 1);
 	assert_int_equal(s->entry_business_day, TODAY + 1);
-	c = shop_close(s, TODAY + 1); /* it has entries, but is still tomorrow */
-	assert_int_equal(shop_do_close(s, &c)->code, CODE_BAD_VALUE);
+	c = fixture_close(s, TODAY + 1); /* it has entries, but is still tomorrow */
+	assert_int_equal(fixture_do_close(s, &c)->code, CODE_BAD_VALUE);
 }
 
 /* Let the host's clock show another time, though no time passes. */
-static void jump_days(struct shop *s, int days)
+static void jump_days(struct store_fixture *s, int days)
 {
 	s->wall_ms += days * INT64_C(86400000);
 }
 
-static void close_with(struct shop *s, int32_t day, int64_t stored_value, int64_t count)
+static void close_with(struct store_fixture *s, int32_t day, int64_t stored_value, int64_t count)
 {
-	struct agent_command c = shop_close(s, day);
+	struct agent_command c = fixture_close(s, day);
 	Trib__V1__DaySealed *b;
 
 	c.close.has_stored_value = c.close.has_count = true;
 	c.close.stored_value = stored_value;
 	c.close.count = count;
-	assert_true(shop_do_close(s, &c)->is_append);
+	assert_true(fixture_do_close(s, &c)->is_append);
 	b = days_last_seal(s);
 	assert_int_equal(b->day, day);
 	assert_false(b->is_mismatch);
@@ -81,18 +81,18 @@ static void close_with(struct shop *s, int32_t day, int64_t stored_value, int64_
 
 static void after_a_clock_that_was_days_ahead_the_day_is_right_again(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1000); /* 1, 2 */
+	fixture_fill(s, "4001", 1000); /* 1, 2 */
 	jump_days(s, 5);
 	(void)days_sell(s, "o1", 100); /* 3 */
 	assert_int_equal(s->entry_business_day, TODAY + 5);
 	jump_days(s, -5);
-	shop_go_online(s); /* the relay's clock confirms it */
+	fixture_go_online(s); /* the relay's clock confirms it */
 	(void)days_sell(s, "o2", 20); /* 4 */
 	assert_int_equal(s->entry_business_day, TODAY);
-	shop_restart(s);
-	shop_go_online(s);
+	fixture_restart(s);
+	fixture_go_online(s);
 	days_set_clock(s, TODAY + 1, 9 * 60);
 	close_with(s, TODAY, 20, 2); /* 5 */
 	days_assert_sealed(s, TODAY, 1, 4); /* without 3 */
@@ -108,13 +108,13 @@ static void after_a_clock_that_was_days_ahead_the_day_is_right_again(void **stat
 
 static void a_day_that_only_the_wrong_clock_saw_is_closed_when_it_is_over(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	jump_days(s, 2);
 	(void)days_sell(s, "o1", 100); /* 3 */
 	jump_days(s, -2);
-	shop_go_online(s);
+	fixture_go_online(s);
 	(void)days_sell(s, "o2", 20);
 	days_set_clock(s, TODAY + 3, 9 * 60);
 	close_with(s, TODAY + 2, 100, 1);
@@ -127,9 +127,9 @@ static void a_day_that_only_the_wrong_clock_saw_is_closed_when_it_is_over(void *
 
 static void days_sealed_under_a_wrong_clock_stay_sealed(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	jump_days(s, 2);
 	(void)days_sell(s, "o1", 100);
 	(void)days_close(s, TODAY + 1);
@@ -137,34 +137,34 @@ static void days_sealed_under_a_wrong_clock_stay_sealed(void **state)
 	(void)days_sell(s, "o2", 20);
 	assert_int_equal(s->entry_business_day, TODAY + 3);
 	jump_days(s, -2);
-	shop_go_online(s);
+	fixture_go_online(s);
 	(void)days_sell(s, "o3", 3);
 	assert_int_equal(s->entry_business_day, TODAY);
 	days_set_clock(s, TODAY + 1, 9 * 60);
 	(void)days_sell(s, "o4", 3);
 	assert_int_equal(s->entry_business_day, TODAY + 3);
-	shop_restart(s);
-	shop_go_online(s);
+	fixture_restart(s);
+	fixture_go_online(s);
 	(void)days_sell(s, "o5", 3);
 	assert_int_equal(s->entry_business_day, TODAY + 3);
 	assert_int_equal(days_verify(s), 0);
 }
 
-static void meet_relay(struct shop *s)
+static void meet_relay(struct store_fixture *s)
 {
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
 
-	assert_int_equal(shop_step(s, &lost), 0);
-	shop_go_online(s);
+	assert_int_equal(fixture_step(s, &lost), 0);
+	fixture_go_online(s);
 }
 
 /* A clock that is a year ahead for weeks has its days closed, each evening. */
 static void after_weeks_of_days_closed_a_year_ahead_today_is_today_again(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char order[8];
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	(void)days_close(s, TODAY - 1);
 	jump_days(s, 365);
 	meet_relay(s); /* its clock is as far ahead */
@@ -178,18 +178,18 @@ static void after_weeks_of_days_closed_a_year_ahead_today_is_today_again(void **
 		snprintf(order, sizeof(order), "o%d", i);
 		(void)days_sell(s, order, 1);
 		assert_int_equal(s->entry_business_day, TODAY);
-		shop_restart(s);
+		fixture_restart(s);
 	}
 	assert_int_equal(days_verify(s), 0);
 }
 
-#define T(f) cmocka_unit_test_setup_teardown(f, days_setup, shop_teardown)
+#define T(f) cmocka_unit_test_setup_teardown(f, days_setup, fixture_teardown)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		T(a_day_begins_at_the_cutoff),
-		T(a_day_stays_begun_where_the_clock_is_set_back_a_little),
+		T(a_day_stays_begun_where_the_clock_goes_back_a_little),
 		T(closing_early_does_not_run_ahead_of_the_clock),
 		T(after_a_clock_that_was_days_ahead_the_day_is_right_again),
 		T(a_day_that_only_the_wrong_clock_saw_is_closed_when_it_is_over),

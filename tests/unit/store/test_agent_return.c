@@ -9,33 +9,34 @@
 /* Case H1, on the store's side. */
 static void what_passes_the_keep_rule_goes_back_when_it_is_booked(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event ev;
 	struct journal_surplus x;
 	static const uint8_t first[ACCOUNT_ID_BYTES];
 
-	shop_go_online(s);
-	shop_fill(s, CARD, 108000); /* the type lets 100000 stay */
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 108000); /* the type lets 100000 stay */
 	assert_true(journal_next_surplus(s->journal, first, &x));
 	assert_int_equal(x.after_seq, 2);
-	gift_settle_surplus(s, x.after_seq, x.account);
+	grant_fixture_settle_surplus(s, x.after_seq, x.account);
 	assert_int_equal(s->entry_kind, 0); /* not booked yet */
-	ev = shop_booked(s, 2);
-	assert_int_equal(shop_step(s, &ev), 0);
-	gift_settle_surplus(s, x.after_seq, x.account);
+	ev = fixture_booked(s, 2);
+	assert_int_equal(fixture_step(s, &ev), 0);
+	grant_fixture_settle_surplus(s, x.after_seq, x.account);
 	assert_int_equal(s->entry_kind, TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
-	assert_int_equal(gift_held(s), 100000);
+	assert_int_equal(grant_fixture_held(s), 100000);
 	assert_int_equal(journal_read_account(s->journal, x.account)->elsewhere.principal, 8000);
-	ev = shop_booked(s, 3);
-	assert_int_equal(shop_step(s, &ev), 0);
-	gift_settle_surplus(s, 3, x.account);
+	ev = fixture_booked(s, 3);
+	assert_int_equal(fixture_step(s, &ev), 0);
+	grant_fixture_settle_surplus(s, 3, x.account);
 	assert_int_equal(s->entry_kind, 0);
 	assert_false(journal_next_surplus(s->journal, first, &x));
 }
 
 /* Let HQ report what its pool has, as of our entry booked_seq. Returns the amount that the store
  * then counts as held elsewhere. */
-static int64_t learn(struct shop *s, const uint8_t *account, uint64_t booked_seq, int64_t pool)
+static int64_t learn(struct store_fixture *s, const uint8_t *account, uint64_t booked_seq,
+		     int64_t pool)
 {
 	Trib__V1__AccountFacts f = TRIB__V1__ACCOUNT_FACTS__INIT;
 	Trib__V1__HolderFact hq = TRIB__V1__HOLDER_FACT__INIT, *list[] = { &hq };
@@ -58,28 +59,28 @@ static int64_t learn(struct shop *s, const uint8_t *account, uint64_t booked_seq
 }
 
 /* Put 108000 onto the card. Entry 3 returns 8000 of it to HQ. */
-static void give_surplus_back(struct shop *s)
+static void give_surplus_back(struct store_fixture *s)
 {
 	struct agent_event ev;
 	struct journal_surplus x;
 	static const uint8_t first[ACCOUNT_ID_BYTES];
 
-	shop_go_online(s);
-	shop_fill(s, CARD, 108000);
-	ev = shop_booked(s, 2);
-	assert_int_equal(shop_step(s, &ev), 0);
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 108000);
+	ev = fixture_booked(s, 2);
+	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_true(journal_next_surplus(s->journal, first, &x));
-	gift_settle_surplus(s, x.after_seq, x.account);
+	grant_fixture_settle_surplus(s, x.after_seq, x.account);
 	assert_int_equal(s->entry_kind, TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
 }
 
-static void what_went_to_hq_is_not_forgotten_when_it_tells_of_before(void **state)
+static void what_went_to_hq_is_not_forgotten_when_it_reports_before(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	uint8_t id[ACCOUNT_ID_BYTES];
 
 	give_surplus_back(s);
-	gift_name_account(s, id);
+	grant_fixture_name_account(s, id);
 	assert_int_equal(learn(s, id, 2, 500), 8500);
 	assert_int_equal(learn(s, id, 3, 8500), 8500);
 }
@@ -91,21 +92,21 @@ static void add_holder(void *ctx, const struct journal_holder *h)
 
 static void the_parts_of_a_refusal_add_up_to_its_total(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
 	struct agent_command c;
-	const struct shop_answer *a;
+	const struct fixture_answer *a;
 	uint8_t id[ACCOUNT_ID_BYTES];
 
 	give_surplus_back(s);
-	gift_name_account(s, id);
-	assert_int_equal(shop_step(s, &lost), 0);
+	grant_fixture_name_account(s, id);
+	assert_int_equal(fixture_step(s, &lost), 0);
 	for (uint64_t booked = 2; booked <= 3; booked++) {
 		int64_t parts = 0;
 
 		(void)learn(s, id, booked, booked == 2 ? 500 : 8500);
-		c = shop_sale(s, "o1", CARD, 108501);
-		a = shop_do(s, &c);
+		c = fixture_sale(s, "o1", CARD, 108501);
+		a = fixture_do(s, &c);
 		assert_int_equal(a->code, CODE_INSUFFICIENT_HERE);
 		assert_int_equal(a->facts.total, 108500);
 		journal_each_holder(s->journal, id, add_holder, &parts);
@@ -114,36 +115,37 @@ static void the_parts_of_a_refusal_add_up_to_its_total(void **state)
 }
 
 /* Return a grant that the store could not take in. */
-static void refuse_grant(struct shop *s, struct gift *g)
+static void refuse_grant(struct store_fixture *s, struct grant_fixture *g)
 {
 	struct agent_command c = { .verb = AGENT_VERB_ANSWER_HQ, .own = { .down = &g->message } };
 
 	g->message.seq = 1;
 	g->message.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	g->message.grant = &g->grant;
-	gift_settle(s, &c);
+	grant_fixture_settle(s, &c);
 	assert_int_equal(s->entry_kind, TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
 }
 
 static void a_journal_of_version_3_knows_what_went_to_hq(void **state)
 {
 	static const char to_version_3[] =
-		"BEGIN;" SHOP_TO_VERSION_4
+		"BEGIN;" FIXTURE_TO_VERSION_4
 		"DROP TABLE returned; ALTER TABLE account DROP COLUMN facts_down_seq;"
 		"PRAGMA user_version = 3; COMMIT;";
-	struct shop *s = *state;
-	struct gift g;
+	struct store_fixture *s = *state;
+	struct grant_fixture g;
 
 	give_surplus_back(s);
-	gift_init(s, &g, 3000, 0);
+	grant_fixture_init(s, &g, 3000, 0);
 	refuse_grant(s, &g); /* this value was never here */
 	assert_int_equal(sqlite3_exec(s->journal->db, to_version_3, NULL, NULL, NULL), SQLITE_OK);
-	shop_restart(s);
+	fixture_restart(s);
 	assert_int_equal(learn(s, g.account, 2, 500), 8500);
 }
 
 /* Let HQ recall `amount` of the account. Returns the kind of the entry that answers. */
-static int recall(struct shop *s, struct gift *g, uint64_t seq, int64_t amount, int64_t until_ms)
+static int recall(struct store_fixture *s, struct grant_fixture *g, uint64_t seq, int64_t amount,
+		  int64_t until_ms)
 {
 	struct agent_command c = { .verb = AGENT_VERB_ANSWER_HQ, .own = { .down = &g->message } };
 	struct position at;
@@ -166,7 +168,7 @@ static int recall(struct shop *s, struct gift *g, uint64_t seq, int64_t amount, 
 	assert_int_equal(journal_down_append(s->journal, &at, "x", 1), 0);
 	assert_int_equal(journal_put_question(s->journal, seq), 0);
 	assert_int_equal(journal_commit(s->journal), 0);
-	gift_settle(s, &c);
+	grant_fixture_settle(s, &c);
 	assert_false(
 		journal_next_question(s->journal, 0, &found, &bytes, &len)); /* it is answered */
 	return s->entry_kind;
@@ -174,41 +176,41 @@ static int recall(struct shop *s, struct gift *g, uint64_t seq, int64_t amount, 
 
 static void a_recall_gets_what_is_free(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_command c;
-	struct gift g;
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	shop_fill(s, CARD, 5000);
-	gift_init(s, &g, 0, 0);
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 5000);
+	grant_fixture_init(s, &g, 0, 0);
 	assert_int_equal(recall(s, &g, 1, 2000, s->wall_ms + 1000),
 			 TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
-	assert_int_equal(gift_held(s), 3000);
+	assert_int_equal(grant_fixture_held(s), 3000);
 	assert_int_equal(recall(s, &g, 2, 1000, s->wall_ms - 1),
 			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
-	c = shop_sale(s, "o1", CARD, 4000);
-	(void)shop_take(s, &c); /* it waits for 1000 more, and needs the 3000 */
-	shop_commit(s);
+	c = fixture_sale(s, "o1", CARD, 4000);
+	(void)fixture_take(s, &c); /* it waits for 1000 more, and needs the 3000 */
+	fixture_commit(s);
 	assert_int_equal(recall(s, &g, 3, 1000, s->wall_ms + 1000),
 			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
-	assert_int_equal(gift_held(s), 3000);
+	assert_int_equal(grant_fixture_held(s), 3000);
 }
 
 /* The store's clock is an hour ahead of HQ's, so that until_ms is long over. What counts is how
  * long ago HQ asked, by its steady clock. */
 static void a_recall_ends_after_its_time_whatever_the_clocks_show(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event heard = { .kind = AGENT_EV_HEARD, .steady_ms = 500000000 };
 	int64_t until_ms;
-	struct gift g;
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	shop_fill(s, CARD, 5000);
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 5000);
 	until_ms = s->wall_ms - 3600000;
 	heard.heard_clock_ms = s->wall_ms;
-	assert_int_equal(shop_step(s, &heard), 0);
-	gift_init(s, &g, 0, 0);
+	assert_int_equal(fixture_step(s, &heard), 0);
+	grant_fixture_init(s, &g, 0, 0);
 	g.asked_ms = 500000000;
 	g.ttl_ms = 1000;
 	s->now_ms += 1000;
@@ -219,32 +221,32 @@ static void a_recall_ends_after_its_time_whatever_the_clocks_show(void **state)
 	g.asked_ms += 600000; /* HQ was started again since */
 	assert_int_equal(recall(s, &g, 3, 2000, s->wall_ms + 3600000),
 			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
-	assert_int_equal(gift_held(s), 3000);
+	assert_int_equal(grant_fixture_held(s), 3000);
 }
 
 static void a_late_grant_goes_back(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event ev;
 	struct journal_surplus x;
 	static const uint8_t first[ACCOUNT_ID_BYTES];
-	struct gift g;
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	gift_init(s, &g, 3000, 0);
-	gift_give(s, &g, 77); /* nobody waits for it any more */
-	assert_int_equal(gift_held(s), 3000);
+	fixture_go_online(s);
+	grant_fixture_init(s, &g, 3000, 0);
+	grant_fixture_give(s, &g, 77); /* nobody waits for it any more */
+	assert_int_equal(grant_fixture_held(s), 3000);
 	assert_true(journal_next_surplus(s->journal, first, &x));
-	gift_settle_surplus(s, x.after_seq, x.account);
+	grant_fixture_settle_surplus(s, x.after_seq, x.account);
 	assert_int_equal(s->entry_kind, TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
-	assert_int_equal(gift_held(s), 0);
-	ev = shop_booked(s, 1);
-	assert_int_equal(shop_step(s, &ev), 0);
+	assert_int_equal(grant_fixture_held(s), 0);
+	ev = fixture_booked(s, 1);
+	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
 static void an_older_hq_is_sent_nothing_that_it_does_not_book(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct agent_command c = { .verb = AGENT_VERB_RETURN,
@@ -255,17 +257,17 @@ static void an_older_hq_is_sent_nothing_that_it_does_not_book(void **state)
 		if (kind != TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 			ev.settings.kinds |= UINT64_C(1) << kind;
 	}
-	assert_int_equal(shop_step(s, &ev), 0);
-	shop_go_online(s);
-	shop_fill(s, CARD, 5000);
-	gift_name_account(s, id);
-	gift_settle(s, &c);
-	assert_int_equal(gift_held(s), 5000);
+	assert_int_equal(fixture_step(s, &ev), 0);
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 5000);
+	grant_fixture_name_account(s, id);
+	grant_fixture_settle(s, &c);
+	assert_int_equal(grant_fixture_held(s), 5000);
 }
 
 static void a_relay_whose_clock_is_ahead_makes_no_account_idle(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
 	struct agent_event heard = { .kind = AGENT_EV_HEARD };
 	uint8_t id[ACCOUNT_ID_BYTES];
@@ -273,22 +275,22 @@ static void a_relay_whose_clock_is_ahead_makes_no_account_idle(void **state)
 				   .account = id,
 				   .own = { .is_idle = true } };
 
-	shop_fill(s, CARD, 5000);
-	gift_name_account(s, id);
-	shop_go_online(s);
+	fixture_fill(s, CARD, 5000);
+	grant_fixture_name_account(s, id);
+	fixture_go_online(s);
 	heard.heard_clock_ms = s->wall_ms + INT64_C(365) * 24 * 3600 * 1000;
-	assert_int_equal(shop_step(s, &heard), 0);
-	gift_settle(s, &c);
-	assert_int_equal(gift_held(s), 5000);
-	assert_int_equal(shop_step(s, &lost), 0);
-	shop_go_online(s);
-	gift_settle(s, &c);
-	assert_int_equal(gift_held(s), 0);
+	assert_int_equal(fixture_step(s, &heard), 0);
+	grant_fixture_settle(s, &c);
+	assert_int_equal(grant_fixture_held(s), 5000);
+	assert_int_equal(fixture_step(s, &lost), 0);
+	fixture_go_online(s);
+	grant_fixture_settle(s, &c);
+	assert_int_equal(grant_fixture_held(s), 0);
 }
 
 int main(void)
 {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(an_older_hq_is_sent_nothing_that_it_does_not_book),
 		TEST(a_relay_whose_clock_is_ahead_makes_no_account_idle),
@@ -296,7 +298,7 @@ int main(void)
 		TEST(a_recall_gets_what_is_free),
 		TEST(a_recall_ends_after_its_time_whatever_the_clocks_show),
 		TEST(a_late_grant_goes_back),
-		TEST(what_went_to_hq_is_not_forgotten_when_it_tells_of_before),
+		TEST(what_went_to_hq_is_not_forgotten_when_it_reports_before),
 		TEST(the_parts_of_a_refusal_add_up_to_its_total),
 		TEST(a_journal_of_version_3_knows_what_went_to_hq),
 	};

@@ -10,177 +10,177 @@
 
 static void a_card_that_was_never_here_is_sold_with_what_hq_grants(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
-	struct shop_answer *a;
-	struct gift g;
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
+	struct fixture_answer *a;
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	a = shop_take(s, &c);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
 	assert_false(a->is_decided);
 	assert_int_equal(s->n_wants, 1);
 	assert_int_equal(s->want.need.amount, 3000);
 	assert_true(s->want.is_pin_open);
 	assert_int_equal(s->want.ttl_ms, 1300);
-	gift_init(s, &g, 3000, 4000);
-	gift_give(s, &g, s->want.id);
+	grant_fixture_init(s, &g, 3000, 4000);
+	grant_fixture_give(s, &g, s->want.id);
 	assert_true(a->is_append);
-	shop_commit(s);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_OK);
-	assert_int_equal(gift_held(s), 0);
+	assert_int_equal(grant_fixture_held(s), 0);
 	assert_int_equal(s->agent->wants.n, 0);
 }
 
-static void a_short_card_is_refused_with_what_hq_told(void **state)
+static void a_short_card_is_refused_with_what_hq_reported(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
-	struct shop_answer *a;
-	struct gift g;
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
+	struct fixture_answer *a;
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	a = shop_take(s, &c);
-	gift_init(s, &g, 0, 2999);
-	gift_end_want(s, &g, AGENT_VERDICT_SHORT);
-	shop_commit(s);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	grant_fixture_init(s, &g, 0, 2999);
+	grant_fixture_end_want(s, &g, AGENT_VERDICT_SHORT);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_INSUFFICIENT_BALANCE);
 	assert_int_equal(a->facts.total, 2999);
-	c = shop_sale(s, "o2", CARD, 2000);
-	a = shop_take(s, &c);
-	gift_end_want(s, &g, AGENT_VERDICT_SHORT);
-	shop_commit(s);
+	c = fixture_sale(s, "o2", CARD, 2000);
+	a = fixture_take(s, &c);
+	grant_fixture_end_want(s, &g, AGENT_VERDICT_SHORT);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_INSUFFICIENT_HERE); /* it exists, but cannot be had now */
 	assert_int_equal(s->n_wants, 2);
 }
 
 static void a_till_waits_no_longer_than_it_may(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
 	struct agent_event tick = { .kind = AGENT_EV_TICK };
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
-	shop_go_online(s);
-	assert_int_equal(shop_step(s, &tick), 0); /* the first heartbeat */
-	a = shop_take(s, &c);
+	fixture_go_online(s);
+	assert_int_equal(fixture_step(s, &tick), 0); /* the first heartbeat */
+	a = fixture_take(s, &c);
 	assert_int_equal(agent_deadline_ms(s->agent), s->now_ms + 1500);
 	s->now_ms += 1499;
-	assert_int_equal(shop_step(s, &tick), 0);
+	assert_int_equal(fixture_step(s, &tick), 0);
 	assert_false(a->is_decided);
 	s->now_ms += 1;
-	assert_int_equal(shop_step(s, &tick), 0);
-	shop_commit(s);
+	assert_int_equal(fixture_step(s, &tick), 0);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_INSUFFICIENT_HERE);
 }
 
 static void who_takes_no_money_from_an_unheard_of_card_may_open_it(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
 	const struct tender cash = { .type = "cash", .amount = 3000 };
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
 	c.sale.n_tenders = 1;
 	c.sale.tenders = &cash;
-	shop_go_online(s);
-	a = shop_take(s, &c);
-	assert_int_equal(shop_step(s, &lost), 0);
-	shop_commit(s);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	assert_int_equal(fixture_step(s, &lost), 0);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_UNKNOWN_CARD);
 }
 
 static void a_lost_link_ends_all_wants(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
-	struct shop_answer *a;
+	struct fixture_answer *a;
 
-	shop_go_online(s);
-	a = shop_take(s, &c);
-	assert_int_equal(shop_step(s, &lost), 0);
-	shop_commit(s);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	assert_int_equal(fixture_step(s, &lost), 0);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_INSUFFICIENT_HERE);
 	assert_int_equal(s->agent->wants.n, 0);
 }
 
 static void the_same_order_is_in_progress_while_it_waits(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000), again = c;
-	struct shop_answer *a;
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000), again = c;
+	struct fixture_answer *a;
 
-	shop_go_online(s);
-	(void)shop_take(s, &c);
-	a = shop_take(s, &again);
-	shop_commit(s);
+	fixture_go_online(s);
+	(void)fixture_take(s, &c);
+	a = fixture_take(s, &again);
+	fixture_commit(s);
 	assert_int_equal(a->code, CODE_ORDER_IN_PROGRESS);
 }
 
 /* Top up the card, which has 50000 here. HQ has reported 60000 more at HOME. The store asks HQ
  * again, and HQ now reports `rest`. */
-static struct shop_answer *top_up_at_the_limit(struct shop *s, const char *order_no, int64_t rest,
-					       bool has_member)
+static struct fixture_answer *top_up_at_the_limit(struct store_fixture *s, const char *order_no,
+						  int64_t rest, bool has_member)
 {
-	struct agent_command c = shop_top_up(s, order_no, CARD, 1000);
-	struct shop_answer *a = shop_take(s, &c);
+	struct agent_command c = fixture_top_up(s, order_no, CARD, 1000);
+	struct fixture_answer *a = fixture_take(s, &c);
 	size_t n = s->n_wants;
-	struct gift g;
+	struct grant_fixture g;
 
 	assert_false(a->is_decided);
 	assert_int_equal(s->want.need.amount, 0);
 	assert_memory_equal(s->want.account, s->loaded->core.account->id, ACCOUNT_ID_BYTES);
-	gift_init(s, &g, 0, rest);
+	grant_fixture_init(s, &g, 0, rest);
 	g.facts.has_has_member = 1;
 	g.facts.has_member = has_member;
-	gift_end_want(s, &g, AGENT_VERDICT_TOLD);
-	shop_commit(s);
+	grant_fixture_end_want(s, &g, AGENT_VERDICT_ANSWERED);
+	fixture_commit(s);
 	assert_int_equal(s->n_wants, n);
 	return a;
 }
 
-static void a_top_up_above_the_limit_is_refused_by_what_hq_tells_now(void **state)
+static void a_top_up_above_the_limit_is_refused_by_what_hq_reports_now(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	Trib__V1__AccountType *type = s->agent->rule_sets[0]->account_types[0];
-	struct agent_command c = shop_top_up(s, "t0", CARD, 50001);
-	struct shop_answer *a;
-	struct gift g;
+	struct agent_command c = fixture_top_up(s, "t0", CARD, 50001);
+	struct fixture_answer *a;
+	struct grant_fixture g;
 	bool is_known;
 
 	type->has_top_up_max = type->has_balance_max = 0; /* until the next test */
-	shop_fill(s, CARD, 50000);
-	assert_int_equal(shop_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* nobody to ask */
-	gift_init(s, &g, 0, 60000);
+	fixture_fill(s, CARD, 50000);
+	assert_int_equal(fixture_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* nobody to ask */
+	grant_fixture_init(s, &g, 0, 60000);
 	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
-	shop_go_online(s);
+	fixture_go_online(s);
 	a = top_up_at_the_limit(s, "t1", 60000, false);
 	assert_int_equal(a->code, CODE_LIMIT_EXCEEDED);
 	assert_int_equal(a->facts.principal, 110000);
 	assert_int_equal(a->facts.limits.balance_max, 100000);
 	assert_int_equal(top_up_at_the_limit(s, "t2", 49000, false)->code, CODE_OK);
 	assert_int_equal(top_up_at_the_limit(s, "t3", 60000, true)->code, CODE_OK);
-	c = shop_top_up(s, "t4", CARD, 1000); /* from now on this store knows */
-	assert_int_equal(shop_do(s, &c)->code, CODE_OK);
-	c = shop_top_up(s, "t5", CARD, INT64_C(690123456789));
-	assert_int_equal(shop_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* whatever HQ may know */
+	c = fixture_top_up(s, "t4", CARD, 1000); /* from now on this store knows */
+	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
+	c = fixture_top_up(s, "t5", CARD, INT64_C(690123456789));
+	assert_int_equal(fixture_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* whatever HQ may know */
 }
 
 static void a_quote_counts_on_what_is_elsewhere_while_online(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, NULL, CARD, 3000);
-	struct shop_answer *a;
-	struct gift g;
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, NULL, CARD, 3000);
+	struct fixture_answer *a;
+	struct grant_fixture g;
 
 	c.is_quote = true;
-	shop_go_online(s);
-	a = shop_take(s, &c);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
 	assert_int_equal(s->want.need.amount, 0); /* a quote moves nothing */
-	gift_init(s, &g, 0, 5000);
-	gift_end_want(s, &g, AGENT_VERDICT_TOLD);
-	shop_commit(s);
+	grant_fixture_init(s, &g, 0, 5000);
+	grant_fixture_end_want(s, &g, AGENT_VERDICT_ANSWERED);
+	fixture_commit(s);
 	assert_int_equal(a->outcome, AGENT_OUTCOME_QUOTED);
 	assert_int_equal(a->code, CODE_OK);
 }
@@ -189,16 +189,16 @@ static void a_down_batch_judges_nobody_whose_time_is_over(void **state)
 {
 	/* Running its effect DOWN_PERSIST steps the core again, which makes a new list of orders to
 	 * judge. A list of this step would be lost. */
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
 	static uint8_t item[] = "x";
 	ProtobufCBinaryData items[1] = { { 1, item } };
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_BATCH };
 	struct agent_effects fx;
 	uint8_t head[HEAD_BYTES];
 
-	shop_go_online(s);
-	(void)shop_take(s, &c);
+	fixture_go_online(s);
+	(void)fixture_take(s, &c);
 	chain_next(s->agent->down.durable.head, item, 1, head);
 	ev.now_ms = s->now_ms + 1500;
 	ev.wall_ms = s->wall_ms;
@@ -216,44 +216,44 @@ static void a_down_batch_judges_nobody_whose_time_is_over(void **state)
 
 static void after_a_late_verdict_wants_are_asked_still(void **state)
 {
-	struct shop *s = *state;
-	struct agent_command c = shop_sale(s, "o1", CARD, 3000);
-	struct gift g;
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 3000);
+	struct grant_fixture g;
 
-	shop_go_online(s);
-	(void)shop_take(s, &c);
+	fixture_go_online(s);
+	(void)fixture_take(s, &c);
 	s->now_ms += 1460;
-	gift_init(s, &g, 0, 2999);
-	gift_end_want(s, &g, AGENT_VERDICT_SHORT);
-	shop_commit(s);
+	grant_fixture_init(s, &g, 0, 2999);
+	grant_fixture_end_want(s, &g, AGENT_VERDICT_SHORT);
+	fixture_commit(s);
 	assert_int_equal(s->n_wants, 1);
-	c = shop_sale(s, "o2", CARD, 3000);
-	(void)shop_take(s, &c);
+	c = fixture_sale(s, "o2", CARD, 3000);
+	(void)fixture_take(s, &c);
 	assert_int_equal(s->n_wants, 2);
 }
 
-static void an_order_that_waits_for_hq_takes_no_pin_check_s_place(void **state)
+static void an_order_that_waits_for_hq_takes_no_pin_check_s_slot(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_command abroad[AGENT_MAX_LANE_CHECKS], here;
 	char no[AGENT_MAX_LANE_CHECKS][8];
-	struct gift g;
+	struct grant_fixture g;
 
-	shop_fill(s, CARD, 5000);
-	gift_init(s, &g, 0, 0);
+	fixture_fill(s, CARD, 5000);
+	grant_fixture_init(s, &g, 0, 0);
 	assert_int_equal(journal_set_pin(s->journal, g.account, "verifier"), 0);
-	shop_commit(s);
-	shop_go_online(s);
+	fixture_commit(s);
+	fixture_go_online(s);
 	for (int i = 0; i < AGENT_MAX_LANE_CHECKS; i++) {
 		snprintf(no[i], sizeof(no[i]), "f%d", i);
-		abroad[i] = shop_sale(s, no[i], no[i], 100);
+		abroad[i] = fixture_sale(s, no[i], no[i], 100);
 		abroad[i].pin = AGENT_PIN_GIVEN;
-		(void)shop_take(s, &abroad[i]);
+		(void)fixture_take(s, &abroad[i]);
 	}
-	here = shop_sale(s, "here", CARD, 100);
+	here = fixture_sale(s, "here", CARD, 100);
 	here.pin = AGENT_PIN_GIVEN;
-	(void)shop_take(s, &here);
-	assert_non_null(shop_effect(s, AGENT_DO_CHECK_PIN));
+	(void)fixture_take(s, &here);
+	assert_non_null(fixture_effect(s, AGENT_DO_CHECK_PIN));
 }
 
 struct order {
@@ -262,7 +262,7 @@ struct order {
 };
 
 /* Take n sales of this lane, each with a card that was never here. Returns how many may ask HQ. */
-static size_t ask_from(struct shop *s, uint32_t lane, struct order *orders, size_t n)
+static size_t ask_from(struct store_fixture *s, uint32_t lane, struct order *orders, size_t n)
 {
 	size_t before = s->n_wants;
 
@@ -270,22 +270,22 @@ static size_t ask_from(struct shop *s, uint32_t lane, struct order *orders, size
 		struct order *o = &orders[i];
 
 		snprintf(o->no, sizeof(o->no), "%u-%u", (uint16_t)lane, (uint16_t)i);
-		o->command = shop_sale(s, o->no, o->no, 100);
+		o->command = fixture_sale(s, o->no, o->no, 100);
 		o->command.lane = lane;
-		if (shop_take(s, &o->command)->is_decided)
-			shop_commit(s);
+		if (fixture_take(s, &o->command)->is_decided)
+			fixture_commit(s);
 	}
 	return s->n_wants - before;
 }
 
-static void busy_lanes_leave_places_for_the_others(void **state)
+static void busy_lanes_leave_slots_for_the_others(void **state)
 {
 	const size_t n = AGENT_MAX_WANTS;
 	struct order *orders = calloc(3 * n, sizeof(*orders));
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
 	assert_non_null(orders);
-	shop_go_online(s);
+	fixture_go_online(s);
 	assert_int_equal(ask_from(s, 1, orders, n), n / 2);
 	assert_int_equal(ask_from(s, 2, orders + n, n), n / 4);
 	assert_int_equal(ask_from(s, 3, orders + 2 * n, 10), 10);
@@ -294,19 +294,19 @@ static void busy_lanes_leave_places_for_the_others(void **state)
 
 int main(void)
 {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, shop_setup, shop_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(a_card_that_was_never_here_is_sold_with_what_hq_grants),
-		TEST(a_short_card_is_refused_with_what_hq_told),
+		TEST(a_short_card_is_refused_with_what_hq_reported),
 		TEST(a_till_waits_no_longer_than_it_may),
 		TEST(a_lost_link_ends_all_wants),
 		TEST(a_down_batch_judges_nobody_whose_time_is_over),
 		TEST(after_a_late_verdict_wants_are_asked_still),
-		TEST(an_order_that_waits_for_hq_takes_no_pin_check_s_place),
-		TEST(busy_lanes_leave_places_for_the_others),
+		TEST(an_order_that_waits_for_hq_takes_no_pin_check_s_slot),
+		TEST(busy_lanes_leave_slots_for_the_others),
 		TEST(who_takes_no_money_from_an_unheard_of_card_may_open_it),
 		TEST(the_same_order_is_in_progress_while_it_waits),
-		TEST(a_top_up_above_the_limit_is_refused_by_what_hq_tells_now),
+		TEST(a_top_up_above_the_limit_is_refused_by_what_hq_reports_now),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
 	};
 

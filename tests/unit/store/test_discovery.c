@@ -11,20 +11,20 @@
  * each. */
 static unsigned questions(unsigned seconds, bool is_linked, uint64_t pace)
 {
-	struct seek_look l = { .is_linked = is_linked, .stored_seq = 1000000 };
+	struct discovery_look l = { .is_linked = is_linked, .stored_seq = 1000000 };
 	unsigned n = 0;
-	struct seek k;
+	struct discovery k;
 
-	seek_init(&k, 0);
+	discovery_init(&k, 0);
 	for (unsigned i = 0; i < seconds; i++) {
 		l.now_ms += 1000;
 		l.booked_seq += pace;
-		n += seek_is_due(&k, &l);
+		n += discovery_is_due(&k, &l);
 	}
 	return n;
 }
 
-static void a_shop_that_is_served_asks_once_an_hour(void **state)
+static void a_store_that_is_served_asks_once_an_hour(void **state)
 {
 	(void)state;
 	assert_int_equal(questions(3599, true, 1), 0);
@@ -32,7 +32,7 @@ static void a_shop_that_is_served_asks_once_an_hour(void **state)
 	assert_int_equal(questions(7200, true, 1000000), 2);
 }
 
-static void a_shop_that_is_not_served_asks_soon_and_then_twice_a_minute(void **state)
+static void a_store_that_is_not_served_asks_soon_and_then_twice_a_minute(void **state)
 {
 	(void)state;
 	assert_int_equal(questions(2, false, 0), 1);
@@ -44,8 +44,8 @@ static void a_shop_that_is_not_served_asks_soon_and_then_twice_a_minute(void **s
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_shop_that_is_served_asks_once_an_hour),
-		cmocka_unit_test(a_shop_that_is_not_served_asks_soon_and_then_twice_a_minute),
+		cmocka_unit_test(a_store_that_is_served_asks_once_an_hour),
+		cmocka_unit_test(a_store_that_is_not_served_asks_soon_and_then_twice_a_minute),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,13 +7,13 @@
 
 #include "store-agent/core/history.h"
 
-static void only_its_own_certificate_leads_to_the_life_before(void **state)
+static void only_its_own_certificate_leads_to_the_incarnation_before(void **state)
 {
-	uint8_t heads[PAST_PAGE_MAX_ENTRIES][HEAD_BYTES], seed[HEAD_BYTES],
+	uint8_t heads[HISTORY_PAGE_MAX_ENTRIES][HEAD_BYTES], seed[HEAD_BYTES],
 		fence[HEAD_BYTES] = { 7 }, packed[256];
-	Trib__V1__PastEntries page = TRIB__V1__PAST_ENTRIES__INIT;
+	Trib__V1__HistoryEntries page = TRIB__V1__HISTORY_ENTRIES__INIT;
 	Trib__V1__Certificate c = TRIB__V1__CERTIFICATE__INIT;
-	struct position at = { .seq = past_ref(2, 1) };
+	struct position at = { .seq = history_ref(2, 1) };
 	_Alignas(16) uint8_t memory[4096];
 	struct arena a;
 	(void)state;
@@ -27,17 +27,17 @@ static void only_its_own_certificate_leads_to_the_life_before(void **state)
 	page.certificate = (ProtobufCBinaryData){ trib__v1__certificate__pack(&c, packed), packed };
 	chain_seed(TRIB__V1__DIRECTION__UP, packed, page.certificate.len, seed);
 	chain_next(seed, fence, HEAD_BYTES, at.head);
-	page.life = 2;
+	page.incarnation = 2;
 	page.first_seq = page.n_items = 1;
 	page.items = &c.prev_head;
 	page.prev_head = (ProtobufCBinaryData){ HEAD_BYTES, seed };
 
 	packed[page.certificate.len - 1] ^= 1;
-	assert_int_equal(past_prove(&page, &a, &at, heads), ERR_CHAIN);
+	assert_int_equal(history_prove(&page, &a, &at, heads), ERR_CHAIN);
 	packed[page.certificate.len - 1] ^= 1;
 	for (int times = 0; times < 2; times++) { /* a page may come twice */
-		assert_int_equal(past_prove(&page, &a, &at, heads), 0);
-		assert_int_equal(at.seq, past_ref(1, 9));
+		assert_int_equal(history_prove(&page, &a, &at, heads), 0);
+		assert_int_equal(at.seq, history_ref(1, 9));
 		assert_memory_equal(at.head, fence, HEAD_BYTES);
 	}
 }
@@ -45,40 +45,40 @@ static void only_its_own_certificate_leads_to_the_life_before(void **state)
 /* The size at which the pages settle on such a line. */
 static uint32_t page_bytes(uint32_t round_trip_ms, uint32_t bytes_per_ms)
 {
-	struct past_pace p;
+	struct backfill_pace p;
 
-	past_pace_init(&p);
+	backfill_pace_init(&p);
 	for (int i = 0; i < 20; i++)
-		past_pace_answered(&p, round_trip_ms + p.page_bytes / bytes_per_ms);
+		backfill_pace_answered(&p, round_trip_ms + p.page_bytes / bytes_per_ms);
 	return p.page_bytes;
 }
 
 static void pages_are_small_on_a_narrow_line_but_not_on_a_long_one(void **state)
 {
 	(void)state;
-	assert_int_equal(page_bytes(300, 10000), PAST_PAGE_MAX_BYTES);
+	assert_int_equal(page_bytes(300, 10000), HISTORY_PAGE_MAX_BYTES);
 	assert_int_equal(page_bytes(30, 8), 4096);
-	assert_int_equal(page_bytes(30, 1), PAST_PAGE_MIN_BYTES);
+	assert_int_equal(page_bytes(30, 1), HISTORY_PAGE_MIN_BYTES);
 }
 
 static void old_entries_wait_for_the_index_and_for_room(void **state)
 {
-	struct past_pace p;
+	struct backfill_pace p;
 	(void)state;
 
-	past_pace_init(&p);
-	assert_true(past_pace_wants_entries(&p, &(struct past_look){ .has_room = true }));
-	assert_false(past_pace_wants_entries(&p, &(struct past_look){ .has_room = false }));
-	assert_false(past_pace_wants_entries(&p, &(struct past_look){ .has_room = true,
-								      .is_awaited = true }));
-	assert_false(past_pace_wants_entries(&p, &(struct past_look){ .has_room = true,
-								      .now_ms = 60000 }));
+	backfill_pace_init(&p);
+	assert_true(backfill_pace_wants_entries(&p, &(struct history_look){ .has_room = true }));
+	assert_false(backfill_pace_wants_entries(&p, &(struct history_look){ .has_room = false }));
+	assert_false(backfill_pace_wants_entries(&p, &(struct history_look){ .has_room = true,
+									     .is_awaited = true }));
+	assert_false(backfill_pace_wants_entries(&p, &(struct history_look){ .has_room = true,
+									     .now_ms = 60000 }));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_its_own_certificate_leads_to_the_life_before),
+		cmocka_unit_test(only_its_own_certificate_leads_to_the_incarnation_before),
 		cmocka_unit_test(pages_are_small_on_a_narrow_line_but_not_on_a_long_one),
 		cmocka_unit_test(old_entries_wait_for_the_index_and_for_room),
 	};

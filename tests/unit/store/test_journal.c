@@ -10,14 +10,14 @@
 
 static const char certificate[] = "a certificate's payload";
 
-static void sql(struct shop *s, const char *text)
+static void sql(struct store_fixture *s, const char *text)
 {
 	assert_int_equal(sqlite3_exec(s->journal->db, text, NULL, NULL, NULL), SQLITE_OK);
 }
 
-static void a_second_user_is_told_so(void **state)
+static void a_second_user_is_reported(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char err[JOURNAL_ERROR_BYTES] = "";
 	struct journal *other;
 
@@ -28,7 +28,7 @@ static void a_second_user_is_told_so(void **state)
 
 static void another_certificate_is_refused(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char err[JOURNAL_ERROR_BYTES] = "";
 	struct journal *other;
 
@@ -39,12 +39,12 @@ static void another_certificate_is_refused(void **state)
 
 static void a_journal_that_is_gone_is_not_made_anew(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char err[JOURNAL_ERROR_BYTES] = "", path[128];
 	struct journal *other;
 	FILE *f;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	journal_close(s->journal);
 	s->journal = NULL;
 	snprintf(path, sizeof(path), "%s/%s", s->dir, JOURNAL_FILE);
@@ -62,7 +62,7 @@ static void a_journal_that_is_gone_is_not_made_anew(void **state)
 
 static void enrolment_takes_over_an_empty_journal_only(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char err[JOURNAL_ERROR_BYTES] = "";
 	struct journal *other;
 
@@ -73,8 +73,8 @@ static void enrolment_takes_over_an_empty_journal_only(void **state)
 	assert_int_equal(journal_open(s->dir, "another", 7, &other, err), 0);
 	journal_close(other);
 	assert_int_equal(journal_create(s->dir, certificate, sizeof(certificate), err), 0);
-	shop_restart(s);
-	shop_fill(s, "4001", 1000);
+	fixture_restart(s);
+	fixture_fill(s, "4001", 1000);
 	journal_close(s->journal);
 	s->journal = NULL;
 	assert_int_equal(journal_create(s->dir, "another", 7, err), ERR_DENIED);
@@ -88,7 +88,7 @@ static bool add_name(void *ctx, int64_t effective_ms, const void *payload, size_
 
 static void rule_sets_only_rise_and_are_read_from_the_newest(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char names[16] = "";
 
 	assert_int_equal(journal_put_rule_set(s->journal, 1, 100, "a", 1), 0);
@@ -103,11 +103,11 @@ static void rule_sets_only_rise_and_are_read_from_the_newest(void **state)
 
 static void a_damaged_end_is_refused(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char err[JOURNAL_ERROR_BYTES] = "";
 	struct journal *other;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	sql(s, "UPDATE entry SET bytes = x'00' WHERE seq = 2");
 	journal_close(s->journal);
 	s->journal = NULL;
@@ -118,13 +118,13 @@ static void a_damaged_end_is_refused(void **state)
 
 static void a_full_disk_refuses_the_turn_and_the_journal_goes_on(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct agent_event rolled_back = { .kind = AGENT_EV_ROLLED_BACK };
 	struct agent_command c;
 	struct position before;
 	char card[32], big[4096];
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	before = s->agent->durable;
 	sql(s, "PRAGMA max_page_count = 1"); /* the file cannot grow */
 	memset(big, 'x', sizeof(big));
@@ -135,10 +135,10 @@ static void a_full_disk_refuses_the_turn_and_the_journal_goes_on(void **state)
 	}
 	assert_int_equal(journal_put(s->journal, "more", big, 1), ERR_FULL);
 	assert_int_equal(journal_commit(s->journal), ERR_FULL);
-	assert_int_equal(shop_step(s, &rolled_back), 0);
+	assert_int_equal(fixture_step(s, &rolled_back), 0);
 	sql(s, "PRAGMA max_page_count = 100000");
-	c = shop_sale(s, "o1", "4001", 10);
-	assert_int_equal(shop_do(s, &c)->seq, before.seq + 1);
+	c = fixture_sale(s, "o1", "4001", 10);
+	assert_int_equal(fixture_do(s, &c)->seq, before.seq + 1);
 }
 
 static void ignore(void *ctx, const char *what, const char *where)
@@ -151,7 +151,7 @@ static void ignore(void *ctx, const char *what, const char *where)
 }
 
 /* Verify the journal. Returns the number of differences; `first` gets the kind of the first one. */
-static size_t verify(struct shop *s, char *first)
+static size_t verify(struct store_fixture *s, char *first)
 {
 	const struct agent_identity id = { .node = 107, .incarnation = 1, .store = "0107" };
 	struct journal_verify *v = journal_verify_start(s->journal, &id);
@@ -163,22 +163,22 @@ static size_t verify(struct shop *s, char *first)
 	return journal_verify_finish(v, 100, ignore, first, &entries);
 }
 
-static void make_some(struct shop *s)
+static void make_some(struct store_fixture *s)
 {
 	struct agent_command c;
 
-	shop_fill(s, "4001", 1000);
-	c = shop_sale(s, "o1", "4001", 400);
-	(void)shop_do(s, &c);
-	c = shop_refund(s, "r1", "0107", "o1", 150);
-	(void)shop_do(s, &c);
-	c = shop_sale(s, "o2", "4001", 750);
-	(void)shop_do(s, &c);
+	fixture_fill(s, "4001", 1000);
+	c = fixture_sale(s, "o1", "4001", 400);
+	(void)fixture_do(s, &c);
+	c = fixture_refund(s, "r1", "0107", "o1", 150);
+	(void)fixture_do(s, &c);
+	c = fixture_sale(s, "o2", "4001", 750);
+	(void)fixture_do(s, &c);
 }
 
 static void a_sound_journal_has_no_differences(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char first[32];
 
 	assert_int_equal(verify(s, first), 0);
@@ -206,27 +206,27 @@ static void each_tampering_is_found(void **state)
 		void *own = NULL;
 		char first[32];
 
-		assert_int_equal(shop_setup(&own), 0);
+		assert_int_equal(fixture_setup(&own), 0);
 		make_some(own);
 		sql(own, rows[i].sql);
 		if (verify(own, first) == 0 || strcmp(first, rows[i].what) != 0)
 			fail_msg("%s: found '%s'", rows[i].sql, first);
-		assert_int_equal(shop_teardown(&own), 0);
+		assert_int_equal(fixture_teardown(&own), 0);
 	}
 }
 
 static void facts_reach_only_known_accounts(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	Trib__V1__AccountFacts f = TRIB__V1__ACCOUNT_FACTS__INIT;
 	Trib__V1__HolderFact h = TRIB__V1__HOLDER_FACT__INIT, *list[] = { &h };
 	const struct account *a;
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct agent_command c;
-	struct shop_answer *answer;
+	struct fixture_answer *answer;
 	bool known = true;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	memcpy(id, s->journal->account.id, sizeof(id));
 	h.store = (char *)(uintptr_t)"0101";
 	h.principal = 5000;
@@ -241,8 +241,8 @@ static void facts_reach_only_known_accounts(void **state)
 	assert_int_equal(journal_commit(s->journal), 0);
 	a = journal_read_account(s->journal, id);
 	assert_int_equal(a->elsewhere.principal, 5000);
-	c = shop_sale(s, "o1", "4001", 6000);
-	answer = shop_do(s, &c);
+	c = fixture_sale(s, "o1", "4001", 6000);
+	answer = fixture_do(s, &c);
 	assert_int_equal(answer->code, CODE_INSUFFICIENT_HERE);
 	assert_int_equal(answer->facts.total, 6000);
 	assert_int_equal(answer->facts.available_here, 1000);
@@ -253,7 +253,7 @@ static void facts_reach_only_known_accounts(void **state)
 
 static void a_pairing_code_works_once_and_for_its_time(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	uint8_t one[32] = { 1 }, two[32] = { 2 }, three[32] = { 3 };
 	const struct journal_lane a = { .number = 4, .label = "a" };
 	const struct journal_lane b = { .number = 4, .label = "b", .is_manager = true };
@@ -274,21 +274,21 @@ static void a_pairing_code_works_once_and_for_its_time(void **state)
 
 static void old_refusals_are_forgotten(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	const int64_t day = 86400000;
 	struct agent_command c;
 
-	shop_fill(s, "4001", 1000);
-	c = shop_sale(s, "o1", "4001", 5000);
+	fixture_fill(s, "4001", 1000);
+	c = fixture_sale(s, "o1", "4001", 5000);
 	c.key = "k";
-	assert_int_equal(shop_do(s, &c)->code, CODE_INSUFFICIENT_BALANCE);
+	assert_int_equal(fixture_do(s, &c)->code, CODE_INSUFFICIENT_BALANCE);
 	assert_int_equal(journal_maintain(s->journal, s->wall_ms + 89 * day), 0);
-	assert_int_equal(shop_do(s, &c)->outcome, AGENT_OUTCOME_REPLAY_KEY);
+	assert_int_equal(fixture_do(s, &c)->outcome, AGENT_OUTCOME_REPLAY_KEY);
 	assert_int_equal(journal_maintain(s->journal, s->wall_ms + 91 * day), 0);
-	assert_int_equal(shop_do(s, &c)->outcome, AGENT_OUTCOME_REFUSED);
+	assert_int_equal(fixture_do(s, &c)->outcome, AGENT_OUTCOME_REFUSED);
 }
 
-static int64_t query(struct shop *s, const char *text)
+static int64_t query(struct store_fixture *s, const char *text)
 {
 	sqlite3_stmt *st;
 	int64_t v;
@@ -302,7 +302,7 @@ static int64_t query(struct shop *s, const char *text)
 
 static void many_old_refusals_are_forgotten_in_bursts(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	const int64_t later = s->wall_ms + INT64_C(91) * 86400000;
 
 	sql(s, "INSERT INTO key_record (key, verb, fingerprint, seq, status, answer, at_ms) "
@@ -315,7 +315,7 @@ static void many_old_refusals_are_forgotten_in_bursts(void **state)
 }
 
 static const char to_version_1[] =
-	"BEGIN;" SHOP_TO_VERSION_4
+	"BEGIN;" FIXTURE_TO_VERSION_4
 	"DROP TABLE returned; ALTER TABLE account DROP COLUMN facts_down_seq;"
 	"DROP TABLE foreign_receipt; DROP TABLE question; DROP TABLE surplus;"
 	"ALTER TABLE holder DROP COLUMN points; ALTER TABLE slice DROP COLUMN moved;"
@@ -343,7 +343,7 @@ static const char contents_sql[] =
 	"SELECT 'day ' || day || ' ' || first_seq FROM day_run ORDER BY line)";
 
 /* The journal's contents by contents_sql, as a string that the caller frees. */
-static char *contents(struct shop *s)
+static char *contents(struct store_fixture *s)
 {
 	sqlite3_stmt *st;
 	char *text;
@@ -357,28 +357,29 @@ static char *contents(struct shop *s)
 	return text;
 }
 
-static void sell(struct shop *s, const char *order_no, const char *card_no, int64_t amount)
+static void sell(struct store_fixture *s, const char *order_no, const char *card_no, int64_t amount)
 {
-	struct agent_command c = shop_sale(s, order_no, card_no, amount);
+	struct agent_command c = fixture_sale(s, order_no, card_no, amount);
 
-	assert_int_equal(shop_do(s, &c)->code, CODE_OK);
+	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
 }
 
-static void refund(struct shop *s, const char *order_no, const char *of_order_no, int64_t amount)
+static void refund(struct store_fixture *s, const char *order_no, const char *of_order_no,
+		   int64_t amount)
 {
-	struct agent_command c = shop_refund(s, order_no, "0107", of_order_no, amount);
+	struct agent_command c = fixture_refund(s, order_no, "0107", of_order_no, amount);
 
-	assert_int_equal(shop_do(s, &c)->code, CODE_OK);
+	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
 }
 
 /* Make entries of the kinds that version 1 had, on three business days. */
-static void trade_as_version_1(struct shop *s)
+static void trade_as_version_1(struct store_fixture *s)
 {
 	const int64_t day_ms = 86400000;
 	struct agent_command c;
 
-	shop_fill(s, "4001", 10000);
-	shop_fill(s, "4002", 500);
+	fixture_fill(s, "4001", 10000);
+	fixture_fill(s, "4002", 500);
 	sell(s, "o1", "4001", 4000);
 	refund(s, "r1", "o1", 1500);
 	s->wall_ms += day_ms;
@@ -386,18 +387,18 @@ static void trade_as_version_1(struct shop *s)
 	refund(s, "r2", "o1", 1000);
 	s->wall_ms += 2 * day_ms;
 	refund(s, "r3", "o2", 0);
-	c = shop_top_up(s, "t2", "4001", 700);
-	assert_int_equal(shop_do(s, &c)->code, CODE_OK);
+	c = fixture_top_up(s, "t2", "4001", 700);
+	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
 }
 
-static enum code cancel_refund(struct shop *s, const char *order_no)
+static enum code cancel_refund(struct store_fixture *s, const char *order_no)
 {
-	struct agent_command c = shop_refund(s, order_no, "0107", NULL, 0);
+	struct agent_command c = fixture_refund(s, order_no, "0107", NULL, 0);
 
 	c.verb = AGENT_VERB_CANCEL;
 	memset(&c.refund, 0, sizeof(c.refund));
 	c.cancel = AGENT_VERB_REFUND;
-	return shop_do(s, &c)->code;
+	return fixture_do(s, &c)->code;
 }
 
 struct seqs {
@@ -415,8 +416,8 @@ static bool note_seq(void *ctx, uint64_t seq, const uint8_t *bytes, size_t len)
 	return true;
 }
 
-static void check_activities(struct shop *s, const char *card_no, uint64_t before, size_t max,
-			     const char *expected)
+static void check_activities(struct store_fixture *s, const char *card_no, uint64_t before,
+			     size_t max, const char *expected)
 {
 	uint8_t id[1][ACCOUNT_ID_BYTES];
 	struct seqs x = { .n = 0 };
@@ -432,7 +433,7 @@ static void check_activities(struct shop *s, const char *card_no, uint64_t befor
 
 static void a_journal_of_version_1_becomes_what_it_would_be(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char *before, *after, first[32];
 
 	trade_as_version_1(s);
@@ -440,7 +441,7 @@ static void a_journal_of_version_1_becomes_what_it_would_be(void **state)
 	before = contents(s);
 	sql(s, to_version_1);
 	assert_int_equal(query(s, "SELECT count(*) FROM sqlite_schema WHERE name = 'refund'"), 0);
-	shop_restart(s);
+	fixture_restart(s);
 	assert_int_equal(query(s, "PRAGMA user_version"), 9);
 	after = contents(s);
 	assert_string_equal(before, after);
@@ -454,35 +455,35 @@ static void a_journal_of_version_1_becomes_what_it_would_be(void **state)
 
 static void an_upgraded_journal_trades_on(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	char first[32];
 
 	trade_as_version_1(s);
 	sql(s, to_version_1);
-	shop_restart(s);
+	fixture_restart(s);
 	assert_int_equal(cancel_refund(s, "r1"), CODE_ORDER_CONFLICT); /* r2 came later */
 	assert_int_equal(cancel_refund(s, "r2"), CODE_OK);
 	assert_int_equal(cancel_refund(s, "r1"), CODE_OK);
 	assert_int_equal(cancel_refund(s, "r3"), CODE_OK);
 	refund(s, "r4", "o1", 4000);
 	assert_int_equal(verify(s, first), 0);
-	shop_restart(s);
+	fixture_restart(s);
 	assert_int_equal(verify(s, first), 0);
 }
 
 static void a_journal_of_version_4_knows_its_own_members(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1);
-	shop_fill(s, "4002", 1);
-	shop_fill(s, "4003", 1);
+	fixture_fill(s, "4001", 1);
+	fixture_fill(s, "4002", 1);
+	fixture_fill(s, "4003", 1);
 	sql(s, "INSERT INTO member (account, sealed) SELECT account, x'00' FROM card "
 	       "WHERE card_no = '4001'");
 	sql(s, "UPDATE account SET home_store = '0108' WHERE account IN "
 	       "(SELECT account FROM card WHERE card_no = '4003')");
-	sql(s, SHOP_TO_VERSION_4 "PRAGMA user_version = 4");
-	shop_restart(s);
+	sql(s, FIXTURE_TO_VERSION_4 "PRAGMA user_version = 4");
+	fixture_restart(s);
 	assert_int_equal(query(s, "SELECT group_concat(has_member, '') FROM (SELECT has_member "
 				  "FROM account JOIN card USING (account) ORDER BY card_no)"),
 			 210);
@@ -497,12 +498,12 @@ static void count_difference(void *ctx, const char *what, const char *where)
 
 static void verifying_leaves_no_tables(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 	struct journal_verify *v;
 	uint64_t entries;
 	int n = 0;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	v = journal_verify_start(s->journal, &s->agent->id);
 	assert_int_not_equal(query(s, "SELECT count(*) FROM sqlite_temp_schema"), 0);
 	while (!journal_verify_step(v, 1))
@@ -516,12 +517,12 @@ static void verifying_leaves_no_tables(void **state)
 	assert_int_equal(query(s, "SELECT count(*) FROM sqlite_temp_schema"), 0);
 }
 
-#define T(f) cmocka_unit_test_setup_teardown(f, shop_setup, shop_teardown)
+#define T(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		T(a_second_user_is_told_so),
+		T(a_second_user_is_reported),
 		T(another_certificate_is_refused),
 		T(a_journal_that_is_gone_is_not_made_anew),
 		T(enrolment_takes_over_an_empty_journal_only),

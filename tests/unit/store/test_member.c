@@ -21,13 +21,13 @@ static const struct member wang = { .name = "王小明",
 				    .phone = "13800135678",
 				    .birthday = "1990-02-28" };
 
-struct place {
+struct position {
 	char dir[64], file[96];
 };
 
 static int setup(void **state)
 {
-	struct place *p = calloc(1, sizeof(*p));
+	struct position *p = calloc(1, sizeof(*p));
 
 	assert_true(sodium_init() >= 0);
 	snprintf(p->dir, sizeof(p->dir), "/tmp/trib-member.XXXXXX");
@@ -39,7 +39,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 
 	(void)unlink(p->file);
 	assert_int_equal(rmdir(p->dir), 0); /* nothing else is left */
@@ -47,14 +47,14 @@ static int teardown(void **state)
 	return 0;
 }
 
-static void load(const struct place *p, const uint8_t *sealed, struct member_keys *ret)
+static void load(const struct position *p, const uint8_t *sealed, struct member_keys *ret)
 {
 	char err[KEYS_WHY_BYTES];
 
 	assert_int_equal(member_keys_load(ret, p->dir, sealed, err), 0);
 }
 
-static void make(const struct place *p, struct member_keys *ret)
+static void make(const struct position *p, struct member_keys *ret)
 {
 	load(p, NULL, ret);
 	assert_int_equal(ret->state, MEMBER_KEY_NONE);
@@ -74,7 +74,7 @@ static void write_file(const char *path, const char *text)
 
 static void the_key_is_made_once_for_its_owner_and_read_again(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	struct member_keys first, again;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 	struct stat st;
@@ -95,7 +95,7 @@ static void the_key_is_made_once_for_its_owner_and_read_again(void **state)
 
 static void a_key_open_to_others_is_refused(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	char err[KEYS_WHY_BYTES] = "";
 	struct member_keys k;
 
@@ -107,7 +107,7 @@ static void a_key_open_to_others_is_refused(void **state)
 
 static void a_key_that_is_gone_or_damaged_is_lost_and_not_made_anew(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 	struct member_keys k;
 
@@ -126,7 +126,7 @@ static void a_key_that_is_gone_or_damaged_is_lost_and_not_made_anew(void **state
 
 static void a_new_key_that_was_put_there_opens_no_older_seal(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 	struct member_keys k;
 	struct member m;
@@ -142,9 +142,9 @@ static void a_new_key_that_was_put_there_opens_no_older_seal(void **state)
 	assert_int_equal(member_open(&k, account, sealed, &m), ERR_SIGNATURE);
 }
 
-static void a_key_that_cannot_be_made_is_told(void **state)
+static void a_key_that_cannot_be_made_is_reported(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	struct member_keys k;
 
 	load(p, NULL, &k);
@@ -305,7 +305,7 @@ static void birthdays_are_days_of_the_calendar(void **state)
 
 static void indexes_follow_from_the_key_and_from_what_they_are_of(void **state)
 {
-	struct place *p = *state;
+	struct position *p = *state;
 	uint8_t one[MEMBER_INDEX_BYTES], two[MEMBER_INDEX_BYTES], plain[MEMBER_INDEX_BYTES];
 	struct member_keys k, other;
 
@@ -337,7 +337,7 @@ int main(void)
 		T(a_key_open_to_others_is_refused),
 		T(a_key_that_is_gone_or_damaged_is_lost_and_not_made_anew),
 		T(a_new_key_that_was_put_there_opens_no_older_seal),
-		T(a_key_that_cannot_be_made_is_told),
+		T(a_key_that_cannot_be_made_is_reported),
 		T(what_is_sealed_opens_for_its_account_alone),
 		cmocka_unit_test(a_phone_number_is_one_number_however_it_is_typed),
 		cmocka_unit_test(a_masked_phone_number_never_shows_all),

@@ -23,7 +23,7 @@ static int hash_from(struct pin_worker *w, uint32_t lane, int n)
 	return taken;
 }
 
-static void a_lane_that_opens_many_cards_leaves_places(void **state)
+static void a_lane_that_opens_many_cards_leaves_slots(void **state)
 {
 	struct ev_loop *loop = ev_loop_new(EVFLAG_AUTO);
 	struct pin_worker *w;
@@ -40,7 +40,7 @@ static void a_lane_that_opens_many_cards_leaves_places(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_lane_that_opens_many_cards_leaves_places),
+		cmocka_unit_test(a_lane_that_opens_many_cards_leaves_slots),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

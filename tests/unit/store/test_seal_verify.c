@@ -39,27 +39,27 @@ static void a_seal_that_says_something_else_is_found(void **state)
 	for (size_t i = 0; i < 2 * sizeof(tamper) / sizeof(tamper[0]); i++) {
 		void *own = NULL;
 		struct agent_command c;
-		struct shop *s;
+		struct store_fixture *s;
 
 		assert_int_equal(days_setup(&own), 0);
 		s = own;
-		shop_fill(s, "4001", 1000);
+		fixture_fill(s, "4001", 1000);
 		(void)days_sell(s, "o1", 400);
 		if (i % 2 != 0) { /* the same, but closed on a later day */
 			days_set_clock(s, TODAY + 1, 0);
 			(void)days_sell(s, "o2", 10);
 		}
-		c = shop_close(s, TODAY);
+		c = fixture_close(s, TODAY);
 		c.close.has_stored_value = true;
 		c.close.stored_value = 400;
-		(void)shop_take(s, &c);
-		shop_commit(s);
-		shop_sum(s, &c, 1);
+		(void)fixture_take(s, &c);
+		fixture_commit(s);
+		fixture_sum(s, &c, 1);
 		tamper[i / 2](day_run_sum(s->run)->sum);
-		shop_sum(s, &c, 10);
-		shop_commit(s);
+		fixture_sum(s, &c, 10);
+		fixture_commit(s);
 		assert_int_equal(days_verify(s), 1);
-		assert_int_equal(shop_teardown(&own), 0);
+		assert_int_equal(fixture_teardown(&own), 0);
 	}
 }
 
@@ -75,24 +75,24 @@ static void seals_that_the_entries_do_not_have_are_found(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(sql) / sizeof(sql[0]); i++) {
 		void *own = NULL;
-		struct shop *s;
+		struct store_fixture *s;
 
 		assert_int_equal(days_setup(&own), 0);
 		s = own;
-		shop_fill(s, "4001", 1000);
+		fixture_fill(s, "4001", 1000);
 		(void)days_close(s, TODAY);
 		assert_int_equal(days_verify(s), 0);
 		assert_int_equal(sqlite3_exec(s->journal->db, sql[i], NULL, NULL, NULL), SQLITE_OK);
 		assert_int_equal(days_verify(s), 1);
-		assert_int_equal(shop_teardown(&own), 0);
+		assert_int_equal(fixture_teardown(&own), 0);
 	}
 }
 
 static void an_entry_in_a_sealed_day_is_found(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	(void)days_close(s, TODAY);
 	agent_days_init(&s->agent->days, TODAY); /* as if the agent had forgotten the seal */
 	(void)days_sell(s, "o1", 1);
@@ -102,9 +102,9 @@ static void an_entry_in_a_sealed_day_is_found(void **state)
 
 static void a_second_seal_of_a_day_is_found(void **state)
 {
-	struct shop *s = *state;
+	struct store_fixture *s = *state;
 
-	shop_fill(s, "4001", 1000);
+	fixture_fill(s, "4001", 1000);
 	days_set_clock(s, TODAY + 1, 0);
 	(void)days_close(s, TODAY);
 	assert_int_equal(sqlite3_exec(s->journal->db, "DELETE FROM day_seal", NULL, NULL, NULL),
@@ -113,7 +113,7 @@ static void a_second_seal_of_a_day_is_found(void **state)
 	assert_int_equal(days_verify(s), 1);
 }
 
-#define T(f) cmocka_unit_test_setup_teardown(f, days_setup, shop_teardown)
+#define T(f) cmocka_unit_test_setup_teardown(f, days_setup, fixture_teardown)
 
 int main(void)
 {

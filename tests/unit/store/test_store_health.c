@@ -34,7 +34,7 @@ static void every_trouble_of_the_agent_has_its_name(void **state)
 	(void)state;
 	for (unsigned bits = 0; bits < 64; bits++) {
 		Trib__V1__Health m = TRIB__V1__HEALTH__INIT;
-		const char *told;
+		const char *reported;
 		json_t *o;
 
 		a.is_rolled_back = bits & 1;
@@ -47,10 +47,10 @@ static void every_trouble_of_the_agent_has_its_name(void **state)
 		m.whys = (char **)(uintptr_t)whys;
 		m.mode = (char *)(uintptr_t)agent_mode(&a);
 		o = shown(&m);
-		told = json_string_value(json_object_get(o, "trouble"));
+		reported = json_string_value(json_object_get(o, "trouble"));
 		for (size_t i = 0; i < m.n_whys; i++)
-			assert_non_null(strstr(told, whys[i]));
-		assert_null(strstr(told, "other"));
+			assert_non_null(strstr(reported, whys[i]));
+		assert_null(strstr(reported, "other"));
 		assert_string_equal(json_string_value(json_object_get(o, "mode")), agent_mode(&a));
 		n_seen += m.n_whys;
 		json_decref(o);
@@ -93,7 +93,7 @@ static void what_an_older_store_does_not_say_is_null(void **state)
 
 /* Operators look at a store's health only now and then. So a slow commit must stay visible for some
  * minutes, but not for ever. */
-static void a_slow_commit_is_told_for_five_to_ten_minutes(void **state)
+static void a_slow_commit_is_reported_for_five_to_ten_minutes(void **state)
 {
 	const uint64_t minute = 60000000, start = 1000 * minute;
 	struct tally t = { 0 };
@@ -115,7 +115,7 @@ int main(void)
 		cmocka_unit_test(every_trouble_of_the_agent_has_its_name),
 		cmocka_unit_test(what_a_newer_store_says_is_other),
 		cmocka_unit_test(what_an_older_store_does_not_say_is_null),
-		cmocka_unit_test(a_slow_commit_is_told_for_five_to_ten_minutes),
+		cmocka_unit_test(a_slow_commit_is_reported_for_five_to_ten_minutes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -171,30 +171,31 @@ static void add_stores(json_t *f, bool is_problem, const char *code, const struc
 			   "{s:i, s:s}", "stores", stores->n, "names", stores->text);
 }
 
-static void check_set_back(const struct hqd *h, json_t *f)
+static void check_restored(const struct hqd *h, json_t *f)
 {
 	static const char *const codes[] = { NULL, "books_asking", "books_mending",
 					     "books_going_on" };
-	struct names lacking = { .n = 0 }, untold = { .n = 0 }, waiting = { .n = 0 };
-	const struct mend *m = h->mend;
+	struct names lacking = { .n = 0 }, unreported = { .n = 0 }, waiting = { .n = 0 };
+	const struct recovery *m = h->recovery;
 	json_int_t entries = 0, messages = 0;
 
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		const struct hq_stream *s = h->streams[i];
-		bool is_lacking = m->lives[i].is_untold && s->asking.down_seq > s->down_end.seq;
+		bool is_lacking = m->incarnations[i].is_unreported &&
+				  s->asking.down_seq > s->down_end.seq;
 
-		entries += (json_int_t)mend_unbooked(m, i);
+		entries += (json_int_t)recovery_unbooked(m, i);
 		messages += is_lacking ? (json_int_t)(s->asking.down_seq - s->down_end.seq) : 0;
 		if (is_lacking)
 			names_add(&lacking, s->code);
-		else if (mend_is_silent(m, i))
-			names_add(&untold, s->code);
-		else if (m->lives[i].redo_seq != 0 ||
+		else if (recovery_is_offline(m, i))
+			names_add(&unreported, s->code);
+		else if (m->incarnations[i].redo_seq != 0 ||
 			 ingest_stream_at(h->ingest, i)->wait.why != WAIT_NONE ||
-			 (mend_is_set_back(m) && mend_unbooked(m, i) > 0))
+			 (recovery_is_restored(m) && recovery_unbooked(m, i) > 0))
 			names_add(&waiting, s->code);
 	}
-	if (m->state != MEND_SURE)
+	if (m->state != RECOVERY_VERIFIED)
 		doctor_add(f, DOCTOR_PROBLEM, "database", codes[m->state], "{s:I, s:I}", "entries",
 			   entries, "messages", messages);
 	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
@@ -203,7 +204,7 @@ static void check_set_back(const struct hqd *h, json_t *f)
 				   "region", r->region);
 	}
 	add_stores(f, true, "store_set_back", &lacking);
-	add_stores(f, mend_is_set_back(m), "store_untold", &untold);
+	add_stores(f, recovery_is_restored(m), "store_untold", &unreported);
 	add_stores(f, true, "store_waits", &waiting);
 }
 
@@ -233,15 +234,15 @@ static void check_versions(const struct hqd *h, json_t *f)
 /* Find addresses such as 0.0.0.0 in what relays are told: nobody can connect to them. */
 static void check_advertised(const struct hqd *h, json_t *f)
 {
-	const char *const told[] = { h->advertise, h->advertise_enroll };
+	const char *const reported[] = { h->advertise, h->advertise_enroll };
 	static const char *const keys[] = { "advertise", "advertise_enroll" };
 
 	for (size_t i = 0; i < 2; i++)
-		if (told[i] != NULL &&
-		    (strstr(told[i], "0.0.0.0") != NULL || strstr(told[i], "[::]") != NULL ||
-		     strchr(told[i], '*') != NULL))
+		if (reported[i] != NULL &&
+		    (strstr(reported[i], "0.0.0.0") != NULL ||
+		     strstr(reported[i], "[::]") != NULL || strchr(reported[i], '*') != NULL))
 			doctor_add(f, DOCTOR_WARNING, "regions", "advertise_missing", "{s:s, s:s}",
-				   "key", keys[i], "endpoint", told[i]);
+				   "key", keys[i], "endpoint", reported[i]);
 }
 
 static void check_booking(const struct hqd *h, json_t *f)
@@ -272,7 +273,7 @@ static void finish(struct examination *e)
 		check_clocks(h, e->findings);
 		check_regions(h, e->findings);
 		check_stores(h, e->findings);
-		check_set_back(h, e->findings);
+		check_restored(h, e->findings);
 		check_rules(h, e->findings);
 		check_versions(h, e->findings);
 	}

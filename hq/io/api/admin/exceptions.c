@@ -111,10 +111,10 @@ static void on_claimed(void *req, int err, const PGresult *rows, const char *mes
 
 void api_claim_refund(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	char store[STORE_CODE_MAX], life_text[16], seq_text[24];
+	char store[STORE_CODE_MAX], incarnation_text[16], seq_text[24];
 	const char *text, *txn, *reason;
 	struct json_body b;
-	uint32_t life = 0;
+	uint32_t incarnation = 0;
 	uint64_t seq = 0;
 	size_t len;
 
@@ -124,15 +124,15 @@ void api_claim_refund(struct hqd *h, struct http_request *req, const struct http
 	reason = api_body_reason(&b);
 	txn = body_text(&b.top, "txn", BODY_REQUIRED,
 			&(struct body_text){ 1, TXN_TEXT_BYTES, BODY_NAME });
-	if (txn != NULL &&
-	    (txn_parse(txn, store, &life, &seq) < 0 || life > INCARNATION_MAX || seq > LOT_SEQ_MAX))
+	if (txn != NULL && (txn_parse(txn, store, &incarnation, &seq) < 0 ||
+			    incarnation > INCARNATION_MAX || seq > LOT_SEQ_MAX))
 		body_fail(&b.top, "txn", CODE_BAD_VALUE, "must be like 0102-1-381");
-	snprintf(life_text, sizeof(life_text), "%u", life);
+	snprintf(incarnation_text, sizeof(incarnation_text), "%u", incarnation);
 	snprintf(seq_text, sizeof(seq_text), "%llu", (unsigned long long)seq);
 	if (body_result(&b) == CODE_OK)
 		db_query(h->decisions, claim_refund_sql, 4,
-			 (const char *const[]){ store, life_text, seq_text, reason }, on_claimed,
-			 req);
+			 (const char *const[]){ store, incarnation_text, seq_text, reason },
+			 on_claimed, req);
 	else
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	body_finish(&b);

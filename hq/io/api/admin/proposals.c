@@ -10,9 +10,9 @@
 #define SUBJECT_MAX 64
 
 /* False: it is the administrator, who has been answered. */
-static bool check_person(struct http_request *req)
+static bool check_user(struct http_request *req)
 {
-	if (api_caller(req)->kind == CALLER_PERSON)
+	if (api_caller(req)->kind == CALLER_USER)
 		return true;
 	api_refuse(req, HQ_ERROR_NEEDS_USER_TOKEN);
 	return false;
@@ -196,7 +196,7 @@ void api_propose(struct hqd *h, struct http_request *req, const struct http_matc
 	read_action(&b, kind, &p);
 	p.reason = api_body_reason(&b);
 	if (api_check_body(req, &b) && api_check_rights(req, kind->rights) &&
-	    (!kind->needs_person || check_person(req)))
+	    (!kind->needs_user || check_user(req)))
 		propose(req, kind, &p, 201);
 	json_decref(p.terms);
 	body_finish(&b);
@@ -230,7 +230,7 @@ static void decide(struct hqd *h, struct http_request *req, const char *id, cons
 	const char *reason;
 	struct json_body b;
 
-	if (!check_person(req) || !api_check_id(req, id))
+	if (!check_user(req) || !api_check_id(req, id))
 		return;
 	if (c->rights & RIGHT_APPROVE)
 		proposals_name_kinds(c->rights, &kinds);

@@ -152,7 +152,7 @@ void api_sign_out(struct hqd *h, struct http_request *req, const struct http_mat
 
 void api_sign_out_everywhere(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct user *u = api_caller(req)->kind == CALLER_PERSON ? users_named(api_who(req)) : NULL;
+	struct user *u = api_caller(req)->kind == CALLER_USER ? users_named(api_who(req)) : NULL;
 
 	(void)h;
 	(void)m;

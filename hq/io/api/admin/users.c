@@ -22,7 +22,7 @@ struct change {
 	struct sqltext values[6];
 	char token[USER_TOKEN_BYTES]; /* "": it makes none */
 	bool is_new;
-	PGresult *people; /* owned */
+	PGresult *user_rows; /* owned */
 };
 
 static json_t *user_json(const struct user *u, const char *token)
@@ -71,7 +71,7 @@ static void change_destroy(struct change *x)
 		sqltext_finish(&x->values[i]);
 	sodium_memzero(x->token, sizeof(x->token));
 	body_finish(&x->body);
-	PQclear(x->people);
+	PQclear(x->user_rows);
 	free(x);
 }
 
@@ -94,8 +94,8 @@ static void on_rows(struct book_op *op, const PGresult *rows)
 	struct change *x = op->ctx;
 
 	if (PQnfields(rows) > 1) {
-		PQclear(x->people);
-		x->people = pg_copy(rows);
+		PQclear(x->user_rows);
+		x->user_rows = pg_copy(rows);
 	}
 }
 
@@ -107,7 +107,7 @@ static void on_changed(struct book_op *op, int err, const char *message)
 
 	relays_directory_changed(api_caller(x->req)->h);
 	if (err == 0)
-		err = users_load(x->people);
+		err = users_load(x->user_rows);
 	else if (err == ERR_IO && users_find(token, &found) != NULL)
 		err = 0; /* the state that was read again shows the commit */
 	if (err == 0)

@@ -15,7 +15,7 @@
 #define PAGE 5000
 
 /* Where the next page begins, as "DAY.ACCOUNT"; null after the last one. */
-static json_t *next_place(const PGresult *rows)
+static json_t *next_cursor(const PGresult *rows)
 {
 	char text[ACCOUNT_TEXT_BYTES], next[64];
 	uint8_t id[ACCOUNT_ID_BYTES];
@@ -46,7 +46,7 @@ static void on_expiring(void *ctx, int err, const PGresult *rows, const char *me
 					api_int(rows, i, EXPIRING_PRINCIPAL)));
 	if (err == 0 && items != NULL) {
 		api_reply(c->req, 200,
-			  json_pack("{s:o, s:o}", "items", items, "next", next_place(rows)));
+			  json_pack("{s:o, s:o}", "items", items, "next", next_cursor(rows)));
 	} else {
 		json_decref(items);
 		api_reply_failed(c->req, err != 0 ? err : ERR_INVALID,

@@ -103,8 +103,8 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 		read_row(&row, &p->rows[i]);
 	if (!api_check_body(req, &c->body)) {
 		destroy(c);
-	} else if (mend_is_set_back(
-			   h->mend)) { /* a silent region may know that these were taken over */
+	} else if (recovery_is_restored(
+			   h->recovery)) { /* a silent region may know that these were taken over */
 		api_put_off(h, req);
 		destroy(c);
 	} else {

@@ -37,7 +37,7 @@ static json_int_t count_of(const PGresult *rows, const char *tier)
 static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
-	const Trib__V1__RuleSet *r = err == 0 ? review_rules(c->h) : NULL;
+	const Trib__V1__RuleSet *r = err == 0 ? tier_review_rules(c->h) : NULL;
 	json_t *items = err == 0 ? json_array() : NULL;
 
 	for (size_t i = 0; r != NULL && i < r->n_tiers; i++) {
@@ -107,7 +107,7 @@ void api_list_tier_accounts(struct hqd *h, struct http_request *req, const struc
 		api_reply_error(req, CODE_UNKNOWN_FIELD, unknown, NULL);
 	} else if (after != NULL && account_parse(after, id) < 0) {
 		api_reply_error(req, CODE_BAD_VALUE, "after", NULL);
-	} else if (tier_rank(review_rules(h), tier) == 0) {
+	} else if (tier_rank(tier_review_rules(h), tier) == 0) {
 		api_refuse(req, HQ_ERROR_UNKNOWN_TIER);
 	} else {
 		sodium_bin2hex(hex, sizeof(hex), id, sizeof(id));
@@ -140,40 +140,40 @@ static void on_given(void *ctx, int err, const char *message, const char *tier, 
 }
 
 /* Read the body into the gift. The tier "" takes back the one that was given, and needs no end. */
-static void read_gift(struct json_body *b, struct review_gift *gift)
+static void read_award(struct json_body *b, struct tier_award *award)
 {
 	const char *tier = body_text(&b->top, "tier", BODY_REQUIRED, &tier_text);
 	const char *reason = api_body_reason(b), *until;
 
-	snprintf(gift->tier, sizeof(gift->tier), "%s", tier != NULL ? tier : "");
-	snprintf(gift->reason, sizeof(gift->reason), "%s", reason != NULL ? reason : "");
-	until = body_text(&b->top, "until", gift->tier[0] != '\0' ? BODY_REQUIRED : BODY_OPTIONAL,
+	snprintf(award->tier, sizeof(award->tier), "%s", tier != NULL ? tier : "");
+	snprintf(award->reason, sizeof(award->reason), "%s", reason != NULL ? reason : "");
+	until = body_text(&b->top, "until", award->tier[0] != '\0' ? BODY_REQUIRED : BODY_OPTIONAL,
 			  &date_text);
-	if (until != NULL && date_parse(until, &gift->until) < 0)
+	if (until != NULL && date_parse(until, &award->until) < 0)
 		body_fail(&b->top, "until", CODE_BAD_VALUE, "must be a date such as 2027-01-31");
 }
 
 void api_set_tier(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct review_gift gift = { .done = on_given };
+	struct tier_award award = { .done = on_given };
 	struct json_body b;
 	size_t len;
 	const char *text = http_body(req, &len);
 
 	body_init(&b, text, len);
-	read_gift(&b, &gift);
+	read_award(&b, &award);
 	if (body_result(&b) != CODE_OK) {
 		api_reply_error(req, b.code, b.param, body_facts(&b));
-	} else if (account_parse(m->arg[0], gift.account) < 0) {
+	} else if (account_parse(m->arg[0], award.account) < 0) {
 		api_reply_error(req, CODE_BAD_VALUE, "account", NULL);
-	} else if (gift.tier[0] != '\0' && tier_rank(review_rules(h), gift.tier) == 0) {
+	} else if (award.tier[0] != '\0' && tier_rank(tier_review_rules(h), award.tier) == 0) {
 		api_refuse(req, HQ_ERROR_UNKNOWN_TIER);
 	} else {
 		struct api_call *c = api_call_create(h, req);
 
-		account_format(gift.account, c->text);
-		gift.ctx = c;
-		review_give(&gift);
+		account_format(award.account, c->text);
+		award.ctx = c;
+		tier_review_give(&award);
 	}
 	body_finish(&b);
 }

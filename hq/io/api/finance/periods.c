@@ -96,8 +96,8 @@ static bool is_text(const char *s)
 void api_list_statement(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *store = http_query(req, "store"), *entity = http_query(req, "entity");
-	char month[DATE_TEXT_BYTES], node[8], life[5], seq[16], rest;
-	const char *const values[] = { month, store, entity, node, life, seq };
+	char month[DATE_TEXT_BYTES], node[8], incarnation[5], seq[16], rest;
+	const char *const values[] = { month, store, entity, node, incarnation, seq };
 
 	if (!api_read_month(req, m->arg[0], month))
 		return;
@@ -105,8 +105,8 @@ void api_list_statement(struct hqd *h, struct http_request *req, const struct ht
 		api_reply_error(req, CODE_BAD_VALUE, "entity", NULL);
 	else if (is_first_page(req))
 		db_query(api_reader(h, req), statement_charges_sql, 3, values, on_lines, req);
-	else if (sscanf(http_query(req, "cursor"), "%7[0-9].%4[0-9].%15[0-9]%c", node, life, seq,
-			&rest) == 3)
+	else if (sscanf(http_query(req, "cursor"), "%7[0-9].%4[0-9].%15[0-9]%c", node, incarnation,
+			seq, &rest) == 3)
 		db_query(api_reader(h, req), statement_entries_sql, 6, values, on_lines, req);
 	else
 		api_reply_error(req, CODE_BAD_VALUE, "cursor", NULL);

@@ -20,34 +20,35 @@
 
 /* ---- the lives ---- */
 
-static struct hq_stream *life_at(struct hqd *h, const PGresult *r, int row)
+static struct hq_stream *incarnation_at(struct hqd *h, const PGresult *r, int row)
 {
-	return streams_find(h, (int32_t)pg_int(r, row, LIVES_STORE),
-			    (uint32_t)pg_int(r, row, LIVES_INCARNATION));
+	return streams_find(h, (int32_t)pg_int(r, row, INCARNATIONS_STORE),
+			    (uint32_t)pg_int(r, row, INCARNATIONS_INCARNATION));
 }
 
-static json_t *life_json(struct hqd *h, const PGresult *r, int row)
+static json_t *incarnation_json(struct hqd *h, const PGresult *r, int row)
 {
-	const struct hq_stream *s = life_at(h, r, row);
+	const struct hq_stream *s = incarnation_at(h, r, row);
 
 	return json_pack("{s:s, s:i, s:s, s:I, s:o, s:o, s:I, s:I, s:I}", "store", s->code,
-			 "incarnation", (int)s->incarnation, "state", pg_text(r, row, LIVES_STATE),
-			 "booked_seq", (json_int_t)s->up.durable.seq, "last_seen",
-			 api_time(s->last_seen_ms), "fenced_at", api_text(r, row, LIVES_FENCED_AT),
-			 "held", (json_int_t)pg_int(r, row, LIVES_VALUE), "points",
-			 (json_int_t)pg_int(r, row, LIVES_POINTS), "accounts",
-			 (json_int_t)pg_int(r, row, LIVES_ACCOUNTS));
+			 "incarnation", (int)s->incarnation, "state",
+			 pg_text(r, row, INCARNATIONS_STATE), "booked_seq",
+			 (json_int_t)s->up.durable.seq, "last_seen", api_time(s->last_seen_ms),
+			 "fenced_at", api_text(r, row, INCARNATIONS_FENCED_AT), "held",
+			 (json_int_t)pg_int(r, row, INCARNATIONS_VALUE), "points",
+			 (json_int_t)pg_int(r, row, INCARNATIONS_POINTS), "accounts",
+			 (json_int_t)pg_int(r, row, INCARNATIONS_ACCOUNTS));
 }
 
 /* False if the rows show no lives: the request is answered then. */
-static bool has_lives(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
-		      const char *message)
+static bool has_incarnations(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
+			     const char *message)
 {
 	if (err != 0)
 		api_reply_failed(req, err, message);
 	else if (PQntuples(rows) == 0)
 		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
-	else if (life_at(h, rows, PQntuples(rows) - 1) == NULL)
+	else if (incarnation_at(h, rows, PQntuples(rows) - 1) == NULL)
 		api_refuse(req, HQ_ERROR_NO_HOST);
 	else
 		return true;
@@ -58,16 +59,16 @@ static void on_listed(void *ctx, int err, const PGresult *rows, const char *mess
 {
 	struct api_call *c = ctx;
 
-	if (has_lives(c->h, c->req, err, rows, message))
-		api_reply_list(c, err, rows, message, life_json);
+	if (has_incarnations(c->h, c->req, err, rows, message))
+		api_reply_list(c, err, rows, message, incarnation_json);
 	else
 		free(c);
 }
 
-void api_list_lives(struct hqd *h, struct http_request *req, const struct http_match *m)
+void api_list_incarnations(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	db_query(api_reader(h, req), lives_sql, 1, (const char *const[]){ m->arg[0] }, on_listed,
-		 api_call_create(h, req));
+	db_query(api_reader(h, req), incarnations_sql, 1, (const char *const[]){ m->arg[0] },
+		 on_listed, api_call_create(h, req));
 }
 
 /* ---- their end ---- */
@@ -81,7 +82,7 @@ struct ending {
 	const char *home; /* END_CLOSE; NULL: we choose one */
 	uint32_t incarnation; /* 0: the newest; for END_RELEASE, all that are not active */
 	uint8_t successor[32]; /* END_ACCEPT */
-	bool is_sure, releases;
+	bool is_confirmed, releases;
 	json_t *answer; /* owned */
 };
 
@@ -114,7 +115,7 @@ static void answer(struct ending *x, int err, const char *message)
 static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
 {
 	struct ending *x = ctx;
-	const struct hq_stream *s = x->fence.life;
+	const struct hq_stream *s = x->fence.incarnation;
 
 	if (err == 0)
 		json_object_update_new(x->answer,
@@ -126,12 +127,12 @@ static void on_issued(void *ctx, int err, const char *message, const char *code,
 static void on_released(void *ctx, int err, const char *message)
 {
 	struct ending *x = ctx;
-	const struct enroll_issue_store store = { .code = x->fence.life->code,
-						  .is_next_box = true };
+	const struct enroll_issue_store store = { .code = x->fence.incarnation->code,
+						  .is_next_host = true };
 
 	if (err == 0 && x->verb == END_REPLACE)
-		enroll_issue(x->h, x->fence.life->region, NULL, &store, x->fence.reason, on_issued,
-			     x);
+		enroll_issue(x->h, x->fence.incarnation->region, NULL, &store, x->fence.reason,
+			     on_issued, x);
 	else
 		answer(x, err, message);
 }
@@ -141,15 +142,15 @@ static void on_fenced(void *ctx, int err, const char *message)
 	struct ending *x = ctx;
 
 	if (err == 0 && x->releases)
-		lives_release(x->h, x->fence.life->node, x->incarnation, x->fence.reason,
-			      on_released, x);
+		incarnations_release(x->h, x->fence.incarnation->node, x->incarnation,
+				     x->fence.reason, on_released, x);
 	else
 		on_released(x, err, message);
 }
 
 /* The store with that code; without one, the first other store of the region, or else of the chain. */
-static const struct hq_stream *find_heir(struct hqd *h, const struct hq_stream *of,
-					 const char *code)
+static const struct hq_stream *find_successor_store(struct hqd *h, const struct hq_stream *of,
+						    const char *code)
 {
 	const struct hq_stream *best = NULL;
 
@@ -167,28 +168,28 @@ static const struct hq_stream *find_heir(struct hqd *h, const struct hq_stream *
 }
 
 /* Sum up the lives that are meant. Their value is the most that can be spent twice. NULL: there are none. */
-static json_t *sum_lives(const struct ending *x, const PGresult *r)
+static json_t *sum_incarnations(const struct ending *x, const PGresult *r)
 {
 	json_int_t value = 0, points = 0, accounts = 0;
 	const struct hq_stream *last = NULL;
 
 	for (int i = 0; i < PQntuples(r); i++) {
-		const struct hq_stream *s = life_at(x->h, r, i);
+		const struct hq_stream *s = incarnation_at(x->h, r, i);
 
 		if ((x->verb == END_RELEASE && s->is_active) ||
 		    (x->incarnation != 0 && x->incarnation != s->incarnation))
 			continue;
 		last = s;
-		value += pg_int(r, i, LIVES_VALUE);
-		points += pg_int(r, i, LIVES_POINTS);
-		accounts += pg_int(r, i, LIVES_ACCOUNTS);
+		value += pg_int(r, i, INCARNATIONS_VALUE);
+		points += pg_int(r, i, INCARNATIONS_POINTS);
+		accounts += pg_int(r, i, INCARNATIONS_ACCOUNTS);
 	}
 	if (last == NULL)
 		return NULL;
 	return json_pack("{s:s, s:o, s:I, s:I, s:I, s:b, s:s*}", "store", last->code, "last_seen",
 			 api_time(last->last_seen_ms), "stranded", value, "points", points,
 			 "accounts", accounts, "released", x->releases, "home_store",
-			 x->fence.heir != NULL ? x->fence.heir->code : NULL);
+			 x->fence.successor_store != NULL ? x->fence.successor_store->code : NULL);
 }
 
 static bool is_alive(const struct hq_stream *s)
@@ -199,17 +200,17 @@ static bool is_alive(const struct hq_stream *s)
 
 static void propose_release(struct ending *x, const PGresult *rows)
 {
-	uint32_t life = x->incarnation;
+	uint32_t incarnation = x->incarnation;
 
 	for (int i = 0; x->incarnation == 0 && i < PQntuples(rows); i++) {
-		if (!life_at(x->h, rows, i)->is_active)
-			life = life_at(x->h, rows, i)->incarnation;
+		if (!incarnation_at(x->h, rows, i)->is_active)
+			incarnation = incarnation_at(x->h, rows, i)->incarnation;
 	}
-	api_propose_instead(x->req, &release_proposals, x->fence.life->code,
-			    json_pack("{s:i, s:O}",
-				      x->incarnation != 0 ? "incarnation" : "last_life", (int)life,
-				      "stranded", json_object_get(x->answer, "stranded")),
-			    x->fence.reason);
+	api_propose_instead(
+		x->req, &release_proposals, x->fence.incarnation->code,
+		json_pack("{s:i, s:O}", x->incarnation != 0 ? "incarnation" : "last_life",
+			  (int)incarnation, "stranded", json_object_get(x->answer, "stranded")),
+		x->fence.reason);
 	finish(x);
 }
 
@@ -220,14 +221,15 @@ static enum end_outcome decide(const struct ending *x, const PGresult *rows)
 		.has_incarnation = x->answer != NULL,
 		.releases = x->releases,
 		.needs_approval = api_needs_approval(x->req),
-		.is_store_closed = strcmp(pg_text(rows, 0, LIVES_STORE_STATE), "closed") == 0,
-		.has_successor_store = x->fence.heir != NULL,
-		.is_alive = x->fence.life != NULL && is_alive(x->fence.life),
-		.is_confirmed = x->is_sure,
+		.is_store_closed = strcmp(pg_text(rows, 0, INCARNATIONS_STORE_STATE), "closed") ==
+				   0,
+		.has_successor_store = x->fence.successor_store != NULL,
+		.is_alive = x->fence.incarnation != NULL && is_alive(x->fence.incarnation),
+		.is_confirmed = x->is_confirmed,
 	});
 }
 
-static void on_lives(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_incarnations(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	static const enum hq_error errors[] = {
 		[END_NOTHING_STRANDED] = HQ_ERROR_NOTHING_STRANDED,
@@ -239,21 +241,23 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 	struct ending *x = ctx;
 	enum end_outcome outcome;
 
-	if (!has_lives(x->h, x->req, err, rows, message)) {
+	if (!has_incarnations(x->h, x->req, err, rows, message)) {
 		finish(x);
 		return;
 	}
-	x->fence.life = life_at(x->h, rows, PQntuples(rows) - 1);
+	x->fence.incarnation = incarnation_at(x->h, rows, PQntuples(rows) - 1);
 	if (x->verb != END_RELEASE && x->incarnation == 0)
-		x->incarnation = x->fence.life->incarnation;
+		x->incarnation = x->fence.incarnation->incarnation;
 	if (x->verb == END_REVOKE) /* NULL if there is none, and then the answer is NULL too */
-		x->fence.life = streams_find(x->h, x->fence.life->node, x->incarnation);
+		x->fence.incarnation =
+			streams_find(x->h, x->fence.incarnation->node, x->incarnation);
 	if (x->verb == END_CLOSE)
-		x->fence.heir = find_heir(x->h, x->fence.life, x->home);
-	x->answer = sum_lives(x, rows);
+		x->fence.successor_store =
+			find_successor_store(x->h, x->fence.incarnation, x->home);
+	x->answer = sum_incarnations(x, rows);
 	outcome = decide(x, rows);
 	if (outcome == END_DO_FENCE)
-		lives_fence(x->h, &x->fence, on_fenced, x);
+		incarnations_fence(x->h, &x->fence, on_fenced, x);
 	else if (outcome == END_DO_RELEASE)
 		on_fenced(x, 0, NULL);
 	else if (outcome == END_PROPOSE_RELEASE)
@@ -262,7 +266,7 @@ static void on_lives(void *ctx, int err, const PGresult *rows, const char *messa
 		refuse(x, errors[outcome]);
 }
 
-static void on_box(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_host(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct ending *x = ctx;
 
@@ -275,9 +279,9 @@ static void on_box(void *ctx, int err, const PGresult *rows, const char *message
 		 pg_bytes(rows, 0, WAITING_HOST_SIGN_KEY, x->successor, sizeof(x->successor)) < 0)
 		refuse(x, HQ_ERROR_NO_SUCH_HOST);
 	else
-		db_query(x->h->patient, lives_sql, 1,
+		db_query(x->h->patient, incarnations_sql, 1,
 			 (const char *const[]){ pg_text(rows, 0, WAITING_HOST_STORE_CODE) },
-			 on_lives, x);
+			 on_incarnations, x);
 }
 
 static struct ending *ending_create(struct hqd *h, struct http_request *req, enum end_verb verb)
@@ -288,9 +292,11 @@ static struct ending *ending_create(struct hqd *h, struct http_request *req, enu
 
 	if (x == NULL)
 		abort();
-	*x = (struct ending){
-		.h = h, .req = req, .verb = verb, .is_sure = true, .releases = verb == END_RELEASE
-	};
+	*x = (struct ending){ .h = h,
+			      .req = req,
+			      .verb = verb,
+			      .is_confirmed = true,
+			      .releases = verb == END_RELEASE };
 	text = http_body(req, &len);
 	body_init(&x->body, text, len);
 	x->fence.reason = api_body_reason(&x->body);
@@ -307,15 +313,15 @@ static bool is_body_valid(struct ending *x)
 	return false;
 }
 
-void api_accept_box(struct hqd *h, struct http_request *req, const struct http_match *m)
+void api_accept_host(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct ending *x = ending_create(h, req, END_ACCEPT);
-	const char *box = body_text(&x->body.top, "box", BODY_REQUIRED,
-				    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
+	const char *host = body_text(&x->body.top, "box", BODY_REQUIRED,
+				     &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 
 	if (is_body_valid(x))
-		db_query(h->patient, waiting_host_sql, 2, (const char *const[]){ m->arg[0], box },
-			 on_box, x);
+		db_query(h->patient, waiting_host_sql, 2, (const char *const[]){ m->arg[0], host },
+			 on_host, x);
 }
 
 static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,
@@ -331,14 +337,15 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 		x->incarnation = (uint32_t)body_int(top, "incarnation", BODY_OPTIONAL, 1,
 						    INCARNATION_MAX, 0);
 	if (verb != END_RELEASE) {
-		x->is_sure = body_bool(top, "yes", BODY_OPTIONAL, false);
+		x->is_confirmed = body_bool(top, "yes", BODY_OPTIONAL, false);
 		x->releases = body_bool(top, "release", BODY_OPTIONAL, false);
 	}
 	if (verb == END_CLOSE)
 		x->home = body_text(top, "home", BODY_OPTIONAL,
 				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
 	if (is_body_valid(x))
-		db_query(h->patient, lives_sql, 1, (const char *const[]){ m->arg[0] }, on_lives, x);
+		db_query(h->patient, incarnations_sql, 1, (const char *const[]){ m->arg[0] },
+			 on_incarnations, x);
 }
 
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)

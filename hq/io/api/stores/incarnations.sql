@@ -1,4 +1,4 @@
--- name: lives(store)
+-- name: incarnations(store)
 -- columns: store, store_state, incarnation, state, fenced_at, value, points, accounts
 -- A store's incarnations, oldest first, with what each holds or has in transit. A store that never had a host gives
 -- one row in which `incarnation` is null.

@@ -22,7 +22,7 @@ struct change {
 };
 
 /* The store's newest life; NULL: it never had a box. */
-static struct hq_stream *newest_life(const struct change *c)
+static struct hq_stream *newest_incarnation(const struct change *c)
 {
 	for (uint32_t i = 0; i < c->h->n_streams; i++) {
 		if (strcmp(c->h->streams[i]->code, c->match.arg[0]) == 0)
@@ -64,7 +64,7 @@ static enum hq_error conflict_of_move(const struct change *c)
 
 	if (to == NULL || to->listen_endpoint[0] == '\0')
 		return HQ_ERROR_TARGET_HAS_NO_RELAY;
-	for (const struct hq_stream *s = newest_life(c); s != NULL; s = s->older) {
+	for (const struct hq_stream *s = newest_incarnation(c); s != NULL; s = s->older) {
 		/* Any box knows the way back to the relay that it enrolled with. */
 		if (s->is_active && c->region != s->first_region &&
 		    (s->is_immovable || s->down_applied == 0))
@@ -87,7 +87,7 @@ static int prepare_move(struct book_op *op)
 	return c->conflict != HQ_ERROR_NONE ? ERR_STATE : 0;
 }
 
-static void move_lives(struct hqd *h, struct hq_stream *newest, int32_t to)
+static void move_incarnations(struct hqd *h, struct hq_stream *newest, int32_t to)
 {
 	int32_t from = newest->region;
 
@@ -103,12 +103,12 @@ static void move_lives(struct hqd *h, struct hq_stream *newest, int32_t to)
 static void on_moved(struct book_op *op, int err, const char *message)
 {
 	struct change *c = op->ctx;
-	struct hq_stream *s = newest_life(c);
+	struct hq_stream *s = newest_incarnation(c);
 
 	if (err == 0) {
 		c->h->roster_version++;
 		if (s != NULL && s->region != c->region)
-			move_lives(c->h, s, c->region);
+			move_incarnations(c->h, s, c->region);
 		api_show_store(c->h, c->req, &c->match);
 	}
 	finish(c, err, message);
@@ -120,7 +120,7 @@ static int prepare_removal(struct book_op *op)
 {
 	struct change *c = op->ctx;
 
-	c->conflict = newest_life(c) != NULL ? HQ_ERROR_STORE_HAD_HOST : HQ_ERROR_NONE;
+	c->conflict = newest_incarnation(c) != NULL ? HQ_ERROR_STORE_HAD_HOST : HQ_ERROR_NONE;
 	op->n_statements = 0;
 	add(c, remove_store_sql, 2);
 	return c->conflict != HQ_ERROR_NONE ? ERR_STATE : 0;

@@ -66,8 +66,8 @@ void handle_health(struct call *call)
 	answer_put_uplink(s, w);
 	put_mode(w, a);
 	writer_key_int(w, "incarnation", a->id.incarnation);
-	if (past_fetch_state(s) != NULL)
-		writer_key_string(w, "history", past_fetch_state(s));
+	if (backfill_state(s) != NULL)
+		writer_key_string(w, "history", backfill_state(s));
 	writer_key(w, "seq");
 	writer_raw(w, "{");
 	writer_key_int(w, "stored", (int64_t)a->durable.seq);

@@ -68,7 +68,7 @@ void handle_refunds(struct call *call)
 {
 	static const struct body_text reason = { 1, 200, BODY_ANY };
 	static const char *const causes[] = { "customer", "merchant", NULL };
-	static const char *const places[] = { TENDER_STORED_VALUE, NULL };
+	static const char *const targets[] = { TENDER_STORED_VALUE, NULL };
 	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer_of_refund);
 	struct refund_command *how = &r->command.refund.how;
 	struct body_scope *top = &r->body.top;
@@ -80,8 +80,8 @@ void handle_refunds(struct call *call)
 	how->amount = command_int(r, top, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
 	how->has_amount = how->amount > 0;
 	read_lines(r, how);
-	how->to_card = body_word(top, "to", BODY_OPTIONAL, places) == 0;
-	fingerprint_text(&r->print, NULL, "to", how->to_card ? places[0] : NULL, NULL);
+	how->to_card = body_word(top, "to", BODY_OPTIONAL, targets) == 0;
+	fingerprint_text(&r->print, NULL, "to", how->to_card ? targets[0] : NULL, NULL);
 	cause = body_word(top, "cause", BODY_OPTIONAL, causes);
 	how->is_by_merchant = cause == 1;
 	if (cause >= 0)

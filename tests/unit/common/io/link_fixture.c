@@ -95,16 +95,16 @@ void host_know(struct host *h, const struct node_keys *k, const char *user_id,
 
 /* ---- a client ---- */
 
-static void guest_on_up(void *ctx)
+static void test_client_on_up(void *ctx)
 {
-	struct guest *g = ctx;
+	struct test_client *g = ctx;
 
 	g->n_up++;
 }
 
-void guest_on_message(void *ctx, const uint8_t *data, size_t len)
+void test_client_on_message(void *ctx, const uint8_t *data, size_t len)
 {
-	struct guest *g = ctx;
+	struct test_client *g = ctx;
 	uint32_t number;
 
 	if (len >= sizeof(number)) {
@@ -119,37 +119,37 @@ void guest_on_message(void *ctx, const uint8_t *data, size_t len)
 		link_client_restart(g->client, "test");
 }
 
-static void guest_on_writable(void *ctx)
+static void test_client_on_writable(void *ctx)
 {
-	struct guest *g = ctx;
+	struct test_client *g = ctx;
 
 	g->n_writable++;
 }
 
-static void guest_on_down(void *ctx, enum link_end why)
+static void test_client_on_down(void *ctx, enum link_end why)
 {
-	struct guest *g = ctx;
+	struct test_client *g = ctx;
 
 	g->n_down++;
 	g->last_end = why;
 }
 
-static void guest_on_failed(void *ctx, enum link_end why)
+static void test_client_on_failed(void *ctx, enum link_end why)
 {
-	struct guest *g = ctx;
+	struct test_client *g = ctx;
 
 	g->n_failed++;
 	g->last_end = why;
 }
 
-void guest_start(struct guest *g, const struct host *h)
+void test_client_start(struct test_client *g, const struct host *h)
 {
 	struct link_client_handler handler = {
-		.on_up = guest_on_up,
-		.on_message = guest_on_message,
-		.on_writable = guest_on_writable,
-		.on_down = guest_on_down,
-		.on_failed = guest_on_failed,
+		.on_up = test_client_on_up,
+		.on_message = test_client_on_message,
+		.on_writable = test_client_on_writable,
+		.on_down = test_client_on_down,
+		.on_failed = test_client_on_failed,
 		.ctx = g,
 	};
 
@@ -163,7 +163,7 @@ void guest_start(struct guest *g, const struct host *h)
 	assert_int_equal(link_client_create(context, &g->config, &handler, &g->client), 0);
 }
 
-void guest_say(struct guest *g, const char *text)
+void test_client_say(struct test_client *g, const char *text)
 {
 	assert_int_equal(link_client_send(g->client, text, strlen(text)), 0);
 }
@@ -213,10 +213,10 @@ int link_teardown(void **state)
 	return 0;
 }
 
-void guest_at(struct guest *g, struct host *h, const char *user_id)
+void test_client_at(struct test_client *g, struct host *h, const char *user_id)
 {
 	node_keys_generate(&g->keys);
 	host_know(h, &g->keys, user_id, LINK_ADMIT);
-	guest_start(g, h);
+	test_client_start(g, h);
 	run_until(&g->n_up, 1);
 }

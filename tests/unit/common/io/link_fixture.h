@@ -1,6 +1,6 @@
 /* Test fixture for link.h: a server that admits a list of keys, and its clients.
  *
- * The server is a `struct host`, and each client is a `struct guest`. All run on one event loop. */
+ * The server is a `struct host`, and each client is a `struct test_client`. All run on one event loop. */
 #ifndef TRIB_TESTS_LINK_FIXTURE_H
 #define TRIB_TESTS_LINK_FIXTURE_H
 
@@ -45,7 +45,7 @@ struct host {
 	size_t n_writable;
 };
 
-struct guest {
+struct test_client {
 	struct link_client *client;
 	struct link_client_config config;
 	struct node_keys keys;
@@ -76,16 +76,16 @@ void host_open(struct host *h, const char *endpoint);
 void host_know(struct host *h, const struct node_keys *k, const char *user_id,
 	       enum link_verdict verdict);
 
-/* guest_start connects with the keys in g. guest_at makes new keys, which the server will admit,
+/* test_client_start connects with the keys in g. test_client_at makes new keys, which the server will admit,
  * connects, and waits until the link is up. */
-void guest_start(struct guest *g, const struct host *h);
-void guest_at(struct guest *g, struct host *h, const char *user_id);
+void test_client_start(struct test_client *g, const struct host *h);
+void test_client_at(struct test_client *g, struct host *h, const char *user_id);
 
-void guest_say(struct guest *g, const char *text);
+void test_client_say(struct test_client *g, const char *text);
 
 /* Both count the messages, and keep the last one's text. */
 void host_on_message(void *ctx, const struct link_peer *peer, const uint8_t *data, size_t len);
-void guest_on_message(void *ctx, const uint8_t *data, size_t len);
+void test_client_on_message(void *ctx, const uint8_t *data, size_t len);
 
 /* Run the loop until *value reaches at_least. */
 void run_until(const size_t *value, size_t at_least);

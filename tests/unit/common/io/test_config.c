@@ -199,7 +199,7 @@ static void endpoints_are_strict(void **state)
 	assert_string_equal(e.host, "2001:db8::7");
 }
 
-static void file_is_read_and_its_absence_told(void **state)
+static void file_is_read_and_its_absence_reported(void **state)
 {
 	char path[] = "/tmp/trib-config.XXXXXX", err[CONFIG_ERROR_BYTES];
 	static const char text[] = "\xef\xbb\xbf[hq]\nlisten = 127.0.0.1:1\n";
@@ -230,7 +230,7 @@ int main(void)
 		cmocka_unit_test(missing_required_key_is_named),
 		cmocka_unit_test(endpoint_has_its_scheme_whether_written_or_not),
 		cmocka_unit_test(endpoints_are_strict),
-		cmocka_unit_test(file_is_read_and_its_absence_told),
+		cmocka_unit_test(file_is_read_and_its_absence_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

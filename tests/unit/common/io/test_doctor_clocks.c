@@ -107,7 +107,7 @@ static void the_one_wrong_clock_is_named(void **state)
 	}
 }
 
-static void of_two_clocks_nobody_can_tell(void **state)
+static void two_clocks_are_too_few_to_judge(void **state)
 {
 	const struct doctor_clock list[] = { { STORE, "0101", 0 }, { RELAY, "1", 330000 } };
 	char found[512];
@@ -120,7 +120,7 @@ static void of_two_clocks_nobody_can_tell(void **state)
 }
 
 /* After a power cut the hosts of a town come back with empty batteries. */
-static void many_wrong_shops_have_one_vote(void **state)
+static void many_wrong_stores_have_one_vote(void **state)
 {
 	const struct doctor_clock list[] = { { HQ, "", 0 },
 					     { RELAY, "1", 0 },
@@ -141,8 +141,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_one_wrong_clock_is_named),
-		cmocka_unit_test(of_two_clocks_nobody_can_tell),
-		cmocka_unit_test(many_wrong_shops_have_one_vote),
+		cmocka_unit_test(two_clocks_are_too_few_to_judge),
+		cmocka_unit_test(many_wrong_stores_have_one_vote),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,7 +16,7 @@
 
 static uint8_t memory[1u << 20];
 static struct arena arena;
-static struct node_keys hq, box, other;
+static struct node_keys hq, host, other;
 static struct enroll_code code;
 static struct enroll_exchange exchange;
 static Trib__V1__Enroll *request;
@@ -43,7 +43,7 @@ static int setup(void **state)
 		return -1;
 	arena_init(&arena, memory, sizeof(memory));
 	node_keys_generate(&hq);
-	node_keys_generate(&box);
+	node_keys_generate(&host);
 	node_keys_generate(&other);
 	signer = &hq;
 	enroll_code_create(hq.sign_pub, &code);
@@ -54,15 +54,15 @@ static int setup(void **state)
 	certificate.node = 107;
 	certificate.incarnation = 1;
 	certificate.store = store;
-	certificate.sign_key = bytes(box.sign_pub, 32);
-	certificate.curve_key = bytes(box.curve_pub, 32);
+	certificate.sign_key = bytes(host.sign_pub, 32);
+	certificate.curve_key = bytes(host.curve_pub, 32);
 	trib__v1__enroll_grant__init(&grant);
 	grant.chain = bytes(chain, sizeof(chain));
 	grant.hq_sign_key = bytes(hq.sign_pub, 32);
 	grant.account_key = bytes(account_key, sizeof(account_key));
 	grant.peer_curve_key = bytes(other.curve_pub, 32);
 	grant.peer_endpoint = endpoint;
-	return enroll_request_build(&arena, &code, &box, &request, &exchange);
+	return enroll_request_build(&arena, &code, &host, &request, &exchange);
 }
 
 static Trib__V1__EnrollReply *seal(void)
@@ -93,7 +93,7 @@ static int open_reply(const Trib__V1__EnrollReply *reply)
 
 /* ---- the code ---- */
 
-static void code_survives_how_people_type_it(void **state)
+static void code_survives_how_users_type_it(void **state)
 {
 	char text[ENROLL_CODE_TEXT_BYTES];
 	char typed[128];
@@ -123,7 +123,7 @@ static void code_survives_how_people_type_it(void **state)
 	assert_true(sodium_is_zero((uint8_t *)&back, sizeof(back)));
 }
 
-static void mistyped_code_is_explained_without_being_told(void **state)
+static void mistyped_code_is_explained_without_being_shown(void **state)
 {
 	char text[ENROLL_CODE_TEXT_BYTES];
 	struct enroll_code back, untouched;
@@ -189,8 +189,8 @@ static void request_proves_the_code_and_names_the_keys(void **state)
 	enroll_code_id(&code, id);
 	assert_memory_equal(r->code_id.data, id, sizeof(id));
 	assert_memory_equal(&seen, &exchange, sizeof(seen));
-	assert_memory_equal(seen.sign_pub, box.sign_pub, 32);
-	assert_memory_equal(seen.curve_pub, box.curve_pub, 32);
+	assert_memory_equal(seen.sign_pub, host.sign_pub, 32);
+	assert_memory_equal(seen.curve_pub, host.curve_pub, 32);
 	assert_int_equal(enroll_request_verify(request, &code), 0);
 	wrong.secret[9] ^= 1;
 	assert_int_equal(enroll_request_verify(request, &wrong), ERR_SIGNATURE);
@@ -232,7 +232,7 @@ static void request_fits_an_enrolment_socket(void **state)
 
 /* ---- reply ---- */
 
-static void grant_is_opened_by_the_box_that_asked(void **state)
+static void grant_is_opened_by_the_host_that_asked(void **state)
 {
 	const Trib__V1__EnrollGrant *g;
 	const Trib__V1__Certificate *c;
@@ -298,10 +298,10 @@ static void certificate_for_other_keys_is_refused(void **state)
 	(void)state;
 	certificate.sign_key = bytes(other.sign_pub, 32);
 	assert_int_equal(open_reply(seal()), ERR_UNKNOWN_KEY);
-	certificate.sign_key = bytes(box.sign_pub, 32);
+	certificate.sign_key = bytes(host.sign_pub, 32);
 	certificate.curve_key = bytes(other.curve_pub, 32);
 	assert_int_equal(open_reply(seal()), ERR_UNKNOWN_KEY);
-	certificate.curve_key = bytes(box.curve_pub, 32);
+	certificate.curve_key = bytes(host.curve_pub, 32);
 	certificate.chain = bytes(other_chain, 16);
 	assert_int_equal(open_reply(seal()), ERR_UNKNOWN_KEY);
 	certificate.chain = bytes(chain, 15);
@@ -325,12 +325,12 @@ static void refusal_is_denied(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		T(code_survives_how_people_type_it),
-		T(mistyped_code_is_explained_without_being_told),
+		T(code_survives_how_users_type_it),
+		T(mistyped_code_is_explained_without_being_shown),
 		T(derived_values_are_those_of_the_protocol),
 		T(request_proves_the_code_and_names_the_keys),
 		T(request_fits_an_enrolment_socket),
-		T(grant_is_opened_by_the_box_that_asked),
+		T(grant_is_opened_by_the_host_that_asked),
 		T(tampered_grant_is_not_opened),
 		T(grant_of_another_hq_is_refused),
 		T(certificate_for_other_keys_is_refused),

@@ -186,7 +186,7 @@ static void garbage_and_damage_are_survived(void **state)
 	assert_true(n_taken > 1000); /* only signatures show damage inside a payload */
 }
 
-static void other_protocol_versions_are_told_apart_from_garbage(void **state)
+static void other_protocol_versions_are_distinguished_from_garbage(void **state)
 {
 	/* protocol 2 with a body that this version cannot read */
 	static const uint8_t v2[] = { 0x08, 0x02, 0xfa, 0x07, 0x01, 0x00 };
@@ -398,7 +398,7 @@ int main(void)
 		cmocka_unit_test(each_body_arrives_as_it_was_sent),
 		cmocka_unit_test(every_truncation_is_refused),
 		cmocka_unit_test(garbage_and_damage_are_survived),
-		cmocka_unit_test(other_protocol_versions_are_told_apart_from_garbage),
+		cmocka_unit_test(other_protocol_versions_are_distinguished_from_garbage),
 		cmocka_unit_test(refusal_is_cut_to_its_bounds),
 		cmocka_unit_test(lax_encodings_are_refused),
 		cmocka_unit_test(common_parts_are_bounded),

@@ -10,8 +10,7 @@ static void slow_clients_are_cut(void **state)
 {
 	struct fixture *f = start(
 		&(struct http_server_options){ .idle_timeout_ms = 600, .request_timeout_ms = 600 });
-	int silent = connect_to(f), drip = connect_to(f), body = connect_to(f),
-	    good = connect_to(f);
+	int mute = connect_to(f), drip = connect_to(f), body = connect_to(f), good = connect_to(f);
 
 	(void)state;
 	send_text(body, "POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n");
@@ -23,10 +22,10 @@ static void slow_clients_are_cut(void **state)
 		send_text(good, GET("/ok"));
 		expect_status(receive(f, good), 201);
 	}
-	assert_string_equal(receive(f, silent), "EOF");
+	assert_string_equal(receive(f, mute), "EOF");
 	assert_string_not_equal(receive(f, drip), "");
 	assert_string_not_equal(receive(f, body), "");
-	close(silent);
+	close(mute);
 	close(drip);
 	close(body);
 	close(good);
@@ -37,22 +36,22 @@ static void known_callers_may_be_idle_for_longer(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ .idle_timeout_ms = 600000,
 								 .request_timeout_ms = 600 });
-	int stranger = connect_to(f), known = connect_to(f);
+	int unauthenticated = connect_to(f), known = connect_to(f);
 
 	(void)state;
 	for (int i = 0; i < 2; i++) {
-		send_text(stranger, GET("/a"));
-		expect_status(receive(f, stranger), 201);
+		send_text(unauthenticated, GET("/a"));
+		expect_status(receive(f, unauthenticated), 201);
 		send_text(known, GET_KNOWN("/b"));
 		expect_status(receive(f, known), 201);
 	}
-	expect_closed(f, stranger);
+	expect_closed(f, unauthenticated);
 	send_text(known, GET_KNOWN("/b"));
 	expect_status(receive(f, known), 201);
 	send_text(known, "GET /a HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer bad\r\n\r\n");
 	expect_status(receive(f, known), 201);
 	expect_closed(f, known); /* no longer known */
-	close(stranger);
+	close(unauthenticated);
 	close(known);
 	stop(f);
 }
@@ -107,7 +106,7 @@ static void expect_served(struct fixture *f, int fd)
 	expect_status(receive(f, fd), 201);
 }
 
-static void oldest_stranger_makes_room(void **state)
+static void oldest_unauthenticated_client_makes_room(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ .connections_max = 4 });
 	int till = known(f), a = accepted(f), b = accepted(f), c = accepted(f), d = accepted(f);
@@ -128,27 +127,27 @@ static void oldest_stranger_makes_room(void **state)
 	stop(f);
 }
 
-static void answered_stranger_goes_before_a_silent_one(void **state)
+static void answered_unauthenticated_client_goes_before_an_idle_one(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ .connections_max = 3 });
-	int silent = accepted(f), answered = accepted(f), c = accepted(f), d;
+	int mute = accepted(f), answered = accepted(f), c = accepted(f), d;
 
 	(void)state;
 	send_text(answered, GET("/unknown"));
 	expect_status(receive(f, answered), 201);
 	d = accepted(f);
 	expect_closed(f, answered);
-	expect_served(f, silent);
+	expect_served(f, mute);
 	expect_served(f, c);
 	expect_served(f, d);
-	close(silent);
+	close(mute);
 	close(answered);
 	close(c);
 	close(d);
 	stop(f);
 }
 
-static void longest_idle_till_makes_room_where_no_stranger_is(void **state)
+static void longest_idle_till_makes_room_where_no_unauthenticated_client_is(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ .connections_max = 3 });
 	int a = known(f), b = known(f), c = known(f), d;
@@ -230,9 +229,9 @@ int main(void)
 		cmocka_unit_test(slow_clients_are_cut),
 		cmocka_unit_test(known_callers_may_be_idle_for_longer),
 		cmocka_unit_test(unread_answers_are_cut),
-		cmocka_unit_test(oldest_stranger_makes_room),
-		cmocka_unit_test(answered_stranger_goes_before_a_silent_one),
-		cmocka_unit_test(longest_idle_till_makes_room_where_no_stranger_is),
+		cmocka_unit_test(oldest_unauthenticated_client_makes_room),
+		cmocka_unit_test(answered_unauthenticated_client_goes_before_an_idle_one),
+		cmocka_unit_test(longest_idle_till_makes_room_where_no_unauthenticated_client_is),
 		cmocka_unit_test(requests_at_work_never_make_room),
 		cmocka_unit_test(till_is_served_through_a_flood_of_connections),
 	};

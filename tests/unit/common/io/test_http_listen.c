@@ -20,7 +20,7 @@ static int create(struct fixture *f, const struct http_server_options *options,
 	return http_server_create(f->loop, options, &handler, ret, err);
 }
 
-static void taken_port_is_told(void **state)
+static void taken_port_is_reported(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ 0 });
 	struct http_server_options same = { .port = http_server_port(f->server) };
@@ -181,7 +181,7 @@ static void served_sockets_and_other_files_are_left_alone(void **state)
 	remove_scratch(path);
 }
 
-static void impossible_sockets_are_told(void **state)
+static void impossible_sockets_are_reported(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ 0 });
 	struct http_server *second = NULL;
@@ -206,13 +206,13 @@ static void impossible_sockets_are_told(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(taken_port_is_told),
+		cmocka_unit_test(taken_port_is_reported),
 		cmocka_unit_test(any_ipv6_address_of_a_lan_serves_ipv4),
 		cmocka_unit_test(unix_socket_serves_owner_and_group),
 		cmocka_unit_test(stale_socket_is_replaced),
 		cmocka_unit_test(client_that_was_just_answered_shares_the_next_commit),
 		cmocka_unit_test(served_sockets_and_other_files_are_left_alone),
-		cmocka_unit_test(impossible_sockets_are_told),
+		cmocka_unit_test(impossible_sockets_are_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

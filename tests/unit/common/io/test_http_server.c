@@ -105,7 +105,7 @@ static void late_answer_arrives_and_pending_is_counted(void **state)
 	stop(f);
 }
 
-static void client_that_left_is_told_once_and_may_be_answered(void **state)
+static void client_that_left_is_reported_once_and_may_be_answered(void **state)
 {
 	struct fixture *f = start(&(struct http_server_options){ 0 });
 	int fd = connect_to(f), other = connect_to(f);
@@ -305,7 +305,7 @@ int main(void)
 		cmocka_unit_test(header_without_its_body_is_acked_at_once),
 		cmocka_unit_test(answers_of_one_turn_share_one_commit),
 		cmocka_unit_test(late_answer_arrives_and_pending_is_counted),
-		cmocka_unit_test(client_that_left_is_told_once_and_may_be_answered),
+		cmocka_unit_test(client_that_left_is_reported_once_and_may_be_answered),
 		cmocka_unit_test(server_stops_with_requests_unanswered),
 		cmocka_unit_test(large_bodies_are_refused),
 		cmocka_unit_test(bodies_beyond_patience_are_not_read),

@@ -224,7 +224,7 @@ static void many_requests_in_one_record_are_all_answered(void **state)
 	stop(f);
 }
 
-static void late_answer_arrives_and_a_client_that_left_is_told(void **state)
+static void late_answer_arrives_and_a_client_that_left_is_reported(void **state)
 {
 	struct fixture *f = start_tls((struct http_server_options){ .request_timeout_ms = 600 });
 	struct client *waiting = connected(f), *leaving = connected(f);
@@ -278,15 +278,15 @@ static void stalled_handshakes_are_cut(void **state)
 	struct fixture *f = start_tls((struct http_server_options){ .request_timeout_ms = 200,
 								    .idle_timeout_ms = 600000 });
 	struct client *half = client_create(f, "NORMAL");
-	int silent = connect_to(f), begun = connect_to(f);
+	int mute = connect_to(f), begun = connect_to(f);
 
 	(void)state;
 	assert_int_equal(gnutls_handshake(half->session), GNUTLS_E_AGAIN); /* then it stops */
 	assert_int_equal(send(begun, "\x16\x03\x01\x02", 4, MSG_NOSIGNAL), 4);
-	expect_closed(f, silent);
+	expect_closed(f, mute);
 	expect_closed(f, begun);
 	expect_closed(f, half->fd);
-	close(silent);
+	close(mute);
 	close(begun);
 	client_destroy(half);
 	stop(f);
@@ -306,7 +306,7 @@ static void unfinished_business_does_not_spin_the_loop(void **state)
 {
 	struct fixture *f = start_tls((struct http_server_options){ .request_timeout_ms = 600000 });
 	struct client *half = client_create(f, "NORMAL"), *idle, *header;
-	int silent = connect_to(f), begun;
+	int mute = connect_to(f), begun;
 
 	(void)state;
 	expect_calm(f, "no byte");
@@ -326,7 +326,7 @@ static void unfinished_business_does_not_spin_the_loop(void **state)
 	say(f, idle, GET("/a"));
 	expect_status(hear(f, idle, "}", 1), 201);
 	assert_int_equal(handshake(f, half), 0);
-	close(silent);
+	close(mute);
 	close(begun);
 	client_destroy(half);
 	client_destroy(idle);
@@ -442,7 +442,7 @@ int main(void)
 		cmocka_unit_test(record_may_come_byte_by_byte),
 		cmocka_unit_test(request_line_longer_than_one_read_is_answered),
 		cmocka_unit_test(many_requests_in_one_record_are_all_answered),
-		cmocka_unit_test(late_answer_arrives_and_a_client_that_left_is_told),
+		cmocka_unit_test(late_answer_arrives_and_a_client_that_left_is_reported),
 		cmocka_unit_test(what_is_no_modern_tls_is_refused),
 		cmocka_unit_test(stalled_handshakes_are_cut),
 		cmocka_unit_test(unfinished_business_does_not_spin_the_loop),

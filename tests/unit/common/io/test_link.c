@@ -8,18 +8,18 @@
 static void message_goes_up_and_down(void **state)
 {
 	struct host h = { .answers = true };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	(void)state;
 	host_start(&h);
 	node_keys_generate(&g.keys);
 	host_know(&h, &g.keys, "s107.1", LINK_ADMIT);
-	guest_start(&g, &h);
+	test_client_start(&g, &h);
 	assert_int_equal(link_client_send(g.client, "early", 5), ERR_STATE);
 	run_until(&g.n_up, 1);
 	assert_true(link_client_is_up(g.client));
 	assert_int_equal(link_server_send(h.server, "s107.1", "x", 1), ERR_NOT_FOUND);
-	guest_say(&g, "hello");
+	test_client_say(&g, "hello");
 	run_until(&g.n_messages, 1);
 	assert_string_equal(h.last_user, "s107.1");
 	assert_string_equal(h.last_text, "hello");
@@ -36,7 +36,7 @@ static void message_goes_up_and_down(void **state)
 static void host_without_an_address_is_looked_up(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	char port[8];
 
 	(void)state;
@@ -46,9 +46,9 @@ static void host_without_an_address_is_looked_up(void **state)
 	(void)snprintf(port, sizeof(port), "%s", strrchr(h.endpoint, ':'));
 	/* A name that needs no name server: it is short for 127.0.0.1. */
 	(void)snprintf(h.endpoint, sizeof(h.endpoint), "tcp://127.1%s", port);
-	guest_start(&g, &h);
+	test_client_start(&g, &h);
 	run_until(&g.n_up, 1);
-	guest_say(&g, "found");
+	test_client_say(&g, "found");
 	run_until(&h.n_messages, 1);
 	assert_string_equal(h.last_text, "found");
 	link_client_restart(g.client, "test");
@@ -60,7 +60,7 @@ static void host_without_an_address_is_looked_up(void **state)
 static void wrong_server_key_never_comes_up(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	struct node_keys other;
 
 	(void)state;
@@ -70,7 +70,7 @@ static void wrong_server_key_never_comes_up(void **state)
 	host_know(&h, &g.keys, "s1", LINK_ADMIT);
 	memcpy(g.config.server_key, other.curve_pub, LINK_KEY_BYTES);
 	g.config.handshake_ms = 300;
-	guest_start(&g, &h);
+	test_client_start(&g, &h);
 	run_until(&g.n_failed, 2);
 	assert_int_equal(g.n_up, 0);
 	assert_int_equal(link_server_stats(h.server)->admitted, 0);
@@ -81,13 +81,13 @@ static void wrong_server_key_never_comes_up(void **state)
 static void unknown_key_tries_again_until_it_is_known(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	(void)state;
 	host_start(&h);
 	node_keys_generate(&g.keys);
 	g.config.handshake_ms = 300;
-	guest_start(&g, &h);
+	test_client_start(&g, &h);
 	run_until(&g.n_failed, 2);
 	assert_int_equal(g.n_up, 0);
 	assert_int_not_equal(g.last_end, LINK_END_REFUSED);
@@ -98,16 +98,16 @@ static void unknown_key_tries_again_until_it_is_known(void **state)
 	link_server_destroy(h.server, 0);
 }
 
-static void revoked_key_is_told(void **state)
+static void revoked_key_is_reported(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	(void)state;
 	host_start(&h);
 	node_keys_generate(&g.keys);
 	host_know(&h, &g.keys, "s1", LINK_REVOKED);
-	guest_start(&g, &h);
+	test_client_start(&g, &h);
 	run_until(&g.n_failed, 2);
 	assert_int_equal(g.last_end, LINK_END_REFUSED);
 	assert_int_equal(g.n_up, 0);
@@ -119,16 +119,16 @@ static void revoked_key_is_told(void **state)
 static void forgotten_peer_is_dropped_message_by_message(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
-	guest_say(&g, "one");
+	test_client_at(&g, &h, "s1");
+	test_client_say(&g, "one");
 	run_until(&h.n_messages, 1);
 	link_server_forget(h.server, "s1");
 	link_server_forget(h.server, "nobody");
-	guest_say(&g, "two");
+	test_client_say(&g, "two");
 	run_until_u64(&link_server_stats(h.server)->dropped_forgotten, 1);
 	assert_int_equal(h.n_messages, 1);
 	assert_int_equal(link_server_send(h.server, "s1", "x", 1), ERR_NOT_FOUND);
@@ -136,7 +136,7 @@ static void forgotten_peer_is_dropped_message_by_message(void **state)
 	/* A new connection of s1 is served; what the old one sent stays dropped. */
 	link_client_restart(g.client, "test");
 	run_until(&g.n_up, 2);
-	guest_say(&g, "three");
+	test_client_say(&g, "three");
 	run_until(&h.n_messages, 2);
 	assert_string_equal(h.last_text, "three");
 	assert_int_equal(link_server_send(h.server, "s1", "x", 1), 0);
@@ -148,13 +148,13 @@ static void forgotten_peer_is_dropped_message_by_message(void **state)
 static void peer_may_be_forgotten_in_its_own_message(void **state)
 {
 	struct host h = { .forgets = true };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
-	guest_say(&g, "one");
-	guest_say(&g, "two");
+	test_client_at(&g, &h, "s1");
+	test_client_say(&g, "one");
+	test_client_say(&g, "two");
 	run_until_u64(&link_server_stats(h.server)->dropped_forgotten, 1);
 	assert_int_equal(h.n_messages, 1);
 	assert_string_equal(h.last_user, "s1");
@@ -165,22 +165,22 @@ static void peer_may_be_forgotten_in_its_own_message(void **state)
 static void newest_of_two_connections_of_a_key_wins(void **state)
 {
 	struct host h = { 0 };
-	struct guest a = { 0 };
-	struct guest b = { 0 };
+	struct test_client a = { 0 };
+	struct test_client b = { 0 };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&a, &h, "s1");
-	guest_say(&a, "a1");
+	test_client_at(&a, &h, "s1");
+	test_client_say(&a, "a1");
 	run_until(&h.n_messages, 1);
 	b.keys = a.keys;
-	guest_start(&b, &h);
+	test_client_start(&b, &h);
 	run_until(&b.n_up, 1);
-	guest_say(&a, "a2"); /* the newer connection has not spoken yet */
+	test_client_say(&a, "a2"); /* the newer connection has not spoken yet */
 	run_until(&h.n_messages, 2);
-	guest_say(&b, "b1");
+	test_client_say(&b, "b1");
 	run_until(&h.n_messages, 3);
-	guest_say(&a, "a3");
+	test_client_say(&a, "a3");
 	run_until_u64(&link_server_stats(h.server)->dropped_stale, 1);
 	assert_int_equal(h.n_messages, 3);
 	assert_int_equal(link_server_send(h.server, "s1", "x", 1), 0);
@@ -196,21 +196,21 @@ static void enrolment_socket_takes_any_key_and_little(void **state)
 	static uint8_t big[LINK_ENROLL_MAX_BYTES + 1024];
 	struct host h = { .is_any = true,
 			  .config = { .max_message_bytes = LINK_ENROLL_MAX_BYTES } };
-	struct guest a = { 0 };
-	struct guest b = { 0 };
+	struct test_client a = { 0 };
+	struct test_client b = { 0 };
 
 	(void)state;
 	host_start(&h);
 	node_keys_generate(&a.keys);
 	node_keys_generate(&b.keys);
-	guest_start(&a, &h);
-	guest_start(&b, &h);
+	test_client_start(&a, &h);
+	test_client_start(&b, &h);
 	run_until(&a.n_up, 1);
 	run_until(&b.n_up, 1);
-	guest_say(&a, "let me in");
+	test_client_say(&a, "let me in");
 	run_until(&h.n_messages, 1);
 	assert_string_equal(h.last_user, "any");
-	guest_say(&b, "me too");
+	test_client_say(&b, "me too");
 	run_until(&h.n_messages, 2); /* b does not replace a: both are unauthenticated clients */
 	assert_int_equal(link_server_send(h.server, "any", "x", 1), ERR_NOT_FOUND);
 	assert_int_equal(link_server_send_to(h.server, &h.last_route, "x", 1), 0);
@@ -227,22 +227,22 @@ static void enrolment_socket_takes_any_key_and_little(void **state)
 static void full_table_of_peers_refuses_for_now(void **state)
 {
 	struct host h = { .config = { .max_peers = 1 } };
-	struct guest a = { 0 };
-	struct guest b = { .config = { .handshake_ms = 300 } };
+	struct test_client a = { 0 };
+	struct test_client b = { .config = { .handshake_ms = 300 } };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&a, &h, "s1");
+	test_client_at(&a, &h, "s1");
 	node_keys_generate(&b.keys);
 	host_know(&h, &b.keys, "s2", LINK_ADMIT);
-	guest_start(&b, &h);
+	test_client_start(&b, &h);
 	run_until(&b.n_failed, 1);
 	assert_int_equal(b.n_up, 0);
 	link_server_forget(h.server, "s1");
 	run_until(&b.n_up, 1);
-	guest_say(&b, "in");
+	test_client_say(&b, "in");
 	run_until(&h.n_messages, 1);
-	guest_say(&a, "out"); /* s2 has replaced it */
+	test_client_say(&a, "out"); /* s2 has replaced it */
 	run_until_u64(&link_server_stats(h.server)->dropped_forgotten, 1);
 	assert_int_equal(h.n_messages, 1);
 	link_client_destroy(a.client, 0);
@@ -300,7 +300,7 @@ static void bad_configuration_is_refused_at_once(void **state)
 						 "tcp://:80",
 						 "ipc:///tmp/x",
 						 "tcp://1.2.3.4:8o" };
-	struct link_client_handler handler = { .on_message = guest_on_message };
+	struct link_client_handler handler = { .on_message = test_client_on_message };
 	struct link_server_handler server_handler = { .on_message = host_on_message };
 	struct link_server_config server_config = { .endpoint = "tcp://nowhere" };
 	struct link_client_config config = { 0 };
@@ -344,7 +344,7 @@ int main(void)
 		LINK_TEST(host_without_an_address_is_looked_up),
 		LINK_TEST(wrong_server_key_never_comes_up),
 		LINK_TEST(unknown_key_tries_again_until_it_is_known),
-		LINK_TEST(revoked_key_is_told),
+		LINK_TEST(revoked_key_is_reported),
 		LINK_TEST(forgotten_peer_is_dropped_message_by_message),
 		LINK_TEST(peer_may_be_forgotten_in_its_own_message),
 		LINK_TEST(newest_of_two_connections_of_a_key_wins),

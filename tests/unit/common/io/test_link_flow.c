@@ -13,13 +13,13 @@ static void oversize_message_cuts_its_link_only(void **state)
 {
 	static uint8_t big[8192];
 	struct host h = { .config = { .max_message_bytes = 4096 } };
-	struct guest a = { .config = { .max_message_bytes = sizeof(big) } };
-	struct guest b = { 0 };
+	struct test_client a = { .config = { .max_message_bytes = sizeof(big) } };
+	struct test_client b = { 0 };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&a, &h, "s1");
-	guest_at(&b, &h, "s2");
+	test_client_at(&a, &h, "s1");
+	test_client_at(&b, &h, "s2");
 	assert_int_equal(link_client_send(a.client, big, 4096), 0);
 	run_until(&h.n_messages, 1);
 	assert_int_equal(link_client_send(a.client, big, sizeof(big)), 0);
@@ -38,12 +38,12 @@ static void oversize_message_cuts_its_link_only(void **state)
 static void client_comes_back_after_server_restart(void **state)
 {
 	struct host h = { .answers = true };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	char endpoint[LINK_ENDPOINT_BYTES];
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
+	test_client_at(&g, &h, "s1");
 	memcpy(endpoint, h.endpoint, sizeof(endpoint));
 	link_server_destroy(h.server, 0);
 	run_until(&g.n_down, 1);
@@ -53,7 +53,7 @@ static void client_comes_back_after_server_restart(void **state)
 	run_until(&g.n_failed, 2); /* nobody listens */
 	host_open(&h, endpoint);
 	run_until(&g.n_up, 2);
-	guest_say(&g, "again");
+	test_client_say(&g, "again");
 	run_until(&g.n_messages, 1);
 	assert_string_equal(g.last_text, "re:again");
 	link_client_destroy(g.client, 0);
@@ -65,14 +65,14 @@ static void two_thousand_messages_arrive_in_order(void **state)
 {
 	static uint8_t data[BIG_BYTES];
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	uint32_t up = 0;
 	uint32_t down = 0;
 	ev_tstamp end = ev_time() + 2 * BOUND_S;
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
+	test_client_at(&g, &h, "s1");
 	while (up < 2000) {
 		memcpy(data, &up, sizeof(up));
 		if (link_client_send(g.client, data, sizeof(data)) == 0) {
@@ -107,11 +107,11 @@ static void two_thousand_messages_arrive_in_order(void **state)
 static void burst_within_the_queue_arrives_whole(void **state)
 {
 	struct host h = { .config = { .queue_messages = 4000 } };
-	struct guest g = { .config = { .queue_messages = 4000 } };
+	struct test_client g = { .config = { .queue_messages = 4000 } };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
+	test_client_at(&g, &h, "s1");
 	for (uint32_t i = 0; i < 2000; i++)
 		assert_int_equal(link_client_send(g.client, &i, sizeof(i)), 0);
 	run_until(&h.n_messages, 2000);
@@ -127,11 +127,11 @@ static void burst_within_the_queue_arrives_whole(void **state)
 static void say_last_words(void)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 
 	host_start(&h);
-	guest_at(&g, &h, "s1");
-	guest_say(&g, "one");
+	test_client_at(&g, &h, "s1");
+	test_client_say(&g, "one");
 	run_until(&h.n_messages, 1);
 	assert_int_equal(link_server_send(h.server, "s1", "goodbye", 7), 0);
 	link_server_destroy(h.server, 2000);
@@ -141,7 +141,7 @@ static void say_last_words(void)
 
 	host_open(&h, h.endpoint);
 	run_until(&g.n_up, 2);
-	guest_say(&g, "final ack");
+	test_client_say(&g, "final ack");
 	link_client_destroy(g.client, 2000);
 	run_until(&h.n_messages, 2);
 	assert_string_equal(h.last_text, "final ack");
@@ -159,14 +159,14 @@ static void last_words_are_heard_before_the_end(void **state)
 static void reply_to_a_connection_that_is_gone_is_not_found(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	ev_tstamp end = ev_time() + BOUND_S;
 	int r = 0;
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
-	guest_say(&g, "one");
+	test_client_at(&g, &h, "s1");
+	test_client_say(&g, "one");
 	run_until(&h.n_messages, 1);
 	link_client_destroy(g.client, 0);
 	while (r != ERR_NOT_FOUND && ev_time() < end) {
@@ -178,15 +178,15 @@ static void reply_to_a_connection_that_is_gone_is_not_found(void **state)
 	link_server_destroy(h.server, 0);
 }
 
-static void restart_stops_delivery_and_is_told_later(void **state)
+static void restart_stops_delivery_and_is_reported_later(void **state)
 {
 	struct host h = { 0 };
-	struct guest g = { .restarts = true };
+	struct test_client g = { .restarts = true };
 
 	(void)state;
 	host_start(&h);
-	guest_at(&g, &h, "s1");
-	guest_say(&g, "one");
+	test_client_at(&g, &h, "s1");
+	test_client_say(&g, "one");
 	run_until(&h.n_messages, 1);
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(link_server_send(h.server, "s1", "x", 1), 0);
@@ -222,16 +222,16 @@ static bool has_v6_loopback(void)
 static void check_bytes_are_seen(const char *endpoint, const char *host)
 {
 	struct host h = { .answers = true };
-	struct guest g = { 0 };
+	struct test_client g = { 0 };
 	char port[8];
 
 	node_keys_generate(&h.keys);
 	host_open(&h, endpoint);
 	(void)snprintf(port, sizeof(port), "%s", strrchr(h.endpoint, ':'));
 	(void)snprintf(h.endpoint, sizeof(h.endpoint), "tcp://%s%s", host, port);
-	guest_at(&g, &h, "s1");
+	test_client_at(&g, &h, "s1");
 	assert_false(link_server_is_receiving(h.server, "s1", UINT32_MAX)); /* it has not spoken */
-	guest_say(&g, "hello");
+	test_client_say(&g, "hello");
 	run_until(&g.n_messages, 1);
 	assert_true(link_server_is_receiving(h.server, "s1", UINT32_MAX));
 	assert_true(link_client_is_receiving(g.client, UINT32_MAX));
@@ -258,7 +258,7 @@ int main(void)
 		LINK_TEST(burst_within_the_queue_arrives_whole),
 		LINK_TEST(last_words_are_heard_before_the_end),
 		LINK_TEST(reply_to_a_connection_that_is_gone_is_not_found),
-		LINK_TEST(restart_stops_delivery_and_is_told_later),
+		LINK_TEST(restart_stops_delivery_and_is_reported_later),
 	};
 
 	return cmocka_run_group_tests_name("link_flow", tests, NULL, NULL);

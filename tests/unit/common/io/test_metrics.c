@@ -61,7 +61,7 @@ static void label_values_are_escaped(void **state)
 	assert_text(&m, "a{l=\"q\\\"b\\\\n\\nz\",e=\"\"} 0\na{l=\"上海\\\\\"} 0\n");
 }
 
-static void numbers_have_their_point_in_place(void **state)
+static void numbers_have_the_right_decimal_point(void **state)
 {
 	static const struct {
 		int64_t value;
@@ -106,7 +106,7 @@ static void a_histogram_is_cumulative(void **state)
 	free(text);
 }
 
-static void the_process_tells_of_itself(void **state)
+static void the_process_reports_itself(void **state)
 {
 	static const char *const names[] = { "process_cpu_seconds_total",
 					     "process_open_fds",
@@ -138,9 +138,9 @@ int main(void)
 		cmocka_unit_test(a_family_has_help_type_and_samples),
 		cmocka_unit_test(common_labels_come_first_and_everywhere),
 		cmocka_unit_test(label_values_are_escaped),
-		cmocka_unit_test(numbers_have_their_point_in_place),
+		cmocka_unit_test(numbers_have_the_right_decimal_point),
 		cmocka_unit_test(a_histogram_is_cumulative),
-		cmocka_unit_test(the_process_tells_of_itself),
+		cmocka_unit_test(the_process_reports_itself),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,7 +50,7 @@ static char *read_file(const char *name)
 static void example_has_the_values_that_it_shows(void **state)
 {
 	char err[RULES_ERROR_BYTES], *text = read_file("example.json");
-	const Trib__V1__TopUpRule *gift;
+	const Trib__V1__TopUpRule *bonus;
 	struct points_rate rate;
 	Trib__V1__RuleSet *set;
 	struct arena a;
@@ -65,11 +65,11 @@ static void example_has_the_values_that_it_shows(void **state)
 	assert_int_equal(points_earned(&rate, 1000, &points), 0);
 	assert_int_equal(points, 15);
 	assert_int_equal(set->n_top_ups, 2);
-	gift = set->top_ups[0];
-	assert_int_equal(gift->n_steps, 3);
-	assert_int_equal(gift->steps[1]->bonus, 5000);
-	assert_true(gift->repeat);
-	assert_int_equal(gift->expires_days, 365);
+	bonus = set->top_ups[0];
+	assert_int_equal(bonus->n_steps, 3);
+	assert_int_equal(bonus->steps[1]->bonus, 5000);
+	assert_true(bonus->repeat);
+	assert_int_equal(bonus->expires_days, 365);
 	assert_false(set->top_ups[1]->has_expires_days);
 	assert_int_equal(rules_account_type(set, "vip")->consumption,
 			 TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST);
@@ -181,7 +181,7 @@ static void multiplier_is_a_ratio_in_two_forms(void **state)
 	}
 }
 
-static void errors_name_their_place(void **state)
+static void errors_name_their_position(void **state)
 {
 	(void)state;
 	expect_error("{\"top_ups\":[{\"id\":\"a\",\"steps\":[{\"paid\":1}]},"
@@ -240,7 +240,7 @@ int main(void)
 		cmocka_unit_test(built_in_base_set_is_the_deployed_file),
 		cmocka_unit_test(name_and_default_account_type_are_required),
 		cmocka_unit_test(multiplier_is_a_ratio_in_two_forms),
-		cmocka_unit_test(errors_name_their_place),
+		cmocka_unit_test(errors_name_their_position),
 		cmocka_unit_test(full_arena_is_an_error),
 	};
 

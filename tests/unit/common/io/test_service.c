@@ -128,7 +128,7 @@ static void beat_follows_a_proof_and_nothing_else(void **state)
 	assert_string_equal(heard(f), "WATCHDOG=1\n");
 }
 
-static void status_is_told_when_it_is_news(void **state)
+static void status_is_reported_when_it_is_news(void **state)
 {
 	struct fixture *f = *state;
 
@@ -143,7 +143,7 @@ static void status_is_told_when_it_is_news(void **state)
 	assert_int_equal(f->asked, 0); /* without a watchdog no proof is needed */
 }
 
-static void manager_that_does_not_listen_is_told_later(void **state)
+static void manager_that_does_not_listen_is_reported_later(void **state)
 {
 	struct fixture *f = *state;
 	int fill = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
@@ -204,9 +204,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(ready_comes_with_how_it_is, setup, teardown),
 		cmocka_unit_test_setup_teardown(beat_follows_a_proof_and_nothing_else, setup,
 						teardown),
-		cmocka_unit_test_setup_teardown(status_is_told_when_it_is_news, setup, teardown),
-		cmocka_unit_test_setup_teardown(manager_that_does_not_listen_is_told_later, setup,
+		cmocka_unit_test_setup_teardown(status_is_reported_when_it_is_news, setup,
 						teardown),
+		cmocka_unit_test_setup_teardown(manager_that_does_not_listen_is_reported_later,
+						setup, teardown),
 		cmocka_unit_test_setup_teardown(watchdog_of_another_process_is_not_ours, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(nothing_runs_without_a_manager, setup, teardown),

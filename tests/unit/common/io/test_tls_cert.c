@@ -22,7 +22,7 @@
 static const char *const names[] = { "store-0107", "192.168.1.5", "fd00::5", "till.lan", NULL };
 static const struct tls_cert_options now = { names, NOW_MS, true };
 
-struct place {
+struct site {
 	char dir[64];
 	char key[128], certificate[128];
 	char err[TLS_CERT_ERROR_BYTES];
@@ -30,7 +30,7 @@ struct place {
 
 static int set_up(void **state)
 {
-	struct place *p = calloc(1, sizeof(*p));
+	struct site *p = calloc(1, sizeof(*p));
 
 	assert_non_null(p);
 	strcpy(p->dir, "/tmp/trib.XXXXXX");
@@ -43,7 +43,7 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 
 	(void)unlink(p->key);
 	(void)unlink(p->certificate);
@@ -52,7 +52,7 @@ static int tear_down(void **state)
 	return 0;
 }
 
-static struct tls_cert opened(struct place *p, int64_t wall_ms)
+static struct tls_cert opened(struct site *p, int64_t wall_ms)
 {
 	struct tls_cert c;
 
@@ -62,7 +62,7 @@ static struct tls_cert opened(struct place *p, int64_t wall_ms)
 	return c;
 }
 
-static void expect_refused(struct place *p, int error, const char *text)
+static void expect_refused(struct site *p, int error, const char *text)
 {
 	struct tls_cert c;
 
@@ -83,7 +83,7 @@ static gnutls_x509_crt_t parsed(const struct tls_cert *c)
 
 static void certificate_is_made_once_and_kept(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert first = opened(p, NOW_MS), again = opened(p, NOW_MS + 1000 * DAY_S);
 	struct stat st;
 
@@ -134,7 +134,7 @@ static void clock_of_1970_makes_one_that_is_good_today(void **state)
 
 static void in_its_last_year_it_gets_a_successor_with_the_same_key(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	int64_t end_ms = NOW_MS + 3652 * DAY_S * 1000, last_year_ms = end_ms - 365 * DAY_S * 1000;
 	struct tls_cert first = opened(p, NOW_MS), kept = opened(p, last_year_ms);
 	struct tls_cert unknown = opened(p, 0), next = opened(p, last_year_ms + 1000);
@@ -158,7 +158,7 @@ static void in_its_last_year_it_gets_a_successor_with_the_same_key(void **state)
 }
 
 /* As older versions made it: it begins a day before what the clock showed. */
-static void write_future(struct place *p, const struct tls_cert *c, const char *subject)
+static void write_future(struct site *p, const struct tls_cert *c, const char *subject)
 {
 	const gnutls_datum_t pem = { (void *)c->key, (unsigned)strlen(c->key) };
 	gnutls_x509_privkey_t key;
@@ -186,7 +186,7 @@ static void write_future(struct place *p, const struct tls_cert *c, const char *
 
 static void one_that_begins_in_the_future_is_replaced_while_nobody_knows_it(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	const struct tls_cert_options fresh = { names, NOW_MS, false };
 	struct tls_cert first = opened(p, NOW_MS), c;
 
@@ -207,7 +207,7 @@ static void one_that_begins_in_the_future_is_replaced_while_nobody_knows_it(void
 
 static void key_without_certificate_gets_one(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert first = opened(p, NOW_MS), second;
 
 	assert_int_equal(unlink(p->certificate), 0);
@@ -220,7 +220,7 @@ static void key_without_certificate_gets_one(void **state)
 
 static void certificate_without_key_is_not_replaced(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert c = opened(p, NOW_MS);
 
 	assert_int_equal(unlink(p->key), 0);
@@ -232,7 +232,7 @@ static void certificate_without_key_is_not_replaced(void **state)
 
 static void key_open_to_others_is_refused(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert c = opened(p, NOW_MS);
 
 	assert_int_equal(chmod(p->key, 0640), 0);
@@ -242,7 +242,7 @@ static void key_open_to_others_is_refused(void **state)
 
 static void files_that_do_not_belong_together_are_refused(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert old = opened(p, NOW_MS), fresh;
 
 	assert_int_equal(unlink(p->key), 0);
@@ -266,9 +266,9 @@ static void files_that_do_not_belong_together_are_refused(void **state)
 	tls_cert_finish(&fresh);
 }
 
-static void folder_that_cannot_be_written_is_told(void **state)
+static void folder_that_cannot_be_written_is_reported(void **state)
 {
-	struct place *p = *state;
+	struct site *p = *state;
 	struct tls_cert c;
 
 	assert_int_equal(tls_cert_open("/proc/no/such", &now, &c, p->err), ERR_IO);
@@ -296,7 +296,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(key_open_to_others_is_refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(files_that_do_not_belong_together_are_refused,
 						set_up, tear_down),
-		cmocka_unit_test_setup_teardown(folder_that_cannot_be_written_is_told, set_up,
+		cmocka_unit_test_setup_teardown(folder_that_cannot_be_written_is_reported, set_up,
 						tear_down),
 	};
 

@@ -272,7 +272,7 @@ static void nobody_else_can_open_it(void **state)
 
 /* ---- chance ---- */
 
-static uint32_t dice(uint32_t *seed, uint32_t sides)
+static uint32_t prng(uint32_t *seed, uint32_t sides)
 {
 	*seed = *seed * 1664525 + 1013904223;
 	return (*seed >> 8) % sides;
@@ -304,16 +304,16 @@ static bool try_run(sqlite3 *db, const char *sql)
 static bool transact(sqlite3 *db, uint32_t *seed, uint32_t n_steps, int id)
 {
 	char add[64];
-	uint32_t n = dice(seed, 6);
+	uint32_t n = prng(seed, 6);
 
 	snprintf(add, sizeof(add), "INSERT INTO done VALUES(%d)", id);
 	if (!try_run(db, "BEGIN") || !try_run(db, add))
 		goto fail;
 	for (uint32_t i = 0; i < n; i++) {
-		if (!try_run(db, steps[dice(seed, n_steps)]))
+		if (!try_run(db, steps[prng(seed, n_steps)]))
 			goto fail;
 	}
-	if (try_run(db, dice(seed, 5) == 0 ? "ROLLBACK" : "COMMIT"))
+	if (try_run(db, prng(seed, 5) == 0 ? "ROLLBACK" : "COMMIT"))
 		return number(db, "SELECT coalesce(max(id), 0) FROM done") == id;
 fail:
 	if (!sqlite3_get_autocommit(db))
@@ -336,7 +336,7 @@ static void maybe_checkpoint(sqlite3 *db, uint32_t *seed)
 	static const char *const ways[] = { "PRAGMA wal_checkpoint",
 					    "PRAGMA wal_checkpoint(RESTART)",
 					    "PRAGMA wal_checkpoint(TRUNCATE)" };
-	uint32_t way = dice(seed, 12);
+	uint32_t way = prng(seed, 12);
 
 	if (way < 3)
 		(void)try_run(db, ways[way]);
