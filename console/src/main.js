@@ -2,7 +2,7 @@
 import { isLocked } from './api.js'
 import { ElConfigProvider, createApp, html, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'
-import { tellError } from './parts/notify.js'
+import { notifyError } from './parts/notify.js'
 import { Form, isFormOpen } from './parts/form.js'
 import { Icon } from './parts/icons.js'
 import { go, route } from './route.js'
@@ -17,10 +17,10 @@ const Header = () => html`<header class="top">
       ${t('English', '中文')}
     </button>
     <span><b>${user.value.name}</b> ${said(user.value.role)}</span>
-    <button type="button" class="link" onClick=${() => signOut(false).catch(tellError)}>
+    <button type="button" class="link" onClick=${() => signOut(false).catch(notifyError)}>
       ${t('退出', 'Sign out')}
     </button>
-    <button type="button" class="link" onClick=${() => signOut(true).catch(tellError)}>
+    <button type="button" class="link" onClick=${() => signOut(true).catch(notifyError)}>
       ${t('退出所有设备', 'Sign out everywhere')}
     </button>
   </div>

@@ -14,12 +14,12 @@ import {
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { openForm } from '../parts/form.js'
-import { tell } from '../parts/notify.js'
+import { notify } from '../parts/notify.js'
 import { go } from '../route.js'
 import { user } from '../session.js'
 import { Changes } from './changes.js'
 import { Add, Remove, Sentence, field, say } from './fields.js'
-import { describe, idOf, isObject, placeOf, restOf, rulesOf, sections } from './sentences.js'
+import { describe, idOf, isObject, positionOf, restOf, rulesOf, sections } from './sentences.js'
 import { parse, save, write } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 
@@ -97,7 +97,7 @@ function addClause(rule, { path, first }) {
 }
 
 function removeClause(rule, clause) {
-  const [of, key] = placeOf(rule, clause)
+  const [of, key] = positionOf(rule, clause)
   delete of[key]
   if (of !== rule && Object.keys(of).length === 0) delete rule[clause.path.split('.')[0]]
 }
@@ -243,7 +243,7 @@ async function propose(check, reason) {
     version: check.newest_version === newest ? check.next_version : newest + 1,
     at: at.replace(' ', 'T') || undefined,
   })
-  tell(
+  notify(
     answer.id
       ? t('已提出，等待审批', 'Proposed. It waits for approval.')
       : t('已发布，正在下发', 'Published. It is on its way to the shops.'),

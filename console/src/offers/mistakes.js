@@ -22,8 +22,8 @@ const keyWords = () => ({
 })
 
 /* Returns `{words, field}` for a JSON path, or null if no sentence shows that path. */
-function find(file, place) {
-  const [key, ...path] = place.split(/[.[\]]+/).filter(Boolean)
+function find(file, position) {
+  const [key, ...path] = position.split(/[.[\]]+/).filter(Boolean)
   const section = sections().find(other => other.key === key)
   const rule = Array.isArray(file[key]) ? file[key][path.shift()] : file[key]
   if (!section || !isObject(rule)) return null
@@ -48,9 +48,9 @@ function find(file, place) {
 const withoutLine = text => text.replace(/ \(line \d+, column \d+\)$|（第 \d+ 行第 \d+ 列）$/, '')
 
 /* `text` is `{zh, en}`. Without `file`, the user is editing the file's text, so the message is not reworded. */
-export function findingInWords(file, place, text) {
-  const found = file && find(file, place)
-  if (!found) return place + t('：', ': ') + said(text)
+export function findingInWords(file, position, text) {
+  const found = file && find(file, position)
+  if (!found) return position + t('：', ': ') + said(text)
   const isMoney = found.field?.kind === 'money'
   const hasAmounts = (isMoney && /^must be (from|more than)/.test(text.en)) || /^(fall:|take \d)/.test(text.en)
   const sentence = withoutLine(said(isMoney && text.en.startsWith('must be a whole number') ? NO_AMOUNT : text))
@@ -64,21 +64,21 @@ export function findingInWords(file, place, text) {
 
 /* Splits a message into the JSON path that it begins with and the rest. Returns [] if it has no path. */
 function split({ zh, en }) {
-  const [, place] = /^([\w.[\]]+): /.exec(en) ?? []
-  return place && zh.startsWith(place + '：')
-    ? [place, { zh: zh.slice(place.length + 1), en: en.slice(place.length + 2) }]
+  const [, position] = /^([\w.[\]]+): /.exec(en) ?? []
+  return position && zh.startsWith(position + '：')
+    ? [position, { zh: zh.slice(position.length + 1), en: en.slice(position.length + 2) }]
     : []
 }
 
 export function mistakeInWords(file, mistake) {
-  const [place, text] = split(mistake)
-  return place ? findingInWords(file, place, text) : said(mistake)
+  const [position, text] = split(mistake)
+  return position ? findingInWords(file, position, text) : said(mistake)
 }
 
 /* A mistake in the receipt that is tried. `labels` are those of its fields, by their keys. */
 export function receiptMistakeInWords(labels, mistake) {
-  const [place, text] = split(mistake)
-  const [, line, key] = /^(?:lines\[(\d+)\]\.)?(\w+)/.exec(place ?? '') ?? []
+  const [position, text] = split(mistake)
+  const [, line, key] = /^(?:lines\[(\d+)\]\.)?(\w+)/.exec(position ?? '') ?? []
   if (!labels[key]) return said(mistake)
   let sentence = text
   if (key === 'amount') sentence = NO_AMOUNT

@@ -247,7 +247,7 @@ export const rulesOf = (file, { key }) => [file?.[key]].flat().filter(isObject)
 export const idOf = (section, rule) => (section.id ? String(rule[section.id]) : section.key)
 
 /* The object that has a clause's key, and that key. */
-export function placeOf(rule, { path }) {
+export function positionOf(rule, { path }) {
   const [outer, inner] = path.split('.')
   return inner ? [rule[outer], inner] : [rule, outer]
 }
@@ -265,7 +265,7 @@ function unsaid(value, isSaid, path) {
 export function describe(section, rule) {
   const sentence = section.sentence(rule)
   const present = section.clauses.flatMap(clause => {
-    const [of, key] = placeOf(rule, clause)
+    const [of, key] = positionOf(rule, clause)
     return isObject(of) && key in of
       ? [{ clause, sentence: clause.words(field(of, key, clause.kind, clause.title)) }]
       : []

@@ -32,7 +32,7 @@ export const word = state => t(look(state)[2], look(state)[3])
 export const State = ({ of, as }) =>
   html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
 
-export const Shop = ({ of }) =>
+export const Store = ({ of }) =>
   html`<span class="shop">
     <span class="code">${of.store}</span>
     ${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}

@@ -13,10 +13,10 @@ export async function withNames(promise, options) {
 }
 
 /* Returns `{store, name, silent_since}`, as the component `Shop` expects it. */
-export const shopOf = store =>
+export const storeOf = store =>
   known.value.get(store) ?? {
     store,
     name: store === 'HQ' ? { zh: '总部', en: 'Head office' } : { zh: store, en: store },
   }
 
-export const shopName = store => (store ? said(shopOf(store).name) : t('总部', 'Head office'))
+export const storeName = store => (store ? said(storeOf(store).name) : t('总部', 'Head office'))

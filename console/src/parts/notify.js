@@ -2,5 +2,5 @@
 import { ElMessage } from '../libraries.js'
 import { errorInWords } from './reasons.js'
 
-export const tell = text => ElMessage({ message: text, type: 'success' })
-export const tellError = error => ElMessage({ message: errorInWords(error), type: 'error' })
+export const notify = text => ElMessage({ message: text, type: 'success' })
+export const notifyError = error => ElMessage({ message: errorInWords(error), type: 'error' })

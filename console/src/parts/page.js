@@ -6,15 +6,15 @@ import { clock, day, lasting, moment } from '../format.js'
 
 const NAMED_MAX = 3
 
-function lateShop(shop, now) {
-  const name = said(shop.name)
-  if (shop.state === 'online') return t(`${name}的流水正在上传`, `${name} is still sending`)
-  if (shop.state === 'partial')
+function lateStore(store, now) {
+  const name = said(store.name)
+  if (store.state === 'online') return t(`${name}的流水正在上传`, `${name} is still sending`)
+  if (store.state === 'partial')
     return t(`中继还没有${name}今天的全部流水`, `the relay lacks some of today’s entries of ${name}`)
-  if (!shop.since) return t(`${name}没有消息`, `${name} is not heard`)
+  if (!store.since) return t(`${name}没有消息`, `${name} is not heard`)
   return t(
-    `${name}自 ${moment(shop.since)} 起失联（${lasting(shop.since, now)}）`,
-    `${name} is silent since ${moment(shop.since)} (${lasting(shop.since, now)})`,
+    `${name}自 ${moment(store.since)} 起失联（${lasting(store.since, now)}）`,
+    `${name} is silent since ${moment(store.since)} (${lasting(store.since, now)})`,
   )
 }
 
@@ -29,11 +29,11 @@ const Coverage = ({
     <b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} shops are complete.`)}</b>${' '}
     ${behind
       .slice(0, NAMED_MAX)
-      .map(shop => lateShop(shop, now))
+      .map(store => lateStore(store, now))
       .join(t('；', '; '))}
     ${behind.length > NAMED_MAX && t(' 等', ' and more')}
     ${
-      behind.some(shop => shop.state === 'partial')
+      behind.some(store => store.state === 'partial')
         ? t('。完整数字以总部为准。', '. Head office gets the whole figures.')
         : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')
     }

@@ -4,9 +4,9 @@ import { t } from '../language.js'
 import { get, post } from '../api.js'
 import { count, moment, money, signed } from '../format.js'
 import { may, mayApprove, user } from '../session.js'
-import { tell } from './notify.js'
+import { notify } from './notify.js'
 import { mistake, openForm } from './form.js'
-import { shopName } from './names.js'
+import { storeName } from './names.js'
 import { reasonInWords } from './reasons.js'
 
 /* The ledger accounts that may bear a difference. */
@@ -89,22 +89,22 @@ const KINDS = {
   ],
   limit: (p, id) => [
     t(
-      `${id ? shopName(id) : '所有门店'}每日可调取的他店余额：`,
-      `What ${id ? shopName(id) : 'each shop'} may fetch in a day: `,
+      `${id ? storeName(id) : '所有门店'}每日可调取的他店余额：`,
+      `What ${id ? storeName(id) : 'each shop'} may fetch in a day: `,
     ) + (p.away_limit == null ? t('默认值', 'the default') : money(p.away_limit)),
   ],
   store: (p, id) => [
-    t(`释放${shopName(id)}旧主机持有的余额`, `Release the value that an old box of ${shopName(id)} holds`),
+    t(`释放${storeName(id)}旧主机持有的余额`, `Release the value that an old box of ${storeName(id)} holds`),
     '/stores?store=' + id,
   ],
   import: (p, id) => [
     t(
-      `从旧系统导入${shopName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
-      `Take over the old cards of ${shopName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
+      `从旧系统导入${storeName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
+      `Take over the old cards of ${storeName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
     ),
   ],
   way_back: (p, id) => [
-    t(`把${shopName(id)}的卡转回旧系统`, `Send the cards of ${shopName(id)} back to the old system`),
+    t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),
   ],
 }
 
@@ -151,10 +151,10 @@ export const whenDone = () =>
     : t('目前没有其他审批人，提交后立即生效。', ' Nobody else may approve, so it is done as soon as you submit it.')
 
 /* Reports the outcome of a new proposal. If the user has no approver, the proposal is decided at once. */
-export function tellProposed(p) {
+export function notifyProposed(p) {
   const [tone, words] = standing(p)
   if (tone === 'danger') throw mistake(words, words)
-  tell(p.state === 'waiting' ? t('已提交，等待另一个人批准。', 'Proposed. Another person must approve.') : words)
+  notify(p.state === 'waiting' ? t('已提交，等待另一个人批准。', 'Proposed. Another person must approve.') : words)
 }
 
 /* If another user has already decided, the error says who that was and what they decided. */
@@ -187,7 +187,7 @@ export const decide = (p, verb, reload) =>
       const decided = await send(p, verb === 'approve' ? verb : 'reject', reason).finally(reload)
       const [tone, words] = standing(decided)
       if (tone === 'danger') throw mistake(words, words)
-      tell(words)
+      notify(words)
     },
   })
 

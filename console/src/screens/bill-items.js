@@ -3,10 +3,10 @@ import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { day, money } from '../format.js'
-import { tell } from '../parts/notify.js'
+import { notify } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
-import { shopName } from '../parts/names.js'
+import { storeName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
 import { may } from '../session.js'
 
@@ -35,7 +35,7 @@ export const BillItems = {
             .join(' · '),
         async submit({ reason }) {
           await post(`/bill-items/${encodeURIComponent(item.item)}/explanation`, { reason }).finally(state.reload)
-          tell(t('已记下。', 'Noted.'))
+          notify(t('已记下。', 'Noted.'))
         },
       })
 
@@ -67,7 +67,7 @@ export const BillItems = {
                   title: t('门店', 'Shop'),
                   kind: 'text',
                   minor: true,
-                  value: item => (item.store ? shopName(item.store) : ''),
+                  value: item => (item.store ? storeName(item.store) : ''),
                 },
                 { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
                 {

@@ -3,13 +3,13 @@ import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, lasting, local, money, signed } from '../format.js'
-import { tell } from '../parts/notify.js'
+import { notify } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake, openForm } from '../parts/form.js'
 import { Metric, State } from '../parts/marks.js'
-import { shopName, shopOf, withNames } from '../parts/names.js'
+import { storeName, storeOf, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
-import { BEARERS, Proposal, tellProposed, waitingFor, whenDone } from '../parts/proposal.js'
+import { BEARERS, Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
 import { may } from '../session.js'
 
 const KINDS = {
@@ -103,7 +103,7 @@ const changeCard = (account, card, action, reload) =>
         reason,
       }).catch(error => error.code === 'already_done' || Promise.reject(error))
       await reload()
-      tell(t('已办理。', 'Done.'))
+      notify(t('已办理。', 'Done.'))
     },
   })
 
@@ -141,7 +141,7 @@ const adjust = (account, card, reload) =>
       if (!adds && !takes) throw mistake('请至少填写一项。', 'Give at least one amount.')
       if (adds && takes) throw mistake('各项须同为增加或同为扣减。', 'All amounts must add, or all must take.')
       if (takes) checkCovered(change, await get('/accounts/' + account))
-      tellProposed(
+      notifyProposed(
         await post(`/accounts/${account}/adjust`, { ...change, ledger_account: bearer, reason }).finally(reload),
       )
     },
@@ -157,10 +157,10 @@ const Held = ({ held, now }) => html`<section class="card held">
       ({ store, amount }) =>
         html`
           <dt>
-            ${shopName(store)}${' '}
+            ${storeName(store)}${' '}
             ${
-              shopOf(store).silent_since &&
-              html`<${State} of="silent" as=${t('失联 ', 'Silent ') + lasting(shopOf(store).silent_since, now)} />`
+              storeOf(store).silent_since &&
+              html`<${State} of="silent" as=${t('失联 ', 'Silent ') + lasting(storeOf(store).silent_since, now)} />`
             }
           </dt>
           <dd>${money(amount)}</dd>
@@ -168,7 +168,7 @@ const Held = ({ held, now }) => html`<section class="card held">
     )}
   </dl>
   ${
-    held.some(({ store }) => shopOf(store).silent_since) &&
+    held.some(({ store }) => storeOf(store).silent_since) &&
     html`<p class="note warning">
       ${t(
         '失联门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。',
@@ -203,7 +203,7 @@ const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => ht
       step =>
         html`<li>
           <time>${local(step.at)}</time> ${kindWord(step.action)} ·${' '}
-          ${[step.by || shopName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}
+          ${[step.by || storeName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}
         </li>`,
     )}
   </ol>
@@ -221,7 +221,7 @@ const Activities = ({ items }) =>
     columns=${[
       { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
       { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
-      { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => shopName(item.store) },
+      { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => storeName(item.store) },
       { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
       { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
       { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
@@ -307,8 +307,8 @@ export const Card = {
                   data.account_type !== 'default' && data.account_type,
                   data.tier,
                   t(
-                    `${local(data.opened_at).slice(0, 10)} 在${shopName(data.home_store)}开卡`,
-                    `opened at ${shopName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
+                    `${local(data.opened_at).slice(0, 10)} 在${storeName(data.home_store)}开卡`,
+                    `opened at ${storeName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
                   ),
                 ]
                   .filter(Boolean)

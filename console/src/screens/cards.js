@@ -4,7 +4,7 @@ import { ElButton, ElInput, html, onMounted, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { DataTable } from '../parts/data-table.js'
-import { shopName, withNames } from '../parts/names.js'
+import { storeName, withNames } from '../parts/names.js'
 import { go, route } from '../route.js'
 import { mistake, plain } from '../parts/form.js'
 import { errorInWords } from '../parts/reasons.js'
@@ -63,7 +63,7 @@ const Found = ({ hits }) => html`<section class="card">
         kind: 'text',
         value: hit => [hit.member?.name, hit.member?.phone].filter(Boolean).join(' ') || '—',
       },
-      { title: t('开卡门店', 'Home shop'), kind: 'text', minor: true, value: hit => shopName(hit.home_store) },
+      { title: t('开卡门店', 'Home shop'), kind: 'text', minor: true, value: hit => storeName(hit.home_store) },
       {
         title: t('状态', 'State'),
         kind: 'text',

@@ -3,11 +3,11 @@ import { ElButton, html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { load, post } from '../api.js'
 import { clock, moment, money, signed } from '../format.js'
-import { tell } from '../parts/notify.js'
+import { notify } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
-import { shopName } from '../parts/names.js'
+import { storeName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
 import { may } from '../session.js'
 
@@ -49,7 +49,7 @@ export const Day = {
     const explain = () =>
       openForm({
         title: () =>
-          t(`说明${shopName(props.store)} ${props.day} 的差异`, `Explain ${props.day} of ${shopName(props.store)}`),
+          t(`说明${storeName(props.store)} ${props.day} 的差异`, `Explain ${props.day} of ${storeName(props.store)}`),
         effect: () =>
           t(
             '账目不变，说明记在这一天。此后数字若有变动，须重新说明。',
@@ -58,7 +58,7 @@ export const Day = {
         async submit({ reason }) {
           state.data = await post(path + '/explanation', { reason })
           emit('explained')
-          tell(t('已记下。', 'Noted.'))
+          notify(t('已记下。', 'Noted.'))
         },
       })
 

@@ -5,8 +5,8 @@ import { getAll, load } from '../api.js'
 import { count, day, local, weekday } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
-import { Shop, State, symbol, tone, word } from '../parts/marks.js'
-import { shopName, shopOf, withNames } from '../parts/names.js'
+import { Store, State, symbol, tone, word } from '../parts/marks.js'
+import { storeName, storeOf, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
@@ -25,10 +25,10 @@ const Row = {
   props: ['shop', 'dates'],
   setup: props => () => {
     const { store, days } = props.shop
-    const name = shopName(store)
+    const name = storeName(store)
     const cells = new Map(days.map(cell => [cell.day, cell.state]))
     return html`<tr data-store=${store}>
-      <th scope="row"><${Shop} of=${shopOf(store)} /></th>
+      <th scope="row"><${Store} of=${storeOf(store)} /></th>
       ${props.dates.map(date => {
         const state = cells.get(date)
         return !state
@@ -89,7 +89,7 @@ const Grid = ({ shops, dates }) => html`<div
         )}
       </tr>
     </thead>
-    <tbody>${shops.map(shop => html`<${Row} key=${shop.store} shop=${shop} dates=${dates} />`)}</tbody>
+    <tbody>${shops.map(store => html`<${Row} key=${store.store} shop=${store} dates=${dates} />`)}</tbody>
   </table>
 </div>`
 
@@ -112,7 +112,7 @@ const OpenDays = ({ cells }) => html`<section class="card open-days">
         title: t('门店', 'Shop'),
         kind: 'text',
         value: cell => cell.store,
-        show: cell => html`<${Shop} of=${shopOf(cell.store)} />`,
+        show: cell => html`<${Store} of=${storeOf(cell.store)} />`,
       },
       { title: t('营业日', 'Day'), kind: 'text', value: cell => cell.day, show: cell => day(cell.day) },
       {
@@ -138,7 +138,7 @@ async function read(month, options) {
     getAll('/days?' + (month ? `from=${month}-01&to=${lastDay(month)}` : ''), options),
     options,
   )
-  const dates = [...new Set(answer.items.flatMap(shop => shop.days.map(cell => cell.day)))].sort()
+  const dates = [...new Set(answer.items.flatMap(store => store.days.map(cell => cell.day)))].sort()
   return Object.freeze({ ...answer, dates })
 }
 
@@ -149,7 +149,7 @@ const Range = {
     const [care, search] = [ref(false), ref('')]
     const matches = ({ store, days: cells }) =>
       (!care.value || cells.some(needsCare)) &&
-      (store + shopOf(store).name.zh + shopOf(store).name.en).toLowerCase().includes(search.value.toLowerCase())
+      (store + storeOf(store).name.zh + storeOf(store).name.en).toLowerCase().includes(search.value.toLowerCase())
     const months = now => Array.from({ length: MONTHS_BACK }, (_, n) => lastDay(local(now), -n).slice(0, 7))
 
     return () =>
@@ -177,8 +177,8 @@ const Range = {
             <${CareFilter} care=${care} />
           `,
           default: ({ items, dates }) => {
-            const shops = items.filter(matches)
-            const open = shops
+            const stores = items.filter(matches)
+            const open = stores
               .flatMap(({ store, days: cells }) => cells.filter(needsCare).map(cell => ({ ...cell, store })))
               .sort((a, b) => (a.day > b.day) - (a.day < b.day))
             const { store, day: date } = route.query
@@ -186,10 +186,10 @@ const Range = {
             return html`
               <section class="card grid">
                 ${
-                  shops.length > 0
+                  stores.length > 0
                     ? html`
                         <h2>${[...new Set([dates[0], dates.at(-1)])].map(day).join(' – ')}</h2>
-                        <${Grid} shops=${shops} dates=${dates} />
+                        <${Grid} shops=${stores} dates=${dates} />
                         <p class="legend">${STATES.map(state => html`<${State} of=${state} />`)}</p>
                       `
                     : html`<p class="nothing">
@@ -206,7 +206,7 @@ const Range = {
               <${ElDrawer}
                 modelValue=${isChosen}
                 size="min(560px, 100%)"
-                title=${isChosen ? `${said(shopOf(store).name)} · ${day(date)} ${weekday(date)}` : ''}
+                title=${isChosen ? `${said(storeOf(store).name)} · ${day(date)} ${weekday(date)}` : ''}
                 onClose=${() => route.path === '/days' && show({})}
               >
                 ${{

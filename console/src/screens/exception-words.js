@@ -7,7 +7,7 @@ const RELAY = [
   '请运维人员检查中继，以及主机是否被复制。',
   'Ask the sysadmin to look at the relay, and whether the box was copied.',
 ]
-const BOX = ['请运维人员检查该门店的主机。', 'Ask the sysadmin to look at the shop’s box.']
+const HOST = ['请运维人员检查该门店的主机。', 'Ask the sysadmin to look at the shop’s box.']
 const LOSS = ['这笔金额由连锁企业承担，请核对。', 'The amount is the chain’s loss. Check it.']
 const LIMIT = ['请致电门店核实，再提高限额或吊销主机。', 'Ring the shop. Then raise its limit, or revoke its box.']
 const TAKE_OFF = ['请通过调整余额扣回多出的金额。', 'Take the amounts off by adjusting the balance.']
@@ -134,10 +134,10 @@ const KINDS = {
   bad_signature: ['签名不是该门店的', 'A signature is not the shop’s', ...RELAY],
   relay_misbehaves: ['发给门店的消息被改动', 'Messages to a shop were changed', ...RELAY],
   down_stalled: ['发给门店的消息被扣留', 'Messages to a shop are held back', ...RELAY],
-  wants_flood: ['门店过于频繁地索取他店余额', 'A shop asks too often for value', ...BOX],
-  want_replayed: ['门店重发了旧的调取请求', 'A shop’s old request came again', ...BOX],
-  grants_not_taken: ['门店不接收调来的余额', 'A shop does not take value in', ...BOX],
-  recalls_ignored: ['门店不答复调回请求', 'A shop does not give value back', ...BOX],
+  wants_flood: ['门店过于频繁地索取他店余额', 'A shop asks too often for value', ...HOST],
+  want_replayed: ['门店重发了旧的调取请求', 'A shop’s old request came again', ...HOST],
+  grants_not_taken: ['门店不接收调来的余额', 'A shop does not take value in', ...HOST],
+  recalls_ignored: ['门店不答复调回请求', 'A shop does not give value back', ...HOST],
 }
 
 const REASONS = {

@@ -5,10 +5,10 @@ import { getPages, load, post } from '../api.js'
 import { day, lasting, moment, money } from '../format.js'
 import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
-import { shopName, withNames } from '../parts/names.js'
+import { storeName, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
-import { BEARERS, Proposal, WAYS_OUT, tellProposed, whenDone } from '../parts/proposal.js'
+import { BEARERS, Proposal, WAYS_OUT, notifyProposed, whenDone } from '../parts/proposal.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { kindWord } from './card.js'
@@ -30,7 +30,7 @@ const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">
     item => html`<li key=${item.id} class=${item.id === chosen && 'chosen'}>
       <a href=${address(item.id)} aria-current=${item.id === chosen ? 'true' : null}>
         <b>${title(item)}</b>
-        <span>${t('编号', 'No.')} ${item.id} · ${shopName(item.store)}</span>
+        <span>${t('编号', 'No.')} ${item.id} · ${storeName(item.store)}</span>
         <span><${Standing} of=${item} /><time>${lasting(item.opened_at, now)}</time></span>
       </a>
     </li>`,
@@ -89,7 +89,7 @@ const Detail = {
                 },
               ],
         submit: async values =>
-          tellProposed(
+          notifyProposed(
             await post('/proposals', { subject: { kind: 'exception', id: props.id }, action, ...values }).finally(
               reload,
             ),
@@ -103,7 +103,7 @@ const Detail = {
             default: e => html`
               <h2>${title(e)}</h2>
               <p class="standing">
-                <${Standing} of=${e} /> · ${t('编号', 'No.')} ${e.id} · ${shopName(e.store)} · ${moment(e.opened_at)}
+                <${Standing} of=${e} /> · ${t('编号', 'No.')} ${e.id} · ${storeName(e.store)} · ${moment(e.opened_at)}
                 ${
                   e.account &&
                   may('cards') &&

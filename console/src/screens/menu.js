@@ -8,12 +8,12 @@ import { Exceptions } from './exceptions.js'
 import { Liability } from './liability.js'
 import { Offers } from './offers.js'
 import { Settlement } from './settlement.js'
-import { Shops } from './stores.js'
+import { Stores } from './stores.js'
 import { Today } from './today.js'
 
 export const SCREENS = [
   { path: '/today', right: 'shops', title: () => t('今日', 'Today'), screen: Today, isAtRelay: true },
-  { path: '/stores', right: 'shops', title: () => t('门店', 'Shops'), screen: Shops, isAtRelay: true },
+  { path: '/stores', right: 'shops', title: () => t('门店', 'Shops'), screen: Stores, isAtRelay: true },
   { path: '/days', right: 'shops', title: () => t('日结', 'Day close'), screen: Days },
   { path: '/liability', right: 'books', title: () => t('储值余额', 'Owed'), screen: Liability },
   { path: '/settlements', right: 'books', title: () => t('跨店结算', 'Settlement'), screen: Settlement },

@@ -7,9 +7,9 @@ import { Changes } from '../offers/changes.js'
 import { Editor, Overtaken, beginDraft, draft } from '../offers/editor.js'
 import { save, sourceReader } from '../offers/source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from '../offers/trials.js'
-import { tellError } from '../parts/notify.js'
+import { notifyError } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
-import { Shop, State } from '../parts/marks.js'
+import { Store, State } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { decide } from '../parts/proposal.js'
 import { reasonInWords } from '../parts/reasons.js'
@@ -64,8 +64,8 @@ function stateOf(proposal) {
   return proposal.outcome?.why ? 'failed' : 'on_its_way'
 }
 
-function versionState(version, shops, later) {
-  if (shops > 0) return 'in_force'
+function versionState(version, stores, later) {
+  if (stores > 0) return 'in_force'
   if (later > 0) return 'replaced'
   return version.starts_at ? 'waiting' : 'on_its_way'
 }
@@ -107,7 +107,7 @@ const Versions = {
             may('propose') &&
             html`<${ElButton}
               type="primary"
-              onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(tellError))}
+              onClick=${() => (draft.value ? go('/offers', { edit: 1 }) : edit(versions).catch(notifyError))}
             >
               ${{
                 default: () =>
@@ -205,7 +205,7 @@ const Versions = {
 }
 
 const Rollout = ({ shops, reload }) => {
-  const ready = shops.filter(shop => ['in_force', 'waiting', 'replaced'].includes(shop.state))
+  const ready = shops.filter(store => ['in_force', 'waiting', 'replaced'].includes(store.state))
   return html`<section class="card rollout">
     <div class="section-head">
       <h2>${t('下发', 'Roll-out')}</h2>
@@ -228,19 +228,19 @@ const Rollout = ({ shops, reload }) => {
       }
     </p>
     <${DataTable}
-      id=${shop => shop.store}
-      rows=${[...shops.filter(shop => !ready.includes(shop)), ...ready]}
+      id=${store => store.store}
+      rows=${[...shops.filter(store => !ready.includes(store)), ...ready]}
       file="roll-out"
       empty=${t('还没有门店。', 'There is no shop yet.')}
       columns=${[
         {
           title: t('门店', 'Shop'),
           kind: 'text',
-          value: shop => shop.store,
-          show: shop => html`<${Shop} of=${shop} />`,
+          value: store => store.store,
+          show: store => html`<${Store} of=${store} />`,
         },
         stateColumn(),
-        { title: t('当前版本', 'Runs'), kind: 'count', minor: true, value: shop => shop.rules_version },
+        { title: t('当前版本', 'Runs'), kind: 'count', minor: true, value: store => store.rules_version },
       ]}
     />
   </section>`
@@ -339,7 +339,7 @@ const One = {
                 may('propose') &&
                 !draft.value &&
                 !waits &&
-                button(t('以此为基础编辑', 'Edit from here'), () => edit(one.data).catch(tellError))
+                button(t('以此为基础编辑', 'Edit from here'), () => edit(one.data).catch(notifyError))
               }
               ${
                 waits &&

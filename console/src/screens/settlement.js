@@ -6,10 +6,10 @@ import { get, load, post } from '../api.js'
 import { count, day, moment, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
-import { Shop } from '../parts/marks.js'
-import { shopName, shopOf, withNames } from '../parts/names.js'
+import { Store } from '../parts/marks.js'
+import { storeName, storeOf, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
-import { Proposal, tellProposed, waitingFor, whenDone } from '../parts/proposal.js'
+import { Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { MonthState, Statement } from './statement.js'
@@ -40,7 +40,7 @@ const Blockers = ({ data: { blockers, state, period } }) => html`<section class=
             <p class="hint">
               ${count(all.reduce((sum, blocker) => sum + (blocker.count ?? 1), 0))}
               ${t(' 项，最早：', ' in all; the first: ')}
-              ${store && shopName(store)} ${day(date)}
+              ${store && storeName(store)} ${day(date)}
             </p>
           </li>`
     })}
@@ -67,7 +67,7 @@ const sums = () => [
 ]
 
 const Debts = ({ data: { period, entities, stores, cells } }) => {
-  const entityOf = new Map(stores.map(shop => [shop.store, shop.entity.en]))
+  const entityOf = new Map(stores.map(storeInfo => [storeInfo.store, storeInfo.entity.en]))
   const byEntity = parties(cells, store => entityOf.get(store))
   if (cells.length === 0)
     return html`<p class="card nothing">
@@ -131,7 +131,7 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
             title: t('门店', 'Shop'),
             kind: 'text',
             value: row => row.party,
-            show: row => html`<${Shop} of=${shopOf(row.party)} />`,
+            show: row => html`<${Store} of=${storeOf(row.party)} />`,
           },
           { title: t('法人主体', 'Legal entity'), kind: 'text', minor: true, value: row => entityOf.get(row.party) },
           ...sums(),
@@ -169,7 +169,7 @@ const Month = {
           ) +
           whenDone(),
         submit: async ({ reason }) =>
-          tellProposed(
+          notifyProposed(
             await post('/proposals', { subject: { kind: 'period', id: period }, action: 'close', reason }).finally(
               state.reload,
             ),

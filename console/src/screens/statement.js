@@ -5,7 +5,7 @@ import { get, load } from '../api.js'
 import { count, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric, State } from '../parts/marks.js'
-import { shopName, withNames } from '../parts/names.js'
+import { storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { kindWord } from './card.js'
 
@@ -81,7 +81,7 @@ export const Statement = {
   setup(props) {
     /* The lines are read from the journal, which is too much work to repeat each minute. */
     const state = load(async ({ isRefresh }) => (isRefresh && state.data) || read(props.period, props.party))
-    const name = () => props.party.entity ?? shopName(props.party.store)
+    const name = () => props.party.entity ?? storeName(props.party.store)
 
     return () =>
       html`<${Page}

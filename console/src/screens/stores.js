@@ -5,11 +5,11 @@ import { load } from '../api.js'
 import { count, day, lasting, moment, money } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
-import { Shop, State, word } from '../parts/marks.js'
+import { Store, State, word } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { go, route } from '../route.js'
 
-const NO_SHOPS = () =>
+const NO_STORES = () =>
   t(
     '还没有门店。运维人员用 tribctl store enroll 为门店入网。',
     'There is no shop yet. The sysadmin enrols one with tribctl store enroll.',
@@ -39,8 +39,8 @@ const TROUBLES = {
     ),
 }
 
-function health(shop) {
-  const notes = (shop.trouble ? shop.trouble.split(' ') : []).map(code => ({
+function health(store) {
+  const notes = (store.trouble ? store.trouble.split(' ') : []).map(code => ({
     level: 'danger',
     text:
       TROUBLES[code]?.() ??
@@ -49,7 +49,7 @@ function health(shop) {
         `Its box reports ${code}. Ask the sysadmin to run tribctl doctor.`,
       ),
   }))
-  if (shop.state === 'silent') {
+  if (store.state === 'silent') {
     notes.unshift({
       level: 'warning',
       text: t(
@@ -58,84 +58,85 @@ function health(shop) {
       ),
     })
   }
-  if (shop.state === 'fenced')
+  if (store.state === 'fenced')
     notes.unshift({
       level: 'danger',
       text: t('旧主机已停用，新主机尚未入网。', 'Its old box was stopped, and no new one has enrolled.'),
     })
-  if (shop.days_late > 0)
+  if (store.days_late > 0)
     notes.push({
       level: 'warning',
       text: t(
-        `近两周有 ${shop.days_late} 天没有日结。`,
-        `Days of the last two weeks that it has not closed: ${shop.days_late}.`,
+        `近两周有 ${store.days_late} 天没有日结。`,
+        `Days of the last two weeks that it has not closed: ${store.days_late}.`,
       ),
     })
   return notes
 }
 
-const firstNote = shop => health(shop)[0]?.text ?? (shop.state === 'online' ? t('正常', 'Good') : '')
-const isUnheard = shop => shop.state === 'silent' || shop.state === 'fenced'
-const isPartial = shop => isUnheard(shop) || shop.partial
+const firstNote = store => health(store)[0]?.text ?? (store.state === 'online' ? t('正常', 'Good') : '')
+const isUnheard = store => store.state === 'silent' || store.state === 'fenced'
+const isPartial = store => isUnheard(store) || store.partial
 const unknown = () => t('未知', 'Not known')
 export const atLeast = fen => (fen > 0 ? '≥ ' + money(fen) : unknown())
-const waiting = shop => (isUnheard(shop) ? null : shop.lag)
-const open = shop => go('/stores', { store: shop.store })
+const waiting = store => (isUnheard(store) ? null : store.lag)
+const open = store => go('/stores', { store: store.store })
 
 /* The sales of an offline store are unknown: the server has only what the store sent before it went offline. */
 const figure = (title, field, more) => ({
   title,
   kind: 'money',
   total: true,
-  value: shop => (isPartial(shop) && !shop.today[field] ? null : shop.today[field]),
+  value: store => (isPartial(store) && !store.today[field] ? null : store.today[field]),
   ...more,
-  show: shop => (isPartial(shop) ? atLeast : money)(shop.today[field]),
-  showTotal: (sum, shops) => (shops.some(isPartial) ? atLeast : money)(sum),
+  show: store => (isPartial(store) ? atLeast : money)(store.today[field]),
+  showTotal: (sum, stores) => (stores.some(isPartial) ? atLeast : money)(sum),
 })
 
-const shopColumn = () => ({
+const storeColumn = () => ({
   title: t('门店', 'Shop'),
   kind: 'text',
-  value: shop => shop.store,
-  show: shop => html`<${Shop} of=${shop} />`,
+  value: store => store.store,
+  show: store => html`<${Store} of=${store} />`,
   saved: [
-    { title: t('门店', 'Shop'), kind: 'text', value: shop => shop.store },
-    { title: t('名称', 'Name'), kind: 'text', value: shop => said(shop.name) },
+    { title: t('门店', 'Shop'), kind: 'text', value: store => store.store },
+    { title: t('名称', 'Name'), kind: 'text', value: store => said(store.name) },
   ],
 })
 
 const stateColumn = now => ({
   title: t('状态', 'State'),
   kind: 'text',
-  value: shop => stateWord(shop),
-  show: shop =>
+  value: store => stateWord(store),
+  show: store =>
     html`<${State}
-      of=${shop.state}
+      of=${store.state}
       as=${
-        stateWord(shop) + (now && shop.state === 'silent' && shop.last_seen ? ' ' + lasting(shop.last_seen, now) : '')
+        stateWord(store) +
+        (now && store.state === 'silent' && store.last_seen ? ' ' + lasting(store.last_seen, now) : '')
       }
     />`,
 })
 
-const stateWord = shop => (shop.state === 'closed' ? t('已闭店', 'Closed') : word(shop.state))
+const stateWord = store => (store.state === 'closed' ? t('已闭店', 'Closed') : word(store.state))
 
-export const ShopsToday = ({ shops }) =>
+export const StoresToday = ({ shops }) =>
   html`<${DataTable}
-    id=${shop => shop.store}
+    id=${store => store.store}
     rows=${shops}
     open=${open}
     file="today"
-    empty=${NO_SHOPS()}
+    empty=${NO_STORES()}
     columns=${[
-      shopColumn(),
+      storeColumn(),
       stateColumn(),
       figure(t('消费', 'Sales'), 'sales'),
-      shops.some(shop => shop.today.sales_last_week !== null) && {
+      shops.some(store => store.today.sales_last_week !== null) && {
         title: t('上周同时段', 'Last week, same time'),
         kind: 'money',
         minor: true,
         total: true,
-        value: shop => shop.today.sales_last_week,
+        value: store => store.today.sales_last_week,
       },
       figure(t('充值', 'Top-ups'), 'top_ups'),
       figure(t('退款', 'Refunds'), 'refunds', { minor: true }),
@@ -189,18 +190,18 @@ const Health = ({ shop, now }) => html`<div class="details">
   }
 </div>`
 
-export const Shops = {
+export const Stores = {
   setup() {
-    const shops = load('/stores?with=today')
+    const stores = load('/stores?with=today')
     const care = ref(false)
     const search = ref('')
 
-    const matches = shop =>
-      (!care.value || health(shop).length > 0) &&
-      (shop.store + shop.name.zh + shop.name.en).toLowerCase().includes(search.value.toLowerCase())
+    const matches = store =>
+      (!care.value || health(store).length > 0) &&
+      (store.store + store.name.zh + store.name.en).toLowerCase().includes(search.value.toLowerCase())
 
     return () =>
-      html`<${Page} title=${t('门店', 'Shops')} of=${shops}>
+      html`<${Page} title=${t('门店', 'Shops')} of=${stores}>
         ${{
           actions: () => html`
             <${ElInput}
@@ -216,42 +217,42 @@ export const Shops = {
             <${CareFilter} care=${care} />
           `,
           default: ({ items, as_of: now }) => {
-            const chosen = items.find(shop => shop.store === route.query.store)
+            const chosen = items.find(store => store.store === route.query.store)
             return html`
               <section class="card">
                 <${DataTable}
-                  id=${shop => shop.store}
+                  id=${store => store.store}
                   rows=${items.filter(matches)}
                   open=${open}
                   file="stores"
-                  empty=${items.length === 0 ? NO_SHOPS() : t('没有这样的门店。', 'No shop is like that.')}
+                  empty=${items.length === 0 ? NO_STORES() : t('没有这样的门店。', 'No shop is like that.')}
                   columns=${[
-                    shopColumn(),
-                    { title: t('区域', 'Region'), kind: 'text', minor: true, value: shop => shop.region_name },
+                    storeColumn(),
+                    { title: t('区域', 'Region'), kind: 'text', minor: true, value: store => store.region_name },
                     stateColumn(now),
                     {
                       title: t('未入账', 'Not booked'),
                       kind: 'count',
                       minor: true,
                       value: waiting,
-                      show: shop => (waiting(shop) === null ? t('未知', 'Not known') : count(waiting(shop))),
+                      show: store => (waiting(store) === null ? t('未知', 'Not known') : count(waiting(store))),
                     },
                     {
                       title: t('最近日结', 'Last day closed'),
                       kind: 'text',
                       minor: true,
-                      value: shop => shop.last_day_closed,
-                      show: shop =>
-                        shop.days_late > 0
-                          ? html`<${State} of="late" as=${shop.last_day_closed && day(shop.last_day_closed)} />`
-                          : day(shop.last_day_closed),
+                      value: store => store.last_day_closed,
+                      show: store =>
+                        store.days_late > 0
+                          ? html`<${State} of="late" as=${store.last_day_closed && day(store.last_day_closed)} />`
+                          : day(store.last_day_closed),
                     },
                     {
                       title: t('运行状况', 'Health'),
                       kind: 'text',
                       minor: true,
                       value: firstNote,
-                      show: shop => html`<span class="clip">${firstNote(shop)}</span>`,
+                      show: store => html`<span class="clip">${firstNote(store)}</span>`,
                     },
                     figure(t('今天消费', 'Sales today'), 'sales'),
                   ]}

@@ -6,28 +6,28 @@ import { change, count, lasting, money, signed } from '../format.js'
 import { HourBars } from '../parts/charts.js'
 import { Metric } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
-import { ShopsToday, atLeast } from './stores.js'
+import { StoresToday, atLeast } from './stores.js'
 
 /* Title and detail of each kind of task. `shop` is the first one that it is about. */
 const TASKS = {
   exception: n => [t(`${n} 个异常待处理`, `Open exceptions: ${n}`), t('先看最早的一个', 'Begin with the oldest')],
-  store_silent: (n, shop) => [
+  store_silent: (n, store) => [
     n === 1
-      ? t(`${shop}失联`, `${shop} is silent`)
-      : t(`${shop}等 ${n} 家店失联`, `${n} shops are silent, first ${shop}`),
+      ? t(`${store}失联`, `${store} is silent`)
+      : t(`${store}等 ${n} 家店失联`, `${n} shops are silent, first ${store}`),
     t('门店照常营业，今天的数字还不全', 'Shops sell on, so today’s figures are not complete'),
   ],
-  day_late: (n, shop) => [
+  day_late: (n, store) => [
     t(`${n} 个营业日没有日结`, `Days that are not closed: ${n}`),
-    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+    t(`最早的是${store}`, `The oldest is of ${store}`),
   ],
-  day_differs: (n, shop) => [
+  day_differs: (n, store) => [
     t(`${n} 个营业日有差异`, `Days that differ: ${n}`),
-    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+    t(`最早的是${store}`, `The oldest is of ${store}`),
   ],
-  day_incomplete: (n, shop) => [
+  day_incomplete: (n, store) => [
     t(`${n} 个营业日缺流水`, `Days that lack entries: ${n}`),
-    t(`最早的是${shop}`, `The oldest is of ${shop}`),
+    t(`最早的是${store}`, `The oldest is of ${store}`),
   ],
   proposal: n => [
     t(`${n} 项提议等您审批`, `Proposals that wait for you: ${n}`),
@@ -56,7 +56,7 @@ const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orde
 
 /* While a store is offline, the sum is only a lower bound, and cannot be compared with last week's. */
 function Sum({ title, of: { amount, count: n, last_week: before }, coverage, isCompared }) {
-  const isWhole = coverage.behind.every(shop => shop.state === 'online')
+  const isWhole = coverage.behind.every(store => store.state === 'online')
   const compared =
     isWhole && isCompared && before
       ? t(`，比上周同时段 ${change(amount, before)}`, `, ${change(amount, before)} on last week`)
@@ -93,7 +93,7 @@ const AtRelay = ({ today }) => html`
   <${Tasks} tasks=${today.tasks} now=${today.as_of} />
   <section class="card">
     <h2>${t('各店今日', 'Shops today')}</h2>
-    <${ShopsToday} shops=${today.stores} />
+    <${StoresToday} shops=${today.stores} />
     <p class="hint">
       ${t(
         '这些数字来自本区域的中继，未经总部核对。每小时消费和上周对比只在总部的页面上。',
@@ -151,7 +151,7 @@ export const Today = {
                   </div>
                   <section class="card">
                     <h2>${t('各店今日', 'Shops today')}</h2>
-                    <${ShopsToday} shops=${stores} />
+                    <${StoresToday} shops=${stores} />
                   </section>
                 `,
         }}
