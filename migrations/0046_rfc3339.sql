@@ -1,2 +1,2 @@
--- schema: 89c1b8f6935d4b66c41770d247364deb8411042292bea7adee56d59d8b5cbbf2
+-- schema: 63e4e09bd2e8dd404c631e1e256c493449ab9aab2c38cd787b257a3d34292616
 -- Adds trib.rfc3339() and trib.publish_view().

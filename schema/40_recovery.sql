@@ -1,5 +1,5 @@
 -- Recovery after this database was restored from an older backup. Relays and hosts then send back what HQ has signed
--- since the backup: see hq/core/mend.h. Stored names say `set_back` for restored, and `mend` for recovery.
+-- since the backup: see hq/core/recovery.h. Stored names say `set_back` for restored, and `mend` for recovery.
 --
 --   certificate, message ──take_back()──> region, store, incarnation, rule_set, tier_had
 --                                          ├──> redo ──grant_again()──> the pool, transit
@@ -29,7 +29,7 @@ CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGU
 	FROM c
 $$;
 
--- Saves the state of recovery. `allowed` is the operator's override, an enum mend_leave. `holders` are those whose
+-- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those whose
 -- down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception `set_back`.
 CREATE OR REPLACE FUNCTION trib.save_mending(epoch integer, set_back boolean, allowed integer, holders integer[])
 RETURNS void
