@@ -53,6 +53,15 @@ class Chosen(unittest.TestCase):
         self.assertIn("test_relay", integration)
         self.assertNotIn("test_store", integration)
 
+    def test_sql_breaks_the_tests_that_run_it(self):
+        for file in ("hq/io/api/finance/days.sql", "hq/io/db/fragments.sql", "schema/10_base.sql"):
+            with self.subTest(file=file):
+                self.assertLessEqual({"test_days", "test_statements"}, self.chosen(file)[1])
+
+    def test_a_screen_breaks_the_tests_of_the_console(self):
+        integration = self.chosen("console/src/screens/days.js")[1]
+        self.assertLessEqual({"test_console_work", "test_console_format"}, integration)
+
     def test_a_stored_input_breaks_its_fuzz_target(self):
         self.assertEqual(self.chosen("tests/fuzz/corpus/rules.ar")[0], {"fuzz_rules"})
 
