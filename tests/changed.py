@@ -9,6 +9,7 @@ files that git does not know yet included.
 A C program can break by each file that it is built from: ninja knows them, headers too. An integration
 test can break by the Python that it imports, by the programs that it names, by all of them where it
 starts a chain, and by the pages and data that it names."""
+import functools
 import glob
 import json
 import os
@@ -51,10 +52,12 @@ class Programs:
             elif line:
                 of = self.headers.setdefault(line.split(":")[0], set())
 
+    @functools.cache
     def path(self, name):
         """A name of ninja's as a path from the top folder."""
         return os.path.relpath(os.path.join(self.build, name), TOP)
 
+    @functools.cache
     def sources(self, target):
         """All files that a target is built from, and the folders' meson.build."""
         found = set()
@@ -82,6 +85,7 @@ def meson_tests(programs, change):
     return found
 
 
+@functools.cache
 def read(path):
     with open(path, encoding="utf-8") as f:
         return f.read()
@@ -107,7 +111,7 @@ def integration_tests(programs, change):
         files = imports(path, set())
         # Every test imports harness.py, which can start all there is; what counts is who does.
         text = "".join(read(f) for f in files if not f.startswith(os.path.join(TOP, "deploy/"))
-                       and os.path.basename(f) not in ("harness.py", "machine.py"))
+                       and os.path.basename(f) not in ("harness.py", "machine.py", "template.py"))
         is_hit = ({os.path.relpath(f, TOP) for f in files} & change
                   or any(name in text for name in broken)
                   or (is_chain_changed and re.search(r"Chain\(|Machine\(|deploy/|install", text))
