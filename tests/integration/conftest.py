@@ -10,7 +10,6 @@ import unittest
 import pytest
 from xdist.scheduler import LoadScopeScheduling
 
-import harness  # noqa: F401  (it puts deploy/lib on the path)
 import ports
 
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
