@@ -7,7 +7,7 @@
 #define TRY_NAME_BYTES 16
 
 _Static_assert(PIN_SEAL_BYTES == crypto_box_SEALBYTES + ACCOUNT_ID_BYTES,
-	       "a sealed box, with the account");
+	       "a sealed message, with the account");
 
 /* The three kinds of contents differ in length, so none passes for another. */
 static void seal(const uint8_t *hq_key, const uint8_t *account, const void *what, size_t len,

@@ -83,7 +83,7 @@ static int check_top_up(const Trib__V1__TopUpRule *t, const char **why)
 				why, "an account type's name is empty, too long or not valid text");
 	}
 	if ((uint64_t)t->hq_percent + t->issuer_percent > 100)
-		return refuse(why, "a rule's bearers bear more than its gift");
+		return refuse(why, "a rule's bearers bear more than its bonus");
 	return check_ladder(t, why);
 }
 

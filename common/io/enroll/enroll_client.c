@@ -45,7 +45,7 @@ static const char *refusal_text(int r)
 {
 	switch (r) {
 	case ERR_SIGNATURE:
-		return "the answer was not sealed for this box: it was changed on the way";
+		return "the answer was not sealed for this host: it was changed on the way";
 	case ERR_UNKNOWN_KEY:
 		return "the answer is not from the HQ that this code belongs to";
 	default:

@@ -88,15 +88,14 @@ static struct text text_of(enum code c)
 				      "This card's money is in the old system.", false };
 	case CODE_SUPPORT_NEEDED:
 		return (struct text){ REFUSED, "此项业务须由总部客服办理。",
-				      "Support at head office must do this.", false };
+				      "Support at HQ must do this.", false };
 	case CODE_PIN_NOT_SET:
 		return (struct text){ REFUSED, "此卡须先请店长设置新密码。",
 				      "A manager must first set a new PIN for this card.", false };
 	case CODE_HQ_UNREACHABLE:
-		return (struct text){
-			UNAVAILABLE, "总部没有应答，请用同一单号重试。",
-			"Headquarters has not answered. Try again with the same order number.", true
-		};
+		return (struct text){ UNAVAILABLE, "总部没有应答，请用同一单号重试。",
+				      "HQ has not answered. Try again with the same order number.",
+				      true };
 	case CODE_INSUFFICIENT_BALANCE:
 		return (struct text){ REFUSED, "余额不足。", "The balance is too small.", false };
 	case CODE_INSUFFICIENT_HERE:
@@ -126,7 +125,7 @@ static struct text text_of(enum code c)
 	case CODE_SHOP_LIMIT_REACHED:
 		return (struct text){
 			REFUSED, "本店调取额度已用完，请致电总部。",
-			"This store has reached its limit for what other stores hold; call headquarters.",
+			"This store has reached its limit for what other stores hold; call HQ.",
 			false
 		};
 	case CODE_PIN_REQUIRED:
@@ -139,10 +138,9 @@ static struct text text_of(enum code c)
 				      "Too many wrong PINs: the PIN is locked for a while.",
 				      false };
 	case CODE_PIN_UNAVAILABLE:
-		return (struct text){
-			REFUSED, "此卡的密码须由总部验证，目前无法验证。",
-			"Headquarters must check this card's PIN, and cannot do so now.", false
-		};
+		return (struct text){ REFUSED, "此卡的密码须由总部验证，目前无法验证。",
+				      "HQ must check this card's PIN, and cannot do so now.",
+				      false };
 	case CODE_DAY_CLOSED:
 		return (struct text){ REFUSED, "该营业日已日结。",
 				      "This business day is closed already.", false };
@@ -160,13 +158,13 @@ static struct text text_of(enum code c)
 		return (struct text){ UNAVAILABLE, "磁盘空间不足，暂停交易。",
 				      "The disk is almost full; trading is paused.", true };
 	case CODE_JOURNAL_ROLLED_BACK:
-		return (struct text){ UNAVAILABLE, "本店流水曾被回退，须由总部处理后才能交易。",
-				      "This store's journal was rolled back; headquarters must "
-				      "clear it first.",
-				      false };
+		return (struct text){
+			UNAVAILABLE, "本店流水曾被回退，须由总部处理后才能交易。",
+			"This store's journal was rolled back; HQ must clear it first.", false
+		};
 	case CODE_STORE_FENCED:
 		return (struct text){ UNAVAILABLE, "本店已被总部停止交易。",
-				      "Headquarters has stopped this store from trading.", false };
+				      "HQ has stopped this store from trading.", false };
 	case CODE_NOT_ENROLLED:
 		return (struct text){ UNAVAILABLE, "本店尚未入网。",
 				      "This store is not enrolled yet.", false };

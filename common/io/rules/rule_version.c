@@ -72,7 +72,7 @@ int rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,
 	rule_hash(source, len, hash);
 	if (published->source_hash.len != sizeof(hash) ||
 	    memcmp(published->source_hash.data, hash, sizeof(hash)) != 0)
-		return fail(ERR_INVALID, err, "the parts are not what headquarters signed");
+		return fail(ERR_INVALID, err, "the parts are not what HQ signed");
 	r = rule_source_read(source, len, &file, err);
 	if (r < 0)
 		return r;
