@@ -30,7 +30,7 @@ static void measure_mode(const struct agent *a, struct metrics *m)
 	size_t n = agent_mode_whys(a, whys);
 
 	metrics_gauge(m, "tributary_store_degraded",
-		      "1 while the mode is degraded; tributary_store_trouble tells why.", n > 0, 0);
+		      "1 while the mode is degraded; tributary_store_trouble shows why.", n > 0, 0);
 	metrics_family(m, name, METRICS_GAUGE, "Why the mode is not normal: 1 for each trouble.");
 	for (size_t i = 0; i < n; i++)
 		metrics_sample(m, name, METRICS_LABELS({ "why", whys[i] }), 1, 0);
@@ -60,8 +60,7 @@ static void measure_journal(struct daemon *d, struct metrics *m)
 	const struct agent *a = d->store.agent;
 
 	metrics_family(m, name, METRICS_COUNTER,
-		       "Entries of the journal: stored here, held by the relay, booked by "
-		       "headquarters.");
+		       "Entries of the journal: stored here, held by the relay, booked by HQ.");
 	metrics_sample(m, name, METRICS_LABELS({ "stage", "stored" }), (int64_t)a->durable.seq, 0);
 	metrics_sample(m, name, METRICS_LABELS({ "stage", "relayed" }), (int64_t)a->relayed_seq, 0);
 	metrics_sample(m, name, METRICS_LABELS({ "stage", "booked" }), (int64_t)a->booked_seq, 0);
@@ -87,7 +86,7 @@ static void measure_host(const struct store *s, struct metrics *m)
 		      (int64_t)a->disk.reserve_bytes, 0);
 	if (store_clock_offset(s, &offset_ms))
 		metrics_gauge(m, "tributary_store_clock_offset_seconds",
-			      "The relay's clock minus this box's.", offset_ms, 3);
+			      "The relay's clock minus this host's.", offset_ms, 3);
 	metrics_gauge(m, "tributary_store_rules_version", "Version of the rules in force.",
 		      rules != NULL ? (int64_t)rules->version : 0, 0);
 }
@@ -100,7 +99,7 @@ static void measure(void *ctx, struct metrics *m)
 	/* The store may have been moved. */
 	snprintf(d->metrics.region, sizeof(d->metrics.region), "%d", s->agent->region);
 	metrics_gauge(m, "tributary_store_online",
-		      "1 while the link to the relay is open and headquarters books.",
+		      "1 while the link to the relay is open and HQ books.",
 		      agent_is_online(s->agent, clock_monotonic_ms()), 0);
 	measure_mode(s->agent, m);
 	measure_journal(d, m);

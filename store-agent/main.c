@@ -22,7 +22,7 @@ static const char usage[] =
 	"       trib-store config sample\n"
 	"       trib-store --help | --version\n"
 	"\n"
-	"Keeps a shop's journal of stored-value cards, serves its tills over HTTP and sends the\n"
+	"Keeps a store's journal of stored-value cards, serves its tills over HTTP and sends the\n"
 	"journal to the region's relay.\n"
 	"\n"
 	"  --config FILE      configuration; 'config sample' prints one with every key explained\n"

@@ -83,8 +83,8 @@ enum code agent_refund(struct agent *a, const struct agent_command *c, const str
 	if (l->is_txn_ambiguous) {
 		facts->param = "of.order_no";
 		facts->detail =
-			"this box ran on an old copy of its journal, so two orders may have that txn: "
-			"name the order by of.store and of.order_no";
+			"this host ran on an old copy of its journal, so two orders may have "
+			"that txn: name the order by of.store and of.order_no";
 		return CODE_MISSING_FIELD;
 	}
 	if (l->is_receipt_vague) {
@@ -227,7 +227,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 
 	if (!are_kinds_announced(a, e)) {
 		agent_refuse(out, c, CODE_NO_RULE)->detail =
-			"headquarters does not book entries of this kind yet";
+			"HQ does not book entries of this kind yet";
 		return CODE_NO_RULE;
 	}
 	x = agent_append_entry(a, c, l, t, e, keeps_of(c->verb), out);
@@ -299,11 +299,11 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	x->detail = facts->detail;
 	if (x->held_store != NULL && l->is_receipt_left)
 		x->detail =
-			"the receipt is from this shop's earlier box: it can be refunded once headquarters "
-			"has handed it over";
+			"the receipt is from this store's earlier host: it can be refunded once "
+			"HQ has handed it over";
 	else if (x->held_store != NULL && !is_elsewhere)
-		x->detail = "the receipt is at another shop: a sale can be refunded here once both "
-			    "shops are online, a top-up only there";
+		x->detail = "the receipt is at another store: a sale can be refunded here once "
+			    "both stores are online, a top-up only there";
 }
 
 /* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
@@ -333,13 +333,12 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	agent_name_card(c, l, e);
 	code = agent_gate(a, c, l);
 	if (code == CODE_JOURNAL_ROLLED_BACK && !a->is_rolled_back)
-		facts.detail = "the Trib-Witness is ahead of this shop's journal: it is from "
-			       "another shop, or the box runs on an old copy of its disk";
+		facts.detail = "the Trib-Witness is ahead of this store's journal: it is from "
+			       "another store, or the host runs on an old copy of its disk";
 	if (code == CODE_OK && c->is_of_other_day) {
 		facts.param = "day";
 		facts.detail =
-			"must be the business day that the shop's clock says, or the one before or "
-			"after it";
+			"must be the business day that the store's clock says, or the one before or after it";
 		code = CODE_BAD_VALUE;
 	}
 	if (code == CODE_OK && c->is_day_missing) {
@@ -363,7 +362,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 				   c->verb == AGENT_VERB_REFUND ? "of" :
 				   c->verb == AGENT_VERB_CANCEL ? "order_no" :
 								  "card_no",
-				   "the card holds too many separate lots in this shop, 1024 at "
+				   "the card holds too many separate lots in this store, 1024 at "
 				   "most: something must be spent first");
 	else if (code == CODE_INTERNAL && out->n == 0 && is_too_long(e))
 		agent_refuse_value(out, c, "lines",

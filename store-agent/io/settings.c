@@ -40,16 +40,16 @@ static const struct config_key keys[] = {
 	  .key = "http_listen",
 	  .type = CONFIG_ENDPOINT,
 	  .fallback = STORE_HTTP_LISTEN,
-	  .help = "where tills on this box connect; loopback only, since it is not encrypted; port "
-		  "0: any free port, see endpoints.json in data_dir" },
+	  .help = "where tills on this host connect; loopback only, since it is not encrypted; "
+		  "port 0: any free port, see endpoints.json in data_dir" },
 	{ .section = SECTION,
 	  .key = "http_socket",
 	  .type = CONFIG_PATH,
-	  .help = "a unix socket for tills on this box (mode 0660); a path of at most 107 bytes" },
+	  .help = "a unix socket for tills on this host (mode 0660); a path of at most 107 bytes" },
 	{ .section = SECTION,
 	  .key = "lan_listen",
 	  .type = CONFIG_ENDPOINT,
-	  .help = "where tills on the shop's network connect, always with TLS: ADDRESS:7312, or "
+	  .help = "where tills on the store's network connect, always with TLS: ADDRESS:7312, or "
 		  "*:7312 with lan_advertise" },
 	{ .section = SECTION,
 	  .key = "lan_advertise",
@@ -89,7 +89,7 @@ static const struct config_key keys[] = {
 	  .fallback = "1500",
 	  .min = 0,
 	  .max = ONLINE_WAIT_MAX_MS,
-	  .help = "how long a till waits at most for money that other shops hold of a card; 0: not at all" },
+	  .help = "how long a till waits at most for money that other stores hold of a card; 0: not at all" },
 	{ .section = SECTION,
 	  .key = "allowed_hosts",
 	  .type = CONFIG_STRING,

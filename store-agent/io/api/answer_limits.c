@@ -80,8 +80,8 @@ void answer_explain_overfull(json_t *error)
 {
 	const char *zh =
 		"退回后，本店卡内这笔充值的余额将超过充值金额。请到其他门店退款，或在该卡消费后再试。";
-	const char *en = "The card would have more of a top-up here than was paid in. "
-			 "Refund it in another shop, or after the card has been used.";
+	const char *en = "The card would have more of a top-up here than was paid in. Refund it "
+			 "in another store, or after the card has been used.";
 
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }

@@ -61,14 +61,14 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 	if (x->lacks_history)
 		set_message(
 			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
-			"The new box is still getting this store's earlier orders from headquarters. "
-			"Make sure that it is online, and try again.");
+			"The new host is still getting this store's earlier orders from HQ. Make "
+			"sure that it is online, and try again.");
 	else if (x->held_store != NULL && x->detail != NULL &&
 		 strcmp(x->held_store, HOLDINGS_HQ) == 0)
 		set_message(
 			error, "这是旧主机的小票，需要向总部调取，请等网络恢复后再试。",
-			"This receipt is from the earlier box, and headquarters has to hand it over. "
-			"Try again when the connection is back.");
+			"This receipt is from the earlier host, and HQ has to hand it over. Try "
+			"again when the connection is back.");
 	else if (x->held_store != NULL && x->detail != NULL)
 		explain_receipt(x, error);
 	else if (c->verb == AGENT_VERB_CANCEL && c->cancel == AGENT_VERB_TOP_UP)
@@ -78,6 +78,5 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 		 x->facts.total <= x->facts.available_here)
 		/* We know of nobody who holds more, so nobody must go and look for it. */
 		set_message(error, "本机所知余额不足，暂时无法向总部核实。",
-			    "The balance known here is too small; headquarters cannot be asked "
-			    "now.");
+			    "The balance known here is too small; HQ cannot be asked now.");
 }

@@ -10,9 +10,9 @@
 #include "store-agent/io/journal/journal_internal.h"
 #include "wire.pb-c.h"
 
-#define CURE                                                                               \
-	"do not remove it, since it has sales that nobody else may have; copy the folder " \
-	"to another disk and call headquarters"
+#define CURE                                                                                  \
+	"do not remove it, since it has sales that nobody else may have; copy the folder to " \
+	"another disk and call HQ"
 #define FORGET_BATCH 1000
 #define FORGET_BATCHES 16
 #define REFUSALS_KEPT_MS (INT64_C(90) * 24 * 3600 * 1000)
@@ -287,11 +287,10 @@ static int check_end(struct journal *j, enum journal_statement last, const char 
 	journal_reset(st);
 	if (holds)
 		return 0;
-	snprintf(
-		err, JOURNAL_ERROR_BYTES,
-		"%s is damaged: the hash of its last %s (seq %llu) does not follow from the one before; "
-		"this box cannot be used again; ask head office to replace it",
-		JOURNAL_FILE, what, (unsigned long long)seq);
+	snprintf(err, JOURNAL_ERROR_BYTES,
+		 "%s is damaged: the hash of its last %s (seq %llu) does not follow from the one "
+		 "before; this host cannot be used again; ask HQ to replace it",
+		 JOURNAL_FILE, what, (unsigned long long)seq);
 	return ERR_CHAIN;
 }
 

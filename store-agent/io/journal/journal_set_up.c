@@ -192,8 +192,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 int journal_gone(char *err)
 {
 	snprintf(err, JOURNAL_ERROR_BYTES,
-		 "the journal is gone: %s is missing or empty. Put the original file or disk back: "
-		 "the journal cannot be created again; ask head office to replace the box",
+		 "the journal is gone: %s is missing or empty. Put the original file or disk "
+		 "back: the journal cannot be created again; ask HQ to replace the host",
 		 JOURNAL_FILE);
 	return ERR_NOT_FOUND;
 }

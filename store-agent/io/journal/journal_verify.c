@@ -384,7 +384,7 @@ size_t journal_verify_finish(struct journal_verify *v, size_t max,
 				   (unsigned)history_seq(v->chain[i]));
 
 		if (history_incarnation(v->chain[i]) != 0)
-			snprintf(where + len, sizeof(where) - (size_t)len, " of life %u",
+			snprintf(where + len, sizeof(where) - (size_t)len, " of incarnation %u",
 				 history_incarnation(v->chain[i]));
 		each(ctx, "chain", where);
 	}

@@ -1,5 +1,5 @@
 -- A store's journal. One connection, exclusive; one transaction a turn of the loop.
--- entry: what the shop did, as the exact bytes that are hashed, signed and sent.
+-- entry: what the store did, as the exact bytes that are hashed, signed and sent.
 CREATE TABLE entry (
   seq INTEGER PRIMARY KEY CHECK (seq > 0),
   bytes BLOB NOT NULL,

@@ -1,4 +1,4 @@
--- Version 3 of a store's journal: value and receipts that come from other shops and go there.
+-- Version 3 of a store's journal: value and receipts that come from other stores and go there.
 -- account: elsewhere_* is what other nodes hold of it; facts_* was what all nodes hold.
 ALTER TABLE account RENAME COLUMN facts_principal TO elsewhere_principal;
 ALTER TABLE account RENAME COLUMN facts_bonus TO elsewhere_bonus;
@@ -11,7 +11,7 @@ ALTER TABLE holder ADD COLUMN points INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE slice ADD COLUMN moved INTEGER NOT NULL DEFAULT 0;
 -- receipt.place: 0 it never left; 1 another node refunds from it now; 2 it came back.
 ALTER TABLE receipt ADD COLUMN place INTEGER NOT NULL DEFAULT 0;
--- foreign_receipt: other shops' sales that are refunded here. entry: the sale's entry without its
+-- foreign_receipt: other stores' sales that are refunded here. entry: the sale's entry without its
 -- lines. closed: the lots, 8 bytes each, whose top-up was refunded.
 CREATE TABLE foreign_receipt (
   no INTEGER PRIMARY KEY,
@@ -27,7 +27,7 @@ CREATE TABLE foreign_receipt (
   UNIQUE (node, incarnation, seq)
 ) STRICT;
 CREATE INDEX foreign_receipt_order ON foreign_receipt (store, order_no);
--- question: down messages of headquarters that still have to be answered by an entry.
+-- question: down messages of HQ that still have to be answered by an entry.
 CREATE TABLE question (
   down_seq INTEGER PRIMARY KEY REFERENCES down (seq)
 ) STRICT;

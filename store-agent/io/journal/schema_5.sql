@@ -1,12 +1,12 @@
 -- Version 5 of a store's journal: what became of lots apart from sales; business days that begin
 -- twice; what a lane may do; whether an account has a member.
--- lot_change: the entries by which value of the account lapsed, or a top-up was refunded.
+-- lot_change: the entries by which value of the account expired, or a top-up was refunded.
 CREATE TABLE lot_change (
   account BLOB NOT NULL,
   seq INTEGER NOT NULL REFERENCES entry (seq),
   PRIMARY KEY (account, seq)
 ) STRICT, WITHOUT ROWID;
--- lot_elsewhere: the sums of the same by other nodes' entries, as headquarters last told them.
+-- lot_elsewhere: the sums of the same by other nodes' entries, as HQ last reported them.
 CREATE TABLE lot_elsewhere (
   account BLOB NOT NULL REFERENCES account (account),
   lot INTEGER NOT NULL,
@@ -23,7 +23,7 @@ ALTER TABLE foreign_receipt DROP COLUMN closed;
 -- slice: `expires` is the last day of a lot's bonus, principal_expires that of its principal.
 ALTER TABLE slice ADD COLUMN principal_expires INTEGER NOT NULL DEFAULT 2147483647;
 -- day_run: the first entry of each run of entries of one business day. A day has more than one run
--- if the box's clock was days ahead once. It replaces business_day.
+-- if the host's clock was days ahead once. It replaces business_day.
 CREATE TABLE day_run (
   first_seq INTEGER PRIMARY KEY,
   day INTEGER NOT NULL
@@ -37,8 +37,8 @@ ALTER TABLE lane ADD COLUMN numbers INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE lane ADD COLUMN is_manager INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE pairing ADD COLUMN numbers INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE pairing ADD COLUMN is_manager INTEGER NOT NULL DEFAULT 0;
--- account.has_member: enum account_member; limits depend on it. Of another shop's account we don't
--- know it before headquarters tells.
+-- account.has_member: enum account_member; limits depend on it. Of another store's account we don't
+-- know it before HQ reports it.
 ALTER TABLE account ADD COLUMN has_member INTEGER NOT NULL DEFAULT 0;
 UPDATE account SET has_member = CASE WHEN account IN (SELECT account FROM member) THEN 2
   WHEN home_store = '' THEN 1 ELSE 0 END;

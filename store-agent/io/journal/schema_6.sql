@@ -16,10 +16,10 @@ ALTER TABLE pairing ADD COLUMN prices INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE account ADD COLUMN tier_no INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE account ADD COLUMN tier_seq INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE account ADD COLUMN has_bought INTEGER;
--- If headquarters has told of an account, it may have told of a sale, which older versions ignored.
+-- If HQ has reported an account, it may have reported a sale, which older versions ignored.
 UPDATE account SET has_bought = 0 WHERE home_store = '' AND facts_as_of_ms = 0;
 UPDATE account SET has_bought = 1 WHERE account IN (SELECT account FROM account_entry
   WHERE seq IN (SELECT seq FROM order_record WHERE verb = 3 AND status = 201));
--- slice: who bears the lot's gift, as in struct bearers.
+-- slice: who bears the lot's bonus, as in struct bearers.
 ALTER TABLE slice ADD COLUMN hq_bears INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE slice ADD COLUMN issuer_bears INTEGER NOT NULL DEFAULT 0;

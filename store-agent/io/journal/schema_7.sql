@@ -1,7 +1,7 @@
--- Version 7 of a store's journal: a box may follow another one.
--- account.points_passed: the part of all that the member ever owed which came from earlier boxes.
+-- Version 7 of a store's journal: a host may follow another one.
+-- account.points_passed: the part of all that the member ever owed which came from earlier hosts.
 ALTER TABLE account ADD COLUMN points_passed INTEGER NOT NULL DEFAULT 0;
--- The past: what headquarters has told of the shop's earlier lives. A ref is life * 2^32 + seq. In meta,
+-- The history: what HQ has sent of the store's earlier incarnations. A ref is incarnation * 2^32 + seq. In meta,
 -- past_unproven is the entry from which the proof goes on backwards, past_head its head, and past_indexed
 -- says that the index was whole once.
 -- past_life: how far its index goes, and where it was fenced, once the proof has come there.
@@ -17,7 +17,7 @@ CREATE TABLE past_name (
   ref INTEGER NOT NULL,
   PRIMARY KEY (name, ref)
 ) STRICT, WITHOUT ROWID;
--- past_day: the first and the last entry that a life has of a business day.
+-- past_day: the first and the last entry that an incarnation has of a business day.
 CREATE TABLE past_day (
   day INTEGER NOT NULL,
   life INTEGER NOT NULL,
@@ -40,11 +40,11 @@ CREATE TABLE branch (
   first_ref INTEGER PRIMARY KEY,
   last_ref INTEGER NOT NULL
 ) STRICT;
--- account.pin_seq: our last entry that changed the count of wrong PINs. Other boxes' verifiers go.
+-- account.pin_seq: our last entry that changed the count of wrong PINs. Other hosts' verifiers go.
 ALTER TABLE account ADD COLUMN pin_seq INTEGER NOT NULL DEFAULT 0;
 PRAGMA secure_delete = ON;
 UPDATE account SET pin_verifier = '' WHERE pin_verifier <> '' AND home_store <> '';
 UPDATE down SET bytes = without_pin(bytes) WHERE bytes <> without_pin(bytes);
 
--- Headquarters' signed head, on the last message of each batch. With it the messages can be handed back.
+-- HQ's signed head, on the last message of each batch. With it the messages can be handed back.
 ALTER TABLE down ADD COLUMN signed BLOB;

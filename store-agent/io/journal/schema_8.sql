@@ -1,7 +1,7 @@
 -- Version 8 of a store's journal: cards and members are known in the whole chain.
 
--- card_state: the cards that headquarters has told of, or that were blocked here. card: the keyed hash of
--- its number. no: of the last decision. blocked_seq: our own block, until headquarters has booked it.
+-- card_state: the cards that HQ has reported, or that were blocked here. card: the keyed hash of
+-- its number. no: of the last decision. blocked_seq: our own block, until HQ has booked it.
 CREATE TABLE card_state (
 	card BLOB PRIMARY KEY CHECK (length(card) = 16),
 	account BLOB NOT NULL CHECK (length(account) = 16),
@@ -23,8 +23,8 @@ CREATE TABLE account_cards (
 	placed_ms INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 
--- member_change: what our tills were told of a member, sealed for headquarters. It stays after it was sent,
--- for a headquarters that is set back. `sealed` is NULL for a member that is older than this table.
+-- member_change: what our tills recorded of a member, sealed for HQ. It stays after it was sent,
+-- in case HQ is restored. `sealed` is NULL for a member that is older than this table.
 CREATE TABLE member_change (
   account BLOB PRIMARY KEY,
   sealed BLOB,

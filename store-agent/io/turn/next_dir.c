@@ -29,8 +29,8 @@ static bool has(const char *dir, const char *name)
 
 static int failed(const char *dir, char *err)
 {
-	snprintf(err, STORE_ERROR_BYTES, "cannot write the next life's files in %.300s: %s", dir,
-		 strerror(errno));
+	snprintf(err, STORE_ERROR_BYTES, "cannot write the next incarnation's files in %.300s: %s",
+		 dir, strerror(errno));
 	return ERR_IO;
 }
 

@@ -97,7 +97,7 @@ class NewHost(IncarnationsCase):
                              " DELETE FROM meta WHERE name LIKE 'past%'")
         self.assertEqual(self.ask(new, "GET", "health")[1]["history"], "awaited")
         self.assertIn(("journal_history_awaited", None), findings(new))
-        self.assertIn("new box", self.top_up(new, card, 1, "order_in_progress")["error"]["message"]["en"])
+        self.assertIn("new host", self.top_up(new, card, 1, "order_in_progress")["error"]["message"]["en"])
         self.assertEqual(self.orders(new, "last"), "order_in_progress")
         self.sell(new, card, 700, "order_in_progress", order_no="last")
         self.cancel(new, {"order_no": "last"}, "sale", "order_in_progress")
@@ -131,7 +131,8 @@ class NewHost(IncarnationsCase):
         self.prove()
         with self.journal(new) as db:
             db.execute("UPDATE past_entry SET bytes = x'00' WHERE back = -(1 << 32 | 3)")
-        self.assertIn("seq 3 of life 1", str(http(new["url"] + "/v1/journal/verify", "POST", new["admin_token"])[2]))
+        self.assertIn("seq 3 of incarnation 1",
+                      str(http(new["url"] + "/v1/journal/verify", "POST", new["admin_token"])[2]))
 
     def test_old_orders_are_refunded_and_cancelled(self):
         cards = [self.card(self.host, 10000) for _ in range(2)]

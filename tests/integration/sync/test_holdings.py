@@ -162,7 +162,7 @@ class Holdings(unittest.TestCase):
         self.assert_refused(refused, "insufficient_here", total=10000, available_here=10000,
                             held_elsewhere=[])
         self.assertEqual(refused.error["message"]["en"], "The balance known here is too small; "
-                         "headquarters cannot be asked now.")
+                         "HQ cannot be asked now.")
         self.heal(HOME)
         again = till.post("/v1/sales", body, "first")
         self.assertTrue(again.is_replay)
