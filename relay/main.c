@@ -19,7 +19,7 @@ static const char usage[] =
 	"       trib-relay config sample\n"
 	"       trib-relay --help | --version\n"
 	"\n"
-	"Carries the journals of a region's stores to headquarters and its messages down to them.\n"
+	"Carries the journals of a region's stores to HQ and its messages down to them.\n"
 	"\n"
 	"  --config FILE      configuration; 'config sample' prints one with every key explained\n"
 	"  --code CODE        enrolment code, from 'tribctl region enroll'\n"
@@ -58,7 +58,7 @@ static void describe(void *ctx, char *ret, size_t cap)
 		if (v.is_listed && v.spooled_seq > v.booked_seq)
 			waiting += v.spooled_seq - v.booked_seq;
 	}
-	snprintf(ret, cap, "headquarters %s, %u of %u stores online, %llu entries wait",
+	snprintf(ret, cap, "HQ %s, %u of %u stores online, %llu entries wait",
 		 relay_hq(d->core) == RELAY_HQ_OPEN ? "up" : "away", online, listed, waiting);
 }
 

@@ -71,7 +71,7 @@ static void measure(void *ctx, struct metrics *m)
 {
 	struct relayd *d = ctx;
 
-	metrics_gauge(m, "tributary_relay_hq_up", "1 while the link to headquarters is open.",
+	metrics_gauge(m, "tributary_relay_hq_up", "1 while the link to HQ is open.",
 		      relay_hq(d->core) == RELAY_HQ_OPEN, 0);
 	measure_spool(d, m);
 	measure_alarms(d, m);

@@ -70,8 +70,8 @@ int identity_load(const char *dir, struct identity *ret, char *why)
 			&ret->certificate_len);
 	if (err == ERR_NOT_FOUND) {
 		say(why, dir, CERTIFICATE_FILE,
-		    "not enrolled yet; get a code at headquarters (tribctl region enroll N --reason "
-		    "TEXT) and run trib-relay enroll");
+		    "not enrolled yet; get a code at HQ (tribctl region enroll N --reason TEXT) "
+		    "and run trib-relay enroll");
 		return err;
 	}
 	if (err != 0) {
@@ -95,8 +95,7 @@ int identity_load(const char *dir, struct identity *ret, char *why)
 	ret->hq_endpoint[strcspn(ret->hq_endpoint, "\r\n")] = '\0';
 	arena_init(&a, memory, sizeof(memory));
 	if (check_certificate(ret, &a) != 0) {
-		say(why, dir, CERTIFICATE_FILE,
-		    "not headquarters' certificate for this relay's keys");
+		say(why, dir, CERTIFICATE_FILE, "not HQ's certificate for this relay's keys");
 		return ERR_INVALID;
 	}
 	return 0;
@@ -108,7 +107,7 @@ int identity_store(const char *dir, const Trib__V1__EnrollGrant *grant, char *wh
 	size_t len = trib__v1__signed__get_packed_size(grant->certificate);
 
 	if (len > sizeof(packed) - 1 || grant->peer_curve_key.len != CURVE_KEY_BYTES) {
-		say(why, dir, CERTIFICATE_FILE, "headquarters' answer is malformed");
+		say(why, dir, CERTIFICATE_FILE, "HQ's answer is malformed");
 		return ERR_INVALID;
 	}
 	trib__v1__signed__pack(grant->certificate, packed);

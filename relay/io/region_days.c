@@ -100,6 +100,6 @@ bool region_days_read(struct http_request *req, struct region_question *ret)
 		return true;
 	api_reply_error(req, CODE_BAD_VALUE, "from",
 			json_pack("{s:s}", "detail",
-				  "a relay tells of at most three months at a time"));
+				  "a relay reports at most three months at a time"));
 	return false;
 }

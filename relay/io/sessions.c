@@ -183,13 +183,13 @@ void sessions_on_sign_in(struct relayd *d, struct http_request *req, const char 
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	else if (!console_is_caller(req))
 		api_reply_forbidden(req, "forbidden", "只能在页面上登录中继。",
-				    "People sign in at a relay only on its page.");
+				    "Users sign in at a relay only on its page.");
 	else if (d->directory.said == NULL)
 		api_reply_unknown(
 			req, "no_directory",
 			"总部还没有告知本中继谁可以登录。请运维人员检查线路，并确认总部已升级。",
-			"Head office has not told this relay yet who may sign in. Ask the sysadmin to look at "
-			"the line, and whether head office was upgraded.");
+			"HQ has not yet sent this relay the list of users who may sign in. Ask "
+			"the sysadmin to check the link, and whether HQ was upgraded.");
 	else
 		try_password(d, req, name, password);
 	body_finish(&b);

@@ -27,7 +27,7 @@ CREATE TABLE item(
 ) STRICT, WITHOUT ROWID;
 
 -- Items above the position at which a stream had to start again, because HQ was restored to it. The
--- store sends them again; if its box is lost, this is the only copy.
+-- store sends them again; if its host is lost, this is the only copy.
 CREATE TABLE left_item(
   stream INTEGER NOT NULL,
   at_ms  INTEGER NOT NULL,

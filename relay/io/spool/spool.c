@@ -13,9 +13,8 @@
 
 #define SPOOL_APPLICATION_ID 0x5452524c /* "TRRL" */
 #define SPOOL_VERSION 3
-#define CURE                                                            \
-	"stop trib-relay, move spool.db* away and start it: the shops " \
-	"send again what headquarters lacks"
+#define CURE \
+	"stop trib-relay, move spool.db* away and start it: the stores send again what HQ lacks"
 #define TEXT_OF_(x) #x
 #define TEXT_OF(x) TEXT_OF_(x)
 

@@ -115,7 +115,7 @@ class Lifecycle(unittest.TestCase):
         manager = Manager(self)
         with mock.patch.dict(os.environ, manager.env), Chain(stores=1, regions=1):
             for status in ("online, 0 unsent", "books open, 1 of 1 relays connected",
-                           "headquarters up, 1 of 1 stores online, 0 entries wait"):
+                           "HQ up, 1 of 1 stores online, 0 entries wait"):
                 manager.wait(f"STATUS={status}\n")
 
 
