@@ -19,7 +19,7 @@ static const char *take_release(struct refold *r, const Trib__V1__Entry *e,
 	int32_t holder = holder_of(b->node, b->incarnation);
 
 	if (incarnation->state == INCARNATION_ACTIVE)
-		return "releases the value of a life that was not fenced";
+		return "releases the value of an incarnation that was not fenced";
 	if (b->reason == NULL && incarnation->released_no == 0)
 		incarnation->released_no = booking->no;
 	for (size_t i = 0; i < e->n_effects; i++) {
@@ -83,7 +83,7 @@ static const char *close_store(struct refold *r, int32_t store, int32_t successo
 	int32_t from = next_holder(r, store), to = next_holder(r, successor_store);
 
 	if (successor_store == store)
-		return "makes a closed store its own heir";
+		return "makes a closed store its own successor store";
 	refold_stream_at(r, store, 1)->successor_store = successor_store;
 	for (size_t i = 0; i < growing_n(&r->debts); i++) {
 		const struct refold_debt d = *(struct refold_debt *)growing_row(&r->debts, i);
@@ -165,12 +165,12 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 			  late->seq <= incarnation->fenced_seq || !late->has_account))
 		return NULL;
 	if (v == NULL)
-		return "is late, but headquarters has no entry for it";
+		return "is late, but HQ has no entry for it";
 	arena_init(&a, r->memory, sizeof(r->memory));
 	verdict = trib__v1__entry__unpack(&a.allocator, v->len, v->bytes);
 	*e = verdict != NULL ? late_net(late, verdict, &a) : NULL;
 	if (*e == NULL)
-		return "takes less than headquarters says that it lacked";
+		return "takes less than HQ says that it lacked";
 	for (size_t i = 0; i < late->n_effects; i++) {
 		struct refold_lot_key lot = { lot_uncredit(late->effects[i]->lot),
 					      TRIB__V1__UNIT__UNIT_VALUE };

@@ -135,7 +135,7 @@ int rule_sets_compile(uint64_t version, ProtobufCBinaryData signed_set, Protobuf
 	if (set != NULL && set->version == version)
 		r = rule_version_init(set, source.data, source.len, ret, err);
 	else
-		snprintf(err, RULES_ERROR_BYTES, "headquarters did not sign this");
+		snprintf(err, RULES_ERROR_BYTES, "HQ did not sign this");
 	trib__v1__rule_set__free_unpacked(set, NULL);
 	trib__v1__signed__free_unpacked(s, NULL);
 	return r;

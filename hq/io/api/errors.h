@@ -21,8 +21,8 @@ struct http_request;
 	  "The database cannot be reached; try again in a moment.") \
 	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_in_doubt", \
 	  "总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。", \
-	  "Headquarters decides nothing until it knows that its books are up to date. " \
-	  "tribctl doctor says what it waits for.") \
+	  "HQ decides nothing until it knows that its books are up to date. tribctl doctor says " \
+	  "what it waits for.") \
 	X(HQ_ERROR_ANSWER_NOT_KEPT, 409, "already_done", \
 	  "使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。", \
 	  "A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.") \
@@ -39,11 +39,11 @@ struct http_request;
 	  "The name or the password is wrong.") \
 	X(HQ_ERROR_ADMIN_ONLY_MANAGES_USERS, 403, "forbidden", \
 	  "已启用双人审批，管理员令牌只能管理用户。请使用个人令牌。", \
-	  "Now that a second person may approve, the administrator's token only manages people. " \
-	  "Use your own token.") \
+	  "Now that a second user may approve, the administrator's token only manages users. Use " \
+	  "your own token.") \
 	X(HQ_ERROR_NEEDS_ADMIN, 403, "forbidden", \
 	  "只有管理员令牌可以管理用户。", \
-	  "Only the administrator's token manages people.") \
+	  "Only the administrator's token manages users.") \
 	X(HQ_ERROR_ROLE_LACKS_RIGHT, 403, "forbidden", \
 	  "您的角色无权执行此操作。", \
 	  "Your role does not allow this.") \
@@ -52,7 +52,7 @@ struct http_request;
 	  "This is about the whole chain, and you see only your own regions.") \
 	X(HQ_ERROR_NEEDS_USER_TOKEN, 403, "forbidden", \
 	  "此操作须使用个人令牌，可用 tribctl user add 创建。", \
-	  "This needs a person's own token; tribctl user add makes one.") \
+	  "This needs a user's own token; tribctl user add makes one.") \
 	X(HQ_ERROR_NEEDS_SIGN_IN, 403, "forbidden", \
 	  "请先用密码登录（--sign-in）。初始密码由管理员设置。", \
 	  "Sign in with your password for this (--sign-in). The administrator sets your first one.") \
@@ -74,7 +74,7 @@ struct http_request;
 	  "You may only take back proposals of your own.") \
 	X(HQ_ERROR_OWN_PROPOSAL, 403, "own_proposal", \
 	  "不能批准自己的提议，须由另一人批准。", \
-	  "You made this proposal: another person must approve it.") \
+	  "You made this proposal: another user must approve it.") \
 	X(HQ_ERROR_PROPOSAL_DECIDED, 409, "already_decided", \
 	  "该提议已有结论。", \
 	  "This proposal has been decided already.") \
@@ -93,7 +93,7 @@ struct http_request;
 	  "Only what tribctl store refund has noted can be refunded.") \
 	X(HQ_ERROR_NOT_REVOKED, 409, "not_revoked", \
 	  "只有已吊销主机的流水才能作废；请重新审核或核销。", \
-	  "Only an entry of a revoked box can be discarded: judge this one anew, or write it off.") \
+	  "Only an entry of a revoked host can be discarded: judge this one anew, or write it off.") \
 	X(HQ_ERROR_NOT_FIRST, 409, "not_first", \
 	  "同一账户有更早的流水在隔离中，请先处理那一条（见 exception show）。", \
 	  "An earlier entry of this account is in quarantine. Begin with that one: exception show names it.") \
@@ -120,13 +120,13 @@ struct http_request;
 	/* Stores */ \
 	X(HQ_ERROR_STORE_ENROLLED, 409, "already_enrolled", \
 	  "该门店已有设备入网。更换主机请用 tribctl store replace。", \
-	  "This store has its box already. To put a new box in its place, use tribctl store replace.") \
+	  "This store has its host already. To put a new host in its place, use tribctl store replace.") \
 	X(HQ_ERROR_ENTITY_IS_FIXED, 409, "entity_is_fixed", \
 	  "门店的法人主体不能变更，因为已售储值和已结账的结算单都记在该门店名下。" \
 	  "门店转让时，请先闭店，再以新主体和新的门店编号入网。", \
-	  "A shop's legal entity never changes, " \
-	  "because the value that it sold and closed statements name the shop. " \
-	  "If it is sold, close it, and enrol it with a new code for its new owner.") \
+	  "A store's legal entity never changes, because the value that it sold and closed " \
+	  "statements name the store. If it is sold, close it, and enrol it with a new code for " \
+	  "its new owner.") \
 	X(HQ_ERROR_TARGET_HAS_NO_RELAY, 409, "relay_not_enrolled", \
 	  "目标区域还没有连接过总部的中继：请先让中继入网并启动。", \
 	  "That region has no relay that has been connected: enrol and start one first.") \
@@ -135,51 +135,51 @@ struct http_request;
 	  "That region has no room for another store.") \
 	X(HQ_ERROR_STORE_CANNOT_FOLLOW, 409, "store_cannot_follow", \
 	  "该门店的主机还无法自行找到新的中继：请先升级程序，并让它联网一次。", \
-	  "This store's box could not find its new relay: upgrade it, and let it connect once.") \
+	  "This store's host could not find its new relay: upgrade it, and let it connect once.") \
 	X(HQ_ERROR_STORE_HAD_HOST, 409, "store_had_box", \
 	  "该门店已有主机入网，不能删除。如需停业，请执行 tribctl store close。", \
-	  "This store has had a box, so it cannot be removed. To end it, run tribctl store close.") \
+	  "This store has had a host, so it cannot be removed. To end it, run tribctl store close.") \
 	/* Incarnations */ \
 	X(HQ_ERROR_NO_HOST, 409, "no_box", \
 	  "该门店还没有主机入网。生成入网码请用 tribctl store enroll，删除门店请用 tribctl store remove。", \
-	  "This store never had a box. Use tribctl store enroll for a code, or tribctl store remove.") \
+	  "This store never had a host. Use tribctl store enroll for a code, or tribctl store remove.") \
 	X(HQ_ERROR_CHANGED_MEANWHILE, 409, "changed_meanwhile", \
 	  "门店状态刚刚发生了变化，请用 tribctl store incarnations 查看后重试。", \
 	  "The store has changed meanwhile. Look at tribctl store incarnations, and try again.") \
 	X(HQ_ERROR_NOTHING_STRANDED, 409, "nothing_stranded", \
 	  "没有这样一台已停用的主机，未做任何更改。请用 tribctl store incarnations 查看。", \
-	  "There is no such old box, so nothing is stranded, and nothing was changed. " \
-	  "See tribctl store incarnations.") \
+	  "There is no such old host, so nothing is stranded, and nothing was changed. See " \
+	  "tribctl store incarnations.") \
 	X(HQ_ERROR_RELEASE_NEEDS_APPROVAL, 409, "needs_approval", \
 	  "释放余额须经两人，未做任何更改。请去掉 --release 再执行，然后用 tribctl store release 提议释放。", \
-	  "A release needs two people, so nothing was changed. " \
-	  "Do this without --release, then propose it with tribctl store release.") \
+	  "A release needs dual approval, so nothing was changed. Do this without --release, " \
+	  "then propose it with tribctl store release.") \
 	X(HQ_ERROR_STORE_CLOSED, 409, "store_closed", \
 	  "该门店已闭店。如重新开业，请用新的门店代码入网。", \
 	  "This store is closed. If it opens again, enrol it with a new code.") \
 	X(HQ_ERROR_NO_HOME, 409, "no_home", \
 	  "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。", \
-	  "The store's cards need a new home, which must be another store with a box.") \
+	  "The store's cards need a new home, which must be another store with a host.") \
 	X(HQ_ERROR_STORE_IS_ALIVE, 409, "store_is_alive", \
 	  "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。", \
-	  "This store's box was heard within the last minute. Check the code; " \
-	  "if you do want to stop that box for ever, add --yes.") \
+	  "This store's host was online within the last minute. Check the code; if you do want " \
+	  "to stop that host for ever, add --yes.") \
 	X(HQ_ERROR_HOST_AMBIGUOUS, 409, "box_ambiguous", \
 	  "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。", \
-	  "Two boxes have that name, so we cannot tell which one you mean. Use tribctl store replace.") \
+	  "Two hosts have that name, so it is ambiguous. Use tribctl store replace.") \
 	X(HQ_ERROR_NO_SUCH_HOST, 409, "no_such_box", \
 	  "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。", \
-	  "No box of that name waits to go on as this store. Run tribctl doctor on the box to see its name.") \
+	  "No host of that name waits to go on as this store. Run tribctl doctor on the host to see its name.") \
 	/* Cards and accounts */ \
 	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
 	  "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。", \
 	  "You have made this very adjustment within a week. If you mean a second one, give another reason.") \
 	X(HQ_ERROR_NOTHING_EXPIRED, 409, "nothing_lapsed", \
 	  "该账户没有已作废而可恢复的本金。", \
-	  "No principal of this account has lapsed that could be brought back.") \
+	  "No principal of this account has expired that could be brought back.") \
 	X(HQ_ERROR_IMPORT_NEEDS_APPROVAL, 409, "needs_approval", \
 	  "导入须经另一人批准，且不能超过批准的金额。", \
-	  "A second person must permit an import, and it must stay within the sums permitted.") \
+	  "A second user must permit an import, and it must stay within the sums permitted.") \
 	X(HQ_ERROR_UNKNOWN_TIER, 409, "unknown_tier", \
 	  "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。", \
 	  "The rules in force have no such tier; tribctl tier list names them.") \
@@ -189,7 +189,7 @@ struct http_request;
 	/* Days, bills and custody */ \
 	X(HQ_ERROR_NO_SUCH_ENTITY, 409, "no_such_entity", \
 	  "没有门店属于该法人。", \
-	  "No shop belongs to that legal entity.") \
+	  "No store belongs to that legal entity.") \
 	X(HQ_ERROR_OTHER_MERCHANT, 409, "other_merchant", \
 	  "该商户号未在此渠道登记。如确属本连锁，请先用 tribctl channel set 登记。", \
 	  "This merchant's number is not one of ours at that channel. " \
@@ -199,8 +199,8 @@ struct http_request;
 	  "The bill's day has not begun.") \
 	X(HQ_ERROR_OTHER_BILL, 409, "other_bill", \
 	  "该商户当天已导入另一份内容不同的账单。如果那一份有误，请先用 tribctl channel withdraw 撤回。", \
-	  "Headquarters has another bill of this merchant for that day. " \
-	  "If that one is wrong, take it back with tribctl channel withdraw.") \
+	  "HQ has another bill of this merchant for that day. If that one is wrong, take it back " \
+	  "with tribctl channel withdraw.") \
 	X(HQ_ERROR_BILL_CLOSED, 409, "bill_closed", \
 	  "该账单所在月份已结账，不能撤回。", \
 	  "The month of this bill is closed, so the bill stays.") \
@@ -219,9 +219,8 @@ struct http_request;
 	/* Months */ \
 	X(HQ_ERROR_PERIOD_RUNNING, 409, "period_blocked", \
 	  "该月尚未结束：须等所有门店和总部（UTC）的月末营业日都结束后才能结账。", \
-	  "This month still runs. " \
-	  "It can be closed when its last business day is over in every shop, and at headquarters, " \
-	  "whose days end at 00:00 UTC.") \
+	  "This month still runs. It can be closed when its last business day is over in every " \
+	  "store, and at HQ, whose days end at 00:00 UTC.") \
 	X(HQ_ERROR_PERIOD_BEFORE_OPEN, 409, "period_blocked", \
 	  "更早的月份尚未结账，请按月份顺序结账（可用 tribctl period list 查看）。", \
 	  "An earlier month is still open. Months are closed in their order: see tribctl period list.") \
@@ -234,12 +233,12 @@ struct http_request;
 	  "Make the correction in the open month, by a refund or an adjustment.") \
 	X(HQ_ERROR_NEEDS_TWO_USERS, 409, "needs_two_people", \
 	  "该月仍有未了事项（见 tribctl period show），须由两人共同结账，但目前没有可以审批的人。", \
-	  "Something lacks in this month: see tribctl period show. " \
-	  "Only two people may close it all the same, and there is nobody who may approve for you.") \
+	  "This month is incomplete: see tribctl period show. Closing it anyway needs dual " \
+	  "approval, and there is nobody who may approve for you.") \
 	/* Recovery */ \
 	X(HQ_ERROR_NOTHING_AWAITED, 409, "nothing_awaited", \
 	  "总部运行正常，没有在等待。", \
-	  "Headquarters works as usual, and waits for nobody.")
+	  "HQ works as usual, and waits for nobody.")
 /* clang-format on */
 
 #define X(name, status, code, zh, en) name,

@@ -246,7 +246,7 @@ static void admit(struct hqd *h, struct http_request *req, const struct route *r
 		api_reply_failed(req, ERR_IO, "the books are not connected");
 	else if (r->rights != 0 && !route_changes(r) && api_caller(req)->kind == CALLER_USER &&
 		 db_queued(reader_for(api_caller(req))) >= READS_MAX)
-		api_reply_failed(req, ERR_AGAIN, "too many reads for people wait");
+		api_reply_failed(req, ERR_AGAIN, "too many users' reads are waiting");
 	else if (route_changes(r) && !(r->flags & ROUTE_UNVERIFIED) && !streams_may_decide(h))
 		api_put_off(h, req);
 	else if ((route_changes(r) || (r->flags & ROUTE_LOGGED)) &&

@@ -251,7 +251,7 @@ static void on_done(void *ctx, int err, const char *message)
 	else if (x->result.outcome == CARD_UNDECIDED && ++x->rounds < ROUNDS_MAX)
 		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
 	else if (x->result.outcome == CARD_UNDECIDED)
-		end(x, ERR_AGAIN, "a shop's block of the card is not carried out yet");
+		end(x, ERR_AGAIN, "a store's block of the card is not carried out yet");
 	else if ((row == OTHER || x->result.outcome == CARD_NEEDS_PIN) && pin_of(x, row) != NULL &&
 		 !x->is_tried[row])
 		try_pin(x, row);

@@ -172,12 +172,11 @@ void cards_state_redo(json_t *redo, struct down_op *op)
 {
 	char *text = sqljson_finish(redo);
 
-	down_op_statement(
-		op,
-		&(struct book_statement){
-			.sql = "INSERT INTO trib.card_redo SELECT * FROM jsonb_populate_recordset(NULL::trib.card_redo, $1)",
-			.n_params = 1,
-			.values = { text },
-			.want_rows = -1 });
+	down_op_statement(op, &(struct book_statement){
+				      .sql = "INSERT INTO trib.card_redo SELECT * FROM "
+					     "jsonb_populate_recordset(NULL::trib.card_redo, $1)",
+				      .n_params = 1,
+				      .values = { text },
+				      .want_rows = -1 });
 	free(text);
 }

@@ -16,7 +16,7 @@ static void check_message(struct check_run *c, const struct check_incarnation *i
 	m = trib__v1__down_message__unpack(&c->arena.allocator, len, bytes);
 	if (m != NULL && m->node == i->store && m->incarnation == i->incarnation && m->seq == seq) {
 		if (!refold_sent(&c->refold, m))
-			check_differ(c, "grant", "as headquarters' journal has it", "another one",
+			check_differ(c, "grant", "as HQ's journal has it", "another one",
 				     "store %s, incarnation %u, down message %" PRIu64,
 				     check_code(c, i->store), i->incarnation, seq);
 		return;

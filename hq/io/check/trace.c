@@ -107,7 +107,7 @@ static void add_postings(struct trace *t, const Trib__V1__Entry *e, const struct
 			continue;
 		issuer = growing_find(&t->stores, &p->party1);
 		if (issuer == NULL)
-			fail("a lot is of an unknown shop");
+			fail("a lot is of an unknown store");
 		key.issuer = issuer->first_of_entity;
 		line = growing_at(&t->lines, &key);
 		*(p->account == LEDGER_PRINCIPAL ? &line->principal : &line->expired) +=

@@ -312,7 +312,8 @@ static void pump(struct db *d)
 
 	fail_rejected(d, "too many queries wait for the database");
 	while (d->state == DB_READY && is_abandoned(d->head))
-		query_fail(queue_take(d), ERR_AGAIN, "the caller left before his turn came");
+		query_fail(queue_take(d), ERR_AGAIN,
+			   "the caller left before the query's turn came");
 	if (d->head == NULL)
 		return;
 	if (d->state == DB_CLOSED && !ev_is_active(&d->retry))

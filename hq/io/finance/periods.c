@@ -174,7 +174,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 	} else if (sealing.h->recovery->state == RECOVERY_VERIFIED) {
 		down_append(sealing.h, fill_redone, on_redone, NULL);
 	} else {
-		rest(ERR_AGAIN, "the books are being mended");
+		rest(ERR_AGAIN, "the books are being recovered");
 	}
 }
 

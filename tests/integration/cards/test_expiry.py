@@ -145,7 +145,7 @@ class Expiry(unittest.TestCase):
         revive = ("account", "revive", card.account, "--reason", "was in hospital")
         status, output = self.chain.tribctl_status(*revive)
         self.assertEqual(status, 1, output)
-        self.assertIn("No principal of this account has lapsed", output)
+        self.assertIn("No principal of this account has expired", output)
 
         self.pass_days(1, card)
         self.wait_expired(card, 50000)

@@ -133,7 +133,8 @@ class Server(unittest.TestCase):
             for endpoint in endpoints[1:-1]:
                 endpoint.close()
         self.assertEqual([endpoint.getresponse().status for endpoint in (endpoints[0], endpoints[-1])], [200, 200])
-        self.assertEqual(pathlib.Path(self.chain.log(hq["name"])).read_text("utf-8").count("left before his turn"), 3)
+        log = pathlib.Path(self.chain.log(hq["name"])).read_text("utf-8")
+        self.assertEqual(log.count("left before the query's turn"), 3)
 
     def test_without_the_database_pages_get_a_reason_and_keep_their_sessions(self):
         page = self.sign_in()[1]

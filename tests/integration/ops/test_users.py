@@ -30,7 +30,7 @@ class Growing(HqCase):
         self.hire("zhao", "operations")
         self.expect(200, "zhao", *limit)  # nobody could approve it
         self.expect(202, "lin", *limit)
-        self.assertIn("only manages people", self.tribctl("admin", "store", "list", status=4))
+        self.assertIn("only manages users", self.tribctl("admin", "store", "list", status=4))
 
         self.tribctl("admin", "user", "role", "zhao", "auditor")
         self.tribctl("admin", "user", "disable", "zhao")

@@ -83,7 +83,7 @@ class Copied(ClonesCase):
         name = self.wait_stopped(self.host)
         self.sell(copy, card, 10)
         status, said = self.chain.tribctl_status("store", "accept", self.code, "nobody", *REASON)
-        self.assertEqual((status, "No box of that name" in said), (1, True), said)
+        self.assertEqual((status, "No host of that name" in said), (1, True), said)
 
         self.accept(name)
         self.wait_incarnation(self.host, 3)
@@ -92,7 +92,7 @@ class Copied(ClonesCase):
         self.assertEqual(self.of_card(card), 1130)  # nothing was released before the sale of 300 came
         self.sell(self.host, card, 1130)
         status, said = self.chain.tribctl_status("store", "accept", self.code, name, *REASON)
-        self.assertEqual((status, "No box of that name" in said), (1, True), said)
+        self.assertEqual((status, "No host of that name" in said), (1, True), said)
         self.prove("journal_copied")
 
 

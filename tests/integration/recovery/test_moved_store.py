@@ -88,7 +88,7 @@ class MovedStore(AssignmentCase):
         self.assertEqual(self.chain.sql("SELECT 1 FROM trib.enroll_code WHERE used_at IS NULL"), [])
         self.refused("not_found", "store", "remove", "0110")
         self.refused("not_found", "store", "remove", "HQ")
-        self.refused("has had a box", "store", "remove", "0101")
+        self.refused("has had a host", "store", "remove", "0101")
         self.refused("not_found", "store", "move", "0110", "--region", "2")
         self.refused("no relay", "store", "move", "0101", "--region", "3")
         self.move(1)  # a command that is repeated changes nothing

@@ -168,7 +168,7 @@ static void reply_result(struct http_request *req, const char *result)
 		  http_path(req));
 	api_reply_error(req, CODE_INTERNAL, NULL,
 			json_pack("{s:s}", "detail",
-				  "the check did not finish; headquarters' log says why"));
+				  "the check did not finish; HQ's log says why"));
 }
 
 static void on_output(struct ev_loop *loop, ev_io *w, int revents)

@@ -128,7 +128,7 @@ static void measure_regions(const struct hqd *h, struct metrics *m)
 		metrics_sample(m, up, METRICS_LABELS({ "region", number }), r->is_up, 0);
 	}
 	metrics_family(m, clock, METRICS_GAUGE,
-		       "The relay's clock minus headquarters', while it is linked.");
+		       "The relay's clock minus HQ's, while it is linked.");
 	for (size_t i = 0; i < HQ_MAX_REGIONS; i++) {
 		const struct hq_region *r = &h->regions[i];
 

@@ -85,7 +85,7 @@ SELECT json_build_object(
 			('booked_later', '日结之后才入账', 'It came into the books after the day was closed'),
 			('unanswered', '疑似：收银机没有收到响应', 'Suspect: its answer never reached the till'),
 			('other_box', '疑似：记在另一台主机上，日结时未核对',
-				'Suspect: another box has it, so the close did not compare it'),
+				'Suspect: another host has it, so the close did not compare it'),
 			('same_amount', '疑似：金额恰好等于差额', 'Suspect: it has just the amount that differs')
 		) w(finding, zh, en) USING (finding)
 	)
