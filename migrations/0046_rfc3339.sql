@@ -1,2 +1,2 @@
--- schema: 63e4e09bd2e8dd404c631e1e256c493449ab9aab2c38cd787b257a3d34292616
+-- schema: b98e924676a5b15343e6e1798aa6f737545b7b259a215e2e2f5ad813445022b8
 -- Adds trib.rfc3339() and trib.publish_view().

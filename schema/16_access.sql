@@ -225,7 +225,7 @@ BEGIN
 	END LOOP;
 EXCEPTION WHEN insufficient_privilege THEN
 	RAISE WARNING
-		'people cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again',
+		'users cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again',
 		owner;
 END
 $$;

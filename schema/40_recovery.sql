@@ -29,8 +29,9 @@ CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGU
 	FROM c
 $$;
 
--- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those whose
--- down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception `set_back`.
+-- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
+-- whose down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception
+-- `set_back`.
 CREATE OR REPLACE FUNCTION trib.save_mending(epoch integer, set_back boolean, allowed integer, holders integer[])
 RETURNS void
 LANGUAGE plpgsql AS $$

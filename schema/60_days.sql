@@ -232,7 +232,7 @@ LANGUAGE sql STABLE AS $$
 		END,
 		coalesce(u.n, 0), c.lacks_box, x.text, x.given_by, x.given_at, b.basis, z.incarnation, z.seq
 	FROM trib.store s
-	-- life: the range of the store's days, over all its incarnations.
+	-- `life`: the range of the store's days, over all its incarnations.
 	CROSS JOIN LATERAL (
 		SELECT trib.day_at(s, now()) AS today, max(i.last_seen) AS last_seen,
 			least(

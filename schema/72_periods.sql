@@ -274,7 +274,7 @@ CREATE OR REPLACE FUNCTION trib.period_blockers(month date) RETURNS jsonb LANGUA
 		VALUES ('period_running', '本月尚未结束', 'The month is not over'),
 			('period_before_open', '更早的月份尚未结账', 'An earlier month is still open'),
 			('quarantined', '有流水被隔离，尚未入账', 'Entries are in quarantine'),
-			('day_late', '门店尚未日结', 'The shop has not closed this day'),
+			('day_late', '门店尚未日结', 'The store has not closed this day'),
 			('day_incomplete', '该营业日的流水不全', 'Entries of this day are missing'),
 			(
 				'day_differs', '收银数据与账目不符，尚未说明',
