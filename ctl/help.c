@@ -97,7 +97,7 @@ void help_show(FILE *f, const struct command *commands, size_t n, const char *no
 		fprintf(f, "tribctl %s %s\n\n", noun, T("VERB", "子命令"));
 		list_commands(f, commands, n, noun);
 		fprintf(f,
-			T("\n'tribctl %s VERB --help' tells more.\n",
+			T("\n'tribctl %s VERB --help' shows more.\n",
 			  "\n详见“tribctl %s 子命令 --help”。\n"),
 			noun);
 		return;

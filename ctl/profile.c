@@ -237,7 +237,7 @@ static int report_no_url(enum target t)
 	return say_usage("",
 			 T("no URL for the %s: give --%s URL or set %s",
 			   "未指定%s的网址：请使用 --%s URL 或设置 %s"),
-			 t == TARGET_HQ    ? T("headquarters", "总部") :
+			 t == TARGET_HQ    ? T("HQ", "总部") :
 			 t == TARGET_RELAY ? T("relay", "区域中继") :
 					     T("store", "门店"),
 			 names[t], variables[t]);

@@ -37,7 +37,7 @@ const char *rule_why_text(const struct price_note *note, char ret[RULE_TEXT_BYTE
 		text = T("not at this time", "不在活动时间");
 		break;
 	case WHY_LOCATION:
-		text = T("not in this shop", "本店不适用");
+		text = T("not in this store", "本店不适用");
 		break;
 	case WHY_CUSTOMER:
 		text = T("not for this customer", "不适用于该顾客");

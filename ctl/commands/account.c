@@ -81,7 +81,7 @@ static int account_show(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK)
 		r = n > 0 && id != NULL ? show_activities(ctl, id, n) : print_found(ctl, answer);
 	if (r == EXIT_OK && t == TARGET_RELAY && ctl->format == FORMAT_TABLE)
-		puts(T("\nThat is what this region's shops hold: headquarters and other regions may have "
+		puts(T("\nThat is what this region's stores hold: HQ and other regions may have "
 		       "more.",
 		       "\n以上为本区域门店所持有的部分：总部和其他区域可能另有余额。"));
 	json_decref(answer);
@@ -145,17 +145,17 @@ const struct command account_commands[] = {
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { { "principal", "FEN", false, "paid money to add; with a minus, to take",
 			 "增加的本金（分），负数为扣减" },
-		       { "bonus", "FEN", false, "the same for gifts", "增减的赠送金（分）" },
+		       { "bonus", "FEN", false, "the same for bonuses", "增减的赠送金（分）" },
 		       { "points", "N", false, "the same for points", "增减的积分" },
 		       { "to", "LEDGER", false,
 			 "what bears it: chain_loss (default) or opening_balance",
 			 "对方科目：chain_loss（默认）或 opening_balance" },
 		       CARD_FILE,
 		       REASON },
-	  .en = "Correct a balance; a second person approves",
+	  .en = "Correct a balance; a second user approves",
 	  .zh = "调整余额，须经另一人批准",
 	  .more_en =
-		  "What is added never expires. What is taken must be there, and its shops connected;\n"
+		  "What is added never expires. What is taken must be there, and its stores connected;\n"
 		  "otherwise nothing changes.",
 	  .more_zh =
 		  "增加的部分永不过期。扣减时余额须足够，且持有余额的门店须在线，否则不做任何更改。" },
@@ -166,7 +166,7 @@ const struct command account_commands[] = {
 	  .zh = "恢复已到期作废的本金",
 	  .more_en =
 		  "All principal of the account that expired and was not brought back yet can be spent\n"
-		  "again, and never expires. Gifts stay expired.",
+		  "again, and never expires. Bonuses stay expired.",
 	  .more_zh =
 		  "该账户已到期作废且尚未恢复的本金可以重新使用，并且不再到期。赠送金不予恢复。" },
 	{ .verb = { "show", account_show },

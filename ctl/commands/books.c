@@ -87,17 +87,18 @@ const struct command books_commands[] = {
 			 "从第一条流水开始核对，并显示进度" } },
 	  .en = "Recompute the books from the journals; exit code 5 where they differ",
 	  .zh = "由流水重算账目；有差异时退出码为 5",
-	  .more_en =
-		  "It goes on from the last proof, and compares all accounts and sums. Only --full\nreads old entries again.",
+	  .more_en = "It goes on from the last proof, and compares all accounts and sums. Only "
+		     "--full\n"
+		     "reads old entries again.",
 	  .more_zh =
 		  "从上次核对的结果继续，并比对所有账户和汇总。只有 --full 才会重新读取旧流水。" },
 	{ .verb = { "resume", books_resume },
 	  .options = { { "give-up", NULL, false, "also stop waiting for entries that only they have",
 			 "同时放弃只有它们才有的流水" },
 		       REASON },
-	  .en = "Let headquarters go on without relays and shops that stay silent",
+	  .en = "Let HQ go on without relays and stores that stay offline",
 	  .zh = "不再等待失联的中继和门店，让总部继续运行",
-	  .more_en = "If the books were set back, what these were granted can be spent twice.",
+	  .more_en = "If the books were restored, value granted to them can be spent twice.",
 	  .more_zh = "如果账目已回退，此前调拨给它们的余额可能被重复消费。" },
 	{ 0 },
 };

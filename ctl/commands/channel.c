@@ -206,7 +206,7 @@ static int send_bill(const struct ctl *ctl, const char *channel, const struct bi
 				 "账单日期为 %s，商户号为 %s"),
 			       b->day, b->merchant);
 	if (r == EXIT_OK && json_is_true(json_object_get(begun, "known")))
-		say(T("headquarters has this bill already", "这份账单此前已导入"));
+		say(T("HQ has this bill already", "这份账单此前已导入"));
 	else if (r == EXIT_OK)
 		r = send_lines(ctl, b, answer_number(begun, "id"));
 	snprintf(path, sizeof(path), "/v1/bills/%lld/match", answer_number(begun, "id"));
@@ -241,7 +241,7 @@ const struct command channel_commands[] = {
 	  .positions = { { "CHANNEL", true }, { "MERCHANT", true } },
 	  .options = { { "top-ups", "PATTERN", false, "the order numbers of top-ups, such as 'CZ*'",
 			 "充值订单号的格式，如 'CZ*'" },
-		       { "entity", "NAME", false, "only this legal entity's shops use the number",
+		       { "entity", "NAME", false, "only this legal entity's stores use the number",
 			 "只有该法人的门店使用此商户号" },
 		       { "tender", "TENDER", false,
 			 "how tills book its payments; default: the channel's name",

@@ -66,14 +66,14 @@ static int list_at_relay(struct ctl *ctl, const struct args *args, const char *p
 				(void)json_array_remove(days, k);
 		}
 		if (json_is_string(json_object_get(store, "silent_since")))
-			say(T("%s is silent: it may have sold more, and closed more days",
+			say(T("%s is offline: it may have sold more, and closed more days",
 			      "%s 已失联，可能还有未上传的业务和日结"),
 			    answer_text(store, "store"));
 		(void)json_array_append(stores, store);
 	}
 	json_decref(answer);
 	r = answer_finish(ctl, r, flatten(ctl, stores));
-	say(T("this is what the relay has seen; only headquarters knows what is in quarantine, compared or explained",
+	say(T("this is what the relay has seen; only HQ knows what is in quarantine, compared or explained",
 	      "以上是中继收到的数据；隔离、逐笔核对和差异说明只有总部知道"));
 	return r;
 }
@@ -122,7 +122,7 @@ static void report_gaps(const json_t *day)
 		say(T("entries of this day are in quarantine; see tribctl exception list",
 		      "当日有流水在隔离中，请查看 tribctl exception list"));
 	if (json_is_true(json_object_get(day, "lacks_box")))
-		say(T("a box that was replaced may still have entries of this day",
+		say(T("a host that was replaced may still have entries of this day",
 		      "已停用的旧主机上可能还有当日的流水"));
 	if (answer_number(day, "left_out") > 0)
 		say(T("%lld more orders differ; tribctl day compare names all",
@@ -204,19 +204,18 @@ const struct command day_commands[] = {
 	{ .verb = { "list", day_list },
 	  .options = { { "open", NULL, false, "only days that are late, incomplete or differ",
 			 "只列出未日结、不完整或有差异的营业日" },
-		       { "store", "CODE", false, "only this shop", "只列出这家门店" },
+		       { "store", "CODE", false, "only this store", "只列出这家门店" },
 		       { "from", "DAY", false,
 			 "the first day; default: two weeks ago, with --open a year",
 			 "起始日期，默认两周前；带 --open 时为一年前" },
 		       { "to", "DAY", false, "the last day", "截止日期" } },
-	  .en = "List the shops' days, with their states, sales and top-ups",
+	  .en = "List the stores' days, with their states, sales and top-ups",
 	  .zh = "列出各门店营业日的状态、消费和充值",
-	  .more_en =
-		  "With --relay, a relay answers for its region, also when headquarters is out of reach.",
+	  .more_en = "With --relay, a relay answers for its region, also when HQ is out of reach.",
 	  .more_zh = "带 --relay 时由中继提供本区域的数据，总部无法连接时也可以。" },
 	{ .verb = { "show", day_show },
 	  .positions = { { "CODE", true }, { "DAY", true } },
-	  .en = "Show a shop's day, and the orders that differ",
+	  .en = "Show a store's day, and the orders that differ",
 	  .zh = "查看门店的某个营业日，以及有差异的订单",
 	  .more_en =
 		  "If the till gave only totals, the orders are suspects. -o csv has only the orders.",

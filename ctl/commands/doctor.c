@@ -200,7 +200,7 @@ static int doctor(struct ctl *ctl, const struct args *args)
 
 const struct command doctor_commands[] = {
 	{ .verb = { NULL, doctor },
-	  .en = "Find out what is wrong with a store, a relay or headquarters, and what to do",
+	  .en = "Find out what is wrong with a store, a relay or HQ, and what to do",
 	  .zh = "诊断门店、区域中继或总部：问题、原因与处理办法",
 	  .options = { { "config", "FILE", false,
 			 "examine the service with this configuration, on its own machine",

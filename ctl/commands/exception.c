@@ -130,7 +130,7 @@ static int exception_reject(struct ctl *ctl, const struct args *args)
 const struct command exception_commands[] = {
 	{ .verb = { "list", exception_list },
 	  .options = { { "all", NULL, false, "the closed ones too", "包括已处理的" } },
-	  .en = "List what a person has to decide",
+	  .en = "List what a user has to decide",
 	  .zh = "列出待人工处理的异常" },
 	{ .verb = { "show", exception_show },
 	  .positions = { { "ID", true } },
@@ -140,7 +140,7 @@ const struct command exception_commands[] = {
 	  .positions = { { "ID", true }, { "ACTION", true } },
 	  .options = { { "to", "LEDGER", false, "the ledger account that bears a write-off",
 			 "承担核销金额的科目" },
-		       { "through", "ID", false, "all of this box's entries up to that exception",
+		       { "through", "ID", false, "all of this host's entries up to that exception",
 			 "一并处理这台主机的流水，直到该异常编号为止" },
 		       REASON },
 	  .en = "Propose how an exception ends, with your own token",
@@ -149,10 +149,10 @@ const struct command exception_commands[] = {
 		  "ACTION is one of these:\n"
 		  "\n"
 		  "  judge_anew  book the account's entries in order, up to the first that still fails\n"
-		  "  write_off   book this entry as the shop made it, then judge the others anew. What it\n"
+		  "  write_off   book this entry as the store made it, then judge the others anew. What it\n"
 		  "              lacks goes --to chain_loss, receivable, promotion_cost or rounding\n"
 		  "  refund      pay back what store refund has noted\n"
-		  "  discard     leave out an entry of a revoked box\n"
+		  "  discard     leave out an entry of a revoked host\n"
 		  "  close       for an exception that holds no entry",
 	  .more_zh =
 		  "ACTION 可以是：\n"
@@ -167,7 +167,7 @@ const struct command exception_commands[] = {
 	  .positions = { { "ID", true } },
 	  .options = { { "proposal", "N", false, "only if this is the one that waits",
 			 "仅当待批的是该编号的提议时才批准" } },
-	  .en = "Approve another person's proposal; exit code 6 if entries stay unbooked",
+	  .en = "Approve another user's proposal; exit code 6 if entries stay unbooked",
 	  .zh = "批准他人的提议；仍有流水未入账时退出码为 6" },
 	{ .verb = { "reject", exception_reject },
 	  .positions = { { "ID", true } },

@@ -55,7 +55,7 @@ static int import_back(struct ctl *ctl, const struct args *args)
 #define MAP                                                                         \
 	{ "map", "FILE", false, "says which column is what; import plan writes it", \
 	  "说明各列含义的映射文件，由 import plan 生成" }
-#define ONE_STORE { "store", "CODE", false, "only this shop's money", "只处理这家门店的余额" }
+#define ONE_STORE { "store", "CODE", false, "only this store's money", "只处理这家门店的余额" }
 #define AGAIN                                                                        \
 	{ "again", NULL, false, "also cards that went back; only with a new export", \
 	  "包括已退回的卡，须使用新导出的文件" }
@@ -67,7 +67,7 @@ const struct command import_commands[] = {
 	  .en = "Read an old system's export (CSV or XLSX), and change nothing",
 	  .zh = "试读旧系统导出的文件（CSV 或 XLSX），不做任何更改",
 	  .more_en =
-		  "Shows which column is what, sums by shop, the first 10,000 problems, and members with the\n"
+		  "Shows which column is what, sums by store, the first 10,000 problems, and members with the\n"
 		  "same phone number. If the file of --map is not there, it is written for you to correct.\n"
 		  "Exit code 1: a row cannot be taken over.",
 	  .more_zh =
@@ -86,7 +86,7 @@ const struct command import_commands[] = {
 	  .zh = "从旧系统导入会员卡、会员和余额",
 	  .more_en =
 		  "Nothing is taken over while any row has a problem. After a break, run it again: no card is\n"
-		  "taken twice. With --store, cards of other shops get account and member, but no money.",
+		  "taken twice. With --store, cards of other stores get account and member, but no money.",
 	  .more_zh = "只要有一行存在问题，就不会导入任何数据。中断后重新执行即可，不会重复导入。\n"
 		     "使用 --store 时，其他门店的卡只建立账户和会员，不转入余额。" },
 	{ .verb = { "check", import_check },
@@ -99,13 +99,15 @@ const struct command import_commands[] = {
 	  .options = { { "out", "FILE", true, "a new CSV file, for the old system",
 			 "为旧系统生成的 CSV 文件" },
 		       MAP,
-		       { "wait", "SECONDS", false, "so long for shops that are silent; default: 20",
+		       { "wait", "SECONDS", false,
+			 "how long to wait for stores that are offline; default: 20",
 			 "等待失联门店的秒数，默认 20" },
 		       REASON },
-	  .en = "Give a shop's cards back to the old system, also after sales",
+	  .en = "Give a store's cards back to the old system, also after sales",
 	  .zh = "将门店的卡退回旧系统，发生过消费也可以",
 	  .more_en =
-		  "FILE is an export with all cards of that shop. Exit code 6: a silent shop still holds some.",
+		  "FILE is an export with all cards of that store. Exit code 6: an offline store "
+		  "still holds some.",
 	  .more_zh = "FILE 是含有该门店全部卡的导出文件。仍有余额在失联门店时退出码为 6。" },
 	{ 0 },
 };

@@ -100,7 +100,7 @@ const struct command lane_commands[] = {
 	  .more_en =
 		  "Asks the store itself: --store URL, and TRIB_TOKEN from the store's admin.token.\n"
 		  "The till sends the code to URL/v1/pair before it expires, and gets a token; the lane's\n"
-		  "old token then becomes invalid. If the store listens on the shop's network, the answer\n"
+		  "old token then becomes invalid. If the store listens on the store's network, the answer\n"
 		  "also has its address there and the fingerprint of its certificate: a till there must\n"
 		  "compare the fingerprint, or pin the key, before it sends anything.",
 	  .more_zh =

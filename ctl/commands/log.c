@@ -26,10 +26,10 @@ static int log_list(struct ctl *ctl, const struct args *args)
 
 const struct command log_commands[] = {
 	{ .verb = { "list", log_list },
-	  .options = { { "user", "NAME", false, "only of this person", "只列出该用户的" },
+	  .options = { { "user", "NAME", false, "only of this user", "只列出该用户的" },
 		       { "days", "N", false, "of the last N days; default: 7",
 			 "最近多少天，默认 7" } },
-	  .en = "List what people have done, or were refused",
+	  .en = "List what users have done, or tried without permission",
 	  .zh = "查看操作日志，包括被拒绝的操作",
 	  .more_en =
 		  "STATUS is that of HTTP: 200 and 201 done, 202 proposed, 4xx refused. Without one the call\n"

@@ -88,7 +88,7 @@ static int period_show(struct ctl *ctl, const struct args *args)
 		return answer_finish(ctl, r, rows);
 	if (json_array_size(rows) > 0 || ctl->format != FORMAT_TABLE)
 		return print_rows(ctl, rows);
-	puts(T("Nothing lacks, and nothing came from a closed month.",
+	puts(T("Nothing is missing, and nothing came from a closed month.",
 	       "没有未了事项，也没有跨期补记的流水。"));
 	json_decref(rows);
 	return EXIT_OK;
@@ -116,7 +116,7 @@ static int period_close(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK && ctl->format != FORMAT_TABLE) {
 		(void)json_object_set(proposal, "lacks", lacks);
 	} else if (r == EXIT_OK && json_array_size(lacks) > 0) {
-		puts(T("This lacks in the month. Two people may close it all the same:\n",
+		puts(T("The month is incomplete. Closing it anyway needs dual approval:\n",
 		       "该月还有以下未了事项，两人同意后仍可结账：\n"));
 		r = print_rows(ctl, json_incref(lacks));
 		putchar('\n');
@@ -142,7 +142,7 @@ const struct command period_commands[] = {
 	  .zh = "列出各月及其结账人" },
 	{ .verb = { "show", period_show },
 	  .positions = { { "MONTH", true } },
-	  .en = "Show what came into a month from closed ones, and what lacks in it",
+	  .en = "Show what came into a month from closed ones, and what is missing in it",
 	  .zh = "查看某月的跨期补记流水和未了事项",
 	  .more_en =
 		  "MONTH is written as 2026-12. A closed month shows what lacked when it was closed.",
@@ -150,9 +150,9 @@ const struct command period_commands[] = {
 	{ .verb = { "close", period_close },
 	  .positions = { { "MONTH", true } },
 	  .options = { REASON },
-	  .en = "Name what lacks in a month, and propose to close it for ever",
+	  .en = "List what is missing in a month, and propose to close it for ever",
 	  .zh = "列出某月的未了事项，并提议结账（不可撤销）",
-	  .more_en = "Another person approves it. What comes later posts into the open month.",
+	  .more_en = "Another user approves it. Later entries post into the open month.",
 	  .more_zh = "须由另一人批准。此后到达的流水记入未结账的月份。" },
 	{ .verb = { "reopen", period_reopen },
 	  .positions = { { "MONTH", true } },

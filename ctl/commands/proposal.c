@@ -92,7 +92,7 @@ static int proposal_reject(struct ctl *ctl, const struct args *args)
 const struct command proposal_commands[] = {
 	{ .verb = { "list", proposal_list },
 	  .options = { { "all", NULL, false, "the decided ones too", "包括已有结论的" } },
-	  .en = "List what waits for a second person",
+	  .en = "List what waits for a second user",
 	  .zh = "列出待审批的提议" },
 	{ .verb = { "show", proposal_show },
 	  .positions = { { "ID", true } },
@@ -103,7 +103,7 @@ const struct command proposal_commands[] = {
 	{ .verb = { "approve", proposal_approve },
 	  .positions = { { "ID", true } },
 	  .options = { ANY_REASON },
-	  .en = "Approve another person's proposal; exit code 6 if not all is done",
+	  .en = "Approve another user's proposal; exit code 6 if not all is done",
 	  .zh = "批准他人的提议；未能全部执行时退出码为 6" },
 	{ .verb = { "reject", proposal_reject },
 	  .positions = { { "ID", true } },

@@ -100,7 +100,7 @@ static int region_show_stores(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK)
 		r = output_print(ctl, rows != NULL ? rows : answer);
 	if (r == EXIT_OK && rows != NULL && json_is_false(json_object_get(answer, "is_hq_reached")))
-		puts(T("\nThe relay cannot reach headquarters. It keeps the unsent entries.",
+		puts(T("\nThe relay cannot reach HQ. It keeps the unsent entries.",
 		       "\n总部暂时无法连接：未上传的流水保存在本中继。"));
 	json_decref(rows);
 	json_decref(answer);
@@ -170,10 +170,10 @@ const struct command region_commands[] = {
 	  .zh = "查看区域 N（总部），或用 --relay 由区域中继查看其门店",
 	  .more_en =
 		  "With --relay URL, and TRIB_TOKEN from the relay's admin.token, the relay itself shows\n"
-		  "what passed through it, even if it cannot reach headquarters. For each store:\n"
+		  "what passed through it, even if it cannot reach HQ. For each store:\n"
 		  "\n"
 		  "  state, last_seen  online or offline; when it was last known to run\n"
-		  "  unsent            entries that headquarters has not booked yet\n"
+		  "  unsent            entries that HQ has not booked yet\n"
 		  "  business_day      its latest one, with top_ups, sales and refunds of that day in minor\n"
 		  "                    units; refunds are of both, without cancelled ones\n"
 		  "  liability         principal and bonus held there or on the way to it\n"

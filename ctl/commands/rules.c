@@ -28,7 +28,7 @@ static void warn_of_nothing(const char *path, const json_t *counts)
 	if (answer_number(counts, "points") == 0)
 		say(T("%s: gives no points", "%s：不赠送积分"), path);
 	if (answer_number(counts, "top_ups") == 0)
-		say(T("%s: no gifts for top-ups", "%s：充值不赠送"), path);
+		say(T("%s: no bonuses for top-ups", "%s：充值不赠送"), path);
 }
 
 /* What a file has. Kinds that it lacks are left out, except for the three that all files had before. */
@@ -239,7 +239,7 @@ const struct command rules_commands[] = {
 		  "或让利过多的规则。有此类错误时退出码为 1。" },
 	{ .verb = { "price", rules_price },
 	  .positions = { { "RULES", true }, { "RECEIPT", true } },
-	  .en = "Tell what a receipt costs by a rule file, and why, offline",
+	  .en = "Show what a receipt costs by a rule file, and why, offline",
 	  .zh = "离线计算小票按规则应付多少，并说明原因",
 	  .more_en =
 		  "RECEIPT is a JSON file, or - for standard input:\n"
@@ -247,7 +247,7 @@ const struct command rules_commands[] = {
 		  "  {\"at\": \"2026-12-16T18:30:00+08:00\", \"tier\": \"vip\",\n"
 		  "   \"lines\": [{\"sku\": \"TEA-1\", \"category\": \"tea\", \"qty\": 1000, \"amount\": 1200}]}\n"
 		  "\n"
-		  "Amounts are fen, qty is in thousandths, and at is read as the shop's own time. Also known:\n"
+		  "Amounts are fen, qty is in thousandths, and at is read as the store's own time. Also known:\n"
 		  "min_price of a line, account_type, birthday, first_purchase, store, region, coupons,\n"
 		  "use_points, tenders, and returns: [{\"line\": 1, \"qty\": 1000}]. A list of receipts gets a\n"
 		  "list of answers. With -o json, not_applied says of each rule why it did nothing.",
@@ -277,12 +277,12 @@ const struct command rules_commands[] = {
 			 "起始营业日，也可写 yesterday" },
 		       { "until", "DATE", false, "the last one; default: up to now",
 			 "截止营业日，默认到现在" } },
-	  .en = "Tell what a rule file would have cost on past days",
+	  .en = "Show what a rule file would have cost on past days",
 	  .zh = "用过去的小票试算规则文件的成本",
 	  .more_en =
 		  "Prices the booked sales and top-ups anew, and changes nothing. Each keeps its time, tier and\n"
 		  "coupons, so a rule that begins later costs nothing here. Refunds and cancels are not taken\n"
-		  "off. Amounts are fen. -o csv has one row for each shop and rule.",
+		  "off. Amounts are fen. -o csv has one row for each store and rule.",
 	  .more_zh =
 		  "将已入账的消费和充值重新计价，不改动任何数据。小票的时间、等级和优惠券保持原样，\n"
 		  "因此尚未开始的规则不产生成本；退款和撤销不扣除。金额单位为分。-o csv 按门店和规则逐行列出。" },

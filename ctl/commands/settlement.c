@@ -51,7 +51,7 @@ static int settlement_show(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK && json_array_size(output_items(debts)) > 0)
 		say_if_open(ctl, debts);
 	else if (r == EXIT_OK && !args_has(args, "by-store"))
-		say(T("no legal entity owes another one; --by-store shows the debts between shops",
+		say(T("no legal entity owes another one; --by-store shows the debts between stores",
 		      "各法人主体之间没有往来；门店之间的往来可用 --by-store 查看"));
 	json_decref(debts);
 	return r;
@@ -177,7 +177,7 @@ const struct command settlement_commands[] = {
 	  .zh = "列出跨店结算的各月及其是否已结账" },
 	{ .verb = { "show", settlement_show },
 	  .positions = { { "MONTH", true } },
-	  .options = { { "by-store", NULL, false, "between shops; default: between legal entities",
+	  .options = { { "by-store", NULL, false, "between stores; default: between legal entities",
 			 "按门店结算，默认按法人主体" },
 		       { "pool", NULL, false, "what each pays into a pool, or gets out of it",
 			 "通过资金池结算：各方应缴或应得的金额" } },
@@ -185,7 +185,7 @@ const struct command settlement_commands[] = {
 	  .zh = "查看某月各方的应收应付" },
 	{ .verb = { "statement", settlement_statement },
 	  .positions = { { "MONTH", true }, { "ENTITY", false } },
-	  .options = { { "shop", "CODE", false, "for one shop, in place of ENTITY",
+	  .options = { { "shop", "CODE", false, "for one store, in place of ENTITY",
 			 "只出一家门店的结算单，代替 ENTITY" },
 		       { "html", NULL, false, "write a page to print", "输出可打印的网页" } },
 	  .en = "List a legal entity's part of the settlement, receipt by receipt",

@@ -231,11 +231,12 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 	r = answer_finish_change(ctl, r, json_incref(answer));
 	fen = answer_number(answer, "stranded");
 	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
-		say(T("that box is shut out for ever.", "该主机已被永久吊销。"));
+		say(T("that host is revoked for ever.", "该主机已被永久吊销。"));
 	if (r != EXIT_OK || fen == 0 || answer_is_waiting(answer) || ctl->format != FORMAT_TABLE)
 		;
 	else if (json_is_true(json_object_get(answer, "released")))
-		say(T("%lld.%02lld is being released. If the old box still sells, at most that much is spent twice.",
+		say(T("%lld.%02lld is being released. If the old host still sells, at most that "
+		      "much is spent twice.",
 		      "正在释放 %lld.%02lld 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
 		    fen / 100, fen % 100);
 	else if (is_stolen(args))
@@ -243,8 +244,9 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 		      "有 %lld.%02lld 元暂时无法使用，释放请执行 tribctl store release %s --reason TEXT"),
 		    fen / 100, fen % 100, args->positions[0]);
 	else
-		say(T("nobody can spend %lld.%02lld until the old box reports back. If it never will, run: tribctl "
-		      "store release %s --reason TEXT. At most that much can then be spent twice.",
+		say(T("nobody can spend %lld.%02lld until the old host reports back. If it never "
+		      "will, run: tribctl store release %s --reason TEXT. At most that much can "
+		      "then be spent twice.",
 		      "旧主机重新联网之前，有 %lld.%02lld 元无法使用。如果它不会再联网，请执行 tribctl store release %s --reason TEXT，"
 		      "届时最多有这么多可能被重复消费。"),
 		    fen / 100, fen % 100, args->positions[0]);
@@ -312,9 +314,9 @@ static int store_release(struct ctl *ctl, const struct args *args)
 	  "when its business day begins; until then the last one goes on", \
 	  "营业日开始的时间；此前的交易计入前一天" }
 #define RELEASE_NOW \
-	{ "release", NULL, false, "release what the box held at once", "立即释放该主机持有的余额" }
-#define EVEN_IF_HEARD                                                   \
-	{ "yes", NULL, false, "even if the box was heard a minute ago", \
+	{ "release", NULL, false, "release what the host held at once", "立即释放该主机持有的余额" }
+#define EVEN_IF_HEARD                                                     \
+	{ "yes", NULL, false, "even if the host was online a minute ago", \
 	  "即使一分钟内还收到过该主机的消息" }
 
 const struct command store_commands[] = {
@@ -337,7 +339,7 @@ const struct command store_commands[] = {
 	{ .verb = { "remove", store_remove },
 	  .positions = { { "CODE", true } },
 	  .options = { REASON },
-	  .en = "Remove a store that never had a box, such as a mistyped one",
+	  .en = "Remove a store that never had a host, such as a mistyped one",
 	  .zh = "删除从未有主机入网的门店，例如输错代码的门店" },
 	{ .verb = { "move", store_move },
 	  .positions = { { "CODE", true } },
@@ -346,41 +348,41 @@ const struct command store_commands[] = {
 	  .zh = "将门店调到其他区域，门店会自行连接新的中继" },
 	{ .verb = { "replace", store_replace },
 	  .positions = { { "CODE", true } },
-	  .options = { { "stolen", NULL, false, "shut the old box out, as store revoke does",
+	  .options = { { "stolen", NULL, false, "revoke the old host, as store revoke does",
 			 "同时吊销旧主机，效果同 store revoke" },
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
 		       REASON },
-	  .en = "Stop a store's box, and make a code for a new one",
+	  .en = "Stop a store's host, and make a code for a new one",
 	  .zh = "停用门店主机，并为新主机生成入网码",
 	  .more_en =
-		  "What the old box held is stranded: nobody can spend it until that box has sent its\n"
+		  "What the old host held is stranded: nobody can spend it until that host has sent its\n"
 		  "last entry, or you release it. If the code is lost or too old, run this again.",
 	  .more_zh =
 		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。" },
 	{ .verb = { "revoke", store_revoke },
 	  .positions = { { "CODE", true } },
 	  .options = { { "incarnation", "N", false,
-			 "an earlier box, as store incarnations numbers it",
+			 "an earlier host, as store incarnations numbers it",
 			 "吊销更早的某一代主机（代次见 store incarnations）" },
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
 		       REASON },
-	  .en = "Shut out a store's box for ever, because it is stolen or lies",
+	  .en = "Revoke a store's host for ever, because it is stolen or untrusted",
 	  .zh = "永久吊销被盗或造假的门店主机",
 	  .more_en =
 		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
 	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
 	  .option_alias = { "life", "incarnation" } },
 	{ .verb = { "accept", store_accept },
-	  .positions = { { "CODE", true }, { "BOX", true } },
+	  .positions = { { "CODE", true }, { "HOST", true } },
 	  .options = { REASON },
-	  .en = "Let a box that was stopped as a copy go on as the store's box",
+	  .en = "Let a host that was stopped as a clone go on as the store's host",
 	  .zh = "认可一台被当作副本而停用的主机，由它继续营业",
-	  .more_en =
-		  "BOX is the name that tribctl doctor shows on that box. The store's other box stops for ever.",
+	  .more_en = "HOST is the name that tribctl doctor shows on that host. The store's other "
+		     "host stops for ever.",
 	  .more_zh =
-		  "BOX 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。" },
+		  "HOST 是在该主机上执行 tribctl doctor 时显示的名称。门店的另一台主机将永久停用。" },
 	{ .verb = { "limit", store_limit },
 	  .positions = { { "CODE", false } },
 	  .options = { { "set", "FEN", false, "the new limit, or \"default\"",
@@ -396,18 +398,18 @@ const struct command store_commands[] = {
 	{ .verb = { "incarnations", store_incarnations },
 	  .verb_alias = "lives",
 	  .positions = { { "CODE", true } },
-	  .en = "List the boxes that a store has had, and what each still holds",
+	  .en = "List the hosts that a store has had, and what each still holds",
 	  .zh = "列出门店历代主机及各自仍持有的余额" },
 	{ .verb = { "release", store_release },
 	  .positions = { { "CODE", true } },
 	  .options = { { "incarnation", "N", false,
-			 "only of this box, as store incarnations numbers it",
+			 "only of this host, as store incarnations numbers it",
 			 "只释放这一代主机（代次见 store incarnations）" },
 		       REASON },
-	  .en = "Let customers spend what a store's old boxes held",
+	  .en = "Let customers spend what a store's old hosts held",
 	  .zh = "释放门店旧主机持有的余额，供顾客使用",
 	  .more_en =
-		  "If an old box has spent some of it without telling us, the chain bears that loss.",
+		  "If an old host has spent some of it without reporting it, the chain bears that loss.",
 	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
 	  .option_alias = { "life", "incarnation" } },
 	{ .verb = { "close", store_close },
@@ -418,15 +420,15 @@ const struct command store_commands[] = {
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
 		       REASON },
-	  .en = "Close a store for good; its cards work on in the others",
+	  .en = "Close a store permanently; its cards still work in the others",
 	  .zh = "永久闭店；其会员卡可在其他门店继续使用",
 	  .more_en =
-		  "Leave its box switched on and connected until store incarnations says that it has ended.",
+		  "Leave its host switched on and connected until store incarnations says that it has ended.",
 	  .more_zh = "在 store incarnations 显示“已退役”之前，请保持该店主机开机联网。" },
 	{ .verb = { "refund", store_refund },
 	  .positions = { { "TXN", true } },
 	  .options = { REASON },
-	  .en = "Ask two people to refund a top-up of a closed store",
+	  .en = "Propose to refund a top-up of a closed store",
 	  .zh = "登记已停业门店的充值退款，待两人确认" },
 	{ .verb = { "set", store_set },
 	  .positions = { { "CODE", true } },
@@ -437,7 +439,7 @@ const struct command store_commands[] = {
 		       { "name-en", "TEXT", false, "the same in English, if that differs",
 			 "英文店名（可选）" },
 		       { "entity", "NAME", false,
-			 "is refused, and says what to do with a shop that is sold",
+			 "is refused, and says what to do with a store that is sold",
 			 "不能修改；会说明门店转让时应如何处理" },
 		       REASON },
 	  .en = "Change a store's name, or when its business day begins",

@@ -49,7 +49,7 @@ const struct command tier_commands[] = {
 	  .zh = "列出会员等级，或某个等级的账户",
 	  .more_en =
 		  "`until` is the tier's last day, unless the member keeps it then. `reason` is there if a\n"
-		  "person gave it. Long lists end as those of account list do.",
+		  "user gave it. Long lists end as those of account list do.",
 	  .more_zh =
 		  "until 是等级的最后一天，届时满足保级条件则顺延。人工授予的等级会显示原因（reason）。\n"
 		  "列表很长时，继续的方法与 account list 相同。" },

@@ -100,7 +100,7 @@ static int change(const struct ctl *ctl, const struct args *args, const struct s
 	r = s != NULL ? client_call(s, "POST", path, body, &answer) :
 			client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
 	if (json_object_get(answer, "token") != NULL && ctl->format == FORMAT_TABLE)
-		say(T("the token is shown only now; give it to this person alone",
+		say(T("the token is shown only now; give it to this user alone",
 		      "令牌只显示这一次，请只交给本人"));
 	return answer_finish(ctl, r, answer);
 }
@@ -164,9 +164,7 @@ static int user_token(struct ctl *ctl, const struct args *args)
 	  "本人操作：输入当前密码，无需令牌" }
 
 const struct command user_commands[] = {
-	{ .verb = { "list", user_list },
-	  .en = "List the people of head office",
-	  .zh = "列出总部用户" },
+	{ .verb = { "list", user_list }, .en = "List the users", .zh = "列出总部用户" },
 	{ .verb = { "add", user_add },
 	  .positions = { { "NAME", true } },
 	  .options = { { "role", "ROLE", false, "as in user role; default: operations",
@@ -174,24 +172,24 @@ const struct command user_commands[] = {
 		       REGIONS,
 		       DAYS,
 		       ANY_REASON },
-	  .en = "Add a person, with a role and a token",
+	  .en = "Add a user, with a role and a token",
 	  .zh = "添加用户，指定角色并生成个人令牌",
 	  .more_en =
-		  "As soon as one person may approve what another proposes, the administrator's token only\n"
-		  "manages people.",
+		  "As soon as one user may approve what another proposes, the administrator's token only\n"
+		  "manages users.",
 	  .more_zh = "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。" },
 	{ .verb = { "role", user_role },
 	  .positions = { { "NAME", true }, { "ROLE", true } },
 	  .options = { REGIONS, ANY_REASON },
-	  .en = "Give a person another role, or let a disabled one in again",
+	  .en = "Give a user another role, or let a disabled one in again",
 	  .zh = "更改用户的角色，或重新启用已停用的用户",
 	  .more_en = "ROLE is one of these:\n"
 		     "\n"
-		     "  finance           books, shops, exceptions and cards; proposes\n"
-		     "  operations        all but managing people; the only role that approves\n"
+		     "  finance           books, stores, exceptions and cards; proposes\n"
+		     "  operations        all but managing users; the only role that approves\n"
 		     "  rule_author       rules; proposes\n"
 		     "  support           cards and members; proposes\n"
-		     "  regional_manager  looks at the shops of the own regions\n"
+		     "  regional_manager  looks at the stores of the own regions\n"
 		     "  auditor           reads all, changes nothing",
 	  .more_zh = "ROLE 可以是：\n"
 		     "\n"
@@ -204,17 +202,17 @@ const struct command user_commands[] = {
 	{ .verb = { "disable", user_disable },
 	  .positions = { { "NAME", true } },
 	  .options = { ANY_REASON },
-	  .en = "End a person's token, password and sessions at once",
+	  .en = "End a user's token, password and sessions at once",
 	  .zh = "停用用户，其令牌、密码和登录立即失效" },
 	{ .verb = { "password", user_password },
 	  .positions = { { "NAME", true } },
 	  .options = { SIGN_IN, ANY_REASON },
-	  .en = "Set a person's password, which is read from standard input",
+	  .en = "Set a user's password, which is read from standard input",
 	  .zh = "设置用户的密码（从标准输入读取）" },
 	{ .verb = { "token", user_token },
 	  .positions = { { "NAME", true } },
 	  .options = { DAYS, SIGN_IN, ANY_REASON },
-	  .en = "Give a person a new token; the old one ends",
+	  .en = "Give a user a new token; the old one ends",
 	  .zh = "换发个人令牌，旧令牌随即失效" },
 	{ 0 },
 };

@@ -56,8 +56,8 @@ static int voucher_export(struct ctl *ctl, const struct args *args)
 	return r;
 }
 
-#define DAILY                                                                        \
-	{ "daily", NULL, false, "one for each shop and day; default: for the month", \
+#define DAILY                                                                         \
+	{ "daily", NULL, false, "one for each store and day; default: for the month", \
 	  "每店每日一张凭证，默认每店每月一张" }
 
 const struct command voucher_commands[] = {

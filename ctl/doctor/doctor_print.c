@@ -89,7 +89,7 @@ static bool is_same_node(const json_t *a, const json_t *b)
 static void print_node(const struct ctl *ctl, const json_t *f)
 {
 	const char *service = answer_text(f, "service"), *name = answer_text(f, "name");
-	const char *what = strcmp(service, "hq") == 0    ? T("headquarters", "总部") :
+	const char *what = strcmp(service, "hq") == 0    ? T("HQ", "总部") :
 			   strcmp(service, "relay") == 0 ? T("relay", "区域中继") :
 							   T("store", "门店");
 

@@ -15,9 +15,10 @@
 	"Work resumes automatically."
 #define SET_CLOCK_ZH \
 	"校准时间并开启自动对时：timedatectl set-ntp true，再用 timedatectl 查看。校准后自动恢复。"
-#define KNOW_TIME_EN                                                                                  \
-	"Connect the shop, if only for a moment: the relay tells the time, and sales go on at once. " \
-	"Or set the clock: timedatectl set-time 'YYYY-MM-DD HH:MM'; then check with: timedatectl."
+#define KNOW_TIME_EN                                                                             \
+	"Connect the store, if only for a moment: the relay sends the time, and sales go on at " \
+	"once. Or set the clock: timedatectl set-time 'YYYY-MM-DD HH:MM'; then check with: "     \
+	"timedatectl."
 #define KNOW_TIME_ZH                                                                      \
 	"恢复联网，哪怕片刻：由中继核对时间后即可继续。或校准时间：timedatectl set-time " \
 	"'YYYY-MM-DD HH:MM'，再用 timedatectl 查看。"
@@ -35,14 +36,14 @@ const struct finding_text doctor_texts_machine[] = {
 	{ "service_down", "nothing listens at {url}", "{url} 没有服务在监听",
 	  "The service does not run, or it listens at another port.",
 	  "服务未运行，或使用了其他端口。",
-	  "On its machine, as root: tribctl doctor --config /etc/tributary/NAME.conf tells why; NAME is "
-	  "store, relay or hq.",
+	  "On its machine, as root: tribctl doctor --config /etc/tributary/NAME.conf shows why; "
+	  "NAME is store, relay or hq.",
 	  "在该机器上以 root 运行：tribctl doctor --config /etc/tributary/名称.conf 可查明原因，名称为 "
 	  "store、relay 或 hq。" },
 	{ "service_stopped", "{program} does not run", "{program} 没有运行",
 	  "It was never started, was stopped, or ended because of an error.",
 	  "从未启动、已被停止，或自行退出。",
-	  "systemctl start {program}. If it ends again: journalctl -u {program} -n 30 tells why.",
+	  "systemctl start {program}. If it ends again: journalctl -u {program} -n 30 shows why.",
 	  "执行 systemctl start {program}。如果又退出，用 journalctl -u {program} -n 30 查看原因。" },
 	{ "service_hangs", "{program} runs (process {pid}), but does not answer at {listen}",
 	  "{program} 正在运行（进程 {pid}），但 {listen} 没有回应",
@@ -73,7 +74,7 @@ const struct finding_text doctor_texts_machine[] = {
 	  "请改用：sudo tribctl doctor --config {config}。" },
 	{ "not_enrolled", "{program} has not joined the chain yet", "{program} 尚未入网",
 	  "{dir} holds no certificate.", "{dir} 中没有证书。",
-	  "At headquarters: tribctl store enroll, or for a relay tribctl region enroll. It prints the "
+	  "At HQ: tribctl store enroll, or for a relay tribctl region enroll. It prints the "
 	  "command to run here.",
 	  "在总部执行 tribctl store enroll（区域中继用 tribctl region enroll），它会给出在本机执行的命令。" },
 	{ "service_unexamined", "the check of {dir} did not finish", "对 {dir} 的检查未能完成",
@@ -95,7 +96,7 @@ const struct finding_text doctor_texts_machine[] = {
 	  "{url}：证书不受信任：{detail}",
 	  "It is a store's own certificate, which no authority has signed; or another machine answers.",
 	  "门店使用自签名证书，没有机构签发；也可能是其他机器在应答。",
-	  "Run tribctl on the store's own box, at http://127.0.0.1:7311.",
+	  "Run tribctl on the store's own host, at http://127.0.0.1:7311.",
 	  "请在门店本机运行 tribctl，访问 http://127.0.0.1:7311。" },
 	{ "service_other", "another program answers at {url}", "{url} 上应答的是其他程序",
 	  "Another program uses this port, or the URL is wrong.",
@@ -156,16 +157,17 @@ const struct finding_text doctor_texts_machine[] = {
 	  "The disk is failing, or it lost what it had confirmed when the power went. The relay stops "
 	  "whenever it reads the damaged part.",
 	  "磁盘即将损坏，或断电时丢失了已确认的数据。中继每次读到损坏处都会退出。",
-	  "systemctl stop trib-relay; mkdir /root/spool; mv '{file}'* /root/spool; systemctl start "
-	  "trib-relay. The shops send again what headquarters lacks. Check the disk: smartctl -a /dev/sda.",
+	  "systemctl stop trib-relay; mkdir /root/spool; mv '{file}'* /root/spool; systemctl "
+	  "start trib-relay. The stores send again what HQ lacks. Check the disk: smartctl -a "
+	  "/dev/sda.",
 	  "systemctl stop trib-relay；mkdir /root/spool；mv '{file}'* /root/spool；systemctl start "
 	  "trib-relay。门店会自动补传总部缺少的流水。并检查磁盘：smartctl -a /dev/sda。" },
 	{ "journal_damaged", "{file} is damaged: {detail}", "{file} 已损坏：{detail}",
 	  "The disk is failing, or it lost what it had confirmed when the power went. The service stops "
 	  "whenever it reads the damaged part.",
 	  "磁盘即将损坏，或断电时丢失了已确认的数据。服务每次读到损坏处都会退出。",
-	  "Do not remove it: it has sales that nobody else may have. systemctl stop trib-store; copy {dir} to "
-	  "another disk; then call headquarters with this output.",
+	  "Do not remove it: it has sales that nobody else may have. systemctl stop trib-store; "
+	  "copy {dir} to another disk; then call HQ with this output.",
 	  "请勿删除：其中可能有别处没有的交易。执行 systemctl stop trib-store，把 {dir} 复制到另一块磁盘，再带上本结果联系总部。" },
 
 	/* sync */
@@ -205,40 +207,40 @@ const struct finding_text doctor_texts_machine[] = {
 	/* clock */
 	{ "clock_ok", "{clock_at}, {off_ms} off the clocks of the other machines",
 	  "{clock_at}，与其他机器相差 {off_ms}", NULL, NULL, NULL, NULL },
-	{ "clock_alone", "{clock_at}; the relay or headquarters has not confirmed it",
+	{ "clock_alone", "{clock_at}; the relay or HQ has not confirmed it",
 	  "{clock_at}；尚未经上级核对", NULL, NULL, NULL, NULL },
 	{ "clock_gap", "{clock_at}; by this clock, nothing happened here after {day} until today",
 	  "{clock_at}；按此时间，{day} 之后直到今天没有任何业务",
-	  "The shop was closed, or the clock is ahead. Without the relay this cannot be decided, and what is "
-	  "sold is booked on the days that the clock shows.",
+	  "The store was closed, or the clock is ahead. Without the relay this cannot be "
+	  "decided, and what is sold is booked on the days that the clock shows.",
 	  "门店停业过，或时间超前。未连上区域中继时无法判断，业务会记在本机显示的日期。",
 	  "Compare the time shown here with a watch. If it is wrong: timedatectl set-time 'YYYY-MM-DD HH:MM'.",
 	  "把上面的时间与手表核对。如不对：timedatectl set-time 'YYYY-MM-DD HH:MM'。" },
 	{ "clock_set", "a time server sets this machine's clock", "本机由时间服务器自动对时", NULL,
 	  NULL, NULL, NULL },
 	{ "clock_unset", "no time server sets this machine's clock", "本机没有自动对时",
-	  "It will drift. A shop whose clock is wrong cannot sell after a restart without a connection.",
+	  "It will drift. A store whose clock is wrong cannot sell after a restart without a connection.",
 	  "时间会逐渐偏差。时间有误的门店若在断网时重启，将无法消费。",
 	  "timedatectl set-ntp true; then check with: timedatectl.",
 	  "执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
 	{ "clock_own_off", "{clock_at}; this machine's clock is {off_ms} {side}",
 	  "{clock_at}；本机时钟{side} {off_ms}",
-	  "The other machines agree on another time. A shop whose clock is wrong cannot sell after a "
-	  "restart without a connection.",
+	  "The other machines agree on another time. A store whose clock is wrong cannot sell "
+	  "after a restart without a connection.",
 	  "其他机器的时间彼此一致，与本机不同。时间有误的门店若在断网时重启，将无法消费。",
 	  SET_CLOCK_EN, SET_CLOCK_ZH },
 	{ "clock_relay_off", "the clock of region {where}'s relay is {off_ms} {side}",
 	  "区域 {where} 的中继时钟{side} {off_ms}",
-	  "Sales go on. But beyond 2 minutes the region's shops do not compare their clocks with the "
-	  "relay's, so a wrong clock in a shop may go unnoticed.",
+	  "Sales go on. But beyond 2 minutes the region's stores do not compare their clocks "
+	  "with the relay's, so a wrong clock in a store may go unnoticed.",
 	  "交易照常。但相差超过 2 分钟后，该区域门店不再与中继核对时间，门店时间出错可能无人发现。",
 	  "On the relay's machine: timedatectl set-ntp true; then check with: timedatectl.",
 	  "在中继机器上执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
-	{ "clock_hq_off", "headquarters' clock is {off_ms} {side}", "总部时钟{side} {off_ms}",
-	  "Sales go on. But headquarters dates its own bookings by this clock; beyond 2 minutes it lets "
-	  "nothing expire, and shops compare their clocks with nobody's.",
+	{ "clock_hq_off", "HQ's clock is {off_ms} {side}", "总部时钟{side} {off_ms}",
+	  "Sales go on. But HQ dates its own bookings by this clock; beyond 2 minutes it lets "
+	  "nothing expire, and stores have no clock to compare theirs with.",
 	  "交易照常。但总部自己的记账日期以此时钟为准；相差超过 2 分钟后，总部暂停余额过期处理，门店也无从核对时间。",
-	  "On headquarters' machine: timedatectl set-ntp true; then check with: timedatectl.",
+	  "On HQ's machine: timedatectl set-ntp true; then check with: timedatectl.",
 	  "在总部机器上执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
 	{ "clock_database_off", "the clock of PostgreSQL's machine is {off_ms} {side}",
 	  "PostgreSQL 所在机器的时钟{side} {off_ms}",
@@ -247,45 +249,46 @@ const struct finding_text doctor_texts_machine[] = {
 	  "交易照常。但数据库自行记录的时间不对，例如异常的产生时间。",
 	  "On PostgreSQL's machine: timedatectl set-ntp true; then check with: timedatectl.",
 	  "在 PostgreSQL 所在机器上执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
-	{ "clock_store_off", "the clock of shop {where} is {off_ms} {side}",
+	{ "clock_store_off", "the clock of store {where} is {off_ms} {side}",
 	  "门店 {where} 的时钟{side} {off_ms}",
-	  "The shop sells by its relay's time. But it cannot sell after a restart without a connection.",
+	  "The store sells by its relay's time. But it cannot sell after a restart without a connection.",
 	  "门店按中继的时间照常营业。但若在断网时重启，将无法消费。",
-	  "On the shop's box: timedatectl set-ntp true; then check with: timedatectl.",
+	  "On the store's host: timedatectl set-ntp true; then check with: timedatectl.",
 	  "在门店主机上执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
 	{ "clocks_apart", "{clock_at}, {off_ms} off the clock of {other}; one of the two is wrong",
 	  "{clock_at}，与{other}的时钟相差 {off_ms}，其中一个有误",
-	  "Only a third machine's clock could tell which one, and none is linked.",
+	  "Only a third machine's clock could show which one, and none is linked.",
 	  "需要第三台机器的时间才能判断是哪一个，但目前没有连上。",
 	  "On both machines: timedatectl set-ntp true; then check with: timedatectl.",
 	  "在两台机器上执行 timedatectl set-ntp true，再用 timedatectl 查看。" },
-	{ "zone_unknown", "this machine does not know the shop's time zone {zone}",
+	{ "zone_unknown", "this machine does not know the store's time zone {zone}",
 	  "本机没有门店时区 {zone} 的数据",
 	  "The package tzdata is missing or too old. Business days may change at the wrong hour.",
 	  "tzdata 软件包缺失或过旧，营业日可能在错误的时间切换。",
-	  "apt-get install tzdata. The shop uses it within a minute.",
+	  "apt-get install tzdata. The store uses it within a minute.",
 	  "执行 apt-get install tzdata，一分钟内自动生效。" },
-	{ "clock_off_relay", "{clock_at}, {off_ms} off the relay's clock, by which this shop sells",
+	{ "clock_off_relay",
+	  "{clock_at}, {off_ms} off the relay's clock, by which this store sells",
 	  "{clock_at}，与区域中继相差 {off_ms}；门店按中继的时间营业",
-	  "This box's clock is wrong: an empty battery, or nobody sets it. After a restart without a "
-	  "connection the shop could not sell.",
+	  "This host's clock is wrong: an empty battery, or nobody sets it. After a restart "
+	  "without a connection the store could not sell.",
 	  "本机时间有误：主板电池没电，或没有自动对时。若断网时重启，门店将无法消费。",
 	  SET_CLOCK_EN, SET_CLOCK_ZH },
 	{ "clock_before_certificate",
-	  "{clock_at}, {off_ms} before this shop joined the chain; stopped: {stops}",
+	  "{clock_at}, {off_ms} before this store joined the chain; stopped: {stops}",
 	  "{clock_at}，比本店入网早 {off_ms}；已停止{stops}",
-	  "The clock is wrong, probably because the box's battery is empty.",
+	  "The clock is wrong, probably because the host's battery is empty.",
 	  "时间有误，多半是主板电池没电。", KNOW_TIME_EN, KNOW_TIME_ZH },
 	{ "clock_before_entry", "{clock_at}, {off_ms} before the last sale; stopped: {stops}",
 	  "{clock_at}，比最后一笔交易早 {off_ms}；已停止{stops}",
-	  "The clock was set back (an empty battery, a wrong time zone). Or it is right now, and was ahead "
-	  "at the last sale: then only the relay can tell.",
+	  "The clock went backwards (an empty battery, a wrong time zone). Or it is right now, "
+	  "and was ahead at the last sale: then only the relay can decide.",
 	  "时间被调回（主板电池没电、时区设错）；或现在正确，而最后一笔交易时超前，这只有中继能判断。",
 	  KNOW_TIME_EN, KNOW_TIME_ZH },
 	{ "clock_after_entry", "{clock_at}, {off_ms} after the last sale; stopped: {stops}",
 	  "{clock_at}，距最后一笔交易已 {off_ms}；已停止{stops}",
-	  "The shop was closed for more than a week, or the clock is wrong; this cannot be decided "
-	  "without the relay.",
+	  "The store was closed for more than a week, or the clock is wrong; this cannot be "
+	  "decided without the relay.",
 	  "门店停业超过一周，或时间有误；未连上区域中继时无法判断。",
 	  "Restore the connection to the relay, whose clock decides. If the time shown here is "
 	  "wrong: timedatectl set-ntp true.",
@@ -298,7 +301,7 @@ const struct finding_text doctor_texts_machine[] = {
 	  "其他用户可读取 {file}（权限 {mode}）",
 	  "It was copied or restored without its permissions. The next start will be refused.",
 	  "复制或恢复时丢失了权限设置，下次启动会被拒绝。",
-	  "chmod 600 '{file}'. If strangers use this machine, tell headquarters: the key may be known.",
+	  "chmod 600 '{file}'. If untrusted users have access to this machine, inform HQ: the key may be known.",
 	  "执行 chmod 600 '{file}'。如果有外人使用本机，请告知总部：密钥可能已泄露。" },
 	{ "key_missing", "{file} is missing", "{file} 丢失",
 	  "It was removed or not restored. The next start will fail.",
@@ -324,7 +327,8 @@ const struct finding_text doctor_texts_machine[] = {
 	  "会员姓名和手机号已用 {file} 加密", NULL, NULL, NULL, NULL },
 	{ "member_key_lost", "members' names and phones cannot be read", "无法读取会员姓名和手机号",
 	  "{file} is missing, or was replaced by another file.", "{file} 丢失或已被替换。",
-	  "They come back from head office when the line is up. If not, restore the file and restart. Cards and money are not affected.",
+	  "They come back from HQ when the link is up. If not, restore the file and restart. "
+	  "Cards and money are not affected.",
 	  "联网后会自动从总部取回；如未恢复，请用备份还原该文件并重启服务。卡和余额不受影响。" },
 	{ "hq_keys_copy", "the whole chain depends on the keys in {dir}: keep a copy elsewhere",
 	  "整个连锁都依赖 {dir} 中的密钥，请另存一份", NULL, NULL, NULL, NULL },
@@ -333,8 +337,8 @@ const struct finding_text doctor_texts_machine[] = {
 	{ "db_ok", "PostgreSQL {server_version} answers", "PostgreSQL {server_version} 有回应",
 	  NULL, NULL, NULL, NULL },
 	{ "db_away", "PostgreSQL does not answer: {detail}", "PostgreSQL 没有回应：{detail}",
-	  "It does not run, or the connection string in hq.conf is wrong. Shops can keep selling, "
-	  "but nothing is booked.",
+	  "It does not run, or the connection string in hq.conf is wrong. Stores can keep "
+	  "selling, but nothing is booked.",
 	  "数据库未运行，或 hq.conf 中的连接串有误。门店可继续营业，但不会入账。",
 	  "Check with: systemctl status postgresql; read its log. Booking resumes automatically.",
 	  "查看 systemctl status postgresql 及其日志。恢复后自动继续。" },
@@ -377,9 +381,10 @@ const struct finding_text doctor_texts_machine[] = {
 	  "如已用其他方式备份，请在 hq.conf 中设置 backup_wait_s = 0。" },
 	{ "backup_receiver_gone", "the second machine does not get the newest commits",
 	  "最新的提交没有同步到第二台机器",
-	  "Its receiver is away, hangs or lags. Headquarters goes on without it, and takes it back when it has caught up.",
+	  "Its receiver is away, hangs or lags. HQ goes on without it, and takes it back when it has caught up.",
 	  "接收程序失联、停滞或跟不上。总部不再等它，待它追平后自动恢复同步。",
-	  "There: journalctl -u trib-backup -n 30. If that says that WAL or the slot is gone, run trib-backup setup again.",
+	  "There: journalctl -u trib-backup -n 30. If that says that WAL or the slot is gone, "
+	  "run trib-backup setup again.",
 	  "在那台机器上查看 journalctl -u trib-backup -n 30。如提示 WAL 或复制槽已不存在，请重新执行 trib-backup setup。" },
 	{ "backup_old", "the newest base backup is {hours} hours old",
 	  "最近一次基础备份已是 {hours} 小时之前",
@@ -396,9 +401,8 @@ const struct finding_text doctor_texts_machine[] = {
 	  "最近 35 天没有做过恢复演练", "Only a trial shows that the backup can be used.",
 	  "只有演练才能证明备份可用。", "On the second machine: trib-backup trial.",
 	  "在第二台机器上执行 trib-backup trial。" },
-	{ "books_closed", "headquarters cannot write its books: {detail}",
-	  "总部无法写入账目：{detail}",
-	  "Another finding here tells why; or another trib-hq uses this database.",
+	{ "books_closed", "HQ cannot write its books: {detail}", "总部无法写入账目：{detail}",
+	  "Another finding here shows why; or another trib-hq uses this database.",
 	  "原因见本结果的其他条目；或有另一个 trib-hq 正在使用该数据库。",
 	  "Solve the other problems first. If there are none: journalctl -u trib-hq -n 30.",
 	  "先处理其他故障。如没有其他故障，查看 journalctl -u trib-hq -n 30。" },
@@ -414,8 +418,8 @@ const struct finding_text doctor_texts_machine[] = {
 	  "在数据库机器上查看 iotop -o，并在 pg_stat_activity 中查找耗时的查询。" },
 	{ "booking_refused", "PostgreSQL refuses what is to be booked: {detail}",
 	  "PostgreSQL 拒绝写入账目：{detail}",
-	  "Its disk is full, or a right or a table is missing. Shops can keep selling, but nothing is "
-	  "booked.",
+	  "Its disk is full, or a right or a table is missing. Stores can keep selling, but "
+	  "nothing is booked.",
 	  "数据库磁盘已满，或缺少权限、数据表。门店可继续营业，但不会入账。",
 	  "Remove the cause that PostgreSQL names. Booking resumes automatically.",
 	  "按 PostgreSQL 给出的原因处理。恢复后自动继续入账。" },
@@ -423,8 +427,7 @@ const struct finding_text doctor_texts_machine[] = {
 	  NULL, NULL, NULL },
 	{ "schema_old", "{applied} of {known} migrations are applied",
 	  "{known} 个迁移中只执行了 {applied} 个",
-	  "The programs were upgraded, but the database was not. Until it is, headquarters may "
-	  "book nothing.",
+	  "The programs were upgraded, but the database was not. Until it is, HQ may book nothing.",
 	  "程序已升级，但数据库没有。在此之前可能无法入账。",
 	  "runuser -u trib-hq -- tribctl db migrate --postgres 'CONNINFO', with the value of postgres in "
 	  "hq.conf; then: systemctl restart trib-hq.",
@@ -435,8 +438,8 @@ const struct finding_text doctor_texts_machine[] = {
 	  "The database was restored from a dump: roles are no part of it. Finance and BI tools cannot read "
 	  "the books.",
 	  "数据库由转储恢复，而转储不含角色。财务和 BI 工具无法读取账目。",
-	  "runuser -u trib-hq -- tribctl db migrate --postgres 'CONNINFO', with the value of postgres in "
-	  "hq.conf, creates them again. Then create the logins of people again.",
+	  "runuser -u trib-hq -- tribctl db migrate --postgres 'CONNINFO', with the value of "
+	  "postgres in hq.conf, creates them again. Then create the users' logins again.",
 	  "执行 runuser -u trib-hq -- tribctl db migrate --postgres 'CONNINFO'（取 hq.conf 中 postgres "
 	  "的值）即可重建，再重新创建各人的登录角色。" },
 	{ "schema_new", "the database has {applied} migrations, this version knows {known}",

@@ -98,7 +98,8 @@ bool bill_add(struct bill *b, const struct sheet *s, const struct bill_line *l)
 	    !is_number(l->refund_no))
 		return BILL_REFUSE(
 			b, s->line,
-			T("an order's number is missing or damaged; take the file as it was downloaded, not as Excel saves it",
+			T("an order's number is missing or damaged; take the file as it was "
+			  "downloaded, not as Excel saves it",
 			  "单号缺失或已损坏；请使用下载的原始文件，不要用 Excel 另存"));
 	if (++b->n_lines > LINES_MAX)
 		return BILL_REFUSE(b, s->line, T("it has too many lines", "行数过多"));
@@ -153,9 +154,10 @@ bool bill_is_cut(struct bill *b, const struct sheet *s)
 {
 	if (s != NULL)
 		return BILL_REFUSE(b, s->line,
-				   T("this line is cut off or damaged; download the bill again",
+				   T("this line is truncated or damaged; download the bill again",
 				     "此行不完整或已损坏，请重新下载账单"));
-	return BILL_REFUSE(b, 0,
-			   T("the sums at its end are missing, so it is cut off; download it again",
-			     "缺少末尾的合计，文件不完整，请重新下载"));
+	return BILL_REFUSE(
+		b, 0,
+		T("the sums at its end are missing, so it is truncated; download it again",
+		  "缺少末尾的合计，文件不完整，请重新下载"));
 }

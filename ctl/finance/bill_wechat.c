@@ -54,8 +54,9 @@ static bool read_headings(struct reading *r, const struct sheet *s)
 	if (figures_column(s, "总金额") >= 0 && figures_column(s, headings[ORDERED]) < 0)
 		return BILL_REFUSE(
 			r->b, 0,
-			T("this is WeChat Pay's older form, with 总金额 but without 订单金额, so coupons cannot be told from "
-			  "wrong amounts; have the merchant platform switch you to the new form, and download it again",
+			T("this is WeChat Pay's older form, with 总金额 but without 订单金额, so "
+			  "coupons cannot be distinguished from wrong amounts; have the merchant "
+			  "platform switch you to the new form, and download it again",
 			  "这是微信支付的旧版账单，只有“总金额”而没有“订单金额”，无法区分优惠券和金额不符；"
 			  "请在商户平台改用新版账单后重新下载"));
 	r->part = IN_LINES;

@@ -70,7 +70,7 @@ static void begin_table(FILE *f, const char *title, const char *headings)
 	fprintf(f, "<h2>%s</h2>\n<table>\n<thead><tr>%s", title, headings);
 	fprintf(f,
 		"<th class=\"money\">%s</th><th class=\"money\">%s</th><th class=\"money\">%s</th></tr></thead>\n",
-		T("Principal", "本金"), T("Gifts, discounts", "赠送金及优惠"),
+		T("Principal", "本金"), T("Bonuses, discounts", "赠送金及优惠"),
 		T("You pay", "应付"));
 }
 
@@ -128,7 +128,7 @@ static void put_lines(FILE *f, const struct statement *s, const char *title, siz
 
 	begin_table(
 		f, title,
-		T("<th>Day</th><th>Entry</th><th>Order</th><th>Kind</th><th>Your shop</th><th>Other shop</th>",
+		T("<th>Day</th><th>Entry</th><th>Order</th><th>Kind</th><th>Your store</th><th>Other store</th>",
 		  "<th>营业日</th><th>流水号</th><th>订单号</th><th>类别</th><th>本方门店</th><th>对方门店</th>"));
 	for (size_t i = from; i < to; i++) {
 		put_line(f, json_array_get(s->lines, i));

@@ -13,7 +13,7 @@ static char chunk[SHEET_CHUNK_BYTES];
 
 static const char *damaged(void)
 {
-	return T("the packed file is damaged or cut off; download it again",
+	return T("the packed file is damaged or truncated; download it again",
 		 "压缩包已损坏或不完整，请重新下载");
 }
 

@@ -70,7 +70,7 @@ static int await_stores(struct going *g, int64_t patience_s)
 		    (!is_pending && (!is_held(g) || n_same >= patience_s * POLLS_A_SECOND)))
 			return r;
 		if (is_pending && n_same >= HQ_PATIENCE_S * POLLS_A_SECOND)
-			return say_failed(T("headquarters does not get on; see tribctl doctor",
+			return say_failed(T("HQ makes no progress; see tribctl doctor",
 					    "总部没有进展，请查看 tribctl doctor"));
 	}
 }
@@ -167,7 +167,8 @@ int back_run(const struct import *x, const char *out, const char *reason, int64_
 				    g.n_staying, "was", g.was, "now", g.now, "difference",
 				    g.now - g.was, "held_by", json_object_get(g.state, "held_by")));
 	if (r == EXIT_OK && is_held(&g)) {
-		say(T("these shops have not returned all yet. When they are connected, run this again for a new file",
+		say(T("these stores have not returned all yet. When they are connected, run this "
+		      "again for a new file",
 		      "上述门店尚未交回全部余额。待其联网后，请再执行一次，生成新的文件"));
 		r = EXIT_PARTLY;
 	}

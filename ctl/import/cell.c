@@ -71,7 +71,8 @@ static bool skip(const char **text, const char *words)
 const char *cell_rounded(void)
 {
 	return T(
-		"Excel has made a number of the card number, and keeps only 15 digits. Export again; in Excel open it by Data > From Text, with this column as Text",
+		"Excel has made a number of the card number, and keeps only 15 digits. Export "
+		"again; in Excel open it by Data > From Text, with this column as Text",
 		"卡号被 Excel 当成了数字，只保留 15 位。请重新导出；在 Excel 中用“数据 > 从文本”打开，并将此列设为“文本”");
 }
 

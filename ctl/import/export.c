@@ -60,11 +60,11 @@ static const char *read_name(struct old_export *x, enum field f, const char *the
 
 	if (f == FIELD_STORE && x->mapping.columns[f] >= 0 && ours == theirs && ours[0] == '\0')
 		return T(
-			"the shop is missing. Fill it in, or give one for \"\" under \"names\" in the mapping",
+			"the store is missing. Fill it in, or give one for \"\" under \"names\" in the mapping",
 			"缺少门店。请补上，或在映射文件的 names 中为 \"\" 指定门店");
 	if (f == FIELD_STORE && (ours = find_store(x, ours)) == NULL)
 		return T(
-			"there is no such shop. Enrol it, or give its code under \"names\" in the mapping",
+			"there is no such store. Enrol it, or give its code under \"names\" in the mapping",
 			"没有这家门店。请先入网，或在映射文件的 names 中写明门店代码");
 	if (strlen(ours) > (f == FIELD_NAME ? MEMBER_NAME_MAX : OUR_NAME_MAX) ||
 	    !text_is_tame(ours))
@@ -115,7 +115,7 @@ static void read_amounts(struct old_export *x, struct old_card *c)
 		c->principal = balance - c->bonus;
 	if (c->principal < 0 || c->bonus < 0 || c->principal + c->bonus != balance)
 		check(x, FIELD_BALANCE,
-		      T("the balance is not principal plus gift", "余额不等于本金加赠送金"));
+		      T("the balance is not principal plus bonus", "余额不等于本金加赠送金"));
 }
 
 /* A status that we do not know may mean "lost" too. */
@@ -171,11 +171,12 @@ static bool on_row(struct sheet *s)
 	if (x->n_rows++ < x->mapping.n_title_rows || is_total(x))
 		return true;
 	if (x->n_cards == EXPORT_MAX_CARDS)
-		sheet_fail(s, T("it has more than 4,000,000 cards. Export one file for each shop",
+		sheet_fail(s, T("it has more than 4,000,000 cards. Export one file for each store",
 				"卡数超过 400 万，请按门店分别导出"));
 	else if (s->is_csv && s->n_cells != json_array_size(x->mapping.headings))
 		check(x, N_FIELDS,
-		      T("the row has more or fewer cells than there are headings. A comma needs quotation marks, as in \"1,234.50\"",
+		      T("the row has more or fewer cells than there are headings. A comma needs "
+			"quotation marks, as in \"1,234.50\"",
 			"该行的列数与表头不一致。含逗号的内容须加引号，如 \"1,234.50\""));
 	else
 		read_card(x);

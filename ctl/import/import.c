@@ -71,7 +71,8 @@ int import_read(struct import *x)
 		      "已生成 %s：请核对，并在后续命令中使用"),
 		    x->map);
 	else if (old->mapping.is_ambiguous)
-		say(T("the headings do not say for sure which column is what: write a mapping with import plan --map, and check it",
+		say(T("the headings do not show clearly which column is what: write a mapping "
+		      "with import plan --map, and check it",
 		      "仅凭表头无法确定各列的含义：请用 import plan --map 生成映射文件并核对"));
 	for (size_t i = 0; i < old->n_cards; i++) {
 		old->cards[i]->is_due = true;
@@ -79,7 +80,7 @@ int import_read(struct import *x)
 	}
 	if (!has_cards && old->n_problems == 0)
 		export_refuse(old, old->mapping.heading_line, FIELD_STORE,
-			      T("no row is of the shop that you have named",
+			      T("no row is of the store that you have named",
 				"没有任何一行属于所指定的门店"));
 	return old->mapping.is_ambiguous && !x->is_plan && old->n_problems == 0 ? EXIT_FAILED :
 										  EXIT_OK;
@@ -128,7 +129,7 @@ static void refuse(struct import *x, const struct old_card *c, const char *code)
 		  T("it looks like a number of card make, but its check digit is wrong",
 		    "卡号形似 card make 生成的号码，但校验位不对") },
 		{ "still_held", N_FIELDS,
-		  T("a shop has not yet returned all of this card. Finish import back first",
+		  T("a store has not yet returned all of this card. Finish import back first",
 		    "仍有门店未交回这张卡的余额，请先完成 import back") },
 		{ "linked", FIELD_CARD_NO,
 		  T("this number was linked to another card's account here. Have support look at it",

@@ -319,9 +319,10 @@ json_t *mapping_fault(const struct mapping *m)
 		}
 	}
 	if (m->columns[FIELD_CARD_NO] < 0)
-		return json_string(T(
-			"a column with card numbers is missing. Name it as card_no in a mapping (--map); that of phone numbers will do",
-			"缺少卡号列。请在映射文件（--map）的 card_no 中指定，也可以用手机号列"));
+		return json_string(
+			T("a column with card numbers is missing. Name it as card_no in a mapping "
+			  "(--map); that of phone numbers will do",
+			  "缺少卡号列。请在映射文件（--map）的 card_no 中指定，也可以用手机号列"));
 	if (m->columns[FIELD_BALANCE] < 0 && m->columns[FIELD_PRINCIPAL] < 0)
 		return json_string(T(
 			"a column with balances is missing. Name it as balance or principal in a mapping (--map)",
@@ -358,13 +359,15 @@ void mapping_warn(const struct mapping *m)
 		if (field_at(m, i) == NULL &&
 		    (strstr(heading, "有效期") != NULL || strstr(heading, "到期") != NULL ||
 		     strcasestr(heading, "expir") != NULL || strcasestr(heading, "until") != NULL))
-			say(T("the column \"%s\" is ignored: nothing ends on that date, and cards that are past it will pay",
+			say(T("the column \"%s\" is ignored: nothing ends on that date, and "
+			      "cards that are past it will pay",
 			      "“%s”列不会导入：该期限不再生效，已过期的卡也能消费"),
 			    heading);
 	}
 	if (m->columns[FIELD_BALANCE] >= 0 && m->columns[FIELD_BONUS] >= 0 &&
 	    m->columns[FIELD_PRINCIPAL] < 0)
-		say(T("\"%s\" is taken to include the gift. If it does not, name it as principal in the mapping, and not as balance",
+		say(T("\"%s\" is taken to include the bonus. If it does not, name it as "
+		      "principal in the mapping, and not as balance",
 		      "“%s”按已含赠送金计算。如果不含，请在映射文件中把它从 balance 改填到 principal"),
 		    heading_at(m, m->columns[FIELD_BALANCE]));
 }

@@ -101,7 +101,8 @@ bool sheet_read(struct sheet *s, FILE *f)
 	else if (size > SHEET_MAX_BYTES)
 		sheet_fail(
 			s,
-			T("it is larger than 512 MiB. Export one row for each card, without the history, or one file for each shop",
+			T("it is larger than 512 MiB. Export one row for each card, without the "
+			  "history, or one file for each store",
 			  "文件超过 512 MiB。请按每卡一行导出，不要包含交易明细；也可按门店分别导出"));
 	else if (memcmp(magic, "\xd0\xcf\x11\xe0", 4) == 0)
 		sheet_fail(

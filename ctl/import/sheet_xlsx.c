@@ -50,7 +50,7 @@ static void fail_damaged(struct reading *x)
 
 static void fail_large(struct reading *x)
 {
-	sheet_fail(x->s, T("it is too large when unpacked. Export one file for each shop",
+	sheet_fail(x->s, T("it is too large when unpacked. Export one file for each store",
 			   "解压后过大，请按门店分别导出"));
 }
 

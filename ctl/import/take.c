@@ -59,7 +59,9 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	if (c->is_stopped && !is_here && !t->is_check && !import_item_is(item, "back")) {
 		export_refuse(
 			&t->x.old, c->line, FIELD_STATUS,
-			T("the card is not active (lost, frozen, cancelled?), but would pay here. Leave the row out, or call this status \"active\" under \"names\" in the mapping",
+			T("the card is not active (lost, frozen, cancelled?), but would pay "
+			  "here. Leave the row out, or call this status \"active\" under "
+			  "\"names\" in the mapping",
 			  "卡状态不正常（挂失、冻结、注销等），导入后却能消费。请删去该行；确需导入，请在映射文件的 names 中把该状态对应为 \"active\""));
 		return;
 	}
@@ -136,7 +138,9 @@ static int judge(const struct taking *t, int if_changed)
 	int r = report(t);
 
 	if (t->n_changed > 0)
-		say(T("cards that have changed in the old system since they were taken over: %zu. If this is the right file, two people can correct each with tribctl account adjust",
+		say(T("cards that have changed in the old system since they were taken over: "
+		      "%zu. If this is the right file, correct each with tribctl account adjust, "
+		      "which needs dual approval",
 		      "有 %zu 张卡导入后又在旧系统中发生了变化。如文件无误，可由两人用 tribctl account adjust 逐一调整"),
 		    t->n_changed);
 	if (t->x.old.n_problems == 0)
@@ -171,7 +175,8 @@ static int check_counts(const struct taking *t, const json_t *store)
 		      "%s 已切换，但还有 %lld 张卡未导入"),
 		    code, n_new);
 	if (n_gone > 0)
-		say(T("cards of %s that are no longer in the export: %lld. Compare it with the first one: were they paid out?",
+		say(T("cards of %s that are no longer in the export: %lld. Compare it with the "
+		      "first one: were they paid out?",
 		      "%s 有 %lld 张已导入的卡不在此文件中。请与首次导出的文件比对，确认是否已退卡"),
 		    code, n_gone);
 	return n_new > 0 || n_gone > 0 ? EXIT_DIFFERENCE : EXIT_OK;

@@ -78,7 +78,7 @@ static int judge_outcome(const json_t *outcome)
 	char words[RULE_TEXT_BYTES];
 
 	if (outcome == NULL)
-		say(T("it is approved, but not done yet; headquarters keeps trying",
+		say(T("it is approved, but not done yet; HQ keeps trying",
 		      "已批准，但尚未执行完毕；总部会自动重试"));
 	else if (answer_number(outcome, "stopped_at") != 0)
 		say(T("an entry still cannot be booked; see tribctl exception show %lld",
@@ -103,7 +103,7 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 	answer_tidy_proposal(ctl, shown);
 	r = answer_finish(ctl, r, shown);
 	if (r == EXIT_OK && answer_is_waiting(p) && ctl->format == FORMAT_TABLE)
-		say(T("nothing changes until another person approves this",
+		say(T("nothing changes until another user approves this",
 		      "须经另一人批准后才会生效"));
 	if (r == EXIT_OK && strcmp(answer_text(p, "state"), "approved") == 0)
 		r = judge_outcome(json_object_get(p, "outcome"));
@@ -157,7 +157,8 @@ void answer_warn_of_gaps(const json_t *answer)
 	const json_t *behind = json_object_get(json_object_get(answer, "coverage"), "behind");
 
 	if (json_array_size(behind) > 0)
-		say(T("shops that are silent or behind, so that their latest entries lack: %zu, first %s",
+		say(T("stores that are offline or behind, so that their latest entries are "
+		      "missing: %zu, first %s",
 		      "有 %zu 家门店离线或尚有流水未入账（如 %s），其最新流水未计入"),
 		    json_array_size(behind), answer_text(json_array_get(behind, 0), "store"));
 }

@@ -85,8 +85,7 @@ static int fetch(const struct ctl *ctl, const char *kind, int64_t version, struc
 		say(T("out of memory", "内存不足"));
 	else if (len == 0 || sodium_base642bin(source, len, json_string_value(text), len, NULL,
 					       &len, NULL, BASE64) != 0)
-		say(T("headquarters has lost the files of version %lld",
-		      "总部已丢失版本 %lld 的文件"),
+		say(T("HQ has lost the files of version %lld", "总部已丢失版本 %lld 的文件"),
 		    (long long)version);
 	else if (rule_source_read(source, len, ret, err) < 0)
 		say(T("version %lld: %s", "版本 %lld：%s"), (long long)version,

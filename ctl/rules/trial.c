@@ -103,8 +103,8 @@ static int try_all(struct trial *t)
 		return r;
 	r = print(t);
 	if (t->costs.asks_customer)
-		say(T("rules for birthdays and first purchases may cost more: a receipt tells of "
-		      "these only if the rules of its own time asked",
+		say(T("rules for birthdays and first purchases may cost more: a receipt records "
+		      "these only if the rules of its own time used them",
 		      "生日和首单规则的实际成本可能更高：只有当时的规则用到这两项，小票才会记录"));
 	if (n_failed > 0)
 		say(T("%lld receipts are left out: by these rules they have too many discounts or points",

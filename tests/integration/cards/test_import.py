@@ -88,9 +88,9 @@ class Import(IncarnationsCase):
     def test_each_bad_row_has_its_message_and_nothing_is_taken(self):
         good = "card,shop,balance,phone,birthday,tier\n" + "".join(f"#{i},0101,1,,,\n" for i in range(300))
         for row, column, said in (("6.22E+15,0101,1,13800135678,,", "A", "From Text"), (",0101,1,,,", "A", "missing"),
-                                  ("Sum:,0101,300,,,", "A", "rows with sums"), ("#x,,1,,,", "B", "shop is missing"),
+                                  ("Sum:,0101,300,,,", "A", "rows with sums"), ("#x,,1,,,", "B", "store is missing"),
                                   ("62****01,0101,1,,,", "A", "masked"), ("#0,0201,1,,,", "A", "same card is in line 2"),
-                                  ("#x,13800135678,1,,,", "B", "no such shop"), ("#x,0101,-¥0.01,,,", "C", "negative"),
+                                  ("#x,13800135678,1,,,", "B", "no such store"), ("#x,0101,-¥0.01,,,", "C", "negative"),
                                   ('#x,0101,"12,50",,,', "C", "no number"), ("#x,0101,1.005,,,", "C", "fraction"),
                                   ("#x,0101,13800135678,,,", "C", "too large"), ("#x,0101,1,234.50,,,", None, "more or fewer"),
                                   ("#x,0101,1,1380013****,,", "D", "phone"), ("#x,0101,1,,1990-02-30,", "E", "no date"),
@@ -120,7 +120,7 @@ class Import(IncarnationsCase):
         for content, *said in (("card,name\n#1,x\n", "with balances is missing", (1, None)),
                                ("phone,balance\n13800135678,1\n", "with card numbers is missing", (1, None)),
                                ("card,balance,balance\n#1,1,2\n", "two columns", (1, None)),
-                               ("card,balance,principal,gift\n#1,5,3,1\n", "principal plus gift", (2, "B")),
+                               ("card,balance,principal,gift\n#1,5,3,1\n", "principal plus bonus", (2, "B")),
                                ("card,balance\n", "no card", (1, None)), ("13800135678,1\n", "no headings"), ("", "empty"),
                                ('card,balance,note\n#1,1,"a\n#2,2,b"\n', "line 2: a quotation mark"),
                                ('card,balance\n#1,"1', "line 2: a quotation mark"),
@@ -160,7 +160,7 @@ class Import(IncarnationsCase):
     def test_it_says_what_it_assumes_and_leaves_out(self):
         said = self.do("plan", self.path("卡号,余额,赠送金,有效期至\n#1,10,2,2020-01-01\n"))["said"]
         self.assertIn('"有效期至" is ignored', said)
-        self.assertIn('"余额" is taken to include the gift', said)
+        self.assertIn('"余额" is taken to include the bonus', said)
 
     def refused_run(self, text):
         path = self.path(text)

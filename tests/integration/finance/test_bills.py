@@ -172,7 +172,7 @@ class Bills(FinanceCase):
                 ("line 3: this is of the merchant", "wechat", good.replace(self.number, "1900000109", 1)),
                 ("another bill", "wechat", bill_files.wechat(self.number, self.day(-1), lines[:1])),
                 ("twice", "wechat", bill_files.wechat(self.number, day, lines + lines)),
-                ("line 3: this line is cut off", "wechat", good[:good.index("X2")]),
+                ("line 3: this line is truncated", "wechat", good[:good.index("X2")]),
                 ("sums at its end are missing", "wechat", good[:good.index("总交易单数")]),
                 ("packed file is damaged", "wechat", gzip.compress(good.encode())[:-20]),
                 ("订单总金额 is 30.00, but its lines add up to 31.00", "wechat", good.replace("%,`10.00", "%,`11.00")),

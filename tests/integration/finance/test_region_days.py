@@ -38,7 +38,7 @@ class RegionDays(HqCase):
             done = subprocess.run([chain.program("tribctl"), "-o", "json", "day", "list"], capture_output=True, text=True,
                                   env={**os.environ, "LC_ALL": "C", "TRIB_RELAY": relay["url"],
                                        "TRIB_TOKEN": relay["token"]}, check=False)
-            self.assertIn("only headquarters knows", done.stderr)
+            self.assertIn("only HQ knows", done.stderr)
             return json.loads(done.stdout), done.stderr
 
         chain.kill(chain.hq())
@@ -50,4 +50,4 @@ class RegionDays(HqCase):
         days, said = at_relay()
         self.assertEqual((figures(days)[:1], figures(days)[1][2:]), (own, ("not_closed", 0, 300)))
         self.assertEqual([(d["silent_since"] is None, d["partial"]) for d in days], [(True, False), (False, False)])
-        self.assertIn("0101 is silent", said)
+        self.assertIn("0101 is offline", said)

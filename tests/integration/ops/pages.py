@@ -29,7 +29,7 @@ from harness import TOP
 # table's row, or in a command.
 PLACEHOLDERS = {
     "ACCOUNT": r'"account":"([a-z2-7]{26})"|^(?:ACCOUNT|账户) +([a-z2-7]{26})|^([a-z2-7]{26}) ',
-    "BOX": r'stopped_box\W+([\w-]+)|STOPPED.BOX +([\w-]+)',
+    "HOST": r'stopped_box\W+([\w-]+)|STOPPED.BOX +([\w-]+)',
     "CODE": r'"code":"([A-Z2-9]+)"|--code ([-A-Z2-7]+)',
     "KEY": r"-key '([^']+)'",
     "PASSWORD": r"--password (\w+)",

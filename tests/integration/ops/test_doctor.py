@@ -81,7 +81,7 @@ class Reported(Examining):
                     Service({("GET", "/v1/doctor"): (200, answer)}) as service:
                 text = run_doctor("--hq", service.url, "doctor")[1]
                 self.assertNotIn(control, text)
-                self.assertIn("headquarters a?[31mz  http", text)
+                self.assertIn("HQ a?[31mz  http", text)
                 text = run_doctor("--hq", service.url, "-o", "json", "doctor")[1]
                 self.assertNotIn(control, text)
                 self.assertEqual(json.loads(text)[0]["name"], wild)

@@ -96,7 +96,7 @@ class Usage(Tribctl):
                   "201"], "--activities must be a whole number from 1 to 200, not '201'"),
                 (["region", "show"], "set TRIB_RELAY or give --relay for the region's own view, "
                  "or name a region"),
-                (["store", "list"], "no URL for the headquarters: give --hq URL or set TRIB_HQ"),
+                (["store", "list"], "no URL for the HQ: give --hq URL or set TRIB_HQ"),
                 (["--hq", "ftp://x", "store", "list"],
                  "'ftp://x' is neither an http:// or https:// URL nor the name of a profile"),
                 (["db", "migrate"], "give --postgres CONNINFO or set TRIB_POSTGRES")]:
@@ -162,7 +162,7 @@ class Rules(Tribctl):
         path = self.write("none.json", '{"name":"a","account_types":[{"name":"default"}]}')
         _, err = self.run_ctl("rules", "check", path)
         self.assertEqual(err, f"tribctl: {path}: gives no points\n"
-                              f"tribctl: {path}: no gifts for top-ups\n")
+                              f"tribctl: {path}: no bonuses for top-ups\n")
         _, err = self.run_ctl("rules", "check", "-", status=FAILED, stdin="{}")
         self.assertEqual(err, "tribctl: -: name: is required\n")
         self.assertEqual(self.run_ctl("rules", "check", EXAMPLE)[1], "")

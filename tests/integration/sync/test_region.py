@@ -399,7 +399,7 @@ class Tribctl(RegionCase):
         self.assertEqual(lines[1][:3] + lines[1][5:],
                          ["0101", "online", "3", "2024-10-04", "9000", "1000", "0", "8900"])
         self.assertEqual(lines[3], ["TOTAL", "4", "9500", "1000", "0", "9400"])
-        self.assertIn("The relay cannot reach headquarters", out.splitlines()[-1])
+        self.assertIn("The relay cannot reach HQ", out.splitlines()[-1])
         self.assertEqual(err, "")
         out, _ = self.tribctl("--lang", "zh", "region", "show")
         self.assertIn("充值（分）", out.splitlines()[0])
