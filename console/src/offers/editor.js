@@ -246,7 +246,7 @@ async function propose(check, reason) {
   notify(
     answer.id
       ? t('已提出，等待审批', 'Proposed. It waits for approval.')
-      : t('已发布，正在下发', 'Published. It is on its way to the shops.'),
+      : t('已发布，正在下发', 'Published. It is on its way to the stores.'),
   )
   draft.value = null
   go('/offers', answer.id ? { proposal: answer.id } : { version: answer.version })
@@ -257,10 +257,10 @@ const askToPropose = check =>
     title: () => t('提出新规则', 'Propose these rules'),
     effect: () =>
       user.value.rules_need_approval
-        ? t('由另一个人批准后才下发到各门店。', 'They go to the shops when a second person has approved them.')
+        ? t('由另一个人批准后才下发到各门店。', 'They go to the stores when a second user has approved them.')
         : t(
             '提交后立即下发到各门店，无须审批。',
-            'They go to the shops as soon as you submit them. Nobody has to approve.',
+            'They go to the stores as soon as you submit them. Nobody has to approve.',
           ),
     submit: ({ reason }) =>
       propose(check, reason).catch(error =>
@@ -269,12 +269,12 @@ const askToPropose = check =>
   })
 
 async function discard() {
-  const isSure = await ElMessageBox.confirm(
+  const isConfirmed = await ElMessageBox.confirm(
     t('您所做的修改将会丢失。', 'Your changes will be lost.'),
     t('放弃草稿', 'Discard the draft'),
     { confirmButtonText: t('放弃', 'Discard'), cancelButtonText: t('返回', 'Back') },
   ).catch(() => false)
-  if (isSure) draft.value = null
+  if (isConfirmed) draft.value = null
 }
 
 export const Editor = {

@@ -40,7 +40,7 @@ function topUp(rule) {
   return joined(
     stepsOf(rule).map(step => {
       const paid = field(step, 'paid', 'money', t('充值金额', 'Paid in')),
-        bonus = field(step, 'bonus', 'money', t('赠送金', 'Gift'), 0)
+        bonus = field(step, 'bonus', 'money', t('赠送金', 'Bonus'), 0)
       const points = field(step, 'points', 'whole', t('赠送积分', 'Points given'))
       const more = 'points' in step ? t(say` 和 ${points} 积分`, say` and ${points} points`) : []
       return rule.repeat
@@ -105,7 +105,7 @@ function clauses() {
     clause('when.hours', t('起止时刻', 'From and until'), ['18:00', '21:00'], 'names'),
     clause('when.birthday', t('生日', 'Birthday'), true, yesNo),
     clause('when.first_purchase', t('首单', 'First purchase'), true, yesNo),
-    clause('stores', t('门店', 'Shops'), [], 'names'),
+    clause('stores', t('门店', 'Stores'), [], 'names'),
     clause('regions', t('区域', 'Regions'), [], 'numbers'),
     clause('tiers', t('等级', 'Tiers'), [], 'names'),
     clause('account_types', t('卡种', 'Account types'), ['default'], 'names'),
@@ -116,8 +116,8 @@ function clauses() {
     clause('categories', t('类别', 'Categories'), [], 'names'),
     clause('categories_except', t('除外类别', 'Except categories'), [], 'names'),
   ]
-  const bearer = clause('bearer.hq', t('总部承担', 'Head office bears'), 50, 'whole', value =>
-    t(say`总部承担 ${value} %`, say`Head office bears ${value} %`),
+  const bearer = clause('bearer.hq', t('总部承担', 'HQ bears'), 50, 'whole', value =>
+    t(say`总部承担 ${value} %`, say`HQ bears ${value} %`),
   )
   const days = (path, title) =>
     clause(path, title, 365, 'whole', value => t(say`${title} ${value} 天`, say`${title} ${value} days`))
@@ -129,7 +129,7 @@ function clauses() {
       bearer,
       clause('group', t('分组', 'Group'), 'member', {
         member: t('会员', 'member'),
-        store: t('门店', 'shop'),
+        store: t('门店', 'store'),
         coupon: t('优惠券', 'coupon'),
       }),
       clause('stacks', t('可叠加', 'Adds to others'), true, yesNo),
@@ -145,7 +145,7 @@ function clauses() {
         shelf: t('原价', 'shelf prices'),
       }),
     ],
-    top_ups: [days('expires_days', t('赠送金有效期', 'The gift lasts')), ...asks, bearer],
+    top_ups: [days('expires_days', t('赠送金有效期', 'The bonus lasts')), ...asks, bearer],
     points: [...covers, ...asks],
     points_pay: [...covers, ...asks],
     tiers: [days('days', t('有效期', 'It lasts'))],
@@ -154,7 +154,7 @@ function clauses() {
       clause('balance_max', t('余额上限', 'Highest balance'), 500000, 'money'),
       clause('consumption', t('扣款顺序', 'Spent first'), 'bonus_first', {
         pro_rata: t('按比例', 'both in proportion'),
-        bonus_first: t('先扣赠送金', 'the gift'),
+        bonus_first: t('先扣赠送金', 'the bonus'),
         principal_first: t('先扣本金', 'the money paid in'),
       }),
     ],
@@ -197,13 +197,13 @@ export const sections = () => {
     },
     {
       key: 'top_ups',
-      title: t('充值赠送', 'Gifts for top-ups'),
+      title: t('充值赠送', 'Bonuses for top-ups'),
       sentence: topUp,
       step: last => ({ ...last, paid: last.paid * 2 }),
       kinds: [
-        [t('充值送金额', 'A gift from a threshold'), { steps: [{ paid: 50000, bonus: 5000 }] }],
-        [t('每充值送金额', 'A gift for each full sum'), { repeat: true, steps: [{ paid: 50000, bonus: 5000 }] }],
-        [t('充值送金额和积分', 'A gift and points'), { steps: [{ paid: 50000, bonus: 5000, points: 100 }] }],
+        [t('充值送金额', 'A bonus from a threshold'), { steps: [{ paid: 50000, bonus: 5000 }] }],
+        [t('每充值送金额', 'A bonus for each full sum'), { repeat: true, steps: [{ paid: 50000, bonus: 5000 }] }],
+        [t('充值送金额和积分', 'A bonus and points'), { steps: [{ paid: 50000, bonus: 5000, points: 100 }] }],
       ],
     },
     {

@@ -8,7 +8,7 @@ import { isObject } from './sentences.js'
 const INDENTED_MAX = 100_000 // characters
 const LOST = {
   code: 'source_lost',
-  message: { zh: '总部已丢失这一版的文件。', en: 'Head office has lost the files of this version.' },
+  message: { zh: '总部已丢失这一版的文件。', en: 'HQ has lost the files of this version.' },
 }
 
 /* null: it is no JSON object. */

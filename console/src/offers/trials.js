@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000
 
 const WHYS = {
   time: () => t('不在活动时间', 'not at this time'),
-  place: () => t('本店不适用', 'not in this shop'),
+  place: () => t('本店不适用', 'not in this store'),
   customer: () => t('不适用于该顾客', 'not for this customer'),
   tender: () => t('不适用于该支付方式', 'not with this payment'),
   coupon: () => t('没有对应的优惠券', 'without its coupon'),
@@ -73,8 +73,10 @@ function Remarks({ findings, file }) {
   const notes = [...findings]
     .sort((a, b) => b.is_problem - a.is_problem)
     .map(
-      ({ place, text, is_problem: isProblem }) =>
-        html`<p class=${['note', isProblem && 'warning']}>${findingInWords(file, place, text)}</p>`,
+      finding =>
+        html`<p class=${['note', finding.is_problem && 'warning']}>
+          ${findingInWords(file, finding.place, finding.text)}
+        </p>`,
     )
   const rest = notes.splice(REMARKS_OPEN)
   return [
@@ -147,7 +149,7 @@ const labels = () => ({
   coupons: t('优惠券', 'Coupons'),
   use_points: t('抵扣积分', 'Points to use'),
   at: t('时间', 'Time'),
-  store: t('门店编号', 'Shop'),
+  store: t('门店编号', 'Store'),
   region: t('区域编号', 'Region'),
   tenders: t('付款方式', 'Paid by'),
 })
@@ -155,7 +157,7 @@ const labels = () => ({
 function receiptResult(answer) {
   if (answer?.quote) return html`<${Quote} quote=${answer.quote} />`
   if (answer?.findings) return html`<${Trouble} text=${receiptMistakeInWords(labels(), answer.mistake)} />`
-  return answer && html`<p class="nothing">${t('请先改正规则中的错误。', 'Mend the mistake in the rules first.')}</p>`
+  return answer && html`<p class="nothing">${t('请先改正规则中的错误。', 'Fix the mistake in the rules first.')}</p>`
 }
 
 /* `rules` is a function that gives the body of a trial. */
@@ -197,7 +199,7 @@ export const ReceiptTrial = {
           ${t('+ 加一行', '+ One more line')}
         </button>
         <details>
-          <summary>${t('顾客、时间和门店', 'Customer, time and shop')}</summary>
+          <summary>${t('顾客、时间和门店', 'Customer, time and store')}</summary>
           <p class="clauses">
             ${labelled(receipt, 'tier', 'text')}
             ${labelled(receipt, 'account_type', 'text')}
@@ -243,12 +245,12 @@ const Costs = ({ costs }) =>
           columns=${costColumns(t('规则', 'Rule'), 'rule')}
         />
         <details>
-          <summary>${t('按门店', 'By shop')}</summary>
+          <summary>${t('按门店', 'By store')}</summary>
           <${DataTable}
             id=${row => row.store}
             rows=${costs.by_store}
-            file="costs-by-shop"
-            columns=${costColumns(t('门店', 'Shop'), 'store')}
+            file="costs-by-store"
+            columns=${costColumns(t('门店', 'Store'), 'store')}
           />
         </details>
         ${

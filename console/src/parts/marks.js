@@ -5,13 +5,13 @@ import { said, t } from '../language.js'
 
 const STATES = {
   online: ['good', '●', '在线', 'Online'],
-  silent: ['warning', '▲', '失联', 'Silent'],
+  silent: ['warning', '▲', '离线', 'Offline'],
   new: ['quiet', '○', '待入网', 'Not enrolled'],
-  fenced: ['danger', '■', '主机已停用', 'No box'],
+  fenced: ['danger', '■', '主机已停用', 'No host'],
   matched: ['good', '✓', '一致', 'Matched'],
   explained: ['good', '✓', '已说明', 'Explained'],
   differs: ['warning', '≠', '有差异', 'Differs'],
-  incomplete: ['warning', '◔', '缺流水', 'Entries lack'],
+  incomplete: ['warning', '◔', '缺流水', 'Entries missing'],
   late: ['danger', '!', '未日结', 'Not closed'],
   open: ['quiet', '…', '进行中', 'Running'],
   closed: ['good', '✓', '已关账', 'Closed'],
@@ -33,7 +33,7 @@ export const State = ({ of, as }) =>
   html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
 
 export const Store = ({ of }) =>
-  html`<span class="shop">
+  html`<span class="store">
     <span class="code">${of.store}</span>
     ${said(of.name) !== of.store && html`<span class="name">${said(of.name)}</span>`}
   </span>`

@@ -12,11 +12,11 @@ export async function withNames(promise, options) {
   return data
 }
 
-/* Returns `{store, name, silent_since}`, as the component `Shop` expects it. */
+/* Returns `{store, name, silent_since}`, as the component `Store` expects it. */
 export const storeOf = store =>
   known.value.get(store) ?? {
     store,
-    name: store === 'HQ' ? { zh: '总部', en: 'Head office' } : { zh: store, en: store },
+    name: store === 'HQ' ? { zh: '总部', en: 'HQ' } : { zh: store, en: store },
   }
 
-export const storeName = store => (store ? said(storeOf(store).name) : t('总部', 'Head office'))
+export const storeName = store => (store ? said(storeOf(store).name) : t('总部', 'HQ'))

@@ -11,10 +11,10 @@ function lateStore(store, now) {
   if (store.state === 'online') return t(`${name}的流水正在上传`, `${name} is still sending`)
   if (store.state === 'partial')
     return t(`中继还没有${name}今天的全部流水`, `the relay lacks some of today’s entries of ${name}`)
-  if (!store.since) return t(`${name}没有消息`, `${name} is not heard`)
+  if (!store.since) return t(`${name}没有消息`, `${name} has not reported`)
   return t(
-    `${name}自 ${moment(store.since)} 起失联（${lasting(store.since, now)}）`,
-    `${name} is silent since ${moment(store.since)} (${lasting(store.since, now)})`,
+    `${name}自 ${moment(store.since)} 起离线（${lasting(store.since, now)}）`,
+    `${name} has been offline since ${moment(store.since)} (${lasting(store.since, now)})`,
   )
 }
 
@@ -26,7 +26,7 @@ const Coverage = ({
 }) =>
   behind.length > 0 &&
   html`<p class="note warning">
-    <b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} shops are complete.`)}</b>${' '}
+    <b>${t(`${stores} 家店中 ${complete} 家的账已到齐。`, `${complete} of ${stores} stores are complete.`)}</b>${' '}
     ${behind
       .slice(0, NAMED_MAX)
       .map(store => lateStore(store, now))
@@ -34,17 +34,17 @@ const Coverage = ({
     ${behind.length > NAMED_MAX && t(' 等', ' and more')}
     ${
       behind.some(store => store.state === 'partial')
-        ? t('。完整数字以总部为准。', '. Head office gets the whole figures.')
-        : t('。缺的数字会自动补上。', '. What lacks comes in by itself.')
+        ? t('。完整数字以总部为准。', '. HQ has the complete figures.')
+        : t('。缺的数字会自动补上。', '. The missing figures will arrive automatically.')
     }
   </p>`
 
 const HqAway = ({ hq }) => html`<p class="note warning">
-  <b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `Head office is out of reach since ${moment(hq.since)}.`)}</b>${' '}
+  <b>${t(`自 ${moment(hq.since)} 起无法连接总部。`, `HQ has been unreachable since ${moment(hq.since)}.`)}</b>${' '}
   ${t(
     `这里是本区域的数据。门店照常营业，${hq.waiting} 笔流水稍后自动上传，不用处理。`,
     'These are your region’s own figures. ' +
-      `The shops sell on, and there is nothing to do. Entries that wait: ${hq.waiting}.`,
+      `The stores keep selling, and you need not do anything. Entries waiting: ${hq.waiting}.`,
   )}
 </p>`
 
@@ -53,7 +53,7 @@ export const Failure = ({ error, retry }) => html`<div class="failure" role="ale
   <p>
     ${t(
       '每分钟自动重试。如果一直这样，请把这个编号告诉运维人员：',
-      'This is tried again each minute. If it stays so, tell your sysadmin this number: ',
+      'The page retries every minute. If the error stays, give your sysadmin this number: ',
     )}
     <code>${error.trace_id ?? error.code}</code>
   </p>

@@ -24,28 +24,30 @@ export const WAYS_OUT = {
     t('重新审核', 'Judge it anew'),
     t(
       '原因已排除时使用。按顺序入账，遇到仍不通过的流水即停止，试一试没有坏处。',
-      'For a cause that is mended. Entries are booked in order, up to the first that still fails. Trying does no harm.',
+      'Use this after the cause is fixed. Entries are booked in order, up to the first that still fails. ' +
+        'Trying does no harm.',
     ),
   ],
   write_off: () => [
     t('核销', 'Write it off'),
     t(
       '按门店记的金额入账，差额记入所选科目。不能撤销。',
-      'The entry is booked as the shop made it, and what it lacks goes to a ledger account. This cannot be undone.',
+      'The entry is booked as the store made it, and the missing amount goes to a ledger account. ' +
+        'This cannot be undone.',
     ),
   ],
   discard: () => [
     t('作废', 'Discard it'),
     t(
       '已吊销主机的这条流水不入账。不能撤销。',
-      'This entry of a revoked box is left out of the books. This cannot be undone.',
+      'This entry of a revoked host is left out of the books. This cannot be undone.',
     ),
   ],
   refund: () => [
     t('退款', 'Refund it'),
     t(
       '从卡上扣回这笔充值，由总部把钱退给顾客。不能撤销。',
-      'The top-up is taken off the card, and head office pays the customer. This cannot be undone.',
+      'The top-up is taken off the card, and HQ pays the customer. This cannot be undone.',
     ),
   ],
   close: () => [
@@ -90,11 +92,11 @@ const KINDS = {
   limit: (p, id) => [
     t(
       `${id ? storeName(id) : '所有门店'}每日可调取的他店余额：`,
-      `What ${id ? storeName(id) : 'each shop'} may fetch in a day: `,
+      `What ${id ? storeName(id) : 'each store'} may fetch in a day: `,
     ) + (p.away_limit == null ? t('默认值', 'the default') : money(p.away_limit)),
   ],
   store: (p, id) => [
-    t(`释放${storeName(id)}旧主机持有的余额`, `Release the value that an old box of ${storeName(id)} holds`),
+    t(`释放${storeName(id)}旧主机持有的余额`, `Release the value that an old host of ${storeName(id)} holds`),
     '/stores?store=' + id,
   ],
   import: (p, id) => [
@@ -112,17 +114,15 @@ export const describe = p =>
   KINDS[p.subject.kind]?.(p, p.subject.id) ?? [`${p.subject.kind} ${p.subject.id}: ${p.action}`]
 
 /* [tone, words]. An approval does not mean that it could be done: the outcome says so. */
-export function standing(p) {
+export function proposalStatus(p) {
   const [who, when] = [p.decided_by, moment(p.decided_at)]
   if (p.state === 'waiting')
     return [
       'warning',
-      mayApprove(p.by)
-        ? t('等待您审批。', 'It waits for you.')
-        : t('等待另一个人批准。', 'Another person must approve.'),
+      mayApprove(p.by) ? t('等待您审批。', 'It waits for you.') : t('等待另一个人批准。', 'Another user must approve.'),
     ]
   if (p.state === 'lapsed')
-    return ['quiet', t('所涉事项已了结，提议自动失效。', 'It has lapsed, because its matter has ended.')]
+    return ['quiet', t('所涉事项已了结，提议自动失效。', 'It has expired, because there is nothing left to decide.')]
   if (p.state !== 'approved')
     return [
       'quiet',
@@ -147,14 +147,14 @@ export function standing(p) {
 /* For the dialog of a new proposal. */
 export const whenDone = () =>
   user.value.has_approver
-    ? t('由另一个人批准后才生效。', ' It is done when a second person has approved.')
+    ? t('由另一个人批准后才生效。', ' It is done when a second user has approved it.')
     : t('目前没有其他审批人，提交后立即生效。', ' Nobody else may approve, so it is done as soon as you submit it.')
 
 /* Reports the outcome of a new proposal. If the user has no approver, the proposal is decided at once. */
 export function notifyProposed(p) {
-  const [tone, words] = standing(p)
+  const [tone, words] = proposalStatus(p)
   if (tone === 'danger') throw mistake(words, words)
-  notify(p.state === 'waiting' ? t('已提交，等待另一个人批准。', 'Proposed. Another person must approve.') : words)
+  notify(p.state === 'waiting' ? t('已提交，等待另一个人批准。', 'Proposed. Another user must approve.') : words)
 }
 
 /* If another user has already decided, the error says who that was and what they decided. */
@@ -163,7 +163,7 @@ async function send(p, verb, reason) {
     return await post(`/proposals/${p.id}/${verb}`, { reason })
   } catch (error) {
     if (error.code !== 'already_decided') throw error
-    const words = standing(await get('/proposals/' + p.id))[1]
+    const words = proposalStatus(await get('/proposals/' + p.id))[1]
     throw mistake(
       '此提议已有结论，您的操作未生效。' + words,
       'This was decided before you, so your decision changed nothing. ' + words,
@@ -185,7 +185,7 @@ export const decide = (p, verb, reload) =>
       `${describe(p)[0]}${t(`（提议 ${p.id}，${p.by}：${p.reason}）`, ` (proposal ${p.id} of ${p.by}: ${p.reason})`)}`,
     async submit({ reason }) {
       const decided = await send(p, verb === 'approve' ? verb : 'reject', reason).finally(reload)
-      const [tone, words] = standing(decided)
+      const [tone, words] = proposalStatus(decided)
       if (tone === 'danger') throw mistake(words, words)
       notify(words)
     },
@@ -199,7 +199,7 @@ function allowedVerbs(p) {
 
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {
-  const [[text, link], [tone, words]] = [describe(p), standing(p)]
+  const [[text, link], [tone, words]] = [describe(p), proposalStatus(p)]
   const verbs = allowedVerbs(p)
   return html`<div class=${'note decision ' + tone} data-proposal=${p.id}>
     <div>

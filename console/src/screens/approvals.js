@@ -55,7 +55,7 @@ const List = {
                       : t(
                           '没有待审批的事项。调整余额、核销、结账和新的优惠规则，都要在这里由另一个人批准。',
                           'Nothing waits. ' +
-                            'Adjusted balances, write-offs, months and new offers wait here for a second person.',
+                            'Adjusted balances, write-offs, months and new offers wait here for a second user.',
                         )
                   }
                 </p>`,

@@ -64,7 +64,7 @@ export const BillItems = {
                 { title: t('日期', 'Day'), kind: 'text', value: item => item.day, show: item => day(item.day) },
                 { title: t('渠道', 'Channel'), kind: 'text', minor: true, value: item => inWords(item.channel) },
                 {
-                  title: t('门店', 'Shop'),
+                  title: t('门店', 'Store'),
                   kind: 'text',
                   minor: true,
                   value: item => (item.store ? storeName(item.store) : ''),

@@ -66,7 +66,7 @@ const CHANGES = {
     t('挂失', 'Block'),
     t(
       '联网的门店立即拒收这张卡，余额不变。断网的门店恢复后才会拒收。',
-      'Shops refuse the card at once, and its balance stays. A shop that is cut off does so when it is back.',
+      'Stores refuse the card at once, and its balance stays. An offline store does so when it is online again.',
     ),
   ],
   unblock: () => [t('解除挂失', 'Unblock'), t('这张卡可以重新使用。', 'The card pays again.')],
@@ -160,7 +160,7 @@ const Held = ({ held, now }) => html`<section class="card held">
             ${storeName(store)}${' '}
             ${
               storeOf(store).silent_since &&
-              html`<${State} of="silent" as=${t('失联 ', 'Silent ') + lasting(storeOf(store).silent_since, now)} />`
+              html`<${State} of="silent" as=${t('离线 ', 'Offline ') + lasting(storeOf(store).silent_since, now)} />`
             }
           </dt>
           <dd>${money(amount)}</dd>
@@ -171,8 +171,8 @@ const Held = ({ held, now }) => html`<section class="card held">
     held.some(({ store }) => storeOf(store).silent_since) &&
     html`<p class="note warning">
       ${t(
-        '失联门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。',
-        'What a silent shop holds can be spent only there, and a part may be spent already.',
+        '离线门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。',
+        'Value that an offline store holds can be spent only there, and some of it may be spent already.',
       )}
     </p>`
   }
@@ -221,7 +221,7 @@ const Activities = ({ items }) =>
     columns=${[
       { title: t('时间', 'Time'), kind: 'text', value: item => (item.at ? local(item.at) : '') },
       { title: t('事项', 'What'), kind: 'text', value: item => kindWord(item.kind) },
-      { title: t('门店', 'Shop'), kind: 'text', minor: true, value: item => storeName(item.store) },
+      { title: t('门店', 'Store'), kind: 'text', minor: true, value: item => storeName(item.store) },
       { title: t('订单', 'Order'), kind: 'text', minor: true, value: item => item.order_no ?? '' },
       { title: t('收银员', 'Cashier'), kind: 'text', minor: true, value: item => item.operator ?? '' },
       { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
@@ -296,12 +296,12 @@ export const Card = {
           default: data => {
             const held = (data.held ?? []).filter(part => part.amount > 0)
             const sum = unit => sumOf(data, unit)
-            const lapsing = data.holdings
+            const firstExpiry = data.holdings
               .filter(lot => lot.unit === 'value' && lot.expires)
               .map(lot => lot.expires)
               .sort()[0]
             return html`
-              <p class="standing">
+              <p class="status-line">
                 <${CardState} of=${data.status} /> ·${' '}
                 ${[
                   data.account_type !== 'default' && data.account_type,
@@ -336,8 +336,8 @@ export const Card = {
                   title=${t('余额', 'Balance')}
                   value=${money(sum('amount'))}
                   hint=${
-                    lapsing
-                      ? t(`有余额于 ${lapsing} 到期`, `a part expires on ${lapsing}`)
+                    firstExpiry
+                      ? t(`有余额于 ${firstExpiry} 到期`, `a part expires on ${firstExpiry}`)
                       : t('本金加赠送金', 'principal and bonus')
                   }
                 />

@@ -54,7 +54,7 @@ const Found = ({ hits }) => html`<section class="card">
     open=${open}
     empty=${t(
       '没有找到。新卡要等门店的流水入账；也可以换用卡号或手机号再找。',
-      'Nothing found. A new card is here when its shop’s entries are booked. Try the other number, too.',
+      'Nothing found. A new card appears when its store’s entries are booked. Try the other number, too.',
     )}
     columns=${[
       { title: t('卡号', 'Card'), kind: 'text', value: hit => hit.card_no_masked },
@@ -63,7 +63,7 @@ const Found = ({ hits }) => html`<section class="card">
         kind: 'text',
         value: hit => [hit.member?.name, hit.member?.phone].filter(Boolean).join(' ') || '—',
       },
-      { title: t('开卡门店', 'Home shop'), kind: 'text', minor: true, value: hit => storeName(hit.home_store) },
+      { title: t('开卡门店', 'Home store'), kind: 'text', minor: true, value: hit => storeName(hit.home_store) },
       {
         title: t('状态', 'State'),
         kind: 'text',

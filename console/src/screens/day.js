@@ -16,8 +16,8 @@ const HINTS = {
   late: () =>
     t(
       '门店还没有日结，请打电话提醒。三天后总部代为日结，前提是已收到该店更晚的流水。',
-      'The shop has not closed the day. Call it. ' +
-        'After three days head office closes it, if later entries of the shop have come.',
+      'The store has not closed the day. Call it. ' +
+        'After three days HQ closes the day, if later entries of the store have arrived.',
     ),
   incomplete: d =>
     d.quarantined > 0
@@ -25,7 +25,7 @@ const HINTS = {
           `有 ${d.quarantined} 条流水被隔离，请先处理异常。`,
           `Entries in quarantine: ${d.quarantined}. End their exceptions first.`,
         )
-      : t('被更换的主机上可能还有这一天的流水。', 'A box that was replaced may still have entries of this day.'),
+      : t('被更换的主机上可能还有这一天的流水。', 'A host that was replaced may still have entries of this day.'),
   differs: d =>
     d.till === 'list'
       ? ''
@@ -76,7 +76,7 @@ export const Day = {
               <${State} of=${d.state} />
               ${
                 d.closed_by === 'hq'
-                  ? t(' · 总部代结', ' · closed by head office')
+                  ? t(' · 总部代结', ' · closed by HQ')
                   : d.closed_at && ` · ${d.operator ?? ''} ${moment(d.closed_at)}`
               }
             </p>
@@ -84,8 +84,8 @@ export const Day = {
               d.silent_since &&
               html`<p class="note warning">
                 ${t(
-                  `门店自 ${moment(d.silent_since)} 起失联，数字可能不全。`,
-                  `The shop is silent since ${moment(d.silent_since)}, so figures may lack.`,
+                  `门店自 ${moment(d.silent_since)} 起离线，数字可能不全。`,
+                  `The store has been offline since ${moment(d.silent_since)}, so the figures may be incomplete.`,
                 )}
               </p>`
             }

@@ -22,9 +22,9 @@ const show = query => go('/days', { ...(route.query.month && { month: route.quer
 
 /* This is a component so that Vue redraws a row only when the days of its store have changed. */
 const Row = {
-  props: ['shop', 'dates'],
+  props: ['storeDays', 'dates'],
   setup: props => () => {
-    const { store, days } = props.shop
+    const { store, days } = props.storeDays
     const name = storeName(store)
     const cells = new Map(days.map(cell => [cell.day, cell.state]))
     return html`<tr data-store=${store}>
@@ -68,18 +68,18 @@ function openCell({ target }) {
   if (target.dataset.day) show({ store: target.closest('tr').dataset.store, day: target.dataset.day })
 }
 
-const Grid = ({ shops, dates }) => html`<div
-  class="grid-box"
+const Grid = ({ stores, dates }) => html`<div
+  class="grid-scroll"
   tabindex="0"
   role="group"
-  aria-label=${t('各店日结，用方向键移动', 'The shops’ days; the arrow keys move')}
+  aria-label=${t('各店日结，用方向键移动', 'The stores’ days; the arrow keys move')}
   onKeydown=${move}
   onClick=${openCell}
 >
   <table class="data days">
     <thead>
       <tr>
-        <th scope="col">${t('门店', 'Shop')}</th>
+        <th scope="col">${t('门店', 'Store')}</th>
         ${dates.map(
           date =>
             html`<th scope="col" title=${date} class=${new Date(date).getUTCDay() % 6 === 0 && 'weekend'}>
@@ -89,12 +89,12 @@ const Grid = ({ shops, dates }) => html`<div
         )}
       </tr>
     </thead>
-    <tbody>${shops.map(store => html`<${Row} key=${store.store} shop=${store} dates=${dates} />`)}</tbody>
+    <tbody>${stores.map(store => html`<${Row} key=${store.store} storeDays=${store} dates=${dates} />`)}</tbody>
   </table>
 </div>`
 
 const OpenDays = ({ cells }) => html`<section class="card open-days">
-  <h2>${t('待处理的营业日', 'Days that need somebody')} <small>${count(cells.length)}</small></h2>
+  <h2>${t('待处理的营业日', 'Days that need attention')} <small>${count(cells.length)}</small></h2>
   ${
     cells.length > LISTED_MAX &&
     html`<p class="hint">
@@ -109,7 +109,7 @@ const OpenDays = ({ cells }) => html`<section class="card open-days">
     empty=${t('没有待处理的营业日。', 'No day needs anybody.')}
     columns=${[
       {
-        title: t('门店', 'Shop'),
+        title: t('门店', 'Store'),
         kind: 'text',
         value: cell => cell.store,
         show: cell => html`<${Store} of=${storeOf(cell.store)} />`,
@@ -189,14 +189,14 @@ const Range = {
                   stores.length > 0
                     ? html`
                         <h2>${[...new Set([dates[0], dates.at(-1)])].map(day).join(' – ')}</h2>
-                        <${Grid} shops=${stores} dates=${dates} />
+                        <${Grid} stores=${stores} dates=${dates} />
                         <p class="legend">${STATES.map(state => html`<${State} of=${state} />`)}</p>
                       `
                     : html`<p class="nothing">
                         ${
                           items.length === 0
-                            ? t('这段时间没有门店营业。', 'No shop had a business day in this time.')
-                            : t('没有这样的门店。', 'No shop is like that.')
+                            ? t('这段时间没有门店营业。', 'No store had a business day in this period.')
+                            : t('没有这样的门店。', 'No store matches.')
                         }
                       </p>`
                 }

@@ -5,11 +5,11 @@ import { reasonInWords } from '../parts/reasons.js'
 
 const RELAY = [
   '请运维人员检查中继，以及主机是否被复制。',
-  'Ask the sysadmin to look at the relay, and whether the box was copied.',
+  'Ask the sysadmin to look at the relay, and whether the host was copied.',
 ]
-const HOST = ['请运维人员检查该门店的主机。', 'Ask the sysadmin to look at the shop’s box.']
+const HOST = ['请运维人员检查该门店的主机。', 'Ask the sysadmin to look at the store’s host.']
 const LOSS = ['这笔金额由连锁企业承担，请核对。', 'The amount is the chain’s loss. Check it.']
-const LIMIT = ['请致电门店核实，再提高限额或吊销主机。', 'Ring the shop. Then raise its limit, or revoke its box.']
+const LIMIT = ['请致电门店核实，再提高限额或吊销主机。', 'Call the store. Then raise its limit, or revoke its host.']
 const TAKE_OFF = ['请通过调整余额扣回多出的金额。', 'Take the amounts off by adjusting the balance.']
 
 /* The title, and what is to be done: each in Chinese and in English. */
@@ -18,20 +18,20 @@ const KINDS = {
     '流水无法入账',
     'An entry could not be booked',
     '这条流水已被隔离，不计入任何合计；该主机上同一张卡的后续流水也一并等待。门店照常营业，数据没有丢失。请勿改动门店主机。',
-    'The entry is in quarantine and in no sum. That box’s later entries of the same card wait behind it. ' +
-      'The shop sells on, and nothing is lost. Leave the box as it is.',
+    'The entry is in quarantine and in no sum. That host’s later entries of the same card wait behind it. ' +
+      'The store keeps selling, and nothing is lost. Leave the host as it is.',
   ],
-  spent_twice: ['旧主机消费了已释放的余额', 'A replaced box spent value that was released', ...LOSS],
+  spent_twice: ['旧主机消费了已释放的余额', 'A replaced host spent value that was released', ...LOSS],
   refunded_twice: ['同一张小票退了两次款', 'A receipt was refunded twice', ...LOSS],
   journal_copied: [
     '主机被还原或复制',
-    'A box was restored or copied',
+    'A host was restored or copied',
     '请运维人员确定由哪一台主机继续营业。',
-    'Ask the sysadmin to decide which box goes on.',
+    'Ask the sysadmin to decide which host stays in service.',
   ],
   double_order: [
     '新旧主机记了同一笔订单',
-    'Two boxes booked one order',
+    'Two hosts booked one order',
     '请核实顾客是否被重复扣款。',
     'Find out whether the customer paid twice.',
   ],
@@ -39,11 +39,11 @@ const KINDS = {
     '已撤销的订单仍被扣款',
     'A cancelled order is still charged',
     '收银机在新主机上撤销了订单，旧主机却已记账。请办理退款。',
-    'A till cancelled it at the new box, but the old box has booked it. Refund it.',
+    'A till cancelled it at the new host, but the old host has booked it. Refund it.',
   ],
   refund_claimed: [
     '顾客要求退还已停业门店的充值',
-    'A customer wants a closed shop’s top-up back',
+    'A customer wants a refund of a closed store’s top-up',
     '请核实是否为顾客本人。',
     'Check that it is this customer’s.',
   ],
@@ -61,29 +61,29 @@ const KINDS = {
   ],
   rules_outdated: [
     '门店仍在使用过时的规则',
-    'A shop sold by outdated rules',
+    'A store sold by outdated rules',
     '请核实该门店是否断网一周以上，或程序是否过旧。',
-    'Find out whether it was cut off for over a week, or its program is too old.',
+    'Find out whether it was offline for over a week, or whether its program is too old.',
   ],
-  shop_limit_half: ['门店调取的余额已达限额的一半', 'A shop has fetched half of its limit', ...LIMIT],
-  shop_limit_reached: ['门店调取的余额已达限额', 'A shop has reached its limit', ...LIMIT],
+  shop_limit_half: ['门店调取的余额已达限额的一半', 'A store has fetched half of its limit', ...LIMIT],
+  shop_limit_reached: ['门店调取的余额已达限额', 'A store has reached its limit', ...LIMIT],
   phones_searched: [
     '门店按手机号查询过多',
-    'A shop looks for many phone numbers',
+    'A store looks for many phone numbers',
     '请致电门店核实。',
-    'Ring the shop, and ask why.',
+    'Call the store, and ask why.',
   ],
   blocked_card_used: [
     '已挂失的卡被使用',
     'A blocked card was used',
     '门店当时尚未收到挂失通知。请决定是否通过调整余额补偿顾客。',
-    'The shop had not heard of the block. Decide whether the customer gets it back, by adjusting the balance.',
+    'The store had not received the block yet. Decide whether to compensate the customer by adjusting the balance.',
   ],
   too_many_blocks: [
     '门店一天内挂失过多',
-    'A shop has blocked too many cards',
+    'A store has blocked too many cards',
     '此后的挂失只在该店生效。请致电门店；确属丢失的请在总部挂失。',
-    'Further blocks hold only there. Ring the shop, and block the cards here if they are lost.',
+    'Further blocks apply only in that store. Call the store, and block the cards here if they are lost.',
   ],
   paid_in_after_back: [
     '已转回旧系统的卡又收到款项',
@@ -95,33 +95,33 @@ const KINDS = {
   granted_twice: ['恢复备份后余额被发放了两次', 'Value was given out twice after a restore', ...LOSS],
   pins_guessed: [
     '门店多次输错密码',
-    'Many wrong PINs came from one shop',
+    'Many wrong PINs came from one store',
     '请致电门店核实，主机可能被盗。',
-    'Ring the shop: its box may be stolen.',
+    'Call the store: its host may be stolen.',
   ],
   dated_ahead: [
     '流水日期在明天以后',
     'Entries are dated after tomorrow',
     '流水已记在到达当天。请校准门店主机的时钟。',
-    'They were posted on the day they came. Have the box’s clock set.',
+    'They were posted on the day they came. Have the host’s clock set.',
   ],
   day_not_closed: [
     '门店没有日结',
-    'A shop has not closed its day',
+    'A store has not closed its day',
     '请提醒门店日结，之后此异常会自动结束。',
-    'Ask the shop to close it. Then this ends by itself.',
+    'Ask the store to close it. Then this ends by itself.',
   ],
   booking_stopped: [
     '门店的流水停止入账',
-    'A shop’s entries are no longer booked',
+    'A store’s entries are no longer booked',
     '请运维人员查看 trib-hq 日志中的 quarantine_refused。',
     'Ask the sysadmin to look for quarantine_refused in the log of trib-hq.',
   ],
   set_back: [
     '总部数据库被恢复到了更早的时间',
-    'Head office’s database was set back',
+    'HQ’s database was restored from an older backup',
     '请核对备份之后做过的人工操作。',
-    'Check what people had done since the backup.',
+    'Check what users had done since the backup.',
   ],
   period_changed: [
     '已结账的月份在恢复备份后有变动',
@@ -131,13 +131,13 @@ const KINDS = {
   ],
   fork: ['流水与先前上传的不同', 'A journal differs from what was sent before', ...RELAY],
   tampered: ['流水被改动', 'A journal was changed', ...RELAY],
-  bad_signature: ['签名不是该门店的', 'A signature is not the shop’s', ...RELAY],
-  relay_misbehaves: ['发给门店的消息被改动', 'Messages to a shop were changed', ...RELAY],
-  down_stalled: ['发给门店的消息被扣留', 'Messages to a shop are held back', ...RELAY],
-  wants_flood: ['门店过于频繁地索取他店余额', 'A shop asks too often for value', ...HOST],
-  want_replayed: ['门店重发了旧的调取请求', 'A shop’s old request came again', ...HOST],
-  grants_not_taken: ['门店不接收调来的余额', 'A shop does not take value in', ...HOST],
-  recalls_ignored: ['门店不答复调回请求', 'A shop does not give value back', ...HOST],
+  bad_signature: ['签名不是该门店的', 'A signature is not the store’s', ...RELAY],
+  relay_misbehaves: ['发给门店的消息被改动', 'Messages to a store were changed', ...RELAY],
+  down_stalled: ['发给门店的消息被扣留', 'Messages to a store are held back', ...RELAY],
+  wants_flood: ['门店过于频繁地索取他店余额', 'A store asks too often for value', ...HOST],
+  want_replayed: ['门店重发了旧的调取请求', 'A store’s old request came again', ...HOST],
+  grants_not_taken: ['门店不接收调来的余额', 'A store does not accept granted value', ...HOST],
+  recalls_ignored: ['门店不答复调回请求', 'A store does not return recalled value', ...HOST],
 }
 
 const REASONS = {
@@ -145,10 +145,10 @@ const REASONS = {
   inconsistent: ['流水自相矛盾。', 'It contradicts itself.'],
   refused: [
     '流水与总部的账不符，例如用了该店并不持有的余额。',
-    'It does not fit the books: it may spend value that its shop does not hold.',
+    'It does not fit the books: it may spend value that its store does not hold.',
   ],
   mispriced: ['流水的金额与规则算出的不符。', 'It gives what its rules do not give.'],
-  wrong_rules: ['流水引用了该门店当时不可能使用的规则。', 'It names rules that its shop cannot have had.'],
+  wrong_rules: ['流水引用了该门店当时不可能使用的规则。', 'It names rules that its store cannot have had.'],
 }
 
 export const title = ({ kind }) => (KINDS[kind] ? t(...KINDS[kind].slice(0, 2)) : kind)
@@ -166,7 +166,7 @@ const reason = text => (REASONS[text] ? t(...REASONS[text]) : text)
 const time = text => (Number.isNaN(Date.parse(text)) ? text : local(text))
 
 const EVIDENCE = {
-  incarnation: ['第几台主机', 'Box no.'],
+  incarnation: ['第几台主机', 'Host no.'],
   seq: ['流水序号', 'Entry no.'],
   reason: ['原因', 'Reason', reason],
   detail: ['详情', 'Detail', reasonInWords],
@@ -185,7 +185,7 @@ const EVIDENCE = {
   period: ['月份', 'Month'],
   at: ['时间', 'Time', time],
   blocked_at: ['挂失时间', 'Blocked at', time],
-  silent_since: ['失联时间', 'Silent since', time],
+  silent_since: ['离线时间', 'Offline since', time],
 }
 
 /* [name, value] in words. What we have no words for is shown as it came. */

@@ -18,7 +18,7 @@ const PAGE_ITEMS = 100
 
 const address = id => '#/exceptions?' + new URLSearchParams({ ...route.query, id })
 
-const Standing = ({ of: { state, behind } }) => {
+const ExceptionState = ({ of: { state, behind } }) => {
   if (state === 'proposed') return html`<${State} of="proposed" />`
   if (state !== 'open') return html`<${State} of="resolved" />`
   if (behind) return html`<${State} of="open" as=${t(`等待异常 ${behind}`, `Behind no. ${behind}`)} />`
@@ -31,7 +31,7 @@ const List = ({ items, now, chosen, more }) => html`<ul class="card list cases">
       <a href=${address(item.id)} aria-current=${item.id === chosen ? 'true' : null}>
         <b>${title(item)}</b>
         <span>${t('编号', 'No.')} ${item.id} · ${storeName(item.store)}</span>
-        <span><${Standing} of=${item} /><time>${lasting(item.opened_at, now)}</time></span>
+        <span><${ExceptionState} of=${item} /><time>${lasting(item.opened_at, now)}</time></span>
       </a>
     </li>`,
   )}
@@ -102,8 +102,9 @@ const Detail = {
           ${{
             default: e => html`
               <h2>${title(e)}</h2>
-              <p class="standing">
-                <${Standing} of=${e} /> · ${t('编号', 'No.')} ${e.id} · ${storeName(e.store)} · ${moment(e.opened_at)}
+              <p class="status-line">
+                <${ExceptionState} of=${e} /> · ${t('编号', 'No.')} ${e.id} · ${storeName(e.store)} ·${' '}
+                ${moment(e.opened_at)}
                 ${
                   e.account &&
                   may('cards') &&

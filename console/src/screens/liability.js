@@ -95,7 +95,7 @@ const Custody = ({
 </section>`
 
 const Expiring = ({ rows }) => html`<section class="card expiring">
-  <h2>${t('即将到期', 'What lapses soon')}</h2>
+  <h2>${t('即将到期', 'What expires soon')}</h2>
   <${DataTable}
     id=${row => row.within_days}
     rows=${rows}
@@ -118,8 +118,8 @@ const Elsewhere = ({ all }) =>
   html`<p class="hint">
     ${t(
       `合计已包含在途的 ${money(all.in_transit)}，以及留在已停用主机中的 ${money(all.stranded)}。`,
-      `The total includes ${money(all.in_transit)} that is on its way to shops, ` +
-        `and ${money(all.stranded)} in boxes that were replaced.`,
+      `The total includes ${money(all.in_transit)} that is on its way to stores, ` +
+        `and ${money(all.stranded)} in hosts that were replaced.`,
     )}
   </p>`
 

@@ -13,7 +13,7 @@ import { Today } from './today.js'
 
 export const SCREENS = [
   { path: '/today', right: 'shops', title: () => t('今日', 'Today'), screen: Today, isAtRelay: true },
-  { path: '/stores', right: 'shops', title: () => t('门店', 'Shops'), screen: Stores, isAtRelay: true },
+  { path: '/stores', right: 'shops', title: () => t('门店', 'Stores'), screen: Stores, isAtRelay: true },
   { path: '/days', right: 'shops', title: () => t('日结', 'Day close'), screen: Days },
   { path: '/liability', right: 'books', title: () => t('储值余额', 'Owed'), screen: Liability },
   { path: '/settlements', right: 'books', title: () => t('跨店结算', 'Settlement'), screen: Settlement },

@@ -31,7 +31,7 @@ const STATES = {
   proposed: () => ['proposed', t('待审批', 'Waits for approval')],
   rejected: () => ['blocked', t('已驳回', 'Rejected')],
   withdrawn: () => ['resolved', t('已撤回', 'Taken back')],
-  lapsed: () => ['resolved', t('已过期', 'Lapsed')],
+  lapsed: () => ['resolved', t('已过期', 'Expired')],
   failed: () => ['blocked', t('已批准，但未能发布', 'Approved, but not published')],
 }
 const look = state => STATES[state]?.() ?? [state, state]
@@ -75,11 +75,11 @@ async function readAll(options) {
   const [{ items }, { proposals, as_of: now }] = await Promise.all([get('/rules', options), readProposals(options)])
   const versions = items.map((version, i) => {
     const later = items[i - 1]?.stores_running ?? 0,
-      shops = version.stores_running - later
-    const state = versionState(version, shops, later)
+      storesInForce = version.stores_running - later
+    const state = versionState(version, storesInForce, later)
     return {
       ...version,
-      shops,
+      storesInForce,
       state,
       proposal: proposals.find(proposal => proposal.outcome?.version === version.version),
     }
@@ -158,7 +158,7 @@ const Versions = {
                   open=${row => go('/offers', { version: row.version })}
                   empty=${t(
                     '还没有规则。第一家门店入网时会得到基础规则。',
-                    'There are no rules yet. The first shop gets the base rules when it enrols.',
+                    'There are no rules yet. The first store gets the base rules when it enrols.',
                   )}
                   columns=${[
                     { title: t('版本', 'Version'), kind: 'text', value: row => row.version },
@@ -189,10 +189,10 @@ const Versions = {
                       value: ({ proposal }) => (proposal ? `${proposal.by} / ${proposal.decided_by}` : '—'),
                     },
                     {
-                      title: t('生效门店', 'Shops'),
+                      title: t('生效门店', 'Stores'),
                       kind: 'count',
-                      value: row => row.shops,
-                      show: row => `${row.shops} / ${row.stores}`,
+                      value: row => row.storesInForce,
+                      show: row => `${row.storesInForce} / ${row.stores}`,
                     },
                   ]}
                 />
@@ -204,37 +204,37 @@ const Versions = {
   },
 }
 
-const Rollout = ({ shops, reload }) => {
-  const ready = shops.filter(store => ['in_force', 'waiting', 'replaced'].includes(store.state))
+const Rollout = ({ stores, reload }) => {
+  const ready = stores.filter(store => ['in_force', 'waiting', 'replaced'].includes(store.state))
   return html`<section class="card rollout">
     <div class="section-head">
       <h2>${t('下发', 'Roll-out')}</h2>
       <button type="button" class="link" onClick=${reload}>${t('刷新', 'Look again')}</button>
     </div>
     <div class="progress" aria-hidden="true">
-      <span style=${{ width: `${(100 * ready.length) / Math.max(shops.length, 1)}%` }}></span>
+      <span style=${{ width: `${(100 * ready.length) / Math.max(stores.length, 1)}%` }}></span>
     </div>
     <p>
       ${t(
-        `${shops.length} 家店中 ${ready.length} 家已收到。`,
-        `${ready.length} of ${shops.length} shops have got them.`,
+        `${stores.length} 家店中 ${ready.length} 家已收到。`,
+        `${ready.length} of ${stores.length} stores have got them.`,
       )}
       ${
-        ready.length < shops.length &&
+        ready.length < stores.length &&
         t(
           '其余门店收到前沿用原有规则；断网的门店联网后会自动收到。',
-          ' The others keep their rules until they do. A shop without its line gets them when that is back.',
+          ' The others keep their rules until they do. An offline store gets them when it is online again.',
         )
       }
     </p>
     <${DataTable}
       id=${store => store.store}
-      rows=${[...shops.filter(store => !ready.includes(store)), ...ready]}
+      rows=${[...stores.filter(store => !ready.includes(store)), ...ready]}
       file="roll-out"
-      empty=${t('还没有门店。', 'There is no shop yet.')}
+      empty=${t('还没有门店。', 'There is no store yet.')}
       columns=${[
         {
-          title: t('门店', 'Shop'),
+          title: t('门店', 'Store'),
           kind: 'text',
           value: store => store.store,
           show: store => html`<${Store} of=${store} />`,
@@ -381,7 +381,7 @@ const One = {
               />
               <div class="stack">
                 <${Story} version=${version} proposal=${proposal} state=${version?.state ?? stateOf(proposal)} />
-                ${rollout && html`<${Rollout} shops=${rollout} reload=${one.reload} />`}
+                ${rollout && html`<${Rollout} stores=${rollout} reload=${one.reload} />`}
                 <${DayTrial} rules=${rules} />
                 <${ReceiptTrial} rules=${rules} />
               </div>

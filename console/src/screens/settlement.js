@@ -73,7 +73,7 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
     return html`<p class="card nothing">
       ${t(
         '本月没有跨店消费，门店之间互不相欠。',
-        'No card was used in another shop in this month, so nobody owes anything.',
+        'No card was used in another store in this month, so nobody owes anything.',
       )}
     </p>`
   return html`
@@ -85,7 +85,7 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
         file=${'settlement-' + period}
         empty=${t(
           '这些门店属于同一个法人主体，无须划款。',
-          'These shops are of one legal entity, so no money has to be sent.',
+          'These stores are of one legal entity, so no money has to be sent.',
         )}
         columns=${[
           { title: t('付款方', 'Pays'), kind: 'text', value: row => said(row.debtor.name) },
@@ -98,7 +98,7 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
             value: row => row.net,
             show: row => html`<b>${money(row.net)}</b>`,
           },
-          { title: t('其中赠送金和优惠', 'Of it gifts'), kind: 'money', minor: true, value: row => row.bonus },
+          { title: t('其中赠送金和优惠', 'Of which bonuses'), kind: 'money', minor: true, value: row => row.bonus },
         ]}
       />
     </section>
@@ -117,18 +117,18 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
         />
       </section>`
     }
-    <section class="card by-shop">
+    <section class="card by-store">
       <h2>
-        ${t('各门店', 'Each shop')} <small>${t('含同一法人主体内的往来', 'Also within its own legal entity')}</small>
+        ${t('各门店', 'Each store')} <small>${t('含同一法人主体内的往来', 'Also within its own legal entity')}</small>
       </h2>
       <${DataTable}
         id=${row => row.party}
         rows=${parties(cells)}
-        file=${'shops-' + period}
+        file=${'stores-' + period}
         open=${row => go('/settlements', { period, store: row.party })}
         columns=${[
           {
-            title: t('门店', 'Shop'),
+            title: t('门店', 'Store'),
             kind: 'text',
             value: row => row.party,
             show: row => html`<${Store} of=${storeOf(row.party)} />`,
@@ -207,7 +207,7 @@ const Month = {
             }
           `,
           default: data => html`
-            <p class="standing">
+            <p class="status-line">
               <${MonthState} of=${data.state} />
               ${data.closed && closingInWords(data.closed)}
             </p>

@@ -63,7 +63,7 @@ const Form = {
       ${
         known
           ? html`<button type="button" class="link" onClick=${leave}>
-              ${t('换一个人登录', 'Sign in as somebody else')}
+              ${t('换一个人登录', 'Sign in as another user')}
             </button>`
           : html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>
               ${t('English', '中文')}

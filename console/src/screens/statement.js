@@ -45,7 +45,7 @@ const Lines = ({ lines, file }) => {
         value=${money(Math.abs(sum('amount')))}
       />
       <${Metric} title=${t('本金', 'Principal')} value=${money(sum('principal'))} />
-      <${Metric} title=${t('赠送金和优惠', 'Gifts and discounts')} value=${money(sum('bonus'))} />
+      <${Metric} title=${t('赠送金和优惠', 'Bonuses and discounts')} value=${money(sum('bonus'))} />
       <${Metric} title=${t('笔数', 'Lines')} value=${count(lines.length)} />
     </dl>
     <section class="card lines">
@@ -63,8 +63,8 @@ const Lines = ({ lines, file }) => {
         empty=${t('本月没有往来。', 'There is no line in this month.')}
         columns=${[
           { title: t('营业日', 'Day'), kind: 'text', value: line => line.business_day + (line.carried ? ' *' : '') },
-          { title: t('门店', 'Shop'), kind: 'text', minor: true, value: line => line.store },
-          { title: t('对方门店', 'Other shop'), kind: 'text', value: line => line.other_store },
+          { title: t('门店', 'Store'), kind: 'text', minor: true, value: line => line.store },
+          { title: t('对方门店', 'Other store'), kind: 'text', value: line => line.other_store },
           { title: t('对方主体', 'Its entity'), kind: 'text', minor: true, value: line => line.other_entity },
           { title: t('事项', 'What'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
           { title: t('订单', 'Order'), kind: 'text', minor: true, value: line => line.order_no },
@@ -94,8 +94,8 @@ export const Statement = {
               <a href=${'#/settlements?period=' + props.period}>${t('返回本月结算', 'Back to the month')}</a>
               <${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>
             `,
-          default: ({ state: standing, lines }) => html`
-            <p class="standing"><${MonthState} of=${standing} /></p>
+          default: ({ state: monthState, lines }) => html`
+            <p class="status-line"><${MonthState} of=${monthState} /></p>
             ${
               lines
                 ? html`<${Lines}
@@ -108,7 +108,7 @@ export const Statement = {
                       `This statement has more than ${count(LINES_MAX)} lines, which is too many for a page. ` +
                         'The month has its total, and tribctl settlement statement saves the lines.',
                     )}
-                    ${props.party.entity && t('也可以按门店查看。', ' You can also open those of its shops.')}
+                    ${props.party.entity && t('也可以按门店查看。', ' You can also open those of its stores.')}
                   </p>`
             }
           `,

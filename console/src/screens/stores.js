@@ -12,7 +12,7 @@ import { go, route } from '../route.js'
 const NO_STORES = () =>
   t(
     '还没有门店。运维人员用 tribctl store enroll 为门店入网。',
-    'There is no shop yet. The sysadmin enrols one with tribctl store enroll.',
+    'There is no store yet. The sysadmin enrols one with tribctl store enroll.',
   )
 
 /* The problems that a host reports about itself, each with what to do about it. */
@@ -25,17 +25,17 @@ const TROUBLES = {
   clock_untrusted: () =>
     t(
       '主机时间不对，已暂停消费。请校准时间或恢复网络。',
-      'Its clock is wrong, so it refuses sales. Set the clock, or mend its line.',
+      'Its clock is wrong, so it refuses sales. Set the clock, or fix its network connection.',
     ),
   journal_rolled_back: () =>
     t(
       '主机被还原或复制过，已停止记账。请立即联系运维人员。',
-      'Its box was restored or copied, and writes nothing more. Call the sysadmin at once.',
+      'Its host was restored or copied, and writes nothing more. Call the sysadmin at once.',
     ),
   booking_stalled: () =>
     t(
       '流水迟迟没有入账。门店照常营业，请运维人员检查中继。',
-      'Its entries are not being booked. It sells on; ask the sysadmin to look at the relay.',
+      'Its entries are not being booked. It keeps selling; ask the sysadmin to look at the relay.',
     ),
 }
 
@@ -46,7 +46,7 @@ function health(store) {
       TROUBLES[code]?.() ??
       t(
         `主机报告故障（${code}）。请运维人员运行 tribctl doctor。`,
-        `Its box reports ${code}. Ask the sysadmin to run tribctl doctor.`,
+        `Its host reports ${code}. Ask the sysadmin to run tribctl doctor.`,
       ),
   }))
   if (store.state === 'silent') {
@@ -54,14 +54,15 @@ function health(store) {
       level: 'warning',
       text: t(
         '联系不上门店。门店照常营业，恢复后自动补账。请先致电确认能否收银；如能，请检查路由器。',
-        'It is not heard. It sells on, and sends all later. Call the shop: if its tills sell, look at the router.',
+        'It is offline. It keeps selling, and sends its entries later. ' +
+          'Call the store: if its tills work, check the router.',
       ),
     })
   }
   if (store.state === 'fenced')
     notes.unshift({
       level: 'danger',
-      text: t('旧主机已停用，新主机尚未入网。', 'Its old box was stopped, and no new one has enrolled.'),
+      text: t('旧主机已停用，新主机尚未入网。', 'Its old host was stopped, and no new one has enrolled.'),
     })
   if (store.days_late > 0)
     notes.push({
@@ -75,11 +76,11 @@ function health(store) {
 }
 
 const firstNote = store => health(store)[0]?.text ?? (store.state === 'online' ? t('正常', 'Good') : '')
-const isUnheard = store => store.state === 'silent' || store.state === 'fenced'
-const isPartial = store => isUnheard(store) || store.partial
+const isOffline = store => store.state === 'silent' || store.state === 'fenced'
+const isPartial = store => isOffline(store) || store.partial
 const unknown = () => t('未知', 'Not known')
 export const atLeast = fen => (fen > 0 ? '≥ ' + money(fen) : unknown())
-const waiting = store => (isUnheard(store) ? null : store.lag)
+const waiting = store => (isOffline(store) ? null : store.lag)
 const open = store => go('/stores', { store: store.store })
 
 /* The sales of an offline store are unknown: the server has only what the store sent before it went offline. */
@@ -94,12 +95,12 @@ const figure = (title, field, more) => ({
 })
 
 const storeColumn = () => ({
-  title: t('门店', 'Shop'),
+  title: t('门店', 'Store'),
   kind: 'text',
   value: store => store.store,
   show: store => html`<${Store} of=${store} />`,
   saved: [
-    { title: t('门店', 'Shop'), kind: 'text', value: store => store.store },
+    { title: t('门店', 'Store'), kind: 'text', value: store => store.store },
     { title: t('名称', 'Name'), kind: 'text', value: store => said(store.name) },
   ],
 })
@@ -120,10 +121,10 @@ const stateColumn = now => ({
 
 const stateWord = store => (store.state === 'closed' ? t('已闭店', 'Closed') : word(store.state))
 
-export const StoresToday = ({ shops }) =>
+export const StoresToday = ({ stores }) =>
   html`<${DataTable}
     id=${store => store.store}
-    rows=${shops}
+    rows=${stores}
     open=${open}
     file="today"
     empty=${NO_STORES()}
@@ -131,7 +132,7 @@ export const StoresToday = ({ shops }) =>
       storeColumn(),
       stateColumn(),
       figure(t('消费', 'Sales'), 'sales'),
-      shops.some(store => store.today.sales_last_week !== null) && {
+      stores.some(store => store.today.sales_last_week !== null) && {
         title: t('上周同时段', 'Last week, same time'),
         kind: 'money',
         minor: true,
@@ -143,48 +144,48 @@ export const StoresToday = ({ shops }) =>
     ].filter(Boolean)}
   />`
 
-const Health = ({ shop, now }) => html`<div class="details">
+const Health = ({ store, now }) => html`<div class="details">
   <p>
-    <${State} of=${shop.state} as=${stateWord(shop)} />
+    <${State} of=${store.state} as=${stateWord(store)} />
     ${
-      shop.last_seen &&
+      store.last_seen &&
       t(
-        ` · 最近通信：${moment(shop.last_seen)}（${lasting(shop.last_seen, now)}前）`,
-        ` · last heard ${moment(shop.last_seen)}, ${lasting(shop.last_seen, now)} ago`,
+        ` · 最近通信：${moment(store.last_seen)}（${lasting(store.last_seen, now)}前）`,
+        ` · last seen ${moment(store.last_seen)}, ${lasting(store.last_seen, now)} ago`,
       )
     }
   </p>
-  ${health(shop).map(({ level, text }) => html`<p key=${text} class=${'note ' + level}>${text}</p>`)}
+  ${health(store).map(({ level, text }) => html`<p key=${text} class=${'note ' + level}>${text}</p>`)}
   ${
-    health(shop).length === 0 &&
-    shop.state === 'online' &&
-    shop.mode !== null &&
+    health(store).length === 0 &&
+    store.state === 'online' &&
+    store.mode !== null &&
     html`<p class="note good">
-      ${t('没有问题：磁盘、时钟、线路和账本都正常。', 'All is well: disk, clock, line and journal.')}
+      ${t('没有问题：磁盘、时钟、线路和账本都正常。', 'All is well: disk, clock, network and journal.')}
     </p>`
   }
   <dl class="facts">
     <dt>${t('区域', 'Region')}</dt>
-    <dd>${shop.region_name}</dd>
+    <dd>${store.region_name}</dd>
     <dt>${t('法人主体', 'Legal entity')}</dt>
-    <dd>${shop.entity ?? '—'}</dd>
+    <dd>${store.entity ?? '—'}</dd>
     <dt>${t('未入账流水', 'Entries not booked')}</dt>
-    <dd>${waiting(shop) ?? t('未知', 'Not known')}</dd>
+    <dd>${waiting(store) ?? t('未知', 'Not known')}</dd>
     <dt>${t('最近一次日结', 'Last day closed')}</dt>
-    <dd>${day(shop.last_day_closed)}</dd>
+    <dd>${day(store.last_day_closed)}</dd>
     <dt>${t('规则版本', 'Rules version')}</dt>
-    <dd>${shop.rules_version ?? unknown()}</dd>
+    <dd>${store.rules_version ?? unknown()}</dd>
     <dt>${t('今天消费', 'Sales today')}</dt>
-    <dd>${figure('', 'sales').show(shop)}</dd>
+    <dd>${figure('', 'sales').show(store)}</dd>
     <dt>${t('本店售出、尚未消费的储值', 'Value that it sold, still unspent')}</dt>
-    <dd>${shop.owed === null ? unknown() : money(shop.owed)}</dd>
+    <dd>${store.owed === null ? unknown() : money(store.owed)}</dd>
   </dl>
   ${
-    shop.days_late === null &&
+    store.days_late === null &&
     html`<p class="hint">
       ${t(
         '法人主体、未消费储值以及日结是否逾期，只有总部知道。',
-        'Only head office knows its legal entity, what is unspent, and whether a day’s close is late.',
+        'Only HQ knows its legal entity, what is unspent, and whether a day’s close is late.',
       )}
     </p>`
   }
@@ -201,7 +202,7 @@ export const Stores = {
       (store.store + store.name.zh + store.name.en).toLowerCase().includes(search.value.toLowerCase())
 
     return () =>
-      html`<${Page} title=${t('门店', 'Shops')} of=${stores}>
+      html`<${Page} title=${t('门店', 'Stores')} of=${stores}>
         ${{
           actions: () => html`
             <${ElInput}
@@ -225,7 +226,7 @@ export const Stores = {
                   rows=${items.filter(matches)}
                   open=${open}
                   file="stores"
-                  empty=${items.length === 0 ? NO_STORES() : t('没有这样的门店。', 'No shop is like that.')}
+                  empty=${items.length === 0 ? NO_STORES() : t('没有这样的门店。', 'No store matches.')}
                   columns=${[
                     storeColumn(),
                     { title: t('区域', 'Region'), kind: 'text', minor: true, value: store => store.region_name },
@@ -264,7 +265,7 @@ export const Stores = {
                 title=${chosen && [...new Set([chosen.store, said(chosen.name)])].join(' ')}
                 onClose=${() => go('/stores')}
               >
-                ${{ default: () => chosen && html`<${Health} shop=${chosen} now=${now} />` }}
+                ${{ default: () => chosen && html`<${Health} store=${chosen} now=${now} />` }}
               <//>
             `
           },

@@ -8,14 +8,14 @@ import { Metric } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { StoresToday, atLeast } from './stores.js'
 
-/* Title and detail of each kind of task. `shop` is the first one that it is about. */
+/* Title and detail of each kind of task. `store` is the first store that the task is about. */
 const TASKS = {
   exception: n => [t(`${n} 个异常待处理`, `Open exceptions: ${n}`), t('先看最早的一个', 'Begin with the oldest')],
   store_silent: (n, store) => [
     n === 1
-      ? t(`${store}失联`, `${store} is silent`)
-      : t(`${store}等 ${n} 家店失联`, `${n} shops are silent, first ${store}`),
-    t('门店照常营业，今天的数字还不全', 'Shops sell on, so today’s figures are not complete'),
+      ? t(`${store}离线`, `${store} is offline`)
+      : t(`${store}等 ${n} 家店离线`, `${n} stores are offline, including ${store}`),
+    t('门店照常营业，今天的数字还不全', 'Stores keep selling, so today’s figures are not complete'),
   ],
   day_late: (n, store) => [
     t(`${n} 个营业日没有日结`, `Days that are not closed: ${n}`),
@@ -83,7 +83,7 @@ function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
     <${Metric}
       title=${t('欠顾客的余额', 'Owed to customers')}
       value=${t('未知', 'Not known')}
-      hint=${t('只有总部知道', 'Only head office knows it')}
+      hint=${t('只有总部知道', 'Only HQ knows it')}
     />
   </dl>`
 }
@@ -92,13 +92,13 @@ const AtRelay = ({ today }) => html`
   <${RelayMetrics} of=${today} />
   <${Tasks} tasks=${today.tasks} now=${today.as_of} />
   <section class="card">
-    <h2>${t('各店今日', 'Shops today')}</h2>
-    <${StoresToday} shops=${today.stores} />
+    <h2>${t('各店今日', 'Stores today')}</h2>
+    <${StoresToday} stores=${today.stores} />
     <p class="hint">
       ${t(
         '这些数字来自本区域的中继，未经总部核对。每小时消费和上周对比只在总部的页面上。',
-        'These figures are from your region’s relay, and head office has not checked them. ' +
-          'Only its page has the hours and last week.',
+        'These figures are from your region’s relay, and HQ has not checked them. ' +
+          'Only HQ’s page shows the hours and last week.',
       )}
     </p>
   </section>
@@ -150,8 +150,8 @@ export const Today = {
                     </section>
                   </div>
                   <section class="card">
-                    <h2>${t('各店今日', 'Shops today')}</h2>
-                    <${StoresToday} shops=${stores} />
+                    <h2>${t('各店今日', 'Stores today')}</h2>
+                    <${StoresToday} stores=${stores} />
                   </section>
                 `,
         }}

@@ -80,7 +80,7 @@ class Pages(ConsoleCase):
     def propose(self, reason, refused=None):
         self.page.settle()
         self.page.click("Propose…")
-        self.page.see("when a second person has approved them", ".change-form")
+        self.page.see("when a second user has approved them", ".change-form")
         self.page.submit(reason, refused)
 
     def test_rules_are_edited_tried_proposed_approved_and_rolled_out(self):
@@ -109,14 +109,14 @@ class Pages(ConsoleCase):
         self.page.speak("en")
         self.page.type("Business day", self.day)
         self.page.click("Price that day")
-        self.page.see("By shop", ".costs")
+        self.page.see("By store", ".costs")
         (self.folder / "draft.json").write_bytes(self.page.download("Save the file"))
         costs = self.chain.tribctl("rules", "try", str(self.folder / "draft.json"), "--since", self.day, "--until", self.day,
                                    node=self.as_user("author1"))
         self.assertIn(["promotion-1", "¥0.00", "¥79.60"], self.page.rows(".costs table"))
         self.assertEqual(self.page.texts(".costs .metric dd:not(.hint)")[:2], [str(costs["receipts"]), yuan(costs["cost"])])
-        by_rule = self.page.saved(".costs > div > .table-box")
-        self.page.click("By shop", "summary")
+        by_rule = self.page.saved(".costs > div > .table-scroll")
+        self.page.click("By store", "summary")
         by_store = self.page.saved(".costs details")
         self.assertEqual([sum(int(row[2]) for row in rows) for rows in (by_rule, by_store)], [costs["cost"]] * 2)
         for rows, key in ((by_rule, "rule"), (by_store, "store")):
@@ -147,7 +147,7 @@ class Pages(ConsoleCase):
         def has_arrived():
             self.page.click("Look again")
             self.page.settle()
-            return "2 of 4 shops have got them" in self.page.text(".rollout")
+            return "2 of 4 stores have got them" in self.page.text(".rollout")
         wait_until(has_arrived)
         self.assertEqual(self.page.rows(".rollout table")[0][:2], ["0201Wulinmen", "◐On its way"])
         saved = sorted([row[0], row[2]] for row in self.page.saved(".rollout"))
@@ -251,7 +251,7 @@ class Pages(ConsoleCase):
         parts = self.ask("author1", "POST rule-drafts", {"file": json.dumps(file), "lists_of_version": self.newest()})[1]
         proposal = self.ask("author1", "POST rules", {**parts, "reason": "A colleague's"})[1]["id"]
         self.assertIn("version", self.ask("approver1", f"POST proposals/{proposal}/approve", {})[1]["outcome"])
-        self.fill("gift", "Gift", "60")
+        self.fill("gift", "Bonus", "60")
         self.page.see("A colleague has published", ".findings")
         self.propose("Too late", refused="A colleague has published")
         self.page.click("Back")
@@ -337,16 +337,16 @@ class Pages(ConsoleCase):
         def shows(words):
             self.page.refresh()
             return words in self.page.text()
-        wait_until(lambda: shows("Entries that wait: 1."))
-        self.assertEqual(self.page.texts("nav a"), ["Today", "Shops"])
+        wait_until(lambda: shows("Entries waiting: 1."))
+        self.assertEqual(self.page.texts("nav a"), ["Today", "Stores"])
         self.assertEqual(self.page.metrics(), {"Sales with a card": yuan(before + 4321 + self.sold_today("0202")),
                                                "Top-ups": "¥1,400.00", "Refunds": "¥0.00", "Owed to customers": "Not known"})
         self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])
         self.page.look("region-offline-relay")
         self.page.sign_in("region2")
-        wait_until(lambda: shows("0 of 2 shops are complete"), bound=120, every=0.25)
+        wait_until(lambda: shows("0 of 2 stores are complete"), bound=120, every=0.25)
         self.assertEqual(self.page.rows()[0][2], f"≥ {yuan(before)}")
-        self.page.look("region-cut-off-hq")
+        self.page.look("region-offline-hq")
 
     def test_without_hq_a_manager_signs_in_at_his_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
@@ -356,15 +356,15 @@ class Pages(ConsoleCase):
         endpoints = json.loads(pathlib.Path(relay["data"], "endpoints.json").read_bytes())
         self.page.sign_in("region1", next(url for url in endpoints.values() if str(url).startswith("https://")))
         self.assertEqual([(c["secure"], c["httpOnly"]) for c in self.page.driver.get_cookies()], [(True, True)])
-        wait_until(lambda: self.page.refresh() or "1 of 2 shops are complete" in self.page.text())
-        self.page.see("Head office is out of reach")
-        self.assertEqual(self.page.rows()[1], ["0102Jing’an Temple", "▲Silent", f"≥ {yuan(sold)}", "≥ ¥400.00", "Not known"])
+        wait_until(lambda: self.page.refresh() or "1 of 2 stores are complete" in self.page.text())
+        self.page.see("HQ has been unreachable")
+        self.assertEqual(self.page.rows()[1], ["0102Jing’an Temple", "▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Not known"])
         self.assertEqual((self.page.metrics()["Refunds"], self.page.texts("tfoot td")[-1]), ("Not known", "Not known"))
         self.page.look("region-hq-killed", phone=True)
         self.page.js("document.querySelector('.tasks a').click()")
-        self.page.see("Only head office knows", ".el-drawer")
+        self.page.see("Only HQ knows", ".el-drawer")
         self.assertNotIn("¥0.00", self.page.text(".el-drawer"))
-        self.page.look("region-shop")
+        self.page.look("region-store")
         self.page.go("/today")
         self.page.click("Sign out")
         self.page.see("Forgot the password?")

@@ -78,9 +78,9 @@ class History(ConsoleCase):
             "SELECT shop, sum(owes), sum(is_owed), sum(owes - is_owed) FROM book.settlement,"
             " LATERAL (VALUES (debtor, net, 0), (creditor, 0, net)) x(shop, owes, is_owed) GROUP BY 1 ORDER BY 1")]
         self.assertGreater(len(stores), 6)
-        self.assertEqual(self.page.rows(".by-shop table"),
+        self.assertEqual(self.page.rows(".by-store table"),
                          [[store_row, "default", *map(yuan, fen)] for store_row, *fen in stores])
-        self.assertEqual([[row[0], *map(int, row[-3:])] for row in self.page.saved(".by-shop")], stores)
+        self.assertEqual([[row[0], *map(int, row[-3:])] for row in self.page.saved(".by-store")], stores)
 
     def test_a_large_sheet_has_text_as_text(self):
         self.visit("finance1", "/today")

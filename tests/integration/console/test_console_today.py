@@ -67,7 +67,7 @@ class Today(ConsoleCase):
         self.visit("region2", "/today")
         self.expect_figures("02%")
         self.page.look("today-region")
-        self.page.click("Shops")
+        self.page.click("Stores")
         self.page.see("Last day closed")
         self.assertEqual([row[0] for row in self.page.rows()], ["0201Wulinmen", "0202Binjiang"])
 
@@ -79,22 +79,22 @@ class Today(ConsoleCase):
                 == [("0202", "silent")] * 2
         wait_until(is_offline, bound=120, every=0.25)
         self.visit("approver1", "/today")
-        self.page.see("Binjiang is silent", ".tasks")
-        self.page.see("3 of 4 shops are complete")
+        self.page.see("Binjiang is offline", ".tasks")
+        self.page.see("3 of 4 stores are complete")
         self.assertEqual(self.page.rows()[3][2:], ["≥ ¥222.03", "¥0.00", "≥ ¥800.00", "Not known"])
         self.assertEqual(self.page.metrics()["Top-ups"], "≥ ¥2,000.00")
         self.page.look("store-offline")
         self.page.js("document.querySelector('.tasks a[href*=stores]').click()")
-        self.page.see("look at the router", ".el-drawer")
-        self.page.look("shops-detail")
+        self.page.see("check the router", ".el-drawer")
+        self.page.look("stores-detail")
 
     def test_all_online_stores_are_found_and_opened_by_the_keyboard(self):
         self.visit("finance1", "/stores")
         self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
             [store, NAMES[store][1], state.title(), *rest] for store, state, *rest in self.chain.sql(
                 "SELECT store, s.state, stored_seq - booked_seq, sales FROM book.store_status s JOIN book.day USING (store) ORDER BY 1")])
-        self.page.look("shops")
-        self.page.look("shops-phone", phone=True)
+        self.page.look("stores")
+        self.page.look("stores-phone", phone=True)
         self.page.type("Number or name", "静安")
         self.assertEqual([row[0] for row in self.page.rows()], ["0102Jing’an Temple"])
         self.page.tab_to(self.page.text(".row-opener"))
@@ -105,7 +105,7 @@ class Today(ConsoleCase):
         self.page.press("\ue00c")  # Esc
         wait_until(lambda: self.page.js("return location.hash") == "#/stores")
         self.page.type("Number or name", "nothing")
-        self.page.see("No shop is like that")
+        self.page.see("No store matches")
 
     def test_names_are_only_text_and_a_long_one_fits(self):
         for store, name in (("0101", HOSTILE), ("0102", LONG)):
@@ -128,8 +128,8 @@ class Today(ConsoleCase):
             self.page.click("Today")
             self.page.see("The server cannot be reached", ".failure")
             self.page.look("error")
-            self.page.click("Shops")
-            self.page.see("Shops", "h1")
+            self.page.click("Stores")
+            self.page.see("Stores", "h1")
             self.page.settle()
         finally:
             self.chain.start(self.chain.hq())
@@ -157,7 +157,7 @@ class Today(ConsoleCase):
         self.page.see("Your session has ended", "dialog")
 
     def test_users_without_an_approver_are_warned_before_they_submit(self):
-        for name, words in (("finance1", "when a second person has approved"), ("approver1", "as soon as you submit it")):
+        for name, words in (("finance1", "when a second user has approved"), ("approver1", "as soon as you submit it")):
             self.page.sign_in(name)
             self.page.go(f"/cards?account={self.account}")
             self.page.click("Adjust the balance")

@@ -139,7 +139,7 @@ class Work(ConsoleCase):
         self.assertEqual(self.ask("approver1", f"POST proposals/{proposal}/approve", WHY)[0], 200)
         page.refresh()
         page.see("¥502.54", ".metrics")
-        self.assertEqual([page.rows()[0][n] for n in (1, 2, -1)], ["Adjusted", "Head office", "+¥19.99"])
+        self.assertEqual([page.rows()[0][n] for n in (1, 2, -1)], ["Adjusted", "HQ", "+¥19.99"])
 
         self.refuse(["author1", "region1"], f"GET accounts/{self.account}/activities")
         for call in ("cards/block", "cards/unblock", "cards/replace", f"accounts/{self.account}/adjust"):
@@ -223,7 +223,7 @@ class Work(ConsoleCase):
         statement = f"/settlements?period={self.day[:7]}&store=0202"
         for address, words in ((f"/cards?account={self.account}", "王小明"), ("/days", "Binjiang"), ("/exceptions", "Open"),
                                ("/settlements?period=2020-01", "2020-01"), ("/offers", "gifts"), ("/offers?version=1", "Roll-out"),
-                               ("/approvals", "Another person must approve"), (statement, "X3")):
+                               ("/approvals", "Another user must approve"), (statement, "X3")):
             with self.subTest(address):
                 self.visit("auditor1", address)
                 self.assertEqual(set(page.texts("main .el-button")) - {"Print", "Price that day"}, set())
@@ -263,7 +263,7 @@ class Work(ConsoleCase):
         self.assertEqual([[row[1], row[4], row[5], row[6]] for row in page.saved(".bill-items")], self.chain.sql(
             "SELECT day, merchant_no, channel_no, amount FROM book.bill_line WHERE result = 'paid_not_booked'"))
         page.look("days-phone", phone=True)
-        page.js("document.querySelector('.grid-box').focus()")
+        page.js("document.querySelector('.grid-scroll').focus()")
         for key in (RIGHT, DOWN, ENTER):
             page.press(key)
         page.see("Suspect: it has just the amount", ".el-drawer")
@@ -289,8 +289,8 @@ class Work(ConsoleCase):
             self.chain.sql(f"""UPDATE trib.incarnation SET last_seen = now() - interval '2 hours'
                 WHERE store = (SELECT store FROM trib.store WHERE code = '{store}')""")
             self.visit("finance1", f"/cards?account={self.accounts[store]}")
-            return "Silent 2 h" in self.page.text(".held")
-        wait_until(is_said, what="a silent shop")
+            return "Offline 2 h" in self.page.text(".held")
+        wait_until(is_said, what="an offline store")
         self.page.see("can be spent only there", ".held")
 
     def test_exception_is_written_off_by_two_users(self):
@@ -403,8 +403,8 @@ class Work(ConsoleCase):
             owes, is_owed = self.owed(*there), self.owed(*back)
             self.assertEqual(figures, [yuan(n) for n in (owes, is_owed, owes - is_owed, self.owed(*there, "bonus") - self.owed(*back, "bonus"))])
         self.assertEqual([[*row[:2], *map(yuan, row[2:])] for row in page.saved(".between")], between)
-        for table, side, others in ((".by-entity", "_entity", "debtor_entity <> creditor_entity"), (".by-shop", "", "true")):
-            rows = {row[0] if side else row[0][:4].replace("HQHe", "HQ"): row[-3:] for row in page.rows(table)}
+        for table, side, others in ((".by-entity", "_entity", "debtor_entity <> creditor_entity"), (".by-store", "", "true")):
+            rows = {row[0] if side else row[0][:4]: row[-3:] for row in page.rows(table)}
             expected = {}
             for party, in self.chain.sql(f"SELECT DISTINCT unnest(ARRAY[debtor{side}, creditor{side}]) FROM book.settlement"):
                 owes, is_owed = (self.owed(f"{role}{side} = '{party}'", others) for role in ("debtor", "creditor"))
@@ -449,7 +449,7 @@ class Work(ConsoleCase):
         page.see(f"Close the month {month}", ".decision")
         self.approve()
         page.refresh()
-        page.see("proposed by finance1, approved by approver1", ".standing")
+        page.see("proposed by finance1, approved by approver1", ".status-line")
         self.assertEqual(page.texts(".page-actions button"), [])
 
     # The other ways out of an exception
@@ -519,7 +519,7 @@ class Work(ConsoleCase):
         page.press(DOWN, RIGHT)
         self.assertEqual(page.js("return document.activeElement.ariaLabel"), f"5300 {month}-02: Not closed")
         self.assertTrue(page.js("""const top = selector => document.querySelector(selector).getBoundingClientRect().top
-            return Math.abs(top('.days thead th') - top('.grid-box')) < 2"""), "the dates stay in sight")
+            return Math.abs(top('.days thead th') - top('.grid-scroll')) < 2"""), "the dates stay in sight")
         page.type("Number or name", "530")
         self.assertEqual([row[0] for row in page.rows(".days")], ["5300"])
         page.look("days-month")

@@ -119,8 +119,8 @@ class Settlement(MonthsCase):
             page.see("What lacks", ".blockers")  # no shop has closed its days
             page.click(button)
             page.submit()
-        page.see("proposed by finance1, approved by approver1", ".standing")
-        self.assertEqual([row[-1] for row in page.rows(".by-shop table")], [yuan(fen) for fen, in stores])
+        page.see("proposed by finance1, approved by approver1", ".status-line")
+        self.assertEqual([row[-1] for row in page.rows(".by-store table")], [yuan(fen) for fen, in stores])
         self.assertEqual((self.chain.sql("SELECT DISTINCT is_closed FROM book.settlement"), page.texts("main .el-button"), page.errors()),
                          ([["t"]], [], []))
 

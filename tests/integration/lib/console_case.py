@@ -33,7 +33,7 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--force-prefers-reduced-motion",
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1280, 800), (390, 800)
-FINANCE = ["Today", "Shops", "Day close", "Owed", "Settlement", "Exceptions", "Cards"]
+FINANCE = ["Today", "Stores", "Day close", "Owed", "Settlement", "Exceptions", "Cards"]
 MENUS = {"finance": [*FINANCE, "Approvals"], "approver": [*FINANCE, "Offers", "Approvals"], "auditor": [*FINANCE, "Offers", "Approvals"],
          "author": ["Offers", "Approvals"], "support": ["Cards", "Approvals"], "region": FINANCE[:3]}
 GUIDES = pathlib.Path(TOP, "docs/pictures")
