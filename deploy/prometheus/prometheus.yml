@@ -1,9 +1,8 @@
-# Prometheus for a chain: headquarters, and the relays. Headquarters tells of every store, so shops need
-# not be reachable.
+# Prometheus for a chain: HQ and the relays. HQ reports on every store, so stores need not be reachable.
 #
-# On the machine itself /metrics takes anybody. From another one it is at `metrics_listen` of hq.conf and
-# relay.conf, and takes the token in DATA/metrics.token, which opens nothing else: copy it to where
-# credentials_file says.
+# On the machine itself /metrics needs no token. Other machines reach it at `metrics_listen` of hq.conf and
+# relay.conf, with the token in DATA/metrics.token, which gives access to nothing else. Copy that token to the
+# path in credentials_file.
 
 global:
   scrape_interval: 15s
@@ -24,8 +23,8 @@ scrape_configs:
     authorization:
       credentials_file: /etc/prometheus/tributary-relay-1.token
 
-  # A shop's own figures, where its box can be reached: what each of its tills' calls took. lan_listen
-  # serves them, always with TLS; ca_file is a copy of the box's DATA/tls.crt.
+  # A store's own metrics, if its host is reachable: how long its tills' calls took. lan_listen
+  # serves them, always with TLS; ca_file is a copy of the host's DATA/tls.crt.
   # - job_name: tributary-store
   #   scheme: https
   #   static_configs:

@@ -147,7 +147,7 @@ class Alerts(unittest.TestCase):
             alerts = f.read().split("- alert: ")[1:]
         for alert in alerts:
             with self.subTest(alert=alert.split()[0]):
-                self.assertEqual(re.findall(r'^ {10}(\w+): ".+"$', alert, re.M),
+                self.assertEqual(re.findall(r'^ {10}(\w+): (?:".+"|>-\n {12}\S.*)$', alert, re.M),
                                  ["summary", "action", "summary_zh", "action_zh"])
                 self.assertRegex(alert, r"severity: (critical|warning)}")
 
