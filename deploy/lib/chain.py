@@ -70,7 +70,7 @@ def make_parser():
     status.add_argument("--json", action="store_true")
     verb("down", "End everything that the chain started.", "结束该环境启动的所有进程。")
     for name, english, chinese in (("cut", "Cut a node's link to the level above.", "切断上行链路。"),
-                                   ("heal", "Restore a link; returns when its shops are online "
+                                   ("heal", "Restore a link; returns when its stores are online "
                                     "and all waiting entries are booked.",
                                     "恢复链路；其下门店上线、积压流水入账后返回。"),
                                    ("kill", "End a process with SIGKILL.", "用 SIGKILL 结束进程。"),
@@ -83,23 +83,23 @@ def make_parser():
             which.add_argument("--hq", action="store_true")
         if name == "cut":
             sub.add_argument("--mode", choices=("blackhole", "reset"), default="blackhole")
-    add = verb("add", "Enrol one more store, with a box and a till.", "增加一家门店，连同主机和一台收银机。")
+    add = verb("add", "Enrol one more store, with a host and a till.", "增加一家门店，连同主机和一台收银机。")
     add.add_argument("--store", type=store_code, metavar="S", required=True)
     add.add_argument("--region", type=int, metavar="N", default=1)
-    host = verb("new-box", "Set up a new box for a store, after `tribctl store replace`.",
+    host = verb("new-box", "Set up a new host for a store, after `tribctl store replace`.",
                 "执行 tribctl store replace 之后，为门店装一台新主机。")
     host.add_argument("--store", type=store_code, metavar="S", required=True)
     host.add_argument("--code", metavar="CODE", required=True,
                       help=tr("the code that tribctl printed", "tribctl 给出的入网码"))
     env = verb("env", "Print shell variables: a till's STORE and TOKEN; TRIB_HQ and TRIB_TOKEN for "
                "tribctl; PGHOST, PGPORT, PGUSER and PGDATABASE for psql. With --region: the relay's "
-               "TRIB_RELAY and TRIB_TOKEN instead of a till's and head office's.",
+               "TRIB_RELAY and TRIB_TOKEN instead of a till's and HQ's.",
                "输出 shell 变量：收银台的 STORE、TOKEN；tribctl 的 TRIB_HQ、TRIB_TOKEN；psql 的 "
                "PGHOST、PGPORT、PGUSER、PGDATABASE。使用 --region 时，以区域中继的 TRIB_RELAY、"
                "TRIB_TOKEN 代替收银台和总部的变量。")
     env.add_argument("--admin", action="store_true",
-                     help=tr("for the shop's administrator, as in `tribctl lane pair`: TRIB_STORE and "
-                             "its TRIB_TOKEN instead of head office's",
+                     help=tr("for the store's administrator, as in `tribctl lane pair`: TRIB_STORE and "
+                             "its TRIB_TOKEN instead of HQ's",
                              "供门店管理员使用（如 tribctl lane pair）：以门店的 TRIB_STORE、TRIB_TOKEN "
                              "代替总部的变量"))
     which = env.add_mutually_exclusive_group()
@@ -135,7 +135,7 @@ Columns: order_no,store,card_no,at,kind,amount,of_order
              "无应答时重试的秒数，默认 60"),
             ("rate", "N", "start at most N operations a second; default: as fast as possible",
              "每秒最多开始 N 笔业务，默认不限"),
-            ("accounts", "FILE", "write each card's balance, as the tills were last told, as CSV",
+            ("accounts", "FILE", "write each card's balance, as last reported to the tills, as CSV",
              "将收银机最后得知的各卡余额写入该 CSV 文件")):
         replay.add_argument(f"--{option}", metavar=metavar, required=option == "input",
                             help=tr(english, chinese))

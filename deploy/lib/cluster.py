@@ -249,7 +249,7 @@ class Chain:
         codes = store_codes(stores, regions)
         stores_text = "1 store" if len(codes) == 1 else f"{len(codes)} stores"
         say(f"chain: enrolling {stores_text}", f"chain：{len(codes)} 家门店入网")
-        # Headquarters numbers the stores as it issues their codes. We ask for one code after the
+        # HQ numbers the stores as it issues their codes. We ask for one code after the
         # other, so that two chains of the same size have the same numbers.
         hosts = [(f"store-{code}", code, region, self._issue_code(code, region))
                  for code, region in codes]
@@ -440,7 +440,7 @@ class Chain:
         self.state["relays"].append(relay)
 
     def _issue_code(self, code, region, *options):
-        """Tell headquarters of a new store; returns the code with which its box enrols."""
+        """Register a new store at HQ; returns the code with which its host enrols."""
         return self.tribctl("store", "enroll", code, "--region", str(region), "--new-form",
                             *options, *REASON)["code"]
 
@@ -451,7 +451,7 @@ class Chain:
         relay = self.relay(region)
         store = self._new_node(name, "trib-store", "store")
         store.update(store=code, region=region)
-        # Here one lane does the work of all of the shop's tills, so its rate is not limited.
+        # Here one lane does the work of all of the store's tills, so its rate is not limited.
         store["settings"] = {"http_listen": self._listen(), "lane_rate": 0,
                              **self.store_settings}
         self._start_link(store, relay)
@@ -462,7 +462,7 @@ class Chain:
         return store
 
     def _enroll(self, node, code, above_name, above):
-        """Enrol a box. We try again while the node above has no connection upwards yet."""
+        """Enrol a host. We try again while the node above has no connection upwards yet."""
         self._write_config(node)
         os.makedirs(node["data"], mode=0o700, exist_ok=True)
         argv = [self.program(node["program"]), "enroll", "--config", node["config"],
@@ -589,7 +589,7 @@ class Chain:
         return store
 
     def new_host(self, old, enrol):
-        """Put a new box in the place of a store's, with the code that `tribctl store replace`
+        """Replace a store's host with a new one, using the code that `tribctl store replace`
         printed. Returns it when it is online. The old one is left as it is."""
         with self._lock():
             incarnation = 2
@@ -610,11 +610,11 @@ class Chain:
         self.proxy(node).command("mode pass")
 
     def wait_healed(self, node):
-        """Wait until all shops below a restored link are online, and HQ has booked their entries.
-        Shops that do not run, or that another link cuts off, are left out."""
+        """Wait until all stores below a restored link are online, and HQ has booked their entries.
+        Stores that do not run, or whose own link is still cut, are left out."""
         relay = self.relay(node["region"])
         if self.proxy(relay).mode() != "pass":
-            say(f"chain: region {relay['region']} is still cut off from HQ",
+            say(f"chain: region {relay['region']} still has no link to HQ",
                 f"chain：区域 {relay['region']} 与总部仍处于断线状态")
             return
         waiting = [s for s in ([node] if "store" in node else self.stores())

@@ -1,4 +1,4 @@
-"""The console of a chain on this machine: its libraries, and people who can sign in."""
+"""The console of a chain on this machine: its libraries, and users who can sign in."""
 
 import contextlib
 import os
@@ -20,7 +20,7 @@ def _command(chain):
 
 
 def build(chain):
-    """Fetch the libraries if they lack. If that fails it is said, and the chain runs without a console."""
+    """Fetch the libraries if they are missing. A failure is reported, and the chain runs without a console."""
     subprocess.run(_command(chain), stdin=subprocess.DEVNULL, stdout=2, check=False)
 
 
@@ -43,7 +43,7 @@ def _post(chain, path, body):
 
 
 def open_to_users(chain):
-    """Add one person of each role, unless that was done. Returns "console" of chain.json."""
+    """Add one user of each role, unless that was done. Returns "console" of chain.json."""
     users = chain.state.get("console", {}).get("users")
     if users is None:
         password = secrets.token_hex(6)
@@ -69,6 +69,6 @@ def words(console):
 
 def region_words(console):
     """The same for each region's own page."""
-    return [(f"region {page['region']}: {page['url']}  Sign in as region{page['region']}, also while head office is away",
+    return [(f"region {page['region']}: {page['url']}  Sign in as region{page['region']}, even while HQ is unreachable",
              f"区域 {page['region']}：{page['url']}  用户名 region{page['region']}，总部连不上时也能登录")
             for page in console["regions"]]

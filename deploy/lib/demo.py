@@ -26,9 +26,9 @@ SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 def make_parser():
     """The parser of the command line."""
     parser = argparse.ArgumentParser(prog="deploy/demo", description=tr(
-        "Start a whole chain, work at its tills, cut a region off, kill a shop's agent, prove the "
+        "Start a whole chain, work at its tills, take a region offline, kill a store's agent, prove the "
         "books, end everything.",
-        "启动一整套连锁环境：收银营业、区域断线、强制终止门店程序、核对账目，最后结束全部进程。"))
+        "启动一整套连锁环境：收银营业、区域离线、强制终止门店程序、核对账目，最后结束全部进程。"))
     parser.add_argument("--seed", type=number(0, 999999), default=1, metavar="S",
                         help=tr("the same seed gives the same operations; default 1",
                                 "种子相同则业务相同，默认 1"))
@@ -58,7 +58,7 @@ def work(chain, args, screen):
         story.play()
         summary, reported = load.finish()
         demo_proof.wait_booked(chain)
-        screen.report("The shops close. Head office has booked every entry, and checks the books.",
+        screen.report("The stores close. HQ has booked every entry, and checks the books.",
                       "门店打烊。总部已全部入账，开始核对账目。")
         proof = demo_proof.prove(chain, {**reported, **story.tills.reported})
         watch.look()

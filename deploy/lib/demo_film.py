@@ -66,7 +66,7 @@ class Film:
 
 
 def _position(match):
-    """Split a piece of text into Chinese and other parts, and put each at its true place. Rich
+    """Split a piece of text into Chinese and other parts, and put each at its true position. Rich
     assumes that all characters are equally wide."""
     parts, x = [], float(match[2])
     for part in re.findall(r"\s+|[\u2e80-\uffff]+|[^\s\u2e80-\uffff]+(?:\s[^\s\u2e80-\uffff]+)*",

@@ -14,11 +14,11 @@ from text import money, tr, wrap
 REFRESHES_PER_SECOND = 4
 STORY_LEAST = 6  # lines that the table leaves for the story and the rule above it
 CLOCK_WIDTH = 7
-SEEN_NOW_SECONDS = 6  # a shop without customers is still heard every 5 s
+SEEN_NOW_SECONDS = 6  # a store without customers still reports every 5 s
 
 
 def seen(row):
-    """How long ago the relay heard from a store; "" for sums."""
+    """How long ago the relay last received a message from a store; "" for sums."""
     if not row.get("last_seen"):
         return ""
     as_of, last = (datetime.datetime.fromisoformat(row[name].replace("Z", "+00:00"))
@@ -36,7 +36,7 @@ COLUMNS = {
     "refunds": (("refunds", "今日退款"), 10, lambda row: money(row["refunds"])),
 }
 DISPENSABLE = ("refunds", "seen", "top_ups", "sales", "unsent")  # left out in this order if narrow
-ONLINE, OFFLINE, DOWN = (("online", "在线"), "green"), (("cut off", "断线"), "yellow"), \
+ONLINE, OFFLINE, DOWN = (("online", "在线"), "green"), (("offline", "离线"), "yellow"), \
     (("down", "停机"), "bold red")
 MOODS = {"": "", "trouble": "yellow", "refused": "red", "good": "green"}
 
@@ -89,7 +89,7 @@ class Board:
 
     def _table(self, rows, hidden, regions, columns):
         table = Table(box=None, padding=(0, 2, 0, 0), pad_edge=False, header_style="dim")
-        table.add_column(tr(" shop", " 门店"), no_wrap=True, min_width=9)
+        table.add_column(tr(" store", " 门店"), no_wrap=True, min_width=9)
         table.add_column(tr("state", "状态"), no_wrap=True, min_width=7)
         for head, least, _ in columns:
             table.add_column(tr(*head), no_wrap=True, justify="right", min_width=least)
@@ -104,7 +104,7 @@ class Board:
             table.add_row(tr(f" {hidden} more", f" 另有 {hidden} 家"), style="dim")
         total = sum_up([r.sums for r in regions])
         stores = sum(len(r.stores) for r in regions)
-        table.add_row(tr(" 1 shop" if stores == 1 else f" {stores} shops", f" {stores} 家合计"), "",
+        table.add_row(tr(" 1 store" if stores == 1 else f" {stores} stores", f" {stores} 家合计"), "",
                       *(text(total) for _, _, text in columns), style="bold")
         return table
 

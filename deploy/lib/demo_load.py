@@ -1,4 +1,4 @@
-"""The tills of the demo's shops: trib-replay does made-up members' operations in the background."""
+"""The tills of the demo's stores: trib-replay does made-up members' operations in the background."""
 
 import csv
 import json
@@ -38,7 +38,7 @@ class Load:
             self._replay.terminate()  # does nothing if it has ended
 
     def finish(self):
-        """Wait until all is done. Returns trib-replay's summary, and what the tills were told:
+        """Wait until all is done. Returns trib-replay's summary, and the balances reported to the tills:
         {card_no: (principal, bonus, points)}."""
         summary, _ = self._replay.communicate()
         if self._replay.returncode != 0:

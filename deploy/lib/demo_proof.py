@@ -1,4 +1,4 @@
-"""The proof at the end of deploy/demo: do the books agree with what the tills were told?"""
+"""The proof at the end of deploy/demo: do the books agree with the answers that the tills got?"""
 
 import os
 import subprocess
@@ -12,8 +12,8 @@ DIFFERENCE_FOUND = 5  # exit status of `tribctl books check`
 
 
 class Proof(NamedTuple):
-    """Whether the books are right, the entries in them, how far they are from what the tills were
-    told, and what `tribctl books check` says."""
+    """Whether the books are right, the entries in them, how far they are from the answers that the
+    tills got, and what `tribctl books check` says."""
 
     is_right: bool
     entries: int
@@ -22,7 +22,7 @@ class Proof(NamedTuple):
 
 
 def wait_booked(chain):
-    """Return when headquarters has booked all that the stores have stored."""
+    """Return when HQ has booked all that the stores have stored."""
     if not wait_until(chain.is_booked, BOOKED_SECONDS, every=0.1):
         raise ChainError(tr(f"not all booked after {BOOKED_SECONDS} s",
                             f"{BOOKED_SECONDS} 秒后仍未全部入账"))
@@ -41,7 +41,7 @@ def _check_books(chain):
 
 
 def _difference(chain, reported):
-    """How far the books are from what the tills were told, over all cards and units."""
+    """How far the books are from the answers that the tills got, over all cards and units."""
     booked = {card: tuple(map(int, units)) for card, *units in chain.sql(
         "select c.card_no, b.principal, b.bonus, b.points from book.account_balance b "
         "join book.card c on c.account = b.account")}
@@ -50,7 +50,7 @@ def _difference(chain, reported):
 
 
 def prove(chain, reported):
-    """The Proof for told, {card_no: (principal, bonus, points)}."""
+    """Return the Proof. `reported` has the balances that the tills got: {card_no: (principal, bonus, points)}."""
     entries = int(chain.sql("select coalesce(sum(booked_seq), 0) from book.store_status")[0][0])
     difference = _difference(chain, reported)
     is_balanced, report = _check_books(chain)
@@ -58,7 +58,7 @@ def prove(chain, reported):
 
 
 def print_result(to, result, proof, stores):
-    """Tell what happened, in plain words."""
+    """Report what happened, in plain words."""
     r = result
     stores_text = "1 store" if stores == 1 else f"{stores} stores"
     to(f"{r['topups']:,} top-ups, {r['sales']:,} sales, {r['refunds']:,} refunds; {r['refused']:,} "
@@ -70,6 +70,6 @@ def print_result(to, result, proof, stores):
            f"账目核对无误：{stores} 家门店 {proof.entries:,} 条流水，差异为 0", "good")
     else:
         to(f"BOOKS NOT PROVED: {proof.entries:,} entries of {stores_text}; they differ by "
-           f"{proof.difference:,} from what the tills were told",
+           f"{proof.difference:,} from the answers that the tills got",
            f"账目存在差异：{stores} 家门店 {proof.entries:,} 条流水，"
            f"与收银机所得答复相差 {proof.difference:,}", "refused")

@@ -33,7 +33,7 @@ class Plain:
         return int(time.monotonic() - self.began)
 
     def report(self, english, chinese, mood=""):
-        """Tell the next line of the story. The mood is "", "trouble", "refused" or "good"."""
+        """Show the next line of the story. The mood is "", "trouble", "refused" or "good"."""
         seconds, text = self.seconds(), tr(english, chinese)
         self.story.append((seconds, text, mood))
         self.show(seconds, text)

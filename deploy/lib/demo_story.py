@@ -1,6 +1,6 @@
 """What happens in deploy/demo while the tills work.
 
-We tell a line only after we have seen that it is true. If it never is, the demo fails."""
+The demo prints a line only after it has checked that the line is true. If it never becomes true, the demo fails."""
 
 import os
 import time
@@ -21,7 +21,7 @@ UNITS = ("principal", "bonus", "points")
 
 
 class Tills:
-    """The story's own customers. Keeps what the tills were told, for the proof."""
+    """The story's own customers. Keeps the balances reported to the tills, for the proof."""
 
     def __init__(self, chain):
         self.chain = chain
@@ -84,7 +84,7 @@ class Tills:
         return money(selling), money(selling - answer["payable"]), money(answer["payable"])
 
     def buy_soon(self, store, card, amount):
-        """Pay with money that other shops hold. Returns how many ms the till waited. On a busy
+        """Pay with money that other stores hold. Returns how many ms the till waited. On a busy
         machine this may need more than one try."""
         def attempt():
             began = time.monotonic()
@@ -110,13 +110,13 @@ class Story:
         stores = [s["store"] for s in chain.stores()]
         self.relay = self._pick_relay()
         region = [s["store"] for s in chain.stores() if s["region"] == self.relay["region"]]
-        # Later these two shops can't reach each other, and `holding` has the card's money.
+        # Later these two stores can't reach each other, and `holding` has the card's money.
         self.asking = region[-1]
         self.holding = next((s for s in [*region, *stores] if s != self.asking), None)
         self.killed = region[0]  # a regular customer buys there, whatever happens
 
     def _pick_relay(self):
-        """The last region with two shops, if there is one."""
+        """The last region with two stores, if there is one."""
         relays = self.chain.state["relays"]
         sizes = [sum(s["region"] == r["region"] for s in self.chain.stores()) for r in relays]
         return next((r for r, n in reversed(list(zip(relays, sizes))) if n > 1), relays[-1])
@@ -136,8 +136,8 @@ class Story:
     def play(self):
         """All acts, in order."""
         n, regions = len(self.chain.stores()), len(self.chain.state["relays"])
-        stores = "A shop is" if n == 1 else f"{n} shops are" if regions == 1 else \
-            f"{n} shops in {regions} regions are"
+        stores = "A store is" if n == 1 else f"{n} stores are" if regions == 1 else \
+            f"{n} stores in {regions} regions are"
         self.report(f"{stores} open: customers top up, buy and return goods.",
                     f"{n} 家门店开门营业（{regions} 个区域）：顾客充值、消费、退款。")
         self._pause(0.1)
@@ -151,7 +151,7 @@ class Story:
         if self.holding:
             self.spend_twice()
         else:
-            self.report("One card in two shops at once is left out: there is only one shop.",
+            self.report("One card in two stores at once is left out: there is only one store.",
                         "仅一家门店，略过“一卡两店”一幕。")
         self._pause(0.54)
         self.kill()
@@ -163,7 +163,7 @@ class Story:
         self.change_prices()
 
     def pay_elsewhere(self):
-        """A card's money comes to the shop that needs it."""
+        """A card's money comes to the store that needs it."""
         self.tills.open(self.holding, CARD)
         self.tills.top_up(self.holding, CARD, PAID)
         waited = self.tills.buy_soon(self.asking, CARD, FIRST)
@@ -173,18 +173,18 @@ class Story:
                     f"余额 {waited:.0f} 毫秒后到店。")
 
     def cut(self):
-        """Break the region's line to head office. Returns the region as it is then."""
+        """Break the region's link to HQ. Returns the region as it is then."""
         number = self.relay["region"]
         self.chain.cut(self.relay, "reset")
         self.cuts += 1
         self._expect(lambda: not Region(self.relay).is_hq_reached,
-                     f"region {number} is cut off", f"区域 {number} 断线")
-        self.report(f"Region {number} loses its line to head office. Its shops keep selling.",
+                     f"region {number} is offline", f"区域 {number} 离线")
+        self.report(f"Region {number} loses its link to HQ. Its stores keep selling.",
                     f"区域 {number} 与总部断线，门店照常营业。", "trouble")
         return Region(self.relay)
 
     def sell_on(self, before):
-        """Check that the region has sold since it was cut off, and keeps what it cannot send."""
+        """Check that the region has sold since it went offline, and keeps what it cannot send."""
         number = self.relay["region"]
         self.tills.open(self.killed, REGULAR)
         self.tills.top_up(self.killed, REGULAR, PAID)
@@ -196,11 +196,11 @@ class Story:
                 now.sums["sale_count"] > before.sums["sale_count"]
             return grown and not now.is_hq_reached and now
 
-        now = self._expect(sold, f"region {number} sells while cut off", f"区域 {number} 断线期间营业")
+        now = self._expect(sold, f"region {number} sells while offline", f"区域 {number} 离线期间营业")
         sales = now.sums["sale_count"] - before.sums["sale_count"]
-        self.report(f"{sales:,} sales later region {number} is still cut off; "
-                    f"{now.sums['unsent']:,} entries wait for the line.",
-                    f"断线期间，区域 {number} 又成交 {sales:,} 笔，{now.sums['unsent']:,} 条流水待上传。")
+        self.report(f"{sales:,} sales later region {number} is still offline; "
+                    f"{now.sums['unsent']:,} entries wait to be sent.",
+                    f"离线期间，区域 {number} 又成交 {sales:,} 笔，{now.sums['unsent']:,} 条流水待上传。")
 
     def buy_here(self):
         """The regular customer buys."""
@@ -209,11 +209,11 @@ class Story:
             raise ChainError(f"{self.killed}: {REGULAR}: {error}")
 
     def spend_twice(self):
-        """One account in two shops that can't reach each other: one is refused."""
+        """One account in two stores that can't reach each other: one is refused."""
         error = self.tills.buy(self.asking, CARD, WANTED)
         if error is None or error["code"] != "insufficient_here":
             raise ChainError(f"{self.asking}: {CARD}: {error}")
-        self.report(f"The same card in two shops that can't reach each other: {self.asking} is asked "
+        self.report(f"The same card in two stores that can't reach each other: {self.asking} is asked "
                     f"for {money(WANTED)} and refuses. “{error['message']['en']}”",
                     f"还是那张卡，两家店此时互不相通：{self.asking} 要收 {money(WANTED)} 元，被拒："
                     f"“{error['message']['zh']}”", "refused")
@@ -225,7 +225,7 @@ class Story:
                     f"余额在 {self.holding}，由它收下 {money(WANTED)} 元。同一笔钱不会花两次。")
 
     def kill(self):
-        """Kill a shop's agent and start it again: it must still have every entry it confirmed."""
+        """Kill a store's agent and start it again: it must still have every entry it confirmed."""
         store = self.chain.store(self.killed)
         before = self._entries()
         self.chain.kill(store)
@@ -245,12 +245,12 @@ class Story:
                     f"{self.killed} 启动后 {took:.0f} 毫秒恢复营业，{after:,} 条流水一条不少。", "good")
 
     def _entries(self):
-        """How many entries the shop's journal has."""
+        """How many entries the store's journal has."""
         return self._expect(lambda: self.chain.health(self.chain.store(self.killed)),
                             f"{self.killed} answers", f"{self.killed} 应答")["seq"]["stored"]
 
     def heal(self):
-        """Restore the line, and wait until all that waited is in the books."""
+        """Restore the link, and wait until all that waited is in the books."""
         number = self.relay["region"]
         waiting = Region(self.relay).sums["unsent"]
         ends = self._spooled("spooled_seq")
@@ -263,7 +263,7 @@ class Story:
 
         self._expect(is_drained, f"all entries of region {number} are booked", f"区域 {number} 上传完毕")
         took = time.monotonic() - began
-        self.report(f"Region {number} has its line again. After {took:.1f} s the {waiting:,} entries "
+        self.report(f"Region {number} is online again. After {took:.1f} s the {waiting:,} entries "
                     "that waited are in the books.",
                     f"区域 {number} 恢复联网，积压的 {waiting:,} 条流水 {took:.1f} 秒内全部入账。", "good")
         if self.holding:
@@ -278,7 +278,7 @@ class Story:
         return {store["store"]: store[which] for store in answer["stores"]}
 
     def _publish(self, path):
-        """Publish rules, and wait until every shop has them. Returns how many seconds that took."""
+        """Publish rules, and wait until every store has them. Returns how many seconds that took."""
         began = time.monotonic()
         version = self.chain.publish_rules(path)
         stores = self.chain.stores()
@@ -287,14 +287,14 @@ class Story:
             return all(health is not None and health["rules_version"] >= version
                        for health in map(self.chain.health, stores))
 
-        self._expect(is_everywhere, f"rules {version} are in every shop", f"规则 {version} 到达所有门店")
+        self._expect(is_everywhere, f"rules {version} are in every store", f"规则 {version} 到达所有门店")
         return time.monotonic() - began
 
     def change_rules(self):
-        """Publish new rules. They must reach every shop, and apply to the next customer."""
+        """Publish new rules. They must reach every store, and apply to the next customer."""
         took, n = self._publish(FIRST_RULES), len(self.chain.stores())
-        self.report("Head office publishes a gift, a tier, a member price and 20 off from 100 on. "
-                    f"In use in {n} of {n} shops after {took:.1f} s.",
+        self.report("HQ publishes a bonus, a tier, a member price and 20 off from 100 on. "
+                    f"In use in {n} of {n} stores after {took:.1f} s.",
                     f"总部发布新规则：充值赠送、金卡等级、会员价、满100减20。{took:.1f} 秒后 {n} 家门店全部生效。")
         store = self.chain.stores()[0]["store"]
         self.tills.open(store, VIP, "vip")
@@ -305,7 +305,7 @@ class Story:
                     "member at once.",
                     f"{store} 的一位贵宾充值 {money(PAID)} 元，到账 {money(PAID + BONUS)} 元，当场升为金卡。")
         selling, off, paid = self.tills.buy_tea(store, VIP, 8800)
-        self.report(f"She buys tea for {money(TEA['amount'])}: member price {selling}, {off} off, and "
+        self.report(f"The VIP buys tea for {money(TEA['amount'])}: member price {selling}, {off} off, and "
                     f"the till takes {paid}.",
                     f"她买了一盒标价 {money(TEA['amount'])} 元的茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。")
 
@@ -313,6 +313,6 @@ class Story:
         """The same goods cost less at the same till, which was not touched."""
         took = self._publish(SECOND_RULES)
         selling, off, paid = self.tills.buy_tea(self.chain.stores()[0]["store"], VIP, 7000)
-        self.report(f"Head office changes the offers. {took:.1f} s later the same tea: member price "
+        self.report(f"HQ changes the offers. {took:.1f} s later the same tea: member price "
                     f"{selling}, {off} off, and the till takes {paid}.",
                     f"总部调整优惠。{took:.1f} 秒后再买同一盒茶：会员价 {selling} 元，满减 {off} 元，实付 {paid} 元。", "good")

@@ -38,7 +38,7 @@ def _is_free(port):
 
 
 def keep_port(port):
-    """Reserve a port that another process was given, for as long as this process lives."""
+    """Reserve a port that another process was given, for as long as this process runs."""
     with _giving:
         _given.setdefault(port, _claim(port))
 

@@ -1,6 +1,6 @@
 """Processes that outlive the command that started them.
 
-Each is recorded in a file {"pid", "started"}; `started` tells it from a later process with the
+Each is recorded in a file {"pid", "started"}; `started` distinguishes it from a later process with the
 same pid, so that we never signal one that is not ours.
 """
 

@@ -1,4 +1,4 @@
-"""Texts for people, in Chinese or English as the locale asks, and errors without a traceback."""
+"""Texts for users, in Chinese or English as the locale asks, and errors without a traceback."""
 
 import os
 import re
@@ -8,7 +8,7 @@ PIECES = re.compile(r"(?:[（“]*[\u2e80-\uffff]|[^\s\u2e80-\uffff]+)[，。：
 
 
 class ChainError(Exception):
-    """An error that the user is told in one sentence, without a traceback."""
+    """An error that is shown to the user in one sentence, without a traceback."""
 
 
 def is_chinese():
@@ -50,5 +50,5 @@ def wrap(text, width):
 
 
 def money(minor):
-    """An amount as people write it: 1,234.50."""
+    """An amount formatted for reading: 1,234.50."""
     return f"{minor // 100:,}.{minor % 100:02d}"

@@ -4,12 +4,12 @@ import random
 
 HEADER = "order_no,store,card_no,at,kind,amount,of_order\n"
 TOP_UPS = (5000, 10000, 10000, 20000, 30000, 50000)
-KEPT = 100000  # offline_keep of the base rules: so much of a card's money stays in its home shop
+KEPT = 100000  # offline_keep of the base rules: so much of a card's money stays in its home store
 
 
 class Workload:
-    """Members with a home store each, who top up, buy and return goods. Now and then one wants to
-    spend more than he has, or to get back more than he paid.
+    """Members with a home store each, who top up, buy and return goods. Now and then a member tries to
+    spend more than they have, or to get back more than they paid.
 
     `wrong` counts the operations that must be refused; all others must succeed."""
 

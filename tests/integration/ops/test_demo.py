@@ -32,7 +32,7 @@ class ForScripts(unittest.TestCase):
         self.assertEqual(svg.count("://"), 1)  # the name space
         self.assertEqual(texts.count("Tributary"), 17)
         self.assertIn("down", texts)
-        self.assertIn("cut off", texts)
+        self.assertIn("offline", texts)
 
     def test_the_story_is_shown_and_the_last_line_is_json(self):
         directory = scratch_dir()
@@ -49,7 +49,7 @@ class ForScripts(unittest.TestCase):
         self.assertGreaterEqual(min(result["cuts"], result["kills"]), 1)
         self.assertEqual((result["difference"], result["seed"], result["seconds"]), (0, 7, 5))
         for reported in ("keep selling", "refuses. “The balance available in this store", "kill -9",
-                         "sells again", "has its line again", "In use in 4 of 4 shops", "has 550.00",
+                         "sells again", "is online again", "In use in 4 of 4 stores", "has 550.00",
                          "gold member", "member price 108.00, 20.00 off, and the till takes 88.00",
                          "member price 100.00, 30.00 off, and the till takes 70.00",
                          f"books proved: {result['entries']:,} entries of 4 stores, 0 differences"):
@@ -132,7 +132,7 @@ class InATerminal(unittest.TestCase):
         terminal = Terminal([DEMO, "--stores", "2", "--regions", "1", "--seconds", "600"], 80, 24)
         self.addCleanup(terminal.close)
         terminal.wait_for(r"0102 +.*online.*now")
-        terminal.wait_for("2 shops are open: customers")
+        terminal.wait_for("2 stores are open: customers")
         terminal.wait_for("(?<!─)─{80}(?!─)")
         terminal.resize(61, 20)
         terminal.wait_for("(?<!─)─{61}(?!─)")
