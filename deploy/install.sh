@@ -1,7 +1,7 @@
 #!/bin/bash
 # Install the Debian packages named in deploy/packages that this machine lacks.
 #
-#   deploy/install.sh           install what is missing; silent and quick if nothing is
+#   deploy/install.sh           install what is missing; if nothing is, it ends quickly and prints nothing
 #   deploy/install.sh --check   only print the names of what is missing; status 1 if there is any
 #   deploy/install.sh --wanted  install missing optional packages, if possible; never fails
 #
