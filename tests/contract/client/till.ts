@@ -1,5 +1,5 @@
 // A till on a client that a generator made of the contract: it opens a card, tops it up, sells and is
-// refused. Its arguments are the shop's address, a token and a new card number.
+// refused. Its arguments are the store's address, a token and a new card number.
 import createClient from "openapi-fetch";
 
 import type { paths } from "./contract.js";
@@ -7,7 +7,7 @@ import type { paths } from "./contract.js";
 declare const process: { argv: string[] };
 
 const [, , baseUrl = "", token = "", card = ""] = process.argv;
-const shop = createClient<paths>({ baseUrl, headers: { Authorization: `Bearer ${token}` } });
+const store = createClient<paths>({ baseUrl, headers: { Authorization: `Bearer ${token}` } });
 
 // The answer's data, or an exception with its error.
 function done<T>(answer: { data?: T; error?: unknown }): T {
@@ -15,14 +15,14 @@ function done<T>(answer: { data?: T; error?: unknown }): T {
   return answer.data;
 }
 
-done(await shop.POST("/v1/cards", { body: { card_no: card } }));
+done(await store.POST("/v1/cards", { body: { card_no: card } }));
 done(
-  await shop.POST("/v1/top-ups", {
+  await store.POST("/v1/top-ups", {
     body: { order_no: `T${card}`, card_no: card, paid: 50000, tender: "cash" },
   }),
 );
 const sale = done(
-  await shop.POST("/v1/sales", {
+  await store.POST("/v1/sales", {
     params: { header: { "Idempotency-Key": `S${card}` } },
     body: {
       order_no: `S${card}`,
@@ -36,7 +36,7 @@ const sale = done(
 );
 const left: number = sale.balance.principal;
 
-const refused = await shop.POST("/v1/sales", {
+const refused = await store.POST("/v1/sales", {
   body: { order_no: `R${card}`, card_no: card, amount: 37500, expected_payable: 1 },
 });
 const error = refused.error?.error;
