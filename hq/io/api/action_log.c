@@ -1,7 +1,8 @@
-/* The log of what people do, and the answers that are kept for an Idempotency-Key. Called by gate.c.
+/* Writes the audit log of users' requests, and keeps the answers for an Idempotency-Key. Called by
+ * gate.c.
  *
- * Its commits do not wait for the disk. A change is committed after its row in the log, and PostgreSQL
- * keeps that order, so no change outlives a crash without its row. */
+ * Its commits do not wait for the disk. But a change is committed after its row in the log, and
+ * PostgreSQL keeps that order, so no change survives a crash without its row. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,7 @@
-/* The admin API: routing, and what its parts share. Each handler answers its request once, now or
- * later. */
+/* Declares the entry point of HQ's admin API, and the helpers that its handlers share.
+ *
+ * routes.h lists the calls, and gate.h describes the checks that come before a handler. A handler
+ * must answer its request exactly once: at once, or later from the callback of a query. */
 #ifndef TRIB_HQ_API_H
 #define TRIB_HQ_API_H
 
@@ -25,13 +27,16 @@ struct api_call {
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req);
 
-/* True if a path's argument is a number that a row may have. Else the request has been answered. */
+/* True if an argument from the path is a valid row id. Otherwise the request has been answered. */
 bool api_check_id(struct http_request *req, const char *text);
 
-/* Answer for a failed db_query or book op: 503 for ERR_IO and ERR_AGAIN, else 500; logged. */
+/* Log the failure of a db_query() or of a book op, and answer the request: 503 for ERR_IO and
+ * ERR_AGAIN, otherwise 500. */
 void api_reply_failed(struct http_request *req, int err, const char *message);
 
-/* HQ may not decide. Refuse the request or, in the first seconds after a start, route it again soon. */
+/* Call this when the request needs a decision, but the books are unverified. It refuses the
+ * request. In the first seconds after a start, it routes the request again a moment later
+ * instead. */
 void api_put_off(struct hqd *h, struct http_request *req);
 
 /* The name of the caller; valid until the request is answered. */
@@ -40,20 +45,22 @@ const char *api_who(const struct http_request *req);
 /* The connection on which to read for the caller. Use it at once, for one query. */
 struct db *api_reader(struct hqd *h, const struct http_request *req);
 
-/* The same for a query that is soon done. */
+/* The same for a query that finishes quickly. */
 struct db *api_quick_reader(struct hqd *h, const struct http_request *req);
 
 /* Begin to read the request's JSON; body_finish() ends that. */
 void api_open_body(struct http_request *req, struct json_body *ret);
 
-/* Whether the body was right, or a query has found a row. False: the request has been answered. */
+/* Check that the body was valid, or that a query has found a row. False: the request has been
+ * answered with an error. */
 bool api_check_body(struct http_request *req, struct json_body *b);
 bool api_check_row(struct http_request *req, int err, const PGresult *rows, const char *message);
 
 /* Read the JSON body's `reason`, which is required where money or identity moves. */
 const char *api_body_reason(struct json_body *b);
 
-/* A query argument as a number in [min, max]; fallback where absent, -1 where wrong. */
+/* Read a query argument as a number in [min, max]. Returns `fallback` if it is absent, and -1 if it
+ * is invalid. */
 int64_t api_query_number(struct http_request *req, const char *name, int64_t min, int64_t max,
 			 int64_t fallback);
 
@@ -61,8 +68,9 @@ int64_t api_query_number(struct http_request *req, const char *name, int64_t min
 json_t *api_text(const PGresult *r, int row, int col);
 json_t *api_int(const PGresult *r, int row, int col);
 
-/* By our clock, when something happened that the column says was so many ms ago; 0: NULL. Times that
- * PostgreSQL wrote are read like this, because its clock may show another time than ours. */
+/* The column says how many milliseconds ago something happened. Returns that time by HQ's clock, or
+ * 0 if the column is NULL. HQ reads times that PostgreSQL wrote in this way, because the two clocks
+ * may differ. */
 int64_t api_ago(const PGresult *r, int row, int col);
 /* uuid column as the 26 characters of base32 */
 json_t *api_account(const PGresult *r, int row, int col);
@@ -101,7 +109,7 @@ void api_start_trace(struct hqd *h, struct http_request *req, int32_t basis_day)
 /* Answer with the account as it is now. */
 void api_reply_account(struct hqd *h, struct http_request *req, const uint8_t *id);
 
-/* A code for a store's box, with the command that uses it. */
+/* Build the JSON of an enrolment code for a store's host, with the command that uses the code. */
 json_t *api_store_code(const struct hq_region *region, const char *store, const char *code,
 		       int64_t expires_ms);
 
@@ -110,7 +118,8 @@ struct examination;
 /* Check the database; done runs once, from the loop, with all findings added. */
 void api_examine_books(struct examination *e, void (*done)(struct examination *e));
 
-/* doctor_backup.c: add the finding about the backups; and whether that is a problem. */
+/* doctor_backup.c: add the doctor's finding about the backups; return whether that finding is a
+ * problem. */
 void api_examine_backup(json_t *findings);
 bool api_is_backup_failing(void);
 

@@ -1,5 +1,7 @@
-/* What the calls of finance share. PostgreSQL writes their whole answers, so that even a long one
- * costs our loop no more than a copy. */
+/* Helpers that the handlers of the finance calls share.
+ *
+ * PostgreSQL builds the whole JSON answer of these calls. HQ only copies it, so even a long answer
+ * does not delay the event loop. */
 #ifndef TRIB_HQ_API_REPORTS_H
 #define TRIB_HQ_API_REPORTS_H
 

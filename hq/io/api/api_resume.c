@@ -1,4 +1,5 @@
-/* Admin API: a person's word to go on while HQ may not decide. Called by gate.c. */
+/* Admin API: `books resume`, an operator's override that lets HQ go on while its books are
+ * unverified. Called by gate.c. */
 #include <stdlib.h>
 
 #include "common/io/log.h"
@@ -6,7 +7,7 @@
 #include "hq/io/down/rules.h"
 #include "hq/io/recovery/recovery_job.h"
 
-#define SKIPPED_RULES 100u /* versions, which those who are silent may have got */
+#define SKIPPED_RULES 100u /* versions that offline nodes may have received */
 
 struct resuming {
 	struct book_op op;

@@ -5,11 +5,12 @@
 
 struct http_request;
 
-/* Each error has a name, an HTTP status, the code that clients see, and a Chinese and an English text that say what
- * to do. Several errors may share a code. A text may have `{}` in place of an argument.
+/* Each error has a name, an HTTP status, the code that clients see, and a Chinese and an English
+ * text that say what to do. Several errors may share a code. A text may have `{}` as a placeholder
+ * for an argument.
  *
- * SQL names an error in lower case and without the prefix: 'bill_closed' is HQ_ERROR_BILL_CLOSED. So search the SQL
- * too before you rename one. */
+ * SQL names an error in lower case and without the prefix: 'bill_closed' is HQ_ERROR_BILL_CLOSED.
+ * So search the SQL too before you rename one. */
 /* clang-format off */
 #define HQ_ERRORS(X) \
 	/* Any call */ \
@@ -251,7 +252,7 @@ enum hq_error {
 /* Answer the request with this error, which must not be HQ_ERROR_NONE. */
 void api_refuse(struct http_request *req, enum hq_error error);
 
-/* The same, with `argument` in place of each `{}` of the texts. */
+/* The same, but `argument` replaces each `{}` in the texts. */
 void api_refuse_with(struct http_request *req, enum hq_error error, const char *argument);
 
 /* Answer with the error that SQL has named. An unknown name is logged, and answered as an internal error. */

@@ -9,7 +9,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
-#define READS_MAX 64 /* that wait for each connection of people */
+#define READS_MAX 64 /* that wait on each connection for users */
 #define LOOK_S 0.05
 
 /* ---- who calls ---- */
@@ -141,7 +141,7 @@ struct db *api_quick_reader(struct hqd *h, const struct http_request *req)
 	return api_caller(req)->kind == CALLER_ADMIN ? h->db : api_reader(h, req);
 }
 
-/* ---- what he may do ---- */
+/* ---- what the caller may do ---- */
 
 bool api_needs_approval(const struct http_request *req)
 {

@@ -1,7 +1,11 @@
-/* What each request passes before its handler.
+/* The gate: the checks that each request to HQ's API passes before its handler runs.
  *
- *   who is it? ──> has he the rights? ──> may HQ decide? ──> into the log ──> handler ──> answer, also logged
- *                                                                └── a known Idempotency-Key: its answer */
+ *   identify caller ──> check rights ──> may HQ decide? ──> audit log ──> handler ──> answer (logged)
+ *                                                             └── known Idempotency-Key: its answer
+ *
+ * HQ may not decide while its books are unverified, so the gate then rejects most changes. It
+ * writes each change to the audit log before the handler runs, so no change happens without a
+ * record. */
 #ifndef TRIB_HQ_GATE_H
 #define TRIB_HQ_GATE_H
 
@@ -15,14 +19,14 @@ enum caller_kind {
 	CALLER_USER,
 };
 
-struct caller { /* lives until the request is answered */
+struct caller { /* exists until the request is answered */
 	struct hqd *h;
 	enum caller_kind kind;
 	char name[USER_NAME_MAX + 1];
 	char address[64];
 	char regions[USER_REGIONS_BYTES];
 	unsigned rights;
-	bool is_signed_in; /* the token is a session's, so he knew the password */
+	bool is_signed_in; /* the token is a session's, so they knew the password */
 	bool is_costly; /* as ROUTE_COSTLY says */
 	char action[24]; /* its number in the log; "": it is not there */
 	bool is_private; /* as ROUTE_PRIVATE says */
@@ -32,7 +36,7 @@ struct caller { /* lives until the request is answered */
 
 struct caller *api_caller(const struct http_request *req);
 
-/* Whose token or cookie the request has, as users_find() tells it. */
+/* Find the user whose token or cookie the request has. The results are those of users_find(). */
 struct user *api_find_user(const struct http_request *req, struct user_token **ret);
 
 /* Let a session of the console last for another console_idle_s. */
@@ -41,7 +45,8 @@ void api_keep_alive(const struct hqd *h, struct user_token *session);
 /* Whether the caller has all these rights. False: the request has been answered. */
 bool api_check_rights(struct http_request *req, unsigned rights);
 
-/* Whether the caller can only propose rules, a limit or a release. */
+/* Whether the caller needs a second user's approval, and so can only propose a change that is under
+ * dual approval. */
 bool api_needs_approval(const struct http_request *req);
 
 /* ---- action_log.c ---- */
@@ -57,13 +62,14 @@ void action_log_note(struct http_request *req, const char *who, int status);
 
 struct proposal_kind;
 
-/* Make a proposal in place of what was asked for, and answer 202 with it. Takes terms. */
+/* Make a proposal instead of the requested change, and answer 202 with it. Takes terms. */
 void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
 			 const char *subject, json_t *terms, const char *reason);
 
-/* ---- permits.c ---- */
+/* ---- admin/permits.c ---- */
 
-/* Go on if the caller needs no approval, or has it. Otherwise as api_propose_instead(). */
+/* Call go_on() if the caller needs no approval, or has a permit. Otherwise make a proposal, as
+ * api_propose_instead() does. */
 typedef void api_permitted(struct http_request *req, const char *store, const char *reason);
 void api_with_permit(struct http_request *req, const struct proposal_kind *kind, const char *store,
 		     json_t *terms, const char *reason, api_permitted *go_on);

@@ -1,4 +1,4 @@
-/* The calls of head office's API, and who may make each. */
+/* Lists the calls of HQ's API, with the handler and the required rights of each. */
 #ifndef TRIB_HQ_ROUTES_H
 #define TRIB_HQ_ROUTES_H
 
@@ -9,11 +9,11 @@ enum route_flag {
 	ROUTE_OPEN = 1 << 0, /* needs no token */
 	ROUTE_WITHOUT_BOOKS = 1 << 1, /* also before the state has been read */
 	ROUTE_READS = 1 << 2, /* changes nothing, though it is no GET */
-	ROUTE_UNVERIFIED = 1 << 3, /* a change that is also made while HQ may not decide */
-	ROUTE_LOGGED = 1 << 4, /* a read that stands in the log, as all changes do */
+	ROUTE_UNVERIFIED = 1 << 3, /* a change that is allowed in unverified books too */
+	ROUTE_LOGGED = 1 << 4, /* a read that is logged, as all changes are */
 	ROUTE_PRIVATE = 1 << 5, /* neither request nor answer is kept, not even a hash */
-	ROUTE_ADMIN = 1 << 6, /* also for an administrator who only manages people */
-	ROUTE_REGIONAL = 1 << 7, /* also for who has regions: it shows nothing of others */
+	ROUTE_ADMIN = 1 << 6, /* also for an administrator who only manages users */
+	ROUTE_REGIONAL = 1 << 7, /* also for regional users: shows no other regions */
 	ROUTE_COSTLY = 1 << 8, /* a report that may keep the database busy for many seconds */
 };
 
@@ -118,7 +118,8 @@ bool route_changes(const struct route *r);
 	X("DELETE", "/v1/session", api_sign_out, 0, ROUTE_REGIONAL | ROUTE_READS) \
 	X("DELETE", "/v1/sessions", api_sign_out_everywhere, 0, ROUTE_REGIONAL | ROUTE_READS) \
 	X("GET", "/v1/users", api_list_users, RIGHTS_TO_READ, ROUTE_ADMIN) \
-	/* Books in doubt wait for a person's word, and his token may be lost with them. */ \
+	/* After a database restore, HQ may wait for an operator to run `books resume`. The \
+	 * restore may have lost that operator's token, so user management must work then too. */ \
 	X("POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_UNVERIFIED) \

@@ -1,16 +1,22 @@
-/* What one person does at once, until a second one may approve. From then on the same calls propose it. */
+/* Defines the kinds of proposal for rules, limits, releases, balance adjustments and imports.
+ *
+ * While no second user has the right to approve, one user makes such a change directly. Once the
+ * chain has dual approval, the same API call makes a proposal instead. proposals.h describes how an
+ * approved proposal is carried out. */
 #ifndef TRIB_HQ_APPROVALS_H
 #define TRIB_HQ_APPROVALS_H
 
 #include "hq/io/approvals/proposals.h"
 
-/* The subject is the version to be. Terms: `starts_at`, and `source` with `rules` as text or `parts`. */
+/* The subject is the version that the rules will get. Terms: `starts_at`, and `source` with `rules`
+ * as text or `parts`. */
 extern const struct proposal_kind rules_proposals;
 
 /* The subject is a store's code, or "" for the chain. Terms: `away_limit`, null for the default. */
 extern const struct proposal_kind limit_proposals;
 
-/* The subject is a store's code. Terms: `incarnation`, or else all lives up to `last_life`. */
+/* The subject is a store's code. Terms: `incarnation`, or else all incarnations up to
+ * `last_life`. */
 extern const struct proposal_kind release_proposals;
 
 /* The subject is an account. Terms: `principal`, `bonus` and `points`, of one sign; `ledger_account`. */

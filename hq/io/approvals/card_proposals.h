@@ -1,4 +1,8 @@
-/* Two people merge an account into another one, or give it a second card or a PIN. */
+/* Defines the kinds of proposal that change cards: to merge an account into another one, and to
+ * give an account a second card or a new PIN.
+ *
+ * A proposal waits in the database for its approval, so a card number or PIN in its terms is
+ * encrypted. */
 #ifndef TRIB_HQ_CARD_PROPOSALS_H
 #define TRIB_HQ_CARD_PROPOSALS_H
 
@@ -11,7 +15,8 @@ extern const struct proposal_kind merge_proposals;
 /* The subject is the account. */
 extern const struct proposal_kind link_proposals, pin_proposals;
 
-/* Their terms, in which the request's card number or PIN is sealed; a new reference. */
+/* Build the terms of a link or PIN proposal, with the request's card number or PIN encrypted.
+ * Returns a new reference. */
 json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r);
 
 #endif

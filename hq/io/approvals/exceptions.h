@@ -1,4 +1,7 @@
-/* The ways in which people end an exception. */
+/* Defines the proposals by which users resolve an exception.
+ *
+ * Depending on the action, HQ only closes the exception (exceptions.c), books quarantined entries
+ * (repair.c), or refunds a top-up of a closed store (pay_back.c). */
 #ifndef TRIB_HQ_EXCEPTIONS_H
 #define TRIB_HQ_EXCEPTIONS_H
 
@@ -8,16 +11,17 @@ extern const struct proposal_kind exception_proposals;
 
 /* ---- repair.c ---- */
 
-/* The rows begin with REPAIR_COLUMNS of exceptions.sql, which describe an unbooked entry.
- * By how much that entry exceeds what is held: {"principal", "bonus", "points"}. NULL: it is not the
- * exception's own, or can't be read. */
+/* Compute by how much an unbooked entry exceeds what its incarnation holds: {"principal", "bonus",
+ * "points"}. The rows begin with REPAIR_COLUMNS of exceptions.sql, which describe the entry. NULL:
+ * the entry is not the exception's own, or cannot be read. */
 json_t *repair_lacks(const PGresult *rows);
 
-/* Book the quarantined entries of the exception's life and account, in order, up to the first that
- * fails. Its own one is written off to `ledger_account`, unless that is 0. Ends as carry_out() does.
+/* Book the quarantined entries of the exception's incarnation and account, in order, up to the
+ * first that fails. What the exception's own entry lacks is written off to `ledger_account`, unless
+ * that is 0. Ends as carry_out() does.
  *
- * With the term `through`, it is the life's entries of all accounts up to that exception. Of a revoked life
- * nothing is booked or discarded that the proposal does not name. */
+ * With the term `through`, it books the incarnation's entries of all accounts up to that exception.
+ * Of a revoked incarnation, it books or discards only what the proposal names. */
 void repair_run(const struct proposal *p, uint32_t ledger_account);
 
 /* ---- pay_back.c ---- */

@@ -1,8 +1,10 @@
-/* Carries out what two people have decided. The states of a proposal are in its migration.
+/* Carries out approved proposals.
  *
- * An approval is committed first. Then the proposals that have no outcome yet are carried out, one after
- * the other, also after a restart. To let people decide something new, write a `struct proposal_kind`,
- * and name it in proposals.c. */
+ * HQ commits an approval first. A worker then carries out the approved proposals that have no
+ * outcome yet, one after the other. So a restart between the approval and its effect loses nothing.
+ * migrations/0022_proposals.sql describes the states of a proposal.
+ *
+ * To add a kind of proposal, write a `struct proposal_kind`, and list it in proposals.c. */
 #ifndef TRIB_HQ_PROPOSALS_H
 #define TRIB_HQ_PROPOSALS_H
 
@@ -22,25 +24,26 @@ struct proposal_kind {
 	bool needs_user; /* the administrator's token never does */
 	const char *const *actions; /* NULL ends them */
 
-	/* Read from a request what else the action needs, into the object `terms`.
-	 * NULL: the kind has one action, which a call of its own proposes. */
+	/* Read the action's further terms from a request into the object `terms`. NULL: the kind
+	 * has only one action, which is proposed by an API call of its own. */
 	void (*read_terms)(struct body_scope *s, const char *action, json_t *terms);
 
-	/* A query of the subject $1 and the action $2; $3 to $6 are kind, terms, reason and proposer;
-	 * $8 says that he decides alone.
-	 * No row: there is no such subject. Else the name of the error (api/errors.h)
-	 * that forbids the proposal, or null. NULL: that call has checked it. */
+	/* A query that checks whether the proposal may be made. $1 is the subject and $2 the
+	 * action; $3 to $6 are kind, terms, reason and proposer; $8 is true if the proposer decides
+	 * alone. It returns no row if there is no such subject. Otherwise it returns the name of
+	 * the error (api/errors.h) that forbids the proposal, or null. NULL: the kind's own API
+	 * call has done this check. */
 	const char *obstacle_sql;
 
-	/* Do it, and then call proposals_carried_out(). It is called again after a failure or a
-	 * restart, so it must not repeat what it has done. */
+	/* Carry out the proposal, and then call proposals_carried_out(). This is called again after
+	 * a failure or a restart, so it must not repeat what it has already done. */
 	void (*carry_out)(const struct proposal *p);
 };
 
 /* NULL: there is no such kind. */
 const struct proposal_kind *proposals_kind(const char *name);
 
-/* Add the names of the kinds for which these rights are enough, each behind a space. */
+/* Append the names of the kinds for which these rights are enough, each after a space. */
 void proposals_name_kinds(unsigned rights, struct sqltext *ret);
 
 /* Carry out all that is approved. Called whenever the books can be written again. */
@@ -49,10 +52,11 @@ void proposals_resume(struct hqd *h);
 /* The same, and call done when nothing is left, or when something failed and will be tried again. */
 void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx);
 
-/* The end of carry_out(), as the callback of a query whose value is the outcome in JSON. */
+/* Finish a carry_out(). Use it as the callback of a query that returns the outcome as JSON. */
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message);
 
-/* The same with the outcome itself, which is taken. With "why" it says that nothing could be done. */
+/* The same, but takes the outcome itself. An outcome with the field "why" means that nothing could
+ * be done. */
 void proposals_end(json_t *outcome);
 
 #endif

@@ -4,8 +4,8 @@
  *     ^    └── none ──> end <── it still fails ──┴──┤
  *     └─────────────────────────────────────────────┘ booked
  *
- * Other entries are booked in between. Those of the same life and account go into quarantine behind
- * the others, until none is left there. */
+ * Other entries are booked in between. Those of the same incarnation and account go into quarantine
+ * behind the others, until none is left there. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,7 @@
-/* What people at head office may do. The right to a field lets one read it. A change needs
- * RIGHT_PROPOSE besides, and a grave one RIGHT_APPROVE. */
+/* Defines the rights of HQ's users, and the roles that combine them.
+ *
+ * The right to an area, such as RIGHT_CARDS, lets a user read that area. A change needs
+ * RIGHT_PROPOSE as well, and a serious change needs RIGHT_APPROVE. */
 #ifndef TRIB_HQ_RIGHTS_H
 #define TRIB_HQ_RIGHTS_H
 
@@ -23,7 +25,7 @@ enum right { /* the numbers are stored */
 struct role {
 	const char *name, *zh, *en;
 	unsigned rights;
-	bool has_regions; /* its people see only their own */
+	bool has_regions; /* its users see only their own regions */
 };
 
 /* Neither of these can be given to a user. `role_admin` describes the administrator's token, whose rights the gate

@@ -1,5 +1,7 @@
-/* The people of head office, their tokens and their sessions. Only hashes are kept. They are in memory,
- * so that a stranger's request costs the database nothing. Sessions end with the process. */
+/* Keeps HQ's users, with their tokens and sessions, in memory.
+ *
+ * So the gate can reject an unauthenticated client without a database query. Only the hashes of
+ * tokens are kept. Sessions are not saved, and end with the process. */
 #ifndef TRIB_HQ_USERS_H
 #define TRIB_HQ_USERS_H
 
@@ -32,7 +34,7 @@ struct user { /* a pointer to one is valid until the loop's next turn */
 	struct user_token token, sessions[USER_MAX_SESSIONS];
 };
 
-/* Take over the result of this statement. A new password ends that person's sessions. ERR_INVALID. */
+/* Take over the result of this statement. A new password ends that user's sessions. ERR_INVALID. */
 extern const char users_sql[];
 int MUST_CHECK users_load(const PGresult *rows);
 
@@ -43,17 +45,19 @@ struct user *users_named(const char *name);
 /* A new array; null for the whole chain. */
 json_t *users_regions_json(const struct user *u);
 
-/* Whose token or session this is, even if it has ended. token may be NULL. NULL: nobody's. */
+/* Find the user of this token or session, even if it has ended. token may be NULL. Returns NULL if
+ * the token is unknown. */
 struct user *users_find(const char *token, struct user_token **ret);
 
 bool users_has_ended(const struct user_token *t);
 
 void users_make_token(char ret_text[USER_TOKEN_BYTES], uint8_t ret_hash[USER_HASH_BYTES]);
 
-/* Begin a session, if need be in place of the person's oldest. */
+/* Begin a session. If the user has too many, it replaces the oldest. */
 struct user_token *users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES]);
 
-/* Whether somebody else may approve, or ever might: disabling him must not let one person decide. */
+/* Whether another user has the right to approve, or has ever had it. Former approvers count,
+ * because disabling the approver must not let one user decide alone. */
 bool users_has_approver_for(const char *name);
 
 /* The same for anybody who may propose. */

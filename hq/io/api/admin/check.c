@@ -32,7 +32,7 @@ struct child {
 };
 
 static unsigned n_children;
-static bool is_tracing; /* one at a time, so that they leave room for a check */
+static bool is_tracing; /* one at a time, so that a check can still start */
 
 static struct { /* the newest check of the books */
 	int64_t id;

@@ -1,5 +1,5 @@
-/* GET /v1/doctor: headquarters examines itself: its disk, its database (doctor_books.c), then
- * what it knows in memory. ctl/doctor/doctor_texts_*.c explain the findings. Called by gate.c. */
+/* GET /v1/doctor: HQ examines its own disk, its database (doctor_books.c), then what it knows in
+ * memory. ctl/doctor/doctor_texts_*.c explain the findings. Called by gate.c. */
 #include "common/io/doctor/doctor.h"
 
 #include <stdio.h>
@@ -45,9 +45,9 @@ static void check_regions(const struct hqd *h, json_t *f)
 		doctor_add(f, DOCTOR_OK, "regions", "regions_ok", "{s:i}", "regions", regions);
 }
 
-/* Set *ret to the store's clock less ours. The store compares it with its relay's, which is exact; its
- * Health tells it, too, but was under way for some seconds. If these two differ, the relay's clock was
- * set since: false, until the next Health. */
+/* Set *ret to the store's clock minus HQ's. The store compares its clock with its relay's, which is
+ * exact. Its Health has the time too, but was under way for some seconds. If the two differ, the
+ * relay's clock was set since then, and this returns false until the next Health. */
 static bool store_clock_off(const struct hqd *h, const struct hq_stream *s, int64_t *ret)
 {
 	const struct hq_region *r = streams_find_region((struct hqd *)(uintptr_t)h, s->region);
@@ -231,7 +231,8 @@ static void check_versions(const struct hqd *h, json_t *f)
 		   TRIB_VERSION, "nodes", others.n, "names", others.text);
 }
 
-/* Find addresses such as 0.0.0.0 in what relays are told: nobody can connect to them. */
+/* Find addresses such as 0.0.0.0 among those that HQ gives to relays: nobody can connect to
+ * them. */
 static void check_advertised(const struct hqd *h, json_t *f)
 {
 	const char *const reported[] = { h->advertise, h->advertise_enroll };

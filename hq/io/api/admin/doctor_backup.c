@@ -1,4 +1,4 @@
-/* Judges the backups of headquarters' database, for doctor.c and daemon_metrics.c. */
+/* Judges the backups of HQ's database, for doctor.c and daemon_metrics.c. */
 #include "common/io/doctor/doctor.h"
 #include "hq/io/api/api.h"
 #include "hq/io/db/backup.h"

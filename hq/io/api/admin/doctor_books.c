@@ -1,10 +1,10 @@
-/* Examines headquarters' database, for doctor.c.
+/* Examines HQ's database, for doctor.c.
  *
- *   settings ──> a commit ──> schema ──> roles ──> quarantine ──> exceptions ──> old boxes ──> done
- *       └── no database, or the limit is over ──────────────────────────────────────┘
+ *   settings ──> a commit ──> schema ──> roles ──> quarantine ──> exceptions ──> old hosts ──> done
+ *       └── no database, or the time limit is over ─────────────────────────────────────────────┘
  *
- * It has a connection of its own: a commit that waits for a standby may never end, and would hold
- * up everything else on its connection. */
+ * It has a connection of its own, because a commit that waits for a standby may never end, and
+ * would block everything else on its connection. */
 #include <stdio.h>
 #include <stdlib.h>
 

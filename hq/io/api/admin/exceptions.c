@@ -1,4 +1,5 @@
-/* Admin API: lists exceptions, and shows one with what people need to decide it. Called by gate.c. */
+/* Admin API: lists exceptions, and shows one with what users need to decide it. Called by
+ * gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

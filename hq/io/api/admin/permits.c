@@ -1,6 +1,9 @@
-/* Admin API: a second person permits an import, or the way back. Both need a file that only the proposer
- * has, so the approval does not do them: it lets him do them for a day. Each page of an import uses up its
- * sums of the permit, in its own transaction. */
+/* Admin API: permits, by which a second user approves an import of cards, or their return to the
+ * old system.
+ *
+ * Both need a file that only the proposer has, so the approval cannot carry them out. Instead, it
+ * allows the proposer to run them for one day. Each page of an import deducts its sums from the
+ * permit, in the page's own transaction. */
 #include <stdlib.h>
 
 #include "common/core/money.h"

@@ -1,4 +1,4 @@
-/* Admin API: takes people's proposals and decisions. */
+/* Admin API: lets users make, list, approve and reject proposals. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* Admin API: people sign in with their password, and out. */
+/* Admin API: users sign in with their password, and sign out. */
 #include <ctype.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -70,7 +70,8 @@ static void on_checked(void *ctx, const char *verifier)
 	free(c);
 }
 
-/* A name without a password is refused as late as any other, but takes no thread from real people. */
+/* A name that has no password is refused after the same delay as any other, but takes no thread
+ * from real users. */
 static void on_pretended(int revents, void *ctx)
 {
 	(void)revents;

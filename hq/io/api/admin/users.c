@@ -1,4 +1,4 @@
-/* Admin API: adds people, and changes their roles, passwords and tokens. */
+/* Admin API: adds users, and changes their roles, passwords and tokens. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@
 #define TOKEN_MAX_DAYS 366
 #define DAY_MS INT64_C(86400000)
 
-/* One statement about a person, whose name is $1. The same transaction reads all people again. */
+/* One statement about a user, whose name is $1. The same transaction reads all users again. */
 struct change {
 	struct book_op op;
 	struct http_request *req;
@@ -75,7 +75,7 @@ static void change_destroy(struct change *x)
 	free(x);
 }
 
-/* NULL: there is no such person, and the request has been answered. */
+/* NULL: there is no such user, and the request has been answered. */
 static struct change *change_of(struct http_request *req, const struct user *u)
 {
 	struct change *x;
@@ -226,10 +226,10 @@ void api_disable_user(struct hqd *h, struct http_request *req, const struct http
 		       " token_hash = sha256(token_hash) WHERE name = $1");
 }
 
-/* ---- also by the person ---- */
+/* ---- changes that users may also make for themselves ---- */
 
-/* As change_of(). A person must have signed in: otherwise a stolen token could renew itself for ever. The
- * console's cookie does not count, since anybody may sit down at an open browser. */
+/* As change_of(). A user must have signed in: otherwise a stolen token could renew itself for ever.
+ * The console's cookie does not count, since anybody may sit down at an open browser. */
 static struct change *own_change_of(struct http_request *req, const char *name)
 {
 	const struct caller *c = api_caller(req);

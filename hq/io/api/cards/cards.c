@@ -1,4 +1,4 @@
-/* Admin API: changes a card, and merges accounts. Called by api.c. */
+/* Admin API: changes a card, and merges accounts. Called by gate.c. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,7 +50,7 @@ static void submit(struct hqd *h, struct http_request *req, struct card_request 
 	cards_change(h, r);
 }
 
-/* ret has room for bounds.max characters. */
+/* ret must hold bounds.max characters. */
 static void read_text(struct json_body *b, const char *name, enum body_need need,
 		      struct body_text bounds, char *ret)
 {

@@ -1,4 +1,4 @@
-/* Admin API: lists what expires soon, and brings back principal that lapsed. Called by gate.c. */
+/* Admin API: lists what expires soon, and revives expired principal. Called by gate.c. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* Admin API: takes cards over from the old system, and sends a shop's cards back. Called by api.c. */
+/* Admin API: takes cards over from the old system, and sends a store's cards back. Called by
+ * gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -104,7 +105,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	if (!api_check_body(req, &c->body)) {
 		destroy(c);
 	} else if (recovery_is_restored(
-			   h->recovery)) { /* a silent region may know that these were taken over */
+			   h->recovery)) { /* an offline region may know of their import */
 		api_put_off(h, req);
 		destroy(c);
 	} else {
@@ -112,7 +113,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	}
 }
 
-/* ---- a shop's cards ---- */
+/* ---- a store's cards ---- */
 
 static void on_state(void *req, int err, const PGresult *rows, const char *message)
 {

@@ -23,7 +23,8 @@ static json_t *record_at(const struct hqd *h, const PGresult *rows, int row)
 	return member_vault_read(h, id, pg_text(rows, row, MEMBER_CHANGES));
 }
 
-/* Books that were set back may have forgotten members again. False: the request has been dealt with. */
+/* Restored books may contain members who were erased since the backup. False: the request has been
+ * dealt with. */
 static bool may_read(struct hqd *h, struct http_request *req)
 {
 	if (streams_may_decide(h))

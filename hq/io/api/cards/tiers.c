@@ -139,7 +139,7 @@ static void on_given(void *ctx, int err, const char *message, const char *tier, 
 	free(c);
 }
 
-/* Read the body into the gift. The tier "" takes back the one that was given, and needs no end. */
+/* Read the body into the award. The tier "" takes back the one that was given, and needs no end. */
 static void read_award(struct json_body *b, struct tier_award *award)
 {
 	const char *tier = body_text(&b->top, "tier", BODY_REQUIRED, &tier_text);

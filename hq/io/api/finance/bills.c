@@ -1,10 +1,11 @@
-/* Admin API: takes in the bills of payment channels. Called by gate.c. The migration of bills matches them.
+/* Admin API: takes in the bills of payment channels. Called by gate.c. The functions of
+ * schema/62_bills.sql match them.
  *
  *   begin ──> lines ──> … ──> match
  *     └── known already ────────^
  *
- * Each call may be repeated. A bill counts nowhere before it is matched, so one that is broken off does no
- * harm. */
+ * Each call may be repeated. A bill counts nowhere before it is matched, so one that is broken off
+ * does no harm. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* Admin API: the shops' business days. Called by gate.c. The migration of days has what they mean. */
+/* Admin API: the stores' business days. Called by gate.c. schema/60_days.sql defines their
+ * states. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -74,7 +75,7 @@ static void on_changed(void *ctx, int err, const PGresult *rows, const char *mes
 	free(c);
 }
 
-/* Run a statement on store, day, person and a text; then answer with the day. */
+/* Run a statement on store, day, user and a text; then answer with the day. */
 static void change(struct hqd *h, struct http_request *req, const struct http_match *m,
 		   const char *sql, const char *text)
 {

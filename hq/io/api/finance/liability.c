@@ -1,4 +1,5 @@
-/* Admin API: what is owed to customers, the custody of it, and vouchers. Called by gate.c. */
+/* Admin API: what the chain owes its customers, the custody of that money, and vouchers. Called by
+ * gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

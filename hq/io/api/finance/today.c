@@ -1,4 +1,4 @@
-/* Admin API: what came in today, and what needs the caller. Called by gate.c. */
+/* Admin API: today's figures, and what needs the caller's attention. Called by gate.c. */
 #include <stdlib.h>
 
 #include "hq/io/api/api_reports.h"

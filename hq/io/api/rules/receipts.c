@@ -1,5 +1,5 @@
-/* Admin API: hands out the booked sales and top-ups of some business days, so that `tribctl rules try`
- * can price them anew without taking our time. Called by gate.c. */
+/* Admin API: returns the booked sales and top-ups of some business days. `tribctl rules try` prices
+ * them again itself, so that this work does not load HQ. Called by gate.c. */
 #include <stdlib.h>
 
 #include "common/io/date.h"

@@ -103,7 +103,7 @@ static void start(struct rule_draft *d, const struct background_job *how, const 
 
 /* ---- in a thread ---- */
 
-/* A text that was cut within a character is no JSON, so it gets a plain one in its place. */
+/* A text that was cut within a character is not valid JSON, so a plain text replaces it. */
 static json_t *both_languages(const char *en)
 {
 	char zh[RULE_TEXT_BYTES];

@@ -1,4 +1,4 @@
-/* What the calls about rules share. */
+/* Defines the limit that the handlers for rules and for receipts share. */
 #ifndef TRIB_HQ_API_RULES_H
 #define TRIB_HQ_API_RULES_H
 

@@ -1,7 +1,7 @@
-/* Admin API: shows a store's lives, replaces or revokes its box, closes it, and releases what is stranded. Called by
- * api.c.
+/* Admin API: shows a store's incarnations, replaces or revokes its host, closes it, and releases
+ * what is stranded. Called by gate.c.
  *
- *   read the lives ──> fence ──> release, if it was asked for ──> a code for the next box ──> answer
+ *   read the incarnations ──> fence ──> release, if it was asked for ──> a code for the next host ──> answer
  *
  * Each step can be repeated, so whoever got no answer just asks again. */
 #include <stdlib.h>
@@ -16,9 +16,10 @@
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/api/stores/incarnations.sql.h"
 
-#define ALIVE_MS 60000 /* a box that was heard since then is fenced only if the caller insists */
+/* a host that was seen within this time is fenced only if the caller insists */
+#define ALIVE_MS 60000
 
-/* ---- the lives ---- */
+/* ---- the incarnations ---- */
 
 static struct hq_stream *incarnation_at(struct hqd *h, const PGresult *r, int row)
 {
@@ -40,7 +41,7 @@ static json_t *incarnation_json(struct hqd *h, const PGresult *r, int row)
 			 (json_int_t)pg_int(r, row, INCARNATIONS_ACCOUNTS));
 }
 
-/* False if the rows show no lives: the request is answered then. */
+/* False if the rows show no incarnations: the request is answered then. */
 static bool has_incarnations(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
 			     const char *message)
 {
@@ -167,7 +168,8 @@ static const struct hq_stream *find_successor_store(struct hqd *h, const struct 
 	return best;
 }
 
-/* Sum up the lives that are meant. Their value is the most that can be spent twice. NULL: there are none. */
+/* Sum up the incarnations that are meant. Their value is the most that can be spent twice. NULL:
+ * there are none. */
 static json_t *sum_incarnations(const struct ending *x, const PGresult *r)
 {
 	json_int_t value = 0, points = 0, accounts = 0;

@@ -1,5 +1,5 @@
-/* Admin API: moves a store to another region, and removes one that never had a box. Called by
- * api.c. */
+/* Admin API: moves a store to another region, and removes one that never had a host. Called by
+ * gate.c. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,7 +21,7 @@ struct change {
 	enum hq_error conflict; /* why it was refused; HQ_ERROR_NONE: there is no such store */
 };
 
-/* The store's newest life; NULL: it never had a box. */
+/* The store's newest incarnation; NULL: it never had a host. */
 static struct hq_stream *newest_incarnation(const struct change *c)
 {
 	for (uint32_t i = 0; i < c->h->n_streams; i++) {
@@ -65,7 +65,7 @@ static enum hq_error conflict_of_move(const struct change *c)
 	if (to == NULL || to->listen_endpoint[0] == '\0')
 		return HQ_ERROR_TARGET_HAS_NO_RELAY;
 	for (const struct hq_stream *s = newest_incarnation(c); s != NULL; s = s->older) {
-		/* Any box knows the way back to the relay that it enrolled with. */
+		/* Any host can return to the relay that it enrolled with. */
 		if (s->is_active && c->region != s->first_region &&
 		    (s->is_immovable || s->down_applied == 0))
 			return HQ_ERROR_STORE_CANNOT_FOLLOW;

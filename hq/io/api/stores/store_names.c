@@ -1,4 +1,5 @@
-/* Admin API: what the shops are called, for all who read their codes in other answers. Called by gate.c. */
+/* Admin API: lists the stores' names, for clients that get only their codes in other answers.
+ * Called by gate.c. */
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/api/stores/store_names.sql.h"

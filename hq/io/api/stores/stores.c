@@ -1,4 +1,4 @@
-/* Admin API: shows stores, and issues codes for their boxes. Called by gate.c. */
+/* Admin API: shows stores, and issues codes for their hosts. Called by gate.c. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +21,7 @@ static int64_t max64(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
-/* One store as JSON: the database's row, updated by what this process has heard since. */
+/* One store as JSON: the database's row, updated by what this process has received since. */
 static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 {
 	int64_t booked = pg_int(r, row, STORES_BOOKED_SEQ),
@@ -236,7 +236,7 @@ static void wait_for_relay(struct hqd *h, struct http_request *req, const struct
 	ev_timer_start(h->loop, &w->timer);
 }
 
-/* True if the store's region has an enrolled relay whose addresses we know: the store's box talks
+/* True if the store's region has an enrolled relay whose addresses we know: the store's host talks
  * to HQ through it. False: the request was answered, or will be. */
 static bool relay_is_ready(struct hqd *h, struct http_request *req, const struct http_match *m,
 			   int32_t region)
