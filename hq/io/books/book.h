@@ -1,15 +1,17 @@
-/* Writes the books over one connection, one transaction at a time, and never blocks the loop.
+/* The writer: commits all changes of the books, one transaction at a time, without blocking the
+ * event loop.
+ *
+ * A transaction is either a group (entries that ingest books together) or an op (any other change).
+ * Every change of a cursor, of HQ's own journal or of a down log goes through the writer, so no two
+ * transactions can assign the same seq.
  *
  *   IDLE ──group or op──> COPYING ──> PIPELINE ──commit seen──> IDLE
  *     ^                      │            │
  *     │                      └─ refused ──┴──> ROLLING BACK ──> failed(data | retry)
  *     └── RELOADING <── CONNECTING <── connection lost (commit outcome unknown: read the cursors)
  *
- * Under a backlog, a second connection copies the next group's rows at the same time (see struct
- * book_prefetch in book_private.h). Transactions still commit one after the other.
- *
- * Everything that moves a cursor, HQ's own journal or a down log goes through here, so each of them
- * has a single writer. */
+ * Under a backlog, a second connection copies the next group's rows at the same time (see
+ * `struct book_prefetch` in book_private.h). Transactions still commit one after the other. */
 #ifndef TRIB_HQ_BOOK_H
 #define TRIB_HQ_BOOK_H
 
@@ -58,10 +60,10 @@ struct book_op {
 	const struct ingest_group *sums; /* are booked after the statements; or NULL */
 };
 
-/* True if an op runs or waits. No group is booked so long. */
+/* True if an op is running or waiting. The writer books no group during that time. */
 bool book_has_ops(const struct book *b);
 
-/* Queue an op, which must stay in place until its done(). */
+/* Queue an op. The struct must stay valid until its done(). */
 void book_submit(struct book *b, struct book_op *op);
 
 #define BOOK_LATE_PARAMS 9
@@ -74,13 +76,13 @@ struct book_late {
 	void *ctx;
 };
 
-/* Read the facts of a late entry into x, which must stay in place until done() is called, as book_op.done
- * is. No group comes between the reading and what done() starts. */
+/* Read the facts of a late entry into x, which must stay valid until done() is called, as
+ * book_op.done is. The writer books no group between this read and whatever done() starts. */
 void book_late_read(struct book *b, const Trib__V1__Entry *e, struct book_late *x,
 		    void (*done)(void *ctx, int err, const char *message), void *ctx);
 
-/* Join small rows of the journal whose day is over, now and from time to time. Called whenever the books
- * can be written again. */
+/* Start the worker that joins small rows of the journal once their day is over. Called whenever the
+ * books can be written again. */
 void book_pack_start(struct hqd *h);
 
 /* Connect to h->postgres, and again whenever the connection is lost. After each connect the state
@@ -102,18 +104,19 @@ bool book_is_connected(const struct book *b);
 /* True if nothing is being written and nothing waits; also while there is no connection. */
 bool book_is_idle(const struct book *b);
 
-/* True if work waits, but no answer and no timer is awaited that would continue it. This never
- * lasts longer than one turn of the loop, however long the database is away. */
+/* True if work is waiting, but no server answer and no timer is pending that would continue it.
+ * This must never last longer than one turn of the loop, even while the database is unreachable. */
 bool book_is_stuck(const struct book *b);
 
-/* What the server said if it has refused everything for some seconds, though the books are open, for
- * example because its disk is full; or that it does not answer. Else NULL. */
+/* The server's message if it has refused all writes for some seconds although the books are
+ * open, for example because its disk is full; or a text saying that it does not answer.
+ * Otherwise NULL. */
 const char *book_refusal(const struct book *b);
 
 /* NULL while the books are open; else the server's last message, or "" if there was none yet. */
 const char *book_trouble(const struct book *b);
 
-/* Tell ingest the time, before a group is built. */
+/* Pass the current time to ingest, before a group is built. */
 void book_set_clock(struct book *b);
 
 #endif

@@ -174,8 +174,9 @@ void book_start_load(struct book *b)
 	book_flush(b);
 }
 
-/* Take over the state that was read after a connect. What was under way when the last connection
- * broke may have been committed or not: only the cursors tell, so an op gets ERR_IO. */
+/* Take over the state that was read after a connect. The transaction that was under way when the
+ * last connection broke may or may not have been committed. Only the cursors show which, so an op
+ * gets ERR_IO. */
 static void settle_unknown(struct book *b)
 {
 	struct hqd *h = b->h;

@@ -1,4 +1,7 @@
-/* Fills the parameters of the statements about slices, receipts and sums; see book_sql.fill. */
+/* Turns a group of ingest into the parameters of the statements that book it.
+ *
+ * Each function belongs to one statement of book_sql.sql, and is the `fill` of its row in
+ * book_sqls. It returns false if the group has nothing for that statement. */
 #ifndef TRIB_HQ_BOOK_FILL_H
 #define TRIB_HQ_BOOK_FILL_H
 

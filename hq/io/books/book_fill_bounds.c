@@ -1,4 +1,5 @@
-/* Fills the parameters of the statements that bound a dishonest box. Called through book_sqls. */
+/* Fills the parameters of the statements that limit what a dishonest host can book. Called through
+ * book_sqls. */
 #include "hq/io/books/book_fill.h"
 
 bool book_fill_returned(const struct ingest_group *g, struct pg_params *p)

@@ -94,7 +94,7 @@ bool book_fill_late(const struct ingest_group *g, struct pg_params *p)
 	return true;
 }
 
-/* Only a later life can take again, or cancel, an order that a late entry has. */
+/* Only a later incarnation can take again, or cancel, an order that a late entry has. */
 static bool may_be_double(const struct journal_row *row)
 {
 	return row->incarnation > 1 && row->entry != NULL && order_of(row->entry) != 0;

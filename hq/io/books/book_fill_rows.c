@@ -213,7 +213,7 @@ static const uint8_t *paid_with(const Trib__V1__Entry *e)
 	return NULL;
 }
 
-/* Add three arrays: the entries' accounts or else cards, their lives and their numbers. */
+/* Add three arrays: the entries' accounts or else cards, their incarnations and their numbers. */
 static void put_positions(const Trib__V1__Entry *const *entries, size_t n, struct pg_params *p)
 {
 	struct pg_buffer *ids = pg_array(p, PG_UUID, n), *holders = pg_array(p, PG_INT4, n);

@@ -1,5 +1,5 @@
-/* Reads what ingest must know to judge a late entry. The writing connection does it, right before the
- * entry's group, so nothing can change in between. Called by book_write.c, and for repairs. */
+/* Reads what ingest must know to judge a late entry. The writer reads it right before the entry's
+ * group, so nothing can change in between. Called by book_write.c, and for repairs. */
 #include <string.h>
 
 #include "common/io/log.h"

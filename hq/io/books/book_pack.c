@@ -1,4 +1,5 @@
-/* Joins what quiet days left in small rows of the journal, when the days are over. Called by run.c.
+/* The worker that joins the small journal rows of quiet days, once those days are over. Called by
+ * run.c.
  *
  *   look ──something is loose──> one op, which makes one row ──> look again, after a pause for others
  *     ^                                                                  │
@@ -12,7 +13,7 @@
 #include "hq/io/hqd.h"
 
 #define DAY_MS 86400000
-#define OPEN_DAYS 2 /* until then a day is over everywhere, and the shops in reach have sent it */
+#define OPEN_DAYS 2 /* by then a day is over everywhere, and online stores have sent it */
 #define FIRST_LOOK_S 10.0 /* when the books are open again, others have waited for that */
 #define LOOK_S 60.0
 #define PAUSE_S 0.02 /* an op takes about 3 ms */

@@ -1,4 +1,4 @@
-/* The state of the writing connection, and what the files book*.c share. */
+/* The internal state of the writer (book.h), and the functions that its files book*.c share. */
 #ifndef TRIB_HQ_BOOK_PRIVATE_H
 #define TRIB_HQ_BOOK_PRIVATE_H
 
@@ -46,7 +46,7 @@ struct book_prepared { /* the ops' statements that are prepared on a connection 
 
 /* The second connection. While a group's statements run on the first connection, this one copies
  * the rows of the next group into the journal, in a transaction that then waits. When the first one
- * has committed, the two connections change places.
+ * has committed, the two connections swap roles.
  *
  *   IDLE ──built ahead──> BEGINNING ──> COPYING ──┬──> READY ────┬──its turn──> IDLE
  *     ^                                           └──> REFUSED ──┤
@@ -161,14 +161,15 @@ void prefetch_open(struct book *b);
 /* Close the second connection. The server then rolls back the transaction that waits on it. */
 void prefetch_close(struct book *b);
 
-/* While a group is being written, build the next one as soon as the server was silent for a moment:
- * it is at work then, so our own work does not delay it. Builds nothing if few entries wait, an op
- * waits, or a grant is likely soon. is_new: the server was not silent just now. */
+/* While a group is being written, build the next one as soon as the server has sent nothing for
+ * a moment. The server is busy then, so HQ's own work does not delay it. Builds nothing if few
+ * entries wait, an op waits, or a grant is likely soon. is_new: the server has just sent
+ * something. */
 void prefetch_expect(struct book *b, bool is_new);
 
 /* Call this when nothing is being written. True: nothing else may start now. Either the group that
- * was built ahead has been started, or its copy or rollback must end first; that end kicks the
- * book. */
+ * was built ahead has been started, or its copy or rollback must end first, and book_kick() is
+ * called then. */
 bool prefetch_take(struct book *b);
 
 /* The group that was being written has failed, so roll back the next one, too. */

@@ -1,4 +1,7 @@
-/* The statements that book one group of ingest, in their order. Their parameters are arrays. */
+/* Lists the statements that book one group of ingest, in the order in which the writer runs them.
+ *
+ * Their text is in book_sql.sql. Most parameters are arrays, so one statement handles all entries
+ * of the group. */
 #ifndef TRIB_HQ_BOOK_SQL_H
 #define TRIB_HQ_BOOK_SQL_H
 
@@ -16,6 +19,7 @@ extern const size_t book_n_sqls;
 extern const size_t book_facts_sql; /* index in book_sqls; if it adds rows, facts are due */
 extern const size_t book_transit_sql; /* index in book_sqls; if it runs, facts are due */
 
-extern const size_t book_cards_sql; /* the same as of book_facts_sql holds for all up to this one */
+/* The statements from book_facts_sql to this index all make facts due if they add rows. */
+extern const size_t book_cards_sql;
 
 #endif

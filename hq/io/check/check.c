@@ -245,7 +245,7 @@ static int print_result(struct check_run *c, json_t *result)
 	return c->n_differences > 0 ? EXIT_DIFFERENT : 0;
 }
 
-/* It stops at a doubt, since all is done again then. */
+/* It stops as soon as a full proof is needed, because everything is done again then. */
 static void compare_all(struct check_run *c)
 {
 	for (size_t i = 0; i < c->n_incarnations; i++)
@@ -301,7 +301,7 @@ static int check_one_journal(struct check_run *c, const char *code)
 		return 1;
 	}
 	if (c->stores[0].store == 0 && found->store != 0)
-		check_journal(c, &c->stores[0]); /* tells what is in quarantine */
+		check_journal(c, &c->stores[0]); /* finds what is in quarantine */
 	c->n_entries = 0;
 	check_journal(c, found);
 	check_down(c, found);

@@ -1,4 +1,7 @@
-/* Proves the books from the journals' bytes, in a process of its own. */
+/* Runs the books check: folds the journals again from their bytes, and compares the books with the
+ * result.
+ *
+ * The check blocks while it reads the database, so it runs in a process of its own. */
 #ifndef TRIB_HQ_CHECK_H
 #define TRIB_HQ_CHECK_H
 
@@ -9,15 +12,16 @@
  *   {"difference": N, "stores", "entries", "accounts", "unsigned", "seconds",
  *    "entries_read", "full_because", "differences": [first 100]}
  *
- * HQ's public key is taken from data_dir, not from the database. Without CHECK_TASK the proof begins at
- * the first entry, and writes nothing. A running trib-hq sets it to one of these:
+ * HQ's public key is taken from data_dir, not from the database. Without CHECK_TASK the proof
+ * begins at the first entry, and writes nothing. A running trib-hq sets it to one of these:
  *
  *   daily       go on from the last proof if that can be done, and keep this one (check_daily.c)
  *   full        begin at the first entry, and keep this proof
  *   store CODE  check only that store's journal: {"store", "entries", "ok", "differences"}
  *   custody DAY see trace.h
  *
- * With the first two, lines before the result tell the progress: entries read, and all that are to be read.
+ * With the first two, lines before the result report the progress: entries read, and all that are
+ * to be read.
  *
  * Returns the exit status: 0 proven, 5 differences, 1 could not be checked (stderr says why). */
 int check_main(const char *postgres, const char *data_dir);

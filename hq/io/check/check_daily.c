@@ -1,15 +1,20 @@
-/* Lets a proof go on where the last one has ended. Called by check.c.
+/* Lets a books check (a proof) continue where the last one ended. Called by check.c.
  *
  *   the last proof's rows ──┬── new entries ──> rows now ──compare── rows of the books that were written since
  *                           └── the hashes of the books' rows ──XOR── PostgreSQL's digest of each whole table
  *
- * A row's xmin tells whether it was written since the last proof, by ingest or by anybody else. That is only
- * a hint. What vouches for all other rows is the digest: each has the hash that it had when it was proven.
+ * A row's xmin shows whether the row was written since the last proof, by ingest or by anybody
+ * else. That is only a hint. The digest verifies all other rows: each must have the hash that it
+ * had when it was proven.
  *
  * Invariants
- *   DP1 only rows that were computed from entries are kept, and only by a proof without a difference
- *   DP2 whatever cannot be told from these is a doubt, and a doubt makes the proof begin at the first entry
- *   DP3 after a full proof has found a difference, there is nothing to go on from */
+ *   DP1 The proof file keeps only rows that were computed from entries, and only a proof that found
+ *       no difference saves them. Otherwise a wrong row of the books could become the reference for
+ *       later proofs.
+ *   DP2 If the saved rows are not enough to decide whether something is correct, the proof starts
+ *       again at the first entry.
+ *   DP3 After a full proof has found a difference, no saved proof remains, so the next proof is a
+ *       full one too. Otherwise a daily proof could pass while the difference still exists. */
 #include <inttypes.h>
 #include <sodium.h>
 #include <stddef.h>
@@ -60,7 +65,7 @@ struct check_daily {
 	struct source sources[N_LARGE];
 	int32_t store; /* at hand */
 	PGconn *digester; /* computes the digests meanwhile; or NULL */
-	bool is_recovered; /* false: books that were set back still lack something */
+	bool is_recovered; /* false: restored books still lack something */
 };
 
 static struct growing *table_of(struct check_run *c, enum kept table)

@@ -1,4 +1,4 @@
-/* Checks the states of lives, and the points debt that each collects. Called by check.c. */
+/* Checks the states of incarnations, and the points debt that each collects. Called by check.c. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -219,7 +219,8 @@ static void check_seal(struct journal *j, const Trib__V1__Entry *e)
 
 /* ---- entries ---- */
 
-/* A later proof reads the entry again if it is repaired, and then has no hash chain to tell that it is true. */
+/* A later proof reads the entry again if it is repaired, and then has no hash chain to verify it
+ * with. */
 static void note_quarantined(struct journal *j, const struct journal_value *bytes)
 {
 	struct refold_quarantine *q = growing_find(

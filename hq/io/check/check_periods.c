@@ -32,7 +32,7 @@ static void compare_run(struct check_run *c, const struct pgcursor *row)
 	char expected[32], found[32];
 
 	if (c->goes_on && growing_find(&c->refold.redated, &k) == NULL)
-		return; /* it is an older one, and the table's digest tells whether it is as it was */
+		return; /* an older one: the table's digest shows whether it has changed */
 	check_note_row(c, TABLE_RUN, &(uint64_t){ 0 }, row, RUNS_HASH);
 	run_text(pgc_date(row, RUNS_POSTING_DAY), pgc_int(row, RUNS_IS_CARRIED) != 0, found);
 	do {

@@ -1,5 +1,4 @@
-/* Prices booked sales and top-ups again, by the rules that headquarters signed. Called by
- * check_journal.c. */
+/* Prices booked sales and top-ups again, by the rules that HQ signed. Called by check_journal.c. */
 #include <inttypes.h>
 
 #include "common/core/till/reprice.h"
@@ -31,7 +30,8 @@ static int read_version(struct check_run *c, uint64_t version, struct rule_versi
 	return r;
 }
 
-/* Whether people were told that entries of this version are booked as they came. */
+/* Whether users were notified that entries of this version are booked without being priced
+ * again. */
 static bool is_known_as_lost(struct check_run *c, uint64_t version)
 {
 	struct pgcursor rows;

@@ -1,7 +1,8 @@
 /* Folds repaired entries. Called by check_journal.c.
  *
- * Such an entry was booked later than its place in the journal, and entries in between may have covered
- * a grant that it needs. So it is kept until its life has been folded up to Repaired.after_seq. */
+ * Such an entry was booked later than its position in the journal implies, and entries in between
+ * may have covered a grant that it needs. So it is kept until its incarnation has been folded up to
+ * Repaired.after_seq. */
 #include <inttypes.h>
 #include <sodium.h>
 #include <string.h>

@@ -9,7 +9,8 @@
 
 #define PROGRESS_EVERY 16384 /* entries */
 
-/* These compare a log with the place at which the last proof left it. A restore may have made that void. */
+/* These compare a log with the position at which the last proof left it. A restore may have made
+ * that void. */
 static bool is_of_logs(const char *check)
 {
 	static const char *const checks[] = { "journal", "down_log", "cursor", "booking",

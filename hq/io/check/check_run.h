@@ -1,5 +1,6 @@
-/* What the parts of the check of the books share. They run in a process of their own: they may
- * block, and exit when the database fails. */
+/* Declares the state and the functions that the parts of the books check (check.h) share.
+ *
+ * They run in a process of their own. So they may block, and they exit when the database fails. */
 #ifndef TRIB_HQ_CHECK_RUN_H
 #define TRIB_HQ_CHECK_RUN_H
 
@@ -22,10 +23,10 @@
 struct check_store {
 	int32_t store;
 	char code[STORE_CODE_MAX + 8]; /* "?17" for one without a row in trib.store */
-	bool has_joined; /* false: only a code was issued for its box */
+	bool has_joined; /* false: only a code was issued for its host */
 };
 
-struct check_ends { /* of a life's two logs */
+struct check_ends { /* of an incarnation's two logs */
 	struct position journal, down;
 	uint64_t signed_seq; /* of the journal's last signed head */
 };
@@ -59,8 +60,8 @@ struct check_bookings {
 
 /* What HQ's journal says of repairs. */
 struct check_repairs {
-	struct growing all; /* by the place of the repaired entry */
-	struct growing moments; /* by the place after which it was booked */
+	struct growing all; /* by the position of the repaired entry */
+	struct growing moments; /* by the position after which it was booked */
 };
 
 /* The tables of the books that are too large to be read each day. */
@@ -99,7 +100,7 @@ struct check_run {
 	PGconn *conn;
 	struct check_daily *daily; /* owned; NULL: nothing is kept for the next proof */
 	bool goes_on; /* from the last proof; else from the first entry */
-	const char *full_proof_reason; /* why only a full proof can tell; static */
+	const char *full_proof_reason; /* why a full proof is needed; static */
 	char changed[96]; /* SQL: true for each row that may have changed since the last proof */
 	int64_t proven_booking_no;
 	struct check_proof proof; /* the last one at first, and this one in the end */
@@ -129,15 +130,17 @@ struct check_run {
 
 /* ---- check_report.c ---- */
 
-/* Report one difference. check names the kind of check, cell (a printf format) the place. */
+/* Report one difference. `check` names the kind of check, and `cell` (a printf format) says where
+ * the difference is. */
 void check_differ(struct check_run *c, const char *check, const char *expected, const char *found,
 		  const char *cell, ...) __attribute__((format(printf, 5, 6)));
 
-/* A row of the books was compared. *hash is what we knew of it before, and becomes the column's value. */
+/* Record that a row of the books was compared. *hash is the row's hash from the last proof, and is
+ * set to the value of the column. */
 void check_note_row(struct check_run *c, enum check_table table, uint64_t *hash,
 		    const struct pgcursor *row, int col);
 
-/* Count an entry that was folded, and tell the progress now and then if that is wanted. */
+/* Count an entry that was folded, and report the progress now and then if that is wanted. */
 void check_count_entry(struct check_run *c);
 
 const char *check_code(const struct check_run *c, int32_t store);
@@ -160,8 +163,9 @@ struct check_walk {
 
 void check_walk_begin(struct check_walk *w, const struct position *at);
 
-/* Write a condition for the store's rows whose `column` is beyond what was proven of its journals, or of
- * its down logs, less `margin`. False: no life has got further, so there is nothing to read. */
+/* Write a condition for the store's rows whose `column` is beyond what was proven of its journals,
+ * or of its down logs, less `margin`. False: no incarnation has got further, so there is nothing to
+ * read. */
 bool check_beyond(const struct check_run *c, int32_t store, bool is_down, const char *column,
 		  unsigned margin, struct sqltext *ret);
 
@@ -197,7 +201,7 @@ void check_bookings_end(struct check_run *c);
 void check_repairs_init(struct check_run *c);
 void check_repairs_finish(struct check_run *c);
 
-/* Take in HQ's entry `repaired`, which has been unpacked from these bytes before. */
+/* Record HQ's entry `repaired`. The caller has already unpacked these bytes once. */
 void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
 			const struct refold_booking *booking);
 
@@ -205,7 +209,7 @@ void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
 bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
 			const uint8_t *bytes, size_t len);
 
-/* Fold the entries that were repaired while the life was booked up to seq. */
+/* Fold the entries that were repaired while the incarnation was booked up to seq. */
 void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq);
 
 /* check_prices.c: price a booked entry again, after it was folded. */
@@ -226,7 +230,7 @@ void check_holdings(struct check_run *c, int32_t node, struct growing *cells);
 /* check_moves.c: check the pool and what is under way, after all journals and down logs. */
 void check_moves(struct check_run *c);
 
-/* check_incarnations.c: check states of lives and points debts, after all journals. */
+/* check_incarnations.c: check states of incarnations and points debts, after all journals. */
 void check_incarnations(struct check_run *c);
 
 /* check_chain.c: check what spans stores. Load the accounts before the first entry is folded. */
@@ -239,7 +243,7 @@ void check_cards(struct check_run *c);
 
 /* ---- check_periods.c ---- */
 
-/* Take in HQ's entry of a closed month. */
+/* Record HQ's entry for a closed month. */
 void check_period_note(struct check_run *c, const Trib__V1__PeriodClosed *p);
 
 /* Check the posting days and the closed months, after all journals. */
@@ -247,8 +251,8 @@ void check_periods(struct check_run *c);
 
 /* ---- check_daily.c ---- */
 
-/* Prepare to keep this proof for the next one. If `wants_last`, go on from the last one: that sets goes_on,
- * or else `doubt`. Call it before the first row is compared. */
+/* Prepare to save this proof for the next one. If `wants_last`, try to continue from the last
+ * proof: that sets goes_on, or else full_proof_reason. Call it before the first row is compared. */
 void check_daily_begin(struct check_run *c, const char *data_dir, const char *postgres,
 		       bool wants_last);
 
@@ -256,7 +260,8 @@ void check_daily_begin(struct check_run *c, const char *data_dir, const char *po
 void check_daily_begin_store(struct check_run *c, int32_t store);
 void check_daily_end_store(struct check_run *c);
 
-/* All is compared. Check the rows that were not read, which may set `doubt`. Keep the proof if it holds. */
+/* Call this when everything is compared. It checks the rows that were not read, which may set
+ * full_proof_reason, and saves the proof if it found no difference. */
 void check_daily_end(struct check_run *c);
 
 #endif

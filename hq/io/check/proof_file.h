@@ -1,8 +1,10 @@
-/* Keeps the rows that a proof has computed, for the next one: proof.db in HQ's data folder.
+/* Saves the rows that a books check has computed, so that the next check can continue from them.
  *
- * It is SQLite and not PostgreSQL, so whoever can change the books cannot change what they are compared
- * with. Nothing is lost with it: the next proof then begins at the first entry. All that is written to it
- * counts only after proof_file_commit(). After a failure all calls do nothing. */
+ * The file is proof.db in HQ's data folder. It is SQLite and not PostgreSQL, so that someone who
+ * can change the books cannot also change what they are compared with. If the file is lost, the
+ * next check simply begins at the first entry.
+ *
+ * Writes take effect only with proof_file_commit(). After a failure, all calls do nothing. */
 #ifndef TRIB_HQ_PROOF_FILE_H
 #define TRIB_HQ_PROOF_FILE_H
 

@@ -1,7 +1,8 @@
-/* Traces the basis of custody to accounts, in a process of its own as the check of the books is.
+/* Computes how much each account contributes to the basis of custody on a given day.
  *
- * The books keep each account's balance only as it is now. What it was at the end of a quarter is the
- * sum of the postings of its entries up to that posting day, so we fold all journals once more. */
+ * The books keep only the present balance of an account. Its balance at the end of a quarter is the
+ * sum of its entries' postings up to that posting day, so the trace folds all journals again. Like
+ * the books check, it runs in a process of its own. */
 #ifndef TRIB_HQ_TRACE_H
 #define TRIB_HQ_TRACE_H
 

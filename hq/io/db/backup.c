@@ -49,7 +49,7 @@ static void judge(const PGresult *rows)
 	bool waits = receiver_judge(&backup.receiver, &l);
 
 	if (waits == l.is_awaited || (!l.is_awaited && awaited[0] != '\0'))
-		return; /* a standby that somebody has named there is that person's business */
+		return; /* do not change a standby that an operator has named there */
 	log_event(waits ? LOG_LEVEL_NOTICE : LOG_LEVEL_CRITICAL,
 		  waits ? "backup_receiver_awaited" : "backup_receiver_gone", NULL);
 	db_query(backup.db,
@@ -61,7 +61,7 @@ static void judge(const PGresult *rows)
 static void on_look(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
-	(void)message; /* other findings tell of a database that is away */
+	(void)message; /* other findings report an unreachable database */
 	if (backup.h == NULL)
 		return;
 	PQclear(backup.seen);

@@ -1,5 +1,9 @@
-/* Watches the backups that deploy/backup keeps, and sets synchronous_standby_names as core/receiver.h decides.
- * It has a connection of its own, since any other may wait behind a commit that hangs. */
+/* Monitors the database backups that deploy/backup makes, and controls whether commits wait for the
+ * backup host.
+ *
+ * hq/core/receiver.h decides this, and this module sets PostgreSQL's `synchronous_standby_names`
+ * accordingly. It has a connection of its own, because any other connection may be blocked by a
+ * commit that waits for a failed receiver. */
 #ifndef TRIB_HQ_BACKUP_H
 #define TRIB_HQ_BACKUP_H
 
@@ -8,7 +12,8 @@
 
 struct hqd;
 
-/* Begin to watch. Call it before the books are opened, because that is a commit too. */
+/* Start the worker. Call it before the books are opened, because opening them commits too, and that
+ * commit may wait for the receiver. */
 void backup_start(struct hqd *h);
 void backup_stop(void);
 
@@ -19,7 +24,8 @@ struct backup_state {
 	const char *trial_error; /* or ""; valid until the loop's next turn */
 };
 
-/* What the last look has seen. False: it failed, or we do not watch. */
+/* Get the result of the last query. False: that query failed, or HQ does not monitor the
+ * backups. */
 bool backup_state(struct backup_state *ret);
 
 #endif

@@ -71,8 +71,8 @@ static void work(void *job)
 
 	a->conn = connect_to(a, NULL);
 	if (is_on(a->conn, "in_hot_standby") || is_on(a->conn, "default_transaction_read_only")) {
-		/* Perhaps another host of conninfo is the main server. If not, keep this one: people
-		 * are then told what is wrong with it. */
+		/* Perhaps another host of conninfo is the main server. If not, keep this
+		 * connection, so that HQ can report what is wrong with its server. */
 		other = connect_to(a, "read-write");
 		if (PQstatus(other) == CONNECTION_OK) {
 			PQfinish(a->conn);

@@ -1,5 +1,7 @@
-/* Connects to PostgreSQL in a thread. While libpq connects it looks up host names, and it may ask
- * LDAP or Kerberos; its caller waits for that. */
+/* Opens a connection to PostgreSQL in a background thread.
+ *
+ * While libpq connects, it looks up host names and may contact LDAP or Kerberos. These steps block
+ * the caller, so they must not run in the event loop. */
 #ifndef TRIB_HQ_CONNECT_H
 #define TRIB_HQ_CONNECT_H
 
@@ -8,8 +10,8 @@
 
 struct background;
 
-/* Gets the connection, and owns it. PQstatus() tells whether it is open; if so, it is nonblocking.
- * NULL: out of memory. */
+/* Gets the connection, and owns it. PQstatus() returns whether it is open; if so, it is
+ * nonblocking. NULL: out of memory. */
 typedef void (*connected)(void *ctx, PGconn *conn);
 
 /* Start to connect. conninfo may name several hosts, or a service: we take a server that accepts

@@ -1,9 +1,12 @@
-/* A connection for whatever is no part of the books' transactions, mostly reads. Queries wait in a
- * queue, and callbacks get their results; the loop never blocks.
+/* An asynchronous PostgreSQL connection for everything outside the writer's transactions, mostly
+ * reads.
  *
- * Its commits are asynchronous. A commit keeps its locks until it is done: otherwise a report that
- * waits for a slow disk, or for a standby that does not answer, would hold up the grants that need
- * the same rows. So write here only what may be lost if PostgreSQL crashes within a second. */
+ * Queries wait in a queue, and callbacks get their results, so the event loop never blocks.
+ *
+ * Commits on this connection do not wait for the disk. So write here only what may be lost if
+ * PostgreSQL crashes within a second. The reason is that a commit keeps its locks until it is done:
+ * a status report that waited for a slow disk or a failed standby would delay the grants that need
+ * the same rows. */
 #ifndef TRIB_HQ_DB_H
 #define TRIB_HQ_DB_H
 
@@ -28,15 +31,15 @@ int MUST_CHECK db_create(struct ev_loop *loop, const char *conninfo, struct db *
  * however small the tables were at that time. */
 int MUST_CHECK db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **ret);
 
-/* The person for whom a query reads. What it points to is borrowed until the query's callback. */
+/* The user for whom a query reads. Its pointers are borrowed until the query's callback. */
 struct db_user {
-	const char *regions; /* that he sees: "1,2", or "all" */
-	/* If he has left, his query is not begun, and fails with ERR_AGAIN. */
+	const char *regions; /* that the user may see: "1,2", or "all" */
+	/* If the user has disconnected, the query is not started, and fails with ERR_AGAIN. */
 	bool (*has_left)(const void *ctx);
 	const void *ctx;
 };
 
-/* Let the next db_query() read for this person. From now on the connection can only read, and a query
+/* Let the next db_query() read for this user. From now on the connection can only read, and a query
  * without this call sees no region. Returns d. */
 struct db *db_for_user(struct db *d, const struct db_user *user);
 

@@ -6,7 +6,7 @@
 #include "hq/io/hqd.h"
 
 #define ASK_S 5.
-#define SLOW_MS 500 /* an answer that takes longer tells the time too badly */
+#define SLOW_MS 500 /* a slower answer gives too inexact a time */
 
 static struct {
 	struct hqd *h; /* NULL before the start */

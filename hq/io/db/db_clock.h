@@ -1,4 +1,5 @@
-/* Asks PostgreSQL for the time, so that the doctor can tell if its clock or ours is wrong. */
+/* Reads PostgreSQL's clock regularly, so that the doctor can detect whether that clock or HQ's is
+ * wrong. */
 #ifndef TRIB_HQ_DB_CLOCK_H
 #define TRIB_HQ_DB_CLOCK_H
 
@@ -7,10 +8,10 @@
 
 struct hqd;
 
-/* Ask now and then every few seconds. Harmless if it was called before. */
+/* Read the clock now, and then every few seconds. Further calls do nothing. */
 void db_clock_start(struct hqd *h);
 
-/* What PostgreSQL's clock shows now. False: it has not told it yet. */
+/* Get the time that PostgreSQL's clock shows now. False: it is not known yet. */
 bool db_clock_ms(int64_t *ret);
 
 #endif

@@ -1,4 +1,4 @@
-/* Writes exceptions: rows of trib.exception, which a person has to look at. */
+/* Opens exceptions: rows of trib.exception, each with a problem that a user must resolve. */
 #ifndef TRIB_HQ_EXCEPTION_H
 #define TRIB_HQ_EXCEPTION_H
 

@@ -198,7 +198,7 @@ void journal_copy_data(const struct journal_row *entries, size_t n, struct pg_bu
 
 const char *journal_insert_sql(void)
 {
-	static char sql[1024]; /* at one place, as prepared statements must be */
+	static char sql[1024]; /* one fixed address, as prepared statements need */
 	int len;
 
 	if (sql[0] != '\0')
@@ -309,7 +309,7 @@ static void open_array(const struct pgcursor *rows, int col, struct journal_arra
 	(void)take_u32(ret); /* whether there are nulls */
 	(void)take_u32(ret); /* type */
 	ret->n = take_u32(ret);
-	if (take_u32(ret) != 1) /* lower bound: SQL would find each element at another place */
+	if (take_u32(ret) != 1) /* lower bound: SQL would find each element at another index */
 		ret->n = 0;
 }
 
@@ -322,7 +322,7 @@ static struct journal_value take_value(struct journal_array *a)
 	if (a->n == 0)
 		return v;
 	len = take_u32(a);
-	if (a->n == 0) /* cut off */
+	if (a->n == 0) /* truncated */
 		return v;
 	a->n--;
 	if (len == UINT32_MAX || len > a->bytes)

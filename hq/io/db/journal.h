@@ -1,5 +1,8 @@
-/* Writes and reads trib.journal, in which up to JOURNAL_ROW_MAX entries of one store and one business day
- * are one row. No other code of trib-hq knows the table. SQL reads entries by what the migrations make of it:
+/* Writes and reads the table trib.journal, which holds the entries of all nodes.
+ *
+ * One row packs up to JOURNAL_ROW_MAX entries of one incarnation and one business day. No other C
+ * code of trib-hq depends on this layout. SQL reads entries through the views and functions of
+ * schema/20_journal.sql:
  *
  *   trib.entry              one row for each entry. Ask for a store, a day, or a range of first_seq:
  *                           a condition on another column reads the whole journal
@@ -9,8 +12,9 @@
  *                           the same row
  *   trib.chain_to(…)        what journal_head() needs
  *
- * To add a column to all entries: its line in COLUMNS of journal.c, and a migration that adds the array to
- * the table and calls trib.shape_journal(). */
+ * To add a column to all entries, add its line to COLUMNS in journal.c, and add the array to the
+ * table in a migration that applies schema/. trib.shape_journal() then generates the views
+ * again. */
 #ifndef TRIB_HQ_JOURNAL_H
 #define TRIB_HQ_JOURNAL_H
 
@@ -40,8 +44,8 @@ void journal_put_row(const struct journal_row *entries, size_t n, struct pg_buff
 int journal_params(const struct pg_buffer *row, const char *ret_values[JOURNAL_FIELDS_MAX],
 		   int ret_lengths[JOURNAL_FIELDS_MAX]);
 
-/* Their parameter is a day, counted from 1970. Look for a small row of an earlier day: a row of the result says
- * that there is one. Then join one such row with its neighbours. */
+/* The parameter of both is a day, counted from 1970. The first returns a row if an earlier day has
+ * a small row. The second joins one such row with its neighbours. */
 extern const char journal_loose_sql[], journal_pack_sql[];
 
 /* ---- one entry's head ---- */

@@ -1,8 +1,10 @@
-/* The journal's column `prices`: a receipt's lines and discounts as JSON, since SQL can't read an
- * entry's bytes. The views book.discount and book.receipt_line are made of it.
+/* Builds the journal's column `prices`, which has a receipt's lines and discounts as JSON.
+ *
+ * SQL cannot read these from an entry's bytes, so the views book.discount and book.receipt_line
+ * read this column.
  *
  *   {"points": [points that paid, fen that they paid],
- *    "discounts": [[rule, amount, what headquarters bears], ...],
+ *    "discounts": [[rule, amount, what HQ bears], ...],
  *    "lines": [[line, qty, net, sku, category, list amount, selling, discount], ...]}
  *
  * A refund's numbers are negative. Its lines end after the net, and "of" names its sale as [node,
@@ -17,7 +19,8 @@
  * one that is quarantined. */
 void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e);
 
-/* True if a version without this column may have booked the entry: nothing was taken off it. */
+/* True if an older program, which lacked this column, may have booked the entry: nothing was
+ * deducted from its price. */
 bool journal_prices_may_lack(const Trib__V1__Entry *e);
 
 #endif

@@ -1,4 +1,6 @@
-/* One-dimensional arrays in PostgreSQL's binary format, as parameters of unnest(). */
+/* Builds statement parameters and COPY rows in PostgreSQL's binary format.
+ *
+ * Most parameters are one-dimensional arrays, which a statement turns into rows with unnest(). */
 #ifndef TRIB_HQ_PG_ARRAY_H
 #define TRIB_HQ_PG_ARRAY_H
 

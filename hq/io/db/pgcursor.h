@@ -1,5 +1,8 @@
-/* Reads the rows of a large query in binary, a thousand at a time by default. It blocks, so only the process
- * that checks the books uses it. */
+/* Reads the rows of a large query through a cursor, in binary format, by default a thousand at a
+ * time.
+ *
+ * These calls block. So only child processes such as the books check use them, and never the
+ * daemon's event loop. */
 #ifndef TRIB_HQ_PGCURSOR_H
 #define TRIB_HQ_PGCURSOR_H
 

@@ -1,4 +1,4 @@
-/* Reads published rules from the database into hqd.rule_sets. */
+/* Loads published rule sets from the results of rule_rows.sql into hqd.rule_sets. */
 #ifndef TRIB_HQ_RULE_ROWS_H
 #define TRIB_HQ_RULE_ROWS_H
 

@@ -1,4 +1,6 @@
-/* Builds rows as JSON, for jsonb_populate_recordset() and its like. All abort when out of memory. */
+/* Builds rows as JSON, to be passed to SQL functions such as jsonb_populate_recordset().
+ *
+ * Every function aborts when it runs out of memory. */
 #ifndef TRIB_HQ_SQLJSON_H
 #define TRIB_HQ_SQLJSON_H
 

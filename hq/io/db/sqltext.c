@@ -8,7 +8,7 @@
 
 static char *reserve(struct sqltext *t, size_t more)
 {
-	if (t->cap - t->len <= more) { /* room for a NUL is kept */
+	if (t->cap - t->len <= more) { /* one byte is reserved for a NUL */
 		size_t cap = t->cap < 64 ? 64 : t->cap;
 
 		while (cap - t->len <= more) {

@@ -9,7 +9,7 @@
 #define FIRST_S 1.0
 #define PAUSE_S 0.02
 
-/* Each returns whether it is to be run again. $1 is the hour at which late days are told of. */
+/* Each returns whether it is to be run again. $1 is the hour at which late days are reported. */
 static const struct {
 	const char *sql;
 	int n_params;
@@ -34,7 +34,7 @@ static void on_done(void *ctx, int err, const PGresult *rows, const char *messag
 	struct log_value v;
 
 	(void)ctx;
-	if (err == ERR_INVALID) /* others tell that the database is away */
+	if (err == ERR_INVALID) /* other code reports an unreachable database */
 		log_event(LOG_LEVEL_WARNING, "finance_step_failed", "step=%zu why=%s",
 			  finance_jobs.step, log_quote(&v, message));
 	if (err != 0 || !pg_bool(rows, 0, 0))

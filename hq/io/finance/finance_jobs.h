@@ -1,16 +1,16 @@
-/* Does what finance needs when time passes or the books grow. It uses a connection of its own, and
- * never the writer of the books.
+/* The worker that updates finance data when time passes or entries are booked.
  *
- *   tell of late days ──> compare lists again ──> match bills again ──> wait ──> from the beginning
+ *   report late days ──> sum slots ──> compare lists again ──> match bills again ──> wait, repeat
  *
- * A step is one short statement, which is repeated while it finds work. So people's calls, which use the
- * same connection, wait for one of them at most. */
+ * It uses the finance connection, and never the writer of the books. Each step is one short
+ * statement, which is repeated while it finds work. So a user's call on the same connection waits
+ * for at most one such statement. */
 #ifndef TRIB_HQ_FINANCE_JOBS_H
 #define TRIB_HQ_FINANCE_JOBS_H
 
 #include "hq/io/hqd.h"
 
-/* Called whenever the books can be written again. */
+/* Start the worker, unless it is started. Called whenever the books can be written again. */
 void finance_jobs_start(struct hqd *h);
 
 #endif

@@ -1,5 +1,6 @@
-/* Keeps a closed month in the boxes' down logs, from where it comes back if the books are set back. It is
- * sealed, since franchisees need not read who closed it and why. Called by periods.c and hq/io/recovery. */
+/* Keeps a note of each closed month in the hosts' down logs, from where recovery gets it back after
+ * a restore. The note is encrypted, because franchisees need not read who closed the month and why.
+ * Called by periods.c and hq/io/recovery. */
 #include <stdlib.h>
 
 #include "hq/io/cards/cards.h"
@@ -9,8 +10,8 @@
 
 #define PURPOSE "trib.period-note.v1"
 
-/* A life may get no note, or its note may never leave headquarters. So each cut is also in the notes of
- * other lives. A note has so many of those, in turn. */
+/* An incarnation may get no note, or its note may never leave HQ. So each cut is also in the notes
+ * of other incarnations. A note has at most this many of those, chosen in turn. */
 #define OTHERS_MAX 64u
 
 static uint8_t plain[ENTRY_MAX_BYTES];

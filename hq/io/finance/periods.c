@@ -141,7 +141,7 @@ static void on_summed(void *ctx, int err, const PGresult *rows, const char *mess
 		     on_cuts);
 }
 
-/* The books are mended. An entry that comes even now is too late for its month. */
+/* The recovery is complete. An entry that comes even now is too late for its month. */
 static int fill_redone(void *ctx, struct down_op *op)
 {
 	(void)ctx;

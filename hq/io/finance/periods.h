@@ -1,14 +1,19 @@
-/* Closes months. Only the short steps run on the books' writer.
+/* Closes months.
  *
- *   cut (writer) ────> sum ────> seal (writer)
- *   nothing posts      its settlement      HQ's entry `period closed` with the hash,
- *   into it any more   and its hash        and a note in the down log of each box
+ * Closing has three steps. Only the two short ones run on the writer, so the long one does not
+ * delay ingest.
  *
- * If a restore loses a closed month, the notes come back. They tell how far each journal was booked at
- * the cut, so the same entries go into the month again (G18). When the books are mended, it is summed and
- * sealed anew. If its hash is another one then, the exception `period_changed` opens.
+ *   cut (writer) ──────> sum ─────────────> seal (writer)
+ *   nothing posts into   its settlement     HQ's entry `period closed` with the hash,
+ *   the month any more   and its hash       and a note in the down log of each host
  *
- * The migration `periods` has the tables and their invariants. */
+ * If a database restore loses a closed month, recovery gets the notes back. They record how far
+ * each journal was booked at the cut, so the same entries post into the month again (G18). After
+ * the recovery, HQ sums and seals the month again. If the hash then differs, HQ opens the exception
+ * `period_changed`.
+ *
+ * schema/72_periods.sql has the SQL functions, and migrations/0039_periods.sql the tables. Both
+ * list invariants. */
 #ifndef TRIB_HQ_PERIODS_H
 #define TRIB_HQ_PERIODS_H
 

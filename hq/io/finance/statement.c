@@ -26,7 +26,7 @@ struct side {
 
 static struct side side_of(const struct page *p, int32_t node)
 {
-	struct side s = { "?", "?", false }; /* a shop that a restore has lost */
+	struct side s = { "?", "?", false }; /* a store that a restore has lost */
 	char key[16];
 
 	snprintf(key, sizeof(key), "%d", node);
