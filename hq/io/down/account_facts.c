@@ -1,4 +1,5 @@
-/* Builds the facts that a store is told of an account. Called by facts.c and by hq/io/wants. */
+/* Builds the facts about an account that HQ sends to a store. Called by facts.c and by
+ * hq/io/wants. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,14 +47,14 @@ static void add_fact(Trib__V1__HolderFact *f, const Trib__V1__HolderFact *more)
 	f->points = sum(f->points, more->points);
 }
 
-/* True if the holder need not be named. A silent one is named even if it holds nothing, since it
- * may have taken in more than the books know. */
+/* True if the holder need not be named. An offline holder is named even if it holds nothing, since
+ * it may have taken in more than the books know. */
 static bool is_nothing(const Trib__V1__HolderFact *f)
 {
 	return f->principal == 0 && f->bonus == 0 && f->points == 0 && !f->has_offline_since_ms;
 }
 
-/* The member still has what a fenced box held, so a till must not say that the card is empty. */
+/* The member still has what a fenced host held, so a till must not say that the card is empty. */
 static void add_stranded(Trib__V1__HolderFact *f, const struct hq_stream *of,
 			 const struct account_part *x)
 {

@@ -210,7 +210,7 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 		if (pg_null(v->rows, i, VIEW_LOT))
 			continue;
 		read_slice(v, i, &s);
-		(void)!account_put(pool, &s); /* there is room for all that the query returns */
+		(void)!account_put(pool, &s); /* all that the query returns fits */
 	}
 	while (account_view_next(v, &row, &part)) {
 		const struct hq_stream *stream = streams_of_holder(v->h, part.node);

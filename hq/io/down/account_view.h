@@ -1,4 +1,7 @@
-/* Accounts as the books have them: their own data, and who holds or is about to get their slices.
+/* Reads accounts from the books: each account's own data, and which holders have its slices or are
+ * about to get them.
+ *
+ * HQ needs this view to decide a want, and to send facts to a store. One query reads many accounts.
  *
  *   account_views_read ──one query for many──> rows ──account_view_at──> one account
  *                                                        ├──> the pool's slices, for a grant
@@ -16,15 +19,16 @@
 
 #define VIEW_MAX_ACCOUNTS 256 /* of one query */
 #define VIEW_MAX_HOLDERS 250 /* holders that facts name; the rest is one holder, "others" */
-#define VIEW_MAX_LOTS 256 /* lots that facts tell of; older ones are left out */
+#define VIEW_MAX_LOTS 256 /* lots that facts list; older ones are left out */
 
-/* The day that a store says it has, or the earliest that it is anywhere now if that is later. If our
- * clock is ahead of most relays', theirs counts: otherwise value would seem to have expired that
- * the store can still spend. With h = NULL only our clock counts. */
+/* The day by which to judge whether value has expired: the day that the store has reported, or the
+ * earliest day that it is now in any time zone, whichever is later. If HQ's clock is ahead of most
+ * relays' clocks, their time counts. Otherwise value that the store can still spend would seem to
+ * have expired. With h = NULL, only HQ's clock counts. */
 int32_t account_view_day(const struct hqd *h, int32_t reported);
 
 struct account_reader {
-	int32_t store; /* it may be told of the account */
+	int32_t store; /* that may be sent the account's facts */
 	bool needs_lots; /* also of what became of the account's lots: see lot_records.h */
 	int32_t unit; /* what it wants; 0: only facts */
 	int64_t lot; /* only of this one; 0: any */
@@ -34,9 +38,9 @@ struct account_reader {
 /* Read n accounts, at most VIEW_MAX_ACCOUNTS. readers[i] is for ids[i]. Both arrays are borrowed
  * only during the call.
  *
- * Reading an account with very many lots takes long. While tills wait for others, only its own row is
- * read, and is_crowded is set in its view. is_patient: read all of it, on a connection that
- * holds up nobody else. */
+ * Reading an account with very many lots takes long, and would delay the tills that wait for other
+ * accounts. So only the account's own row is read, and is_crowded is set in its view. With
+ * is_patient, all of it is read, on a separate connection. */
 void account_views_read(struct hqd *h, const uint8_t (*ids)[ACCOUNT_ID_BYTES],
 			const struct account_reader *readers, size_t n, bool is_patient,
 			db_callback cb, void *ctx);
@@ -48,7 +52,7 @@ struct account_view {
 	 * pool that is wanted; or one alone. If lots were asked for, there is one more before them. */
 	int first, end;
 	bool is_crowded; /* and so was not read */
-	int32_t today; /* slices past their last day count for nobody */
+	int32_t today; /* slices after their last day count for nobody */
 };
 
 /* Find the account ids[i] in the rows of account_views_read(). Call it with rising i, and with *at
@@ -68,7 +72,7 @@ struct account_part {
 bool account_view_next(const struct account_view *v, int *row, struct account_part *ret);
 
 /* Add up what became of the account's lots by the entries of all nodes but the reader, into a list
- * with room for cap records. Returns how many there are; 0 if they were not asked for. */
+ * of at most cap records. Returns how many there are; 0 if they were not asked for. */
 size_t account_view_lots(const struct account_view *v, struct lot_record *ret, size_t cap);
 
 /* Fill *ret with what the core must know for the reader's want. Also fills pool, which *ret then
@@ -89,8 +93,8 @@ struct card_facts { /* as struct account_facts below */
 void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
 			struct card_facts *ret);
 
-/* Whether a want that names this id and this card may get value. Else it gets only the facts.
- * Some card must be active, unless `card` is NULL: a refund needs none. */
+/* Whether a want that names this account and this card may get value. Otherwise it gets only the
+ * facts. Some card must be active, unless `card` is NULL: a refund needs no card. */
 bool account_view_serves(const struct account_view *v, const uint8_t *id, const uint8_t *card);
 
 /* ---- account_facts.c ---- */
@@ -107,12 +111,13 @@ struct account_facts {
 	uint8_t id[ACCOUNT_ID_BYTES];
 };
 
-/* Build the facts for `to`, the store that the account was read for; they always name its own part.
- * They are as after a grant of n moves to it; n 0: as now. */
+/* Build the facts for `to`, the store for which the account was read. They always include that
+ * store's own part. They show the state after a grant of these n moves to the store; with n = 0,
+ * the present state. */
 void account_view_facts(const struct account_view *v, const struct hq_stream *to,
 			const struct holdings_move *moves, size_t n, struct account_facts *ret);
 
-/* Begin the fact of one holder: its name and, if it is silent, since when. Amounts are 0. */
+/* Begin the fact of one holder: its name and, if it is offline, since when. Amounts are 0. */
 void account_facts_holder(const struct hqd *h, int32_t node, Trib__V1__HolderFact *ret);
 
 #endif

@@ -391,7 +391,7 @@ static void on_done(struct book_op *base, int err, const char *message)
 			  log_quote(&v, message));
 	if (op->done != NULL)
 		op->done(op->ctx, err, message);
-	/* Send the messages only now: done() has told others what they change in the books. */
+	/* Send the messages only now: done() has passed on what they change in the books. */
 	for (size_t i = 0; err == 0 && i < op->n_moved; i++)
 		op->h->up->down_extended(op->h, op->moved[i].stream, &op->moved[i].first);
 	forget(op);

@@ -1,4 +1,8 @@
-/* Appends messages to down logs: numbers, chains and signs them, and writes many at once. */
+/* Appends messages to down logs, and then has them sent.
+ *
+ * Each message gets the next seq of its down log, continues the log's hash chain, and is signed.
+ * This happens inside an op of the writer (hq/io/books/book.h), so the messages and their changes
+ * to the books are committed together. One op may append to many down logs. */
 #ifndef TRIB_HQ_DOWN_H
 #define TRIB_HQ_DOWN_H
 
@@ -38,23 +42,24 @@ void down_rows_finish(struct down_rows *r);
 /* A deep copy; free it with trib__v1__down_message__free_unpacked(). */
 Trib__V1__DownMessage *down_message_copy(const Trib__V1__DownMessage *m);
 
-/* ---- messages made when their turn has come ---- */
+/* ---- ops that build their messages when the writer starts them ---- */
 
 struct down_op;
 
-/* Add message m to the down log of s; only for fill() of down_append(). Does nothing if the
- * stream is no longer active. Borrows m, and sets its header. ERR_FULL as above. ERR_AGAIN: the
- * log's end is in doubt. */
+/* Add message m to the down log of s; only for fill() of down_append(). Does nothing if the stream
+ * is no longer active. Borrows m, and sets its header. ERR_FULL as above. ERR_AGAIN: the log's end
+ * is unverified. */
 int MUST_CHECK down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__DownMessage *m);
 
-/* End the down log of s with `Ended`. If its end is in doubt, only note that this is due. */
+/* End the down log of s with `Ended`. If its end is unverified, only note that this is due. */
 int MUST_CHECK down_op_end_log(struct down_op *op, struct hq_stream *s);
 
-/* Add a message that was handed back, byte for byte. It must continue the log. */
+/* Add a message that recovery has got back, byte for byte. It must continue the log. */
 void down_op_add_again(struct down_op *op, struct hq_stream *s, const Trib__V1__DownMessage *m,
 		       ProtobufCBinaryData bytes);
 
-/* Write the holders for which a test of recovery.h gives `wanted`, as an array. */
+/* Write an SQL array of the holders for which `test`, a function of hq/core/recovery.h, returns
+ * `wanted`. */
 void down_list_holders(const struct hqd *h, bool (*test)(const struct recovery *m, uint32_t stream),
 		       bool wanted, struct sqltext *ret);
 
@@ -79,13 +84,13 @@ void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *
 void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
 
-/* The same for what mends the books, which also runs while HQ may not decide. */
+/* The same for the steps of recovery, which also run while HQ may not decide. */
 void down_recovery(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx);
 
 /* ---- facts.c ---- */
 
-/* Send the facts that are due, as facts.c says. Called after each commit that left rows in
+/* Wake the worker that sends the facts that are due. Called after each commit that left rows in
  * trib.facts_due, and whenever the state was read. */
 void facts_send_due(struct hqd *h);
 

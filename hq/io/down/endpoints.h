@@ -1,4 +1,7 @@
-/* The enrolment sockets at which a region's stores can ask where their relay is. */
+/* Chooses the endpoints that HQ sends to a region's stores for discovery.
+ *
+ * An endpoint is an enrolment socket of HQ or of a relay. A store asks there for its relay
+ * assignment after it was moved or its relay was replaced. */
 #ifndef TRIB_HQ_ENDPOINTS_H
 #define TRIB_HQ_ENDPOINTS_H
 
@@ -13,8 +16,9 @@ struct endpoints { /* must not move; borrows from the struct hqd */
 /* Borrows both. */
 Trib__V1__Endpoint endpoint_of(const char *endpoint, const uint8_t curve_key[CURVE_KEY_BYTES]);
 
-/* HQ's, those of the two regions with the next numbers, and the region's own. By the last one, a
- * store that reaches only relays hears of regions that were added later. */
+/* Choose the endpoints of HQ, of the two regions with the next numbers, and of the region
+ * itself. Through the last one, a store that can reach only relays learns of regions that were
+ * added later. */
 void endpoints_choose(struct hqd *h, int32_t region, struct endpoints *ret);
 
 #endif

@@ -1,9 +1,10 @@
-/* Writes the expiry of slices in HQ's pool. Called by run.c.
+/* The worker that books the expiry of slices in HQ's pool. Called by run.c.
  *
  *   rows of pool_expiry whose day is over ──query──> slices ──one op──> an entry `expired` for each
  *                                                               account, and what it changes
  *
- * A grant or a return may change a slice after it was read. Then the op fails, and we read again. */
+ * A grant or a return may change a slice after it was read. Then the op fails, and we read
+ * again. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -71,7 +72,7 @@ static struct slice slice_at(const PGresult *r, int row)
 			       .bonus = pg_int(r, row, DUE_BONUS) };
 }
 
-/* Add what changes in the account's rows [from, end). A slice may have two of them, since its gift
+/* Add what changes in the account's rows [from, end). A slice may have two of them, since its bonus
  * and its principal expire on different days. */
 static void add_rows(struct taking *t, const PGresult *r, int from, int end,
 		     const uint8_t id[ACCOUNT_ID_BYTES])

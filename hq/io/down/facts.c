@@ -1,6 +1,9 @@
-/* Tells a store what others hold of an account: a store that opened an account whose home was
- * elsewhere already, the home after another store was granted some of it, and all that know it after
- * its standing has changed. Called by run.c.
+/* The worker that sends a store facts about an account, such as what others hold of it. Called by
+ * run.c.
+ *
+ * Facts become due for a store that opened an account which already had a home elsewhere; for the
+ * home, after another store was granted some of the account; and for all stores that know the
+ * account, after its tier status has changed.
  *
  *   rows of facts_due ──query──> the accounts ──query──> down messages, rows deleted, in one op */
 #include <stdlib.h>
@@ -26,7 +29,7 @@ static struct facts facts; /* a process has one HQ */
 static void run(void *ctx);
 static struct worker worker = { .run = run, .rescheduling = WORKER_OLD_TIME };
 
-/* Add the message that tells s of the account. */
+/* Add the message that sends s the facts of the account. */
 static int add_message(struct down_op *op, struct hq_stream *s, const struct account_view *view)
 {
 	static struct account_facts body;

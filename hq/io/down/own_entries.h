@@ -1,5 +1,8 @@
-/* HQ's own entries: numbers and chains them, and writes them with what they post. A down_op then also
- * has the statements of what they change, so all is one transaction. */
+/* Appends entries to HQ's own journal.
+ *
+ * This module gives each entry its seq and hash, and builds the statements that write the entries
+ * and their postings. The caller adds the statements for the entries' other changes to the same
+ * down_op (down.h), so everything is committed in one transaction. */
 #ifndef TRIB_HQ_OWN_ENTRIES_H
 #define TRIB_HQ_OWN_ENTRIES_H
 

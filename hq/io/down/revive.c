@@ -1,9 +1,8 @@
-/* Brings back principal that lapsed. Called by hq/io/api.
+/* Revives expired principal. Called by hq/io/api.
  *
  *   the account's entries ──revival_decide()──> HQ's entry `revived` ──one op──> the pool
  *
- * The op also checks that the account got no such entry since, so that nothing is brought back
- * twice. */
+ * The op also checks that the account got no such entry since, so that nothing is revived twice. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,7 @@
-/* Publishes rule sets: checks, numbers and signs them, and sends them to every store. */
+/* Publishes rule sets: checks each one, gives it a version, signs it, and sends it to every store.
+ *
+ * A plain set that fits into one down message and begins at once is sent in the transaction that
+ * publishes it. rules_deliver.c sends any other set afterwards, in parts. */
 #ifndef TRIB_HQ_RULES_H
 #define TRIB_HQ_RULES_H
 
@@ -10,7 +13,7 @@
 
 /* The most bytes of a signed rule set: it must fit into one down message, with a header. */
 #define RULES_MAX_SIGNED (ENTRY_MAX_BYTES - 256)
-#define RULES_MAX_WAITING 4 /* versions whose time has not come; each costs every shop memory */
+#define RULES_MAX_WAITING 4 /* versions that have not begun; each costs every store memory */
 
 struct rules_request { /* all is borrowed for the call */
 	const json_t *json; /* a rule file without price lists; or NULL, and */
@@ -18,7 +21,7 @@ struct rules_request { /* all is borrowed for the call */
 	int64_t starts_s; /* in store time; 0: at once */
 	uint64_t version; /* that it must get; 0: any */
 	const char *reason;
-	bool is_dry_run; /* only tell what would happen */
+	bool is_dry_run; /* only report what would happen */
 };
 
 struct rules_result {
@@ -51,7 +54,7 @@ const struct published_rules *rules_next(const struct hqd *h, uint64_t sent);
 /* Send the store the next parts that it lacks, if it has applied those before. */
 void rules_deliver(struct hqd *h, struct hq_stream *s);
 
-/* The same for all stores. Call it from time to time: nothing else repeats what failed. */
+/* The same for all stores. Call it regularly, because nothing else retries a failed delivery. */
 void rules_deliver_all(struct hqd *h);
 
 /* The version that the next rule set gets. */

@@ -1,12 +1,13 @@
-/* Sends rule sets in parts, to each store at the pace of its line.
+/* Sends rule sets in parts, to each store as fast as its link allows.
  *
  *   read parts that its down log lacks ──> append them ──> the store has applied them ──┐
  *        ^                                  └─ with the last ones, the signed set       │
  *        └──────────────────────────────────────────────────────────────────────────────┘
  *
- * A down log has one order, so a grant waits for all parts before it. Therefore a round has only what
- * the line carries in a moment. The down log itself tells what a store has got, so a delivery goes on
- * where it was after any failure, and no store gets a part twice. */
+ * A down log is delivered in order, so a grant waits for all parts before it. Therefore HQ sends
+ * the parts in steps, and a step has only as many parts as the link carries in a moment. The down
+ * log itself shows which parts a store has got. So a delivery continues where it was after any
+ * failure, and no store gets a part twice. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -18,9 +19,9 @@
 #include "hq/io/down/rules_deliver.sql.h"
 
 #define ROUNDS_MAX 2 /* that are read or written at a time: a grant may wait for their commits */
-#define PARTS_MIN 2u /* of a round */
+#define PARTS_MIN 2u /* in one step */
 #define PARTS_MAX 64u
-#define QUICK_MS 150 /* after a shorter round the next has twice the parts */
+#define QUICK_MS 150 /* after a quicker step, the next has twice the parts */
 #define SLOW_MS 400 /* after a longer one half of them */
 #define ZONES_MS (INT64_C(26) * 3600 * 1000) /* a new store may lie so far west of all others */
 
@@ -83,7 +84,7 @@ static int add_row(const struct round *r, struct down_op *op, int row)
 	return err;
 }
 
-/* The first parameters of a round's statements. */
+/* The first parameters of a step's statements. */
 struct names {
 	char store[16], incarnation[16], version[24];
 };
@@ -159,7 +160,7 @@ static void on_lacking(void *ctx, int err, const PGresult *rows, const char *mes
 	down_append(r->h, fill, on_appended, r);
 }
 
-/* The store has applied the last round: size the next one by how long that took. */
+/* The store has applied the last step: size the next one by how long that took. */
 static void pace(struct hq_delivery *d)
 {
 	int64_t took_ms = hq_mono_ms() - d->round_ms;

@@ -103,9 +103,9 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	return down_op_add(op, s, &m);
 }
 
-/* Also record what the stores are told. If a record has our kinds already, somebody else told them
- * meanwhile, and the op fails. It fails too if a store's settings have changed since they were
- * read. */
+/* Also record what the stores are sent. If a record already has our kinds, somebody else has sent
+ * them meanwhile, and the op fails. It also fails if a store's settings have changed since they
+ * were read. */
 static int fill(void *ctx, struct down_op *op)
 {
 	struct announcement *a = ctx;

@@ -1,11 +1,14 @@
-/* What a store is told of itself and of this HQ: its settings, and the entry kinds accepted here.
+/* Sends each store its settings, and the kinds of entry that this HQ accepts.
  *
- *   enrolment ──────────────> first StoreSettings, incarnation.announced_kinds
- *   a newer HQ starts ──────> for each store that was told other kinds: one op with a StoreSettings
- *                             down message and the row's new announced_kinds
- *   a store's settings change > announced_kinds becomes null, so the same follows
+ * Both are in the down message StoreSettings. The column `announced_kinds` of an incarnation
+ * records which kinds HQ has sent to it last.
  *
- * Message and record are one transaction, so each store is told once. */
+ *   enrolment ──────────────────> the first StoreSettings, and announced_kinds
+ *   a newer HQ starts ──────────> for each store that was sent other kinds: a StoreSettings,
+ *                                 and the new announced_kinds
+ *   a store's settings change ──> announced_kinds becomes null, so the same follows
+ *
+ * HQ writes the message and the record in one transaction, so each store gets each change once. */
 #ifndef TRIB_HQ_SETTINGS_H
 #define TRIB_HQ_SETTINGS_H
 
@@ -18,16 +21,17 @@
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
 		   const char *time_zone, int32_t cutoff_min);
 
-/* Add the store's region, and its doors, which are valid until the next call. */
+/* Add the store's region, and its endpoints, which are valid until the next call. */
 void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region);
 
 /* This HQ's kinds as the text of an integer[]; static. */
 const char *settings_kinds(void);
 
-/* A store's settings were changed in the database, and its announced_kinds set to null: tell it. */
+/* Send a store its settings. Call this after they were changed in the database, and its
+ * announced_kinds was set to null. */
 void settings_changed(struct hqd *h, const char *code);
 
-/* Tell this HQ's kinds to every active store that was last told other ones. Called whenever the
+/* Send this HQ's kinds to every active store that was last sent other ones. Called whenever the
  * state was read. A failure is retried. */
 void settings_announce_due(struct hqd *h);
 

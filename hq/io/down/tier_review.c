@@ -30,7 +30,7 @@ struct award {
 struct reported {
 	uint8_t account[ACCOUNT_ID_BYTES];
 	int32_t store;
-	int32_t has_bought; /* -1: not told */
+	int32_t has_bought; /* -1: not reported */
 	int64_t tier_no;
 };
 
@@ -43,7 +43,7 @@ static struct {
 	bool is_wanted; /* something may be due */
 	struct asked asked; /* at the last gathering */
 	int64_t looked_ms; /* when that last included the time, by our wall clock */
-	int64_t began_ms; /* of the last round, by hq_mono_ms() */
+	int64_t began_ms; /* of the last run, by hq_mono_ms() */
 	struct tier_review_run current_run;
 	struct award *awards; /* owned; the oldest first */
 	struct reported reported[REPORTED_MAX];
@@ -171,7 +171,7 @@ static void on_gathered(void *ctx, int err, const PGresult *rows, const char *me
 		end_round(err, message);
 		return;
 	}
-	tier_review.is_wanted = true; /* more may be due than one round holds */
+	tier_review.is_wanted = true; /* more may be due than one run handles */
 	start_run(NULL);
 }
 
@@ -244,7 +244,7 @@ static void run(void *ctx)
 		worker_done(&worker, TICK_S);
 }
 
-/* ---- what others tell ---- */
+/* ---- calls from other modules ---- */
 
 void tier_review_start(struct hqd *h)
 {

@@ -1,30 +1,36 @@
-/* Reviews the standing of accounts: decides their tiers, notes first sales, and has the stores told.
+/* The tier review: a worker that computes the tier status of accounts (tier and first sale), and
+ * makes facts due for the stores when that status changes.
  *
- *   RESTING ──> gather what is due ──> read some histories ──tiers_decide()──> one op ──> RESTING
+ *   pause ──> gather what is due ──> read some histories ──tiers_decide()──> one op ──> pause
  *
- * It follows ingest by trib.booking, on a connection of its own, and rests as long as it has worked.
- * One round runs at a time, also for a tier that a person gives, so a standing has one writer. What
- * is due is in the database: the migration `standing` has the tables. */
+ * The worker finds newly booked entries through trib.booking, and reads on a connection of its own.
+ * After a run it pauses for about as long as the run took, to leave the database to others.
+ *
+ * Only one run is under way at a time. A tier that a user awards by hand is a run too, so each tier
+ * status has a single writer. What is due is recorded in the database; migration 0018 has the
+ * tables. */
 #ifndef TRIB_HQ_TIER_REVIEW_H
 #define TRIB_HQ_TIER_REVIEW_H
 
 #include "hq/core/tiers.h"
 #include "hq/io/hqd.h"
 
-/* Called whenever the books can be written again. */
+/* Start or wake the worker. Called whenever the books can be written again. */
 void tier_review_start(struct hqd *h);
 
 /* Group g is in the books. */
 void tier_review_booked(const struct ingest_group *g);
 
-/* The store is being told these facts, so it must hear of later changes, too. If the process dies
- * within a moment, it hears of them after its first sale or top-up of the account. */
+/* Record that the store is being sent these facts, so that it gets later changes too. The record is
+ * in memory for a moment. If the process dies in that time, the store gets changes only after its
+ * first sale or top-up of the account. */
 void tier_review_on_facts_sent(const struct hq_stream *to, const Trib__V1__AccountFacts *f);
 
 /* The rule set whose tiers hold now; NULL: there are none. Valid until the loop's next turn. */
 const Trib__V1__RuleSet *tier_review_rules(const struct hqd *h);
 
-/* True if rules ask for first purchases, or will do so. */
+/* True if the rules in force, or future ones, depend on whether a purchase is the member's
+ * first. */
 bool tier_review_wants_purchases(const struct hqd *h);
 
 struct tier_award {
@@ -38,7 +44,7 @@ struct tier_award {
 	void *ctx;
 };
 
-/* Give a tier by hand, in place of one that was given before. Copies the gift. */
+/* Award a tier by hand. It replaces any tier that was awarded before. Copies the award. */
 void tier_review_give(const struct tier_award *award);
 
 #endif

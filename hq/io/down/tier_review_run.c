@@ -131,7 +131,8 @@ static void add_account(struct tier_review_run *x, int row, uint8_t id[ACCOUNT_I
 	sqltext_item_uuid(&columns[PUT_ACCOUNT], id);
 	sqltext_item_bytes(&columns[PUT_TIER], d.tier, strlen(d.tier));
 	sqltext_item_int(&columns[PUT_WAS_NO], no);
-	/* A store whose top-up gave a tier waits for our word, even if that is the old one (ST2). */
+	/* A store whose top-up gave a tier waits for HQ's result, even if that is the old tier
+	 * (ST2). */
 	sqltext_item_int(&columns[PUT_TIER_NO], no + (is_changed || top_up_no != 0));
 	sqltext_item_int(&columns[PUT_UNTIL], d.until);
 	sqltext_item_int(&columns[PUT_FROM], d.from);

@@ -1,4 +1,5 @@
-/* One round of tier_review.c: reads the histories of some accounts, and writes what follows from them. */
+/* Executes one run of the tier review (tier_review.h): reads the histories of some accounts,
+ * computes their tier status, and writes it in one op. */
 #ifndef TRIB_HQ_TIER_REVIEW_RUN_H
 #define TRIB_HQ_TIER_REVIEW_RUN_H
 
@@ -17,7 +18,7 @@ struct tier_review_run {
 	PGresult *rows; /* a copy; owned while the op is on */
 };
 
-/* Run the round, which must stay in place until its done(). */
+/* Start the run. x must stay valid until its done(). */
 void tier_review_run_start(struct tier_review_run *x);
 
 #endif

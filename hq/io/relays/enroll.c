@@ -1,4 +1,5 @@
-/* Answers enrolment requests: checks the code, then has its owner enrolled. Called by relays.c. */
+/* Answers enrolment requests: verifies the code, and then has enroll_grant.c enrol the store or
+ * relay. Called by relays.c. */
 #include "common/io/enroll/enroll.h"
 
 #include <sodium.h>

@@ -1,8 +1,8 @@
-/* Tells a store where its relay is. Called by enroll.c.
+/* Answers discovery: sends a store its relay assignment. Called by enroll.c.
  *
- * Whoever has seen the store's certificate can ask, but only the store can read the answer. Every
- * life gets one: one that is ending still has entries to send, and who may link is the roster's
- * business. */
+ * Anyone who has seen the store's certificate can ask, but only the store can decrypt the answer.
+ * Every incarnation gets an answer, because one that is ending still has entries to send. The
+ * roster decides who may link. */
 #include <sodium.h>
 #include <string.h>
 
@@ -31,7 +31,8 @@ static const struct hq_stream *asker(struct hqd *h, ProtobufCBinaryData bytes, s
 	return streams_is_shut_out(h, s) ? NULL : s;
 }
 
-/* False: the store's relay has not told its address yet, or we may have forgotten its successor. */
+/* False: the store's relay has not reported its address yet, or we may have forgotten its
+ * successor. */
 static bool seal(struct hqd *h, const struct hq_stream *s, ProtobufCBinaryData nonce,
 		 struct arena *a, ProtobufCBinaryData *ret)
 {

@@ -183,8 +183,9 @@ static void common_params(struct enroll_op *e)
 	    (const char *const[]){ e->code_id.data, e->hash.data, e->grant.data, e->region.data });
 }
 
-/* Whether a node of the chain has one of the box's keys: then both were cloned from one image that
- * had keys. They would be one peer to the relay, and could sign for each other. */
+/* Whether a node of the chain already has one of the host's keys. Then both were cloned from one
+ * image that had keys. The relay would treat them as one peer, and each could sign for the
+ * other. */
 static bool are_keys_in_use(const struct enroll_op *e)
 {
 	const struct enroll_exchange *x = &e->subject->exchange;
@@ -286,7 +287,8 @@ static int on_prepare(struct book_op *op)
 	struct enroll_op *e = op->ctx;
 	const struct hq_region *r = streams_find_region(e->h, e->subject->region);
 
-	/* A relay that has not told may know a life with the number that we would give. */
+	/* A relay that has not reported yet may know an incarnation with the number that we would
+	 * give. */
 	if (!streams_may_decide(e->h) || (e->subject->node > 0 && r != NULL && r->is_awaited))
 		return ERR_AGAIN;
 	return e->subject->node > 0 ? prepare_store(e) : prepare_relay(e);
@@ -346,7 +348,7 @@ static void store_enrolled(struct enroll_op *e)
 	relays_down_extended(h, stream, NULL);
 	rules_deliver(h, stream);
 	if (s->branch_of == 0)
-		facts_send_due(h); /* they have waited for this box */
+		facts_send_due(h); /* they have waited for this host */
 }
 
 static void finish(struct enroll_op *e)

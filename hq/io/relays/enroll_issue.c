@@ -92,7 +92,7 @@ static struct issue *issue_create(struct hqd *h, int32_t region, const char *rea
 	sqltext_add_hex(&i->code_id, id, sizeof(id));
 	sqltext_add_hex(&i->secret, code.secret, sizeof(code.secret));
 	enroll_code_wipe(&code);
-	i->expires_ms = hq_wall_ms() + ENROLL_CODE_LIFETIME_MS; /* for people */
+	i->expires_ms = hq_wall_ms() + ENROLL_CODE_LIFETIME_MS; /* only for display */
 	sqltext_addf(&i->lifetime, "%lld", (long long)ENROLL_CODE_LIFETIME_MS);
 	sqltext_addf(&i->region, "%d", region);
 	i->reason = dup_or_null(reason);

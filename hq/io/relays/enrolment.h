@@ -1,4 +1,7 @@
-/* HQ's side of enrolment: issuing codes, and making a box a member of the chain.
+/* HQ's side of enrolment, by which a new host or relay joins the chain.
+ *
+ * HQ issues a one-time code. The host or relay proves with a MAC that it knows the code, and gets a
+ * grant with its certificate. HQ keeps the grant, so that it can answer again if its reply is lost.
  *
  *   issue ──> code (24 h) ──request──> code's row ──MAC──> one op: certificate, first down
  *                                          │               messages, code used, grant kept
@@ -15,8 +18,8 @@
 /* ---- requests (enroll.c) ---- */
 
 /* Handle an enrolment request that came over a relay's link or over the open socket. `from` is the
- * rate limit for that place, and must outlive the request. reply is called once, maybe later; the
- * peer may be gone by then. */
+ * rate limit for that link or socket, and must outlive the request. reply is called once, maybe
+ * later; the peer may be gone by then. */
 void enroll_request(struct hqd *h, struct enroll_bucket *from, const Trib__V1__Enroll *e,
 		    void (*reply)(void *ctx, const Trib__V1__EnrollReply *r), void *ctx);
 
@@ -72,8 +75,8 @@ struct enroll_subject {
 struct enroll_op;
 
 /* Enrol the store or relay in one transaction. done gets err 0 with the sealed grant, or an error
- * as in book_op.done; `refused` is then a word for the reason, if the state forbids it, or NULL. s
- * must live until then. */
+ * as in book_op.done; `refused` is then the reason's name, if the state forbids it, or NULL. s must
+ * stay valid until then. */
 void enroll_grant(struct hqd *h, const struct enroll_subject *s,
 		  void (*done)(void *ctx, int err, const char *refused,
 			       const ProtobufCBinaryData *sealed),

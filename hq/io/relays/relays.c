@@ -33,7 +33,8 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 
 	if (r == NULL && (h->recovery->state != RECOVERY_VERIFIED ||
 			  hq_mono_ms() < h->unknown_relays_until_ms)) {
-		/* We may have lost its certificate. Few names, so that strangers fill no table. */
+		/* We may have lost its certificate. There are only a few such names, so that
+		 * unauthenticated clients cannot fill a table. */
 		snprintf(ret_user_id, LINK_USER_ID_BYTES, "stranger-%u", key[0]);
 		return LINK_ADMIT;
 	}
@@ -466,7 +467,7 @@ static void on_open_message(void *ctx, const struct link_peer *peer, const uint8
 	enroll_request(h, &relays.open_enrolments, e->enroll, on_open_reply, route);
 }
 
-/* ---- life ---- */
+/* ---- start, timers and end ---- */
 
 static void on_flush(struct ev_loop *loop, struct ev_timer *w, int revents)
 {

@@ -1,23 +1,28 @@
-/* The links to the relays: one ZeroMQ ROUTER with CURVE, where each region is one peer.
+/* Runs HQ's links to the relays: one ZeroMQ ROUTER socket with CURVE, on which each relay is one
+ * peer.
  *
  *   GONE ──hello verified──> UP ──present──> a stream is open in both directions
  *     ^                       │
- *     └── 20 s of silence, a newer connection, a broken rule ──┘
+ *     └───────────────────────┘ no message for 20 s, a newer connection, or a protocol violation
  *
  * Invariants
- *   L1  who a peer is follows from its key, never from a field
- *   L2  an ack is sent only after the commit that it reports
- *   L3  a store gets at most one ack in 10 ms
- *   L4  of what a relay has sent, at most its window and one batch are not booked yet; batches of
- *       stores that ingest has set apart do not count, so that they hold up no others. Of these,
- *       at most PARKED_MAX_BYTES wait for each store
- *   L5  a journal is taken from any relay; all else of a store goes through its own one only */
+ *   L1  HQ identifies a peer by its CURVE key, never by a field of a message. Otherwise one relay
+ *       could act as another.
+ *   L2  HQ sends an ack only after the commit that the ack reports. Otherwise a crash could lose
+ *       entries that HQ has acknowledged.
+ *   L3  HQ sends at most one ack for each store in 10 ms.
+ *   L4  Of the data that a relay has sent, at most its window plus one batch is not yet booked.
+ *       This bounds HQ's memory. The batches of a store that ingest has set apart do not count
+ *       against the window, so that they do not delay the region's other stores. At most
+ *       PARKED_MAX_BYTES of those wait for each store.
+ *   L5  HQ accepts a store's journal from any relay, because a former relay may have the only copy
+ *       of some entries. All other messages from and to a store go only through its own relay. */
 #ifndef TRIB_HQ_RELAYS_H
 #define TRIB_HQ_RELAYS_H
 
 #include "hq/io/hqd.h"
 
-/* Listen for relays, and for boxes that enrol. */
+/* Listen for relays, and for hosts that enrol. */
 int MUST_CHECK relays_create(struct hqd *h);
 void relays_destroy(struct hqd *h);
 
@@ -25,11 +30,11 @@ void relays_destroy(struct hqd *h);
  * Must be called before the group's memory is used again. g is NULL if they were dropped. */
 void relays_booked(struct hqd *h, const struct ingest_group *g, struct ingest_batch *released);
 
-/* The state was read again, and everything in flight was dropped. Tell the relays where the books
- * end: they send again from there. */
+/* The state was read again, and everything in flight was dropped. Report to the relays where the
+ * books end, so that they send again from there. */
 void relays_reset(struct hqd *h);
 
-/* An entry of s is in quarantine no more: tell its box. */
+/* An entry of s has left the quarantine: notify its host. */
 void relays_repaired(struct hq_stream *s);
 
 /* See hq_up.stream_is_apart. */
@@ -38,7 +43,8 @@ void relays_apart(struct hqd *h, uint32_t stream, bool is_stopped);
 /* The region's set of certificates changed: send its relay the roster. */
 void relays_roster_changed(struct hqd *h, int32_t region);
 
-/* A change of people or shops has been committed: soon each relay that it concerns gets its Directory. */
+/* Call this after a change of users or stores was committed. Each relay that it concerns soon gets
+ * a new directory. */
 void relays_directory_changed(struct hqd *h);
 
 /* The database says that the stream's store is in this region. Sends nothing. */
@@ -56,15 +62,16 @@ int MUST_CHECK relays_send(struct hq_region *r, const Trib__V1__Envelope *e);
 void relays_refuse(struct hq_region *r, const struct hq_stream *s, const char *code,
 		   const char *detail);
 
-/* The state was read for the first time: note which relays must tell what they know. One that was never
- * linked knows nothing. */
+/* Call this when the state was read for the first time. It notes which relays must report what they
+ * have. A relay that was never linked has nothing. */
 void relays_await(struct hqd *h);
 
-/* Our state shows all that has come back: send the questions and rosters that are due. Returns how
- * many relays have not told. */
+/* Call this when HQ's state includes all that has come back. It sends the questions and rosters
+ * that are due. Returns how many relays have not reported yet. */
 unsigned relays_ask(struct hqd *h);
 
-/* Give back the windows that entries take up which wait (G17): others may bring what they wait for. */
+/* Free the window space of entries that are waiting (G17), because further batches may bring what
+ * they wait for. */
 void relays_park_waiting(struct hqd *h);
 
 #endif

@@ -1,11 +1,11 @@
-/* Asks relays for what we may have lost: first for the roster, then for each down log that is in doubt.
- * A question is repeated until nothing is in doubt, so relays keep no state for it. Called by relays.c
- * and hq/io/recovery. */
+/* Asks relays for what a restore may have lost: first for the roster, then for each unverified down
+ * log. HQ repeats a question until everything is verified, so relays keep no state for it. Called
+ * by relays.c and hq/io/recovery. */
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
 
-#define AGAIN_MS 1000 /* after an answer that left the doubt */
+#define AGAIN_MS 1000 /* after an answer that left something unverified */
 #define UNANSWERED_MS 10000
 
 void relays_await(struct hqd *h)
@@ -47,7 +47,7 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 {
 	const struct recovery_report reported = {
 		.is_home = streams_is_served_by(s, r),
-		.is_complete = !r->hands_back, /* an older relay can tell no more */
+		.is_complete = !r->hands_back, /* an older relay can report no more */
 		.down_seq = m->down->seq,
 		.spooled_seq = r->hands_back ? 0 : m->spooled->seq
 	};
@@ -55,7 +55,8 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 	*relays_asking(s, r) = (struct hq_asking){ .down_seq = m->down->seq };
 	if (r->hands_back && m->down->seq <= s->down_end.seq)
 		return;
-	/* An older relay cannot prove that we were set back. Only its upgrade or a person ends the doubt. */
+	/* An older relay cannot prove that the books were restored. They stay unverified until that
+	 * relay is upgraded, or an operator overrides. */
 	r->is_awaited |= !r->hands_back && m->down->seq > s->down_end.seq &&
 			 !streams_may_decide(relays.h);
 	recovery_on_report(relays.h->recovery, s->index, &reported, (uint64_t)hq_mono_ms());
@@ -110,7 +111,8 @@ void relays_on_unknown_relay(struct hqd *h, const struct link_peer *peer,
 		(void)!link_server_send_to(h->relay_server, &peer->route, relays.out.data,
 					   relays.out.len);
 	}
-	/* Each try costs the stranger a handshake, which is dearer than our look at a signature. */
+	/* Each attempt costs the unauthenticated client a handshake, which is more work than our
+	 * check of a signature. */
 	link_server_forget(h->relay_server, peer->user_id);
 }
 

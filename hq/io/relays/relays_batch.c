@@ -360,7 +360,7 @@ void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *
 	struct hq_stream *s;
 
 	r->in.used += item_bytes(m);
-	r->is_credit_due = true; /* it also tells the relay what has arrived */
+	r->is_credit_due = true; /* it also reports to the relay what has arrived */
 	relays_flush_soon();
 	if (r->in.used > r->in.granted + SYNC_BATCH_MAX_BYTES) { /* L4 */
 		relays_refuse(r, NULL, "window", "more was sent than granted");

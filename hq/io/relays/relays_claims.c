@@ -1,4 +1,5 @@
-/* Keeps the newest run of each life (run.h), which relays forget when they restart. Called by relays.c. */
+/* Keeps the newest run of each incarnation (run.h), which relays forget when they restart. Called
+ * by relays.c. */
 #include <stdlib.h>
 
 #include "hq/io/clock.h"
@@ -6,7 +7,8 @@
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/relays_claims.sql.h"
 
-/* Ten minutes of heartbeats. A twin that never ends its life must not keep the accepted box waiting. */
+/* Ten minutes of heartbeats. A clone that never ends its incarnation must not keep the accepted
+ * host waiting. */
 #define FENCED_CLAIMS_MAX 120
 
 static void on_kept(void *ctx, int err, const PGresult *rows, const char *message)
@@ -43,7 +45,7 @@ void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *
 	struct run run = run_read(claimed);
 
 	if (run.counter == 0 || run_is_old(&run, &s->run))
-		return; /* our Resume has told the relay what is newer */
+		return; /* our Resume has sent the relay the newer one */
 	if (s->is_active || s->n_fenced_claims++ < FENCED_CLAIMS_MAX)
 		s->claimed_ms = hq_mono_ms();
 	if (run.counter == s->run.counter && !s->is_claim_unwritten)

@@ -1,10 +1,14 @@
-/* Sends each relay its Directory: who may sign in at its page, and what its shops are called.
+/* Sends each relay its directory: the users who may sign in at its console, and the names of its
+ * stores.
  *
  * Invariants
- *   DR1 a relay gets the verifiers of its own region's managers, and no others. One that was replaced gets none
- *   DR2 one query is under way at a time, and each Directory has a higher version than the one that the relay has
- *       told of or was sent. So the highest version is the newest, whatever our clock or a restored database says
- *   DR3 none is sent while our books are in doubt: they may have lost that somebody was disabled */
+ *   DR1 A relay gets the password verifiers of its own region's managers, and no others, because
+ *       relays are not trusted. A relay that was replaced gets none.
+ *   DR2 Only one query is under way at a time, and each directory has a higher version than any
+ *       that the relay has reported or was sent. So the highest version is always the newest, even
+ *       if HQ's clock is wrong or its database was restored.
+ *   DR3 HQ sends no directory while its books are unverified. A restore may have lost the fact that
+ *       a user was disabled, and that user could then sign in again. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +24,7 @@
 
 #define GATHER_S 0.05 /* changes that come together are sent together */
 #define RETRY_S 1.0
-#define AGAIN_S 600.0 /* a time zone's offset changes without a word to us */
+#define AGAIN_S 600.0 /* a time zone's offset changes without notice */
 
 static char *borrowed(const char *text)
 {
@@ -88,7 +92,7 @@ static int send_to(struct hqd *h, struct hq_region *r, const PGresult *rows, str
 	Trib__V1__Envelope e;
 	int err = build(h, r, rows, a, &m);
 
-	m.version = UINT64_MAX; /* it takes the most room */
+	m.version = UINT64_MAX; /* it needs the most bytes */
 	if (err < 0 || (payload = arena_alloc(a, trib__v1__directory__get_packed_size(&m))) == NULL)
 		return ERR_FULL;
 	crypto_generichash(hash, sizeof(hash), payload, trib__v1__directory__pack(&m, payload),

@@ -1,7 +1,7 @@
-/* Keeps track of relays that have a spool of a stream which they do not serve: the store was moved,
- * or the relay replaced. Such a spool may hold the only copy of entries, and the store has signed
- * them, so we take them from anybody. A guest hears how far they are booked, and nothing else (L5).
- * Called by the other files of the links. */
+/* Keeps track of former relays. After a store was moved or its relay replaced, the former relay's
+ * spool may hold the only copy of some entries. The store has signed them, so HQ accepts them from
+ * any relay. HQ reports to a former relay how far they are booked, and nothing else (L5). Called by
+ * the other relays*.c. */
 #include <stdlib.h>
 
 #include "hq/io/relays/relays_private.h"

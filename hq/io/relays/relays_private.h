@@ -1,4 +1,5 @@
-/* What the files of the links to relays share. */
+/* Declares the state and the functions that the files relays*.c share. relays.h has the
+ * overview. */
 #ifndef TRIB_HQ_RELAYS_PRIVATE_H
 #define TRIB_HQ_RELAYS_PRIVATE_H
 
@@ -35,10 +36,10 @@ void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
 void relays_former_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
 			    uint64_t down_seq);
 
-/* A batch came from r, which may be a guest. */
+/* A batch came from r, which may be a former relay. */
 void relays_former_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq);
 
-/* As relays_due(), for the guests that wait for entries to be booked. */
+/* As relays_due(), for the former relays that wait for entries to be booked. */
 void relays_former_due(struct hq_stream *s, unsigned due);
 
 /* False also for NULL. */
@@ -64,7 +65,8 @@ void relays_on_unknown_relay(struct hqd *h, const struct link_peer *peer,
 void relays_on_batch(struct hqd *h, struct hq_region *r, const Trib__V1__Batch *m,
 		     const uint8_t *data, size_t len);
 
-/* The batch is no longer kept: give its bytes back to whom they count against. */
+/* Call this when the batch is no longer kept. It subtracts the batch's bytes from the limit that
+ * they counted against. */
 void relays_release(struct hqd *h, const struct ingest_batch *b);
 
 /* ---- relays_send.c ---- */

@@ -228,7 +228,7 @@ void relays_flush(void)
 			continue;
 		r = streams_find_region(h, s->region);
 		if (r == NULL || !r->is_up)
-			s->due = 0; /* its relay is told again after the next hello */
+			s->due = 0; /* it is sent again after the relay's next hello */
 		else if (flush_stream(r, s, &s->due, &s->acked_ms, &a))
 			is_waiting = is_waiting || s->due != 0;
 	}
@@ -316,8 +316,8 @@ static uint8_t *unescape(const PGresult *rows, int row, int col, size_t *ret_len
 }
 
 /* Row 0 is the message before the batch; only its head is used. We stop at end_seq: messages behind
- * it may be in the database already, but we have not heard of their commit, so ingest does not know
- * yet what they grant. */
+ * it may be in the database already, but we have not seen the result of their commit, so ingest
+ * does not know yet what they grant. */
 static void down_batch_fill(struct down_batch *b, const PGresult *rows, uint64_t end_seq,
 			    size_t max_bytes)
 {
@@ -447,7 +447,7 @@ static void on_down_rows(void *ctx, int err, const PGresult *rows, const char *m
 			  log_quote(&v, message));
 		return;
 	}
-	/* If the line has been filled meanwhile, the rows are read again once there is room. */
+	/* If the link's window has filled meanwhile, the rows are read again when it has space. */
 	if (r != NULL && r->is_up && next == s->read_from && sync_window_is_open(&r->out)) {
 		if (PQntuples(rows) < 2 ||
 		    strtoull(PQgetvalue(rows, 1, MESSAGES_SEQ), NULL, 10) != next) {

@@ -1,5 +1,5 @@
 /* Writes what stores and relays report of themselves into the database, for reports and for the
- * next start. PostgreSQL judges by its own clock when we last heard somebody, so we only tell it how
+ * next start. PostgreSQL judges by its own clock when a node was last seen, so HQ passes only how
  * long ago that was. Called by relays.c. */
 #include <stdio.h>
 #include <string.h>
@@ -56,7 +56,7 @@ static void send_status(struct hqd *h, struct status_arrays *a)
 	const char *values[8];
 
 	for (size_t i = 0; i < 8; i++) {
-		strcat(a->text[i], "}"); /* 24 characters for each number leave room */
+		strcat(a->text[i], "}"); /* 24 characters for each number are enough */
 		values[i] = a->text[i];
 	}
 	db_query(h->db, write_status_sql, 8, values, on_status_written, NULL);

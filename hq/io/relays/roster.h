@@ -1,4 +1,7 @@
-/* The roster: HQ's signed list of the stores that a region's relay serves. */
+/* Builds the roster: HQ's signed list of the stores that a region's relay serves.
+ *
+ * The relay admits only the stores on this list. A roster must fit into one message, which limits
+ * the number of stores in a region. */
 #ifndef TRIB_HQ_ROSTER_H
 #define TRIB_HQ_ROSTER_H
 

@@ -1,4 +1,7 @@
-/* HQ's io for wants: runs the effects of the core (hq/core/wants.h), and gives it their results.
+/* HQ's io for wants, the requests by which a store asks for value, a receipt or facts.
+ *
+ * The core (hq/core/wants.h) decides. This module passes events to it, carries out its effects, and
+ * passes their results back as further events.
  *
  *   relay ──Want──> ASKED ──> core ──┬── READ ─────> one query for all accounts that are due
  *                    ^               ├── LOCATE ───> where a receipt lies
@@ -16,18 +19,19 @@ void hq_wants_destroy(void);
 /* See hq_up.want_came. */
 void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct arena *a);
 
-/* The relay has presented the stream, on a new link or once more: forgive its store the recalls
- * that it did not answer. */
+/* Call this when the relay has presented the stream, on a new link or once more. The recalls that
+ * the store has not answered then no longer count against it. */
 void hq_wants_forgive(const struct hq_stream *s);
 
 /* The group is in the books: go on with the wants that wait for its entries. */
 void hq_wants_booked(const struct ingest_group *g);
 
-/* The state was read after a reconnect: look at all waiting wants again, since nobody has told them
- * what was booked last on the old connection. */
+/* Call this when the state was read after a reconnect. It examines all waiting wants again, because
+ * they were not notified of what was booked last on the old connection. */
 void hq_wants_look_again(void);
 
-/* Seal anew the verifiers that older boxes have sent. Called whenever the books can be written again. */
+/* Encrypt again the PIN verifiers that older agents have sent. Called whenever the books can be
+ * written again. */
 void hq_wants_wrap_pins(void);
 
 /* See hq_up.is_grant_likely. */

@@ -1,4 +1,5 @@
-/* What the files in hq/io/wants share. */
+/* Declares the state and the functions that the files in hq/io/wants share. hq_wants.h has the
+ * overview. */
 #ifndef TRIB_HQ_HQ_WANTS_PRIVATE_H
 #define TRIB_HQ_HQ_WANTS_PRIVATE_H
 
@@ -62,7 +63,7 @@ extern struct hq_wants hq_wants;
 /* Give an event to the core and run its effects. view: the account that it is about, or NULL. */
 void hq_wants_step(struct wants_event *ev, const struct account_view *view);
 
-/* Tell the core that an effect for this want has failed. */
+/* Report to the core that an effect for this want has failed. */
 void hq_wants_failed(uint32_t want);
 
 /* ---- wants_do.c ---- */
@@ -98,7 +99,8 @@ struct pin_question {
 	bool is_pin_open; /* as in struct wants_asked */
 };
 
-/* Check and count it. Borrows q for the call. done() is called once, later; with NULL if the try was not committed. */
+/* Check the PIN and count the attempt. Borrows q for the call. done() is called once, later; with
+ * NULL if the attempt was not committed. */
 void hq_wants_try_pin(const struct pin_question *q,
 		      void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
 
@@ -112,14 +114,14 @@ void hq_wants_grant_receipt(const struct wants_effect *e);
 
 /* ---- wants_write.c ---- */
 
-/* Queue the down message m for w->stream; the core is told the result. Copies w and m. */
+/* Queue the down message m for w->stream; the core gets the result. Copies w and m. */
 void hq_wants_write(const struct wants_write *w, const Trib__V1__DownMessage *m);
 
 void hq_wants_write_init(void);
 void hq_wants_write_finish(void);
 
-/* Tell ingest what is under way: the first entry of the store that names this message makes the
- * slices the store's. There must be room. */
+/* Register x's slices with ingest as in transit. They become the store's with its first entry that
+ * covers this message. The caller must have checked that ingest has the capacity. */
 void hq_wants_add_transits(const struct wants_write *x);
 
 #endif

@@ -1,4 +1,4 @@
-/* Turns wants and booked entries into events of the core, and steps it. Called through hq_up. */
+/* Turns wants and booked entries into events, and passes them to the core. Called through hq_up. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -122,9 +122,9 @@ static void refuse_forged(struct hq_region *r, const struct hq_stream *s)
 	exception_open(hq_wants.h, "bad_signature", s->node, evidence);
 }
 
-/* Whether the want is an old one that a relay has kept. Our steady clock tells it, which the store
- * has learned from us. An older store names only its own clock, so we compare that with what the
- * same clock shows now. */
+/* Whether the want is an old one that a relay has kept. The want has the time of HQ's steady clock,
+ * which the store has learned from HQ. An older store names only its own clock, so we compare that
+ * with what the same clock shows now. */
 static bool is_stale(const struct hq_stream *s, const Trib__V1__Want *w)
 {
 	int64_t age_ms = w->has_steady_ms ? (int64_t)(hq_steady_ms() - w->steady_ms) :

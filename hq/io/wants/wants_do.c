@@ -50,7 +50,7 @@ void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v)
 	(void)!relays_send(r, &e);
 }
 
-/* Build facts that tell only which store has the receipt. */
+/* Build facts that say only which store has the receipt. */
 static void held_facts(const struct wants_effect *e, Trib__V1__AccountFacts *facts,
 		       Trib__V1__HolderFact *holder, Trib__V1__HolderFact **list)
 {
@@ -66,8 +66,8 @@ static void held_facts(const struct wants_effect *e, Trib__V1__AccountFacts *fac
 	facts->holders = list;
 }
 
-/* Mark the stores that left a recall unanswered as silent: they are cut off, even if their relay
- * has not noticed yet. */
+/* Mark the stores that have not answered a recall as offline, even if their relay has not noticed
+ * that yet. */
 static void mark_offline(const struct wants_effect *e, const Trib__V1__AccountFacts *facts)
 {
 	for (size_t i = 0; i < e->n_offline; i++) {
@@ -123,7 +123,7 @@ void hq_wants_set_slices(const struct holdings_move *moves, size_t n, struct are
 	struct draft d;
 
 	if (draft_init(&d, a, n) < 0 || holdings_effects(&d, moves, n) < 0)
-		abort(); /* there is room for HOLDINGS_MAX_MOVES */
+		abort(); /* HOLDINGS_MAX_MOVES always fit */
 	for (size_t i = 0; i < d.n; i++) {
 		d.effects[i]->principal = -d.effects[i]->principal;
 		d.effects[i]->bonus = -d.effects[i]->bonus;

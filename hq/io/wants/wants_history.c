@@ -1,5 +1,5 @@
-/* Tells a new box the past of its store, a page for each want. Called by wants.c. Nothing is written
- * and nothing is kept: if a page is lost, the box asks again. */
+/* Serves the backfill: sends a new host its store's history, one page for each want. HQ keeps no
+ * state for this. If a page is lost, the host asks again. Called by wants.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_history.sql.h"
 
-#define MAX_READS 8 /* of one box at a time */
+#define MAX_READS 8 /* of one host at a time */
 #define MAX_DAYS 1024 /* runs, and seals, of one page */
 #define CERTIFICATE_ARENA_BYTES (16u * 1024)
 
@@ -143,7 +143,8 @@ static void on_index(void *ctx, int err, const PGresult *rows, const char *messa
 	end(ctx, err < 0 ? err : send_index(ctx, rows), message);
 }
 
-/* A box goes on asking, to learn of late entries. Mostly there are none, and that takes no query. */
+/* A host keeps asking, to learn of late entries. Usually there are none, and that answer needs no
+ * query. */
 static void serve_index(struct reading *x, const Trib__V1__HistoryRequest *ask)
 {
 	Trib__V1__HistoryIndex nothing = TRIB__V1__HISTORY_INDEX__INIT;

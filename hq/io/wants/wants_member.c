@@ -1,4 +1,4 @@
-/* Answers a box's questions about members: see member.proto. Called by wants.c. */
+/* Answers a host's questions about members: see member.proto. Called by wants.c. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_member.sql.h"
 
-#define OPEN_MAX 20 /* questions of one box */
+#define OPEN_MAX 20 /* questions of one host */
 #define DAY_S 86400
 
 struct question {
@@ -72,7 +72,8 @@ static void answer_accounts(struct question *q)
 	end(q, true);
 }
 
-/* The caller frees its two fields. False: the record is damaged, and must not replace a shop's own. */
+/* The caller frees its two fields. False: the record is damaged, and must not replace a store's
+ * own. */
 static bool describe(const struct question *q, size_t i, const struct account_view *view,
 		     Trib__V1__MemberFound *ret)
 {
@@ -85,7 +86,7 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 					pg_text(q->rows, (int)i, RECORDS_CHANGES))) == NULL)
 		return false;
 	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
-	json_object_del(shown, "consent"); /* a shop sends no messages */
+	json_object_del(shown, "consent"); /* a store sends no messages */
 	account_view_facts(view, q->from, NULL, 0, &facts);
 	tier_review_on_facts_sent(q->from, &facts.m);
 	trib__v1__member_found__init(ret);
@@ -276,7 +277,7 @@ static void month_and_day(int32_t day, char ret[sizeof("mm-dd")])
 	strftime(ret, sizeof("mm-dd"), "%m-%d", gmtime_r(&midnight, &tm));
 }
 
-/* Only for a day that it is in some time zone: else one box could ask for all dates. */
+/* Only for a date that is today in some time zone. Otherwise one host could ask for all dates. */
 static void list_birthdays(struct question *q)
 {
 	char today[sizeof("mm-dd")], tomorrow[sizeof("mm-dd")];

@@ -1,8 +1,9 @@
-/* Checks the PIN that came with a want, and seals old verifiers anew. Called by wants_do.c and run.c.
+/* Checks the PIN that came with a want, and seals old verifiers anew. Called by wants_do.c and
+ * run.c.
  *
  *   CHECK_PIN ──> both seals are opened ──> a thread compares ──> trib.try_pin() commits ──> the core
  *
- * The books decide what the store is told, because they have the counts of all stores. */
+ * The books decide which answer the store gets, because they have the counts of all stores. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -72,7 +72,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	if (ret->entry.data == NULL)
 		return ERR_FULL;
 	if (e != NULL && e->node == to->node && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
-		return 0; /* a top-up of its earlier life, as it is */
+		return 0; /* a top-up of its earlier incarnation, as it is */
 	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return ERR_INVALID;
 	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
@@ -123,7 +123,8 @@ static int give(struct giving *x, const struct account_view *view)
 		abort();
 	arena_init(&a, memory, ARENA_BYTES);
 	r = read_returned(x->row, &a, &g);
-	/* The shop that sold has the entry. So a receipt can go home even if it fits no message. */
+	/* The store that made the sale has the entry. So the receipt can return there even if the
+	 * entry fits into no message. */
 	if (r == 0 &&
 	    (x->to->node != w.receipt_node || x->to->incarnation != x->receipt.incarnation))
 		r = trim_sale(x->row, x->to, &a, &g);

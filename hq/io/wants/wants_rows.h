@@ -1,5 +1,7 @@
-/* Collects the rows of one transaction that grants something: HQ's own entries, slices that leave
- * the pool, and receipts. */
+/* Collects the rows of one transaction that makes grants, and builds its statements.
+ *
+ * The rows are HQ's own entries, the slices that leave the pool, and the receipts that get a new
+ * holder. */
 #ifndef TRIB_HQ_WANTS_ROWS_H
 #define TRIB_HQ_WANTS_ROWS_H
 
@@ -27,7 +29,7 @@ enum wants_column {
 struct wants_rows {
 	struct own_entries own; /* one for each grant */
 	size_t n_slices, n_receipts;
-	bool is_again; /* they were granted before the books were set back, so the pool may lack them */
+	bool is_again; /* they were granted before a restore, so the pool may lack them */
 	struct sqltext columns[N_WANTS_COLUMNS]; /* arrays */
 };
 

@@ -10,7 +10,7 @@
 /* All messages that wait are written in one transaction, with what they change in the books. If it
  * is refused, each of them gets a transaction of its own, to find the one at fault:
  *
- *   writes ──fill──> writing ──committed──> under way in ingest ──> the core is told
+ *   writes ──fill──> writing ──committed──> under way in ingest ──> event for the core
  *     ^                 │
  *     └── refused, and it was not alone */
 
@@ -75,8 +75,8 @@ static struct wants_write *take(struct hq_wants *w, struct wants_write ***tail)
 	return x;
 }
 
-/* True if there is room for what x grants: one entry of the store may take in all that is under way
- * to it, and must fit into a group of ingest. */
+/* True if what x grants still fits: one entry of the store may take in all that is under way to it,
+ * and must fit into a group of ingest. */
 static bool has_room(const struct hq_wants *w, const struct wants_rows *t,
 		     const struct wants_write *x)
 {
@@ -195,7 +195,7 @@ void hq_wants_add_transits(const struct wants_write *x)
 
 		memcpy(t.account, x->account, ACCOUNT_ID_BYTES);
 		r = ingest_add_transit(hq_wants.h->ingest, x->stream->index, &t);
-		assert(r == 0); /* fill() looked for room */
+		assert(r == 0); /* fill() has checked the capacity */
 		(void)r;
 	}
 }
