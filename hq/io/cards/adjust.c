@@ -6,7 +6,8 @@
 #include "hq/io/streams.h"
 
 #define ROUND_MS 100
-#define ROUNDS_OF_A_RECALL 50 /* a shop refuses one while it sells on the card, so we repeat it */
+/* a store refuses a recall while it sells on the card, so we repeat it */
+#define ROUNDS_OF_A_RECALL 50
 #define MAX_ROUNDS 150
 
 enum { /* of trib.to_adjust() */
@@ -115,7 +116,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 {
 	(void)ctx;
 	now.is_waiting = false;
-	if (PQntuples(rows) == 0) /* the books were set back, and have lost the proposal */
+	if (PQntuples(rows) == 0) /* a restore has lost the proposal */
 		b->err = ERR_STATE;
 	else
 		snprintf(now.why, sizeof(now.why), "%s",

@@ -1,8 +1,11 @@
-/* Adjusts a balance in the pool. What is to be taken and lies in shops is recalled first.
+/* Adjusts an account's balance, after a proposal to do so was approved.
+ *
+ * HQ can change only the slices in its pool. If the adjustment takes value or points that stores
+ * hold, HQ recalls them first. If those stores do not answer in time, the balance is not adjusted.
  *
  *   read ──> enough in the pool ──> the entry `adjusted`
- *    ^   └──> shops hold it: recall ──┬──> they stay silent: nothing is changed
- *    └────────────────────────────────┘ */
+ *    ^   └──> stores hold it: recall ──┬──> no answer in time: nothing is changed
+ *    └─────────────────────────────────┘ */
 #ifndef TRIB_HQ_ADJUST_H
 #define TRIB_HQ_ADJUST_H
 
@@ -16,11 +19,13 @@ struct adjust_request {
 	struct amounts change;
 	enum ledger_account bearer;
 
-	/* As book_op.done. Without an error, the message says why it cannot be done; NULL: it is done. */
+	/* As book_op.done. If err is 0, the message says why the adjustment cannot be made; NULL:
+	 * it was made. */
 	void (*done)(int err, const char *message);
 };
 
-/* Do it once for its proposal, however often this is called. Copies r. One at a time. */
+/* Carry out the adjustment, at most once for its proposal, however often this is called. Copies r.
+ * Only one call may be under way. */
 void cards_adjust(struct hqd *h, const struct adjust_request *r);
 
 #endif

@@ -1,6 +1,6 @@
 /* Answers a want by which a manager's lane asks for a change of a card. Called through hq_up.
  *
- *   wait for the shop's earlier entries ──> cards_change() ──> read the account ──> verdict with its facts */
+ *   wait for the store's earlier entries ──> cards_change() ──> read the account ──> verdict with its facts */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -77,7 +77,7 @@ static bool copy_number(const char *text, char *ret, size_t cap)
 	return true;
 }
 
-/* False: the box has not asked as our program does. */
+/* False: the request is not one that our agent would send. */
 static bool read_request(const struct ask *x, struct card_request *r)
 {
 	const Trib__V1__Want *w = x->want;

@@ -1,11 +1,17 @@
-/* HQ's decisions about cards: blocks, new cards, PINs, merges, and the way from an old system and back.
+/* Carries out HQ's decisions about cards: blocks, new cards, PINs, merges, and the import of cards
+ * from an old system or their return to it.
  *
- *   a person ──────> change.c ──┐
+ *   a user ────────> change.c ──┐
  *   a lane ──> ask.c ──┘        │              ┌──> entries of HQ's journal
  *   trib.card_due ──> due.c ────┼──> jobs.c ───┼──> trib.apply_cards(), by items.c
  *   a page of rows ─> import.c ─┘              └──> a sealed copy in a down log, by notes.c
  *
- * The migration `cards` has the tables and their invariants. */
+ * Each decision is an entry of HQ's journal. Only HQ has that journal, so a database restore could
+ * lose the entry. HQ therefore puts an encrypted copy, a "note", into a down log, from where
+ * recovery gets it back.
+ *
+ * schema/50_cards.sql has the SQL functions, and migrations/0033_cards.sql the tables. Both list
+ * invariants. */
 #ifndef TRIB_HQ_CARDS_H
 #define TRIB_HQ_CARDS_H
 
@@ -45,7 +51,8 @@ struct card_request {
 /* Decide the request, and carry it out. Copies it. */
 void cards_change(struct hqd *h, const struct card_request *r);
 
-/* Seal len bytes so that only HQ opens them, and only for this purpose. A seal is CARDS_SEAL_BYTES longer. */
+/* Encrypt len bytes so that only HQ can decrypt them, and only for this purpose. The result is
+ * CARDS_SEAL_BYTES longer. */
 #define CARDS_SEAL_BYTES 40
 void cards_seal(const struct hqd *h, const char *purpose, const void *text, size_t len,
 		uint8_t *ret);
@@ -56,10 +63,11 @@ bool cards_unseal(const struct hqd *h, const char *purpose, const uint8_t *seale
 void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 void cards_do_due(struct hqd *h);
 
-/* A message has come back after the books were set back. If it is a note, add its entries to the array. */
+/* Call this for a down message that recovery has got back after a restore. If the message is a
+ * note, this adds its entries to the array. */
 void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t *redo);
 
-/* Keep these entries until they can be booked again. Takes the array. */
+/* Save these entries in the database until they can be booked again. Takes the array. */
 void cards_state_redo(json_t *redo, struct down_op *op);
 
 #endif

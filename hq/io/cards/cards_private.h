@@ -1,4 +1,5 @@
-/* What the files in hq/io/cards share. */
+/* Declares what the files in hq/io/cards share, above all the job: one transaction that reads,
+ * decides and writes. cards.h has the overview. */
 #ifndef TRIB_HQ_CARDS_PRIVATE_H
 #define TRIB_HQ_CARDS_PRIVATE_H
 
@@ -20,8 +21,9 @@ struct card_batch { /* the transaction of a job */
 	int err;
 };
 
-/* Reads, decides and writes. Jobs run one after the other, and no group of ingest comes between the
- * reading and the writing, so what a job has read of accounts and cards still holds. */
+/* A job reads, decides and writes. Jobs run one after the other, and the writer books no group
+ * between a job's read and its write. So what a job has read of accounts and cards is still true
+ * when it writes. */
 struct card_job {
 	struct card_job *next;
 	const char *sql; /* static, with one parameter */
@@ -34,8 +36,8 @@ struct card_job {
 	void *ctx;
 };
 
-/* Work of which there is much, and for which no till waits. Ops go before groups, so two kinds of it would
- * take turns, and no shop's entry would be booked any more. */
+/* Bulk work, for which no till waits. The writer runs ops before groups. So without a pause, two
+ * kinds of bulk work would alternate, and HQ would book no entries of stores any more. */
 struct card_bulk {
 	struct hqd *h;
 	void (*start)(void *ctx);
@@ -44,11 +46,11 @@ struct card_bulk {
 	int64_t since_ms;
 };
 
-/* Call start() from the loop when no op is in the way and no till waits; for neither we wait without end.
- * b must stay in place until then. */
+/* Call start() from the loop as soon as the writer has no op and no till is waiting. Both waits
+ * have a time limit. b must stay valid until then. */
 void cards_give_way(struct card_bulk *b);
 
-/* The job must stay in place until its done(). */
+/* Queue a job. The struct must stay valid until its done(). */
 void cards_submit(struct hqd *h, struct card_job *job);
 
 /* Begin the batch's next entry. It borrows the account and d. */
@@ -77,14 +79,15 @@ int MUST_CHECK cards_add_notes(struct card_batch *b);
 
 /* ---- change.c ---- */
 
-/* Give c->into the PIN of the account `from`, whose seal is in that column unless it is null. One that we
- * cannot open must be set anew. c borrows ret. */
+/* Give c->into the PIN of the account `from`, whose sealed verifier is in that column unless it is
+ * null. If HQ cannot decrypt the verifier, the PIN must be set anew. c borrows ret. */
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
 		    int column, Trib__V1__CardChanged *c, uint8_t ret[PIN_SEALED_BYTES]);
 
 /* ---- prefunding.c ---- */
 
-/* Place some of what is due. Then done() runs, with ERR_NOT_FOUND if nothing could be placed now. */
+/* Prefund some of the accounts that are due. Then done() runs, with ERR_NOT_FOUND if none could be
+ * prefunded now. */
 void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message));
 
 #endif

@@ -1,9 +1,9 @@
 /* Carries out one request about a card. Called by ask.c, hq/io/approvals and hq/io/api.
  *
  *   hash the new PIN ──> job ──┬──> done
- *                         ^    ├──> check the PIN ──right──┐
- *                         │    └──> a shop's block is due ─┤
- *                         └────────────────────────────────┘ */
+ *                         ^    ├──> check the PIN ──right───┐
+ *                         │    └──> a store's block is due ─┤
+ *                         └─────────────────────────────────┘ */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

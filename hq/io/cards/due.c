@@ -1,5 +1,6 @@
-/* Does what the database says is due about cards, so it goes on after a restart. First come the entries
- * that a restore has lost, then the rows of trib.card_due, then placing. Called through hq_up. */
+/* The worker for the card tasks that the database records as due, so that they continue after a
+ * restart. It first books the entries that a restore has lost, then handles the rows of
+ * trib.card_due, and then prefunds imported cards. Called through hq_up. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -128,7 +128,8 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 	x.e.issued = &x.body;
 	b->store = x.body.store = (int32_t)pg_int(rows, i, STORE);
 	x.body.has_is_waiting = x.body.is_waiting = !has_money;
-	/* Whoever knew the number could have opened it with a PIN of his own before the first import. */
+	/* Whoever knew the number could have opened it with a PIN of their own before the first
+	 * import. */
 	x.body.has_needs_pin = x.body.needs_pin =
 		r->had_password && (pg_null(rows, i, IS_WAITING) || !pg_bool(rows, i, HAS_PIN));
 	if (r->tier != NULL && tier_rank(tier_review_rules(b->h), r->tier) >=

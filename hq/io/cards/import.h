@@ -1,4 +1,6 @@
-/* Takes over a page of the old system's cards, in one transaction. */
+/* Imports one page of cards from the chain's old system, in one transaction.
+ *
+ * A page is small, because a grant that a till needs may have to wait for this transaction. */
 #ifndef TRIB_HQ_IMPORT_H
 #define TRIB_HQ_IMPORT_H
 
@@ -26,7 +28,8 @@ struct import_page {
 	size_t n;
 	struct import_row rows[IMPORT_PAGE];
 
-	/* Runs once, as book_op.done. Without an error it takes `items`, which has one for each row. */
+	/* Runs once, as book_op.done. If err is 0, it takes `items`, which has one item for each
+	 * row. */
 	void (*done)(struct import_page *p, int err, const char *message, json_t *items);
 };
 

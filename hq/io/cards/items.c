@@ -1,5 +1,5 @@
-/* Says what an entry changes in the tables. It reads nothing but the entry, so one that has come back
- * after a restore is booked as it was the first time. Called by jobs.c. */
+/* Computes what an entry changes in the tables. It reads nothing but the entry, so an entry that
+ * has come back after a restore is booked as it was the first time. Called by jobs.c. */
 #include <stdio.h>
 
 #include "hq/io/cards/cards_private.h"

@@ -1,4 +1,5 @@
-/* Runs the jobs of this folder. Between two of them, grants and a group of ingest have their turn. */
+/* Runs the jobs of this folder, one at a time. Between two jobs, the writer can commit grants and a
+ * group of ingest. */
 #include <stdlib.h>
 
 #include "common/io/fault.h"

@@ -1,5 +1,6 @@
-/* Keeps a copy of each entry about cards in a down log, from where it comes back if the books are set
- * back. It is sealed, because it may have card numbers. Called by jobs.c and hq/io/recovery. */
+/* Keeps a copy (a "note") of each entry about cards in a down log, from where recovery gets it back
+ * after a restore. The note is encrypted, because it may contain card numbers. Called by jobs.c and
+ * hq/io/recovery. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,10 @@
-/* Places value of cards that were taken over in their shop, by grants that nobody wanted, so that they pay
- * on a first morning without a line. Called by due.c.
+/* Prefunds imported cards: grants their value to their store without a want, so that the cards work
+ * on the first morning even if the store is offline. Called by due.c.
  *
- *   trib.place_due of one shop ──> the accounts ──one op──> grants, and a recall of nothing
+ *   trib.place_due of one store ──> the accounts ──one op──> grants, and a recall of nothing
  *
- * Only an entry of the shop covers grants, and at night it writes none. But it answers each recall by one. */
+ * Only an entry of the store covers a grant, and at night a store writes no entries. But it answers
+ * each recall with an entry, so HQ adds a recall of nothing. */
 #include <string.h>
 
 #include "common/core/till/rules.h"
@@ -14,7 +15,7 @@
 
 #define AT_ONCE 100
 #define SLICES_OF_CARD 4
-#define UNDER_WAY_MAX 1024u /* to one shop; the rest of the room is for its tills */
+#define UNDER_WAY_MAX 1024u /* to one store; the remaining capacity is for its tills */
 
 static struct {
 	struct hqd *h;
@@ -49,8 +50,7 @@ static size_t choose(const struct account_view *v, const uint8_t *id, struct hol
 
 	account_view_wanted(v, id, &pool, &a);
 	need.amount = rules_account_type(tier_review_rules(v->h), pool.type)->offline_keep;
-	for (size_t i = 0; i < a.n_holders;
-	     i++) { /* after a restore it may have been placed before */
+	for (size_t i = 0; i < a.n_holders; i++) { /* it may have been prefunded before a restore */
 		if (a.holders[i].stream == prefunding.stream->index)
 			need.amount -= a.holders[i].amount;
 	}

@@ -1,4 +1,4 @@
-/* Fences a life, and closes a store: see incarnations.h. Called by hq/io/api. */
+/* Fences an incarnation, and closes a store: see incarnations.h. Called by hq/io/api. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -53,7 +53,8 @@ static int add_fence(const struct fence *f, struct own_entries *own, struct down
 	return 0;
 }
 
-/* All other boxes keep a note of it. So it outlives a restore of HQ and relays together. */
+/* All other hosts keep a note of the fence, so that it survives a restore of HQ and relays
+ * together. */
 static int add_notes(const struct hqd *h, const struct fence *f, struct down_op *op)
 {
 	struct position booked = ingest_stream_at(h->ingest, f->incarnation->index)->booked;
@@ -161,7 +162,7 @@ static void on_done(void *ctx, int err, const char *message)
 	}
 	if (err == 0) {
 		facts_send_due(h);
-		incarnations_release_due(h); /* points debt may have waited for an heir */
+		incarnations_release_due(h); /* points debt may have waited for a successor store */
 	}
 	x->done(x->ctx, err, message);
 	free(x);

@@ -1,7 +1,11 @@
-/* Ends the lives of stores, and releases what they held. Each decision is an entry of HQ's journal.
+/* Fences incarnations, and releases the value that they held.
  *
  *   active ──incarnations_fence──> ending ──its last entry is booked──> ended ──┐
- *                                    └── incarnations_release, by a person ─────┴──> the pool */
+ *                                    └── incarnations_release, by a user ───────┴──> the pool
+ *
+ * The value of a fenced incarnation is stranded, because its host may have spent some of it in
+ * entries that HQ has not booked. HQ moves the value to the pool when the incarnation has ended, or
+ * when a user orders the release. Each of these decisions is an entry of HQ's journal. */
 #ifndef TRIB_HQ_INCARNATIONS_H
 #define TRIB_HQ_INCARNATIONS_H
 
@@ -15,18 +19,23 @@ struct fence {
 	const struct hq_stream
 		*successor_store; /* close the store too: its accounts' new home; or NULL */
 	const char *reason;
-	bool is_revoked; /* shut its box out, unless the life has ended; the box is told nothing */
-	const uint8_t *successor; /* the signing key that is promised the next life; NULL: none is */
-	bool is_unattended; /* no person decides: ERR_STATE if one has ended the life meanwhile */
+	/* Also lock its host out, unless the incarnation has ended. The host is not notified. */
+	bool is_revoked;
+	/* The signing key to which the next incarnation is promised; or NULL. */
+	const uint8_t *successor;
+	/* No user decides this. ERR_STATE if a user has ended the incarnation meanwhile. */
+	bool is_unattended;
 };
 
-/* In one transaction: end the life at its booked position, unless it has ended before, tell its box, and
- * close the store if it has an heir. Copies f, but borrows its texts until done(), which is called as
- * book_op.done is. ERR_STATE: the store is closed or has a newer life, or the heir has no box. */
+/* In one transaction: fence the incarnation at its booked position (unless it has ended before),
+ * notify its host, and close the store if f names a successor store. Copies f, but borrows its
+ * texts until done(), which is called as book_op.done is. ERR_STATE: the store is closed or has a
+ * newer incarnation, or the successor store has no host. */
 void incarnations_fence(struct hqd *h, const struct fence *f,
 			void (*done)(void *ctx, int err, const char *message), void *ctx);
 
-/* Parts of that transaction: the entry *fenced*; all that closes the store. */
+/* Parts of that transaction. The first adds the entry `fenced`, the second all that closes the
+ * store. */
 void incarnations_add_fenced(const struct fence *f, struct own_entries *own);
 void incarnations_add_close(const struct fence *f, struct own_entries *own, struct down_op *op);
 
@@ -38,8 +47,9 @@ void incarnations_on_request(struct hqd *h, ProtobufCBinaryData bytes, incarnati
 
 /* ---- release.c ---- */
 
-/* Note that a person releases what is stranded of a store's life, or with incarnation 0 of all its lives.
- * Copies the reason. done() is called when that is committed; the value then follows in steps. */
+/* Record a user's order to release the stranded value of an incarnation; with incarnation 0, of all
+ * the store's incarnations. Copies the reason. done() is called when the order is committed. The
+ * value then moves in steps. */
 void incarnations_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
 			  void (*done)(void *ctx, int err, const char *message), void *ctx);
 

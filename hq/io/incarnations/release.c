@@ -1,10 +1,10 @@
-/* Moves what is stranded of a life into the pool, some hundred slices in a transaction, so that no till
- * waits for long. Called by run.c and hq/io/api.
+/* The worker that moves an incarnation's stranded value into the pool. A transaction moves only
+ * some hundred slices, so that no till waits for long. Called by run.c and hq/io/api.
  *
- *   a life that is due ──query──> its next slices ──one op──> an entry `released` for each account
- *                                      └── none: it is due no more
+ *   a due incarnation ──query──> its next slices ──one op──> an entry `released` for each account
+ *                                  └── none: it is no longer due
  *
- * The database says what is due, so a release goes on after a restart. */
+ * The database records what is due, so a release continues after a restart. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,8 +35,8 @@ static const char move_sql[] =
 	"SELECT trib.release($6::int4, $7::int4, account, lot, unit, p, b) FROM unnest($1::uuid[],"
 	" $2::int8[], $3::int2[], $4::int8[], $5::int8[]) AS d(account, lot, unit, p, b)";
 
-/* A person's release is over then. What late entries bring afterwards stays stranded, because their box
- * may still spend it. */
+/* A release that a user has ordered ends here. What late entries bring afterwards stays stranded,
+ * because their host may still spend it. */
 static const char done_sql[] =
 	"UPDATE trib.incarnation SET release_reason = NULL, is_stranded = stranded_no <> $2::int8"
 	" WHERE store = trib.store_of($1::int4) AND incarnation = ($1::int4 >> 20) + 1";
@@ -206,7 +206,7 @@ void incarnations_release_due(struct hqd *h)
 	worker_wake(&worker, &h->workers, 0.);
 }
 
-/* ---- a person's decision ---- */
+/* ---- a user's decision ---- */
 
 struct decision {
 	struct book_op op;

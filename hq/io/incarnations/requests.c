@@ -1,9 +1,9 @@
-/* Answers a box that asks for its shop's next life, as core/succession.h decides. Called by
- * hq/io/relays/enroll.c, through hq_up.
+/* Answers a host that asks for its store's next incarnation, as hq/core/succession.h decides.
+ * Called by hq/io/relays/enroll.c, through hq_up.
  *
- *   note it ──> promise and fence ──> tell heads ──> certify ──> fence, if it carries a branch
+ *   note it ──> promise and fence ──> report heads ──> certify ──> fence, if it carries a branch
  *
- * The box asks until it has its certificate, and each request takes the next step that is due. */
+ * The host asks until it has its certificate, and each request takes the next step that is due. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -73,7 +73,8 @@ static void answer(struct request *q, Trib__V1__IncarnationState state, Trib__V1
 	free(q);
 }
 
-/* Run a statement whose first two parameters name the life. Takes the others, v[2] to v[n - 1]. */
+/* Run a statement whose first two parameters name the incarnation. Takes the others, v[2] to v[n -
+ * 1]. */
 static void query(struct request *q, const char *sql, struct sqltext *v, int n,
 		  void (*done)(void *ctx, int err, const PGresult *rows, const char *message))
 {
@@ -105,7 +106,7 @@ static void on_probed(void *ctx, int err, const PGresult *rows, const char *mess
 		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED, &probed);
 }
 
-/* The life that has the request's keys already; or NULL. */
+/* The incarnation that has the request's keys already; or NULL. */
 static struct hq_stream *certified(const struct request *q)
 {
 	struct hq_stream *s = q->h->by_node[q->s->node];
@@ -185,7 +186,7 @@ static bool read_subject(struct request *q, const PGresult *rows)
 	return x->entity != NULL && x->time_zone != NULL;
 }
 
-/* Silence counts only while the shop's relay is linked, and is heard itself. */
+/* A store's offline time counts only while its relay is linked, and is itself online. */
 static int64_t offline_ms(struct hqd *h, const struct hq_stream *s)
 {
 	const struct hq_region *r = streams_find_region(h, s->region);

@@ -1,5 +1,7 @@
-/* Members' records as the database has them: sealed, and found by keyed hashes. Both keys are derived from
- * node.keys, so a stolen dump shows nothing, and the backup of keys that a chain has already is enough. */
+/* Encrypts members' records for the database, and computes the keyed hashes by which HQ finds them.
+ *
+ * Both keys are derived from HQ's file node.keys. So a stolen database dump reveals no record, and
+ * the chain needs no backup beyond that of its keys. */
 #ifndef TRIB_HQ_MEMBER_VAULT_H
 #define TRIB_HQ_MEMBER_VAULT_H
 
@@ -16,8 +18,8 @@ void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HA
 void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t *change,
 		       struct sqltext *ret);
 
-/* Lay the changes of trib.member_of() over each other, into a new object. NULL: one is damaged, which
- * is logged. */
+/* Apply the changes that trib.member_of() returns, in order, to a new object. NULL: a change is
+ * damaged, which is logged. */
 json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const char *changes);
 
 #endif

@@ -1,5 +1,5 @@
-/* Says what certificates and messages that came back mean for the books, as rows of the type trib.back.
- * We have signed them all, so one that cannot be unpacked means that memory has run out. Called by
+/* Turns the certificates and messages that recovery got back into rows of the type trib.back. We
+ * have signed them all, so one that cannot be unpacked means that memory has run out. Called by
  * recovery_take.c. */
 #include <sodium.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@ static void *need(void *p)
 	return p;
 }
 
-/* Add an item about a life. Takes its other fields. */
+/* Add an item about an incarnation. Takes its other fields. */
 static void add(json_t *items, const char *what, int32_t node, uint32_t incarnation, json_t *fields)
 {
 	json_t *about =
@@ -35,7 +35,7 @@ static json_t *uuid(ProtobufCBinaryData id)
 	return sqljson_uuid(id.data);
 }
 
-/* ---- lives ---- */
+/* ---- incarnations ---- */
 
 static json_t *seed(Trib__V1__Direction direction, const Trib__V1__Signed *certificate)
 {
@@ -64,7 +64,7 @@ void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *m,
 		      bytea(c->sign_key), "curve_key", bytea(c->curve_key), "head",
 		      seed(TRIB__V1__DIRECTION__UP, m), "down_head",
 		      seed(TRIB__V1__DIRECTION__DOWN, m)));
-	if (c->has_branch_of) /* such a life is fenced from its beginning */
+	if (c->has_branch_of) /* such an incarnation is fenced from its beginning */
 		add_fence(items, c->node, c->incarnation, 0);
 	free(packed.data);
 }

@@ -40,8 +40,9 @@ void recovery_job_notice(uint32_t epoch, const char *what)
 	mark_unverified(RECOVERY_RECOVERING);
 }
 
-/* The state as one array: epoch, whether it is set back, leave, and the holders that are untold. While
- * the books are set back, all are untold after a start anyway. */
+/* The state as one array: the epoch, whether the books were restored, the override, and the holders
+ * whose down log's end is not reported yet. While the books count as restored, all holders are
+ * unreported after a start anyway. */
 static void describe(struct sqltext *ret)
 {
 	const struct hqd *h = recovery_job.h;
@@ -87,7 +88,8 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
 		l->is_unreported = true; /* only its certificate is back */
 }
 
-/* While we run, load.c refuses a database that is behind our memory. So only a start is in doubt. */
+/* While HQ runs, load.c refuses a database that is behind HQ's memory. So the books can be
+ * unverified only after a start. */
 static void load_first(struct hqd *h, const PGresult *chain)
 {
 	bool is_unverified = pg_bool(chain, 0, PQfnumber(chain, "is_doubted"));

@@ -1,5 +1,9 @@
-/* Finds out whether the books were set back, and mends them. hq/core/recovery.h decides; relays_ask.c asks
- * the relays. One transaction runs at a time, and all that it needs to go on is in the database. */
+/* The worker that detects whether the books were restored from an older backup, and then runs the
+ * recovery.
+ *
+ * hq/core/recovery.h decides each step, and hq/io/relays/relays_ask.c asks the relays for the lost
+ * data. One transaction runs at a time. The progress is recorded in the database, so a restart
+ * continues the recovery. */
 #ifndef TRIB_HQ_RECOVERY_JOB_H
 #define TRIB_HQ_RECOVERY_JOB_H
 
@@ -12,7 +16,7 @@ void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *inc
 /* Called whenever the books were opened. */
 void recovery_job_start(struct hqd *h);
 
-/* Something has happened after which there may be more to do. */
+/* Wake the worker, because something has happened that may let the recovery continue. */
 void recovery_job_wake(void);
 
 /* These two as in struct hq_up. */

@@ -1,4 +1,5 @@
-/* What the files that mend the books share. */
+/* Declares the state and the tasks that the files in hq/io/recovery share. recovery_job.h has the
+ * overview. */
 #ifndef TRIB_HQ_RECOVERY_PRIVATE_H
 #define TRIB_HQ_RECOVERY_PRIVATE_H
 
@@ -33,7 +34,8 @@ extern struct recovery_job recovery_job;
 
 /* ---- recovery_job.c ---- */
 
-/* We have signed something in that epoch that the books do not have; 0: in an unknown one. */
+/* Call this on proof that HQ has signed something that the books lack. `epoch` is the epoch in
+ * which HQ signed it; 0: unknown. */
 void recovery_job_notice(uint32_t epoch, const char *what);
 
 /* ---- recovery_take.c, recovery_redo.c, recovery_settle.c ---- */
@@ -48,7 +50,7 @@ extern const struct recovery_job_task recovery_job_take, recovery_job_redo, reco
 void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *certificate,
 				  const Trib__V1__Certificate *c);
 
-/* `at` may be NULL: then nothing of the life counts that is not booked. */
+/* `at` may be NULL: then only those entries of the incarnation count that are already booked. */
 void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
 				 const Trib__V1__FenceNote *at);
 

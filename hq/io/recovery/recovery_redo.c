@@ -1,5 +1,5 @@
-/* Books grants and fences again whose messages have come back. Each gets a new entry in HQ's journal.
- * Called by recovery_job.c. */
+/* Books again the grants and fences whose down messages recovery has got back. Each gets a new
+ * entry in HQ's journal. Called by recovery_job.c. */
 #include <stdlib.h>
 #include <string.h>
 

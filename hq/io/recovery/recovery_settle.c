@@ -1,6 +1,6 @@
-/* Settles what does not add up when all is back. A release leaves no message, so only the grants that
- * followed it show that it was made. What is missing even then is the chain's loss, never a member's.
- * Called by recovery_job.c. */
+/* Settles what does not add up when recovery has got everything back. A release leaves no down
+ * message, so only the grants that followed it show that it was made. What is missing even then is
+ * the chain's loss, never a member's. Called by recovery_job.c. */
 #include <stdlib.h>
 
 #include "hq/io/recovery/recovery_private.h"

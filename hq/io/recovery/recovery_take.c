@@ -1,6 +1,6 @@
-/* Verifies what relays and boxes hand back, and writes it into the database. Only our own signature
- * proves that the books were set back: what a relay merely claims holds up no other region. Called
- * through hq_up, and by recovery_job.c. */
+/* Verifies what relays and hosts hand back, and writes it into the database. Only HQ's own
+ * signature proves that the books were restored, so a relay's mere claim cannot stop other regions.
+ * Called through hq_up, and by recovery_job.c. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,7 +41,8 @@ static bool is_ours(const Trib__V1__Signed *m, const char *domain)
 
 /* ---- certificates ---- */
 
-/* Whether the life is unknown, and can be added: lives have no gaps, and a code names one store. */
+/* Whether the incarnation is unknown, and can be added: incarnations have no gaps, and a code names
+ * one store. */
 static bool is_next_incarnation(struct hqd *h, const Trib__V1__Certificate *c)
 {
 	const struct hq_stream *last = h->by_node[c->node],
@@ -126,7 +127,8 @@ static void take_ack(const struct hq_stream *s, const Trib__V1__Signed *m, struc
 		notice(b->hq_epoch, "ack");
 }
 
-/* The chain begins at the life's certificate, so a head that we have signed is of no other log. */
+/* The hash chain begins at the incarnation's certificate, so a head that HQ has signed cannot
+ * belong to another log. */
 static bool continues_log(const struct hq_stream *s, const Trib__V1__Batch *b, struct arena *a)
 {
 	const Trib__V1__SignedHead *signed_head;
