@@ -20,8 +20,9 @@
 #include "hq/io/users/users.h"
 #include "hq/load.sql.h"
 
-/* This empty file says that the keys beside it have kept books. On an empty database they would give
- * the numbers of shops and messages a second time. */
+/* This empty file records that the keys beside it have been used with books. With an empty
+ * database, HQ would use these keys to give out the numbers of stores and messages a second
+ * time. */
 #define HAS_BOOKS_FILE "has-books"
 
 static bool has_books;
@@ -81,7 +82,7 @@ static uint64_t get_u64(const PGresult *r, int row, int col)
 	return strtoull(PQgetvalue(r, row, col), NULL, 10);
 }
 
-/* The process ends then, and the next one mends the books. */
+/* The process ends then, and the next one runs the recovery. */
 static int went_back(const char *what, uint64_t had, uint64_t has)
 {
 	log_event(LOG_LEVEL_CRITICAL, "books_went_back",
@@ -293,7 +294,7 @@ static int load_blocked(struct hqd *h, const PGresult *r)
 	return 0;
 }
 
-/* Load all grants under way, also those whose commit we never heard of. */
+/* Load all grants under way, also those whose commit HQ has not seen confirmed. */
 static int load_transits(struct hqd *h, const PGresult *r)
 {
 	ingest_forget_transits(h->ingest);
@@ -314,7 +315,8 @@ static int load_transits(struct hqd *h, const PGresult *r)
 	return 0;
 }
 
-/* A cut may come back before its life does. Then the state is read once more. */
+/* Recovery may get a month's cut back before the cut's incarnation. Then the state is read once
+ * more. */
 static void load_cuts(struct hqd *h, const PGresult *r)
 {
 	ingest_forget_cuts(h->ingest);

@@ -1,4 +1,8 @@
-/* Reads HQ's state from the database, at the start and after each reconnect. */
+/* Loads HQ's in-memory state from the database, at the start and after each reconnect of the
+ * writer.
+ *
+ * After a lost connection, HQ does not know whether its last transaction was committed. So it reads
+ * the state again before it writes anything. */
 #ifndef TRIB_HQ_LOAD_H
 #define TRIB_HQ_LOAD_H
 

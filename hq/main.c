@@ -169,8 +169,8 @@ static void take_password(void)
 		log_event(LOG_LEVEL_ERROR, "credential_unreadable", "name=postgres-password");
 }
 
-/* Raise the limit of open files: each connection takes a descriptor, also that of a stranger at the
- * enrolment socket. */
+/* Raise the limit of open files: each connection takes a descriptor, also that of an
+ * unauthenticated client at the enrolment socket. */
 static void raise_descriptor_limit(void)
 {
 	struct rlimit limit;

@@ -285,7 +285,7 @@ static void on_signal(struct ev_loop *loop, struct ev_signal *w, int revents)
 	ev_timer_start(loop, &check);
 }
 
-/* ---- what we tell the service manager: see service.h ---- */
+/* ---- what we report to the service manager: see service.h ---- */
 
 static bool prove(void *ctx)
 {

@@ -1,4 +1,5 @@
-/* The clocks that trib-hq's io uses. */
+/* Reads the three clocks that HQ's io uses: the wall clock, the monotonic clock and the steady
+ * clock. */
 #ifndef TRIB_HQ_CLOCK_H
 #define TRIB_HQ_CLOCK_H
 
@@ -10,9 +11,9 @@ int64_t hq_wall_ms(void);
 /* Milliseconds of the monotonic clock, which nobody can set: use it for intervals. Never 0. */
 int64_t hq_mono_ms(void);
 
-/* Headquarters' steady clock, by which the chain counts how old a message is. It begins with what the
- * wall clock shows when trib-hq starts, and then nobody can set it. So it goes on over a restart, and
- * on another machine, unless a wall clock was set in between. Never 0. */
+/* HQ's steady clock, by which the chain measures the age of a message. It begins at the wall
+ * clock's time when trib-hq starts, and nobody can set it afterwards. So it continues across a
+ * restart, also on another machine, unless a wall clock was set in between. Never 0. */
 uint64_t hq_steady_ms(void);
 
 #endif

@@ -1,4 +1,5 @@
-/* Counts HQ's own work. api/admin/daemon_metrics.c shows the figures to Prometheus. */
+/* Counts booked groups and finished wants. api/admin/daemon_metrics.c exports the figures to
+ * Prometheus. */
 #ifndef TRIB_HQ_COUNTERS_H
 #define TRIB_HQ_COUNTERS_H
 

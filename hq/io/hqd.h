@@ -1,4 +1,8 @@
-/* What the parts of trib-hq's io share. They run in one process, on one libev loop. */
+/* Defines the state that all parts of trib-hq's io share.
+ *
+ * `struct hqd` is the daemon, `struct hq_stream` one incarnation of a store, and `struct hq_region`
+ * a region with its relay. `struct hq_up` has the callbacks through which a lower folder reaches a
+ * higher one. All parts run in one process, on one libev loop. */
 #ifndef TRIB_HQ_HQD_H
 #define TRIB_HQ_HQD_H
 
@@ -25,7 +29,7 @@
 #include "hq/io/rule_sets.h"
 
 #define HQ_MAX_REGIONS 256
-#define HQ_READERS 3 /* so many queries for people run at once, however many pages are open */
+#define HQ_READERS 3 /* queries for users that run at once, however many pages are open */
 #define HQ_INCARNATION 1u /* of HQ's own journal, in all epochs: no other node has its entries */
 #define HQ_LOAD_SQLS 12
 #define HQ_LOAD_RESULTS 9
@@ -33,10 +37,10 @@
 /* How far rule sets have got on their way to a store: see rules_deliver.c. */
 struct hq_delivery {
 	uint64_t sent; /* the newest version in its down log */
-	bool is_busy; /* a round is being read or written */
-	unsigned n_parts; /* of a round */
-	uint64_t awaited_seq; /* where the last round ends in the down log */
-	int64_t round_ms; /* when it was sent, by hq_mono_ms(); 0: it has been applied */
+	bool is_busy; /* the parts of a step are being read or written */
+	unsigned n_parts; /* in one step */
+	uint64_t awaited_seq; /* where the last step ends in the down log */
+	int64_t round_ms; /* when that step was sent, by hq_mono_ms(); 0: it has been applied */
 	bool has_format; /* the store has reported it */
 	uint32_t format; /* these three as in Health */
 	uint64_t ready, refused;
@@ -54,7 +58,7 @@ struct hq_asking {
 enum hq_report_state { /* how far a relay is on its present connection */
 	HQ_REPORTED, /* only now it gets rosters: its own may have a revocation that we lack */
 	HQ_PRESENTING,
-	HQ_KNOWS_MORE, /* it has presented a life that we had lost, and must do so again */
+	HQ_KNOWS_MORE, /* it has presented an incarnation that we had lost, and must do so again */
 	HQ_ASKED, /* for its roster */
 };
 
@@ -70,7 +74,7 @@ struct hq_former_relay {
 	int64_t acked_ms;
 };
 
-/* One incarnation of a store. Lives as long as the process. */
+/* One incarnation of a store. It exists until the process ends. */
 struct hq_stream {
 	uint32_t index; /* in hqd.streams and in ingest */
 	struct hq_stream *older; /* earlier incarnation of the node */
@@ -93,7 +97,7 @@ struct hq_stream {
 	int64_t acked_ms; /* when the last ack was sent, by hq_mono_ms() */
 	bool is_reading; /* a query for its next down messages is under way */
 	uint64_t read_from; /* the seq at which that query begins */
-	unsigned n_history_reads; /* queries under way for the journals of its earlier lives */
+	unsigned n_history_reads; /* queries under way for the store's history */
 	unsigned n_card_asks; /* under way */
 	uint64_t parked; /* bytes of its batches that wait, but count against no window */
 	bool is_pull_due; /* later batches were dropped: ask for them when none is parked */
@@ -109,12 +113,12 @@ struct hq_stream {
 	struct hq_delivery rules;
 	uint32_t relay_faults; /* as reported */
 	int64_t last_seen_ms;
-	int64_t heard_ms; /* last_seen_ms by hq_mono_ms(); 0: not heard in this process */
+	int64_t heard_ms; /* last_seen_ms by hq_mono_ms(); 0: not seen by this process */
 	int64_t seen_written_ms; /* when last_seen_ms was last written, by hq_mono_ms() */
 	int64_t linked_ms; /* when its relay last said that it is linked, by hq_mono_ms() */
 	uint8_t health_hash[32]; /* of the newest Health that it signed */
 	struct store_health health; /* what that Health says */
-	int64_t health_ms; /* when we heard it, by hq_mono_ms(); 0: not heard in this process */
+	int64_t health_ms; /* when it arrived, by hq_mono_ms(); 0: not in this process */
 	char software[SOFTWARE_MAX + 1];
 	int32_t first_region; /* of its certificate */
 	int32_t *moved_to; /* the regions that it has been in since; owned */
@@ -123,10 +127,10 @@ struct hq_stream {
 	struct hq_former_relay *former_relays; /* owned */
 	unsigned n_member_asks; /* that are not answered yet */
 	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
-	struct run run; /* the newest that a box of it has claimed */
+	struct run run; /* the newest that a host of it has claimed */
 	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
-	int64_t claimed_ms; /* when we last heard it, by hq_mono_ms(); 0: not in this process */
-	uint64_t n_fenced_claims; /* heard since the fence */
+	int64_t claimed_ms; /* when it last arrived, by hq_mono_ms(); 0: not in this process */
+	uint64_t n_fenced_claims; /* received since the fence */
 	bool is_claim_unwritten;
 	bool is_status_dirty; /* reported state not written to the database yet */
 };
@@ -159,7 +163,7 @@ struct hq_region {
 	struct sync_window out; /* bytes that we may send to the relay, and have sent */
 	bool is_roster_due, is_credit_due;
 	bool hands_back; /* its program answers AskBack */
-	bool is_awaited; /* our books are in doubt, and it has not told what it knows */
+	bool is_awaited; /* the books are unverified, and this relay has not reported yet */
 	bool has_our_roster; /* from this process */
 	enum hq_report_state report_state;
 	int64_t ask_again_ms; /* for its roster; by hq_mono_ms() */
@@ -167,7 +171,7 @@ struct hq_region {
 	struct enroll_bucket enrolments;
 	uint64_t sent_roster;
 	bool takes_directory; /* its program does */
-	uint64_t directory_version; /* the highest that it has told of, or was sent */
+	uint64_t directory_version; /* the highest that it has reported, or was sent */
 	uint8_t directory_hash[32]; /* of the last one on this connection, without its version */
 	int64_t last_seen_ms;
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms() */
@@ -203,7 +207,7 @@ struct hq_up {
 	/* The books can be written, for the first time or again. What was in flight is dropped. */
 	void (*books_opened)(struct hqd *h);
 
-	/* Group g is in the books: tell everybody who waits for it. Takes the batches in
+	/* Group g is in the books: notify everything that waits for it. Takes the batches in
 	 * `released`. g is NULL when the connection broke and these batches were dropped.
 	 * are_facts_due: the commit left rows in trib.facts_due. */
 	void (*books_grew)(struct hqd *h, const struct ingest_group *g,
@@ -242,14 +246,15 @@ struct hq_up {
 	/* HQ may decide: for the first time, again, or for one more store. Start what is due. */
 	void (*may_decide)(struct hqd *h);
 
-	/* Somebody shows a certificate that we do not know. True: we had lost it, and will have it soon. */
+	/* A peer has shown a certificate that HQ does not know. True: a restore has lost it, and
+	 * recovery will soon have it back. */
 	bool (*certificate_shown)(const Trib__V1__Signed *certificate);
 
 	/* A relay has answered about s or, if that is NULL, with its roster. Nothing is verified yet. */
 	void (*handed_back)(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
 			    struct arena *a);
 
-	/* A relay has told something of what it knows, or an entry was repaired. */
+	/* A relay has reported some of what it has, or an entry was repaired. */
 	void (*on_relay_report)(void);
 
 	/* A relay passed on a store's want. The callee may use the arena to unpack it. */
@@ -265,7 +270,7 @@ struct hqd {
 	int64_t started_ms; /* by hq_mono_ms() */
 	/* configuration; strings owned by the config */
 	const char *data_dir, *postgres, *chain_name, *http_listen, *listen, *enroll_listen;
-	const char *advertise, *advertise_enroll; /* the addresses that we tell others */
+	const char *advertise, *advertise_enroll; /* the addresses that we give to others */
 	const char *config_path; /* for the child that checks the books */
 	const struct config *config;
 	struct node_keys keys;
@@ -279,8 +284,8 @@ struct hqd {
 	struct recovery *recovery;
 	bool is_taking_back; /* something has come back that our state does not show yet */
 	int64_t unknown_relays_until_ms; /* so long unknown relays may show a certificate; by hq_mono_ms() */
-	struct hq_stream **streams; /* by index; INGEST_MAX_STREAMS of room */
-	struct hq_stream **by_node; /* newest incarnation of each node; NODE_MAX + 1 of room */
+	struct hq_stream **streams; /* by index; has INGEST_MAX_STREAMS slots */
+	struct hq_stream **by_node; /* newest incarnation of each node; NODE_MAX + 1 slots */
 	uint32_t n_streams;
 	struct hq_region regions[HQ_MAX_REGIONS];
 	struct hq_region *relays; /* all that may link: those of regions, and replaced ones (owned) */
@@ -295,11 +300,11 @@ struct hqd {
 	struct db *db;
 	struct db *live; /* reads that a till may wait for: wants, and down logs with grants */
 	struct db *patient; /* reads of accounts that may take long */
-	struct db *members; /* pages of members for shops */
+	struct db *members; /* pages of members for stores */
 	struct db *tier_reviews; /* reads of histories, for tiers */
 	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
-	struct db *user_readers[HQ_READERS]; /* reads for a person: see api_reader() */
-	struct db *actions; /* the log of what people do */
+	struct db *user_readers[HQ_READERS]; /* reads for a user: see api_reader() */
+	struct db *actions; /* writes the audit log */
 	struct db *finance; /* writes what is known of days and bills, one change at a time */
 	struct link_context *links;
 	struct link_server *relay_server, *enroll_server;

@@ -68,7 +68,8 @@ const Trib__V1__RuleSet *rule_sets_in_force(const struct rule_sets *s, int64_t w
 {
 	const struct published_rules *p = rule_sets_due(s, wall_ms);
 
-	/* If our clock was set back, that version may have left memory for a newer one. */
+	/* If our clock was moved backwards, that version may have been dropped from memory for a
+	 * newer one. */
 	for (; p != NULL && p < s->list + s->n; p++) {
 		if (p->compiled.set != NULL)
 			return p->compiled.set;
@@ -92,7 +93,7 @@ const struct published_rules *rule_sets_next(const struct rule_sets *s, uint64_t
 	return next;
 }
 
-/* The older version that was needed longest ago, if they take too much room; else NULL. */
+/* The older version that was needed longest ago, if they take too much memory; else NULL. */
 static struct published_rules *one_too_many(const struct rule_sets *s, int64_t wall_ms)
 {
 	struct published_rules *oldest = NULL;

@@ -1,5 +1,7 @@
-/* The published versions of the rules, as headquarters has them in memory. All are listed. The one in
- * force and those to come are compiled; older ones are while there is room. */
+/* Keeps the published versions of the rules in HQ's memory.
+ *
+ * Every version is listed. The version in force and future versions are always compiled. Older ones
+ * stay compiled only while they fit into RULE_SETS_SPARE_BYTES. */
 #ifndef TRIB_HQ_RULE_SETS_H
 #define TRIB_HQ_RULE_SETS_H
 
@@ -31,7 +33,7 @@ struct published_rules *rule_sets_find(const struct rule_sets *s, uint64_t versi
 /* List a version, unless it is listed. Aborts when out of memory. */
 struct published_rules *rule_sets_add(struct rule_sets *s, const struct published_rules *p);
 
-/* Keep a compiled version, and drop those older ones for which there is no room then. Takes v. */
+/* Keep a compiled version, and drop older ones that then exceed the memory limit. Takes v. */
 void rule_sets_keep(struct rule_sets *s, struct published_rules *p, struct rule_version *v,
 		    int64_t wall_ms);
 
@@ -41,7 +43,7 @@ const struct published_rules *rule_sets_due(const struct rule_sets *s, int64_t w
 /* Its number; or 0. */
 uint64_t rule_sets_due_version(const struct rule_sets *s, int64_t wall_ms);
 
-/* The rules that headquarters itself goes by: those of that version. NULL: there are none. */
+/* The rules that HQ itself applies: those of rule_sets_due(). NULL: there are none. */
 const Trib__V1__RuleSet *rule_sets_in_force(const struct rule_sets *s, int64_t wall_ms);
 
 /* The oldest version above `after` that is in force at wall_ms or will be later; NULL: none. */

@@ -8,7 +8,8 @@
 #include "hq/core/clock_vote.h"
 #include "hq/io/clock.h"
 
-/* A mere sign of life is written at most this often, since ingest updates the same rows. */
+/* If only the "last seen" time has changed, it is written at most this often, because ingest
+ * updates the same rows. */
 #define CLOCK_SLEWS_MS 2000 /* a larger difference means that the clock was set */
 #define SEEN_INTERVAL_MS 10000
 #define ONLINE_MS 30000
@@ -163,14 +164,14 @@ void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_ke
 	set_keys(h, r, sign_key, curve_key);
 	if (old.user_id[0] == '\0' || strcmp(old.user_id, r->user_id) == 0)
 		return;
-	r->is_up = false; /* if the old one is linked, it is told to say hello again */
+	r->is_up = false; /* if the old one is linked, it is asked to say hello again */
 	r->connection = 0;
 	r->has_our_roster = false;
 	r->listen_endpoint[0] = r->enroll_endpoint[0] = '\0';
 	streams_add_replaced(h, r->region, old.sign_key, old.curve_key);
 }
 
-/* ---- signs of life ---- */
+/* ---- when stores were last seen ---- */
 
 void streams_heard(struct hq_stream *s)
 {
@@ -201,7 +202,7 @@ size_t streams_relay_clocks(const struct hqd *h, int64_t ret_off_ms[HQ_MAX_REGIO
 	return n;
 }
 
-/* True if *seen_ms was wrong. heard_ms: 0 if not heard in this process. */
+/* True if *seen_ms was wrong. heard_ms: 0 if not seen by this process. */
 static bool correct(int64_t *seen_ms, int64_t heard_ms, int64_t now_ms, int64_t mono_ms)
 {
 	int64_t right_ms = heard_ms != 0 ? now_ms - (mono_ms - heard_ms) : *seen_ms;
@@ -241,7 +242,7 @@ bool streams_is_online(const struct hq_stream *s, int64_t seen_ms)
 	return seen_ms <= now && now - seen_ms < ONLINE_MS;
 }
 
-/* How long ago the stream's store gave a sign of life; INT64_MAX: it is not linked. */
+/* How long ago the stream's store was last seen; INT64_MAX: it is not linked. */
 static int64_t unheard_ms(const struct hq_region *r, const struct hq_stream *s)
 {
 	int64_t heard_ms;

@@ -1,11 +1,14 @@
-/* The tables of streams and regions in memory: finds them, and tells which stores are online. */
+/* Keeps HQ's in-memory tables of streams, regions and relays.
+ *
+ * A stream here is one incarnation of a store. Besides the lookups, this module records when each
+ * store was last seen, decides which stores are online, and compares their clocks and the relays'
+ * clocks with HQ's. */
 #ifndef TRIB_HQ_STREAMS_H
 #define TRIB_HQ_STREAMS_H
 
 #include "hq/io/hqd.h"
 
-#define STREAMS_SILENCE_MS \
-	20000 /* a relay or a store that says nothing for longer counts as away */
+#define STREAMS_SILENCE_MS 20000 /* a relay or a store that sends nothing for longer is offline */
 
 /* Add a stream that is booked up to `booked`. Copies proto, but takes its certificate. ERR_FULL. */
 int MUST_CHECK streams_add(struct hqd *h, const struct hq_stream *proto,
@@ -38,43 +41,47 @@ void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[
 /* The relay with this CURVE key, also a replaced one; or NULL. */
 struct hq_region *streams_find_relay(const struct hqd *h, const uint8_t curve_key[32]);
 
-/* Note that the store has just given a sign of life. */
+/* Record that the store has just been seen online. */
 void streams_heard(struct hq_stream *s);
 
-/* What the store's clock shows now, as its last Health tells; ours if we have not heard one. */
+/* The time that the store's clock shows now, going by its last Health. HQ's own time if no Health
+ * has arrived. */
 int64_t streams_clock_ms(const struct hq_stream *s);
 
-/* What the clock of the region's relay shows now, less ours. The relay has said hello. */
+/* The time of the region's relay minus HQ's time. The relay must have sent its hello. */
 int64_t streams_relay_clock_off(const struct hq_region *r);
 
 /* The same for all linked relays. Returns their number. */
 size_t streams_relay_clocks(const struct hqd *h, int64_t ret_off_ms[HQ_MAX_REGIONS]);
 
-/* Our wall time, or that of most relays if they are behind us. So nothing ends early because our clock
- * is ahead. */
+/* HQ's wall time, or the time of most relays if they are behind HQ. So nothing expires early
+ * because HQ's clock is ahead. */
 int64_t streams_verified_ms(const struct hqd *h);
 
 /* True if most relays agree with our clock. A machine may have a wrong time until it has asked a time
  * server. */
 bool streams_is_clock_agreed(const struct hqd *h);
 
-/* Set the wall times of all signs of life right after our clock was corrected. Those that we heard
- * ourselves follow from the monotonic clock; an older one that lies ahead was at the latest now. */
+/* Correct all "last seen" wall times after HQ's clock was set. Times that this process has recorded
+ * are computed again from the monotonic clock. An older time that lies in the future becomes the
+ * present time. */
 void streams_correct_times(struct hqd *h);
 
-/* Whether the store counts as online. If this process has heard it, the monotonic clock decides. If
- * not (s may be NULL), the wall clock decides by seen_ms, the last sign of life. */
+/* Whether the store counts as online. If this process has seen the store, the monotonic clock
+ * decides. If not (s may be NULL), the wall clock is compared with seen_ms, the time when the store
+ * was last seen. */
 bool streams_is_online(const struct hq_stream *s, int64_t seen_ms);
 
-/* True if the region's relay is linked, and the store or its relay gave a sign of the store's life
- * lately. Right after the relay's connect, every store that it presented counts, since the store's
- * own sign of life is still on its way. */
+/* True if the region's relay is linked, and the store or its relay has lately reported that the
+ * store is online. Right after the relay has connected, every store that it presented counts,
+ * because the store's own heartbeat is still on its way. */
 bool streams_is_reachable(const struct hqd *h, const struct hq_stream *s);
 
-/* True if a sign of life of the store is overdue. Then we may not know what it took in lately. */
+/* True if the store's heartbeat is overdue. HQ may then lack the store's latest top-ups. */
 bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s);
 
-/* False while the books may be older than what we have told others: see recovery.h. */
+/* False while the books may lack something that HQ has already sent to others: see
+ * hq/core/recovery.h. */
 static inline bool streams_may_decide(const struct hqd *h)
 {
 	return recovery_may_decide(h->recovery);
@@ -86,7 +93,8 @@ static inline bool streams_is_log_open(const struct hqd *h, const struct hq_stre
 	return streams_may_decide(h) && recovery_is_log_open(h->recovery, s->index);
 }
 
-/* Whether the life is revoked, also if that has come back and is not booked again yet. */
+/* Whether the incarnation is revoked. This includes a revocation that recovery has got back, but
+ * has not booked again yet. */
 static inline bool streams_is_shut_out(const struct hqd *h, const struct hq_stream *s)
 {
 	return ingest_stream_at(h->ingest, s->index)->state == INCARNATION_REVOKED ||
