@@ -3,12 +3,13 @@
  * The HTTP listener, the routes, the core and the journal are real. Only the clock is simulated,
  * and PINs are compared without the cost of Argon2id.
  *
- *   fuzz_store_open() ── fuzz_store_begin() ── fuzz_store_call() ...
- *       ── fuzz_store_rewind() ── fuzz_store_begin() ...
+ *   fuzz_store_open() ──> fuzz_store_begin() ──> fuzz_store_call() ... ──> fuzz_store_rewind()
+ *                           ^                                                │
+ *                           └──────────────── the next input ────────────────┘
  *
- * An input must not affect the next input, so fuzz_store_rewind() undoes all calls since fuzz_store_begin().
- * The commits of the turns are only savepoints in one transaction. fuzz_store_rewind() rolls that
- * transaction back, and restores the core's memory. */
+ * An input must not affect the next input, so fuzz_store_rewind() undoes all calls since
+ * fuzz_store_begin(). The commits of the turns are only savepoints in one transaction.
+ * fuzz_store_rewind() rolls that transaction back, and restores the core's memory. */
 #ifndef TRIB_TESTS_FUZZ_STORE_H
 #define TRIB_TESTS_FUZZ_STORE_H
 

@@ -3,8 +3,8 @@
  * discovery.h decides when to ask. The store asks at an enrolment endpoint of HQ or of a relay. HQ
  * answers with a signed relay assignment, which the store saves in a file.
  *
- *   ask ──> an endpoint ──> HQ ──signed `RelayAssignment`──> ASSIGNMENT_FILE ──> the uplink connects there
- *             └── no answer: the next endpoint
+ *   ask ──> an endpoint ──> HQ ──signed `RelayAssignment`──> ASSIGNMENT_FILE
+ *             └── no answer: the next endpoint                 └──> the uplink connects there
  *
  * The configuration key `relay` gives another address for one particular relay. So the store
  * ignores that setting once it is assigned a relay with another key at another address. The setting
