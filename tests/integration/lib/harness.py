@@ -26,11 +26,11 @@ import cluster  # noqa: E402
 import template  # noqa: E402
 import text  # noqa: E402
 from programs import pick_psql, run_program  # noqa: E402
-from text import ChainError  # noqa: E402,F401
-from web import call as http  # noqa: E402,F401
+from web import call as http  # noqa: E402
 from web import wait_until as _wait_until  # noqa: E402
 
 text.is_quiet = True
+ChainError = text.ChainError  # for the tests, which import it from here
 BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
 DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 

@@ -3,8 +3,8 @@
 import unittest
 
 import wire
-from wants_case import BUSY, HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
-from wire import entries, envelope, messages
+from wants_case import HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
+from wire import entries
 
 
 class Value(WantsCase):

@@ -9,7 +9,6 @@ import datetime
 import unittest
 
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
-from harness import http as call
 from harness import wait_until
 from store_case import Store, replay_of
 

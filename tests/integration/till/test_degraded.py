@@ -13,7 +13,7 @@ import unittest
 
 import wire
 from clock_host import HAS_FAKETIME, ClockHost
-from harness import BUILD, scratch_dir, wait_until
+from harness import BUILD, wait_until
 from store_case import Store
 from volume import KIB, MIB, Volume
 from wire import PROTOCOL, envelope, messages
