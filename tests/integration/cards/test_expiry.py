@@ -220,7 +220,3 @@ class Expiry(unittest.TestCase):
         wait_until(lambda: self.chain.sql("SELECT count(*) FROM trib.pool_expiry"
                                           " WHERE lot >> 42 = 999") == [["200"]], 50,
                    "only the unsound ones are left, which")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -93,7 +93,3 @@ class Limits(unittest.TestCase):
         self.chain.sql(f"update trib.account set has_member = true {account}")
         self.assertEqual(status, 5, output)
         self.assertEqual([d["check"] for d in answer_in(output)["differences"]], ["account"])
-
-
-if __name__ == "__main__":
-    unittest.main()

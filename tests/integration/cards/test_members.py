@@ -493,7 +493,3 @@ class AtRest(unittest.TestCase):
         self.assertIsNone(self.issue()["member"])  # replayed
         self.assertEqual(found(self.store, phone=PHONE), [])
         self.store.verified()
-
-
-if __name__ == "__main__":
-    unittest.main()

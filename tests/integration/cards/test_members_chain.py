@@ -5,7 +5,6 @@ import hashlib
 import os
 import pathlib
 import struct
-import unittest
 
 from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
@@ -250,7 +249,3 @@ class Forgotten(Joining, RestoreCase):
         self.sell(self.b, "stays", 700, pin=PIN)
         self.prove("set_back")
         self.assertEqual(self.kept_in(self.b), [])
-
-
-if __name__ == "__main__":
-    unittest.main()

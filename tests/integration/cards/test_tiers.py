@@ -307,7 +307,3 @@ class Hostile(HostileCase):
         self.chain.sql("update trib.account set tier = '' where tier = 'gold'")
         self.assertEqual(status, 5, output)
         self.assertIn(", tier", output)
-
-
-if __name__ == "__main__":
-    unittest.main()

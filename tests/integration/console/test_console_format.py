@@ -25,7 +25,3 @@ class Format(unittest.TestCase):
         status, output = npm.run(self.folder, npm.PRETTIER, "--list-different", *PATTERNS, cwd=TOP)
 
         self.assertEqual(status, 0, f"these files are not formatted:\n{output}To fix them, run in {TOP}:\n{fix}")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -322,7 +322,3 @@ class Books(unittest.TestCase):
         status, output = self.chain.tribctl_status("-o", "json", "journal", "verify", "0101")
         self.assertEqual(status, 0, output)
         self.assertTrue(answer_in(output)["ok"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -256,7 +256,3 @@ class Lies(HostileCase):
         self.chain.tribctl("store", "replace", "0102", "--yes", "--reason", "it writes nonsense")
         self.assertEqual(self.approvers.write_off(it), {"closed": 1, "written_off": 0})
         self.prove()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -198,7 +198,3 @@ class Locks(unittest.TestCase):
             self.session("reader", "select 1")
         self.assertIn("too many connections for role", psql(self.chain, "reader", "").stderr)
         self.sell("2")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -150,7 +150,3 @@ class Alerts(unittest.TestCase):
                 self.assertEqual(re.findall(r'^ {10}(\w+): (?:".+"|>-\n {12}\S.*)$', alert, re.M),
                                  ["summary", "action", "summary_zh", "action_zh"])
                 self.assertRegex(alert, r"severity: (critical|warning)}")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -73,7 +73,3 @@ class Remote(unittest.TestCase):
         for node in (self.chain.hq(), self.chain.relay(1)):
             with self.subTest(node["name"]), self.assertRaises(OSError):
                 call(self.endpoints(node)["https"].replace("https", "http") + "/v1/health")
-
-
-if __name__ == "__main__":
-    unittest.main()

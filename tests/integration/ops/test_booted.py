@@ -125,7 +125,3 @@ class Booted(unittest.TestCase):
         self.wait_status("trib-store", "online, 0 unsent")
         self.assertEqual(self.run_there(f"systemctl show -P NRestarts {' '.join(SERVICES)}").split(),
                          ["1", "1", "1"])
-
-
-if __name__ == "__main__":
-    unittest.main()

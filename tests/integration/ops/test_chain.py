@@ -424,7 +424,3 @@ class Link(unittest.TestCase):
             with self.subTest(line=line), self.assertRaises(harness.ChainError):
                 self.proxy.command(line)
         self.assertEqual(self.proxy.command("status")["mode"], "pass")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -64,7 +64,3 @@ class Chosen(unittest.TestCase):
 
     def test_a_stored_input_breaks_its_fuzz_target(self):
         self.assertEqual(self.chosen("tests/fuzz/corpus/rules.ar")[0], {"fuzz_rules"})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -22,7 +22,3 @@ class Rows(unittest.TestCase):
                 with self.subTest(offset=name_of(row.offset), row=row):
                     self.assertEqual(chain.play(row), said)
             self.assertEqual(chain.tribctl_status("books", "check")[0], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

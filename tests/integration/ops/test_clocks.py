@@ -154,7 +154,3 @@ class Clocks(unittest.TestCase):
         self.set_clock("postgres", 3 * DAY)
         self.assert_all_sell()
         self.chain.add_store("0102", 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -148,7 +148,3 @@ class SecondProcess(unittest.TestCase):
                     self.assertIn(f"another {node['program']} uses", output)
                     self.assertIsNotNone(chain.process(node["name"]).pid)
             self.assertTrue(chain.is_online(chain.store("0101")))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -157,7 +157,3 @@ class InATerminal(unittest.TestCase):
         terminal.reader.join(20)
         self.assertRegex(terminal.shown, r"(?s)starting HQ.*ending everything\s+demo: interrupted")
         self.assertEqual(terminal.shown.count("ending everything"), 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

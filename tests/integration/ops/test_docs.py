@@ -229,7 +229,3 @@ def test_of(path):
 for _path in all_pages():
     _name = re.sub(r"\W", "_", os.path.basename(_path)[:-3]).lower()
     setattr(Commands, f"test_{_name}", test_of(_path))
-
-
-if __name__ == "__main__":
-    unittest.main()

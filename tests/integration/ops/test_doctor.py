@@ -560,7 +560,3 @@ class Owner(Examining):
                                     'kill -KILL "$@"', "kill", *child], check=True)
                     found = json.loads(running.stdout.read())
         self.assertEqual([f["code"] for f in found], ["service_unexamined"])
-
-
-if __name__ == "__main__":
-    unittest.main()

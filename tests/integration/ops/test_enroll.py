@@ -185,7 +185,3 @@ class Enrolment(unittest.TestCase):
         self.assertEqual(self.chain.sql("select count(*) from trib.incarnation"
                                         " join trib.store using (store) where code = '0154'"),
                          [["1"]])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -156,7 +156,3 @@ class Completion(unittest.TestCase):
             return set(text.split(line.strip(), 1)[-1].replace("\r", " ").split())
 
         self.expect(ask)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -71,7 +71,3 @@ class Addresses(unittest.TestCase):
         chain.point(chain.relay(1), f"tcp://hq.test:{port_of(chain.hq())}")
         chain.point(chain.store("0101"), f"tcp://relay.test:{port}")
         chain.sell("6003")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -207,7 +207,3 @@ class Everywhere(unittest.TestCase):
         finally:
             postgres("start")
         wait_until(lambda: get(url + "/readyz")[0] == 200, 60, "ready again")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -107,7 +107,3 @@ class Line(unittest.TestCase):
 
         set_kernel(PROBING, "1")  # as the installed file says
         chain.wait_booked()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -118,7 +118,3 @@ class Uplink(RelayCase):
 
     def test_the_relay_can_be_stopped_while_the_name_server_is_down(self):
         self.assertEqual(self.relay.stop(), 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -130,7 +130,3 @@ class Live(unittest.TestCase):
             self.assertLessEqual(at["x"] + at["w"], 24)
             positions |= cells
         self.assertEqual(len({p["id"] for p in panels()}), len(panels()))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -428,7 +428,3 @@ class Travels(unittest.TestCase):
             self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
             self.check_what_succeeded(chain, summary)
             self.assertEqual(chain.sql("SELECT kind FROM book.exception"), [["set_back"]])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -293,7 +293,3 @@ class Migrated(unittest.TestCase):
                                 " SELECT trib.rfc3339('2027-01-31 16:05:00.2509'), trib.rfc3339(NULL) IS NULL")
 
         self.assertEqual(lines, ["2027-01-31T08:05:00.250Z|t"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -79,7 +79,3 @@ class Secrets(unittest.TestCase):
         status, output = self.chain.tribctl_status("journal", "show", "0101")
         self.assertEqual(status, 0)
         self.assertNotIn(CARD, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

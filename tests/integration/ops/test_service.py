@@ -160,7 +160,3 @@ class Owner(unittest.TestCase):
                      "--config", f"{home}/store.conf"], stdin=subprocess.DEVNULL,
                     capture_output=True, text=True, timeout=60, check=False)
                 self.assertEqual(done.returncode, status, done.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -73,7 +73,3 @@ class Replies(unittest.TestCase):
         self.assertEqual(host.returncode, 1, output)
         self.assertIn("used_code", output)
         self.assertNotIn("bad_code", output)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -92,7 +92,3 @@ class StoreSet(unittest.TestCase):
                                                      "--time-zone", zone, "--reason", "r")
             self.assertNotEqual(status, 0)
             self.assertIn("spelled exactly so", text)
-
-
-if __name__ == "__main__":
-    unittest.main()

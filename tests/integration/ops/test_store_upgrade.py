@@ -117,7 +117,3 @@ class Upgrade(unittest.TestCase):
         self.store.start()
         self.assertEqual(self.store.verified(), 4)
         self.assertEqual(self.kinds(), ["refund", "sale", "top_up", "account_opened"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -657,7 +657,3 @@ class Migrate(Tribctl):
         self.write("m/0002_b.sql", "alter table a add y int;")
         _, err = self.migrate(self.dir + "/m", status=FAILED, PGOPTIONS="-c lock_timeout=100ms")
         self.assertRegex(err, r"0002_b.sql: ERROR: .*\n.*open transactions: reader \(pid \d+\)")
-
-
-if __name__ == "__main__":
-    unittest.main()

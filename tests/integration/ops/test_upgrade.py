@@ -262,7 +262,3 @@ class Upgrade(unittest.TestCase):
                           "reversal_redemption", "expired", "revived", "issued", "booked_out",
                           "adjusted_up", "adjusted_down", "refund_to_card",
                           "reversal_refund_to_card", "top_up_without_gift"])
-
-
-if __name__ == "__main__":
-    unittest.main()

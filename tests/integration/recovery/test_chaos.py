@@ -100,7 +100,3 @@ class PowerCuts(unittest.TestCase):
     def test_what_was_synced_survives_and_the_rest_does_not(self):
         self.assertEqual({self.rows_after_cut("FULL", seed) for seed in range(5)}, {"200"})
         self.assertNotEqual({self.rows_after_cut("OFF", seed) for seed in range(5)}, {"200"})
-
-
-if __name__ == "__main__":
-    unittest.main()

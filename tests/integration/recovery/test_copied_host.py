@@ -1,7 +1,5 @@
 """Two boxes have the same keys and the same journal. The one that was there first goes on selling."""
 
-import unittest
-
 from clones_case import ClonesCase
 from harness import wait_until
 from incarnations_case import REASON
@@ -119,7 +117,3 @@ class Quiet(ClonesCase):
         self.refund(self.host, sale)
         wait_until(lambda: self.of_card(card) == 1000)
         self.prove("journal_copied")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -72,7 +72,3 @@ class Damage(unittest.TestCase):
                 if self.store.process.poll() is None:
                     self.store.stop()
             self.assertIn(self.store.process.returncode, (0, 1), f"TRIB_TEST_SEED={seed}")
-
-
-if __name__ == "__main__":
-    unittest.main()

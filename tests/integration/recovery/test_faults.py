@@ -340,7 +340,3 @@ class CalmStops(FaultCase):
     def test_hq(self):
         self.assertEqual(self.terminate(self.chain.hq()), 0)
         self.prove()
-
-
-if __name__ == "__main__":
-    unittest.main()

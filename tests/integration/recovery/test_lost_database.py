@@ -152,7 +152,3 @@ class Watched(BackupCase):
         with open(max(glob.glob(f"{self.second}/barman/*/wals/*/{'?' * 24}")), "r+b") as f:
             f.write(bytes(8192))
         self.assertIn("missing or damaged", self.backup("trial", status=1))
-
-
-if __name__ == "__main__":
-    unittest.main()

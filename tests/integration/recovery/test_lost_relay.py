@@ -2,7 +2,6 @@
 
 import pathlib
 import shutil
-import unittest
 
 import console
 from assignment_case import WHY, AssignmentCase
@@ -93,7 +92,3 @@ class LostRelay(AssignmentCase):
         self.order("0201", "sales", amount=10400)
         self.chain.wait_booked()
         self.prove(100)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,7 +2,6 @@
 
 import json
 import os
-import unittest
 
 from assignment_case import WHY, AssignmentCase
 
@@ -94,7 +93,3 @@ class MovedStore(AssignmentCase):
         self.move(1)  # a command that is repeated changes nothing
         self.assertEqual(enrol(), first + 1)
         self.prove(10000)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -259,7 +259,3 @@ class NextMorning(unittest.TestCase):
         self.assertEqual(lasting(sell("evening")), lasting(first))
         self.assertEqual(chain.till("0101", "POST", "/v1/orders/1/cancel", {"verb": "sale"})[2]["error"]["param"], "day")
         self.assertFalse(sell("morning")["replayed"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,7 +3,6 @@
 import os
 import shutil
 import subprocess
-import unittest
 
 from doctor_case import Examining
 from harness import TOP, Chain, scratch_dir, wait_until
@@ -79,7 +78,3 @@ class Restored(Examining):
         self.chain.wait_booked()
         self.assertNotIn("store_quarantined", self.wait_codes(self.chain.hq(), "exceptions_open"))
         self.assertEqual([x["kind"] for x in self.chain.tribctl("exception", "list")], ["set_back"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,5 @@
 """An older state of headquarters' database comes up, and the chain mends it."""
 
-import unittest
-
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
 from restore_case import RestoreCase
@@ -178,7 +176,3 @@ class WithAnOfflineRegion(RestoreCase):
         self.spend(unknown, card, 700)
         self.prove("set_back", "granted_twice", loss=600)
         self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))
-
-
-if __name__ == "__main__":
-    unittest.main()

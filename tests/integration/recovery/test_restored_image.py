@@ -3,7 +3,6 @@
 import contextlib
 import os
 import sqlite3
-import unittest
 
 from approvers import Approvers
 from clones_case import ClonesCase
@@ -135,7 +134,3 @@ class Killed(RestoredCase):
         self.wait_incarnation(self.host, 3)
         self.assertEqual(self.of_card(self.old), 5400)
         self.prove("journal_copied")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,5 @@
 """Headquarters' books are in doubt or set back, and boxes or relays are gone."""
 
-import unittest
-
 from approvers import Approvers
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
@@ -89,7 +87,3 @@ class Gone(RestoreCase):
         (exception,), = chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined'")
         Approvers(chain).write_off(exception)
         self.prove("set_back", "grant_lost", loss=300)
-
-
-if __name__ == "__main__":
-    unittest.main()

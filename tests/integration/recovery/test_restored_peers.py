@@ -1,7 +1,5 @@
 """What a relay takes from a headquarters that was set back, and what that believes a relay."""
 
-import unittest
-
 import wire
 from harness import http
 from relay_case import REGION, RelayCase
@@ -31,7 +29,3 @@ class Claims(WantsCase):
         self.b.granted(self.b.want("60010001", 300))
         health = http(f"{self.chain.hq()['url']}/v1/health")[2]
         self.assertEqual((health["books"], health["hq_epoch"]), ("sure", 1))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,5 @@
 """Headquarters' database has a synchronous standby."""
 
-import unittest
-
 from harness import wait_until
 from standby import Standby
 from wants_case import WantsCase, now_ms
@@ -40,7 +38,3 @@ class WithStandby(WantsCase):
         self.b.granted(self.b.want(card, 300))
         self.assertEqual(self.standby.ask("select count(*) from pg_stat_activity"
                                           " where application_name like 'trib-hq%'"), "0")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -98,7 +98,3 @@ class Rollback(unittest.TestCase):
         wait_until(lambda: self.health().get("why") == "journal_rolled_back", 60,
                    "HQ's ack proves it, which")
         self.expect_stopped(first)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,7 +3,6 @@
 import calendar
 import json
 import os
-import unittest
 
 from hostile import FakeRelay, HostileCase
 from harness import wait_until
@@ -152,7 +151,3 @@ class PricedAgain(HostileCase):
         self.chain.sql("update trib.incarnation set unpriced_seq = booked_seq"
                        f" where store = {store.node}")
         self.prove()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -308,7 +308,3 @@ class Prices(unittest.TestCase):
         self.assertEqual(status, 0, output)
         for store in self.chain.stores():
             self.assertTrue(self.chain.tribctl("journal", "verify", node=store)["ok"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -253,7 +253,3 @@ class Delivery(unittest.TestCase):
                 "version": version + 2, "overtaken": [], "too_old": [
                     {"store": "0101", "state": "too_old", "rules_version": version,
                      "software": "old"}]})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -325,7 +325,3 @@ class Neighbours(Reported, unittest.TestCase):
             self.chain.health(self.chain.store(code))["seq"] for code in self.lanes)), 30, "booked")
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,6 @@
 """A relay with stolen keys between a real HQ and real stores. HQ or the store notices what it
 changes, drops, replays or swaps, and nothing of it is booked."""
 
-import unittest
-
 import wire
 from bad_relay import BadRelayCase
 from harness import wait_until
@@ -162,7 +160,3 @@ class Down(BadRelayCase):
         self.relay.to_store(other, batch=swapped.batch(1))
         self.expect_store_notices("0102", "down_batch_invalid")
         self.recovers()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,7 +4,6 @@ replays and delays messages, but no fen moves twice."""
 import os
 import sqlite3
 import threading
-import unittest
 from contextlib import closing
 from datetime import datetime
 
@@ -269,7 +268,3 @@ class Delays(WantsCase):
         self.relink()
         self.prove()
         self.assertEqual(self.held(card), {HOME: 100000, "HQ": 8000})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,7 +3,6 @@ beyond all bounds, and cards with very many tiny lots."""
 
 import json
 import subprocess
-import unittest
 
 from harness import wait_until
 from hq_link_case import Lock
@@ -231,7 +230,3 @@ class Bounds(WantsCase):
             self.b.granted(self.b.want(usual, 700))
             self.assertNotIn(want, self.b.ends)
         self.assertEqual(self.b.verdict(want).facts.principal, 600)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -463,7 +463,3 @@ class Holdings(unittest.TestCase):
                    "nothing under way")
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

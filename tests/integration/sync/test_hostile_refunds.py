@@ -1,8 +1,6 @@
 """A lying store sends refunds and reversals of refunds. The refunded part of a receipt must never
 be below zero or above the receipt's amount, whatever else is in the same batch."""
 
-import unittest
-
 from hostile import HostileCase
 from wire import entries
 
@@ -154,7 +152,3 @@ class HostileRefunds(HostileCase):
         self.assertEqual(self.quarantined(store), [lie])
         self.assertEqual(self.receipts(store), {})
         self.prove()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,7 +3,6 @@
 import os
 import shutil
 import subprocess
-import unittest
 
 from harness import wait_until
 from hostile import DAY, NOW_MS, FakeRelay, HostileCase
@@ -162,7 +161,3 @@ class Hostile(HostileCase):
             second.kill()
             second.wait()
         self.prove()
-
-
-if __name__ == "__main__":
-    unittest.main()

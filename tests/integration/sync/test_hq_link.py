@@ -359,7 +359,3 @@ class FullRegion(Api, unittest.TestCase):
         """The version of the roster that the relay uses."""
         relay = self.chain.relay(1)
         return http(relay["url"] + "/v1/health", "GET", relay["token"])[2]["roster_version"]
-
-
-if __name__ == "__main__":
-    unittest.main()

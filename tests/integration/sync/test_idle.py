@@ -69,7 +69,3 @@ class Idle(unittest.TestCase):
         self.chain.wait_booked()
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

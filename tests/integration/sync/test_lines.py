@@ -62,7 +62,3 @@ class Lines(unittest.TestCase):
         self.assertGreater(int(self.chain.sql(
             "SELECT max(length(bytes)) FROM trib.entry WHERE store > 0")[0][0]), 62 * 1024)
         slow.heal()
-
-
-if __name__ == "__main__":
-    unittest.main()

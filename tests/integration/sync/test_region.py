@@ -436,7 +436,3 @@ class Tribctl(RegionCase):
         self.assertEqual(self.get("/v1/regions")[0], 404)
         self.relay.stop()
         self.tribctl("region", "show", status=3)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,7 +4,6 @@ import os
 import signal
 import socket
 import subprocess
-import unittest
 import urllib.error
 import urllib.request
 
@@ -502,7 +501,3 @@ class BadHQ(RelayCase):
         self.assertEqual(self.hq.expect_present(self.a).spooled.seq, 10)
         self.hq.resume(self.a, 5)
         self.assertEqual(self.hq.expect_batch(self.a).first_seq, 6)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,7 +2,6 @@
 
 import signal
 import time
-import unittest
 
 import wire
 from region_case import RegionCase
@@ -124,7 +123,3 @@ class Wants(RegionCase):
         self.send_want(self.a, want)
         end = self.a.link.expect("want_end")
         self.assertEqual((end.want, end.HasField("region")), (2, False))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,5 @@
 """Shops ask headquarters for value and receipts that others hold; and what it does with lies."""
 
-import unittest
-
 import wire
 from wants_case import HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
 from wire import entries
@@ -352,7 +350,3 @@ class Receipts(WantsCase):
 def downs_name(store="0101", **more):
     """A receipt's name."""
     return wire.downs().ReceiptName(store=store, **more)
-
-
-if __name__ == "__main__":
-    unittest.main()

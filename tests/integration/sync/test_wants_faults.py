@@ -2,7 +2,6 @@
 place."""
 
 import os
-import unittest
 
 from harness import wait_until
 from hq_link_case import Lock
@@ -64,7 +63,3 @@ class Faults(WantsCase):
         self.chain.sql(broken.format("+"))
         self.b.granted(wants[2])
         self.spend(cards[2], lots[2], 200)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,7 +5,6 @@ import os
 import signal
 import subprocess
 import threading
-import unittest
 
 from harness import http, wait_until
 from hq_link_case import Lock
@@ -258,7 +257,3 @@ class HostileWants(WantsCase):
             self.b.next_message("account_facts", lambda f, c=card: f.account == self.b.account(c))
         self.assertEqual(self.chain.sql("select count(*) from trib.facts_due"), [["0"]])
         self.chain.sql(tier.format("default"))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,6 @@
 """`books check` finds a fen that is wrong in the pool, under way, or in a shop that got it."""
 
 import base64
-import unittest
 
 from outputs import answer_in
 from wants_case import WantsCase
@@ -104,7 +103,3 @@ class Proof(WantsCase):
     def test_a_pin_that_was_taken_off_is_found(self):
         self.assert_found("update trib.account set has_pin = false",
                           "update trib.account set has_pin = true", "account")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -125,7 +125,3 @@ class Browser(unittest.TestCase):
         self.assertEqual(self.visit(spaces), [FAILED, FAILED])
         self.assertEqual(self.visit(spaces, LoopbackNetworkAllowedForUrls=[self.page],
                                     LocalNetworkAllowedForUrls=[self.page]), [OPENED, OPENED])
-
-
-if __name__ == "__main__":
-    unittest.main()

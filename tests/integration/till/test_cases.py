@@ -520,7 +520,3 @@ class Cases(unittest.TestCase):
         store = self.chain.store(STORE)
         answer = Lane(store["url"], store["admin_token"]).post("/v1/journal/verify", {})
         self.assertEqual((answer.body["ok"], answer.body["differences"]), (True, []))
-
-
-if __name__ == "__main__":
-    unittest.main()

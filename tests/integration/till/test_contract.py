@@ -6,7 +6,6 @@ contract fails the test at once; one that is in it but never came fails the test
 """
 
 import datetime
-import unittest
 
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
 from harness import wait_until
@@ -549,7 +548,3 @@ class Calls(Case):
         self.expect(200, None, "GET", "/v1/journal", token="admin")
         self.misuse("listJournal", token="admin")
         self.complete("listJournal")
-
-
-if __name__ == "__main__":
-    unittest.main()

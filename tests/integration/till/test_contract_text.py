@@ -217,7 +217,3 @@ class GeneratedClient(Packages):
         self.assertEqual(json.loads(output), {"payable": 12000, "left": 38000, "refused": 37500})
         got = self.expect(200, None, "POST", "/v1/cards/search", {"card_no": number})
         self.assertEqual(got["accounts"][0]["balance"]["principal"], 38000)
-
-
-if __name__ == "__main__":
-    unittest.main()

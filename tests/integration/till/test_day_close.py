@@ -480,7 +480,3 @@ class HQ(unittest.TestCase):
                                        "ORDER BY seq DESC LIMIT 1"), [["4", "day_sealed"]])
             self.assertEqual(chain.sql("SELECT count(*) FROM book.exception"), [["0"]])
             self.assertEqual(chain.tribctl_status("books", "check")[0], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -441,7 +441,3 @@ class Clock(Trading, unittest.TestCase):
         self.relay.ahead = 0
         wait_until(lambda: self.clock() == "box", 30, "the clocks agree, which")
         self.expect_level("clock_untrusted", 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

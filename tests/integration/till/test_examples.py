@@ -280,7 +280,3 @@ class Network(unittest.TestCase):
         line = http.client.HTTPSConnection(parts.hostname, parts.port, timeout=20)
         with self.assertRaises(ssl.SSLCertVerificationError):
             line.connect()
-
-
-if __name__ == "__main__":
-    unittest.main()

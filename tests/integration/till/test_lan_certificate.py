@@ -58,7 +58,3 @@ class Certificate(unittest.TestCase):
         self.assertEqual(self.findings(), [("lan_not_begun", "problem")])
         self.store.set_clock("+0")
         self.assertEqual(self.findings(), [("lan_ok", "ok")])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -59,7 +59,3 @@ class Shares(unittest.TestCase):
         finally:
             self.chain.heal(self.chain.store("0102"))
         self.assertEqual(answer.status, 201, answer)
-
-
-if __name__ == "__main__":
-    unittest.main()

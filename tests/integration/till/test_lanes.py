@@ -3,7 +3,6 @@
 import http.client
 import json
 import signal
-import unittest
 
 from harness import http as call, wait_until
 from listeners import Endpoints, address_of
@@ -142,7 +141,3 @@ class NoRate(Endpoints):
         endpoint = self.endpoint()
         self.assertEqual({endpoint.ask("GET", "/v1/health", self.store.token)[0] for _ in range(500)},
                          {200})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -408,7 +408,3 @@ class Table(unittest.TestCase):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 rows = ROW.findall(f.read())
             self.assertEqual(rows, sorted(tests, key=lambda row: int(row[1:])), path)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -266,7 +266,3 @@ class HQ(unittest.TestCase):
             self.assertEqual((entry["order_no"], entry["order_lane"], entry["order_day"]),
                              ("1", 3, sale["day"]))
             self.assertEqual(chain.tribctl_status("books", "check")[0], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -526,7 +526,3 @@ class Settings(unittest.TestCase):
                              ("idle_timeout_ms", "30000"), ("lane_rate", "100"),
                              ("allowed_hosts", ""), ("allowed_origins", "")):
             self.assertTrue(re.search(rf"^# .+\n#{key} = {default}$", sample, re.M), key)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -498,7 +498,3 @@ class Kills(unittest.TestCase):
             self.assertEqual((status, answer["error"]["code"]), (422, "insufficient_balance"))
             self.assertEqual(headers["Idempotent-Replayed"], "true" if n else None)
         self.store.verified()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -191,7 +191,3 @@ class StoreCredit(unittest.TestCase):
         self.chain.wait_booked()
         self.assertEqual(self.chain.sql("select stored_value, differs from book.day_seal"),
                          [[str(figure), "f"]])
-
-
-if __name__ == "__main__":
-    unittest.main()

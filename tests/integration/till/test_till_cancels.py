@@ -2,7 +2,6 @@
 succeeds with its number."""
 
 import signal
-import unittest
 import urllib.parse
 
 from till_case import TillCase
@@ -348,7 +347,3 @@ class CancelOfAnything(TillCase):
             self.assertEqual(self.store.manage("POST", "/v1/orders/x/cancel", {"verb": "sale"})[0],
                              401)
             self.assertEqual(self.lane.get("/v1/orders/x/cancel").status, 405)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,7 +3,6 @@
 import os
 import signal
 import threading
-import unittest
 
 from till_case import TillCase
 from tills import Card, Lane
@@ -409,7 +408,3 @@ class Nowhere(PinCase):
         self.assertIn(b"$argon2id$v=19$m=8192,", read)
         for pin in (PIN, WRONG):
             self.assertNotIn(pin.encode(), read)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -442,7 +442,3 @@ class EveryVerb(unittest.TestCase):
         store.start()
         self.assertEqual(call(store.url + f"/v1/accounts/{card.account}", token=store.token)[2][
             "balance"]["principal"], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()
