@@ -1,4 +1,4 @@
-"""What the benchmarks share: a build, a scratch folder, a shop under load, a table of figures."""
+"""What the benchmarks share: a build, a scratch folder, a store under load, a table of figures."""
 
 import contextlib
 import json
@@ -26,7 +26,7 @@ class BenchError(Exception):
 
 
 def say(text):
-    """Tell how far we are."""
+    """Report the progress."""
     print(f"bench: {text}", file=sys.stderr, flush=True)
 
 
@@ -199,7 +199,7 @@ class Store:
             self.process.wait(timeout=60)
 
     def plan(self, name):
-        """A new plan for this shop."""
+        """A new plan for this store."""
         return Plan(os.path.join(self.dir, name), self.port, self.tokens)
 
     def load(self, plan):
@@ -256,7 +256,7 @@ class Result:
                 "targets": self.targets}
 
     def print(self):
-        """Print the result for people."""
+        """Print the result as a table."""
         cells = [self.columns] + [tuple(map(_cell, row)) for row in self.rows]
         widths = [max(len(line[i]) for line in cells) for i in range(len(self.columns))]
         print(f"{self.name}: {self.title}")

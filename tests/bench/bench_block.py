@@ -1,8 +1,8 @@
-"""from a block at head office to the refusal in 12 shops, and what the one that was cut off sold meanwhile
+"""from a block at HQ to the refusal in 12 stores, and what the offline store sold meanwhile
 
-Each shop holds 100.00 of the card, so none asks head office by itself. A time runs from the start of the call at head office
-to the shop's first quote that says card_blocked; a sale then proves it. The twelfth shop is cut off and sells what it can, and
-its time runs from the return of its line. All daemons share this machine."""
+Each store holds 100.00 of the card, so none asks HQ by itself. A time runs from the start of the call at HQ to the
+store's first quote that says card_blocked; a sale then proves it. The twelfth store is offline and sells what it can,
+and its time runs from the return of its line. All daemons share this machine."""
 
 import itertools
 import statistics
@@ -19,7 +19,7 @@ def post(chain, host, path, card, **body):
 
 
 def until_refused(chain, hosts, card, began):
-    """The ms after which the last of these shops refused the card."""
+    """The ms after which the last of these stores refused the card."""
     for host in hosts:
         while post(chain, host, "quotes", card, amount=1).get("why") != "card_blocked":
             if time.monotonic() - began > 60:
@@ -31,7 +31,7 @@ def until_refused(chain, hosts, card, began):
 
 
 def measure(harness, chain, card):
-    """Returns the ms of the shops that are online, those of the other one, and the fen that it sold."""
+    """Returns the ms of the stores that are online, those of the other one, and the fen that it sold."""
     *online, away = chain.stores()
     post(chain, away, "cards", card)
     chain.wait_booked()

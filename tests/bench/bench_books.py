@@ -1,7 +1,7 @@
 """books of 5 million entries: the journal's size, three reports, and the proof's time and memory
 
 All entries are decided, signed and booked, since copies like those of `flat` could not be proven.
-Each shop has ten days of 1,000 entries. The reports are asked by a login that sees the whole chain,
+Each store has ten days of 1,000 entries. The reports are asked by a login that sees the whole chain,
 each time on a new connection."""
 
 import os
@@ -12,7 +12,7 @@ import time
 from bench import BenchError, Result, median, say
 from hq_alone import HqAlone
 
-ENTRIES = 10_000  # of each shop
+ENTRIES = 10_000  # of each store
 FIRST = 1001
 
 

@@ -1,7 +1,7 @@
-"""the console's calls at 300 shops and 10 million entries, and ingest with 50 open pages beside that with none
+"""the console's calls at 300 stores and 10 million entries, and ingest with and without 50 open pages
 
-Each shop has 1,000 entries in a day, up to now, and has closed no day. The figures of Today are compared with sums
-over the journal. An open page asks once in a minute; people who click without a pause are the worst case."""
+Each store has 1,000 entries in a day, up to now, and has closed no day. The figures of Today are compared with sums
+over the journal. An open page asks once in a minute; users who click without a pause are the worst case."""
 
 import contextlib
 import os
@@ -46,7 +46,7 @@ class Pages:
         return time.perf_counter() - began
 
     def book(self, stores, entries, meanwhile=contextlib.nullcontext):
-        """Book new shops. Returns the entries a second."""
+        """Book new stores. Returns the entries a second."""
         journals = self.hq.write_journals(stores, entries, 100, FIRST + self.stores, last_ms=int(time.time() * 1000))
         self.stores += stores
         self.hq.sql("CHECKPOINT")

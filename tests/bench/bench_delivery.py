@@ -1,9 +1,9 @@
-"""a price list of 50,000 articles on its way to 12 shops, then a change of one price
+"""a price list of 50,000 articles on its way to 12 stores, then a change of one price
 
-The time runs from the start of `tribctl rules publish` until the last shop has the set in force. All
-daemons share this machine. Bytes are those of the down messages to one shop. Memory is a shop's own,
-without the libraries' clean pages. In the last row one shop has a line of 1 Mbit/s, and meanwhile sells
-for money that another shop holds."""
+The time runs from the start of `tribctl rules publish` until the last store has the set in force. All
+daemons share this machine. Bytes are those of the down messages to one store. Memory is a store's own,
+without the libraries' clean pages. In the last row one store has a line of 1 Mbit/s, and meanwhile sells
+for money that another store holds."""
 
 import itertools
 import json
@@ -36,7 +36,7 @@ def bytes_sent(chain):
 
 
 def deliver(chain, path, meanwhile=lambda: None):
-    """Publish; returns seconds, bytes for a shop, and its MB now and at most."""
+    """Publish; returns seconds, bytes for a store, and its MB now and at most."""
     before, start = bytes_sent(chain), time.monotonic()
     version = chain.publish_rules(path)
     waiting = list(chain.stores())

@@ -1,8 +1,8 @@
-"""what an entry costs headquarters with 1 to 1,000 shops, and on top of 0 to 5 million past entries
+"""what an entry costs HQ with 1 to 1,000 stores, and on top of 0 to 5 million earlier entries
 
-Each row books the same number of entries, from shops that were cut off, so the books grow from row
-to row. For the rows with many past entries, SQL first fills the books with copies of booked
-entries, accounts and holdings, as if other shops had made them."""
+Each row books the same number of entries, from stores that were offline, so the books grow from row
+to row. For the rows with many earlier entries, SQL first fills the books with copies of booked
+entries, accounts and holdings, as if other stores had made them."""
 
 from bench import BenchError, Result, say
 from hq_alone import HqAlone

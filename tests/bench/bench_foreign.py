@@ -1,10 +1,10 @@
-"""a sale that needs another shop's money, beside a local one; and again while headquarters ingests
+"""a sale that needs another store's money, beside a local one; and again while HQ ingests
 
-In a chain of two regions a shop makes one sale after the other, each on another card. First it
-holds the cards' money itself; then the money is in headquarters' pool (a want, a grant); then it is
-in the shop next door (a want, a recall, its return, a grant). We measure the round trip to
-headquarters by looking up cards, which moves nothing. At last the sales from the pool are repeated
-while headquarters books a backlog of the other region."""
+In a chain of two regions a store makes one sale after the other, each on another card. First it
+holds the cards' money itself; then the money is in HQ's pool (a want, a grant); then it is
+in another store (a want, a recall, its return, a grant). We measure the round trip to
+HQ by looking up cards, which moves nothing. At last the sales from the pool are repeated
+while HQ books a backlog of the other region."""
 
 import os
 import sys
@@ -13,7 +13,7 @@ import time
 import bench
 from bench import BenchError, Plan, Result, median, say, wait_until
 
-KEEP = 100_000  # of a top-up the home shop keeps so much; the rest goes to headquarters
+KEEP = 100_000  # of a top-up the home store keeps so much; the rest goes to HQ
 CONNECTIONS = 32
 POOL = "SELECT count(*) FROM book.holding WHERE node = 'HQ'"
 
@@ -24,7 +24,7 @@ def p99(values):
 
 
 class Sales:
-    """Timed sales at shop 0102."""
+    """Timed sales at store 0102."""
 
     def __init__(self, chain, lane_of):
         self.chain = chain
@@ -39,7 +39,7 @@ class Sales:
             self.in_pool += n
         cards = []
         for lane in (self.home, self.store):
-            lane.close()  # its shop may have closed the connection, if that was idle for long
+            lane.close()  # its store may have closed the connection, if that was idle for long
         for _ in range(n):
             self.number += 1
             card = f"F{self.number:06}"
@@ -76,7 +76,7 @@ class Sales:
         return took
 
     def look_up(self, cards):
-        """Look up accounts that this shop never saw. Returns the milliseconds of each look-up."""
+        """Look up accounts that this store never saw. Returns the milliseconds of each look-up."""
         took = []
         for card, account in cards:
             began = time.perf_counter()
@@ -88,7 +88,7 @@ class Sales:
 
 
 def write_backlog(chain, programs, n):
-    """Let n entries wait in the second region's relay, and then connect it to headquarters
+    """Let n entries wait in the second region's relay, and then connect it to HQ
     again."""
     store, relay = chain.store("0201"), chain.relay(2)
     chain.cut(relay)

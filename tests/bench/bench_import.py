@@ -1,6 +1,6 @@
 """Taking over 500,000 cards with members: quietly, and with five kills.
 
-Meanwhile a shop sells on cards whose value lies in another region.
+Meanwhile a store sells on cards whose value lies in another region.
 """
 
 import contextlib
@@ -53,7 +53,7 @@ def quietly(chain, start, waits):
 
 
 def with_kills(chain, start, cards):
-    """tribctl and headquarters are killed by turns."""
+    """tribctl and HQ are killed by turns."""
     for kill, moment in enumerate(sorted(random.sample(range(cards), KILLS))):
         with start() as running:
             while running.poll() is None and int(chain.sql("SELECT count(*) FROM trib.taken")[0][0]) <= moment:

@@ -1,6 +1,6 @@
-"""headquarters' ingest of a full spool, beside raw COPY, logical replication, NATS, single transactions
+"""HQ's ingest of a full spool, beside raw COPY, logical replication, NATS, single transactions
 
-A relay sends at once all that a hundred shops did while they were cut off, and trib-hq books it.
+A relay sends at once all that a hundred stores did while they were offline, and trib-hq books it.
 Then the same entries are written to the same PostgreSQL in other ways: by COPY in binary format into
 an empty table that has a row and two index entries for each, in commits as large as trib-hq's; from
 there by logical replication into another database; and a part of them with the same bookkeeping, but one transaction

@@ -1,8 +1,8 @@
-"""how long it takes from an entry at the shop until it is booked, at 2,000 entries a second
+"""how long it takes from an entry at the store until it is booked, at 2,000 entries a second
 
-trib-replay works at the tills of four shops in two regions at that rate. The time is measured from
-the entry's own time, which its shop takes before it writes the entry to disk, to the time of
-headquarters' commit (PostgreSQL's track_commit_timestamp). All of it runs on the same machine."""
+trib-replay works at the tills of four stores in two regions at that rate. The time is measured from
+the entry's own time, which its store takes before it writes the entry to disk, to the time of
+HQ's commit (PostgreSQL's track_commit_timestamp). All of it runs on the same machine."""
 
 import os
 import sys

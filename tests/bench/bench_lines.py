@@ -1,8 +1,8 @@
-"""bad lines: how long waiting entries take, and how long a till then waits for other shops' money
+"""bad lines: how long waiting entries take, and how long a till then waits for other stores' money
 
-A shop was cut off, and comes back over a line that is slow, far or lossy; or the line between its
-region and headquarters is so. Until headquarters has booked all that waited, a till makes one sale
-after the other for money that another shop holds. A sale that the shop refuses is tried again."""
+A store was offline, and comes back over a line that is slow, far or lossy; or the line between its
+region and HQ is so. Until HQ has booked all that waited, a till makes one sale
+after the other for money that another store holds. A sale that the store refuses is tried again."""
 
 import os
 import sys

@@ -1,8 +1,8 @@
-"""a month of 300 shops and 3 million orders with 40 faults: is each named and nothing else, and at what cost
+"""a month of 300 stores and 3 million orders with 40 faults: is each named and nothing else, and how fast
 
-Headquarters books a tenth of the orders, which have a card; the others are only in the bills of three channels.
+HQ books a tenth of the orders, which have a card; the others are only in the bills of three channels.
 Then we do what finance does: match each bill, and compare each day that differs with the tills' list. It fails if
-the findings are not just the planted ones, or if the settlement is not what the journal's bytes say. At last
+the findings are not just the injected faults, or if the settlement is not what the journal's bytes say. At last
 we open the console's screens."""
 
 import collections
@@ -19,10 +19,10 @@ from hq_alone import HqAlone
 
 sys.path.insert(0, os.path.join(TOP, "tests/integration/lib"))
 
-VISITORS = 10  # cards of each shop that also pay in others
+VISITORS = 10  # cards of each store that also pay in others
 
 # Who owes whom for the month's sales, from their slices alone: the issuer owes the principal, and the bearers their
-# parts of the gift.
+# parts of the bonus.
 DEBTS_SQL = """
 WITH slice AS (SELECT e.store, -(s.principal >> 1 # -(s.principal & 1)) AS principal,
         -(s.bonus >> 1 # -(s.bonus & 1)) AS bonus, t.*
@@ -67,7 +67,7 @@ class Finance:
             return json.load(out)
 
     def await_round(self):
-        """The tills' lists may tell of more lines that had a card. Headquarters looks for that when it starts."""
+        """The tills' lists may report more lines that had a card. HQ looks for that when it starts."""
         self.hq_megabytes = peak_megabytes(self.hq.process.pid)
         self.hq.stop()
         self.hq.start()
@@ -91,7 +91,7 @@ def peak_megabytes(pid):
 
 
 def open_stores(trade, first):
-    """On the first morning each shop issues cards, and other shops are granted a part of their value."""
+    """On the first morning each store issues cards, and other stores are granted a part of their value."""
     from month_trade import CHANNELS, Slice, entries  # pylint: disable=import-outside-toplevel
     relay, stores, wants = trade.relay, trade.stores, [[] for _ in range(VISITORS)]
     for i, store in enumerate(stores):
@@ -111,7 +111,7 @@ def open_stores(trade, first):
 
 
 def trade_month(trade, days, orders, n_faults):
-    """Book the days, and the first one of the next month. A shop has so many orders with a card in a day."""
+    """Book the days, and the first one of the next month. A store has so many orders with a card in a day."""
     from month_trade import CHANNELS, FAULTS, offline_store  # pylint: disable=import-outside-toplevel
     seeded_faults = {}
     for n, store in enumerate(trade.prng.sample(trade.stores, n_faults)):
@@ -153,7 +153,7 @@ def match_bills(trade, finance, days, without_card):
 
 
 def findings(trade, finance, days):
-    """All that headquarters names, after each day that differs was compared with the tills' list."""
+    """All that HQ names, after each day that differs was compared with the tills' list."""
     found, stores = [], {store.code: store for store in trade.stores}
     for day in finance.run("day", "list", "--open", "--from", days[0], "--to", days[-1]):
         found.append(("day", day["store"], day["day"], day["state"]))
@@ -196,7 +196,7 @@ def run(programs, directory, quick):
     after = (datetime.date.today() - datetime.timedelta(10)).replace(day=1)
     n_stores, n_days, n_faults = (13, 5, 12) if quick else (300, (after - datetime.timedelta(1)).day, 40)
     days = [after - datetime.timedelta(n) for n in range(n_days, -1, -1)]
-    a_day = 3_000_000 // 300 // n_days + 1 if not quick else 100  # orders of a shop
+    a_day = 3_000_000 // 300 // n_days + 1 if not quick else 100  # orders of a store
     with HqAlone(programs, directory) as hq:
         relay = Relay(hq, n_stores, days[0])
         hq.start()

@@ -1,6 +1,6 @@
-"""finding a member of another region's shop by phone number, beside a search among the shop's own
+"""finding a member of another region's store by phone number, beside a search among the store's own
 
-Each number is looked for once, so the shop has to keep an account that is new to it each time."""
+Each number is looked for once, so the store has to keep an account that is new to it each time."""
 
 import statistics
 import time

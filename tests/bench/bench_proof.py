@@ -1,6 +1,6 @@
 """the daily proof and the full one, at 1 and at 10 million entries, and the errors that each must find
 
-Each shop has 10,000 entries, and an account for each ten. The new day has 100,000 entries, of new shops."""
+Each store has 10,000 entries, and an account for each ten. The new day has 100,000 entries, of new stores."""
 
 import json
 import os
@@ -10,7 +10,7 @@ import time
 from bench import BenchError, Result, say
 from hq_alone import HqAlone
 
-ENTRIES = 10_000  # of each shop
+ENTRIES = 10_000  # of each store
 FIRST = 1001
 HOLDING = "(SELECT account, lot FROM trib.holding WHERE node = 1001 AND unit = 1 AND principal > 9 ORDER BY 1, 2 LIMIT 1)"
 SEED_ERROR = f"UPDATE trib.holding SET principal = principal {{}} 1 WHERE (account, lot) = {HOLDING}"

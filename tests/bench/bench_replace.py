@@ -1,8 +1,8 @@
-"""from `store replace` to a new box that sells, refunds an old receipt, and has the whole history
+"""from `store replace` to a new host that sells, refunds an old receipt, and has the whole history
 
-The old box makes its journal through HTTP, as in `restart`, and dies when all is booked. Each time runs from
-the start of `tribctl store replace --release`, and includes the new box's enrolment, start and pairing. The
-first sale is paid with released value; the refund is of the shop's oldest card, named by its order. Then a
+The old host makes its journal through HTTP, as in `restart`, and dies when all is booked. Each time runs from
+the start of `tribctl store replace --release`, and includes the new host's enrolment, start and pairing. The
+first sale is paid with released value; the refund is of the store's oldest card, named by its order. Then a
 till goes on selling until the history is complete. All daemons share this machine."""
 
 import itertools
@@ -17,7 +17,7 @@ CARD = f"6001{0:012}"
 
 
 def fill(chain, programs, directory, entries):
-    """Give the shop a journal of so many orders, all booked."""
+    """Give the store a journal of so many orders, all booked."""
     host, cards = chain.add_store(STORE, 1), entries // PER_CARD
     port = host["url"].rsplit(":", 1)[1]
     for first in range(0, cards, CHUNK // PER_CARD):

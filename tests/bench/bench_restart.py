@@ -37,7 +37,7 @@ def plan_sale(plan, connection, card, order, amount=1234):
 
 
 def fill(store, entries):
-    """Give the shop a journal of so many entries."""
+    """Give the store a journal of so many entries."""
     cards = entries // PER_CARD
     with store.running():
         for first in range(0, cards, CHUNK // PER_CARD):
@@ -62,7 +62,7 @@ def drop_caches():
 
 
 class Starts:
-    """Timed starts of one shop; each sells once, on a new order."""
+    """Timed starts of one store; each sells once, on a new order."""
 
     def __init__(self, store):
         self.store = store
@@ -75,7 +75,7 @@ class Starts:
         return f"first-{self.sold}"
 
     def start(self):
-        """Start the shop. Returns the seconds until it listened, and until the first sale was
+        """Start the store. Returns the seconds until it listened, and until the first sale was
         answered."""
         plan = self.store.plan("unused")
         with open(self.request, "wb") as f:

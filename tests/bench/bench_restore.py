@@ -1,8 +1,8 @@
-"""from the start of a headquarters with last night's backup to its first grant
+"""from the start of an HQ with last night's backup to its first grant
 
-Each shop opens ten cards, and the database is dumped. Then each makes 200 sales, every twentieth with another
-shop's card. The dump is restored, and the time runs from the start of trib-hq until a shop has sold with
-another one's value. Headquarters always waits 12 s for nodes that it may have forgotten. All daemons share this
+Each store opens ten cards, and the database is dumped. Then each makes 200 sales, every twentieth with another
+store's card. The dump is restored, and the time runs from the start of trib-hq until a store has sold with
+another one's value. HQ always waits 12 s for nodes that it may have forgotten. All daemons share this
 machine."""
 
 import importlib
@@ -18,12 +18,12 @@ COUNTS = "SELECT sum(booked_seq), sum(down_seq) FROM trib.incarnation WHERE stor
 
 
 def card(store, n):
-    """The number of one of a shop's cards."""
+    """The number of one of a store's cards."""
     return f"6001{store:06}{n % CARDS:06}"
 
 
 def openings(store):
-    """A shop's calls before the night."""
+    """A store's calls before the night."""
     for n in range(CARDS):
         yield "cards", {"card_no": card(store, n)}
         yield "top-ups", {"order_no": f"T{n}", "card_no": card(store, n), "paid": 50000, "tender": "cash"}
@@ -37,7 +37,7 @@ def sales(store, stores, turn):
 
 
 def trade(chain, directory, calls_of, *more):
-    """Each shop makes its calls, and all is booked."""
+    """Each store makes its calls, and all is booked."""
     def serve(store, host):
         port = host["url"].rsplit(":", 1)[1]
         plan = Plan(os.path.join(directory, host["name"]), port, [host["token"]])

@@ -1,6 +1,6 @@
 """receipts of 10 lines priced by 200 rules, and by 5,000 with 100,000 member prices
 
-One core, CPU time. Most rules are for some articles, a category, a shop or a coupon, and many for a week or
+One core, CPU time. Most rules are for some articles, a category, a store or a coupon, and many for a week or
 a month; eight are for every receipt. Beside it: the same receipts with a look at every rule, as a quote
 does it to say why some did nothing."""
 

@@ -1,4 +1,4 @@
-"""Headquarters alone, for benchmarks: PostgreSQL, trib-hq, and journals of shops that wait to be
+"""HQ alone, for benchmarks: PostgreSQL, trib-hq, and journals of stores that wait to be
 booked."""
 
 import contextlib
@@ -17,7 +17,7 @@ GROUP = 8192  # rows that trib-hq commits at a time, if it has so many
 
 
 class HqAlone:
-    """Headquarters in a folder of its own. PostgreSQL runs during the `with`."""
+    """HQ in a folder of its own. PostgreSQL runs during the `with`."""
 
     def __init__(self, programs, directory):
         self.programs = programs
@@ -100,8 +100,8 @@ class HqAlone:
             self.process = None
 
     def write_journals(self, stores, entries, batch, first=1001, last_ms=None):
-        """Make shops, from node `first` on, that did `entries` operations each. Headquarters knows
-        the shops, but has booked none of their entries. Returns the path of their journals."""
+        """Make stores, from node `first` on, that did `entries` operations each. HQ knows
+        the stores, but has booked none of their entries. Returns the path of their journals."""
         path = os.path.join(self.dir, "journals")
         rows = run_quietly(self.program("tests/bench/bench-journals"), self.data, str(first),
                            str(stores), str(entries), str(batch), path, *([str(last_ms)] if last_ms else []))

@@ -1,5 +1,5 @@
-"""Plays the relay and the shops of a generated month. Headquarters is the real one: it checks and books each
-entry, and grants the value that cards spend in other shops."""
+"""Plays the relay and the stores of a generated month. HQ is the real one: it checks and books each
+entry, and grants the value that cards spend in other stores."""
 
 import os
 import time
@@ -9,7 +9,7 @@ from bench import BenchError
 from wire import BOOKED, DOWN, PROTOCOL, UP, blake2b, downs, entries, envelope, messages
 
 FIRST_NODE = 1001
-AT_ONCE = 40  # shops; more would exceed headquarters' window, or its wants
+AT_ONCE = 40  # stores; more would exceed HQ's window, or its wants
 BATCH = 200
 
 
@@ -22,7 +22,7 @@ def quoted(*values):
 
 
 class Host:
-    """A shop's journal and down log."""
+    """A store's journal and down log."""
 
     def __init__(self, relay, node):
         self.node, self.code = node, f"B{node}"
@@ -43,7 +43,7 @@ class Host:
 
 
 class Relay:
-    """Enrols itself and its shops by SQL, as bench-journals does, and then links to headquarters."""
+    """Enrols itself and its stores by SQL, as bench-journals does, and then links to HQ."""
 
     def __init__(self, hq, n_stores, since):
         self.hq = hq
@@ -88,7 +88,7 @@ class Relay:
         self.pump(lambda: all(b.is_open for b in self.hosts.values()))
 
     def pump(self, until):
-        """Take headquarters' messages until the condition holds."""
+        """Take HQ's messages until the condition holds."""
         self.send(heartbeat=messages().Heartbeat(clock_ms=now_ms()))
         end = time.monotonic() + 120
         while not until():
@@ -115,7 +115,7 @@ class Relay:
         self.send(ack=messages().Ack(stream=batch.stream, stage=wire.APPLIED, seq=batch.first_seq + len(batch.items) - 1))
 
     def sync(self, hosts):
-        """Have all that these boxes have written booked."""
+        """Have all that these hosts have written booked."""
         for some in (hosts[i:i + AT_ONCE] for i in range(0, len(hosts), AT_ONCE)):
             for b in some:
                 for first in range(b.sent + 1, b.log.end + 1, BATCH):
@@ -124,7 +124,7 @@ class Relay:
             self.pump(lambda some=some: all(b.booked == b.sent for b in some))
 
     def fetch(self, wants):
-        """Have headquarters grant each (box, account, amount) from its pool. No box is in it twice."""
+        """Have HQ grant each (host, account, amount) from its pool. No host is in it twice."""
         for some in (wants[i:i + AT_ONCE] for i in range(0, len(wants), AT_ONCE)):
             asked = [(b, len(b.grants) + 1) for b, _, _ in some]
             for (b, number), (_, account, amount) in zip(asked, some):

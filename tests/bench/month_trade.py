@@ -1,4 +1,4 @@
-"""A month of trade: what the shops book, what their tills list, what the channels bill, and the faults in it."""
+"""A month of trade: what the stores book, what their tills list, what the channels bill, and the faults in it."""
 
 import collections
 import datetime
@@ -21,7 +21,7 @@ def clock(second):
 
 
 class Slice:
-    """What a shop holds of a lot."""
+    """What a store holds of a lot."""
 
     def __init__(self, account, lot, terms, principal, bonus):
         self.account, self.lot, self.terms, self.principal, self.bonus = account, lot, terms, principal, bonus
@@ -35,7 +35,7 @@ class Slice:
 
 
 class Trade:
-    """What all shops share. `expected` has what headquarters must name: see findings() of bench_month.py."""
+    """What all stores share. `expected` has what HQ must name: see findings() of bench_month.py."""
 
     def __init__(self, relay, rules_version):
         self.relay, self.rules_version = relay, rules_version
@@ -57,7 +57,7 @@ class Trade:
 
 
 class Store:
-    """A box, and the tills before it."""
+    """A host, and the tills before it."""
 
     def __init__(self, trade, host):
         self.trade, self.host, self.code = trade, host, host.code
@@ -65,7 +65,7 @@ class Store:
         self.slices, self.accounts = [], []
         self.listed = collections.defaultdict(list)  # by day: the tills' (verb, order_no, amount)
         self.tills = collections.Counter()  # by day: their stored value
-        self.booked = collections.defaultdict(lambda: [0, 0])  # by day: the box's stored value and count
+        self.booked = collections.defaultdict(lambda: [0, 0])  # by day: the host's stored value and count
         self.is_offline = False
         self.to_refund = None
 

@@ -1,4 +1,4 @@
-"""A chain whose boxes have clocks that can be set, disks that can be slow, and small file systems
+"""A chain whose hosts have clocks that can be set, disks that can be slow, and small file systems
 that can be full.
 
     chain = ChaosChain({"clock", "slow", "disk"}, seed, stores=4, regions=2)
@@ -64,10 +64,10 @@ class ChaosChain(Chain):
             self.end_mounts()
             self.end_mounts = None
 
-    # Boxes
+    # Hosts
 
     def switch(self, node, name):
-        """The path that controls a box's clock or disk."""
+        """The path that controls a host's clock or disk."""
         return os.path.join(self.dir, "run", f"{node['name']}.{name}")
 
     def _set(self, node, name, value):
@@ -77,11 +77,11 @@ class ChaosChain(Chain):
         os.rename(f"{path}.new", path)
 
     def set_clock(self, node, seconds):
-        """Set the box's clock so many seconds ahead of the true time."""
+        """Set the host's clock so many seconds ahead of the true time."""
         self._set(node, "clock", f"{seconds:+d}")
 
     def set_delay(self, node, ms):
-        """Make each fsync of the box take so many milliseconds longer."""
+        """Make each fsync of the host take so many milliseconds longer."""
         self._set(node, "slow", str(ms))
 
     def command(self, node):
@@ -108,7 +108,7 @@ class ChaosChain(Chain):
 
     def end_watch(self):
         """End each daemon with SIGTERM, and start it again without valgrind. Returns what valgrind
-        said, by daemon. (It cannot follow headquarters into the process that checks the books.)"""
+        said, by daemon. (It cannot follow HQ into the process that checks the books.)"""
         said = {}
         self.faults.discard("valgrind")
         for node in reversed(self.nodes()):

@@ -1,13 +1,13 @@
 """The faults that strike a chain at work. Each fault is a method of Striker: it breaks something,
-mends it, and returns when the broken part does its work again.
+fixes it, and returns when the broken part does its work again.
 
     kill       kill -9 of a daemon, at any time, as it starts, or in the midst of a commit
     power      each kill is a power cut: a part of what was not fsynced is lost (not PostgreSQL's)
     postgres   PostgreSQL is stopped as by a crash, or loses a process to kill -9
     link       a link upwards is cut, resets or delays
-    slow       a disk is slow, perhaps headquarters'
-    clock      a box's clock is wrong
-    disk       a disk is full, perhaps headquarters'"""
+    slow       a disk is slow, perhaps HQ's
+    clock      a host's clock is wrong
+    disk       a disk is full, perhaps HQ's"""
 
 import collections
 import contextlib
@@ -43,7 +43,7 @@ class Striker:
         """Let the tills work for a random time, so that faults strike at any moment."""
         time.sleep(self.rng.random() * seconds)
 
-    # Proofs of life
+    # Checks that a part works again
 
     def next_of(self, fault, names):
         """The next name for a fault, in random order. Each name comes once before any comes
@@ -58,7 +58,7 @@ class Striker:
         return nodes[self.next_of(fault, sorted(nodes))]
 
     def answers_of(self, store):
-        """How many operations the store's tills were told."""
+        """How many of the store's operations were acknowledged to its tills."""
         return sum(len(t.reported) for t in self.tills if t.store == store["store"])
 
     def booked_of(self, store):
@@ -213,7 +213,7 @@ class Striker:
         self.chain.sql("SELECT pg_reload_conf()")
 
     def clock(self):
-        """Set a box's clock wrong, and right again."""
+        """Set a host's clock wrong, and right again."""
         node = self.next_node("clock")
         seconds = self.rng.choice((-1, 1)) * self.rng.choice((2, 60, 1000, 20000, 400000))
         self.say(f"the clock of {node['name']} is off by {seconds} s")
@@ -227,7 +227,7 @@ class Striker:
         self.wait_work(node)
 
     def disk(self):
-        """Fill a disk for a while. If its daemon ends meanwhile, we start it again, as the box
+        """Fill a disk for a while. If its daemon ends meanwhile, we start it again, as the host
         would."""
         name = self.next_of("disk", sorted(self.chain.rooms))
         room = self.chain.rooms[name]

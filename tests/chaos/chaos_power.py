@@ -43,7 +43,7 @@ def lose(fd, records, rng):
 
 
 def cut(kept, data, rng):
-    """Change the files in `data` as if their box had lost power. Returns how many writes were not
+    """Change the files in `data` as if their host had lost power. Returns how many writes were not
     fsynced."""
     paths = {os.stat(path).st_ino: path for folder, _, names in os.walk(data)
              for path in (os.path.join(folder, name) for name in names)}

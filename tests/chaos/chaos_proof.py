@@ -1,5 +1,4 @@
-"""Checks a chain that was beaten: compares what tills were told with the stores' journals and with
-headquarters' books.
+"""Checks a chain after a chaos test: compares the tills' answers with the stores' journals and with HQ's books.
 
     proof = Proof(chain, tills)
     proof.check()       when all is booked; raises Lost or returns {"acknowledged", "found", ...}"""
@@ -14,7 +13,7 @@ PAGE = 1000
 
 
 class Lost(AssertionError):
-    """Something that a till was told is missing, wrong or there twice."""
+    """Something that was acknowledged to a till is missing, wrong or there twice."""
 
 
 class Proof:
@@ -66,7 +65,7 @@ class Proof:
                 if not answer["items"]:
                     break
             booked = self.booked[store["store"]]
-            # The shop may have returned value meanwhile, by entries that are not booked yet.
+            # The store may have returned value meanwhile, by entries that are not booked yet.
             wait_until(lambda code=store["store"], end=len(entries): int(self.chain.sql(
                 f"SELECT booked_seq FROM book.store_status WHERE store = '{code}'")[0][0]) >= end,
                        PATIENCE, f"{store['store']} is booked up to {len(entries)}, which")
@@ -88,7 +87,7 @@ class Proof:
 
     @staticmethod
     def find(reported, entries, where, faults):
-        """Count the operations that are there as the tills were told. Adds the others to
+        """Count the operations that are there as they were acknowledged. Adds the others to
         `faults`."""
         known = {}
         for store, rows in entries.items():
@@ -116,7 +115,7 @@ class Proof:
         return doubled
 
     def find_unanswered(self, reported, faults):
-        """Check that a till was told of each order in the journals, or gave up waiting for its
+        """Check that a till got an answer for each order in the journals, or gave up waiting for its
         answer."""
         known = {(t.store, t.kind, t.order) for t in reported}
         known.update(*(till.unheard for till in self.tills))
@@ -148,7 +147,7 @@ class Proof:
         status, output = self.chain.tribctl_status("-o", "json", "books", "check")
         if status != 0:
             faults.append(f"books check: status {status}: {output}")
-        # A box whose clock we set days ahead is rightly reported, if it has sold by that clock.
+        # A host whose clock we set days ahead is rightly reported, if it has sold by that clock.
         for row in self.chain.sql("SELECT kind, store, evidence FROM book.exception x WHERE kind <> 'dated_ahead'"
                                   " OR NOT EXISTS (SELECT FROM book.journal_entry e WHERE e.store = x.store"
                                   " AND e.at > now() + interval '12 hours')"):

@@ -1,9 +1,9 @@
-"""Beats a chain: tills work while one fault after the other strikes, and then everything is
+"""The chaos test: tills work while one fault after the other strikes, and then everything is
 checked.
 
-    with Beating(seed=7, stores=4, regions=2) as beating:
-        beating.strike(kills=40)
-        beating.figures"""
+    with ChaosRun(seed=7, stores=4, regions=2) as chaos:
+        chaos.strike(kills=40)
+        chaos.figures"""
 
 import collections
 import os
@@ -90,7 +90,7 @@ class ChaosRun:
             till.start()
 
     def account(self):
-        """Let the tills finish, wait until all is booked, and check all that they were told."""
+        """Let the tills finish, wait until all is booked, and check all their answers."""
         self.shift.close()
         self.striker.failed_tills()
         self.chain.wait_booked()

@@ -24,7 +24,7 @@ def slope(points):
 
 
 class Soak:
-    """Samples of each daemon, each with the number of operations that the tills had been told by
+    """Samples of each daemon, each with the number of operations that had been acknowledged by
     then."""
 
     def __init__(self, chaos_run):

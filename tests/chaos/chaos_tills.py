@@ -4,7 +4,7 @@ every answer.
     shift = Shift()
     till = Till(shift, store, token, cards, seed)    a thread; works while the shift is open
     shift.open(); shift.close()                      closed: no order is under way
-    till.told                                        what the answers said was done: [Told]"""
+    till.reported                                    what the answers said was done: [Reported]"""
 
 import collections
 import random
@@ -22,7 +22,7 @@ KINDS = {"top_up": "top_up", "sale": "sale", "refund": "refund", "redemption": "
 UNDOING = {"top_up": "refund_top_up", "sale": "refund", "refund": "reversal",
            "redemption": "reversal"}
 
-# What an answer told of an entry. `txn` is None if it told no number, `amount` if it told no sum.
+# What an answer reported about an entry. `txn` is None if it had no number, `amount` if it had no sum.
 Reported = collections.namedtuple("Reported", "store kind order txn amount")
 # A sale that may be undone.
 Sale = collections.namedtuple("Sale", "order txn amount card")
@@ -33,7 +33,7 @@ class Wedged(Exception):
 
 
 class Shift:
-    """Tells tills when to work, and waits for those that have an order under way."""
+    """Starts and stops the tills, and waits for those that have an order under way."""
 
     def __init__(self):
         self.changed = threading.Condition()
@@ -74,7 +74,7 @@ class Shift:
 
 
 class Cards:
-    """Cards that several shops use, and their sales."""
+    """Cards that several stores use, and their sales."""
 
     def __init__(self):
         self.numbers = []
@@ -82,7 +82,7 @@ class Cards:
 
 
 class Till(threading.Thread):
-    """One lane of a store, with customers of its own and some that shop everywhere."""
+    """One lane of a store, with customers of its own and some that buy in every store."""
 
     def __init__(self, shift, store, lane, token, travelling, seed):
         super().__init__(name=f"{store['store']}-{lane}", daemon=True)
@@ -146,8 +146,8 @@ class Till(threading.Thread):
                       tender="cash")
 
     def sell(self):
-        """Sell something. Now and then it costs more than the card has; then the shop has to ask
-        headquarters."""
+        """Sell something. Now and then it costs more than the card has; then the store has to ask
+        HQ."""
         card = self.card()
         there = self.has(card) if self.rng.random() < 0.97 else 0
         if card in self.cards and there == 0 and self.rng.random() < 0.9:
@@ -162,7 +162,7 @@ class Till(threading.Thread):
                 self.travelling.sales.append(sale)
 
     def refund(self):
-        """Refund a part of a sale, perhaps of another shop's."""
+        """Refund a part of a sale, perhaps of another store's."""
         sales = self.travelling.sales if self.rng.random() < 0.2 else self.sales[-50:]
         if sales:
             sale = self.rng.choice(sales)
@@ -212,7 +212,7 @@ class Till(threading.Thread):
     def is_short(self, card, amount, answer):
         """True if a sale was refused rightly, and with the right figures. Works only for a card
         that no other till uses."""
-        if answer.code == "insufficient_here":  # headquarters has it, and is out of reach
+        if answer.code == "insufficient_here":  # HQ has it, and is out of reach
             return answer.error["available_here"] < amount and \
                 answer.error["total"] == self.has(card)
         return amount > self.has(card)
@@ -262,10 +262,10 @@ class Till(threading.Thread):
                 raise Wedged(f"{self.name}: no answer to {path} {body} in {PATIENCE} s: {problem}")
             time.sleep(0.02)
 
-    # What was told
+    # What the answers reported
 
     def note(self, verb, order, card, body):
-        """Keep a success, and check the balance that the answer told."""
+        """Keep a success, and check the balance in the answer."""
         amount = {"top_up": lambda: body["gives"]["principal"], "sale": lambda: body["payable"],
                   "refund": lambda: body["amount"], "redemption": lambda: 0}[verb]()
         self.reported.append(Reported(self.store, KINDS[verb], order, body["txn"], amount))

@@ -1,4 +1,4 @@
-"""Two people adjust a balance."""
+"""An adjustment of a balance takes effect with dual approval."""
 
 from approvers import Approvers
 from harness import wait_until

@@ -1,4 +1,4 @@
-"""Blocking, replacing and linking cards, and new PINs: from head office, and from a manager's lane."""
+"""Cards are blocked, replaced and linked, and get new PINs: from HQ, and from a manager's lane."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""What nobody spends in time expires, once, wherever it lies; headquarters brings principal back."""
+"""Value that nobody spends in time expires exactly once, whoever holds it. HQ can revive expired principal."""
 
 import datetime
 import json
@@ -42,7 +42,7 @@ CLOG = """
 
 
 class Expiry(unittest.TestCase):
-    """Two shops. Their machines are switched off, and on again days later."""
+    """Two stores. Their machines are switched off, and on again days later."""
 
     @classmethod
     def setUpClass(cls):
@@ -91,7 +91,7 @@ class Expiry(unittest.TestCase):
             card.lane = self.lane()
 
     def today(self):
-        """The shops' day."""
+        """The stores' day."""
         return datetime.datetime.now(CHINA).date() + datetime.timedelta(days=self.days)
 
     def wait_expired(self, card, *amounts):
@@ -162,7 +162,7 @@ class Expiry(unittest.TestCase):
         self.expect_proved()
 
     def test_an_expiry_that_must_wait_holds_up_no_other_account(self):
-        """The shop writes no expiry while its relay's clock is a quarter of an hour ahead."""
+        """The store writes no expiry while its relay's clock is a quarter of an hour ahead."""
         cards = [self.card(f"kept-{n}", account_type="kept") for n in (20, 21)]
         type(self).days += 33
         above = [self.chain.relay(1), self.chain.hq()]

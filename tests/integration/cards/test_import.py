@@ -1,4 +1,5 @@
-"""tribctl import: files as old systems and Excel write them, bad ones, breaks, and the way back."""
+"""`tribctl import` reads the files of old systems and Excel, rejects bad ones, continues after an interruption, and can
+be undone."""
 
 import datetime
 import json

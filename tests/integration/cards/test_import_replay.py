@@ -1,4 +1,5 @@
-"""A real purchase history that begins in an old system. TRIB_TEST_ROWS=0 takes all of it."""
+"""A real purchase history can begin in an old system and continue after the import. TRIB_TEST_ROWS=0 takes all of
+it."""
 
 import os
 import unittest
@@ -17,11 +18,11 @@ ROWS = int(os.environ.get("TRIB_TEST_ROWS", "3000"))
 @pytest.mark.timeout(1800)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Changeover(unittest.TestCase):
-    """A card is of the shop of its first row. A refund is made in the system that has its receipt."""
+    """A card is of the store of its first row. A refund is made in the system that has its receipt."""
 
     def setUp(self):
         rows = read_rows(TRAVELS)
-        step = len(rows) // ROWS if ROWS else 1  # fewer customers, each with all his history
+        step = len(rows) // ROWS if ROWS else 1  # fewer customers, each with all their history
         self.rows = [r for r in rows if int(r["card_no"][1:]) % step == 0]
         self.store_of = {r["card_no"]: r["store"] for r in reversed(self.rows)}
         self.time_of = {r["order_no"]: i / len(self.rows) for i, r in enumerate(self.rows)}

@@ -1,4 +1,4 @@
-"""What top-ups may bring onto a card, in all shops together: with a member, and without one."""
+"""Top-ups keep to a card's limit in all stores together, with a member and without one."""
 
 import json
 import os
@@ -13,7 +13,7 @@ RULES = {"name": "no limits", "account_types": [{"name": "default"}]}  # as olde
 
 
 class Limits(unittest.TestCase):
-    """Two shops that are online."""
+    """Two stores that are online."""
 
     @classmethod
     def setUpClass(cls):
@@ -33,7 +33,7 @@ class Limits(unittest.TestCase):
                                for s in cls.chain.stores()), 30, "the rules at every shop")
 
     def top_up(self, code, card, paid):
-        """Try a top-up at a shop; returns its Answer."""
+        """Try a top-up at a store; returns its Answer."""
         return self.lanes[code].post("/v1/top-ups", {"order_no": card.order_no(), "paid": paid,
                                                      "card_no": card.no, "tender": "cash"})
 
@@ -64,7 +64,7 @@ class Limits(unittest.TestCase):
         self.assert_limited(AWAY, card, 1, 100000, 100000)
         sale = card.sell(60000)
         self.chain.wait_booked()
-        self.assert_done(AWAY, card, 60000)  # headquarters tells that the home's money is spent
+        self.assert_done(AWAY, card, 60000)  # HQ reports that the home's money is spent
         card.refund(sale)  # a refund has no limit
 
     def test_a_member_s_card_may_have_500000(self):

@@ -1,4 +1,4 @@
-"""Members: taken with a card, sealed on the disk, found by a search, and shown masked."""
+"""A member's record is entered with a card, encrypted on the disk, found by a search, and shown masked."""
 
 import json
 import os
@@ -324,7 +324,7 @@ class AtRest(unittest.TestCase):
         self.key = os.path.join(self.store.data, "member.key")
 
     def assertNothingInClear(self):
-        """No file of the shop has the phone number, the name, the birthday or the card's PIN."""
+        """No file of the store has the phone number, the name, the birthday or the card's PIN."""
         words = [PHONE.encode(), PHONE[1:].encode(), NAME.encode(), b"\\u738b", BIRTHDAY.encode(),
                  b"19900228", b"738291"]
         files = [os.path.join(folder, name) for folder, _, names in os.walk(self.store.dir)
@@ -337,7 +337,7 @@ class AtRest(unittest.TestCase):
                 self.assertNotIn(word, text, path)
 
     def journal(self, sql):
-        """Rows of the stopped shop's journal."""
+        """Rows of the stopped store's journal."""
         db = sqlite3.connect(os.path.join(self.store.data, "journal.db"))
         try:
             return db.execute(sql).fetchall()

@@ -1,4 +1,5 @@
-"""Members are found in the whole chain, pay only with their PIN, come back to a new box, and are forgotten."""
+"""Members are found in the whole chain and pay only with their PIN. Their records reach a new host, and can be
+erased."""
 
 import contextlib
 import hashlib
@@ -62,7 +63,7 @@ class Joining:
         return sorted(self.find(host, phone_last4=last4)[1])
 
     def kept_in(self, host):
-        """The sealed records and hashes in a box's journal."""
+        """The sealed records and hashes in a host's journal."""
         with self.journal(host) as db:
             return [x for x, in db.execute("SELECT sealed FROM member UNION ALL SELECT phone_index FROM member"
                                            " UNION ALL SELECT sealed FROM member_change")]

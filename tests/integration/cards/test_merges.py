@@ -1,4 +1,4 @@
-"""Merged accounts: all of one reaches the other, whenever it turns up."""
+"""After two accounts are merged, all that one had reaches the other, even what arrives later."""
 
 from cards_case import Cards, CardsCase
 from harness import wait_until
@@ -7,7 +7,7 @@ from wire import entries
 
 
 class Merges(CardsCase):
-    """self.box is shop C of the cases."""
+    """self.host is store C of the cases."""
 
     def test_G1_an_offline_store_sells_and_G2_refunds(self):
         home = self.chain.store("0101")

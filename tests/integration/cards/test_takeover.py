@@ -1,11 +1,11 @@
-"""Cards of an old system come into the books through headquarters' API, and go back."""
+"""Cards of an old system are imported into the books through HQ's API, and the import can be undone."""
 
 from cards_case import TODAY, CardsCase
 from harness import wait_until
 
 
 class Money(CardsCase):
-    """self.box is shop 0107 of the cases, and self.other is 0108."""
+    """self.host is store 0107 of the cases, and self.other is 0108."""
 
     def row(self, **fields):
         return {"card_no": self.number(), "store": self.code, **fields}
@@ -31,7 +31,7 @@ class Money(CardsCase):
                          [[self.code, "0"]])
         sale = self.sell(self.other, row["card_no"], 7000)
         self.wait_balance(account, 24000, 4000, 120 + 70)
-        self.assertEqual(self.posted("0201", "principal"), 6000)  # so much this shop owes the other
+        self.assertEqual(self.posted("0201", "principal"), 6000)  # so much this store owes the other
         self.prove()
 
         self.go_back()
@@ -79,7 +79,7 @@ class Money(CardsCase):
     def test_cards_in_use_pay_without_a_line_and_follow_later_when_the_store_goes_back(self):
         used, idle = self.row(principal=150000, last_used=TODAY), self.row(principal=500, last_used="2020-01-01")
         self.take(used, idle)
-        for _ in range(6):  # more than may be under way to a shop that writes nothing
+        for _ in range(6):  # more than may be under way to a store that writes nothing
             self.take(*(self.row(principal=1, last_used=TODAY) for _ in range(200)))
         self.reported(self.host)
         self.cut(self.host)

@@ -1,5 +1,5 @@
-"""Tiers and first purchases: headquarters decides, and the shops that know an account price by it.
-Also who bears a gift, which travels between the shops as well."""
+"""HQ decides tiers and first purchases, and the stores that know an account price by its tier status. The bearer of a
+bonus reaches the other stores too."""
 
 import copy
 import datetime
@@ -29,7 +29,7 @@ def day(from_today):
 
 
 class Stores(unittest.TestCase):
-    """Three shops. Cards are opened in the first one."""
+    """Three stores. Cards are opened in the first one."""
 
     @classmethod
     def setUpClass(cls):
@@ -63,7 +63,7 @@ class Stores(unittest.TestCase):
         return Card(self.lane(), f"6000{next(self.numbers)}")
 
     def visit(self, card, code):
-        """The card at another shop, which has only looked it up."""
+        """The card at another store, which has only looked it up."""
         self.chain.wait_booked()
         there = copy.copy(card)
         there.lane = self.lane(code)
@@ -71,7 +71,7 @@ class Stores(unittest.TestCase):
         return there
 
     def buy_tea(self, card, price):
-        """Buy it for cash; the shop must want exactly that price."""
+        """Buy it for cash; the store must want exactly that price."""
         return card.sell(10000, lines=TEA, tenders=[{"type": "cash", "amount": price}])
 
     def price(self, card):
@@ -84,7 +84,7 @@ class Stores(unittest.TestCase):
             f"account = (select account from trib.card where card_no = '{card.no}')"))
 
     def wait_tier(self, tier, *cards):
-        """Wait until the books and each card's shop have the tier."""
+        """Wait until the books and each card's store have the tier."""
         for card in cards:
             wait_until(lambda c=card: c.now()["tier"] == tier, 30, f"{tier} in the shop")
         wait_until(lambda: self.of_books(cards[0], "select '>' || tier from book.account_balance"
@@ -187,7 +187,7 @@ class Stores(unittest.TestCase):
                          [("gold", "店庆"), ("", "店庆")])
 
     def test_new_rules_judge_all_accounts_again(self):
-        cards = [self.card() for _ in range(210)]  # more than one round holds
+        cards = [self.card() for _ in range(210)]  # more than one run takes
         for card in cards:
             card.sell_for("cash", 500)
         self.chain.wait_booked()
@@ -237,7 +237,7 @@ class Stores(unittest.TestCase):
 
 
 class Hostile(HostileCase):
-    """A box claims tiers and bearers."""
+    """A host claims tiers and bearers."""
 
     n_stores = 3
 

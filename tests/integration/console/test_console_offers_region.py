@@ -1,4 +1,4 @@
-"""The console's screen Offers with its editor, and a region's page from its relay, in Chromium."""
+"""The console's screen Offers with its editor, and a region's page from its relay, work in Chromium."""
 
 import base64
 import contextlib
@@ -18,8 +18,8 @@ LINES = [{"sku": "CUP", "qty": 1000, "amount": 12000}]
 
 
 class Pages(ConsoleCase):
-    """Region 2 is cut off from the start, since headquarters calls its shops silent only after 30 seconds. The test of that is
-    the last but one, and the last kills headquarters."""
+    """Region 2's link is down from the start, since HQ reports its stores as offline only after 30 seconds. The test of
+    that is the last but one, and the last kills HQ."""
 
     @classmethod
     def setUpClass(cls):
@@ -48,7 +48,7 @@ class Pages(ConsoleCase):
         cls.chain.cut(cls.chain.relay(2), "reset")
 
     def as_user(self, name):
-        """Headquarters, for tribctl."""
+        """HQ, for tribctl."""
         password = self.chain.state["console"]["users"][0]["password"]
         answer = http(f"{self.chain.hq()['url']}/v1/session", "POST", None, {"user": name, "password": password})[2]
         return {**self.chain.hq(), "token": answer["token"]}

@@ -1,4 +1,4 @@
-"""The console's figures and files beside their SQL, on the start of a real purchase history."""
+"""The console's figures and files agree with SQL queries, on the start of a real purchase history."""
 
 import os
 import unittest

@@ -1,4 +1,4 @@
-"""What keeps others out of the console, seen from the network: its cookie, its headers and its files. No browser is needed."""
+"""The console's cookie, headers and files keep attackers out. The tests use HTTP, and need no browser."""
 
 import http.client
 import json

@@ -1,4 +1,4 @@
-"""The console's sign-in, and its screens Today and Shops, in Chromium."""
+"""The console's sign-in, and its screens Today and Stores, work in Chromium."""
 
 import datetime
 import zoneinfo
@@ -14,8 +14,9 @@ LONG = "杭州萧山国际机场四号航站楼国内出发层安检后中央商
 
 
 class Today(ConsoleCase):
-    """A shop counts as silent after 30 seconds. So the tests with "all_online" in their names come first; then shop 0202 is cut
-    off for good, and its silence is looked at late. Only the restart of headquarters follows, which would begin the wait anew."""
+    """A store counts as offline after 30 seconds. So the tests with "all_online" in their names come first; then the
+    link of store 0202 is cut for good, and a late test checks its state. Only the restart of HQ follows, which would
+    begin the wait anew."""
 
     is_cut = False
 
@@ -73,7 +74,7 @@ class Today(ConsoleCase):
 
     def test_with_an_offline_store_nothing_is_shown_as_zero(self):
         def is_offline():
-            """Today goes by the books, and Shops by what headquarters has heard since it last wrote there."""
+            """Today goes by the books, and Stores by what HQ has heard since it last wrote there."""
             behind, stores = self.ask("finance1", "GET today")[1]["coverage"]["behind"], self.ask("finance1", "GET stores")[1]["items"]
             return [(store["store"], store["state"]) for store in (*behind, *stores) if store in behind or store["state"] != "online"] \
                 == [("0202", "silent")] * 2

@@ -1,4 +1,4 @@
-"""The console's screens Cards, Day close, Exceptions, Approvals and Settlement, in Chromium."""
+"""The console's screens Cards, Day close, Exceptions, Approvals and Settlement work in Chromium."""
 
 import concurrent.futures
 import contextlib
@@ -22,7 +22,7 @@ ENTER, ESCAPE, RIGHT, DOWN = "\ue007", "\ue00c", "\ue014", "\ue015"
 
 
 class Work(ConsoleCase):
-    """Each test changes things of its own. Those that end a shop, and then that with 300 shops, are the last."""
+    """Each test changes things of its own. Those that end a store, and then that with 300 stores, are the last."""
 
     @classmethod
     def setUpClass(cls):
@@ -66,7 +66,7 @@ class Work(ConsoleCase):
         self.assertEqual(sum(change["principal"] + change["bonus"] for change in changes), self.balance(account), items)
 
     def approve(self):
-        """The newest proposal, past the pages; returns its outcome."""
+        """The newest proposal, through the API; returns its outcome."""
         status, proposal = self.ask("approver1", f"POST proposals/{self.number('SELECT max(id) FROM trib.proposal')}/approve", WHY)
         self.assertEqual(status, 200, proposal)
         return proposal["outcome"]
@@ -284,7 +284,8 @@ class Work(ConsoleCase):
     # Exceptions and approvals
 
     def expect_offline(self, store):
-        """A card says which of its value lies in that shop, whose box is off. Nobody waits until it counts as silent."""
+        """A card says which of its value lies in that store, whose host is off. Nobody waits until it counts as
+        offline."""
         def is_said():
             self.chain.sql(f"""UPDATE trib.incarnation SET last_seen = now() - interval '2 hours'
                 WHERE store = (SELECT store FROM trib.store WHERE code = '{store}')""")

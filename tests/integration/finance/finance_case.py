@@ -1,4 +1,4 @@
-"""A chain for the tests of days and bills. Each test takes shops of its own."""
+"""A chain for the tests of days and bills. Each test takes stores of its own."""
 
 import datetime
 import itertools
@@ -20,7 +20,7 @@ class FinanceCase(unittest.TestCase):
         cls.chain.restart_with(cls.chain.hq(), "finance_round_s = 1")
 
     def store(self):
-        """The code of a new shop. It has one card."""
+        """The code of a new store. It has one card."""
         code = self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]
         self.today = self.post(code, "cards", card_no=f"6000{code}")["business_day"]
         return code

@@ -62,7 +62,7 @@ class MonthChain(ClockChain, BackedUpChain):
 
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
 class MonthsCase(IncarnationsCase):
-    """Shops a (0101) and d (0102) are of one legal entity; b (0201) and c (0202) are franchisees."""
+    """Stores a (0101) and d (0102) are of one legal entity; b (0201) and c (0202) are franchisees."""
 
     @classmethod
     def setUpClass(cls):
@@ -78,7 +78,7 @@ class MonthsCase(IncarnationsCase):
         self.a, self.d, self.b, self.c = map(self.chain.store, ENTITIES)
 
     def bonus_card(self, host, bearer):
-        """(number, its top-up) of a new card with 50000 and a gift of 10000."""
+        """(number, its top-up) of a new card with 50000 and a bonus of 10000."""
         card = f"6000{next(self.numbers):06d}"
         self.call(host, "cards", card_no=card, account_type=bearer)
         return card, self.top_up(host, card, 50000)
@@ -97,13 +97,13 @@ class MonthsCase(IncarnationsCase):
         return done.stderr if status else done.stdout
 
     def get(self, path):
-        """Headquarters' answer, which must be in its contract."""
+        """HQ's answer, which must be in its contract."""
         status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
         HQ.check(HQ.find("GET", f"/v1/{path}"), status, headers, answer)
         return answer
 
     def close(self, month):
-        """Two people close it; returns lin's proposal."""
+        """Close the month with dual approval; returns lin's proposal."""
         proposal = self.lin("period", "close", month, *REASON)
         status, said = self.approvers.run("zhao", "proposal", "approve", proposal["id"])
         self.assertEqual((status, said["outcome"]), (0, {"period": month}), said)

@@ -1,6 +1,6 @@
 """The settlement a second time, by SQL over the entries' bytes. It follows docs/guides/settlement.md, and uses
-neither the postings nor headquarters' functions for them. It knows sales, refunds, refunds of top-ups and their
-reversals, but not what headquarters itself books: losses, write-offs and adjustments.
+neither the postings nor HQ's functions for them. It knows sales, refunds, refunds of top-ups and their
+reversals, but not what HQ itself books: losses, write-offs and adjustments.
 
     assert_settled(chain.sql, "2026-12")
 """
@@ -114,7 +114,7 @@ def from_books(sql, month):
 
 
 def assert_settled(sql, month):
-    """The month's settlement is what the journals say, and what all shops and headquarters pay into the pool is
+    """The month's settlement is what the journals say, and what all stores and HQ pay into the pool is
     what they get out of it. Returns the settlement, as from_books() does."""
     found, expected = from_books(sql, month), from_journal(sql, month)
     wrong = {pair: (expected.get(pair), found.get(pair)) for pair in {*found, *expected}

@@ -16,7 +16,7 @@ MAP = ("--map", os.path.join(TOP, "deploy/bills/acquirer.json"))
 
 class Bills(FinanceCase):
     def merchant(self, channel, *options):
-        """A new shop, which is a legal entity of its own and has a merchant's number."""
+        """A new store, which is a legal entity of its own and has a merchant's number."""
         self.code = self.store()
         self.number = f"208800000000{self.code}"
         self.chain.sql(f"UPDATE trib.store SET entity = code WHERE code = '{self.code}'")

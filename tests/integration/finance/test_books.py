@@ -1,5 +1,5 @@
-"""The proof of the books passes on a chain that has traded. It finds one fen that was changed by
-hand in any table, and names its cell."""
+"""`books check` passes on a chain that has traded. It finds one fen that was changed by hand in any table, and names
+its cell."""
 
 import unittest
 
@@ -24,7 +24,7 @@ class Books(unittest.TestCase):
 
     @classmethod
     def trade(cls):
-        """Top-ups, sales and refunds of one card in two shops, and of some others."""
+        """Top-ups, sales and refunds of one card in two stores, and of some others."""
         for store in ("0101", "0102"):
             for n in range(4):
                 cls.till(store, "/v1/cards", {"card_no": CARD if n == 0 else f"{CARD}{store}{n}"})

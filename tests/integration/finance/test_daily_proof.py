@@ -1,4 +1,5 @@
-"""`books check` goes on from its own last result. It finds what is wrong in the live tables, and --full the rest."""
+"""`books check` continues from its last result. It finds what is wrong in the live tables, and `--full` finds the
+rest."""
 
 import contextlib
 import os

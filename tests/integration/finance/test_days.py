@@ -1,4 +1,4 @@
-"""Each shop's day has a state, and the orders that differ are named."""
+"""Each store's day has a state, and the orders that differ are named."""
 
 import json
 import socket
@@ -30,7 +30,7 @@ class Days(FinanceCase):
                            f" WHERE store = (SELECT store FROM trib.store WHERE code = '{store_code}')")
 
     def hang_up(self, store_code, order_no, amount):
-        """Send a sale, and hang up before the shop can answer."""
+        """Send a sale, and hang up before the store can answer."""
         store = self.chain.store(store_code)
         url = urllib.parse.urlsplit(store["url"])
         body = json.dumps({"order_no": order_no, "card_no": f"6000{store_code}", "amount": amount})

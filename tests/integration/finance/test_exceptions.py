@@ -1,4 +1,4 @@
-"""Exceptions have an end: two people have quarantined entries judged anew, or written off."""
+"""Exceptions can be resolved: with dual approval, quarantined entries are repaired or written off."""
 
 import concurrent.futures
 import contextlib
@@ -19,7 +19,7 @@ ORDERS = itertools.count(1)
 
 
 class Store(unittest.TestCase):
-    """Real shops, whose entries the books refuse."""
+    """Real stores, whose entries the books refuse."""
 
     @classmethod
     def setUpClass(cls):
@@ -49,7 +49,7 @@ class Store(unittest.TestCase):
 
     @contextlib.contextmanager
     def wrong_constraint(self, principal):
-        """A cause that can be mended: the database refuses this holding."""
+        """A cause that can be fixed: the database refuses this holding."""
         self.chain.sql("alter table trib.holding add constraint wrong"
                        f" check (principal <> {principal}) not valid")
         yield
@@ -57,7 +57,7 @@ class Store(unittest.TestCase):
         self.chain.sql("alter table trib.holding drop constraint wrong")
 
     def balances(self, account, store="0101"):
-        """(in the box, in the books)"""
+        """(in the host, in the books)"""
         here = self.chain.till(store, "GET", f"/v1/accounts/{account}")[2]["available_here"]
         return here["principal"], self.chain.tribctl("account", "show", account)["balance"]["principal"]
 
@@ -210,7 +210,7 @@ class EarlierIncarnation(IncarnationsCase):
 
 
 class Lies(HostileCase):
-    """Whatever a box has counted can be booked, as long as it can be read."""
+    """Whatever a host has counted can be booked, as long as it can be read."""
 
     n_stores = 2
 

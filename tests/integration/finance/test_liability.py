@@ -1,4 +1,4 @@
-"""What is owed to customers, its custody, and how reports leave the system."""
+"""Reports show what the chain owes its customers and how much of it is in custody, and can be exported."""
 
 import collections
 import datetime
@@ -19,7 +19,7 @@ HOSTILE = ["=1+1", "@SUM(A1)", "<r><t>x</t></r>", "0012345678901234567890"]
 
 
 class Liability(MonthsCase):
-    """At the end of December, Nanxi's customers have value in each place where it can be."""
+    """At the end of December, Nanxi's customers have value with each kind of holder."""
 
     @classmethod
     def setUpClass(cls):
@@ -131,7 +131,7 @@ class Liability(MonthsCase):
     # Custody
 
     def test_the_basis_is_principal_wherever_it_lies_and_no_bonus(self):
-        """It has what is in transit, stranded, blocked, lapsed, or in a silent shop."""
+        """It has what is in transit, stranded, blocked, expired, or in an offline store."""
         now = self.custody("2026-Q1")
         self.assertEqual({entity: row["basis"] for entity, row in now.items()}, {NANXI: 215000, HUPAN: 8600})
         self.assertEqual((now[NANXI]["opening"], now[NANXI]["lapsed"]), (220000, 7000))

@@ -1,4 +1,4 @@
-"""The small form of `tests/bench/run month`: each planted fault is named and nothing else, and the settlement is
+"""The small form of `tests/bench/run month`: each injected fault is named and nothing else, and the settlement is
 what the journal says."""
 
 import os

@@ -1,4 +1,4 @@
-"""Two people close a month, and then nothing changes it: no late entry, no lost box and no restore."""
+"""A month is closed with dual approval, and then nothing changes it: no late entry, no lost host and no restore."""
 
 import concurrent.futures
 
@@ -11,7 +11,7 @@ from settlement_reference import assert_settled
 
 class ClosingCase(MonthsCase):
     def reports(self, month=DECEMBER):
-        """All that is told of a month, as it is printed."""
+        """All that is reported about a month, as it is printed."""
         commands = [("period", "show", month), ("period", "show", month, "-o", "csv"),
                     *(("settlement", "show", month, *more) for more in ((), ("--by-store",), ("--pool", "-o", "json"))),
                     *(("settlement", "statement", month, entity, *form) for entity in sorted({*ENTITIES.values(), "HQ"})
@@ -31,13 +31,13 @@ class ClosingCase(MonthsCase):
             self.assertEqual(self.lin("books", "check", *more)["differences"], [])
 
     def stock(self, host, issuer, fen):
-        """A card of the issuer, of which the box holds so much: what a refund brings back stays in the shop."""
+        """A card of the issuer, of which the host holds so much: what a refund brings back stays in the store."""
         card = self.card(issuer, fen)
         self.refund(host, self.sell(host, card, fen))
         return card
 
     def quarantine(self, host):
-        """The database refuses a sale of the box with a card of shop a. Returns the exception."""
+        """The database refuses a sale of the host with a card of store a. Returns the exception."""
         card = self.card(self.a, 4000)
         self.sell(host, card, 1)
         self.chain.wait_booked()
@@ -127,7 +127,7 @@ class Closing(ClosingCase):
             self.proven()
 
     def close_through_a_crash(self):
-        """Headquarters dies between the cut and the seal. Its clock is still in that month."""
+        """HQ dies between the cut and the seal. Its clock is still in that month."""
         self.chain.kill(self.chain.hq())
         with self.chain.fault("hq.before_period_sealed:1"):
             self.chain.start(self.chain.hq())
@@ -178,7 +178,7 @@ class Restored(ClosingCase):
         self.assertEqual([x["kind"] for x in self.lin("exception", "list")], ["set_back"])
         self.proven()
 
-        # What only headquarters had booked in the month does not come back as it was, and people are told.
+        # What only HQ had booked in the month does not come back as it was, and HQ reports it.
         self.chain.restore(night + "INSERT INTO trib.posting VALUES (0, '2025-12-30', 13, 0, 0, 1, 5, 5);")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'period_changed'"), 120)
 
@@ -187,7 +187,7 @@ class RestoredWithoutNotes(ClosingCase):
     def test_a_region_that_never_heard_of_the_closing_keeps_its_entries_in_the_month(self):
         for_b = self.stock(self.b, self.a, 5000)
         self.chain.wait_in_books()
-        # As if a box with a dead clock had sold something. That month must be closed first.
+        # As if a host with a dead clock had sold something. That month must be closed first.
         self.chain.sql("INSERT INTO trib.posting VALUES (0, '1970-01-05', 13, 0, 0, 1, 5, 5)")
         self.assertEqual([x["period"] for x in self.lin("period", "list")][-2:], [DECEMBER, "1970-01"])
         self.close("1970-01")

@@ -1,4 +1,4 @@
-"""A regional manager gets the days of his own shops: from headquarters, or else from his relay."""
+"""A regional manager gets the days of their own stores: from HQ, or else from the region's relay."""
 
 import json
 import os

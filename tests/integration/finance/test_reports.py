@@ -1,4 +1,5 @@
-"""The reporting views (schema book), as each role sees them; and what a login for reports can stop."""
+"""Each role sees its part of the reporting views (schema `book`). The tests also show what a login for reports can
+block."""
 
 import re
 import subprocess
@@ -15,7 +16,7 @@ def psql(chain, user, statement):
 
 
 class Reports(unittest.TestCase):
-    """Two regions with one shop each; both shops did the same."""
+    """Two regions with one store each; both stores did the same."""
 
     @classmethod
     def setUpClass(cls):
@@ -54,7 +55,7 @@ class Reports(unittest.TestCase):
     def test_finance_sees_every_view_whole(self):
         for view in self.views:
             with self.subTest(view=view):
-                # We compare only the number of rows: when a shop was last heard changes all the
+                # We compare only the number of rows: when a store was last heard changes all the
                 # time.
                 self.assertEqual(len(self.rows("finance", view)), len(self.rows("tributary", view)))
 
@@ -126,7 +127,7 @@ class Reports(unittest.TestCase):
 
 
 class Locks(unittest.TestCase):
-    """Who can keep head office from booking."""
+    """Who can keep HQ from booking."""
 
     @classmethod
     def setUpClass(cls):

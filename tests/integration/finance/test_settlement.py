@@ -1,4 +1,5 @@
-"""Who owes whom: the cases X1 to X8 through real shops, and the statements. X9 is in test_months.py."""
+"""The settlement shows who owes whom: the cases X1 to X8 through real stores, and the statements. X9 is in
+test_months.py."""
 
 import collections
 import html
@@ -22,7 +23,7 @@ class Settlement(MonthsCase):
         self.payments_before = {more: self.payments(*more) for more in ((), ("--pool",))}
 
     def tearDown(self):
-        """The sums, the lines of each shop's statement and a second computation agree."""
+        """The sums, the lines of each store's statement and a second computation agree."""
         self.chain.wait_booked()
         expected, found = collections.Counter(), collections.Counter()
         for (debtor, creditor), fen in assert_settled(self.chain.sql, DECEMBER).items():
@@ -34,12 +35,12 @@ class Settlement(MonthsCase):
         self.assertEqual(found, expected)
 
     def cost(self):
-        """What B has borne of gifts."""
+        """What B has borne of bonuses."""
         return int(self.chain.sql("SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance"
                                   f" WHERE ledger_account = 'promotion_cost({B})'")[0][0])
 
     def payments(self, *more):
-        """{(debtor, creditor) or party: fen} between shops, as tribctl shows them; a pair is there both ways."""
+        """{(debtor, creditor) or party: fen} between stores, as tribctl shows them; a pair is there both ways."""
         found = collections.Counter()
         for row in self.lin("settlement", "show", DECEMBER, "--by-store", *more):
             found[row.get("party") or (row["debtor"], row["creditor"])] += row["amount"]
@@ -116,7 +117,7 @@ class Settlement(MonthsCase):
         for name, button in (("finance1", "Propose to close"), ("approver1", "Approve")):
             page.sign_in(name)
             page.move(f"/settlements?period={DECEMBER}")
-            page.see("What lacks", ".blockers")  # no shop has closed its days
+            page.see("What lacks", ".blockers")  # no store has closed its days
             page.click(button)
             page.submit()
         page.see("proposed by finance1, approved by approver1", ".status-line")

@@ -1,4 +1,4 @@
-"""Two people at head office, who end exceptions with tribctl."""
+"""Two users at HQ, who resolve exceptions with tribctl."""
 
 import json
 import os
@@ -14,7 +14,7 @@ class Approvers:
         self.tokens["admin"] = chain.hq()["token"]
 
     def run(self, name, *args):
-        """Run tribctl as that person; returns (exit status, its JSON or else its errors)."""
+        """Run tribctl as that user; returns (exit status, its JSON or else its errors)."""
         done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o",
                                "json", *map(str, args)], capture_output=True, text=True, check=False,
                               env={**os.environ, "TRIB_TOKEN": self.tokens[name], "LC_ALL": "C"})

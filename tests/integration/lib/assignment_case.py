@@ -1,4 +1,4 @@
-"""What the tests of moved shops and lost relays share."""
+"""What the tests of moved stores and lost relays share."""
 
 import itertools
 import unittest
@@ -12,7 +12,7 @@ class RelayChain(Chain):
     """A chain whose relays can be replaced."""
 
     def replace_relay(self, region, keeps_address=False):
-        """Put a new machine in the place of the region's relay; returns the old one."""
+        """Replace the region's relay by a new machine; returns the old one."""
         old = self.relay(region)
         new = self._new_node(old["name"] + "b", "trib-relay", "relay")
         new["region"] = region
@@ -31,7 +31,7 @@ class RelayChain(Chain):
         return old
 
     def wait_rules(self):
-        """Wait until each shop runs the newest rules."""
+        """Wait until each store runs the newest rules."""
         self._wait_online()
 
     def restart(self, node):
@@ -46,13 +46,13 @@ class AssignmentCase(unittest.TestCase):
     numbers = itertools.count(1)
 
     def begin(self, **shape):
-        """Start the chain, and wait until headquarters knows that each shop has its settings."""
+        """Start the chain, and wait until HQ knows that each store has its settings."""
         self.chain = self.enterContext(RelayChain(**shape))
         self.wait_reported()
         return self.chain
 
     def wait_reported(self):
-        """Wait until each shop has applied all that headquarters has to tell it."""
+        """Wait until each store has applied all that HQ has to send it."""
         wait_until(lambda: not self.chain.sql(
             "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active'"
             " AND announced_kinds IS NULL") and all(
@@ -60,7 +60,7 @@ class AssignmentCase(unittest.TestCase):
             what="all shops are told, which")
 
     def order(self, code, path, **body):
-        """An order for card 1. It is repeated while other shops' money is out of reach."""
+        """An order for card 1. It is repeated while other stores' money is out of reach."""
         body = {"order_no": f"n{next(self.numbers)}", "card_no": "1", **body}
 
         def attempt():
@@ -77,7 +77,7 @@ class AssignmentCase(unittest.TestCase):
         self.chain.wait_booked()
 
     def fill_spool(self, code, n):
-        """Cut the shop's relay off, and leave n top-ups of 100 in its spool."""
+        """Disconnect the store's relay, and leave n top-ups of 100 in its spool."""
         store = self.chain.store(code)
         self.chain.cut(self.chain.relay(store["region"]), "reset")
         for _ in range(n):
@@ -87,12 +87,12 @@ class AssignmentCase(unittest.TestCase):
 
     @staticmethod
     def seen_by(relay):
-        """{code: what the relay says of that shop's newest life}"""
+        """{code: what the relay says of that store's newest incarnation}"""
         return {s["store"]: s
                 for s in http(f"{relay['url']}/v1/health", token=relay["token"])[2]["stores"]}
 
     def wait_at(self, code, region):
-        """Wait until the shop is linked with the region's relay."""
+        """Wait until the store is linked with the region's relay."""
         wait_until(lambda: self.seen_by(self.chain.relay(region)).get(code, {}).get("online") and
                    self.chain.is_online(self.chain.store(code)), 120,
                    f"{code} is at relay {region}, which")

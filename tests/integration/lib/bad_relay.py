@@ -27,7 +27,7 @@ def bind(curve, endpoint):
 
 
 class BadRelay(threading.Thread):
-    """Takes the place of a trib-relay, with its keys and certificate.
+    """Replaces a trib-relay, with its keys and certificate.
 
     `on_up(batch)`, `on_down(batch)`, `on_booked(ack)`, `on_want(signed)` and `on_want_end(end)`
     return the messages to pass on instead, each to the peer that it names. By default the relay is
@@ -221,7 +221,7 @@ class BadRelayCase(unittest.TestCase):
             return f.read()
 
     def top_up(self, code, n=1):
-        """Do n top-ups at a shop; none of them needs HQ."""
+        """Do n top-ups at a store; none of them needs HQ."""
         for _ in range(n):
             type(self).orders += 1
             status, _, answer = self.chain.till(

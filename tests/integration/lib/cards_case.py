@@ -13,7 +13,7 @@ class Cards:
     """Calls for a IncarnationsCase."""
 
     def hq(self, path, expect=200, **body):
-        """POST to headquarters; the answer must be in its contract."""
+        """POST to HQ; the answer must be in its contract."""
         return self.at_hq("POST", path, {**WHY, **body}, expect)
 
     def at_hq(self, method, path, body=None, expect=200):
@@ -26,7 +26,7 @@ class Cards:
         return answer
 
     def change(self, host, what, expect=200, **body):
-        """Ask for a change as the shop's manager."""
+        """Ask for a change as the store's manager."""
         return self.order(host, f"cards/{what}", expect, **body)
 
     def number(self):
@@ -40,7 +40,7 @@ class Cards:
         return card
 
     def seen(self, host, card):
-        """The card's account as that shop knows it."""
+        """The card's account as that store knows it."""
         return self.call(host, "cards/search", 200, card_no=card)["accounts"][0]
 
     def account(self, card):
@@ -59,7 +59,7 @@ class Cards:
             self.assertEqual(self.balance(account)[:len(expected)], expected)
 
     def reported(self, *hosts):
-        """Wait until headquarters has nothing left to do, and these shops have applied all its messages."""
+        """Wait until HQ has nothing left to do, and these stores have applied all its messages."""
         for host in hosts:
             self.wait_for(host)
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due UNION ALL SELECT 1 FROM trib.facts_due"
@@ -79,7 +79,7 @@ class Cards:
 
 
 class CardsCase(Cards, IncarnationsCase):
-    """Tills wait long for headquarters, so that a busy machine changes no answer."""
+    """Tills wait long for HQ, so that a busy machine changes no answer."""
 
     @classmethod
     def setUpClass(cls):

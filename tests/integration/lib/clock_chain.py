@@ -1,5 +1,5 @@
-"""A chain on whose machines a test moves the clocks, by libfaketime: PostgreSQL's, headquarters',
-each relay's and each shop's. tests/clocks plays tables with it."""
+"""A chain on whose machines a test moves the clocks, by libfaketime: PostgreSQL's, HQ's,
+each relay's and each store's. tests/clocks plays tables with it."""
 
 import contextlib
 import glob
@@ -70,7 +70,7 @@ class ClockChain(Chain):
         return conninfo
 
     def add_store(self, code, region):
-        """Enrol one more shop, start it, and pair its till."""
+        """Enrol one more store, start it, and pair its till."""
         self.state["stores"].append(self._create_store(code, region))
 
     def abandon(self):
@@ -89,10 +89,10 @@ class ClockChain(Chain):
                 with contextlib.suppress(OSError):  # another user's, of an older process
                     os.unlink(left)
 
-    # What people see
+    # What users see
 
     def open_cards(self):
-        """Each shop sells a card with money: card 6000 and the shop's code."""
+        """Each store sells a card with money: card 6000 and the store's code."""
         for store in self.stores():
             code = store["store"]
             for path, body in (("/v1/cards", {"card_no": f"6000{code}"}),
@@ -103,7 +103,7 @@ class ClockChain(Chain):
                     raise AssertionError(f"{code}: {path}: {status} {answer}")
 
     def sell(self, code, home):
-        """Sell something in a shop to a customer with a card of the shop `home`; returns "sold", or
+        """Sell something in a store to a customer with a card of the store `home`; returns "sold", or
         the code of the refusal."""
         status, _, answer = self.till(code, "POST", "/v1/sales", {
             "order_no": f"S{next(self.orders)}", "card_no": f"6000{home}", "amount": 10})

@@ -1,4 +1,4 @@
-"""A shop whose clock a test moves, by libfaketime."""
+"""A store whose clock a test moves, by libfaketime."""
 
 import contextlib
 import datetime
@@ -11,12 +11,12 @@ from store_case import Store
 
 FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 HAS_FAKETIME = bool(FAKETIME)
-CHINA = datetime.timezone(datetime.timedelta(hours=8))  # where the test helper's shops are
+CHINA = datetime.timezone(datetime.timedelta(hours=8))  # where the test helper's stores are
 LIBRARY = "/usr/lib/*/faketime/libfaketime.so.1"
 
 
 class ClockHost(Store):
-    """A shop whose clock a test moves."""
+    """A store whose clock a test moves."""
 
     def __init__(self, settings=""):
         self.folder = tempfile.mkdtemp(prefix="trib.", dir="/tmp")
@@ -29,13 +29,13 @@ class ClockHost(Store):
             "NO_FAKE_STAT=1"))
 
     def set_clock(self, offset):
-        """Set the shop's clock to this offset from the true time."""
+        """Set the store's clock to this offset from the true time."""
         with open(f"{self.folder}/new", "w", encoding="ascii") as f:
             f.write(offset)
         os.rename(f"{self.folder}/new", f"{self.folder}/clock")
 
     def set_time(self, days, time):
-        """Set the shop's clock to that time (hh:mm), so many days after its first one."""
+        """Set the store's clock to that time (hh:mm), so many days after its first one."""
         then = datetime.datetime.combine(self.today + datetime.timedelta(days=days),
                                          datetime.time.fromisoformat(time), CHINA)
         self.set_clock(f"{(then - datetime.datetime.now(CHINA)).total_seconds():+.0f}")

@@ -1,4 +1,4 @@
-"""What tills and the doctor say while one shop's clock is wrong: a chain, and rows to play on it."""
+"""What tills and the doctor say while one store's clock is wrong: a chain, and rows to play on it."""
 
 import collections
 import datetime
@@ -26,7 +26,7 @@ def name_of(offset):
 
 
 class StoreClock(ClockChain):
-    """Two shops of one region. The clock of 0101 is moved; all others are right."""
+    """Two stores of one region. The clock of 0101 is moved; all others are right."""
 
     def __init__(self):
         super().__init__(stores=2, regions=1)
@@ -45,7 +45,7 @@ class StoreClock(ClockChain):
         return self
 
     def buy(self, code, card):
-        """What the till of that shop is told, and how many days its entry is off."""
+        """The answer to that store's till, and how many days its entry is off."""
         status, _, answer = self.till(code, "POST", "/v1/sales",
                                       {"order_no": f"S{next(self.orders)}", "card_no": card,
                                        "amount": 1})
@@ -62,7 +62,7 @@ class StoreClock(ClockChain):
         return " ".join(f["code"] for f in found if f["check"] == "clock")
 
     def begin(self, row):
-        """Make the clock wrong. A shop without a line has been switched on without it: otherwise it
+        """Make the clock wrong. A store without a line has been switched on without it: otherwise it
         would still know the time from its relay."""
         store = self.store("0101")
         if row.has_line:
@@ -74,7 +74,7 @@ class StoreClock(ClockChain):
         self.start(store)
 
     def fix(self, row):
-        """Set the clock right, and let the shop sell something by it."""
+        """Set the clock right, and let the store sell something by it."""
         store = self.store("0101")
         self.set_clock("store-0101", 0)
         if not row.has_line:

@@ -49,7 +49,7 @@ PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
 
 class Browser:
-    """One person's Chromium. Texts are those that he sees; the language is English unless a test changes it."""
+    """One user's Chromium. Texts are those that the user sees; the language is English unless a test changes it."""
 
     def __init__(self, chain, folder):
         self.chain = chain
@@ -81,10 +81,10 @@ class Browser:
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
                                     {"width": size[0], "height": size[1], "deviceScaleFactor": 1, "mobile": False})
 
-    # What he does
+    # What the user does
 
     def sign_in(self, name, url=None):
-        """Begin anew as that person of the chain, at headquarters or at another address."""
+        """Begin anew as that user of the chain, at HQ or at another address."""
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         self.driver.get("about:blank")
         self.driver.get(url or self.chain.state["console"]["url"])
@@ -127,7 +127,8 @@ class Browser:
             raise AssertionError(f"{error}\n{self.text()}\n{self.errors()}") from None
 
     def click(self, text, selector="button, a, label, [role=option]"):
-        """With the mouse. The element may move between aiming and pressing: then nothing is clicked, and he aims again."""
+        """With the mouse. The element may move between aiming and pressing: then nothing is clicked, and we aim
+        again."""
         def has_hit():
             found = self.js(f"return probe.aim((() => {{ {FIND} }})())", selector, text)
             if not found:
@@ -158,8 +159,8 @@ class Browser:
         return self.downloaded("[!.]*")
 
     def saved(self, host="main"):
-        """The rows of the list in that part of the page, on which its XLSX and its CSV agree. Money is in fen, and all is
-        text, as Chain.sql() gives it. Only XLSX may have a row of totals, which must be right."""
+        """The rows of the list in that part of the page, on which its XLSX and its CSV agree. Money is in fen, and all
+        is text, as Chain.sql() gives it. Only XLSX may have a row of totals, which must be right."""
         with warnings.catch_warnings(action="error", category=UserWarning):
             head, *rows = sheets.values(self.download("Save as XLSX", f"{host} button"))["Sheet1"]
         lines = list(csv.reader(io.StringIO(self.download("Save as CSV", f"{host} button").decode("utf-8-sig"))))
@@ -206,7 +207,7 @@ class Browser:
         return wait_until(lambda: [p for p in self.downloads.glob(pattern) if p.suffix != ".crdownload" and p.stat().st_size],
                           what="the download")[0].read_bytes()
 
-    # What he sees
+    # What the user sees
 
     def settle(self):
         """Wait until the page has all that it has asked for."""
@@ -290,7 +291,7 @@ def lacking():
 
 
 def open_browser(chain, add_cleanup):
-    """Build the console, give the chain its people, and return a browser."""
+    """Build the console, give the chain its users, and return a browser."""
     if lacking():
         raise unittest.SkipTest(lacking())
     built = subprocess.run([os.path.join(TOP, "deploy/console.sh"), chain.programs], capture_output=True, text=True, check=False)
@@ -305,7 +306,8 @@ def open_browser(chain, add_cleanup):
 
 
 class OneDayChain(Chain):
-    """Its shops' business day does not end under a test: shortly before midnight in China, they are an hour further west."""
+    """Its stores' business day does not end under a test: shortly before midnight in China, they are an hour further
+    west."""
 
     def __init__(self, **shape):
         super().__init__(**shape)
@@ -318,7 +320,7 @@ class OneDayChain(Chain):
 
 @unittest.skipIf(lacking(), lacking())
 class ConsoleCase(unittest.TestCase):
-    """self.chain has the people of deploy/lib/console.py, and self.page is a browser. Tests share both."""
+    """self.chain has the users of deploy/lib/console.py, and self.page is a browser. Tests share both."""
 
     @classmethod
     def make_chain(cls):
@@ -341,7 +343,7 @@ class ConsoleCase(unittest.TestCase):
         return answer
 
     def ask(self, name, call, body=None):
-        """Make a call such as "GET today" as that person, past the pages. Returns (status, answer)."""
+        """Make a call such as "GET today" as that user, without the browser. Returns (status, answer)."""
         url, (method, path) = self.chain.hq()["url"], call.split()
         if name in self.tokens:
             status, _, answer = http(f"{url}/v1/{path}", method, self.tokens[name], body)
@@ -357,7 +359,8 @@ class ConsoleCase(unittest.TestCase):
             self.assertEqual(self.ask(name, call, body)[0], 403, f"{name}: {call}")
 
     def visit(self, name, address):
-        """Open a screen as that person. Signing in and loading the page cost time, so they are done only for a new one."""
+        """Open a screen as that user. Signing in and loading the page cost time, so they are done only for a new
+        one."""
         if self.page.texts(".me b") != [name] or self.page.texts(".el-dialog, dialog"):
             self.page.sign_in(name)
             self.assertEqual(self.page.texts("nav a"), MENUS[name.rstrip("12")])

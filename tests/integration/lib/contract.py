@@ -180,7 +180,7 @@ class Contract:
 
     def _check_message(self, response, error, where):
         """The error's texts must be those of the response's example for its code, or a message that
-        its schema lists. There the shop is always 0101."""
+        its schema lists. There the store is always 0101."""
         examples = response["content"]["application/json"]["examples"]
         said = self.resolve(examples[error["code"]])["value"]["error"]
         others = [message for schema in self.doc["components"]["schemas"].values()
@@ -208,7 +208,7 @@ class Seen:
         counts[answer] = counts.get(answer, 0) + 1
 
     def report(self, elsewhere):
-        """The contract report, as lines. elsewhere(operation, code) tells whether no client can
+        """The contract report, as lines. elsewhere(operation, code) returns whether no client can
         cause that answer."""
         lines, documented, seen, left = [], 0, 0, 0
         for name, counts in self.by_operation.items():

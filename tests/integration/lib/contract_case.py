@@ -1,4 +1,4 @@
-"""Helpers for the tests of the tills' contract: a shop whose answers are all checked by it, and the
+"""Helpers for the tests of the tills' contract: a store whose answers are all checked by it, and the
 errors that all operations have. contract.py checks answers, misuse.py makes wrong requests."""
 
 import contextlib
@@ -61,7 +61,7 @@ def is_elsewhere(operation, code):
 
 
 class Case(unittest.TestCase):
-    """A shop for the class, and calls whose answers are checked by the contract."""
+    """A store for the class, and calls whose answers are checked by the contract."""
 
     @classmethod
     def setUpClass(cls):
@@ -153,7 +153,7 @@ class Case(unittest.TestCase):
                 self.assertEqual(error["param"], name)
 
     def too_often(self, op, target):
-        """A lane above its rate limit is refused, and told when to come again."""
+        """A lane above its rate limit is refused, and the answer says when to retry."""
         if self.hasty is None:
             type(self).hasty = Store("lane_rate = 1\n")
             self.addClassCleanup(self.hasty.close)
@@ -260,7 +260,7 @@ class Case(unittest.TestCase):
         self.assertEqual((got[:2], got[3]["Idempotent-Replayed"]), ((422, code), None))
 
     def later_witness(self, target, body):
-        """The till's witness is beyond the shop's journal: the shop stops spends."""
+        """The till's witness is beyond the store's journal: the store stops spends."""
         for witness, code in (("1.999999.0123456789abcdef", "journal_rolled_back"),
                               ("2.1.0123456789abcdef", "store_fenced")):
             error = self.refused(503, code, target, body, {"Trib-Witness": witness})
@@ -278,7 +278,7 @@ class Case(unittest.TestCase):
                              cancel[2].get("txn"))
 
     def at_once(self, target, bodies, expected, token="lane"):
-        """Stop the shop's process, send all requests, and let it go on: so it meets them together.
+        """Stop the store's process, send all requests, and let it go on: so it meets them together.
         Repeat this with other numbers until exactly the expected answers came."""
         op, seen = CONTRACT.find("POST", target), set()
         parts = urllib.parse.urlsplit(self.store.url)
@@ -302,11 +302,11 @@ class Case(unittest.TestCase):
                        for name, value in body.items()} for body in bodies]
         self.assertEqual(seen, expected)
 
-    # What needs headquarters: a chain of two shops, with rules
+    # What needs HQ: a chain of two stores, with rules
 
     @classmethod
     def two_stores(cls):
-        """A chain whose shop 0102 knows that 0101 holds money of the card "both"; started when the
+        """A chain whose store 0102 knows that 0101 holds money of the card "both"; started when the
         first test needs it."""
         if cls.chain is not None:
             return cls.chain
@@ -326,7 +326,7 @@ class Case(unittest.TestCase):
 
     @contextlib.contextmanager
     def offline(self, code):
-        """Inside the `with` the shop has no link, so it cannot get what other shops hold."""
+        """Inside the `with` the store has no link, so it cannot get what other stores hold."""
         chain = self.two_stores()
         chain.cut(chain.store(code), "reset")
         try:
@@ -337,7 +337,7 @@ class Case(unittest.TestCase):
             wait_until(lambda: chain.is_online(chain.store(code)), 60, "it is online, which")
 
     def at(self, store, target, body):
-        """A POST at a shop of the chain; (status, code, JSON)."""
+        """A POST at a store of the chain; (status, code, JSON)."""
         node = self.two_stores().store(store)
         op = CONTRACT.find("POST", target)
         status, value, headers = self.send("POST", target, body, node["token"], url=node["url"])

@@ -44,5 +44,5 @@ class Examining(unittest.TestCase):
         return self.examine("--store", store.url, token=store.admin)
 
     def wait_for(self, code, store):
-        """Wait until the shop has a finding of that code; returns it."""
+        """Wait until the store has a finding of that code; returns it."""
         return wait_until(lambda: self.examine_store(store).get(code), 60, f"{code} is found, which")

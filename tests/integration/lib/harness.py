@@ -152,7 +152,7 @@ class Chain(cluster.Chain):
             del os.environ["TRIB_FAULT"]
 
     def replace(self, code, *options):
-        """Give a store a new box, as its admin does. Returns the old one, which is left as it is."""
+        """Give a store a new host, as its admin does. Returns the old one, which is left as it is."""
         old = self.store(code)
         answer = self.tribctl("store", "replace", code, "--yes", "--reason", "it is broken", *options)
         self.new_host(old, answer["code"])
@@ -170,7 +170,7 @@ class Chain(cluster.Chain):
             os.kill(pid, signal.SIGCONT)
 
     def clone(self, host, image):
-        """Start one more box from a copy of this one's data, with a line of its own; returns it."""
+        """Start one more host from a copy of this one's data, with a line of its own; returns it."""
         copy = {**host, **self._new_node(f"{host['name']}-copy", "trib-store", "store")}
         copy["settings"] = {**host["settings"], "http_listen": self._listen()}
         shutil.copytree(image, copy["data"])
@@ -188,7 +188,7 @@ class Chain(cluster.Chain):
             yield
 
     def lift_limit(self):
-        """For a test whose shops fetch in a minute what real ones do in weeks."""
+        """For a test whose stores fetch in a minute what real ones do in weeks."""
         self.tribctl("store", "limit", "--set", str(10**15), "--reason", "time runs faster here")
 
     def restart_with(self, node, setting):
@@ -230,7 +230,7 @@ class Chain(cluster.Chain):
         return json.loads(output)
 
     def replay(self, path, *options):
-        """Make a file's operations as the shops' tills; returns the replay's summary."""
+        """Make a file's operations as the stores' tills; returns the replay's summary."""
         return self.finish_replay(self.start_replay(path, *options))
 
     def wait_booked(self, bound=120):

@@ -72,7 +72,7 @@ class HostileStore:
         self.relay.hq.expect("resume", 30, lambda r: r.node == self.node)
 
     def publish(self, **rules):
-        """Have headquarters publish plain rules; this store's entries name them from now on."""
+        """Have HQ publish plain rules; this store's entries name them from now on."""
         rules = {"name": "test", "account_types": [{"name": "default"}], **rules}
         _, _, answer = http(f"{self.hq['url']}/v1/rules", "POST", self.hq["token"],
                             {"rules": rules, "reason": "test"})

@@ -1,4 +1,4 @@
-"""A head office with two people's approval switched on. Each call is checked by api/hq.json."""
+"""An HQ with dual approval switched on. Each call is checked against api/hq.json."""
 
 import itertools
 import json
@@ -30,7 +30,7 @@ HQ = HqContract(os.path.join(TOP, "api/hq.json"))
 
 
 class HqCase(unittest.TestCase):
-    """Shops 0101 and 0201, and the people of `staff`: {name: role}."""
+    """Stores 0101 and 0201, and the users of `staff`: {name: role}."""
 
     staff = {}
     numbers = itertools.count(1)
@@ -73,7 +73,7 @@ class HqCase(unittest.TestCase):
         return json.loads(done.stdout) if done.stdout else done.stderr
 
     def store(self, who):
-        """The code of a new shop in region 1, which that person has enrolled."""
+        """The code of a new store in region 1, which that user has enrolled."""
         self.chain.hq()["token"] = self.tokens[who]
         return self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]
 

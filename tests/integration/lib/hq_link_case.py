@@ -62,7 +62,7 @@ class Relay:
 
 
 def enroll(code):
-    """A new box's request under a code, as a relay passes it on."""
+    """A new host's request under a code, as a relay passes it on."""
     secret = base64.b32decode(code.replace("-", ""))[10:]
     request = messages().EnrollRequest(
         sign_key=wire.SignKey().public, curve_key=wire.CurveKey().public, nonce=os.urandom(24),

@@ -1,4 +1,4 @@
-"""What the tests of lost, copied and closed boxes share. Each test has a shop of its own in one chain,
+"""What the tests of lost, copied and closed hosts share. Each test has a store of its own in one chain,
 and ends with books that are proven and with exactly the exceptions that it expects."""
 
 import contextlib
@@ -20,7 +20,7 @@ def findings(node):
 
 
 class IncarnationsCase(unittest.TestCase):
-    """self.box is the box of this test's shop, in region 1; self.other is a shop of region 2."""
+    """self.host is the host of this test's store, in region 1; self.other is a store of region 2."""
 
     numbers = itertools.count(1)
 
@@ -37,17 +37,17 @@ class IncarnationsCase(unittest.TestCase):
 
     @staticmethod
     def ask(host, method, path, body=None, headers=None):
-        """Call as the box's till. The answer must be in the tills' contract."""
+        """Call as the host's till. The answer must be in the tills' contract."""
         status, got, answer = http(f"{host['url']}/v1/{path}", method, host["token"], body, headers or {}, 30)
         CONTRACT.check(CONTRACT.find(method, f"/v1/{path}"), status, got, answer)
         return status, answer
 
     def call(self, host, path, expect=201, headers=None, **body):
-        """POST as the box's till. `expect` is a status, or the code of an error."""
+        """POST as the host's till. `expect` is a status, or the code of an error."""
         began = time.monotonic()
         status, answer = self.ask(host, "POST", path, body, headers)
         got = answer["error"]["code"] if "error" in answer else status
-        if got != expect:  # a refusal alone does not tell whether another shop was asked, or what that said
+        if got != expect:  # a refusal alone does not show whether another store was asked, or what that said
             took = time.monotonic() - began
             self.chain.show_logs()
             self.fail(f"{got} instead of {expect}, after {took:.1f} s: {answer}")
@@ -73,36 +73,36 @@ class IncarnationsCase(unittest.TestCase):
     def refund(self, host, sale, expect=201, **more):
         return self.order(host, "refunds", expect, of={"txn": sale["txn"]}, **more)
 
-    # The boxes
+    # The hosts
 
     def wait_for(self, host, stage="booked"):
-        """Wait until all entries of the box have come so far."""
+        """Wait until all entries of the host have come so far."""
         def has_come():
             health = self.chain.health(host)
             return health and health["seq"][stage] >= health["seq"]["stored"]
         wait_until(has_come, what=f"all of {host['name']} is {stage}, which")
 
     def cut(self, host):
-        """Cut a box off, after all that it has so far is booked."""
+        """Disconnect a host, after all that it has so far is booked."""
         self.wait_for(host)
         self.chain.cut(host, "reset")
         wait_until(lambda: not self.chain.is_online(host))
 
     @contextlib.contextmanager
     def journal(self, host):
-        """The database of the box, which is stopped meanwhile."""
+        """The database of the host, which is stopped meanwhile."""
         self.chain.kill(host)
         with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
             yield db
         self.chain.start(host)
 
     def replace(self, *options):
-        """Give this test's shop a new box, and return that."""
+        """Give this test's store a new host, and return that."""
         self.chain.replace(self.code, *options)
         return self.chain.store(self.code)
 
     def wait_incarnations(self, *expected):
-        """Wait until the shop's lives are these: (state, what it holds)."""
+        """Wait until the store's incarnations are these: (state, what it holds)."""
         def incarnations():
             return tuple((x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", self.code))
         try:
@@ -121,12 +121,12 @@ class IncarnationsCase(unittest.TestCase):
                                   f" USING (account) WHERE card_no = '{card}'")[0][0])
 
     def exceptions(self):
-        """[(kind, evidence)] of this test's shop."""
+        """[(kind, evidence)] of this test's store."""
         return self.chain.sql(f"SELECT kind, evidence FROM book.exception WHERE store = '{self.code}'"
                               " ORDER BY kind, id")
 
     def prove(self, *exceptions, loss=0):
-        """The books are right, have just these exceptions of the shop, and it has cost so much."""
+        """The books are right, have just these exceptions of the store, and it has cost so much."""
         for host in (self.chain.store(self.code), self.other):
             if self.chain.is_online(host):
                 self.wait_for(host)

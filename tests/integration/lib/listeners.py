@@ -1,4 +1,4 @@
-"""A store's listeners: plain HTTP on its own machine, a unix socket, TLS on the shop's network."""
+"""A store's listeners: plain HTTP on its own machine, a unix socket, TLS on the store's network."""
 
 import http.client
 import json
@@ -32,7 +32,7 @@ def address_of(url):
 
 
 class Endpoint(http.client.HTTPConnection):
-    """A kept connection to one of a shop's listeners: http, https or socket."""
+    """A kept connection to one of a store's listeners: http, https or socket."""
 
     def __init__(self, store, kind="http"):
         super().__init__("localhost", timeout=20)
@@ -60,7 +60,7 @@ class Endpoint(http.client.HTTPConnection):
 
 
 class Endpoints(Case):
-    """A shop with all kinds of listeners."""
+    """A store with all kinds of listeners."""
 
     settings = ENDPOINTS
 

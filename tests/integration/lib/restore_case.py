@@ -1,4 +1,4 @@
-"""What the tests of a headquarters that is set back share."""
+"""Shared code for the tests in which HQ's database is restored from an older backup."""
 
 import os
 import shutil
@@ -18,7 +18,7 @@ class BackedUpChain(RelayChain):
         return run_program([os.path.join(os.path.dirname(pick_psql()), "pg_dump"), self.hq()["postgres"]])
 
     def load(self, dump):
-        """Put the dump in the place of the database. Headquarters does not run."""
+        """Replace the database by the dump. HQ does not run."""
         script = ("\\connect postgres\nDROP DATABASE tributary WITH (FORCE); CREATE DATABASE tributary;\n"
                   f"\\connect tributary\n{dump}")
         subprocess.run([pick_psql(), "-Xq", "-v", "ON_ERROR_STOP=1", "-d", self.hq()["postgres"]],
@@ -60,7 +60,7 @@ class BackedUpChain(RelayChain):
         wait_until(has_come, 180, f"the books are {state}, which")
 
     def wait_in_books(self):
-        """Wait until the books have all entries of all shops. A box cannot tell: it has old acks."""
+        """Wait until the books have all entries of all stores. A host cannot know that: it has old acks."""
         def has_all():
             booked = dict(self.sql("SELECT code, booked_seq FROM trib.incarnation i JOIN trib.store"
                                    " USING (store) WHERE i.state = 'active'"))
@@ -69,13 +69,13 @@ class BackedUpChain(RelayChain):
         wait_until(has_all, 180, "all is in the books, which")
 
     def forget(self, host):
-        """Nobody waits for this box any more."""
+        """Nobody waits for this host any more."""
         self.state["stores"] = [s for s in self.stores() if s["name"] != host["name"]]
         self._save()
 
 
 class RestoreCase(IncarnationsCase, Examining):
-    """Each test has a chain of its own: shops a and b in region 1, c and d in region 2."""
+    """Each test has a chain of its own: stores a and b in region 1, c and d in region 2."""
 
     @classmethod
     def setUpClass(cls):
@@ -86,7 +86,7 @@ class RestoreCase(IncarnationsCase, Examining):
         self.a, self.b, self.c, self.d = map(self.chain.store, ("0101", "0102", "0201", "0202"))
 
     def insist(self, host, path, **body):
-        """An order that needs headquarters. It is repeated while a link is not up again."""
+        """An order that needs HQ. It is repeated while a link is not up again."""
         body["order_no"] = f"o{next(self.numbers)}"
 
         def attempt():
@@ -104,7 +104,7 @@ class RestoreCase(IncarnationsCase, Examining):
         return self.chain.dump()
 
     def settle(self):
-        """Wait until all is booked, and each shop has all of its messages."""
+        """Wait until all is booked, and each store has all of its messages."""
         self.chain.wait_in_books()
         wait_until(lambda: not self.chain.sql(
             "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active' AND down_applied < down_seq"
@@ -112,7 +112,7 @@ class RestoreCase(IncarnationsCase, Examining):
         self.chain.wait_in_books()
 
     def finds(self, *codes):
-        """Wait until the doctor finds these at headquarters; returns all findings."""
+        """Wait until the doctor finds these at HQ; returns all findings."""
         def found():
             findings = self.examine("--config", self.chain.hq()["config"])
             return findings if set(codes) <= set(findings) else None

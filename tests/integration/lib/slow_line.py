@@ -1,7 +1,7 @@
-"""A shop's waiting entries go over a bad line, while a till needs money that another shop holds.
+"""A store's waiting entries go over a bad line, while a till needs money that another store holds.
 
     with Chain(stores=4, regions=2) as chain:
-        bad = SlowLine(chain, "shop", Line(64, 30, 0))
+        bad = SlowLine(chain, "store", Line(64, 30, 0))
         bad.fill(1500)
         figures = bad.drain(300)"""
 
@@ -14,7 +14,7 @@ from tills import Lane
 
 Line = collections.namedtuple("Line", "kbit delay_ms loss_percent")  # each way; None: perfect
 
-# booked_s: until headquarters had booked all that waited, or None; longest_s: of the foreign sales,
+# booked_s: until HQ had booked all that waited, or None; longest_s: of the foreign sales,
 # from the till's first try until its success; n_sales: how many there were
 Figures = collections.namedtuple("Figures", "booked_s longest_s n_sales")
 
@@ -27,8 +27,8 @@ FOREIGN = 8
 
 
 class SlowLine:
-    """The line is the busy shop's own ("shop"), or the one of its region ("region"). In the latter
-    case the till that needs money is in another shop of the region."""
+    """The line is the busy store's own ("store"), or the one of its region ("region"). In the latter
+    case the till that needs money is in another store of the region."""
 
     number = 0
 
@@ -43,12 +43,12 @@ class SlowLine:
         self.foreign = self._open_cards()
 
     def lane(self, code):
-        """A till of the shop."""
+        """A till of the store."""
         store = self.chain.store(code)
         return Lane(store["url"], store["token"])
 
     def _open_cards(self):
-        """Cards whose money lies in the holder's shop."""
+        """Cards whose money lies in the holder's store."""
         lane = self.lane(HOLDER)
         cards = [f"F{self.name}-{i}" for i in range(FOREIGN)]
         for card in cards:
@@ -63,7 +63,7 @@ class SlowLine:
         return cards
 
     def fill(self, n):
-        """Cut the line, and let n entries of the busy shop wait for it."""
+        """Cut the line, and let n entries of the busy store wait for it."""
         self.chain.cut(self.link)
         path = os.path.join(self.chain.dir, f"waiting-{self.name}.csv")
         with open(path, "w", encoding="ascii") as f:
@@ -75,11 +75,11 @@ class SlowLine:
         self.chain.replay(path)
 
     def booked_seq(self):
-        """Up to which entry of the busy shop headquarters has booked."""
+        """Up to which entry of the busy store HQ has booked."""
         return int(self.chain.sql(BOOKED)[0][0])
 
     def sell(self, number):
-        """Sell something for another shop's money; returns how long the till tried."""
+        """Sell something for another store's money; returns how long the till tried."""
         began = time.monotonic()
         body = {"order_no": f"S{self.name}-{number}", "amount": 100,
                 "card_no": self.foreign[number % FOREIGN]}
@@ -91,7 +91,7 @@ class SlowLine:
         return time.monotonic() - began
 
     def connect(self):
-        """Connect the line, and wait until it is up. Returns the busy shop's last entry that
+        """Connect the line, and wait until it is up. Returns the busy store's last entry that
         waited for it."""
         waiting = self.chain.health(self.busy)["seq"]["stored"]
         before = self._accepted()
@@ -111,7 +111,7 @@ class SlowLine:
         self.chain.heal(self.link)
 
     def drain(self, timeout):
-        """Connect the line. Sell for other shops' money until all is booked."""
+        """Connect the line. Sell for other stores' money until all is booked."""
         end = self.connect()
         began, longest, n, booked_s = time.monotonic(), 0, 0, None
         while booked_s is None and time.monotonic() - began < timeout:

@@ -149,7 +149,7 @@ class Store:
 
 
 class Case(unittest.TestCase):
-    """One shop for the class."""
+    """One store for the class."""
 
     @classmethod
     def setUpClass(cls):

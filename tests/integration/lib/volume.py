@@ -41,7 +41,7 @@ def private_mounts():
 
 
 class SmallDisk:
-    """A small tmpfs on a folder. A file in it takes as much room as the test wants."""
+    """A small tmpfs on a folder. A file in it takes as much space as the test wants."""
 
     def __init__(self, path, mib):
         self.path = path
@@ -56,7 +56,7 @@ class SmallDisk:
         return v.f_bavail * v.f_frsize
 
     def leave(self, room):
-        """Leave that much room free, by a larger or smaller filler; others may write meanwhile."""
+        """Leave that much space free, by a larger or smaller filler; others may write meanwhile."""
         fd = os.open(self.filler, os.O_WRONLY | os.O_CREAT, 0o600)
         step = self.free()
         try:
@@ -79,7 +79,7 @@ class SmallDisk:
 
 
 class Volume(SmallDisk):
-    """A Room on a new folder, which only we see."""
+    """A SmallDisk on a new folder, which only we see."""
 
     def __init__(self, mib):
         self.end_mounts = private_mounts()

@@ -1,4 +1,4 @@
-"""Shops ask a real headquarters for what others hold; the tests play the relay and the stores."""
+"""Stores ask a real HQ for what others hold; the tests play the relay and the stores."""
 
 import time
 
@@ -16,7 +16,7 @@ def now_ms():
 
 
 class Region(FakeRelay):
-    """A relay's link that hands HQ's messages on to the test's shops."""
+    """A relay's link that hands HQ's messages on to the test's stores."""
 
     def __init__(self, chain, region=1):
         super().__init__(chain, region)
@@ -54,7 +54,7 @@ class Region(FakeRelay):
 class Store(HostileStore):
     """A store that keeps its journal and its down log as it should, or as the test wants."""
 
-    terms = {}  # {lot: terms}, of all shops
+    terms = {}  # {lot: terms}, of all stores
 
     def __init__(self, chain, region, code):
         self.code = code
@@ -66,7 +66,7 @@ class Store(HostileStore):
         super().__init__(chain, region, code)
 
     def present(self):
-        """Tell HQ that the shop is linked, with its down log as far as we have it."""
+        """Report to HQ that the store is linked, with its down log as far as we have it."""
         self.relay.stores[self.node] = self
         self.is_open = False
         if self.head is None:
@@ -79,7 +79,7 @@ class Store(HostileStore):
             clock_ms=now_ms(), health=[self.health()])))
 
     def health(self, stored=0):
-        """A signed sign of life."""
+        """A signed heartbeat."""
         return self.sign_key.sign("trib.health.v1", messages().Health(
             chain=self.relay.chain_id, node=self.node, incarnation=1, clock_ms=now_ms(),
             stored_seq=stored, relayed_seq=0, booked_seq=0, down_seq=0, rules_version=1,
@@ -157,7 +157,7 @@ class Store(HostileStore):
     # ---- entries ----
 
     def top_up(self, card, paid, bonus=0):
-        """An honest top-up with a gift; returns its lot."""
+        """An honest top-up with a bonus; returns its lot."""
         lot = self.lot(self.log.end + 1)
         terms = entries().LotTerms(issuer=self.node, principal=paid, issued_ms=NOW_MS)
         gives = []
@@ -184,7 +184,7 @@ class Store(HostileStore):
 
 
     def refund_of(self, store, card, seq, amount, lot=None):
-        """A refund of another shop's sale: into the lot, or in cash."""
+        """A refund of another store's sale: into the lot, or in cash."""
         body = entries().Refund(of_node=store.node, of_incarnation=1, of_seq=seq, amount=amount,
                                 rest=0)
         if lot is None:
@@ -195,7 +195,7 @@ class Store(HostileStore):
 
 
 class WantsCase(HostileCase):
-    """Three shops that go on from test to test."""
+    """Three stores that go on from test to test."""
 
     n_stores = 3
 
@@ -218,7 +218,7 @@ class WantsCase(HostileCase):
                 clock_ms=now_ms(), health=[store.health()])))
 
     def restart_hq(self):
-        """Kill headquarters, start it, and link everybody again."""
+        """Kill HQ, start it, and link everybody again."""
         if self.chain.process("hq").pid is not None:
             self.chain.kill(self.chain.hq())
         self.chain.start(self.chain.hq())

@@ -179,7 +179,7 @@ def parse(data):
 
 
 def seal_for(sign_key, text):
-    """A sealed box for whoever has the secret of this public signing key."""
+    """A message, encrypted with `crypto_box_seal()` for whoever has the secret of this public signing key."""
     key, sealed = ctypes.create_string_buffer(32), ctypes.create_string_buffer(len(text) + 48)
     assert _sodium.crypto_sign_ed25519_pk_to_curve25519(key, sign_key) == 0
     _sodium.crypto_box_seal(sealed, text, ctypes.c_ulonglong(len(text)), key)
@@ -187,7 +187,7 @@ def seal_for(sign_key, text):
 
 
 def verifier_of(pin):
-    """As a box makes it: 128 bytes."""
+    """As a host makes it: 128 bytes."""
     text = ctypes.create_string_buffer(128)
     _sodium.crypto_pwhash_str(text, pin.encode(), ctypes.c_ulonglong(len(pin)), ctypes.c_ulonglong(3),
                               ctypes.c_size_t(8 << 20))
@@ -195,7 +195,7 @@ def verifier_of(pin):
 
 
 def old_seal(account_key, account, verifier):
-    """A verifier as older boxes sealed it."""
+    """A verifier as older hosts sealed it."""
     nonce, sealed = os.urandom(24), ctypes.create_string_buffer(144)
     _sodium.crypto_secretbox_easy(sealed, verifier, ctypes.c_ulonglong(128), nonce,
                                   blake2b(b"trib.pin.v1\0" + account, 32, account_key))
@@ -203,7 +203,7 @@ def old_seal(account_key, account, verifier):
 
 
 def opens_with(sealed, sign_key):
-    """Whether this SignKey opens the sealed box."""
+    """Whether this SignKey can decrypt the message."""
     public, secret, text = (ctypes.create_string_buffer(n) for n in (32, 32, len(sealed)))
     _sodium.crypto_sign_ed25519_pk_to_curve25519(public, sign_key.public)
     _sodium.crypto_sign_ed25519_sk_to_curve25519(secret, sign_key.secret)
@@ -356,7 +356,7 @@ class Store:
 
 
 class HQ:
-    """A made-up headquarters: keys, enrolment of relays, and their link."""
+    """A made-up HQ: keys, enrolment of relays, and their link."""
 
     def __init__(self):
         self.sign_key = SignKey()
@@ -435,13 +435,13 @@ class HQ:
         return self.sign_key.sign("trib.ack.v1", ack)
 
     def resume(self, store, seq, head=None):
-        """Tell the relay that the store's entries up to seq are booked, as after a new link."""
+        """Report to the relay that the store's entries up to seq are booked, as after a new link."""
         self.router.send(envelope(resume=messages().Resume(
             node=store.node, incarnation=store.incarnation,
             booked=self.booked(store, seq, head), down_seq=store.down.end)))
 
     def ack(self, store, seq, signed=None):
-        """Tell the relay that all up to seq is booked."""
+        """Report to the relay that all up to seq is booked."""
         self.router.send(envelope(ack=messages().Ack(
             stream=store.journal.stream, stage=BOOKED, seq=seq,
             booked=signed or self.booked(store, seq))))

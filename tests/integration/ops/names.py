@@ -32,7 +32,7 @@ class Names:
         self.folder = folder
         self.hosts = hosts
         self.asked = []  # names, as they come
-        self.held = None  # while silent: the queries to answer later
+        self.held = None  # while we do not answer: the queries to answer later
         self.lock = threading.Lock()
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         address = "127.{}.{}.{}".format(*(random.randint(2, 250) for _ in range(3)))
@@ -102,7 +102,7 @@ class Names:
             self.asked.clear()
 
     def wait_asked(self, name):
-        """Wait until somebody has asked for the name since we fell silent."""
+        """Wait until somebody has asked for the name since we stopped answering."""
         wait_until(lambda: name in self.asked, 60, f"somebody asks for {name}, which")
 
     def speak(self):

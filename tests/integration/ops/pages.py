@@ -2,7 +2,7 @@
 
 A page is Markdown. Its ```sh blocks are commands, run in order in one bash, in the checkout:
 
-* A comment behind a command tells the reader more. If it names an error code of the API, or begins
+* A comment behind a command explains it to the reader. If it names an error code of the API, or begins
   with `status N`, we expect that error or exit status; without, the command must succeed.
 * A block without a language, after the first command, shows a part of what the command before it
   prints. The words must be the same; numbers, times and keys may differ. … stands for any text, and
@@ -11,7 +11,7 @@ A page is Markdown. Its ```sh blocks are commands, run in order in one bash, in 
 * An HTML comment that begins with `sh` has commands that the reader does not see. They make what is
   there already when somebody reads the page.
 
-The page's twin in the other language has the same commands. What it shows of their output is
+The page's translation has the same commands. What it shows of their output is
 compared with what they print in that language.
 """
 
@@ -125,7 +125,7 @@ def is_printed(shown, printed):
 
 class Reader:
     """A bash that gets a page's commands one by one. `positions()` gives pairs: what the page calls a
-    place, and where it really is. `before` is put in front of the shell's command line."""
+    location, and where it really is. `before` is put in front of the shell's command line."""
 
     def __init__(self, positions, env, before=()):
         self.positions, self.printed = positions, ""
@@ -149,7 +149,7 @@ class Reader:
         self.bash.wait()
 
     def fill(self, text):
-        """The command as a reader types it: with the copied values and the real places."""
+        """The command as a reader types it: with the copied values and the real locations."""
         def copy(found):
             values = re.findall(PLACEHOLDERS[found[0]], self.printed, re.M)
             if not values:
@@ -182,7 +182,7 @@ class Reader:
         return int(status), printed
 
     def follow(self, command, translation=None):
-        """Run a command and judge it by what the page, and its twin, say of it."""
+        """Run a command and judge it by what the page, and its translation, say of it."""
         text = self.fill(command.text)
         status, printed = self.run(text)
         said = re.match(r"status (\d+)", command.comment)

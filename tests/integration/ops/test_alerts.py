@@ -1,4 +1,4 @@
-"""The alert rules: each fires for its own trouble, at the right minute, and no other one fires."""
+"""Each alert rule fires for its own incident, at the right minute, and no other rule fires with it."""
 
 import json
 import os
@@ -22,7 +22,7 @@ def always(value):
     return f"{value}x{MINUTES}"
 
 
-# The figures of a chain without trouble. Headquarters hears from the store every minute.
+# The figures of a chain without trouble. HQ hears from the store every minute.
 WELL = {
     f"up{{{HQ}}}": always(1),
     f"up{{{RELAY}}}": always(1),

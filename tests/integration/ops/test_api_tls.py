@@ -1,4 +1,4 @@
-"""tribctl reaches head office and a relay from another machine: with TLS, and with a key that it knows."""
+"""tribctl reaches HQ and a relay from another machine: with TLS, and with a key that it knows."""
 
 import http.client
 import json
@@ -12,7 +12,7 @@ from listeners import address_of, tls_context
 
 
 class Remote(unittest.TestCase):
-    """A chain whose head office and relay also listen with TLS."""
+    """A chain whose HQ and relay also listen with TLS."""
 
     @classmethod
     def setUpClass(cls):

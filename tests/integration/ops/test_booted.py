@@ -64,7 +64,7 @@ class Booted(unittest.TestCase):
             f"curl -sd '{{\"code\":\"{code}\"}}' http://127.0.0.1:7311/v1/pair"))["token"]
 
     def till(self, token, endpoint, path, **body):
-        """One call by curl; door is its options and the URL."""
+        """One call by curl; `endpoint` is its options and the URL."""
         return json.loads(self.run_there(f"curl -s {endpoint}/v1/{path} -H 'Authorization: Bearer {token}'"
                                          f" -d {shlex.quote(json.dumps(body))}"))
 
@@ -93,7 +93,7 @@ class Booted(unittest.TestCase):
         self.assertEqual(self.tribctl("hq", 7403, "books", "check")["difference"], 0)
 
     def check_missing_network(self, token):
-        """A box that boots without the shop's network sells, and serves the network once it can."""
+        """A host that boots without the store's network sells, and serves the network once it can."""
         self.run_there("sed -i 's/^lan_listen.*/lan_listen = 192.0.2.1:7312/' /etc/tributary/store.conf "
                        "&& systemctl restart trib-store")
         done = self.till(token, "http://127.0.0.1:7311", "sales", order_no="S2", card_no="6001",

@@ -1,4 +1,4 @@
-"""deploy/chain: its command line, a chain up and down, and the proxies in its links."""
+"""deploy/chain checks its command line, starts and stops a chain, and puts working proxies into its links."""
 
 import glob
 import json
@@ -35,7 +35,7 @@ def chain(*args, env=None, timeout=300):
 
 
 class Usage(unittest.TestCase):
-    """Each mistake is told in a sentence."""
+    """Each mistake is reported in a sentence."""
 
     def setUp(self):
         self.dir = scratch_dir()
@@ -159,7 +159,7 @@ class Lifecycle(unittest.TestCase):
         return self.status()[name].get("uplink")
 
     def check_edited(self, config, edit):
-        """The edited lines are still in the shop's configuration, and the shop uses them."""
+        """The edited lines are still in the store's configuration, and the store uses them."""
         with open(config, encoding="utf-8") as f:
             self.assertTrue(f.read().endswith(edit))
         endpoints = os.path.join(os.path.dirname(config), "data/endpoints.json")
@@ -173,7 +173,7 @@ class Lifecycle(unittest.TestCase):
         self.assertEqual(status, 201, answer)
 
     def check_env(self, known):
-        """The variables work for tribctl (head office, a shop's administrator) and for psql."""
+        """The variables work for tribctl (HQ, a store's administrator) and for psql."""
         def run(command, *options):
             done = subprocess.run(
                 ["bash", "-c", '. <("$0" env --dir "$1" "${@:3}") && eval "$2"', CHAIN, self.dir,

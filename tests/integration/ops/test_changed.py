@@ -1,4 +1,4 @@
-"""What `tests/run --changed` chooses: too little would hide what a change broke."""
+"""`tests/run --changed` chooses the right tests. Choosing too few would hide what a change broke."""
 import os
 import sys
 import unittest

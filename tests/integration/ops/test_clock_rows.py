@@ -1,4 +1,4 @@
-"""A shop's clock is wrong: a few rows of the table that tests/clocks/store prints."""
+"""Shows what a store does when its clock is wrong, by a few rows of the table that tests/clocks/store prints."""
 
 import unittest
 
@@ -8,7 +8,7 @@ from clock_rows import DAY, MINUTE, Row, Said, StoreClock, name_of
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Rows(unittest.TestCase):
-    """One shop's clock is wrong, and all others are right."""
+    """One store's clock is wrong, and all others are right."""
 
     def test_a_store_with_a_line_sells_and_one_without_says_what_is_wrong(self):
         away = "insufficient_here"  # 0101 holds the money, and cannot be asked

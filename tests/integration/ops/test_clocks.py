@@ -18,7 +18,7 @@ RULES = {"name": "gift", "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "b
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Clocks(unittest.TestCase):
-    """Two regions with a shop each. Each test sets the clocks right again."""
+    """Two regions with a store each. Each test sets the clocks right again."""
 
     @classmethod
     def setUpClass(cls):
@@ -37,7 +37,7 @@ class Clocks(unittest.TestCase):
         self.addCleanup(self.chain.set_clock, name, 0)
 
     def assert_all_sell(self):
-        """Also to customers whose money is in the other region's shop."""
+        """Also to customers whose money is in the other region's store."""
         self.assertEqual({(code, home): self.chain.sell(code, home) for code in ("0101", "0201")
                           for home in ("0101", "0201")},
                          {(code, home): "sold" for code in ("0101", "0201")
@@ -119,7 +119,7 @@ class Clocks(unittest.TestCase):
         self.assertEqual((status, answer["error"]["param"]), (400, "day"), answer)
 
     def last_seen(self):
-        """When headquarters says that it last heard store and relay, and the relay its store."""
+        """When HQ says that it last heard store and relay, and the relay its store."""
         rows = [*self.chain.tribctl("store", "list"), *self.chain.tribctl("region", "list"),
                 *self.chain.tribctl("region", "show", node=self.chain.relay(1))]
         return [datetime.datetime.fromisoformat(row["last_seen"].replace("Z", "+00:00"))

@@ -1,4 +1,4 @@
-"""What each daemon says of a wrong configuration or command line, and when it is started twice."""
+"""Each daemon explains a wrong configuration or command line, and reports when it is started twice."""
 
 import os
 import shutil
@@ -98,7 +98,7 @@ class Configuration(unittest.TestCase):
                                      f".*not encrypted; other machines connect to {other}")
 
     def test_a_network_that_is_away_is_a_warning_once_there_is_a_certificate(self):
-        """The daemon starts then, too, because a box may boot without the shop's network."""
+        """The daemon starts then, too, because a host may boot without the store's network."""
         os.mkdir(os.path.join(self.dir, "data"))
         with open(os.path.join(self.dir, "data/tls.crt"), "w", encoding="ascii"):
             pass

@@ -1,4 +1,4 @@
-"""Runs deploy/demo from its command line: without a terminal, as scripts do, and in a terminal."""
+"""deploy/demo works from its command line: without a terminal, as scripts run it, and in a terminal."""
 
 import fcntl
 import json
@@ -99,7 +99,7 @@ class Terminal:
             pass
 
     def resize(self, width, height):
-        """Change the terminal's size, as a person does with the mouse."""
+        """Change the terminal's size, as a user does with the mouse."""
         fcntl.ioctl(self.master, termios.TIOCSWINSZ, struct.pack("HHHH", height, width, 0, 0))
 
     def wait_for(self, pattern):

@@ -1,4 +1,4 @@
-"""README and the guides: each of their commands is run, as a reader types it (see pages.py)."""
+"""The commands in README and the guides work. Each is run as a reader types it (see pages.py)."""
 
 import glob
 import json
@@ -19,7 +19,7 @@ STAND_INS = {
     "tests/run": ("tests/run --list", "this test is a part of it"),
 }
 
-# Pages in English for people who work on the code. Their commands take minutes or are this suite,
+# Pages in English for developers who work on the code. Their commands take minutes or are this suite,
 # so we only check that the programs, options and names in them exist.
 ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md")
              if os.path.exists(os.path.join(TOP, path))]
@@ -52,7 +52,7 @@ def anchors_of(path):
 
 
 def positions_of(directory):
-    """[(what pages call a place, where it is here)] for a page that uses a chain in the folder."""
+    """[(what pages call a location, where it is here)] for a page that uses a chain in the folder."""
     positions = [("$PWD/build", BUILD), ("/tmp/chain", directory)]
     chain = cluster.Chain(directory)
     if chain.state is not None:
@@ -177,8 +177,8 @@ class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
 
     def reader_of(self, path, home):
-        """The reader of a page. If the page installs things he gets a machine of his own; else he
-        works here, with the programs that were built."""
+        """The reader of a page. If the page installs things they get a machine of their own; else they work here, with
+        the programs that were built."""
         if path == "docs/runbooks/lost-database.md" and not shutil.which("barman"):
             self.skipTest("Barman is not installed")
         if path in INSTALLING:

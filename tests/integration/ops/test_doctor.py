@@ -1,4 +1,4 @@
-"""tribctl doctor: what it says of nodes that are well, and of nodes in each kind of trouble."""
+"""`tribctl doctor` reports healthy nodes as healthy, and names each kind of trouble."""
 
 import concurrent.futures
 import contextlib
@@ -157,7 +157,7 @@ class Alone(Examining):
 
 
 class Network(Examining):
-    """A store with tills on the shop's network."""
+    """A store with tills on the store's network."""
 
     def test_an_address_that_is_gone_is_reported(self):
         store = Store("lan_listen = 127.0.0.1:0\n")
@@ -274,7 +274,7 @@ class Whole(Examining):
         path = os.path.join(self.store["data"], "relay")
         with open(path, encoding="ascii") as f:
             right = f.read()
-        # A shop without its relay asks headquarters, and keeps the answer in the file "place".
+        # A store without its relay asks HQ, and keeps the answer in the file "place".
         # So the wrong key is used only while there is neither.
         with self.ended(self.hq):
             with self.ended(self.store), open(path, "w", encoding="ascii") as f:
@@ -547,7 +547,7 @@ class Owner(Examining):
         self.assertIn("not_enrolled", self.examine("--config", self.config))
 
     def test_an_examination_that_its_subject_ends_is_reported(self):
-        """The examination runs in a child that belongs to the folder's owner, so he may kill it."""
+        """The examination runs in a child that belongs to the folder's owner, so the owner may kill it."""
         with socket.create_server(("127.0.0.1", 0)) as offline:
             self.call_to(f"http://127.0.0.1:{offline.getsockname()[1]}")
             with subprocess.Popen([TRIBCTL, "-o", "json", "doctor", "--config", self.config],

@@ -1,4 +1,4 @@
-"""Enrolment: which codes are refused and how, and that a lost reply does not use up a code."""
+"""Enrolment refuses bad codes, each with its reason, and a lost reply does not use up a code."""
 
 import os
 import shutil
@@ -35,7 +35,7 @@ class Enrolment(unittest.TestCase):
                                 hq["token"])[2]["state"] == "online", 60, "the relay's link")
 
     def start_host(self, store, answer, code=None):
-        """Start a box that enrols; returns its process."""
+        """Start a host that enrols; returns its process."""
         home = os.path.join(self.chain.dir, f"box-{store}")
         os.makedirs(home, mode=0o700, exist_ok=True)
         config = os.path.join(home, "store.conf")
@@ -48,7 +48,7 @@ class Enrolment(unittest.TestCase):
                                 stderr=subprocess.STDOUT, text=True)
 
     def enroll(self, store, answer, code=None):
-        """Enrol a box; returns (exit status, output)."""
+        """Enrol a host; returns (exit status, output)."""
         running = self.start_host(store, answer, code)
         output, _ = running.communicate(timeout=60)
         return running.returncode, output

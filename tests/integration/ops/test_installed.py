@@ -1,4 +1,4 @@
-"""What `meson install` installs beside the programs: units, manual pages, examples, completion."""
+"""`meson install` installs units, manual pages, examples and completion beside the programs."""
 
 import glob
 import os

@@ -1,4 +1,4 @@
-"""A chain whose daemons listen on IPv6 addresses only, and names that have no other address."""
+"""A chain works when its daemons listen on IPv6 addresses only, and with names that have no other address."""
 
 import socket
 import subprocess

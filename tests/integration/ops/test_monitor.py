@@ -1,4 +1,4 @@
-"""What the daemons offer to monitoring: /livez, /readyz and /metrics."""
+"""The daemons report their state to monitoring at /livez, /readyz and /metrics."""
 
 import os
 import subprocess
@@ -142,11 +142,11 @@ class Everywhere(unittest.TestCase):
                 self.assertEqual(get(node["url"] + "/livez")[::2], (200, "ok\n"))
 
     def test_a_store_s_own_word_reaches_relay_and_hq(self):
-        """A shop's disk gets full: relay and headquarters show that, and when the shop said it."""
+        """A store's disk gets full: relay and HQ show that, and when the store said it."""
         store, hq, relay = self.chain.store("0102"), self.chain.hq(), self.chain.relay(1)
 
         def said():
-            """What headquarters and the relay say about the shop."""
+            """What HQ and the relay say about the store."""
             listed = self.chain.tribctl("store", "list")
             at_relay = call(relay["url"] + "/v1/health", token=relay["token"])[2]["stores"]
             return [next(s for s in stores if s["store"] == "0102")

@@ -1,4 +1,4 @@
-"""A line that drops large packets and tells nobody, as some VPN and PPPoE lines do."""
+"""Shows what happens on a line that drops large packets without reporting it, as some VPN and PPPoE lines do."""
 
 import subprocess
 import unittest
@@ -7,7 +7,7 @@ from harness import wait_until
 from network import PlainChain, alone
 
 # The test's own network, a router, and the relay's network. An interface with a small MTU drops what is
-# larger without a word. So the relay's interface loses what the router sends to it; but the relay says
+# larger silently. So the relay's interface loses what the router sends to it; but the relay says
 # that it takes full packets. The kernel must not hand the device larger pieces: those would not be lost.
 LINE = r"""
 router=$1 far=$2
@@ -58,7 +58,7 @@ class FarChain(PlainChain):
 
 
 class Line(unittest.TestCase):
-    """A shop and its relay, with such a line between them."""
+    """A store and its relay, with such a line between them."""
 
     def network(self):
         """A process in a network of its own; its pid."""

@@ -1,4 +1,4 @@
-"""No daemon stands still while it looks up a host's name."""
+"""No daemon blocks while it looks up a host's name."""
 
 import os
 import random
@@ -74,7 +74,7 @@ class Books(unittest.TestCase):
 
 
 class Stores(unittest.TestCase):
-    """A shop finds its relay by a name."""
+    """A store finds its relay by a name."""
 
     def test_a_store_can_be_stopped_while_the_name_server_is_down(self):
         folder = scratch_dir()

@@ -59,7 +59,7 @@ class Live(unittest.TestCase):
     @classmethod
     def configure(cls):
         """Write the example configuration for this chain: its addresses and files, a shorter
-        interval, the part for shops enabled. The relay has a name there, not a loopback address."""
+        interval, the part for stores enabled. The relay has a name there, not a loopback address."""
         relay, store = cls.chain.relay(1), cls.chain.store("0101")
         with open(os.path.join(FOLDER, "prometheus.yml"), encoding="utf-8") as f:
             text = f.read()

@@ -1,4 +1,4 @@
-"""trib-replay with simulated shops that fail on purpose, and with real history on a whole chain."""
+"""trib-replay works with simulated stores that fail on purpose, and with real history on a whole chain."""
 
 import contextlib
 import csv
@@ -24,7 +24,7 @@ TRAVEL_ROWS = int(os.environ.get("TRIB_TEST_ROWS", "20000"))
 
 
 class Stores:
-    """Two simulated shops, 0101 and 0102. They keep principal only, and know only cards issued
+    """Two simulated stores, 0101 and 0102. They keep principal only, and know only cards issued
     there.
 
     `fail(path, key, body)` may return (status, code) to answer instead, or "drop" to close the
@@ -157,7 +157,7 @@ class Client(unittest.TestCase):
                                                   "refund": {"count": 1, "sum": 100}})
             self.assertEqual(summary["refused"], {"insufficient_balance": 1})
             self.assertEqual((summary["operations"], summary["unanswered"]), (6, 0))
-            # C2 was unknown at the second shop, and issued there too.
+            # C2 was unknown at the second store, and issued there too.
             self.assertEqual(summary["cards_issued"], 3)
             with open(accounts, encoding="ascii") as f:
                 reported = {row["card_no"]: row["principal"] for row in csv.DictReader(f)}
@@ -356,7 +356,7 @@ class Travels(unittest.TestCase):
         self.check_books(chain, rows)  # so no refusal changed a balance
 
     def wait_for(self, chain, running, part):
-        """Wait until the replay has come so far. The shops that no test kills write about 1.1
+        """Wait until the replay has come so far. The stores that no test kills write about 1.1
         entries for each row."""
         others = [s for s in chain.stores() if s["store"] not in ("0101", "0202", "0303")]
         wait_until(lambda: running.poll() is not None or
@@ -370,7 +370,7 @@ class Travels(unittest.TestCase):
         print(f"{name}: {json.dumps({k: v for k, v in summary.items() if k != 'by_kind'})}")
 
     def test_every_store_serves_every_card(self):
-        # The default online_wait_ms is for shops on machines of their own; here 12 share one.
+        # The default online_wait_ms is for stores on machines of their own; here 12 share one.
         with Chain(stores=12, regions=3, online_wait_ms=10000) as chain:
             chain.lift_limit()
             summary = chain.replay(TRAVELS, *self.options)
@@ -403,7 +403,7 @@ class Travels(unittest.TestCase):
             self.wait_for(chain, running, 0.2)
             chain.kill(chain.relay(2))
             shutil.rmtree(chain.relay(2)["data"])
-            with paused(running):  # or the other shops would be through before it is mended
+            with paused(running):  # or the other stores would be through before it is fixed
                 chain.replace_relay(2)
                 chain.wait_booked()
             self.wait_for(chain, running, 0.3)

@@ -1,4 +1,4 @@
-"""The daemons as services: what they tell the service manager, and who owns files made by root."""
+"""As services, the daemons report their state to the service manager. Files that root makes get the right owner."""
 
 import os
 import pwd
@@ -41,16 +41,16 @@ class Manager:
         wait_until(lambda: any(text in m for m in self.hear()), 30, f"{text!r} came")
 
     def wait_beats(self, n):
-        """Wait until n more beats of the watchdog have come."""
+        """Wait until n more heartbeats of the watchdog have come."""
         until = self.hear().count(BEAT) + n
         wait_until(lambda: self.hear().count(BEAT) >= until, 30, f"{n} beats came")
 
 
 class Lifecycle(unittest.TestCase):
-    """READY, STATUS and the watchdog's beats."""
+    """READY, STATUS and the watchdog's heartbeats."""
 
     def start_store(self, data=None, settings=""):
-        """Start a shop; returns it and its manager."""
+        """Start a store; returns it and its manager."""
         manager = Manager(self)
         with mock.patch.dict(os.environ, manager.env):
             store = Store(settings, data)
@@ -58,7 +58,7 @@ class Lifecycle(unittest.TestCase):
         return store, manager
 
     def test_a_store_beats_while_its_disk_takes_writes(self):
-        """A shop on a frozen file system waits for its disk, and sends no beats meanwhile."""
+        """A store on a frozen file system waits for its disk, and sends no heartbeats meanwhile."""
         self.addCleanup(private_mounts())
         folder = scratch_dir()
         self.addCleanup(os.rmdir, folder)

@@ -1,4 +1,4 @@
-"""Enrolment at the store: it dies between the steps, and it gets more than one reply."""
+"""A store's enrolment survives a crash between its steps, and more than one reply."""
 
 import os
 import shutil
@@ -11,7 +11,7 @@ from harness import BUILD, Chain, scratch_dir
 
 
 class Crashes(unittest.TestCase):
-    """A new box enrols in a chain."""
+    """A new host enrols in a chain."""
 
     def setUp(self):
         self.chain = Chain(stores=1, regions=1)
@@ -21,7 +21,7 @@ class Crashes(unittest.TestCase):
         os.makedirs(self.home, mode=0o700)
 
     def enroll(self, code, fault=None):
-        """Enrol the box; returns (exit status, output)."""
+        """Enrol the host; returns (exit status, output)."""
         config = os.path.join(self.home, "store.conf")
         with open(config, "w", encoding="ascii") as f:
             f.write(f"[store]\ndata_dir = {self.home}/data\nhttp_listen = 127.0.0.1:0\n")

@@ -1,4 +1,4 @@
-"""`tribctl store set`: headquarters changes when a store's business day begins."""
+"""With `tribctl store set`, HQ changes when a store's business day begins."""
 
 import datetime
 import unittest

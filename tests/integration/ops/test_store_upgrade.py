@@ -54,7 +54,7 @@ class Upgrade(unittest.TestCase):
             db.executescript(TO_VERSION_1)
 
     def database(self):
-        """The stopped shop's journal; closed at the end of the `with`."""
+        """The stopped store's journal; closed at the end of the `with`."""
         return closing(sqlite3.connect(os.path.join(self.store.data, "journal.db")))
 
     def version(self):

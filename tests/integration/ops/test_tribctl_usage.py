@@ -1,5 +1,5 @@
-"""tribctl alone: usage, exit codes, output, profiles, and db migrate, against a service made up
-here."""
+"""Shows tribctl's usage, exit codes, output, profiles and `db migrate`, without a chain. A fake service answers its
+calls."""
 
 import contextlib
 import csv

@@ -1,4 +1,4 @@
-"""An older headquarters is upgraded: its database is migrated, and its stores are told."""
+"""An older HQ is upgraded: its database is migrated, and its stores are notified."""
 
 import os
 import shutil
@@ -58,7 +58,7 @@ class Upgrade(unittest.TestCase):
             stdout=subprocess.PIPE, timeout=60, **options).stdout
 
     def migrate(self, database, folder):
-        """{migration: state} as tribctl tells."""
+        """{migration: state} as tribctl reports it."""
         conninfo = self.chain.hq()["postgres"].replace("dbname=tributary", f"dbname={database}")
         rows = self.chain.tribctl("db", "migrate", "--postgres", conninfo, "--dir", folder)
         return {row["version"]: row["state"] for row in rows}

@@ -1,4 +1,5 @@
-"""People at head office: passwords and tokens, two people for one decision, the log, and regions."""
+"""Users at HQ sign in with passwords and tokens, need dual approval for risky changes, are logged, and can be limited
+to regions."""
 
 import concurrent.futures
 import contextlib
@@ -127,7 +128,7 @@ class HqAlone(HqCase):
                            (("disable", "x"), "There is no user x"), (("password", "lin"), "10 to 256")):
             self.assertIn(said, self.tribctl("admin", "user", *args, status=1, stdin="short"))
 
-    # Two people
+    # Dual approval
 
     def test_rules_wait_for_approval_and_a_restart_publishes_them_once(self):
         for name in ("example", "autumn"):

@@ -1,4 +1,4 @@
-"""What the tests of copied boxes and restored disks share."""
+"""What the tests of copied hosts and restored disks share."""
 
 import json
 import os
@@ -9,17 +9,17 @@ from incarnations_case import REASON, IncarnationsCase
 
 
 class ClonesCase(IncarnationsCase):
-    """All boxes run on this machine, so they have the same machine id, as clones do."""
+    """All hosts run on this machine, so they have the same machine id, as clones do."""
 
     def image(self):
-        """A copy of the box's data as it is now. The box is left switched off."""
+        """A copy of the host's data as it is now. The host is left switched off."""
         image = os.path.join(self.chain.dir, f"image-{next(self.numbers)}")
         self.chain.kill(self.host)
         shutil.copytree(self.host["data"], image)
         return image
 
     def live_image(self):
-        """The same of a box that goes on running."""
+        """The same of a host that goes on running."""
         self.wait_for(self.host)
         image = os.path.join(self.chain.dir, f"image-{next(self.numbers)}")
         with self.chain.frozen(self.host):
@@ -38,7 +38,7 @@ class ClonesCase(IncarnationsCase):
         return host
 
     def wait_known(self, other_than=()):
-        """Wait until headquarters has a run of the box in its database; returns that."""
+        """Wait until HQ has a run of the host in its database; returns that."""
         def claim():
             rows = self.chain.sql("SELECT health FROM trib.claim JOIN trib.store USING (store)"
                                   f" WHERE code = '{self.code}'")
@@ -46,14 +46,14 @@ class ClonesCase(IncarnationsCase):
         return wait_until(claim)
 
     def wait_stopped(self, host, code="journal_for_a_person"):
-        """Wait until the box's doctor says that; returns the box's name."""
+        """Wait until the host's doctor says that; returns the host's name."""
         def name():
             findings = http(f"{host['url']}/v1/doctor", token=host["admin_token"])[2]["findings"]
             return next((f["box"] for f in findings if f["code"] == code), None)
         return wait_until(name, what=f"{host['name']} says {code}, which")
 
     def wait_incarnation(self, host, incarnation):
-        """Wait until the box sells as that life."""
+        """Wait until the host sells as that incarnation."""
         def sells():
             health = self.chain.health(host)
             return health and health["incarnation"] == incarnation and health.get("history") == "complete"

@@ -1,4 +1,4 @@
-"""Kills the daemons of a working chain one after the other. All that the tills were told must be in
+"""Kills the daemons of a working chain one after the other. All that was acknowledged to the tills must be in
 journals and books, exactly once. Further tests show that the tools find what is wrong."""
 
 import os
@@ -53,7 +53,7 @@ class Killed(unittest.TestCase):
         self.assertGreater(figures["unanswered"], 0)
 
     def forge(self, proof):
-        """The proof must find entries that are lost, changed, doubled, or never told to a till."""
+        """The proof must find entries that are lost, changed, doubled, or never acknowledged to a till."""
         till = next(till for till in proof.tills if till.reported)
         store, reported = till.store, till.reported[-1]
         lost = reported._replace(order="never")
@@ -77,7 +77,7 @@ class Killed(unittest.TestCase):
 
 
 class PowerCuts(unittest.TestCase):
-    """The beatings' simulated disk, under a database that waits for it and one that does not."""
+    """The chaos tests' simulated disk, under a database that waits for it and one that does not."""
 
     def rows_after_cut(self, synchronous, seed):
         """How many of 200 committed rows are left after a power cut; or SQLite's error."""

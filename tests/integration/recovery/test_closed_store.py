@@ -1,4 +1,4 @@
-"""A shop is closed: its value and its receipts go to headquarters, and its cards get a new home."""
+"""A store is closed: its value and its receipts go to HQ, and its cards get a new home."""
 
 from approvers import Approvers
 from incarnations_case import REASON, IncarnationsCase

@@ -1,4 +1,4 @@
-"""Two boxes have the same keys and the same journal. The one that was there first goes on selling."""
+"""Two hosts have the same keys and the same journal. The one that was there first goes on selling."""
 
 from clones_case import ClonesCase
 from harness import wait_until
@@ -12,7 +12,7 @@ class Copied(ClonesCase):
         copy = self.clone(self.live_image())
         before = self.chain.health(copy)["seq"]
         name = self.wait_stopped(copy)
-        self.sell(self.other, card, 300)  # the true shop answers this recall
+        self.sell(self.other, card, 300)  # the true store answers this recall
         self.sell(self.host, card, 200)
         self.sell(copy, card, 100, "journal_rolled_back")
         self.top_up(copy, card, 100, "journal_rolled_back")
@@ -95,7 +95,7 @@ class Copied(ClonesCase):
 
 
 class Quiet(ClonesCase):
-    """Headquarters waits for only a second of silence."""
+    """HQ waits for only a second of silence."""
 
     @classmethod
     def setUpClass(cls):

@@ -1,4 +1,4 @@
-"""A shop's journal is damaged, as by a failing disk. The agent must say what is wrong and exit, or
+"""A store's journal is damaged, as by a failing disk. The agent must say what is wrong and exit, or
 work with what it can read; it must never crash. A failure names its seed, for TRIB_TEST_SEED=N."""
 
 import http.client
@@ -13,7 +13,7 @@ SECTOR = 512
 
 
 def damaged(data, prng):
-    """Damage the data: flip some bits, lose or overwrite a sector, or cut off the end."""
+    """Damage the data: flip some bits, lose or overwrite a sector, or truncate the file."""
     data = bytearray(data)
     kind = prng.randrange(6)
     if kind == 0:

@@ -1,7 +1,7 @@
 """Daemons die at fault points, and PostgreSQL goes away: nothing acknowledged is lost.
 
 Each test works at a till, and repeats every unanswered call with its key until it is answered. At
-the end the account must be exactly where the answers said, at the shop and in the books.
+the end the account must be exactly where the answers said, at the store and in the books.
 """
 
 import os
@@ -108,7 +108,7 @@ class FaultCase(unittest.TestCase):
             os.environ.pop("TRIB_FAULT", None)
 
     def prove(self):
-        """The shop, the view and the proof of the books agree with what the till was told."""
+        """The store, the view and the proof of the books agree with the till's answers."""
         self.chain.wait_booked()
         rows = self.chain.sql("SELECT principal, points FROM book.account_balance WHERE account"
                               " NOT IN (SELECT account FROM book.card WHERE card_no = 'guarded')")
@@ -181,7 +181,7 @@ class PowerCutAtStorePoints(PointCase):
 
 
 class TillThread:
-    """Work at the till on another thread until told to stop."""
+    """Work at the till on another thread until asked to stop."""
 
     def __init__(self, till):
         self.till = till

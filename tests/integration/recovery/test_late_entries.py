@@ -1,4 +1,4 @@
-"""What an old box brings after its fence: it creates no value, and no customer pays twice unnoticed."""
+"""Entries that an old host sends after its fence create no value, and no customer pays twice unnoticed."""
 
 import base64
 import json

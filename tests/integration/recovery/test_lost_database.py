@@ -1,4 +1,5 @@
-"""Barman keeps headquarters' database in another folder, which stands for a second machine."""
+"""A lost database comes back from Barman's backup. Barman keeps it in another folder, which stands for a second
+machine."""
 
 import concurrent.futures
 import glob
@@ -15,7 +16,7 @@ from harness import TOP, Chain, http, processes_of, wait_until
 
 @unittest.skipUnless(shutil.which("barman"), "Barman is not installed")
 class BackupCase(unittest.TestCase):
-    """A card has its money in shop 0101, and commits wait for the receiver."""
+    """A card has its money in store 0101, and commits wait for the receiver."""
 
     def setUp(self):
         self.chain = self.enterContext(Chain(stores=2, regions=1, own_cluster=True, online_wait_ms=5000))
@@ -83,7 +84,7 @@ class Lost(BackupCase):
         return sum(self.order(code, "sales", amount=1) == 201 for _ in iter(is_over.is_set, True))
 
     def booked(self):
-        """How far headquarters has told each shop that it has committed."""
+        """The position up to which HQ has acknowledged each store's journal."""
         return [self.chain.health(store)["seq"]["booked"] for store in self.chain.stores()]
 
     def lose_the_machine(self):
@@ -119,7 +120,7 @@ class Lost(BackupCase):
         self.chain.start(self.chain.hq())
         wait_until(lambda: self.order("0102", "sales", amount=100) == 201)
         self.prove(50000 - 100 - sum(till.result() for till in tills))
-        self.assertEqual(self.chain.sql("SELECT hq_epoch FROM trib.chain"), [["1"]])  # it was not set back
+        self.assertEqual(self.chain.sql("SELECT hq_epoch FROM trib.chain"), [["1"]])  # it was not restored to an older state
         self.wait_finding("backup_receiver_gone")
         self.set_up_backups()
         self.backup("--dir", *glob.glob(f"{self.second}/before-*"), "restore", f"{self.second}/earlier")

@@ -1,4 +1,4 @@
-"""A shop's box is replaced: it is dead, or it comes back with entries that nobody knew of."""
+"""A store's host is replaced: it is dead, or it comes back with entries that nobody knew of."""
 
 import json
 
@@ -46,7 +46,7 @@ class Dead(IncarnationsCase):
         self.prove()
         self.assertEqual(self.of_card(card), 1300)
         self.chain.heal(self.host)
-        self.chain.start(self.host)  # somebody has mended it
+        self.chain.start(self.host)  # somebody has fixed it
         self.wait_incarnations(("ended", 0), ("active", 0))
         self.prove("double_order", "spent_twice", loss=700)
         self.assertEqual(self.of_card(card), 1300)
@@ -113,7 +113,7 @@ class ComesBack(IncarnationsCase):
         self.assertEqual(self.of_card(card), 0)
 
     def comes_back_through_a_relay_that_was_offline(self, is_released):
-        """The old box brings a sale, a refund that the new one made too, a return and a top-up.
+        """The old host brings a sale, a refund that the new one made too, a return and a top-up.
         Returns what the first two cards have then."""
         sold, refunded, returned = (self.card(self.host, 5000) for _ in range(3))
         sale = self.sell(self.host, refunded, 2000)

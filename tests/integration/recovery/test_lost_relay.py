@@ -1,4 +1,4 @@
-"""`tribctl region replace`: a relay is lost with its keys."""
+"""`tribctl region replace` replaces a relay that was lost with its keys."""
 
 import pathlib
 import shutil
@@ -10,7 +10,7 @@ from ports import free_port
 
 
 class LostRelay(AssignmentCase):
-    """Shops 0101 and 0201, each with a relay."""
+    """Stores 0101 and 0201, each with a relay."""
 
     def setUp(self):
         self.begin(stores=2, regions=2)
@@ -35,7 +35,7 @@ class LostRelay(AssignmentCase):
 
     def test_a_store_that_cannot_reach_hq_asks_another_relay(self):
         self.chain.tribctl("store", "set", "0101", "--cutoff", "00:00", *WHY)
-        self.wait_reported()  # of relay 2, too, which may have linked after the shop enrolled
+        self.wait_reported()  # of relay 2, too, which may have linked after the store enrolled
         self.chain.restart_with(self.chain.hq(), f"enroll_listen = tcp://127.0.0.1:{free_port()}")
         self.chain.kill(self.chain.relay(1))
         self.chain.replace_relay(1)

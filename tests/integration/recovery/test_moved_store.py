@@ -1,4 +1,4 @@
-"""`tribctl store move` and `store remove`."""
+"""`tribctl store move` moves a store to another region, and `store remove` removes a store."""
 
 import json
 import os
@@ -10,7 +10,7 @@ RULES = {"name": "by region", "account_types": [{"name": "default"}],
 
 
 class MovedStore(AssignmentCase):
-    """Shops 0101 and 0201, each with a relay."""
+    """Stores 0101 and 0201, each with a relay."""
 
     def setUp(self):
         self.begin(stores=2, regions=2)
@@ -35,7 +35,7 @@ class MovedStore(AssignmentCase):
         self.wait_delivered(self.chain.relay(1))
         self.chain.wait_booked()
         self.prove(5000)
-        self.chain.kill(self.chain.hq())  # so nobody can tell it the way again
+        self.chain.kill(self.chain.hq())  # so nobody can send it its relay assignment again
         self.chain.restart(self.chain.store("0101"))
         self.wait_at("0101", 2)
 

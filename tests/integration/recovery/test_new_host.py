@@ -1,4 +1,4 @@
-"""A new box takes over its shop's past: order numbers, receipts, cards and days."""
+"""A new host takes over its store's history: order numbers, receipts, cards and days."""
 
 import contextlib
 import unittest
@@ -22,7 +22,7 @@ def wait_released(chain, code):
 
 class NewHost(IncarnationsCase):
     def next_host(self, history="complete"):
-        """The shop's box dies when all is booked. Returns the next one, when its history is so."""
+        """The store's host dies when all is booked. Returns the next one, when its history is so."""
         host = self.chain.store(self.code)
         self.wait_for(host)
         self.chain.kill(host)
@@ -47,7 +47,7 @@ class NewHost(IncarnationsCase):
 
     @contextlib.contextmanager
     def altered(self, seq):
-        """Headquarters has a last byte in that entry of the first life which the box did not write."""
+        """HQ has a last byte in that entry of the first incarnation which the host did not write."""
         at = f"bytes[{seq} - first_seq + 1]"
         flip = (f"UPDATE trib.journal j SET {at} = set_byte({at}, length({at}) - 1,"
                 f" get_byte({at}, length({at}) - 1) # 1) FROM trib.store s WHERE s.store = j.store"
@@ -194,7 +194,7 @@ class NewHost(IncarnationsCase):
     def test_a_day_is_closed_over_all_incarnations_and_stays_closed(self):
         card = self.card(self.host, 9000)
         sales = [self.sell(self.host, card, 10) for _ in range(600)]  # more than a page
-        self.next_host()  # a life without entries
+        self.next_host()  # an incarnation without entries
         self.sell(self.next_host(), card, 200)
         new = self.next_host()
         self.cancel(new, sales[0], "sale")
@@ -223,7 +223,7 @@ class NewHost(IncarnationsCase):
         self.wait_incarnations(("ended", 0), ("active", 100))
         wait_until(lambda: self.orders(new, late["order_no"]) != "unknown_order")
         self.assertEqual(lasting(self.sell(new, card, 700, order_no=late["order_no"])), lasting(late))
-        if is_same_day:  # the late seal does not have the new box's entries
+        if is_same_day:  # the late seal does not have the new host's entries
             self.assertEqual(self.close(new, day, stored_value=700)["state"], "sealed")
         self.refund(new, late)
         self.prove()

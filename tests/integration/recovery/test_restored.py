@@ -1,4 +1,4 @@
-"""Headquarters' database is restored from a dump on another server: what the doctor says of it."""
+"""Shows what the doctor reports after HQ's database was restored from a dump on another server."""
 
 import os
 import shutil
@@ -25,7 +25,7 @@ class Restored(Examining):
         self.postgres = run_program([POSTGRES, "conninfo", self.dir]).strip()
 
     def sell(self, order):
-        """A shop's sale, which it has stored."""
+        """A store's sale, which it has stored."""
         status, _, answer = self.chain.till("0101", "POST", "/v1/top-ups", {
             "order_no": order, "card_no": "6001", "paid": 1000, "tender": "cash"})
         self.assertEqual(status, 201, answer)

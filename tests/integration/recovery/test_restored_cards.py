@@ -1,4 +1,4 @@
-"""What was decided about cards comes back after headquarters' database was set back."""
+"""What was decided about cards comes back after HQ's database was restored from an older backup."""
 
 from cards_case import TODAY, Cards
 from harness import wait_until

@@ -1,4 +1,4 @@
-"""An older state of headquarters' database comes up, and the chain mends it."""
+"""HQ's database is restored from an older backup, and HQ recovers the lost data from the chain."""
 
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
@@ -12,7 +12,7 @@ STATE = (
     "SELECT store, incarnation, seq, refunded, holder FROM trib.receipt",
     "SELECT store, code, region, time_zone, cutoff_min, state, heir FROM trib.store",
     "SELECT store, incarnation, state, certificate FROM trib.incarnation",
-    # Only a shop that has returned nothing of what it was granted: the order of those two is lost.
+    # Only a store that has returned nothing of what it was granted: the order of those two is lost.
     "SELECT sum(fen), sum(receipts) FROM trib.away JOIN trib.store USING (store) WHERE code = '0101'",
     "SELECT region, state, certificate FROM trib.region",
     "SELECT version, signed, trib.rule_source(parts) FROM trib.rule_set")
@@ -20,7 +20,7 @@ MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_l
 
 
 class AfterABusyDay(RestoreCase):
-    """The dump is older than a new relay, a new shop, new rules, a replaced box and a revoked shop."""
+    """The dump is older than a new relay, a new store, new rules, a replaced host and a revoked store."""
 
     maxDiff = None
 

@@ -1,4 +1,4 @@
-"""Somebody puts an older image of its disk into a shop's box. It goes on by itself as the next life."""
+"""A host's disk is restored from an older image. The host continues by itself as the next incarnation."""
 
 import contextlib
 import os
@@ -101,7 +101,7 @@ class Restored(RestoredCase):
     def test_a_machine_that_is_not_known_waits_for_an_operator(self):
         self.chain.kill(self.chain.hq())
         self.restore_without_line()
-        self.chain.kill(self.chain.relay(1))  # or it would tell of the run again
+        self.chain.kill(self.chain.relay(1))  # or it would report the run again
         self.chain.sql("DELETE FROM trib.claim")
         self.chain.start(self.chain.hq())
         self.chain.start(self.chain.relay(1))

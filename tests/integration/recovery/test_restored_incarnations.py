@@ -1,4 +1,4 @@
-"""Headquarters' books are in doubt or set back, and boxes or relays are gone."""
+"""Shows what HQ does when its books are unverified or restored, and hosts or relays are gone."""
 
 from approvers import Approvers
 from harness import TOP, ChainError, wait_until

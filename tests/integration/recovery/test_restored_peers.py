@@ -1,4 +1,4 @@
-"""What a relay takes from a headquarters that was set back, and what that believes a relay."""
+"""Shows what a relay accepts from a restored HQ, and what that HQ accepts from a relay."""
 
 import wire
 from harness import http

@@ -1,4 +1,4 @@
-"""Headquarters' database has a synchronous standby."""
+"""Shows how HQ works when its database has a synchronous standby."""
 
 from harness import wait_until
 from standby import Standby

@@ -1,4 +1,4 @@
-"""A box with valid keys is in the wrong hands: what it can do, and how it is shut out."""
+"""Shows what a thief can do with a host and its valid keys, and how HQ shuts that host out."""
 
 from approvers import Approvers
 from harness import wait_until
@@ -117,12 +117,12 @@ class AtTheTill(IncarnationsCase):
 
         self.wait_for(self.host)
         self.sell(self.replace(), card, 1000, "shop_limit_reached")
-        self.sell(self.replace("--stolen"), card, 1000, "shop_limit_reached")  # the first box took it
+        self.sell(self.replace("--stolen"), card, 1000, "shop_limit_reached")  # the first host took it
         self.prove("shop_limit_reached")
 
 
 class Table(WantsCase):
-    """A box that signs well and lies: each test takes a new one. Shop `a` is honest."""
+    """A host that signs well and lies: each test takes a new one. Store `a` is honest."""
 
     n_stores = 10
     codes = iter(range(104, 111))
@@ -136,7 +136,7 @@ class Table(WantsCase):
         def found():
             return [kind for kind, in self.chain.sql(
                 f"SELECT kind FROM book.exception WHERE store IN ('0101', '{self.thief.code}')"
-                " AND kind <> 'down_stalled' ORDER BY kind")]  # these shops ack no message
+                " AND kind <> 'down_stalled' ORDER BY kind")]  # these stores ack no message
         self.relay.pump(lambda: len(found()) >= len(kinds), "the exceptions")
         self.assertEqual(found(), list(kinds))
         self.prove()

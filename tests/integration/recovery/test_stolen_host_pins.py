@@ -1,4 +1,4 @@
-"""A stolen box learns no PIN of another shop's card, and wrong PINs count once for the whole chain."""
+"""A stolen host learns no PIN of another store's card, and wrong PINs count once for the whole chain."""
 
 import base64
 import contextlib
@@ -136,7 +136,7 @@ class Stores(IncarnationsCase):
 
 
 class Guessers(WantsCase):
-    """The test plays the relay, and boxes that sign well."""
+    """The test plays the relay, and hosts that sign well."""
 
     n_stores = 21
 
@@ -150,7 +150,7 @@ class Guessers(WantsCase):
         self.a.sync()
 
     def seal(self, store, card, pin):
-        """For the shop's next want."""
+        """For the store's next want."""
         return wire.seal_for(self.relay.hq_key.public, store.account(card) + struct.pack(
             "<QQ13s", store.node, store.last_want + 1, pin.encode()))
 

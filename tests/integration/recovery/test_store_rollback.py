@@ -1,5 +1,5 @@
 """A store's journal is replaced by an older copy of itself. Nothing may be spent twice, whatever is
-restarted or cut off afterwards."""
+restarted or disconnected afterwards."""
 
 import os
 import shutil
@@ -9,7 +9,7 @@ from harness import Chain, wait_until
 
 
 class Rollback(unittest.TestCase):
-    """After HQ has booked more, the shop's data are replaced by an older copy."""
+    """After HQ has booked more, the store's data are replaced by an older copy."""
 
     def setUp(self):
         self.chain = Chain(stores=1, regions=1)
@@ -31,7 +31,7 @@ class Rollback(unittest.TestCase):
         return self.chain.health(self.store)
 
     def image(self):
-        """A copy of the shop's data as it is now."""
+        """A copy of the store's data as it is now."""
         copy = os.path.join(self.chain.dir, "image")
         self.chain.kill(self.store)
         shutil.copytree(self.store["data"], copy)
@@ -91,7 +91,7 @@ class Rollback(unittest.TestCase):
         self.chain.wait_booked()
         self.chain.cut(self.store)
         self.put_back(copy)
-        for n in range(3):  # nobody can notice while it is cut off
+        for n in range(3):  # nobody can notice while it is offline
             self.assertEqual(self.top_up(f"c{n}", 100)[0], 201)
         self.chain.heal(self.store)
         wait_until(lambda: self.health()["mode"] == "degraded", 60, "the store knows it, which")

@@ -26,8 +26,8 @@ def share_of(value):
 
 
 def spread(total, weights, limits):
-    """Parts of the total by weight: largest remainders, ties to the earlier line. Who can't take his
-    part gives all that he can, and the others share the rest anew."""
+    """Parts of the total by weight: largest remainders, ties to the earlier line. A line that can't take its part takes
+    all that it can, and the others share the rest anew."""
     parts = [0] * len(weights)
     open_lines = [i for i, w in enumerate(weights) if w > 0]
     while total > 0:

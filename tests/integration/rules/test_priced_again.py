@@ -1,4 +1,4 @@
-"""Headquarters prices each sale and gift again: what a box's rules don't give stays out of the books."""
+"""HQ prices each sale and bonus again: what a host's rules don't give stays out of the books."""
 
 import calendar
 import json
@@ -21,7 +21,7 @@ def rules(bonus):
 
 class PricedAgain(HostileCase):
     """Versions 2 to 5 give 9000, 8000, 7000 and 5000 for a top-up. The database has lost 3, and 5 is the
-    only one that headquarters has in memory. Version 6 begins in the year 2100."""
+    only one that HQ has in memory. Version 6 begins in the year 2100."""
 
     n_stores = 5
     n_cards = 0

@@ -1,4 +1,4 @@
-"""Rules price receipts at the till: online, cut off, in another shop, and in the books."""
+"""Rules price receipts at the till: online, offline, in another store, and in the books."""
 
 import json
 import os
@@ -53,7 +53,7 @@ EXAMPLE = {"lines": lines(12000, sku="TEA") + lines(9000, sku='壶"\\') + lines(
 
 
 class Prices(unittest.TestCase):
-    """Two shops in two regions. Every answer is checked by the contract."""
+    """Two stores in two regions. Every answer is checked by the contract."""
 
     # pylint: disable=invalid-name
 

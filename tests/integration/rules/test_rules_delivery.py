@@ -1,4 +1,4 @@
-"""Rule sets of any size reach every shop, as changes, at their time; bad ones change nothing."""
+"""Rule sets of any size reach every store, as changes, at their time; bad ones change nothing."""
 
 import base64
 import datetime
@@ -26,7 +26,7 @@ def price_list(n, name, first=100):
 
 
 class Delivery(unittest.TestCase):
-    """Two shops that were enrolled after a set in parts was published. The last test keeps the relay."""
+    """Two stores that were enrolled after a set in parts was published. The last test keeps the relay."""
 
     @classmethod
     def setUpClass(cls):
@@ -185,7 +185,7 @@ class Delivery(unittest.TestCase):
         self.assertIn(f"rules_in_use_lost version={version}", done.stderr)
 
     def down_log(self, store, key):
-        """The shop's down log, to be continued by hand."""
+        """The store's down log, to be continued by hand."""
         with open(f"{store['data']}/certificate.bin", "rb") as f:
             payload = messages().Signed.FromString(f.read()).payload
         who = messages().Certificate.FromString(payload)
@@ -236,7 +236,7 @@ class Delivery(unittest.TestCase):
                                                     f.read().strip())[2]))
         self.assertEqual(send("rules_received", 5), 5)
 
-        self.chain.kill(store)  # an older program takes its place
+        self.chain.kill(store)  # an older program replaces it
         old = wire.read_node_keys(f"{store['data']}/node.keys")[0].sign(
             "trib.health.v1", messages().Health(
                 chain=relay.chain_id, node=node, incarnation=1, clock_ms=1, stored_seq=0,

@@ -1,5 +1,5 @@
-"""What receipts cost by rule files: cases with their numbers, published ones where they are there, and
-random ones against a slow reference (price_reference.py).
+"""Rule files price receipts correctly: worked cases, published cases if they are available, and random receipts, which
+are compared with a slow reference (price_reference.py).
 
 test_rules_price.py --carts 100000 [SEED]  tries as many random receipts, from that seed on."""
 
@@ -194,7 +194,7 @@ class Cases(Scratch):
                 self.assertEqual(answer, price_reference.price(rules, receipt, {}))
 
     def test_each_reason_is_reported_with_what_lacks(self):
-        """The first that holds is told, though others hold, too."""
+        """The first that holds is reported, though others hold, too."""
         rules = {"name": "why", "account_types": [{"name": "default"}], "promotions": [
             {"id": "time", **fixed(1, ends_at="2026-12-15", stores=["0102"])},
             {"id": "place", **fixed(1, stores=["0102"], tiers=["vip"])},

@@ -1,4 +1,4 @@
-"""Shops with correct journals behind a relay of a made-up HQ; each keeps the sums to expect."""
+"""Stores with correct journals behind a relay of a made-up HQ; each keeps the sums to expect."""
 
 import base64
 import collections
@@ -149,7 +149,7 @@ class Store:
 
 
 class RegionCase(RelayCase):
-    """Two shops that are online."""
+    """Two stores that are online."""
 
     def setUp(self):
         super().setUp()
@@ -168,7 +168,7 @@ class RegionCase(RelayCase):
             first = last + 1
 
     def send_down(self, store):
-        """Send the shop's whole down log to the relay, and wait for its ack."""
+        """Send the store's whole down log to the relay, and wait for its ack."""
         self.hq.router.send(wire.envelope(batch=store.store.down.batch(1)))
         self.hq.router.expect("ack", where=lambda a: a.stage == wire.RELAYED and
                               a.seq == store.store.down.end)
@@ -193,7 +193,7 @@ class RegionCase(RelayCase):
         return {row["store"]: row for row in answer["items"]}
 
     def assert_region_is_true(self):
-        """The relay's sums must be those that each shop kept."""
+        """The relay's sums must be those that each store kept."""
         rows = self.region()
         for store in self.stores:
             row = rows[store.store.code]

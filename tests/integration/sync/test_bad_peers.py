@@ -1,5 +1,5 @@
 """Stores with valid keys take what is not theirs, send wants without end, or answer no recall. They
-are limited and named, and other shops' money can still be spent."""
+are limited and named, and other stores' money can still be spent."""
 
 import glob
 import os
@@ -127,11 +127,11 @@ class Clock:
 
 @unittest.skipUnless(glob.glob(FAKETIME), "libfaketime is not installed")
 class Patience(Reported, WantsCase):
-    """The tests move headquarters' clock."""
+    """The tests move HQ's clock."""
 
     def live(self, card):
-        """Send a sign of life from all stores, and wait until HQ has heard it."""
-        self.setUp()  # sends the signs of life
+        """Send a heartbeat from all stores, and wait until HQ has received it."""
+        self.setUp()  # sends the heartbeats
         self.b.verdict(self.b.want(card))
 
     def test_a_store_that_ignores_recalls_for_a_minute_is_named_and_asked_no_more(self):
@@ -148,7 +148,7 @@ class Patience(Reported, WantsCase):
             return [m.seq for m in self.a.messages if m.HasField("recall")]
         for asked, steps in enumerate((0, 0, 2), 1):
             for _ in range(steps):
-                clock.move(15)  # HQ calls a store silent after 20 s
+                clock.move(15)  # HQ reports a store as offline after 20 s
                 self.live(card)
             want = self.b.want(card, 100, ttl=5000)
             self.relay.pump(lambda n=asked: len(recalls()) == n, "the recall")
@@ -175,7 +175,7 @@ class Patience(Reported, WantsCase):
         self.prove()
 
     def test_an_hq_that_starts_gives_every_store_its_minute(self):
-        card = "60010000"  # this test is first by its name: no shop has applied anything yet
+        card = "60010000"  # this test is first by its name: no store has applied anything yet
         self.a.open(card)
         self.a.sync()
         clock = Clock(self.chain.dir)
@@ -250,7 +250,7 @@ class Peer(Store):
 
 
 class Neighbours(Reported, unittest.TestCase):
-    """Two shops at work behind a relay; the tests take over 0103 and 0104."""
+    """Two stores at work behind a relay; the tests take over 0103 and 0104."""
 
     @classmethod
     def setUpClass(cls):

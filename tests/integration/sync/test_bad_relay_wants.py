@@ -1,4 +1,4 @@
-"""A relay with stolen keys stands between shops that ask for each other's value. It swaps, changes,
+"""A relay with stolen keys stands between stores that ask for each other's value. It swaps, changes,
 replays and delays messages, but no fen moves twice."""
 
 import os
@@ -23,7 +23,7 @@ def grants_of(batch):
 
 
 def gives_back(batch):
-    """Whether a batch of a shop's entries returns value to headquarters."""
+    """Whether a batch of a store's entries returns value to HQ."""
     return any(entries().Entry.FromString(item).HasField("slices_returned")
                for item in batch.items)
 
@@ -34,7 +34,7 @@ def ms_of(text):
 
 
 class WantsCase(BadRelayCase):
-    """Cards of either shop that are spent at the other."""
+    """Cards of either store that are spent at the other."""
 
     def setUp(self):
         super().setUp()
@@ -53,16 +53,16 @@ class WantsCase(BadRelayCase):
         return card
 
     def sale(self, code, card, amount):
-        """Try a sale with the card at that shop; returns the answer."""
+        """Try a sale with the card at that store; returns the answer."""
         return self.lanes[code].post("/v1/sales", {
             "order_no": card.order_no(), "card_no": card.no, "amount": amount})
 
     def look_up(self, code, card):
-        """Ask that shop for the card's account."""
+        """Ask that store for the card's account."""
         return self.lanes[code].get(f"/v1/accounts/{card.account}")
 
     def each(self, call):
-        """Call call(shop) for both shops at the same time; returns {shop: answer}."""
+        """Call call(store) for both stores at the same time; returns {store: answer}."""
         answers = {}
         threads = [threading.Thread(target=lambda c=code: answers.update({c: call(c)}))
                    for code in (HOME, AWAY)]
@@ -73,7 +73,7 @@ class WantsCase(BadRelayCase):
         return answers
 
     def wait_balance(self, code, card, principal):
-        """Wait until that shop tells this balance of the account."""
+        """Wait until that store reports this balance of the account."""
         wait_until(lambda: self.look_up(code, card).body.get("balance", {}).get("principal") ==
                    principal, 30, f"{code} knows of {principal}")
 
@@ -84,7 +84,7 @@ class WantsCase(BadRelayCase):
             f" unit = 'value' AND card_no = '{card.no}' GROUP BY node") if int(sum_)}
 
     def expect_exception(self, kind, code):
-        """Wait until HQ opens such an exception about the shop; HQ's log must name the shop."""
+        """Wait until HQ opens such an exception about the store; HQ's log must name the store."""
         wait_until(lambda: self.chain.sql("SELECT store FROM book.exception WHERE state = 'open'"
                                           f" AND kind = '{kind}' AND store = '{code}'"), 30,
                    f"{kind} of {code}")
@@ -103,7 +103,7 @@ class WantsCase(BadRelayCase):
 
 
 class Swaps(WantsCase):
-    """The relay sends one shop's messages to the other."""
+    """The relay sends one store's messages to the other."""
 
     def test_each_store_refuses_the_verdict_on_the_others_want(self):
         cards = {HOME: self.card(5000), AWAY: self.card(7000, AWAY)}
@@ -204,7 +204,7 @@ class Replays(WantsCase):
 
 
 class Delays(WantsCase):
-    """The relay keeps headquarters' messages to one shop back for a while."""
+    """The relay keeps HQ's messages to one store back for a while."""
 
     def test_the_till_is_answered_and_a_late_grant_is_given_back(self):
         card = self.card(5000)
@@ -234,8 +234,8 @@ class Delays(WantsCase):
         self.prove()
 
     def check_parts(self, card):
-        """Headquarters does not know yet of the 80.00 that the card's home has returned, so its
-        verdict lacks them. The shop must count them as held by headquarters."""
+        """HQ does not know yet of the 80.00 that the card's home has returned, so its
+        verdict lacks them. The store must count them as held by HQ."""
         reported = len(self.relay.ends)
         self.assertEqual(self.sale(HOME, card, 110000).status, 422)
         wait_until(lambda: len(self.relay.ends) > reported, 30, "headquarters' verdict")
@@ -250,7 +250,7 @@ class Delays(WantsCase):
     def test_what_went_to_hq_is_counted_before_it_hears_of_it(self):
         self.relay.on_up = lambda batch: [] if gives_back(batch) else [batch]
         card = Card(self.lanes[HOME], "kept-back")
-        card.top_up(108000)  # a shop keeps 1000.00
+        card.top_up(108000)  # a store keeps 1000.00
         wait_until(lambda: any(map(gives_back, self.relay.ups)), 30, "the rest is given back, which")
         self.check_parts(card)
 

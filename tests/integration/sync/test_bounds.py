@@ -1,4 +1,4 @@
-"""What one shop signs must not hold up the others: entries that only the database refuses, points
+"""What one store signs must not hold up the others: entries that only the database refuses, points
 beyond all bounds, and cards with very many tiny lots."""
 
 import json
@@ -13,7 +13,7 @@ from wire import entries, envelope, messages
 POINTS = 2
 POINTS_LOT = -999912  # points that never expire
 AMOUNT_MAX = 10 ** 12  # of one operation
-HELD_MAX = 2 ** 51  # points of one lot that a shop may give a card
+HELD_MAX = 2 ** 51  # points of one lot that a store may give a card
 
 
 class NoNewConnections:
@@ -45,7 +45,7 @@ class Bounds(WantsCase):
     """Each test has accounts of its own."""
 
     def send(self, store, at_once=500):
-        """Send the shop's new entries, without waiting."""
+        """Send the store's new entries, without waiting."""
         first, store.sent = store.sent + 1, store.log.end
         while first <= store.sent:
             last = min(first + at_once - 1, store.sent)
@@ -61,18 +61,18 @@ class Bounds(WantsCase):
             self.relay.hand_on(name, body)
 
     def wait_booked(self, *stores):
-        """Wait until HQ has booked what these shops have sent."""
+        """Wait until HQ has booked what these stores have sent."""
         for store in stores:
             self.relay.pump(lambda s=store: s.booked >= s.sent, f"{store.code} is booked", 60)
 
     def findings(self):
-        """{code: finding} of the doctor at headquarters."""
+        """{code: finding} of the doctor at HQ."""
         _, output = self.chain.tribctl_status("-o", "json", "doctor", "--config",
                                               self.chain.hq()["config"])
         return {f["code"]: f for f in json.loads(output)}
 
     def crumbs(self, card, n):
-        """Top the card up with n lots of one fen, and return them to headquarters' pool."""
+        """Top the card up with n lots of one fen, and return them to HQ's pool."""
         lots = [self.a.top_up(card, 1) for _ in range(n)]
         for at in range(0, n, 500):
             self.a.write(card, [self.a.effect(lot, -1) for lot in lots[at:at + 500]],
@@ -101,7 +101,7 @@ class Bounds(WantsCase):
             self.a.top_up(f"6201{i + 1000}", 100)
         for i in range(50):
             self.b.top_up("62010001", 100)
-        with Lock(self.chain, "journal", "exclusive"):  # both shops' entries wait, then the race begins
+        with Lock(self.chain, "journal", "exclusive"):  # both stores' entries wait, then the race begins
             self.send(self.a)
             self.send(self.b)
             self.wait_read()
@@ -117,7 +117,7 @@ class Bounds(WantsCase):
         self.prove()
 
     def test_a_store_set_apart_leaves_the_others_their_region_s_window(self):
-        """Of what a relay sends, 16 MiB may wait. Of a shop that is set apart, 32 MiB wait besides
+        """Of what a relay sends, 16 MiB may wait. Of a store that is set apart, 32 MiB wait besides
         that; what is beyond is dropped, and asked for later."""
         self.a.top_up("62070001", 100)  # nobody opened it
         self.send(self.a)
@@ -152,8 +152,8 @@ class Bounds(WantsCase):
         self.prove()
 
     def test_a_store_whose_points_overflow_stops_alone(self):
-        """Points on their way to a shop must arrive with its next entry, even if that goes into
-        quarantine. With nine million entries a shop could have so many that they do not fit."""
+        """Points on their way to a store must arrive with its next entry, even if that goes into
+        quarantine. With nine million entries a store could have so many that they do not fit."""
         card = "62030001"
         self.c.open(card)
         self.give_points(self.c, card, 500)

@@ -1,6 +1,6 @@
-"""One account in every shop: cases H0 to H6, and more in a chain, through the tills' API.
+"""One account can be used in every store: cases H0 to H6, and more in a chain, through the tills' API.
 
-There is one chain of ten shops in two regions, and every test has cards of its own. The last test
+There is one chain of ten stores in two regions, and every test has cards of its own. The last test
 proves the books of all of them.
 """
 
@@ -43,8 +43,8 @@ class Holdings(unittest.TestCase):
 
     @classmethod
     def publish(cls, flow, bonus):
-        """Publish rules, and wait until every shop runs them. Accounts of the type `flow` keep
-        `flow` in the shop, and a top-up of 50000 gives a bonus of `gift`."""
+        """Publish rules, and wait until every store runs them. Accounts of the type `flow` keep
+        `flow` in the store, and a top-up of 50000 gives a bonus of `bonus`."""
         kind = {"consumption": "pro_rata", "clawback": "debt"}
         rules = {"name": f"flow {flow}",
                  "points": [{"id": "points", "points": 1, "per": 100}],
@@ -77,7 +77,7 @@ class Holdings(unittest.TestCase):
         wait_until(lambda: self.held(card) == names, 30, f"holdings {names}")
 
     def sale(self, code, card, amount, key=None, **more):
-        """Try a sale at a shop that may not know the card; returns the answer."""
+        """Try a sale at a store that may not know the card; returns the answer."""
         body = {"order_no": card.order_no(), "card_no": card.no, "amount": amount, **more}
         return self.lane(code).post("/v1/sales", body, key)
 
@@ -87,7 +87,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual({name: answer.error[name] for name in facts}, facts)
 
     def cut(self, *codes):
-        """Cut shops off until the test ends, and wait until they and their relays know."""
+        """Cut stores off until the test ends, and wait until they and their relays know."""
         for code in codes:
             store = self.chain.store(code)
             self.addCleanup(self.heal, code)
@@ -97,7 +97,7 @@ class Holdings(unittest.TestCase):
                        f"{code} offline")
 
     def heal(self, *codes):
-        """Mend the links, and wait until the shops are online."""
+        """Reconnect the links, and wait until the stores are online."""
         for code in codes:
             self.chain.heal(self.chain.store(code))
         for code in codes:
@@ -125,7 +125,7 @@ class Holdings(unittest.TestCase):
         wait_until(lambda: card.now()["balance"]["principal"] == 5000, 30, "the home hears of it")
 
     def pay_back_what_was_used_elsewhere(self, cause, paid_out, back):
-        """A top-up at home, goods for 20000 in another shop, and then both are refunded."""
+        """A top-up at home, goods for 20000 in another store, and then both are refunded."""
         card = Card(self.lane(HOME), f"used-away-{cause}")
         top_up = card.top_up(50000)
         sale = self.sale(AWAY, card, 20000).body
@@ -199,7 +199,7 @@ class Holdings(unittest.TestCase):
         self.chain.cut(relay, "reset")
 
         def refused():
-            answer = self.sale("0104", card, 3000)  # a shop that never saw it
+            answer = self.sale("0104", card, 3000)  # a store that never saw it
             return answer.code == "insufficient_here" and answer
 
         answer = wait_until(refused, 60, "the relay misses headquarters, which")
@@ -239,7 +239,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(sums, [["3000"]])
         self.assertEqual(self.held(card), {HOME: 2000, "HQ": 5000})
         self.chain.start(store)
-        self.wait_held(card, n0101=2000, hq=8000)  # no order waits for it, so the shop returns it
+        self.wait_held(card, n0101=2000, hq=8000)  # no order waits for it, so the store returns it
         answer = self.lane("0204", fresh=True).post("/v1/sales", {
             "order_no": "killed", "card_no": card.no, "amount": 3000})
         self.assertEqual((answer.status, answer.is_replay), (201, False), answer)
@@ -358,7 +358,7 @@ class Holdings(unittest.TestCase):
     # Refund tokens
 
     def refund(self, code, card, store, order_no, amount=None):
-        """A refund of another shop's sale."""
+        """A refund of another store's sale."""
         return self.lane(code, fresh=True).post("/v1/refunds", {
             "order_no": card.order_no(), "of": {"store": store, "order_no": order_no},
             **({"amount": amount} if amount else {})})

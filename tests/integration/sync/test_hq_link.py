@@ -1,4 +1,4 @@
-"""The link between HQ and a relay, and what HQ says about it: limits, windows, wakeups, clocks."""
+"""The link between HQ and a relay keeps its limits and windows, and HQ reports on it. Also tests wakeups and clocks."""
 
 import base64
 import bisect
@@ -14,7 +14,7 @@ from wire import DOWN, UP, envelope, messages
 
 
 class Host:
-    """A store whose box is down: its keys, certificate and journal."""
+    """A store whose host is down: its keys, certificate and journal."""
 
     def __init__(self, chain, relay, code):
         data = chain.store(code)["data"]
@@ -29,7 +29,7 @@ class Host:
         self.down_seed = wire.seed(DOWN, self.certificate.payload)
 
     def present(self, down):
-        """Tell HQ that the store is linked, and has its down log up to `down`."""
+        """Report to HQ that the store is linked, and has its down log up to `down`."""
         self.relay.send(present=messages().Present(
             certificate=self.certificate, spooled=self.journal.position(0),
             down=messages().Position(seq=down, head=self.down_seed)))
@@ -201,7 +201,7 @@ class Link(Api, unittest.TestCase):
         self.relay.heartbeat(report)
         heard = self.store()
         self.assertEqual((heard["software"], heard["state"]), ("right", "online"))
-        self.relay.heartbeat(report)  # an old report is no sign of life
+        self.relay.heartbeat(report)  # an old report does not show that the store is online
         self.assertEqual(self.store()["last_seen"], heard["last_seen"])
 
     # ---- windows ----

@@ -1,4 +1,4 @@
-"""Value that nobody uses for a month returns to headquarters."""
+"""Value that nobody uses for a month returns to HQ."""
 
 import unittest
 from unittest import mock

@@ -1,4 +1,4 @@
-"""A relay has a full spool, so headquarters builds and copies the next group while it writes one.
+"""A relay has a full spool, so HQ builds and copies the next group while it writes one.
 Whatever happens to the first group, every entry is booked once, and the books are right."""
 
 import contextlib
@@ -23,7 +23,7 @@ STORES, ENTRIES, BATCH = 20, 1000, 100
 
 
 class FullSpool(unittest.TestCase):
-    """Twenty shops come back at once."""
+    """Twenty stores come back at once."""
 
     def setUp(self):
         directory = scratch_dir()
@@ -129,7 +129,7 @@ class FullSpool(unittest.TestCase):
         self.finish(feed)
 
     def test_small_rows_are_joined_when_their_day_is_over(self):
-        """Two shops send a few entries at a time, all of one day that is long past."""
+        """Two stores send a few entries at a time, all of one day that is long ago."""
         self.hq.stop()
         self.journals = self.hq.write_journals(2, 200, 5, first=2001)
         self.hq.start()

@@ -1,4 +1,4 @@
-"""Bad lines: entries that wait get through, and a till's question overtakes them.
+"""On a bad line, waiting entries get through, and a till's request overtakes them.
 
 tests/bench/run lines measures the same in full size."""
 
@@ -19,7 +19,7 @@ class Lines(unittest.TestCase):
         cls.chain = cls.enterClassContext(Chain(stores=4, regions=2))
 
     def check(self, where, line, waiting):
-        """Sell for another shop's money as soon as the line is there. The sale succeeds long before
+        """Sell for another store's money as soon as the line is there. The sale succeeds long before
         all that waited is booked, and that is booked in the end."""
         slow = SlowLine(self.chain, where, line)
         slow.fill(waiting)

@@ -1,4 +1,4 @@
-"""The relay sums up all entries that pass through it, and tells the sums with and without HQ."""
+"""The relay sums up all entries that pass through it, and reports the sums with and without HQ."""
 
 import csv
 import io
@@ -87,7 +87,7 @@ class Sums(RegionCase):
         b.sale(X, a.lot(paid), 1000, 100, down_seq=seq)
         self.send(b)
         self.assert_region_is_true()
-        seq = b.grant(X, a.lot(paid), 3000)  # the store had no room for it
+        seq = b.grant(X, a.lot(paid), 3000)  # the store had no space for it
         self.send_down(b)
         b.give_back(X, a.lot(paid), 3000, recall_seq=seq, is_refused=True)
         self.send(b)
@@ -102,7 +102,7 @@ class Sums(RegionCase):
         self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["business_day"], row["top_ups"]), ("2024-10-05", 500))
-        store.day = TODAY  # the clock of its box was a day ahead, and is right again
+        store.day = TODAY  # the clock of its host was a day ahead, and is right again
         store.top_up(X, 1)
         self.send(store)
         row = self.region()["0101"]
@@ -196,7 +196,7 @@ class Crashes(RegionCase):
                 self.assert_region_is_true()
 
     def trade(self, rng):
-        """A few entries in each shop, and a look at the sums; the relay may die meanwhile."""
+        """A few entries in each store, and a look at the sums; the relay may die meanwhile."""
         for store in self.stores:
             first = store.store.journal.end + 1
             live(store, rng, 3)
@@ -290,7 +290,7 @@ class Crashes(RegionCase):
         other = wire.Log(wire.UP, self.a.node, 1, self.a.certificate.payload, self.a.sign_key,
                          self.hq.chain)
         other.append(*self.a.journal.items[:3])
-        self.a.journal = other  # the box had been rolled back as well
+        self.a.journal = other  # the host had been rolled back as well
         for _ in range(9):
             store.top_up(Y, 1000)
         self.send(store, 4)
@@ -350,7 +350,7 @@ class FullDisk(RegionCase):
             self.send_new(store)
 
     def send_new(self, store):
-        """Link the shop, and send what the relay does not have."""
+        """Link the store, and send what the relay does not have."""
         store.store.go_online(self.relay)
         self.send(store)
 

@@ -1,4 +1,4 @@
-"""The relay as a process between a made-up HQ and made-up stores, good ones and bad ones."""
+"""Shows how the relay's process treats good and bad peers. The tests play HQ and the stores."""
 
 import os
 import signal
@@ -419,7 +419,7 @@ class BadHQ(RelayCase):
         self.hq.expect_batch(self.a)
 
     def no_booked(self):
-        """No store was told that anything is booked."""
+        """No store got an ack that anything is booked."""
         for store in (self.a, self.b):
             while True:
                 name, body = store.link.receive(0.3)

@@ -1,4 +1,4 @@
-"""Signing in at a relay, by the directory that headquarters sends it."""
+"""Users sign in at a relay, which checks them against the directory that HQ sends it."""
 
 import ctypes
 import ctypes.util
@@ -52,7 +52,7 @@ class Page(RelayCase):
         return self.call("POST session", CLICK, {"user": name, "password": password or f"{name}'s"})
 
     def sign_in(self, name):
-        """Returns the headers of that person's page."""
+        """Returns the headers of that user's page."""
         status, headers, answer = self.attempt(name)
         self.assertEqual(status, 201, answer)
         self.assertNotIn("token", answer)

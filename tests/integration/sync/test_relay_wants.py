@@ -10,7 +10,7 @@ X, Y, Z = b"x" * 16, b"y" * 16, b"z" * 16
 
 
 class Wants(RegionCase):
-    """Wants and their ends go through; without HQ the relay tells what it knows."""
+    """Wants and their ends go through; without HQ the relay reports what it knows."""
 
     def want(self, store, number, account=X, **changes):
         """A Want that the store could sign."""

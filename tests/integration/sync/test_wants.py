@@ -1,4 +1,4 @@
-"""Shops ask headquarters for value and receipts that others hold; and what it does with lies."""
+"""Stores ask HQ for value and receipts that others hold. The tests also show how HQ treats false claims."""
 
 import wire
 from wants_case import HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
@@ -21,7 +21,7 @@ class Value(WantsCase):
         self.assertEqual({h.store: h.principal for h in facts.holders}, {"HQ": 7000, "0102": 3000})
         self.assertEqual((self.held(card), self.under_way(card)), ({"HQ": (7000, 0)}, 3000))
         self.prove()
-        self.b.open("60010002")  # written before the shop applied the grant
+        self.b.open("60010002")  # written before the store applied the grant
         self.b.sync()
         self.assertEqual(self.under_way(card), 3000)
         self.b.apply()
@@ -224,7 +224,7 @@ class Lies(WantsCase):
 
 
 class Receipts(WantsCase):
-    """Only one place at a time has a receipt, and only there it can be refunded."""
+    """Only one node at a time has a receipt, and only there it can be refunded."""
 
     def sell(self, card, order_no, amount=1000):
         """A cash sale of 0101's; returns its seq."""
@@ -275,7 +275,7 @@ class Receipts(WantsCase):
         self.assertEqual(self.holder(seq), [[str(self.b.node), "100"]])
         self.prove()
 
-        late, _ = self.a.cash_back(card, seq, 100)  # the receipt has left this shop
+        late, _ = self.a.cash_back(card, seq, 100)  # the receipt has left this store
         self.a.sync()
         self.assertIn(late, self.quarantined(self.a))
         self.b.apply()

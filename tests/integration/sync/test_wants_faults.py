@@ -1,5 +1,4 @@
-"""Headquarters dies or loses its database while it makes grants: each fen is in exactly one
-place."""
+"""HQ dies or loses its database while it makes grants. Each fen still has exactly one holder."""
 
 import os
 
@@ -46,7 +45,7 @@ class Faults(WantsCase):
         self.assertEqual((self.held(card), self.under_way(card)), ({"HQ": (700, 0)}, 0))
 
     def test_a_grant_that_spoils_a_transaction_takes_no_other_along(self):
-        """The pool has less than headquarters has read, as if another program had written there."""
+        """The pool has less than HQ has read, as if another program had written there."""
         cards = [f"6003000{i}" for i in range(5)]
         lots = [self.pool(card, 1000) for card in cards]
         broken = ("update trib.holding set principal = principal {} 900 where node = 0 and account"

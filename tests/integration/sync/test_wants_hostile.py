@@ -1,5 +1,5 @@
-"""Wants while headquarters loses its database or stops; and shops that invent value, keep too much
-of it, or ask for more than there is."""
+"""Shows what happens to wants while HQ loses its database or stops, and to stores that invent value, keep too much of
+it, or ask for more than there is."""
 
 import os
 import signal
@@ -52,7 +52,7 @@ class HostileWants(WantsCase):
     """Each test has accounts of its own."""
 
     def send(self, store):
-        """Send the shop's new entries, without waiting."""
+        """Send the store's new entries, without waiting."""
         first, store.sent = store.sent + 1, store.log.end
         self.relay.hq.send(envelope(batch=store.log.batch(first)))
 
@@ -90,7 +90,7 @@ class HostileWants(WantsCase):
         self.prove()
 
     def test_a_refused_entry_takes_no_other_along(self):
-        """After a refusal the groups are smaller, and end in the middle of other shops' batches."""
+        """After a refusal the groups are smaller, and end in the middle of other stores' batches."""
         lot = self.pool("61020001", 100)
         with Lock(self.chain, "journal", "exclusive") as lock:
             self.c.open("61020002")
@@ -153,7 +153,7 @@ class HostileWants(WantsCase):
             f"select count(*) from trib.booking where store = {self.b.node}"
             f" and to_seq > {self.b.sent - n}"), [["1"]])
 
-    # ---- shops ----
+    # ---- stores ----
 
     def test_no_store_puts_into_anothers_lot_what_nobody_spent(self):
         card = "61050001"

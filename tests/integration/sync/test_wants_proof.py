@@ -1,4 +1,4 @@
-"""`books check` finds a fen that is wrong in the pool, under way, or in a shop that got it."""
+"""`books check` finds a fen that is wrong in the pool, in transit, or in a store that got it."""
 
 import base64
 
@@ -8,7 +8,7 @@ from wire import entries
 
 
 class Proof(WantsCase):
-    """One account has value at two shops, in the pool and under way; one receipt has moved."""
+    """One account has value at two stores, in the pool and under way; one receipt has moved."""
 
     @classmethod
     def setUpClass(cls):

@@ -1,4 +1,4 @@
-"""Tills in a browser: what Chromium asks of a page that calls the agent. Skipped without Chromium."""
+"""Shows what Chromium requires of a till's page that calls the agent. Skipped without Chromium."""
 
 import http.server
 import json
@@ -14,7 +14,7 @@ import urllib.parse
 from harness import scratch_dir
 from store_case import Store
 
-# Opens a card at each agent, and tells how that went.
+# Opens a card at each agent, and reports how that went.
 PAGE = b"""<!doctype html><script>
 const asked = new URLSearchParams(location.search);
 async function open(agent, card) {
@@ -42,13 +42,13 @@ OPENED, FAILED = [201, True], "TypeError"
 
 
 class Site(http.server.ThreadingHTTPServer):
-    """The till's page, and what it told."""
+    """The till's page, and what it reported."""
 
     def __init__(self):
         reported = self.reported = queue.Queue()
 
         class Handler(http.server.BaseHTTPRequestHandler):
-            """Serves the page, and takes what it tells."""
+            """Serves the page, and receives its report."""
 
             def do_GET(self):  # pylint: disable=invalid-name
                 self.send_response(200)
@@ -78,7 +78,7 @@ class Site(http.server.ThreadingHTTPServer):
                      "Debian's Chromium is not installed")
 @unittest.skipIf(os.geteuid() != 0, "only root can give Chromium policies")
 class Browser(unittest.TestCase):
-    """A shop that allows one page."""
+    """A store that allows one page."""
 
     @classmethod
     def setUpClass(cls):
@@ -91,7 +91,7 @@ class Browser(unittest.TestCase):
         cls.pin = cls.store.manage("POST", "/v1/lanes/pair", {"lane": 3})[2]["tls_pin"]
 
     def visit(self, *flags, **policies):
-        """What the page tells in a browser with these flags and policies. It knows the agent's key."""
+        """What the page reports in a browser with these flags and policies. It knows the agent's key."""
         folder = scratch_dir()
         self.addCleanup(shutil.rmtree, folder, ignore_errors=True)
         os.makedirs(f"{folder}/etc/policies/managed")

@@ -1,4 +1,4 @@
-"""Worked money cases through a whole chain: rules published at headquarters, calls at a till.
+"""Worked money cases through a whole chain: rules published at HQ, calls at a till.
 
 Each case publishes the rules that it needs, works with a card of its own, compares every answer and
 the account afterwards with figures worked out by hand, and adds its lines to the table that is
@@ -301,7 +301,7 @@ class Cases(unittest.TestCase):
     def test_C3_by_the_customer(self):
         self.pay_back(100000, "customer", 200000, bonus=(300000, 100000))
 
-    # Top-ups with gifts
+    # Top-ups with bonuses
 
     def top_up(self, paid, gives, steps, repeat):
         """The step of the cases T."""

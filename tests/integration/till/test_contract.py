@@ -80,7 +80,7 @@ class Calls(Case):
         self.complete("searchCards")
 
     def card_change(self, name, **more):
-        """Cause each answer of a manager's call, in a chain of two shops."""
+        """Cause each answer of a manager's call, in a chain of two stores."""
         op = CONTRACT.operations[name]
         self.two_stores()
         store, card = self.chain.store("0101"), self.order("62224000")
@@ -89,7 +89,7 @@ class Calls(Case):
         def expect(code, **body):
             body = {"card_no": card, **({} if name == "blockCard" else {"order_no": card}), **more, **body}
 
-            def attempt():  # on a busy machine headquarters may answer too late
+            def attempt():  # on a busy machine HQ may answer too late
                 status, value, headers = self.send("POST", op.path, body, store["token"], url=store["url"])
                 seen = CONTRACT.check(op, status, headers, value)
                 SEEN.add(op, seen)
@@ -241,7 +241,7 @@ class Calls(Case):
         self.assertEqual(partial["payable"] + partial["remaining"], 10 ** 6)
 
     def money_elsewhere(self):
-        """Another shop holds the money: the refusal names that shop, and the quote says why."""
+        """Another store holds the money: the refusal names that store, and the quote says why."""
         body = {"order_no": self.order("S"), "card_no": "both", "amount": 5000}
         with self.offline("0102"):
             status, code, value = self.at("0102", "/v1/sales", body)
@@ -254,7 +254,7 @@ class Calls(Case):
         self.assertEqual((quote["approvable"], quote["why"]), (False, "insufficient_here"))
 
     def pins(self):
-        """The shop asks for a card's PIN, counts wrong ones, and locks the card."""
+        """The store asks for a card's PIN, counts wrong ones, and locks the card."""
         number = self.card(100000, pin="482913")
         body = {"card_no": number, "amount": 100}
         self.refused(422, "pin_required", "/v1/sales", {**body, "order_no": self.order("S")})
@@ -274,7 +274,7 @@ class Calls(Case):
         self.assertEqual(locked["locked_until"], error["locked_until"])
 
     def crowd(self, number):
-        """The shop checks PINs one after the other. So an order may find itself in progress, and
+        """The store checks PINs one after the other. So an order may find itself in progress, and
         too many at a time are refused."""
         same = {"order_no": self.order("S"), "card_no": number, "amount": 1, "pin": "482913"}
         self.at_once("/v1/sales", [same] * 8, {(201, None), (409, "order_in_progress")})
@@ -459,7 +459,7 @@ class Calls(Case):
         self.complete("getOrder")
 
     def test_closeDay(self):
-        self.store = Store()  # a seal moves the business day for the whole shop
+        self.store = Store()  # a seal moves the business day for the whole store
         self.addCleanup(self.store.close)
         number, order = self.card(50000), self.order("S")
         self.done("/v1/sales", {"order_no": order, "card_no": number, "amount": 12345,
@@ -493,7 +493,7 @@ class Calls(Case):
         self.complete("closeDay")
 
     def test_pair(self):
-        self.store = Store()  # the whole shop counts wrong codes
+        self.store = Store()  # the whole store counts wrong codes
         self.addCleanup(self.store.close)
         code = self.done("/v1/lanes/pair", {"lane": 5}, token="admin")["code"]
         got = self.done("/v1/pair", {"code": code.lower()}, token=None)

@@ -81,7 +81,7 @@ class Document(unittest.TestCase):
 
 
 class Guide(Case):
-    """docs/guides/till.md and its Chinese twin against the contract."""
+    """docs/guides/till.md and its Chinese translation against the contract."""
 
     ROW = re.compile(r"^\| (\d+) \| `(\w+)` \| (\S+) \| (.*?) \| .+ \|$", re.M)
     TEXTS = (("docs/guides/till.md", "en", {True: "yes", False: "no"}),

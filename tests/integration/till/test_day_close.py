@@ -1,7 +1,7 @@
-"""Closing a business day at one shop: its totals against an independent sum, what callers are told,
+"""Shows how one store closes a business day: its totals against an independent sum, the answers to callers,
 other lanes that go on selling, and kill -9 at every point.
 
-A shop of a test is in China; no test begins in the last minute before midnight there.
+A store of a test is in China; no test begins in the last minute before midnight there.
 """
 
 import datetime
@@ -51,7 +51,7 @@ class Lane:
 
 
 class DayCase(Case):
-    """A shop for each test, and calls about its days."""
+    """A store for each test, and calls about its days."""
 
     def setUp(self):
         wait_until(has_time, 90, "a new day")
@@ -60,7 +60,7 @@ class DayCase(Case):
 
     @classmethod
     def setUpClass(cls):
-        pass  # setUp() starts a shop for each test
+        pass  # setUp() starts a store for each test
 
     def entries(self, first=1):
         """The journal from seq `first` on."""
@@ -269,7 +269,7 @@ class Asking(DayCase):
 
 
 class Meanwhile(DayCase):
-    """A long day is summed while the shop serves others."""
+    """A long day is summed while the store serves others."""
 
     ENTRIES = 6 * STEP
 
@@ -360,7 +360,7 @@ class Meanwhile(DayCase):
         close = (path, {"early": True})
         self.send_at_once([close, ("/v1/days/2026-01-01/close", {}), close])
         self.go_on()
-        # One of the two is told that the other is in progress.
+        # One of the two gets the answer that the other is in progress.
         answers = dict.fromkeys((0, 2))
         threads = [threading.Thread(target=lambda i=i: answers.update(
             {i: self.answer(self.sockets[i])})) for i in answers]

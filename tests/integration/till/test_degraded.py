@@ -1,5 +1,5 @@
-"""A shop's disk gets full, or its clock cannot be trusted: it stops spends first and cancels last,
-and tells why. It loses nothing that it has answered, and trades again without a restart."""
+"""A store's disk gets full, or its clock cannot be trusted: it stops spends first and cancels last,
+and reports why. It loses nothing that it has answered, and trades again without a restart."""
 
 import datetime
 import itertools
@@ -20,7 +20,7 @@ from wire import PROTOCOL, envelope, messages
 
 
 class Trading:
-    """A till's calls, and what the shop must answer. Classes that use it have a self.shop."""
+    """A till's calls, and what the store must answer. Classes that use it have a self.store."""
 
     numbers = itertools.count(1)
     days = itertools.count(1)
@@ -96,7 +96,7 @@ class Trading:
 
 class Disk(Trading, unittest.TestCase):
     """A reserve of 8 MiB on a volume of 32 MiB. The three levels begin below 8, 4 and 1/2 MiB of
-    free space. The shop gives up its ballast of 1 MiB below 2 MiB."""
+    free space. The store gives up its ballast of 1 MiB below 2 MiB."""
 
     def setUp(self):
         self.volume = Volume(32)
@@ -118,7 +118,7 @@ class Disk(Trading, unittest.TestCase):
                    f"the log says {text} again, which")
 
     def expect_recovery(self):
-        """With room again everything works in the same process, and the ballast is back."""
+        """With free space again everything works in the same process, and the ballast is back."""
         self.wait_whys()
         wait_until(lambda: os.path.exists(self.ballast), 30, "the ballast is back, which")
         self.expect_level("disk_low", 0)
@@ -224,7 +224,7 @@ class Disk(Trading, unittest.TestCase):
 
 
 class Quota(Trading, unittest.TestCase):
-    """The file system says that it has room, but takes no writes, as at the end of a quota."""
+    """The file system says that it has space, but takes no writes, as at the end of a quota."""
 
     def setUp(self):
         folder = tempfile.mkdtemp(prefix="trib.", dir="/tmp")
@@ -291,7 +291,7 @@ class Relay(threading.Thread):
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Clock(Trading, unittest.TestCase):
-    """A box whose clock a test moves."""
+    """A host whose clock a test moves."""
 
     def setUp(self):
         self.store = ClockHost()
@@ -318,7 +318,7 @@ class Clock(Trading, unittest.TestCase):
         return self.store.manage("GET", f"/v1/journal?from={stored}&limit=1")[2]["items"][0]
 
     def expect_near(self, before):
-        """The last entry must be dated within minutes of that one: the shop uses the relay's clock,
+        """The last entry must be dated within minutes of that one: the store uses the relay's clock,
         or adds the time that has passed since."""
         last = self.last()
         apart = [datetime.datetime.fromisoformat(e["at"]) for e in (last, before)]
@@ -327,7 +327,7 @@ class Clock(Trading, unittest.TestCase):
         self.assertIn((days[0] - days[1]).days, (0, 1))  # 1 after midnight
 
     def expect_trouble(self, offset, level):
-        """Move the clock: the shop must be on that level at once, and say so in its health."""
+        """Move the clock: the store must be on that level at once, and say so in its health."""
         self.store.set_clock(offset)
         self.expect("clock_untrusted", [self.sale], level > 0)
         self.wait_whys(*(["clock_untrusted"] if level else []))
@@ -346,7 +346,7 @@ class Clock(Trading, unittest.TestCase):
         self.store.verified()
 
     def clock(self):
-        """Whose clock the shop goes by, as its health says."""
+        """Whose clock the store goes by, as its health says."""
         return self.store.till("GET", "/v1/health")[2]["clock"]["by"]
 
     def test_a_relay_sends_a_host_the_time_until_the_host_is_switched_off(self):

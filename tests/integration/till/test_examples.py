@@ -1,6 +1,6 @@
 """The example tills (examples/) sell over a line that loses answers.
 
-What a till says at the end must agree with the shop's journal, and the journal must have the order
+What a till says at the end must agree with the store's journal, and the journal must have the order
 at most once.
 """
 
@@ -45,7 +45,7 @@ def run_all(args, env):
 
 
 class Line:
-    """A line to the shop, with one request a connection. The plan has a word for each request:
+    """A line to the store, with one request a connection. The plan has a word for each request:
 
     pass     the answer comes
     swallow  the request arrives, its answer is kept back until the till hangs up
@@ -120,7 +120,7 @@ class Line:
 
 
 class Examples(unittest.TestCase):
-    """One shop for all tills."""
+    """One store for all tills."""
 
     @classmethod
     def setUpClass(cls):

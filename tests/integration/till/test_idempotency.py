@@ -3,7 +3,7 @@
 Tills of several lanes repeat, reorder and mix up their calls, with and without keys; the store is
 killed at random and at each fault point. An independent model must explain every answer, in some
 order of the calls that ran side by side. At the end every call is repeated. The second half shows
-that the checks can fail: they find planted bugs and forged answers.
+that the checks can fail: they find mutants and forged answers.
 
     tests/integration/till/test_idempotency.py --seeds 1..200     more than the suite's, by hand
     tests/integration/till/test_idempotency.py --chain 1..20      the same in chains
@@ -39,7 +39,7 @@ MARKS = ("replays", "lookups", "asked again", "unanswered", *(f"died at {p}" for
 
 
 def run_seeds(seeds):
-    """Run a life for each seed; returns the counts of what happened."""
+    """Run a random history for each seed; returns the counts of what happened."""
     counts = collections.Counter()
     for seed in seeds:
         with Run(seed) as run:
@@ -49,7 +49,7 @@ def run_seeds(seeds):
 
 
 def run_chains(seeds):
-    """Run a life for each seed, in a chain of its own; returns the counts of what happened."""
+    """Run a random history for each seed, in a chain of its own; returns the counts of what happened."""
     counts = collections.Counter()
     for seed in seeds:
         with Chain(stores=1, regions=1) as chain, ChainRun(chain, "0101", seed) as run:
@@ -65,7 +65,7 @@ def show(counts):
 
 
 class Generated(unittest.TestCase):
-    """Random lives of a store."""
+    """Random histories of a store."""
 
     def test_every_answer_is_explained_and_repeats(self):
         counts = run_seeds(SEEDS)
@@ -331,7 +331,7 @@ def recheck(segments, states, first=0):
 
 
 class ForgedAnswers(unittest.TestCase):
-    """A recorded life with one answer changed."""
+    """A recorded history with one answer changed."""
 
     @classmethod
     def setUpClass(cls):

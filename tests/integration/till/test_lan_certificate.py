@@ -1,4 +1,4 @@
-"""The certificate on the shop's network, while the years pass and nobody restarts the box."""
+"""The certificate on the store's network stays valid while the years pass and nobody restarts the host."""
 
 import datetime
 import hashlib
@@ -12,7 +12,7 @@ from listeners import address_of, tls_context
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Certificate(unittest.TestCase):
-    """The shop has no entries, so it believes any clock after its enrolment."""
+    """The store has no entries, so it believes any clock after its enrolment."""
 
     def setUp(self):
         self.store = ClockHost("lan_listen = 127.0.0.1:0\n")

@@ -1,4 +1,4 @@
-"""Busy lanes leave the others what all share: places in which an order waits for headquarters."""
+"""Busy lanes leave the other lanes their share of the slots in which orders wait for HQ."""
 
 import threading
 import unittest
@@ -11,7 +11,7 @@ WAIT_MS = 5000
 
 
 class Shares(unittest.TestCase):
-    """Three shops. Each has a card whose money another shop wants; one of them is cut off."""
+    """Three stores. Each has a card whose money another store wants; one of them is offline."""
 
     @classmethod
     def setUpClass(cls):
@@ -20,7 +20,7 @@ class Shares(unittest.TestCase):
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
 
     def lane(self, code, number=1):
-        """A till of the shop; a new number pairs a new lane."""
+        """A till of the store; a new number pairs a new lane."""
         store = self.chain.store(code)
         token = store["token"]
         if number > 1:

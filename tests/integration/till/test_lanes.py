@@ -1,4 +1,4 @@
-"""A store's lanes: how they are paired and revoked, and how often one may call."""
+"""A store's lanes can be paired and revoked, and each has a rate limit."""
 
 import http.client
 import json

@@ -1,7 +1,7 @@
-"""What a shop does while it is cut off for days: one test for each row of the table in
+"""Shows what a store does while it is offline for days: one test for each row of the table in
 docs/guides/till.md.
 
-A test's name begins with the id of its row. libfaketime makes the days pass: the shop's box is
+A test's name begins with the id of its row. libfaketime makes the days pass: the store's host is
 restarted each day, as if it were switched off at night.
 """
 
@@ -21,10 +21,10 @@ ROW = re.compile(r"^\| (C[0-9]+) \|", re.M)
 
 
 class Offline(unittest.TestCase):
-    """Helpers for a till at a shop without its link, and for passing days."""
+    """Helpers for a till at a store without its link, and for passing days."""
 
     def next_day(self):
-        """Switch the box off and on again, a day later."""
+        """Switch the host off and on again, a day later."""
         raise NotImplementedError
 
     def call(self, method, path, body=None, key=None):
@@ -32,7 +32,7 @@ class Offline(unittest.TestCase):
         raise NotImplementedError
 
     def each_day(self, days):
-        """Yields the numbers of so many days; each day begins with a restart of the box."""
+        """Yields the numbers of so many days; each day begins with a restart of the host."""
         for day in range(days):
             self.next_day()
             yield day
@@ -80,7 +80,7 @@ class Offline(unittest.TestCase):
 
 
 class Alone(Offline):
-    """A shop that had no contact with its chain since it was enrolled."""
+    """A store that had no contact with its chain since it was enrolled."""
 
     numbers = 0
 
@@ -292,8 +292,8 @@ class Alone(Offline):
 
 
 class Behind(Offline):
-    """A shop that was linked to its chain until now. Headquarters' rules give a bonus of 1000 for a
-    top-up of 20000, and another shop holds money of a card that is known here."""
+    """A store that was linked to its chain until now. HQ's rules give a bonus of 1000 for a
+    top-up of 20000, and another store holds money of a card that is known here."""
 
     numbers = 0
 
@@ -320,7 +320,7 @@ class Behind(Offline):
                    "it is cut off, which")
 
     def heal(self):
-        """Mend the link, and set the shop's clock right."""
+        """Reconnect the link, and set the store's clock right."""
         self.restart(0)
         self.chain.heal(self.chain.store("0102"))
         wait_until(lambda: self.chain.is_online(self.chain.store("0102")), 60,

@@ -1,4 +1,4 @@
-"""Tills whose order numbers start anew each day: the same number is another order the next day, and
+"""A till may start its order numbers anew each day: the same number is another order the next day, and
 a repeat is still the same order."""
 
 import datetime
@@ -87,7 +87,7 @@ class Daily(unittest.TestCase):
         self.assertEqual(call(f"{self.store.url}/v1/days/{self.day(1)}/close", "POST",
                               self.store.token, {"early": True})[0], 201)
         sale = self.pay(120)
-        self.expect(sale, False, self.day(2), 100)  # the shop's day is closed, not the till's
+        self.expect(sale, False, self.day(2), 100)  # the store's day is closed, not the till's
         self.assertEqual(sale.body["day"], self.day(1))
         self.expect(self.pay(120, day=self.day(1)), True, self.day(2), 100)
         self.refused(self.pay(121, day=self.day(3)), 400, "bad_value", "day")
@@ -192,7 +192,7 @@ class Daily(unittest.TestCase):
         self.pay(2)
         self.store.set_time(2, "21:00")
         self.pay(2)
-        self.store.set_time(4, "09:00")  # the shop had a day off
+        self.store.set_time(4, "09:00")  # the store had a day off
         self.refused(self.lane.post("/v1/orders/2/cancel", {"verb": "sale"}), 400,
                      "missing_field", "day")
         cancel = self.lane.post("/v1/orders/1/cancel", {"verb": "sale"})
@@ -236,7 +236,7 @@ class Daily(unittest.TestCase):
 
 
 class HQ(unittest.TestCase):
-    """Headquarters and other shops mean the same order."""
+    """HQ and other stores mean the same order."""
 
     def test_another_store_refunds_the_order_of_that_day(self):
         with Chain(stores=2) as chain:

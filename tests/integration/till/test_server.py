@@ -1,4 +1,4 @@
-"""The store's listeners from outside: who may call at which one. Many, slow or unknown clients must
+"""Shows who may call at which of the store's listeners. Many, slow or unknown clients must
 not keep tills from being served."""
 
 import base64
@@ -171,7 +171,7 @@ class UnixSocket(Endpoints):
 
 
 class Tls(Endpoints):
-    """The listener on the shop's network."""
+    """The listener on the store's network."""
 
     settings = "lan_listen = 127.0.0.1:0\n"
 
@@ -456,7 +456,7 @@ class Crowd(Endpoints):
 
 
 class Unread(Endpoints):
-    """Strangers who ask for the contract and never read the answer."""
+    """Unauthenticated clients that ask for the contract and never read the answer."""
 
     SLOTS = 32
     settings = ENDPOINTS + f"connections_max = {SLOTS}\n"

@@ -1,4 +1,4 @@
-"""trib-store alone: its HTTP interface, its command line, and kill -9 at every point of a write.
+"""Tests trib-store alone: its HTTP interface, its command line, and kill -9 at every point of a write.
 
 The store is enrolled by a test helper and has no relay to reach: it works offline.
 """

@@ -1,4 +1,4 @@
-"""Money that is given back onto a card, however the goods were paid, and top-ups without a gift."""
+"""Money can be refunded onto a card, however the goods were paid, and a top-up can be made without a bonus."""
 
 import json
 import os
@@ -16,7 +16,7 @@ REASON = "credit note 118"
 
 
 class StoreCredit(unittest.TestCase):
-    """Two shops, and rules that give something for every top-up."""
+    """Two stores, and rules that give something for every top-up."""
 
     @classmethod
     def setUpClass(cls):
@@ -44,17 +44,17 @@ class StoreCredit(unittest.TestCase):
             self.assertTrue(found["ok"], found)
 
     def card(self, no):
-        """A new card of the shop at home."""
+        """A new card of the store at home."""
         return Card(self.lanes[HOME], no)
 
     def post(self, code, path, body, status=201):
-        """Make a call at a shop that must have this status; returns the answer's JSON."""
+        """Make a call at a store that must have this status; returns the answer's JSON."""
         answer = self.lanes[code].post(path, body)
         self.assertEqual(answer.status, status, answer)
         return answer.body
 
     def refund(self, code, card, of, **more):
-        """Refund a receipt at a shop; returns the answer."""
+        """Refund a receipt at a store; returns the answer."""
         return self.post(code, "/v1/refunds", {"order_no": card.order_no(),
                                                "of": {"txn": of["txn"]}, **more})
 

@@ -320,7 +320,7 @@ class WhileOneIsChecked(PinCase):
 
 
 class ManyChecks(PinCase):
-    """More PIN checks at a time than a shop takes, and tills that do not wait."""
+    """More PIN checks at a time than a store takes, and tills that do not wait."""
 
     LANES = 80
 

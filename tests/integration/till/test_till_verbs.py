@@ -1,4 +1,4 @@
-"""What tills can do beside plain sales: refunds of top-ups, redemptions, quotes, sales of many
+"""Shows what tills can do beside plain sales: refunds of top-ups, redemptions, quotes, sales of many
 lines and tenders. Cancels are in test_till_cancels.py, PINs in test_till_pins.py."""
 
 import os
@@ -315,7 +315,7 @@ class LinesAndTenders(TillCase):
 
 
 class BonusesOfTopUps(unittest.TestCase):
-    """What happens to the gifts that rules give with a top-up. Rules need a chain."""
+    """What happens to the bonuses that rules give with a top-up. Rules need a chain."""
 
     @classmethod
     def setUpClass(cls):
@@ -358,7 +358,7 @@ class BonusesOfTopUps(unittest.TestCase):
         self.assertEqual((again.code, again.error["rest"]), ("refund_exceeds_sale", 0))
         self.assertEqual(refund["points_clawed_back"], 100)
         self.assertEqual(card.held(), (0, 0, 165, 0))
-        back = card.refund(sale)  # he has paid for the goods by now, so he gets their price
+        back = card.refund(sale)  # the customer has paid for the goods by now, and gets their price
         self.assertEqual(back["restored"], {"principal": 11000, "bonus": 0, "points": 0})
         self.assertEqual(card.held(), (11000, 0, 0, 0))
         cancel = self.cancel(refund["order_no"], "refund")
@@ -373,7 +373,7 @@ class BonusesOfTopUps(unittest.TestCase):
         back = card.refund(sale)
         self.assertEqual((back["amount"], back["restored"], back["gift_lapsed"], back["paid_out"]),
                          (20000, {"principal": 18181, "bonus": 0, "points": 0}, 1819, []))
-        self.assertEqual(first["amount"] + back["restored"]["principal"], 50000)  # all he paid
+        self.assertEqual(first["amount"] + back["restored"]["principal"], 50000)  # all that was paid
 
     def test_y_the_day_s_stored_value_follows_from_the_answers(self):
         """As the guide says: what sales took, less `amount` less `paid_out` of each refund."""

@@ -1,4 +1,4 @@
-"""A test case at a till: a shop for the class, kept connections of its lanes, and cards."""
+"""A test case at a till: a store for the class, kept connections of its lanes, and cards."""
 
 import contextlib
 
@@ -26,7 +26,7 @@ class TillCase(Case):
 
     @classmethod
     def restart(cls, number, fault=None):
-        """Stop the shop if it runs, and start it; it may die at the fault."""
+        """Stop the store if it runs, and start it; it may die at the fault."""
         if cls.store.process.poll() is None:
             cls.store.stop(number)
         cls.store.start(fault)

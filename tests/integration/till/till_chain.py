@@ -1,5 +1,5 @@
 """A store of a whole chain, for till_run. Its entries are booked while the tills work, and its link
-is cut and mended. At the end the books must be what the tills were told."""
+is cut and reconnected. At the end the books must agree with the tills' answers."""
 
 import os
 import signal
@@ -39,7 +39,7 @@ class ChainProcess:
 
 
 class ChainStore:
-    """A store of a chain, with the methods of store_case.Shop."""
+    """A store of a chain, with the methods of store_case.Store."""
 
     def __init__(self, chain, code):
         self.chain = chain
@@ -90,7 +90,7 @@ class ChainStore:
 
 
 class ChainRun(Run):
-    """The life of a store in a chain."""
+    """The random history of a store in a chain."""
 
     has_hq = True
 
@@ -100,7 +100,7 @@ class ChainRun(Run):
         self.chain = chain
 
     def phase(self):
-        """Now and then the link breaks, or is mended."""
+        """Now and then the link breaks, or is reconnected."""
         node = self.store.node
         if self.rng.random() < 0.2:
             self.chain.cut(node, self.rng.choice(("blackhole", "reset")))
@@ -122,7 +122,7 @@ class ChainRun(Run):
         self.check_balances()
 
     def check_balances(self):
-        """Headquarters' balances must be those of the model."""
+        """HQ's balances must be those of the model."""
         state = self.states[0]
         cards = {name[1] for name in state.facts if name[0] == "card"}
         expected = sorted((sum(held for _, held in state.get("lots", card)),

@@ -46,7 +46,7 @@ def make_call(asked, lane, number, clock):
 
 
 def contains(got, expected):
-    """Whether all that is expected is there; an answer may tell more."""
+    """Whether all that is expected is there; an answer may have more."""
     if isinstance(expected, dict):
         return isinstance(got, dict) and all(name in got and contains(got[name], value)
                                              for name, value in expected.items())
@@ -58,7 +58,7 @@ def contains(got, expected):
 
 def matches(outcome, answer, has_hq):
     """Whether this is the answer that the outcome asks for. In a chain the store may say
-    insufficient_here for insufficient_balance: only headquarters knows that no shop has more."""
+    insufficient_here for insufficient_balance: only HQ knows that no store has more."""
     code = answer.code
     if has_hq and code == "insufficient_here":
         code = "insufficient_balance"
@@ -71,7 +71,7 @@ def matches(outcome, answer, has_hq):
 
 def is_busy(call, calls, has_hq):
     """Whether order_in_progress is true: at the same time another call for the order may have
-    waited for its PIN's check or for headquarters, or another close may have summed the day."""
+    waited for its PIN's check or for HQ, or another close may have summed the day."""
     return any(other is not call and other.asked.verb == call.asked.verb and
                other.asked.order == call.asked.order and
                (has_hq or other.asked.verb == "close" or other.asked.pin is not None) and
@@ -192,7 +192,7 @@ class Ledger:
             raise Unexplained(f"under the key before: {self.key[asked.key]}\nnow: {call}")
 
     def check_journal(self, items):
-        """Entries as GET /v1/journal lists them: no order has two that tell of its success."""
+        """Entries as GET /v1/journal lists them: no order has two that record its success."""
         kinds = {"refund_top_up": "refund", "points_redeemed": "redemption"}
         found = collections.Counter((kinds.get(i["kind"], i["kind"]), i["order_no"])
                                     for i in items if i["order_no"] is not None)

@@ -5,7 +5,7 @@ accounts than they need.
     outcome = decide(state, request)      what the answer must be, and what changes
     state = state.after(outcome)
 
-The store works offline under the base rules: no gifts, one point for each 100 fen of a receipt,
+The store works offline under the base rules: no bonuses, one point for each 100 fen of a receipt,
 missing points become debt. So every lot has principal only, and never expires.
 
 A run must not pass midnight, unless it has closed its first day: then the next one is open already.
@@ -240,7 +240,7 @@ class Step:
 
 
 def decide(state, asked, is_hq_offline=False):
-    """The only answer that the request may get in this state. is_hq_offline: headquarters was asked
+    """The only answer that the request may get in this state. is_hq_offline: HQ was asked
     about the card, and did not answer in time."""
     step = Step(state, asked, is_hq_offline)
     if asked.verb.startswith("look"):
@@ -339,7 +339,7 @@ def decide_sale(step):
     others = tuple(t for t in tenders if t[0] != "stored_value")
     wanted = amount - sum(x for _, x in others)
     if step.get("card", card) is None:
-        if step.is_hq_offline and wanted > 0:  # its money may be in another shop
+        if step.is_hq_offline and wanted > 0:  # its money may be in another store
             return step.refuse("insufficient_balance", total=0, available_here=0)
         return step.refuse("unknown_card")
     refusal = judge_pin(step, card) if len(others) < len(tenders) else None

@@ -1,4 +1,4 @@
-"""The life of one store, made from a seed. Tills repeat, reorder and mix up their calls, and the
+"""A random history of one store, made from a seed. Tills repeat, reorder and mix up their calls, and the
 store is killed meanwhile; every answer is checked as it comes.
 
     run = Run(seed)
@@ -200,7 +200,7 @@ class Run:
         self.calls = Calls(self.rng, self.states[0].get("store"), self.states[0].get("today"))
 
     def first_states(self):
-        """The state after one card is issued; its entry tells the business day."""
+        """The state after one card is issued; its entry gives the business day."""
         asked = request("card", {"card_no": "first"})
         answer = send(self.lanes[0], asked)
         entry = self.store.manage("GET", "/v1/journal?from=1&limit=1")[2]["items"][0]
