@@ -26,7 +26,7 @@ def until_refused(chain, hosts, card, began):
                 raise BenchError(f"{host['store']} still takes the card")
     took = (time.monotonic() - began) * 1000
     if any("error" not in post(chain, host, "sales", card, amount=1) for host in hosts):
-        raise BenchError("a shop has sold on the blocked card")
+        raise BenchError("a store has sold on the blocked card")
     return took
 
 
@@ -63,7 +63,7 @@ def run(programs, _directory, quick):
                               " WHERE kind = 'blocked_card_used'")
     if named != str(sum(sold)):
         raise BenchError(f"it sold {sum(sold)}, but the exceptions name {named}")
-    result = Result("block", "ms until a blocked card is refused", ("shops", "median", "slowest", "fen sold"))
+    result = Result("block", "ms until a blocked card is refused", ("stores", "median", "slowest", "fen sold"))
     result.row("all 11 online", statistics.median(online), max(online), None)
-    result.row("cut off", statistics.median(back), max(back), max(sold))
+    result.row("offline", statistics.median(back), max(back), max(sold))
     return [result]

@@ -44,7 +44,7 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     stores, at_once = (6, 3) if quick else (500, 50)
     n = stores * ENTRIES
-    result = Result("books", f"{n:,} entries of {stores} shops", ("what", "figure", "unit"))
+    result = Result("books", f"{n:,} entries of {stores} stores", ("what", "figure", "unit"))
     with HqAlone(programs, directory) as hq:
         for done in range(0, stores, at_once):
             say(f"books: {done * ENTRIES:,} entries are booked")

@@ -62,7 +62,7 @@ class Pages:
 
     def await_sums(self):
         if not wait_until(lambda: not self.hq.sql("SELECT 1 FROM trib.unsummed(1) LIMIT 1"), 1800, every=0.5):
-            raise BenchError("headquarters does not sum the new entries")
+            raise BenchError("HQ does not sum the new entries")
 
     @contextlib.contextmanager
     def open(self, pause, took):
@@ -127,4 +127,4 @@ def run(programs, directory, quick):
         for _ in range(parts):
             pages.book(stores, entries)
             say(f"console: {pages.stores * entries:,} entries are booked")
-        return [time_calls(pages, f"{pages.stores} shops with {pages.stores * entries:,} entries"), time_ingest(pages, *more)]
+        return [time_calls(pages, f"{pages.stores} stores with {pages.stores * entries:,} entries"), time_ingest(pages, *more)]

@@ -65,7 +65,7 @@ def deliver_slowly(chain, path):
         while chain.till("0101", "POST", "/v1/sales", {
                 "order_no": f"S{next(numbers)}", "card_no": CARD, "amount": 1})[0] != 201:
             if time.monotonic() > start + 60:
-                raise BenchError("the shop does not sell")
+                raise BenchError("the store does not sell")
         waits.append(time.monotonic() - start)
 
     chain.till("0102", "POST", "/v1/cards", {"card_no": CARD})
@@ -80,8 +80,8 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     harness = bench.load_harness(programs)
     n, stores = (2500, 4) if quick else (50_000, 12)
-    result = Result("delivery", f"rules on their way to {stores} shops", (
-        "what", "seconds", "bytes a shop", "own MB", "peak MB", "longest wait of a till"))
+    result = Result("delivery", f"rules on their way to {stores} stores", (
+        "what", "seconds", "bytes a store", "own MB", "peak MB", "longest wait of a till"))
     with harness.Chain(stores=stores, regions=2) as chain:
         for what, *shape in ((f"{n:,} prices", 10, n), ("one price changed", 10, n, "690", n // 2),
                              (f"5,000 rules, {2 * n:,} prices", 5000, 2 * n, "691")):

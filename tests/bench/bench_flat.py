@@ -32,7 +32,7 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     n, earlier = (10_000, (60_000, 100_000)) if quick else (100_000, (1_000_000, 5_000_000))
     result = Result("flat", f"{n:,} entries each time; microseconds an entry",
-                    ("shops", "past entries", "time", "trib-hq's CPU", "PostgreSQL's CPU"))
+                    ("stores", "earlier entries", "time", "trib-hq's CPU", "PostgreSQL's CPU"))
     with HqAlone(programs, directory) as hq:
         first, booked = 1001, 0
 
@@ -48,13 +48,13 @@ def run(programs, directory, quick):
             return first - stores
 
         for stores in (1, 10, 100, 1000):
-            say(f"flat: {stores} shops")
+            say(f"flat: {stores} stores")
             low = measure(stores)
             if stores == 100:
                 source = low
         copies = 0
         for size in earlier:
-            say(f"flat: {size:,} past entries")
+            say(f"flat: {size:,} earlier entries")
             more = (size - booked) // n
             fill(hq, source, source + 99, copies + 1, copies + more)
             copies += more

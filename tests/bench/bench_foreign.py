@@ -50,7 +50,7 @@ class Sales:
             cards.append((card, account))
         self.chain.wait_booked()
         if not wait_until(lambda: int(self.chain.sql(POOL)[0][0]) >= self.in_pool, 60):
-            raise BenchError("headquarters' pool got nothing")
+            raise BenchError("HQ's pool got nothing")
         return cards
 
     @staticmethod
@@ -128,17 +128,17 @@ def run(programs, _, quick):
         pool = sales.sell(sales.cards(n, KEEP + 10_000))
         store = sales.sell(sales.cards(n, 10_000))
         more = sales.cards(2 * n, KEEP + 10_000)
-        say("foreign: a backlog for headquarters")
+        say("foreign: a backlog for HQ")
         write_backlog(chain, programs, 2000 if quick else 60_000)
         busy = sales.sell(more, until=chain.is_booked)
     for name, took in (("local", local), ("there and back: a look-up", there),
-                       ("out of the pool", pool), ("out of another shop", store),
+                       ("out of the pool", pool), ("out of another store", store),
                        ("out of the pool, while HQ ingests", busy)):
         result.row(name, len(took), median(took), p99(took))
     extra = max(0, median(there))
     result.target("out of the pool, less its round trip, beside local",
                   (median(pool) - extra) / median(local), " times", 3, 3)
-    result.target("out of another shop, less two round trips, beside local",
+    result.target("out of another store, less two round trips, beside local",
                   (median(store) - 2 * extra) / median(local), " times", 3, 3)
     result.target("p99 while HQ ingests beside idle", p99(busy) / p99(pool), " times", 3, 3)
     return [result]

@@ -98,7 +98,7 @@ def run(programs, directory, quick):
             say(f"ingest: round {i + 1} of {rounds}")
             got.append(one_round(hq, journals, singles))
     rates, cpu = zip(*got)
-    result = Result("ingest", f"{stores * entries:,} entries of {stores} shops, in signed batches "
+    result = Result("ingest", f"{stores * entries:,} entries of {stores} stores, in signed batches "
                     f"of 100; medians of {rounds} rounds", ("side", "entries/s", "trib-hq beside it", "server CPU us"))
     ratio = {side: median([r["trib-hq"] / r[side] for r in rates]) for side in rates[0]}
     for side in rates[0]:

@@ -27,7 +27,7 @@ def run(programs, _, quick):
                     ("line", "of the", "waiting", "all booked", "sales", "longest wait"))
     with harness.Chain(stores=4, regions=2) as chain:
         for name, waiting, line in LINES:
-            for where in ("shop", "region"):
+            for where in ("store", "region"):
                 say(f"lines: {name}, {where}")
                 slow = slow_line.SlowLine(chain, where, line and slow_line.Line(*line))
                 slow.fill(waiting // 20 if quick else waiting)

@@ -203,7 +203,7 @@ def run(programs, directory, quick):
         finance, began = Finance(hq), time.perf_counter()
         relay.connect()
         finance.run("store", "limit", "--set", 10**12, "--reason", "a month's grants come in a minute")
-        rules = finance.run("rules", "publish", finance.file(json.dumps(RULES).encode()), "--reason", "gifts")
+        rules = finance.run("rules", "publish", finance.file(json.dumps(RULES).encode()), "--reason", "bonuses")
         relay.pump(lambda: all(host.has_rules for host in relay.hosts.values()))
         trade = Trade(relay, rules["version"])
         trade_month(trade, days, a_day // 10, n_faults)
@@ -215,14 +215,14 @@ def run(programs, directory, quick):
         found = findings(trade, finance, days)
         if sorted(found) != sorted(trade.expected):
             raise BenchError(f"not named: {sorted(trade.expected - set(found))[:20]};"
-                             f" not planted: {sorted(set(found) - trade.expected)[:20]}; {len(found)} findings")
+                             f" not injected: {sorted(set(found) - trade.expected)[:20]}; {len(found)} findings")
         pairs, fen = settle(finance, days)
         if finance.run("books", "check")["differences"]:
             raise BenchError("the books are not proven")
         (n_plain, size), = hq.sql("SELECT sum(count), pg_total_relation_size('trib.bill_line') / 1e6"
                                   " FROM book.channel_day WHERE result = 'without_card'")
         n_cards = sum(len(orders) for store in trade.stores for orders in store.listed.values())
-        result = Result("month", f"{n_stores} shops, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
+        result = Result("month", f"{n_stores} stores, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
                         f" lines of bills in {float(size):.0f} MB. {n_faults} faults of {len(FAULTS)} kinds gave just the"
                         f" {len(found)} expected findings. The settlement has {pairs:,} debts of {fen:,} fen, as the journal",
                         ("what", "seconds", "MB at most"))

@@ -18,7 +18,7 @@ def search_ms(chain, store, body):
 
 def run(programs, _directory, quick):
     """Run the benchmark; returns its results."""
-    result = Result("phone", "ms for a search", ("percentile", "own shop", "whole chain", "ratio"))
+    result = Result("phone", "ms for a search", ("percentile", "own store", "whole chain", "ratio"))
     phones = [f"1380013{n:04}" for n in range(100 if quick else 1000)]
     with load_harness(programs).Chain(stores=2, regions=2) as chain:
         chain.restart_with(chain.hq(), "phone_searches_hour = 1000")
@@ -26,7 +26,7 @@ def run(programs, _directory, quick):
             chain.till("0101", "POST", "/v1/cards", {"card_no": f"c{n}", "member": {"phone": phone}})
         chain.till("0201", "POST", "/v1/cards", {"card_no": "linked", "member": {"name": "linked"}})
         if not wait_until(lambda: chain.sql("SELECT count(*) - 1 FROM trib.member_change") == [[str(len(phones))]], 120):
-            raise BenchError("the members have not reached headquarters")
+            raise BenchError("the members have not reached HQ")
         own = statistics.quantiles([search_ms(chain, "0101", {"phone_last4": p[-4:]}) for p in phones], n=100)
         far = statistics.quantiles([search_ms(chain, "0201", {"phone": p}) for p in phones], n=100)
     for p in (50, 99):

@@ -27,7 +27,7 @@ def fill(chain, programs, directory, entries):
             plan_card(plan, number % CONNECTIONS, number)
         plan.close()
         if run_program(os.path.join(programs, "tests/bench/bench-load"), port, plan.path)["other"]:
-            raise BenchError("the old box has refused orders")
+            raise BenchError("the old host has refused orders")
         chain.wait_booked(600)
     chain.kill(host)
 
@@ -42,7 +42,7 @@ def measure(chain):
     def is_complete():
         began = time.monotonic()
         if not post("sales", card_no=CARD, amount=1):
-            raise BenchError("the new box has stopped selling")
+            raise BenchError("the new host has stopped selling")
         waits.append(time.monotonic() - began)
         return chain.health(chain.store(STORE))["history"] == "complete"
 

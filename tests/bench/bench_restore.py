@@ -69,14 +69,14 @@ def measure(chain, dump):
         raise BenchError("there was no grant")
     seconds = time.monotonic() - start
     if chain.tribctl_status("books", "check")[0] != 0 or chain.sql("SELECT kind FROM trib.exception") != [["set_back"]]:
-        raise BenchError("the books are not mended")
+        raise BenchError("the books are not recovered")
     return (*lost, seconds)
 
 
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     result = Result("restore", "seconds from the start of trib-hq",
-                    ("shops", "entries lost", "messages lost", "first grant"))
+                    ("stores", "entries lost", "messages lost", "first grant"))
     stores = 12 if quick else 300
     load_harness(programs)
     with importlib.import_module("restore_case").BackedUpChain(stores, 6, online_wait_ms=10000) as chain:

@@ -174,7 +174,7 @@ static uint32_t store_of(int32_t node)
 	int32_t i = node - all.stores[0].head.node;
 
 	if (i < 0 || i >= (int32_t)all.relay.n_stores)
-		fail("headquarters speaks of another store");
+		fail("HQ names another store");
 	return (uint32_t)i;
 }
 
@@ -221,7 +221,7 @@ static void on_message(void *ctx, const uint8_t *data, size_t len)
 
 	(void)ctx;
 	if (envelope_unpack(&reader, data, len, &e) < 0)
-		fail("headquarters sent garbage");
+		fail("HQ sent garbage");
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENVELOPE__BODY_WELCOME:
 		window = (struct sync_window){ .granted = e->welcome->window_bytes };

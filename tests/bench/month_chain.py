@@ -98,7 +98,7 @@ class Relay:
             if name == "want_end":
                 body = messages().Verdict.FromString(body.verdict.payload)
             if name in ("refuse", "want_end") or time.monotonic() > end:
-                raise BenchError(f"headquarters does not go on: {name} {body}"
+                raise BenchError(f"HQ does not go on: {name} {body}"
                                  f" {self.hq.sql('SELECT reason, detail FROM trib.quarantine LIMIT 3')}")
             if name == "resume":
                 self.hosts[body.node].is_open = True

@@ -99,7 +99,7 @@ class Proof:
             if txn is not None and t.txn in (None, txn) and t.amount in (None, amount):
                 found += 1
             else:
-                faults.append(f"told, and not in the {where}: {t}; there: {txn} {amount}")
+                faults.append(f"acknowledged, and not in the {where}: {t}; there: {txn} {amount}")
         return found
 
     def count_doubled(self, faults):
@@ -123,7 +123,7 @@ class Proof:
         for store, rows in self.journals.items():
             there = {(store, kind, order) for _, kind, order, _ in rows if order}
             faults += [f"refused, and in the journal: {o}" for o in sorted(there & refused)]
-            faults += [f"in the journal, and nobody was told: {o}"
+            faults += [f"in the journal, and acknowledged to nobody: {o}"
                        for o in sorted(there - known - refused)]
 
     def compare_values(self, faults):
@@ -140,7 +140,7 @@ class Proof:
                 " GROUP BY c.card_no, a.points_owed"):
             expected = [reported[card, name] for name in ("principal", "bonus", "points")]
             if [int(value or 0) for value in booked] != expected:
-                faults.append(f"card {card}: {booked} in the books, {expected} told")
+                faults.append(f"card {card}: {booked} in the books, {expected} by the answers")
 
     def check_books(self, faults):
         """Run the books' own check, and check that no exception is open."""

@@ -55,7 +55,7 @@ class ChaosRun:
         if value is not None:
             kept = tempfile.mkdtemp(prefix="trib-beaten.")
             shutil.copytree(os.path.join(self.chain.dir, "log"), kept, dirs_exist_ok=True)
-            print(f"beating: seed {self.seed} failed, logs in {kept}: {value}", flush=True)
+            print(f"chaos: seed {self.seed} failed, logs in {kept}: {value}", flush=True)
         self.chain.__exit__(kind, value, trace)
 
     def send_home(self, patience=None):
@@ -67,7 +67,7 @@ class ChaosRun:
     def say(self, text):
         """Print how far we are, unless we are to be quiet."""
         if not self.is_quiet:
-            print(f"beating: {time.monotonic() - self.began:6.1f} s: {text}", file=sys.stderr,
+            print(f"chaos: {time.monotonic() - self.began:6.1f} s: {text}", file=sys.stderr,
                   flush=True)
 
     def pair(self, store, lane):

@@ -46,7 +46,7 @@ int __wrap_link_client_send(struct link_client *c, const void *data, size_t len)
 	if (reader.memory == NULL)
 		envelope_reader_init(&reader);
 	if (envelope_unpack(&reader, data, len, &e) != 0)
-		fuzz_fail("the shop sends what nobody takes");
+		fuzz_fail("the store sends what nobody takes");
 	return 0;
 }
 

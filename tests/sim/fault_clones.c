@@ -12,7 +12,7 @@ static struct host *start_clone(struct world *w, struct clone *t, uint64_t cut_m
 	struct host *b = host_create_clone(t);
 
 	world_say(w, "%s starts with %llu entries, %s", b->line.name,
-		  (unsigned long long)t->n_entries, t->is_copy ? "as a copy" : "put back");
+		  (unsigned long long)t->n_entries, t->is_copy ? "as a copy" : "restored");
 	t->before = w->faults.last_clone;
 	w->faults.last_clone = b;
 	net_cut(w, &b->line, cut_ms);

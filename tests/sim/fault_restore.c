@@ -41,8 +41,9 @@ bool fault_may_lose(const struct world *w)
 static void give_override(struct world *w, enum recovery_override override)
 {
 	if (override == RECOVERY_OVERRIDE_GIVE_UP && !fault_may_lose(w))
-		world_fail(w, "the books are not mended, though nothing is lost");
-	world_say(w, "a person %s", override == RECOVERY_OVERRIDE_GO_ON ? "goes on" : "gives up");
+		world_fail(w, "the books are not recovered, though nothing is lost");
+	world_say(w, "an operator %s",
+		  override == RECOVERY_OVERRIDE_GO_ON ? "goes on" : "gives up");
 	world_mark(w, override == RECOVERY_OVERRIDE_GO_ON ? MARK_GONE_ON : MARK_GIVEN_UP);
 	w->faults.has_gone_on = true;
 	w->hq->recovery->override = override;
@@ -124,7 +125,7 @@ static void restore(struct world *w)
 {
 	bool has_relays = prng_chance(&w->prng, 400), was_closed[WORLD_MAX_STORES];
 
-	world_say(w, "HQ is set back%s", has_relays ? ", and the relays too" : "");
+	world_say(w, "HQ is restored%s", has_relays ? ", and the relays too" : "");
 	world_mark(w, recovery_is_restored(w->hq->recovery) ? MARK_RESTORED_AGAIN : MARK_RESTORED);
 	world_trouble(w);
 	if (w->faults.n_restored++ == 0)

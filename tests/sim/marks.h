@@ -9,137 +9,137 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define MARKS(X)                                                                               \
-	/* faults */                                                                           \
-	X(MESSAGE_LOST, "a message was lost")                                                  \
-	X(MESSAGE_DOUBLED, "a message came twice")                                             \
-	X(MESSAGE_OVERTAKEN, "a message overtook an earlier one")                              \
-	X(STORE_CUT, "a store was cut off")                                                    \
-	X(RELAY_CUT, "a relay was cut off")                                                    \
-	X(HEALED, "a line that was cut came back")                                             \
-	X(RELAY_DIED_BEFORE, "a relay died before a commit")                                   \
-	X(RELAY_DIED_AFTER, "a relay died after a commit, before its acks")                    \
-	X(DIED_BEFORE_COMMIT, "a box died before its turn's commit")                           \
-	X(DIED_AFTER_COMMIT, "a box died after its turn's commit, before the answers")         \
-	X(DIED_BEFORE_DOWN, "a box died before a down message was committed")                  \
-	X(DIED_AFTER_DOWN, "a box died after a down message was committed, before its ack")    \
-	X(DIED_BEFORE_JUDGING, "a box died with a grant written, before its order was judged") \
-	X(DIED_IDLE, "a box died between its turns")                                           \
-	/* those of HQ, up to READ_FAILED */                                                   \
-	X(HQ_DIED_BEFORE_GROUP, "HQ died before the commit of a group")                        \
-	X(HQ_DIED_AFTER_GROUP, "HQ died after the commit of a group")                          \
-	X(HQ_DIED_BEFORE_OP, "HQ died before the commit of a grant or recall")                 \
-	X(HQ_DIED_AFTER_OP, "HQ died after the commit of a grant or recall")                   \
-	X(BOOKS_LOST_BEFORE, "HQ lost its database with a transaction that did not commit")    \
-	X(BOOKS_LOST_AFTER, "HQ lost its database with a transaction that committed")          \
-	X(READ_FAILED, "HQ could not read what a want is about")                               \
-	/* and others */                                                                       \
-	X(FENCED, "a store was replaced")                                                      \
-	X(FENCED_AGAIN, "a store was replaced a second time")                                  \
-	X(CLOSED, "a store was closed")                                                        \
-	X(RELEASED, "value was released after a life's last entry")                            \
-	X(RELEASED_EARLY, "a person released what a silent box held")                          \
-	X(DEBT_PASSED, "points debt passed to another life")                                   \
-	X(SPENT_TWICE, "a late entry spent what had been released")                            \
-	X(RETURNED_TWICE, "a late entry returned what had been released")                      \
-	X(HISTORY_REPLAYED, "a new box repeated the answer of an old one")                     \
-	X(HISTORY_REFUNDED, "a new box refunded a receipt of an old one")                      \
-	X(DOUBLE_ORDER, "an order succeeded at a new box, and late at an old one")             \
-	X(GROUP_REFUSED, "the books refused a group")                                          \
-	X(QUARANTINED, "an entry was quarantined")                                             \
-	X(BLOCKED, "an entry was quarantined behind another one")                              \
-	X(JUDGED_ANEW, "an entry was judged anew, and booked")                                 \
-	X(WRITTEN_OFF, "what an entry lacked was written off")                                 \
-	X(REFUNDED_TWICE, "a late entry refunded a receipt that another box had got")          \
-	X(REFUSED_FENCED, "a box refused an order since its life had ended")                   \
-	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")               \
-	X(LATE_ENTRY, "a replaced box brought late entries")                                   \
-	X(LATE_COVER, "a late entry had applied a grant that was stranded")                    \
-	X(MOVED, "a store was moved to another region")                                        \
-	X(RELAY_REPLACED, "a relay was replaced")                                              \
-	X(RELAY_DESTROYED, "a relay was destroyed with its spool")                             \
-	X(ASSIGNED, "a box found its new relay")                                               \
-	X(OLD_HOST_ASSIGNED, "a replaced box found its new relay")                             \
-	X(OLD_SPOOL, "HQ took entries from a relay that does not serve their store")           \
-	X(SPOOL_BEGUN, "an empty spool began where the books end")                             \
-	X(RELAY_ANSWERED, "a relay without HQ ended a want")                                   \
-	/* links */                                                                            \
-	X(BUILT_AHEAD, "HQ built a group while it wrote another one")                          \
-	X(UP_DUPLICATE, "HQ got entries again")                                                \
-	X(UP_GAP, "HQ asked for entries again")                                                \
-	X(DOWN_DUPLICATE, "a store got down messages again")                                   \
-	X(DOWN_GAP, "a store asked for down messages again")                                   \
-	/* tills */                                                                            \
-	X(REPLAYED, "a till got the same answer again")                                        \
-	X(IN_PROGRESS, "an order came while it was in progress")                               \
-	X(SOLD_ELSEWHERE, "a store sold what came from another one")                           \
-	X(SOLD_FOR_CASH, "a sale was paid in part by other tenders")                           \
-	X(LOOKED_UP, "a store learned of an account from HQ")                                  \
-	X(EXPIRED, "value expired while it was held")                                          \
-	X(SOLD_PARTLY, "a sale took what there was")                                           \
-	X(REFUSED_HERE, "a sale was refused: the value is elsewhere")                          \
-	X(REFUSED_IN_ALL, "a sale was refused: the account has too little")                    \
-	X(LIMITED, "a top-up was refused: the account would have too much")                    \
-	X(REFUNDED_ELSEWHERE, "a store refunded another one's receipt")                        \
-	X(REFUNDED_IN_PIECES, "a receipt was refunded at two stores")                          \
-	X(TOP_UP_REFUNDED, "a top-up was refunded")                                            \
-	X(CAME_BACK_LATER, "goods came back after their top-up was refunded")                  \
-	X(CREDITED, "a refund put money that was paid in cash onto the card")                  \
-	X(CREDIT_PAID_OUT, "that money was paid out later")                                    \
-	X(LOT_GATHERED, "a lot was gathered for the refund of its top-up")                     \
-	X(CANCELLED, "an order was cancelled")                                                 \
-	X(CANCELLED_EARLY, "an order was cancelled that never arrived")                        \
-	X(POINTS_MOVED, "points were granted")                                                 \
-	X(POINTS_OWED, "points became a debt")                                                 \
-	/* wants */                                                                            \
-	X(WANT_MET, "an order was served by a grant")                                          \
-	X(WANT_AGAIN, "a want's grant was not enough, and the order asked again")              \
-	X(WANT_FIRST, "a want came before its top-up was booked, and was met")                 \
-	X(WANT_QUEUED, "two stores wanted one account at the same time")                       \
-	X(WANT_TIMED_OUT, "an order's time ended without a word of HQ")                        \
-	X(VERDICT_ANSWERED, "a want was answered with what HQ knows")                          \
-	X(VERDICT_SHORT, "a want was told that the account is short")                          \
-	X(VERDICT_UNKNOWN, "a want was told that HQ does not know it")                         \
-	X(VERDICT_HELD, "a want was told that the receipt is out of reach")                    \
-	X(GRANT_LATE, "a grant came when its order had ended")                                 \
-	X(GRANT_FOUND, "an unknown outcome turned out to be a grant")                          \
-	X(GRANT_REFUSED, "a store could not take a grant in, and returned it")                 \
-	X(RECALL_GIVEN, "a recall was answered with value")                                    \
-	X(RECALL_NOTHING, "a recall was answered with nothing")                                \
-	X(RECALL_LATE, "a recall came after its time")                                         \
-	X(RECALL_PINNED, "a recall met value that an order waits with")                        \
-	X(SURPLUS_RETURNED, "the keep rules returned value")                                   \
-	X(SURPLUS_PINNED, "the keep rules waited for an order")                                \
-	X(IDLE_RETURNED, "an idle account was returned")                                       \
-	X(RECEIPT_RECALLED, "a receipt was handed over")                                       \
-	X(RECEIPT_MOVED_TWICE, "a receipt moved twice")                                        \
-	X(RECEIPT_BACK, "a receipt came back to the store that sold")                          \
-	X(RESTORED, "HQ was set back")                                                         \
-	X(RESTORED_AGAIN, "HQ was set back while it mended its books")                         \
-	X(RELAY_RESTORED, "a relay was set back with it")                                      \
-	X(HOST_HANDED_BACK, "a box handed messages back")                                      \
-	X(POOL_BELOW, "a grant was booked again before the pool had it")                       \
-	X(RECEIPT_AGAIN, "a receipt's grant was booked again")                                 \
-	X(FENCE_BACK, "a fence came back")                                                     \
-	X(REVOCATION_BACK, "a revocation came back")                                           \
-	X(GONE_ON, "a person went on without a silent node")                                   \
-	X(GIVEN_UP, "a person gave up on what is lost")                                        \
-	X(GRANT_VOID, "a grant could not be booked again")                                     \
-	X(RELEASED_AGAIN, "a grant showed that a release was lost")                            \
-	X(MADE_GOOD, "the chain bore what was granted twice")                                  \
-	X(RECOVERED, "books were mended where something may be lost")                          \
-	X(RECOVERED_EXACTLY, "books were mended where nothing may be lost")                    \
-	X(ROLLED_BACK, "a box that was put back was stopped by HQ's ack")                      \
-	X(OUTRUN, "a box that was put back was stopped by a newer run")                        \
-	X(NO_BRANCH, "such a box had no branch, and got the next life")                        \
-	X(BRANCH_CARRIED, "a life carried a branch, and the store got the next one")           \
-	X(BRANCH_LOSS, "a branch spent what its life no longer held")                          \
-	X(BRANCH_DOUBLE, "an order succeeded on both branches")                                \
-	X(CHALLENGED, "a box drew a run since a copy had come")                                \
-	X(COPY_STOPPED, "a copy was stopped")                                                  \
-	X(RESTART_WAITED, "a box waited for its own old link")                                 \
-	X(SERVED_AT_ONCE, "an order with nothing in its way got what other stores held")       \
-	X(SOLD_OUT_AT_REST, "at rest, one store sold everything")                              \
+#define MARKS(X)                                                                                \
+	/* faults */                                                                            \
+	X(MESSAGE_LOST, "a message was lost")                                                   \
+	X(MESSAGE_DOUBLED, "a message came twice")                                              \
+	X(MESSAGE_OVERTAKEN, "a message overtook an earlier one")                               \
+	X(STORE_CUT, "a store was disconnected")                                                \
+	X(RELAY_CUT, "a relay was disconnected")                                                \
+	X(HEALED, "a line that was cut came back")                                              \
+	X(RELAY_DIED_BEFORE, "a relay died before a commit")                                    \
+	X(RELAY_DIED_AFTER, "a relay died after a commit, before its acks")                     \
+	X(DIED_BEFORE_COMMIT, "a host died before its turn's commit")                           \
+	X(DIED_AFTER_COMMIT, "a host died after its turn's commit, before the answers")         \
+	X(DIED_BEFORE_DOWN, "a host died before a down message was committed")                  \
+	X(DIED_AFTER_DOWN, "a host died after a down message was committed, before its ack")    \
+	X(DIED_BEFORE_JUDGING, "a host died with a grant written, before its order was judged") \
+	X(DIED_IDLE, "a host died between its turns")                                           \
+	/* those of HQ, up to READ_FAILED */                                                    \
+	X(HQ_DIED_BEFORE_GROUP, "HQ died before the commit of a group")                         \
+	X(HQ_DIED_AFTER_GROUP, "HQ died after the commit of a group")                           \
+	X(HQ_DIED_BEFORE_OP, "HQ died before the commit of a grant or recall")                  \
+	X(HQ_DIED_AFTER_OP, "HQ died after the commit of a grant or recall")                    \
+	X(BOOKS_LOST_BEFORE, "HQ lost its database with a transaction that did not commit")     \
+	X(BOOKS_LOST_AFTER, "HQ lost its database with a transaction that committed")           \
+	X(READ_FAILED, "HQ could not read what a want is about")                                \
+	/* and others */                                                                        \
+	X(FENCED, "a store was replaced")                                                       \
+	X(FENCED_AGAIN, "a store was replaced a second time")                                   \
+	X(CLOSED, "a store was closed")                                                         \
+	X(RELEASED, "value was released after an incarnation's last entry")                     \
+	X(RELEASED_EARLY, "an operator released what an offline host held")                     \
+	X(DEBT_PASSED, "points debt passed to another incarnation")                             \
+	X(SPENT_TWICE, "a late entry spent what had been released")                             \
+	X(RETURNED_TWICE, "a late entry returned what had been released")                       \
+	X(HISTORY_REPLAYED, "a new host repeated the answer of an old one")                     \
+	X(HISTORY_REFUNDED, "a new host refunded a receipt of an old one")                      \
+	X(DOUBLE_ORDER, "an order succeeded at a new host, and late at an old one")             \
+	X(GROUP_REFUSED, "the books refused a group")                                           \
+	X(QUARANTINED, "an entry was quarantined")                                              \
+	X(BLOCKED, "an entry was quarantined behind another one")                               \
+	X(JUDGED_ANEW, "an entry was judged anew, and booked")                                  \
+	X(WRITTEN_OFF, "what an entry lacked was written off")                                  \
+	X(REFUNDED_TWICE, "a late entry refunded a receipt that another host had got")          \
+	X(REFUSED_FENCED, "a host refused an order since its incarnation had ended")            \
+	X(FENCED_UNDER_WAY, "a store was replaced to which value was under way")                \
+	X(LATE_ENTRY, "a replaced host brought late entries")                                   \
+	X(LATE_COVER, "a late entry had applied a grant that was stranded")                     \
+	X(MOVED, "a store was moved to another region")                                         \
+	X(RELAY_REPLACED, "a relay was replaced")                                               \
+	X(RELAY_DESTROYED, "a relay was destroyed with its spool")                              \
+	X(ASSIGNED, "a host found its new relay")                                               \
+	X(OLD_HOST_ASSIGNED, "a replaced host found its new relay")                             \
+	X(OLD_SPOOL, "HQ took entries from a relay that does not serve their store")            \
+	X(SPOOL_BEGUN, "an empty spool began where the books end")                              \
+	X(RELAY_ANSWERED, "a relay without HQ ended a want")                                    \
+	/* links */                                                                             \
+	X(BUILT_AHEAD, "HQ built a group while it wrote another one")                           \
+	X(UP_DUPLICATE, "HQ got entries again")                                                 \
+	X(UP_GAP, "HQ asked for entries again")                                                 \
+	X(DOWN_DUPLICATE, "a store got down messages again")                                    \
+	X(DOWN_GAP, "a store asked for down messages again")                                    \
+	/* tills */                                                                             \
+	X(REPLAYED, "a till got the same answer again")                                         \
+	X(IN_PROGRESS, "an order came while it was in progress")                                \
+	X(SOLD_ELSEWHERE, "a store sold what came from another one")                            \
+	X(SOLD_FOR_CASH, "a sale was paid in part by other tenders")                            \
+	X(LOOKED_UP, "a store learned of an account from HQ")                                   \
+	X(EXPIRED, "value expired while it was held")                                           \
+	X(SOLD_PARTLY, "a sale took what there was")                                            \
+	X(REFUSED_HERE, "a sale was refused: the value is elsewhere")                           \
+	X(REFUSED_IN_ALL, "a sale was refused: the account has too little")                     \
+	X(LIMITED, "a top-up was refused: the account would have too much")                     \
+	X(REFUNDED_ELSEWHERE, "a store refunded another one's receipt")                         \
+	X(REFUNDED_IN_PIECES, "a receipt was refunded at two stores")                           \
+	X(TOP_UP_REFUNDED, "a top-up was refunded")                                             \
+	X(CAME_BACK_LATER, "goods came back after their top-up was refunded")                   \
+	X(CREDITED, "a refund put money that was paid in cash onto the card")                   \
+	X(CREDIT_PAID_OUT, "that money was paid out later")                                     \
+	X(LOT_GATHERED, "a lot was gathered for the refund of its top-up")                      \
+	X(CANCELLED, "an order was cancelled")                                                  \
+	X(CANCELLED_EARLY, "an order was cancelled that never arrived")                         \
+	X(POINTS_MOVED, "points were granted")                                                  \
+	X(POINTS_OWED, "points became a debt")                                                  \
+	/* wants */                                                                             \
+	X(WANT_MET, "an order was served by a grant")                                           \
+	X(WANT_AGAIN, "a want's grant was not enough, and the order asked again")               \
+	X(WANT_FIRST, "a want came before its top-up was booked, and was met")                  \
+	X(WANT_QUEUED, "two stores wanted one account at the same time")                        \
+	X(WANT_TIMED_OUT, "an order's time ended without an answer from HQ")                    \
+	X(VERDICT_ANSWERED, "a want was answered with what HQ knows")                           \
+	X(VERDICT_SHORT, "a verdict said that the account is short")                            \
+	X(VERDICT_UNKNOWN, "a verdict said that HQ does not know what is wanted")               \
+	X(VERDICT_HELD, "a verdict said that the receipt is out of reach")                      \
+	X(GRANT_LATE, "a grant came when its order had ended")                                  \
+	X(GRANT_FOUND, "an unknown outcome turned out to be a grant")                           \
+	X(GRANT_REFUSED, "a store could not take a grant in, and returned it")                  \
+	X(RECALL_GIVEN, "a recall was answered with value")                                     \
+	X(RECALL_NOTHING, "a recall was answered with nothing")                                 \
+	X(RECALL_LATE, "a recall came after its time")                                          \
+	X(RECALL_PINNED, "a recall met value that an order waits with")                         \
+	X(SURPLUS_RETURNED, "the keep rules returned value")                                    \
+	X(SURPLUS_PINNED, "the keep rules waited for an order")                                 \
+	X(IDLE_RETURNED, "an idle account was returned")                                        \
+	X(RECEIPT_RECALLED, "a receipt was handed over")                                        \
+	X(RECEIPT_MOVED_TWICE, "a receipt moved twice")                                         \
+	X(RECEIPT_BACK, "a receipt came back to the store that sold")                           \
+	X(RESTORED, "HQ was restored")                                                          \
+	X(RESTORED_AGAIN, "HQ was restored while it recovered its books")                       \
+	X(RELAY_RESTORED, "a relay was restored with it")                                       \
+	X(HOST_HANDED_BACK, "a host handed messages back")                                      \
+	X(POOL_BELOW, "a grant was booked again before the pool had it")                        \
+	X(RECEIPT_AGAIN, "a receipt's grant was booked again")                                  \
+	X(FENCE_BACK, "a fence came back")                                                      \
+	X(REVOCATION_BACK, "a revocation came back")                                            \
+	X(GONE_ON, "an operator went on without an offline node")                               \
+	X(GIVEN_UP, "an operator gave up on what is lost")                                      \
+	X(GRANT_VOID, "a grant could not be booked again")                                      \
+	X(RELEASED_AGAIN, "a grant showed that a release was lost")                             \
+	X(MADE_GOOD, "the chain bore what was granted twice")                                   \
+	X(RECOVERED, "books were recovered where something may be lost")                        \
+	X(RECOVERED_EXACTLY, "books were recovered where nothing may be lost")                  \
+	X(ROLLED_BACK, "a host that was restored was stopped by HQ's ack")                      \
+	X(OUTRUN, "a host that was restored was stopped by a newer run")                        \
+	X(NO_BRANCH, "such a host had no branch, and got the next incarnation")                 \
+	X(BRANCH_CARRIED, "an incarnation carried a branch, and the store got the next one")    \
+	X(BRANCH_LOSS, "a branch spent what its incarnation no longer held")                    \
+	X(BRANCH_DOUBLE, "an order succeeded on both branches")                                 \
+	X(CHALLENGED, "a host drew a run since a copy had come")                                \
+	X(COPY_STOPPED, "a copy was stopped")                                                   \
+	X(RESTART_WAITED, "a host waited for its own old link")                                 \
+	X(SERVED_AT_ONCE, "an order with nothing in its way got what other stores held")        \
+	X(SOLD_OUT_AT_REST, "at rest, one store sold everything")                               \
 	X(REFUNDED_AT_REST, "at rest, a store refunded another one's receipt")
 
 enum mark {

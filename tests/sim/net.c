@@ -147,7 +147,7 @@ void net_cut(struct world *w, struct line *l, uint64_t ms)
 	l->is_cut = true;
 	l->cuts++;
 	world_trouble(w);
-	world_say(w, "%s is cut off", l->name);
+	world_say(w, "%s is disconnected", l->name);
 	world_mark(w, l->host != NULL ? MARK_STORE_CUT : MARK_RELAY_CUT);
 	if (prng_chance(&w->prng, 500)) /* otherwise the ends notice only that nothing arrives */
 		net_hang_up(w, l, l->connection);

@@ -297,7 +297,7 @@ void oracle_on_relay_message(const struct sim_relay *s, bool is_up, const struct
 	if (!is_up && (m->kind == MESSAGE_ACK || m->kind == MESSAGE_WELCOME))
 		seq = m->own.seq;
 	if (seq > s->safe_seq[m->stream])
-		world_fail(s->w, "%s tells of an entry that is not on its disk", s->line.name);
+		world_fail(s->w, "%s reports an entry that is not on its disk", s->line.name);
 }
 
 void oracle_on_hq_message(const struct sim_relay *to, const struct message *m)

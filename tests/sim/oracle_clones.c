@@ -17,9 +17,9 @@ void oracle_on_duplicate(const struct host *b, const struct message *hello, cons
 	if (b->clone == NULL && verdict == CLONES_OLD && hello->connection == b->line.connection)
 		world_fail(b->w, "%s is taken for a copy", b->line.name); /* I21 */
 	if (host_is_copy(b) && verdict == CLONES_TAKE) /* I22 */
-		world_fail(b->w, "the copy %s takes the shop's link", b->line.name);
+		world_fail(b->w, "the copy %s takes the store's link", b->line.name);
 	if (b->clone != NULL && known->counter > b->clone->run_counter && verdict != CLONES_OLD)
-		world_fail(b->w, "%s has overtaken the shop's run without a link", b->line.name);
+		world_fail(b->w, "%s has overtaken the store's run without a link", b->line.name);
 }
 
 static bool is_same_order(const Trib__V1__Entry *x, const Trib__V1__Entry *y)

@@ -60,7 +60,7 @@ void oracle_on_recovered(struct world *w)
 {
 	const struct hq_tables *t = w->hq->t;
 
-	world_say(w, "the books are mended");
+	world_say(w, "the books are recovered");
 	world_mark(w, fault_may_lose(w) ? MARK_RECOVERED : MARK_RECOVERED_EXACTLY);
 	for (size_t i = 0; i < t->n_streams; i++) {
 		for (uint64_t seq = 1; seq <= t->streams[i].t->n_down; seq++) {

@@ -209,7 +209,7 @@ static void check_answer(struct world *w, const struct order *o, const struct ho
 	      (o->host->clone != NULL || o->host->id.is_branch)) &&
 	    !(a->code == CODE_STORE_FENCED &&
 	      (host_is_replaced(o->host) || (o->host->is_given_up && fault_may_lose(w)))))
-		fail(w, o, "is answered by a fault of the shop's own", a->code); /* J4 */
+		fail(w, o, "is answered by a fault of the store's own", a->code); /* J4 */
 	if (o->is_done && !is_over && a->code != CODE_ORDER_IN_PROGRESS &&
 	    (a->code != CODE_OK || a->seq != o->seq))
 		fail(w, o, "succeeded, and is answered otherwise now", a->code); /* J1 */

@@ -38,7 +38,7 @@ static const char *host_unrest(const struct host *b)
 			       "has not ended" :
 			       NULL;
 	if (b->agent->is_history_awaited)
-		return "waits for its past";
+		return "waits for its history";
 	for (uint64_t i = 1; i <= b->t->n_down; i++) {
 		if (b->t->down[i].is_question)
 			return "has not answered HQ";
@@ -81,9 +81,9 @@ static const char *unrest(const struct world *w, const struct host **ret)
 	if (w->net.n_breaking > 0)
 		return "has a link that breaks still";
 	if (w->hq->recovery->state != RECOVERY_VERIFIED)
-		return "waits for the books to be mended";
+		return "waits for the books to be recovered";
 	if (w->faults.n_busy > 0)
-		return "waits for a person";
+		return "waits for an operator";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
 		return "waits for HQ";
 	for (size_t i = 0; i < w->n_relays; i++) {

@@ -59,7 +59,7 @@ class Expiry(unittest.TestCase):
             json.dump(rules, f)
         version = cls.chain.publish_rules(path)
         wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every shop")
+                               for s in cls.chain.stores()), 30, "the rules at every store")
 
     def lane(self, code="0101"):
         store = self.chain.store(code)
@@ -97,7 +97,7 @@ class Expiry(unittest.TestCase):
     def wait_expired(self, card, *amounts):
         """Wait until the till's answer lists these, as of today or yesterday."""
         wait_until(lambda: [x["amount"] for x in card.now()["lapsed"]] == list(amounts), 60,
-                   f"{amounts} lapsed")
+                   f"{amounts} expired")
         for expired in card.now()["lapsed"]:
             day = datetime.date.fromisoformat(expired["on"])
             self.assertLessEqual((self.today() - day).days, 1)
@@ -154,7 +154,7 @@ class Expiry(unittest.TestCase):
         self.assertEqual(self.chain.tribctl(*revive),
                          {"account": card.account, "principal": 50000})
         self.assertEqual(self.chain.tribctl_status(*revive)[0], 1)  # only once
-        wait_until(lambda: card.held()[0] == 50000, 30, "the shop knows of it, which")
+        wait_until(lambda: card.held()[0] == 50000, 30, "the store knows of it, which")
         self.wait_expired(card)  # it can be spent again
         self.expect_proved()
         card.lane = self.lane("0102")
@@ -196,7 +196,7 @@ class Expiry(unittest.TestCase):
 
         self.chain.sql(DISTURB)
         self.pass_days(33, *cards)
-        wait_until(lambda: self.chain.sql(held) == [["100000", "0"]], 60, "the gifts lapsed")
+        wait_until(lambda: self.chain.sql(held) == [["100000", "0"]], 60, "the bonuses expired")
         self.assertGreater(int(self.chain.sql("SELECT last_value FROM tries")[0][0]), 2)
         for card in cards:
             self.wait_expired(card, 5000)

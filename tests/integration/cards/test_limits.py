@@ -30,7 +30,7 @@ class Limits(unittest.TestCase):
             json.dump(RULES, f)
         version = cls.chain.tribctl("rules", "publish", path, "--reason", "a test")["version"]
         wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every shop")
+                               for s in cls.chain.stores()), 30, "the rules at every store")
 
     def top_up(self, code, card, paid):
         """Try a top-up at a store; returns its Answer."""

@@ -86,7 +86,7 @@ class Stores(unittest.TestCase):
     def wait_tier(self, tier, *cards):
         """Wait until the books and each card's store have the tier."""
         for card in cards:
-            wait_until(lambda c=card: c.now()["tier"] == tier, 30, f"{tier} in the shop")
+            wait_until(lambda c=card: c.now()["tier"] == tier, 30, f"{tier} in the store")
         wait_until(lambda: self.of_books(cards[0], "select '>' || tier from book.account_balance"
                                          " where {}") == [[f">{tier or ''}"]], 30, f"{tier} at HQ")
 

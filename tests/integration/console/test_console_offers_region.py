@@ -152,7 +152,7 @@ class Pages(ConsoleCase):
         self.assertEqual(self.page.rows(".rollout table")[0][:2], ["0201Wulinmen", "◐On its way"])
         saved = sorted([row[0], row[2]] for row in self.page.saved(".rollout"))
         wait_until(lambda: self.chain.sql("SELECT store, rules_version FROM book.store_status ORDER BY 1") == saved,
-                   what=f"{saved} in the view, which headquarters writes a moment later,")
+                   what=f"{saved} in the view, which HQ writes a moment later,")
         self.page.js("document.querySelector('.el-message')?.remove()")
         self.page.look("offers-rollout")
         self.assertIn("From ¥100 on", self.page.look_printed("offers"))

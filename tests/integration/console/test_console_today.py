@@ -148,7 +148,7 @@ class Today(ConsoleCase):
             for (let i = 0; i < 3; i++) document.dispatchEvent(new Event('visibilitychange'))
             return fetched""")
         self.assertEqual(calls.count("/v1/today"), 1)
-        self.assertIn("/v1/session", calls, "a tab to which he returns asks whether his session lives")
+        self.assertIn("/v1/session", calls, "a tab to which the user returns asks whether its session is valid")
 
     def test_screens_that_do_not_refresh_themselves_are_locked_too(self):
         self.page.sign_in("finance1")

@@ -77,7 +77,7 @@ class Days(FinanceCase):
         store_code = self.store()
         orders = listed(*(("sale", f"{n:040d}", n) for n in range(5000)))
         url = f"{self.chain.store(store_code)['url']}/v1/days/{self.today}/close"
-        self.assertEqual(http(url, "POST", "a stranger", {"pos": {"orders": orders}})[0], 413)
+        self.assertEqual(http(url, "POST", "no valid token", {"pos": {"orders": orders}})[0], 413)
         answer = self.close(store_code, orders=orders)
         day = self.show(store_code)
         self.assertEqual((answer["different"], len(day["orders"]) + day["left_out"]), (5000, 5000))

@@ -106,7 +106,7 @@ class Store(unittest.TestCase):
         self.assertEqual(chain.sql("select sum(debit - credit) from book.trial_balance"
                                    " where ledger_account like 'receivable%'"), [["2000"]])
         self.assertEqual(self.problems(chain.hq()), [])
-        wait_until(lambda: not self.problems(host), 30, "the box hears of it, which")
+        wait_until(lambda: not self.problems(host), 30, "the host is notified of it, which")
         self.post("sales", "0102", card_no="6001", amount=4800)
 
     def test_no_entry_overtakes_those_that_are_being_booked(self):

@@ -52,7 +52,7 @@ class Liability(MonthsCase):
         self.chain.wait_booked()
         self.lin("card", "block", self.account_of(blocked), *REASON)
         self.chain.set_day("2026-01-02")
-        wait_until(lambda: self.owed("account_type = 'short'") == 0, what="the lapse")
+        wait_until(lambda: self.owed("account_type = 'short'") == 0, what="the expiry")
         self.sell(self.a, gifted, 6000)  # in January
         self.chain.wait_booked()
         self.cut(self.d)

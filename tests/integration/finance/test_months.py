@@ -64,7 +64,7 @@ class Closing(ClosingCase):
         self.chain.set_day("2026-01-03")
         for host, card in ((self.a, for_a), (self.d, for_d)):
             wait_until(lambda host=host, card=card: self.top_up(host, card, 1)["business_day"] == "2026-01-03",
-                       what="the shop has believed its clock, which")
+                       what="the store has accepted its clock, which")
             self.wait_for(host)
         self.sell(self.d, self.card(self.a, 1000), 50)
         self.wait_for(self.d)
@@ -97,7 +97,7 @@ class Closing(ClosingCase):
         self.chain.replace("0202")
         self.chain.heal(self.c)
         self.wait_for(self.c)
-        self.assertEqual(self.reports(), closed, "after a lost box came back")
+        self.assertEqual(self.reports(), closed, "after a lost host came back")
         self.approvers.decide(exception, "judge_anew")
         self.assertEqual(self.reports(), closed, "after a repair")
 

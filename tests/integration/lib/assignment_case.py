@@ -27,7 +27,7 @@ class RelayChain(Chain):
         self.state["relays"] = [new if r is old else r for r in self.state["relays"]]
         self._save()
         wait_until(lambda: self.tribctl("region", "show", str(region))["state"] == "online",
-                   what="headquarters has heard the new relay, which")
+                   what="HQ is connected to the new relay, which")
         return old
 
     def wait_rules(self):
@@ -57,7 +57,7 @@ class AssignmentCase(unittest.TestCase):
             "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active'"
             " AND announced_kinds IS NULL") and all(
                 s["down_applied"] == s["down_seq"] for s in self.chain.tribctl("store", "list")),
-            what="all shops are told, which")
+            what="all stores are notified, which")
 
     def order(self, code, path, **body):
         """An order for card 1. It is repeated while other stores' money is out of reach."""

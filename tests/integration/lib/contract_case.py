@@ -330,7 +330,7 @@ class Case(unittest.TestCase):
         chain = self.two_stores()
         chain.cut(chain.store(code), "reset")
         try:
-            wait_until(lambda: not chain.is_online(chain.store(code)), 60, "it is cut off, which")
+            wait_until(lambda: not chain.is_online(chain.store(code)), 60, "it is offline, which")
             yield
         finally:
             chain.heal(chain.store(code))

@@ -38,8 +38,8 @@ class SlowLine:
         self.chain = chain
         self.line = line
         self.busy = chain.store(BUSY)
-        self.link = self.busy if where == "shop" else chain.relay(1)
-        self.asker = self.lane(BUSY if where == "shop" else "0102")
+        self.link = self.busy if where == "store" else chain.relay(1)
+        self.asker = self.lane(BUSY if where == "store" else "0102")
         self.foreign = self._open_cards()
 
     def lane(self, code):

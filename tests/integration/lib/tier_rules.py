@@ -21,5 +21,5 @@ def publish(chain, rules):
         json.dump(rules, f)
     version = chain.publish_rules(path)
     wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()),
-               30, "the rules at every shop")
+               30, "the rules at every store")
     return version

@@ -30,7 +30,7 @@ class Clocks(unittest.TestCase):
     def setUp(self):
         """The test before may have stopped a daemon, and each link takes its time to come back."""
         wait_until(lambda: {row["state"] for row in self.chain.tribctl("store", "list")} ==
-                   {"online"}, 60, "headquarters hears all shops, which")
+                   {"online"}, 60, "all stores are online at HQ, which")
 
     def set_clock(self, name, seconds):
         self.chain.set_clock(name, seconds)
@@ -69,7 +69,7 @@ class Clocks(unittest.TestCase):
             json.dump(RULES, f)
         version = self.chain.publish_rules(path)
         wait_until(lambda: all(self.chain.health(s)["rules_version"] == version
-                               for s in self.chain.stores()), 30, "each shop has the rules, which")
+                               for s in self.chain.stores()), 30, "each store has the rules, which")
         for code, path, body in (
                 ("0101", "/v1/cards", {"card_no": "7001"}),
                 ("0101", "/v1/top-ups", {"order_no": "G1", "card_no": "7001", "paid": 50000,
@@ -107,13 +107,13 @@ class Clocks(unittest.TestCase):
         self.chain.kill(hq)
         for node in self.chain.stores():
             self.addCleanup(wait_until, lambda node=node: self.chain.is_online(node), 60,
-                            "the shop is online, which")
+                            "the store is online, which")
         self.addCleanup(self.restart, store)
         self.addCleanup(self.chain.start, hq)
         self.set_clock("relay-1", 365 * DAY)
         self.restart(relay)
         self.restart(store)
-        wait_until(lambda: self.chain.wrong_clocks(store), 60, "the shop hears its relay, which")
+        wait_until(lambda: self.chain.wrong_clocks(store), 60, "the store is connected to its relay, which")
         day = self.assert_sells_today() + datetime.timedelta(days=2)
         status, _, answer = self.chain.till("0101", "POST", f"/v1/days/{day}/close", {})
         self.assertEqual((status, answer["error"]["param"]), (400, "day"), answer)
@@ -130,14 +130,14 @@ class Clocks(unittest.TestCase):
         for name in ("hq", "relay-1"):
             self.set_clock(name, 365 * DAY)
         wait_until(lambda: max(self.last_seen()).year > datetime.date.today().year, 30,
-                   "a sign of life lies ahead, which")
+                   "a time of last contact lies ahead, which")
         self.chain.kill(store)  # so that nobody hears it anew
         self.addCleanup(wait_until, lambda: self.chain.is_online(store), 60, "0101 is online, which")
         self.addCleanup(self.chain.start, store)
         for name in ("hq", "relay-1"):
             self.set_clock(name, 0)
         soon = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(minutes=5)
-        wait_until(lambda: max(self.last_seen()) < soon, 60, "no sign of life lies ahead, which")
+        wait_until(lambda: max(self.last_seen()) < soon, 60, "no time of last contact lies ahead, which")
 
     def test_a_heartbeat_that_postgresql_s_clock_put_ahead_is_not_reported(self):
         store, hq = self.chain.store("0101"), self.chain.hq()

@@ -15,7 +15,7 @@ from machine import Machine
 
 # Commands that cannot run here unchanged, what runs instead, and why.
 STAND_INS = {
-    "deploy/demo": ("deploy/demo --seconds 8", "the same story, told faster"),
+    "deploy/demo": ("deploy/demo --seconds 8", "the same story, but faster"),
     "tests/run": ("tests/run --list", "this test is a part of it"),
 }
 

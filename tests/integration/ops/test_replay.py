@@ -392,7 +392,7 @@ class Travels(unittest.TestCase):
             self.wait_for(chain, running, 0.7)
             chain.heal(chain.relay(2))
             summary = chain.finish_replay(running)
-            self.report("region 2 cut off", summary)
+            self.report("region 2 offline", summary)
             self.assertGreater(summary["refused"]["insufficient_here"], 0)
             self.check_what_succeeded(chain, summary)
 
@@ -423,7 +423,7 @@ class Travels(unittest.TestCase):
                 shutil.rmtree(host["data"])
             chain.replace("0101", "--release")
             summary = chain.finish_replay(running)
-            self.report("a relay and a box lost, the books set back", summary)
+            self.report("a relay and a host lost, the books restored", summary)
             self.assertLess(sum(summary["refused"].values()), len(self.rows) / 20)
             self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
             self.check_what_succeeded(chain, summary)

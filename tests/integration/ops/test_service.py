@@ -77,7 +77,7 @@ class Lifecycle(unittest.TestCase):
         manager.wait_beats(3)
         subprocess.run(["fsfreeze", "-f", folder], check=True)
         try:
-            wait_until(lambda: self.is_blocked(store.process.pid), 30, "the shop waits for its disk")
+            wait_until(lambda: self.is_blocked(store.process.pid), 30, "the store waits for its disk")
             heard = len(manager.hear())
             well_manager.wait_beats(6)
             self.assertEqual(len(manager.hear()), heard)

@@ -436,12 +436,12 @@ class Output(Tribctl):
     def test_enrolment_sends_what_was_given(self):
         self.answers["POST", "/v1/stores/0101/enroll"] = (201, {"code": "X", "command": "run it"})
         out, _ = self.ask("store", "enroll", "0101", "--region=1", "--entity", "甲", "--time-zone",
-                          "Asia/Shanghai", "--cutoff", "04:30", "--reason", "new shop")
+                          "Asia/Shanghai", "--cutoff", "04:30", "--reason", "new store")
         self.assertIn("run it", out)
         self.ask("store", "enroll", "0101", "--region", "1", "--reason", "r")
         self.assertEqual([asked[3] for asked in self.hq.asked if asked[0] == "POST"], [
             {"region": 1, "entity": "甲", "time_zone": "Asia/Shanghai", "cutoff_min": 270,
-             "reason": "new shop"}, {"region": 1, "reason": "r"}])
+             "reason": "new store"}, {"region": 1, "reason": "r"}])
 
     def test_a_code_unlike_all_others_must_be_meant(self):
         self.answers["GET", "/v1/stores"] = (200, [{"store": "0101"}, {"store": "0102"}])

@@ -128,7 +128,7 @@ class Upgrade(unittest.TestCase):
         self.chain.start(hq)
         for store in ("0101", "0102"):
             wait_until(lambda: len(self.settings_messages(store)) == 2 and self.applied(store),
-                       30, f"{store} was told, which")
+                       30, f"{store} was notified, which")
             first, second = self.settings_messages(store)
             self.assertEqual(second, first)  # since this version enrolled it
             kinds = {entries().Entry.DESCRIPTOR.fields_by_name[name].number for name in (
@@ -155,7 +155,7 @@ class Upgrade(unittest.TestCase):
                        " (select store from trib.store where code = '0102')")
         self.chain.start(hq)
         wait_until(lambda: len(self.settings_messages("0102")) == 3 and self.applied("0102"), 30,
-                   "0102 was told again, which")
+                   "0102 was notified again, which")
         self.assertEqual(len(self.settings_messages("0101")), 2)
         self.prove()
 

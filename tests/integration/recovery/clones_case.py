@@ -58,7 +58,7 @@ class ClonesCase(IncarnationsCase):
             health = self.chain.health(host)
             return health and health["incarnation"] == incarnation and health.get("history") == "complete"
         try:
-            wait_until(sells, what=f"{host['name']} sells as life {incarnation}, which")
+            wait_until(sells, what=f"{host['name']} sells as incarnation {incarnation}, which")
         except AssertionError:
             self.chain.show_logs()
             raise

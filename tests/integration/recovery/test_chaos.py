@@ -57,10 +57,10 @@ class Killed(unittest.TestCase):
         till = next(till for till in proof.tills if till.reported)
         store, reported = till.store, till.reported[-1]
         lost = reported._replace(order="never")
-        self.assert_found(proof, "told, and not in the journal", till.reported, [*till.reported, lost])
+        self.assert_found(proof, "acknowledged, and not in the journal", till.reported, [*till.reported, lost])
         dearer = reported._replace(amount=(reported.amount or 0) + 1)
-        self.assert_found(proof, "told, and not in the books", till.reported, [*till.reported, dearer])
-        self.assert_found(proof, "nobody was told", till.reported, till.reported[:-1])
+        self.assert_found(proof, "acknowledged, and not in the books", till.reported, [*till.reported, dearer])
+        self.assert_found(proof, "acknowledged to nobody", till.reported, till.reported[:-1])
         entries = proof.journals[store]
         self.assert_found(proof, "2 times", entries, [*entries, next(
             entry for entry in entries if entry[2] == reported.order)])

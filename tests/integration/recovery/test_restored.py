@@ -72,7 +72,7 @@ class Restored(Examining):
         self.copy()
         version = self.chain.publish_rules(f"{TOP}/deploy/rules/example.json")
         wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] == version,
-                   60, "the shop has the rules, which")
+                   60, "the store has the rules, which")
         self.move()
         self.sell("T2")
         self.chain.wait_booked()

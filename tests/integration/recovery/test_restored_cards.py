@@ -65,7 +65,7 @@ class Restored(Cards, RestoreCase):
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
         self.chain.wait_books("mending")
-        self.chain.tribctl("books", "resume", "--reason", "region 2 is cut off")
+        self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
         self.chain.wait_books("going_on")
         self.hq("imports", "books_in_doubt", rows=[row])
         self.chain.start(self.chain.relay(2))

@@ -256,7 +256,7 @@ class Table(WantsCase):
         thief, m, lots = self.thief, entries(), {}
         thief.publish(account_types=[{"name": "default", "principal_days": 1095}])
         date(-1100)  # it has covered no message yet
-        for card in ("lapsed", "lapsed too", "dated back"):
+        for card in ("expired", "expired too", "dated back"):
             thief.open(card)
             lot = lots[card] = thief.lot(thief.log.end + 1)
             thief.terms[lot] = m.LotTerms(issuer=thief.node, principal=1000, principal_expires=DAY - 5,
@@ -264,10 +264,10 @@ class Table(WantsCase):
             thief.write(card, [thief.effect(lot, 1000)], top_up=m.TopUp(paid=1000, tender="cash", account_type="default"))
         date(0)
         thief.down_seq = 1
-        lies = [thief.sale("lapsed", 100, lots["lapsed"])]
+        lies = [thief.sale("expired", 100, lots["expired"])]
         thief.sync()
         thief.down_seq = 0
-        for card, days in (("lapsed too", 0), ("dated back", -6)):
+        for card, days in (("expired too", 0), ("dated back", -6)):
             date(days)
             lies.append(thief.sale(card, 100, lots[card]))
         date(1)

@@ -53,7 +53,7 @@ class Delivery(unittest.TestCase):
         return [self.chain.health(store)["rules_version"] for store in self.chain.stores()]
 
     def wait_for(self, *versions):
-        wait_until(lambda: self.versions() == list(versions), 60, f"shops run {versions}, which")
+        wait_until(lambda: self.versions() == list(versions), 60, f"stores run {versions}, which")
 
     def number(self, query):
         return int(self.chain.sql(query)[0][0])

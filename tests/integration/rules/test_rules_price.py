@@ -23,12 +23,12 @@ CARTS_OF_A_SEED = 20
 
 # Stories in the published file that need more than the price of one receipt.
 NEED_THE_TILL = {
-    "sylius-coupon-1": "a coupon that can be used once is kept and given back by shops",
-    "saleor-coupon-1": "a coupon that can be used once is kept by shops",
-    "medusa-budget-1": "a budget is kept by shops",
-    "medusa-budget-3": "a budget is kept by shops",
+    "sylius-coupon-1": "a coupon that can be used once is kept and given back by stores",
+    "saleor-coupon-1": "a coupon that can be used once is kept by stores",
+    "medusa-budget-1": "a budget is kept by stores",
+    "medusa-budget-3": "a budget is kept by stores",
     "sylius-nth-1": "the number of earlier receipts is not known to the engine",
-    "openloyalty-tier-1": "headquarters decides tiers from the books",
+    "openloyalty-tier-1": "HQ decides tiers from the books",
 }
 
 

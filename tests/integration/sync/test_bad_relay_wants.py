@@ -164,7 +164,7 @@ class Replays(WantsCase):
         for _ in range(3):
             self.relay.to_store(node, want_end=verdict)
             self.relay.to_store(node, batch=grant)
-        wait_until(lambda: self.relay.applied[node] >= acks + 3, 30, "the shop acks each again")
+        wait_until(lambda: self.relay.applied[node] >= acks + 3, 30, "the store acks each again")
         now = self.look_up(AWAY, card).body
         self.assertEqual((now["balance"]["principal"], now["available_here"]["principal"]),
                          (3000, 0))
@@ -238,11 +238,11 @@ class Delays(WantsCase):
         verdict lacks them. The store must count them as held by HQ."""
         reported = len(self.relay.ends)
         self.assertEqual(self.sale(HOME, card, 110000).status, 422)
-        wait_until(lambda: len(self.relay.ends) > reported, 30, "headquarters' verdict")
+        wait_until(lambda: len(self.relay.ends) > reported, 30, "HQ's verdict")
         facts = messages().Verdict.FromString(self.relay.ends[-1].verdict.payload).facts
         self.assertEqual([(h.store, h.principal) for h in facts.holders], [(HOME, 108000)])
         wait_until(lambda: ms_of(self.look_up(HOME, card).body["as_of"]) == facts.as_of_ms, 30,
-                   "the shop has taken it in, which")
+                   "the store has taken it in, which")
         refused = self.sale(HOME, card, 110000).error
         self.assertEqual((refused["total"], refused["available_here"], refused["held_elsewhere"]),
                          (108000, 100000, [{"store": "HQ", "amount": 8000}]))

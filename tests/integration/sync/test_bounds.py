@@ -113,7 +113,7 @@ class Bounds(WantsCase):
             f"select count(*) from trib.booking where store = {self.a.node}"
             f" and to_seq >= {first} and no <"
             f" (select max(no) from trib.booking where store = {self.b.node})")
-        self.assertLess(int(before), 20, "groups of the one shop before the other's last one")
+        self.assertLess(int(before), 20, "groups of the one store before the other's last one")
         self.prove()
 
     def test_a_store_set_apart_leaves_the_others_their_region_s_window(self):

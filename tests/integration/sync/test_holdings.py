@@ -56,7 +56,7 @@ class Holdings(unittest.TestCase):
             json.dump(rules, f)
         version = cls.chain.tribctl("rules", "publish", path, "--reason", "a case")["version"]
         wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every shop")
+                               for s in cls.chain.stores()), 30, "the rules at every store")
 
     def card(self, paid=0, account_type=None, at=HOME, name=""):
         """A card of this test, with that much on it."""
@@ -185,7 +185,7 @@ class Holdings(unittest.TestCase):
             self.assertEqual(answer.status, 422, answer)
             return answer.code == "insufficient_here" and answer
 
-        answer = wait_until(refused, 60, "headquarters misses the card's home, which")
+        answer = wait_until(refused, 60, "HQ misses the card's home, which")
         self.assertEqual([h["store"] for h in answer.error["held_elsewhere"]], [HOME])
         self.assertIn("silent_since", answer.error["held_elsewhere"][0])
         self.heal(HOME)
@@ -202,14 +202,14 @@ class Holdings(unittest.TestCase):
             answer = self.sale("0104", card, 3000)  # a store that never saw it
             return answer.code == "insufficient_here" and answer
 
-        answer = wait_until(refused, 60, "the relay misses headquarters, which")
+        answer = wait_until(refused, 60, "the relay misses HQ, which")
         self.assertEqual(answer.error["held_elsewhere"], [{"store": HOME, "amount": 5000}])
         self.assertEqual(self.lane("0104").post("/v1/top-ups", {
             "order_no": card.order_no(), "card_no": card.no, "paid": 1, "tender": "cash"}).code,
             "unknown_card")
         self.chain.heal(relay)
         wait_until(lambda: self.sale("0104", card, 3000).status == 201, 60,
-                   "headquarters is there again, which")
+                   "HQ is there again, which")
 
     def test_H5_cut_from_each_other_each_spends_what_it_holds(self):
         card = self.card(10000, "flow")

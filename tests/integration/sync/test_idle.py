@@ -62,7 +62,7 @@ class Idle(unittest.TestCase):
 
         self.pass_days(IDLE_DAYS + 5)
         wait_until(lambda: self.held() == {("busy", "0101"): (7000, 20), ("idle", "HQ"): (8000, 10)},
-                   30, "the idle card's value and points are headquarters', which")
+                   30, "the idle card's value and points are HQ's, which")
         sale = self.lane("0102").post("/v1/sales", {"order_no": "S1", "card_no": "idle",
                                                     "amount": 8000})
         self.assertEqual((sale.status, sale.body["balance"]["points"]), (201, 90), sale)

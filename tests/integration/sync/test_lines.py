@@ -31,20 +31,20 @@ class Lines(unittest.TestCase):
         slow.heal()
 
     def test_a_slow_line(self):
-        self.check("shop", Line(64, 15, 0), 200)
+        self.check("store", Line(64, 15, 0), 200)
 
     def test_a_backlog(self):
-        self.check("shop", Line(1000, 15, 0), 3000)
+        self.check("store", Line(1000, 15, 0), 3000)
 
     def test_a_far_line_that_loses_packets(self):
-        self.check("shop", Line(1000, 150, 2), 2000)
+        self.check("store", Line(1000, 150, 2), 2000)
 
     def test_a_region_s_line(self):
         self.check("region", Line(1000, 15, 0), 3000)
 
     def test_an_entry_may_take_longer_than_a_silence(self):
         """Its 62 to 64 KiB take 24 s. After 20 s without a byte the relay would end the link."""
-        slow = SlowLine(self.chain, "shop", Line(22, 15, 0))
+        slow = SlowLine(self.chain, "store", Line(22, 15, 0))
         lane = slow.lane(BUSY)
         self.assertEqual(lane.post("/v1/cards", {"card_no": "large"}).status, 201)
         for i in range(LOTS):

@@ -317,7 +317,7 @@ class Behind(Offline):
     def cut(cls):
         cls.chain.cut(cls.chain.store("0102"), "reset")
         wait_until(lambda: not cls.chain.is_online(cls.chain.store("0102")), 60,
-                   "it is cut off, which")
+                   "it is offline, which")
 
     def heal(self):
         """Reconnect the link, and set the store's clock right."""

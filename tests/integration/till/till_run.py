@@ -422,7 +422,7 @@ class Run:
         self.states = [s for s in self.states if listed == [
             s.get("entry", seq)[:3] for seq in range(1, s.get("seq") + 1)]]
         if not self.states:
-            raise Unexplained("the journal has other entries than the answers told of")
+            raise Unexplained("the journal has other entries than the answers reported")
         if self.store.verified() != len(items):
             raise Unexplained("the journal has other entries than it lists")
         self.counts["entries"] += len(items)

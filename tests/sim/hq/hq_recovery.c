@@ -111,7 +111,7 @@ static void notice(struct hq *h)
 {
 	if (recovery_is_restored(h->recovery))
 		return;
-	world_say(h->w, "HQ notices that it was set back");
+	world_say(h->w, "HQ notices that it was restored");
 	recovery_unverify(h->recovery, RECOVERY_RECOVERING, h->w->now_ms);
 	for (size_t k = 0; k < h->w->n_relays; k++) {
 		for (size_t i = 0; i < WORLD_MAX_HOSTS; i++)

@@ -179,7 +179,7 @@ struct host *host_create(struct world *w, size_t store, uint32_t incarnation)
 	size_t i = w->n_hosts;
 
 	if (i == WORLD_MAX_HOSTS)
-		world_fail(w, "there is room for %d boxes", WORLD_MAX_HOSTS);
+		world_fail(w, "there is room for %d hosts", WORLD_MAX_HOSTS);
 	if (agents[i] == NULL && (agents[i] = malloc(sizeof(struct agent))) == NULL)
 		abort();
 	b->w = w;

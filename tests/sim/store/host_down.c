@@ -111,7 +111,7 @@ static void take_receipt(struct host *b, const Trib__V1__ReceiptGrant *g)
 		t->foreign[i].entry->incarnation != e->incarnation))
 		i++;
 	if (i == HOST_MAX_FOREIGN)
-		world_fail(b->w, "a box has room for %d foreign receipts", HOST_MAX_FOREIGN);
+		world_fail(b->w, "a host has room for %d foreign receipts", HOST_MAX_FOREIGN);
 	if (i == t->n_foreign)
 		DISK_SET(&b->disk, t->n_foreign, i + 1);
 	DISK_SET(&b->disk, t->foreign[i], row);
@@ -160,7 +160,8 @@ static void put_message(struct host *b, const ProtobufCBinaryData *item, struct 
 	struct down_row *row = &b->t->down[seq];
 
 	if (seq > HOST_MAX_DOWN)
-		world_fail(b->w, "a box has room for %d down messages: fewer steps", HOST_MAX_DOWN);
+		world_fail(b->w, "a host has room for %d down messages: fewer steps",
+			   HOST_MAX_DOWN);
 	*row = (struct down_row){ .bytes = item->data, .len = item->len };
 	chain_next(row[-1].head, item->data, item->len, row->head);
 	row->message = trib__v1__down_message__unpack(&world_arena(b->w)->allocator, item->len,

@@ -158,7 +158,7 @@ static void put_entry(struct host *b, const struct agent_append *x)
 	const char *why = "";
 
 	if (x->at.seq > HOST_MAX_ENTRIES)
-		world_fail(b->w, "a box has room for %d entries: fewer steps", HOST_MAX_ENTRIES);
+		world_fail(b->w, "a host has room for %d entries: fewer steps", HOST_MAX_ENTRIES);
 	*row = (struct entry_row){ .len = x->len };
 	row->bytes = world_has_mutant(b->w, MUTANT_DOWN_POSITION) ?
 			     strip_position(b, x, &row->len) :

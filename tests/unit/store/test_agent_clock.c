@@ -30,7 +30,7 @@ static void readings_follow_the_table(void **state)
 		{ "5 min before it", NONE, NONE, 0, SIGNED - 5 * MIN, 0, AGENT_CLOCK_BELIEVED },
 		{ "more before it", NONE, NONE, 0, SIGNED - 5 * MIN - 1, 1,
 		  AGENT_CLOCK_BEFORE_CERTIFICATE },
-		{ "a new box, dead battery", NONE, NONE, 0, -T0, 2,
+		{ "a new host, dead battery", NONE, NONE, 0, -T0, 2,
 		  AGENT_CLOCK_BEFORE_CERTIFICATE },
 		{ "at the last entry", 0, NONE, 0, 0, 0, AGENT_CLOCK_BELIEVED },
 		{ "5 min before it", 0, NONE, 0, -5 * MIN, 0, AGENT_CLOCK_BELIEVED },
@@ -43,7 +43,7 @@ static void readings_follow_the_table(void **state)
 		{ "a month after it", 0, NONE, 0, 30 * DAY, 2, AGENT_CLOCK_AFTER_ENTRY },
 		{ "a long rest, running", 0, NONE, 20 * DAY, 27 * DAY, 0, AGENT_CLOCK_BELIEVED },
 		{ "and more", 0, NONE, 20 * DAY, 27 * DAY + 1, 1, AGENT_CLOCK_AFTER_ENTRY },
-		{ "idle, set back", 0, NONE, 3 * HOUR, 2 * HOUR, 0, AGENT_CLOCK_BELIEVED },
+		{ "idle, clock turned back", 0, NONE, 3 * HOUR, 2 * HOUR, 0, AGENT_CLOCK_BELIEVED },
 		{ "with the relay", 0, 0, HOUR, HOUR, 0, AGENT_CLOCK_BELIEVED },
 		{ "5 min fast", 0, 0, HOUR, HOUR + 5 * MIN, 0, AGENT_CLOCK_BELIEVED },
 		{ "faster", 0, 0, HOUR, HOUR + 5 * MIN + 1, 0, AGENT_CLOCK_OFF_RELAY },
@@ -94,7 +94,7 @@ static void time_follows_the_table(void **state)
 		{ "slow", 0, HOUR, MIN, HOUR - 10 * MIN, HOUR + MIN },
 		{ "dead battery, with the relay", 0, HOUR, MIN, -T0, HOUR + MIN },
 		{ "an empty journal, fast", NONE, 0, 0, DAY, 0 },
-		{ "a new box, dead battery, offline", NONE, NONE, MIN, -T0, SIGNED + MIN },
+		{ "a new host, dead battery, offline", NONE, NONE, MIN, -T0, SIGNED + MIN },
 	};
 	(void)state;
 
@@ -304,8 +304,8 @@ static void a_relay_that_hq_does_not_vouch_for_follows_the_table(void **state)
 		int64_t agreed, relay, wall, time; /* time NONE: the store does not sell */
 		bool is_confirmed;
 	} rows[] = {
-		{ "the box is right", true, NONE, DAY, HOUR, HOUR, false },
-		{ "box and relay are", true, HOUR, HOUR, HOUR, HOUR, false },
+		{ "the host is right", true, NONE, DAY, HOUR, HOUR, false },
+		{ "host and relay are", true, HOUR, HOUR, HOUR, HOUR, false },
 		{ "dead battery, time known", true, HOUR, DAY, -T0, HOUR, false },
 		{ "dead battery, just started", true, NONE, HOUR, -T0, HOUR, false },
 		{ "and a year ahead", true, NONE, 365 * DAY, -T0, NONE, false },
@@ -315,7 +315,7 @@ static void a_relay_that_hq_does_not_vouch_for_follows_the_table(void **state)
 		{ "ahead, dead battery", false, HOUR, 365 * DAY, -T0, HOUR, false },
 		{ "and just started", false, NONE, 365 * DAY, -T0, NONE, false },
 		{ "right, dead battery", false, NONE, HOUR, -T0, HOUR, false },
-		{ "right, the box is not", false, HOUR, HOUR, DAY, HOUR, false },
+		{ "right, the host is not", false, HOUR, HOUR, DAY, HOUR, false },
 		{ "both saw a long rest", false, NONE, 90 * DAY, 90 * DAY, 90 * DAY, true },
 	};
 	(void)state;

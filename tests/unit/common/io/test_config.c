@@ -31,7 +31,7 @@ static const struct config_key keys[] = {
 	  .fallback = "yes",
 	  .help = "refuse what is doubtful" },
 	{ .section = "store", .key = "journal", .type = CONFIG_PATH, .help = "SQLite file" },
-	{ .section = "store", .key = "name", .type = CONFIG_STRING, .help = "for people" },
+	{ .section = "store", .key = "name", .type = CONFIG_STRING, .help = "for users" },
 };
 
 static struct config *parse(const char *text, char *err)
