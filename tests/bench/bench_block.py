@@ -41,7 +41,8 @@ def measure(harness, chain, card):
     chain.cut(away, "reset")
     harness.wait_until(lambda: not chain.is_online(away))
     began, sold = time.monotonic(), 0
-    harness.http(f"{chain.hq()['url']}/v1/cards/block", "POST", chain.hq()["token"], {"card_no": card, "reason": "lost"})
+    harness.http(f"{chain.hq()['url']}/v1/cards/block", "POST", chain.hq()["token"],
+                 {"card_no": card, "reason": "lost"})
     took = until_refused(chain, online, card, began)
     while "error" not in post(chain, away, "sales", card, amount=2500):
         sold += 2500

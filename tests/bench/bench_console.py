@@ -15,7 +15,8 @@ from web import call
 PAGES = 50
 FIRST = 1001
 CALLS = ("today", "stores?with=today&limit=1000", "liability")
-SUMS_SQL = """SELECT coalesce(sum(amount) FILTER (WHERE business_day = '{day}'), 0), count(*) FILTER (WHERE business_day = '{day}'),
+SUMS_SQL = """SELECT coalesce(sum(amount) FILTER (WHERE business_day = '{day}'), 0),
+    count(*) FILTER (WHERE business_day = '{day}'),
     coalesce(sum(amount) FILTER (WHERE business_day = date '{day}' - 7
         AND at < date_bin('5 minutes', timestamptz '{now}' - interval '7 days', '2000-01-01Z')), 0)
     FROM trib.entry WHERE kind = {kind} AND business_day IN ('{day}', date '{day}' - 7)"""
@@ -34,8 +35,8 @@ class Pages:
         hq.stop()
 
     def ask(self, path, body=None):
-        status, _, answer = call(f"{self.hq.endpoints()['http']}/v1/{path}", "POST" if body else "GET", self.token, body,
-                                 timeout=300)
+        status, _, answer = call(f"{self.hq.endpoints()['http']}/v1/{path}", "POST" if body else "GET",
+                                 self.token, body, timeout=300)
         return status, answer
 
     def seconds(self, path):
@@ -106,9 +107,11 @@ def time_ingest(pages, stores, entries):
     result = Result("console", f"ingest of {stores * entries:,} more entries for each line",
                     ("open pages", "entries/s", "beside none", "answers", "their median ms"))
     rates = []
-    for name, pause in (("none", None), (f"{PAGES}, each asks once in a minute", 60), (f"{PAGES} ask without a pause", 0.001)):
+    for name, pause in (("none", None), (f"{PAGES}, each asks once in a minute", 60),
+                        (f"{PAGES} ask without a pause", 0.001)):
         took = []
-        rates.append(pages.book(stores, entries, (lambda: pages.open(pause, took)) if pause else contextlib.nullcontext))
+        rates.append(
+            pages.book(stores, entries, (lambda: pages.open(pause, took)) if pause else contextlib.nullcontext))
         result.row(name, rates[-1], rates[-1] / rates[0], len(took), median(took) * 1e3 if took else None)
         pages.hq.start()
         wait_until(lambda: pages.ask("session")[0] == 200, 60)
@@ -127,4 +130,5 @@ def run(programs, directory, quick):
         for _ in range(parts):
             pages.book(stores, entries)
             say(f"console: {pages.stores * entries:,} entries are booked")
-        return [time_calls(pages, f"{pages.stores} stores with {pages.stores * entries:,} entries"), time_ingest(pages, *more)]
+        return [time_calls(pages, f"{pages.stores} stores with {pages.stores * entries:,} entries"),
+                time_ingest(pages, *more)]

@@ -28,7 +28,8 @@ WITH slice AS (SELECT e.store, -(s.principal >> 1 # -(s.principal & 1)) AS princ
         -(s.bonus >> 1 # -(s.bonus & 1)) AS bonus, t.*
     FROM (SELECT store, bytes FROM trib.entry WHERE kind = 36 AND business_day BETWEEN '{}' AND '{}' OFFSET 0) e,
         trib.all_fields(CASE WHEN position('stored_value' IN e.bytes) > 0 THEN e.bytes END) f,
-        LATERAL (SELECT max(number) FILTER (WHERE field = 3) AS principal, max(number) FILTER (WHERE field = 4) AS bonus,
+        LATERAL (SELECT max(number) FILTER (WHERE field = 3) AS principal,
+            max(number) FILTER (WHERE field = 4) AS bonus,
             string_agg(bytes, '') FILTER (WHERE field = 5) AS terms
             FROM trib.all_fields(CASE f.field WHEN 15 THEN f.bytes END)) s,
         LATERAL (SELECT max(number) FILTER (WHERE field = 1) AS issuer, max(number) FILTER (WHERE field = 3) AS gift,
@@ -158,7 +159,8 @@ def findings(trade, finance, days):
     for day in finance.run("day", "list", "--open", "--from", days[0], "--to", days[-1]):
         found.append(("day", day["store"], day["day"], day["state"]))
         if day["state"] == "differs":
-            rows = [("verb", "order_no", "amount"), *stores[day["store"]].listed[datetime.date.fromisoformat(day["day"])]]
+            rows = [("verb", "order_no", "amount"),
+                    *stores[day["store"]].listed[datetime.date.fromisoformat(day["day"])]]
             path = finance.file("".join(f"{verb},{order_no},{amount}\n" for verb, order_no, amount in rows).encode())
             found += [("order", day["store"], day["day"], o["order_no"], o["finding"])
                       for o in finance.run("day", "compare", day["store"], day["day"], path)["orders"]]
@@ -182,7 +184,8 @@ def settle(finance, days):
     paid, net = finance.run("settlement", "show", month, "--by-store", "--pool"), collections.Counter()
     for debtor, creditor, fen in theirs:
         net.update({debtor: int(fen), creditor: -int(fen)})
-    if sum(p["amount"] for p in paid) != 0 or sorted(p["amount"] for p in paid if p["amount"]) != sorted(filter(None, net.values())):
+    if (sum(p["amount"] for p in paid) != 0 or
+            sorted(p["amount"] for p in paid if p["amount"]) != sorted(filter(None, net.values()))):
         raise BenchError(f"the payments through the pool are wrong: {paid[:10]}")
     return len(ours), sum(int(row[2]) for row in ours)
 
@@ -222,10 +225,11 @@ def run(programs, directory, quick):
         (n_plain, size), = hq.sql("SELECT sum(count), pg_total_relation_size('trib.bill_line') / 1e6"
                                   " FROM book.channel_day WHERE result = 'without_card'")
         n_cards = sum(len(orders) for store in trade.stores for orders in store.listed.values())
-        result = Result("month", f"{n_stores} stores, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
-                        f" lines of bills in {float(size):.0f} MB. {n_faults} faults of {len(FAULTS)} kinds gave just the"
-                        f" {len(found)} expected findings. The settlement has {pairs:,} debts of {fen:,} fen, as the journal",
-                        ("what", "seconds", "MB at most"))
+        result = Result("month",
+                        f"{n_stores} stores, {n_cards + int(n_plain):,} orders, {n_cards:,} with a card, {n_lines:,}"
+                        f" lines of bills in {float(size):.0f} MB. {n_faults} faults of {len(FAULTS)} kinds"
+                        f" gave just the {len(found)} expected findings. The settlement has {pairs:,} debts"
+                        f" of {fen:,} fen, as the journal", ("what", "seconds", "MB at most"))
         result.row("generating and booking; memory of trib-hq", booking, finance.hq_megabytes)
         for step in sorted(set(finance.seconds) - {"rules publish", "store limit", "channel set"}):
             result.row(f"all of tribctl {step}", finance.seconds[step], finance.megabytes[step])

@@ -25,7 +25,8 @@ def run(programs, _directory, quick):
         for n, phone in enumerate(phones):
             chain.till("0101", "POST", "/v1/cards", {"card_no": f"c{n}", "member": {"phone": phone}})
         chain.till("0201", "POST", "/v1/cards", {"card_no": "linked", "member": {"name": "linked"}})
-        if not wait_until(lambda: chain.sql("SELECT count(*) - 1 FROM trib.member_change") == [[str(len(phones))]], 120):
+        if not wait_until(lambda: chain.sql("SELECT count(*) - 1 FROM trib.member_change") == [[str(len(phones))]],
+                          120):
             raise BenchError("the members have not reached HQ")
         own = statistics.quantiles([search_ms(chain, "0101", {"phone_last4": p[-4:]}) for p in phones], n=100)
         far = statistics.quantiles([search_ms(chain, "0201", {"phone": p}) for p in phones], n=100)

@@ -12,7 +12,8 @@ from hq_alone import HqAlone
 
 ENTRIES = 10_000  # of each store
 FIRST = 1001
-HOLDING = "(SELECT account, lot FROM trib.holding WHERE node = 1001 AND unit = 1 AND principal > 9 ORDER BY 1, 2 LIMIT 1)"
+HOLDING = ("(SELECT account, lot FROM trib.holding WHERE node = 1001 AND unit = 1 AND principal > 9"
+           " ORDER BY 1, 2 LIMIT 1)")
 SEED_ERROR = f"UPDATE trib.holding SET principal = principal {{}} 1 WHERE (account, lot) = {HOLDING}"
 FLIP = ("UPDATE trib.journal SET bytes[7] = set_byte(bytes[7], 40, get_byte(bytes[7], 40) # 1)"
         " WHERE store = 1001 AND first_seq = 1")
@@ -28,7 +29,8 @@ def prove(hq, task):
         _, _, used = os.wait4(process.pid, 0)
     if "{" not in output:
         raise BenchError("the proof did not finish")
-    return {**json.loads(output[output.index("{"):]), "seconds": time.perf_counter() - began, "MB": used.ru_maxrss * 1024 / 1e6}
+    return {**json.loads(output[output.index("{"):]), "seconds": time.perf_counter() - began,
+            "MB": used.ru_maxrss * 1024 / 1e6}
 
 
 class Proofs:

@@ -37,7 +37,8 @@ class Host:
 
     def write(self, day, ms, **fields):
         """Append an entry of that business day; returns its seq."""
-        self.log.append(entries().Entry(node=self.node, incarnation=1, seq=self.log.end + 1, wall_ms=ms, business_day=day,
+        self.log.append(entries().Entry(node=self.node, incarnation=1, seq=self.log.end + 1, wall_ms=ms,
+                                        business_day=day,
                                         utc_offset_min=480, down_seq=self.down_seq, **fields).SerializeToString())
         return self.log.end
 
@@ -112,7 +113,8 @@ class Relay:
             host.has_rules |= message.HasField("rule_set_in_parts")
             if message.HasField("grant"):
                 host.grants[message.grant.want] = message
-        self.send(ack=messages().Ack(stream=batch.stream, stage=wire.APPLIED, seq=batch.first_seq + len(batch.items) - 1))
+        self.send(
+            ack=messages().Ack(stream=batch.stream, stage=wire.APPLIED, seq=batch.first_seq + len(batch.items) - 1))
 
     def sync(self, hosts):
         """Have all that these hosts have written booked."""

@@ -88,8 +88,8 @@ class Store:
         return f"{prefix}{self.code}{next(self.trade.numbers)}"
 
     def bill(self, channel, channel_no, order_no, amount, discount=0, refund_no=""):
-        self.trade.bills[channel, self.day].append(Line(clock(self.second), self.code, channel_no, order_no, amount, discount,
-                                                        int((amount - discount) * 0.006), refund_no))
+        self.trade.bills[channel, self.day].append(Line(clock(self.second), self.code, channel_no, order_no, amount,
+                                                        discount, int((amount - discount) * 0.006), refund_no))
 
     def ring(self, verb, order_no, amount, stored_value=0):
         """The till notes an order."""
@@ -153,7 +153,8 @@ class Store:
         seq, tender = sold
         refund_no = self.number("R")
         self.order(refund_no, account=self.accounts[0],
-                   refund=entries().Refund(of_incarnation=1, of_seq=seq, amount=tender.amount, rest=0, paid_out=[tender]))
+                   refund=entries().Refund(of_incarnation=1, of_seq=seq, amount=tender.amount, rest=0,
+                                           paid_out=[tender]))
         self.ring("refund", refund_no, tender.amount)
         self.bill(channel, ref, order_no, -tender.amount, refund_no=refund_no)
 

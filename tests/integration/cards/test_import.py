@@ -23,7 +23,8 @@ class Import(IncarnationsCase):
         """A new file. In its text, # stands for the prefix."""
         path = pathlib.Path(self.chain.dir, f"file{next(self.numbers)}")
         if content is not None:
-            path.write_bytes(content if isinstance(content, bytes) else content.replace("#", self.prefix).encode(encoding))
+            path.write_bytes(content if isinstance(content, bytes) else
+                             content.replace("#", self.prefix).encode(encoding))
         return str(path)
 
     def xlsx(self, rows, more=lambda book, sheet: None, **options):
@@ -53,14 +54,16 @@ class Import(IncarnationsCase):
         text = ('会员导出\r\n会员卡号,开卡门店,姓名,手机号,生日,余额（元）,积分,备注\r\n'
                 '="#1",101,王𠮷,+86 138-0013-5678,1990年2月3日,"1,234.50",12,"两\n行"\r\n\r\n'
                 '#2　,0201,,13800135678,32907,¥12,--,\r\n合计,,,,,"1,246.50"')
-        for encoding, form in (("utf-8-sig", text), ("gb18030", text), ("utf-8", text.replace("\r\n", "\r").replace("\n", "")),
+        for encoding, form in (("utf-8-sig", text), ("gb18030", text),
+                               ("utf-8", text.replace("\r\n", "\r").replace("\n", "")),
                                ("utf-16", text.replace(",", "\t").replace('"1\t', '"1,'))):
             self.setUp()
             path = self.path(form, encoding)
             plan = self.do("plan", path)
             self.assertEqual([c["read_as"] for c in plan["columns"]],
                              ["card_no", "store", "name", "phone", "birthday", "balance", "points", None])
-            self.assertEqual([(s["store"], s["principal"]) for s in plan["by_store"]], [("0101", 123450), ("0201", 1200)])
+            self.assertEqual([(s["store"], s["principal"]) for s in plan["by_store"]],
+                             [("0101", 123450), ("0201", 1200)])
             self.assertEqual(plan["duplicates"], [{"line": 6 if "\n" in form else 5, "same_phone_as": 3}])
             self.assertEqual(self.held(), {})
             self.do("run", path)
@@ -72,7 +75,8 @@ class Import(IncarnationsCase):
         for options in ({}, {"date_1904": True}, {"constant_memory": True}):
             self.setUp()
             self.do("run", self.xlsx([["Card No.", "Points", "Principal", "Gift", "Name", "Phone", "Birthday"],
-                                      [int(self.prefix + "1"), None, 1.1 * 3, "¥5", "A & B", 13800135679, datetime.date(1960, 5, 6)],
+                                      [int(self.prefix + "1"), None, 1.1 * 3, "¥5", "A & B", 13800135679,
+                                       datetime.date(1960, 5, 6)],
                                       [self.prefix + "123456789012345", 7, 19.99]], **options))
             self.assertEqual(self.held(), {"1": (330, 500, 0), "123456789012345": (1999, 0, 7)})
             self.assertEqual(self.member(1), ["A & B", "13800135679", "1960-05-06"])
@@ -90,10 +94,12 @@ class Import(IncarnationsCase):
         good = "card,shop,balance,phone,birthday,tier\n" + "".join(f"#{i},0101,1,,,\n" for i in range(300))
         for row, column, said in (("6.22E+15,0101,1,13800135678,,", "A", "From Text"), (",0101,1,,,", "A", "missing"),
                                   ("Sum:,0101,300,,,", "A", "rows with sums"), ("#x,,1,,,", "B", "store is missing"),
-                                  ("62****01,0101,1,,,", "A", "masked"), ("#0,0201,1,,,", "A", "same card is in line 2"),
+                                  ("62****01,0101,1,,,", "A", "masked"),
+                                  ("#0,0201,1,,,", "A", "same card is in line 2"),
                                   ("#x,13800135678,1,,,", "B", "no such store"), ("#x,0101,-¥0.01,,,", "C", "negative"),
                                   ('#x,0101,"12,50",,,', "C", "no number"), ("#x,0101,1.005,,,", "C", "fraction"),
-                                  ("#x,0101,13800135678,,,", "C", "too large"), ("#x,0101,1,234.50,,,", None, "more or fewer"),
+                                  ("#x,0101,13800135678,,,", "C", "too large"),
+                                  ("#x,0101,1,234.50,,,", None, "more or fewer"),
                                   ("#x,0101,1,1380013****,,", "D", "phone"), ("#x,0101,1,,1990-02-30,", "E", "no date"),
                                   ("#x,0101,1,,,金卡", "F", "no such tier")):
             with self.subTest(row=row):
@@ -106,8 +112,10 @@ class Import(IncarnationsCase):
     def test_a_workbook_is_read_as_it_looks_or_not_at_all(self):
         rows = [["卡号", "余额"], ["1", 1]]
         self.refused(self.xlsx(rows, lambda book, _: book.add_worksheet().write(0, 0, "2")), "several sheets")
-        self.refused(self.xlsx(rows, lambda _, sheet: sheet.write_formula(1, 1, "=1+1", None, "#N/A")), "no number", (2, "B"))
-        self.do("run", self.xlsx(rows, lambda book, sheet: sheet.write(1, 0, 123, book.add_format({"num_format": "000000"}))))
+        self.refused(self.xlsx(rows, lambda _, sheet: sheet.write_formula(1, 1, "=1+1", None, "#N/A")), "no number",
+                     (2, "B"))
+        self.do("run",
+                self.xlsx(rows, lambda book, sheet: sheet.write(1, 0, 123, book.add_format({"num_format": "000000"}))))
         self.assertEqual(balances(self.chain, "000"), {"000123": (100, 0, 0)})
 
     def test_each_bad_file_has_its_message(self):
@@ -122,7 +130,8 @@ class Import(IncarnationsCase):
                                ("phone,balance\n13800135678,1\n", "with card numbers is missing", (1, None)),
                                ("card,balance,balance\n#1,1,2\n", "two columns", (1, None)),
                                ("card,balance,principal,gift\n#1,5,3,1\n", "principal plus bonus", (2, "B")),
-                               ("card,balance\n", "no card", (1, None)), ("13800135678,1\n", "no headings"), ("", "empty"),
+                               ("card,balance\n", "no card", (1, None)), ("13800135678,1\n", "no headings"),
+                               ("", "empty"),
                                ('card,balance,note\n#1,1,"a\n#2,2,b"\n', "line 2: a quotation mark"),
                                ('card,balance\n#1,"1', "line 2: a quotation mark"),
                                (b"card,balance\n\xff\xff", "neither"), (b"\xd0\xcf\x11\xe0....", "save it as .xlsx"),
@@ -138,7 +147,8 @@ class Import(IncarnationsCase):
         path, mapping = self.refused_run("编码,门店,金额\n#001,0101,100.01\n#002,0101,1.00\n"), pathlib.Path(self.path())
         self.do("plan", path, "--map", mapping)
         proposed = json.loads(mapping.read_bytes())
-        self.assertEqual({k: v for k, v in proposed["columns"].items() if v}, {"card_no": "编码", "store": "门店", "balance": "金额"})
+        self.assertEqual({k: v for k, v in proposed["columns"].items() if v},
+                         {"card_no": "编码", "store": "门店", "balance": "金额"})
         mapping.write_text(json.dumps({**proposed, "gift_precent": 20}))
         self.assertIn("gift_percent", self.do("run", path, "--map", mapping, status=1)["said"])
         mapping.write_text(json.dumps({**proposed, "gift_percent": 20, "names": {"store": {"西湖店": "0201"}}}))
@@ -208,7 +218,8 @@ class Import(IncarnationsCase):
         path, out = self.path(text + "#1,0107,300,50,120\n"), self.path()
         self.do("run", path, "--store", "0107")
         self.assertEqual(self.held(), {"1": (30000, 5000, 120), "2": (0, 0, 0)})
-        wait_until(lambda: self.ask(host, "POST", "sales", {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
+        wait_until(lambda: self.ask(host, "POST", "sales",
+                                    {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
         self.top_up(offline, self.prefix + "1", 1000)
         self.chain.wait_booked()
         self.chain.kill(offline)

@@ -58,7 +58,8 @@ class Changeover(unittest.TestCase):
         self.moved.remove(store)
         for row in old_system.read_csv(out):
             fen, points = self.old[row["card_no"]]
-            self.old[row["card_no"]] = (fen + int(row["difference"].replace(".", "")), points + int(row["points_difference"]))
+            self.old[row["card_no"]] = (fen + int(row["difference"].replace(".", "")),
+                                        points + int(row["points_difference"]))
             self.ours.remove(row["card_no"])
 
     def check_the_end(self):

@@ -81,7 +81,8 @@ class InTheChain(Joining, IncarnationsCase):
         self.assertEqual(self.find(self.other, phone="+86 " + phone, operator="Li"), ("chain", [(account, "欧**")]))
         self.assertEqual(self.find(self.host, phone=phone), ("chain", [(account, NAME)]))
         self.assertNotIn(account, dict(self.own(self.other)))
-        self.assertEqual(chain.sql("SELECT store, lane, found FROM book.phone_search WHERE operator = 'Li'"), [["0201", "1", "1"]])
+        self.assertEqual(chain.sql("SELECT store, lane, found FROM book.phone_search WHERE operator = 'Li'"),
+                         [["0201", "1", "1"]])
 
         def has_trace(node, pieces):
             traces = [phone.encode(), NAME.encode(), *hashes_of(phone, node["data"])]
@@ -89,7 +90,8 @@ class InTheChain(Joining, IncarnationsCase):
 
         nodes = self.host, self.other, chain.relay(1), chain.relay(2)
         self.assertEqual([has_trace(node, [files_of(node["data"])]) for node in nodes], [True, False, False, False])
-        self.assertEqual([has_trace(node, memory_of(chain.process(node["name"]).pid)) for node in (self.host, *nodes[2:])],
+        self.assertEqual([has_trace(node, memory_of(chain.process(node["name"]).pid))
+                          for node in (self.host, *nodes[2:])],
                          [True, False, False])
         self.cut(self.host)
         self.assertEqual(self.find(self.host, phone=phone), ("store", [(account, NAME)]))
@@ -183,7 +185,8 @@ class InTheChain(Joining, IncarnationsCase):
         wait_until(lambda: not self.own(self.host))
         self.assertEqual((self.at_hq(account), self.find(self.host, phone=phone)), (None, ("chain", [])))
         self.member("edit", account, "--name", "is back")
-        wait_until(lambda: self.ask(self.other, "GET", f"accounts/{account}")[1]["member"] == {"name": "is back", "phone": None})
+        wait_until(lambda: self.ask(self.other, "GET", f"accounts/{account}")[1]["member"] ==
+                   {"name": "is back", "phone": None})
 
 
 class WithSettings(Joining, IncarnationsCase):
@@ -206,7 +209,8 @@ class WithSettings(Joining, IncarnationsCase):
         answer = self.member("forget", account)
         self.assertEqual(self.chain.sql(f"SELECT (date '{answer['locked_until']}' - current_date) / 365"), [["5"]])
         wait_until(lambda: not self.own(self.host))
-        self.assertEqual((self.member("export", account)["changes"], self.find(self.host, phone=phone)), ([], ("chain", [])))
+        self.assertEqual((self.member("export", account)["changes"], self.find(self.host, phone=phone)),
+                         ([], ("chain", [])))
         self.chain.sql("UPDATE trib.member_locked SET until = current_date")
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.member_locked"))
 

@@ -42,7 +42,8 @@ class Pages(ConsoleCase):
         (cls.folder / "members.csv").write_bytes((RULES / "members.csv").read_bytes())
         cls.chain.tribctl("rules", "publish", str(cls.folder / "autumn.json"), *REASON)
         cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
-        wait_until(lambda: cls.chain.sql("SELECT DISTINCT state, stored_seq - booked_seq, rules_version = (SELECT max(version) FROM trib.rule_set)"
+        wait_until(lambda: cls.chain.sql("SELECT DISTINCT state, stored_seq - booked_seq,"
+                                         " rules_version = (SELECT max(version) FROM trib.rule_set)"
                                          " FROM book.store_status") == [["online", "0", "t"]])
         cls.chain.wait_booked()
         cls.chain.cut(cls.chain.relay(2), "reset")
@@ -111,10 +112,11 @@ class Pages(ConsoleCase):
         self.page.click("Price that day")
         self.page.see("By store", ".costs")
         (self.folder / "draft.json").write_bytes(self.page.download("Save the file"))
-        costs = self.chain.tribctl("rules", "try", str(self.folder / "draft.json"), "--since", self.day, "--until", self.day,
-                                   node=self.as_user("author1"))
+        costs = self.chain.tribctl("rules", "try", str(self.folder / "draft.json"), "--since", self.day,
+                                   "--until", self.day, node=self.as_user("author1"))
         self.assertIn(["promotion-1", "¥0.00", "¥79.60"], self.page.rows(".costs table"))
-        self.assertEqual(self.page.texts(".costs .metric dd:not(.hint)")[:2], [str(costs["receipts"]), yuan(costs["cost"])])
+        self.assertEqual(self.page.texts(".costs .metric dd:not(.hint)")[:2],
+                         [str(costs["receipts"]), yuan(costs["cost"])])
         by_rule = self.page.saved(".costs > div > .table-scroll")
         self.page.click("By store", "summary")
         by_store = self.page.saved(".costs details")
@@ -160,7 +162,8 @@ class Pages(ConsoleCase):
         self.page.click("All versions")
         self.page.see("author1 / approver1", ".versions")
         self.assertEqual([[row[0], row[-1]] for row in self.page.saved(".versions")], self.chain.sql(
-            "SELECT version, count(store) FROM trib.rule_set LEFT JOIN book.store_status ON rules_version = version GROUP BY 1 ORDER BY 1 DESC"))
+            "SELECT version, count(store) FROM trib.rule_set LEFT JOIN book.store_status ON rules_version = version"
+            " GROUP BY 1 ORDER BY 1 DESC"))
         self.page.look("offers")
 
     def test_proposals_are_made_taken_back_and_rejected_by_the_keyboard(self):
@@ -173,7 +176,8 @@ class Pages(ConsoleCase):
                 page.press(ENTER)
 
         def give(reason):
-            wait_until(lambda: page.js("return document.activeElement.id") == "field-reason", what="the focus in the form")
+            wait_until(lambda: page.js("return document.activeElement.id") == "field-reason",
+                       what="the focus in the form")
             page.press(reason)
             enter("Submit")
 
@@ -201,7 +205,8 @@ class Pages(ConsoleCase):
         enter("Reject…")
         give("Members expect more")
         page.see("Members expect more", ".facts")
-        self.assertEqual((self.chain.sql(f"SELECT state, decided_by FROM trib.proposal WHERE id = {proposal}"), self.newest()),
+        self.assertEqual((self.chain.sql(f"SELECT state, decided_by FROM trib.proposal WHERE id = {proposal}"),
+                          self.newest()),
                          ([["rejected", "approver1"]], before))
 
     def test_a_draft_outlives_a_visit_and_a_failure_until_it_is_discarded(self):
@@ -231,7 +236,8 @@ class Pages(ConsoleCase):
     def test_a_large_file_is_edited_below_the_server_s_limit(self):
         page, path = self.page, self.folder / "large.json"
         file = {"name": "large", "account_types": [{"name": "default"}], "promotions": [
-            {"id": f"r{n}", "type": "fixed", "value": 100, "sku": [f"A{100 * n + k}" for k in range(100)]} for n in range(600)]}
+            {"id": f"r{n}", "type": "fixed", "value": 100, "sku": [f"A{100 * n + k}" for k in range(100)]}
+            for n in range(600)]}
         path.write_text(json.dumps(file, indent=4), "ascii")
         self.assertGreater(path.stat().st_size, 2 ** 20)
         self.edit()
@@ -248,7 +254,8 @@ class Pages(ConsoleCase):
     def test_a_draft_does_not_undo_what_a_colleague_has_published_meanwhile(self):
         self.edit()
         file, _ = self.source(f"rules/{self.newest()}")
-        parts = self.ask("author1", "POST rule-drafts", {"file": json.dumps(file), "lists_of_version": self.newest()})[1]
+        parts = self.ask("author1", "POST rule-drafts",
+                         {"file": json.dumps(file), "lists_of_version": self.newest()})[1]
         proposal = self.ask("author1", "POST rules", {**parts, "reason": "A colleague's"})[1]["id"]
         self.assertIn("version", self.ask("approver1", f"POST proposals/{proposal}/approve", {})[1]["outcome"])
         self.fill("gift", "Bonus", "60")
@@ -260,10 +267,12 @@ class Pages(ConsoleCase):
     def test_what_the_editor_does_not_know_stays_in_the_file(self):
         file = {"name": "odd", "account_types": [{"name": "default"}], "lotteries": [{"id": "draw", "odds": 7}],
                 "promotions": [{"id": "a", "type": "fixed", "steps": [{"min": 100, "value": 10, "tag": "x"}],
-                                "when": {"moon": "full", "birthday": True}}, {"id": "b", "type": "bundle", "value": [1]}, 7]}
+                                "when": {"moon": "full", "birthday": True}},
+                               {"id": "b", "type": "bundle", "value": [1]}, 7]}
         self.edit()
         self.page.click("File")
-        self.page.js("const field = document.querySelector('textarea'); field.value = arguments[0]; field.dispatchEvent(new Event('input'))",
+        self.page.js("const field = document.querySelector('textarea'); field.value = arguments[0];"
+                     " field.dispatchEvent(new Event('input'))",
                      json.dumps(file))
         self.page.click("Sentences")
         self.fill("a", "Discount", "0.2")
@@ -282,13 +291,15 @@ class Pages(ConsoleCase):
         self.page.type("Starts", "2099-02-01")
         self.page.see("waits for 2099-03-01 00:00", ".findings")
         (self.folder / "Members (1).csv").write_text("sku,price\n1,100\n", "ascii")
-        self.page.driver.find_element("css selector", "input[type=file]").send_keys(str(self.folder / "Members (1).csv"))
+        self.page.driver.find_element("css selector",
+                                      "input[type=file]").send_keys(str(self.folder / "Members (1).csv"))
         self.page.see("No rule uses the price list", ".findings")
 
     def test_each_kind_that_can_be_added_is_one_that_the_server_reads(self):
         self.edit()
         self.page.js("""for (const menu of document.querySelectorAll('.section-head select.add'))
-            for (let i = 1; i < menu.length; i++) menu.selectedIndex = i, menu.dispatchEvent(new Event('change', { bubbles: true }))""")
+            for (let i = 1; i < menu.length; i++)
+                menu.selectedIndex = i, menu.dispatchEvent(new Event('change', { bubbles: true }))""")
         self.fill("price-3", "Articles", "CUP")  # a price for each piece must say of what
         self.page.see("Articles: CUP", ".changes")
         self.page.settle()
@@ -297,21 +308,25 @@ class Pages(ConsoleCase):
 
     def test_only_some_roles_try_rules_and_a_mistake_has_both_languages(self):
         file = {"file": (RULES / "autumn.json").read_text("utf-8")}
-        self.assertEqual([self.ask("finance1", f"POST {path}", file)[0] for path in ("rule-trials", "rule-drafts")], [403, 403])
+        self.assertEqual([self.ask("finance1", f"POST {path}", file)[0] for path in ("rule-trials", "rule-drafts")],
+                         [403, 403])
         self.assertEqual(self.ask("author1", "POST rule-trials", file)[1]["mistake"],
                          {"zh": "members.csv：缺少这张价目表", "en": "members.csv: this price list is missing"})
         self.assertEqual(self.ask("author1", "POST rule-drafts", file)[0], 400)
         receipt = json.loads((RULES / "receipt.json").read_bytes())
         lists = {"members.csv": (RULES / "members.csv").read_text("utf-8")}
-        self.assertEqual(self.ask("author1", "POST rule-trials", {**file, "lists": lists, "receipt": receipt})[1]["quote"],
+        self.assertEqual(self.ask("author1", "POST rule-trials",
+                                  {**file, "lists": lists, "receipt": receipt})[1]["quote"],
                          self.chain.tribctl("rules", "price", str(RULES / "autumn.json"), str(RULES / "receipt.json")))
 
     def test_a_day_of_several_pages_costs_what_tribctl_says(self):
         with ThreadPoolExecutor(8) as pool:
-            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"P{n}", card_no="60101", paid=1, tender="cash"), range(520)))
+            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"P{n}", card_no="60101", paid=1,
+                                              tender="cash"), range(520)))
         self.chain.wait_booked()
         file = RULES / "demo-second.json"
-        theirs = self.chain.tribctl("rules", "try", str(file), "--since", self.day, "--until", self.day, node=self.as_user("author1"))
+        theirs = self.chain.tribctl("rules", "try", str(file), "--since", self.day, "--until", self.day,
+                                    node=self.as_user("author1"))
         ours = self.ask("author1", "POST rule-trials", {"file": file.read_text("utf-8"), "day": self.day})[1]["costs"]
         self.assertGreater(ours["receipts"], 520)
         del theirs["by_store_and_rule"]
@@ -324,7 +339,8 @@ class Pages(ConsoleCase):
 
     def at_relay(self, region, call, body=None, cookie=""):
         method, path = call.split()
-        return http(f"{self.chain.relay(region)['url']}/v1/{path}", method, None, body, {"Trib-Console": "click", "Cookie": cookie})
+        return http(f"{self.chain.relay(region)['url']}/v1/{path}", method, None, body,
+                    {"Trib-Console": "click", "Cookie": cookie})
 
     def sold_today(self, store):
         return self.number(f"SELECT sum(sales) FROM book.day WHERE store = '{store}'")
@@ -340,7 +356,8 @@ class Pages(ConsoleCase):
         wait_until(lambda: shows("Entries waiting: 1."))
         self.assertEqual(self.page.texts("nav a"), ["Today", "Stores"])
         self.assertEqual(self.page.metrics(), {"Sales with a card": yuan(before + 4321 + self.sold_today("0202")),
-                                               "Top-ups": "¥1,400.00", "Refunds": "¥0.00", "Owed to customers": "Not known"})
+                                               "Top-ups": "¥1,400.00", "Refunds": "¥0.00",
+                                               "Owed to customers": "Not known"})
         self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])
         self.page.look("region-offline-relay")
         self.page.sign_in("region2")
@@ -358,7 +375,8 @@ class Pages(ConsoleCase):
         self.assertEqual([(c["secure"], c["httpOnly"]) for c in self.page.driver.get_cookies()], [(True, True)])
         wait_until(lambda: self.page.refresh() or "1 of 2 stores are complete" in self.page.text())
         self.page.see("HQ has been unreachable")
-        self.assertEqual(self.page.rows()[1], ["0102Jing’an Temple", "▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Not known"])
+        self.assertEqual(self.page.rows()[1],
+                         ["0102Jing’an Temple", "▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Not known"])
         self.assertEqual((self.page.metrics()["Refunds"], self.page.texts("tfoot td")[-1]), ("Not known", "Not known"))
         self.page.look("region-hq-killed", phone=True)
         self.page.js("document.querySelector('.tasks a').click()")
@@ -385,10 +403,12 @@ class Pages(ConsoleCase):
             for path in pathlib.Path(self.chain.relay(1)["data"]).iterdir():
                 with contextlib.suppress(OSError):  # it may be renamed meanwhile
                     files += path.read_bytes()
-            return {name for name, verifier in self.chain.sql("SELECT name, verifier FROM trib.person WHERE verifier <> ''")
+            return {name
+                    for name, verifier in self.chain.sql("SELECT name, verifier FROM trib.person WHERE verifier <> ''")
                     if verifier.split("$")[-1].encode() in files}
 
-        self.assertEqual([attempt(name)[0] for name in ("region1", "region2", "finance1", "approver1")], [201, 401, 401, 401])
+        self.assertEqual([attempt(name)[0] for name in ("region1", "region2", "finance1", "approver1")],
+                         [201, 401, 401, 401])
         change("users", {"name": "zhou", "role": "regional_manager", "regions": [1, 2]})
         cookie = None
         for text in ("the first password", "the second password"):
@@ -397,7 +417,8 @@ class Pages(ConsoleCase):
             if cookie:
                 self.assertEqual(self.at_relay(1, "GET session", cookie=cookie)[0], 401)
             cookie = attempt("zhou", text)[1]["Set-Cookie"].split(";")[0]
-        self.addCleanup(self.chain.tribctl, "store", "set", "0101", "--name-en", NAMES["0101"][1], *REASON, node=self.as_user("approver1"))
+        self.addCleanup(self.chain.tribctl, "store", "set", "0101", "--name-en", NAMES["0101"][1], *REASON,
+                        node=self.as_user("approver1"))
         self.chain.tribctl("store", "set", "0101", "--name-en", "Renamed", *REASON, node=self.as_user("approver1"))
         wait_until(lambda: self.at_relay(1, "GET stores", cookie=cookie)[2]["items"][0]["name"]["en"] == "Renamed")
         change("users/zhou/disable", {})

@@ -30,7 +30,8 @@ class History(ConsoleCase):
 
     def owed(self, by):
         return [[int(fen) for fen in row] for row in self.chain.sql(
-            f"SELECT sum(principal), sum(bonus) FROM book.owed, LATERAL (SELECT {by} AS k) x GROUP BY k ORDER BY k::text COLLATE \"C\"")]
+            f"SELECT sum(principal), sum(bonus) FROM book.owed, LATERAL (SELECT {by} AS k) x GROUP BY k"
+            " ORDER BY k::text COLLATE \"C\"")]
 
     def test_each_figure_of_today_and_its_files(self):
         self.visit("finance1", "/today")
@@ -39,7 +40,8 @@ class History(ConsoleCase):
             "SELECT s.store, coalesce(sales, 0), 0, coalesce(top_ups, 0), coalesce(refunds, 0) FROM book.store_status s"
             f" LEFT JOIN book.day d ON d.store = s.store AND business_day = '{day}' ORDER BY 1")]
         totals = [sum(store_row[i] for store_row in stores) for i in range(1, 5)]
-        self.assertEqual(list(self.page.metrics().values()), [*map(yuan, (totals[0], *totals[2:], sum(self.owed("true")[0])))])
+        self.assertEqual(list(self.page.metrics().values()),
+                         [*map(yuan, (totals[0], *totals[2:], sum(self.owed("true")[0])))])
         self.assertEqual([row[2:] for row in self.page.rows()],
                          [list(map(yuan, store_row[1:])) for store_row in stores])
         self.assertEqual(self.page.texts("tfoot td")[2:], list(map(yuan, totals)))
@@ -52,20 +54,24 @@ class History(ConsoleCase):
     def test_each_figure_of_owed_and_its_files(self):
         self.visit("finance1", "/liability")
         (principal, bonus), = self.owed("true")
-        self.assertEqual(list(self.page.metrics().values()), [yuan(principal + bonus), yuan(principal), yuan(bonus),
-                                                              f"{self.number('SELECT sum(points) FROM book.account_balance'):,}"])
+        self.assertEqual(list(self.page.metrics().values()),
+                         [yuan(principal + bonus), yuan(principal), yuan(bonus),
+                          f"{self.number('SELECT sum(points) FROM book.account_balance'):,}"])
         self.page.see(f"{self.number('SELECT count(DISTINCT account) FROM book.owed'):,} cards", ".metrics")
         for by, column in SPLITS.items():
             with self.subTest(by):
-                self.assertEqual([row[1:3] for row in self.page.rows(f".{by} table")], [list(map(yuan, row)) for row in self.owed(column)])
+                self.assertEqual([row[1:3] for row in self.page.rows(f".{by} table")],
+                                 [list(map(yuan, row)) for row in self.owed(column)])
                 self.assertEqual([list(map(int, row[1:])) for row in self.page.saved(f".{by}")], self.owed(column))
         day = {column: self.number(f"SELECT sum({column}) FROM book.day") for column in ("top_ups", "sales", "refunds")}
         self.assertEqual([row[1] for row in self.page.rows(".movement table")],
                          list(map(yuan, (0, day["top_ups"], -day["sales"], day["refunds"], 0, principal))))
-        self.assertEqual([[yuan(fen) for fen in row[1:]] for row in self.page.saved(".movement")], [row[1:] for row in self.page.rows(".movement table")])
+        self.assertEqual([[yuan(fen) for fen in row[1:]] for row in self.page.saved(".movement")],
+                         [row[1:] for row in self.page.rows(".movement table")])
         self.assertEqual({tuple(row[1:]) for row in self.page.rows(".expiring table")}, {("0", yuan(0), yuan(0))})
         for days, *figures in self.page.saved(".expiring"):
-            self.assertEqual([figures], self.chain.sql("SELECT count(DISTINCT account), coalesce(sum(principal), 0), coalesce(sum(bonus), 0)"
+            self.assertEqual([figures], self.chain.sql("SELECT count(DISTINCT account), coalesce(sum(principal), 0),"
+                                                       " coalesce(sum(bonus), 0)"
                                                        f" FROM book.owed WHERE expires <= current_date + {days}"))
         self.page.js("scrollTo(0, 0)")
         self.page.look("owed")
@@ -85,7 +91,8 @@ class History(ConsoleCase):
     def test_a_large_sheet_has_text_as_text(self):
         self.visit("finance1", "/today")
         self.page.js("""import('/src/parts/save.js').then(save => save.saveXlsx('large',
-            [{ title: 'Name', kind: 'text', value: n => `=1+${n}` }, { title: 'Sum', kind: 'money', total: true, value: n => n }],
+            [{ title: 'Name', kind: 'text', value: n => `=1+${n}` },
+             { title: 'Sum', kind: 'money', total: true, value: n => n }],
             Array.from({ length: 9300 }, (_, n) => n)))""")
         sheet = sheets.formulas(self.page.downloaded("large.xlsx")).active
         self.assertEqual((sheet["A2"].value, sheet["A2"].data_type, sheet.freeze_panes), ("=1+0", "s", "A2"))

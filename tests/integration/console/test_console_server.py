@@ -39,10 +39,11 @@ class Server(unittest.TestCase):
     def send(self, call, headers=None, body=None, scheme="http"):
         """The answer to a call such as "GET /", with its bytes as `text`."""
         url = json.loads(pathlib.Path(self.chain.hq()["data"], "endpoints.json").read_text("ascii"))[scheme]
-        endpoint = http.client.HTTPSConnection(*address_of(url), timeout=90, context=tls_context()) if scheme == "https" else \
-            http.client.HTTPConnection(*address_of(url), timeout=90)
+        endpoint = (http.client.HTTPSConnection(*address_of(url), timeout=90, context=tls_context())
+                    if scheme == "https" else http.client.HTTPConnection(*address_of(url), timeout=90))
         self.addCleanup(endpoint.close)
-        endpoint.request(*call.split(), body and json.dumps(body), {**({"Content-Type": "application/json"} if body else {}), **(headers or {})})
+        endpoint.request(*call.split(), body and json.dumps(body),
+                         {**({"Content-Type": "application/json"} if body else {}), **(headers or {})})
         answer = endpoint.getresponse()
         answer.text = answer.read().decode()
         return answer
@@ -57,7 +58,8 @@ class Server(unittest.TestCase):
         for scheme, prefix, more in (("http", "trib_", set()), ("https", "__Host-trib_", {"Secure"})):
             answer, page = self.sign_in(scheme=scheme)
             self.assertTrue(page["Cookie"].startswith(prefix), page)
-            self.assertEqual(set(answer.headers["Set-Cookie"].split("; ")[1:]), {"Path=/", "HttpOnly", "SameSite=Strict"} | more)
+            self.assertEqual(set(answer.headers["Set-Cookie"].split("; ")[1:]),
+                             {"Path=/", "HttpOnly", "SameSite=Strict"} | more)
             self.assertNotIn(page["Cookie"].split("=")[1], answer.text)
             today = self.send("GET /v1/today", page, scheme=scheme)
             self.assertEqual((today.status, today.headers["Cache-Control"]), (200, "no-store"))
@@ -67,7 +69,8 @@ class Server(unittest.TestCase):
         elsewhere = {"Origin": "https://elsewhere.example"}
         self.assertEqual(self.send("DELETE /v1/session", {"Cookie": page["Cookie"]}).status, 401)  # as a form would
         self.assertEqual(self.send("DELETE /v1/session", {**page, **elsewhere}).status, 403)
-        self.assertEqual(self.send("DELETE /v1/session", {**page, "Host": "elsewhere.example", **elsewhere}).status, 403)
+        self.assertEqual(self.send("DELETE /v1/session", {**page, "Host": "elsewhere.example", **elsewhere}).status,
+                         403)
         asked = self.send("OPTIONS /v1/session", {**elsewhere, "Access-Control-Request-Method": "DELETE",
                                                   "Access-Control-Request-Headers": "trib-console"})
         self.assertIsNone(asked.headers["Access-Control-Allow-Origin"])
@@ -75,12 +78,14 @@ class Server(unittest.TestCase):
 
     def test_a_cookie_cannot_carry_the_admin_s_token(self):
         name = self.sign_in()[1]["Cookie"].split("=")[0]
-        self.assertEqual(self.send("GET /v1/today", {**PAGE, "Cookie": f"{name}={self.chain.hq()['token']}"}).status, 401)
+        self.assertEqual(self.send("GET /v1/today", {**PAGE, "Cookie": f"{name}={self.chain.hq()['token']}"}).status,
+                         401)
 
     def test_an_open_browser_gives_nobody_a_token_or_a_new_password(self):
         page = self.sign_in()[1]
         self.assertEqual(self.send("POST /v1/users/finance1/token", page, {"days": 1}).status, 403)
-        self.assertEqual(self.send("POST /v1/users/finance1/password", page, {"password": "a thief's password"}).status, 403)
+        self.assertEqual(self.send("POST /v1/users/finance1/password", page, {"password": "a thief's password"}).status,
+                         403)
 
     def test_no_other_site_can_frame_a_page_or_put_a_script_into_it(self):
         answer = self.send("GET /")
@@ -94,8 +99,10 @@ class Server(unittest.TestCase):
         answer = self.send("GET /vendor/a-1.js")
         self.assertEqual(answer.text, "vendor/a-1.js")
         self.assertEqual(self.send("GET /vendor/a-1.js", {"If-None-Match": answer.headers["ETag"]}).status, 304)
-        for path in ("/../outside.js", "/vendor/../../outside.js", "/%2e%2e/outside.js", "/..%2foutside.js", "/.hidden.js",
-                     "/admin.token", "/admin.token%00.js", "/vendor", f"/{self.chain.dir}/outside.js", "/" + "a" * 5000 + ".js"):
+        for path in ("/../outside.js", "/vendor/../../outside.js", "/%2e%2e/outside.js", "/..%2foutside.js",
+                     "/.hidden.js",
+                     "/admin.token", "/admin.token%00.js", "/vendor", f"/{self.chain.dir}/outside.js",
+                     "/" + "a" * 5000 + ".js"):
             with self.subTest(path[:40]):
                 self.assertIn(self.send(f"GET {path}").status, (400, 404))
 
@@ -103,7 +110,8 @@ class Server(unittest.TestCase):
         page = self.sign_in()[1]
         for path in ("liability?period=2026-01';DROP%20VIEW%20book.owed;--", "days/0101'%20OR%201=1--/2026-01-01"):
             self.assertIn(self.send(f"GET /v1/{path}", page).status, (400, 404, 422))
-        self.assertEqual(self.send("POST /v1/session", PAGE, {"user": "x' OR 'a'='a", "password": self.password}).status, 401)
+        self.assertEqual(
+            self.send("POST /v1/session", PAGE, {"user": "x' OR 'a'='a", "password": self.password}).status, 401)
         self.assertEqual(self.send("GET /v1/liability", page).status, 200)
 
     def test_signing_out_everywhere_ends_all_his_sessions_and_no_other(self):
@@ -155,7 +163,8 @@ class Server(unittest.TestCase):
             self.chain.sql("SELECT trib.sum_slots()")
             return ask("finance1", "GET /v1/today")["sales"]
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": "6001"})
-        self.chain.till("0101", "POST", "/v1/top-ups", {"order_no": "T1", "card_no": "6001", "paid": 5000, "tender": "cash"})
+        self.chain.till("0101", "POST", "/v1/top-ups",
+                        {"order_no": "T1", "card_no": "6001", "paid": 5000, "tender": "cash"})
         self.chain.wait_booked()
         self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
         self.chain.till("0101", "POST", "/v1/sales", {"order_no": "S1", "card_no": "6001", "amount": 777})

@@ -48,7 +48,8 @@ class Today(ConsoleCase):
             return yuan(self.number(f"SELECT sum({column}) FROM book.day WHERE store LIKE '{stores}'"))
         self.assertEqual(self.page.metrics(), {
             "Sales with a card": day("sales"), "Top-ups": day("top_ups"), "Refunds": day("refunds"),
-            "Owed to customers": yuan(self.number(f"SELECT sum(principal + bonus) FROM book.owed WHERE issuer LIKE '{stores}'"))})
+            "Owed to customers": yuan(self.number("SELECT sum(principal + bonus) FROM book.owed"
+                                                  f" WHERE issuer LIKE '{stores}'"))})
 
     def test_all_online_today_has_the_figures_of_the_books(self):
         self.visit("finance1", "/today")
@@ -75,8 +76,10 @@ class Today(ConsoleCase):
     def test_with_an_offline_store_nothing_is_shown_as_zero(self):
         def is_offline():
             """Today goes by the books, and Stores by what HQ has heard since it last wrote there."""
-            behind, stores = self.ask("finance1", "GET today")[1]["coverage"]["behind"], self.ask("finance1", "GET stores")[1]["items"]
-            return [(store["store"], store["state"]) for store in (*behind, *stores) if store in behind or store["state"] != "online"] \
+            behind, stores = (self.ask("finance1", "GET today")[1]["coverage"]["behind"],
+                              self.ask("finance1", "GET stores")[1]["items"])
+            return [(store["store"], store["state"])
+                    for store in (*behind, *stores) if store in behind or store["state"] != "online"] \
                 == [("0202", "silent")] * 2
         wait_until(is_offline, bound=120, every=0.25)
         self.visit("approver1", "/today")
@@ -93,7 +96,8 @@ class Today(ConsoleCase):
         self.visit("finance1", "/stores")
         self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
             [store, NAMES[store][1], state.title(), *rest] for store, state, *rest in self.chain.sql(
-                "SELECT store, s.state, stored_seq - booked_seq, sales FROM book.store_status s JOIN book.day USING (store) ORDER BY 1")])
+                "SELECT store, s.state, stored_seq - booked_seq, sales"
+                " FROM book.store_status s JOIN book.day USING (store) ORDER BY 1")])
         self.page.look("stores")
         self.page.look("stores-phone", phone=True)
         self.page.type("Number or name", "静安")
@@ -101,8 +105,9 @@ class Today(ConsoleCase):
         self.page.tab_to(self.page.text(".row-opener"))
         self.page.press("\ue007")  # Enter
         self.page.see("All is well", ".el-drawer")
-        self.assertEqual(self.page.js("return getComputedStyle(document.querySelector('.el-drawer')).transitionDuration"), "0s",
-                         "this browser asks for less motion")
+        self.assertEqual(
+            self.page.js("return getComputedStyle(document.querySelector('.el-drawer')).transitionDuration"), "0s",
+            "this browser asks for less motion")
         self.page.press("\ue00c")  # Esc
         wait_until(lambda: self.page.js("return location.hash") == "#/stores")
         self.page.type("Number or name", "nothing")
@@ -158,7 +163,8 @@ class Today(ConsoleCase):
         self.page.see("Your session has ended", "dialog")
 
     def test_users_without_an_approver_are_warned_before_they_submit(self):
-        for name, words in (("finance1", "when a second user has approved"), ("approver1", "as soon as you submit it")):
+        for name, words in (("finance1", "when a second user has approved"),
+                            ("approver1", "as soon as you submit it")):
             self.page.sign_in(name)
             self.page.go(f"/cards?account={self.account}")
             self.page.click("Adjust the balance")

@@ -29,12 +29,15 @@ class Work(ConsoleCase):
         super().setUpClass()
         cls.password = cls.chain.state["console"]["users"][0]["password"]
         for name, role in (("approver2", "operations"), ("auditor1", "auditor")):
-            for path, body in (("users", {"name": name, "role": role}), (f"users/{name}/password", {"password": cls.password})):
+            for path, body in (("users", {"name": name, "role": role}),
+                               (f"users/{name}/password", {"password": cls.password})):
                 assert http(f"{cls.chain.hq()['url']}/v1/{path}", "POST", cls.chain.hq()["token"], body)[0] < 300
         path = pathlib.Path(cls.chain.dir, "gifts.json")
         path.write_text(json.dumps(RULES))
         cls.chain.publish_rules(str(path))
-        wait_until(lambda: len(cls.chain.sql("SELECT store FROM book.store_status WHERE rules_version = (SELECT max(version) FROM trib.rule_set)")) == len(STORES))
+        wait_until(lambda: len(cls.chain.sql(
+            "SELECT store FROM book.store_status"
+            " WHERE rules_version = (SELECT max(version) FROM trib.rule_set)")) == len(STORES))
         cls.accounts = {}
         for store, (zh, en, entity) in STORES.items():
             cls.chain.tribctl("store", "set", store, "--name", zh, "--name-en", en, *REASON)
@@ -67,7 +70,8 @@ class Work(ConsoleCase):
 
     def approve(self):
         """The newest proposal, through the API; returns its outcome."""
-        status, proposal = self.ask("approver1", f"POST proposals/{self.number('SELECT max(id) FROM trib.proposal')}/approve", WHY)
+        status, proposal = self.ask("approver1",
+                                    f"POST proposals/{self.number('SELECT max(id) FROM trib.proposal')}/approve", WHY)
         self.assertEqual(status, 200, proposal)
         return proposal["outcome"]
 
@@ -93,13 +97,16 @@ class Work(ConsoleCase):
             self.find("５６７８")  # as a Chinese input method writes them
             page.see("The server cannot be reached")
         for text in ("138 0013 5678", CARD):
-            looks = self.number(f"SELECT count(*) FROM trib.action WHERE who = 'support1' AND call LIKE '%/{self.account}/activities'")
+            looks = self.number("SELECT count(*) FROM trib.action WHERE who = 'support1'"
+                                f" AND call LIKE '%/{self.account}/activities'")
             self.find(text)
             page.see("王小明 138****5678", "h1")
-            self.assertEqual(self.number(f"SELECT count(*) FROM trib.action WHERE who = 'support1' AND call LIKE '%/{self.account}/activities'"), looks + 1)
+            self.assertEqual(self.number("SELECT count(*) FROM trib.action WHERE who = 'support1'"
+                                         f" AND call LIKE '%/{self.account}/activities'"), looks + 1)
         self.assertEqual(page.metrics()["Balance"], "¥482.55")
         self.assertEqual([(row[1], row[2], row[-1]) for row in page.rows()], [
-            ("Refund", "Wulinmen", "+¥6.00"), ("Sale", "Wulinmen", "−¥123.45"), ("Top-up", "People’s Square", "+¥600.00"),
+            ("Refund", "Wulinmen", "+¥6.00"), ("Sale", "Wulinmen", "−¥123.45"),
+            ("Top-up", "People’s Square", "+¥600.00"),
             ("Opened", "People’s Square", "¥0.00")])
 
         page.click("Block")
@@ -144,7 +151,8 @@ class Work(ConsoleCase):
         self.refuse(["author1", "region1"], f"GET accounts/{self.account}/activities")
         for call in ("cards/block", "cards/unblock", "cards/replace", f"accounts/{self.account}/adjust"):
             self.refuse(["author1", "region1", "auditor1"], f"POST {call}", {"account": self.account, **WHY})
-        addresses = page.js("return [location.href, ...performance.getEntries().map(e => e.name), JSON.stringify(localStorage)]")
+        addresses = page.js(
+            "return [location.href, ...performance.getEntries().map(e => e.name), JSON.stringify(localStorage)]")
         addresses += [entry["url"] for entry in page.driver.execute_cdp_cmd("Page.getNavigationHistory", {})["entries"]]
         logs = [path.read_text("utf-8", "replace") for path in pathlib.Path(self.chain.dir).rglob("*.log")]
         self.assertGreaterEqual(len(logs), len(self.chain.nodes()))
@@ -159,14 +167,16 @@ class Work(ConsoleCase):
             items, cursor = items + answer["items"], answer["next"]
         self.assertEqual(items, self.ask("support1", f"GET accounts/{self.account}/activities")[1]["items"])
         self.expect_activities_to_add_up(self.account)
-        self.assertEqual(self.ask("support1", f"GET accounts/{'a' * 26}/activities")[1]["error"]["code"], "unknown_account")
+        self.assertEqual(self.ask("support1", f"GET accounts/{'a' * 26}/activities")[1]["error"]["code"],
+                         "unknown_account")
 
     def test_a_merged_account_leads_to_both_cards_and_to_earlier_activities(self):
         page, similar_cards = self.page, ("6217003810114321", "6217003810224321")
         gone, kept = (self.till("0101", "cards", card_no=card)["account"] for card in similar_cards)
         self.till("0101", "top-ups", order_no="M", card_no=similar_cards[0], paid=700, tender="cash")
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
-            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"M{n}", card_no=similar_cards[1], paid=n, tender="cash"), range(1, 101)))
+            list(pool.map(lambda n: self.till("0101", "top-ups", order_no=f"M{n}", card_no=similar_cards[1], paid=n,
+                                              tender="cash"), range(1, 101)))
         self.chain.wait_booked()
         self.assertEqual(self.ask("support1", f"POST accounts/{gone}/merge", {"into": kept, **WHY})[0], 200)
         self.visit("support1", f"/cards?account={gone}")
@@ -185,7 +195,8 @@ class Work(ConsoleCase):
         page.submit("lost")
         page.see("Blocked", ".plastic ul")
         for card, states in zip(similar_cards, (["active", "blocked"], ["active", "active"])):
-            self.assertEqual([one["status"] for one in self.ask("support1", "POST cards/unblock", {"card_no": card, **WHY})[1]["cards"]], states)
+            self.assertEqual([one["status"] for one in self.ask("support1", "POST cards/unblock",
+                                                                {"card_no": card, **WHY})[1]["cards"]], states)
 
     def test_a_session_that_ends_in_a_form_loses_nothing(self):
         page = self.page
@@ -197,11 +208,14 @@ class Work(ConsoleCase):
         page.refresh()
         page.see("Your session has ended", "dialog")
         page.press(ESCAPE)
-        wait_until(lambda: page.js("return document.elementFromPoint(innerWidth / 2, 200).closest('dialog[open]')"), what="the lock on top")
+        wait_until(lambda: page.js("return document.elementFromPoint(innerWidth / 2, 200).closest('dialog[open]')"),
+                   what="the lock on top")
         page.type("Password", self.password + ENTER)
         wait_until(lambda: not page.texts("dialog"), what="no lock")
         page.settle()
-        self.assertEqual(page.js("return ['bonus', 'reason'].map(name => document.getElementById('field-' + name).value)"), ["5", "雨天补偿"])
+        self.assertEqual(
+            page.js("return ['bonus', 'reason'].map(name => document.getElementById('field-' + name).value)"),
+            ["5", "雨天补偿"])
 
         self.ask("support1", "DELETE sessions")  # and now it ends under the very click
         page.click("Submit")
@@ -218,11 +232,14 @@ class Work(ConsoleCase):
         self.addCleanup(self.ask, "support1", f"POST proposals/{proposal}/reject", WHY)
         for verb in ("approve", "reject"):
             self.refuse(["auditor1"], f"POST proposals/{proposal}/{verb}", WHY)
-        for call in ("proposals", "rules", "rule-drafts", "bill-items/1-1/explanation", f"days/0102/{self.day}/explanation"):
+        for call in ("proposals", "rules", "rule-drafts", "bill-items/1-1/explanation",
+                     f"days/0102/{self.day}/explanation"):
             self.refuse(["auditor1"], f"POST {call}", WHY)
         statement = f"/settlements?period={self.day[:7]}&store=0202"
-        for address, words in ((f"/cards?account={self.account}", "王小明"), ("/days", "Binjiang"), ("/exceptions", "Open"),
-                               ("/settlements?period=2020-01", "2020-01"), ("/offers", "gifts"), ("/offers?version=1", "Roll-out"),
+        for address, words in ((f"/cards?account={self.account}", "王小明"), ("/days", "Binjiang"),
+                               ("/exceptions", "Open"),
+                               ("/settlements?period=2020-01", "2020-01"), ("/offers", "gifts"),
+                               ("/offers?version=1", "Roll-out"),
                                ("/approvals", "Another user must approve"), (statement, "X3")):
             with self.subTest(address):
                 self.visit("auditor1", address)
@@ -245,7 +262,8 @@ class Work(ConsoleCase):
         self.till("0202", f"days/{self.day}/close", early=True, pos={"stored_value": 6300})
         self.chain.wait_booked()
         bill = pathlib.Path(self.chain.dir, "bill.csv")
-        bill.write_text(bill_files.wechat("1900000109", self.day, [bill_files.Line("00:00:00", "0101", "4200002", "CZ2", 20000)]), "utf-8")
+        bill.write_text(bill_files.wechat("1900000109", self.day,
+                                          [bill_files.Line("00:00:00", "0101", "4200002", "CZ2", 20000)]), "utf-8")
         self.chain.tribctl("channel", "set", "wechat", "1900000109", "--top-ups", "CZ*", *REASON)
         self.chain.tribctl_status("channel", "match", "wechat", str(bill), "--day", self.day)
 
@@ -258,7 +276,8 @@ class Work(ConsoleCase):
         self.visit("finance1", "/days")
         self.assertEqual(page.rows(".open-days")[0][2:], ["≠Differs", "¥126.00", "¥84.00", "¥42.00"])
         self.assertEqual([[*row[:2], row[2].lower(), *row[3:]] for row in page.saved(".open-days")], self.chain.sql(
-            "SELECT store, business_day, state, books, tills, difference FROM book.day WHERE state NOT IN ('open', 'matched')"))
+            "SELECT store, business_day, state, books, tills, difference FROM book.day"
+            " WHERE state NOT IN ('open', 'matched')"))
         page.settle()
         self.assertEqual([[row[1], row[4], row[5], row[6]] for row in page.saved(".bill-items")], self.chain.sql(
             "SELECT day, merchant_no, channel_no, amount FROM book.bill_line WHERE result = 'paid_not_booked'"))
@@ -274,7 +293,8 @@ class Work(ConsoleCase):
         page.click("Explain")
         page.submit("The till restarted.")
         page.see("The till restarted.", ".el-drawer")
-        self.assertEqual(self.chain.sql("SELECT state, explained_by FROM book.day WHERE store = '0102'"), [["explained", "finance1"]])
+        self.assertEqual(self.chain.sql("SELECT state, explained_by FROM book.day WHERE store = '0102'"),
+                         [["explained", "finance1"]])
         page.js("document.querySelector('.el-drawer__close-btn').click()")
         page.see("No day needs anybody")
         page.click("Paid, not booked")
@@ -317,7 +337,8 @@ class Work(ConsoleCase):
         page.look("exception")
         page.look("exception-phone", phone=True)
         page.click("Propose: Write it off")
-        page.js("const s = document.querySelector('#field-ledger_account'); s.value = 'receivable'; s.dispatchEvent(new Event('change'))")
+        page.js("const s = document.querySelector('#field-ledger_account'); s.value = 'receivable';"
+                " s.dispatchEvent(new Event('change'))")
         page.submit("faulty disk")
         page.see("booked as a receivable", ".decision")
         self.assertEqual(page.texts("article button"), ["Take back"])
@@ -329,22 +350,26 @@ class Work(ConsoleCase):
         page.submit()
         page.see("and done", "article")
         page.see("None is open")
-        self.assertEqual(self.number("SELECT count(*) FROM trib.exception WHERE state = 'open' AND kind = 'quarantined'"), 0)
+        self.assertEqual(
+            self.number("SELECT count(*) FROM trib.exception WHERE state = 'open' AND kind = 'quarantined'"), 0)
         self.expect_activities_to_add_up(account)
 
     def test_of_two_who_decide_at_once_the_second_is_notified(self):
         page = self.page
         before = self.balance(self.accounts["0101"])
-        theirs, own = self.propose_adjustment("support1", "0101", 700), self.propose_adjustment("approver1", "0201", 800)
+        theirs, own = (self.propose_adjustment("support1", "0101", 700),
+                       self.propose_adjustment("approver1", "0201", 800))
         unwanted = self.propose_adjustment("finance1", "0202", 900)
         self.visit("approver1", "/approvals")
         self.assertEqual(page.texts(f"[data-proposal='{own}'] button"), ["Take back"])
-        self.assertEqual(self.ask("approver1", f"POST proposals/{own}/approve", WHY)[1]["error"]["code"], "own_proposal")
+        self.assertEqual(self.ask("approver1", f"POST proposals/{own}/approve", WHY)[1]["error"]["code"],
+                         "own_proposal")
         page.look("approvals")
         page.click("Reject")
         page.submit(" ", refused="Please give a reason")
         page.submit("<b>no receipt")
-        self.assertEqual(self.chain.sql(f"SELECT state, decided_reason FROM trib.proposal WHERE id = {unwanted}"), [["rejected", "<b>no receipt"]])
+        self.assertEqual(self.chain.sql(f"SELECT state, decided_reason FROM trib.proposal WHERE id = {unwanted}"),
+                         [["rejected", "<b>no receipt"]])
 
         page.click("Reject")
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -366,13 +391,16 @@ class Work(ConsoleCase):
 
     def test_earlier_decisions_and_exceptions_come_in_pages_from_the_newest_on(self):
         page = self.page
-        self.chain.sql("""INSERT INTO trib.proposal (kind, subject, action, terms, reason, proposed_by, state, decided_by, decided_at)
-                SELECT 'period', '2019-01', 'close', '{}', 'old', 'finance1', 'rejected', 'approver1', now() - (1 + n % 7) * interval '1 day'
+        self.chain.sql("""INSERT INTO trib.proposal
+                    (kind, subject, action, terms, reason, proposed_by, state, decided_by, decided_at)
+                SELECT 'period', '2019-01', 'close', '{}', 'old', 'finance1', 'rejected', 'approver1',
+                    now() - (1 + n % 7) * interval '1 day'
                 FROM generate_series(1, 60) n;
             INSERT INTO trib.exception (kind, store, evidence, state, closed_at)
                 SELECT 'down_stalled', 101, '{}', 'closed', now() FROM generate_series(1, 110)""")
         self.visit("finance1", "/approvals?state=decided")
-        proposals = [int(n) for n, in self.chain.sql("SELECT id FROM trib.proposal WHERE state <> 'waiting' ORDER BY decided_at DESC, id DESC")]
+        proposals = [int(n) for n, in self.chain.sql("SELECT id FROM trib.proposal WHERE state <> 'waiting'"
+                                                     " ORDER BY decided_at DESC, id DESC")]
         self.assertEqual(self.shown_proposals(), proposals[:50])
         page.click("Show earlier ones")
         wait_until(lambda: self.shown_proposals() == proposals)
@@ -390,7 +418,8 @@ class Work(ConsoleCase):
     # Settlement
 
     def owed(self, debtor="true", creditor="true", column="net"):
-        return self.number(f"SELECT sum({column}) FROM book.settlement WHERE period = '{self.day[:7]}' AND {debtor} AND {creditor}")
+        return self.number(f"SELECT sum({column}) FROM book.settlement WHERE period = '{self.day[:7]}' AND {debtor}"
+                           f" AND {creditor}")
 
     def test_settlement_has_the_figures_of_the_books(self):
         page = self.page
@@ -400,14 +429,18 @@ class Work(ConsoleCase):
             greatest(debtor_entity, creditor_entity))) FROM book.settlement WHERE debtor_entity <> creditor_entity"""))
         self.assertGreaterEqual(len(between), 4)
         for pays, gets, *figures in between:
-            there, back = ((f"debtor_entity = '{a}'", f"creditor_entity = '{b}'") for a, b in ((pays, gets), (gets, pays)))
+            there, back = ((f"debtor_entity = '{a}'", f"creditor_entity = '{b}'")
+                           for a, b in ((pays, gets), (gets, pays)))
             owes, is_owed = self.owed(*there), self.owed(*back)
-            self.assertEqual(figures, [yuan(n) for n in (owes, is_owed, owes - is_owed, self.owed(*there, "bonus") - self.owed(*back, "bonus"))])
+            self.assertEqual(figures, [yuan(n) for n in (owes, is_owed, owes - is_owed,
+                                                         self.owed(*there, "bonus") - self.owed(*back, "bonus"))])
         self.assertEqual([[*row[:2], *map(yuan, row[2:])] for row in page.saved(".between")], between)
-        for table, side, others in ((".by-entity", "_entity", "debtor_entity <> creditor_entity"), (".by-store", "", "true")):
+        for table, side, others in ((".by-entity", "_entity", "debtor_entity <> creditor_entity"),
+                                    (".by-store", "", "true")):
             rows = {row[0] if side else row[0][:4]: row[-3:] for row in page.rows(table)}
             expected = {}
-            for party, in self.chain.sql(f"SELECT DISTINCT unnest(ARRAY[debtor{side}, creditor{side}]) FROM book.settlement"):
+            for party, in self.chain.sql(f"SELECT DISTINCT unnest(ARRAY[debtor{side}, creditor{side}])"
+                                         " FROM book.settlement"):
                 owes, is_owed = (self.owed(f"{role}{side} = '{party}'", others) for role in ("debtor", "creditor"))
                 expected[party] = [yuan(owes), yuan(is_owed), yuan(owes - is_owed)]
             self.assertEqual(rows, expected)
@@ -427,9 +460,11 @@ class Work(ConsoleCase):
         lines = page.saved(".lines")
         for other in {line[2] for line in lines}:
             self.assertEqual(sum(int(line[-1]) for line in lines if line[2] == other),
-                             self.owed("debtor = '0202'", f"creditor = '{other}'") - self.owed(f"debtor = '{other}'", "creditor = '0202'"))
+                             self.owed("debtor = '0202'", f"creditor = '{other}'") -
+                             self.owed(f"debtor = '{other}'", "creditor = '0202'"))
         self.assertEqual(sum(int(line[-1]) for line in lines), net)
-        page.js("window.print = () => { document.body.dataset.printed = 'yes' }")  # a browser without a screen has no such dialog
+        # A browser without a screen has no such dialog.
+        page.js("window.print = () => { document.body.dataset.printed = 'yes' }")
         page.click("Print")
         self.assertEqual(page.js("return document.body.dataset.printed"), "yes")
         page.look("statement")
@@ -442,7 +477,8 @@ class Work(ConsoleCase):
         page = self.page
         month = str(datetime.date.fromisoformat(self.day) - datetime.timedelta(days=70))[:7]
         self.refuse(["support1", "region1"], f"GET settlements/{month}")
-        self.refuse(["support1", "author1", "region1"], "POST proposals", {"subject": {"kind": "period", "id": month}, "action": "close", **WHY})
+        self.refuse(["support1", "author1", "region1"], "POST proposals",
+                    {"subject": {"kind": "period", "id": month}, "action": "close", **WHY})
         self.visit("finance1", f"/settlements?period={month}")
         page.see("nobody owes anything")
         page.click("Propose to close")
@@ -464,7 +500,8 @@ class Work(ConsoleCase):
         page.submit()
         page.see(way, ".decision")
         proposal = self.ask("finance1", f"GET proposals/{self.shown_proposals()[-1]}")[1]
-        self.refuse(["support1", "author1", "region1", "auditor1"], "POST proposals", {"subject": proposal["subject"], "action": proposal["action"], **WHY})
+        self.refuse(["support1", "author1", "region1", "auditor1"], "POST proposals",
+                    {"subject": proposal["subject"], "action": proposal["action"], **WHY})
         outcome = self.approve()
         page.refresh()
         page.see(outcome.get("why", "and done"), "article")
@@ -478,7 +515,8 @@ class Work(ConsoleCase):
         for card, fen in (("7002", 1000), ("60102", 1)):
             self.till("0102", "sales", order_no=f"Q{card}", card_no=card, amount=fen)
             self.chain.wait_booked()
-            waiting.append(self.number("SELECT max(id) FROM book.exception WHERE kind = 'quarantined' AND state = 'open'"))
+            waiting.append(
+                self.number("SELECT max(id) FROM book.exception WHERE kind = 'quarantined' AND state = 'open'"))
         self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
         ways, before = ["Judge it anew", "Write it off"], self.balance(self.accounts["0102"])
         self.assertEqual(self.end_exception(waiting[0], "Judge it anew", ways), {"closed": 1, "written_off": 0})
@@ -488,13 +526,15 @@ class Work(ConsoleCase):
 
     def test_what_was_paid_into_a_closed_store_is_refunded_once(self):
         page, account = self.page, self.till("0202", "cards", card_no="7003")["account"]
-        claim = {"txn": self.till("0202", "top-ups", order_no="T9", card_no="7003", paid=4000, tender="cash")["txn"], **WHY}
+        claim = {"txn": self.till("0202", "top-ups", order_no="T9", card_no="7003", paid=4000, tender="cash")["txn"],
+                 **WHY}
         wait_until(lambda: self.ask("support1", f"GET accounts/{account}")[1].get("principal") == 4000)
         self.chain.tribctl("store", "close", "0202", "--yes", *REASON)
         wait_until(lambda: [incarnation["held"]
                             for incarnation in self.chain.tribctl("store", "incarnations", "0202")] == [0])
         ways = ["Refund it", "Close it"]
-        self.assertEqual(self.end_exception(self.ask("support1", "POST refund-claims", claim)[1]["exception"], "Refund it", ways),
+        self.assertEqual(self.end_exception(self.ask("support1", "POST refund-claims", claim)[1]["exception"],
+                                            "Refund it", ways),
                          {"closed": 1, "amount": 4000})
         self.assertEqual(self.balance(account), 0)
         again = self.ask("support1", "POST refund-claims", claim)[1]["exception"]
@@ -503,7 +543,8 @@ class Work(ConsoleCase):
         page.see("这笔充值已没有余额", ".decision")
         page.speak("en")
         self.end_exception(again, "Close it", ways)
-        self.assertEqual(self.chain.sql("SELECT id FROM book.exception WHERE kind = 'refund_claimed' AND state = 'open'"), [])
+        self.assertEqual(
+            self.chain.sql("SELECT id FROM book.exception WHERE kind = 'refund_claimed' AND state = 'open'"), [])
 
     def test_with_300_stores_each_day_of_a_month_is_in_the_grid(self):
         page = self.page
@@ -511,8 +552,10 @@ class Work(ConsoleCase):
         month = str(next(day for day in earlier if day.day == 31))[:7]
         self.chain.sql(f"""INSERT INTO trib.store (store, code, region, entity, time_zone, cutoff_min, state)
                 SELECT n, n::text, 1, 'Nanxi', 'Asia/Shanghai', 0, 'enrolled' FROM generate_series(5001, 5300) n;
-            INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, booked_head, down_head, created_at)
-                SELECT n, 1, 'active', '', key, key, key, '{month}-01'::date - 2 FROM generate_series(5001, 5300) n, sha256('') key""")
+            INSERT INTO trib.incarnation
+                    (store, incarnation, state, certificate, sign_key, booked_head, down_head, created_at)
+                SELECT n, 1, 'active', '', key, key, key, '{month}-01'::date - 2
+                FROM generate_series(5001, 5300) n, sha256('') key""")
         self.visit("finance1", f"/days?month={month}")
         self.assertEqual(page.js("return document.querySelectorAll('.days button').length"), 300 * 31)
         self.assertEqual(page.js("return document.documentElement.scrollWidth > innerWidth"), False)

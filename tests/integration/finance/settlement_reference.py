@@ -6,7 +6,8 @@ reversals, but not what HQ itself books: losses, write-offs and adjustments.
 """
 
 FIELDS = """
-CREATE FUNCTION pg_temp.fields(m bytea) RETURNS TABLE (f integer, n bigint, b bytea) LANGUAGE plpgsql STRICT ROWS 8 AS $$
+CREATE FUNCTION pg_temp.fields(m bytea) RETURNS TABLE (f integer, n bigint, b bytea)
+LANGUAGE plpgsql STRICT ROWS 8 AS $$
 DECLARE
     at integer := 0;
     c integer;
@@ -54,7 +55,8 @@ CREATE FUNCTION pg_temp.signed(n bigint) RETURNS bigint LANGUAGE sql IMMUTABLE
 DEBTS = """
 SET jit = off;
 WITH part AS MATERIALIZED (
-    SELECT store, incarnation, seq, kind, to_char(trib.posting_day(store, incarnation, seq, business_day), 'YYYY-MM') AS month,
+    SELECT store, incarnation, seq, kind,
+        to_char(trib.posting_day(store, incarnation, seq, business_day), 'YYYY-MM') AS month,
         x.f, x.b
     FROM trib.entry LEFT JOIN trib.quarantine q USING (store, incarnation, seq), pg_temp.fields(bytes) x
     WHERE kind IN (36, 37, 38, 51) AND q.seq IS NULL AND x.f IN (15, 36, 37, 38, 51)),
@@ -74,7 +76,8 @@ used AS MATERIALIZED (
     FROM refund r, pg_temp.fields(r.b) x, pg_temp.numbers(x.b) WHERE x.f = 5),
 charge AS (
     SELECT store, incarnation, seq, month, (store::bigint << 42) | (v[1] << 32) | v[2] AS lot, taken - v[3] AS fen
-    FROM part JOIN (SELECT store, incarnation, seq, sum(principal) AS taken FROM effect WHERE kind = 38 GROUP BY 1, 2, 3) t
+    FROM part
+    JOIN (SELECT store, incarnation, seq, sum(principal) AS taken FROM effect WHERE kind = 38 GROUP BY 1, 2, 3) t
         USING (store, incarnation, seq), pg_temp.numbers(b) WHERE f = 38 AND taken > v[3]),
 borne AS (
     SELECT c.store, incarnation, seq, c.month, c.fen, party, sum(x.fen) AS own, sum(sum(x.fen)) OVER w AS whole,
@@ -90,7 +93,8 @@ debt(month, debtor, creditor, principal, bonus) AS (
     UNION ALL SELECT month, 0, store, 0, by_hq FROM used
     UNION ALL SELECT month, 0, store, 0, v[2] * v[6] / 100
         FROM part p, pg_temp.fields(p.b) x, pg_temp.numbers(x.b) WHERE p.f = 36 AND x.f = 4
-    UNION ALL SELECT month, 0, store, 0, sign * v[3] FROM refund r, pg_temp.fields(r.b) x, pg_temp.numbers(x.b) WHERE x.f = 13
+    UNION ALL SELECT month, 0, store, 0, sign * v[3]
+        FROM refund r, pg_temp.fields(r.b) x, pg_temp.numbers(x.b) WHERE x.f = 13
     UNION ALL SELECT month, store, party, 0, due FROM share
     UNION ALL SELECT p.month, p.store, party, 0, -due FROM part p, pg_temp.numbers(b), share s
         WHERE f = 51 AND (s.store, s.incarnation, s.seq) = (p.store, v[1], v[2]))

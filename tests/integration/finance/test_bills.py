@@ -20,7 +20,8 @@ class Bills(FinanceCase):
         self.code = self.store()
         self.number = f"208800000000{self.code}"
         self.chain.sql(f"UPDATE trib.store SET entity = code WHERE code = '{self.code}'")
-        self.chain.tribctl("channel", "set", channel, self.number, "--entity", self.code, "--top-ups", "CZ*", *options, *WHY)
+        self.chain.tribctl("channel", "set", channel, self.number, "--entity", self.code, "--top-ups", "CZ*",
+                           *options, *WHY)
         return self.code
 
     def line(self, channel_no, merchant_no, *money, **more):
@@ -39,7 +40,8 @@ class Bills(FinanceCase):
 
     def results(self):
         return [row[0] for row in self.chain.sql(
-            f"SELECT result FROM book.bill_line WHERE merchant = '{self.number}' ORDER BY day, split_part(item, '-', 2)::int")]
+            f"SELECT result FROM book.bill_line WHERE merchant = '{self.number}'"
+            " ORDER BY day, split_part(item, '-', 2)::int")]
 
     def open(self):
         return {i["order_no"]: i for i in self.chain.tribctl("channel", "list") if i["merchant"] == self.number}
@@ -135,9 +137,11 @@ class Bills(FinanceCase):
         self.match("wechat", bill_files.wechat(self.number, self.today, lines[:1]))
         settings = self.chain.tribctl("channel", "set", "wechat", self.number, "--until", self.today, *WHY)
         self.assertEqual((settings["entity"], settings["top_up_numbers"]), (store_code, "CZ*"))
-        self.assertIn("channel withdraw", self.match("wechat", bill_files.wechat(self.number, self.today, lines), status=1))
+        self.assertIn("channel withdraw",
+                      self.match("wechat", bill_files.wechat(self.number, self.today, lines), status=1))
         withdraw = ("channel", "withdraw", str(self.chain.tribctl("channel", "bills")[-1]["id"]), *WHY)
-        self.chain.sql("INSERT INTO trib.period VALUES (trib.month_of(current_date + 1), now(), 'a', 'b', 'c', NULL, '')")
+        self.chain.sql(
+            "INSERT INTO trib.period VALUES (trib.month_of(current_date + 1), now(), 'a', 'b', 'c', NULL, '')")
         self.refused("is closed", *withdraw)
         self.chain.sql("DELETE FROM trib.period")
         self.chain.tribctl(*withdraw)
@@ -151,8 +155,9 @@ class Bills(FinanceCase):
         store = self.chain.store(store_code)
         code = self.chain.tribctl("lane", "pair", "--lane", "2", "--numbers", "daily", node=store)["code"]
         token = http(f"{store['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]
-        self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token, {"order_no": "7", "card_no": f"6000{store_code}", "amount": 500,
-                                                                          "tenders": [{"type": "wechat", "amount": 500}]})[0], 201)
+        self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token,
+                              {"order_no": "7", "card_no": f"6000{store_code}", "amount": 500,
+                               "tenders": [{"type": "wechat", "amount": 500}]})[0], 201)
         self.match("wechat", bill_files.wechat(self.number, self.day(-1), [self.line("w0", "7", 18)]))
         self.match("wechat", bill_files.wechat(self.number, self.today, [self.line("w1", "7", 500)]))
         self.assertEqual(self.results(), ["without_card", "matched"])
@@ -162,7 +167,8 @@ class Bills(FinanceCase):
         self.chain.tribctl("channel", "set", "alipay", self.number, "--entity", self.code, *WHY)
         lines, day = [self.line("w1", "X1", 1000), self.line("w2", "X2", 2000)], self.today
         self.match("wechat", bill_files.wechat(self.number, self.day(-1), lines))
-        good, ali, bank = (write(self.number, day, lines) for write in (bill_files.wechat, bill_files.alipay, bill_files.acquirer))
+        good, ali, bank = (write(self.number, day, lines)
+                           for write in (bill_files.wechat, bill_files.alipay, bill_files.acquirer))
         before = self.tables()
         for words, channel, content, *options in (
                 (f"this is of {day}, not of", "wechat", good, "--day", self.day(-1)),
@@ -201,11 +207,14 @@ class Bills(FinanceCase):
             return http(f"{self.chain.hq()['url']}/v1/bills{path}", "POST", self.chain.hq()["token"], body)[::2]
 
         for is_ended in (True, False):
-            bill = post("", channel="wechat", merchant=self.number, day=self.today, digest="d", count=2, amount=3)[1]["id"]
-            for lines, status in (("2\t09:00:00\t1\t0\t0\t\tw1\tCZ1\t\n", 200), ("3\t25:00:00\t1\t0\t0\t\tw\t\t\n", 400)) * 2:
+            bill = post("", channel="wechat", merchant=self.number, day=self.today, digest="d", count=2,
+                        amount=3)[1]["id"]
+            for lines, status in (("2\t09:00:00\t1\t0\t0\t\tw1\tCZ1\t\n", 200),
+                                  ("3\t25:00:00\t1\t0\t0\t\tw\t\t\n", 400)) * 2:
                 self.assertEqual(post(f"/{bill}/lines", lines=lines)[0], status)
             if is_ended:
                 self.assertEqual(post(f"/{bill}/match")[1]["error"]["code"], "lines_lack")
         self.assertEqual((self.results(), self.sums()), ([], []))
-        self.match("wechat", bill_files.wechat(self.number, self.today, [self.line(f"w{n}", f"X{n}", n) for n in range(9000)]))
+        self.match("wechat",
+                   bill_files.wechat(self.number, self.today, [self.line(f"w{n}", f"X{n}", n) for n in range(9000)]))
         self.assertEqual(self.results(), ["without_card"] * 9000)

@@ -50,7 +50,8 @@ class DailyProof(IncarnationsCase):
         self.finds()
         steps = (lambda: self.sell(self.other, self.old, 700),
                  lambda: self.refund(self.host, self.sale, amount=500),
-                 lambda: self.chain.tribctl("card", "merge", self.id_of(second), "--into", self.id_of(self.old), *REASON),
+                 lambda: self.chain.tribctl("card", "merge", self.id_of(second), "--into", self.id_of(self.old),
+                                            *REASON),
                  lambda: self.sell(self.host, second, 49000),
                  lambda: self.chain.tribctl("account", "adjust", self.id_of(self.old), "--principal", "5", *REASON),
                  lambda: self.order(self.host, "sales", card_no=self.old, amount=100))
@@ -109,7 +110,8 @@ class DailyProof(IncarnationsCase):
             self.sell(self.host, self.old, 100)
             self.chain.wait_booked()
         self.finds("posting")
-        self.chain.sql("UPDATE trib.posting SET credit = credit + 100 WHERE ledger_account = 7 AND (store, business_day)"
+        self.chain.sql("UPDATE trib.posting SET credit = credit + 100 WHERE ledger_account = 7"
+                       " AND (store, business_day)"
                        " = (SELECT store, max(business_day) FROM trib.posting JOIN trib.store USING (store)"
                        f" WHERE code = '{self.host['store']}' GROUP BY store)")
         self.finds()
@@ -161,7 +163,8 @@ class DailyProof(IncarnationsCase):
 
     def test_a_check_that_takes_long_reports_how_far_it_is(self):
         def ask(method, path, body=None):
-            status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method, self.chain.hq()["token"], body)
+            status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method,
+                                           self.chain.hq()["token"], body)
             HQ.check(HQ.find(method, f"/v1/{path}"), status, headers, answer)
             return status, answer
 

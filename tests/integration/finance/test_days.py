@@ -36,7 +36,8 @@ class Days(FinanceCase):
         body = json.dumps({"order_no": order_no, "card_no": f"6000{store_code}", "amount": amount})
         with socket.create_connection((url.hostname, url.port)) as line:
             with self.chain.frozen(store):
-                line.sendall(f"POST /v1/sales HTTP/1.1\r\nHost: {url.netloc}\r\nAuthorization: Bearer {store['token']}\r\n"
+                line.sendall(f"POST /v1/sales HTTP/1.1\r\nHost: {url.netloc}\r\n"
+                             f"Authorization: Bearer {store['token']}\r\n"
                              f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
                 line.shutdown(socket.SHUT_WR)
             wait_until(lambda: self.chain.till(store_code, "GET", f"/v1/orders/{order_no}")[0] == 200)
@@ -64,7 +65,8 @@ class Days(FinanceCase):
         self.assertEqual(self.close(store_code, 422, orders=orders[1:])["error"]["code"], "day_closed")
         self.assertEqual(self.findings(store_code),
                          {"S1": "not_in_books", "S2": "other_amount", "S3": "not_in_tills", "S4": "cancelled"})
-        self.assertEqual([d["state"] for d in self.chain.tribctl("day", "list", "--open", "--store", store_code)], ["differs"])
+        self.assertEqual([d["state"] for d in self.chain.tribctl("day", "list", "--open", "--store", store_code)],
+                         ["differs"])
         self.assertEqual(self.chain.tribctl("day", "explain", store_code, self.today, *WHY)["explanation"]["text"],
                          "a test")
         self.assertEqual(self.chain.tribctl("day", "list", "--open", "--store", store_code), [])
@@ -89,7 +91,8 @@ class Days(FinanceCase):
         self.top_up(store_code, "T1", 50000)
         self.sell(store_code, "whole", 700)
         self.sell(store_code, "other", 900)
-        self.sell(store_code, "part", 1000, tenders=[{"type": "stored_value", "amount": 700}, {"type": "cash", "amount": 300}])
+        self.sell(store_code, "part", 1000,
+                  tenders=[{"type": "stored_value", "amount": 700}, {"type": "cash", "amount": 300}])
         self.hang_up(store_code, "lost", 500)
         self.hang_up(store_code, "repeated", 400)
         self.assertTrue(self.sell(store_code, "repeated", 400)["replayed"])
@@ -140,7 +143,8 @@ class Days(FinanceCase):
     def test_a_store_that_closes_no_day_is_reported_at_the_hour(self):
         store_code = self.store()
         # There it is between 12:00 and 13:00, so no day ends while we look.
-        (zone,), = self.chain.sql("SELECT to_char(extract(hour FROM now() AT TIME ZONE 'UTC') - 12, '\"Etc/GMT\"SGFM90')")
+        (zone,), = self.chain.sql(
+            "SELECT to_char(extract(hour FROM now() AT TIME ZONE 'UTC') - 12, '\"Etc/GMT\"SGFM90')")
         self.chain.sql(f"UPDATE trib.store SET time_zone = '{zone.replace(' ', '')}' WHERE code = '{store_code}'")
         query = f"SELECT state, evidence->>'day' FROM book.exception WHERE store = '{store_code}'"
         self.chain.restart_with(self.chain.hq(), "late_day_hour = 15")
@@ -189,11 +193,13 @@ class Days(FinanceCase):
         self.sell(store_code, "S1", 1250)
         self.close(store_code, stored_value=1000)
         rows, = sheets.read(subprocess.check_output(
-            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "day", "list", "--store", store_code],
+            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "day", "list",
+             "--store", store_code],
             env={"TRIB_TOKEN": self.chain.hq()["token"]})).values()
         names = ("books", "tills", "difference", "top_ups", "sales", "refunds")
         booked, = self.chain.sql(f"SELECT {', '.join(names)} FROM book.day WHERE store = '{store_code}' AND sales > 0")
-        self.assertEqual(sheets.sums(rows), {f"{name.upper().replace('_', '-')} (YUAN)": int(fen) for name, fen in zip(names, booked)})
+        self.assertEqual(sheets.sums(rows),
+                         {f"{name.upper().replace('_', '-')} (YUAN)": int(fen) for name, fen in zip(names, booked)})
 
     def test_an_entry_of_1970_makes_one_day_and_not_twenty_thousand(self):
         store_code = self.store()
@@ -201,7 +207,8 @@ class Days(FinanceCase):
         self.chain.wait_booked()
         self.chain.sql(f"UPDATE trib.day_total t SET business_day = '1970-01-05' FROM trib.store s"
                        f" WHERE s.store = t.store AND code = '{store_code}'")
-        self.assertEqual(self.chain.sql(f"SELECT business_day, top_ups FROM book.day WHERE store = '{store_code}' ORDER BY 1"),
+        self.assertEqual(self.chain.sql(f"SELECT business_day, top_ups FROM book.day WHERE store = '{store_code}'"
+                                        " ORDER BY 1"),
                          [["1970-01-05", "50000"], [self.today, "0"]])
 
     def test_numbers_that_start_anew_each_day_are_distinguished_by_their_lane(self):
@@ -213,7 +220,8 @@ class Days(FinanceCase):
             token = http(f"{store['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]
             self.assertEqual(http(f"{store['url']}/v1/sales", "POST", token,
                                   {"order_no": "1", "card_no": f"6000{store_code}", "amount": 100})[0], 201)
-        answer = self.close(store_code, orders=[*listed(("top_up", "T1", 50000)), {**listed(("sale", "1", 100))[0], "lane": 2}])
+        answer = self.close(store_code,
+                            orders=[*listed(("top_up", "T1", 50000)), {**listed(("sale", "1", 100))[0], "lane": 2}])
         self.assertEqual([d["lane"] for d in answer["differences"]], [3])
         self.assertEqual([o["lane"] for o in self.show(store_code)["orders"]], [3])
         self.chain.tribctl_status("day", "compare", store_code, self.today,

@@ -94,7 +94,8 @@ class Liability(MonthsCase):
         self.assertEqual((all_["principal"], all_["bonus"]), (35000 + 150000 + 3000 + 20000 + 8600, 7000))
         self.assertEqual(all_["principal"] + all_["bonus"],
                          self.number("SELECT sum(principal + bonus + in_transit) FROM book.account_balance"))
-        self.assertEqual((all_["in_transit"], all_["stranded"], all_["breakage"], all_["cards"]), (4000, 20000, 7000, 5))
+        self.assertEqual((all_["in_transit"], all_["stranded"], all_["breakage"], all_["cards"]),
+                         (4000, 20000, 7000, 5))
         for name in ("by_card_type", "by_region", "by_entity", "by_age"):
             for part in ("principal", "bonus"):
                 self.assertEqual(sum(row[part] for row in all_[name]), all_[part], name)
@@ -124,7 +125,8 @@ class Liability(MonthsCase):
 
     def test_each_month_begins_where_the_one_before_ended(self):
         rows = [row for row in self.get("liability/months")["items"] if row["entity"] == NANXI]
-        self.assertEqual([[row[key] for key in ("period", "opening", "added", "used", "lapsed", "principal", "breakage")]
+        self.assertEqual([[row[key]
+                           for key in ("period", "opening", "added", "used", "lapsed", "principal", "breakage")]
                           for row in rows],
                          [[DECEMBER, 0, 280000, 60000, 0, 220000, 0], [JANUARY, 220000, 0, 5000, 7000, 208000, 7000]])
 
@@ -141,7 +143,8 @@ class Liability(MonthsCase):
         self.assertEqual(traced, {NANXI: 215000, HUPAN: 8600})
         self.assertEqual(self.chain.sql(
             "SELECT account, entity, principal FROM book.custody_account WHERE quarter = '2026-Q1' AND principal <> 0"
-            " ORDER BY 1"), self.chain.sql("SELECT account, entity, sum(principal) FROM book.owed GROUP BY 1, 2 ORDER BY 1"))
+            " ORDER BY 1"), self.chain.sql("SELECT account, entity, sum(principal) FROM book.owed GROUP BY 1, 2"
+                                           " ORDER BY 1"))
 
     def test_accounts_are_traced_as_they_were_at_the_quarter_s_end(self):
         lines = self.lin("custody", "accounts", QUARTER, NANXI)
@@ -167,7 +170,8 @@ class Liability(MonthsCase):
         self.printed("custody", "show", "2026-Q2")
         self.lin("custody", "set", "2026-Q3", HUPAN, "--percent", "40", "--balance-cap", "8000", "--report-days", "5",
                  *REASON)
-        self.assertEqual([[self.custody(q)[HUPAN][key] for key in ("percent", "required", "short", "above_cap", "due_day")]
+        self.assertEqual([[self.custody(q)[HUPAN][key]
+                           for key in ("percent", "required", "short", "above_cap", "due_day")]
                           for q in ("2026-Q1", "2026-Q2", "2026-Q3")],
                          [[None, None, None, None, "2026-04-28"], [33, 2838, 0, None, "2026-07-28"],
                           [40, 3440, 602, 600, "2026-10-07"]])
@@ -211,7 +215,8 @@ class Liability(MonthsCase):
 
     def test_each_view_and_column_has_a_comment_in_both_languages(self):
         self.assertEqual(self.chain.sql(
-            "SELECT relname, n FROM pg_class c, generate_series(0, relnatts) n WHERE relnamespace = 'book'::regnamespace"
+            "SELECT relname, n FROM pg_class c, generate_series(0, relnatts) n"
+            " WHERE relnamespace = 'book'::regnamespace"
             " AND (col_description(c.oid, n) ~ '^[ -~]+[.] .*。$') IS NOT TRUE"), [])
 
     # Vouchers

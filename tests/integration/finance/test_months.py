@@ -80,7 +80,8 @@ class Closing(ClosingCase):
         self.close(DECEMBER)
         closed = self.reports()
         for party in ("0101", "0201"):
-            rows, = sheets.read(self.printed("settlement", "statement", DECEMBER, "--shop", party, "-o", "xlsx")).values()
+            rows, = sheets.read(
+                self.printed("settlement", "statement", DECEMBER, "--shop", party, "-o", "xlsx")).values()
             self.assertEqual([[str(sheets.sums(rows)["AMOUNT (YUAN)"])]], self.chain.sql(
                 f"SELECT sum(CASE debtor WHEN '{party}' THEN 1 ELSE -1 END * (principal + bonus)) FROM book.settlement"
                 f" WHERE period = '{DECEMBER}' AND '{party}' IN (debtor, creditor)"))
@@ -146,7 +147,8 @@ class Closing(ClosingCase):
             self.approvers.run("zhao", "proposal", "approve", proposal["id"])
         self.assertEqual(self.of_card(card), 105)
         self.assertEqual(self.reports(JANUARY), closed)
-        self.assertEqual([(x["period"], x["approved_by"]) for x in self.lin("period", "list") if x["state"] == "closed"],
+        self.assertEqual([(x["period"], x["approved_by"])
+                          for x in self.lin("period", "list") if x["state"] == "closed"],
                          [(JANUARY, "zhao"), (DECEMBER, "zhao")])
         self.proven()
 
@@ -166,7 +168,8 @@ class Restored(ClosingCase):
         self.close(DECEMBER)
         self.chain.heal(self.b)
         self.chain.wait_in_books()
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation WHERE store > 0 AND down_applied < down_seq"))
+        wait_until(
+            lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation WHERE store > 0 AND down_applied < down_seq"))
         closed = self.reports()
         self.proven()
 

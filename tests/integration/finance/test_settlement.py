@@ -112,7 +112,8 @@ class Settlement(MonthsCase):
         self.chain.wait_booked()
         self.chain.set_day("2026-01-02")
         page = open_browser(self.chain, self.addCleanup)
-        stores = self.chain.sql("SELECT sum(net * side) FROM book.settlement, LATERAL (VALUES (debtor, 1), (creditor, -1)) x(shop, side)"
+        stores = self.chain.sql("SELECT sum(net * side) FROM book.settlement,"
+                                " LATERAL (VALUES (debtor, 1), (creditor, -1)) x(shop, side)"
                                 ' GROUP BY shop ORDER BY shop COLLATE "C"')
         for name, button in (("finance1", "Propose to close"), ("approver1", "Approve")):
             page.sign_in(name)
@@ -122,7 +123,8 @@ class Settlement(MonthsCase):
             page.submit()
         page.see("proposed by finance1, approved by approver1", ".status-line")
         self.assertEqual([row[-1] for row in page.rows(".by-store table")], [yuan(fen) for fen, in stores])
-        self.assertEqual((self.chain.sql("SELECT DISTINCT is_closed FROM book.settlement"), page.texts("main .el-button"), page.errors()),
+        self.assertEqual((self.chain.sql("SELECT DISTINCT is_closed FROM book.settlement"),
+                          page.texts("main .el-button"), page.errors()),
                          ([["t"]], [], []))
 
     def test_a_charge_is_shared_among_all_bearers_and_a_reversal_takes_it_back(self):
@@ -149,7 +151,8 @@ class Settlement(MonthsCase):
         status, _, answer = http(f"{self.chain.hq()['url']}/v1/rules", "POST", self.approvers.tokens["lin"],
                                  {"rules": rules, "reason": "a test"})
         self.assertEqual(status, 201, answer)
-        wait_until(lambda: all(self.chain.health(host)["rules_version"] == answer["version"] for host in self.chain.stores()))
+        wait_until(lambda: all(self.chain.health(host)["rules_version"] == answer["version"]
+                               for host in self.chain.stores()))
 
     def test_a_statement_names_no_customer_and_no_order_of_others(self):
         card = f"6000{next(self.numbers):06d}"
@@ -171,7 +174,8 @@ class Settlement(MonthsCase):
         page = self.printed("settlement", "statement", DECEMBER, HUPAN, "--html").decode()
         self.assertIn("−991.23", page)
         self.assertIn("Draft", page)
-        self.assertEqual(html.unescape(re.search("<h1>([^<]*)</h1>", page)[1]), f"Settlement statement 2025-12: {HUPAN}")
+        self.assertEqual(html.unescape(re.search("<h1>([^<]*)</h1>", page)[1]),
+                         f"Settlement statement 2025-12: {HUPAN}")
 
     def test_stores_of_one_legal_entity_owe_it_nothing(self):
         def entities():
@@ -207,8 +211,10 @@ class Settlement(MonthsCase):
     def test_only_finance_reads_the_view(self):
         self.sell(self.b, self.card(self.a, 1000), 1000)
         wait_until(lambda: from_books(self.chain.sql, DECEMBER))
-        self.chain.sql("CREATE ROLE office LOGIN IN ROLE tributary_finance; CREATE ROLE north LOGIN IN ROLE tributary_finance;"
+        self.chain.sql("CREATE ROLE office LOGIN IN ROLE tributary_finance;"
+                       " CREATE ROLE north LOGIN IN ROLE tributary_finance;"
                        " INSERT INTO trib.region_role VALUES ('north', 1)")
         for login, sees in (("office", "t"), ("north", "f")):
-            self.assertEqual(self.chain.sql(f"SET SESSION AUTHORIZATION {login}; SELECT count(*) > 0 FROM book.settlement"),
+            self.assertEqual(self.chain.sql(f"SET SESSION AUTHORIZATION {login}; SELECT count(*) > 0"
+                                            " FROM book.settlement"),
                              [[sees]])

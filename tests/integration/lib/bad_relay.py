@@ -211,8 +211,8 @@ class BadRelayCase(unittest.TestCase):
                       for code in ("0101", "0102")}
         self.relay.start()
         # A store may not have noticed yet that the relay of the last test is gone.
-        wait_until(lambda: len(self.relay.welcomed) == 2 and all(self.chain.is_online(s) for s in self.chain.stores()), 60,
-                   "the stores are online through the bad relay, which")
+        wait_until(lambda: len(self.relay.welcomed) == 2 and all(self.chain.is_online(s) for s in self.chain.stores()),
+                   60, "the stores are online through the bad relay, which")
         self.chain.wait_booked(60)
 
     def log_of(self, code):

@@ -24,12 +24,15 @@ def wechat(merchant, day, lines):
     """The text of a bill of the type ALL. The name of its goods has a comma and a quotation mark."""
     rows = [WECHAT]
     for time, store, channel_no, merchant_no, amount, discount, fee, refund_no in lines:
-        head = f"`{day} {time},`wx2421b1c4370ec43b,`{merchant},`0,`{store},`{channel_no},`{merchant_no},`oUpF8uMuAJO,`MICROPAY"
+        head = (f"`{day} {time},`wx2421b1c4370ec43b,`{merchant},`0,`{store},`{channel_no},`{merchant_no},"
+                "`oUpF8uMuAJO,`MICROPAY")
         if amount >= 0:
-            rows.append(f'{head},`SUCCESS,`OTHERS,`CNY,`{yuan(amount - discount)},`{yuan(discount)},`0,`0,`0.00,`0.00,`,`,'
+            rows.append(f'{head},`SUCCESS,`OTHERS,`CNY,`{yuan(amount - discount)},'
+                        f'`{yuan(discount)},`0,`0,`0.00,`0.00,`,`,'
                         f'`蛋糕,"8寸,`,`{yuan(fee)}000,`0.60%,`{yuan(amount)},`0.00,`\r\n')
         else:
-            rows.append(f"{head},`REFUND,`OTHERS,`CNY,`0.00,`0.00,`50{channel_no},`{refund_no},`{yuan(discount - amount)},"
+            rows.append(f"{head},`REFUND,`OTHERS,`CNY,`0.00,`0.00,`50{channel_no},`{refund_no},"
+                        f"`{yuan(discount - amount)},"
                         f"`0.00,`ORIGINAL,`PROCESSING,`蛋糕,`,`{yuan(fee)}000,`0.60%,`0.00,`{yuan(-amount)},`\r\n")
     paid, back = [x for x in lines if x.amount >= 0], [x for x in lines if x.amount < 0]
     sums = (sum(x.amount - x.discount for x in paid), sum(x.discount - x.amount for x in back), 0,
@@ -63,7 +66,9 @@ def alipay_zip(text):
 def acquirer(merchant, day, lines):
     """The text that deploy/bills/acquirer.json describes."""
     rows = ["商户交易明细\n商户编号,门店号,交易日期,交易时间,交易类型,参考号,商户订单号,退款单号,交易金额,优惠金额,手续费\n"]
-    rows += [f"{merchant},{x.store},{day.replace('-', '')},{x.time.replace(':', '')},{'消费' if x.amount >= 0 else '退货'},"
-             f"{x.channel_no},{x.merchant_no},{x.refund_no},{yuan(abs(x.amount))},{yuan(abs(x.discount))},{yuan(-x.fee)}\n"
+    rows += [f"{merchant},{x.store},{day.replace('-', '')},{x.time.replace(':', '')},"
+             f"{'消费' if x.amount >= 0 else '退货'},"
+             f"{x.channel_no},{x.merchant_no},{x.refund_no},"
+             f"{yuan(abs(x.amount))},{yuan(abs(x.discount))},{yuan(-x.fee)}\n"
              for x in lines]
     return "".join((*rows, f"合计,,,,,,,,{yuan(sum(x.amount for x in lines))},,\n"))

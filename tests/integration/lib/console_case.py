@@ -34,16 +34,20 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1280, 800), (390, 800)
 FINANCE = ["Today", "Stores", "Day close", "Owed", "Settlement", "Exceptions", "Cards"]
-MENUS = {"finance": [*FINANCE, "Approvals"], "approver": [*FINANCE, "Offers", "Approvals"], "auditor": [*FINANCE, "Offers", "Approvals"],
+MENUS = {"finance": [*FINANCE, "Approvals"], "approver": [*FINANCE, "Offers", "Approvals"],
+         "auditor": [*FINANCE, "Offers", "Approvals"],
          "author": ["Offers", "Approvals"], "support": ["Cards", "Approvals"], "region": FINANCE[:3]}
 GUIDES = pathlib.Path(TOP, "docs/pictures")
 AXE = """const done = arguments[0]
-axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v => ['serious', 'critical'].includes(v.impact))
+axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v =>
+    ['serious', 'critical'].includes(v.impact))
   .map(v => `${v.id}: ${v.nodes[0].html.slice(0, 200)} ${v.nodes[0].failureSummary}`)))"""
 # The visible one that is on top: a dialog comes later in the page than what it covers.
 FIND = """const [selector, text] = arguments, root = document.querySelector('dialog[open]') ?? document
-const name = e => [e.innerText, e.getAttribute('aria-label'), e.placeholder, ...[...e.labels ?? []].map(l => l.innerText)]
-return [...root.querySelectorAll(selector)].filter(e => e.checkVisibility() && name(e).some(n => n?.trim() === text)).at(-1)"""
+const name = e =>
+  [e.innerText, e.getAttribute('aria-label'), e.placeholder, ...[...e.labels ?? []].map(l => l.innerText)]
+return [...root.querySelectorAll(selector)].filter(e => e.checkVisibility() &&
+  name(e).some(n => n?.trim() === text)).at(-1)"""
 # It runs before each page, so that the outcome of a test does not depend on the machine's speed.
 PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
@@ -72,7 +76,8 @@ class Browser:
     def probe_tab(self):
         """Each page that this tab loads from now on has `probe`."""
         self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {
-            "source": f"const JITTER_MS = {int(os.environ.get('TRIB_TEST_JITTER_MS', '0'))};\n{PROBE.read_text('utf-8')}"})
+            "source": f"const JITTER_MS = {int(os.environ.get('TRIB_TEST_JITTER_MS', '0'))};\n"
+                      f"{PROBE.read_text('utf-8')}"})
 
     def js(self, script, *args):
         return self.driver.execute_script(script, *args)
@@ -102,9 +107,11 @@ class Browser:
     def move(self, address):
         """The same without loading the page, which is quicker. The screen is left first, so that it reads anew."""
         self.driver.execute_async_script("""const [address, done] = arguments
-            const others = [...document.querySelectorAll('nav a')].map(a => a.hash.slice(1)).filter(path => !address.startsWith(path))
+            const others = [...document.querySelectorAll('nav a')].map(a => a.hash.slice(1)).filter(path =>
+                !address.startsWith(path))
             const away = others.find(path => path === '/cards') ?? others.at(-1)
-            const step = to => new Promise(next => { addEventListener('hashchange', () => setTimeout(next), { once: true }); location.hash = to })
+            const step = to => new Promise(next => {
+                addEventListener('hashchange', () => setTimeout(next), { once: true }); location.hash = to })
             step(away + '?' + Math.random()).then(() => step(address)).then(done)""", address)
         self.settle()
 
@@ -113,7 +120,8 @@ class Browser:
         self.js("probe.passMinute()")
 
     def speak(self, language):
-        self.driver.execute_async_script("import('/src/language.js').then(m => arguments[1](m.speak(arguments[0])))", language)
+        self.driver.execute_async_script("import('/src/language.js').then(m => arguments[1](m.speak(arguments[0])))",
+                                         language)
 
     def _until_done(self, act, what):
         """An element may still be moving in, or be drawn anew."""
@@ -171,7 +179,8 @@ class Browser:
         rows = list(map(plain, rows))
         if rows[-1][0] == "Total":
             totals = rows.pop()
-            assert all(int(total) == sum(int(row[i] or 0) for row in rows) for i, total in enumerate(totals) if i and total), totals
+            assert all(int(total) == sum(int(row[i] or 0) for row in rows)
+                       for i, total in enumerate(totals) if i and total), totals
         assert [head, *rows] == [lines[0], *map(plain, lines[1:])], (head, rows, lines)
         return rows
 
@@ -198,20 +207,23 @@ class Browser:
     def tab_to(self, words):
         """Press Tab until the focus is on what has this text or label."""
         for _ in range(200):
-            if self.js("const e = document.activeElement; return [e.innerText, e.ariaLabel].some(n => n?.trim() === arguments[0])", words):
+            if self.js("const e = document.activeElement;"
+                       " return [e.innerText, e.ariaLabel].some(n => n?.trim() === arguments[0])", words):
                 return
             self.press(Keys.TAB)
         raise AssertionError(f"Tab does not reach {words}")
 
     def downloaded(self, pattern):
-        return wait_until(lambda: [p for p in self.downloads.glob(pattern) if p.suffix != ".crdownload" and p.stat().st_size],
+        return wait_until(lambda: [p for p in self.downloads.glob(pattern) if p.suffix != ".crdownload" and
+                                   p.stat().st_size],
                           what="the download")[0].read_bytes()
 
     # What the user sees
 
     def settle(self):
         """Wait until the page has all that it has asked for."""
-        self._until_done(lambda: self.js("return document.querySelector('nav') && !document.querySelector('[aria-busy=true]')"
+        self._until_done(lambda: self.js("return document.querySelector('nav')"
+                                         " && !document.querySelector('[aria-busy=true]')"
                                          " && probe.calls === 0"), "a screen")
 
     def text(self, selector="body"):
@@ -294,7 +306,8 @@ def open_browser(chain, add_cleanup):
     """Build the console, give the chain its users, and return a browser."""
     if lacking():
         raise unittest.SkipTest(lacking())
-    built = subprocess.run([os.path.join(TOP, "deploy/console.sh"), chain.programs], capture_output=True, text=True, check=False)
+    built = subprocess.run([os.path.join(TOP, "deploy/console.sh"), chain.programs], capture_output=True, text=True,
+                           check=False)
     if built.returncode != 0:
         raise unittest.SkipTest(built.stderr.strip().splitlines()[-1])
     console.open_to_users(chain)
@@ -350,7 +363,8 @@ class ConsoleCase(unittest.TestCase):
             if status != 401:
                 return status, answer
         self.tokens[name] = http(f"{url}/v1/session", "POST", None,
-                                 {"user": name, "password": self.chain.state["console"]["users"][0]["password"]})[2]["token"]
+                                 {"user": name,
+                                  "password": self.chain.state["console"]["users"][0]["password"]})[2]["token"]
         status, _, answer = http(f"{url}/v1/{path}", method, self.tokens[name], body)
         return status, answer
 

@@ -42,8 +42,8 @@ def rules():
 
 @action("Look at stores and regions", "查看门店和区域")
 def _(_case):
-    return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/lives", "stores/0101/limit",
-                                       "limits", "regions", "regions/1")]
+    return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/lives",
+                                       "stores/0101/limit", "limits", "regions", "regions/1")]
 
 
 @action("Read the stores' names", "查看门店名称")
@@ -78,7 +78,8 @@ def _(case):
 
 @action("Read journals, check the books", "查看流水、核对账目")
 def _(_case):
-    return ["GET journal/0101", "POST journal/0101/verify", "POST books/check", ("GET books/checks/1", None, "not_found")]
+    return ["GET journal/0101", "POST journal/0101/verify", "POST books/check",
+            ("GET books/checks/1", None, "not_found")]
 
 
 @action("Look at the stores' days", "查看门店日结")
@@ -206,7 +207,8 @@ def _(case):
 @action("Edit, export and forget members", "修改、导出和删除会员资料")
 def _(case):
     call = f"POST accounts/{case.account}/member"
-    return [(call, {"consent": {"text": "news"}, "clear": ["name"], **WHY}), (f"{call}/export", WHY), (f"{call}/forget", WHY)]
+    return [(call, {"consent": {"text": "news"}, "clear": ["name"], **WHY}), (f"{call}/export", WHY),
+            (f"{call}/forget", WHY)]
 
 
 @action("List proposals of one's own fields", "查看职责范围内的提议")

@@ -25,7 +25,8 @@ class Growing(HqCase):
         (it,), = self.chain.sql("INSERT INTO trib.exception (kind, store, evidence)"
                                 " VALUES ('down_stalled', 1, '{}') RETURNING id")
         account = self.card()[1]
-        self.assertTrue(self.tribctl("admin", "account", "adjust", account, "--points", 1, *REASON)["outcome"]["adjusted"])
+        self.assertTrue(
+            self.tribctl("admin", "account", "adjust", account, "--points", 1, *REASON)["outcome"]["adjusted"])
         self.assertEqual(self.tribctl("lin", "exception", "propose", it, "close", *REASON)["outcome"], {"closed": 1})
 
         self.hire("zhao", "operations")
@@ -213,7 +214,8 @@ class HqAlone(HqCase):
         self.expect("unknown_tier", name, "GET tiers/accounts?tier=none")
         expected = [("POST /v1/accounts/search", {"account": account}), *((f"GET /v1/{path}", None) for path in (
             f"accounts/{account}", "accounts/****", "accounts/" + "*" * 26, "accounts", "tiers/accounts"))]
-        self.assertEqual([(a["call"], a["request"]) for a in self.tribctl("wu", "log", "list", "--user", name)], expected)
+        self.assertEqual([(a["call"], a["request"]) for a in self.tribctl("wu", "log", "list", "--user", name)],
+                         expected)
 
     def test_a_late_repeat_undoes_no_newer_block(self):
         card = {"card_no": self.card()[0], **WHY}
@@ -253,7 +255,8 @@ class HqAlone(HqCase):
 
     def test_postgresql_leaves_out_other_regions_and_only_one_login_names_them(self):
         self.check_regions()
-        self.chain.sql("CREATE ROLE people LOGIN IN ROLE tributary_people; CREATE ROLE report LOGIN IN ROLE tributary_report")
+        self.chain.sql("CREATE ROLE people LOGIN IN ROLE tributary_people;"
+                       " CREATE ROLE report LOGIN IN ROLE tributary_report")
         self.chain.restart_with(self.chain.hq(), f"postgres_people = {self.chain.hq()['postgres']} user=people")
         self.check_regions()
         self.assertTrue(self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE usename = 'people'"))

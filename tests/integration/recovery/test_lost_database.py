@@ -65,7 +65,8 @@ class BackupCase(unittest.TestCase):
 
     def wait_finding(self, code):
         hq = self.chain.hq()
-        wait_until(lambda: code in [f["code"] for f in http(f"{hq['url']}/v1/doctor", token=hq["token"])[2]["findings"]],
+        wait_until(lambda: code in [f["code"]
+                                    for f in http(f"{hq['url']}/v1/doctor", token=hq["token"])[2]["findings"]],
                    what=f"the doctor says {code}, which")
 
     def prove(self, balance):
@@ -120,7 +121,7 @@ class Lost(BackupCase):
         self.chain.start(self.chain.hq())
         wait_until(lambda: self.order("0102", "sales", amount=100) == 201)
         self.prove(50000 - 100 - sum(till.result() for till in tills))
-        self.assertEqual(self.chain.sql("SELECT hq_epoch FROM trib.chain"), [["1"]])  # it was not restored to an older state
+        self.assertEqual(self.chain.sql("SELECT hq_epoch FROM trib.chain"), [["1"]])  # HQ saw no restore
         self.wait_finding("backup_receiver_gone")
         self.set_up_backups()
         self.backup("--dir", *glob.glob(f"{self.second}/before-*"), "restore", f"{self.second}/earlier")

@@ -51,7 +51,8 @@ class LostRelay(AssignmentCase):
         wait_until(lambda: knows_manager(self.chain.relay(1)))
         old = self.chain.replace_relay(1)
         self.wait_at("0101", 1)
-        wait_until(lambda: knows_manager(self.chain.relay(1)) and not knows_manager(old), what="only the new relay has verifiers")
+        wait_until(lambda: knows_manager(self.chain.relay(1)) and not knows_manager(old),
+                   what="only the new relay has verifiers")
         today = http(self.chain.relay(1)["url"] + "/v1/today", "GET", self.chain.relay(1)["token"])[2]
         self.assertEqual([store["partial"] for store in today["stores"]], [True])  # it has not seen the top-up
         before = self.seen_by(old)["0101"]

@@ -242,7 +242,8 @@ class NextMorning(unittest.TestCase):
             host["token"] = http(host["url"] + "/v1/pair", "POST", None, {"code": code})[2]["token"]
 
         def sell(key):
-            return chain.till("0101", "POST", "/v1/sales", {"order_no": "1", "card_no": "60000101", "amount": 10}, key)[2]
+            return chain.till("0101", "POST", "/v1/sales", {"order_no": "1", "card_no": "60000101", "amount": 10},
+                              key)[2]
 
         pair()
         first = sell("evening")
@@ -257,5 +258,6 @@ class NextMorning(unittest.TestCase):
         wait_released(chain, "0101")
         pair()
         self.assertEqual(lasting(sell("evening")), lasting(first))
-        self.assertEqual(chain.till("0101", "POST", "/v1/orders/1/cancel", {"verb": "sale"})[2]["error"]["param"], "day")
+        self.assertEqual(chain.till("0101", "POST", "/v1/orders/1/cancel", {"verb": "sale"})[2]["error"]["param"],
+                         "day")
         self.assertFalse(sell("morning")["replayed"])

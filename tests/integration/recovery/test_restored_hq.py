@@ -158,7 +158,8 @@ class WithAnOfflineRegion(RestoreCase):
         found = self.finds("books_mending", "region_awaited", "store_untold")
         self.assertEqual(found["region_awaited"]["region"], 2)
         self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/rules/base.json")
-        self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0], 201)
+        self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0],
+                            201)
 
         chain.tribctl("books", "resume", *REASON)
         self.finds("books_going_on")

@@ -261,7 +261,8 @@ class Table(WantsCase):
             lot = lots[card] = thief.lot(thief.log.end + 1)
             thief.terms[lot] = m.LotTerms(issuer=thief.node, principal=1000, principal_expires=DAY - 5,
                                           issued_ms=thief.header["wall_ms"])
-            thief.write(card, [thief.effect(lot, 1000)], top_up=m.TopUp(paid=1000, tender="cash", account_type="default"))
+            thief.write(card, [thief.effect(lot, 1000)],
+                        top_up=m.TopUp(paid=1000, tender="cash", account_type="default"))
         date(0)
         thief.down_seq = 1
         lies = [thief.sale("expired", 100, lots["expired"])]

@@ -234,7 +234,8 @@ class Upgrade(unittest.TestCase):
         reported = wire.downs().DownMessage(node=1, incarnation=1, seq=1, wall_ms=1, account_facts={
             "account": bytes(16), "home_store": "0999", "as_of_ms": 1, "principal": 0, "pin_sealed": sealed})
         with contextlib.closing(sqlite3.connect(store.data + "/journal.db")) as db, db:
-            db.executescript(store_case.JOURNAL_TO_VERSION_3 + "PRAGMA user_version = 3; UPDATE account SET home_store = '0999'"
+            db.executescript(store_case.JOURNAL_TO_VERSION_3 +
+                             "PRAGMA user_version = 3; UPDATE account SET home_store = '0999'"
                              " WHERE account = (SELECT account FROM card WHERE card_no = 'other')")
             db.execute("INSERT INTO down (seq, bytes, head) VALUES (1, ?, zeroblob(32))",
                        [reported.SerializeToString()])

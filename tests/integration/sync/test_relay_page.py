@@ -37,11 +37,13 @@ class Page(RelayCase):
     def send(self, version, managers, key=None, **changes):
         """Send a directory, and wait until the relay has taken or refused it."""
         m = wire.messages()
-        fields = {"chain": self.hq.chain, "region": REGION, "version": version, "roster_version": self.hq.roster_version,
+        fields = {"chain": self.hq.chain, "region": REGION, "version": version,
+                  "roster_version": self.hq.roster_version,
                   "chain_name": "test", "region_name": "3", "time_zone": "UTC", "idle_s": 600,
                   "managers": [m.Manager(name=name, verifier=text) for name, text in managers.items()], **changes}
         before = self.log().count("directory")
-        self.hq.router.send(wire.envelope(directory=(key or self.hq.sign_key).sign("trib.directory.v1", m.Directory(**fields))))
+        self.hq.router.send(
+            wire.envelope(directory=(key or self.hq.sign_key).sign("trib.directory.v1", m.Directory(**fields))))
         wait_until(lambda: self.log().count("directory") > before)
 
     def call(self, call, headers, body=None):
@@ -104,8 +106,10 @@ class Page(RelayCase):
     def test_a_cookie_opens_only_the_page_and_only_for_the_page(self):
         self.send(1, {"zhou": ZHOU})
         session = self.sign_in("zhou")
-        self.assertEqual({self.call(f"GET {path}", session)[0] for path in ("health", "doctor", "region", "days", "accounts/a")}, {403})
-        self.assertEqual(self.statuses(CLICK, {"Cookie": session["Cookie"]}, {**session, "Origin": "http://other.example"}),
+        self.assertEqual({self.call(f"GET {path}", session)[0]
+                          for path in ("health", "doctor", "region", "days", "accounts/a")}, {403})
+        self.assertEqual(self.statuses(CLICK, {"Cookie": session["Cookie"]},
+                                       {**session, "Origin": "http://other.example"}),
                          [401, 401, 403])
 
     def test_stores_that_were_never_heard_are_not_complete(self):
