@@ -1,7 +1,8 @@
+#!/usr/bin/python3
 """Rule files price receipts correctly: worked cases, published cases if they are available, and random receipts, which
 are compared with a slow reference (price_reference.py).
 
-test_rules_price.py --carts 100000 [SEED]  tries as many random receipts, from that seed on."""
+    tests/integration/rules/test_rules_price.py --carts 100000 [SEED]    so many random receipts, from that seed on"""
 
 import json
 import os

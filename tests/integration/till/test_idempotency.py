@@ -1,3 +1,4 @@
+#!/usr/bin/python3
 """Order numbers and Idempotency-Keys work, whatever tills do and whenever the store dies.
 
 Tills of several lanes repeat, reorder and mix up their calls, with and without keys; the store is
