@@ -167,7 +167,7 @@ static void damaged_key_file_is_refused(void **state)
 	sodium_memzero(text, sizeof(text));
 }
 
-static void cut_off_creation_does_not_block_the_next(void **state)
+static void interrupted_creation_does_not_block_the_next(void **state)
 {
 	struct node_keys k;
 	char half[80];
@@ -344,7 +344,7 @@ int main(void)
 		T(key_file_open_to_others_is_refused_with_its_cure),
 		T(what_is_not_a_regular_file_is_refused),
 		T(damaged_key_file_is_refused),
-		T(cut_off_creation_does_not_block_the_next),
+		T(interrupted_creation_does_not_block_the_next),
 		T(creation_in_a_missing_directory_says_where),
 		T(secret_file_holds_what_was_put_in),
 		T(base32_follows_rfc_4648),
