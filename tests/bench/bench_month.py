@@ -32,12 +32,13 @@ WITH slice AS (SELECT e.store, -(s.principal >> 1 # -(s.principal & 1)) AS princ
             max(number) FILTER (WHERE field = 4) AS bonus,
             string_agg(bytes, '') FILTER (WHERE field = 5) AS terms
             FROM trib.all_fields(CASE f.field WHEN 15 THEN f.bytes END)) s,
-        LATERAL (SELECT max(number) FILTER (WHERE field = 1) AS issuer, max(number) FILTER (WHERE field = 3) AS gift,
+        LATERAL (SELECT max(number) FILTER (WHERE field = 1) AS issuer, max(number) FILTER (WHERE field = 3) AS given,
             max(number) FILTER (WHERE field = 7) AS hq_bears, max(number) FILTER (WHERE field = 8) AS issuer_bears
             FROM trib.all_fields(s.terms)) t
     WHERE f.field = 15)
-SELECT d.code, c.code, sum(x.fen) FROM slice, LATERAL (VALUES (issuer, principal + bonus * issuer_bears / (100 * gift)),
-    (0, bonus * hq_bears / (100 * gift))) x(debtor, fen), trib.store d, trib.store c
+SELECT d.code, c.code, sum(x.fen)
+FROM slice, LATERAL (VALUES (issuer, principal + bonus * issuer_bears / (100 * given)),
+    (0, bonus * hq_bears / (100 * given))) x(debtor, fen), trib.store d, trib.store c
 WHERE d.store = x.debtor AND c.store = slice.store AND d.store <> c.store GROUP BY 1, 2 HAVING sum(x.fen) <> 0"""
 
 

@@ -81,8 +81,8 @@ class History(ConsoleCase):
     def test_each_figure_of_the_settlement_and_its_file(self):
         self.visit("finance1", "/settlements")
         stores = [[store_row, *map(int, fen)] for store_row, *fen in self.chain.sql(
-            "SELECT shop, sum(owes), sum(is_owed), sum(owes - is_owed) FROM book.settlement,"
-            " LATERAL (VALUES (debtor, net, 0), (creditor, 0, net)) x(shop, owes, is_owed) GROUP BY 1 ORDER BY 1")]
+            "SELECT party, sum(owes), sum(is_owed), sum(owes - is_owed) FROM book.settlement,"
+            " LATERAL (VALUES (debtor, net, 0), (creditor, 0, net)) x(party, owes, is_owed) GROUP BY 1 ORDER BY 1")]
         self.assertGreater(len(stores), 6)
         self.assertEqual(self.page.rows(".by-store table"),
                          [[store_row, "default", *map(yuan, fen)] for store_row, *fen in stores])

@@ -65,12 +65,12 @@ refund AS (
     UNION ALL SELECT store, month, 1, x.b FROM part p, pg_temp.fields(p.b) x WHERE p.f = 51 AND x.f = 3),
 effect AS MATERIALIZED (
     SELECT store, incarnation, seq, kind, month, pg_temp.signed(v[1]) AS lot, -pg_temp.signed(v[3]) AS principal,
-        -pg_temp.signed(v[4]) AS gift, fifth AS terms
+        -pg_temp.signed(v[4]) AS bonus, fifth AS terms
     FROM part, pg_temp.numbers(b) WHERE f = 15 AND kind IN (36, 38) AND v[2] = 1),
 used AS MATERIALIZED (
-    SELECT store, month, lot, principal, gift, coalesce(div(gift::numeric * v[7], nullif(100 * v[3], 0)), 0) AS by_hq,
-        coalesce(div(gift::numeric * v[8], nullif(100 * v[3], 0)), 0) AS by_issuer, false AS is_closed
-    FROM effect, pg_temp.numbers(CASE WHEN gift > 0 THEN terms END) WHERE kind = 36
+    SELECT store, month, lot, principal, bonus, coalesce(div(bonus::numeric * v[7], nullif(100 * v[3], 0)), 0) AS by_hq,
+        coalesce(div(bonus::numeric * v[8], nullif(100 * v[3], 0)), 0) AS by_issuer, false AS is_closed
+    FROM effect, pg_temp.numbers(CASE WHEN bonus > 0 THEN terms END) WHERE kind = 36
     UNION ALL
     SELECT store, month, pg_temp.signed(v[1]), sign * v[2], sign * (v[3] + v[5]), sign * v[8], sign * v[9], v[7] > 0
     FROM refund r, pg_temp.fields(r.b) x, pg_temp.numbers(x.b) WHERE x.f = 5),
@@ -83,7 +83,7 @@ borne AS (
     SELECT c.store, incarnation, seq, c.month, c.fen, party, sum(x.fen) AS own, sum(sum(x.fen)) OVER w AS whole,
         sum(sum(x.fen)) OVER (w ORDER BY party) AS so_far
     FROM charge c JOIN used u ON u.lot & ~(1::bigint << 62) = c.lot AND u.month <= c.month AND NOT u.is_closed,
-        LATERAL (VALUES (0, by_hq), (c.store, by_issuer), (u.store, gift - by_hq - by_issuer)) x(party, fen)
+        LATERAL (VALUES (0, by_hq), (c.store, by_issuer), (u.store, bonus - by_hq - by_issuer)) x(party, fen)
     GROUP BY 1, 2, 3, 4, 5, 6 WINDOW w AS (PARTITION BY c.store, incarnation, seq)),
 share AS (
     SELECT *, div(least(fen, whole) * so_far, whole) - div(least(fen, whole) * (so_far - own), whole) AS due

@@ -113,8 +113,8 @@ class Settlement(MonthsCase):
         self.chain.set_day("2026-01-02")
         page = open_browser(self.chain, self.addCleanup)
         stores = self.chain.sql("SELECT sum(net * side) FROM book.settlement,"
-                                " LATERAL (VALUES (debtor, 1), (creditor, -1)) x(shop, side)"
-                                ' GROUP BY shop ORDER BY shop COLLATE "C"')
+                                " LATERAL (VALUES (debtor, 1), (creditor, -1)) x(party, side)"
+                                ' GROUP BY party ORDER BY party COLLATE "C"')
         for name, button in (("finance1", "Propose to close"), ("approver1", "Approve")):
             page.sign_in(name)
             page.move(f"/settlements?period={DECEMBER}")
