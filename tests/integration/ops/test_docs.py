@@ -21,7 +21,7 @@ STAND_INS = {
 
 # Pages in English for developers who work on the code. Their commands take minutes or are this suite,
 # so we only check that the programs, options and names in them exist.
-ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md")
+ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md", "docs/internals/testing.md")
              if os.path.exists(os.path.join(TOP, path))]
 
 # Pages that change the machine they are followed on.
