@@ -1,4 +1,4 @@
-/* Generates card numbers of the form that cards.h describes. */
+/* Generates card numbers: a prefix, random digits and a check digit (see common/core/cards.h). */
 #ifndef TRIB_IO_CARD_NUMBER_H
 #define TRIB_IO_CARD_NUMBER_H
 

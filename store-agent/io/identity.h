@@ -1,8 +1,8 @@
 /* Loads the store's identity: the keys and the certificate that enrolment wrote to the data folder.
  *
  *   node.keys        own Ed25519 and CURVE keys
- *   chain.keys       HQ's public signing key ‖ the key that turns card numbers into account ids
- *   relay            the relay's CURVE key in Z85, and its endpoint
+ *   chain.keys       HQ's public signing key, then the key that turns card numbers into account ids
+ *   relay            the relay's public key and address at enrolment; the file `place` overrides them
  *   journal.db       the journal of this incarnation, empty at first: see journal.h
  *   certificate.bin  HQ's signed certificate, written last: if it exists, enrolment is complete */
 #ifndef TRIB_STORE_IDENTITY_H

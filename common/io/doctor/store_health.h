@@ -6,9 +6,8 @@
  * Invariants
  *   SH1  The struct holds only data that the store's own signature covers, with the time of the
  *        report.
- *   SH2  The report's words (mode and troubles) are stored as our own numbers. An unknown word, for
- *        example from a newer store, becomes "other". So no store can create a new label or column.
- */
+ *   SH2  The store's mode ("degraded") and its reasons ("disk_low") are kept as numbers. An unknown
+ *        text, as from a newer store, becomes "other". So no store can create a metric's label. */
 #ifndef TRIB_IO_STORE_HEALTH_H
 #define TRIB_IO_STORE_HEALTH_H
 

@@ -1,9 +1,9 @@
 /* Builds the lines of a party's monthly statement: what each entry makes that party owe to others,
  * or others owe to it. A party is a store or a legal entity.
  *
- * No table has these lines, so HQ folds the entries again. A page covers only a few thousand
- * entries, so that the event loop is not delayed. A line names no customer, and no order number of
- * another party. */
+ * No table has these lines, so HQ folds the entries again. The API returns them in pages: first
+ * all bonus charges of refunded top-ups, then a few thousand entries at a time, so that the event
+ * loop is not delayed. A line names no customer, and no order number of another party. */
 #ifndef TRIB_HQ_STATEMENT_H
 #define TRIB_HQ_STATEMENT_H
 

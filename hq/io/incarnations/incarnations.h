@@ -4,8 +4,9 @@
  *                                    └── incarnations_release, by a user ───────┴──> the pool
  *
  * The value of a fenced incarnation is stranded, because its host may have spent some of it in
- * entries that HQ has not booked. HQ moves the value to the pool when the incarnation has ended, or
- * when a user orders the release. Each of these decisions is an entry of HQ's journal. */
+ * entries that HQ has not booked. HQ moves the value to the pool when the incarnation has ended and
+ * its host has not announced a next one, or when a user orders the release. A revoked incarnation
+ * never ends, so it needs that order. Each of these decisions is an entry of HQ's journal. */
 #ifndef TRIB_HQ_INCARNATIONS_H
 #define TRIB_HQ_INCARNATIONS_H
 
