@@ -5,7 +5,7 @@ SELECT CASE
 	WHEN @action = 'reopen' THEN 'never_reopened'
 	ELSE coalesce(
 		trib.period_obstacle(m),
-		CASE WHEN @is_alone::bool AND trib.period_lacks(m) <> '[]' THEN 'needs_two_people' END
+		CASE WHEN @is_alone::bool AND trib.period_lacks(m) <> '[]' THEN 'needs_dual_approval' END
 	)
 END
 FROM (

@@ -72,6 +72,7 @@ class Closing(ClosingCase):
         self.assertIn("An earlier month is still open", self.refused("close", JANUARY, *REASON))
         self.assertIn("[period_blocked", self.refused("close", "2999-01", *REASON))
         self.assertIn("尚未结束", self.refused("close", "2999-01", *REASON, "--lang", "zh"))
+        self.assertIn("[needs_two_people", self.refused("close", DECEMBER, *REASON))
         proposal = self.lin("period", "close", DECEMBER, *REASON)
         self.assertIn(("quarantined", "0102", "2025-12-30", 1),
                       [(x["what"], x["store"], x["business_day"], x["count"]) for x in proposal["lacks"]])

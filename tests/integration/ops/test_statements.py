@@ -165,6 +165,16 @@ class Used(unittest.TestCase):
     def test_every_statement_and_fragment_is_used(self):
         self.assertEqual(unused_in(TOP), [])
 
+    def test_every_error_of_the_api_is_named_in_c_or_in_sql(self):
+        """The compiler cannot see a name in SQL. If an error is renamed and the SQL is not, nothing uses the error."""
+        top = pathlib.Path(TOP)
+        errors = re.findall(r"X\(HQ_ERROR_(\w+),", (top / "hq/io/api/errors.h").read_text())
+        code = "".join(path.read_text() for pattern in ("hq/**/*.c", "hq/**/*.sql", "schema/*.sql")
+                       for path in top.glob(pattern))
+
+        self.assertGreater(len(errors), 60)
+        self.assertEqual([e for e in errors if not re.search(rf"HQ_ERROR_{e}\b|'{e.lower()}'", code)], [])
+
     def test_an_unused_statement_and_fragment_are_found(self):
         top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (top / "hq").mkdir()
