@@ -187,11 +187,6 @@ const char *api_error_type(enum code c)
 	return text_of(c).type;
 }
 
-bool api_error_is_retryable(enum code c)
-{
-	return text_of(c).retryable;
-}
-
 json_t *api_error_json(enum code c, const char *param, json_t *facts, const char *trace_id)
 {
 	struct text text = text_of(c);

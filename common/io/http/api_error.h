@@ -21,9 +21,6 @@ const char *api_error_en(enum code c);
  * rate_limit_error, unavailable_error or api_error; static. */
 const char *api_error_type(enum code c);
 
-/* Whether the same request, unchanged, may succeed later. */
-bool api_error_is_retryable(enum code c);
-
 /* The error object, a new reference. param and facts may be NULL; facts' members are copied in
  * (shallow) and cannot replace the fixed members. The fact "detail" is for what the code's fixed
  * sentence cannot say. NULL only when memory ran out. */

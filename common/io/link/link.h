@@ -115,8 +115,6 @@ void link_server_destroy(struct link_server *s, int linger_ms);
 /* The endpoint that is really bound, "tcp://127.0.0.1:41233". */
 const char *link_server_endpoint(const struct link_server *s);
 
-void link_server_public_key(const struct link_server *s, uint8_t ret_key[LINK_KEY_BYTES]);
-
 /* Send to the newest connection of user_id that has sent a message. ERR_NOT_FOUND: none is known,
  * or it is closed. ERR_AGAIN: its queue is full; see on_writable. ERR_INVALID: the message is empty
  * or too long. */

@@ -371,11 +371,6 @@ const char *link_server_endpoint(const struct link_server *s)
 	return s->endpoint;
 }
 
-void link_server_public_key(const struct link_server *s, uint8_t ret_key[LINK_KEY_BYTES])
-{
-	memcpy(ret_key, s->public_key, LINK_KEY_BYTES);
-}
-
 const struct link_server_stats *link_server_stats(const struct link_server *s)
 {
 	return &s->stats;

@@ -18,7 +18,6 @@
 #include "wire.pb-c.h"
 
 #define CHECK_MAX_LISTED 100
-#define CHECK_VALUE_BYTES 160
 
 struct check_store {
 	int32_t store;
