@@ -15,6 +15,8 @@
 #define WAIT_MS 200
 #define ADMIT_USERS CALL_IF_THERE("trib.admit_people()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
+#define DEADLOCK_DETECTED "40P01"
+#define DEADLOCK_RETRIES 3
 
 /* Any login may take any advisory lock, and could block migrations that way. So we wait for the
  * lock only if its holder is allowed to run migrations. The key is an arbitrary number that no
@@ -211,8 +213,9 @@ static int run_file(PGconn *pg, const char *file, const char *text, char ret_sta
 	" 'a migration with steps cannot apply schema/: move its first line to a further migration';" \
 	" END IF; END $$"
 
-/* Apply one migration in one transaction, together with schema/ if the migration names its hash. */
-static int apply(PGconn *pg, const struct migrations *all, const struct migration *m)
+/* Apply one migration in one transaction, together with schema/ if the migration names its hash.
+ * schema/ locks all views, so it can deadlock with a query of a running HQ; then we retry. */
+static int apply(PGconn *pg, const struct migrations *all, const struct migration *m, int retries)
 {
 	int r = run_sql(pg, BEGIN_SQL ";" KNOWS_SCHEMA_SQL, m->file);
 	char state[6] = "";
@@ -231,6 +234,10 @@ static int apply(PGconn *pg, const struct migrations *all, const struct migratio
 		return run_sql(pg, "COMMIT", m->file);
 	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
 		PQclear(PQexec(pg, "ROLLBACK"));
+	if (strcmp(state, DEADLOCK_DETECTED) == 0 && retries > 0) {
+		say(T("%s: trying again", "%s：正在重试"), m->file);
+		return apply(pg, all, m, retries - 1);
+	}
 	if (strcmp(state, LOCK_NOT_AVAILABLE) == 0)
 		report_open(pg);
 	return r;
@@ -305,7 +312,7 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 	}
 	for (size_t i = 0; i < m->n && r == EXIT_OK; i++) {
 		if (i >= n_applied)
-			r = apply(pg, m, &m->list[i]);
+			r = apply(pg, m, &m->list[i], DEADLOCK_RETRIES);
 		if (r == EXIT_OK && i + 1 >= n_applied)
 			r = take_steps(pg, m->list[i].file);
 		if (r == EXIT_OK)

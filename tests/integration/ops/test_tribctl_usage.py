@@ -594,6 +594,18 @@ class Migrate(Tribctl):
         self.write("m/0002_b.sql", "create table b (x int);")
         self.assertEqual(len(json.loads(self.migrate(self.dir + "/m")[0])), 3)
 
+    def test_a_file_is_tried_again_three_times_after_a_deadlock(self):
+        self.write("m/0001_a.sql", "create sequence attempt;")
+        self.write("m/0002_b.sql", "create table b (x int);"
+                   " do $$ begin if nextval('attempt') < 7 then raise deadlock_detected; end if; end $$;")
+
+        self.migrate(self.dir + "/m", status=FAILED)
+        self.assertEqual(self.sql("select last_value, to_regclass('b') from attempt"), "4|\n")
+        _, err = self.migrate(self.dir + "/m")
+
+        self.assertEqual(err.count("0002_b.sql: trying again"), 2)
+        self.assertEqual(self.sql("select to_regclass('b')"), "b\n")
+
     def test_changed_or_unknown_migrations_are_refused(self):
         self.write("m/0001_a.sql", "create table a (x int);")
         self.write("m/0002_b.sql", "create table b (x int);")
