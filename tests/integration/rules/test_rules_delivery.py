@@ -230,7 +230,7 @@ class Delivery(unittest.TestCase):
                           send("too old for these rules", 1, format=99),
                           send("budgets: is not known", 2, {**PLAIN, "budgets": []}),
                           send("a part is missing", 3, parts=bytes(32)),
-                          send("not what headquarters signed", 4, source_hash=bytes(32))], [0] * 6)
+                          send("not what HQ signed", 4, source_hash=bytes(32))], [0] * 6)
         with open(f"{store['data']}/admin.token", encoding="ascii") as f:
             self.assertIn("rules_refused", str(http(store["url"] + "/v1/doctor", "GET",
                                                     f.read().strip())[2]))
