@@ -108,7 +108,11 @@ class Lines:
     def __init__(self):
         self.reports = {}  # of each test that is running
         self.counts = {"ok": 0, "FAILED": 0, "skipped": 0}
-        self.status = 0
+        self.has_failed = False  # the run as a whole
+
+    def pytest_collectreport(self, report):
+        if report.skipped:
+            self.finish(dotted(report.nodeid), [report])
 
     def pytest_runtest_logreport(self, report):
         reports = self.reports.setdefault(report.nodeid, [])
@@ -117,13 +121,15 @@ class Lines:
             self.finish(dotted(report.nodeid), self.reports.pop(report.nodeid))
 
     def finish(self, name, reports):
-        reasons = [r.longrepr[2].removeprefix("Skipped: ") for r in reports if r.skipped]
+        reasons = [r.longrepr[2].removeprefix("Skipped: ") for r in reports if isinstance(r.longrepr, tuple)]
         outcome = "FAILED" if any(r.failed for r in reports) else "skipped" if reasons else "ok"
         if outcome == "skipped" and reasons == [INTERRUPTED]:
+            self.has_failed = True
             return
         self.counts[outcome] += 1
         reason = f": {reasons[0]}" if outcome == "skipped" else ""
-        print(f"{outcome:7} {name} ({sum(r.duration for r in reports):.1f} s){reason}", flush=True)
+        seconds = sum(getattr(r, "duration", 0) for r in reports)
+        print(f"{outcome:7} {name} ({seconds:.1f} s){reason}", flush=True)
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_report_teststatus(self):
@@ -132,11 +138,12 @@ class Lines:
         category, _, _ = outcome.get_result()
         outcome.force_result((category, "", ""))
 
-    def pytest_sessionfinish(self, exitstatus):
-        self.status = exitstatus
+    def pytest_sessionfinish(self, session, exitstatus):
+        self.has_failed |= self.counts["FAILED"] > 0 or exitstatus not in (0, pytest.ExitCode.NO_TESTS_COLLECTED)
+        session.exitstatus = int(self.has_failed)
 
     def pytest_unconfigure(self):
-        failed = self.counts["FAILED"] or int(self.status not in (0, pytest.ExitCode.NO_TESTS_COLLECTED))
+        failed = self.counts["FAILED"] or int(self.has_failed)
         skipped = f", {self.counts['skipped']} skipped" if self.counts["skipped"] else ""
         print(f"{self.counts['ok']} passed, {failed} failed{skipped}", flush=True)
 
@@ -146,6 +153,16 @@ def pytest_runtest_logreport(report):
     """A worker can send only plain values, but the parameters of a subtest may be any objects."""
     if hasattr(report, "context"):
         report.context.kwargs.update({key: repr(value) for key, value in report.context.kwargs.items()})
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    """pytest 7 queues the skips of subtests together with failures, and would report a skip in place of a failure."""
+    queued = getattr(item, "_excinfo", None) or []
+    failures = [e for e in queued if not e.errisinstance(pytest.skip.Exception)]
+    if failures or call.excinfo:
+        queued[:] = failures
+    yield
 
 
 def pytest_configure(config):

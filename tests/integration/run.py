@@ -99,7 +99,7 @@ def run_pytest(arguments, env):
         pid, status = os.wait()
     child.returncode = os.waitstatus_to_exitcode(status)
     kill_children()
-    return 130 if received else int(child.returncode not in (0, 5))
+    return 130 if received else int(child.returncode != 0)
 
 
 def main():

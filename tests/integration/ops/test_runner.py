@@ -12,7 +12,7 @@ from harness import TOP, scratch_dir, wait_until
 from process import identity
 
 SAMPLE = """
-import pathlib, subprocess, threading, unittest
+import pathlib, signal, subprocess, threading, unittest
 import pytest
 
 def start_daemon():
@@ -35,10 +35,10 @@ class Runner(unittest.TestCase):
         for name in ("run.py", "conftest.py", "pytest.ini"):
             shutil.copy(os.path.join(TOP, "tests/integration", name), self.dir)
 
-    def start(self, methods, *options):
-        """Start run.py on a class with these methods."""
+    def start(self, methods, *options, after=""):
+        """Start run.py on a class with these methods. `after` is the rest of the file."""
         with open(os.path.join(self.dir, "test_sample.py"), "w", encoding="utf-8") as f:
-            f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    "))
+            f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    ") + after)
         env = {**os.environ, "TRIB_BUILD": self.dir, "PYTHONPATH": os.pathsep.join(sys.path)}
         running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), *options], env=env, text=True,
                                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
@@ -71,6 +71,36 @@ class Runner(unittest.TestCase):
             """, "--jobs", "2")
 
         self.assert_ends(running, 1, "1 passed, 2 failed, 1 skipped")
+
+    def test_a_skipped_subtest_hides_no_failure(self):
+        running = self.start("""
+            def test_1_fails_in_a_subtest(self):
+                with self.subTest():
+                    self.skipTest("no reason")
+                with self.subTest():
+                    self.fail()
+            def test_2_fails_after_its_subtests(self):
+                for _ in range(2):
+                    with self.subTest():
+                        self.skipTest("no reason")
+                self.fail()
+            """)
+
+        self.assert_ends(running, 1, "0 passed, 2 failed")
+
+    def test_a_signal_between_two_tests_fails_the_run(self):
+        running = self.start("""
+            @classmethod
+            def tearDownClass(cls):
+                signal.raise_signal(signal.SIGTERM)
+            def test_passes(self):
+                pass
+            """, after="class Later(unittest.TestCase):\n    def test_does_not_start(self): pass\n")
+
+        self.assert_ends(running, 1, "1 passed, 1 failed")
+
+    def test_a_skipped_file_is_counted(self):
+        self.assert_ends(self.start("raise unittest.SkipTest('no reason')"), 0, "0 passed, 0 failed, 1 skipped")
 
     def test_a_file_that_cannot_be_imported_fails_the_run(self):
         self.assert_ends(self.start("import no_such_module"), 1, "0 passed, 1 failed")
