@@ -126,7 +126,7 @@ class Clock:
 
 
 @unittest.skipUnless(glob.glob(FAKETIME), "libfaketime is not installed")
-class Patience(Reported, WantsCase):
+class PatienceCase(Reported, WantsCase):
     """The tests move HQ's clock."""
 
     def live(self, card):
@@ -134,6 +134,25 @@ class Patience(Reported, WantsCase):
         self.setUp()  # sends the heartbeats
         self.b.verdict(self.b.want(card))
 
+
+class PatienceAtTheStart(PatienceCase):
+    """This test needs its own chain, in which no store has applied anything yet."""
+
+    def test_an_hq_that_starts_gives_every_store_its_minute(self):
+        card = "60010000"
+        self.a.open(card)
+        self.a.sync()
+        clock = Clock(self.chain.dir)
+        with clock:
+            self.restart_hq()
+        for _ in range(3):
+            clock.move(2)
+            self.live(card)
+        self.assertEqual([store.code for store in self.stores if self.is_logged("down_stalled",
+                                                                                store.code)], [])
+
+
+class Patience(PatienceCase):
     def test_a_store_that_ignores_recalls_for_a_minute_is_named_and_asked_no_more(self):
         card = "60010001"
         self.a.open(card)
@@ -173,19 +192,6 @@ class Patience(Reported, WantsCase):
         self.a.sync()
         self.b.granted(want)
         self.prove()
-
-    def test_an_hq_that_starts_gives_every_store_its_minute(self):
-        card = "60010000"  # this test is first by its name: no store has applied anything yet
-        self.a.open(card)
-        self.a.sync()
-        clock = Clock(self.chain.dir)
-        with clock:
-            self.restart_hq()
-        for _ in range(3):
-            clock.move(2)
-            self.live(card)
-        self.assertEqual([store.code for store in self.stores if self.is_logged("down_stalled",
-                                                                                store.code)], [])
 
     def test_a_store_that_does_not_get_what_it_is_sent_is_named(self):
         card = "60010002"
