@@ -28,9 +28,13 @@ class Clocks(unittest.TestCase):
         cls.chain.open_cards()
 
     def setUp(self):
-        """The test before may have stopped a daemon, and each link takes its time to come back."""
+        """The test before may have stopped a daemon, and each link takes its time to come back. A restarted HQ
+        lists a store as online by its last heartbeat, even before the store's relay has connected again. So we also
+        wait until value moves both ways, while all clocks are right."""
         wait_until(lambda: {row["state"] for row in self.chain.tribctl("store", "list")} ==
                    {"online"}, 60, "all stores are online at HQ, which")
+        wait_until(lambda: self.chain.sell("0101", "0201") == self.chain.sell("0201", "0101") == "sold", 60,
+                   "each region gets the other's value, which")
 
     def set_clock(self, name, seconds):
         self.chain.set_clock(name, seconds)
@@ -125,7 +129,7 @@ class Clocks(unittest.TestCase):
         return [datetime.datetime.fromisoformat(row["last_seen"].replace("Z", "+00:00"))
                 for row in rows if row["last_seen"] is not None]
 
-    def test_signs_of_incarnation_from_a_year_ahead_are_set_right(self):
+    def test_times_of_last_contact_from_a_year_ahead_are_set_right(self):
         store = self.chain.store("0101")
         for name in ("hq", "relay-1"):
             self.set_clock(name, 365 * DAY)
