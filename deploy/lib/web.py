@@ -32,11 +32,14 @@ def call(url, method="GET", token=None, body=None, headers=None, timeout=10):
     return answer.status, answer.headers, value
 
 
-def wait_until(condition, seconds, every=0.02):
-    """The condition's first true value, or its last value when the time is over."""
-    deadline = time.monotonic() + seconds
+def wait_until(condition, seconds, every=0.02, longest=0):
+    """The condition's first true value, or its last value when the time is over.
+
+    The pause between two checks is `every` seconds. In a long wait it grows to `longest` seconds, if that is more."""
+    began = time.monotonic()
     while True:
         value = condition()
-        if value or time.monotonic() >= deadline:
+        waited = time.monotonic() - began
+        if value or waited >= seconds:
             return value
-        time.sleep(every)
+        time.sleep(max(every, min(waited / 5, longest)))

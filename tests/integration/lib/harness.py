@@ -42,7 +42,8 @@ def program(name):
 
 def wait_until(condition, bound=60, what="the condition", every=0.02):
     """Wait until the condition is true; returns its value. AssertionError after the bound (s)."""
-    value = _wait_until(condition, bound, every)
+    # Many conditions start a program. At fifty checks a second they would take a core from the other tests.
+    value = _wait_until(condition, bound, every, longest=0.25)
     if not value:
         raise AssertionError(f"{what} did not hold within {bound} s")
     return value
