@@ -1,5 +1,7 @@
 """An adjustment of a balance takes effect with dual approval."""
 
+import pytest
+
 from approvers import Approvers
 from harness import wait_until
 from incarnations_case import REASON
@@ -29,6 +31,7 @@ class Adjust(RestoreCase):
         found = self.chain.tribctl("account", "show", self.account)
         return found["principal"], found["bonus"], found["points"]
 
+    @pytest.mark.slow(seconds=22)
     def test_it_is_done_wholly_or_not_at_all(self):
         self.assertIn("all to add", self.propose("--principal", 1, "--points", -1))
         self.assertIn("less than", self.approve(self.propose("--principal", -1, "--bonus", -1)))
@@ -59,6 +62,7 @@ class Adjust(RestoreCase):
         self.assertIn("another reason", self.approvers.run(*command)[1])
         self.assertEqual(self.balance(), (8500, 0, 20))
 
+    @pytest.mark.slow(seconds=24)
     def test_books_that_are_restored_get_it_again_but_not_twice(self):
         proposal = self.propose("--principal", 500)
         night = self.night()

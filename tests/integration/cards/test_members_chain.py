@@ -7,6 +7,8 @@ import os
 import pathlib
 import struct
 
+import pytest
+
 from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
@@ -228,6 +230,7 @@ class WithSettings(Joining, IncarnationsCase):
         wait_until(lambda: prices(self.other) == prices(self.host))
 
 
+@pytest.mark.slow(seconds=26)
 class Forgotten(Joining, RestoreCase):
 
     def test_while_his_store_is_offline_and_then_hq_is_restored(self):

@@ -6,6 +6,8 @@ import json
 import pathlib
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from console_case import ConsoleCase, yuan
 from harness import TOP, http, wait_until
 from incarnations_case import REASON
@@ -84,6 +86,7 @@ class Pages(ConsoleCase):
         self.page.see("when a second user has approved them", ".change-form")
         self.page.submit(reason, refused)
 
+    @pytest.mark.slow(seconds=66)
     def test_rules_are_edited_tried_proposed_approved_and_rolled_out(self):
         before = self.newest()
         file, lists = self.source(f"rules/{before}")
@@ -166,6 +169,7 @@ class Pages(ConsoleCase):
             " GROUP BY 1 ORDER BY 1 DESC"))
         self.page.look("offers")
 
+    @pytest.mark.slow(seconds=16)
     def test_proposals_are_made_taken_back_and_rejected_by_the_keyboard(self):
         page, before = self.page, self.newest()
 
@@ -209,6 +213,7 @@ class Pages(ConsoleCase):
                           self.newest()),
                          ([["rejected", "approver1"]], before))
 
+    @pytest.mark.slow(seconds=12)
     def test_a_draft_outlives_a_visit_and_a_failure_until_it_is_discarded(self):
         page = self.page
         self.edit()
@@ -345,6 +350,7 @@ class Pages(ConsoleCase):
     def sold_today(self, store):
         return self.number(f"SELECT sum(sales) FROM book.day WHERE store = '{store}'")
 
+    @pytest.mark.slow(seconds=15)
     def test_while_a_region_is_offline_it_sees_what_hq_cannot(self):
         before = self.sold_today("0201")
         self.till("0201", "sales", order_no="CUT", card_no="60201", amount=4321)
@@ -365,6 +371,7 @@ class Pages(ConsoleCase):
         self.assertEqual(self.page.rows()[0][2], f"≥ {yuan(before)}")
         self.page.look("region-offline-hq")
 
+    @pytest.mark.slow(seconds=15)
     def test_without_hq_a_manager_signs_in_at_his_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
         self.chain.kill(self.chain.hq())

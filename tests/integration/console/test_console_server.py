@@ -8,6 +8,8 @@ import re
 import sys
 import unittest
 
+import pytest
+
 import console
 from harness import BUILD, TOP, Chain, wait_until
 from listeners import address_of, tls_context
@@ -195,6 +197,7 @@ class Reasons(unittest.TestCase):
         self.assertEqual([sentence for sentence in sentences if sentence not in sources], [])
 
 
+@pytest.mark.slow(seconds=17)
 class Sums(unittest.TestCase):
     def test_today_and_last_week_are_the_journal_s_sums(self):
         """This is the small form of `tests/bench/run console`, which fails if they are not."""

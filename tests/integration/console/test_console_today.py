@@ -3,6 +3,8 @@
 import datetime
 import zoneinfo
 
+import pytest
+
 from console_case import ConsoleCase, yuan
 from harness import http, wait_until
 from incarnations_case import REASON
@@ -73,6 +75,7 @@ class Today(ConsoleCase):
         self.page.see("Last day closed")
         self.assertEqual([row[0] for row in self.page.rows()], ["0201Wulinmen", "0202Binjiang"])
 
+    @pytest.mark.slow(seconds=13)
     def test_with_an_offline_store_nothing_is_shown_as_zero(self):
         def is_offline():
             """Today goes by the books, and Stores by what HQ has heard since it last wrote there."""
@@ -92,6 +95,7 @@ class Today(ConsoleCase):
         self.page.see("check the router", ".el-drawer")
         self.page.look("stores-detail")
 
+    @pytest.mark.slow(seconds=13)
     def test_all_online_stores_are_found_and_opened_by_the_keyboard(self):
         self.visit("finance1", "/stores")
         self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
@@ -122,6 +126,7 @@ class Today(ConsoleCase):
         self.assertEqual(self.page.js("return document.querySelectorAll('main script, main img').length"), 0)
         self.page.look("odd-names", phone=True)
 
+    @pytest.mark.slow(seconds=14)
     def test_without_hq_old_figures_stay(self):
         self.visit("finance1", "/stores")
         self.page.type("Number or name", "020")
@@ -162,6 +167,7 @@ class Today(ConsoleCase):
         self.page.refresh()
         self.page.see("Your session has ended", "dialog")
 
+    @pytest.mark.slow(seconds=16)
     def test_users_without_an_approver_are_warned_before_they_submit(self):
         for name, words in (("finance1", "when a second user has approved"),
                             ("approver1", "as soon as you submit it")):

@@ -7,6 +7,8 @@ import json
 import pathlib
 import sqlite3
 
+import pytest
+
 import bill_files
 from console_case import ConsoleCase, yuan
 from harness import http, wait_until
@@ -227,6 +229,7 @@ class Work(ConsoleCase):
         page.submit()
         wait_until(lambda: not page.texts(".decision"))
 
+    @pytest.mark.slow(seconds=14)
     def test_an_auditor_only_looks_and_each_screen_says_when_it_is_stale(self):
         page, proposal = self.page, self.propose_adjustment("support1", "0102", 1)
         self.addCleanup(self.ask, "support1", f"POST proposals/{proposal}/reject", WHY)
@@ -256,6 +259,7 @@ class Work(ConsoleCase):
 
     # Day close
 
+    @pytest.mark.slow(seconds=26)
     def test_day_that_differs_is_explained(self):
         page = self.page
         self.till("0102", f"days/{self.day}/close", early=True, operator="wang", pos={"stored_value": 8400})
@@ -314,6 +318,7 @@ class Work(ConsoleCase):
         wait_until(is_said, what="an offline store")
         self.page.see("can be spent only there", ".held")
 
+    @pytest.mark.slow(seconds=18)
     def test_exception_is_written_off_by_two_users(self):
         page, host = self.page, self.chain.store("0201")
         self.visit("finance1", "/exceptions")
@@ -354,6 +359,7 @@ class Work(ConsoleCase):
             self.number("SELECT count(*) FROM trib.exception WHERE state = 'open' AND kind = 'quarantined'"), 0)
         self.expect_activities_to_add_up(account)
 
+    @pytest.mark.slow(seconds=14)
     def test_of_two_who_decide_at_once_the_second_is_notified(self):
         page = self.page
         before = self.balance(self.accounts["0101"])
@@ -421,6 +427,7 @@ class Work(ConsoleCase):
         return self.number(f"SELECT sum({column}) FROM book.settlement WHERE period = '{self.day[:7]}' AND {debtor}"
                            f" AND {creditor}")
 
+    @pytest.mark.slow(seconds=23)
     def test_settlement_has_the_figures_of_the_books(self):
         page = self.page
         self.visit("finance1", "/settlements")
@@ -546,6 +553,7 @@ class Work(ConsoleCase):
         self.assertEqual(
             self.chain.sql("SELECT id FROM book.exception WHERE kind = 'refund_claimed' AND state = 'open'"), [])
 
+    @pytest.mark.slow(seconds=14)
     def test_with_300_stores_each_day_of_a_month_is_in_the_grid(self):
         page = self.page
         earlier = (datetime.date.fromisoformat(self.day) - datetime.timedelta(days=n) for n in range(2, 66))

@@ -8,6 +8,8 @@ import subprocess
 import unittest
 from unittest import mock
 
+import pytest
+
 from approvers import Approvers
 from harness import Chain, cluster, http, wait_until
 from hostile import NOW_MS, HostileCase
@@ -176,6 +178,7 @@ class Store(unittest.TestCase):
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (200, "approved"))
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (409, "already_decided"))
 
+    @pytest.mark.slow(seconds=10)
     def test_hq_is_not_ready_while_a_lock_stops_all_booking(self):
         hq = self.chain.hq()
         with subprocess.Popen([cluster.pick_psql(), "-XAtq", "-d", hq["postgres"]], text=True,

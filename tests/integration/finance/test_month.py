@@ -5,6 +5,8 @@ import os
 import sys
 import unittest
 
+import pytest
+
 from harness import BUILD, TOP
 
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
@@ -13,6 +15,7 @@ import bench  # noqa: E402
 import bench_month  # noqa: E402
 
 
+@pytest.mark.slow(seconds=15)
 class Month(unittest.TestCase):
     def test_twelve_kinds_of_faults_are_named(self):
         with bench.scratch() as directory:

@@ -6,6 +6,8 @@ import subprocess
 import unittest
 from datetime import date, timedelta
 
+import pytest
+
 from harness import Chain, wait_until
 
 
@@ -52,6 +54,7 @@ class Reports(unittest.TestCase):
         """What the role sees of a view."""
         return self.chain.sql(f"set session authorization {role}; select * from book.{view}")
 
+    @pytest.mark.slow(seconds=12)
     def test_finance_sees_every_view_whole(self):
         for view in self.views:
             with self.subTest(view=view):

@@ -5,6 +5,8 @@ import collections
 import html
 import re
 
+import pytest
+
 from console_case import open_browser, yuan
 from harness import http, wait_until
 from months_case import DECEMBER, ENTITIES, RULES, MonthsCase
@@ -106,6 +108,7 @@ class Settlement(MonthsCase):
         self.refund(self.b, sale)  # the member gets all of it as principal, so B gives back all that it got
         self.assertEqual(self.new_payments(), {})
 
+    @pytest.mark.slow(seconds=21)
     def test_year_s_last_month_is_closed_in_the_console_with_the_figures_that_it_shows(self):
         """It is the last test, since December takes nothing after it."""
         self.sell(self.b, self.bonus_card(self.a, "mixed")[0], 6000)

@@ -6,6 +6,8 @@ import re
 import shlex
 import unittest
 
+import pytest
+
 from harness import wait_until
 from machine import Machine
 
@@ -18,6 +20,7 @@ CONFIG = {
 }
 
 
+@pytest.mark.slow(seconds=35)
 class Booted(unittest.TestCase):
     """One machine with all three services."""
 

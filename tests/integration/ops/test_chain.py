@@ -12,6 +12,8 @@ import threading
 import time
 import unittest
 
+import pytest
+
 import harness
 from harness import TOP, processes_of, program, scratch_dir, wait_until
 from ports import keep_port
@@ -135,6 +137,7 @@ class Usage(unittest.TestCase):
         self.assertIn("没有连锁环境", errors)
 
 
+@pytest.mark.slow(seconds=37)
 class Lifecycle(unittest.TestCase):
     """A small chain through the command line."""
 

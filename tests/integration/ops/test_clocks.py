@@ -6,6 +6,8 @@ import json
 import os
 import unittest
 
+import pytest
+
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from harness import wait_until
@@ -97,6 +99,7 @@ class Clocks(unittest.TestCase):
         self.assertLessEqual(abs((day - datetime.date.today()).days), 1)
         return day
 
+    @pytest.mark.slow(seconds=10)
     def test_a_host_with_an_empty_battery_sells_while_hq_clock_is_wrong(self):
         store = self.chain.store("0101")
         self.set_clock("store-0101", -3650 * DAY)

@@ -13,6 +13,8 @@ import threading
 import unittest
 import xml.etree.ElementTree
 
+import pytest
+
 import demo_proof
 from harness import TOP, Chain, processes_of, scratch_dir, wait_until
 
@@ -34,6 +36,7 @@ class ForScripts(unittest.TestCase):
         self.assertIn("down", texts)
         self.assertIn("offline", texts)
 
+    @pytest.mark.slow(seconds=22)
     def test_the_story_is_shown_and_the_last_line_is_json(self):
         directory = scratch_dir()
         self.addCleanup(shutil.rmtree, directory)
@@ -128,6 +131,7 @@ class InATerminal(unittest.TestCase):
                     return words[words.index("--dir") + 1]
         self.fail("no tills are at work")
 
+    @pytest.mark.slow(seconds=16)
     def test_it_shows_stores_and_story_follows_the_size_and_ends_by_ctrl_c(self):
         terminal = Terminal([DEMO, "--stores", "2", "--regions", "1", "--seconds", "600"], 80, 24)
         self.addCleanup(terminal.close)

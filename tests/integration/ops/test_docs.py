@@ -9,6 +9,8 @@ import shutil
 import subprocess
 import unittest
 
+import pytest
+
 import pages
 from harness import BUILD, TOP, cluster, processes_of, scratch_dir, wait_until
 from machine import Machine
@@ -173,6 +175,7 @@ class Judgement(unittest.TestCase):
         self.expect("<!-- sh\nb=2\n-->\n```sh\ntest $b = 2\nexit\n```\n", "ended the shell")
 
 
+@pytest.mark.slow(seconds=368)
 class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
 

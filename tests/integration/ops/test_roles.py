@@ -6,6 +6,8 @@ import os
 import pathlib
 import re
 
+import pytest
+
 from harness import TOP
 from hq_case import HQ, PASSWORD, WHY, HqCase
 
@@ -270,6 +272,7 @@ class Roles(HqCase):
             calls = calls if "–" in words else None
             yield words[-1]
 
+    @pytest.mark.slow(seconds=12)
     def test_the_guide_s_table_is_what_each_role_can_do(self):
         self.prepare()
         rows = [(en, zh, list(self.row(prepare))) for en, zh, prepare in ACTIONS]

@@ -7,6 +7,8 @@ import subprocess
 import tempfile
 import unittest
 
+import pytest
+
 from harness import BUILD, TOP, Chain, wait_until
 from wire import UP, downs, entries, messages, next_head, seed
 
@@ -116,6 +118,7 @@ class Upgrade(unittest.TestCase):
             "select 1 from trib.incarnation join trib.store using (store)"
             f" where code = '{store}' and down_applied = down_seq") != []
 
+    @pytest.mark.slow(seconds=39)
     def test_an_older_chain_is_migrated_and_its_stores_learn_the_new_kinds_once(self):
         hq = self.chain.hq()
         self.chain.kill(hq)

@@ -9,6 +9,8 @@ import subprocess
 import sys
 import unittest
 
+import pytest
+
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 import chaos_power  # noqa: E402
@@ -37,6 +39,7 @@ except sqlite3.Error as error:
 """
 
 
+@pytest.mark.slow(seconds=30)
 class Killed(unittest.TestCase):
     """A short run; tests/chaos/run makes longer ones."""
 

@@ -1,5 +1,7 @@
 """Two hosts have the same keys and the same journal. The one that was there first goes on selling."""
 
+import pytest
+
 from clones_case import ClonesCase
 from harness import wait_until
 from incarnations_case import REASON
@@ -50,6 +52,7 @@ class Copied(ClonesCase):
         self.wait_incarnations(("active", 700))
         self.prove()
 
+    @pytest.mark.slow(seconds=10)
     def test_relay_and_hq_restart_and_still_know_the_newest_run(self):
         first = self.wait_known()
         image = self.image()
@@ -94,6 +97,7 @@ class Copied(ClonesCase):
         self.prove("journal_copied")
 
 
+@pytest.mark.slow(seconds=42)
 class Quiet(ClonesCase):
     """HQ waits for only a second of silence."""
 

@@ -11,6 +11,8 @@ import subprocess
 import threading
 import unittest
 
+import pytest
+
 from harness import TOP, Chain, http, processes_of, wait_until
 
 
@@ -78,6 +80,7 @@ class BackupCase(unittest.TestCase):
                          [[str(balance)]])
 
 
+@pytest.mark.slow(seconds=45)
 class Lost(BackupCase):
 
     def trade(self, code, is_over):
@@ -127,6 +130,7 @@ class Lost(BackupCase):
         self.backup("--dir", *glob.glob(f"{self.second}/before-*"), "restore", f"{self.second}/earlier")
 
 
+@pytest.mark.slow(seconds=88)
 class Watched(BackupCase):
 
     def test_a_receiver_that_hangs_is_left_out_until_it_has_caught_up(self):

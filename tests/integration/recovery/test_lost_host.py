@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 
@@ -155,10 +157,12 @@ class ComesBack(IncarnationsCase):
             self.sell(self.other, card, self.of_card(card))
         return balances
 
+    @pytest.mark.slow(seconds=16)
     def test_before_the_release(self):
         self.assertEqual(self.comes_back_through_a_relay_that_was_offline(False), (3500, 7000))
         self.prove("refunded_twice", loss=2000)
 
+    @pytest.mark.slow(seconds=10)
     def test_after_the_release(self):
         self.assertEqual(self.comes_back_through_a_relay_that_was_offline(True), (5000, 7000))
         self.prove("refunded_twice", "spent_twice", loss=3500)

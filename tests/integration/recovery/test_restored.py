@@ -4,6 +4,8 @@ import os
 import shutil
 import subprocess
 
+import pytest
+
 from doctor_case import Examining
 from harness import TOP, Chain, scratch_dir, wait_until
 from programs import pick_psql, run_program
@@ -11,6 +13,7 @@ from programs import pick_psql, run_program
 POSTGRES = f"{TOP}/deploy/postgres.sh"
 
 
+@pytest.mark.slow(seconds=48)
 class Restored(Examining):
     """A chain, and a second server of PostgreSQL."""
 

@@ -1,5 +1,7 @@
 """What was decided about cards comes back after HQ's database was restored from an older backup."""
 
+import pytest
+
 from cards_case import TODAY, Cards
 from harness import wait_until
 from restore_case import RestoreCase
@@ -10,6 +12,7 @@ TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE
           "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
 
 
+@pytest.mark.slow(seconds=58)
 class Restored(Cards, RestoreCase):
 
     def manage(self, host, what, **body):

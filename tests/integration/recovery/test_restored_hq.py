@@ -1,5 +1,7 @@
 """HQ's database is restored from an older backup, and HQ recovers the lost data from the chain."""
 
+import pytest
+
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
 from restore_case import RestoreCase
@@ -19,6 +21,7 @@ STATE = (
 MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_log"
 
 
+@pytest.mark.slow(seconds=162)
 class AfterABusyDay(RestoreCase):
     """The dump is older than a new relay, a new store, new rules, a replaced host and a revoked store."""
 
@@ -139,6 +142,7 @@ class AfterABusyDay(RestoreCase):
         self.assertEqual(self.of_card(card), 50)
 
 
+@pytest.mark.slow(seconds=44)
 class WithAnOfflineRegion(RestoreCase):
 
     def test_a_user_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):

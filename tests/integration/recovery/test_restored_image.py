@@ -4,6 +4,8 @@ import contextlib
 import os
 import sqlite3
 
+import pytest
+
 from approvers import Approvers
 from clones_case import ClonesCase
 from harness import http, wait_until
@@ -60,6 +62,7 @@ class Restored(RestoredCase):
         self.top_up(self.host, self.old, 100, headers={"Trib-Witness": witness})
         self.prove("journal_copied")
 
+    @pytest.mark.slow(seconds=12)
     def test_without_a_witness_all_of_the_wrong_branch_is_booked(self):
         self.restore_without_line()
         new, phone = f"7{self.code}", "13800138000"
@@ -111,6 +114,7 @@ class Restored(RestoredCase):
         self.prove("journal_copied")
 
 
+@pytest.mark.slow(seconds=17)
 class Killed(RestoredCase):
 
     def die_at(self, node, point):

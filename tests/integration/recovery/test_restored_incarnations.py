@@ -1,5 +1,7 @@
 """Shows what HQ does when its books are unverified or restored, and hosts or relays are gone."""
 
+import pytest
+
 from approvers import Approvers
 from harness import TOP, ChainError, wait_until
 from incarnations_case import REASON
@@ -7,6 +9,7 @@ from restore_case import RestoreCase
 from tier_rules import RULES, publish
 
 
+@pytest.mark.slow(seconds=100)
 class Gone(RestoreCase):
 
     def test_only_another_database_waits_for_a_region_that_is_offline(self):

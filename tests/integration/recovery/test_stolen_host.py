@@ -1,5 +1,7 @@
 """Shows what a thief can do with a host and its valid keys, and how HQ shuts that host out."""
 
+import pytest
+
 from approvers import Approvers
 from harness import wait_until
 from hostile import DAY, NOW_MS
@@ -183,6 +185,7 @@ class Table(WantsCase):
         self.assertEqual([self.takes("back", fen) for fen in (701, 700)], [False, True])
         self.ends_with("shop_limit_reached")
 
+    @pytest.mark.slow(seconds=15)
     def test_60_days_just_below_the_limit_do_not_raise_it(self):
         cards, thief = [f"daily{i}" for i in range(184)], self.thief
         self.fill_pool(cards, 400000)

@@ -1,6 +1,8 @@
 """A relay with stolen keys between a real HQ and real stores. HQ or the store notices what it
 changes, drops, replays or swaps, and nothing of it is booked."""
 
+import pytest
+
 import wire
 from bad_relay import BadRelayCase
 from harness import wait_until
@@ -65,6 +67,7 @@ class Up(BadRelayCase):
         self.chain.wait_booked(30)  # the store sent it again
         self.recovers()
 
+    @pytest.mark.slow(seconds=15)
     def test_stores_swapped(self):
         def rename(batch):
             batch.stream.node = self.nodes["0102"]
@@ -76,6 +79,7 @@ class Up(BadRelayCase):
         self.assertEqual((self.booked("0101"), self.booked("0102")), (before, other))
         self.recovers()
 
+    @pytest.mark.slow(seconds=15)
     def test_forged_signature(self):
         def forge(batch):
             batch.head.CopyFrom(self.relay.sign_key.sign("trib.head.v1", batch.head.payload))

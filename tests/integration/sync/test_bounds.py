@@ -4,6 +4,8 @@ beyond all bounds, and cards with very many tiny lots."""
 import json
 import subprocess
 
+import pytest
+
 from harness import wait_until
 from hq_link_case import Lock
 from prometheus import get
@@ -151,6 +153,7 @@ class Bounds(WantsCase):
         self.assertEqual(self.b.verdict(self.b.want(card)).facts.points, HELD_MAX)
         self.prove()
 
+    @pytest.mark.slow(seconds=11)
     def test_a_store_whose_points_overflow_stops_alone(self):
         """Points on their way to a store must arrive with its next entry, even if that goes into
         quarantine. With nine million entries a store could have so many that they do not fit."""

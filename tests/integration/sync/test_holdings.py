@@ -9,6 +9,8 @@ import os
 import threading
 import unittest
 
+import pytest
+
 from harness import Chain, wait_until
 from tills import Card, Lane
 
@@ -174,6 +176,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual((repeated.status, repeated.is_replay), (201, True))
         self.assertEqual(repeated.body["txn"], done.body["txn"])
 
+    @pytest.mark.slow(seconds=16)
     def test_what_an_offline_home_took_in_may_be_there(self):
         card = self.card()
         self.chain.wait_booked()
@@ -290,6 +293,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(answer.status, 201, answer)
         self.assertEqual(answer.body["balance"]["principal"], 0)
 
+    @pytest.mark.slow(seconds=14)
     def test_a_storm_of_recalls(self):
         cards = [f"storm-{n}" for n in range(STORM_CARDS)]
 

@@ -7,6 +7,8 @@ import subprocess
 import threading
 import unittest
 
+import pytest
+
 import wire
 from harness import Chain, http, wait_until
 from hq_link_case import Lock, Relay, enroll, now_ms
@@ -269,6 +271,7 @@ class Link(Api, unittest.TestCase):
         self.assertEqual(ask(self.relay, unknown), "bad_code")
 
 
+@pytest.mark.slow(seconds=12)
 class FullRegion(Api, unittest.TestCase):
     """A region with as many stores as its roster can name."""
 

@@ -12,6 +12,8 @@ import time
 import unittest
 import urllib.request
 
+import pytest
+
 from harness import BUILD, TOP, scratch_dir, wait_until
 
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
@@ -128,6 +130,7 @@ class FullSpool(unittest.TestCase):
             wait_for_copy(3)
         self.finish(feed)
 
+    @pytest.mark.slow(seconds=16)
     def test_small_rows_are_joined_when_their_day_is_over(self):
         """Two stores send a few entries at a time, all of one day that is long ago."""
         self.hq.stop()

@@ -4,6 +4,8 @@ tests/bench/run lines measures the same in full size."""
 
 import unittest
 
+import pytest
+
 from harness import Chain, wait_until
 from slow_line import BUSY, Line, SlowLine
 
@@ -11,6 +13,7 @@ LINES = 350  # of a receipt that is nearly as large as a till may send
 LOTS = 512  # that pay for it; with them its entry is nearly as large as any may be
 
 
+@pytest.mark.slow(seconds=66)
 class Lines(unittest.TestCase):
     """One chain; each test makes another of its lines bad."""
 

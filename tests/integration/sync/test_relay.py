@@ -7,6 +7,8 @@ import subprocess
 import urllib.error
 import urllib.request
 
+import pytest
+
 import wire
 from harness import wait_until
 from relay_case import REGION, RELAY, RelayCase
@@ -145,6 +147,7 @@ class Good(RelayCase):
         store.link.send(envelope(heartbeat=messages().Heartbeat(clock_ms=5, health=[health])))
         return health
 
+    @pytest.mark.slow(seconds=10)
     def test_health_after_a_clock_was_turned_back_counts(self):
         self.a.go_online(self.relay)
         for clock_ms in (9_000_000, 5):

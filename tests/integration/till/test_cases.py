@@ -9,6 +9,8 @@ import os
 import threading
 import unittest
 
+import pytest
+
 from harness import Chain, wait_until
 from tills import Card, Lane
 
@@ -183,6 +185,7 @@ class Cases(unittest.TestCase):
         self.assertEqual([lot["principal"] + lot["bonus"] for lot in card.now()["lots"]
                           if lot["unit"] == "value"], [60000])
 
+    @pytest.mark.slow(seconds=23)
     def test_S6(self):
         card, sale = self.after_S1()
         lows, failures = [], []

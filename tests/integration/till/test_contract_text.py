@@ -8,6 +8,8 @@ import shutil
 import tempfile
 import unittest
 
+import pytest
+
 import npm
 from contract_case import CONTRACT, ELSEWHERE, Case
 from harness import TOP, scratch_dir
@@ -183,6 +185,7 @@ class Redocly(Packages):
             status, output = self.lint(path)
         self.assertEqual(status, 1, output)
 
+    @pytest.mark.slow(seconds=40)
     def test_a_till_s_day_goes_as_the_workflow_says(self):
         self.card()
         journal = self.expect(200, None, "GET", "/v1/journal", token="admin")["items"]
@@ -194,6 +197,7 @@ class Redocly(Packages):
         self.assertRegex(output, r"Workflows: 1 passed, 1 total")
 
 
+@pytest.mark.slow(seconds=11)
 class GeneratedClient(Packages):
     """A client that openapi-typescript made of the contract, in TypeScript's strictest mode."""
 

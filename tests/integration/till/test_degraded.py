@@ -11,6 +11,8 @@ import threading
 import time
 import unittest
 
+import pytest
+
 import wire
 from clock_host import HAS_FAKETIME, ClockHost
 from harness import BUILD, wait_until
@@ -175,6 +177,7 @@ class Disk(Trading, unittest.TestCase):
         self.volume.empty()
         self.expect_recovery()
 
+    @pytest.mark.slow(seconds=14)
     def test_tills_at_work_while_the_disk_fills_and_empties_lose_nothing(self):
         done, is_over = [], threading.Event()
 

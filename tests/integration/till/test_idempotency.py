@@ -18,6 +18,8 @@ import signal
 import sys
 import unittest
 
+import pytest
+
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lib"))  # when run as a program
 
 from harness import Chain
@@ -65,6 +67,7 @@ def show(counts):
         print(f"    {name:32} {counts[name]:7}", flush=True)
 
 
+@pytest.mark.slow(seconds=19)
 class Generated(unittest.TestCase):
     """Random histories of a store."""
 
@@ -75,6 +78,7 @@ class Generated(unittest.TestCase):
             self.assertGreater(counts[mark], 0, mark)
 
 
+@pytest.mark.slow(seconds=26)
 class Booked(unittest.TestCase):
     """The same in a chain whose link breaks, too."""
 
