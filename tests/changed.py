@@ -132,9 +132,11 @@ def main():
     programs = Programs(os.path.abspath(build))
     change = changed_files()
     is_all = bool(change & set(EVERYTHING))
-    tests = meson_tests(programs, change) if set(groups) - {"format", "integration"} else []
+    tests = meson_tests(programs, change) if set(groups) - {"format", "tidy", "integration"} else []
     for group in groups:
-        if group == "format":
+        if group == "tidy":  # it always reads all files
+            names, n = ["tidy"] if change else [], 1
+        elif group == "format":
             every = run("git", "-c", f"safe.directory={TOP}", "ls-files", "-co", "--exclude-standard",
                         "*.c", "*.h")
             names, n = [f for f in every if (f in change or ".clang-format" in change)
