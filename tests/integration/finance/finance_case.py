@@ -1,18 +1,16 @@
 """A chain for the tests of days and bills. Each test takes stores of its own."""
 
 import datetime
-import itertools
 import os
 import unittest
 
-from harness import Chain
+from harness import Chain, Numbered
 
 CHINA = datetime.timezone(datetime.timedelta(hours=8))
 WHY = ("--reason", "a test")
 
 
-class FinanceCase(unittest.TestCase):
-    numbers = itertools.count(1)
+class FinanceCase(Numbered, unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):

@@ -1,9 +1,8 @@
 """What the tests of moved stores and lost relays share."""
 
-import itertools
 import unittest
 
-from harness import Chain, http, wait_until
+from harness import Chain, Numbered, http, wait_until
 
 WHY = ("--reason", "test")
 
@@ -40,10 +39,8 @@ class RelayChain(Chain):
         self.start(node)
 
 
-class AssignmentCase(unittest.TestCase):
+class AssignmentCase(Numbered, unittest.TestCase):
     """Each test starts a chain of its own."""
-
-    numbers = itertools.count(1)
 
     def begin(self, **shape):
         """Start the chain, and wait until HQ knows that each store has its settings."""

@@ -10,6 +10,7 @@ import atexit
 import contextlib
 import csv
 import gzip
+import itertools
 import json
 import os
 import pathlib
@@ -74,6 +75,15 @@ def read_rows(path, limit=None):
     with opened(path, "rt", encoding="utf-8", newline="") as f:
         rows = csv.DictReader(f)
         return [row for row, _ in zip(rows, range(limit))] if limit else list(rows)
+
+
+class Numbered:
+    """Gives each test class its own counter `numbers`, from 1, for cards, orders and stores. With a counter in a shared
+    base class, a test's numbers would depend on the classes that ran before it in the same process."""
+
+    def __init_subclass__(cls, **options):
+        super().__init_subclass__(**options)
+        cls.numbers = itertools.count(1)
 
 
 class Chain(cluster.Chain):

@@ -1,13 +1,12 @@
 """An HQ with dual approval switched on. Each call is checked against api/hq.json."""
 
-import itertools
 import json
 import os
 import subprocess
 import unittest
 
 from contract import Broken, Contract
-from harness import TOP, Chain, http, wait_until
+from harness import TOP, Chain, Numbered, http, wait_until
 
 WHY = {"reason": "a test"}
 PASSWORD = "correct horse"
@@ -29,11 +28,10 @@ class HqContract(Contract):
 HQ = HqContract(os.path.join(TOP, "api/hq.json"))
 
 
-class HqCase(unittest.TestCase):
+class HqCase(Numbered, unittest.TestCase):
     """Stores 0101 and 0201, and the users of `staff`: {name: role}."""
 
     staff = {}
-    numbers = itertools.count(1)
 
     @classmethod
     def setUpClass(cls):

@@ -2,13 +2,12 @@
 and ends with books that are proven and with exactly the exceptions that it expects."""
 
 import contextlib
-import itertools
 import sqlite3
 import time
 import unittest
 
 from contract_case import CONTRACT
-from harness import Chain, http, wait_until
+from harness import Chain, Numbered, http, wait_until
 
 REASON = ("--reason", "a test")
 
@@ -19,10 +18,8 @@ def findings(node):
     return [(f["code"], f.get("store")) for f in found["findings"]]
 
 
-class IncarnationsCase(unittest.TestCase):
+class IncarnationsCase(Numbered, unittest.TestCase):
     """self.host is the host of this test's store, in region 1; self.other is a store of region 2."""
-
-    numbers = itertools.count(1)
 
     @classmethod
     def setUpClass(cls):
