@@ -1,14 +1,29 @@
 """A month is closed with dual approval, and then nothing changes it: no late entry, no lost host and no restore."""
 
 import concurrent.futures
+import unittest
 
 import pytest
 
 import sheets
-from harness import wait_until
+from harness import ChainError, wait_until
 from incarnations_case import REASON
-from months_case import DECEMBER, ENTITIES, JANUARY, MonthsCase
+from months_case import DECEMBER, ENTITIES, FAKETIME, JANUARY, MonthChain, MonthsCase
 from settlement_reference import assert_settled
+
+
+@unittest.skipUnless(FAKETIME, "libfaketime is not installed")
+class Alone(unittest.TestCase):
+    def test_a_user_without_an_approver_cannot_close_an_incomplete_month(self):
+        chain = self.enterContext(MonthChain(stores=1, regions=1))
+        token = chain.tribctl("user", "add", "lin")["token"]
+        chain.open_cards()
+        chain.wait_booked()
+        chain.kill(chain.store("0101"))  # its day is never closed
+        chain.set_day("2026-01-03")
+
+        with self.assertRaisesRegex(ChainError, r"\[needs_two_people"):
+            chain.tribctl("period", "close", DECEMBER, *REASON, node={**chain.hq(), "token": token})
 
 
 class ClosingCase(MonthsCase):
@@ -75,7 +90,6 @@ class Closing(ClosingCase):
         self.assertIn("An earlier month is still open", self.refused("close", JANUARY, *REASON))
         self.assertIn("[period_blocked", self.refused("close", "2999-01", *REASON))
         self.assertIn("尚未结束", self.refused("close", "2999-01", *REASON, "--lang", "zh"))
-        self.assertIn("[needs_two_people", self.refused("close", DECEMBER, *REASON))
         proposal = self.lin("period", "close", DECEMBER, *REASON)
         self.assertIn(("quarantined", "0102", "2025-12-30", 1),
                       [(x["what"], x["store"], x["business_day"], x["count"]) for x in proposal["lacks"]])
