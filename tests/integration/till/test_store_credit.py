@@ -11,7 +11,8 @@ HOME, AWAY = "0101", "0201"
 RULES = {"name": "gifts", "points": [{"id": "points", "points": 1, "per": 100}],
          "top_ups": [{"id": "gift", "repeat": True, "expires_days": 30,
                       "steps": [{"paid": 100, "bonus": 10, "points": 1}]}],
-         "account_types": [{"name": "default"}]}
+         # A store would return all above 100000 to HQ at once, before or after a test looks at the card's lots.
+         "account_types": [{"name": "default", "offline_keep": 120000}]}
 REASON = "credit note 118"
 
 
