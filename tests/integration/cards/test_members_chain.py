@@ -178,7 +178,7 @@ class InTheChain(Joining, IncarnationsCase):
         wait_until(lambda: has_all(host))
         self.prove()
 
-    def test_a_host_that_nobody_knew_to_have_the_member_does_not_bring_him_back(self):
+    def test_a_host_that_nobody_knew_to_have_the_member_does_not_bring_them_back(self):
         self.cut(self.host)
         account, phone = self.join(self.host, card="again")
         self.joined(self.other, card="again")
@@ -233,7 +233,7 @@ class WithSettings(Joining, IncarnationsCase):
 @pytest.mark.slow(seconds=26)
 class Forgotten(Joining, RestoreCase):
 
-    def test_while_his_store_is_offline_and_then_hq_is_restored(self):
+    def test_while_their_store_is_offline_and_then_hq_is_restored(self):
         chain = self.chain
         account, phone = self.joined(self.b, card="stays")
         self.top_up(self.b, "stays", 700)

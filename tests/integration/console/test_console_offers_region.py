@@ -372,7 +372,7 @@ class Pages(ConsoleCase):
         self.page.look("region-offline-hq")
 
     @pytest.mark.slow(seconds=15)
-    def test_without_hq_a_manager_signs_in_at_his_relay(self):
+    def test_without_hq_a_manager_signs_in_at_their_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
         self.chain.kill(self.chain.hq())
         self.chain.cut(self.chain.store("0102"), "reset")

@@ -116,7 +116,7 @@ class Server(unittest.TestCase):
             self.send("POST /v1/session", PAGE, {"user": "x' OR 'a'='a", "password": self.password}).status, 401)
         self.assertEqual(self.send("GET /v1/liability", page).status, 200)
 
-    def test_signing_out_everywhere_ends_all_his_sessions_and_no_other(self):
+    def test_signing_out_everywhere_ends_all_their_sessions_and_no_other(self):
         here, there, other = self.sign_in()[1], self.sign_in()[1], self.sign_in("approver1")[1]
         self.assertIn("Max-Age=0", self.send("DELETE /v1/sessions", here).headers["Set-Cookie"])
         self.assertEqual([self.send("GET /v1/session", page).status for page in (here, there, other)], [401, 401, 200])

@@ -67,7 +67,7 @@ class Today(ConsoleCase):
         at = datetime.datetime.fromisoformat(self.page.js("return document.querySelector('.as-of time').dateTime"))
         self.assertIn(at.astimezone(zoneinfo.ZoneInfo("Asia/Shanghai")).strftime("%H:%M"), self.page.text(".as-of"))
 
-    def test_all_online_a_regional_manager_sees_only_his_stores(self):
+    def test_all_online_a_regional_manager_sees_only_their_stores(self):
         self.visit("region2", "/today")
         self.expect_figures("02%")
         self.page.look("today-region")
@@ -196,7 +196,7 @@ class Today(ConsoleCase):
         self.assertEqual(self.page.driver.get_cookies(), [])
         self.page.look("sign-in")
 
-    def test_signing_out_everywhere_ends_his_other_sessions(self):
+    def test_signing_out_everywhere_ends_their_other_sessions(self):
         self.visit("finance1", "/today")
         self.assertEqual(self.ask("finance1", "GET session")[0], 200)
         self.page.click("Sign out everywhere")

@@ -11,7 +11,7 @@ from hq_case import WHY, HqCase
 class RegionDays(HqCase):
     staff = {"zhou": "regional_manager", "lin": "finance"}
 
-    def test_he_sees_his_own_stores_also_without_hq(self):
+    def test_a_manager_sees_their_own_stores_also_without_hq(self):
         chain, relay = self.chain, self.chain.relay(1)
         for store in ("0101", "0201"):
             card = self.card(store, 5000)[0]
