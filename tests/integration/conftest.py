@@ -15,6 +15,11 @@ import ports
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
 INTERRUPTED = "the run was interrupted"
 
+# pytest 8 imports readline, which exports these. A program under test would then ignore the size of its own terminal.
+for variable in ("COLUMNS", "LINES"):
+    os.environ.pop(variable, None)
+    os.unsetenv(variable)
+
 
 def dotted(nodeid):
     """A test's name as unittest writes it: test_replay.History.test_quiet."""
