@@ -180,6 +180,7 @@ hq_sources = hq_book_statements + files(
   'io/relays/relays_status.c',
   'io/relays/roster.c',
   'io/rule_sets.c',
+  'io/sealing.c',
   'io/streams.c',
   'io/users/rights.c',
   'io/users/users.c',

@@ -9,14 +9,14 @@
 
 #include "common/io/log.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/sealing.h"
 #include "hq/io/api/action_log.sql.h"
 
 #define CALL_BYTES 512
 #define KEY_MAX 64
 #define ID_MAX_DIGITS 8
 #define REQUEST_MAX_BYTES 1024
-#define NONCE_BYTES crypto_secretbox_NONCEBYTES
-#define SEAL_BYTES (NONCE_BYTES + crypto_secretbox_MACBYTES)
+#define ANSWER_PURPOSE "trib.answer.v1"
 
 static bool is_printable(char c)
 {
@@ -60,11 +60,6 @@ static const char *name_call(const struct http_request *req, char ret[CALL_BYTES
 
 /* ---- kept answers ---- */
 
-static void derive_key(const struct hqd *h, const char *label, uint8_t ret[32])
-{
-	crypto_generichash(ret, 32, (const uint8_t *)label, strlen(label), h->keys.sign_secret, 32);
-}
-
 static void add_fingerprint(const struct http_request *req, const char *call, struct sqltext *t)
 {
 	uint8_t key[32], hash[32];
@@ -72,7 +67,7 @@ static void add_fingerprint(const struct http_request *req, const char *call, st
 	size_t len;
 	const char *body = http_body(req, &len);
 
-	derive_key(api_caller(req)->h, "trib.request.v1", key);
+	sealing_key(&api_caller(req)->h->keys, "trib.request.v1", key);
 	crypto_generichash_init(&s, key, sizeof(key), sizeof(hash));
 	crypto_generichash_update(&s, (const uint8_t *)call, strlen(call) + 1);
 	crypto_generichash_update(&s, (const uint8_t *)body, api_caller(req)->is_private ? 0 : len);
@@ -82,30 +77,28 @@ static void add_fingerprint(const struct http_request *req, const char *call, st
 
 static void add_sealed(const struct hqd *h, const char *answer, size_t len, struct sqltext *t)
 {
-	uint8_t key[32], *sealed = malloc(SEAL_BYTES + len);
+	uint8_t *sealed = malloc(SEALING_EXTRA_BYTES + len);
 
 	if (sealed == NULL)
 		abort();
-	derive_key(h, "trib.answer.v1", key);
-	randombytes_buf(sealed, NONCE_BYTES);
-	crypto_secretbox_easy(sealed + NONCE_BYTES, (const uint8_t *)answer, len, sealed, key);
-	sqltext_add_hex(t, sealed, SEAL_BYTES + len);
+	sealing_seal(&h->keys, ANSWER_PURPOSE, answer, len, sealed);
+	sqltext_add_hex(t, sealed, SEALING_EXTRA_BYTES + len);
 	free(sealed);
 }
 
 static void replay(struct http_request *req, const PGresult *rows)
 {
-	uint8_t key[32], *sealed = NULL;
+	uint8_t *sealed = NULL;
 	size_t len;
 
-	derive_key(api_caller(req)->h, "trib.answer.v1", key);
 	if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 &&
-	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &sealed, &len) == 0 && len > SEAL_BYTES &&
-	    crypto_secretbox_open_easy(sealed + SEAL_BYTES, sealed + NONCE_BYTES, len - NONCE_BYTES,
-				       sealed, key) == 0) {
+	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &sealed, &len) == 0 &&
+	    len > SEALING_EXTRA_BYTES &&
+	    sealing_open(&api_caller(req)->h->keys, ANSWER_PURPOSE, sealed,
+			 len - SEALING_EXTRA_BYTES, sealed + SEALING_EXTRA_BYTES)) {
 		http_reply_header(req, "Idempotent-Replayed", "true");
 		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS),
-			   (char *)sealed + SEAL_BYTES, len - SEAL_BYTES);
+			   (char *)sealed + SEALING_EXTRA_BYTES, len - SEALING_EXTRA_BYTES);
 	} else if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 && api_caller(req)->is_private) {
 		api_refuse(req, HQ_ERROR_ANSWER_NOT_KEPT);
 	} else {

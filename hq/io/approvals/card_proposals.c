@@ -4,8 +4,10 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "hq/io/sealing.h"
+
 #define PURPOSE "trib.card-proposal.v1"
-#define SEALED_BYTES (CARDS_SEAL_BYTES + CARD_NO_MAX)
+#define SEALED_BYTES (SEALING_EXTRA_BYTES + CARD_NO_MAX)
 
 static void on_changed(void *ctx, const struct card_result *r)
 {
@@ -56,7 +58,7 @@ json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r)
 	uint8_t sealed[SEALED_BYTES];
 
 	snprintf(text, sizeof(text), "%s", is_link ? r->other_card_no : r->new_pin);
-	cards_seal(h, PURPOSE, text, CARD_NO_MAX, sealed);
+	sealing_seal(&h->keys, PURPOSE, text, CARD_NO_MAX, sealed);
 	sodium_memzero(text, sizeof(text));
 	card_mask(r->other_card_no, masked);
 	return json_pack("{s:s, s:s*}", "source",
@@ -72,7 +74,7 @@ static void give(const struct proposal *p)
 	bool is_read = json_string_length(hex) == 2 * SEALED_BYTES &&
 		       sodium_hex2bin(sealed, sizeof(sealed), json_string_value(hex),
 				      2 * SEALED_BYTES, NULL, NULL, NULL) == 0 &&
-		       cards_unseal(p->h, PURPOSE, sealed, CARD_NO_MAX, r.other_card_no);
+		       sealing_open(&p->h->keys, PURPOSE, sealed, CARD_NO_MAX, r.other_card_no);
 
 	if (strcmp(p->action, "pin") == 0) {
 		r.action = TRIB__V1__CARD_ACTION__CARD_NEW_PIN;

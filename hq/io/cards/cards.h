@@ -51,14 +51,6 @@ struct card_request {
 /* Decide the request, and carry it out. Copies it. */
 void cards_change(struct hqd *h, const struct card_request *r);
 
-/* Encrypt len bytes so that only HQ can decrypt them, and only for this purpose. The result is
- * CARDS_SEAL_BYTES longer. */
-#define CARDS_SEAL_BYTES 40
-void cards_seal(const struct hqd *h, const char *purpose, const void *text, size_t len,
-		uint8_t *ret);
-bool cards_unseal(const struct hqd *h, const char *purpose, const uint8_t *sealed, size_t len,
-		  void *ret);
-
 /* See hq_up. */
 void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 void cards_do_due(struct hqd *h);

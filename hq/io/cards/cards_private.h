@@ -72,9 +72,6 @@ json_t *cards_item_of(const Trib__V1__Entry *e);
 
 /* ---- notes.c ---- */
 
-/* A key that only HQ has, for this purpose. */
-void cards_key(const struct hqd *h, const char *purpose, uint8_t ret[32]);
-
 int MUST_CHECK cards_add_notes(struct card_batch *b);
 
 /* ---- change.c ---- */

@@ -12,6 +12,7 @@
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/tier_review.h"
+#include "hq/io/sealing.h"
 #include "hq/io/cards/import.sql.h"
 
 #define IN_USE_DAYS 60
@@ -322,7 +323,7 @@ void import_page(struct hqd *h, struct import_page *p)
 				    .is_bulk = true,
 				    .done = on_done,
 				    .ctx = m };
-	cards_key(h, "trib.old-card.v1", key);
+	sealing_key(&h->keys, "trib.old-card.v1", key);
 	for (size_t i = 0; i < p->n; i++) {
 		m->cards[i].row = &p->rows[i];
 		sqljson_append(m->job.param, name_card(h, key, &m->cards[i], (int)i));

@@ -1,50 +1,18 @@
 /* Keeps a copy (a "note") of each entry about cards in a down log, from where recovery gets it back
  * after a restore. The note is encrypted, because it may contain card numbers. Called by jobs.c and
  * hq/io/recovery. */
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/sealing.h"
 #include "hq/io/streams.h"
 
 #define PURPOSE "trib.card-note.v1"
 #define NOTE_BYTES \
 	16384 /* a note ends with the entry that passes this; a grant may wait behind it */
-#define NONCE_BYTES crypto_secretbox_NONCEBYTES
-_Static_assert(CARDS_SEAL_BYTES == NONCE_BYTES + crypto_secretbox_MACBYTES, "a nonce and a tag");
 
 static uint8_t plain[ENTRY_MAX_BYTES];
-
-void cards_key(const struct hqd *h, const char *purpose, uint8_t ret[32])
-{
-	crypto_generichash(ret, 32, (const uint8_t *)purpose, strlen(purpose), h->keys.sign_secret,
-			   32);
-}
-
-void cards_seal(const struct hqd *h, const char *purpose, const void *text, size_t len,
-		uint8_t *ret)
-{
-	uint8_t key[32];
-
-	cards_key(h, purpose, key);
-	randombytes_buf(ret, NONCE_BYTES);
-	crypto_secretbox_easy(ret + NONCE_BYTES, text, len, ret, key);
-	sodium_memzero(key, sizeof(key));
-}
-
-bool cards_unseal(const struct hqd *h, const char *purpose, const uint8_t *sealed, size_t len,
-		  void *ret)
-{
-	uint8_t key[32];
-	int r;
-
-	cards_key(h, purpose, key);
-	r = crypto_secretbox_open_easy(ret, sealed + NONCE_BYTES, len + crypto_secretbox_MACBYTES,
-				       sealed, key);
-	sodium_memzero(key, sizeof(key));
-	return r == 0;
-}
 
 /* ---- down ---- */
 
@@ -73,16 +41,16 @@ static struct hq_stream *keeper_of(struct card_batch *b)
 
 static int add_note(struct card_batch *b, struct hq_stream *s, const Trib__V1__CardNote *note)
 {
-	static uint8_t sealed[CARDS_SEAL_BYTES + sizeof(plain)];
+	static uint8_t sealed[SEALING_EXTRA_BYTES + sizeof(plain)];
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	size_t len = trib__v1__card_note__get_packed_size(note);
 
 	if (len > sizeof(plain))
 		return ERR_FULL;
 	trib__v1__card_note__pack(note, plain);
-	cards_seal(b->h, PURPOSE, plain, len, sealed);
+	sealing_seal(&b->h->keys, PURPOSE, plain, len, sealed);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE;
-	m.card_note = (ProtobufCBinaryData){ CARDS_SEAL_BYTES + len, sealed };
+	m.card_note = (ProtobufCBinaryData){ SEALING_EXTRA_BYTES + len, sealed };
 	return down_op_add(b->op, s, &m);
 }
 
@@ -160,8 +128,9 @@ void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t
 
 	if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
 		return;
-	if (!cards_unseal(h, PURPOSE, sealed->data, sealed->len - CARDS_SEAL_BYTES, plain) ||
-	    (note = trib__v1__card_note__unpack(NULL, sealed->len - CARDS_SEAL_BYTES, plain)) ==
+	if (!sealing_open(&h->keys, PURPOSE, sealed->data, sealed->len - SEALING_EXTRA_BYTES,
+			  plain) ||
+	    (note = trib__v1__card_note__unpack(NULL, sealed->len - SEALING_EXTRA_BYTES, plain)) ==
 		    NULL)
 		abort(); /* the same secret has signed it, so memory has run out */
 	for (size_t i = 0; i < note->n_entries; i++)

@@ -6,6 +6,7 @@
 #include "hq/io/cards/cards.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/finance/periods.h"
+#include "hq/io/sealing.h"
 #include "hq/io/streams.h"
 
 #define PURPOSE "trib.period-note.v1"
@@ -24,16 +25,16 @@ static bool gets_note(const struct hqd *h, const struct hq_stream *s)
 static int add_note(struct hqd *h, struct down_op *op, struct hq_stream *s,
 		    const Trib__V1__PeriodNote *note)
 {
-	static uint8_t sealed[CARDS_SEAL_BYTES + sizeof(plain)];
+	static uint8_t sealed[SEALING_EXTRA_BYTES + sizeof(plain)];
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	size_t len = trib__v1__period_note__get_packed_size(note);
 
 	if (len > sizeof(plain))
 		return ERR_FULL;
 	trib__v1__period_note__pack(note, plain);
-	cards_seal(h, PURPOSE, plain, len, sealed);
+	sealing_seal(&h->keys, PURPOSE, plain, len, sealed);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE;
-	m.card_note = (ProtobufCBinaryData){ CARDS_SEAL_BYTES + len, sealed };
+	m.card_note = (ProtobufCBinaryData){ SEALING_EXTRA_BYTES + len, sealed };
 	return down_op_add(op, s, &m);
 }
 
@@ -92,8 +93,8 @@ bool period_notes_read(const struct hqd *h, const Trib__V1__DownMessage *m, json
 
 	if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
 		return false;
-	len = m->card_note.len - CARDS_SEAL_BYTES;
-	if (!cards_unseal(h, PURPOSE, m->card_note.data, len, plain))
+	len = m->card_note.len - SEALING_EXTRA_BYTES;
+	if (!sealing_open(&h->keys, PURPOSE, m->card_note.data, len, plain))
 		return false;
 	note = trib__v1__period_note__unpack(NULL, len, plain);
 	if (note == NULL)
