@@ -3,7 +3,6 @@
 -- stores.
 --
 -- Invariants
---   B40  Only an operator changes a limit. If a limit grew with trade, a host could invent that trade.
 --   B41  A return counts only against a grant of the same lot. Otherwise a host could invent a top-up and return it.
 --   B42  The refunds of a sale put no more into a lot than the sale took from it.
 
@@ -18,8 +17,8 @@ CREATE OR REPLACE VIEW trib.away_counted AS
 		WHERE i.store = a.store AND i.state = 'revoked'
 	);
 
--- Returns a store's daily limit in fen (`most`), and what it was granted in the last day and hour. A store without a
--- limit has that of HQ's row, or else 10,000 yuan. Counts are kept by the minute, so each window is one minute longer.
+-- Returns a store's quota `fetched` in fen (`most`), and what it was granted in the last day and hour. Without a limit,
+-- `most` is HELD_MAX. Counts are kept by the minute, so each window is one minute longer.
 -- Minutes that lie more than an hour ahead were counted by a wrong clock, and are ignored.
 CREATE OR REPLACE FUNCTION trib.away_now(
 	node integer, OUT most bigint, OUT in_day bigint, OUT in_hour bigint, OUT receipts_in_hour bigint
@@ -27,11 +26,7 @@ CREATE OR REPLACE FUNCTION trib.away_now(
 LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
 	SELECT
-		coalesce(
-			(SELECT away_limit FROM trib.store WHERE store = node),
-			(SELECT away_limit FROM trib.store WHERE store = 0),
-			1000000
-		),
+		coalesce(trib.store_quota('fetched', node), 2251799813685248),
 		coalesce(sum(fen), 0),
 		coalesce(sum(fen) FILTER (WHERE minute > now() - interval '61 minutes'), 0),
 		coalesce(sum(receipts) FILTER (WHERE minute > now() - interval '61 minutes'), 0)

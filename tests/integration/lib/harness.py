@@ -34,6 +34,10 @@ text.is_quiet = True
 ChainError = text.ChainError  # for the tests, which import it from here
 BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
 DATA = os.path.join(os.path.dirname(TOP), "shared/data")
+# A test does in seconds what a store does in days, and an alert may open long after its cause. So a test chain lifts
+# these quotas, unless it has `default_quotas`. The others stay in force.
+LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
+                 "small_changes", "member_records", "failed_sign_ins", "misses")
 
 
 def program(name):
@@ -89,13 +93,15 @@ class Numbered:
 class Chain(cluster.Chain):
     """A chain in a folder of its own, which is stopped and removed at the end of the `with`.
 
-    Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations."""
+    Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations.
+    With `default_quotas`, it does not lift LIFTED_QUOTAS."""
 
-    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, **store_settings):
+    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, **store_settings):
         super().__init__(scratch_dir())
         self.store_settings = store_settings
         self.shape = (stores, regions, rules)
         self.own_cluster = own_cluster
+        self.default_quotas = default_quotas
 
     def _start_postgres(self):
         if not self.own_cluster:
@@ -109,6 +115,13 @@ class Chain(cluster.Chain):
             self._migrate(run_program([postgres, "conninfo", directory]).strip())
         finally:
             run_program([postgres, "stop", directory], timeout=300)
+
+    def _create_hq(self, postgres):
+        if not self.default_quotas:
+            run_program([pick_psql(), "-Xq", "-d", postgres, "-c",
+                         "INSERT INTO trib.quota_setting (quota, scope, subject) SELECT quota, scope, ''"
+                         f" FROM trib.quota WHERE quota IN {LIFTED_QUOTAS} ON CONFLICT DO NOTHING"])
+        super()._create_hq(postgres)
 
     def __enter__(self):
         # If a signal or the alarm ends the run, nothing may call __exit__ of a chain that a class's
@@ -200,7 +213,14 @@ class Chain(cluster.Chain):
 
     def lift_limit(self):
         """For a test whose stores fetch in a minute what real ones do in weeks."""
-        self.tribctl("store", "limit", "--set", str(10**15), "--reason", "time runs faster here")
+        for quota in ("fetched", "receipts"):
+            self.set_quota(quota, "none")
+
+    def set_quota(self, quota, value, store=None, user=None):
+        """Arrange a limit without approval: a number, "none" or "default". Without a store or user, it applies to the
+        whole chain."""
+        scope = "'store'" if store else "'user'" if user else "NULL"
+        self.sql(f"SELECT trib.set_quota('{quota}', {scope}, '{store or user or ''}', '{value}', NULL, 'a test')")
 
     def restart_with(self, node, setting):
         """Restart a daemon with this line in its configuration, in place of one with the same

@@ -4,7 +4,7 @@
 -- columns: store_code, most, is_default, in_day, in_hour, needed
 -- A store's away limit and its use; if @store is '', those of all stores that are not closed. `needed` is the lowest
 -- limit that would have allowed what the store was granted in four weeks. One hour may use a third of the limit.
-SELECT s.code, n.most, s.away_limit IS NULL, n.in_day, n.in_hour, (
+SELECT s.code, n.most, q.subject IS DISTINCT FROM s.code, n.in_day, n.in_hour, (
 	SELECT max(needed)
 	FROM (
 		SELECT greatest(
@@ -16,7 +16,7 @@ SELECT s.code, n.most, s.away_limit IS NULL, n.in_day, n.in_hour, (
 		WINDOW w AS (ORDER BY minute)
 	) x
 )
-FROM trib.store s, trib.away_now(s.store) n
+FROM trib.store s, trib.away_now(s.store) n, trib.quota_in_force('fetched', 'store', s.code) q
 WHERE s.store > 0 AND (s.code = @store OR @store = '' AND s.state <> 'closed')
 ORDER BY s.code;
 

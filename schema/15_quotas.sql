@@ -1,0 +1,227 @@
+-- Quotas: the limits on what one store or user may do, their use, and their alerts. docs/internals/quotas.md has the
+-- design. A quota's scope is 'store' or 'user', and its subject is a store's code or a user's name.
+--
+-- The limit in force is the first of these that exists:
+--
+--   the subject's temporary limit, its standing limit, the chain's temporary limit, the chain's standing limit, and
+--   trib.quota.default_limit.
+--
+-- Invariants
+--   B40  Only an operator changes a limit. If a limit grew with trade, a host could invent that trade.
+
+-- Returns the subject's present day: a store's business day, and otherwise HQ's, which is the day in UTC.
+CREATE OR REPLACE FUNCTION trib.quota_today(of_scope text, of_subject text) RETURNS date LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN coalesce(
+		(SELECT trib.day_at(s, now()) FROM trib.store s WHERE of_scope = 'store' AND s.code = of_subject),
+		(now() AT TIME ZONE 'UTC')::date
+	);
+END
+$$;
+
+-- Returns the setting that applies to the subject on a day, which is today by default. If no setting applies, it
+-- returns the quota's default, with a null `subject`. Raises P0002 for an unknown quota, so that a typing error in a
+-- caller cannot switch a limit off.
+CREATE OR REPLACE FUNCTION trib.quota_in_force(of_quota text, of_scope text, of_subject text, on_day date DEFAULT NULL)
+RETURNS trib.quota_setting
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	setting trib.quota_setting;
+BEGIN
+	SELECT *
+	INTO setting
+	FROM trib.quota_setting
+	WHERE quota = of_quota AND scope = of_scope AND subject IN (of_subject, '')
+		AND (until IS NULL OR until >= coalesce(on_day, trib.quota_today(of_scope, of_subject)))
+	ORDER BY subject = '', until IS NULL
+	LIMIT 1;
+
+	IF NOT FOUND THEN
+		SELECT quota, scope, NULL, default_limit, NULL
+		INTO STRICT setting
+		FROM trib.quota
+		WHERE quota = of_quota AND scope = of_scope;
+	END IF;
+	RETURN setting;
+END
+$$;
+
+-- Returns the subject's limit today, or null if it has none.
+CREATE OR REPLACE FUNCTION trib.quota_limit(of_quota text, of_scope text, of_subject text)
+RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (trib.quota_in_force(of_quota, of_scope, of_subject)).most;
+END
+$$;
+
+-- Returns trib.quota_limit() of the store with this number.
+CREATE OR REPLACE FUNCTION trib.store_quota(of_quota text, node integer) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	its_code text := (SELECT code FROM trib.store WHERE store = node);
+BEGIN
+	RETURN (trib.quota_in_force(of_quota, 'store', its_code)).most;
+END
+$$;
+
+-- Changes the limit of a subject, or of the chain if `of_subject` is ''. A null quota or scope means all of them.
+-- `new_value` is a number, 'none', or 'default', which removes the subject's own limits. With `last_day` the limit is
+-- temporary. A standing limit ends the temporary one, so that a lower limit applies at once. Returns how many quotas
+-- it has changed. Locks trib.quota_change against other changes.
+CREATE OR REPLACE FUNCTION trib.set_quota(
+	of_quota text, of_scope text, of_subject text, new_value text, last_day date, why text
+)
+RETURNS bigint
+LANGUAGE sql AS $$
+	LOCK TABLE trib.quota_change IN SHARE ROW EXCLUSIVE MODE;
+
+	INSERT INTO trib.quota_change (quota, scope, subject, value, until, reason)
+	VALUES (of_quota, of_scope, of_subject, new_value, last_day, why);
+
+	DELETE FROM trib.quota_setting
+	WHERE quota = coalesce(of_quota, quota) AND scope = coalesce(of_scope, scope) AND subject = of_subject
+		AND (last_day IS NULL OR until IS NOT NULL);
+
+	INSERT INTO trib.quota_setting (quota, scope, subject, most, until)
+	SELECT quota, scope, of_subject, nullif(nullif(new_value, 'none'), 'default')::bigint, last_day
+	FROM trib.quota
+	WHERE quota = coalesce(of_quota, quota) AND scope = coalesce(of_scope, scope) AND new_value <> 'default';
+
+	SELECT count(*)
+	FROM trib.quota
+	WHERE quota = coalesce(of_quota, quota) AND scope = coalesce(of_scope, scope);
+$$;
+
+-- Opens the exception `quota_exceeded`, unless the same one is open, or was opened for the same day. Two are the same
+-- if they have the same quota, subject and `lane`. An open one records the highest use instead, so that a small excess
+-- cannot hide a later large one. `used` includes what was refused, and may be null. `more` is added to the evidence.
+--
+-- A host can invent lanes, so a store has at most 16 of a quota open. Locks the quota's row of trib.quota.
+CREATE OR REPLACE FUNCTION trib.quota_alert(
+	of_quota text, of_scope text, of_subject text, used bigint, more jsonb DEFAULT '{}', on_day date DEFAULT NULL
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+	node integer := (SELECT store FROM trib.store WHERE of_scope = 'store' AND code = of_subject);
+	day date := coalesce(on_day, trib.quota_today(of_scope, of_subject));
+	most bigint := (trib.quota_in_force(of_quota, of_scope, of_subject, day)).most;
+	its_unit text;
+	open_id bigint;
+	n_open bigint;
+	is_reported boolean;
+BEGIN
+	SELECT unit INTO its_unit FROM trib.quota WHERE quota = of_quota AND scope = of_scope FOR NO KEY UPDATE;
+
+	SELECT max(id) FILTER (WHERE is_same AND state = 'open'), count(*) FILTER (WHERE state = 'open'),
+		bool_or(is_same AND evidence->'day' = to_jsonb(day))
+	INTO open_id, n_open, is_reported
+	FROM trib.exception, LATERAL (SELECT evidence->'lane' IS NOT DISTINCT FROM more->'lane') x(is_same)
+	WHERE kind = 'quota_exceeded' AND evidence->>'quota' = of_quota AND evidence->>of_scope = of_subject;
+
+	IF open_id IS NOT NULL THEN
+		UPDATE trib.exception
+		SET evidence = evidence || jsonb_build_object('highest_used', used, 'highest_day', day)
+		WHERE id = open_id AND used > coalesce(evidence->>'highest_used', evidence->>'used')::bigint;
+	ELSIF is_reported IS NOT TRUE AND n_open < 16 THEN
+		INSERT INTO trib.exception (kind, store, evidence)
+		VALUES ('quota_exceeded', node, more || jsonb_strip_nulls(jsonb_build_object(
+			'quota', of_quota, of_scope, of_subject, 'day', day,
+			'used', used, 'limit', most, 'unit', its_unit
+		)));
+	END IF;
+END
+$$;
+
+-- Returns what trib.quota_take() has counted for the subject in the last 24 hours: in all, or for one item. Rows that
+-- lie more than an hour ahead were counted by a wrong clock, and are ignored.
+CREATE OR REPLACE FUNCTION trib.quota_taken(of_quota text, of_scope text, of_subject text, of_item text DEFAULT NULL)
+RETURNS bigint
+LANGUAGE sql STABLE AS $$
+	SELECT coalesce(sum(amount), 0)::bigint
+	FROM trib.quota_use
+	WHERE quota = of_quota AND scope = of_scope AND subject = of_subject
+		AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour'
+		AND (of_item IS NULL OR item = of_item)
+$$;
+
+-- Returns how much of `wanted` is still to be counted. An item counts once in 24 hours, with its highest amount.
+CREATE OR REPLACE FUNCTION trib.quota_uncounted(
+	of_quota text, of_scope text, of_subject text, wanted bigint, of_item text
+)
+RETURNS bigint
+LANGUAGE sql STABLE
+	RETURN CASE
+		WHEN of_item IS NULL THEN greatest(wanted, 0)
+		ELSE greatest(wanted - trib.quota_taken(of_quota, of_scope, of_subject, of_item), 0)
+	END;
+
+-- Returns whether trib.quota_take() would return true now. It counts nothing, and opens no exception.
+CREATE OR REPLACE FUNCTION trib.quota_fits(
+	of_quota text, of_scope text, of_subject text, wanted bigint, of_item text DEFAULT NULL
+)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+	SELECT added = 0 OR most IS NULL OR trib.quota_taken(of_quota, of_scope, of_subject) + added <= most
+	FROM trib.quota_uncounted(of_quota, of_scope, of_subject, wanted, of_item) added,
+		trib.quota_limit(of_quota, of_scope, of_subject) most
+$$;
+
+-- Counts `wanted` against the subject's last 24 hours, and returns true, if it fits. Otherwise it opens the alert and
+-- returns false; then it counts the amount only for a quota that refuses nothing. The caller must commit in both cases.
+-- Locks the quota's row of trib.quota, so two requests cannot both take what is left.
+CREATE OR REPLACE FUNCTION trib.quota_take(
+	of_quota text, of_scope text, of_subject text, wanted bigint, of_item text DEFAULT NULL
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	refuses boolean;
+	fits boolean;
+	added bigint;
+BEGIN
+	SELECT beyond = 'refused'
+	INTO STRICT refuses
+	FROM trib.quota
+	WHERE quota = of_quota AND scope = of_scope
+	FOR NO KEY UPDATE;
+
+	DELETE FROM trib.quota_use
+	WHERE quota = of_quota AND scope = of_scope AND subject = of_subject AND at < now() - interval '1 day';
+
+	added := trib.quota_uncounted(of_quota, of_scope, of_subject, wanted, of_item);
+	fits := trib.quota_fits(of_quota, of_scope, of_subject, wanted, of_item);
+	IF NOT fits THEN
+		PERFORM trib.quota_alert(
+			of_quota, of_scope, of_subject, trib.quota_taken(of_quota, of_scope, of_subject) + added
+		);
+	END IF;
+
+	INSERT INTO trib.quota_use (quota, scope, subject, amount, item)
+	SELECT of_quota, of_scope, of_subject, added, of_item
+	WHERE added > 0 AND (fits OR NOT refuses);
+
+	RETURN fits;
+END
+$$;
+
+-- Returns how much of a quota the subject has used in the quota's present period, for `tribctl quota list`. Returns
+-- null if HQ does not know it. A quota that has a counter of its own needs a branch here. `node` is the store's number.
+CREATE OR REPLACE FUNCTION trib.quota_used(of_quota text, of_scope text, of_subject text, node integer)
+RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	CASE of_quota
+	WHEN 'fetched' THEN
+		RETURN (trib.away_now(node)).in_day;
+	WHEN 'receipts' THEN
+		RETURN (trib.away_now(node)).receipts_in_hour;
+	WHEN 'card_changes', 'blocks' THEN
+		RETURN trib.changes_in_a_day(node, of_quota = 'blocks');
+	WHEN 'misses' THEN
+		RETURN NULL; -- Each agent counts them in memory.
+	ELSE
+		RETURN trib.quota_taken(of_quota, of_scope, of_subject);
+	END CASE;
+END
+$$;
