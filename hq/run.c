@@ -30,6 +30,7 @@
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/recovery/recovery_job.h"
+#include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/wants/hq_wants.h"
@@ -200,6 +201,7 @@ static void on_books_opened(struct hqd *h)
 	finance_jobs_start(h);
 	hq_wants_wrap_pins();
 	recovery_job_start(h);
+	proposals_resume(h);
 }
 
 static void on_may_decide(struct hqd *h)
@@ -334,7 +336,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	hq.recovery = calloc(1, sizeof(*hq.recovery));
 	if (memory == NULL || hq.recovery == NULL || hq.streams == NULL || hq.by_node == NULL)
 		abort();
-	if (load_keys() < 0 || lock_data_dir() < 0)
+	if (load_keys() < 0 || lock_data_dir() < 0 || approval_file_load(hq.data_dir) < 0)
 		return 1;
 	hq.started_ms = hq_mono_ms();
 	hq.loop = ev_default_loop(0);

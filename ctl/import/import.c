@@ -216,8 +216,5 @@ int import_ask(const struct import *x, const char *path, json_t *body)
 		json_decref(answer);
 		return r;
 	}
-	r = answer_finish_proposal(x->ctl, r, answer);
-	say(T("when it is approved, run this command again within a day",
-	      "批准后，请在一天之内重新执行此命令"));
-	return r == EXIT_OK ? EXIT_PARTLY : r;
+	return answer_finish_proposal(x->ctl, r, answer);
 }

@@ -10,7 +10,7 @@ struct taking {
 	json_t *stores; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
 	size_t n_new, n_changed, n_back;
-	json_int_t new_fen, new_points;
+	json_int_t new_fen, new_points, new_largest;
 	bool is_check, has_sent;
 };
 
@@ -75,6 +75,8 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	add(store, "staying", !is_new && !is_here);
 	t->new_fen += is_new ? c->principal + c->bonus : 0;
 	t->new_points += is_new ? c->points : 0;
+	if (is_new && t->new_largest < c->principal + c->bonus)
+		t->new_largest = c->principal + c->bonus;
 	t->n_back += is_meant && import_item_is(item, "back");
 	if (is_meant && is_changed)
 		note_changed(t, c, item);
@@ -266,8 +268,10 @@ int take_run(const struct import *x, const char *reason, bool skips_changed)
 	}
 	if (r == EXIT_OK)
 		r = import_ask(&t.x, "/v1/import-permits",
-			       json_pack("{s:s, s:s*, s:I, s:I}", "reason", reason, "store",
-					 t.x.store, "amount", t.new_fen, "points", t.new_points));
+			       json_pack("{s:s, s:s*, s:I, s:I, s:I, s:I}", "reason", reason,
+					 "store", t.x.store, "amount", t.new_fen, "points",
+					 t.new_points, "cards", (json_int_t)t.n_new, "largest",
+					 t.new_largest));
 	if (r != EXIT_OK) {
 		say(T("nothing was taken over", "未导入任何数据"));
 		return finish(&t, r);

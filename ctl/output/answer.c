@@ -71,6 +71,8 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 	answer_retitle(ctl, p, "id", "proposal");
 	answer_retitle(ctl, p, "state", "decision");
 	answer_retitle(ctl, p, "from", "address");
+	answer_retitle(ctl, p, "cards", "max_cards");
+	answer_retitle(ctl, p, "is_permit", NULL);
 }
 
 static int judge_outcome(const json_t *outcome)
@@ -92,6 +94,23 @@ static int judge_outcome(const json_t *outcome)
 	return EXIT_PARTLY;
 }
 
+/* A waiting permit is no success, because a script expects the result of its command. */
+static int explain_permit(const json_t *p)
+{
+	if (answer_is_waiting(p)) {
+		say(T("another user must approve this: tribctl proposal approve %lld. Then run the "
+		      "same command again, within a day",
+		      "须由另一人批准：tribctl proposal approve %lld。批准后，请在一天内再次执行同一命令"),
+		    answer_number(p, "id"));
+		return EXIT_PARTLY;
+	}
+	if (json_is_true(json_object_get(json_object_get(p, "outcome"), "permitted")))
+		say(T("%s can now run the same command again, within a day",
+		      "%s 现在可以在一天内再次执行同一命令"),
+		    answer_text(p, "by"));
+	return EXIT_OK;
+}
+
 int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 {
 	json_t *shown = json_copy(p);
@@ -102,7 +121,9 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 						       answer_number(p, "id")));
 	answer_tidy_proposal(ctl, shown);
 	r = answer_finish(ctl, r, shown);
-	if (r == EXIT_OK && answer_is_waiting(p) && ctl->format == FORMAT_TABLE)
+	if (r == EXIT_OK && json_is_true(json_object_get(p, "is_permit")))
+		r = explain_permit(p);
+	else if (r == EXIT_OK && answer_is_waiting(p) && ctl->format == FORMAT_TABLE)
 		say(T("nothing changes until another user approves this",
 		      "须经另一人批准后才会生效"));
 	if (r == EXIT_OK && strcmp(answer_text(p, "state"), "approved") == 0)

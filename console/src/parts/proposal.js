@@ -68,6 +68,13 @@ export const amounts = ({ principal, bonus, points }) =>
 const borne = p =>
   p.ledger_account ? t('，记入', ', booked as ') + (BEARERS[p.ledger_account]?.() ?? p.ledger_account) : ''
 const ofAccount = id => t(`，账户 ${id.slice(0, 8)}`, `, account ${id.slice(0, 8)}`)
+const importBounds = p =>
+  p.cards === undefined
+    ? ''
+    : t(
+        `；至多 ${count(p.cards)} 张卡，单卡余额不超过 ${money(p.largest)}`,
+        `; at most ${count(p.cards)} cards, none with more than ${money(p.largest)}`,
+      )
 const card = id => '/cards?account=' + id
 
 /* [what is proposed, the address at which its subject can be seen] */
@@ -103,7 +110,7 @@ const KINDS = {
     t(
       `从旧系统导入${storeName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
       `Take over the old cards of ${storeName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
-    ),
+    ) + importBounds(p),
   ],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),
@@ -121,6 +128,8 @@ export function proposalStatus(p) {
       'warning',
       mayApprove(p.by) ? t('等待您审批。', 'It waits for you.') : t('等待另一个人批准。', 'Another user must approve.'),
     ]
+  if (p.state === 'lapsed' && p.outcome)
+    return ['quiet', t('总部已将其作废：', 'HQ has cancelled it: ') + reasonInWords(p.outcome.why)]
   if (p.state === 'lapsed')
     return ['quiet', t('所涉事项已了结，提议自动失效。', 'It has expired, because there is nothing left to decide.')]
   if (p.state !== 'approved')
@@ -141,6 +150,11 @@ export function proposalStatus(p) {
     ]
   if (p.outcome.why)
     return ['danger', approved + t('，但未能执行：', ', but it could not be done: ') + reasonInWords(p.outcome.why)]
+  if (p.is_permit)
+    return [
+      'good',
+      approved + t(`。${p.by} 须在一天内再次执行同一命令。`, `. ${p.by} must run the same command again within a day.`),
+    ]
   return ['good', approved + t('，已执行。', ', and done.')]
 }
 

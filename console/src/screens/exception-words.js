@@ -123,6 +123,13 @@ const KINDS = {
     '请核对备份之后做过的人工操作。',
     'Check what users had done since the backup.',
   ],
+  proposal_forged: [
+    '提议是在数据库中直接写入或改动的',
+    'A proposal was written or changed directly in the database',
+    '总部已将其作废，没有执行。如果刚恢复过数据库，请核对该事项是否已办理；否则请查明谁能写入数据库。',
+    'HQ has cancelled it, and has not carried it out. After a restore, check whether it was done earlier. ' +
+      'Otherwise find out who can write to the database.',
+  ],
   period_changed: [
     '已结账的月份在恢复备份后有变动',
     'A closed month differs after a restore',
@@ -182,6 +189,11 @@ const EVIDENCE = {
   granted: ['已调取', 'Fetched', fen],
   away_limit: ['限额', 'Limit', fen],
   rules_version: ['规则版本', 'Rules version'],
+  proposal: ['提议编号', 'Proposal no.'],
+  subject: ['事项', 'About'],
+  action: ['操作', 'Action'],
+  by: ['提议人', 'Proposed by'],
+  decided_by: ['审批人', 'Approved by'],
   period: ['月份', 'Month'],
   at: ['时间', 'Time', time],
   blocked_at: ['挂失时间', 'Blocked at', time],

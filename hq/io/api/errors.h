@@ -76,6 +76,18 @@ struct http_request;
 	X(HQ_ERROR_OWN_PROPOSAL, 403, "own_proposal", \
 	  "不能批准自己的提议，须由另一人批准。", \
 	  "You made this proposal: another user must approve it.") \
+	X(HQ_ERROR_PROPOSAL_ABOUT_CALLER, 403, "own_proposal", \
+	  "该提议涉及您本人，须由另一位审批人批准。", \
+	  "This proposal is about you: another approver must approve it.") \
+	X(HQ_ERROR_PROPOSAL_FORGED, 409, "proposal_forged", \
+	  "有提议是在数据库中直接写入或改动的。总部已将其作废，并登记了异常 proposal_forged。" \
+	  "请通知审计人员，然后重试。", \
+	  "A proposal was written or changed directly in the database. HQ has cancelled it, and " \
+	  "opened the exception proposal_forged. Inform your auditor, then try again.") \
+	X(HQ_ERROR_APPROVALS_NOT_SAVED, 503, "not_saved", \
+	  "总部无法写入其数据目录，未做任何更改。请检查总部主机的磁盘，然后重试。", \
+	  "HQ cannot write to its data directory, so nothing was changed. Check the disk of HQ's " \
+	  "host, and try again.") \
 	X(HQ_ERROR_PROPOSAL_DECIDED, 409, "already_decided", \
 	  "该提议已有结论。", \
 	  "This proposal has been decided already.") \
@@ -179,8 +191,9 @@ struct http_request;
 	  "该账户没有已作废而可恢复的本金。", \
 	  "No principal of this account has expired that could be brought back.") \
 	X(HQ_ERROR_IMPORT_NEEDS_APPROVAL, 409, "needs_approval", \
-	  "导入须经另一人批准，且不能超过批准的金额。", \
-	  "A second user must permit an import, and it must stay within the sums permitted.") \
+	  "导入须经另一人批准，且总额、卡数和单卡余额都不能超过批准的数额。请重新执行 tribctl import run 申请许可。", \
+	  "A second user must permit an import. It must stay within the permitted sums, number of " \
+	  "cards and largest balance. Run tribctl import run again to ask for a permit.") \
 	X(HQ_ERROR_UNKNOWN_TIER, 409, "unknown_tier", \
 	  "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。", \
 	  "The rules in force have no such tier; tribctl tier list names them.") \

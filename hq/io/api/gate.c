@@ -6,6 +6,7 @@
 
 #include "common/io/config/config.h"
 #include "common/io/console/console.h"
+#include "hq/io/approvals/permits.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
@@ -74,6 +75,10 @@ static void on_reply(struct http_request *req, int status, const char *body, siz
 {
 	struct caller *c = api_caller(req);
 
+	if (c->permit != NULL && status / 100 != 2)
+		permits_give_back(c->permit);
+	else
+		json_decref(c->permit);
 	if (c->action[0] != '\0')
 		action_log_end(req, status, body, len);
 	else if (status == 403)
@@ -148,6 +153,14 @@ bool api_needs_approval(const struct http_request *req)
 	const struct caller *c = api_caller(req);
 
 	return c->kind == CALLER_USER && needs_dual_approval(c->h) &&
+	       users_has_approver_for(c->name);
+}
+
+bool api_needs_permit(const struct http_request *req, const struct proposal_kind *kind)
+{
+	const struct caller *c = api_caller(req);
+
+	return (c->kind == CALLER_USER || kind->is_about_user) && needs_dual_approval(c->h) &&
 	       users_has_approver_for(c->name);
 }
 

@@ -32,6 +32,7 @@ struct caller { /* exists until the request is answered */
 	bool is_private; /* as ROUTE_PRIVATE says */
 	const char *key; /* under which the answer is kept; or NULL */
 	char shown[ACCOUNT_TEXT_BYTES]; /* for the log: the account that a card's number led to, or "" */
+	json_t *permit; /* that the request has used; given back unless it succeeds. Owned, or NULL */
 };
 
 struct caller *api_caller(const struct http_request *req);
@@ -49,6 +50,10 @@ bool api_check_rights(struct http_request *req, unsigned rights);
  * dual approval. */
 bool api_needs_approval(const struct http_request *req);
 
+/* The same for a change of this kind, for which the administrator may need approval too. */
+struct proposal_kind;
+bool api_needs_permit(const struct http_request *req, const struct proposal_kind *kind);
+
 /* ---- action_log.c ---- */
 
 /* Log the request, then route it again. If it cannot be logged, it is refused. */
@@ -60,18 +65,29 @@ void action_log_note(struct http_request *req, const char *who, int status);
 
 /* ---- admin/proposals.c ---- */
 
-struct proposal_kind;
-
 /* Make a proposal instead of the requested change, and answer 202 with it. Takes terms. */
 void api_propose_instead(struct http_request *req, const struct proposal_kind *kind,
 			 const char *subject, json_t *terms, const char *reason);
 
+/* The same for a kind with several actions. */
+void api_propose_action(struct http_request *req, const struct proposal_kind *kind,
+			const char *action, const char *subject, json_t *terms, const char *reason);
+
+/* IC14 Verify the open proposals among these rows, whose SIGNED columns (proposal_mac.h) begin at
+ * `column`. False: one is forged, and the request has been answered. */
+bool api_check_macs(struct http_request *req, const PGresult *rows, int column);
+
 /* ---- admin/permits.c ---- */
 
-/* Call go_on() if the caller needs no approval, or has a permit. Otherwise make a proposal, as
- * api_propose_instead() does. */
-typedef void api_permitted(struct http_request *req, const char *store, const char *reason);
-void api_with_permit(struct http_request *req, const struct proposal_kind *kind, const char *store,
-		     json_t *terms, const char *reason, api_permitted *go_on);
+/* IC12 Return true if the caller needs no approval, or has a permit for exactly this change. The
+ * permit is used up, unless the request gets an answer other than 2xx. Otherwise make a proposal,
+ * which answers the request, and return false. Takes terms; reason may be NULL. */
+bool api_use_permit(struct http_request *req, const struct proposal_kind *kind, const char *action,
+		    const char *subject, json_t *terms, const char *reason);
+
+/* The same for work of many requests: the permit must cover the numbers in `needs`, and is not used
+ * up. Takes needs. */
+bool api_check_permit(struct http_request *req, const struct proposal_kind *kind,
+		      const char *subject, json_t *needs, const char *reason);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "hq/io/approvals/permits.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/cards/adjust.h"
@@ -170,21 +171,16 @@ const struct proposal_kind balance_proposals = {
 
 /* ---- the old system ---- */
 
-static void carry_out_permit(const struct proposal *p)
-{
-	db_query(p->h->decisions, permit_sql, 1, &p->id, proposals_carried_out, NULL);
-}
-
 const struct proposal_kind import_proposals = {
 	.name = "import",
 	.rights = RIGHT_BOOKS | RIGHT_CARDS,
 	.actions = (const char *const[]){ "take_over", NULL },
-	.carry_out = carry_out_permit,
+	.carry_out = permits_grant,
 };
 
 const struct proposal_kind way_back_proposals = {
 	.name = "way_back",
 	.rights = RIGHT_BOOKS | RIGHT_CARDS,
 	.actions = (const char *const[]){ "send_back", NULL },
-	.carry_out = carry_out_permit,
+	.carry_out = permits_grant,
 };

@@ -22,7 +22,8 @@ extern const struct proposal_kind release_proposals;
 /* The subject is an account. Terms: `principal`, `bonus` and `points`, of one sign; `ledger_account`. */
 extern const struct proposal_kind balance_proposals;
 
-/* The subject is a store's code, or "" for all. Terms of the first: at most `amount` and `points`. */
+/* These grant permits. The subject is a store's code, or "" for all. Terms of the first: at most `amount`, `points` and
+ * `cards` in all, and at most `largest` on one card. */
 extern const struct proposal_kind import_proposals, way_back_proposals;
 
 #endif

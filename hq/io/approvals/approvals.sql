@@ -29,17 +29,3 @@ SELECT (
 		AND state = 'approved' AND outcome->'why' IS NULL AND decided_at > now() - interval '7 days'
 	LIMIT 1
 )
-
--- name: permit(proposal)
--- Gives the proposer a permit for one day, and returns the outcome. Running it again does not refill the permit.
-WITH i AS (
-	INSERT INTO trib.import_permit AS o
-	SELECT proposed_by, subject, action, id, decided_at + interval '1 day',
-		coalesce(terms->>'amount', '0')::int8, coalesce(terms->>'points', '0')::int8
-	FROM trib.proposal
-	WHERE id = @proposal::int8
-	ON CONFLICT (person, store, action) DO UPDATE
-	SET (proposal, ends, fen, points) = (excluded.proposal, excluded.ends, excluded.fen, excluded.points)
-	WHERE o.proposal <> excluded.proposal
-)
-SELECT '{"permitted": true}'

@@ -3,15 +3,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/approvals/exceptions.h"
+#include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/approvals/card_proposals.h"
 #include "hq/io/approvals/period_proposals.h"
+#include "hq/io/approvals/permits.h"
+#include "hq/io/approvals/proposal_mac.h"
+#include "hq/io/streams.h"
+#include "hq/io/users/users.h"
 #include "hq/io/approvals/proposals.sql.h"
 
 #define RETRY_S 2.0
+#define POLL_S 60.0 /* to find rows that HQ has not written */
 
 static const struct proposal_kind *const kinds[] = {
 	&exception_proposals, &merge_proposals,   &rules_proposals,  &limit_proposals,
@@ -26,8 +33,10 @@ struct waiter {
 };
 
 static struct {
-	PGresult *row; /* owned; `now` points into it */
+	json_t *contents; /* owned; `now` points into it */
 	struct proposal now;
+	json_t *approval; /* owned; what the approval file has about `now` */
+	struct sqltext skipped; /* the ids that this run does not read again */
 	struct waiter *waiters;
 } run; /* a process has one HQ */
 
@@ -43,10 +52,15 @@ const struct proposal_kind *proposals_kind(const char *name)
 	return NULL;
 }
 
+bool proposals_can_see(const struct proposal_kind *kind, unsigned rights)
+{
+	return (kind->rights & ~rights) == 0 || (kind->is_about_user && (rights & RIGHT_USERS));
+}
+
 void proposals_name_kinds(unsigned rights, struct sqltext *ret)
 {
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-		if ((kinds[i]->rights & ~rights) == 0)
+		if (proposals_can_see(kinds[i], rights))
 			sqltext_addf(ret, " %s", kinds[i]->name);
 	}
 }
@@ -71,47 +85,12 @@ static void fail(const char *message)
 	notify_waiters();
 }
 
-static void begin(const PGresult *rows)
-{
-	const struct proposal_kind *kind = proposals_kind(pg_text(rows, 0, APPROVED_KIND));
-	struct proposal *p = &run.now;
+static void read_next(void);
 
-	PQclear(run.row);
-	json_decref(p->terms);
-	run.row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	p->terms = json_loads(pg_text(rows, 0, APPROVED_TERMS), 0, NULL);
-	if (kind == NULL || run.row == NULL || p->terms == NULL) {
-		fail("this version cannot read the next proposal");
-		return;
-	}
-	p->id = pg_text(run.row, 0, APPROVED_ID);
-	p->subject = pg_text(run.row, 0, APPROVED_SUBJECT);
-	p->action = pg_text(run.row, 0, APPROVED_ACTION);
-	p->reason = pg_text(run.row, 0, APPROVED_REASON);
-	p->proposed_by = pg_text(run.row, 0, APPROVED_PROPOSED_BY);
-	p->approved_by = pg_text(run.row, 0, APPROVED_DECIDED_BY);
-	kind->carry_out(p);
-}
-
-static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
+static void skip(const char *id)
 {
-	(void)ctx;
-	if (err != 0) {
-		fail(message);
-	} else if (PQntuples(rows) > 0) {
-		begin(rows);
-	} else if (worker_take_wake(&worker)) { /* a proposal was approved meanwhile */
-		look(run.now.h);
-	} else {
-		worker_done(&worker, WORKER_UNTIL_WOKEN);
-		notify_waiters();
-	}
-}
-
-static void look(void *ctx)
-{
-	run.now.h = ctx;
-	db_query(run.now.h->decisions, approved_sql, 0, NULL, on_looked, NULL);
+	sqltext_addf(&run.skipped, " %s", id);
+	read_next();
 }
 
 static void on_recorded(void *ctx, int err, const PGresult *rows, const char *message)
@@ -122,15 +101,142 @@ static void on_recorded(void *ctx, int err, const PGresult *rows, const char *me
 		fail(message);
 		return;
 	}
+	approval_file_remove(run.now.id);
 	log_event(LOG_LEVEL_NOTICE, "proposal_carried_out", "proposal=%s action=%s", run.now.id,
 		  run.now.action);
-	look(run.now.h);
+	read_next();
+}
+
+/* The outcome goes into the approval file first. Otherwise the database's owner could make the
+ * statement fail, and so have the proposal carried out again. */
+static void record_outcome(void)
+{
+	const char *outcome = json_string_value(json_object_get(run.approval, "outcome"));
+
+	if (approval_file_save())
+		db_query(run.now.h->decisions, record_outcome_sql, 2,
+			 (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
+	else
+		fail("the data directory cannot be written");
 }
 
 static void record(const char *outcome)
 {
-	db_query(run.now.h->decisions, record_outcome_sql, 2,
-		 (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
+	FAULT_POINT("hq.before_outcome");
+	(void)json_object_set_new(run.approval, "outcome", json_string(outcome));
+	record_outcome();
+}
+
+/* Fill run.now from run.contents. False: only a newer version knows this proposal. */
+static bool read_contents(void)
+{
+	struct proposal *p = &run.now;
+	const char *kind;
+
+	if (json_unpack(run.contents, "{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:o}", "kind", &kind,
+			"id", &p->id, "subject", &p->subject, "action", &p->action, "reason",
+			&p->reason, "proposed_by", &p->proposed_by, "approved_by", &p->approved_by,
+			"terms", &p->terms) != 0)
+		return false;
+	p->kind = proposals_kind(kind);
+	return p->kind != NULL;
+}
+
+static void begin(const PGresult *rows)
+{
+	const char *id = pg_text(rows, 0, SIGNED_ID), *mac = pg_text(rows, 0, SIGNED_MAC);
+	struct proposal *p = &run.now;
+
+	json_decref(run.contents);
+	json_decref(run.approval);
+	run.contents = proposal_mac_verify(p->h, rows, 0, 0);
+	run.approval = json_incref(json_object_get(approval_file()->approved, mac));
+	if (run.contents == NULL) {
+		skip(id);
+	} else if (run.approval == NULL) { /* it was never approved, or is carried out already */
+		proposal_mac_cancel(p->h, rows, 0, 0);
+		skip(id);
+	} else if (!read_contents()) {
+		fail("this version cannot read the next proposal");
+	} else if (json_object_get(run.approval, "outcome") != NULL) {
+		record_outcome();
+	} else if (!p->kind->is_about_user && !streams_may_decide(p->h)) {
+		skip(id);
+	} else {
+		p->kind->carry_out(p);
+	}
+}
+
+static void on_read(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	if (err != 0) {
+		fail(message);
+	} else if (PQntuples(rows) > 0) {
+		begin(rows);
+	} else if (worker_take_wake(&worker)) { /* a proposal was approved meanwhile */
+		look(run.now.h);
+	} else {
+		worker_done(&worker, POLL_S);
+		notify_waiters();
+	}
+}
+
+static void read_next(void)
+{
+	db_query(run.now.h->decisions, approved_sql, 1,
+		 (const char *const[]){ run.skipped.data != NULL ? run.skipped.data : "" }, on_read,
+		 NULL);
+}
+
+static void on_withdrawn(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)rows;
+	if (err != 0)
+		fail(message);
+	else
+		read_next();
+}
+
+/* IC15 The proposals and permits of disabled users end. */
+static void withdraw(struct hqd *h)
+{
+	json_t *disabled = json_array();
+	char *names;
+
+	permits_remove_ended();
+	for (size_t i = 0; users_at(i) != NULL; i++) {
+		if (users_at(i)->is_disabled)
+			(void)json_array_append_new(disabled, json_string(users_at(i)->name));
+	}
+	names = json_dumps(disabled, JSON_COMPACT);
+	if (json_array_size(disabled) > 0)
+		db_query(h->decisions, withdraw_proposals_sql, 1, (const char *const[]){ names },
+			 on_withdrawn, NULL);
+	else
+		read_next();
+	free(names);
+	json_decref(disabled);
+}
+
+static void on_signed(const char *failure)
+{
+	if (failure != NULL)
+		fail(failure);
+	else
+		withdraw(run.now.h);
+}
+
+static void look(void *ctx)
+{
+	run.now.h = ctx;
+	sqltext_finish(&run.skipped);
+	run.skipped = (struct sqltext){ 0 };
+	if (approval_file()->are_rows_signed)
+		withdraw(run.now.h);
+	else
+		proposal_mac_sign_existing(run.now.h, on_signed);
 }
 
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)

@@ -4,6 +4,9 @@
  * outcome yet, one after the other. So a restart between the approval and its effect loses nothing.
  * migrations/0022_proposals.sql describes the states of a proposal.
  *
+ * The worker carries out a row only if its MAC is right (proposal_mac.h), and the approval file
+ * says that it is still due (approval_file.h). It also withdraws the proposals of disabled users.
+ *
  * To add a kind of proposal, write a `struct proposal_kind`, and list it in proposals.c. */
 #ifndef TRIB_HQ_PROPOSALS_H
 #define TRIB_HQ_PROPOSALS_H
@@ -14,6 +17,7 @@
 
 struct proposal { /* an approved one */
 	struct hqd *h;
+	const struct proposal_kind *kind;
 	const char *id, *subject, *action, *reason, *proposed_by, *approved_by;
 	json_t *terms;
 };
@@ -22,6 +26,10 @@ struct proposal_kind {
 	const char *name; /* of its subjects */
 	unsigned rights; /* of whoever sees, makes or decides such a proposal */
 	bool needs_user; /* the administrator's token never does */
+
+	/* The subject is a user's name. The administrator may propose this, and needs approval too.
+	 * Like all user management, it works while the books are unverified. */
+	bool is_about_user;
 	const char *const *actions; /* NULL ends them */
 
 	/* Read the action's further terms from a request into the object `terms`. NULL: the kind
@@ -43,10 +51,14 @@ struct proposal_kind {
 /* NULL: there is no such kind. */
 const struct proposal_kind *proposals_kind(const char *name);
 
-/* Append the names of the kinds for which these rights are enough, each after a space. */
+/* Whether these rights are enough to see the proposals of a kind. */
+bool proposals_can_see(const struct proposal_kind *kind, unsigned rights);
+
+/* Append the names of the kinds that these rights can see, each after a space. */
 void proposals_name_kinds(unsigned rights, struct sqltext *ret);
 
-/* Carry out all that is approved. Called whenever the books can be written again. */
+/* Carry out all that is approved. Called whenever the books can be written again, and after a user
+ * was disabled. */
 void proposals_resume(struct hqd *h);
 
 /* The same, and call done when nothing is left, or when something failed and will be tried again. */

@@ -1,11 +1,17 @@
--- include: hq/io/db/fragments.sql
+-- include: hq/io/approvals/proposal_mac.sql
 
--- name: approved
--- columns: kind, id, subject, action, reason, proposed_by, decided_by, terms
--- The oldest approved proposal that is not carried out yet.
-SELECT kind, id, subject, action, reason, proposed_by, decided_by, terms
-FROM trib.proposal
-WHERE state = 'approved' AND outcome IS NULL
+-- name: withdraw_proposals(users)
+-- Ends the waiting proposals of disabled users. @users is a JSON array of their names.
+UPDATE trib.proposal
+SET state = 'lapsed', decided_at = now(), outcome = '{"why": "its proposer was disabled"}'
+FROM {DURABLY}
+WHERE state = 'waiting' AND @users::jsonb ? proposed_by
+
+-- name: approved(skipped)
+-- The oldest approved proposal that is not carried out yet. @skipped has ids with spaces between them.
+SELECT {SIGNED}
+FROM trib.proposal p
+WHERE state = 'approved' AND outcome IS NULL AND id::text <> ALL (string_to_array(@skipped, ' '))
 ORDER BY decided_at
 LIMIT 1
 

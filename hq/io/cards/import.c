@@ -13,7 +13,6 @@
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/sealing.h"
-#include "hq/io/cards/import.sql.h"
 
 #define IN_USE_DAYS 60
 #define TIER_DAYS 365
@@ -31,7 +30,7 @@ struct import {
 	struct import_page *page;
 	struct card cards[IMPORT_PAGE];
 	json_t *answers;
-	int64_t fen, points; /* that it issues */
+	struct import_sums sums;
 };
 
 enum { /* the columns of trib.find_taken() */
@@ -144,8 +143,11 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 		open_account(b->h, c, &x);
 	if (has_money) {
 		add_lots(&x, r);
-		m->fen += r->principal + r->bonus;
-		m->points += r->points;
+		m->sums.amount += r->principal + r->bonus;
+		m->sums.points += r->points;
+		m->sums.cards++;
+		if (m->sums.largest < r->principal + r->bonus)
+			m->sums.largest = r->principal + r->bonus;
 	}
 	x.body.has_is_prefunded = x.body.is_prefunded = has_money && x.body.store != 0 &&
 							!r->had_password &&
@@ -252,21 +254,6 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 
 /* ---- the page ---- */
 
-static void use_permit(const struct import *m, struct down_op *op)
-{
-	char fen[24], points[24];
-	const struct book_statement s = {
-		.sql = use_permit_sql,
-		.n_params = 4,
-		.values = { m->page->by, m->page->store, fen, points },
-		.want_rows = 1,
-	};
-
-	snprintf(fen, sizeof(fen), "%lld", (long long)m->fen);
-	snprintf(points, sizeof(points), "%lld", (long long)m->points);
-	down_op_statement(op, &s);
-}
-
 static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 {
 	struct import *m = ctx;
@@ -278,8 +265,8 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 							 json_pack("{s:s, s:s}", "state", "refused",
 								   "why", why));
 	}
-	if (m->page->needs_permit && !m->page->is_dry_run)
-		use_permit(m, b->op);
+	if (m->page->permit != NULL && !m->page->is_dry_run && b->err == 0)
+		b->err = m->page->permit(m->page, &m->sums);
 }
 
 static void on_done(void *ctx, int err, const char *message)

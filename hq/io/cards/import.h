@@ -20,13 +20,21 @@ struct import_row { /* texts but card_no may be NULL; days count from 1970-01-01
 	json_t *member; /* as member_read() gives it; or NULL */
 };
 
+struct import_sums { /* of the cards whose money a page moves */
+	int64_t amount, points, cards;
+	int64_t largest; /* principal and bonus of one card */
+};
+
 struct import_page {
 	const char *by, *reason;
 	const char *store; /* whose money moves now; NULL: that of all */
 	bool is_dry_run, is_again;
-	bool needs_permit; /* ERR_STATE unless `by` has one that is enough for the page */
 	size_t n;
 	struct import_row rows[IMPORT_PAGE];
+
+	/* Runs just before the page is written. An error stops the page, and goes to done(). May be
+	 * NULL. */
+	int (*permit)(struct import_page *p, const struct import_sums *sums);
 
 	/* Runs once, as book_op.done. If err is 0, it takes `items`, which has one item for each
 	 * row. */

@@ -73,6 +73,6 @@ class Adjust(RestoreCase):
         self.chain.wait_books()
         wait_until(lambda: self.balance() == (7500, 0, 20))
         self.assertIsNone(self.approve(proposal))
-        self.assertIsNone(self.approve(self.propose("--bonus", 1)))  # it has the number of a lost proposal
+        self.assertIsNone(self.approve(self.propose("--bonus", 1)))
         self.assertEqual(self.balance(), (7500, 1, 20))
         self.prove("set_back", loss=-500)

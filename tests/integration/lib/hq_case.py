@@ -62,6 +62,17 @@ class HqCase(Numbered, unittest.TestCase):
         self.assertEqual(got, expected, answer)
         return answer
 
+    @classmethod
+    def permitted(cls, who, call, body=None):
+        """Make a call that may need a permit. If it does, another user approves it, and the call is repeated."""
+        got, answer = cls.ask(who, call, body)
+        if got == 202:
+            approval = f"POST proposals/{answer['id']}/approve"
+            assert any(cls.ask(name, approval, {})[0] == 200 for name in cls.tokens if name != who), answer
+            got, answer = cls.ask(who, call, body)
+        assert got in (200, 201), answer
+        return answer
+
     def tribctl(self, who, *args, status=0, stdin=""):
         """Returns its JSON, or else its errors."""
         done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "json",

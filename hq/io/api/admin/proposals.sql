@@ -1,4 +1,4 @@
--- include: hq/io/db/fragments.sql
+-- include: hq/io/approvals/proposal_mac.sql
 
 -- fragment: PROPOSAL
 -- The row `p` of trib.proposal as JSON, without the source of proposed rules.
@@ -15,15 +15,16 @@ p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object(
 ))
 
 -- name: show_proposal(id)
--- columns: kind, item
+-- columns: kind, item, id, mac, contents
 -- One proposal. Its kind determines which rights the caller needs.
-SELECT kind, {PROPOSAL}
+SELECT kind, {PROPOSAL}, {SIGNED}
 FROM trib.proposal p
 WHERE id = @id::int8;
 
 -- name: list_proposals(cursor, limit, visible_kinds, kind, state)
+-- columns: cursor_id, item, id, mac, contents
 -- A page of the proposals in a state, oldest first. @visible_kinds has names with spaces between them.
-SELECT id, {PROPOSAL}
+SELECT id, {PROPOSAL}, {SIGNED}
 FROM trib.proposal p
 WHERE id > @cursor::int8
 	AND kind = ANY (string_to_array(@visible_kinds, ' '))
@@ -34,7 +35,7 @@ LIMIT @limit::int4;
 
 -- name: list_decided(cursor, limit, visible_kinds, kind)
 -- A page of the decided proposals. The latest decision comes first. The cursor is a proposal's id here too.
-SELECT id, {PROPOSAL}
+SELECT id, {PROPOSAL}, {SIGNED}
 FROM (
 	SELECT *
 	FROM trib.proposal
@@ -50,50 +51,49 @@ FROM (
 ) p
 ORDER BY decided_at DESC, id DESC;
 
--- name: propose(subject, action, kind, terms, reason, user, address, is_alone)
--- columns: obstacle_code, id, is_alone
--- Makes a proposal. With @is_alone it is approved at once. A repeated request gets the proposal that it has made. `id`
--- is null if there is an obstacle, or another proposal for the subject.
-WITH o(code) AS (
-	SELECT NULL -- propose() replaces this query by the kind's `obstacle_sql`, which uses the same parameters
-), i AS (
+-- name: number_proposal(last_id)
+-- columns: id, at, epoch
+-- The id and the time of a new proposal, which its MAC must cover. The id is above @last_id, also after a restore.
+SELECT setval(s, greatest(nextval(s), @last_id::int8 + 1)), now()::text, extract(epoch FROM now())::text
+FROM CAST(pg_get_serial_sequence('trib.proposal', 'id') AS regclass) s;
+
+-- name: propose(subject, action, kind, terms, reason, user, address, is_alone, id, at, mac)
+-- Makes a proposal, and returns its id. With @is_alone it is approved at once. A repeated request gets the proposal
+-- that it has made. There is no row if the subject has another proposal.
+WITH made AS (
 	INSERT INTO trib.proposal (
-		subject, action, kind, terms, reason, proposed_by, proposed_from, is_alone,
+		id, proposed_at, mac, subject, action, kind, terms, reason, proposed_by, proposed_from, is_alone,
 		state, decided_by, decided_at
 	)
-	SELECT @subject, @action, @kind, @terms::jsonb, @reason, @user::text, @address, @is_alone::bool,
+	OVERRIDING SYSTEM VALUE
+	SELECT @id::int8, @at::timestamptz, @mac::text, @subject::text, @action::text, @kind::text, @terms::jsonb,
+		@reason::text, @user::text, @address::text, @is_alone::bool,
 		CASE WHEN @is_alone THEN 'approved' ELSE 'waiting' END,
 		CASE WHEN @is_alone THEN @user END,
 		CASE WHEN @is_alone THEN now() END
-	FROM o, {DURABLY}
-	WHERE o.code IS NULL
+	FROM {DURABLY}
 	ON CONFLICT DO NOTHING
 	RETURNING id
 )
-SELECT o.code, (
-	SELECT id FROM i
-	UNION ALL
-	SELECT id
-	FROM trib.proposal
-	WHERE (subject, action, kind, terms, reason, proposed_by, state)
-		= (@subject, @action, @kind, @terms::jsonb, @reason, @user, 'waiting')
-), @is_alone
-FROM o;
-
--- name: decide(id, state, user, reason, address, approvable_kinds)
--- columns: is_done, was_waiting, is_own
--- Approves or rejects a waiting proposal. Users may only reject their own proposals. They may decide those of others
--- if @approvable_kinds names the kind.
-WITH u AS (
-	UPDATE trib.proposal
-	SET state = @state, decided_by = @user, decided_at = now(), decided_reason = @reason, decided_from = @address
-	FROM {DURABLY}
-	WHERE id = @id::int8 AND state = 'waiting' AND CASE proposed_by
-		WHEN @user THEN @state = 'rejected'
-		ELSE kind = ANY (string_to_array(@approvable_kinds, ' '))
-	END
-	RETURNING 1
-)
-SELECT EXISTS (SELECT FROM u), state = 'waiting', proposed_by = @user
+SELECT id
+FROM made
+UNION ALL
+SELECT id
 FROM trib.proposal
+WHERE (subject, action, kind, terms, reason, proposed_by, state)
+	= (@subject, @action, @kind, @terms::jsonb, @reason, @user, 'waiting');
+
+-- name: waiting(id)
+-- columns: is_waiting, id, mac, contents
+SELECT state = 'waiting' AND outcome IS NULL, {SIGNED}
+FROM trib.proposal p
 WHERE id = @id::int8;
+
+-- name: decide(id, state, user, reason, address, mac)
+-- Approves or rejects a proposal. There is no row if it does not wait any more.
+UPDATE trib.proposal
+SET state = @state, decided_by = @user, decided_at = now(), decided_reason = @reason, decided_from = @address,
+	mac = @mac
+FROM {DURABLY}
+WHERE id = @id::int8 AND state = 'waiting'
+RETURNING id;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "hq/io/api/gate.h"
+#include "hq/io/approvals/proposals.h"
 #include "hq/io/clock.h"
 #include "common/io/console/passwords.h"
 #include "hq/io/streams.h"
@@ -110,6 +111,8 @@ static void on_changed(struct book_op *op, int err, const char *message)
 		err = users_load(x->user_rows);
 	else if (err == ERR_IO && users_find(token, &found) != NULL)
 		err = 0; /* the state that was read again shows the commit */
+	if (err == 0) /* the user may be disabled now */
+		proposals_resume(api_caller(x->req)->h);
 	if (err == 0)
 		api_reply(x->req, x->is_new ? 201 : 200,
 			  user_json(users_named(x->values[0].data), token));

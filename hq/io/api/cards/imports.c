@@ -9,6 +9,7 @@
 #include "hq/io/cards/cards.h"
 #include "hq/io/cards/import.h"
 #include "hq/io/approvals/approvals.h"
+#include "hq/io/approvals/permits.h"
 #include "common/io/member/member_record.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/api/cards/imports.sql.h"
@@ -20,6 +21,9 @@ struct import_call {
 	struct hqd *h;
 	struct http_request *req;
 	struct json_body body;
+	struct permit_name permit;
+	json_t *deducted; /* from that permit; owned, or NULL */
+	enum hq_error refusal;
 };
 
 static int32_t read_day(struct body_scope *s, const char *name)
@@ -62,7 +66,29 @@ static void destroy(struct import_call *c)
 	for (size_t i = 0; i < c->page.n; i++)
 		json_decref(c->page.rows[i].member);
 	body_finish(&c->body);
+	json_decref(c->deducted);
 	free(c);
+}
+
+/* IC15 Each page deducts its sums from the permit. */
+static int use_permit(struct import_page *p, const struct import_sums *sums)
+{
+	struct import_call *c = (struct import_call *)p;
+	json_t *amounts = json_pack("{s:I, s:I, s:I}", "amount", (json_int_t)sums->amount, "points",
+				    (json_int_t)sums->points, "cards", (json_int_t)sums->cards);
+	json_t *largest = json_pack("{s:I}", "largest", (json_int_t)sums->largest);
+
+	c->permit =
+		(struct permit_name){ p->by, &import_proposals, p->store != NULL ? p->store : "" };
+	if (!permits_cover(&c->permit, amounts) || !permits_cover(&c->permit, largest))
+		c->refusal = HQ_ERROR_IMPORT_NEEDS_APPROVAL;
+	else if (!permits_add(&c->permit, amounts, -1))
+		c->refusal = HQ_ERROR_APPROVALS_NOT_SAVED;
+	else
+		c->deducted = json_incref(amounts);
+	json_decref(amounts);
+	json_decref(largest);
+	return c->refusal == HQ_ERROR_NONE ? 0 : ERR_STATE;
 }
 
 static void on_imported(struct import_page *p, int err, const char *message, json_t *items)
@@ -70,10 +96,13 @@ static void on_imported(struct import_page *p, int err, const char *message, jso
 	struct import_call *c = (struct import_call *)p;
 
 	member_news_send(c->h);
+	/* After ERR_IO, the page may have been committed all the same. */
+	if (err != 0 && err != ERR_IO && c->deducted != NULL)
+		(void)permits_add(&c->permit, c->deducted, 1);
 	if (err == 0)
 		api_reply_items(c->req, items);
-	else if (err == ERR_STATE && p->needs_permit)
-		api_refuse(c->req, HQ_ERROR_IMPORT_NEEDS_APPROVAL);
+	else if (c->refusal != HQ_ERROR_NONE)
+		api_refuse(c->req, c->refusal);
 	else
 		api_reply_failed(c->req, err, message);
 	destroy(c);
@@ -93,7 +122,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	p = &c->page;
 	p->done = on_imported;
 	p->by = api_who(req);
-	p->needs_permit = api_needs_approval(req);
+	p->permit = api_needs_approval(req) ? use_permit : NULL;
 	api_open_body(req, &c->body);
 	p->reason = api_body_reason(&c->body);
 	p->store = body_text(&c->body.top, "store", BODY_OPTIONAL, &store_text);
@@ -167,8 +196,8 @@ void api_send_back(struct hqd *h, struct http_request *req, const struct http_ma
 	(void)h;
 	api_open_body(req, &b);
 	reason = api_body_reason(&b);
-	if (api_check_body(req, &b) && check_store(req, m->arg[0]))
-		api_with_permit(req, &way_back_proposals, m->arg[0], json_object(), reason,
-				send_back);
+	if (api_check_body(req, &b) && check_store(req, m->arg[0]) &&
+	    api_check_permit(req, &way_back_proposals, m->arg[0], json_object(), reason))
+		send_back(req, m->arg[0], reason);
 	body_finish(&b);
 }

@@ -189,9 +189,19 @@ void api_show_rule_source(struct hqd *h, struct http_request *req, const struct 
 	ask_version(h, req, m->arg[0], published_source_sql, on_source);
 }
 
+static void on_proposed_source(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0 || api_check_macs(c->req, rows, PROPOSED_SOURCE_ID))
+		on_source(c, err, rows, message);
+	else
+		free(c);
+}
+
 void api_show_proposed_source(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	ask_version(h, req, m->arg[0], proposed_source_sql, on_source);
+	ask_version(h, req, m->arg[0], proposed_source_sql, on_proposed_source);
 }
 
 /* ---- publishing ---- */

@@ -1,3 +1,5 @@
+-- include: hq/io/approvals/proposal_mac.sql
+
 -- fragment: RULE_SOURCE
 -- The source of a row that has `source` and `parts`, as bytea.
 CASE WHEN parts IS NULL THEN convert_to(source, 'UTF8') ELSE trib.rule_source(parts) END
@@ -24,10 +26,11 @@ FROM trib.rule_set
 WHERE version = @version::bigint;
 
 -- name: proposed_source(proposal)
+-- columns: source, id, mac, contents
 -- The source of a proposed rule set, as one line of base64.
-SELECT replace(encode({RULE_SOURCE}, 'base64'), chr(10), '')
+SELECT replace(encode({RULE_SOURCE}, 'base64'), chr(10), ''), {SIGNED}
 FROM (
-	SELECT terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts
+	SELECT *, terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts
 	FROM trib.proposal
 	WHERE id = @proposal::bigint AND kind = 'rules'
 ) p;

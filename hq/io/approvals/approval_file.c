@@ -1,0 +1,94 @@
+#include "hq/io/approvals/approval_file.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/io/file.h"
+#include "common/io/log.h"
+
+#define FILE_NAME "approvals"
+
+static const char *directory;
+static struct approval_file contents;
+
+int approval_file_load(const char *data_dir)
+{
+	char path[4096];
+	int are_rows_signed;
+	json_t *all;
+	int r;
+
+	directory = data_dir;
+	snprintf(path, sizeof(path), "%s/" FILE_NAME, data_dir);
+	if (access(path, F_OK) != 0 && errno == ENOENT) {
+		contents.approved = json_object();
+		contents.permits = json_object();
+		return 0;
+	}
+	all = json_load_file(path, 0, NULL);
+	r = json_unpack(all, "{s:b, s:I, s:O, s:O}", "are_rows_signed", &are_rows_signed,
+			"last_proposal", &contents.last_proposal, "approved", &contents.approved,
+			"permits", &contents.permits);
+	json_decref(all);
+	if (r != 0 || !json_is_object(contents.approved) || !json_is_object(contents.permits)) {
+		fprintf(stderr,
+			"trib-hq: cannot read %s. Check its owner and mode. If it is damaged, remove it: "
+			"unused permits must then be approved again\n",
+			path);
+		return ERR_INVALID;
+	}
+	contents.are_rows_signed = are_rows_signed != 0;
+	return 0;
+}
+
+struct approval_file *approval_file(void)
+{
+	return &contents;
+}
+
+bool approval_file_save(void)
+{
+	json_t *all = json_pack("{s:b, s:I, s:O, s:O}", "are_rows_signed", contents.are_rows_signed,
+				"last_proposal", contents.last_proposal, "approved",
+				contents.approved, "permits", contents.permits);
+	char *text = json_dumps(all, JSON_INDENT(1));
+	bool is_saved;
+
+	if (text == NULL)
+		abort();
+	is_saved = file_write(directory, FILE_NAME, text, strlen(text), 0600) == 0;
+	if (!is_saved)
+		log_event(LOG_LEVEL_ERROR, "not_written", "file=" FILE_NAME " errno=%d", errno);
+	free(text);
+	json_decref(all);
+	return is_saved;
+}
+
+bool approval_file_add(const char *mac, const char *proposal)
+{
+	if (json_object_get(contents.approved, mac) != NULL)
+		return false;
+	(void)json_object_set_new(contents.approved, mac, json_pack("{s:s}", "proposal", proposal));
+	return true;
+}
+
+void approval_file_remove(const char *proposal)
+{
+	size_t before = json_object_size(contents.approved);
+	const char *mac;
+	json_t *approval;
+	void *next;
+
+	json_object_foreach_safe(contents.approved, next, mac, approval)
+	{
+		const char *id = json_string_value(json_object_get(approval, "proposal"));
+
+		if (id == NULL || strcmp(id, proposal) == 0)
+			(void)json_object_del(contents.approved, mac);
+	}
+	if (json_object_size(contents.approved) != before)
+		(void)approval_file_save();
+}

@@ -1,0 +1,39 @@
+/* Keeps the file `approvals` in HQ's data directory, with what the database's owner must not change (IC14).
+ *
+ * A MAC shows that HQ once wrote a row, but not that the row is still current: the owner can put an older copy back.
+ * So whatever may happen only once is recorded here: that an approved proposal is still to be carried out, and what is
+ * left of a permit. */
+#ifndef TRIB_HQ_APPROVAL_FILE_H
+#define TRIB_HQ_APPROVAL_FILE_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "common/core/err.h"
+
+struct approval_file {
+	bool are_rows_signed; /* the proposals of an earlier version have got their MACs */
+	json_int_t last_proposal; /* the highest id so far; HQ never gives an id twice */
+
+	/* The approved proposals whose outcome is not in the database yet, by their MACs. Each is an
+	 * object with `proposal`, its id. Once it is carried out, it also has its `outcome`. */
+	json_t *approved;
+	json_t *permits; /* see permits.c */
+};
+
+/* Read the file, if it exists. ERR_INVALID, with a message on stderr. Borrows data_dir for ever. */
+int MUST_CHECK approval_file_load(const char *data_dir);
+
+/* The contents, which the caller may change. A process has one HQ. */
+struct approval_file *approval_file(void);
+
+/* Write the contents to the disk. A failure is logged, and returns false. */
+bool approval_file_save(void);
+
+/* Add an approval to `approved`, without saving. Returns false if it is there already. */
+bool approval_file_add(const char *mac, const char *proposal);
+
+/* Remove all approvals of a proposal from `approved`, and save. */
+void approval_file_remove(const char *proposal);
+
+#endif

@@ -1,0 +1,143 @@
+/* In the approval file, a permit's key is "USER KIND SUBJECT". Its value is an object with `key`, `user`, `action`,
+ * `terms` and `ends_ms`. */
+#include "hq/io/approvals/permits.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "hq/io/approvals/approval_file.h"
+#include "hq/io/clock.h"
+#include "hq/io/users/users.h"
+
+#define LIFETIME_MS (24 * INT64_C(3600) * 1000)
+#define KEY_BYTES 320
+
+static const char *key_of(const struct permit_name *name, char ret[KEY_BYTES])
+{
+	snprintf(ret, KEY_BYTES, "%s %s %s", name->user, name->kind->name, name->subject);
+	return ret;
+}
+
+static const char *text_of(const json_t *permit, const char *field)
+{
+	const char *text = json_string_value(json_object_get(permit, field));
+
+	return text != NULL ? text : "";
+}
+
+static bool has_ended(const json_t *permit)
+{
+	const struct user *u = users_named(text_of(permit, "user"));
+
+	return hq_wall_ms() >= json_integer_value(json_object_get(permit, "ends_ms")) ||
+	       (u != NULL && u->is_disabled);
+}
+
+/* Returns a borrowed reference, or NULL. */
+static json_t *find(const struct permit_name *name)
+{
+	char key[KEY_BYTES];
+	json_t *permit = json_object_get(approval_file()->permits, key_of(name, key));
+
+	return permit != NULL && !has_ended(permit) ? permit : NULL;
+}
+
+static void put(json_t *permit)
+{
+	(void)json_object_set_new(approval_file()->permits, text_of(permit, "key"), permit);
+}
+
+/* proposals_end() saves the permit together with the outcome, so no restart grants it twice. */
+void permits_grant(const struct proposal *p)
+{
+	char key[KEY_BYTES];
+
+	key_of(&(struct permit_name){ p->proposed_by, p->kind, p->subject }, key);
+	put(json_pack("{s:s, s:s, s:s, s:o, s:I}", "key", key, "user", p->proposed_by, "action",
+		      p->action, "terms", json_deep_copy(p->terms), "ends_ms",
+		      (json_int_t)(hq_wall_ms() + LIFETIME_MS)));
+	proposals_end(json_pack("{s:b}", "permitted", true));
+}
+
+int permits_take(const struct permit_name *name, const char *action, const json_t *terms,
+		 json_t **ret)
+{
+	json_t *permit = find(name);
+
+	if (permit == NULL || strcmp(text_of(permit, "action"), action) != 0 ||
+	    !json_equal(json_object_get(permit, "terms"), terms))
+		return ERR_NOT_FOUND;
+	json_incref(permit);
+	(void)json_object_del(approval_file()->permits, text_of(permit, "key"));
+	if (!approval_file_save()) {
+		put(permit);
+		return ERR_IO;
+	}
+	*ret = permit;
+	return 0;
+}
+
+void permits_give_back(json_t *permit)
+{
+	if (has_ended(permit) ||
+	    json_object_get(approval_file()->permits, text_of(permit, "key")) != NULL) {
+		json_decref(permit);
+		return;
+	}
+	put(permit);
+	(void)approval_file_save();
+}
+
+bool permits_cover(const struct permit_name *name, json_t *needs)
+{
+	const json_t *terms = json_object_get(find(name), "terms"), *needed;
+	const char *term;
+
+	json_object_foreach(needs, term, needed)
+	{
+		if (json_integer_value(needed) > json_integer_value(json_object_get(terms, term)))
+			return false;
+	}
+	return terms != NULL;
+}
+
+static void add_amounts(json_t *terms, json_t *amounts, int sign)
+{
+	const json_t *amount;
+	const char *term;
+
+	json_object_foreach(amounts, term, amount)
+	{
+		json_t *left = json_object_get(terms, term);
+
+		(void)json_integer_set(left, json_integer_value(left) +
+						     sign * json_integer_value(amount));
+	}
+}
+
+bool permits_add(const struct permit_name *name, json_t *amounts, int sign)
+{
+	json_t *terms = json_object_get(find(name), "terms");
+
+	add_amounts(terms, amounts, sign);
+	if (approval_file_save())
+		return true;
+	add_amounts(terms, amounts, -sign);
+	return false;
+}
+
+void permits_remove_ended(void)
+{
+	json_t *permits = approval_file()->permits, *permit;
+	size_t before = json_object_size(permits);
+	const char *key;
+	void *next;
+
+	json_object_foreach_safe(permits, next, key, permit)
+	{
+		if (has_ended(permit))
+			(void)json_object_del(permits, key);
+	}
+	if (json_object_size(permits) != before)
+		(void)approval_file_save();
+}

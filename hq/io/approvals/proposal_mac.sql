@@ -1,0 +1,42 @@
+-- include: hq/io/db/fragments.sql
+
+-- fragment: SIGNED
+-- Three columns of the row `p` of trib.proposal: its id, its MAC, and the contents that the MAC covers. The last is
+-- null if the proposal has ended.
+p.id, p.mac, CASE WHEN p.state IN ('waiting', 'approved') AND p.outcome IS NULL THEN jsonb_build_object(
+	'id', p.id::text, 'at', extract(epoch FROM p.proposed_at)::text,
+	'kind', p.kind, 'subject', p.subject, 'action', p.action, 'terms', p.terms, 'reason', p.reason,
+	'proposed_by', p.proposed_by, 'approved_by', CASE p.state WHEN 'approved' THEN p.decided_by END
+) END
+
+-- name: open_proposals
+SELECT {SIGNED}
+FROM trib.proposal p
+WHERE state IN ('waiting', 'approved') AND outcome IS NULL
+
+-- name: store_macs(macs)
+-- @macs is a JSON object with a MAC for each proposal's id.
+UPDATE trib.proposal
+SET mac = @macs::jsonb->>id::text
+FROM {DURABLY}
+WHERE mac IS NULL AND @macs::jsonb ? id::text
+
+-- name: cancel_forged(id, mac)
+-- Ends a proposal that failed its verification, and opens an exception. It changes nothing if HQ has signed the row
+-- since it was read.
+WITH ended AS (
+	UPDATE trib.proposal
+	SET state = CASE state WHEN 'waiting' THEN 'lapsed' ELSE state END,
+		decided_at = coalesce(decided_at, now()),
+		outcome = '{"why": "it was written or changed directly in the database"}'
+	FROM {DURABLY}
+	WHERE id = @id::int8 AND mac IS NOT DISTINCT FROM @mac::text
+		AND state IN ('waiting', 'approved') AND outcome IS NULL
+	RETURNING id, kind, subject, action, proposed_by, decided_by
+)
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT 'proposal_forged', 0, jsonb_strip_nulls(jsonb_build_object(
+	'proposal', id, 'action', action, 'subject', concat_ws(' ', kind, subject),
+	'by', proposed_by, 'decided_by', decided_by
+))
+FROM ended
