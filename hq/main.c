@@ -32,7 +32,7 @@ static const struct config_key keys[] = {
 	  "the same for a login in the role tributary_people, which reads for users; default: "
 	  "our login takes that role" },
 	{ "hq", "two_people", CONFIG_BOOL, "yes", false, 0, 0,
-	  "no: the admin token may always do everything, and rules, limits and releases need no approval" },
+	  "no: the admin token may always do everything, and rules, limits, releases and codes need no approval" },
 	{ "hq", "listen", CONFIG_ENDPOINT, "tcp://*:7401", false, 0, 0, "where relays connect" },
 	{ "hq", "enroll_listen", CONFIG_ENDPOINT, "tcp://*:7402", false, 0, 0,
 	  "where new relays enrol" },

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "ctl/client.h"
-#include "ctl/output/output.h"
+#include "ctl/output/answer.h"
 #include "ctl/text.h"
 
 /* Warn if an endpoint is bound to every address, because another machine cannot connect to that. */
@@ -24,7 +24,7 @@ int enrollment_request(const struct ctl *ctl, const char *path, json_t *body)
 	int r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
 
 	if (r == EXIT_OK)
-		r = output_print(ctl, answer);
+		r = answer_finish_change(ctl, r, json_incref(answer));
 	warn_of_every_address(
 		answer, "hq_endpoint",
 		"HQ listens on every address; set advertise_enroll in hq.conf to an address that "

@@ -230,7 +230,8 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 	r = client_ask(ctl, TARGET_HQ, "POST", store_path(args, verb, path), body, &answer);
 	r = answer_finish_change(ctl, r, json_incref(answer));
 	fen = answer_number(answer, "stranded");
-	if (r == EXIT_OK && is_stolen(args) && ctl->format == FORMAT_TABLE)
+	if ((r == EXIT_OK || answer_is_waiting(answer)) && is_stolen(args) &&
+	    ctl->format == FORMAT_TABLE)
 		say(T("that host is revoked for ever.", "该主机已被永久吊销。"));
 	if (r != EXIT_OK || fen == 0 || answer_is_waiting(answer) || ctl->format != FORMAT_TABLE)
 		;
@@ -357,9 +358,12 @@ const struct command store_commands[] = {
 	  .zh = "停用门店主机，并为新主机生成入网码",
 	  .more_en =
 		  "What the old host held is stranded: nobody can spend it until that host has sent its\n"
-		  "last entry, or you release it. If the code is lost or too old, run this again.",
+		  "last entry, or you release it. If the code is lost or too old, run this again.\n"
+		  "With dual approval, nothing changes until another user has approved and you have run\n"
+		  "this again. Only --stolen revokes the old host at once.",
 	  .more_zh =
-		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。" },
+		  "旧主机持有的余额将被冻结，直到它传完最后一条流水，或由人工释放。\n入网码丢失或过期时，再执行一次即可。\n"
+		  "启用双人审批时，须经另一人批准后再次执行才会生效；只有 --stolen 会立即吊销旧主机。" },
 	{ .verb = { "revoke", store_revoke },
 	  .positions = { { "CODE", true } },
 	  .options = { { "incarnation", "N", false,

@@ -360,6 +360,8 @@ static const struct {
 	{ "decided_from", "DECIDED FROM", "审批地址", 6 },
 	{ "max_cards", "CARDS AT MOST", "最多卡数", 4 },
 	{ "largest", "LARGEST BALANCE", "单卡最高余额（分）", 4 },
+	{ "host", "HOST", "主机", 2 },
+	{ "sign_key", "KEY", "公钥", 9 },
 	{ "last_life", "UP TO INCARNATION", "截至代次", 4 },
 	{ "outcome.version", "PUBLISHED", "已发布版本", 5 },
 	{ "outcome.period", "CLOSED MONTH", "已结账月份", 5 },

@@ -77,6 +77,26 @@ const importBounds = p =>
       )
 const card = id => '/cards?account=' + id
 
+function aside(parts) {
+  const text = parts.filter(Boolean).join(t('，', ', '))
+  return text && t(`（${text}）`, ` (${text})`)
+}
+
+const HOST_ACTIONS = {
+  enroll_store: (p, id) => [
+    t(`为新门店 ${id} 生成入网码`, `Make a code for the new store ${id}`) +
+      aside([t(`区域 ${p.region}`, `region ${p.region}`), p.entity, p.time_zone]),
+  ],
+  replace_host: (p, id) => [
+    t(`停用${storeName(id)}的主机，并为新主机生成入网码`, `Make a code that replaces the host of ${storeName(id)}`),
+    '/stores?store=' + id,
+  ],
+  accept_host: (p, id) => [
+    t(`认可主机 ${p.host} 接替${storeName(id)}`, `Accept ${p.host} as the host of ${storeName(id)}`),
+    '/stores?store=' + id,
+  ],
+}
+
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
@@ -105,6 +125,12 @@ const KINDS = {
   store: (p, id) => [
     t(`释放${storeName(id)}旧主机持有的余额`, `Release the value that an old host of ${storeName(id)} holds`),
     '/stores?store=' + id,
+  ],
+  host: (p, id) => HOST_ACTIONS[p.action]?.(p, id),
+  relay: (p, id) => [
+    p.action === 'replace_relay'
+      ? t(`为区域 ${id} 的新中继生成入网码，接替现有中继`, `Make a code for a relay that replaces that of region ${id}`)
+      : t(`为新区域 ${id} 的中继生成入网码`, `Make a code for the relay of the new region ${id}`) + aside([p.name]),
   ],
   import: (p, id) => [
     t(
@@ -211,6 +237,15 @@ function allowedVerbs(p) {
   return p.by === user.value.name && may('propose') ? ['withdraw'] : []
 }
 
+/* What an approver should check, because the proposal admits a machine that can issue value. */
+const advice = p =>
+  p.state === 'waiting' &&
+  ['host', 'relay'].includes(p.subject.kind) &&
+  t(
+    `批准前请核实确有此事。批准后，${p.by} 须在一天内再次执行同一命令。`,
+    `Check that this is real before you approve. ${p.by} then runs the same command again within a day.`,
+  )
+
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {
   const [[text, link], [tone, words]] = [describe(p), proposalStatus(p)]
@@ -219,6 +254,7 @@ export const Proposal = ({ of: p, reload, isLinked }) => {
     <div>
       <b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
       <p>${p.by}${t('：', ': ')}${p.reason}</p>
+      ${advice(p) && html`<p>${advice(p)}</p>`}
       ${p.decided_reason && html`<p>${p.decided_by}${t('：', ': ')}${p.decided_reason}</p>`}
       <small>${t(`提议 ${p.id}`, `Proposal ${p.id}`)} · ${moment(p.at)} · ${words}</small>
     </div>

@@ -184,3 +184,19 @@ const struct proposal_kind way_back_proposals = {
 	.actions = (const char *const[]){ "send_back", NULL },
 	.carry_out = permits_grant,
 };
+
+/* ---- enrolment ---- */
+
+const struct proposal_kind host_proposals = {
+	.name = "host",
+	.rights = RIGHT_STORES,
+	.actions = (const char *const[]){ "enroll_store", "replace_host", "accept_host", NULL },
+	.carry_out = permits_grant,
+};
+
+const struct proposal_kind relay_proposals = {
+	.name = "relay",
+	.rights = RIGHT_STORES,
+	.actions = (const char *const[]){ "enroll_relay", "replace_relay", NULL },
+	.carry_out = permits_grant,
+};

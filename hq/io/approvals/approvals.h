@@ -1,4 +1,4 @@
-/* Defines the kinds of proposal for rules, limits, releases, balance adjustments and imports.
+/* Defines the kinds of proposal for rules, limits, releases, balance adjustments, imports and enrolment.
  *
  * While no second user has the right to approve, one user makes such a change directly. Once the
  * chain has dual approval, the same API call makes a proposal instead. proposals.h describes how an
@@ -25,5 +25,10 @@ extern const struct proposal_kind balance_proposals;
 /* These grant permits. The subject is a store's code, or "" for all. Terms of the first: at most `amount`, `points` and
  * `cards` in all, and at most `largest` on one card. */
 extern const struct proposal_kind import_proposals, way_back_proposals;
+
+/* IC12 These grant a permit to admit a host or a relay. The subject is a store's code, or a region's number. Terms of
+ * "enroll_store" and "enroll_relay": the request's fields. Of "replace_host": the `incarnation` that ends. Of
+ * "accept_host": that too, and the next host's name and `sign_key`. */
+extern const struct proposal_kind host_proposals, relay_proposals;
 
 #endif

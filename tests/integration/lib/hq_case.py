@@ -63,12 +63,19 @@ class HqCase(Numbered, unittest.TestCase):
         return answer
 
     @classmethod
-    def permitted(cls, who, call, body=None):
-        """Make a call that may need a permit. If it does, another user approves it, and the call is repeated."""
+    def ask_and_approve(cls, who, call, body=None):
+        """Make a call. If it makes a proposal, another user approves that. Returns what ask() returned."""
         got, answer = cls.ask(who, call, body)
         if got == 202:
             approval = f"POST proposals/{answer['id']}/approve"
             assert any(cls.ask(name, approval, {})[0] == 200 for name in cls.tokens if name != who), answer
+        return got, answer
+
+    @classmethod
+    def permitted(cls, who, call, body=None):
+        """Make a call, and repeat it if it needed a permit. Returns the answer."""
+        got, answer = cls.ask_and_approve(who, call, body)
+        if got == 202:
             got, answer = cls.ask(who, call, body)
         assert got in (200, 201), answer
         return answer
@@ -84,7 +91,9 @@ class HqCase(Numbered, unittest.TestCase):
     def store(self, who):
         """The code of a new store in region 1, which that user has enrolled."""
         self.chain.hq()["token"] = self.tokens[who]
-        return self.chain.add_store(f"9{next(self.numbers):03d}", 1)["store"]
+        code = f"9{next(self.numbers):03d}"
+        self.ask_and_approve(who, f"POST stores/{code}/enroll", {"region": 1, **WHY})
+        return self.chain.add_store(code, 1)["store"]
 
     def card(self, store="0101", paid=1000):
         """(number, account, its top-up's txn) of a new card, which is booked."""

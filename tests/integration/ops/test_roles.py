@@ -58,18 +58,25 @@ def _(_case):
     return ["GET doctor"]
 
 
-@action("Enrol and change stores and regions", "门店和区域的入网与变更")
-def _(_case):
-    return [("POST stores/0190/enroll", {"region": 1, **WHY}), ("POST stores/0190/move", {"region": 2, **WHY}),
-            ("POST stores/0190/remove", WHY), ("POST stores/0101/settings", {"cutoff_min": 0, **WHY}),
-            ("POST regions/3/enroll", WHY), ("POST regions/2/replace", WHY)]
-
-
-@action("Replace or revoke a host, close a store", "更换或吊销主机、闭店")
+@action("Enrol or replace a host or a relay", "主机和中继的入网与更换")
 def _(case):
     code = case.store("boss")
     return [(f"POST stores/{code}/accept", {"box": "x", **WHY}, "no_such_box"),
-            *((f"POST stores/{code}/{verb}", CONFIRMED) for verb in ("replace", "revoke", "close"))]
+            (f"POST stores/{code}/replace", CONFIRMED), ("POST stores/0191/enroll", {"region": 1, **WHY}),
+            ("POST regions/3/enroll", WHY), ("POST regions/2/replace", WHY)]
+
+
+@action("Change, move or remove a store", "修改、调动或删除门店")
+def _(case):
+    case.permitted("boss", "POST stores/0190/enroll", {"region": 1, **WHY})
+    return [("POST stores/0190/move", {"region": 2, **WHY}), ("POST stores/0190/remove", WHY),
+            ("POST stores/0101/settings", {"cutoff_min": 0, **WHY})]
+
+
+@action("Revoke a host, close a store", "吊销主机、闭店")
+def _(case):
+    code = case.store("boss")
+    return [(f"POST stores/{code}/{verb}", CONFIRMED) for verb in ("revoke", "close")]
 
 
 @action("Change a limit, release value", "修改限额、释放余额")
@@ -150,8 +157,9 @@ def _(case):
 
 
 @action("Look at rules, try them", "查看和试算规则")
-def _(_case):
-    return ["GET rules", "GET rules/2", "GET rules/2/source", "GET proposals/1", "GET proposals/1/source",
+def _(case):
+    return ["GET rules", "GET rules/2", "GET rules/2/source", f"GET proposals/{case.proposed_rules}",
+            f"GET proposals/{case.proposed_rules}/source",
             "GET receipts?since=2020-01-01", "GET receipts/0101?incarnation=1&from=1&to=9",
             ("POST rule-trials", {"file": json.dumps(rules()["rules"]), "day": "2020-01-01"})]
 
@@ -249,7 +257,7 @@ class Roles(HqCase):
         self.closed = self.store("boss")
         self.old_txn = self.card(self.closed)[2]
         self.expect(200, "boss", f"POST stores/{self.closed}/close", CONFIRMED)
-        self.attempt("rule_author", "POST rules", rules())
+        self.proposed_rules = self.ask_and_approve("rule_author", "POST rules", rules())[1]["id"]
 
     def attempt(self, role, call, body=None, error=None):
         """Make the call; what it proposes is approved. Returns the word for the table."""

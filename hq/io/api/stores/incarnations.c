@@ -3,7 +3,11 @@
  *
  *   read the incarnations ──> fence ──> release, if it was asked for ──> a code for the next host ──> answer
  *
- * Each step can be repeated, so whoever got no answer just asks again. */
+ * Each step can be repeated, so whoever got no answer just asks again.
+ *
+ * IC12 A next host needs a permit. Without it nothing is fenced, so that the store keeps selling while the proposal
+ * waits. Only a stolen host is revoked at once. */
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -83,6 +87,7 @@ struct ending {
 	const char *home; /* END_CLOSE; NULL: we choose one */
 	uint32_t incarnation; /* 0: the newest; for END_RELEASE, all that are not active */
 	uint8_t successor[32]; /* END_ACCEPT */
+	const char *host; /* END_ACCEPT: the name of the host with that key */
 	bool is_confirmed, releases;
 	json_t *answer; /* owned */
 };
@@ -113,6 +118,24 @@ static void answer(struct ending *x, int err, const char *message)
 	finish(x);
 }
 
+/* Use the caller's permit for the store's next host. False: the request is answered, and x is gone. */
+static bool use_permit(struct ending *x)
+{
+	const struct hq_stream *s = x->fence.incarnation;
+	bool accepts = x->verb == END_ACCEPT;
+	char key[2 * sizeof(x->successor) + 1];
+	json_t *terms;
+
+	sodium_bin2hex(key, sizeof(key), x->successor, sizeof(x->successor));
+	terms = json_pack("{s:i, s:s*, s:s*}", "incarnation", (int)s->incarnation, "host", x->host,
+			  "sign_key", accepts ? key : NULL);
+	if (api_use_permit(x->req, &host_proposals, accepts ? "accept_host" : "replace_host",
+			   s->code, terms, x->fence.reason))
+		return true;
+	finish(x);
+	return false;
+}
+
 static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
 {
 	struct ending *x = ctx;
@@ -131,11 +154,11 @@ static void on_released(void *ctx, int err, const char *message)
 	const struct enroll_issue_store store = { .code = x->fence.incarnation->code,
 						  .is_next_host = true };
 
-	if (err == 0 && x->verb == END_REPLACE)
+	if (err != 0 || x->verb != END_REPLACE)
+		answer(x, err, message);
+	else if (!x->fence.is_revoked || use_permit(x))
 		enroll_issue(x->h, x->fence.incarnation->region, NULL, &store, x->fence.reason,
 			     on_issued, x);
-	else
-		answer(x, err, message);
 }
 
 static void on_fenced(void *ctx, int err, const char *message)
@@ -147,6 +170,15 @@ static void on_fenced(void *ctx, int err, const char *message)
 				     x->fence.reason, on_released, x);
 	else
 		on_released(x, err, message);
+}
+
+static void fence(struct ending *x)
+{
+	bool needs_permit_first = x->verb == END_ACCEPT ||
+				  (x->verb == END_REPLACE && !x->fence.is_revoked);
+
+	if (!needs_permit_first || use_permit(x))
+		incarnations_fence(x->h, &x->fence, on_fenced, x);
 }
 
 /* The store with that code; without one, the first other store of the region, or else of the chain. */
@@ -259,7 +291,7 @@ static void on_incarnations(void *ctx, int err, const PGresult *rows, const char
 	x->answer = sum_incarnations(x, rows);
 	outcome = decide(x, rows);
 	if (outcome == END_DO_FENCE)
-		incarnations_fence(x->h, &x->fence, on_fenced, x);
+		fence(x);
 	else if (outcome == END_DO_RELEASE)
 		on_fenced(x, 0, NULL);
 	else if (outcome == END_PROPOSE_RELEASE)
@@ -318,12 +350,12 @@ static bool is_body_valid(struct ending *x)
 void api_accept_host(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct ending *x = ending_create(h, req, END_ACCEPT);
-	const char *host = body_text(&x->body.top, "box", BODY_REQUIRED,
-				     &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 
+	x->host = body_text(&x->body.top, "box", BODY_REQUIRED,
+			    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 	if (is_body_valid(x))
-		db_query(h->patient, waiting_host_sql, 2, (const char *const[]){ m->arg[0], host },
-			 on_host, x);
+		db_query(h->patient, waiting_host_sql, 2,
+			 (const char *const[]){ m->arg[0], x->host }, on_host, x);
 }
 
 static void begin(struct hqd *h, struct http_request *req, const struct http_match *m,

@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "common/io/encode.h"
-#include "hq/io/api/routes.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
 #include "hq/io/api/stores/regions.sql.h"
@@ -134,7 +135,10 @@ static void issue(struct hqd *h, struct http_request *req, const struct http_mat
 		api_reply_error(req, b.code, b.param, body_facts(&b));
 	} else if (is_next && !has_relay(h, region)) {
 		api_refuse(req, HQ_ERROR_NO_RELAY_TO_REPLACE);
-	} else {
+	} else if (!is_next && has_relay(h, region)) {
+		api_refuse(req, HQ_ERROR_RELAY_ENROLLED);
+	} else if (api_use_permit(req, &relay_proposals, is_next ? "replace_relay" : "enroll_relay",
+				  m->arg[0], json_pack("{s:s*}", "name", name), reason)) {
 		struct api_call *c = api_call_create(h, req);
 
 		c->number = region;

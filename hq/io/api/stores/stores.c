@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "common/io/encode.h"
-#include "hq/io/api/routes.h"
+#include "hq/io/api/gate.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/enrolment.h"
@@ -252,6 +253,13 @@ static bool relay_is_ready(struct hqd *h, struct http_request *req, const struct
 	return false;
 }
 
+static json_t *terms_of(const struct enroll_issue_store *store, int32_t region)
+{
+	return json_pack("{s:i, s:s*, s:s*, s:o*}", "region", region, "entity", store->entity,
+			 "time_zone", store->time_zone, "cutoff_min",
+			 store->cutoff_min >= 0 ? json_integer(store->cutoff_min) : NULL);
+}
+
 void api_enroll_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct enroll_issue_store store = { .code = m->arg[0] };
@@ -276,7 +284,11 @@ void api_enroll_store(struct hqd *h, struct http_request *req, const struct http
 					  "a store code is 1 to 15 letters, digits or '_'"));
 	} else if (!roster_has_room(h, region, ENROLL_CERTIFICATE_MAX)) {
 		api_refuse(req, HQ_ERROR_REGION_FULL);
-	} else if (relay_is_ready(h, req, m, region)) {
+	} else if (streams_find_active(h, store.code) != NULL) {
+		api_refuse(req, HQ_ERROR_STORE_ENROLLED);
+	} else if (relay_is_ready(h, req, m, region) &&
+		   api_use_permit(req, &host_proposals, "enroll_store", store.code,
+				  terms_of(&store, region), reason)) {
 		struct api_call *c = api_call_create(h, req);
 
 		c->number = region;
