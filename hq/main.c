@@ -17,6 +17,7 @@
 #include "common/io/config/data_dir.h"
 #include "common/io/encode.h"
 #include "common/io/file.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
 #include "common/io/service.h"
@@ -43,6 +44,7 @@ static const struct config_key keys[] = {
 	  "tls_advertise" },
 	{ "hq", "tls_advertise", CONFIG_STRING, NULL, false, 0, 0,
 	  "the host or address that they connect to, if not the one in tls_listen" },
+	{ "hq", "trusted_proxies", CONFIG_STRING, NULL, false, 0, 0, HTTP_PROXIES_HELP },
 	{ "hq", "metrics_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "where Prometheus on another machine reads metrics, with the token in metrics.token; e.g. *:7404" },
 	{ "hq", "advertise", CONFIG_ENDPOINT, NULL, false, 0, 0,
@@ -116,6 +118,8 @@ static int read_config(const char *path, struct config **ret, struct hqd_http *r
 					err);
 	if (r == 0)
 		r = config_tls_listen(c, "hq", "tls_listen", "tls_advertise", &ret_http->tls, err);
+	if (r == 0 && !http_proxies_are_valid(config_string(c, "hq", "trusted_proxies")))
+		r = config_refuse(c, "hq", "trusted_proxies", err, HTTP_PROXIES_WRONG);
 	if (r == 0) {
 		*ret = c;
 		return 0;

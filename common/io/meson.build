@@ -34,6 +34,7 @@ common_io_sources = files(
   'http/http_listen.c',
   'http/http_measure.c',
   'http/http_origin.c',
+  'http/http_proxies.c',
   'http/http_request.c',
   'http/http_server.c',
   'http/json_body.c',

@@ -8,6 +8,7 @@
 #include "common/io/console/console.h"
 #include "common/io/console/passwords.h"
 #include "common/io/http/api_error.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/http/json_body.h"
 #include "common/io/log.h"
 #include "relay/io/relayd.h"
@@ -17,7 +18,7 @@
 struct attempt {
 	struct relayd *d;
 	struct http_request *req;
-	char name[MANAGER_NAME_MAX + 1], address[64];
+	char name[MANAGER_NAME_MAX + 1], address[HTTP_ADDRESS_BYTES];
 	uint64_t pair; /* of both, for guesses.h */
 };
 
@@ -128,16 +129,15 @@ static void on_pretended(int revents, void *ctx)
 static struct attempt *attempt_create(struct relayd *d, struct http_request *req, const char *name)
 {
 	struct attempt *a = calloc(1, sizeof(*a));
-	char text[sizeof(a->address) + sizeof(a->name)], *port;
+	char text[sizeof(a->address) + sizeof(a->name)];
 
 	if (a == NULL)
 		abort();
 	a->d = d;
 	a->req = req;
 	snprintf(a->name, sizeof(a->name), "%s", name);
-	snprintf(a->address, sizeof(a->address), "%s", http_peer(req));
-	if ((port = strrchr(a->address, ':')) != NULL)
-		*port = '\0';
+	http_client_address(req, config_string(d->settings->config, "relay", "trusted_proxies"),
+			    a->address);
 	snprintf(text, sizeof(text), "%s %s", a->address, a->name);
 	for (char *p = text; *p != '\0'; p++)
 		*p = (char)tolower((unsigned char)*p);

@@ -5,6 +5,7 @@
 
 #include "common/io/config/config_check.h"
 #include "common/io/config/daemon_paths.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
 
@@ -42,6 +43,10 @@ static const struct config_key keys[] = {
 	  .key = "tls_advertise",
 	  .type = CONFIG_STRING,
 	  .help = "the host or address that they connect to, if not the one in tls_listen" },
+	{ .section = "relay",
+	  .key = "trusted_proxies",
+	  .type = CONFIG_STRING,
+	  .help = HTTP_PROXIES_HELP },
 	{ .section = "relay",
 	  .key = "console_dir",
 	  .type = CONFIG_PATH,
@@ -102,6 +107,8 @@ int settings_read(const char *path, struct settings *ret, char *err)
 	if (e == 0)
 		e = config_tls_listen(s.config, "relay", "tls_listen", "tls_advertise", &s.tls,
 				      err);
+	if (e == 0 && !http_proxies_are_valid(config_string(s.config, "relay", "trusted_proxies")))
+		e = config_refuse(s.config, "relay", "trusted_proxies", err, HTTP_PROXIES_WRONG);
 	s.advertise = config_string(s.config, "relay", "advertise");
 	if (e == 0 && s.advertise != NULL && !config_is_host(s.advertise))
 		e = config_refuse(s.config, "relay", "advertise", err,

@@ -6,6 +6,7 @@
 
 #include "common/io/config/config.h"
 #include "common/io/console/console.h"
+#include "common/io/http/http_proxies.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
@@ -89,15 +90,11 @@ static void on_reply(struct http_request *req, int status, const char *body, siz
 static struct caller *caller_create(struct hqd *h, struct http_request *req)
 {
 	struct caller *c = calloc(1, sizeof(*c));
-	char *port;
 
 	if (c == NULL)
 		abort();
 	c->h = h;
-	snprintf(c->address, sizeof(c->address), "%s", http_peer(req));
-	port = strrchr(c->address, ':');
-	if (port != NULL)
-		*port = '\0';
+	http_client_address(req, config_string(h->config, "hq", "trusted_proxies"), c->address);
 	http_set_data(req, c);
 	http_watch_reply(req, on_reply);
 	return c;
