@@ -9,6 +9,7 @@
 #include "common/io/http/api_error.h"
 #include "common/io/http/http_internal.h"
 
+#define HSTS "max-age=31536000" /* a year */
 #define BODY_KEEP_BYTES 4096 /* a buffer up to this size stays with its connection */
 #define DROPPED_MAX_BYTES ((size_t)1024 * 1024) /* we read so much of a refused request's body */
 
@@ -96,6 +97,10 @@ static struct MHD_Response *make_response(struct http_request *req, char *body, 
 		(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE,
 					      "application/json");
 	http_add_origin(req, response);
+	/* HSTS applies to all ports of a host name, and a store's host may serve its tills' own
+	 * pages without TLS. So only a server with pages sends it. */
+	if (http_is_encrypted(req) && req->server->options.has_pages)
+		(void)MHD_add_response_header(response, "Strict-Transport-Security", HSTS);
 	if (req->server->draining)
 		(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
 	return response;

@@ -35,12 +35,12 @@ static bool needs_dual_approval(const struct hqd *h)
 struct user *api_find_user(const struct http_request *req, struct user_token **ret)
 {
 	char text[CONSOLE_TOKEN_BYTES];
-	struct user *u;
+	bool is_cookie = http_bearer(req) == NULL;
+	struct user *u = users_find(is_cookie ? console_token(req, text) : http_bearer(req), ret);
 
-	if (http_bearer(req) != NULL)
-		return users_find(http_bearer(req), ret);
-	u = users_find(console_token(req, text), ret);
-	return u != NULL && (*ret)->idle_ms != 0 ? u : NULL; /* a cookie has only a session */
+	/* A cookie holds only a session of the console, and such a session is no bearer token.
+	 * Otherwise somebody at an open browser could copy the cookie, and make a token with it. */
+	return u != NULL && ((*ret)->idle_ms != 0) == is_cookie ? u : NULL;
 }
 
 void api_keep_alive(const struct hqd *h, struct user_token *session)
