@@ -9,7 +9,7 @@
 #include "ctl/rules/published.h"
 #include "ctl/text.h"
 
-#define ROWS_SHOWN 100 /* in a table */
+#define PRICES_SHOWN 100 /* in a table */
 #define FIELD_BYTES 208
 
 struct side {
@@ -54,14 +54,15 @@ static void compare_fields(const struct location *p, const char *within, json_t 
 static void compare(const struct location *p, const char *within, const char *name, json_t *was,
 		    json_t *now)
 {
-	size_t n = json_array_size(was);
+	bool are_steps_added = was == NULL && json_is_object(json_array_get(now, 0));
+	size_t n = json_array_size(are_steps_added ? now : was);
 	char field[FIELD_BYTES], index[24];
 
 	if (was == now || json_equal(was, now))
 		return;
 	snprintf(field, sizeof(field), "%.100s%s%.100s", within,
 		 *within == '\0' || *name == '[' ? "" : ".", name);
-	if (json_is_object(was) && json_is_object(now)) {
+	if ((was == NULL || json_is_object(was)) && json_object_size(now) > 0) {
 		compare_fields(p, field, was, now);
 	} else if (n > 0 && n == json_array_size(now)) {
 		for (size_t i = 0; i < n; i++) {
@@ -110,6 +111,17 @@ static json_t *positions_of(const json_t *list)
 	return positions;
 }
 
+/* IC15 An approver must see all that a new rule gives. */
+static void add_rule(const struct location *p, json_t *rule)
+{
+	const char *key = json_object_get(rule, "id") != NULL ? "id" : "name";
+	json_t *only_name = json_pack("{s:O}", key, json_object_get(rule, key));
+
+	add_row(p, "added", NULL, NULL, NULL);
+	compare_fields(p, "", only_name, rule);
+	json_decref(only_name);
+}
+
 /* The order of rules decides between equal rules, and it is the rank of tiers. So a change of the
  * order counts as a difference. */
 static void compare_section(struct location p, json_t *was, json_t *now)
@@ -127,7 +139,7 @@ static void compare_section(struct location p, json_t *was, json_t *now)
 
 		p.rule = name_at(now, i);
 		if (from == NULL) {
-			add_row(&p, "added", NULL, NULL, NULL);
+			add_rule(&p, json_array_get(now, i));
 			continue;
 		}
 		if (json_integer_value(from) < previous)
@@ -152,23 +164,30 @@ static json_t *prices_of(const struct rule_def *d)
 	return prices;
 }
 
-/* Compare the price lists of the rules that have one on both sides. */
+/* The prices of the rule with this id, as a new object. NULL: no such rule has a price list. */
+static json_t *find_prices(const struct rule_file *file, const char *id)
+{
+	for (const struct rule_def *d = file->defs; d < file->defs + file->n_defs; d++) {
+		if (d->type == RULE_LIST && strcmp(d->id, id) == 0)
+			return prices_of(d);
+	}
+	return NULL;
+}
+
+/* Compare each price list of the newer rules with the same rule's older list, if it had one. */
 static void compare_lists(json_t *rows, const struct rule_file *older,
 			  const struct rule_file *newer)
 {
-	for (const struct rule_def *x = older->defs; x < older->defs + older->n_defs; x++) {
-		for (size_t i = 0; x->type == RULE_LIST && i < newer->n_defs; i++) {
-			const struct rule_def *y = &newer->defs[i];
-			json_t *was, *now;
+	for (const struct rule_def *d = newer->defs; d < newer->defs + newer->n_defs; d++) {
+		json_t *was, *now;
 
-			if (y->type != RULE_LIST || strcmp(x->id, y->id) != 0)
-				continue;
-			was = prices_of(x);
-			now = prices_of(y);
-			compare_fields(&(struct location){ rows, "list", x->id }, "", was, now);
-			json_decref(was);
-			json_decref(now);
-		}
+		if (d->type != RULE_LIST)
+			continue;
+		was = find_prices(older, d->id);
+		now = prices_of(d);
+		compare_fields(&(struct location){ rows, "list", d->id }, "", was, now);
+		json_decref(was);
+		json_decref(now);
 	}
 }
 
@@ -177,7 +196,7 @@ static int print_changes(const struct ctl *ctl, const struct side *older, const 
 	static const char *const sections[] = { "account_types", "tiers",      "top_ups",
 						"prices",        "promotions", "points" };
 	json_t *rows = json_array();
-	size_t n;
+	size_t n, n_shown;
 	int r = EXIT_OK;
 
 	compare(&(struct location){ .rows = rows }, "", "name",
@@ -189,9 +208,10 @@ static int print_changes(const struct ctl *ctl, const struct side *older, const 
 	compare_fields(&(struct location){ rows, "points_pay", NULL }, "",
 		       json_object_get(older->root, "points_pay"),
 		       json_object_get(newer->root, "points_pay"));
+	n_shown = json_array_size(rows) + PRICES_SHOWN;
 	compare_lists(rows, older->file, newer->file);
 	n = json_array_size(rows);
-	while (ctl->format == FORMAT_TABLE && json_array_size(rows) > ROWS_SHOWN)
+	while (ctl->format == FORMAT_TABLE && json_array_size(rows) > n_shown)
 		json_array_remove(rows, json_array_size(rows) - 1);
 	if (n == 0 && ctl->format == FORMAT_TABLE)
 		say(T("both rule sets say the same", "两套规则内容相同"));

@@ -318,6 +318,15 @@ static void check_multipliers(const struct search *s, const struct rule_def *def
 		       "begins while others multiply, too: together they overflow");
 }
 
+static void warn_of_step(const struct search *s, size_t rule, size_t step, const char *text)
+{
+	struct rule_finding finding = { .is_problem = false };
+
+	snprintf(finding.position, sizeof(finding.position), "top_ups[%zu].steps[%zu]", rule, step);
+	snprintf(finding.text, sizeof(finding.text), "%s", text);
+	s->sink(s->data, &finding);
+}
+
 static void check_top_ups(const struct search *s)
 {
 	const Trib__V1__RuleSet *set = s->file->set;
@@ -325,16 +334,11 @@ static void check_top_ups(const struct search *s)
 	for (size_t i = 0; i < set->n_top_ups; i++) {
 		const Trib__V1__TopUpRule *t = set->top_ups[i];
 
-		for (size_t k = 1; k < t->n_steps && !t->repeat; k++) {
-			struct rule_finding finding = { .is_problem = false };
-
-			if (t->steps[k]->bonus >= t->steps[k - 1]->bonus)
-				continue;
-			snprintf(finding.position, sizeof(finding.position),
-				 "top_ups[%zu].steps[%zu]", i, k);
-			snprintf(finding.text, sizeof(finding.text),
-				 "gives less than the step before");
-			s->sink(s->data, &finding);
+		for (size_t k = 0; k < t->n_steps; k++) {
+			if (t->steps[k]->bonus > t->steps[k]->paid)
+				warn_of_step(s, i, k, "gives a bonus above the payment");
+			if (k > 0 && !t->repeat && t->steps[k]->bonus < t->steps[k - 1]->bonus)
+				warn_of_step(s, i, k, "gives less than the step before");
 		}
 	}
 }

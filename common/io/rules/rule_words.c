@@ -129,6 +129,7 @@ static const struct {
 	{ "never takes off more than *, '*'", "优惠从不多于 $1“$2”，因此没有作用" },
 	{ "begins while others multiply, too: together they overflow",
 	  "开始时还有其他倍数规则，合在一起会溢出" },
+	{ "gives a bonus above the payment", "赠送金高于实付金额" },
 	{ "gives less than the step before", "比上一档送得少" },
 	/* of price lists */
 	{ "must have two columns, sku and price", "必须有 sku 和 price 两列" },

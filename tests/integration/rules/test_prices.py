@@ -275,7 +275,8 @@ class Prices(unittest.TestCase):
         self.assertEqual((status, output.split()[1:]), (5, [
             "prices,member-price,changed,list,members.csv,new.csv", "promotions,m200,removed,,,",
             "promotions,m100,moved,,1,2", "promotions,m100,changed,steps[0].value,2000,2500",
-            "promotions,new,added,,,",
+            "promotions,new,added,,,", "promotions,new,added,type,,fixed",
+            "promotions,new,added,steps[0].min,,10000", "promotions,new,added,steps[0].value,,2000",
             "list,member-price,changed,TEA,9900,9800", "list,member-price,added,CUP,,100"]))
 
     def test_rules_try_prices_the_receipts_anew(self):
