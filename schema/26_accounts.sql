@@ -3,6 +3,18 @@
 -- Invariants
 --   B80  account.merged_into names an account that is not merged itself.
 
+-- Returns the id of an account that is written in base32, as account_parse() of common/core/ids.h does. Returns null
+-- for any other text. The first 4 bytes of varbit_send() are a length.
+CREATE OR REPLACE FUNCTION trib.parse_account(written text) RETURNS uuid LANGUAGE sql STABLE AS $$
+	WITH digits AS (
+		SELECT i, (strpos('abcdefghijklmnopqrstuvwxyz234567', substr(lower(written), i, 1)) - 1)::bit(5) AS bits
+		FROM generate_series(1, 26) i
+		WHERE lower(written) ~ '^[a-z2-7]{26}$'
+	)
+	SELECT encode(substr(varbit_send(string_agg(bits::text, '' ORDER BY i)::varbit::bit(128)), 5), 'hex')::uuid
+	FROM digits
+$$;
+
 -- Returns the account into which `of` was merged, or `of` itself.
 CREATE OR REPLACE FUNCTION trib.root(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
 BEGIN

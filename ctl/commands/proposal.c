@@ -21,9 +21,22 @@ static json_t *brief_of(const json_t *p, bool with_state)
 		(void)json_object_set_new(brief, "amount", json_integer(fen));
 	if (answer_number(p, "points") != 0)
 		(void)json_object_set(brief, "points", json_object_get(p, "points"));
+	(void)json_object_set(brief, "member_changes", json_object_get(p, "member_changes"));
 	for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
 		(void)json_object_set(brief, kept[i], json_object_get(p, kept[i]));
 	return brief;
+}
+
+/* A cell of a table cannot hold the list of a member's changes, so it has their number. */
+static void count_member_changes(json_t *p)
+{
+	const json_t *changes = json_object_get(p, "member_changes");
+
+	if (json_array_size(changes) > 0)
+		(void)json_object_set_new(p, "member_changes",
+					  json_integer((json_int_t)json_array_size(changes)));
+	else
+		(void)json_object_del(p, "member_changes");
 }
 
 static int proposal_list(struct ctl *ctl, const struct args *args)
@@ -36,6 +49,8 @@ static int proposal_list(struct ctl *ctl, const struct args *args)
 
 	for (size_t i = 0; i < json_array_size(all); i++) {
 		answer_tidy_proposal(ctl, json_array_get(all, i));
+		if (ctl->format != FORMAT_JSON)
+			count_member_changes(json_array_get(all, i));
 		if (is_brief)
 			(void)json_array_set_new(all, i,
 						 brief_of(json_array_get(all, i), with_decided));

@@ -246,6 +246,23 @@ const advice = p =>
     `Check that this is real before you approve. ${p.by} then runs the same command again within a day.`,
   )
 
+function changeInWords({ at, store, sets_phone }) {
+  const where = store === 'HQ' ? t('总部', 'HQ') : storeName(store)
+  const what = sets_phone ? t('改动了手机号', 'phone number set') : t('改动了资料', 'record changed')
+  return `${moment(at)} · ${where} · ${what}`
+}
+
+/* A thief may first enter their own phone number, and then answer the approver's call. */
+const MemberChanges = ({ changes }) =>
+  changes.length === 0
+    ? html`<p>${t('会员资料在最近 30 天内没有变更。', 'The member’s record was not changed in the last 30 days.')}</p>`
+    : html`<div class="member-changes">
+        <p>${t('会员资料在最近 30 天内有变更：', 'The member’s record was changed in the last 30 days:')}</p>
+        <ul>
+          ${changes.map(change => html`<li>${changeInWords(change)}</li>`)}
+        </ul>
+      </div>`
+
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {
   const [[text, link], [tone, words]] = [describe(p), proposalStatus(p)]
@@ -254,6 +271,7 @@ export const Proposal = ({ of: p, reload, isLinked }) => {
     <div>
       <b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
       <p>${p.by}${t('：', ': ')}${p.reason}</p>
+      ${p.member_changes && html`<${MemberChanges} changes=${p.member_changes} />`}
       ${advice(p) && html`<p>${advice(p)}</p>`}
       ${p.decided_reason && html`<p>${p.decided_by}${t('：', ': ')}${p.decided_reason}</p>`}
       <small>${t(`提议 ${p.id}`, `Proposal ${p.id}`)} · ${moment(p.at)} · ${words}</small>

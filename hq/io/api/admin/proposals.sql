@@ -1,5 +1,19 @@
 -- include: hq/io/approvals/proposal_mac.sql
 
+-- fragment: MEMBER_CHANGES
+-- IC15 If the proposal `p` waits and is about an account: when and where its member's record was changed in the last 30
+-- days. A thief may first enter their own phone number, and then answer the approver's call. Only the change that set
+-- the present number still has its hash. The list has no personal data.
+CASE WHEN p.state = 'waiting' AND p.kind <> 'user' AND trib.parse_account(p.subject) IS NOT NULL THEN (
+	SELECT coalesce(jsonb_agg(jsonb_build_object(
+		'at', trib.rfc3339(c.at), 'store', s.code, 'sets_phone', c.phone IS NOT NULL
+	) ORDER BY c.at DESC, c.no DESC), '[]')
+	FROM unnest(ARRAY[p.subject, p.terms->>'into']) written
+	JOIN trib.member_change c ON c.account = ANY (trib.kin(trib.parse_account(written)))
+	JOIN trib.store s ON s.store = c.source
+	WHERE c.at > now() - interval '30 days'
+) END
+
 -- fragment: PROPOSAL
 -- The row `p` of trib.proposal as JSON, without the source of proposed rules.
 p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object(
@@ -11,7 +25,8 @@ p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object(
 	'decided_by', p.decided_by, 'decided_at', trib.rfc3339(p.decided_at),
 	'from', p.proposed_from, 'decided_from', p.decided_from,
 	'decided_reason', p.decided_reason,
-	'outcome', p.outcome
+	'outcome', p.outcome,
+	'member_changes', {MEMBER_CHANGES}
 ))
 
 -- name: show_proposal(id)
