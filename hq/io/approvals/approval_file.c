@@ -75,6 +75,25 @@ bool approval_file_add(const char *mac, const char *proposal)
 	return true;
 }
 
+static bool is_of(const json_t *approval, const char *proposal)
+{
+	const char *id = json_string_value(json_object_get(approval, "proposal"));
+
+	return id != NULL && strcmp(id, proposal) == 0;
+}
+
+void approval_file_set_outcome(const char *proposal, const char *outcome)
+{
+	const char *mac;
+	json_t *approval;
+
+	json_object_foreach(contents.approved, mac, approval)
+	{
+		if (is_of(approval, proposal))
+			(void)json_object_set_new(approval, "outcome", json_string(outcome));
+	}
+}
+
 void approval_file_remove(const char *proposal)
 {
 	size_t before = json_object_size(contents.approved);
@@ -84,9 +103,7 @@ void approval_file_remove(const char *proposal)
 
 	json_object_foreach_safe(contents.approved, next, mac, approval)
 	{
-		const char *id = json_string_value(json_object_get(approval, "proposal"));
-
-		if (id == NULL || strcmp(id, proposal) == 0)
+		if (is_of(approval, proposal))
 			(void)json_object_del(contents.approved, mac);
 	}
 	if (json_object_size(contents.approved) != before)

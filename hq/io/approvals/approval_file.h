@@ -33,6 +33,10 @@ bool approval_file_save(void);
 /* Add an approval to `approved`, without saving. Returns false if it is there already. */
 bool approval_file_add(const char *mac, const char *proposal);
 
+/* Give all approvals of a proposal their outcome, without saving. There are several if the database has not confirmed
+ * one approver's decision, and another approver has then decided. */
+void approval_file_set_outcome(const char *proposal, const char *outcome);
+
 /* Remove all approvals of a proposal from `approved`, and save. */
 void approval_file_remove(const char *proposal);
 

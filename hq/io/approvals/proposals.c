@@ -36,7 +36,6 @@ struct waiter {
 static struct {
 	json_t *contents; /* owned; `now` points into it */
 	struct proposal now;
-	json_t *approval; /* owned; what the approval file has about `now` */
 	struct sqltext skipped; /* the ids that this run does not read again */
 	struct waiter *waiters;
 } run; /* a process has one HQ */
@@ -110,10 +109,8 @@ static void on_recorded(void *ctx, int err, const PGresult *rows, const char *me
 
 /* The outcome goes into the approval file first. Otherwise the database's owner could make the
  * statement fail, and so have the proposal carried out again. */
-static void record_outcome(void)
+static void save_outcome(const char *outcome)
 {
-	const char *outcome = json_string_value(json_object_get(run.approval, "outcome"));
-
 	if (approval_file_save())
 		db_query(run.now.h->decisions, record_outcome_sql, 2,
 			 (const char *const[]){ run.now.id, outcome }, on_recorded, NULL);
@@ -124,8 +121,8 @@ static void record_outcome(void)
 static void record(const char *outcome)
 {
 	FAULT_POINT("hq.before_outcome");
-	(void)json_object_set_new(run.approval, "outcome", json_string(outcome));
-	record_outcome();
+	approval_file_set_outcome(run.now.id, outcome);
+	save_outcome(outcome);
 }
 
 /* Fill run.now from run.contents. False: only a newer version knows this proposal. */
@@ -146,21 +143,21 @@ static bool read_contents(void)
 static void begin(const PGresult *rows)
 {
 	const char *id = pg_text(rows, 0, SIGNED_ID), *mac = pg_text(rows, 0, SIGNED_MAC);
+	const json_t *approval = json_object_get(approval_file()->approved, mac);
+	const char *outcome = json_string_value(json_object_get(approval, "outcome"));
 	struct proposal *p = &run.now;
 
 	json_decref(run.contents);
-	json_decref(run.approval);
 	run.contents = proposal_mac_verify(p->h, rows, 0, 0);
-	run.approval = json_incref(json_object_get(approval_file()->approved, mac));
 	if (run.contents == NULL) {
 		skip(id);
-	} else if (run.approval == NULL) { /* it was never approved, or is carried out already */
+	} else if (approval == NULL) { /* it was never approved, or is carried out already */
 		proposal_mac_cancel(p->h, rows, 0, 0);
 		skip(id);
 	} else if (!read_contents()) {
 		fail("this version cannot read the next proposal");
-	} else if (json_object_get(run.approval, "outcome") != NULL) {
-		record_outcome();
+	} else if (outcome != NULL) {
+		save_outcome(outcome);
 	} else if (!p->kind->is_about_user && !streams_may_decide(p->h)) {
 		skip(id);
 	} else {

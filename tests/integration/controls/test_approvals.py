@@ -232,6 +232,25 @@ class Forgeries(ApprovalsCase):
 
         self.expect(202, "zhao", *request)
 
+    def test_an_approval_that_the_owner_has_intercepted_does_not_count_beside_a_later_one(self):
+        """The owner can read the MAC in the statement that failed. The test takes it from the approval file."""
+        self.hire("wu", "operations")
+        request = self.enrolment()
+        proposal = self.expect(202, "zhao", *request)
+        self.chain.sql("ALTER TABLE trib.proposal ADD CONSTRAINT stuck CHECK (state = 'waiting') NOT VALID")
+        self.ask("wu", f"POST proposals/{proposal['id']}/approve", {})
+        mac, = json.loads(pathlib.Path(self.chain.hq()["data"], "approvals").read_bytes())["approved"]
+        self.chain.sql("ALTER TABLE trib.proposal DROP CONSTRAINT stuck,"
+                       " ADD CONSTRAINT stuck CHECK (outcome IS NULL) NOT VALID")
+        self.approve(proposal)
+        self.expect(201, "zhao", *request)
+
+        self.chain.sql("ALTER TABLE trib.proposal DROP CONSTRAINT stuck;"
+                       f" UPDATE trib.proposal SET decided_by = 'wu', mac = '{mac}' WHERE id = {proposal['id']}")
+        self.run_worker()
+
+        self.expect(202, "zhao", *request)
+
     def test_a_copy_of_a_valid_row_has_no_effect(self):
         proposal = self.approve(self.adjustment())
         columns = "kind, subject, action, terms, reason, proposed_by, proposed_at, state, decided_by, decided_at, mac"
