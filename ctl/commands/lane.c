@@ -93,8 +93,8 @@ const struct command lane_commands[] = {
 			 "chain: promotions apply to a sale that has only an amount, too",
 			 "设为 chain 时，只传金额、不传商品的消费也按总部规则计价" },
 		       { "manager", NULL, false,
-			 "it may close a business day early, and put larger refunds onto cards",
-			 "店长收银台：可提前日结，并可将较大金额的退款退到卡上" } },
+			 "it may pay back top-ups, change cards, and close a business day early",
+			 "店长收银台：可退还充值款、办理挂失补卡，并可提前日结" } },
 	  .en = "Make a code with which a till pairs with its store (--store URL)",
 	  .zh = "生成收银台配对码（用 --store 指定门店）",
 	  .more_en =

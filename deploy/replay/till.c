@@ -50,9 +50,9 @@ int till_operate(const struct rows *rows, const struct stores *stores, const str
 		break;
 	case ROW_REFUND:
 		path = "/v1/refunds";
-		body = json_pack("{s:s,s:{s:s,s:s},s:I}", "order_no", order_no, "of", "store",
-				 stores->stores[row->of_store].code, "order_no",
-				 rows->text + row->of_order, "amount", amount);
+		body = json_pack("{s:s,s:s,s:{s:s,s:s},s:I}", "order_no", order_no, "card_no",
+				 card_no, "of", "store", stores->stores[row->of_store].code,
+				 "order_no", rows->text + row->of_order, "amount", amount);
 		break;
 	}
 	return till_call_make(path, row_kind_name((enum row_kind)row->kind), order_no, body,

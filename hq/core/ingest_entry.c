@@ -500,7 +500,8 @@ static bool mentions_pin(const Trib__V1__Entry *e)
 		return e->account_opened->has_pin;
 	return e->body_case == TRIB__V1__ENTRY__BODY_PIN_EVENT ||
 	       ((e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
-		 e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) &&
+		 e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED ||
+		 e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP) &&
 		e->is_pin_right);
 }
 

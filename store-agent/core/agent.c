@@ -40,6 +40,7 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 {
 	memset(a, 0, offsetof(struct agent, bytes));
 	a->id = *id;
+	a->start_seq = r->journal.seq;
 	a->durable = r->journal;
 	a->head = r->journal;
 	a->days = r->sealed;

@@ -305,12 +305,24 @@ enum agent_outcome {
 	AGENT_OUTCOME_FOUND, /* look-up: the account as it was loaded */
 };
 
+/* Which payout was refused, if the code alone does not say what to do (agent_payout.c). */
+enum agent_payout {
+	AGENT_PAYOUT_NONE,
+	AGENT_PAYOUT_TOP_UP, /* these four need a manager's lane */
+	AGENT_PAYOUT_OTHER_STORE,
+	AGENT_PAYOUT_CANCELLED_CREDIT,
+	AGENT_PAYOUT_CANCEL,
+	AGENT_PAYOUT_WITHOUT_CARD,
+	AGENT_PAYOUT_OTHER_CARD,
+};
+
 struct agent_answer {
 	const struct agent_command *command;
 	enum agent_outcome outcome;
 	enum code code; /* refused */
 	const char *param; /* or NULL */
 	const char *detail; /* or NULL; static English */
+	enum agent_payout payout;
 	struct till_facts facts;
 	/* The store that holds the receipt, or money of a card that is not known here; or NULL.
 	 * Valid until the next LOADED. */
@@ -411,6 +423,7 @@ struct agent {
 	struct agent_clock clock;
 	struct agent_disk disk;
 
+	uint64_t start_seq; /* where the journal ended when the agent started */
 	struct position durable, head;
 	struct agent_days durable_days, days;
 	size_t n_pending;

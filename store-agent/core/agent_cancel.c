@@ -16,6 +16,7 @@
  *                               the card stays there when the refund's order ends like this, so a
  *                               refund of that money is reversed
  *
+ * agent_payout.c judges which lane may cancel a top-up, and refuses to take value from a blocked card.
  * The entry and the order's end are written in one transaction (E13). */
 
 static enum code end_order(struct agent *a, const struct agent_command *c,
@@ -54,51 +55,60 @@ static bool is_receipt_gone(struct agent *a, const struct agent_command *c)
 	return w != NULL && w->state == AGENT_WANT_OVER && w->verdict == AGENT_VERDICT_UNKNOWN;
 }
 
-static enum code reverse(struct agent *a, const struct agent_command *c,
-			 const struct agent_loaded *l, const struct till_context *t,
-			 Trib__V1__Entry *e, struct till_facts *facts, struct agent_effects *out)
+static enum code reverse(const struct agent_case *x)
 {
-	struct agent_answer *x;
+	const struct agent_command *c = x->c;
+	const struct agent_loaded *l = x->l;
+	struct agent_answer *answer;
+	enum code code;
 
 	if (c->cancel == AGENT_VERB_REFUND && l->is_receipt_cancelled && !l->is_receipt_refund)
-		return end_order(a, c, l, e);
+		return end_order(x->a, c, l, x->e);
 	if (c->cancel == AGENT_VERB_REFUND && l->is_receipt_away)
-		return is_receipt_gone(a, c) ? end_order(a, c, l, e) : CODE_INSUFFICIENT_HERE;
+		return is_receipt_gone(x->a, c) ? end_order(x->a, c, l, x->e) :
+						  CODE_INSUFFICIENT_HERE;
 	if (c->cancel == AGENT_VERB_REFUND && !l->is_last_refund) {
-		x = agent_refuse(out, c, CODE_ORDER_CONFLICT);
-		x->param = "order_no";
-		x->met_seq = l->later_refund_seq;
-		x->detail = "the same receipt has a later refund: cancel that one first";
+		answer = agent_refuse(x->out, c, CODE_ORDER_CONFLICT);
+		answer->param = "order_no";
+		answer->met_seq = l->later_refund_seq;
+		answer->detail = "the same receipt has a later refund: cancel that one first";
 		return CODE_ORDER_CONFLICT;
 	}
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP &&
 	    !lot_records_are_as_after(l->lots, l->n_lots, l->receipt)) {
-		x = agent_refuse(out, c, CODE_ORDER_CONFLICT);
-		x->param = "order_no";
-		x->detail = "goods that were bought with this top-up came back since its refund";
+		answer = agent_refuse(x->out, c, CODE_ORDER_CONFLICT);
+		answer->param = "order_no";
+		answer->detail =
+			"goods that were bought with this top-up came back since its refund";
 		return CODE_ORDER_CONFLICT;
 	}
-	return reversal_decide(t, l->account, l->receipt, &a->arena, e, facts);
+	code = agent_judge_cancelled_value(x);
+	if (code != CODE_OK)
+		return code;
+	return reversal_decide(x->t, l->account, l->receipt, &x->a->arena, x->e, x->facts);
 }
 
-enum code agent_cancel(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		       const struct till_context *t, Trib__V1__Entry *e, struct till_facts *facts,
-		       struct agent_effects *out)
+enum code agent_cancel(const struct agent_case *x)
 {
 	const struct refund_command whole = { .is_cancel = true };
+	const struct agent_loaded *l = x->l;
 	const struct entry_kind *undone = l->receipt != NULL ? kind_of(l->receipt) : NULL;
+	enum code code;
 
-	e->has_cancels = 1;
-	e->cancels = (uint32_t)c->cancel;
+	x->e->has_cancels = 1;
+	x->e->cancels = (uint32_t)x->c->cancel;
 	if (!l->by_order.is_found)
-		return end_order(a, c, l, e);
+		return end_order(x->a, x->c, l, x->e);
+	code = agent_judge_cancelling_lane(x);
+	if (code != CODE_OK)
+		return code;
 	if (l->is_receipt_left || (l->history_account != NULL && !l->has_account))
 		return CODE_INSUFFICIENT_HERE;
 	if (l->receipt == NULL || !l->has_account)
 		return CODE_INTERNAL;
 	if (undone != NULL && undone->undo != NULL)
-		return reverse(a, c, l, t, e, facts, out);
+		return reverse(x);
 	if (is_all_refunded(l))
-		return end_order(a, c, l, e);
-	return agent_refund_receipt(a, l, &whole, t, e, facts);
+		return end_order(x->a, x->c, l, x->e);
+	return agent_refund_receipt(x, &whole);
 }

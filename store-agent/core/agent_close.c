@@ -153,7 +153,7 @@ enum code agent_close(struct agent *a, const struct agent_command *c, const stru
 				   "with \"early\": true");
 		return CODE_BAD_VALUE;
 	}
-	if (c->close.day == today && !c->close.is_manager) {
+	if (c->close.day == today && !c->is_manager) {
 		facts->param = "early";
 		facts->detail = "only a manager's lane may close a business day before it ends";
 		return CODE_FORBIDDEN;

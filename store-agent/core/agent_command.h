@@ -39,7 +39,7 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 #define AGENT_VERBS 32 /* greater than every verb's number */
 #define AGENT_NO_REQUEST UINT32_MAX /* the request of the store's own commands */
 
-/* State of a sale's PIN. io checks the PIN between the request's first and second COMMAND. */
+/* State of an order's PIN. io checks the PIN between the request's first and second COMMAND. */
 enum agent_pin_word {
 	AGENT_PIN_ABSENT,
 	AGENT_PIN_GIVEN, /* not checked yet */
@@ -88,12 +88,14 @@ struct agent_command {
 	int64_t wall_ms;
 	int32_t utc_offset_min;
 	uint32_t lane;
+	bool is_manager; /* the lane is a manager's */
 	const char *operator_name; /* or NULL */
 	const char *order_no; /* the order's name (order_name.h); NULL: OPEN_CARD, CLOSE_DAY */
 	bool is_of_other_day; /* the till counts it for a day on which no new order can be made */
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
-	const char *card_no; /* NULL: REFUND, CANCEL, CLOSE_DAY, or if account is set */
-	const uint8_t *account; /* LOOK_UP without a card, RETURN, EXPIRE; else NULL */
+	const char *card_no; /* NULL: CANCEL, CLOSE_DAY, or if account is set; REFUND may lack both */
+	const uint8_t *account; /* in place of a card, and in RETURN and EXPIRE; else NULL */
+	enum agent_pin_word pin; /* SALE, REDEMPTION, REFUND */
 	const char *key; /* Idempotency-Key, or NULL */
 	const uint8_t *trace_id; /* 16 bytes, or NULL */
 	uint8_t fingerprint[AGENT_FINGERPRINT_BYTES]; /* of verb and body, without the operator */
@@ -111,7 +113,6 @@ struct agent_command {
 		struct top_up_command top_up;
 		struct {
 			struct sale_command sale;
-			enum agent_pin_word pin;
 			bool is_quote; /* only return a quote; order_no may be NULL */
 		};
 		struct redemption_command redemption;
@@ -128,7 +129,6 @@ struct agent_command {
 			uint32_t incarnation; /* if the till named it by txn */
 			uint64_t seq; /* 0: the till named it by order number */
 			const char *order_no; /* or NULL */
-			bool is_manager; /* the lane may put more onto a card than a top-up */
 		} refund;
 		struct {
 			int32_t day; /* since 1970-01-01 */
@@ -137,7 +137,6 @@ struct agent_command {
 			struct day_orders
 				listed; /* the till's own orders; items is NULL: it sent none */
 			bool is_early; /* even if the day has not ended */
-			bool is_manager; /* the lane may do that */
 			/* io sums between the first and second COMMAND; NULL: not summed yet. */
 			const struct agent_day_sum *sum;
 		} close;
@@ -195,6 +194,7 @@ struct agent_loaded {
 	struct agent_record by_order;
 	bool has_account; /* the account of the card or receipt is known here */
 	bool has_card; /* the card number is known here */
+	/* If the command names no card, only `state` is set: the best of the account's cards. */
 	struct agent_card card;
 	const uint8_t *named; /* the account meant, after links and merges that we know of; or NULL */
 	/* io's storage, never NULL; filled if has_account. The core folds the entry into it. */
@@ -218,6 +218,8 @@ struct agent_loaded {
 	uint64_t later_refund_seq; /* of the last one, if it is another one made here; else 0 */
 	bool is_receipt_cancelled; /* the receipt's own order was cancelled */
 	bool is_receipt_refund; /* the receipt is a refund that put money onto the card */
+	bool is_credit_cancelled; /* the sale was refunded onto the card here, and that was undone */
+	bool is_other_account; /* REFUND: its card or account is not that of the receipt */
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct agent_day day; /* CLOSE_DAY: its entries so far */

@@ -9,34 +9,15 @@
 #include "store-agent/core/agent_internal.h"
 #include "store-agent/core/agent_verbs.h"
 
-/* Refund the loaded receipt, which is a sale's or a top-up's. A refund that put money onto the card is
- * like a top-up. */
-enum code agent_refund_receipt(struct agent *a, const struct agent_loaded *l,
-			       const struct refund_command *how, const struct till_context *t,
-			       Trib__V1__Entry *e, struct till_facts *facts)
+/* Refund a top-up, or store credit that `of` presents as one. */
+static enum code refund_top_up(const struct agent_case *x, const struct receipt *of,
+			       const struct refund_command *how)
 {
-	struct receipt of = {
-		.entry = l->receipt,
-		.refunded = l->receipt_refunded,
-		.returned = l->receipt_returned,
-		.n_lots = l->n_lots,
-		.lots = l->lots,
-	};
+	const struct account *acc = x->l->account;
+	struct till_facts *facts = x->facts, unseen = { 0 };
+	enum code code;
 
-	if (l->receipt == NULL || !l->has_account)
-		return CODE_UNKNOWN_ORDER;
-	if (l->is_receipt_away)
-		return CODE_INSUFFICIENT_HERE;
-	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		return refund_decide(t, l->account, &of, how, &a->arena, e, facts);
-	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND &&
-	    l->receipt->refund->n_credited > 0)
-		of.entry = refund_as_top_up(l->receipt, &a->arena);
-	else if (l->receipt->body_case != TRIB__V1__ENTRY__BODY_TOP_UP)
-		return CODE_UNKNOWN_ORDER;
-	if (of.entry == NULL)
-		return CODE_INTERNAL;
-	if (account_is_leaving(l->account)) { /* what has left it would count as spent */
+	if (account_is_leaving(acc)) { /* what has left it would count as spent */
 		facts->param = "of";
 		facts->detail =
 			"the top-up's money has moved to another account, or to the old system";
@@ -52,7 +33,46 @@ enum code agent_refund_receipt(struct agent *a, const struct agent_loaded *l,
 		facts->detail = "only a sale can be refunded to the card";
 		return CODE_BAD_VALUE;
 	}
-	return top_up_refund_decide(t, l->account, &of, how, &a->arena, e, facts);
+	code = how->is_cancel ? agent_judge_cancelled_value(x) : agent_judge_top_up_refund(x);
+	if (code == CODE_OK)
+		return top_up_refund_decide(x->t, acc, of, how, &x->a->arena, x->e, facts);
+	/* One want can bring HQ's check of the PIN, and the value. */
+	if (code == CODE_PIN_UNAVAILABLE) {
+		(void)!top_up_refund_decide(x->t, acc, of, how, &x->a->arena, x->e, &unseen);
+		if (unseen.need.unit == TRIB__V1__UNIT__UNIT_VALUE)
+			facts->need = unseen.need;
+	}
+	return code;
+}
+
+/* Refund the loaded receipt, which is a sale's or a top-up's. A refund that put money onto the card is
+ * like a top-up. */
+enum code agent_refund_receipt(const struct agent_case *x, const struct refund_command *how)
+{
+	const struct agent_loaded *l = x->l;
+	struct receipt of = {
+		.entry = l->receipt,
+		.refunded = l->receipt_refunded,
+		.returned = l->receipt_returned,
+		.n_lots = l->n_lots,
+		.lots = l->lots,
+	};
+	enum code code;
+
+	if (l->receipt == NULL || !l->has_account)
+		return CODE_UNKNOWN_ORDER;
+	if (l->is_receipt_away)
+		return CODE_INSUFFICIENT_HERE;
+	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE) {
+		code = refund_decide(x->t, l->account, &of, how, &x->a->arena, x->e, x->facts);
+		return code == CODE_OK ? agent_judge_sale_refund(x) : code;
+	}
+	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND &&
+	    l->receipt->refund->n_credited > 0)
+		of.entry = refund_as_top_up(l->receipt, &x->a->arena);
+	else if (l->receipt->body_case != TRIB__V1__ENTRY__BODY_TOP_UP)
+		return CODE_UNKNOWN_ORDER;
+	return of.entry != NULL ? refund_top_up(x, &of, how) : CODE_INTERNAL;
 }
 
 /* A barcode that was scanned as the amount of a cash sale must not become money on a card. So what
@@ -64,7 +84,7 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
 	struct top_up_limits max = limits_of(type, acc->member != ACCOUNT_WITHOUT_MEMBER);
 
-	if (c->refund.is_manager || refund_credited(b) <= max.top_up_max)
+	if (c->is_manager || refund_credited(b) <= max.top_up_max)
 		return CODE_OK;
 	facts->payable = refund_credited(b);
 	facts->limits = max;
@@ -73,9 +93,12 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 	return CODE_FORBIDDEN;
 }
 
-enum code agent_refund(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		       const struct till_context *t, Trib__V1__Entry *e, struct till_facts *facts)
+enum code agent_refund(const struct agent_case *x)
 {
+	struct agent *a = x->a;
+	const struct agent_command *c = x->c;
+	const struct agent_loaded *l = x->l;
+	struct till_facts *facts = x->facts;
 	bool is_own = strcmp(c->refund.store, a->id.store) == 0;
 	const struct agent_want *w = agent_want_find(a, c);
 	enum code code;
@@ -100,14 +123,14 @@ enum code agent_refund(struct agent *a, const struct agent_command *c, const str
 			       CODE_INSUFFICIENT_HERE;
 	if (is_own && c->refund.seq != 0 && c->refund.incarnation > a->id.incarnation)
 		return CODE_UNKNOWN_ORDER;
-	code = agent_refund_receipt(a, l, &c->refund.how, t, e, facts);
+	code = agent_refund_receipt(x, &c->refund.how);
 	/* What is not here of a top-up counts as spent, but it may just be waiting for its release. */
 	if (l->has_stranded && l->receipt->body_case != TRIB__V1__ENTRY__BODY_SALE &&
 	    facts->need.lot != 0 && facts->need.amount > 0 &&
 	    (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE))
 		return CODE_INSUFFICIENT_HERE;
 	if (code == CODE_OK && c->refund.how.to_card)
-		code = check_credited(c, l->account, t, e->refund, facts);
+		code = check_credited(c, l->account, x->t, x->e->refund, facts);
 	return code;
 }
 

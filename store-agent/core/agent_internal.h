@@ -5,6 +5,7 @@
 #define TRIB_AGENT_INTERNAL_H
 
 #include "store-agent/core/agent.h"
+#include "store-agent/core/agent_verbs.h"
 
 /* Append a zeroed effect of that kind. */
 struct agent_effect *agent_effect_add(struct agent_effects *out, enum agent_effect_kind kind);
@@ -46,11 +47,21 @@ void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_
 		   struct agent_effects *out);
 bool agent_is_kind_announced(const struct agent *a, int kind);
 void agent_context(struct agent *a, const struct agent_command *c, struct till_context *ret);
-enum code agent_refund(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		       const struct till_context *t, Trib__V1__Entry *e, struct till_facts *facts);
-enum code agent_refund_receipt(struct agent *a, const struct agent_loaded *l,
-			       const struct refund_command *how, const struct till_context *t,
-			       Trib__V1__Entry *e, struct till_facts *facts);
+enum code agent_refund(const struct agent_case *x);
+enum code agent_refund_receipt(const struct agent_case *x, const struct refund_command *how);
+
+/* agent_payout.c: whether the lane and the customer's proof allow a payout. Each returns as
+ * agent_verb_row.decide, but decides no order.
+ *
+ * Before the refund of a top-up or of store credit is decided (IC1): */
+enum code agent_judge_top_up_refund(const struct agent_case *x);
+
+/* After the refund or cancel of a sale was decided in x->e (IC1, IC2): */
+enum code agent_judge_sale_refund(const struct agent_case *x);
+
+/* Before an order that succeeded is cancelled, and before its entry is reversed (IC3): */
+enum code agent_judge_cancelling_lane(const struct agent_case *x);
+enum code agent_judge_cancelled_value(const struct agent_case *x);
 
 /* agent_append.c: fill the header of the entry that the command may become. */
 void agent_header_fill(const struct agent *a, const struct agent_command *c,
@@ -109,9 +120,7 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 		     Trib__V1__Entry *e);
 
 /* agent_cancel.c: the entry that cancels an order; returns as agent_verb_row.decide. */
-enum code agent_cancel(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
-		       const struct till_context *t, Trib__V1__Entry *e, struct till_facts *facts,
-		       struct agent_effects *out);
+enum code agent_cancel(const struct agent_case *x);
 
 /* agent_close.c: the entry that seals a day; returns as agent_verb_row.decide. Adds SUM_DAY if the
  * day must be summed first. */
@@ -121,7 +130,7 @@ enum code agent_close(struct agent *a, const struct agent_command *c, const stru
 /* The latest business day that has begun at that time. */
 int32_t agent_begun_day(const struct agent *a, int64_t wall_ms, int32_t utc_offset_min);
 
-/* agent_pin.c: judge a sale's PIN. CODE_OK: the sale may be decided. Else *out may already have the
+/* agent_pin.c: judge an order's PIN. CODE_OK: the order may be decided. Else *out may already have the
  * refusal, or CHECK_PIN. */
 enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 			  const struct till_context *t, Trib__V1__Entry *e,

@@ -1,11 +1,11 @@
-/* Judges a sale's PIN; called by agent_verbs.c and agent_decide.c. */
+/* Judges an order's PIN; called by agent_verbs.c, agent_decide.c and agent_payout.c. */
 #include "common/core/ledger/fold.h"
 #include "store-agent/core/agent_internal.h"
 
 /* The steps of a PIN check:
  *
  *               LOADED, pin given            COMMAND again, pin right
- *   (no check) ──────────────────> CHECKING ──────────────────────────> the sale's own decision
+ *   (no check) ──────────────────> CHECKING ──────────────────────────> the order's decision
  *       │                             │
  *       │ none given: pin_required    │ wrong: entry "pin event", failures + 1, pin_wrong;
  *       │ locked: pin_locked          │        from AGENT_PIN_TRIES on it is locked for a while
@@ -26,6 +26,8 @@ bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loade
 		return false;
 	if (c->verb == AGENT_VERB_REDEMPTION)
 		return !is_card_shown;
+	if (c->verb == AGENT_VERB_REFUND) /* only the refund of a top-up asks */
+		return true;
 	for (size_t i = 0; i < s->n_tenders; i++) {
 		if (tender_parse(s->tenders[i].type) == TENDER_KIND_STORED_VALUE)
 			return true;

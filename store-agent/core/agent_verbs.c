@@ -66,16 +66,6 @@ static enum code open_card(const struct agent_case *x)
 	return agent_open_card(x->a, x->c, x->l, x->t, x->e, x->out);
 }
 
-static enum code refund(const struct agent_case *x)
-{
-	return agent_refund(x->a, x->c, x->l, x->t, x->e, x->facts);
-}
-
-static enum code cancel(const struct agent_case *x)
-{
-	return agent_cancel(x->a, x->c, x->l, x->t, x->e, x->facts, x->out);
-}
-
 static enum code close_day(const struct agent_case *x)
 {
 	return agent_close(x->a, x->c, x->l, x->e, x->facts, x->out);
@@ -87,11 +77,12 @@ static const struct agent_verb_row rows[] = {
 				.needs_account = true, .decide = top_up, .asks_for_account = true },
 	[AGENT_VERB_SALE] = { "sale", AGENT_RANK_SPEND, .has_orders = true, .needs_account = true,
 			      .decide = sale, .asks_for_account = true, .want = sale_want },
-	[AGENT_VERB_REFUND] = { "refund", AGENT_RANK_VALUE, .has_orders = true, .decide = refund },
+	[AGENT_VERB_REFUND] = { "refund", AGENT_RANK_VALUE, .has_orders = true,
+				.decide = agent_refund },
 	[AGENT_VERB_REDEMPTION] = { "redemption", AGENT_RANK_SPEND, .has_orders = true,
 				    .needs_account = true, .decide = redemption,
 				    .asks_for_account = true, .want = redemption_want },
-	[AGENT_VERB_CANCEL] = { "cancel", AGENT_RANK_END, .decide = cancel },
+	[AGENT_VERB_CANCEL] = { "cancel", AGENT_RANK_END, .decide = agent_cancel },
 	[AGENT_VERB_CLOSE_DAY] = { "close_day", AGENT_RANK_END, .decide = close_day },
 	[AGENT_VERB_LOOK_UP] = { "look_up", AGENT_RANK_END, .asks_for_account = true },
 	[AGENT_VERB_CHANGE_CARD] = { "change_card", AGENT_RANK_END, .asks_for_account = true },

@@ -70,7 +70,7 @@ struct agent_want {
 	uint8_t card[ACCOUNT_ID_BYTES];
 	bool is_card_ask; /* the command's change of a card is wanted instead */
 	uint32_t card_outcome; /* of that change, as HQ reported it */
-	bool has_pin; /* io sends the sale's PIN along */
+	bool has_pin; /* io sends the order's PIN along */
 	struct pin_verdict pin; /* by this want, or an earlier one of the order */
 	int32_t today;
 	uint32_t ttl_ms;

@@ -222,7 +222,8 @@ class Till(threading.Thread):
         answer, so it may have been done or not. If it was, the cancel undid it, and together they
         moved nothing."""
         answer = self.ask(f"/v1/orders/{order}/cancel", {"verb": verb})
-        if answer.status in (409, 422):
+        # If the clock has jumped, a top-up may seem too old for its own lane to cancel it.
+        if answer.status in (409, 422) or (verb, answer.code) == ("top_up", "forbidden"):
             self.counts[f"not cancelled: {answer.code}"] += 1
             return False
         if answer.status != 200:

@@ -58,12 +58,10 @@ static bool is_number_clear(const struct order *o)
 
 static void set_refund(const struct order *o, struct agent_command *c)
 {
-	c->card_no = NULL;
 	c->refund.how.has_amount = o->amount > 0;
 	c->refund.how.amount = o->amount;
 	c->refund.how.is_by_merchant = o->of->seq % 2 == 0;
 	c->refund.how.to_card = o->to_card;
-	c->refund.is_manager = true;
 	c->refund.store = o->of->host->id.store;
 	if (o->is_by_number && o->of->seq != 0 && is_number_clear(o)) {
 		c->refund.incarnation = o->of->host->id.incarnation;
@@ -77,6 +75,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 {
 	struct agent_command c = { .verb = o->verb, .lane = 1, .order_no = o->order_no };
 
+	c.is_manager = true;
 	c.key = o->key;
 	c.card_no = o->host->w->members[o->member].card_no;
 	fingerprint(o, c.fingerprint);

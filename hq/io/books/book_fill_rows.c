@@ -206,6 +206,10 @@ static const uint8_t *paid_with(const Trib__V1__Entry *e)
 	bool is_order = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
 			e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED;
 
+	/* A payout always names the card that was shown. A cancel has none, and neither has the
+	 * payout of an older store. */
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
+		return is_named ? e->card.data : unknown;
 	for (size_t i = 0; is_order && i < e->n_effects; i++) {
 		if (e->effects[i]->principal + e->effects[i]->bonus < 0)
 			return !e->has_card ? e->account.data : is_named ? e->card.data : unknown;

@@ -73,4 +73,8 @@ void answer_sum_effects(const Trib__V1__Entry *e, int unit, int64_t *ret_princip
 /* The whole account, as far as it is known: what is here, and HQ's facts about the rest. */
 struct balance answer_total_balance(const struct account *a, const struct balance *here);
 
+/* answer_payouts.c: if the refusal is of a payout, replace the error's message by one that says
+ * what to do instead. */
+void answer_explain_payout(const struct agent_answer *x, json_t *error);
+
 #endif

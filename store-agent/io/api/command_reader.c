@@ -95,6 +95,7 @@ struct command_reader *command_begin(struct call *call, enum agent_verb verb, an
 	c->wall_ms = store_time_ms(call->store);
 	c->utc_offset_min = clock_utc_offset_min(c->wall_ms);
 	c->lane = call->who.lane;
+	c->is_manager = call->who.is_manager;
 	read_headers(r);
 	if (verb != AGENT_VERB_OPEN_CARD)
 		c->operator_name =
@@ -155,14 +156,18 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 	return v;
 }
 
-void command_card(struct command_reader *r)
+static void read_card(struct command_reader *r, enum body_need need)
 {
 	static const struct body_text bounds = { 1, CARD_NO_MAX, BODY_PRINTABLE };
 	struct body_scope *top = &r->body.top;
-	const char *account = command_text(r, top, "account", BODY_OPTIONAL, &bounds);
+	const char *account = body_text(top, "account", BODY_OPTIONAL, &bounds);
 
-	r->command.card_no = command_text(r, top, "card_no",
-					  account != NULL ? BODY_OPTIONAL : BODY_REQUIRED, &bounds);
+	r->command.card_no =
+		body_text(top, "card_no", account != NULL ? BODY_OPTIONAL : need, &bounds);
+	if (need == BODY_REQUIRED) {
+		fingerprint_text(&r->print, NULL, "account", account, NULL);
+		fingerprint_text(&r->print, NULL, "card_no", r->command.card_no, NULL);
+	}
 	if (account == NULL)
 		return;
 	r->command.account = r->account;
@@ -170,6 +175,18 @@ void command_card(struct command_reader *r)
 		body_fail(top, "account", CODE_BAD_VALUE, "must not be sent together with card_no");
 	else if (account_parse(account, r->account) < 0)
 		body_fail(top, "account", CODE_BAD_VALUE, "must be an account as a search gave it");
+}
+
+void command_card(struct command_reader *r)
+{
+	read_card(r, BODY_REQUIRED);
+}
+
+void command_proof(struct command_reader *r)
+{
+	read_card(r, BODY_OPTIONAL);
+	command_pin(r);
+	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 }
 
 void command_pin(struct command_reader *r)

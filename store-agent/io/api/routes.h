@@ -109,6 +109,10 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 /* Read "card_no", or "account" instead. */
 void command_card(struct command_reader *r);
 
+/* Read the card or account, and the PIN, by which a customer authorises a refund. All are optional.
+ * None goes into the fingerprint, so a retry is recognised with or without them. */
+void command_proof(struct command_reader *r);
+
 /* Read the PIN. It does not go into the fingerprint. */
 void command_pin(struct command_reader *r);
 

@@ -145,6 +145,26 @@ void journal_load_named(struct journal *j, const struct agent_command *c)
 			 journal_find_accounts(j, JOURNAL_BY_CARD, c->card_no, 0, stored, 1) == 0;
 }
 
+void journal_load_payee(struct journal *j, const struct agent_command *c)
+{
+	struct agent_loaded *l = &j->loaded.core;
+	uint8_t own[ACCOUNT_ID_BYTES], owner[ACCOUNT_ID_BYTES];
+
+	memcpy(own, j->account.id, ACCOUNT_ID_BYTES);
+	memcpy(j->named, own, ACCOUNT_ID_BYTES);
+	(void)read_merged(j);
+	memcpy(owner, j->named, ACCOUNT_ID_BYTES);
+	if (c->card_no != NULL)
+		l->card = read_card(j, c->card_no);
+	else
+		load_by_account(j, c, &l->card);
+	if (c->account != NULL)
+		memcpy(j->named, c->account, ACCOUNT_ID_BYTES);
+	(void)read_merged(j);
+	l->is_other_account = memcmp(j->named, owner, ACCOUNT_ID_BYTES) != 0;
+	l->has_account = journal_account_read(j, own);
+}
+
 /* ---- writing ---- */
 
 int journal_put_block(struct journal *j, const Trib__V1__Entry *e)

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/core/ledger/fold.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "store-agent/io/journal/journal_internal.h"
@@ -201,6 +202,28 @@ static void load_question(struct journal *j, const Trib__V1__DownMessage *m)
 	}
 }
 
+static bool has_other_tenders(const Trib__V1__Sale *sale)
+{
+	for (size_t i = 0; i < sale->n_tenders; i++) {
+		if (tender_parse(sale->tenders[i]->type) != TENDER_KIND_STORED_VALUE)
+			return true;
+	}
+	return false;
+}
+
+/* Load what the core needs to judge who may refund or cancel the loaded receipt. */
+static void load_payout(struct journal *j, const struct agent_command *c)
+{
+	struct agent_loaded *l = &j->loaded.core;
+
+	if (l->receipt == NULL || !l->has_account)
+		return;
+	if (l->receipt->body_case != TRIB__V1__ENTRY__BODY_SALE)
+		journal_load_payee(j, c);
+	else if (!c->is_manager && has_other_tenders(l->receipt->sale))
+		l->is_credit_cancelled = journal_is_credit_cancelled(j, l->receipt);
+}
+
 struct journal_loaded *journal_load(struct journal *j, const struct agent_command *c)
 {
 	struct journal_loaded *l = &j->loaded;
@@ -239,6 +262,8 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_load_named(j, c);
 	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
 		journal_load_receipt(j, l->core.by_order.seq);
+	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL)
+		load_payout(j, c);
 	journal_load_history(j, c);
 	if (c->witness.present && journal_head_at(j, c->witness.seq, j->witness_head))
 		l->core.witness_head = j->witness_head;

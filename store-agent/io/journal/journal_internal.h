@@ -348,6 +348,9 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 			 const char *order_no);
 void journal_load_receipt(struct journal *j, uint64_t seq);
 
+/* Whether this incarnation has cancelled a refund that put money of the sale onto the card. */
+bool journal_is_credit_cancelled(struct journal *j, const Trib__V1__Entry *sale);
+
 /* Write what an entry changes of its receipt. */
 int MUST_CHECK journal_put_receipt(struct journal *j, const struct agent_append *x);
 
@@ -395,6 +398,10 @@ void journal_bind_blob(sqlite3_stmt *st, int at, const void *p, size_t len);
 
 /* Load the card and the account that a till's command names. */
 void journal_load_named(struct journal *j, const struct agent_command *c);
+
+/* Load the state of the card that a refund names or, without one, of all cards of the receipt's
+ * account. That account must be loaded, and stays loaded. Merges are followed on both sides. */
+void journal_load_payee(struct journal *j, const struct agent_command *c);
 
 /* Keep what HQ reports about the cards of j->account; is_new: no later facts of it are known. */
 int MUST_CHECK journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f,

@@ -354,6 +354,45 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		load_own(j, l->receipt, seq);
 }
 
+struct credit_search {
+	const Trib__V1__Entry *sale;
+	uint64_t after_seq; /* no earlier entry can concern the sale */
+	bool is_found;
+};
+
+static bool find_cancelled_credit(void *ctx, uint64_t seq, const uint8_t *bytes, size_t len)
+{
+	struct credit_search *x = ctx;
+	Trib__V1__Entry *e;
+
+	if (seq <= x->after_seq)
+		return false;
+	e = trib__v1__entry__unpack(NULL, len, bytes);
+	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL &&
+	    e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND) {
+		const Trib__V1__Refund *r = e->reversal->refund;
+
+		x->is_found = r->n_credited > 0 && !r->has_of_node &&
+			      r->of_incarnation == x->sale->incarnation &&
+			      r->of_seq == x->sale->seq;
+	}
+	trib__v1__entry__free_unpacked(e, NULL);
+	return !x->is_found;
+}
+
+/* We search the account's entries, because the table `refund` lacks the refunds of earlier
+ * incarnations. */
+bool journal_is_credit_cancelled(struct journal *j, const Trib__V1__Entry *sale)
+{
+	struct credit_search x = { sale, sale->incarnation == j->incarnation ? sale->seq : 0,
+				   false };
+
+	if (sale->node == j->node)
+		journal_each_activity(j, sale->account.data, INT64_MAX, INT32_MAX,
+				      find_cancelled_credit, &x);
+	return x.is_found;
+}
+
 /* ---- writing ---- */
 
 static void bind_returned(sqlite3_stmt *st, int at, const Trib__V1__Returned *x)

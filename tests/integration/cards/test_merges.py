@@ -89,13 +89,13 @@ class Merges(CardsCase):
         card, stays = self.number(), self.booked_card(self.other, 1)
         self.call(self.host, "cards", card_no=card)
         top_up, sale = self.top_up(self.host, card, 1000), self.sell(self.host, card, 60)
-        self.refund(self.host, top_up)
+        self.refund(self.host, top_up, card_no=card)
         self.refund(self.host, sale)
         for _ in range(150):
             top_up = self.top_up(self.host, card, 1)
         self.change(self.host, "merge", card_no=card, into_card_no=stays)
         self.wait_balance(self.account(stays), 211)
-        self.refund(self.host, top_up, "bad_value")
+        self.refund(self.host, top_up, "bad_value", card_no=card)
         self.sell(self.host, card, 211)
         self.prove()
 

@@ -105,7 +105,8 @@ class Bills(FinanceCase):
         self.chain.wait_booked()
         self.chain.cut(self.chain.store(store_code), "reset")
         self.top_up(store_code, "CZ1", 50000, "alipay", payment_ref=f"{store_code}a1")
-        self.post(store_code, "refunds", order_no="R1", of={"store": store_code, "order_no": "CZ1"})
+        self.post(store_code, "refunds", order_no="R1", of={"store": store_code, "order_no": "CZ1"},
+                  card_no=f"6000{store_code}")
         lines = [self.line("a1", "CZ1", 50000, 1000, 294), self.line("a1", "CZ1", -50000, -1000, -294, refund_no="R1"),
                  self.line("a2", "X2", 1234, 0, 7)]
         path = self.file(bill_files.alipay_zip(bill_files.alipay(self.number, self.today, lines)))

@@ -54,7 +54,7 @@ class Books(unittest.TestCase):
                                              "paid": 9000, "tender": "cash"})
         cls.till("0102", "/v1/sales", {"order_no": "s1", "card_no": card, "amount": 1000})
         for n in range(2):
-            cls.till("0102", "/v1/refunds", {"order_no": f"r{n}", "of": of_top_up})
+            cls.till("0102", "/v1/refunds", {"order_no": f"r{n}", "of": of_top_up, "card_no": card})
             cls.till("0102", "/v1/points/redemptions", {"order_no": f"p{n}", "card_no": card,
                                                         "points": 7, "item": "mug"})
             if n == 0:

@@ -40,7 +40,7 @@ class Liability(MonthsCase):
         charged, top_up = self.bonus_card(self.a, "seller")
         self.sell(self.b, charged, 20000)
         self.wait_for(self.b)
-        self.refund(self.a, top_up)  # case X8: nothing is left of it
+        self.refund(self.a, top_up, card_no=charged)  # case X8: nothing is left of it
         self.call(self.a, "cards", card_no="short", account_type="short")
         self.top_up(self.a, "short", 7000)
         self.card(self.a, 150000)  # the pool gets a third

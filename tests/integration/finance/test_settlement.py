@@ -103,7 +103,7 @@ class Settlement(MonthsCase):
         card, top_up = self.bonus_card(self.a, "seller")
         sale = self.sell(self.b, card, 20000)
         self.owes({(A, B): (16667, 0)})
-        self.assertEqual(self.refund(self.a, top_up)["amount"], 30000)
+        self.assertEqual(self.refund(self.a, top_up, card_no=card)["amount"], 30000)
         self.owes({(A, B): (16667, 3333)})
         self.refund(self.b, sale)  # the member gets all of it as principal, so B gives back all that it got
         self.assertEqual(self.new_payments(), {})
@@ -136,7 +136,7 @@ class Settlement(MonthsCase):
         self.sell(self.c, card, 6000)
         sold = {(A, B): (10000, 400), (A, C): (5000, 200), ("HQ", B): (0, 660), ("HQ", C): (0, 330)}
         self.owes(sold)
-        self.refund(self.a, top_up, order_no="undone")
+        self.refund(self.a, top_up, order_no="undone", card_no=card)
         self.owes({**sold, (A, B): (10000, 1340), (A, C): (5000, 670), (A, "HQ"): (0, 990)})
         self.call(self.a, "orders/undone/cancel", 200, verb="refund")
         self.owes(sold)

@@ -154,8 +154,9 @@ class Card:
                 **({"pin": self.pin} if self.pin else {}), **more}
 
     def refund_of(self, answer, amount=None, **more):
-        """The body of a refund of a sale or a top-up."""
-        return {"order_no": self.order_no(), "of": {"txn": answer["txn"]},
+        """The body of a refund of a sale or a top-up, with the card and its PIN."""
+        return {"order_no": self.order_no(), "of": {"txn": answer["txn"]}, "card_no": self.no,
+                **({"pin": self.pin} if self.pin else {}),
                 **({"amount": amount} if amount is not None else {}), **more}
 
     def redemption_of(self, points):

@@ -139,7 +139,7 @@ class NewHost(IncarnationsCase):
         top_ups = [self.top_up(self.host, cards[0], 500) for _ in range(3)]
         sales = [self.sell(self.host, cards[0], 1000) for _ in range(3)]
         refunds = [self.refund(self.host, sales[0], amount=100) for _ in range(2)]
-        paid_back = self.refund(self.host, top_ups[2])
+        paid_back = self.refund(self.host, top_ups[2], card_no=cards[0])
         self.wait_for(self.host)
         away = self.sell(self.other, cards[0], 300)
         of_away = self.refund(self.host, away)
@@ -150,10 +150,10 @@ class NewHost(IncarnationsCase):
         new = self.next_host()
 
         self.refund(self.other, top_ups[0], "unknown_order")
-        self.assertEqual(self.refund(new, top_ups[0])["amount"], 500)
+        self.assertEqual(self.refund(new, top_ups[0], card_no=cards[0])["amount"], 500)
         self.assertEqual(self.cancel(new, top_ups[1], "top_up")["amount"], 500)
         self.assertEqual(self.cancel(new, paid_back, "refund")["amount"], 500)
-        self.cancel(new, self.refund(new, onto_card), "refund")
+        self.cancel(new, self.refund(new, onto_card, card_no=cards[0]), "refund")
         self.cancel(new, refunds[0], "refund", "order_conflict")
         self.cancel(new, refunds[1], "refund")
         self.assertEqual(self.refund(new, sales[0])["amount"], 900)
@@ -176,10 +176,10 @@ class NewHost(IncarnationsCase):
         self.chain.kill(self.host)
         new = self.replace()
         self.refund(new, sale)
-        self.refund(new, top_up, "insufficient_here")
+        self.refund(new, top_up, "insufficient_here", card_no=card)
         self.release()
         self.wait_incarnations(("ending", 0), ("active", 301))
-        self.assertEqual(self.refund(new, top_up)["amount"], 1000)
+        self.assertEqual(self.refund(new, top_up, card_no=card)["amount"], 1000)
         self.prove()
 
     def test_old_cards_keep_their_pin_and_are_not_opened_again(self):

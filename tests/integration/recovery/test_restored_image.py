@@ -72,7 +72,7 @@ class Restored(RestoredCase):
         self.refund(self.host, sale, amount=300)
         self.refund(self.host, sale, amount=50, order_no="undone")
         self.call(self.host, "orders/undone/cancel", 200, verb="refund")
-        self.refund(self.host, self.top_up(self.host, new, 70))
+        self.refund(self.host, self.top_up(self.host, new, 70), card_no=new)
         self.refund(self.host, self.common)
         self.sell(self.host, self.old, 900)  # only 500 of it are still there
         self.chain.heal(self.host)

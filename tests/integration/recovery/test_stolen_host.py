@@ -110,11 +110,11 @@ class AtTheTill(IncarnationsCase):
         top_up = self.top_up(self.host, own, 900)
         self.refund(self.other, self.sell(self.other, own, 400))
         self.wait_for(self.other)
-        self.refund(self.host, top_up, "shop_limit_reached")  # and not: 500 paid out
+        self.refund(self.host, top_up, "shop_limit_reached", card_no=own)  # and not: 500 paid out
         self.assertEqual(self.limit(self.code, "--set", "9000", *REASON), {
             "store": self.code, "away_limit": 9000, "by_default": False, "needed": 3000, "last_day": 1000,
             "last_hour": 1000})
-        self.assertEqual(self.refund(self.host, top_up)["amount"], 900)
+        self.assertEqual(self.refund(self.host, top_up, card_no=own)["amount"], 900)
         self.assertEqual(self.limit(self.code, "--set", "default", *REASON)["away_limit"], 3000)
 
         self.wait_for(self.host)

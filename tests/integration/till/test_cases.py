@@ -72,8 +72,8 @@ class Cases(unittest.TestCase):
 
     @classmethod
     def pair(cls, store, number):
-        """A token for a lane of the store."""
-        code = cls.chain.tribctl("lane", "pair", "--lane", str(number), node=store)["code"]
+        """A token for a manager's lane of the store."""
+        code = cls.chain.tribctl("lane", "pair", "--lane", str(number), "--manager", node=store)["code"]
         answer = Lane(store["url"], "").post("/v1/pair", {"code": code})
         assert answer.status == 201, answer
         return answer.body["token"]

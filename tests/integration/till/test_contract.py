@@ -302,6 +302,7 @@ class Calls(Case):
         self.assertEqual((whole["amount"], whole["rest"]), (7345, 0))
         self.cancelled("refund", "/v1/refunds", {"order_no": self.order("R"), "of": of})
         self.refunds_of_top_ups()
+        self.refund_with_a_pin()
         dear = self.done("/v1/sales", {"order_no": self.order("S"), "card_no": number,
                                        "amount": 600000, "tenders": [{"type": "cash",
                                                                       "amount": 600000}]})
@@ -319,7 +320,7 @@ class Calls(Case):
         top_up = self.done("/v1/top-ups", {"order_no": order, "card_no": number, "paid": 5000,
                                            "tender": "alipay", "payment_ref": "A1"})
         self.done("/v1/sales", {"order_no": self.order("S"), "card_no": number, "amount": 1000})
-        of = {"order_no": self.order("R"), "of": {"txn": top_up["txn"]}}
+        of = {"order_no": self.order("R"), "of": {"txn": top_up["txn"]}, "card_no": number}
         error = self.refused(400, "bad_value", "/v1/refunds", {**of, "amount": 3999})
         self.assertEqual((error["param"], error["detail"]),
                          ("amount", "a top-up can be refunded only as a whole: remove amount"))
@@ -327,6 +328,14 @@ class Calls(Case):
         refund = self.done("/v1/refunds", of)
         self.assertEqual((refund["taken"]["principal"], refund["paid_out"]), (4000, [
             {"tender": "alipay", "amount": 4000, "payment_ref": "A1"}]))
+
+    def refund_with_a_pin(self):
+        """The refund of a top-up needs the card's PIN, as a sale does."""
+        number = self.card(100, pin="482913")
+        body = {"of": {"store": STORE, "order_no": f"T{self.number}"}, "order_no": self.order("R"), "card_no": number}
+        self.refused(422, "pin_required", "/v1/refunds", body)
+        for code in ["pin_wrong"] * 5 + ["pin_locked"]:
+            self.refused(422, code, "/v1/refunds", {**body, "pin": "1234"})
 
     def test_redeemPoints(self):
         number = self.card(100000)
@@ -415,6 +424,7 @@ class Calls(Case):
         self.refused(409, "key_reused", cancel("other"), {"verb": "sale"}, key)
         top_up = {"order_no": self.order("T"), "card_no": number, "paid": 100, "tender": "cash"}
         self.done("/v1/top-ups", top_up)
+        self.expect(403, "forbidden", "POST", cancel(top_up["order_no"]), {"verb": "top_up"}, self.store.pair(78))
         self.done(cancel(top_up["order_no"]), {"verb": "top_up"}, 200)
         spent = self.card(100)
         self.done("/v1/sales", {"order_no": self.order("S"), "card_no": spent, "amount": 1})

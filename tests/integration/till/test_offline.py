@@ -173,7 +173,7 @@ class Alone(Offline):
         self.next_day()
         self.done("/v1/sales", self.sale(card, 10000))
         self.next_day()
-        refund = self.done("/v1/refunds", {"order_no": f"R{self.number()}",
+        refund = self.done("/v1/refunds", {"order_no": f"R{self.number()}", "card_no": card,
                                            "of": {"txn": top_up["txn"]}})
         self.assertEqual(refund["paid_out"], [{"tender": "cash", "amount": 20000}])
 

@@ -123,7 +123,7 @@ class StoreCredit(unittest.TestCase):
                                                     "of": {"txn": refund["txn"]}}, 422)["error"]
         self.assertEqual((elsewhere["code"], elsewhere["held_elsewhere"][0]["store"]),
                          ("insufficient_here", HOME))
-        out = self.post(HOME, "/v1/refunds", {"order_no": "OUT", "of": {"txn": refund["txn"]}})
+        out = self.post(HOME, "/v1/refunds", {"order_no": "OUT", "of": {"txn": refund["txn"]}, "card_no": card.no})
         self.assertEqual((out["paid_out"], out["balance"]["principal"]),
                          ([{"tender": "alipay", "amount": 3000}], 0))
         self.post(HOME, "/v1/orders/OUT/cancel", {"verb": "refund"}, 200)

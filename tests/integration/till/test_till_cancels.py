@@ -70,6 +70,8 @@ class CancelOfSales(TillCase):
 class CancelOfTopUps(TillCase):
     """A cancel takes back the whole top-up, or is refused."""
 
+    IS_MANAGER = True  # to refund top-ups
+
     def test_it_goes_back_to_its_tender(self):
         card = self.card(300)
         top_up = card.top_up(1000, tender="wechat")
@@ -119,6 +121,8 @@ class CancelOfTopUps(TillCase):
 
 class CancelOfRefunds(TillCase):
     """A refund is undone if no later one stands, and if the card still has what it gave."""
+
+    IS_MANAGER = True  # to refund top-ups
 
     def test_value_and_points_are_as_before(self):
         card = self.card(1000)

@@ -16,6 +16,8 @@ from tills import Card, Lane
 class RefundOfTopUps(TillCase):
     """What is left of a top-up goes back to the tender that it came from."""
 
+    IS_MANAGER = True
+
     def test_the_whole(self):
         card = self.card(200)
         top_up = card.top_up(1000, tender="alipay")

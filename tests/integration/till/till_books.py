@@ -2,6 +2,7 @@
 
 import collections
 
+PIN = "1234"  # of the cards that have one
 TENDERS = ("cash", "bank_card", "alipay", "wechat", "unionpay", "other")
 OPERATORS = (None, "ann", "bob", "小王", 'x"\\y')
 
@@ -70,10 +71,10 @@ class Till:
     def top_up(self, card=None, paid=None):
         order, tender = self.order(), self.rng.choice(TENDERS)
         paid = paid or self.rng.randrange(1, 20000)
-        answer = self.post("/v1/top-ups", {"order_no": order, "tender": tender, "paid": paid,
-                                           "card_no": card or self.rng.choice(self.cards)})
+        card = card or self.rng.choice(self.cards)
+        answer = self.post("/v1/top-ups", {"order_no": order, "tender": tender, "paid": paid, "card_no": card})
         self.books.add(answer["txn"], self.operator, [("top_up", tender, "money", paid)], 0, 1)
-        self.top_ups.append((order, answer["txn"]))
+        self.top_ups.append((order, answer["txn"], card))
 
     def sale(self):
         order, amount = self.order(), self.rng.randrange(1, 6000)
@@ -126,8 +127,8 @@ class Till:
         if not self.top_ups:
             return
         order = self.order()
-        answer = self.post("/v1/refunds", {
-            "order_no": order, "of": {"txn": (top_up or self.rng.choice(self.top_ups))[1]}})
+        _, txn, card = top_up or self.rng.choice(self.top_ups)
+        answer = self.post("/v1/refunds", {"order_no": order, "of": {"txn": txn}, "card_no": card, "pin": PIN})
         if answer is None:
             return
         cells = self.top_up_cells(answer)
@@ -184,7 +185,7 @@ class Till:
 
     def each(self):
         """Do each kind once, on a new card, and send a wrong PIN."""
-        self.open(pin="1234")
+        self.open(pin=PIN)
         card = self.cards[-1]
         status, _, answer = self.case.store.till("POST", "/v1/sales", {
             "order_no": self.order(), "card_no": card, "amount": 1, "pin": "4321"})
@@ -194,7 +195,7 @@ class Till:
         self.cancel("refund", self.refunds[-1])
         order = self.order()
         answer = self.post("/v1/sales", {"order_no": order, "card_no": card, "amount": 5000,
-                                         "pin": "1234"})
+                                         "pin": PIN})
         self.books.add(answer["txn"], self.operator, [
             ("sale", "stored_value", "money", 5000), ("sale", "none", "points", 50)], 5000, 1)
         self.redeem(card)

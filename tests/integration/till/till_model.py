@@ -6,7 +6,7 @@ accounts than they need.
     state = state.after(outcome)
 
 The store works offline under the base rules: no bonuses, one point for each 100 fen of a receipt,
-missing points become debt. So every lot has principal only, and never expires.
+missing points become debt. So every lot has principal only, and never expires. All lanes are managers'.
 
 A run must not pass midnight, unless it has closed its first day: then the next one is open already.
 
@@ -40,7 +40,7 @@ TRIES = 5
 PATHS = {"card": "/v1/cards", "top_up": "/v1/top-ups", "sale": "/v1/sales", "refund": "/v1/refunds",
          "redemption": "/v1/points/redemptions"}
 VERBS = ("top_up", "sale", "refund", "redemption")  # can be cancelled; in the order of GET
-STATUS = {"unknown_card": 404, "unknown_order": 404, "bad_value": 400, "card_exists": 409,
+STATUS = {"unknown_card": 404, "unknown_order": 404, "bad_value": 400, "missing_field": 400, "card_exists": 409,
           "key_reused": 409, "order_conflict": 409, "order_cancelled": 409,
           "order_in_progress": 409}  # all others are 422, which is kept under its key
 
@@ -82,8 +82,9 @@ def send(lane, asked):
 
 
 def identity(asked):
-    """What two equal requests have in common: all but key, PIN and operator."""
-    body = {k: v for k, v in json.loads(asked.body).items() if k != "operator"}
+    """What two equal requests have in common: all but key, PIN, operator, and the card of a refund."""
+    ignored = ("operator", "card_no") if asked.verb == "refund" else ("operator",)
+    body = {k: v for k, v in json.loads(asked.body).items() if k not in ignored}
     return asked._replace(key=None, pin=None, body=json.dumps(body, sort_keys=True))
 
 
@@ -380,9 +381,12 @@ def decide_refund(step):
     seq = receipt_of(step)
     if seq is None:
         return step.refuse("unknown_order")
-    if step.get("receipt", seq).verb == "sale":
+    receipt = step.get("receipt", seq)
+    if receipt.verb == "sale":
         return refund_sale(step, seq, step.body.get("amount"))
-    return refund_top_up(step, seq, step.body.get("amount"))
+    if step.body.get("card_no") != receipt.card:
+        return step.refuse("bad_value" if "card_no" in step.body else "missing_field")
+    return judge_pin(step, receipt.card) or refund_top_up(step, seq, step.body.get("amount"))
 
 
 def finish_refund(step, seq, kind, refund, facts):
@@ -447,6 +451,8 @@ def refund_top_up(step, seq, amount):
         return step.refuse("refund_exceeds_sale", rest=held)
     if amount is not None and amount < held:
         return step.refuse("bad_value")
+    if step.asked.verb == "refund":
+        step.put("pin", receipt.card, fact=0)
     step.move_lot(receipt.card, seq, -held)
     refund = Refund(seq, receipt.card, held, None, 0, step.get("came_back", seq, default=0))
     return finish_refund(step, seq, "refund_top_up", refund, {

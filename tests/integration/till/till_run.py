@@ -144,12 +144,16 @@ class Calls:
     def refund(self):
         of = {"store": self.store, "order_no": self.near("o", 6)}
         receipts = [c for c in self.done if c.asked.verb in ("sale", "top_up")][-4:]
+        card = self.card_no()
         if receipts and self.rng.random() < 0.6:
-            of = {"txn": self.rng.choice(receipts).answer.body["txn"]}
+            receipt = self.rng.choice(receipts)
+            of, card = {"txn": receipt.answer.body["txn"]}, json.loads(receipt.asked.body)["card_no"]
         body = {"order_no": self.near("o", 6), "of": of}
+        if self.rng.random() < 0.9:
+            body["card_no"] = card
         if self.rng.random() < 0.7:
             body["amount"] = self.rng.choice((10, 50, 50, 100, 300))
-        return body, None
+        return body, self.pin(card)
 
     def redemption(self):
         return self.card_body(points=self.rng.choice((1, 2, 4)), item="cup"), None

@@ -380,7 +380,7 @@ struct agent_command fixture_close(struct store_fixture *s, int32_t day)
 	struct agent_command c = command(s, AGENT_VERB_CLOSE_DAY, NULL, NULL, day);
 
 	c.close.day = day;
-	c.close.is_early = c.close.is_manager = true;
+	c.close.is_early = c.is_manager = true;
 	return c;
 }
 

@@ -273,6 +273,8 @@ static void a_payout_of_store_credit_is_reversed_after_its_receipt_ended(void **
 	c.refund.how.to_card = true;
 	assert_true(fixture_do(s, &c)->is_append);
 	c = fixture_refund(s, "r2", "0107", NULL, 0);
+	c.is_manager = true;
+	c.card_no = "4001";
 	c.refund.incarnation = s->id.incarnation;
 	c.refund.seq = s->agent->durable.seq;
 	assert_true(fixture_do(s, &c)->is_append);

@@ -112,6 +112,5 @@ void handle_close_day(struct call *call)
 	read_pos(r);
 	/* It does not change what is sealed, so it is not in the fingerprint. */
 	r->command.close.is_early = body_bool(&r->body.top, "early", BODY_OPTIONAL, false);
-	r->command.close.is_manager = r->call.who.is_manager;
 	command_finish(r);
 }

@@ -74,9 +74,9 @@ void handle_refunds(struct call *call)
 	struct body_scope *top = &r->body.top;
 	int cause;
 
-	r->command.refund.is_manager = call->who.is_manager;
 	command_order_no(r, BODY_REQUIRED);
 	read_of(r);
+	command_proof(r);
 	how->amount = command_int(r, top, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
 	how->has_amount = how->amount > 0;
 	read_lines(r, how);

@@ -10,11 +10,12 @@ class TillCase(Case):
     """Each test has a card of its own."""
 
     LANES = 2
+    IS_MANAGER = False  # whether the lanes are managers'
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.lanes = [Lane(cls.store.url, cls.store.pair(n + 2)) for n in range(cls.LANES)]
+        cls.lanes = [Lane(cls.store.url, cls.store.pair(n + 2, manager=cls.IS_MANAGER)) for n in range(cls.LANES)]
         for lane in cls.lanes:
             cls.addClassCleanup(lane.close)
         cls.lane = cls.lanes[0]

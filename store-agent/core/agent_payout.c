@@ -1,0 +1,134 @@
+/* Judges who may pay money out, or take stored value back; called by agent_decide.c and
+ * agent_cancel.c. docs/internals/store-agent.md has the reasons.
+ *
+ *   order                                              needs
+ *   refund of a top-up or of store credit        IC1   a manager's lane, the card and its PIN
+ *   refund of a sale that pays money out,
+ *       if another store sold it                 IC2   a manager's lane
+ *       if its store credit was cancelled        IC1   a manager's lane
+ *   cancel of a top-up                           IC3   its own lane for ten minutes, or a manager's
+ *   cancel that takes stored value               IC3   an account with a card that is not blocked
+ *
+ * A refusal writes no entry, except for a wrong PIN. So the order can be sent again, and an order
+ * whose cancel was refused stands. */
+#include "store-agent/core/agent_internal.h"
+
+#define OWN_CANCEL_MS (INT64_C(10) * 60 * 1000)
+
+static enum code refuse_lane(const struct agent_command *c, enum agent_payout what,
+			     struct agent_effects *out)
+{
+	agent_refuse(out, c, CODE_FORBIDDEN)->payout = what;
+	return CODE_FORBIDDEN;
+}
+
+static enum code refuse_card(const struct agent_case *x, enum code code, enum agent_payout what,
+			     const char *detail)
+{
+	struct agent_answer *answer = agent_refuse(x->out, x->c, code);
+
+	answer->payout = what;
+	answer->param = x->c->account != NULL ? "account" : "card_no";
+	answer->detail = detail;
+	return code;
+}
+
+/* What this store knows of the account's cards may be out of date, so ask HQ once before a refusal
+ * that depends on it. True: the command waits for HQ. */
+static bool asks_for_cards(const struct agent_case *x)
+{
+	return agent_want_once(x->a, x->c, x->l->account->id, false, x->out);
+}
+
+static enum code judge_card(const struct agent_case *x)
+{
+	const struct agent_command *c = x->c;
+	enum code code;
+
+	if (c->card_no == NULL && c->account == NULL)
+		return refuse_card(
+			x, CODE_MISSING_FIELD, AGENT_PAYOUT_WITHOUT_CARD,
+			"the refund of a top-up or of store credit needs card_no or account");
+	if (x->l->is_other_account)
+		code = CODE_BAD_VALUE;
+	else if (x->l->account->status == ACCOUNT_BLOCKED)
+		code = CODE_CARD_BLOCKED;
+	else
+		code = agent_judge_card(c, x->l);
+	if (code == CODE_OK || asks_for_cards(x) || code != CODE_BAD_VALUE)
+		return code;
+	return refuse_card(x, code, AGENT_PAYOUT_OTHER_CARD,
+			   "must belong to the account that got the money");
+}
+
+enum code agent_judge_top_up_refund(const struct agent_case *x)
+{
+	enum code code;
+
+	if (!x->c->is_manager)
+		return refuse_lane(x->c, AGENT_PAYOUT_TOP_UP, x->out);
+	code = judge_card(x);
+	if (code != CODE_OK)
+		return code;
+	if (x->l->card.n == 1) /* so that HQ can report a card that was blocked meanwhile */
+		agent_bytes_set(&x->e->has_card, &x->e->card, x->l->card.id, ACCOUNT_ID_BYTES);
+	return agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+}
+
+enum code agent_judge_sale_refund(const struct agent_case *x)
+{
+	if (x->c->is_manager || x->e->refund->n_paid_out == 0)
+		return CODE_OK;
+	if (x->l->receipt->node != x->a->id.node)
+		return refuse_lane(x->c, AGENT_PAYOUT_OTHER_STORE, x->out);
+	if (x->l->is_credit_cancelled)
+		return refuse_lane(x->c, AGENT_PAYOUT_CANCELLED_CREDIT, x->out);
+	return CODE_OK;
+}
+
+/* Whether the command's lane made the top-up on this host, at most ten minutes ago.
+ *
+ * While the clock is untrusted, the time continues from the last entry, and lacks the time for
+ * which the host was off. So the age of a top-up from before the agent's start is then unknown. A
+ * clock that was moved backwards makes the age negative; we accept only a small correction. */
+static bool is_own_and_recent(const struct agent_case *x)
+{
+	const Trib__V1__Entry *of = x->l->receipt;
+	const struct agent *a = x->a;
+
+	if (of == NULL || of->incarnation != a->id.incarnation || of->lane != x->c->lane)
+		return false;
+	if (a->clock.level > 0 && of->seq <= a->start_seq)
+		return false;
+	return of->wall_ms >= x->t->wall_ms - OWN_CANCEL_MS &&
+	       of->wall_ms <= x->t->wall_ms + AGENT_CLOCK_TOLERANCE_MS;
+}
+
+enum code agent_judge_cancelling_lane(const struct agent_case *x)
+{
+	if (x->c->cancel != AGENT_VERB_TOP_UP || x->c->is_manager || is_own_and_recent(x))
+		return CODE_OK;
+	return refuse_lane(x->c, AGENT_PAYOUT_CANCEL, x->out);
+}
+
+static bool has_added_value(const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+
+		if (f->unit == TRIB__V1__UNIT__UNIT_VALUE && f->principal + f->bonus > 0)
+			return true;
+	}
+	return false;
+}
+
+enum code agent_judge_cancelled_value(const struct agent_case *x)
+{
+	const struct agent_loaded *l = x->l;
+
+	if (!has_added_value(l->receipt) ||
+	    (l->card.state == CARD_ACTIVE && l->account->status != ACCOUNT_BLOCKED))
+		return CODE_OK;
+	(void)asks_for_cards(x);
+	return CODE_CARD_BLOCKED;
+}
