@@ -83,6 +83,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/top_ups.c',
     'io/api/lanes.c',
     'io/api/look_up.c',
+    'io/api/misses.c',
     'io/api/order_names.c',
     'io/api/quotes.c',
     'io/api/requests.c',

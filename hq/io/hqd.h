@@ -112,6 +112,7 @@ struct hq_stream {
 	uint64_t rules_version; /* as reported */
 	struct hq_delivery rules;
 	uint32_t relay_faults; /* as reported */
+	uint64_t misses_checksum; /* of the refused lanes for which HQ has opened alerts */
 	int64_t last_seen_ms;
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms(); 0: not seen by this process */
 	int64_t seen_written_ms; /* when last_seen_ms was last written, by hq_mono_ms() */

@@ -17,6 +17,7 @@
 
 #define MAC_BYTES 32
 #define SMALL_SIGNED_MAX 4096 /* a signed payload's bytes, except a roster's */
+#define REFUSED_LANES_MAX 16 /* in one report */
 #define HEALTH_MAX 4096 /* reports in one heartbeat */
 #define TIME_MAX_MS INT64_C(253402300799999) /* the year 9999 */
 #define COUNTER_MAX ((uint64_t)INT64_MAX) /* what SQL's bigint holds */
@@ -141,6 +142,10 @@ bool health_is_sound(const Trib__V1__Health *h)
 	    h->disk_free_bytes > COUNTER_MAX || h->clock_offset_ms > TIME_MAX_MS ||
 	    h->clock_offset_ms < -TIME_MAX_MS || !run_is_sound(h->run))
 		return false;
+	for (size_t i = 0; i < h->n_refused_lanes; i++) {
+		if (i == REFUSED_LANES_MAX || !is_time(h->refused_lanes[i]->at_ms))
+			return false;
+	}
 	for (size_t i = 0; i < h->n_whys; i++) {
 		if (!is_text(h->whys[i], MODE_MAX))
 			return false;

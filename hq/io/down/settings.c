@@ -26,7 +26,7 @@ static void run(void *ctx);
 static struct worker worker = { .run = run };
 
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
-		   const char *time_zone, int32_t cutoff_min)
+		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit)
 {
 	static uint32_t kinds[ENTRY_KINDS_MAX];
 
@@ -37,6 +37,8 @@ void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *ent
 	m->cutoff_min = cutoff_min;
 	m->currency = (char *)(uintptr_t)"CNY";
 	m->exponent = 2;
+	m->has_misses_limit = 1;
+	m->misses_limit = misses_limit;
 	m->kinds = kinds;
 	m->n_kinds = kinds_from_stores(kinds);
 }
@@ -96,7 +98,7 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	Trib__V1__StoreSettings body;
 
 	settings_init(&body, s->code, pg_text(r, row, DUE_ENTITY), pg_text(r, row, DUE_TIME_ZONE),
-		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN));
+		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN), pg_int(r, row, DUE_MISSES_LIMIT));
 	settings_set_region(announcement.h, &body, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
@@ -110,9 +112,10 @@ static int fill(void *ctx, struct down_op *op)
 {
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
+	struct sqltext misses = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 5,
+		.n_params = 6,
 	};
 	int ret = 0;
 
@@ -129,23 +132,27 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_bytes(&zones, pg_text(a->rows, i, DUE_TIME_ZONE),
 				   strlen(pg_text(a->rows, i, DUE_TIME_ZONE)));
 		sqltext_item_int(&cutoffs, pg_int(a->rows, i, DUE_CUTOFF_MIN));
+		sqltext_item_int(&misses, pg_int(a->rows, i, DUE_MISSES_LIMIT));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
 	sqltext_array_end(&incarnations);
 	sqltext_array_end(&zones);
 	sqltext_array_end(&cutoffs);
+	sqltext_array_end(&misses);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
 	record.values[3] = zones.data;
 	record.values[4] = cutoffs.data;
+	record.values[5] = misses.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
 	sqltext_finish(&incarnations);
 	sqltext_finish(&zones);
 	sqltext_finish(&cutoffs);
+	sqltext_finish(&misses);
 	return ret;
 }
 

@@ -1,7 +1,7 @@
 /* Sends each store its settings, and the kinds of entry that this HQ accepts.
  *
  * Both are in the down message StoreSettings. The column `announced_kinds` of an incarnation
- * records which kinds HQ has sent to it last.
+ * records which kinds HQ has sent to it last, and `announced_misses` which limit of the quota `misses`.
  *
  *   enrolment ──────────────────> the first StoreSettings, and announced_kinds
  *   a newer HQ starts ──────────> for each store that was sent other kinds: a StoreSettings,
@@ -17,9 +17,10 @@
 #define SETTINGS_ZONE_WRONG \
 	"must be a name of the time zone database, spelled exactly so: Asia/Shanghai"
 
-/* A StoreSettings with this HQ's kinds. Borrows the strings. */
+/* A StoreSettings with this HQ's kinds. Borrows the strings. `misses_limit` is the store's quota
+ * `misses`, or -1 for no limit. */
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
-		   const char *time_zone, int32_t cutoff_min);
+		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit);
 
 /* Add the store's region, and its endpoints, which are valid until the next call. */
 void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region);

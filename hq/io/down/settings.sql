@@ -7,21 +7,21 @@ SELECT now() AT TIME ZONE coalesce(
 )
 
 -- name: due(kinds)
--- columns: store, incarnation, entity, time_zone, cutoff_min
--- The active stores to which HQ has not announced these entry kinds.
-SELECT i.store, i.incarnation, s.entity, s.time_zone, s.cutoff_min
+-- columns: store, incarnation, entity, time_zone, cutoff_min, misses_limit
+-- The active stores to which HQ has not announced these entry kinds. A limit of -1 means none.
+SELECT i.store, i.incarnation, s.entity, s.time_zone, s.cutoff_min, coalesce(trib.store_quota('misses', i.store), -1)
 FROM trib.incarnation i
 JOIN trib.store s USING (store)
 WHERE i.state = 'active' AND i.store <> 0 AND i.announced_kinds IS DISTINCT FROM @kinds::int[]
 ORDER BY 1, 2
 
--- name: record(stores, incarnations, kinds, time_zones, cutoffs)
+-- name: record(stores, incarnations, kinds, time_zones, cutoffs, misses_limits)
 -- Records the announcements. Skips a store that has these kinds already, or whose settings have changed since HQ read
 -- them.
 UPDATE trib.incarnation i
-SET announced_kinds = @kinds::int[]
-FROM unnest(@stores::int[], @incarnations::int[], @time_zones::bytea[], @cutoffs::int[])
-	AS d(store, incarnation, time_zone, cutoff_min)
+SET announced_kinds = @kinds::int[], announced_misses = nullif(d.misses_limit, -1)
+FROM unnest(@stores::int[], @incarnations::int[], @time_zones::bytea[], @cutoffs::int[], @misses_limits::bigint[])
+	AS d(store, incarnation, time_zone, cutoff_min, misses_limit)
 JOIN trib.store s USING (store, cutoff_min)
 WHERE i.store = d.store AND i.incarnation = d.incarnation AND s.time_zone = convert_from(d.time_zone, 'UTF8')
 	AND i.announced_kinds IS DISTINCT FROM @kinds::int[]

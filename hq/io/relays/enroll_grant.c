@@ -36,7 +36,7 @@ struct enroll_op {
 	struct down_rows rows;
 	/* parameters */
 	struct sqltext region, node, roster, code_id, hash, grant, cert, sign_key, curve_key,
-		booked_head, down_head, down_seq, rules, lowest, incarnation_text;
+		booked_head, down_head, down_seq, rules, lowest, incarnation_text, misses;
 	struct arena arena;
 	_Alignas(16) uint8_t memory[ARENA_BYTES];
 };
@@ -97,7 +97,7 @@ static int first_messages(struct enroll_op *e)
 	Trib__V1__StoreSettings settings;
 	int r;
 
-	settings_init(&settings, s->store, s->entity, s->time_zone, s->cutoff_min);
+	settings_init(&settings, s->store, s->entity, s->time_zone, s->cutoff_min, s->misses_limit);
 	settings_set_region(e->h, &settings, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &settings;
@@ -263,6 +263,7 @@ static int prepare_store(struct enroll_op *e)
 	if (s->branch_of == 0)
 		e->rules_used.lowest = rule_sets_due_version(&e->h->rule_sets, INT64_MIN);
 	sqltext_addf(&e->lowest, "%llu", (unsigned long long)e->rules_used.lowest);
+	sqltext_addf(&e->misses, "%lld", (long long)s->misses_limit);
 	sqltext_add_hex(&e->booked_head, e->booked.head, HEAD_BYTES);
 	sqltext_add_hex(&e->down_head, e->down_end.head, HEAD_BYTES);
 	add(e,
@@ -273,11 +274,11 @@ static int prepare_store(struct enroll_op *e)
 	    " AND state IN ('new', 'fenced')",
 	    1, 2,
 	    (const char *const[]){ e->node.data, s->branch_of != 0 ? e->sign_key.data : NULL });
-	add(e, add_incarnation_sql, 1, 11,
+	add(e, add_incarnation_sql, 1, 12,
 	    (const char *const[]){ e->node.data, e->cert.data, e->sign_key.data, e->curve_key.data,
 				   e->booked_head.data, e->down_seq.data, e->down_head.data,
 				   settings_kinds(), e->rules.data, e->lowest.data,
-				   e->incarnation_text.data });
+				   e->incarnation_text.data, e->misses.data });
 	down_rows_statement(&e->rows, &e->op.statements[e->op.n_statements++]);
 	return 0;
 }
@@ -357,7 +358,8 @@ static void finish(struct enroll_op *e)
 				  &e->code_id,     &e->hash,      &e->grant,
 				  &e->cert,        &e->sign_key,  &e->curve_key,
 				  &e->booked_head, &e->down_head, &e->down_seq,
-				  &e->rules,       &e->lowest,    &e->incarnation_text };
+				  &e->rules,       &e->lowest,    &e->incarnation_text,
+				  &e->misses };
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
 		sqltext_finish(all[i]);

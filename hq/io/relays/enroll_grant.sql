@@ -12,9 +12,9 @@ SET state = 'enrolled', certificate = @certificate::bytea, sign_key = @sign_key:
 WHERE region = @region::int
 
 -- name: add_incarnation(store, certificate, sign_key, curve_key, booked_head, down_seq, down_head, kinds,
---   rules_sent, rules_lowest, incarnation)
+--   rules_sent, rules_lowest, incarnation, misses_limit)
 INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, curve_key,
-	booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest)
+	booked_head, down_seq, down_head, announced_kinds, rules_sent, rules_lowest, announced_misses)
 VALUES (@store::int, @incarnation::int, 'active', @certificate::bytea, @sign_key::bytea, @curve_key::bytea,
 	@booked_head::bytea, @down_seq::bigint, @down_head::bytea, @kinds::int[], @rules_sent::bigint,
-	@rules_lowest::bigint)
+	@rules_lowest::bigint, nullif(@misses_limit::bigint, -1))

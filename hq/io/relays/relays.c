@@ -276,6 +276,7 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 	s->rules.ready = p->rules_ready;
 	s->rules.refused = p->rules_refused;
 	on_faults(h, s, p->relay_faults);
+	relays_take_misses(h, s, p);
 	snprintf(s->software, sizeof(s->software), "%s", p->software);
 }
 

@@ -92,6 +92,9 @@ void relays_send_all_down(void);
 /* Write what stores and relays have reported of themselves since the last time. */
 void relays_write_status(struct hqd *h);
 
+/* relays_misses.c: open an alert for each lane that this Health reports as refused. */
+void relays_take_misses(struct hqd *h, struct hq_stream *s, const Trib__V1__Health *p);
+
 /* relays_claims.c: this Health of the store has that run, which may be NULL. */
 void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *claimed,
 		       const Trib__V1__Signed *health);

@@ -8,7 +8,6 @@
 #include "common/io/encode.h"
 #include "common/io/keys.h"
 #include "common/io/log.h"
-#include "store-agent/io/clock.h"
 
 #define ADMIN_TOKEN_MAX 128
 #define REPORT_REFUSED_MS 60000
@@ -50,8 +49,6 @@ static void add_lane(void *ctx, const struct journal_lane *kept,
 	for (size_t i = 0; i < loading->n_old; i++)
 		if (loading->old[i].number == kept->number)
 			*lane = loading->old[i];
-	if (lane->number == 0)
-		rate_init(&lane->bucket, l->rate, clock_monotonic_ms());
 	lane->number = kept->number;
 	lane->is_manager = kept->is_manager;
 	lane->has_daily_numbers = kept->has_daily_numbers;
@@ -151,7 +148,7 @@ bool lanes_take(struct lanes *l, const struct caller *who, uint64_t now_ms)
 	l->list[who->index].has_called = true;
 	if (l->rate == 0)
 		return true;
-	if (rate_take(&l->list[who->index].bucket, l->rate, now_ms))
+	if (rate_take(&l->list[who->index].bucket, rate_per_second(l->rate), now_ms))
 		return true;
 	report_refused(&l->list[who->index], now_ms);
 	return false;

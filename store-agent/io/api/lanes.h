@@ -26,7 +26,9 @@ struct lane {
 	uint32_t number;
 	bool is_manager, has_daily_numbers, has_chain_prices; /* as in struct journal_lane */
 	uint8_t token_hash[JOURNAL_HASH_BYTES];
-	struct rate_bucket bucket;
+	struct rate_bucket bucket; /* of requests */
+	struct rate_bucket misses; /* see misses.h */
+	int64_t misses_limit; /* for which that bucket was filled */
 	bool has_called; /* in this process */
 	unsigned refused; /* refused requests that the log lacks yet */
 	uint64_t report_refused_ms; /* monotonic; the log gets no line before */

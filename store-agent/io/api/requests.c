@@ -11,6 +11,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/day_close.h"
+#include "store-agent/io/api/misses.h"
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "common/io/pin.h"
@@ -74,6 +75,8 @@ void requests_take(struct store *s, struct http_request *http, struct agent_comm
 {
 	struct requests *r = &s->api->requests;
 
+	if (misses_refuse_command(s, http, c))
+		return;
 	if (rule_cache_is_ahead(&s->rules, store_time_ms(s)))
 		store_load_rules(s);
 	if (r->first_free == NO_SLOT && r->n_used == AGENT_MAX_PENDING)
@@ -300,6 +303,7 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 	struct request *q = &s->api->requests.list[x->command->request];
 	const struct agent_loaded *l = &s->api->requests.loaded->core;
 
+	misses_count_answer(s, x);
 	if (x->command->verb == AGENT_VERB_LOOK_UP) {
 		look_up(s, x, q);
 		return;

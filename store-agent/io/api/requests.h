@@ -41,7 +41,8 @@ struct requests {
 /* r must be zeroed. */
 void requests_init(struct requests *r);
 
-/* Judge a command; its answer is sent at the turn's end. c->request is set here. */
+/* Judge a command; its answer is sent at the turn's end. c->request is set here. If the quota
+ * `misses` refuses the command, it is answered at once. */
 void requests_take(struct store *s, struct http_request *http, struct agent_command *c);
 
 /* Judge a command again that the core held. Destroys its command_reader unless it is held again. */

@@ -87,6 +87,8 @@ void store_load_settings(struct store *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
 	Trib__V1__StoreSettings *m = store_read_settings(s);
+	const Trib__V1__StoreSettings defaults = TRIB__V1__STORE_SETTINGS__INIT;
+	int64_t misses = m != NULL ? m->misses_limit : defaults.misses_limit;
 	struct log_value v;
 	const char *zone;
 
@@ -96,6 +98,7 @@ void store_load_settings(struct store *s)
 		log_event(LOG_LEVEL_ERROR, "time_zone_unknown", "zone=%s", log_quote(&v, zone));
 		snprintf(s->unknown_zone, sizeof(s->unknown_zone), "%s", zone);
 	}
+	s->misses.limit = misses >= 0 && misses <= UINT32_MAX ? misses : -1;
 	ev.settings.region = m != NULL ? m->region : 0;
 	ev.settings.is_fenced = is_fenced(s->journal);
 	s->holdings.has_questions |= ev.settings.is_fenced; /* the last entry waits for this */

@@ -30,6 +30,18 @@
  * certificate, but dated before it. HQ's clock was then ahead when it signed the certificate. */
 #define STORE_SIGNED_MS "signed_ms"
 
+#define STORE_REFUSED_LANES_MAX 16 /* as many as a Health may list */
+
+/* The quota `misses`: api/misses.c enforces it, and the uplink reports its refusals. */
+struct store_misses {
+	int64_t limit; /* of each lane, in ten minutes; at most UINT32_MAX. -1: no limit */
+	size_t n_refused;
+	struct refused_lane {
+		uint32_t lane;
+		int64_t wall_ms;
+	} refused[STORE_REFUSED_LANES_MAX]; /* the latest first */
+};
+
 struct store {
 	struct ev_loop *loop;
 	char data_dir[4096];
@@ -46,6 +58,7 @@ struct store {
 	struct holdings_run holdings;
 	struct disk disk;
 	struct tally tally;
+	struct store_misses misses;
 	char unknown_zone[64]; /* the store's time zone if this machine doesn't know it; or "" */
 	struct uplink *uplink; /* these three are for the folders above; turn/ does not use them */
 	struct members *members;
@@ -80,8 +93,8 @@ void store_load_rules(struct store *s);
 /* HQ's newest StoreSettings, for trib__v1__store_settings__free_unpacked(); NULL: none. */
 Trib__V1__StoreSettings *store_read_settings(struct store *s);
 
-/* Read HQ's StoreSettings from the journal: set the time zone, and give the core the cutoff and the
- * kinds of entries that HQ books. */
+/* Read HQ's StoreSettings from the journal: set the time zone and the limit of misses, and give
+ * the core the cutoff and the kinds of entries that HQ books. */
 void store_load_settings(struct store *s);
 
 #endif

@@ -112,6 +112,24 @@ static void send_credit(struct store *s, uint64_t total)
 	uplink_send(s, &e);
 }
 
+struct refused_lanes {
+	Trib__V1__RefusedLane items[STORE_REFUSED_LANES_MAX], *list[STORE_REFUSED_LANES_MAX];
+};
+
+/* Add the lanes that the quota `misses` has refused. p borrows `memory`. */
+static void put_refused_lanes(const struct store_misses *m, struct refused_lanes *memory,
+			      Trib__V1__Health *p)
+{
+	for (size_t i = 0; i < m->n_refused; i++) {
+		trib__v1__refused_lane__init(&memory->items[i]);
+		memory->items[i].lane = m->refused[i].lane;
+		memory->items[i].at_ms = m->refused[i].wall_ms;
+		memory->list[i] = &memory->items[i];
+	}
+	p->n_refused_lanes = m->n_refused;
+	p->refused_lanes = memory->list;
+}
+
 void uplink_heartbeat(struct store *s)
 {
 	const struct agent *a = s->agent;
@@ -120,6 +138,7 @@ void uplink_heartbeat(struct store *s)
 	Trib__V1__Health p = TRIB__V1__HEALTH__INIT;
 	Trib__V1__Heartbeat b = TRIB__V1__HEARTBEAT__INIT;
 	Trib__V1__Run run = run_message(&s->uplink->run);
+	struct refused_lanes refused;
 	Trib__V1__Signed *health;
 	Trib__V1__Envelope e;
 
@@ -153,6 +172,7 @@ void uplink_heartbeat(struct store *s)
 	p.has_clock_offset_ms = store_clock_offset(s, &p.clock_offset_ms);
 	p.commit_us = tally_worst_us(&s->tally, metrics_now_us());
 	p.has_commit_us = p.commit_us > 0;
+	put_refused_lanes(&s->misses, &refused, &p);
 	health = uplink_sign(s, SIGN_DOMAIN_HEALTH, &p.base);
 	b.clock_ms = p.clock_ms;
 	b.n_health = 1;

@@ -3,6 +3,7 @@
 
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
+#include "store-agent/io/api/misses.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
@@ -137,10 +138,19 @@ static void search(struct call *call, struct member_search *x, const char *opera
 	turn_end(call->store); /* commit first: we may read what this turn wrote */
 	for (size_t i = 0, n = find(call->store, x, ids); i < n; i++)
 		add(call->store, ids[i], NULL, &f);
-	if (x->phone[0] != '\0')
+	if (x->phone[0] != '\0') {
 		ask_hq(call, x->phone, operator_name, &f);
-	else if (f.n > 0 || x->card_no == NULL || !look_up_start(call, NULL, x->card_no))
-		answer_found(call->store, call->http, &f);
+		return;
+	}
+	/* Digits that find somebody are refused too. Otherwise a refusal would only mean "nobody",
+	 * and the lane could go on trying. */
+	if ((f.n == 0 || !f.is_by_card) && misses_refuse(call->store, call->http, call->who.lane))
+		return;
+	if (f.n == 0 && f.is_by_card && look_up_start(call, NULL, x->card_no))
+		return;
+	if (f.n == 0)
+		misses_count(call->store, call->who.lane);
+	answer_found(call->store, call->http, &f);
 }
 
 void handle_search(struct call *call)
