@@ -368,6 +368,7 @@ class Work(ConsoleCase):
         unwanted = self.propose_adjustment("finance1", "0202", 900)
         self.visit("approver1", "/approvals")
         self.assertEqual(page.texts(f"[data-proposal='{own}'] button"), ["Take back"])
+        page.see("People’s Square · phone number set", f"[data-proposal='{theirs}']")
         self.assertEqual(self.ask("approver1", f"POST proposals/{own}/approve", WHY)[1]["error"]["code"],
                          "own_proposal")
         page.look("approvals")
