@@ -49,7 +49,10 @@ hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 
   'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
   'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c', 'io/db/sqltext.c')
 hq_sources = hq_book_statements + files(
+  'io/action_chain.c',
   'io/api/action_log.c',
+  'io/api/action_subject.c',
+  'io/api/action_writer.c',
   'io/api/admin/check.c',
   'io/api/admin/daemon_metrics.c',
   'io/api/admin/doctor.c',
@@ -205,6 +208,7 @@ hq_sources = hq_book_statements + files(
 hq_sql = sql_header.process(
   # The API
   'io/api/action_log.sql',
+  'io/api/action_writer.sql',
   'io/api/admin/doctor_books.sql',
   'io/api/admin/exceptions.sql',
   'io/api/admin/proposals.sql',
@@ -232,6 +236,7 @@ hq_sql = sql_header.process(
   'io/api/stores/stores.sql',
 
   # All other folders
+  'io/action_chain.sql',
   'io/approvals/approvals.sql',
   'io/approvals/exceptions.sql',
   'io/approvals/pay_back.sql',

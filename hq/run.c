@@ -15,6 +15,7 @@
 #include "common/io/file.h"
 #include "common/io/log.h"
 #include "common/io/service.h"
+#include "hq/io/api/action_writer.h"
 #include "hq/io/api/api.h"
 #include "hq/io/api/admin/daemon_metrics.h"
 #include "hq/io/api/routes.h"
@@ -194,6 +195,7 @@ static void on_books_opened(struct hqd *h)
 		start_links(h);
 	}
 	relays_reset(h);
+	action_writer_start(h);
 	expiry_start(h);
 	tier_review_start(h);
 	db_clock_start(h);
@@ -258,10 +260,15 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 
 /* ---- stop ---- */
 
+static bool is_writing(void)
+{
+	return !book_is_idle(hq.book) || (book_is_connected(hq.book) && !action_writer_is_idle());
+}
+
 static void on_stop_check(struct ev_loop *loop, struct ev_timer *w, int revents)
 {
 	(void)revents;
-	if (!book_is_idle(hq.book) && ev_now(loop) < *(double *)w->data)
+	if (is_writing() && ev_now(loop) < *(double *)w->data)
 		return;
 	ev_break(loop, EVBREAK_ALL);
 }

@@ -1,49 +1,76 @@
--- The audit log of calls to HQ's API, and the idempotency keys of those calls.
+-- The audit log of calls to HQ's API. hq/io/api/action_writer.sql has the statements that write it.
 --
 -- Invariants
 --   B70  The log only grows, and a call is in the log before it changes anything.
 
--- The trigger `only_grows` on trib.action and trib.action_end. Raises an error for each UPDATE, DELETE or TRUNCATE
--- (B70).
+-- The trigger `only_grows` on trib.action, trib.action_end and trib.action_mac. Raises an error for each UPDATE, DELETE
+-- or TRUNCATE (B70). The tables' owner can disable it, but `books check` then finds the change (IC17).
 CREATE OR REPLACE FUNCTION trib.keep_log() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
 	RAISE EXCEPTION 'the log only grows';
 END
 $$;
 
--- Logs a call, and returns its number in `action`. The first four parameters are the user, the address, the call and
--- the reason. If the user has sent this Idempotency-Key in the last 7 days, it logs nothing. It then returns whether
--- the request is the same, and the status and the sealed answer of the earlier call.
-CREATE OR REPLACE FUNCTION trib.begin_action(
-	text, text, text, text, its_key text, its_fingerprint bytea, OUT action bigint, OUT is_same boolean,
-	OUT status integer, OUT answer bytea
-)
-LANGUAGE plpgsql AS $$
-BEGIN
-	DELETE FROM trib.action_key WHERE at < now() - interval '7 days';
-
-	SELECT k.fingerprint = its_fingerprint, e.status, k.answer
-	INTO is_same, status, answer
-	FROM trib.action_key k
-	LEFT JOIN trib.action_end e USING (id)
-	WHERE k.who = $1 AND k.key = its_key;
-
-	IF NOT FOUND THEN
-		INSERT INTO trib.action (who, address, call, reason)
-		VALUES ($1, $2, $3, $4)
-		RETURNING id
-		INTO action;
-		INSERT INTO trib.action_key (who, key, id, fingerprint)
-		SELECT $1, its_key, action, its_fingerprint
-		WHERE its_key IS NOT NULL;
-	END IF;
-END
+-- Returns an account as the API writes it, in base32. trib.parse_account() is the reverse.
+CREATE OR REPLACE FUNCTION trib.format_account(account uuid) RETURNS text LANGUAGE sql IMMUTABLE STRICT AS $$
+	SELECT string_agg(
+		substr('abcdefghijklmnopqrstuvwxyz234567', substring(bits FROM 5 * i + 1 FOR 5)::bit(5)::int + 1, 1),
+		'' ORDER BY i
+	)
+	FROM (SELECT ('x' || encode(uuid_send(account), 'hex'))::bit(128) || B'00' AS bits) b, generate_series(0, 25) i
 $$;
 
--- Records the end of a call. The parameters are its number, the HTTP status, the sealed answer and the request's
--- fields. A call that was refused (4xx) has changed nothing, so its key may be used again.
-CREATE OR REPLACE FUNCTION trib.end_action(bigint, integer, bytea, json) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.action_end VALUES ($1, $2, $4);
-	DELETE FROM trib.action_key WHERE id = $1 AND $2 / 100 = 4;
-	UPDATE trib.action_key SET answer = $3 WHERE id = $1;
+-- Returns the store and the accounts that a call touches (IC16), or nulls. `named` has what the request names, as
+-- action_subject.h describes it. A proposal or an exception stands for what it is about. The request may be invalid,
+-- and somebody may have typed a phone or card number into any field. So the result has only accounts that exist, and
+-- an unknown store, such as one that is being enrolled, only if its code has at most eight digits.
+CREATE OR REPLACE FUNCTION trib.touched_by(named jsonb, OUT store_code text, OUT accounts uuid[])
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	its_kind text := named->>'kind';
+	its_subject text := named->>'subject';
+	is_id constant text := '^[0-9]{1,18}$';
+BEGIN
+	IF its_kind = 'proposal' THEN
+		SELECT kind, subject, terms
+		INTO its_kind, its_subject, named
+		FROM trib.proposal
+		WHERE id = substring(its_subject FROM is_id)::bigint;
+	END IF;
+	IF its_kind = 'exception' THEN
+		SELECT s.code, ARRAY[e.account]
+		INTO store_code, accounts
+		FROM trib.exception e
+		LEFT JOIN trib.store s ON s.store = e.store AND s.store <> 0
+		WHERE e.id = substring(its_subject FROM is_id)::bigint;
+	ELSIF its_kind IN ('store', 'host', 'limit', 'import', 'way_back') THEN
+		store_code := its_subject;
+	ELSE
+		store_code := named->>'store';
+	END IF;
+	IF store_code !~ '^[0-9A-Za-z_]{1,15}$'
+		OR store_code ~ '([0-9].*){9}' AND NOT EXISTS (SELECT FROM trib.store WHERE code = store_code)
+	THEN
+		store_code := NULL;
+	END IF;
+
+	IF named ? 'txn_seq' THEN
+		accounts := accounts || ARRAY(
+			SELECT e.account
+			FROM trib.store s,
+				trib.entry_at(s.store, (named->>'txn_incarnation')::int, (named->>'txn_seq')::bigint) e
+			WHERE s.code = store_code
+		);
+	END IF;
+	IF named ? 'card_hash' THEN
+		accounts := accounts || trib.account_of((named->>'card_hash')::uuid);
+	END IF;
+	accounts := accounts || ARRAY(
+		SELECT trib.parse_account(name)
+		FROM unnest(
+			ARRAY[its_subject, named->>'account', named->>'into'] || string_to_array(named->>'found', ' ')
+		) name
+	);
+	accounts := (SELECT array_agg(account ORDER BY account) FROM trib.account WHERE account = ANY (accounts));
+END
 $$;

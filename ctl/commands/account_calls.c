@@ -154,3 +154,36 @@ int print_pages(const struct ctl *ctl, const struct args *args, const char *quer
 	json_decref(all);
 	return r;
 }
+
+static void add_filter(char path[PATH_BYTES], const char *name, const char *value)
+{
+	char segment[PATH_BYTES / 2];
+	size_t len = strlen(path);
+
+	if (value != NULL)
+		snprintf(path + len, PATH_BYTES - len, "&%s=%s", name,
+			 client_segment(value, segment));
+}
+
+int gather_history(const struct ctl *ctl, const struct args *args, const char *list, json_t *all)
+{
+	const struct args named = { .positions = { args_value(args, "account") } };
+	char path[PATH_BYTES], text[ACCOUNT_TEXT_BYTES];
+	const char *account = given_account(&named, text);
+	int64_t days = 7;
+
+	if (args_option_int(args, "days", 1, 36500, &days) != EXIT_OK)
+		return EXIT_USAGE;
+	if (account != NULL && strlen(account) != ACCOUNT_CHARACTERS)
+		return say_usage(
+			args->name,
+			T("--account wants an account id (26 characters). For a card, get it "
+			  "with: tribctl account show --card-file -",
+			  "--account 应为账户号（26 个字符）。按卡号查询账户号：tribctl account "
+			  "show --card-file -"));
+	snprintf(path, sizeof(path), "%s?days=%d", list, (int)days);
+	add_filter(path, "account", account);
+	add_filter(path, "store", args_value(args, "store"));
+	add_filter(path, "user", args_value(args, "user"));
+	return answer_gather(ctl, path, all);
+}

@@ -1,5 +1,5 @@
-/* The calls that the nouns `account`, `tier` and `card` share. Their commands name an account
- * either by ACCOUNT, the first positional argument, or by `--card-file`. */
+/* The calls that the nouns `account`, `tier`, `card` and `log` share. Their commands name an
+ * account either by ACCOUNT, the first positional argument, or by `--card-file`. */
 #ifndef TRIB_CTL_ACCOUNT_CALLS_H
 #define TRIB_CTL_ACCOUNT_CALLS_H
 
@@ -14,6 +14,15 @@
 #define AFTER                                                           \
 	{ "after", "PLACE", false, "go on where an earlier list ended", \
 	  "从上一次列表结束的位置继续" }
+
+/* The options that gather_history() reads. */
+/* clang-format off */
+#define HISTORY_FILTERS \
+	{ "user", "NAME", false, "only of this user", "只列出该用户的" }, \
+	{ "account", "ACCOUNT", false, "only of this account", "只列出该账户的" }, \
+	{ "store", "CODE", false, "only of this store", "只列出该门店的" }, \
+	{ "days", "N", false, "of the last N days; default: 7", "最近多少天，默认 7" }
+/* clang-format on */
 
 /* Read a line of a file, or of stdin for "-", into CARD_BYTES. A card number is a credential, so it is no
  * argument, which others could see. EXIT_OK, or EXIT_FAILED after an error message. */
@@ -33,5 +42,9 @@ int post_to_account(const struct ctl *ctl, const struct args *args, const char *
 
 /* Print a list of accounts, from --after on. EXIT_PARTLY: the list is too long for one command. */
 int print_pages(const struct ctl *ctl, const struct args *args, const char *query);
+
+/* Append all pages of one of HQ's lists to `all`, filtered by HISTORY_FILTERS. Returns an enum
+ * exit_code. */
+int gather_history(const struct ctl *ctl, const struct args *args, const char *list, json_t *all);
 
 #endif

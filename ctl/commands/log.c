@@ -1,22 +1,32 @@
 /* `tribctl log`: lists HQ's audit log. */
 #include "ctl/client.h"
+#include "ctl/commands/account_calls.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
+/* Show the accounts of each row in one short cell. A search may have found hundreds. */
+static void shorten_accounts(const struct ctl *ctl, json_t *rows)
+{
+	for (size_t i = 0; ctl->format == FORMAT_TABLE && i < json_array_size(rows); i++) {
+		json_t *row = json_array_get(rows, i), *accounts = json_object_get(row, "accounts");
+		size_t n = json_array_size(accounts);
+
+		if (n == 1)
+			(void)json_object_set(row, "account", json_array_get(accounts, 0));
+		else if (n > 1)
+			(void)json_object_set_new(row, "account",
+						  json_sprintf(T("%zu accounts", "%zu 个账户"), n));
+		(void)json_object_del(row, "accounts");
+	}
+}
+
 static int log_list(struct ctl *ctl, const struct args *args)
 {
-	const char *user = args_value(args, "user");
-	char path[PATH_BYTES], name[PATH_BYTES / 2];
-	int64_t days = 7;
-	json_t *all;
-	int r;
+	json_t *all = json_array();
+	int r = gather_history(ctl, args, "/v1/log", all);
 
-	if (args_option_int(args, "days", 1, 36500, &days) != EXIT_OK)
-		return EXIT_USAGE;
-	snprintf(path, sizeof(path), "/v1/log?days=%d%s%s", (int)days, user != NULL ? "&user=" : "",
-		 user != NULL ? client_segment(user, name) : "");
-	all = json_array();
-	r = answer_gather(ctl, path, all);
+	shorten_accounts(ctl, all);
+	answer_retitle_all(ctl, all, "accounts", "account");
 	answer_retitle_all(ctl, all, "id", "seq");
 	answer_retitle_all(ctl, all, "by", "user");
 	answer_retitle_all(ctl, all, "from", "address");
@@ -26,16 +36,14 @@ static int log_list(struct ctl *ctl, const struct args *args)
 
 const struct command log_commands[] = {
 	{ .verb = { "list", log_list },
-	  .options = { { "user", "NAME", false, "only of this user", "只列出该用户的" },
-		       { "days", "N", false, "of the last N days; default: 7",
-			 "最近多少天，默认 7" } },
+	  .options = { HISTORY_FILTERS },
 	  .en = "List what users have done, or tried without permission",
 	  .zh = "查看操作日志，包括被拒绝的操作",
 	  .more_en =
 		  "STATUS is that of HTTP: 200 and 201 done, 202 proposed, 4xx refused. Without one the call\n"
-		  "was broken off. -o json also shows what was asked for.",
+		  "was broken off. -o json also shows what was asked for, and all accounts of a row.",
 	  .more_zh =
 		  "状态即 HTTP 状态码：200、201 为已执行，202 为已提议，4xx 为被拒绝；为空表示请求曾被中断。\n"
-		  "使用 -o json 还可查看请求的内容。" },
+		  "使用 -o json 还可查看请求的内容和涉及的全部账户。" },
 	{ 0 },
 };

@@ -130,6 +130,13 @@ const KINDS = {
     'HQ has cancelled it, and has not carried it out. After a restore, check whether it was done earlier. ' +
       'Otherwise find out who can write to the database.',
   ],
+  audit_log_cut: [
+    '操作日志末尾的记录丢失',
+    'The newest rows of the audit log are gone',
+    '恢复数据库之后出现属于正常。否则是有人删除了记录，请立即告知审计人员。丢失的记录仍可在 trib-hq 的系统日志中查到。',
+    'This is expected after a database restore. Otherwise somebody has deleted them: notify your auditor at once. ' +
+      'The system log of trib-hq still has the lost rows.',
+  ],
   period_changed: [
     '已结账的月份在恢复备份后有变动',
     'A closed month differs after a restore',
@@ -197,6 +204,9 @@ const EVIDENCE = {
   period: ['月份', 'Month'],
   at: ['时间', 'Time', time],
   blocked_at: ['挂失时间', 'Blocked at', time],
+  rows_written: ['总部已写入的记录数', 'Rows that HQ had written'],
+  rows_found: ['数据库中的记录数', 'Rows in the database'],
+  last_call_at: ['最后一条记录的时间', 'Last call that is kept', time],
   silent_since: ['离线时间', 'Offline since', time],
 }
 

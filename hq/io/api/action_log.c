@@ -1,14 +1,13 @@
-/* Writes the audit log of users' requests, and keeps the answers for an Idempotency-Key. Called by
- * gate.c.
- *
- * Its commits do not wait for the disk. But a change is committed after its row in the log, and
- * PostgreSQL keeps that order, so no change survives a crash without its row. */
+/* Describes users' requests for the audit log, and keeps the answers for an Idempotency-Key. Called by
+ * gate.c. action_writer.c writes the rows. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/io/log.h"
+#include "hq/io/api/action_subject.h"
+#include "hq/io/api/action_writer.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/db/sqljson.h"
 #include "hq/io/sealing.h"
 #include "hq/io/api/action_log.sql.h"
 
@@ -86,20 +85,21 @@ static void add_sealed(const struct hqd *h, const char *answer, size_t len, stru
 	free(sealed);
 }
 
-static void replay(struct http_request *req, const PGresult *rows)
+static void replay(struct http_request *req, const struct action_result *earlier)
 {
-	uint8_t *sealed = NULL;
-	size_t len;
+	size_t len = strlen(earlier->answer) / 2;
+	uint8_t *sealed = malloc(len + 1);
 
-	if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 &&
-	    pg_bytes_dup(rows, 0, BEGIN_ACTION_ANSWER, &sealed, &len) == 0 &&
-	    len > SEALING_EXTRA_BYTES &&
+	if (sealed == NULL)
+		abort();
+	if (earlier->status / 100 == 2 && len > SEALING_EXTRA_BYTES &&
+	    sodium_hex2bin(sealed, len, earlier->answer, 2 * len, NULL, NULL, NULL) == 0 &&
 	    sealing_open(&api_caller(req)->h->keys, ANSWER_PURPOSE, sealed,
 			 len - SEALING_EXTRA_BYTES, sealed + SEALING_EXTRA_BYTES)) {
 		http_reply_header(req, "Idempotent-Replayed", "true");
-		http_reply(req, (int)pg_int(rows, 0, BEGIN_ACTION_STATUS),
-			   (char *)sealed + SEALING_EXTRA_BYTES, len - SEALING_EXTRA_BYTES);
-	} else if (pg_int(rows, 0, BEGIN_ACTION_STATUS) / 100 == 2 && api_caller(req)->is_private) {
+		http_reply(req, earlier->status, (char *)sealed + SEALING_EXTRA_BYTES,
+			   len - SEALING_EXTRA_BYTES);
+	} else if (earlier->status / 100 == 2 && api_caller(req)->is_private) {
 		api_refuse(req, HQ_ERROR_ANSWER_NOT_KEPT);
 	} else {
 		api_refuse(req, HQ_ERROR_OUTCOME_UNKNOWN);
@@ -118,20 +118,43 @@ static bool is_key(const char *key)
 
 /* ---- writing ---- */
 
-static void on_begun(void *req, int err, const PGresult *rows, const char *message)
+static void on_begun(void *req, const struct action_result *r)
 {
 	struct caller *c = api_caller(req);
 
-	if (err != 0) {
-		api_reply_failed(req, ERR_IO, message);
-	} else if (!pg_null(rows, 0, BEGIN_ACTION_ACTION)) {
-		snprintf(c->action, sizeof(c->action), "%s", pg_text(rows, 0, BEGIN_ACTION_ACTION));
+	if (r->err != 0) {
+		/* The database's own message may quote the row, with its free text. */
+		api_reply_failed(req, r->err == ERR_AGAIN ? ERR_AGAIN : ERR_IO,
+				 "the audit log cannot be written");
+	} else if (r->id != NULL) {
+		snprintf(c->action, sizeof(c->action), "%s", r->id);
 		api_on_request(c->h, req);
-	} else if (pg_bool(rows, 0, BEGIN_ACTION_IS_SAME)) {
-		replay(req, rows);
+	} else if (r->is_same) {
+		replay(req, r);
 	} else {
 		api_reply_error(req, CODE_KEY_REUSED, "Idempotency-Key", NULL);
 	}
+}
+
+/* Add what all rows of a request have to `a`, and queue it. */
+static void add(const struct http_request *req, struct action a, action_written *done, void *ctx)
+{
+	const struct caller *c = api_caller(req);
+	char call[CALL_BYTES], route[CALL_BYTES];
+	char *named = NULL;
+
+	if (a.id == NULL)
+		named = action_subject_of(c->h, req, c->route);
+	else if (c->found.data != NULL)
+		named = sqljson_finish(json_pack("{s:s}", "found", c->found.data));
+	snprintf(route, sizeof(route), "%s %s", http_method(req),
+		 c->route != NULL ? c->route->pattern : "-");
+	a.address = c->address;
+	a.call = name_call(req, call);
+	a.route = route;
+	a.named = named;
+	action_writer_add(c->h, &a, done, ctx);
+	free(named);
 }
 
 /* Write the fields besides the reason; of a private request only its flags. NULL: none, or too many. */
@@ -149,8 +172,6 @@ static const char *other_fields(const struct http_request *req, char ret[REQUEST
 	}
 	len = 0;
 	(void)json_object_del(rest, "reason");
-	if (api_caller(req)->shown[0] != '\0')
-		(void)json_object_set_new(rest, "account", json_string(api_caller(req)->shown));
 	if (json_object_size(rest) > 0)
 		len = json_dumpb(rest, ret, REQUEST_MAX_BYTES, JSON_COMPACT);
 	json_decref(rest);
@@ -179,22 +200,25 @@ void action_log_begin(struct http_request *req, const struct route *route)
 		add_fingerprint(req, call, &fingerprint);
 	}
 	api_open_body(req, &b);
-	db_query(c->h->actions, begin_action_sql, 6,
-		 (const char *const[]){ c->name, c->address, call, api_body_reason(&b), c->key,
-					fingerprint.data },
-		 on_begun, req);
+	add(req,
+	    (struct action){ .who = c->name,
+			     .reason = api_body_reason(&b),
+			     .key = c->key,
+			     .fingerprint = fingerprint.data },
+	    on_begun, req);
 	body_finish(&b);
 	sqltext_finish(&fingerprint);
 }
 
-static void on_ended(void *ctx, int err, const PGresult *rows, const char *message)
+void action_log_found(struct http_request *req, const PGresult *rows, int column)
 {
-	struct log_value v;
+	for (int i = 0; i < PQntuples(rows); i++) {
+		json_t *account = api_account(rows, i, column);
 
-	(void)ctx;
-	(void)rows;
-	if (err != 0)
-		log_event(LOG_LEVEL_WARNING, "answer_not_logged", "why=%s", log_quote(&v, message));
+		if (json_is_string(account))
+			sqltext_addf(&api_caller(req)->found, "%s ", json_string_value(account));
+		json_decref(account);
+	}
 }
 
 void action_log_end(const struct http_request *req, int status, const char *answer, size_t len)
@@ -206,24 +230,22 @@ void action_log_end(const struct http_request *req, int status, const char *answ
 	snprintf(number, sizeof(number), "%d", status);
 	if (c->key != NULL && !c->is_private && status / 100 == 2)
 		add_sealed(c->h, answer, len, &sealed);
-	db_query(c->h->actions, "SELECT trib.end_action($1, $2, $3, $4)", 4,
-		 (const char *const[]){ c->action, number, sealed.data,
-					status / 100 == 2 ? other_fields(req, fields) : NULL },
-		 on_ended, NULL);
+	add(req,
+	    (struct action){ .id = c->action,
+			     .who = c->name,
+			     .status = number,
+			     .request = status / 100 == 2 ? other_fields(req, fields) : NULL,
+			     .answer = sealed.data },
+	    NULL, NULL);
 	sqltext_finish(&sealed);
 }
 
 void action_log_note(struct http_request *req, const char *who, int status)
 {
-	const struct caller *c = api_caller(req);
-	char call[CALL_BYTES], number[12];
+	char number[12];
 
 	snprintf(number, sizeof(number), "%d", status);
-	db_query(c->h->actions,
-		 "SELECT trib.end_action(action, $4, NULL, NULL)"
-		 " FROM trib.begin_action($1, $2, $3, NULL, NULL, NULL)",
-		 4, (const char *const[]){ who, c->address, name_call(req, call), number },
-		 on_ended, NULL);
+	add(req, (struct action){ .who = who, .status = number }, NULL, NULL);
 }
 
 /* ---- reading ---- */
@@ -231,7 +253,9 @@ void action_log_note(struct http_request *req, const char *who, int status)
 void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *name = http_query(req, "user"), *days = http_query(req, "days");
+	const char *account = http_query(req, "account"), *store = http_query(req, "store");
 	const struct user *u = name != NULL ? users_named(name) : NULL;
+	uint8_t id[ACCOUNT_ID_BYTES];
 	struct api_page page;
 
 	(void)m;
@@ -239,9 +263,13 @@ void api_list_actions(struct hqd *h, struct http_request *req, const struct http
 		api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
 	else if (api_query_number(req, "days", 1, 36500, 1) < 0)
 		api_reply_error(req, CODE_BAD_VALUE, "days", NULL);
+	else if (account != NULL && account_parse(account, id) < 0)
+		api_reply_error(req, CODE_BAD_VALUE, "account", NULL);
+	else if (store != NULL && !store_code_is_valid(store))
+		api_reply_error(req, CODE_BAD_VALUE, "store", NULL);
 	else if (api_read_page(req, &page))
-		db_query(api_reader(h, req), list_actions_sql, 4,
+		db_query(api_reader(h, req), list_actions_sql, 6,
 			 (const char *const[]){ page.cursor, page.limit, u != NULL ? u->name : NULL,
-						days != NULL ? days : "36500" },
+						days != NULL ? days : "36500", account, store },
 			 api_reply_page, req);
 }

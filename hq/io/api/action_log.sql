@@ -1,23 +1,25 @@
--- name: begin_action(who, address, call, reason, key, fingerprint)
--- columns: action, is_same, status, answer
--- Logs a request. If its Idempotency-Key is known, `action` is null, and the rest describes the earlier request.
-SELECT *
-FROM trib.begin_action(@who, @address, @call, @reason, @key, @fingerprint);
-
--- name: list_actions(cursor, limit, user, days)
--- A page of the audit log of the last @days days. Without @user, it has the requests of all users.
+-- name: list_actions(cursor, limit, user, days, account, store)
+-- A page of the audit log of the last @days days. @user, @account and @store are filters, and may be null. An account
+-- stands for all that were merged with it.
 SELECT id, json_build_object(
 	'id', id,
 	'at', trib.rfc3339(at),
 	'by', who, 'from', address,
 	'call', call, 'status', status,
+	'store', store,
+	'accounts', ARRAY(SELECT DISTINCT trib.format_account(x) FROM unnest(a.accounts || e.accounts) x),
 	'reason', reason,
 	'request', request
 )
-FROM trib.action
-LEFT JOIN trib.action_end USING (id)
+FROM trib.action a
+LEFT JOIN trib.action_end e USING (id)
 WHERE id > @cursor::int8
 	AND (@user::text IS NULL OR who = @user)
 	AND at > now() - @days::int4 * interval '1 day'
+	AND (
+		@account::text IS NULL
+		OR (a.accounts || e.accounts) && (SELECT trib.kin(trib.parse_account(@account)))
+	)
+	AND (@store::text IS NULL OR store = @store)
 ORDER BY id
 LIMIT @limit::int4;

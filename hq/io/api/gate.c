@@ -84,6 +84,7 @@ static void on_reply(struct http_request *req, int status, const char *body, siz
 		action_log_end(req, status, body, len);
 	else if (status == 403)
 		action_log_note(req, c->name, status);
+	sqltext_finish(&c->found);
 	free(c);
 }
 
@@ -282,6 +283,7 @@ void api_on_request(void *ctx, struct http_request *req)
 		return;
 	if (c == NULL)
 		c = caller_create(h, req);
+	c->route = r;
 	identify(c, req);
 	http_set_known(req, c->kind == CALLER_ADMIN || c->kind == CALLER_USER);
 	if (!is_open && c->kind == CALLER_UNAUTHENTICATED)

@@ -31,7 +31,8 @@ struct caller { /* exists until the request is answered */
 	char action[24]; /* its number in the log; "": it is not there */
 	bool is_private; /* as ROUTE_PRIVATE says */
 	const char *key; /* under which the answer is kept; or NULL */
-	char shown[ACCOUNT_TEXT_BYTES]; /* for the log: the account that a card's number led to, or "" */
+	const struct route *route; /* NULL: there is none */
+	struct sqltext found; /* for the log: see action_log_found() */
 	json_t *permit; /* that the request has used; given back unless it succeeds. Owned, or NULL */
 };
 
@@ -59,6 +60,10 @@ bool api_needs_permit(const struct http_request *req, const struct proposal_kind
 /* Log the request, then route it again. If it cannot be logged, it is refused. */
 void action_log_begin(struct http_request *req, const struct route *route);
 void action_log_end(const struct http_request *req, int status, const char *answer, size_t len);
+
+/* Add the accounts in this column to the end row of the request. A search calls this before it
+ * answers. What the request itself names needs no such call: see action_subject.h. */
+void action_log_found(struct http_request *req, const PGresult *rows, int column);
 
 /* Log a request that changes nothing in the books, and is answered with this status now. */
 void action_log_note(struct http_request *req, const char *who, int status);

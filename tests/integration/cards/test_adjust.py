@@ -75,4 +75,4 @@ class Adjust(RestoreCase):
         self.assertIsNone(self.approve(proposal))
         self.assertIsNone(self.approve(self.propose("--bonus", 1)))
         self.assertEqual(self.balance(), (7500, 1, 20))
-        self.prove("set_back", loss=-500)
+        self.prove("set_back", "audit_log_cut", loss=-500)

@@ -214,10 +214,12 @@ class HqAlone(HqCase):
             self.expect("bad_value", name, f"GET accounts/{number}")
         self.expect(200, name, "GET accounts?expiring=30")
         self.expect("unknown_tier", name, "GET tiers/accounts?tier=none")
-        expected = [("POST /v1/accounts/search", {"account": account}), *((f"GET /v1/{path}", None) for path in (
-            f"accounts/{account}", "accounts/****", "accounts/" + "*" * 26, "accounts", "tiers/accounts"))]
-        self.assertEqual([(a["call"], a["request"]) for a in self.tribctl("wu", "log", "list", "--user", name)],
-                         expected)
+        expected = [("POST /v1/accounts/search", [account]), (f"GET /v1/accounts/{account}", [account]),
+                    *((f"GET /v1/{path}", [])
+                      for path in ("accounts/****", "accounts/" + "*" * 26, "accounts", "tiers/accounts"))]
+        rows = self.tribctl("wu", "log", "list", "--user", name)
+        self.assertEqual([(a["call"], a["accounts"]) for a in rows], expected)
+        self.assertEqual({a["request"] for a in rows}, {None})
 
     def test_a_late_repeat_undoes_no_newer_block(self):
         card = {"card_no": self.card()[0], **WHY}

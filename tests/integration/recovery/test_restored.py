@@ -80,4 +80,5 @@ class Restored(Examining):
         self.sell("T2")
         self.chain.wait_booked()
         self.assertNotIn("store_quarantined", self.wait_codes(self.chain.hq(), "exceptions_open"))
-        self.assertEqual([x["kind"] for x in self.chain.tribctl("exception", "list")], ["set_back"])
+        self.assertEqual(sorted(x["kind"] for x in self.chain.tribctl("exception", "list")),
+                         ["audit_log_cut", "set_back"])

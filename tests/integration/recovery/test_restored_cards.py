@@ -57,7 +57,7 @@ class Restored(Cards, RestoreCase):
         self.insist(self.b, "sales", card_no=new, amount=1, pin="2580")
         self.hq("cards/block", card_no=found)
         wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
-        self.prove("set_back")
+        self.prove("set_back", "audit_log_cut")
 
     def test_no_card_is_taken_over_while_an_offline_region_may_know_of_it(self):
         card, row = self.booked_card(self.a, 1), {"card_no": self.number(), "store": "0201", "principal": 700}
@@ -75,4 +75,4 @@ class Restored(Cards, RestoreCase):
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
         self.assertEqual((self.take(row)[0]["state"], self.balance(account)), ("same", (700, 0, 0)))
-        self.prove("set_back")
+        self.prove("set_back", "audit_log_cut")

@@ -87,7 +87,7 @@ class AfterABusyDay(RestoreCase):
                                                    " WHERE state <> 'revoked'")
         chain.restore(dump)
         self.check_recovered(before, messages, 2)
-        self.prove("set_back")
+        self.prove("set_back", "audit_log_cut")
 
         self.settle()
         before, epoch = self.state(), chain.state_of_books()[1]
@@ -105,7 +105,7 @@ class AfterABusyDay(RestoreCase):
         wait_until(lambda: chain.process("hq").pid is None)
         chain.start(chain.hq())
         self.check_recovered(before, messages, epoch + 1)
-        self.prove("set_back", "quarantined")
+        self.prove("set_back", "audit_log_cut", "quarantined")
         self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
 
     def test_all_comes_back_though_the_thiefs_region_was_offline(self):
@@ -120,7 +120,7 @@ class AfterABusyDay(RestoreCase):
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "revoked", 120)  # others knew
         chain.heal(chain.relay(2))
         self.check_recovered(before, [], 2)
-        self.prove("set_back")
+        self.prove("set_back", "audit_log_cut")
 
     def test_a_promoted_standby_lacks_the_last_seconds(self):
         chain = self.chain
@@ -138,7 +138,7 @@ class AfterABusyDay(RestoreCase):
         chain.hq()["postgres"] = promoted
         self.check_recovered(before, [], 2)
         self.spend(self.c, card, 650)
-        self.prove("set_back")
+        self.prove("set_back", "audit_log_cut")
         self.assertEqual(self.of_card(card), 50)
 
 
@@ -179,5 +179,5 @@ class WithAnOfflineRegion(RestoreCase):
         wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()))
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "ended")
         self.spend(unknown, card, 700)
-        self.prove("set_back", "granted_twice", loss=600)
+        self.prove("set_back", "audit_log_cut", "granted_twice", loss=600)
         self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))

@@ -62,7 +62,7 @@ class Gone(RestoreCase):
         chain.restore(dump)
         chain.wait_books()
         # Once for the money, and once for the point that both refunds took back.
-        self.prove("set_back", "granted_twice", "granted_twice", "refunded_twice", loss=900)
+        self.prove("set_back", "audit_log_cut", "granted_twice", "granted_twice", "refunded_twice", loss=900)
         self.assertEqual(chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1"), positions)
         self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
         publish(chain, RULES)

@@ -138,10 +138,8 @@ static void on_card(void *ctx, int err, const PGresult *rows, const char *messag
 					 (json_int_t)pg_int(rows, 0, BY_CARD_POINTS_OWED),
 					 "in_transit",
 					 (json_int_t)pg_int(rows, 0, BY_CARD_IN_TRANSIT));
-		const char *account = json_string_value(json_object_get(item, "account"));
 
-		snprintf(api_caller(c->req)->shown, ACCOUNT_TEXT_BYTES, "%s",
-			 account != NULL ? account : "");
+		action_log_found(c->req, rows, BY_CARD_ACCOUNT);
 		api_reply_items(c->req, json_pack("[o]", item));
 	}
 	free(c);

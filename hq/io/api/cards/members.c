@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
-#include "hq/io/api/routes.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/streams.h"
@@ -50,7 +50,11 @@ static json_t *found_json(struct hqd *h, const PGresult *r, int row)
 
 static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	api_reply_list(ctx, err, rows, message, found_json);
+	struct api_call *c = ctx;
+
+	if (err == 0)
+		action_log_found(c->req, rows, BY_PHONE_ACCOUNT);
+	api_reply_list(c, err, rows, message, found_json);
 }
 
 static void search(struct hqd *h, struct http_request *req, const struct member_search *x)
