@@ -71,12 +71,13 @@ static int load_hq_key(struct check_run *c, const char *data_dir)
 	static const uint8_t label[] = "trib.chain.v1";
 	char why[KEYS_WHY_BYTES];
 	char path[4096];
-	struct node_keys keys;
+	struct node_keys keys = { 0 };
 	int r;
 
 	snprintf(path, sizeof(path), "%s/hq.pub", data_dir);
 	r = secret_file_read(path, keys.sign_pub, sizeof(keys.sign_pub), why);
-	if (r == ERR_NOT_FOUND)
+	c->has_secret_keys = r == ERR_NOT_FOUND;
+	if (c->has_secret_keys)
 		r = node_keys_load(data_dir, &keys, why);
 	if (r < 0) {
 		fprintf(stderr, "trib-hq: books-check: %s\n", why);
@@ -270,6 +271,7 @@ static void compare_all(struct check_run *c)
 	check_cards(c);
 	check_incarnations(c);
 	check_periods(c);
+	check_actions(c);
 	c->proof.n_entries += c->n_entries;
 }
 
@@ -322,6 +324,7 @@ static int begin(struct check_run *c, const char *postgres, const char *data_dir
 	check_repairs_init(c);
 	if (load_hq_key(c, data_dir) < 0)
 		return ERR_IO;
+	c->last_action = action_chain_read_last(data_dir);
 	c->conn = check_connect(postgres);
 	if (is_migrating(c->conn)) {
 		fputs("trib-hq: books-check: a migration is not finished: run tribctl db migrate"

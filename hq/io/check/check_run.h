@@ -11,6 +11,7 @@
 #include "common/core/chain.h"
 #include "common/io/keys.h"
 #include "hq/core/refold.h"
+#include "hq/io/action_chain.h"
 #include "hq/io/check/proof_file.h"
 #include "hq/io/db/pgcursor.h"
 #include "hq/io/db/sqltext.h"
@@ -116,7 +117,9 @@ struct check_run {
 	bool has_bookings; /* false: only journals and down logs are checked */
 	struct pgcursor holdings; /* by node, the pool's last */
 	bool has_holding; /* it has a row at hand */
-	struct node_keys keys; /* HQ's, for the verifiers that it has sealed anew */
+	struct node_keys keys; /* HQ's, for the verifiers that it has sealed anew, and for MACs */
+	bool has_secret_keys; /* false: `keys` has only the public key */
+	struct action_position last_action; /* as noted before the snapshot was taken */
 	struct refold refold;
 	struct check_repairs repairs;
 	struct rule_sets rule_sets; /* those that entries have named so far */
@@ -235,6 +238,9 @@ void check_incarnations(struct check_run *c);
 /* check_chain.c: check what spans stores. Load the accounts before the first entry is folded. */
 void check_load_accounts(struct check_run *c);
 void check_chain_tables(struct check_run *c);
+
+/* check_actions.c: check the audit log. */
+void check_actions(struct check_run *c);
 
 /* ---- check_cards.c ---- */
 
