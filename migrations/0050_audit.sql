@@ -1,4 +1,4 @@
--- schema: 067d74996b9da4c605af8fae7209d4e34759fb5f8c3cabd4becce9d102e2130c
+-- schema: 463a0ad4c909ea4b48ce6f6b4590c3c70c8c52d80cb6ea22f3ff28932a849cd1
 -- The audit log names what each call touched (IC16), and its rows form a chain of MACs (IC17).
 
 -- trib-hq chooses each id, because the row's MAC covers it.
@@ -24,3 +24,7 @@ CREATE TRIGGER only_grows BEFORE UPDATE OR DELETE OR TRUNCATE ON trib.action_mac
 
 DROP FUNCTION IF EXISTS trib.begin_action(text, text, text, text, text, bytea);
 DROP FUNCTION IF EXISTS trib.end_action(bigint, integer, bytea, json);
+
+-- The lane that asked for a change of a card. trib.lane_of() finds that of a block.
+ALTER TABLE trib.card_decision ADD lane bigint;
+ALTER TYPE trib.card_item ADD ATTRIBUTE lane bigint;

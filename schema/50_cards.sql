@@ -716,10 +716,12 @@ BEGIN
 		WHEN 'sweep' THEN
 			PERFORM trib.sweep(i);
 		ELSE
-			INSERT INTO trib.card_decision
+			INSERT INTO trib.card_decision (
+				no, account, card, action, at, store, request, fingerprint, by, reason, lane
+			)
 			VALUES (
 				i.no, i.account, i.card, i.what, to_timestamp(i.at_ms / 1000.0), i.asker, i.request,
-				i.fingerprint, i."by", i.reason
+				i.fingerprint, i."by", i.reason, i.lane
 			);
 			PERFORM CASE i.what
 				WHEN 'debt' THEN trib.move_debt(i)
@@ -730,6 +732,31 @@ BEGIN
 	END LOOP;
 END
 $$;
+
+-- Returns the lane of the store's entry that a decision's `request` names, or null. A store blocks a card by an entry
+-- of its own, whose field 7 is the lane. It is SECURITY DEFINER because report logins call it through a view.
+CREATE OR REPLACE FUNCTION trib.lane_of(request text)
+RETURNS bigint
+LANGUAGE sql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT trib.number_of(trib.field_of(e.bytes, 7))
+	FROM regexp_match(request, '^entry ([0-9]+) ([0-9]+)$') AS m, -- the holder and the seq
+		trib.entry_at(trib.store_of(m[1]::integer), (m[1]::integer >> 20) + 1, m[2]::bigint) e
+	WHERE trib.sees_store(e.store)
+$$;
+
+-- Each change of a card that HQ has decided, with who asked for it (IC16).
+CREATE OR REPLACE VIEW book.card_change AS
+	SELECT trib.party_name(coalesce(d.store, 0)) AS store, d.at, d.account, d.action,
+		coalesce(c.masked, a.card_no_masked) AS card_no_masked,
+		coalesce(d.lane, trib.lane_of(d.request)) AS lane,
+		CASE WHEN d.store IS NOT NULL THEN d.by END AS operator,
+		CASE WHEN d.store IS NULL THEN d.by END AS users,
+		d.reason, d.no AS decision
+	FROM trib.card_decision d
+	LEFT JOIN trib.card_state c ON c.card = d.card
+	LEFT JOIN trib.account a ON a.account = d.card
+	WHERE d.action NOT IN ('debt', 'adjust') AND trib.sees_store(coalesce(d.store, 0));
+SELECT trib.publish_view('card_change', 'tributary_report');
 
 -- Returns what the account of a proposal to adjust a balance has: a row for each slice, the newest lot first, and at
 -- least one row. `why_not` says why the account cannot be adjusted, or is null. `request` identifies the proposal by

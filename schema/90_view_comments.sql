@@ -75,6 +75,22 @@ COMMENT ON COLUMN book.bill_line.txn IS 'The entry that it was matched with. 与
 COMMENT ON VIEW book.card IS 'The number of each card. Only finance may read it. 完整卡号，仅财务可读。';
 COMMENT ON COLUMN book.card.card_no IS 'The whole number of the card. 完整卡号。';
 
+COMMENT ON VIEW book.card_change IS
+	'Each change of a card, at a till or at HQ. 卡片的每次变更，包括在收银台和在总部办理的。';
+COMMENT ON COLUMN book.card_change.at IS 'When HQ carried it out. 总部执行的时间。';
+COMMENT ON COLUMN book.card_change.action IS
+	'block, unblock, replace, link, merge, pin or send_back. 挂失、解除挂失、补卡、绑卡、并户、重置密码或转回旧系统。';
+COMMENT ON COLUMN book.card_change.card_no_masked IS
+	'The last digits of the card; of the old one in a replacement. 卡号（已脱敏），补卡时为旧卡。';
+COMMENT ON COLUMN book.card_change.lane IS
+	'The lane that asked; null at HQ, and in some changes by older versions. '
+	'办理的收银台；总部办理的及旧版本的部分记录为空。';
+COMMENT ON COLUMN book.card_change.users IS
+	'At HQ: the user, or the proposer and the approver. 总部的经办用户，或提议人和审批人。';
+COMMENT ON COLUMN book.card_change.reason IS 'The reason that was given at HQ. 在总部办理时填写的原因。';
+COMMENT ON COLUMN book.card_change.decision IS
+	'The number of HQ''s decision; a later one has a higher number. 总部处理的序号，越晚越大。';
+
 COMMENT ON VIEW book.channel_day IS 'The sums of each bill, by store and result. 每份渠道账单按门店和核对结果的合计。';
 COMMENT ON COLUMN book.channel_day.channel IS 'The payment channel. 支付渠道。';
 COMMENT ON COLUMN book.channel_day.merchant IS 'The merchant''s number there. 商户号。';

@@ -95,6 +95,15 @@ static int card_merge(struct ctl *ctl, const struct args *args)
 			      args_value(args, "reason")));
 }
 
+static int card_changes(struct ctl *ctl, const struct args *args)
+{
+	json_t *all = json_array();
+	int r = gather_history(ctl, args, "/v1/card-changes", all);
+
+	answer_retitle_all(ctl, all, "users", "user");
+	return answer_finish(ctl, r, all);
+}
+
 static int card_make(struct ctl *ctl, const struct args *args)
 {
 	char number[CARD_MADE_DIGITS + 1];
@@ -170,6 +179,12 @@ const struct command card_commands[] = {
 		       REASON },
 	  .en = "Give the account a new PIN",
 	  .zh = "重置账户的支付密码" },
+	{ .verb = { "changes", card_changes },
+	  .options = { HISTORY_FILTERS },
+	  .en = "List who has changed cards, at tills and at HQ",
+	  .zh = "查看在收银台和总部办理的卡片变更及经办人",
+	  .more_en = "--user also takes the name of a till's operator, and --store also takes HQ.",
+	  .more_zh = "--user 也可以是收银台的操作员，--store 也可以是 HQ（总部）。" },
 	{ .verb = { "make", card_make },
 	  .options = { { "count", "N", true, "how many", "数量" } },
 	  .en = "Print numbers for new cards, which nobody can guess",

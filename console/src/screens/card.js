@@ -11,6 +11,7 @@ import { storeName, storeOf, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { BEARERS, Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
 import { may } from '../session.js'
+import { CardLog, mayReadLog } from './card-log.js'
 
 const KINDS = {
   account_opened: ['开卡', 'Opened'],
@@ -178,6 +179,13 @@ const Held = ({ held, now }) => html`<section class="card held">
   }
 </section>`
 
+/* A change at a till has its store, lane and operator. One at HQ has only its users. */
+function changedBy({ store, lane, by }) {
+  if (!store) return by || storeName(store)
+  const laneName = lane !== undefined && t(`${lane} 号收银台`, `lane ${lane}`)
+  return [storeName(store), laneName, by].filter(Boolean).join(' · ')
+}
+
 const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => html`<section class="card plastic">
   <h2>${t('卡片', 'Cards')}</h2>
   <ul>
@@ -203,7 +211,7 @@ const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => ht
       step =>
         html`<li>
           <time>${local(step.at)}</time> ${kindWord(step.action)} ·${' '}
-          ${[step.by || storeName(step.store), step.reason].filter(Boolean).join(t('：', ': '))}
+          ${[changedBy(step), step.reason].filter(Boolean).join(t('：', ': '))}
         </li>`,
     )}
   </ol>
@@ -366,6 +374,7 @@ export const Card = {
                   />`
                 }
               </section>
+              ${mayReadLog() && html`<${CardLog} account=${props.account} />`}
             `
           },
         }}

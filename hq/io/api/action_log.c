@@ -250,17 +250,24 @@ void action_log_note(struct http_request *req, const char *who, int status)
 
 /* ---- reading ---- */
 
-void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m)
+static bool is_utf8(const char *text)
 {
-	const char *name = http_query(req, "user"), *days = http_query(req, "days");
+	json_t *value = json_string(text);
+	bool is_valid = value != NULL;
+
+	json_decref(value);
+	return is_valid;
+}
+
+void api_list_history(struct hqd *h, struct http_request *req, const char *sql, const char *user)
+{
 	const char *account = http_query(req, "account"), *store = http_query(req, "store");
-	const struct user *u = name != NULL ? users_named(name) : NULL;
+	const char *days = http_query(req, "days");
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct api_page page;
 
-	(void)m;
-	if (name != NULL && u == NULL)
-		api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
+	if (user != NULL && !is_utf8(user))
+		api_reply_error(req, CODE_BAD_VALUE, "user", NULL);
 	else if (api_query_number(req, "days", 1, 36500, 1) < 0)
 		api_reply_error(req, CODE_BAD_VALUE, "days", NULL);
 	else if (account != NULL && account_parse(account, id) < 0)
@@ -268,8 +275,20 @@ void api_list_actions(struct hqd *h, struct http_request *req, const struct http
 	else if (store != NULL && !store_code_is_valid(store))
 		api_reply_error(req, CODE_BAD_VALUE, "store", NULL);
 	else if (api_read_page(req, &page))
-		db_query(api_reader(h, req), list_actions_sql, 6,
-			 (const char *const[]){ page.cursor, page.limit, u != NULL ? u->name : NULL,
+		db_query(api_reader(h, req), sql, 6,
+			 (const char *const[]){ page.cursor, page.limit, user,
 						days != NULL ? days : "36500", account, store },
 			 api_reply_page, req);
+}
+
+void api_list_actions(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	const char *name = http_query(req, "user");
+	const struct user *u = name != NULL ? users_named(name) : NULL;
+
+	(void)m;
+	if (name != NULL && u == NULL)
+		api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
+	else
+		api_list_history(h, req, list_actions_sql, u != NULL ? u->name : NULL);
 }

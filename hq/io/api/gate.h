@@ -68,6 +68,10 @@ void action_log_found(struct http_request *req, const PGresult *rows, int column
 /* Log a request that changes nothing in the books, and is answered with this status now. */
 void action_log_note(struct http_request *req, const char *who, int status);
 
+/* Answer with a page of a list of what was done, filtered by `user`, which may be NULL, and by the
+ * query's days, account and store. The statement has the parameters of `list_actions`. */
+void api_list_history(struct hqd *h, struct http_request *req, const char *sql, const char *user);
+
 /* ---- admin/proposals.c ---- */
 
 /* Make a proposal instead of the requested change, and answer 202 with it. Takes terms. */

@@ -84,6 +84,7 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/accounts/{}/member/export", api_export_member, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("POST", "/v1/accounts/{}/member/forget", api_forget_member, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/accounts/{}/merge", api_merge_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/card-changes", api_list_card_changes, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/cards/block", api_card_block, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("POST", "/v1/cards/unblock", api_card_unblock, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("POST", "/v1/cards/replace", api_card_replace, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \

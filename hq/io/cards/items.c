@@ -92,6 +92,8 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		sqljson_set(item,
 			    json_pack("{s:i, s:o}", "asker", d->store, "fingerprint",
 				      sqljson_bytea(e->fingerprint.data, e->fingerprint.len)));
+	if (e->has_lane)
+		sqljson_set(item, json_pack("{s:I}", "lane", (json_int_t)e->lane));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)
 		set_changed(item, e->card_changed);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)

@@ -204,7 +204,7 @@ def _(case):
 @action("Look at accounts", "查看账户")
 def _(case):
     return [f"GET accounts/{case.account}", ("POST accounts/search", {"card_no": case.card_no}),
-            f"GET accounts/{case.account}/activities?limit=1",
+            f"GET accounts/{case.account}/activities?limit=1", "GET card-changes",
             "GET accounts?expiring=30", "GET imports/0101", "GET tiers", "GET tiers/accounts?tier=gold"]
 
 

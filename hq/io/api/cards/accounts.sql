@@ -27,6 +27,7 @@ SELECT a.account, a.account_type, a.tier, trib.status_of(@account::uuid), s.code
 				'at', trib.rfc3339(at),
 				'action', action,
 				'store', trib.party_name(store),
+				'lane', coalesce(lane, trib.lane_of(request)),
 				'by', by, 'reason', reason
 			) ORDER BY no)
 			FROM (

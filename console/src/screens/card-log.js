@@ -1,0 +1,72 @@
+// The part of an account's page that shows the audit log: who at HQ has looked at the account or changed it.
+import { html, ref } from '../libraries.js'
+import { t } from '../language.js'
+import { getAll, load } from '../api.js'
+import { local } from '../format.js'
+import { DataTable } from '../parts/data-table.js'
+import { More } from '../parts/page.js'
+import { Part } from '../parts/part.js'
+import { may } from '../session.js'
+
+const DAYS = 90
+
+/* Only operations and auditors have all these rights. */
+export const mayReadLog = () => ['books', 'shops', 'exceptions', 'cards', 'rules'].every(may)
+
+function outcome({ status }) {
+  if (status === null) return t('未完成', 'Not finished')
+  if (status === 202) return t('已提议', 'Proposed')
+  if (status < 300) return t('已执行', 'Done')
+  return status < 500 ? t('被拒绝', 'Refused') : t('出错', 'Failed')
+}
+
+const columns = account => [
+  { title: t('时间', 'Time'), kind: 'text', value: row => local(row.at) },
+  { title: t('用户', 'User'), kind: 'text', value: row => row.by },
+  { title: t('地址', 'Address'), kind: 'text', minor: true, value: row => row.from },
+  { title: t('操作', 'Call'), kind: 'text', value: row => row.call.replace(account, '…') },
+  { title: t('结果', 'Outcome'), kind: 'text', value: outcome },
+  { title: t('原因', 'Reason'), kind: 'text', minor: true, value: row => row.reason ?? '' },
+]
+
+const Calls = {
+  props: ['account'],
+  setup(props) {
+    const state = load(options => getAll(`/log?days=${DAYS}&account=${props.account}`, options), { isCostly: true })
+
+    return () =>
+      html`<${Part} of=${state}>
+        ${{
+          default: ({ items }) =>
+            html`<${DataTable}
+              id=${row => row.id}
+              rows=${[...items].reverse()}
+              file="log"
+              empty=${t('没有记录。', 'The log has nothing about it.')}
+              columns=${columns(props.account)}
+            />`,
+        }}
+      <//>`
+  },
+}
+
+/* The log is read only on request, because that searches all of it, and is logged itself. */
+export const CardLog = {
+  props: ['account'],
+  setup(props) {
+    const isShown = ref(false)
+
+    return () =>
+      html`<section class="card log">
+        <h2>${t('操作日志', 'Audit log')}</h2>
+        ${
+          isShown.value
+            ? html`<${Calls} key=${props.account} account=${props.account} />`
+            : html`<${More}
+                words=${t(`查看最近 ${DAYS} 天谁查看或改动过此账户`, `Show who touched this account in ${DAYS} days`)}
+                show=${() => (isShown.value = true)}
+              />`
+        }
+      </section>`
+  },
+}
