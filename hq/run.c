@@ -30,6 +30,7 @@
 #include "hq/io/finance/periods.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/members/member_news.h"
+#include "hq/io/members/member_opt_outs.h"
 #include "hq/io/recovery/recovery_job.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
@@ -196,6 +197,7 @@ static void on_books_opened(struct hqd *h)
 	}
 	relays_reset(h);
 	action_writer_start(h);
+	member_opt_outs_start(h);
 	expiry_start(h);
 	tier_review_start(h);
 	db_clock_start(h);

@@ -1,4 +1,4 @@
--- schema: 463a0ad4c909ea4b48ce6f6b4590c3c70c8c52d80cb6ea22f3ff28932a849cd1
+-- schema: 331da27d220dade67b6c04494af052e618f01bf33d316046a0f28b453f8cbb00
 -- The audit log names what each call touched (IC16), and its rows form a chain of MACs (IC17).
 
 -- trib-hq chooses each id, because the row's MAC covers it.
@@ -28,3 +28,12 @@ DROP FUNCTION IF EXISTS trib.end_action(bigint, integer, bytea, json);
 -- The lane that asked for a change of a card. trib.lane_of() finds that of a block.
 ALTER TABLE trib.card_decision ADD lane bigint;
 ALTER TYPE trib.card_item ADD ATTRIBUTE lane bigint;
+
+-- The latest withdrawal of a consent, and the latest erasure, of each member. HQ compares these with the file in its
+-- data folder (IC18).
+CREATE TABLE trib.member_opt_out (
+	account uuid NOT NULL,
+	is_erasure boolean NOT NULL,
+	at timestamptz NOT NULL,
+	PRIMARY KEY (account, is_erasure)
+);

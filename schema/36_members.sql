@@ -150,6 +150,40 @@ CREATE OR REPLACE FUNCTION trib.forget_member(of uuid, years integer) RETURNS vo
 	ON CONFLICT DO NOTHING
 $$;
 
+-- Carries out the opt-outs that a restore has lost (IC18), and skips those that the database has. `no_consent` is a
+-- sealed change that clears the consent. It gets the opt-out's time, so it overrides an older consent that a store
+-- sends again later, but not a newer one. The account itself may not be recovered yet.
+CREATE OR REPLACE FUNCTION trib.repeat_opt_outs(opt_outs jsonb, years integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	o record;
+BEGIN
+	FOR o IN
+		SELECT x.*, timestamptz 'epoch' + x.at_us * interval '1 microsecond' AS at
+		FROM jsonb_to_recordset(opt_outs) AS x(account uuid, is_erasure boolean, at_us bigint, no_consent bytea)
+		ORDER BY x.at_us
+	LOOP
+		INSERT INTO trib.member_opt_out AS m (account, is_erasure, at)
+		VALUES (o.account, o.is_erasure, o.at)
+		ON CONFLICT (account, is_erasure) DO UPDATE
+		SET at = excluded.at
+		WHERE m.at < excluded.at;
+		CONTINUE WHEN NOT FOUND;
+
+		IF o.is_erasure THEN
+			PERFORM trib.forget_member(o.account, years)
+			WHERE NOT EXISTS (
+				SELECT FROM trib.member_change WHERE account = o.account AND source = 0 AND at > o.at
+			);
+		ELSIF EXISTS (SELECT FROM trib.member_change WHERE account = o.account)
+			OR NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = o.account)
+		THEN
+			INSERT INTO trib.member_change (account, source, at, sealed)
+			VALUES (o.account, 0, o.at, o.no_consent);
+		END IF;
+	END LOOP;
+END
+$$;
+
 -- Removes notifications that have been sent. A forgotten member who has joined again gets a new change number, so that
 -- a home store that deletes the member only now fetches the record again.
 CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAGE sql AS $$

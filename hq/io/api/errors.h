@@ -20,6 +20,10 @@ struct http_request;
 	X(HQ_ERROR_DATABASE_UNAVAILABLE, 503, "database_unavailable", \
 	  "暂时无法访问数据库，请稍后重试。", \
 	  "The database cannot be reached; try again in a moment.") \
+	X(HQ_ERROR_OPT_OUT_NOT_NOTED, 503, "opt_out_not_noted", \
+	  "更改已生效，但未能记入总部的数据目录，恢复数据库时会丢失。请运维人员检查总部的磁盘，然后重新执行。", \
+	  "The change is in effect, but HQ could not note it in its data folder, so a database restore would " \
+	  "undo it. Have HQ's disk checked, and then repeat the change.") \
 	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_in_doubt", \
 	  "总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。", \
 	  "HQ decides nothing until it knows that its books are up to date. tribctl doctor says " \

@@ -72,8 +72,8 @@ static void answer_accounts(struct question *q)
 	end(q, true);
 }
 
-/* The caller frees its two fields. False: the record is damaged, and must not replace a store's
- * own. */
+/* The caller frees its two fields. False: the record is damaged or empty, and must not replace a
+ * store's own. After a restore, HQ may have a withdrawn consent before it has the member again. */
 static bool describe(const struct question *q, size_t i, const struct account_view *view,
 		     Trib__V1__MemberFound *ret)
 {
@@ -85,8 +85,12 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	    (record = member_vault_read(hq_wants.h, id,
 					pg_text(q->rows, (int)i, RECORDS_CHANGES))) == NULL)
 		return false;
+	json_object_del(record, "consent"); /* a store sends no messages */
+	if (json_object_size(record) == 0) {
+		json_decref(record);
+		return false;
+	}
 	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
-	json_object_del(shown, "consent"); /* a store sends no messages */
 	account_view_facts(view, q->from, NULL, 0, &facts);
 	tier_review_on_facts_sent(q->from, &facts.m);
 	trib__v1__member_found__init(ret);

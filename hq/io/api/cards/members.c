@@ -7,6 +7,7 @@
 #include "common/io/config/config.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/members/member_news.h"
+#include "hq/io/members/member_opt_outs.h"
 #include "hq/io/members/member_rows.h"
 #include "hq/io/streams.h"
 #include "hq/io/api/cards/members.sql.h"
@@ -94,6 +95,8 @@ struct member_call {
 	char account[2 * ACCOUNT_ID_BYTES + 1], years[8]; /* parameters */
 	struct book_op op;
 	struct member_rows changes;
+	enum member_opt_out opt_out; /* what the change is */
+	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
 };
 
 /* NULL: the request has been answered. */
@@ -207,22 +210,42 @@ void api_export_member(struct hqd *h, struct http_request *req, const struct htt
 
 /* ---- changes ---- */
 
-static void on_changed(struct book_op *op, int err, const char *message)
+static void keep_first_result(struct book_op *op, const PGresult *rows)
 {
 	struct member_call *c = op->ctx;
 
+	if (c->recorded == NULL)
+		c->recorded = pg_copy(rows);
+}
+
+static void on_changed(struct book_op *op, int err, const char *message)
+{
+	struct member_call *c = op->ctx;
+	bool is_noted = err != 0 || c->recorded == NULL ||
+			member_opt_outs_note(c->h, c->recorded) == 0;
+
+	PQclear(c->recorded);
 	member_news_send(c->h);
-	if (err == 0)
+	if (!is_noted) {
+		api_refuse(c->req, HQ_ERROR_OPT_OUT_NOT_NOTED);
+		member_rows_finish(&c->changes);
+		free(c);
+	} else if (err == 0) {
 		show(c, member_sql);
-	else
+	} else {
 		on_member(c, err, NULL, message);
+	}
 }
 
 static void change(struct member_call *c, struct book_statement s)
 {
-	c->op = (struct book_op){
-		.done = on_changed, .ctx = c, .n_statements = 1, .statements = { s }
-	};
+	c->op = (struct book_op){ .done = on_changed, .ctx = c };
+	if (c->opt_out != MEMBER_OPT_OUT_NONE) {
+		c->op.on_rows = keep_first_result;
+		c->op.statements[c->op.n_statements++] =
+			member_opt_outs_statement(c->account, c->opt_out);
+	}
+	c->op.statements[c->op.n_statements++] = s;
 	book_submit(c->h->book, &c->op);
 }
 
@@ -261,6 +284,8 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 		body_fail(&b.top, "name", CODE_MISSING_FIELD,
 			  "one of name, phone, birthday, consent and clear is required");
 	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
+		if (json_is_null(json_object_get(record, "consent")))
+			c->opt_out = MEMBER_OPT_OUT_CONSENT;
 		member_rows_add(&c->changes, h, c->id, record, 0);
 		change(c, member_rows_statement(&c->changes, MEMBER_EDITED));
 	}
@@ -276,6 +301,7 @@ void api_forget_member(struct hqd *h, struct http_request *req, const struct htt
 	api_open_body(req, &b);
 	(void)api_body_reason(&b);
 	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
+		c->opt_out = MEMBER_OPT_OUT_ERASURE;
 		snprintf(c->years, sizeof(c->years), "%u",
 			 (uint8_t)config_int(h->config, "hq", "keep_buyers_years"));
 		change(c,

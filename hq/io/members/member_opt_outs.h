@@ -1,0 +1,35 @@
+/* Keeps members' opt-outs in effect after a database restore (IC18). An opt-out is a withdrawn
+ * consent, or the erasure of a member.
+ *
+ *   one transaction: trib.member_opt_out and the change ──> the file opt-outs ──> the answer
+ *   the books are opened: the file ──> those that trib.member_opt_out lacks are carried out again
+ *
+ * The file is in HQ's data folder. It has the account, the kind and the time of the newest
+ * MEMBER_OPT_OUTS_MAX opt-outs, and nothing of any member's record. */
+#ifndef TRIB_HQ_MEMBER_OPT_OUTS_H
+#define TRIB_HQ_MEMBER_OPT_OUTS_H
+
+#include "hq/io/hqd.h"
+
+#define MEMBER_OPT_OUTS_FILE "opt-outs"
+#define MEMBER_OPT_OUTS_MAX 10000
+
+enum member_opt_out {
+	MEMBER_OPT_OUT_NONE,
+	MEMBER_OPT_OUT_CONSENT,
+	MEMBER_OPT_OUT_ERASURE,
+};
+
+/* Return the statement that records an opt-out. It must come before the change, in the same op, and
+ * borrows the account's text. Its result has no row if there is no such account. */
+struct book_statement member_opt_outs_statement(const char *account, enum member_opt_out kind);
+
+/* After the commit, note that statement's result in the file, and wait for the disk. ERR_IO, which is
+ * logged. */
+int MUST_CHECK member_opt_outs_note(const struct hqd *h, const PGresult *rows);
+
+/* Wake the worker that carries out the noted opt-outs which the database lacks. Call this whenever the
+ * books are opened. */
+void member_opt_outs_start(struct hqd *h);
+
+#endif
