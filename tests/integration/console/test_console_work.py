@@ -162,6 +162,14 @@ class Work(ConsoleCase):
         for number in (CARD, NEW_CARD, PHONE):
             self.assertNotIn(number, str([addresses, logs, actions]))
 
+    def test_an_auditor_sees_who_has_looked_at_a_card(self):
+        self.ask("support1", f"GET accounts/{self.account}")
+        self.visit("auditor1", f"/cards?account={self.account}")
+
+        self.page.click("Show who touched this account in 90 days")
+
+        self.page.see("support1", ".log table")
+
     def test_a_card_s_activities_come_in_pages_and_add_up(self):
         items, cursor = [], "0"
         while cursor:

@@ -1,0 +1,131 @@
+"""Withdrawn consents and erased members stay so when HQ's database is restored from a real dump (IC18).
+test_user_rows.py shows the same for disabled users and reduced roles."""
+
+import os
+import pathlib
+import unittest
+
+import pytest
+
+from cards_case import Cards
+from harness import Numbered, wait_until
+from restore_case import BackedUpChain
+
+NAME = "王小明"
+
+
+class OptOutCase(Cards, Numbered, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(BackedUpChain(stores=1, regions=1))
+
+    def join(self):
+        """The account of a new member with a consent, whom HQ knows."""
+        member = {"name": NAME, "phone": f"1380013{next(self.numbers):04}", "consent": {"text": "Offers by SMS"}}
+        opened = self.chain.till("0101", "POST", "/v1/cards", {"card_no": self.number(), "member": member})[2]
+        self.chain.wait_booked()
+        wait_until(lambda: self.member(opened["account"]))
+        return opened["account"]
+
+    def member(self, account):
+        return self.at_hq("GET", f"accounts/{account}/member")["member"]
+
+    def withdraw(self, account, expect=200):
+        self.hq(f"accounts/{account}/member", expect, clear=["consent"])
+
+
+class OptOuts(OptOutCase):
+    def dump_and_cut(self):
+        """Return a dump, and cut the relay off. So only HQ's data folder learns what happens afterwards."""
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.member_due UNION ALL SELECT 1 FROM trib.incarnation"
+                                              " WHERE down_applied < down_seq"))
+        dump = self.chain.dump()
+        self.chain.cut(self.chain.relay(1), "reset")
+        return dump
+
+    def restore(self, dump):
+        self.chain.restore(dump)
+        self.chain.heal(self.chain.relay(1))
+        self.chain.wait_books(epoch=1)
+
+    def test_a_withdrawn_consent_stays_withdrawn_and_a_later_consent_stays_too(self):
+        withdrawn, renewed, untouched = self.join(), self.join(), self.join()
+        self.withdraw(renewed)
+        self.hq(f"accounts/{renewed}/member", consent={"text": "Offers by mail"})
+        self.hq(f"accounts/{untouched}/member", name="王大明")
+        dump = self.dump_and_cut()
+        self.withdraw(withdrawn)
+
+        self.restore(dump)
+
+        wait_until(lambda: self.member(withdrawn)["consent"] is None)
+        self.assertEqual(self.member(withdrawn)["name"], NAME)
+        self.assertEqual([self.member(a)["consent"]["text"] for a in (renewed, untouched)],
+                         ["Offers by mail", "Offers by SMS"])
+
+    @pytest.mark.slow(seconds=10)
+    def test_an_erasure_that_reached_no_relay_stays_and_a_member_who_joined_again_stays_too(self):
+        erased, again = self.join(), self.join()
+        self.hq(f"accounts/{again}/member/forget")
+        self.hq(f"accounts/{again}/member", name="王大明")
+        dump = self.dump_and_cut()
+        self.hq(f"accounts/{erased}/member/forget")
+
+        self.restore(dump)
+
+        wait_until(lambda: self.at_hq("GET", f"accounts/{erased}/member")["forgotten"])
+        self.assertEqual(self.member(again), {"name": "王大明"})
+
+    def test_the_file_has_one_line_for_an_account_and_no_personal_data(self):
+        account = self.join()
+
+        for _ in range(2):
+            self.withdraw(account)
+
+        lines = pathlib.Path(self.chain.hq()["data"], "opt-outs").read_text("ascii").splitlines()
+        self.assertEqual(sum(account in line for line in lines), 1)
+        for line in lines:
+            self.assertRegex(line, r"^[a-z2-7]{26} (consent|erasure) \d+$")
+
+    def test_a_full_file_drops_its_oldest_line(self):
+        account, hq = self.join(), self.chain.hq()
+        path = pathlib.Path(hq["data"], "opt-outs")
+        others = self.chain.sql("WITH o AS (INSERT INTO trib.member_opt_out SELECT gen_random_uuid(), false, now()"
+                                " FROM generate_series(1, 10000) RETURNING account)"
+                                " SELECT trib.format_account(account) FROM o")
+        self.chain.kill(hq)
+        path.write_text("".join(f"{other} consent 1\n" for other, in others), "ascii")
+        self.chain.start(hq)
+
+        self.withdraw(account)
+
+        self.assertEqual([line.split()[0] for line in path.read_text("ascii").splitlines()],
+                         [*(other for other, in others[1:]), account])
+        self.chain.kill(hq)
+        path.unlink()
+        self.chain.sql("DELETE FROM trib.member_opt_out WHERE account NOT IN (SELECT account FROM trib.account)")
+        self.chain.start(hq)
+
+    def test_the_user_learns_if_the_file_cannot_be_written(self):
+        account = self.join()
+        obstacle = os.path.join(self.chain.hq()["data"], ".opt-outs.new")
+        os.mkdir(obstacle)
+        self.addCleanup(os.rmdir, obstacle)
+
+        self.withdraw(account, "opt_out_not_noted")
+
+        self.assertIsNone(self.member(account)["consent"])
+
+
+@pytest.mark.slow(seconds=20)
+class LostMember(OptOutCase):
+    def test_a_store_cannot_bring_the_consent_back_with_a_member_whom_the_backup_lacks(self):
+        dump = self.chain.dump()
+        account = self.join()
+        self.withdraw(account)
+
+        self.chain.restore(dump)
+        self.chain.wait_books(epoch=2)
+
+        wait_until(lambda: "name" in self.member(account))
+        self.assertIsNone(self.member(account)["consent"])
