@@ -384,6 +384,11 @@ void wants_step(struct wants *t, const struct wants_event *ev, struct wants_effe
 		assert(ev->answer.stream < WANTS_MAX_STREAMS);
 		on_answer(t, &ev->answer, ret);
 		break;
+	case WANTS_RECALL_FAILED:
+		assert(ev->answer.stream < WANTS_MAX_STREAMS);
+		wants_not_recalled(t, ev->answer.stream);
+		wants_account_on_recall_failed(t, &ev->answer);
+		break;
 	case WANTS_TICK:
 		on_tick(t, ret);
 		break;

@@ -107,6 +107,7 @@ enum wants_event_kind {
 	WANTS_FAILED, /* answer to any effect that has an answer: it was not done */
 	WANTS_BOOKED, /* an entry of an account is in the books */
 	WANTS_RECALL_ANSWERED, /* an entry that answers a recall is in the books */
+	WANTS_RECALL_FAILED, /* answer to RECALL: it was not written; has `answer`'s stream and account */
 	WANTS_TICK,
 };
 
@@ -210,8 +211,8 @@ enum wants_effect_kind {
 	WANTS_DO_CHECK_PIN, /* with the account as it was just read; then PIN_CHECKED or FAILED */
 	WANTS_DO_LOCATE, /* find out where the receipt is; then LOCATED */
 	WANTS_DO_GRANT, /* move slices from the pool to the want's stream; then STORED or FAILED */
-	WANTS_DO_RECALL, /* recall `amount` of (unit, lot) from `stream`; then RECALL_ANSWERED, by
-			  * the store, or with REFUSED if the recall could not be written */
+	WANTS_DO_RECALL, /* recall `amount` of (unit, lot) from `stream`; then RECALL_FAILED, or
+			  * RECALL_ANSWERED when the store's answer is booked */
 	WANTS_DO_GRANT_RECEIPT, /* then STORED or FAILED */
 	WANTS_DO_RECALL_RECEIPT, /* from `stream`; then STORED with the recall's seq, or FAILED */
 	WANTS_DO_VERDICT,

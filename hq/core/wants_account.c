@@ -138,7 +138,7 @@ static void pop(struct wants *t, struct subject *s, struct wants_effects *out)
 		return;
 	}
 	for (size_t i = 0; i < s->n_recalls; i++) {
-		if (!s->recalls[i].is_answered)
+		if (s->recalls[i].state == RECALL_OPEN)
 			s->recalls[n++] = s->recalls[i];
 	}
 	s->n_recalls = n;
@@ -153,7 +153,7 @@ static void end_front(struct wants *t, struct subject *s, enum wants_verdict v,
 	struct wants_effect *e = wants_verdict(t, s->first, v, out);
 
 	for (size_t i = 0; i < s->n_recalls; i++) {
-		if (!s->recalls[i].is_answered)
+		if (s->recalls[i].state == RECALL_OPEN)
 			t->offline[e->n_offline++] = s->recalls[i].stream;
 	}
 	pop(t, s, out);
@@ -213,13 +213,15 @@ static void pass(struct wants *t, struct subject *s, struct wants_effects *out)
 	read_next(t, s, out);
 }
 
-/* True if the store may be asked. If it gave something, it may have more: we ask only for what we
- * need. */
-static bool may_ask(struct subject *s, uint32_t stream)
+/* True if the store may be asked, for the first time or as a retry. If it gave something, it may
+ * have more: we ask only for what we need. */
+static bool may_ask(struct subject *s, uint32_t stream, bool is_retry)
 {
 	const struct recall *r = find_recall(s, stream);
 
-	return r != NULL ? r->is_answered && !r->is_refused : s->n_recalls < WANTS_MAX_RECALLS;
+	if (r == NULL)
+		return !is_retry && s->n_recalls < WANTS_MAX_RECALLS;
+	return r->state == (is_retry ? RECALL_FAILED : RECALL_GIVEN);
 }
 
 static void note_recall(struct subject *s, uint32_t stream, int64_t amount)
@@ -228,11 +230,14 @@ static void note_recall(struct subject *s, uint32_t stream, int64_t amount)
 
 	if (r == NULL)
 		r = &s->recalls[s->n_recalls++];
-	*r = (struct recall){ .stream = stream, .amount = amount };
+	*r = (struct recall){ .stream = stream, .amount = amount, .state = RECALL_OPEN };
 }
 
 /* Recall `lacking` in all from holders, less what earlier recalls may still bring. Returns how many
- * stores may still give something. */
+ * stores may still give something.
+ *
+ * We go through the holders twice, and retry failed recalls only the second time. Otherwise a large
+ * holder whose down log cannot be written would keep us from asking the others. */
 static size_t recall(struct wants *t, struct subject *s, const struct wants_account *a,
 		     int64_t lacking, struct wants_effects *out)
 {
@@ -240,18 +245,18 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	size_t n_hopes = 0;
 
 	for (size_t i = 0; i < s->n_recalls; i++) {
-		if (!s->recalls[i].is_answered) {
+		if (s->recalls[i].state == RECALL_OPEN) {
 			lacking -= s->recalls[i].amount;
 			n_hopes++;
 		}
 	}
-	for (size_t i = 0; i < a->n_holders && lacking > 0; i++) {
-		const struct wants_holder *h = &a->holders[i];
+	for (size_t i = 0; i < 2 * a->n_holders && lacking > 0; i++) {
+		const struct wants_holder *h = &a->holders[i % a->n_holders];
 		int64_t amount = h->amount < lacking ? h->amount : lacking;
 		struct wants_effect *e;
 
-		if (h->stream == w->asked.stream || h->amount <= 0 || !may_ask(s, h->stream) ||
-		    out->n + 4 > WANTS_MAX_EFFECTS ||
+		if (h->stream == w->asked.stream || h->amount <= 0 ||
+		    !may_ask(s, h->stream, i >= a->n_holders) || out->n + 4 > WANTS_MAX_EFFECTS ||
 		    !wants_may_recall(t, h->stream, h->is_reachable, out))
 			continue;
 		e = wants_add_for(t, out, WANTS_DO_RECALL, s->first);
@@ -444,11 +449,22 @@ void wants_account_on_answer(struct wants *t, const struct wants_recall_answer *
 	struct subject *s = wants_find_subject(t, a->account);
 	struct recall *r = s != NULL ? find_recall(s, a->stream) : NULL;
 
-	if (r != NULL) {
-		r->is_answered = true;
-		r->is_refused = a->outcome != WANTS_RECALL_GIVEN;
-	}
+	if (r != NULL)
+		r->state = a->outcome == WANTS_RECALL_GIVEN ? RECALL_GIVEN : RECALL_REFUSED;
 	wants_account_on_booked(t, a->account, out);
+}
+
+void wants_account_on_recall_failed(struct wants *t, const struct wants_recall_answer *a)
+{
+	struct subject *s = wants_find_subject(t, a->account);
+	struct recall *r = s != NULL ? find_recall(s, a->stream) : NULL;
+
+	if (r == NULL)
+		return;
+	r->state = RECALL_FAILED;
+	/* In the other states, the account is read or judged again anyway. */
+	if (s->state == SUBJECT_WAITING && s->again_ms == UINT64_MAX)
+		s->again_ms = t->now_ms + RETRY_MS;
 }
 
 void wants_account_on_tick(struct wants *t, uint32_t subject, struct wants_effects *out)

@@ -45,11 +45,17 @@ enum subject_state {
 	SUBJECT_WAITING
 };
 
+enum recall_state {
+	RECALL_OPEN, /* it is being written, or waits for the store's answer */
+	RECALL_GIVEN,
+	RECALL_REFUSED, /* the store has no more to give */
+	RECALL_FAILED, /* it could not be written */
+};
+
 struct recall {
 	uint32_t stream;
 	int64_t amount;
-	bool is_answered;
-	bool is_refused; /* the store has no more to give */
+	enum recall_state state;
 };
 
 struct subject { /* an account for which there are wants */
@@ -161,6 +167,7 @@ void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *
 void wants_account_on_booked(struct wants *t, const uint8_t *account, struct wants_effects *out);
 void wants_account_on_answer(struct wants *t, const struct wants_recall_answer *a,
 			     struct wants_effects *out);
+void wants_account_on_recall_failed(struct wants *t, const struct wants_recall_answer *a);
 void wants_account_on_tick(struct wants *t, uint32_t subject, struct wants_effects *out);
 struct subject *wants_find_subject(struct wants *t, const uint8_t *account);
 

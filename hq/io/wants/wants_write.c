@@ -167,9 +167,8 @@ static void notify(const struct wants_write *x)
 	if (x->kind == WANTS_DO_RECALL && x->err == 0)
 		return; /* the store's answer follows */
 	if (x->kind == WANTS_DO_RECALL) {
-		ev.kind = WANTS_RECALL_ANSWERED;
+		ev.kind = WANTS_RECALL_FAILED;
 		ev.answer = (struct wants_recall_answer){ .stream = x->stream->index,
-							  .outcome = WANTS_RECALL_REFUSED,
 							  .account = x->account };
 	} else if (x->err == 0) {
 		ev.down_seq = x->message->seq;

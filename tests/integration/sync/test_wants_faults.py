@@ -1,4 +1,4 @@
-"""HQ dies or loses its database while it makes grants. Each fen still has exactly one holder."""
+"""HQ dies or loses its database while it makes grants and recalls. Each fen still has exactly one holder."""
 
 import os
 
@@ -43,6 +43,45 @@ class Faults(WantsCase):
         self.b.granted(want)
         self.spend(card, lot, 300)
         self.assertEqual((self.held(card), self.under_way(card)), ({"HQ": (700, 0)}, 0))
+
+    def held_by_a(self, card):
+        """Open an account whose 1000 fen are in store 0101; returns its lot."""
+        self.a.open(card)
+        lot = self.a.top_up(card, 1000)
+        self.a.sync()
+        return lot
+
+    def answer_recall(self, card, lot):
+        recall = self.a.next_message("recall", lambda r: r.account == self.a.account(card))
+        self.a.apply()
+        self.a.give_back(card, lot, recall.recall.amount, recall_seq=recall.seq)
+        self.a.sync()
+
+    def test_a_recall_that_lost_its_connection_is_made_anew(self):
+        card = "60050001"
+        lot = self.held_by_a(card)
+
+        with Lock(self.chain, "down_log", "exclusive") as lock:
+            want = self.b.want(card, 300, ttl=30000)
+            self.chain.sql(f"select pg_terminate_backend({lock.wait_for('trib-hq')})")
+        self.answer_recall(card, lot)
+
+        self.b.granted(want)
+        self.spend(card, lot, 300)
+
+    def test_a_recall_that_the_database_refused_is_made_anew(self):
+        card = "60060001"
+        lot = self.held_by_a(card)
+        # A sequence keeps its count when the transaction is rolled back, so only the first write fails.
+        self.chain.sql("create sequence trib.tries; alter table trib.down_log add constraint planted"
+                       " check (nextval('trib.tries') > 1) not valid")
+        self.addCleanup(self.chain.sql, "alter table trib.down_log drop constraint planted")
+
+        want = self.b.want(card, 300, ttl=30000)
+        self.answer_recall(card, lot)
+
+        self.b.granted(want)
+        self.spend(card, lot, 300)
 
     def test_a_grant_that_spoils_a_transaction_takes_no_other_along(self):
         """The pool has less than HQ has read, as if another program had written there."""

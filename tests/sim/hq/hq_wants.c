@@ -40,9 +40,8 @@ void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done)
 	if (op->kind == OP_RECALL && is_done)
 		return; /* the store will answer it */
 	if (op->kind == OP_RECALL)
-		ev = (struct wants_event){ .kind = WANTS_RECALL_ANSWERED,
+		ev = (struct wants_event){ .kind = WANTS_RECALL_FAILED,
 					   .answer = { .stream = op->stream,
-						       .outcome = WANTS_RECALL_REFUSED,
 						       .account = op->asked.account } };
 	hq_want(h, &ev);
 }

@@ -152,6 +152,32 @@ static void the_rest_is_recalled_from_holders_in_reach(void **state)
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 1000);
 }
 
+static void fail_recall(struct wants_fixture *d, uint32_t stream)
+{
+	assert_int_equal(only(d, WANTS_DO_RECALL)->stream, stream);
+	step(d, (struct wants_event){ .kind = WANTS_RECALL_FAILED,
+				      .answer = { .stream = stream, .account = member } });
+	assert_int_equal(d->fx.n, 0); /* not at once, or a lasting failure would keep HQ busy */
+	wait_for_it(d);
+	read_it(d);
+}
+
+static void a_recall_that_fails_is_retried_after_the_other_holders(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 2000, true);
+	add_holder(d, 5, 1000, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	fail_recall(d, 3);
+	fail_recall(d, 5);
+	while (d->now_ms < 5000 + TTL_MS)
+		fail_recall(d, 3);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_SHORT);
+	assert_int_equal(d->fx.list[0].n_offline, 0);
+}
+
 static void a_want_ends_as_short_when_its_time_is_over(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -490,6 +516,7 @@ int main(void)
 		TEST(a_want_that_cannot_be_met_holds_up_nobody),
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
+		TEST(a_recall_that_fails_is_retried_after_the_other_holders),
 		TEST(a_want_ends_as_short_when_its_time_is_over),
 		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),
 		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),
