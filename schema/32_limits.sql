@@ -173,16 +173,31 @@ $$;
 -- Raises TB002 if entries are dated more than a day (86400000 ms) before a message that their host had already
 -- received. The entries cover the down log up to `covered`, and are dated `ms` or later. The message's time is the
 -- earlier of the database's and of trib-hq's (field 4). A message that lies in the future proves nothing.
+--
+-- It takes the newest message whose time was verified (field 5, which an older trib-hq did not write). It looks at 100
+-- messages at most, because ingest waits for it.
 CREATE OR REPLACE FUNCTION trib.check_date(node bigint, life bigint, covered bigint, ms bigint)
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	PERFORM trib.refuse('it is dated more than a day before a message that its box had got')
 	FROM trib.incarnation i
-	JOIN trib.down_log m USING (store, incarnation)
-	WHERE store = node
-		AND incarnation = life
-		AND m.seq = greatest(covered, i.covered_seq)
+	CROSS JOIN LATERAL (
+		SELECT recent.at, recent.bytes
+		FROM (
+			SELECT l.seq, l.at, l.bytes
+			FROM trib.down_log l
+			WHERE l.store = i.store AND l.incarnation = i.incarnation
+				AND l.seq <= greatest(covered, i.covered_seq)
+			ORDER BY l.seq DESC
+			LIMIT 100
+		) recent
+		WHERE trib.field_of(recent.bytes, 5) IS DISTINCT FROM '\x00'
+		ORDER BY recent.seq DESC
+		LIMIT 1
+	) m
+	WHERE i.store = node
+		AND i.incarnation = life
 		AND m.at <= now()
 		AND ms + 86400000 < least(extract(epoch FROM m.at) * 1000, trib.number_of(trib.field_of(m.bytes, 4)));
 END

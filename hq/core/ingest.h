@@ -53,9 +53,9 @@
  *   G15 Value expires only according to the last days with which its lot was issued, and cannot
  *       be spent after these days. So a store can neither shorten nor extend the validity of a
  *       lot.
- *   G16 An entry may be dated at most one day before the newest down message that its
- *       incarnation has covered, which limits backdating. An entry that is dated after HQ's
- *       tomorrow posts on HQ's today, and an entry of HQ records this.
+ *   G16 An entry may be dated at most one day before the newest down message with a verified
+ *       time that its incarnation has covered, which limits backdating. An entry that is dated
+ *       after HQ's tomorrow posts on HQ's today, and an entry of HQ records this.
  *   G17 During the recovery after a restore, an entry may need something that the books do not
  *       have again yet. Ingest does not quarantine such an entry. The entry waits, and so do the
  *       later entries of its stream (recovery.h).

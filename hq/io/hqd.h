@@ -269,6 +269,7 @@ struct hqd {
 	const struct hq_up *up;
 	struct ev_loop *loop;
 	int64_t started_ms; /* by hq_mono_ms() */
+	int64_t clock_disputed_ms; /* when the relays last voted against our clock, likewise; 0: never */
 	/* configuration; strings owned by the config */
 	const char *data_dir, *postgres, *chain_name, *http_listen, *listen, *enroll_listen;
 	const char *advertise, *advertise_enroll; /* the addresses that we give to others */

@@ -10,6 +10,7 @@
 
 /* If only the "last seen" time has changed, it is written at most this often, because ingest
  * updates the same rows. */
+#define CLOCK_SETTLES_MS 60000 /* a store gets a heartbeat sooner, or connects anew */
 #define CLOCK_SLEWS_MS 2000 /* a larger difference means that the clock was set */
 #define SEEN_INTERVAL_MS 10000
 #define ONLINE_MS 30000
@@ -281,4 +282,30 @@ bool streams_is_clock_agreed(const struct hqd *h)
 	for (size_t i = 0; i < HQ_MAX_REGIONS; i++)
 		n_enrolled += h->regions[i].region != 0 && h->regions[i].is_enrolled;
 	return clock_vote_agrees(off_ms, n, n_enrolled, hq_mono_ms() - h->started_ms);
+}
+
+static void note_dispute(struct hqd *h)
+{
+	int64_t off_ms[HQ_MAX_REGIONS];
+	size_t n = streams_relay_clocks(h, off_ms);
+
+	if (n > 0 && !clock_vote_agrees(off_ms, n, n, 0))
+		h->clock_disputed_ms = hq_mono_ms();
+}
+
+void streams_hear_relay_clock(struct hqd *h, struct hq_region *r, int64_t clock_ms)
+{
+	/* If all clocks were set at once, only the relay's earlier report shows it. */
+	if (r->clock_at_ms != 0)
+		note_dispute(h);
+	r->clock_ms = clock_ms;
+	r->clock_at_ms = hq_mono_ms();
+	note_dispute(h);
+}
+
+bool streams_is_time_verified(const struct hqd *h)
+{
+	return streams_is_clock_agreed(h) &&
+	       (h->clock_disputed_ms == 0 ||
+		hq_mono_ms() - h->clock_disputed_ms > CLOCK_SETTLES_MS);
 }

@@ -62,6 +62,14 @@ int64_t streams_verified_ms(const struct hqd *h);
  * server. */
 bool streams_is_clock_agreed(const struct hqd *h);
 
+/* Keep the time that the region's relay has just reported. */
+void streams_hear_relay_clock(struct hqd *h, struct hq_region *r, int64_t clock_ms);
+
+/* True if most relays agree with our clock, and their majority has not disputed it for a minute. By
+ * then their stores have received the same time. Only such a time of ours limits an entry's date
+ * (G16). */
+bool streams_is_time_verified(const struct hqd *h);
+
 /* Correct all "last seen" wall times after HQ's clock was set. Times that this process has recorded
  * are computed again from the monotonic clock. An older time that lies in the future becomes the
  * present time. */

@@ -85,6 +85,8 @@ int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32
 	m->incarnation = incarnation;
 	m->seq = at->seq + 1;
 	m->wall_ms = hq_wall_ms();
+	m->has_is_time_verified = 1;
+	m->is_time_verified = streams_is_time_verified(h);
 	x.len = trib__v1__down_message__get_packed_size(m);
 	x.is_urgent = m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT ||
 		      m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECALL ||

@@ -55,12 +55,6 @@ static struct hq_region *region_of(struct hqd *h, const struct link_peer *peer)
 
 /* ---- clocks ---- */
 
-static void hear_clock(struct hq_region *r, int64_t clock_ms)
-{
-	r->clock_ms = clock_ms;
-	r->clock_at_ms = hq_mono_ms();
-}
-
 static Trib__V1__Clocks our_clocks(void)
 {
 	Trib__V1__Clocks c = TRIB__V1__CLOCKS__INIT;
@@ -94,7 +88,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	r->connection = ++relays.connections;
 	r->is_up = true;
 	r->last_seen_ms = now_ms();
-	hear_clock(r, p->clock_ms);
+	streams_hear_relay_clock(h, r, p->clock_ms);
 	r->heard_ms = r->up_ms = hq_mono_ms();
 	r->in = (struct sync_window){ .granted = RELAY_WINDOW_BYTES };
 	sync_window_start(&r->out, m->window_bytes, m->reports_received);
@@ -286,7 +280,7 @@ static void on_heartbeat(struct hqd *h, struct hq_region *r, const Trib__V1__Hea
 	Trib__V1__Heartbeat reply = TRIB__V1__HEARTBEAT__INIT;
 	Trib__V1__Clocks clocks = our_clocks();
 
-	hear_clock(r, m->clock_ms);
+	streams_hear_relay_clock(h, r, m->clock_ms);
 	for (size_t i = 0; i < m->n_health; i++)
 		on_health(h, r, m->health[i]);
 	envelope_init(&e);

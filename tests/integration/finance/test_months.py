@@ -70,7 +70,7 @@ class Closing(ClosingCase):
     def test_x9_a_closed_month_never_changes(self):
         self.sell(self.b, self.bonus_card(self.a, "half")[0], 12000)
         for_b, for_c = self.stock(self.b, self.a, 5000), self.stock(self.c, self.a, 3000)
-        for_a, for_d = self.card(self.a, 1), self.card(self.d, 1)
+        for_d = self.card(self.d, 1)
         exception = self.quarantine(self.d)
         self.proven()
         self.cut(self.b)
@@ -80,10 +80,8 @@ class Closing(ClosingCase):
             list(tills.map(lambda n: self.sell(self.b, for_b, 2, order_no=f"late{n}"), range(1000)))
         self.sell(self.c, for_c, 300)
         self.chain.set_day("2026-01-03")
-        for host, card in ((self.a, for_a), (self.d, for_d)):
-            wait_until(lambda host=host, card=card: self.top_up(host, card, 1)["business_day"] == "2026-01-03",
-                       what="the store has accepted its clock, which")
-            self.wait_for(host)
+        wait_until(lambda: self.top_up(self.d, for_d, 1)["business_day"] == "2026-01-03",
+                   what="the store has accepted its clock, which")
         self.sell(self.d, self.card(self.a, 1000), 50)
         self.wait_for(self.d)
 

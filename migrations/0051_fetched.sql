@@ -1,0 +1,2 @@
+-- schema: 41f5bb749d46ba6792de5632819803ca19851f5bfe8499a657684705f02b1058
+-- trib.check_date() ignores down messages whose time was not verified.

@@ -1,0 +1,99 @@
+"""Clocks are set by several days, and HQ quarantines no entry of an honest store for its date (G16).
+
+libfaketime moves the clock of each daemon, and that of PostgreSQL."""
+
+import unittest
+
+from clock_chain import ClockChain
+from clock_host import HAS_FAKETIME
+from harness import wait_until
+from wants_case import Region, Store, now_ms
+from wire import envelope, messages
+
+DAY = 86400
+AT_HQ = ("postgres", "hq")
+STORES = ("store-0101", "store-0102")
+
+
+@unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+class ClockSteps(unittest.TestCase):
+    """Each test has a chain of its own, because the books keep the days that a clock has shown."""
+
+    def setUp(self):
+        self.chain = self.enterContext(ClockChain(stores=2, regions=1, online_wait_ms=5000))
+        self.home, self.relay = self.chain.store("0101"), self.chain.relay(1)
+
+    def open_cards(self):
+        self.chain.open_cards()
+        self.chain.wait_booked()
+
+    def set_clocks(self, days, *names):
+        for name in names:
+            self.chain.set_clock(name, days * DAY)
+
+    def restart(self, node):
+        self.chain.kill(node)
+        self.chain.start(node)
+
+    def wait_for_hq(self):
+        """Wait until HQ books a new entry of store 0102. HQ then has the time that the relay sent in its hello."""
+        other = self.chain.store("0102")
+        self.assertEqual(self.chain.sell("0102", "0102"), "sold")
+        stored = self.chain.health(other)["seq"]["stored"]
+        wait_until(lambda: self.chain.health(other)["seq"]["booked"] >= stored)
+
+    def quarantined(self):
+        return self.chain.sql("SELECT store, seq, reason FROM trib.quarantine")
+
+    def test_a_store_that_lacks_the_new_time_answers_a_recall(self):
+        """The test plays the relay and stores with an older program, so it decides when each gets the new time."""
+        for node in (*self.chain.stores(), self.relay):
+            self.chain.kill(node)
+        relay = Region(self.chain)
+        self.addCleanup(relay.hq.close)
+        holder, seller = (Store(self.chain, relay, code) for code in ("0101", "0102"))
+        holder.open("6001")
+        lot = holder.top_up("6001", 1000)
+        holder.sync()
+
+        self.set_clocks(4, *AT_HQ)
+        relay.hq.send(envelope(heartbeat=messages().Heartbeat(clock_ms=now_ms() + 4 * DAY * 1000)))
+        want = seller.want("6001", 300, ttl=30000)
+        recall = holder.next_message("recall")
+        holder.apply()
+        holder.give_back("6001", lot, 300, recall_seq=recall.seq)
+        holder.sync()
+
+        self.assertEqual(self.quarantined(), [])
+        seller.granted(want)
+
+    def test_sales_go_on_when_all_clocks_are_set(self):
+        """The relay's new link brings HQ the new time at once. The stores get it up to five seconds later."""
+        self.open_cards()
+        self.restart(self.home)
+        wait_until(lambda: self.chain.is_online(self.home))
+
+        self.set_clocks(4, *AT_HQ, "relay-1", *STORES)
+        self.chain.cut(self.relay, "reset")
+        self.chain.heal(self.relay)
+        self.wait_for_hq()
+        wait_until(lambda: self.chain.sell("0102", "0101") == "sold" or self.quarantined())
+
+        self.chain.wait_booked()
+        self.assertEqual(self.quarantined(), [])
+
+    def test_sales_are_booked_days_after_only_hq_was_ahead(self):
+        self.open_cards()
+        self.set_clocks(2, *AT_HQ)
+
+        answers = [self.chain.sell("0102", "0101")]  # store 0101 gets a recall that is dated two days ahead
+        self.chain.wait_booked()
+        self.chain.cut(self.home, "reset")
+        answers.append(self.chain.sell("0101", "0101"))
+        self.set_clocks(3, *AT_HQ, "relay-1", *STORES)  # three days pass, and HQ's clock is corrected
+        self.restart(self.relay)
+        self.wait_for_hq()
+        self.chain.heal(self.home)
+
+        self.chain.wait_booked()
+        self.assertEqual((answers, self.quarantined()), (["sold", "sold"], []))
