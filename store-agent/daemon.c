@@ -206,6 +206,7 @@ static int open_agent(struct store *s, const struct settings *settings, char *er
 	journal_sealed_days(s->journal, &resume.sealed);
 	resume.entry_wall_ms = last.wall_ms;
 	resume.certificate_ms = journal_get_int(s->journal, STORE_SIGNED_MS, s->identity.issued_ms);
+	resume.verified_ms = journal_get_int(s->journal, STORE_VERIFIED_MS, 0);
 	resume.booked = uplink_kept(s, ACKS_BOOKED, booked_head);
 	resume.proof = uplink_kept(s, ACKS_PROOF, proof_head);
 	resume.relayed_seq = (uint64_t)journal_get_int(s->journal, "relayed", 0);

@@ -279,6 +279,11 @@ const struct finding_text doctor_texts_machine[] = {
 	  "{clock_at}，比本店入网早 {off_ms}；已停止{stops}",
 	  "The clock is wrong, probably because the host's battery is empty.",
 	  "时间有误，多半是主板电池没电。", KNOW_TIME_EN, KNOW_TIME_ZH },
+	{ "clock_before_message",
+	  "{clock_at}, {off_ms} before the last message from HQ; stopped: {stops}",
+	  "{clock_at}，比总部最近的消息早 {off_ms}；已停止{stops}",
+	  "The clock is behind, and the relay has not reported a better time.",
+	  "本机时间落后，区域中继也没有提供正确的时间。", KNOW_TIME_EN, KNOW_TIME_ZH },
 	{ "clock_before_entry", "{clock_at}, {off_ms} before the last sale; stopped: {stops}",
 	  "{clock_at}，比最后一笔交易早 {off_ms}；已停止{stops}",
 	  "The clock went backwards (an empty battery, a wrong time zone). Or it is right now, "

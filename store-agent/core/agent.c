@@ -55,6 +55,7 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 	a->now_ms = r->now_ms;
 	agent_clock_init(&a->clock, r->certificate_ms, r->business_day != INT32_MIN,
 			 r->entry_wall_ms, r->now_ms);
+	agent_clock_verified(&a->clock, r->verified_ms, r->now_ms);
 	agent_disk_init(&a->disk, r->disk_reserve_bytes);
 	a->uplink_since = a->mode_since = agent_moment_now(a, r->wall_ms);
 	a->heartbeat_ms = AGENT_NEVER;
@@ -188,6 +189,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 	case AGENT_EV_DOWN_WRITTEN:
 		if (ev->granted.signed_ms != 0)
 			agent_clock_signed(&a->clock, ev->granted.signed_ms, ev->now_ms);
+		agent_clock_verified(&a->clock, ev->granted.verified_ms, ev->now_ms);
 		agent_on_granted(a, ev->granted.wants, ev->granted.n, ret);
 		break;
 	case AGENT_EV_DOWN_COMMITTED:

@@ -222,6 +222,7 @@ struct agent_event {
 			size_t n;
 			const uint64_t *wants; /* DOWN_WRITTEN: those that the messages granted */
 			int64_t signed_ms; /* when HQ signed the last of them; 0: not known */
+			int64_t verified_ms; /* for agent_clock_verified() */
 		} granted;
 		struct sync_batch down; /* HQ's signature verified */
 		struct {
@@ -406,6 +407,7 @@ struct agent_resume {
 	struct agent_days sealed; /* only which days are sealed */
 	int64_t entry_wall_ms; /* of the last entry, if there is one */
 	int64_t certificate_ms; /* when HQ signed the store's certificate; 0: not known */
+	int64_t verified_ms; /* for agent_clock_verified() */
 	struct position down;
 	uint64_t relayed_seq;
 	struct agent_claim booked, proof; /* kept by KEEP_BOOKED and KEEP_PROOF */

@@ -32,11 +32,24 @@ void agent_clock_signed(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms)
 		c->certificate = moment(wall_ms, now_ms);
 }
 
+void agent_clock_verified(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms)
+{
+	if (wall_ms != 0 && wall_ms != c->verified.wall_ms)
+		c->verified = moment(wall_ms, now_ms);
+}
+
+/* Whether K6 rules this time out. */
+static bool is_before_message(const struct agent_clock *c, int64_t wall_ms)
+{
+	return c->verified.is_known && wall_ms < c->verified.wall_ms - AGENT_CLOCK_DAY_MS;
+}
+
 /* Whether the relay sent us this time, and it can be true. */
-static bool knows(const struct agent_clock *c, const struct agent_moment *reported)
+static bool knows(const struct agent_clock *c, const struct agent_moment *reported, uint64_t now_ms)
 {
 	return reported->is_known &&
-	       reported->wall_ms >= c->certificate.wall_ms - AGENT_CLOCK_TOLERANCE_MS;
+	       reported->wall_ms >= c->certificate.wall_ms - AGENT_CLOCK_TOLERANCE_MS &&
+	       !is_before_message(c, flowed(reported, now_ms));
 }
 
 /* Whether the clock shows what it would have shown without its last leap (K3). */
@@ -79,6 +92,8 @@ static struct verdict judge_alone(const struct agent_clock *c, int64_t wall_ms,
 		return off(AGENT_CLOCK_BEFORE_ENTRY, c->entry.wall_ms - wall_ms);
 	if (wall_ms < c->certificate.wall_ms - tolerance_ms)
 		return off(AGENT_CLOCK_BEFORE_CERTIFICATE, c->certificate.wall_ms - wall_ms);
+	if (is_before_message(c, wall_ms))
+		return off(AGENT_CLOCK_BEFORE_MESSAGE, c->verified.wall_ms - wall_ms);
 	if (!c->entry.is_known || is_back(c, wall_ms, now_ms))
 		return off(AGENT_CLOCK_BELIEVED, 0);
 	latest = flowed(&c->entry, now_ms) + AGENT_CLOCK_OFFLINE_MS - AGENT_CLOCK_TOLERANCE_MS;
@@ -92,15 +107,15 @@ static struct verdict judge(const struct agent_clock *c, int64_t wall_ms, uint64
 	int64_t tolerance_ms =
 		AGENT_CLOCK_TOLERANCE_MS - (was_off ? AGENT_CLOCK_HYSTERESIS_MS : 0); /* K4 */
 	int64_t relay_ms = flowed(&c->relay, now_ms);
-	bool is_undisputed = knows(c, &c->relay) && c->check != AGENT_CLOCK_DISPUTED;
+	bool is_undisputed = knows(c, &c->relay, now_ms) && c->check != AGENT_CLOCK_DISPUTED;
 	struct verdict alone;
 
 	if (is_undisputed && is_near(wall_ms, relay_ms, tolerance_ms))
 		return (struct verdict){ .why = AGENT_CLOCK_BELIEVED, .is_confirmed = true };
 	alone = judge_alone(c, wall_ms, tolerance_ms, now_ms);
-	if (knows(c, &c->agreed) && (is_undisputed || alone.why != AGENT_CLOCK_BELIEVED))
+	if (knows(c, &c->agreed, now_ms) && (is_undisputed || alone.why != AGENT_CLOCK_BELIEVED))
 		return judge_by(flowed(&c->agreed, now_ms), wall_ms, tolerance_ms);
-	if (alone.why != AGENT_CLOCK_BELIEVED && knows(c, &c->relay) &&
+	if (alone.why != AGENT_CLOCK_BELIEVED && knows(c, &c->relay, now_ms) &&
 	    judge_alone(c, relay_ms, tolerance_ms, now_ms).why == AGENT_CLOCK_BELIEVED)
 		return judge_by(relay_ms, wall_ms, tolerance_ms);
 	return alone;
@@ -144,8 +159,11 @@ void agent_clock_welcome(struct agent_clock *c, int64_t relay_wall_ms, enum agen
 	c->relay = moment(relay_wall_ms, now_ms);
 	c->relay.is_known = relay_wall_ms != 0;
 	c->check = check;
-	if (check == AGENT_CLOCK_AGREED)
-		c->agreed = c->relay;
+	if (check != AGENT_CLOCK_AGREED)
+		return;
+	c->agreed = c->relay;
+	if (c->relay.is_known && is_before_message(c, relay_wall_ms))
+		c->verified = (struct agent_moment){ 0 }; /* both clocks were ahead */
 }
 
 bool agent_clock_hear(struct agent_clock *c, int64_t relay_wall_ms, enum agent_clock_check check,
@@ -159,9 +177,14 @@ bool agent_clock_hear(struct agent_clock *c, int64_t relay_wall_ms, enum agent_c
 	return true;
 }
 
+/* The later one of ms and of the moment's time now. */
+static int64_t later(int64_t ms, const struct agent_moment *m, uint64_t now_ms)
+{
+	return m->is_known && flowed(m, now_ms) > ms ? flowed(m, now_ms) : ms;
+}
+
 int64_t agent_clock_time(const struct agent_clock *c, int64_t wall_ms, uint64_t now_ms)
 {
-	int64_t signed_ms = flowed(&c->certificate, now_ms), entry = flowed(&c->entry, now_ms);
 	struct verdict v = judge(c, wall_ms, now_ms);
 
 	switch (v.why) {
@@ -170,11 +193,13 @@ int64_t agent_clock_time(const struct agent_clock *c, int64_t wall_ms, uint64_t 
 	case AGENT_CLOCK_OFF_RELAY:
 		return v.relay_ms;
 	case AGENT_CLOCK_BEFORE_CERTIFICATE:
+	case AGENT_CLOCK_BEFORE_MESSAGE:
 	case AGENT_CLOCK_BEFORE_ENTRY:
 	case AGENT_CLOCK_AFTER_ENTRY:
 		break;
 	}
-	return c->entry.is_known && entry > signed_ms ? entry : signed_ms;
+	return later(later(flowed(&c->certificate, now_ms), &c->entry, now_ms), &c->verified,
+		     now_ms);
 }
 
 bool agent_clock_offset(const struct agent_clock *c, int64_t wall_ms, uint64_t now_ms,
@@ -216,6 +241,8 @@ const char *agent_clock_why_name(enum agent_clock_why why)
 		return "off_relay";
 	case AGENT_CLOCK_BEFORE_CERTIFICATE:
 		return "before_certificate";
+	case AGENT_CLOCK_BEFORE_MESSAGE:
+		return "before_message";
 	case AGENT_CLOCK_BEFORE_ENTRY:
 		return "before_last_entry";
 	case AGENT_CLOCK_AFTER_ENTRY:

@@ -11,7 +11,7 @@
  * The relay sends its clock in its Welcome and its heartbeats. The agent advances that time by its
  * own monotonic clock, and for the 7 days also the time of the last entry. So after a short
  * connection, a host with an empty battery knows the time until it is switched off. The agent
- * ignores a relay's clock that is earlier than the certificate.
+ * ignores a relay's clock that is earlier than the certificate, and any clock that K6 rules out.
  *
  * The first row applies if HQ's clock agrees with the relay's. If HQ has not checked the relay's
  * clock, or disputes it, the agent takes the first of these that is available:
@@ -27,8 +27,8 @@
  *
  * Invariants
  *   K1  No entry is dated by an untrusted clock. agent_clock_time() then returns the relay's time.
- *       Without one, it returns the time of the last entry or of the certificate, plus what has
- *       passed since by the monotonic clock.
+ *       Without one, it returns the time of the last entry, of the certificate or of K6, plus
+ *       what has passed since by the monotonic clock.
  *   K2  Therefore a wrong clock cannot become trusted through an entry that it dated, not even
  *       after a restart.
  *   K3  The relay's clock overrides the time of the last entry. That time is also ignored if the
@@ -38,7 +38,10 @@
  *   K4  A level ends only when the clock is 10 s better than the limit at which the level began.
  *       Otherwise a clock near the limit would change the level all the time.
  *   K5  Two entries cannot be undone, so they wait until the clocks of host and relay agree: the
- *       entry that expires value, and the entry that returns an idle account's value to HQ. */
+ *       entry that expires value, and the entry that returns an idle account's value to HQ.
+ *   K6  No clock is trusted that is more than 12 h behind the newest down message whose time HQ
+ *       has verified. HQ would quarantine an entry that is a day behind it (G16). That time yields
+ *       only to a later report of the relay on which HQ agrees. */
 #ifndef TRIB_AGENT_CLOCK_H
 #define TRIB_AGENT_CLOCK_H
 
@@ -55,6 +58,7 @@ enum agent_clock_why {
 	AGENT_CLOCK_BELIEVED,
 	AGENT_CLOCK_OFF_RELAY, /* too far from the relay's, by which we go */
 	AGENT_CLOCK_BEFORE_CERTIFICATE, /* HQ signed the certificate later */
+	AGENT_CLOCK_BEFORE_MESSAGE, /* K6 */
 	AGENT_CLOCK_BEFORE_ENTRY, /* the last entry is later */
 	AGENT_CLOCK_AFTER_ENTRY, /* the last entry is long ago, and no relay confirms it */
 };
@@ -75,6 +79,7 @@ struct agent_moment {
 
 struct agent_clock {
 	struct agent_moment certificate; /* when it was signed, as if that were at our start */
+	struct agent_moment verified; /* K6 */
 	struct agent_moment entry; /* the last entry; an older one counts as written at our start */
 	struct agent_moment durable_entry; /* the last committed one */
 	struct agent_moment relay; /* its clock in its last message */
@@ -98,6 +103,10 @@ void agent_clock_init(struct agent_clock *c, int64_t certificate_ms, bool has_en
 /* Note that HQ has signed a message at that time. If the time is before the certificate's, HQ's
  * clock was ahead when it signed the certificate, and the message's time replaces it. */
 void agent_clock_signed(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
+
+/* Note the time of the newest down message whose time HQ has verified (K6). It may be up to an hour
+ * too early. 0: there is none. */
+void agent_clock_verified(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
 
 /* Set level, why and off_ms for this reading of the wall clock. */
 void agent_clock_judge(struct agent_clock *c, int64_t wall_ms, uint64_t now_ms);
@@ -128,8 +137,8 @@ bool agent_clock_offset(const struct agent_clock *c, int64_t wall_ms, uint64_t n
 /* Whether the host's clock and the relay's agree (K5). */
 bool agent_clock_is_confirmed(const struct agent_clock *c);
 
-/* `"believed"`, "off_relay", "before_certificate", "before_last_entry" or "after_last_entry";
- * static. */
+/* `"believed"`, "off_relay", "before_certificate", "before_message", "before_last_entry" or
+ * "after_last_entry"; static. */
 const char *agent_clock_why_name(enum agent_clock_why why);
 
 #endif

@@ -26,6 +26,12 @@ struct clock_text clock_text_of(enum agent_clock_why why)
 				     "the battery may be empty. Connect the store, or set the "
 				     "clock."
 		};
+	case AGENT_CLOCK_BEFORE_MESSAGE:
+		return (struct clock_text){
+			UNTRUSTED_ZH "时间早于总部最近发来的消息。请恢复网络，或校准时间。",
+			UNTRUSTED_EN "It is earlier than the last message from HQ. Connect the "
+				     "store, or set the clock."
+		};
 	case AGENT_CLOCK_BEFORE_ENTRY:
 		return (struct clock_text){
 			UNTRUSTED_ZH "时间早于最后一笔交易。请恢复网络，哪怕片刻；"

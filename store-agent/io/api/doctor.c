@@ -83,6 +83,7 @@ static void check_clock(const struct store *s, json_t *f)
 	static const char *const codes[] = {
 		[AGENT_CLOCK_OFF_RELAY] = "clock_off_relay",
 		[AGENT_CLOCK_BEFORE_CERTIFICATE] = "clock_before_certificate",
+		[AGENT_CLOCK_BEFORE_MESSAGE] = "clock_before_message",
 		[AGENT_CLOCK_BEFORE_ENTRY] = "clock_before_entry",
 		[AGENT_CLOCK_AFTER_ENTRY] = "clock_after_entry",
 	};

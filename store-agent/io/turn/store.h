@@ -30,6 +30,9 @@
  * certificate, but dated before it. HQ's clock was then ahead when it signed the certificate. */
 #define STORE_SIGNED_MS "signed_ms"
 
+/* A key in the same table. Its value is the time for agent_clock_verified(). */
+#define STORE_VERIFIED_MS "verified_ms"
+
 #define STORE_REFUSED_LANES_MAX 16 /* as many as a Health may list */
 
 /* The quota `misses`: api/misses.c enforces it, and the uplink reports its refusals. */

@@ -12,6 +12,7 @@
 #include "store-agent/io/uplink/uplink.h"
 
 #define DOWN_UNREAD "down_unread" /* journal's meta: an older program read the log up to here */
+#define VERIFIED_STEP_MS (3600 * 1000) /* so that few messages cost another write */
 #define AGAIN_ARENA_BYTES (4 * ENTRY_MAX_BYTES)
 
 /* Log a message that this version can't use. It moves no value here, but stays in the down log, and
@@ -236,6 +237,17 @@ static int keep_signed_ms(struct store *s, int64_t wall_ms)
 	return journal_put_int(s->journal, STORE_SIGNED_MS, wall_ms);
 }
 
+/* Keep the time of the message if HQ has verified it: see agent_clock_verified(). */
+static int keep_verified_ms(struct store *s, const Trib__V1__DownMessage *m)
+{
+	int64_t kept_ms = journal_get_int(s->journal, STORE_VERIFIED_MS, 0);
+
+	if (!m->is_time_verified || m->wall_ms <= 0 ||
+	    (m->wall_ms >= kept_ms && m->wall_ms - kept_ms < VERIFIED_STEP_MS))
+		return 0;
+	return journal_put_int(s->journal, STORE_VERIFIED_MS, m->wall_ms);
+}
+
 int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, struct arena *a,
 	       bool *ret_rules, bool *ret_settings)
 {
@@ -246,7 +258,7 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 	if (m->node != s->identity.agent.node || m->incarnation != s->identity.agent.incarnation ||
 	    m->seq != seq)
 		return keep_unread(seq, "names_another_place");
-	if (keep_signed_ms(s, m->wall_ms) < 0)
+	if (keep_signed_ms(s, m->wall_ms) < 0 || keep_verified_ms(s, m) < 0)
 		return ERR_FULL;
 	switch (m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS:

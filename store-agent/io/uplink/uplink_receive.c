@@ -68,6 +68,16 @@ static enum agent_clock_check take_clocks(struct store *s, int64_t clock_ms, boo
 	return above != NULL && above->hq_ms == 0 ? AGENT_CLOCK_UNCHECKED : AGENT_CLOCK_AGREED;
 }
 
+/* If the relay's time has overruled the verified time (K6), that must not come back with the next
+ * down message, or after a restart. A failed write is repeated with the next heartbeat. */
+static void forget_overruled_time(struct store *s)
+{
+	if (!s->agent->clock.verified.is_known &&
+	    journal_get_int(s->journal, STORE_VERIFIED_MS, 0) != 0 &&
+	    journal_put_int(s->journal, STORE_VERIFIED_MS, 0) < 0)
+		s->is_turn_broken = true;
+}
+
 static void on_welcome(struct store *s, const Trib__V1__Welcome *w)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WELCOME };
@@ -93,6 +103,7 @@ static void on_welcome(struct store *s, const Trib__V1__Welcome *w)
 		distrust(s, "welcome_twice");
 		return;
 	}
+	forget_overruled_time(s);
 	s->uplink->refused[0] = '\0';
 	if (agent_claims_run(s->agent))
 		own_run_welcomed(s);
@@ -248,6 +259,7 @@ void uplink_down_persist(struct store *s, size_t skip)
 	ev.granted.n = s->uplink->n_granted;
 	ev.granted.wants = s->uplink->granted;
 	ev.granted.signed_ms = journal_get_int(s->journal, STORE_SIGNED_MS, 0);
+	ev.granted.verified_ms = journal_get_int(s->journal, STORE_VERIFIED_MS, 0);
 	(void)store_step(s, &ev);
 	if (s->holdings.has_questions)
 		(void)holdings_run_step(s); /* the loop's next turn takes what is left */
@@ -271,6 +283,7 @@ static void on_heartbeat(struct store *s, const Trib__V1__Heartbeat *b)
 	ev.clock_check = take_clocks(s, b->clock_ms, b->is_clock_disputed, b->clocks);
 	ev.steady_ms = b->clocks != NULL ? b->clocks->steady_ms : 0;
 	(void)store_step(s, &ev);
+	forget_overruled_time(s);
 }
 
 static void on_refuse(struct store *s, const Trib__V1__Refuse *r)

@@ -2,11 +2,12 @@
 
 libfaketime moves the clock of each daemon, and that of PostgreSQL."""
 
+import os
 import unittest
 
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
-from harness import wait_until
+from harness import TOP, wait_until
 from wants_case import Region, Store, now_ms
 from wire import envelope, messages
 
@@ -66,6 +67,28 @@ class ClockSteps(unittest.TestCase):
 
         self.assertEqual(self.quarantined(), [])
         seller.granted(want)
+
+    def test_a_store_whose_clock_is_behind_a_message_dates_nothing_by_it(self):
+        """The store's last entry is as old as its clock, so only HQ's message shows that the clock is wrong."""
+        self.open_cards()
+        self.set_clocks(4, *AT_HQ, "relay-1", *STORES)
+        self.restart(self.chain.hq())  # or HQ would verify its time only after a minute
+        self.wait_for_hq()
+        version = self.chain.publish_rules(os.path.join(TOP, "deploy/rules/base.json"))
+        wait_until(lambda: self.chain.health(self.home)["rules_version"] == version)
+
+        self.chain.cut(self.home, "reset")
+        self.set_clocks(0, "store-0101")
+        self.restart(self.home)
+        sale = self.chain.sell("0101", "0101")
+        findings = self.chain.wrong_clocks(self.home)
+        cancel = self.chain.till("0101", "POST", "/v1/orders/lost/cancel", {"verb": "sale"})[0]
+        self.chain.heal(self.home)
+
+        self.chain.wait_booked()
+        self.assertEqual((sale, cancel, self.quarantined()), ("clock_untrusted", 200, []))
+        self.assertIn("clock_before_message", findings)
+        self.assertEqual(self.chain.sell("0101", "0101"), "sold")
 
     def test_sales_go_on_when_all_clocks_are_set(self):
         """The relay's new link brings HQ the new time at once. The stores get it up to five seconds later."""

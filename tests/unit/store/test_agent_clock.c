@@ -205,6 +205,35 @@ static void a_certificate_signed_by_a_clock_that_was_ahead_yields_to_later_messa
 	assert_true(agent_clock_is_confirmed(&c));
 }
 
+static void no_entry_is_dated_long_before_a_verified_message(void **state)
+{
+	struct agent_clock c;
+	(void)state;
+
+	agent_clock_init(&c, T0 + SIGNED, true, T0, NOW);
+	agent_clock_welcome(&c, T0, AGENT_CLOCK_AGREED, NOW);
+	agent_clock_verified(&c, T0 + 4 * DAY, NOW);
+	/* The host's clock was set too, and only the relay's report is old. */
+	assert_int_equal(agent_clock_time(&c, T0 + 4 * DAY + MIN, NOW), T0 + 4 * DAY + MIN);
+	/* Both are behind. */
+	assert_true(agent_clock_hear(&c, T0, AGENT_CLOCK_DISPUTED, NOW));
+	agent_clock_judge(&c, T0, NOW);
+	assert_int_equal(c.why, AGENT_CLOCK_BEFORE_MESSAGE);
+	assert_int_equal(agent_clock_time(&c, T0, NOW), T0 + 4 * DAY);
+}
+
+static void a_verified_time_yields_to_a_later_agreement_of_relay_and_hq(void **state)
+{
+	struct agent_clock c;
+	(void)state;
+
+	agent_clock_init(&c, T0 + SIGNED, true, T0, NOW);
+	agent_clock_verified(&c, T0 + 365 * DAY, NOW);
+	agent_clock_welcome(&c, T0, AGENT_CLOCK_AGREED, NOW);
+	agent_clock_judge(&c, T0, NOW);
+	assert_true(agent_clock_is_confirmed(&c));
+}
+
 static void a_rolled_back_entry_dates_nothing(void **state)
 {
 	struct agent_clock c;
@@ -351,6 +380,8 @@ int main(void)
 		cmocka_unit_test(what_a_wrong_relay_dated_is_no_reason_to_distrust_the_host),
 		cmocka_unit_test(
 			a_certificate_signed_by_a_clock_that_was_ahead_yields_to_later_messages),
+		cmocka_unit_test(no_entry_is_dated_long_before_a_verified_message),
+		cmocka_unit_test(a_verified_time_yields_to_a_later_agreement_of_relay_and_hq),
 		cmocka_unit_test(a_rolled_back_entry_dates_nothing),
 		cmocka_unit_test(a_clock_on_the_border_does_not_go_to_and_fro),
 		cmocka_unit_test(later_words_of_a_link_move_the_reference_but_not_far_back),
