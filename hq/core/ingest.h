@@ -62,7 +62,10 @@
  *   G18 Nothing posts into a closed month, because its statements may have been paid. An entry
  *       dated in such a month posts on the first open day, and an entry of HQ records this. If a
  *       restore has lost a closed month, only the entries that the month had before the restore
- *       go into it again. */
+ *       go into it again.
+ *   G19 A top-up pays in at most the `top_up_max` that its rules give a member with its account
+ *       type (IC4). If another type has a lower limit, the account must have the type that the
+ *       entry names. A top-up that HQ had booked before a restore is not judged again. */
 #ifndef TRIB_HQ_INGEST_H
 #define TRIB_HQ_INGEST_H
 
@@ -265,6 +268,12 @@ struct total_key total_key_of(const Trib__V1__Entry *e, const struct day_total *
  * receipt. */
 bool receipt_change_of(const Trib__V1__Entry *e, struct receipt_change *ret);
 
+/* The account type that a top-up names. Only very old programs name none. */
+static inline const char *top_up_account_type(const Trib__V1__Entry *e)
+{
+	return e->top_up->account_type != NULL ? e->top_up->account_type : "default";
+}
+
 /* Which versions of the rules a store's entries have named (G14). */
 struct rules_used {
 	uint64_t newest;
@@ -344,6 +353,8 @@ struct ingest_group {
 	const Trib__V1__Entry *of_accounts[INGEST_MAX_ENTRIES];
 	size_t n_card_dues; /* entries that block a card, or return a debt */
 	const Trib__V1__Entry *card_dues[INGEST_MAX_ENTRIES];
+	size_t n_typed; /* top-ups that some account type would not allow; the database checks G19 */
+	const Trib__V1__Entry *typed[INGEST_MAX_ENTRIES];
 	size_t n_old, n_redated;
 	struct old_run old[INGEST_MAX_ENTRIES];
 	Trib__V1__Redated redated[INGEST_MAX_ENTRIES];
@@ -370,6 +381,7 @@ struct ingest_hold { /* which entries of a stream wait (G17); zero: none */
 	uint64_t seq; /* this one, and all later ones */
 	uint64_t down_seq; /* those that cover this message */
 	bool is_patient; /* those that may depend on other streams */
+	uint64_t accepted_seq; /* G19 does not apply up to here: HQ had booked these entries before */
 };
 
 enum ingest_why {

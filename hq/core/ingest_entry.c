@@ -426,6 +426,7 @@ static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const Trib__V1__Entry *e,
 			const char **ret_detail)
 {
+	g->is_typed = false;
 	*ret_detail = entry_fault(g, of, e);
 	return *ret_detail != NULL || fold_entry(e, &g->fold, ret_detail) < 0 ? "inconsistent" :
 										NULL;
@@ -517,6 +518,8 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;
 	add_tiers(out, e);
+	if (g->is_typed)
+		out->typed[out->n_typed++] = e;
 	if (mentions_pin(e))
 		out->pins[out->n_pins++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)

@@ -1,7 +1,8 @@
 /* Prices sales and top-ups again, by the version of the rules that they name; called by
- * ingest_entry.c (G13, G14). */
+ * ingest_entry.c (G13, G14, G19). */
 #include <assert.h>
 
+#include "common/core/till/top_up_limits.h"
 #include "hq/core/ingest_private.h"
 
 /* Summer time, or a new time zone, moves a store's own time by less than this. */
@@ -50,6 +51,20 @@ static void note_first(struct rules_note *note, const Trib__V1__Entry *e)
 		*note = (struct rules_note){ .seq = e->seq, .version = e->rules_version };
 }
 
+/* An offline store may not know that an account has no member, so the limit is that of a member. */
+static bool allows(const Trib__V1__AccountType *type, const Trib__V1__Entry *e)
+{
+	return e->top_up->paid <= limits_of(type, true).top_up_max;
+}
+
+/* Judge a top-up's amount (G19). False: it is above its limit. */
+static bool judge_amount(struct ingest *g, const Trib__V1__RuleSet *rules, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; rules != NULL && i < rules->n_account_types; i++)
+		g->is_typed |= !allows(rules->account_types[i], e);
+	return allows(rules_account_type(rules, top_up_account_type(e)), e);
+}
+
 bool ingest_price(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry *e,
 		  const char **ret_reason, const char **ret_detail)
 {
@@ -84,6 +99,11 @@ bool ingest_price(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry 
 		*ret_reason = "mispriced";
 		*ret_detail = arena_strdup(&g->now->arena, why);
 		assert(*ret_detail != NULL); /* ARENA_RESERVE leaves space for it */
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP &&
+		   e->seq > g->streams[c->stream].hold.accepted_seq &&
+		   !judge_amount(g, named.by.rules, e)) {
+		*ret_reason = "above_limit";
+		*ret_detail = "the top-up is above the top_up_max of its rules and account type";
 	}
 	return true;
 }

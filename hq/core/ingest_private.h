@@ -96,6 +96,7 @@ struct ingest {
 	int32_t first_open_day;
 
 	struct fold fold; /* of the entry at hand */
+	bool is_typed; /* that entry belongs into the group's `typed` */
 	unsigned n_out; /* groups that are out */
 	struct ingest_room *now; /* of the group that is being built, or was built last */
 	struct ingest_room rooms[2];

@@ -128,6 +128,8 @@ void recovery_hold(struct recovery *m)
 
 		if (hold.down_seq == 0 && l->is_unreported)
 			hold.down_seq = books_of(m, i)->down_seq + 1;
+		/* An ack does not count the entries of a revoked host that users have discarded. */
+		hold.accepted_seq = l->revoked_seq == 0 ? l->accepted_seq : 0;
 		ingest_set_hold(m->ingest, i, &hold);
 	}
 }

@@ -66,6 +66,7 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 	bool is_unreported; /* the end of its down log is not reported yet */
 	bool is_lacking; /* a linked relay has more of that log, or has yet to answer */
 	uint64_t spooled_seq, host_seq; /* so far its journal can be had */
+	uint64_t accepted_seq; /* HQ's signed ack went so far, and had no entry in quarantine */
 };
 
 struct recovery {

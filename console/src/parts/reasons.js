@@ -22,6 +22,8 @@ const CHINESE = {
   'the lot has changed meanwhile: propose it again': '这笔充值的余额刚有变动，请重新提议',
   'it takes more than the shop holds, or does not fit the terms of its lot':
     '扣款超过了该店持有的余额，或与所用批次的条件不符',
+  'the top-up is above the top_up_max of its rules and account type': '充值金额超过了该卡种的单笔上限（top_up_max）',
+  'the top-up names a type that its account does not have': '充值流水所写的卡种与账户不符',
   'its account is unknown, or does not have these points': '账户不存在，或积分不足',
   'what it refunds or undoes is unknown, elsewhere or used up': '要退款或撤销的交易不存在、在其他门店，或已退完',
   'its box was shut out before it arrived': '流水到达之前，主机已被吊销',

@@ -162,6 +162,7 @@ const REASONS = {
     'It does not fit the books: it may spend value that its store does not hold.',
   ],
   mispriced: ['流水的金额与规则算出的不符。', 'It gives what its rules do not give.'],
+  above_limit: ['充值金额超过了规则允许的单笔上限。', 'The top-up is larger than its rules allow.'],
   wrong_rules: ['流水引用了该门店当时不可能使用的规则。', 'It names rules that its store cannot have had.'],
 }
 

@@ -2,6 +2,8 @@
  * book_sqls. */
 #include "hq/io/books/book_fill.h"
 
+#include <string.h>
+
 bool book_fill_returned(const struct ingest_group *g, struct pg_params *p)
 {
 	const struct holding_delta *all = (const void *)g->holdings.rows;
@@ -68,6 +70,27 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 	}
 	pg_value_i64(p, is_apart ? entry_holder(g->late) : 0);
 	return n > 0;
+}
+
+bool book_fill_typed(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *holders, *seqs, *accounts, *types;
+
+	if (g->n_typed == 0)
+		return false;
+	holders = pg_array(p, PG_INT4, g->n_typed);
+	seqs = pg_array(p, PG_INT8, g->n_typed);
+	accounts = pg_array(p, PG_UUID, g->n_typed);
+	types = pg_array(p, PG_TEXT, g->n_typed);
+	for (size_t i = 0; i < g->n_typed; i++) {
+		const Trib__V1__Entry *e = g->typed[i];
+
+		pg_field_i32(holders, holder_of(e->node, e->incarnation));
+		pg_field_i64(seqs, (int64_t)e->seq);
+		pg_field(accounts, e->account.data, ACCOUNT_ID_BYTES);
+		pg_field(types, top_up_account_type(e), strlen(top_up_account_type(e)));
+	}
+	return true;
 }
 
 bool book_fill_old(const struct ingest_group *g, struct pg_params *p)

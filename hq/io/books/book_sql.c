@@ -35,6 +35,7 @@ const struct book_sql book_sqls[] = {
 	{ "runs", "SELECT trib.note_runs($1, $2, $3, $4, $5, $6)", book_fill_runs },
 	{ "undone", undone_sql, book_fill_undone },
 	{ "tier", tier_sql, book_fill_tiers },
+	{ "typed", typed_sql, book_fill_typed },
 	{ "posting", posting_sql, book_fill_postings },
 	{ "day_total", day_total_sql, book_fill_totals },
 	{ "quarantine", quarantine_sql, book_fill_quarantine },

@@ -476,6 +476,26 @@ FROM (
 ) x
 WHERE NOT EXISTS (SELECT FROM trib.tier_had o WHERE o.account = x.account AND o.tier = x.tier OFFSET 0)
 
+-- name: typed(holders, seqs, accounts, types)
+-- Fails if a top-up names a type that its account never had (G19). Offline stores may each have opened the account
+-- with a type of their own, so the types of all openings count.
+SELECT trib.refuse('the top-up names a type that its account does not have')
+FROM unnest(@holders::int4[], @seqs::int8[], @accounts::uuid[], @types::text[]) AS d(holder, seq, account, type)
+WHERE CASE
+	WHEN EXISTS (SELECT FROM trib.account a WHERE a.account = d.account AND a.account_type = d.type OFFSET 0)
+	THEN false
+	ELSE NOT EXISTS (
+		SELECT
+		FROM trib.account_entry j
+		WHERE j.of = d.account
+			AND (trib.holder_of(j.store, j.incarnation) <> d.holder OR j.seq < d.seq)
+			-- Kind and field 32 are account_opened, whose field 1 is the type.
+			AND CASE j.kind WHEN 32 THEN trib.field_of(trib.field_of(j.bytes, 32), 1) END
+				= convert_to(d.type, 'UTF8')
+		OFFSET 0
+	)
+END
+
 -- name: posting(stores, business_days, ledger_accounts, parties1, parties2, units, debits, credits)
 INSERT INTO trib.posting AS p
 SELECT *

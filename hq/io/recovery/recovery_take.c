@@ -120,10 +120,14 @@ static void take_ack(const struct hq_stream *s, const Trib__V1__Signed *m, struc
 {
 	const Trib__V1__BookedAck *b;
 
-	if (m != NULL && payload_unpack_booked_ack(a, m->payload.data, m->payload.len, &b) == 0 &&
-	    b->node == s->node && b->incarnation == s->incarnation &&
-	    b->hq_epoch >= recovery_job.epoch && b->seq > s->up.durable.seq &&
-	    is_ours(m, SIGN_DOMAIN_ACK))
+	if (m == NULL || payload_unpack_booked_ack(a, m->payload.data, m->payload.len, &b) < 0 ||
+	    b->node != s->node || b->incarnation != s->incarnation ||
+	    b->seq <= ingest_stream_at(recovery_job.h->ingest, s->index)->booked.seq ||
+	    !is_ours(m, SIGN_DOMAIN_ACK))
+		return;
+	if (b->quarantined == 0)
+		recovery_job.h->recovery->incarnations[s->index].accepted_seq = b->seq;
+	if (b->hq_epoch >= recovery_job.epoch && b->seq > s->up.durable.seq)
 		notice(b->hq_epoch, "ack");
 }
 
