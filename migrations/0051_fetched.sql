@@ -1,2 +1,22 @@
--- schema: 41f5bb749d46ba6792de5632819803ca19851f5bfe8499a657684705f02b1058
--- trib.check_date() ignores down messages whose time was not verified.
+-- schema: 7f4d2d16c85b4b403efa17bc9dc2ade807560101dc291e042242eea3a657f193
+-- Counts a store's own lots and points apart from other issuers' lots. Also, trib.check_date() now ignores down
+-- messages whose time was not verified.
+
+-- From now on, `fen` has only value of other issuers' lots. In trib.away_lot, `fen` has points if the lot is below 0.
+ALTER TABLE trib.away ADD own_fen bigint NOT NULL DEFAULT 0, ADD points bigint NOT NULL DEFAULT 0;
+
+-- Bits 42 to 61 of a lot are its issuer. The low 20 bits of a holder are its store, and the others its incarnation - 1.
+UPDATE trib.away a
+SET fen = a.fen - own.fen, own_fen = own.fen
+FROM (
+	SELECT holder, minute, sum(fen) AS fen
+	FROM trib.away_lot
+	WHERE (lot >> 42) & 1048575 = holder & 1048575
+	GROUP BY holder, minute
+) own
+WHERE (a.store, a.minute, a.incarnation) = (own.holder & 1048575, own.minute, (own.holder >> 20) + 1);
+
+-- For trib.fetched_evidence(), which runs in the transaction of a grant.
+CREATE INDEX ON trib.away_lot (holder, minute);
+
+DROP FUNCTION IF EXISTS trib.away_now(integer);

@@ -214,6 +214,10 @@ BEGIN
 	CASE of_quota
 	WHEN 'fetched' THEN
 		RETURN (trib.away_now(node)).in_day;
+	WHEN 'fetched_own' THEN
+		RETURN (trib.away_now(node)).own_in_day;
+	WHEN 'fetched_points' THEN
+		RETURN (trib.away_now(node)).points_in_day;
 	WHEN 'receipts' THEN
 		RETURN (trib.away_now(node)).receipts_in_hour;
 	WHEN 'card_changes', 'blocks' THEN

@@ -25,6 +25,10 @@ CREATE OR REPLACE FUNCTION trib.holder_of(store integer, incarnation integer) RE
 CREATE OR REPLACE FUNCTION trib.store_of(holder integer) RETURNS integer LANGUAGE sql IMMUTABLE
 	RETURN holder & 1048575;
 
+-- Returns the store that issued a lot of value.
+CREATE OR REPLACE FUNCTION trib.lot_issuer(lot bigint) RETURNS integer LANGUAGE sql IMMUTABLE
+	RETURN ((lot >> 42) & 1048575)::integer;
+
 -- Returns the holder that issued a lot, whose row in trib.holding has the lot's terms. For a lot of incarnation 0,
 -- that is the pool.
 CREATE OR REPLACE FUNCTION trib.lot_holder(lot bigint) RETURNS integer LANGUAGE sql IMMUTABLE

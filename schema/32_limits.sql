@@ -1,12 +1,12 @@
 -- Limits on what a host with valid keys can do, in case it is stolen: how much HQ grants to it, how much it puts back
--- into a lot, and how it dates its entries. "Away" value is value that a store gets from the pool or from other
--- stores.
+-- into a lot, and how it dates its entries. "Away" is what a store gets from the pool or from other stores: value,
+-- points and receipts.
 --
 -- Invariants
 --   B41  A return counts only against a grant of the same lot. Otherwise a host could invent a top-up and return it.
 --   B42  The refunds of a sale put no more into a lot than the sale took from it.
 
--- The grants that count against a store's limit. A new incarnation continues the count, because a host can request
+-- The grants that count against a store's quotas. A new incarnation continues the count, because a host can request
 -- one. Grants to a revoked incarnation do not count, so that a thief's grants do not stop the new host.
 CREATE OR REPLACE VIEW trib.away_counted AS
 	SELECT a.*
@@ -17,27 +17,127 @@ CREATE OR REPLACE VIEW trib.away_counted AS
 		WHERE i.store = a.store AND i.state = 'revoked'
 	);
 
--- Returns a store's quota `fetched` in fen (`most`), and what it was granted in the last day and hour. Without a limit,
--- `most` is HELD_MAX. Counts are kept by the minute, so each window is one minute longer.
--- Minutes that lie more than an hour ahead were counted by a wrong clock, and are ignored.
+-- Returns the quota against which the grant of a lot to a holder counts (IC6, IC7). Lots of points are below 0, and lot
+-- 0 stands for a receipt of another store.
+CREATE OR REPLACE FUNCTION trib.away_quota(lot bigint, holder integer) RETURNS text LANGUAGE sql IMMUTABLE
+	RETURN CASE
+		WHEN lot = 0 THEN 'receipts'
+		WHEN lot < 0 THEN 'fetched_points'
+		WHEN trib.lot_issuer(lot) = trib.store_of(holder) THEN 'fetched_own'
+		ELSE 'fetched'
+	END;
+
+-- Returns what a store was granted in the last day and hour: of other issuers' lots, of its own lots, of points, and of
+-- receipts. Counts are kept by the minute, so each window is one minute longer. Minutes that lie more than an hour
+-- ahead were counted by a wrong clock, and are ignored.
 CREATE OR REPLACE FUNCTION trib.away_now(
-	node integer, OUT most bigint, OUT in_day bigint, OUT in_hour bigint, OUT receipts_in_hour bigint
+	node integer, OUT in_day bigint, OUT in_hour bigint, OUT own_in_day bigint, OUT own_in_hour bigint,
+	OUT points_in_day bigint, OUT points_in_hour bigint, OUT receipts_in_hour bigint
 )
 LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+	hour_ago CONSTANT timestamptz := now() - interval '61 minutes';
 BEGIN
-	SELECT
-		coalesce(trib.store_quota('fetched', node), 2251799813685248),
-		coalesce(sum(fen), 0),
-		coalesce(sum(fen) FILTER (WHERE minute > now() - interval '61 minutes'), 0),
-		coalesce(sum(receipts) FILTER (WHERE minute > now() - interval '61 minutes'), 0)
-	INTO most, in_day, in_hour, receipts_in_hour
+	SELECT coalesce(sum(fen), 0), coalesce(sum(fen) FILTER (WHERE minute > hour_ago), 0),
+		coalesce(sum(own_fen), 0), coalesce(sum(own_fen) FILTER (WHERE minute > hour_ago), 0),
+		coalesce(sum(points), 0), coalesce(sum(points) FILTER (WHERE minute > hour_ago), 0),
+		coalesce(sum(receipts) FILTER (WHERE minute > hour_ago), 0)
+	INTO in_day, in_hour, own_in_day, own_in_hour, points_in_day, points_in_hour, receipts_in_hour
 	FROM trib.away_counted
 	WHERE store = node AND minute BETWEEN now() - interval '1441 minutes' AND now() + interval '1 hour';
 END
 $$;
 
--- Counts slices that are being granted. Lot 0 stands for a receipt of another store. Opens the exception
--- `shop_limit_half` when a store passes half of its daily limit.
+-- Returns what is left of the quotas that apply to value (unit 1) or to points (unit 2). One hour may use half of a
+-- quota. The result is null for a quota without a limit, and for those of the other unit.
+CREATE OR REPLACE FUNCTION trib.away_left(
+	node integer, unit integer, OUT fetched bigint, OUT fetched_own bigint, OUT fetched_points bigint
+)
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+	its_code text := (SELECT code FROM trib.store WHERE store = node);
+	n record := trib.away_now(node);
+	most bigint;
+BEGIN
+	IF unit = 2 THEN
+		most := (trib.quota_in_force('fetched_points', 'store', its_code)).most;
+		fetched_points := least(most - n.points_in_day, most / 2 - n.points_in_hour);
+		RETURN;
+	END IF;
+	most := (trib.quota_in_force('fetched', 'store', its_code)).most;
+	fetched := least(most - n.in_day, most / 2 - n.in_hour);
+	most := (trib.quota_in_force('fetched_own', 'store', its_code)).most;
+	fetched_own := least(most - n.own_in_day, most / 2 - n.own_in_hour);
+END
+$$;
+
+-- Returns the evidence of an exception about the quota `fetched`. `issuers` has the five stores of whose lots the store
+-- was granted most in the last day: it may be the victim of a store that invents top-ups (IC6).
+CREATE OR REPLACE FUNCTION trib.fetched_evidence(node integer) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	WITH largest AS (
+		SELECT trib.lot_issuer(l.lot) AS store, sum(l.fen) AS fen
+		FROM trib.incarnation i
+		JOIN trib.away_lot l ON l.holder = trib.holder_of(i.store, i.incarnation)
+		WHERE i.store = node AND i.state <> 'revoked'
+			AND l.minute BETWEEN now() - interval '1441 minutes' AND now() + interval '1 hour'
+			AND l.fen > 0 AND trib.away_quota(l.lot, l.holder) = 'fetched'
+		GROUP BY 1
+		ORDER BY 2 DESC, 1
+		LIMIT 5
+	)
+	SELECT jsonb_build_object(
+		'granted', (trib.away_now(node)).in_day,
+		'away_limit', trib.store_quota('fetched', node),
+		'issuers', coalesce(
+			jsonb_agg(jsonb_build_object('store', s.code, 'granted', x.fen) ORDER BY x.fen DESC, s.code),
+			'[]'
+		)
+	)
+	FROM largest x
+	JOIN trib.store s USING (store)
+$$;
+
+-- Opens the exception about a store's use of a quota. For `fetched` and `receipts` it has the kind `of_kind`, and a
+-- store has at most one of a kind open. The other quotas have the usual alert. `more` is added to the evidence.
+CREATE OR REPLACE FUNCTION trib.away_alert(of_quota text, node integer, used bigint, of_kind text, more jsonb)
+RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	IF of_quota NOT IN ('fetched', 'receipts') THEN
+		PERFORM trib.quota_alert(of_quota, 'store', code, used, more) FROM trib.store WHERE store = node;
+	ELSIF NOT EXISTS (SELECT FROM trib.exception WHERE kind = of_kind AND store = node AND state = 'open') THEN
+		INSERT INTO trib.exception (kind, store, evidence)
+		VALUES (of_kind, node, more || jsonb_build_object('quota', of_quota)
+			|| CASE of_quota WHEN 'fetched' THEN trib.fetched_evidence(node) ELSE '{}' END);
+	END IF;
+END
+$$;
+
+-- Opens the exception for a want that HQ has refused, because `amount` more would exceed the quota.
+CREATE OR REPLACE FUNCTION trib.note_away_refused(of_quota text, node integer, amount bigint, more jsonb)
+RETURNS void
+LANGUAGE sql AS $$
+	SELECT trib.away_alert(
+		of_quota, node, trib.quota_used(of_quota, 'store', NULL, node) + amount, 'shop_limit_reached', more
+	)
+$$;
+
+-- Opens an exception if the `amount` that was just counted has taken the store to half of its quota.
+CREATE OR REPLACE FUNCTION trib.note_away_half(of_quota text, node integer, amount bigint)
+RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+	most bigint := trib.store_quota(of_quota, node);
+	used bigint := CASE WHEN most IS NOT NULL THEN trib.quota_used(of_quota, 'store', NULL, node) END;
+BEGIN
+	IF used * 2 >= most AND (used - amount) * 2 < most THEN
+		PERFORM trib.away_alert(of_quota, node, used, 'shop_limit_half', '{}');
+	END IF;
+END
+$$;
+
+-- Counts slices and receipts that are being granted; trib.away_quota() explains the lots. Opens an exception when a
+-- store reaches half of a daily quota.
 CREATE OR REPLACE FUNCTION trib.count_away(
 	holders integer[], accounts uuid[], lots bigint[], fens bigint[], granted_at timestamptz DEFAULT now()
 )
@@ -46,7 +146,6 @@ LANGUAGE plpgsql AS $$
 DECLARE
 	at timestamptz := date_trunc('minute', least(granted_at, now()));
 	g record;
-	n record;
 BEGIN
 	WITH old AS (
 		DELETE FROM trib.away_lot WHERE account = ANY (accounts) AND minute < at - interval '1 day'
@@ -59,26 +158,32 @@ BEGIN
 	SET fen = l.fen + excluded.fen;
 
 	FOR g IN
-		SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life, sum(fen)::bigint AS fen,
-			count(*) FILTER (WHERE lot = 0) AS receipts
-		FROM unnest(holders, lots, fens) AS d(holder, lot, fen)
+		SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life,
+			coalesce(sum(fen) FILTER (WHERE quota = 'fetched'), 0)::bigint AS fen,
+			coalesce(sum(fen) FILTER (WHERE quota = 'fetched_own'), 0)::bigint AS own_fen,
+			coalesce(sum(fen) FILTER (WHERE quota = 'fetched_points'), 0)::bigint AS points,
+			count(*) FILTER (WHERE quota = 'receipts') AS receipts
+		FROM unnest(holders, lots, fens) AS d(holder, lot, fen),
+			LATERAL (SELECT trib.away_quota(lot, holder)) q(quota)
 		GROUP BY holder
 	LOOP
 		UPDATE trib.away
-		SET fen = fen + g.fen, receipts = receipts + g.receipts
+		SET fen = fen + g.fen, own_fen = own_fen + g.own_fen, points = points + g.points,
+			receipts = receipts + g.receipts
 		WHERE (store, minute, incarnation) = (g.store, at, g.life);
 		IF NOT FOUND THEN
 			DELETE FROM trib.away WHERE store = g.store AND minute < at - interval '29 days';
-			INSERT INTO trib.away VALUES (g.store, at, g.life, g.fen, g.receipts);
+			INSERT INTO trib.away (store, minute, incarnation, fen, own_fen, points, receipts)
+			VALUES (g.store, at, g.life, g.fen, g.own_fen, g.points, g.receipts);
 		END IF;
-		n := trib.away_now(g.store);
-		IF n.in_day * 2 >= n.most AND (n.in_day - g.fen) * 2 < n.most THEN
-			INSERT INTO trib.exception (kind, store, evidence)
-			SELECT 'shop_limit_half', g.store, jsonb_build_object('granted', n.in_day, 'away_limit', n.most)
-			WHERE NOT EXISTS (
-				SELECT FROM trib.exception
-				WHERE kind = 'shop_limit_half' AND store = g.store AND state = 'open'
-			);
+		IF g.fen > 0 THEN
+			PERFORM trib.note_away_half('fetched', g.store, g.fen);
+		END IF;
+		IF g.own_fen > 0 THEN
+			PERFORM trib.note_away_half('fetched_own', g.store, g.own_fen);
+		END IF;
+		IF g.points > 0 THEN
+			PERFORM trib.note_away_half('fetched_points', g.store, g.points);
 		END IF;
 	END LOOP;
 END
@@ -92,7 +197,7 @@ DECLARE
 	b record;
 BEGIN
 	FOR b IN
-		SELECT account, lot, holder, l.minute,
+		SELECT account, lot, holder, l.minute, trib.away_quota(lot, holder) AS quota,
 			least(
 				l.fen,
 				d.fen + l.fen
@@ -107,7 +212,9 @@ BEGIN
 		SET fen = fen - b.fen
 		WHERE (account, lot, holder, minute) = (b.account, b.lot, b.holder, b.minute);
 		UPDATE trib.away
-		SET fen = fen - b.fen
+		SET fen = fen - CASE b.quota WHEN 'fetched' THEN b.fen ELSE 0 END,
+			own_fen = own_fen - CASE b.quota WHEN 'fetched_own' THEN b.fen ELSE 0 END,
+			points = points - CASE b.quota WHEN 'fetched_points' THEN b.fen ELSE 0 END
 		WHERE (store, minute, incarnation) = (trib.store_of(b.holder), b.minute, (b.holder >> 20) + 1);
 	END LOOP;
 END
@@ -222,7 +329,6 @@ CREATE OR REPLACE FUNCTION trib.count_again(r trib.redo) RETURNS void LANGUAGE s
 	FROM (
 		SELECT r.slices[i][1], r.slices[i][2] + r.slices[i][3]
 		FROM generate_subscripts(r.slices, 1) i
-		WHERE r.slices[i][1] > 0
 		UNION ALL
 		SELECT 0, 0
 		FROM trib.store s

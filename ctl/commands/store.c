@@ -395,10 +395,14 @@ const struct command store_commands[] = {
 	  .en = "Show or change how much value a store may fetch in a day",
 	  .zh = "查看或修改门店每天可调取的余额上限",
 	  .more_en =
-		  "A third of it is for one hour. NEEDED would have been enough for the last 28 days.\n"
+		  "LIMIT is the quota fetched, for value that other stores issued. One hour may use half of it.\n"
+		  "NEEDED would have been enough for the last 28 days. The other columns show fetched_own and\n"
+		  "fetched_points, which tribctl quota set changes.\n"
 		  "Without CODE all stores are shown, and --set changes the chain's default.",
 	  .more_zh =
-		  "一小时内最多调取限额的三分之一。“实际所需”是最近 28 天够用的最低限额。\n不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。" },
+		  "“每日限额”即限额 fetched，针对其他门店发行的储值，一小时内最多用一半。\n"
+		  "“实际所需”是最近 28 天够用的最低限额。本店储值和积分的限额请用 tribctl quota set 修改。\n"
+		  "不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。" },
 	{ .verb = { "incarnations", store_incarnations },
 	  .verb_alias = "lives",
 	  .positions = { { "CODE", true } },

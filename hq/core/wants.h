@@ -41,10 +41,9 @@
  *   W6  HQ recalls nothing if the pool and the reachable stores together cannot meet the want,
  *       unless the want accepts less. A useless recall would take away value that a store could
  *       sell while offline.
- *   W7  A store is granted at most its limit of value in 24 hours, and a third of that in one
- *       hour. It is granted at most WANTS_RECEIPTS_AN_HOUR receipts of other stores in an hour
- *       (more with a high limit). This also holds for concurrent wants, and bounds the damage
- *       that a stolen host can do.
+ *   W7  A store is granted no more than is left of its quotas: for value of other issuers' lots,
+ *       for value of its own lots (IC6), for points (IC7) and for other stores' receipts. This
+ *       also holds for concurrent wants, and bounds the damage that a stolen host can do.
  *   W8  If an account has a PIN, HQ grants or recalls its value only for a want that has the right
  *       PIN. HQ needs no PIN for a lot that the asking store issued, or if that store alone has the
  *       PIN's verifier and has checked the PIN itself. While io checks a PIN (CHECK_PIN), the core
@@ -75,8 +74,6 @@
 #define WANTS_RUNS 8u /* runs of a store's numbers that we remember: one for each start */
 #define WANTS_PATIENCE_MS 60000u /* after it we recall no more from a store that does not answer */
 #define WANTS_TTL_MAX_MS 60000u
-#define WANTS_RECEIPTS_AN_HOUR 60 /* for each WANTS_RECEIPTS_PER of its limit, and at least */
-#define WANTS_RECEIPTS_PER 1000000
 
 struct wants; /* use wants_size() bytes of zeroed memory */
 
@@ -94,8 +91,16 @@ enum wants_alarm {
 	WANTS_ALARM_NOT_TAKEN, /* its entries do not cover what it was granted */
 	WANTS_ALARM_IGNORED, /* it answers no recalls, though it is online */
 	WANTS_ALARM_REPLAYED, /* one of its wants came again; raised once for each link */
-	WANTS_ALARM_LIMIT, /* it was refused by W7 */
+	WANTS_ALARM_LIMIT, /* it was refused by W7; raised again after a grant, or after a minute */
 	WANTS_ALARM_COUNT,
+};
+
+enum wants_quota { /* W7 */
+	WANTS_FETCHED,
+	WANTS_FETCHED_OWN,
+	WANTS_FETCHED_POINTS,
+	WANTS_RECEIPTS,
+	WANTS_QUOTA_COUNT,
 };
 
 enum wants_event_kind {
@@ -121,6 +126,7 @@ struct wants_receipt {
 
 struct wants_asked {
 	uint32_t stream;
+	int32_t store; /* the stream's node */
 	uint64_t id;
 	uint32_t ttl_ms;
 	uint32_t n_uncovered; /* slices in transit to the stream */
@@ -144,13 +150,13 @@ struct wants_holder {
 	uint32_t stream;
 	int64_t amount;
 	bool is_reachable;
+	int64_t own; /* the part of the amount that is value of lots that the asking store issued */
 };
 
-/* What the books say that the asking store was granted, less what it gave back of it. */
+/* What the asking store may still be granted, as the books say; by enum wants_quota. */
 struct wants_away {
-	bool is_counted; /* W7 holds for this want: it is of value, or of another store's receipt */
-	int64_t limit, in_day, in_hour; /* fen */
-	int64_t receipts_in_hour;
+	bool is_limited[WANTS_QUOTA_COUNT]; /* false: there is no limit, or none for this want */
+	int64_t left[WANTS_QUOTA_COUNT];
 };
 
 struct wants_account {
@@ -224,7 +230,7 @@ struct wants_effect {
 	uint32_t want; /* to be copied into the answer */
 	const struct wants_asked *asked; /* all but ALARM; valid until the next step */
 	uint32_t stream;
-	int64_t amount; /* RECALL */
+	int64_t amount; /* RECALL; ALARM_LIMIT: what was refused */
 	uint32_t ttl_ms; /* RECALL, RECALL_RECEIPT: a later answer is of no use */
 	size_t n_moves; /* GRANT */
 	const struct holdings_move *moves; /* of the pool as read; valid until the next step */
@@ -235,6 +241,7 @@ struct wants_effect {
 	size_t n_offline; /* VERDICT: number of stores that did not answer a recall for this want */
 	const uint32_t *offline; /* their streams; valid until the next step */
 	enum wants_alarm alarm;
+	enum wants_quota quota; /* ALARM_LIMIT */
 };
 
 struct wants_effects {
@@ -268,5 +275,8 @@ size_t wants_n(const struct wants *t);
 
 /* The alarm's name, for example "wants_flood"; static. */
 const char *wants_alarm_name(enum wants_alarm a);
+
+/* The quota's name, for example "fetched_own"; static. */
+const char *wants_quota_name(enum wants_quota q);
 
 #endif

@@ -188,12 +188,12 @@ static struct recall *find_recall(struct subject *s, uint32_t stream)
 	return NULL;
 }
 
-static void grant(struct wants *t, struct subject *s, const struct wants_account *a, int64_t amount,
+static void grant(struct wants *t, struct subject *s, const struct wants_account *a,
 		  struct wants_effects *out)
 {
 	struct wants_effect *e = wants_add_for(t, out, WANTS_DO_GRANT, s->first);
 
-	wants_promise(t, s->first, &a->away, amount);
+	wants_promise(t, s->first, wants_amounts_of(t, s->first, a, 0));
 	e->n_moves = t->n_moves;
 	e->moves = t->moves;
 	s->state = SUBJECT_WRITING; /* W1 */
@@ -282,11 +282,13 @@ static int64_t in_reach(const struct wants_asked *asked, const struct wants_acco
 	return here;
 }
 
-/* False: the want has ended, or will be tried again (W7). Nothing is recalled for it then. */
+/* Whether the store may get the chosen moves, and `lacking` more. False: the want has ended, or will
+ * be tried again (W7). Nothing is recalled for it then. */
 static bool may_take(struct wants *t, struct subject *s, const struct wants_account *a,
-		     int64_t amount, struct wants_effects *out)
+		     int64_t lacking, struct wants_effects *out)
 {
-	enum wants_room room = wants_room_for(t, s->first, &a->away, amount, out);
+	enum wants_room room = wants_room_for(t, s->first, &a->away,
+					      wants_amounts_of(t, s->first, a, lacking), out);
 
 	if (room == ROOM_NONE)
 		end_front(t, s, WANTS_LIMIT, out);
@@ -306,12 +308,12 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 					    .today = w->asked.today };
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
 
-	if (!may_take(t, s, a, in_reach(&w->asked, a, here), out))
+	if (!may_take(t, s, a, in_reach(&w->asked, a, 0), out))
 		return;
 	if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
 		wait(t, s, out);
 	else if (here > 0)
-		grant(t, s, a, here, out);
+		grant(t, s, a, out);
 	else
 		end_front(t, s, WANTS_SHORT, out);
 }
@@ -327,10 +329,10 @@ static void judge_value(struct wants *t, struct subject *s, const struct wants_a
 	int64_t most = in_reach(&w->asked, a, here);
 	bool has_hope = most >= need.amount || w->asked.takes_less; /* W6 */
 
-	if (has_hope && !may_take(t, s, a, most < need.amount ? most : need.amount, out))
+	if (has_hope && !may_take(t, s, a, (most < need.amount ? most : need.amount) - here, out))
 		return;
 	if (here == w->asked.shortfall || (here > 0 && is_over(t, w) && w->asked.takes_less)) {
-		grant(t, s, a, here, out);
+		grant(t, s, a, out);
 	} else if (is_over(t, w)) {
 		end_front(t, s, WANTS_SHORT, out);
 	} else if (has_hope && recall(t, s, a, w->asked.shortfall - here, out) > 0) {

@@ -33,8 +33,9 @@ struct want {
 	uint64_t recall_seq; /* 0: not written yet */
 	uint32_t n_moves; /* how often a store said that the receipt is elsewhere */
 	struct pin_verdict pin;
-	uint64_t promised; /* fen or receipts that may be on their way into the books: see wants_limit.c */
-	uint64_t settled_before; /* its stream's `settled` when the books were last asked */
+	/* By quota: what may be on its way into the books (see wants_limit.c), and its stream's
+	 * `settled` when the books were last asked. */
+	uint64_t promised[WANTS_QUOTA_COUNT], settled_before[WANTS_QUOTA_COUNT];
 };
 
 enum subject_state {
@@ -81,7 +82,8 @@ struct wants_stream {
 	bool is_alarmed[WANTS_ALARM_COUNT];
 	uint8_t next_run;
 	struct numbers runs[WANTS_RUNS];
-	uint64_t promised[2], settled[2]; /* running totals of fen, and of receipts */
+	uint64_t promised[WANTS_QUOTA_COUNT], settled[WANTS_QUOTA_COUNT]; /* running totals */
+	uint64_t next_alarm_ms[WANTS_QUOTA_COUNT]; /* no refusal raises an alarm before this time */
 };
 
 #define WANTS_BUCKETS 4096u
@@ -132,11 +134,21 @@ enum wants_room {
 	ROOM_UNKNOWN, /* ask the books again in a moment */
 };
 
-/* Whether the store of want i may be granted so many fen or receipts (W7). */
-enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_away *away,
-			       int64_t amount, struct wants_effects *out);
+/* What a grant counts against each quota. */
+struct wants_amounts {
+	int64_t of[WANTS_QUOTA_COUNT];
+};
 
-void wants_promise(struct wants *t, uint32_t i, const struct wants_away *away, int64_t amount);
+/* What want i counts if it gets the moves of the table, and `lacking` more from the holders in reach.
+ * A holder chooses which lots it returns, so of `lacking` only what is certain counts. */
+struct wants_amounts wants_amounts_of(const struct wants *t, uint32_t i,
+				      const struct wants_account *a, int64_t lacking);
+
+/* Whether the store of want i may be granted so much (W7). */
+enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_away *away,
+			       struct wants_amounts amounts, struct wants_effects *out);
+
+void wants_promise(struct wants *t, uint32_t i, struct wants_amounts amounts);
 
 /* What want i was promised is in the books, or never will be. Call it before each reading, and at the end. */
 void wants_settle(struct wants *t, uint32_t i);

@@ -41,14 +41,17 @@ static bool may_take(struct wants *t, uint32_t i, const struct wants_located *at
 {
 	bool would_move = at->location == WANTS_AT_HQ || (at->location == WANTS_AT_STORE &&
 							  at->stream != t->wants[i].asked.stream);
-	enum wants_room room = wants_room_for(t, i, away, would_move, out);
+	const struct wants_amounts amounts = {
+		.of[WANTS_RECEIPTS] = would_move && away->is_limited[WANTS_RECEIPTS]
+	};
+	enum wants_room room = wants_room_for(t, i, away, amounts, out);
 
 	if (room == ROOM_NONE)
 		wants_verdict(t, i, WANTS_LIMIT, out);
 	else if (room == ROOM_UNKNOWN)
 		wants_receipt_on_failed(t, i, out);
 	else
-		wants_promise(t, i, away, would_move);
+		wants_promise(t, i, amounts);
 	return room == ROOM_ENOUGH;
 }
 

@@ -330,12 +330,15 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 }
 
 /* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
- * top-up would count the rest as spent. */
+ * top-up would count the rest as spent. But a refund or cancel that may leave a points debt does so,
+ * as it would offline. */
 static bool is_at_limit(struct agent *a, const struct agent_command *c, enum code code,
 			const struct till_facts *facts)
 {
 	const struct agent_want *w = agent_want_find(a, c);
 
+	if (code == CODE_OK && facts->need.unit == TRIB__V1__UNIT__UNIT_POINTS)
+		return false;
 	return w != NULL && w->verdict == AGENT_VERDICT_LIMIT &&
 	       (code == CODE_INSUFFICIENT_HERE || facts->need.amount > 0);
 }

@@ -124,8 +124,10 @@ static struct text text_of(enum code c)
 				      "This is above the limit of offline credit.", false };
 	case CODE_SHOP_LIMIT_REACHED:
 		return (struct text){
-			REFUSED, "本店调取额度已用完，请致电总部。",
-			"This store has reached its limit for what other stores hold; call HQ.",
+			REFUSED,
+			"本店调取余额或积分的额度已用完。请改用其他方式收款，并致电总部提高限额。",
+			"This store has reached its limit for fetching value or points. "
+			"Take other payment, and ask HQ to raise the limit.",
 			false
 		};
 	case CODE_PIN_REQUIRED:

@@ -9,7 +9,10 @@ const RELAY = [
 ]
 const HOST = ['请运维人员检查该门店的主机。', 'Ask the sysadmin to look at the store’s host.']
 const LOSS = ['这笔金额由连锁企业承担，请核对。', 'The amount is the chain’s loss. Check it.']
-const LIMIT = ['请致电门店核实，再提高限额或吊销主机。', 'Call the store. Then raise its limit, or revoke its host.']
+const LIMIT = [
+  '请致电门店核实，并检查主要发行店的充值是否属实，再提高限额或吊销主机。',
+  'Call the store, and check that the top-ups of the largest issuers are real. Then raise its limit, or revoke a host.',
+]
 const TAKE_OFF = ['请通过调整余额扣回多出的金额。', 'Take the amounts off by adjusting the balance.']
 
 /* The title, and what is to be done: each in Chinese and in English. */
@@ -178,6 +181,10 @@ export const story = ({ kind, reason }) =>
 
 const fen = text => (/^-?\d+$/.test(text) ? money(Number(text)) : text)
 const reason = text => (REASONS[text] ? t(...REASONS[text]) : text)
+const issuers = text =>
+  JSON.parse(text)
+    .map(({ store, granted }) => `${store}: ${money(granted)}`)
+    .join(t('；', '; ')) || '—'
 const time = text => (Number.isNaN(Date.parse(text)) ? text : local(text))
 
 const EVIDENCE = {
@@ -196,6 +203,7 @@ const EVIDENCE = {
   bonus: ['赠送金', 'Bonus', fen],
   granted: ['已调取', 'Fetched', fen],
   away_limit: ['限额', 'Limit', fen],
+  issuers: ['主要发行店', 'Largest issuers', issuers],
   rules_version: ['规则版本', 'Rules version'],
   proposal: ['提议编号', 'Proposal no.'],
   subject: ['事项', 'About'],

@@ -122,7 +122,8 @@ bool account_view_next(const struct account_view *v, int *row, struct account_pa
 				      .unit = (int32_t)pg_int(r, *row, VIEW_UNIT),
 				      .principal = pg_int(r, *row, VIEW_PRINCIPAL),
 				      .bonus = pg_int(r, *row, VIEW_BONUS),
-				      .wanted = pg_int(r, *row, VIEW_MOVED) };
+				      .wanted = pg_int(r, *row, VIEW_MOVED),
+				      .own = pg_int(r, *row, VIEW_OWN) };
 	(*row)++;
 	return true;
 }
@@ -187,6 +188,13 @@ static void note_holder(struct wants_account *a, const struct wants_holder *h)
 	a->holders[i] = *h;
 }
 
+static void read_quota(const struct account_view *v, int column, enum wants_quota q,
+		       struct wants_away *ret)
+{
+	ret->is_limited[q] = !pg_null(v->rows, v->first, column);
+	ret->left[q] = pg_int(v->rows, v->first, column);
+}
+
 void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
 			 struct account *pool, struct wants_account *ret)
 {
@@ -200,10 +208,10 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	ret->has_pin = pg_bool(v->rows, v->first, VIEW_HAS_PIN);
 	ret->has_only_verifier = pg_null(v->rows, v->first, VIEW_PIN_SEALED) &&
 				 pg_bool(v->rows, v->first, VIEW_IS_HOME);
-	ret->away = (struct wants_away){ .is_counted = !pg_null(v->rows, v->first, VIEW_AWAY_MOST),
-					 .limit = pg_int(v->rows, v->first, VIEW_AWAY_MOST),
-					 .in_day = pg_int(v->rows, v->first, VIEW_AWAY_IN_DAY),
-					 .in_hour = pg_int(v->rows, v->first, VIEW_AWAY_IN_HOUR) };
+	ret->away = (struct wants_away){ 0 };
+	read_quota(v, VIEW_FETCHED_LEFT, WANTS_FETCHED, &ret->away);
+	read_quota(v, VIEW_FETCHED_OWN_LEFT, WANTS_FETCHED_OWN, &ret->away);
+	read_quota(v, VIEW_FETCHED_POINTS_LEFT, WANTS_FETCHED_POINTS, &ret->away);
 	ret->pool = pool;
 	ret->n_holders = 0;
 	for (int i = v->first; i < v->end; i++) {
@@ -222,6 +230,7 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 			    &(struct wants_holder){
 				    .stream = stream->index,
 				    .amount = part.wanted,
+				    .own = part.own,
 				    .is_reachable = streams_is_reachable(v->h, stream) &&
 						    !ingest_is_blocked(v->h->ingest, stream->node,
 								       stream->incarnation, id) });

@@ -66,6 +66,7 @@ struct account_part {
 	int32_t unit;
 	int64_t principal, bonus; /* that can be spent on the reader's day */
 	int64_t wanted; /* what of it the reader wants */
+	int64_t own; /* the part of that whose lots the reader issued */
 };
 
 /* The next part, in the order of nodes; false after the last. *row is v->first for the first call. */

@@ -32,20 +32,17 @@ coalesce(r.expires >= w.today, true)
 w.lot IN (r.lot, r.lot & -4611686018427387905)
 
 -- fragment: SUMS
--- For each holder and unit, a row with the sums of what is live, and of what is wanted (`moved`). Slices in transit
--- count for the store that gets them; their lots' terms are in the pool's row.
+-- For each holder and unit, a row with the sums of what is live, of what is wanted (`moved`), and of the part of that
+-- which the reader issued (`own`). Slices in transit count for the store that gets them; their lots' terms are in the
+-- pool's row.
 SELECT r.node, NULL::int8 AS lot, r.unit,
 	least(sum(s.p), {HELD_MAX})::int8 AS principal,
 	least(sum(s.b), {HELD_MAX})::int8 AS bonus,
 	NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,
 	NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,
-	least(sum(CASE
-		WHEN r.unit <> w.unit THEN 0
-		WHEN w.lot = 0 THEN s.p + s.b
-		WHEN {IS_OF_LOT} THEN r.principal + r.bonus
-		ELSE 0
-	END), {HELD_MAX})::int8 AS moved,
-	NULL::text AS entries, NULL::date AS principal_expires
+	least(sum(m.wanted), {HELD_MAX})::int8 AS moved,
+	NULL::text AS entries, NULL::date AS principal_expires,
+	least(sum(CASE trib.lot_issuer(r.lot) WHEN v.reader THEN m.wanted ELSE 0 END), {HELD_MAX})::int8 AS own
 FROM (
 	SELECT h.node, h.unit, h.lot, h.principal, h.bonus, h.expires, h.principal_expires
 	FROM trib.holding h
@@ -61,6 +58,14 @@ CROSS JOIN LATERAL (
 	SELECT CASE WHEN {IS_LIVE} THEN r.principal ELSE 0 END AS p,
 		CASE WHEN {IS_BONUS_LIVE} THEN r.bonus ELSE 0 END AS b
 ) s
+CROSS JOIN LATERAL (
+	SELECT CASE
+		WHEN r.unit <> w.unit THEN 0
+		WHEN w.lot = 0 THEN s.p + s.b
+		WHEN {IS_OF_LOT} THEN r.principal + r.bonus
+		ELSE 0
+	END AS wanted
+) m
 WHERE size.is_read
 GROUP BY r.node, r.unit
 
@@ -81,7 +86,7 @@ END
 -- For a want: the pool's slices that can serve it. The largest ones are enough, however many tiny ones there are,
 -- because a grant has at most HOLDINGS_MAX_MOVES.
 SELECT 0, r.lot, r.unit, {FITTING(principal, issued_principal)}, {FITTING(bonus, issued_bonus)},
-	r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved, NULL, r.principal_expires
+	r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved, NULL, r.principal_expires, NULL
 FROM trib.holding r
 WHERE size.is_read AND r.node = 0 AND r.account = a.account AND r.unit = w.unit AND {HAS_SOME(r)}
 	AND CASE WHEN w.lot <> 0 THEN {IS_OF_LOT} ELSE {IS_LIVE} OR r.bonus > 0 AND {IS_BONUS_LIVE} END
@@ -110,7 +115,7 @@ SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, (
 			)
 		LIMIT 1001
 	) e
-), NULL
+), NULL, NULL
 WHERE w.needs_lots
 
 -- fragment: OR_HAS_MANY_ENTRIES
@@ -152,7 +157,7 @@ SELECT w.n, a.account_type, a.tier,
 	x.node, x.lot, x.unit, x.principal, x.bonus, x.expires - date '1970-01-01', x.issuer,
 	(extract(epoch FROM x.issued_at) * 1000)::int8, x.issued_principal, x.issued_bonus, x.moved, x.entries,
 	x.principal_expires - date '1970-01-01', NOT size.is_read, terms.hq_bears, terms.issuer_bears,
-	away.most, away.in_day, away.in_hour
+	x.own, away.fetched, away.fetched_own, away.fetched_points
 FROM unnest(@accounts::uuid[], @readers::int[], @needs_lots::bool[], @units::int[], @lots::int8[], @days::int[])
 	WITH ORDINALITY AS v(account, reader, needs_lots, unit, lot, today, n)
 LEFT JOIN trib.card_state card ON card.card = v.account
@@ -165,7 +170,7 @@ JOIN trib.store home ON home.store = a.home_store
 LEFT JOIN trib.pin_count pin ON pin.account = a.account
 LEFT JOIN trib.standing st ON st.account = a.account
 LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'
-CROSS JOIN LATERAL trib.away_now(CASE v.unit WHEN 1 THEN v.reader END) away
+CROSS JOIN LATERAL trib.away_left(v.reader, CASE WHEN v.unit IN (1, 2) THEN v.unit END) away
 CROSS JOIN LATERAL (
 	-- An account with more rows than these is crowded, and only a patient caller gets its slices. Few members
 	-- top up so often in ten years.
@@ -201,7 +206,7 @@ ORDER BY w.n, x.node
 --   pin_lock_ms, is_home, has_member, home_store, points_passed, account, cards, merged_into, pin_no, needs_pin,
 --   old_system_code, is_sent_back, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
---   principal_expires, is_crowded, hq_bears, issuer_bears, away_most, away_in_day, away_in_hour
+--   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left
 -- The other variants have the same columns.
 {VIEW(-, -, -)}
 

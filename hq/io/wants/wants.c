@@ -81,6 +81,7 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 	struct wants_asked *a = &ev.asked;
 
 	*a = (struct wants_asked){ .stream = s->index,
+				   .store = s->node,
 				   .id = w->id,
 				   .ttl_ms = w->ttl_ms,
 				   .n_uncovered = ingest_n_transits(hq_wants.h->ingest, s->index),

@@ -213,6 +213,29 @@ static void do_recall_receipt(const struct wants_effect *e)
 	hq_wants_write(&w, &m);
 }
 
+static void on_refusal_noted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct log_value v;
+
+	(void)ctx;
+	(void)rows;
+	if (err < 0)
+		log_event(LOG_LEVEL_ERROR, "exception_not_written", "message=%s",
+			  log_quote(&v, message));
+}
+
+static void note_refusal(const struct wants_effect *e, const struct hq_stream *s,
+			 const char *evidence)
+{
+	char store[16], amount[24];
+
+	snprintf(store, sizeof(store), "%d", s->node);
+	snprintf(amount, sizeof(amount), "%lld", (long long)e->amount);
+	db_query(hq_wants.h->db, "SELECT trib.note_away_refused($1, $2, $3, $4)", 4,
+		 (const char *const[]){ wants_quota_name(e->quota), store, amount, evidence },
+		 on_refusal_noted, NULL);
+}
+
 static void do_alarm(const struct wants_effect *e)
 {
 	const struct hq_stream *s = hq_wants.h->streams[e->stream];
@@ -223,7 +246,10 @@ static void do_alarm(const struct wants_effect *e)
 		  s->incarnation, s->region);
 	snprintf(evidence, sizeof(evidence), "{\"incarnation\":%u,\"region\":%d}", s->incarnation,
 		 s->region);
-	exception_open(hq_wants.h, name, s->node, evidence);
+	if (e->alarm == WANTS_ALARM_LIMIT)
+		note_refusal(e, s, evidence);
+	else
+		exception_open(hq_wants.h, name, s->node, evidence);
 }
 
 void hq_wants_do(const struct wants_effect *e, const struct account_view *view)

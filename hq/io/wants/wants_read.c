@@ -199,9 +199,8 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 		s = streams_of_holder(h, holder);
 		ev.located.incarnation = (uint32_t)pg_int(rows, 0, BY_NUMBER_INCARNATION);
 		ev.located.seq = (uint64_t)pg_int(rows, 0, BY_NUMBER_SEQ);
-		ev.away.is_counted = !pg_null(rows, 0, BY_NUMBER_RECEIPTS_IN_HOUR);
-		ev.away.receipts_in_hour = pg_int(rows, 0, BY_NUMBER_RECEIPTS_IN_HOUR);
-		ev.away.limit = pg_int(rows, 0, BY_NUMBER_MOST);
+		ev.away.is_limited[WANTS_RECEIPTS] = !pg_null(rows, 0, BY_NUMBER_RECEIPTS_LEFT);
+		ev.away.left[WANTS_RECEIPTS] = pg_int(rows, 0, BY_NUMBER_RECEIPTS_LEFT);
 		if (holder == 0)
 			ev.located.location = WANTS_AT_HQ;
 		if (s != NULL) {

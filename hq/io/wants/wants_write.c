@@ -96,7 +96,7 @@ static void add_away(struct sqltext *columns, const struct wants_write *x, int64
 	sqltext_item_int(&columns[3], fen);
 }
 
-/* Count the grants against their stores' limits (W7). */
+/* Count the grants against their stores' quotas (W7). */
 static void count_away(const struct wants_write *x, struct down_op *op)
 {
 	struct book_statement s = { .sql = "SELECT trib.count_away($1, $2, $3, $4)",
@@ -112,7 +112,8 @@ static void count_away(const struct wants_write *x, struct down_op *op)
 		for (size_t i = 0; i < n_slices(x); i++) {
 			const Trib__V1__SliceEffect *f = x->message->grant->slices[i];
 
-			if (f->unit == TRIB__V1__UNIT__UNIT_VALUE)
+			if (f->unit == TRIB__V1__UNIT__UNIT_VALUE ||
+			    f->unit == TRIB__V1__UNIT__UNIT_POINTS)
 				add_away(columns, x, f->lot, f->principal + f->bonus);
 		}
 	}

@@ -102,7 +102,7 @@ class AtTheTill(IncarnationsCase):
         card, own = self.card(self.other, 5000), self.card(self.host, 100000)
         self.wait_for(self.other)
         self.wait_for(self.host)
-        self.limit("--set", "3000", *REASON)
+        self.limit("--set", "2000", *REASON)
         self.sell(self.host, card, 1000)
         self.assertEqual(self.sell(self.host, card, 1, "shop_limit_reached")["error"]["contact"], "Ms Lin, 555 0100")
         self.sell(self.host, own, 100000)
@@ -110,17 +110,19 @@ class AtTheTill(IncarnationsCase):
         top_up = self.top_up(self.host, own, 900)
         self.refund(self.other, self.sell(self.other, own, 400))
         self.wait_for(self.other)
+        self.chain.set_quota("fetched_own", 0, store=self.code)
         self.refund(self.host, top_up, "shop_limit_reached", card_no=own)  # and not: 500 paid out
+        self.chain.set_quota("fetched_own", "default", store=self.code)
         self.assertEqual(self.limit(self.code, "--set", "9000", *REASON), {
-            "store": self.code, "away_limit": 9000, "by_default": False, "needed": 3000, "last_day": 1000,
-            "last_hour": 1000})
+            "store": self.code, "away_limit": 9000, "by_default": False, "needed": 2000, "last_day": 1000,
+            "last_hour": 1000, "own_limit": None, "own_last_day": 0, "points_limit": None, "points_last_day": 0})
         self.assertEqual(self.refund(self.host, top_up, card_no=own)["amount"], 900)
-        self.assertEqual(self.limit(self.code, "--set", "default", *REASON)["away_limit"], 3000)
+        self.assertEqual(self.limit(self.code, "--set", "default", *REASON)["away_limit"], 2000)
 
         self.wait_for(self.host)
         self.sell(self.replace(), card, 1000, "shop_limit_reached")
         self.sell(self.replace("--stolen"), card, 1000, "shop_limit_reached")  # the first host took it
-        self.prove("shop_limit_reached")
+        self.prove("quota_exceeded", "shop_limit_half", "shop_limit_reached")
 
 
 class Table(WantsCase):
@@ -163,27 +165,29 @@ class Table(WantsCase):
 
     def pass_hours(self, hours):
         self.chain.sql("WITH d AS (DELETE FROM trib.away RETURNING *) INSERT INTO trib.away SELECT store,"
-                       f" minute - interval '{hours} hours', incarnation, fen, receipts FROM d ORDER BY minute")
+                       f" minute - interval '{hours} hours', incarnation, fen, receipts, own_fen, points"
+                       " FROM d ORDER BY minute")
 
     def test_400_cards_at_once_and_a_restart(self):
         cards, got = [f"many{i}" for i in range(400)], 0
-        self.fill_pool(cards, 10000)
+        self.fill_pool(cards, 11000)
         for some in (cards[:200], cards[200:]):  # a store may have 256 wants under way
-            got += sum([self.gets(want) for want in [self.thief.want(card, 10000, 60000) for card in some]])
-        self.assertEqual(got, 33)
+            got += sum([self.gets(want) for want in [self.thief.want(card, 11000, 60000) for card in some]])
+        self.assertEqual(got, 45)
         self.restart_hq()
-        self.assertEqual([self.takes(cards[-1], fen) for fen in (3334, 3333, 1)], [False, True, False])
-        self.ends_with("shop_limit_reached")
+        self.assertEqual([self.takes(cards[-1], fen) for fen in (5001, 5000, 1)], [False, True, False])
+        self.ends_with("shop_limit_half", "shop_limit_reached")
 
     def test_only_what_was_granted_counts_as_returned(self):
         lot, thief = self.pool("back", 500000), self.thief
-        self.assertTrue(self.takes("back", 333333))
+        self.pool("back more", 1000)
+        self.assertTrue(self.takes("back", 500000))
         thief.apply()
         thief.give_back("back", thief.top_up("back", 90000), 90000)
         thief.give_back("back", lot, 700)
         thief.sync()
-        self.assertEqual([self.takes("back", fen) for fen in (701, 700)], [False, True])
-        self.ends_with("shop_limit_reached")
+        self.assertEqual([self.takes("back more", fen) for fen in (701, 700)], [False, True])
+        self.ends_with("shop_limit_half", "shop_limit_reached")
 
     @pytest.mark.slow(seconds=15)
     def test_60_days_just_below_the_limit_do_not_raise_it(self):

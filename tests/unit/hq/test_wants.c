@@ -152,6 +152,54 @@ static void the_rest_is_recalled_from_holders_in_reach(void **state)
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 1000);
 }
 
+static void limit(struct wants_fixture *d, enum wants_quota q, int64_t left)
+{
+	d->account.away.is_limited[q] = true;
+	d->account.away.left[q] = left;
+}
+
+static void assert_refused_by(struct wants_fixture *d, enum wants_quota q)
+{
+	assert_int_equal(d->fx.n, 2);
+	assert_int_equal(d->fx.list[0].alarm, WANTS_ALARM_LIMIT);
+	assert_int_equal(d->fx.list[0].quota, q);
+	assert_int_equal(d->fx.list[1].verdict, WANTS_LIMIT);
+}
+
+static void nothing_is_recalled_that_a_quota_would_refuse(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	d->account.holders[0].own = 600;
+	limit(d, WANTS_FETCHED, 100);
+	limit(d, WANTS_FETCHED_OWN, 1000);
+	ask(d, value(1, 7, 701));
+	read_it(d);
+	assert_refused_by(d, WANTS_FETCHED);
+	ask(d, value(1, 8, 700));
+	read_it(d);
+	only(d, WANTS_DO_RECALL);
+}
+
+static void a_refusal_raises_an_alarm_again_after_a_minute(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	fill_pool(d, 1000);
+	limit(d, WANTS_FETCHED, 0);
+	ask(d, value(1, 7, 100));
+	read_it(d);
+	assert_refused_by(d, WANTS_FETCHED);
+	ask(d, value(1, 8, 100));
+	read_it(d);
+	only(d, WANTS_DO_VERDICT);
+	d->now_ms += 60000;
+	ask(d, value(1, 9, 100));
+	read_it(d);
+	assert_refused_by(d, WANTS_FETCHED);
+}
+
 static void fail_recall(struct wants_fixture *d, uint32_t stream)
 {
 	assert_int_equal(only(d, WANTS_DO_RECALL)->stream, stream);
@@ -516,6 +564,8 @@ int main(void)
 		TEST(a_want_that_cannot_be_met_holds_up_nobody),
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
+		TEST(nothing_is_recalled_that_a_quota_would_refuse),
+		TEST(a_refusal_raises_an_alarm_again_after_a_minute),
 		TEST(a_recall_that_fails_is_retried_after_the_other_holders),
 		TEST(a_want_ends_as_short_when_its_time_is_over),
 		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),

@@ -112,8 +112,9 @@ void fill_pool(struct wants_fixture *d, int64_t principal)
 
 void add_holder(struct wants_fixture *d, uint32_t stream, int64_t amount, bool is_reachable)
 {
-	d->account.holders[d->account.n_holders++] =
-		(struct wants_holder){ stream, amount, is_reachable };
+	d->account.holders[d->account.n_holders++] = (struct wants_holder){
+		.stream = stream, .amount = amount, .is_reachable = is_reachable
+	};
 }
 
 int64_t granted(const struct wants_effect *e)

@@ -12,16 +12,25 @@
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/api/stores/limits.sql.h"
 
+static json_t *most_json(const PGresult *r, int row, int column)
+{
+	return pg_null(r, row, column) ? json_null() : json_integer(pg_int(r, row, column));
+}
+
 static json_t *limit_json(struct hqd *h, const PGresult *r, int row)
 {
 	(void)h;
-	return json_pack("{s:s, s:I, s:b, s:I, s:I, s:I}", "store",
+	return json_pack("{s:s, s:o, s:b, s:I, s:I, s:I, s:o, s:I, s:o, s:I}", "store",
 			 pg_text(r, row, LIMITS_STORE_CODE), "away_limit",
-			 (json_int_t)pg_int(r, row, LIMITS_MOST), "by_default",
+			 most_json(r, row, LIMITS_MOST), "by_default",
 			 pg_bool(r, row, LIMITS_IS_DEFAULT), "needed",
 			 (json_int_t)pg_int(r, row, LIMITS_NEEDED), "last_day",
 			 (json_int_t)pg_int(r, row, LIMITS_IN_DAY), "last_hour",
-			 (json_int_t)pg_int(r, row, LIMITS_IN_HOUR));
+			 (json_int_t)pg_int(r, row, LIMITS_IN_HOUR), "own_limit",
+			 most_json(r, row, LIMITS_OWN_MOST), "own_last_day",
+			 (json_int_t)pg_int(r, row, LIMITS_OWN_IN_DAY), "points_limit",
+			 most_json(r, row, LIMITS_POINTS_MOST), "points_last_day",
+			 (json_int_t)pg_int(r, row, LIMITS_POINTS_IN_DAY));
 }
 
 static void on_limits(void *ctx, int err, const PGresult *rows, const char *message)

@@ -1,15 +1,18 @@
 -- include: hq/io/approvals/approvals.sql
 
 -- name: limits(store)
--- columns: store_code, most, is_default, in_day, in_hour, needed
--- A store's away limit and its use; if @store is '', those of all stores that are not closed. `needed` is the lowest
--- limit that would have allowed what the store was granted in four weeks. One hour may use a third of the limit.
-SELECT s.code, n.most, q.subject IS DISTINCT FROM s.code, n.in_day, n.in_hour, (
+-- columns: store_code, most, is_default, in_day, in_hour, own_most, own_in_day, points_most, points_in_day, needed
+-- A store's quotas `fetched`, `fetched_own` and `fetched_points`, and their use; if @store is '', those of all stores
+-- that are not closed. A null limit means none. `needed` is the lowest limit of `fetched` that would have allowed what
+-- the store was granted in four weeks. One hour may use half of the limit.
+SELECT s.code, q.most, q.subject IS DISTINCT FROM s.code, n.in_day, n.in_hour,
+	trib.quota_limit('fetched_own', 'store', s.code) AS own_most, n.own_in_day,
+	trib.quota_limit('fetched_points', 'store', s.code) AS points_most, n.points_in_day, (
 	SELECT max(needed)
 	FROM (
 		SELECT greatest(
 			sum(fen) OVER (w RANGE '24 hours' PRECEDING),
-			3 * sum(fen) OVER (w RANGE '1 hour' PRECEDING)
+			2 * sum(fen) OVER (w RANGE '1 hour' PRECEDING)
 		) AS needed
 		FROM trib.away_counted a
 		WHERE a.store = s.store AND minute > now() - interval '28 days'
