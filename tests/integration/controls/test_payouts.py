@@ -131,7 +131,7 @@ class Refunds(OneStore):
 class Cancels(OneStore):
     """IC3."""
 
-    def test_another_cashier_s_cancel_leaves_the_top_up_standing(self):
+    def test_the_top_up_stands_after_another_cashier_s_cancel(self):
         card = self.card()
         body = card.top_up_of(1000)
         card.done("/v1/top-ups", body)
