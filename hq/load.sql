@@ -2,8 +2,8 @@
 
 -- name: insert_chain(chain '\x%s', hq_epoch %u, hq_sign_key '\x%s', is_new %s)
 -- Only a data folder that has never kept books may begin new ones.
-INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness)
-SELECT @chain, 'tributary', @hq_epoch, @hq_sign_key, trib.witness()
+INSERT INTO trib.chain (chain, name, hq_epoch, hq_sign_key, witness, database_id)
+SELECT @chain, 'tributary', @hq_epoch, @hq_sign_key, trib.witness(), trib.database_id()
 WHERE @is_new
 ON CONFLICT DO NOTHING
 
@@ -14,11 +14,13 @@ FROM trib.chain
 ON CONFLICT DO NOTHING
 
 -- name: books
--- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted
+-- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted,
+--   is_same_database
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
-	witness IS DISTINCT FROM trib.witness() AS is_doubted
+	witness IS DISTINCT FROM trib.witness() AS is_doubted,
+	(database_id = trib.database_id()) IS TRUE AS is_same_database
 FROM trib.chain
 
 -- name: regions

@@ -190,6 +190,7 @@ hq_sources = hq_book_statements + files(
   'io/relays/relays_status.c',
   'io/relays/roster.c',
   'io/rule_sets.c',
+  'io/last_message.c',
   'io/sealing.c',
   'io/streams.c',
   'io/users/rights.c',

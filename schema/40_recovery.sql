@@ -14,10 +14,32 @@ CREATE OR REPLACE FUNCTION trib.witness() RETURNS text LANGUAGE sql STABLE AS $$
 	SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), pg_relation_filepath('trib.chain'))
 $$;
 
--- Skips 1024 store numbers `times` times, and cancels all unused enrollment codes. After a restore, stores may have
--- been enrolled, and codes used, that this database does not know. Returns how many codes it has cancelled.
+-- Returns the cluster's system identifier, its timeline and the file of one table, or null if the role may not read
+-- them. Unlike the witness, this text survives a restart of the server. It changes when a dump or a backup with WAL
+-- archive is restored, or a standby is promoted. It does not change when a copy of the cluster's files is put back.
+-- The timeline is the first part of a WAL file's name; pg_control_checkpoint() shows a promotion only later.
+CREATE OR REPLACE FUNCTION trib.database_id() RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+	RETURN concat_ws(
+		' ',
+		(pg_control_system()).system_identifier,
+		left(pg_walfile_name(pg_current_wal_lsn()), 8),
+		pg_relation_filepath('trib.chain')
+	);
+EXCEPTION WHEN insufficient_privilege THEN
+	RETURN NULL;
+END
+$$;
+
+-- Skips 1024 store numbers `times` times.
+CREATE OR REPLACE FUNCTION trib.skip_store_numbers(times integer) RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.chain SET first_store = greatest(first_store, (SELECT max(store) FROM trib.store)) + 1024 * times
+$$;
+
+-- Skips store numbers `times` times, and cancels all unused enrollment codes. After a restore, stores may have been
+-- enrolled, and codes used, that this database does not know. Returns how many codes it has cancelled.
 CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGUAGE sql AS $$
-	UPDATE trib.chain SET first_store = greatest(first_store, (SELECT max(store) FROM trib.store)) + 1024 * times;
+	SELECT trib.skip_store_numbers(times);
 
 	WITH c AS (
 		UPDATE trib.enroll_code
@@ -39,7 +61,10 @@ DECLARE
 	was integer := (SELECT hq_epoch FROM trib.chain);
 	codes bigint;
 BEGIN
-	UPDATE trib.chain SET witness = trib.witness(), is_set_back = set_back, leave = allowed, untold = holders;
+	UPDATE trib.chain
+	SET witness = trib.witness(), database_id = trib.database_id(), is_set_back = set_back, leave = allowed,
+		untold = holders;
+
 	IF epoch <= was THEN
 		RETURN;
 	END IF;
@@ -525,4 +550,17 @@ CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) 
 	INSERT INTO trib.resumed (leave, reason) SELECT allowed, why FROM trib.skip_numbers(1);
 
 	UPDATE trib.chain SET leave = allowed, first_rules = greatest(first_rules, rules)
+$$;
+
+-- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it
+-- skips store numbers, and rule versions below `rules`, but enrollment codes stay valid. It skips only once for each
+-- outage of a region. Otherwise a machine that restarts again and again would use up the store numbers.
+CREATE OR REPLACE FUNCTION trib.skip_for_regions(regions integer[], rules bigint) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.region SET is_skipped = true WHERE region = ANY (regions) AND NOT is_skipped;
+	IF FOUND THEN
+		PERFORM trib.skip_store_numbers(1);
+		UPDATE trib.chain SET first_rules = greatest(first_rules, rules);
+	END IF;
+END
 $$;

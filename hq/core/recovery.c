@@ -91,6 +91,7 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		(l->spooled_seq < t->spooled_seq || (t->is_home && l->host_seq < t->host_seq));
 	if (l->spooled_seq < t->spooled_seq)
 		l->spooled_seq = t->spooled_seq;
+	m->start.is_loss_reported |= t->down_seq > books_of(m, stream)->down_seq;
 	if (!t->is_home)
 		return;
 	l->host_seq = t->host_seq;
@@ -265,6 +266,35 @@ static void apply_override(struct recovery *m, uint64_t now_ms)
 		m->incarnations[i].spooled_seq = m->incarnations[i].host_seq = 0;
 }
 
+enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited)
+{
+	if (!m->start.is_same_database)
+		return RECOVERY_OBSTACLE_OTHER_DATABASE;
+	if (!m->start.has_last_message)
+		return RECOVERY_OBSTACLE_MESSAGE_MISSING;
+	if (m->start.is_loss_reported)
+		return RECOVERY_OBSTACLE_LOSS_REPORTED;
+	return 2 * n_awaited > m->start.n_relays ? RECOVERY_OBSTACLE_FEW_RELAYS :
+						   RECOVERY_OBSTACLE_NONE;
+}
+
+/* Some host is always offline. If no relay reports lost messages, the books count as verified, and
+ * only that host's down log stays closed. After a plain restart, the same goes for a whole region
+ * (MD6). A relay that is linked must finish its report first. */
+static struct recovery_step end_asking(struct recovery *m, const struct survey *v,
+				       unsigned n_awaited)
+{
+	bool is_plain_restart = !v->is_lacking &&
+				recovery_find_obstacle(m, n_awaited) == RECOVERY_OBSTACLE_NONE;
+
+	if (n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE ||
+	    (is_plain_restart && m->start.has_skipped))
+		m->state = RECOVERY_VERIFIED;
+	else if (is_plain_restart)
+		return step(RECOVERY_DO_SKIP_NUMBERS, 0);
+	return step(RECOVERY_WAIT, 0);
+}
+
 struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint64_t now_ms)
 {
 	struct survey v;
@@ -278,11 +308,8 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 	if (m->state == RECOVERY_RECOVERING && v.is_lacking &&
 	    now_ms < m->moved_ms + RECOVERY_GRACE_MS)
 		is_gathering = true;
-	/* Some host is always offline. If no relay reports lost messages, the books count as
-	 * verified, and only that host's down log stays closed. */
-	if (m->state == RECOVERY_ASKING && !is_gathering &&
-	    (n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE))
-		m->state = RECOVERY_VERIFIED;
+	if (m->state == RECOVERY_ASKING && !is_gathering)
+		next = end_asking(m, &v, n_awaited);
 	is_gathering &= !recovery_may_decide(m);
 	ingest_pause(m->ingest, is_gathering);
 	m->is_gathering = is_gathering;

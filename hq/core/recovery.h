@@ -13,6 +13,9 @@
  *    │      └──────── GOING_ON                     │
  *    └─────────────────────────────────────────────┘
  *
+ * A plain restart of PostgreSQL also leads to ASKING. If nothing points to a restore, HQ then
+ * needs neither all reports nor a confirmation (MD6).
+ *
  * Relays and stores send the lost messages back, and HQ appends them to their down log at once.
  * HQ books the grants among them again in the order of the log, each as soon as the books know
  * its lots or hold its receipt. This may take the pool below zero, until the entries that had
@@ -32,7 +35,11 @@
  *       can make progress, and when no node that may have the missing data is offline. An
  *       operator can override the second condition by giving up on those nodes.
  *   MD5 An operator's confirmation takes effect within RECOVERY_PATIENCE_MS, whatever a host or a
- *       relay claims to have. Otherwise a dishonest node could delay the recovery for ever. */
+ *       relay claims to have. Otherwise a dishonest node could delay the recovery for ever.
+ *   MD6 HQ leaves ASKING without a relay's report and without a confirmation only if nothing in
+ *       `enum recovery_obstacle` applies, and only after it has skipped the store numbers and rule
+ *       versions that this relay may know. The down logs of that relay stay closed (MD2). So if
+ *       the database was restored after all, the relay can still hand back what it has. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -54,6 +61,22 @@ enum recovery_override { /* what an operator has confirmed */
 	RECOVERY_OVERRIDE_GIVE_UP, /* also to end the recovery without their data */
 };
 
+enum recovery_obstacle { /* why HQ must wait for a relay that has not reported (MD6) */
+	RECOVERY_OBSTACLE_NONE,
+	RECOVERY_OBSTACLE_OTHER_DATABASE,
+	RECOVERY_OBSTACLE_MESSAGE_MISSING,
+	RECOVERY_OBSTACLE_LOSS_REPORTED,
+	RECOVERY_OBSTACLE_FEW_RELAYS, /* fewer than half of them have reported */
+};
+
+struct recovery_start { /* what HQ knows of its start; zero: it waits for all relays */
+	bool is_same_database; /* system identifier, timeline and table file are as before */
+	bool has_last_message; /* the database has the down message that HQ last noted as sent */
+	unsigned n_relays; /* that HQ asks */
+	bool is_loss_reported; /* a relay has claimed more of a down log than the books have */
+	bool has_skipped; /* RECOVERY_DO_SKIP_NUMBERS is committed */
+};
+
 struct recovery_incarnation { /* by ingest's index of the stream; zero: all is verified */
 	/* As the database has it. */
 	uint64_t redo_seq; /* the first message that is back, but not booked */
@@ -72,6 +95,7 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 struct recovery {
 	struct ingest *ingest; /* borrowed */
 	enum recovery_state state;
+	struct recovery_start start;
 	enum recovery_override override;
 	enum recovery_override timed_override; /* the one that was given at override_ms */
 	uint64_t override_ms;
@@ -94,6 +118,7 @@ enum recovery_step_kind {
 	RECOVERY_DO_PASS_DEBTS, /* pass on the points debt of fenced incarnations */
 	RECOVERY_DO_SETTLE, /* fill the pool where it is below zero: with stranded value, or as a loss */
 	RECOVERY_DO_END_LOG, /* append `Ended` for the stream */
+	RECOVERY_DO_SKIP_NUMBERS, /* skip store numbers and rule versions, then set start.has_skipped */
 };
 
 struct recovery_step {
@@ -121,6 +146,10 @@ void recovery_hold(struct recovery *m);
  * number of relays that have not reported yet. A step must have ended before the next call. If
  * it changed the books or failed, raise n_changes. */
 struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint64_t now_ms);
+
+/* What keeps HQ in ASKING while n_awaited relays have not reported. If several obstacles apply,
+ * returns the first of them. */
+enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited);
 
 /* The first entry after the incarnation's next fence; 0: no fence is due. */
 uint64_t recovery_next_fence(const struct recovery_incarnation *l, bool *ret_is_revocation);

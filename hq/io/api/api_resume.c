@@ -7,8 +7,6 @@
 #include "hq/io/down/rules.h"
 #include "hq/io/recovery/recovery_job.h"
 
-#define SKIPPED_RULES 100u /* versions that offline nodes may have received */
-
 struct resuming {
 	struct book_op op;
 	struct hqd *h;
@@ -52,7 +50,7 @@ static void resume(struct hqd *h, struct http_request *req, enum recovery_overri
 				.override = override };
 	sqltext_addf(&x->number, "%d", (int) override);
 	sqltext_add(&x->reason, reason);
-	h->first_rules = rules_next_version(h) + SKIPPED_RULES;
+	h->first_rules = rules_next_version(h) + RECOVERY_SKIPPED_RULES;
 	sqltext_addf(&x->first_rules, "%llu", (unsigned long long)h->first_rules);
 	x->op.statements[0] = (struct book_statement){
 		.sql = "SELECT trib.resume($1::int4, $2, $3::int8)",

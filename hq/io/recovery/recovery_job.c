@@ -5,6 +5,8 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/rules.h"
+#include "hq/io/last_message.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/cards.h"
@@ -104,6 +106,11 @@ static void load_first(struct hqd *h, const PGresult *chain)
 			(enum recovery_override)pg_int(chain, 0, PQfnumber(chain, "leave"));
 	describe(&recovery_job.saved);
 	relays_await(h);
+	h->recovery->start = (struct recovery_start){
+		.is_same_database = pg_bool(chain, 0, PQfnumber(chain, "is_same_database")),
+		.has_last_message = !last_message_is_missing(h),
+		.n_relays = relays_count_awaited(h),
+	};
 }
 
 void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *incarnations)
@@ -113,7 +120,8 @@ void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *inc
 		load_incarnation(h, incarnations, i);
 	if (!h->is_ready)
 		load_first(h, chain);
-	if (pg_bool(chain, 0, PQfnumber(chain, "is_doubted")))
+	if (pg_bool(chain, 0, PQfnumber(chain, "is_doubted")) ||
+	    !pg_bool(chain, 0, PQfnumber(chain, "is_same_database")))
 		sqltext_finish(&recovery_job.saved);
 	h->recovery->was_restored = h->hq_epoch > 1;
 	h->recovery->n_changes++;
@@ -148,6 +156,60 @@ static bool is_unsaved(void)
 	return recovery_job.h->recovery->state != RECOVERY_ASKING &&
 	       (recovery_job.saved.data == NULL ||
 		strcmp(recovery_job.saved.data, recovery_job.saving.data) != 0);
+}
+
+/* ---- a restart while a region is offline (MD6) ---- */
+
+static int fill_skip(struct down_op *op)
+{
+	const struct hqd *h = recovery_job.h;
+	struct sqltext regions = { 0 }, first_rules = { 0 };
+
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_awaited)
+			sqltext_item_int(&regions, r->region);
+	}
+	sqltext_array_end(&regions);
+	sqltext_addf(&first_rules, "%llu",
+		     (unsigned long long)rules_next_version(h) + RECOVERY_SKIPPED_RULES);
+	down_op_statement(op, &(struct book_statement){
+				      .sql = "SELECT trib.skip_for_regions($1::int4[], $2::int8)",
+				      .n_params = 2,
+				      .values = { regions.data, first_rules.data },
+				      .want_rows = 1 });
+	sqltext_finish(&regions);
+	sqltext_finish(&first_rules);
+	recovery_job.must_reload = true;
+	return 0;
+}
+
+static void on_skipped(void)
+{
+	recovery_job.h->recovery->start.has_skipped = true;
+}
+
+static const struct recovery_job_task skip = { .fill = fill_skip, .committed = on_skipped };
+
+/* Log that HQ continues without some relays, or why it waits for them. */
+static void log_asking(const struct recovery *m, unsigned n_awaited)
+{
+	static const char *const names[] = {
+		[RECOVERY_OBSTACLE_OTHER_DATABASE] = "other_database",
+		[RECOVERY_OBSTACLE_MESSAGE_MISSING] = "message_missing",
+		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "loss_reported",
+		[RECOVERY_OBSTACLE_FEW_RELAYS] = "few_relays",
+	};
+	enum recovery_obstacle obstacle = recovery_find_obstacle(m, n_awaited);
+
+	if (m->is_gathering || n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE)
+		return;
+	if (m->state == RECOVERY_VERIFIED)
+		log_event(LOG_LEVEL_NOTICE, "books_continued", "unreported=%u relays=%u", n_awaited,
+			  m->start.n_relays);
+	else if (obstacle != RECOVERY_OBSTACLE_NONE && obstacle != recovery_job.logged)
+		log_event(LOG_LEVEL_WARNING, "books_waiting", "why=%s unreported=%u relays=%u",
+			  names[obstacle], n_awaited, m->start.n_relays);
+	recovery_job.logged = obstacle;
 }
 
 /* ---- tasks ---- */
@@ -226,7 +288,9 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 		[RECOVERY_DO_PASS_DEBTS] = &recovery_job_pass_debts,
 		[RECOVERY_DO_SETTLE] = &recovery_job_settle,
 		[RECOVERY_DO_END_LOG] = &recovery_job_end_log,
+		[RECOVERY_DO_SKIP_NUMBERS] = &skip,
 	};
+	bool was_asking = h->recovery->state == RECOVERY_ASKING;
 	bool was_restored = recovery_is_restored(h->recovery);
 	struct recovery_step step;
 
@@ -236,6 +300,8 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 		return &recovery_job_take;
 	step = recovery_next(h->recovery, relays_ask(h), (uint64_t)hq_mono_ms());
 	recovery_job.stream = h->streams[step.stream];
+	if (was_asking)
+		log_asking(h->recovery, relays_count_awaited(h));
 	if (was_restored && h->recovery->state == RECOVERY_VERIFIED) {
 		log_event(LOG_LEVEL_NOTICE, "books_mended", "epoch=%u", h->hq_epoch);
 		relays_reset(h); /* so that they see that we are behind no more */

@@ -9,8 +9,10 @@
 
 #include "hq/io/hqd.h"
 
-/* Take over a row of trib.chain with the column is_doubted, and the rows of trib.mend_life. The streams
- * must be loaded. */
+#define RECOVERY_SKIPPED_RULES 100u /* versions that offline nodes may have received */
+
+/* Take over a row of trib.chain with the columns is_doubted and is_same_database, and the rows of
+ * trib.mend_life. The streams must be loaded. */
 void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *incarnations);
 
 /* Called whenever the books were opened. */

@@ -22,6 +22,7 @@ struct recovery_job {
 	uint32_t first_epoch, epoch; /* of the database at our start; the one that it shall have */
 	uint32_t n_open; /* 0: HQ may not decide; else one more than there are open down logs */
 	struct sqltext saved, saving; /* the state that the database has, and that it is getting */
+	enum recovery_obstacle logged; /* the last reason to wait that HQ has logged */
 
 	const struct recovery_job_task *task; /* under way; or NULL. The rest is of this task */
 	struct hq_stream *stream; /* that it is about */

@@ -66,6 +66,9 @@ void relays_refuse(struct hq_region *r, const struct hq_stream *s, const char *c
  * have. A relay that was never linked has nothing. */
 void relays_await(struct hqd *h);
 
+/* How many relays have not reported yet. */
+unsigned relays_count_awaited(const struct hqd *h);
+
 /* Call this when HQ's state includes all that has come back. It sends the questions and rosters
  * that are due. Returns how many relays have not reported yet. */
 unsigned relays_ask(struct hqd *h);

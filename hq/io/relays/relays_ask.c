@@ -1,6 +1,7 @@
 /* Asks relays for what a restore may have lost: first for the roster, then for each unverified down
  * log. HQ repeats a question until everything is verified, so relays keep no state for it. Called
  * by relays.c and hq/io/recovery. */
+#include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
@@ -20,12 +21,23 @@ void relays_await(struct hqd *h)
 	}
 }
 
+unsigned relays_count_awaited(const struct hqd *h)
+{
+	unsigned n = 0;
+
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next)
+		n += r->is_awaited;
+	return n;
+}
+
 /* ---- what relays say ---- */
 
 static void on_reported(struct hq_region *r)
 {
 	if (r->is_awaited)
 		relays.h->recovery->news_ms = (uint64_t)hq_mono_ms();
+	if (r->is_awaited && streams_may_decide(relays.h))
+		log_event(LOG_LEVEL_INFO, "relay_reported", "region=%d", r->region);
 	r->is_awaited = false;
 	r->report_state = HQ_REPORTED;
 }
@@ -193,16 +205,13 @@ static void ask_for_roster(struct hq_region *r)
 
 unsigned relays_ask(struct hqd *h)
 {
-	unsigned n_awaited = 0;
-
 	h->is_taking_back = false;
 	relays_flush();
 	for (struct hq_region *r = h->relays; r != NULL; r = r->next) {
 		if (r->is_up)
 			ask_for_roster(r);
-		n_awaited += r->is_awaited;
 	}
 	for (uint32_t i = 0; i < h->n_streams; i++)
 		ask_for_stream(h, h->streams[i]);
-	return n_awaited;
+	return relays_count_awaited(h);
 }

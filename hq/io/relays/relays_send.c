@@ -7,6 +7,7 @@
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "hq/io/clock.h"
+#include "hq/io/last_message.h"
 #include "hq/io/down/down.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/roster.h"
@@ -426,7 +427,7 @@ static void send_item(struct hq_stream *s, const struct down_fresh *x)
 
 void relays_down_extended(struct hqd *h, struct hq_stream *s, const struct down_fresh *first)
 {
-	(void)h;
+	last_message_note(h, s);
 	sync_out_extend(&s->down, s->down_end.seq);
 	if (first != NULL && first->bytes != NULL)
 		send_item(s, first);

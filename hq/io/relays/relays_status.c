@@ -31,6 +31,7 @@ static void write_region(struct hqd *h, struct hq_region *r)
 	snprintf(seen, sizeof(seen), "%lld", (long long)(hq_mono_ms() - r->heard_ms));
 	db_query(h->db,
 		 "UPDATE trib.region SET listen_endpoint = $2, enroll_endpoint = $3, software = $4,"
+		 " is_skipped = false,"
 		 " last_seen = now() - $5::int8 * interval '1 millisecond' WHERE region = $1::int4",
 		 5, values, on_status_written, NULL);
 	r->is_status_dirty = false;

@@ -332,6 +332,8 @@ bool hq_write_recovery(struct hq *h, struct hq_op *op)
 	case RECOVERY_DO_END_LOG:
 		hq_end_log(h, op);
 		break;
+	case RECOVERY_DO_SKIP_NUMBERS: /* the simulator chooses store numbers and versions itself */
+		break;
 	}
 	return disk_has_writes(&h->disk);
 }

@@ -1,4 +1,7 @@
-/* Tests recovery.h against a peer that lies. The simulator has the honest ones. */
+/* Tests recovery.h against a peer that lies, and at a start while a region is offline. The
+ * simulator has the recoveries with honest peers. */
+#include <string.h>
+
 #include "hq/core/recovery.h"
 #include "tests/unit/hq/ingest_fixture.h"
 
@@ -23,12 +26,120 @@ static enum recovery_state after_lies(uint64_t ms)
 	return recovery.state;
 }
 
+/* HQ starts on the same database as before, and asks so many relays. */
+static void start(const struct fixture *f, enum recovery_state to, unsigned n_relays)
+{
+	memset(&recovery, 0, sizeof(recovery));
+	recovery.ingest = f->g;
+	recovery.start = (struct recovery_start){ .is_same_database = true,
+						  .has_last_message = true,
+						  .n_relays = n_relays };
+	recovery_unverify(&recovery, to, now_ms);
+}
+
+static void report(uint32_t stream, uint64_t down_seq)
+{
+	const struct recovery_report t = { .is_home = true,
+					   .is_complete = true,
+					   .down_seq = down_seq };
+
+	recovery_on_report(&recovery, stream, &t, now_ms);
+}
+
+/* Let an hour pass in which each step succeeds, while n_awaited relays stay offline. */
+static enum recovery_state after_an_hour(unsigned n_awaited)
+{
+	for (uint64_t end = now_ms + HOUR_MS; now_ms < end; now_ms += 1000) {
+		if (recovery_next(&recovery, n_awaited, now_ms).kind == RECOVERY_DO_SKIP_NUMBERS)
+			recovery.start.has_skipped = true;
+	}
+	return recovery.state;
+}
+
+static void a_plain_restart_skips_numbers_and_then_continues(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	report(0, 0);
+	report(1, 0);
+	now_ms += RECOVERY_GRACE_MS - 1;
+	assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_WAIT);
+
+	for (int failed = 0; failed < 2; failed++) {
+		assert_int_equal(recovery_next(&recovery, 1, ++now_ms).kind,
+				 RECOVERY_DO_SKIP_NUMBERS);
+		assert_false(recovery_may_decide(&recovery));
+	}
+
+	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+	assert_true(recovery_is_log_open(&recovery, 1));
+	assert_false(recovery_is_log_open(&recovery, 2));
+}
+
+static void no_number_is_skipped_if_all_relays_report(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+	assert_false(recovery.start.has_skipped);
+}
+
+static void half_of_the_relays_must_report(void **state)
+{
+	static const struct {
+		unsigned n_relays, n_awaited;
+		enum recovery_state state;
+	} cases[] = { { 1, 1, RECOVERY_ASKING },
+		      { 2, 1, RECOVERY_VERIFIED },
+		      { 3, 2, RECOVERY_ASKING },
+		      { 4, 2, RECOVERY_VERIFIED },
+		      { 5, 3, RECOVERY_ASKING } };
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		start(*state, RECOVERY_ASKING, cases[i].n_relays);
+		assert_int_equal(after_an_hour(cases[i].n_awaited), cases[i].state);
+	}
+}
+
+static void assert_waits(enum recovery_obstacle why)
+{
+	assert_int_equal(after_an_hour(1), RECOVERY_ASKING);
+	assert_int_equal(recovery_find_obstacle(&recovery, 1), why);
+}
+
+static void any_sign_of_a_restore_makes_hq_wait(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.is_same_database = false;
+	assert_waits(RECOVERY_OBSTACLE_OTHER_DATABASE);
+
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.has_last_message = false;
+	assert_waits(RECOVERY_OBSTACLE_MESSAGE_MISSING);
+
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.has_skipped = true; /* the report comes at the last moment */
+	report(0, 1);
+	assert_waits(RECOVERY_OBSTACLE_LOSS_REPORTED);
+}
+
+static void a_linked_relay_must_finish_its_report(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.incarnations[0].is_lacking = true;
+	assert_waits(RECOVERY_OBSTACLE_NONE);
+
+	recovery.incarnations[0].is_lacking = false;
+	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+}
+
+static void a_restart_does_not_end_a_recovery(void **state)
+{
+	start(*state, RECOVERY_RECOVERING, 3);
+	assert_int_equal(after_an_hour(1), RECOVERY_RECOVERING);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
-	const struct fixture *f = *state;
-
-	recovery.ingest = f->g;
-	recovery_unverify(&recovery, RECOVERY_RECOVERING, now_ms);
+	start(*state, RECOVERY_RECOVERING, 1);
 	assert_int_equal(after_lies(HOUR_MS), RECOVERY_RECOVERING);
 
 	recovery.override = RECOVERY_OVERRIDE_GO_ON;
@@ -41,11 +152,18 @@ static void a_liar_cannot_outlast_an_override(void **state)
 	assert_int_equal(after_lies(RECOVERY_GRACE_MS), RECOVERY_VERIFIED);
 }
 
+#define T(name) cmocka_unit_test_setup_teardown(name, ingest_setup, ingest_teardown)
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(a_liar_cannot_outlast_an_override, ingest_setup,
-						ingest_teardown),
+		T(a_plain_restart_skips_numbers_and_then_continues),
+		T(no_number_is_skipped_if_all_relays_report),
+		T(half_of_the_relays_must_report),
+		T(any_sign_of_a_restore_makes_hq_wait),
+		T(a_linked_relay_must_finish_its_report),
+		T(a_restart_does_not_end_a_recovery),
+		T(a_liar_cannot_outlast_an_override),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -171,6 +171,32 @@ static void add_stores(json_t *f, bool is_problem, const char *code, const struc
 			   "{s:i, s:s}", "stores", stores->n, "names", stores->text);
 }
 
+/* Name the relays that have not reported since the start, and say why HQ waits for them, if it does. */
+static void check_awaited(const struct hqd *h, json_t *f)
+{
+	static const char *const obstacles[] = {
+		[RECOVERY_OBSTACLE_OTHER_DATABASE] = "books_other_database",
+		[RECOVERY_OBSTACLE_MESSAGE_MISSING] = "books_message_missing",
+		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "books_loss_reported",
+		[RECOVERY_OBSTACLE_FEW_RELAYS] = "books_few_relays",
+	};
+	const struct recovery *m = h->recovery;
+	unsigned n_awaited = relays_count_awaited(h);
+	const char *obstacle = obstacles[recovery_find_obstacle(m, n_awaited)];
+
+	if (m->state == RECOVERY_ASKING && n_awaited > 0 && obstacle != NULL)
+		doctor_add(f, DOCTOR_PROBLEM, "database", obstacle, "{s:i, s:i}", "unreported",
+			   (int)n_awaited, "regions", (int)m->start.n_relays);
+	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
+		if (r->is_awaited && !streams_may_decide(h))
+			doctor_add(f, DOCTOR_PROBLEM, "regions", "region_awaited", "{s:i}",
+				   "region", r->region);
+		else if (r->is_awaited && !r->is_up && m->state == RECOVERY_VERIFIED)
+			doctor_add(f, DOCTOR_WARNING, "regions", "region_unreported", "{s:i}",
+				   "region", r->region);
+	}
+}
+
 static void check_restored(const struct hqd *h, json_t *f)
 {
 	static const char *const codes[] = { NULL, "books_asking", "books_mending",
@@ -198,11 +224,7 @@ static void check_restored(const struct hqd *h, json_t *f)
 	if (m->state != RECOVERY_VERIFIED)
 		doctor_add(f, DOCTOR_PROBLEM, "database", codes[m->state], "{s:I, s:I}", "entries",
 			   entries, "messages", messages);
-	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
-		if (r->is_awaited && !streams_may_decide(h))
-			doctor_add(f, DOCTOR_PROBLEM, "regions", "region_awaited", "{s:i}",
-				   "region", r->region);
-	}
+	check_awaited(h, f);
 	add_stores(f, true, "store_set_back", &lacking);
 	add_stores(f, recovery_is_restored(m), "store_untold", &unreported);
 	add_stores(f, true, "store_waits", &waiting);
