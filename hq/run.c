@@ -210,6 +210,7 @@ static void on_books_opened(struct hqd *h)
 
 static void on_may_decide(struct hqd *h)
 {
+	incarnations_revoke_stored(h);
 	hq_wants_look_again();
 	facts_send_due(h);
 	member_news_send(h);

@@ -247,6 +247,41 @@ BEGIN
 END
 $$;
 
+-- The stored revocations, each with the incarnation that it means now.
+CREATE OR REPLACE VIEW trib.revocation_target AS
+	SELECT r.store, r.incarnation, r.means_newest, r.booked_seq, r.reason,
+		CASE
+			WHEN r.means_newest THEN (SELECT max(incarnation) FROM trib.incarnation WHERE store = r.store)
+			ELSE r.incarnation
+		END AS target
+	FROM trib.stored_revocation r;
+
+-- Deletes the stored revocations of an incarnation, in the transaction that is about to revoke it. Opens the exception
+-- `revoked_too_late` if a recovery has booked entries of it since the user's command. Raises TB001 if none is stored.
+CREATE OR REPLACE FUNCTION trib.end_stored_revocation(node integer, life integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	due bigint := (
+		SELECT min(CASE WHEN t.incarnation = life THEN t.booked_seq ELSE 0 END)
+		FROM trib.revocation_target t
+		WHERE t.store = node AND t.target = life
+	);
+BEGIN
+	DELETE FROM trib.stored_revocation r
+	USING trib.revocation_target t
+	WHERE (t.store, t.incarnation, t.means_newest) = (r.store, r.incarnation, r.means_newest)
+		AND t.store = node
+		AND t.target = life;
+
+	PERFORM trib.expect('TB001', FOUND::integer, 1);
+
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'revoked_too_late', node,
+		jsonb_build_object('incarnation', life, 'fenced_at', due, 'booked', i.booked_seq)
+	FROM trib.incarnation i
+	WHERE i.store = node AND i.incarnation = life AND i.state IN ('active', 'ending') AND i.booked_seq > due;
+END
+$$;
+
 -- What recovery still has to do for each incarnation, as in struct mend_life.
 CREATE OR REPLACE VIEW trib.mend_life AS
 	SELECT i.store, i.incarnation,
@@ -263,7 +298,10 @@ CREATE OR REPLACE VIEW trib.mend_life AS
 			WHERE h.store = i.heir_due AND s.state = 'fenced'
 		) AS heir,
 		i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
-		trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold
+		trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold,
+		EXISTS (
+			SELECT FROM trib.revocation_target t WHERE t.store = i.store AND t.target = i.incarnation
+		) AS is_revocation_stored
 	FROM trib.incarnation i
 	JOIN trib.store s USING (store), trib.chain c
 	WHERE i.store <> 0;

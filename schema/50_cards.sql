@@ -18,8 +18,8 @@
 --   B82  The pool has nothing of an account that is merged or sent back, or else a sweep of that account is due.
 --   B83  Each account that ever had some of a lot has the row of trib.lot_holder() for that lot, with the same terms.
 
--- Returns the cards of an account and of the accounts merged with it. A block by a store counts as soon as it is
--- booked, because the store then forgets it.
+-- Returns the cards of an account and of the accounts merged with it. A block counts as soon as it is due: a store
+-- forgets its block once that is booked, and a user's stored block must precede the next grant.
 CREATE OR REPLACE FUNCTION trib.cards_of(of uuid)
 RETURNS SETOF trib.card_state
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
@@ -45,7 +45,9 @@ BEGIN
 
 	IF NOT FOUND THEN
 		RETURN QUERY
-		SELECT of, of, 0::smallint, 0::bigint, opened_at, card_no_masked
+		SELECT of, of,
+			EXISTS (SELECT FROM trib.card_due WHERE account = of AND what = 'block')::integer::smallint,
+			0::bigint, opened_at, card_no_masked
 		FROM trib.account
 		WHERE account = of;
 	END IF;

@@ -32,8 +32,8 @@ static int post(const struct ctl *ctl, const char *path, json_t *body)
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
 
-	if (answer_is_waiting(answer))
-		return answer_finish_proposal(ctl, r, answer);
+	if (answer_is_waiting(answer) || answer_is_stored(answer))
+		return answer_finish_change(ctl, r, answer);
 	answer_retitle_all(ctl, json_object_get(answer, "cards"), "card_id", NULL);
 	if (r == EXIT_OK)
 		r = output_print(ctl, ctl->format == FORMAT_JSON ?

@@ -228,6 +228,12 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 	json_object_set_new(body, "reason", json_string(args_value(args, "reason")));
 	snprintf(verb, sizeof(verb), "/%s", args->command->verb.name);
 	r = client_ask(ctl, TARGET_HQ, "POST", store_path(args, verb, path), body, &answer);
+	if (answer_is_stored(answer)) { /* only the revocation is: no code, and no release */
+		bool lacks_more = strcmp(verb, "/replace") == 0 || args_has(args, "release");
+
+		r = answer_finish_change(ctl, r, answer);
+		return r == EXIT_OK && lacks_more ? EXIT_PARTLY : r;
+	}
 	r = answer_finish_change(ctl, r, json_incref(answer));
 	fen = answer_number(answer, "stranded");
 	if ((r == EXIT_OK || answer_is_waiting(answer)) && is_stolen(args) &&

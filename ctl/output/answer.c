@@ -132,8 +132,28 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 	return r;
 }
 
+bool answer_is_stored(const json_t *answer)
+{
+	return strcmp(answer_text(answer, "state"), "stored") == 0;
+}
+
+static int finish_stored(const struct ctl *ctl, int r, json_t *answer)
+{
+	json_t *shown = json_copy(answer);
+
+	if (ctl->format != FORMAT_JSON)
+		(void)json_object_del(shown, "message");
+	r = answer_finish(ctl, r, shown);
+	if (ctl->format != FORMAT_JSON)
+		say("%s", answer_text(json_object_get(answer, "message"), T("en", "zh")));
+	json_decref(answer);
+	return r;
+}
+
 int answer_finish_change(const struct ctl *ctl, int r, json_t *answer)
 {
+	if (answer_is_stored(answer))
+		return finish_stored(ctl, r, answer);
 	if (answer_is_waiting(answer))
 		return answer_finish_proposal(ctl, r, answer);
 	return answer_finish(ctl, r, answer);

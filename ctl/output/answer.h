@@ -35,6 +35,9 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p);
 /* answer_finish_proposal() if the change waits for dual approval, else answer_finish(). */
 int answer_finish_change(const struct ctl *ctl, int r, json_t *answer);
 
+/* Whether HQ has only stored the command. answer_finish_change() then says that it is not in force. */
+bool answer_is_stored(const json_t *answer);
+
 /* Call a service and print its answer. Takes body, which may be NULL. Returns an enum exit_code. */
 int answer_print(const struct ctl *ctl, enum target t, const char *method, const char *path,
 		 json_t *body);

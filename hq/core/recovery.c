@@ -43,7 +43,7 @@ static bool is_too_early(const struct recovery *m, uint32_t stream)
 bool recovery_is_log_open(const struct recovery *m, uint32_t stream)
 {
 	return !m->incarnations[stream].is_unreported && m->incarnations[stream].redo_seq == 0 &&
-	       !is_too_early(m, stream);
+	       !m->incarnations[stream].is_revocation_stored && !is_too_early(m, stream);
 }
 
 bool recovery_is_offline(const struct recovery *m, uint32_t stream)
@@ -127,6 +127,8 @@ void recovery_hold(struct recovery *m)
 					    .down_seq = l->redo_seq,
 					    .is_patient = m->state != RECOVERY_VERIFIED };
 
+		if (l->is_revocation_stored && !recovery_is_restored(m))
+			hold.seq = 1;
 		if (hold.down_seq == 0 && l->is_unreported)
 			hold.down_seq = books_of(m, i)->down_seq + 1;
 		/* An ack does not count the entries of a revoked host that users have discarded. */

@@ -39,7 +39,11 @@
  *   MD6 HQ leaves ASKING without a relay's report and without a confirmation only if nothing in
  *       `enum recovery_obstacle` applies, and only after it has skipped the store numbers and rule
  *       versions that this relay may know. The down logs of that relay stay closed (MD2). So if
- *       the database was restored after all, the relay can still hand back what it has. */
+ *       the database was restored after all, the relay can still hand back what it has.
+ *   MD7 While a user's revocation of an incarnation is only stored, its down log is closed, and
+ *       its entries wait. Otherwise a stolen host could get a grant, or have an entry booked, just
+ *       before HQ carries the revocation out. The entries do not wait during a recovery, because
+ *       other stores' entries may depend on them. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -83,6 +87,7 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 	uint64_t late_seq, revoked_seq; /* the first entries behind fences that are not booked */
 	int32_t successor_store; /* the successor store, if the store's closing is not booked yet */
 	bool is_end_due; /* it is fenced, but its down log lacks `Ended` */
+	bool is_revocation_stored; /* a user has revoked it while HQ could not decide */
 	uint32_t before; /* its store's previous incarnation; index + 1 */
 
 	/* As the relays report it. */

@@ -3,7 +3,7 @@ import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, lasting, local, money, signed } from '../format.js'
-import { notify } from '../parts/notify.js'
+import { notify, notifyWarning } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake, openForm } from '../parts/form.js'
 import { Metric, State } from '../parts/marks.js'
@@ -97,14 +97,15 @@ const changeCard = (account, card, action, reload) =>
     async submit({ number, reason }) {
       if (number === '') throw mistake('请填写新卡卡号。', 'Please give the number of the new card.')
       // `already_done` means that an earlier attempt succeeded and only its answer was lost.
-      await post('/cards/' + action, {
+      const answer = await post('/cards/' + action, {
         account,
         card_id: card.card_id,
         new_card_no: number?.replace(/(?<=\d) (?=\d)/g, ''),
         reason,
       }).catch(error => error.code === 'already_done' || Promise.reject(error))
       await reload()
-      notify(t('已办理。', 'Done.'))
+      if (answer.state === 'stored') notifyWarning(t(answer.message.zh, answer.message.en))
+      else notify(t('已办理。', 'Done.'))
     },
   })
 
@@ -265,7 +266,8 @@ export const Card = {
       const [account, { member }, history, proposals] = await withNames(
         Promise.all([
           get(path, options),
-          get(path + '/member', options),
+          // While the books are unverified, HQ shows no member. The user must still be able to block a card.
+          get(path + '/member', options).catch(error => (error.code === 'books_in_doubt' ? {} : Promise.reject(error))),
           activities(options),
           waitingFor(['account', 'merge', 'link', 'pin'], props.account, options),
         ]),

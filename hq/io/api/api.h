@@ -39,6 +39,11 @@ void api_reply_failed(struct http_request *req, int err, const char *message);
  * instead. */
 void api_put_off(struct hqd *h, struct http_request *req);
 
+/* Answer 202: HQ has stored a command that stops something, and will carry it out when it may
+ * decide. Takes `about`, the fields that name what is stopped. zh and en are further sentences for
+ * the message, or "". */
+void api_reply_stored(struct http_request *req, json_t *about, const char *zh, const char *en);
+
 /* The name of the caller; valid until the request is answered. */
 const char *api_who(const struct http_request *req);
 

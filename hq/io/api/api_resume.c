@@ -1,5 +1,5 @@
-/* Admin API: `books resume`, an operator's override that lets HQ go on while its books are
- * unverified. Called by gate.c. */
+/* Admin API while the books are unverified: `books resume`, an operator's override that lets HQ go
+ * on, and the answer to a command that is stored until then. Called by gate.c and by handlers. */
 #include <stdlib.h>
 
 #include "common/io/log.h"
@@ -81,4 +81,19 @@ void api_resume_books(struct hqd *h, struct http_request *req, const struct http
 		resume(h, req, gives_up ? RECOVERY_OVERRIDE_GIVE_UP : RECOVERY_OVERRIDE_GO_ON,
 		       reason);
 	body_finish(&b);
+}
+
+void api_reply_stored(struct http_request *req, json_t *about, const char *zh, const char *en)
+{
+	json_t *message = json_pack(
+		"{s:s+, s:s+}", "zh",
+		"该操作已保存，但尚未生效：总部正在核实账目，核实后会立即执行。tribctl doctor 会说明在等什么。",
+		zh, "en",
+		"The command is stored, but not yet in force. HQ carries it out as soon as it knows that "
+		"its books are up to date; tribctl doctor says what it waits for.",
+		en);
+
+	(void)json_object_update_new(about, json_pack("{s:s, s:o}", "state", "stored", "message",
+						      message));
+	api_reply(req, 202, about);
 }

@@ -41,8 +41,8 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/store-names", api_list_store_names, 0, ROUTE_REGIONAL) \
 	X("GET", "/v1/stores/{}", api_show_store, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("GET", "/v1/stores/{}/lives", api_list_incarnations, RIGHT_STORES, ROUTE_REGIONAL) \
-	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
-	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/stores/{}/accept", api_accept_host, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/stores/{}/release", api_release_store, RIGHT_STORES | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/stores/{}/close", api_close_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
@@ -85,7 +85,7 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/accounts/{}/member/forget", api_forget_member, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/accounts/{}/merge", api_merge_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/card-changes", api_list_card_changes, RIGHT_CARDS, ROUTE_LOGGED) \
-	X("POST", "/v1/cards/block", api_card_block, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/block", api_card_block, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE | ROUTE_UNVERIFIED) \
 	X("POST", "/v1/cards/unblock", api_card_unblock, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("POST", "/v1/cards/replace", api_card_replace, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("POST", "/v1/cards/link", api_card_link, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \

@@ -43,6 +43,7 @@ struct card_request {
 	char new_pin[PIN_MAX + 1];
 	char by[256], reason[DECISION_REASON_MAX + 1];
 	bool needs_approval; /* as in struct card_case */
+	bool is_stored; /* a block that is only stored in trib.card_due, because HQ may not decide */
 	const Trib__V1__Want *want; /* of the store that asks, borrowed until done(); or NULL */
 	void (*done)(void *ctx, const struct card_result *r); /* runs once, maybe at once */
 	void *ctx;

@@ -29,7 +29,7 @@ struct card_job {
 	const char *sql; /* static, with one parameter */
 	json_t *param; /* taken */
 	bool is_bulk; /* see card_bulk */
-	bool is_redo; /* its entries have had their note, and it runs while HQ may not decide */
+	bool decides_nothing; /* it adds no new entry, needs no note, and runs while HQ may not decide */
 	void (*decide)(void *ctx, const PGresult *rows, struct card_batch *b);
 	void (*done)(void *ctx, int err,
 		     const char *message); /* as book_op.done, and never at once */

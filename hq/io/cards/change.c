@@ -84,7 +84,8 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 				pg_int(r, OWN, READ_CHANGES),
 	};
 
-	return pg_bool(r, OWN, READ_IS_DUE) ? CARD_UNDECIDED : card_change_decide(&c);
+	return pg_bool(r, OWN, READ_IS_DUE) && !x->r.is_stored ? CARD_UNDECIDED :
+								 card_change_decide(&c);
 }
 
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
@@ -153,6 +154,27 @@ static void add_entry(struct change *x, struct card_batch *b)
 	(void)cards_add_entry(b, &e);
 }
 
+/* Queue the block as a store's block is queued. A restore may have lost the card, or its unblocking.
+ * So a number that the books lack is stored too, and so is a card that seems to be blocked. */
+static void store_block(struct change *x, struct card_batch *b)
+{
+	uint8_t card[ACCOUNT_ID_BYTES];
+	char hex[2 * ACCOUNT_ID_BYTES + 1];
+
+	if (x->result.outcome == CARD_UNKNOWN && x->result.account == NULL &&
+	    x->r.card_no[0] != '\0')
+		x->result.outcome = CARD_DONE;
+	if (x->result.outcome != CARD_DONE)
+		return;
+	if (pg_uuid(x->rows, OWN, READ_CARD, card) < 0)
+		account_id(x->h->account_key, x->r.card_no, strlen(x->r.card_no), card);
+	sodium_bin2hex(hex, sizeof(hex), card, sizeof(card));
+	down_op_statement(b->op, &(struct book_statement){ .sql = store_block_sql,
+							   .n_params = 3,
+							   .values = { hex, x->r.by, x->r.reason },
+							   .want_rows = -1 });
+}
+
 static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 {
 	struct change *x = ctx;
@@ -165,7 +187,9 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	x->result.account = pg_uuid(rows, OWN, READ_ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] :
 										   NULL;
 	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* only a merge needs it */
-	if (x->result.outcome == CARD_DONE)
+	if (x->r.is_stored)
+		store_block(x, b);
+	else if (x->result.outcome == CARD_DONE)
 		add_entry(x, b);
 }
 
@@ -176,6 +200,8 @@ static void end(struct change *x, int err, const char *message)
 	x->result.request = &x->r;
 	x->result.err = err;
 	x->result.message = message;
+	if (x->r.is_stored)
+		cards_do_due(x->h); /* HQ may have begun to decide meanwhile */
 	x->r.done(x->r.ctx, &x->result);
 	PQclear(x->rows);
 	sodium_memzero(x, sizeof(*x));
@@ -280,6 +306,7 @@ void cards_change(struct hqd *h, const struct card_request *r)
 	x->h = h;
 	x->r = *r;
 	x->job = (struct card_job){ .sql = read_sql, .decide = decide, .done = on_done, .ctx = x };
+	x->job.decides_nothing = r->is_stored;
 	if (r->want != NULL)
 		snprintf(x->order, sizeof(x->order), "%s %s", card_action_name(r->action),
 			 r->want->card_ask->order_no);

@@ -38,3 +38,9 @@ LATERAL (
 	) x
 ) c
 ORDER BY q.n
+
+-- name: store_block(card, user, reason)
+-- Queues a user's block of a card, unless one is queued already. Only a store's block has a holder.
+INSERT INTO trib.card_due (what, account, by, reason)
+SELECT 'block', @card::uuid, @user::text, @reason::text
+WHERE NOT EXISTS (SELECT FROM trib.card_due WHERE what = 'block' AND account = @card::uuid AND holder IS NULL)

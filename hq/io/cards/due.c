@@ -200,7 +200,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		due.job = (struct card_job){
 			.sql = "SELECT bytes, old_key FROM trib.card_redo_ready ORDER BY no LIMIT $1::int4",
 			.param = json_integer(REDOS_AT_ONCE),
-			.is_redo = true,
+			.decides_nothing = true,
 			.decide = add_redos,
 			.done = on_redone
 		};

@@ -61,7 +61,7 @@ static int fill(void *ctx, struct down_op *op)
 
 	own_entries_init(&b.own, jobs.h);
 	job->decide(job->ctx, jobs.rows, &b);
-	if (b.err == 0 && !job->is_redo)
+	if (b.err == 0 && !job->decides_nothing)
 		b.err = cards_add_notes(&b);
 	own_entries_state(&b.own, op);
 	apply.values[0] = items = sqljson_finish(b.items);
@@ -108,8 +108,8 @@ static void on_read(struct book_op *op, int err, const char *message)
 	if (err != 0)
 		on_written(op->ctx, err == ERR_STATE ? ERR_AGAIN : err, message);
 	else
-		(jobs.first->is_redo ? down_recovery : down_append)(jobs.h, fill, on_written,
-								    op->ctx);
+		(jobs.first->decides_nothing ? down_recovery : down_append)(jobs.h, fill,
+									    on_written, op->ctx);
 }
 
 static void start(void *ctx)
@@ -119,7 +119,7 @@ static void start(void *ctx)
 	jobs.read = (struct book_op){ .on_rows = on_rows,
 				      .done = on_read,
 				      .ctx = jobs.first,
-				      .n_statements = jobs.first->is_redo ? 1 : 2 };
+				      .n_statements = jobs.first->decides_nothing ? 1 : 2 };
 	jobs.read.statements[0] = (struct book_statement){
 		.sql = jobs.first->sql, .n_params = 1, .values = { jobs.param }, .want_rows = -1
 	};

@@ -147,8 +147,13 @@ SELECT w.n, a.account_type, a.tier,
 		WHERE o.account = a.account AND o.node = trib.holder_of(reader.store, reader.incarnation)
 	),
 	a.account, -- not the one that was asked for, if that is the hash of a linked card
-	-- Null if nothing was decided about the account's cards.
-	CASE WHEN card.card IS NOT NULL THEN trib.card_lines(a.account) WHEN a.is_taken_over THEN '' END,
+	-- Null if nothing was decided about the account's cards, and no block is due.
+	CASE
+		WHEN card.card IS NOT NULL
+			OR EXISTS (SELECT FROM trib.card_due WHERE account = a.account AND what = 'block' OFFSET 0)
+			THEN trib.card_lines(a.account)
+		WHEN a.is_taken_over THEN ''
+	END,
 	a.merged_into, a.pin_no, a.pin_sealed = '', (SELECT code FROM trib.store WHERE store = a.old_system),
 	a.is_sent_back,
 	-- The slices include the reader's journal and its down log up to these positions.

@@ -132,6 +132,10 @@ static int fill(void *ctx, struct down_op *op)
 	if (x->h->by_node[f->incarnation->node] ==
 	    f->incarnation) /* revoking an earlier one breaks no promise */
 		add_promise(f, op);
+	if (f->was_stored)
+		down_op_numbers(op, "SELECT trib.end_stored_revocation($1::int4, $2::int4)", 2,
+				(const int64_t[]){ f->incarnation->node,
+						   f->incarnation->incarnation });
 	own_entries_init(&own, x->h);
 	if (must_fence(x->h, f))
 		r = add_fence(f, &own, op);

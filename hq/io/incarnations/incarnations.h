@@ -26,6 +26,8 @@ struct fence {
 	const uint8_t *successor;
 	/* No user decides this. ERR_STATE if a user has ended the incarnation meanwhile. */
 	bool is_unattended;
+	/* This carries out a stored revocation. It fails if that is no longer stored. */
+	bool was_stored;
 };
 
 /* In one transaction: fence the incarnation at its booked position (unless it has ended before),
@@ -39,6 +41,18 @@ void incarnations_fence(struct hqd *h, const struct fence *f,
  * store. */
 void incarnations_add_fenced(const struct fence *f, struct own_entries *own);
 void incarnations_add_close(const struct fence *f, struct own_entries *own, struct down_op *op);
+
+/* ---- revocations.c ---- */
+
+/* Store the revocation f, because HQ may not decide now (MD7). If means_newest, HQ will revoke the
+ * incarnation that is the store's newest by then, since a restore may have lost newer ones. Borrows
+ * f's reason until done(), which is called as book_op.done is. */
+void incarnations_store_revocation(struct hqd *h, const struct fence *f, bool means_newest,
+				   void (*done)(void *ctx, int err, const char *message),
+				   void *ctx);
+
+/* Carry out the stored revocations. Call it whenever HQ may decide again. */
+void incarnations_revoke_stored(struct hqd *h);
 
 /* ---- requests.c ---- */
 

@@ -71,7 +71,8 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
 		REVOKED,
 		SUCCESSOR_STORE,
 		IS_END_DUE,
-		IS_UNREPORTED
+		IS_UNREPORTED,
+		IS_REVOCATION_STORED
 	};
 	struct hq_stream *s = streams_find(h, (int32_t)pg_int(r, row, STORE),
 					   (uint32_t)pg_int(r, row, INCARNATION));
@@ -82,6 +83,7 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
 	l->revoked_seq = (uint64_t)pg_int(r, row, REVOKED);
 	l->successor_store = (int32_t)pg_int(r, row, SUCCESSOR_STORE);
 	l->is_end_due = pg_bool(r, row, IS_END_DUE);
+	l->is_revocation_stored = pg_bool(r, row, IS_REVOCATION_STORED);
 	l->before = s->older != NULL ? s->older->index + 1 : 0;
 	s->is_active &= l->late_seq == 0 && l->revoked_seq == 0;
 	if (!h->is_ready)

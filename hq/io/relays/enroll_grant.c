@@ -292,6 +292,11 @@ static int on_prepare(struct book_op *op)
 	 * give. */
 	if (!streams_may_decide(e->h) || (e->subject->node > 0 && r != NULL && r->is_awaited))
 		return ERR_AGAIN;
+	/* A stored revocation comes first: it cancels the store's codes, and must not hit a new host. */
+	for (const struct hq_stream *s = e->h->by_node[e->subject->node]; s != NULL; s = s->older) {
+		if (e->h->recovery->incarnations[s->index].is_revocation_stored)
+			return ERR_AGAIN;
+	}
 	return e->subject->node > 0 ? prepare_store(e) : prepare_relay(e);
 }
 

@@ -137,6 +137,24 @@ static void a_restart_does_not_end_a_recovery(void **state)
 	assert_int_equal(after_an_hour(1), RECOVERY_RECOVERING);
 }
 
+static void a_stored_revocation_stops_its_host_but_no_recovery(void **state)
+{
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_ASKING, 3);
+	report(0, 0);
+	report(1, 0);
+	recovery.incarnations[0].is_revocation_stored = true;
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+	assert_false(recovery_is_log_open(&recovery, 0));
+	assert_int_equal(ingest_stream_at(f->g, 0)->hold.seq, 1);
+	assert_true(recovery_is_log_open(&recovery, 1));
+	assert_int_equal(ingest_stream_at(f->g, 1)->hold.seq, 0);
+
+	recovery_unverify(&recovery, RECOVERY_RECOVERING, now_ms);
+	assert_int_equal(ingest_stream_at(f->g, 0)->hold.seq, 0);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 1);
@@ -163,6 +181,7 @@ int main(void)
 		T(any_sign_of_a_restore_makes_hq_wait),
 		T(a_linked_relay_must_finish_its_report),
 		T(a_restart_does_not_end_a_recovery),
+		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_liar_cannot_outlast_an_override),
 	};
 

@@ -216,6 +216,8 @@ static void check_restored(const struct hqd *h, json_t *f)
 			names_add(&lacking, s->code);
 		else if (recovery_is_offline(m, i))
 			names_add(&unreported, s->code);
+		else if (m->incarnations[i].is_revocation_stored)
+			continue; /* its entries wait on purpose, and `commands_stored` says so */
 		else if (m->incarnations[i].redo_seq != 0 ||
 			 ingest_stream_at(h->ingest, i)->wait.why != WAIT_NONE ||
 			 (recovery_is_restored(m) && recovery_unbooked(m, i) > 0))

@@ -1,7 +1,7 @@
 /* Examines HQ's database, for doctor.c.
  *
- *   settings ──> a commit ──> schema ──> roles ──> quarantine ──> exceptions ──> old hosts ──> done
- *       └── no database, or the time limit is over ─────────────────────────────────────────────┘
+ *   settings ─> a commit ─> schema ─> roles ─> quarantine ─> exceptions ─> old hosts ─> stored commands ─> done
+ *       └── no database, or the time limit is over ─────────────────────────────────────────────────────────┘
  *
  * It has a connection of its own, because a commit that waits for a standby may never end, and
  * would block everything else on its connection. */
@@ -62,6 +62,21 @@ static void ask(struct books_check *c, const char *sql, db_callback cb)
 	db_query(c->db, sql, 0, NULL, cb, c);
 }
 
+static void on_stored(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct books_check *c = ctx;
+	json_int_t blocks = err == 0 ? pg_int(rows, 0, STORED_BLOCKS) : 0,
+		   revocations = err == 0 ? pg_int(rows, 0, STORED_REVOCATIONS) : 0;
+
+	(void)message;
+	if (c->is_over)
+		return;
+	if (blocks + revocations > 0)
+		doctor_add(c->e->findings, DOCTOR_PROBLEM, "database", "commands_stored",
+			   "{s:I, s:I}", "blocks", blocks, "revocations", revocations);
+	end(c);
+}
+
 static void on_boxless(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct books_check *c = ctx;
@@ -72,7 +87,7 @@ static void on_boxless(void *ctx, int err, const PGresult *rows, const char *mes
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
 		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_without_box", "{s:s}",
 			   "store", pg_text(rows, i, 0));
-	end(c);
+	ask(c, stored_sql, on_stored);
 }
 
 static void on_stranded(void *ctx, int err, const PGresult *rows, const char *message)

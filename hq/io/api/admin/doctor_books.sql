@@ -18,3 +18,9 @@ JOIN trib.store s USING (store)
 GROUP BY s.code
 ORDER BY count(*) DESC, s.code
 LIMIT 5;
+
+-- name: stored
+-- columns: blocks, revocations
+-- The users' commands that HQ has stored, but not carried out yet. Only a store's block has a holder.
+SELECT (SELECT count(*) FROM trib.card_due WHERE what = 'block' AND holder IS NULL) AS blocks,
+	(SELECT count(*) FROM trib.stored_revocation) AS revocations;

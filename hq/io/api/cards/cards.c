@@ -8,6 +8,7 @@
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/card_proposals.h"
 #include "hq/io/cards/cards.h"
+#include "hq/io/streams.h"
 
 static void propose(const struct api_call *c, const struct card_request *r, const uint8_t *id)
 {
@@ -18,6 +19,23 @@ static void propose(const struct api_call *c, const struct card_request *r, cons
 			    r->action == TRIB__V1__CARD_ACTION__CARD_LINK ? &link_proposals :
 									    &pin_proposals,
 			    account, card_proposal_terms(c->h, r), r->reason);
+}
+
+static void reply_stored(struct http_request *req, const uint8_t *id)
+{
+	char account[ACCOUNT_TEXT_BYTES];
+
+	if (id == NULL) {
+		api_reply_stored(
+			req, json_pack("{s:n}", "account"),
+			"账目中目前没有这个卡号，请核对是否输错。",
+			" The books do not know this card number at present, so check that it is right.");
+		return;
+	}
+	account_format(id, account);
+	api_reply_stored(req, json_pack("{s:s}", "account", account),
+			 "在此之前，门店仍可受理该卡在本店持有的余额。",
+			 " Until then, stores still accept the card for the value that they hold.");
 }
 
 static void on_changed(void *ctx, const struct card_result *r)
@@ -34,6 +52,8 @@ static void on_changed(void *ctx, const struct card_result *r)
 	else if (no.code != CODE_OK)
 		api_reply_error(c->req, no.code, no.param,
 				json_pack("{s:s*}", "detail", no.detail));
+	else if (r->request->is_stored)
+		reply_stored(c->req, r->account);
 	else
 		api_reply_account(c->h, c->req, r->account);
 	free(c);
@@ -45,6 +65,7 @@ static void submit(struct hqd *h, struct http_request *req, struct card_request 
 	snprintf(r->by, sizeof(r->by), "%s", api_who(req));
 	snprintf(r->reason, sizeof(r->reason), "%s", reason);
 	r->needs_approval = api_needs_approval(req);
+	r->is_stored = r->action == TRIB__V1__CARD_ACTION__CARD_BLOCK && !streams_may_decide(h);
 	r->done = on_changed;
 	r->ctx = api_call_create(h, req);
 	cards_change(h, r);

@@ -36,10 +36,13 @@ static bool may_read(struct hqd *h, struct http_request *req)
 
 /* ---- searches ---- */
 
+/* While the books are unverified, the member is left out, for the reason of may_read(). */
 static json_t *found_json(struct hqd *h, const PGresult *r, int row)
 {
 	json_t *record = record_at(h, r, row),
-	       *masked = pg_null(r, row, BY_PHONE_CHANGES) ? NULL : member_masked(record);
+	       *masked = pg_null(r, row, BY_PHONE_CHANGES) || !streams_may_decide(h) ?
+				 NULL :
+				 member_masked(record);
 
 	json_decref(record);
 	return json_pack("{s:o, s:o?, s:s, s:s, s:s}", "account",
@@ -81,7 +84,8 @@ void api_search_members(struct hqd *h, struct http_request *req, const struct ht
 	(void)m;
 	api_open_body(req, &b);
 	member_read_search(&b, &x);
-	if (api_check_body(req, &b) && may_read(h, req))
+	/* A user must always be able to find a card in order to block it: see found_json(). */
+	if (api_check_body(req, &b) && (x.card_no != NULL || may_read(h, req)))
 		search(h, req, &x);
 	body_finish(&b);
 }

@@ -3,7 +3,8 @@
  *
  *   read the incarnations ──> fence ──> release, if it was asked for ──> a code for the next host ──> answer
  *
- * Each step can be repeated, so whoever got no answer just asks again.
+ * Each step can be repeated, so whoever got no answer just asks again. While HQ may not decide, it only stores
+ * a revocation, and takes none of the further steps.
  *
  * IC12 A next host needs a permit. Without it nothing is fenced, so that the store keeps selling while the proposal
  * waits. Only a stolen host is revoked at once. */
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/log.h"
 #include "hq/core/incarnation_end.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
@@ -89,6 +91,7 @@ struct ending {
 	uint8_t successor[32]; /* END_ACCEPT */
 	const char *host; /* END_ACCEPT: the name of the host with that key */
 	bool is_confirmed, releases;
+	bool means_newest; /* the request names no incarnation */
 	json_t *answer; /* owned */
 };
 
@@ -179,6 +182,28 @@ static void fence(struct ending *x)
 
 	if (!needs_permit_first || use_permit(x))
 		incarnations_fence(x->h, &x->fence, on_fenced, x);
+}
+
+static void on_stored(void *ctx, int err, const char *message)
+{
+	struct ending *x = ctx;
+	const struct hq_stream *s = x->fence.incarnation;
+	bool has_more = x->releases || x->verb == END_REPLACE;
+
+	if (err != 0) {
+		answer(x, err, message);
+		return;
+	}
+	log_event(LOG_LEVEL_NOTICE, "revocation_stored", "store=%s incarnation=%u", s->code,
+		  s->incarnation);
+	api_reply_stored(
+		x->req,
+		json_pack("{s:s, s:i}", "store", s->code, "incarnation", (int)s->incarnation),
+		has_more ? "保存的只是吊销；如需入网码或释放余额，请届时再执行一次该命令。" : "",
+		has_more ?
+			" Only the revocation is stored: repeat the command then, for the new code or the release." :
+			"");
+	finish(x);
 }
 
 /* The store with that code; without one, the first other store of the region, or else of the chain. */
@@ -280,6 +305,7 @@ static void on_incarnations(void *ctx, int err, const PGresult *rows, const char
 		return;
 	}
 	x->fence.incarnation = incarnation_at(x->h, rows, PQntuples(rows) - 1);
+	x->means_newest = x->incarnation == 0;
 	if (x->verb != END_RELEASE && x->incarnation == 0)
 		x->incarnation = x->fence.incarnation->incarnation;
 	if (x->verb == END_REVOKE) /* NULL if there is none, and then the answer is NULL too */
@@ -290,7 +316,9 @@ static void on_incarnations(void *ctx, int err, const PGresult *rows, const char
 			find_successor_store(x->h, x->fence.incarnation, x->home);
 	x->answer = sum_incarnations(x, rows);
 	outcome = decide(x, rows);
-	if (outcome == END_DO_FENCE)
+	if (outcome == END_DO_FENCE && x->fence.is_revoked && !streams_may_decide(x->h))
+		incarnations_store_revocation(x->h, &x->fence, x->means_newest, on_stored, x);
+	else if (outcome == END_DO_FENCE)
 		fence(x);
 	else if (outcome == END_DO_RELEASE)
 		on_fenced(x, 0, NULL);
@@ -377,9 +405,15 @@ static void begin(struct hqd *h, struct http_request *req, const struct http_mat
 	if (verb == END_CLOSE)
 		x->home = body_text(top, "home", BODY_OPTIONAL,
 				    &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
-	if (is_body_valid(x))
-		db_query(h->patient, incarnations_sql, 1, (const char *const[]){ m->arg[0] },
-			 on_incarnations, x);
+	if (!is_body_valid(x))
+		return;
+	if (!x->fence.is_revoked && !streams_may_decide(h)) {
+		finish(x);
+		api_put_off(h, req);
+		return;
+	}
+	db_query(h->patient, incarnations_sql, 1, (const char *const[]){ m->arg[0] },
+		 on_incarnations, x);
 }
 
 void api_replace_store(struct hqd *h, struct http_request *req, const struct http_match *m)
