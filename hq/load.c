@@ -116,6 +116,7 @@ static int load_chain(struct hqd *h, const PGresult *r)
 	if (get_u64(r, 0, BOOKS_ROSTER_VERSION) < h->roster_version)
 		return went_back("roster", h->roster_version, get_u64(r, 0, BOOKS_ROSTER_VERSION));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, BOOKS_HQ_EPOCH);
+	h->n_skips = (uint32_t)get_u64(r, 0, BOOKS_N_SKIPS);
 	h->roster_version = get_u64(r, 0, BOOKS_ROSTER_VERSION);
 	if (h->first_rules < get_u64(r, 0, BOOKS_FIRST_RULES))
 		h->first_rules = get_u64(r, 0, BOOKS_FIRST_RULES);

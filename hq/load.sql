@@ -15,12 +15,13 @@ ON CONFLICT DO NOTHING
 
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted,
---   is_same_database
+--   is_same_database, n_skips
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
 	witness IS DISTINCT FROM trib.witness() AS is_doubted,
-	(database_id = trib.database_id()) IS TRUE AS is_same_database
+	(database_id = trib.database_id()) IS TRUE AS is_same_database,
+	first_store / 1024 AS n_skips -- see trib.skip_store_numbers()
 FROM trib.chain
 
 -- name: regions

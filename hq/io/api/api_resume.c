@@ -20,6 +20,7 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 	struct resuming *x = op->ctx;
 
 	if (err == 0) {
+		book_reload(x->h->book); /* for the numbers that were skipped */
 		x->h->recovery->override = x->override;
 		x->h->recovery->n_changes++;
 		recovery_job_wake();

@@ -14,6 +14,10 @@
 /* Each epoch skips more numbers than a restore can have lost. */
 #define NUMBERS_OF_AN_EPOCH (UINT64_C(1) << 24)
 
+/* If HQ continues without a region, it stays in its epoch. But that region may have decisions which
+ * an undetected restore has lost, so HQ skips some numbers then too. */
+#define NUMBERS_OF_A_SKIP (UINT64_C(1) << 16)
+
 static struct {
 	struct hqd *h;
 	struct card_job *first, *last; /* the first one is under way, or about to be */
@@ -29,7 +33,8 @@ void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib_
 		       Trib__V1__Entry *ret)
 {
 	trib__v1__decision__init(d);
-	d->no = b->own.at.seq + 1 + (b->h->hq_epoch - 1) * NUMBERS_OF_AN_EPOCH;
+	d->no = b->own.at.seq + 1 + (b->h->hq_epoch - 1) * NUMBERS_OF_AN_EPOCH +
+		b->h->n_skips * NUMBERS_OF_A_SKIP;
 	d->at_ms = b->own.wall_ms;
 	trib__v1__entry__init(ret);
 	cards_set_id(&ret->has_account, &ret->account, account);
