@@ -1,0 +1,359 @@
+"""Shows when HQ continues by itself after a restart while a region is offline, and that it accepts blocks and
+revocations while it waits.
+
+The tests restart or restore the chain's own PostgreSQL. HQ logs `books_waiting` when it has decided to wait, so no test
+has to wait for a time in order to show that HQ does not continue."""
+
+import contextlib
+import pathlib
+import subprocess
+import time
+
+import pytest
+
+from cards_case import Cards
+from console_case import ConsoleCase, OneDayChain
+from harness import TOP, wait_until
+from incarnations_case import REASON
+from restore_case import BackedUpChain, RestoreCase
+
+NUMBERS = "SELECT first_store, first_rules FROM trib.chain"
+
+
+class RestartedChain(BackedUpChain):
+    """A chain whose HQ and PostgreSQL can be stopped together."""
+
+    @contextlib.contextmanager
+    def hq_machine_off(self, *settings):
+        """Meanwhile neither HQ nor PostgreSQL runs. Yields the folder of the cluster."""
+        self.kill(self.hq())
+        self._postgres("stop", "immediate")
+        yield pathlib.Path(self.dir, "pg/data")
+        self._postgres("start", *settings)
+        wait_until(lambda: self.sql("SELECT pg_is_in_recovery()") == [["f"]])
+        self.start(self.hq())
+
+    def reboot_hq(self):
+        with self.hq_machine_off():
+            pass
+
+    def wait_logged(self, text):
+        wait_until(lambda: text in pathlib.Path(self.log("hq")).read_text("utf-8"), what=f"HQ logs {text}, which")
+
+    def issue_code(self, store, region):
+        """Returns a function that enrols the store's host with this code."""
+        code = self._issue_code(store, region)
+        return lambda: self._create_host(f"store-{store}", store, region, code)
+
+
+class ThreeRegions(Cards, RestoreCase):
+    """Each test has a chain of its own, with the stores a, b and c in the regions 1, 2 and 3."""
+
+    def setUp(self):
+        self.chain = self.enterContext(RestartedChain(stores=3, regions=3, online_wait_ms=3000))
+        self.a, self.b, self.c = map(self.chain.store, ("0101", "0201", "0301"))
+
+    def cut_region(self, region):
+        self.settle()
+        self.chain.cut(self.chain.relay(region), "reset")
+
+    def pooled_card(self):
+        """A card of region 3, of which the pool has 1000, and a second store in that region."""
+        second = self.chain.add_store("0302", 3)
+        card = self.card(self.c, 101000)  # the store keeps 100000
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
+        self.settle()
+        return card, second
+
+    def assert_waits(self, why):
+        self.chain.wait_logged(f"books_waiting why={why} ")
+        self.finds("books_asking", f"books_{why}", "region_awaited")
+        self.assertEqual(self.chain.state_of_books(), ("asking", 1))
+
+
+class PlainRestart(ThreeRegions):
+
+    def test_a_role_that_is_no_superuser_gets_the_database_id(self):
+        self.chain.sql("CREATE ROLE plain; GRANT USAGE ON SCHEMA trib TO plain;"
+                       " GRANT EXECUTE ON FUNCTION trib.database_id() TO plain")
+
+        self.assertEqual(self.chain.sql("SET ROLE plain; SELECT trib.database_id()"),
+                         self.chain.sql("SELECT database_id FROM trib.chain WHERE database_id IS NOT NULL"))
+
+    @pytest.mark.slow(seconds=50)
+    def test_the_other_regions_go_on_without_a_command_and_the_offline_one_returns(self):
+        chain = self.chain
+        card, far = self.card(self.a, 1000), self.card(self.c, 1000)
+        enrol = chain.issue_code("0102", 1)
+        rules = chain.health(self.a)["rules_version"]
+        self.cut_region(3)
+        self.sell(self.c, far, 100)
+
+        began = time.monotonic()
+        chain.reboot_hq()
+        self.spend(self.b, card, 300)
+        print(f"a cross-store sale succeeded {time.monotonic() - began:.1f} s after the restart began")
+
+        chain.wait_logged("books_continued unreported=1 relays=3")
+        found = self.finds("region_unreported", "store_untold")
+        self.assertEqual((found["region_unreported"]["region"], found["store_untold"]["names"]), (3, "0301"))
+        self.assertEqual(chain.sql("SELECT * FROM trib.resumed"), [])
+
+        # The unused code is still valid, and new numbers skip ahead. Region 3 gets no message.
+        closed_end = "SELECT down_seq FROM trib.incarnation JOIN trib.store USING (store) WHERE code = '0301'"
+        before = chain.sql(closed_end)
+        self.spend(enrol(), card, 100)
+        chain.issue_code("0103", 1)
+        self.assertGreater(int(chain.sql("SELECT store FROM trib.store WHERE code = '0103'")[0][0]), 1024)
+        version = chain.publish_rules(f"{TOP}/deploy/rules/base.json")
+        self.assertGreater(version, rules + 100)
+        self.assertEqual(chain.sql(closed_end), before)
+
+        # Another restart in the same outage uses up no more numbers.
+        numbers = chain.sql(NUMBERS)
+        chain.reboot_hq()
+        self.spend(self.b, card, 100)
+        self.assertEqual(chain.sql(NUMBERS), numbers)
+
+        chain.heal(chain.relay(3))
+        wait_until(lambda: chain.health(self.c)["rules_version"] == version)
+        self.spend(self.a, far, 900)
+        wait_until(lambda: not chain.sql("SELECT 1 FROM trib.region WHERE is_skipped"))
+        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.prove()
+
+    @pytest.mark.slow(seconds=40)
+    def test_hq_waits_until_half_of_the_relays_have_reported(self):
+        card = self.card(self.a, 1000)
+        self.cut_region(2)
+        self.chain.cut(self.chain.relay(3), "reset")
+
+        self.chain.reboot_hq()
+        self.assert_waits("few_relays")
+
+        self.chain.heal(self.chain.relay(2))
+        self.spend(self.b, card, 300)
+
+
+class Restore(ThreeRegions):
+    """Only region 3 has traded since the backup, so no relay that reports can show the loss."""
+
+    @pytest.mark.slow(seconds=50)
+    def test_hq_waits_on_a_restored_dump_and_a_stored_block_outlasts_the_recovery(self):
+        chain = self.chain
+        card, second = self.pooled_card()
+        dump = self.night()
+        self.spend(second, card, 600)
+        self.hq("cards/block", card_no=card)
+        self.hq("cards/unblock", card_no=card)
+        self.reported(self.c, second)
+        self.cut_region(3)
+
+        chain.restore(dump)
+        self.assert_waits("other_database")
+
+        self.hq("cards/block", 202, card_no=card)
+        chain.tribctl("books", "resume", *REASON)
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.card_decision"))
+        chain.heal(chain.relay(3))
+        chain.wait_books()
+        wait_until(lambda: chain.sql("SELECT action FROM trib.card_decision ORDER BY no") ==
+                   [["block"], ["unblock"], ["block"]])
+        wait_until(lambda: self.seen(self.c, card)["status"] == "blocked")
+        self.prove("set_back", "audit_log_cut")
+
+    @pytest.mark.slow(seconds=80)
+    def test_a_copy_of_the_cluster_is_detected_and_one_of_the_whole_machine_when_the_region_returns(self):
+        chain = self.chain
+        card, second = self.pooled_card()
+        note = pathlib.Path(chain.hq()["data"], "last-message")
+        with chain.hq_machine_off() as cluster:
+            subprocess.run(["cp", "-a", cluster, f"{cluster}.copy"], check=True)
+            old_note = note.read_bytes()
+        self.spend(second, card, 600)
+        self.cut_region(3)
+
+        with chain.hq_machine_off() as cluster:
+            cluster.rename(f"{cluster}.lost")
+            pathlib.Path(f"{cluster}.copy").rename(cluster)
+        self.assert_waits("message_missing")
+
+        with chain.hq_machine_off():
+            note.write_bytes(old_note)
+        self.spend(self.a, card, 1000)
+
+        chain.heal(chain.relay(3))
+        chain.wait_books()
+        self.prove("set_back", "granted_twice", loss=600)
+        self.assertEqual(self.of_card(card), 100000)
+
+    def test_a_new_timeline_counts_as_another_database(self):
+        self.cut_region(3)
+
+        with self.chain.hq_machine_off("restore_command=false") as cluster:
+            (cluster / "recovery.signal").touch(0o644)
+
+        self.finds("books_asking", "books_other_database")
+
+    @pytest.mark.slow(seconds=30)
+    def test_a_stored_revocation_reaches_a_host_that_the_restored_books_lack(self):
+        chain = self.chain
+        dump = self.night()
+        chain.replace("0301")
+        stolen = chain.store("0301")
+        self.card(stolen, 500)
+        self.cut_region(3)
+        chain.kill(chain.relay(1))
+        chain.kill(chain.relay(2))
+        chain.restore(dump)
+
+        self.assertEqual(self.hq("stores/0301/revoke", 202, yes=True)["incarnation"], 1)
+        chain.heal(chain.relay(3))
+        chain.start(chain.relay(1))
+        chain.start(chain.relay(2))
+
+        wait_until(lambda: [x["state"] for x in chain.tribctl("store", "incarnations", "0301")] ==
+                   ["ended", "revoked"], 120)
+        chain.forget(stolen)
+        self.prove("set_back", "audit_log_cut", "revoked_too_late")
+
+
+class StoredCommands(Cards, RestoreCase):
+    """The tests share a chain. HQ waits for the relay of region 2, which has no stores and is switched off."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(RestartedChain(stores=2, regions=1, online_wait_ms=3000))
+        cls.chain.add_region(2)
+        wait_until(lambda: cls.chain.sql("SELECT 1 FROM trib.region WHERE region = 2 AND listen_endpoint <> ''"))
+
+    def setUp(self):
+        self.a, self.b = map(self.chain.store, ("0101", "0102"))
+
+    @contextlib.contextmanager
+    def unverified(self):
+        chain = self.chain
+        self.settle()
+        chain.kill(chain.relay(2))
+        chain.kill(chain.hq())
+        chain.sql("VACUUM FULL trib.chain")
+        chain.start(chain.hq())
+        try:
+            yield
+        finally:
+            chain.start(chain.relay(2))
+        chain.wait_books(epoch=1)
+
+    @contextlib.contextmanager
+    def refusing(self, change):
+        """Meanwhile the database refuses this change. So HQ may decide, but cannot carry out the stored command."""
+        self.chain.sql("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'not now'; END $$;"
+                       f" CREATE TRIGGER refuse BEFORE {change} FOR EACH ROW EXECUTE FUNCTION refuse()")
+        try:
+            yield
+        finally:
+            self.chain.sql("DROP FUNCTION refuse() CASCADE")
+
+    def decisions(self, account_of):
+        return self.chain.sql("SELECT action, by, reason FROM trib.card_decision JOIN trib.card USING (account)"
+                              f" WHERE card_no = '{account_of}'")
+
+    def assert_proven(self):
+        status, output = self.chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+
+    def test_a_block_is_stored_survives_a_restart_and_is_carried_out_once(self):
+        card, unknown = self.booked_card(self.a, 1000), self.number()
+
+        with self.unverified():
+            account = self.at_hq("POST", "cards/search", {"card_no": card})["items"][0]["account"]
+            self.assertEqual(self.hq("cards/block", 202, card_no=card)["account"], account)
+            self.assertIsNone(self.hq("cards/block", 202, card_no=unknown)["account"])
+            status, said = self.chain.tribctl_status("card", "block", account, *REASON)
+            self.chain.restart(self.chain.hq())
+            self.assertEqual(self.finds("commands_stored")["commands_stored"]["blocks"], 2)
+            self.assertEqual(self.decisions(card), [])
+
+        self.assertEqual(status, 0, said)
+        self.assertIn("stored, but not yet in force", said)
+        self.reported(self.a)
+        self.assertEqual(self.decisions(card), [["block", "(admin)", "a test"]])
+        self.sell(self.a, card, 100, "card_blocked")
+        self.assert_proven()
+
+    def test_a_block_prevents_grants_before_it_is_carried_out(self):
+        at_hq, at_till, other = (self.booked_card(self.a, 101000) for _ in range(3))  # the pool gets 1000 of each
+
+        with self.refusing("INSERT ON trib.card_decision"):
+            with self.unverified():
+                self.hq("cards/block", 202, card_no=at_hq)
+                self.call(self.a, "cards/block", 200, card_no=at_till)
+                self.sell(self.a, at_till, 100, "card_blocked")
+            self.wait_for(self.a)
+            self.spend(self.b, other, 100)
+            self.sell(self.b, at_hq, 100, "card_blocked")
+            self.sell(self.b, at_till, 100, "card_blocked")
+
+        self.reported(self.a, self.b)
+        self.assertEqual((len(self.decisions(at_hq)), len(self.decisions(at_till))), (1, 1))
+
+    def test_a_revocation_is_stored_and_stops_the_host_before_it_is_carried_out(self):
+        chain = self.chain
+        stolen = chain.add_store("0103", 1)
+        card, own = self.booked_card(self.a, 101000), self.booked_card(stolen, 100)
+
+        with self.refusing("DELETE ON trib.stored_revocation"):
+            with self.unverified():
+                self.hq("stores/0103/revoke", 202, yes=True)
+                status, said = chain.tribctl_status("store", "replace", "0103", "--stolen", "--yes", *REASON)
+                self.top_up(stolen, own, 50000)
+                chain.restart(chain.hq())
+                self.assertEqual(self.finds("commands_stored")["commands_stored"]["revocations"], 1)
+            self.spend(self.b, card, 100)
+            answer = self.ask(stolen, "POST", "sales", {"order_no": "x", "card_no": card, "amount": 100})
+            self.assertNotEqual(answer[0], 201, answer)
+        chain.forget(stolen)
+
+        self.assertEqual(status, 6, said)
+        self.assertIn("Only the revocation is stored", said)
+        self.assertNotIn("for ever", said)
+        wait_until(lambda: [x["kind"] for x in chain.tribctl("exception", "list")] == ["quarantined"])
+        self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0103")], ["revoked"])
+        self.assertEqual(self.of_card(own), 100)
+        self.assertEqual(chain.sql("SELECT * FROM trib.stored_revocation"), [])
+        self.assertEqual(chain.sql("SELECT count(*) FROM trib.entry WHERE store = 0"
+                                   " AND trib.kind_name(kind) = 'fenced'"), [["1"]])
+        self.assertIn("code", chain.tribctl("store", "replace", "0103", "--stolen", *REASON))
+        self.assert_proven()
+
+    @pytest.mark.slow(seconds=16)
+    def test_a_replacement_that_revokes_nothing_is_still_refused(self):
+        with self.unverified():
+            self.hq("stores/0102/replace", "books_in_doubt", yes=True)
+
+        self.assertEqual([x["state"] for x in self.chain.tribctl("store", "incarnations", "0102")], ["active"])
+
+
+@pytest.mark.slow(seconds=25)
+class InTheConsole(ConsoleCase):
+
+    @classmethod
+    def make_chain(cls):
+        return OneDayChain(stores=1, regions=1)
+
+    def test_a_card_is_found_and_its_block_is_shown_as_stored(self):
+        chain, page = self.chain, self.page
+        self.till("0101", "cards", card_no="60001234", member={"name": "王小明", "phone": "13800135678"})
+        chain.wait_booked()
+        chain.kill(chain.relay(1))
+        chain.kill(chain.hq())
+        chain.sql("VACUUM FULL trib.chain")
+        chain.start(chain.hq())
+
+        self.visit("support1", "/cards")
+        page.type("Phone, its last four digits, or card", "60001234\n")
+        page.click("Block")
+        page.submit("lost")
+
+        page.see("stored, but not yet in force")
+        self.assertNotIn("王", page.text())
