@@ -17,7 +17,7 @@
 #include "hq/io/recovery/recovery_job.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
-#include "hq/io/users/users.h"
+#include "hq/io/users/user_store.h"
 #include "hq/load.sql.h"
 
 /* This empty file records that the keys beside it have been used with books. With an empty
@@ -43,7 +43,7 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	" GROUP BY 1, 2, 3",
 	"SELECT store, incarnation, seq, account, lot, unit, principal, bonus FROM trib.transit"
 	" ORDER BY store, incarnation, seq",
-	users_sql,
+	user_store_sql,
 	"SELECT c.store, c.incarnation, c.seq, month - date '1970-01-01' FROM trib.period_cut c"
 	" JOIN trib.period USING (month) WHERE is_redone ORDER BY month",
 	"SELECT * FROM trib.mend_life",
@@ -352,7 +352,7 @@ int load_state(struct hqd *h, PGresult *const *results)
 	if (r == 0)
 		r = load_transits(h, results[5]);
 	if (r == 0)
-		r = users_load(results[6]);
+		user_store_load(h, results[6]);
 	if (r == 0)
 		load_cuts(h, results[7]);
 	if (r == 0)

@@ -35,6 +35,7 @@
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/users/user_store.h"
 #include "hq/io/wants/hq_wants.h"
 #include "hq/load.h"
 #include "hq/io/cards/cards.h"
@@ -189,6 +190,12 @@ static void start_links(struct hqd *h)
 
 /* ---- hq_up: functions of higher folders that lower folders call ---- */
 
+static void on_user_changed(struct hqd *h)
+{
+	relays_directory_changed(h);
+	proposals_resume(h); /* it withdraws the proposals of a disabled user */
+}
+
 static void on_books_opened(struct hqd *h)
 {
 	if (!h->is_ready) {
@@ -198,6 +205,7 @@ static void on_books_opened(struct hqd *h)
 	relays_reset(h);
 	action_writer_start(h);
 	member_opt_outs_start(h);
+	user_store_start(h, on_user_changed);
 	expiry_start(h);
 	tier_review_start(h);
 	db_clock_start(h);

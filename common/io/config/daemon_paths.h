@@ -20,6 +20,7 @@
 #define CERTIFICATE_FILE "certificate.bin" /* a store's or relay's; enrolment writes it last */
 #define ACCOUNT_KEY_FILE "account.key" /* HQ's */
 #define LOCK_FILE "lock" /* HQ's */
+#define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
 #define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */

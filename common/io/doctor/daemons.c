@@ -21,6 +21,7 @@ const struct daemon_facts daemon_hq = {
 	.secrets = { { KEYS_FILE, false },
 		     { ACCOUNT_KEY_FILE, false },
 		     { ADMIN_TOKEN_FILE, true },
+		     { USERS_FILE, true },
 		     { TLS_KEY_FILE, true } },
 };
 

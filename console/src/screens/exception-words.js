@@ -140,6 +140,13 @@ const KINDS = {
     'This is expected after a database restore. Otherwise somebody has deleted them: notify your auditor at once. ' +
       'The system log of trib-hq still has the lost rows.',
   ],
+  users_differ: [
+    '数据库中的用户与总部保存的不一致',
+    'The database’s users differed from HQ’s own',
+    '这些改动没有生效，总部已写回自己保存的用户。如果最近没有恢复过数据库，请查明是谁改动了数据库。',
+    'The differences had no effect, and HQ has written its own users back. ' +
+      'Unless the database was just restored, find out who changed it.',
+  ],
   period_changed: [
     '已结账的月份在恢复备份后有变动',
     'A closed month differs after a restore',
@@ -210,6 +217,9 @@ const EVIDENCE = {
   action: ['操作', 'Action'],
   by: ['提议人', 'Proposed by'],
   decided_by: ['审批人', 'Approved by'],
+  unknown_users: ['多出的用户', 'Unknown users'],
+  changed_users: ['被改动的用户', 'Changed users'],
+  missing_users: ['缺少的用户', 'Missing users'],
   period: ['月份', 'Month'],
   at: ['时间', 'Time', time],
   blocked_at: ['挂失时间', 'Blocked at', time],

@@ -20,6 +20,7 @@
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
+#include "hq/io/users/users.h"
 #include "hq/io/relays/relays_directory.sql.h"
 
 #define GATHER_S 0.05 /* changes that come together are sent together */
@@ -35,26 +36,44 @@ static int add_row(Trib__V1__Directory *m, const PGresult *rows, int i, struct a
 {
 	char kind = pg_text(rows, i, DIRECTORY_KIND)[0],
 	     *name = borrowed(pg_text(rows, i, DIRECTORY_NAME));
-	Trib__V1__Manager *manager;
 	Trib__V1__Store *store;
 
 	if (kind == 'r') {
 		m->region_name = name;
-	} else if (kind == 'p') {
-		if ((manager = m->managers[m->n_managers++] = arena_alloc(a, sizeof(*manager))) ==
-		    NULL)
-			return ERR_FULL;
-		trib__v1__manager__init(manager);
-		manager->name = name;
-		manager->verifier = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
 	} else {
 		if ((store = m->stores[m->n_stores++] = arena_alloc(a, sizeof(*store))) == NULL)
 			return ERR_FULL;
 		trib__v1__store__init(store);
 		store->store = name;
-		store->name_zh = borrowed(pg_text(rows, i, DIRECTORY_VERIFIER_OR_NAME_ZH));
+		store->name_zh = borrowed(pg_text(rows, i, DIRECTORY_NAME_ZH));
 		store->name_en = borrowed(pg_text(rows, i, DIRECTORY_NAME_EN));
 		store->day_shift_s = (int32_t)pg_int(rows, i, DIRECTORY_DAY_SHIFT);
+	}
+	return 0;
+}
+
+/* DR1. The managers come from memory, because a row of the database may be forged (IC14). */
+static int add_managers(Trib__V1__Directory *m, struct arena *a)
+{
+	size_t n_users = 0;
+
+	while (users_at(n_users) != NULL)
+		n_users++;
+	m->managers = arena_alloc(a, (n_users + 1) * sizeof(void *));
+	if (m->managers == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < n_users; i++) {
+		struct user *u = users_at(i);
+		Trib__V1__Manager *manager;
+
+		if (u->is_disabled || u->verifier[0] == '\0' || !users_is_manager_of(u, m->region))
+			continue;
+		manager = m->managers[m->n_managers++] = arena_alloc(a, sizeof(*manager));
+		if (manager == NULL)
+			return ERR_FULL;
+		trib__v1__manager__init(manager);
+		manager->name = u->name;
+		manager->verifier = u->verifier;
 	}
 	return 0;
 }
@@ -72,13 +91,11 @@ static int build(struct hqd *h, const struct hq_region *r, const PGresult *rows,
 	m->region_name = borrowed("");
 	m->time_zone = borrowed(config_string(h->config, "hq", "console_time_zone"));
 	m->idle_s = (uint32_t)config_int(h->config, "hq", "console_idle_s");
-	m->managers = arena_alloc(a, room);
 	m->stores = arena_alloc(a, room);
-	if (m->managers == NULL || m->stores == NULL)
+	if (m->stores == NULL || (!r->is_replaced && add_managers(m, a) < 0))
 		return ERR_FULL;
 	for (int i = 0; i < PQntuples(rows) && !r->is_replaced; i++) {
-		if (pg_int(rows, i, DIRECTORY_REGION) == r->region &&
-		    add_row(m, rows, i, a) < 0) /* DR1 */
+		if (pg_int(rows, i, DIRECTORY_REGION) == r->region && add_row(m, rows, i, a) < 0)
 			return ERR_FULL;
 	}
 	return 0;

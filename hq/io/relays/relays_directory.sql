@@ -1,13 +1,9 @@
 -- name: directory
--- columns: kind, region, name, verifier_or_name_zh, name_en, day_shift
--- What the relays' directories list. `kind` is 'r' for a region, 'p' for a regional manager and 's' for a store.
+-- columns: kind, region, name, name_zh, name_en, day_shift
+-- What the relays' directories list besides users. `kind` is 'r' for a region, and 's' for a store.
 -- `day_shift` is the number of seconds by which the store's business day is ahead of UTC.
 SELECT 'r', region, name, NULL, NULL, 0
 FROM trib.region
-UNION ALL
-SELECT 'p', unnest(regions), name, verifier, NULL, 0
-FROM trib.person
-WHERE role = 'regional_manager' AND NOT is_disabled AND verifier <> ''
 UNION ALL
 SELECT 's', region, code, trib.name_of(s)->>'zh', trib.name_of(s)->>'en',
 	extract(epoch FROM (now() AT TIME ZONE time_zone) - (now() AT TIME ZONE 'UTC'))::int - 60 * cutoff_min

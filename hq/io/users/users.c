@@ -7,59 +7,53 @@
 #include <strings.h>
 
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
 
 static struct user *users; /* a process has one HQ */
 static size_t n_users;
 
-const char users_sql[] =
-	"SELECT name, role, coalesce(array_to_string(regions, ','), 'all'), rights_ever,"
-	" is_disabled, verifier, token_hash, token_ends_ms FROM trib.person ORDER BY name";
-
-enum {
-	NAME,
-	ROLE,
-	REGIONS,
-	RIGHTS_EVER,
-	IS_DISABLED,
-	VERIFIER,
-	TOKEN_HASH,
-	TOKEN_ENDS
-};
-
-static int read_user(const PGresult *rows, int i, struct user *u)
+/* Add an empty user at the position of this name. */
+static struct user *insert(const char *name)
 {
-	const struct role *role = role_find(pg_text(rows, i, ROLE));
-	const struct user *before = users_named(pg_text(rows, i, NAME));
+	size_t i = 0;
 
-	snprintf(u->name, sizeof(u->name), "%s", pg_text(rows, i, NAME));
-	snprintf(u->regions, sizeof(u->regions), "%s", pg_text(rows, i, REGIONS));
-	snprintf(u->verifier, sizeof(u->verifier), "%s", pg_text(rows, i, VERIFIER));
-	u->role = role != NULL ? role : &role_unknown;
-	u->rights_ever = (unsigned)pg_int(rows, i, RIGHTS_EVER) | u->role->rights;
-	u->is_disabled = pg_bool(rows, i, IS_DISABLED);
-	u->token.ends_ms = pg_int(rows, i, TOKEN_ENDS);
-	if (before != NULL && strcmp(before->verifier, u->verifier) == 0)
-		memcpy(u->sessions, before->sessions, sizeof(u->sessions));
-	return pg_bytes(rows, i, TOKEN_HASH, u->token.hash, USER_HASH_BYTES);
+	users = realloc(users, (n_users + 1) * sizeof(*users));
+	if (users == NULL)
+		abort();
+	while (i < n_users && strcmp(users[i].name, name) < 0)
+		i++;
+	memmove(&users[i + 1], &users[i], (n_users++ - i) * sizeof(*users));
+	return memset(&users[i], 0, sizeof(*users));
 }
 
-int users_load(const PGresult *rows)
+void users_put(const struct user *u)
 {
-	struct user *all = calloc((size_t)PQntuples(rows) + 1, sizeof(*all));
+	struct user *slot = users_named(u->name) != NULL ? users_named(u->name) : insert(u->name);
+	struct user_token sessions[USER_MAX_SESSIONS] = { 0 };
 
-	if (all == NULL)
-		abort();
-	for (int i = 0; i < PQntuples(rows); i++) {
-		if (read_user(rows, i, &all[i]) < 0) {
-			free(all);
-			return ERR_INVALID;
-		}
-	}
-	free(users);
-	users = all;
-	n_users = (size_t)PQntuples(rows);
-	return 0;
+	if (strcmp(slot->verifier, u->verifier) == 0)
+		memcpy(sessions, slot->sessions, sizeof(sessions));
+	*slot = *u;
+	memcpy(slot->sessions, sessions, sizeof(sessions));
+}
+
+static bool has_had(const struct user *u, unsigned right)
+{
+	return ((u->rights_ever | u->role->rights) & right) != 0;
+}
+
+void users_set_role(struct user *u, const struct role *role, const char *regions)
+{
+	if (u->role != NULL)
+		u->rights_ever |= u->role->rights;
+	u->role = role;
+	snprintf(u->role_name, sizeof(u->role_name), "%s", role->name);
+	snprintf(u->regions, sizeof(u->regions), "%s", regions);
+}
+
+void users_clear_credentials(struct user *u)
+{
+	u->verifier[0] = '\0';
+	u->token = (struct user_token){ 0 };
 }
 
 struct user *users_at(size_t i)
@@ -82,6 +76,15 @@ json_t *users_regions_json(const struct user *u)
 
 	snprintf(text, sizeof(text), "[%s]", u->regions);
 	return u->role->has_regions ? json_loads(text, 0, NULL) : json_null();
+}
+
+bool users_is_manager_of(const struct user *u, int32_t region)
+{
+	char list[USER_REGIONS_BYTES + 2], item[16];
+
+	snprintf(list, sizeof(list), ",%s,", u->regions);
+	snprintf(item, sizeof(item), ",%d,", region);
+	return u->role->has_regions && strstr(list, item) != NULL;
 }
 
 static void hash_token(const char *text, uint8_t ret[USER_HASH_BYTES])
@@ -141,7 +144,7 @@ struct user_token *users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES]
 bool users_has_approver_for(const char *name)
 {
 	for (size_t i = 0; i < n_users; i++) {
-		if ((users[i].rights_ever & RIGHT_APPROVE) && strcmp(users[i].name, name) != 0)
+		if (has_had(&users[i], RIGHT_APPROVE) && strcmp(users[i].name, name) != 0)
 			return true;
 	}
 	return false;
@@ -150,7 +153,7 @@ bool users_has_approver_for(const char *name)
 bool users_are_two(void)
 {
 	for (size_t i = 0; i < n_users; i++) {
-		if ((users[i].rights_ever & RIGHT_PROPOSE) && users_has_approver_for(users[i].name))
+		if (has_had(&users[i], RIGHT_PROPOSE) && users_has_approver_for(users[i].name))
 			return true;
 	}
 	return false;

@@ -1,7 +1,8 @@
 /* Keeps HQ's users, with their tokens and sessions, in memory.
  *
  * So the gate can reject an unauthenticated client without a database query. Only the hashes of
- * tokens are kept. Sessions are not saved, and end with the process. */
+ * tokens are kept. user_store.h saves the users. Sessions are not saved, and end with the
+ * process. */
 #ifndef TRIB_HQ_USERS_H
 #define TRIB_HQ_USERS_H
 
@@ -26,17 +27,25 @@ struct user_token {
 
 struct user { /* a pointer to one is valid until the loop's next turn */
 	char name[USER_NAME_MAX + 1];
+	int64_t version; /* rises with each change */
 	const struct role *role;
+	char role_name[USER_NAME_MAX + 1]; /* also of a role that only a newer version knows */
 	char regions[USER_REGIONS_BYTES]; /* "1,2", or "all" */
-	unsigned rights_ever;
+	int64_t rights_ever; /* of the user's earlier roles */
 	bool is_disabled;
 	char verifier[USER_VERIFIER_BYTES]; /* "": has no password */
 	struct user_token token, sessions[USER_MAX_SESSIONS];
 };
 
-/* Take over the result of this statement. A new password ends that user's sessions. ERR_INVALID. */
-extern const char users_sql[];
-int MUST_CHECK users_load(const PGresult *rows);
+/* Add or replace a user. Only user_store.c calls this. The user's sessions are not taken from u:
+ * they stay as they are, unless the password has changed. */
+void users_put(const struct user *u);
+
+/* Give u a role. regions is "1,2", or "all". */
+void users_set_role(struct user *u, const struct role *role, const char *regions);
+
+/* Remove everything with which u could sign in or make a call. */
+void users_clear_credentials(struct user *u);
 
 /* In the order of their names; NULL behind the last. */
 struct user *users_at(size_t i);
@@ -44,6 +53,8 @@ struct user *users_named(const char *name);
 
 /* A new array; null for the whole chain. */
 json_t *users_regions_json(const struct user *u);
+
+bool users_is_manager_of(const struct user *u, int32_t region);
 
 /* Find the user of this token or session, even if it has ended. token may be NULL. Returns NULL if
  * the token is unknown. */

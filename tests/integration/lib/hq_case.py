@@ -80,6 +80,14 @@ class HqCase(Numbered, unittest.TestCase):
         assert got in (200, 201), answer
         return answer
 
+    def upgrade_with(self, sql):
+        """Restart HQ as after an upgrade from a version without MACs, in which the SQL has changed the users."""
+        hq = self.chain.hq()
+        self.chain.kill(hq)
+        os.remove(os.path.join(hq["data"], "users"))
+        self.chain.sql(f"UPDATE trib.person SET mac = NULL, version = 0; {sql}")
+        self.chain.start(hq)
+
     def tribctl(self, who, *args, status=0, stdin=""):
         """Returns its JSON, or else its errors."""
         done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "json",

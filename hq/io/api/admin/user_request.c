@@ -1,0 +1,105 @@
+#include "hq/io/api/admin/user_request.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/clock.h"
+
+#define TOKEN_DAYS 90
+#define TOKEN_MAX_DAYS 366
+#define DAY_MS INT64_C(86400000)
+
+json_t *api_user_json(const struct user *u)
+{
+	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o}", "name", u->name, "role", u->role->name,
+			 "regions", users_regions_json(u), "state",
+			 u->is_disabled ? "disabled" : "enabled", "has_password",
+			 u->verifier[0] != '\0', "token_ends", api_time(u->token.ends_ms));
+}
+
+struct user_request *user_request_create(struct http_request *req, const struct user *u)
+{
+	struct user_request *x = calloc(1, sizeof(*x));
+
+	if (x == NULL)
+		abort();
+	x->req = req;
+	x->secrets = json_object();
+	x->is_new = u == NULL;
+	if (u != NULL)
+		strcpy(x->change.name, u->name);
+	api_open_body(req, &x->body);
+	if (body_has(&x->body.top, "reason"))
+		x->reason = api_body_reason(&x->body);
+	return x;
+}
+
+void user_request_destroy(struct user_request *x)
+{
+	body_finish(&x->body);
+	json_decref(x->secrets);
+	sodium_memzero(x, sizeof(*x));
+	free(x);
+}
+
+bool user_request_check(struct user_request *x)
+{
+	if (api_check_body(x->req, &x->body))
+		return true;
+	user_request_destroy(x);
+	return false;
+}
+
+static bool on_turn(void *ctx, struct user *u)
+{
+	struct user_request *x = ctx;
+
+	x->refusal = x->is_new && u->role != NULL ? HQ_ERROR_USER_EXISTS : x->edit(x, u);
+	return x->refusal == HQ_ERROR_NONE;
+}
+
+static void on_changed(void *ctx, int err, const char *message)
+{
+	struct user_request *x = ctx;
+
+	if (err == 0) {
+		json_t *answer = api_user_json(users_named(x->change.name));
+
+		(void)json_object_update(answer, x->secrets);
+		api_reply(x->req, x->is_new ? 201 : 200, answer);
+	} else if (x->refusal != HQ_ERROR_NONE) {
+		api_refuse(x->req, x->refusal);
+	} else if (err == ERR_INVALID &&
+		   x->is_new) { /* the database folds more letters than we do */
+		api_refuse(x->req, HQ_ERROR_USER_EXISTS);
+	} else {
+		api_reply_failed(x->req, err, message);
+	}
+	user_request_destroy(x);
+}
+
+void user_request_submit(struct user_request *x, user_edit *edit)
+{
+	x->edit = edit;
+	x->change.edit = on_turn;
+	x->change.done = on_changed;
+	x->change.ctx = x;
+	user_store_change(&x->change);
+}
+
+void user_request_read_days(struct user_request *x)
+{
+	x->token_days =
+		body_int(&x->body.top, "days", BODY_OPTIONAL, 1, TOKEN_MAX_DAYS, TOKEN_DAYS);
+}
+
+void user_request_make_token(struct user_request *x, struct user *u)
+{
+	char token[USER_TOKEN_BYTES];
+
+	users_make_token(token, u->token.hash);
+	u->token.ends_ms = hq_wall_ms() + x->token_days * DAY_MS;
+	(void)json_object_set_new(x->secrets, "token", json_string(token));
+	sodium_memzero(token, sizeof(token));
+}

@@ -1,0 +1,151 @@
+#include "hq/io/users/user_row.h"
+
+#include <sodium.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "hq/io/sealing.h"
+
+#define MAC_PURPOSE "trib.user.v1"
+
+enum column_type {
+	COLUMN_TEXT, /* "" is null */
+	COLUMN_BYTES, /* all zero is null */
+	COLUMN_INT64,
+};
+
+#define MEMBER(name) offsetof(struct user, name), sizeof(((struct user *)NULL)->name)
+
+/* All columns but `regions`, `is_disabled` and `mac`. The MAC covers those that are not null. So a
+ * column that a later version adds must be null in the existing rows. */
+static const struct column {
+	const char *name;
+	enum column_type type;
+	size_t offset, size;
+} columns[] = {
+	{ "name", COLUMN_TEXT, MEMBER(name) },
+	{ "version", COLUMN_INT64, MEMBER(version) },
+	{ "role", COLUMN_TEXT, MEMBER(role_name) },
+	{ "rights_ever", COLUMN_INT64, MEMBER(rights_ever) },
+	{ "verifier", COLUMN_TEXT, MEMBER(verifier) },
+	{ "token_hash", COLUMN_BYTES, MEMBER(token.hash) },
+	{ "token_ends_ms", COLUMN_INT64, MEMBER(token.ends_ms) },
+};
+#define N_COLUMNS (sizeof(columns) / sizeof(columns[0]))
+
+static json_t *bytes_json(const void *bytes, size_t len)
+{
+	struct sqltext t = { 0 };
+	json_t *value;
+
+	sqltext_add_hex(&t, bytes, len);
+	value = json_string(t.data);
+	sqltext_finish(&t);
+	return value;
+}
+
+/* Leaves ret all zero unless the value is a bytea of exactly len bytes. */
+static void read_bytes(const json_t *value, void *ret, size_t len)
+{
+	if (json_string_length(value) != 2 + 2 * len ||
+	    sodium_hex2bin(ret, len, json_string_value(value) + 2, 2 * len, NULL, NULL, NULL) != 0)
+		memset(ret, 0, len);
+}
+
+/* NULL: the column is null. */
+static json_t *column_json(const struct column *c, const struct user *u)
+{
+	const void *member = (const char *)u + c->offset;
+
+	switch (c->type) {
+	case COLUMN_TEXT:
+		return *(const char *)member != '\0' ? json_string(member) : NULL;
+	case COLUMN_BYTES:
+		return !sodium_is_zero(member, c->size) ? bytes_json(member, c->size) : NULL;
+	case COLUMN_INT64:
+		return json_integer(*(const int64_t *)member);
+	}
+	abort();
+}
+
+static void read_column(const struct column *c, const json_t *value, struct user *u)
+{
+	void *member = (char *)u + c->offset;
+
+	switch (c->type) {
+	case COLUMN_TEXT:
+		if (json_is_string(value) && json_string_length(value) < c->size)
+			strcpy(member, json_string_value(value));
+		break;
+	case COLUMN_BYTES:
+		read_bytes(value, member, c->size);
+		break;
+	case COLUMN_INT64:
+		*(int64_t *)member = json_integer_value(value);
+		break;
+	}
+}
+
+static void read_regions(const json_t *list, struct user *u)
+{
+	struct sqltext t = { 0 };
+
+	sqltext_add(&t, json_is_array(list) ? "" : "all");
+	for (size_t i = 0; i < json_array_size(list) && i < USER_MAX_REGIONS; i++)
+		sqltext_addf(&t, "%s%d", i > 0 ? "," : "",
+			     (int)json_integer_value(json_array_get(list, i)));
+	snprintf(u->regions, sizeof(u->regions), "%s", t.data);
+	sqltext_finish(&t);
+}
+
+static void compute_mac(const struct node_keys *keys, const json_t *row,
+			uint8_t ret[SEALING_MAC_BYTES])
+{
+	char *text = json_dumps(row, JSON_COMPACT | JSON_SORT_KEYS);
+
+	if (text == NULL)
+		abort();
+	sealing_mac(keys, MAC_PURPOSE, (const char *const[]){ text }, 1, ret);
+	free(text);
+}
+
+json_t *user_row_create(const struct node_keys *keys, const struct user *u)
+{
+	json_t *row = json_pack("{s:b}", "is_disabled", u->is_disabled);
+	char regions[USER_REGIONS_BYTES + 2];
+	uint8_t mac[SEALING_MAC_BYTES];
+
+	/* json_object_set_new() sets nothing if the value is NULL. */
+	for (const struct column *c = columns; c < columns + N_COLUMNS; c++)
+		(void)json_object_set_new(row, c->name, column_json(c, u));
+	snprintf(regions, sizeof(regions), "[%s]", u->regions);
+	if (strcmp(u->regions, "all") != 0)
+		(void)json_object_set_new(row, "regions", json_loads(regions, 0, NULL));
+	if (keys != NULL) {
+		compute_mac(keys, row, mac);
+		(void)json_object_set_new(row, "mac", bytes_json(mac, sizeof(mac)));
+	}
+	return row;
+}
+
+/* The MAC is computed from what was read, so it covers exactly what HQ will act on. */
+bool user_row_read(const struct node_keys *keys, const json_t *row, struct user *ret)
+{
+	uint8_t given[SEALING_MAC_BYTES], right[SEALING_MAC_BYTES];
+	json_t *as_read;
+
+	memset(ret, 0, sizeof(*ret));
+	for (const struct column *c = columns; c < columns + N_COLUMNS; c++)
+		read_column(c, json_object_get(row, c->name), ret);
+	read_regions(json_object_get(row, "regions"), ret);
+	ret->is_disabled = json_is_true(json_object_get(row, "is_disabled"));
+	ret->role = role_find(ret->role_name) != NULL ? role_find(ret->role_name) : &role_unknown;
+
+	as_read = user_row_create(NULL, ret);
+	compute_mac(keys, as_read, right);
+	json_decref(as_read);
+	read_bytes(json_object_get(row, "mac"), given, sizeof(given));
+	return sodium_memcmp(given, right, sizeof(right)) == 0;
+}

@@ -1,0 +1,49 @@
+-- The parameters @rows and @known are JSON arrays of rows of trib.person, as user_row.c writes them.
+
+-- fragment: COLUMNS
+-- All columns that HQ writes, except the name.
+version, role, regions, rights_ever, is_disabled, verifier, token_hash, token_ends_ms,
+mac
+
+-- fragment: DIFFERENCES
+-- One row with the names of the users for whom the table differs from @known. No row if there are none.
+SELECT jsonb_strip_nulls(jsonb_build_object(
+	'unknown_users', string_agg(found.name, ', ' ORDER BY found.name) FILTER (WHERE known.name IS NULL),
+	'changed_users', string_agg(found.name, ', ' ORDER BY found.name) FILTER (WHERE known.name IS NOT NULL),
+	'missing_users', string_agg(known.name, ', ' ORDER BY known.name) FILTER (WHERE found.name IS NULL)
+)) AS evidence
+FROM (SELECT name, {COLUMNS} FROM trib.person) found
+FULL JOIN (SELECT name, {COLUMNS} FROM json_populate_recordset(NULL::trib.person, @known::json)) known
+	ON known.name = found.name
+WHERE to_jsonb(found) IS DISTINCT FROM to_jsonb(known)
+HAVING count(*) > 0
+
+-- name: compare_users(known)
+{DIFFERENCES};
+
+-- name: report_users(known)
+-- Opens an exception if the table differs, unless the same one is open.
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT 'users_differ', 0, d.evidence
+FROM ({DIFFERENCES}) d
+WHERE NOT EXISTS (
+	SELECT
+	FROM trib.exception e
+	WHERE e.kind = 'users_differ' AND e.state = 'open' AND e.evidence = d.evidence
+)
+RETURNING evidence;
+
+-- name: delete_other_users(rows)
+DELETE FROM trib.person
+WHERE name NOT IN (SELECT name FROM json_populate_recordset(NULL::trib.person, @rows::json));
+
+-- name: write_users(rows)
+-- Writes those of the rows that the table does not have yet.
+INSERT INTO trib.person (name, {COLUMNS})
+SELECT name, {COLUMNS}
+FROM json_populate_recordset(NULL::trib.person, @rows::json)
+EXCEPT
+SELECT name, {COLUMNS}
+FROM trib.person
+ON CONFLICT (name) DO UPDATE
+SET ({COLUMNS}) = (SELECT {COLUMNS} FROM (SELECT excluded.*) new_row);
