@@ -48,7 +48,8 @@ sql_header = generator(find_program('sql_header.py'), output: '@PLAINNAME@.h',
 hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 'io/books/book_sql.c',
   'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
   'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c', 'io/db/sqltext.c')
-hq_sources = hq_book_statements + files(
+hq_totp = files('io/users/totp.c')
+hq_sources = hq_book_statements + hq_totp + files(
   'io/action_chain.c',
   'io/api/action_log.c',
   'io/api/action_subject.c',

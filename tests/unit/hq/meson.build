@@ -19,3 +19,7 @@ foreach name : ['cells', 'ingest', 'ingest_apart', 'ingest_refunds', 'ingest_rul
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: ingest_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)
 endforeach
+
+test('totp',
+  executable('test_totp', 'test_totp.c', hq_totp, dependencies: [hq_core, sodium, gnutls, cmocka]),
+  suite: 'unit', protocol: 'tap', env: test_env)
