@@ -296,8 +296,21 @@ int client_try(const struct service *s, const char *method, const char *path, js
 	return r;
 }
 
+static bool is_error(const struct client_reply *reply, const char *code)
+{
+	const json_t *given = json_object_get(json_object_get(reply->body, "error"), "code");
+
+	return code != NULL && json_is_string(given) && strcmp(json_string_value(given), code) == 0;
+}
+
 int client_call(const struct service *s, const char *method, const char *path, json_t *body,
 		json_t **ret)
+{
+	return client_call_expecting(s, method, path, body, NULL, ret);
+}
+
+int client_call_expecting(const struct service *s, const char *method, const char *path,
+			  json_t *body, const char *code, json_t **ret)
 {
 	struct client_reply reply;
 	int r;
@@ -310,6 +323,11 @@ int client_call(const struct service *s, const char *method, const char *path, j
 		return EXIT_FAILED;
 	}
 	r = client_try(s, method, path, body, TIMEOUT_MS, &reply);
+	if (r == EXIT_OK && is_error(&reply, code)) {
+		json_decref(reply.body);
+		*ret = NULL;
+		return EXIT_OK;
+	}
 	if (r == EXIT_OK)
 		return judge(s, path, &reply, ret);
 	if (r == EXIT_UNREACHABLE && reply.lost == CURLE_PEER_FAILED_VERIFICATION)

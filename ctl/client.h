@@ -16,6 +16,10 @@
 int MUST_CHECK client_call(const struct service *s, const char *method, const char *path,
 			   json_t *body, json_t **ret);
 
+/* The same, but the error with this code is no failure: then *ret is NULL. */
+int MUST_CHECK client_call_expecting(const struct service *s, const char *method, const char *path,
+				     json_t *body, const char *code, json_t **ret);
+
 /* The result of client_try(). */
 struct client_reply {
 	long status; /* of HTTP; 0: no answer */

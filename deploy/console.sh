@@ -66,7 +66,8 @@ take element-plus dist/index.css css
 take element-plus dist/locale/zh-cn.min.mjs zh-cn.js
 take htm dist/htm.module.js js
 take write-excel-file bundle/write-excel-file.min.js js
-for package in vue element-plus htm write-excel-file fflate; do
+take uqr dist/index.mjs js
+for package in vue element-plus htm write-excel-file fflate uqr; do
 	take "$package" LICENSE license.txt
 done
 cp "$cache/node_modules/axe-core/axe.min.js" "$out/.axe.js" || exit 1 # for the tests; it is never served

@@ -22,6 +22,7 @@
 #include "common/io/log.h"
 #include "common/io/service.h"
 #include "hq/io/check/check.h"
+#include "hq/io/users/user_recovery.h"
 #include "hq/run.h"
 
 static const struct config_key keys[] = {
@@ -87,6 +88,7 @@ static const struct config_key keys[] = {
 static const char usage[] =
 	"usage: trib-hq --config FILE\n"
 	"       trib-hq books-check --config FILE\n"
+	"       trib-hq user recover NAME --config FILE\n"
 	"       trib-hq config check --config FILE\n"
 	"       trib-hq config sample\n"
 	"       trib-hq --help | --version\n"
@@ -96,6 +98,8 @@ static const char usage[] =
 	"\n"
 	"  --config FILE   configuration; 'config sample' prints one with every key explained\n"
 	"  books-check     recompute the books from the journals once, and print JSON\n"
+	"  user recover    if no approver can sign in: reset this user's sign-in without approval,\n"
+	"                  print an invitation, and open an exception\n"
 	"\n"
 	"Exit status: 0 success, 1 failed, 2 wrong usage or configuration; books-check: 5 when a\n"
 	"difference was found.\n";
@@ -105,7 +109,8 @@ static void print_sample(FILE *f)
 	config_print_help(keys, N_KEYS, f);
 }
 
-static const struct daemon_cli cli = { "trib-hq", usage, NULL, "books-check", print_sample };
+static const struct daemon_cli cli = { "trib-hq",     usage,        NULL,
+				       "books-check", print_sample, { "user", "recover" } };
 
 static int read_config(const char *path, struct config **ret, struct hqd_http *ret_http)
 {
@@ -216,6 +221,9 @@ int main(int argc, char **argv)
 	} else if (data_dir_enter(config_string(c, "hq", "data_dir"), cli.program, why) < 0) {
 		fprintf(stderr, "trib-hq: %s\n", why);
 		status = 1;
+	} else if (daemon_args_name(&a) != NULL) {
+		status = user_recovery_main(config_string(c, "hq", "data_dir"),
+					    daemon_args_name(&a));
 	} else if (daemon_args_are(&a, "books-check", NULL)) {
 		take_password();
 		status = check_main(config_string(c, "hq", "postgres"),

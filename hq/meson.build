@@ -198,9 +198,12 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/sealing.c',
   'io/streams.c',
   'io/users/rights.c',
+  'io/users/second_factor.c',
+  'io/users/user_recovery.c',
   'io/users/user_row.c',
   'io/users/user_store.c',
   'io/users/users.c',
+  'io/users/weak_passwords.c',
   'io/wants/wants.c',
   'io/wants/wants_do.c',
   'io/wants/wants_history.c',
@@ -320,5 +323,7 @@ schema_known = custom_target('schema_known', output: 'schema_known.h', depfile: 
     echo "#define HQ_SCHEMA_KNOWN $n" >"$2"; echo "$2: $1" >"$3"''',
     'sh', meson.current_source_dir() / '../migrations', '@OUTPUT@', '@DEPFILE@'])
 
+cracklib = cc.find_library('crack', has_headers: 'crack.h')
+
 trib_hq = executable('trib-hq', hq_sources, hq_sql, schema_known,
-  dependencies: [hq_core, common_io, libpq], c_args: console_args, install: true)
+  dependencies: [hq_core, common_io, libpq, cracklib], c_args: console_args, install: true)

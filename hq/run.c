@@ -35,6 +35,7 @@
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/users/user_recovery.h"
 #include "hq/io/users/user_store.h"
 #include "hq/io/wants/hq_wants.h"
 #include "hq/load.h"
@@ -206,6 +207,7 @@ static void on_books_opened(struct hqd *h)
 	action_writer_start(h);
 	member_opt_outs_start(h);
 	user_store_start(h, on_user_changed);
+	user_recovery_start(h);
 	expiry_start(h);
 	tier_review_start(h);
 	db_clock_start(h);

@@ -4,3 +4,11 @@ ALTER TABLE trib.person
 	ADD mac bytea,                               -- of all other columns, except created_at
 	ALTER token_hash DROP NOT NULL,              -- null: the user has no token
 	DROP CONSTRAINT person_token_hash_key;       -- HQ finds tokens in its memory
+
+-- Invitations (IC13), and the second factor.
+ALTER TABLE trib.person
+	ADD invitation_hash bytea,
+	ADD invitation_ends_ms bigint NOT NULL DEFAULT 0,
+	ADD totp_secret bytea,                       -- sealed
+	ADD totp_step bigint NOT NULL DEFAULT 0,     -- of the last code that was used
+	ADD recovery_hashes bytea;                   -- of the recovery codes; zeros in place of a used one

@@ -48,7 +48,7 @@ async function call(method, path, body, { isRefresh = false } = {}) {
   const isSettled = answer && !isUnknown && response.status !== 401 && response.status < 500
   if (isSettled || path === '/session') unanswered.delete(path + text)
   if (answer && response.ok) return answer
-  if (response?.status === 401 && !path.startsWith('/session')) {
+  if (response?.status === 401 && !path.startsWith('/session') && path !== '/invitation') {
     isLocked.value = true
     await unlocked()
     return call(method, path, body)

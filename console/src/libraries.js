@@ -27,3 +27,6 @@ export const html = htm.bind(h)
 
 /* The spreadsheet library is loaded when the user first saves a spreadsheet. */
 export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)
+
+/* The same for QR codes, when the user sets up TOTP. */
+export const loadQrCode = () => import('/vendor/uqr-0.1.3.js')

@@ -1,14 +1,18 @@
 // Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
 import { isLocked } from './api.js'
-import { ElConfigProvider, createApp, html, zhCn } from './libraries.js'
+import { ElConfigProvider, createApp, html, ref, watch, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'
 import { notifyError } from './parts/notify.js'
 import { Form, isFormOpen } from './parts/form.js'
 import { Icon } from './parts/icons.js'
 import { go, route } from './route.js'
 import { SCREENS } from './screens/menu.js'
-import { Lock, SignIn } from './screens/sign-in.js'
+import { Security } from './screens/security.js'
+import { FirstTotp, Lock, SignIn } from './screens/sign-in.js'
 import { may, resume, signOut, user } from './session.js'
+
+/* It is not in the menu, and a relay does not have it. */
+const SECURITY = { path: '/security', title: () => t('登录与安全', 'Sign-in and security'), screen: Security }
 
 const Header = () => html`<header class="top">
   <a class="brand" href="#/"><img src="icon.svg" alt="" width="28" height="28" /><b>${user.value.chain}</b></a>
@@ -17,6 +21,13 @@ const Header = () => html`<header class="top">
       ${t('English', '中文')}
     </button>
     <span><b>${user.value.name}</b> ${said(user.value.role)}</span>
+    ${
+      !user.value.is_relay &&
+      html`<a href=${'#' + SECURITY.path} aria-label=${SECURITY.title()}>
+        <${Icon} of=${SECURITY.path} />
+        <span>${SECURITY.title()}</span>
+      </a>`
+    }
     <button type="button" class="link" onClick=${() => signOut(false).catch(notifyError)}>
       ${t('退出', 'Sign out')}
     </button>
@@ -30,7 +41,8 @@ const Console = () => {
   const screens = SCREENS.filter(
     screen => (may(screen.right) || may(screen.orRight)) && (screen.isAtRelay || !user.value.is_relay),
   )
-  const current = screens.find(screen => screen.path === route.path) ?? screens[0]
+  const current =
+    (user.value.is_relay ? screens : [...screens, SECURITY]).find(screen => screen.path === route.path) ?? screens[0]
   return html`<div class="console">
     <button type="button" class="skip" onClick=${() => document.getElementById('content').focus()}>
       ${t('跳到内容', 'Skip to the content')}
@@ -62,16 +74,32 @@ const Console = () => {
       <${current.screen} key=${current.path} />
     </main>
     <${Form} />
-    ${isLocked.value && html`<${Lock} />`}
   </div>`
 }
 
+/* It stays true after TOTP is set up, until the user has saved the recovery codes. */
+const isSettingUpTotp = ref(false)
+watch(
+  () => user.value?.needs_totp,
+  isNeeded => {
+    isSettingUpTotp.value ||= isNeeded
+  },
+  { flush: 'sync' },
+)
+
+function Content() {
+  if (!user.value) return html`<${SignIn} />`
+  const done = () => {
+    isSettingUpTotp.value = false
+  }
+  return [
+    isSettingUpTotp.value ? html`<${FirstTotp} done=${done} />` : html`<${Console} />`,
+    isLocked.value && html`<${Lock} />`,
+  ]
+}
+
 const App = () =>
-  html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>
-    ${{
-      default: () => (user.value ? html`<${Console} />` : html`<${SignIn} />`),
-    }}
-  <//>`
+  html`<${ElConfigProvider} locale=${language.value === 'zh' ? zhCn : undefined}>${{ default: Content }}<//>`
 
 /* "/" goes to the card search, from everywhere but a field or a form. */
 addEventListener('keydown', event => {

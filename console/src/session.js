@@ -33,12 +33,17 @@ export const may = right => user.value?.rights.includes(right) ?? false
 /* Dual approval: no user may approve their own proposal. */
 export const mayApprove = proposer => may('approve') && proposer !== user.value.name
 
+/* The path of a call that changes the user's own credentials. */
+export const ownPath = verb => `/users/${encodeURIComponent(user.value.name)}/${verb}`
+
+/* Reads who is signed in. After a failure the page keeps its user, if it has one. */
 export async function resume() {
-  user.value = await get('/session').catch(() => null)
+  user.value = await get('/session').catch(() => user.value)
 }
 
-export async function signIn(name, password) {
-  user.value = await post('/session', { user: name, password })
+/* `more` has the fields that only HQ knows: `code` and `for_change`. */
+export async function signIn(name, password, more) {
+  user.value = await post('/session', { user: name, password, ...more })
   tabs.postMessage(user.value.name)
   isLocked.value = false
 }

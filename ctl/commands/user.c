@@ -1,4 +1,4 @@
-/* `tribctl user`: manages HQ's users, with their roles, passwords and tokens. */
+/* `tribctl user`: manages HQ's users, with their roles, invitations, passwords, TOTP and tokens. */
 #include <sodium.h>
 #include <string.h>
 #include <unistd.h>
@@ -9,7 +9,7 @@
 #include "ctl/text.h"
 
 /* Read a line of stdin; on a terminal ask for it, and do not show it. NULL after an error message. */
-static json_t *read_password(const char *prompt)
+static json_t *read_secret(const char *prompt)
 {
 	char buffer[512];
 	char *line = isatty(STDIN_FILENO) ? getpass(prompt) : fgets(buffer, sizeof(buffer), stdin);
@@ -18,21 +18,21 @@ static json_t *read_password(const char *prompt)
 	if (line != NULL)
 		sodium_memzero(line, strlen(line));
 	if (password == NULL)
-		say(T("expected a line with the password on standard input",
-		      "应从标准输入提供一行密码"));
+		say(T("expected a line with the password or code on standard input",
+		      "应从标准输入提供一行密码或动态码"));
 	return password;
 }
 
 static int add_new_password(json_t *body)
 {
-	json_t *password = read_password(T("New password: ", "新密码：")), *again;
+	json_t *password = read_secret(T("New password: ", "新密码：")), *again;
 	bool is_same;
 
 	if (json_object_set_new(body, "password", password) != 0)
 		return EXIT_FAILED;
 	if (!isatty(STDIN_FILENO))
 		return EXIT_OK;
-	again = read_password(T("Once more: ", "再输入一次："));
+	again = read_secret(T("Once more: ", "再输入一次："));
 	is_same = json_equal(password, again);
 	json_decref(again);
 	if (!is_same)
@@ -40,24 +40,35 @@ static int add_new_password(json_t *body)
 	return is_same ? EXIT_OK : EXIT_FAILED;
 }
 
+/* Read the password, and a code if HQ asks for one. Then s has the token of a new session. */
+static int sign_in(const char *name, struct service *s)
+{
+	json_t *body = json_pack("{s:s}", "user", name), *answer = NULL;
+	int r = EXIT_FAILED;
+
+	strcpy(s->token, "none"); /* so that client_call() sends nothing in the clear */
+	if (json_object_set_new(body, "password", read_secret(T("Password: ", "密码："))) == 0)
+		r = client_call_expecting(s, "POST", "/v1/session", json_incref(body),
+					  "code_needed", &answer);
+	if (r == EXIT_OK && answer == NULL) {
+		json_t *code = read_secret(T("Code, or a recovery code: ", "动态码或恢复码："));
+
+		r = json_object_set_new(body, "code", code) == 0 ?
+			    client_call(s, "POST", "/v1/session", json_incref(body), &answer) :
+			    EXIT_FAILED;
+	}
+	snprintf(s->token, sizeof(s->token), "%s", answer_text(answer, "token"));
+	json_decref(answer);
+	json_decref(body);
+	return r;
+}
+
 /* Find HQ. With --sign-in its token is that of a new session. */
 static int find_hq(const struct ctl *ctl, const struct args *args, struct service *s)
 {
-	json_t *password, *answer = NULL;
 	int r = service_find(ctl, TARGET_HQ, s);
 
-	if (r != EXIT_OK || !args_has(args, "sign-in"))
-		return r;
-	password = read_password(T("Password: ", "密码："));
-	if (password == NULL)
-		return EXIT_FAILED;
-	strcpy(s->token, "none"); /* so that client_call() sends nothing in the clear */
-	r = client_call(s, "POST", "/v1/session",
-			json_pack("{s:s, s:o}", "user", args->positions[0], "password", password),
-			&answer);
-	snprintf(s->token, sizeof(s->token), "%s", answer_text(answer, "token"));
-	json_decref(answer);
-	return r;
+	return r == EXIT_OK && args_has(args, "sign-in") ? sign_in(args->positions[0], s) : r;
 }
 
 static int add_days(const struct args *args, json_t *body)
@@ -102,7 +113,11 @@ static int change(const struct ctl *ctl, const struct args *args, const struct s
 	if (json_object_get(answer, "token") != NULL && ctl->format == FORMAT_TABLE)
 		say(T("the token is shown only now; give it to this user alone",
 		      "令牌只显示这一次，请只交给本人"));
-	return answer_finish(ctl, r, answer);
+	if (json_object_get(answer, "invitation") != NULL && ctl->format == FORMAT_TABLE)
+		say(T("the invitation is shown only now; give it to this user alone. They enter it on "
+		      "the console's sign-in page, or run tribctl user accept",
+		      "邀请码只显示这一次，请只交给本人。本人可在管理后台的登录页输入，或执行 tribctl user accept"));
+	return answer_finish_change(ctl, r, answer);
 }
 
 static int user_list(struct ctl *ctl, const struct args *args)
@@ -131,7 +146,8 @@ static int user_role(struct ctl *ctl, const struct args *args)
 	return change(ctl, args, NULL, add_regions(args, body), body);
 }
 
-static int user_disable(struct ctl *ctl, const struct args *args)
+/* For the commands that take only a name. */
+static int user_change(struct ctl *ctl, const struct args *args)
 {
 	return change(ctl, args, NULL, EXIT_OK, json_object());
 }
@@ -154,14 +170,71 @@ static int user_token(struct ctl *ctl, const struct args *args)
 	return change(ctl, args, &s, r == EXIT_OK ? find_hq(ctl, args, &s) : r, body);
 }
 
+static int user_accept(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_pack("{s:s}", "invitation", args->positions[0]), *answer = NULL;
+	struct service s;
+	int r = service_find(ctl, TARGET_HQ, &s);
+
+	strcpy(s.token, "none"); /* as in sign_in() */
+	if (r == EXIT_OK)
+		r = add_new_password(body);
+	if (r == EXIT_OK)
+		r = client_call(&s, "POST", "/v1/invitation", json_incref(body), &answer);
+	json_decref(body);
+	return answer_finish(ctl, r, answer);
+}
+
+/* Get a new secret, show it, and send the code that the user's app makes of it. */
+static int set_up_totp(const struct service *s, const char *name, json_t **ret)
+{
+	json_t *begun = NULL, *code;
+	char path[PATH_BYTES];
+	int r = client_call(s, "POST", client_path("/v1/users", name, "/totp", path), json_object(),
+			    &begun);
+
+	if (r != EXIT_OK)
+		return r;
+	say(T("enter this secret in your authenticator app: %s", "请在身份验证器中输入密钥：%s"),
+	    answer_text(begun, "secret"));
+	json_decref(begun);
+	code = read_secret(T("The code that the app shows: ", "身份验证器显示的动态码："));
+	if (code == NULL)
+		return EXIT_FAILED;
+	return client_call(s, "POST", client_path("/v1/users", name, "/totp/confirmation", path),
+			   json_pack("{s:o}", "code", code), ret);
+}
+
+static int user_totp(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL, *codes, *rows = json_array();
+	struct service s;
+	int r = service_find(ctl, TARGET_HQ, &s);
+
+	if (r == EXIT_OK)
+		r = sign_in(args->positions[0], &s);
+	if (r == EXIT_OK)
+		r = set_up_totp(&s, args->positions[0], &answer);
+	codes = json_object_get(answer, "recovery_codes");
+	for (size_t i = 0; i < json_array_size(codes); i++)
+		(void)json_array_append_new(rows, json_pack("{s:O}", "recovery_code",
+							    json_array_get(codes, i)));
+	json_decref(answer);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		say(T("keep these recovery codes away from your phone; each replaces a code once",
+		      "请把恢复码与手机分开保存，每个恢复码可代替动态码使用一次"));
+	return answer_finish(ctl, r, json_pack("{s:o}", "items", rows));
+}
+
 #define REGIONS \
 	{ "region", "N,…", false, "the regions of a regional manager", "区域经理负责的区域" }
 #define DAYS                                                                    \
 	{ "days", "N", false, "the token ends after so many days; default: 90", \
 	  "令牌的有效天数，默认 90" }
-#define SIGN_IN                                                                               \
-	{ "sign-in", NULL, false, "for yourself: asks for your password, and needs no token", \
-	  "本人操作：输入当前密码，无需令牌" }
+#define SIGN_IN                                                                \
+	{ "sign-in", NULL, false,                                              \
+	  "for yourself: asks for your password and code, and needs no token", \
+	  "本人操作：输入当前密码和动态码，无需令牌" }
 
 const struct command user_commands[] = {
 	{ .verb = { "list", user_list }, .en = "List the users", .zh = "列出总部用户" },
@@ -172,12 +245,18 @@ const struct command user_commands[] = {
 		       REGIONS,
 		       DAYS,
 		       ANY_REASON },
-	  .en = "Add a user, with a role and a token",
-	  .zh = "添加用户，指定角色并生成个人令牌",
+	  .en = "Add a user with a role, and print their invitation",
+	  .zh = "添加用户，指定角色并生成邀请码",
 	  .more_en =
+		  "Once the chain has an approver, this makes a proposal; run it again after the approval.\n"
+		  "With two_people = no it prints a token, and no invitation.\n"
+		  "\n"
 		  "As soon as one user may approve what another proposes, the administrator's token only\n"
 		  "manages users.",
-	  .more_zh = "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。" },
+	  .more_zh = "有了审批人之后，此命令只是提议，批准后须再执行一次。\n"
+		     "设置了 two_people = no 时，输出的是令牌而不是邀请码。\n"
+		     "\n"
+		     "一旦有人可以批准另一人的提议，管理员令牌就只能用于管理用户。" },
 	{ .verb = { "role", user_role },
 	  .positions = { { "NAME", true }, { "ROLE", true } },
 	  .options = { REGIONS, ANY_REASON },
@@ -199,11 +278,28 @@ const struct command user_commands[] = {
 		     "  support           客服：会员与卡，可提议\n"
 		     "  regional_manager  区域经理：查看本区域的门店\n"
 		     "  auditor           审计：可查看全部，不能更改" },
-	{ .verb = { "disable", user_disable },
+	{ .verb = { "reset", user_change },
+	  .positions = { { "NAME", true } },
+	  .options = { ANY_REASON },
+	  .en = "End a user's password, TOTP and token, and print a new invitation",
+	  .zh = "重置登录：清除密码、动态码和令牌，生成新的邀请码",
+	  .more_en = "This needs approval, as user add does. If no approver can sign in, run\n"
+		     "trib-hq user recover on HQ's host.",
+	  .more_zh = "与 user add 一样须经审批。审批人都无法登录时，请在总部主机上执行\n"
+		     "trib-hq user recover。" },
+	{ .verb = { "disable", user_change },
 	  .positions = { { "NAME", true } },
 	  .options = { ANY_REASON },
 	  .en = "End a user's token, password and sessions at once",
 	  .zh = "停用用户，其令牌、密码和登录立即失效" },
+	{ .verb = { "accept", user_accept },
+	  .positions = { { "INVITATION", true } },
+	  .en = "Accept your invitation, and choose a password",
+	  .zh = "凭邀请码设置自己的密码" },
+	{ .verb = { "totp", user_totp },
+	  .positions = { { "NAME", true } },
+	  .en = "Set up your authenticator app, and print your recovery codes",
+	  .zh = "设置自己的动态码，并生成恢复码" },
 	{ .verb = { "password", user_password },
 	  .positions = { { "NAME", true } },
 	  .options = { SIGN_IN, ANY_REASON },

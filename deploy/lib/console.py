@@ -13,6 +13,8 @@ from web import call
 # (name, role); each region gets a manager besides.
 STAFF = (("finance1", "finance"), ("approver1", "operations"), ("author1", "rule_author"), ("support1", "support"))
 MANAGERS_MAX = 3
+# No two of these follow each other in the alphabet, so HQ never refuses a password of them as too systematic.
+PASSWORD_CHARACTERS = "acegikmprtvxz3579"
 
 
 def _command(chain):
@@ -46,7 +48,7 @@ def open_to_users(chain):
     """Add one user of each role, unless that was done. Returns "console" of chain.json."""
     users = chain.state.get("console", {}).get("users")
     if users is None:
-        password = secrets.token_hex(6)
+        password = "".join(secrets.SystemRandom().sample(PASSWORD_CHARACTERS, 12))
         users = [{"name": name, "role": role} for name, role in STAFF]
         users += [{"name": f"region{relay['region']}", "role": "regional_manager", "regions": [relay["region"]]}
                   for relay in chain.state["relays"][:MANAGERS_MAX]]

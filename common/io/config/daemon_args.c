@@ -23,6 +23,17 @@ int daemon_args_checked(const struct daemon_cli *cli, int r, const char *err)
 	return 0;
 }
 
+static bool begins_with_named(const struct daemon_cli *cli, const struct daemon_args *a)
+{
+	return cli->named[0] != NULL && a->n_words >= 2 &&
+	       strcmp(a->words[0], cli->named[0]) == 0 && strcmp(a->words[1], cli->named[1]) == 0;
+}
+
+const char *daemon_args_name(const struct daemon_args *a)
+{
+	return a->n_words == 3 ? a->words[2] : NULL;
+}
+
 /* Read options and words. Returns what daemon_begin() returns, but does not check the words. */
 static int parse(int argc, char **argv, const struct daemon_cli *cli, struct daemon_args *ret)
 {
@@ -65,7 +76,7 @@ static int parse(int argc, char **argv, const struct daemon_cli *cli, struct dae
 		}
 	}
 	for (; optind < argc; optind++) {
-		if (ret->n_words == 2)
+		if (ret->n_words == (begins_with_named(cli, ret) ? 3 : 2))
 			return daemon_args_refuse(cli, "too many arguments");
 		ret->words[ret->n_words++] = argv[optind];
 	}
@@ -92,8 +103,10 @@ int daemon_begin(int argc, char **argv, const struct daemon_cli *cli, struct dae
 	}
 	if (ret->config == NULL)
 		return daemon_args_refuse(cli, "--config FILE is missing");
+	if (begins_with_named(cli, ret) && daemon_args_name(ret) == NULL)
+		return daemon_args_refuse(cli, "NAME is missing");
 	if (!daemon_args_are(ret, NULL, NULL) && !daemon_args_are(ret, cli->command, NULL) &&
-	    !daemon_args_are(ret, "config", "check"))
+	    !daemon_args_are(ret, "config", "check") && daemon_args_name(ret) == NULL)
 		return daemon_args_refuse(cli, "no such command");
 	umask(077);
 	if (sodium_init() < 0) {

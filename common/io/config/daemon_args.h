@@ -11,11 +11,13 @@ struct daemon_cli {
 	const char *above; /* where it enrols: "relay" gives --relay and --relay-key; or NULL */
 	const char *command; /* its command besides `config check` and `config sample`: "enroll" */
 	void (*print_sample)(FILE *f);
+	const char *
+		named[2]; /* a command of two words that takes a name: "user", "recover"; or NULL */
 };
 
 struct daemon_args { /* NULL where not given; borrowed from argv */
 	const char *config, *code, *above, *above_key;
-	const char *words[2];
+	const char *words[3];
 	int n_words;
 };
 
@@ -30,6 +32,9 @@ int daemon_begin(int argc, char **argv, const struct daemon_cli *cli, struct dae
 /* Whether the command line's words are exactly these. NULL stands for "no more words": (NULL, NULL)
  * asks whether there are none. */
 bool daemon_args_are(const struct daemon_args *a, const char *first, const char *second);
+
+/* If the command is the one in `cli->named`, the name that follows it. Otherwise NULL. */
+const char *daemon_args_name(const struct daemon_args *a);
 
 /* Print "PROGRAM: what" and a hint at --help to stderr. Returns 2, the exit status. */
 int daemon_args_refuse(const struct daemon_cli *cli, const char *what);

@@ -97,6 +97,26 @@ const HOST_ACTIONS = {
   ],
 }
 
+const ROLES = {
+  finance: ['财务', 'finance'],
+  operations: ['运营（可审批）', 'operations (may approve)'],
+  rule_author: ['规则编辑', 'rule author'],
+  support: ['客服', 'support'],
+  regional_manager: ['区域经理', 'regional manager'],
+  auditor: ['审计', 'auditor'],
+}
+
+function userChange(p, name) {
+  const regions = p.regions ? t(`，区域 ${p.regions.join('、')}`, ` of region ${p.regions.join(', ')}`) : ''
+  const role = t(...(ROLES[p.role] ?? [p.role, p.role])) + regions
+  const invitation = t('。管理员将获得此人的邀请码', '. The administrator gets their invitation')
+  if (p.action === 'add') return t(`添加用户 ${name}：${role}`, `Add the user ${name}: ${role}`) + invitation
+  if (p.action === 'reset')
+    return t(`重置 ${name} 的登录：${role}`, `Reset the sign-in of ${name}: ${role}`) + invitation
+  if (p.enables) return t(`重新启用 ${name}：${role}`, `Enable ${name} again: ${role}`) + invitation
+  return t(`把 ${name} 的角色改为${role}`, `Give ${name} another role: ${role}`)
+}
+
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
@@ -110,6 +130,7 @@ const KINDS = {
   merge: (p, id) => [t(`把账户 ${id} 并入 ${p.into}`, `Merge the account ${id} into ${p.into}`), card(id)],
   link: (p, id) => [t(`绑定副卡 ${p.card_no_masked}`, `Link the second card ${p.card_no_masked}`), card(id)],
   pin: (p, id) => [t('重设卡密码', 'Set a new PIN') + ofAccount(id), card(id)],
+  user: (p, id) => [userChange(p, id)],
   period: (p, id) => [t(`${id} 结账`, `Close the month ${id}`), '/settlements?period=' + id],
   rules: (p, id) => [
     t(`发布第 ${id} 版优惠规则`, `Publish version ${id} of the offers`) +

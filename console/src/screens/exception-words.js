@@ -140,6 +140,12 @@ const KINDS = {
     'This is expected after a database restore. Otherwise somebody has deleted them: notify your auditor at once. ' +
       'The system log of trib-hq still has the lost rows.',
   ],
+  user_recovered: [
+    '有人在总部主机上重置了用户的登录',
+    'A user’s sign-in was reset on HQ’s host',
+    '这次重置未经审批。请向该用户核实，邀请码是否由本人申请并使用。',
+    'This reset had no approval. Ask the user whether they wanted it, and whether they got the invitation.',
+  ],
   users_differ: [
     '数据库中的用户与总部保存的不一致',
     'The database’s users differed from HQ’s own',
@@ -217,6 +223,7 @@ const EVIDENCE = {
   action: ['操作', 'Action'],
   by: ['提议人', 'Proposed by'],
   decided_by: ['审批人', 'Approved by'],
+  user: ['用户', 'User'],
   unknown_users: ['多出的用户', 'Unknown users'],
   changed_users: ['被改动的用户', 'Changed users'],
   missing_users: ['缺少的用户', 'Missing users'],

@@ -1,25 +1,44 @@
-// Asks for the user's name and password: at the start, and when the session ends while a page is open.
-import { ElButton, ElInput, html, onMounted, ref } from '../libraries.js'
-import { said, speak, t } from '../language.js'
-import { leave, signIn, user } from '../session.js'
+// The pages before the console: the sign-in, an invitation, and an approver's first setup of TOTP. The sign-in form also
+// appears when the session ends while a page is open.
+import { html, onMounted, ref, watch } from '../libraries.js'
+import { speak, t } from '../language.js'
+import { post } from '../api.js'
+import {
+  CodeField,
+  Field,
+  NewPasswordFields,
+  Submit,
+  createForm,
+  newPassword,
+  typedCode,
+} from '../parts/credentials.js'
+import { mistake } from '../parts/form.js'
+import { notifyError } from '../parts/notify.js'
+import { TotpSetup } from '../parts/totp-setup.js'
+import { go, route } from '../route.js'
+import { leave, signIn, signOut, user } from '../session.js'
+
+const Logo = () => html`<img src="icon.svg" alt="" width="44" height="44" />`
+
+const Language =
+  () => html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>
+  ${t('English', '中文')}
+</button>`
 
 const Form = {
   setup() {
     const known = user.value?.name // only the same user may continue with what they have typed
-    const name = ref(known ?? '')
-    const password = ref('')
-    const error = ref(null)
+    const needsCode = ref(user.value?.has_totp ?? false) // only HQ asks for one, and only after the right password
+    const form = createForm({ name: known ?? '', password: '', code: '' }, () =>
+      signIn(form.name, form.password, { code: typedCode(form) }).catch(error => {
+        if (error.code !== 'code_needed') throw error
+        needsCode.value = true
+      }),
+    )
+    watch(needsCode, () => document.getElementById('code')?.focus(), { flush: 'post' })
 
-    async function submit(event) {
-      event.preventDefault()
-      error.value = await signIn(name.value, password.value).then(
-        () => null,
-        failure => failure,
-      )
-    }
-
-    return () => html`<form onSubmit=${submit}>
-      <img src="icon.svg" alt="" width="44" height="44" />
+    return () => html`<form class="panel" onSubmit=${form.submit}>
+      <${Logo} />
       <h1 id="sign-in-title">
         ${known ? t('请重新登录', 'Sign in again') : t('百川 · 储值管理', 'Tributary · stored value')}
       </h1>
@@ -32,48 +51,82 @@ const Form = {
           )}
         </p>`
       }
-      <label for="name">${t('用户名', 'Name')}</label>
-      <${ElInput}
-        id="name"
-        size="large"
-        required
+      <${Field}
+        form=${form}
+        name="name"
+        label=${t('用户名', 'Name')}
         autofocus=${!known}
         disabled=${!!known}
         autocomplete="username"
-        modelValue=${name.value}
-        onInput=${value => {
-          name.value = value
-        }}
       />
-      <label for="password">${t('密码', 'Password')}</label>
-      <${ElInput}
-        id="password"
-        size="large"
-        required
+      <${Field}
+        form=${form}
+        name="password"
+        label=${t('密码', 'Password')}
         type="password"
         autocomplete="current-password"
-        modelValue=${password.value}
-        onInput=${value => {
-          password.value = value
-        }}
       />
-      ${error.value && html`<p class="note danger" role="alert">${said(error.value.message)}</p>`}
-      <${ElButton} type="primary" size="large" native-type="submit">${t('登录', 'Sign in')}<//>
+      ${needsCode.value && html`<${CodeField} form=${form} />`}
+      <${Submit} form=${form} label=${t('登录', 'Sign in')} />
       <p class="hint">${t('忘记密码？请找运维人员。', 'Forgot the password? Ask your sysadmin.')}</p>
       ${
         known
           ? html`<button type="button" class="link" onClick=${leave}>
               ${t('换一个人登录', 'Sign in as another user')}
             </button>`
-          : html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>
-              ${t('English', '中文')}
-            </button>`
+          : html`<a href="#/invitation">${t('我有邀请码', 'I have an invitation')}</a><${Language} />`
       }
     </form>`
   },
 }
 
-export const SignIn = () => html`<main class="sign-in"><${Form} /></main>`
+const NOT_AT_HQ = [
+  '邀请码只能在总部的管理后台使用，请向运维人员索取网址。',
+  'An invitation works only in HQ’s console. Ask your sysadmin for its address.',
+]
+
+const Invitation = {
+  setup() {
+    const form = createForm({ invitation: '', password: '', again: '' }, async () => {
+      const body = { invitation: form.invitation.replace(/\s/g, ''), password: newPassword(form) }
+      const { name } = await post('/invitation', body).catch(error => {
+        throw ['unauthorized', 'not_found'].includes(error.code) ? mistake(...NOT_AT_HQ) : error
+      })
+      await signIn(name, body.password).finally(() => go('/'))
+    })
+    return () => html`<form class="panel" onSubmit=${form.submit}>
+      <${Logo} />
+      <h1>${t('设置您的密码', 'Choose your password')}</h1>
+      <${Field} form=${form} name="invitation" label=${t('邀请码', 'Invitation')} autocomplete="off" />
+      <${NewPasswordFields} form=${form} />
+      <${Submit} form=${form} label=${t('保存并登录', 'Save and sign in')} />
+      <a href="#/">${t('返回登录', 'Back to the sign-in')}</a>
+      <${Language} />
+    </form>`
+  },
+}
+
+export const SignIn = () => html`<main class="sign-in">
+  <${route.path === '/invitation' ? Invitation : Form} />
+</main>`
+
+export const FirstTotp = ({ done }) => html`<main class="sign-in">
+  <div class="panel">
+    <${Logo} />
+    <h1>${t('设置动态码', 'Set up TOTP')}</h1>
+    <p>
+      ${t(
+        `${user.value.name}，您有审批权，因此登录时除密码外还需要手机上的动态码。`,
+        `You may approve, ${user.value.name}. So signing in takes a code from your phone too.`,
+      )}
+    </p>
+    <${TotpSetup} isSignedInForIt=${true} done=${done} />
+    <button type="button" class="link" onClick=${() => signOut(false).catch(notifyError)}>
+      ${t('退出', 'Sign out')}
+    </button>
+    <${Language} />
+  </div>
+</main>`
 
 /* The lock covers the whole page, so that a passer-by sees nothing of it. A dialog on the page below must not
  * receive the lock's key events, nor take the focus back. */

@@ -59,8 +59,41 @@ struct http_request;
 	  "此操作须使用个人令牌，可用 tribctl user add 创建。", \
 	  "This needs a user's own token; tribctl user add makes one.") \
 	X(HQ_ERROR_NEEDS_SIGN_IN, 403, "forbidden", \
-	  "请先用密码登录（--sign-in）。初始密码由管理员设置。", \
-	  "Sign in with your password for this (--sign-in). The administrator sets your first one.") \
+	  "此操作须先重新输入密码（tribctl 请加 --sign-in）。还没有密码的，请管理员执行 tribctl user reset。", \
+	  "Enter your password again for this (in tribctl: --sign-in). If you have none, ask the " \
+	  "administrator for tribctl user reset.") \
+	X(HQ_ERROR_NOT_OWN_CREDENTIALS, 403, "forbidden", \
+	  "密码、动态码和令牌只能由本人设置。本人无法登录时，请管理员用 tribctl user reset 生成邀请码。", \
+	  "Users set their own password, TOTP and token. If one cannot sign in, the administrator " \
+	  "makes an invitation with tribctl user reset.") \
+	X(HQ_ERROR_INVITATION_INVALID, 409, "invitation_invalid", \
+	  "邀请码不正确、已使用或已过期。请核对，或请管理员重新生成（tribctl user reset）。", \
+	  "This invitation is wrong, used or expired. Check it, or ask the administrator for a new " \
+	  "one (tribctl user reset).") \
+	X(HQ_ERROR_WEAK_PASSWORD, 409, "weak_password", \
+	  "这个密码太容易被猜到。请换一个，例如几个互不相关的词连在一起，不要用自己或公司的名字。", \
+	  "This password is too easy to guess. Choose another, such as several unrelated words, " \
+	  "without your name or the chain's.") \
+	X(HQ_ERROR_NO_DICTIONARY, 503, "no_dictionary", \
+	  "总部主机缺少常见密码词典，无法检查新密码。请运维人员安装 cracklib-runtime 后重试。", \
+	  "HQ's host lacks the dictionary of common passwords. Ask the sysadmin to install " \
+	  "cracklib-runtime, and try again.") \
+	X(HQ_ERROR_CODE_NEEDED, 401, "code_needed", \
+	  "请再输入身份验证器上的动态码，或一个恢复码。", \
+	  "Also enter the code of your authenticator app, or a recovery code.") \
+	X(HQ_ERROR_WRONG_CODE, 401, "wrong_code", \
+	  "动态码不正确或已用过。请等下一个动态码，或改用恢复码。", \
+	  "The code is wrong, or was used before. Wait for the next one, or use a recovery code.") \
+	X(HQ_ERROR_NEEDS_TOTP, 403, "totp_needed", \
+	  "审批人须先设置动态码：请在管理后台设置，或执行 tribctl user totp。", \
+	  "An approver must first set up TOTP: in the console, or with tribctl user totp.") \
+	X(HQ_ERROR_TOTP_NOT_BEGUN, 409, "totp_not_begun", \
+	  "本次登录尚未获取密钥，请重新开始设置动态码。", \
+	  "This session has no new secret. Begin the setup of TOTP again.") \
+	X(HQ_ERROR_TOTP_MISMATCH, 409, "totp_mismatch", \
+	  "动态码与新密钥不符。请确认手机时间准确，再输入当前显示的动态码。", \
+	  "The code does not fit the new secret. Check your phone's clock, and enter the code that " \
+	  "it shows now.") \
 	X(HQ_ERROR_NO_SESSION, 409, "no_session", \
 	  "该令牌不是登录得到的，请用 tribctl user token 换发。", \
 	  "This token does not come from signing in. Replace it with tribctl user token.") \

@@ -27,9 +27,14 @@ static bool is_admin(const struct hqd *h, const struct http_request *req)
 	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
 }
 
-static bool needs_dual_approval(const struct hqd *h)
+bool api_has_dual_approval(const struct hqd *h)
 {
 	return config_bool(h->config, "hq", "two_people");
+}
+
+bool api_needs_totp(const struct hqd *h, const struct user *u)
+{
+	return api_has_dual_approval(h) && (u->role->rights & RIGHT_APPROVE) && !users_has_totp(u);
 }
 
 struct user *api_find_user(const struct http_request *req, struct user_token **ret)
@@ -54,6 +59,7 @@ static void identify(struct caller *c, const struct http_request *req)
 	const struct user *u = api_find_user(req, &token);
 
 	c->rights = 0;
+	c->is_signed_in = false;
 	if (u != NULL && !users_has_ended(token)) {
 		if (token->idle_ms != 0 && console_is_active(req))
 			api_keep_alive(c->h, token);
@@ -64,7 +70,8 @@ static void identify(struct caller *c, const struct http_request *req)
 		strcpy(c->regions, u->regions);
 	} else if (is_admin(c->h, req)) {
 		c->kind = CALLER_ADMIN;
-		c->rights = needs_dual_approval(c->h) && users_are_two() ? RIGHT_USERS : RIGHTS_ALL;
+		c->rights = api_has_dual_approval(c->h) && users_are_two() ? RIGHT_USERS :
+									     RIGHTS_ALL;
 		strcpy(c->name, "(admin)");
 		strcpy(c->regions, "all");
 	} else {
@@ -150,7 +157,7 @@ bool api_needs_approval(const struct http_request *req)
 {
 	const struct caller *c = api_caller(req);
 
-	return c->kind == CALLER_USER && needs_dual_approval(c->h) &&
+	return c->kind == CALLER_USER && api_has_dual_approval(c->h) &&
 	       users_has_approver_for(c->name);
 }
 
@@ -158,7 +165,7 @@ bool api_needs_permit(const struct http_request *req, const struct proposal_kind
 {
 	const struct caller *c = api_caller(req);
 
-	return (c->kind == CALLER_USER || kind->is_about_user) && needs_dual_approval(c->h) &&
+	return (c->kind == CALLER_USER || kind->is_about_user) && api_has_dual_approval(c->h) &&
 	       users_has_approver_for(c->name);
 }
 
@@ -184,6 +191,11 @@ static bool check_route(struct http_request *req, const struct route *r)
 
 	if ((r->flags & ROUTE_OPEN) || ((r->flags & ROUTE_ADMIN) && c->kind == CALLER_ADMIN))
 		return true;
+	if (c->is_signed_in && !(r->flags & ROUTE_BEFORE_TOTP) &&
+	    api_needs_totp(c->h, users_named(c->name))) {
+		api_refuse(req, HQ_ERROR_NEEDS_TOTP);
+		return false;
+	}
 	if (!api_check_rights(req, r->rights))
 		return false;
 	if ((r->flags & ROUTE_REGIONAL) || strcmp(c->regions, "all") == 0)

@@ -44,6 +44,12 @@ struct user *api_find_user(const struct http_request *req, struct user_token **r
 /* Let a session of the console last for another console_idle_s. */
 void api_keep_alive(const struct hqd *h, struct user_token *session);
 
+/* Whether `two_people` is on. */
+bool api_has_dual_approval(const struct hqd *h);
+
+/* Whether this user's sessions can do nothing but set up TOTP. */
+bool api_needs_totp(const struct hqd *h, const struct user *u);
+
 /* Whether the caller has all these rights. False: the request has been answered. */
 bool api_check_rights(struct http_request *req, unsigned rights);
 

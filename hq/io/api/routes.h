@@ -15,7 +15,10 @@ enum route_flag {
 	ROUTE_ADMIN = 1 << 6, /* also for an administrator who only manages users */
 	ROUTE_REGIONAL = 1 << 7, /* also for regional users: shows no other regions */
 	ROUTE_COSTLY = 1 << 8, /* a report that may keep the database busy for many seconds */
+	ROUTE_BEFORE_TOTP = 1 << 9, /* also for an approver's session before TOTP is set up */
 };
+
+#define ROUTE_TOTP_SETUP (ROUTE_UNVERIFIED | ROUTE_REGIONAL | ROUTE_PRIVATE | ROUTE_BEFORE_TOTP)
 
 /* Answers the request once, now or later. `m` has the parts of the path that stand for the pattern's `{}`. */
 typedef void api_handler(struct hqd *h, struct http_request *req, const struct http_match *m);
@@ -115,17 +118,21 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/settlements/{}/debts", api_list_debts, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/settlements/{}/lines", api_list_statement, RIGHT_BOOKS, ROUTE_COSTLY) \
 	X("POST", "/v1/session", api_sign_in, 0, ROUTE_OPEN | ROUTE_READS) \
-	X("GET", "/v1/session", api_show_session, 0, ROUTE_REGIONAL) \
-	X("DELETE", "/v1/session", api_sign_out, 0, ROUTE_REGIONAL | ROUTE_READS) \
-	X("DELETE", "/v1/sessions", api_sign_out_everywhere, 0, ROUTE_REGIONAL | ROUTE_READS) \
+	X("GET", "/v1/session", api_show_session, 0, ROUTE_REGIONAL | ROUTE_BEFORE_TOTP) \
+	X("DELETE", "/v1/session", api_sign_out, 0, ROUTE_REGIONAL | ROUTE_READS | ROUTE_BEFORE_TOTP) \
+	X("DELETE", "/v1/sessions", api_sign_out_everywhere, 0, ROUTE_REGIONAL | ROUTE_READS | ROUTE_BEFORE_TOTP) \
+	X("POST", "/v1/invitation", api_accept_invitation, 0, ROUTE_OPEN | ROUTE_READS) \
 	X("GET", "/v1/users", api_list_users, RIGHTS_TO_READ, ROUTE_ADMIN) \
 	/* After a database restore, HQ may wait for an operator to run `books resume`. The \
 	 * restore may have lost that operator's token, so user management must work then too. */ \
 	X("POST", "/v1/users", api_add_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/users/{}/role", api_set_role, RIGHT_USERS, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/users/{}/reset", api_reset_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/users/{}/disable", api_disable_user, RIGHT_USERS, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/users/{}/token", api_renew_token, 0, ROUTE_UNVERIFIED | ROUTE_REGIONAL) \
 	X("POST", "/v1/users/{}/password", api_set_password, 0, ROUTE_UNVERIFIED | ROUTE_REGIONAL | ROUTE_PRIVATE) \
+	X("POST", "/v1/users/{}/totp", api_begin_totp, 0, ROUTE_TOTP_SETUP) \
+	X("POST", "/v1/users/{}/totp/confirmation", api_confirm_totp, 0, ROUTE_TOTP_SETUP) \
 	X("GET", "/v1/log", api_list_actions, RIGHTS_TO_READ, ROUTE_ADMIN | ROUTE_LOGGED) \
 	X("GET", "/v1/exceptions", api_list_exceptions, RIGHT_EXCEPTIONS, 0) \
 	X("GET", "/v1/exceptions/{}", api_show_exception, RIGHT_EXCEPTIONS, 0) \

@@ -200,3 +200,13 @@ const struct proposal_kind relay_proposals = {
 	.actions = (const char *const[]){ "enroll_relay", "replace_relay", NULL },
 	.carry_out = permits_grant,
 };
+
+/* ---- users ---- */
+
+const struct proposal_kind user_proposals = {
+	.name = "user",
+	.rights = RIGHTS_TO_READ,
+	.is_about_user = true,
+	.actions = (const char *const[]){ "add", "role", "reset", NULL },
+	.carry_out = permits_grant,
+};

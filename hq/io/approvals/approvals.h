@@ -31,4 +31,8 @@ extern const struct proposal_kind import_proposals, way_back_proposals;
  * "accept_host": that too, and the next host's name and `sign_key`. */
 extern const struct proposal_kind host_proposals, relay_proposals;
 
+/* The subject is a user's name. Terms: the `role`, with its `regions`; and `enables`, if the user is
+ * disabled. */
+extern const struct proposal_kind user_proposals;
+
 #endif

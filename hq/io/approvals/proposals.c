@@ -24,7 +24,7 @@ static const struct proposal_kind *const kinds[] = {
 	&exception_proposals, &merge_proposals,   &rules_proposals,  &limit_proposals,
 	&release_proposals,   &balance_proposals, &import_proposals, &way_back_proposals,
 	&link_proposals,      &pin_proposals,     &period_proposals, &host_proposals,
-	&relay_proposals,
+	&relay_proposals,     &user_proposals,
 };
 
 struct waiter {

@@ -32,6 +32,11 @@ static const struct column {
 	{ "verifier", COLUMN_TEXT, MEMBER(verifier) },
 	{ "token_hash", COLUMN_BYTES, MEMBER(token.hash) },
 	{ "token_ends_ms", COLUMN_INT64, MEMBER(token.ends_ms) },
+	{ "invitation_hash", COLUMN_BYTES, MEMBER(invitation.hash) },
+	{ "invitation_ends_ms", COLUMN_INT64, MEMBER(invitation.ends_ms) },
+	{ "totp_secret", COLUMN_BYTES, MEMBER(totp_secret) },
+	{ "totp_step", COLUMN_INT64, MEMBER(totp_step) },
+	{ "recovery_hashes", COLUMN_BYTES, MEMBER(recovery_hashes) },
 };
 #define N_COLUMNS (sizeof(columns) / sizeof(columns[0]))
 

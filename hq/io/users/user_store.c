@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
@@ -78,6 +79,21 @@ static json_t *read_file(const char *data_dir)
 
 	snprintf(path, sizeof(path), "%s/" USERS_FILE, data_dir);
 	return json_load_file(path, 0, NULL);
+}
+
+bool user_store_file_has(const char *data_dir, const char *name)
+{
+	json_t *file = read_file(data_dir), *rows = json_object_get(file, "users");
+	bool is_found = false;
+
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		const json_t *other = json_object_get(json_array_get(rows, i), "name");
+
+		is_found |= json_is_string(other) &&
+			    strcasecmp(json_string_value(other), name) == 0;
+	}
+	json_decref(file);
+	return is_found;
 }
 
 /* ---- loading ---- */
@@ -186,13 +202,20 @@ static int prepare(struct book_op *op)
 {
 	struct user_change *c = op->ctx;
 
-	if (c->edit != NULL && !edit_copy(c))
+	c->is_refused = c->edit != NULL && !edit_copy(c);
+	if (c->is_refused)
 		return ERR_STATE;
 	c->rows_before = expected_rows();
 	c->rows_after = text_of(rows_json(&saved.h->keys, c->edit != NULL ? &c->after : NULL));
 	add_statement(op, report_users_sql, c->rows_before);
 	add_statement(op, delete_other_users_sql, c->rows_after);
 	add_statement(op, write_users_sql, c->rows_after);
+	if (c->exception != NULL)
+		op->statements[op->n_statements++] =
+			(struct book_statement){ .sql = report_change_sql,
+						 .n_params = 2,
+						 .values = { c->exception, c->after.name },
+						 .want_rows = 1 };
 	return 0;
 }
 

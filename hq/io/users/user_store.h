@@ -29,10 +29,12 @@ struct user_change {
 	 * no such user, u has only the name, and its role is NULL. Returns false to refuse. */
 	bool (*edit)(void *ctx, struct user *u);
 
-	/* Runs once, with the err of a `struct book_op`; ERR_STATE if edit() refused. With 0 the
-	 * change is committed and in force. */
+	/* Runs once, with the err of a `struct book_op`. With 0 the change is committed and in force. */
 	void (*done)(void *ctx, int err, const char *message);
 	void *ctx;
+
+	const char *exception; /* the kind of exception that the change opens; or NULL */
+	bool is_refused; /* for done(): edit() has returned false */
 
 	/* Private. */
 	struct book_op op;
@@ -50,5 +52,8 @@ void user_store_start(struct hqd *h, void (*on_changed)(struct hqd *h));
 
 /* Queue a change, which adds the user if there is none of this name. */
 void user_store_change(struct user_change *c);
+
+/* Whether the file in this data directory has a user of this name. For use outside the daemon. */
+bool user_store_file_has(const char *data_dir, const char *name);
 
 #endif

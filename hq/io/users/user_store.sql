@@ -3,7 +3,7 @@
 -- fragment: COLUMNS
 -- All columns that HQ writes, except the name.
 version, role, regions, rights_ever, is_disabled, verifier, token_hash, token_ends_ms,
-mac
+invitation_hash, invitation_ends_ms, totp_secret, totp_step, recovery_hashes, mac
 
 -- fragment: DIFFERENCES
 -- One row with the names of the users for whom the table differs from @known. No row if there are none.
@@ -47,3 +47,7 @@ SELECT name, {COLUMNS}
 FROM trib.person
 ON CONFLICT (name) DO UPDATE
 SET ({COLUMNS}) = (SELECT {COLUMNS} FROM (SELECT excluded.*) new_row);
+
+-- name: report_change(kind, user)
+INSERT INTO trib.exception (kind, store, evidence)
+VALUES (@kind, 0, jsonb_build_object('user', @user::text));

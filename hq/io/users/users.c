@@ -29,9 +29,13 @@ void users_put(const struct user *u)
 {
 	struct user *slot = users_named(u->name) != NULL ? users_named(u->name) : insert(u->name);
 	struct user_token sessions[USER_MAX_SESSIONS] = { 0 };
+	bool has_same_totp = memcmp(slot->totp_secret, u->totp_secret, sizeof(u->totp_secret)) == 0;
 
-	if (strcmp(slot->verifier, u->verifier) == 0)
-		memcpy(sessions, slot->sessions, sizeof(sessions));
+	for (size_t i = 0; i < USER_MAX_SESSIONS && strcmp(slot->verifier, u->verifier) == 0; i++) {
+		if (has_same_totp ||
+		    memcmp(slot->sessions[i].hash, u->totp_session, USER_HASH_BYTES) == 0)
+			sessions[i] = slot->sessions[i];
+	}
 	*slot = *u;
 	memcpy(slot->sessions, sessions, sizeof(sessions));
 }
@@ -54,6 +58,9 @@ void users_clear_credentials(struct user *u)
 {
 	u->verifier[0] = '\0';
 	u->token = (struct user_token){ 0 };
+	u->invitation = (struct user_invitation){ 0 };
+	memset(u->totp_secret, 0, sizeof(u->totp_secret));
+	memset(u->recovery_hashes, 0, sizeof(u->recovery_hashes));
 }
 
 struct user *users_at(size_t i)
@@ -127,6 +134,26 @@ void users_make_token(char ret_text[USER_TOKEN_BYTES], uint8_t ret_hash[USER_HAS
 	hash_token(ret_text, ret_hash);
 }
 
+void users_make_invitation(char ret_text[USER_TOKEN_BYTES], struct user_invitation *ret)
+{
+	users_make_token(ret_text, ret->hash);
+	ret->ends_ms = hq_wall_ms() + USER_INVITATION_MS;
+}
+
+bool users_is_invited(const struct user *u, const char *invitation)
+{
+	uint8_t hash[USER_HASH_BYTES];
+
+	hash_token(invitation, hash);
+	return sodium_memcmp(hash, u->invitation.hash, sizeof(hash)) == 0 &&
+	       hq_wall_ms() < u->invitation.ends_ms;
+}
+
+bool users_has_totp(const struct user *u)
+{
+	return !sodium_is_zero(u->totp_secret, sizeof(u->totp_secret));
+}
+
 struct user_token *users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES])
 {
 	struct user_token *oldest = &u->sessions[0];
@@ -135,9 +162,8 @@ struct user_token *users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES]
 		if (u->sessions[i].ends_ms < oldest->ends_ms)
 			oldest = &u->sessions[i];
 	}
+	*oldest = (struct user_token){ .ends_ms = hq_wall_ms() + USER_SESSION_MS };
 	users_make_token(ret_text, oldest->hash);
-	oldest->ends_ms = hq_wall_ms() + USER_SESSION_MS;
-	oldest->idle_ms = 0;
 	return oldest;
 }
 

@@ -8,7 +8,9 @@
 
 #include "common/io/console/passwords.h"
 #include "hq/io/hqd.h"
+#include "hq/io/sealing.h"
 #include "hq/io/users/rights.h"
+#include "hq/io/users/totp.h"
 
 #define USER_NAME_MAX 64 /* bytes */
 #define USER_MAX_REGIONS 32
@@ -18,11 +20,20 @@
 #define USER_VERIFIER_BYTES PASSWORD_VERIFIER_BYTES
 #define USER_MAX_SESSIONS 8
 #define USER_SESSION_MS (12 * 3600 * 1000)
+#define USER_INVITATION_MS (72 * 3600 * 1000)
+#define USER_RECOVERY_CODES 10
 
 struct user_token {
 	uint8_t hash[USER_HASH_BYTES];
 	int64_t ends_ms; /* by hq_wall_ms() */
 	int64_t idle_ms; /* of the console: by hq_mono_ms(), it ends then unless it is used; else 0 */
+	int64_t may_change_ms; /* by hq_mono_ms(); until then a session may change credentials */
+	uint8_t new_totp_secret[TOTP_SECRET_BYTES]; /* that this session is setting up; or all zero */
+};
+
+struct user_invitation { /* all zero: there is none */
+	uint8_t hash[USER_HASH_BYTES];
+	int64_t ends_ms; /* by hq_wall_ms() */
 };
 
 struct user { /* a pointer to one is valid until the loop's next turn */
@@ -34,11 +45,17 @@ struct user { /* a pointer to one is valid until the loop's next turn */
 	int64_t rights_ever; /* of the user's earlier roles */
 	bool is_disabled;
 	char verifier[USER_VERIFIER_BYTES]; /* "": has no password */
+	struct user_invitation invitation;
+	uint8_t totp_secret[TOTP_SECRET_BYTES + SEALING_EXTRA_BYTES]; /* sealed; or all zero */
+	int64_t totp_step; /* of the last code that was used */
+	uint8_t recovery_hashes[USER_RECOVERY_CODES][USER_HASH_BYTES]; /* all zero: used */
+	uint8_t totp_session[USER_HASH_BYTES]; /* the session that has set the secret; not saved */
 	struct user_token token, sessions[USER_MAX_SESSIONS];
 };
 
 /* Add or replace a user. Only user_store.c calls this. The user's sessions are not taken from u:
- * they stay as they are, unless the password has changed. */
+ * they stay as they are. But a new password ends them all, and a new TOTP secret ends all except
+ * `totp_session`. */
 void users_put(const struct user *u);
 
 /* Give u a role. regions is "1,2", or "all". */
@@ -63,6 +80,14 @@ struct user *users_find(const char *token, struct user_token **ret);
 bool users_has_ended(const struct user_token *t);
 
 void users_make_token(char ret_text[USER_TOKEN_BYTES], uint8_t ret_hash[USER_HASH_BYTES]);
+
+/* Make an invitation, with which a user can choose a password once (IC13). */
+void users_make_invitation(char ret_text[USER_TOKEN_BYTES], struct user_invitation *ret);
+
+/* Whether this is the user's invitation, and it has not ended. */
+bool users_is_invited(const struct user *u, const char *invitation);
+
+bool users_has_totp(const struct user *u);
 
 /* Begin a session. If the user has too many, it replaces the oldest. */
 struct user_token *users_sign_in(struct user *u, char ret_text[USER_TOKEN_BYTES]);

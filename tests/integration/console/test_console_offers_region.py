@@ -43,7 +43,7 @@ class Pages(ConsoleCase):
         (cls.folder / "autumn.json").write_text(json.dumps(file), "utf-8")
         (cls.folder / "members.csv").write_bytes((RULES / "members.csv").read_bytes())
         cls.chain.tribctl("rules", "publish", str(cls.folder / "autumn.json"), *REASON)
-        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+        cls.require_approval()
         wait_until(lambda: cls.chain.sql("SELECT DISTINCT state, stored_seq - booked_seq,"
                                          " rules_version = (SELECT max(version) FROM trib.rule_set)"
                                          " FROM book.store_status") == [["online", "0", "t"]])
@@ -52,9 +52,7 @@ class Pages(ConsoleCase):
 
     def as_user(self, name):
         """HQ, for tribctl."""
-        password = self.chain.state["console"]["users"][0]["password"]
-        answer = http(f"{self.chain.hq()['url']}/v1/session", "POST", None, {"user": name, "password": password})[2]
-        return {**self.chain.hq(), "token": answer["token"]}
+        return {**self.chain.hq(), "token": self.session_of(name)}
 
     # Offers
 
@@ -403,6 +401,10 @@ class Pages(ConsoleCase):
         def change(path, body):
             status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "POST", self.chain.hq()["token"], body)
             self.assertLess(status, 300, answer)
+            if status != 202:
+                return answer
+            self.assertEqual(self.ask("approver1", f"POST proposals/{answer['id']}/approve", {})[0], 200)
+            return change(path, body)
 
         def known():
             """Whose verifiers are in the relay's files."""
@@ -419,7 +421,7 @@ class Pages(ConsoleCase):
         change("users", {"name": "zhou", "role": "regional_manager", "regions": [1, 2]})
         cookie = None
         for text in ("the first password", "the second password"):
-            change("users/zhou/password", {"password": text})
+            change("invitation", {"invitation": change("users/zhou/reset", {})["invitation"], "password": text})
             wait_until(lambda: known() == {"region1", "zhou"}, what="the new verifier, and no others")
             if cookie:
                 self.assertEqual(self.at_relay(1, "GET session", cookie=cookie)[0], 401)

@@ -20,6 +20,7 @@ import zoneinfo
 import console
 import sheets
 from harness import TOP, Chain, http, scratch_dir, wait_until
+from hq_case import totp_code
 
 try:
     from selenium import webdriver
@@ -57,6 +58,7 @@ class Browser:
 
     def __init__(self, chain, folder):
         self.chain = chain
+        self.recovery_codes = {}  # the unused ones of each user who has TOTP
         self.downloads = pathlib.Path(folder, "downloads")
         self.pictures = pathlib.Path(chain.programs, "pictures")
         self.axe = pathlib.Path(chain.programs, "console/.axe.js").read_text("utf-8")
@@ -97,6 +99,8 @@ class Browser:
         self.speak("en")
         self.type("Name", name)
         self.type("Password", self.chain.state["console"]["users"][0]["password"] + Keys.ENTER)
+        if name in self.recovery_codes:
+            self.type("Code, or a recovery code", self.recovery_codes[name].pop() + Keys.ENTER)
         self.settle()
 
     def go(self, address):
@@ -355,6 +359,23 @@ class ConsoleCase(unittest.TestCase):
         assert status in (200, 201), answer
         return answer
 
+    @classmethod
+    def session_of(cls, name):
+        """The token of a new session."""
+        body = {"user": name, "password": cls.chain.state["console"]["users"][0]["password"]}
+        if name in cls.page.recovery_codes:
+            body["code"] = cls.page.recovery_codes[name].pop()
+        return http(f"{cls.chain.hq()['url']}/v1/session", "POST", None, body)[2]["token"]
+
+    @classmethod
+    def require_approval(cls):
+        """Switch dual approval on. approver1 then needs TOTP, and can sign in ten times with the recovery codes."""
+        url, session = f"{cls.chain.hq()['url']}/v1/users/approver1/totp", cls.session_of("approver1")
+        code = totp_code(http(url, "POST", session, {})[2]["secret"])
+        user = http(f"{url}/confirmation", "POST", session, {"code": code})[2]
+        cls.page.recovery_codes["approver1"] = user["recovery_codes"]
+        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+
     def ask(self, name, call, body=None):
         """Make a call such as "GET today" as that user, without the browser. Returns (status, answer)."""
         url, (method, path) = self.chain.hq()["url"], call.split()
@@ -362,9 +383,7 @@ class ConsoleCase(unittest.TestCase):
             status, _, answer = http(f"{url}/v1/{path}", method, self.tokens[name], body)
             if status != 401:
                 return status, answer
-        self.tokens[name] = http(f"{url}/v1/session", "POST", None,
-                                 {"user": name,
-                                  "password": self.chain.state["console"]["users"][0]["password"]})[2]["token"]
+        self.tokens[name] = self.session_of(name)
         status, _, answer = http(f"{url}/v1/{path}", method, self.tokens[name], body)
         return status, answer
 

@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import time
 import unittest
 
 from contract import Broken, Contract
@@ -10,6 +11,12 @@ from harness import TOP, Chain, Numbered, http, wait_until
 
 WHY = {"reason": "a test"}
 PASSWORD = "correct horse"
+
+
+def totp_code(secret, steps=0):
+    """The code that an authenticator app shows for the secret, so many steps of 30 seconds from now."""
+    return subprocess.run(["oathtool", "--totp", "--base32", f"--now=@{int(time.time()) + 30 * steps}", secret],
+                          capture_output=True, text=True, check=True).stdout.strip()
 
 
 class HqContract(Contract):
@@ -29,22 +36,42 @@ HQ = HqContract(os.path.join(TOP, "api/hq.json"))
 
 
 class HqCase(Numbered, unittest.TestCase):
-    """Stores 0101 and 0201, and the users of `staff`: {name: role}."""
+    """Stores 0101 and 0201, and the users of `staff`: {name: role}. These have tokens, and no passwords."""
 
     staff = {}
 
     @classmethod
     def setUpClass(cls):
         cls.chain = cls.enterClassContext(Chain(stores=2, regions=2, online_wait_ms=5000))
-        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
         cls.tokens = {"admin": cls.chain.hq()["token"]}
+        cls.totp = {}
         for name, role in cls.staff.items():
             cls.hire(name, role)
+        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
 
     @classmethod
     def hire(cls, name, role):
+        """Add a user with a token. With dual approval, the user gets PASSWORD on the way."""
         regions = {"regions": [1]} if role == "regional_manager" else {}
-        cls.tokens[name] = cls.ask("admin", "POST users", {"name": name, "role": role, **regions})[1]["token"]
+        user = cls.permitted("admin", "POST users", {"name": name, "role": role, **regions})
+        cls.tokens[name] = user.get("token") or cls.join(user["invitation"])
+
+    @classmethod
+    def join(cls, invitation):
+        """Do what an invited user does; returns their token. An approver's secret and recovery codes go to `totp`."""
+        name = cls.permitted(None, "POST invitation", {"invitation": invitation, "password": PASSWORD})["name"]
+        session = cls.permitted(None, "POST session", {"user": name, "password": PASSWORD})
+        if session["needs_totp"]:
+            cls.set_up_totp(name, session["token"])
+        return cls.permitted(session["token"], f"POST users/{name}/token", {})["token"]
+
+    @classmethod
+    def set_up_totp(cls, name, session):
+        """Returns (secret, recovery codes). The present code is used up, and that of the next step is not."""
+        secret = cls.permitted(session, f"POST users/{name}/totp", {})["secret"]
+        user = cls.permitted(session, f"POST users/{name}/totp/confirmation", {"code": totp_code(secret)})
+        cls.totp[name] = secret, user["recovery_codes"]
+        return cls.totp[name]
 
     @classmethod
     def ask(cls, who, call, body=None, headers=None):

@@ -32,6 +32,7 @@ PLACEHOLDERS = {
     "HOST": r'stopped_box\W+([\w-]+)|STOPPED.BOX +([\w-]+)',
     "CODE": r'"code":"([A-Z2-9]+)"|--code ([-A-Z2-7]+)',
     "KEY": r"-key '([^']+)'",
+    "INVITATION": r'"invitation":"(\w+)"|^(?:INVITATION|邀请码) +(\w+)',
     "PASSWORD": r"--password (\w+)",
     "TOKEN": r'"token":"([\w-]+)"|^TOKEN +(\w+)',
     "TLS_PIN": r'"tls_pin":"([^"]+)"|--pinnedpubkey \'([^\']+)\'',

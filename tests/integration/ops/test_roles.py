@@ -16,6 +16,7 @@ ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编�
 WORDS = {"done": "可以", "proposes": "提议", "–": "–"}
 CONFIRMED = {"yes": True, **WHY}
 ACTIONS = []
+OWN_CALLS = {"acceptInvitation", "signIn", "beginTotp", "confirmTotp", "renewToken"}  # of every role
 MONTHS = itertools.count(2000)  # each proposal needs a month of its own
 
 
@@ -237,11 +238,15 @@ def _(_case):
     return ["GET users", "GET log"]
 
 
-@action("Manage users", "管理用户")
+@action("Add a user, change a role, reset a sign-in", "添加用户、更改角色、重置登录")
 def _(_case):
-    return [("POST users", {"name": "sun", "role": "support"}), ("POST users/sun/role", {"role": "auditor"}),
-            ("POST users/sun/password", {"password": PASSWORD}), ("POST users/sun/token", {"days": 1}),
-            ("POST users/sun/disable", WHY)]
+    return [("POST users", {"name": "sun", "role": "support"}), ("POST users/support/role", {"role": "support"}),
+            ("POST users/leaver/reset", WHY)]
+
+
+@action("Disable a user", "停用用户")
+def _(_case):
+    return [("POST users/leaver/disable", WHY)]
 
 
 def markdown(head, rows):
@@ -249,7 +254,7 @@ def markdown(head, rows):
 
 
 class Roles(HqCase):
-    staff = {"boss": "operations", **{role: role for role in ROLES if role != "admin"}}
+    staff = {"boss": "operations", "leaver": "support", **{role: role for role in ROLES if role != "admin"}}
     called = set()
 
     def prepare(self):
@@ -284,12 +289,15 @@ class Roles(HqCase):
     def test_the_guide_s_table_is_what_each_role_can_do(self):
         self.prepare()
         rows = [(en, zh, list(self.row(prepare))) for en, zh, prepare in ACTIONS]
-        self.expect(200, "admin", "POST users/boss/password", {"password": PASSWORD})
-        session = self.expect(201, None, "POST session", {"user": "boss", "password": PASSWORD})["token"]
+        self.hire("own", "operations")  # with the calls in OWN_CALLS
+        credentials = {"user": "own", "password": PASSWORD}
+        first, second = (self.expect(201, None, "POST session", {**credentials, "code": code})["token"]
+                         for code in self.totp["own"][1][:2])
         for call in ("GET version", "GET health", "GET session", "DELETE session"):
-            self.assertEqual(self.attempt(session, call), "done")
+            self.assertEqual(self.attempt(first, call), "done")
+        self.assertEqual(self.attempt(second, "POST users/own/password", {"password": PASSWORD}), "done")
         self.assertEqual(self.attempt("boss", "DELETE sessions"), "done")
-        self.assertEqual(self.called | {"signIn"}, set(HQ.operations))
+        self.assertEqual(self.called | OWN_CALLS, set(HQ.operations))
         for page, table in (("admin.md", markdown(ROLES, [[en, *words] for en, _, words in rows])),
                             ("admin.zh-CN.md", markdown(ROLES.values(),
                                                         [[zh, *map(WORDS.get, words)] for _, zh, words in rows]))):

@@ -34,7 +34,7 @@ class Growing(HqCase):
         self.expect(202, "lin", *limit)
         self.assertIn("only manages users", self.tribctl("admin", "store", "list", status=4))
 
-        self.tribctl("admin", "user", "role", "zhao", "auditor")
+        self.permitted("admin", "POST users/zhao/role", {"role": "auditor"})
         self.tribctl("admin", "user", "disable", "zhao")
         self.chain.restart_with(self.chain.hq(), "two_people = yes")
         self.expect(202, "lin", *limit)
@@ -58,7 +58,6 @@ class HqAlone(HqCase):
     def new_user(self):
         name = f"p{next(self.numbers)}"
         self.hire(name, "support")
-        self.tribctl("admin", "user", "password", name, stdin=PASSWORD + "\n")
         return name
 
     def sign_in(self, name, password=PASSWORD, address="127.0.0.1"):
@@ -82,7 +81,7 @@ class HqAlone(HqCase):
         self.assertEqual(self.sign_in("wu"), 401)  # who has no password
         self.expect(200, victim, "GET session")
         self.assertEqual([(a["from"], a["status"]) for a in self.tribctl("wu", "log", "list", "--user", victim)],
-                         [("127.0.0.1", 401)] * 5 + [("127.0.0.2", 201)])
+                         [("127.0.0.1", status) for status in (200, 201, 200, *[401] * 5)] + [("127.0.0.2", 201)])
 
     def test_invented_names_take_nobody_s_turn(self):
         with concurrent.futures.ThreadPoolExecutor(40) as pool:
@@ -114,8 +113,8 @@ class HqAlone(HqCase):
         third = session("another password")
         self.tribctl("admin", "user", "disable", name)
         self.expect("unauthorized", third, "GET session")
-        self.expect("user_disabled", "admin", f"POST users/{name}/token", {})
-        self.tribctl("admin", "user", "role", name, "finance")
+        self.expect("user_disabled", "admin", f"POST users/{name}/reset", {})
+        self.permitted("admin", f"POST users/{name}/role", {"role": "finance"})
         for token in (name, third):
             self.expect("unauthorized", token, "GET session")
         self.assertEqual(self.sign_in(name, "another password"), 401)
@@ -125,7 +124,7 @@ class HqAlone(HqCase):
                            (("add", "x", "--role", "regional_manager"), "needs them"),
                            (("role", "lin", "finance", "--region", "1"), "no other role"),
                            (("role", "zhou", "regional_manager", "--region", "1,9"), "no such region"),
-                           (("disable", "x"), "There is no user x"), (("password", "lin"), "10 to 256")):
+                           (("disable", "x"), "There is no user x"), (("accept", "x"), "10 to 256")):
             self.assertIn(said, self.tribctl("admin", "user", *args, status=1, stdin="short"))
 
     # Dual approval
@@ -216,7 +215,7 @@ class HqAlone(HqCase):
         expected = [("POST /v1/accounts/search", [account]), (f"GET /v1/accounts/{account}", [account]),
                     *((f"GET /v1/{path}", [])
                       for path in ("accounts/****", "accounts/" + "*" * 26, "accounts", "tiers/accounts"))]
-        rows = self.tribctl("wu", "log", "list", "--user", name)
+        rows = self.tribctl("wu", "log", "list", "--user", name)[3:]  # after the invitation, sign-in and token
         self.assertEqual([(a["call"], a["accounts"]) for a in rows], expected)
         self.assertEqual({a["request"] for a in rows}, {None})
 
@@ -230,12 +229,13 @@ class HqAlone(HqCase):
         key = {"Idempotency-Key": "k1"}
         self.expect("user_exists", "admin", "POST users", {"name": "lin"}, key)
         request = ("admin", "POST users", {"name": "once", "role": "auditor"}, key)
+        self.expect(200, "zhao", f"POST proposals/{self.expect(202, *request[:3])['id']}/approve", {})
         first = self.expect(201, *request)
         self.expect("key_reused", "admin", "POST users", {"name": "other"}, key)
         self.expect("not_found", "zhao", "POST proposals/999/approve", {}, key)
         self.restart()
         self.assertEqual(self.expect(201, *request), first)
-        self.assertNotIn(first["token"].encode().hex(), str(self.chain.sql("SELECT answer FROM trib.action_key")))
+        self.assertNotIn(first["invitation"].encode().hex(), str(self.chain.sql("SELECT answer FROM trib.action_key")))
         self.chain.sql("UPDATE trib.action_key SET answer = NULL")  # as if HQ had died before it answered
         self.expect("outcome_unknown", *request)
 

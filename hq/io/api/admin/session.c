@@ -1,4 +1,5 @@
-/* Admin API: users sign in with their password, and sign out. */
+/* Admin API: users sign in with their password and, if they have set up TOTP, a code; and they sign
+ * out. */
 #include <ctype.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -7,67 +8,188 @@
 #include "common/io/config/config.h"
 #include "common/io/console/console.h"
 #include "common/core/guesses.h"
+#include "common/io/log.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "common/io/console/passwords.h"
+#include "hq/io/users/second_factor.h"
+#include "hq/io/users/user_store.h"
+
+#define MAY_CHANGE_MS (10 * 60 * 1000) /* after a sign-in, to change one's credentials */
+
+/* Wrong codes are counted for all addresses together, because a code is short. Only somebody who
+ * knows the password can lock a user out that way. */
+#define ANY_ADDRESS "*"
 
 static struct guesses guesses; /* a process has one HQ */
 
+struct attempt {
+	struct hqd *h;
+	struct http_request *req;
+	struct user_change change; /* has the name; uses up the code */
+	char code[SECOND_FACTOR_CODE_MAX + 1]; /* "": none was given */
+	char verifier[USER_VERIFIER_BYTES]; /* that the password has matched */
+	bool is_for_change;
+};
+
 /* `region` is the first of `regions`. */
-static json_t *session_json(const struct hqd *h, const struct user *u)
+static json_t *session_json(const struct hqd *h, const struct user *u, bool is_signed_in)
 {
 	bool has_approver = users_named(u->name) != NULL && users_has_approver_for(u->name);
 	json_t *regions = users_regions_json(u);
 
-	return json_pack("{s:s, s:{s:s, s:s}, s:O?, s:o, s:o, s:b, s:b, s:s, s:s}", "name", u->name,
-			 "role", "zh", u->role->zh, "en", u->role->en, "region",
-			 json_array_get(regions, 0), "regions", regions, "rights",
-			 rights_json(u->role->rights), "has_approver", has_approver,
-			 "rules_need_approval",
-			 has_approver && config_bool(h->config, "hq", "two_people"), "chain",
-			 h->chain_name, "time_zone",
-			 config_string(h->config, "hq", "console_time_zone"));
+	return json_pack(
+		"{s:s, s:{s:s, s:s}, s:O?, s:o, s:o, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o}",
+		"name", u->name, "role", "zh", u->role->zh, "en", u->role->en, "region",
+		json_array_get(regions, 0), "regions", regions, "rights",
+		rights_json(u->role->rights), "has_approver", has_approver, "rules_need_approval",
+		has_approver && api_has_dual_approval(h), "chain", h->chain_name, "time_zone",
+		config_string(h->config, "hq", "console_time_zone"), "has_totp", users_has_totp(u),
+		"needs_totp", is_signed_in && api_needs_totp(h, u), "recovery_codes_left",
+		second_factor_count_recovery_codes(u), "token_ends", api_time(u->token.ends_ms));
 }
 
-static uint64_t pair_of(const struct caller *c, const char *name)
+static uint64_t pair_of(const struct attempt *x, const char *address)
 {
-	char text[sizeof(c->address) + USER_NAME_MAX + 1];
+	char text[sizeof(api_caller(x->req)->address) + USER_NAME_MAX + 1];
 	uint64_t pair;
 
-	snprintf(text, sizeof(text), "%s %.*s", c->address, USER_NAME_MAX, name);
+	snprintf(text, sizeof(text), "%s %s", address, x->change.name);
 	for (char *p = text; *p != '\0'; p++)
 		*p = (char)tolower((unsigned char)*p);
-	crypto_shorthash((uint8_t *)&pair, (uint8_t *)text, strlen(text), c->h->admin_token_hash);
+	crypto_shorthash((uint8_t *)&pair, (uint8_t *)text, strlen(text), x->h->admin_token_hash);
 	return pair;
 }
 
-static void on_checked(void *ctx, const char *verifier)
+static void attempt_destroy(struct attempt *x)
 {
-	struct api_call *c = ctx;
-	struct user *u = users_named(c->text);
-	/* The password may have been changed meanwhile. */
-	bool is_right = u != NULL && !u->is_disabled && verifier != NULL &&
-			strcmp(verifier, u->verifier) == 0;
+	sodium_memzero(x, sizeof(*x));
+	free(x);
+}
+
+/* Takes x. */
+static void admit(struct attempt *x, struct user *u)
+{
+	bool is_console = console_is_caller(x->req);
+	json_t *answer = session_json(x->h, u, true);
 	char token[USER_TOKEN_BYTES];
+	struct user_token *session;
+
+	if (is_console && api_find_user(x->req, &session) != NULL && session->idle_ms != 0)
+		*session = (struct user_token){ 0 }; /* the new cookie replaces it */
+	session = users_sign_in(u, token);
+	if (!is_console || x->is_for_change || api_needs_totp(x->h, u))
+		session->may_change_ms = hq_mono_ms() + MAY_CHANGE_MS;
+	if (is_console) {
+		api_keep_alive(x->h, session);
+		console_set_token(x->req, token);
+	} else {
+		(void)json_object_set_new(answer, "token", json_string(token));
+	}
+	action_log_note(x->req, u->name, 201);
+	api_reply(x->req, 201, answer);
+	attempt_destroy(x);
+}
+
+static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct log_value v;
+
+	(void)ctx;
+	(void)rows;
+	if (err != 0)
+		log_event(LOG_LEVEL_WARNING, "sign_in_not_counted", "why=%s",
+			  log_quote(&v, message));
+}
+
+/* Takes x. */
+static void refuse(struct attempt *x, enum hq_error error)
+{
+	const struct user *u = users_named(x->change.name);
 
 	if (u != NULL) /* an unknown name may be a password in the wrong field */
-		action_log_note(c->req, u->name, is_right ? 201 : 401);
-	if (is_right) {
-		json_t *answer = session_json(c->h, u);
-		struct user_token *session = users_sign_in(u, token);
+		action_log_note(x->req, u->name, 401);
+	if (u != NULL && error != HQ_ERROR_CODE_NEEDED)
+		db_query(x->h->db, "SELECT trib.quota_take('failed_sign_ins', 'user', $1, 1)", 1,
+			 (const char *const[]){ u->name }, on_counted, NULL);
+	api_refuse(x->req, error);
+	attempt_destroy(x);
+}
 
-		guesses_forget(&guesses, pair_of(api_caller(c->req), c->text));
-		if (console_is_caller(c->req)) {
-			api_keep_alive(c->h, session);
-			console_set_token(c->req, token);
-		} else {
-			(void)json_object_set_new(answer, "token", json_string(token));
-		}
-		api_reply(c->req, 201, answer);
-	} else {
-		api_refuse(c->req, HQ_ERROR_WRONG_PASSWORD);
+/* Takes x. */
+static void put_off(struct attempt *x, int64_t wait_ms)
+{
+	api_reply_wait(x->req, wait_ms);
+	attempt_destroy(x);
+}
+
+/* ---- the code ---- */
+
+static bool use_code(void *ctx, struct user *u)
+{
+	struct attempt *x = ctx;
+
+	return strcmp(u->verifier, x->verifier) == 0 && second_factor_use(&x->h->keys, u, x->code);
+}
+
+static void on_code_used(void *ctx, int err, const char *message)
+{
+	struct attempt *x = ctx;
+
+	if (x->change.is_refused) {
+		refuse(x, HQ_ERROR_WRONG_CODE);
+		return;
 	}
-	free(c);
+	guesses_forget(&guesses, pair_of(x, ANY_ADDRESS));
+	if (err == 0) {
+		admit(x, users_named(x->change.name));
+		return;
+	}
+	api_reply_failed(x->req, err, message);
+	attempt_destroy(x);
+}
+
+/* Takes x. */
+static void try_code(struct attempt *x)
+{
+	int64_t wait_ms;
+
+	if (!book_is_connected(x->h->book)) {
+		api_reply_failed(x->req, ERR_IO, "the books are not connected");
+		attempt_destroy(x);
+		return;
+	}
+	wait_ms = guesses_try(&guesses, pair_of(x, ANY_ADDRESS), true, hq_mono_ms());
+	if (wait_ms > 0) {
+		put_off(x, wait_ms);
+		return;
+	}
+	x->change.edit = use_code;
+	x->change.done = on_code_used;
+	x->change.ctx = x;
+	user_store_change(&x->change);
+}
+
+/* ---- the password ---- */
+
+static void on_checked(void *ctx, const char *verifier)
+{
+	struct attempt *x = ctx;
+	struct user *u = users_named(x->change.name);
+
+	/* The password may have been changed meanwhile. */
+	if (u == NULL || u->is_disabled || verifier == NULL || strcmp(verifier, u->verifier) != 0) {
+		refuse(x, HQ_ERROR_WRONG_PASSWORD);
+		return;
+	}
+	guesses_forget(&guesses, pair_of(x, api_caller(x->req)->address));
+	strcpy(x->verifier, u->verifier);
+	if (!users_has_totp(u))
+		admit(x, u);
+	else if (x->code[0] == '\0')
+		refuse(x, HQ_ERROR_CODE_NEEDED);
+	else
+		try_code(x);
 }
 
 /* A name that has no password is refused after the same delay as any other, but takes no thread
@@ -78,32 +200,28 @@ static void on_pretended(int revents, void *ctx)
 	on_checked(ctx, NULL);
 }
 
-static void try_password(struct hqd *h, struct http_request *req, const char *name,
-			 const char *password)
+/* Takes x. */
+static void try_password(struct attempt *x, const char *password)
 {
-	const struct caller *who = api_caller(req);
-	const struct user *u = users_named(name);
-	struct api_call *c = api_call_create(h, req);
+	const char *address = api_caller(x->req)->address;
+	const struct user *u = users_named(x->change.name);
 	int64_t wait_ms = PASSWORD_RETRY_MS;
 
-	snprintf(c->text, sizeof(c->text), "%s", name);
-	if (passwords_have_room(who->address))
-		wait_ms = guesses_try(&guesses, pair_of(who, name), u != NULL, hq_mono_ms());
-	if (wait_ms == 0 && (u == NULL || u->verifier[0] == '\0'))
-		ev_once(h->loop, -1, 0, passwords_usual_s(), on_pretended, c);
-	else if (wait_ms == 0 &&
-		 passwords_run(h->loop, who->address, password, u->verifier, on_checked, c) < 0)
-		wait_ms = PASSWORD_RETRY_MS;
-	if (wait_ms > 0) {
-		api_reply_wait(req, wait_ms);
-		free(c);
-	}
+	if (passwords_have_room(address))
+		wait_ms = guesses_try(&guesses, pair_of(x, address), u != NULL, hq_mono_ms());
+	if (wait_ms > 0)
+		put_off(x, wait_ms);
+	else if (u == NULL || u->verifier[0] == '\0')
+		ev_once(x->h->loop, -1, 0, passwords_usual_s(), on_pretended, x);
+	else if (passwords_run(x->h->loop, address, password, u->verifier, on_checked, x) < 0)
+		put_off(x, PASSWORD_RETRY_MS);
 }
 
 void api_sign_in(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	const char *name, *password;
+	const char *name, *password, *code;
 	struct json_body b;
+	bool is_for_change;
 
 	(void)m;
 	api_open_body(req, &b);
@@ -111,8 +229,19 @@ void api_sign_in(struct hqd *h, struct http_request *req, const struct http_matc
 			 &(struct body_text){ 1, USER_NAME_MAX, BODY_ANY });
 	password = body_text(&b.top, "password", BODY_REQUIRED,
 			     &(struct body_text){ 1, PASSWORD_MAX, BODY_ANY });
-	if (api_check_body(req, &b))
-		try_password(h, req, name, password);
+	code = body_text(&b.top, "code", BODY_OPTIONAL,
+			 &(struct body_text){ 1, SECOND_FACTOR_CODE_MAX, BODY_ANY });
+	is_for_change = body_bool(&b.top, "for_change", BODY_OPTIONAL, false);
+	if (api_check_body(req, &b)) {
+		struct attempt *x = malloc(sizeof(*x));
+
+		if (x == NULL)
+			abort();
+		*x = (struct attempt){ .h = h, .req = req, .is_for_change = is_for_change };
+		snprintf(x->change.name, sizeof(x->change.name), "%s", name);
+		snprintf(x->code, sizeof(x->code), "%s", code != NULL ? code : "");
+		try_password(x, password);
+	}
 	body_finish(&b);
 }
 
@@ -126,7 +255,8 @@ void api_show_session(struct hqd *h, struct http_request *req, const struct http
 	role.rights = c->rights;
 	strcpy(admin.name, c->name);
 	api_reply(req, 200,
-		  session_json(h, c->kind == CALLER_ADMIN ? &admin : users_named(c->name)));
+		  session_json(h, c->kind == CALLER_ADMIN ? &admin : users_named(c->name),
+			       c->is_signed_in));
 }
 
 static void reply_signed_out(struct http_request *req)

@@ -1,6 +1,7 @@
 #include "hq/io/api/admin/user_request.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,13 +13,15 @@
 
 json_t *api_user_json(const struct user *u)
 {
-	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o}", "name", u->name, "role", u->role->name,
-			 "regions", users_regions_json(u), "state",
+	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:b, s:o, s:o}", "name", u->name, "role",
+			 u->role->name, "regions", users_regions_json(u), "state",
 			 u->is_disabled ? "disabled" : "enabled", "has_password",
-			 u->verifier[0] != '\0', "token_ends", api_time(u->token.ends_ms));
+			 u->verifier[0] != '\0', "has_totp", users_has_totp(u), "token_ends",
+			 api_time(u->token.ends_ms), "invitation_ends",
+			 api_time(u->invitation.ends_ms));
 }
 
-struct user_request *user_request_create(struct http_request *req, const struct user *u)
+struct user_request *user_request_create(struct http_request *req, const char *name)
 {
 	struct user_request *x = calloc(1, sizeof(*x));
 
@@ -26,9 +29,7 @@ struct user_request *user_request_create(struct http_request *req, const struct 
 		abort();
 	x->req = req;
 	x->secrets = json_object();
-	x->is_new = u == NULL;
-	if (u != NULL)
-		strcpy(x->change.name, u->name);
+	snprintf(x->change.name, sizeof(x->change.name), "%s", name);
 	api_open_body(req, &x->body);
 	if (body_has(&x->body.top, "reason"))
 		x->reason = api_body_reason(&x->body);
@@ -41,6 +42,22 @@ void user_request_destroy(struct user_request *x)
 	json_decref(x->secrets);
 	sodium_memzero(x, sizeof(*x));
 	free(x);
+}
+
+struct user_request *user_request_for(struct http_request *req, const char *name)
+{
+	const struct user *u = users_named(name);
+
+	if (u != NULL)
+		return user_request_create(req, u->name);
+	api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
+	return NULL;
+}
+
+void user_request_refuse(struct user_request *x, enum hq_error error)
+{
+	api_refuse(x->req, error);
+	user_request_destroy(x);
 }
 
 bool user_request_check(struct user_request *x)
@@ -67,6 +84,8 @@ static void on_changed(void *ctx, int err, const char *message)
 		json_t *answer = api_user_json(users_named(x->change.name));
 
 		(void)json_object_update(answer, x->secrets);
+		if (x->is_unlogged)
+			action_log_note(x->req, x->change.name, 200);
 		api_reply(x->req, x->is_new ? 201 : 200, answer);
 	} else if (x->refusal != HQ_ERROR_NONE) {
 		api_refuse(x->req, x->refusal);

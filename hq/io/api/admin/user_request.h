@@ -16,6 +16,7 @@ struct user_request {
 	struct json_body body;
 	const char *reason; /* or NULL */
 	bool is_new; /* it adds the user */
+	bool is_unlogged; /* the gate has not written it to the audit log */
 	json_t *secrets; /* owned; members for the answer, which edit() adds */
 	user_edit *edit;
 	enum hq_error refusal;
@@ -24,12 +25,21 @@ struct user_request {
 	const struct role *role;
 	char regions[USER_REGIONS_BYTES];
 	int64_t token_days;
+	bool enables; /* the user is disabled, and the request may enable them */
+	const char *code; /* an invitation or a code of TOTP, in the body */
 	char verifier[USER_VERIFIER_BYTES];
 };
 
-/* Begin to read a request that changes the user u, or that adds one if u is NULL. */
-struct user_request *user_request_create(struct http_request *req, const struct user *u);
+/* Begin to read a request that changes the user of this name. */
+struct user_request *user_request_create(struct http_request *req, const char *name);
 void user_request_destroy(struct user_request *x);
+
+/* As user_request_create(), for a user who must exist. NULL: there is none, and the request has
+ * been answered. */
+struct user_request *user_request_for(struct http_request *req, const char *name);
+
+/* Answer with this error. Takes x. */
+void user_request_refuse(struct user_request *x, enum hq_error error);
 
 /* Check that the body was valid. False: the request has been answered, and x is destroyed. */
 bool user_request_check(struct user_request *x);

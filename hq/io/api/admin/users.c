@@ -1,8 +1,13 @@
-/* Admin API: the administrator adds and disables users, and changes their roles. */
+/* Admin API: the administrator adds, resets and disables users, and changes their roles.
+ *
+ * With dual approval, all of these except disabling need a permit (IC12). The administrator then
+ * gets an invitation for the user, and never a token (IC13). */
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "hq/io/api/admin/user_request.h"
+#include "hq/io/approvals/approvals.h"
 #include "hq/io/streams.h"
 
 void api_list_users(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -14,15 +19,6 @@ void api_list_users(struct hqd *h, struct http_request *req, const struct http_m
 	for (size_t i = 0; users_at(i) != NULL; i++)
 		api_items_add(&items, api_user_json(users_at(i)));
 	api_reply_items(req, items);
-}
-
-/* NULL: there is no such user, and the request has been answered. */
-static struct user_request *request_for(struct http_request *req, const char *name)
-{
-	if (users_named(name) != NULL)
-		return user_request_create(req, users_named(name));
-	api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
-	return NULL;
 }
 
 static void read_role(struct hqd *h, struct user_request *x, enum body_need need)
@@ -54,16 +50,54 @@ static void read_role(struct hqd *h, struct user_request *x, enum body_need need
 	sqltext_finish(&regions);
 }
 
+/* What an approver must know about a role, as a new object. */
+static json_t *role_terms(const struct user_request *x)
+{
+	struct user u = { .role = x->role };
+	json_t *terms = json_pack("{s:s}", "role", x->role->name);
+
+	strcpy(u.regions, x->regions);
+	if (x->role->has_regions)
+		(void)json_object_set_new(terms, "regions", users_regions_json(&u));
+	if (x->enables)
+		(void)json_object_set_new(terms, "enables", json_true());
+	return terms;
+}
+
+/* Make the change if it needs no permit or has one, and otherwise propose it. Takes x and terms. */
+static void submit_permitted(struct user_request *x, const char *action, json_t *terms,
+			     user_edit *edit)
+{
+	if (api_use_permit(x->req, &user_proposals, action, x->change.name, terms, x->reason))
+		user_request_submit(x, edit);
+	else
+		user_request_destroy(x);
+}
+
+/* End all of the user's credentials, and give them an invitation, which the answer will show. */
+static void invite(struct user_request *x, struct user *u)
+{
+	char invitation[USER_TOKEN_BYTES];
+
+	users_clear_credentials(u);
+	users_make_invitation(invitation, &u->invitation);
+	(void)json_object_set_new(x->secrets, "invitation", json_string(invitation));
+	sodium_memzero(invitation, sizeof(invitation));
+}
+
 static enum hq_error add_user(struct user_request *x, struct user *u)
 {
 	users_set_role(u, x->role, x->regions);
-	user_request_make_token(x, u);
+	if (api_has_dual_approval(api_caller(x->req)->h))
+		invite(x, u);
+	else
+		user_request_make_token(x, u);
 	return HQ_ERROR_NONE;
 }
 
 void api_add_user(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct user_request *x = user_request_create(req, NULL);
+	struct user_request *x = user_request_create(req, "");
 	const char *name = body_text(&x->body.top, "name", BODY_REQUIRED,
 				     &(struct body_text){ 1, USER_NAME_MAX, BODY_ANY });
 
@@ -71,14 +105,27 @@ void api_add_user(struct hqd *h, struct http_request *req, const struct http_mat
 	if (name != NULL && strpbrk(name, " ()") != NULL)
 		body_fail(&x->body.top, "name", CODE_BAD_VALUE, "must not have spaces or brackets");
 	snprintf(x->change.name, sizeof(x->change.name), "%s", name != NULL ? name : "");
+	x->is_new = true;
 	read_role(h, x, BODY_OPTIONAL);
 	user_request_read_days(x);
-	if (user_request_check(x))
-		user_request_submit(x, add_user);
+	if (!user_request_check(x))
+		return;
+	if (users_named(x->change.name) != NULL)
+		user_request_refuse(x, HQ_ERROR_USER_EXISTS);
+	else if (api_has_dual_approval(h) && body_has(&x->body.top, "days"))
+		user_request_refuse(x, HQ_ERROR_NOT_OWN_CREDENTIALS);
+	else
+		submit_permitted(x, "add", role_terms(x), add_user);
 }
 
+/* Enabling gives the administrator an invitation, so the permit must name it. Otherwise the
+ * administrator could get a harmless role approved, disable the user, and take the account over. */
 static enum hq_error set_role(struct user_request *x, struct user *u)
 {
+	if (u->is_disabled && !x->enables)
+		return HQ_ERROR_USER_DISABLED;
+	if (u->is_disabled && api_has_dual_approval(api_caller(x->req)->h))
+		invite(x, u);
 	users_set_role(u, x->role, x->regions);
 	u->is_disabled = false;
 	return HQ_ERROR_NONE;
@@ -86,13 +133,36 @@ static enum hq_error set_role(struct user_request *x, struct user *u)
 
 void api_set_role(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct user_request *x = request_for(req, m->arg[0]);
+	struct user_request *x = user_request_for(req, m->arg[0]);
 
 	if (x == NULL)
 		return;
 	read_role(h, x, BODY_REQUIRED);
+	x->enables = users_named(x->change.name)->is_disabled;
 	if (user_request_check(x))
-		user_request_submit(x, set_role);
+		submit_permitted(x, "role", role_terms(x), set_role);
+}
+
+static enum hq_error reset_user(struct user_request *x, struct user *u)
+{
+	if (u->is_disabled)
+		return HQ_ERROR_USER_DISABLED;
+	invite(x, u);
+	return HQ_ERROR_NONE;
+}
+
+void api_reset_user(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct user_request *x = user_request_for(req, m->arg[0]);
+	const struct user *u = users_named(m->arg[0]);
+
+	(void)h;
+	if (x == NULL || !user_request_check(x))
+		return;
+	if (u->is_disabled)
+		user_request_refuse(x, HQ_ERROR_USER_DISABLED);
+	else
+		submit_permitted(x, "reset", json_pack("{s:s}", "role", u->role->name), reset_user);
 }
 
 static enum hq_error disable_user(struct user_request *x, struct user *u)
@@ -105,7 +175,7 @@ static enum hq_error disable_user(struct user_request *x, struct user *u)
 
 void api_disable_user(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct user_request *x = request_for(req, m->arg[0]);
+	struct user_request *x = user_request_for(req, m->arg[0]);
 
 	(void)h;
 	if (x != NULL && user_request_check(x))
