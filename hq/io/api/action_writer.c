@@ -13,6 +13,7 @@
 #include "hq/io/api/action_writer.sql.h"
 
 #define QUEUE_MAX 4096
+#define USER_ENDED_MAX 256 /* waiting calls of one user that have been answered already */
 #define PATIENCE_MS 5000 /* how long a row waits while the database cannot be reached */
 #define READS_MAX 8 /* of the log's end, for one job */
 #define RETRY_S 1.0
@@ -165,6 +166,20 @@ static struct job *job_create(const struct action *a)
 	return j;
 }
 
+/* An end is always accepted: otherwise a flood of calls could hide what a search has found. A call that
+ * has been answered already does not slow its sender down, so each user may have only some of these
+ * waiting. Otherwise one user's refused calls could keep all other users from working. */
+static bool has_capacity(const struct action *a)
+{
+	unsigned n = 0;
+
+	if (a->id != NULL)
+		return true;
+	for (const struct job *j = writer.first; j != NULL && a->status != NULL; j = j->next)
+		n += j->a.id == NULL && j->a.status != NULL && strcmp(j->a.who, a->who) == 0;
+	return n < USER_ENDED_MAX && writer.n_jobs < QUEUE_MAX;
+}
+
 void action_writer_add(struct hqd *h, const struct action *a, action_written *done, void *ctx)
 {
 	struct job *j;
@@ -172,8 +187,7 @@ void action_writer_add(struct hqd *h, const struct action *a, action_written *do
 	if (writer.h == NULL)
 		writer.noted = action_chain_read_last(h->data_dir);
 	writer.h = h;
-	/* An end is always accepted. Otherwise a flood of calls could hide what a search has found. */
-	if (writer.n_jobs >= QUEUE_MAX && a->id == NULL) {
+	if (!has_capacity(a)) {
 		report(a, done, ctx,
 		       &(struct action_result){ .err = ERR_AGAIN,
 						.message = "too many rows wait" });
@@ -361,6 +375,9 @@ static void on_end(void *ctx, int err, const PGresult *rows, const char *message
 	} else if (a->id != NULL) {
 		insert_end(a);
 	} else if (a->call == NULL) {
+		if (writer.noted.seq < 0 && pg_int(rows, 0, LOG_END_LAST_SEQ) > 0)
+			log_event(LOG_LEVEL_WARNING, "audit_end_unknown", "file=%s",
+				  ACTION_LAST_FILE);
 		if (pg_int(rows, 0, LOG_END_LAST_SEQ) != writer.noted.seq)
 			note(pg_text(rows, 0, LOG_END_LAST_SEQ),
 			     pg_text(rows, 0, LOG_END_LAST_MAC));

@@ -15,7 +15,8 @@
 
 #include "hq/io/hqd.h"
 
-/* The beginning of a call, its end, or both. Any text may be NULL. */
+/* The beginning of a call, its end, or both. A beginning needs `who`, `address` and `call`; other texts
+ * may be NULL. */
 struct action {
 	const char *id; /* of a call that has begun; NULL: it begins now */
 	const char *who, *address, *call, *reason;

@@ -3,6 +3,7 @@ through the API, and as the database's owner through SQL."""
 
 import concurrent.futures
 import contextlib
+import json
 import os
 import pathlib
 import re
@@ -102,6 +103,19 @@ class Subjects(HqCase):
         self.assertRegex(text, r'id=(\d+) user=he from=127.0.0.1 call="POST /v1/users/\{\}/disable"\n'
                                r'(.*\n)*?.* id=\1 call=.* status=403\n')
         self.assertNotRegex(text, f"Wang|{card}")
+
+    def test_a_flood_of_refused_calls_keeps_no_other_call_out_of_the_log(self):
+        url = f"{self.chain.hq()['url']}/v1/users/wu/disable"
+        before = len(self.logged("user=chen"))
+
+        with self.chain.locked("trib.action_mac"):
+            for _ in range(300):
+                http(url, "POST", self.tokens["chen"], WHY)
+            self.expect("forbidden", "wu", "POST users/he/disable", WHY)
+
+        self.assertEqual(len(self.logged("user=chen")) - before, 256)
+        self.assertIn(("wu", "POST /v1/users/he/disable", 403), self.logged("user=wu"))
+        self.assertIn('why="too many rows wait" user=chen', pathlib.Path(self.chain.log("hq")).read_text("utf-8"))
 
     def test_card_changes_are_listed_with_lane_and_operator(self):
         card, account, _ = self.card()
@@ -225,6 +239,20 @@ class Tampering(unittest.TestCase):
     def test_stripped_macs_are_reported(self):
         with self.tampered("DELETE FROM trib.action_mac"):
             self.assertEqual(self.differences(), ["the log ends at row 0"])
+
+    def test_without_the_keys_the_check_still_finds_a_missing_row(self):
+        folder = pathlib.Path(self.chain.dir, "second")
+        folder.mkdir(0o700)
+        (key,), = self.chain.sql("SELECT encode(hq_sign_key, 'hex') FROM trib.chain")
+        (folder / "hq.pub").touch(0o600)
+        (folder / "hq.pub").write_text(f"{key}\n")
+        (folder / "hq.conf").write_text(f"[hq]\ndata_dir = {folder}\npostgres = {self.chain.hq()['postgres']}\n")
+
+        with self.tampered(f"DELETE FROM trib.action_end WHERE id = {self.middle}"):
+            done = subprocess.run([self.chain.program("trib-hq"), "books-check", "--config", folder / "hq.conf"],
+                                  capture_output=True, text=True, check=False)
+
+        self.assertEqual([d["found"] for d in json.loads(done.stdout)["differences"]], ["missing"], done.stderr)
 
     def test_a_cut_tail_is_reported_and_the_next_call_opens_an_exception(self):
         self.as_owner(";".join(f"DELETE FROM trib.{t} WHERE id >= {self.middle}" for t in TABLES))
