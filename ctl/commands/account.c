@@ -22,6 +22,7 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 		(void)json_object_del(one, "balance");
 	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
 	answer_retitle_all(ctl, json_object_get(one, "cards"), "card_id", NULL);
+	answer_retitle_all(ctl, json_object_get(one, "changes"), "by", "operator");
 	return answer_finish(ctl, EXIT_OK, one);
 }
 
