@@ -1,5 +1,5 @@
-// The pages before the console: the sign-in, an invitation, and an approver's first setup of TOTP. The sign-in form also
-// appears when the session ends while a page is open.
+// The pages before the console: the sign-in, an invitation, and an approver's first setup of TOTP. The sign-in form
+// also appears when the session ends while a page is open.
 import { html, onMounted, ref, watch } from '../libraries.js'
 import { speak, t } from '../language.js'
 import { post } from '../api.js'

@@ -1,4 +1,4 @@
-"""The console's pages for an invitation, TOTP, the password and a token, in a real browser. Codes come from oathtool."""
+"""The console's pages for an invitation, TOTP, the password and a token, in a real browser."""
 
 import pytest
 
