@@ -29,7 +29,9 @@
  *       others: they overtake it until HQ books another entry of the account.
  *   W3  HQ answers that the account is short only after the want's deadline, because an entry
  *       that brings the missing value may be on its way to HQ. Wants of one specific lot or of a
- *       receipt are the exception: they end at once if only an offline store could help.
+ *       receipt are the exception: they end at once if only an offline store could help. A
+ *       want with a `ttl_ms` of 0 is past its deadline when it arrives; stores send it before they
+ *       open a card (IC10).
  *   W4  A want is identified by its stream and its number, and is served only once, so a
  *       replayed want moves no value. At each start, a store counts up from a new random number.
  *       HQ remembers only the latest numbers of each start, and treats an older number as a

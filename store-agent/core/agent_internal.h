@@ -95,6 +95,11 @@ bool agent_want_history(struct agent *a, const struct agent_command *c,
 bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,
 		     bool is_card_ask, struct agent_effects *out);
 
+/* Ask HQ whether the chain knows the card that the command would open (IC10). If it does, the answer
+ * brings the account. False: the command has asked already, or HQ cannot be asked now. */
+bool agent_want_opening(struct agent *a, const struct agent_command *c, const uint8_t *card,
+			struct agent_effects *out);
+
 /* Whether an order that waits pins the account's slices of that unit (N3). */
 bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES], int32_t unit);
 void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct agent_effects *out);

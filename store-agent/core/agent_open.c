@@ -31,10 +31,12 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 		agent_refuse_value(out, c, "account_type", "the rules have no such account type");
 		return CODE_BAD_VALUE;
 	}
+	account_id(a->id.account_key, c->card_no, card_len, id);
+	if (agent_want_opening(a, c, id, out))
+		return CODE_CARD_EXISTS; /* not the answer: the command is judged again */
 	body = arena_alloc(&a->arena, sizeof(*body));
 	if (body == NULL)
 		return CODE_INTERNAL;
-	account_id(a->id.account_key, c->card_no, card_len, id);
 	account_init(acc, id, type);
 	acc->member = c->open.has_member ? ACCOUNT_WITH_MEMBER : ACCOUNT_WITHOUT_MEMBER;
 	trib__v1__account_opened__init(body);

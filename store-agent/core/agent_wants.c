@@ -204,6 +204,29 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
 }
 
+/* W3 makes HQ keep a want of an unknown account until its time is over. This want has no time, so
+ * HQ answers at once, whatever its version. The order can do without the answer, so the till waits
+ * only a third as long as for value. */
+bool agent_want_opening(struct agent *a, const struct agent_command *c, const uint8_t *card,
+			struct agent_effects *out)
+{
+	uint64_t since_ms = a->wants.openings_ms > a->now_ms ? a->wants.openings_ms : a->now_ms;
+	uint64_t until_ms = a->now_ms + a->wants.wait_ms / 3 + a->wants.round_trip_ms;
+	struct agent_want want = { .is_opening = true }, *w = agent_want_find(a, c);
+
+	memcpy(want.account, card, ACCOUNT_ID_BYTES);
+	if ((w != NULL && w->is_opening) ||
+	    since_ms - a->now_ms >= AGENT_OPENING_BURST * AGENT_OPENING_EVERY_MS ||
+	    !ask(a, c, want, out))
+		return false;
+	a->wants.openings_ms = since_ms + AGENT_OPENING_EVERY_MS; /* N6 */
+	w = agent_want_find(a, c);
+	w->ttl_ms = 0;
+	if (until_ms < w->until_ms)
+		w->until_ms = until_ms;
+	return true;
+}
+
 bool agent_want_history(struct agent *a, const struct agent_command *c,
 			const struct agent_loaded *l, struct agent_effects *out)
 {

@@ -21,7 +21,9 @@
  *       rule takes it away. Otherwise the order could be short again when its grant arrives.
  *   N4  A till waits at most wait_ms in total, however many wants its order needs.
  *   N5  Each lane gets only a share of the want slots. So however busy some lanes are, an order of
- *       another lane can still send a want. */
+ *       another lane can still send a want.
+ *   N6  Wants before openings (IC10) use at most half of the rate that a relay forwards (R8).
+ *       Otherwise a program that opens cards in bulk would make the relay drop the wants of sales. */
 #ifndef TRIB_AGENT_WANTS_H
 #define TRIB_AGENT_WANTS_H
 
@@ -38,6 +40,8 @@
 #define AGENT_WANT_ROUNDS 8 /* wants of one order */
 #define AGENT_WANT_MARGIN_MS 200 /* the least time that we leave for HQ's answer to arrive */
 #define AGENT_WANT_MIN_TTL_MS 50
+#define AGENT_OPENING_EVERY_MS 10 /* N6: the rate of the wants before openings */
+#define AGENT_OPENING_BURST 1000
 
 enum agent_want_state {
 	AGENT_WANT_FREE,
@@ -68,6 +72,7 @@ struct agent_want {
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_card; /* that was shown */
 	uint8_t card[ACCOUNT_ID_BYTES];
+	bool is_opening; /* it asks whether the chain knows the card that the command would open */
 	bool is_card_ask; /* the command's change of a card is wanted instead */
 	uint32_t card_outcome; /* of that change, as HQ reported it */
 	bool has_pin; /* io sends the order's PIN along */
@@ -88,6 +93,7 @@ struct agent_wants {
 	uint32_t wait_ms; /* 0: HQ is never asked */
 	uint32_t round_trip_ms; /* to HQ and back, as measured */
 	uint64_t last_id;
+	uint64_t openings_ms; /* N6: when the wants before openings so far would end at their rate */
 	size_t n; /* in use */
 	struct agent_want list[AGENT_MAX_WANTS];
 	size_t n_due;

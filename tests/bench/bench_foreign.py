@@ -3,8 +3,8 @@
 In a chain of two regions a store makes one sale after the other, each on another card. First it
 holds the cards' money itself; then the money is in HQ's pool (a want, a grant); then it is
 in another store (a want, a recall, its return, a grant). We measure the round trip to
-HQ by looking up cards, which moves nothing. At last the sales from the pool are repeated
-while HQ books a backlog of the other region."""
+HQ by looking up cards, which moves nothing, and compare the opening of a card with it. At last
+the sales from the pool are repeated while HQ books a backlog of the other region."""
 
 import os
 import sys
@@ -86,6 +86,15 @@ class Sales:
                 raise BenchError(f"{card}: {answer}")
         return took
 
+    def open(self, n):
+        """Open n new cards, for each of which the store asks HQ. Returns the milliseconds of each."""
+        took = []
+        for i in range(n):
+            began = time.perf_counter()
+            self.done(self.store, "/v1/cards", {"card_no": f"N{i:06}"})
+            took.append((time.perf_counter() - began) * 1e3)
+        return took
+
 
 def write_backlog(chain, programs, n):
     """Let n entries wait in the second region's relay, and then connect it to HQ
@@ -125,6 +134,7 @@ def run(programs, _, quick):
                                                      chain.store(code)["token"]))
         local = sales.sell(sales.cards(n, 10_000, at=sales.store))
         there = sales.look_up(sales.cards(n, 10_000))
+        opened = sales.open(n // 2)  # fewer than a store may ask for in a burst (N6)
         pool = sales.sell(sales.cards(n, KEEP + 10_000))
         store = sales.sell(sales.cards(n, 10_000))
         more = sales.cards(2 * n, KEEP + 10_000)
@@ -132,7 +142,8 @@ def run(programs, _, quick):
         write_backlog(chain, programs, 2000 if quick else 60_000)
         busy = sales.sell(more, until=chain.is_booked)
     for name, took in (("local", local), ("there and back: a look-up", there),
-                       ("out of the pool", pool), ("out of another store", store),
+                       ("opening a card", opened), ("out of the pool", pool),
+                       ("out of another store", store),
                        ("out of the pool, while HQ ingests", busy)):
         result.row(name, len(took), median(took), p99(took))
     extra = max(0, median(there))
@@ -140,5 +151,6 @@ def run(programs, _, quick):
                   (median(pool) - extra) / median(local), " times", 3, 3)
     result.target("out of another store, less two round trips, beside local",
                   (median(store) - 2 * extra) / median(local), " times", 3, 3)
+    result.target("opening a card, beside a look-up", median(opened) / median(there), " times", 2, 2)
     result.target("p99 while HQ ingests beside idle", p99(busy) / p99(pool), " times", 3, 3)
     return [result]

@@ -63,8 +63,11 @@ static struct text text_of(enum code c)
 				      "This address does not support the request's method.",
 				      false };
 	case CODE_CARD_EXISTS:
-		return (struct text){ CONFLICT, "这张卡已经开过户。",
-				      "This card has been issued already.", false };
+		return (struct text){
+			CONFLICT, "这张卡已经开过户，不能作为新卡出售，请换一张。",
+			"This card has been issued already. Do not sell it as new: take another one.",
+			false
+		};
 	case CODE_KEY_REUSED:
 		return (struct text){ CONFLICT, "该 Idempotency-Key 已用于另一个请求。",
 				      "This Idempotency-Key was used for another request.", false };

@@ -250,6 +250,7 @@ static void on_pin_hashed(void *ctx, const struct pin_result *result)
 {
 	struct command_reader *r = ctx;
 
+	r->is_held = false;
 	if (result->is_failed) {
 		answer_error(r->call.store, r->call.http, CODE_INTERNAL, NULL, NULL);
 	} else {
@@ -257,7 +258,8 @@ static void on_pin_hashed(void *ctx, const struct pin_result *result)
 		seal_pin(r);
 		requests_take(r->call.store, r->call.http, &r->command);
 	}
-	command_destroy(r);
+	if (!r->is_held)
+		command_destroy(r);
 }
 
 /* A new card's PIN is hashed first; a sale's is compared when the core asks for it. */

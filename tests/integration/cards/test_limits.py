@@ -79,7 +79,8 @@ class Limits(unittest.TestCase):
     def test_a_member_whom_another_store_names_counts_everywhere(self):
         card = Card(self.lanes[HOME], "1003")
         card.top_up(100000)
-        Card(self.lanes[AWAY], card.no, member={"phone": "13800138000"})
+        with self.chain.offline(self.chain.store(AWAY)):
+            Card(self.lanes[AWAY], card.no, member={"phone": "13800138000"})
         self.chain.wait_booked()
         self.assert_done(HOME, card, 400000)
 

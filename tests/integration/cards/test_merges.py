@@ -52,7 +52,8 @@ class Merges(CardsCase):
         own, lost = self.booked_card(self.other, 5000), self.number()
         a = self.hq("cards/link", card_no=own, new_card_no=lost)["account"]
         self.hq("cards/block", card_no=lost)
-        self.call(self.host, "cards", card_no=lost, pin="6666")
+        with self.chain.offline(self.host):
+            self.call(self.host, "cards", card_no=lost, pin="6666")
         self.reported(self.host, self.other)
         self.assertEqual((self.seen(self.host, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
         self.prove()

@@ -25,9 +25,10 @@ class Books(unittest.TestCase):
     @classmethod
     def trade(cls):
         """Top-ups, sales and refunds of one card in two stores, and of some others."""
-        for store in ("0101", "0102"):
-            for n in range(4):
-                cls.till(store, "/v1/cards", {"card_no": CARD if n == 0 else f"{CARD}{store}{n}"})
+        with cls.chain.offline(cls.chain.store("0102")):
+            for store in ("0101", "0102"):
+                for n in range(4):
+                    cls.till(store, "/v1/cards", {"card_no": CARD if n == 0 else f"{CARD}{store}{n}"})
         for n in range(4):
             card = CARD if n == 0 else f"{CARD}0101{n}"
             cls.till("0101", "/v1/top-ups", {"order_no": f"t{n}", "card_no": card, "paid": 50000,

@@ -1,7 +1,6 @@
 """Helpers for the tests of the tills' contract: a store whose answers are all checked by it, and the
 errors that all operations have. contract.py checks answers, misuse.py makes wrong requests."""
 
-import contextlib
 import http.client
 import json
 import os
@@ -318,23 +317,17 @@ class Case(unittest.TestCase):
         chain.till("0101", "POST", "/v1/top-ups", {"order_no": "T1", "card_no": "both",
                                                    "paid": 10000, "tender": "cash"})
         chain.wait_booked()
-        account = chain.till("0102", "POST", "/v1/cards", {"card_no": "both"})[2]["account"]
+        with chain.offline(chain.store("0102")):
+            account = chain.till("0102", "POST", "/v1/cards", {"card_no": "both"})[2]["account"]
         at = f"/v1/accounts/{account}"
         wait_until(lambda: chain.till("0102", "GET", at)[2]["held_elsewhere"], 60,
                    "0102 hears of it, which")
         return chain
 
-    @contextlib.contextmanager
     def offline(self, code):
         """Inside the `with` the store has no link, so it cannot get what other stores hold."""
         chain = self.two_stores()
-        chain.cut(chain.store(code), "reset")
-        try:
-            wait_until(lambda: not chain.is_online(chain.store(code)), 60, "it is offline, which")
-            yield
-        finally:
-            chain.heal(chain.store(code))
-            wait_until(lambda: chain.is_online(chain.store(code)), 60, "it is online, which")
+        return chain.offline(chain.store(code))
 
     def at(self, store, target, body):
         """A POST at a store of the chain; (status, code, JSON)."""

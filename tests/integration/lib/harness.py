@@ -193,6 +193,17 @@ class Chain(cluster.Chain):
         finally:
             os.kill(pid, signal.SIGCONT)
 
+    @contextlib.contextmanager
+    def offline(self, host):
+        """Meanwhile the store has no link. So it can open a card that the chain knows already."""
+        self.cut(host, "reset")
+        try:
+            wait_until(lambda: not self.is_online(host), what=f"{host['name']} is offline, which")
+            yield
+        finally:
+            self.heal(host)
+        wait_until(lambda: self.is_online(host), what=f"{host['name']} is online, which")
+
     def clone(self, host, image):
         """Start one more host from a copy of this one's data, with a line of its own; returns it."""
         copy = {**host, **self._new_node(f"{host['name']}-copy", "trib-store", "store")}

@@ -99,7 +99,8 @@ class Stores(IncarnationsCase):
         self.no = self.card(self.host, 5000)
         for host, pin in ((self.other, PIN), (self.chain.store("0101"), "0000")):
             self.wait_for(self.host)
-            self.call(host, "cards", card_no=self.no, pin=pin)
+            with self.chain.offline(host):
+                self.call(host, "cards", card_no=self.no, pin=pin)
             self.wait_for(host)
         self.wait_reported()
         self.sell(self.host, self.no, 100, "pin_required")

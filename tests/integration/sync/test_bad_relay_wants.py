@@ -158,7 +158,7 @@ class Replays(WantsCase):
         self.assertEqual(self.look_up(AWAY, card).body["balance"]["principal"], 5000)
         self.assertEqual(self.sale(AWAY, card, 2000).status, 201)
         node = self.nodes[AWAY]
-        verdict, = self.relay.ends
+        verdict, = (end for end in self.relay.ends if end.node == node)
         grant, = (b for b in self.relay.downs if b.stream.node == node and grants_of(b))
         acks = self.relay.applied[node]
         for _ in range(3):
@@ -175,6 +175,7 @@ class Replays(WantsCase):
         card = self.card(5000)
         others = [Card(self.lanes[HOME], f"another-{n}") for n in range(10)]
         self.chain.wait_booked()
+        self.relay.wants.clear()  # those of the openings
         self.assertEqual(self.sale(AWAY, card, 2000).status, 201)
         for other in others:
             self.assertEqual(self.look_up(AWAY, other).status, 200)

@@ -346,7 +346,8 @@ class Holdings(unittest.TestCase):
         card = Card(self.lane(HOME), "pin-of-the-home", pin="271828")
         card.top_up(1000)
         self.chain.wait_booked()
-        again = self.lane(AWAY).post("/v1/cards", {"card_no": card.no, "pin": "1111"})
+        with self.chain.offline(self.chain.store(AWAY)):
+            again = self.lane(AWAY).post("/v1/cards", {"card_no": card.no, "pin": "1111"})
         self.assertEqual(again.status, 201, again)
         self.assert_refused(self.sale(AWAY, card, 400, pin="1111"), "pin_wrong")
         self.assertEqual(self.sale(AWAY, card, 400, pin="271828").status, 201)

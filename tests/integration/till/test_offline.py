@@ -307,7 +307,8 @@ class Behind(Offline):
                                             "tender": "cash"})):
             assert chain.till("0101", "POST", path, body)[0] == 201
         chain.wait_booked()
-        cls.account = chain.till("0102", "POST", "/v1/cards", {"card_no": "both"})[2]["account"]
+        with chain.offline(chain.store("0102")):
+            cls.account = chain.till("0102", "POST", "/v1/cards", {"card_no": "both"})[2]["account"]
         wait_until(lambda: chain.till("0102", "GET", f"/v1/accounts/{cls.account}")[2]
                    ["held_elsewhere"], 60, "0102 hears of it, which")
         cls.days = 0

@@ -274,11 +274,19 @@ int fixture_step(struct store_fixture *s, struct agent_event *ev)
 struct fixture_answer *fixture_take(struct store_fixture *s, struct agent_command *c)
 {
 	struct agent_event ev = { .kind = AGENT_EV_COMMAND, .command = c };
+	size_t n_wants = s->n_wants;
 
 	c->request = s->next_request;
 	s->next_request = (s->next_request + 1) % FIXTURE_MAX_ANSWERS;
 	memset(&s->answers[c->request], 0, sizeof(s->answers[0]));
 	assert_int_equal(fixture_step(s, &ev), 0);
+	if (s->n_wants > n_wants && s->want.is_opening && !s->are_openings_held) {
+		s->n_wants--;
+		ev = (struct agent_event){ .kind = AGENT_EV_WANT_ENDED,
+					   .ended = { .id = s->want.id,
+						      .verdict = AGENT_VERDICT_UNKNOWN } };
+		assert_int_equal(fixture_step(s, &ev), 0);
+	}
 	return &s->answers[c->request];
 }
 

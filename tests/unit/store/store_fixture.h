@@ -76,6 +76,7 @@ struct store_fixture {
 	int entry_kind;
 	struct agent_want want; /* the last one asked */
 	size_t n_wants;
+	bool are_openings_held; /* otherwise HQ answers an opening's want at once: the card is new */
 	uint64_t disk_reserve_bytes; /* for the next start */
 };
 

@@ -292,6 +292,49 @@ static void busy_lanes_leave_slots_for_the_others(void **state)
 	free(orders);
 }
 
+static void an_opening_waits_a_third_as_long_and_then_opens_the_card(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_open(s, CARD);
+	struct agent_event tick = { .kind = AGENT_EV_TICK };
+	struct fixture_answer *a;
+
+	fixture_go_online(s);
+	s->are_openings_held = true;
+	a = fixture_take(s, &c);
+	assert_int_equal(s->want.ttl_ms, 0); /* so W3 does not delay HQ's answer */
+	s->now_ms += 499;
+	assert_int_equal(fixture_step(s, &tick), 0);
+	assert_false(a->is_decided);
+	s->now_ms += 1;
+	assert_int_equal(fixture_step(s, &tick), 0);
+	fixture_commit(s);
+	assert_int_equal(a->code, CODE_OK);
+	assert_int_equal(s->n_wants, 1);
+}
+
+static void openings_in_bulk_leave_the_relay_room_for_other_wants(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c;
+	char card_no[16];
+
+	fixture_go_online(s);
+	for (int i = 0; i < AGENT_OPENING_BURST; i++) {
+		snprintf(card_no, sizeof(card_no), "7%d", i);
+		c = fixture_open(s, card_no);
+		(void)fixture_take(s, &c);
+		if (i % 10 == 9)
+			fixture_commit(s);
+	}
+	s->are_openings_held = true;
+	c = fixture_open(s, "8001");
+	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
+	s->now_ms += AGENT_OPENING_EVERY_MS;
+	c = fixture_open(s, "8002");
+	assert_false(fixture_take(s, &c)->is_decided);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
@@ -299,6 +342,8 @@ int main(void)
 		TEST(a_card_that_was_never_here_is_sold_with_what_hq_grants),
 		TEST(a_short_card_is_refused_with_what_hq_reported),
 		TEST(a_till_waits_no_longer_than_it_may),
+		TEST(an_opening_waits_a_third_as_long_and_then_opens_the_card),
+		TEST(openings_in_bulk_leave_the_relay_room_for_other_wants),
 		TEST(a_lost_link_ends_all_wants),
 		TEST(a_down_batch_judges_nobody_whose_time_is_over),
 		TEST(after_a_late_verdict_wants_are_asked_still),
