@@ -4,6 +4,7 @@
 -- Invariants
 --   B90  For each field the latest change counts, and only that change keeps its hashes.
 --   B91  HQ accepts a member's record only from a store that has opened the account's card, and only once.
+--        A store that opens the card a second time cannot replace the account's member (IC11).
 --   B92  Only an operator at HQ can give a forgotten account a member again.
 
 -- Returns the search tag of a birthday or of a phone number's last four digits. Many members share these values, but
@@ -43,6 +44,34 @@ CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE
 	)
 $$;
 
+-- Records that the store `node` has opened an existing account with a member or a PIN, and opens the exception
+-- `card_opened_twice` (IC11). Ingest calls it before it sets the account's `has_member`. Returns false.
+CREATE OR REPLACE FUNCTION trib.note_second_opening(of uuid, node integer, with_member boolean, with_pin boolean)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+BEGIN
+	-- If the home itself has named the first member, that record may still be on its way from there.
+	INSERT INTO trib.second_opening (account, store, had_member)
+	SELECT of, node, has_member IS TRUE AND (home_store <> node OR is_taken_over)
+	FROM trib.account
+	WHERE account = of AND with_member
+	ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT 'card_opened_twice', node, of,
+		jsonb_build_object(
+			'opened_in', trib.party_name(node),
+			'home_store', trib.party_name(home_store),
+			'with_member', with_member,
+			'with_pin', with_pin
+		)
+	FROM trib.account
+	WHERE account = of;
+
+	RETURN false;
+END
+$$;
+
 -- Stores changes of members' records. `sender` is a store, 0 for an operator at HQ, or -1 for the old system. Returns
 -- the accounts whose changes are dealt with. The sender may retry the others when their opening is booked.
 -- enable_seqscan is off so that each lookup uses its index.
@@ -61,7 +90,12 @@ BEGIN
 		)
 	LOOP
 		CONTINUE WHEN c.home IS NULL;
-		IF sender > 0 AND sender <> c.home THEN
+		SELECT max(at), bool_or(source = sender)
+		INTO latest, is_known
+		FROM trib.member_change
+		WHERE account = c.account;
+		-- The home too must have opened the card, if the account has a record from somebody else.
+		IF sender > 0 AND (sender <> c.home OR NOT is_known) THEN
 			CONTINUE WHEN NOT EXISTS (
 				SELECT FROM trib.account_entry e
 				WHERE e.of = c.account
@@ -87,11 +121,11 @@ BEGIN
 				AND NOT EXISTS (SELECT FROM trib.member_locked l WHERE l.account = c.account);
 			CONTINUE;
 		END IF;
-		SELECT max(at), bool_or(source = sender)
-		INTO latest, is_known
-		FROM trib.member_change
-		WHERE account = c.account;
 		CONTINUE WHEN is_known AND sender <> 0;
+		CONTINUE WHEN EXISTS (
+			SELECT FROM trib.second_opening o
+			WHERE o.account = c.account AND o.store = sender AND (o.had_member OR latest IS NOT NULL)
+		);
 		INSERT INTO trib.member_change (account, source, at, sealed, phone, last4, birthday)
 		VALUES (
 			c.account, sender,
@@ -126,6 +160,10 @@ CREATE OR REPLACE FUNCTION trib.erase_member(of uuid, years integer) RETURNS voi
 	SELECT store, of
 	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store
 	WHERE a.account = of AND store > 0
+	UNION
+	SELECT store, of
+	FROM trib.second_opening
+	WHERE account = of
 	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.member_forgotten

@@ -446,6 +446,27 @@ CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid) RETURNS vo
 	SELECT trib.tell_holders(gone)
 $$;
 
+-- Opens the exception `linked_card_opened` (IC11) if the account `gone` is about to be merged because its card was
+-- linked to another account before a store opened it. `linked_in` lists who has given that account new cards.
+CREATE OR REPLACE FUNCTION trib.note_linked_opening(gone uuid) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT 'linked_card_opened', opened.home_store, stays.account,
+		jsonb_build_object(
+			'opened_in', trib.party_name(opened.home_store),
+			'linked_in', (
+				SELECT string_agg(DISTINCT trib.party_name(coalesce(d.store, 0)), ', ')
+				FROM trib.card_decision d
+				WHERE d.account = c.account AND d.action IN ('link', 'replace') AND d.no <= c.no
+			),
+			'home_store', trib.party_name(stays.home_store),
+			'card_no_masked', c.masked
+		)
+	FROM trib.card_state c
+	JOIN trib.account opened ON opened.account = c.card
+	JOIN trib.account stays ON stays.account = trib.root(c.account)
+	WHERE c.card = gone AND c.account <> gone AND opened.merged_into IS NULL
+$$;
+
 -- Applies a decision about a card: block, unblock, replace, link, merge, a new PIN, or sending it back to the old
 -- system.
 CREATE OR REPLACE FUNCTION trib.change_card(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
@@ -460,6 +481,7 @@ BEGIN
 
 	PERFORM trib.link_card(i) WHERE i.new_card IS NOT NULL;
 
+	PERFORM trib.note_linked_opening(i.account) WHERE i.what = 'merge';
 	PERFORM trib.merge_accounts(trib.root(i.account), trib.root(stays))
 	WHERE trib.root(i.account) <> trib.root(stays);
 

@@ -82,6 +82,20 @@ const KINDS = {
     '门店当时尚未收到挂失通知。请决定是否通过调整余额补偿顾客。',
     'The store had not received the block yet. Decide whether to compensate the customer by adjusting the balance.',
   ],
+  card_opened_twice: [
+    '已有的卡被再次开卡，并登记了会员或密码',
+    'An existing card was opened again, with a member or a PIN',
+    '账户原有的会员和密码不变；原来没有的，则采用了这次登记的。请向两家门店核实持卡人，核实之前可先挂失。',
+    'The account keeps its member and its PIN. If it had none, it has got the new one. ' +
+      'Ask both stores who owns the card, and block it meanwhile if in doubt.',
+  ],
+  linked_card_opened: [
+    '已绑定到其他账户的卡被当作新卡开卡',
+    'A card of another account was opened as a new one',
+    '充进这张卡的钱已并入该账户。请核实购卡人是否为账户本人；如果不是，请挂失该账户的卡，并通过调整余额把钱还给购卡人。',
+    'What was paid onto the card has gone to that account. Find out whether the buyer owns the account. ' +
+      'If not, block its cards, and return the money to the buyer by adjusting both balances.',
+  ],
   too_many_blocks: [
     '门店一天内挂失过多',
     'A store has blocked too many cards',
@@ -198,6 +212,7 @@ const issuers = text =>
   JSON.parse(text)
     .map(({ store, granted }) => `${store}: ${money(granted)}`)
     .join(t('；', '; ')) || '—'
+const yesOrNo = text => (String(text) === 'true' ? t('是', 'yes') : t('否', 'no'))
 const time = text => (Number.isNaN(Date.parse(text)) ? text : local(text))
 
 const EVIDENCE = {
@@ -229,6 +244,12 @@ const EVIDENCE = {
   missing_users: ['缺少的用户', 'Missing users'],
   period: ['月份', 'Month'],
   at: ['时间', 'Time', time],
+  opened_in: ['再次开卡的门店', 'Opened again in'],
+  home_store: ['归属门店', 'Home store'],
+  linked_in: ['绑卡或补卡的门店', 'Linked or replaced in'],
+  card_no_masked: ['卡号', 'Card'],
+  with_member: ['登记了会员', 'With a member', yesOrNo],
+  with_pin: ['设置了密码', 'With a PIN', yesOrNo],
   blocked_at: ['挂失时间', 'Blocked at', time],
   rows_written: ['总部已写入的记录数', 'Rows that HQ had written'],
   rows_found: ['数据库中的记录数', 'Rows in the database'],

@@ -61,7 +61,7 @@ FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @signed_heads
 
 -- name: account(accounts, types, stores, masked_cards, opened_at, has_pin, sealed_pins, has_member)
 -- Opens accounts. The first opening, in the order of trib.booking, gives an account its home store, or that store's
--- successor. Facts become due for every other store that opens the account.
+-- successor. Facts become due for every other store that opens the account. Returns rows if facts may be due.
 WITH d AS (
 	SELECT *
 	FROM unnest(@accounts::uuid[], @types::text[], @stores::int4[], @masked_cards::text[],
@@ -76,15 +76,30 @@ WITH d AS (
 	ORDER BY store, n
 	ON CONFLICT (account) DO NOTHING
 	RETURNING account, home_store
+), f AS (
+	INSERT INTO trib.facts_due
+	SELECT store, account
+	FROM d
+	WHERE CASE
+		WHEN (account, store) IN (TABLE i) THEN false
+		ELSE NOT EXISTS (
+			SELECT FROM trib.account a WHERE a.account = d.account AND a.home_store = d.store OFFSET 0
+		)
+	END
+	ON CONFLICT DO NOTHING
+	RETURNING 1
 )
-INSERT INTO trib.facts_due
-SELECT store, account
-FROM d
-WHERE CASE
-	WHEN (account, store) IN (TABLE i) THEN false
-	ELSE NOT EXISTS (SELECT FROM trib.account a WHERE a.account = d.account AND a.home_store = d.store OFFSET 0)
-END
-ON CONFLICT DO NOTHING
+SELECT
+FROM f
+UNION ALL
+SELECT
+FROM (SELECT *, row_number() OVER (PARTITION BY account ORDER BY store, n) AS nth FROM d) x
+-- This is evaluated once, and saves the rest if each opening has created an account.
+WHERE (SELECT count(*) FROM i) < cardinality(@accounts::uuid[])
+	AND CASE
+		WHEN (member OR has_pin) AND (nth > 1 OR account NOT IN (SELECT account FROM i))
+			THEN trib.note_second_opening(account, store, member IS TRUE, has_pin)
+	END
 
 -- name: card_uses(accounts, holders, seqs, paid_with)
 -- Notes the entries of those accounts about whose cards HQ has decided something (B81).

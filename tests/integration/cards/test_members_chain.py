@@ -118,21 +118,20 @@ class InTheChain(Joining, IncarnationsCase):
         self.prove()
 
     def test_of_each_field_the_later_change_wins_and_all_are_exported(self):
-        self.cut(self.host)
-        account, old = self.join(self.host, card="twice", birthday="1990-02-28", consent={"text": '"' * 900})
-        _, new = self.joined(self.other, card="twice")
+        account, old = self.joined(self.host, birthday="1990-02-28", consent={"text": '"' * 900})
+        new = "13900005678"
+        pathlib.Path(self.chain.dir, "phone").write_text(new + "\n", "ascii")
+        self.member("edit", account, "--phone-file", f"{self.chain.dir}/phone")
         self.member("edit", account, "--name", "欧阳大明")
-        self.chain.heal(self.host)
-        wait_until(lambda: "birthday" in self.at_hq(account))
         self.assertEqual(self.at_hq(account)["consent"]["text"], '"' * 900)  # the longest in JSON
         self.member("edit", account, "--clear", "consent")
         export = self.member("export", account)
         self.assertEqual(export["member"], {"name": "欧阳大明", "phone": new, "birthday": "1990-02-28", "consent": None})
         self.assertEqual([(c["source"], c["member"].get("phone")) for c in export["changes"]],
-                         [(self.code, old), ("0201", new), ("HQ", None), ("HQ", None)])
+                         [(self.code, old), ("HQ", new), ("HQ", None), ("HQ", None)])
         self.assertEqual(self.find(self.other, phone=old), ("chain", []))
         wait_until(lambda: self.find(self.host, phone=old) == ("chain", []))
-        wait_until(lambda: (account, "欧阳大明") in self.own(self.other))
+        wait_until(lambda: (account, "欧阳大明") in self.own(self.host))
         self.assertIn(account, [x["account"] for x in self.chain.tribctl("member", "search", "--last4", "5678")])
 
     def test_merged_accounts_are_found_as_one_and_forgotten_one_by_one(self):

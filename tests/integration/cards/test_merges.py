@@ -46,7 +46,7 @@ class Merges(CardsCase):
         for host in (self.host, self.other, self.chain.store("0101")):
             self.assertEqual(self.seen(host, new)["account"], a)
         self.sell(self.host, new, 8000)
-        self.prove()
+        self.prove("linked_card_opened")
 
     def test_the_finder_of_a_blocked_card_sets_no_pin_by_opening_it(self):
         own, lost = self.booked_card(self.other, 5000), self.number()
@@ -56,7 +56,7 @@ class Merges(CardsCase):
             self.call(self.host, "cards", card_no=lost, pin="6666")
         self.reported(self.host, self.other)
         self.assertEqual((self.seen(self.host, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
-        self.prove()
+        self.prove("linked_card_opened")
 
     def test_a_lane_needs_both_cards_and_a_pin_goes_along(self):
         b, a, c = (self.booked_card(self.host, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))

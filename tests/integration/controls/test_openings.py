@@ -6,6 +6,7 @@ import concurrent.futures
 import json
 
 from cards_case import CardsCase
+from harness import wait_until
 
 OWNER = {"name": "王小明", "phone": "13800130001"}
 THIEF = {"name": "李某", "phone": "13900139999", "birthday": "1980-01-01"}
@@ -22,6 +23,15 @@ class Openings(CardsCase):
         rows = self.chain.sql("SELECT kind, store, evidence FROM book.exception WHERE account ="
                               f" (SELECT account FROM book.card WHERE card_no = '{card}') ORDER BY id")
         return [(kind, store, json.loads(evidence)) for kind, store, evidence in rows]
+
+    def member_of(self, card):
+        return self.hq(f"accounts/{self.account(card)}/member/export")["member"]
+
+    def wait_sent(self, host):
+        """Wait until HQ has judged the store's members. The store sends all that are due along with a new one."""
+        self.wait_for(host)
+        marker = self.booked_card(host, 1, member={"name": "marker"})
+        wait_until(lambda: self.member_of(marker))
 
     def test_IC10_a_connected_store_refuses_a_number_of_another_region(self):
         card = self.booked_card(self.other, 300000, member=OWNER)
@@ -53,3 +63,58 @@ class Openings(CardsCase):
 
         self.assertEqual((second, open_card()), (first, first))
         self.assertEqual(self.exceptions_of(card), [])
+
+    def test_IC11_an_offline_store_takes_over_no_member_and_both_stores_are_named(self):
+        with_member, with_pin, bare = (self.booked_card(self.other, 300000, member=OWNER) for _ in range(3))
+        imported = self.number()
+        self.wait_sent(self.other)
+
+        with self.chain.offline(self.host):
+            self.take({"card_no": imported, "store": "0101", "principal": 300000, "member": OWNER})
+            for card, more in ((with_member, {"member": THIEF}), (with_pin, {"pin": "6666"}), (bare, {}),
+                               (imported, {"member": THIEF})):
+                self.call(self.host, "cards", card_no=card, **more)
+        self.wait_sent(self.host)
+
+        self.assertEqual([self.member_of(card) for card in (with_member, imported)], [OWNER, OWNER])
+        self.assertEqual(self.at_hq("POST", "cards/search", {"phone": THIEF["phone"]})["items"], [])
+        both = {"opened_in": "0101", "home_store": "0201"}
+        self.assertEqual([self.exceptions_of(card) for card in (with_member, with_pin, bare)], [
+            [("card_opened_twice", "0101", {**both, "with_member": True, "with_pin": False})],
+            [("card_opened_twice", "0101", {**both, "with_member": False, "with_pin": True})], []])
+        self.assertEqual([kind for kind, _, _ in self.exceptions_of(imported)], ["card_opened_twice"])
+
+    def test_IC11_the_second_member_loses_even_if_its_record_arrives_first(self):
+        card = self.booked_card(self.other, 1, member=OWNER)
+        self.wait_sent(self.other)
+        self.chain.sql("DELETE FROM trib.member_change WHERE account ="  # as after a restore
+                       f" (SELECT account FROM trib.card WHERE card_no = '{card}')")
+
+        with self.chain.offline(self.host):
+            self.call(self.host, "cards", card_no=card, member=THIEF)
+        self.wait_sent(self.host)
+
+        self.assertIsNone(self.member_of(card))
+
+    def test_IC11_forgetting_a_member_reaches_the_store_whose_record_hq_has_dropped(self):
+        card, late = self.booked_card(self.other, 1, member=OWNER), self.chain.add_store("0109", 1)
+        with self.chain.offline(late):
+            account = self.call(late, "cards", card_no=card, member=THIEF)["account"]
+        self.wait_sent(late)
+
+        self.hq(f"accounts/{account}/member/forget")
+
+        wait_until(lambda: not self.call(late, "cards/search", 200, phone_last4=THIEF["phone"][-4:])["accounts"])
+
+    def test_IC11_a_linked_card_that_an_offline_store_sells_names_both_stores(self):
+        own, unsold = self.booked_card(self.other, 1), self.number()
+        self.change(self.other, "link", card_no=own, new_card_no=unsold)
+
+        with self.chain.offline(self.host):
+            self.call(self.host, "cards", card_no=unsold)
+            self.top_up(self.host, unsold, 300000)
+        self.wait_balance(self.account(own), 300001)
+
+        (kind, store, evidence), = self.exceptions_of(own)
+        self.assertEqual((kind, store, evidence["opened_in"], evidence["linked_in"]),
+                         ("linked_card_opened", "0101", "0101", "0201"))

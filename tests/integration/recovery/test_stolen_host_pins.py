@@ -106,6 +106,10 @@ class Stores(IncarnationsCase):
         self.sell(self.host, self.no, 100, "pin_required")
         self.guess(self.chain.store("0101"), 1)
         self.pay(self.host)
+        self.assertEqual(self.chain.sql(  # prove() allows no exceptions of the shared stores
+            "WITH d AS (DELETE FROM trib.exception WHERE trib.party_name(store) < '9' RETURNING *)"
+            " SELECT kind, evidence->>'opened_in' FROM d ORDER BY id"),
+            [["card_opened_twice", "0201"], ["card_opened_twice", "0101"]])
         self.prove()
 
     def test_one_store_gives_a_pin_to_ten_cards_of_others_a_day(self):
@@ -119,7 +123,7 @@ class Stores(IncarnationsCase):
         self.assertEqual(self.chain.sql("SELECT card_no FROM trib.card JOIN trib.account USING (account)"
                                         f" WHERE has_pin AND card_no IN {tuple(cards)} ORDER BY 1"),
                          [[card] for card in cards[:10]])
-        self.prove("quarantined")
+        self.prove("quarantined", *["card_opened_twice"] * 10)
 
     def test_no_file_of_another_host_or_of_a_relay_opens_a_verifier(self):
         away, relay = self.chain.add_store("8002", 1), self.chain.relay(1)
