@@ -195,7 +195,7 @@ const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => ht
         <span>${card.card_no} <${CardState} of=${card.status} /><small class="hint">${since(card)}</small></span>
         <span class="buttons">
           ${
-            may('propose') &&
+            may('change_cards') &&
             CHANGES_OF[card.status]?.map(
               action =>
                 html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>

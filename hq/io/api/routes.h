@@ -83,16 +83,16 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/accounts/{}/tier", api_set_tier, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/cards/search", api_search_members, RIGHT_CARDS, ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE) \
 	X("GET", "/v1/accounts/{}/member", api_show_member, RIGHT_CARDS, ROUTE_LOGGED) \
-	X("POST", "/v1/accounts/{}/member", api_edit_member, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
-	X("POST", "/v1/accounts/{}/member/export", api_export_member, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
-	X("POST", "/v1/accounts/{}/member/forget", api_forget_member, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
-	X("POST", "/v1/accounts/{}/merge", api_merge_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/accounts/{}/member", api_edit_member, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/accounts/{}/member/export", api_export_member, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/accounts/{}/member/forget", api_forget_member, RIGHT_CHANGE_CARDS, 0) \
+	X("POST", "/v1/accounts/{}/merge", api_merge_account, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/card-changes", api_list_card_changes, RIGHT_CARDS, ROUTE_LOGGED) \
-	X("POST", "/v1/cards/block", api_card_block, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE | ROUTE_UNVERIFIED) \
-	X("POST", "/v1/cards/unblock", api_card_unblock, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
-	X("POST", "/v1/cards/replace", api_card_replace, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
-	X("POST", "/v1/cards/link", api_card_link, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
-	X("POST", "/v1/cards/pin", api_card_pin, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/block", api_card_block, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE | ROUTE_UNVERIFIED) \
+	X("POST", "/v1/cards/unblock", api_card_unblock, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/replace", api_card_replace, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/link", api_card_link, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/cards/pin", api_card_pin, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("POST", "/v1/import-permits", api_permit_import, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/imports", api_import, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, ROUTE_PRIVATE) \
 	X("GET", "/v1/imports/{}", api_show_import, RIGHT_CARDS, 0) \

@@ -5,9 +5,9 @@
 static const struct role roles[] = {
 	{ "finance", "财务", "Finance", (RIGHTS_TO_READ & ~RIGHT_RULES) | RIGHT_PROPOSE, false },
 	{ "operations", "运营（审批）", "Operations (approver)",
-	  RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE, false },
+	  RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_CHANGE_CARDS, false },
 	{ "rule_author", "规则编辑", "Rule author", RIGHT_RULES | RIGHT_PROPOSE, false },
-	{ "support", "客服", "Support", RIGHT_CARDS | RIGHT_PROPOSE, false },
+	{ "support", "客服", "Support", RIGHT_CARDS | RIGHT_PROPOSE | RIGHT_CHANGE_CARDS, false },
 	{ "regional_manager", "区域经理", "Regional manager", RIGHT_STORES, true },
 	{ "auditor", "审计", "Auditor", RIGHTS_TO_READ, false },
 };
@@ -26,8 +26,9 @@ const struct role *role_find(const char *name)
 
 json_t *rights_json(unsigned rights)
 {
-	static const char *const names[] = { "books", "shops",   "exceptions", "cards",
-					     "rules", "propose", "approve",    "users" };
+	static const char *const names[] = { "books",   "shops", "exceptions",
+					     "cards",   "rules", "propose",
+					     "approve", "users", "change_cards" };
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {

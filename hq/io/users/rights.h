@@ -1,7 +1,9 @@
 /* Defines the rights of HQ's users, and the roles that combine them.
  *
  * The right to an area, such as RIGHT_CARDS, lets a user read that area. A change needs
- * RIGHT_PROPOSE as well, and a serious change needs RIGHT_APPROVE. */
+ * RIGHT_PROPOSE as well, and a serious change needs RIGHT_APPROVE. Changes of cards and members
+ * have a right of their own, which finance lacks: whoever explains the books must not be able
+ * to take over an account. */
 #ifndef TRIB_HQ_RIGHTS_H
 #define TRIB_HQ_RIGHTS_H
 
@@ -17,10 +19,12 @@ enum right { /* the numbers are stored */
 	RIGHT_PROPOSE = 1 << 5,
 	RIGHT_APPROVE = 1 << 6,
 	RIGHT_USERS = 1 << 7,
+	RIGHT_CHANGE_CARDS = 1 << 8,
 };
 
 #define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_STORES | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
-#define RIGHTS_ALL (RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS)
+#define RIGHTS_ALL \
+	(RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS | RIGHT_CHANGE_CARDS)
 
 struct role {
 	const char *name, *zh, *en;

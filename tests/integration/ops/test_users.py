@@ -94,7 +94,7 @@ class HqAlone(HqCase):
         self.upgrade_with(f"UPDATE trib.person SET token_ends_ms = token_ends_ms - 91 * 864e5 WHERE name = '{name}'")
         self.expect("token_ended", name, "GET session")
         token = self.tribctl(name, "user", "token", name, "--sign-in", stdin=PASSWORD)["token"]
-        self.assertEqual(self.expect(200, token, "GET session")["rights"], ["cards", "propose"])
+        self.assertEqual(self.expect(200, token, "GET session")["rights"], ["cards", "propose", "change_cards"])
         self.expect("unauthorized", name, "GET session")
 
     def test_what_ends_a_session(self):
