@@ -77,7 +77,7 @@ static const struct config_key keys[] = {
 	{ "hq", "keep_buyers_years", CONFIG_INT, "0", false, 0, 30,
 	  "how long a forgotten member's record is kept locked, where the law asks for that" },
 	{ "hq", "replace_limit", CONFIG_INT, "50000", false, 0, 1000000000000,
-	  "the balance, in fen, up to which a store may replace a lost card or a forgotten PIN by itself" },
+	  "the balance, in fen, up to which a card is replaced or unblocked, or a PIN set, without proof or approval" },
 	{ "hq", "card_changes_per_day", CONFIG_INT, "200", false, 0, 1000000,
 	  "how many cards one store may unblock, replace, link, merge or give a PIN in 24 hours" },
 	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,

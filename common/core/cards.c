@@ -26,7 +26,7 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 		[CARD_NEEDS_SUPPORT] = { CODE_SUPPORT_NEEDED, NULL,
 					 "the balance is above replace_limit, or in the old system" },
 		[CARD_TOO_OFTEN] = { CODE_SUPPORT_NEEDED, NULL,
-				     "this store has changed too many cards within a day" },
+				     "this store has used its quota card_changes or small_changes" },
 	};
 
 	return refusals[outcome < sizeof(refusals) / sizeof(refusals[0]) ? outcome : CARD_UNDECIDED];

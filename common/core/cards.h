@@ -44,6 +44,7 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_TOO_OFTEN,
 	CARD_NEEDS_INTO_PIN,
 	CARD_PIN_NOT_SET,
+	CARD_NEEDS_QUOTA, /* a step within HQ, which is never sent */
 };
 
 struct card_refusal {

@@ -143,6 +143,8 @@ static const struct {
 	{ "action", "adjust", "调整余额" },
 	{ "subject.kind", "account", "账户" },
 	{ "subject.kind", "merge", "并户" },
+	{ "subject.kind", "unblock", "解除挂失" },
+	{ "subject.kind", "replace", "补卡" },
 	{ "subject.kind", "link", "绑卡" },
 	{ "subject.kind", "pin", "支付密码" },
 	{ "status", "replaced", "已补卡" },

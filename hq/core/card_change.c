@@ -36,26 +36,43 @@ static enum card_outcome judge_sense(const struct card_case *c)
 	return adds_card && c->own.n_cards >= CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
 }
 
-static bool is_small(const struct card_case *c)
+/* Judge a change that has neither the customer's proof nor an approval (IC8). */
+static enum card_outcome judge_small(const struct card_case *c)
 {
-	return c->balance <= c->replace_limit && !c->own.is_in_old_system;
+	if (c->balance > c->replace_limit || c->own.is_in_old_system)
+		return CARD_NEEDS_SUPPORT;
+	return c->is_counted ? CARD_DONE : CARD_NEEDS_QUOTA;
+}
+
+static bool is_unblocking(const struct card_case *c)
+{
+	return c->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK && c->own.state != CARD_ACTIVE;
+}
+
+static enum card_outcome judge_unapproved(const struct card_case *c)
+{
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_LINK)
+		return CARD_NEEDS_SUPPORT; /* IC9: the owner would not notice it */
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
+	    c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN || is_unblocking(c))
+		return judge_small(c);
+	return CARD_DONE;
 }
 
 static enum card_outcome judge_proof(const struct card_case *c)
 {
 	bool has_card = c->is_card_shown && c->own.state == CARD_ACTIVE;
-	bool is_enough = c->own.is_pin_right || is_small(c);
 
 	if (c->own.has_pin && c->own.is_pin_given && !c->own.is_pin_right)
 		return CARD_NEEDS_PIN;
 	if (c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE)
-		return is_enough || has_card ? CARD_DONE : CARD_NEEDS_SUPPORT;
+		return c->own.is_pin_right || has_card ? CARD_DONE : judge_small(c);
 	if (c->action != TRIB__V1__CARD_ACTION__CARD_UNBLOCK && c->own.state != CARD_ACTIVE)
 		return CARD_IS_BLOCKED;
 	if (c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
-		return is_enough || (has_card && !c->own.has_pin && !c->own.needs_pin) ?
+		return c->own.is_pin_right || (has_card && !c->own.has_pin && !c->own.needs_pin) ?
 			       CARD_DONE :
-			       CARD_NEEDS_SUPPORT;
+			       judge_small(c);
 	if (!c->is_card_shown)
 		return CARD_UNKNOWN;
 	if (c->action != TRIB__V1__CARD_ACTION__CARD_UNBLOCK &&
@@ -63,19 +80,17 @@ static enum card_outcome judge_proof(const struct card_case *c)
 		return CARD_PIN_NOT_SET;
 	if (c->own.has_pin && !c->own.is_pin_right)
 		return CARD_NEEDS_PIN;
+	if (is_unblocking(c) && !c->own.has_pin)
+		return judge_small(c);
 	return c->other.has_pin && !c->other.is_pin_right ? CARD_NEEDS_INTO_PIN : CARD_DONE;
 }
 
 enum card_outcome card_change_decide(const struct card_case *c)
 {
 	enum card_outcome sense = judge_sense(c);
-	bool is_unseen = c->action == TRIB__V1__CARD_ACTION__CARD_LINK ||
-			 c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN;
 
 	if (!c->is_from_store)
-		return sense == CARD_DONE && c->needs_approval && is_unseen && !is_small(c) ?
-			       CARD_NEEDS_SUPPORT :
-			       sense;
+		return sense == CARD_DONE && c->needs_approval ? judge_unapproved(c) : sense;
 	if (c->has_order)
 		return c->is_same_order ? CARD_DONE_BEFORE : CARD_ORDER_CONFLICT;
 	if (sense != CARD_DONE)

@@ -1,19 +1,21 @@
 /* Decides whether a request may change a card.
  *
- * A user at HQ may make any change that is valid for the state of the card. A request from a
- * store must also prove that the customer owns the card:
+ * A request from a store must prove that the customer owns the card. A user at HQ needs dual
+ * approval instead (if `needs_approval` is set). For a "small" account, whose balance is at most
+ * `replace_limit`, some changes need neither, and count against the quota `small_changes` (IC8).
  *
- *   unblock, link   the card, and its PIN if it has one
- *   merge           both cards, and their PINs
- *   replace         the PIN, or the old card, or a balance of at most `replace_limit`
- *   a new PIN       the old PIN, or the card if there is no PIN, or such a small balance
+ *               at a till                                        at HQ
+ *   block       nothing                                          nothing
+ *   unblock     the card, and its PIN or else a small account    approval, or a small account
+ *   replace     the PIN, or the old card, or a small account     the same
+ *   a new PIN   the old PIN, or the card if there is no PIN,     the same
+ *               or a small account
+ *   link        the card, and its PIN if it has one              approval (IC9)
+ *   merge       both cards, and their PINs                       approval, which the caller checks
  *
- * A blocked card was reported lost, so showing it proves nothing, except for unblocking it. For
- * cards that come from an old system, that system's password counts as a forgotten PIN, and a
- * balance that is still in that system counts as above the limit.
- *
- * The owner would not notice that somebody has linked a second card or set a PIN. So above the
- * limit, these two changes need dual approval at HQ (if `needs_approval` is set). */
+ * A blocked card was reported lost, so showing it proves nothing. For cards that come from an old
+ * system, that system's password counts as a forgotten PIN, and a balance that is still in that
+ * system counts as above the limit. */
 #ifndef TRIB_HQ_CARD_CHANGE_H
 #define TRIB_HQ_CARD_CHANGE_H
 
@@ -36,6 +38,7 @@ struct card_case {
 	bool is_same_account;
 	bool needs_approval; /* at HQ, a risky change needs dual approval */
 	int64_t balance, replace_limit;
+	bool is_counted; /* the balance has been counted against the asker's `small_changes` */
 
 	bool is_from_store; /* the rest counts only then */
 	bool has_order,
@@ -45,8 +48,9 @@ struct card_case {
 };
 
 /* CARD_DONE: the caller makes the change. CARD_NEEDS_PIN, CARD_NEEDS_INTO_PIN: if the request
- * has that PIN, verify it, and call again if it is right. CARD_NEEDS_SUPPORT at HQ: the user can
- * only propose the change. */
+ * has that PIN, verify it, and call again if it is right. CARD_NEEDS_QUOTA: count the balance
+ * against `small_changes`, and call again if it fits. CARD_NEEDS_SUPPORT at HQ: the user can only
+ * propose the change. */
 enum card_outcome card_change_decide(const struct card_case *c);
 
 #endif

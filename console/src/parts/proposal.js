@@ -128,6 +128,11 @@ const KINDS = {
   ],
   account: (p, id) => [t('调整余额：', 'Adjust a balance: ') + amounts(p) + borne(p) + ofAccount(id), card(id)],
   merge: (p, id) => [t(`把账户 ${id} 并入 ${p.into}`, `Merge the account ${id} into ${p.into}`), card(id)],
+  unblock: (p, id) => [t('解除挂失', 'Unblock a card') + ofAccount(id), card(id)],
+  replace: (p, id) => [
+    t(`补发新卡 ${p.card_no_masked}`, `Replace a card by ${p.card_no_masked}`) + ofAccount(id),
+    card(id),
+  ],
   link: (p, id) => [t(`绑定副卡 ${p.card_no_masked}`, `Link the second card ${p.card_no_masked}`), card(id)],
   pin: (p, id) => [t('重设卡密码', 'Set a new PIN') + ofAccount(id), card(id)],
   user: (p, id) => [userChange(p, id)],

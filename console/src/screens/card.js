@@ -10,7 +10,7 @@ import { Metric, State } from '../parts/marks.js'
 import { storeName, storeOf, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { BEARERS, Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
-import { may } from '../session.js'
+import { may, user } from '../session.js'
 import { CardLog, mayReadLog } from './card-log.js'
 
 const KINDS = {
@@ -89,10 +89,15 @@ function since({ status, since: at }) {
   return t(`${local(at)} 起停用`, `out of use since ${local(at)}`)
 }
 
+function mayWait(action) {
+  if (action === 'block' || !user.value.has_approver) return ''
+  return t('余额较大时，须由另一个人批准后才生效。', ' If the balance is large, a second user must approve first.')
+}
+
 const changeCard = (account, card, action, reload) =>
   openForm({
     title: () => `${CHANGES[action]()[0]} ${card.card_no}`,
-    effect: () => CHANGES[action]()[1] + t(`（${since(card)}）`, ` (${since(card)})`),
+    effect: () => CHANGES[action]()[1] + t(`（${since(card)}）`, ` (${since(card)})`) + mayWait(action),
     fields: action === 'replace' ? [{ name: 'number', label: () => t('新卡卡号', 'Number of the new card') }] : [],
     async submit({ number, reason }) {
       if (number === '') throw mistake('请填写新卡卡号。', 'Please give the number of the new card.')
@@ -105,6 +110,7 @@ const changeCard = (account, card, action, reload) =>
       }).catch(error => error.code === 'already_done' || Promise.reject(error))
       await reload()
       if (answer.state === 'stored') notifyWarning(t(answer.message.zh, answer.message.en))
+      else if (answer.subject) notifyProposed(answer)
       else notify(t('已办理。', 'Done.'))
     },
   })
@@ -269,7 +275,7 @@ export const Card = {
           // While the books are unverified, HQ shows no member. The user must still be able to block a card.
           get(path + '/member', options).catch(error => (error.code === 'books_in_doubt' ? {} : Promise.reject(error))),
           activities(options),
-          waitingFor(['account', 'merge', 'link', 'pin'], props.account, options),
+          waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin'], props.account, options),
         ]),
         options,
       )

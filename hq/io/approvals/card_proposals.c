@@ -51,50 +51,110 @@ const struct proposal_kind merge_proposals = {
 	.carry_out = merge,
 };
 
-json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r)
+static json_t *seal(const struct hqd *h, const char *secret)
 {
-	bool is_link = r->action == TRIB__V1__CARD_ACTION__CARD_LINK;
-	char text[CARD_NO_MAX + 1] = "", hex[2 * SEALED_BYTES + 1], masked[CARD_NO_MAX + 1];
+	char text[CARD_NO_MAX + 1] = "", hex[2 * SEALED_BYTES + 1];
 	uint8_t sealed[SEALED_BYTES];
 
-	snprintf(text, sizeof(text), "%s", is_link ? r->other_card_no : r->new_pin);
+	snprintf(text, sizeof(text), "%s", secret);
 	sealing_seal(&h->keys, PURPOSE, text, CARD_NO_MAX, sealed);
 	sodium_memzero(text, sizeof(text));
-	card_mask(r->other_card_no, masked);
-	return json_pack("{s:s, s:s*}", "source",
-			 sodium_bin2hex(hex, sizeof(hex), sealed, sizeof(sealed)), "card_no_masked",
-			 is_link ? masked : NULL);
+	return json_string(sodium_bin2hex(hex, sizeof(hex), sealed, sizeof(sealed)));
 }
 
-static void give(const struct proposal *p)
+json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r, const uint8_t *card)
+{
+	bool is_of_card = r->action <= TRIB__V1__CARD_ACTION__CARD_REPLACE;
+	bool has_new_card = r->other_card_no[0] != '\0';
+	const char *secret = has_new_card ? r->other_card_no : r->new_pin;
+	char card_id[sizeof(r->card_id)], masked[CARD_NO_MAX + 1];
+
+	sodium_bin2hex(card_id, sizeof(card_id), card, ACCOUNT_ID_BYTES);
+	card_mask(r->other_card_no, masked);
+	return json_pack("{s:o*, s:s*, s:s*}", "source", secret[0] != '\0' ? seal(h, secret) : NULL,
+			 "card_no_masked", has_new_card ? masked : NULL, "card_id",
+			 is_of_card ? card_id : NULL);
+}
+
+/* Decrypt the proposal's card number or PIN into ret, which must be zeroed. */
+static bool read_secret(const struct proposal *p, char ret[CARD_NO_MAX + 1])
 {
 	const json_t *hex = json_object_get(p->terms, "source");
-	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_LINK };
 	uint8_t sealed[SEALED_BYTES];
-	bool is_read = json_string_length(hex) == 2 * SEALED_BYTES &&
-		       sodium_hex2bin(sealed, sizeof(sealed), json_string_value(hex),
-				      2 * SEALED_BYTES, NULL, NULL, NULL) == 0 &&
-		       sealing_open(&p->h->keys, PURPOSE, sealed, CARD_NO_MAX, r.other_card_no);
 
-	if (strcmp(p->action, "pin") == 0) {
-		r.action = TRIB__V1__CARD_ACTION__CARD_NEW_PIN;
-		memcpy(r.new_pin, r.other_card_no, PIN_MAX);
-		sodium_memzero(r.other_card_no, sizeof(r.other_card_no));
-	}
+	return json_string_length(hex) == 2 * SEALED_BYTES &&
+	       sodium_hex2bin(sealed, sizeof(sealed), json_string_value(hex), 2 * SEALED_BYTES,
+			      NULL, NULL, NULL) == 0 &&
+	       sealing_open(&p->h->keys, PURPOSE, sealed, CARD_NO_MAX, ret);
+}
+
+static bool read_card_id(const struct proposal *p, struct card_request *r)
+{
+	const json_t *id = json_object_get(p->terms, "card_id");
+
+	if (json_string_length(id) != sizeof(r->card_id) - 1)
+		return false;
+	memcpy(r->card_id, json_string_value(id), sizeof(r->card_id));
+	return true;
+}
+
+static void unblock_card(const struct proposal *p)
+{
+	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_UNBLOCK };
+
+	submit(p, &r, read_card_id(p, &r));
+}
+
+static void replace_card(const struct proposal *p)
+{
+	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_REPLACE };
+
+	submit(p, &r, read_card_id(p, &r) && read_secret(p, r.other_card_no));
+}
+
+static void link_card(const struct proposal *p)
+{
+	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_LINK };
+
+	submit(p, &r, read_secret(p, r.other_card_no));
+}
+
+static void set_pin(const struct proposal *p)
+{
+	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_NEW_PIN };
+	char pin[CARD_NO_MAX + 1] = "";
+	bool is_read = read_secret(p, pin);
+
+	memcpy(r.new_pin, pin, PIN_MAX);
 	submit(p, &r, is_read);
+	sodium_memzero(pin, sizeof(pin));
 	sodium_memzero(&r, sizeof(r));
 }
+
+const struct proposal_kind unblock_proposals = {
+	.name = "unblock",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "unblock", NULL },
+	.carry_out = unblock_card,
+};
+
+const struct proposal_kind replace_proposals = {
+	.name = "replace",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "replace", NULL },
+	.carry_out = replace_card,
+};
 
 const struct proposal_kind link_proposals = {
 	.name = "link",
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "link", NULL },
-	.carry_out = give,
+	.carry_out = link_card,
 };
 
 const struct proposal_kind pin_proposals = {
 	.name = "pin",
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "pin", NULL },
-	.carry_out = give,
+	.carry_out = set_pin,
 };

@@ -1,5 +1,5 @@
-/* Defines the kinds of proposal that change cards: to merge an account into another one, and to
- * give an account a second card or a new PIN.
+/* Defines the kinds of proposal that change cards: to merge an account into another one, to
+ * unblock or replace a card, and to give an account a second card or a new PIN.
  *
  * A proposal waits in the database for its approval, so a card number or PIN in its terms is
  * encrypted. */
@@ -12,11 +12,12 @@
 /* The subject is the account that ends. Terms: `into`. */
 extern const struct proposal_kind merge_proposals;
 
-/* The subject is the account. */
-extern const struct proposal_kind link_proposals, pin_proposals;
+/* The subject is the account. Each kind has the name that card_action_name() gives its action. */
+extern const struct proposal_kind unblock_proposals, replace_proposals, link_proposals,
+	pin_proposals;
 
-/* Build the terms of a link or PIN proposal, with the request's card number or PIN encrypted.
- * Returns a new reference. */
-json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r);
+/* Build the terms of one of these four kinds. `card` is the hash of the card that is unblocked or
+ * replaced. The request's new card number or PIN is encrypted. Returns a new reference. */
+json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r, const uint8_t *card);
 
 #endif

@@ -29,6 +29,7 @@ struct card_result {
 	enum card_outcome outcome;
 	struct pin_verdict pin;
 	const uint8_t *account; /* that the card names now; or NULL */
+	const uint8_t *card; /* the hash of the card that the request means; NULL without account */
 };
 
 /* Texts are "" where they are not given. */

@@ -2,6 +2,7 @@
  *
  *   hash the new PIN ──> job ──┬──> done
  *                         ^    ├──> check the PIN ──right───┐
+ *                         │    ├──> count the balance ─fits─┤
  *                         │    └──> a store's block is due ─┤
  *                         └─────────────────────────────────┘ */
 #include <sodium.h>
@@ -12,6 +13,7 @@
 #include "common/io/config/config.h"
 #include "hq/core/card_change.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/cards/change.sql.h"
 
@@ -24,8 +26,10 @@ struct change {
 	struct card_job job;
 	unsigned rounds;
 	bool is_tried[2]; /* the PINs of both rows; a wrong one ends the request */
+	bool is_counted; /* against `small_changes` */
 	char order[ORDER_NO_MAX + 16], verifier[PIN_VERIFIER_BYTES];
 	uint8_t found[2][ACCOUNT_ID_BYTES]; /* the accounts of both rows */
+	uint8_t card[ACCOUNT_ID_BYTES]; /* that the request means */
 	PGresult *rows; /* owned: the last that were read */
 	struct card_result result;
 };
@@ -79,6 +83,7 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 		.is_same_order = pg_bool(r, OWN, READ_IS_SAME_ORDER),
 		.is_card_shown = w != NULL && w->card_ask->is_card_shown && x->r.card_no[0] != '\0',
 		.balance = pg_int(r, OWN, READ_BALANCE),
+		.is_counted = x->is_counted,
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
 		.changes_left = config_int(x->h->config, "hq", "card_changes_per_day") -
 				pg_int(r, OWN, READ_CHANGES),
@@ -123,15 +128,14 @@ static void set_asker(struct change *x, Trib__V1__Entry *e)
 
 static void add_entry(struct change *x, struct card_batch *b)
 {
-	uint8_t card[ACCOUNT_ID_BYTES], other[ACCOUNT_ID_BYTES], sealed[PIN_SEALED_BYTES];
+	uint8_t other[ACCOUNT_ID_BYTES], sealed[PIN_SEALED_BYTES];
 	Trib__V1__CardChanged c = TRIB__V1__CARD_CHANGED__INIT;
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
 
 	cards_begin_entry(b, x->found[OWN], &d, &e);
 	set_asker(x, &e);
-	(void)!pg_uuid(x->rows, OWN, READ_CARD, card); /* the account is known, so it is not null */
-	cards_set_id(&e.has_card, &e.card, card);
+	cards_set_id(&e.has_card, &e.card, x->card);
 	c.action = x->r.action;
 	if (c.action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
 		x->result.account = x->found[OTHER];
@@ -186,6 +190,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	x->rows = pg_copy(rows);
 	x->result.account = pg_uuid(rows, OWN, READ_ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] :
 										   NULL;
+	x->result.card = pg_uuid(rows, OWN, READ_CARD, x->card) == 0 ? x->card : NULL;
 	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* only a merge needs it */
 	if (x->r.is_stored)
 		store_block(x, b);
@@ -267,6 +272,35 @@ static void try_pin(struct change *x, int row)
 	hq_wants_try_pin(&q, on_pin_tried, x);
 }
 
+static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct change *x = ctx;
+
+	x->is_counted = err == 0 && pg_bool(rows, 0, 0);
+	x->result.outcome = x->r.want != NULL ? CARD_TOO_OFTEN : CARD_NEEDS_SUPPORT;
+	if (x->is_counted)
+		submit(0, x);
+	else
+		end(x, err, message);
+}
+
+/* The count is committed before the change. If HQ dies between them, the retry is not counted
+ * again, because each account counts once a day. */
+static void count_balance(struct change *x)
+{
+	const Trib__V1__Want *w = x->r.want;
+	const char *scope = w != NULL ? "store" : "user";
+	const char *subject = w != NULL ? streams_find(x->h, w->node, w->incarnation)->code :
+					  x->r.by;
+	char balance[24];
+
+	snprintf(balance, sizeof(balance), "%lld", (long long)pg_int(x->rows, OWN, READ_BALANCE));
+	db_query(x->h->actions, "SELECT trib.quota_take('small_changes', $1, $2, $3, $4)", 4,
+		 (const char *const[]){ scope, subject, balance,
+					pg_text(x->rows, OWN, READ_ACCOUNT) },
+		 on_counted, x);
+}
+
 static void on_done(void *ctx, int err, const char *message)
 {
 	struct change *x = ctx;
@@ -278,6 +312,8 @@ static void on_done(void *ctx, int err, const char *message)
 		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
 	else if (x->result.outcome == CARD_UNDECIDED)
 		end(x, ERR_AGAIN, "a store's block of the card is not carried out yet");
+	else if (x->result.outcome == CARD_NEEDS_QUOTA)
+		count_balance(x);
 	else if ((row == OTHER || x->result.outcome == CARD_NEEDS_PIN) && pin_of(x, row) != NULL &&
 		 !x->is_tried[row])
 		try_pin(x, row);

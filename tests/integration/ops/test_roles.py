@@ -178,12 +178,17 @@ def _(case):
             ("POST refund-claims", {"txn": case.old_txn, **WHY})]
 
 
-@action("Block, replace or link a card, set a PIN", "挂失、补卡、绑卡、重置密码")
+@action("Block, unblock or replace a card, set a PIN", "挂失、解除挂失、补卡、重置密码")
 def _(case):
     card = case.card()[0]
     return [(f"POST cards/{verb}", {"card_no": card, **more, **WHY}) for verb, more in (
-        ("block", {}), ("unblock", {}), ("pin", {"new_pin": "2580"}), ("link", {"new_card_no": f"{card}L"}),
-        ("replace", {"new_card_no": f"{card}R"}))]
+        ("block", {}), ("unblock", {}), ("pin", {"new_pin": "2580"}), ("replace", {"new_card_no": f"{card}R"}))]
+
+
+@action("Link a second card", "绑定副卡")
+def _(case):
+    card = case.card()[0]
+    return [("POST cards/link", {"card_no": card, "new_card_no": f"{card}L", **WHY})]
 
 
 @action("Merge two accounts", "合并账户")

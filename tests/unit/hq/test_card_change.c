@@ -50,7 +50,7 @@ static void a_card_without_its_pin_gets_only_another_card_with_that_pin(void **s
 	}
 }
 
-static void a_blocked_card_can_only_be_unblocked_and_a_replaced_one_nothing(void **state)
+static void a_blocked_card_proves_nothing_and_a_replaced_one_cannot_change(void **state)
 {
 	(void)state;
 	for (int action = FIRST; action <= LAST; action++) {
@@ -58,10 +58,37 @@ static void a_blocked_card_can_only_be_unblocked_and_a_replaced_one_nothing(void
 
 		c.is_card_shown = true;
 		c.own.state = CARD_BLOCKED;
+		assert_true(card_change_decide(&c) > CARD_DONE_BEFORE);
+		c.own.has_pin = c.own.is_pin_given = c.own.is_pin_right = true;
 		assert_int_equal(card_change_decide(&c) == CARD_DONE,
-				 action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK);
+				 action <= TRIB__V1__CARD_ACTION__CARD_REPLACE);
 		c.own.state = CARD_REPLACED;
 		assert_int_equal(card_change_decide(&c), CARD_IS_REPLACED);
+	}
+}
+
+static void only_a_change_that_relies_on_a_small_balance_is_counted(void **state)
+{
+	const int actions[] = { TRIB__V1__CARD_ACTION__CARD_UNBLOCK,
+				TRIB__V1__CARD_ACTION__CARD_REPLACE,
+				TRIB__V1__CARD_ACTION__CARD_NEW_PIN };
+
+	(void)state;
+	for (size_t i = 0; i < 2 * sizeof(actions) / sizeof(actions[0]); i++) {
+		struct card_case c = bare(actions[i / 2]);
+
+		c.is_from_store = i % 2 == 0;
+		c.needs_approval = !c.is_from_store;
+		c.is_card_shown = c.action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK;
+		c.own.state = c.is_card_shown ? CARD_BLOCKED : CARD_ACTIVE;
+		assert_int_equal(card_change_decide(&c), CARD_NEEDS_SUPPORT);
+		c.balance = c.replace_limit;
+		assert_int_equal(card_change_decide(&c), CARD_NEEDS_QUOTA);
+		c.is_counted = true;
+		assert_int_equal(card_change_decide(&c), CARD_DONE);
+		c.is_counted = c.needs_approval = false;
+		c.own.has_pin = c.own.is_pin_given = c.own.is_pin_right = c.is_from_store;
+		assert_int_equal(card_change_decide(&c), CARD_DONE);
 	}
 }
 
@@ -85,7 +112,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_id_of_an_account_is_enough_only_for_hq),
 		cmocka_unit_test(a_card_without_its_pin_gets_only_another_card_with_that_pin),
-		cmocka_unit_test(a_blocked_card_can_only_be_unblocked_and_a_replaced_one_nothing),
+		cmocka_unit_test(a_blocked_card_proves_nothing_and_a_replaced_one_cannot_change),
+		cmocka_unit_test(only_a_change_that_relies_on_a_small_balance_is_counted),
 		cmocka_unit_test(no_account_gets_more_cards_than_its_facts_can_list),
 	};
 

@@ -10,15 +10,13 @@
 #include "hq/io/cards/cards.h"
 #include "hq/io/streams.h"
 
-static void propose(const struct api_call *c, const struct card_request *r, const uint8_t *id)
+static void propose(const struct api_call *c, const struct card_result *r)
 {
 	char account[ACCOUNT_TEXT_BYTES];
 
-	account_format(id, account);
-	api_propose_instead(c->req,
-			    r->action == TRIB__V1__CARD_ACTION__CARD_LINK ? &link_proposals :
-									    &pin_proposals,
-			    account, card_proposal_terms(c->h, r), r->reason);
+	account_format(r->account, account);
+	api_propose_instead(c->req, proposals_kind(card_action_name(r->request->action)), account,
+			    card_proposal_terms(c->h, r->request, r->card), r->request->reason);
 }
 
 static void reply_stored(struct http_request *req, const uint8_t *id)
@@ -46,7 +44,7 @@ static void on_changed(void *ctx, const struct card_result *r)
 	if (r->err != 0)
 		api_reply_failed(c->req, r->err, r->message);
 	else if (r->outcome == CARD_NEEDS_SUPPORT)
-		propose(c, r->request, r->account);
+		propose(c, r);
 	else if (r->outcome == CARD_INTO_UNKNOWN)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, "into", NULL);
 	else if (no.code != CODE_OK)
