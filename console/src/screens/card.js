@@ -49,6 +49,10 @@ const STATES = {
 export const CardState = ({ of }) =>
   html`<${State} of=${STATES[of]?.[0] ?? of} as=${STATES[of] && t(...STATES[of].slice(1))} />`
 
+/* HQ shows no members while the books are unverified, or when the user's quota is used up. The user must still be able
+ * to find a card by its number, and to block it. */
+export const hidesMembers = error => ['books_in_doubt', 'quota_exceeded'].includes(error.code)
+
 // ---- changes ----
 
 /* "-12.5" is -1250 with two decimals. No floating point touches it. */
@@ -272,8 +276,7 @@ export const Card = {
       const [account, { member }, history, proposals] = await withNames(
         Promise.all([
           get(path, options),
-          // While the books are unverified, HQ shows no member. The user must still be able to block a card.
-          get(path + '/member', options).catch(error => (error.code === 'books_in_doubt' ? {} : Promise.reject(error))),
+          get(path + '/member', options).catch(error => (hidesMembers(error) ? {} : Promise.reject(error))),
           activities(options),
           waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin'], props.account, options),
         ]),

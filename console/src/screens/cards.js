@@ -8,7 +8,7 @@ import { storeName, withNames } from '../parts/names.js'
 import { go, route } from '../route.js'
 import { mistake, plain } from '../parts/form.js'
 import { errorInWords } from '../parts/reasons.js'
-import { Card, CardState } from './card.js'
+import { Card, CardState, hidesMembers } from './card.js'
 
 const FOUND_MAX = 200 // of one search at the server
 
@@ -24,9 +24,9 @@ function searches(text) {
 /* The numbers go in the body, never in an address: addresses are logged. */
 async function find(text) {
   const answers = await Promise.allSettled(searches(plain(text)).map(body => post('/cards/search', body)))
-  // While the books are unverified, HQ searches only by card number. That is enough if it finds the card.
+  // HQ may search only by card number. That is enough if it finds the card.
   const hasHits = answers.some(answer => answer.value?.items.length > 0)
-  const failed = answers.filter(answer => answer.reason && !(hasHits && answer.reason.code === 'books_in_doubt'))
+  const failed = answers.filter(answer => answer.reason && !(hasHits && hidesMembers(answer.reason)))
   const serious =
     failed.find(answer => answer.reason.code !== 'bad_value') ?? (failed.length === answers.length && failed[0])
   if (serious?.reason?.code === 'bad_value' && /\P{ASCII}/u.test(plain(text)))

@@ -221,6 +221,10 @@ struct http_request;
 	  "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。", \
 	  "No host of that name waits to go on as this store. Run tribctl doctor on the host to see its name.") \
 	/* Cards and accounts */ \
+	X(HQ_ERROR_QUOTA_USED_UP, 409, "quota_exceeded", \
+	  "您在 24 小时内的 {} 配额已用完。请明天再办、交给同事办理，或请运营人员用 tribctl quota set 调高配额。", \
+	  "You have used up your quota {} for 24 hours. Continue tomorrow, ask a colleague, or ask " \
+	  "operations to raise it with tribctl quota set.") \
 	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
 	  "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。", \
 	  "You have made this very adjustment within a week. If you mean a second one, give another reason.") \

@@ -1,4 +1,5 @@
-"""Neither a store manager nor support can take over accounts alone, beyond a quota (IC8, IC9).
+"""Neither a store manager nor support can take over accounts alone, beyond a quota (IC8, IC9). Nor can support
+copy or erase all members.
 
 The chain has dual approval and the default quotas. Each test has its own user or store, so that it has its own use."""
 
@@ -141,3 +142,35 @@ class Accounts(HqCase):
             self.expect("forbidden", "lin", f"POST {path}", {**body, **WHY})
 
         self.expect(202, "lin", f"POST accounts/{account}/adjust", {"bonus": 100, **WHY})
+
+    def test_support_exports_erases_or_gives_a_phone_number_to_50_members_a_day(self):
+        *accounts, last = (f"accounts/{account}/member" for _, account in self.cards(51, 1))
+        calls = (("/export", WHY), ("/forget", WHY), ("", {"phone": "13900139999", **WHY}))
+        for n, member in enumerate(accounts):
+            path, body = calls[n % 3]
+            self.expect(200, "cao", f"POST {member}{path}", body)
+        self.assertEqual(self.alerts("cao"), [])
+        wait_until(lambda: self.expect(200, "zhao", f"GET {last}")["member"])
+
+        for path, body in (*calls, ("", {"clear": ["phone"], **WHY})):
+            self.expect("quota_exceeded", "cao", f"POST {last}{path}", body)
+
+        self.assertEqual(self.alerts("cao"), ["member_records"])
+        self.assertEqual(self.expect(200, "zhao", f"POST {last}/export", WHY)["member"], {"name": "王"})
+        self.expect(200, "cao", f"POST {accounts[0]}/forget", WHY)  # this member has been counted
+        self.expect(200, "cao", f"POST {last}", {"clear": ["consent"], **WHY})
+
+    def test_support_lists_only_so_many_members_but_can_always_block(self):
+        self.chain.set_quota("member_lookups", 3, user="deng")
+        (_, first), (card, second) = self.cards(2, 1)
+        for search in ({"phone_last4": "0000"}, {"phone": "13800130000"}):
+            self.expect(200, "deng", "POST cards/search", search)
+        for _ in range(2):
+            self.expect(200, "deng", f"GET accounts/{first}/member")
+
+        self.expect("quota_exceeded", "deng", "POST cards/search", {"phone_last4": "0001"})
+        self.expect("quota_exceeded", "deng", f"GET accounts/{second}/member")
+
+        self.assertEqual(self.alerts("deng"), ["member_lookups"])
+        found, = self.expect(200, "deng", "POST cards/search", {"card_no": card})["items"]
+        self.expect(200, "deng", "POST cards/block", {"account": found["account"], **WHY})

@@ -34,6 +34,68 @@ static bool may_read(struct hqd *h, struct http_request *req)
 	return false;
 }
 
+/* ---- a call, and its quota ---- */
+
+struct member_call {
+	struct hqd *h;
+	struct http_request *req;
+	uint8_t id[ACCOUNT_ID_BYTES];
+	char account[2 * ACCOUNT_ID_BYTES + 1], years[8]; /* parameters */
+	char hash[MEMBER_HASH_TEXT_BYTES]; /* of a search */
+	const char *sql; /* static: of a search */
+	const char *quota; /* static */
+	void (*go_on)(struct member_call *c); /* takes c */
+	struct book_op op;
+	struct member_rows changes;
+	enum member_opt_out opt_out; /* what the change is */
+	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
+};
+
+static struct member_call *call_create(struct hqd *h, struct http_request *req)
+{
+	struct member_call *c = malloc(sizeof(*c));
+
+	if (c == NULL)
+		abort();
+	*c = (struct member_call){ .h = h, .req = req };
+	return c;
+}
+
+static void call_destroy(struct member_call *c)
+{
+	member_rows_finish(&c->changes);
+	free(c);
+}
+
+static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct member_call *c = ctx;
+
+	if (err == 0 && pg_bool(rows, 0, 0)) {
+		c->go_on(c);
+		return;
+	}
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else
+		api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, c->quota);
+	call_destroy(c);
+}
+
+/* Count the call against a quota of its user, and call go_on() if it fits. Otherwise refuse it. An
+ * account counts once a day. The administrator is no user, and has no quota. Takes c. */
+static void count(struct member_call *c, const char *quota, void (*go_on)(struct member_call *c))
+{
+	c->quota = quota;
+	c->go_on = go_on;
+	if (api_caller(c->req)->kind != CALLER_USER)
+		go_on(c);
+	else
+		db_query(c->h->actions, "SELECT trib.quota_take($1, 'user', $2, 1, nullif($3, ''))",
+			 3, (const char *const[]){ quota, api_who(c->req), c->account }, on_counted,
+			 c);
+}
+
 /* ---- searches ---- */
 
 /* While the books are unverified, the member is left out, for the reason of may_read(). */
@@ -61,19 +123,30 @@ static void on_found(void *ctx, int err, const PGresult *rows, const char *messa
 	api_reply_list(c, err, rows, message, found_json);
 }
 
+static void find(struct hqd *h, struct http_request *req, const char *sql, const char *what)
+{
+	db_query(api_reader(h, req), sql, 1, &what, on_found, api_call_create(h, req));
+}
+
+static void find_by_hash(struct member_call *c)
+{
+	find(c->h, c->req, c->sql, c->hash);
+	call_destroy(c);
+}
+
+/* A search by card is not counted, so that a user can always find a lost card and block it. */
 static void search(struct hqd *h, struct http_request *req, const struct member_search *x)
 {
-	const char *sql = by_phone_sql;
-	char hash[MEMBER_HASH_TEXT_BYTES];
+	struct member_call *c;
 
-	member_vault_hash(h, x->last4 != NULL ? x->last4 : x->phone, hash);
-	if (x->last4 != NULL)
-		sql = by_last4_sql;
-	if (x->card_no != NULL)
-		sql = by_card_no_sql;
-	db_query(api_reader(h, req), sql, 1,
-		 (const char *const[]){ x->card_no != NULL ? x->card_no : hash }, on_found,
-		 api_call_create(h, req));
+	if (x->card_no != NULL) {
+		find(h, req, by_card_no_sql, x->card_no);
+		return;
+	}
+	c = call_create(h, req);
+	c->sql = x->last4 != NULL ? by_last4_sql : by_phone_sql;
+	member_vault_hash(h, x->last4 != NULL ? x->last4 : x->phone, c->hash);
+	count(c, "member_lookups", find_by_hash);
 }
 
 void api_search_members(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -92,29 +165,15 @@ void api_search_members(struct hqd *h, struct http_request *req, const struct ht
 
 /* ---- one member ---- */
 
-struct member_call {
-	struct hqd *h;
-	struct http_request *req;
-	uint8_t id[ACCOUNT_ID_BYTES];
-	char account[2 * ACCOUNT_ID_BYTES + 1], years[8]; /* parameters */
-	struct book_op op;
-	struct member_rows changes;
-	enum member_opt_out opt_out; /* what the change is */
-	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
-};
-
-/* NULL: the request has been answered. */
-static struct member_call *call_create(struct hqd *h, struct http_request *req,
-				       const struct http_match *m)
+/* A call about the account that the path names. NULL: the request has been answered. */
+static struct member_call *call_for(struct hqd *h, struct http_request *req,
+				    const struct http_match *m)
 {
-	struct member_call *c = malloc(sizeof(*c));
+	struct member_call *c = call_create(h, req);
 
-	if (c == NULL)
-		abort();
-	*c = (struct member_call){ .h = h, .req = req };
 	if (account_parse(m->arg[0], c->id) < 0) {
 		api_reply_error(req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
-		free(c);
+		call_destroy(c);
 		return NULL;
 	}
 	sodium_bin2hex(c->account, sizeof(c->account), c->id, sizeof(c->id));
@@ -184,31 +243,38 @@ static void on_member(void *ctx, int err, const PGresult *rows, const char *mess
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 	else
 		api_reply(c->req, 200, member_json(c, rows));
-	member_rows_finish(&c->changes);
-	free(c);
+	call_destroy(c);
 }
 
-static void show(struct member_call *c, const char *sql)
+static void show(struct member_call *c)
 {
-	if (c != NULL)
-		db_query(api_reader(c->h, c->req), sql, 1, (const char *const[]){ c->account },
-			 on_member, c);
+	db_query(api_reader(c->h, c->req), member_sql, 1, (const char *const[]){ c->account },
+		 on_member, c);
 }
 
 void api_show_member(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	if (may_read(h, req))
-		show(call_create(h, req, m), member_sql);
+	struct member_call *c;
+
+	if (may_read(h, req) && (c = call_for(h, req, m)) != NULL)
+		count(c, "member_lookups", show);
+}
+
+static void export(struct member_call *c)
+{
+	db_query(api_reader(c->h, c->req), export_sql, 1, (const char *const[]){ c->account },
+		 on_member, c);
 }
 
 void api_export_member(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
+	struct member_call *c;
 	struct json_body b;
 
 	api_open_body(req, &b);
 	(void)api_body_reason(&b);
-	if (api_check_body(req, &b) && may_read(h, req))
-		show(call_create(h, req, m), export_sql);
+	if (api_check_body(req, &b) && may_read(h, req) && (c = call_for(h, req, m)) != NULL)
+		count(c, "member_records", export);
 	body_finish(&b);
 }
 
@@ -232,10 +298,9 @@ static void on_changed(struct book_op *op, int err, const char *message)
 	member_news_send(c->h);
 	if (!is_noted) {
 		api_refuse(c->req, HQ_ERROR_OPT_OUT_NOT_NOTED);
-		member_rows_finish(&c->changes);
-		free(c);
+		call_destroy(c);
 	} else if (err == 0) {
-		show(c, member_sql);
+		show(c);
 	} else {
 		on_member(c, err, NULL, message);
 	}
@@ -274,6 +339,11 @@ static void read_cleared(struct body_scope *top, json_t *record)
 	}
 }
 
+static void edit(struct member_call *c)
+{
+	change(c, member_rows_statement(&c->changes, MEMBER_EDITED));
+}
+
 void api_edit_member(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	struct member_call *c;
@@ -287,14 +357,30 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 	if (json_object_size(record) == 0)
 		body_fail(&b.top, "name", CODE_MISSING_FIELD,
 			  "one of name, phone, birthday, consent and clear is required");
-	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
+	if (api_check_body(req, &b) && (c = call_for(h, req, m)) != NULL) {
 		if (json_is_null(json_object_get(record, "consent")))
 			c->opt_out = MEMBER_OPT_OUT_CONSENT;
 		member_rows_add(&c->changes, h, c->id, record, 0);
-		change(c, member_rows_statement(&c->changes, MEMBER_EDITED));
+		if (json_object_get(record, "phone") != NULL) /* it decides who finds the account */
+			count(c, "member_records", edit);
+		else
+			edit(c);
 	}
 	json_decref(record);
 	body_finish(&b);
+}
+
+static void forget(struct member_call *c)
+{
+	c->opt_out = MEMBER_OPT_OUT_ERASURE;
+	snprintf(c->years, sizeof(c->years), "%u",
+		 (uint8_t)config_int(c->h->config, "hq", "keep_buyers_years"));
+	change(c,
+	       (struct book_statement){
+		       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = $1",
+		       .n_params = 2,
+		       .values = { c->account, c->years },
+		       .want_rows = -1 });
 }
 
 void api_forget_member(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -304,16 +390,7 @@ void api_forget_member(struct hqd *h, struct http_request *req, const struct htt
 
 	api_open_body(req, &b);
 	(void)api_body_reason(&b);
-	if (api_check_body(req, &b) && (c = call_create(h, req, m)) != NULL) {
-		c->opt_out = MEMBER_OPT_OUT_ERASURE;
-		snprintf(c->years, sizeof(c->years), "%u",
-			 (uint8_t)config_int(h->config, "hq", "keep_buyers_years"));
-		change(c,
-		       (struct book_statement){
-			       .sql = "SELECT trib.forget_member(account, $2) FROM trib.account WHERE account = $1",
-			       .n_params = 2,
-			       .values = { c->account, c->years },
-			       .want_rows = -1 });
-	}
+	if (api_check_body(req, &b) && (c = call_for(h, req, m)) != NULL)
+		count(c, "member_records", forget);
 	body_finish(&b);
 }
