@@ -1,15 +1,23 @@
 #include "ctl/import/take.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <time.h>
 
+#include "common/io/date.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
+
+#define FIRST_WEEKS_DAYS 28
+#define BUSIEST_DAY_PARTS 5 /* at most a fifth of the first PINs are expected on one day */
+#define DAY_S 86400
 
 struct taking {
 	struct import x;
 	json_t *stores; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
-	size_t n_new, n_changed, n_back;
+	json_t *till_pins; /* by code: what the first PINs that tills can set use of each quota */
+	size_t n_new, n_changed, n_back, n_first_pins, n_support_pins;
 	json_int_t new_fen, new_points, new_largest;
 	bool is_check, has_sent;
 };
@@ -47,6 +55,23 @@ static void note_changed(struct taking *t, const struct old_card *c, const json_
 				      c->points - answer_number(was, "points")));
 }
 
+static void note_first_pin(struct taking *t, const struct old_card *c, const json_t *item)
+{
+	const char *who = answer_text(item, "first_pin"), *code = old_card_text(c, FIELD_STORE);
+
+	if (who[0] == '\0')
+		return;
+	add(store_of(t, c), "first_pins", 1);
+	t->n_first_pins++;
+	t->n_support_pins += strcmp(who, "till") != 0;
+	if (strcmp(who, "till") != 0 || code[0] == '\0')
+		return;
+	if (json_object_get(t->till_pins, code) == NULL)
+		(void)json_object_set_new(t->till_pins, code, json_object());
+	add(json_object_get(t->till_pins, code), "small_changes", c->principal + c->bonus);
+	add(json_object_get(t->till_pins, code), "card_changes", 1);
+}
+
 static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 {
 	struct taking *t = ctx;
@@ -73,6 +98,8 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	add(store, "new", is_new);
 	add(store, "taken_before", is_here);
 	add(store, "staying", !is_new && !is_here);
+	if (t->x.is_plan)
+		note_first_pin(t, c, item);
 	t->new_fen += is_new ? c->principal + c->bonus : 0;
 	t->new_points += is_new ? c->points : 0;
 	if (is_new && t->new_largest < c->principal + c->bonus)
@@ -90,6 +117,7 @@ static int compare(struct taking *t)
 
 	t->stores = json_object();
 	t->changed = json_array();
+	t->till_pins = json_object();
 	r = import_read(&t->x);
 	return r == EXIT_OK ? import_send(&t->x, NULL, on_compared, t) : r;
 }
@@ -130,6 +158,7 @@ static int finish(struct taking *t, int r)
 {
 	json_decref(t->stores);
 	json_decref(t->changed);
+	json_decref(t->till_pins);
 	export_finish(&t->x.old);
 	return r;
 }
@@ -152,12 +181,62 @@ static int judge(const struct taking *t, int if_changed)
 			  t->x.old.n_problems);
 }
 
+/* Print the commands that add the first PINs of a busy day to a store's standing quotas. A quota
+ * that would grow by less than a tenth has room for them as it is. */
+static int print_quotas(const struct taking *t, const char *code, json_t *uses, const char *until)
+{
+	json_t *state = NULL, *use;
+	int r = import_state(&t->x, code, &state);
+	const char *quota;
+
+	json_object_foreach(uses, quota, use)
+	{
+		const json_t *limit = json_object_get(state, quota);
+		json_int_t more = json_integer_value(use) / BUSIEST_DAY_PARTS;
+
+		if (json_is_integer(limit) && more > json_integer_value(limit) / 10)
+			fprintf(stderr,
+				"  tribctl quota set %s %lld --store %s --until %s --reason '%s'\n",
+				quota, json_integer_value(limit) + more, code, until,
+				T("first PINs after the import", "导入后首次设置密码"));
+	}
+	json_decref(state);
+	return r;
+}
+
+static int advise_on_first_pins(const struct taking *t)
+{
+	char until[DATE_TEXT_BYTES];
+	const char *code;
+	int r = EXIT_OK;
+	json_t *uses;
+
+	if (t->n_first_pins == 0)
+		return EXIT_OK;
+	date_format((int32_t)(time(NULL) / DAY_S) + FIRST_WEEKS_DAYS, until);
+	say(T("members who will need a first PIN: %zu. Of these, above replace_limit, so that only "
+	      "support can set it: %zu",
+	      "有 %zu 位会员须首次设置密码，其中 %zu 位余额超过 replace_limit，只能由客服办理"),
+	    t->n_first_pins, t->n_support_pins);
+	say(T("the others count against their stores' quotas. If a store needs more for the first "
+	      "four weeks, the command follows; run it on the day of the import",
+	      "其余会员在门店办理，计入门店的配额。头四周需要调高配额的门店，命令列在下面，请在导入当天执行"));
+	json_object_foreach(t->till_pins, code, uses)
+	{
+		if (r == EXIT_OK)
+			r = print_quotas(t, code, uses, until);
+	}
+	return r;
+}
+
 int take_plan(const struct import *x)
 {
 	struct taking t = { .x = *x };
 	int r = compare(&t);
 
-	return finish(&t, r == EXIT_OK ? judge(&t, EXIT_OK) : r);
+	if (r == EXIT_OK)
+		r = judge(&t, EXIT_OK);
+	return finish(&t, r == EXIT_OK ? advise_on_first_pins(&t) : r);
 }
 
 /* Check that the file and the books have the same cards for a store that has been imported. */

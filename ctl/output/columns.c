@@ -303,6 +303,7 @@ static const struct {
 	{ "not_taken", "NOT YET", "尚未导入", 1 },
 	{ "taken_before", "TAKEN BEFORE", "此前已导入", 1 },
 	{ "staying", "IN OLD SYSTEM", "留在旧系统", 1 },
+	{ "first_pins", "FIRST PINS", "须设密码", 1 },
 	{ "to_place", "TO PLACE", "待下发", 3 },
 	{ "staying", "STAYING", "不退回", 1 },
 	{ "change.principal", "± PRINCIPAL", "本金增减", 1 },

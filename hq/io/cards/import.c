@@ -8,6 +8,7 @@
 #include "common/core/till/rules.h"
 #include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
+#include "common/io/config/config.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/account_view.h"
@@ -225,6 +226,17 @@ static void put_earlier_state(json_t *answer, enum takeover_state state, const P
 		    json_pack("{s:o}", "held_by", json_loads(pg_text(r, i, HELD_BY), 0, NULL)));
 }
 
+/* Who can set the card's first PIN without proof (IC8); NULL: it pays without one. A card whose
+ * number was a phone number is found by phone, and that needs a PIN. */
+static const char *first_pin_of(const struct hqd *h, const struct card *c)
+{
+	if (!c->row->had_password && !c->is_phone)
+		return NULL;
+	return c->row->principal + c->row->bonus <= config_int(h->config, "hq", "replace_limit") ?
+		       "till" :
+		       "support";
+}
+
 static json_t *take_row(struct import *m, const PGresult *rows, int i, struct card_batch *b)
 {
 	const struct takeover_case now = case_of(m->page, rows, i);
@@ -245,6 +257,8 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 	account_format(c->account, account);
 	answer = json_pack("{s:s, s:s*, s:s*}", "state", step.state, "why", step.why, "account",
 			   has_account && !pg_bool(rows, i, IS_FORGOTTEN) ? account : NULL);
+	if (step.has_money && !writes)
+		sqljson_set(answer, json_pack("{s:s*}", "first_pin", first_pin_of(b->h, c)));
 	if (step.has_money)
 		set_amounts(answer, "taken", c->row->principal, c->row->bonus, c->row->points);
 	else

@@ -4,7 +4,11 @@ copy or erase all members.
 The chain has dual approval and the default quotas. Each test has its own user or store, so that it has its own use."""
 
 import json
+import os
+import re
+import shlex
 
+import old_system
 from harness import wait_until
 from hq_case import WHY, HqCase
 
@@ -142,6 +146,26 @@ class Accounts(HqCase):
             self.expect("forbidden", "lin", f"POST {path}", {**body, **WHY})
 
         self.expect(202, "lin", f"POST accounts/{account}/adjust", {"bonus": 100, **WHY})
+
+    def test_import_plan_counts_first_pins_and_its_command_raises_the_quota(self):
+        rows = [(self.number(), "0101", "500.00", "x") for _ in range(100)]
+        rows += [("13800137777", "0101", "0", ""), (self.number(), "0101", "500.01", "x"),
+                 (self.number(), "0101", "9", ""), (self.number(), "0201", "1", "x")]
+        path = old_system.write_csv(os.path.join(self.chain.dir, "old.csv"),
+                                    [("card", "shop", "principal", "password"), *rows])
+        self.chain.hq()["token"] = self.tokens["qian"]
+        self.addCleanup(self.chain.hq().update, token=self.tokens["admin"])
+        self.addCleanup(self.chain.set_quota, "small_changes", "default", store="0101")
+
+        plan = old_system.run(self.chain, "plan", path)
+
+        self.assertEqual([store["first_pins"] for store in plan["by_store"]], [102, 1])
+        self.assertRegex(plan["said"], "first PIN: 103.*support can set it: 1")
+        command, = re.findall(r"(?m)^  tribctl (.*)", plan["said"])
+        self.approve(self.tribctl("qian", *shlex.split(command)))
+        self.assertEqual(self.chain.sql("SELECT (trib.quota_in_force('small_changes', 'store', '0101', day)).most"
+                                        " FROM unnest(ARRAY[current_date + 26, current_date + 30]) day"),
+                         [[str(200000 + 100 * 50000 // 5)], ["200000"]])
 
     def test_support_exports_erases_or_gives_a_phone_number_to_50_members_a_day(self):
         *accounts, last = (f"accounts/{account}/member" for _, account in self.cards(51, 1))

@@ -1,13 +1,16 @@
 -- include: hq/io/db/fragments.sql
 
 -- name: show_import(store)
--- How many of a store's cards have been taken over from the old system, still wait, or were sent back.
+-- How many of a store's cards have been taken over from the old system, still wait, or were sent back. Also the
+-- standing limits, which no temporary limit hides, of the quotas that first PINs use.
 SELECT jsonb_build_object(
 	'store', s.code,
 	'cards', t.n, 'waiting', t.waiting, 'back', t.back,
 	'taken', t.n - t.waiting - t.back,
 	'held_by', trib.held_json(t.gone),
 	'to_place', (SELECT count(*) FROM trib.place_due p WHERE p.store = s.store),
+	'small_changes', (trib.quota_in_force('small_changes', 'store', s.code, 'infinity')).most,
+	'card_changes', (trib.quota_in_force('card_changes', 'store', s.code, 'infinity')).most,
 	'pending', (
 		SELECT count(*)
 		FROM trib.card_due d
