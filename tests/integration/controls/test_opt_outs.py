@@ -1,5 +1,5 @@
 """Withdrawn consents and erased members stay so when HQ's database is restored from a real dump (IC18).
-test_user_rows.py shows the same for disabled users and reduced roles."""
+test_restored_users.py shows the same for disabled users and reduced roles."""
 
 import os
 import pathlib
