@@ -72,7 +72,8 @@ static void add_field(struct sqltext *line, const char *key, const char *value)
 		sqltext_addf(line, " %s=%s", key, log_quote(&v, value));
 }
 
-/* Reasons and requests are left out, because users can type anything into them. */
+/* Call this before the insert, so that no crash leaves a row without its line. Reasons and requests are
+ * left out, because users can type anything into them. */
 static void log_row(const char *route)
 {
 	const char *const *c = writer.columns;
@@ -219,7 +220,7 @@ static void note(const char *seq, const char *mac)
 }
 
 /* True if the row is in the log. Otherwise the job has failed, or is tried again. */
-static bool check_inserted(int err, const PGresult *rows, const char *message, const char *route)
+static bool check_inserted(int err, const PGresult *rows, const char *message)
 {
 	if (err != 0) {
 		fail(err, message);
@@ -231,7 +232,6 @@ static bool check_inserted(int err, const PGresult *rows, const char *message, c
 	}
 	FAULT_POINT("hq.after_audit_row");
 	note(writer.columns[ACTION_SEQ], writer.mac);
-	log_row(route);
 	return true;
 }
 
@@ -240,9 +240,7 @@ static void on_inserted(void *ctx, int err, const PGresult *rows, const char *me
 	struct job *j = ctx;
 	bool is_end = j->a.id != NULL;
 
-	/* A path that has led to a success has only names that HQ knows. */
-	if (!check_inserted(err, rows, message,
-			    is_end && j->a.status[0] == '2' ? j->a.call : j->a.route))
+	if (!check_inserted(err, rows, message))
 		return;
 	if (!is_end) {
 		snprintf(j->id, sizeof(j->id), "%s", writer.columns[ACTION_ID]);
@@ -283,6 +281,7 @@ static void insert_beginning(const struct action *a, const char *lost_seq, db_ca
 	c[ACTION_STORE] = lost_seq == NULL ? end_column(LOG_END_STORE_CODE) : NULL;
 	c[ACTION_ACCOUNTS] = lost_seq == NULL ? end_column(LOG_END_ACCOUNTS) : NULL;
 	action_chain_mac(&writer.h->keys, c, writer.mac);
+	log_row(a->route);
 	db_query(writer.h->actions, add_beginning_sql, 14,
 		 (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ],
 					c[ACTION_ID], c[ACTION_AT_US], a->who, a->address, a->call,
@@ -300,6 +299,8 @@ static void insert_end(const struct action *a)
 	c[ACTION_STATUS] = a->status;
 	c[ACTION_REQUEST] = a->request;
 	action_chain_mac(&writer.h->keys, c, writer.mac);
+	/* A path that has led to a success has only names that HQ knows. */
+	log_row(a->status[0] == '2' ? a->call : a->route);
 	db_query(writer.h->actions, add_end_sql, 8,
 		 (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ], a->id,
 					c[ACTION_ACCOUNTS], a->status, a->request, a->answer },
@@ -311,15 +312,17 @@ static void insert_end(const struct action *a)
 static void on_cut_inserted(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
-	if (check_inserted(err, rows, message, writer.columns[ACTION_CALL]))
+	if (check_inserted(err, rows, message))
 		read_end();
 }
 
 static void insert_cut(void)
 {
-	const struct action cut = {
-		.who = "(hq)", .address = "", .call = "audit_log_cut", .reason = writer.cut_reason
-	};
+	const struct action cut = { .who = "(hq)",
+				    .address = "",
+				    .call = "audit_log_cut",
+				    .route = "audit_log_cut",
+				    .reason = writer.cut_reason };
 	char lost_seq[24];
 
 	snprintf(lost_seq, sizeof(lost_seq), "%lld", (long long)writer.noted.seq);

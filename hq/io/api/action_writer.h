@@ -1,7 +1,7 @@
 /* Appends rows to the audit log, one at a time, since each row's MAC covers the one before it.
  * hq/io/action_chain.h describes the chain and its invariants.
  *
- *   queue ──> read the log's end ──> insert the row and its MAC ──> note it, log it ──> done
+ *   queue ──> read the log's end ──> log the row, and insert it ──> note it ──> done
  *               ^   │                   │
  *               │   │                   └── the end has moved meanwhile ──┐
  *               │   ├── the chain is empty: insert row 0 ─────────────────┤

@@ -97,8 +97,6 @@ class Subjects(HqCase):
         self.logged("days=1")  # it is answered after the earlier rows are written
 
         text = pathlib.Path(self.chain.log("hq")).read_text("utf-8")
-        seqs = [int(seq) for seq in re.findall(r"event=audit seq=(\d+)", text)]
-        self.assertEqual(seqs, list(range(1, len(seqs) + 1)))
         self.assertIn(f'user=he from=127.0.0.1 call="POST /v1/cards/block" accounts={account}\n', text)
         self.assertRegex(text, r'id=(\d+) user=he from=127.0.0.1 call="POST /v1/users/\{\}/disable"\n'
                                r'(.*\n)*?.* id=\1 call=.* status=403\n')
@@ -315,6 +313,9 @@ class Tampering(unittest.TestCase):
         self.chain.start(hq)
 
         self.assertEqual([a["status"] for a in self.read_log()[-3:]], [200, None, None])
+        rows = self.chain.sql("SELECT seq, left(encode(mac, 'hex'), 16) FROM trib.action_mac WHERE seq > 0")
+        lines = re.findall(r"event=audit seq=(\d+) mac=(\w+)", pathlib.Path(self.chain.log("hq")).read_text("utf-8"))
+        self.assertLessEqual(set(map(tuple, rows)), set(lines))
         self.assertEqual((self.cuts(), self.differences(full=True)), ([], []))
 
     def test_calls_at_the_same_time_and_lost_connections_leave_one_chain(self):
