@@ -87,7 +87,7 @@ const KINDS = {
     'An existing card was opened again, with a member or a PIN',
     '账户原有的会员和密码不变；原来没有的，则采用了这次登记的。请向两家门店核实持卡人，核实之前可先挂失。',
     'The account keeps its member and its PIN. If it had none, it has got the new one. ' +
-      'Ask both stores who owns the card, and block it meanwhile if in doubt.',
+      'Ask both stores who owns the card, and block it until you know.',
   ],
   linked_card_opened: [
     '已绑定到其他账户的卡被当作新卡开卡',

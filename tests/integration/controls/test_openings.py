@@ -51,7 +51,7 @@ class Openings(CardsCase):
 
             self.assertIn("Do not sell", refused["error"]["message"]["en"])
 
-    def test_IC10_each_retry_gets_the_first_answer_even_while_hq_is_silent(self):
+    def test_IC10_each_retry_gets_the_first_answer_even_if_hq_does_not_answer(self):
         card, key = self.number(), {"Idempotency-Key": "one opening"}
 
         def open_card(_=None):
