@@ -61,6 +61,8 @@ static const struct config_key keys[] = {
 	  "at this hour of a store's time an exception opens, if the store has not closed the day before" },
 	{ "hq", "finance_round_s", CONFIG_INT, "300", false, 1, 86400,
 	  "so often, in seconds, we look for such days, and for tills' lists and bills to compare again" },
+	{ "hq", "quota_check_s", CONFIG_INT, "15", false, 1, 45,
+	  "so often, in seconds, HQ compares the stores' totals with their quotas" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,
 	  "the chain's name, shown to users" },
 	{ "hq", "console_dir", CONFIG_PATH, TRIB_CONSOLE_DIR, false, 0, 0,

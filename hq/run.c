@@ -31,6 +31,7 @@
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_opt_outs.h"
+#include "hq/io/quotas/quota_watch.h"
 #include "hq/io/recovery/recovery_job.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
@@ -213,6 +214,7 @@ static void on_books_opened(struct hqd *h)
 	db_clock_start(h);
 	book_pack_start(h);
 	finance_jobs_start(h);
+	quota_watch_wake(h);
 	hq_wants_wrap_pins();
 	recovery_job_start(h);
 	proposals_resume(h);
@@ -372,6 +374,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create(hq.loop, hq.postgres, &hq.decisions) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.finance) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.actions) < 0 || create_readers(c) < 0 ||
+	    quota_watch_create(&hq) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.members) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.tier_reviews) < 0 ||
@@ -392,6 +395,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	 * submit to the book, and may query again. */
 	db_destroy(hq.decisions);
 	db_destroy(hq.finance);
+	quota_watch_destroy();
 	db_destroy(hq.members);
 	db_destroy(hq.live);
 	db_destroy(hq.patient);

@@ -33,13 +33,13 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('member_records', 'user', 'count', 'day', 'refused', 50, 210),
 	('failed_sign_ins', 'user', 'count', 'day', 'alert', 50, 220);
 
--- The limits that users have set. A subject has at most one standing limit and one temporary limit for each quota.
+-- The limits that users have set. A subject has at most one permanent limit and one temporary limit for each quota.
 CREATE TABLE trib.quota_setting (
 	quota text NOT NULL,
 	scope text NOT NULL,
 	subject text NOT NULL,         -- a store's code, a user's name, or '' for the chain
 	most bigint CHECK (most >= 0), -- null: no limit
-	until date,                    -- the last day of a temporary limit; null: the standing limit
+	until date,                    -- the last day of a temporary limit; null: the permanent limit
 	FOREIGN KEY (quota, scope) REFERENCES trib.quota
 );
 CREATE UNIQUE INDEX ON trib.quota_setting (quota, scope, subject, (until IS NULL));

@@ -3,8 +3,8 @@
 --
 -- The limit in force is the first of these that exists:
 --
---   the subject's temporary limit, its standing limit, the chain's temporary limit, the chain's standing limit, and
---   trib.quota.default_limit.
+--   the subject's temporary limit, its permanent limit, the chain's temporary limit, the chain's permanent limit,
+--   and trib.quota.default_limit.
 --
 -- Invariants
 --   B40  Only an operator changes a limit. If a limit grew with trade, a host could invent that trade.
@@ -66,8 +66,8 @@ $$;
 
 -- Changes the limit of a subject, or of the chain if `of_subject` is ''. A null quota or scope means all of them.
 -- `new_value` is a number, 'none', or 'default', which removes the subject's own limits. With `last_day` the limit is
--- temporary. A standing limit ends the temporary one, so that a lower limit applies at once. Returns how many quotas
--- it has changed. Locks trib.quota_change against other changes.
+-- temporary. A permanent limit ends the temporary one, so that a lower limit applies at once. Returns how many
+-- quotas it has changed. Locks trib.quota_change against other changes.
 CREATE OR REPLACE FUNCTION trib.set_quota(
 	of_quota text, of_scope text, of_subject text, new_value text, last_day date, why text
 )
@@ -220,6 +220,12 @@ BEGIN
 		RETURN (trib.away_now(node)).points_in_day;
 	WHEN 'receipts' THEN
 		RETURN (trib.away_now(node)).receipts_in_hour;
+	WHEN 'issued', 'paid_out', 'points_earned', 'points_debt', 'subsidies' THEN
+		RETURN (
+			SELECT least(coalesce(sum(used), 0), 9e18)
+			FROM trib.quota_day
+			WHERE day = trib.quota_today(of_scope, of_subject) AND store = node AND quota = of_quota
+		);
 	WHEN 'card_changes', 'blocks' THEN
 		RETURN trib.changes_in_a_day(node, of_quota = 'blocks');
 	WHEN 'misses' THEN

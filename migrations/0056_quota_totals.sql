@@ -1,0 +1,26 @@
+-- schema: d8da047edb7f4afc56136aed60ee4efcfe7ffeaf05d5ec1e3d5f8fcd94ba0bb1
+-- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
+
+-- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.
+CREATE TABLE trib.quota_cursor (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	day date,
+	PRIMARY KEY (store, incarnation)
+);
+
+CREATE TABLE trib.quota_day (
+	day date NOT NULL,
+	store integer NOT NULL,
+	quota text NOT NULL,
+	seen numeric NOT NULL,         -- the total that the books had for this day when HQ last read it
+	used numeric NOT NULL,         -- what counts against the quota on this day
+	PRIMARY KEY (day, store, quota)
+);
+
+-- What was booked before the upgrade opens no alert.
+INSERT INTO trib.quota_cursor (store, incarnation, seq, day)
+SELECT i.store, i.incarnation, i.booked_seq, (SELECT max(t.business_day) FROM trib.day_total t WHERE t.store = i.store)
+FROM trib.incarnation i
+WHERE i.store > 0;

@@ -1,0 +1,160 @@
+-- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `points_earned`, `points_debt` and
+-- `subsidies`. Ingest does no work for them. docs/internals/quotas.md has the design.
+--
+--   the entries after trib.quota_cursor ──> the days that they have changed ──> how much each total has grown
+--                                                                           ──> trib.quota_day ──> trib.quota_alert()
+--
+-- Invariants
+--   B160 What a total has grown by counts exactly once, on a day from the newest business day that the incarnation had
+--        delivered before, up to today. So a host cannot spread one day's trade over past or future days.
+
+-- Returns four of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
+-- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card and 22 top_up_without_gift. The units
+-- are 1 money and 3 points.
+CREATE OR REPLACE FUNCTION trib.quota_totals(node integer, day date)
+RETURNS TABLE (quota text, total numeric)
+LANGUAGE sql STABLE AS $$
+	SELECT q.quota, sum(t.amount)
+	FROM trib.day_total t
+	JOIN (
+		VALUES ('issued', 2, 1), ('issued', 20, 1), ('issued', 22, 1),
+			('paid_out', 5, 1),
+			('points_earned', 2, 3), ('points_earned', 3, 3)
+	) q(quota, kind, unit) ON q.kind = t.kind AND q.unit = t.unit
+	WHERE t.store = node AND t.business_day = day
+	GROUP BY q.quota
+	UNION ALL
+	SELECT 'subsidies', sum(p.debit)
+	FROM trib.posting p
+	WHERE p.store = node AND p.business_day = day AND p.unit = 1 AND p.party1 <> node
+		AND p.ledger_account = 8 -- 8 promotion_cost; party1 is the bearer
+$$;
+
+-- Returns the points debt that a range of booked entries has left, by business day. It has a row for each day of the
+-- range. No total has the debt, so this reads the field `points_owed` (16) of the kinds 37 refund, 38 refund_top_up and
+-- 51 reversal. Parsing is slow, so it first looks for the bytes with which that field's key can begin.
+CREATE OR REPLACE FUNCTION trib.points_debt_left(
+	node integer, of_incarnation integer, from_seq bigint, to_seq bigint
+)
+RETURNS TABLE (day date, debt numeric)
+LANGUAGE sql STABLE AS $$
+	SELECT j.business_day,
+		sum(CASE WHEN j.kind && '{37, 38, 51}' THEN (
+			SELECT sum(greatest(trib.sint_of(e.bytes, 16), 0))
+			FROM unnest(j.kind, j.bytes) WITH ORDINALITY e(kind, bytes, n)
+			WHERE e.kind IN (37, 38, 51)
+				AND j.first_seq + e.n - 1 BETWEEN from_seq AND to_seq
+				AND (position('\x8001' IN e.bytes) > 0 OR position('\x8081' IN e.bytes) > 0)
+				AND trib.is_booked(node, of_incarnation, j.first_seq + e.n - 1)
+		) END)
+	FROM trib.journal j
+	WHERE j.store = node AND j.incarnation = of_incarnation AND j.business_day IS NOT NULL
+		AND j.first_seq <= to_seq
+		AND j.first_seq >= (
+			SELECT max(f.first_seq)
+			FROM trib.journal f
+			WHERE f.store = node AND f.incarnation = of_incarnation AND f.first_seq <= from_seq
+		)
+	GROUP BY j.business_day
+$$;
+
+-- Returns the entries that trib.watch_totals() has not read: at most 20,000 of each incarnation. What they add may
+-- count from `first_day` to `today` (B160).
+CREATE OR REPLACE VIEW trib.unwatched AS
+	SELECT i.store, i.incarnation,
+		coalesce(c.seq, 0) + 1 AS from_seq,
+		least(i.booked_seq, coalesce(c.seq, 0) + 20000) AS to_seq,
+		least(coalesce(c.day, trib.day_at(s, i.created_at)), trib.day_at(s, now())) AS first_day,
+		trib.day_at(s, now()) AS today
+	FROM trib.incarnation i
+	JOIN trib.store s ON s.store = i.store
+	LEFT JOIN trib.quota_cursor c ON c.store = i.store AND c.incarnation = i.incarnation
+	WHERE i.store > 0 AND i.booked_seq > coalesce(c.seq, 0);
+
+-- Counts what at most 100,000 new entries have added to the totals, and moves the cursors. Returns the changed rows of
+-- trib.quota_day. Short ranges come first, so that one host's flood delays no other store's alert. Each OFFSET 0 makes
+-- the planner look up one store's rows by index.
+CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANGUAGE sql SET jit = off AS $$
+	WITH next AS MATERIALIZED (
+		SELECT *
+		FROM (
+			SELECT *, sum(to_seq - from_seq + 1) OVER (ORDER BY to_seq - from_seq, store, incarnation) AS n
+			FROM trib.unwatched
+		) u
+		WHERE n <= 100000
+	),
+	business_days AS MATERIALIZED (
+		SELECT n.store, n.incarnation, n.first_day, n.today, d.day, d.debt
+		FROM next n, trib.points_debt_left(n.store, n.incarnation, n.from_seq, n.to_seq) d
+	),
+	-- Subsidies are postings, and a late entry posts on another day than its business day.
+	posting_days AS (
+		SELECT n.store, n.first_day, n.today, p.day
+		FROM next n, LATERAL (
+			SELECT * FROM trib.posting_days(n.store, n.incarnation, n.from_seq, n.to_seq, NULL) OFFSET 0
+		) p
+		WHERE p.day IS NOT NULL
+	),
+	changed_days AS (
+		SELECT store, day, least(greatest(day, min(first_day)), min(today)) AS counted_on, sum(debt) AS debt
+		FROM (
+			SELECT store, first_day, today, day, debt FROM business_days
+			UNION ALL
+			SELECT store, first_day, today, day, 0 FROM posting_days
+		) d
+		GROUP BY store, day
+	),
+	growth AS (
+		SELECT c.store, c.day, c.counted_on, g.quota, g.added
+		FROM changed_days c, LATERAL (
+			SELECT t.quota, t.total - coalesce((
+				SELECT d.seen
+				FROM trib.quota_day d
+				WHERE d.day = c.day AND d.store = c.store AND d.quota = t.quota
+			), 0)
+			FROM trib.quota_totals(c.store, c.day) t
+			UNION ALL
+			SELECT 'points_debt', c.debt
+			OFFSET 0
+		) g(quota, added)
+		WHERE g.added > 0
+	),
+	moved AS (
+		INSERT INTO trib.quota_cursor (store, incarnation, seq, day)
+		SELECT n.store, n.incarnation, n.to_seq, least(greatest(n.first_day, max(b.day)), n.today)
+		FROM next n
+		LEFT JOIN business_days b ON b.store = n.store AND b.incarnation = n.incarnation
+		GROUP BY n.store, n.incarnation, n.to_seq, n.first_day, n.today
+		ON CONFLICT (store, incarnation) DO UPDATE
+		SET seq = excluded.seq, day = excluded.day
+	)
+	INSERT INTO trib.quota_day AS d (day, store, quota, seen, used)
+	SELECT x.day, g.store, g.quota, sum(x.seen), sum(x.used)
+	FROM growth g, LATERAL (VALUES (g.day, g.added, 0), (g.counted_on, 0, g.added)) x(day, seen, used)
+	GROUP BY x.day, g.store, g.quota
+	ON CONFLICT (day, store, quota) DO UPDATE
+	SET seen = d.seen + excluded.seen, used = d.used + excluded.used
+	RETURNING d.*
+$$;
+
+-- Counts new entries, and opens an alert for each total that has grown beyond its limit. Forgets days after 90 days.
+-- Returns whether many entries are left. It takes no lock against itself, so only one connection may call it.
+CREATE OR REPLACE FUNCTION trib.watch_totals() RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+	x record;
+BEGIN
+	DELETE FROM trib.quota_day WHERE day < current_date - 90;
+
+	FOR x IN
+		SELECT d.quota, s.code, d.day, d.used
+		FROM trib.count_totals() d
+		JOIN trib.store s ON s.store = d.store
+		WHERE d.used > (trib.quota_in_force(d.quota, 'store', s.code, d.day)).most
+		ORDER BY d.quota, d.day
+	LOOP
+		PERFORM trib.quota_alert(x.quota, 'store', x.code, least(x.used, 9e18)::bigint, '{}', x.day);
+	END LOOP;
+
+	RETURN (SELECT coalesce(sum(to_seq - from_seq + 1), 0) >= 10000 FROM trib.unwatched);
+END
+$$;
