@@ -74,14 +74,17 @@ static const struct config_key keys[] = {
 	{ "hq", "contact", CONFIG_STRING, NULL, false, 0, 0,
 	  "whom a store calls when it has reached its limit, e.g. a name and a phone number" },
 	{ "hq", "phone_searches_hour", CONFIG_INT, "200", false, 0, 1000000,
-	  "how many phone numbers a store may look for in the whole chain in an hour" },
-	{ "hq", "phone_searches_day", CONFIG_INT, "1000", false, 0, 1000000, "the same for a day" },
+	  "default of the quota phone_searches_hour: how many phone numbers a store may look for in "
+	  "the whole chain in an hour" },
+	{ "hq", "phone_searches_day", CONFIG_INT, "1000", false, 0, 1000000,
+	  "default of the quota phone_searches: the same for a day" },
 	{ "hq", "keep_buyers_years", CONFIG_INT, "0", false, 0, 30,
 	  "how long a forgotten member's record is kept locked, where the law asks for that" },
 	{ "hq", "replace_limit", CONFIG_INT, "50000", false, 0, 1000000000000,
 	  "the balance, in fen, up to which a card is replaced or unblocked, or a PIN set, without proof or approval" },
 	{ "hq", "card_changes_per_day", CONFIG_INT, "200", false, 0, 1000000,
-	  "how many cards one store may unblock, replace, link, merge or give a PIN in 24 hours" },
+	  "default of the quota card_changes: how many cards one store may unblock, replace, link, "
+	  "merge or give a PIN in 24 hours" },
 	{ "hq", "dispute_days", CONFIG_INT, "7", false, 0, 3650,
 	  "after this many days, tribctl doctor reports what an offline old host still holds" },
 };

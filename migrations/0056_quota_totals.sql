@@ -1,4 +1,4 @@
--- schema: d8da047edb7f4afc56136aed60ee4efcfe7ffeaf05d5ec1e3d5f8fcd94ba0bb1
+-- schema: a557137abbbb178b5f65e38c1fcef04666499160c098f149ae94b1bc1ca9d55a
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.
@@ -24,3 +24,6 @@ INSERT INTO trib.quota_cursor (store, incarnation, seq, day)
 SELECT i.store, i.incarnation, i.booked_seq, (SELECT max(t.business_day) FROM trib.day_total t WHERE t.store = i.store)
 FROM trib.incarnation i
 WHERE i.store > 0;
+
+-- The limits of searches are no longer parameters.
+DROP FUNCTION IF EXISTS trib.search_phone(integer, bigint, bigint, text, bytea, integer, integer);

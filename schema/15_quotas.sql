@@ -228,6 +228,12 @@ BEGIN
 		);
 	WHEN 'card_changes', 'blocks' THEN
 		RETURN trib.changes_in_a_day(node, of_quota = 'blocks');
+	WHEN 'wrong_pins' THEN
+		RETURN trib.wrong_pins(node);
+	WHEN 'phone_searches' THEN
+		RETURN (trib.phone_searches(node)).in_day;
+	WHEN 'phone_searches_hour' THEN
+		RETURN (trib.phone_searches(node)).in_hour;
 	WHEN 'misses' THEN
 		RETURN NULL; -- Each agent counts them in memory.
 	ELSE

@@ -53,9 +53,18 @@ BEGIN
 END
 $$;
 
+-- Returns how many wrong PINs a store has sent in the last hour. Those of a revoked host do not count.
+CREATE OR REPLACE FUNCTION trib.wrong_pins(node integer) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT count(*)
+	FROM trib.pin_try t
+	JOIN trib.incarnation i USING (store, incarnation)
+	WHERE store = node AND t.is_wrong AND i.state <> 'revoked'
+		AND t.at BETWEEN now() - interval '1 hour' AND now() + interval '1 hour'
+$$;
+
 -- Records that trib-hq has compared the PIN of the want `asked`, and returns the answer for the store. `verdict` is an
--- enum pin_found: 1 right, 2 wrong, 3 locked, 4 refused. A repeated want is refused. So is a store that has sent 20
--- wrong PINs within an hour, because one host could otherwise lock every card.
+-- enum pin_found: 1 right, 2 wrong, 3 locked, 4 refused. A repeated want is refused. So is a store that has used up
+-- its quota `wrong_pins`, because one host could otherwise lock every card.
 --
 -- `is_checked` means that the home store has checked the PIN itself. It reports a right PIN in its journal, in order
 -- with its wrong ones, so the count is not reset here.
@@ -65,16 +74,11 @@ CREATE OR REPLACE FUNCTION trib.try_pin(
 )
 LANGUAGE plpgsql AS $$
 DECLARE
-	n_wrong bigint;
+	most bigint := trib.store_quota('wrong_pins', node);
+	n_wrong bigint := trib.wrong_pins(node);
 BEGIN
 	DELETE FROM trib.pin_try
 	WHERE store = node AND at NOT BETWEEN now() - interval '1 hour' AND now() + interval '1 hour';
-
-	SELECT count(*)
-	INTO n_wrong
-	FROM trib.pin_try
-	JOIN trib.incarnation i USING (store, incarnation)
-	WHERE store = node AND is_wrong AND i.state <> 'revoked';
 
 	SELECT trib.pin_lock_ms(failures, failed_at)
 	INTO lock_ms
@@ -82,7 +86,7 @@ BEGIN
 	WHERE account = of;
 
 	verdict := CASE WHEN lock_ms > 0 THEN 3 ELSE 4 END;
-	IF lock_ms > 0 OR n_wrong >= 20 THEN
+	IF lock_ms > 0 OR n_wrong >= most THEN
 		RETURN;
 	END IF;
 	INSERT INTO trib.pin_try VALUES (node, life, asked, NOT is_right) ON CONFLICT DO NOTHING;
@@ -99,7 +103,7 @@ BEGIN
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'pins_guessed', node, jsonb_build_object('incarnation', life)
-	WHERE n_wrong = 19
+	WHERE n_wrong = most - 1
 		AND NOT is_right
 		AND NOT EXISTS (
 			SELECT FROM trib.exception WHERE kind = 'pins_guessed' AND store = node AND state = 'open'

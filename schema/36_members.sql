@@ -297,13 +297,24 @@ CREATE OR REPLACE VIEW book.phone_search AS
 	WHERE trib.sees_store(p.store);
 SELECT trib.publish_view('phone_search', 'tributary_report');
 
+-- Returns how many phone numbers a store has searched for in the last hour and day. A search that is not counted still
+-- weighs a hundredth, so that a host cannot fill the log.
+CREATE OR REPLACE FUNCTION trib.phone_searches(node integer, OUT in_hour bigint, OUT in_day bigint)
+LANGUAGE sql STABLE AS $$
+	SELECT coalesce(sum(weight) FILTER (WHERE at > now() - interval '1 hour'), 0) / 100,
+		coalesce(sum(weight), 0) / 100
+	FROM (
+		SELECT at, CASE WHEN is_counted THEN 100 ELSE 1 END AS weight
+		FROM trib.phone_search
+		WHERE store = node AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour'
+	) s
+$$;
+
 -- Logs a search, and returns up to 21 accounts with this phone number, newest first. Returns null if the store has
 -- searched too often, or if the want `asked` was answered before. Opens the exception `phones_searched` at half of
--- either limit. A search that finds only the store's own members is not counted in full. enable_seqscan and `no + 0`
+-- either quota. A search that finds only the store's own members is not counted in full. enable_seqscan and `no + 0`
 -- make the planner use the index on `phone`.
-CREATE OR REPLACE FUNCTION trib.search_phone(
-	node integer, asked bigint, at_lane bigint, who text, hash bytea, most_in_hour integer, most_in_day integer
-)
+CREATE OR REPLACE FUNCTION trib.search_phone(node integer, asked bigint, at_lane bigint, who text, hash bytea)
 RETURNS uuid[]
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
@@ -319,24 +330,18 @@ DECLARE
 		FROM trib.account
 		WHERE account = ANY (accounts)
 	);
+	most_in_hour bigint := trib.store_quota('phone_searches_hour', node);
+	most_in_day bigint := trib.store_quota('phone_searches', node);
 	in_hour bigint;
 	in_day bigint;
 BEGIN
 	DELETE FROM trib.phone_search WHERE store = node AND at < now() - interval '180 days';
 
-	-- A search that is not counted still weighs a hundredth, so that a host cannot fill the log.
-	SELECT coalesce(sum(weight) FILTER (WHERE at > now() - interval '1 hour'), 0) / 100,
-		coalesce(sum(weight), 0) / 100
-	INTO in_hour, in_day
-	FROM (
-		SELECT at, CASE WHEN is_counted THEN 100 ELSE 1 END AS weight
-		FROM trib.phone_search
-		WHERE store = node AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour'
-	) s;
+	SELECT * INTO in_hour, in_day FROM trib.phone_searches(node);
 
 	INSERT INTO trib.phone_search
 	SELECT node, asked, now(), at_lane, who, cardinality(accounts), counts
-	WHERE in_hour < most_in_hour AND in_day < most_in_day
+	WHERE (in_hour >= most_in_hour OR in_day >= most_in_day) IS NOT TRUE
 	ON CONFLICT DO NOTHING;
 
 	IF NOT FOUND THEN

@@ -184,7 +184,7 @@ $$;
 
 -- Queues the decisions for entries in which stores have blocked a card (`points` is 0) or returned debt. The arrays
 -- are the cards or accounts, holders, sequence numbers, points and operators. Returns a row for each queued decision.
--- One host must not block the whole chain's cards, so blocks beyond 200 a day only open the exception
+-- One host must not block the whole chain's cards, so blocks beyond its quota `blocks` only open the exception
 -- `too_many_blocks`.
 CREATE OR REPLACE FUNCTION trib.note_card_entries(uuid[], integer[], bigint[], bigint[], text[])
 RETURNS SETOF boolean
@@ -197,7 +197,7 @@ BEGIN
 		FROM unnest($1, $2, $3, $4, $5) AS x(id, holder, seq, points, operator)
 	LOOP
 		IF d.points = 0
-			AND 200
+			AND trib.store_quota('blocks', d.store)
 				<= trib.changes_in_a_day(d.store, true) + (
 					SELECT count(*)
 					FROM trib.card_due

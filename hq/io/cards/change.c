@@ -85,8 +85,7 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 		.balance = pg_int(r, OWN, READ_BALANCE),
 		.is_counted = x->is_counted,
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
-		.changes_left = config_int(x->h->config, "hq", "card_changes_per_day") -
-				pg_int(r, OWN, READ_CHANGES),
+		.changes_left = pg_int(r, OWN, READ_CHANGES_LEFT),
 	};
 
 	return pg_bool(r, OWN, READ_IS_DUE) && !x->r.is_stored ? CARD_UNDECIDED :

@@ -1,6 +1,6 @@
 -- name: read(sides)
 -- columns: account, is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
---   balance, changes, is_same_order
+--   balance, changes_left, is_same_order
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
 -- means no card. `is_due` says that a block of one of the account's cards is due.
@@ -11,7 +11,7 @@ SELECT a.account,
 	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
 	a.home_store,
 	(SELECT sum(principal + bonus) FROM trib.held_by(trib.kin(a.account))),
-	trib.changes_in_a_day(q.store, false),
+	coalesce(trib.store_quota('card_changes', q.store) - trib.changes_in_a_day(q.store, false), 1), -- 1: no limit
 	(
 		SELECT bool_or(d.fingerprint = q.fingerprint)
 		FROM trib.card_decision d

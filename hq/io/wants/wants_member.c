@@ -230,13 +230,11 @@ static void search(struct question *q)
 	member_vault_hash(h, phone, q->hashes[0]);
 	q->op.statements[0] = (struct book_statement){
 		.sql = "SELECT trib.root(account), trib.member_of(account), account FROM "
-		       "trib.search_phone($1, $2, $3, left($4, 64), $5, $6, $7) found LEFT JOIN "
+		       "trib.search_phone($1, $2, $3, left($4, 64), $5) found LEFT JOIN "
 		       "unnest(found) account ON true WHERE found IS NOT NULL",
-		.n_params = 7,
+		.n_params = 5,
 		.values = { number(q, 0, q->from->node), number(q, 1, (int64_t)q->want),
-			    number(q, 2, q->ask->lane), q->ask->operator_name, q->hashes[0],
-			    number(q, 3, config_int(h->config, "hq", "phone_searches_hour")),
-			    number(q, 4, config_int(h->config, "hq", "phone_searches_day")) },
+			    number(q, 2, q->ask->lane), q->ask->operator_name, q->hashes[0] },
 		.want_rows = -1,
 	};
 	q->op.done = on_searched;
