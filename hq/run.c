@@ -374,8 +374,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create(hq.loop, hq.postgres, &hq.decisions) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.finance) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.actions) < 0 || create_readers(c) < 0 ||
-	    quota_watch_create(&hq) < 0 ||
-	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
+	    quota_watch_create(&hq) < 0 || db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.members) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.tier_reviews) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || book_create(&hq, &hq.book) < 0)

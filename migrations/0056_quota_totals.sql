@@ -1,4 +1,4 @@
--- schema: a557137abbbb178b5f65e38c1fcef04666499160c098f149ae94b1bc1ca9d55a
+-- schema: 7e6a5bd5760aa0c0400027bd778d0760904b3469c61779aed9e2499bfc96c3f9
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.
@@ -27,3 +27,14 @@ WHERE i.store > 0;
 
 -- The limits of searches are no longer parameters.
 DROP FUNCTION IF EXISTS trib.search_phone(integer, bigint, bigint, text, bytea, integer, integer);
+
+-- Proposals to change a store's limit become proposals about its quota `fetched`.
+UPDATE trib.proposal
+SET kind = 'quota',
+	subject = 'fetched' || CASE subject WHEN '' THEN '' ELSE ' store ' || subject END,
+	terms = jsonb_strip_nulls(jsonb_build_object(
+		'quota', 'fetched',
+		'store', nullif(subject, ''),
+		'limit', coalesce(nullif(terms->'away_limit', 'null'), '"default"')
+	))
+WHERE kind = 'limit';

@@ -92,11 +92,51 @@ LANGUAGE sql AS $$
 	WHERE quota = coalesce(of_quota, quota) AND scope = coalesce(of_scope, scope);
 $$;
 
--- Opens the exception `quota_exceeded`, unless the same one is open, or was opened for the same day. Two are the same
--- if they have the same quota, subject and `lane`. An open one records the highest use instead, so that a small excess
--- cannot hide a later large one. `used` includes what was refused, and may be null. `more` is added to the evidence.
+-- Returns the scope and the subject that the terms of a change name; hq/io/approvals/approvals.h describes the terms.
+-- There is no row if they name an unknown store or user.
+CREATE OR REPLACE FUNCTION trib.quota_subject(terms jsonb)
+RETURNS TABLE (scope text, subject text)
+LANGUAGE sql STABLE AS $$
+	SELECT 'store', code FROM trib.store WHERE store > 0 AND code = terms->>'store'
+	UNION ALL
+	SELECT 'user', name FROM trib.person WHERE name = terms->>'user'
+	UNION ALL
+	SELECT terms->>'scope', '' WHERE NOT terms ?| '{store, user}'
+$$;
+
+-- Returns the name of the API's error that forbids a change, or null. There is no row for an unknown store or user.
+CREATE OR REPLACE FUNCTION trib.quota_obstacle(terms jsonb) RETURNS SETOF text LANGUAGE sql STABLE AS $$
+	SELECT CASE
+		WHEN q.n = 0 THEN 'no_such_quota'
+		WHEN q.n > 1 AND jsonb_typeof(terms->'limit') = 'number' THEN 'quota_needs_scope'
+		-- The chain's stores may be in several time zones. No business day is 36 hours behind UTC.
+		WHEN (terms->>'until')::date < CASE s.subject
+			WHEN '' THEN (now() AT TIME ZONE 'UTC' - interval '36 hours')::date
+			ELSE trib.quota_today(s.scope, s.subject)
+		END THEN 'quota_day_passed'
+	END
+	FROM trib.quota_subject(terms) s, LATERAL (
+		SELECT count(*)
+		FROM trib.quota
+		WHERE quota = coalesce(terms->>'quota', quota) AND scope = coalesce(s.scope, scope)
+	) q(n)
+$$;
+
+-- Carries out the terms of a change, and returns how many quotas it has changed.
+CREATE OR REPLACE FUNCTION trib.change_quota(terms jsonb, why text) RETURNS bigint LANGUAGE sql AS $$
+	SELECT coalesce(
+		sum(trib.set_quota(terms->>'quota', scope, subject, terms->>'limit', (terms->>'until')::date, why)), 0
+	)::bigint
+	FROM trib.quota_subject(terms)
+$$;
+
+-- Opens the exception `quota_exceeded`, unless the same one is open, or was opened for the same day within 24 hours.
+-- Two are the same if they have the same quota, subject and `lane`. An open one records the highest use instead, so
+-- that a small excess cannot hide a later large one. `used` includes what was refused, and may be null. `more` is added
+-- to the evidence.
 --
--- A host can invent lanes, so a store has at most 16 of a quota open. Locks the quota's row of trib.quota.
+-- A host can stay in one business day for ever, hence the 24 hours. It can also invent lanes, so a store has at most 16
+-- alerts of a quota open. Locks the quota's row of trib.quota.
 CREATE OR REPLACE FUNCTION trib.quota_alert(
 	of_quota text, of_scope text, of_subject text, used bigint, more jsonb DEFAULT '{}', on_day date DEFAULT NULL
 )
@@ -114,7 +154,7 @@ BEGIN
 	SELECT unit INTO its_unit FROM trib.quota WHERE quota = of_quota AND scope = of_scope FOR NO KEY UPDATE;
 
 	SELECT max(id) FILTER (WHERE is_same AND state = 'open'), count(*) FILTER (WHERE state = 'open'),
-		bool_or(is_same AND evidence->'day' = to_jsonb(day))
+		bool_or(is_same AND evidence->'day' = to_jsonb(day) AND opened_at > now() - interval '1 day')
 	INTO open_id, n_open, is_reported
 	FROM trib.exception, LATERAL (SELECT evidence->'lane' IS NOT DISTINCT FROM more->'lane') x(is_same)
 	WHERE kind = 'quota_exceeded' AND evidence->>'quota' = of_quota AND evidence->>of_scope = of_subject;

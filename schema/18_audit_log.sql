@@ -43,7 +43,7 @@ BEGIN
 		FROM trib.exception e
 		LEFT JOIN trib.store s ON s.store = e.store AND s.store <> 0
 		WHERE e.id = substring(its_subject FROM is_id)::bigint;
-	ELSIF its_kind IN ('store', 'host', 'limit', 'import', 'way_back') THEN
+	ELSIF its_kind IN ('store', 'host', 'import', 'way_back') THEN
 		store_code := its_subject;
 	ELSE
 		store_code := named->>'store';

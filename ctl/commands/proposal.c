@@ -10,10 +10,10 @@
 /* What an approver must see of a tidied proposal, as a new object. */
 static json_t *brief_of(const json_t *p, bool with_state)
 {
-	static const char *const kept[] = { "proposal", "action", "amount", "by", "reason" };
-	json_t *brief = json_pack("{s:O*, s:O*, s:O*}", "subject.id",
-				  json_object_get(json_object_get(p, "subject"), "id"), "amount",
-				  json_object_get(p, "away_limit"), "decision",
+	static const char *const kept[] = { "proposal", "action", "amount", "limit",
+					    "until",    "by",     "reason" };
+	json_t *brief = json_pack("{s:O*, s:O*}", "subject.id",
+				  json_object_get(json_object_get(p, "subject"), "id"), "decision",
 				  with_state ? json_object_get(p, "decision") : NULL);
 	json_int_t fen = answer_number(p, "principal") + answer_number(p, "bonus");
 

@@ -20,3 +20,6 @@ export const storeOf = store =>
   }
 
 export const storeName = store => (store ? said(storeOf(store).name) : t('总部', 'HQ'))
+
+/* The codes of the stores whose names withNames() has read. */
+export const allStores = () => [...known.value.keys()].filter(store => store !== 'HQ')

@@ -7,6 +7,7 @@ import { may, mayApprove, user } from '../session.js'
 import { notify } from './notify.js'
 import { mistake, openForm } from './form.js'
 import { storeName } from './names.js'
+import { describeQuotaChange } from './quota-words.js'
 import { reasonInWords } from './reasons.js'
 
 /* The ledger accounts that may bear a difference. */
@@ -142,12 +143,7 @@ const KINDS = {
       (p.starts_at ? t(`，${p.starts_at} 起生效`, `, from ${p.starts_at}`) : ''),
     '/offers?proposal=' + p.id,
   ],
-  limit: (p, id) => [
-    t(
-      `${id ? storeName(id) : '所有门店'}每日可调取的他店余额：`,
-      `What ${id ? storeName(id) : 'each store'} may fetch in a day: `,
-    ) + (p.away_limit == null ? t('默认值', 'the default') : money(p.away_limit)),
-  ],
+  quota: p => [describeQuotaChange(p), p.store ? '/quotas?store=' + p.store : '/quotas'],
   store: (p, id) => [
     t(`释放${storeName(id)}旧主机持有的余额`, `Release the value that an old host of ${storeName(id)} holds`),
     '/stores?store=' + id,

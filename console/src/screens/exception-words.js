@@ -1,6 +1,7 @@
 // The texts for exceptions: what each kind means, and the labels of its evidence. The admin guide has the same table.
 import { t } from '../language.js'
 import { local, money } from '../format.js'
+import { inUnit, quotaName } from '../parts/quota-words.js'
 import { reasonInWords } from '../parts/reasons.js'
 
 const RELAY = [
@@ -70,6 +71,13 @@ const KINDS = {
   ],
   shop_limit_half: ['门店调取的余额已达限额的一半', 'A store has fetched half of its limit', ...LIMIT],
   shop_limit_reached: ['门店调取的余额已达限额', 'A store has reached its limit', ...LIMIT],
+  quota_exceeded: [
+    '超出限额',
+    'A quota is exceeded',
+    '请向该门店或用户核实。如属正常业务，可在“限额”页提高限额；否则请停用该用户或收银台，或吊销主机。',
+    'Ask the store or the user why. If the trade is real, raise the limit on the page Quotas. ' +
+      'Otherwise disable the user or the lane, or revoke the host.',
+  ],
   phones_searched: [
     '门店按手机号查询过多',
     'A store looks for many phone numbers',
@@ -196,7 +204,10 @@ const REASONS = {
   wrong_rules: ['流水引用了该门店当时不可能使用的规则。', 'It names rules that its store cannot have had.'],
 }
 
-export const title = ({ kind }) => (KINDS[kind] ? t(...KINDS[kind].slice(0, 2)) : kind)
+export function title({ kind, reason }) {
+  const words = KINDS[kind] ? t(...KINDS[kind].slice(0, 2)) : kind
+  return kind === 'quota_exceeded' && reason ? words + t('：', ': ') + quotaName(reason) : words
+}
 
 export const story = ({ kind, reason }) =>
   [
@@ -214,6 +225,7 @@ const issuers = text =>
     .join(t('；', '; ')) || '—'
 const yesOrNo = text => (String(text) === 'true' ? t('是', 'yes') : t('否', 'no'))
 const time = text => (Number.isNaN(Date.parse(text)) ? text : local(text))
+const ofQuota = (text, evidence) => inUnit(Number(text), evidence.find(({ name }) => name === 'unit')?.value)
 
 const EVIDENCE = {
   incarnation: ['第几台主机', 'Host no.'],
@@ -232,6 +244,14 @@ const EVIDENCE = {
   granted: ['已调取', 'Fetched', fen],
   away_limit: ['限额', 'Limit', fen],
   issuers: ['主要发行店', 'Largest issuers', issuers],
+  quota: ['限额项目', 'Quota', quotaName],
+  limit: ['限额', 'Limit', ofQuota],
+  used: ['用量', 'Used', ofQuota],
+  highest_used: ['此后的最高用量', 'Highest use since', ofQuota],
+  highest_day: ['最高用量的日期', 'Day of the highest use'],
+  store: ['门店', 'Store'],
+  user: ['用户', 'User'],
+  lane: ['收银台', 'Lane'],
   rules_version: ['规则版本', 'Rules version'],
   proposal: ['提议编号', 'Proposal no.'],
   subject: ['事项', 'About'],
@@ -258,7 +278,11 @@ const EVIDENCE = {
 }
 
 /* [name, value] in words. What we have no words for is shown as it came. */
-export function fact({ name, value }) {
+function fact({ name, value }, evidence) {
   const [zh, en, show = String] = EVIDENCE[name] ?? [name, name]
-  return [t(zh, en), value == null ? '—' : show(value)]
+  return [t(zh, en), value == null ? '—' : show(value, evidence)]
 }
+
+/* An exception's evidence in words. A quota's unit shows in its amounts. */
+export const evidenceInWords = evidence =>
+  evidence.filter(({ name }) => name !== 'unit').map(item => fact(item, evidence))

@@ -12,7 +12,7 @@ import { BEARERS, Proposal, WAYS_OUT, notifyProposed, whenDone } from '../parts/
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { kindWord } from './card.js'
-import { fact, story, title } from './exception-words.js'
+import { evidenceInWords, story, title } from './exception-words.js'
 
 const PAGE_ITEMS = 100
 
@@ -58,7 +58,7 @@ const facts = e => [
         ],
       ]
     : []),
-  ...e.evidence.map(fact),
+  ...evidenceInWords(e.evidence),
 ]
 
 const Detail = {

@@ -7,6 +7,7 @@ import { Days } from './days.js'
 import { Exceptions } from './exceptions.js'
 import { Liability } from './liability.js'
 import { Offers } from './offers.js'
+import { Quotas } from './quotas.js'
 import { Settlement } from './settlement.js'
 import { Stores } from './stores.js'
 import { Today } from './today.js'
@@ -20,5 +21,6 @@ export const SCREENS = [
   { path: '/exceptions', right: 'exceptions', title: () => t('异常', 'Exceptions'), screen: Exceptions },
   { path: '/cards', right: 'cards', title: () => t('会员与卡', 'Cards'), screen: Cards },
   { path: '/offers', right: 'rules', title: () => t('优惠规则', 'Offers'), screen: Offers },
+  { path: '/quotas', right: 'shops', title: () => t('限额', 'Quotas'), screen: Quotas },
   { path: '/approvals', right: 'propose', orRight: 'books', title: () => t('审批', 'Approvals'), screen: Approvals },
 ]

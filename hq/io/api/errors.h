@@ -128,6 +128,17 @@ struct http_request;
 	X(HQ_ERROR_PROPOSAL_DECIDED, 409, "already_decided", \
 	  "该提议已有结论。", \
 	  "This proposal has been decided already.") \
+	/* Quotas */ \
+	X(HQ_ERROR_NO_SUCH_QUOTA, 409, "no_such_quota", \
+	  "没有这项限额，或它不适用于所指定的门店或用户。请用 tribctl quota list 查看各项限额。", \
+	  "There is no such quota, or not for this store or user. tribctl quota list shows all quotas.") \
+	X(HQ_ERROR_QUOTA_NEEDS_SCOPE, 409, "quota_needs_scope", \
+	  "门店和用户各有这项限额。请用 --each store 或 --each user（API 字段 scope）说明修改哪一个。", \
+	  "Both stores and users have this quota. Say which you mean, with --each store or --each user " \
+	  "(in the API, scope).") \
+	X(HQ_ERROR_QUOTA_DAY_PASSED, 409, "day_passed", \
+	  "所填的最后一天已经过去，请填写今天或以后的日期。", \
+	  "That last day has passed. Give today or a later day.") \
 	/* Exceptions */ \
 	X(HQ_ERROR_ALREADY_DECIDED, 409, "already_decided", \
 	  "该异常已处理完毕。", \

@@ -8,6 +8,7 @@
 #include "hq/io/down/rules.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/cards/adjust.h"
+#include "hq/io/quotas/quota_watch.h"
 #include "hq/io/approvals/approvals.sql.h"
 
 static const char *text_of(const json_t *object, const char *name)
@@ -70,27 +71,29 @@ const struct proposal_kind rules_proposals = {
 	.carry_out = carry_out_rules,
 };
 
-/* ---- limits ---- */
+/* ---- quotas ---- */
 
-static void carry_out_limit(const struct proposal *p)
+static void on_quota_changed(void *h, int err, const PGresult *rows, const char *message)
 {
-	const json_t *limit = json_object_get(p->terms, "away_limit");
-	char fen[24];
-
-	snprintf(fen, sizeof(fen), "%lld", json_integer_value(limit));
-	db_query(p->h->decisions, change_limit_sql, 3,
-		 (const char *const[]){ p->subject, json_is_integer(limit) ? fen : NULL,
-					p->reason },
-		 proposals_carried_out, NULL);
+	quota_watch_wake(h);
+	proposals_carried_out(NULL, err, rows, message);
 }
 
-const struct proposal_kind limit_proposals = {
-	.name = "limit",
+static void carry_out_quota(const struct proposal *p)
+{
+	char *terms = json_dumps(p->terms, JSON_COMPACT);
+
+	db_query(p->h->decisions, change_quota_sql, 2, (const char *const[]){ terms, p->reason },
+		 on_quota_changed, p->h);
+	free(terms);
+}
+
+const struct proposal_kind quota_proposals = {
+	.name = "quota",
 	.rights = RIGHT_STORES,
 	.actions = (const char *const[]){ "set", NULL },
-	.obstacle_sql =
-		"SELECT NULL FROM trib.store WHERE CASE store WHEN 0 THEN '' ELSE code END = $1",
-	.carry_out = carry_out_limit,
+	.obstacle_sql = "SELECT * FROM trib.quota_obstacle($4::jsonb)",
+	.carry_out = carry_out_quota,
 };
 
 /* ---- releases ---- */

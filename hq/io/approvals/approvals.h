@@ -1,4 +1,4 @@
-/* Defines the kinds of proposal for rules, limits, releases, balance adjustments, imports and enrolment.
+/* Defines the kinds of proposal for rules, quotas, releases, balance adjustments, imports and enrolment.
  *
  * While no second user has the right to approve, one user makes such a change directly. Once the
  * chain has dual approval, the same API call makes a proposal instead. proposals.h describes how an
@@ -12,8 +12,10 @@
  * as text or `parts`. */
 extern const struct proposal_kind rules_proposals;
 
-/* The subject is a store's code, or "" for the chain. Terms: `away_limit`, null for the default. */
-extern const struct proposal_kind limit_proposals;
+/* The subject names the quota and whose it is, such as "issued store 0101". Terms: `limit`, which
+ * is a number, "none" or "default"; `quota`, without which all quotas change; at most one of
+ * `store`, `user` and `scope`; and `until`, the last day of a temporary limit. */
+extern const struct proposal_kind quota_proposals;
 
 /* The subject is a store's code. Terms: `incarnation`, or else all incarnations up to
  * `last_life`. */

@@ -1,13 +1,6 @@
--- fragment: LIMIT_CHANGE
--- Sets the away limit of @subject, which is a store's code or '' for the chain, to @away_limit. Records @reason.
-SELECT jsonb_build_object('changed', count(
-	trib.set_quota('fetched', 'store', @subject, coalesce(@away_limit::text, 'default'), NULL, @reason)
-))
-FROM trib.store
-WHERE CASE store WHEN 0 THEN '' ELSE code END = @subject
-
--- name: change_limit(subject, away_limit, reason)
-{LIMIT_CHANGE}
+-- name: change_quota(terms, reason)
+-- Carries out a proposal about a quota, and returns the outcome.
+SELECT jsonb_build_object('changed', trib.change_quota(@terms::jsonb, @reason))
 
 -- name: published(version, proposal)
 -- The outcome of a proposal whose version of the rules exists already. Either HQ published it before a restart, or

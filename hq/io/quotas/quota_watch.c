@@ -26,7 +26,8 @@ static bool check(int err, const char *message)
 	struct log_value v;
 
 	if (err == ERR_INVALID) /* other code reports an unreachable database */
-		log_event(LOG_LEVEL_WARNING, "quota_watch_failed", "why=%s", log_quote(&v, message));
+		log_event(LOG_LEVEL_WARNING, "quota_watch_failed", "why=%s",
+			  log_quote(&v, message));
 	if (err != 0)
 		worker_fail(&worker, RETRY_S);
 	return err == 0;

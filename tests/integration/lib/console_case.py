@@ -35,9 +35,9 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1280, 800), (390, 800)
 FINANCE = ["Today", "Stores", "Day close", "Owed", "Settlement", "Exceptions", "Cards"]
-MENUS = {"finance": [*FINANCE, "Approvals"], "approver": [*FINANCE, "Offers", "Approvals"],
-         "auditor": [*FINANCE, "Offers", "Approvals"],
-         "author": ["Offers", "Approvals"], "support": ["Cards", "Approvals"], "region": FINANCE[:3]}
+MENUS = {"finance": [*FINANCE, "Quotas", "Approvals"], "approver": [*FINANCE, "Offers", "Quotas", "Approvals"],
+         "auditor": [*FINANCE, "Offers", "Quotas", "Approvals"],
+         "author": ["Offers", "Approvals"], "support": ["Cards", "Approvals"], "region": [*FINANCE[:3], "Quotas"]}
 GUIDES = pathlib.Path(TOP, "docs/pictures")
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v =>

@@ -46,7 +46,7 @@ def rules():
 @action("Look at stores and regions", "查看门店和区域")
 def _(_case):
     return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/lives",
-                                       "stores/0101/limit", "limits", "regions", "regions/1")]
+                                       "stores/0101/limit", "limits", "quotas", "regions", "regions/1")]
 
 
 @action("Read the stores' names", "查看门店名称")
@@ -83,6 +83,7 @@ def _(case):
 @action("Change a limit, release value", "修改限额、释放余额")
 def _(case):
     return [("POST limits", {"away_limit": 2000000, **WHY}), ("POST stores/0101/limit", {"by_default": True, **WHY}),
+            ("POST quotas", {"quota": "issued", "limit": "none", **WHY}),
             (f"POST stores/{case.closed}/release", WHY)]
 
 

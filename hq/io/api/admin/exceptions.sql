@@ -15,7 +15,7 @@ jsonb_build_object(
 		FROM trib.proposal p
 		WHERE p.kind = 'exception' AND p.subject = e.id::text AND p.state = 'waiting'
 	) THEN 'proposed' ELSE e.state END,
-	'reason', e.evidence->'reason',
+	'reason', CASE e.kind WHEN 'quota_exceeded' THEN e.evidence->'quota' ELSE e.evidence->'reason' END,
 	'behind', CASE WHEN e.state = 'open' THEN nullif(u.exception, e.id) END
 )
 

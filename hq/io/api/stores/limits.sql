@@ -1,5 +1,3 @@
--- include: hq/io/approvals/approvals.sql
-
 -- name: limits(store)
 -- columns: store_code, most, is_default, in_day, in_hour, own_most, own_in_day, points_most, points_in_day, needed
 -- A store's quotas `fetched`, `fetched_own` and `fetched_points`, and their use; if @store is '', those of all stores
@@ -22,7 +20,3 @@ SELECT s.code, q.most, q.subject IS DISTINCT FROM s.code, n.in_day, n.in_hour,
 FROM trib.store s, trib.away_now(s.store) n, trib.quota_in_force('fetched', 'store', s.code) q
 WHERE s.store > 0 AND (s.code = @store OR @store = '' AND s.state <> 'closed')
 ORDER BY s.code;
-
--- name: set_limit(subject, away_limit, reason)
--- Changes a limit at once, where no approval is needed.
-{LIMIT_CHANGE};

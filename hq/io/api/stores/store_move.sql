@@ -25,7 +25,7 @@ SET region = @region::int
 WHERE store IN (SELECT store FROM s);
 
 -- name: remove_store(store, reason)
--- Deletes a store that never had a host, with its enrolment codes, and records the removal.
+-- Deletes a store that never had a host, with its enrolment codes and its limits, and records the removal.
 WITH s AS (
 	DELETE FROM trib.store
 	WHERE code = @store AND store > 0
@@ -33,6 +33,9 @@ WITH s AS (
 ), c AS (
 	DELETE FROM trib.enroll_code
 	WHERE store IN (SELECT store FROM s)
+), q AS (
+	DELETE FROM trib.quota_setting
+	WHERE scope = 'store' AND subject IN (SELECT code FROM s)
 )
 INSERT INTO trib.removed_store (store, code, reason)
 SELECT store, code, @reason

@@ -1,0 +1,157 @@
+// The Quotas screen: each limit with today's use, for the chain or for one store, and the form that changes a limit.
+import { html } from '../libraries.js'
+import { t } from '../language.js'
+import { get, load, post } from '../api.js'
+import { DataTable } from '../parts/data-table.js'
+import { mistake, openForm } from '../parts/form.js'
+import { State } from '../parts/marks.js'
+import { allStores, storeName, withNames } from '../parts/names.js'
+import { notify } from '../parts/notify.js'
+import { Page } from '../parts/page.js'
+import { notifyProposed } from '../parts/proposal.js'
+import { inUnit, limitInWords, quotaName, quotaSubject, untilInWords } from '../parts/quota-words.js'
+import { go, route } from '../route.js'
+import { may } from '../session.js'
+
+const PERIODS = {
+  day: ['每天', 'a day'],
+  hour: ['每小时', 'an hour'],
+  ten_minutes: ['每十分钟', 'in ten minutes'],
+}
+const period = row => t(...(PERIODS[row.period] ?? [row.period, row.period]))
+
+/* "12.5" is 1250 fen. No floating point touches it. */
+function readAmount(text, unit) {
+  const decimals = unit === 'fen' ? 2 : 0
+  const [, before, after = ''] = /^(\d{1,12})(?:\.(\d+))?$/.exec(text) ?? []
+  if (before === undefined || after.length > decimals)
+    throw mistake(
+      '金额请写成 5000 或 12.50，积分和次数须为整数。',
+      'Write an amount as 5000 or 12.50, and points or times as a whole number.',
+    )
+  return Number(before + after.padEnd(decimals, '0'))
+}
+
+function fieldsOf(row) {
+  const only = () =>
+    row.scope === 'store'
+      ? t('只对这家门店（编号，可不填）', 'Only for this store (its number; optional)')
+      : t('只对这个用户（用户名，可不填）', 'Only for this user (the name; optional)')
+  return [
+    ...(row[row.scope] ? [] : [{ name: 'subject', label: only }]),
+    {
+      name: 'how',
+      label: () => t('改为', 'Change to'),
+      options: [
+        ['amount', () => t('下面填写的限额', 'the limit below')],
+        ['none', () => t('不限', 'no limit')],
+        ['default', () => t('默认值', 'the default')],
+      ],
+    },
+    { name: 'amount', label: () => (row.unit === 'fen' ? t('限额（元）', 'Limit, in yuan') : t('限额', 'Limit')) },
+    { name: 'until', label: () => t('最后一天（如 2027-01-31，可不填）', 'Last day (such as 2027-01-31; optional)') },
+  ]
+}
+
+const change = (row, reload) =>
+  openForm({
+    title: () => quotaName(row.quota),
+    effect: () =>
+      t(
+        `${quotaSubject(row)}现在的限额：${period(row)} ${limitInWords(row.limit, row.unit)}。` +
+          '如果填写了最后一天，到期后恢复原限额。启用双人审批时，须由另一个人批准。',
+        `The limit for ${quotaSubject(row)} is now: ${limitInWords(row.limit, row.unit)} ${period(row)}. ` +
+          'After a last day, the earlier limit applies again. With dual approval, a second user must approve.',
+      ),
+    fields: fieldsOf(row),
+    async submit({ subject, how, amount, until, reason }) {
+      const name = row[row.scope] || subject
+      if (how !== 'amount' && amount) throw mistake('请清空限额一栏。', 'Leave the limit empty for this choice.')
+      if (how === 'default' && until) throw mistake('请清空最后一天。', 'Leave the last day empty for the default.')
+      if (until && !/^\d{4}-\d\d-\d\d$/.test(until))
+        throw mistake('日期请写成 2027-01-31。', 'Write the day as 2027-01-31.')
+      const answer = await post('/quotas', {
+        quota: row.quota,
+        ...(name ? { [row.scope]: name } : { scope: row.scope }),
+        limit: how === 'amount' ? readAmount(amount, row.unit) : how,
+        until: until || undefined,
+        reason,
+      })
+      reload()
+      if (answer.subject) notifyProposed(answer)
+      else notify(t('已修改。', 'Changed.'))
+    },
+  })
+
+const Use = ({ of: row }) => {
+  const amount = inUnit(row.used, row.unit)
+  const isUsedUp = row.limit !== null && row.used > 0 && row.used >= row.limit
+  const who = row.scope === 'store' && row.used_by ? storeName(row.used_by) : row.used_by
+  return html`<span>
+    ${isUsedUp ? html`<${State} of="late" as=${amount} />` : amount}
+    ${who && html`<small>${who}</small>`}
+  </span>`
+}
+
+const columns = () => [
+  {
+    title: t('项目', 'Quota'),
+    kind: 'text',
+    value: row => quotaName(row.quota),
+    show: row => html`<span>${quotaName(row.quota)}<small>${quotaSubject(row)}</small></span>`,
+  },
+  {
+    title: t('限额', 'Limit'),
+    kind: 'count',
+    value: row => row.limit,
+    show: row =>
+      html`<span>${limitInWords(row.limit, row.unit)}<small>${period(row) + untilInWords(row.until)}</small></span>`,
+  },
+  { title: t('已用', 'Used'), kind: 'count', value: row => row.used, show: row => html`<${Use} of=${row} />` },
+  {
+    title: t('超出后', 'Beyond it'),
+    kind: 'text',
+    minor: true,
+    value: row => (row.beyond === 'alert' ? t('产生异常', 'An exception opens') : t('拒绝', 'Refused')),
+  },
+]
+
+const StoreChoice = ({ store }) => html`<select
+  class="choose"
+  aria-label=${t('门店', 'Store')}
+  onChange=${({ target }) => go('/quotas', target.value ? { store: target.value } : {})}
+>
+  <option value="">${t('所有门店', 'All stores')}</option>
+  ${allStores().map(code => html`<option value=${code} selected=${code === store}>${storeName(code)}</option>`)}
+</select>`
+
+const List = {
+  props: ['store'],
+  setup(props) {
+    const path = props.store ? '/quotas?store=' + encodeURIComponent(props.store) : '/quotas'
+    const state = load(options => withNames(get(path, options), options), { isCostly: !props.store })
+    const hint = () =>
+      (props.store
+        ? ''
+        : t('对于统一限额，“已用”显示的是最高用量。', 'For a limit of all stores or users, the highest use is shown. ')) +
+      (may('propose') ? t('点击一行即可修改。', 'Choose a row to change it.') : '')
+
+    return () =>
+      html`<${Page} title=${t('限额', 'Quotas')} of=${state}>
+        ${{
+          actions: () => html`<${StoreChoice} store=${props.store} />`,
+          default: ({ items }) => html`<section class="card quotas">
+            <p class="hint">${hint()}</p>
+            <${DataTable}
+              id=${row => [row.quota, row.scope, row[row.scope]].join(' ')}
+              rows=${items}
+              columns=${columns()}
+              open=${may('propose') ? row => change(row, state.reload) : null}
+            />
+          </section>`,
+        }}
+      <//>`
+  },
+}
+
+export const Quotas = () => html`<${List} key=${route.query.store ?? ''} store=${route.query.store} />`

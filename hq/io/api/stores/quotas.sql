@@ -1,0 +1,77 @@
+-- include: hq/io/db/fragments.sql
+
+-- name: list_quotas(quota, store, user)
+-- columns: answer, error
+-- The answer to `GET /v1/quotas`. Without a filter it has the chain's limit of each quota, with the highest use under
+-- that limit, and the limits of single stores and users. With a filter it has each store or user that matches. A user
+-- who sees only some regions gets no quotas of users. There is no row if the caller sees no such store.
+WITH quotas AS (
+	SELECT *
+	FROM trib.quota
+	WHERE quota = coalesce(@quota::text, quota) AND (scope = 'store' OR trib.sees_chain())
+		AND (@store::text IS NULL OR scope = 'store') AND (@user::text IS NULL OR scope = 'user')
+), subjects AS (
+	SELECT 'store' AS scope, code AS subject, store AS node
+	FROM trib.store
+	WHERE store > 0 AND (code = @store OR @store IS NULL AND state <> 'closed')
+	UNION ALL
+	-- This connection may not read the table of users.
+	SELECT 'user', subject, NULL
+	FROM (
+		SELECT subject FROM trib.quota_use WHERE scope = 'user' AND at > now() - interval '1 day'
+		UNION
+		SELECT subject FROM trib.quota_setting WHERE scope = 'user' AND subject <> ''
+		UNION
+		SELECT @user
+	) u
+	WHERE subject = coalesce(@user, subject)
+), of_subjects AS MATERIALIZED (
+	SELECT q.quota, q.scope, s.subject, f.subject AS set_for, f.most, f.until,
+		trib.quota_used(q.quota, q.scope, s.subject, s.node) AS used, NULL::text AS used_by
+	FROM quotas q
+	JOIN subjects s ON s.scope = q.scope,
+		trib.quota_in_force(q.quota, q.scope, s.subject) f
+), highest AS (
+	SELECT DISTINCT ON (quota, scope) quota, scope, subject, used
+	FROM of_subjects
+	WHERE set_for IS DISTINCT FROM subject
+	ORDER BY quota, scope, used DESC, subject
+), shown AS (
+	SELECT q.quota, q.scope, '' AS subject, f.subject AS set_for, f.most, f.until,
+		CASE WHEN h.subject IS NULL THEN trib.quota_used(q.quota, q.scope, '', -1) ELSE h.used END AS used,
+		CASE WHEN h.used > 0 THEN h.subject END AS used_by
+	FROM quotas q
+	LEFT JOIN highest h ON h.quota = q.quota AND h.scope = q.scope,
+		trib.quota_in_force(q.quota, q.scope, '') f
+	WHERE @store IS NULL AND @user IS NULL
+	UNION ALL
+	SELECT *
+	FROM of_subjects
+	WHERE set_for = subject OR coalesce(@quota, @store, @user) IS NOT NULL
+)
+SELECT json_build_object(
+	'as_of', trib.rfc3339(now()),
+	'items', (
+		SELECT coalesce(json_agg(
+			jsonb_build_object('limit', s.most, 'used', s.used) || jsonb_strip_nulls(jsonb_build_object(
+				'quota', q.quota, 'scope', q.scope, q.scope, nullif(s.subject, ''),
+				'unit', q.unit, 'period', q.period, 'beyond', q.beyond,
+				'set_for', CASE s.set_for
+					WHEN '' THEN 'chain'
+					WHEN s.subject THEN q.scope
+					ELSE 'default'
+				END,
+				'until', s.until, 'used_by', s.used_by
+			)) ORDER BY q.position, s.subject
+		), '[]')
+		FROM shown s
+		JOIN quotas q ON q.quota = s.quota AND q.scope = s.scope
+	)
+), CASE WHEN NOT EXISTS (SELECT FROM quotas) THEN 'no_such_quota' END
+WHERE @store IS NULL OR EXISTS (SELECT FROM subjects WHERE scope = 'store');
+
+-- name: set_quota(terms, reason)
+-- columns: obstacle, changed
+-- Changes a quota at once, where no approval is needed. There is no row if there is no such store or user.
+SELECT obstacle, CASE WHEN obstacle IS NULL THEN trib.change_quota(@terms::jsonb, @reason) END
+FROM trib.quota_obstacle(@terms::jsonb) obstacle, {DURABLY};
