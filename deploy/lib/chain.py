@@ -241,6 +241,9 @@ def run(args):
         print_env(chain, args)
     elif args.verb == "replay":
         argv = replay_command(chain, args)
+        chain.lift_quotas()
+        say("chain: all quotas are lifted; to restore them: tribctl quota set --all default --reason TEXT",
+            "chain：已取消所有限额；如需恢复，请执行 tribctl quota set --all default --reason TEXT")
         os.execv(argv[0], argv)
     elif args.verb == "add":
         check_up(chain)

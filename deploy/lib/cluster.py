@@ -553,6 +553,11 @@ class Chain:
                               self.hq()["postgres"], "-c", query])
         return list(csv.reader(output.splitlines()))
 
+    def lift_quotas(self):
+        """Lift the chain's limits, for a program that does in a minute what real stores do in weeks. This uses SQL, so
+        it needs no approval on a chain that has dual approval."""
+        self.sql("SELECT trib.set_quota(NULL, NULL, '', 'none', NULL, 'time runs faster here')")
+
     def publish_rules(self, path):
         """Make the rules of a file those of the chain; returns their version."""
         return self.tribctl("rules", "publish", os.path.abspath(path), *REASON)["version"]

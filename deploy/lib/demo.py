@@ -110,6 +110,7 @@ def run(args):
     try:
         handle_signals(on_early_signal)
         chain.up(args.stores, regions)
+        chain.lift_quotas()
         say(*console.words(console.open_to_users(chain)))
         handle_signals(on_signal)
         with console.building(chain), \

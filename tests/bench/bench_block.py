@@ -55,6 +55,7 @@ def run(programs, _directory, quick):
     harness = load_harness(programs)
     rules = {"name": "keep", "account_types": [{"name": "default", "offline_keep_away": 10000}]}
     with harness.Chain(stores=12, regions=3) as chain:
+        chain.lift_quotas()
         version = harness.http(f"{chain.hq()['url']}/v1/rules", "POST", chain.hq()["token"],
                                {"rules": rules, "reason": "bench"})[2]["version"]
         harness.wait_until(lambda: all(chain.health(host)["rules_version"] == version for host in chain.stores()))

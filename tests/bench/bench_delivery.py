@@ -83,6 +83,7 @@ def run(programs, directory, quick):
     result = Result("delivery", f"rules on their way to {stores} stores", (
         "what", "seconds", "bytes a store", "own MB", "peak MB", "longest wait of a till"))
     with harness.Chain(stores=stores, regions=2) as chain:
+        chain.lift_quotas()
         for what, *shape in ((f"{n:,} prices", 10, n), ("one price changed", 10, n, "690", n // 2),
                              (f"5,000 rules, {2 * n:,} prices", 5000, 2 * n, "691")):
             say(f"delivery: {what}")

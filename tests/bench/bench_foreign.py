@@ -129,7 +129,7 @@ def run(programs, _, quick):
     result = Result("foreign", "one till after the other; milliseconds",
                     ("sales", "number", "p50", "p99"))
     with harness.Chain(stores=4, regions=2) as chain:
-        chain.lift_limit()
+        chain.lift_quotas()
         sales = Sales(chain, lambda code: tills.Lane(chain.store(code)["url"],
                                                      chain.store(code)["token"]))
         local = sales.sell(sales.cards(n, 10_000, at=sales.store))

@@ -85,7 +85,7 @@ def run(programs, directory, is_quick):
             def start(chain=chain):
                 return old_system.start(chain, "run", path, *old_system.REASON)
 
-            chain.lift_limit()
+            chain.lift_quotas()
             began, waits = time.monotonic(), {}
             mib = quietly(chain, start, waits) if name == "quiet" else with_kills(chain, start, cards)
             runs.row(name, time.monotonic() - began, mib, peak_mib(chain.process("hq").pid),

@@ -40,6 +40,7 @@ def run(programs, _, quick):
     result = Result("lag", "milliseconds from stored to booked",
                     ("entries", "a second", "p50", "p90", "p99", "longest"))
     with harness.Chain(stores=4, regions=2) as chain:
+        chain.lift_quotas()
         chain.sql("ALTER SYSTEM SET track_commit_timestamp = on")
         bench.run_quietly(os.path.join(bench.TOP, "deploy/postgres.sh"), "restart", chain.dir)
         path = os.path.join(chain.dir, "operations.csv")

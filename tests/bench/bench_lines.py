@@ -26,6 +26,7 @@ def run(programs, _, quick):
     result = Result("lines", "seconds; - is never, or not within 3 minutes",
                     ("line", "of the", "waiting", "all booked", "sales", "longest wait"))
     with harness.Chain(stores=4, regions=2) as chain:
+        chain.lift_quotas()
         for name, waiting, line in LINES:
             for where in ("store", "region"):
                 say(f"lines: {name}, {where}")

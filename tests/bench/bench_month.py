@@ -206,7 +206,6 @@ def run(programs, directory, quick):
         hq.start()
         finance, began = Finance(hq), time.perf_counter()
         relay.connect()
-        finance.run("store", "limit", "--set", 10**12, "--reason", "a month's grants come in a minute")
         rules = finance.run("rules", "publish", finance.file(json.dumps(RULES).encode()), "--reason", "bonuses")
         relay.pump(lambda: all(host.has_rules for host in relay.hosts.values()))
         trade = Trade(relay, rules["version"])
@@ -232,6 +231,6 @@ def run(programs, directory, quick):
                         f" gave just the {len(found)} expected findings. The settlement has {pairs:,} debts"
                         f" of {fen:,} fen, as the journal", ("what", "seconds", "MB at most"))
         result.row("generating and booking; memory of trib-hq", booking, finance.hq_megabytes)
-        for step in sorted(set(finance.seconds) - {"rules publish", "store limit", "channel set"}):
+        for step in sorted(set(finance.seconds) - {"rules publish", "channel set"}):
             result.row(f"all of tribctl {step}", finance.seconds[step], finance.megabytes[step])
         return [result, *([] if quick else time_screens(hq, finance.env["TRIB_TOKEN"], days))]

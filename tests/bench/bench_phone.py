@@ -21,7 +21,7 @@ def run(programs, _directory, quick):
     result = Result("phone", "ms for a search", ("percentile", "own store", "whole chain", "ratio"))
     phones = [f"1380013{n:04}" for n in range(100 if quick else 1000)]
     with load_harness(programs).Chain(stores=2, regions=2) as chain:
-        chain.restart_with(chain.hq(), "phone_searches_hour = 1000")
+        chain.lift_quotas()
         for n, phone in enumerate(phones):
             chain.till("0101", "POST", "/v1/cards", {"card_no": f"c{n}", "member": {"phone": phone}})
         chain.till("0201", "POST", "/v1/cards", {"card_no": "linked", "member": {"name": "linked"}})

@@ -64,6 +64,7 @@ def run(programs, directory, quick):
         "entries", "first sale", "first old refund", "whole history", "slowest sale meanwhile ms"))
     for entries in (1_000, 50_000 if quick else 1_000_000):
         with load_harness(programs).Chain(stores=1, regions=1) as chain:
+            chain.lift_quotas()
             fill(chain, programs, directory, entries)
             result.row(f"{entries:,}", *measure(chain))
     return [result]

@@ -80,6 +80,7 @@ def run(programs, directory, quick):
     stores = 12 if quick else 300
     load_harness(programs)
     with importlib.import_module("restore_case").BackedUpChain(stores, 6, online_wait_ms=10000) as chain:
+        chain.lift_quotas()
         trade(chain, directory, openings)
         dump = chain.dump()
         for turn in range(ROUNDS):

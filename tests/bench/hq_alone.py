@@ -32,6 +32,7 @@ class HqAlone:
             self.postgres = self._cluster("conninfo")
             run_quietly(self.program("ctl/tribctl"), "db", "migrate", "--postgres", self.postgres,
                         "--dir", os.path.join(bench.TOP, "migrations"))
+            self.sql("SELECT trib.set_quota(NULL, NULL, '', 'none', NULL, 'time runs faster here')")
             with open(os.path.join(self.dir, "hq.conf"), "w", encoding="ascii") as f:
                 f.write(f"[hq]\ndata_dir = {self.data}\npostgres = {self.postgres}\n"
                         "listen = tcp://127.0.0.1:0\nenroll_listen = tcp://127.0.0.1:0\n"

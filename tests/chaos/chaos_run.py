@@ -41,7 +41,7 @@ class ChaosRun:
     def __enter__(self):
         self.chain.__enter__()
         try:
-            self.chain.lift_limit()
+            self.chain.lift_quotas()
             self.start_tills()
         except BaseException:
             self.__exit__(*sys.exc_info())
