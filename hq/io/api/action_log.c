@@ -15,7 +15,7 @@
 #define KEY_MAX 64
 #define ID_MAX_DIGITS 8
 #define REQUEST_MAX_BYTES 1024
-#define ANSWER_PURPOSE "trib.answer.v1"
+#define PURPOSE_BYTES (USER_NAME_MAX + 32)
 
 static bool is_printable(char c)
 {
@@ -74,13 +74,22 @@ static void add_fingerprint(const struct http_request *req, const char *call, st
 	sqltext_add_hex(t, hash, sizeof(hash));
 }
 
-static void add_sealed(const struct hqd *h, const char *answer, size_t len, struct sqltext *t)
+/* An answer may contain a code, an invitation or a token. So each user's answers have a key of their own. Otherwise the
+ * database's owner could copy a colleague's answer into a row of their own, and have HQ replay it. */
+static const char *answer_purpose(const struct caller *c, char ret[PURPOSE_BYTES])
 {
+	snprintf(ret, PURPOSE_BYTES, "trib.answer.v2 %s", c->name);
+	return ret;
+}
+
+static void add_sealed(const struct caller *c, const char *answer, size_t len, struct sqltext *t)
+{
+	char purpose[PURPOSE_BYTES];
 	uint8_t *sealed = malloc(SEALING_EXTRA_BYTES + len);
 
 	if (sealed == NULL)
 		abort();
-	sealing_seal(&h->keys, ANSWER_PURPOSE, answer, len, sealed);
+	sealing_seal(&c->h->keys, answer_purpose(c, purpose), answer, len, sealed);
 	sqltext_add_hex(t, sealed, SEALING_EXTRA_BYTES + len);
 	free(sealed);
 }
@@ -89,17 +98,19 @@ static void replay(struct http_request *req, const struct action_result *earlier
 {
 	size_t len = strlen(earlier->answer) / 2;
 	uint8_t *sealed = malloc(len + 1);
+	const struct caller *c = api_caller(req);
+	char purpose[PURPOSE_BYTES];
 
 	if (sealed == NULL)
 		abort();
 	if (earlier->status / 100 == 2 && len > SEALING_EXTRA_BYTES &&
 	    sodium_hex2bin(sealed, len, earlier->answer, 2 * len, NULL, NULL, NULL) == 0 &&
-	    sealing_open(&api_caller(req)->h->keys, ANSWER_PURPOSE, sealed,
-			 len - SEALING_EXTRA_BYTES, sealed + SEALING_EXTRA_BYTES)) {
+	    sealing_open(&c->h->keys, answer_purpose(c, purpose), sealed, len - SEALING_EXTRA_BYTES,
+			 sealed + SEALING_EXTRA_BYTES)) {
 		http_reply_header(req, "Idempotent-Replayed", "true");
 		http_reply(req, earlier->status, (char *)sealed + SEALING_EXTRA_BYTES,
 			   len - SEALING_EXTRA_BYTES);
-	} else if (earlier->status / 100 == 2 && api_caller(req)->is_private) {
+	} else if (earlier->status / 100 == 2 && c->is_private) {
 		api_refuse(req, HQ_ERROR_ANSWER_NOT_KEPT);
 	} else {
 		api_refuse(req, HQ_ERROR_OUTCOME_UNKNOWN);
@@ -229,7 +240,7 @@ void action_log_end(const struct http_request *req, int status, const char *answ
 
 	snprintf(number, sizeof(number), "%d", status);
 	if (c->key != NULL && !c->is_private && status / 100 == 2)
-		add_sealed(c->h, answer, len, &sealed);
+		add_sealed(c, answer, len, &sealed);
 	add(req,
 	    (struct action){ .id = c->action,
 			     .who = c->name,

@@ -262,6 +262,15 @@ class Forgeries(ApprovalsCase):
         self.expect_exception(copy)
         self.assertEqual(self.principal(proposal), 1100)
 
+    def test_a_colleague_s_kept_answer_is_not_replayed_to_the_owner(self):
+        request, key = self.enrolment(), {"Idempotency-Key": "k"}
+        self.approve(self.expect(202, "zhao", *request))
+        self.expect(201, "zhao", *request, key)
+        wait_until(lambda: self.chain.sql("UPDATE trib.action_key SET who = 'qian'"
+                                          " WHERE key = 'k' AND answer IS NOT NULL RETURNING 1"))
+
+        self.expect("outcome_unknown", "qian", *request, key)
+
     def test_no_two_proposals_get_one_id(self):
         """Otherwise the owner could swap them between the approver's reading and approving."""
         first = self.expect(202, "zhao", *self.enrolment())
