@@ -6,6 +6,8 @@ import json
 import os
 import pathlib
 
+import pytest
+
 from harness import TOP, wait_until
 from hq_case import WHY, HqCase
 from old_system import write_csv
@@ -43,6 +45,11 @@ class OnlyApprover(HqCase):
         self.assertIn(answer["code"], answer["command"])
         self.assertEqual(self.tribctl("owner", "proposal", "list"), [])
 
+    def test_the_only_approver_approves_a_proposal_about_themselves(self):
+        proposal = self.expect(202, "admin", "POST users/owner/reset", WHY)
+
+        self.expect(200, "owner", f"POST proposals/{proposal['id']}/approve", {})
+
 
 class Codes(ApprovalsCase):
     def states(self, store):
@@ -61,6 +68,13 @@ class Codes(ApprovalsCase):
         self.assertEqual((again, first["action"], first["region"]), (first, "enroll_store", 1))
         self.assertEqual(self.codes(), codes)
         self.expect("not_found", "zhao", "GET stores/0666")
+
+    def test_a_user_does_not_approve_a_proposal_about_themselves_if_another_can(self):
+        proposal = self.expect(202, "admin", "POST users/qian/reset", WHY)
+
+        self.expect("own_proposal", "qian", f"POST proposals/{proposal['id']}/approve", {})
+
+        self.withdraw({**proposal, "by": "admin"})
 
     def test_a_permit_gives_one_code_even_to_racing_requests_and_no_proposal_has_it(self):
         request = self.enrolment()
@@ -294,6 +308,23 @@ class Forgeries(ApprovalsCase):
 
         self.assertEqual([self.principal(p) for p in (waiting, approved)], [1100, 1100])
         self.expect("proposal_forged", "qian", f"POST proposals/{later['id']}/approve", {})
+
+
+@pytest.mark.slow(seconds=15)
+class UnverifiedBooks(ApprovalsCase):
+    def test_only_proposals_about_users_are_approved_and_all_can_be_rejected(self):
+        enrolment = self.expect(202, "zhao", *self.enrolment())
+        for node in (self.chain.relay(1), self.chain.relay(2), self.chain.hq()):
+            self.chain.kill(node)
+        self.chain.sql("UPDATE trib.chain SET witness = 'restored'")
+        self.chain.start(self.chain.hq())
+        user = ("admin", "POST users", {"name": "wu", "role": "auditor"})
+
+        self.approve(self.expect(202, *user))
+
+        self.assertIn("invitation", self.expect(201, *user))
+        self.expect("books_in_doubt", "qian", f"POST proposals/{enrolment['id']}/approve", {})
+        self.withdraw(enrolment)
 
 
 class WhatApproversSee(ApprovalsCase):
