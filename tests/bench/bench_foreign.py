@@ -86,14 +86,17 @@ class Sales:
                 raise BenchError(f"{card}: {answer}")
         return took
 
-    def open(self, n):
-        """Open n new cards, for each of which the store asks HQ. Returns the milliseconds of each."""
-        took = []
-        for i in range(n):
+    def open_beside(self, cards):
+        """Look up each of these cards, and open a new one after it. Each pair begins when the last opening is booked,
+        as at a real till, so that neither call waits for that booking. Returns the milliseconds of both kinds."""
+        looked_up, opened, store = [], [], self.chain.store("0102")
+        for card, account in cards:
+            looked_up += self.look_up([(card, account)])
             began = time.perf_counter()
-            self.done(self.store, "/v1/cards", {"card_no": f"N{i:06}"})
-            took.append((time.perf_counter() - began) * 1e3)
-        return took
+            self.done(self.store, "/v1/cards", {"card_no": f"N{card}"})
+            opened.append((time.perf_counter() - began) * 1e3)
+            wait_until(lambda: len({self.chain.health(store)["seq"][stage] for stage in ("stored", "booked")}) == 1, 60)
+        return looked_up, opened
 
 
 def write_backlog(chain, programs, n):
@@ -134,7 +137,7 @@ def run(programs, _, quick):
                                                      chain.store(code)["token"]))
         local = sales.sell(sales.cards(n, 10_000, at=sales.store))
         there = sales.look_up(sales.cards(n, 10_000))
-        opened = sales.open(n // 2)  # fewer than a store may ask for in a burst (N6)
+        beside, opened = sales.open_beside(sales.cards(min(n, 200), 10_000))
         pool = sales.sell(sales.cards(n, KEEP + 10_000))
         store = sales.sell(sales.cards(n, 10_000))
         more = sales.cards(2 * n, KEEP + 10_000)
@@ -142,8 +145,8 @@ def run(programs, _, quick):
         write_backlog(chain, programs, 2000 if quick else 60_000)
         busy = sales.sell(more, until=chain.is_booked)
     for name, took in (("local", local), ("there and back: a look-up", there),
-                       ("opening a card", opened), ("out of the pool", pool),
-                       ("out of another store", store),
+                       ("a look-up between openings", beside), ("opening a card", opened),
+                       ("out of the pool", pool), ("out of another store", store),
                        ("out of the pool, while HQ ingests", busy)):
         result.row(name, len(took), median(took), p99(took))
     extra = max(0, median(there))
@@ -151,6 +154,6 @@ def run(programs, _, quick):
                   (median(pool) - extra) / median(local), " times", 3, 3)
     result.target("out of another store, less two round trips, beside local",
                   (median(store) - 2 * extra) / median(local), " times", 3, 3)
-    result.target("opening a card, beside a look-up", median(opened) / median(there), " times", 2, 2)
+    result.target("opening a card, beside a look-up", median(opened) / median(beside), " times", 2, 2)
     result.target("p99 while HQ ingests beside idle", p99(busy) / p99(pool), " times", 3, 3)
     return [result]
