@@ -20,3 +20,7 @@ WHERE (a.store, a.minute, a.incarnation) = (own.holder & 1048575, own.minute, (o
 CREATE INDEX ON trib.away_lot (holder, minute);
 
 DROP FUNCTION IF EXISTS trib.away_now(integer);
+
+-- The field of the same name in the message. The messages of an older trib-hq lack it, and count as verified.
+ALTER TABLE trib.down_log ADD is_time_verified boolean NOT NULL DEFAULT true;
+CREATE INDEX ON trib.down_log (store, incarnation, seq) WHERE is_time_verified;

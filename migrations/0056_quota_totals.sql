@@ -1,4 +1,4 @@
--- schema: 7e6a5bd5760aa0c0400027bd778d0760904b3469c61779aed9e2499bfc96c3f9
+-- schema: fdf574d1c4d392563e61eeddf80a34a5110dabc8a744fd9cd6f3030223f59241
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

@@ -281,8 +281,7 @@ $$;
 -- received. The entries cover the down log up to `covered`, and are dated `ms` or later. The message's time is the
 -- earlier of the database's and of trib-hq's (field 4). A message that lies in the future proves nothing.
 --
--- It takes the newest message whose time was verified (field 5, which an older trib-hq did not write). It looks at 100
--- messages at most, because ingest waits for it.
+-- It takes the newest message whose time was verified, however many others follow it: a host can cause any number.
 CREATE OR REPLACE FUNCTION trib.check_date(node bigint, life bigint, covered bigint, ms bigint)
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -290,17 +289,11 @@ BEGIN
 	PERFORM trib.refuse('it is dated more than a day before a message that its box had got')
 	FROM trib.incarnation i
 	CROSS JOIN LATERAL (
-		SELECT recent.at, recent.bytes
-		FROM (
-			SELECT l.seq, l.at, l.bytes
-			FROM trib.down_log l
-			WHERE l.store = i.store AND l.incarnation = i.incarnation
-				AND l.seq <= greatest(covered, i.covered_seq)
-			ORDER BY l.seq DESC
-			LIMIT 100
-		) recent
-		WHERE trib.field_of(recent.bytes, 5) IS DISTINCT FROM '\x00'
-		ORDER BY recent.seq DESC
+		SELECT l.at, l.bytes
+		FROM trib.down_log l
+		WHERE l.store = i.store AND l.incarnation = i.incarnation AND l.is_time_verified
+			AND l.seq <= greatest(covered, i.covered_seq)
+		ORDER BY l.seq DESC
 		LIMIT 1
 	) m
 	WHERE i.store = node

@@ -8,10 +8,10 @@
 #include "hq/core/clock_vote.h"
 #include "hq/io/clock.h"
 
-/* If only the "last seen" time has changed, it is written at most this often, because ingest
- * updates the same rows. */
 #define CLOCK_SETTLES_MS 60000 /* a store gets a heartbeat sooner, or connects anew */
 #define CLOCK_SLEWS_MS 2000 /* a larger difference means that the clock was set */
+/* If only the "last seen" time has changed, it is written at most this often, because ingest
+ * updates the same rows. */
 #define SEEN_INTERVAL_MS 10000
 #define ONLINE_MS 30000
 #define RELAY_OVERDUE_MS 7000 /* a relay sends a heartbeat every 5 s */

@@ -74,6 +74,7 @@ static void add_row(const struct hqd *h, struct down_rows *r, struct position *a
 	add_bytes(r, m, x);
 	sqltext_item_bytes(&r->head, at->head, HEAD_BYTES);
 	sqltext_item_bytes(&r->signed_head, x->signed_head, x->signed_len);
+	sqltext_item_int(&r->is_time_verified, !m->has_is_time_verified || m->is_time_verified);
 }
 
 int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32_t incarnation,
@@ -108,15 +109,15 @@ int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32
 
 void down_rows_statement(struct down_rows *r, struct book_statement *ret)
 {
-	struct sqltext *arrays[] = { &r->store, &r->incarnation, &r->seq, &r->bytes,
-				     &r->head,  &r->signed_head, &r->part };
+	struct sqltext *arrays[] = { &r->store, &r->incarnation, &r->seq,  &r->bytes,
+				     &r->head,  &r->signed_head, &r->part, &r->is_time_verified };
 
 	*ret = (struct book_statement){
 		.sql = append_messages_sql,
-		.n_params = 7,
+		.n_params = 8,
 		.want_rows = -1,
 	};
-	for (int i = 0; i < 7; i++) {
+	for (int i = 0; i < ret->n_params; i++) {
 		sqltext_array_end(arrays[i]);
 		ret->values[i] = arrays[i]->data;
 	}
@@ -131,6 +132,7 @@ void down_rows_finish(struct down_rows *r)
 	sqltext_finish(&r->head);
 	sqltext_finish(&r->signed_head);
 	sqltext_finish(&r->part);
+	sqltext_finish(&r->is_time_verified);
 }
 
 Trib__V1__DownMessage *down_message_copy(const Trib__V1__DownMessage *m)

@@ -13,7 +13,7 @@
 
 /* Arrays of one INSERT into trib.down_log; zero is empty. */
 struct down_rows {
-	struct sqltext store, incarnation, seq, bytes, head, signed_head, part;
+	struct sqltext store, incarnation, seq, bytes, head, signed_head, part, is_time_verified;
 };
 
 /* A message that was just added, so that it can be sent without reading it from the database. */

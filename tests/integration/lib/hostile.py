@@ -37,7 +37,7 @@ class FakeRelay:
                               zmq.utils.z85.encode(hq_curve), curve)
         hello = messages().HelloPayload(chain=self.chain_id, region=region,
                                         protocol_min=PROTOCOL, protocol_max=PROTOCOL,
-                                        software="fake", clock_ms=NOW_MS)
+                                        software="fake", clock_ms=int(time.time() * 1000))
         self.hq.send(envelope(hello=messages().Hello(
             hello=self.sign_key.sign("trib.hello.v1", hello), certificate=certificate,
             window_bytes=64 << 20)))
