@@ -16,8 +16,10 @@ FROM (
 ) own
 WHERE (a.store, a.minute, a.incarnation) = (own.holder & 1048575, own.minute, (own.holder >> 20) + 1);
 
--- For trib.fetched_evidence(), which runs in the transaction of a grant.
-CREATE INDEX ON trib.away_lot (holder, minute);
+-- For trib.fetched_evidence(), which runs in the transaction of a grant. The index has only other issuers' lots.
+-- Without that condition the planner would prefer it to the primary key, and each return would read a minute's grants.
+CREATE INDEX away_lot_fetched ON trib.away_lot (holder, minute)
+WHERE ((lot >> 42) & 1048575)::integer <> holder & 1048575;
 
 DROP FUNCTION IF EXISTS trib.away_now(integer);
 

@@ -1,4 +1,4 @@
--- schema: 584dba360e1adedc9b6ca5ac98702ca61adaf8e7f4f598e681f13da486e1b389
+-- schema: c8f6469fd4eb9a03fd2e1f031a41db31287356ab0e80c6a2400eef88b33d4bca
 -- What HQ needs to verify a user's row (IC14). `trib-hq` signs the existing rows at its first start.
 ALTER TABLE trib.person
 	ADD version bigint NOT NULL DEFAULT 0,       -- rises with each change of the row

@@ -1,4 +1,4 @@
--- schema: fdf574d1c4d392563e61eeddf80a34a5110dabc8a744fd9cd6f3030223f59241
+-- schema: b08ce35619b784c392a753430ce57c471a637942b1894ea4774fda234b3cf861
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

@@ -80,7 +80,8 @@ CREATE OR REPLACE FUNCTION trib.fetched_evidence(node integer) RETURNS jsonb LAN
 		JOIN trib.away_lot l ON l.holder = trib.holder_of(i.store, i.incarnation)
 		WHERE i.store = node AND i.state <> 'revoked'
 			AND l.minute BETWEEN now() - interval '1441 minutes' AND now() + interval '1 hour'
-			AND l.fen > 0 AND trib.away_quota(l.lot, l.holder) = 'fetched'
+			AND l.fen > 0 AND l.lot > 0
+			AND trib.lot_issuer(l.lot) <> trib.store_of(l.holder) -- the condition of away_lot_fetched
 		GROUP BY 1
 		ORDER BY 2 DESC, 1
 		LIMIT 5

@@ -137,6 +137,17 @@ class Fetched(IncarnationsCase):
             evidence = self.evidence(kind)
             self.assertEqual((evidence["granted"], evidence["issuers"]), (500000, issuers))
 
+    def test_only_the_list_of_issuers_reads_all_grants_of_a_store(self):
+        """Ingest counts each return, so it must find the grant by its key."""
+        grant = "'{1}', ARRAY[md5('card')::uuid], ARRAY[2::bigint << 42], '{1}'"
+        scans = "SELECT 'scans', pg_stat_get_xact_numscans('trib.away_lot_fetched'::regclass) > 0"
+
+        rows = self.chain.sql(f"BEGIN; SET LOCAL enable_seqscan = off; SELECT trib.count_away({grant});"
+                              f" SELECT trib.count_back({grant}); {scans};"
+                              f" SELECT trib.fetched_evidence(1); {scans}; ROLLBACK")
+
+        self.assertEqual([row[1] for row in rows if "scans" in row], ["f", "t"])
+
     def test_the_receipts_of_other_stores_have_a_quota(self):
         card = self.card(self.other, 1000)
         first, second = (self.sell(self.other, card, 10) for _ in range(2))
