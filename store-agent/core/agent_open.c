@@ -25,12 +25,14 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 	uint8_t id[ACCOUNT_ID_BYTES];
 	Trib__V1__AccountOpened *body;
 
-	if (l->has_card)
-		return CODE_CARD_EXISTS;
+	/* The type comes first. Otherwise a wrong one would show whether the number is in use,
+	 * without a miss and without an entry. */
 	if (!is_account_type(t->rules, type) || strlen(type) >= ACCOUNT_TYPE_MAX) {
 		agent_refuse_value(out, c, "account_type", "the rules have no such account type");
 		return CODE_BAD_VALUE;
 	}
+	if (l->has_card)
+		return CODE_CARD_EXISTS;
 	account_id(a->id.account_key, c->card_no, card_len, id);
 	if (agent_want_opening(a, c, id, out))
 		return CODE_CARD_EXISTS; /* not the answer: the command is judged again */

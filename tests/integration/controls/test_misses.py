@@ -50,6 +50,13 @@ class Alone(Numbered, Case):
         self.assertEqual(self.post("cards", card_no="new"), 201)
         self.assertEqual(self.sell("x1", self.store.token), 404)
 
+    def test_an_opening_that_cannot_succeed_does_not_show_whether_the_number_is_in_use(self):
+        self.post("cards", card_no="used")
+
+        answers = [self.post("cards", card_no=card, account_type="none") for card in ("used", "unused")]
+
+        self.assertEqual(answers, [400, 400])
+
     def test_searches_that_find_somebody_cost_nothing(self):
         self.post("cards", card_no="member", member={"phone": "13800139876"})
 
