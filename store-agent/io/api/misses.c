@@ -105,12 +105,11 @@ static bool is_unknown(struct store *s, const char *card_no)
 bool misses_refuse_command(struct store *s, struct http_request *http,
 			   const struct agent_command *c)
 {
-	bool is_merge = c->verb == AGENT_VERB_CHANGE_CARD &&
-			c->card.action == TRIB__V1__CARD_ACTION__CARD_MERGE;
+	const char *other = c->verb == AGENT_VERB_CHANGE_CARD ? c->card.other_card_no : NULL;
 
 	if (c->verb == AGENT_VERB_OPEN_CARD || wait_ms_of(s, c->lane) == 0)
 		return false;
-	return (is_unknown(s, c->card_no) || (is_merge && is_unknown(s, c->card.other_card_no))) &&
+	return (is_unknown(s, c->card_no) || is_unknown(s, other)) &&
 	       misses_refuse(s, http, c->lane);
 }
 
@@ -122,6 +121,18 @@ void misses_count(struct store *s, uint32_t lane)
 		rate_count(b, rate_of(s), clock_monotonic_ms());
 }
 
+/* HQ answers card_exists before it asks for the customer's proof. So any other refusal of a link or
+ * a replacement can show that nobody has the new number. */
+static bool is_new_card_refused(const struct agent_answer *x)
+{
+	const struct agent_command *c = x->command;
+
+	return c->verb == AGENT_VERB_CHANGE_CARD && x->code != CODE_OK &&
+	       x->code != CODE_CARD_EXISTS &&
+	       (c->card.action == TRIB__V1__CARD_ACTION__CARD_LINK ||
+		c->card.action == TRIB__V1__CARD_ACTION__CARD_REPLACE);
+}
+
 void misses_count_answer(struct store *s, const struct agent_answer *x)
 {
 	const struct agent_command *c = x->command;
@@ -129,6 +140,7 @@ void misses_count_answer(struct store *s, const struct agent_answer *x)
 	bool is_unanswered = c->verb == AGENT_VERB_SALE && x->code == CODE_INSUFFICIENT_HERE &&
 			     !s->api->requests.loaded->core.has_account;
 
-	if (x->code == CODE_UNKNOWN_CARD || is_unanswered || x->payout == AGENT_PAYOUT_OTHER_CARD)
+	if (x->code == CODE_UNKNOWN_CARD || is_unanswered || x->payout == AGENT_PAYOUT_OTHER_CARD ||
+	    is_new_card_refused(x))
 		misses_count(s, c->lane);
 }

@@ -97,6 +97,29 @@ class InAChain(unittest.TestCase):
         alert, = wait_until(lambda: self.alerts("0102"))
         self.assertEqual((alert["quota"], alert["store"], alert["lane"], alert["limit"]), ("misses", "0102", 1, 2))
 
+    def test_refused_links_and_replacements_are_misses(self):
+        """Either would get card_exists for a number that the chain knows."""
+        host = self.chain.add_store("0104", 1)
+        self.chain.till("0104", "POST", "/v1/cards", {"card_no": "7010", "pin": "482913"})
+        self.chain.wait_booked()
+        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+
+        answers = [self.chain.till("0104", "POST", f"/v1/cards/{action}", {
+            "order_no": f"C{n}", "card_no": "7010", "new_card_no": f"x{n}", "pin": "000000"})
+            for n, action in enumerate(("link", "replace", "link"))]
+
+        self.assertEqual([answer["error"]["code"] for _, _, answer in answers],
+                         ["pin_wrong", "pin_wrong", "rate_limited"])
+
+    def test_digits_that_would_find_somebody_are_refused_too(self):
+        host = self.chain.add_store("0105", 1)
+        self.chain.till("0105", "POST", "/v1/cards", {"card_no": "7020", "member": {"phone": "13800139876"}})
+        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+
+        self.use_up("0105")
+
+        self.assertEqual(self.search("0105", phone_last4="9876")[0], 429)
+
     def test_other_stores_cards_are_no_misses_and_lifting_the_quota_reaches_the_store(self):
         host = self.chain.add_store("0103", 1)
         cards = [f"700{n}" for n in range(4)]
