@@ -12,6 +12,7 @@ CREATE TABLE trib.stored_revocation (
 	store integer NOT NULL,
 	incarnation integer NOT NULL,
 	means_newest boolean NOT NULL, -- the user named no incarnation, and a recovery may bring back a newer one
+	stored_ms bigint NOT NULL, -- by the clock of trib-hq, which also dates certificates
 	booked_seq bigint NOT NULL, -- of `incarnation`, when the row was stored
 	reason text NOT NULL,
 	PRIMARY KEY (store, incarnation, means_newest)

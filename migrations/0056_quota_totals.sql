@@ -1,4 +1,4 @@
--- schema: b08ce35619b784c392a753430ce57c471a637942b1894ea4774fda234b3cf861
+-- schema: fec47e4ed53e3737180d38178f9ea4c4bc178d77024c5d7e9192affc5acb841c
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

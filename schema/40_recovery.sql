@@ -247,13 +247,20 @@ BEGIN
 END
 $$;
 
--- The stored revocations, each with the incarnation that it means now.
+-- The stored revocations, each with the incarnation that it means now. A backup may bring a row back after HQ has
+-- carried it out, so a row never means a host that was enrolled after the user's command.
 CREATE OR REPLACE VIEW trib.revocation_target AS
 	SELECT r.store, r.incarnation, r.means_newest, r.booked_seq, r.reason,
-		CASE
-			WHEN r.means_newest THEN (SELECT max(incarnation) FROM trib.incarnation WHERE store = r.store)
-			ELSE r.incarnation
-		END AS target
+		greatest(
+			r.incarnation,
+			(
+				SELECT max(i.incarnation)
+				FROM trib.incarnation i
+				WHERE r.means_newest
+					AND i.store = r.store
+					AND trib.issued_ms(i.certificate) <= r.stored_ms
+			)
+		) AS target
 	FROM trib.stored_revocation r;
 
 -- Deletes the stored revocations of an incarnation, in the transaction that is about to revoke it. Opens the exception

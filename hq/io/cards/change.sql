@@ -40,7 +40,10 @@ LATERAL (
 ORDER BY q.n
 
 -- name: store_block(card, user, reason)
--- Queues a user's block of a card, unless one is queued already. Only a store's block has a holder.
-INSERT INTO trib.card_due (what, account, by, reason)
-SELECT 'block', @card::uuid, @user::text, @reason::text
-WHERE NOT EXISTS (SELECT FROM trib.card_due WHERE what = 'block' AND account = @card::uuid AND holder IS NULL)
+-- Queues a user's block of a card, in place of one that is queued already. Only a store's block has a holder. A backup
+-- may bring the row back after HQ has carried it out. HQ then finds `request` among the recovered decisions.
+WITH replaced AS (
+	DELETE FROM trib.card_due WHERE what = 'block' AND account = @card::uuid AND holder IS NULL
+)
+INSERT INTO trib.card_due (what, account, request, by, reason)
+VALUES ('block', @card::uuid, 'stored ' || gen_random_uuid(), @user::text, @reason::text)

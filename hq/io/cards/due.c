@@ -57,7 +57,7 @@ static void begin(const struct row *r, struct card_batch *b, Trib__V1__Decision 
 	d->request = text_of(r, REQUEST);
 	d->by = text_of(r, BY);
 	d->reason = text_of(r, REASON);
-	d->has_store = d->request != NULL;
+	d->has_store = d->request != NULL && text_of(r, HOLDER) != NULL;
 	d->store = holder_node((int32_t)pg_int(r->rows, r->at, HOLDER));
 }
 

@@ -45,7 +45,7 @@ void incarnations_add_close(const struct fence *f, struct own_entries *own, stru
 /* ---- revocations.c ---- */
 
 /* Store the revocation f, because HQ may not decide now (MD7). If means_newest, HQ will revoke the
- * incarnation that is the store's newest by then, since a restore may have lost newer ones. Borrows
+ * store's newest incarnation that was enrolled before now, which a restore may have lost. Borrows
  * f's reason until done(), which is called as book_op.done is. */
 void incarnations_store_revocation(struct hqd *h, const struct fence *f, bool means_newest,
 				   void (*done)(void *ctx, int err, const char *message),

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "hq/io/clock.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/streams.h"
 #include "hq/io/incarnations/revocations.sql.h"
@@ -18,7 +19,7 @@
 struct storing {
 	struct book_op op;
 	struct hqd *h;
-	char store[16], incarnation[16];
+	char store[16], incarnation[16], now_ms[24];
 	void (*done)(void *ctx, int err, const char *message);
 	void *ctx;
 };
@@ -46,10 +47,12 @@ void incarnations_store_revocation(struct hqd *h, const struct fence *f, bool me
 			       .ctx = ctx };
 	snprintf(x->store, sizeof(x->store), "%d", f->incarnation->node);
 	snprintf(x->incarnation, sizeof(x->incarnation), "%u", f->incarnation->incarnation);
+	snprintf(x->now_ms, sizeof(x->now_ms), "%lld", (long long)hq_wall_ms());
 	x->op.statements[0] = (struct book_statement){
 		.sql = store_revocation_sql,
-		.n_params = 4,
-		.values = { x->store, x->incarnation, means_newest ? "t" : "f", f->reason },
+		.n_params = 5,
+		.values = { x->store, x->incarnation, means_newest ? "t" : "f", x->now_ms,
+			    f->reason },
 		.want_rows = -1,
 	};
 	book_submit(h->book, &x->op);

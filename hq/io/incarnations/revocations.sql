@@ -1,10 +1,11 @@
--- name: store_revocation(store, incarnation, means_newest, reason)
--- A repeated command changes nothing.
-INSERT INTO trib.stored_revocation (store, incarnation, means_newest, booked_seq, reason)
-SELECT i.store, i.incarnation, @means_newest::bool, i.booked_seq, @reason::text
+-- name: store_revocation(store, incarnation, means_newest, now_ms, reason)
+-- A repeated command changes only the time.
+INSERT INTO trib.stored_revocation AS r (store, incarnation, means_newest, stored_ms, booked_seq, reason)
+SELECT i.store, i.incarnation, @means_newest::bool, @now_ms::int8, i.booked_seq, @reason::text
 FROM trib.incarnation i
 WHERE i.store = @store::int4 AND i.incarnation = @incarnation::int4
-ON CONFLICT DO NOTHING
+ON CONFLICT (store, incarnation, means_newest) DO UPDATE
+SET stored_ms = greatest(r.stored_ms, excluded.stored_ms)
 
 -- name: next_revocation
 -- columns: store, target, reason

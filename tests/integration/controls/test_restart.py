@@ -18,6 +18,7 @@ from incarnations_case import REASON
 from restore_case import BackedUpChain, RestoreCase
 
 NUMBERS = "SELECT first_store, first_rules FROM trib.chain"
+STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card_due"
 
 
 class RestartedChain(BackedUpChain):
@@ -216,6 +217,38 @@ class Restore(ThreeRegions):
                    ["ended", "revoked"], 120)
         chain.forget(stolen)
         self.prove("set_back", "audit_log_cut", "revoked_too_late")
+
+    @pytest.mark.slow(seconds=40)
+    def test_a_backup_with_stored_commands_does_not_repeat_them(self):
+        chain = self.chain
+        found, lost_again = self.booked_card(self.a, 1000), self.booked_card(self.a, 1000)
+        self.settle()
+        chain.kill(chain.relay(2))
+        chain.kill(chain.hq())
+        chain.sql("VACUUM FULL trib.chain")
+        chain.start(chain.hq())
+        for card in (found, lost_again):
+            self.hq("cards/block", 202, card_no=card)
+        self.hq("stores/0301/revoke", 202, yes=True)
+        dump = chain.dump()
+        chain.start(chain.relay(2))
+        wait_until(lambda: not chain.sql(STORED))
+        chain.kill(chain.replace("0301", "--stolen"))
+        for card in (found, lost_again):
+            self.hq("cards/unblock", card_no=card)
+        self.settle()
+
+        chain.kill(chain.relay(2))
+        chain.restore(dump)
+        self.hq("cards/block", 202, card_no=lost_again)
+        chain.start(chain.relay(2))
+        chain.wait_books()
+        wait_until(lambda: not chain.sql(STORED))
+
+        cards = [self.at_hq("GET", f"accounts/{self.account(card)}")["status"] for card in (found, lost_again)]
+        hosts = [x["state"] for x in chain.tribctl("store", "incarnations", "0301")]
+        self.assertEqual((cards, hosts), (["active", "blocked"], ["revoked", "active"]))
+        self.prove("set_back", "audit_log_cut")
 
 
 class StoredCommands(Cards, RestoreCase):
