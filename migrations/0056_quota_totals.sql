@@ -1,4 +1,4 @@
--- schema: fec47e4ed53e3737180d38178f9ea4c4bc178d77024c5d7e9192affc5acb841c
+-- schema: 56e75fd939d91933fffc7d8db41f2c2fe4d590e70cf1602995071563d8892aec
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

@@ -9,8 +9,8 @@
 --        delivered before, up to today. So a host cannot spread one day's trade over past or future days.
 
 -- Returns four of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
--- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card and 22 top_up_without_gift. The units
--- are 1 money and 3 points.
+-- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card, 21 reversal_refund_to_card and
+-- 22 top_up_without_gift. The units are 1 money and 3 points.
 CREATE OR REPLACE FUNCTION trib.quota_totals(node integer, day date)
 RETURNS TABLE (quota text, total numeric)
 LANGUAGE sql STABLE AS $$
@@ -18,7 +18,7 @@ LANGUAGE sql STABLE AS $$
 	FROM trib.day_total t
 	JOIN (
 		VALUES ('issued', 2, 1), ('issued', 20, 1), ('issued', 22, 1),
-			('paid_out', 5, 1),
+			('paid_out', 5, 1), ('paid_out', 21, 1),
 			('points_earned', 2, 3), ('points_earned', 3, 3)
 	) q(quota, kind, unit) ON q.kind = t.kind AND q.unit = t.unit
 	WHERE t.store = node AND t.business_day = day

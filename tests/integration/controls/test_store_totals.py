@@ -159,6 +159,15 @@ class Trade(Cards, IncarnationsCase):
         self.assertEqual(self.chain.sql("SELECT kind, evidence FROM book.exception"
                                         f" WHERE store IN ('{self.code}', '{home['store']}')"), [])
 
+    def test_paid_out_counts_cancelled_store_credit(self):
+        """After the cancel, a manager's lane can refund the sale in cash, without card or PIN."""
+        self.chain.set_quota("paid_out", 1000, store=self.code)
+        self.refund(self.host, self.cash_sale(self.new_card(self.host), 1001), to="stored_value", order_no="credit")
+
+        self.call(self.host, "orders/credit/cancel", 200, verb="refund")
+
+        self.assertEqual(self.alerts(), [("paid_out", 1001, 1000)])
+
     def test_paid_out_counts_refunds_and_cancels_of_top_ups(self):
         self.chain.set_quota("paid_out", 1000, store=self.code)
         card = self.new_card(self.host)
