@@ -133,14 +133,14 @@ $$;
 -- Opens the exception `quota_exceeded`, unless the same one is open, or was opened for the same day within 24 hours.
 -- Two are the same if they have the same quota, subject and `lane`. An open one records the highest use instead, so
 -- that a small excess cannot hide a later large one. `used` includes what was refused, and may be null. `more` is added
--- to the evidence.
+-- to the evidence. Returns whether such an alert is open now.
 --
 -- A host can stay in one business day for ever, hence the 24 hours. It can also invent lanes, so a store has at most 16
 -- alerts of a quota open. Locks the quota's row of trib.quota.
 CREATE OR REPLACE FUNCTION trib.quota_alert(
 	of_quota text, of_scope text, of_subject text, used bigint, more jsonb DEFAULT '{}', on_day date DEFAULT NULL
 )
-RETURNS void
+RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
 	node integer := (SELECT store FROM trib.store WHERE of_scope = 'store' AND code = of_subject);
@@ -169,7 +169,10 @@ BEGIN
 			'quota', of_quota, of_scope, of_subject, 'day', day,
 			'used', used, 'limit', most, 'unit', its_unit
 		)));
+	ELSE
+		RETURN false;
 	END IF;
+	RETURN true;
 END
 $$;
 

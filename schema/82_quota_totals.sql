@@ -139,20 +139,38 @@ $$;
 
 -- Counts new entries, and opens an alert for each total that has grown beyond its limit. Forgets days after 90 days.
 -- Returns whether many entries are left. It takes no lock against itself, so only one connection may call it.
+--
+-- A closed alert keeps the next one from opening for up to 24 hours. A total that grows meanwhile is marked
+-- `is_unreported`, and each run tries again. Otherwise a store could take any amount for the rest of that day.
 CREATE OR REPLACE FUNCTION trib.watch_totals() RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
 	x record;
+	must_wait boolean;
 BEGIN
 	DELETE FROM trib.quota_day WHERE day < current_date - 90;
 
 	FOR x IN
-		SELECT d.quota, s.code, d.day, d.used
-		FROM trib.count_totals() d
-		JOIN trib.store s ON s.store = d.store
-		WHERE d.used > (trib.quota_in_force(d.quota, 'store', s.code, d.day)).most
-		ORDER BY d.quota, d.day
+		-- A row may come twice: as it was, and as it has grown.
+		SELECT DISTINCT ON (d.quota, d.day, d.store) d.*, s.code, d.used > f.most AS is_beyond
+		FROM (
+			SELECT * FROM trib.count_totals()
+			UNION ALL
+			SELECT * FROM trib.quota_day WHERE is_unreported
+		) d
+		JOIN trib.store s ON s.store = d.store,
+			trib.quota_in_force(d.quota, 'store', s.code, d.day) f
+		WHERE d.used > f.most OR d.is_unreported
+		ORDER BY d.quota, d.day, d.store, d.used DESC
 	LOOP
-		PERFORM trib.quota_alert(x.quota, 'store', x.code, least(x.used, 9e18)::bigint, '{}', x.day);
+		must_wait := CASE
+			WHEN x.is_beyond THEN NOT trib.quota_alert(
+				x.quota, 'store', x.code, least(x.used, 9e18)::bigint, '{}', x.day
+			)
+			ELSE false
+		END;
+		UPDATE trib.quota_day
+		SET is_unreported = must_wait
+		WHERE (day, store, quota) = (x.day, x.store, x.quota) AND is_unreported <> must_wait;
 	END LOOP;
 
 	RETURN (SELECT coalesce(sum(to_seq - from_seq + 1), 0) >= 10000 FROM trib.unwatched);

@@ -182,7 +182,7 @@ class Trade(Cards, IncarnationsCase):
 
 
 class Days(HostileCase):
-    n_stores = 3
+    n_stores = 4
 
     @classmethod
     def prepare(cls):
@@ -230,6 +230,20 @@ class Days(HostileCase):
         found = self.deliver(store, "0102", {-5: 1})
 
         self.assertEqual([alert["used"] for alert in found], [1001, 1002])
+
+    def test_a_total_that_grows_after_its_alert_was_closed_is_reported_24_hours_later(self):
+        store = self.take_old("0104")
+        self.deliver(store, "0104", {-5: 1001})
+        close_alerts(self.chain)
+        self.assertEqual(len(self.deliver(store, "0104", {-5: 90000, -4: 1})), 1)
+
+        self.chain.sql(f"UPDATE trib.exception SET opened_at = now() - interval '25 hours' WHERE store = {store.node}")
+
+        wait_until(lambda: len(alerts(self.chain, "0104")) == 2, what="the second alert")
+        self.assertEqual([(alert["day"], alert["used"]) for alert in alerts(self.chain, "0104")],
+                         [(self.date(-5), 1001), (self.date(-5), 91001)])
+        self.assertEqual(self.chain.sql(f"SELECT 1 FROM trib.quota_day WHERE store = {store.node} AND is_unreported"),
+                         [])
 
     def test_each_day_of_an_offline_week_counts_by_itself(self):
         store = self.take_old("0103")
