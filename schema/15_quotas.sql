@@ -271,6 +271,8 @@ BEGIN
 		);
 	WHEN 'card_changes', 'blocks' THEN
 		RETURN trib.changes_in_a_day(node, of_quota = 'blocks');
+	WHEN 'added_pins' THEN
+		RETURN trib.added_pins(node, now());
 	WHEN 'wrong_pins' THEN
 		RETURN trib.wrong_pins(node);
 	WHEN 'phone_searches' THEN

@@ -145,7 +145,16 @@ BEGIN
 END
 $$;
 
--- Counts that a store has given a PIN to an existing card. Raises TB002 beyond ten cards in a day, because one host
+-- Returns how many existing cards a store has given a PIN by opening them again, from a day before `moment` on. Those
+-- of a revoked host do not count.
+CREATE OR REPLACE FUNCTION trib.added_pins(node integer, moment timestamptz) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT count(*)
+	FROM trib.pin_added p
+	JOIN trib.incarnation i USING (store, incarnation)
+	WHERE store = node AND i.state <> 'revoked' AND p.at > moment - interval '1 day'
+$$;
+
+-- Counts that a store has given a PIN to an existing card. Raises TB002 beyond the quota `added_pins`, because one host
 -- could otherwise lock every card that has no PIN. The store's own date is used only during recovery from a restore,
 -- when many days are booked at once.
 CREATE OR REPLACE FUNCTION trib.count_added_pin(node integer, of uuid, dated timestamptz)
@@ -158,11 +167,7 @@ LANGUAGE sql AS $$
 	FROM trib.chain
 	ON CONFLICT DO NOTHING;
 
-	SELECT trib.refuse('its shop has given a PIN to ten existing cards within a day')
+	SELECT trib.refuse('its store has used up the quota added_pins')
 	FROM trib.pin_added
-	JOIN trib.incarnation i USING (store, incarnation)
-	WHERE store = node
-		AND i.state <> 'revoked'
-		AND at > (SELECT at FROM trib.pin_added WHERE store = node AND account = of) - interval '1 day'
-	HAVING count(*) > 10
+	WHERE store = node AND account = of AND trib.added_pins(node, at) > trib.store_quota('added_pins', node)
 $$;

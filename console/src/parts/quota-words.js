@@ -17,6 +17,7 @@ const QUOTAS = {
   small_changes: ['免核验补卡、设密码的账户余额', 'Balances of cards changed without proof', 'fen'],
   card_changes: ['卡片变更次数', 'Card changes', 'count'],
   blocks: ['挂失次数', 'Cards blocked', 'count'],
+  added_pins: ['重复开卡时加设密码的卡数', 'PINs added by opening a card again', 'count'],
   wrong_pins: ['输错密码的次数', 'Wrong PINs', 'count'],
   phone_searches: ['每天按手机号查询的次数', 'Searches by phone in a day', 'count'],
   phone_searches_hour: ['每小时按手机号查询的次数', 'Searches by phone in an hour', 'count'],

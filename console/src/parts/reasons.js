@@ -26,6 +26,7 @@ const CHINESE = {
   'the top-up names a type that its account does not have': '充值流水所写的卡种与账户不符',
   'its account is unknown, or does not have these points': '账户不存在，或积分不足',
   'what it refunds or undoes is unknown, elsewhere or used up': '要退款或撤销的交易不存在、在其他门店，或已退完',
+  'its store has used up the quota added_pins': '该店重复开卡时加设密码的卡数已达限额（added_pins）',
   'its box was shut out before it arrived': '流水到达之前，主机已被吊销',
   'an earlier entry is in quarantine': '有更早的流水在隔离中',
   'it comes before an entry that was to be decided': '它排在本次要处理的流水之前',

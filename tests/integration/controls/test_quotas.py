@@ -151,6 +151,19 @@ class Limits(CardsCase):
             "SELECT 1 FROM trib.incarnation JOIN trib.store USING (store)"
             f" WHERE code = '{self.code}' AND announced_misses = 7 AND announced_kinds IS NOT NULL"))
 
+    def test_added_pins_follow_their_quota(self):
+        cards = [self.booked_card(self.other, 100) for _ in range(2)]
+        self.set("added_pins", 1)
+        self.cut(self.host)
+
+        for card in cards:
+            self.call(self.host, "cards", card_no=card, pin="2580")
+        self.chain.heal(self.host)
+        self.wait_for(self.host)
+
+        self.assertEqual(self.row("added_pins"), (1, 1))
+        self.assertEqual(sorted(kind for kind, _ in self.exceptions()), ["card_opened_twice", "quarantined"])
+
     def test_blocks_and_card_changes_follow_their_quotas(self):
         first, second = (self.booked_card(self.host, 100) for _ in range(2))
         self.set("blocks", 1)
