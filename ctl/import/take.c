@@ -220,7 +220,7 @@ static int advise_on_first_pins(const struct taking *t)
 	    t->n_first_pins, t->n_support_pins);
 	say(T("the others count against their stores' quotas. If a store needs more for the first "
 	      "four weeks, the command follows; run it on the day of the import",
-	      "其余会员在门店办理，计入门店的配额。头四周需要调高配额的门店，命令列在下面，请在导入当天执行"));
+	      "其余会员在门店办理，计入门店的限额。头四周需要调高限额的门店，命令列在下面，请在导入当天执行"));
 	json_object_foreach(t->till_pins, code, uses)
 	{
 		if (r == EXIT_OK)

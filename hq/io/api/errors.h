@@ -233,7 +233,7 @@ struct http_request;
 	  "No host of that name waits to go on as this store. Run tribctl doctor on the host to see its name.") \
 	/* Cards and accounts */ \
 	X(HQ_ERROR_QUOTA_USED_UP, 409, "quota_exceeded", \
-	  "您在 24 小时内的 {} 配额已用完。请明天再办、交给同事办理，或请运营人员用 tribctl quota set 调高配额。", \
+	  "您在 24 小时内的 {} 限额已用完。请明天再办、交给同事办理，或请运营人员用 tribctl quota set 调高限额。", \
 	  "You have used up your quota {} for 24 hours. Continue tomorrow, ask a colleague, or ask " \
 	  "operations to raise it with tribctl quota set.") \
 	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
