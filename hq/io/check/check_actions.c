@@ -106,7 +106,7 @@ void check_actions(struct check_run *c)
 
 	if (c->goes_on) {
 		pgcursor_open(&row, c->conn, "changed_actions", first_changed_sql, c->changed,
-			      c->changed, c->changed);
+			      c->changed, c->changed, c->changed, c->changed);
 		first_seq = pgcursor_next(&row) ? pgc_int(&row, 0) : 0;
 		pgcursor_close(&row);
 	}

@@ -1,9 +1,12 @@
 -- include: hq/io/action_chain.sql
 
--- name: first_changed(mac_changed %s, beginning_changed %s, end_changed %s)
+-- name: first_changed(mac_changed %s, beginning_changed %s, end_changed %s, table_changed %s, column_changed %s)
 -- The first row of the chain that may have changed since the last proof; the next number if none has. It is 0 if a row
--- is missing, or if a changed row has no MAC of its own.
-WITH changed AS (
+-- is missing, or if a changed row has no MAC of its own. It is also 0 if a table or a column has been altered, or if a
+-- table has children, because the database's owner could exchange rows in these ways without writing them.
+WITH tables AS (
+	SELECT unnest(ARRAY['trib.action', 'trib.action_end', 'trib.action_mac']::regclass[])
+), changed AS (
 	SELECT seq
 	FROM trib.action_mac
 	WHERE @mac_changed
@@ -15,6 +18,14 @@ WITH changed AS (
 		SELECT id, true FROM trib.action_end WHERE @end_changed
 	) r
 	LEFT JOIN trib.action_mac m USING (id, is_end)
+	UNION ALL
+	SELECT 0
+	FROM pg_catalog.pg_class
+	WHERE oid IN (TABLE tables) AND (relhassubclass OR @table_changed)
+	UNION ALL
+	SELECT 0
+	FROM pg_catalog.pg_attribute
+	WHERE attrelid IN (TABLE tables) AND @column_changed
 ), chain AS (
 	SELECT count(*) AS n, max(seq) AS last_seq, max(n_older) FILTER (WHERE seq = 0) AS n_older
 	FROM trib.action_mac

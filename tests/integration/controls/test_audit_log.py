@@ -205,6 +205,22 @@ class Tampering(unittest.TestCase):
         with self.tampered(f"UPDATE trib.action SET who = 'lin' WHERE id = {self.middle}"):
             self.assertEqual((self.differences(), self.was_daily), (["changed"], True))
 
+    def test_the_daily_check_reports_rows_that_were_changed_without_being_written(self):
+        self.chain.sql("CREATE TABLE trib.forged AS TABLE trib.action_end; UPDATE trib.forged SET status = 403")
+        self.addCleanup(self.chain.sql, "DROP TABLE trib.forged")
+        swap = ("ALTER TABLE trib.action_end RENAME TO spare; ALTER TABLE trib.forged RENAME TO action_end;"
+                " ALTER TABLE trib.spare RENAME TO forged")
+        swap_columns = "; ".join(f"ALTER TABLE trib.action RENAME {a} TO {b}"
+                                 for a, b in (("who", "spare"), ("address", "who"), ("spare", "address")))
+
+        for sql in (swap, swap_columns):
+            self.differences()  # the rows are older than this proof
+            self.chain.sql(sql)
+            try:
+                self.assertEqual(("changed" in self.differences(), self.was_daily), (True, True), sql)
+            finally:
+                self.chain.sql(sql)
+
     def test_a_mac_covers_each_column(self):
         account = "ARRAY[gen_random_uuid()]"
         changes = [*(("action", change) for change in (
