@@ -37,6 +37,7 @@ static struct {
 	struct job *first, *last; /* the first one is being written */
 	unsigned n_jobs;
 	struct action_position noted;
+	int64_t last_id; /* of the newest call that has begun in this process */
 	/* The row that is being inserted. */
 	PGresult *end; /* owned; `columns` point into it and into the job */
 	const char *columns[ACTION_COLUMNS];
@@ -244,6 +245,7 @@ static void on_inserted(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	if (!is_end) {
 		snprintf(j->id, sizeof(j->id), "%s", writer.columns[ACTION_ID]);
+		writer.last_id = strtoll(j->id, NULL, 10);
 		j->a.id = j->id;
 		j->a.named = NULL;
 	}
@@ -397,16 +399,17 @@ static void on_end(void *ctx, int err, const PGresult *rows, const char *message
 static void read_end(void)
 {
 	struct job *j = writer.first;
-	char seq[24];
+	char seq[24], last_id[24];
 
 	if (j->n_reads++ == READS_MAX) {
 		fail(ERR_AGAIN, "somebody else keeps changing the end of the audit log");
 		return;
 	}
 	snprintf(seq, sizeof(seq), "%lld", (long long)writer.noted.seq);
-	db_query(writer.h->actions, log_end_sql, 6,
-		 (const char *const[]){ seq, writer.noted.mac, j->a.named, j->a.who, j->a.key,
-					j->a.fingerprint },
+	snprintf(last_id, sizeof(last_id), "%lld", (long long)writer.last_id);
+	db_query(writer.h->actions, log_end_sql, 7,
+		 (const char *const[]){ seq, writer.noted.mac, last_id, j->a.named, j->a.who,
+					j->a.key, j->a.fingerprint },
 		 on_end, j);
 }
 

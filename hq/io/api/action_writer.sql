@@ -16,18 +16,19 @@ RETURNING id
 -- fragment: KEY_LIFETIME
 interval '7 days'
 
--- name: log_end(noted_seq, noted_mac, named, who, key, fingerprint)
+-- name: log_end(noted_seq, noted_mac, last_id, named, who, key, fingerprint)
 -- columns: last_seq, last_mac, has_noted, next_seq, next_id, at_us, store_code, accounts, is_same, status, answer
 -- Where the log ends, and what the database contributes to the next row. `last_seq` is null if the chain is empty.
 -- `is_same` is null unless the user has sent this Idempotency-Key lately; the last three columns then describe the
--- earlier call. An id is never used twice, even if its row was deleted.
+-- earlier call. `next_id` is above @last_id even if that row is lost. Otherwise the end of a call that is still running
+-- could be attached to the beginning of another call.
 SELECT newest.seq, encode(newest.mac, 'hex'),
 	@noted_seq::int8 < 0 OR EXISTS (
 		SELECT FROM trib.action_mac WHERE seq = @noted_seq::int8 AND encode(mac, 'hex') = @noted_mac
 	),
 	newest.seq + 1,
 	1 + greatest(
-		0,
+		@last_id::int8,
 		(SELECT max(id) FROM trib.action),
 		(SELECT max(id) FROM trib.action_mac),
 		(SELECT max(id) FROM trib.action_key)

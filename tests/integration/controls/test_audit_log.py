@@ -279,6 +279,20 @@ class Tampering(unittest.TestCase):
                          [("(hq)", "audit_log_cut"), ("(admin)", "GET /v1/log")])
         self.assertEqual(self.differences(full=True), [])
 
+    def test_the_end_of_a_lost_call_is_not_attached_to_another_call(self):
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            with self.chain.locked("trib.card_decision"):
+                pool.submit(self.ask, "GET", "card-changes")
+                (lost,), = wait_until(lambda: self.chain.sql("SELECT id FROM trib.action WHERE call ~ 'card-changes'"))
+                self.as_owner(";".join(f"DELETE FROM trib.{t} WHERE id = {lost}" for t in TABLES))
+
+        cut = self.read_log()[-2]
+
+        self.assertEqual((cut["call"], cut["status"]), ("audit_log_cut", None))
+        self.assertIn(f'id={lost} user=(admin) from=127.0.0.1 call="GET /v1/card-changes" status=200',
+                      pathlib.Path(self.chain.log("hq")).read_text("utf-8"))
+        self.assertEqual(self.differences(full=True), [])
+
     def test_rows_from_before_the_upgrade_are_covered_from_the_first_start_on(self):
         hq = self.chain.hq()
         self.chain.kill(hq)
