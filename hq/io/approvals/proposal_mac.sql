@@ -1,9 +1,14 @@
 -- include: hq/io/db/fragments.sql
 
+-- fragment: IS_OPEN
+-- Whether the row `p` of trib.proposal must be verified. It names the states that have ended, so that a row cannot
+-- escape by looking like a waiting one in a form that HQ never writes, such as with an outcome.
+(p.state IN ('rejected', 'lapsed') OR p.state = 'approved' AND p.outcome IS NOT NULL) IS NOT TRUE
+
 -- fragment: SIGNED
 -- Three columns of the row `p` of trib.proposal: its id, its MAC, and the contents that the MAC covers. The last is
 -- null if the proposal has ended.
-p.id, p.mac, CASE WHEN p.state IN ('waiting', 'approved') AND p.outcome IS NULL THEN jsonb_build_object(
+p.id, p.mac, CASE WHEN {IS_OPEN} THEN jsonb_build_object(
 	'id', p.id::text, 'at', extract(epoch FROM p.proposed_at)::text,
 	'kind', p.kind, 'subject', p.subject, 'action', p.action, 'terms', p.terms, 'reason', p.reason,
 	'proposed_by', p.proposed_by, 'approved_by', CASE p.state WHEN 'approved' THEN p.decided_by END
@@ -25,13 +30,12 @@ WHERE mac IS NULL AND @macs::jsonb ? id::text
 -- Ends a proposal that failed its verification, and opens an exception. It changes nothing if HQ has signed the row
 -- since it was read.
 WITH ended AS (
-	UPDATE trib.proposal
-	SET state = CASE state WHEN 'waiting' THEN 'lapsed' ELSE state END,
+	UPDATE trib.proposal p
+	SET state = CASE state WHEN 'approved' THEN state ELSE 'lapsed' END,
 		decided_at = coalesce(decided_at, now()),
 		outcome = '{"why": "it was written or changed directly in the database"}'
 	FROM {DURABLY}
-	WHERE id = @id::int8 AND mac IS NOT DISTINCT FROM @mac::text
-		AND state IN ('waiting', 'approved') AND outcome IS NULL
+	WHERE id = @id::int8 AND mac IS NOT DISTINCT FROM @mac::text AND {IS_OPEN}
 	RETURNING id, kind, subject, action, proposed_by, decided_by
 )
 INSERT INTO trib.exception (kind, store, evidence)

@@ -212,6 +212,28 @@ class Forgeries(ApprovalsCase):
             self.expect_exception(proposal["id"])
             self.assertEqual(self.expect(200, "qian", f"GET proposals/{proposal['id']}")["state"], "lapsed")
 
+    def test_an_outcome_does_not_exempt_a_waiting_proposal_from_verification(self):
+        """JSON's null is not SQL's NULL, and the answer omits it."""
+        proposal = self.adjustment(900)
+        self.chain.sql("""UPDATE trib.proposal SET terms = terms || '{"principal": 9}', outcome = 'null' """
+                       f"WHERE id = {proposal['id']}")
+
+        self.expect("proposal_forged", "qian", f"GET proposals/{proposal['id']}")
+
+        self.expect_exception(proposal["id"])
+
+    def test_an_exception_never_shows_a_changed_proposal(self):
+        (exception,), = self.chain.sql("INSERT INTO trib.exception (kind, store, evidence)"
+                                       " VALUES ('down_stalled', 0, '{}') RETURNING id")
+        proposal = self.tribctl("zhao", "exception", "propose", exception, "close", *REASON)
+        self.assertEqual(self.expect(200, "qian", f"GET exceptions/{exception}")["state"], "proposed")
+        self.chain.sql(f"UPDATE trib.proposal SET reason = 'harmless' WHERE id = {proposal['id']}")
+
+        self.expect("proposal_forged", "qian", f"GET exceptions/{exception}")
+
+        self.expect_exception(proposal["id"])
+        self.assertEqual(self.expect(200, "qian", f"GET exceptions/{exception}")["state"], "open")
+
     def test_a_waiting_proposal_that_is_marked_as_approved_has_no_effect(self):
         for decided_by in ("'qian'", "NULL"):
             proposal = self.adjustment()

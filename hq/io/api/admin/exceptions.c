@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/api/routes.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/admin/exceptions.sql.h"
@@ -81,7 +81,8 @@ static void on_shown(void *ctx, int err, const PGresult *rows, const char *messa
 		api_reply_failed(req, err, message);
 	} else if (PQntuples(rows) == 0) {
 		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
-	} else {
+	} else if (pg_null(rows, 0, SHOW_EXCEPTION_ID) ||
+		   api_check_macs(req, rows, SHOW_EXCEPTION_ID)) {
 		json_t *item = item_of(rows, 0, SHOW_EXCEPTION_ACCOUNT),
 		       *lacks = repair_lacks(rows);
 

@@ -19,6 +19,10 @@ jsonb_build_object(
 	'behind', CASE WHEN e.state = 'open' THEN nullif(u.exception, e.id) END
 )
 
+-- fragment: IS_ITS_PROPOSAL
+-- Whether the proposal `p` is shown with the exception `e`.
+(p.kind = 'exception' AND p.subject = e.id::text OR p.id = e.closed_by)
+
 -- name: oldest_exceptions(cursor, state, limit)
 -- columns: id, account, item
 -- A page of the exceptions in a state, or of 'all', oldest first.
@@ -40,8 +44,9 @@ LIMIT @limit::int4;
 
 -- name: show_exception(id)
 -- columns: entry_exception, entry_store, entry_incarnation, entry_seq, entry_account, entry_reason, entry_bytes, held,
---   account, item
--- One exception, with its evidence, the actions that a user may propose, and its proposals.
+--   account, item, id, mac, contents
+-- One exception, with its evidence, the actions that a user may propose, and its proposals. The row is repeated for
+-- each open proposal, whose SIGNED columns come last. The caller must verify them (IC14).
 SELECT {REPAIR_COLUMNS}, e.account, {EXCEPTION} || jsonb_strip_nulls(jsonb_build_object(
 	'owner', e.owner,
 	'evidence', (
@@ -66,10 +71,11 @@ SELECT {REPAIR_COLUMNS}, e.account, {EXCEPTION} || jsonb_strip_nulls(jsonb_build
 	'proposals', (
 		SELECT coalesce(jsonb_agg({PROPOSAL} ORDER BY p.id), '[]')
 		FROM trib.proposal p
-		WHERE p.kind = 'exception' AND p.subject = e.id::text OR p.id = e.closed_by
+		WHERE {IS_ITS_PROPOSAL}
 	)
-))
+)), {SIGNED}
 {REPAIR_FROM}
+LEFT JOIN trib.proposal p ON {IS_ITS_PROPOSAL} AND {IS_OPEN}
 WHERE e.id = @id::int8;
 
 -- name: claim_refund(store, incarnation, seq, reason)
