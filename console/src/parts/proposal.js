@@ -69,6 +69,7 @@ export const amounts = ({ principal, bonus, points }) =>
 const borne = p =>
   p.ledger_account ? t('，记入', ', booked as ') + (BEARERS[p.ledger_account]?.() ?? p.ledger_account) : ''
 const ofAccount = id => t(`，账户 ${id.slice(0, 8)}`, `, account ${id.slice(0, 8)}`)
+const storeOrAll = id => (id ? storeName(id) : t('所有门店', 'all stores'))
 const importBounds = p =>
   p.cards === undefined
     ? ''
@@ -134,7 +135,10 @@ const KINDS = {
     t(`补发新卡 ${p.card_no_masked}`, `Replace a card by ${p.card_no_masked}`) + ofAccount(id),
     card(id),
   ],
-  link: (p, id) => [t(`绑定副卡 ${p.card_no_masked}`, `Link the second card ${p.card_no_masked}`), card(id)],
+  link: (p, id) => [
+    t(`绑定副卡 ${p.card_no_masked}`, `Link the second card ${p.card_no_masked}`) + ofAccount(id),
+    card(id),
+  ],
   pin: (p, id) => [t('重设卡密码', 'Set a new PIN') + ofAccount(id), card(id)],
   user: (p, id) => [userChange(p, id)],
   period: (p, id) => [t(`${id} 结账`, `Close the month ${id}`), '/settlements?period=' + id],
@@ -156,8 +160,8 @@ const KINDS = {
   ],
   import: (p, id) => [
     t(
-      `从旧系统导入${storeName(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
-      `Take over the old cards of ${storeName(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
+      `从旧系统导入${storeOrAll(id)}的卡，至多 ${money(p.amount)}、${count(p.points)} 积分`,
+      `Take over the old cards of ${storeOrAll(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
     ) + importBounds(p),
   ],
   way_back: (p, id) => [

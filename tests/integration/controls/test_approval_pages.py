@@ -1,0 +1,67 @@
+"""The console says in both languages what each kind of proposal will do (IC15). A real browser shows the page."""
+
+import pytest
+
+from console_case import ConsoleCase, OneDayChain
+from hq_case import WHY
+
+
+@pytest.mark.slow(seconds=30)
+class ApprovalPages(ConsoleCase):
+    @classmethod
+    def make_chain(cls):
+        return OneDayChain(stores=2, regions=1)
+
+    def propose(self, who, call, **body):
+        status, proposal = self.ask(who, f"POST {call}", {**body, **WHY})
+        self.assertEqual(status, 202, proposal)
+
+    def large_account(self, card):
+        """The account of a new card, whose changes need approval."""
+        account = self.till("0101", "cards", card_no=card)["account"]
+        self.till("0101", "top-ups", card_no=card, order_no=card, paid=60000, tender="cash")
+        self.chain.wait_booked()
+        return account
+
+    def test_each_kind_of_proposal_is_described(self):
+        kept, lost = self.large_account("60001"), self.large_account("60002")
+        self.tokens["admin"] = self.chain.hq()["token"]
+        self.ask("admin", "POST users", {"name": "approver2", "role": "operations"})
+        self.ask("support1", "POST cards/block", {"card_no": "60002", **WHY})
+        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box)"
+                       " SELECT store, 1, sha256('a'), 'clone' FROM trib.store WHERE code = '0102'")
+        self.require_approval()
+        self.propose("approver1", "stores/0666/enroll", region=1, entity="Nanxi")
+        self.propose("approver1", "stores/0101/replace", yes=True)
+        self.propose("approver1", "stores/0102/accept", box="clone")
+        self.propose("approver1", "regions/2/enroll", name="West")
+        self.propose("approver1", "regions/1/replace")
+        self.propose("approver1", "import-permits", amount=5900, points=7, cards=2, largest=5000)
+        self.propose("admin", "users", name="wu", role="regional_manager", regions=[1])
+        self.propose("admin", "users/author1/role", role="operations")
+        self.propose("admin", "users/finance1/reset")
+        self.propose("finance1", "quotas", quota="member_records", user="support1", limit="none")
+        self.propose("support1", "cards/unblock", card_no="60002")
+        self.propose("support1", "cards/replace", card_no="60002", new_card_no="7700880099")
+        self.propose("support1", "cards/link", card_no="60001", new_card_no="7700880011")
+        self.propose("support1", "cards/pin", card_no="60001", new_pin="2580")
+
+        self.visit("approver1", "/approvals")
+
+        self.assertEqual(self.page.texts(".decision b"), [
+            "Make a code for the new store 0666 (region 1, Nanxi)",
+            "Make a code that replaces the host of 0101",
+            "Accept clone as the host of 0102",
+            "Make a code for the relay of the new region 2 (West)",
+            "Make a code for a relay that replaces that of region 1",
+            "Take over the old cards of all stores, up to ¥59.00 and 7 points; "
+            "at most 2 cards, none with more than ¥50.00",
+            "Add the user wu: regional manager of region 1. The administrator gets their invitation",
+            "Give author1 another role: operations (may approve)",
+            "Reset the sign-in of finance1: finance. The administrator gets their invitation",
+            "Members exported, erased or given another phone, for user support1: no limit",
+            f"Unblock a card, account {lost[:8]}",
+            f"Replace a card by ******0099, account {lost[:8]}",
+            f"Link the second card ******0011, account {kept[:8]}",
+            f"Set a new PIN, account {kept[:8]}"])
+        self.page.look("approvals-of-each-kind")
