@@ -133,8 +133,10 @@ const List = {
     const hint = () =>
       (props.store
         ? ''
-        : t('对于统一限额，“已用”显示的是最高用量。', 'For a limit of all stores or users, the highest use is shown. ')) +
-      (may('propose') ? t('点击一行即可修改。', 'Choose a row to change it.') : '')
+        : t(
+            '对于统一限额，“已用”显示的是最高用量。',
+            'For a limit of all stores or users, the highest use is shown. ',
+          )) + (may('propose') ? t('点击一行即可修改。', 'Choose a row to change it.') : '')
 
     return () =>
       html`<${Page} title=${t('限额', 'Quotas')} of=${state}>
