@@ -41,6 +41,19 @@ class Credentials(SignInCase):
     def approve(self, proposal):
         self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve", {})
 
+    def race(self, *requests):
+        """Let all requests pass the gate, in this order, before HQ can change a user. Returns their statuses."""
+        def count(call):
+            return self.chain.sql(f"SELECT count(*) FROM trib.action WHERE call = '{call.replace(' ', ' /v1/')}'")
+
+        with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.chain.locked("trib.person"):
+            answers = []
+            for request in requests:
+                before = count(request[1])
+                answers.append(pool.submit(self.ask, *request))
+                wait_until(lambda: count(request[1]) != before)
+        return [answer.result()[0] for answer in answers]
+
     # The administrator
 
     def test_the_administrator_makes_no_token_or_password_for_a_colleague(self):
@@ -179,6 +192,17 @@ class Credentials(SignInCase):
 
         self.expect(200, session, "GET stores")
         self.expect("unauthorized", other, "GET stores")
+
+    def test_a_new_approver_keeps_no_token_that_was_made_without_totp(self):
+        name = self.new_user()
+        session = self.sign_in(201, name)["token"]
+        promotion = ("admin", f"POST users/{name}/role", {"role": "operations", **WHY})
+        self.approve(self.expect(202, *promotion))
+
+        statuses = self.race(promotion, (session, f"POST users/{name}/token", {}))
+
+        self.assertEqual(statuses, [200, "totp_needed"])
+        self.expect("unauthorized", name, "GET session")
 
     def test_a_code_of_oathtool_signs_in_once_also_across_a_restart(self):
         name = self.new_user("operations")

@@ -65,6 +65,9 @@ static enum hq_error use_sign_in(struct user_request *x, const struct user *u)
 
 static enum hq_error renew_token(struct user_request *x, struct user *u)
 {
+	/* The user may have become an approver since the gate's check. */
+	if (api_needs_totp(api_caller(x->req)->h, u))
+		return HQ_ERROR_NEEDS_TOTP;
 	user_request_make_token(x, u);
 	return use_sign_in(x, u);
 }

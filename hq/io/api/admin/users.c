@@ -122,10 +122,15 @@ void api_add_user(struct hqd *h, struct http_request *req, const struct http_mat
  * administrator could get a harmless role approved, disable the user, and take the account over. */
 static enum hq_error set_role(struct user_request *x, struct user *u)
 {
+	bool has_dual_approval = api_has_dual_approval(api_caller(x->req)->h);
+
 	if (u->is_disabled && !x->enables)
 		return HQ_ERROR_USER_DISABLED;
-	if (u->is_disabled && api_has_dual_approval(api_caller(x->req)->h))
+	if (u->is_disabled && has_dual_approval)
 		invite(x, u);
+	/* A new approver's token may have been made without TOTP, or by the administrator. */
+	if (has_dual_approval && (x->role->rights & ~u->role->rights & RIGHT_APPROVE))
+		u->token = (struct user_token){ 0 };
 	users_set_role(u, x->role, x->regions);
 	u->is_disabled = false;
 	return HQ_ERROR_NONE;
