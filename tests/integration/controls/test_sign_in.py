@@ -173,8 +173,10 @@ class Credentials(SignInCase):
         sign_in(for_change=True)
 
         self.expect("unauthorized", None, "GET session", None, first)
-        self.expect(200, None, f"POST users/{name}/token", {}, page)
-        self.expect("forbidden", None, f"POST users/{name}/token", {}, page)
+        renewal = (None, f"POST users/{name}/token", {}, page)
+        ahead = ("admin", f"POST users/{self.invite()[0]}/disable", {})  # both renewals wait behind it
+        self.assertEqual(self.race(ahead, renewal, renewal), [200, 200, "forbidden"])
+        self.expect("forbidden", *renewal)
 
     # TOTP
 

@@ -56,6 +56,8 @@ static enum hq_error use_sign_in(struct user_request *x, const struct user *u)
 		return u->is_disabled ? HQ_ERROR_USER_DISABLED : HQ_ERROR_NONE;
 	if (api_find_user(x->req, &session) == NULL) /* the user was reset or disabled meanwhile */
 		return HQ_ERROR_TOKEN_ENDED;
+	if (session->may_change_ms == 0) /* another request was quicker */
+		return HQ_ERROR_NEEDS_SIGN_IN;
 	if (session->idle_ms != 0)
 		session->may_change_ms = 0;
 	return HQ_ERROR_NONE;
