@@ -6,11 +6,16 @@ import json
 import os
 import pathlib
 import subprocess
+from http.client import HTTPConnection
+
+import pytest
 
 from harness import http, wait_until
 from hq_case import PASSWORD, WHY, HqCase, totp_code
+from listeners import address_of
 
 REASON = ("--reason", "a test")
+GUESSES_MAX = 4096  # as in guesses.h
 
 
 class SignInCase(HqCase):
@@ -237,6 +242,39 @@ class Credentials(SignInCase):
 
         alert, = wait_until(lambda: self.evidence("quota_exceeded"))
         self.assertEqual((alert["quota"], alert["user"], alert["used"]), ("failed_sign_ins", name, 6))
+
+    def lock_out(self):
+        """A new approver, for whom somebody with the password has tried five wrong codes."""
+        name = self.new_user("operations")
+        for _ in range(5):
+            self.sign_in("wrong_code", name, code="wrong")
+        return name
+
+    def test_a_reset_ends_the_wait_after_wrong_codes(self):
+        name = self.lock_out()
+
+        self.join(self.permitted("admin", f"POST users/{name}/reset", WHY)["invitation"])
+
+        self.sign_in(201, name, code=self.totp[name][1][0])
+
+    @pytest.mark.slow(seconds=20)
+    def test_wrong_passwords_from_many_addresses_do_not_end_the_wait_after_wrong_codes(self):
+        def guess(i):
+            line = HTTPConnection(*address_of(self.chain.hq()["url"]), timeout=120,
+                                  source_address=(f"127.1.{i // 250}.{i % 250 + 1}", 0))
+            line.request("POST", "/v1/session", json.dumps({"user": "wu", "password": "a guess"}))
+            status = line.getresponse().status
+            line.close()
+            return status
+        self.chain.set_quota("failed_sign_ins", "none", user="wu")
+        name = self.lock_out()
+
+        with concurrent.futures.ThreadPoolExecutor(32) as pool:
+            self.assertEqual(set(pool.map(guess, range(GUESSES_MAX))), {401})
+
+        # On a slow machine the first wait is over, and one more code is tried.
+        self.assertIn("rate_limited", [self.ask(None, "POST session", {"user": name, "password": PASSWORD,
+                                                                       "code": "wrong"})[0] for _ in range(3)])
 
     def test_tribctl_accepts_an_invitation_sets_up_totp_and_makes_a_token(self):
         name, invitation = self.invite("operations")

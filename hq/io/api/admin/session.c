@@ -17,11 +17,9 @@
 
 #define MAY_CHANGE_MS (10 * 60 * 1000) /* after a sign-in, to change one's credentials */
 
-/* Wrong codes are counted for all addresses together, because a code is short. Only somebody who
- * knows the password can lock a user out that way. */
-#define ANY_ADDRESS "*"
-
-static struct guesses guesses; /* a process has one HQ */
+/* A process has one HQ. Codes have a table of their own. Otherwise wrong passwords from many
+ * addresses could evict the count of wrong codes. */
+static struct guesses password_guesses, code_guesses;
 
 struct attempt {
 	struct hqd *h;
@@ -49,8 +47,9 @@ static json_t *session_json(const struct hqd *h, const struct user *u, bool is_s
 		second_factor_count_recovery_codes(u), "token_ends", api_time(u->token.ends_ms));
 }
 
-static uint64_t pair_of(const struct attempt *x, const char *address)
+static uint64_t password_pair(const struct attempt *x)
 {
+	const char *address = api_caller(x->req)->address;
 	char text[sizeof(api_caller(x->req)->address) + USER_NAME_MAX + 1];
 	uint64_t pair;
 
@@ -125,6 +124,18 @@ static void put_off(struct attempt *x, int64_t wait_ms)
 
 /* ---- the code ---- */
 
+/* Wrong codes are counted for all addresses together, because a code is short. Only somebody who
+ * knows the password can lock a user out that way. The count belongs to the password's verifier,
+ * which has a random salt, so a reset ends the wait. */
+static uint64_t code_pair(const struct attempt *x)
+{
+	uint64_t pair;
+
+	crypto_shorthash((uint8_t *)&pair, (const uint8_t *)x->verifier, strlen(x->verifier),
+			 x->h->admin_token_hash);
+	return pair;
+}
+
 static bool use_code(void *ctx, struct user *u)
 {
 	struct attempt *x = ctx;
@@ -140,7 +151,7 @@ static void on_code_used(void *ctx, int err, const char *message)
 		refuse(x, HQ_ERROR_WRONG_CODE);
 		return;
 	}
-	guesses_forget(&guesses, pair_of(x, ANY_ADDRESS));
+	guesses_forget(&code_guesses, code_pair(x));
 	if (err == 0) {
 		admit(x, users_named(x->change.name));
 		return;
@@ -159,7 +170,7 @@ static void try_code(struct attempt *x)
 		attempt_destroy(x);
 		return;
 	}
-	wait_ms = guesses_try(&guesses, pair_of(x, ANY_ADDRESS), true, hq_mono_ms());
+	wait_ms = guesses_try(&code_guesses, code_pair(x), true, hq_mono_ms());
 	if (wait_ms > 0) {
 		put_off(x, wait_ms);
 		return;
@@ -182,7 +193,7 @@ static void on_checked(void *ctx, const char *verifier)
 		refuse(x, HQ_ERROR_WRONG_PASSWORD);
 		return;
 	}
-	guesses_forget(&guesses, pair_of(x, api_caller(x->req)->address));
+	guesses_forget(&password_guesses, password_pair(x));
 	strcpy(x->verifier, u->verifier);
 	if (!users_has_totp(u))
 		admit(x, u);
@@ -208,7 +219,7 @@ static void try_password(struct attempt *x, const char *password)
 	int64_t wait_ms = PASSWORD_RETRY_MS;
 
 	if (passwords_have_room(address))
-		wait_ms = guesses_try(&guesses, pair_of(x, address), u != NULL, hq_mono_ms());
+		wait_ms = guesses_try(&password_guesses, password_pair(x), u != NULL, hq_mono_ms());
 	if (wait_ms > 0)
 		put_off(x, wait_ms);
 	else if (u == NULL || u->verifier[0] == '\0')
