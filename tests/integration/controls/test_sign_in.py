@@ -163,6 +163,24 @@ class Credentials(SignInCase):
         session = self.sign_in(201, name, password="门口那棵树上有七只猫")["token"]
         self.expect("weak_password", session, f"POST users/{name}/password", {"password": "password123"})
 
+    def test_without_the_dictionary_no_password_is_accepted_and_the_invitation_stays_valid(self):
+        hidden = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /var/cache/cracklib && exec "$@"', "sh"]
+        if subprocess.run([*hidden, "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("no mounts of our own here")
+        invitation, hq, command = self.invite()[1], self.chain.hq(), self.chain.command
+
+        self.chain.kill(hq)
+        self.chain.command = lambda node: [*hidden, *command(node)]
+        try:
+            self.chain.start(hq)
+            self.accept("no_dictionary", invitation)
+        finally:
+            del self.chain.command
+            self.chain.kill(hq)
+            self.chain.start(hq)
+
+        self.accept(200, invitation)
+
     def test_in_the_console_one_sign_in_for_it_allows_one_change(self):
         name, url = self.new_user(), self.chain.hq()["url"]
         page = {"Trib-Console": "click"}
