@@ -194,6 +194,9 @@ class Accounts(HqCase):
 
         self.expect("quota_exceeded", "deng", "POST cards/search", {"phone_last4": "0001"})
         self.expect("quota_exceeded", "deng", f"GET accounts/{second}/member")
+        for change in ({"clear": ["consent"]}, {"name": "李"}):  # the answer would have the record
+            self.expect("quota_exceeded", "deng", f"POST accounts/{second}/member", {**change, **WHY})
+        self.expect(200, "deng", f"POST accounts/{first}/member", {"name": "李", **WHY})  # it has been counted
 
         self.assertEqual(self.alerts("deng"), ["member_lookups"])
         found, = self.expect(200, "deng", "POST cards/search", {"card_no": card})["items"]

@@ -361,10 +361,12 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 		if (json_is_null(json_object_get(record, "consent")))
 			c->opt_out = MEMBER_OPT_OUT_CONSENT;
 		member_rows_add(&c->changes, h, c->id, record, 0);
-		if (json_object_get(record, "phone") != NULL) /* it decides who finds the account */
-			count(c, "member_records", edit);
-		else
-			edit(c);
+		/* The phone number decides who finds the account. Any other change is a look too,
+		 * because its answer has the record. */
+		count(c,
+		      json_object_get(record, "phone") != NULL ? "member_records" :
+								 "member_lookups",
+		      edit);
 	}
 	json_decref(record);
 	body_finish(&b);
