@@ -68,7 +68,8 @@ static void note_first_pin(struct taking *t, const struct old_card *c, const jso
 		return;
 	if (json_object_get(t->till_pins, code) == NULL)
 		(void)json_object_set_new(t->till_pins, code, json_object());
-	add(json_object_get(t->till_pins, code), "small_changes", c->principal + c->bonus);
+	add(json_object_get(t->till_pins, code), "small_changes",
+	    answer_number(item, "small_changes"));
 	add(json_object_get(t->till_pins, code), "card_changes", 1);
 }
 

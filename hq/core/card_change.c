@@ -97,3 +97,8 @@ enum card_outcome card_change_decide(const struct card_case *c)
 		return sense;
 	return c->changes_left > 0 ? judge_proof(c) : CARD_TOO_OFTEN;
 }
+
+int64_t card_change_amount(int64_t balance)
+{
+	return balance > CARD_CHANGE_MIN_MINOR ? balance : CARD_CHANGE_MIN_MINOR;
+}

@@ -21,6 +21,8 @@
 
 #include "common/core/cards.h"
 
+#define CARD_CHANGE_MIN_MINOR 5000
+
 /* A card that the request names, and its account. */
 struct card_side {
 	bool is_known;
@@ -37,7 +39,7 @@ struct card_case {
 	int64_t n_fitting; /* cards that the request may mean */
 	bool is_same_account;
 	bool needs_approval; /* at HQ, a risky change needs dual approval */
-	int64_t balance, replace_limit;
+	int64_t balance, replace_limit; /* the balance includes what the points are worth */
 	bool is_counted; /* the balance has been counted against the asker's `small_changes` */
 
 	bool is_from_store; /* the rest counts only then */
@@ -52,5 +54,9 @@ struct card_case {
  * against `small_changes`, and call again if it fits. CARD_NEEDS_SUPPORT at HQ: the user can only
  * propose the change. */
 enum card_outcome card_change_decide(const struct card_case *c);
+
+/* What an account with this balance counts against `small_changes`: at least CARD_CHANGE_MIN_MINOR.
+ * Otherwise a thief could take any number of empty accounts, and wait for their owners' top-ups. */
+int64_t card_change_amount(int64_t balance);
 
 #endif

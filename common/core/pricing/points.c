@@ -1,4 +1,6 @@
 /* The last stages: points that pay, and points that are earned. */
+#include "common/core/pricing/points.h"
+
 #include "common/core/pricing/run.h"
 #include "common/core/pricing/share.h"
 
@@ -14,6 +16,18 @@ static int64_t useful_points(const struct rule *rule, int64_t points, int64_t li
 		points = (int64_t)allowed;
 	*ret_pays = mul_div_down(points, rule->num, rule->den);
 	return mul_div_up(*ret_pays, rule->den, rule->num);
+}
+
+int64_t points_worth(const struct rule_book *b, int64_t points)
+{
+	int64_t num = 1, den = 1;
+
+	if (b != NULL && rule_book_takes_points(b)) {
+		num = b->rules[b->stage_ends[STAGE_POINTS_PAY - 1]].num;
+		den = b->rules[b->stage_ends[STAGE_POINTS_PAY - 1]].den;
+	}
+	return points / den > POINTS_WORTH_MAX / num ? POINTS_WORTH_MAX :
+						       mul_div_down(points, num, den);
 }
 
 void points_pay(struct run *run)

@@ -87,4 +87,8 @@ void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *ro
  * prefunded now. */
 void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message));
 
+/* The balance that decides whether an account is small (IC8): its value, and what its points are
+ * worth by the rules in force. */
+int64_t cards_balance(const struct hqd *h, int64_t value, int64_t points);
+
 #endif

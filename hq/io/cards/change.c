@@ -10,9 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/pricing/points.h"
 #include "common/io/config/config.h"
 #include "hq/core/card_change.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/clock.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/cards/change.sql.h"
@@ -67,6 +69,19 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 	};
 }
 
+int64_t cards_balance(const struct hqd *h, int64_t value, int64_t points)
+{
+	const struct published_rules *p = rule_sets_due(&h->rule_sets, hq_wall_ms());
+	int64_t worth = points_worth(p != NULL ? p->compiled.book : NULL, points);
+
+	return value < INT64_MAX - worth ? value + worth : INT64_MAX;
+}
+
+static int64_t balance_of(const struct change *x, const PGresult *r)
+{
+	return cards_balance(x->h, pg_int(r, OWN, READ_VALUE), pg_int(r, OWN, READ_POINTS));
+}
+
 static enum card_outcome judge(const struct change *x, const PGresult *r)
 {
 	const Trib__V1__Want *w = x->r.want;
@@ -82,7 +97,7 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 		.has_order = !pg_null(r, OWN, READ_IS_SAME_ORDER),
 		.is_same_order = pg_bool(r, OWN, READ_IS_SAME_ORDER),
 		.is_card_shown = w != NULL && w->card_ask->is_card_shown && x->r.card_no[0] != '\0',
-		.balance = pg_int(r, OWN, READ_BALANCE),
+		.balance = balance_of(x, r),
 		.is_counted = x->is_counted,
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
 		.changes_left = pg_int(r, OWN, READ_CHANGES_LEFT),
@@ -293,7 +308,8 @@ static void count_balance(struct change *x)
 					  x->r.by;
 	char balance[24];
 
-	snprintf(balance, sizeof(balance), "%lld", (long long)pg_int(x->rows, OWN, READ_BALANCE));
+	snprintf(balance, sizeof(balance), "%lld",
+		 (long long)card_change_amount(balance_of(x, x->rows)));
 	db_query(x->h->actions, "SELECT trib.quota_take('small_changes', $1, $2, $3, $4)", 4,
 		 (const char *const[]){ scope, subject, balance,
 					pg_text(x->rows, OWN, READ_ACCOUNT) },

@@ -1,6 +1,6 @@
 -- name: read(sides)
 -- columns: account, is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
---   balance, changes_left, is_same_order
+--   value, points, changes_left, is_same_order
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
 -- means no card. `is_due` says that a block of one of the account's cards is due.
@@ -10,7 +10,7 @@ SELECT a.account,
 	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
 	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
 	a.home_store,
-	(SELECT sum(principal + bonus) FROM trib.held_by(trib.kin(a.account))),
+	held.value, held.points,
 	coalesce(trib.store_quota('card_changes', q.store) - trib.changes_in_a_day(q.store, false), 1), -- 1: no limit
 	(
 		SELECT bool_or(d.fingerprint = q.fingerprint)
@@ -21,6 +21,7 @@ FROM jsonb_to_recordset(@sides::jsonb)
 	AS q(n int4, id uuid, is_card bool, last4 text, card_id text, other uuid, store int4, request text,
 		fingerprint bytea)
 LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),
+LATERAL (SELECT sum(principal + bonus) AS value, sum(points) AS points FROM trib.held_by(trib.kin(a.account))) held,
 LATERAL (
 	SELECT (array_agg(card) FILTER (WHERE fits))[1] AS card,
 		max(state) FILTER (WHERE fits) AS state,

@@ -9,6 +9,7 @@
 #include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
 #include "common/io/config/config.h"
+#include "hq/core/card_change.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/down/account_view.h"
@@ -226,15 +227,19 @@ static void put_earlier_state(json_t *answer, enum takeover_state state, const P
 		    json_pack("{s:o}", "held_by", json_loads(pg_text(r, i, HELD_BY), 0, NULL)));
 }
 
-/* Who can set the card's first PIN without proof (IC8); NULL: it pays without one. A card whose
- * number was a phone number is found by phone, and that needs a PIN. */
-static const char *first_pin_of(const struct hqd *h, const struct card *c)
+/* If the card needs a first PIN, say who can set it without proof, and what that counts (IC8). A
+ * card whose number was a phone number is found by phone, and that needs a PIN. */
+static void put_first_pin(json_t *answer, const struct hqd *h, const struct card *c)
 {
+	int64_t balance = cards_balance(h, c->row->principal + c->row->bonus, c->row->points);
+
 	if (!c->row->had_password && !c->is_phone)
-		return NULL;
-	return c->row->principal + c->row->bonus <= config_int(h->config, "hq", "replace_limit") ?
-		       "till" :
-		       "support";
+		return;
+	if (balance > config_int(h->config, "hq", "replace_limit"))
+		sqljson_set(answer, json_pack("{s:s}", "first_pin", "support"));
+	else
+		sqljson_set(answer, json_pack("{s:s, s:I}", "first_pin", "till", "small_changes",
+					      (json_int_t)card_change_amount(balance)));
 }
 
 static json_t *take_row(struct import *m, const PGresult *rows, int i, struct card_batch *b)
@@ -258,7 +263,7 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 	answer = json_pack("{s:s, s:s*, s:s*}", "state", step.state, "why", step.why, "account",
 			   has_account && !pg_bool(rows, i, IS_FORGOTTEN) ? account : NULL);
 	if (step.has_money && !writes)
-		sqljson_set(answer, json_pack("{s:s*}", "first_pin", first_pin_of(b->h, c)));
+		put_first_pin(answer, b->h, c);
 	if (step.has_money)
 		set_amounts(answer, "taken", c->row->principal, c->row->bonus, c->row->points);
 	else

@@ -17,7 +17,7 @@ PIN = "271828"
 
 class Accounts(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance",
-             **{name: "support" for name in ("an", "bai", "cao", "deng")}}
+             **{name: "support" for name in ("an", "bai", "cao", "deng", "fan", "gao")}}
 
     @classmethod
     def setUpClass(cls):
@@ -84,6 +84,34 @@ class Accounts(HqCase):
         self.manage("0101", "unblock", 200, card_no=guarded, pin=PIN)
 
         self.assertEqual(self.chain.sql("SELECT trib.quota_taken('small_changes', 'store', '0101')"), [["50000"]])
+
+    def test_IC8_an_empty_account_counts_as_50_yuan(self):
+        self.chain.set_quota("small_changes", 10000, user="fan")
+        accounts = [self.at_till("0101", "cards", 201, card_no=self.number())["account"] for _ in range(3)]
+        self.chain.wait_booked()
+
+        for account, status in zip(accounts, (200, 200, 202)):
+            self.expect(status, "fan", "POST cards/pin", {"account": account, "new_pin": "1111", **WHY})
+
+        self.assertEqual(self.alerts("fan"), ["small_changes"])
+
+    def test_IC8_points_count_with_what_they_pay(self):
+        rules = {"name": "r", "account_types": [{"name": "default"}], "points": [{"id": "p", "points": 1, "per": 100}],
+                 "points_pay": {"points": 1, "value": 50, "max_percent": 30}}
+        before = self.chain.health(self.chain.store("0101"))["rules_version"]
+        self.approve(self.expect(202, "qian", "POST rules", {"rules": rules, **WHY}))
+        wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] != before)
+        (card, small), (other, large) = self.cards(2, 25000)
+        for number, points in ((card, 500), (other, 501)):
+            self.at_till("0101", "sales", 201, order_no=number, card_no=number, amount=100 * points,
+                         tenders=[{"type": "cash", "amount": 100 * points}])
+        self.chain.wait_booked()
+
+        self.manage("0101", "pin", "support_needed", account=large, new_pin="1111")
+        self.expect(202, "gao", "POST cards/pin", {"account": large, "new_pin": "1111", **WHY})
+        self.expect(200, "gao", "POST cards/pin", {"account": small, "new_pin": "1111", **WHY})
+
+        self.assertEqual(self.chain.sql("SELECT trib.quota_taken('small_changes', 'user', 'gao')"), [["50000"]])
 
     def test_IC8_support_gets_no_card_with_4000_yuan_without_approval(self):
         (card, account), = self.cards(1, 400000)
@@ -165,7 +193,7 @@ class Accounts(HqCase):
         self.approve(self.tribctl("qian", *shlex.split(command)))
         self.assertEqual(self.chain.sql("SELECT (trib.quota_in_force('small_changes', 'store', '0101', day)).most"
                                         " FROM unnest(ARRAY[current_date + 26, current_date + 30]) day"),
-                         [[str(200000 + 100 * 50000 // 5)], ["200000"]])
+                         [[str(200000 + (100 * 50000 + 5000) // 5)], ["200000"]])
 
     def test_support_exports_erases_or_gives_a_phone_number_to_50_members_a_day(self):
         *accounts, last = (f"accounts/{account}/member" for _, account in self.cards(51, 1))
