@@ -1,4 +1,4 @@
--- schema: 56e75fd939d91933fffc7d8db41f2c2fe4d590e70cf1602995071563d8892aec
+-- schema: 9d3b157655c018744a7d9519d49aee76ed1456111e246ecd3923941cb2ea268f
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

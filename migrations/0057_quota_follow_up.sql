@@ -1,4 +1,4 @@
--- schema: 0411197aee65ec5321972254fbbf530d6aab89df7daf6d0a6f035deb6c5a8c94
+-- schema: 01e722da27c0e0b36faaf89aef22f29b4f9b29b5aa02ce9099f6a7926e6158d7
 -- True: the total has grown after users closed its alert, and the next alert may not open yet.
 ALTER TABLE trib.quota_day ADD is_unreported boolean NOT NULL DEFAULT false;
 CREATE INDEX ON trib.quota_day (day) WHERE is_unreported;

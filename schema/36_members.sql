@@ -44,12 +44,21 @@ CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE
 	)
 $$;
 
--- Records that the store `node` has opened an existing account with a member or a PIN, and opens the exception
--- `card_opened_twice` (IC11). Ingest calls it before it sets the account's `has_member`. Returns false.
+-- Records that the store `node` has opened an existing account (IC11). Opens the exception `card_opened_twice` if the
+-- opening has a member or a PIN, or else `linked_card_opened` if the account has another card. Ingest calls it before
+-- it sets the account's `has_member`. Returns false.
 CREATE OR REPLACE FUNCTION trib.note_second_opening(of uuid, node integer, with_member boolean, with_pin boolean)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
+	IF NOT (with_member OR with_pin) THEN
+		IF EXISTS (SELECT FROM trib.card_state WHERE card = of) THEN -- B81
+			PERFORM trib.note_linked_opening(of, node)
+			WHERE EXISTS (SELECT FROM trib.cards_of(of) WHERE card <> of);
+		END IF;
+		RETURN false;
+	END IF;
+
 	-- If the home itself has named the first member, that record may still be on its way from there.
 	INSERT INTO trib.second_opening (account, store, had_member)
 	SELECT of, node, has_member IS TRUE AND (home_store <> node OR is_taken_over)

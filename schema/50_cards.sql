@@ -446,25 +446,26 @@ CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid) RETURNS vo
 	SELECT trib.tell_holders(gone)
 $$;
 
--- Opens the exception `linked_card_opened` (IC11) if the account `gone` is about to be merged because its card was
--- linked to another account before a store opened it. `linked_in` lists who has given that account new cards.
-CREATE OR REPLACE FUNCTION trib.note_linked_opening(gone uuid) RETURNS void LANGUAGE sql AS $$
+-- Opens the exception `linked_card_opened` (IC11): the store `node` has opened a card whose account has other cards.
+-- `linked_in` lists who has given that account its cards. A merge that HQ has made by itself names nobody.
+CREATE OR REPLACE FUNCTION trib.note_linked_opening(hash uuid, node integer) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.exception (kind, store, account, evidence)
-	SELECT 'linked_card_opened', opened.home_store, stays.account,
+	SELECT 'linked_card_opened', node, stays.account,
 		jsonb_build_object(
-			'opened_in', trib.party_name(opened.home_store),
+			'opened_in', trib.party_name(node),
 			'linked_in', (
 				SELECT string_agg(DISTINCT trib.party_name(coalesce(d.store, 0)), ', ')
 				FROM trib.card_decision d
-				WHERE d.account = c.account AND d.action IN ('link', 'replace') AND d.no <= c.no
+				WHERE d.account = ANY (trib.kin(stays.account))
+					AND d.action IN ('link', 'replace', 'merge')
+					AND (d.store IS NOT NULL OR d.by IS NOT NULL)
 			),
 			'home_store', trib.party_name(stays.home_store),
-			'card_no_masked', c.masked
+			'card_no_masked', opened.card_no_masked
 		)
-	FROM trib.card_state c
-	JOIN trib.account opened ON opened.account = c.card
-	JOIN trib.account stays ON stays.account = trib.root(c.account)
-	WHERE c.card = gone AND c.account <> gone AND opened.merged_into IS NULL
+	FROM trib.account opened
+	JOIN trib.account stays ON stays.account = trib.account_of(hash)
+	WHERE opened.account = hash
 $$;
 
 -- Applies a decision about a card: block, unblock, replace, link, merge, a new PIN, or sending it back to the old
@@ -481,7 +482,12 @@ BEGIN
 
 	PERFORM trib.link_card(i) WHERE i.new_card IS NOT NULL;
 
-	PERFORM trib.note_linked_opening(i.account) WHERE i.what = 'merge';
+	-- This merge is due because the card was linked to another account before a store opened it.
+	PERFORM trib.note_linked_opening(a.account, a.home_store)
+	FROM trib.account a
+	JOIN trib.card_state c ON c.card = a.account
+	WHERE i.what = 'merge' AND a.account = i.account AND c.account <> c.card AND a.merged_into IS NULL;
+
 	PERFORM trib.merge_accounts(trib.root(i.account), trib.root(stays))
 	WHERE trib.root(i.account) <> trib.root(stays);
 

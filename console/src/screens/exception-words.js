@@ -266,7 +266,7 @@ const EVIDENCE = {
   at: ['时间', 'Time', time],
   opened_in: ['再次开卡的门店', 'Opened again in'],
   home_store: ['归属门店', 'Home store'],
-  linked_in: ['绑卡或补卡的门店', 'Linked or replaced in'],
+  linked_in: ['绑卡、补卡或并户的门店', 'Linked, replaced or merged in'],
   card_no_masked: ['卡号', 'Card'],
   with_member: ['登记了会员', 'With a member', yesOrNo],
   with_pin: ['设置了密码', 'With a PIN', yesOrNo],

@@ -97,8 +97,8 @@ FROM (SELECT *, row_number() OVER (PARTITION BY account ORDER BY store, n) AS nt
 -- This is evaluated once, and saves the rest if each opening has created an account.
 WHERE (SELECT count(*) FROM i) < cardinality(@accounts::uuid[])
 	AND CASE
-		WHEN (member OR has_pin) AND (nth > 1 OR account NOT IN (SELECT account FROM i))
-			THEN trib.note_second_opening(account, store, member IS TRUE, has_pin)
+		WHEN nth > 1 OR account NOT IN (SELECT account FROM i)
+			THEN trib.note_second_opening(account, store, member IS TRUE, has_pin IS TRUE)
 	END
 
 -- name: card_uses(accounts, holders, seqs, paid_with)

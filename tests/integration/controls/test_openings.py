@@ -106,6 +106,23 @@ class Openings(CardsCase):
 
         wait_until(lambda: not self.call(late, "cards/search", 200, phone_last4=THIEF["phone"][-4:])["accounts"])
 
+    def test_IC11_an_unsold_card_that_was_opened_before_its_merge_or_link_names_both_stores(self):
+        own, merged, linked = self.booked_card(self.other, 1), self.number(), self.number()
+        for unsold in (merged, linked):
+            self.call(self.other, "cards", card_no=unsold)
+        self.change(self.other, "merge", card_no=merged, into_card_no=own)
+        self.change(self.other, "link", card_no=linked, new_card_no=self.number())
+
+        with self.chain.offline(self.host):
+            for unsold in (merged, linked):
+                self.call(self.host, "cards", card_no=unsold)
+        self.wait_for(self.host)
+
+        for unsold in (merged, linked):
+            (kind, _, evidence), = self.exceptions_of(unsold)
+            self.assertEqual((kind, evidence["opened_in"], evidence["linked_in"]),
+                             ("linked_card_opened", "0101", "0201"))
+
     def test_IC11_a_linked_card_that_an_offline_store_sells_names_both_stores(self):
         own, unsold = self.booked_card(self.other, 1), self.number()
         self.change(self.other, "link", card_no=own, new_card_no=unsold)
