@@ -1,4 +1,4 @@
--- schema: 9d3b157655c018744a7d9519d49aee76ed1456111e246ecd3923941cb2ea268f
+-- schema: fa9661cee45b8cc2fddde91b59cde20fd12d983b89507b037c63c01756c6d99b
 -- The stores' daily totals that count against quotas. schema/82_quota_totals.sql fills these tables.
 
 -- How far HQ has read each incarnation's journal. `day` is the newest business day up to there.

@@ -1,4 +1,4 @@
--- schema: 01e722da27c0e0b36faaf89aef22f29b4f9b29b5aa02ce9099f6a7926e6158d7
+-- schema: 2830811ce3b438f5e1762535f203fd27395ff53dd21f950990d727336dec9ec8
 -- True: the total has grown after users closed its alert, and the next alert may not open yet.
 ALTER TABLE trib.quota_day ADD is_unreported boolean NOT NULL DEFAULT false;
 CREATE INDEX ON trib.quota_day (day) WHERE is_unreported;

@@ -603,12 +603,24 @@ CREATE OR REPLACE FUNCTION trib.move_debt(i trib.card_item) RETURNS void LANGUAG
 $$;
 
 -- Creates or updates the accounts of cards that are taken over. Stores may know the accounts that exist already, so
--- they are notified.
+-- they are notified. Opens the exception `opened_before_import` if a store has opened the number, and somebody may have
+-- gained control of the account by that: it has a member, a PIN or another card.
 CREATE OR REPLACE FUNCTION trib.issue_accounts(items trib.card_item[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	k trib.card_item;
 BEGIN
 	FOR k IN SELECT i.* FROM unnest(items) i JOIN trib.account a USING (account) ORDER BY i.no LOOP
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'opened_before_import', home_store, account,
+			jsonb_build_object(
+				'card_no_masked', card_no_masked,
+				'with_member', has_member IS TRUE,
+				'with_pin', has_pin,
+				'cards', n_cards
+			)
+		FROM trib.account, (SELECT count(*) AS n_cards FROM trib.cards_of(k.account)) c
+		WHERE account = k.account AND is_taken_over IS NOT TRUE AND (has_member OR has_pin OR n_cards > 1);
+
 		UPDATE trib.account
 		SET is_taken_over = true, is_sent_back = false, tier = coalesce(k.tier, tier),
 			old_system = CASE WHEN k.is_waiting THEN k.store END,

@@ -104,6 +104,13 @@ const KINDS = {
     'What was paid onto the card has gone to that account. Find out whether the buyer owns the account. ' +
       'If not, block its cards, and return the money to the buyer by adjusting both balances.',
   ],
+  opened_before_import: [
+    '旧系统的卡号在导入之前已被开卡',
+    'A number of the old system was opened before its import',
+    '旧卡的余额进入了该账户，而账户的会员、密码或副卡是门店登记的。请对照旧系统核实持卡人，核实之前可先挂失。',
+    'The old card’s money goes to that account, which has a member, a PIN or a second card from the store. ' +
+      'Compare its owner with the old system’s, and block its cards until you know.',
+  ],
   too_many_blocks: [
     '门店一天内挂失过多',
     'A store has blocked too many cards',
@@ -268,6 +275,7 @@ const EVIDENCE = {
   home_store: ['归属门店', 'Home store'],
   linked_in: ['绑卡、补卡或并户的门店', 'Linked, replaced or merged in'],
   card_no_masked: ['卡号', 'Card'],
+  cards: ['卡的张数', 'Number of cards'],
   with_member: ['登记了会员', 'With a member', yesOrNo],
   with_pin: ['设置了密码', 'With a PIN', yesOrNo],
   blocked_at: ['挂失时间', 'Blocked at', time],

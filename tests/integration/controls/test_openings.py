@@ -123,6 +123,18 @@ class Openings(CardsCase):
             self.assertEqual((kind, evidence["opened_in"], evidence["linked_in"]),
                              ("linked_card_opened", "0101", "0201"))
 
+    def test_IC11_a_number_that_was_claimed_before_its_import_is_reported_once(self):
+        claims = ({"member": {"phone": "13900138888"}}, {"pin": "6666"}, {}, {})
+        cards = [self.booked_card(self.host, 1, **claim) for claim in claims]
+        self.change(self.host, "link", card_no=cards[2], new_card_no=self.number())
+        rows = [{"card_no": card, "store": "0201", "principal": 300000, "member": OWNER} for card in cards]
+
+        for store in ("0101", "0201"):  # the first import only makes them known
+            self.take(*rows, store=store)
+
+        self.assertEqual([[(kind, store) for kind, store, _ in self.exceptions_of(card)] for card in cards],
+                         [[("opened_before_import", "0101")]] * 3 + [[]])
+
     def test_IC11_a_linked_card_that_an_offline_store_sells_names_both_stores(self):
         own, unsold = self.booked_card(self.other, 1), self.number()
         self.change(self.other, "link", card_no=own, new_card_no=unsold)
