@@ -15,6 +15,8 @@ from bench import BenchError, Plan, Result, median, say, wait_until
 
 KEEP = 100_000  # of a top-up the home store keeps so much; the rest goes to HQ
 CONNECTIONS = 32
+OPENINGS = 200  # far fewer than N6 allows in a burst, so the store asks HQ before each one
+PAUSE_S = 0.03
 POOL = "SELECT count(*) FROM book.holding WHERE node = 'HQ'"
 
 
@@ -86,16 +88,30 @@ class Sales:
                 raise BenchError(f"{card}: {answer}")
         return took
 
-    def open_beside(self, cards):
-        """Look up each of these cards, and open a new one after it. Each pair begins when the last opening is booked,
-        as at a real till, so that neither call waits for that booking. Returns the milliseconds of both kinds."""
-        looked_up, opened, store = [], [], self.chain.store("0102")
-        for card, account in cards:
-            looked_up += self.look_up([(card, account)])
+    def open(self, cards):
+        """Open a new card for each of these. Returns the milliseconds of each opening."""
+        took = []
+        for card, _ in cards:
             began = time.perf_counter()
             self.done(self.store, "/v1/cards", {"card_no": f"N{card}"})
-            opened.append((time.perf_counter() - began) * 1e3)
-            wait_until(lambda: len({self.chain.health(store)["seq"][stage] for stage in ("stored", "booked")}) == 1, 60)
+            took.append((time.perf_counter() - began) * 1e3)
+        return took
+
+    def one_by_one(self, cards):
+        """Alternate between look_up() and open(), as a real till would: every call finds all booked, and follows the
+        same pause, because idle programs answer more slowly. Returns the milliseconds of both kinds."""
+        looked_up, opened, store = [], [], self.chain.store("0102")
+
+        def is_booked():
+            seq = self.chain.health(store)["seq"]
+            return seq["stored"] == seq["booked"]
+
+        for card in cards:
+            for call, took in ((self.look_up, looked_up), (self.open, opened)):
+                if not wait_until(is_booked, 60):
+                    raise BenchError("an opening was not booked")
+                time.sleep(PAUSE_S)
+                took += call([card])
         return looked_up, opened
 
 
@@ -136,8 +152,10 @@ def run(programs, _, quick):
         sales = Sales(chain, lambda code: tills.Lane(chain.store(code)["url"],
                                                      chain.store(code)["token"]))
         local = sales.sell(sales.cards(n, 10_000, at=sales.store))
-        there = sales.look_up(sales.cards(n, 10_000))
-        beside, opened = sales.open_beside(sales.cards(min(n, 200), 10_000))
+        foreign = sales.cards(n, 10_000)
+        there = sales.look_up(foreign)
+        in_a_row = sales.open(foreign[:OPENINGS])
+        looked_up, opened = sales.one_by_one(sales.cards(min(n, OPENINGS), 10_000))
         pool = sales.sell(sales.cards(n, KEEP + 10_000))
         store = sales.sell(sales.cards(n, 10_000))
         more = sales.cards(2 * n, KEEP + 10_000)
@@ -145,7 +163,8 @@ def run(programs, _, quick):
         write_backlog(chain, programs, 2000 if quick else 60_000)
         busy = sales.sell(more, until=chain.is_booked)
     for name, took in (("local", local), ("there and back: a look-up", there),
-                       ("a look-up between openings", beside), ("opening a card", opened),
+                       ("openings back to back", in_a_row),
+                       ("a look-up after a pause", looked_up), ("an opening after a pause", opened),
                        ("out of the pool", pool), ("out of another store", store),
                        ("out of the pool, while HQ ingests", busy)):
         result.row(name, len(took), median(took), p99(took))
@@ -154,6 +173,8 @@ def run(programs, _, quick):
                   (median(pool) - extra) / median(local), " times", 3, 3)
     result.target("out of another store, less two round trips, beside local",
                   (median(store) - 2 * extra) / median(local), " times", 3, 3)
-    result.target("opening a card, beside a look-up", median(opened) / median(beside), " times", 2, 2)
+    result.target("an opening beside a look-up, each after a pause", median(opened) / median(looked_up), " times", 2, 2)
+    # Here each question also waits while the relay commits the previous opening. Look-ups write nothing.
+    result.target("the same, each kind back to back", median(in_a_row) / median(there), " times", 2, 2)
     result.target("p99 while HQ ingests beside idle", p99(busy) / p99(pool), " times", 3, 3)
     return [result]
