@@ -233,9 +233,9 @@ struct http_request;
 	  "No host of that name waits to go on as this store. Run tribctl doctor on the host to see its name.") \
 	/* Cards and accounts */ \
 	X(HQ_ERROR_QUOTA_USED_UP, 409, "quota_exceeded", \
-	  "您在 24 小时内的 {} 限额已用完。请明天再办、交给同事办理，或请运营人员用 tribctl quota set 调高限额。", \
-	  "You have used up your quota {} for 24 hours. Continue tomorrow, ask a colleague, or ask " \
-	  "operations to raise it with tribctl quota set.") \
+	  "此操作会超出您 24 小时内的 {} 限额。请运营人员用 tribctl quota set 调高限额；若单笔未超限额，也可明天再办或交给同事。", \
+	  "This would exceed your quota {} for 24 hours. Ask operations to raise it with tribctl quota set. " \
+	  "If this request alone is within the limit, you can also continue tomorrow or ask a colleague.") \
 	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
 	  "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。", \
 	  "You have made this very adjustment within a week. If you mean a second one, give another reason.") \

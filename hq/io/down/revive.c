@@ -2,7 +2,8 @@
  *
  *   the account's entries ──revival_decide()──> HQ's entry `revived` ──one op──> the pool
  *
- * The op also checks that the account got no such entry since, so that nothing is revived twice. */
+ * The op also checks that the account got no such entry since, so that nothing is revived twice.
+ * The user's quota is counted before the op, so a failure in between can only count too much. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +21,7 @@ struct revive {
 	struct hqd *h;
 	revive_done done;
 	void *ctx;
+	const char *user; /* borrowed; NULL: there is no quota */
 	uint8_t account[ACCOUNT_ID_BYTES];
 	char account_hex[2 * ACCOUNT_ID_BYTES + 1];
 	char reason[REASON_MAX + 1];
@@ -84,6 +86,27 @@ static void on_written(void *ctx, int err, const char *message)
 		end(x, err == ERR_STATE ? ERR_AGAIN : err, message);
 }
 
+static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct revive *x = ctx;
+
+	if (err == 0 && pg_bool(rows, 0, 0))
+		down_append(x->h, fill, on_written, x);
+	else
+		end(x, err != 0 ? err : ERR_DENIED, message);
+}
+
+/* The item names this revival, so that a retry counts once and a later revival counts again. */
+static void count(struct revive *x)
+{
+	char amount[24], item[sizeof(x->account_hex) + 16];
+
+	snprintf(amount, sizeof(amount), "%lld", (long long)entry_amount(&x->entry));
+	snprintf(item, sizeof(item), "%s %d", x->account_hex, x->n_entries);
+	db_query(x->h->actions, "SELECT trib.quota_take('revived', 'user', $1, $2::int8, $3)", 3,
+		 (const char *const[]){ x->user, amount, item }, on_counted, x);
+}
+
 static int decide(struct revive *x, const PGresult *rows)
 {
 	static struct revival all;
@@ -118,7 +141,9 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 		return;
 	}
 	r = decide(x, rows);
-	if (r == 0)
+	if (r == 0 && x->user != NULL)
+		count(x);
+	else if (r == 0)
 		down_append(x->h, fill, on_written, x);
 	else if (r == ERR_NOT_FOUND)
 		end(x, 0, NULL); /* the entry is still empty */
@@ -126,8 +151,8 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 		end(x, ERR_INVALID, "the account's entries cannot be added up");
 }
 
-void revive_account(struct hqd *h, const uint8_t id[ACCOUNT_ID_BYTES], const char *reason,
-		    revive_done done, void *ctx)
+void revive_account(struct hqd *h, const uint8_t id[ACCOUNT_ID_BYTES], const char *user,
+		    const char *reason, revive_done done, void *ctx)
 {
 	struct revive *x = calloc(1, sizeof(*x));
 
@@ -136,6 +161,7 @@ void revive_account(struct hqd *h, const uint8_t id[ACCOUNT_ID_BYTES], const cha
 	x->h = h;
 	x->done = done;
 	x->ctx = ctx;
+	x->user = user;
 	trib__v1__entry__init(&x->entry);
 	memcpy(x->account, id, ACCOUNT_ID_BYTES);
 	sodium_bin2hex(x->account_hex, sizeof(x->account_hex), id, ACCOUNT_ID_BYTES);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/account_view.h"
@@ -118,6 +119,8 @@ static void on_revived(void *ctx, int err, const char *message, int64_t principa
 
 	if (err == ERR_NOT_FOUND)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
+	else if (err == ERR_DENIED)
+		api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, "revived");
 	else if (err != 0)
 		api_reply_failed(c->req, err, message);
 	else if (principal == 0)
@@ -145,9 +148,10 @@ void api_revive_account(struct hqd *h, struct http_request *req, const struct ht
 		api_reply_error(req, CODE_BAD_VALUE, "account", NULL);
 	} else {
 		struct api_call *c = api_call_create(h, req);
+		const char *user = api_caller(req)->kind == CALLER_USER ? api_who(req) : NULL;
 
 		account_format(id, c->text);
-		revive_account(h, id, reason, on_revived, c);
+		revive_account(h, id, user, reason, on_revived, c);
 	}
 	body_finish(&b);
 }
