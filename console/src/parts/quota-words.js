@@ -23,6 +23,7 @@ const QUOTAS = {
   phone_searches_hour: ['每小时按手机号查询的次数', 'Searches by phone in an hour', 'count'],
   misses: ['每个收银台查无此卡的次数', 'Unknown cards at one lane', 'count'],
   revived: ['恢复的到期本金', 'Expired principal revived', 'fen'],
+  awards: ['人工授予等级的账户数', 'Accounts given a tier by hand', 'count'],
   member_records: ['导出、删除或改手机号的会员数', 'Members exported, erased or given another phone', 'count'],
   member_lookups: ['按手机号查询和查看会员资料的次数', 'Searches by phone, and members looked at', 'count'],
   failed_sign_ins: ['登录失败次数', 'Failed sign-ins', 'count'],

@@ -75,3 +75,19 @@ class GivenValue(HqCase):
 
         self.assertEqual(self.alerts("lin"), [["revived", "200001"]])
         self.revive(200, "zhao", "third")
+
+    def test_a_user_gives_tiers_to_20_accounts_a_day_and_can_always_take_one_back(self):
+        *tiers, last = (f"POST accounts/{self.chain.till('0101', 'POST', '/v1/cards', body)[2]['account']}/tier"
+                        for body in ({"card_no": f"award-{n:02}"} for n in range(21)))
+        gold = {"tier": "gold", "until": "2099-01-01", **WHY}
+        self.chain.wait_booked()
+        for tier in (*tiers, tiers[0]):
+            self.expect(200, "bai", tier, gold)
+        self.assertEqual(self.alerts("bai"), [])
+
+        self.expect("quota_exceeded", "bai", last, gold)
+
+        self.assertEqual(self.alerts("bai"), [["awards", "21"]])
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.account WHERE tier = 'gold'"), [["20"]])
+        self.expect(200, "qian", last, gold)
+        self.expect(200, "bai", last, {"tier": "", **WHY})

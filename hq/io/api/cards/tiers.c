@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/tier_status.h"
 #include "common/io/date.h"
+#include "hq/io/api/gate.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/api/cards/tiers.sql.h"
@@ -139,6 +140,36 @@ static void on_given(void *ctx, int err, const char *message, const char *tier, 
 	free(c);
 }
 
+static void on_award_counted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct tier_award *award = ctx;
+	struct api_call *c = award->ctx;
+
+	if (err == 0 && pg_bool(rows, 0, 0)) {
+		tier_review_give(award);
+	} else {
+		if (err != 0)
+			api_reply_failed(c->req, err, message);
+		else
+			api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, "awards");
+		free(c);
+	}
+	free(award);
+}
+
+/* Give the tier if the user's quota `awards` allows it. An account counts once a day. */
+static void count_award(const struct tier_award *award)
+{
+	const struct api_call *c = award->ctx;
+	struct tier_award *copy = malloc(sizeof(*copy));
+
+	if (copy == NULL)
+		abort();
+	*copy = *award;
+	db_query(c->h->actions, "SELECT trib.quota_take('awards', 'user', $1, 1, $2)", 2,
+		 (const char *const[]){ api_who(c->req), c->text }, on_award_counted, copy);
+}
+
 /* Read the body into the award. The tier "" takes back the one that was given, and needs no end. */
 static void read_award(struct json_body *b, struct tier_award *award)
 {
@@ -173,7 +204,10 @@ void api_set_tier(struct hqd *h, struct http_request *req, const struct http_mat
 
 		account_format(award.account, c->text);
 		award.ctx = c;
-		tier_review_give(&award);
+		if (award.tier[0] != '\0' && api_caller(req)->kind == CALLER_USER)
+			count_award(&award);
+		else
+			tier_review_give(&award);
 	}
 	body_finish(&b);
 }
