@@ -62,7 +62,8 @@ class Credentials(SignInCase):
     # The administrator
 
     def test_the_administrator_makes_no_token_or_password_for_a_colleague(self):
-        for name in ("zhao", "qian"):
+        """The new approver has TOTP. Without it, an approver would get no token anyway."""
+        for name in (self.new_user("operations"), "zhao", "qian"):
             self.expect("forbidden", "admin", f"POST users/{name}/token", {})
             self.expect("forbidden", "admin", f"POST users/{name}/password", {"password": PASSWORD})
             proposal = self.expect(202, "admin", f"POST users/{name}/reset", WHY)
