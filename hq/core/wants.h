@@ -29,9 +29,10 @@
  *       others: they overtake it until HQ books another entry of the account.
  *   W3  HQ answers that the account is short only after the want's deadline, because an entry
  *       that brings the missing value may be on its way to HQ. Wants of one specific lot or of a
- *       receipt are the exception: they end at once if only an offline store could help. A
- *       want with a `ttl_ms` of 0 is past its deadline when it arrives; stores send it before they
- *       open a card (IC10).
+ *       receipt are the exception: they end at once if only an offline store could help,
+ *       though a want of a lot first waits for the asking store's own entries. A want with a
+ *       `ttl_ms` of 0 is past its deadline when it arrives; stores send it before they open a card
+ *       (IC10).
  *   W4  A want is identified by its stream and its number, and is served only once, so a
  *       replayed want moves no value. At each start, a store counts up from a new random number.
  *       HQ remembers only the latest numbers of each start, and treats an older number as a
@@ -138,6 +139,7 @@ struct wants_asked {
 	int32_t unit;
 	int64_t shortfall; /* 0: the store wants only facts */
 	int64_t lot; /* 0: any */
+	uint64_t after_seq; /* with a lot: where the stream's journal ended; 0: not sent */
 	int32_t today;
 	bool takes_less;
 	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not sent */
@@ -164,6 +166,7 @@ struct wants_away {
 struct wants_account {
 	bool is_known, is_active, has_pin;
 	bool has_only_verifier; /* the asking store is the home, and has never sent it to us */
+	uint64_t booked_seq; /* of the asking stream, before the account was read */
 	struct wants_away away;
 	const struct account *pool; /* HQ's slices; borrowed for the step */
 	size_t n_holders;

@@ -297,7 +297,10 @@ static bool may_take(struct wants *t, struct subject *s, const struct wants_acco
 	return room == ROOM_ENOUGH;
 }
 
-/* Serve a want of one lot: it wants all that there is of the lot, wherever it is. */
+/* Serve a want of one lot: it wants all that there is of the lot, wherever it is.
+ *
+ * The want may have overtaken the entry with which its own store returned a part of the lot. The
+ * store would take that part for spent, and refund too little. So we read again until it is booked. */
 static void judge_lot(struct wants *t, struct subject *s, const struct wants_account *a,
 		      struct wants_effects *out)
 {
@@ -312,6 +315,8 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 		return;
 	if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
 		wait(t, s, out);
+	else if (!is_over(t, w) && here < w->asked.shortfall && a->booked_seq < w->asked.after_seq)
+		wants_account_on_failed(t, s->first, out);
 	else if (here > 0)
 		grant(t, s, a, out);
 	else

@@ -15,6 +15,7 @@ struct wants_read {
 	int32_t store; /* that asked */
 	int32_t unit, today;
 	int64_t lot;
+	uint64_t booked_seq; /* of the asking stream, when the read became due */
 	uint8_t account[ACCOUNT_ID_BYTES], card[ACCOUNT_ID_BYTES];
 	bool may_be_refund; /* it wants its own lot, or points, and names no card */
 };

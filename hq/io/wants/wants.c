@@ -89,6 +89,7 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .unit = (int32_t)w->unit,
 				   .shortfall = w->shortfall,
 				   .lot = w->lot,
+				   .after_seq = w->after_seq,
 				   .today = account_view_day(hq_wants.h, w->today),
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,

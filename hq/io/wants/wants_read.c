@@ -34,6 +34,7 @@ static void report_account(const struct wants_read *x, const struct account_view
 	struct wants_event ev = { .kind = WANTS_READ, .want = x->want, .account = &account };
 
 	account_view_wanted(view, x->account, &pool, &account);
+	account.booked_seq = x->booked_seq;
 	if (!account_view_serves(view, x->account, x->may_be_refund ? NULL : x->card))
 		account.is_active = account.has_pin = false; /* so no PIN is tried either */
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */
@@ -167,7 +168,8 @@ void hq_wants_read(const struct wants_effect *e)
 				  .store = hq_wants.h->streams[e->stream]->node,
 				  .unit = e->asked->unit,
 				  .today = e->asked->today,
-				  .lot = e->asked->lot };
+				  .lot = e->asked->lot,
+				  .booked_seq = hq_wants.h->streams[e->stream]->up.durable.seq };
 	memcpy(x->account, e->asked->account, ACCOUNT_ID_BYTES);
 	memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
 	x->may_be_refund = (e->asked->is_own_lot || x->unit == TRIB__V1__UNIT__UNIT_POINTS) &&

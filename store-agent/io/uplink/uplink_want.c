@@ -102,6 +102,8 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 		m.shortfall = w->need.amount;
 		m.has_lot = w->need.lot != 0;
 		m.lot = w->need.lot;
+		m.has_after_seq = m.has_lot;
+		m.after_seq = s->agent->head.seq;
 		m.has_takes_less = 1;
 		m.takes_less = w->need.takes_less;
 		m.has_is_pin_open = 1;

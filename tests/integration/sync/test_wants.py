@@ -110,6 +110,20 @@ class Value(WantsCase):
         self.a.granted(self.a.want(card, 50, lot=lot))  # for the refund of its own top-up
         self.prove()
 
+    def test_a_want_of_a_lot_waits_for_the_return_that_it_has_overtaken(self):
+        card = "60069001"
+        self.a.open(card)
+        lot = self.a.top_up(card, 1000)
+        self.a.sync()
+        self.a.give_back(card, lot, 300)
+
+        want = self.a.want(card, 300, lot=lot, after_seq=self.a.log.end)
+        self.a.verdict(self.a.want(card))  # served after the first want, so HQ has read the account for that one
+        self.a.sync()
+
+        self.a.granted(want)
+        self.assertEqual(self.under_way(card), 300)
+
     def test_a_grant_that_could_not_be_taken_in_is_the_pools_again(self):
         card = "60070001"
         lot = self.pool(card, 1000)
