@@ -15,8 +15,8 @@ PASSWORD = "a month of orders"
 def sign_in(hq, token):
     """Returns the browser of somebody in finance."""
     url = hq.endpoints()["http"]
-    invitation = call(f"{url}/v1/users", "POST", token, {"name": "lin", "role": "finance"})[2]["invitation"]
-    call(f"{url}/v1/invitation", "POST", None, {"invitation": invitation, "password": PASSWORD})
+    call(f"{url}/v1/users", "POST", token, {"name": "lin", "role": "finance"})
+    call(f"{url}/v1/users/lin/password", "POST", token, {"password": PASSWORD})
     console = {"url": url + "/", "users": [{"password": PASSWORD}]}
     page = Browser(types.SimpleNamespace(programs=hq.programs, state={"console": console}), hq.dir)
     page.sign_in("lin")
