@@ -104,7 +104,7 @@ const struct command quota_commands[] = {
 	  .options = { { "store", "CODE", false, "only for this store", "只修改这家门店的" },
 		       { "user", "NAME", false, "only for this user", "只修改这个用户的" },
 		       { "each", "SCOPE", false, "store or user, for a quota that has both",
-			 "store 或 user，用于门店和用户都有的限额" },
+			 "门店和用户都有的限额，须指明是门店（store）还是用户（user）" },
 		       { "all", NULL, false, "all quotas, in place of QUOTA",
 			 "所有限额，此时不给 QUOTA" },
 		       { "until", "DAY", false, "the last day; then the earlier limit applies again",
