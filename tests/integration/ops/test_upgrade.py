@@ -31,7 +31,7 @@ class Upgrade(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = Chain(stores=2, regions=1, own_cluster=True)
+        cls.chain = Chain(stores=2, regions=1, own_cluster=True, default_quotas=True)
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         cls.till("/v1/cards", {"card_no": CARD})

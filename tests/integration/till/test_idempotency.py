@@ -305,13 +305,13 @@ FORGERIES = {
 def each_answer(day):
     """Calls that get each kind of answer, one after the other, so that the record has them all."""
     def named(order, **more):
-        return {"order_no": order, "card_no": "e", **more}
+        return {"order_no": order, "card_no": "e1", **more}
 
     sale = request("sale", named("e1", amount=300), "ek1", "2580")
     dear = request("sale", named("e2", amount=900), "ek2", "2580")
     short = request("redemption", named("e3", points=9, item="cup"), "ek3")
     return [request("close", {"day": day}), request("close", {"day": day, "pos": {"count": 1}}),
-            request("card", {"card_no": "e"}, None, "2580"),
+            request("card", {"card_no": "e1"}, None, "2580"),
             request("top_up", named("e0", paid=1000, tender="cash"), "ek0"),
             request("top_up", named("e0", paid=1000, tender="cash")),
             sale, sale, request("sale", named("e1", amount=301), None, "2580"),
