@@ -186,6 +186,7 @@ class Today(ConsoleCase):
         self.page.driver.switch_to.window(first)
         self.page.see("approver1", ".top")
 
+    @pytest.mark.slow(seconds=11)
     def test_signing_out_leaves_nothing_and_a_wrong_password_is_said(self):
         self.visit("finance1", "/today")
         self.assertEqual(self.page.js("return document.cookie"), "")

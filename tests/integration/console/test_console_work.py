@@ -85,6 +85,7 @@ class Work(ConsoleCase):
         wait_until(lambda: self.page.js("return document.activeElement.closest('[role=search]')"), what="the search")
         self.page.type("Phone, its last four digits, or card", text + ENTER)
 
+    @pytest.mark.slow(seconds=29)
     def test_a_card_is_found_blocked_replaced_and_adjusted(self):
         page = self.page
         self.visit("support1", "/approvals")

@@ -188,6 +188,7 @@ class Restore(ThreeRegions):
         self.prove("set_back", "granted_twice", loss=600)
         self.assertEqual(self.of_card(card), 100000)
 
+    @pytest.mark.slow(seconds=13)
     def test_a_new_timeline_counts_as_another_database(self):
         self.cut_region(3)
 

@@ -5,6 +5,8 @@ The first class writes the journals itself. The second one changes the rules on 
 import json
 import os
 
+import pytest
+
 from approvers import Approvers
 from harness import wait_until
 from hostile import NOW_MS, HostileCase
@@ -133,6 +135,7 @@ class BookedBefore(IncarnationsCase):
         status, output = self.chain.tribctl_status("books", "check", "--full")
         self.assertEqual(status, 0, output)
 
+    @pytest.mark.slow(seconds=10)
     def test_a_restore_books_what_was_booked_and_quarantines_what_was_quarantined(self):
         approvers = Approvers(self.chain)
         first, second = self.chain.stores()

@@ -3,6 +3,8 @@ import os
 import sys
 import unittest
 
+import pytest
+
 from harness import BUILD, TOP
 
 sys.path.insert(0, os.path.join(TOP, "tests"))
@@ -30,6 +32,7 @@ class Chosen(unittest.TestCase):
         self.assertLessEqual({"test_relay", "test_chain", "test_region"}, integration)
         self.assertNotIn("test_store_upgrade", integration)
 
+    @pytest.mark.slow(seconds=11)
     def test_a_header_of_the_common_core_breaks_whoever_includes_it(self):
         unit, integration = self.chosen("common/core/ledger/account.h")
         self.assertLessEqual({"account", "ingest", "store_journal", "sim_seeds"}, unit)

@@ -54,6 +54,7 @@ class Clocks(unittest.TestCase):
             self.set_clock("store-0101", seconds)
             self.assert_all_sell()
 
+    @pytest.mark.slow(seconds=26)
     def test_a_wrong_clock_above_the_stores_refuses_nothing_and_is_named(self):
         machines = (self.chain.store("0101"), self.chain.relay(1), self.chain.hq())
         for name, code, own in (("hq", "clock_hq_off", 2), ("relay-1", "clock_relay_off", 1)):

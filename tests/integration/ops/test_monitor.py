@@ -5,6 +5,8 @@ import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 import prometheus
 from harness import TOP, Chain, http as call, wait_until
 from prometheus import Metrics, get
@@ -141,6 +143,7 @@ class Everywhere(unittest.TestCase):
                 self.assertEqual(get(node["url"] + "/readyz")[::2], (200, "ok\n"))
                 self.assertEqual(get(node["url"] + "/livez")[::2], (200, "ok\n"))
 
+    @pytest.mark.slow(seconds=16)
     def test_a_store_s_own_word_reaches_relay_and_hq(self):
         """A store's disk gets full: relay and HQ show that, and when the store said it."""
         store, hq, relay = self.chain.store("0102"), self.chain.hq(), self.chain.relay(1)

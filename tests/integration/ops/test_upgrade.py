@@ -167,6 +167,7 @@ class Upgrade(unittest.TestCase):
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
 
+    @pytest.mark.slow(seconds=15)
     def test_a_large_journal_is_moved_in_steps_that_can_be_stopped(self):
         """Killed after its second step, the migration goes on from there. Nobody can write until it ends."""
         last = next(int(name[:4]) for name in os.listdir(MIGRATIONS) if "packed_journal" in name) - 1

@@ -11,6 +11,8 @@ import sys
 import threading
 import unittest
 
+import pytest
+
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 from chaos_chain import ChaosChain  # noqa: E402
@@ -206,10 +208,16 @@ class TillThread:
             raise self.failure
 
 
+SLOW_POINTS = {("relay.before_commit", 5): 14, ("relay.before_forward", 1): 17, ("relay.before_forward", 5): 18,
+               ("hq.before_commit", 5): 10}  # seconds
+
+
 def add_point(point, passes, publishes=False, case=KilledAtPersistPoints):
     """A test of one fault point at its nth pass."""
     def test(self):
         self.die_at(f"{point}:{passes}", self.publish if publishes else lambda: None)
+    if (point, passes) in SLOW_POINTS:
+        test = pytest.mark.slow(seconds=SLOW_POINTS[point, passes])(test)
     setattr(case, f"test_{point.replace('.', '_')}_pass_{passes}", test)
 
 

@@ -3,6 +3,8 @@
 import json
 import os
 
+import pytest
+
 from assignment_case import WHY, AssignmentCase
 
 RULES = {"name": "by region", "account_types": [{"name": "default"}],
@@ -25,6 +27,7 @@ class MovedStore(AssignmentCase):
         return self.order("0101", "sales", amount=1000,
                           lines=[{"sku": "tea", "qty": 1000, "amount": 1000}])["payable"]
 
+    @pytest.mark.slow(seconds=17)
     def test_a_store_leaves_a_relay_that_is_offline_with_a_full_spool(self):
         self.fill_spool("0101", 200)
         self.move(2)
@@ -51,6 +54,7 @@ class MovedStore(AssignmentCase):
         self.chain.wait_booked()
         self.prove(11500)
 
+    @pytest.mark.slow(seconds=10)
     def test_each_sale_is_priced_again_by_the_region_that_its_store_knew(self):
         path = os.path.join(self.chain.dir, "rules.json")
         with open(path, "w", encoding="ascii") as f:

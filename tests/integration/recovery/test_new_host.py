@@ -3,6 +3,8 @@
 import contextlib
 import unittest
 
+import pytest
+
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from harness import http, wait_until
@@ -191,6 +193,7 @@ class NewHost(IncarnationsCase):
         self.sell(new, "7001", 100, pin="1234")
         self.prove()
 
+    @pytest.mark.slow(seconds=10)
     def test_a_day_is_closed_over_all_incarnations_and_stays_closed(self):
         card = self.card(self.host, 9000)
         sales = [self.sell(self.host, card, 10) for _ in range(600)]  # more than a page

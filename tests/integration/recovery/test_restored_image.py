@@ -35,6 +35,7 @@ class RestoredCase(ClonesCase):
 
 class Restored(RestoredCase):
 
+    @pytest.mark.slow(seconds=14)
     def test_H9_with_the_line_up_it_goes_on_holding_nothing(self):
         self.restore(self.yesterday)
         self.wait_incarnation(self.host, 2)

@@ -161,6 +161,7 @@ class FullSpool(unittest.TestCase):
                               " WHERE reason = 'refused' GROUP BY store")
         self.assertEqual([row[0] for row in refused], ["1005"])
 
+    @pytest.mark.slow(seconds=10)
     def test_the_database_is_lost(self):
         """PostgreSQL crashes, twice."""
         feed = self.start_feed()

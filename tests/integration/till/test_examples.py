@@ -17,6 +17,8 @@ import unittest
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from harness import BUILD, TOP
 from store_case import Store
 
@@ -247,6 +249,7 @@ class Network(unittest.TestCase):
             capture_output=True, text=True, timeout=60, check=False)
         return done.returncode, done.stdout
 
+    @pytest.mark.slow(seconds=10)
     def test_each_example_knows_the_agent_by_its_certificate_and_no_other(self):
         self.store.fill("6290003", 10000)
         own = os.path.join(self.store.data, "tls.crt")
