@@ -338,6 +338,16 @@ const struct finding_text doctor_texts_machine[] = {
 	{ "hq_keys_copy", "the whole chain depends on the keys in {dir}: keep a copy elsewhere",
 	  "整个连锁都依赖 {dir} 中的密钥，请另存一份", NULL, NULL, NULL, NULL },
 
+	/* passwords */
+	{ "dictionary_missing",
+	  "the dictionary of common passwords is missing, so no user can set a password",
+	  "缺少常见密码词典，用户无法设置密码",
+	  "The package cracklib-runtime is not installed on HQ's host, or /var/cache was emptied.",
+	  "总部主机未安装 cracklib-runtime，或 /var/cache 被清空过。",
+	  "On HQ's host, as root: apt-get install cracklib-runtime && update-cracklib. HQ needs no "
+	  "restart.",
+	  "在总部主机上以 root 执行：apt-get install cracklib-runtime && update-cracklib。无需重启。" },
+
 	/* HQ's database */
 	{ "db_ok", "PostgreSQL {server_version} answers", "PostgreSQL {server_version} 有回应",
 	  NULL, NULL, NULL, NULL },

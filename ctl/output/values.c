@@ -235,6 +235,7 @@ static const struct {
 	{ "sync", "sync", "落盘" },
 	{ "clock", "clock", "时钟" },
 	{ "keys", "keys", "密钥" },
+	{ "passwords", "passwords", "密码" },
 	{ "link", "link", "连接" },
 	{ "lag", "lag", "入账" },
 	{ "journal", "journal", "流水" },

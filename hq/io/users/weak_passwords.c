@@ -1,7 +1,6 @@
 #include "hq/io/users/weak_passwords.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -44,14 +43,20 @@ static size_t count_own_characters(const char *password, const char *user, const
 	return n;
 }
 
+bool weak_passwords_has_dictionary(void)
+{
+	char index[PATH_MAX];
+
+	snprintf(index, sizeof(index), "%s.pwi", GetDefaultCracklibDict());
+	return access(index, R_OK) == 0;
+}
+
 int weak_passwords_check(const char *password, const char *user, const char *chain)
 {
 	const char *dictionary = GetDefaultCracklibDict();
-	char index[PATH_MAX];
 
 	/* cracklib would report a missing dictionary like a weak password. */
-	snprintf(index, sizeof(index), "%s.pwi", dictionary);
-	if (access(index, R_OK) != 0)
+	if (!weak_passwords_has_dictionary())
 		return ERR_NOT_FOUND;
 	if (strlen(password) > PASSWORD_MAX ||
 	    count_own_characters(password, user, chain) < MIN_CHARACTERS)

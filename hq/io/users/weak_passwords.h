@@ -2,7 +2,12 @@
 #ifndef TRIB_HQ_WEAK_PASSWORDS_H
 #define TRIB_HQ_WEAK_PASSWORDS_H
 
+#include <stdbool.h>
+
 #include "common/core/err.h"
+
+/* True if this process can read cracklib's dictionary. */
+bool weak_passwords_has_dictionary(void);
 
 /* ERR_INVALID: the password is common, follows a simple pattern, or is little more than the name of
  * the user, the chain or the product. ERR_NOT_FOUND: cracklib's dictionary is not installed.

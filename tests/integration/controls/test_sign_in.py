@@ -10,6 +10,7 @@ from http.client import HTTPConnection
 
 import pytest
 
+from doctor_case import Examining
 from harness import http, wait_until
 from hq_case import PASSWORD, WHY, HqCase, totp_code
 from listeners import address_of
@@ -30,7 +31,7 @@ class SignInCase(HqCase):
                 self.chain.sql(f"SELECT evidence FROM trib.exception WHERE kind = '{kind}' ORDER BY id")]
 
 
-class Credentials(SignInCase):
+class Credentials(SignInCase, Examining):
     staff = {"zhao": "operations", "qian": "operations", "wu": "auditor"}
 
     def new_user(self, role="support"):
@@ -164,7 +165,7 @@ class Credentials(SignInCase):
         session = self.sign_in(201, name, password="门口那棵树上有七只猫")["token"]
         self.expect("weak_password", session, f"POST users/{name}/password", {"password": "password123"})
 
-    def test_without_the_dictionary_no_password_is_accepted_and_the_invitation_stays_valid(self):
+    def test_without_the_dictionary_the_doctor_reports_it_and_an_invitation_is_refused_but_stays_valid(self):
         hidden = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /var/cache/cracklib && exec "$@"', "sh"]
         if subprocess.run([*hidden, "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("no mounts of our own here")
@@ -175,12 +176,14 @@ class Credentials(SignInCase):
         try:
             self.chain.start(hq)
             self.accept("no_dictionary", invitation)
+            self.assertIn("cracklib-runtime", self.examine("--config", hq["config"])["dictionary_missing"]["fix"])
         finally:
             del self.chain.command
             self.chain.kill(hq)
             self.chain.start(hq)
 
         self.accept(200, invitation)
+        self.assertNotIn("dictionary_missing", self.examine("--config", hq["config"]))
 
     def test_in_the_console_one_sign_in_for_it_allows_one_change(self):
         name, url = self.new_user(), self.chain.hq()["url"]

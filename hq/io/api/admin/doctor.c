@@ -15,6 +15,7 @@
 #include "hq/io/down/down.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
+#include "hq/io/users/weak_passwords.h"
 
 #define UNDER_WAY_MS 15000 /* a Health waits in the store, then in the relay */
 #define ROLL_OUT_MS (5 * 60 * 1000) /* how long rules may take to reach every linked store */
@@ -317,6 +318,8 @@ static void check(struct examination *e)
 	if (doctor_check_secrets(e->findings, dir, daemon_hq.secrets))
 		doctor_add(e->findings, DOCTOR_OK, "keys", "keys_ok", "{s:s}", "dir", dir);
 	doctor_add(e->findings, DOCTOR_OK, "keys", "hq_keys_copy", "{s:s}", "dir", dir);
+	if (!weak_passwords_has_dictionary())
+		doctor_add(e->findings, DOCTOR_PROBLEM, "passwords", "dictionary_missing", NULL);
 	api_examine_books(e, finish);
 }
 
