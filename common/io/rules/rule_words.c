@@ -17,6 +17,7 @@ static const struct {
 	{ "must not have spaces or brackets", "不能含有空格或括号" },
 	{ "other rules were published meanwhile", "期间已发布了其他规则" },
 	{ "its proposer was disabled", "提议人已被停用" },
+	{ "it is from before the upgrade; propose it again", "该提议在升级前提出，请重新提议" },
 	{ "it was written or changed directly in the database",
 	  "该提议是在数据库中直接写入或改动的" },
 	{ "another box was stopped meanwhile", "期间又有主机被停用" },

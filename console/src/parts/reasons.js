@@ -15,6 +15,7 @@ const CHINESE = {
   'other rules were published meanwhile': '期间已发布了其他规则',
   'this time is over in all stores': '所有门店都已过了生效时间',
   'its proposer was disabled': '提议人已被停用',
+  'it is from before the upgrade; propose it again': '该提议在升级前提出，请重新提议',
   'it was written or changed directly in the database': '该提议是在数据库中直接写入或改动的',
   'another box was stopped meanwhile': '期间又有主机被停用',
   'a part of the top-up is stranded, or lies in another shop': '这笔充值有一部分还在已停用的主机中，或在其他门店',
