@@ -20,11 +20,44 @@ function outcome({ status }) {
   return status < 500 ? t('被拒绝', 'Refused') : t('出错', 'Failed')
 }
 
+/* A star stands for the id of an account or a proposal. */
+const CALLS = {
+  'GET accounts': ['列出账户', 'List accounts'],
+  'GET accounts/*': ['查看账户', 'View the account'],
+  'GET accounts/*/activities': ['查看往来明细', 'View the history'],
+  'GET accounts/*/member': ['查看会员资料', 'View the member'],
+  'GET log': ['查看操作日志', 'Read the audit log'],
+  'POST accounts/search': ['查找账户', 'Search'],
+  'POST accounts/*/adjust': ['调整余额', 'Adjust the balance'],
+  'POST accounts/*/member': ['修改会员资料', 'Edit the member'],
+  'POST accounts/*/member/export': ['导出会员资料', 'Export the member'],
+  'POST accounts/*/member/forget': ['删除会员资料', 'Erase the member'],
+  'POST accounts/*/merge': ['并户', 'Merge accounts'],
+  'POST accounts/*/revive': ['恢复过期余额', 'Revive expired value'],
+  'POST accounts/*/tier': ['人工授予等级', 'Award a tier'],
+  'POST cards/search': ['查找会员', 'Search'],
+  'POST cards/block': ['挂失', 'Block a card'],
+  'POST cards/unblock': ['解除挂失', 'Unblock a card'],
+  'POST cards/replace': ['补卡', 'Replace a card'],
+  'POST cards/link': ['绑定副卡', 'Link a card'],
+  'POST cards/pin': ['重设密码', 'Set a new PIN'],
+  'POST proposals/*/approve': ['批准提议', 'Approve a proposal'],
+  'POST proposals/*/reject': ['驳回或撤回提议', 'Reject a proposal'],
+}
+
+function callInWords(call, account) {
+  const route = call
+    .split('?')[0]
+    .replace('/v1/', '')
+    .replace(/ (accounts|proposals)\/(?!search$)[^/]+/, ' $1/*')
+  return CALLS[route] ? t(...CALLS[route]) : call.replace(account, '…')
+}
+
 const columns = account => [
   { title: t('时间', 'Time'), kind: 'text', value: row => local(row.at) },
   { title: t('用户', 'User'), kind: 'text', value: row => row.by },
   { title: t('地址', 'Address'), kind: 'text', minor: true, value: row => row.from },
-  { title: t('操作', 'Call'), kind: 'text', value: row => row.call.replace(account, '…') },
+  { title: t('操作', 'Call'), kind: 'text', value: row => callInWords(row.call, account) },
   { title: t('结果', 'Outcome'), kind: 'text', value: outcome },
   { title: t('原因', 'Reason'), kind: 'text', minor: true, value: row => row.reason ?? '' },
 ]

@@ -272,13 +272,21 @@ export const Card = {
       return { ...page, items: [...items.values()] }
     }
 
+    const waiting = options =>
+      waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin'], props.account, options)
+    const ids = proposals => proposals.map(p => p.id).join()
+
+    /* HQ logs each read of an account, and counts the read of its member against a quota. So the automatic reload
+     * reads only the proposals, and reads the account again only if they have changed, or after a failure. */
     const state = load(async options => {
+      const shown = options.isRefresh && !state.error && state.data
+      if (shown && ids(await waiting(options)) === ids(shown.proposals)) return shown
       const [account, { member }, history, proposals] = await withNames(
         Promise.all([
           get(path, options),
           get(path + '/member', options).catch(error => (hidesMembers(error) ? {} : Promise.reject(error))),
           activities(options),
-          waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin'], props.account, options),
+          waiting(options),
         ]),
         options,
       )

@@ -170,6 +170,17 @@ class Work(ConsoleCase):
         self.page.click("Show who touched this account in 90 days")
 
         self.page.see("support1", ".log table")
+        self.page.see("View the account", ".log table")
+
+    def test_an_open_card_page_adds_nothing_to_the_audit_log(self):
+        reads = "SELECT count(*) FROM trib.action WHERE call LIKE 'GET /v1/accounts/%'"
+        self.visit("auditor1", f"/cards?account={self.account}")
+        before = self.chain.sql(reads)
+
+        self.page.refresh()
+        self.page.settle()
+
+        self.assertEqual(self.chain.sql(reads), before)
 
     def test_a_card_s_activities_come_in_pages_and_add_up(self):
         items, cursor = [], "0"
