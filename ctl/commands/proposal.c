@@ -21,6 +21,7 @@ static json_t *brief_of(const json_t *p, bool with_state)
 		(void)json_object_set_new(brief, "amount", json_integer(fen));
 	if (answer_number(p, "points") != 0)
 		(void)json_object_set(brief, "points", json_object_get(p, "points"));
+	(void)json_object_set(brief, "account_balance", json_object_get(p, "account_balance"));
 	(void)json_object_set(brief, "member_changes", json_object_get(p, "member_changes"));
 	for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
 		(void)json_object_set(brief, kept[i], json_object_get(p, kept[i]));

@@ -380,6 +380,7 @@ static const struct {
 	{ "largest", "LARGEST BALANCE", "单卡最高余额（分）", 4 },
 	{ "host", "HOST", "主机", 2 },
 	{ "sign_key", "KEY", "公钥", 9 },
+	{ "account_balance", "BALANCE", "账户余额（分）", 1 },
 	{ "member_changes", "MEMBER CHANGED IN 30 DAYS", "30 天内会员资料变更", 1 },
 	{ "sets_phone", "SET THE PHONE NUMBER", "改动了手机号", 0 },
 	{ "last_life", "UP TO INCARNATION", "截至代次", 4 },

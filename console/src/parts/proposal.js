@@ -243,12 +243,17 @@ const VERBS = {
   withdraw: () => t('撤回', 'Take back'),
 }
 
+const byAndReason = p => [p.by, p.reason].filter(Boolean).join(t('：', ': '))
+
+const balance = ({ account_balance: fen }) =>
+  fen !== undefined && t(`账户余额：${money(fen)}`, `The account’s balance: ${money(fen)}`)
+
 /* `verb` is a key of VERBS. */
 export const decide = (p, verb, reload) =>
   openForm({
     title: VERBS[verb],
     effect: () =>
-      `${describe(p)[0]}${t(`（提议 ${p.id}，${p.by}：${p.reason}）`, ` (proposal ${p.id} of ${p.by}: ${p.reason})`)}`,
+      `${describe(p)[0]}${t(`（提议 ${p.id}，${byAndReason(p)}）`, ` (proposal ${p.id} of ${byAndReason(p)})`)}`,
     async submit({ reason }) {
       const decided = await send(p, verb === 'approve' ? verb : 'reject', reason).finally(reload)
       const [tone, words] = proposalStatus(decided)
@@ -296,7 +301,8 @@ export const Proposal = ({ of: p, reload, isLinked }) => {
   return html`<div class=${'note decision ' + tone} data-proposal=${p.id}>
     <div>
       <b>${isLinked && link ? html`<a href=${'#' + link}>${text}</a>` : text}</b>
-      <p>${p.by}${t('：', ': ')}${p.reason}</p>
+      <p>${byAndReason(p)}</p>
+      ${balance(p) && html`<p>${balance(p)}</p>`}
       ${p.member_changes && html`<${MemberChanges} changes=${p.member_changes} />`}
       ${advice(p) && html`<p>${advice(p)}</p>`}
       ${p.decided_reason && html`<p>${p.decided_by}${t('：', ': ')}${p.decided_reason}</p>`}

@@ -95,6 +95,13 @@ class Accounts(HqCase):
 
         self.assertEqual(self.alerts("fan"), ["small_changes"])
 
+    def test_IC15_a_proposal_about_a_pin_shows_the_balance(self):
+        (_, account), = self.cards(1, 60000)
+
+        proposal = self.expect(202, "fan", "POST cards/pin", {"account": account, "new_pin": "1111", **WHY})
+
+        self.assertEqual(self.tribctl("zhao", "proposal", "show", proposal["id"])["account_balance"], 60000)
+
     def test_IC8_points_count_with_what_they_pay(self):
         rules = {"name": "r", "account_types": [{"name": "default"}], "points": [{"id": "p", "points": 1, "per": 100}],
                  "points_pay": {"points": 1, "value": 50, "max_percent": 30}}

@@ -14,6 +14,13 @@ CASE WHEN p.state = 'waiting' AND p.kind <> 'user' AND trib.parse_account(p.subj
 	WHERE c.at > now() - interval '30 days'
 ) END
 
+-- fragment: ACCOUNT_BALANCE
+-- IC15 If the proposal `p` waits and changes a card or its PIN: the value that the card gives access to now.
+CASE WHEN p.state = 'waiting' AND p.kind IN ('unblock', 'replace', 'link', 'pin') THEN (
+	SELECT coalesce(sum(h.principal + h.bonus), 0)
+	FROM trib.held_by(trib.kin(trib.parse_account(p.subject))) h
+) END
+
 -- fragment: PROPOSAL
 -- The row `p` of trib.proposal as JSON, without the source of proposed rules.
 p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object(
@@ -26,6 +33,7 @@ p.terms - 'source' || jsonb_strip_nulls(jsonb_build_object(
 	'from', p.proposed_from, 'decided_from', p.decided_from,
 	'decided_reason', p.decided_reason,
 	'outcome', p.outcome,
+	'account_balance', {ACCOUNT_BALANCE},
 	'member_changes', {MEMBER_CHANGES}
 ))
 
