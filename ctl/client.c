@@ -110,6 +110,13 @@ static const struct {
 /* Write "There is no store 9999" for /v1/stores/9999. False: the path names none of `nouns`. */
 static bool name_missing(const char *path, char *ret, size_t cap)
 {
+	const char *filter = strncmp(path, "/v1/quotas?", 11) == 0 ? strstr(path, "store=") : NULL;
+	char store[PATH_BYTES];
+
+	if (filter != NULL) { /* the list of quotas names its store in the query */
+		snprintf(store, sizeof(store), "/v1/stores/%.100s", filter + strlen("store="));
+		path = store;
+	}
 	for (size_t i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++) {
 		size_t n = strlen(nouns[i].segment);
 		char what[128], *to = what;

@@ -55,6 +55,11 @@ static int read_value(const struct args *args, const char *text, json_t **ret)
 		return say_usage(args->name,
 				 T("--all takes none or default, since the units differ",
 				   "各项限额的单位不同，--all 只能设为 none 或 default"));
+	if (strpbrk(text, ".,") != NULL)
+		return say_usage(
+			args->name,
+			T("VALUE is a whole number, and money is in fen: write 300000 for 3,000.00 yuan",
+			  "VALUE 须为整数，金额以分为单位：3,000.00 元应写作 300000"));
 	if (args_int(args, "VALUE", text, 0, HELD_MAX, &number) != EXIT_OK)
 		return EXIT_USAGE;
 	*ret = json_integer(number);

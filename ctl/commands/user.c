@@ -8,6 +8,9 @@
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
+#define PASSWORD_MIN 10 /* bytes, as at HQ */
+#define PASSWORD_MAX 256
+
 /* Read a line of stdin; on a terminal ask for it, and do not show it. NULL after an error message. */
 static json_t *read_secret(const char *prompt)
 {
@@ -26,10 +29,17 @@ static json_t *read_secret(const char *prompt)
 static int add_new_password(json_t *body)
 {
 	json_t *password = read_secret(T("New password: ", "新密码：")), *again;
+	size_t bytes = json_string_length(password);
 	bool is_same;
 
 	if (json_object_set_new(body, "password", password) != 0)
 		return EXIT_FAILED;
+	if (bytes < PASSWORD_MIN || bytes > PASSWORD_MAX) {
+		say(T("choose a password of %d to %d characters; a Chinese character counts as three",
+		      "密码长度须为 %d 至 %d 个字符，一个汉字按三个字符计"),
+		    PASSWORD_MIN, PASSWORD_MAX);
+		return EXIT_FAILED;
+	}
 	if (!isatty(STDIN_FILENO))
 		return EXIT_OK;
 	again = read_secret(T("Once more: ", "再输入一次："));
@@ -182,6 +192,9 @@ static int user_accept(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK)
 		r = client_call(&s, "POST", "/v1/invitation", json_incref(body), &answer);
 	json_decref(body);
+	if (r == EXIT_OK && ctl->format == FORMAT_TABLE)
+		say(T("if you will approve proposals, set up TOTP now: tribctl user totp NAME",
+		      "如果您要审批提议，请接着设置动态码：tribctl user totp NAME"));
 	return answer_finish(ctl, r, answer);
 }
 
@@ -295,11 +308,24 @@ const struct command user_commands[] = {
 	{ .verb = { "accept", user_accept },
 	  .positions = { { "INVITATION", true } },
 	  .en = "Accept your invitation, and choose a password",
-	  .zh = "凭邀请码设置自己的密码" },
+	  .zh = "凭邀请码设置自己的密码",
+	  .more_en =
+		  "Asks twice for the new password, of at least 10 characters. Without a terminal,\n"
+		  "it reads one line from standard input. Approvers then run tribctl user totp.",
+	  .more_zh = "按提示输入两次新密码，至少十个字符。\n"
+		     "不在终端中运行时，从标准输入读取一行。\n"
+		     "审批人随后须执行 tribctl user totp。" },
 	{ .verb = { "totp", user_totp },
 	  .positions = { { "NAME", true } },
 	  .en = "Set up your authenticator app, and print your recovery codes",
-	  .zh = "设置自己的动态码，并生成恢复码" },
+	  .zh = "设置自己的动态码，并生成恢复码",
+	  .more_en =
+		  "Asks for your password, and for a code if you have TOTP already. Then it prints\n"
+		  "a secret for your app, and asks for the code that the app shows. Without a\n"
+		  "terminal, it reads each answer as a line from standard input.",
+	  .more_zh = "先输入密码；已设置过动态码的，还须输入当前动态码。\n"
+		     "再把显示的密钥录入身份验证器，并输入它显示的动态码。\n"
+		     "不在终端中运行时，从标准输入逐行读取。" },
 	{ .verb = { "password", user_password },
 	  .positions = { { "NAME", true } },
 	  .options = { SIGN_IN, ANY_REASON },

@@ -171,6 +171,7 @@ static const struct {
 	{ "quota_period", "hour", "每小时" },
 	{ "quota_period", "ten_minutes", "每十分钟" },
 	{ "beyond", "refused", "拒绝" },
+	{ "beyond", "approval", "须经审批" },
 	{ "beyond", "alert", "产生异常" },
 	{ "set_for", "default", "默认值" },
 	{ "set_for", "chain", "连锁设置" },

@@ -18,12 +18,18 @@ const PERIODS = {
   hour: ['每小时', 'an hour'],
   ten_minutes: ['每十分钟', 'in ten minutes'],
 }
+const BEYOND = {
+  refused: ['拒绝', 'Refused'],
+  approval: ['须经审批', 'Needs approval'],
+  alert: ['产生异常', 'An exception opens'],
+}
 const period = row => t(...(PERIODS[row.period] ?? [row.period, row.period]))
 
-/* "12.5" is 1250 fen. No floating point touches it. */
+/* "12.5" is 1250 fen. Commas may separate the thousands. No floating point touches it. */
 function readAmount(text, unit) {
   const decimals = unit === 'fen' ? 2 : 0
-  const [, before, after = ''] = /^(\d{1,12})(?:\.(\d+))?$/.exec(text) ?? []
+  const digits = /^\d{1,3}(,\d{3})+(\.\d+)?$/.test(text) ? text.replaceAll(',', '') : text
+  const [, before, after = ''] = /^(\d{1,12})(?:\.(\d+))?$/.exec(digits) ?? []
   if (before === undefined || after.length > decimals)
     throw mistake(
       '金额请写成 5000 或 12.50，积分和次数须为整数。',
@@ -112,7 +118,7 @@ const columns = () => [
     title: t('超出后', 'Beyond it'),
     kind: 'text',
     minor: true,
-    value: row => (row.beyond === 'alert' ? t('产生异常', 'An exception opens') : t('拒绝', 'Refused')),
+    value: row => t(...(BEYOND[row.beyond] ?? BEYOND.refused)),
   },
 ]
 

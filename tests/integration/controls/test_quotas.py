@@ -45,6 +45,15 @@ class Approval(QuotaCase):
             with self.subTest(body=body):
                 self.expect(code, "lin", "POST quotas", {**body, **WHY})
 
+    def test_mistakes_on_the_command_line_are_explained(self):
+        self.assertIn("There is no store 101", self.tribctl("zhao", "quota", "list", "--store", "101", status=1))
+        self.assertIn("in fen", self.tribctl("zhao", "quota", "set", "issued", "3000.00", *REASON, status=2))
+
+    def test_the_list_says_that_a_user_s_small_changes_wait_for_approval(self):
+        rows = self.tribctl("zhao", "quota", "list", "small_changes")
+
+        self.assertEqual({(row["scope"], row["beyond"]) for row in rows}, {("store", "refused"), ("user", "approval")})
+
     def test_a_change_waits_for_a_second_user_even_if_it_lowers_the_limit(self):
         proposal = self.tribctl("qian", "quota", "set", "blocks", 5, "--store", "0101", *REASON)
         self.expect("own_proposal", "qian", f"POST proposals/{proposal['id']}/approve", {})

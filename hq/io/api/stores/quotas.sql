@@ -55,7 +55,12 @@ SELECT json_build_object(
 		SELECT coalesce(json_agg(
 			jsonb_build_object('limit', s.most, 'used', s.used) || jsonb_strip_nulls(jsonb_build_object(
 				'quota', q.quota, 'scope', q.scope, q.scope, nullif(s.subject, ''),
-				'unit', q.unit, 'period', q.period, 'beyond', q.beyond,
+				'unit', q.unit, 'period', q.period,
+				-- HQ refuses to count such a change, and makes a proposal of it.
+				'beyond', CASE
+					WHEN q.quota = 'small_changes' AND q.scope = 'user' THEN 'approval'
+					ELSE q.beyond
+				END,
 				'set_for', CASE s.set_for
 					WHEN '' THEN 'chain'
 					WHEN s.subject THEN q.scope
