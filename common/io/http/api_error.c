@@ -134,8 +134,8 @@ static struct text text_of(enum code c)
 			false
 		};
 	case CODE_PIN_REQUIRED:
-		return (struct text){ REFUSED, "此卡消费须输入密码。",
-				      "This card needs its PIN to pay.", false };
+		return (struct text){ REFUSED, "此卡须输入密码。", "This card needs its PIN.",
+				      false };
 	case CODE_PIN_WRONG:
 		return (struct text){ REFUSED, "密码错误。", "The PIN is wrong.", false };
 	case CODE_PIN_LOCKED:
