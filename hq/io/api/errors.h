@@ -105,8 +105,8 @@ struct http_request;
 	  "This user is disabled. First give them a role again, with tribctl user role.") \
 	/* Proposals */ \
 	X(HQ_ERROR_ALREADY_PROPOSED, 409, "already_proposed", \
-	  "此事已有一项提议，请先批准或驳回。", \
-	  "There is a proposal for this already: approve or reject that one first.") \
+	  "此事已有提议 {}。请等审批人批准或驳回该提议后再试。", \
+	  "Proposal {} is about this already. Wait until an approver has approved or rejected it.") \
 	X(HQ_ERROR_NOT_OWN_PROPOSAL, 403, "forbidden", \
 	  "您只能撤回自己的提议。", \
 	  "You may only take back proposals of your own.") \

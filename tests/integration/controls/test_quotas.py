@@ -57,6 +57,8 @@ class Approval(QuotaCase):
     def test_a_change_waits_for_a_second_user_even_if_it_lowers_the_limit(self):
         proposal = self.tribctl("qian", "quota", "set", "blocks", 5, "--store", "0101", *REASON)
         self.expect("own_proposal", "qian", f"POST proposals/{proposal['id']}/approve", {})
+        self.assertIn(f"Proposal {proposal['id']} is about this already",
+                      self.tribctl("lin", "quota", "set", "blocks", 6, "--store", "0101", *REASON, status=1))
         self.assertEqual(self.limit("blocks", "--store", "0101"), (200, "default"))
 
         done = self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve", {})

@@ -169,6 +169,13 @@ static void proposing_destroy(struct proposing *x)
 	free(x);
 }
 
+/* Refuse a proposal, and name the one that its subject has already. */
+static void on_other_found(void *req, int err, const PGresult *rows, const char *message)
+{
+	if (api_check_row(req, err, rows, message))
+		api_refuse_with(req, HQ_ERROR_ALREADY_PROPOSED, pg_text(rows, 0, 0));
+}
+
 static void on_proposed(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct proposing *x = ctx;
@@ -183,7 +190,10 @@ static void on_proposed(void *ctx, int err, const PGresult *rows, const char *me
 		if (!h->is_stopping)
 			proposals_resume(h); /* it may have been committed all the same */
 	} else if (PQntuples(rows) == 0) {
-		api_refuse(x->req, HQ_ERROR_ALREADY_PROPOSED);
+		db_query(h->decisions, other_proposal_sql, 2,
+			 (const char *const[]){ text_of(x->contents, "kind"),
+						text_of(x->contents, "subject") },
+			 on_other_found, x->req);
 	} else if (x->is_alone) {
 		proposals_await(h, show, call_for(x->req, pg_text(rows, 0, 0), x->status));
 	} else {

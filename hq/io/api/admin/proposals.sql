@@ -106,6 +106,14 @@ FROM trib.proposal
 WHERE (subject, action, kind, terms, reason, proposed_by, state)
 	= (@subject, @action, @kind, @terms::jsonb, @reason, @user, 'waiting');
 
+-- name: other_proposal(kind, subject)
+-- The id of the proposal that has prevented another one about its subject. It may have been decided since then.
+SELECT id
+FROM trib.proposal
+WHERE kind = @kind::text AND subject = @subject::text
+ORDER BY (state IN ('waiting', 'approved') AND outcome IS NULL) DESC, id DESC
+LIMIT 1;
+
 -- name: waiting(id)
 -- columns: is_waiting, id, mac, contents
 SELECT state = 'waiting' AND outcome IS NULL, {SIGNED}
