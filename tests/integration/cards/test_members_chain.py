@@ -74,6 +74,7 @@ class Joining:
         return self.chain.tribctl("member", *args, *REASON)
 
 
+@pytest.mark.slow(seconds=27)
 class InTheChain(Joining, IncarnationsCase):
 
     def test_another_store_finds_the_member_and_keeps_nothing_of_the_number(self):

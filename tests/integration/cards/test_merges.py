@@ -1,11 +1,14 @@
 """After two accounts are merged, all that one had reaches the other, even what arrives later."""
 
+import pytest
+
 from cards_case import Cards, CardsCase
 from harness import wait_until
 from hostile import HostileCase
 from wire import entries
 
 
+@pytest.mark.slow(seconds=20)
 class Merges(CardsCase):
     """self.host is store C of the cases."""
 

@@ -1,9 +1,12 @@
 """Cards of an old system are imported into the books through HQ's API, and the import can be undone."""
 
+import pytest
+
 from cards_case import TODAY, CardsCase
 from harness import wait_until
 
 
+@pytest.mark.slow(seconds=31)
 class Money(CardsCase):
     """self.host is store 0107 of the cases, and self.other is 0108."""
 

@@ -254,6 +254,7 @@ class Pages(ConsoleCase):
         file["promotions"][0]["value"] = 1100
         self.assertEqual(json.loads(page.download("Save the file")), file)
 
+    @pytest.mark.slow(seconds=10)
     def test_a_draft_does_not_undo_what_a_colleague_has_published_meanwhile(self):
         self.edit()
         file, _ = self.source(f"rules/{self.newest()}")

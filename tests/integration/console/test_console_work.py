@@ -192,6 +192,7 @@ class Work(ConsoleCase):
         self.assertEqual(self.ask("support1", f"GET accounts/{'a' * 26}/activities")[1]["error"]["code"],
                          "unknown_account")
 
+    @pytest.mark.slow(seconds=13)
     def test_a_merged_account_leads_to_both_cards_and_to_earlier_activities(self):
         page, similar_cards = self.page, ("6217003810114321", "6217003810224321")
         gone, kept = (self.till("0101", "cards", card_no=card)["account"] for card in similar_cards)

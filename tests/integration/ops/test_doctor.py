@@ -13,6 +13,8 @@ import socket
 import subprocess
 import unittest
 
+import pytest
+
 import process
 from clock_host import HAS_FAKETIME, ClockHost
 from doctor_case import TRIBCTL, Examining, run_doctor
@@ -206,6 +208,7 @@ class Clock(Examining):
         self.assertEqual((found["stops"], found["off_ms"] // 3600000), ("sales", 3))
 
 
+@pytest.mark.slow(seconds=31)
 class Whole(Examining):
     """A chain, which each test leaves as it was."""
 

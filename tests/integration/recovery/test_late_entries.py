@@ -4,6 +4,8 @@ import base64
 import json
 import pathlib
 
+import pytest
+
 from approvers import Approvers
 from harness import TOP, http, wait_until
 from hostile import DAY, NOW_MS
@@ -12,6 +14,7 @@ from wants_case import Store, WantsCase
 from wire import entries
 
 
+@pytest.mark.slow(seconds=28)
 class Honest(IncarnationsCase):
     def come_back(self):
         self.chain.heal(self.host)

@@ -8,6 +8,7 @@ from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 
 
+@pytest.mark.slow(seconds=33)
 class Dead(IncarnationsCase):
     def test_the_command_asks_back_and_can_be_repeated(self):
         self.card(self.host, 1234)

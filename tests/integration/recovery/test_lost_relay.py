@@ -3,6 +3,8 @@
 import pathlib
 import shutil
 
+import pytest
+
 import console
 from assignment_case import WHY, AssignmentCase
 from harness import http, wait_until
@@ -19,6 +21,7 @@ class LostRelay(AssignmentCase):
     def incarnations(self):
         return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", "0101")]
 
+    @pytest.mark.slow(seconds=10)
     def test_stores_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
         self.refused("no relay yet", "region", "replace", "3")
         self.refused("region replace", "region", "enroll", "1")

@@ -7,6 +7,8 @@ import sqlite3
 import struct
 import unittest
 
+import pytest
+
 import store_case
 import wire
 from harness import wait_until
@@ -20,6 +22,7 @@ PIN = "271828"
 RIGHT, WRONG, LOCKED, REFUSED = 1, 2, 3, 4
 
 
+@pytest.mark.slow(seconds=21)
 class Stores(IncarnationsCase):
     def setUp(self):
         super().setUp()

@@ -12,6 +12,8 @@ import subprocess
 import threading
 import unittest
 
+import pytest
+
 import wire
 from harness import wait_until
 from region_case import TODAY, RegionCase, account_text
@@ -152,6 +154,7 @@ class Sums(RegionCase):
                 self.assert_region_is_true()
 
 
+@pytest.mark.slow(seconds=21)
 class Crashes(RegionCase):
     """Nothing is counted twice or left out, whenever the relay dies."""
 
