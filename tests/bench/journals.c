@@ -144,10 +144,10 @@ static void print_store(const struct store *s)
 	size_t n_kinds = kinds_from_stores(kinds);
 
 	printf("INSERT INTO trib.store VALUES (%d, '%s', %d, 'default', 'UTC', 0, 'enrolled');\n"
-	       "INSERT INTO trib.incarnation (store, incarnation, state, announced_kinds,"
-	       " certificate, sign_key, curve_key, booked_head, down_head)"
-	       " VALUES (%d, 1, 'active', '{",
-	       s->head.node, s->code, JOURNALS_REGION, s->head.node);
+	       "INSERT INTO trib.incarnation (store, incarnation, state, announced_misses,"
+	       " announced_kinds, certificate, sign_key, curve_key, booked_head, down_head)"
+	       " VALUES (%d, 1, 'active', trib.store_quota('misses', %d), '{",
+	       s->head.node, s->code, JOURNALS_REGION, s->head.node, s->head.node);
 	for (size_t i = 0; i < n_kinds; i++)
 		printf("%s%u", i > 0 ? "," : "", kinds[i]);
 	printf("}'");

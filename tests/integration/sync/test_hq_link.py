@@ -301,8 +301,8 @@ class FullRegion(Api, unittest.TestCase):
                 "insert into trib.store (store, code, region, entity, time_zone, cutoff_min, state)"
                 f" values ({node}, '{code}', 1, 'x', 'UTC', 0, 'enrolled');\n"
                 "insert into trib.incarnation (store, incarnation, state, certificate, sign_key,"
-                " curve_key, booked_head, down_head, rules_sent, announced_kinds)"
-                f" values ({node}, 1, 'active', {hexes}, 1, (select announced_kinds"
+                " curve_key, booked_head, down_head, rules_sent, announced_misses, announced_kinds)"
+                f" values ({node}, 1, 'active', {hexes}, 1, trib.store_quota('misses', {node}), (select announced_kinds"
                 " from trib.incarnation where announced_kinds is not null limit 1));\n")
         script.append("update trib.chain set roster_version = roster_version + 1; commit;\n")
         subprocess.run(["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d",
