@@ -97,6 +97,8 @@ class Today(ConsoleCase):
 
     @pytest.mark.slow(seconds=13)
     def test_all_online_stores_are_found_and_opened_by_the_keyboard(self):
+        # The page says that all is well only after the store's first health report.
+        wait_until(lambda: all(store["mode"] for store in self.ask("finance1", "GET stores")[1]["items"]))
         self.visit("finance1", "/stores")
         self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
             [store, NAMES[store][1], state.title(), *rest] for store, state, *rest in self.chain.sql(
