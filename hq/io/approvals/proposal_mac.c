@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/approvals/approval_file.h"
+#include "hq/io/db/exception.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/approvals/proposal_mac.sql.h"
 
@@ -28,17 +29,6 @@ static bool is_same_mac(const char *stored, const char computed[PROPOSAL_MAC_BYT
 	       sodium_memcmp(stored, computed, PROPOSAL_MAC_BYTES - 1) == 0;
 }
 
-static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct log_value v;
-
-	(void)ctx;
-	(void)rows;
-	if (err != 0)
-		log_event(LOG_LEVEL_ERROR, "exception_not_written", "message=%s",
-			  log_quote(&v, message));
-}
-
 void proposal_mac_cancel(struct hqd *h, const PGresult *rows, int row, int column)
 {
 	const char *mac = pg_text(rows, row, column + SIGNED_MAC);
@@ -49,7 +39,7 @@ void proposal_mac_cancel(struct hqd *h, const PGresult *rows, int row, int colum
 	db_query(h->decisions, cancel_forged_sql, 2,
 		 (const char *const[]){ pg_text(rows, row, column + SIGNED_ID),
 					pg_null(rows, row, column + SIGNED_MAC) ? NULL : mac },
-		 on_cancelled, NULL);
+		 exception_on_written, NULL);
 }
 
 json_t *proposal_mac_verify(struct hqd *h, const PGresult *rows, int row, int column)

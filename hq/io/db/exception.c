@@ -5,7 +5,7 @@
 #include "common/io/log.h"
 #include "hq/io/db/exception.sql.h"
 
-static void on_written(void *ctx, int err, const PGresult *rows, const char *message)
+void exception_on_written(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct log_value v;
 
@@ -22,5 +22,5 @@ void exception_open(struct hqd *h, const char *kind, int32_t store, const char *
 	const char *values[3] = { kind, number, evidence };
 
 	snprintf(number, sizeof(number), "%d", store);
-	db_query(h->db, open_exception_sql, 3, values, on_written, NULL);
+	db_query(h->db, open_exception_sql, 3, values, exception_on_written, NULL);
 }

@@ -8,4 +8,7 @@
  * failure is only logged. */
 void exception_open(struct hqd *h, const char *kind, int32_t store, const char *evidence);
 
+/* The db_query() callback for another statement that opens an exception. It only logs a failure. */
+void exception_on_written(void *ctx, int err, const PGresult *rows, const char *message);
+
 #endif

@@ -213,17 +213,6 @@ static void do_recall_receipt(const struct wants_effect *e)
 	hq_wants_write(&w, &m);
 }
 
-static void on_refusal_noted(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct log_value v;
-
-	(void)ctx;
-	(void)rows;
-	if (err < 0)
-		log_event(LOG_LEVEL_ERROR, "exception_not_written", "message=%s",
-			  log_quote(&v, message));
-}
-
 static void note_refusal(const struct wants_effect *e, const struct hq_stream *s,
 			 const char *evidence)
 {
@@ -233,7 +222,7 @@ static void note_refusal(const struct wants_effect *e, const struct hq_stream *s
 	snprintf(amount, sizeof(amount), "%lld", (long long)e->amount);
 	db_query(hq_wants.h->db, "SELECT trib.note_away_refused($1, $2, $3, $4)", 4,
 		 (const char *const[]){ wants_quota_name(e->quota), store, amount, evidence },
-		 on_refusal_noted, NULL);
+		 exception_on_written, NULL);
 }
 
 static void do_alarm(const struct wants_effect *e)
