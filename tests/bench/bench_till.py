@@ -1,6 +1,6 @@
 """tills over HTTP, 32 connections, fsync on, beside a bare SQLite loop of the same statements
 
-First the agent's writing statements are recorded in a separate run (record.c). Then, in each round,
+First the agent's writing statements are recorded in a separate run (programs/record.c). Then, in each round,
 the agent serves all requests on a copy of a journal, and the loop runs the recorded statements on
 another copy, under the same pragmas, in transactions of 32 operations. The two take turns in going
 first."""

@@ -1,14 +1,14 @@
 # The parts of the benchmarks that must be quick themselves; tests/bench/run uses them.
-executable('bench-load', 'load.c', 'http_answer.c', include_directories: root_inc)
-executable('bench-start', 'start.c', 'http_answer.c', include_directories: root_inc)
-executable('bench-loop', 'loop.c', dependencies: sqlite, include_directories: root_inc)
-executable('bench-last-row', 'last_row.c', dependencies: sqlite)
-executable('bench-journals', 'journals.c', dependencies: [hq_core, common_io])
-executable('bench-feed', 'feed.c', 'journals_file.c', dependencies: common_io)
-executable('bench-single', 'single.c', 'journals_file.c', hq_book_statements, hq_sql,
+executable('bench-load', 'programs/load.c', 'programs/http_answer.c', include_directories: root_inc)
+executable('bench-start', 'programs/start.c', 'programs/http_answer.c', include_directories: root_inc)
+executable('bench-loop', 'programs/loop.c', dependencies: sqlite, include_directories: root_inc)
+executable('bench-last-row', 'programs/last_row.c', dependencies: sqlite)
+executable('bench-journals', 'programs/journals.c', dependencies: [hq_core, common_io])
+executable('bench-feed', 'programs/feed.c', 'programs/journals_file.c', dependencies: common_io)
+executable('bench-single', 'programs/single.c', 'programs/journals_file.c', hq_book_statements, hq_sql,
   dependencies: [hq_core, common_io, libpq])
-executable('bench-rules', 'rules.c', dependencies: common_io)
-executable('bench-copy', 'copy.c', dependencies: libpq)
+executable('bench-rules', 'programs/rules.c', dependencies: common_io)
+executable('bench-copy', 'programs/copy.c', dependencies: libpq)
 # The program that it is loaded into has SQLite.
-shared_module('bench-record', 'record.c', name_prefix: '', include_directories: root_inc,
+shared_module('bench-record', 'programs/record.c', name_prefix: '', include_directories: root_inc,
   dependencies: sqlite.partial_dependency(compile_args: true, includes: true))

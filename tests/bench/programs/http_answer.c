@@ -1,4 +1,4 @@
-#include "tests/bench/http_answer.h"
+#include "tests/bench/programs/http_answer.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -14,7 +14,7 @@
 #include "common/core/sync.h"
 #include "hq/io/books/book_sql.h"
 #include "hq/io/db/journal.h"
-#include "tests/bench/journals.h"
+#include "tests/bench/programs/journals.h"
 #include "hq/io/books/book_connect.sql.h"
 
 static PGconn *conn;

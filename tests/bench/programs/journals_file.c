@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tests/bench/journals.h"
+#include "tests/bench/programs/journals.h"
 
 static const uint8_t *map(const char *path, size_t *ret_len)
 {

@@ -8,7 +8,7 @@
  * open a card. Most others are sales from stored value; cards are topped up when they run low, and
  * one sale in fifty is refunded. The program prints SQL with the rows of the relay and the stores
  * for HQ's database. It signs their certificates with HQ's key, which it reads from HQ_DATA. */
-#include "tests/bench/journals.h"
+#include "tests/bench/programs/journals.h"
 
 #include <sodium.h>
 #include <stdbool.h>

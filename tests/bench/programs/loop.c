@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/bench/record.h"
+#include "tests/bench/programs/record.h"
 
 #define MAX_STATEMENTS 256
 

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "tests/bench/record.h"
+#include "tests/bench/programs/record.h"
 
 #define MAX_STATEMENTS 256
 #define MAX_PARAMETERS 32

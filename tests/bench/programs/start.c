@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/bench/http_answer.h"
+#include "tests/bench/programs/http_answer.h"
 
 #define PATIENCE_NS UINT64_C(60000000000)
 #define RETRY_NS 50000

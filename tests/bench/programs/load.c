@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/bench/http_answer.h"
+#include "tests/bench/programs/http_answer.h"
 
 #define MAX_CONNECTIONS 1024
 #define ANSWER_BYTES 65536

@@ -17,7 +17,7 @@
 #include "common/io/encode.h"
 #include "common/io/link/link.h"
 #include "common/io/sign.h"
-#include "tests/bench/journals.h"
+#include "tests/bench/programs/journals.h"
 
 #define WINDOW_BYTES (16u << 20) /* for what HQ sends */
 #define MAX_MARKS 1000
