@@ -10,7 +10,7 @@
 #include "common/core/arena.h"
 #include "common/core/chain.h"
 #include "common/io/keys.h"
-#include "hq/core/refold.h"
+#include "hq/core/check/refold.h"
 #include "hq/io/action_chain.h"
 #include "hq/io/check/proof_file.h"
 #include "hq/io/db/pgcursor.h"

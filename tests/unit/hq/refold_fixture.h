@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "hq/core/refold.h"
+#include "hq/core/check/refold.h"
 
 #define LOT lot_id(1, 1, 2) /* issued by a top-up, the second entry of store 1 */
 

@@ -3,7 +3,7 @@
 #ifndef TRIB_HQ_REFOLD_PRIVATE_H
 #define TRIB_HQ_REFOLD_PRIVATE_H
 
-#include "hq/core/refold.h"
+#include "hq/core/check/refold.h"
 
 struct refold_position refold_position(int32_t store, uint32_t incarnation, uint64_t seq);
 struct refold_liability *refold_liability_at(struct refold *r, int32_t issuer, int32_t unit);

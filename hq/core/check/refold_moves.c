@@ -1,7 +1,7 @@
 /* Follows slices and receipts between HQ and the stores; called by refold.c and hq/io/check. */
 #include <string.h>
 
-#include "hq/core/refold_private.h"
+#include "hq/core/check/refold_private.h"
 
 /* ---- the pool ---- */
 

@@ -2,7 +2,7 @@
  * Called by refold.c and hq/io/check. */
 #include <string.h>
 
-#include "hq/core/refold_private.h"
+#include "hq/core/check/refold_private.h"
 
 struct refold_debt *refold_debt_at(struct refold *r, int32_t holder, const uint8_t *account)
 {

@@ -1,7 +1,7 @@
 /* Follows what HQ decided about cards, merged accounts and the old system. Called by refold.c and hq/io/check. */
 #include <string.h>
 
-#include "hq/core/refold_private.h"
+#include "hq/core/check/refold_private.h"
 
 static struct refold_decided *decided_at(struct refold *r, const uint8_t *id)
 {

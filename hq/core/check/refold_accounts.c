@@ -2,7 +2,7 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "hq/core/refold_private.h"
+#include "hq/core/check/refold_private.h"
 
 _Static_assert(ACCOUNT_TYPE_MAX <= sizeof(struct refold_text), "a type or tier fits");
 

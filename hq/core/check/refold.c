@@ -1,9 +1,9 @@
-#include "hq/core/refold.h"
+#include "hq/core/check/refold.h"
 
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
-#include "hq/core/refold_private.h"
+#include "hq/core/check/refold_private.h"
 #include "hq/core/write_off.h"
 
 void refold_init(struct refold *r, const struct grower *grower)
