@@ -117,6 +117,7 @@ void rule_sets_keep(struct rule_sets *s, struct published_rules *p, struct rule_
 {
 	rule_version_finish(&p->compiled);
 	p->compiled = *v;
+	p->format = v->format;
 	p->is_lost = false;
 	p->used = ++s->uses;
 	*v = (struct rule_version){ 0 };

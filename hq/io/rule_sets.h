@@ -14,6 +14,7 @@ struct published_rules {
 	int64_t starts_s; /* in store time; 0: at once */
 	int64_t effective_ms; /* when that is in the last store; or when it was published */
 	bool is_in_parts;
+	uint32_t format; /* as in `compiled`; 0 also if it was not compiled since HQ started */
 	bool is_lost; /* what the database has of it is damaged */
 	struct rule_version compiled; /* owned; empty: not in memory */
 	uint64_t used; /* rule_sets.uses when it was last needed */

@@ -318,6 +318,7 @@ static void read_all(struct file_reader *f)
 	size_t n, total = 0, n_top_ups;
 	struct rule_def *asks;
 
+	file->format = RULES_FORMAT_PRICES;
 	c->set->name = compile_text(c, body_text(top, "name", BODY_OPTIONAL, &rule_name_text));
 	n = body_array(top, "account_types", BODY_OPTIONAL, 0, RULES_MAX_ACCOUNT_TYPES, &list);
 	compile_account_types(c, &list, n); /* first, like the tiers: rules name them */

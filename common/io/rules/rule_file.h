@@ -18,6 +18,13 @@
 #define RULE_FILE_MAX_LISTED 500000 /* articles of all price lists together */
 #define RULE_FILE_MAX_TIERS 64
 
+/* Formats number the keys of rule files. A file has the lowest format that knows all its keys, so
+ * stores with an older program still run a file that uses nothing new. Programs that know only plain
+ * sets count as 0. */
+#define RULES_FORMAT_PRICES 1u
+#define RULES_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons and budgets */
+#define RULES_FORMAT 2u /* the highest that this program understands */
+
 /* Fetches a price list by the name that a rule gives it. Returns its text from malloc(), which the
  * reader frees, and the length; or NULL and why in err (RULES_ERROR_BYTES). */
 typedef char *rule_list_reader(void *data, const char *name, size_t *ret_len, char *err);
@@ -29,6 +36,7 @@ struct rule_file { /* opaque but for these; all is owned by the file */
 	 * too. */
 	const struct rule_def *top_up_defs;
 	size_t n_tiers;
+	uint32_t format; /* whoever reads a newer key raises it */
 	const Trib__V1__RuleSet *set; /* name, account types and top-up rules */
 };
 

@@ -40,7 +40,7 @@ int rule_version_init_read(const Trib__V1__RuleSet *published, const struct rule
 			   struct rule_version *ret, char *err)
 {
 	Trib__V1__RuleSet set = file != NULL ? *file->set : *published;
-	struct rule_version v = { 0 };
+	struct rule_version v = { .format = published->format };
 	int r;
 
 	set.version = published->version;

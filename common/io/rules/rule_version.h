@@ -4,14 +4,11 @@
 
 #include "common/io/rules/rule_source.h"
 
-/* What this program understands of rule files. Raise it when they get a new key, or a key gets a new
- * meaning. Programs that know only plain sets count as 0. */
-#define RULES_FORMAT 1
-
 struct rule_version { /* zero is empty */
 	Trib__V1__RuleSet *set; /* owned; without `source` and `parts` */
 	struct rule_book *book; /* owned; NULL: it is a plain set */
 	size_t bytes; /* about what both take */
+	uint32_t format; /* that a program needs to run it: see RULES_FORMAT */
 };
 
 /* Compile the RuleSet that HQ signed. If it has `parts`, source is what they make up. Borrows all.

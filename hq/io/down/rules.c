@@ -213,7 +213,7 @@ static void on_published(void *ctx, int err, const char *message)
 
 static void submit(struct publish *p)
 {
-	p->result.is_in_parts = p->set.has_parts;
+	p->result.format = p->set.format;
 	if (p->is_dry_run) {
 		finish(p, check_turn(p), NULL);
 		return;
@@ -253,7 +253,7 @@ static bool take_source(struct publish *p, const uint8_t *source, size_t len)
 	p->set.has_parts = p->set.has_source_hash = p->set.has_format = true;
 	p->set.parts = (ProtobufCBinaryData){ p->top.len, p->top.data };
 	p->set.source_hash = (ProtobufCBinaryData){ RULE_HASH_BYTES, p->source_hash };
-	p->set.format = RULES_FORMAT;
+	p->set.format = p->file->format;
 	return true;
 }
 

@@ -29,7 +29,7 @@ struct rules_result {
 	const char *param; /* not NULL: this part of the request is at fault */
 	const char *message;
 	uint64_t version;
-	bool is_in_parts;
+	uint32_t format; /* that a store needs to run it; 0: it is a plain set */
 	uint64_t overtaken[RULES_MAX_WAITING]; /* versions that waited, and now never begin */
 	size_t n_overtaken;
 	json_t *warnings; /* of SKUs that were never sold, or NULL; borrowed for the call of done */

@@ -12,36 +12,45 @@
 #define PARTS_OF_A_CALL 1024
 #define NAMES_IN_A_LIST 8 /* stores that are named for each version */
 
-static bool is_too_old(const struct hq_stream *s)
+static bool is_too_old(const struct hq_stream *s, uint32_t format)
 {
-	return s->rules.has_format && s->rules.format < RULES_FORMAT;
+	return s->rules.has_format && s->rules.format < format;
 }
 
-/* What has become of a version in a store, as the store last said. */
-static const char *state_in(const struct hqd *h, const struct hq_stream *s, uint64_t version)
+/* The format that a store needs to run a version, as far as HQ knows it. */
+static uint32_t format_of(const struct hqd *h, uint64_t version)
 {
 	const struct published_rules *p = rule_sets_find(&h->rule_sets, version);
 
+	if (p != NULL && (p->format != 0 || !p->is_in_parts))
+		return p->format;
+	return RULES_FORMAT_PRICES;
+}
+
+/* What has become of a version in a store, as the store last said. */
+static const char *state_in(const struct hq_stream *s, uint64_t version, uint32_t format)
+{
 	if (s->rules_version >= version)
 		return s->rules_version == version ? "in_force" : "replaced";
-	if ((p == NULL || p->is_in_parts) && is_too_old(s))
+	if (is_too_old(s, format))
 		return "too_old";
 	if (s->rules.refused == version)
 		return "refused";
 	return s->rules.ready >= version ? "waiting" : "on_its_way";
 }
 
-static json_t *stores_json(const struct hqd *h, uint64_t version, bool only_too_old)
+static json_t *stores_json(const struct hqd *h, uint64_t version, uint32_t format,
+			   bool only_too_old)
 {
 	json_t *items = json_array();
 
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		const struct hq_stream *s = h->streams[i];
 
-		if (s->is_active && (!only_too_old || is_too_old(s)))
+		if (s->is_active && (!only_too_old || is_too_old(s, format)))
 			api_items_add(&items,
 				      json_pack("{s:s, s:s, s:I, s:s}", "store", s->code, "state",
-						state_in(h, s, version), "rules_version",
+						state_in(s, version, format), "rules_version",
 						(json_int_t)s->rules_version, "software",
 						s->software));
 	}
@@ -142,12 +151,12 @@ static void on_show(void *ctx, int err, const PGresult *rows, const char *messag
 	} else if (PQntuples(rows) == 0) {
 		api_reply_error(c->req, CODE_NOT_FOUND, "version", NULL);
 	} else {
+		uint64_t version = (uint64_t)pg_int(rows, 0, RULES_VERSION);
 		json_t *body = rules_json(c->h, rows, 0);
 
 		json_object_set_new(body, "rules", file_json(rows));
 		json_object_set_new(body, "rollout",
-				    stores_json(c->h, (uint64_t)pg_int(rows, 0, RULES_VERSION),
-						false));
+				    stores_json(c->h, version, format_of(c->h, version), false));
 		if (http_has_query(c->req, "with"))
 			add_names(json_object_get(body, "rollout"), rows);
 		api_reply(c->req, 200, body);
@@ -265,7 +274,7 @@ static json_t *published_json(const struct hqd *h, const struct rules_result *r)
 		api_items_add(&overtaken, json_integer((json_int_t)r->overtaken[i]));
 	return json_pack("{s:I, s:O*, s:o, s:o}", "version", (json_int_t)r->version, "warnings",
 			 r->warnings, "overtaken", overtaken, "too_old",
-			 r->is_in_parts ? stores_json(h, r->version, true) : json_array());
+			 stores_json(h, r->version, r->format, true));
 }
 
 /* The request has passed a dry run. Its rules are kept as text, since jsonb would reorder them. */
