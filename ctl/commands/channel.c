@@ -155,7 +155,8 @@ static int read_file(const struct args *args, struct bill_file *f)
 				bill_read_alipay(f);
 	free(mapping);
 	if (!is_read)
-		return say_refused(f->is_mapping_wrong ? map : f->path, f->line, f->why);
+		return say_refused(f->is_mapping_wrong ? map : f->path, f->refusal.line,
+				   f->refusal.why);
 	if (f->n_bills == 0 || f->bills[0].merchant[0] == '\0')
 		return say_usage(
 			args->name,

@@ -1,7 +1,6 @@
 #include "common/io/formats/bill.h"
 
 #include <sodium.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -32,20 +31,9 @@ static const struct {
 	{ "业务汇总", false, { "#支付宝业务汇总查询" }, "" },
 };
 
-bool bill_refuse(struct bill_file *f, uint32_t line, const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(f->why, sizeof(f->why), fmt, ap);
-	va_end(ap);
-	f->line = line;
-	return false;
-}
-
 static bool refuse_memory(struct bill_file *f)
 {
-	return bill_refuse(f, 0, T("there is not enough memory", "内存不足"));
+	return figures_refuse(&f->refusal, 0, T("there is not enough memory", "内存不足"));
 }
 
 static bool check_type(struct bill_file *f, const struct sheet *s)
@@ -56,8 +44,8 @@ static bool check_type(struct bill_file *f, const struct sheet *s)
 		for (size_t k = 0; k < 3 && wrong_types[i].has[k] != NULL; k++)
 			is_it = is_it && figures_column(s, wrong_types[i].has[k]) >= 0;
 		if (is_it)
-			return bill_refuse(
-				f, 0,
+			return figures_refuse(
+				&f->refusal, 0,
 				wrong_types[i].is_wechat ?
 					T("this is WeChat Pay's bill of the type %s; download the 交易账单 of the type ALL",
 					  "这份微信支付账单的类型是“%s”；请下载类型为 ALL 的交易账单") :
@@ -93,15 +81,15 @@ bool bill_read(struct bill_file *f, struct sheet *s)
 	FILE *in = unpack_open(f->path, &why);
 
 	if (in == NULL)
-		return bill_refuse(f, 0, "%s", why);
+		return figures_refuse(&f->refusal, 0, "%s", why);
 	f->positions = json_object();
 	s->on_row = on_row;
 	s->ctx = &format;
-	if (!sheet_read(s, in) && f->why[0] == '\0')
-		bill_refuse(f, s->line, "%s", s->why);
+	if (!sheet_read(s, in) && f->refusal.why[0] == '\0')
+		figures_refuse(&f->refusal, s->line, "%s", s->why);
 	s->ctx = format.ctx;
 	fclose(in);
-	return f->why[0] == '\0';
+	return f->refusal.why[0] == '\0';
 }
 
 void bill_file_finish(struct bill_file *f)
@@ -157,28 +145,28 @@ size_t bill_page_bytes(const struct bill *b, size_t at)
 static bool check_wanted(struct bill_file *f, uint32_t line, const struct bill *b)
 {
 	if (f->merchant != NULL && strcmp(f->merchant, b->merchant) != 0)
-		return bill_refuse(
-			f, line,
+		return figures_refuse(
+			&f->refusal, line,
 			T("this is of the merchant %s, not of %s; to take all merchants "
 			  "of the file, name none",
 			  "商户号是 %s，而不是 %s；如需导入文件中的所有商户，请不要指定商户号"),
 			b->merchant, f->merchant);
 	if (f->day != NULL && strcmp(f->day, b->day) != 0)
-		return bill_refuse(
-			f, line,
+		return figures_refuse(
+			&f->refusal, line,
 			T("this is of %s, not of %s; to take all days of the file, name none",
 			  "日期是 %s，而不是 %s；如需导入文件中的所有日期，请不要指定日期"),
 			b->day, f->day);
 	return f->n_bills < BILLS_MAX ||
-	       bill_refuse(
-		       f, line,
+	       figures_refuse(
+		       &f->refusal, line,
 		       T("it has more than %d bills, one for each merchant and day; download fewer days",
 			 "按商户和日期拆分后超过 %d 份账单，请缩短下载的日期范围"),
 		       BILLS_MAX);
 }
 
 /* The bill of this merchant (or NULL) and day, which is added if it is new. The pointer is valid until
- * the next call. NULL: see f->why. */
+ * the next call. NULL: see f->refusal.why. */
 static struct bill *find_bill(struct bill_file *f, uint32_t line, const char *merchant, int32_t day)
 {
 	char key[BILL_NAME_MAX + 16];
@@ -188,7 +176,8 @@ static struct bill *find_bill(struct bill_file *f, uint32_t line, const char *me
 	if (merchant == NULL)
 		merchant = f->merchant;
 	if (merchant != NULL && !figures_is_name(merchant, BILL_NAME_MAX)) {
-		bill_refuse(f, line, T("the merchant's number is missing", "缺少商户号"));
+		figures_refuse(&f->refusal, line,
+			       T("the merchant's number is missing", "缺少商户号"));
 		return NULL;
 	}
 	strcpy(b.merchant, merchant != NULL ? merchant : "");
@@ -241,8 +230,8 @@ bool bill_time(struct bill_file *f, const struct sheet *s, int date, int time, b
 	if (bill_time_parse(date >= 0 ? sheet_cell(s, date) : NULL, sheet_cell(s, time), s->is_1904,
 			    is_hhmm, &l->day, &l->second))
 		return true;
-	return bill_refuse(
-		f, s->line,
+	return figures_refuse(
+		&f->refusal, s->line,
 		date < 0 ?
 			T("the time is none such as 2026-12-17 09:30:00",
 			  "交易时间无效，应形如 2026-12-17 09:30:00") :
@@ -282,13 +271,13 @@ bool bill_add(struct bill_file *f, const struct sheet *s, const struct bill_line
 
 	if (l->channel_no[0] == '\0' || !is_number(l->channel_no) || !is_number(l->merchant_no) ||
 	    !is_number(l->refund_no))
-		return bill_refuse(
-			f, s->line,
+		return figures_refuse(
+			&f->refusal, s->line,
 			T("an order's number is missing or damaged; take the file as it was "
 			  "downloaded, not as Excel saves it",
 			  "单号缺失或已损坏；请使用下载的原始文件，不要用 Excel 另存"));
 	if (++f->n_lines > LINES_MAX)
-		return bill_refuse(f, s->line, T("it has too many lines", "行数过多"));
+		return figures_refuse(&f->refusal, s->line, T("it has too many lines", "行数过多"));
 	snprintf(clock, sizeof(clock), "%02d:%02d:%02d", l->second / 3600, l->second / 60 % 60,
 		 l->second % 60);
 	is_late = f->day_ends[0] != '\0' && strcmp(clock, f->day_ends) > 0;
@@ -315,8 +304,8 @@ bool bill_find_columns(struct bill_file *f, const struct sheet *s, const char *c
 	for (size_t i = 0; i < n; i++) {
 		ret[i] = headings[i] != NULL ? figures_column(s, headings[i]) : -1;
 		if (ret[i] < 0 && headings[i] != NULL)
-			return bill_refuse(
-				f, s->line,
+			return figures_refuse(
+				&f->refusal, s->line,
 				T("there is no column %s; is this the channel's bill with all transactions?",
 				  "缺少“%s”列；请确认这是该渠道含全部交易的明细账单"),
 				headings[i]);
@@ -330,9 +319,9 @@ bool bill_money(struct bill_file *f, const struct sheet *s, int column, bool is_
 	char letters[3];
 
 	return figures_read_money(sheet_cell(s, column), is_in_fen, ret) ||
-	       bill_refuse(f, s->line,
-			   T("column %s has no amount in whole fen", "%s 列不是精确到分的金额"),
-			   sheet_letters(column, letters));
+	       figures_refuse(&f->refusal, s->line,
+			      T("column %s has no amount in whole fen", "%s 列不是精确到分的金额"),
+			      sheet_letters(column, letters));
 }
 
 bool bill_check_sum(struct bill_file *f, const char *name, bool is_money, int64_t stated,
@@ -345,21 +334,22 @@ bool bill_check_sum(struct bill_file *f, const char *name, bool is_money, int64_
 		return true;
 	snprintf(x, sizeof(x), "%lld", (long long)stated);
 	snprintf(y, sizeof(y), "%lld", (long long)summed);
-	return bill_refuse(f, 0,
-			   T("its %s is %s, but its lines add up to %s; download it again",
-			     "账单所列的%s为 %s，而明细合计为 %s；请重新下载"),
-			   name, is_money ? text_yuan(stated, x) : x,
-			   is_money ? text_yuan(summed, y) : y);
+	return figures_refuse(&f->refusal, 0,
+			      T("its %s is %s, but its lines add up to %s; download it again",
+				"账单所列的%s为 %s，而明细合计为 %s；请重新下载"),
+			      name, is_money ? text_yuan(stated, x) : x,
+			      is_money ? text_yuan(summed, y) : y);
 }
 
 bool bill_is_cut(struct bill_file *f, const struct sheet *s)
 {
 	if (s != NULL)
-		return bill_refuse(f, s->line,
-				   T("this line is truncated or damaged; download the bill again",
-				     "此行不完整或已损坏，请重新下载账单"));
-	return bill_refuse(
-		f, 0,
+		return figures_refuse(
+			&f->refusal, s->line,
+			T("this line is truncated or damaged; download the bill again",
+			  "此行不完整或已损坏，请重新下载账单"));
+	return figures_refuse(
+		&f->refusal, 0,
 		T("the sums at its end are missing, so it is truncated; download it again",
 		  "缺少末尾的合计，文件不完整，请重新下载"));
 }

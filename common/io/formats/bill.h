@@ -9,12 +9,12 @@
 #include <stdint.h>
 
 #include "common/io/date.h"
+#include "common/io/formats/figures.h"
 #include "common/io/formats/sheet.h"
 
 #define BILL_NAME_MAX 64 /* of the numbers in a bill */
 #define BILL_MAPPING_MAX_BYTES 65536
 #define BILL_DAY_ENDS_BYTES 6
-#define BILL_WHY_BYTES 1024
 
 /* The lines of one merchant and day. */
 struct bill {
@@ -38,15 +38,14 @@ struct bill_file {
 	bool has_total; /* the file states a total, which its lines add up to */
 
 	/* The result of a failed read. */
-	char why[BILL_WHY_BYTES]; /* in the user's language */
-	uint32_t line; /* 0: the whole file */
-	bool is_mapping_wrong; /* `why` is about the mapping */
+	struct file_refusal refusal;
+	bool is_mapping_wrong; /* `refusal` is about the mapping */
 
 	json_t *positions; /* in `bills`, by day and merchant */
 	bool has_headings;
 };
 
-/* Each of these reads all of f->path. False: see f->why. Call bill_file_finish() in any case. */
+/* Each of these reads all of f->path. False: see f->refusal. Call bill_file_finish() in any case. */
 bool bill_read_wechat(struct bill_file *f);
 bool bill_read_alipay(struct bill_file *f);
 bool bill_read_mapped(struct bill_file *f, const char *mapping_text, size_t len);
@@ -59,7 +58,7 @@ json_t *bill_announcement(const struct bill_file *f, const struct bill *b, const
 /* How many bytes of b->text, from `at`, go into one POST /v1/bills/{}/lines. They are whole lines. */
 size_t bill_page_bytes(const struct bill *b, size_t at);
 
-/* ---- for the formats. A function that returns false has set f->why ---- */
+/* ---- for the formats. A function that returns false has set f->refusal ---- */
 
 struct bill_line {
 	const char *merchant; /* NULL: the file names none */
@@ -99,9 +98,5 @@ bool bill_check_sum(struct bill_file *f, const char *name, bool is_money, int64_
 
 /* Refuse the file, because the row at hand is short; or if s is NULL, because its end lacks. */
 bool bill_is_cut(struct bill_file *f, const struct sheet *s);
-
-/* Set f->line and f->why. Returns false. */
-bool bill_refuse(struct bill_file *f, uint32_t line, const char *fmt, ...)
-	__attribute__((format(printf, 3, 4)));
 
 #endif

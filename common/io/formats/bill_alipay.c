@@ -121,8 +121,8 @@ static bool read_line(struct reading *r, const struct sheet *s)
 		return false;
 	/* Such a line would become an incomplete bill, which blocks the real one of its day. */
 	if (l.day < r->first_day || l.day > r->last_day)
-		return bill_refuse(
-			r->f, s->line,
+		return figures_refuse(
+			&r->f->refusal, s->line,
 			T("its 完成时间 is not between 起始日期 and 终止日期; download the bill again",
 			  "完成时间不在起始日期和终止日期之间，请重新下载账单"));
 	if (is_refund) {

@@ -123,8 +123,8 @@ static bool read_line(struct reading *r, const struct sheet *s)
 	if (r->columns[TYPE] >= 0 && cell_word(type, r->refunds) != 0)
 		l.amount = -llabs(l.amount);
 	else if (r->columns[TYPE] >= 0 && cell_word(type, r->payments) == 0)
-		return bill_refuse(
-			r->f, s->line,
+		return figures_refuse(
+			&r->f->refusal, s->line,
 			T("the mapping has its %s neither under payments nor under refunds",
 			  "此行的“%s”不在映射文件的 payments 或 refunds 中"),
 			r->headings[TYPE]);
@@ -183,7 +183,7 @@ static bool read_total(struct reading *r, const struct sheet *s, bool is_sums)
 	    json_object_get(r->ends, key_of(f->amount - stated, key)) == NULL) {
 		(void)bill_check_sum(f, is_sums ? r->sums : T("total", "合计"), true, stated,
 				     f->amount - (r->has_total ? 0 : r->amount_before));
-		f->line = s->line;
+		f->refusal.line = s->line;
 		return false;
 	}
 	end_section(r);
@@ -231,8 +231,9 @@ static bool read_bill(struct reading *r, struct sheet *s)
 	if (!bill_read(r->f, s))
 		return false;
 	if (r->n_cells == 0)
-		return bill_refuse(r->f, 0, T("no row has the heading %s", "找不到表头“%s”"),
-				   r->headings[AMOUNT]);
+		return figures_refuse(&r->f->refusal, 0,
+				      T("no row has the heading %s", "找不到表头“%s”"),
+				      r->headings[AMOUNT]);
 	/* A section that was pasted twice brings its own total, which must not confirm its lines. */
 	r->f->has_total = r->has_grand_total || (r->has_total && !r->has_split_bill);
 	return (r->sums == NULL || r->has_sums || bill_is_cut(r->f, NULL)) && bill_end(r->f);
@@ -249,10 +250,10 @@ bool bill_read_mapped(struct bill_file *f, const char *mapping_text, size_t len)
 	read_mapping(&mapping.top, &r, &s);
 	f->is_mapping_wrong = body_result(&mapping) != CODE_OK;
 	if (f->is_mapping_wrong)
-		is_read = bill_refuse(f, 0, "%s %s %s",
-				      text_lang() == LANG_ZH ? api_error_zh(mapping.code) :
-							       api_error_en(mapping.code),
-				      mapping.param, mapping.detail);
+		is_read = figures_refuse(&f->refusal, 0, "%s %s %s",
+					 text_lang() == LANG_ZH ? api_error_zh(mapping.code) :
+								  api_error_en(mapping.code),
+					 mapping.param, mapping.detail);
 	else
 		is_read = read_bill(&r, &s);
 	body_finish(&mapping);

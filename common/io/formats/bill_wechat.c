@@ -52,8 +52,8 @@ struct reading {
 static bool read_headings(struct reading *r, const struct sheet *s)
 {
 	if (figures_column(s, "总金额") >= 0 && figures_column(s, headings[ORDERED]) < 0)
-		return bill_refuse(
-			r->f, 0,
+		return figures_refuse(
+			&r->f->refusal, 0,
 			T("this is WeChat Pay's older form, with 总金额 but without 订单金额, so "
 			  "coupons cannot be distinguished from wrong amounts; have the merchant "
 			  "platform switch you to the new form, and download it again",
@@ -95,9 +95,9 @@ static bool read_line(struct reading *r, const struct sheet *s)
 		l.refund_no =
 			strcmp(text_of(r, s, REFUND_NO), "0") != 0 ? text_of(r, s, REFUND_NO) : "";
 	} else {
-		return bill_refuse(r->f, s->line,
-				   T("交易状态 is none of SUCCESS, REFUND and REVOKED",
-				     "交易状态不是 SUCCESS、REFUND 或 REVOKED"));
+		return figures_refuse(&r->f->refusal, s->line,
+				      T("交易状态 is none of SUCCESS, REFUND and REVOKED",
+					"交易状态不是 SUCCESS、REFUND 或 REVOKED"));
 	}
 	/* In a service provider's bill, the merchant is the second one. */
 	if (sub[strspn(sub, "0")] != '\0')
@@ -127,9 +127,9 @@ static bool on_row(struct sheet *s)
 	if (r->part == AT_HEADINGS)
 		return read_headings(r, s);
 	if (r->part == AT_END)
-		return bill_refuse(r->f, s->line,
-				   T("more follows after the sums; give one file at a time",
-				     "合计之后还有内容，每次只能核对一个文件"));
+		return figures_refuse(&r->f->refusal, s->line,
+				      T("more follows after the sums; give one file at a time",
+					"合计之后还有内容，每次只能核对一个文件"));
 	if (r->part == IN_LINES && strcmp(s->cells[0].text, sum_headings[N_SUMS]) == 0) {
 		r->part = AT_SUMS;
 		r->n_cells = s->n_cells;

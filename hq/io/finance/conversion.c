@@ -128,7 +128,7 @@ static json_t *convert_bills(struct conversion *c)
 				    bill_read_alipay(&f);
 	c->is_mapping_wrong = f.is_mapping_wrong;
 	if (!is_read)
-		figures_refuse(&c->refusal, f.line, "%s", f.why);
+		c->refusal = f.refusal;
 	else if (f.n_bills == 0 || f.bills[0].merchant[0] == '\0')
 		figures_refuse(&c->refusal, 0,
 			       T("it does not name its day or its merchant; choose both",
