@@ -8,7 +8,7 @@ import { DataTable } from '../parts/data-table.js'
 import { ExportButton } from '../parts/export-button.js'
 import { mistake, plain } from '../parts/form.js'
 import { storeColumn } from '../parts/marks.js'
-import { allStores, storeName, withNames } from '../parts/names.js'
+import { storeOptions, withNames } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
 import { More } from '../parts/page.js'
 import { Part } from '../parts/part.js'
@@ -99,11 +99,7 @@ function Filters({ tiers }) {
     ['last_sale', t('最近消费', 'Latest sale')],
   ]
   return html`<div class="member-filters">
-    <${Choice}
-      name="store"
-      label=${t('开卡门店', 'Home store')}
-      options=${[all, ...allStores().map(code => [code, storeName(code)])]}
-    />
+    <${Choice} name="store" label=${t('开卡门店', 'Home store')} options=${[all, ...storeOptions()]} />
     <${Choice}
       name="tier"
       label=${t('等级', 'Tier')}

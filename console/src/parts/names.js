@@ -46,6 +46,9 @@ export const cardTypeName = type => (type === 'default' ? t('默认卡种', 'Def
 /* The codes of the stores whose names withNames() has read. */
 export const allStores = () => [...known.value.keys()].filter(store => store !== 'HQ')
 
+/* The same stores as the options of a list: [code, name]. */
+export const storeOptions = () => allStores().map(code => [code, storeName(code)])
+
 /* The numbers of the regions whose names withNames() has read. */
 export const allRegions = () => [...regions.value.keys()]
 

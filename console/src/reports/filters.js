@@ -3,7 +3,7 @@
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { local } from '../format.js'
-import { allStores, regionName, storeName } from '../parts/names.js'
+import { regionName, storeOptions } from '../parts/names.js'
 import { go, route } from '../route.js'
 
 const DAY_MS = 86_400_000
@@ -60,6 +60,14 @@ export const Choice = ({ label, value, options, choose }) => html`<select
   ${options.map(([own, text]) => html`<option value=${own} selected=${own === value}>${text}</option>`)}
 </select>`
 
+/* A filter for one store. The value '' means all stores. */
+export const StoreChoice = ({ value, choose }) => html`<${Choice}
+  label=${t('门店', 'Store')}
+  value=${value}
+  options=${[['', t('所有门店', 'All stores')], ...storeOptions()]}
+  choose=${choose}
+/>`
+
 /* A browser reports each digit of a year that is being typed, so a day before 1970 is not complete yet. */
 const Day = ({ label, value, choose }) => html`<input
   type="date"
@@ -92,7 +100,7 @@ export function Scope({ regions }) {
   const options = [
     ['', t('所有门店', 'All stores')],
     ...regions.map(row => [`region=${row.region}`, regionName(row.region, row.name)]),
-    ...allStores().map(code => [`store=${code}`, storeName(code)]),
+    ...storeOptions().map(([code, name]) => [`store=${code}`, name]),
   ]
   const choose = value => change({ store: '', region: '', ...Object.fromEntries([value.split('=')]) })
   const value = (store && `store=${store}`) || (region && `region=${region}`) || ''

@@ -6,8 +6,9 @@ import { local } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { callInWords, detailsInWords, outcome } from '../parts/log-words.js'
 import { State } from '../parts/marks.js'
-import { ADMIN, allStores, storeName, userName, withNames } from '../parts/names.js'
+import { ADMIN, userName, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
+import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 
@@ -20,31 +21,19 @@ const filters = changes =>
     ([name, value]) => ['user', 'store', 'days'].includes(name) && value,
   )
 
-/* `options` are [value, text]. The first one filters nothing. */
-const Filter = ({ name, label, options }) => html`<select
-  class="choose"
-  aria-label=${label}
-  onChange=${({ target }) => go('/log', filters({ [name]: target.value }))}
->
-  ${options.map(
-    ([value, text]) => html`<option value=${value} selected=${value === route.query[name]}>${text}</option>`,
-  )}
-</select>`
+/* The value and the handler of one filter's list. */
+const filter = name => ({ value: route.query[name], choose: value => go('/log', filters({ [name]: value })) })
 
 const period = days => (days === 1 ? t('最近 24 小时', 'Last 24 hours') : t(`最近 ${days} 天`, `Last ${days} days`))
 
-const Filters = ({ users }) => html`<${Filter}
-    name="user"
+const Filters = ({ users }) => html`<${Choice}
+    ...${filter('user')}
     label=${t('用户', 'User')}
     options=${[['', t('所有用户', 'All users')], ...[ADMIN, ...users].map(name => [name, userName(name)])]}
   />
-  <${Filter}
-    name="store"
-    label=${t('门店', 'Store')}
-    options=${[['', t('所有门店', 'All stores')], ...allStores().map(code => [code, storeName(code)])]}
-  />
-  <${Filter}
-    name="days"
+  <${StoreChoice} ...${filter('store')} />
+  <${Choice}
+    ...${filter('days')}
     label=${t('时间范围', 'Period')}
     options=${[['', t('全部时间', 'All time')], ...PERIODS.map(days => [String(days), period(days)])]}
   />`

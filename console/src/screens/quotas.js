@@ -6,11 +6,12 @@ import { readAmount } from '../parts/amounts.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake, openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
-import { allStores, storeName, withNames } from '../parts/names.js'
+import { storeName, withNames } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
 import { notifyProposed } from '../parts/proposal.js'
 import { inUnit, limitInWords, quotaName, quotaSubject, untilInWords } from '../parts/quota-words.js'
+import { StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 
@@ -112,14 +113,7 @@ const columns = () => [
   },
 ]
 
-const StoreChoice = ({ store }) => html`<select
-  class="choose"
-  aria-label=${t('门店', 'Store')}
-  onChange=${({ target }) => go('/quotas', target.value ? { store: target.value } : {})}
->
-  <option value="">${t('所有门店', 'All stores')}</option>
-  ${allStores().map(code => html`<option value=${code} selected=${code === store}>${storeName(code)}</option>`)}
-</select>`
+const chooseStore = store => go('/quotas', store ? { store } : {})
 
 const List = {
   props: ['store'],
@@ -137,7 +131,7 @@ const List = {
     return () =>
       html`<${Page} title=${t('限额', 'Quotas')} of=${state}>
         ${{
-          actions: () => html`<${StoreChoice} store=${props.store} />`,
+          actions: () => html`<${StoreChoice} value=${props.store} choose=${chooseStore} />`,
           default: ({ items }) => html`<section class="card quotas">
             <p class="hint">${hint()}</p>
             <${DataTable}
