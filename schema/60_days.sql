@@ -196,13 +196,32 @@ $$;
 CREATE OR REPLACE FUNCTION trib.day_at(s trib.store, at timestamptz) RETURNS date LANGUAGE sql STABLE
 	RETURN ((at AT TIME ZONE s.time_zone) - s.cutoff_min * interval '1 minute')::date;
 
+-- Returns the amounts of the sales and of the top-ups that a store has cancelled on a day. trib.day_total counts them
+-- as refunds, because the seals do. Most rows of the journal have no array `cancels`, so few are unpacked.
+CREATE OR REPLACE FUNCTION trib.cancelled_on(node integer, day date) RETURNS TABLE (sales bigint, top_ups bigint)
+LANGUAGE sql STABLE AS $$
+	-- 37 refund, 38 refund_top_up
+	SELECT coalesce(sum(e.amount) FILTER (WHERE e.kind = 37), 0)::bigint,
+		coalesce(sum(e.amount) FILTER (WHERE e.kind = 38), 0)::bigint
+	FROM trib.journal j, unnest(j.kind, j.amount, j.cancels) WITH ORDINALITY e(kind, amount, cancels, n)
+	WHERE j.store = $1
+		AND j.business_day = $2
+		AND j.cancels IS NOT NULL
+		AND e.cancels IS NOT NULL
+		AND NOT EXISTS (
+			SELECT FROM trib.quarantine q
+			WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.first_seq + e.n - 1)
+		)
+$$;
+
 -- Returns the state and the figures of each store's days from `from_day` to `to_day`. There is a row for each day from
 -- the store's first day until today, or until the store was closed, and for each other day that has entries. An entry
 -- that a wrong clock has dated more than 400 days back does not begin a series of empty days.
 --
 -- `books` and `tills` are stored value, as in a seal. `till` says what the tills provided: 'list', 'totals' or
 -- 'nothing'. `basis` is what an explanation refers to (B101). Each OFFSET 0 makes the planner compute its subquery
--- once for a day, instead of once for each use of its columns.
+-- once for a day, instead of once for each use of its columns. As in the reports, a cancellation is no refund: it
+-- reduces `sales` or `top_ups`.
 CREATE OR REPLACE FUNCTION trib.day_states(from_day date, to_day date)
 RETURNS TABLE (
 	store integer, business_day date, state text, code text, books bigint, tills bigint, till text, sales bigint,
@@ -229,7 +248,8 @@ LANGUAGE sql STABLE AS $$
 			WHEN coalesce(z.pos_stored_value, z.pos_count) IS NULL THEN 'nothing'
 			ELSE 'totals'
 		END,
-		t.sales, t.top_ups, t.refunds, c.closed_by, z.at, z.operator,
+		t.sales - k.fen[1], t.top_ups - k.fen[2], t.refunds - k.fen[1] - k.fen[2],
+		c.closed_by, z.at, z.operator,
 		CASE
 			WHEN c.closed_by IS NULL AND life.last_seen < now() - interval '30 seconds' THEN life.last_seen
 		END,
@@ -307,10 +327,20 @@ LANGUAGE sql STABLE AS $$
 					-- 7 reversal_refund, 8 reversal_refund_top_up, 21 reversal_refund_to_card
 					FILTER (WHERE unit = 1 AND kind IN (4, 5, 20, 7, 8, 21)),
 				0
-			)::bigint AS refunds
+			)::bigint AS refunds,
+			bool_or(kind IN (4, 5, 20)) AS has_refunds
 		FROM trib.day_total t
 		WHERE t.store = s.store AND t.business_day = d.day
 	) t
+	-- k: the cancelled sales and top-ups. They are one value, so the planner drops them unless they are selected.
+	CROSS JOIN LATERAL (
+		SELECT CASE
+			WHEN t.has_refunds
+				THEN (SELECT ARRAY[c.sales, c.top_ups] FROM trib.cancelled_on(s.store, d.day) c)
+			ELSE '{0, 0}'
+		END AS fen
+		OFFSET 0
+	) k
 	-- z: the newest booked seal.
 	LEFT JOIN LATERAL (
 		SELECT * FROM trib.day_seal z

@@ -101,33 +101,22 @@ CREATE OR REPLACE FUNCTION trib.coverage() RETURNS jsonb LANGUAGE sql STABLE AS 
 	WHERE b.state NOT IN ('new', 'closed')
 $$;
 
--- Returns the steps from the balance before `since` to the balance now, as a JSON array. The two balances are by
--- posting day, but the steps between them are by business day. So the step `other` has the entries that post in
--- another month than their own. It also has what refunds of top-ups charged for the bonus, and what was repaired.
+-- Returns the steps from the balance before `since`, a month's first day, to the balance now, as a JSON array. The
+-- steps are those of the report on stored value, from the chain's monthly sums (store -1), so both agree. They are by
+-- business day, but the two balances are by posting day. So the step `other` has the entries that post in another
+-- month than their own, and those that are not summed yet.
 --
--- The first VALUES list maps each kind of trib.total_kind to its step and sign. Unit 1 is money, and unit 2 is bonus.
--- The ledger accounts are principal (2) and bonus (3). A total of the tender stored_value (1) includes its bonus.
+-- The ledger accounts are principal (2) and bonus (3).
 CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	WITH step AS (
-		SELECT k.step,
-			sum(
-				k.sign * CASE
-					WHEN t.unit = 1 AND (t.tender = 1 OR NOT k.is_of_cards) THEN t.amount
-					WHEN t.unit = 2 AND k.is_of_cards THEN -t.amount
-					ELSE 0
-				END
-			) AS principal,
-			sum(k.sign * t.amount * (t.unit = 2)::integer) AS bonus
-		FROM trib.day_total t
+		SELECT k.step, sum(s.n1) AS principal, sum(s.n2) AS bonus
+		FROM trib.report_sum s
 		JOIN (
-			VALUES (2, 'top_up', 1, false), (22, 'top_up', 1, false), (3, 'sale', -1, true),
-				(4, 'refund', 1, true), (7, 'refund', -1, true), (20, 'refund', 1, false),
-				(21, 'refund', -1, false), (5, 'refund_top_up', -1, false),
-				(8, 'refund_top_up', 1, false), (10, 'expired', -1, false), (11, 'revived', 1, false),
-				(12, 'issued', 1, false), (13, 'issued', -1, false), (14, 'adjusted', 1, false),
-				(15, 'adjusted', -1, false)
-		) k(kind, step, sign, is_of_cards) USING (kind)
-		WHERE t.business_day >= since
+			VALUES ('top_ups', 'top_up'), ('spent', 'sale'), ('refunds', 'refund'),
+				('top_up_refunds', 'refund_top_up'), ('expired', 'expired'), ('imports', 'issued'),
+				('adjustments', 'adjusted')
+		) k(item, step) USING (item)
+		WHERE s.topic = 'value' AND s.period = 'month' AND s.store = -1 AND s.day >= since
 		GROUP BY k.step
 	),
 	balance AS (
@@ -158,9 +147,9 @@ CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LAN
 			(2, 'top_up', '充值', 'Top-ups'), (3, 'sale', '消费', 'Sales'),
 			(4, 'refund', '退款回卡', 'Refunds to cards'),
 			(5, 'refund_top_up', '充值退款', 'Top-ups refunded'),
-			(6, 'expired', '到期作废', 'Expired'), (7, 'revived', '恢复余额', 'Revived'),
+			(6, 'expired', '到期作废', 'Expired'),
 			(8, 'issued', '旧系统转入', 'From the old system'),
-			(9, 'adjusted', '人工调整', 'Adjusted'),
+			(9, 'adjusted', '人工调整及恢复余额', 'Adjusted or revived'),
 			(10, 'other', '跨期补记及其他', 'Late entries and other'),
 			(11, 'closing', '当前余额', 'Balance now')
 	) w(n, step, zh, en)

@@ -126,8 +126,9 @@ COMMENT ON COLUMN book.day.books IS 'Stored value spent, less refunds, by the bo
 COMMENT ON COLUMN book.day.tills IS
 	'The same by the tills, or null if they gave none. 收银系统的储值消费净额（分）；空：未提供。';
 COMMENT ON COLUMN book.day.difference IS 'Books less tills, in fen. 账面减收银系统的差额（分）。';
-COMMENT ON COLUMN book.day.sales IS 'Sales with a card, by all tenders, in fen. 会员消费金额，含各种支付方式（分）。';
-COMMENT ON COLUMN book.day.top_ups IS 'Money paid for top-ups, in fen. 充值实收（分）。';
+COMMENT ON COLUMN book.day.sales IS
+	'Sales with a card, by all tenders, less cancellations, in fen. 扣除撤销后的会员消费金额，含各种支付方式（分）。';
+COMMENT ON COLUMN book.day.top_ups IS 'Paid for top-ups, less cancellations, in fen. 扣除撤销后的充值实收（分）。';
 COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups, in fen. 消费退款和充值退款（分）。';
 COMMENT ON COLUMN book.day.closed_by IS
 	'Who closed the day: `shop` (the store) or `hq`. Null if it is not closed. 由门店或总部日结；空：尚未日结。';

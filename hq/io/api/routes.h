@@ -134,7 +134,7 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/periods/{}", api_show_period, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/periods/{}/vouchers", api_list_vouchers, RIGHT_BOOKS, ROUTE_COSTLY) \
 	X("POST", "/v1/periods/{}/voucher-file", api_write_voucher_file, RIGHT_BOOKS, ROUTE_READS | ROUTE_COSTLY) \
-	X("GET", "/v1/liability", api_show_liability, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("GET", "/v1/liability", api_show_liability, RIGHT_BOOKS, ROUTE_COSTLY | ROUTE_SUMMED) \
 	X("GET", "/v1/liability/months", api_list_liability_months, RIGHT_BOOKS, ROUTE_COSTLY) \
 	X("GET", "/v1/custody/{}", api_show_custody, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/custody/{}/settings", api_list_custody_settings, RIGHT_BOOKS, 0) \

@@ -1,5 +1,6 @@
 """Each store's day has a state, and the orders that differ are named."""
 
+import collections
 import json
 import socket
 import subprocess
@@ -214,6 +215,30 @@ class Days(FinanceCase):
         self.chain.tribctl("day", "compare", store_code, self.today,
                            self.file("verb,order_no,amount\ntop_up,T1,50000\n"))
         self.assertEqual(self.show(store_code)["state"], "matched")
+
+    def test_a_cancellation_is_no_refund_in_a_day_or_in_the_liability(self):
+        def movement():
+            rows = self.chain.tribctl("liability", "show", "--since", self.day(-1)[:7], "--by", "change")
+            return collections.Counter({row["kind"]: row["principal"] for row in rows})
+        store_code = self.store()
+        self.chain.wait_booked()
+        wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"))
+        before = movement()
+
+        self.top_up(store_code, "T1", 50000)
+        self.sell(store_code, "S1", 1200)
+        self.post(store_code, "refunds", order_no="R1", of={"store": store_code, "order_no": "S1"}, amount=30)
+        self.sell(store_code, "S2", 400)
+        self.post(store_code, "orders/S2/cancel", 200, verb="sale")
+        self.top_up(store_code, "T2", 7000)
+        self.post(store_code, "orders/T2/cancel", 200, verb="top_up")
+        self.chain.wait_booked()
+        wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"))
+
+        day, after = self.show(store_code), movement()
+        self.assertEqual([day[name] for name in ("top_ups", "sales", "refunds", "books")], [50000, 1200, 30, 1170])
+        self.assertEqual([after[step] - before[step] for step in ("top_up", "sale", "refund", "refund_top_up")],
+                         [50000, -1200, 30, 0])
 
     def test_a_sheet_of_days_has_all_its_money_in_yuan(self):
         store_code = self.store()

@@ -1,0 +1,2 @@
+-- schema: 964d2ece5b0f531d050d68f7641edb5de3e9964feba6716319cf56673295ca8e
+-- A day's figures and the liability's movement count a cancellation as the reports do. Only schema/ changes.
