@@ -81,6 +81,7 @@ static void tidy_exception(const struct ctl *ctl, json_t *e)
 	for (size_t i = 0; i < json_array_size(proposals); i++) {
 		answer_retitle(ctl, json_array_get(proposals, i), "subject", NULL);
 		answer_retitle(ctl, json_array_get(proposals, i), "about", NULL);
+		answer_retitle(ctl, json_array_get(proposals, i), "lacks", NULL);
 		answer_tidy_proposal(ctl, json_array_get(proposals, i));
 	}
 }

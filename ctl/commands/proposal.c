@@ -15,12 +15,13 @@ static json_t *brief_of(const json_t *p, bool with_state)
 	json_t *brief = json_pack("{s:O*, s:O*}", "subject.id",
 				  json_object_get(json_object_get(p, "subject"), "id"), "decision",
 				  with_state ? json_object_get(p, "decision") : NULL);
-	json_int_t fen = answer_number(p, "principal") + answer_number(p, "bonus");
+	const json_t *lacks = json_object_get(p, "lacks"), *amounts = lacks != NULL ? lacks : p;
+	json_int_t fen = answer_number(amounts, "principal") + answer_number(amounts, "bonus");
 
 	if (fen != 0)
 		(void)json_object_set_new(brief, "amount", json_integer(fen));
-	if (answer_number(p, "points") != 0)
-		(void)json_object_set(brief, "points", json_object_get(p, "points"));
+	if (answer_number(amounts, "points") != 0)
+		(void)json_object_set(brief, "points", json_object_get(amounts, "points"));
 	(void)json_object_set(brief, "account_balance", json_object_get(p, "account_balance"));
 	(void)json_object_set(brief, "balance_after", json_object_get(p, "balance_after"));
 	(void)json_object_set(brief, "member.name",

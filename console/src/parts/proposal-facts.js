@@ -10,13 +10,21 @@ const joined = parts => parts.filter(Boolean).join(' · ')
 const holder = (member, card) => joined([member?.name, member?.phone, t(`卡号 ${card}`, `card ${card}`)])
 const change = (before, after, show) => (after === undefined ? show(before) : `${show(before)} → ${show(after)}`)
 
-const exceptionFacts = ({ about }) =>
+/* What the books lack for a quarantined entry. */
+export const shortfall = ({ principal, bonus, points }) =>
+  money(principal + bonus) + (points ? t(`，${count(points)} 积分`, `, ${count(points)} points`) : '')
+
+const exceptionFacts = ({ about, lacks }) =>
   about
     ? [
         [t('异常', 'Exception'), joined([title(about), about.store && storeName(about.store)])],
         [t('订单', 'Order'), joined([about.order_no, about.amount && money(about.amount)])],
+        [t('核销金额', 'To write off'), lacks && shortfall(lacks)],
       ]
     : []
+
+const outcomeFacts = ({ outcome }) =>
+  outcome?.written_off ? [[t('核销金额', 'Written off'), money(outcome.written_off)]] : []
 
 function accountFacts(p) {
   if (p.account_balance === undefined) return []
@@ -52,7 +60,7 @@ function profileFacts({ member_changes: changes }) {
 }
 
 export function ProposalFacts({ of: p }) {
-  const facts = [exceptionFacts, accountFacts, monthFacts, profileFacts]
+  const facts = [exceptionFacts, outcomeFacts, accountFacts, monthFacts, profileFacts]
     .flatMap(factsOf => factsOf(p))
     .filter(([, value]) => value)
   const warnings = p.state === 'waiting' ? (p.warnings ?? []) : []

@@ -2,13 +2,14 @@
 import { ElButton, ElRadioButton, ElRadioGroup, html } from '../libraries.js'
 import { t } from '../language.js'
 import { getPages, load, post } from '../api.js'
-import { day, lasting, moment, money } from '../format.js'
+import { day, lasting, moment } from '../format.js'
 import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { storeName, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { BEARERS, Proposal, WAYS_OUT, notifyProposed, whenDone } from '../parts/proposal.js'
+import { shortfall } from '../parts/proposal-facts.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { kindWord } from './card.js'
@@ -49,15 +50,7 @@ const facts = e => [
         ],
       ]
     : []),
-  ...(e.lacks
-    ? [
-        [
-          t('差额', 'Shortfall'),
-          money(e.lacks.principal + e.lacks.bonus) +
-            (e.lacks.points ? t(`，${e.lacks.points} 积分`, `, ${e.lacks.points} points`) : ''),
-        ],
-      ]
-    : []),
+  ...(e.lacks ? [[t('差额', 'Shortfall'), shortfall(e.lacks)]] : []),
   ...evidenceInWords(e.evidence),
 ]
 

@@ -16,6 +16,10 @@ extern const struct proposal_kind exception_proposals;
  * the entry is not the exception's own, or cannot be read. */
 json_t *repair_lacks(const PGresult *rows);
 
+/* The same for the fragment UNBOOKED of proposals.sql, which may be NULL. Unless the result is NULL,
+ * *ret_amount is the entry's amount. */
+json_t *repair_preview(json_t *unbooked, int64_t *ret_amount);
+
 /* Book the quarantined entries of the exception's incarnation and account, in order, up to the
  * first that fails. What the exception's own entry lacks is written off to `ledger_account`, unless
  * that is 0. Ends as carry_out() does.

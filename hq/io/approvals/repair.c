@@ -6,6 +6,7 @@
  *
  * Other entries are booked in between. Those of the same incarnation and account go into quarantine
  * behind the others, until none is left there. */
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,16 +35,16 @@ struct repair {
 
 /* ---- an entry, as it was read ---- */
 
-static void read_books(char *numbers, struct write_off_books *ret)
+static void read_books(const char *text, struct write_off_books *ret)
 {
-	size_t room =
-		strlen(numbers) / 14 + 1; /* a lot is seven numbers, and a space before each */
+	size_t room = strlen(text) / 14 + 1; /* a lot is seven numbers, and a space before each */
 	struct write_off_lot *lots = calloc(room, sizeof(*lots));
+	char *numbers;
 
 	if (lots == NULL)
 		abort();
 	ret->lots = lots;
-	ret->points_owed = strtoll(numbers, &numbers, 10);
+	ret->points_owed = strtoll(text, &numbers, 10);
 	while (*numbers != '\0' && ret->n_lots < room) {
 		struct write_off_lot *l = &lots[ret->n_lots++];
 		int64_t *pairs[] = { l->here, l->all, l->issued };
@@ -89,12 +90,12 @@ static json_t *lacks_json(const Trib__V1__WriteOff *w)
 			 points);
 }
 
-json_t *repair_lacks(const PGresult *rows)
+/* NULL: the entry cannot be read. Otherwise *ret_amount is its amount. */
+static json_t *lacks_of(const struct ingest_repair *x, int64_t *ret_amount)
 {
 	static struct fold fold;
 	Trib__V1__WriteOff w = TRIB__V1__WRITE_OFF__INIT;
-	void *memory = pg_null(rows, 0, NEXT_HELD) ? NULL : malloc(ARENA_BYTES);
-	struct ingest_repair x;
+	void *memory = malloc(ARENA_BYTES);
 	json_t *lacks = NULL;
 	Trib__V1__Entry *e;
 	const char *why;
@@ -103,13 +104,50 @@ json_t *repair_lacks(const PGresult *rows)
 	if (memory == NULL)
 		return NULL;
 	arena_init(&a, memory, ARENA_BYTES);
-	entry_init(&x, rows);
-	if (entry_unpack(x.row.bytes, x.row.len, x.row.store, x.row.incarnation, x.row.seq, &a, &e,
-			 &why) == 0 &&
-	    fold_entry(e, &fold, &why) == 0 && write_off_decide(e, &x.books, &a, &w) == 0)
+	if (entry_unpack(x->row.bytes, x->row.len, x->row.store, x->row.incarnation, x->row.seq, &a,
+			 &e, &why) == 0 &&
+	    fold_entry(e, &fold, &why) == 0 && write_off_decide(e, &x->books, &a, &w) == 0) {
 		lacks = lacks_json(&w);
-	entry_finish(&x);
+		*ret_amount = entry_amount(e);
+	}
 	free(memory);
+	return lacks;
+}
+
+json_t *repair_lacks(const PGresult *rows)
+{
+	struct ingest_repair x;
+	int64_t amount;
+	json_t *lacks;
+
+	if (pg_null(rows, 0, NEXT_HELD))
+		return NULL;
+	entry_init(&x, rows);
+	lacks = lacks_of(&x, &amount);
+	entry_finish(&x);
+	return lacks;
+}
+
+json_t *repair_preview(json_t *unbooked, int64_t *ret_amount)
+{
+	struct ingest_repair x = { 0 };
+	json_int_t store, incarnation, seq;
+	const char *hex, *held;
+	json_t *lacks = NULL;
+	uint8_t *bytes;
+
+	if (json_unpack(unbooked, "{s:I, s:I, s:I, s:s, s:s}", "store", &store, "incarnation",
+			&incarnation, "seq", &seq, "bytes", &hex, "held", &held) != 0)
+		return NULL;
+	x.row.store = (int32_t)store;
+	x.row.incarnation = (uint32_t)incarnation;
+	x.row.seq = (uint64_t)seq;
+	x.row.bytes = bytes = malloc(strlen(hex) / 2 + 1);
+	read_books(held, &x.books);
+	if (bytes != NULL &&
+	    sodium_hex2bin(bytes, strlen(hex) / 2, hex, strlen(hex), NULL, &x.row.len, NULL) == 0)
+		lacks = lacks_of(&x, ret_amount);
+	entry_finish(&x);
 	return lacks;
 }
 

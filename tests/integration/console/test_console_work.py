@@ -375,8 +375,9 @@ class Work(ConsoleCase):
         self.refuse(["finance1"], f"POST proposals/{self.number('SELECT max(id) FROM trib.proposal')}/approve", WHY)
         self.refuse(["support1", "region2"], "GET exceptions")
 
+        self.visit("approver1", "/approvals")
+        page.see("Order\nS7 · ¥97.77\nTo write off\n¥20.00\nMember", ".decision")
         self.visit("approver1", "/exceptions")
-        page.see("Order\nS7\nMember", ".decision")
         page.see("This cannot be undone", ".decision")
         page.click("Approve")
         page.submit()

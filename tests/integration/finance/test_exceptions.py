@@ -102,6 +102,11 @@ class Store(unittest.TestCase):
 
         self.assertEqual(approvers.run("zhao", "exception", "show", second)[1]["lacks"],
                          {"principal": 2000, "bonus": 0, "points": 0})
+        withdrawn = approvers.propose(second, "write_off", "--to", "receivable")[1]["id"]
+        shown, = approvers.run("zhao", "proposal", "list")[1]
+        self.assertEqual((shown["about"]["amount"], shown["lacks"]["principal"], shown.get("unbooked")),
+                         (9000, 2000, None))
+        self.assertEqual(approvers.run("lin", "proposal", "reject", withdrawn, "--reason", "a test")[0], 0)
         self.assertEqual(approvers.decide(second, "write_off", "--to", "receivable"),
                          {"closed": 7, "written_off": 2000})
         self.assertEqual(self.balances(account), (4800, 4800))

@@ -6,6 +6,7 @@
 
 #include "common/core/till/rules.h"
 #include "common/core/till/top_up_limits.h"
+#include "hq/io/approvals/exceptions.h"
 #include "hq/io/clock.h"
 #include "hq/io/members/member_vault.h"
 #include "hq/io/streams.h"
@@ -174,6 +175,20 @@ static void add_accounts(struct hqd *h, json_t *proposal, const json_t *first, c
 	add_merge(h, proposal, first, second);
 }
 
+/* Add the amount of the quarantined entry, and what a write-off would post. */
+static void add_unbooked(json_t *proposal)
+{
+	int64_t amount = 0;
+	json_t *lacks = repair_preview(json_object_get(proposal, "unbooked"), &amount);
+
+	if (amount != 0)
+		set_number(json_object_get(proposal, "about"), "amount", amount);
+	if (lacks != NULL && strcmp(text_of(proposal, "action"), "write_off") == 0)
+		(void)json_object_set(proposal, "lacks", lacks);
+	json_decref(lacks);
+	(void)json_object_del(proposal, "unbooked");
+}
+
 static void warn_if_irreversible(json_t *proposal)
 {
 	for (size_t i = 0; i < sizeof(irreversible) / sizeof(irreversible[0]); i++) {
@@ -194,6 +209,7 @@ void proposal_preview_add(const struct http_request *req, json_t *proposal)
 		add_accounts(c->h, proposal, json_array_get(accounts, 0),
 			     json_array_get(accounts, 1));
 	(void)json_object_del(proposal, "accounts");
+	add_unbooked(proposal);
 	if (strcmp(text_of(proposal, "state"), "waiting") == 0)
 		warn_if_irreversible(proposal);
 }

@@ -43,7 +43,7 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 )
 
 -- fragment: EXCEPTION_SUBJECT
--- What the exception of the proposal `p` is about. A quarantined entry has no amount until it is booked.
+-- What the exception of the proposal `p` is about. The amount of a quarantined entry is only in its bytes.
 (
 	SELECT jsonb_build_object(
 		'kind', x.kind,
@@ -64,6 +64,18 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 	WHERE {ITS_EXCEPTION}
 )
 
+-- fragment: UNBOOKED
+-- The quarantined entry of the exception that the proposal `p` is about, as repair_preview() reads it.
+(
+	SELECT jsonb_build_object(
+		'store', q.store, 'incarnation', q.incarnation, 'seq', q.seq,
+		'bytes', encode(entry.bytes, 'hex'),
+		'held', trib.held_of(q.store, q.incarnation, q.account)
+	)
+	FROM trib.exception x, trib.first_unbooked(x) q, trib.entry_at(q.store, q.incarnation, q.seq) entry
+	WHERE {ITS_EXCEPTION} AND q.exception = x.id
+)
+
 -- fragment: OPEN_ITEMS
 -- If the proposal `p` closes a month: how many open items of each kind that month has now.
 CASE WHEN p.kind = 'period' AND p.subject ~ '^[12][0-9]{3}-(0[1-9]|1[0-2])$' THEN (
@@ -77,7 +89,7 @@ CASE WHEN p.kind = 'period' AND p.subject ~ '^[12][0-9]{3}-(0[1-9]|1[0-2])$' THE
 
 -- fragment: PROPOSAL
 -- The row `p` of trib.proposal as JSON, without the source of proposed rules. Pass it to proposal_preview_add(), which
--- replaces `accounts` by what the caller may see.
+-- replaces `accounts` and `unbooked` by what the caller may see.
 p.terms - 'source' - 'accounts' || jsonb_strip_nulls(jsonb_build_object(
 	'id', p.id,
 	'subject', jsonb_build_object('kind', p.kind, 'id', p.subject),
@@ -91,6 +103,7 @@ p.terms - 'source' - 'accounts' || jsonb_strip_nulls(jsonb_build_object(
 	'unit', (SELECT min(q.unit) FROM trib.quota q WHERE q.quota = p.terms->>'quota'),
 	'accounts', CASE p.state WHEN 'waiting' THEN {ACCOUNTS} END,
 	'about', CASE p.state WHEN 'waiting' THEN {EXCEPTION_SUBJECT} END,
+	'unbooked', CASE p.state WHEN 'waiting' THEN {UNBOOKED} END,
 	'open_items', CASE p.state WHEN 'waiting' THEN {OPEN_ITEMS} END,
 	'member_changes', {MEMBER_CHANGES}
 ))
