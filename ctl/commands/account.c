@@ -118,25 +118,74 @@ static int account_list(struct ctl *ctl, const struct args *args)
 	return print_pages(ctl, args, query);
 }
 
+/* Fetch an account or, if it was merged, the remaining one. */
+static int ask_remaining(const struct ctl *ctl, const char *id, json_t **ret)
+{
+	char path[PATH_BYTES];
+	int r = client_ask(ctl, TARGET_HQ, "GET", client_path("/v1/accounts", id, "", path), NULL,
+			   ret);
+
+	if (r != EXIT_OK || answer_text(*ret, "merged_into")[0] == '\0')
+		return r;
+	client_path("/v1/accounts", answer_text(*ret, "merged_into"), "", path);
+	json_decref(*ret);
+	*ret = NULL;
+	return client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
+}
+
+/* Without a second approver, an adjustment takes effect at once, and HQ's warning would come too
+ * late. So refuse to add `fen` then, if that takes the balance above its maximum. */
+static int check_balance_max(const struct ctl *ctl, const char *id, long long fen)
+{
+	char after[TEXT_YUAN_BYTES], max[TEXT_YUAN_BYTES];
+	json_t *account = NULL, *session = NULL;
+	int r = ask_remaining(ctl, id, &account);
+	const json_t *held = json_object_get(account, "held");
+
+	for (size_t i = 0; i < json_array_size(held); i++)
+		fen += answer_number(json_array_get(held, i), "amount");
+	if (json_object_get(account, "balance_max") != NULL &&
+	    fen > answer_number(account, "balance_max"))
+		r = client_ask(ctl, TARGET_HQ, "GET", "/v1/session", NULL, &session);
+	if (json_is_false(json_object_get(session, "has_approver")))
+		r = say_failed(
+			T("nothing was changed: the new balance, %s yuan, would be above this card's "
+			  "maximum of %s yuan. If the amount is right, add --yes",
+			  "未做调整：调整后余额为 %s 元，超过该卡的余额上限 %s 元。确认金额无误，请加上 --yes"),
+			text_yuan(fen, after),
+			text_yuan(answer_number(account, "balance_max"), max));
+	json_decref(session);
+	json_decref(account);
+	return r;
+}
+
 static int account_adjust(struct ctl *ctl, const struct args *args)
 {
 	static const char *const amounts[] = { "principal", "bonus", "points" };
 	json_t *body = json_pack("{s:s, s:s*}", "reason", args_value(args, "reason"),
 				 "ledger_account", args_value(args, "to"));
+	char id[ACCOUNT_TEXT_BYTES];
+	long long fen;
+	int r;
 
 	for (size_t i = 0; i < sizeof(amounts) / sizeof(amounts[0]); i++) {
 		const char *name = amounts[i];
 		int64_t n = 0;
-		int r = strcmp(name, "points") == 0 ?
-				args_option_int(args, name, -ADJUST_MAX, ADJUST_MAX, &n) :
-				args_option_money(args, name, -ADJUST_MAX, ADJUST_MAX, &n);
 
+		r = strcmp(name, "points") == 0 ?
+			    args_option_int(args, name, -ADJUST_MAX, ADJUST_MAX, &n) :
+			    args_option_money(args, name, -ADJUST_MAX, ADJUST_MAX, &n);
 		if (r != EXIT_OK)
 			return answer_finish(ctl, r, body);
 		if (args_has(args, name))
 			(void)json_object_set_new(body, name, json_integer(n));
 	}
-	return post_to_account(ctl, args, "adjust", body);
+	fen = answer_number(body, "principal") + answer_number(body, "bonus");
+	r = find_account(ctl, args, id);
+	if (r == EXIT_OK && fen > 0 && !args_has(args, "yes"))
+		r = check_balance_max(ctl, id, fen);
+	return r == EXIT_OK ? post_to_account_id(ctl, id, "adjust", body) :
+			      answer_finish(ctl, r, body);
 }
 
 static int account_revive(struct ctl *ctl, const struct args *args)
@@ -169,6 +218,8 @@ const struct command account_commands[] = {
 		       { "to", "LEDGER", false,
 			 "what bears it: chain_loss (default) or opening_balance",
 			 "对方科目：chain_loss（默认）或 opening_balance" },
+		       { "yes", NULL, false, "even above the card's maximum, without an approver",
+			 "没有其他审批人时，确认超过余额上限也照常调整" },
 		       CARD_FILE,
 		       REASON },
 	  .en = "Correct a balance; a second user approves",

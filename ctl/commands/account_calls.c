@@ -77,28 +77,42 @@ int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t
 	return say_failed(T("there is no such card", "没有找到这张卡"));
 }
 
-int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body)
+int find_account(const struct ctl *ctl, const struct args *args, char ret[ACCOUNT_TEXT_BYTES])
 {
-	char text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], segment[PATH_BYTES / 2];
+	char text[ACCOUNT_TEXT_BYTES];
 	const char *id = given_account(args, text);
-	json_t *found = NULL, *answer = NULL;
+	json_t *found = NULL;
 	int r = check_named(args, id);
 
 	if (r == EXIT_OK && id == NULL) {
 		r = ask_card(ctl, TARGET_HQ, args_value(args, "card-file"), &found);
-		id = json_string_value(
-			json_object_get(json_array_get(output_items(found), 0), "account"));
+		id = answer_text(json_array_get(output_items(found), 0), "account");
 	}
-	if (r == EXIT_OK && id != NULL) {
-		snprintf(path, sizeof(path), "/v1/accounts/%s/%s", client_segment(id, segment),
-			 what);
-		r = client_ask(ctl, TARGET_HQ, "POST", path, json_incref(body), &answer);
-	}
+	if (r == EXIT_OK)
+		snprintf(ret, ACCOUNT_TEXT_BYTES, "%s", id);
 	json_decref(found);
-	json_decref(body);
+	return r;
+}
+
+int post_to_account_id(const struct ctl *ctl, const char *id, const char *what, json_t *body)
+{
+	char path[PATH_BYTES], segment[PATH_BYTES / 2];
+	json_t *answer = NULL;
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/accounts/%s/%s", client_segment(id, segment), what);
+	r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
 	if (json_object_get(answer, "subject") != NULL)
 		return answer_finish_proposal(ctl, r, answer);
 	return answer_finish(ctl, r, answer);
+}
+
+int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body)
+{
+	char id[ACCOUNT_TEXT_BYTES];
+	int r = find_account(ctl, args, id);
+
+	return r == EXIT_OK ? post_to_account_id(ctl, id, what, body) : answer_finish(ctl, r, body);
 }
 
 /* Add the pages of a query to `all`, until it has LIST_MAX rows. *ret_next: where the list goes on,

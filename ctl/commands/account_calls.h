@@ -38,7 +38,14 @@ int check_named(const struct args *args, const char *id);
 /* Fetch the accounts of the card whose number is in a file. EXIT_FAILED also if there is none. */
 int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t **ret);
 
-/* Post the body to /v1/accounts/ACCOUNT/`what`, and print the answer. Takes body. */
+/* Write the id of the account that the arguments name; HQ is asked for a card's. Returns an enum
+ * exit_code. */
+int find_account(const struct ctl *ctl, const struct args *args, char ret[ACCOUNT_TEXT_BYTES]);
+
+/* Post the body to /v1/accounts/`id`/`what`, and print the answer. Takes body. */
+int post_to_account_id(const struct ctl *ctl, const char *id, const char *what, json_t *body);
+
+/* The same for the account that the arguments name. */
 int post_to_account(const struct ctl *ctl, const struct args *args, const char *what, json_t *body);
 
 /* Print a list of accounts, from --after on. EXIT_PARTLY: the list is too long for one command. */

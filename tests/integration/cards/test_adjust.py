@@ -50,6 +50,16 @@ class Adjust(RestoreCase):
         self.assertEqual(self.balance(), (5600, 700, 16))
         self.prove(loss=-2500)
 
+    def test_without_an_approver_a_balance_above_the_maximum_needs_yes(self):
+        limit = self.chain.tribctl("account", "show", self.account)["balance_max"]
+        command = ("account", "adjust", self.account, "--bonus", f"{limit - 8000 + 1}fen", *REASON)
+
+        status, said = self.chain.tribctl_status(*command)
+        confirmed = self.chain.tribctl(*command, "--yes")
+
+        self.assertEqual((status, confirmed["account_balance"], confirmed["balance_after"]), (1, 8000, limit + 1))
+        self.assertIn(f"{limit // 100}.01 yuan, would be above this card's maximum", said)
+
     def test_neither_a_crash_nor_a_repeated_command_does_it_twice(self):
         chain, command = self.chain, ("admin", "account", "adjust", self.account, "--principal", "500fen", *REASON)
         chain.kill(chain.hq())

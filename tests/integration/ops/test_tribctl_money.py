@@ -40,7 +40,8 @@ def posted(service):
 
 
 class Arguments(unittest.TestCase):
-    QUOTAS = {("GET", "/v1/quotas?quota=issued"): (200, {"items": [{"quota": "issued", "unit": "fen"}]})}
+    ANSWERS = {("GET", "/v1/quotas?quota=issued"): (200, {"items": [{"quota": "issued", "unit": "fen"}]}),
+               ("GET", f"/v1/accounts/{ACCOUNT}"): (200, {"held": [], "balance_max": 500000000000})}
     # Each command ends where its amount follows. The name is that of the amount in the request.
     COMMANDS = [
         ("principal", ("account", "adjust", ACCOUNT, "--principal")),
@@ -60,7 +61,7 @@ class Arguments(unittest.TestCase):
 
     def test_each_amount_is_sent_in_fen(self):
         for name, command in self.COMMANDS:
-            with self.subTest(name), Service(self.QUOTAS) as hq:
+            with self.subTest(name), Service(self.ANSWERS) as hq:
                 run(hq, *command, "70.05", *REASON)
                 run(hq, *command, "7005fen", *REASON)
 
@@ -68,7 +69,7 @@ class Arguments(unittest.TestCase):
 
     def test_a_bare_integer_is_refused_with_both_forms(self):
         for name, command in self.COMMANDS:
-            with self.subTest(name), Service(self.QUOTAS) as hq:
+            with self.subTest(name), Service(self.ANSWERS) as hq:
                 done = run(hq, *command, "70", *REASON)
 
                 self.assertEqual((done.returncode, posted(hq)), (USAGE, []))
@@ -77,7 +78,7 @@ class Arguments(unittest.TestCase):
     def test_signs_and_decimals_are_exact(self):
         forms = {"-0.05": -5, "-12.30": -1230, "-7fen": -7, "0.5": 50, "0.29": 29, "08.09": 809, "0.00": 0,
                  "5000000000.00": 500000000000}
-        with Service({}) as hq:
+        with Service(self.ANSWERS) as hq:
             for text in forms:
                 self.adjust(hq, "--principal", text)
 
