@@ -231,7 +231,10 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 					'cards', cards,
 					'principal', principal,
 					'bonus', bonus,
-					'name', jsonb_build_object('zh', account_type, 'en', account_type)
+					'name', jsonb_build_object(
+						'zh', coalesce(nullif(account_type, 'default'), '默认卡种'),
+						'en', account_type
+					)
 				) ORDER BY account_type
 			),
 			'[]'

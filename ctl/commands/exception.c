@@ -75,6 +75,7 @@ static void tidy_exception(const struct ctl *ctl, json_t *e)
 
 	if (ctl->format == FORMAT_TABLE || ctl->format == FORMAT_XLSX)
 		write_evidence_in_yuan(json_object_get(e, "evidence"));
+	answer_retitle_all(ctl, json_object_get(e, "evidence"), "name", "fact");
 	answer_retitle(ctl, e, "id", "exception");
 	answer_retitle(ctl, e, "state", "progress");
 	answer_retitle(ctl, e, "opened_at", "at");

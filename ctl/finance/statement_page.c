@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/kinds.h"
 #include "ctl/output/answer.h"
+#include "ctl/output/output.h"
 #include "ctl/text.h"
 
 static const char style[] =
@@ -36,6 +37,13 @@ static void put_cell(FILE *f, const char *s)
 	fputs("<td>", f);
 	put_text(f, s);
 	fputs("</td>", f);
+}
+
+static void put_party_cell(FILE *f, const char *name)
+{
+	char words[OUTPUT_VALUE_BYTES];
+
+	put_cell(f, output_value("party", name, words));
 }
 
 static void put_thousands(FILE *f, long long n)
@@ -101,7 +109,7 @@ static void put_summary(FILE *f, const struct statement *s)
 	json_object_foreach(others, name, x)
 	{
 		fputs("<tr>", f);
-		put_cell(f, name);
+		put_party_cell(f, name);
 		put_amounts(f, x);
 	}
 	end_table(f, 1, sum);
@@ -117,8 +125,8 @@ static void put_line(FILE *f, const json_t *line)
 	put_cell(f, answer_text(line, "txn"));
 	put_cell(f, answer_text(line, "order_no"));
 	put_cell(f, text_lang() == LANG_ZH && zh != NULL ? zh : kind);
-	put_cell(f, answer_text(line, "store"));
-	put_cell(f, answer_text(line, "other_store"));
+	put_party_cell(f, answer_text(line, "store"));
+	put_party_cell(f, answer_text(line, "other_store"));
 	put_amounts(f, line);
 }
 
@@ -139,9 +147,11 @@ static void put_lines(FILE *f, const struct statement *s, const char *title, siz
 
 static void put_title(FILE *f, const struct statement *s, const char *tag)
 {
+	char words[OUTPUT_VALUE_BYTES];
+
 	fprintf(f, "<%s>%s %s%s", tag, T("Settlement statement", "跨店结算单"), s->month,
 		T(": ", "："));
-	put_text(f, s->party);
+	put_text(f, output_value("party", s->party, words));
 	fprintf(f, "</%s>\n", tag);
 }
 

@@ -480,6 +480,7 @@ static const struct {
 	{ "lacks.points", "LACKS POINTS", "积分差额", 0 },
 	{ "choices", "CHOICES", "可选办法", 0 },
 	{ "evidence", "EVIDENCE", "依据", 0 },
+	{ "fact", "NAME", "名称", 0 },
 	{ "value", "VALUE", "内容", 0 },
 	{ "proposals", "PROPOSALS", "申请", 0 },
 	{ "by", "PROPOSED BY", "申请人", 0 },

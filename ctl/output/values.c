@@ -9,10 +9,10 @@
 #include "ctl/text.h"
 
 /* The columns that have codes. In other columns the same word may be somebody's name. */
-static const char *const coded[] = { "about.kind", "state",      "status",        "mode",
-				     "trouble",    "kind",       "verb",          "unit",
-				     "tender",     "sync_state", "uplink.state",  "change",
-				     "section",    "entry.kind", "cancelled_kind" };
+static const char *const coded[] = { "about.kind", "state",      "status",         "mode",
+				     "trouble",    "kind",       "verb",           "unit",
+				     "tender",     "sync_state", "uplink.state",   "change",
+				     "section",    "entry.kind", "cancelled_kind", NULL };
 
 static const struct {
 	const char *code, *zh;
@@ -119,6 +119,13 @@ static const struct {
 	{ "book_account", "rounding", "尾差" },
 	{ "book_account", "opening_balance", "期初转入" },
 	{ "book_account", "settlement", "往来" },
+	{ "ledger_account", "chain_loss", "连锁承担的损失" },
+	{ "ledger_account", "receivable", "应收款" },
+	{ "ledger_account", "promotion_cost", "促销费用" },
+	{ "ledger_account", "rounding", "尾差" },
+	{ "ledger_account", "opening_balance", "期初余额" },
+	{ "account_type", "default", "默认卡种" },
+	{ "action", "refund", "退款" },
 	{ "part", "principal", "本金" },
 	{ "part", "bonus", "赠送金" },
 	{ "range", "this", "本期" },
@@ -214,6 +221,78 @@ static const struct {
 	{ "role", "support", "客服" },
 	{ "role", "regional_manager", "区域经理" },
 	{ "role", "auditor", "审计" },
+	/* the evidence of exceptions */
+	{ "fact", "incarnation", "主机序号" },
+	{ "fact", "seq", "流水序号" },
+	{ "fact", "reason", "原因" },
+	{ "fact", "detail", "详情" },
+	{ "fact", "txn", "交易号" },
+	{ "fact", "other", "另一笔交易" },
+	{ "fact", "order_no", "订单号" },
+	{ "fact", "day", "营业日" },
+	{ "fact", "points", "积分" },
+	{ "fact", "amount", "金额" },
+	{ "fact", "paid", "实付" },
+	{ "fact", "tender", "支付方式" },
+	{ "fact", "payment_ref", "支付单号" },
+	{ "fact", "principal", "本金" },
+	{ "fact", "bonus", "赠送金" },
+	{ "fact", "value", "储值金额" },
+	{ "fact", "refunded", "已退款" },
+	{ "fact", "came_back", "已追回" },
+	{ "fact", "granted", "已调取" },
+	{ "fact", "away_limit", "限额" },
+	{ "fact", "issuers", "主要发行店" },
+	{ "fact", "quota", "限额项目" },
+	{ "fact", "limit", "限额" },
+	{ "fact", "used", "用量" },
+	{ "fact", "highest_used", "此后的最高用量" },
+	{ "fact", "highest_day", "最高用量的日期" },
+	{ "fact", "store", "门店" },
+	{ "fact", "user", "用户" },
+	{ "fact", "lane", "收银台" },
+	{ "fact", "rules_version", "规则版本" },
+	{ "fact", "proposal", "申请编号" },
+	{ "fact", "subject", "事项" },
+	{ "fact", "action", "操作" },
+	{ "fact", "by", "申请人" },
+	{ "fact", "decided_by", "审批人" },
+	{ "fact", "unknown_users", "多出的用户" },
+	{ "fact", "changed_users", "被改动的用户" },
+	{ "fact", "missing_users", "缺少的用户" },
+	{ "fact", "period", "月份" },
+	{ "fact", "at", "时间" },
+	{ "fact", "opened_in", "再次开卡的门店" },
+	{ "fact", "home_store", "归属门店" },
+	{ "fact", "linked_in", "绑卡、补卡或并户的门店" },
+	{ "fact", "card_no_masked", "卡号" },
+	{ "fact", "cards", "卡的张数" },
+	{ "fact", "with_member", "登记了会员" },
+	{ "fact", "with_pin", "设置了密码" },
+	{ "fact", "blocked_at", "挂失时间" },
+	{ "fact", "rows_written", "总部已写入的记录数" },
+	{ "fact", "rows_found", "数据库中的记录数" },
+	{ "fact", "last_call_at", "最后一条记录的时间" },
+	{ "fact", "silent_since", "离线时间" },
+	{ "fact", "unit", "单位" },
+};
+
+/* The columns that name a store or a legal entity, and those that name a user. */
+static const char *const parties[] = { "store",  "home_store", "other_store",    "about.store",
+				       "issuer", "entity",     "issuing_entity", "other_entity",
+				       "origin", "party",      "debtor",         "creditor",
+				       NULL };
+static const char *const users[] = { "user", "by", "operator", "decided_by", "approved_by", NULL };
+
+/* What HQ calls itself, and what has got no name, in these columns. */
+static const struct {
+	const char *const *fields;
+	const char *name, *zh;
+} own_names[] = {
+	{ parties, "HQ", "总部" },
+	{ parties, "default", "默认主体" },
+	{ users, "(hq)", "总部" },
+	{ users, "(admin)", "管理员" },
 };
 
 const char *output_word(const char *word)
@@ -233,12 +312,11 @@ static const char *word_of(const char *code)
 	return output_word(code);
 }
 
-static bool is_coded(const char *field)
+static bool is_among(const char *field, const char *const *fields)
 {
-	for (size_t i = 0; i < sizeof(coded) / sizeof(coded[0]); i++)
-		if (strcmp(coded[i], field) == 0)
-			return true;
-	return false;
+	while (*fields != NULL && strcmp(*fields, field) != 0)
+		fields++;
+	return *fields != NULL;
 }
 
 const char *output_value(const char *field, const char *value, char ret[OUTPUT_VALUE_BYTES])
@@ -247,12 +325,16 @@ const char *output_value(const char *field, const char *value, char ret[OUTPUT_V
 
 	if (strcmp(field, "unit") == 0 && strcmp(value, "fen") == 0)
 		return T("yuan", "元"); /* as the row's amounts are printed */
-	if (is_coded(field) && strcmp(value, "silent") == 0)
+	if (is_among(field, coded) && strcmp(value, "silent") == 0)
 		return T("offline", "离线");
 	for (size_t i = 0; i < sizeof(own_words) / sizeof(own_words[0]); i++)
 		if (strcmp(own_words[i].field, field) == 0 && strcmp(own_words[i].code, value) == 0)
 			return T(value, own_words[i].zh);
-	if (text_lang() != LANG_ZH || !is_coded(field) || strlen(value) >= OUTPUT_VALUE_BYTES / 4)
+	for (size_t i = 0; i < sizeof(own_names) / sizeof(own_names[0]); i++)
+		if (strcmp(own_names[i].name, value) == 0 && is_among(field, own_names[i].fields))
+			return T(value, own_names[i].zh);
+	if (text_lang() != LANG_ZH || !is_among(field, coded) ||
+	    strlen(value) >= OUTPUT_VALUE_BYTES / 4)
 		return value;
 	ret[0] = '\0';
 	while (*value != '\0' &&

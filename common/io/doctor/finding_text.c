@@ -61,7 +61,7 @@ static void write_text(char *ret, const char *s, bool is_zh)
 		snprintf(ret, VALUE_BYTES, "%s", s);
 }
 
-/* Translate a list of words that are separated by spaces. */
+/* Translate a list of words that are separated by spaces or commas. */
 static void write_words(char *ret, const char *list, bool is_zh)
 {
 	const char *comma = is_zh ? "，" : ", ";
@@ -70,12 +70,12 @@ static void write_words(char *ret, const char *list, bool is_zh)
 	ret[0] = '\0';
 	while (*list != '\0' && len < VALUE_BYTES) {
 		char word[64];
-		size_t n = strcspn(list, " ");
+		size_t n = strcspn(list, " ,");
 
 		snprintf(word, sizeof(word), "%.*s", (int)n, list);
 		len += (size_t)snprintf(ret + len, VALUE_BYTES - len, "%s%s", len > 0 ? comma : "",
 					finding_word(word, is_zh));
-		list += n + strspn(list + n, " ");
+		list += n + strspn(list + n, " ,");
 	}
 }
 
@@ -83,7 +83,7 @@ static void write_fact(char *ret, const char *name, const json_t *v, bool is_zh)
 {
 	int64_t n = json_integer_value(v);
 
-	if (json_is_string(v) && strcmp(name, "trouble") == 0)
+	if (json_is_string(v) && (strcmp(name, "trouble") == 0 || strcmp(name, "kinds") == 0))
 		write_words(ret, json_string_value(v), is_zh);
 	else if (json_is_string(v))
 		write_text(ret, json_string_value(v), is_zh);

@@ -5,7 +5,7 @@
 
 /* Some of these words also occur in tribctl's tables. */
 static const struct {
-	const char *word, *en, *zh;
+	const char *word, *en, *zh; /* en may be NULL: it is the word itself */
 } finding_words[] = {
 	{ "sales", "sales and redemptions", "消费和积分兑换" },
 	{ "top_ups", "sales, top-ups, refunds, new cards", "消费、充值、退款和开卡" },
@@ -55,12 +55,55 @@ static const struct {
 	{ "schema", "schema", "表结构" },
 	{ "backup", "backup", "备份" },
 	{ "exceptions", "exceptions", "异常" },
+	/* the kinds of exceptions; English texts keep the codes, which the admin guide explains */
+	{ "quarantined", NULL, "流水无法入账" },
+	{ "spent_twice", NULL, "旧主机消费了已释放的余额" },
+	{ "refunded_twice", NULL, "同一张小票退了两次款" },
+	{ "journal_copied", NULL, "主机被还原或复制" },
+	{ "double_order", NULL, "新旧主机记了同一笔订单" },
+	{ "cancelled_order", NULL, "已撤销的订单仍被扣款" },
+	{ "refund_claimed", NULL, "顾客要求退还已停业门店的充值" },
+	{ "collected_twice", NULL, "积分欠账被扣了两次" },
+	{ "rules_unknown", NULL, "流水所用的规则已丢失" },
+	{ "rules_outdated", NULL, "门店仍在使用过时的规则" },
+	{ "shop_limit_half", NULL, "门店调取的余额已达限额的一半" },
+	{ "shop_limit_reached", NULL, "门店调取的余额已达限额" },
+	{ "quota_exceeded", NULL, "超出限额" },
+	{ "phones_searched", NULL, "门店按手机号查询过多" },
+	{ "blocked_card_used", NULL, "已挂失的卡被使用" },
+	{ "card_opened_twice", NULL, "已有的卡被再次开卡，并登记了会员或密码" },
+	{ "linked_card_opened", NULL, "已绑定到其他账户的卡被当作新卡开卡" },
+	{ "opened_before_import", NULL, "旧系统的卡号在导入之前已被开卡" },
+	{ "too_many_blocks", NULL, "门店一天内挂失过多" },
+	{ "paid_in_after_back", NULL, "已转回旧系统的卡又收到款项" },
+	{ "taken_over_twice", NULL, "一张卡被导入了两次" },
+	{ "granted_twice", NULL, "恢复备份后余额被发放了两次" },
+	{ "pins_guessed", NULL, "门店多次输错密码" },
+	{ "dated_ahead", NULL, "流水日期在明天以后" },
+	{ "day_not_closed", NULL, "门店没有日结" },
+	{ "booking_stopped", NULL, "门店的流水停止入账" },
+	{ "set_back", NULL, "总部数据库被恢复到了更早的时间" },
+	{ "proposal_forged", NULL, "申请是在数据库中直接写入或改动的" },
+	{ "audit_log_cut", NULL, "操作日志末尾的记录丢失" },
+	{ "user_recovered", NULL, "有人在总部主机上重置了用户的登录" },
+	{ "users_differ", NULL, "数据库中的用户与总部保存的不一致" },
+	{ "period_changed", NULL, "已月结的月份在恢复备份后有变动" },
+	{ "fork", NULL, "流水与先前上传的不同" },
+	{ "tampered", NULL, "流水被改动" },
+	{ "bad_signature", NULL, "签名不是该门店的" },
+	{ "relay_misbehaves", NULL, "发给门店的消息被改动" },
+	{ "down_stalled", NULL, "发给门店的消息被扣留" },
+	{ "wants_flood", NULL, "门店调取他店余额过于频繁" },
+	{ "want_replayed", NULL, "门店重发了旧的调取请求" },
+	{ "grants_not_taken", NULL, "门店不接收调来的余额" },
+	{ "recalls_ignored", NULL, "门店不答复调回请求" },
 };
 
 const char *finding_word(const char *word, bool is_zh)
 {
 	for (size_t i = 0; i < sizeof(finding_words) / sizeof(finding_words[0]); i++)
-		if (strcmp(finding_words[i].word, word) == 0)
+		if (strcmp(finding_words[i].word, word) == 0 &&
+		    (is_zh || finding_words[i].en != NULL))
 			return is_zh ? finding_words[i].zh : finding_words[i].en;
 	return word;
 }

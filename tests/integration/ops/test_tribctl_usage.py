@@ -336,6 +336,20 @@ class Output(Tribctl):
         self.assertIn("slices_returned", self.ask("store", "list", "--lang", "zh", "-ocsv")[0])
         self.assertIn("slices_returned", self.ask("store", "list")[0])
 
+    def test_chinese_tables_have_words_for_hq_defaults_and_each_kind_of_exception(self):
+        with open(os.path.join(TOP, "console/src/screens/exception-words.js"), encoding="utf-8") as f:
+            kinds = re.findall(r"^  (\w+): \[", f.read().split("const REASONS")[0], re.M)
+        row = {"store": "HQ", "entity": "default", "account_type": "default", "ledger_account": "chain_loss",
+               "by": "(admin)"}
+        self.answers["GET", "/v1/exceptions?state=open&cursor=0"] = (200, [{**row, "kind": kind} for kind in kinds])
+        self.answers["GET", "/v1/exceptions/7"] = (200, {"evidence": [{"name": "blocked_at", "value": "-"}]})
+
+        chinese, english = (self.ask("exception", "list", "--lang", lang)[0] for lang in ("zh", "en"))
+        chinese += self.ask("exception", "show", "7", "--lang", "zh")[0]
+
+        self.assertEqual(re.findall("[A-Za-z_]+", chinese), [])
+        self.assertRegex(english, "chain_loss +HQ +default +blocked_card_used")
+
     def on_screen(self, columns, *args):
         main, side = pty.openpty()
         self.addCleanup(os.close, main)
