@@ -105,33 +105,56 @@ static const char *text_of(const json_t *object, const char *name)
 }
 
 static const struct {
-	const char *segment, *en, *zh, *zh_end;
+	const char *segment, *en, *zh, *en_end, *zh_end;
 } nouns[] = {
-	{ "stores", "There is no store", "没有门店", "" },
-	{ "regions", "There is no region", "没有区域", "" },
-	{ "accounts", "There is no account", "没有账户", "" },
-	{ "journal", "There is no journal of a store", "没有门店", " 的流水" },
-	{ "users", "There is no user", "没有用户", "" },
-	{ "transactions", "There is no transaction", "没有交易", "" },
-	{ "proposals", "There is no proposal", "没有申请", "" },
-	{ "lanes", "There is no lane", "没有收银台", "" },
-	{ "rules", "There is no rule set", "没有规则版本", "" },
+	{ "stores", "There is no store", "没有门店", "", "" },
+	{ "regions", "There is no region", "没有区域", "", "" },
+	{ "accounts", "There is no account", "没有账户", "", "" },
+	{ "journal", "There is no journal of a store", "没有门店", "", " 的流水" },
+	{ "days", "There is no store", "没有门店", ", or it has no such business day",
+	  "，或该店没有这个营业日" },
+	{ "users", "There is no user", "没有用户", "", "" },
+	{ "transactions", "There is no transaction", "没有交易", "", "" },
+	{ "proposals", "There is no proposal", "没有申请", "", "" },
+	{ "exceptions", "There is no exception", "没有异常", "", "" },
+	{ "bills", "There is no bill", "没有账单", "", "" },
+	{ "lanes", "There is no lane", "没有收银台", "", "" },
+	{ "rules", "There is no rule set", "没有规则版本", "", "" },
 };
 
-/* Write "There is no store 9999" for /v1/stores/9999, or for a list with ?store=9999. `param` is
- * the error's parameter, or NULL. False: the path names none of `nouns`. */
-static bool name_missing(const char *path, const char *param, char *ret, size_t cap)
+/* If the query or the body names a store or a user that may be the missing thing, write the path of
+ * that store or user. `param` is the error's parameter, or NULL. */
+static bool path_of_subject(const char *path, const json_t *body, const char *param,
+			    char ret[PATH_BYTES])
 {
-	bool is_store = strncmp(path, "/v1/quotas?", 11) == 0 ||
-			strncmp(path, "/v1/days?", 9) == 0 ||
-			(param != NULL && strcmp(param, "store") == 0);
-	const char *filter = is_store ? strstr(path, "store=") : NULL;
-	char store[PATH_BYTES];
+	static const char *const names[] = { "store", "user" };
+	bool is_vague = param != NULL && strcmp(param, "id") == 0;
 
-	if (filter != NULL) {
-		snprintf(store, sizeof(store), "/v1/stores/%.100s", filter + strlen("store="));
-		path = store;
+	for (size_t i = 0; param != NULL && i < sizeof(names) / sizeof(names[0]); i++) {
+		const char *name = text_of(body, names[i]), *filter;
+		char key[8];
+
+		snprintf(key, sizeof(key), "%s=", names[i]);
+		filter = strstr(path, key);
+		if (filter != NULL)
+			name = filter + strlen(key);
+		if (name != NULL && (is_vague || strcmp(param, names[i]) == 0)) {
+			snprintf(ret, PATH_BYTES, "/v1/%ss/%.100s", names[i], name);
+			return true;
+		}
 	}
+	return false;
+}
+
+/* Write "There is no store 9999" for /v1/stores/9999, or for a request with that `store`. False: the
+ * request names none of `nouns`. */
+static bool name_missing(const char *path, const json_t *body, const char *param, char *ret,
+			 size_t cap)
+{
+	char subject[PATH_BYTES];
+
+	if (path_of_subject(path, body, param, subject))
+		path = subject;
 	for (size_t i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++) {
 		size_t n = strlen(nouns[i].segment);
 		char what[128], *to = what;
@@ -152,7 +175,7 @@ static bool name_missing(const char *path, const char *param, char *ret, size_t 
 		if (strcmp(what, "search") == 0)
 			return false;
 		snprintf(ret, cap, "%s %s%s", T(nouns[i].en, nouns[i].zh), what,
-			 T("", nouns[i].zh_end));
+			 T(nouns[i].en_end, nouns[i].zh_end));
 		return true;
 	}
 	return false;
@@ -179,7 +202,7 @@ static bool is_call_unknown(const char *path, const json_t *error)
 }
 
 /* Print the error JSON of a service: what is wrong, with what, why, the code and trace id. */
-static void report_error(const struct service *s, const char *path, long status,
+static void report_error(const struct service *s, const char *path, const json_t *body, long status,
 			 const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
@@ -203,7 +226,7 @@ static void report_error(const struct service *s, const char *path, long status,
 	if (param != NULL && strcmp(param, "card_last4") == 0)
 		param = "--last4";
 	if ((strcmp(code, "not_found") == 0 || strcmp(code, "unknown_account") == 0) &&
-	    name_missing(path, param, text, sizeof(text)))
+	    name_missing(path, body, param, text, sizeof(text)))
 		param = NULL;
 	else
 		copy_sentence(sentence != NULL ? sentence : code, text, sizeof(text));
@@ -214,8 +237,8 @@ static void report_error(const struct service *s, const char *path, long status,
 }
 
 /* Put the body of a 2xx reply into *ret, or print the reply's error. Takes the reply's body. */
-static int judge(const struct service *s, const char *path, struct client_reply *reply,
-		 json_t **ret)
+static int judge(const struct service *s, const char *path, const json_t *body,
+		 struct client_reply *reply, json_t **ret)
 {
 	bool is_done = reply->status >= 200 && reply->status < 300;
 
@@ -226,7 +249,7 @@ static int judge(const struct service *s, const char *path, struct client_reply 
 	if (is_done)
 		say(T("%s did not answer with JSON", "%s 的回应不是 JSON"), s->url);
 	else
-		report_error(s, path, reply->status, reply->body);
+		report_error(s, path, body, reply->status, reply->body);
 	json_decref(reply->body);
 	return reply->status == 401 || reply->status == 403 ? EXIT_DENIED : EXIT_FAILED;
 }
@@ -350,22 +373,21 @@ static bool is_error(const struct client_reply *reply, const char *code)
 	return code != NULL && json_is_string(given) && strcmp(json_string_value(given), code) == 0;
 }
 
-/* As client_call_expecting(). With a file, which is as in struct answer, *ret is NULL. */
-static int call(const struct service *s, const char *method, const char *path, json_t *body,
-		const char *code, FILE *file, json_t **ret)
+/* As call(), but borrows body. */
+static int call_with(const struct service *s, const char *method, const char *path, json_t *body,
+		     const char *code, FILE *file, json_t **ret)
 {
 	struct client_reply reply;
 	int r;
 
 	if (client_would_leak(s)) {
-		json_decref(body);
 		say(T("%s: a token may be sent over http:// only to this machine; use https://",
 		      "%s：令牌只能通过 http:// 发送到本机，请改用 https://"),
 		    s->url);
 		return EXIT_FAILED;
 	}
-	r = transfer(s, method, path, body, file != NULL ? FILE_TIMEOUT_MS : TIMEOUT_MS, file,
-		     &reply);
+	r = transfer(s, method, path, json_incref(body),
+		     file != NULL ? FILE_TIMEOUT_MS : TIMEOUT_MS, file, &reply);
 	if (file != NULL && (fflush(file) != 0 || ferror(file)))
 		return say_failed(T("cannot write the result: %s", "无法输出结果：%s"),
 				  strerror(errno));
@@ -375,7 +397,7 @@ static int call(const struct service *s, const char *method, const char *path, j
 		return EXIT_OK;
 	}
 	if (r == EXIT_OK)
-		return judge(s, path, &reply, ret);
+		return judge(s, path, body, &reply, ret);
 	if (r == EXIT_UNREACHABLE && reply.lost == CURLE_PEER_FAILED_VERIFICATION)
 		say(T("%s: its certificate is not trusted; set pin = to the tls_pin of its "
 		      "endpoints.json, in a profile: %s",
@@ -385,6 +407,16 @@ static int call(const struct service *s, const char *method, const char *path, j
 		say(T("%s cannot be reached: %s", "无法连接 %s：%s"), s->url, reply.why);
 	else
 		say(T("out of memory", "内存不足"));
+	return r;
+}
+
+/* As client_call_expecting(). With a file, which is as in struct answer, *ret is NULL. */
+static int call(const struct service *s, const char *method, const char *path, json_t *body,
+		const char *code, FILE *file, json_t **ret)
+{
+	int r = call_with(s, method, path, body, code, file, ret);
+
+	json_decref(body);
 	return r;
 }
 

@@ -254,6 +254,15 @@ class Days(FinanceCase):
         self.assertEqual(sheets.sums(rows),
                          {f"{name.upper().replace('_', '-')} (YUAN)": int(fen) for name, fen in zip(names, booked)})
 
+    def test_each_command_names_an_unknown_store(self):
+        for command in (("day", "show", "8888", "today"), ("day", "explain", "8888", "today", *WHY),
+                        ("day", "list", "--store", "8888"), ("quota", "list", "--store", "8888"),
+                        ("quota", "set", "blocks", "7", "--store", "8888", *WHY), ("store", "limit", "8888"),
+                        ("store", "limit", "8888", "--set", "1.00", *WHY)):
+            with self.subTest(command):
+                self.refused("There is no store 8888", *command)
+        self.refused("There is no user nobody", "quota", "set", "awards", "7", "--user", "nobody", *WHY)
+
     def test_an_entry_of_1970_makes_one_day_and_not_twenty_thousand(self):
         store_code = self.store()
         self.top_up(store_code, "T1", 50000)
