@@ -216,9 +216,6 @@ static int print_changes(const struct ctl *ctl, const struct side *older, const 
 		json_array_remove(rows, json_array_size(rows) - 1);
 	answer_retitle_all(ctl, rows, "was", "old_value");
 	answer_retitle_all(ctl, rows, "now", "new_value");
-	if (n > 0 && ctl->format == FORMAT_TABLE)
-		say(T("values are shown as in the rule file, where amounts are in fen",
-		      "以下数值按规则文件的写法显示，金额单位为分"));
 	if (n == 0 && ctl->format == FORMAT_TABLE)
 		say(T("both rule sets say the same", "两套规则内容相同"));
 	else

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define YUAN_BYTES 32
+
 #define DAY_S INT64_C(86400)
 
 struct search {
@@ -145,17 +147,25 @@ static bool is_idle(const struct rule_def *def, int64_t value)
 	return def->type != RULE_TO_PAY && def->type != RULE_LIST && value == 0;
 }
 
+/* Write fen, which must not be negative, as "¥12.50". */
+static const char *yuan(int64_t fen, char ret[YUAN_BYTES])
+{
+	snprintf(ret, YUAN_BYTES, "¥%lld.%02d", (long long)(fen / 100), (int)(fen % 100));
+	return ret;
+}
+
 static void check_values(const struct search *s, const struct rule_def *def)
 {
 	const struct rule_step *steps = def->steps;
+	char a[YUAN_BYTES], b[YUAN_BYTES];
 
 	if (def->n_steps == 0 && is_idle(def, def->value))
 		report(s, def, "value", true, "takes nothing off");
 	for (size_t i = 1; i < def->n_steps && def->type != RULE_TO_PAY && !def->repeat; i++)
 		if (steps[i].value < steps[i - 1].value) {
 			report(s, def, "steps", true,
-			       "fall: who buys for %lld gets less than who buys for %lld",
-			       (long long)steps[i].min, (long long)steps[i - 1].min);
+			       "fall: who buys for %s gets less than who buys for %s",
+			       yuan(steps[i].min, a), yuan(steps[i - 1].min, b));
 			break;
 		}
 	if (def->kind != RULE_PROMOTION)
@@ -163,8 +173,8 @@ static void check_values(const struct search *s, const struct rule_def *def)
 	for (size_t i = 0; i < def->n_steps && def->type == RULE_FIXED && def->max_value == 0; i++)
 		if (steps[i].min > 1 && steps[i].value > steps[i].min) {
 			report(s, def, "steps", false,
-			       "take %lld off from %lld on, so such goods are free",
-			       (long long)steps[i].value, (long long)steps[i].min);
+			       "take %s off from %s on, so such goods are free",
+			       yuan(steps[i].value, a), yuan(steps[i].min, b));
 			break;
 		}
 	if (def->max_times > 0 && def->buy == 0 && !def->repeat)

@@ -75,8 +75,12 @@ const Differences = ({ of: { difference, differences } }) => html`<section class
     columns=${[
       { title: t('核对项', 'Check'), kind: 'text', minor: true, value: row => row.check },
       { title: t('位置', 'Where'), kind: 'text', value: row => row.cell },
-      { title: t('按流水应为', 'By the journals'), kind: 'text', value: row => row.expected },
-      { title: t('账面为', 'In the books'), kind: 'text', value: row => row.found },
+      {
+        title: t('按流水应为（金额以分计）', 'By the journals (money in fen)'),
+        kind: 'text',
+        value: row => row.expected,
+      },
+      { title: t('账面为（金额以分计）', 'In the books (money in fen)'), kind: 'text', value: row => row.found },
     ]}
   />
 </section>`

@@ -52,7 +52,7 @@ export function findingInWords(file, position, text) {
   const found = file && find(file, position)
   if (!found) return position + t('：', ': ') + said(text)
   const isMoney = found.field?.kind === 'money'
-  const hasAmounts = (isMoney && /^must be (from|more than)/.test(text.en)) || /^(fall:|take \d)/.test(text.en)
+  const hasAmounts = isMoney && /^must be (from|more than)/.test(text.en)
   const sentence = withoutLine(said(isMoney && text.en.startsWith('must be a whole number') ? NO_AMOUNT : text))
     .replace(/\d+/g, fen => (hasAmounts ? money(Number(fen)) : fen))
     .replace(/\w+\[\d+\](?:, '(.*?)',?|“(.*?)”)?/, (other, en, zh) =>

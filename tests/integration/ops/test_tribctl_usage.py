@@ -211,7 +211,7 @@ class Rules(Tribctl):
                 ("promotions[0].steps[1].min: must be more than the step before, 200 "
                  "(line 3, column 82)",
                  {"promotions": [{**steps, "steps": [{"min": 200, "value": 9}, {"min": 100, "value": 1}]}]}),
-                ("promotions[0].steps: fall: who buys for 200 gets less than who buys for 100",
+                ("promotions[0].steps: fall: who buys for ¥2.00 gets less than who buys for ¥1.00",
                  {"promotions": [{**steps, "steps": [{"min": 100, "value": 9}, {"min": 200, "value": 1}]}]}),
                 (": too big integer",
                  {"promotions": [{**rule, "value": 99999999999999999999}]}),
