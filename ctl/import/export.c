@@ -52,19 +52,22 @@ static void check(struct old_export *x, enum field f, const char *why)
 		export_refuse(x, x->sheet.line, f, why);
 }
 
-/* Excel turns 0107 into 107. NULL: no store matches, or several do. */
+/* Find the code for a store's code or name. Excel turns 0107 into 107. NULL: no store matches, or
+ * several do. */
 static const char *find_store(const struct old_export *x, const char *name)
 {
-	const char *code, *found = NULL;
+	json_t *code = json_object_get(x->stores, name);
+	const char *key, *found = NULL;
 	unsigned n = 0;
-	json_t *store;
 
-	if (name[0] == '\0' || json_object_get(x->stores, name) != NULL)
+	if (name[0] == '\0')
 		return name;
-	json_object_foreach(x->stores, code, store)
+	if (code != NULL)
+		return json_string_value(code);
+	json_object_foreach(x->stores, key, code)
 	{
-		if (strcmp(code + strspn(code, "0"), name) == 0 && n++ == 0)
-			found = code;
+		if (strcmp(key + strspn(key, "0"), name) == 0 && n++ == 0)
+			found = json_string_value(code);
 	}
 	return n == 1 ? found : NULL;
 }
@@ -79,8 +82,9 @@ static const char *read_name(struct old_export *x, enum field f, const char *the
 			"缺少门店。请补上，或在映射文件的 names 中为 \"\" 指定门店");
 	if (f == FIELD_STORE && (ours = find_store(x, ours)) == NULL)
 		return T(
-			"there is no such store. Enrol it, or give its code under \"names\" in the mapping",
-			"没有这家门店。请先入网，或在映射文件的 names 中写明门店代码");
+			"there is no such store, or several have this name. Enrol it, or give its code "
+			"under \"names\" in the mapping",
+			"没有这家门店，或有多家门店同名。请先入网，或在映射文件的 names 中写明门店代码");
 	if (strlen(ours) > (f == FIELD_NAME ? MEMBER_NAME_MAX : OUR_NAME_MAX) ||
 	    !text_is_tame(ours))
 		return T("the name is too long, or has a line break", "名称过长，或含有换行");

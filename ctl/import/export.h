@@ -25,7 +25,7 @@ struct old_card {
 
 struct old_export { /* zero is empty; it owns all */
 	struct mapping mapping;
-	json_t *stores; /* the chain's, with their codes as keys; the caller sets it */
+	json_t *stores; /* for each store's code and names: its code, or null; the caller sets it */
 	struct sheet sheet;
 	struct old_card **cards; /* in the file's order */
 	size_t n_rows, n_cards, capacity;

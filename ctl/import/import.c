@@ -14,10 +14,23 @@
 
 /* ---- reading ---- */
 
+/* Let a store's name stand for its code, unless it is a code itself. A name that two stores have
+ * stands for null. */
+static void add_store_name(json_t *stores, const char *name, json_t *code)
+{
+	const json_t *known = json_object_get(stores, name);
+
+	if (name[0] == '\0' || json_equal(known, code) ||
+	    (json_is_string(known) && strcmp(json_string_value(known), name) == 0))
+		return;
+	(void)json_object_set(stores, name, known == NULL ? code : json_null());
+}
+
 static int read_stores(struct import *x)
 {
 	json_t *answer = NULL, *store;
 	int r = service_find(x->ctl, TARGET_HQ, &x->hq);
+	bool is_known;
 	size_t i;
 
 	if (r == EXIT_OK)
@@ -25,10 +38,21 @@ static int read_stores(struct import *x)
 	x->old.stores = json_object();
 	json_array_foreach(json_object_get(answer, "items"), i, store)
 	{
-		(void)json_object_set(x->old.stores, answer_text(store, "store"), store);
+		(void)json_object_set(x->old.stores, answer_text(store, "store"),
+				      json_object_get(store, "store"));
+	}
+	is_known = x->store == NULL || json_object_get(x->old.stores, x->store) != NULL;
+	json_array_foreach(json_object_get(answer, "items"), i, store)
+	{
+		const json_t *name = json_object_get(store, "name");
+
+		add_store_name(x->old.stores, answer_text(name, "zh"),
+			       json_object_get(store, "store"));
+		add_store_name(x->old.stores, answer_text(name, "en"),
+			       json_object_get(store, "store"));
 	}
 	json_decref(answer);
-	if (r != EXIT_OK || x->store == NULL || json_object_get(x->old.stores, x->store) != NULL)
+	if (r != EXIT_OK || is_known)
 		return r;
 	return say_failed(T("there is no store %s", "没有门店 %s"), x->store);
 }

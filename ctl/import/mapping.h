@@ -53,7 +53,7 @@ const char *field_name(enum field f);
 bool mapping_read(struct mapping *m, const char *path);
 bool mapping_write(const struct mapping *m, const char *path);
 
-/* Find the headings and the columns in the first rows of f. stores has the stores' codes as keys. False: s->why. */
+/* Find the headings and the columns in the first rows of f. The keys of stores name stores. False: s->why. */
 bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores);
 
 /* Why rows cannot be read by it, as a new string; NULL: they can. */

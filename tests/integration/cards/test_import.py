@@ -72,6 +72,15 @@ class Import(IncarnationsCase):
             self.assertEqual(self.member(1), ["王𠮷", "13800135678", "1990-02-03"])
             self.assertEqual(self.member(2)[2], "1990-02-03")
 
+    def test_a_store_is_found_by_a_name_that_only_it_has(self):
+        for code, name, english in (("0101", "西湖店", "Lakeside"), ("0201", "南湖店", "Lakeside")):
+            self.chain.tribctl("store", "set", code, "--name", name, "--name-en", english, *REASON)
+
+        plan = self.do("plan", self.path("card,store,balance\n#1,西湖店,1\n#2,南湖店,2\n#3,0201,4\n"))
+
+        self.assertEqual([(s["store"], s["principal"]) for s in plan["by_store"]], [("0101", 100), ("0201", 600)])
+        self.refused(self.path("card,store,balance\n#1,Lakeside,1\n"), "several have this name", (2, "B"))
+
     def test_so_is_excel(self):
         for options in ({}, {"date_1904": True}, {"constant_memory": True}):
             self.setUp()
