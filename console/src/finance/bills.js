@@ -17,6 +17,7 @@ import { DayField } from './inputs.js'
 import { channelName, mayChangeBooks, today } from './words.js'
 
 const USUAL_DAYS = 31
+const FIRST_ROWS = 12
 const DAY_MS = 86_400_000
 
 const merchantColumn = () => ({
@@ -87,6 +88,7 @@ const BillList = {
           <${DataTable}
             id=${bill => bill.id}
             rows=${[...items].sort((a, b) => (a.day < b.day) - (a.day > b.day))}
+            firstRows=${pages === 1 ? FIRST_ROWS : null}
             file=${next ? null : 'bills'}
             empty=${t('这段时间没有账单。', 'There are no bills for these days.')}
             columns=${[
@@ -125,6 +127,7 @@ const Fees = {
           default: ({ items }) => html`<${DataTable}
             id=${row => [row.channel, row.merchant, row.store].join(' ')}
             rows=${items}
+            firstRows=${2 * FIRST_ROWS}
             file="fees"
             empty=${t('上传账单后，这里会显示手续费。', 'Fees appear here when bills are uploaded.')}
             columns=${[feeStoreColumn(), merchantColumn(), ...sumColumns(true, 'fee')]}

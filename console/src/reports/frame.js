@@ -77,7 +77,8 @@ export function GroupChart({ report: { by, groups }, title, kind, of }) {
   if (rows.some(row => row.previous))
     series.push({ name: t('上期', 'Preceding range'), values: rows.map(row => row.previous && of(row.previous)) })
   const labels = rows.map(row => barName(by, row))
-  return rows.length > 0 && html`<${Chart} title=${title} labels=${labels} series=${series} kind=${kind} />`
+  if (rows.length === 0) return null
+  return html`<${Chart} title=${title} labels=${labels} series=${series} kind=${kind} hasNames=${!isPeriod(by)} />`
 }
 
 /* The filters of the transactions behind a report, or behind one of its groups. */

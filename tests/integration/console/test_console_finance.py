@@ -87,6 +87,18 @@ class FinancePages(ConsoleCase):
         page.submit()
         self.assertNotIn("1900000109", [row["merchant"] for row in self.chain.tribctl("channel", "bills")])
 
+    def test_bills_that_span_many_days_are_folded_but_exported_in_full(self):
+        path = pathlib.Path(self.chain.dir, "january.csv")
+        lines = [Line("10:00:00", "", f"44{n}", f"Y{n}", 100, day=f"2026-01-{n:02d}") for n in range(1, 16)]
+        path.write_text(bill_files.wechat("1900000115", "2026-01-01", lines), "utf-8")
+        self.chain.tribctl("channel", "set", "wechat", "1900000115", "--reason", "a test")
+        self.chain.tribctl("channel", "match", "wechat", str(path), statuses=(0, 5))
+        self.visit("finance1", "/bills?from=2026-01-01&to=2026-01-15")
+
+        self.assertEqual((len(self.page.rows(".bills table")), len(self.page.saved(".bills"))), (12, 15))
+        self.page.click("Show all 15 rows")
+        self.assertEqual(len(self.page.rows(".bills table")), 15)
+
     def test_bills_of_an_aggregator_are_read_by_a_mapping(self):
         page = self.page
         bill = bill_files.acquirer("898310", self.day, [Line("00:00:00", "0101", "771", "X4", 9900, 0, 59)])

@@ -3,7 +3,7 @@ policy. Today lists the hits of loss prevention. finance/test_report_figures.py 
 
 import pytest
 
-from console_case import ConsoleCase, OneDayChain, yuan
+from console_case import DESKTOP, ConsoleCase, OneDayChain, yuan
 from harness import wait_until
 
 PAGES = ("sales", "stored-value", "top-ups", "members", "promotions", "result", "loss-prevention")
@@ -88,6 +88,21 @@ class Reports(ConsoleCase):
         self.assertIn("¥0", self.page.js("return document.querySelector('.plot svg').textContent"))
         self.assertEqual((self.page.metrics()["Net sales"], self.page.rows()[-1][5]), (yuan(3020), yuan(3020)))
         self.assertEqual(self.page.errors(), [])
+
+    def test_a_phone_shows_each_store_s_whole_name_in_table_and_chart(self):
+        names = {"0101": "Riverside Shopping Centre", "0201": "Riverside Railway Station"}
+        for code, name in names.items():
+            self.chain.tribctl("store", "set", code, "--name", code, "--name-en", name, "--reason", "a test")
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.store_name")
+        self.visit("finance1", "/today")
+        self.page.resize((290, 800))  # so that two labels are too many
+        self.addCleanup(self.page.resize, DESKTOP)
+
+        self.page.move("/reports/sales?by=store")
+
+        self.assertEqual(self.page.js("return document.querySelector('.plot svg').textContent").count("Riverside"), 2)
+        self.assertEqual(self.page.js("return [...document.querySelectorAll('.store .name')]"
+                                      ".map(e => e.scrollWidth <= e.clientWidth)"), [True, True])
 
     def test_a_regional_manager_filters_and_exports_only_that_region(self):
         self.visit("region2", "/reports/sales")
