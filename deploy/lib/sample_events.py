@@ -136,7 +136,7 @@ class Events:
         self.chain.wait_healed(store)
 
     def leave_for_today(self):
-        """What users have done just now, on the true clock: a proposal, and a quota that is raised for some days."""
+        """What users have done just now, on the true clock: a proposal, a raised quota, deposits and a books check."""
         amount = self.orders["lost in 0201"]["stored_value"]
         self.staff.run(FINANCE, "account", "adjust", "--card-file", "FILE", "--principal", f"{amount}fen",
                        file=self.overcharged["card_no"].encode(), reason=(
@@ -145,3 +145,5 @@ class Events:
         self.staff.run(APPROVER, "quota", "set", "--all", "default", reason=("The usual limits", "恢复默认限额"))
         self.staff.run(APPROVER, "quota", "set", "issued", "150000.00", "--store", "0101", "--until",
                        str(self.today + datetime.timedelta(13)), reason=("For the members' week", "会员周活动"))
+        self.staff.note_deposits(self.today)
+        self.staff.run(FINANCE, "books", "check")

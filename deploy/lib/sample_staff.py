@@ -1,4 +1,4 @@
-"""What the users at the sample chain's HQ do, by tribctl: the setup, the import, rules, bills and months."""
+"""What the users at the sample chain's HQ do, by tribctl: the setup, the import, rules, bills, custody and months."""
 
 import csv
 import datetime
@@ -24,6 +24,10 @@ def wait_for(condition, english, chinese):
         raise ChainError(tr(f"after {WAIT_SECONDS} s, {english}", f"{WAIT_SECONDS} 秒后，{chinese}"))
 
 
+def quarter_of(day):
+    return f"{day.year}-Q{(day.month + 2) // 3}"
+
+
 class Staff:
     def __init__(self, chain, trade):
         self.chain, self.trade = chain, trade
@@ -44,14 +48,25 @@ class Staff:
                                       token=self.tokens.get(user), statuses=(0, OPEN_ITEMS, PROPOSED))
 
     def set_up(self):
-        """Register the merchant numbers, and the custody that the law requires of each legal entity."""
+        """Register the merchant numbers, and each legal entity's VAT and the custody that the law requires of it."""
         day = self.trade.first_day - datetime.timedelta(92)
         for entity in ENTITIES:
             for channel in CHANNELS:
                 self.run(FINANCE, "channel", "set", channel, getattr(entity, channel), "--entity", tr(*entity.name),
                          "--top-ups", "CZ*", reason=("Our merchant number", "登记商户号"))
-            self.run(FINANCE, "custody", "set", f"{day.year}-Q{(day.month + 2) // 3}", tr(*entity.name), "--percent",
-                     "20", reason=("As filed with the commerce bureau", "按商务局备案比例"))
+            self.run(FINANCE, "custody", "set", quarter_of(day), tr(*entity.name), "--percent", "20",
+                     reason=("As filed with the commerce bureau", "按商务局备案比例"))
+            self.run(FINANCE, "vat", "set", f"{self.trade.first_day:%Y-%m}", tr(*entity.name), "13",
+                     reason=("The rate for goods", "销售货物适用税率"))
+
+    def note_deposits(self, today):
+        """Note the custody accounts' balances for the last quarter and this one: what is required, rounded up."""
+        last_quarter_end = today.replace(month=(today.month - 1) // 3 * 3 + 1, day=1) - datetime.timedelta(1)
+        for day in (last_quarter_end, today):
+            for row in self.run(FINANCE, "custody", "show", quarter_of(day)):
+                self.run(FINANCE, "custody", "deposit", quarter_of(day), row["entity"], "--deposited",
+                         f"{(row['required'] // 500000 + 1) * 5000}.00", "--statement-day", str(day),
+                         reason=("As in the bank's statement", "按银行对账单登记"))
 
     def publish(self, rules, reason):
         """Publish a rule set; returns when all stores have it."""

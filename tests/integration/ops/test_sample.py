@@ -12,9 +12,10 @@ import unittest
 import pytest
 
 from clock_host import HAS_FAKETIME
-from harness import BUILD, TOP, cluster, processes_of, scratch_dir, wait_until
+from harness import BUILD, TOP, cluster, http, processes_of, scratch_dir, wait_until
 
 import sample_live
+import sample_staff
 import sample_trade
 
 DAYS, MEMBERS = 37, 60  # with so many days, a month is closed on any date
@@ -87,6 +88,8 @@ class Sample(unittest.TestCase):
         cls.addClassCleanup(run_chain, "down", "--dir", cls.dir)
         status, cls.said = run_chain("up", "--dir", cls.dir, "--sample", "--days", str(DAYS), "--members", str(MEMBERS))
         assert status == 0, cls.said
+        hq = cluster.Chain(cls.dir).hq()
+        cls.first_checks = http(f"{hq['url']}/v1/books/checks", "GET", hq["token"])[2]  # before a test runs its own
 
     def setUp(self):
         self.chain = cluster.Chain(self.dir)
@@ -135,6 +138,14 @@ class Sample(unittest.TestCase):
         self.assertEqual(self.column("SELECT kind FROM book.exception WHERE state = 'open'"), ["blocked_card_used"])
         self.assertEqual([p["action"] for p in self.chain.tribctl("proposal", "list")], ["adjust"])
         self.assertIn("closed", [month["state"] for month in self.chain.tribctl("period", "list")])
+
+    def test_finance_has_checked_the_books_and_noted_vat_and_deposits(self):
+        custody = self.chain.tribctl("custody", "show", sample_staff.quarter_of(sample_trade.now()), statuses=(0, 5))
+
+        self.assertEqual(self.first_checks["last"]["result"]["difference"], 0)
+        self.assertEqual([rate["vat_percent"] for rate in self.chain.tribctl("vat", "list")
+                          if rate["entity"] != "HQ"], [13, 13])
+        self.assertEqual([row["deposited"] > 0 for row in custody], [True, True])
 
     def test_loss_prevention_finds_the_twelve_refunds_and_the_late_cancel(self):
         def hits():
