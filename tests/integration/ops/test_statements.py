@@ -109,7 +109,7 @@ def unused_in(top):
         own = {top / name for name in re.findall(r'#include "(hq/.*)"', code(path))}
         return own.union(*(headers(header) for header in own if header.exists()))
 
-    sources = [*top.glob("hq/**/*.c"), *top.glob("tests/bench/*.c")]
+    sources = [*top.glob("hq/**/*.c"), *top.glob("tests/bench/**/*.c")]
     unused = []
     for path, sql in files.items():
         callers = " ".join(code(source) for source in sources if path.with_suffix(".sql.h") in headers(source))
