@@ -319,10 +319,27 @@ static bool is_among(const char *field, const char *const *fields)
 	return *fields != NULL;
 }
 
+/* A region that was given no name is called "region 7". Returns its number, or else NULL. */
+static const char *unnamed_region(const char *field, const char *value)
+{
+	static const char *const names[] = { "name", "region_name", NULL };
+	size_t n = strlen("region ");
+
+	if (!is_among(field, names) || strncmp(value, "region ", n) != 0)
+		return NULL;
+	return value[n] != '\0' && value[n + strspn(value + n, "0123456789")] == '\0' ? value + n :
+											NULL;
+}
+
 const char *output_value(const char *field, const char *value, char ret[OUTPUT_VALUE_BYTES])
 {
+	const char *region = unnamed_region(field, value);
 	size_t len = 0;
 
+	if (region != NULL && text_lang() == LANG_ZH) {
+		snprintf(ret, OUTPUT_VALUE_BYTES, "区域 %.20s", region);
+		return ret;
+	}
 	if (strcmp(field, "unit") == 0 && strcmp(value, "fen") == 0)
 		return T("yuan", "元"); /* as the row's amounts are printed */
 	if (is_among(field, coded) && strcmp(value, "silent") == 0)

@@ -340,7 +340,7 @@ class Output(Tribctl):
         with open(os.path.join(TOP, "console/src/screens/exception-words.js"), encoding="utf-8") as f:
             kinds = re.findall(r"^  (\w+): \[", f.read().split("const REASONS")[0], re.M)
         row = {"store": "HQ", "entity": "default", "account_type": "default", "ledger_account": "chain_loss",
-               "by": "(admin)"}
+               "by": "(admin)", "region_name": "region 12"}
         self.answers["GET", "/v1/exceptions?state=open&cursor=0"] = (200, [{**row, "kind": kind} for kind in kinds])
         self.answers["GET", "/v1/exceptions/7"] = (200, {"evidence": [{"name": "blocked_at", "value": "-"}]})
 
@@ -348,7 +348,7 @@ class Output(Tribctl):
         chinese += self.ask("exception", "show", "7", "--lang", "zh")[0]
 
         self.assertEqual(re.findall("[A-Za-z_]+", chinese), [])
-        self.assertRegex(english, "chain_loss +HQ +default +blocked_card_used")
+        self.assertRegex(english, "chain_loss +HQ +region 12 +default +blocked_card_used")
 
     def on_screen(self, columns, *args):
         main, side = pty.openpty()
