@@ -66,6 +66,9 @@ const char *rule_why_text(const struct price_note *note, char ret[RULE_TEXT_BYTE
 	case WHY_BEATEN:
 		text = T("another rule takes off more", "其他规则更优惠");
 		break;
+	case WHY_BUDGET_USED_UP:
+		text = T("its budget is used up", "活动预算已用完");
+		break;
 	}
 	snprintf(ret, RULE_TEXT_BYTES, "%s", text);
 	return ret;

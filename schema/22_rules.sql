@@ -35,6 +35,21 @@ CREATE OR REPLACE FUNCTION trib.rule_source(top bytea) RETURNS bytea LANGUAGE sq
 	SELECT trib.join_parts(trib.join_parts(top))
 $$;
 
+-- Returns the rows of trib.rule_budget for the rule set with this top. Its source begins with the rule file, which ends
+-- at the first NUL.
+CREATE OR REPLACE FUNCTION trib.budgets_of(version bigint, top bytea)
+RETURNS SETOF trib.rule_budget
+LANGUAGE sql STABLE STRICT AS $$
+	WITH source AS MATERIALIZED (SELECT trib.rule_source(top) || '\x00'::bytea AS bytes),
+	file AS (
+		SELECT convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes) - 1), 'UTF8') AS text FROM source
+	)
+	SELECT version, p ->> 'id', (p #>> '{budget,amount}')::bigint, (p #>> '{budget,count}')::bigint,
+		p #>> '{budget,every}', nullif(p -> 'stores', 'null'), nullif(p -> 'regions', 'null')
+	FROM file, jsonb_path_query(file.text::jsonb, '$.promotions[*]') p
+	WHERE jsonb_typeof(p -> 'budget') = 'object'
+$$;
+
 -- Opens an exception because an entry names a rule set that HQ does not have (`is_lost`), or that is outdated. A rule
 -- set counts as outdated only when the store has had 7 days to get a newer one. A store has at most one open exception
 -- for each kind and version.

@@ -158,6 +158,11 @@ $$;
 
 -- Recovers a rule set, and records that the incarnation was sent it.
 CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.rule_budget
+	SELECT * FROM trib.budgets_of(b.version, b.parts)
+	WHERE NOT EXISTS (SELECT FROM trib.rule_set WHERE version = b.version)
+	ON CONFLICT DO NOTHING;
+
 	INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, starts_at, effective_at)
 	VALUES (
 		b.version, coalesce(b.name, ''), b.signed,

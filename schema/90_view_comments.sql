@@ -72,6 +72,21 @@ COMMENT ON COLUMN book.bill_line.fee IS 'The channel''s fee, in fen. 手续费�
 COMMENT ON COLUMN book.bill_line.result IS 'As in channel_day. 核对结果，同 channel_day。';
 COMMENT ON COLUMN book.bill_line.txn IS 'The entry that it was matched with. 与之对应的流水号。';
 
+COMMENT ON VIEW book.budget IS
+	'What each store has used of each promotion''s budget, by period. 各门店每个周期的活动预算及其用量。';
+COMMENT ON COLUMN book.budget.rule IS 'The promotion. 促销规则。';
+COMMENT ON COLUMN book.budget.every IS 'day or month; null for ever. 预算周期：day 每天，month 每月，为空表示累计。';
+COMMENT ON COLUMN book.budget.first_day IS
+	'The period''s first business day; null for ever. 本周期的第一个营业日，累计预算为空。';
+COMMENT ON COLUMN book.budget.is_current IS 'Whether the budget holds in the store now. 是否为门店当前的预算。';
+COMMENT ON COLUMN book.budget.rules_version IS 'The version that has this budget. 该预算所在的规则版本。';
+COMMENT ON COLUMN book.budget.budget_amount IS 'The most fen, or null. 预算金额（分），为空表示不限。';
+COMMENT ON COLUMN book.budget.used_amount IS
+	'The booked discounts in fen, refunded or not. 已入账的优惠金额（分），不扣除退款。';
+COMMENT ON COLUMN book.budget.budget_count IS 'The most receipts, or null. 预算单数，为空表示不限。';
+COMMENT ON COLUMN book.budget.used_count IS 'The booked receipts with this discount. 已入账的优惠单数。';
+COMMENT ON COLUMN book.budget.is_exceeded IS 'Whether more was used than the budget allows. 用量是否超出预算。';
+
 COMMENT ON VIEW book.card IS 'The number of each card. Only finance may read it. 完整卡号，仅财务可读。';
 COMMENT ON COLUMN book.card.card_no IS 'The whole number of the card. 完整卡号。';
 

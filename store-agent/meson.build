@@ -31,7 +31,7 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
 foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
-    'schema_8', 'schema_9', 'schema_10']
+    'schema_8', 'schema_9', 'schema_10', 'schema_11']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
     command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
@@ -92,6 +92,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/clock.c',
     'io/identity.c',
     'io/journal/journal.c',
+    'io/journal/journal_budgets.c',
     'io/journal/journal_cards.c',
     'io/journal/journal_command.c',
     'io/journal/journal_day.c',

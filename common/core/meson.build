@@ -44,6 +44,7 @@ common_core_sources = files(
   'sync_out.c',
   'sync_window.c',
   'till/bonuses.c',
+  'till/budget.c',
   'till/issued_lot.c',
   'till/refund.c',
   'till/refund_lines.c',

@@ -1,5 +1,6 @@
 #include "ctl/commands/options.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "common/io/date.h"
@@ -61,6 +62,16 @@ bool options_add_range(const struct args *args, char *path)
 	snprintf(path + len, PATH_BYTES - len, "%s%s%s%s", from != NULL ? "&from=" : "",
 		 from != NULL ? from : "", to != NULL ? "&to=" : "", to != NULL ? to : "");
 	return true;
+}
+
+void options_add_filter(char *path, const char *name, const char *value)
+{
+	char encoded[PATH_BYTES / 2];
+	size_t n = strlen(path);
+
+	if (value != NULL)
+		snprintf(path + n, PATH_BYTES - n, "%c%s=%s", strchr(path, '?') != NULL ? '&' : '?',
+			 name, client_segment(value, encoded));
 }
 
 int options_check_month(const struct args *args)

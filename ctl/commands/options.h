@@ -21,6 +21,9 @@ bool options_check_day(const struct args *args, const char *what, const char *te
 /* Append "&from=…&to=…", as far as these options are given, to a path of PATH_BYTES. False: as above. */
 bool options_add_range(const struct args *args, char *path);
 
+/* Append "name=value" to the query of a path of PATH_BYTES, unless value is NULL. */
+void options_add_filter(char *path, const char *name, const char *value);
+
 /* Check that the first position is a month. EXIT_OK, or EXIT_USAGE after an error message. */
 int MUST_CHECK options_check_month(const struct args *args);
 

@@ -9,26 +9,15 @@
 #include "ctl/output/output.h"
 #include "ctl/text.h"
 
-/* Append a parameter to the query of a path, unless the value is NULL. */
-static void add_filter(char path[PATH_BYTES], const char *name, const char *value)
-{
-	char encoded[PATH_BYTES / 2];
-	size_t n = strlen(path);
-
-	if (value != NULL)
-		snprintf(path + n, PATH_BYTES - n, "%c%s=%s", strchr(path, '?') != NULL ? '&' : '?',
-			 name, client_segment(value, encoded));
-}
-
 static int quota_list(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES] = "/v1/quotas";
 	json_t *answer = NULL, *rows;
 	int r;
 
-	add_filter(path, "quota", args->positions[0]);
-	add_filter(path, "store", args_value(args, "store"));
-	add_filter(path, "user", args_value(args, "user"));
+	options_add_filter(path, "quota", args->positions[0]);
+	options_add_filter(path, "store", args_value(args, "store"));
+	options_add_filter(path, "user", args_value(args, "user"));
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	rows = output_items(answer);
 	for (size_t i = 0; ctl->format == FORMAT_TABLE && i < json_array_size(rows); i++) {
@@ -49,7 +38,7 @@ static int ask_if_money(const struct ctl *ctl, const char *quota, bool *ret)
 	json_t *answer = NULL;
 	int r;
 
-	add_filter(path, "quota", quota);
+	options_add_filter(path, "quota", quota);
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	if (r == EXIT_OK)
 		*ret = strcmp(answer_text(json_array_get(output_items(answer), 0), "unit"),

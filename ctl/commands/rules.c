@@ -259,6 +259,15 @@ static int rules_try(struct ctl *ctl, const struct args *args)
 	return trial_run(ctl, args->positions[0], since, until);
 }
 
+static int rules_budgets(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/budgets";
+
+	options_add_filter(path, "rule", args->positions[0]);
+	options_add_filter(path, "store", args_value(args, "store"));
+	return answer_print(ctl, TARGET_HQ, "GET", path, NULL);
+}
+
 const struct command rules_commands[] = {
 	{ .verb = { "check", rules_check },
 	  .positions = { { "FILE", true } },
@@ -319,10 +328,11 @@ const struct command rules_commands[] = {
 	  .more_en =
 		  "Prices the booked sales and top-ups anew, and changes nothing. Each keeps its time, tier and\n"
 		  "coupons, so a rule that begins later costs nothing here. Refunds and cancels are not taken\n"
-		  "off. -o csv has one row for each store and rule.",
+		  "off, and budgets are ignored. -o csv has one row for each store and rule.",
 	  .more_zh =
 		  "将已入账的消费和充值重新计价，不改动任何数据。小票的时间、等级和优惠券保持原样，\n"
-		  "因此尚未开始的规则不产生成本；退款和撤销不扣除。-o csv 按门店和规则逐行列出。" },
+		  "因此尚未开始的规则不产生成本；退款和撤销不扣除，也不考虑活动预算。\n"
+		  "-o csv 按门店和规则逐行列出。" },
 	{ .verb = { "publish", rules_publish },
 	  .positions = { { "FILE", true } },
 	  .options = { REASON,
@@ -340,5 +350,14 @@ const struct command rules_commands[] = {
 	  .positions = { { "VERSION", false } },
 	  .en = "List the published rule sets, or show one",
 	  .zh = "列出已发布的规则，或查看某一版本" },
+	{ .verb = { "budgets", rules_budgets },
+	  .positions = { { "RULE", false } },
+	  .options = { { "store", "CODE", false, "only this store", "只看这家门店" } },
+	  .en = "Show what each store has used of its promotions' budgets",
+	  .zh = "查看各门店的活动预算用了多少",
+	  .more_en = "Counts the booked discounts of the present day or month, or of all time.\n"
+		     "An offline store may have used more. Refunds do not refill a budget.",
+	  .more_zh = "按已入账的优惠统计当日、当月或累计的用量，离线门店的实际用量可能更多。\n"
+		     "退款不会退回预算。" },
 	{ 0 },
 };

@@ -90,6 +90,8 @@ static const struct {
 	{ "day_state", "explained", "已说明" },
 	{ "day_state", "matched", "一致" },
 	{ "day_state", "not_compared", "未核对" },
+	{ "every", "day", "每天" },
+	{ "every", "month", "每月" },
 	{ "till", "list", "订单清单" },
 	{ "till", "totals", "合计" },
 	{ "till", "nothing", "未提供" },

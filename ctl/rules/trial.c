@@ -74,6 +74,8 @@ static int print(struct trial *t)
 
 	if (t->ctl->format == FORMAT_JSON)
 		json_object_set(sums, "by_store_and_rule", cells);
+	if (t->ctl->format == FORMAT_JSON && t->costs.ignores_budgets)
+		json_object_set_new(sums, "ignores_budgets", json_true());
 	r = output_print(t->ctl, t->ctl->format == FORMAT_CSV ? cells : sums);
 	json_decref(cells);
 	return r;
@@ -106,6 +108,9 @@ static int try_all(struct trial *t)
 		say(T("rules for birthdays and first purchases may cost more: a receipt records "
 		      "these only if the rules of its own time used them",
 		      "生日和首单规则的实际成本可能更高：只有当时的规则用到这两项，小票才会记录"));
+	if (t->costs.ignores_budgets)
+		say(T("budgets are ignored: each rule costs here what it would cost without one",
+		      "试算不考虑活动预算：各规则的成本均按不设预算计算"));
 	if (n_failed > 0)
 		say(T("%lld receipts are left out: by these rules they have too many discounts or points",
 		      "有 %lld 张小票未计入：按此规则，其优惠或积分超出上限"),

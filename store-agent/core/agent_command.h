@@ -224,6 +224,7 @@ struct agent_loaded {
 	bool is_other_account; /* REFUND: its card or account is not that of the receipt */
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
+	struct budget_uses budgets; /* SALE, if the rules have budgets */
 	struct agent_day day; /* CLOSE_DAY: its entries so far */
 	struct history_span lacks; /* entries of earlier incarnations that must be here first (P2) */
 	/* of the order, if an earlier incarnation has made it; else NULL */

@@ -245,6 +245,15 @@ static bool is_newer_than_its_kind(const Trib__V1__Entry *e)
 	       (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && e->top_up->without_gift);
 }
 
+static bool has_budgets(const Trib__V1__Sale *b)
+{
+	for (size_t i = 0; i < b->n_discounts; i++) {
+		if (b->discounts[i]->is_budgeted)
+			return true;
+	}
+	return b->n_exhausted > 0;
+}
+
 /* Whether HQ books the entry, and those that will follow from it: a card with a PIN leads to
  * entries of wrong PINs. */
 static bool are_kinds_announced(const struct agent *a, const Trib__V1__Entry *e)
@@ -256,6 +265,9 @@ static bool are_kinds_announced(const struct agent *a, const Trib__V1__Entry *e)
 		return false;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP &&
 	    e->refund_top_up->of_incarnation == 0 && a->entry_format < ENTRY_FORMAT_ISSUED_LOTS)
+		return false;
+	if (a->entry_format < ENTRY_FORMAT_ENTITLEMENTS &&
+	    e->body_case == TRIB__V1__ENTRY__BODY_SALE && has_budgets(e->sale))
 		return false;
 	/* An older HQ would book the refund, but not learn which order it cancels. */
 	if (e->has_cancels && !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_ORDER_CANCELLED))
@@ -392,6 +404,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
+	t.budgets = &l->budgets;
 	e = arena_alloc(&a->arena, sizeof(*e));
 	assert(e != NULL);
 	agent_header_fill(a, c, &t, e);
@@ -447,6 +460,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
+	t.budgets = &l->budgets;
 	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
 		return;
 	if (l->has_account)

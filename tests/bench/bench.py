@@ -138,10 +138,10 @@ class Plan:
 
 
 class Store:
-    """One trib-store in a folder, enrolled by the tests' helper. There is no relay that it can
-    reach."""
+    """One trib-store in a folder. It begins with a copy of the data folder `image`, or else is enrolled by the tests'
+    helper. There is no relay that it can reach."""
 
-    def __init__(self, programs, directory, lanes=1):
+    def __init__(self, programs, directory, lanes=1, image=None):
         self.programs = programs
         self.dir = directory
         self.data = os.path.join(directory, "data")
@@ -150,8 +150,11 @@ class Store:
         self.url = f"http://127.0.0.1:{self.port}"
         self.process = None
         os.makedirs(directory, exist_ok=True)
-        subprocess.run([self.program("tests/unit/store/make-enrolment"), self.data, "0107"],
-                       check=True, timeout=30)
+        if image is not None:
+            copy_on_disk(image, self.data)
+        else:
+            subprocess.run([self.program("tests/unit/store/make-enrolment"), self.data, "0107"],
+                           check=True, timeout=30)
         with open(self.config, "w", encoding="ascii") as f:
             f.write(f"[store]\ndata_dir = {self.data}\nhttp_listen = 127.0.0.1:{self.port}\n"
                     "lane_rate = 0\n")

@@ -3,12 +3,19 @@
 First the agent's writing statements are recorded in a separate run (programs/record.c). Then, in each round,
 the agent serves all requests on a copy of a journal, and the loop runs the recorded statements on
 another copy, under the same pragmas, in transactions of 32 operations. The two take turns in going
-first."""
+first.
 
+A second table compares two agents whose rules differ only in that their one promotion has a budget. Each sale gets
+that discount."""
+
+import contextlib
+import json
 import os
 import random
+import sqlite3
 
-from bench import Result, Store, copy_on_disk, fdatasync_ms, median, run_program, say
+from bench import (BenchError, Result, Store, copy_on_disk, fdatasync_ms, load_harness, median, run_program, say,
+                   wait_until)
 
 CONNECTIONS = 32
 BATCH = 32
@@ -115,6 +122,61 @@ def compare(store, base, name, plan, rounds, result):
     return ratio
 
 
+def make_images(programs, directory):
+    """Two copies of a store's data folder: with a promotion, and with the same one under a budget."""
+    images, path = [], os.path.join(directory, "rules.json")
+    with load_harness(programs).Chain(stores=1) as chain:
+        store = chain.store("0101")
+        for budget in (None, {"amount": 10**11, "every": "day"}):
+            with open(path, "w", encoding="ascii") as f:
+                json.dump({"name": "bench", "points": [{"id": "points", "points": 1, "per": 100}],
+                           "account_types": [{"name": "default", "top_up_max": PAID, "balance_max": PAID}],
+                           "promotions": [{"id": "off", "type": "fixed", "value": 100, "budget": budget}]}, f)
+            version = chain.publish_rules(path)
+            if not wait_until(lambda: (chain.health(store) or {}).get("rules_version") == version, 60):
+                raise BenchError("the store did not get its rules")
+            chain.kill(store)
+            images.append(os.path.join(directory, f"image-{version}"))
+            copy_on_disk(store["data"], images[-1])
+            chain.start(store)
+    return images
+
+
+def prepare_discounts(programs, image, cards, operations):
+    """The arguments of agent_round() for sales of one line by the image's rules."""
+    store = Store(programs, image + ".shop", lanes=CONNECTIONS, image=image)
+    with store.running():
+        open_cards(store, cards)
+    copy_on_disk(store.data, image)
+    plan = store.plan("sales")
+    own = [cards_of(c, cards) for c in range(CONNECTIONS)]
+    for n in range(operations):
+        c, i = n % CONNECTIONS, n // CONNECTIONS
+        plan.add(c, "POST", "/v1/sales", {"order_no": f"20270131-{c + 1:02}-{i:06}", "card_no": own[c][i % len(own[c])],
+                                          "lines": [{"sku": "TEA", "qty": 1000, "amount": 1000 + n % 9000}]})
+    return store, image, plan
+
+
+def compare_budget(programs, directory, cards, operations, rounds):
+    """The result of sales with and without a budget."""
+    sides = [prepare_discounts(programs, image, cards, operations) for image in make_images(programs, directory)]
+    figures = [[], []]
+    for i in range(rounds):
+        say(f"till: budgets, round {i + 1} of {rounds}")
+        for side in (i % 2, 1 - i % 2):
+            figures[side].append(agent_round(*sides[side]))
+    with contextlib.closing(sqlite3.connect(os.path.join(sides[1][0].data, "journal.db"))) as db:
+        if db.execute("SELECT count FROM budget_use WHERE every = 0").fetchall() != [(operations,)]:
+            raise BenchError("the budget has not counted each sale")
+    result = Result("till", "sales of one line with a discount", ("promotion", "agent/s", "p99 ms", "agent CPU us"))
+    for name, runs in zip(("without a budget", "with a budget"), figures):
+        result.row(name, median([operations / x["seconds"] for x in runs]), median([x["p99_us"] for x in runs]) / 1e3,
+                   median([x["daemon_cpu_seconds"] for x in runs]) / operations * 1e6)
+    result.target("a sale with a budget beside one without",
+                  median([a["seconds"] / b["seconds"] for a, b in zip(*figures)]), "", 0.9, 0.9, at_least=True)
+    return result
+
+
 def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     cards, operations, rounds = (1600, 3200, 2) if quick else (8000, 40000, 5)
@@ -137,4 +199,4 @@ def run(programs, directory, quick):
     plan_mixed(plan, cards, operations)
     ratio = compare(store, base, "mixed, with keys", plan, rounds, result)
     result.target("mixed, of the loop", ratio, "", 0.25, 0.85, at_least=True)
-    return [result]
+    return [result, compare_budget(programs, directory, cards, operations, rounds)]

@@ -63,7 +63,8 @@ static int check_amounts(struct folding *f, const Trib__V1__Sale *b)
 
 	if (!money_is_amount(b->list_amount, 1) || !money_is_amount(b->paid_by_points, 0))
 		return fold_refuse(f, "the receipt's amount is out of bounds");
-	if (b->n_lines > SALE_MAX_LINES || b->n_discounts > SALE_MAX_DISCOUNTS)
+	if (b->n_lines > SALE_MAX_LINES || b->n_discounts > SALE_MAX_DISCOUNTS ||
+	    b->n_exhausted > SALE_MAX_EXHAUSTED)
 		return fold_refuse(f, "too many lines or discounts");
 	for (size_t i = 0; i < b->n_discounts; i++) {
 		const Trib__V1__Discount *d = b->discounts[i];

@@ -43,7 +43,7 @@ static size_t need_bytes(const struct need *n)
 {
 	return padded(sizeof(struct rule_book)) + padded(n->rules * sizeof(struct rule)) +
 	       padded(n->rules * sizeof(char *)) + padded(n->steps * sizeof(struct rule_step)) +
-	       padded(n->named * sizeof(uint32_t)) +
+	       padded(n->named * sizeof(uint32_t)) + padded(n->rules * sizeof(struct rule_budget)) +
 	       padded((n->named + n->rules) * sizeof(struct hung)) +
 	       padded(n->listed * sizeof(uint64_t)) + padded(n->slots * sizeof(struct slot)) +
 	       padded(n->terms * sizeof(struct term)) + padded(n->texts);
@@ -283,6 +283,7 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 		.on_shelf = d->on_shelf,
 		.repeat = d->repeat,
 		.has_hours = d->has_hours,
+		.has_budget = rule_budget_is_set(&d->budget),
 		.covers_all = d->type != RULE_LIST && d->names[NAMES_SKU].n == 0 &&
 			      d->names[NAMES_CATEGORIES].n == 0 &&
 			      d->names[NAMES_CATEGORIES_EXCEPT].n == 0,
@@ -293,6 +294,10 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 		b->steps[(*n_steps)++] = d->steps[i];
 	b->asks_birthday |= d->birthday != 0;
 	b->asks_first_purchase |= d->first_purchase != 0;
+	if (r->has_budget) {
+		b->budgets[number] = d->budget;
+		b->budget_everys |= (uint8_t)(1u << d->budget.every);
+	}
 	b->ids[number] = b->texts + add_text(b, d->id);
 	if (d->kind == RULE_PROMOTION && d->group == GROUP_COUPON)
 		r->coupon = term_add(b, TERM_COUPON, d->id);
@@ -432,6 +437,7 @@ const struct rule_book *rule_book_build(const struct rule_def *defs, size_t n, u
 	b->version = version;
 	b->rules = take(&at, need.rules * sizeof(*b->rules));
 	b->ids = take(&at, need.rules * sizeof(*b->ids));
+	b->budgets = take(&at, need.rules * sizeof(*b->budgets));
 	b->steps = take(&at, need.steps * sizeof(*b->steps));
 	b->named = take(&at, need.named * sizeof(*b->named));
 	b->hung = take(&at, (need.named + need.rules) * sizeof(*b->hung));
@@ -480,6 +486,18 @@ bool rule_book_asks_birthday(const struct rule_book *b)
 bool rule_book_asks_first_purchase(const struct rule_book *b)
 {
 	return b->asks_first_purchase;
+}
+
+const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t rule)
+{
+	assert(rule < b->n_rules);
+	return b->budget_everys != 0 && rule_budget_is_set(&b->budgets[rule]) ? &b->budgets[rule] :
+										NULL;
+}
+
+unsigned int rule_book_budget_everys(const struct rule_book *b)
+{
+	return b->budget_everys;
 }
 
 size_t rule_book_used(const struct rule_book *b)

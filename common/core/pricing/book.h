@@ -47,7 +47,7 @@ struct rule {
 	uint8_t type, min_on, weekdays, hq_percent;
 	uint8_t hangs_on; /* enum rule_names, TERM_COUPON or TERM_ANY */
 	int8_t birthday, first_purchase;
-	bool stacks, on_shelf, repeat, has_hours, covers_all;
+	bool stacks, on_shelf, repeat, has_hours, covers_all, has_budget;
 	int16_t from_min, to_min;
 };
 
@@ -77,9 +77,11 @@ struct rule_book {
 	uint32_t slot_mask;
 	uint32_t any, stored_value, default_type; /* terms */
 	bool asks_birthday, asks_first_purchase;
+	uint8_t budget_everys;
 	size_t used;
 	struct rule *rules;
 	const char **ids; /* by number */
+	struct rule_budget *budgets; /* by number; untouched for rules without one */
 	struct rule_step *steps;
 	uint32_t *named;
 	struct hung *hung;

@@ -181,7 +181,7 @@ const char *price_why_word(enum price_why why)
 		[WHY_TENDER] = "tender",       [WHY_COUPON] = "coupon",
 		[WHY_NO_LINE] = "no_line",     [WHY_BELOW_MIN] = "below_min",
 		[WHY_BELOW_QTY] = "below_qty", [WHY_NO_GAIN] = "no_gain",
-		[WHY_BEATEN] = "beaten",
+		[WHY_BEATEN] = "beaten",       [WHY_BUDGET_USED_UP] = "budget_used_up",
 	};
 
 	return words[why];

@@ -102,6 +102,26 @@ struct rule_listed {
 	int64_t price; /* of one piece */
 };
 
+/* How often a budget begins anew. The numbers are stored and sent. */
+enum budget_every {
+	BUDGET_FOR_EVER,
+	BUDGET_DAY,
+	BUDGET_MONTH,
+	N_BUDGET_EVERYS,
+};
+
+/* What a promotion may give in each store and period. The engine only keeps it: see till/budget.h. */
+struct rule_budget {
+	int64_t amount,
+		count; /* fen, and receipts; 0: no limit. If both are 0, there is no budget */
+	enum budget_every every;
+};
+
+static inline bool rule_budget_is_set(const struct rule_budget *b)
+{
+	return b->amount > 0 || b->count > 0;
+}
+
 /* One rule as its author wrote it. Zero is a field's default if nothing else is said. */
 struct rule_def {
 	const char *id; /* also the coupon of GROUP_COUPON */
@@ -126,6 +146,7 @@ struct rule_def {
 	int64_t min_qty; /* pieces */
 	int64_t buy, get; /* pieces; buy 0: the rule is for whole lines */
 	int64_t max_times, max_value; /* 0: no limit */
+	struct rule_budget budget; /* only of a promotion */
 
 	/* RULE_RATE: `num` points for `den` fen. RULE_MULTIPLIER: the factor num/den. RULE_POINTS_PAY:
 	 * `num` fen for `den` points, and at most the share `value` of what the lines cost. */
@@ -153,6 +174,10 @@ size_t rule_book_count(const struct rule_book *b);
 bool rule_book_takes_points(const struct rule_book *b);
 bool rule_book_asks_birthday(const struct rule_book *b);
 bool rule_book_asks_first_purchase(const struct rule_book *b);
+/* A rule's budget by its number; NULL: it has none. */
+const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t rule);
+/* The periods of the book's budgets, as a bit for each enum budget_every. 0: it has no budget. */
+unsigned int rule_book_budget_everys(const struct rule_book *b);
 /* The part of mem that is in use. */
 size_t rule_book_used(const struct rule_book *b);
 
@@ -178,6 +203,8 @@ struct cart {
 	const char *const *tenders; /* none: all is paid with stored value */
 	size_t n_tenders;
 	int64_t use_points; /* that the till asks for */
+	const char *const *exhausted; /* ids of rules to leave out, if they have a budget */
+	size_t n_exhausted;
 };
 
 /* What a rule took off a line. */
@@ -208,6 +235,7 @@ enum price_why {
 	WHY_BELOW_QTY, /* lacks: pieces */
 	WHY_NO_GAIN,
 	WHY_BEATEN,
+	WHY_BUDGET_USED_UP, /* only of a rule that would take something off */
 	N_WHYS,
 };
 

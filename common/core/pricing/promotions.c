@@ -77,6 +77,14 @@ static int64_t value_off(const struct run *run, const struct rule *rule, int64_t
 	return cost - mul_div_half_up(cost, PRICING_WHOLE - value, PRICING_WHOLE);
 }
 
+static bool is_exhausted(const struct run *run, const struct rule *rule)
+{
+	for (size_t i = 0; rule->has_budget && i < run->r->n_exhausted; i++)
+		if (strcmp(run->r->exhausted[i], run->b->ids[rule->number]) == 0)
+			return true;
+	return false;
+}
+
 /* Work out what a rule would do to the lines that it covers. *ret_lacks belongs to a reason. */
 static enum price_why make_offer(const struct run *run, const struct rule *rule, struct offer *ret,
 				 int64_t *ret_lacks)
@@ -106,7 +114,9 @@ static enum price_why make_offer(const struct run *run, const struct rule *rule,
 	ret->off = ret->saves = off;
 	if (rule->on_shelf)
 		ret->saves += sum_covered(run, run->cost) - sum_covered(run, run->shelf);
-	return ret->saves > 0 ? WHY_NONE : WHY_NO_GAIN;
+	if (ret->saves <= 0)
+		return WHY_NO_GAIN;
+	return is_exhausted(run, rule) ? WHY_BUDGET_USED_UP : WHY_NONE;
 }
 
 /* Put the covered lines back to their shelf prices, as if no rule had touched them. */

@@ -111,7 +111,7 @@ static int copy_inputs(const Trib__V1__Sale *from, struct arena *a, Trib__V1__Sa
 static bool is_same_discount(const Trib__V1__Discount *x, const Trib__V1__Discount *y)
 {
 	return strcmp(x->rule, y->rule) == 0 && x->hq_percent == y->hq_percent &&
-	       x->n_lines == y->n_lines &&
+	       x->is_budgeted == y->is_budgeted && x->n_lines == y->n_lines &&
 	       memcmp(x->lines, y->lines, x->n_lines * sizeof(*x->lines)) == 0 &&
 	       memcmp(x->line_amounts, y->line_amounts, x->n_lines * sizeof(*x->line_amounts)) == 0;
 }
@@ -170,6 +170,8 @@ static void put_sale(struct text *t, const Trib__V1__Sale *b, size_t line)
 
 		put_name(t, ", ", d->rule);
 		put_number(t, " takes off ", d->amount);
+		if (d->is_budgeted)
+			put(t, " from its budget");
 		if (d->hq_percent != 0)
 			put_number(t, " of which headquarters bears ", sold_by_hq(d, d->amount));
 	}
@@ -336,6 +338,7 @@ int reprice_sale(const struct reprice_by *by, const Trib__V1__Entry *e, struct a
 	const struct till_context t = context_of(by, e);
 	int r = copy_inputs(e->sale, a, ret);
 
+	ret->n_exhausted = 0;
 	return r < 0 ? r : sale_price(&t, e->sale->points_used, NULL, a, ret);
 }
 

@@ -35,8 +35,8 @@ static inline bool reprice_is_needed(const Trib__V1__Entry *e)
 bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struct arena *scratch,
 		    char ret_why[REPRICE_WHY_BYTES]);
 
-/* *ret = the body that a sale, or a top-up, would have by these rules. It borrows from the entry and
- * the rules, and lies in the arena. Errors as of sale_price() and bonuses_collect(). */
+/* *ret = the body that a sale, or a top-up, would have by these rules if no budget were used up. It
+ * borrows from the entry and the rules, and lies in the arena. Errors as of sale_price() and bonuses_collect(). */
 int MUST_CHECK reprice_sale(const struct reprice_by *by, const Trib__V1__Entry *e, struct arena *a,
 			    Trib__V1__Sale *ret);
 int MUST_CHECK reprice_top_up(const struct reprice_by *by, const Trib__V1__Entry *e,

@@ -55,6 +55,8 @@ static void sheet_init(struct sheet *s, const struct till_context *t, const Trib
 	c->tenders = s->tenders;
 	c->n_tenders = b->n_tenders;
 	c->use_points = use_points;
+	c->exhausted = (const char *const *)b->exhausted;
+	c->n_exhausted = b->n_exhausted;
 	s->priced = (struct priced){ .lines = s->prices,
 				     .discounts = s->parts,
 				     .max_discounts = SALE_MAX_DISCOUNT_PARTS };
@@ -79,6 +81,7 @@ static Trib__V1__Discount *gather(const struct rule_book *book, struct price_dis
 	d->rule = (char *)(uintptr_t)rule_book_id(book, first->rule);
 	d->hq_percent = first->hq_percent;
 	d->has_hq_percent = first->hq_percent != 0;
+	d->has_is_budgeted = d->is_budgeted = rule_book_budget(book, first->rule) != NULL;
 	for (struct price_discount *p = first; p < end; p++) {
 		if (p->rule != first->rule || p->amount == 0)
 			continue;
@@ -146,6 +149,29 @@ static int put_points(const struct points_rate *rate, int64_t earned, struct are
 	return 0;
 }
 
+/* EN8 Rules are left out one at a time, because each changes what the later ones take off. */
+static int price_within_budgets(const struct till_context *t, struct sheet *s, struct arena *a,
+				Trib__V1__Sale *b)
+{
+	for (;;) {
+		int r = rule_book_price(t->book, &s->cart, &s->priced);
+		const char *rule;
+
+		if (r < 0 || t->budgets == NULL)
+			return r;
+		rule = budget_find_exceeded(t->budgets, t->business_day, t->book, &s->priced);
+		if (rule == NULL)
+			return 0;
+		if (b->n_exhausted == 0)
+			b->exhausted = arena_alloc(a, SALE_MAX_EXHAUSTED * sizeof(char *));
+		if (b->exhausted == NULL || b->n_exhausted == SALE_MAX_EXHAUSTED)
+			return ERR_FULL;
+		b->exhausted[b->n_exhausted++] = (char *)(uintptr_t)rule;
+		s->cart.exhausted = (const char *const *)b->exhausted;
+		s->cart.n_exhausted = b->n_exhausted;
+	}
+}
+
 static int price_by_book(const struct till_context *t, int64_t use_points, struct price_note *notes,
 			 struct arena *a, Trib__V1__Sale *b)
 {
@@ -155,7 +181,7 @@ static int price_by_book(const struct till_context *t, int64_t use_points, struc
 
 	sheet_init(&s, t, b, use_points);
 	s.priced.notes = notes;
-	r = rule_book_price(t->book, &s.cart, &s.priced);
+	r = price_within_budgets(t, &s, a, b);
 	if (r == 0)
 		r = put_discounts(t->book, &s, a, b);
 	if (r < 0)

@@ -4,7 +4,7 @@
  * (reprice.h).
  *
  *   inputs   list_amount, each line's article, quantity, amount and min_price, coupons, the tenders'
- *            types, tier, account_type, is_birthday, is_first_purchase, is_amount_priced
+ *            types, tier, account_type, is_birthday, is_first_purchase, is_amount_priced, exhausted
  *   outputs  each line's selling price, net, points and rate; discounts, points_used,
  *            paid_by_points, points_rate, payable, points_earned
  */
@@ -21,6 +21,7 @@ struct cart cart_of_context(const struct till_context *t, char region[REGION_TEX
 
 /* Fill in the outputs of b, which must be unset. At most use_points pay. If `notes` is not NULL, it
  * has an element for each rule of t->book, which receives the reason why the rule did not apply.
+ * With t->budgets, `exhausted` is an output too, and must be empty (EN8).
  * Rules' ids are borrowed from the rule set; all else is in the arena.
  * ERR_INVALID: an input is out of bounds. ERR_FULL: there are more discounts than a sale may have,
  * or the arena is full. ERR_OVERFLOW: it earns more points than an entry may give. */

@@ -25,6 +25,7 @@
 #include "common/core/ledger/account.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/pricing/pricing.h"
+#include "common/core/till/budget.h"
 #include "common/core/till/rules.h"
 
 #define TENDER_STORED_VALUE "stored_value"
@@ -32,6 +33,7 @@
 #define SALE_MAX_TENDERS 16
 #define SALE_MAX_COUPONS PRICING_MAX_COUPONS
 #define SALE_MAX_DISCOUNTS 500 /* rules that take something off */
+#define SALE_MAX_EXHAUSTED 500 /* rules that are left out for their budgets */
 #define SALE_MAX_DISCOUNT_PARTS 4096 /* pairs of such a rule and a line */
 #define TENDER_REST INT64_MIN /* as the amount of one tender: it pays what the others leave */
 /* Lots that one sale may take. So a refund of it, and the reversal of that refund, fit an entry. */
@@ -52,6 +54,7 @@ struct till_context {
 	/* The same set, compiled for pricing. NULL: it is a plain set, which has no prices,
 	 * promotions or conditions; `rules` then says all. */
 	const struct rule_book *book;
+	const struct budget_uses *budgets; /* NULL: no budget is checked, as when HQ prices again */
 	uint32_t entry_format; /* the highest that HQ books: see ENTRY_FORMAT */
 	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
 	bool is_total_known; /* HQ has just reported the account's total */

@@ -11,6 +11,7 @@
 #include "common/core/money.h"
 #include "common/core/run.h"
 #include "common/core/sync.h"
+#include "common/core/till/rules.h"
 #include "common/io/enroll/enroll.h"
 #include "common/io/link/envelope.h"
 #include "common/io/sign.h"
@@ -227,7 +228,8 @@ static bool receipt_name_is_sound(const Trib__V1__ReceiptName *n)
 static bool history_request_is_sound(const Trib__V1__HistoryRequest *p, uint32_t asker)
 {
 	return p->incarnation < asker && p->n_indexed < asker && is_seq(p->first_seq) &&
-	       is_seq(p->last_seq) && p->max_bytes >= HISTORY_NAME_BYTES;
+	       is_seq(p->last_seq) && p->max_bytes >= HISTORY_NAME_BYTES &&
+	       (p->budgets_after == NULL || text_is_valid(p->budgets_after, RULE_ID_MAX));
 }
 
 /* Whether there can be n entries from first_seq on. */

@@ -13,11 +13,13 @@
 /* Address space for definitions; only what they fill is ever touched. */
 #define ARENA_BYTES ((size_t)64 * 1024 * 1024)
 #define MAX_LISTS 256
+#define BUDGET_COUNT_MAX 1000000000
 
 static const char *const type_words[] = { "percentage", "fixed", "price", NULL };
 static const char *const group_words[] = { "member", "store", "coupon", NULL };
 static const char *const base_words[] = { "selling", "paid", "shelf", NULL };
 static const char *const shelf_words[] = { "shelf", NULL };
+static const char *const every_words[] = { "day", "month", NULL };
 static const struct body_text file_text = { 1, 100, BODY_ANY };
 
 /* A file with all that its definitions borrow from. */
@@ -144,6 +146,23 @@ static void read_steps(struct file_reader *f, struct body_scope *s, struct rule_
 	def->n_steps = n;
 }
 
+static void read_budget(struct file_reader *f, struct body_scope *rule, struct rule_budget *ret)
+{
+	struct body_scope s;
+	int word;
+
+	if (!body_object(rule, "budget", BODY_OPTIONAL, &s))
+		return;
+	f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+	ret->amount = body_int(&s, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
+	ret->count = body_int(&s, "count", BODY_OPTIONAL, 1, BUDGET_COUNT_MAX, 0);
+	word = body_word(&s, "every", BODY_OPTIONAL, every_words);
+	ret->every = word < 0 ? BUDGET_FOR_EVER : (enum budget_every)(BUDGET_DAY + word);
+	body_end(&s);
+	if (!rule_budget_is_set(ret))
+		compile_fail(rule, "budget", "must limit the amount or the count of receipts");
+}
+
 /* What excludes each other in a promotion. */
 static void check_promotion(struct body_scope *s, const struct rule_def *def)
 {
@@ -188,6 +207,7 @@ static void read_promotions(struct file_reader *f, struct body_scope *list, size
 		def->buy = body_int(&s, "buy", BODY_OPTIONAL, 1, PRICING_PIECES_MAX, 0);
 		def->get = body_int(&s, "get", BODY_OPTIONAL, 1, PRICING_PIECES_MAX, 0);
 		check_promotion(&s, def);
+		read_budget(f, &s, &def->budget);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);

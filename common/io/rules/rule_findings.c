@@ -185,6 +185,19 @@ static void check_values(const struct search *s, const struct rule_def *def)
 		report(s, def, "min_qty", false, "has no effect: buy and get want as many pieces");
 }
 
+/* A discount is given whole or not at all, so a budget in yuan instead of fen may never give one. */
+static void check_budget(const struct search *s, const struct rule_def *def)
+{
+	int64_t off = def->n_steps > 0 ? def->steps[0].value : def->value;
+	char text[YUAN_BYTES];
+
+	if (def->max_value > 0 && def->max_value < off)
+		off = def->max_value;
+	if (def->type == RULE_FIXED && def->budget.amount > 0 && def->budget.amount < off)
+		report(s, def, "budget.amount", false, "is less than one discount of %s",
+		       yuan(off, text));
+}
+
 /* The largest share of a receipt that a value can take off, in millionths. min: what the receipt has
  * at least. */
 static int64_t share_of(const struct rule_def *def, int64_t min, int64_t value)
@@ -229,6 +242,7 @@ static bool gives_as_much(const struct rule_def *a, const struct rule_def *b)
 	if (a->type != b->type || a->type == RULE_TO_PAY || a->repeat || b->repeat ||
 	    a->buy != b->buy || a->get != b->get || a->min_on != b->min_on ||
 	    a->on_shelf != b->on_shelf || a->min_qty > b->min_qty || a->max_value > 0 ||
+	    rule_budget_is_set(&a->budget) ||
 	    (a->max_times > 0 && (b->max_times == 0 || b->max_times > a->max_times)))
 		return false;
 	if (a->n_steps == 0)
@@ -377,6 +391,7 @@ int rule_findings(const struct rule_file *f, int64_t max_share, rule_finding_sin
 		if (def->kind == RULE_PRICE || def->kind == RULE_PROMOTION) {
 			check_values(&s, def);
 			check_share(&s, def);
+			check_budget(&s, def);
 		}
 		check_multipliers(&s, def);
 		check_beaten(&s, def);

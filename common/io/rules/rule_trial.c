@@ -146,6 +146,7 @@ int rule_trial_init(struct rule_trial *t, const struct rule_file *file, int32_t 
 	for (size_t i = 0; i < file->n_defs + file->set->n_top_ups; i++)
 		t->asks_customer |= file->defs[i].birthday > 0 || file->defs[i].first_purchase > 0;
 	t->by.book = t->book = rule_file_book(file, 1);
+	t->ignores_budgets = t->book != NULL && rule_book_budget_everys(t->book) != 0;
 	arena_init(&t->arena, malloc(ARENA_BYTES), ARENA_BYTES);
 	t->sums = json_pack("{s:i, s:i, s:i, s:i, s:i, s:i, s:i, s:i, s:i}", "receipts", 0,
 			    "priced_by_till", 0, booked.cost, 0, tried.cost, 0, "by_hq", 0,

@@ -11,6 +11,7 @@ struct rule_trial {
 	int32_t since, until; /* business days */
 	struct reprice_by by; /* the caller sets store and region for each journal */
 	bool asks_customer; /* a rule is for birthdays or first purchases */
+	bool ignores_budgets; /* a rule has a budget, which its cost may exceed */
 	struct rule_book *book; /* owned */
 	struct arena arena;
 	json_t *sums; /* the answer's own figures */

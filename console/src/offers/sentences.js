@@ -145,6 +145,12 @@ function clauses() {
       clause('max_value', t('最多优惠', 'Maximum discount'), 5000, 'money'),
       clause('max_times', t('最多次数', 'Maximum uses'), 1, 'whole'),
       clause('min_qty', t('最少件数', 'Minimum quantity'), 2, 'whole'),
+      clause('budget.amount', t('每店预算金额', 'Budget per store'), 100000, 'money'),
+      clause('budget.count', t('每店预算单数', 'Budget of orders per store'), 100, 'whole'),
+      clause('budget.every', t('预算周期', 'Budget renews'), 'day', {
+        day: t('每天', 'each day'),
+        month: t('每月', 'each month'),
+      }),
       clause('on', t('计算基础', 'Applies to'), 'shelf', {
         shelf: t('原价，不与会员价同享', 'shelf prices, in place of member prices'),
       }),

@@ -295,6 +295,7 @@ const Costs = ({ costs, file }) =>
               ` No promotion applies to receipts that the till priced itself: ${costs.priced_by_till}.`,
             )
           }
+          ${costs.ignores_budgets && t('试算不考虑活动预算。', ' Budgets are ignored.')}
           ${
             costs.asks_customer &&
             t('生日和首单规则的实际成本可能更高。', ' Rules for birthdays and first purchases may cost more.')

@@ -3,6 +3,7 @@ import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'
 import { moment } from '../format.js'
+import { Budgets } from '../offers/budgets.js'
 import { Changes } from '../offers/changes.js'
 import { Editor, Overtaken, beginDraft, draft } from '../offers/editor.js'
 import { save, sourceReader } from '../offers/source.js'
@@ -102,7 +103,10 @@ const unlessLost = source => source.catch(error => (error.code === 'source_lost'
 
 const Versions = {
   setup() {
-    const all = load(readAll)
+    const all = load(async options => {
+      const [rules, budgets] = await Promise.all([readAll(options), get('/budgets', options)])
+      return { ...rules, budgets: budgets.items }
+    })
     const sources = sourceReader()
 
     async function edit(versions) {
@@ -123,7 +127,7 @@ const Versions = {
                 default: () => (draft.value ? t('继续编辑草稿', 'Continue draft') : t('新建版本', 'New version')),
               }}
             <//>`,
-          default({ versions, proposals }) {
+          default({ versions, proposals, budgets }) {
             const open = proposals
               .filter(
                 proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0),
@@ -206,6 +210,7 @@ const Versions = {
                   ]}
                 />
               </section>
+              ${budgets.length > 0 && html`<${Budgets} rows=${budgets} />`}
             `
           },
         }}

@@ -13,7 +13,8 @@
 static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  category[] = "category", sku[] = "sku", top_up[] = "top_up", value[] = "value",
 		  promotion[] = "promotion", undone[] = "undone", top_up_cancel[] = "top_up_cancel",
-		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number";
+		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number",
+		  budget[] = "budget";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
 
@@ -38,6 +39,8 @@ static struct report_row *row_of(struct adding *a, const char *topic, int32_t st
 
 	if (item != NULL && text_is_valid(item, REPORT_ITEM_MAX))
 		memcpy(key.item, item, strlen(item));
+	if (topic == budget)
+		key.day = a->e->business_day;
 	key.has_account = topic == visit || topic == opening || topic == merge;
 	if (key.has_account)
 		memcpy(key.account, a->e->account.data, ACCOUNT_ID_BYTES);
@@ -109,6 +112,24 @@ static void add_discount(struct adding *a, const char *rule, int64_t amount, int
 {
 	if (amount != 0)
 		add(a, promotion, rule, NUMBERS(0, 0, by_hq, amount - by_hq));
+}
+
+static char *put_digits(char *at, size_t width, uint64_t x)
+{
+	for (size_t i = width; i > 0; i--, x /= 10)
+		at[i - 1] = (char)('0' + x % 10);
+	return at + width;
+}
+
+static void add_budget_use(struct adding *a, const Trib__V1__Discount *d)
+{
+	char item[REPORT_ITEM_MAX + 1], *rule;
+
+	if (!d->is_budgeted || !text_is_valid(d->rule, RULE_ID_MAX))
+		return;
+	rule = put_digits(put_digits(item, 4, a->e->incarnation), 20, a->e->rules_version);
+	memcpy(rule, d->rule, strlen(d->rule) + 1);
+	add(a, budget, item, NUMBERS(1, d->amount));
 }
 
 static const Trib__V1__LotTerms *lot_terms(const Trib__V1__Entry *e)
@@ -198,9 +219,11 @@ static void add_sale(struct adding *a)
 				 quantity(l, sold.lines[i].qty)));
 	}
 	add_sale_uses(a, b, 1, b->payable);
-	for (size_t i = 0; i < b->n_discounts; i++)
+	for (size_t i = 0; i < b->n_discounts; i++) {
 		add_discount(a, b->discounts[i]->rule, b->discounts[i]->amount,
 			     sold_by_hq(b->discounts[i], b->discounts[i]->amount));
+		add_budget_use(a, b->discounts[i]);
+	}
 	add_discount(a, POINTS_PAY, b->paid_by_points, 0);
 }
 

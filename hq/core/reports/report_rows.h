@@ -11,9 +11,13 @@
  *   top_up         tender    orders, amount, bonus, refunds
  *   value          step      the changes of principal, bonus and points; `store` is the issuer
  *   promotion      rule      orders, amount, and the cost of HQ, this store, and where it is spent
+ *   budget         see below receipts and fen that count against a budget; never taken back
  *   undone         operator  the count and the amount of refunds and cancellations
  *   top_up_cancel  entry     incarnation, seq, amount, and the seconds since the top-up
  *   number         number    none: a transaction has this order number or payment reference
+ *
+ * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day
+ * is always the entry's business day, by which the store has counted.
  *
  * These topics also have an account:
  *

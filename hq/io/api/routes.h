@@ -171,6 +171,7 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/proposals/{}", api_show_proposal, 0, 0) \
 	X("POST", "/v1/proposals/{}/approve", api_approve, RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/proposals/{}/reject", api_reject, RIGHT_PROPOSE, ROUTE_ADMIN | ROUTE_UNVERIFIED) \
+	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
 	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \
 	X("GET", "/v1/rules", api_list_rules, RIGHT_RULES, 0) \

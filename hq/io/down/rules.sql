@@ -6,6 +6,10 @@ WITH sent AS (
 	SET rules_sent = @version::bigint
 	WHERE @parts::bytea IS NULL AND state = 'active' AND store <> 0
 		AND trib.holder_of(store, incarnation) <> ALL (@closed_holders::int4[])
+), budgets AS (
+	INSERT INTO trib.rule_budget
+	SELECT * FROM trib.budgets_of(@version::bigint, @parts::bytea)
+	ON CONFLICT DO NOTHING
 )
 INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, starts_at, effective_at)
 SELECT @version::bigint, @name::text, @signed::bytea, @source::text, @reason::text, @parts::bytea,

@@ -16,6 +16,7 @@
 
 #define MAX_READS 8 /* of one host at a time */
 #define MAX_DAYS 1024 /* runs, and seals, of one page */
+#define BUDGET_RULE_BYTES 1024 /* about the most that one rule adds to a page */
 #define CERTIFICATE_ARENA_BYTES (16u * 1024)
 
 struct reading {
@@ -38,21 +39,28 @@ static void notify(const struct reading *x, Trib__V1__HistoryIndex *index,
 	hq_wants_send_verdict(x->to, &v);
 }
 
-static void start(const struct reading *x, const char *sql, db_callback on_rows)
+/* Returns a copy, which end() frees. */
+static struct reading *begin(const struct reading *x)
 {
 	struct reading *copy = malloc(sizeof(*copy));
-	char node[16], incarnation[16], first[24], last[24];
 
 	if (copy == NULL)
 		abort();
 	*copy = *x;
 	x->to->n_history_reads++;
+	return copy;
+}
+
+static void start(const struct reading *x, const char *sql, db_callback on_rows)
+{
+	char node[16], incarnation[16], first[24], last[24];
+
 	snprintf(node, sizeof(node), "%d", x->of->node);
 	snprintf(incarnation, sizeof(incarnation), "%u", x->of->incarnation);
 	snprintf(first, sizeof(first), "%llu", (unsigned long long)x->first_seq);
 	snprintf(last, sizeof(last), "%llu", (unsigned long long)x->last_seq);
 	db_query(hq_wants.h->patient, sql, 4,
-		 (const char *const[]){ node, incarnation, first, last }, on_rows, copy);
+		 (const char *const[]){ node, incarnation, first, last }, on_rows, begin(x));
 }
 
 static void end(struct reading *x, int err, const char *message)
@@ -68,6 +76,68 @@ static void end(struct reading *x, int err, const char *message)
 	}
 	x->to->n_history_reads--;
 	free(x);
+}
+
+/* ---- budgets ---- */
+
+/* Report that the host has the whole index. budgets may be NULL. */
+static void send_index_end(const struct reading *x, Trib__V1__HistoryBudgets *budgets)
+{
+	Trib__V1__HistoryIndex m = TRIB__V1__HISTORY_INDEX__INIT;
+
+	m.first_seq = 1;
+	m.budgets = budgets;
+	notify(x, &m, NULL);
+}
+
+static void send_budgets(const struct reading *x, const PGresult *rows)
+{
+	Trib__V1__HistoryBudgets m = TRIB__V1__HISTORY_BUDGETS__INIT;
+	Trib__V1__HistoryBudget *uses = calloc((size_t)PQntuples(rows), sizeof(*uses));
+
+	m.uses = calloc((size_t)PQntuples(rows), sizeof(Trib__V1__HistoryBudget *));
+	if (uses == NULL || m.uses == NULL)
+		abort();
+	m.has_more = pg_bool(rows, 0, EARLIER_BUDGETS_HAS_MORE);
+	for (int i = 0; i < PQntuples(rows) && !pg_null(rows, i, EARLIER_BUDGETS_RULE); i++) {
+		trib__v1__history_budget__init(&uses[i]);
+		uses[i].rule = PQgetvalue(rows, i, EARLIER_BUDGETS_RULE);
+		uses[i].every = (uint32_t)pg_int(rows, i, EARLIER_BUDGETS_EVERY);
+		uses[i].first_day = (int32_t)pg_int(rows, i, EARLIER_BUDGETS_FIRST_DAY);
+		uses[i].amount = pg_int(rows, i, EARLIER_BUDGETS_AMOUNT);
+		uses[i].count = pg_int(rows, i, EARLIER_BUDGETS_COUNT);
+		m.uses[m.n_uses++] = &uses[i];
+	}
+	send_index_end(x, &m);
+	free(m.uses);
+	free(uses);
+}
+
+/* The host must be able to sell even if the sums cannot be read. It asks for them again. */
+static void on_budgets(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct reading *x = ctx;
+	struct log_value v;
+
+	if (err == ERR_INVALID) /* other code reports an unreachable database */
+		log_event(LOG_LEVEL_WARNING, "budgets_unread", "store=%s why=%s", x->to->code,
+			  log_quote(&v, message));
+	if (err == 0 && PQntuples(rows) > 0)
+		send_budgets(x, rows);
+	else if (hq_wants.table != NULL)
+		send_index_end(x, NULL);
+	end(x, 0, NULL);
+}
+
+static void serve_budgets(const struct reading *x, const char *after)
+{
+	char node[16], incarnation[16], rules[24];
+
+	snprintf(node, sizeof(node), "%d", x->to->node);
+	snprintf(incarnation, sizeof(incarnation), "%u", x->to->incarnation);
+	snprintf(rules, sizeof(rules), "%zu", 1 + x->max_bytes / BUDGET_RULE_BYTES);
+	db_query(hq_wants.h->patient, earlier_budgets_sql, 4,
+		 (const char *const[]){ node, incarnation, after, rules }, on_budgets, begin(x));
 }
 
 /* ---- the index ---- */
@@ -147,8 +217,6 @@ static void on_index(void *ctx, int err, const PGresult *rows, const char *messa
  * query. */
 static void serve_index(struct reading *x, const Trib__V1__HistoryRequest *ask)
 {
-	Trib__V1__HistoryIndex nothing = TRIB__V1__HISTORY_INDEX__INIT;
-
 	for (uint32_t incarnation = 1; incarnation < x->to->incarnation; incarnation++) {
 		uint64_t has = incarnation <= ask->n_indexed ? ask->indexed[incarnation - 1] : 0;
 
@@ -162,8 +230,10 @@ static void serve_index(struct reading *x, const Trib__V1__HistoryRequest *ask)
 		start(x, index_sql, on_index);
 		return;
 	}
-	nothing.first_seq = 1;
-	notify(x, &nothing, NULL);
+	if (ask->budgets_after != NULL)
+		serve_budgets(x, ask->budgets_after);
+	else
+		send_index_end(x, NULL);
 }
 
 /* ---- entries ---- */

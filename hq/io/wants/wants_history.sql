@@ -51,3 +51,35 @@ FROM trib.journal j, unnest(j.bytes[1:@last_seq - j.first_seq + 1]) WITH ORDINAL
 WHERE j.store = @store AND j.incarnation = @incarnation
 	AND j.first_seq BETWEEN @last_seq - {MORE_IN_ROW} AND @last_seq AND j.last_seq >= @first_seq
 ORDER BY 1
+
+-- name: earlier_budgets(store, incarnation, after, rules)
+-- columns: rule, every, first_day, amount, count, has_more
+-- What the incarnations before this one have used of budgets, for the next @rules rules after @after: for ever, and in
+-- the days and months that a host may still sell in. If there is nothing, the only row has no rule. There is no row
+-- while the reports' sums lack entries of these incarnations. `every` is as in enum budget_every.
+WITH uses AS (
+	SELECT *, dense_rank() OVER (ORDER BY rule) AS n
+	FROM trib.budget_use
+	WHERE period IN ('day', 'month') AND store = @store::int4 AND incarnation < @incarnation::int4
+		AND rule > @after::text
+),
+sums AS (
+	SELECT rule, 0 AS every, 0 AS first_day, sum(amount) AS amount, sum(count) AS count
+	FROM uses
+	WHERE n <= @rules::int4 AND period = 'month'
+	GROUP BY rule
+	UNION ALL
+	SELECT rule, CASE period WHEN 'day' THEN 1 ELSE 2 END, day - date '1970-01-01', sum(amount), sum(count)
+	FROM uses
+	WHERE n <= @rules AND day BETWEEN trib.period_start(period, current_date - 3) AND current_date + 3
+	GROUP BY rule, period, day
+)
+SELECT s.rule, s.every, s.first_day, least(s.amount, 4e18)::int8, least(s.count, 4e18)::int8,
+	EXISTS (SELECT FROM uses WHERE n > @rules)
+FROM (SELECT) one
+LEFT JOIN sums s ON true
+WHERE NOT EXISTS (
+	SELECT FROM trib.report_backlog b
+	WHERE b.store = @store AND b.incarnation < @incarnation
+)
+ORDER BY s.rule

@@ -78,6 +78,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
 		return ERR_VERSION;
 	e->sale->n_coupons = 0;
+	e->sale->n_exhausted = 0;
 	for (size_t i = 0; i < e->sale->n_lines; i++) {
 		Trib__V1__SaleLine *l = e->sale->lines[i];
 

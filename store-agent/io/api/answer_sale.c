@@ -83,6 +83,23 @@ static void put_not_applied(const struct till_facts *f, struct json_writer *w)
 		writer_key_int(w, "not_applied_more", unreported);
 }
 
+/* Of the reasons why rules did nothing, a sale records only the budgets. */
+static void put_exhausted(const Trib__V1__Sale *b, struct json_writer *w)
+{
+	if (b->n_exhausted == 0)
+		return;
+	writer_key(w, "not_applied");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < b->n_exhausted && i < NOTES_REPORTED; i++) {
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "rule", b->exhausted[i]);
+		writer_key_string(w, "why", price_why_word(WHY_BUDGET_USED_UP));
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]");
+}
+
 /* Append the members that the answers to quotes and sales share. */
 static void put_priced(const Trib__V1__Sale *b, int64_t rules_version, struct json_writer *w)
 {
@@ -123,6 +140,7 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 	writer_key_bool(w, "approvable", true);
 	answer_put_moved(w, "paid_from", -principal, -bonus, b->points_used);
 	put_remaining(b, w);
+	put_exhausted(b, w);
 	answer_put_balances(x, w);
 	writer_raw(w, "}");
 }

@@ -156,6 +156,18 @@ static void recheck_pin(const struct agent_command *c, const struct journal_load
 		r->command.pin = AGENT_PIN_GIVEN;
 }
 
+static void load_budgets(struct store *s, const struct agent_command *c)
+{
+	const struct agent *a = s->agent;
+	int64_t wall_ms = agent_time_ms(a, c->wall_ms, a->now_ms);
+	const struct rule_book *book = agent_book_at(a, wall_ms);
+	unsigned int everys = book != NULL ? rule_book_budget_everys(book) : 0;
+
+	if (everys != 0)
+		journal_load_budgets(s->journal, everys,
+				     agent_entry_day(a, wall_ms, c->utc_offset_min));
+}
+
 void requests_load(struct store *s, const struct agent_command *c)
 {
 	struct journal_loaded *l = journal_load(s->journal, c);
@@ -166,6 +178,8 @@ void requests_load(struct store *s, const struct agent_command *c)
 	if (l->core.has_account &&
 	    (l->core.account->member != ACCOUNT_WITHOUT_MEMBER || s->members->sync.birthdays.n > 0))
 		members_load_birthday(s, l->core.account);
+	if (c->verb == AGENT_VERB_SALE)
+		load_budgets(s, c);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);
 	s->api->requests.loaded = NULL;

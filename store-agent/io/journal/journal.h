@@ -84,6 +84,11 @@ struct journal_loaded {
 /* Load what is needed to judge c. j owns the result, which is valid until the next call. */
 struct journal_loaded *journal_load(struct journal *j, const struct agent_command *c);
 
+/* Add to the last load what was used of budgets in the periods of that business day. everys: as from
+ * rule_book_budget_everys(). A replacement host knows nothing until HQ has sent the earlier hosts'
+ * sums. */
+void journal_load_budgets(struct journal *j, unsigned int everys, int32_t day);
+
 /* Write an entry and its answer, and what the entry changes: account, receipt and records.
  * ERR_FULL: the disk is full. */
 int MUST_CHECK journal_append(struct journal *j, const struct agent_append *x, const char *answer,

@@ -459,6 +459,8 @@ static int put_marks(struct journal *j, const struct agent_append *x)
 	}
 	if (r == 0 && x->receipt.no != 0)
 		r = journal_put_receipt(j, x);
+	if (r == 0 && x->entry->body_case == TRIB__V1__ENTRY__BODY_SALE)
+		r = journal_count_budgets(j, x->entry);
 	if (r == 0)
 		r = journal_put_lots(j, x->entry);
 	return r == 0 ? journal_settle(j, x) : r;

@@ -15,6 +15,11 @@ void journal_history_indexed(struct journal *j, uint64_t ret[INCARNATION_MAX]);
 
 int MUST_CHECK journal_history_put_index(struct journal *j, const Trib__V1__HistoryIndex *page);
 
+/* Keep a page of what earlier incarnations have used of budgets. A sum never falls, even if a
+ * restored HQ reports less. is_last: the host now has all pages, and may apply rules with budgets. */
+int MUST_CHECK journal_history_put_budgets(struct journal *j, const Trib__V1__HistoryBudgets *page,
+					   bool is_last);
+
 /* The position from which the proof of the history continues backwards; seq 0: the proof is
  * complete. fence: the position that our certificate names. */
 struct position journal_history_unproven(struct journal *j, const struct position *fence);

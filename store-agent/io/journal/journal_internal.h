@@ -236,6 +236,14 @@
 	X(UNANSWERED_GET, "SELECT seq FROM unanswered WHERE seq = ?1")                             \
 	X(UNANSWERED_NEXT, "SELECT min(seq) FROM unanswered WHERE seq >= ?1")                      \
 	X(SEAL_ALL, "SELECT day FROM day_seal UNION ALL SELECT day FROM past_seal")                \
+	X(BUDGET_ALL, "SELECT rule, amount + earlier_amount, count + earlier_count "               \
+		      "FROM budget_use WHERE every = ?1 AND first_day = ?2")                       \
+	X(BUDGET_ADD, "INSERT INTO budget_use (every, first_day, rule, amount, count) "            \
+		      "VALUES (?1, ?2, ?3, ?4, 1) "                                                \
+		      "ON CONFLICT DO UPDATE SET amount = amount + ?4, count = count + 1")         \
+	X(BUDGET_EARLIER, "INSERT INTO budget_use VALUES (?1, ?2, ?3, 0, 0, ?4, ?5) "              \
+			  "ON CONFLICT DO UPDATE SET earlier_amount = max(earlier_amount, ?4), "   \
+			  "earlier_count = max(earlier_count, ?5)")                                \
 	X(HISTORY_INCARNATIONS, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")  \
 	X(HISTORY_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "            \
 			   "ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")  \
@@ -354,6 +362,9 @@ int MUST_CHECK journal_put_slices(struct journal *j, const struct account *a,
 
 /* Copy a column's text into the arena; NULL: the column is null. */
 const char *journal_text_keep(struct journal *j, sqlite3_stmt *st, int column, size_t *ret_len);
+
+/* journal_budgets.c: count the sale's discounts against their rules' budgets. */
+int MUST_CHECK journal_count_budgets(struct journal *j, const Trib__V1__Entry *e);
 
 /* journal_lots.c: note an entry that changes what became of lots. */
 int MUST_CHECK journal_put_lots(struct journal *j, const Trib__V1__Entry *e);

@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 10
+#define SCHEMA_VERSION 11
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -41,6 +41,9 @@ static const char schema_9_sql[] =
 	;
 static const char schema_10_sql[] =
 #include "schema_10.sql.h"
+	;
+static const char schema_11_sql[] =
+#include "schema_11.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -186,6 +189,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = exec(j, schema_9_sql, err);
 	if (r == 0 && version < 10)
 		r = exec(j, schema_10_sql, err);
+	if (r == 0 && version < 11)
+		r = exec(j, schema_11_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	if (r == 0)
 		r = exec(j, sql, err);

@@ -1,6 +1,7 @@
 #include "store-agent/io/uplink/backfill.h"
 
 #include <sodium.h>
+#include <stdio.h>
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
@@ -10,6 +11,7 @@
 #include "store-agent/io/uplink/uplink_internal.h"
 
 #define GREETING_MS 20u /* between two looks whether the relay has welcomed us */
+#define BUDGETS_MS 2000u /* between two questions for budgets, while entries are fetched too */
 
 static void wait_ms(struct store *s, uint32_t ms)
 {
@@ -50,6 +52,8 @@ void backfill_ask(struct store *s, uint64_t id, struct history_span span)
 		journal_history_indexed(s->journal, indexed);
 		ask.n_indexed = s->identity.agent.incarnation - 1;
 		ask.indexed = indexed;
+		if (s->uplink->history.are_budgets_due)
+			ask.budgets_after = s->uplink->history.budgets_after;
 	}
 	m.id = id;
 	m.has_account = 1;
@@ -66,6 +70,30 @@ static struct history_span lacking(struct store *s)
 		return (struct history_span){ history_ref(history_incarnation(unproven), 1),
 					      unproven };
 	return journal_history_late(s->journal);
+}
+
+static bool wants_entries(const struct backfill *f, const struct history_look *l)
+{
+	if (f->are_budgets_due && !l->is_awaited &&
+	    l->now_ms - f->pace.indexed_ms > BUDGETS_MS + f->pace.pause_ms)
+		return false;
+	return f->lacks.last != 0 && backfill_pace_wants_entries(&f->pace, l);
+}
+
+static void renew_budgets(struct backfill *f)
+{
+	f->are_budgets_due = true;
+	f->budgets_after[0] = '\0';
+}
+
+/* Note a page of budgets that was kept. Returns whether another page follows. */
+static bool pass_budgets(struct backfill *f, const Trib__V1__HistoryBudgets *page)
+{
+	f->are_budgets_due = page->has_more;
+	if (page->n_uses > 0)
+		snprintf(f->budgets_after, sizeof(f->budgets_after), "%s",
+			 page->uses[page->n_uses - 1]->rule);
+	return page->has_more;
 }
 
 static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
@@ -89,10 +117,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		f->asked_ms = look.now_ms;
 	}
 	look.is_newest = f->lacks.last == s->identity.fence.seq;
-	backfill_ask(s, f->want,
-		     f->lacks.last != 0 && backfill_pace_wants_entries(&f->pace, &look) ?
-			     f->lacks :
-			     (struct history_span){ 0 });
+	backfill_ask(s, f->want, wants_entries(f, &look) ? f->lacks : (struct history_span){ 0 });
 	wait_ms(s, BACKFILL_PATIENCE_MS + backfill_pace_pause(&f->pace));
 }
 
@@ -101,11 +126,14 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 static int keep(struct store *s, const Trib__V1__Verdict *v)
 {
 	const Trib__V1__HistoryEntries *e = v->history_entries;
+	const Trib__V1__HistoryBudgets *budgets = e == NULL ? v->history_index->budgets : NULL;
 	int r;
 
 	turn_end(s);
 	r = e != NULL ? journal_history_put_entries(s->journal, &s->identity.fence, e) :
 			journal_history_put_index(s->journal, v->history_index);
+	if (r == 0 && budgets != NULL && v->want == s->uplink->history.want)
+		r = journal_history_put_budgets(s->journal, budgets, !budgets->has_more);
 	if (e != NULL && r == ERR_CHAIN) {
 		log_event(LOG_LEVEL_CRITICAL, "history_disproved", "incarnation=%u seq=%llu",
 			  e->incarnation, (unsigned long long)e->first_seq);
@@ -126,17 +154,21 @@ bool backfill_take(struct store *s, const Trib__V1__Verdict *v)
 	struct backfill *f = &s->uplink->history;
 	const Trib__V1__HistoryIndex *index = v->history_index;
 	uint64_t now_ms = clock_monotonic_ms();
-	bool was_awaited = s->agent->is_history_awaited, is_kept;
+	bool was_awaited = s->agent->is_history_awaited, is_kept, has_more = false;
 
 	if ((index == NULL && v->history_entries == NULL) || s->identity.fence.seq == 0)
 		return true;
 	is_kept = keep(s, v) == 0;
+	if (index != NULL && index->incarnation != 0)
+		renew_budgets(f);
 	if (v->want != f->want)
 		return is_kept;
 	f->want = 0;
 	if (index != NULL && index->incarnation == 0)
 		f->pace.indexed_ms = now_ms;
-	if (is_kept && (index == NULL || index->incarnation != 0 || was_awaited)) {
+	if (is_kept && index != NULL && index->budgets != NULL)
+		has_more = pass_budgets(f, index->budgets);
+	if (is_kept && (index == NULL || index->incarnation != 0 || was_awaited || has_more)) {
 		backfill_pace_answered(&f->pace, now_ms - f->asked_ms);
 		wait_ms(s, 0);
 	} else {
@@ -173,6 +205,7 @@ void backfill_linked(struct store *s)
 	if (s->identity.fence.seq == 0)
 		return;
 	s->uplink->history.want = 0;
+	renew_budgets(&s->uplink->history);
 	backfill_pace_init(&s->uplink->history.pace);
 	wait_ms(s, GREETING_MS);
 }

@@ -7,6 +7,7 @@
 
 #include <ev.h>
 
+#include "common/core/till/rules.h"
 #include "store-agent/core/history.h"
 
 struct store;
@@ -17,6 +18,10 @@ struct backfill {
 	uint64_t want; /* of the question under way; 0: there is none */
 	uint64_t asked_ms; /* when it was first sent; monotonic */
 	struct history_span lacks; /* the entries that are to be fetched next */
+	/* What earlier incarnations have used of budgets comes with the end of the index. It is
+	 * due on each new link, and after each late entry. */
+	bool are_budgets_due;
+	char budgets_after[RULE_ID_MAX + 1]; /* the last rule of the page before */
 };
 
 /* Report to the core what the journal has of the history. Does nothing in a store's first

@@ -202,7 +202,7 @@ def _(case):
 
 @action("Look at rules, try them", "查看和试算规则")
 def _(case):
-    return ["GET rules", "GET rules/2", "GET rules/2/source", f"GET proposals/{case.proposed_rules}",
+    return ["GET budgets", "GET rules", "GET rules/2", "GET rules/2/source", f"GET proposals/{case.proposed_rules}",
             f"GET proposals/{case.proposed_rules}/source",
             "GET receipts?since=2020-01-01", "GET receipts/0101?incarnation=1&from=1&to=9",
             ("POST rule-trials", {"file": json.dumps(rules()["rules"]), "day": "2020-01-01"})]

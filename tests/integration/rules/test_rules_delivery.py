@@ -265,3 +265,16 @@ class Delivery(unittest.TestCase):
                 "version": version + 2, "overtaken": [], "too_old": [
                     {"store": "0101", "state": "too_old", "rules_version": version,
                      "software": "old"}]})
+
+        old = wire.read_node_keys(f"{store['data']}/node.keys")[0].sign(
+            "trib.health.v1", messages().Health(
+                chain=relay.chain_id, node=node, incarnation=1, clock_ms=2, stored_seq=0, relayed_seq=0, booked_seq=0,
+                down_seq=0, rules_version=version, software="old", rules_format=1))
+
+        def too_old(**more):
+            relay.to_hq(heartbeat=messages().Heartbeat(clock_ms=1, health=[old]))
+            rules = {**PLAIN, "promotions": [{"id": "off", "type": "fixed", "value": 100, **more}]}
+            return [x["store"] for x in self.publish(rules, "--dry-run")["too_old"]]
+
+        wait_until(lambda: too_old() == [])
+        self.assertEqual(too_old(budget={"count": 5}), ["0101"])

@@ -9,7 +9,7 @@ foreach name : ['spend', 'bearers', 'topup', 'topup_refunds', 'expiry', 'points'
     suite: 'cases', protocol: 'tap', env: test_env)
 endforeach
 
-foreach name : ['account', 'day_sum', 'fold', 'fold_undo', 'guesses', 'holdings', 'limits', 'priced_random',
+foreach name : ['account', 'budget', 'day_sum', 'fold', 'fold_undo', 'guesses', 'holdings', 'limits', 'priced_random',
     'pricing', 'quote', 'redemption', 'refund_to_card', 'reversal', 'rules',
     'till', 'till_random', 'top_up_refund']
   test(name,

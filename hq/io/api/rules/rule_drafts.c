@@ -249,6 +249,8 @@ static void reply_costs(struct rule_draft *d)
 
 	(void)json_object_set_new(sums, "left_out", json_integer(d->n_left_out));
 	(void)json_object_set_new(sums, "asks_customer", json_boolean(d->costs.asks_customer));
+	if (d->costs.ignores_budgets)
+		(void)json_object_set_new(sums, "ignores_budgets", json_true());
 	(void)json_object_set(d->answer, "costs", sums);
 	reply(d);
 }
