@@ -23,7 +23,10 @@ export const {
 } = window.ElementPlus
 
 /* Markup as tagged templates: html`<p>${text}</p>`. Nothing is compiled by eval(). */
-export const html = htm.bind(h)
+export const html = htm.bind((type, props, ...children) =>
+  // Vue leaves out `false` among several children, but would print it as a word if it is the only child.
+  children.length === 1 && children[0] === false ? h(type, props) : h(type, props, ...children),
+)
 
 /* The spreadsheet library is loaded when the user first saves a spreadsheet. */
 export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)
