@@ -32,6 +32,10 @@ except ImportError:
 
 FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--force-prefers-reduced-motion",
+         # Chromium draws its own toolbar as web pages, which takes more time than the pages under test.
+         "--disable-features=InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
+         "PreloadTopChromeWebUI",
+         "--host-resolver-rules=MAP 127.1.* 127.0.0.1",  # more addresses of a chain, each with its own cookies
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1366, 800), (390, 800)
 FINANCE = ["Today", "Reports", "Transactions", "Members", "Stores", "Finance", "Exceptions", "Approvals", "Settings"]
@@ -44,12 +48,15 @@ AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v =>
     ['serious', 'critical'].includes(v.impact))
   .map(v => `${v.id}: ${v.nodes[0].html.slice(0, 200)} ${v.nodes[0].failureSummary}`)))"""
-# The visible one that is on top: a dialog comes later in the page than what it covers.
-FIND = """const [selector, text] = arguments, root = document.querySelector('dialog[open]') ?? document
+# The visible one that is on top: a dialog comes later in the page than what it covers. It has the text, or one
+# of a list of texts, unless that is null. With `row`, it is in a table's row that has these words.
+FIND = """const [selector, text, row] = arguments, root = document.querySelector('dialog[open]') ?? document
 const name = e =>
   [e.innerText, e.getAttribute('aria-label'), e.placeholder, ...[...e.labels ?? []].map(l => l.innerText)]
 return [...root.querySelectorAll(selector)].filter(e => e.checkVisibility() &&
-  name(e).some(n => n?.trim() === text)).at(-1)"""
+  (text === null || name(e).some(n => [text].flat().includes(n?.trim()))) &&
+  (!row || e.closest('tr')?.textContent.includes(row))).at(-1)"""
+CLICKABLE = "button, a, label, [role=option]"
 # It runs before each page, so that the outcome of a test does not depend on the machine's speed.
 PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
@@ -61,6 +68,8 @@ def start_chromium(folder):
     for flag in (*FLAGS, f"--user-data-dir={folder}/profile"):
         options.add_argument(flag)
     options.add_experimental_option("prefs", {"download.default_directory": f"{folder}/downloads",
+                                              "download_bubble.partial_view_enabled": False,
+                                              "credentials_enable_service": False,
                                               "profile.default_content_setting_values.automatic_downloads": 1})
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     return webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
@@ -117,9 +126,8 @@ class Browser:
     def move(self, address):
         """The same without loading the page, which is quicker. The screen is left first, so that it reads anew."""
         self.driver.execute_async_script("""const [address, done] = arguments
-            const others = [...document.querySelectorAll('.menu a')].map(a => a.hash.slice(1)).filter(path =>
-                !address.startsWith(path))
-            const away = others.includes('/cards') && address !== '/security' ? '/security' : others.at(-1)
+            const away = [...document.querySelectorAll('.me a, .menu a, .tabs a')].map(a => a.hash.slice(1))
+                .find(path => !address.startsWith(path))
             const step = to => new Promise(next => {
                 addEventListener('hashchange', () => setTimeout(next), { once: true }); location.hash = to })
             step(away + '?' + Math.random()).then(() => step(address)).then(done)""", address)
@@ -144,11 +152,11 @@ class Browser:
         except AssertionError as error:
             raise AssertionError(f"{error}\n{self.text()}\n{self.errors()}") from None
 
-    def click(self, text, selector="button, a, label, [role=option]"):
+    def click(self, text, selector=CLICKABLE, row=None):
         """With the mouse. The element may move between aiming and pressing: then nothing is clicked, and we aim
         again."""
         def has_hit():
-            found = self.js(f"return probe.aim((() => {{ {FIND} }})())", selector, text)
+            found = self.js(f"return probe.aim((() => {{ {FIND} }})())", selector, text, row)
             if not found:
                 return False
             try:
@@ -181,6 +189,26 @@ class Browser:
             return field and self.js("const [field, date] = arguments; field.value = date;"
                                      " return field.dispatchEvent(new Event('input', { bubbles: true }))", field, date)
         self._until_done(pick, f"the date {label}")
+
+    def upload(self, label, *paths):
+        wait_until(lambda: self.js(FIND, "input[type=file]", label), what=label).send_keys("\n".join(map(str, paths)))
+
+    def open_tooltip(self):
+        """Move the mouse over the chart's last bar. Returns the chart's texts, once its tooltip has added some."""
+        def texts():
+            return self.js("return [...document.querySelectorAll('.plot text')].map(e => e.textContent)")
+
+        def is_open():
+            x, y = self.js("""const plot = document.querySelector('.plot'), chart = echarts.getInstanceByDom(plot)
+                plot.scrollIntoView({ block: 'center' })
+                const rect = plot.getBoundingClientRect(), last = chart.getOption().xAxis[0].data.length - 1
+                return [rect.x + chart.convertToPixel({ xAxisIndex: 0 }, last), rect.y + rect.height / 2]""")
+            self.driver.execute_cdp_cmd("Input.dispatchMouseEvent", {"type": "mouseMoved", "x": x, "y": y})
+            return self.js("const chart = echarts.getInstanceByDom(document.querySelector('.plot'));"
+                           " return chart.getZr().storage.getRoots().some(e => e.type === 'text' && !e.ignore)")
+        self._until_done(is_open, "a tooltip")
+        self.driver.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+        return texts()
 
     def press(self, *keys):
         webdriver.ActionChains(self.driver).send_keys(*keys).perform()
@@ -279,6 +307,13 @@ class Browser:
         return [e["message"] for e in self.driver.get_log("browser") if e["level"] in ("SEVERE", "WARNING")
                 and not (e["source"] == "network" and "/v1/" in e["message"])]
 
+    def faults(self):
+        """What is wrong with the page, as far as that is quick to find."""
+        return self.errors() + self.js(r"""const text = document.body.innerText
+            return [document.documentElement.scrollWidth > innerWidth && 'the page is wider than the screen',
+                /\bundefined\b|\bNaN\b|\[object |(^|\t)false(\t|$)/m.test(text) && 'a value is missing: ' + text
+            ].filter(Boolean)""")
+
     def look(self, name, phone=False):
         """Judge the page as it is in both languages, and keep the pictures NAME.zh.png and NAME.en.png."""
         self.resize(PHONE if phone else DESKTOP)
@@ -290,11 +325,7 @@ class Browser:
             self.speak(language)
             wait_until(lambda: self.js("return probe.calls === 0 && probe.isStill()"), what="a still page")
             self.keep(f"{name}.{language}.png")
-            wrong = self.driver.execute_async_script(AXE) + self.errors()
-            if self.js("return document.documentElement.scrollWidth > innerWidth"):
-                wrong.append("the page is wider than the screen")
-            if self.js(r"return /\bundefined\b|\bNaN\b|\[object /.test(document.body.innerText)"):
-                wrong.append(f"a value is missing: {self.text()}")
+            wrong = self.driver.execute_async_script(AXE) + self.faults()
             assert not wrong, f"{name}.{language}: {wrong}"
         self.resize(DESKTOP)
 
@@ -389,12 +420,17 @@ class ConsoleCase(unittest.TestCase):
         return http(f"{cls.chain.hq()['url']}/v1/session", "POST", None, body)[2]["token"]
 
     @classmethod
-    def require_approval(cls):
-        """Switch dual approval on. approver1 then needs TOTP, and can sign in ten times with the recovery codes."""
+    def renew_totp(cls):
+        """Afterwards approver1 can sign in ten times, with the recovery codes."""
         url, session = f"{cls.chain.hq()['url']}/v1/users/approver1/totp", cls.session_of("approver1")
         code = totp_code(http(url, "POST", session, {})[2]["secret"])
         user = http(f"{url}/confirmation", "POST", session, {"code": code})[2]
         cls.page.recovery_codes["approver1"] = user["recovery_codes"]
+
+    @classmethod
+    def require_approval(cls):
+        """Switch dual approval on. approver1 then needs TOTP."""
+        cls.renew_totp()
         cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
 
     def ask(self, name, call, body=None):

@@ -10,9 +10,12 @@ window.probe = (() => {
   const late = () => JITTER_MS && new Promise(resolve => setTimeout(resolve, Math.random() * JITTER_MS))
   if (JITTER_MS) window.requestAnimationFrame = draw => requestAnimationFrame(time => late().then(() => draw(time)))
 
-  /* A call counts until the page has had its turn to show the answer, or to make the next call. */
+  /* A call counts until the page has had its turn to show the answer, or to make the next call. Each call
+   * but a GET is also listed in `sessionStorage.sent`, which outlasts a reload. */
   window.fetch = async (...call) => {
     probe.calls++
+    const { method = 'GET' } = call[1] ?? {}
+    if (method !== 'GET') sessionStorage.sent = `${sessionStorage.sent ?? ''}${method} ${call[0]}\n`
     try {
       await late()
       const response = await fetch(...call)
@@ -57,8 +60,12 @@ window.probe = (() => {
     isStill: () =>
       document.getAnimations().length === 0 &&
       !document.querySelector('[class*=-enter-active], [class*=-leave-active]'),
-    /* Until this element is clicked, the mouse does nothing elsewhere. */
-    aim: element => (target = element),
+    /* Until this element is clicked, the mouse does nothing elsewhere. It scrolls as for the keyboard's focus. */
+    aim(element) {
+      element?.scrollIntoView({ block: 'nearest' })
+      target = element
+      return element
+    },
     /* Returns true if it was not clicked. */
     endAim() {
       const isMissed = Boolean(target)

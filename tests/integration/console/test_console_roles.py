@@ -1,0 +1,912 @@
+"""Each role does each of its actions in Chromium, and no other role is offered them. ACTIONS lists all changes and
+exports of the console. The chain has dual approval; the regional manager has region 2, at HQ and at its relay.
+
+Each pair of an action and a role runs in one of four views: Chinese or English, 1366 or 390 px wide. With
+TRIB_TEST_ALL_VIEWS=1 it runs in all four. ops/test_roles.py checks that the server refuses the other roles."""
+
+import base64
+import itertools
+import json
+import pathlib
+import re
+import unittest
+from unittest import mock
+
+import pytest
+
+import bill_files
+from clock_host import ahead
+from console_case import Keys, OneDayChain
+from harness import TOP, http, wait_until
+from hq_case import WHY, totp_code
+from roles_case import SOURCE, USERS, Action, RolesCase, calls_of, is_among
+from tier_rules import publish
+
+APPROVES = "operations"
+BOOKS = "finance operations"
+CARDS = "support operations"
+VALUE = "support finance operations"
+RULES = "rule_author operations"
+SEES_LOG = "operations auditor"
+SEES_BOOKS = "finance operations auditor"
+SEES_CARDS = f"support {SEES_BOOKS}"
+SEES_RULES = f"{RULES} auditor"
+SEES_STORES = f"{SEES_BOOKS} regional_manager"
+BOTH = r"(?s)(?=.*0101)(?=.*0201)"  # stores of two regions
+ONLY_ONE = r"(?s)\A(?!.*,[2-9]\b).*,1\b"  # and no higher count
+
+
+def by_store(roles, page, *names, host="main"):
+    """The row of a page whose files have rows of all regions, or for a regional manager only of region 2."""
+    return Action(roles, page=page, files=dict.fromkeys(names, BOTH), own=dict.fromkeys(names, "0201"), host=host)
+
+
+ACTIONS = {
+    "find_card": Action(SEES_CARDS, "POST cards/search"),
+    "block_card": Action(CARDS, "POST cards/block"),
+    "unblock_card": Action(CARDS, "POST cards/unblock"),
+    "replace_card": Action(CARDS, "POST cards/replace"),
+    "link_card": Action(CARDS, "POST cards/link"),
+    "set_pin": Action(CARDS, "POST cards/pin"),
+    "merge_accounts": Action(CARDS, "POST accounts/*/merge"),
+    "edit_member": Action(CARDS, "POST accounts/*/member"),
+    "erase_member": Action(CARDS, "POST accounts/*/member/forget"),
+    "export_member": Action(CARDS, "POST accounts/*/member/export", files={"member-": r'"phone": "138\d{8}"'}),
+    "adjust_balance": Action(VALUE, "POST accounts/*/adjust"),
+    "award_tier": Action(VALUE, "POST accounts/*/tier"),
+    "years_later_revive": Action(VALUE, "POST accounts/*/revive"),
+    "export_members": Action(SEES_CARDS, page="/cards", files={"members": BOTH}),
+    "export_card_history": Action(SEES_CARDS, page="/cards?account={regular}", files={"activities": "-119"}),
+    "export_card_log": Action(SEES_LOG, page="/cards?account={regular}", files={"log": "approver1"},
+                              host=".log"),
+    "export_transactions": by_store(f"support {SEES_STORES}", "/transactions?number=S", "transactions"),
+
+    "export_today": by_store(f"{SEES_STORES} at_relay", "/today", "today"),
+    "export_stores": by_store(f"{SEES_STORES} at_relay", "/stores", "stores"),
+    "export_sales": by_store(SEES_STORES, "/reports/sales?by=store", "sales"),
+    "export_top_ups": by_store(SEES_STORES, "/reports/top-ups?by=store", "top-ups"),
+    "export_promotions": Action(f"rule_author {SEES_STORES}", page="/reports/promotions",
+                                files={"promotions": "one-off,2,"}, own={"promotions": "one-off,1,"}),
+    "export_loss_prevention": by_store(SEES_STORES, "/reports/loss-prevention?by=store", "loss-prevention",
+                                       "loss-prevention-hits-"),
+    "export_stored_value": Action(SEES_STORES, page="/reports/stored-value?by=store",
+                                  files={"stored-value": r",\d{4}", "stored-value-principal": BOTH},
+                                  own={"stored-value": ",658", "stored-value-principal": "0201"}),
+    "export_member_report": Action(SEES_STORES, page="/reports/members?by=store",
+                                   files={"members": BOTH, "members-by-tier": ",[2-9]", "members-by-spend": ",[2-9]"},
+                                   own={"members": "0201", "members-by-tier": ONLY_ONE, "members-by-spend": ONLY_ONE}),
+    "export_result": Action(SEES_BOOKS, page="/reports/result", files={"result": "E0201", "output-vat": "E0201"}),
+    "set_vat_rate": Action(BOOKS, "POST vat-rates"),
+
+    "publish_rules": Action(RULES, "POST rule-trials, POST rule-drafts, POST rules"),
+    "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
+    "withdraw_rules": Action(RULES, "POST proposals/*/reject"),
+    "approve_rules": Action(APPROVES, "POST proposals/*/approve"),
+    "reject_rules": Action(APPROVES, "POST proposals/*/reject"),
+    "download_rules": Action(SEES_RULES, files={"rules-": '"gold"'}),
+    "export_rule_versions": Action(SEES_RULES, page="/offers", files={"rules": "first", "budgets": BOTH}),
+    "estimate_rules": Action(SEES_RULES, "POST rule-trials", "/offers?version={version}",
+                             {"roll-out": BOTH, "costs-by-rule": "one-off", "costs-by-store": BOTH}),
+
+    "compare_day": Action(BOOKS, "POST till-lists, POST days/*/*/comparison"),
+    "explain_day": Action(BOOKS, "POST days/*/*/explanation"),
+    "export_open_days": by_store(SEES_STORES, "/days", "open-days", host=".open-days"),
+    "export_day": Action(SEES_STORES, page="/days?store=0201&day={day}", files={"orders-": "S,119"}, host=".el-drawer"),
+    "add_merchant": Action(BOOKS, "POST merchants"),
+    "edit_merchant": Action(BOOKS, "POST merchants"),
+    "export_merchants": Action(SEES_BOOKS, page="/merchants", files={"merchants": "1900"}),
+    "upload_bill": Action(BOOKS, "POST bill-files, POST bills, POST bills/*/lines, POST bills/*/match"),
+    "withdraw_bill": Action(BOOKS, "POST bills/*/withdrawal"),
+    "explain_bill_item": Action(BOOKS, "POST bill-items/*/explanation"),
+    "export_bills": Action(SEES_BOOKS, page="/bills", files={"bill-items": "CZ1900", "bills": "1900", "fees": "0101"}),
+    "export_bill_items": Action(SEES_BOOKS, page="/days", files={"bill-items": "CZ1900"}, host=".bill-items"),
+    "export_liability": Action(SEES_BOOKS, page="/liability", files={
+        "liability-movement": r",\d{4}", "liability-expiring": "30", "liability-by-age": r",\d{4}",
+        "liability-by-card-type": "anonymous", "liability-by-region": "2,658", "liability-by-entity": "E0201,658"}),
+    "set_custody_rules": Action(BOOKS, "POST custody/*/settings"),
+    "record_deposit": Action(BOOKS, "POST custody/*/settings"),
+    "export_custody": Action(SEES_BOOKS, page="/custody?quarter={quarter}", files={"custody-": "E0201,[^,]*,658"}),
+    "trace_custody": Action(SEES_BOOKS, "POST custody/*/trace", "/custody?quarter={quarter}&entity=E0201",
+                            {"custody-accounts-": ",658"}, host=".el-drawer"),
+    "close_month": Action(BOOKS, "POST proposals"),
+    "export_settlement": Action(SEES_BOOKS, page="/settlements?period={month}",
+                                files={"settlement-": "E0101,E0301", "entities-": "E0301", "stores-": "0301"}),
+    "export_statement": Action(SEES_BOOKS, page="/settlements?period={month}&store=0301", files={"statement-": ",X"}),
+    "download_vouchers": Action(SEES_BOOKS, "POST periods/*/voucher-file"),
+    "export_vouchers": Action(SEES_BOOKS, page="/vouchers?month={month}&entity=E0201", files={"vouchers-": ",777"}),
+    "check_books": Action(SEES_BOOKS, "POST books/check"),
+    "check_books_in_full": Action(SEES_BOOKS, "POST books/check"),
+    "export_differences": Action(SEES_BOOKS, page="/books-check", files={"books-check": "77701"}),
+
+    "recheck_entry": Action(BOOKS, "POST proposals"),
+    "write_off_entry": Action(BOOKS, "POST proposals"),
+    "void_entry": Action(BOOKS, "POST proposals"),
+    "refund_claim": Action(BOOKS, "POST proposals"),
+    "close_exception": Action(BOOKS, "POST proposals"),
+    "approve_proposal": Action(APPROVES, "POST proposals/*/approve"),
+    "reject_proposal": Action(APPROVES, "POST proposals/*/reject"),
+    "withdraw_proposal": Action(f"{VALUE} rule_author admin", "POST proposals/*/reject"),
+
+    "add_store": Action(APPROVES, "POST stores/*/enroll"),
+    "renew_store_code": Action(APPROVES, "POST stores/*/enroll"),
+    "edit_store": Action(APPROVES, "POST stores/*/settings"),
+    "move_store": Action(APPROVES, "POST stores/*/move"),
+    "remove_store": Action(APPROVES, "POST stores/*/remove"),
+    "close_store": Action(APPROVES, "POST stores/*/close"),
+    "replace_host": Action(APPROVES, "POST stores/*/replace"),
+    "accept_host": Action(APPROVES, "POST stores/*/accept"),
+    "revoke_host": Action(APPROVES, "POST stores/*/revoke"),
+    "revoke_earlier_host": Action(APPROVES, "POST stores/*/revoke"),
+    "release_value": Action(BOOKS, "POST stores/*/release"),
+    "add_region": Action(APPROVES, "POST regions/*/enroll"),
+    "renew_relay_code": Action(APPROVES, "POST regions/*/enroll"),
+    "rename_region": Action(APPROVES, "POST regions/*/settings"),
+    "replace_relay": Action(APPROVES, "POST regions/*/replace"),
+    "export_store_settings": by_store(BOOKS, "/store-settings", "store-settings"),
+    "set_quota": Action(BOOKS, "POST quotas"),
+
+    "add_user": Action("admin", "POST users"),
+    "change_role": Action("admin", "POST users/*/role"),
+    "reset_user": Action("admin", "POST users/*/reset"),
+    "disable_user": Action("admin", "POST users/*/disable"),
+    "enable_user": Action("admin", "POST users/*/role"),
+    "export_users": Action(f"{SEES_LOG} admin", page="/users", files={"users": "support1"}),
+    "export_log": Action(f"{SEES_LOG} admin", page="/log?user=approver1", files={"log": "approver1"}),
+    "set_own_credentials": Action(
+        f"rule_author support {SEES_STORES}", "POST invitation, POST users/*/token, POST users/*/totp, "
+        "POST users/*/totp/confirmation, POST users/*/password", files={"recovery-codes-": r"(.+\n){10}"}),
+    "sign_out_and_in": Action(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
+}
+# No page sends these, although the last word of their path is in the console's source.
+NOT_SENT = ["POST accounts/search", "POST imports", "POST imports/*/back", "POST stores/*/limit"]
+FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
+               "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],
+               "promotions": [{"id": "one-off", "type": "fixed", "steps": [{"min": 10000, "value": 100}],
+                               "budget": {"amount": 100000}}]}
+
+
+class Table(unittest.TestCase):
+    def test_each_change_that_a_page_can_send_has_a_row(self):
+        """Pages compose their paths, so a route counts if their source has the last word of its path."""
+        routes = re.findall(r'X\("(?!GET)(\w+)", "/v1/(.*?)"', pathlib.Path(TOP, "hq/io/api/routes.h").read_text())
+
+        named = [f"{method} {path}" for method, path in routes
+                 if re.search(rf"[/'`]{re.findall('[a-z-]+', path)[-1]}[/'`?]", SOURCE)]
+
+        self.assertEqual([call for call in named if not is_among(call, calls_of(*ACTIONS.values()) + NOT_SENT)], [])
+
+    def test_each_file_that_a_page_can_save_has_a_row(self):
+        """It finds the first text after each `file=`, `download(` and `save(`, and the names of the reports' tables."""
+        places = re.findall(r"(?:\bfile=|\b(?:download|save)\(|report=\S+ name=)"
+                            r"(?:\${[^'`}\n]*)?[\"'`]([a-z][\w.-]+)", SOURCE)
+        saved = [name for action in ACTIONS.values() for name in action.files]
+
+        self.assertGreater(len(places), 40)
+        self.assertEqual([place for place in places if not any(name.startswith(place) for name in saved)], [])
+
+
+class RolesChain(OneDayChain):
+    """Each of its first stores is a legal entity. Later stores get their codes from `permit`."""
+
+    permit = None
+
+    def _issue_code(self, code, region, *options):
+        if self.permit:
+            return self.permit(f"stores/{code}/enroll", region=region, time_zone=self.zone)["code"]
+        return super()._issue_code(code, region, "--entity", f"E{code}", *options)
+
+
+@pytest.mark.slow(seconds=240)
+class Actions(RolesCase):
+    """Each run of a row has its own cards, stores and users, in region 1. So the figures of region 2 stay the same:
+    a top-up of 777 yuan, a sale of 119, and one of 1 in cash."""
+
+    actions = ACTIONS
+    codes = itertools.count(110)  # of new stores
+
+    @classmethod
+    def make_chain(cls):
+        return RolesChain(stores=3, regions=3, online_wait_ms=10000)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        chain, hq = cls.chain, cls.chain.hq()
+        cls.tokens = {name: chain.tribctl("user", "add", name)["token"] for name in ("approver2", "approver3")}
+        cls.tokens["admin"] = hq["token"]
+        chain.tribctl("user", "add", "auditor1", "--role", "auditor")
+        http(f"{hq['url']}/v1/users/auditor1/password", "POST", hq["token"], {"password": cls.password})
+        cls.version = publish(chain, FIRST_RULES)
+        chain.set_quota("loss_account_sales", 2)
+        for store in ("0201", "0101"):
+            opened = cls.till(store, "cards", card_no=f"6{store}")
+            cls.till(store, "top-ups", order_no="T", card_no=f"6{store}", paid=77700, tender="cash")
+            cls.till(store, "sales", order_no="S", card_no=f"6{store}",
+                     lines=[{"sku": "tea", "qty": 1000, "amount": 12000}])
+            cls.till(store, "sales", order_no="C", card_no=f"6{store}", amount=100,
+                     tenders=[{"type": "cash", "amount": 100}])
+        cls.regular, cls.day = opened["account"], opened["business_day"]
+        cls.month, cls.quarter = cls.day[:7], f"{cls.day[:4]}-Q{(int(cls.day[5:7]) + 2) // 3}"
+        cls.dormant = []
+        for n in range(12):  # for three roles in four views
+            cls.dormant.append(cls.till("0301", "cards", card_no=f"7{n:03}", account_type="anonymous")["account"])
+            cls.till("0301", "top-ups", order_no=f"D{n}", card_no=f"7{n:03}", paid=8800, tender="cash")
+        cls.till("0101", "cards", card_no="6999")
+        cls.till("0101", "top-ups", order_no="T0", card_no="6999", paid=500, tender="cash")
+        chain.wait_booked()
+        cls.till("0301", "sales", order_no="X", card_no="6999", amount=500)
+        for store in ("0101", "0201"):
+            cls.till(store, f"days/{cls.day}/close", early=True, pos={"stored_value": 1})
+        chain.wait_booked()
+        cls.require_approval()
+        cls.is_ahead = False
+
+    def get(self, path):
+        return self.ask("approver2", f"GET {path}")[1]
+
+    def post(self, path, who="approver3", **body):
+        status, answer = self.ask(who, f"POST {path}", {**body, **WHY})
+        self.assertLess(status, 300, answer)
+        return answer
+
+    def newest_proposal(self):
+        return self.get(f"proposals/{self.number('SELECT max(id) FROM trib.proposal')}")
+
+    def approve(self, proposal=None):
+        """Another user approves the proposal, by default the one that the page has just made. It must succeed."""
+        if not proposal:
+            proposal = self.newest_proposal()
+            self.assertEqual((proposal["by"].strip("()"), proposal["state"]), (self.user, "waiting"))
+        outcome = self.post(f"proposals/{proposal['id']}/approve", "approver2").get("outcome", {})
+        self.assertNotIn("why", outcome)
+        return outcome
+
+    def permit(self, path, who="approver3", **body):
+        """Make a call that needs a permit, without the browser."""
+        self.approve(self.post(path, who, **body))
+        return self.post(path, who, **body)
+
+    def finish(self, address):
+        """Approve the page's proposal, and repeat its call there. Returns the secret that the page shows, if any."""
+        self.approve()
+        self.page.move(address)
+        self.click("Finish")
+        self.submit()
+        secret = self.page.text(".secret")
+        if secret:
+            self.expect_sound_page()
+            self.click("Done")
+        return secret
+
+    def write(self, name, text):
+        path = pathlib.Path(self.chain.dir, name)
+        path.write_text(text, "utf-8")
+        return path
+
+    # Cards
+
+    def open_account(self, store="0101"):
+        """Sets `card` and `account`, which has a member and 600 yuan. Returns the address of its page."""
+        n = next(self.numbers)
+        self.card = f"62170038{n:08}"
+        self.account = self.till(store, "cards", card_no=self.card,
+                                 member={"name": "王小明", "phone": f"138{n:08}"})["account"]
+        self.top_up = self.till(store, "top-ups", order_no=f"T{n}", card_no=self.card, paid=60000, tender="cash")["txn"]
+        wait_until(lambda: self.balance() == 60000 and self.member(), what="the account at HQ")
+        return f"/cards?account={self.account}"
+
+    def view(self):
+        return self.get(f"accounts/{self.account}")
+
+    def balance(self):
+        return sum(part["amount"] for part in self.view().get("held", []))
+
+    def member(self):
+        return self.get(f"accounts/{self.account}/member").get("member")
+
+    def cards(self):
+        return sorted((card["card_no"][-4:], card["status"]) for card in self.view()["cards"])
+
+    def sell(self, store="0101", **more):
+        """The status of a sale of one yuan."""
+        body = {"order_no": f"S{next(self.numbers)}", "card_no": self.card, "amount": 100, **more}
+        return self.chain.till(store, "POST", "/v1/sales", body)[0]
+
+    def find_card(self):
+        self.open_account()
+        self.begin("/cards", "Phone, last four digits, or card number", "input")
+        self.page.press(self.card, Keys.ENTER)
+        self.page.see(f"王小明 138****{self.card[-4:]}", "h1")
+
+    def block_card(self):
+        self.begin(self.open_account(), "Block")
+        self.submit()
+        self.assertEqual(self.view()["status"], "blocked")
+
+    def unblock_card(self):
+        address = self.open_account()
+        self.post("cards/block", card_no=self.card)
+        self.begin(address, "Unblock")
+        self.submit()
+        self.approve()
+        self.assertEqual(self.view()["status"], "active")
+
+    def add_card(self, button, old_status):
+        self.begin(self.open_account(), button)
+        self.submit(number=f"{self.card}999")
+        self.approve()
+        self.assertEqual(self.cards(), sorted([(self.card[-4:], old_status), (f"{self.card[-1]}999", "active")]))
+
+    def replace_card(self):
+        self.add_card("Replace", "replaced")
+
+    def link_card(self):
+        self.add_card("Second card", "active")
+
+    def set_pin(self):
+        self.begin(self.open_account(), "New PIN")
+        self.submit(pin="908172", again="908172")
+        self.approve()
+        wait_until(lambda: self.sell() >= 400, what="a refusal without the PIN")
+        self.assertLess(self.sell(pin="908172"), 300)
+
+    def merge_accounts(self):
+        self.open_account()
+        card, account = self.card, self.account
+        self.begin(self.open_account(), "Merge")
+        self.fill(into=card)
+        self.click("Next")
+        self.submit()
+        self.approve()
+        self.assertEqual(self.view()["merged_into"], account)
+
+    def edit_member(self):
+        self.begin(self.open_account(), "Edit")
+        self.submit(name="李华", birthday="1990-02-28")
+        self.assertEqual((self.member()["name"], self.member()["birthday"]), ("李华", "1990-02-28"))
+
+    def erase_member(self):
+        self.begin(self.open_account(), "Erase")
+        self.submit()
+        self.assertIsNone(self.member())
+
+    def export_member(self):
+        self.begin(self.open_account(), "Export")
+        self.submit()
+        self.expect_file()
+
+    def adjust_balance(self):
+        self.begin(self.open_account(), "Adjust balance")
+        self.submit(principal="19.99")
+        self.approve()
+        self.assertEqual(self.balance(), 61999)
+
+    def award_tier(self):
+        self.begin(self.open_account(), "Award a tier")
+        self.submit(until="2099-01-31")
+        self.assertEqual((self.view()["tier"], self.view()["tier_until"]), ("gold", "2099-01-31"))
+
+    def years_later_revive(self):
+        """Its name makes it the last test, because the clocks stay ahead."""
+        chain = self.chain
+        if not self.is_ahead:
+            self.close_windows(*self.windows)
+            nodes = [chain.hq(), *chain.state["relays"], chain.store("0301")]
+            for node in [chain.store("0101"), chain.store("0201"), *reversed(nodes)]:
+                chain.kill(node)
+            with mock.patch.dict("os.environ", ahead(1098)):
+                for node in nodes:
+                    chain.start(node)
+            self.tokens["approver2"], type(self).is_ahead = self.session_of("approver1"), True
+        self.account = self.dormant.pop()
+        wait_until(lambda: self.balance() == 0, bound=60, what="the expiry")
+        self.begin(f"/cards?account={self.account}", "Revive")
+        self.submit()
+        self.page.see("¥88.00", ".metrics")
+        self.assertEqual(self.balance(), 8800)
+
+    def export_card_log(self):
+        self.begin(f"/cards?account={self.regular}", None, ".log .more button")
+        self.page.see("approver1", ".log table")
+
+    # Offers
+
+    def newest_rules(self):
+        return self.get("rules")["items"][0]["name"]
+
+    def propose_rules(self, who="approver3"):
+        proposal = self.post("rules", who, rules={**FIRST_RULES, "name": f"rules {next(self.numbers)}"})
+        return f"/offers?proposal={proposal['id']}"
+
+    def publish_rules(self):
+        name = f"rules {next(self.numbers)}"
+        file = {**FIRST_RULES, "prices": [{"id": "listed", "tiers": ["gold"], "list": "gold.csv"}]}
+        self.begin("/offers", "New version")
+        self.page.upload(None, self.write("gold.json", json.dumps(file)), self.write("gold.csv", "sku,price\ncake,500"))
+        wait_until(lambda: self.page.texts("[data-rule=listed]"), what="the file's rules")
+        self.type("Name", name)
+        self.page.settle()
+        self.click("Submit…")
+        self.submit()
+        self.approve()
+        self.assertEqual(self.newest_rules(), name)
+
+    def copy_and_discard_rules(self):
+        self.begin(f"/offers?version={self.version}", "Copy and edit")
+        self.type("Name", "copied")
+        self.click("Download file")
+        self.expect_file()
+        self.click("Discard…")
+        self.click("Discard", ".el-message-box button")
+        self.page.see(self.words("New version")[0])
+
+    def decide(self, address, button, state):
+        """Decide the newest proposal."""
+        proposal = self.newest_proposal()["id"]
+        self.begin(address, button, f"[data-proposal='{proposal}'] button, .page-actions button")
+        self.submit()
+        decided = self.get(f"proposals/{proposal}")
+        self.assertEqual((decided["state"], decided["decided_by"].strip("()")), (state, self.user))
+
+    def withdraw_rules(self):
+        self.decide(self.propose_rules(self.user), "Withdraw…", "rejected")
+
+    def reject_rules(self):
+        self.decide(self.propose_rules(), "Reject…", "rejected")
+
+    def approve_rules(self):
+        before = self.newest_rules()
+        self.decide(self.propose_rules(), "Approve and roll out…", "approved")
+        self.assertNotEqual(self.newest_rules(), before)
+
+    def download_rules(self):
+        self.begin(f"/offers?version={self.version}", "Download file")
+        self.expect_file()
+
+    def estimate_rules(self):
+        self.offer(f"/offers?version={self.version}", "Estimate")
+        self.page.see("¥119.00", ".quote")
+        self.page.pick_date(self.words("Business day"), self.day)
+        self.click("Estimate")
+        self.click("By store", ".costs summary")
+
+    # Finance
+
+    def set_vat_rate(self):
+        percent = next(self.numbers) % 90 + 1
+        self.begin("/reports/result?entity=E0101", None, ".vat-rates .row-opener")
+        self.submit(percent=percent)
+        self.assertIn(percent, [rate["vat_percent"] for rate in self.get("vat-rates")["items"]])
+
+    def till_list(self):
+        """A list of the tills that differs from the books, and from all earlier lists."""
+        self.listed = 20000 + 100 * next(self.numbers)
+        return f"verb,order_no,yuan\ntop_up,T,777\nsale,S,{self.listed // 100}\n"
+
+    def make_days_differ(self):
+        file = base64.b64encode(self.till_list().encode()).decode()
+        orders = self.ask("approver3", "POST till-lists", {"file": file})[1]["orders"]
+        for store in ("0101", "0201"):
+            self.assertEqual(self.ask("approver3", f"POST days/{store}/{self.day}/comparison",
+                                      {"orders": orders})[1]["state"], "differs")
+
+    export_open_days = export_day = make_days_differ
+
+    def compare_day(self):
+        label = "Compare with the tills’ order list"
+        self.offer(f"/days?store=0201&day={self.day}", label, "input")
+        self.page.upload(self.words(label), self.write("orders.csv", self.till_list()))
+        self.page.see(f"¥{self.listed // 100:,}.00", ".el-drawer")
+        self.assertIn(self.listed, [order["tills"] for order in self.get(f"days/0201/{self.day}")["orders"]])
+
+    def explain_day(self):
+        self.make_days_differ()
+        self.begin(f"/days?store=0201&day={self.day}", "Explain")
+        self.submit()
+        day = self.get(f"days/0201/{self.day}")
+        self.assertEqual((day["state"], day["explanation"]["by"]), ("explained", self.user))
+
+    def merchants(self, path="merchants"):
+        return {row["merchant"]: row for row in self.get(path)["items"]}
+
+    def write_bill(self):
+        """Sets `merchant`. Returns the file of its bill, with one payment that the books lack."""
+        self.merchant = f"1900{next(self.numbers):06}"
+        self.post("merchants", channel="wechat", merchant=self.merchant, tender="wechat", top_up_numbers="CZ*")
+        line = bill_files.Line("00:00:00", "0101", f"42{self.merchant}", f"CZ{self.merchant}", 20000, 0, 120)
+        return self.write("bill.csv", bill_files.wechat(self.merchant, self.day, [line]))
+
+    def match_bill(self):
+        self.chain.tribctl("channel", "match", "wechat", str(self.write_bill()), token=self.tokens["approver3"],
+                           statuses=(0, 5))
+
+    export_merchants = write_bill
+    export_bills = export_bill_items = match_bill
+
+    def add_merchant(self):
+        merchant = f"1900{next(self.numbers):06}"
+        self.begin("/merchants", "Add merchant")
+        self.submit(merchant=merchant)
+        self.assertIn(merchant, self.merchants())
+
+    def edit_merchant(self):
+        self.write_bill()
+        self.begin("/merchants", None, ".row-opener", self.merchant)
+        self.submit(topUps="TU*")
+        self.assertEqual(self.merchants()[self.merchant]["top_up_numbers"], "TU*")
+
+    def upload_bill(self):
+        path = self.write_bill()
+        self.offer("/bills", "Upload and match")
+        self.page.upload(self.words("Bill file"), path)
+        self.click("Upload and match")
+        self.page.see("¥198.80", ".outcome")
+        self.assertIn(self.merchant, self.merchants("bills"))
+
+    def withdraw_bill(self):
+        self.match_bill()
+        self.begin("/bills", "Withdraw", row=self.merchant)
+        self.submit()
+        self.assertNotIn(self.merchant, self.merchants("bills"))
+
+    def explain_bill_item(self):
+        self.match_bill()
+        self.begin("/bills", None, ".bill-items .row-opener", self.merchant)
+        self.submit()
+        self.assertEqual([item["by"] for item in self.get("bill-items?state=all")["items"]
+                          if item["order_no"] == f"CZ{self.merchant}"], [self.user])
+
+    def change_custody(self, button, field):
+        n = next(self.numbers)
+        self.begin(f"/custody?quarter={self.quarter}&entity=E0101", button)
+        self.submit(**{field: n})
+        self.assertIn(("E0101", 100 * n), [(row["entity"], row[field])
+                                           for row in self.get(f"custody/{self.quarter}/settings")["items"]])
+
+    def set_custody_rules(self):
+        self.change_custody("Set rules", "balance_cap")
+
+    def record_deposit(self):
+        self.change_custody("Record deposit", "deposited")
+
+    def trace_custody(self):
+        self.begin(f"/custody?quarter={self.quarter}&entity=E0201", "List the accounts in the basis")
+        self.page.see("¥658.00", ".custody-accounts")
+
+    def close_month(self):
+        n = self.number("SELECT count(*) FROM trib.proposal WHERE kind = 'period'")
+        month = f"{2010 + n}-01"
+        self.begin(f"/settlements?period={month}", "Close month")
+        self.submit()
+        self.approve()
+        self.assertEqual(self.get(f"periods/{month}")["state"], "closed")
+
+    def download_vouchers(self):
+        self.offer(f"/vouchers?month={self.month}&entity=E0201", "Download vouchers")
+        self.assertIn(",777.00,", self.page.download(self.words("Download vouchers")).decode("gbk"))
+        next(self.page.downloads.iterdir()).unlink()
+
+    def check_books(self, button="Run check"):
+        def last():
+            return (self.get("books/checks")["last"] or {"result": {"entries": 0}})["result"]
+        self.open_account()
+        before = last()["entries"]
+        self.begin("/books-check", button)
+        wait_until(lambda: last()["entries"] > before, what="a new result")
+        self.page.see(self.words("No differences")[0], ".verdict")
+        self.assertEqual(last()["difference"], 0)
+        return last()
+
+    def check_books_in_full(self):
+        result = self.check_books("Full check")
+        self.assertEqual(result["entries_read"], result["entries"])
+
+    def export_differences(self):
+        if self.is_first:
+            self.chain.sql("UPDATE trib.posting SET debit = debit + 1 WHERE debit = 77700")
+            self.ask("approver3", "POST books/check", {"full": True, "wait_s": 0})
+            wait_until(lambda: not self.get("books/checks")["running"], what="the end of the check")
+            self.chain.sql("UPDATE trib.posting SET debit = debit - 1 WHERE debit = 77701")
+
+    # Exceptions and approvals
+
+    def resolve(self, exception, way):
+        self.begin(f"/exceptions?id={exception}", ("Propose: ", way))
+        self.submit()
+        self.assertEqual(self.approve()["closed"], 1)
+        self.assertNotIn(self.get(f"exceptions/{exception}")["state"], ("open", "proposed"))
+
+    def quarantine(self, store="0101"):
+        """Returns the exception of a sale that the database has refused."""
+        self.open_account(store)
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        try:
+            self.sell(store)
+            self.chain.wait_booked()
+            return self.number("SELECT max(id) FROM book.exception WHERE kind = 'quarantined' AND state = 'open'")
+        finally:
+            self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+
+    def recheck_entry(self):
+        self.resolve(self.quarantine(), "Recheck")
+        self.assertEqual(self.balance(), 59900)
+
+    def write_off_entry(self):
+        self.resolve(self.quarantine(), "Write off")
+        self.assertEqual(self.balance(), 59900)
+
+    def void_entry(self):
+        exception = self.quarantine(self.start_store())
+        self.post(f"stores/{self.store}/revoke", yes=True)
+        self.resolve(exception, "Void")
+        self.assertEqual(self.balance(), 60000)
+
+    def refund_claim(self):
+        self.open_account(self.start_store())
+        self.post(f"stores/{self.store}/close", yes=True, home="0101")
+        wait_until(lambda: self.hosts()[0]["held"] == 0, what="the return of the store's value")
+        self.resolve(self.post("refund-claims", txn=self.top_up)["exception"], "Refund")
+        self.assertEqual(self.balance(), 0)
+
+    def close_exception(self):
+        (exception,), = self.chain.sql("INSERT INTO trib.exception (kind, evidence) VALUES ('users_differ', '{}')"
+                                       " RETURNING id")
+        self.resolve(exception, "Close")
+
+    def decide_adjustment(self, who, button, state, balance):
+        self.open_account()
+        self.post(f"accounts/{self.account}/adjust", who, principal=700)
+        self.decide("/approvals", button, state)
+        self.assertEqual(self.balance(), balance)
+
+    def approve_proposal(self):
+        self.decide_adjustment("approver3", "Approve", "approved", 60700)
+
+    def reject_proposal(self):
+        self.decide_adjustment("approver3", "Reject", "rejected", 60000)
+
+    def withdraw_proposal(self):
+        if self.role == "admin":
+            self.post("users", "admin", name=f"user{next(self.numbers)}")
+            self.decide("/users", "Withdraw", "rejected")
+        elif self.role == "rule_author":
+            self.propose_rules(self.user)
+            self.decide("/approvals", "Withdraw", "rejected")
+        else:
+            self.decide_adjustment(self.user, "Withdraw", "rejected", 60000)
+
+    # Stores and regions
+
+    def new_code(self):
+        self.store = f"{next(self.codes):04}"
+        return self.store
+
+    def register_store(self):
+        """Sets `store`, which has no host."""
+        return self.permit(f"stores/{self.new_code()}/enroll", region=1, entity="E0101", name="静安寺店")
+
+    def start_store(self):
+        """Sets and returns `store`, whose host runs until the steps end."""
+        def stop():
+            self.chain.kill(self.chain.store(self.store))
+            self.chain.stores().remove(self.chain.store(self.store))
+        self.chain.permit = self.permit
+        self.chain.add_store(self.new_code(), 1)
+        self.addCleanup(stop)
+        return self.store
+
+    def change_store(self, button, **values):
+        """Returns the store as it is then."""
+        self.begin(f"/store-settings?store={self.store}", button, ".el-drawer button")
+        self.submit(**values)
+        return self.get(f"stores/{self.store}")
+
+    def hosts(self):
+        return self.get(f"stores/{self.store}/lives")["items"]
+
+    def add_store(self):
+        self.begin("/store-settings", "Add store")
+        self.submit(code=self.new_code(), region=1, entity="E0101", name="湖滨店")
+        self.assertIn("trib-store enroll", self.finish("/store-settings"))
+        added = self.get(f"stores/{self.store}")
+        self.assertEqual((added["name"]["zh"], added["entity"]), ("湖滨店", "E0101"))
+
+    def renew_store_code(self):
+        old = self.register_store()["code"]
+        before = self.change_store("New enrolment code")
+        self.assertRegex(self.finish("/store-settings"), f"trib-store enroll .* --code (?!{old})")
+        self.assertEqual(self.get(f"stores/{self.store}"), before)
+
+    def edit_store(self):
+        self.register_store()
+        store = self.change_store("Edit", name="人民广场店", phone="021-6321 0000")
+        self.assertEqual((store["name"]["zh"], store["phone"]), ("人民广场店", "021-6321 0000"))
+
+    def move_store(self):
+        self.start_store()
+        self.assertEqual(self.change_store("Move", region=3)["region"], 3)
+
+    def remove_store(self):
+        self.register_store()
+        self.assertEqual(self.change_store("Remove")["error"]["code"], "not_found")
+
+    def close_store(self):
+        self.assertEqual(self.change_store("Close store", home="0101", code=self.start_store())["state"], "closed")
+
+    def revoke_host(self):
+        self.change_store("Revoke host", code=self.start_store())
+        self.assertEqual(self.hosts()[0]["state"], "revoked")
+
+    def replace_host(self):
+        self.change_store("Replace host", code=self.start_store())
+        self.assertIn("trib-store enroll", self.finish("/store-settings"))
+        self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")
+
+    def accept_host(self):
+        """tribctl proposes this, and the page finishes it."""
+        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box) SELECT store, 1,"
+                       f" sha256(code::bytea), 'copy' FROM trib.store WHERE code = '{self.start_store()}'")
+        self.approve(self.post(f"stores/{self.store}/accept", self.user, box="copy"))
+        self.begin("/store-settings", "Finish")
+        self.submit()
+        self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")
+
+    def revoke_earlier_host(self):
+        old = self.chain.store(self.start_store())
+        self.chain.kill(old)
+        self.chain.new_host(old, self.permit(f"stores/{self.store}/replace", yes=True)["code"])
+        self.change_store("Revoke", code=self.store)
+        self.assertEqual([host["state"] for host in self.hosts()], ["revoked", "active"])
+
+    def release_value(self):
+        self.open_account(self.start_store())
+        self.post(f"stores/{self.store}/revoke", yes=True)
+        self.change_store("Release")
+        self.approve()
+        wait_until(lambda: self.hosts()[0]["held"] == 0, what="the release")
+
+    def regions(self):
+        return {row["name"] if isinstance(row["name"], str) else row["name"]["zh"]: row["region"]
+                for row in self.get("store-names")["regions"]}
+
+    def register_region(self):
+        """Returns the name of a region that has no relay."""
+        name = f"西南{next(self.numbers)}区"
+        self.permit(f"regions/{max(self.regions().values()) + 1}/enroll", name=name)
+        return name
+
+    def add_region(self):
+        name = f"华南{next(self.numbers)}区"
+        self.begin("/store-settings", "Add region")
+        self.submit(name=name)
+        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+        self.assertIn(name, self.regions())
+
+    def rename_region(self):
+        name = self.register_region()
+        self.begin("/store-settings", "Rename", row=name)
+        self.submit(name=f"大{name}")
+        self.assertIn(f"大{name}", self.regions())
+
+    def renew_relay_code(self):
+        self.begin("/store-settings", "New enrolment code", row=self.register_region())
+        self.submit()
+        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+
+    def replace_relay(self):
+        self.begin("/store-settings", "Replace relay")
+        self.submit()
+        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+
+    def set_quota(self):
+        limit = 20000 + next(self.numbers)
+        self.begin("/quotas?store=0201", None, ".quotas tr:first-child .row-opener")
+        self.submit(amount=limit)
+        self.approve()
+        quota = self.get("quotas?store=0201")["items"][0]
+        self.assertEqual(quota["limit"], limit * (100 if quota["unit"] == "fen" else 1))
+
+    # Users
+
+    def invite(self, role="support"):
+        """Sets `name`. Returns the new user's invitation."""
+        self.name = f"user{next(self.numbers)}x"
+        more = {"regions": [2]} if role == "regional_manager" else {}
+        return self.permit("users", "admin", name=self.name, role=role, **more)["invitation"]
+
+    def accept(self, invitation):
+        """Returns the user whom the invitation admits, if any."""
+        body = {"invitation": invitation, "password": self.password}
+        return http(f"{self.chain.hq()['url']}/v1/invitation", "POST", None, body)[2]
+
+    def change_user(self, button, **values):
+        self.begin("/users", button, row=self.name)
+        self.submit(**values)
+
+    def add_user(self):
+        name = f"王芳{next(self.numbers)}"
+        self.begin("/users", "Add user")
+        self.fill(name=name, role="regional_manager")
+        self.click(None, ".form-choices label:nth-of-type(2)")
+        self.submit()
+        user = self.accept(self.finish("/users"))
+        self.assertEqual((user["name"], user["regions"]), (name, [2]))
+
+    def change_role(self):
+        invitation = self.invite()
+        self.change_user("Change role", role="auditor")
+        self.finish("/users")
+        self.assertEqual(self.accept(invitation)["role"], "auditor")
+
+    def reset_user(self):
+        old = self.invite()
+        self.change_user("Reset sign-in")
+        self.assertEqual([self.accept(one).get("name") for one in (self.finish("/users"), old)], [self.name, None])
+
+    def disable_user(self):
+        invitation = self.invite()
+        self.change_user("Disable")
+        self.assertIn("error", self.accept(invitation))
+
+    def enable_user(self):
+        self.invite()
+        self.post(f"users/{self.name}/disable", "admin")
+        self.change_user("Enable")
+        self.assertEqual(self.accept(self.finish("/users"))["name"], self.name)
+
+    def set_own_credentials(self):
+        """As a new user of the role. An approver must set up TOTP before anything else."""
+        page, url, codes = self.page, self.chain.hq()["url"], []
+
+        def choose(password):
+            self.type("New password", password)
+            self.type("Confirm new password", password + Keys.ENTER)
+
+        def confirm(button):
+            self.click(button)
+            self.type("Current password", self.password + ("" if codes else Keys.ENTER))
+            if codes:
+                self.type("Verification or recovery code", codes.pop() + Keys.ENTER)
+
+        def secret():
+            return wait_until(lambda: page.text(".secret"), what="a secret")
+
+        self.offer("/security", "Change password")
+        invitation = self.invite(self.role)
+        self.addCleanup(self.close_windows, "guest")
+        self.enter("guest")
+        self.click("I have an invitation")
+        self.type("Invitation code", invitation)
+        choose(self.password)
+        if self.role != "operations":
+            page.settle()
+            self.click("Sign-in and security")
+            confirm("Set up")
+        self.type("Code from your authenticator app", totp_code(secret().replace(" ", "")) + Keys.ENTER)
+        self.click("Save as a file")
+        codes += self.expect_file()[1].split()
+        self.expect_sound_page()
+        self.click("I have saved them")
+        self.click("Sign-in and security")
+        confirm("Create new token")
+        self.assertEqual(http(f"{url}/v1/session", "GET", secret())[2]["name"], self.name)
+        confirm("Change password")
+        choose(f"another {self.password}")
+        page.see(self.words("Your password has been changed.")[0])
+        self.assertEqual(http(f"{url}/v1/session", "POST", None, {
+            "user": self.name, "password": f"another {self.password}", "code": codes.pop()})[0], 201)
+
+    def sign_out_and_in(self):
+        if len(self.page.recovery_codes["approver1"]) < 6:
+            self.renew_totp()
+        self.enter(self.role)
+        self.page.js("sessionStorage.sent = ''")
+        self.is_offered = True
+        url = (self.chain.relay(2) if self.role == "at_relay" else self.chain.hq())["url"]
+        for button in ("Sign out", "Sign out everywhere"):
+            headers = {"Trib-Console": "click", "Cookie": "{name}={value}".format(**self.page.driver.get_cookies()[0])}
+            self.assertEqual(http(f"{url}/v1/session", headers=headers)[0], 200)
+            self.click(button)
+            wait_until(lambda: self.page.texts(".sign-in"), what="the form")
+            self.assertEqual(http(f"{url}/v1/session", headers=headers)[0], 401)
+            self.sign_in(self.user)
