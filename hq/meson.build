@@ -169,6 +169,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/down/endpoints.c',
   'io/down/expiry.c',
   'io/down/facts.c',
+  'io/down/membership_rows.c',
   'io/down/own_entries.c',
   'io/down/revive.c',
   'io/down/rule_names.c',

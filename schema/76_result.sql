@@ -2,10 +2,11 @@
 -- VAT, which no entry posts. docs/guides/reports.md says what is taxable.
 --
 --   trib.posting ────────┬──> trib.entity_postings() ──┬──> trib.vouchers()
---   trib.gift_charges() ─┘       trib.vat_rates_in() ──┴──> trib.results() <── trib.bill_sum
+--   trib.gift_charges() ─┘       trib.vat_rates_in() ──┴──> trib.month_results() <── trib.bill_sum
 --
 -- Invariants
 --   B142 In each ledger account, an entity's vouchers for a month add up to its result, also if they are daily.
+--        The vouchers' `revenue` is the result's revenue less its deferred revenue.
 
 -- Returns the postings of money from `first` to the day before `before`, each with the party that it belongs to and
 -- that party's entity. As in trib.debts(), HQ bears the chain's loss, and a charge for a bonus goes to the parties that
@@ -46,6 +47,27 @@ $$;
 CREATE OR REPLACE FUNCTION trib.vat_in(amount numeric, percent numeric) RETURNS bigint LANGUAGE sql IMMUTABLE
 	RETURN coalesce(round(amount * percent / (100 + percent)), 0)::bigint;
 
+-- Returns by how much the unearned part of each store's memberships has grown, in each month from `first` to the day
+-- before `before`. Both must begin a month. Months that have not begun are left out. VAT is due with the sale, so the
+-- amounts are without it, by the rate of the sale's month.
+CREATE OR REPLACE FUNCTION trib.deferrals(first date, before date)
+RETURNS TABLE (month date, store text, entity text, amount bigint)
+LANGUAGE sql STABLE AS $$
+	WITH unearned AS (
+		SELECT month, code, entity, trib.month_of(posting_day) AS sold_in, sum(unearned) AS fen
+		FROM trib.membership_month
+		WHERE posting_day < $2 AND last_day >= $1 AND month < $2 AND trib.month_after(month) >= $1
+		GROUP BY 1, 2, 3, 4
+	)
+	SELECT d.month, u.code, u.entity, sum(d.sign * (u.fen - trib.vat_in(u.fen, r.percent)))::bigint
+	FROM unearned u
+	LEFT JOIN LATERAL trib.vat_rates_in(u.sold_in) r ON r.entity = u.entity,
+		LATERAL (VALUES (u.month, 1), (trib.month_after(u.month), -1)) d(month, sign)
+	WHERE u.fen > 0 AND d.month >= $1 AND d.month < $2
+		AND d.month <= greatest(trib.this_month(), (SELECT max(posting_day) FROM trib.membership))
+	GROUP BY 1, 2, 3
+$$;
+
 -- Returns the lines of a legal entity's vouchers for a month, or for each of its days. There is one voucher for each
 -- of the entity's stores, and one for each other entity in whose stores something of this entity happened.
 --
@@ -54,7 +76,9 @@ CREATE OR REPLACE FUNCTION trib.vat_in(amount numeric, percent numeric) RETURNS 
 -- result of trib.debts().
 --
 -- A posting's VAT moves from its account to `output_vat`. It is the VAT of the month's running total less that of the
--- total before it, with all revenue first. So the month is rounded as a whole, as in trib.results() (B142).
+-- total before it, with all revenue first. So the month is rounded as a whole, as in trib.month_results() (B142).
+--
+-- On the month's last day, what trib.deferrals() returns moves from `revenue` to `deferred_revenue`, or back.
 CREATE OR REPLACE FUNCTION trib.vouchers(month date, entity text, is_daily boolean)
 RETURNS TABLE (
 	voucher bigint, voucher_line bigint, posting_day date, origin text, book_account text, party text, tender text,
@@ -74,11 +98,11 @@ LANGUAGE sql STABLE SET jit = off AS $$
 			ROWS UNBOUNDED PRECEDING
 		)
 	),
-	summed AS (
+	lines AS (
 		SELECT CASE WHEN $3 THEN p.day ELSE trib.month_after($1) - 1 END AS day,
 			p.store_entity <> $2 AS is_foreign,
 			CASE p.store_entity WHEN $2 THEN p.store ELSE p.store_entity END AS origin,
-			l.account, l.party, l.tender, sum(l.debit) AS debit, sum(l.credit) AS credit
+			l.account, l.party, l.tender, l.debit, l.credit
 		FROM posted p,
 			LATERAL (
 				SELECT trib.ledger_account_name(p.account), p.party,
@@ -95,6 +119,16 @@ LANGUAGE sql STABLE SET jit = off AS $$
 				SELECT 'settlement', p.store_entity, NULL, p.credit, p.debit
 				WHERE p.store_entity <> $2
 			) l(account, party, tender, debit, credit)
+		UNION ALL
+		SELECT trib.month_after($1) - 1, false, d.store, l.account, d.store, NULL, greatest(l.fen, 0),
+			greatest(-l.fen, 0)
+		FROM trib.deferrals($1, trib.month_after($1)) d,
+			LATERAL (VALUES ('revenue', d.amount), ('deferred_revenue', -d.amount)) l(account, fen)
+		WHERE d.entity = $2
+	),
+	summed AS (
+		SELECT day, is_foreign, origin, account, party, tender, sum(debit) AS debit, sum(credit) AS credit
+		FROM lines
 		GROUP BY 1, 2, 3, 4, 5, 6
 	)
 	SELECT dense_rank() OVER (ORDER BY day, is_foreign, origin COLLATE "C"),
@@ -112,10 +146,11 @@ $$;
 
 -- Returns the result of each legal entity and month that has any, from `first` to the day before `before`. Both must
 -- begin a month. The function is SECURITY DEFINER because report logins call it through book.result.
-CREATE OR REPLACE FUNCTION trib.results(first date, before date)
+CREATE OR REPLACE FUNCTION trib.month_results(first date, before date)
 RETURNS TABLE (
 	month date, entity text, state text, revenue bigint, promotion_cost bigint, breakage bigint, losses bigint,
-	channel_fees bigint, net bigint, taxable bigint, vat_percent numeric, output_vat bigint, other_fees bigint
+	channel_fees bigint, net bigint, taxable bigint, vat_percent numeric, output_vat bigint, other_fees bigint,
+	deferred_revenue bigint
 )
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error SET jit = off AS $$
 	WITH daily(day, entity, account, amount, taxable) AS (
@@ -125,13 +160,16 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 		WHERE account IN (7, 8, 10, 11, 13)
 		GROUP BY 1, 2, 3
 	),
-	parts(day, entity, revenue, promotion_cost, breakage, losses, taxable, channel_fees, other_fees) AS (
+	parts(day, entity, revenue, promotion_cost, breakage, losses, taxable, channel_fees, other_fees, deferred) AS (
 		SELECT day, entity, amount * (account = 7)::integer, -amount * (account = 8)::integer,
-			amount * (account = 10)::integer, -amount * (account IN (11, 13))::integer, taxable, 0, 0
+			amount * (account = 10)::integer, -amount * (account IN (11, 13))::integer, taxable, 0, 0, 0
 		FROM daily
 		UNION ALL
+		SELECT month, entity, 0, 0, 0, 0, 0, 0, 0, amount
+		FROM trib.deferrals($1, $2)
+		UNION ALL
 		SELECT b.day, coalesce(s.entity, m.entity, 'HQ'), 0, 0, 0, 0, 0,
-			t.fee * is_booked::integer, t.fee * (NOT is_booked)::integer
+			t.fee * is_booked::integer, t.fee * (NOT is_booked)::integer, 0
 		FROM trib.bill b
 		JOIN trib.merchant m ON m.id = b.merchant
 		JOIN trib.bill_sum t ON t.bill = b.id
@@ -143,14 +181,15 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 		SELECT trib.month_of(day) AS month, entity, sum(revenue)::bigint AS revenue,
 			sum(promotion_cost)::bigint AS promotion_cost, sum(breakage)::bigint AS breakage,
 			sum(losses)::bigint AS losses, sum(taxable)::bigint AS taxable,
-			sum(channel_fees)::bigint AS channel_fees, sum(other_fees)::bigint AS other_fees
+			sum(channel_fees)::bigint AS channel_fees, sum(other_fees)::bigint AS other_fees,
+			sum(deferred)::bigint AS deferred
 		FROM parts
 		GROUP BY 1, 2
 	)
 	SELECT month, m.entity, trib.period_state(month),
 		revenue - v.of_revenue, promotion_cost - (v.of_revenue - v.due), breakage, losses, channel_fees,
-		revenue - promotion_cost - v.due + breakage - losses - channel_fees,
-		taxable, coalesce(r.percent, 0), v.due, other_fees
+		revenue - deferred - promotion_cost - v.due + breakage - losses - channel_fees,
+		taxable, coalesce(r.percent, 0), v.due, other_fees, deferred
 	FROM monthly m
 	LEFT JOIN LATERAL trib.vat_rates_in(month) r ON r.entity = m.entity,
 		LATERAL (SELECT trib.vat_in(revenue, r.percent), trib.vat_in(taxable, r.percent)) v(of_revenue, due)
@@ -159,10 +198,13 @@ $$;
 -- The result of each legal entity and month. A regional login sees none.
 CREATE OR REPLACE VIEW book.result AS
 	SELECT to_char(month, 'YYYY-MM') AS period, state = 'closed' AS is_closed, entity, revenue, promotion_cost,
-		breakage, losses, channel_fees, net, taxable, vat_percent, output_vat, other_fees
-	FROM trib.results('-infinity', 'infinity')
+		breakage, losses, channel_fees, net, taxable, vat_percent, output_vat, other_fees, deferred_revenue
+	FROM trib.month_results('-infinity', 'infinity')
 	WHERE trib.sees_store(0);
 SELECT trib.publish_view('result', 'tributary_report');
+
+-- The view depended on this function until now, so no migration could drop it.
+DROP FUNCTION IF EXISTS trib.results(date, date);
 
 -- Returns all VAT rates that were set, as a JSON array. An entity that has none is listed once, without a month.
 CREATE OR REPLACE FUNCTION trib.vat_rate_list() RETURNS jsonb LANGUAGE sql STABLE AS $$
@@ -186,7 +228,7 @@ LANGUAGE sql STABLE AS $$
 	),
 	results AS MATERIALIZED (
 		SELECT r.*
-		FROM previous p, trib.results(p.month, trib.month_after($2)) r
+		FROM previous p, trib.month_results(p.month, trib.month_after($2)) r
 		WHERE r.entity = $3 OR $3 IS NULL
 	),
 	totals AS (
@@ -195,7 +237,8 @@ LANGUAGE sql STABLE AS $$
 			'breakage', coalesce(sum(breakage), 0), 'losses', coalesce(sum(losses), 0),
 			'channel_fees', coalesce(sum(channel_fees), 0), 'net', coalesce(sum(net), 0),
 			'taxable', coalesce(sum(taxable), 0), 'output_vat', coalesce(sum(output_vat), 0),
-			'other_fees', coalesce(sum(other_fees), 0)
+			'other_fees', coalesce(sum(other_fees), 0),
+			'deferred_revenue', coalesce(sum(deferred_revenue), 0)
 		) AS figures
 		FROM (VALUES ('total', false), ('previous', true)) t(name, is_previous)
 		LEFT JOIN results r ON (r.month < $1) = is_previous

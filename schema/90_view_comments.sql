@@ -296,13 +296,35 @@ COMMENT ON COLUMN book.result.losses IS 'Write-offs and adjustments, in fen. 核
 COMMENT ON COLUMN book.result.channel_fees IS
 	'The channels'' fees for booked payments, in fen. 已入账收付款的渠道手续费（分）。';
 COMMENT ON COLUMN book.result.net IS
-	'Revenue and breakage, less promotion cost, losses and channel fees, in fen. '
-	'净额（分）：收入加沉淀资金，减促销费用、损失和渠道手续费。';
+	'Revenue and breakage, less deferred revenue, promotion cost, losses and channel fees, in fen. '
+	'净额（分）：收入加沉淀资金，减递延收入、促销费用、损失和渠道手续费。';
 COMMENT ON COLUMN book.result.taxable IS 'The taxable sales, with their VAT, in fen. 含税销售额（分）。';
 COMMENT ON COLUMN book.result.vat_percent IS 'The rate of VAT in percent, or 0. 增值税税率（%），0 为不计税。';
 COMMENT ON COLUMN book.result.output_vat IS 'The output VAT, in fen. 销项税额（分）。';
 COMMENT ON COLUMN book.result.other_fees IS
 	'The bills'' other fees, in fen, which are not in the net. 账单中的其他手续费（分），不计入净额。';
+COMMENT ON COLUMN book.result.deferred_revenue IS
+	'How much the unearned part of memberships has grown, without VAT, in fen. 付费会员递延收入的增加额（分），不含税。';
+
+COMMENT ON VIEW book.membership IS
+	'Each paid membership at the end of each of its months. Filter by period before you add up. '
+	'各笔付费会员在其存续期内每个月末的状态。求和前请先按 period 筛选。';
+COMMENT ON COLUMN book.membership.period IS 'The month, as YYYY-MM. 月份（YYYY-MM）。';
+COMMENT ON COLUMN book.membership.entity IS 'The legal entity that sold it. 售出门店的法人主体。';
+COMMENT ON COLUMN book.membership.store IS 'The store that sold it. 售出门店。';
+COMMENT ON COLUMN book.membership.txn IS 'The sale. 该笔销售的交易号。';
+COMMENT ON COLUMN book.membership.account IS 'The account that bought it. 购买时的账户。';
+COMMENT ON COLUMN book.membership.business_day IS 'The business day of the sale. 售出的营业日。';
+COMMENT ON COLUMN book.membership.membership IS 'The id of its plan. 会员方案的编号。';
+COMMENT ON COLUMN book.membership.tier IS 'The tier that it gives. 所购等级。';
+COMMENT ON COLUMN book.membership.first_day IS 'The first day, as the sale records it. 销售时记录的起始日。';
+COMMENT ON COLUMN book.membership.last_day IS 'The last day, as the sale records it. 销售时记录的到期日。';
+COMMENT ON COLUMN book.membership.paid IS 'Its price, in fen. 售价（分）。';
+COMMENT ON COLUMN book.membership.refunded IS 'What was refunded until the month''s end, in fen. 截至月末的退款（分）。';
+COMMENT ON COLUMN book.membership.ended_on IS
+	'The business day of the refund that has ended it, or null. 因退款而终止的营业日，未终止时为空。';
+COMMENT ON COLUMN book.membership.unearned IS
+	'The price of the days after the month, with VAT, in fen; 0 after a refund. 月末尚未履约的含税金额（分），退款后为 0。';
 
 COMMENT ON VIEW book.settlement IS
 	'What one store owes another for a month, before netting. 门店之间每月的应付金额（未轧差）。';

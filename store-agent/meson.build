@@ -31,7 +31,7 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
 foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
-    'schema_8', 'schema_9', 'schema_10', 'schema_11']
+    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
     command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
@@ -69,6 +69,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/cancel.c',
     'io/api/handlers/card_changes.c',
     'io/api/handlers/cards.c',
+    'io/api/handlers/catalog.c',
     'io/api/handlers/close.c',
     'io/api/handlers/health.c',
     'io/api/handlers/journal.c',
@@ -101,6 +102,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/journal/journal_holdings.c',
     'io/journal/journal_lots.c',
     'io/journal/journal_member.c',
+    'io/journal/journal_memberships.c',
     'io/journal/journal_next.c',
     'io/journal/journal_pin.c',
     'io/journal/journal_read.c',

@@ -57,6 +57,7 @@ common_io_sources = files(
   'link/link_zap.c',
   'local_time.c',
   'log.c',
+  'membership_json.c',
   'member/member_phone.c',
   'member/member_post.c',
   'member/member_record.c',

@@ -26,6 +26,9 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
 	answer_retitle_all(ctl, json_object_get(one, "cards"), "card_id", NULL);
 	answer_retitle_all(ctl, json_object_get(one, "changes"), "by", "operator");
+	answer_retitle_all(ctl, json_object_get(one, "memberships"), "last_day",
+			   "membership.last_day");
+	answer_retitle_all(ctl, json_object_get(one, "memberships"), "refund", "membership.refund");
 	return answer_finish(ctl, EXIT_OK, one);
 }
 

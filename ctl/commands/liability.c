@@ -110,6 +110,18 @@ static int liability_months(struct ctl *ctl, const struct args *args)
 	return r;
 }
 
+static int liability_memberships(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = ask_of_month(ctl, "/v1/liability/memberships", args->positions[0], &answer);
+
+	ctl->totals = "membership_count unearned";
+	if (r == EXIT_OK)
+		r = answer_print_entities(ctl, answer);
+	json_decref(answer);
+	return r;
+}
+
 const struct command liability_commands[] = {
 	{ .verb = { "show", liability_show },
 	  .options = { { "by", "WHAT", false,
@@ -124,5 +136,9 @@ const struct command liability_commands[] = {
 	  .positions = { { "MONTH", false } },
 	  .en = "List what each legal entity owed at the end of each month, with its breakage",
 	  .zh = "按法人主体列出各月末的储值余额和过期沉淀资金" },
+	{ .verb = { "memberships", liability_memberships },
+	  .positions = { { "MONTH", false } },
+	  .en = "List what each legal entity has not yet earned of memberships at a month's end",
+	  .zh = "按法人主体列出某月末付费会员尚未履约的金额" },
 	{ 0 },
 };

@@ -259,7 +259,8 @@ static int report_result(struct ctl *ctl, const struct args *args)
 		.totals =
 			"groups:result.revenue groups:result.promotion_cost groups:result.breakage "
 			"groups:result.losses groups:result.channel_fees groups:result.net "
-			"groups:result.taxable groups:result.output_vat groups:result.other_fees"
+			"groups:result.taxable groups:result.output_vat groups:result.other_fees "
+			"groups:result.deferred_revenue"
 	};
 
 	return show(ctl, args, &r);

@@ -113,6 +113,7 @@ static const struct {
 	{ "book_account", "tender_clearing", "收款" },
 	{ "book_account", "principal", "预收本金" },
 	{ "book_account", "revenue", "收入" },
+	{ "book_account", "deferred_revenue", "递延收入" },
 	{ "book_account", "output_vat", "销项税额" },
 	{ "book_account", "promotion_cost", "促销费用" },
 	{ "book_account", "breakage", "沉淀资金" },

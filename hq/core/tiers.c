@@ -1,5 +1,6 @@
 #include "hq/core/tiers.h"
 
+#include "common/core/ledger/membership.h"
 #include "common/core/ledger/tier_status.h"
 
 /* What counts for a bound, up to a day that only moves ahead. */
@@ -22,6 +23,8 @@ struct walk {
 
 static const struct tier_money *money_of(const struct window *w, const struct tier_day *d)
 {
+	if (w->bound->is_purchase_days)
+		return &d->purchases;
 	return w->bound->is_top_up ? &d->topped_up : &d->spent;
 }
 
@@ -116,4 +119,36 @@ struct tier_decision tiers_choose(const Trib__V1__RuleSet *r, struct tier_decisi
 
 	x.from = y.from = later(x.from, y.from);
 	return (x_rank != y_rank ? x_rank > y_rank : x.until > y.until) ? x : y;
+}
+
+struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_decision d,
+				    const Trib__V1__MembershipFacts *paid, int32_t today)
+{
+	int32_t to = TIER_FOR_EVER;
+
+	for (size_t i = 0; i < paid->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = paid->sold[i];
+		size_t rank = tier_rank(r, m->membership->tier);
+		int32_t begins = m->begins;
+
+		if (rank == 0 || !membership_has_days(m))
+			continue;
+		/* The store that gave the tier may be in tomorrow already, by its time zone. */
+		if (m->membership->gives_tier && begins == today + 1 &&
+		    begins == m->membership->first_day)
+			begins = today;
+		if (begins > today) {
+			to = begins - 1 < to ? begins - 1 : to;
+		} else if (m->ends < today) {
+			d.from = later(d.from, m->ends + 1);
+		} else {
+			const char *tier = r->tiers[rank - 1]->name;
+			int32_t until = memberships_paid_until(paid, tier, later(today, m->begins));
+
+			d = tiers_choose(r, d,
+					 (struct tier_decision){ tier, until, begins, m->ends });
+		}
+	}
+	d.to = to < d.to ? to : d.to;
+	return d;
 }

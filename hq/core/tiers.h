@@ -37,6 +37,7 @@ struct tier_money { /* in fen, from 0 to AMOUNT_MAX; refunds count on their rece
 struct tier_day {
 	int32_t day; /* days since 1970-01-01, as all days here */
 	struct tier_money spent, topped_up;
+	struct tier_money purchases; /* 1 if the day has a sale that is not fully refunded; else 0 */
 };
 
 struct tier_history {
@@ -60,5 +61,9 @@ struct tier_decision tiers_decide(const Trib__V1__RuleSet *r, const struct tier_
  * else with the later end. Merged accounts can have several awards. */
 struct tier_decision tiers_choose(const Trib__V1__RuleSet *r, struct tier_decision x,
 				  struct tier_decision y);
+
+/* Add an account's queued memberships to a decision for `today`. The highest tier holds (EN4). */
+struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_decision d,
+				    const Trib__V1__MembershipFacts *paid, int32_t today);
 
 #endif

@@ -463,6 +463,8 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	t.budgets = &l->budgets;
 	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
 		return;
+	if (agent_want_memberships(a, c, l, out))
+		return;
 	if (l->has_account)
 		code = sale_quote(&t, l->account, &c->sale, &a->arena, &body, &facts);
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))

@@ -95,6 +95,11 @@ bool agent_want_history(struct agent *a, const struct agent_command *c,
 bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,
 		     bool is_card_ask, struct agent_effects *out);
 
+/* The same for the facts of a sale's account, if it sells a membership: that begins after those which
+ * other stores have sold. */
+bool agent_want_memberships(struct agent *a, const struct agent_command *c,
+			    const struct agent_loaded *l, struct agent_effects *out);
+
 /* The same for what HQ knows of the account's lots. */
 bool agent_want_lots(struct agent *a, const struct agent_command *c, const uint8_t *account,
 		     struct agent_effects *out);

@@ -13,9 +13,12 @@ static enum code top_up(const struct agent_case *x)
 
 static enum code sale(const struct agent_case *x)
 {
-	enum code code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 	struct till_facts unseen = { 0 };
+	enum code code;
 
+	if (agent_want_memberships(x->a, x->c, x->l, x->out))
+		return CODE_ORDER_IN_PROGRESS;
+	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 	if (code == CODE_OK)
 		return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, x->facts);
 	if (code ==

@@ -220,6 +220,13 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
 }
 
+bool agent_want_memberships(struct agent *a, const struct agent_command *c,
+			    const struct agent_loaded *l, struct agent_effects *out)
+{
+	return c->sale.membership != NULL && l->has_account &&
+	       agent_want_once(a, c, l->account->id, false, out);
+}
+
 /* HQ reports all lots of the account if a want names any lot. */
 bool agent_want_lots(struct agent *a, const struct agent_command *c, const uint8_t *account,
 		     struct agent_effects *out)

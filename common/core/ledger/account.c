@@ -113,8 +113,7 @@ const struct slice *account_find(const struct account *a, int32_t unit, int64_t 
 	return i < a->n_slices ? &a->slices[i] : NULL;
 }
 
-/* Days since 1970-01-01 of the first of a month, Gregorian, years 1970 to 9999. */
-static int32_t month_start(int64_t year, int64_t month)
+int32_t month_start(int64_t year, int64_t month)
 {
 	/* March is counted as the year's first month, so that the leap day ends a year. */
 	int64_t y = month > 2 ? year : year - 1;

@@ -38,6 +38,8 @@
 /* The most that one slice or points_owed may hold, so that the sum of all slices fits int64. */
 #define HELD_MAX (INT64_C(1) << 51)
 
+struct Trib__V1__MembershipFacts;
+
 struct slice {
 	int64_t lot;
 	int32_t unit; /* Trib__V1__Unit */
@@ -95,6 +97,8 @@ struct account {
 	uint64_t facts_down_seq; /* where the down log ended at that time */
 	struct balance elsewhere; /* what other nodes held then, and what went to HQ since */
 	struct account_cards cards;
+	/* Borrowed, and loaded only for the sale of a membership: see membership.h. NULL: none. */
+	const struct Trib__V1__MembershipFacts *memberships;
 	uint32_t n_slices;
 	struct slice slices[ACCOUNT_MAX_SLICES];
 };
@@ -108,6 +112,9 @@ static inline bool account_is_leaving(const struct account *a)
 {
 	return a->cards.is_merged || a->cards.is_sent_back;
 }
+
+/* Days since 1970-01-01 of the first of a month (1 to 12), Gregorian, years 1969 to 9999. */
+int32_t month_start(int64_t year, int64_t month);
 
 /* True if the member's birthday is known, and is `today` (days since 1970-01-01). A birthday on 29
  * February counts on the 28th in years without a leap day. */

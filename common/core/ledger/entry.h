@@ -54,6 +54,12 @@ int entry_order_verb(const Trib__V1__Entry *e);
  * undone. 0 if it moves no money. */
 int64_t entry_amount(const Trib__V1__Entry *e);
 
+/* The membership that the entry sells; NULL if it sells none. */
+static inline const Trib__V1__Membership *entry_membership(const Trib__V1__Entry *e)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ? e->sale->membership : NULL;
+}
+
 /* The refund of a sale that the entry is, or undoes; NULL if it is neither. */
 const Trib__V1__Refund *entry_refund(const Trib__V1__Entry *e);
 

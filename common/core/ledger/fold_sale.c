@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/bearers.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
 
@@ -198,6 +199,8 @@ static int fold(struct folding *f)
 	int64_t stored = 0;
 	int r = check_amounts(f, b);
 
+	if (r == 0 && b->membership != NULL && membership_fault(f->e) != NULL)
+		return fold_refuse(f, membership_fault(f->e));
 	if (r == 0)
 		r = check_points(f, b);
 	if (r == 0)

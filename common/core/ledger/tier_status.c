@@ -40,6 +40,10 @@ const char *entry_tier(const Trib__V1__Entry *e)
 
 const char *entry_tier_given(const Trib__V1__Entry *e)
 {
+	const Trib__V1__Membership *m = entry_membership(e);
+
+	if (m != NULL && m->gives_tier)
+		return m->tier;
 	if (e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP)
 		return NULL;
 	for (size_t i = 0; i < e->top_up->n_gives; i++) {
@@ -70,13 +74,12 @@ bool tier_status_fold(struct account *a, const Trib__V1__Entry *e)
 
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		return set_purchases(a, false, true);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		return set_purchases(a, true, false);
-	if (given == NULL)
-		return false;
-	set_tier(a, given);
-	a->tier_seq = e->seq;
-	return true;
+	if (given != NULL) {
+		set_tier(a, given);
+		a->tier_seq = e->seq;
+	}
+	return (e->body_case == TRIB__V1__ENTRY__BODY_SALE && set_purchases(a, true, false)) ||
+	       given != NULL;
 }
 
 static bool learn_tier(struct account *a, const Trib__V1__AccountFacts *f)

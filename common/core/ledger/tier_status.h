@@ -1,7 +1,8 @@
 /* Tracks an account's tier status at a store: its tier, and whether it has made a purchase yet.
  *
  * HQ decides tiers and sends them in AccountFacts. A store can also give a tier by itself, for a
- * single top-up that is large enough.
+ * single top-up that is large enough, or for a membership that begins today. The invariants call
+ * both a top-up.
  *
  * Invariants
  *   ST1  A store never ends a tier by itself, so no member loses a tier while the store is offline.
@@ -27,7 +28,7 @@ size_t tier_rank(const Trib__V1__RuleSet *r, const char *name);
  * account's tier `has` is higher. Borrowed from r, which may be NULL. */
 const char *tier_of_top_up(const Trib__V1__RuleSet *r, const char *has, int64_t paid);
 
-/* The tier at which a sale or top-up was priced, and the one that a top-up gives; NULL: none. */
+/* The tier at which a sale or top-up was priced, and the one that it gives; NULL: none. */
 const char *entry_tier(const Trib__V1__Entry *e);
 const char *entry_tier_given(const Trib__V1__Entry *e);
 

@@ -5,6 +5,7 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/lots.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/till/refund_lines.h"
 #include "common/core/till/refund_to_card.h"
 
@@ -126,6 +127,7 @@ static Trib__V1__Refund *make_body(const struct till_context *t, const struct re
 	body->of_seq = of->entry->seq;
 	body->has_of_node = of->entry->node != t->node;
 	body->of_node = body->has_of_node ? of->entry->node : 0;
+	body->has_ends_membership = body->ends_membership = of->entry->sale->membership != NULL;
 	if (cmd->is_by_merchant) {
 		body->has_cause = 1;
 		body->cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
@@ -158,6 +160,27 @@ static struct till_need need_of(const struct till_context *t, const struct recei
 	return need;
 }
 
+/* Decide what comes back. Without an amount, that is the days left of a membership (EN5). */
+static enum code take_back(const struct till_context *t, const struct receipt *of,
+			   struct refund_command cmd, struct arena *a, Trib__V1__Refund *body,
+			   struct till_facts *facts)
+{
+	const Trib__V1__Sale *sale = of->entry->sale;
+
+	if (sale->membership != NULL && !cmd.has_amount && cmd.n_lines == 0 && !cmd.is_cancel &&
+	    facts->rest > 0) {
+		cmd.has_amount = true;
+		cmd.amount = membership_refund(sale->membership, sale->payable, of->refunded,
+					       t->business_day);
+		if (cmd.amount == 0) {
+			facts->membership = MEMBERSHIP_NO_DAY_LEFT;
+			facts->detail = "to pay back days that have begun, name an amount";
+			return CODE_REFUND_EXCEEDS_SALE;
+		}
+	}
+	return refund_lines(of, &cmd, a, body, facts);
+}
+
 enum code refund_decide(const struct till_context *t, const struct account *acc,
 			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -181,7 +204,7 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	e.refund = make_body(t, of, cmd, a);
 	if (e.refund == NULL)
 		return CODE_INTERNAL;
-	c = refund_lines(of, cmd, a, e.refund, &facts);
+	c = take_back(t, of, *cmd, a, e.refund, &facts);
 	points = e.refund->points_returned - e.refund->points_clawed_back;
 	facts.points_wanted = points < 0 ? -points : 0;
 	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE && !cmd->is_cancel;

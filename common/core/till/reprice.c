@@ -5,6 +5,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/bonuses.h"
+#include "common/core/till/membership_plan.h"
 #include "common/core/till/sale_price.h"
 
 #define SIDE_BYTES (REPRICE_WHY_BYTES / 2 - 1) /* of the text about one computation */
@@ -200,6 +201,39 @@ static bool sale_agrees(const struct till_context *t, const Trib__V1__Entry *e, 
 	return false;
 }
 
+static void put_membership(struct text *t, const Trib__V1__Membership *m, int64_t price)
+{
+	put_name(t, " the membership ", m->plan);
+	put_number(t, " costs ", price);
+	put_name(t, " and gives ", m->tier);
+	put_number(t, " for ", m->last_day - m->first_day + 1);
+	put(t, m->gives_tier ? " days, from now on" : " days");
+}
+
+/* The first day is an input, because it depends on what the store knew. */
+static bool membership_agrees(const struct till_context *t, const Trib__V1__Entry *e, char *why)
+{
+	const Trib__V1__Membership *m = e->sale->membership;
+	const Trib__V1__MembershipPlan *plan = membership_plan_find(t, m->plan);
+	Trib__V1__Membership ours = *m;
+	struct text text;
+
+	if (plan != NULL) {
+		ours = membership_of_plan(t, plan, e->sale->tier, m->first_day);
+		if (e->sale->list_amount == plan->price && strcmp(m->tier, ours.tier) == 0 &&
+		    m->last_day == ours.last_day && m->gives_tier == ours.gives_tier)
+			return true;
+	}
+	text = side_of_store(why);
+	put_membership(&text, m, e->sale->list_amount);
+	side_of_rules(&text, e);
+	if (plan != NULL)
+		put_membership(&text, &ours, plan->price);
+	else
+		put(&text, " it was not on sale there");
+	return false;
+}
+
 /* ---- top-ups ---- */
 
 static struct bonuses bonuses_of_entry(const Trib__V1__Entry *e)
@@ -325,7 +359,8 @@ bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struc
 		return false;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		agrees = sale_agrees(&t, e, scratch, ret_why);
+		agrees = (e->sale->membership == NULL || membership_agrees(&t, e, ret_why)) &&
+			 sale_agrees(&t, e, scratch, ret_why);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
 		agrees = top_up_agrees(&t, e, scratch, ret_why);
 	scratch->used = mark;

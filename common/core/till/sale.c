@@ -4,10 +4,13 @@
 #include <string.h>
 
 #include "common/core/ledger/draft.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/lots.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
+#include "common/core/till/membership_plan.h"
 #include "common/core/till/sale_price.h"
 
 /* How a receipt is paid. */
@@ -303,6 +306,37 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 	return CODE_OK;
 }
 
+/* Price the sale of a membership: an amount that no promotion changes. */
+static enum code price_membership(const struct till_context *t, const struct account *acc,
+				  struct sale_command cmd, struct arena *a, struct selling *s,
+				  struct till_facts *facts)
+{
+	const Trib__V1__MembershipPlan *plan = membership_plan_find(t, cmd.membership);
+	Trib__V1__Membership *m = arena_alloc(a, sizeof(*m));
+	int32_t until;
+	enum code c;
+
+	if (plan == NULL || t->entry_format < ENTRY_FORMAT_ENTITLEMENTS) {
+		facts->membership = MEMBERSHIP_NOT_ON_SALE;
+		return refuse(facts, CODE_NO_RULE, NULL, "GET /v1/catalog lists the plans on sale");
+	}
+	if (m == NULL)
+		return CODE_INTERNAL;
+	until = memberships_paid_until(acc->memberships, plan->tier, t->business_day);
+	if (until >= t->business_day + MEMBERSHIP_MAX_DAYS) {
+		facts->membership = MEMBERSHIP_QUEUE_FULL;
+		return CODE_NO_RULE;
+	}
+	*m = membership_of_plan(t, plan, acc->tier,
+				until < t->business_day ? t->business_day : until + 1);
+	cmd.amount = plan->price;
+	cmd.prices_amount = false;
+	c = price(t, acc, &cmd, a, s, facts);
+	if (s->body != NULL)
+		s->body->membership = m;
+	return c;
+}
+
 static enum code decide(const struct till_context *t, const struct account *acc,
 			const struct sale_command *cmd, struct selling *s, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -310,7 +344,8 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 	enum code c;
 
 	*ret_facts = draft_facts(acc, t->today);
-	c = price(t, acc, cmd, a, s, ret_facts);
+	c = cmd->membership != NULL ? price_membership(t, acc, *cmd, a, s, ret_facts) :
+				      price(t, acc, cmd, a, s, ret_facts);
 	return c != CODE_OK ? c : pay(t, acc, cmd->allow_partial, s, a, ret_entry, ret_facts);
 }
 

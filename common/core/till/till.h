@@ -96,6 +96,9 @@ struct sale_command {
 	bool has_expected_payable;
 	int64_t expected_payable;
 	const char *staff; /* who sold; or NULL */
+	/* The id of a plan, or NULL. With it the command has no amount, lines, coupons or points, and
+	 * is not partial. */
+	const char *membership;
 };
 
 struct redemption_command {
@@ -147,6 +150,14 @@ struct top_up_limits {
 	int64_t balance_max; /* the money paid that the account then has */
 };
 
+/* Why the sale or the refund of a membership is refused. */
+enum membership_refusal {
+	MEMBERSHIP_NOT_REFUSED,
+	MEMBERSHIP_NOT_ON_SALE, /* CODE_NO_RULE */
+	MEMBERSHIP_QUEUE_FULL, /* CODE_NO_RULE */
+	MEMBERSHIP_NO_DAY_LEFT, /* CODE_REFUND_EXCEEDS_SALE */
+};
+
 /* Facts that go with a refusal; 0 where they do not apply. */
 struct till_facts {
 	struct till_need need; /* also with CODE_OK, if more value here would change the entry */
@@ -165,6 +176,7 @@ struct till_facts {
 	bool is_old_news; /* then: HQ may know that the top-up is within the limits */
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	bool is_qty_in_pieces; /* CODE_BAD_VALUE: by draft_refuse_qty() */
+	enum membership_refusal membership;
 	/* If there is more to say than the code; static or in the arena, or NULL. */
 	const char *param, *detail;
 };
@@ -199,7 +211,8 @@ bool sale_may_want_less(const struct till_context *t, const struct sale_command 
 /* Sale: takes stored value for the stored-value tender, or for everything if there are no tenders.
  * The rules say what is payable (sale_price.h). Points that pay must be held here, else
  * CODE_POINTS_SHORT; CODE_NO_RULE if the set lets no points pay. Only an active account may buy.
- * A quantity that seems to count pieces is CODE_BAD_VALUE (sale_find_qty_in_pieces()). */
+ * A quantity that seems to count pieces is CODE_BAD_VALUE (sale_find_qty_in_pieces()). A membership
+ * costs its plan's price, and follows acc->memberships; CODE_NO_RULE if it is not on sale. */
 enum code sale_decide(const struct till_context *t, const struct account *acc,
 		      const struct sale_command *cmd, struct arena *a, Trib__V1__Entry *ret_entry,
 		      struct till_facts *ret_facts);
@@ -208,7 +221,7 @@ enum code sale_decide(const struct till_context *t, const struct account *acc,
  * (Refund.paid_out), then stored value (Refund.back). In Refund.back, expired_bonus is not part of
  * bonus: it came back and expired at once. of->refunded must be the sum of all refunds so far:
  * where this one begins depends only on it. A line that was sold in whole pieces comes back only in
- * whole pieces, else CODE_BAD_VALUE. */
+ * whole pieces, else CODE_BAD_VALUE. Without an amount, a membership is refunded by its days left. */
 enum code refund_decide(const struct till_context *t, const struct account *acc,
 			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);

@@ -105,14 +105,19 @@ static int8_t read_asked(struct body_scope *s, const char *name)
 	return !body_has(s, name) ? 0 : body_bool(s, name, BODY_OPTIONAL, true) ? 1 : -1;
 }
 
-static void read_times(struct body_scope *s, struct rule_def *def)
+static void read_dates(struct body_scope *s, struct rule_def *def)
 {
-	struct body_scope when;
-
 	def->starts_s = read_time(s, "starts_at", false, 0);
 	def->ends_s = read_time(s, "ends_at", true, PRICING_ALWAYS);
 	if (def->ends_s <= def->starts_s)
 		compile_fail(s, "ends_at", "is before starts_at, so the rule never applies");
+}
+
+static void read_times(struct body_scope *s, struct rule_def *def)
+{
+	struct body_scope when;
+
+	read_dates(s, def);
 	if (!body_object(s, "when", BODY_OPTIONAL, &when))
 		return;
 	read_weekdays(&when, def);
@@ -202,6 +207,13 @@ void read_asks(struct rule_reader *r, struct body_scope *s, struct rule_def *def
 {
 	read_all_asks(r, s, def);
 	read_names(r, s, "account_types", NAMES_ACCOUNT_TYPES, def);
+}
+
+void read_on_sale(struct rule_reader *r, struct body_scope *s, struct rule_def *def)
+{
+	read_dates(s, def);
+	read_names(r, s, "stores", NAMES_STORES, def);
+	read_names(r, s, "regions", NAMES_REGIONS, def);
 }
 
 void read_top_up_asks(struct compile *c, struct body_scope *s, Trib__V1__TopUpRule *t)

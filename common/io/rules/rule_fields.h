@@ -17,6 +17,9 @@ void read_asks(struct rule_reader *r, struct body_scope *s, struct rule_def *def
 /* The same, without account_types, for a top-up rule, with its bearers. */
 void read_top_up_asks(struct compile *c, struct body_scope *s, Trib__V1__TopUpRule *t);
 
+/* Read when and where something is on sale: starts_at, ends_at, stores and regions. */
+void read_on_sale(struct rule_reader *r, struct body_scope *s, struct rule_def *def);
+
 /* Read sku, categories and categories_except. */
 void read_covers(struct rule_reader *r, struct body_scope *s, struct rule_def *def);
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/membership.h"
 #include "common/core/money.h"
 #include "common/core/till/rules.h"
 #include "common/io/rules/price_list.h"
@@ -260,36 +261,46 @@ static void read_points_pay(struct file_reader *f, struct body_scope *top)
 }
 
 /* Read what somebody must have paid: "reach" or "keep". */
-static Trib__V1__TierBound *read_tier_bound(struct compile *c, struct body_scope *tier,
+static Trib__V1__TierBound *read_tier_bound(struct file_reader *f, struct body_scope *tier,
 					    const char *name)
 {
-	Trib__V1__TierBound *b = compile_take(c, sizeof(*b));
+	Trib__V1__TierBound *b = compile_take(&f->r.compile, sizeof(*b));
 	struct body_scope s;
 
 	if (b == NULL || !body_object(tier, name, BODY_OPTIONAL, &s))
 		return NULL;
 	trib__v1__tier_bound__init(b);
 	b->is_top_up = body_has(&s, "top_up");
-	if (body_has(&s, "spent") == b->is_top_up)
-		compile_fail(tier, name, "must have either spent or top_up");
-	b->amount =
-		body_int(&s, b->is_top_up ? "top_up" : "spent", BODY_REQUIRED, 1, AMOUNT_MAX, 1);
-	b->days = (int32_t)body_int(&s, "days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);
+	b->has_is_purchase_days = b->is_purchase_days = body_has(&s, "purchase_days");
+	if (body_has(&s, "spent") + b->is_top_up + b->is_purchase_days != 1)
+		compile_fail(tier, name, "must have one of spent, top_up and purchase_days");
+	if (b->is_purchase_days) {
+		b->amount = body_int(&s, "purchase_days", BODY_REQUIRED, 1, RULE_DAYS_MAX, 1);
+		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+	} else {
+		b->amount = body_int(&s, b->is_top_up ? "top_up" : "spent", BODY_REQUIRED, 1,
+				     AMOUNT_MAX, 1);
+	}
+	b->days = (int32_t)body_int(&s, "days", b->is_purchase_days ? BODY_REQUIRED : BODY_OPTIONAL,
+				    1, RULE_DAYS_MAX, 0);
 	b->has_days = b->days > 0;
+	if (b->is_purchase_days && b->amount > b->days)
+		compile_fail(&s, "days", "must be at least purchase_days");
 	body_end(&s);
 	return b;
 }
 
-static void read_tier(struct compile *c, struct body_scope *s, const char *name)
+static void read_tier(struct file_reader *f, struct body_scope *s, const char *name)
 {
+	struct compile *c = &f->r.compile;
 	Trib__V1__Tier *t = compile_take(c, sizeof(*t));
 
 	if (c->full)
 		return;
 	trib__v1__tier__init(t);
 	t->name = compile_text(c, name);
-	t->reach = read_tier_bound(c, s, "reach");
-	t->keep = read_tier_bound(c, s, "keep");
+	t->reach = read_tier_bound(f, s, "reach");
+	t->keep = read_tier_bound(f, s, "keep");
 	t->days = (int32_t)body_int(s, "days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);
 	t->has_days = t->days > 0;
 	c->set->tiers[c->set->n_tiers++] = t;
@@ -311,10 +322,42 @@ static void read_tiers(struct file_reader *f, struct body_scope *list, size_t n)
 			compile_fail(&s, "name", "another tier has this name already");
 		if (json_object_set_new(f->r.tiers, name, json_true()) != 0)
 			f->r.compile.full = true;
-		read_tier(&f->r.compile, &s, name);
+		read_tier(f, &s, name);
 		body_end(&s);
 	}
 	f->owned->file.n_tiers = n;
+}
+
+/* Read the plans of memberships. `asks` gets when and where each is on sale. */
+static void read_memberships(struct file_reader *f, struct body_scope *list, size_t n,
+			     struct rule_def *asks)
+{
+	struct compile *c = &f->r.compile;
+	struct body_scope s;
+
+	c->set->memberships = compile_take(c, n * sizeof(*c->set->memberships));
+	for (size_t i = 0; i < n && !c->full && body_item(list, i, &s); i++) {
+		Trib__V1__MembershipPlan *p = compile_take(c, sizeof(*p));
+
+		if (p == NULL)
+			return;
+		trib__v1__membership_plan__init(p);
+		p->id = compile_text(c, compile_id(c, &s));
+		p->name = compile_text(c, body_text(&s, "name", BODY_OPTIONAL, &rule_name_text));
+		p->name = p->name != NULL ? p->name : p->id;
+		p->tier = compile_text(c, body_text(&s, "tier", BODY_REQUIRED, &rule_type_text));
+		if (p->tier != NULL && json_object_get(f->r.tiers, p->tier) == NULL)
+			compile_fail(&s, "tier", "'%s' is not one of the set's tiers", p->tier);
+		p->months =
+			(int32_t)body_int(&s, "months", BODY_REQUIRED, 1, MEMBERSHIP_MAX_MONTHS, 1);
+		p->price = body_int(&s, "price", BODY_REQUIRED, 1, AMOUNT_MAX, 1);
+		asks[i] = (struct rule_def){ .id = p->id, .kind = RULE_TOP_UP };
+		read_on_sale(&f->r, &s, &asks[i]);
+		body_end(&s);
+		c->set->memberships[c->set->n_memberships++] = p;
+	}
+	if (list->value != NULL)
+		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 }
 
 /* Enter a list of rules. All lists together have a bound. */
@@ -333,9 +376,9 @@ static size_t enter_rules(struct body_scope *top, const char *name, struct body_
 static void read_all(struct file_reader *f)
 {
 	struct compile *c = &f->r.compile;
-	struct body_scope *top = &c->body.top, prices, promotions, points, top_ups, list;
+	struct body_scope *top = &c->body.top, prices, promotions, points, top_ups, plans, list;
 	struct rule_file *file = &f->owned->file;
-	size_t n, total = 0, n_top_ups;
+	size_t n, total = 0, n_top_ups, n_plans;
 	struct rule_def *asks;
 
 	file->format = RULES_FORMAT_PRICES;
@@ -348,12 +391,13 @@ static void read_all(struct file_reader *f)
 	file->n_promotions = enter_rules(top, "promotions", &promotions, &total);
 	file->n_points = enter_rules(top, "points", &points, &total);
 	n_top_ups = enter_rules(top, "top_ups", &top_ups, &total);
+	n_plans = enter_rules(top, "memberships", &plans, &total);
 	if (c->body.code != CODE_OK || c->full) {
 		(void)body_raw(top, "points_pay", BODY_OPTIONAL); /* or it is blamed as unknown */
 		return;
 	}
-	f->max_defs = total - n_top_ups + 1; /* points_pay */
-	f->defs = compile_take(c, (f->max_defs + n_top_ups) * sizeof(*f->defs));
+	f->max_defs = total - n_top_ups - n_plans + 1; /* points_pay */
+	f->defs = compile_take(c, (f->max_defs + n_top_ups + n_plans) * sizeof(*f->defs));
 	f->r.top_up_defs = compile_take(c, n_top_ups * sizeof(*f->defs));
 	if (c->full)
 		return;
@@ -368,6 +412,7 @@ static void read_all(struct file_reader *f)
 		asks[i].kind = RULE_TOP_UP;
 		f->defs[f->n_defs + i] = asks[i];
 	}
+	read_memberships(f, &plans, n_plans, f->defs + f->n_defs + c->set->n_top_ups);
 	file->top_up_defs = f->defs + f->n_defs;
 	file->defs = f->defs;
 	file->n_defs = f->n_defs;
@@ -471,7 +516,7 @@ void rule_file_destroy(struct rule_file *file)
 
 struct rule_book *rule_file_book(const struct rule_file *f, uint64_t version)
 {
-	size_t n = f->n_defs + f->set->n_top_ups;
+	size_t n = f->n_defs + f->set->n_top_ups + f->set->n_memberships;
 	/* calloc() gives large blocks as untouched pages, which cost nothing until they are used. */
 	void *mem = calloc(1, rule_book_bytes(f->defs, n));
 

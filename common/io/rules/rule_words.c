@@ -109,7 +109,9 @@ static const struct {
 	  "必须限定金额（amount）或单数（count）" },
 	{ "can't be true with *", "不能与 $1 同时使用" },
 	{ "must be shelf with *", "有 $1 时必须是 shelf" },
-	{ "must have either spent or top_up", "必须有 spent 或 top_up 中的一项" },
+	{ "must have one of spent, top_up and purchase_days",
+	  "必须有 spent、top_up、purchase_days 中的一项" },
+	{ "must be at least purchase_days", "不能小于 purchase_days" },
 	{ "another tier has this name already", "已有同名等级" },
 	/* of rule_findings.c */
 	{ "has all categories of the rule, so it covers nothing",
@@ -136,6 +138,8 @@ static const struct {
 	{ "gives a bonus above the payment", "赠送金高于实付金额" },
 	{ "gives less than the step before", "比上一档送得少" },
 	/* of HQ's rule_names.c */
+	{ "'*' has paid members (*); keep it until their memberships end, and remove only its plans",
+	  "等级“$1”还有 $2 位付费会员。请保留该等级直至他们到期，只删除它的会员方案" },
 	{ "the chain has no store '*'; remove it from the rule, or enrol it first",
 	  "没有门店“$1”。请从规则中删去，或先添加该门店" },
 	{ "the chain has no region '*'; remove it from the rule, or enrol it first",

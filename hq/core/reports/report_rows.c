@@ -197,10 +197,23 @@ static int64_t quantity(const Trib__V1__SaleLine *l, int64_t qty_milli)
 	return l != NULL ? least(qty_milli, PRICING_QTY_MAX) : 0;
 }
 
+/* The line that stands for a sale without lines, in *ret. A membership counts as one piece of its plan.
+ * NULL for any other sale. */
+static const Trib__V1__SaleLine *whole_line(const Trib__V1__Sale *b, Trib__V1__SaleLine *ret)
+{
+	static char membership[] = "membership";
+
+	if (b == NULL || b->membership == NULL)
+		return NULL;
+	*ret = (Trib__V1__SaleLine){ .sku = b->membership->plan, .category = membership };
+	return ret;
+}
+
 static void add_sale(struct adding *a)
 {
 	const Trib__V1__Sale *b = a->e->sale;
 	int64_t off = b->list_amount - sold_due(b);
+	Trib__V1__SaleLine whole;
 	struct sold sold;
 
 	/* Of a partial sale, only the part that was paid counts, as in the revenue. */
@@ -211,7 +224,7 @@ static void add_sale(struct adding *a)
 		add(a, tender, b->tenders[i]->type, NUMBERS(1, b->tenders[i]->amount));
 	sold_init(&sold, b);
 	for (size_t i = 0; i < sold.n; i++) {
-		const Trib__V1__SaleLine *l = b->n_lines > 0 ? b->lines[i] : NULL;
+		const Trib__V1__SaleLine *l = b->n_lines > 0 ? b->lines[i] : whole_line(b, &whole);
 		int64_t its_off = l != NULL ? l->amount - sold_net(l) : off;
 
 		add_line(a, l,
@@ -244,9 +257,14 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 			       const Trib__V1__Sale *sale, int64_t off)
 {
 	int64_t n[REPORT_NUMBERS];
+	Trib__V1__SaleLine whole;
 
 	if (sale == NULL || b->returned == NULL || b->returned->n_amounts != sale->n_lines) {
-		add_line(a, NULL, taken_back(a, b->amount, off, 0, n));
+		const Trib__V1__SaleLine *l = whole_line(sale, &whole);
+
+		add_line(a, l,
+			 taken_back(a, b->amount, off, b->rest == 0 ? quantity(l, SOLD_PIECE) : 0,
+				    n));
 		return;
 	}
 	for (size_t i = 0; i < sale->n_lines; i++) {

@@ -136,6 +136,7 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/periods/{}/voucher-file", api_write_voucher_file, RIGHT_BOOKS, ROUTE_READS | ROUTE_COSTLY) \
 	X("GET", "/v1/liability", api_show_liability, RIGHT_BOOKS, ROUTE_COSTLY | ROUTE_SUMMED) \
 	X("GET", "/v1/liability/months", api_list_liability_months, RIGHT_BOOKS, ROUTE_COSTLY) \
+	X("GET", "/v1/liability/memberships", api_list_unearned, RIGHT_BOOKS, ROUTE_COSTLY) \
 	X("GET", "/v1/custody/{}", api_show_custody, RIGHT_BOOKS, 0) \
 	X("GET", "/v1/custody/{}/settings", api_list_custody_settings, RIGHT_BOOKS, 0) \
 	X("POST", "/v1/custody/{}/settings", api_set_custody, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \

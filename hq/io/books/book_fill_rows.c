@@ -358,3 +358,67 @@ bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 		field_text(b, g->quarantined[i].detail);
 	return n > 0;
 }
+
+static void put_numbers(struct pg_buffer *b, const int64_t *numbers, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		pg_field_i64(b, numbers[i]);
+}
+
+bool book_fill_memberships(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *accounts, *plans, *tiers, *numbers;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_of_accounts; i++)
+		n += entry_membership(g->of_accounts[i]) != NULL;
+	if (n == 0)
+		return false;
+	accounts = pg_array(p, PG_UUID, n);
+	plans = pg_array(p, PG_TEXT, n);
+	tiers = pg_array(p, PG_TEXT, n);
+	numbers = pg_array(p, PG_INT8, 10 * n);
+	for (size_t i = 0; i < g->n_of_accounts; i++) {
+		const Trib__V1__Entry *e = g->of_accounts[i];
+		const Trib__V1__Membership *m = entry_membership(e);
+		const Trib__V1__PointsRate *rate = m != NULL ? e->sale->points_rate : NULL;
+
+		if (m == NULL)
+			continue;
+		pg_field(accounts, e->account.data, ACCOUNT_ID_BYTES);
+		pg_field(plans, m->plan, strlen(m->plan));
+		pg_field(tiers, m->tier, strlen(m->tier));
+		put_numbers(numbers,
+			    (const int64_t[]){
+				    e->node, e->incarnation, (int64_t)e->seq, e->business_day,
+				    m->first_day, m->last_day, m->gives_tier, e->sale->payable,
+				    rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1 },
+			    10);
+	}
+	return true;
+}
+
+/* Only the database knows which refunds are of a membership, so it gets all. */
+bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+
+	if (g->n_refunds == 0)
+		return false;
+	b = pg_array(p, PG_INT8, 10 * g->n_refunds);
+	for (size_t i = 0; i < g->n_refunds; i++) {
+		const Trib__V1__Entry *e = g->refunds[i];
+		const Trib__V1__Refund *r = entry_refund(e);
+		bool is_undo = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+
+		put_numbers(b,
+			    (const int64_t[]){
+				    e->node, e->incarnation, (int64_t)e->seq, e->business_day,
+				    r->has_of_node ? r->of_node : e->node, r->of_incarnation,
+				    (int64_t)r->of_seq, is_undo ? -r->amount : r->amount,
+				    is_undo ? e->reversal->of_incarnation : e->incarnation,
+				    (int64_t)(is_undo ? e->reversal->of_seq : e->seq) },
+			    10);
+	}
+	return true;
+}

@@ -37,6 +37,9 @@ const struct book_sql book_sqls[] = {
 	{ "runs", "SELECT trib.note_runs($1, $2, $3, $4, $5, $6)", book_fill_runs },
 	{ "undone", undone_sql, book_fill_undone },
 	{ "tier", tier_sql, book_fill_tiers },
+	/* These need the posting days of `runs`. */
+	{ "membership", membership_sql, book_fill_memberships },
+	{ "membership_refund", membership_refund_sql, book_fill_membership_refunds },
 	{ "typed", typed_sql, book_fill_typed },
 	{ "posting", posting_sql, book_fill_postings },
 	{ "day_total", day_total_sql, book_fill_totals },

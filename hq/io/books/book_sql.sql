@@ -509,6 +509,48 @@ FROM (
 ) x
 WHERE NOT EXISTS (SELECT FROM trib.tier_had o WHERE o.account = x.account AND o.tier = x.tier OFFSET 0)
 
+-- name: membership(accounts, plans, tiers, numbers)
+-- Records sales of memberships. @numbers has ten for each: the table's columns from `store` to `rate_den`, without the
+-- posting day. The rows of trib.tier_top_up make the tier review send new facts to all stores that know the account.
+WITH m AS (
+	INSERT INTO trib.membership (
+		account, plan, tier, store, incarnation, seq, business_day, posting_day, first_day, last_day, gives_tier,
+		paid, rate_num, rate_den
+	)
+	SELECT d.account, d.plan, d.tier, n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day),
+		date '1970-01-01' + n[5]::int4, date '1970-01-01' + n[6]::int4, n[7] = 1, n[8], n[9], n[10]
+	FROM unnest(@accounts::uuid[], @plans::text[], @tiers::text[]) WITH ORDINALITY AS d(account, plan, tier, i),
+		LATERAL (SELECT (@numbers::int8[])[10 * i - 9 : 10 * i]) x(n),
+		LATERAL (SELECT date '1970-01-01' + n[4]::int4) y(day)
+	RETURNING account, store
+)
+INSERT INTO trib.tier_top_up (account, store)
+SELECT DISTINCT trib.root(account), store
+FROM m
+
+-- name: membership_refund(numbers)
+-- Records those refunds and reversals whose sale is a membership. @numbers has ten for each: the table's columns,
+-- without the posting day.
+WITH d AS MATERIALIZED (
+	SELECT n, m.account, date '1970-01-01' + n[4]::int4 AS day
+	FROM generate_series(1, cardinality(@numbers::int8[]), 10) i,
+		LATERAL (SELECT (@numbers::int8[])[i : i + 9]) x(n),
+		LATERAL (
+			SELECT account FROM trib.membership WHERE (store, incarnation, seq) = (n[5], n[6], n[7]) OFFSET 0
+		) m
+), r AS (
+	INSERT INTO trib.membership_refund (
+		store, incarnation, seq, business_day, posting_day, of_store, of_incarnation, of_seq, amount,
+		refund_incarnation, refund_seq
+	)
+	SELECT n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day), n[5], n[6], n[7], n[8],
+		n[9], n[10]
+	FROM d
+)
+INSERT INTO trib.tier_top_up (account, store)
+SELECT DISTINCT trib.root(account), n[1]
+FROM d
+
 -- name: typed(holders, seqs, accounts, types)
 -- Fails if a top-up names a type that its account never had (G19). Offline stores may each have opened the account
 -- with a type of their own, so the types of all openings count.

@@ -3,14 +3,15 @@
 --   value, points, changes_left, is_same_order
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
--- means no card. `is_due` says that a block of one of the account's cards is due.
+-- means no card. `is_due` says that a block of one of the account's cards is due. `value` includes what the
+-- account's memberships would pay back, because whoever gets the card can have them refunded (IC8).
 SELECT a.account,
 	a.account IS NOT NULL OR q.n = 2 AND EXISTS (SELECT FROM trib.card_state WHERE card = q.id),
 	coalesce(c.card, a.account), c.state, c.n_fitting, c.n, c.is_due, a.old_system IS NOT NULL,
 	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
 	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
 	a.home_store,
-	held.value, held.points,
+	coalesce(held.value, 0) + trib.refundable_memberships(a.account), held.points,
 	coalesce(trib.store_quota('card_changes', q.store) - trib.changes_in_a_day(q.store, false), 1), -- 1: no limit
 	(
 		SELECT bool_or(d.fingerprint = q.fingerprint)

@@ -8,6 +8,7 @@
 #include "hq/io/db/sqltext.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
+#include "hq/io/down/membership_rows.h"
 #include "hq/io/streams.h"
 
 void account_facts_holder(const struct hqd *h, int32_t node, Trib__V1__HolderFact *ret)
@@ -241,4 +242,8 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 	free(all);
 	put_lots(v, ret);
 	account_view_cards(v, m, &ret->cards);
+	if (!pg_null(r, v->first, VIEW_MEMBERSHIPS)) {
+		m->memberships = membership_rows_read(pg_text(r, v->first, VIEW_MEMBERSHIPS));
+		memberships_trim(m->memberships, v->today - 1); /* a business day may lag by one */
+	}
 }

@@ -114,7 +114,7 @@ struct account_facts {
 
 /* Build the facts for `to`, the store for which the account was read. They always include that
  * store's own part. They show the state after a grant of these n moves to the store; with n = 0,
- * the present state. */
+ * the present state. Their memberships are valid only until the next call. */
 void account_view_facts(const struct account_view *v, const struct hq_stream *to,
 			const struct holdings_move *moves, size_t n, struct account_facts *ret);
 

@@ -197,7 +197,8 @@ SELECT w.n, a.account_type, a.tier,
 			OFFSET 0
 		) r
 		WHERE r.unit = w.unit AND {HAS_SOME(r)} AND (w.lot = 0 OR {IS_OF_LOT})
-	) END
+	) END,
+	paid.memberships
 FROM unnest(@accounts::uuid[], @readers::int[], @needs_lots::bool[], @units::int[], @lots::int8[], @days::int[])
 	WITH ORDINALITY AS v(account, reader, needs_lots, unit, lot, today, n)
 LEFT JOIN trib.card_state card ON card.card = v.account
@@ -215,6 +216,16 @@ CROSS JOIN LATERAL (
 	SELECT CASE WHEN card.card IS NULL THEN ARRAY[a.account] ELSE trib.kin(a.account) END AS accounts
 	OFFSET 0
 ) kin
+CROSS JOIN LATERAL (
+	-- Most accounts have none, and are spared the call.
+	SELECT CASE
+		WHEN a.merged_into IS NULL AND (
+			st.given IS NOT NULL OR cardinality(kin.accounts) > 1
+			OR EXISTS (SELECT FROM trib.membership m WHERE m.account = a.account OFFSET 0)
+		) THEN trib.memberships_of(a.account)
+	END AS memberships
+	OFFSET 0
+) paid
 CROSS JOIN LATERAL trib.away_left(v.reader, CASE WHEN v.unit IN (1, 2) THEN v.unit END) away
 CROSS JOIN LATERAL (
 	-- An account with more rows than these is crowded, and only a patient caller gets its slices. Few members
@@ -252,7 +263,7 @@ ORDER BY w.n, x.node
 --   old_system_code, is_sent_back, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
 --   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left,
---   is_sweep_awaited
+--   is_sweep_awaited, memberships
 -- The other variants have the same columns.
 {VIEW(-, -, -)}
 

@@ -59,6 +59,15 @@ static void add_skus(json_t *all, const struct rule_file *f)
 	}
 }
 
+static void add_tiers(json_t *all, const Trib__V1__RuleSet *set)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < set->n_tiers; i++)
+		(void)json_array_append_new(names, json_string(set->tiers[i]->name));
+	(void)json_array_append_new(all, json_pack("{s:s, s:o}", "key", "tiers", "names", names));
+}
+
 char *rule_names_list(const struct rule_file *f)
 {
 	char position[RULE_POSITION_BYTES], *text = NULL;
@@ -73,8 +82,13 @@ char *rule_names_list(const struct rule_file *f)
 		snprintf(position, sizeof(position), "top_ups[%zu]", i);
 		add_stores_and_regions(all, position, &f->top_up_defs[i]);
 	}
+	for (size_t i = 0; i < f->set->n_memberships; i++) {
+		snprintf(position, sizeof(position), "memberships[%zu]", i);
+		add_stores_and_regions(all, position, &f->top_up_defs[f->set->n_top_ups + i]);
+	}
 	add_skus(all, f);
-	if (json_array_size(all) > 0 && (text = json_dumps(all, JSON_COMPACT)) == NULL)
+	add_tiers(all, f->set);
+	if ((text = json_dumps(all, JSON_COMPACT)) == NULL)
 		abort();
 	json_decref(all);
 	return text;
@@ -92,6 +106,15 @@ bool rule_names_find_mistake(const PGresult *rows, char *why)
 	if (PQntuples(rows) == 0 || !pg_bool(rows, 0, UNKNOWN_NAMES_IS_MISTAKE))
 		return false;
 	key = pg_text(rows, 0, UNKNOWN_NAMES_KEY);
+	if (strcmp(key, "tiers") == 0) {
+		snprintf(
+			why, RULES_ERROR_BYTES,
+			"tiers: '%s' has paid members (%s); keep it until their memberships end, and "
+			"remove only its plans",
+			pg_text(rows, 0, UNKNOWN_NAMES_FIRST),
+			pg_text(rows, 0, UNKNOWN_NAMES_COUNT));
+		return true;
+	}
 	snprintf(why, RULES_ERROR_BYTES,
 		 "%s.%s: the chain has no %s '%s'; remove it from the rule, or enrol it first",
 		 pg_text(rows, 0, UNKNOWN_NAMES_POSITION), key,

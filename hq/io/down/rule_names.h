@@ -12,15 +12,16 @@
 
 #define RULE_NAMES_SKUS_MAX 5000 /* that are looked up; each costs an index search a month */
 
-/* List the file's names, as a text for free(). NULL: it has none. Any thread may call this. Aborts
- * when out of memory. */
+/* List the file's names, as a text for free(). Any thread may call this. Aborts when out of memory. */
+#define RULE_NAMES_NONE "[]" /* the same for a plain set */
 char *rule_names_list(const struct rule_file *f);
 
 /* Look up the names of rule_names_list(). `done` gets the rows for the functions below. */
 void rule_names_query(struct db *db, const char *names, db_callback done, void *ctx);
 
-/* Whether a rule names a store or a region that the chain does not have. If so, `why`
- * (RULES_ERROR_BYTES) gets one line that begins with the position in the file. */
+/* Whether a rule names a store or a region that the chain does not have, or the file lacks a tier
+ * that members have paid for. If so, `why` (RULES_ERROR_BYTES) gets one line that begins with
+ * the position in the file. */
 bool rule_names_find_mistake(const PGresult *rows, char *why);
 
 /* Pass a finding to the sink for each rule with SKUs that were never sold. */

@@ -1,7 +1,8 @@
 -- name: unknown_names(names)
 -- columns: is_mistake, position, rule, key, first, count
 -- The keys of rules that name something unknown, with the first such name and their number. Unknown stores and regions
--- are mistakes, and come first. A store counts from its enrolment code on, and also after it has closed.
+-- are mistakes, and come first. A store counts from its enrolment code on, and also after it has closed. A tier
+-- that the file lacks is a mistake too while members have paid for it; `count` is their number.
 --
 -- An SKU was sold if the reports have a row for it in any month; store -1 is the whole chain. `OFFSET 0` makes the
 -- planner search the index for each SKU and month, instead of reading the rows of all SKUs.
@@ -15,11 +16,17 @@ WITH named AS (
 	FROM trib.report_sum
 	WHERE topic = 'sales' AND period = 'month' AND store = -1
 )
-SELECT key IN ('stores', 'regions'), named.position, rule, key, (array_agg(name ORDER BY n))[1], count(DISTINCT name)
+(SELECT true, 'tiers' AS position, NULL AS rule, 'tiers' AS key, tier AS first, members AS count
+FROM trib.paid_tiers()
+WHERE tier NOT IN (SELECT name FROM named WHERE key = 'tiers')
+ORDER BY tier)
+UNION ALL
+(SELECT key IN ('stores', 'regions'), named.position, rule, key, (array_agg(name ORDER BY n))[1], count(DISTINCT name)
 FROM named, months
 WHERE CASE key
 	WHEN 'stores' THEN name NOT IN (SELECT code FROM trib.store WHERE store > 0)
 	WHEN 'regions' THEN name NOT IN (SELECT region::text FROM trib.region)
+	WHEN 'tiers' THEN false
 	ELSE NOT EXISTS (
 		SELECT
 		FROM trib.report_sum s
@@ -30,4 +37,4 @@ WHERE CASE key
 END
 GROUP BY list_no, named.position, rule, key
 ORDER BY 1 DESC, list_no
-LIMIT 50;
+LIMIT 50);

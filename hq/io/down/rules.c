@@ -276,11 +276,19 @@ static void check_names(struct publish *p)
 {
 	char *names = rule_names_list(p->file);
 
-	if (names != NULL)
-		rule_names_query(p->h->db, names, on_names, p);
+	rule_names_query(p->h->db, names, on_names, p);
+	free(names);
+}
+
+/* A plain set names nothing, but it removes all tiers. */
+static void check_plain(struct publish *p)
+{
+	const Trib__V1__RuleSet *now = rule_sets_in_force(&p->h->rule_sets, hq_wall_ms());
+
+	if (now != NULL && now->n_tiers > 0)
+		rule_names_query(p->h->db, RULE_NAMES_NONE, on_names, p);
 	else
 		submit(p);
-	free(names);
 }
 
 static void on_source(void *ctx, int err, const PGresult *rows, const char *message)
@@ -393,7 +401,7 @@ void rules_publish(struct hqd *h, const struct rules_request *request,
 	if (request->json == NULL)
 		read_source(p);
 	else if (!p->set.has_starts_s && take_plain(p, request->json))
-		submit(p);
+		check_plain(p);
 	else
 		store_json(p, request->json);
 }

@@ -1,6 +1,5 @@
 #include "hq/io/down/tier_review_run.h"
 
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +7,7 @@
 #include "common/core/money.h"
 #include "common/io/fault.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/membership_rows.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/streams.h"
 #include "hq/io/down/tier_review_run.sql.h"
@@ -41,28 +41,35 @@ static int64_t next_number(const char **list)
 	return n;
 }
 
-/* Decide by the history, and by the best of the awards. */
+/* Decide by the history, by the best of the awards, and by the memberships. */
 static struct tier_decision decide_with_awards(const struct tier_review_run *x, int row,
 					       struct tier_history h)
 {
 	const Trib__V1__RuleSet *rules = tier_review_rules(x->h);
 	int32_t today = (int32_t)pg_int(x->rows, row, READ_TODAY);
-	json_t *awards = x->award != NULL ? json_pack("[[s, i]]", x->award->tier, x->award->until) :
-					    json_loads(pg_text(x->rows, row, READ_AWARDS), 0, NULL);
+	Trib__V1__MembershipFacts f =
+		*membership_rows_read(pg_text(x->rows, row, READ_MEMBERSHIPS));
+	Trib__V1__AwardFact award = TRIB__V1__AWARD_FACT__INIT, *only = &award;
 	struct tier_decision best = tiers_decide(rules, &h, today);
 
-	for (size_t i = 0; i < json_array_size(awards); i++) {
-		if (json_unpack(json_array_get(awards, i), "[s, i]", &h.given, &h.given_until) == 0)
-			best = tiers_choose(rules, best, tiers_decide(rules, &h, today));
+	if (x->award != NULL) { /* it replaces the others */
+		award.tier = (char *)(uintptr_t)x->award->tier;
+		award.until = x->award->until;
+		f.awards = &only;
+		f.n_awards = 1;
 	}
-	json_decref(awards);
-	return best;
+	for (size_t i = 0; i < f.n_awards; i++) {
+		h.given = f.awards[i]->tier;
+		h.given_until = f.awards[i]->until;
+		best = tiers_choose(rules, best, tiers_decide(rules, &h, today));
+	}
+	return tiers_add_paid(rules, best, &f, today);
 }
 
 static struct tier_decision decide(const struct tier_review_run *x, int row)
 {
 	const char *list = pg_text(x->rows, row, READ_DAYS);
-	size_t room = strlen(list) / 10 + 1; /* a day is five numbers, and a space after each */
+	size_t room = strlen(list) / 12 + 1; /* a day is six numbers, and a space after each */
 	struct tier_day *days = calloc(room, sizeof(*days));
 	struct tier_history h = { .days = days };
 	struct tier_decision decision;
@@ -77,6 +84,7 @@ static struct tier_decision decide(const struct tier_review_run *x, int row)
 		d->spent.most = next_number(&list);
 		d->topped_up.sum = next_number(&list);
 		d->topped_up.most = next_number(&list);
+		d->purchases.sum = next_number(&list);
 	}
 	decision = decide_with_awards(x, row, h);
 	free(days);

@@ -8,19 +8,15 @@ least(coalesce(sum(net) FILTER (WHERE kind = {entry_kind}), 0), {AMOUNT_MAX}),
 coalesce(max(net) FILTER (WHERE kind = {entry_kind}), 0)
 
 -- name: read(limit, accounts, now_ms)
--- columns: account, tier, tier_no, awards, today, top_up_no, days, stores
+-- columns: account, tier, tier_no, memberships, today, top_up_no, days, stores
 -- A row for each account whose tier review is due, and for each of @accounts. `tier` is null if there is no such
 -- account. `today` is the day at its home store, and `top_up_no` its last row of trib.tier_top_up. `days` and `stores`
 -- are lists of numbers. No entry is unpacked: the journal has the amounts, and trib.receipt what was refunded of them.
--- The entries and `awards`, a JSON array of [tier, last day], are those of all merged accounts. They count only for the
--- remaining account, which also stands for a merged one in @accounts.
+-- The entries, memberships and awards are those of all merged accounts. They count only for the remaining account,
+-- which also stands for a merged one in @accounts. A sale that cost nothing is fully refunded if it has any refund.
 -- Kind 35 is a top-up, and 36 a sale. `OFFSET 0` keeps a subquery one lookup by index for each row.
 SELECT d.account, a.tier, s.tier_no,
-	(
-		SELECT json_agg(json_build_array(g.given, g.given_until - date '1970-01-01'))
-		FROM unnest(trib.kin(d.account)) k, LATERAL (SELECT * FROM trib.standing WHERE account = k OFFSET 0) g
-		WHERE g.given IS NOT NULL AND a.merged_into IS NULL
-	),
+	CASE WHEN a.merged_into IS NULL THEN trib.memberships_of(d.account) END,
 	(to_timestamp(@now_ms::int8 / 1000) AT TIME ZONE home.time_zone)::date - date '1970-01-01',
 	(SELECT max(t.no) FROM trib.tier_top_up t WHERE t.account = d.account),
 	x.days, x.stores
@@ -35,17 +31,20 @@ LEFT JOIN trib.store home ON home.store = a.home_store
 CROSS JOIN LATERAL (
 	WITH e AS (
 		SELECT j.store, j.kind, j.business_day - date '1970-01-01' AS day,
-			j.amount - coalesce((
-				SELECT r.refunded
-				FROM trib.receipt r
-				WHERE (r.store, r.incarnation, r.seq) = (j.store, j.incarnation, j.seq)
-			), 0) AS net
+			j.amount - coalesce(r.refunded, 0) AS net,
+			j.kind = 36 AND coalesce(r.refunded < j.amount, true) AS is_purchase
 		FROM unnest(trib.kin(d.account)) k, LATERAL (
 			SELECT store, incarnation, seq, kind, business_day, amount
 			FROM trib.account_entry
 			WHERE of = k
 			OFFSET 0
 		) j
+		LEFT JOIN LATERAL (
+			SELECT refunded
+			FROM trib.receipt r
+			WHERE (r.store, r.incarnation, r.seq) = (j.store, j.incarnation, j.seq)
+			OFFSET 0
+		) r ON true
 		WHERE j.store <> 0 AND NOT EXISTS (
 			SELECT
 			FROM trib.quarantine q
@@ -59,7 +58,8 @@ CROSS JOIN LATERAL (
 	) AS stores, (
 		SELECT string_agg(sums, ' ' ORDER BY day)
 		FROM (
-			SELECT day, concat_ws(' ', day, {MONEY_OF(36)}, {MONEY_OF(35)}) AS sums
+			SELECT day,
+				concat_ws(' ', day, {MONEY_OF(36)}, {MONEY_OF(35)}, bool_or(is_purchase)::int4) AS sums
 			FROM e
 			WHERE kind IN (35, 36) AND a.merged_into IS NULL
 			GROUP BY day

@@ -77,6 +77,9 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 		return ERR_INVALID;
 	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
 		return ERR_VERSION;
+	if (to->rules.has_format && to->rules.format < RULES_FORMAT_ENTITLEMENTS &&
+	    e->sale->membership != NULL)
+		return ERR_VERSION;
 	e->sale->n_coupons = 0;
 	e->sale->n_exhausted = 0;
 	for (size_t i = 0; i < e->sale->n_lines; i++) {

@@ -329,6 +329,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_limits(&x->facts, json_object_get(error, "error"));
 	else if (x->facts.is_overfull)
 		answer_explain_overfull(json_object_get(error, "error"));
+	else if (x->facts.membership != MEMBERSHIP_NOT_REFUSED)
+		answer_explain_membership(x->facts.membership, json_object_get(error, "error"));
 	else if (x->facts.is_qty_in_pieces)
 		answer_explain_qty(x, json_object_get(error, "error"));
 	else if (x->payout != AGENT_PAYOUT_NONE || x->code == CODE_CARD_BLOCKED)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/membership_json.h"
 #include "common/io/time_zone.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
@@ -143,6 +144,20 @@ static void put_expired(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], str
 	writer_raw(w, "]");
 }
 
+static void put_memberships(const Trib__V1__MembershipFacts *f, int32_t today,
+			    struct json_writer *w)
+{
+	json_t *json = f != NULL ? memberships_json(f, today) : NULL;
+	char *text = json != NULL ? json_dumps(json, JSON_COMPACT | JSON_EMBED) : NULL;
+
+	if (json != NULL && text == NULL)
+		abort();
+	writer_comma(w);
+	writer_raw(w, text != NULL ? text : "\"memberships\":[],\"paid_until\":{}");
+	free(text);
+	json_decref(json);
+}
+
 static const char *status_name(int32_t status)
 {
 	switch (status) {
@@ -185,6 +200,8 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	writer_raw(w, "]");
 	put_lots(w, a);
 	put_expired(s, a->id, w);
+	put_memberships(new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
+			agent_entry_day(s->agent, wall_ms, offset), w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);
 }
 

@@ -62,6 +62,9 @@ void answer_explain_credit_limit(const struct till_facts *f, json_t *error);
 /* The same for money that comes back to a top-up of which this store holds all. */
 void answer_explain_overfull(json_t *error);
 
+/* The same for the sale or the refund of a membership. */
+void answer_explain_membership(enum membership_refusal why, json_t *error);
+
 /* The same for a quantity that seems to count pieces: explain its unit. */
 void answer_explain_qty(const struct agent_answer *x, json_t *error);
 

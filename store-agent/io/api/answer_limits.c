@@ -86,6 +86,24 @@ void answer_explain_overfull(json_t *error)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
+void answer_explain_membership(enum membership_refusal why, json_t *error)
+{
+	static const struct {
+		const char *zh, *en;
+	} texts[] = {
+		[MEMBERSHIP_NOT_ON_SALE] = { "本店目前不销售该会员方案，请选择其他方案。",
+					     "This membership is not on sale here now. Choose another." },
+		[MEMBERSHIP_QUEUE_FULL] = { "该等级已付费至十年以后，暂时不能再购买。",
+					    "This tier is paid for ten more years. Buy it later." },
+		[MEMBERSHIP_NO_DAY_LEFT] = { "该付费会员已没有可退的天数。如仍需退款，请输入金额。",
+					     "No day of this membership is left. To refund it anyway, "
+					     "enter an amount." },
+	};
+
+	json_object_set_new(error, "message",
+			    json_pack("{s:s, s:s}", "zh", texts[why].zh, "en", texts[why].en));
+}
+
 void answer_explain_qty(const struct agent_answer *x, json_t *error)
 {
 	const char *zh = "数量 qty 以千分之一为单位：两件应传 2000，四分之一件传 250。"

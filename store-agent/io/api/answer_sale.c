@@ -100,6 +100,17 @@ static void put_exhausted(const Trib__V1__Sale *b, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
+static void put_membership(struct json_writer *w, const Trib__V1__Membership *m)
+{
+	writer_key(w, "membership");
+	writer_raw(w, "{");
+	writer_key_string(w, "membership", m->plan);
+	writer_key_string(w, "tier", m->tier);
+	writer_key_day(w, "first_day", m->first_day);
+	writer_key_day(w, "last_day", m->last_day);
+	writer_raw(w, "}");
+}
+
 /* Append the members that the answers to quotes and sales share. */
 static void put_priced(const Trib__V1__Sale *b, int64_t rules_version, struct json_writer *w)
 {
@@ -107,6 +118,8 @@ static void put_priced(const Trib__V1__Sale *b, int64_t rules_version, struct js
 	put_discounts(w, b);
 	if (b->n_lines > 0)
 		put_lines(w, b);
+	if (b->membership != NULL)
+		put_membership(w, b->membership);
 	if (b->tier != NULL)
 		writer_key_string(w, "tier", b->tier);
 	if (b->points_used > 0) {

@@ -169,6 +169,7 @@ enum who {
 	X("POST", "/v1/days/{}/close", WHO_LANE, handle_close_day)            \
 	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)               \
 	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities) \
+	X("GET", "/v1/catalog", WHO_READER, handle_catalog)                   \
 	X("GET", "/v1/orders/{}", WHO_READER, handle_order)                   \
 	X("GET", "/v1/health", WHO_READER, handle_health)                     \
 	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                      \

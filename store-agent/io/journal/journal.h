@@ -156,6 +156,11 @@ void journal_each_holder(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 size_t journal_read_lots(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],
 			 struct lot_record *ret, size_t cap);
 
+/* The account's memberships and awards, queued, as far as this store knows them. NULL: it has none.
+ * The result is valid until the next call. */
+const Trib__V1__MembershipFacts *journal_read_memberships(struct journal *j,
+							  const uint8_t account[ACCOUNT_ID_BYTES]);
+
 /* Read the account's newest issued lot whose number is below before_no. False: none is known here. */
 bool journal_issued_lot_before(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],
 			       uint64_t before_no, struct issued_lot *ret);

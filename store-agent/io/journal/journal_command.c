@@ -263,6 +263,8 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
 		journal_load_receipt(j, l->core.by_order.seq);
 	journal_load_history(j, c);
+	if (c->verb == AGENT_VERB_SALE && c->sale.membership != NULL && l->core.has_account)
+		j->account.memberships = journal_read_memberships(j, j->account.id);
 	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) {
 		journal_follow_merges(j);
 		load_payout(j, c);
@@ -463,6 +465,8 @@ static int put_marks(struct journal *j, const struct agent_append *x)
 		r = journal_count_budgets(j, x->entry);
 	if (r == 0)
 		r = journal_put_lots(j, x->entry);
+	if (r == 0)
+		r = journal_put_membership_entry(j, x->entry);
 	return r == 0 ? journal_settle(j, x) : r;
 }
 

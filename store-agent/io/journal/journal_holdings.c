@@ -165,6 +165,8 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = put_holders(j, f);
 	if (r == 0)
 		r = journal_put_lot_facts(j, f);
+	if (r == 0)
+		r = journal_put_membership_facts(j, f);
 	if (r == 0 && f->has_booked_seq)
 		r = add_returned(j, f->booked_seq);
 	if (r == 0)

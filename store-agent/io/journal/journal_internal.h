@@ -99,6 +99,15 @@
 	  "SELECT seq, bytes FROM entry WHERE seq IN (SELECT seq FROM account_entry "              \
 	  "WHERE account IN " JOURNAL_KIN                                                          \
 	  " AND seq < ?2 ORDER BY seq DESC LIMIT ?3) ORDER BY seq DESC")                           \
+	X(MEMBERSHIP_FACTS_GET,                                                                    \
+	  "SELECT facts, booked_seq FROM membership_facts WHERE account = ?1")                     \
+	X(MEMBERSHIP_FACTS_PUT, "REPLACE INTO membership_facts (account, facts, booked_seq) "      \
+				"VALUES (?1, ?2, ?3)")                                             \
+	X(MEMBERSHIP_FACTS_DROP, "DELETE FROM membership_facts WHERE account = ?1")                \
+	X(MEMBERSHIP_ENTRY_PUT, "INSERT INTO membership_entry (account, seq) VALUES (?1, ?2)")     \
+	X(MEMBERSHIP_ENTRIES,                                                                      \
+	  "SELECT bytes FROM entry WHERE seq IN (SELECT seq FROM membership_entry "                \
+	  "WHERE account IN " JOURNAL_KIN " AND seq > ?2) ORDER BY seq")                           \
 	X(MEMBER_PUT, "INSERT INTO member (account, sealed, phone_index, last4_index) "            \
 		      "VALUES (?1, ?2, ?3, ?4) ON CONFLICT (account) DO UPDATE SET sealed = "      \
 		      "excluded.sealed, phone_index = excluded.phone_index, "                      \
@@ -461,6 +470,14 @@ int MUST_CHECK journal_put_block(struct journal *j, const Trib__V1__Entry *e);
 
 /* Write the account's tier, and what is known of its purchases. */
 int MUST_CHECK journal_put_tier_status(struct journal *j, const struct account *a);
+
+/* ---- journal_memberships.c ---- */
+
+/* Keep what HQ reports of the account's memberships, in place of its last report. */
+int MUST_CHECK journal_put_membership_facts(struct journal *j, const Trib__V1__AccountFacts *f);
+
+/* Note the entry if it sells or refunds a membership, or undoes such a refund. */
+int MUST_CHECK journal_put_membership_entry(struct journal *j, const Trib__V1__Entry *e);
 
 /* ---- journal_pin.c ---- */
 

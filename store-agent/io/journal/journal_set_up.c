@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 11
+#define SCHEMA_VERSION 12
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -44,6 +44,9 @@ static const char schema_10_sql[] =
 	;
 static const char schema_11_sql[] =
 #include "schema_11.sql.h"
+	;
+static const char schema_12_sql[] =
+#include "schema_12.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -191,6 +194,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = exec(j, schema_10_sql, err);
 	if (r == 0 && version < 11)
 		r = exec(j, schema_11_sql, err);
+	if (r == 0 && version < 12)
+		r = exec(j, schema_12_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	if (r == 0)
 		r = exec(j, sql, err);

@@ -176,7 +176,7 @@ class Result(MonthsCase):
         return {"period": month, "entity": entity, "state": "closed" if month == DECEMBER else "open",
                 **{name: x[name] for name in ("breakage", "losses", "channel_fees", "other_fees", "taxable")},
                 "revenue": revenue, "promotion_cost": revenue - (x["revenue"] - x["promotion_cost"] - vat),
-                "vat_percent": percent, "output_vat": vat, "net": net}
+                "vat_percent": percent, "output_vat": vat, "net": net, "deferred_revenue": 0}
 
     def test_each_figure_is_the_sum_of_the_calls(self):
         self.assertEqual(self.get(BOTH)["groups"], [self.expected(*key) for key in sorted(self.sums)])

@@ -25,6 +25,7 @@ JOURNAL_TO_VERSION_3 = """
     INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;
     DROP TABLE day_run;
     DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day; DROP TABLE past_seal; DROP TABLE past_entry;
+    DROP TABLE membership_facts; DROP TABLE membership_entry;
     DROP TABLE branch; DROP TABLE member_change; DROP TABLE budget_use;
     ALTER TABLE down DROP COLUMN signed;
     DROP TABLE issued_lot; DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;

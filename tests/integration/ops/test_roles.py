@@ -169,6 +169,7 @@ def _(_case):
 @action("Look at what is owed, at custody and at vouchers", "查看储值余额、资金存管和凭证")
 def _(_case):
     return ["GET liability", "GET liability/months", "GET custody/2020-Q1", "POST custody/2020-Q1/trace",
+            "GET liability/memberships",
             "GET custody/2020-Q1/settings", "GET custody/2020-Q1/accounts", "GET periods/2020-01/vouchers?entity=HQ",
             ("POST periods/2020-01/voucher-file?entity=HQ",
              {"mapping": pathlib.Path(TOP, "deploy/vouchers/yonyou-u8.json").read_text("utf-8")})]

@@ -39,6 +39,12 @@ class Calls(Case):
         self.misuse("getContract")
         self.complete("getContract")
 
+    def test_getCatalog(self):
+        for token in ("lane", "admin"):
+            self.assertEqual(self.expect(200, None, "GET", "/v1/catalog", token=token)["memberships"], [])
+        self.misuse("getCatalog")
+        self.complete("getCatalog")
+
     def test_openCard(self):
         card = {"card_no": self.order("62229000")}
         key = {"Idempotency-Key": self.order("key")}

@@ -122,7 +122,9 @@ static void a_decision_holds_on_all_days_that_it_names(void **state)
 			int64_t spent = roll(&prng, 4000), paid = roll(&prng, 1200);
 
 			day += 1 + roll(&prng, 200);
-			days[i] = (struct tier_day){ day, { spent, spent }, { paid, paid } };
+			days[i] = (struct tier_day){ .day = day,
+						     .spent = { spent, spent },
+						     .topped_up = { paid, paid } };
 		}
 		d = tiers_decide(&rules, &h, today);
 		assert_true(d.from <= today && today <= d.to);

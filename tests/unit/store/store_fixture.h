@@ -34,6 +34,7 @@ struct fixture_answer {
 	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
 	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
 	"ALTER TABLE down DROP COLUMN signed;"                                                       \
+	"DROP TABLE membership_facts; DROP TABLE membership_entry;"                                  \
 	"DROP TABLE issued_lot; DROP TABLE budget_use;"                                              \
 	"DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;"                    \
 	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                     \

@@ -4,9 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/membership_json.h"
 #include "hq/io/api/admin/proposal_preview.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
+#include "hq/io/down/membership_rows.h"
 #include "hq/io/api/cards/accounts.sql.h"
 
 static const char *unit_name(int64_t unit)
@@ -69,6 +72,9 @@ static json_t *account_json(const PGresult *r)
 static json_t *with_cards(json_t *account, const PGresult *r)
 {
 	sqljson_set(account, json_loads(pg_text(r, 0, ACCOUNT_CARDS_JSON), 0, NULL));
+	sqljson_set(account,
+		    memberships_json(membership_rows_read(pg_text(r, 0, ACCOUNT_MEMBERSHIPS)),
+				     hq_today()));
 	if (!pg_null(r, 0, ACCOUNT_MERGED_INTO))
 		sqljson_set(account, json_pack("{s:o}", "merged_into",
 					       api_account(r, 0, ACCOUNT_MERGED_INTO)));

@@ -22,8 +22,11 @@ static json_t *bound_json(const Trib__V1__TierBound *b)
 {
 	if (b == NULL)
 		return NULL;
-	return json_pack("{s:I, s:o*}", b->is_top_up ? "top_up" : "spent", (json_int_t)b->amount,
-			 "days", b->has_days ? json_integer(b->days) : NULL);
+	return json_pack("{s:I, s:o*}",
+			 b->is_purchase_days ? "purchase_days" :
+			 b->is_top_up        ? "top_up" :
+					       "spent",
+			 (json_int_t)b->amount, "days", b->has_days ? json_integer(b->days) : NULL);
 }
 
 static json_int_t count_of(const PGresult *rows, const char *tier)

@@ -44,6 +44,12 @@ void api_list_liability_months(struct hqd *h, struct http_request *req, const st
 	ask_of_period(h, req, liability_months_sql);
 }
 
+void api_list_unearned(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	(void)m;
+	ask_of_period(h, req, unearned_sql);
+}
+
 /* ---- custody ---- */
 
 /* Read "2026-Q4" as its last day. False: the request has been answered. */

@@ -4,6 +4,7 @@
 SELECT trib.liability(coalesce(@month::date, trib.this_month())) || jsonb_build_object(
 	'as_of', trib.rfc3339(now()),
 	'coverage', trib.coverage(),
+	'unearned', trib.unearned_now(),
 	'custody', (
 		SELECT jsonb_build_object(
 			'basis_day', max(day),
@@ -33,6 +34,21 @@ SELECT jsonb_build_object(
 )
 FROM trib.owed_by_month m
 WHERE month = @month::date OR @month IS NULL;
+
+-- name: unearned(month)
+-- What each entity has not earned yet of its memberships at the end of a month; without @month, of the current one.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'items', coalesce(jsonb_agg(e ORDER BY entity COLLATE "C"), '[]')
+)
+FROM (
+	SELECT to_char(m.month, 'YYYY-MM') AS period, entity, count(*) AS membership_count, sum(unearned) AS unearned
+	FROM coalesce(@month::date, trib.this_month()) first
+	JOIN trib.membership_month m ON m.month = first AND m.last_day >= first
+	WHERE unearned > 0
+	GROUP BY 1, 2
+) e;
 
 -- name: custody(basis_day)
 -- The custody of each entity for the quarter that ends on @basis_day.

@@ -105,6 +105,19 @@ static void add_discount(json_t *receipt, const char *rule, int64_t amount)
 			       json_pack("{s:s, s:I}", "rule", rule, "amount", (json_int_t)amount));
 }
 
+static void add_membership(json_t *receipt, const Trib__V1__Membership *m)
+{
+	char first[DATE_TEXT_BYTES], last[DATE_TEXT_BYTES];
+
+	if (m == NULL)
+		return;
+	date_format(m->first_day, first);
+	date_format(m->last_day, last);
+	sqljson_set(receipt,
+		    json_pack("{s:{s:s, s:s, s:s, s:s}}", "membership", "membership", m->plan,
+			      "tier", m->tier, "first_day", first, "last_day", last));
+}
+
 static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
 {
 	for (size_t i = 0; i < b->n_lines; i++) {
@@ -116,6 +129,7 @@ static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
 	for (size_t i = 0; i < b->n_discounts; i++)
 		add_discount(receipt, b->discounts[i]->rule, b->discounts[i]->amount);
 	add_discount(receipt, "points_pay", b->paid_by_points);
+	add_membership(receipt, b->membership);
 }
 
 /* Only the sale, which may be NULL, has the names of the articles that come back. */
@@ -136,6 +150,7 @@ static void add_refund(json_t *receipt, const Trib__V1__Refund *b, int64_t sign,
 	for (size_t i = 0; i < b->n_discounts; i++)
 		add_discount(receipt, b->discounts[i]->rule, sign * b->discounts[i]->amount);
 	add_discount(receipt, "points_pay", sign * b->paid_by_points);
+	add_membership(receipt, sale != NULL ? sale->membership : NULL);
 }
 
 static void add_top_up(json_t *receipt, const Trib__V1__TopUp *b)

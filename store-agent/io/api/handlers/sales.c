@@ -134,6 +134,22 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 	c->tenders = r->tenders;
 }
 
+/* The plan says what a membership costs, so the fields that make or lower a price are refused. */
+static void read_membership(struct command_reader *r, struct sale_command *c)
+{
+	static const struct body_text id = { 1, RULE_ID_MAX, BODY_ANY };
+	struct body_scope *top = &r->body.top;
+
+	c->membership = command_text(r, top, "membership", BODY_OPTIONAL, &id);
+	if (c->membership != NULL && (body_has(top, "amount") || body_has(top, "lines")))
+		body_fail(top, "membership", CODE_BAD_VALUE,
+			  "stands in place of amount and lines: sell goods in another order");
+	else if (c->membership != NULL &&
+		 (c->n_coupons > 0 || c->use_points > 0 || c->allow_partial))
+		body_fail(top, "membership", CODE_BAD_VALUE,
+			  "costs its whole price: remove coupons, use_points and allow_partial");
+}
+
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
@@ -144,8 +160,10 @@ static void read_sale(struct command_reader *r)
 
 	command_card(r);
 	read_lines(r, c);
-	amount = command_int(r, top, "amount", c->n_lines > 0 ? BODY_OPTIONAL : BODY_REQUIRED, 1,
-			     SUM_MAX, 0);
+	amount = command_int(r, top, "amount",
+			     c->n_lines > 0 || body_has(top, "membership") ? BODY_OPTIONAL :
+									     BODY_REQUIRED,
+			     1, SUM_MAX, 0);
 	if (c->n_lines == 0)
 		c->amount = amount;
 	else if (amount != 0 && amount != c->amount)
@@ -155,6 +173,7 @@ static void read_sale(struct command_reader *r)
 	read_tenders(r, c);
 	c->use_points = command_int(r, top, "use_points", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 	c->allow_partial = command_bool(r, top, "allow_partial");
+	read_membership(r, c);
 	c->expected_payable =
 		command_int(r, top, "expected_payable", BODY_OPTIONAL, 0, AMOUNT_MAX, -1);
 	c->has_expected_payable = c->expected_payable >= 0;

@@ -1,0 +1,37 @@
+#include "common/core/till/membership_plan.h"
+
+#include <string.h>
+
+#include "common/core/ledger/membership.h"
+#include "common/core/ledger/tier_status.h"
+#include "common/core/till/sale_price.h"
+
+const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id)
+{
+	const Trib__V1__RuleSet *r = t->rules;
+	char region[REGION_TEXT_BYTES];
+	struct cart here = cart_of_context(t, region);
+
+	for (size_t i = 0; t->book != NULL && i < r->n_memberships; i++) {
+		if (strcmp(r->memberships[i]->id, id) == 0 &&
+		    rule_book_gives(t->book, r->n_top_ups + i, &here))
+			return r->memberships[i];
+	}
+	return NULL;
+}
+
+Trib__V1__Membership membership_of_plan(const struct till_context *t,
+					const Trib__V1__MembershipPlan *plan, const char *has,
+					int32_t first_day)
+{
+	Trib__V1__Membership m = TRIB__V1__MEMBERSHIP__INIT;
+
+	m.plan = plan->id;
+	m.tier = plan->tier;
+	m.first_day = first_day;
+	m.last_day = membership_last_day(first_day, plan->months);
+	m.has_gives_tier = m.gives_tier = first_day == t->business_day &&
+					  tier_rank(t->rules, plan->tier) >=
+						  tier_rank(t->rules, has);
+	return m;
+}

@@ -1,0 +1,17 @@
+/* Makes the membership that a plan of the rules sells. The store calls it for a sale, and HQ to verify
+ * that sale. */
+#ifndef TRIB_CORE_MEMBERSHIP_PLAN_H
+#define TRIB_CORE_MEMBERSHIP_PLAN_H
+
+#include "common/core/till/till.h"
+
+/* The plan with this id, borrowed from t->rules. NULL if it is not on sale at t's time and store. */
+const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id);
+
+/* The membership that begins on first_day, for a member who has the tier `has`, which may be NULL. It
+ * borrows from the plan. */
+Trib__V1__Membership membership_of_plan(const struct till_context *t,
+					const Trib__V1__MembershipPlan *plan, const char *has,
+					int32_t first_day);
+
+#endif

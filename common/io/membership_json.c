@@ -1,0 +1,55 @@
+#include "common/io/membership_json.h"
+
+#include <stdlib.h>
+
+#include "common/core/ids.h"
+#include "common/io/date.h"
+
+static json_t *day_json(int32_t day)
+{
+	char text[DATE_TEXT_BYTES];
+
+	date_format(day, text);
+	return json_string(text);
+}
+
+static json_t *sold_json(const Trib__V1__MembershipFact *m, int32_t today)
+{
+	int64_t refund = membership_refund(m->membership, m->paid, m->refunded, today);
+	char txn[TXN_TEXT_BYTES];
+
+	txn_format(m->store, m->incarnation, m->seq, txn);
+	return json_pack("{s:s, s:s, s:s, s:o, s:o, s:I, s:I}", "membership", m->membership->plan,
+			 "tier", m->membership->tier, "txn", txn, "first_day", day_json(m->begins),
+			 "last_day", day_json(m->ends), "refund", (json_int_t)refund,
+			 "points_clawed_back", (json_int_t)membership_points_back(m, refund));
+}
+
+static void add_tier(json_t *paid_until, const Trib__V1__MembershipFacts *f, const char *tier,
+		     int32_t today)
+{
+	if (json_object_get(paid_until, tier) == NULL &&
+	    json_object_set_new(paid_until, tier,
+				day_json(memberships_paid_until(f, tier, today))) != 0)
+		abort();
+}
+
+json_t *memberships_json(const Trib__V1__MembershipFacts *f, int32_t today)
+{
+	json_t *list = json_array(), *paid_until = json_object();
+	json_t *all = json_pack("{s:o, s:o}", "memberships", list, "paid_until", paid_until);
+
+	if (all == NULL)
+		abort();
+	for (size_t i = 0; i < f->n_sold; i++) {
+		if (!memberships_is_listed(f, i, today))
+			continue;
+		if (json_array_size(list) < MEMBERSHIPS_LISTED &&
+		    json_array_append_new(list, sold_json(f->sold[i], today)) != 0)
+			abort();
+		add_tier(paid_until, f, f->sold[i]->membership->tier, today);
+	}
+	for (size_t i = 0; i < f->n_awards; i++)
+		add_tier(paid_until, f, f->awards[i]->tier, today);
+	return all;
+}

@@ -1,0 +1,61 @@
+#include "hq/io/down/membership_rows.h"
+
+#include <jansson.h>
+
+#define SOLD_MAX 1024 /* as in trib.memberships_of() */
+
+static struct {
+	json_t *root; /* owned; has the texts */
+	Trib__V1__MembershipFacts facts;
+	Trib__V1__MembershipFact *sold_list[SOLD_MAX], sold[SOLD_MAX];
+	Trib__V1__Membership memberships[SOLD_MAX];
+	Trib__V1__AwardFact *award_list[MEMBERSHIPS_LISTED], awards[MEMBERSHIPS_LISTED];
+} last;
+
+static bool read_sold(json_t *row, Trib__V1__MembershipFact *f, Trib__V1__Membership *m)
+{
+	json_int_t incarnation, seq, paid, num, den, refunded;
+
+	trib__v1__membership_fact__init(f);
+	trib__v1__membership__init(m);
+	if (json_unpack(row, "[i, s, I, I, s, s, i, i, b, I, I, I, I, i]", &f->node, &f->store,
+			&incarnation, &seq, &m->plan, &m->tier, &m->first_day, &m->last_day,
+			&m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on) != 0)
+		return false;
+	f->incarnation = (uint32_t)incarnation;
+	f->seq = (uint64_t)seq;
+	f->membership = m;
+	f->paid = paid;
+	f->rate_num = num;
+	f->rate_den = den;
+	f->refunded = refunded;
+	f->begins = m->first_day;
+	return true;
+}
+
+Trib__V1__MembershipFacts *membership_rows_read(const char *text)
+{
+	Trib__V1__MembershipFacts *f = &last.facts;
+	json_t *sold, *awards;
+
+	json_decref(last.root);
+	last.root = text[0] != '\0' ? json_loads(text, 0, NULL) : NULL;
+	sold = json_object_get(last.root, "sold");
+	awards = json_object_get(last.root, "awards");
+	trib__v1__membership_facts__init(f);
+	f->sold = last.sold_list;
+	f->awards = last.award_list;
+	for (size_t i = 0; i < json_array_size(sold) && i < SOLD_MAX; i++) {
+		if (read_sold(json_array_get(sold, i), &last.sold[i], &last.memberships[i]))
+			f->sold[f->n_sold++] = &last.sold[i];
+	}
+	for (size_t i = 0; i < json_array_size(awards) && i < MEMBERSHIPS_LISTED; i++) {
+		Trib__V1__AwardFact *a = &last.awards[i];
+
+		trib__v1__award_fact__init(a);
+		if (json_unpack(json_array_get(awards, i), "[s, i]", &a->tier, &a->until) == 0)
+			f->awards[f->n_awards++] = a;
+	}
+	memberships_queue(f);
+	return f;
+}

@@ -1,0 +1,446 @@
+"""Paid memberships through the tills' and HQ's APIs. All clocks of a chain show the days of the worked cases."""
+
+import datetime
+import functools
+import time
+import unittest
+
+import pytest
+
+from cards_case import Cards
+from clock_chain import ClockChain
+from clock_host import CHINA, HAS_FAKETIME
+from harness import http, wait_until
+from hostile import DAY, HostileCase
+from incarnations_case import REASON, IncarnationsCase
+from restore_case import BackedUpChain
+from tier_rules import TEA, publish
+from wire import entries
+
+PRICES = {"gold-month": 2500, "gold-quarter": 7000, "gold-year": 120000, "platinum-month": 5000}
+RULES = {
+    "name": "memberships", "account_types": [{"name": "default", "idle_days": 2000}],
+    "tiers": [{"name": "regular", "reach": {"purchase_days": 3, "days": 31}, "days": 60}, {"name": "gold"},
+              {"name": "platinum"}],
+    "points": [{"id": "points", "points": 1, "per": 100}],
+    "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}],
+    "promotions": [{"id": "all", "type": "fixed", "value": 100}],
+    "memberships": [
+        *({"id": plan, "tier": plan.split("-")[0], "months": months, "price": PRICES[plan]}
+          for plan, months in zip(PRICES, (1, 3, 12, 1))),
+        {"id": "only-b", "name": "二店专享", "tier": "gold", "months": 1, "price": 100, "stores": ["0102"]},
+        {"id": "over", "tier": "gold", "months": 1, "price": 100, "ends_at": "2020-01-01"}],
+}
+
+
+class DatedChain(ClockChain, BackedUpChain):
+    """The daemons share one clock. PostgreSQL's shows the same, once it has started."""
+
+    def __init__(self, day):
+        super().__init__(stores=2, regions=1, online_wait_ms=8000)
+        self.day = day
+
+    def _clock(self, name):
+        return super()._clock(name if name == "postgres" else "chain")
+
+    def _start_postgres(self):
+        conninfo = super()._start_postgres()
+        self.set_time(self.day)
+        return conninfo
+
+    def add_store(self, code, region):
+        return BackedUpChain.add_store(self, code, region)
+
+    def set_time(self, day, clock="12:00"):
+        then = datetime.datetime.fromisoformat(f"{day}T{clock}").replace(tzinfo=CHINA)
+        offset = int(then.timestamp() - time.time())
+        for name in ("chain", "postgres"):
+            self.set_clock(name, offset)
+
+
+def period(sale):
+    return sale["membership"]["first_day"], sale["membership"]["last_day"]
+
+
+@unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+class MembershipsCase(Cards, IncarnationsCase):
+    """Stores a and b. Each test ends with a books check."""
+
+    first_day = "2027-03-10"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(DatedChain(cls.first_day))
+        publish(cls.chain, RULES)
+
+    def setUp(self):
+        self.a, self.b = self.chain.store("0101"), self.chain.store("0102")
+
+    def tearDown(self):
+        self.chain.wait_booked()
+        self.assertEqual(self.chain.sql("SELECT reason, detail FROM trib.quarantine"), [])
+        status, output = self.chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+
+    def new_card(self, **more):
+        card = self.number()
+        self.call(self.a, "cards", card_no=card, **more)
+        self.wait_for(self.a)
+        return card
+
+    def buy(self, host, card, plan="gold-month", **more):
+        return self.order(host, "sales", card_no=card, membership=plan,
+                          tenders=[{"type": "cash", "amount": PRICES[plan]}], **more)
+
+    def at_books(self, card):
+        return self.at_hq("GET", f"accounts/{self.account(card)}")
+
+    def agreed(self, card, *hosts, tier):
+        """The account at HQ, once HQ and these stores have this tier and the same memberships."""
+        self.chain.wait_booked()
+
+        def view(account):
+            return account["tier"] or None, account["memberships"], account["paid_until"]
+
+        def is_agreed():
+            account = self.at_books(card)
+            views = [view(account), *(view(self.seen(host, card)) for host in hosts)]
+            return account if views == [(tier, *view(account)[1:])] * len(views) else None
+
+        return wait_until(is_agreed, 30, f"all have {tier} and the same memberships, which")
+
+    def tea(self, host, card):
+        return self.call(host, "quotes", 200, card_no=card, lines=TEA)["payable"]
+
+    def publish(self, rules):
+        """HQ's refusal of these rules."""
+        return self.hq("rules", "bad_value", rules=rules)["error"]["detail"]
+
+
+class OneDay(MembershipsCase):
+    def test_d5_two_offline_stores_each_sell_a_month_and_the_days_add_up(self):
+        card = self.new_card()
+        self.seen(self.b, card)
+
+        with self.chain.offline(self.a), self.chain.offline(self.b):
+            sales = [self.buy(host, card) for host in (self.a, self.b)]
+            prices = [self.tea(host, card) for host in (self.a, self.b)]
+            offline = self.seen(self.b, card)["paid_until"]
+
+        self.assertEqual([period(sale) for sale in sales], [("2027-03-10", "2027-04-09")] * 2)
+        self.assertEqual((prices, offline), ([8900, 8900], {"gold": "2027-04-09"}))
+        self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["paid_until"], {"gold": "2027-05-10"})
+
+    def test_d9_a_month_follows_an_imported_tier(self):
+        card = self.number()
+        self.take({"card_no": card, "store": "0101", "principal": 100, "tier": "gold", "tier_until": "2027-06-30"})
+
+        sale = self.buy(self.b, card)
+
+        self.assertEqual(period(sale), ("2027-07-01", "2027-07-31"))
+        self.assertEqual(self.agreed(card, self.b, tier="gold")["paid_until"], {"gold": "2027-07-31"})
+
+    def test_a_quote_and_a_sale_by_stored_value_cost_the_price_without_promotions(self):
+        card = self.new_card(pin="481516")
+        self.top_up(self.a, card, 3000)
+        self.wait_for(self.a)
+
+        quote = self.call(self.b, "quotes", 200, card_no=card, membership="gold-month")
+        self.order(self.b, "sales", "pin_required", card_no=card, membership="gold-month")
+        sale, again = (self.order(self.b, "sales", order_no="m1", card_no=card, membership="gold-month", pin="481516")
+                       for _ in range(2))
+
+        self.assertEqual((quote["payable"], quote["membership"]), (2500, sale["membership"]))
+        self.assertEqual((sale["paid_from"]["principal"], sale["points_earned"], again["txn"]), (2500, 25, sale["txn"]))
+        self.order(self.b, "sales", "order_conflict", order_no="m1", card_no=card, membership="gold-year")
+        self.agreed(card, self.a, self.b, tier="gold")
+        self.assertEqual(self.at_hq("GET", f"transactions/{sale['txn']}")["membership"], sale["membership"])
+        status, output = self.chain.tribctl_status("account", "show", self.account(card))
+        self.assertRegex(output, r"gold-month.*2027-04-09.*24\.20", status)
+
+    def test_a_cancelled_sale_gives_everything_back_and_leaves_no_period(self):
+        card = self.new_card()
+        sale = self.buy(self.a, card)
+
+        cancel = self.call(self.a, f"orders/{sale['order_no']}/cancel", 200, verb="sale")
+
+        account = self.agreed(card, self.a, tier=None)
+        self.assertEqual((cancel["amount"], account["memberships"], account["paid_until"]), (2500, [], {}))
+
+    def test_the_catalog_has_what_is_on_sale_and_nothing_else_is_sold(self):
+        card = self.new_card()
+
+        catalogs = [self.ask(host, "GET", "catalog")[1]["memberships"] for host in (self.a, self.b)]
+
+        self.assertEqual([[plan["id"] for plan in plans] for plans in catalogs], [[*PRICES], [*PRICES, "only-b"]])
+        self.assertEqual(catalogs[1][-1], {"id": "only-b", "name": "二店专享", "tier": "gold", "months": 1, "price": 100})
+        for plan in ("only-b", "over", "none"):
+            self.order(self.a, "sales", "no_rule", card_no=card, membership=plan)
+        for more in ({"amount": 2500}, {"lines": TEA}, {"use_points": 1}, {"coupons": ["x"]}, {"allow_partial": True},
+                     {"tenders": [{"type": "cash", "amount": 2400}]}):
+            self.order(self.a, "sales", "bad_value", card_no=card, membership="gold-month", **more)
+        self.assertEqual(self.seen(self.a, card)["memberships"], [])
+
+    def test_rules_must_have_the_tiers_of_their_plans_and_of_paid_members(self):
+        self.buy(self.a, self.new_card())
+        self.wait_for(self.a)
+        plain = {"name": "plain", "account_types": [{"name": "default"}]}
+
+        refusals = [self.publish(rules) for rules in (
+            {**RULES, "tiers": RULES["tiers"][:2]}, {**plain, "tiers": [{"name": "platinum"}]}, plain,
+            {**plain, "tiers": [{"name": "gold", "reach": {"purchase_days": 9, "days": 7}}]})]
+
+        for refusal, expected in zip(refusals, (
+                r"memberships\[3\].tier: 'platinum' is not one of", "'gold' has paid members",
+                "'gold' has paid members", "must be at least purchase_days")):
+            self.assertRegex(refusal, expected)
+
+    def test_the_memberships_of_merged_accounts_make_one_queue(self):
+        stays, gone = self.new_card(), self.new_card()
+        self.buy(self.a, stays)
+        sale = self.buy(self.a, gone)
+        self.wait_for(self.a)
+
+        self.change(self.a, "merge", card_no=gone, into_card_no=stays)
+
+        self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-05-10"})
+        self.refund(self.a, sale, amount=2500)
+        self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-04-09"})
+
+    def test_an_account_with_a_refundable_year_is_not_small(self):
+        small, large = self.new_card(), self.new_card()
+        self.buy(self.a, small)
+        sale = self.buy(self.a, large, "gold-year")
+        self.order(self.a, "points/redemptions", card_no=large, points=sale["points_earned"], item="bag")
+        self.wait_for(self.a)
+
+        self.change(self.a, "replace", account=self.account(small), new_card_no=self.number())
+        self.change(self.a, "replace", "support_needed", account=self.account(large), new_card_no=self.number())
+
+
+@pytest.mark.slow(seconds=28)
+class Failures(MembershipsCase):
+    def test_a_restore_loses_neither_a_membership_nor_its_refund(self):
+        card = self.new_card()
+        dump = self.chain.dump()
+        first, _ = self.buy(self.a, card), self.buy(self.a, card)
+        self.refund(self.b, first)
+        before = self.agreed(card, self.a, self.b, tier="gold")
+
+        self.chain.restore(dump)
+        self.chain.wait_books()
+        self.chain.wait_in_books()
+
+        self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["memberships"], before["memberships"])
+        self.assertEqual([m["last_day"] for m in before["memberships"]], ["2027-03-10", "2027-05-09"])
+
+    def test_a_lost_hosts_month_joins_the_queue_when_it_comes_back(self):
+        old, card = self.chain.add_store("9001", 1), self.number()
+        self.call(old, "cards", card_no=card)
+        self.buy(old, card)
+        self.cut(old)
+        self.buy(old, card)
+        self.chain.replace("9001")
+        new = self.chain.store("9001")
+
+        sale = self.buy(new, card)
+        self.chain.heal(old)
+
+        self.assertEqual(period(sale), ("2027-04-10", "2027-05-09"))
+        wait_until(lambda: self.seen(new, card)["paid_until"] == {"gold": "2027-06-08"})
+
+
+@pytest.mark.slow(seconds=26)
+class Calendar(MembershipsCase):
+    """Time only moves ahead, so the first test plays all days, and each test asserts on what was seen then."""
+
+    first_day = "2026-11-30"
+
+    def setUp(self):
+        super().setUp()
+        if not hasattr(self, "saw"):
+            type(self).saw = {}
+            self.play(self.saw)
+
+    def turn_to(self, day, clock="12:00", business_day=None):
+        """Daemons that start learn at once that all clocks agree. The cancel of an order that never arrived shows a
+        host's business day."""
+        self.chain.wait_booked()
+        nodes = [self.chain.hq(), self.chain.relay(1), self.a, self.b]
+        for node in nodes:
+            self.chain.kill(node)
+        self.chain.set_time(day, clock)
+        for node in nodes:
+            self.chain.start(node)
+        wait_until(lambda: self.chain.is_online(self.a) and self.chain.is_online(self.b))
+        for host, expected in ((self.a, day), (self.b, business_day or day)):
+            cancel = functools.partial(self.ask, host, "POST", body={"verb": "sale"})
+            wait_until(lambda c=cancel, e=expected:
+                       c(f"orders/x{next(self.numbers)}/cancel")[1].get("business_day") == e)
+
+    def play(self, saw):
+        a, b = self.a, self.b
+        self.chain.tribctl("store", "set", "0102", "--cutoff", "02:00", *REASON)
+        card = {name: self.new_card() for name in "c4 d1 d2 d3 d4 d6 d7 d8 d10 often refunded".split()}
+        saw["d2"] = [period(self.buy(a, card["d2"], "gold-quarter")) for _ in range(2)]
+        for membership in self.seen(a, card["d2"])["memberships"]:  # so that they are in no month's figures
+            self.refund(a, membership, amount=7000)
+
+        self.turn_to("2027-01-01")
+        year = self.buy(a, card["c4"], "gold-year")
+        self.wait_for(a)
+        saw["d11"] = (year["txn"], self.chain.tribctl("liability", "memberships", "2027-03"),
+                      self.at_hq("GET", "liability")["unearned"], self.entity_figures())
+        self.buy(a, card["d10"], "gold-year")
+
+        self.turn_to("2027-01-31")
+        saw["d1"] = []
+        for host in (a, b, a):
+            saw["d1"].append(period(self.buy(host, card["d1"])))
+            self.wait_for(host)
+
+        self.turn_to("2027-02-01", "01:30", "2027-01-31")
+        saw["d4"] = [period(self.buy(b, card["d4"])) for _ in range(3)]
+
+        self.turn_to("2027-03-10")
+        sales = {name: self.buy(a, card[name]) for name in ("d6", "d7", "d8")}
+        self.buy(a, card["d10"], "platinum-month")
+        self.visit(card["often"], card["often"], card["often"], card["refunded"])
+
+        self.turn_to("2027-03-20")
+        second = self.buy(b, card["d6"])
+        saw["d6"] = [period(second), self.refund(b, second)["amount"], self.seen(b, card["d6"])["paid_until"],
+                     self.agreed(card["d6"], a, b, tier="gold")["paid_until"]]
+        offered, = self.seen(b, card["d7"])["memberships"]
+        refund = self.refund(b, sales["d7"])
+        saw["d7"] = [offered, refund, self.agreed(card["d7"], a, b, tier="gold")["paid_until"]]
+        with self.chain.offline(b):
+            self.call(b, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
+            saw["d7"].append(self.seen(b, card["d7"])["paid_until"])
+        saw["d7"].append(self.agreed(card["d7"], a, b, tier="gold")["paid_until"])
+        self.refund(a, self.visit(card["often"], card["refunded"]))
+        saw["purchase_days"] = [self.agreed(card["often"], a, tier=None)["tier"]]
+
+        self.turn_to("2027-04-09")
+        saw["d8"] = self.refund(a, sales["d8"], "refund_exceeds_sale")["error"]
+        saw["d10"] = [self.agreed(card["d10"], a, tier="platinum")]
+        self.visit(card["refunded"], card["often"])
+        saw["purchase_days"] += [self.agreed(card["often"], a, tier="regular")["tier"],
+                                 self.agreed(card["refunded"], a, tier=None)["tier"]]
+
+        self.turn_to("2027-04-10")
+        saw["d10"].append(self.agreed(card["d10"], a, tier="gold"))
+        self.agreed(card["d8"], a, tier=None)
+        saw["c4"] = self.refund(a, year)
+
+        self.turn_to("2028-02-29")
+        saw["d3"] = period(self.buy(a, card["d3"], "gold-year"))
+        self.chain.wait_booked()
+
+    def visit(self, *cards):
+        """Each card buys something; returns the last sale."""
+        return [self.sell(self.a, card, 100, tenders=[{"type": "cash", "amount": 100}]) for card in cards][-1]
+
+    def entity_figures(self, month="2027-01"):
+        """(result, {account: credit less debit in the vouchers}) of the entity of store a."""
+        (entity,), = self.chain.sql("SELECT entity FROM trib.store WHERE code = '0101'")
+        result, = self.at_hq("GET", f"reports/result?from={month}&to={month}&entity={entity}")["groups"]
+        sums = {}
+        for line in self.chain.tribctl("voucher", "list", month, entity):
+            sums[line["book_account"]] = sums.get(line["book_account"], 0) + line["credit"] - line["debit"]
+        return result, sums
+
+    def test_c4_a_year_that_ends_after_100_days_pays_the_other_265_rounded_up(self):
+        self.assertEqual(self.saw["c4"]["amount"], 87124)
+
+    def test_d1_a_month_from_the_31st_and_two_renewals_in_other_stores(self):
+        self.assertEqual(self.saw["d1"], [("2027-01-31", "2027-02-28"), ("2027-03-01", "2027-03-31"),
+                                          ("2027-04-01", "2027-04-30")])
+
+    def test_d2_three_months_from_the_30th_of_november(self):
+        self.assertEqual(self.saw["d2"], [("2026-11-30", "2027-02-28"), ("2027-03-01", "2027-05-31")])
+
+    def test_d3_a_year_from_a_leap_day(self):
+        self.assertEqual(self.saw["d3"], ("2028-02-29", "2029-02-28"))
+
+    def test_d4_the_business_day_counts(self):
+        self.assertEqual(self.saw["d4"], self.saw["d1"])
+
+    def test_d6_a_period_that_has_not_begun_is_refunded_whole(self):
+        self.assertEqual(self.saw["d6"], [("2027-04-10", "2027-05-09"), 2500, *[{"gold": "2027-04-09"}] * 2])
+
+    def test_d7_another_store_refunds_the_days_left_and_can_cancel_that(self):
+        offered, refund, *paid_until = self.saw["d7"]
+
+        self.assertEqual((offered["refund"], offered["points_clawed_back"]), (1613, 17))
+        self.assertEqual((refund["amount"], refund["points_clawed_back"]), (1613, 17))
+        self.assertEqual([until["gold"] for until in paid_until], ["2027-03-20", "2027-04-09", "2027-04-09"])
+
+    def test_d8_nothing_is_left_on_the_last_day(self):
+        self.assertIn("name an amount", self.saw["d8"]["detail"])
+
+    def test_d10_the_highest_paid_tier_holds(self):
+        self.assertEqual([(account["tier"], account["tier_until"]) for account in self.saw["d10"]],
+                         [("platinum", "2027-04-09"), ("gold", "2027-12-31")])
+
+    def test_d11_a_year_is_revenue_at_once_and_is_deferred(self):
+        txn, (march,), today, (result, vouchers) = self.saw["d11"]
+
+        self.assertEqual((march["unearned"], today), (90411, 119672))
+        self.assertEqual((result["revenue"], result["deferred_revenue"], result["net"]), (120000, 109809, 10191))
+        self.assertEqual(vouchers, {"tender_clearing": -120000, "revenue": 10191, "deferred_revenue": 109809})
+        self.assertEqual(self.chain.sql(  # April's refund leaves March as it was
+            f"SELECT unearned, refunded FROM book.membership WHERE txn = '{txn}'"
+            " AND period IN ('2027-03', '2027-04') ORDER BY period"), [["90411", "0"], ["0", "87124"]])
+
+    def test_all_that_was_deferred_is_earned_in_the_end_also_with_vat(self):
+        (entity,), = self.chain.sql("SELECT entity FROM trib.store WHERE code = '0101'")
+        self.chain.tribctl("vat", "set", "2027-01", entity, "6", *REASON)
+
+        result, vouchers = self.entity_figures("2027-02")
+        total = self.at_hq("GET", "reports/result?from=2026-11&to=2028-01")["total"]
+
+        self.assertLess(result["deferred_revenue"], 0)
+        self.assertEqual(vouchers, {"revenue": result["net"], "deferred_revenue": -result["net"]})
+        self.assertEqual(total["deferred_revenue"], 0)
+
+    def test_purchase_days_count_days_and_no_refunded_sale(self):
+        self.assertEqual(self.saw["purchase_days"], ["", "regular", ""])
+
+    def test_the_sales_report_has_memberships_as_a_category(self):
+        def groups():
+            hq = self.chain.hq()
+            return http(f"{hq['url']}/v1/reports/sales?from=2027-04-10&to=2027-04-10&by=category", "GET",
+                        hq["token"])[2]["groups"]
+
+        group, = wait_until(groups)
+
+        self.assertEqual((group["category"], group["net"]), ("membership", -87124))
+
+
+class LyingHost(HostileCase):
+    @classmethod
+    def prepare(cls):
+        cls.version = publish(cls.chain, {**RULES, "points": [], "memberships": RULES["memberships"][:4] + [
+            RULES["memberships"][-1]]})
+
+    def test_only_the_plans_price_tier_and_length_are_booked(self):
+        store, m = self.take("0101"), entries()
+        store.header = {"rules_version": self.version}
+        first = datetime.date(datetime.date.today().year + 2, 3, 1).toordinal() - datetime.date(1970, 1, 1).toordinal()
+        honest = {"plan": "gold-month", "tier": "gold", "first_day": first, "last_day": first + 30}
+        cases = [(2500, {}), (1, {}), (2500, {"tier": "platinum"}), (2500, {"last_day": first + 31}),
+                 (100, {"plan": "over"}), (2500, {"gives_tier": True}), (2500, {"first_day": DAY - 1}),
+                 (2500, {"last_day": 2**31 - 1})]
+
+        for n, (paid, lie) in enumerate(cases):
+            store.open(f"7000{n}")
+            store.write(f"7000{n}", sale=m.Sale(
+                list_amount=paid, payable=paid, tenders=[m.Tender(type="cash", amount=paid)],
+                membership=m.Membership(**{**honest, **lie})))
+        store.book(1)
+
+        self.assertEqual(self.chain.sql("SELECT reason FROM trib.quarantine ORDER BY seq"),
+                         [["mispriced"]] * 4 + [["inconsistent"]] * 3)
+        self.assertEqual(self.chain.sql("SELECT DISTINCT txn FROM book.membership"), [["0101-1-2"]])
+        self.prove()
