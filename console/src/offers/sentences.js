@@ -76,7 +76,25 @@ function pointsPay(rule) {
   ]
 }
 
+function membership(rule) {
+  const name = field(rule, 'name', 'text', t('名称', 'Name'), rule.id),
+    tier = field(rule, 'tier', 'text', t('等级', 'Tier'))
+  const months = field(rule, 'months', 'whole', t('月数', 'Months')),
+    price = field(rule, 'price', 'money', t('售价', 'Price'))
+  return t(
+    say`${name}：付 ${price}，享 ${tier} 等级 ${months} 个月`,
+    say`${name}: ${price} buys the tier ${tier}, months: ${months}`,
+  )
+}
+
+function purchaseDays(of) {
+  const least = field(of, 'purchase_days', 'whole', t('消费天数', 'Days with a purchase')),
+    days = field(of, 'days', 'whole', t('统计天数', 'Days counted'))
+  return t(say`${days} 天内有 ${least} 天消费`, say`buying on ${least} of ${days} days`)
+}
+
 function bound(of) {
+  if ('purchase_days' in of) return purchaseDays(of)
   const amount = field(of, 'top_up' in of ? 'top_up' : 'spent', 'money', t('门槛', 'Threshold')),
     days = field(of, 'days', 'whole', t('统计天数', 'Days counted'))
   const verb = 'top_up' in of ? t('充值', 'topping up') : t('消费', 'spending')
@@ -88,7 +106,7 @@ function bound(of) {
 const tier = rule => [
   ...(isObject(rule.reach)
     ? t(say`${bound(rule.reach)} 即可获得`, say`Reached by ${bound(rule.reach)}`)
-    : [t('只能人工授予', 'Assigned manually only')]),
+    : [t('只能人工授予或付费购买', 'Assigned manually or bought only')]),
   ...(isObject(rule.keep) ? t(say`；${bound(rule.keep)} 即可保级`, say`; kept by ${bound(rule.keep)}`) : []),
 ]
 
@@ -164,6 +182,7 @@ function clauses() {
     points: [...covers, ...asks],
     points_pay: [...covers, ...asks],
     tiers: [days('days', t('有效期', 'Valid for'))],
+    memberships: asks.filter(ask => ['starts_at', 'ends_at', 'stores', 'regions'].includes(ask.path)),
     account_types: [
       clause('top_up_max', t('单笔充值上限', 'Maximum top-up'), 500000, 'money'),
       clause('balance_max', t('余额上限', 'Maximum balance'), 500000, 'money'),
@@ -256,6 +275,17 @@ export const sections = () => {
       kinds: [
         [t('按充值升级', 'Tier by top-ups'), { reach: { top_up: 100000 } }],
         [t('按消费升级', 'Tier by spending'), { reach: { spent: 1000000, days: 365 }, days: 365 }],
+        [t('按消费天数升级', 'Tier by days with a purchase'), { reach: { purchase_days: 12, days: 90 }, days: 365 }],
+        [t('付费或人工授予的等级', 'Tier that is paid for or assigned'), {}],
+      ],
+    },
+    {
+      key: 'memberships',
+      title: t('付费会员', 'Paid memberships'),
+      sentence: membership,
+      kinds: [
+        [t('月卡', 'Monthly plan'), { name: t('月卡', 'One month'), tier: '', months: 1, price: 2500 }],
+        [t('年卡', 'Yearly plan'), { name: t('年卡', 'One year'), tier: '', months: 12, price: 25000 }],
       ],
     },
     {
@@ -289,6 +319,7 @@ const LABELS = {
   points: rule => ('per' in rule ? t('消费积分', 'Points') : t('多倍积分', 'Extra points')),
   points_pay: () => t('积分抵现', 'Paying with points'),
   tiers: rule => String(rule.name),
+  memberships: () => t('付费会员', 'Membership'),
   account_types: rule => cardTypeName(String(rule.name)),
 }
 

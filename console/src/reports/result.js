@@ -76,10 +76,14 @@ const monthColumn = () =>
     </span>`,
   })
 
-const resultColumns = () => [
+const deferredColumns = ({ groups }) =>
+  groups.some(row => row.deferred_revenue !== 0) ? [sum(t('递延收入', 'Deferred revenue'), 'deferred_revenue')] : []
+
+const resultColumns = report => [
   monthColumn(),
   entityColumn(),
   sum(t('收入', 'Revenue'), 'revenue'),
+  ...deferredColumns(report),
   sum(t('促销费用', 'Promotion cost'), 'promotion_cost'),
   sum(t('沉淀资金', 'Breakage'), 'breakage'),
   sum(t('损失', 'Losses'), 'losses'),
@@ -176,7 +180,7 @@ export const Result = reportScreen({
         )}
       </p>
       <${NetChart} report=${report} />
-      <${Months} report=${report} name="result" columns=${resultColumns()} />
+      <${Months} report=${report} name="result" columns=${resultColumns(report)} />
     </section>
     <section class="card output-vat">
       <h2>${t('销项税额', 'Output VAT')}</h2>

@@ -5,6 +5,7 @@ import { get, load, post } from '../api.js'
 import { count, lasting, local, money, signed } from '../format.js'
 import { AccountChanges, NEW_NUMBER, cardOf, newNumber, sendChange, sumOf, waitsIfLarge } from '../members/changes.js'
 import { CardState, memberName } from '../members/marks.js'
+import { Memberships } from '../members/memberships.js'
 import { Profile } from '../members/profile.js'
 import { hidesMembers } from '../members/search.js'
 import { DataTable } from '../parts/data-table.js'
@@ -377,6 +378,7 @@ export const Card = {
                 />
               </dl>
               <${AccountChanges} data=${data} reload=${state.reload} />
+              <${Memberships} data=${data} />
               <div class="columns even">
                 <div class="stack">
                   <${Profile} account=${props.account} of=${data.profile} reload=${state.reload} />

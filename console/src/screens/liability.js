@@ -123,6 +123,19 @@ const Elsewhere = ({ all }) =>
     )}
   </p>`
 
+const Unearned = ({ amount }) =>
+  amount > 0 &&
+  html`<section class="card unearned">
+    <h2>${t('付费会员', 'Paid memberships')}</h2>
+    <dl class="facts">
+      <dt>${t('尚未履约的金额', 'Not yet earned')}</dt>
+      <dd>${money(amount)}</dd>
+    </dl>
+    <p class="hint">
+      ${t('即今天之后各天的会费，不计入储值余额合计。', 'The price of the days after today. It is not in the total.')}
+    </p>
+  </section>`
+
 export const Liability = {
   setup() {
     const liability = load('/liability', { isCostly: true })
@@ -170,6 +183,7 @@ export const Liability = {
               </div>
               <div class="stack">
                 <${Custody} of=${all.custody} />
+                <${Unearned} amount=${all.unearned} />
                 <${Expiring} rows=${all.expiring} />
                 <${Split}
                   all=${all}

@@ -34,6 +34,10 @@ const facts = r => [
     r.account && html`<a class="inline" href=${'#/cards?account=' + r.account}>${r.card_no_masked}</a>`,
   ],
   [t('兑换商品', 'Redeemed for'), r.redeemed],
+  [
+    t('付费会员', 'Membership'),
+    r.membership && `${r.membership.membership} · ${r.membership.first_day} – ${r.membership.last_day}`,
+  ],
   [t('原因', 'Reason'), r.reason],
 ]
 
