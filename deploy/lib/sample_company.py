@@ -64,6 +64,7 @@ CATALOGUE = (
 )
 PRIZE, PRIZE_POINTS = ("Canvas bag", "帆布袋"), 600
 COUPON = ("coupon-8-off", "满50减8券")
+GOLD_MONTH, GOLD_YEAR = ("gold-month", "金卡月卡"), ("gold-year", "金卡年卡")
 
 SURNAMES = tuple(zip("Wang Li Zhang Liu Chen Yang Huang Zhao Wu Zhou Xu Sun Ma Zhu Hu Guo Lin He Gao Shen".split(),
                      "王李张刘陈杨黄赵吴周徐孙马朱胡郭林何高沈"))
@@ -88,6 +89,9 @@ def first_rules(first_day, days):
         "account_types": [{"name": "default", "idle_days": 365}],
         "tiers": [{"name": silver, "reach": {"top_up": 30000}, "days": 365},
                   {"name": gold, "reach": {"top_up": 100000}, "days": 365}],
+        "memberships": [
+            {"id": tr(*GOLD_MONTH), "name": tr("Gold for a month", "金卡月卡"), "tier": gold, "months": 1, "price": 1500},
+            {"id": tr(*GOLD_YEAR), "name": tr("Gold for a year", "金卡年卡"), "tier": gold, "months": 12, "price": 12800}],
         "prices": [{"id": tr("silver-5-percent", "银卡95折"), "tiers": [silver], "type": "percentage", "value": 5},
                    {"id": tr("gold-12-percent", "金卡88折"), "tiers": [gold], "type": "percentage", "value": 12}],
         "promotions": [

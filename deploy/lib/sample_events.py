@@ -36,6 +36,7 @@ class Events:
             *((at(day, "10:30"), functools.partial(self.close_month, day)) for day in days if day.day == CLOSING_DAY),
             (ago(self.days // 3, "09:10"), self.publish_offers),
             (ago(6, "11:20"), self.open_second_account),
+            (ago(6, "12:40"), self.sell_memberships),
             (ago(6, "15:05"), functools.partial(self.lose_order, "0102", self.regular)),
             (ago(5, "09:40"), self.explain_day),
             (ago(5, "16:45"), self.sell_twice),
@@ -47,6 +48,7 @@ class Events:
             *((ago(2, f"{14 + n // 2}:{10 + n % 2 * 25 + n}"), functools.partial(self.refund_cash_to_card, n))
               for n in range(12)),
             (ago(2, "12:25"), self.lose_payment),
+            (ago(2, "11:05"), self.refund_membership),
             (ago(1, "13:35"), functools.partial(self.lose_order, "0201", self.overcharged)),
             (ago(1, "18:20"), self.use_blocked_card),
         ]
@@ -76,6 +78,15 @@ class Events:
         second, till = self.orders["second account"], self.tills["0202"]
         till.post("cards/merge", order_no=till.number("BH"), card_no=second["card_no"],
                   into_card_no=self.doubled["card_no"], operator=till.cashier)
+
+    def sell_memberships(self):
+        """The regular customer buys a month and renews it at once. Another member buys a year."""
+        for _ in range(2):
+            self.tills["0101"].sell_membership(self.regular, company.GOLD_MONTH)
+        self.orders["year"] = self.tills["0102"].sell_membership(self.traveller, company.GOLD_YEAR)
+
+    def refund_membership(self):
+        self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))
 
     def lose_order(self, code, member):
         """The till crashes after the card has paid. So its list lacks the sale, and the day differs."""

@@ -104,9 +104,16 @@ class Till:
 
     def sell(self, member, lines, tender="stored_value", use_points=0, has_coupon=False):
         """Returns the receipt, for refund() and cancel()."""
+        return self._sell(member, tender, lines=lines, use_points=use_points,
+                          coupons=[tr(*COUPON)] if has_coupon else [])
+
+    def sell_membership(self, member, plan):
+        """The member pays by their usual tender. Returns the receipt."""
+        return self._sell(member, member["tender"], membership=tr(*plan))
+
+    def _sell(self, member, tender, **what):
         order_no = self.number("XS")
-        cart = {"card_no": member["card_no"], "lines": lines, "use_points": use_points,
-                "coupons": [tr(*COUPON)] if has_coupon else []}
+        cart = {"card_no": member["card_no"], **what}
         if tender == "stored_value":
             answer = self.post("sales", order_no=order_no, operator=self.cashier, **cart)
         else:

@@ -109,6 +109,8 @@ class Trade:
         if prng.random() < 0.1 and member["points"] >= company.PRIZE_POINTS:
             till.redeem(member, tr(*company.PRIZE), company.PRIZE_POINTS)
         member["receipt"] = self._sell(till, member, prng)
+        if prng.random() < 0.015:
+            till.sell_membership(member, company.GOLD_YEAR if prng.random() < 0.2 else company.GOLD_MONTH)
 
     @staticmethod
     def _sell(till, member, prng):
