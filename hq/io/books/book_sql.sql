@@ -514,8 +514,8 @@ WHERE NOT EXISTS (SELECT FROM trib.tier_had o WHERE o.account = x.account AND o.
 -- posting day. The rows of trib.tier_top_up make the tier review send new facts to all stores that know the account.
 WITH m AS (
 	INSERT INTO trib.membership (
-		account, plan, tier, store, incarnation, seq, business_day, posting_day, first_day, last_day, gives_tier,
-		paid, rate_num, rate_den
+		account, plan, tier, store, incarnation, seq, business_day, posting_day, first_day, last_day,
+		gives_tier, paid, rate_num, rate_den
 	)
 	SELECT d.account, d.plan, d.tier, n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day),
 		date '1970-01-01' + n[5]::int4, date '1970-01-01' + n[6]::int4, n[7] = 1, n[8], n[9], n[10]
@@ -536,7 +536,8 @@ WITH d AS MATERIALIZED (
 	FROM generate_series(1, cardinality(@numbers::int8[]), 10) i,
 		LATERAL (SELECT (@numbers::int8[])[i : i + 9]) x(n),
 		LATERAL (
-			SELECT account FROM trib.membership WHERE (store, incarnation, seq) = (n[5], n[6], n[7]) OFFSET 0
+			SELECT account FROM trib.membership
+			WHERE (store, incarnation, seq) = (n[5], n[6], n[7]) OFFSET 0
 		) m
 ), r AS (
 	INSERT INTO trib.membership_refund (

@@ -180,7 +180,8 @@ static void old_facts_take_no_tier_away(void **state)
 static void a_first_purchase_must_be_known(void **state)
 {
 	Trib__V1__Entry opened = { .body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED };
-	Trib__V1__Entry sale = { .body_case = TRIB__V1__ENTRY__BODY_SALE };
+	Trib__V1__Sale body = TRIB__V1__SALE__INIT;
+	Trib__V1__Entry sale = { .body_case = TRIB__V1__ENTRY__BODY_SALE, .sale = &body };
 	Trib__V1__AccountFacts offline = { .home_store = home };
 	Trib__V1__AccountFacts nothing = { .home_store = home, .has_has_bought = 1 };
 
