@@ -8,10 +8,9 @@ import pytest
 import bill_files
 import sheets
 from bill_files import Line
-from console_case import FIND, ConsoleCase, OneDayChain
-from harness import TOP, http, wait_until
+from console_case import ConsoleCase, OneDayChain
+from harness import TOP
 
-REASON = ("--reason", "a test")
 WHY = {"reason": "a test"}
 MAPPING = pathlib.Path(TOP, "deploy/bills/acquirer.json")
 
@@ -24,24 +23,16 @@ class FinancePages(ConsoleCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        password = cls.chain.state["console"]["users"][0]["password"]
-        cls.call("users", {"name": "auditor1", "role": "auditor"})
-        cls.call("users/auditor1/password", {"password": password})
         cls.day = cls.till("0101", "cards", card_no="6001")["business_day"]
         cls.till("0101", "top-ups", order_no="CZ1", card_no="6001", paid=50000, tender="wechat", payment_ref="4200001")
         cls.till("0101", "sales", order_no="S1", card_no="6001", amount=4200)
         cls.chain.wait_booked()
         cls.quarter = f"{cls.day[:4]}-Q{(int(cls.day[5:7]) + 2) // 3}"
 
-    @classmethod
-    def call(cls, path, body):
-        status, _, answer = http(f"{cls.chain.hq()['url']}/v1/{path}", "POST", cls.chain.hq()["token"], body)
-        assert status in (200, 201), answer
-
     def upload(self, label, name, content):
         path = pathlib.Path(self.chain.dir, name)
         path.write_bytes(content)
-        wait_until(lambda: self.page.js(FIND, "input", label), what=label).send_keys(str(path))
+        self.page.upload(label, path)
 
     def choose(self, value):
         """In the first list that has this option."""
@@ -142,6 +133,8 @@ class FinancePages(ConsoleCase):
         page.move("/today")
         page.see("Differences: ", ".last-check.danger")
         page.look("today-check")
+        self.visit("region1", "/today")
+        self.assertEqual(page.texts(".last-check"), [])
 
     @pytest.mark.slow(seconds=10)
     def test_custody_is_set_and_traced(self):
@@ -199,30 +192,3 @@ class FinancePages(ConsoleCase):
         page.click("Download vouchers")
         page.see("The mapping, line 2", ".voucher-file .note")
         self.look("vouchers")
-
-    @pytest.mark.slow(seconds=12)
-    def test_who_may_not_change_sees_no_action_and_is_refused(self):
-        page = self.page
-        self.chain.tribctl("channel", "set", "alipay", "2088", *REASON)
-        outsiders = ["region1", "support1", "author1"]
-        actions = {}
-
-        for name in ("auditor1", "approver1"):
-            for address in ("/bills", "/merchants", "/vouchers", "/books-check",
-                            f"/custody?quarter={self.quarter}&entity=default", f"/days?store=0101&day={self.day}"):
-                self.visit(name, address)
-                actions.setdefault(name, set()).update(page.texts(".el-button, .till-list .entry > :first-child"))
-        self.visit("region1", "/today")
-        shown = page.texts(".last-check")
-        page.move("/bills")
-
-        self.assertEqual(actions["auditor1"], {"Download vouchers", "Run check", "Full check"})
-        self.assertLessEqual({"Upload and match", "Add merchant", "Record deposit", "Set rules",
-                              "Compare with the tills’ order list"}, actions["approver1"])
-        self.assertEqual(shown, [])
-        page.see("you have no access")
-        for path in ("bill-files", "till-lists", "merchants", "bills/1/withdrawal", f"custody/{self.quarter}/settings"):
-            self.refuse(["auditor1", *outsiders], f"POST {path}", WHY)
-        for call in ("GET bill-fees", "GET books/checks", f"GET custody/{self.quarter}/settings", "POST books/check",
-                     f"POST periods/{self.day[:7]}/voucher-file?entity=default"):
-            self.refuse(outsiders, call)

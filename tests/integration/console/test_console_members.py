@@ -4,14 +4,12 @@ cards/test_member_list.py checks the list's figures and filters themselves."""
 import itertools
 import json
 import pathlib
-from unittest import mock
 
 import pytest
 
 import sheets
-from clock_host import ahead
 from console_case import ConsoleCase, OneDayChain
-from harness import http, wait_until
+from harness import wait_until
 from hq_case import WHY
 from tier_rules import publish
 
@@ -21,15 +19,12 @@ CARD, OTHER, DORMANT, SECOND = "6217003810026885", "6217003810031234", "62170038
 PHONE, NEW_PHONE, PIN = "13800135678", "13711112222", "908172"
 CONSENT = "同意接收短信，可随时退订"
 FILLERS = 50  # so that the list has a second page
-OF_CARDS = ["New PIN", "Second card", "Merge"]
-OF_VALUE = ["Award a tier", "Revive"]
 OF_PROFILE = ["Edit", "Export", "Erase"]
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.slow(seconds=35)
 class Members(ConsoleCase):
-    """The tests are numbered because each changes what the earlier ones count. The last one sets the clocks three years
-    ahead, so that the principal of DORMANT expires."""
+    """The tests are numbered because each changes what the earlier ones count."""
 
     @classmethod
     def make_chain(cls):
@@ -38,11 +33,7 @@ class Members(ConsoleCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        chain, hq = cls.chain, cls.chain.hq()
-        password = chain.state["console"]["users"][0]["password"]
-        for path, body in (("users", {"name": "auditor1", "role": "auditor"}),
-                           ("users/auditor1/password", {"password": password})):
-            assert http(f"{hq['url']}/v1/{path}", "POST", hq["token"], body)[0] < 300
+        chain = cls.chain
         publish(chain, RULES)
         cls.accounts, cls.orders = {}, itertools.count()
         for store, card, paid, more in (
@@ -97,7 +88,6 @@ class Members(ConsoleCase):
     def test_2_support_changes_a_member_and_their_account(self):
         page, account = self.page, self.accounts[CARD]
         self.visit("support1", f"/cards?account={account}")
-        self.assertEqual(page.texts(".account-changes button, .profile button"), OF_CARDS + OF_VALUE + OF_PROFILE)
 
         page.click("Edit")
         page.type("Phone", "138****0000")
@@ -158,37 +148,3 @@ class Members(ConsoleCase):
                 self.chain.sql("SELECT call, reason, request FROM trib.action LEFT JOIN trib.action_end USING (id)"),
                 [path.read_text("utf-8", "replace") for path in pathlib.Path(self.chain.dir).rglob("*.log")]]
         self.assertNotRegex(str(kept), rf"\b({NEW_PHONE}|{SECOND}|{OTHER}|(?<!\.){PIN})\b")
-
-    def test_3_each_role_sees_only_its_buttons_and_the_server_refuses_the_rest(self):
-        account = self.accounts[CARD]
-        of_cards = ["cards/pin", "cards/link", *(f"accounts/{account}/{rest}" for rest in (
-            "merge", "member", "member/export", "member/forget"))]
-
-        for name, buttons in (("approver1", OF_CARDS + OF_VALUE + OF_PROFILE), ("auditor1", []),
-                              ("finance1", OF_VALUE)):
-            self.visit(name, f"/cards?account={account}")
-            self.page.see("王小明", ".profile")
-            self.assertEqual(self.page.texts(".account-changes button, .profile button"), buttons)
-        for path in of_cards:
-            self.refuse(["finance1", "auditor1", "author1", "region1"], f"POST {path}", WHY)
-        for rest in ("tier", "revive"):
-            self.refuse(["auditor1", "author1", "region1"], f"POST accounts/{account}/{rest}", WHY)
-        for path in ("members", "members/count", "members/export"):
-            self.refuse(["author1", "region1"], f"GET {path}")
-
-    def test_4_finance_revives_expired_principal(self):
-        nodes = [self.chain.hq(), self.chain.relay(1), self.chain.store("0102")]
-        for node in reversed(nodes):
-            self.chain.kill(node)
-        with mock.patch.dict("os.environ", ahead(1098)):
-            for node in nodes:
-                self.chain.start(node)
-        wait_until(lambda: self.chain.sql("SELECT 1 FROM book.journal_entry WHERE kind = 'expired'"), 60)
-        self.page.sign_in("finance1")
-        self.page.move(f"/cards?account={self.accounts[DORMANT]}")
-        self.assertEqual(self.page.metrics()["Balance"], "¥0.00")
-
-        self.page.click("Revive")
-        self.page.submit()
-
-        self.page.see("¥88.00", ".metrics")

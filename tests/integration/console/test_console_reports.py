@@ -39,17 +39,6 @@ class Reports(ConsoleCase):
         wait_until(lambda: value.split("=")[-1] in self.page.js("return location.hash"))
         self.page.settle()
 
-    def open_tooltip(self, shown):
-        """Move the mouse over the chart's last bar, until the chart has these words twice or in its tooltip."""
-        def is_open():
-            x, y = self.page.js("""const plot = document.querySelector('.plot'), chart = echarts.getInstanceByDom(plot)
-                plot.scrollIntoView({ block: 'center' })
-                const rect = plot.getBoundingClientRect(), last = chart.getOption().xAxis[0].data.length - 1
-                return [rect.x + chart.convertToPixel({ xAxisIndex: 0 }, last), rect.y + rect.height / 2]""")
-            self.page.driver.execute_cdp_cmd("Input.dispatchMouseEvent", {"type": "mouseMoved", "x": x, "y": y})
-            return shown in self.page.js("return document.querySelector('.plot svg').textContent")
-        wait_until(is_open, what="a tooltip")
-
     def test_twelve_cash_sales_refunded_to_one_card_are_on_today(self):
         self.visit("finance1", "/today")
 
@@ -80,10 +69,10 @@ class Reports(ConsoleCase):
         self.visit("finance1", "/today")
         self.page.click("Show the figures", "summary")
         self.page.see("¥", ".chart table")
-        self.open_tooltip(self.page.rows(".chart table")[-1][1])
+        self.assertIn(self.page.rows(".chart table")[-1][1], self.page.open_tooltip())
 
         self.page.move("/reports/sales")
-        self.open_tooltip(yuan(3020))
+        self.assertIn(yuan(3020), self.page.open_tooltip())
 
         self.assertIn("¥0", self.page.js("return document.querySelector('.plot svg').textContent"))
         self.assertEqual((self.page.metrics()["Net sales"], self.page.rows()[-1][5]), (yuan(3020), yuan(3020)))

@@ -1,5 +1,5 @@
-"""The pages of Settings, in a real browser and with dual approval: who sees them, and that each change is made, waits
-for its permit, or stops something at once."""
+"""The pages of Settings, in a real browser and with dual approval: who sees them, what their forms refuse, and what
+they show. test_console_roles.py makes each of their changes."""
 
 import pathlib
 import re
@@ -34,7 +34,7 @@ class Words(unittest.TestCase):
         self.assertEqual([call for call in logged if f"'{call}':" not in words], [])
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow(seconds=40)
 class Settings(ConsoleCase):
     @classmethod
     def make_chain(cls):
@@ -95,16 +95,12 @@ class Settings(ConsoleCase):
         page.settle()
 
     def test_each_role_sees_only_its_pages_and_the_server_refuses_the_others(self):
-        buttons, password = {}, self.chain.state["console"]["users"][0]["password"]
+        password = self.chain.state["console"]["users"][0]["password"]
         self.page.sign_in("auditor")
         for name in ("auditor", "finance1", "region1", "support1", "author1"):
             self.assertEqual(self.page.driver.execute_async_script(TABS_OF, name, password), TABS[name], name)
             self.page.settle()
-            if name in ("auditor", "finance1"):
-                self.page.move("/users" if name == "auditor" else "/store-settings?store=0101")
-                buttons[name] = self.page.texts("main .el-button, .row-actions, .store-actions .el-button")
 
-        self.assertEqual(buttons, {"auditor": [], "finance1": []})
         others = [name for name in TABS if name != "approver1"]
         for call in ("stores/0101/settings", "stores/0101/revoke", "stores/0777/enroll", "regions/1/settings"):
             self.refuse([*others, "admin"], f"POST {call}", WHY)
@@ -113,22 +109,7 @@ class Settings(ConsoleCase):
         self.refuse(["region1", "support1", "author1"], "GET doctor?with=texts")
         self.assertEqual([row["region"] for row in self.ask("region1", "GET store-names")[1]["regions"]], [1])
 
-    def test_finishing_accepts_a_host_and_a_revocation_says_which_host_it_stops(self):
-        page = self.page
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box)"
-                       " SELECT store, 1, sha256('a key'), 'copy' FROM trib.store WHERE code = '0201'")
-        self.assertEqual(self.ask("approver1", "POST stores/0201/accept", {"box": "copy", **WHY})[0], 202)
-        self.visit("approver1", "/store-settings")
-
-        self.finish()
-        page.js("location.hash = '/store-settings?store=0201'")
-        page.click("Revoke host")
-        page.see("the store’s newest host", ".change-form")
-        page.click("Cancel")
-
-        self.assertEqual(self.get("stores/0201")["state"], "fenced")
-
-    def test_stores_and_regions_are_added_changed_and_stopped(self):
+    def test_a_new_store_needs_a_legal_entity_and_a_revoked_host_s_value_is_frozen(self):
         page = self.page
         self.till("0202", "cards", card_no="6001")
         self.till("0202", "top-ups", card_no="6001", order_no="T1", paid=5000, tender="cash")
@@ -139,14 +120,7 @@ class Settings(ConsoleCase):
         page.click("Rename Region 1")
         page.type("Region name", "华东（上海）")
         page.submit()
-        page.click("Add region")
-        page.type("Region name", "西南")
-        page.submit()
-        self.assertIn("trib-relay enroll", self.finish())
-        page.click("Replace relay Region 2")
-        page.submit()
-        self.assertIn("trib-relay enroll", self.finish())
-        self.assertEqual([row[0] for row in page.rows(".regions table")], ["华东（上海）", "Region 2", "西南"])
+        page.see("华东（上海）", ".regions")
 
         page.click("Add store")
         page.type("Store code", "301")
@@ -167,33 +141,18 @@ class Settings(ConsoleCase):
         added = self.get("stores/0301")
         self.assertEqual((added["name"]["zh"], added["phone"], added["entity"]), ("湖滨店", "021-6321 0000", "南溪（上海）"))
 
-        def change(store, action, *choices):
-            page.js("location.hash = arguments[0]", f"/store-settings?store={store}")
-            page.see(store, ".el-drawer__title")
-            page.click(action)
-            for label, text in choices:
-                (page.choose if label in ("Region", "Store that takes over its cards") else page.type)(label, text)
-            page.submit()
-        change("0301", "New enrolment code")
-        page.js("location.hash = '/store-settings'")
-        self.assertIn("trib-store enroll", self.finish())
-        self.assertEqual(self.get("stores/0301"), added)
-        change("0301", "Remove")
-        change("0101", "Edit", ("Name", "人民广场店"), ("Name in English (optional)", "People’s Square"))
-        change("0101", "Move", ("Region", "Region 2"))
-        change("0102", "Close store", ("Store that takes over its cards", "0101 People’s Square"), (CONFIRM, "0102"))
-        change("0202", "Revoke host", (CONFIRM, "0202"))
-        self.assertEqual([(s["store"], s["region"], s["state"]) for s in self.get("stores")["items"]
-                          if s["store"] in ("0102", "0202", "0301")], [("0102", 1, "closed"), ("0202", 2, "fenced")])
-        self.assertEqual(self.get("stores/0101")["region"], 2)
+        page.move("/store-settings?store=0202")
+        page.click("Revoke host")
+        page.see("the store’s newest host", ".change-form")
+        page.type(CONFIRM, "0202")
+        page.submit()
         page.see("Frozen: ¥50.00", ".details")
         self.look("store-details")
 
-        change("0202", "Release")
-        self.approve()
-        wait_until(lambda: self.get("stores/0202/lives")["items"][0]["held"] == 0, what="the release")
-        change("0202", "Replace host", (CONFIRM, "0202"))
-        page.js("location.hash = '/store-settings'")
+        page.click("Replace host")
+        page.type(CONFIRM, "0202")
+        page.submit()
+        page.move("/store-settings")
         self.assertIn("trib-store enroll", self.finish())
 
     def test_the_administrator_manages_users_and_the_log_says_so(self):
@@ -215,13 +174,6 @@ class Settings(ConsoleCase):
                         {"invitation": invitation, "password": PASSWORD})[2]
         self.assertEqual((accepted["name"], accepted["regions"]), ("王芳", [2]))
 
-        page.click("Change role 王芳")
-        page.choose("Role", "Support")
-        page.submit()
-        self.assertEqual((self.finish(), self.user("王芳")["role"]), ("", "support"))
-        page.click("Reset sign-in 王芳")
-        page.submit()
-        self.assertRegex(self.finish(), "^[0-9a-f]{64}$")
         page.click("Disable 王芳")
         self.ask("admin", "DELETE sessions")
         page.type("Reason", "has left")
@@ -230,11 +182,6 @@ class Settings(ConsoleCase):
         page.type("Administrator’s token", self.tokens["admin"] + "\n")
         wait_until(lambda: not page.texts("dialog, .change-form"), what="a form that is done after the lock")
         self.assertEqual(self.user("王芳")["state"], "disabled")
-        page.click("Enable 王芳")
-        page.submit()
-        page.click("Withdraw")
-        page.submit()
-        self.assertEqual(self.get("proposals")["items"], [])
 
         kept = page.js("return JSON.stringify([localStorage, sessionStorage, location.href, document.body.innerHTML])")
         kept += str(page.driver.get_cookies())
@@ -245,7 +192,7 @@ class Settings(ConsoleCase):
         wait_until(lambda: page.js("return location.hash") != "#/log", what="the filter")
         page.settle()
         rows = [(row[1], *row[3].split("\n"), *row[4:]) for row in page.rows() if "王芳" in row[3]]
-        self.assertEqual(rows[1], ("Administrator", "Disable a user", "User 王芳", "Done", "has left"))
+        self.assertEqual(rows[0], ("Administrator", "Disable a user", "User 王芳", "Done", "has left"))
         self.assertEqual(rows[-1], ("Administrator", "Add a user", "王芳 · regional manager (Region 2)", "Proposed",
                                     "new in the north"))
         self.assertNotIn("/v1/", page.text("main"))
