@@ -5,6 +5,7 @@ Each pair of an action and a role runs in one of four views: Chinese or English,
 TRIB_TEST_ALL_VIEWS=1 it runs in all four. ops/test_roles.py checks that the server refuses the other roles."""
 
 import base64
+import datetime
 import itertools
 import json
 import pathlib
@@ -401,6 +402,7 @@ class Actions(RolesCase):
         self.account = self.dormant.pop()
         wait_until(lambda: self.balance() == 0, bound=60, what="the expiry")
         self.begin(f"/cards?account={self.account}", "Revive")
+        self.assertNotIn("¥88.00", self.page.text(".metrics"))
         self.submit()
         self.page.see("¥88.00", ".metrics")
         self.assertEqual(self.balance(), 8800)
@@ -476,7 +478,8 @@ class Actions(RolesCase):
         percent = next(self.numbers) % 90 + 1
         self.begin("/reports/result?entity=E0101", None, ".vat-rates .row-opener")
         self.submit(percent=percent)
-        self.assertIn(percent, [rate["vat_percent"] for rate in self.get("vat-rates")["items"]])
+        self.assertIn(("E0101", percent),
+                      [(rate["entity"], rate["vat_percent"]) for rate in self.get("vat-rates")["items"]])
 
     def till_list(self):
         """A list of the tills that differs from the books, and from all earlier lists."""
@@ -509,15 +512,15 @@ class Actions(RolesCase):
     def merchants(self, path="merchants"):
         return {row["merchant"]: row for row in self.get(path)["items"]}
 
-    def write_bill(self):
+    def write_bill(self, day=None):
         """Sets `merchant`. Returns the file of its bill, with one payment that the books lack."""
         self.merchant = f"1900{next(self.numbers):06}"
         self.post("merchants", channel="wechat", merchant=self.merchant, tender="wechat", top_up_numbers="CZ*")
         line = bill_files.Line("00:00:00", "0101", f"42{self.merchant}", f"CZ{self.merchant}", 20000, 0, 120)
-        return self.write("bill.csv", bill_files.wechat(self.merchant, self.day, [line]))
+        return self.write("bill.csv", bill_files.wechat(self.merchant, day or self.day, [line]))
 
-    def match_bill(self):
-        self.chain.tribctl("channel", "match", "wechat", str(self.write_bill()), token=self.tokens["approver3"],
+    def match_bill(self, day=None):
+        self.chain.tribctl("channel", "match", "wechat", str(self.write_bill(day)), token=self.tokens["approver3"],
                            statuses=(0, 5))
 
     export_merchants = write_bill
@@ -544,10 +547,13 @@ class Actions(RolesCase):
         self.assertIn(self.merchant, self.merchants("bills"))
 
     def withdraw_bill(self):
-        self.match_bill()
-        self.begin("/bills", "Withdraw", row=self.merchant)
+        """The bill has a day of its own, because the page folds a long list."""
+        day = str(datetime.date.fromisoformat(self.day) - datetime.timedelta(days=1))
+        path = f"bills?from={day}&to={day}"
+        self.match_bill(day)
+        self.begin(f"/{path}", "Withdraw", row=self.merchant)
         self.submit()
-        self.assertNotIn(self.merchant, self.merchants("bills"))
+        self.assertNotIn(self.merchant, self.merchants(path))
 
     def explain_bill_item(self):
         self.match_bill()
@@ -719,8 +725,8 @@ class Actions(RolesCase):
 
     def edit_store(self):
         self.register_store()
-        store = self.change_store("Edit", name="人民广场店", phone="021-6321 0000")
-        self.assertEqual((store["name"]["zh"], store["phone"]), ("人民广场店", "021-6321 0000"))
+        store = self.change_store("Edit", name="人民广场店", name_en="People’s Square", phone="021-6321 0000")
+        self.assertEqual((store["name"], store["phone"]), ({"zh": "人民广场店", "en": "People’s Square"}, "021-6321 0000"))
 
     def move_store(self):
         self.start_store()
@@ -734,8 +740,8 @@ class Actions(RolesCase):
         self.assertEqual(self.change_store("Close store", home="0101", code=self.start_store())["state"], "closed")
 
     def revoke_host(self):
-        self.change_store("Revoke host", code=self.start_store())
-        self.assertEqual(self.hosts()[0]["state"], "revoked")
+        store = self.change_store("Revoke host", code=self.start_store())
+        self.assertEqual((store["state"], self.hosts()[0]["state"]), ("fenced", "revoked"))
 
     def replace_host(self):
         self.change_store("Replace host", code=self.start_store())
@@ -835,7 +841,7 @@ class Actions(RolesCase):
     def change_role(self):
         invitation = self.invite()
         self.change_user("Change role", role="auditor")
-        self.finish("/users")
+        self.assertEqual(self.finish("/users"), "")
         self.assertEqual(self.accept(invitation)["role"], "auditor")
 
     def reset_user(self):
