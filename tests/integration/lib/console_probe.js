@@ -60,9 +60,11 @@ window.probe = (() => {
     isStill: () =>
       document.getAnimations().length === 0 &&
       !document.querySelector('[class*=-enter-active], [class*=-leave-active]'),
-    /* Until this element is clicked, the mouse does nothing elsewhere. It scrolls as for the keyboard's focus. */
+    /* Until this element is clicked, the mouse does nothing elsewhere. It scrolls as for the keyboard's focus,
+     * but avoids the screen's upper third, which notifications and the editor's findings may cover. */
     aim(element) {
       element?.scrollIntoView({ block: 'nearest' })
+      if (element?.getBoundingClientRect().top < innerHeight / 3) element.scrollIntoView({ block: 'center' })
       target = element
       return element
     },
