@@ -304,10 +304,12 @@ class Pages(ConsoleCase):
         self.page.js("""for (const menu of document.querySelectorAll('.section-head select.add'))
             for (let i = 1; i < menu.length; i++)
                 menu.selectedIndex = i, menu.dispatchEvent(new Event('change', { bubbles: true }))""")
+        for plan in ("membership-1", "membership-2"):
+            self.fill(plan, "Tier", "tier-4")
         self.fill("price-3", "Items", "CUP")  # a price for each piece must say of what
         self.page.see("Items: CUP", ".changes")
         self.page.settle()
-        self.assertEqual(len(self.page.texts(".changes .added")), 21)
+        self.assertEqual(len(self.page.texts(".changes .added")), 25)
         self.assertEqual(self.page.texts(".findings .danger, .added code"), [])
 
     def test_only_some_roles_try_rules_and_a_mistake_has_both_languages(self):
