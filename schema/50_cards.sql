@@ -79,7 +79,8 @@ BEGIN
 END
 $$;
 
--- Returns what each store holds of these accounts, including what is in transit to it. Store 0 is the pool.
+-- Returns what each store holds of these accounts, including what is in transit to it, but without packages.
+-- Store 0 is the pool.
 CREATE OR REPLACE FUNCTION trib.held_by(accounts uuid[])
 RETURNS TABLE (store integer, principal bigint, bonus bigint, points bigint)
 LANGUAGE sql STABLE AS $$
@@ -88,15 +89,15 @@ LANGUAGE sql STABLE AS $$
 		sum(bonus)::bigint,
 		sum(principal * (unit = 2)::integer)::bigint -- unit 2 points
 	FROM (
-		SELECT trib.store_of(node) AS store, unit, principal, bonus
+		SELECT trib.store_of(node) AS store, lot, unit, principal, bonus
 		FROM trib.holding
 		WHERE account = ANY ($1)
 		UNION ALL
-		SELECT store, unit, principal, bonus
+		SELECT store, lot, unit, principal, bonus
 		FROM trib.transit
 		WHERE account = ANY ($1)
 	) h
-	WHERE principal + bonus > 0
+	WHERE principal + bonus > 0 AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
 	GROUP BY store
 $$;
 
@@ -289,7 +290,8 @@ END
 $$;
 
 -- Returns whether an account can be sent back to the old system. It must consist of just this one card from that
--- system, and the card must be active: a lost card would pay there again.
+-- system, and the card must be active: a lost card would pay there again. It must not have a package, whose uses the
+-- old system would get as money.
 CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
 	SELECT EXISTS (
 		SELECT FROM trib.taken t
@@ -297,6 +299,7 @@ CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sq
 		WHERE t.card = of AND t.account = of AND NOT t.is_waiting AND NOT a.is_sent_back
 	)
 		AND cardinality(trib.kin(of)) = 1
+		AND trib.package_value(ARRAY[of]) = 0
 		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
 $$;
@@ -373,6 +376,10 @@ LANGUAGE sql STABLE AS $$
 					AND h.account = d.account
 					AND node = 0
 					AND (principal | bonus) > 0
+					AND (
+						NOT a.is_sent_back
+						OR NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
+					)
 				LIMIT 64
 			) s
 		)
@@ -921,7 +928,7 @@ LANGUAGE sql STABLE AS $$
 		SELECT trib.holder_of(store, incarnation), lot, principal, bonus, NULL
 		FROM trib.transit
 		WHERE account = a.account
-	) h ON (h.principal | h.bonus) > 0
+	) h ON (h.principal | h.bonus) > 0 AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot) -- EN1
 	ORDER BY h.issued_at DESC, h.lot
 $$;
 

@@ -30,6 +30,7 @@ END
 $$;
 
 -- One row for each account. `in_transit` is value that is in no holding, because it is on its way to a store.
+-- Packages are no part of the balance (EN1).
 CREATE OR REPLACE VIEW book.account_balance AS
 	SELECT a.account, a.card_no_masked, a.account_type, a.tier,
 		-- Most accounts have no decision about a card (B81), and need no call.
@@ -53,11 +54,13 @@ CREATE OR REPLACE VIEW book.account_balance AS
 			sum(principal) FILTER (WHERE unit = 2) AS points -- unit 2 points
 		FROM trib.holding
 		WHERE holding.account = a.account
+			AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = holding.lot)
 	) h ON true
 	LEFT JOIN LATERAL (
 		SELECT sum(principal + bonus) AS value
 		FROM trib.transit
 		WHERE transit.account = a.account AND unit = 1
+			AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = transit.lot)
 	) t ON true
 	WHERE trib.sees_store(a.home_store);
 SELECT trib.publish_view('account_balance', 'tributary_report');

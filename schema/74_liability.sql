@@ -12,7 +12,7 @@
 CREATE OR REPLACE VIEW book.owed AS
 	SELECT h.account, a.account_type, s.code AS issuer, s.entity, s.region, h.lot, h.place, h.principal, h.bonus,
 		(h.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
-		h.expires, h.principal_expires
+		h.expires, h.principal_expires, terms.item AS package
 	FROM (
 		SELECT h.account, h.lot, h.issuer, h.principal, h.bonus, h.issued_at, h.expires, h.principal_expires,
 			CASE
@@ -34,8 +34,33 @@ CREATE OR REPLACE VIEW book.owed AS
 	) h
 	JOIN trib.account a USING (account)
 	JOIN trib.store s ON s.store = h.issuer
+	LEFT JOIN trib.lot_terms terms ON terms.lot = h.lot
 	WHERE trib.sees_store(h.issuer);
 SELECT trib.publish_view('owed', 'tributary_report');
+
+-- One row for each package that was sold, under the account that remains after merges. `holder` has most of its uses.
+CREATE OR REPLACE VIEW book.package AS
+	SELECT r.account, r.card_no_masked, t.item AS package, t.lot, s.code AS issuer, s.entity, s.region,
+		(i.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
+		i.issued_principal AS paid, t.per_use AS list,
+		(i.issued_principal + i.issued_bonus) / t.per_use AS uses_sold,
+		(h.principal + h.bonus) / t.per_use AS uses_left,
+		h.principal, h.bonus, t.last_day, trib.party_name(h.holder & 1048575) AS holder
+	FROM trib.lot_terms t
+	JOIN trib.holding i ON (i.account, i.lot, i.node, i.unit) = (t.account, t.lot, trib.lot_holder(t.lot), 1)
+	JOIN trib.store s ON s.store = i.issuer
+	JOIN trib.account a ON a.account = t.account
+	JOIN trib.account r ON r.account = coalesce(a.merged_into, a.account)
+	CROSS JOIN LATERAL (
+		SELECT coalesce(sum(x.principal), 0)::bigint AS principal, coalesce(sum(x.bonus), 0)::bigint AS bonus,
+			(array_agg(x.holder ORDER BY x.principal + x.bonus DESC, x.holder))[1] AS holder
+		FROM (
+			SELECT r.account UNION ALL SELECT m.account FROM trib.account m WHERE m.merged_into = r.account
+		) k,
+			LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND lot = t.lot OFFSET 0) x
+	) h
+	WHERE trib.sees_store(i.issuer);
+SELECT trib.publish_view('package', 'tributary_report');
 
 -- How the principal that each legal entity owes has moved, month by month. The postings name the lot's issuer in
 -- `party1`.
@@ -172,7 +197,7 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 			greatest(expires - today, 0) * (expires IS NOT NULL OR NULL)::integer AS bonus_days,
 			greatest(principal_expires - today, 0)
 				* (principal_expires IS NOT NULL OR NULL)::integer AS principal_days,
-			principal, bonus
+			principal, bonus, package
 		FROM book.owed, now
 	),
 	g AS MATERIALIZED (
@@ -222,6 +247,17 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 			SELECT coalesce(sum(credit - debit), 0)
 			FROM trib.posting
 			WHERE ledger_account = 10 -- 10 breakage
+		),
+		'packages', (SELECT coalesce(sum(principal + bonus), 0) FROM o WHERE package IS NOT NULL),
+		'by_package', (
+			SELECT coalesce(jsonb_agg(to_jsonb(p) ORDER BY package), '[]')
+			FROM (
+				SELECT package, count(DISTINCT account) AS cards, sum(principal) AS principal,
+					sum(bonus) AS bonus
+				FROM o
+				WHERE package IS NOT NULL
+				GROUP BY package
+			) p
 		),
 		'movement', trib.liability_movement(since),
 		'by_card_type', coalesce(

@@ -136,14 +136,25 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	WINDOW w AS (PARTITION BY CASE WHEN r.grouped_by IN ('store', 'region') THEN key END ORDER BY key)
 $$;
 
--- Each step is a change of the balance. What leaves the cards is shown as a positive amount.
+-- Each step is a change of the balance. What leaves the cards is shown as a positive amount. If the chain has sold
+-- packages, two more units show their part of principal and bonus.
 CREATE OR REPLACE FUNCTION trib.stored_value_report(r trib.report_request)
 RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	WITH steps AS (
-		SELECT key, item AS step, n1, n2, n3 FROM trib.report_groups(r, 'value', true)
+		SELECT key, item AS step, false AS is_package, n1, n2, n3 FROM trib.report_groups(r, 'value', true)
 		UNION ALL
-		SELECT key, 'closing', n1, n2, n3 FROM trib.report_balances(r, 'value') WHERE key = ANY (r.keys)
+		SELECT key, 'closing', false, n1, n2, n3 FROM trib.report_balances(r, 'value') WHERE key = ANY (r.keys)
+		UNION ALL
+		SELECT *
+		FROM (
+			SELECT key, item, true, n1, n2, n3 FROM trib.report_groups(r, 'packages', true)
+			UNION ALL
+			SELECT key, 'closing', true, n1, n2, n3
+			FROM trib.report_balances(r, 'packages')
+			WHERE key = ANY (r.keys)
+		) p
+		WHERE EXISTS (SELECT FROM trib.report_sum WHERE topic = 'packages')
 	),
 	units AS (
 		SELECT key, u.unit,
@@ -156,7 +167,11 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			|| jsonb_object_agg(
 				step, CASE WHEN step IN ('spent', 'top_up_refunds', 'expired') THEN -u.n ELSE u.n END
 			) AS figures
-		FROM steps, LATERAL (VALUES ('principal', n1), ('bonus', n2), ('points', n3)) u(unit, n)
+		FROM steps
+		JOIN LATERAL (
+			VALUES (false, 'principal', n1), (false, 'bonus', n2), (false, 'points', n3),
+				(true, 'package_principal', n1), (true, 'package_bonus', n2)
+		) u(is_package, unit, n) USING (is_package)
 		WHERE u.unit = 'points' OR step NOT IN ('earned', 'debt')
 		GROUP BY key, u.unit
 	)

@@ -49,11 +49,15 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE
 		AND (f.last_sale_from IS NULL OR last_sale >= f.last_sale_from)
 		AND (f.last_sale_to IS NULL OR coalesce(last_sale, '-infinity') <= f.last_sale_to);
 
--- Each slice that is held or in transit. Unit 1 is value, and unit 2 is points.
+-- Each slice that is held or in transit, except those of packages. Unit 1 is value, and unit 2 is points.
 CREATE OR REPLACE VIEW trib.any_slice AS
-	SELECT account, unit, principal, bonus FROM trib.holding
+	SELECT account, unit, principal, bonus
+	FROM trib.holding h
+	WHERE NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
 	UNION ALL
-	SELECT account, unit, principal, bonus FROM trib.transit;
+	SELECT account, unit, principal, bonus
+	FROM trib.transit t
+	WHERE NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = t.lot);
 
 -- Returns one member's figures, as the card's page has them. The sums of the reports have the sales of merged accounts
 -- under the remaining one (B172). OFFSET 0 makes the planner look up each account by index.

@@ -210,6 +210,25 @@ COMMENT ON VIEW book.new_member_day IS
 COMMENT ON COLUMN book.new_member_day.opened IS 'Accounts that a till has opened. 门店新开的账户数。';
 COMMENT ON COLUMN book.new_member_day.imported IS 'Accounts from the old system. 从旧系统导入的账户数。';
 
+COMMENT ON VIEW book.package IS 'Each package that was sold, and what is left of it. 已售出的次卡及其剩余。';
+COMMENT ON COLUMN book.package.account IS 'The customer''s account. 顾客的账户。';
+COMMENT ON COLUMN book.package.card_no_masked IS 'Its masked card number. 脱敏卡号。';
+COMMENT ON COLUMN book.package.package IS 'The package''s id in the rules. 次卡在规则中的编号。';
+COMMENT ON COLUMN book.package.lot IS 'The number of the lot. 批次号。';
+COMMENT ON COLUMN book.package.issuer IS 'The store that sold it. 售出（收款）门店。';
+COMMENT ON COLUMN book.package.entity IS 'The legal entity of that store. 该门店的法人主体。';
+COMMENT ON COLUMN book.package.region IS 'The region of that store. 该门店所属区域。';
+COMMENT ON COLUMN book.package.issued_on IS 'The day of the sale. 售出日期。';
+COMMENT ON COLUMN book.package.paid IS 'What the customer paid, in fen. 实付金额（分）。';
+COMMENT ON COLUMN book.package.list IS 'The list price of one use, in fen. 单次原价（分）。';
+COMMENT ON COLUMN book.package.uses_sold IS 'The uses that were sold. 售出次数。';
+COMMENT ON COLUMN book.package.uses_left IS 'The uses that are left. 剩余次数。';
+COMMENT ON COLUMN book.package.principal IS 'What is left of the payment, in fen. 剩余本金（分）。';
+COMMENT ON COLUMN book.package.bonus IS 'What is left of the discount, in fen. 剩余赠送金（分）。';
+COMMENT ON COLUMN book.package.last_day IS 'Its last day, or null. 有效期最后一天；为空表示长期有效。';
+COMMENT ON COLUMN book.package.holder IS
+	'The store that has most uses left, or HQ. 持有最多剩余次数的门店，HQ 为总部。';
+
 COMMENT ON VIEW book.owed IS
 	'What is owed to customers now, by part of a top-up. 目前的储值余额，按充值批次及其所在位置列出。';
 COMMENT ON COLUMN book.owed.account IS 'The customer''s account. 顾客的账户。';
@@ -226,6 +245,8 @@ COMMENT ON COLUMN book.owed.bonus IS 'Bonus, in fen. 赠送金（分）。';
 COMMENT ON COLUMN book.owed.issued_on IS 'The day of the top-up. 充值日期。';
 COMMENT ON COLUMN book.owed.expires IS
 	'The last day of the bonus, or null if it does not expire. 赠送金的最后有效日，为空表示永久有效。';
+COMMENT ON COLUMN book.owed.package IS
+	'The package that the lot is, or null if it is balance. 该批次所属的次卡；为空表示普通余额。';
 COMMENT ON COLUMN book.owed.principal_expires IS
 	'The last day of the principal, or null if it does not expire. 本金的最后有效日，为空表示永久有效。';
 

@@ -31,7 +31,7 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
 foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
-    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12']
+    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12', 'schema_13']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
     command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
@@ -54,6 +54,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/answer_limits.c',
     'io/api/answer_missing.c',
     'io/api/answer_orders.c',
+    'io/api/answer_packages.c',
     'io/api/answer_payouts.c',
     'io/api/answer_sale.c',
     'io/api/answer_verbs.c',

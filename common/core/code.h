@@ -36,6 +36,8 @@
 	X(LIMIT_EXCEEDED, "limit_exceeded", 422)             \
 	X(REFUND_EXCEEDS_SALE, "refund_exceeds_sale", 422)   \
 	X(POINTS_SHORT, "points_short", 422)                 \
+	X(USES_SHORT, "uses_short", 422)                     \
+	X(PACKAGE_EXPIRED, "package_expired", 422)           \
 	X(OFFLINE_CAP_EXCEEDED, "offline_cap_exceeded", 422) \
 	X(SHOP_LIMIT_REACHED, "shop_limit_reached", 422)     \
 	X(PIN_REQUIRED, "pin_required", 422)                 \

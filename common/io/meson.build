@@ -65,6 +65,7 @@ common_io_sources = files(
   'metrics_process.c',
   'nearest.c',
   'order_name.c',
+  'package_json.c',
   'pin.c',
   'pin_seal.c',
   'rules/json_position.c',

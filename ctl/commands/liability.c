@@ -12,9 +12,10 @@ static const struct {
 	const char *by, *list;
 	bool is_split;
 } lists[] = {
-	{ "change", "movement", false }, { "type", "by_card_type", true },
-	{ "region", "by_region", true }, { "entity", "by_entity", true },
-	{ "age", "by_age", true },       { "expiry", "expiring", false },
+	{ "change", "movement", false },   { "type", "by_card_type", true },
+	{ "region", "by_region", true },   { "entity", "by_entity", true },
+	{ "age", "by_age", true },         { "expiry", "expiring", false },
+	{ "package", "by_package", true },
 };
 #define N_LISTS (sizeof(lists) / sizeof(lists[0]))
 
@@ -59,9 +60,10 @@ static int liability_show(struct ctl *ctl, const struct args *args)
 	while (by != NULL && which < N_LISTS && strcmp(lists[which].by, by) != 0)
 		which++;
 	if (which == N_LISTS)
-		return say_usage(args->name,
-				 T("--by takes type, region, entity, age, expiry or change",
-				   "--by 只能是 type、region、entity、age、expiry 或 change"));
+		return say_usage(
+			args->name,
+			T("--by takes type, region, entity, age, expiry, package or change",
+			  "--by 只能是 type、region、entity、age、expiry、package 或 change"));
 	r = ask_of_month(ctl, "/v1/liability", args_value(args, "since"), &answer);
 	if (r != EXIT_OK)
 		return r;
@@ -80,6 +82,7 @@ static int liability_show(struct ctl *ctl, const struct args *args)
 		(void)json_object_del(shown, "custody");
 	}
 	answer_retitle(ctl, shown, "cards", "n_cards");
+	answer_retitle(ctl, shown, "packages", "package_value");
 	if (ctl->format == FORMAT_CSV && by == NULL)
 		say(T("a CSV file has one list; --by gives the others",
 		      "CSV 只能容纳一张表，其他各表请用 --by 导出"));
@@ -125,8 +128,8 @@ static int liability_memberships(struct ctl *ctl, const struct args *args)
 const struct command liability_commands[] = {
 	{ .verb = { "show", liability_show },
 	  .options = { { "by", "WHAT", false,
-			 "only one list: type, region, entity, age, expiry or change",
-			 "只列一张表：type、region、entity、age、expiry 或 change" },
+			 "only one list: type, region, entity, age, expiry, package or change",
+			 "只列一张表：type、region、entity、age、expiry、package 或 change" },
 		       { "since", "MONTH", false,
 			 "the change since the start of this month, as 2026-12",
 			 "从该月月初起算变动，如 2026-12，默认本月" } },

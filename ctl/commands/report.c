@@ -84,6 +84,10 @@ static void add_rows(const struct ctl *ctl, const struct report *r, json_t *grou
 	add_row(ctl, r, group, r->parts[0], rows);
 	if (r->parts[1] != NULL)
 		add_row(ctl, r, group, r->parts[1], rows);
+	if (r->parts[1] != NULL && json_object_get(group, "package_principal") != NULL) {
+		add_row(ctl, r, group, "package_principal", rows);
+		add_row(ctl, r, group, "package_bonus", rows);
+	}
 }
 
 /* The totals of the range and of the one before, as a new array. */

@@ -41,6 +41,7 @@ static json_t *counts_of(const char *path, const struct rule_file *f)
 		{ "tiers", f->n_tiers, true },
 		{ "prices", f->n_prices, true },
 		{ "promotions", f->n_promotions, true },
+		{ "packages", f->set->n_packages, true },
 		{ "memberships", f->set->n_memberships, true },
 		{ "points", f->n_points, false },
 		{ "top_ups", f->set->n_top_ups, false },

@@ -194,8 +194,10 @@ static void compare_lists(json_t *rows, const struct rule_file *older,
 
 static int print_changes(const struct ctl *ctl, const struct side *older, const struct side *newer)
 {
-	static const char *const sections[] = { "account_types", "tiers",  "top_ups",    "prices",
-						"promotions",    "points", "memberships" };
+	static const char *const sections[] = {
+		"account_types", "tiers",  "top_ups",     "prices",
+		"promotions",    "points", "memberships", "packages"
+	};
 	json_t *rows = json_array();
 	size_t n, n_shown;
 	int r = EXIT_OK;

@@ -149,6 +149,10 @@ struct holding_delta {
 	int64_t returned; /* to the pool, in fen */
 	bool is_earned; /* points: an entry gave some */
 	int64_t max_earned; /* then: the highest sum right after such an entry; see HELD_MAX */
+	/* What entries say of the lot's item; the database compares it with the lot's terms (EN1). */
+	const Trib__V1__LotTerms *item_terms; /* in the group's arena; NULL: none names an item */
+	bool is_plain; /* one names no item */
+	bool is_item_disputed; /* two name different ones */
 	bool may_be_new; /* the slice may be missing in the books: it came from another node */
 	bool is_issue; /* the lot is issued in this group; the terms below hold */
 	int32_t issuer;

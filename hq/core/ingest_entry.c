@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
 #include "hq/core/ingest_private.h"
@@ -254,6 +255,20 @@ static void note_taken(struct holding_delta *d, const Trib__V1__Entry *e,
 		d->returned -= s->principal + s->bonus;
 }
 
+static void note_item(struct holding_delta *d, const Trib__V1__SliceEffect *s)
+{
+	struct lot_item was, now;
+
+	if (!effect_has_item(s)) {
+		d->is_plain = true;
+		return;
+	}
+	now = item_of_terms(s->terms);
+	was = d->item_terms != NULL ? item_of_terms(d->item_terms) : now;
+	d->is_item_disputed |= !item_is_same(&was, &now);
+	d->item_terms = s->terms;
+}
+
 static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int32_t spent_on)
 {
 	int64_t own_lot = lot_id(e->node, e->incarnation, e->seq);
@@ -264,6 +279,7 @@ static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int
 		struct holding_delta *d = ingest_add_holding(out, &key, s->principal, s->bonus);
 
 		note_taken(d, e, s, spent_on);
+		note_item(d, s);
 		if (s->unit == TRIB__V1__UNIT__UNIT_POINTS && s->principal > 0)
 			note_earned(d);
 		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && !is_same_incarnation(s->lot, own_lot))

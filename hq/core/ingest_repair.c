@@ -73,9 +73,13 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 		set_verdict(out, e, late_pass(e, x->late->open_day, &g->now->arena));
 	ingest_add_sums(g, &x->row, ingest_note_repair_date(g, x->row.entry));
 	x->row.amount = amount;
-	for (size_t i = 0; i < out->holdings.n; i++) /* it may spend expired value */
-		g->now->holding_rows[i].principal_spent_on =
-			g->now->holding_rows[i].bonus_spent_on = 0;
+	for (size_t i = 0; i < out->holdings.n;
+	     i++) { /* it may spend expired value, or a package */
+		struct holding_delta *d = &g->now->holding_rows[i];
+
+		d->principal_spent_on = d->bonus_spent_on = 0;
+		d->is_plain = false;
+	}
 	if (x->write_off->has_refunded)
 		cells_clear(&out->receipts);
 	if (x->books.is_receipt_refused)

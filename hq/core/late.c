@@ -149,9 +149,11 @@ Trib__V1__Entry *late_judge(const Trib__V1__Entry *e, const struct late_facts *f
 		struct late_slice lost = makes_up ? l->lost : (struct late_slice){ 0 };
 		int64_t principal = difference(l->held.principal, lost.principal, s->principal);
 		int64_t bonus = difference(l->held.bonus, lost.bonus, s->bonus);
+		Trib__V1__LotTerms *terms = effect_has_item(s) ? s->terms :
+								 NULL; /* for the reports */
 
 		if (principal + bonus != 0 &&
-		    draft_add(&d, s->unit, s->lot, principal, bonus, NULL) < 0)
+		    draft_add(&d, s->unit, s->lot, principal, bonus, terms) < 0)
 			return NULL;
 	}
 	v->n_effects = d.n;

@@ -139,6 +139,8 @@ struct wants_asked {
 	int32_t unit;
 	int64_t shortfall; /* 0: the store wants only facts */
 	int64_t lot; /* 0: any */
+	bool is_part; /* only the shortfall of the lot is wanted, not all of it */
+	char item[LOT_ITEM_MAX + 1]; /* the facts should show that another node holds it; or "" */
 	uint64_t after_seq; /* with a lot: where the stream's journal ended; 0: not sent */
 	int32_t today;
 	bool takes_less;
@@ -167,6 +169,7 @@ struct wants_account {
 	bool is_known, is_active, has_pin;
 	bool has_only_verifier; /* the asking store is the home, and has never sent it to us */
 	bool is_sweep_awaited; /* an account that was merged into it still has some of what is wanted */
+	bool has_item; /* another node than the asking store holds some of the want's item */
 	uint64_t booked_seq; /* of the asking stream, before the account was read */
 	struct wants_away away;
 	const struct account *pool; /* HQ's slices; borrowed for the step */

@@ -351,6 +351,44 @@ static void judge_value(struct wants *t, struct subject *s, const struct wants_a
 	}
 }
 
+/* Serve a want of some uses of one lot. Unlike value, more of a lot is rarely on its way. So the want
+ * ends at once if too little is in reach, and leaves the store the time to ask for another lot. */
+static void judge_part(struct wants *t, struct subject *s, const struct wants_account *a,
+		       struct wants_effects *out)
+{
+	const struct want *w = &t->wants[s->first];
+	const struct holdings_need need = { .unit = w->asked.unit,
+					    .amount = w->asked.shortfall,
+					    .lot = w->asked.lot,
+					    .is_part = true,
+					    .today = w->asked.today };
+	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
+	bool has_hope = in_reach(&w->asked, a, here) >= need.amount;
+
+	if (has_hope && !may_take(t, s, a, need.amount - here, out))
+		return;
+	if (here == need.amount)
+		grant(t, s, a, out);
+	else if (!is_over(t, w) && has_hope && recall(t, s, a, need.amount - here, out) > 0)
+		wait(t, s, out);
+	else if (!is_over(t, w) && (a->booked_seq < w->asked.after_seq || a->is_sweep_awaited))
+		wants_account_on_failed(t, s->first, out); /* as in judge_lot() */
+	else
+		end_front(t, s, WANTS_SHORT, out);
+}
+
+/* Answer with the facts. If they lack the item that is sought, its sale may be on its way (W3). */
+static void judge_facts(struct wants *t, struct subject *s, const struct wants_account *a,
+			struct wants_effects *out)
+{
+	const struct want *w = &t->wants[s->first];
+
+	if (w->asked.item[0] == '\0' || a->has_item || !a->is_active || is_over(t, w))
+		end_front(t, s, WANTS_ANSWERED, out);
+	else
+		pass(t, s, out);
+}
+
 /* ---- PINs (W8) ---- */
 
 static bool is_guarded(const struct wants_asked *asked, const struct wants_account *a)
@@ -407,8 +445,12 @@ void wants_account_on_read(struct wants *t, uint32_t i, const struct wants_accou
 		end_front(t, s, WANTS_UNKNOWN, out);
 	else if (asked->has_pin && is_guarded(asked, a) && t->wants[i].pin.found == PIN_UNCHECKED)
 		check_pin(t, s, out);
-	else if (asked->shortfall == 0 || !a->is_active || lacks_pin(&t->wants[i], a))
+	else if (asked->shortfall == 0)
+		judge_facts(t, s, a, out);
+	else if (!a->is_active || lacks_pin(&t->wants[i], a))
 		end_front(t, s, WANTS_ANSWERED, out);
+	else if (asked->is_part)
+		judge_part(t, s, a, out);
 	else if (asked->lot != 0)
 		judge_lot(t, s, a, out);
 	else

@@ -1,5 +1,6 @@
 #include "hq/core/write_off.h"
 
+#include "common/core/ledger/items.h"
 #include "hq/core/ingest.h"
 
 static struct write_off_lot lot_of(const struct write_off_books *books, int64_t lot)
@@ -51,6 +52,7 @@ int write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *boo
 		x->principal = lack_of(&l, 0, s->principal);
 		x->bonus = lack_of(&l, 1, s->bonus);
 		x->has_bonus = x->bonus != 0;
+		x->terms = effect_has_item(s) ? s->terms : NULL; /* for the reports */
 		if ((x->principal != 0 || x->bonus != 0) &&
 		    s->lot != lot_id(e->node, e->incarnation, e->seq))
 			list[ret->n_lacks++] = x;

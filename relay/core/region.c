@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/money.h"
 #include "down.pb-c.h"
 
@@ -81,9 +82,11 @@ static int read_effects(Trib__V1__SliceEffect *const *effects, size_t n, struct 
 			r = add_bounded(&ret->points, e->principal);
 		if (e->unit != TRIB__V1__UNIT__UNIT_VALUE)
 			continue;
-		r = add_bounded(&ret->principal, e->principal);
+		r = add_bounded(effect_has_item(e) ? &ret->packages : &ret->principal,
+				e->principal);
 		if (r == 0)
-			r = add_bounded(&ret->bonus, e->bonus);
+			r = add_bounded(effect_has_item(e) ? &ret->packages : &ret->bonus,
+					e->bonus);
 	}
 	return r < 0 ? ERR_INVALID : 0;
 }
@@ -161,8 +164,13 @@ static int64_t least(int64_t sum)
 
 struct region_value region_least(const struct region_value *sum)
 {
-	return (struct region_value){ least(sum->principal), least(sum->bonus),
-				      least(sum->points) };
+	return (struct region_value){ least(sum->principal), least(sum->bonus), least(sum->points),
+				      least(sum->packages) };
+}
+
+static int64_t owed(const struct region_value *held)
+{
+	return least(held->principal) + least(held->bonus) + least(held->packages);
 }
 
 static int add_sum(struct region_sum *s, const struct region_sum *by)
@@ -190,16 +198,18 @@ int region_add_day(struct region_day *to, const struct region_day *by)
  * region_least() of what is held. */
 static int add_value(struct region_value *held, int64_t *liability, const struct region_value *by)
 {
-	int64_t before = least(held->principal) + least(held->bonus);
+	int64_t before = owed(held);
 	int r = add_bounded(&held->principal, by->principal);
 
 	if (r == 0)
 		r = add_bounded(&held->bonus, by->bonus);
 	if (r == 0)
 		r = add_bounded(&held->points, by->points);
+	if (r == 0)
+		r = add_bounded(&held->packages, by->packages);
 	if (r < 0)
 		return r;
-	return add_bounded(liability, least(held->principal) + least(held->bonus) - before);
+	return add_bounded(liability, owed(held) - before);
 }
 
 int region_add(struct region_view *v, struct region_day *day, struct region_value *held,

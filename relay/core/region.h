@@ -58,6 +58,7 @@ enum region_seal {
 
 struct region_value {
 	int64_t principal, bonus, points;
+	int64_t packages; /* their principal and bonus: owed, but no part of the balance (EN1) */
 };
 
 struct region_view {

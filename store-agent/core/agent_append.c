@@ -136,10 +136,12 @@ struct agent_append *agent_append_entry(struct agent *a, const struct agent_comm
 	if (has_account) {
 		x->account = l->account;
 		x->is_new_tier_status = tier_status_fold(l->account, e);
-		if (is_return)
+		if (is_return) {
 			holdings_add_returned(&l->account->elsewhere, e);
-		else
+			items_add_returned(l->account, e);
+		} else {
 			x->has_surplus = agent_has_surplus(a, l->account, t->rules, t->today);
+		}
 		account_balance(l->account, t->today, &x->here);
 	}
 	agent_receipt_change_of(e, &x->receipt);

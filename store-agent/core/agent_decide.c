@@ -339,7 +339,8 @@ static bool may_be_elsewhere(const struct agent_command *c, const struct agent_w
 			     enum code code)
 {
 	return c->verb == AGENT_VERB_SALE && code == CODE_UNKNOWN_CARD && w != NULL &&
-	       w->verdict == AGENT_VERDICT_UNREACHED && sale_value_wanted(&c->sale) > 0;
+	       w->verdict == AGENT_VERDICT_UNREACHED &&
+	       (sale_value_wanted(&c->sale) > 0 || c->sale.package.id != NULL);
 }
 
 static void refuse_with(struct agent *a, const struct agent_command *c,
@@ -382,13 +383,14 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 
 /* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
  * top-up would count the rest as spent. But a refund or cancel that may leave a points debt does so,
- * as it would offline. */
+ * as it would offline. So does a sale whose uses another lot here can serve. */
 static bool is_at_limit(struct agent *a, const struct agent_command *c, enum code code,
 			const struct till_facts *facts)
 {
 	const struct agent_want *w = agent_want_find(a, c);
 
-	if (code == CODE_OK && facts->need.unit == TRIB__V1__UNIT__UNIT_POINTS)
+	if (code == CODE_OK &&
+	    (facts->need.unit == TRIB__V1__UNIT__UNIT_POINTS || facts->need.is_part))
 		return false;
 	return w != NULL && w->verdict == AGENT_VERDICT_LIMIT &&
 	       (code == CODE_INSUFFICIENT_HERE || facts->need.amount > 0);
@@ -469,9 +471,13 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		code = sale_quote(&t, l->account, &c->sale, &a->arena, &body, &facts);
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))
 		return;
+	if ((code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED) &&
+	    agent_want_once(a, c, l->account->id, false, out))
+		return;
 	/* The sale itself will ask HQ for what is elsewhere. */
 	if (code == CODE_INSUFFICIENT_HERE && a->link == AGENT_LINK_OPEN &&
-	    facts.total >= facts.available_here + facts.need.amount)
+	    facts.total - (facts.package.other != NULL ? facts.package.other->out_of_reach : 0) >=
+		    facts.available_here + facts.need.amount)
 		code = CODE_OK;
 	if (code == CODE_POINTS_SHORT && a->link == AGENT_LINK_OPEN &&
 	    l->account->elsewhere.points >= facts.need.amount)

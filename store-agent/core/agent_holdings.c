@@ -77,7 +77,7 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 }
 
 /* Choose what the keep rules don't let stay. Of an account that is idle or leaving, that is all its
- * value, and once that is gone, its points. */
+ * value, and once that is gone, its points. Packages go only if the account is leaving (EN2). */
 static size_t choose_surplus(const struct agent_command *c, const struct agent_loaded *l,
 			     const struct till_context *t, struct holdings_move *moves)
 {
@@ -89,8 +89,12 @@ static size_t choose_surplus(const struct agent_command *c, const struct agent_l
 		.today = t->today,
 		.order = HOLDINGS_LATEST_FIRST,
 	};
-	size_t n = choose(l, &need, moves);
+	size_t n;
 
+	need.takes_items = account_is_leaving(l->account);
+	if (need.takes_items)
+		need.amount = HELD_MAX;
+	n = choose(l, &need, moves);
 	if (n > 0 || !is_all)
 		return n;
 	need.unit = TRIB__V1__UNIT__UNIT_POINTS;

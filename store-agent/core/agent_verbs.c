@@ -39,6 +39,7 @@ static void sale_want(const struct agent_command *c, const struct till_context *
 		c->is_quote || sale_may_want_less(t, &c->sale) ? 0 : sale_value_wanted(&c->sale);
 	ret->need.unit = TRIB__V1__UNIT__UNIT_VALUE;
 	ret->need.takes_less = c->sale.allow_partial;
+	ret->need.item = c->is_quote ? NULL : c->sale.package.id;
 	ret->is_pin_open = true;
 }
 

@@ -91,6 +91,13 @@ static bool want_remaining(const struct agent_loaded *l, struct agent_want *ret)
 	return true;
 }
 
+/* Whether HQ has just refused this part of a lot. */
+static bool was_refused(const struct agent_want *w, const struct till_need *need)
+{
+	return w != NULL && w->verdict == AGENT_VERDICT_SHORT && w->need.is_part &&
+	       w->need.lot == need->lot;
+}
+
 /* Find out what HQ could do for the order. False: nothing. */
 static bool want_of(const struct agent *a, const struct agent_command *c,
 		    const struct agent_loaded *l, const struct till_context *t, enum code code,
@@ -109,6 +116,11 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		return facts->is_old_news &&
 		       agent_want_find((struct agent *)(uintptr_t)a, c) == NULL;
 	}
+	if (code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED) { /* the same */
+		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
+		ret->need = facts->need;
+		return agent_want_find((struct agent *)(uintptr_t)a, c) == NULL;
+	}
 	if ((c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) &&
 	    code == CODE_INSUFFICIENT_HERE && want_receipt(c, l, ret))
 		return true;
@@ -117,6 +129,8 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 	if (code != CODE_OK && code != CODE_INSUFFICIENT_HERE &&
 	    code != CODE_INSUFFICIENT_BALANCE && code != CODE_POINTS_SHORT &&
 	    code != CODE_REFUND_EXCEEDS_SALE)
+		return false;
+	if (was_refused(agent_want_find((struct agent *)(uintptr_t)a, c), &facts->need))
 		return false;
 	if (!l->has_account || facts->need.amount < 0 ||
 	    (facts->need.amount == 0 &&
@@ -356,7 +370,12 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		       strnlen(ev->ended.holder, sizeof(w->holder) - 1));
 	w->holder_amount = ev->ended.holder_amount;
 	w->holder_since_ms = ev->ended.holder_since_ms;
-	judge(a, w, w->verdict == AGENT_VERDICT_ANSWERED ? AGENT_WANT_MET : AGENT_WANT_OVER);
+	/* If one lot of a package is short, the new facts may show another one. */
+	if (w->verdict == AGENT_VERDICT_ANSWERED ||
+	    (w->verdict == AGENT_VERDICT_SHORT && w->need.is_part))
+		judge(a, w, AGENT_WANT_MET);
+	else
+		judge(a, w, AGENT_WANT_OVER);
 	report_due(a, out);
 }
 

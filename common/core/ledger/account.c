@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/money.h"
 
 static int compare(int64_t x, int64_t y)
@@ -71,6 +72,8 @@ void account_balance(const struct account *a, int32_t today, struct balance *ret
 		const struct slice *s = &a->slices[i];
 		struct slice_live live = slice_live(s, today);
 
+		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE && slice_has_item(s))
+			continue;
 		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE) {
 			sum.principal += live.principal;
 			sum.bonus += live.bonus;
@@ -169,8 +172,7 @@ static int slice_check(const struct slice *s)
 	return 0;
 }
 
-/* Make an empty slice of the effect's lot. If the effect has no terms, ret->issuer is -1. */
-static int slice_from_effect(const Trib__V1__SliceEffect *f, struct slice *ret)
+int slice_from_effect(const Trib__V1__SliceEffect *f, struct slice *ret)
 {
 	struct slice s = { .lot = f->lot,
 			   .unit = (int32_t)f->unit,
@@ -190,6 +192,8 @@ static int slice_from_effect(const Trib__V1__SliceEffect *f, struct slice *ret)
 		s.bearers = bearers_of(f->terms);
 		if (f->terms->has_expires)
 			s.expires = f->terms->expires;
+		if (f->terms->item != NULL)
+			s.item = item_of_terms(f->terms);
 		if (f->terms->has_principal_expires)
 			s.principal_expires = f->terms->principal_expires;
 	} else {
@@ -199,11 +203,29 @@ static int slice_from_effect(const Trib__V1__SliceEffect *f, struct slice *ret)
 	return 0;
 }
 
+void slice_put_terms(const struct slice *s, Trib__V1__LotTerms *t)
+{
+	trib__v1__lot_terms__init(t);
+	t->issuer = s->issuer;
+	t->principal = s->issued_principal;
+	t->bonus = s->issued_bonus;
+	t->has_bonus = s->issued_bonus != 0;
+	t->expires = s->expires != LOT_NEVER ? s->expires : 0;
+	t->has_expires = s->expires != LOT_NEVER;
+	t->has_principal_expires = s->unit == TRIB__V1__UNIT__UNIT_VALUE &&
+				   s->principal_expires != LOT_NEVER;
+	t->principal_expires = t->has_principal_expires ? s->principal_expires : 0;
+	t->issued_ms = s->issued_ms;
+	t->has_issued_ms = s->issued_ms != 0;
+	bearers_put(t, s->bearers);
+}
+
 static bool has_same_terms(const struct slice *x, const struct slice *y)
 {
 	return x->issuer == y->issuer && x->issued_principal == y->issued_principal &&
 	       x->issued_bonus == y->issued_bonus && x->issued_ms == y->issued_ms &&
-	       x->expires == y->expires && x->principal_expires == y->principal_expires;
+	       x->expires == y->expires && x->principal_expires == y->principal_expires &&
+	       item_is_same(&x->item, &y->item);
 }
 
 /* True if what the entry takes goes to another node; false if it is used up. */

@@ -40,6 +40,16 @@
 
 struct Trib__V1__MembershipFacts;
 
+#define LOT_ITEM_MAX 64 /* bytes, without NUL */
+#define ACCOUNT_MAX_ITEM_LOTS 128
+
+/* The terms of a lot that pays only for one item: see items.h. */
+struct lot_item {
+	char id[LOT_ITEM_MAX + 4]; /* "": the lot has no item, and the other fields are 0 */
+	int32_t last_day; /* or LOT_NEVER */
+	int64_t per_use;
+};
+
 struct slice {
 	int64_t lot;
 	int32_t unit; /* Trib__V1__Unit */
@@ -53,6 +63,22 @@ struct slice {
 	struct bearers bearers;
 	int64_t principal, bonus; /* held here; points and uses are in principal */
 	int64_t moved; /* principal + bonus that left for other nodes: see H2 of holdings.h */
+	struct lot_item item;
+};
+
+static inline bool slice_has_item(const struct slice *s)
+{
+	return s->item.id[0] != '\0';
+}
+
+/* What other nodes hold of a lot with an item, as last known. */
+struct item_lot {
+	struct slice away; /* the lot's terms, and the sums of all other nodes */
+	int64_t out_of_reach; /* the part of principal + bonus that offline or fenced hosts hold */
+	bool is_stranded; /* a fenced host holds some */
+	char issuer_store[16]; /* "": not known */
+	char holder[16]; /* has most of what is out of reach, or else of all */
+	int64_t holder_since_ms; /* when it went offline; 0: it is online */
 };
 
 enum account_status {
@@ -99,8 +125,9 @@ struct account {
 	struct account_cards cards;
 	/* Borrowed, and loaded only for the sale of a membership: see membership.h. NULL: none. */
 	const struct Trib__V1__MembershipFacts *memberships;
-	uint32_t n_slices;
+	uint32_t n_slices, n_item_lots;
 	struct slice slices[ACCOUNT_MAX_SLICES];
+	struct item_lot item_lots[ACCOUNT_MAX_ITEM_LOTS]; /* `elsewhere` does not include them */
 };
 
 /* Make *a an active account that holds nothing. A type that is too long for ACCOUNT_TYPE_MAX is
@@ -129,7 +156,8 @@ struct slice_live slice_live(const struct slice *s, int32_t today);
 /* True if a part of the slice has expired. */
 bool slice_has_expired(const struct slice *s, int32_t today);
 
-/* Sums of what is held and spendable on `today` (days since 1970-01-01). */
+/* Sums of what is held and spendable on `today` (days since 1970-01-01). Value with an item is not
+ * included (EN1). */
 void account_balance(const struct account *a, int32_t today, struct balance *ret);
 
 /* Principal plus bonus of the whole account, as far as this node knows: what is spendable here,
@@ -142,6 +170,13 @@ const struct slice *account_find(const struct account *a, int32_t unit, int64_t 
 /* *ret_day = the last day of a points lot: the end of its month, or LOT_NEVER for POINTS_LOT_NEVER.
  * ERR_INVALID: lot is not the number of a points lot. */
 int MUST_CHECK points_lot_expires(int64_t lot, int32_t *ret_day);
+
+/* Make an empty slice of the effect's lot. If the effect has no terms, ret->issuer is -1.
+ * ERR_INVALID: the unit is points, and the lot's number is not. */
+int MUST_CHECK slice_from_effect(const Trib__V1__SliceEffect *f, struct slice *ret);
+
+/* Fill *t with the terms of the slice's lot, except for its item: see item_put(). */
+void slice_put_terms(const struct slice *s, Trib__V1__LotTerms *t);
 
 /* Insert or replace one slice, keeping A2 and A3; used to load an account. If s is empty (0/0), the
  * slice is removed. ERR_UNDERFLOW: s breaks A1. ERR_INVALID: it breaks A5, or its terms contradict

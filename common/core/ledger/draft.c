@@ -5,6 +5,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
+#include "common/core/ledger/items.h"
 #include "common/core/money.h"
 
 struct till_facts draft_facts(const struct account *acc, int32_t today)
@@ -92,20 +93,11 @@ Trib__V1__LotTerms *draft_terms(struct draft *d, const struct slice *s)
 
 	if (t == NULL)
 		return NULL;
-	trib__v1__lot_terms__init(t);
-	t->issuer = s->issuer;
-	t->principal = s->issued_principal;
-	t->bonus = s->issued_bonus;
-	t->has_bonus = s->issued_bonus != 0;
-	t->expires = s->expires != LOT_NEVER ? s->expires : 0;
-	t->has_expires = s->expires != LOT_NEVER;
-	t->has_principal_expires = s->unit == TRIB__V1__UNIT__UNIT_VALUE &&
-				   s->principal_expires != LOT_NEVER;
-	t->principal_expires = t->has_principal_expires ? s->principal_expires : 0;
-	t->issued_ms = s->issued_ms;
-	t->has_issued_ms = s->issued_ms != 0;
-	bearers_put(t, s->bearers);
-	return t;
+	slice_put_terms(s, t);
+	if (!slice_has_item(s))
+		return t;
+	item_put(t, arena_strdup(d->arena, s->item.id), &s->item);
+	return t->item != NULL ? t : NULL;
 }
 
 Trib__V1__LotTerms *draft_terms_copy(struct draft *d, const Trib__V1__LotTerms *from)
@@ -116,7 +108,10 @@ Trib__V1__LotTerms *draft_terms_copy(struct draft *d, const Trib__V1__LotTerms *
 		return NULL;
 	t->base.n_unknown_fields = 0;
 	t->base.unknown_fields = NULL;
-	return t;
+	if (t->item == NULL)
+		return t;
+	t->item = arena_strdup(d->arena, from->item);
+	return t->item != NULL ? t : NULL;
 }
 
 static int64_t smaller(int64_t x, int64_t y)

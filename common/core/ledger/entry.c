@@ -133,10 +133,18 @@ static int is_wall(int64_t ms)
 	return ms >= WALL_MIN_MS && ms <= WALL_MAX_MS;
 }
 
-static int terms_are_sound(const Trib__V1__LotTerms *t)
+static int item_is_sound(const Trib__V1__LotTerms *t)
 {
-	return t->issuer >= 0 && t->principal >= 0 && t->bonus >= 0 && is_wall(t->issued_ms) &&
-	       (!t->has_expires || is_day(t->expires)) &&
+	if (t->item == NULL)
+		return !t->has_per_use && !t->has_last_day;
+	return t->item[0] != '\0' && text_is_valid(t->item, LOT_ITEM_MAX) &&
+	       money_is_amount(t->per_use, 1) && (!t->has_last_day || is_day(t->last_day));
+}
+
+int terms_are_sound(const Trib__V1__LotTerms *t)
+{
+	return item_is_sound(t) && t->issuer >= 0 && t->principal >= 0 && t->bonus >= 0 &&
+	       is_wall(t->issued_ms) && (!t->has_expires || is_day(t->expires)) &&
 	       (!t->has_principal_expires || is_day(t->principal_expires)) && bearers_are_sound(t);
 }
 

@@ -36,6 +36,9 @@
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
 int entry_kind(const Trib__V1__Entry *e);
 
+/* True if a lot's terms are within their bounds. */
+int terms_are_sound(const Trib__V1__LotTerms *t);
+
 /* The holder whose holdings the entry changes: see holder_of(). */
 int32_t entry_holder(const Trib__V1__Entry *e);
 

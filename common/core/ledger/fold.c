@@ -6,6 +6,7 @@
 #include "common/core/ledger/account.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/folding.h"
+#include "common/core/ledger/items.h"
 #include "common/core/money.h"
 
 static int merge(struct folding *f, const struct posting *p)
@@ -175,6 +176,25 @@ static int add_points_effect(struct folding *f, const Trib__V1__SliceEffect *x)
 	return 0;
 }
 
+/* Check EN1. A refund of a top-up takes all that is there, and what HQ writes after a loss may be any
+ * part. */
+static bool is_whole_uses(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *x)
+{
+	if (e->node == 0 || entry_refund_top_up(e) != NULL)
+		return true;
+	return x->terms->per_use > 0 && (x->principal + x->bonus) % x->terms->per_use == 0;
+}
+
+static int check_item(struct folding *f, const Trib__V1__SliceEffect *x)
+{
+	if (x->unit == TRIB__V1__UNIT__UNIT_POINTS || x->lot == lot_credit(x->lot))
+		return fold_refuse(f, "this lot cannot have an item");
+	if (x->unit == TRIB__V1__UNIT__UNIT_VALUE &&
+	    (x->terms->has_expires || x->terms->has_principal_expires))
+		return fold_refuse(f, "a package must not expire");
+	return is_whole_uses(f->e, x) ? 0 : fold_refuse(f, "an effect moves a part of a use");
+}
+
 static int add_effect(struct folding *f, size_t i)
 {
 	const Trib__V1__SliceEffect *x = f->e->effects[i];
@@ -187,6 +207,8 @@ static int add_effect(struct folding *f, size_t i)
 		if (f->e->effects[k]->lot == x->lot && f->e->effects[k]->unit == x->unit)
 			return fold_refuse(f, "a lot appears twice in the effects");
 	}
+	if (effect_has_item(x) && check_item(f, x) < 0)
+		return ERR_INVALID;
 	if (x->unit == TRIB__V1__UNIT__UNIT_VALUE)
 		return add_value_effect(f, x);
 	if (x->unit == TRIB__V1__UNIT__UNIT_POINTS)

@@ -96,8 +96,8 @@ static int match_credit(struct folding *f, const Trib__V1__SliceEffect *x, int64
 	if (x->lot != own_lot(f) || x->bonus != 0 ||
 	    x->principal != (f->is_undo ? -1 : 1) * credited)
 		return fold_refuse(f, "a value effect is not a returned slice");
-	if (!f->is_undo &&
-	    (t == NULL || t->principal != credited || t->bonus != 0 || t->has_expires))
+	if (!f->is_undo && (t == NULL || t->principal != credited || t->bonus != 0 ||
+			    t->has_expires || t->item != NULL))
 		return fold_refuse(f, "the lot's terms do not match what was issued");
 	return 0;
 }

@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/bearers.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
@@ -193,6 +194,13 @@ static int fold_revenue(struct folding *f, const Trib__V1__Sale *b)
 				   b->payable + off);
 }
 
+/* A package pays for its uses and for nothing else (EN1). */
+static bool is_only_uses(const struct folding *f, const Trib__V1__Sale *b)
+{
+	return f->n_value == 1 && !sold_has_lines(b) && b->membership == NULL &&
+	       f->value_out == b->list_amount;
+}
+
 static int fold(struct folding *f)
 {
 	const Trib__V1__Sale *b = f->e->sale;
@@ -211,6 +219,8 @@ static int fold(struct folding *f)
 		return fold_refuse(f, "a sale must not put value on the card");
 	if (f->value_out != stored)
 		return fold_refuse(f, "the slices taken do not add up to the stored value tender");
+	if (entry_package(f->e) != NULL && !is_only_uses(f, b))
+		return fold_refuse(f, "a package pays for something other than its uses");
 	r = fold_taken(f);
 	if (r == 0)
 		r = fold_revenue(f, b);

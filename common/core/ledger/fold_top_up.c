@@ -1,6 +1,8 @@
 /* Posts top-ups to the books; called by fold_entry(). */
 #include "common/core/ledger/folding.h"
 
+#include <string.h>
+
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/tier_status.h"
@@ -52,6 +54,10 @@ static int check_lot(struct folding *f, int64_t paid, int64_t bonus)
 		return fold_refuse(f, "the bonus issued is not what the rules gave");
 	if (x->terms == NULL || x->terms->principal != paid || x->terms->bonus != bonus)
 		return fold_refuse(f, "the lot's terms do not match what was issued");
+	if (e->top_up->package == NULL ?
+		    x->terms->item != NULL :
+		    x->terms->item == NULL || strcmp(x->terms->item, e->top_up->package) != 0)
+		return fold_refuse(f, "the lot's item is not the package that was sold");
 	return 0;
 }
 

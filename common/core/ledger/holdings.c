@@ -4,6 +4,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/money.h"
 
 static int64_t smaller(int64_t x, int64_t y)
@@ -33,10 +34,19 @@ bool holdings_is_of_lot(int64_t lot, int64_t wanted)
 	return lot == wanted || lot_uncredit(lot) == wanted;
 }
 
+static bool serves(const struct slice *s, const struct holdings_need *need)
+{
+	if (s->unit != need->unit)
+		return false;
+	if (need->lot == 0)
+		return need->takes_items || !slice_has_item(s);
+	return need->is_part ? s->lot == need->lot : holdings_is_of_lot(s->lot, need->lot);
+}
+
 /* What of the slice may move for the need (H3). */
 static struct slice_live movable(const struct slice *s, const struct holdings_need *need)
 {
-	if (s->unit != need->unit || (need->lot != 0 && !holdings_is_of_lot(s->lot, need->lot)))
+	if (!serves(s, need))
 		return (struct slice_live){ 0 };
 	return need->lot != 0 ? (struct slice_live){ s->principal, s->bonus } :
 				slice_live(s, need->today);
@@ -58,11 +68,14 @@ static int64_t choose(const struct account *from, const struct holdings_need *ne
 		uint32_t at = need->order == HOLDINGS_SOONEST_FIRST ? i : from->n_slices - 1 - i;
 		const struct slice *s = &from->slices[at]; /* sorted by expiry (A3) */
 		struct slice_live held = movable(s, need);
+		int64_t x = smaller(rest, live_sum(&held));
 
-		if (live_sum(&held) == 0 || live_sum(&held) < least - (n_smaller > 0))
+		if (s->item.per_use > 1) /* EN1 */
+			x -= x % s->item.per_use;
+		if (x == 0 || live_sum(&held) < least - (n_smaller > 0))
 			continue;
 		n_smaller -= live_sum(&held) < least;
-		ret[n] = split(s, &held, smaller(rest, live_sum(&held)));
+		ret[n] = split(s, &held, x);
 		rest -= ret[n].principal + ret[n].bonus;
 		n++;
 	}
@@ -179,6 +192,7 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 			return false;
 	}
 	a->elsewhere = elsewhere;
+	items_learn(a, f, own_store);
 	a->facts_as_of_ms = f->as_of_ms;
 	a->facts_down_seq = f->down_seq;
 	copy_text(a->home_store, sizeof(a->home_store),
@@ -199,7 +213,7 @@ void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e)
 
 		if (f->unit == TRIB__V1__UNIT__UNIT_POINTS) {
 			to->points -= f->principal;
-		} else if (f->unit == TRIB__V1__UNIT__UNIT_VALUE) {
+		} else if (f->unit == TRIB__V1__UNIT__UNIT_VALUE && !effect_has_item(f)) {
 			to->principal -= f->principal;
 			to->bonus -= f->bonus;
 		}

@@ -14,9 +14,11 @@
  *       slice contain floor(T * bonus / (principal + bonus)) fen of bonus, with principal and bonus
  *       as issued, provided that the slice still has enough of both.
  *   H3  The expired part of a slice moves only if the need names the slice's lot.
- *   H4  A need that names a lot also gets the slices of that lot's credit lot (ids.h).
+ *   H4  A need that names a lot also gets the slices of that lot's credit lot (ids.h), unless it
+ *       has `is_part`.
  *   H5  One move has at most HOLDINGS_MAX_MOVES slices. If more would be needed, the smallest
  *       slices are left out. Otherwise many tiny slices could keep larger ones from moving.
+ *   H6  A slice with an item moves only if the need names its lot, or has `takes_items` (EN2).
  */
 #ifndef TRIB_CORE_HOLDINGS_H
 #define TRIB_CORE_HOLDINGS_H
@@ -40,6 +42,7 @@ struct holdings_need {
 	int64_t lot; /* only from this one, even if it is expired; 0: any */
 	int32_t today;
 	enum holdings_order order;
+	bool is_part, takes_items; /* H4, H6 */
 };
 
 struct holdings_move {
@@ -67,7 +70,8 @@ int MUST_CHECK holdings_take_in(struct account *a, const Trib__V1__Grant *g);
  * overflows. */
 bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const char *own_store);
 
-/* Add what the entry returned to HQ to *to: it is elsewhere now, but is still the member's. */
+/* Add what the entry returned to HQ to *to: it is elsewhere now, but is still the member's. Lots with an
+ * item are left to items_add_returned(). */
 void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e);
 
 #endif

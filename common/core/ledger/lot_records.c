@@ -50,6 +50,18 @@ int64_t lot_due_again(const struct lot_record *r, int64_t paid, int64_t bonus, i
 	return clamp(due - r->given, 0, back);
 }
 
+int64_t lot_due_now(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t left,
+		    bool is_by_merchant)
+{
+	static const struct lot_record none;
+	const struct lot_record *x = r != NULL ? r : &none;
+	int64_t gone = lot_gone(x, paid + bonus, left) + (x->refunds > 0 ? 0 : paid + bonus) - left;
+	int64_t used = clamp(gone - x->expired_bonus - x->removed_bonus, 0, paid + bonus);
+
+	return clamp(lot_due_after_removal(x, paid, bonus, used, is_by_merchant) - x->given, 0,
+		     paid);
+}
+
 const struct lot_record *lot_records_find(const struct lot_record *list, size_t n, int64_t lot)
 {
 	for (size_t i = 0; i < n; i++) {

@@ -59,6 +59,11 @@ int64_t lot_gone(const struct lot_record *r, int64_t value, int64_t least);
  * now. Between 0 and `back`. */
 int64_t lot_due_again(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t back);
 
+/* What a refund of the lot's top-up would pay out now, if it could take the `left` fen that the lot still
+ * has. r is NULL if the lot has no record. */
+int64_t lot_due_now(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t left,
+		    bool is_by_merchant);
+
 /* Add the entry's changes to the list, which has *n records and space for cap. ERR_FULL: there was
  * no space for lots that were not in the list yet. The records already in the list were still
  * updated, so a full list is correct for the lots that it contains. */

@@ -26,6 +26,12 @@ static struct lot_taken take_from(const struct slice *of, const struct slice_liv
 	return taken;
 }
 
+struct lot_taken lots_take_uses(const struct slice *s, int64_t uses)
+{
+	return take_from(s, &(struct slice_live){ s->principal, s->bonus },
+			 TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA, uses * s->item.per_use);
+}
+
 int64_t lots_take(const struct account *acc, int32_t today, Trib__V1__Consumption how,
 		  int64_t amount, struct lot_taken *ret_taken, size_t *ret_n)
 {
@@ -37,7 +43,8 @@ int64_t lots_take(const struct account *acc, int32_t today, Trib__V1__Consumptio
 		struct slice_live live = slice_live(s, today);
 		int64_t x;
 
-		if (s->unit != TRIB__V1__UNIT__UNIT_VALUE || live.principal + live.bonus == 0)
+		if (s->unit != TRIB__V1__UNIT__UNIT_VALUE || slice_has_item(s) ||
+		    live.principal + live.bonus == 0)
 			continue;
 		x = smaller(rest, live.principal + live.bonus);
 		ret_taken[n++] = take_from(s, &live, how, x);

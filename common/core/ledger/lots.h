@@ -18,9 +18,13 @@ struct lot_taken {
  * and bonus. Pro rata, bonus = floor(x * bonus / (principal + bonus)), with the amounts that the
  * slice held before. ret_taken must have space for acc->n_slices.
  *
- * Returns the sum taken, which is below `amount` if less can be spent. */
+ * Slices with an item are left alone (EN1). Returns the sum taken, which is below `amount` if less can be spent. */
 int64_t lots_take(const struct account *acc, int32_t today, Trib__V1__Consumption how,
 		  int64_t amount, struct lot_taken *ret_taken, size_t *ret_n);
+
+/* What so many uses take of a package's slice, which must hold them. It is always pro rata, so that each
+ * store that serves a use earns the same part of the price. */
+struct lot_taken lots_take_uses(const struct slice *s, int64_t uses);
 
 struct lot_back {
 	const Trib__V1__SliceEffect *taken; /* borrowed from the sale's entry; has terms */

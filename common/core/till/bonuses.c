@@ -1,7 +1,10 @@
 #include "common/core/till/bonuses.h"
 
+#include <string.h>
+
 #include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
+#include "common/core/till/package.h"
 #include "common/core/till/sale_price.h"
 
 /* The last day of a lot, by a rule that gave something for it. */
@@ -73,6 +76,28 @@ static bool is_met(const struct till_context *t, size_t i, const Trib__V1__TopUp
 	return rule_book_gives(t->book, i, &c);
 }
 
+/* A package's bonus is the list price of its uses less what was paid. No top-up rule adds to it. */
+static int collect_package(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
+			   struct bonuses *ret)
+{
+	const Trib__V1__Package *p = package_on_sale(t, body->package);
+	struct bonuses g = { .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
+
+	if (p == NULL || body->paid < p->min_price || body->paid > p->price || body->without_gift)
+		return ERR_INVALID;
+	g.bonus = p->uses * p->list - body->paid;
+	g.bearers = (struct bearers){ g.bonus * p->hq_percent, g.bonus * p->issuer_percent };
+	g.item.last_day = p->has_valid_days ? t->business_day + p->valid_days : LOT_NEVER;
+	g.item.per_use = p->list;
+	memcpy(g.item.id, p->id, strnlen(p->id, LOT_ITEM_MAX));
+	body->gives = arena_alloc(a, 2 * sizeof(Trib__V1__RuleGive *));
+	if (body->gives == NULL || add_give(a, p->id, g.bonus, 0, body) < 0 ||
+	    add_tier(t, a, body) < 0)
+		return ERR_FULL;
+	*ret = g;
+	return 0;
+}
+
 int bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
 		    struct bonuses *ret)
 {
@@ -80,6 +105,8 @@ int bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__Top
 			       .principal_expires = principal_expires(t, body->account_type) };
 	size_t n = t->rules != NULL && !body->without_gift ? t->rules->n_top_ups : 0;
 
+	if (body->package != NULL)
+		return collect_package(t, a, body, ret);
 	body->gives = arena_alloc(a, (n + 1) * sizeof(Trib__V1__RuleGive *));
 	if (body->gives == NULL)
 		return ERR_FULL;

@@ -13,11 +13,13 @@ struct bonuses {
 	int32_t expires; /* the bonus's last day, or LOT_NEVER */
 	int32_t principal_expires; /* the same of what was paid */
 	struct bearers bearers;
+	struct lot_item item; /* of a package */
 };
 
 /* Collect what each rule gives in body->gives, which must be empty, and the sums in *ret. The
  * body's other fields are the inputs; it must have an account_type. ERR_FULL: the arena is full, or
- * the bonuses are larger than an entry may be. ERR_OVERFLOW. */
+ * the bonuses are larger than an entry may be. ERR_OVERFLOW. ERR_INVALID: the body's package is not on
+ * sale for what was paid. */
 int MUST_CHECK bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
 			       struct bonuses *ret);
 

@@ -82,11 +82,12 @@ static int add_back(const struct lot_back *b, struct draft *d, Trib__V1__Refund 
 	s->has_by_hq = s->by_hq != 0;
 	s->by_issuer = b->borne.issuer;
 	s->has_by_issuer = s->by_issuer != 0;
-	if (b->lot != b->taken->lot) { /* a credit lot has neither a bonus nor a last day */
+	if (b->lot != b->taken->lot) { /* a credit lot has no bonus, last day or item */
 		terms->principal += terms->bonus;
 		terms->has_bonus = terms->has_expires = terms->has_principal_expires = 0;
 		terms->bonus = terms->expires = terms->principal_expires = 0;
 		bearers_put(terms, (struct bearers){ 0 });
+		item_remove(terms);
 	}
 	body->back[body->n_back++] = s;
 	if (b->principal == 0 && b->bonus == 0)
@@ -181,6 +182,18 @@ static enum code take_back(const struct till_context *t, const struct receipt *o
 	return refund_lines(of, &cmd, a, body, facts);
 }
 
+/* Uses of a package come back only whole (EN1). */
+static enum code check_uses(const struct receipt *of, int64_t amount, struct till_facts *facts)
+{
+	const Trib__V1__SliceEffect *f = entry_package(of->entry);
+
+	if (f == NULL || f->terms->per_use < 1 || amount % f->terms->per_use == 0)
+		return CODE_OK;
+	facts->package_refusal = PACKAGE_PART;
+	facts->param = "amount";
+	return CODE_BAD_VALUE;
+}
+
 enum code refund_decide(const struct till_context *t, const struct account *acc,
 			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -205,6 +218,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	if (e.refund == NULL)
 		return CODE_INTERNAL;
 	c = take_back(t, of, *cmd, a, e.refund, &facts);
+	if (c == CODE_OK)
+		c = check_uses(of, e.refund->amount, &facts);
 	points = e.refund->points_returned - e.refund->points_clawed_back;
 	facts.points_wanted = points < 0 ? -points : 0;
 	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE && !cmd->is_cancel;

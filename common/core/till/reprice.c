@@ -253,6 +253,8 @@ static struct bonuses bonuses_of_entry(const Trib__V1__Entry *e)
 			g.principal_expires = x->terms->principal_expires;
 		if (x->unit == TRIB__V1__UNIT__UNIT_VALUE)
 			g.bearers = bearers_of(x->terms);
+		if (x->unit == TRIB__V1__UNIT__UNIT_VALUE && effect_has_item(x))
+			g.item = item_of_terms(x->terms);
 	}
 	return g;
 }
@@ -280,12 +282,23 @@ static bool gives_same(const struct till_context *t, const Trib__V1__Entry *e, c
 	/* Older versions let nothing expire that was paid. */
 	return g.principal_expires >= ret_bonuses->principal_expires &&
 	       g.expires == ret_bonuses->expires && g.bearers.hq == ret_bonuses->bearers.hq &&
-	       g.bearers.issuer == ret_bonuses->bearers.issuer;
+	       g.bearers.issuer == ret_bonuses->bearers.issuer &&
+	       item_is_same(&g.item, &ret_bonuses->item);
 }
 
 static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1__TopUp *b,
 		       struct bonuses g)
 {
+	if (b->package != NULL && g.item.per_use == 0) {
+		put_number(t, " the package was not on sale there for ", b->paid);
+		return;
+	}
+	if (b->package != NULL) {
+		put_number(t, " a package with uses of ", g.item.per_use);
+		if (g.item.last_day != LOT_NEVER)
+			put_number(t, ", valid days ", (int64_t)g.item.last_day - e->business_day);
+		put(t, ",");
+	}
 	put_number(t, " gift ", g.bonus);
 	if (g.expires != LOT_NEVER) {
 		put_number(t, " for ", (int64_t)g.expires - e->business_day);
@@ -385,6 +398,8 @@ int reprice_top_up(const struct reprice_by *by, const Trib__V1__Entry *e, struct
 	struct bonuses sums;
 
 	*ret = *e->top_up;
+	if (ret->package != NULL) /* other rules would have sold it for another price */
+		return 0;
 	ret->n_gives = 0;
 	if (ret->account_type == NULL)
 		ret->account_type = usual;

@@ -5,6 +5,17 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/kinds.h"
 
+/* Of a package, we fetch only the whole uses that lack (EN2). */
+static struct till_need need_of(const Trib__V1__SliceEffect *f, int64_t lacking)
+{
+	int64_t step = effect_has_item(f) ? f->terms->per_use : 1;
+
+	return (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+				   .amount = (lacking + step - 1) / step * step,
+				   .lot = f->lot,
+				   .is_part = effect_has_item(f) };
+}
+
 /* Find the first lot of which we no longer hold all that the entry put back, and return what is
  * missing. The amount is 0 if nothing is. */
 static struct till_need missing(const struct account *acc, const Trib__V1__Entry *of)
@@ -22,10 +33,8 @@ static struct till_need missing(const struct account *acc, const Trib__V1__Entry
 			bonus -= held->bonus;
 		}
 		if (principal > 0 || bonus > 0)
-			return (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
-						   .amount = (principal > 0 ? principal : 0) +
-							     (bonus > 0 ? bonus : 0),
-						   .lot = f->lot };
+			return need_of(f,
+				       (principal > 0 ? principal : 0) + (bonus > 0 ? bonus : 0));
 	}
 	return (struct till_need){ 0 };
 }

@@ -11,6 +11,7 @@
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
 #include "common/core/till/membership_plan.h"
+#include "common/core/till/package.h"
 #include "common/core/till/sale_price.h"
 
 /* How a receipt is paid. */
@@ -337,6 +338,51 @@ static enum code price_membership(const struct till_context *t, const struct acc
 	return c;
 }
 
+/* Take the uses from their lot, and make the entry. */
+static enum code pay_uses(const struct till_context *t, const struct account *acc,
+			  const struct lot_taken *taken, Trib__V1__Sale *body, struct arena *a,
+			  Trib__V1__Entry *ret_entry)
+{
+	Trib__V1__Entry e = *ret_entry;
+	struct draft d;
+
+	e.body_case = TRIB__V1__ENTRY__BODY_SALE;
+	e.sale = body;
+	if (draft_init(&d, a, 2) < 0 || add_taken(taken, 1, &d) < 0 ||
+	    add_points(t, acc, body, &d) < 0 || draft_finish(&d, t, acc, &e) < 0)
+		return CODE_INTERNAL;
+	*ret_entry = e;
+	return CODE_OK;
+}
+
+/* Uses of a package cost what their lot's terms say, and no promotion changes that. If the account has no
+ * such lot, a quote shows the list price of the rules. */
+static enum code use_package(const struct till_context *t, const struct account *acc,
+			     struct sale_command cmd, struct selling *s, struct arena *a,
+			     Trib__V1__Entry *ret_entry, struct till_facts *facts)
+{
+	const Trib__V1__Package *offer = package_find(t->rules, cmd.package.id);
+	const struct item_sum *lot = &facts->package;
+	struct lot_taken taken;
+	enum code chosen, c;
+
+	if (cmd.package.uses < 1 || cmd.package.uses > PACKAGE_MAX_USES)
+		return CODE_BAD_VALUE;
+	chosen = package_choose(t, acc, &cmd.package, facts);
+	if (lot->terms == NULL && offer == NULL)
+		return chosen;
+	cmd.amount =
+		cmd.package.uses * (lot->terms != NULL ? lot->terms->item.per_use : offer->list);
+	cmd.prices_amount = false;
+	c = price(t, acc, &cmd, a, s, facts);
+	if (acc->status != ACCOUNT_ACTIVE)
+		return CODE_CARD_BLOCKED;
+	if (chosen != CODE_OK || c != CODE_OK)
+		return chosen != CODE_OK ? chosen : c;
+	taken = lots_take_uses(lot->held, cmd.package.uses);
+	return pay_uses(t, acc, &taken, s->body, a, ret_entry);
+}
+
 static enum code decide(const struct till_context *t, const struct account *acc,
 			const struct sale_command *cmd, struct selling *s, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -344,6 +390,8 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 	enum code c;
 
 	*ret_facts = draft_facts(acc, t->today);
+	if (cmd->package.id != NULL)
+		return use_package(t, acc, *cmd, s, a, ret_entry, ret_facts);
 	c = cmd->membership != NULL ? price_membership(t, acc, *cmd, a, s, ret_facts) :
 				      price(t, acc, cmd, a, s, ret_facts);
 	return c != CODE_OK ? c : pay(t, acc, cmd->allow_partial, s, a, ret_entry, ret_facts);

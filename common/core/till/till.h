@@ -23,6 +23,7 @@
 #include "common/core/arena.h"
 #include "common/core/code.h"
 #include "common/core/ledger/account.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/pricing/pricing.h"
 #include "common/core/till/budget.h"
@@ -79,11 +80,21 @@ struct top_up_command {
 	const char *tender;
 	const char *payment_ref; /* or NULL */
 	bool without_gift; /* the rules give nothing */
+	const char *package; /* that is sold; or NULL */
 	const char *reason; /* or NULL */
+};
+
+/* Uses of a package. A sale of them has no amount, lines, tenders, coupons or points. */
+struct package_command {
+	const char *id; /* NULL: the sale is of something else */
+	int64_t uses;
+	int64_t lot; /* 0: the one that ends first */
+	bool is_manager; /* so it may be after the last day (EN3) */
 };
 
 struct sale_command {
 	int64_t amount; /* list amount; with lines it is their sum */
+	struct package_command package;
 	size_t n_lines;
 	const struct sale_line *lines;
 	size_t n_tenders; /* 0: all stored value */
@@ -142,6 +153,9 @@ struct till_need {
 	int64_t amount; /* 0: nothing, or with a lot only what became of the account's lots */
 	int64_t lot; /* only from this one; 0: any */
 	bool takes_less; /* the operation can also be done with less */
+	bool is_part; /* only `amount` of the lot is wanted, not all of it */
+	const char *
+		item; /* without an amount: a lot with this item is sought; borrowed from the command */
 };
 
 /* What top-ups may bring onto an account, in fen (top_up_limits.h). */
@@ -156,6 +170,15 @@ enum membership_refusal {
 	MEMBERSHIP_NOT_ON_SALE, /* CODE_NO_RULE */
 	MEMBERSHIP_QUEUE_FULL, /* CODE_NO_RULE */
 	MEMBERSHIP_NO_DAY_LEFT, /* CODE_REFUND_EXCEEDS_SALE */
+};
+
+/* Refusals about packages for which the code's own message would not say what to do. */
+enum package_refusal {
+	PACKAGE_NOT_REFUSED,
+	PACKAGE_NOT_ON_SALE,
+	PACKAGE_PRICE,
+	PACKAGE_OTHER_LOT,
+	PACKAGE_PART, /* a refund of a part of a use */
 };
 
 /* Facts that go with a refusal; 0 where they do not apply. */
@@ -177,6 +200,10 @@ struct till_facts {
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	bool is_qty_in_pieces; /* CODE_BAD_VALUE: by draft_refuse_qty() */
 	enum membership_refusal membership;
+	/* The lot of a package that a sale takes, or that came nearest to serving it; `terms` is NULL if
+	 * there is none. `total` and `available_here` are then of that lot. */
+	struct item_sum package;
+	enum package_refusal package_refusal;
 	/* If there is more to say than the code; static or in the arena, or NULL. */
 	const char *param, *detail;
 };
@@ -197,12 +224,14 @@ struct till_facts {
  *
  * Top-up: every rule for the account's type gives, and the entry records what. The lot expires when
  * the last of the rules that gave says so; if none gave, never. Refused are top-ups of a closed
- * account, and those above its limits (CODE_LIMIT_EXCEEDED, top_up_limits.h). */
+ * account, and those above its limits (CODE_LIMIT_EXCEEDED, top_up_limits.h). A package gets only its
+ * own bonus; CODE_NO_RULE if it is not on sale, CODE_BAD_VALUE if `paid` is not within its prices. */
 enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
 
-/* The stored value that the sale would take at its shelf prices; 0 if the command is invalid. */
+/* The stored value that the sale would take at its shelf prices; 0 if the command is invalid, or uses a
+ * package. */
 int64_t sale_value_wanted(const struct sale_command *cmd);
 
 /* True if rules may let the sale take less than that, depending on who buys. */

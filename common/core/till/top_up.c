@@ -5,9 +5,11 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/draft.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/money.h"
 #include "common/core/till/bonuses.h"
+#include "common/core/till/package.h"
 #include "common/core/till/top_up_limits.h"
 
 static int issue_lot(const struct till_context *t, const struct bonuses *g, int64_t paid,
@@ -23,6 +25,7 @@ static int issue_lot(const struct till_context *t, const struct bonuses *g, int6
 		.issued_principal = paid,
 		.issued_bonus = g->bonus,
 		.bearers = g->bearers,
+		.item = g->item,
 	};
 	Trib__V1__LotTerms *terms = draft_terms(d, &lot);
 
@@ -45,6 +48,7 @@ static Trib__V1__TopUp *make_body(const struct top_up_command *cmd, struct arena
 	if (body->tender == NULL || (cmd->payment_ref != NULL && body->payment_ref == NULL))
 		return NULL;
 	body->has_without_gift = body->without_gift = cmd->without_gift;
+	body->package = (char *)(uintptr_t)cmd->package;
 	if (cmd->reason != NULL) {
 		body->reason = arena_strdup(a, cmd->reason);
 		if (body->reason == NULL)
@@ -69,6 +73,22 @@ static int put_customer(const struct till_context *t, const struct account *acc,
 	return 0;
 }
 
+static enum code check_package(const struct till_context *t, const struct top_up_command *cmd,
+			       struct till_facts *facts)
+{
+	const Trib__V1__Package *p = package_on_sale(t, cmd->package);
+
+	if (p == NULL || t->entry_format < ENTRY_FORMAT_ENTITLEMENTS) {
+		facts->package_refusal = PACKAGE_NOT_ON_SALE;
+		return CODE_NO_RULE;
+	}
+	if (cmd->paid >= p->min_price && cmd->paid <= p->price)
+		return CODE_OK;
+	facts->package_refusal = PACKAGE_PRICE;
+	facts->param = "paid";
+	return CODE_BAD_VALUE;
+}
+
 enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -78,6 +98,7 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	struct till_facts facts = draft_facts(acc, t->today);
 	struct draft d;
 	struct bonuses g;
+	enum code c;
 
 	facts.payable = cmd->paid;
 	*ret_facts = facts;
@@ -86,7 +107,10 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 		return CODE_BAD_VALUE;
 	if (acc->status == ACCOUNT_CLOSED)
 		return CODE_CARD_BLOCKED;
-	if (limits_check(t, acc, cmd->paid, ret_facts) != CODE_OK)
+	c = cmd->package != NULL ? check_package(t, cmd, ret_facts) : CODE_OK;
+	if (c != CODE_OK)
+		return c;
+	if (limits_check(t, acc, cmd, ret_facts) != CODE_OK)
 		return CODE_LIMIT_EXCEEDED;
 	e.body_case = TRIB__V1__ENTRY__BODY_TOP_UP;
 	e.top_up = make_body(cmd, a);

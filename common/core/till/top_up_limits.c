@@ -22,13 +22,16 @@ static int64_t principal_known(const struct account *acc, int64_t here)
 	return all;
 }
 
-static bool is_within(const struct top_up_limits *max, int64_t principal, int64_t paid)
+/* A package is no part of the balance (EN1). */
+static bool is_within(const struct top_up_limits *max, int64_t principal,
+		      const struct top_up_command *cmd)
 {
-	return paid <= max->top_up_max && paid <= max->balance_max - principal;
+	return cmd->paid <= max->top_up_max &&
+	       (cmd->package != NULL || cmd->paid <= max->balance_max - principal);
 }
 
-enum code limits_check(const struct till_context *t, const struct account *acc, int64_t paid,
-		       struct till_facts *facts)
+enum code limits_check(const struct till_context *t, const struct account *acc,
+		       const struct top_up_command *cmd, struct till_facts *facts)
 {
 	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
 	struct top_up_limits max = limits_of(type, acc->member != ACCOUNT_WITHOUT_MEMBER);
@@ -38,10 +41,10 @@ enum code limits_check(const struct till_context *t, const struct account *acc, 
 
 	account_balance(acc, t->today, &here);
 	principal = principal_known(acc, here.principal);
-	if (is_within(&max, principal, paid))
+	if (is_within(&max, principal, cmd))
 		return CODE_OK;
 	facts->limits = max;
 	facts->principal = principal;
-	facts->is_old_news = is_within(&highest, here.principal, paid);
+	facts->is_old_news = is_within(&highest, here.principal, cmd);
 	return CODE_LIMIT_EXCEEDED;
 }

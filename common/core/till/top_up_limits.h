@@ -18,7 +18,7 @@ struct top_up_limits limits_of(const Trib__V1__AccountType *type, bool has_membe
 /* Check a top-up of `paid`. The account is taken as a whole, as far as this node knows. If it is
  * unknown whether it has a member, we assume that it has one.
  * CODE_LIMIT_EXCEEDED: facts->limits, facts->principal and facts->is_old_news are filled. */
-enum code limits_check(const struct till_context *t, const struct account *acc, int64_t paid,
-		       struct till_facts *facts);
+enum code limits_check(const struct till_context *t, const struct account *acc,
+		       const struct top_up_command *cmd, struct till_facts *facts);
 
 #endif

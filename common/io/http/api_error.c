@@ -122,6 +122,19 @@ static struct text text_of(enum code c)
 	case CODE_POINTS_SHORT:
 		return (struct text){ REFUSED, "积分不足。", "There are not enough points.",
 				      false };
+	case CODE_USES_SHORT:
+		return (struct text){
+			REFUSED, "次卡剩余次数不足。请减少次数、续购次卡，或改用其他方式付款。",
+			"The package does not have so many uses left. Take fewer uses, sell another "
+			"package, or take another payment.",
+			false
+		};
+	case CODE_PACKAGE_EXPIRED:
+		return (struct text){
+			REFUSED, "次卡已过有效期。可在店长收银机上继续使用，或办理退款。",
+			"The package's last day is over. Use it at the manager's till, or refund it.",
+			false
+		};
 	case CODE_OFFLINE_CAP_EXCEEDED:
 		return (struct text){ REFUSED, "超过离线交易的单笔或账户限额。",
 				      "This is above the limit of offline credit.", false };

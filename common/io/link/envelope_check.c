@@ -272,6 +272,8 @@ bool want_is_sound(const Trib__V1__Want *w)
 		return false;
 	if (w->history != NULL && !history_request_is_sound(w->history, w->incarnation))
 		return false;
+	if (!is_optional_text(w->item, LOT_ITEM_MAX) || (w->is_part && w->lot == 0))
+		return false;
 	if (w->receipt != NULL)
 		return !w->has_account && receipt_name_is_sound(w->receipt);
 	return w->has_account && has_len(w->account, ACCOUNT_ID_BYTES) &&
@@ -280,23 +282,38 @@ bool want_is_sound(const Trib__V1__Want *w)
 		w->unit == TRIB__V1__UNIT__UNIT_POINTS || w->unit == TRIB__V1__UNIT__UNIT_USES);
 }
 
-/* What a relay or HQ says of an account. Each holder has at most HELD_MAX, so their sums fit. */
-static bool facts_are_sound(const Trib__V1__AccountFacts *f)
+/* Each holder has at most HELD_MAX, so their sums fit. */
+static bool holders_are_sound(Trib__V1__HolderFact *const *list, size_t n)
 {
-	if (!has_len(f->account, ACCOUNT_ID_BYTES) || !is_time(f->as_of_ms) ||
-	    f->n_holders > FACTS_MAX_HOLDERS || !is_text(f->home_store, STORE_CODE_MAX - 1) ||
-	    !is_optional_text(f->account_type, ACCOUNT_TYPE_MAX - 1) ||
-	    (f->tier != NULL && !text_is_valid(f->tier, ACCOUNT_TYPE_MAX - 1)))
-		return false;
-	for (size_t i = 0; i < f->n_holders; i++) {
-		const Trib__V1__HolderFact *h = f->holders[i];
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__HolderFact *h = list[i];
 
 		if (!is_text(h->store, STORE_CODE_MAX - 1) || h->principal < 0 || h->bonus < 0 ||
 		    h->points < 0 || h->principal > HELD_MAX || h->bonus > HELD_MAX ||
 		    h->points > HELD_MAX)
 			return false;
 	}
-	return true;
+	return n <= FACTS_MAX_HOLDERS;
+}
+
+/* What a relay or HQ says of an account. */
+static bool facts_are_sound(const Trib__V1__AccountFacts *f)
+{
+	if (!has_len(f->account, ACCOUNT_ID_BYTES) || !is_time(f->as_of_ms) ||
+	    f->n_items > ACCOUNT_MAX_ITEM_LOTS || !is_text(f->home_store, STORE_CODE_MAX - 1) ||
+	    !is_optional_text(f->account_type, ACCOUNT_TYPE_MAX - 1) ||
+	    (f->tier != NULL && !text_is_valid(f->tier, ACCOUNT_TYPE_MAX - 1)))
+		return false;
+	for (size_t i = 0; i < f->n_items; i++) {
+		const Trib__V1__ItemFact *x = f->items[i];
+
+		if (!terms_are_sound(x->terms) || !money_is_amount(x->terms->principal, 0) ||
+		    !money_is_amount(x->terms->bonus, 0) ||
+		    !is_text(x->issuer_store, STORE_CODE_MAX - 1) ||
+		    !holders_are_sound(x->holders, x->n_holders))
+			return false;
+	}
+	return holders_are_sound(f->holders, f->n_holders);
 }
 
 bool verdict_is_sound(const Trib__V1__Verdict *v)

@@ -7,6 +7,7 @@
 
 #include "common/core/ledger/membership.h"
 #include "common/core/money.h"
+#include "common/core/till/package.h"
 #include "common/core/till/rules.h"
 #include "common/io/rules/price_list.h"
 #include "common/io/rules/rule_fields.h"
@@ -360,6 +361,51 @@ static void read_memberships(struct file_reader *f, struct body_scope *list, siz
 		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 }
 
+static void read_package(struct file_reader *f, struct body_scope *s, Trib__V1__Package *p,
+			 struct rule_def *asks)
+{
+	struct compile *c = &f->r.compile;
+
+	trib__v1__package__init(p);
+	p->id = compile_text(c, compile_id(c, s));
+	p->name = compile_text(c, body_text(s, "name", BODY_OPTIONAL, &rule_name_text));
+	p->name = p->name != NULL ? p->name : p->id;
+	p->sku = compile_text(c, body_text(s, "sku", BODY_OPTIONAL, &rule_id_text));
+	p->uses = body_int(s, "uses", BODY_REQUIRED, 1, PACKAGE_MAX_USES, 1);
+	p->list = body_int(s, "list", BODY_REQUIRED, 1, AMOUNT_MAX / p->uses, 1);
+	p->price = body_int(s, "price", BODY_REQUIRED, 1, AMOUNT_MAX, 1);
+	p->min_price = body_int(s, "min_price", BODY_OPTIONAL, 1, AMOUNT_MAX, p->price);
+	if (p->price > p->uses * p->list)
+		compile_fail(s, "price", "must be at most uses times list, %" PRId64,
+			     p->uses * p->list);
+	else if (p->min_price > p->price)
+		compile_fail(s, "min_price", "must be at most the price, %" PRId64, p->price);
+	p->valid_days = (int32_t)body_int(s, "valid_days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);
+	p->has_valid_days = p->valid_days > 0;
+	*asks = (struct rule_def){ .id = p->id, .kind = RULE_TOP_UP };
+	read_on_sale(&f->r, s, asks);
+	p->issuer_percent = read_bearer(s, true, asks);
+	p->hq_percent = asks->hq_percent;
+}
+
+/* Read the packages. `asks` gets when and where each is on sale. */
+static void read_packages(struct file_reader *f, struct body_scope *list, size_t n,
+			  struct rule_def *asks)
+{
+	struct compile *c = &f->r.compile;
+	Trib__V1__Package *all = compile_take(c, n * sizeof(*all));
+	struct body_scope s;
+
+	c->set->packages = compile_take(c, n * sizeof(*c->set->packages));
+	for (size_t i = 0; i < n && !c->full && body_item(list, i, &s); i++) {
+		read_package(f, &s, &all[i], &asks[i]);
+		body_end(&s);
+		c->set->packages[c->set->n_packages++] = &all[i];
+	}
+	if (list->value != NULL)
+		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+}
+
 /* Enter a list of rules. All lists together have a bound. */
 static size_t enter_rules(struct body_scope *top, const char *name, struct body_scope *ret,
 			  size_t *total)
@@ -376,9 +422,10 @@ static size_t enter_rules(struct body_scope *top, const char *name, struct body_
 static void read_all(struct file_reader *f)
 {
 	struct compile *c = &f->r.compile;
-	struct body_scope *top = &c->body.top, prices, promotions, points, top_ups, plans, list;
+	struct body_scope *top = &c->body.top, prices, promotions, points, top_ups, list;
+	struct body_scope plans, packages;
 	struct rule_file *file = &f->owned->file;
-	size_t n, total = 0, n_top_ups, n_plans;
+	size_t n, total = 0, n_top_ups, n_plans, n_packages, n_asks;
 	struct rule_def *asks;
 
 	file->format = RULES_FORMAT_PRICES;
@@ -392,12 +439,14 @@ static void read_all(struct file_reader *f)
 	file->n_points = enter_rules(top, "points", &points, &total);
 	n_top_ups = enter_rules(top, "top_ups", &top_ups, &total);
 	n_plans = enter_rules(top, "memberships", &plans, &total);
+	n_packages = enter_rules(top, "packages", &packages, &total);
+	n_asks = n_top_ups + n_plans + n_packages;
 	if (c->body.code != CODE_OK || c->full) {
 		(void)body_raw(top, "points_pay", BODY_OPTIONAL); /* or it is blamed as unknown */
 		return;
 	}
-	f->max_defs = total - n_top_ups - n_plans + 1; /* points_pay */
-	f->defs = compile_take(c, (f->max_defs + n_top_ups + n_plans) * sizeof(*f->defs));
+	f->max_defs = total - n_asks + 1; /* points_pay */
+	f->defs = compile_take(c, (f->max_defs + n_asks) * sizeof(*f->defs));
 	f->r.top_up_defs = compile_take(c, n_top_ups * sizeof(*f->defs));
 	if (c->full)
 		return;
@@ -413,6 +462,7 @@ static void read_all(struct file_reader *f)
 		f->defs[f->n_defs + i] = asks[i];
 	}
 	read_memberships(f, &plans, n_plans, f->defs + f->n_defs + c->set->n_top_ups);
+	read_packages(f, &packages, n_packages, f->defs + f->n_defs + n_top_ups + n_plans);
 	file->top_up_defs = f->defs + f->n_defs;
 	file->defs = f->defs;
 	file->n_defs = f->n_defs;
@@ -516,7 +566,7 @@ void rule_file_destroy(struct rule_file *file)
 
 struct rule_book *rule_file_book(const struct rule_file *f, uint64_t version)
 {
-	size_t n = f->n_defs + f->set->n_top_ups + f->set->n_memberships;
+	size_t n = f->n_defs + f->set->n_top_ups + f->set->n_memberships + f->set->n_packages;
 	/* calloc() gives large blocks as untouched pages, which cost nothing until they are used. */
 	void *mem = calloc(1, rule_book_bytes(f->defs, n));
 

@@ -33,7 +33,7 @@ struct rule_file { /* opaque but for these; all is owned by the file */
 	const struct rule_def *defs; /* points, prices, promotions, points_pay, in this order */
 	size_t n_defs, n_prices, n_promotions, n_points;
 	/* What top-up rules ask for; their bonuses are in `set`. They follow `defs`, in the book
-	 * too. After them comes when and where each membership is on sale. */
+	 * too. After them comes when and where each membership is on sale, and then each package. */
 	const struct rule_def *top_up_defs;
 	size_t n_tiers;
 	uint32_t format; /* whoever reads a newer key raises it */

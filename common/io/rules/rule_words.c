@@ -113,6 +113,8 @@ static const struct {
 	  "必须有 spent、top_up、purchase_days 中的一项" },
 	{ "must be at least purchase_days", "不能小于 purchase_days" },
 	{ "another tier has this name already", "已有同名等级" },
+	{ "must be at most uses times list, *", "不能高于次数乘以单次原价，即 $1" },
+	{ "must be at most the price, *", "不能高于售价 $1" },
 	/* of rule_findings.c */
 	{ "has all categories of the rule, so it covers nothing",
 	  "包含了规则的全部类别，规则没有适用的商品" },

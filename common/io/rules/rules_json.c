@@ -32,7 +32,8 @@ static void read_points(struct compile *c, struct body_scope *list, size_t n)
 
 static void read_set(struct compile *c)
 {
-	static const char *const later[] = { "tiers", "prices", "promotions", "points_pay", NULL };
+	static const char *const later[] = { "tiers",      "prices",   "promotions",
+					     "points_pay", "packages", NULL };
 	struct body_scope *top = &c->body.top, list;
 	size_t n;
 

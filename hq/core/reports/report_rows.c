@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/bearers.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/pricing/share.h"
@@ -14,7 +15,7 @@ static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  category[] = "category", sku[] = "sku", top_up[] = "top_up", value[] = "value",
 		  promotion[] = "promotion", undone[] = "undone", top_up_cancel[] = "top_up_cancel",
 		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number",
-		  budget[] = "budget";
+		  budget[] = "budget", packages[] = "packages";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
 
@@ -197,16 +198,29 @@ static int64_t quantity(const Trib__V1__SaleLine *l, int64_t qty_milli)
 	return l != NULL ? least(qty_milli, PRICING_QTY_MAX) : 0;
 }
 
-/* The line that stands for a sale without lines, in *ret. A membership counts as one piece of its plan.
- * NULL for any other sale. */
-static const Trib__V1__SaleLine *whole_line(const Trib__V1__Sale *b, Trib__V1__SaleLine *ret)
+/* The line that stands for a sale without lines, in *ret. A membership counts as one piece of its plan, and
+ * each use of a package as one piece of that. NULL for any other sale, and if `of` is NULL. */
+static const Trib__V1__SaleLine *whole_line(const Trib__V1__Entry *of, Trib__V1__SaleLine *ret)
 {
-	static char membership[] = "membership";
+	static char membership[] = "membership", package[] = "package";
+	const Trib__V1__SliceEffect *f = of != NULL ? entry_package(of) : NULL;
 
-	if (b == NULL || b->membership == NULL)
+	if (f != NULL)
+		*ret = (Trib__V1__SaleLine){ .sku = f->terms->item, .category = package };
+	else if (of != NULL && of->sale->membership != NULL)
+		*ret = (Trib__V1__SaleLine){ .sku = of->sale->membership->plan,
+					     .category = membership };
+	else
 		return NULL;
-	*ret = (Trib__V1__SaleLine){ .sku = b->membership->plan, .category = membership };
 	return ret;
+}
+
+/* The thousandths of pieces that `amount` fen of the sale `of` are, if it uses a package; else `otherwise`. */
+static int64_t pieces_of(const Trib__V1__Entry *of, int64_t amount, int64_t otherwise)
+{
+	const Trib__V1__SliceEffect *f = of != NULL ? entry_package(of) : NULL;
+
+	return f != NULL ? amount / f->terms->per_use * SOLD_PIECE : otherwise;
 }
 
 static void add_sale(struct adding *a)
@@ -224,12 +238,13 @@ static void add_sale(struct adding *a)
 		add(a, tender, b->tenders[i]->type, NUMBERS(1, b->tenders[i]->amount));
 	sold_init(&sold, b);
 	for (size_t i = 0; i < sold.n; i++) {
-		const Trib__V1__SaleLine *l = b->n_lines > 0 ? b->lines[i] : whole_line(b, &whole);
+		const Trib__V1__SaleLine *l = b->n_lines > 0 ? b->lines[i] :
+							       whole_line(a->e, &whole);
 		int64_t its_off = l != NULL ? l->amount - sold_net(l) : off;
 
 		add_line(a, l,
 			 NUMBERS(1, sold.lines[i].net + its_off, its_off, 0,
-				 quantity(l, sold.lines[i].qty)));
+				 quantity(l, pieces_of(a->e, b->payable, sold.lines[i].qty))));
 	}
 	add_sale_uses(a, b, 1, b->payable);
 	for (size_t i = 0; i < b->n_discounts; i++) {
@@ -260,11 +275,11 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 	Trib__V1__SaleLine whole;
 
 	if (sale == NULL || b->returned == NULL || b->returned->n_amounts != sale->n_lines) {
-		const Trib__V1__SaleLine *l = whole_line(sale, &whole);
+		const Trib__V1__Entry *of = receipt_of(a->x, TRIB__V1__ENTRY__BODY_SALE);
+		const Trib__V1__SaleLine *l = whole_line(of, &whole);
+		int64_t pieces = pieces_of(of, b->amount, b->rest == 0 ? SOLD_PIECE : 0);
 
-		add_line(a, l,
-			 taken_back(a, b->amount, off, b->rest == 0 ? quantity(l, SOLD_PIECE) : 0,
-				    n));
+		add_line(a, l, taken_back(a, b->amount, off, quantity(l, pieces), n));
 		return;
 	}
 	for (size_t i = 0; i < sale->n_lines; i++) {
@@ -419,6 +434,22 @@ static void add_value(struct adding *a)
 	add_points(a, step, points - earned - debt);
 }
 
+/* An entry that posts changes at most one package. */
+static void add_packages(struct adding *a)
+{
+	struct slice_live change = entry_package_change(a->e);
+	const Trib__V1__SliceEffect *f = entry_package(a->e);
+	struct report_row *row;
+
+	if (change.principal == 0 && change.bonus == 0)
+		return;
+	if (f == NULL) /* a write-off */
+		f = a->e->repaired->write_off->lacks[0];
+	row = row_of(a, packages, lot_issuer(f->lot), step_of(a));
+	row->numbers[0] += change.principal;
+	row->numbers[1] += change.bonus;
+}
+
 /* ---- entries ---- */
 
 /* HQ writes some entries for a store. */
@@ -517,6 +548,7 @@ void report_rows_add(struct growing *rows, const struct report_entry *x)
 	if (kind_of(e) == NULL)
 		return;
 	add_value(&a);
+	add_packages(&a);
 	add_numbers(&a);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		add_sale(&a);

@@ -10,6 +10,7 @@
  *   category, sku  its name  as `sales`, and the quantity less returns
  *   top_up         tender    orders, amount, bonus, refunds
  *   value          step      the changes of principal, bonus and points; `store` is the issuer
+ *   packages       step      the part of that principal and bonus which belongs to packages
  *   promotion      rule      orders, amount, and the cost of HQ, this store, and where it is spent
  *   budget         see below receipts and fen that count against a budget; never taken back
  *   undone         operator  the count and the amount of refunds and cancellations

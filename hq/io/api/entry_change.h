@@ -10,4 +10,8 @@
  * event loop may call this. */
 json_t *api_entry_change(const Trib__V1__Entry *e);
 
+/* A package is no part of that change. If the entry has one, set `package`, and `uses` to the change of its
+ * uses. */
+void api_entry_set_package(json_t *item, const Trib__V1__Entry *e);
+
 #endif

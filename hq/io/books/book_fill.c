@@ -106,7 +106,7 @@ static void fill_way(const struct ingest_group *g, struct pg_params *p, enum hol
 static bool fill_bounded(const struct ingest_group *g, struct pg_params *p, enum holding_class cls)
 {
 	size_t n = count_class(g, cls);
-	struct pg_buffer *principal_days, *bonus_days;
+	struct pg_buffer *principal_days, *bonus_days, *is_plain;
 
 	fill_keys(g, p, cls, n);
 	fill_way(g, p, cls, n, MIN_PRINCIPAL);
@@ -116,10 +116,12 @@ static bool fill_bounded(const struct ingest_group *g, struct pg_params *p, enum
 	pg_value_i64(p, (int64_t)n);
 	principal_days = pg_array(p, PG_DATE, n);
 	bonus_days = pg_array(p, PG_DATE, n);
+	is_plain = pg_array(p, PG_BOOL, n);
 	EACH_HOLDING(d, cls)
 	{
 		pg_field_i32(principal_days, pg_date(d->principal_spent_on));
 		pg_field_i32(bonus_days, pg_date(d->bonus_spent_on));
+		pg_field_bool(is_plain, d->is_plain);
 	}
 	return n > 0;
 }
@@ -132,6 +134,45 @@ bool book_fill_changes(const struct ingest_group *g, struct pg_params *p)
 bool book_fill_arrivals(const struct ingest_group *g, struct pg_params *p)
 {
 	return fill_bounded(g, p, ARRIVAL);
+}
+
+bool book_fill_items(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *holders, *accounts, *lots, *items, *per_uses, *last_days;
+	struct pg_buffer *is_issue, *is_disputed;
+	const struct holding_delta *all = (const void *)g->holdings.rows;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->holdings.n; i++)
+		n += all[i].item_terms != NULL;
+	if (n == 0)
+		return false;
+	holders = pg_array(p, PG_INT4, n);
+	accounts = pg_array(p, PG_UUID, n);
+	lots = pg_array(p, PG_INT8, n);
+	items = pg_array(p, PG_TEXT, n);
+	per_uses = pg_array(p, PG_INT8, n);
+	last_days = pg_array(p, PG_DATE, n);
+	is_issue = pg_array(p, PG_BOOL, n);
+	is_disputed = pg_array(p, PG_BOOL, n);
+	for (const struct holding_delta *d = all; d < all + g->holdings.n; d++) {
+		const Trib__V1__LotTerms *t = d->item_terms;
+
+		if (t == NULL)
+			continue;
+		pg_field_i32(holders, d->key.node);
+		pg_field(accounts, d->key.account, ACCOUNT_ID_BYTES);
+		pg_field_i64(lots, d->key.lot);
+		pg_field(items, t->item, strlen(t->item));
+		pg_field_i64(per_uses, t->per_use);
+		if (t->has_last_day)
+			pg_field_i32(last_days, pg_date(t->last_day));
+		else
+			pg_field_null(last_days);
+		pg_field_bool(is_issue, d->is_issue);
+		pg_field_bool(is_disputed, d->is_item_disputed || d->is_plain);
+	}
+	return true;
 }
 
 #define EACH_RAISED(s)                                                                    \

@@ -12,6 +12,7 @@ bool book_fill_issues(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_changes(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_arrivals(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_terms(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_items(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_raised(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_points(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_rules_notes(const struct ingest_group *g, struct pg_params *p);

@@ -14,6 +14,7 @@ const struct book_sql book_sqls[] = {
 	{ "transit", transit_sql, book_fill_covered },
 	{ "signed_head", signed_head_sql, book_fill_signed },
 	{ "account", account_sql, book_fill_accounts },
+	{ "lot_terms", lot_terms_sql, book_fill_items },
 	{ "pins", "SELECT trib.note_pins($1, $2, $3, $4, $5)", book_fill_pins },
 	{ "card_dues", "SELECT trib.note_card_entries($1, $2, $3, $4, $5)", book_fill_card_dues },
 	{ "card_uses", card_uses_sql, book_fill_card_uses },
@@ -55,4 +56,4 @@ const struct book_sql book_sqls[] = {
 	{ "day_seal", day_seal_sql, book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 4, book_cards_sql = 7, book_transit_sql = 2;
+const size_t book_facts_sql = 4, book_cards_sql = 8, book_transit_sql = 2;

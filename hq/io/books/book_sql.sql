@@ -136,8 +136,9 @@ ON CONFLICT (card_no) DO NOTHING
 node, account, lot, unit, principal, bonus
 
 -- fragment: HOLDING_CHANGES
-unnest({HOLDING_ARRAYS}, @min_p::int8[], @max_p::int8[], @min_b::int8[], @max_b::int8[], @day_p::date[], @day_b::date[])
-	AS d({HOLDING_COLUMNS}, min_p, max_p, min_b, max_b, day_p, day_b)
+unnest({HOLDING_ARRAYS}, @min_p::int8[], @max_p::int8[], @min_b::int8[], @max_b::int8[], @day_p::date[], @day_b::date[],
+	@is_plain::bool[])
+	AS d({HOLDING_COLUMNS}, min_p, max_p, min_b, max_b, day_p, day_b, is_plain)
 
 -- fragment: HOLDING_KEY_IS_D
 h.node = d.node AND h.account = d.account AND h.lot = d.lot AND h.unit = d.unit
@@ -171,16 +172,44 @@ CASE WHEN t.lot = d.lot THEN t.issued_bonus ELSE 0 END
 -- The pool may be below zero already (B61), so only a change that takes something is checked.
 (d.min_p = 0 OR h.principal + d.min_p >= 0)
 
+-- fragment: KEEPS_ITEM
+-- No entry has treated a lot with an item as money (EN1).
+NOT (d.is_plain AND EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = d.lot OFFSET 0))
+
 -- fragment: IS_WITHIN_LOT
 h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)
 AND {IS_COVERED}
 AND (d.min_b = 0 OR h.bonus + d.min_b >= 0)
 AND h.bonus + d.max_b <= h.issued_bonus + coalesce(h.excess, 0)
 AND {IS_IN_TIME(h)}
+AND {KEEPS_ITEM}
 
 -- fragment: HAS_ACCOUNT
 -- If the group itself opens the account, no lookup is needed.
 (d.is_opened OR EXISTS (SELECT FROM trib.account a WHERE a.account = d.account OFFSET 0))
+
+-- name: lot_terms(holders, accounts, lots, items, per_uses, last_days, is_issue, is_disputed)
+-- For slices whose entries name an item: saves the terms of new lots, and checks those of the others (EN1). All
+-- stores that know the account are notified, because their tills show how many uses are left.
+WITH d AS (
+	SELECT *
+	FROM unnest(@holders::int4[], @accounts::uuid[], @lots::int8[], @items::text[], @per_uses::int8[],
+		@last_days::date[], @is_issue::bool[], @is_disputed::bool[])
+		AS d(holder, account, lot, item, per_use, last_day, is_issue, is_disputed)
+), i AS (
+	INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day)
+	SELECT lot, account, item, per_use, last_day FROM d WHERE is_issue
+	RETURNING *
+)
+SELECT CASE
+	WHEN NOT d.is_disputed AND EXISTS (
+		SELECT
+		FROM (SELECT * FROM trib.lot_terms WHERE lot = d.lot UNION ALL SELECT * FROM i WHERE lot = d.lot) t
+		WHERE (t.item, t.per_use, t.last_day) IS NOT DISTINCT FROM (d.item, d.per_use, d.last_day)
+	) THEN trib.tell_holders(d.account)
+	ELSE trib.refuse('the lot is not the package that the entry says')
+END, trib.tell(trib.store_of(d.holder), d.account) -- which may have no row of trib.holding yet
+FROM d
 
 -- name: holding_excess(accounts, lots, amounts)
 -- Raises the bound of lots by what a late entry adds beyond it (B23).
@@ -211,7 +240,7 @@ FROM unnest(@accounts::uuid[], @lots::int8[]) AS d(account, lot)
 WHERE EXISTS (SELECT FROM trib.card_state c WHERE c.card = d.account OFFSET 0) -- B81
 
 -- name: holding_change(holders, accounts, lots, units, principals, bonuses, min_p, max_p, min_b, max_b,
---   expected, day_p, day_b)
+--   expected, day_p, day_b, is_plain)
 -- Changes slices whose rows must exist. TB002: a row is missing, or a change breaks a bound.
 WITH u AS (
 	UPDATE trib.holding h
@@ -224,7 +253,7 @@ SELECT trib.expect('TB002', count(*), @expected::int8)
 FROM u
 
 -- name: holding_arrival(holders, accounts, lots, units, principals, bonuses, min_p, max_p, min_b, max_b,
---   expected, day_p, day_b)
+--   expected, day_p, day_b, is_plain)
 -- Changes slices whose rows may be missing. A new row copies its terms from the issuer's row. `next` is the next day
 -- after which a part of the slice has expired; it is recorded for value (unit 1) in the pool (node 0).
 WITH d AS (
@@ -248,6 +277,7 @@ WITH d AS (
 	WHERE d.min_p >= 0 AND d.max_p <= {MOST_PRINCIPAL}
 		AND d.min_b >= 0 AND d.max_b <= {MOST_BONUS}
 		AND (t.lot <> d.lot OR {IS_IN_TIME(t)})
+		AND {KEEPS_ITEM}
 		AND NOT EXISTS (SELECT 1 FROM trib.holding h WHERE {HOLDING_KEY_IS_D})
 	RETURNING node, account, lot, unit,
 		least(CASE WHEN bonus > 0 THEN expires END,

@@ -11,7 +11,8 @@ SELECT a.account,
 	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
 	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
 	a.home_store,
-	coalesce(held.value, 0) + trib.refundable_memberships(a.account), held.points,
+	coalesce(held.value, 0) + trib.refundable_memberships(a.account) + trib.package_value(trib.kin(a.account)),
+	held.points,
 	coalesce(trib.store_quota('card_changes', q.store) - trib.changes_in_a_day(q.store, false), 1), -- 1: no limit
 	(
 		SELECT bool_or(d.fingerprint = q.fingerprint)

@@ -259,6 +259,7 @@ static void compare_all(struct check_run *c)
 		c->n_to_fold +=
 			c->incarnations[i].booked.seq - c->incarnations[i].proven.journal.seq;
 	check_load_accounts(c);
+	check_items_load(c);
 	check_bookings_open(c);
 	check_holdings_open(c);
 	for (size_t i = 0; i < c->n_stores; i++) { /* HQ's own journal, store 0, is the first */
@@ -273,6 +274,7 @@ static void compare_all(struct check_run *c)
 	check_bookings_end(c);
 	check_moves(c);
 	check_holdings_end(c);
+	check_items_end(c);
 	check_chain_tables(c);
 	check_cards(c);
 	check_incarnations(c);
@@ -364,6 +366,9 @@ static void finish(struct check_run *c)
 {
 	PQfinish(c->conn);
 	check_repairs_finish(c);
+	if (c->has_items)
+		growing_finish(&c->items);
+	c->has_items = false;
 	growing_finish(&c->periods);
 	refold_finish(&c->refold);
 	rule_sets_finish(&c->rule_sets);

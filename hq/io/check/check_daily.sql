@@ -13,7 +13,8 @@ SELECT {DIGEST(holding)},
 	{DIGEST(posting)},
 	{DIGEST(day_total)},
 	{DIGEST(posting_run)},
-	{DIGEST(day_seal)}
+	{DIGEST(day_seal)},
+	{DIGEST(lot_terms)}
 
 -- name: books(proven_booking_no %lld)
 -- columns: hq_epoch, booking_no, booking_at, xid, is_recovered, proven_booking_at, snapshot

@@ -271,10 +271,12 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	/* It changes the home of accounts that no entry names. */
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_STORE_CLOSED && c->goes_on)
 		c->full_proof_reason = "store_closed";
-	if (e == NULL || refold_entry(&c->refold, e, &booking, &why) < 0)
+	if (e == NULL || refold_entry(&c->refold, e, &booking, &why) < 0) {
 		differ(j, "bytes", "a valid entry", why);
-	else
-		check_price(c, j->i, e);
+		return;
+	}
+	check_price(c, j->i, e);
+	check_items(c, e);
 }
 
 static void begin_incarnation(struct journal *j, struct check_incarnation *i)

@@ -149,10 +149,14 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 	    entry_unpack(x->bytes, x->len, i->store, i->incarnation, x->key.seq, &c->arena, &e,
 			 &why) < 0 ||
 	    (w != NULL ? refold_written_off(&c->refold, e, w, &x->booking, &why) :
-			 refold_entry(&c->refold, e, &x->booking, &why)) < 0)
+			 refold_entry(&c->refold, e, &x->booking, &why)) < 0) {
 		differ(c, &x->key, "a valid entry", why);
-	else if (w == NULL)
+	} else if (w == NULL) {
 		check_price(c, i, e);
+		check_items(c, e);
+	} else if (!w->is_void && e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {
+		check_items(c, e); /* its lot stands; other entries may have named any terms */
+	}
 }
 
 void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq)

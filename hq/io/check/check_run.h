@@ -75,6 +75,7 @@ enum check_table {
 	TABLE_TOTAL,
 	TABLE_RUN,
 	TABLE_SEAL,
+	TABLE_TERMS,
 	CHECK_TABLES
 };
 
@@ -122,6 +123,8 @@ struct check_run {
 	struct action_position last_action; /* as noted before the snapshot was taken */
 	struct refold refold;
 	struct check_repairs repairs;
+	struct growing items; /* the rows of trib.lot_terms */
+	bool has_items; /* false: they were not read, and are not checked */
 	struct rule_sets rule_sets; /* those that entries have named so far */
 	struct arena arena;
 	void *memory; /* of the arena; owned */
@@ -216,6 +219,12 @@ void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, 
 
 /* check_prices.c: price a booked entry again, after it was folded. */
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e);
+
+/* check_items.c: load trib.lot_terms before the first entry, compare each booked entry with it, and report
+ * the rows that no entry has issued. */
+void check_items_load(struct check_run *c);
+void check_items(struct check_run *c, const Trib__V1__Entry *e);
+void check_items_end(struct check_run *c);
 
 /* check_down.c: check one store's down logs. */
 void check_down(struct check_run *c, const struct check_store *s);

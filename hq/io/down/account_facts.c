@@ -198,7 +198,7 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 	Trib__V1__HolderFact *all;
 	size_t n_all;
 
-	memset(ret, 0, sizeof(*ret));
+	memset(ret, 0, offsetof(struct account_facts, items)); /* which is large, and seldom used */
 	trib__v1__account_facts__init(m);
 	(void)!pg_uuid(r, v->first, VIEW_ACCOUNT, ret->id); /* the column has that type */
 	m->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, ret->id };
@@ -232,6 +232,8 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 		struct slice moved = *s;
 		struct slice_live live;
 
+		if (slice_has_item(s))
+			continue;
 		moved.principal = moves[i].principal;
 		moved.bonus = moves[i].bonus;
 		live = slice_live(&moved, v->today);
@@ -241,6 +243,7 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 	put_holders(ret, all, n_all);
 	free(all);
 	put_lots(v, ret);
+	account_view_items(v, to, moves, n, m, &ret->items);
 	account_view_cards(v, m, &ret->cards);
 	if (!pg_null(r, v->first, VIEW_MEMBERSHIPS)) {
 		m->memberships = membership_rows_read(pg_text(r, v->first, VIEW_MEMBERSHIPS));

@@ -17,6 +17,7 @@
 #define LAST_ZONE_MS (DAY_MS / 2) /* how far the last time zone is behind UTC */
 
 _Static_assert(ACCOUNT_MAX_SLICES == ACCOUNT_MAX_SLICES_IN_SQL, "a view fits into an account");
+_Static_assert(ITEMS_LISTED == ITEMS_LISTED_IN_SQL, "facts list so many");
 
 int32_t account_view_day(const struct hqd *h, int32_t reported)
 {
@@ -83,7 +84,7 @@ bool account_view_at(const struct hqd *h, const PGresult *rows, size_t i, int32_
 
 /* ---- slices ---- */
 
-static void read_slice(const struct account_view *v, int row, struct slice *ret)
+void account_view_slice(const struct account_view *v, int row, struct slice *ret)
 {
 	const PGresult *r = v->rows;
 
@@ -104,6 +105,13 @@ static void read_slice(const struct account_view *v, int row, struct slice *ret)
 		.bonus = pg_int(r, row, VIEW_BONUS),
 		.moved = pg_int(r, row, VIEW_MOVED)
 	};
+	if (!pg_null(r, row, VIEW_ITEM)) {
+		snprintf(ret->item.id, LOT_ITEM_MAX + 1, "%s", pg_text(r, row, VIEW_ITEM));
+		ret->item.per_use = pg_int(r, row, VIEW_PER_USE);
+		ret->item.last_day = pg_null(r, row, VIEW_LAST_DAY) ?
+					     LOT_NEVER :
+					     (int32_t)pg_int(r, row, VIEW_LAST_DAY);
+	}
 	if (ret->unit == TRIB__V1__UNIT__UNIT_POINTS &&
 	    points_lot_expires(ret->lot, &ret->expires) < 0)
 		ret->expires = INT32_MIN; /* not a points lot; ingest accepts none such */
@@ -216,9 +224,9 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	ret->pool = pool;
 	ret->n_holders = 0;
 	for (int i = v->first; i < v->end; i++) {
-		if (pg_null(v->rows, i, VIEW_LOT))
+		if (pg_null(v->rows, i, VIEW_LOT) || pg_int(v->rows, i, VIEW_NODE) != 0)
 			continue;
-		read_slice(v, i, &s);
+		account_view_slice(v, i, &s);
 		(void)!account_put(pool, &s); /* all that the query returns fits */
 	}
 	while (account_view_next(v, &row, &part)) {

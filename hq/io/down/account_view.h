@@ -11,6 +11,7 @@
 #define TRIB_HQ_ACCOUNT_VIEW_H
 
 #include "common/core/ledger/holdings.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "hq/core/wants.h"
 #include "hq/io/hqd.h"
@@ -49,7 +50,8 @@ struct account_view {
 	const struct hqd *h;
 	const PGresult *rows; /* borrowed */
 	/* Rows [first, end) are the account's: one for each node and unit, and for each slice of the
-	 * pool that is wanted; or one alone. If lots were asked for, there is one more before them. */
+	 * pool that is wanted; or one alone. Before them are the slices of lots with an item and, if
+	 * lots were asked for, one more row. */
 	int first, end;
 	bool is_crowded; /* and so was not read */
 	int32_t today; /* slices after their last day count for nobody */
@@ -59,6 +61,9 @@ struct account_view {
  * 0 the first time. False: there is no such account. */
 bool account_view_at(const struct hqd *h, const PGresult *rows, size_t i, int32_t today, int *at,
 		     struct account_view *ret);
+
+/* Read the slice of a row that has a lot. */
+void account_view_slice(const struct account_view *v, int row, struct slice *ret);
 
 /* What one node holds of one unit, or has under way. No sum is above HELD_MAX. */
 struct account_part {
@@ -98,6 +103,35 @@ void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
  * facts. Some card must be active, unless `card` is NULL: a refund needs no card. */
 bool account_view_serves(const struct account_view *v, const uint8_t *id, const uint8_t *card);
 
+/* ---- account_items.c ---- */
+
+#define VIEW_ITEM_HOLDERS \
+	6 /* that the facts name for one lot; the last one stands for all others */
+
+struct item_facts { /* as struct account_facts below */
+	Trib__V1__ItemFact *list[ACCOUNT_MAX_ITEM_LOTS];
+	struct item_fact {
+		Trib__V1__ItemFact m;
+		Trib__V1__LotTerms terms;
+		char item[LOT_ITEM_MAX + 1];
+		Trib__V1__HolderFact *list[VIEW_ITEM_HOLDERS], holders[VIEW_ITEM_HOLDERS];
+	} lots[ACCOUNT_MAX_ITEM_LOTS];
+};
+
+/* Add the lots with an item to the account's facts, which then point into *ret. They show the state after a
+ * grant of the n moves to the store `to`. With to = NULL, they are for no store, and n is 0. */
+void account_view_items(const struct account_view *v, const struct hq_stream *to,
+			const struct holdings_move *moves, size_t n, Trib__V1__AccountFacts *f,
+			struct item_facts *ret);
+
+/* Whether another holder than `but` has a slice of that item or, if item is NULL, of that lot with an
+ * item. */
+bool account_view_has_item(const struct account_view *v, const struct hq_stream *but,
+			   const char *item, int64_t lot);
+
+/* False if the store's program is known to be too old for lots with an item. */
+bool account_items_are_known(const struct hq_stream *s);
+
 /* ---- account_facts.c ---- */
 
 /* An AccountFacts message and what it points at, except texts: these stay in the rows. The struct
@@ -110,6 +144,7 @@ struct account_facts {
 	Trib__V1__LotFact lots[VIEW_MAX_LOTS];
 	struct card_facts cards;
 	uint8_t id[ACCOUNT_ID_BYTES];
+	struct item_facts items; /* last */
 };
 
 /* Build the facts for `to`, the store for which the account was read. They always include that

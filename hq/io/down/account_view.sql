@@ -32,6 +32,10 @@ coalesce(r.expires >= w.today, true)
 -- `r` is of the wanted lot, or of its credit lot (H4). The mask clears bit 62, which marks a credit lot.
 w.lot IN (r.lot, r.lot & -4611686018427387905)
 
+-- fragment: HAS_ITEM
+-- `r` is of a lot with an item. It is no part of the balance, and moves only if its lot is named (EN1, H6).
+(w.has_items AND EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = r.lot OFFSET 0))
+
 -- fragment: SUMS
 -- For each holder and unit, a row with the sums of what is live, of what is wanted (`moved`), and of the part of that
 -- which the reader issued (`own`). Slices in transit count for the store that gets them; their lots' terms are in the
@@ -56,8 +60,8 @@ FROM (
 	WHERE t.account = a.account
 ) r
 CROSS JOIN LATERAL (
-	SELECT CASE WHEN {IS_LIVE} THEN r.principal ELSE 0 END AS p,
-		CASE WHEN {IS_BONUS_LIVE} THEN r.bonus ELSE 0 END AS b
+	SELECT CASE WHEN {IS_LIVE} AND NOT {HAS_ITEM} THEN r.principal ELSE 0 END AS p,
+		CASE WHEN {IS_BONUS_LIVE} AND NOT {HAS_ITEM} THEN r.bonus ELSE 0 END AS b
 ) s
 CROSS JOIN LATERAL (
 	SELECT CASE
@@ -90,9 +94,29 @@ SELECT 0, r.lot, r.unit, {FITTING(principal, issued_principal)}, {FITTING(bonus,
 	r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved, NULL, r.principal_expires, NULL
 FROM trib.holding r
 WHERE size.is_read AND r.node = 0 AND r.account = a.account AND r.unit = w.unit AND {HAS_SOME(r)}
-	AND CASE WHEN w.lot <> 0 THEN {IS_OF_LOT} ELSE {IS_LIVE} OR r.bonus > 0 AND {IS_BONUS_LIVE} END
+	AND CASE
+		WHEN w.lot <> 0 THEN {IS_OF_LOT}
+		ELSE ({IS_LIVE} OR r.bonus > 0 AND {IS_BONUS_LIVE}) AND NOT {HAS_ITEM}
+	END
 ORDER BY r.principal + r.bonus DESC, r.lot
 LIMIT {ACCOUNT_MAX_SLICES}
+
+-- fragment: ITEMS_LISTED
+64
+
+-- fragment: ITEMS
+-- Rows of node -2 list the slices of lots with an item, each with its holder in `moved`. Of each unit, they have the
+-- lots that end first. Slices of merged accounts count too; those at the reader are on their way to the pool.
+SELECT -2, r.lot, r.unit, r.principal, r.bonus, r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus,
+	CASE WHEN r.account <> a.account AND r.holder = trib.holder_of(reader.store, reader.incarnation) THEN 0
+		ELSE r.holder END,
+	NULL, NULL, NULL
+FROM (
+	SELECT s.*, dense_rank() OVER (PARTITION BY s.unit ORDER BY s.last_day, s.issued_at, s.lot) AS place
+	FROM unnest(CASE WHEN a.merged_into IS NULL THEN kin.accounts ELSE ARRAY[a.account] END) k(account),
+		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account OFFSET 0) s
+) r
+WHERE w.has_items AND r.place <= {ITEMS_LISTED}
 
 -- fragment: UNION_LOT_ENTRIES
 -- If the reader asks for lots, a row of node -1 lists the entries that lot_records.h needs. The list is null if they
@@ -196,9 +220,10 @@ SELECT w.n, a.account_type, a.tier,
 			SELECT unit, lot, principal, bonus FROM trib.transit WHERE account = k.account
 			OFFSET 0
 		) r
-		WHERE r.unit = w.unit AND {HAS_SOME(r)} AND (w.lot = 0 OR {IS_OF_LOT})
+		WHERE r.unit = w.unit AND {HAS_SOME(r)}
+			AND CASE WHEN w.lot = 0 THEN NOT {HAS_ITEM} ELSE {IS_OF_LOT} END
 	) END,
-	paid.memberships
+	paid.memberships, item.item, item.per_use, item.last_day - date '1970-01-01'
 FROM unnest(@accounts::uuid[], @readers::int[], @needs_lots::bool[], @units::int[], @lots::int8[], @days::int[])
 	WITH ORDINALITY AS v(account, reader, needs_lots, unit, lot, today, n)
 LEFT JOIN trib.card_state card ON card.card = v.account
@@ -238,13 +263,19 @@ CROSS JOIN LATERAL (
 ) size
 CROSS JOIN LATERAL (
 	SELECT v.n, v.needs_lots AND size.is_read AS needs_lots, v.unit, v.lot, d.today,
-		(extract(year FROM d.today) * 100 + extract(month FROM d.today))::int8 AS month
+		(extract(year FROM d.today) * 100 + extract(month FROM d.today))::int8 AS month,
+		EXISTS (
+			SELECT
+			FROM unnest(kin.accounts) k(account),
+				LATERAL (SELECT FROM trib.lot_terms WHERE account = k.account OFFSET 0) i
+		) AS has_items
 	FROM (SELECT date '1970-01-01' + v.today AS today) d
 	OFFSET 0
 ) w
 LEFT JOIN LATERAL (
 	{SUMS}
 	UNION ALL ({POOL})
+	UNION ALL {ITEMS}
 	{union_lot_entries}
 ) x ON true
 LEFT JOIN LATERAL (
@@ -255,6 +286,7 @@ LEFT JOIN LATERAL (
 		AND t.unit = x.unit
 	OFFSET 0
 ) terms ON true
+LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms i WHERE w.has_items AND i.lot = x.lot OFFSET 0) item ON true
 ORDER BY w.n, x.node
 
 -- name: view(accounts, readers, needs_lots, units, lots, days, is_patient)
@@ -263,7 +295,7 @@ ORDER BY w.n, x.node
 --   old_system_code, is_sent_back, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
 --   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left,
---   is_sweep_awaited, memberships
+--   is_sweep_awaited, memberships, item, per_use, last_day
 -- The other variants have the same columns.
 {VIEW(-, -, -)}
 

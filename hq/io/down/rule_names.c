@@ -86,6 +86,12 @@ char *rule_names_list(const struct rule_file *f)
 		snprintf(position, sizeof(position), "memberships[%zu]", i);
 		add_stores_and_regions(all, position, &f->top_up_defs[f->set->n_top_ups + i]);
 	}
+	for (size_t i = 0; i < f->set->n_packages; i++) {
+		snprintf(position, sizeof(position), "packages[%zu]", i);
+		add_stores_and_regions(
+			all, position,
+			&f->top_up_defs[f->set->n_top_ups + f->set->n_memberships + i]);
+	}
 	add_skus(all, f);
 	add_tiers(all, f->set);
 	if ((text = json_dumps(all, JSON_COMPACT)) == NULL)

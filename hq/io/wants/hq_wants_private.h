@@ -15,6 +15,8 @@ struct wants_read {
 	int32_t store; /* that asked */
 	int32_t unit, today;
 	int64_t lot;
+	bool is_part;
+	char item[LOT_ITEM_MAX + 1];
 	uint64_t booked_seq; /* of the asking stream, when the read became due */
 	uint8_t account[ACCOUNT_ID_BYTES], card[ACCOUNT_ID_BYTES];
 	bool may_be_refund; /* it wants its own lot, or points, and names no card */
@@ -70,7 +72,7 @@ void hq_wants_failed(uint32_t want);
 /* ---- wants_do.c ---- */
 
 /* Make a grant's slices from moves, in an arena of GRANT_ARENA_BYTES. */
-#define GRANT_ARENA_BYTES (256u * HOLDINGS_MAX_MOVES)
+#define GRANT_ARENA_BYTES (384u * HOLDINGS_MAX_MOVES)
 void hq_wants_set_slices(const struct holdings_move *moves, size_t n, struct arena *a,
 			 Trib__V1__Grant *ret);
 

@@ -89,13 +89,16 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .unit = (int32_t)w->unit,
 				   .shortfall = w->shortfall,
 				   .lot = w->lot,
+				   .is_part = w->is_part,
 				   .after_seq = w->after_seq,
 				   .today = account_view_day(hq_wants.h, w->today),
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,
-				   .is_own_lot = w->lot > 0 &&
+				   .is_own_lot = w->lot > 0 && !w->is_part &&
 						 holder_node(lot_holder(w->lot)) == s->node,
 				   .has_pin = w->pin.len == WANTS_PIN_BYTES };
+	if (w->item != NULL)
+		snprintf(a->item, sizeof(a->item), "%s", w->item);
 	if (w->card.len == ACCOUNT_ID_BYTES)
 		memcpy(a->card, w->card.data, ACCOUNT_ID_BYTES);
 	if (a->has_pin)

@@ -66,6 +66,16 @@ static void held_facts(const struct wants_effect *e, Trib__V1__AccountFacts *fac
 	facts->holders = list;
 }
 
+static void mark_holders(const struct hq_stream *s, Trib__V1__HolderFact *const *list, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (list[i]->has_offline_since_ms || strcmp(list[i]->store, s->code) != 0)
+			continue;
+		list[i]->has_offline_since_ms = 1;
+		list[i]->offline_since_ms = s->last_seen_ms;
+	}
+}
+
 /* Mark the stores that have not answered a recall as offline, even if their relay has not noticed
  * that yet. */
 static void mark_offline(const struct wants_effect *e, const Trib__V1__AccountFacts *facts)
@@ -73,14 +83,9 @@ static void mark_offline(const struct wants_effect *e, const Trib__V1__AccountFa
 	for (size_t i = 0; i < e->n_offline; i++) {
 		const struct hq_stream *s = hq_wants.h->streams[e->offline[i]];
 
-		for (size_t j = 0; j < facts->n_holders; j++) {
-			Trib__V1__HolderFact *f = facts->holders[j];
-
-			if (f->has_offline_since_ms || strcmp(f->store, s->code) != 0)
-				continue;
-			f->has_offline_since_ms = 1;
-			f->offline_since_ms = s->last_seen_ms;
-		}
+		mark_holders(s, facts->holders, facts->n_holders);
+		for (size_t k = 0; k < facts->n_items; k++)
+			mark_holders(s, facts->items[k]->holders, facts->items[k]->n_holders);
 	}
 }
 

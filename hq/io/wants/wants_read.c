@@ -30,16 +30,20 @@ static void report_unknown(uint32_t want)
 static void report_account(const struct wants_read *x, const struct account_view *view)
 {
 	static struct account pool;
+	const struct hq_stream *from = view->h->by_node[x->store];
 	struct wants_account account;
 	struct wants_event ev = { .kind = WANTS_READ, .want = x->want, .account = &account };
 
 	account_view_wanted(view, x->account, &pool, &account);
 	account.booked_seq = x->booked_seq;
+	account.has_item = x->item[0] != '\0' && account_view_has_item(view, from, x->item, 0);
+	if (x->lot != 0 && !account_items_are_known(from) &&
+	    account_view_has_item(view, from, NULL, x->lot))
+		account.is_active = false; /* its program would spend the package as money */
 	if (!account_view_serves(view, x->account, x->may_be_refund ? NULL : x->card))
 		account.is_active = account.has_pin = false; /* so no PIN is tried either */
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */
-	if (ingest_is_blocked(view->h->ingest, x->store, view->h->by_node[x->store]->incarnation,
-			      x->account))
+	if (ingest_is_blocked(view->h->ingest, x->store, from->incarnation, x->account))
 		account.is_active = false;
 	hq_wants_step(&ev, view);
 }
@@ -49,7 +53,8 @@ static void report_account(const struct wants_read *x, const struct account_view
 static struct account_reader reader_of(const struct wants_read *x)
 {
 	return (struct account_reader){ .store = x->store,
-					.needs_lots = x->lot != 0 || x->may_be_refund,
+					.needs_lots = (x->lot != 0 && !x->is_part) ||
+						      x->may_be_refund,
 					.unit = x->unit,
 					.lot = x->lot,
 					.today = x->today };
@@ -171,8 +176,10 @@ void hq_wants_read(const struct wants_effect *e)
 				  .unit = e->asked->unit,
 				  .today = e->asked->today,
 				  .lot = e->asked->lot,
+				  .is_part = e->asked->is_part,
 				  .booked_seq = hq_wants.h->streams[e->stream]->up.durable.seq };
 	memcpy(x->account, e->asked->account, ACCOUNT_ID_BYTES);
+	memcpy(x->item, e->asked->item, sizeof(x->item));
 	memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
 	x->may_be_refund = (e->asked->is_own_lot || x->unit == TRIB__V1__UNIT__UNIT_POINTS) &&
 			   sodium_is_zero(x->card, sizeof(x->card));

@@ -10,6 +10,7 @@ static void column_value(sqlite3_stmt *q, int i, struct region_holding *ret)
 	ret->value.bonus = sqlite3_column_int64(q, i + 1);
 	ret->value.points = sqlite3_column_int64(q, i + 2);
 	ret->is_home = sqlite3_column_int(q, i + 3) != 0;
+	ret->value.packages = sqlite3_column_int64(q, i + 4);
 }
 
 static void column_sum(sqlite3_stmt *q, int i, struct region_sum *ret)
@@ -193,6 +194,7 @@ void region_holding_save(struct spool *sp, int64_t view, const uint8_t account[A
 	sqlite3_bind_int64(q, 4, h->value.bonus);
 	sqlite3_bind_int64(q, 5, h->value.points);
 	sqlite3_bind_int(q, 6, h->is_home);
+	sqlite3_bind_int64(q, 7, h->value.packages);
 	spool_run_write(sp, q);
 }
 

@@ -12,7 +12,7 @@
 #include "relay/io/spool/spool_sql.h"
 
 #define SPOOL_APPLICATION_ID 0x5452524c /* "TRRL" */
-#define SPOOL_VERSION 3
+#define SPOOL_VERSION 4
 #define CURE \
 	"stop trib-relay, move spool.db* away and start it: the stores send again what HQ lacks"
 #define TEXT_OF_(x) #x
@@ -28,7 +28,10 @@ static const char schema_2[] =
 static const char schema_3[] =
 #include "relay_schema_3.inc"
 	;
-static const char *const schemas[SPOOL_VERSION] = { schema_1, schema_2, schema_3 };
+static const char schema_4[] =
+#include "relay_schema_4.inc"
+	;
+static const char *const schemas[SPOOL_VERSION] = { schema_1, schema_2, schema_3, schema_4 };
 
 static const char *const texts[SQL_COUNT] = {
 	[SQL_BEGIN] = "BEGIN IMMEDIATE",
@@ -81,11 +84,11 @@ static const char *const texts[SQL_COUNT] = {
 	[SQL_DAY_BEFORE] = "SELECT 1 FROM region_day WHERE view = ?1 AND business_day < ?2 LIMIT 1",
 	[SQL_SEAL] = "SELECT state FROM region_seal WHERE view = ?1 AND business_day = ?2",
 	[SQL_KEEP_SEAL] = "REPLACE INTO region_seal(view, business_day, state) VALUES(?1, ?2, ?3)",
-	[SQL_HOLDING] = "SELECT principal, bonus, points, is_home FROM region_holding "
+	[SQL_HOLDING] = "SELECT principal, bonus, points, is_home, packages FROM region_holding "
 			"WHERE account = ?1 AND view = ?2",
 	[SQL_KEEP_HOLDING] = "REPLACE INTO region_holding(account, view, principal, bonus, "
-			     "points, is_home) VALUES(?1, ?2, ?3, ?4, ?5, ?6)",
-	[SQL_HOLDERS] = "SELECT node, incarnation, no, principal, bonus, points, is_home "
+			     "points, is_home, packages) VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+	[SQL_HOLDERS] = "SELECT node, incarnation, no, principal, bonus, points, is_home, packages "
 			"FROM region_holding JOIN region_view ON no = view WHERE account = ?1 "
 			"ORDER BY principal + bonus DESC, no",
 };

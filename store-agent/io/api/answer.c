@@ -192,6 +192,13 @@ static json_t *held_elsewhere(struct store *s, const struct account *a,
 		if (x->held_since_ms != 0)
 			set_time(item, "silent_since", x->held_since_ms);
 		json_array_append_new(held, item);
+	} else if (x->facts.package.other != NULL) {
+		add_held(held,
+			 &(struct journal_holder){
+				 .store = x->facts.package.other->holder,
+				 .principal = x->facts.package.left - x->facts.package.here,
+				 .has_offline_since = x->facts.package.other->holder_since_ms != 0,
+				 .offline_since_ms = x->facts.package.other->holder_since_ms });
 	} else if (a != NULL) {
 		journal_each_holder(s->journal, a->id, add_held, held);
 	}
@@ -250,6 +257,10 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 				set_int(o, "payable", f->payable);
 		}
 		json_object_set_new(o, "held_elsewhere", held_elsewhere(s, a, x));
+		break;
+	case CODE_USES_SHORT:
+	case CODE_PACKAGE_EXPIRED:
+		answer_set_package(x, o);
 		break;
 	case CODE_BAD_VALUE:
 		if (f->priced != NULL && x->param != NULL && strstr(x->param, "tenders") != NULL) {
@@ -337,6 +348,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_payout(x, json_object_get(error, "error"));
 	else if (x->code == CODE_FORBIDDEN && x->command->verb == AGENT_VERB_REFUND)
 		answer_explain_credit_limit(&x->facts, json_object_get(error, "error"));
+	answer_explain_package(x, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)
 		explain_clock(s, json_object_get(error, "error"));
 	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;

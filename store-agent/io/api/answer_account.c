@@ -97,6 +97,8 @@ static void put_lots(struct json_writer *w, const struct account *a)
 		const struct slice *s = &a->slices[i];
 		bool is_value = s->unit == TRIB__V1__UNIT__UNIT_VALUE;
 
+		if (slice_has_item(s))
+			continue;
 		writer_comma(w);
 		writer_raw(w, "{");
 		snprintf(lot, sizeof(lot), "%lld", (long long)s->lot);
@@ -124,11 +126,8 @@ static int compare_expired(const void *a, const void *b)
 }
 
 /* List what nobody spent in time, the newest first. */
-static void put_expired(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w)
+static void put_expired(struct lot_record *lots, size_t n, struct json_writer *w)
 {
-	static struct lot_record lots[ACCOUNT_MAX_SLICES];
-	size_t n = journal_read_lots(s->journal, id, lots, ACCOUNT_MAX_SLICES);
-
 	qsort(lots, n, sizeof(lots[0]), compare_expired);
 	writer_key(w, "lapsed");
 	writer_raw(w, "[");
@@ -177,7 +176,9 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	int32_t offset = time_zone_offset_min(wall_ms);
 	struct holders holders = { .w = w, .utc_offset_min = offset };
 	char id[ACCOUNT_TEXT_BYTES];
+	static struct lot_record lots[ACCOUNT_MAX_SLICES];
 	struct balance here, total;
+	size_t n_lots;
 	bool has_card;
 
 	account_balance(a, agent_calendar_day(wall_ms, offset), &here);
@@ -199,7 +200,9 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	journal_each_holder(s->journal, a->id, put_holder, &holders);
 	writer_raw(w, "]");
 	put_lots(w, a);
-	put_expired(s, a->id, w);
+	n_lots = journal_read_lots(s->journal, a->id, lots, ACCOUNT_MAX_SLICES);
+	answer_put_packages(s, a, lots, n_lots, w);
+	put_expired(lots, n_lots, w);
 	put_memberships(new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
 			agent_entry_day(s->agent, wall_ms, offset), w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);

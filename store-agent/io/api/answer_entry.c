@@ -12,6 +12,7 @@ void answer_put_balances(const struct agent_append *x, struct json_writer *w)
 	answer_put_balance(w, "balance", &total);
 	answer_put_balance(w, "available_here", &x->here);
 	writer_key_int(w, "points_owed", x->account->points_owed);
+	answer_put_package(x, w);
 }
 
 static void put_order(struct json_writer *w, const char *name, const char *lane, const char *day)

@@ -24,7 +24,7 @@ void answer_put_balance(struct json_writer *w, const char *name, const struct ba
 struct entry_date;
 void answer_put_date(struct json_writer *w, const struct entry_date *date);
 
-/* Append "balance", "available_here" and "points_owed", as they are after the entry. */
+/* Append "balance", "available_here" and "points_owed", as they are after the entry, and its package. */
 void answer_put_balances(const struct agent_append *x, struct json_writer *w);
 
 /* Append an order's number as "order_no" and, if the number starts anew each day, the "lane" and
@@ -50,6 +50,22 @@ void answer_put_moved(struct json_writer *w, const char *name, int64_t principal
 /* Append what a refund of a sale, or of a top-up, gave back. */
 void answer_put_refund(const struct agent_append *x, struct json_writer *w);
 void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *w);
+
+/* Append "packages": those of the account that have uses left. */
+void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
+			 size_t n_records, struct json_writer *w);
+
+/* Append "package", "lot", "uses", "uses_left" and "last_day". `left` is in fen. */
+void answer_put_uses(struct json_writer *w, const struct slice *lot, int64_t uses, int64_t left);
+
+/* The same for the package that the entry sells, uses or refunds; nothing if there is none. */
+void answer_put_package(const struct agent_append *x, struct json_writer *w);
+
+/* If a refused sale is of a package: put its figures into the error object. */
+void answer_set_package(const struct agent_answer *x, json_t *error);
+
+/* If the refusal is about a package, say in its message what to do. */
+void answer_explain_package(const struct agent_answer *x, json_t *error);
 
 /* For a top-up that is above its limits: put the figures into the refusal's error object, and say
  * them in its message, in yuan. */

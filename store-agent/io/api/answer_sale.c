@@ -167,6 +167,10 @@ void answer_of_quote(const struct agent_answer *x, struct json_writer *w)
 	if (x->code != CODE_OK)
 		writer_key_string(w, "why", code_name(x->code));
 	put_remaining(x->quote, w);
+	if (x->facts.package.terms != NULL)
+		answer_put_uses(w, x->facts.package.terms, x->command->sale.package.uses,
+				x->facts.package.left -
+					(x->code == CODE_OK ? x->quote->payable : 0));
 	if (sold_has_lines(x->quote))
 		put_not_applied(&x->facts, w);
 	if (x->is_pin_required)

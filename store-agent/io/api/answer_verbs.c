@@ -6,7 +6,8 @@
 void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	const Trib__V1__TopUp *b = x->entry->top_up;
-	int64_t bonus = 0, points = 0, uses = 0;
+	const Trib__V1__SliceEffect *package = entry_package(x->entry);
+	int64_t bonus = 0, points = 0, uses = package != NULL ? effect_uses(package) : 0;
 	const char *tier = NULL;
 
 	for (size_t i = 0; i < b->n_gives; i++) {

@@ -104,29 +104,60 @@ static void text_copy(char *to, size_t cap, sqlite3_stmt *st, int column)
 	to[len] = '\0';
 }
 
+/* Read JOURNAL_SLICE_COLUMNS. */
+static struct slice slice_read(sqlite3_stmt *st)
+{
+	struct slice s = {
+		.unit = sqlite3_column_int(st, 0),
+		.lot = sqlite3_column_int64(st, 1),
+		.issuer = sqlite3_column_int(st, 2),
+		.expires = sqlite3_column_int(st, 3),
+		.issued_ms = sqlite3_column_int64(st, 4),
+		.issued_principal = sqlite3_column_int64(st, 5),
+		.issued_bonus = sqlite3_column_int64(st, 6),
+		.principal = sqlite3_column_int64(st, 7),
+		.bonus = sqlite3_column_int64(st, 8),
+		.moved = sqlite3_column_int64(st, 9),
+		.principal_expires = sqlite3_column_int(st, 10),
+		.bearers = { sqlite3_column_int64(st, 11), sqlite3_column_int64(st, 12) },
+		.item.per_use = sqlite3_column_int64(st, 14),
+	};
+
+	if (s.item.per_use > 0) {
+		text_copy(s.item.id, LOT_ITEM_MAX + 1, st, 13);
+		s.item.last_day = sqlite3_column_int(st, 15);
+	}
+	return s;
+}
+
 static void slices_read(struct journal *j, struct account *a)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_SLICE_ALL);
 
 	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 	while (journal_row(j, st)) {
-		const struct slice s = {
-			.unit = sqlite3_column_int(st, 0),
-			.lot = sqlite3_column_int64(st, 1),
-			.issuer = sqlite3_column_int(st, 2),
-			.expires = sqlite3_column_int(st, 3),
-			.issued_ms = sqlite3_column_int64(st, 4),
-			.issued_principal = sqlite3_column_int64(st, 5),
-			.issued_bonus = sqlite3_column_int64(st, 6),
-			.principal = sqlite3_column_int64(st, 7),
-			.bonus = sqlite3_column_int64(st, 8),
-			.moved = sqlite3_column_int64(st, 9),
-			.principal_expires = sqlite3_column_int(st, 10),
-			.bearers = { sqlite3_column_int64(st, 11), sqlite3_column_int64(st, 12) },
-		};
+		const struct slice s = slice_read(st);
 
 		if (account_put(a, &s) < 0) /* we wrote it, so it is damaged */
 			journal_die(j, "slice_read");
+	}
+}
+
+static void item_lots_read(struct journal *j, struct account *a)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ITEM_LOT_ALL);
+
+	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
+	while (journal_row(j, st)) {
+		struct item_lot x = { .away = slice_read(st),
+				      .out_of_reach = sqlite3_column_int64(st, 16),
+				      .is_stranded = sqlite3_column_int(st, 17) != 0,
+				      .holder_since_ms = sqlite3_column_int64(st, 20) };
+
+		text_copy(x.issuer_store, sizeof(x.issuer_store), st, 18);
+		text_copy(x.holder, sizeof(x.holder), st, 19);
+		if (a->n_item_lots < ACCOUNT_MAX_ITEM_LOTS)
+			a->item_lots[a->n_item_lots++] = x;
 	}
 }
 
@@ -147,6 +178,7 @@ bool journal_account_read(struct journal *j, const void *id)
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_GET);
 	struct account *a = &j->account;
 	char type[ACCOUNT_TYPE_MAX];
+	bool has_item_lots;
 	size_t len;
 
 	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
@@ -177,8 +209,11 @@ bool journal_account_read(struct journal *j, const void *id)
 		a->is_first_purchase = !a->has_bought;
 	}
 	cards_read(st, 18, &a->cards);
+	has_item_lots = sqlite3_column_int(st, 24) != 0;
 	journal_reset(st);
 	slices_read(j, a);
+	if (has_item_lots)
+		item_lots_read(j, a);
 	return true;
 }
 
@@ -329,10 +364,9 @@ static int put_account(struct journal *j, const struct agent_append *x)
 	return journal_write(j, st);
 }
 
-int journal_put_slice(struct journal *j, const struct account *a, const struct slice *s)
+/* Bind the account and JOURNAL_SLICE_COLUMNS. */
+static void slice_bind(sqlite3_stmt *st, const struct account *a, const struct slice *s)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_SLICE_PUT);
-
 	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 	journal_bind_int(st, 2, s->unit);
 	journal_bind_int(st, 3, s->lot);
@@ -347,7 +381,41 @@ int journal_put_slice(struct journal *j, const struct account *a, const struct s
 	journal_bind_int(st, 12, s->principal_expires);
 	journal_bind_int(st, 13, s->bearers.hq);
 	journal_bind_int(st, 14, s->bearers.issuer);
+	if (!slice_has_item(s))
+		return;
+	journal_bind_text(st, 15, s->item.id);
+	journal_bind_int(st, 16, s->item.per_use);
+	journal_bind_int(st, 17, s->item.last_day);
+}
+
+int journal_put_slice(struct journal *j, const struct account *a, const struct slice *s)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SLICE_PUT);
+
+	slice_bind(st, a, s);
 	return journal_write(j, st);
+}
+
+int journal_put_item_lots(struct journal *j, const struct account *a)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ITEM_LOT_DROP);
+	int r;
+
+	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
+	r = journal_write(j, st);
+	for (uint32_t i = 0; i < a->n_item_lots && r == 0; i++) {
+		const struct item_lot *x = &a->item_lots[i];
+
+		st = journal_statement(j, JOURNAL_ITEM_LOT_PUT);
+		slice_bind(st, a, &x->away);
+		journal_bind_int(st, 18, x->out_of_reach);
+		journal_bind_int(st, 19, x->is_stranded);
+		journal_bind_text(st, 20, x->issuer_store);
+		journal_bind_text(st, 21, x->holder);
+		journal_bind_int(st, 22, x->holder_since_ms);
+		r = journal_write(j, st);
+	}
+	return r;
 }
 
 int journal_put_slices(struct journal *j, const struct account *a,

@@ -37,12 +37,16 @@ int journal_put_holders(struct journal *j, const Trib__V1__AccountFacts *f)
 	return journal_read_account(j, f->account.data) != NULL ? put_holders(j, f) : 0;
 }
 
-/* Write the columns of j->account, except for the points that it owes. */
-static int put_known(struct journal *j)
+/* Write the columns of j->account, except for the points that it owes, and its item lots. */
+static int put_known(struct journal *j, bool had_item_lots)
 {
 	const struct account *a = &j->account;
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_FACTS);
+	int r = had_item_lots || a->n_item_lots > 0 ? journal_put_item_lots(j, a) : 0;
+	sqlite3_stmt *st;
 
+	if (r < 0)
+		return r;
+	st = journal_statement(j, JOURNAL_ACCOUNT_FACTS);
 	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 	journal_bind_text(st, 2, a->type);
 	journal_bind_text(st, 3, a->tier);
@@ -54,6 +58,7 @@ static int put_known(struct journal *j)
 	journal_bind_int(st, 9, a->elsewhere.points);
 	journal_bind_int(st, 10, (int64_t)a->facts_down_seq);
 	journal_bind_int(st, 11, a->member);
+	journal_bind_int(st, 12, a->n_item_lots > 0);
 	return journal_write(j, st);
 }
 
@@ -118,6 +123,7 @@ static int add_returned(struct journal *j, uint64_t booked_seq)
 		if (e != NULL) {
 			holdings_add_returned(&j->account.elsewhere, e);
 			holdings_add_returned(&more, e);
+			items_add_returned(&j->account, e);
 			is_any = true;
 		}
 		trib__v1__entry__free_unpacked(e, NULL);
@@ -139,7 +145,7 @@ static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f)
 int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *ret_known)
 {
 	sqlite3_stmt *st;
-	bool is_new;
+	bool is_new, had_item_lots;
 	int r = 0;
 
 	arena_reset(&j->arena);
@@ -154,6 +160,7 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = journal_put_tier_status(j, &j->account);
 	if (r < 0 || !*ret_known)
 		return r;
+	had_item_lots = j->account.n_item_lots > 0;
 	is_new = holdings_learn(&j->account, f, j->store);
 	r = journal_put_card_facts(j, f, is_new);
 	if (r < 0 || !is_new)
@@ -170,7 +177,7 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 	if (r == 0 && f->has_booked_seq)
 		r = add_returned(j, f->booked_seq);
 	if (r == 0)
-		r = put_known(j);
+		r = put_known(j, had_item_lots);
 	return r == 0 ? journal_put_pin_facts(j, f) : r;
 }
 
@@ -323,7 +330,7 @@ static int put_returned(struct journal *j, const struct agent_append *x)
 	holdings_add_returned(&more, x->entry);
 	r = add_to_pool(j, &more); /* j->account is x->account */
 	if (r == 0)
-		r = put_known(j);
+		r = put_known(j, false);
 	if (r < 0 || x->entry->slices_returned->has_recall_seq)
 		return r;
 	/* There may be more to give back than one entry holds. */

@@ -20,6 +20,10 @@
 #define JOURNAL_RECENT \
 	"ORDER BY (SELECT max(seq) FROM account_entry e WHERE e.account = m.account) DESC, account"
 
+#define JOURNAL_SLICE_COLUMNS                                                                       \
+	"unit, lot, issuer, expires, issued_ms, issued_principal, issued_bonus, principal, bonus, " \
+	"moved, principal_expires, hq_bears, issuer_bears, item, per_use, last_day"
+
 /* The account ?1, and all that were merged into it. */
 #define JOURNAL_KIN                                                                                 \
 	"(WITH RECURSIVE kin(id) AS (VALUES (?1) UNION SELECT account FROM kin JOIN account_cards " \
@@ -76,7 +80,7 @@
 		       "facts_as_of_ms, elsewhere_principal, elsewhere_bonus, elsewhere_points, "  \
 		       "pin_verifier, pin_failures, pin_locked_until_ms, facts_down_seq, "         \
 		       "has_member, tier_no, tier_seq, has_bought, merged_into, pin_no, "          \
-		       "needs_pin, old_system, is_sent_back, placed_ms "                           \
+		       "needs_pin, old_system, is_sent_back, placed_ms, has_item_lots "            \
 		       "FROM account LEFT JOIN account_cards USING (account) WHERE account = ?1")  \
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
@@ -129,10 +133,11 @@
 	X(ACCOUNT_PASSED, "UPDATE account SET points_owed = points_owed + ?2 - points_passed, "    \
 			  "points_passed = ?2 WHERE account = ?1 AND points_passed < ?2")          \
 	X(ACCOUNT_OWED, "UPDATE account SET points_owed = ?2 WHERE account = ?1")                  \
-	X(ACCOUNT_FACTS, "UPDATE account SET type = ?2, tier = ?3, status = ?4, home_store = ?5, " \
-			 "facts_as_of_ms = ?6, elsewhere_principal = ?7, elsewhere_bonus = ?8, "   \
-			 "elsewhere_points = ?9, facts_down_seq = ?10, has_member = ?11 "          \
-			 "WHERE account = ?1")                                                     \
+	X(ACCOUNT_FACTS,                                                                           \
+	  "UPDATE account SET type = ?2, tier = ?3, status = ?4, home_store = ?5, "                \
+	  "facts_as_of_ms = ?6, elsewhere_principal = ?7, elsewhere_bonus = ?8, "                  \
+	  "elsewhere_points = ?9, facts_down_seq = ?10, has_member = ?11, has_item_lots = ?12 "    \
+	  "WHERE account = ?1")                                                                    \
 	X(CARD_PUT, "INSERT INTO card (card_no, account) VALUES (?1, ?2)")                         \
 	X(CARD_STATE_GET,                                                                          \
 	  "SELECT account, " JOURNAL_CARD_STATE " FROM card_state WHERE card = ?1")                \
@@ -149,18 +154,21 @@
 		       "AND merged_into IS NOT NULL")                                              \
 	X(ACCOUNT_CARDS_PUT, "REPLACE INTO account_cards VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")     \
 	X(CARD_ALL, "SELECT card_no FROM card WHERE account = ?1 ORDER BY card_no")                \
-	X(SLICE_ALL, "SELECT unit, lot, issuer, expires, issued_ms, issued_principal, "            \
-		     "issued_bonus, principal, bonus, moved, principal_expires, "                  \
-		     "hq_bears, issuer_bears "                                                     \
-		     "FROM slice WHERE account = ?1")                                              \
-	X(SLICE_PUT, "INSERT INTO slice (account, unit, lot, issuer, expires, issued_ms, "         \
-		     "issued_principal, issued_bonus, principal, bonus, moved, "                   \
-		     "principal_expires, hq_bears, issuer_bears) "                                 \
-		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14) "       \
-		     "ON CONFLICT (account, unit, lot) DO UPDATE SET principal = "                 \
-		     "excluded.principal, bonus = excluded.bonus, moved = excluded.moved, "        \
-		     "hq_bears = excluded.hq_bears, issuer_bears = excluded.issuer_bears")         \
+	X(SLICE_ALL, "SELECT " JOURNAL_SLICE_COLUMNS " FROM slice WHERE account = ?1")             \
+	X(SLICE_PUT,                                                                               \
+	  "INSERT INTO slice (account, " JOURNAL_SLICE_COLUMNS ") VALUES (?1, ?2, ?3, ?4, "        \
+	  "?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17) "                           \
+	  "ON CONFLICT (account, unit, lot) DO UPDATE SET principal = "                            \
+	  "excluded.principal, bonus = excluded.bonus, moved = excluded.moved, "                   \
+	  "hq_bears = excluded.hq_bears, issuer_bears = excluded.issuer_bears")                    \
 	X(SLICE_DROP, "DELETE FROM slice WHERE account = ?1 AND unit = ?2 AND lot = ?3")           \
+	X(ITEM_LOT_ALL,                                                                            \
+	  "SELECT " JOURNAL_SLICE_COLUMNS ", out_of_reach, is_stranded, issuer_store, "            \
+	  "holder, holder_since_ms FROM item_lot WHERE account = ?1")                              \
+	X(ITEM_LOT_PUT,                                                                            \
+	  "INSERT INTO item_lot VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, "            \
+	  "?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22)")                                \
+	X(ITEM_LOT_DROP, "DELETE FROM item_lot WHERE account = ?1")                                \
 	X(HOLDER_ALL, "SELECT store, principal, bonus, silent_since_ms FROM holder "               \
 		      "WHERE account = ?1 ORDER BY store")                                         \
 	X(HOLDER_DROP, "DELETE FROM holder WHERE account = ?1")                                    \
@@ -358,6 +366,9 @@ void journal_record_read(struct journal *j, sqlite3_stmt *st, struct agent_recor
 /* Fill j->account; false: not known. */
 bool journal_account_read(struct journal *j, const void *id);
 int MUST_CHECK journal_put_slice(struct journal *j, const struct account *a, const struct slice *s);
+
+/* Replace the rows of what other nodes hold of the account's lots with an item. */
+int MUST_CHECK journal_put_item_lots(struct journal *j, const struct account *a);
 
 enum journal_location { /* of an own receipt: never left, is at another node, came back */
 	JOURNAL_LOCATION_HERE,

@@ -230,14 +230,26 @@ static void note_stranded(void *ctx, const struct journal_holder *h)
 	*(bool *)ctx |= strcmp(h->store, HOLDINGS_STRANDED) == 0 && h->principal + h->bonus > 0;
 }
 
+/* Note whether a fenced host holds some of the loaded account, or of the receipt's package. */
+static void load_stranded(struct journal *j, const Trib__V1__Entry *receipt)
+{
+	const Trib__V1__SliceEffect *f = entry_package(receipt);
+	struct agent_loaded *l = &j->loaded.core;
+	struct item_sum x;
+
+	if (f == NULL)
+		journal_each_holder(j, receipt->account.data, note_stranded, &l->has_stranded);
+	else if (l->has_account && items_find(&j->account, (int32_t)f->unit, f->lot, &x))
+		l->has_stranded |= x.other != NULL && x.other->is_stranded;
+}
+
 static void load_history(struct journal *j, uint32_t incarnation, uint64_t seq)
 {
 	load_foreign(j, j->store, incarnation, seq, NULL);
 	if (j->loaded.core.receipt == NULL)
 		(void)load_named(j, j->node, incarnation, seq);
 	else
-		journal_each_holder(j, j->loaded.core.receipt->account.data, note_stranded,
-				    &j->loaded.core.has_stranded);
+		load_stranded(j, j->loaded.core.receipt);
 	j->loaded.core.is_receipt_cancelled = is_order_cancelled(j, j->loaded.core.receipt);
 }
 
@@ -249,7 +261,7 @@ static void load_issued(struct journal *j, uint64_t no)
 	if (l->receipt == NULL)
 		return;
 	l->has_account = journal_account_read(j, l->receipt->account.data);
-	journal_each_holder(j, l->receipt->account.data, note_stranded, &l->has_stranded);
+	load_stranded(j, l->receipt);
 	journal_load_lots(j, l->receipt);
 }
 
@@ -386,7 +398,7 @@ void journal_follow_merges(struct journal *j)
 		return;
 	memcpy(e->account.data, j->named, ACCOUNT_ID_BYTES);
 	if (e->incarnation == 0 || (e->node == j->node && e->incarnation != j->incarnation))
-		journal_each_holder(j, e->account.data, note_stranded, &l->has_stranded);
+		load_stranded(j, e);
 }
 
 struct credit_search {

@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 12
+#define SCHEMA_VERSION 13
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -47,6 +47,9 @@ static const char schema_11_sql[] =
 	;
 static const char schema_12_sql[] =
 #include "schema_12.sql.h"
+	;
+static const char schema_13_sql[] =
+#include "schema_13.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -196,6 +199,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = exec(j, schema_11_sql, err);
 	if (r == 0 && version < 12)
 		r = exec(j, schema_12_sql, err);
+	if (r == 0 && version < 13)
+		r = exec(j, schema_13_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	if (r == 0)
 		r = exec(j, sql, err);

@@ -96,12 +96,14 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin)
 	} else {
 		m.has_account = 1;
 		m.account = uplink_bytes(w->account, ACCOUNT_ID_BYTES);
-		m.has_unit = w->need.amount > 0;
+		m.has_unit = w->need.amount > 0 || w->need.item != NULL;
 		m.unit = (Trib__V1__Unit)w->need.unit;
 		m.has_shortfall = 1;
 		m.shortfall = w->need.amount;
 		m.has_lot = w->need.lot != 0;
 		m.lot = w->need.lot;
+		m.has_is_part = m.is_part = w->need.is_part;
+		m.item = (char *)(uintptr_t)w->need.item;
 		m.has_after_seq = m.has_lot;
 		m.after_seq = s->agent->head.seq;
 		m.has_takes_less = 1;

@@ -26,6 +26,8 @@ JOURNAL_TO_VERSION_3 = """
     DROP TABLE day_run;
     DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day; DROP TABLE past_seal; DROP TABLE past_entry;
     DROP TABLE membership_facts; DROP TABLE membership_entry;
+    DROP TABLE item_lot; ALTER TABLE account DROP COLUMN has_item_lots; ALTER TABLE slice DROP COLUMN item;
+    ALTER TABLE slice DROP COLUMN per_use; ALTER TABLE slice DROP COLUMN last_day;
     DROP TABLE branch; DROP TABLE member_change; DROP TABLE budget_use;
     ALTER TABLE down DROP COLUMN signed;
     DROP TABLE issued_lot; DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;

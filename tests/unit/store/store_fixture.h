@@ -34,6 +34,9 @@ struct fixture_answer {
 	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
 	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
 	"ALTER TABLE down DROP COLUMN signed;"                                                       \
+	"DROP TABLE item_lot; ALTER TABLE account DROP COLUMN has_item_lots;"                        \
+	"ALTER TABLE slice DROP COLUMN item; ALTER TABLE slice DROP COLUMN per_use;"                 \
+	"ALTER TABLE slice DROP COLUMN last_day;"                                                    \
 	"DROP TABLE membership_facts; DROP TABLE membership_entry;"                                  \
 	"DROP TABLE issued_lot; DROP TABLE budget_use;"                                              \
 	"DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;"                    \

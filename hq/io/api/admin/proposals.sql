@@ -28,7 +28,12 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 		'may_have_member', {MAY_HAVE_MEMBER},
 		'sealed_member', trib.member_of(a.account),
 		'card', (SELECT masked FROM trib.cards_of(a.account) ORDER BY state, since DESC LIMIT 1),
-		'balance', held.balance,
+		-- Whoever gets the card also gets its packages.
+		'balance', held.balance + CASE
+			WHEN p.kind IN ('unblock', 'replace', 'link', 'pin')
+				THEN trib.package_value(trib.kin(a.account))
+			ELSE 0
+		END,
 		'points', held.points
 	) ORDER BY named.n)
 	FROM unnest(CASE

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "common/io/membership_json.h"
+#include "common/io/package_json.h"
 #include "hq/io/api/admin/proposal_preview.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
+#include "hq/io/down/account_view.h"
 #include "hq/io/down/membership_rows.h"
 #include "hq/io/api/cards/accounts.sql.h"
 
@@ -93,6 +95,70 @@ static json_t *with_limit(const struct hqd *h, json_t *account, const PGresult *
 	return account;
 }
 
+/* An answer that waits for the account's packages. */
+struct shown {
+	struct api_call call;
+	json_t *account; /* owned */
+};
+
+static json_t *packages_of(const struct account_view *v)
+{
+	static struct item_facts items;
+	static struct account a;
+	struct lot_record records[VIEW_MAX_LOTS];
+	Trib__V1__AccountFacts f = TRIB__V1__ACCOUNT_FACTS__INIT;
+	const struct package_reader by = {
+		.store = HOLDINGS_HQ,
+		.rules = rule_sets_in_force(&v->h->rule_sets, hq_wall_ms()),
+		.n_records = account_view_lots(v, records, VIEW_MAX_LOTS),
+		.records = records,
+	};
+
+	account_view_items(v, NULL, NULL, 0, &f, &items);
+	items_learn(&a, &f, "");
+	return packages_json(&a, &by);
+}
+
+static void on_packages(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct shown *x = ctx;
+	struct account_view view;
+	int at = 0;
+
+	if (err != 0) {
+		json_decref(x->account);
+		api_reply_failed(x->call.req, err, message);
+	} else {
+		if (account_view_at(x->call.h, rows, 0, hq_today(), &at, &view))
+			sqljson_set(x->account, json_pack("{s:o}", "packages", packages_of(&view)));
+		api_reply(x->call.req, 200, x->account);
+	}
+	free(x);
+}
+
+/* Answer with the account. Its packages are read as for a store's facts, so both show the same. Takes
+ * `account`. */
+static void reply(const struct api_call *c, json_t *account, const PGresult *rows)
+{
+	const struct account_reader reader = { .store = -1,
+					       .needs_lots = true,
+					       .today = hq_today() };
+	uint8_t id[1][ACCOUNT_ID_BYTES];
+	struct shown *x;
+
+	sqljson_set(account, json_pack("{s:[]}", "packages"));
+	if (!pg_bool(rows, 0, ACCOUNT_HAS_ITEMS) || pg_uuid(rows, 0, ACCOUNT_ACCOUNT, id[0]) < 0) {
+		api_reply(c->req, 200, account);
+		return;
+	}
+	x = malloc(sizeof(*x));
+	if (x == NULL)
+		abort();
+	*x = (struct shown){ *c, account };
+	account_views_read(c->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])id, &reader, 1, true,
+			   on_packages, x);
+}
+
 static void on_account(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
@@ -102,8 +168,7 @@ static void on_account(void *ctx, int err, const PGresult *rows, const char *mes
 	else if (PQntuples(rows) == 0)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 	else
-		api_reply(c->req, 200,
-			  with_limit(c->h, with_cards(account_json(rows), rows), rows));
+		reply(c, with_limit(c->h, with_cards(account_json(rows), rows), rows), rows);
 	free(c);
 }
 

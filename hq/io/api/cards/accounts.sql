@@ -3,9 +3,9 @@
 -- name: account(account)
 -- columns: account, account_type, tier, status, home_code, card_no_masked, points_owed, opened, holder_code, lot, unit,
 --   principal, bonus, issuer_code, expires, is_under_way, n_slices, held_principal, held_bonuses, held_points,
---   held_uses, in_transit, merged_into, old_system, may_have_member, memberships, cards_json
+--   held_uses, in_transit, merged_into, old_system, may_have_member, memberships, has_items, cards_json
 -- An account, with a row for each slice that is held or in transit to a store. Only the largest 1000 slices are
--- listed. The sums are the same in each row, and include all slices.
+-- listed. The sums are the same in each row, and include all slices. Packages are left out (EN1).
 -- Units: 1 is value, 2 is points, 3 is uses. Node 0 is HQ's pool.
 SELECT a.account, a.account_type, a.tier, trib.status_of(@account::uuid), s.code, a.card_no_masked, a.points_owed,
 	trib.rfc3339(a.opened_at),
@@ -13,6 +13,7 @@ SELECT a.account, a.account_type, a.tier, trib.status_of(@account::uuid), s.code
 	h.n, h.held, h.bonuses, h.points, h.uses, h.in_transit,
 	a.merged_into, trib.party_name(a.old_system), {MAY_HAVE_MEMBER},
 	(SELECT trib.memberships_of(@account::uuid)) AS memberships,
+	(SELECT EXISTS (SELECT FROM trib.lot_terms WHERE account = ANY (trib.kin(@account::uuid)))),
 	(SELECT jsonb_strip_nulls(jsonb_build_object(
 		-- This includes what is still to come from merged accounts.
 		'held', trib.held_json(trib.kin(@account::uuid)),
@@ -63,6 +64,7 @@ LEFT JOIN LATERAL (
 		JOIN trib.holding p ON p.node = 0 AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit
 		WHERE t.account = a.account
 	) x
+	WHERE NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = x.lot)
 	ORDER BY principal + bonus DESC, lot
 	LIMIT 1000
 ) h ON true

@@ -79,6 +79,8 @@ static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct
 	txn_format(pg_text(r, row, ACTIVITIES_CODE),
 		   (uint32_t)pg_int(r, row, ACTIVITIES_INCARNATION),
 		   (uint64_t)pg_int(r, row, ACTIVITIES_SEQ), txn);
+	if (e != NULL)
+		api_entry_set_package(item, e);
 	balance = json_object();
 	for (size_t i = 0; i < N_UNITS; i++) {
 		(void)json_object_set_new(balance, units[i], json_integer(at->balance[i]));

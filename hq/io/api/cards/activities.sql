@@ -10,9 +10,7 @@ CROSS JOIN LATERAL (
 	SELECT sum(principal) FILTER (WHERE unit = 1) AS principal, sum(bonus) AS bonus,
 		sum(principal) FILTER (WHERE unit = 2) AS points
 	FROM unnest(trib.kin(a.account)) kin, LATERAL (
-		SELECT unit, principal, bonus FROM trib.holding WHERE account = kin
-		UNION ALL
-		SELECT unit, principal, bonus FROM trib.transit WHERE account = kin
+		SELECT * FROM trib.any_slice WHERE account = kin
 		OFFSET 0 -- as below
 	) h
 ) b

@@ -81,6 +81,7 @@ json_t *transaction_json(const struct transaction_row *x)
 			 e->operator_, "lane", e->has_lane ? json_integer(e->lane) : json_null(),
 			 "amount", (json_int_t)x->t.amount, "discount_amount",
 			 (json_int_t)x->t.discount, "tenders", tenders);
+	api_entry_set_package(item, e);
 	if (item != NULL && x->card != NULL) {
 		account_format(e->account.data, account);
 		sqljson_set(item,

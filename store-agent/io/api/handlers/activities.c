@@ -34,6 +34,7 @@ static void put_activity(struct store *s, uint64_t seq, const Trib__V1__Entry *e
 			 struct json_writer *w)
 {
 	int64_t principal, bonus, points, unused;
+	const Trib__V1__SliceEffect *package = entry_package(e);
 	char txn[TXN_TEXT_BYTES];
 
 	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
@@ -50,6 +51,10 @@ static void put_activity(struct store *s, uint64_t seq, const Trib__V1__Entry *e
 	writer_key_int(w, "principal", principal);
 	writer_key_int(w, "bonus", bonus);
 	writer_key_int(w, "points", points);
+	if (package != NULL) {
+		writer_key_string(w, "package", package->terms->item);
+		writer_key_int(w, "uses", effect_uses(package));
+	}
 	if (e->operator_ != NULL)
 		writer_key_string(w, "operator", e->operator_);
 	if (e->has_lane)

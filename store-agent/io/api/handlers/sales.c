@@ -1,8 +1,10 @@
 /* POST /v1/sales sells, and POST /v1/quotes prices a sale without making it; routes.c calls
  * them. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/core/money.h"
+#include "common/core/till/package.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -150,6 +152,44 @@ static void read_membership(struct command_reader *r, struct sale_command *c)
 			  "costs its whole price: remove coupons, use_points and allow_partial");
 }
 
+/* A lot's number is a string, because numbers above 2^53 lose digits in some tills. */
+static int64_t read_lot(struct command_reader *r, struct body_scope *top)
+{
+	static const struct body_text digits = { 1, 19, BODY_PRINTABLE };
+	const char *text = command_text(r, top, "lot", BODY_OPTIONAL, &digits);
+	int64_t lot = text != NULL ? strtoll(text, NULL, 10) : 0;
+
+	if (text != NULL && (lot < 1 || text[strspn(text, "0123456789")] != '\0'))
+		body_fail(top, "lot", CODE_BAD_VALUE,
+			  "must be the lot of one of the account's packages");
+	return lot;
+}
+
+/* The lot's terms say what uses cost, and it pays all of that. So the fields that make or share out a price
+ * are refused. */
+static void read_package(struct command_reader *r, struct sale_command *c)
+{
+	static const char *const others[] = { "amount",     "lines",         "tenders",   "coupons",
+					      "use_points", "allow_partial", "membership" };
+	static const struct body_text id = { 1, RULE_ID_MAX, BODY_ANY };
+	struct body_scope *top = &r->body.top;
+	bool is_meant = body_has(top, "uses") || body_has(top, "lot");
+
+	c->package.id =
+		command_text(r, top, "package", is_meant ? BODY_REQUIRED : BODY_OPTIONAL, &id);
+	if (!is_meant && c->package.id == NULL)
+		return;
+	c->package.uses = command_int(r, top, "uses", BODY_OPTIONAL, 1, PACKAGE_MAX_USES, 1);
+	c->package.lot = read_lot(r, top);
+	c->package.is_manager = r->command.is_manager;
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+		if (body_has(top, others[i]))
+			body_fail(
+				top, others[i], CODE_BAD_VALUE,
+				"does not go with package: remove it, and sell goods in another order");
+	}
+}
+
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
@@ -159,11 +199,14 @@ static void read_sale(struct command_reader *r)
 	int64_t amount;
 
 	command_card(r);
+	read_package(r, c);
 	read_lines(r, c);
-	amount = command_int(r, top, "amount",
-			     c->n_lines > 0 || body_has(top, "membership") ? BODY_OPTIONAL :
-									     BODY_REQUIRED,
-			     1, SUM_MAX, 0);
+	amount =
+		command_int(r, top, "amount",
+			    c->n_lines > 0 || body_has(top, "membership") || c->package.id != NULL ?
+				    BODY_OPTIONAL :
+				    BODY_REQUIRED,
+			    1, SUM_MAX, 0);
 	if (c->n_lines == 0)
 		c->amount = amount;
 	else if (amount != 0 && amount != c->amount)

@@ -7,6 +7,7 @@ void handle_top_ups(struct call *call)
 {
 	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
+	static const struct body_text package = { 1, RULE_ID_MAX, BODY_ANY };
 	static const char *const tenders[] = { "cash",     "bank_card", "alipay", "wechat",
 					       "unionpay", "other",     NULL };
 	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
@@ -23,6 +24,9 @@ void handle_top_ups(struct call *call)
 	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
 	t->without_gift = !body_bool(top, "gift", BODY_OPTIONAL, true);
 	fingerprint_int(&r->print, NULL, "gift", !t->without_gift, true);
+	t->package = command_text(r, top, "package", BODY_OPTIONAL, &package);
+	if (t->package != NULL && t->without_gift)
+		body_fail(top, "gift", CODE_BAD_VALUE, "has no effect on a package: remove it");
 	t->reason = command_text(r, top, "reason", t->without_gift ? BODY_REQUIRED : BODY_OPTIONAL,
 				 &reason);
 	command_finish(r);

@@ -1,0 +1,80 @@
+#include "common/io/package_json.h"
+
+#include <stdlib.h>
+
+#include "common/core/till/issued_lot.h"
+#include "common/core/till/package.h"
+#include "common/io/date.h"
+
+/* The txn of the top-up that sold the lot; null if we do not know the code of its store. */
+static json_t *txn_json(const struct item_sum *x, const struct package_reader *by)
+{
+	const char *store = x->other != NULL ? x->other->issuer_store : "";
+	int64_t lot = x->terms->lot;
+	char txn[TXN_TEXT_BYTES];
+
+	if (x->terms->issuer == by->node)
+		store = by->store;
+	if (lot_is_issued(lot))
+		issued_lot_txn(lot, txn);
+	else if (store[0] != '\0')
+		txn_format(store, holder_incarnation(lot_holder(lot)),
+			   (uint64_t)(lot & LOT_SEQ_MAX), txn);
+	else
+		return json_null();
+	return json_string(txn);
+}
+
+static json_t *day_json(int32_t day)
+{
+	char text[DATE_TEXT_BYTES];
+
+	if (day == LOT_NEVER)
+		return json_null();
+	date_format(day, text);
+	return json_string(text);
+}
+
+static json_t *package_json(const struct item_sum *x, const struct package_reader *by)
+{
+	const struct slice *s = x->terms;
+	const struct lot_record *r = lot_records_find(by->records, by->n_records, s->lot);
+	const Trib__V1__Package *p = package_find(by->rules, s->item.id);
+	int64_t paid = s->issued_principal, bonus = s->issued_bonus, per_use = s->item.per_use;
+	json_t *o = json_pack("{s:s, s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:o, s:{s:I, s:I}}",
+			      "package", s->item.id, "name", p != NULL ? p->name : s->item.id,
+			      "lot", json_sprintf("%lld", (long long)s->lot), "txn",
+			      txn_json(x, by), "uses", (json_int_t)((paid + bonus) / per_use),
+			      "uses_left", (json_int_t)(x->left / per_use), "available_here",
+			      (json_int_t)(x->here / per_use), "list", (json_int_t)per_use,
+			      "last_day", day_json(s->item.last_day), "refund", "customer",
+			      (json_int_t)lot_due_now(r, paid, bonus, x->left, false), "merchant",
+			      (json_int_t)lot_due_now(r, paid, bonus, x->left, true));
+
+	if (o == NULL)
+		abort();
+	if (x->other != NULL && x->left > x->here)
+		(void)json_object_set_new(o, "holder", json_string(x->other->holder));
+	return o;
+}
+
+static int compare(const void *a, const void *b)
+{
+	const struct item_sum *x = a, *y = b;
+
+	return item_is_sooner(y->terms, x->terms) - item_is_sooner(x->terms, y->terms);
+}
+
+json_t *packages_json(const struct account *a, const struct package_reader *by)
+{
+	static struct item_sum all[ACCOUNT_MAX_SLICES + ACCOUNT_MAX_ITEM_LOTS + 1];
+	json_t *list = json_array();
+	size_t n = 0;
+
+	for (uint32_t at = 0; items_next(a, &at, &all[n]);)
+		n += all[n].terms->unit == TRIB__V1__UNIT__UNIT_VALUE && all[n].left > 0;
+	qsort(all, n, sizeof(all[0]), compare);
+	for (size_t i = 0; i < n && i < ITEMS_LISTED; i++)
+		(void)json_array_append_new(list, package_json(&all[i], by));
+	return list;
+}

@@ -1,0 +1,22 @@
+/* Lists an account's packages as JSON, in the same form for a store's and for HQ's answers. */
+#ifndef TRIB_IO_PACKAGE_JSON_H
+#define TRIB_IO_PACKAGE_JSON_H
+
+#include <jansson.h>
+
+#include "common/core/ledger/items.h"
+#include "common/core/ledger/lot_records.h"
+
+struct package_reader {
+	int32_t node; /* that answers; 0: HQ, where nothing is available */
+	const char *store; /* its code */
+	const Trib__V1__RuleSet *rules; /* for the names; or NULL */
+	size_t n_records; /* what became of the account's lots */
+	const struct lot_record *records;
+};
+
+/* A new array of the packages that have uses left, in the order in which they are used. It has at most
+ * ITEMS_LISTED. */
+json_t *packages_json(const struct account *a, const struct package_reader *by);
+
+#endif

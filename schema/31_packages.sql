@@ -1,0 +1,28 @@
+-- Lots that pay only for one item, such as packages. common/core/ledger/items.h has their invariants, EN1 to EN3.
+--
+-- Their slices are in trib.holding and trib.transit like all others, and trib.lot_terms marks their lots. So each sum
+-- that means the balance must leave out the lots of that table. Sums of what the chain owes include them.
+
+-- Each slice of such a lot that has something left, with the lot's terms. A slice in transit counts for the holder
+-- that gets it; its other terms are in the pool's row.
+CREATE OR REPLACE VIEW trib.item_slice AS
+	SELECT s.*, t.item, t.per_use, t.last_day
+	FROM (
+		SELECT account, lot, unit, node AS holder, principal, bonus, expires, issuer, issued_at,
+			issued_principal, issued_bonus
+		FROM trib.holding
+		UNION ALL
+		SELECT w.account, w.lot, w.unit, trib.holder_of(w.store, w.incarnation), w.principal, w.bonus,
+			p.expires, p.issuer, p.issued_at, p.issued_principal, p.issued_bonus
+		FROM trib.transit w
+		JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (w.account, w.lot, 0, w.unit)
+	) s
+	JOIN trib.lot_terms t USING (lot)
+	WHERE (s.principal | s.bonus) > 0;
+
+-- Returns what the packages of these accounts are worth at their list prices. Unit 1 is value.
+CREATE OR REPLACE FUNCTION trib.package_value(accounts uuid[]) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT coalesce(sum(s.principal + s.bonus), 0)::bigint
+	FROM unnest(accounts) k(account),
+		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND unit = 1 OFFSET 0) s
+$$;

@@ -1,0 +1,103 @@
+/* Writes what the tills' answers say of packages; called by the other answer*.c. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "common/io/package_json.h"
+#include "store-agent/io/api/answer_internal.h"
+#include "store-agent/io/turn/store.h"
+
+void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
+			 size_t n_records, struct json_writer *w)
+{
+	const struct package_reader by = { .node = s->agent->id.node,
+					   .store = s->agent->id.store,
+					   .rules = agent_rules_at(s->agent, store_time_ms(s)),
+					   .n_records = n_records,
+					   .records = records };
+	json_t *list = packages_json(a, &by);
+	char *text = json_dumps(list, JSON_COMPACT);
+
+	if (text == NULL)
+		abort();
+	writer_key(w, "packages");
+	writer_raw(w, text);
+	free(text);
+	json_decref(list);
+}
+
+void answer_put_uses(struct json_writer *w, const struct slice *lot, int64_t uses, int64_t left)
+{
+	char number[24];
+
+	snprintf(number, sizeof(number), "%lld", (long long)lot->lot);
+	writer_key_string(w, "package", lot->item.id);
+	writer_key_string(w, "lot", number);
+	writer_key_int(w, "uses", uses);
+	writer_key_int(w, "uses_left", left / lot->item.per_use);
+	writer_key_day(w, "last_day", lot->item.last_day);
+}
+
+void answer_put_package(const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__SliceEffect *f = entry_package(x->entry);
+	struct item_sum sum = { 0 };
+	struct slice lot;
+
+	if (f == NULL || slice_from_effect(f, &lot) < 0)
+		return;
+	(void)items_find(x->account, lot.unit, lot.lot, &sum);
+	answer_put_uses(w, &lot, llabs(effect_uses(f)), sum.left);
+}
+
+void answer_set_package(const struct agent_answer *x, json_t *error)
+{
+	const struct item_sum *lot = &x->facts.package;
+
+	if (x->command->verb != AGENT_VERB_SALE || x->command->sale.package.id == NULL)
+		return;
+	json_object_set_new(error, "package", json_string(x->command->sale.package.id));
+	json_object_set_new(error, "uses_left",
+			    json_integer(lot->terms != NULL ? lot->left / lot->terms->item.per_use :
+							      0));
+}
+
+static void set_message(json_t *error, const char *zh, const char *en)
+{
+	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
+}
+
+void answer_explain_package(const struct agent_answer *x, json_t *error)
+{
+	switch (x->facts.package_refusal) {
+	case PACKAGE_NOT_ON_SALE:
+		set_message(error, "本店目前不销售这种次卡，请从在售目录中选择。",
+			    "This package is not on sale here now. Choose one from the catalog.");
+		break;
+	case PACKAGE_OTHER_LOT:
+		set_message(
+			error,
+			"该卡没有这个批次的次卡，或次数已用完。请去掉 lot，或查询该卡的次卡。",
+			"The card has no uses of this package in that lot. Leave out lot, or look up the "
+			"card's packages.");
+		break;
+	case PACKAGE_PRICE:
+		set_message(
+			error, "实付金额不在该次卡的最低价与售价之间，请按在售目录中的价格收款。",
+			"This is not what the package costs. Take an amount from its min_price to "
+			"its price in the catalog.");
+		break;
+	case PACKAGE_PART:
+		set_message(error, "次卡消费只能按整次退，退款金额须为单次原价的整数倍。",
+			    "Uses of a package come back only whole. Refund a multiple of the list "
+			    "price of one use.");
+		break;
+	case PACKAGE_NOT_REFUSED:
+		if (x->code == CODE_INSUFFICIENT_HERE && x->facts.package.terms != NULL)
+			set_message(
+				error,
+				"次卡的剩余次数在其他门店，目前联系不上。请等网络恢复后再试，或到该门店使用。",
+				"The package's uses are in another store, which cannot be reached now. Try "
+				"again when the connection is back, or use them there.");
+		break;
+	}
+}

@@ -1,0 +1,364 @@
+"""Packages through the tills' and HQ's APIs: twelve massages of 80.00 for 799.00."""
+
+import json
+import os
+import unittest
+
+import pytest
+
+from cards_case import Cards
+from clock_host import HAS_FAKETIME
+from harness import Chain, http, wait_until
+from hostile import DAY, NOW_MS, HostileCase
+from incarnations_case import IncarnationsCase
+from test_memberships import DatedChain
+from tier_rules import publish
+from wire import entries
+
+MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
+RULES = {
+    "name": "packages",
+    "account_types": [{"name": "default", "consumption": "bonus_first", "idle_days": 2000, "offline_keep": 10000,
+                       "top_up_max": 500000}],
+    "points": [{"id": "points", "points": 1, "per": 100}],
+    "top_ups": [{"id": "ladder", "steps": [{"paid": 50000, "bonus": 5000}]}],
+    "packages": [
+        MASSAGE,
+        {"id": "wash", "uses": 10, "list": 15000, "price": 120000, "min_price": 110000, "sku": "W1",
+         "bearer": {"hq": 100}},
+        {"id": "only-b", "uses": 2, "list": 100, "price": 200, "stores": ["0102"]},
+        {"id": "over", "uses": 2, "list": 100, "price": 100, "ends_at": "2020-01-01"}],
+}
+
+
+class PackagesCase(Cards, IncarnationsCase):
+    """Stores a and b. Each test ends with a books check."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(cls.new_chain())
+        publish(cls.chain, RULES)
+
+    @staticmethod
+    def new_chain():
+        return Chain(stores=2, regions=1, online_wait_ms=5000)
+
+    def setUp(self):
+        self.a, self.b = self.chain.store("0101"), self.chain.store("0102")
+
+    def tearDown(self):
+        self.chain.wait_booked()
+        self.assertEqual(self.chain.sql("SELECT reason, detail FROM trib.quarantine"), [])
+        status, output = self.chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+
+    def bought(self, host=None, paid=79900, package="massage", **more):
+        """A new card with a package, and the answer to its top-up."""
+        card = self.number()
+        self.call(host or self.a, "cards", card_no=card, **more)
+        return card, self.top_up(host or self.a, card, paid, package=package)
+
+    def use(self, host, card, expect=201, uses=1, package="massage", **more):
+        return self.order(host, "sales", expect, card_no=card, package=package, uses=uses, **more)
+
+    def at_books(self, card):
+        self.chain.wait_booked()
+        return self.at_hq("GET", f"accounts/{self.account(card)}")
+
+    def uses(self, host, card):
+        return [(p["uses_left"], p["available_here"]) for p in self.seen(host, card)["packages"]]
+
+    def cashier(self, host):
+        """The host, with a lane that is no manager's."""
+        code = http(f"{host['url']}/v1/lanes/pair", "POST", host["admin_token"], {"lane": 50 + next(self.numbers) % 40})
+        return {**host, "token": http(f"{host['url']}/v1/pair", "POST", None, {"code": code[2]["code"]})[2]["token"]}
+
+
+def parts(sale):
+    return sale["paid_from"]["principal"], sale["paid_from"]["bonus"]
+
+
+class Packages(PackagesCase):
+    def test_bad_input_changes_nothing(self):
+        (card, _), (_, other) = self.bought(), self.bought()
+        sale = self.use(self.a, card, uses=2)
+
+        for paid, package, code in ((79899, "massage", "bad_value"), (79901, "massage", "bad_value"),
+                                    (109999, "wash", "bad_value"), (200, "only-b", "no_rule"),
+                                    (100, "over", "no_rule"), (100, "unknown", "no_rule")):
+            self.top_up(self.a, card, paid, code, package=package)
+        self.top_up(self.a, card, 79900, "bad_value", package="massage", gift=False, reason="none")
+        for more in ({"uses": 0}, {"amount": 8000}, {"lines": [{"sku": "tea", "qty": 1000, "amount": 8000}]},
+                     {"tenders": [{"type": "cash", "amount": 8000}]}, {"use_points": 1}, {"lot": "-1"}):
+            self.use(self.a, card, "bad_value", **more)
+        self.order(self.a, "sales", "missing_field", card_no=card, uses=1)
+        self.refund(self.a, sale, "bad_value", amount=4000)
+        self.top_up(self.b, card, 79900, package="massage")
+        refusal = self.use(self.a, card, "uses_short", lot=other["lot"])
+
+        self.assertEqual(refusal["error"]["param"], "lot")
+        self.assertEqual(self.uses(self.a, card)[0], (10, 10))
+
+    def test_k1_a_package_is_a_lot_outside_the_balance(self):
+        card, sold = self.bought()
+
+        self.assertEqual((sold["gives"], sold["uses_left"]),
+                         ({"principal": 79900, "bonus": 16100, "points": 0, "uses": 12}, 12))
+        account, here = self.at_books(card), self.seen(self.a, card)
+        for balance in (sold["balance"], sold["available_here"], account["balance"], here["balance"]):
+            self.assertEqual((balance["principal"], balance["bonus"]), (0, 0))
+        self.assertEqual(here["packages"], [{
+            "package": "massage", "name": "按摩 12 次卡", "lot": sold["lot"], "txn": sold["txn"], "uses": 12,
+            "uses_left": 12, "available_here": 12, "list": 8000, "last_day": sold["last_day"],
+            "refund": {"customer": 79900, "merchant": 79900}}])
+        self.assertEqual(account["packages"], [{**here["packages"][0], "available_here": 0, "holder": "0101"}])
+        self.assertEqual((self.of_card(card), account["held"], account["holdings"], here["lots"]), (0, [], [], []))
+        self.assertEqual(self.chain.sql(
+            f"SELECT package, uses_sold, uses_left, principal, last_day - issued_on >= 364, holder FROM book.package"
+            f" WHERE lot = {sold['lot']}"), [["massage", "12", "12", "79900", "t", "0101"]])
+        self.assertIn("799.00", self.chain.tribctl_status("account", "show", account["account"], "-o", "table")[1])
+
+    def test_k13_the_terms_outlast_the_rules(self):
+        card, _ = self.bought()
+        self.addCleanup(publish, self.chain, RULES)
+
+        for packages in ([{**MASSAGE, "list": 9000}], []):
+            publish(self.chain, {**RULES, "packages": packages})
+            self.assertEqual(self.use(self.b, card)["payable"], 8000)
+
+    def test_k15_a_merge_brings_the_uses_to_the_other_account(self):
+        card, sold = self.bought()
+        stays = self.booked_card(self.a, 100)
+        self.use(self.a, card)
+        self.wait_for(self.a)
+
+        self.hq(f"accounts/{self.account(card)}/merge", into=self.account(stays))
+
+        self.assertEqual([p["uses_left"] for p in self.at_books(stays)["packages"]], [11])
+        self.assertEqual(parts(self.use(self.b, stays)), (6659, 1341))
+        self.wait_for(self.b)
+        self.assertEqual(self.use(self.a, stays, uses=10)["uses_left"], 0)
+        self.chain.wait_booked()
+        self.assertEqual(self.of_card(stays), 100)
+        self.assertEqual(self.chain.sql(f"SELECT uses_left FROM book.package WHERE lot = {sold['lot']}"), [["0"]])
+
+    def test_k2_another_store_fetches_only_the_use_that_it_serves(self):
+        def fetched():
+            return int(self.chain.sql("SELECT coalesce(sum(debit), 0) FROM book.trial_balance WHERE store = '0102'"
+                                      " AND ledger_account = 'principal(0101)'")[0][0])
+        card, _ = self.bought(pin="135790")
+        before = fetched()
+
+        self.use(self.b, card, "pin_required")
+        quote = self.call(self.b, "quotes", 200, card_no=card, package="massage", uses=1)
+        sale = self.use(self.b, card, pin="135790")
+
+        self.assertEqual((quote["payable"], quote["approvable"], quote["uses_left"]), (8000, True, 11))
+        self.assertEqual((parts(sale), sale["points_earned"], sale["uses_left"]), ((6659, 1341), 80, 11))
+        self.reported(self.b, self.a)
+        self.assertEqual((self.uses(self.a, card), self.uses(self.b, card)), ([(11, 11)], [(11, 0)]))
+        self.assertEqual(fetched() - before, 6659)
+        self.assertEqual(self.at_books(card)["packages"][0]["refund"], {"customer": 71900, "merchant": 73242})
+        receipt = self.at_hq("GET", f"transactions/{sale['txn']}")
+        self.assertEqual((receipt["package"], receipt["uses"], receipt["change"]["principal"]), ("massage", -1, 0))
+
+    def test_the_catalog_has_what_is_on_sale_in_the_store(self):
+        here, there = (self.ask(host, "GET", "catalog")[1]["packages"] for host in (self.a, self.b))
+
+        self.assertEqual(here[0], {**MASSAGE, "min_price": 79900})
+        self.assertEqual(([p["id"] for p in here], there[2]["id"]), (["massage", "wash"], "only-b"))
+
+    def test_uses_come_back_whole_and_the_seller_refunds_the_rest(self):
+        card, sold = self.bought()
+        sale = self.use(self.a, card, uses=3)
+
+        self.assertEqual(self.refund(self.b, sale, amount=16000)["uses"], 2)
+        self.reported(self.b, self.a)
+        self.assertEqual(self.uses(self.a, card), [(11, 9)])
+        self.assertEqual(self.refund(self.a, sold, card_no=card)["amount"], 71900)
+        self.assertEqual(self.at_books(card)["packages"], [])
+
+
+@pytest.mark.slow(seconds=25)
+class OfflineAndBooks(PackagesCase):
+    def test_a_changed_row_of_terms_is_noticed(self):
+        _, sold = self.bought()
+        self.chain.wait_booked()
+
+        self.chain.sql(f"UPDATE trib.lot_terms SET per_use = 1 WHERE lot = {sold['lot']}")
+        status, output = self.chain.tribctl_status("books", "check")
+        self.chain.sql(f"UPDATE trib.lot_terms SET per_use = 8000 WHERE lot = {sold['lot']}")
+
+        self.assertNotEqual(status, 0, output)
+        self.assertIn(sold["lot"], output)
+
+    def test_an_account_with_a_large_package_is_not_small(self):
+        card, _ = self.bought(paid=110000, package="wash")
+        self.wait_for(self.a)
+
+        self.change(self.a, "replace", "support_needed", account=self.account(card), new_card_no=self.number())
+
+    def test_k16_uses_that_a_lost_host_served_again_are_the_chains_loss(self):
+        self.code = "9016"
+        old = self.chain.add_store(self.code, 1)
+        self.other = self.b
+        wait_until(lambda: self.ask(old, "GET", "catalog")[1]["packages"])
+        card, _ = self.bought(old)
+        self.cut(old)
+        self.use(old, card)
+        self.use(old, card)
+
+        self.replace("--release")
+        self.use(self.b, card, uses=12)
+        self.chain.heal(old)
+
+        self.wait_incarnations(("ended", 0), ("active", 0))
+        self.prove("spent_twice", "spent_twice", loss=13318)
+
+    def test_k3_an_offline_store_serves_twelve_uses_pro_rata_and_no_more(self):
+        card, _ = self.bought()
+        self.chain.wait_booked()
+        self.seen(self.b, card)
+
+        with self.chain.offline(self.a):
+            refusal = self.use(self.b, card, "insufficient_here")["error"]
+            sales = [self.use(self.a, card) for _ in range(12)]
+            self.use(self.a, card, "uses_short")
+
+        self.assertEqual([(h["store"], h["amount"]) for h in refusal["held_elsewhere"]], [("0101", 96000)])
+        self.assertEqual([parts(sale)[0] for sale in sales], [6659] * 4 + [6658] * 8)
+        self.assertEqual(self.at_books(card)["packages"], [])
+
+    def test_k4_a_package_pays_for_nothing_else(self):
+        card, _ = self.bought()
+        self.top_up(self.a, card, 5000)
+
+        self.assertEqual(self.sell(self.a, card, 6000, "insufficient_balance")["error"]["total"], 5000)
+        self.assertEqual(self.sell(self.b, card, 5000)["balance"]["principal"], 0)
+
+        self.assertEqual(self.at_books(card)["packages"][0]["uses_left"], 12)
+
+    def test_the_lot_that_ends_first_is_used_wherever_it_is(self):
+        card, first = self.bought()
+        second = self.top_up(self.b, card, 79900, package="massage")
+        self.reported(self.a, self.b)
+
+        self.assertEqual(self.use(self.b, card)["lot"], first["lot"])
+        self.assertEqual(self.use(self.b, card, lot=second["lot"])["lot"], second["lot"])
+        with self.chain.offline(self.b):
+            self.assertEqual(self.use(self.b, card)["lot"], second["lot"])
+
+    def test_liability_and_reports_show_the_packages_share(self):
+        def figures():
+            self.chain.wait_booked()
+            reports = wait_until(lambda: (got := [self.at_hq("GET", f"reports/{path}") for path in (
+                "stored-value", "sales?by=sku")]) and not any(r["unsummed_count"] for r in got) and got)
+            return (self.at_hq("GET", "liability")["packages"],
+                    reports[0]["total"].get("package_principal", {}).get("closing", 0),
+                    sum(row["qty"] for row in reports[1]["groups"] if row["sku"] == "massage"))
+        before = figures()
+
+        card, _ = self.bought()
+        self.top_up(self.a, card, 5000)
+        self.use(self.b, card)
+
+        self.assertEqual([now - was for now, was in zip(figures(), before)], [88000, 73241, 1000])
+        for command in (("liability", "show"), ("liability", "show", "--by", "package"), ("report", "stored-value")):
+            self.assertIn("package", self.chain.tribctl_status(*command, "-o", "table")[1].lower())
+
+    def test_rules_check_refuses_a_price_above_the_list_prices(self):
+        path = os.path.join(self.chain.dir, "dear.json")
+        with open(path, "w", encoding="ascii") as f:
+            json.dump({**RULES, "packages": [{**MASSAGE, "price": 96001}]}, f)
+
+        status, output = self.chain.tribctl_status("rules", "check", path)
+
+        self.assertNotEqual(status, 0)
+        self.assertIn("packages[0].price: must be at most uses times list, 96000", output)
+
+    def test_the_sale_of_a_package_waits_for_an_hq_that_books_it(self):
+        host = self.chain.add_store("9017", 1)
+        wait_until(lambda: self.ask(host, "GET", "catalog")[1]["packages"])
+        card = self.booked_card(host, 100)
+        self.forget_entry_format(host)
+
+        self.top_up(host, card, 79900, "no_rule", package="massage")
+
+
+@pytest.mark.slow(seconds=25)
+@unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+class Years(PackagesCase):
+    @staticmethod
+    def new_chain():
+        return DatedChain("2027-03-10")
+
+    def test_a_restore_keeps_the_terms_and_the_uses(self):
+        dump = self.chain.dump()
+        card, _ = self.bought()
+        self.use(self.b, card)
+        self.chain.wait_booked()
+
+        self.chain.restore(dump)
+        self.chain.wait_books()
+        self.chain.wait_in_books()
+
+        account = self.at_books(card)
+        self.assertEqual((account["principal"], account["packages"][0]["uses_left"]), (0, 11))
+
+    def test_k12_after_the_last_day_all_is_still_owed_and_only_a_manager_serves_it(self):
+        card, sold = self.bought()
+        self.use(self.a, card)
+        self.assertEqual(sold["last_day"], "2028-03-09")
+        self.chain.wait_booked()
+
+        self.chain.set_time("2028-03-10")
+        wait_until(lambda: all(self.chain.health(host)["clock"]["at"] >= "2028-03-10" and
+                               self.chain.health(host)["mode"] == "normal" for host in (self.a, self.b)), 60)
+
+        self.use(self.cashier(self.a), card, "package_expired")
+        self.assertEqual(self.chain.sql(f"SELECT principal, package FROM book.owed WHERE lot = {sold['lot']}"),
+                         [["73241", "massage"]])
+        self.assertEqual(self.seen(self.a, card)["packages"][0]["refund"], {"customer": 71900, "merchant": 73242})
+        self.assertEqual(self.use(self.a, card)["uses_left"], 10)
+
+
+class LyingHost(HostileCase):
+    @classmethod
+    def prepare(cls):
+        cls.version = publish(cls.chain, {**RULES, "points": [], "packages": [MASSAGE]})
+
+    def test_a_package_is_booked_only_on_its_terms_and_pays_only_for_its_uses(self):
+        store, m = self.take("0101"), entries()
+        store.header = {"rules_version": self.version}
+
+        def terms(paid=79900, **lie):
+            return m.LotTerms(**{"issuer": store.node, "principal": paid, "bonus": 96000 - paid, "issued_ms": NOW_MS,
+                                 "item": "massage", "per_use": 8000, "last_day": DAY + 365, **lie})
+
+        def buy(card, paid=79900, **lie):
+            store.open(card)
+            lot = store.lot(store.log.end + 1)
+            store.write(card, [m.SliceEffect(lot=lot, unit=1, principal=paid, bonus=96000 - paid,
+                                             terms=terms(paid, **lie))],
+                        top_up=m.TopUp(paid=paid, tender="cash", package="massage", account_type="default",
+                                       gives=[m.RuleGive(rule="massage", bonus=96000 - paid)]))
+            return lot
+
+        def use(card, amount, claimed):
+            lot = buy(card)
+            store.book(store.log.end - 1)
+            store.write(card, [m.SliceEffect(lot=lot, unit=1, principal=-amount, terms=claimed)],
+                        sale=m.Sale(list_amount=amount, payable=amount,
+                                    tenders=[m.Tender(type="stored_value", amount=amount)]))
+            store.book(store.log.end)
+
+        for n, lie in enumerate(({"paid": 1}, {"per_use": 1}, {"last_day": DAY + 366})):
+            buy(f"7100{n}", **lie)
+        store.book(1)
+        for n, (amount, claimed) in enumerate(((8000, terms()), (8000, None), (100, terms()),
+                                               (100, terms(per_use=100)))):
+            use(f"7200{n}", amount, claimed)
+
+        self.assertEqual(self.quarantined(store), [2, 4, 6, 12, 15, 18])
+        self.assertEqual(self.chain.sql("SELECT uses_left FROM book.package ORDER BY lot"), [["11"]] + [["12"]] * 3)
+        self.prove()
