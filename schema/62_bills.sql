@@ -17,7 +17,8 @@
 -- Invariants
 --   B102 A merchant has one bill for a day. Once the bill is complete, its lines never change. It can only be
 --        withdrawn as a whole, while its month is open.
---   B103 A payment is matched with at most one line, and a line with at most one payment.
+--   B103 A payment is matched with at most one line, and a line with at most one payment. Top-ups of one account with
+--        the same `payment_ref` also count as one payment of their sum.
 --   B104 A bill is matched again when the books, the tills' lists or its merchant's settings have changed.
 --   B105 The bills of one file become complete together, in one transaction.
 --   B106 A `payment_ref` pairs a payment with a line up to 100 days before or after it, whichever of them HQ gets
@@ -121,6 +122,20 @@ CREATE OR REPLACE FUNCTION trib.offer_payments(payments trib.payment[]) RETURNS 
 	)
 $$;
 
+-- Notes which top-ups of a store's day and the days around it were paid together (B103).
+CREATE OR REPLACE FUNCTION trib.join_payments(node integer, of_day date) RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.payment p
+	SET joint_amount = CASE WHEN p.id = j.ids[1] THEN j.amount END, joint_with = nullif(j.ids[1], p.id)
+	FROM (
+		SELECT array_agg(id ORDER BY id) AS ids, sum(amount) AS amount
+		FROM trib.payment
+		WHERE business_day BETWEEN of_day - 1 AND of_day + 1 AND store = node AND account IS NOT NULL
+		GROUP BY account, tender, payment_ref
+		HAVING count(*) > 1
+	) j, unnest(j.ids) k(id)
+	WHERE p.id = k.id
+$$;
+
 -- Fills trib.payment for some business days, for each store and day whose count of payments has changed. Tenders above
 -- 2 are those other than stored value and cash. Parsing is slow, so only entries whose bytes contain the name of such a
 -- tender are parsed. Each store's day is offered by itself: an array of all 100 days could exceed the limit of 1 GB.
@@ -149,10 +164,12 @@ BEGIN
 		WITH inserted AS (
 			INSERT INTO trib.payment AS n (
 				store, incarnation, seq, business_day, day, at, tender, amount, verb, name, order_no,
-				payment_ref, received_by
+				payment_ref, received_by, account
 			)
 			SELECT s.store, e.incarnation, e.seq, of_day, trib.bill_day(e.at), e.at, t.tender, t.amount,
-				e.verb, e.name, split_part(e.name, ' ', 1), t.payment_ref, t.received_by
+				e.verb, e.name, split_part(e.name, ' ', 1), t.payment_ref, t.received_by,
+				-- 35 top_up; field 14 is the account
+				CASE WHEN e.kind = 35 AND t.payment_ref IS NOT NULL THEN trib.field_of(e.bytes, 14) END
 			FROM (
 				SELECT * FROM trib.order_entries(s.store, of_day) e
 				WHERE encode(e.bytes, 'escape')
@@ -169,6 +186,7 @@ BEGIN
 			RETURNING n AS payment
 		)
 		SELECT array_agg(payment) INTO added FROM inserted;
+		PERFORM trib.join_payments(s.store, of_day) FROM unnest(added) WHERE account IS NOT NULL LIMIT 1;
 		PERFORM trib.offer_payments(added);
 		INSERT INTO trib.payments_read
 		VALUES (of_day, s.store, s.count)
@@ -264,16 +282,17 @@ LANGUAGE sql STABLE AS $$
 					AND p.payment_ref IS NOT NULL
 					AND abs(p.business_day - b.day) > 1
 					AND abs(p.day - b.day) <= 100
-					AND (l.amount = p.amount OR l.amount > 0 AND NOT l.is_order)
+					AND (l.amount IN (p.amount, p.joint_amount) OR l.amount > 0 AND NOT l.is_order)
 					AND (p.payment_ref <> p.order_no OR trib.may_name(p.name, p.at, l.at))
 				OFFSET 0
 			) far
 	)
 	SELECT b.id, x.line,
-		CASE WHEN x.amount <> p.amount THEN 'other_amount' WHEN x.amount < 0 THEN 'refund' ELSE 'matched' END,
-		s.store, p.id, NULL, (2 * (x.amount <> p.amount)::integer + x.is_far::integer)::smallint
+		CASE WHEN a.differs THEN 'other_amount' WHEN x.amount < 0 THEN 'refund' ELSE 'matched' END,
+		s.store, p.id, NULL, (2 * a.differs::integer + x.is_far::integer)::smallint
 	FROM pair x
 	CROSS JOIN LATERAL (SELECT (x.payment).*) p
+	CROSS JOIN LATERAL (SELECT x.amount NOT IN (p.amount, coalesce(p.joint_amount, p.amount))) a(differs)
 	JOIN trib.store s ON s.store = coalesce(p.received_by, p.store)
 	WHERE p.tender = ANY (m.tenders)
 		AND s.entity = coalesce(m.entity, s.entity)
@@ -284,7 +303,7 @@ LANGUAGE sql STABLE AS $$
 				AND coalesce(x.store IN (p.store, s.store), x.amount = p.amount)
 				AND trib.may_name(p.name, p.at, x.at)
 		)
-	ORDER BY x.amount <> p.amount, x.is_far, x.store NOT IN (p.store, s.store), x.is_ref,
+	ORDER BY a.differs, x.is_far, x.store NOT IN (p.store, s.store), x.is_ref,
 		abs(extract(epoch FROM x.at - p.at)), x.line, p.id
 $$;
 
@@ -585,6 +604,13 @@ LANGUAGE sql STABLE AS $$
 		SELECT * FROM trib.payment p
 		WHERE p.day BETWEEN from_day - 1 AND to_day + 1
 			AND NOT EXISTS (SELECT FROM trib.bill_result r WHERE r.payment = p.id)
+			AND (p.joint_with IS NULL OR NOT EXISTS (
+				SELECT
+				FROM trib.payment j
+				JOIN trib.bill_result r ON r.payment = j.id
+				JOIN trib.bill_line l USING (bill, line)
+				WHERE j.id = p.joint_with AND l.amount = j.joint_amount
+			))
 	)
 	SELECT f.item, f.day, f.channel, f.merchant, f.result, f.because, f.store, s.code, f.at, f.order_no,
 		f.channel_no, f.billed, f.booked, f.like_line, x.text, x.given_by

@@ -74,6 +74,18 @@ class Bills(BillCase):
         wait_until(lambda: self.results() == ["matched", "refund", "without_card"])
         self.assertEqual((self.open(), self.sums()), ({}, [(1234, 0, 7, 1227)]))
 
+    def test_k17_one_payment_for_two_top_ups_is_matched_with_their_sum(self):
+        store_code = self.merchant("wechat")
+        for order_no, paid, ref in (("CZ1", 79900, "w1"), ("CZ2", 49900, "w1"), ("CZ3", 700, "w2"), ("CZ4", 700, "w2")):
+            self.top_up(store_code, order_no, paid, "wechat", payment_ref=store_code + ref)
+        lines = [self.line("w1", "X1", 129800), self.line("w2", "X2", 700)]
+
+        self.match("wechat", bill_files.wechat(self.number, self.today, lines), status=5)
+
+        self.assertEqual(self.results(), ["matched", "matched"])
+        self.assertEqual([(no in ("CZ3", "CZ4"), i["result"]) for no, i in self.open().items()],
+                         [(True, "booked_not_paid")])
+
     def test_a_payment_that_is_booked_days_later_closes_its_item_by_itself(self):
         store_code = self.merchant("wechat")
         self.match("wechat", bill_files.wechat(self.number, self.day(-40), [self.line("w1", "CZ1", 700)]), status=5)
