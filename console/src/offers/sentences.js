@@ -76,6 +76,17 @@ function pointsPay(rule) {
   ]
 }
 
+function packageOf(rule) {
+  const name = field(rule, 'name', 'text', t('名称', 'Name'), rule.id),
+    uses = field(rule, 'uses', 'whole', t('次数', 'Uses'))
+  const list = field(rule, 'list', 'money', t('单次原价', 'List price of one use')),
+    price = field(rule, 'price', 'money', t('售价', 'Price'))
+  return t(
+    say`${name}：付 ${price}，可用 ${uses} 次，单次原价 ${list}`,
+    say`${name}: ${price} buys ${uses} uses of ${list} each`,
+  )
+}
+
 function membership(rule) {
   const name = field(rule, 'name', 'text', t('名称', 'Name'), rule.id),
     tier = field(rule, 'tier', 'text', t('等级', 'Tier'))
@@ -135,6 +146,7 @@ function clauses() {
     clause('account_types', t('卡种', 'Card types'), ['default'], 'cardTypes'),
     clause('tenders', t('支付方式', 'Tenders'), ['stored_value'], 'tenders'),
   ]
+  const onSale = asks.filter(ask => ['starts_at', 'ends_at', 'stores', 'regions'].includes(ask.path))
   const covers = [
     clause('sku', t('商品', 'Items'), [], 'names'),
     clause('categories', t('类别', 'Categories'), [], 'names'),
@@ -182,7 +194,15 @@ function clauses() {
     points: [...covers, ...asks],
     points_pay: [...covers, ...asks],
     tiers: [days('days', t('有效期', 'Valid for'))],
-    memberships: asks.filter(ask => ['starts_at', 'ends_at', 'stores', 'regions'].includes(ask.path)),
+    packages: [
+      days('valid_days', t('有效期', 'Valid for')),
+      clause('min_price', t('最低售价', 'Lowest price'), 100, 'money'),
+      clause('sku', t('商品', 'Item'), '', 'text'),
+      ...onSale,
+      bearer,
+      issuer,
+    ],
+    memberships: onSale,
     account_types: [
       clause('top_up_max', t('单笔充值上限', 'Maximum top-up'), 500000, 'money'),
       clause('balance_max', t('余额上限', 'Maximum balance'), 500000, 'money'),
@@ -280,6 +300,14 @@ export const sections = () => {
       ],
     },
     {
+      key: 'packages',
+      title: t('次卡', 'Packages'),
+      sentence: packageOf,
+      kinds: [
+        [t('次卡', 'Package'), { name: t('10 次卡', 'Ten uses'), uses: 10, list: 2400, price: 19900, valid_days: 365 }],
+      ],
+    },
+    {
       key: 'memberships',
       title: t('付费会员', 'Paid memberships'),
       sentence: membership,
@@ -319,6 +347,7 @@ const LABELS = {
   points: rule => ('per' in rule ? t('消费积分', 'Points') : t('多倍积分', 'Extra points')),
   points_pay: () => t('积分抵现', 'Paying with points'),
   tiers: rule => String(rule.name),
+  packages: () => t('次卡', 'Package'),
   memberships: () => t('付费会员', 'Membership'),
   account_types: rule => cardTypeName(String(rule.name)),
 }

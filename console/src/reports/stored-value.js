@@ -10,8 +10,12 @@ import { Compared, GroupChart, Groups, reportScreen } from './frame.js'
 const PARTS = {
   principal: { title: () => t('本金', 'Principal'), kind: 'money' },
   bonus: { title: () => t('赠送金', 'Bonus'), kind: 'money' },
+  package_principal: { title: () => t('其中次卡本金', 'Packages’ principal'), kind: 'money' },
+  package_bonus: { title: () => t('其中次卡赠送金', 'Packages’ bonus'), kind: 'money' },
   points: { title: () => t('积分', 'Points'), kind: 'count' },
 }
+/* A chain that has never sold a package lacks their parts. */
+const partsOf = report => Object.entries(PARTS).filter(([part]) => part in report.total)
 
 /* Only points have the steps `earned` and `debt`. */
 const STEPS = {
@@ -33,7 +37,7 @@ const unsigned = step => STEPS[step]().replace(/^\S /, '')
 
 /* Its lines have an order, so it is no table to sort. */
 function Statement({ report }) {
-  const columns = Object.entries(PARTS).map(([part, { title, kind }]) => ({
+  const columns = partsOf(report).map(([part, { title, kind }]) => ({
     title: title(),
     kind,
     value: step => report.total[part][step],
@@ -70,7 +74,7 @@ function Statement({ report }) {
 }
 
 function ByGroup({ report }) {
-  const part = Object.hasOwn(PARTS, route.query.part) ? route.query.part : 'principal'
+  const part = partsOf(report).some(([name]) => name === route.query.part) ? route.query.part : 'principal'
   const { kind } = PARTS[part]
   const columns = Object.keys(STEPS)
     .filter(step => step in report.total[part])
@@ -86,7 +90,7 @@ function ByGroup({ report }) {
       <${Choice}
         label=${t('余额类型', 'Balance')}
         value=${part}
-        options=${Object.entries(PARTS).map(([name, { title }]) => [name, title()])}
+        options=${partsOf(report).map(([name, { title }]) => [name, title()])}
         choose=${chosen => change({ part: chosen })}
       />
       <${GroupChart} report=${report} title=${STEPS.closing()} kind=${kind} of=${x => x[part].closing} />

@@ -6,6 +6,7 @@ import { count, lasting, local, money, signed } from '../format.js'
 import { AccountChanges, NEW_NUMBER, cardOf, newNumber, sendChange, sumOf, waitsIfLarge } from '../members/changes.js'
 import { CardState, memberName } from '../members/marks.js'
 import { Memberships } from '../members/memberships.js'
+import { Packages } from '../members/packages.js'
 import { Profile } from '../members/profile.js'
 import { hidesMembers } from '../members/search.js'
 import { DataTable } from '../parts/data-table.js'
@@ -378,6 +379,7 @@ export const Card = {
                 />
               </dl>
               <${AccountChanges} data=${data} reload=${state.reload} />
+              <${Packages} data=${data} />
               <${Memberships} data=${data} />
               <div class="columns even">
                 <div class="stack">

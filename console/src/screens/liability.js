@@ -180,6 +180,16 @@ export const Liability = {
                   heading=${t('卡种', 'Card type')}
                   name=${row => cardTypeName(row.type)}
                 />
+                ${
+                  all.by_package.length > 0 &&
+                  html`<${Split}
+                  all=${all}
+                  by="by_package"
+                  title=${t('其中次卡', 'Of which packages')}
+                  heading=${t('次卡', 'Package')}
+                  name=${row => row.package}
+                />`
+                }
               </div>
               <div class="stack">
                 <${Custody} of=${all.custody} />

@@ -34,6 +34,7 @@ const facts = r => [
     r.account && html`<a class="inline" href=${'#/cards?account=' + r.account}>${r.card_no_masked}</a>`,
   ],
   [t('兑换商品', 'Redeemed for'), r.redeemed],
+  [t('次卡', 'Package'), r.package && t(`${r.package}，次数变动 ${r.uses}`, `${r.package}, change of uses: ${r.uses}`)],
   [
     t('付费会员', 'Membership'),
     r.membership && `${r.membership.membership} · ${r.membership.first_day} – ${r.membership.last_day}`,

@@ -309,7 +309,7 @@ class Pages(ConsoleCase):
         self.fill("price-3", "Items", "CUP")  # a price for each piece must say of what
         self.page.see("Items: CUP", ".changes")
         self.page.settle()
-        self.assertEqual(len(self.page.texts(".changes .added")), 25)
+        self.assertEqual(len(self.page.texts(".changes .added")), 26)
         self.assertEqual(self.page.texts(".findings .danger, .added code"), [])
 
     def test_only_some_roles_try_rules_and_a_mistake_has_both_languages(self):
