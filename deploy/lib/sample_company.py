@@ -64,6 +64,7 @@ CATALOGUE = (
 )
 PRIZE, PRIZE_POINTS = ("Canvas bag", "帆布袋"), 600
 COUPON = ("coupon-8-off", "满50减8券")
+LATTES, LATTES_USES, LATTES_PRICE = ("latte-10", "拿铁10杯卡"), 10, 19900
 GOLD_MONTH, GOLD_YEAR = ("gold-month", "金卡月卡"), ("gold-year", "金卡年卡")
 
 SURNAMES = tuple(zip("Wang Li Zhang Liu Chen Yang Huang Zhao Wu Zhou Xu Sun Ma Zhu Hu Guo Lin He Gao Shen".split(),
@@ -89,6 +90,8 @@ def first_rules(first_day, days):
         "account_types": [{"name": "default", "idle_days": 365}],
         "tiers": [{"name": silver, "reach": {"top_up": 30000}, "days": 365},
                   {"name": gold, "reach": {"top_up": 100000}, "days": 365}],
+        "packages": [{"id": tr(*LATTES), "name": tr("Ten lattes", "拿铁 10 杯卡"), "uses": LATTES_USES, "list": 2400,
+                      "price": LATTES_PRICE, "valid_days": 730, "sku": tr("Latte", "拿铁")}],
         "memberships": [
             {"id": tr(*GOLD_MONTH), "name": tr("Gold for a month", "金卡月卡"), "tier": gold, "months": 1, "price": 1500},
             {"id": tr(*GOLD_YEAR), "name": tr("Gold for a year", "金卡年卡"), "tier": gold, "months": 12, "price": 12800}],

@@ -37,6 +37,7 @@ class Events:
             (ago(self.days // 3, "09:10"), self.publish_offers),
             (ago(6, "11:20"), self.open_second_account),
             (ago(6, "12:40"), self.sell_memberships),
+            (ago(6, "12:50"), self.sell_package),
             (ago(6, "15:05"), functools.partial(self.lose_order, "0102", self.regular)),
             (ago(5, "09:40"), self.explain_day),
             (ago(5, "16:45"), self.sell_twice),
@@ -84,6 +85,12 @@ class Events:
         for _ in range(2):
             self.tills["0101"].sell_membership(self.regular, company.GOLD_MONTH)
         self.orders["year"] = self.tills["0102"].sell_membership(self.traveller, company.GOLD_YEAR)
+
+    def sell_package(self):
+        """The regular customer buys ten lattes, and has one in each of two stores."""
+        self.tills["0101"].top_up(self.regular, company.LATTES_PRICE, "cash", package=tr(*company.LATTES))
+        for code in ("0101", "0102"):
+            self.tills[code].use_package(self.regular, company.LATTES)
 
     def refund_membership(self):
         self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))

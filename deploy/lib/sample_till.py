@@ -92,12 +92,15 @@ class Till:
         record = {name: member[name] for name in ("name", "phone", "birthday")}
         member["account"] = self.post("cards", card_no=member["card_no"], member=record)["account"]
 
-    def top_up(self, member, paid, tender):
-        """Returns the order's number."""
+    def top_up(self, member, paid, tender, **what):
+        """`what` has more fields of the request. Returns the order's number."""
         order_no = self.number("CZ")
         answer = self.post("top-ups", order_no=order_no, card_no=member["card_no"], paid=paid, tender=tender,
-                           operator=self.cashier, **self.payment_ref(tender, order_no))
-        member["balance"] += answer["gives"]["principal"] + answer["gives"]["bonus"]
+                           operator=self.cashier, **self.payment_ref(tender, order_no), **what)
+        if "package" in answer:
+            member["uses"] = member.get("uses", 0) + answer["uses"]
+        else:
+            member["balance"] += answer["gives"]["principal"] + answer["gives"]["bonus"]
         self._note_order("top_up", answer, paid)
         self.note_payment(tender, order_no, paid)
         return order_no
@@ -106,6 +109,13 @@ class Till:
         """Returns the receipt, for refund() and cancel()."""
         return self._sell(member, tender, lines=lines, use_points=use_points,
                           coupons=[tr(*COUPON)] if has_coupon else [])
+
+    def use_package(self, member, package):
+        answer = self.post("sales", order_no=self.number("XS"), operator=self.cashier, card_no=member["card_no"],
+                           package=tr(*package), uses=1)
+        member["uses"] -= 1
+        member["points"] += answer["points_earned"]
+        self._note_order("sale", answer, answer["payable"], answer["payable"])
 
     def sell_membership(self, member, plan):
         """The member pays by their usual tender. Returns the receipt."""

@@ -111,6 +111,10 @@ class Trade:
         member["receipt"] = self._sell(till, member, prng)
         if prng.random() < 0.015:
             till.sell_membership(member, company.GOLD_YEAR if prng.random() < 0.2 else company.GOLD_MONTH)
+        if member.get("uses", 0) > 1 and prng.random() < 0.5:  # the last use stays, so that the card page shows it
+            till.use_package(member, company.LATTES)
+        elif "uses" not in member and prng.random() < 0.03:
+            till.top_up(member, company.LATTES_PRICE, member["tender"], package=tr(*company.LATTES))
 
     @staticmethod
     def _sell(till, member, prng):
