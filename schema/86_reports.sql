@@ -234,6 +234,16 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	HAVING sum(orders) > 0
 $$;
 
+-- Returns whether the period that has this day has orders outside the request's range. Otherwise the period's counts
+-- are those of the range, as for the present month in a range that ends today.
+CREATE OR REPLACE FUNCTION trib.cuts_period(r trib.report_request, of_rules boolean, day date)
+RETURNS boolean
+LANGUAGE sql STABLE PARALLEL SAFE
+	RETURN trib.period_start(r.grouped_by, day) < r.from_day
+			AND trib.has_orders(of_rules, trib.period_start(r.grouped_by, day), r.from_day - 1)
+		OR trib.period_end(r.grouped_by, day) > r.to_day
+			AND trib.has_orders(of_rules, r.to_day + 1, trib.period_end(r.grouped_by, day));
+
 -- Returns how many accounts are active in each group, and how many of these have orders on two days or more. A group
 -- may have several rows, which add up.
 CREATE OR REPLACE FUNCTION trib.active_counts(r trib.report_request, of_rules boolean)
@@ -249,34 +259,41 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	SELECT trib.report_key(r, store, day), item, n1, n2
 	FROM trib.report_sum
 	WHERE r.is_chain AND topic = 'active' AND period = r.grouped_by AND store = -1 AND (item <> '') = of_rules
-		AND day BETWEEN r.from_day AND r.to_day AND trib.period_end(period, day) <= r.to_day
+		AND day BETWEEN trib.period_start(r.grouped_by, r.from_day) AND r.to_day
+		AND NOT trib.cuts_period(r, of_rules, day)
 	UNION ALL
 	-- The range may cut its first period, and its last.
 	SELECT key, rule, count(*), count(*) FILTER (WHERE is_repeat)
 	FROM trib.active_accounts(r, of_rules, r.from_day, least(r.to_day, trib.period_end(r.grouped_by, r.from_day)))
-	WHERE r.is_chain AND trib.period_start(r.grouped_by, r.from_day) < r.from_day
+	WHERE r.is_chain AND r.grouped_by IN ('week', 'month') AND trib.cuts_period(r, of_rules, r.from_day)
 	GROUP BY key, rule
 	UNION ALL
 	SELECT key, rule, count(*), count(*) FILTER (WHERE is_repeat)
 	FROM trib.active_accounts(r, of_rules, trib.period_start(r.grouped_by, r.to_day), r.to_day)
-	WHERE r.is_chain AND trib.period_end(r.grouped_by, r.to_day) > r.to_day
-		AND trib.period_start(r.grouped_by, r.to_day) >= r.from_day
+	WHERE r.is_chain AND r.grouped_by IN ('week', 'month') AND trib.cuts_period(r, of_rules, r.to_day)
+		AND trib.period_start(r.grouped_by, r.to_day) > r.from_day
 	GROUP BY key, rule
 	UNION ALL
-	-- The days of some stores. An account that trades in one store needs no grouping, and no day has a repeat.
-	-- BETWEEN would make the planner expect few rows, and sort all of them to count them.
-	SELECT trib.report_key(r, store, day), rule, count(*), 0
+	-- The periods of some stores. An account that trades in one store needs no grouping, unless one of its days may
+	-- cancel the orders of another. Its first day in a period makes it active, and its second one repeating.
+	-- With BETWEEN, or = for the arrays, the planner would expect few rows, and sort all of them to count them.
+	SELECT trib.report_key(r, NULL, day), rule, count(*) FILTER (WHERE one_back < begins),
+		count(*) FILTER (WHERE two_back < begins) - count(*) FILTER (WHERE one_back < begins)
 	FROM (
-		SELECT rule, store, unnest(order_days) AS day
+		SELECT rule, unnest(order_days) AS day,
+			unnest('{-infinity}'::date[] || order_days) AS one_back,
+			unnest('{-infinity, -infinity}'::date[] || order_days) AS two_back
 		FROM trib.account_sum
 		WHERE CASE WHEN of_rules THEN rule <> '' ELSE rule = '' END AND store = ANY (r.stores)
-			AND first_day <= r.to_day AND last_day >= r.from_day AND is_alone
+			AND first_day <= r.to_day AND last_day >= r.from_day
+			AND is_alone AND (r.grouped_by = 'day' OR cardinality(order_days) >= cardinality(days))
 			AND trib.has_orders(of_rules, r.from_day, r.to_day)
-	) v
-	WHERE NOT r.is_chain AND r.grouped_by = 'day' AND day >= r.from_day AND r.to_day - day >= 0
-	GROUP BY 1, rule
+	) v,
+		LATERAL (SELECT greatest(trib.period_start(r.grouped_by, day), r.from_day)) p(begins)
+	WHERE NOT r.is_chain AND r.grouped_by IN ('day', 'week', 'month') AND day >= r.from_day AND r.to_day - day >= 0
+	GROUP BY day, rule
 	UNION ALL
-	-- Their other accounts and periods. ORDER BY sorts the accounts before they are unnested, which is quicker.
+	-- Their other accounts. ORDER BY sorts the accounts before they are unnested, which is quicker.
 	SELECT key, rule, count(*), count(*) FILTER (WHERE is_repeat)
 	FROM (
 		SELECT trib.report_key(r, store, day) AS key, rule,
@@ -287,7 +304,10 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			FROM trib.account_sum
 			WHERE CASE WHEN of_rules THEN rule <> '' ELSE rule = '' END AND store = ANY (r.stores)
 				AND first_day <= r.to_day AND last_day >= r.from_day
-				AND NOT (is_alone AND r.grouped_by = 'day')
+				AND NOT (
+					is_alone
+					AND (r.grouped_by = 'day' OR cardinality(order_days) >= cardinality(days))
+				)
 				AND trib.has_orders(of_rules, r.from_day, r.to_day)
 			ORDER BY account
 		) v

@@ -49,8 +49,10 @@ USUAL = ("day", "week", "month", "region", "store")
 GROUPINGS = {"sales": (*USUAL, "tender", "cashier", "category", "sku"), "top-ups": (*USUAL, "tender"),
              "stored-value": USUAL, "members": USUAL, "promotions": ("rule", *USUAL)}
 WHOLE = ("2025-12-01", "2026-01-31")
-# Whole months; ranges that cut weeks and months at both ends; one whose preceding range has trade.
-RANGES = (WHOLE, ("2025-12-31", "2026-01-05"), ("2025-12-30", "2025-12-30"), ("2026-01-01", "2026-01-02"))
+# Whole months; ranges that cut weeks and months at both ends; one whose preceding range has trade; one that cuts only
+# days without trade from its first week and month.
+RANGES = (WHOLE, ("2025-12-31", "2026-01-05"), ("2025-12-30", "2025-12-30"), ("2026-01-01", "2026-01-02"),
+          ("2025-12-30", "2026-01-02"))
 LABELS = ("from", "to", "region", "region_name", "store", "name", "tender", "cashier", "category", "sku", "rule")
 
 
