@@ -6,7 +6,10 @@ over the journal. An open page asks once in a minute; users who click without a 
 The reports cover the last 365 days, and their totals are compared with the journal too. TRIB_BENCH_SIZE sets the
 stores, the entries of each, and the days over which these are spread: 300,33334,365 is a year of 10 million entries.
 
-An order is searched by its number in all days. The export has the newest days that make about 500,000 rows."""
+An order is searched by its number in all days. The export has the newest days that make about 500,000 rows.
+
+TRIB_BENCH_BOOKS names a folder that keeps the books. The next run migrates them, and books only the stores that they
+lack. Such runs do not time ingest, which would add stores."""
 
 import contextlib
 import datetime
@@ -32,6 +35,12 @@ CALLS = ("today", "stores?with=today&limit=1000", "liability")
 REPORTS = {"sales": ("day", "month", "store", "cashier", "sku"), "stored-value": ("day", "store"),
            "top-ups": ("tender",), "members": ("day", "week", "month", "region", "store"), "promotions": ("rule",),
            "loss-prevention": ("day",)}
+MEMBER_LISTS = ("", "?status=blocked", "?min_balance=10000", "?min_balance=999999", "?sort=balance", "?sort=last_sale",
+                "/count")
+# All stores have one relay, so no call can ask for a part of them.
+REGION_SQL = """SELECT trib.report('members', (
+    from_day, to_day, grouped_by, stores[2:{stores} + 1], regions[2:{stores} + 1], false, false, NULL
+)::trib.report_request, 1000, false) -> 'total' FROM trib.read_report_request('{first}', NULL, '{by}', NULL, NULL)"""
 YEAR_SQL = """SELECT sum(CASE kind WHEN 36 THEN amount ELSE -amount END), count(DISTINCT account)
     FROM trib.entry WHERE kind IN (36, 37) AND business_day >= '{first}'"""
 SUMS_SQL = """SELECT coalesce(sum(amount) FILTER (WHERE business_day = '{day}'), 0),
@@ -45,12 +54,13 @@ class Pages:
     """What the pages of somebody in finance ask."""
 
     def __init__(self, hq, days):
-        self.hq, self.days, self.stores = hq, days, 0
+        self.hq, self.days = hq, days
+        self.stores = int(hq.sql("SELECT count(*) FROM trib.store WHERE store > 0")[0][0])
         hq.start()
         with open(os.path.join(hq.data, "admin.token"), encoding="ascii") as f:
             self.token = f.read().strip()
         wait_until(lambda: self.ask("stores")[0] == 200, 60)
-        self.token = self.ask("users", {"name": "lin", "role": "finance"})[1]["token"]
+        self.token = self.ask("users", {"name": f"lin{time.time_ns()}", "role": "finance"})[1]["token"]
         hq.stop()
 
     def ask(self, path, body=None):
@@ -63,6 +73,11 @@ class Pages:
         status, answer = self.ask(path)
         if status != 200:
             raise BenchError(f"{path}: {answer}")
+        return time.perf_counter() - began
+
+    def sql_seconds(self, statement):
+        began = time.perf_counter()
+        self.hq.sql("SET jit = off", statement)
         return time.perf_counter() - began
 
     def book(self, stores, entries, meanwhile=contextlib.nullcontext):
@@ -81,9 +96,11 @@ class Pages:
                 raise BenchError(f"Today has {today[name]} for {name}, but the journal has {sums}")
 
     def await_sums(self):
-        behind = "SELECT 1 FROM trib.unsummed(1) UNION ALL SELECT 1 FROM trib.report_backlog LIMIT 1"
+        """Call this only while no relay is linked. HQ then runs no finance jobs, so Today's sums are made here."""
+        while self.hq.sql("SET jit = off", "SELECT trib.sum_slots()") == [["t"]]:
+            pass
         self.ask("today")  # starts the reports' worker at once
-        if not wait_until(lambda: not self.hq.sql(behind), 3600, every=0.5):
+        if not wait_until(lambda: not self.hq.sql("SELECT 1 FROM trib.report_backlog LIMIT 1"), 3600, every=0.5):
             raise BenchError("HQ does not sum the new entries")
 
     @contextlib.contextmanager
@@ -144,6 +161,7 @@ def time_calls(pages, title):
         result.row(f"GET /v1/{path}", median(times), max(times))
     result.target("Today", median(took["today"]), " ms", 500, 500)
     time_reports(pages, result)
+    time_member_lists(pages, result)
     time_transactions(pages, result)
     pages.hq.stop()
     return result
@@ -167,6 +185,22 @@ def time_reports(pages, result):
     result.row("a year's result", median(times), max(times))
     slowest = max(slowest, median(times))
     result.target("the slowest report", slowest, " ms", 2000, 2000)
+
+    # The books have little before that year, so only a shorter range is compared with a full one.
+    middle = last - datetime.timedelta(181)
+    for by in ("month", "store"):
+        times = [pages.seconds(f"reports/members?from={middle}&by={by}") * 1e3 for _ in range(5)]
+        result.row(f"half a year of members, by {by}", median(times), max(times))
+    stores = max(pages.stores // 10, 1)
+    for by in ("day", "month"):
+        times = [pages.sql_seconds(REGION_SQL.format(stores=stores, first=first, by=by)) * 1e3 for _ in range(5)]
+        result.row(f"a year of members in {stores} stores, by {by}", median(times), max(times))
+
+
+def time_member_lists(pages, result):
+    for query in MEMBER_LISTS:
+        times = [pages.seconds(f"members{query}") * 1e3 for _ in range(5)]
+        result.row(f"GET /v1/members{query}", median(times), max(times))
 
 
 def count_rows(book):
@@ -238,10 +272,14 @@ def run(programs, directory, quick):
     if os.environ.get("TRIB_BENCH_SIZE"):
         stores, entries, days = map(int, os.environ["TRIB_BENCH_SIZE"].split(","))
         more = (min(stores, 20), entries)
-    with HqAlone(programs, directory) as hq:
+    kept = os.environ.get("TRIB_BENCH_BOOKS")
+    with HqAlone(programs, os.path.abspath(kept) if kept else directory) as hq:
         pages = Pages(hq, days)
         while pages.stores < stores:
             pages.book(min(20, stores - pages.stores), entries)
             say(f"console: {pages.stores * entries:,} entries are booked")
         yield time_calls(pages, f"{pages.stores} stores with {pages.stores * entries:,} entries")
-        yield time_ingest(pages, *more)
+        if kept:
+            hq.sql("CHECKPOINT")  # so that the next start has nothing to replay
+        else:
+            yield time_ingest(pages, *more)
