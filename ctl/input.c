@@ -1,6 +1,7 @@
 #include "ctl/input.h"
 
 #include <errno.h>
+#include <iconv.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,6 +47,32 @@ char *input_read(const char *path, size_t max, size_t *ret_len)
 	return text;
 }
 
+/* Excel in China saves CSV as GB18030. Takes text, and returns it in UTF-8, or unchanged if it is in neither
+ * encoding. Stores get the result, so they need no converter. */
+static char *to_utf8(char *text, size_t *len)
+{
+	json_t *valid = json_stringn(text, *len);
+	size_t left = *len, space = 2 * *len;
+	char *from = text, *converted, *to;
+	iconv_t code;
+
+	json_decref(valid);
+	if (valid != NULL || strncmp(text, "\ufeff", 3) == 0 ||
+	    (code = iconv_open("UTF-8", "GB18030")) == (iconv_t)-1)
+		return text;
+	to = converted = malloc(space + 1);
+	if (converted != NULL && iconv(code, &from, &left, &to, &space) != (size_t)-1) {
+		*to = '\0';
+		*len = (size_t)(to - converted);
+		free(text);
+		text = converted;
+	} else {
+		free(converted);
+	}
+	iconv_close(code);
+	return text;
+}
+
 /* A rule_list_reader; data is the rule file's path. */
 static char *read_list(void *data, const char *name, size_t *ret_len, char *err)
 {
@@ -65,6 +92,8 @@ static char *read_list(void *data, const char *name, size_t *ret_len, char *err)
 		snprintf(err, RULES_ERROR_BYTES, "%s: %s", name, strerror(errno));
 	if (f != NULL)
 		fclose(f);
+	if (text != NULL && *ret_len <= RULE_LIST_MAX_BYTES)
+		text = to_utf8(text, ret_len);
 	if (text != NULL && *ret_len > RULE_LIST_MAX_BYTES) {
 		snprintf(err, RULES_ERROR_BYTES, "%s: a price list has at most %d MiB", name,
 			 RULE_LIST_MAX_BYTES >> 20);

@@ -278,6 +278,10 @@ COMMENT ON COLUMN book.receipt_line.selling IS 'The line at the member''s price,
 COMMENT ON COLUMN book.receipt_line.discount IS 'What promotions took off, in fen. 促销优惠（分）。';
 COMMENT ON COLUMN book.receipt_line.net IS
 	'What money paid, in fen; points paid the rest. 实付金额（分），其余由积分抵扣。';
+COMMENT ON COLUMN book.receipt_line.catalog_amount IS
+	'The line at the catalog''s price, in fen, if the counter sold it. '
+	'It differs from list_amount after a price change. '
+	'收银页面售出时按商品目录计的金额（分）；与 list_amount 不同即为改价。';
 
 COMMENT ON VIEW book.report_backlog IS
 	'Each store with booked entries that the sums of the reports still lack. 尚有已入账流水未计入报表的门店。';

@@ -48,6 +48,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'effects.c',
     'identity_write.c',
     'io/api/answer.c',
+  'io/api/answer_articles.c',
     'io/api/answer_account.c',
     'io/api/answer_entry.c',
     'io/api/answer_history.c',

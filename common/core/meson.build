@@ -47,6 +47,7 @@ common_core_sources = files(
   'sync_window.c',
   'till/bonuses.c',
   'till/budget.c',
+  'till/catalog.c',
   'till/issued_lot.c',
   'till/membership_plan.c',
   'till/package.c',

@@ -68,6 +68,7 @@ common_io_sources = files(
   'package_json.c',
   'pin.c',
   'pin_seal.c',
+  'rules/catalog_file.c',
   'rules/json_position.c',
   'rules/price_list.c',
   'rules/pricer.c',

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/catalog.h"
 #include "common/io/date.h"
 #include "common/io/rules/rule_findings.h"
 #include "ctl/client.h"
@@ -43,6 +44,7 @@ static json_t *counts_of(const char *path, const struct rule_file *f)
 		{ "promotions", f->n_promotions, true },
 		{ "packages", f->set->n_packages, true },
 		{ "memberships", f->set->n_memberships, true },
+		{ "articles", f->catalog != NULL ? f->catalog->n : 0, true },
 		{ "points", f->n_points, false },
 		{ "top_ups", f->set->n_top_ups, false },
 		{ "account_types", f->set->n_account_types, false },
@@ -107,15 +109,16 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 	return r == EXIT_OK && report.n_problems > 0 ? EXIT_FAILED : r;
 }
 
-/* Put the rules into a request. A short file without prices and promotions goes as it is: it may be a
- * plain set, which older stores run too. */
+/* Put the rules into a request. A short file without prices, promotions and counter goes as it is: it
+ * may be a plain set, which older stores run too. */
 static int add_rules(const struct ctl *ctl, const struct rule_file *file,
 		     const struct rule_bytes *source, json_t *request)
 {
 	json_t *top = NULL;
 	int r;
 
-	if (file->n_prices + file->n_promotions == 0 && source->len <= RULES_TEXT_MAX_BYTES) {
+	if (file->n_prices + file->n_promotions == 0 && file->catalog == NULL &&
+	    source->len <= RULES_TEXT_MAX_BYTES) {
 		json_object_set_new(request, "rules",
 				    json_loadb((const char *)source->data, source->len, 0, NULL));
 		return EXIT_OK;
@@ -276,8 +279,8 @@ const struct command rules_commands[] = {
 	  .options = { { "max-share", "PERCENT", false,
 			 "the most that one rule may take off a receipt",
 			 "单条规则最多可减去小票金额的百分比" } },
-	  .en = "Check a rule file and its price lists, offline",
-	  .zh = "离线检查规则文件及其价目表",
+	  .en = "Check a rule file, its price lists and its catalog, offline",
+	  .zh = "离线检查规则文件及其价目表和商品目录",
 	  .more_en =
 		  "Names each mistake with its line and column: first what makes the file useless, then rules\n"
 		  "that can never apply, that give less to who buys more, or that give away too much.\n"

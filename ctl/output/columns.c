@@ -327,6 +327,8 @@ static const struct {
 	{ "tiers", "TIERS", "等级", 0 },
 	{ "prices", "PRICES", "价格规则", 0 },
 	{ "promotions", "PROMOTIONS", "促销规则", 0 },
+	{ "articles", "ARTICLES", "商品", 0 },
+	{ "counter", "COUNTER", "收银设置", 0 },
 	{ "account_types", "ACCOUNT TYPES", "账户类型", 0 },
 	{ "payable_was", "WAS PAID", "原应付（元）", 0 },
 	{ "payable", "TO PAY", "应付（元）", 0 },

@@ -44,6 +44,8 @@ static const struct {
 	{ "promotions", "促销" },
 	{ "points_pay", "积分抵现" },
 	{ "list", "价目表" },
+	{ "counter", "收银设置" },
+	{ "catalog", "商品目录" },
 	/* accounts and what they hold */
 	{ "active", "正常" },
 	{ "blocked", "已停用" },

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <inttypes.h>
 
+#include "common/core/till/catalog.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -192,6 +193,64 @@ static void compare_lists(json_t *rows, const struct rule_file *older,
 	}
 }
 
+static json_t *yuan_of(int64_t fen)
+{
+	char yuan[TEXT_YUAN_BYTES];
+
+	return fen == ARTICLE_NO_AMOUNT ? NULL : json_string(text_yuan(fen, yuan));
+}
+
+/* A catalog's rows, with ids such as "TEA" and "TEA (0101 0102)". An SKU could imitate such an id, and so hide a
+ * row, but not its key. Cells with their default are left out. */
+static json_t *articles_of(const struct catalog *c)
+{
+	json_t *all = json_object();
+
+	for (size_t i = 0; c != NULL && i < c->n; i++) {
+		const struct article *a = &c->rows[i];
+		json_t *id = a->stores != NULL ? json_sprintf("%s (%s)", a->sku, a->stores) :
+						 json_string(a->sku);
+		json_t *key = json_sprintf("%s\n%s", a->sku, a->stores != NULL ? a->stores : "");
+		json_t *row = json_pack(
+			"{s:o, s:s, s:s*, s:s*, s:o*, s:s*, s:o*, s:o*, s:o*, s:o*}", "id", id,
+			"name", a->name, "name_en", a->name_en, "category", a->category,
+			"price_yuan", yuan_of(a->price), "barcodes", a->barcodes, "stocked",
+			a->is_stocked ? json_true() : NULL, "points",
+			a->points > 0 ? json_integer(a->points) : NULL, "cost_yuan",
+			yuan_of(a->cost), "on_sale", a->is_on_sale ? NULL : json_false());
+
+		if (row == NULL || json_object_set_new(all, json_string_value(key), row) != 0)
+			abort();
+		json_decref(key);
+	}
+	return all;
+}
+
+/* The order of rows is no difference, or a sorted sheet would bury the changed prices. Those come first. */
+static void compare_catalogs(json_t *rows, const struct catalog *older, const struct catalog *newer)
+{
+	json_t *was = articles_of(older), *now = articles_of(newer), *row;
+	struct location p = { rows, "catalog", NULL };
+	const char *key;
+
+	json_object_foreach(was, key, row)
+	{
+		p.rule = answer_text(row, "id");
+		if (json_object_get(now, key) == NULL)
+			add_row(&p, "removed", NULL, NULL, NULL);
+		else
+			compare_fields(&p, "", row, json_object_get(now, key));
+	}
+	json_object_foreach(now, key, row)
+	{
+		p.rule = answer_text(row, "id");
+		if (json_object_get(was, key) == NULL)
+			add_rule(&p, row);
+	}
+	json_decref(was);
+	json_decref(now);
+}
+
 static int print_changes(const struct ctl *ctl, const struct side *older, const struct side *newer)
 {
 	static const char *const sections[] = {
@@ -211,7 +270,11 @@ static int print_changes(const struct ctl *ctl, const struct side *older, const 
 	compare_fields(&(struct location){ rows, "points_pay", NULL }, "",
 		       json_object_get(older->root, "points_pay"),
 		       json_object_get(newer->root, "points_pay"));
+	compare_fields(&(struct location){ rows, "counter", NULL }, "",
+		       json_object_get(older->root, "counter"),
+		       json_object_get(newer->root, "counter"));
 	n_shown = json_array_size(rows) + PRICES_SHOWN;
+	compare_catalogs(rows, older->file->catalog, newer->file->catalog);
 	compare_lists(rows, older->file, newer->file);
 	n = json_array_size(rows);
 	while (ctl->format == FORMAT_TABLE && json_array_size(rows) > n_shown)

@@ -75,6 +75,7 @@ static void on_rules(struct agent *a, const struct agent_event *ev)
 	for (size_t i = 0; i < ev->rules.n; i++) {
 		a->rule_sets[i] = ev->rules.sets[i];
 		a->rule_books[i] = ev->rules.books != NULL ? ev->rules.books[i] : NULL;
+		a->catalogs[i] = ev->rules.catalogs != NULL ? ev->rules.catalogs[i] : NULL;
 	}
 	a->n_rule_sets = ev->rules.n;
 }
@@ -224,6 +225,11 @@ const Trib__V1__RuleSet *agent_rules_at(const struct agent *a, int64_t wall_ms)
 const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms)
 {
 	return a->n_rule_sets > 0 ? a->rule_books[rules_index(a, wall_ms)] : NULL;
+}
+
+const struct catalog *agent_catalog_at(const struct agent *a, int64_t wall_ms)
+{
+	return a->n_rule_sets > 0 ? a->catalogs[rules_index(a, wall_ms)] : NULL;
 }
 
 const char *agent_sync_state(const struct agent *a, uint64_t seq)

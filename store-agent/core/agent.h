@@ -171,6 +171,7 @@ struct agent_event {
 			size_t n; /* at most AGENT_MAX_RULE_SETS */
 			const Trib__V1__RuleSet *const *sets; /* borrowed until the next RULES */
 			const struct rule_book *const *books; /* of each set; NULL: all are plain */
+			const struct catalog *const *catalogs; /* the same; NULL: none has one */
 		} rules;
 		struct {
 			int32_t cutoff_min;
@@ -440,6 +441,7 @@ struct agent {
 	size_t n_rule_sets;
 	const Trib__V1__RuleSet *rule_sets[AGENT_MAX_RULE_SETS]; /* borrowed; rising versions */
 	const struct rule_book *rule_books[AGENT_MAX_RULE_SETS]; /* borrowed; NULL: a plain set */
+	const struct catalog *catalogs[AGENT_MAX_RULE_SETS]; /* borrowed; NULL: the set has none */
 	int32_t region; /* that of the certificate, until the store is moved */
 	int32_t cutoff_min;
 	uint64_t kinds; /* as in the event SETTINGS */
@@ -551,6 +553,9 @@ const Trib__V1__RuleSet *agent_rules_at(const struct agent *a, int64_t wall_ms);
 
 /* The book of that set; NULL: it is a plain one, or there is none. */
 const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms);
+
+/* The catalog of that set, or NULL. */
+const struct catalog *agent_catalog_at(const struct agent *a, int64_t wall_ms);
 
 /* Whether link, clock and HQ allow any expiry to be written now. */
 bool agent_can_expire(const struct agent *a);

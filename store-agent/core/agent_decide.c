@@ -220,6 +220,7 @@ void agent_context(struct agent *a, const struct agent_command *c, struct till_c
 		.region = a->region,
 		.rules = agent_rules_at(a, wall_ms),
 		.book = agent_book_at(a, wall_ms),
+		.catalog = agent_catalog_at(a, wall_ms),
 		.entry_format = a->entry_format,
 		.has_hq = a->booked_seq > 0,
 		.is_total_known = is_total_known(a, c),

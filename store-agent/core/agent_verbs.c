@@ -1,5 +1,6 @@
 #include "store-agent/core/agent_verbs.h"
 
+#include "common/core/till/catalog.h"
 #include "store-agent/core/agent_internal.h"
 
 /* ---- top-up ---- */
@@ -47,19 +48,24 @@ static void sale_want(const struct agent_command *c, const struct till_context *
 
 static enum code redemption(const struct agent_case *x)
 {
+	struct redemption_command cmd = x->c->redemption;
 	enum code code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 
+	if (code == CODE_OK && cmd.is_by_catalog)
+		code = catalog_find_points(x->t, &x->c->redemption, &cmd.points, x->facts);
 	if (code != CODE_OK)
 		return code;
-	return redemption_decide(x->t, x->l->account, &x->c->redemption, &x->a->arena, x->e,
-				 x->facts);
+	return redemption_decide(x->t, x->l->account, &cmd, &x->a->arena, x->e, x->facts);
 }
 
 static void redemption_want(const struct agent_command *c, const struct till_context *t,
 			    struct agent_want *ret)
 {
-	(void)t;
+	struct till_facts unseen = { 0 };
+
 	ret->need.amount = c->redemption.points;
+	if (c->redemption.is_by_catalog)
+		(void)!catalog_find_points(t, &c->redemption, &ret->need.amount, &unseen);
 	ret->need.unit = TRIB__V1__UNIT__UNIT_POINTS;
 }
 

@@ -26,7 +26,7 @@ static int check_lines(struct folding *f, const Trib__V1__Sale *b, int64_t *room
 
 		if (!money_is_amount(l->amount, 0) || l->qty_milli < 1 || sold_net(l) < 0 ||
 		    sold_net(l) > sold_selling(l) || sold_selling(l) > l->amount ||
-		    !money_is_amount(l->points, 0) ||
+		    !money_is_amount(l->points, 0) || !money_is_amount(l->catalog_amount, 0) ||
 		    (l->has_rate_den && !is_rate(l->rate_num, l->rate_den)))
 			return fold_refuse(f, "a line is out of bounds");
 		room[i] = l->amount - sold_net(l);

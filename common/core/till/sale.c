@@ -10,6 +10,7 @@
 #include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
+#include "common/core/till/catalog.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 #include "common/core/till/sale_price.h"
@@ -88,7 +89,8 @@ int64_t sale_value_wanted(const struct sale_command *cmd)
 {
 	struct payment p;
 
-	return money_is_amount(cmd->amount, 1) && add_tenders(cmd, cmd->amount, &p) ?
+	return money_is_amount(cmd->amount, cmd->is_by_catalog ? 0 : 1) &&
+			       add_tenders(cmd, cmd->amount, &p) ?
 		       p.stored_value :
 		       0;
 }
@@ -114,6 +116,8 @@ static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__
 		l->amount = from->amount;
 		l->min_price = from->min_price;
 		l->has_min_price = from->min_price != 0;
+		l->has_catalog_amount = from->has_catalog_amount;
+		l->catalog_amount = from->catalog_amount;
 		body->lines[body->n_lines++] = l;
 	}
 	return 0;
@@ -387,11 +391,18 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 			const struct sale_command *cmd, struct selling *s, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
 {
+	struct sale_command filled;
 	enum code c;
 
 	*ret_facts = draft_facts(acc, t->today);
 	if (cmd->package.id != NULL)
 		return use_package(t, acc, *cmd, s, a, ret_entry, ret_facts);
+	if (cmd->is_by_catalog && cmd->membership == NULL) {
+		c = catalog_fill_sale(t, cmd, a, &filled, ret_facts);
+		if (c != CODE_OK)
+			return c;
+		cmd = &filled;
+	}
 	c = cmd->membership != NULL ? price_membership(t, acc, *cmd, a, s, ret_facts) :
 				      price(t, acc, cmd, a, s, ret_facts);
 	return c != CODE_OK ? c : pay(t, acc, cmd->allow_partial, s, a, ret_entry, ret_facts);

@@ -39,6 +39,11 @@
 #define TENDER_REST INT64_MIN /* as the amount of one tender: it pays what the others leave */
 /* Lots that one sale may take. So a refund of it, and the reversal of that refund, fit an entry. */
 #define SALE_MAX_LOTS 512
+/* Of a receipt's lines. A barcode that was scanned as the amount has more digits. No balance refuses it if
+ * the customer pays by cash, and its points would be as wrong. */
+#define SALE_SUM_MAX INT64_C(9999999999)
+
+struct catalog;
 
 /* Where and when an operation happens, and by which rules. */
 struct till_context {
@@ -55,6 +60,7 @@ struct till_context {
 	/* The same set, compiled for pricing. NULL: it is a plain set, which has no prices,
 	 * promotions or conditions; `rules` then says all. */
 	const struct rule_book *book;
+	const struct catalog *catalog; /* of the same set; NULL: it has none, or this is HQ */
 	const struct budget_uses *budgets; /* NULL: no budget is checked, as when HQ prices again */
 	uint32_t entry_format; /* the highest that HQ books: see ENTRY_FORMAT */
 	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
@@ -73,6 +79,8 @@ struct sale_line {
 	int64_t qty_milli;
 	int64_t amount;
 	int64_t min_price; /* of one piece */
+	bool has_catalog_amount; /* catalog_fill_sale() sets these two */
+	int64_t catalog_amount;
 };
 
 struct top_up_command {
@@ -101,6 +109,7 @@ struct sale_command {
 	const struct tender *tenders;
 	size_t n_coupons;
 	const char *const *coupons;
+	bool is_by_catalog, may_change_price; /* see catalog_fill_sale() */
 	bool prices_amount; /* rules price an amount without lines, too */
 	int64_t use_points; /* at most */
 	bool allow_partial;
@@ -115,6 +124,7 @@ struct sale_command {
 struct redemption_command {
 	int64_t points;
 	const char *item;
+	bool is_by_catalog; /* see catalog_find_points() */
 };
 
 /* The receipt to refund: the entry of the sale or top-up, and what was refunded of it so far. */
@@ -181,6 +191,17 @@ enum package_refusal {
 	PACKAGE_PART, /* a refund of a part of a use */
 };
 
+/* Why the catalog does not allow a sale or a redemption. */
+enum article_refusal {
+	ARTICLE_NOT_REFUSED,
+	ARTICLE_UNKNOWN,
+	ARTICLE_OFF_SALE,
+	ARTICLE_NO_PRICE,
+	ARTICLE_PRICE_CHANGED,
+	ARTICLE_NO_POINTS,
+	ARTICLE_OTHER_POINTS,
+};
+
 /* Facts that go with a refusal; 0 where they do not apply. */
 struct till_facts {
 	struct till_need need; /* also with CODE_OK, if more value here would change the entry */
@@ -204,6 +225,11 @@ struct till_facts {
 	 * there is none. `total` and `available_here` are then of that lot. */
 	struct item_sum package;
 	enum package_refusal package_refusal;
+	struct {
+		enum article_refusal why;
+		size_t line; /* of a sale, from 0 */
+		const char *sku; /* borrowed from the command; NULL: the sale has no lines */
+	} article;
 	/* If there is more to say than the code; static or in the arena, or NULL. */
 	const char *param, *detail;
 };

@@ -21,8 +21,7 @@ static int fail(const struct reader *r, const char *what)
 	return ERR_INVALID;
 }
 
-/* Take a field off the line, and end it with NUL. It may stand in quotes. NULL: there is none. */
-static char *take_field(char **line)
+char *price_list_take_field(char **line)
 {
 	char *field = *line, *to = field, *from = field;
 
@@ -60,7 +59,7 @@ static bool parse_price(const char *text, int64_t *ret)
 
 static int read_line(struct reader *r, char *line, json_t *seen, struct rule_listed *ret)
 {
-	char *sku = take_field(&line), *price = take_field(&line), what[128];
+	char *sku = price_list_take_field(&line), *price = price_list_take_field(&line), what[128];
 	const json_t *before;
 
 	if (price == NULL || line != NULL)

@@ -10,4 +10,8 @@
 int MUST_CHECK price_list_read(const char *name, char *text, size_t len, size_t max,
 			       struct rule_listed *ret, size_t *ret_n, char *err);
 
+/* Take a field off a line of CSV, and end it with NUL. It may stand in quotes. *line is NULL after the last
+ * field, and the next call then returns NULL. */
+char *price_list_take_field(char **line);
+
 #endif

@@ -9,6 +9,7 @@
 #include "common/core/money.h"
 #include "common/core/till/package.h"
 #include "common/core/till/rules.h"
+#include "common/io/rules/catalog_file.h"
 #include "common/io/rules/price_list.h"
 #include "common/io/rules/rule_fields.h"
 
@@ -406,6 +407,17 @@ static void read_packages(struct file_reader *f, struct body_scope *list, size_t
 		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 }
 
+static void read_counter(struct file_reader *f, struct body_scope *top)
+{
+	struct body_scope s;
+
+	if (!body_object(top, "counter", BODY_OPTIONAL, &s) || *f->err != '\0')
+		return;
+	f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+	if (catalog_read(&s, f->read_list, f->data, &f->owned->file.catalog, f->err) == ERR_FULL)
+		f->r.compile.full = true;
+}
+
 /* Enter a list of rules. All lists together have a bound. */
 static size_t enter_rules(struct body_scope *top, const char *name, struct body_scope *ret,
 			  size_t *total)
@@ -443,6 +455,7 @@ static void read_all(struct file_reader *f)
 	n_asks = n_top_ups + n_plans + n_packages;
 	if (c->body.code != CODE_OK || c->full) {
 		(void)body_raw(top, "points_pay", BODY_OPTIONAL); /* or it is blamed as unknown */
+		(void)body_raw(top, "counter", BODY_OPTIONAL);
 		return;
 	}
 	f->max_defs = total - n_asks + 1; /* points_pay */
@@ -456,6 +469,7 @@ static void read_all(struct file_reader *f)
 	read_prices(f, &prices, file->n_prices);
 	read_promotions(f, &promotions, file->n_promotions);
 	read_points_pay(f, top);
+	read_counter(f, top);
 	for (size_t i = 0; i < c->set->n_top_ups; i++) {
 		asks[i].id = c->set->top_ups[i]->id;
 		asks[i].kind = RULE_TOP_UP;
@@ -504,7 +518,7 @@ static int read_file(struct file_reader *f, const char *text, size_t len, char *
 	}
 	o->file.set = c->set;
 	if (*err != '\0') {
-		/* a price list is wrong */
+		/* a price list or the catalog is wrong */
 	} else if (c->full) {
 		snprintf(err, RULES_ERROR_BYTES, "out of memory");
 		r = ERR_FULL;
@@ -559,6 +573,7 @@ void rule_file_destroy(struct rule_file *file)
 		return;
 	for (size_t i = 0; i < o->n_lists; i++)
 		free(o->lists[i]);
+	catalog_destroy(file->catalog);
 	json_decref(o->root);
 	free(o->memory);
 	free(o);

@@ -22,11 +22,11 @@
  * stores with an older program still run a file that uses nothing new. Programs that know only plain
  * sets count as 0. */
 #define RULES_FORMAT_PRICES 1u
-#define RULES_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons and budgets */
+#define RULES_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons, budgets and counter */
 #define RULES_FORMAT 2u /* the highest that this program understands */
 
-/* Fetches a price list by the name that a rule gives it. Returns its text from malloc(), which the
- * reader frees, and the length; or NULL and why in err (RULES_ERROR_BYTES). */
+/* Fetches a price list or the catalog by its name in the file. Returns its text from malloc(), which
+ * the reader frees, and the length; or NULL and why in err (RULES_ERROR_BYTES). */
 typedef char *rule_list_reader(void *data, const char *name, size_t *ret_len, char *err);
 
 struct rule_file { /* opaque but for these; all is owned by the file */
@@ -36,6 +36,7 @@ struct rule_file { /* opaque but for these; all is owned by the file */
 	 * too. After them comes when and where each membership is on sale, and then each package. */
 	const struct rule_def *top_up_defs;
 	size_t n_tiers;
+	struct catalog *catalog; /* NULL: the file has no key `counter`. A caller may take it. */
 	uint32_t format; /* whoever reads a newer key raises it */
 	const Trib__V1__RuleSet *set; /* name, account types and top-up rules */
 };

@@ -1,6 +1,7 @@
 /* Splits the source of a rule set into parts for sending to stores, and joins the parts again.
  *
- * The source is the rule file with its price lists, as one byte string.
+ * The source is the rule file with its price lists, as one byte string. The catalog travels as one
+ * more price list.
  *
  *   source   rule file ‖ 0 ‖ name ‖ 0 ‖ price list ‖ 0 ‖ name ‖ 0 ‖ price list …
  *   parts    pieces of the source; each is named by its SHA-256

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/core/till/rules.h"
+#include "common/io/rules/catalog_file.h"
 
 #define BASE_ARENA_BYTES 16384
 #define UNPACKED_TIMES 8 /* about so much larger than its bytes is a message in memory */
@@ -77,6 +78,11 @@ int rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,
 	if (r < 0)
 		return r;
 	r = rule_version_init_read(published, file, ret, err);
+	if (r == 0) {
+		ret->catalog = file->catalog;
+		ret->bytes += catalog_bytes(file->catalog);
+		file->catalog = NULL;
+	}
 	rule_file_destroy(file);
 	return r;
 }
@@ -101,5 +107,6 @@ void rule_version_finish(struct rule_version *v)
 	if (v->set != NULL)
 		trib__v1__rule_set__free_unpacked(v->set, NULL);
 	free(v->book);
+	catalog_destroy(v->catalog);
 	*v = (struct rule_version){ 0 };
 }

@@ -7,7 +7,8 @@
 struct rule_version { /* zero is empty */
 	Trib__V1__RuleSet *set; /* owned; without `source` and `parts` */
 	struct rule_book *book; /* owned; NULL: it is a plain set */
-	size_t bytes; /* about what both take */
+	struct catalog *catalog; /* owned, or NULL */
+	size_t bytes; /* about what they take */
 	uint32_t format; /* that a program needs to run it: see RULES_FORMAT */
 };
 
@@ -16,7 +17,7 @@ struct rule_version { /* zero is empty */
 int MUST_CHECK rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,
 				 size_t len, struct rule_version *ret, char *err);
 
-/* The same if the source has been read already; file is NULL for a plain set. */
+/* The same, without the catalog, if the source has been read already; file is NULL for a plain set. */
 int MUST_CHECK rule_version_init_read(const Trib__V1__RuleSet *published,
 				      const struct rule_file *file, struct rule_version *ret,
 				      char *err);

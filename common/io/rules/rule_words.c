@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define MAX_PARTS 4
+#define MAX_PARTS 5
 
 /* Sentences of common/io. A * stands for any text; $1 is what the first one stands for. */
 static const struct {
@@ -156,7 +156,40 @@ static const struct {
 	{ "line * has this article already", "第 $1 行已有此商品" },
 	{ "too many articles", "商品过多" },
 	{ "this price list is missing", "缺少这张价目表" },
+	{ "its pieces must be texts or ranges of the old list, *",
+	  "各片段须为文字或原文件中的区间，合计最大 8 MiB" },
 	{ "has a NUL byte", "含有 NUL 字节" },
+	/* of the catalog */
+	{ "must be 1, 10 or 100 fen", "必须是 1、10 或 100（分）" },
+	{ "is no CSV text; in Excel, save it as CSV UTF-8",
+	  "不是 CSV 文本，请在 Excel 中另存为“CSV UTF-8”" },
+	{ "is no heading of a catalog; *",
+	  "不是商品目录的列名，第一行须有 sku、name、category 和 price_yuan" },
+	{ "must name its unit: write *, and amounts in yuan",
+	  "列名须注明单位：请写作 $1，金额以元计" },
+	{ "another column has this heading already", "列名重复" },
+	{ "the column * is missing", "缺少 $1 列" },
+	{ "has no heading; put a text with commas in quotes",
+	  "这一列没有列名；含逗号的文字请加引号" },
+	{ "has a quote that is not closed, or a line break within a cell",
+	  "引号没有配对，或单元格内有换行" },
+	{ "the line ends before this column", "这一行缺少此列" },
+	{ "a catalog has at most * rows", "商品目录最多 $1 行" },
+	{ "must not be empty", "不能为空" },
+	{ "is too long; it has at most * bytes, *", "过长，最多 $1 字节（一个汉字占 3 字节）" },
+	{ "Excel has rounded this number; *",
+	  "Excel 已把这个数字改成科学计数法，请将该列设为文本格式后重新输入" },
+	{ "must be yuan from 0 to *, such as 128 or 128.50",
+	  "必须是 0 到 $1 之间的金额（元），例如 128 或 128.50" },
+	{ "has more than two decimals; round it to fen", "最多两位小数，请精确到分" },
+	{ "must be a whole number from 1 to *, or empty", "必须是 1 到 $1 的整数，或留空" },
+	{ "must be yes or no", "必须是“是”或“否”" },
+	{ "must have codes of up to 64 ASCII characters, *",
+	  "每个编码最多 64 个半角字符，多个编码用空格分开" },
+	{ "line * has the barcode * already", "第 $1 行已有条码 $2" },
+	{ "line * has this article for the store * already", "第 $1 行已有门店 $2 的此商品" },
+	{ "the chain has no store '*'; if Excel has dropped a leading 0, *",
+	  "没有门店“$1”。如果 Excel 去掉了开头的 0，请将该列设为文本格式" },
 	/* of receipts */
 	{ "the points or discounts are too many", "积分或优惠过多" },
 	{ "have amounts that are too large together", "金额合计过大" },
@@ -218,7 +251,7 @@ static void translate(const char *en, char *ret, size_t cap)
 }
 
 /* A line is "LOCATION: SENTENCE (line L, column C)", and may lack its first or its last part. The
- * location may be "LIST, line L" or "line L, column C". */
+ * location may be "LIST, line L", "LIST, line L, column C (HEADING)" or "line L, column C". */
 const char *rule_words_zh(const char *english, char ret[RULE_TEXT_BYTES])
 {
 	char line[RULE_TEXT_BYTES / 2], words[RULE_TEXT_BYTES / 2],
@@ -236,6 +269,15 @@ const char *rule_words_zh(const char *english, char ret[RULE_TEXT_BYTES])
 		snprintf(position, sizeof(position), "第 %.*s 行第 %.*s 列：", (int)parts[0].n,
 			 parts[0].at, (int)parts[1].n, parts[1].at);
 		sentence = line + (parts[2].at - line);
+	} else if (matches(line, "*, line *, column * (*): *", parts)) {
+		snprintf(position, sizeof(position), "%.*s 第 %.*s 行第 %.*s 列（%.*s）：",
+			 (int)parts[0].n, parts[0].at, (int)parts[1].n, parts[1].at,
+			 (int)parts[2].n, parts[2].at, (int)parts[3].n, parts[3].at);
+		sentence = line + (parts[4].at - line);
+	} else if (matches(line, "*, line *, column *: *", parts)) {
+		snprintf(position, sizeof(position), "%.*s 第 %.*s 行第 %.*s 列：", (int)parts[0].n,
+			 parts[0].at, (int)parts[1].n, parts[1].at, (int)parts[2].n, parts[2].at);
+		sentence = line + (parts[3].at - line);
 	} else if (matches(line, "*, line *: *", parts)) {
 		snprintf(position, sizeof(position), "%.*s 第 %.*s 行：", (int)parts[0].n,
 			 parts[0].at, (int)parts[1].n, parts[1].at);

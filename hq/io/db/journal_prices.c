@@ -112,6 +112,8 @@ static void put_sale(struct pg_buffer *b, const Trib__V1__Sale *s)
 		else
 			put(b, ",null");
 		put_number(b, ',', off[i], false);
+		if (l->has_catalog_amount)
+			put_number(b, ',', l->catalog_amount, false);
 		put(b, "]");
 	}
 	put(b, "]}");

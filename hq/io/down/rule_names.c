@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/catalog.h"
 #include "common/io/rules/rule_words.h"
 #include "hq/io/down/rule_names.sql.h"
 
@@ -59,6 +60,32 @@ static void add_skus(json_t *all, const struct rule_file *f)
 	}
 }
 
+/* Each store is added once, at the first line that names it. An empty `rule` marks the catalog. */
+static void add_catalog_stores(json_t *all, const struct catalog *c)
+{
+	static const struct rule_def no_rule = { .id = "" };
+	char position[RULES_ERROR_BYTES / 2], code[72];
+	json_t *seen = json_object();
+
+	for (size_t i = 0; c != NULL && i < c->n; i++) {
+		json_t *names = json_array();
+		int len;
+
+		for (const char *at = c->rows[i].stores; at != NULL && *at != '\0';
+		     at += len + (at[len] == ' ')) {
+			len = (int)strcspn(at, " ");
+			snprintf(code, sizeof(code), "%.*s", len, at);
+			if (json_object_get(seen, code) == NULL)
+				(void)json_array_append_new(names, json_string(code));
+			(void)json_object_set_new(seen, code, json_true());
+		}
+		snprintf(position, sizeof(position), "%.100s, line %d, column %d (stores)", c->file,
+			 c->rows[i].line, c->stores_column);
+		add_names(all, position, &no_rule, "stores", names);
+	}
+	json_decref(seen);
+}
+
 static void add_tiers(json_t *all, const Trib__V1__RuleSet *set)
 {
 	json_t *names = json_array();
@@ -92,6 +119,7 @@ char *rule_names_list(const struct rule_file *f)
 			all, position,
 			&f->top_up_defs[f->set->n_top_ups + f->set->n_memberships + i]);
 	}
+	add_catalog_stores(all, f->catalog);
 	add_skus(all, f);
 	add_tiers(all, f->set);
 	if ((text = json_dumps(all, JSON_COMPACT)) == NULL)
@@ -119,6 +147,15 @@ bool rule_names_find_mistake(const PGresult *rows, char *why)
 			"remove only its plans",
 			pg_text(rows, 0, UNKNOWN_NAMES_FIRST),
 			pg_text(rows, 0, UNKNOWN_NAMES_COUNT));
+		return true;
+	}
+	if (*pg_text(rows, 0, UNKNOWN_NAMES_RULE) == '\0') {
+		snprintf(
+			why, RULES_ERROR_BYTES,
+			"%s: the chain has no store '%s'; if Excel has dropped a leading 0, format the "
+			"column as text",
+			pg_text(rows, 0, UNKNOWN_NAMES_POSITION),
+			pg_text(rows, 0, UNKNOWN_NAMES_FIRST));
 		return true;
 	}
 	snprintf(why, RULES_ERROR_BYTES,

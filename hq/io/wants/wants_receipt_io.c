@@ -89,7 +89,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 
 		l->sku[0] = '\0';
 		l->category = NULL;
-		l->has_min_price = l->has_selling = 0;
+		l->has_min_price = l->has_selling = l->has_catalog_amount = 0;
 	}
 	return entry_pack(e, ret->entry.data, len, &ret->entry.len);
 }

@@ -349,6 +349,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	else if (x->code == CODE_FORBIDDEN && x->command->verb == AGENT_VERB_REFUND)
 		answer_explain_credit_limit(&x->facts, json_object_get(error, "error"));
 	answer_explain_package(x, json_object_get(error, "error"));
+	answer_explain_article(x, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)
 		explain_clock(s, json_object_get(error, "error"));
 	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;

@@ -67,6 +67,9 @@ void answer_set_package(const struct agent_answer *x, json_t *error);
 /* If the refusal is about a package, say in its message what to do. */
 void answer_explain_package(const struct agent_answer *x, json_t *error);
 
+/* If the catalog refuses the order, name the field in the error, and say in its message what to do. */
+void answer_explain_article(const struct agent_answer *x, json_t *error);
+
 /* For a top-up that is above its limits: put the figures into the refusal's error object, and say
  * them in its message, in yuan. */
 void answer_set_limits(const struct till_facts *f, json_t *error);

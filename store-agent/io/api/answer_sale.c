@@ -30,6 +30,10 @@ static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
 	for (size_t line = 0; line < b->n_lines; line++) {
 		writer_comma(w);
 		writer_raw(w, "{");
+		if (b->lines[line]->has_catalog_amount) {
+			writer_key_int(w, "amount", b->lines[line]->amount);
+			writer_key_int(w, "catalog_amount", b->lines[line]->catalog_amount);
+		}
 		writer_key_int(w, "selling", sold_selling(b->lines[line]));
 		writer_key_int(w, "net", sold_net(b->lines[line]));
 		writer_key(w, "discounts");

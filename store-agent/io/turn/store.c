@@ -46,15 +46,18 @@ void store_load_rules(struct store *s)
 	struct rule_cache old = s->rules;
 	const Trib__V1__RuleSet *sets[AGENT_MAX_RULE_SETS];
 	const struct rule_book *books[AGENT_MAX_RULE_SETS];
+	const struct catalog *catalogs[AGENT_MAX_RULE_SETS];
 
 	rule_cache_load(&old, s->journal, store_time_ms(s), &s->rules);
 	for (size_t i = 0; i < s->rules.n; i++) {
 		sets[i] = s->rules.versions[i].set;
 		books[i] = s->rules.versions[i].book;
+		catalogs[i] = s->rules.versions[i].catalog;
 	}
 	ev.rules.n = s->rules.n;
 	ev.rules.sets = sets;
 	ev.rules.books = books;
+	ev.rules.catalogs = catalogs;
 	(void)store_step(s, &ev);
 	rule_cache_finish(&old); /* the core no longer points at it */
 	malloc_trim(0); /* reading a rule file takes several times what stays of it */

@@ -150,6 +150,10 @@ class Contract:
         closed = self.closed["paths"][op.path][op.method.lower()]["responses"][str(status)]
         if "$ref" in closed:
             closed = self._resolver.resolve(closed["$ref"])[1]
+        if "content" not in closed:
+            if value is not None:
+                raise Broken(f"{where}\nthe contract has no body here")
+            return status, None
         schema, code = closed["content"]["application/json"]["schema"], None
         if status >= 400:
             code = value["error"]["code"]

@@ -90,7 +90,7 @@ class Case(unittest.TestCase):
         try:
             connection.request(method, target, data, sent)
             answer = connection.getresponse()
-            value = json.loads(answer.read())
+            value = json.loads(answer.read() or "null")
         finally:
             connection.close()
         return answer.status, value, answer.headers

@@ -23,7 +23,7 @@ NOT_MONEY = re.compile("|".join("""
     id incarnation lag lane last_life node open order_lane overtaken percent recovery_codes_left region regions
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
     blocked unblocked new_phones open_items Proof.difference
-    account_sales active cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
+    account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
     PointsChange.* uses_left Package.available_here
 """.split()))
 

@@ -42,6 +42,8 @@ class Calls(Case):
     def test_getCatalog(self):
         for token in ("lane", "admin"):
             self.assertEqual(self.expect(200, None, "GET", "/v1/catalog", token=token)["memberships"], [])
+        tag = self.send("GET", "/v1/catalog")[2]["ETag"]
+        self.expect(304, None, "GET", "/v1/catalog", headers={"If-None-Match": tag})
         self.misuse("getCatalog")
         self.complete("getCatalog")
 

@@ -37,6 +37,9 @@ class Document(unittest.TestCase):
                         self.assertEqual(CONTRACT.request_errors(op, op.example(name)), [])
             for status in map(int, op.spec["responses"]):
                 response = op.response(status)
+                if status == 304:
+                    self.assertNotIn("content", response)
+                    continue
                 media = response["content"]["application/json"]
                 if op.name == "getContract" and status == 200:
                     continue  # the example is the contract itself

@@ -9,8 +9,8 @@ foreach name : ['spend', 'bearers', 'topup', 'topup_refunds', 'expiry', 'points'
     suite: 'cases', protocol: 'tap', env: test_env)
 endforeach
 
-foreach name : ['account', 'budget', 'day_sum', 'fold', 'fold_undo', 'guesses', 'holdings', 'limits', 'priced_random',
-    'pricing', 'quote', 'redemption', 'refund_to_card', 'reversal', 'rules',
+foreach name : ['account', 'budget', 'catalog', 'day_sum', 'fold', 'fold_undo', 'guesses', 'holdings', 'limits',
+    'priced_random', 'pricing', 'quote', 'redemption', 'refund_to_card', 'reversal', 'rules',
     'till', 'till_random', 'top_up_refund']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: till_fixture),

@@ -136,21 +136,59 @@ static const char *base_list(const struct rule_draft *d, const char *name, size_
 	return NULL;
 }
 
+/* Join the pieces of an edited list: new texts, and ranges [from, to] of the base's bytes. So a small change
+ * of a large catalog fits into a request. */
+static int join_pieces(const json_t *pieces, const char *base, size_t base_len,
+		       struct rule_bytes *to)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < json_array_size(pieces) && r == 0; i++) {
+		json_t *piece = json_array_get(pieces, i);
+		json_int_t from, end;
+
+		if (json_is_string(piece))
+			r = rule_bytes_add(to, json_string_value(piece), json_string_length(piece));
+		else if (json_unpack(piece, "[II!]", &from, &end) == 0 && from >= 0 &&
+			 from <= end && end <= (json_int_t)base_len)
+			r = rule_bytes_add(to, base + from, (size_t)(end - from));
+		else
+			r = ERR_INVALID;
+		if (to->len > RULE_LIST_MAX_BYTES)
+			r = ERR_INVALID;
+	}
+	return r;
+}
+
 static char *read_list(void *ctx, const char *name, size_t *ret_len, char *err)
 {
 	struct rule_draft *d = ctx;
-	const char *text = json_string_value(json_object_get(d->lists, name));
+	const json_t *given = json_object_get(d->lists, name);
+	const char *text = json_string_value(given);
+	struct rule_bytes joined = { 0 };
 	char *copy = NULL;
+	int r = 0;
 
 	if (text != NULL)
 		*ret_len = strlen(text);
 	else
 		text = base_list(d, name, ret_len);
+	if (text != NULL && json_is_array(given)) {
+		r = join_pieces(given, text, *ret_len, &joined);
+		text = joined.len > 0 ? (const char *)joined.data : "";
+		*ret_len = joined.len;
+	}
 	if (text == NULL)
 		snprintf(err, RULES_ERROR_BYTES, "%s: this price list is missing", name);
-	else if (rule_source_add_list(&d->source, name, text, *ret_len) < 0 ||
+	else if (r == ERR_INVALID)
+		snprintf(
+			err, RULES_ERROR_BYTES,
+			"%s: its pieces must be texts or ranges of the old list, with at most 8 MiB in all",
+			name);
+	else if (r < 0 || rule_source_add_list(&d->source, name, text, *ret_len) < 0 ||
 		 (copy = strndup(text, *ret_len)) == NULL)
 		snprintf(err, RULES_ERROR_BYTES, "out of memory");
+	free(joined.data);
 	return copy;
 }
 

@@ -1,4 +1,8 @@
 /* GET /v1/catalog: what the rules put on sale in this store now; routes.c calls it. */
+#include <sodium.h>
+#include <string.h>
+
+#include "common/core/till/catalog.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 #include "common/io/time_zone.h"
@@ -6,6 +10,9 @@
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
+
+#define TAG_HASH_BYTES 16
+#define TAG_BYTES (2 * TAG_HASH_BYTES + 3)
 
 static void put_packages(const struct till_context *t, struct json_writer *w)
 {
@@ -54,22 +61,111 @@ static void put_memberships(const struct till_context *t, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
+static void put_barcodes(const char *at, struct json_writer *w)
+{
+	char code[72];
+
+	writer_key(w, "barcodes");
+	writer_raw(w, "[");
+	while (*at != '\0') {
+		size_t len = strcspn(at, " "); /* at most 64 */
+
+		memcpy(code, at, len);
+		code[len] = '\0';
+		writer_comma(w);
+		writer_string(w, code);
+		at += len + (at[len] == ' ');
+	}
+	writer_raw(w, "]");
+}
+
+/* What an article costs the chain is left out: every cashier can read the answer. */
+static void put_article(const struct article *a, struct json_writer *w)
+{
+	writer_comma(w);
+	writer_raw(w, "{");
+	writer_key_string(w, "sku", a->sku);
+	writer_key_string(w, "name", a->name);
+	if (a->name_en != NULL)
+		writer_key_string(w, "name_en", a->name_en);
+	if (a->category != NULL)
+		writer_key_string(w, "category", a->category);
+	if (a->price != ARTICLE_NO_AMOUNT)
+		writer_key_int(w, "price", a->price);
+	if (a->barcodes != NULL)
+		put_barcodes(a->barcodes, w);
+	if (a->points > 0)
+		writer_key_int(w, "points", a->points);
+	if (a->is_stocked)
+		writer_key_bool(w, "stocked", true);
+	if (!a->is_on_sale)
+		writer_key_bool(w, "on_sale", false);
+	writer_raw(w, "}");
+}
+
+static void put_counter(const struct till_context *t, struct json_writer *w)
+{
+	const struct catalog *c = t->catalog;
+	const struct article *a;
+	size_t position = 0;
+
+	writer_key_int(w, "cash_unit", c != NULL ? c->cash_unit : 1);
+	if (c != NULL && c->footer != NULL)
+		writer_key_string(w, "footer", c->footer);
+	writer_key(w, "labels");
+	writer_raw(w, c != NULL ? c->labels : "{}");
+	writer_key(w, "articles");
+	writer_raw(w, "[");
+	while ((a = catalog_next(c, t->store, &position)) != NULL)
+		put_article(a, w);
+	writer_raw(w, "]");
+}
+
+/* The ETag covers the answer so far and all that put_counter() depends on. So the usual request, which gets
+ * 304, reads no article. */
+static void make_tag(const struct till_context *t, const struct json_writer *w, char ret[TAG_BYTES])
+{
+	crypto_generichash_state state;
+	uint8_t hash[TAG_HASH_BYTES];
+
+	crypto_generichash_init(&state, NULL, 0, sizeof(hash));
+	crypto_generichash_update(&state, (const uint8_t *)w->data, w->len + 1);
+	crypto_generichash_update(&state, (const uint8_t *)t->store, strlen(t->store) + 1);
+	if (t->catalog != NULL)
+		crypto_generichash_update(&state, t->catalog->hash, sizeof(t->catalog->hash));
+	crypto_generichash_final(&state, hash, sizeof(hash));
+	sodium_bin2hex(ret + 1, TAG_BYTES - 1, hash, sizeof(hash));
+	ret[0] = ret[TAG_BYTES - 2] = '"';
+	ret[TAG_BYTES - 1] = '\0';
+}
+
 void handle_catalog(struct call *call)
 {
 	struct store *s = call->store;
-	struct json_writer *w = &s->api->text;
+	const char *known = http_header(call->http, "If-None-Match");
+	struct json_writer w = { 0 }; /* the shared one would keep megabytes */
+	char tag[TAG_BYTES];
 	int64_t now = store_time_ms(s);
 	const struct till_context t = { .wall_ms = now,
 					.utc_offset_min = time_zone_offset_min(now),
 					.store = s->agent->id.store,
 					.region = s->agent->region,
 					.rules = agent_rules_at(s->agent, now),
-					.book = agent_book_at(s->agent, now) };
+					.book = agent_book_at(s->agent, now),
+					.catalog = agent_catalog_at(s->agent, now) };
 
-	writer_clear(w);
-	writer_raw(w, "{");
-	put_packages(&t, w);
-	put_memberships(&t, w);
-	writer_raw(w, "}");
-	answer_text(s, call->http, 200, w);
+	writer_raw(&w, "{");
+	put_packages(&t, &w);
+	put_memberships(&t, &w);
+	make_tag(&t, &w, tag);
+	answer_headers(s, call->http);
+	http_reply_header(call->http, "ETag", tag);
+	http_reply_header(call->http, "Cache-Control", "private, no-cache");
+	if (known != NULL && strstr(known, tag) != NULL) {
+		http_reply_take(call->http, 304, w.data, 0);
+		return;
+	}
+	put_counter(&t, &w);
+	writer_raw(&w, "}");
+	http_reply_take(call->http, 200, w.data, w.len);
 }

@@ -11,10 +11,6 @@
 
 #define QTY_MAX INT64_C(1000000000) /* thousandths: a million pieces */
 
-/* Of a receipt. A barcode that was scanned as the amount has more digits. No balance refuses it if
- * the customer pays by cash, and its points would be as wrong. */
-#define SUM_MAX INT64_C(9999999999)
-
 static const char *const tender_words[] = { "stored_value", "cash",     "bank_card", "alipay",
 					    "wechat",       "unionpay", "other",     NULL };
 
@@ -60,7 +56,7 @@ static void read_lines(struct command_reader *r, struct sale_command *c)
 		body_end(&line);
 	}
 	fingerprint_array_final(&prints, &r->print, "lines");
-	if (sum < 1 || sum > SUM_MAX)
+	if (sum < 1 || sum > SALE_SUM_MAX)
 		body_fail(&r->body.top, "lines", CODE_BAD_VALUE,
 			  "their amounts must add up to a sum from 1 to 9999999999");
 	c->n_lines = n;
@@ -206,7 +202,7 @@ static void read_sale(struct command_reader *r)
 			    c->n_lines > 0 || body_has(top, "membership") || c->package.id != NULL ?
 				    BODY_OPTIONAL :
 				    BODY_REQUIRED,
-			    1, SUM_MAX, 0);
+			    1, SALE_SUM_MAX, 0);
 	if (c->n_lines == 0)
 		c->amount = amount;
 	else if (amount != 0 && amount != c->amount)

@@ -1,0 +1,188 @@
+#include "common/core/till/catalog.h"
+
+#include <string.h>
+
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/sold.h"
+#include "common/core/money.h"
+#include "common/core/pricing/share.h"
+
+static const struct article any_item = { .sku = "item",
+					 .name = "商品",
+					 .name_en = "Item",
+					 .price = ARTICLE_NO_AMOUNT,
+					 .cost = ARTICLE_NO_AMOUNT,
+					 .is_on_sale = true };
+
+static bool has_rows(const struct catalog *c)
+{
+	return c != NULL && c->n > 0;
+}
+
+static bool names_store(const struct article *row, const char *store)
+{
+	size_t len = strlen(store);
+
+	for (const char *at = row->stores; at != NULL; at = strchr(at, ' ')) {
+		at += *at == ' ';
+		if (strncmp(at, store, len) == 0 && (at[len] == ' ' || at[len] == '\0'))
+			return true;
+	}
+	return false;
+}
+
+/* The position in by_sku of the SKU's first row, or of the next SKU's. */
+static size_t first_of(const struct catalog *c, const char *sku)
+{
+	size_t low = 0, high = c->n;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (strcmp(c->by_sku[middle]->sku, sku) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+const struct article *catalog_find(const struct catalog *c, const char *store, const char *sku)
+{
+	const struct article *general = NULL;
+
+	if (!has_rows(c))
+		return strcmp(sku, any_item.sku) == 0 ? &any_item : NULL;
+	for (size_t i = first_of(c, sku); i < c->n && strcmp(c->by_sku[i]->sku, sku) == 0; i++) {
+		if (c->by_sku[i]->stores == NULL)
+			general = c->by_sku[i];
+		else if (names_store(c->by_sku[i], store))
+			return c->by_sku[i];
+	}
+	return general;
+}
+
+/* A store's row takes the position of the general one, so that an article has the same tile in all stores. */
+const struct article *catalog_next(const struct catalog *c, const char *store, size_t *position)
+{
+	if (!has_rows(c))
+		return (*position)++ == 0 ? &any_item : NULL;
+	while (*position < c->n) {
+		const struct article *row = &c->rows[(*position)++];
+
+		if (row->stores == NULL)
+			return catalog_find(c, store, row->sku);
+		if (names_store(row, store) && c->by_sku[first_of(c, row->sku)]->stores != NULL)
+			return row;
+	}
+	return NULL;
+}
+
+static enum code refuse(struct till_facts *facts, enum code code, enum article_refusal why)
+{
+	facts->article.why = why;
+	return code;
+}
+
+static enum code find_on_sale(const struct till_context *t, const char *sku,
+			      const struct article **ret, struct till_facts *facts)
+{
+	const struct article *article = catalog_find(t->catalog, t->store, sku);
+
+	facts->article.sku = sku;
+	if (article == NULL)
+		return refuse(facts, CODE_NO_RULE, ARTICLE_UNKNOWN);
+	if (!article->is_on_sale)
+		return refuse(facts, CODE_NO_RULE, ARTICLE_OFF_SALE);
+	*ret = article;
+	return CODE_OK;
+}
+
+static enum code fill_line(const struct till_context *t, struct sale_line *l,
+			   struct till_facts *facts)
+{
+	const struct article *article;
+	enum code c;
+
+	if (l->sku == NULL || !money_is_amount(l->qty_milli, 1) || l->amount > AMOUNT_MAX)
+		return CODE_BAD_VALUE;
+	c = find_on_sale(t, l->sku, &article, facts);
+	if (c != CODE_OK)
+		return c;
+	l->category = article->category;
+	if (article->price == ARTICLE_NO_AMOUNT)
+		return l->amount == ARTICLE_NO_AMOUNT ?
+			       refuse(facts, CODE_MISSING_FIELD, ARTICLE_NO_PRICE) :
+			       CODE_OK;
+	/* A price has at most 9 digits, so the result fits. */
+	l->catalog_amount = mul_div_half_up(article->price, l->qty_milli, SOLD_PIECE);
+	l->has_catalog_amount = true;
+	if (l->amount == ARTICLE_NO_AMOUNT)
+		l->amount = l->catalog_amount;
+	return l->catalog_amount <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
+}
+
+enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
+			    struct arena *a, struct sale_command *ret, struct till_facts *facts)
+{
+	struct sale_line *lines = arena_alloc(a, (cmd->n_lines + 1) * sizeof(*lines));
+	int64_t sum = cmd->n_lines > 0 ? 0 : cmd->amount;
+
+	if (lines == NULL || cmd->n_lines > SALE_MAX_LINES)
+		return CODE_INTERNAL;
+	/* An amount without lines would otherwise be a way to sell anything at any price. */
+	if (cmd->n_lines == 0 && has_rows(t->catalog) && !cmd->may_change_price)
+		return refuse(facts, CODE_FORBIDDEN, ARTICLE_PRICE_CHANGED);
+	for (size_t i = 0; i < cmd->n_lines; i++) {
+		enum code c;
+
+		lines[i] = cmd->lines[i];
+		facts->article.line = i;
+		c = fill_line(t, &lines[i], facts);
+		if (c != CODE_OK)
+			return c;
+		sum += lines[i].amount;
+	}
+	if (sum < 1 || sum > SALE_SUM_MAX) {
+		facts->param = "lines";
+		facts->detail = "their amounts must add up to a sum from 1 to 9999999999";
+		return CODE_BAD_VALUE;
+	}
+	/* This comes last, so that no manager approves a sale that is then refused for another line. */
+	for (size_t i = 0; i < cmd->n_lines; i++) {
+		struct sale_line *l = &lines[i];
+
+		if (l->has_catalog_amount && l->amount != l->catalog_amount &&
+		    !cmd->may_change_price) {
+			facts->article.line = i;
+			facts->article.sku = l->sku;
+			return refuse(facts, CODE_FORBIDDEN, ARTICLE_PRICE_CHANGED);
+		}
+		l->has_catalog_amount &= t->entry_format >= ENTRY_FORMAT_ENTITLEMENTS;
+	}
+	*ret = *cmd;
+	ret->lines = lines;
+	ret->amount = sum;
+	return CODE_OK;
+}
+
+enum code catalog_find_points(const struct till_context *t, const struct redemption_command *cmd,
+			      int64_t *ret, struct till_facts *facts)
+{
+	const struct article *article;
+	enum code c;
+
+	if (!has_rows(t->catalog)) {
+		*ret = cmd->points;
+		return CODE_OK;
+	}
+	c = find_on_sale(t, cmd->item, &article, facts);
+	if (c != CODE_OK)
+		return c;
+	if (article->points == 0)
+		return refuse(facts, CODE_NO_RULE, ARTICLE_NO_POINTS);
+	if (cmd->points != 0 && cmd->points != article->points)
+		return refuse(facts, CODE_BAD_VALUE, ARTICLE_OTHER_POINTS);
+	*ret = article->points;
+	return CODE_OK;
+}

@@ -1,0 +1,59 @@
+/* The articles that the counter sells, and the decision to take a sale's amounts from them.
+ *
+ * A catalog is the key `counter` of one rule set; common/io/rules/catalog_file.h reads it. An SKU has at
+ * most one general row, and for each store at most one row that names the store and replaces the general one.
+ * Each function takes NULL for a rule set without that key.
+ *
+ * Invariants
+ *   CT7  On a counter's lane, a line's amount and category and a redemption's points come from the catalog.
+ *        Another amount needs the right to change prices. The rules then treat it as the shelf price, and the
+ *        line records the catalog's amount too.
+ */
+#ifndef TRIB_CORE_CATALOG_H
+#define TRIB_CORE_CATALOG_H
+
+#include "common/core/till/till.h"
+
+#define CATALOG_MAX_ROWS 20000
+#define ARTICLE_NO_AMOUNT (-1)
+
+struct article { /* a text that the row lacks is NULL */
+	const char *sku, *name, *name_en, *category;
+	const char *barcodes, *stores; /* with one space between two */
+	int64_t price, cost; /* of one piece, in fen; or ARTICLE_NO_AMOUNT */
+	int64_t points; /* for which it is redeemed; 0: it is not */
+	bool is_stocked, is_on_sale;
+	int line; /* in its file */
+};
+
+struct catalog {
+	size_t n; /* 0: there is no file, and so the one article "item", which has no price */
+	const struct article *rows; /* in the file's order */
+	const struct article *const *by_sku; /* by strcmp(); an SKU's general row comes first */
+	int64_t cash_unit; /* in fen: 1, 10 or 100 */
+	const char *footer; /* or NULL */
+	const char *labels; /* a JSON object */
+	const char *file; /* its name, or NULL */
+	int stores_column; /* in the file, from 1; or 0 */
+	uint8_t hash[32]; /* of all the above */
+};
+
+/* The row that holds for an SKU in a store, whether it is on sale or not; or NULL. */
+const struct article *catalog_find(const struct catalog *c, const char *store, const char *sku);
+
+/* The store's next article in the file's order, or NULL after the last. *position is 0 at first. */
+const struct article *catalog_next(const struct catalog *c, const char *store, size_t *position);
+
+/* CT7 Make *ret the sale `cmd` with the amounts and categories of t->catalog; its lines are in the arena. A
+ * line may have ARTICLE_NO_AMOUNT, and cmd->amount counts only without lines. A refusal sets facts->article:
+ * CODE_NO_RULE for an article that is unknown or off sale, CODE_MISSING_FIELD if neither the line nor the
+ * article has a price, and CODE_FORBIDDEN for another amount without cmd->may_change_price. */
+enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
+			    struct arena *a, struct sale_command *ret, struct till_facts *facts);
+
+/* CT7 The points that a redemption costs. Its item is an SKU, and its points are 0 or those of the article.
+ * Without articles, the command says both. Refusals are as above. */
+enum code catalog_find_points(const struct till_context *t, const struct redemption_command *cmd,
+			      int64_t *ret, struct till_facts *facts);
+
+#endif

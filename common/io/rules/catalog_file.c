@@ -1,0 +1,525 @@
+#include "common/io/rules/catalog_file.h"
+
+#include <malloc.h>
+#include <sodium.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "common/core/ledger/entry.h"
+#include "common/io/nearest.h"
+#include "common/io/rules/price_list.h"
+#include "common/io/rules/rules_compile.h"
+
+#define DIGITS "0123456789"
+#define CODE_MAX_BYTES 64 /* an SKU, a category, a barcode or a store */
+#define NAME_MAX_BYTES 200
+#define LIST_MAX_BYTES 16384
+#define NUMBER_MAX_DIGITS 7 /* a barcode in the wrong column has more */
+#define LABELS_MAX 10000
+
+enum column {
+	COLUMN_SKU,
+	COLUMN_NAME,
+	COLUMN_CATEGORY,
+	COLUMN_PRICE, /* the last one that a file must have */
+	COLUMN_NAME_EN,
+	COLUMN_BARCODES,
+	COLUMN_STOCKED,
+	COLUMN_POINTS,
+	COLUMN_COST,
+	COLUMN_ON_SALE,
+	COLUMN_STORES,
+	N_COLUMNS
+};
+
+static const char *const headings[N_COLUMNS] = { "sku",       "name",     "category", "price_yuan",
+						 "name_en",   "barcodes", "stocked",  "points",
+						 "cost_yuan", "on_sale",  "stores" };
+
+struct owned {
+	struct catalog catalog; /* first */
+	char *text, *file, *footer, *labels; /* the rows point into `text` */
+	struct article *rows;
+	const struct article **by_sku;
+};
+
+struct reader {
+	struct owned *o;
+	int line;
+	int numbers[N_COLUMNS]; /* of each column in the file, from 1; 0: the file lacks it */
+	char *cells[N_COLUMNS]; /* of this line; NULL: empty */
+	json_t *skus; /* {SKU, or SKU and store: line} */
+	json_t *barcodes; /* {barcode: index of its row} */
+	int result; /* the first error; after one, the functions below do nothing */
+	char *err;
+};
+
+/* `heading` is NULL for a column that has none of ours. */
+static void fail_at(struct reader *r, int number, const char *heading, const char *what)
+{
+	if (r->result == 0)
+		snprintf(r->err, RULES_ERROR_BYTES, "%.100s, line %d, column %d%s%.40s%s: %.180s",
+			 r->o->file, r->line, number, heading != NULL ? " (" : "",
+			 heading != NULL ? heading : "", heading != NULL ? ")" : "", what);
+	r->result = r->result == 0 ? ERR_INVALID : r->result;
+}
+
+__attribute__((format(printf, 3, 4))) static void fail(struct reader *r, enum column c,
+						       const char *format, ...)
+{
+	char what[RULES_ERROR_BYTES];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(what, sizeof(what), format, args);
+	va_end(args);
+	if (c < N_COLUMNS && r->numbers[c] > 0) {
+		fail_at(r, r->numbers[c], headings[c], what);
+	} else if (r->result == 0) {
+		snprintf(r->err, RULES_ERROR_BYTES, "%.100s, line %d: %.200s", r->o->file, r->line,
+			 what);
+		r->result = ERR_INVALID;
+	}
+}
+
+/* ---- cells ---- */
+
+static char *take_cell(char **line)
+{
+	char *cell = price_list_take_field(line);
+	size_t len;
+
+	cell += strspn(cell, " \t");
+	for (len = strlen(cell); len > 0 && strchr(" \t", cell[len - 1]) != NULL; len--)
+		cell[len - 1] = '\0';
+	return cell;
+}
+
+static const char *read_text(struct reader *r, enum column c, size_t max)
+{
+	const char *text = r->cells[c];
+
+	if (text == NULL && c <= COLUMN_NAME)
+		fail(r, c, "must not be empty");
+	else if (text != NULL && strlen(text) > max)
+		fail(r, c, "is too long; it has at most %zu bytes, and a Chinese character takes 3",
+		     max);
+	else if (text != NULL && !text_is_valid(text, max))
+		fail(r, c, "must not have control characters");
+	return text;
+}
+
+/* Excel shows a long number as 6.9E+12, and saves what it shows. */
+static void refuse_rounded(struct reader *r, enum column c, const char *text)
+{
+	size_t n = strspn(text, DIGITS ".");
+
+	if (n > 0 && strncasecmp(text + n, "E+", 2) == 0)
+		fail(r, c,
+		     "Excel has rounded this number; format the column as text, and enter it again");
+}
+
+static int64_t read_yuan(struct reader *r, enum column c)
+{
+	const char *text = r->cells[c], *decimals;
+	size_t n, n_decimals;
+	int64_t fen = 0;
+
+	if (text == NULL)
+		return ARTICLE_NO_AMOUNT;
+	n = strspn(text, DIGITS);
+	decimals = text + n + (text[n] == '.');
+	n_decimals = strspn(decimals, DIGITS);
+	if (n == 0 || n > NUMBER_MAX_DIGITS || decimals[n_decimals] != '\0')
+		fail(r, c, "must be yuan from 0 to 9999999.99, such as 128 or 128.50");
+	else if (n_decimals > 2)
+		fail(r, c, "has more than two decimals; round it to fen");
+	for (size_t i = 0; i < n + 2 && r->result == 0; i++)
+		fen = fen * 10 + (i < n              ? text[i] - '0' :
+				  i - n < n_decimals ? decimals[i - n] - '0' :
+						       0);
+	return fen;
+}
+
+static int64_t read_points(struct reader *r)
+{
+	const char *text = r->cells[COLUMN_POINTS];
+	int64_t points = text != NULL ? strtoll(text, NULL, 10) : 0;
+
+	if (text != NULL &&
+	    (points < 1 || strlen(text) > NUMBER_MAX_DIGITS || text[strspn(text, DIGITS)] != '\0'))
+		fail(r, COLUMN_POINTS, "must be a whole number from 1 to 9999999, or empty");
+	return points;
+}
+
+static bool read_yes(struct reader *r, enum column c, bool fallback)
+{
+	static const char *const words[] = { "yes", "no", "是", "否",   "y",
+					     "n",   "1",  "0",  "true", "false" };
+
+	if (r->cells[c] == NULL)
+		return fallback;
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+		if (strcasecmp(r->cells[c], words[i]) == 0)
+			return i % 2 == 0;
+	}
+	fail(r, c, "must be yes or no");
+	return fallback;
+}
+
+static size_t separator_len(const char *text)
+{
+	static const char *const separators[] = { " ", ",", ";", "|", "，", "；", "、", "\u3000" };
+
+	for (size_t i = 0; i < sizeof(separators) / sizeof(separators[0]); i++) {
+		if (strncmp(text, separators[i], strlen(separators[i])) == 0)
+			return strlen(separators[i]);
+	}
+	return 0;
+}
+
+/* Call `each` for the codes of a cell, and rewrite the cell with one space between two. */
+static const char *read_codes(struct reader *r, enum column c,
+			      void (*each)(struct reader *r, const char *code))
+{
+	const char *from = read_text(r, c, LIST_MAX_BYTES);
+	char *to = r->cells[c], code[CODE_MAX_BYTES + 1];
+
+	while (from != NULL && *from != '\0' && r->result == 0) {
+		size_t n = 0;
+
+		while (from[n] != '\0' && separator_len(from + n) == 0)
+			n++;
+		for (size_t i = 0; i < n; i++) {
+			if (n > CODE_MAX_BYTES || (unsigned char)from[i] > '~')
+				fail(r, c,
+				     "must have codes of up to 64 ASCII characters, with spaces between them");
+		}
+		if (n > 0 && r->result == 0) {
+			memcpy(code, from, n);
+			code[n] = '\0';
+			each(r, code);
+			if (to > r->cells[c])
+				*to++ = ' ';
+			to = (char *)memcpy(to, code, n) + n;
+		}
+		from += n + separator_len(from + n);
+	}
+	if (to == r->cells[c])
+		return NULL;
+	*to = '\0';
+	return r->cells[c];
+}
+
+/* ---- rows ---- */
+
+static void note(struct reader *r, json_t *seen, const char *key, json_int_t value)
+{
+	if (json_object_set_new_nocheck(seen, key, json_integer(value)) != 0 && r->result == 0)
+		r->result = ERR_FULL;
+}
+
+/* The rows of one SKU may share a barcode. */
+static void note_barcode(struct reader *r, const char *code)
+{
+	const json_t *before = json_object_get(r->barcodes, code);
+	const struct article *other = &r->o->rows[json_integer_value(before)];
+
+	refuse_rounded(r, COLUMN_BARCODES, code);
+	if (before == NULL)
+		note(r, r->barcodes, code, (json_int_t)r->o->catalog.n);
+	else if (strcmp(other->sku, r->cells[COLUMN_SKU]) != 0)
+		fail(r, COLUMN_BARCODES, "line %d has the barcode %s already", other->line, code);
+}
+
+/* `store` is "" for the general row. */
+static void note_sku(struct reader *r, const char *store)
+{
+	char key[2 * CODE_MAX_BYTES + 2];
+	int before;
+
+	snprintf(key, sizeof(key), "%.64s\n%.64s", r->cells[COLUMN_SKU], store);
+	before = (int)json_integer_value(json_object_get(r->skus, key));
+	if (before == 0)
+		note(r, r->skus, key, r->line);
+	else if (*store == '\0')
+		fail(r, COLUMN_SKU, "line %d has this article already", before);
+	else
+		fail(r, COLUMN_STORES, "line %d has this article for the store %s already", before,
+		     store);
+}
+
+/* False: all cells are empty. Excel may leave out empty cells at the end of a line. */
+static bool split(struct reader *r, char *line)
+{
+	bool has_any = false;
+	int number = 0;
+
+	memset(r->cells, 0, sizeof(r->cells));
+	while (line != NULL) {
+		char *cell = take_cell(&line);
+		int c = 0;
+
+		number++;
+		while (c < N_COLUMNS && r->numbers[c] != number)
+			c++;
+		if (*cell == '\0')
+			continue;
+		has_any = true;
+		if (c < N_COLUMNS)
+			r->cells[c] = cell;
+		else
+			fail_at(r, number, NULL,
+				"has no heading; put a text with commas in quotes");
+	}
+	for (int c = 0; c <= COLUMN_PRICE && has_any; c++) {
+		if (r->numbers[c] > number)
+			fail(r, (enum column)c, "the line ends before this column");
+	}
+	return has_any;
+}
+
+static void read_row(struct reader *r)
+{
+	struct article *a = &r->o->rows[r->o->catalog.n];
+
+	a->line = r->line;
+	a->sku = read_text(r, COLUMN_SKU, CODE_MAX_BYTES);
+	if (r->result < 0)
+		return;
+	refuse_rounded(r, COLUMN_SKU, a->sku);
+	a->name = read_text(r, COLUMN_NAME, NAME_MAX_BYTES);
+	a->name_en = read_text(r, COLUMN_NAME_EN, NAME_MAX_BYTES);
+	a->category = read_text(r, COLUMN_CATEGORY, CODE_MAX_BYTES);
+	a->price = read_yuan(r, COLUMN_PRICE);
+	a->cost = read_yuan(r, COLUMN_COST);
+	a->points = read_points(r);
+	a->is_stocked = read_yes(r, COLUMN_STOCKED, false);
+	a->is_on_sale = read_yes(r, COLUMN_ON_SALE, true);
+	a->stores = read_codes(r, COLUMN_STORES, note_sku);
+	if (a->stores == NULL)
+		note_sku(r, "");
+	a->barcodes = read_codes(r, COLUMN_BARCODES, note_barcode);
+	r->o->catalog.n++;
+}
+
+static void refuse_heading(struct reader *r, int number, const char *heading)
+{
+	const char *near = word_nearest(heading, headings, N_COLUMNS);
+	char what[RULES_ERROR_BYTES / 2] =
+		"is no heading of a catalog; the first line must have sku, name, category and price_yuan";
+
+	if (strcasecmp(heading, "price") == 0 || strcasecmp(heading, "cost") == 0)
+		snprintf(what, sizeof(what), "must name its unit: write %s, and amounts in yuan",
+			 headings[strlen(heading) == 4 ? COLUMN_COST : COLUMN_PRICE]);
+	else if (near != NULL)
+		snprintf(what, sizeof(what), "is not known here; did you mean '%s'?", near);
+	fail_at(r, number, text_is_valid(heading, 40) ? heading : NULL, what);
+}
+
+static void read_headings(struct reader *r, char *line)
+{
+	for (int number = 1; line != NULL && r->result == 0; number++) {
+		const char *heading = take_cell(&line);
+		int c = 0;
+
+		while (c < N_COLUMNS && strcasecmp(heading, headings[c]) != 0)
+			c++;
+		if (c < N_COLUMNS && r->numbers[c] > 0)
+			fail_at(r, number, headings[c], "another column has this heading already");
+		else if (c < N_COLUMNS)
+			r->numbers[c] = number;
+		else if (*heading != '\0')
+			refuse_heading(r, number, heading);
+	}
+	for (int c = 0; c <= COLUMN_PRICE; c++) {
+		if (r->numbers[c] == 0)
+			fail(r, N_COLUMNS, "the column %s is missing", headings[c]);
+	}
+	r->o->catalog.stores_column = r->numbers[COLUMN_STORES];
+}
+
+static size_t count(const char *text, char c)
+{
+	size_t n = 0;
+
+	while ((text = strchr(text, c)) != NULL) {
+		text++;
+		n++;
+	}
+	return n;
+}
+
+static void read_lines(struct reader *r, char *at)
+{
+	while (*at != '\0' && r->result == 0) {
+		size_t len = strcspn(at, "\r\n");
+		char *line = at;
+
+		at += len + (at[len] != '\0') + (at[len] == '\r' && at[len + 1] == '\n');
+		line[len] = '\0';
+		r->line++;
+		if (count(line, '"') % 2 == 1)
+			fail(r, N_COLUMNS,
+			     "has a quote that is not closed, or a line break within a cell");
+		else if (r->line == 1)
+			read_headings(r, line);
+		else if (!split(r, line))
+			continue;
+		else if (r->o->catalog.n == CATALOG_MAX_ROWS)
+			fail(r, N_COLUMNS, "a catalog has at most %d rows", CATALOG_MAX_ROWS);
+		else
+			read_row(r);
+	}
+}
+
+static int compare_rows(const void *one, const void *other)
+{
+	const struct article *a = *(const struct article *const *)one,
+			     *b = *(const struct article *const *)other;
+	int order = strcmp(a->sku, b->sku);
+
+	return order != 0 ? order : (a->stores != NULL) - (b->stores != NULL);
+}
+
+static int read_file(struct owned *o, size_t len, char *err)
+{
+	size_t n_max = count(o->text, '\n') + count(o->text, '\r') + 1;
+	struct reader r = { .o = o, .skus = json_object(), .barcodes = json_object(), .err = err };
+	json_t *valid = strlen(o->text) == len ? json_string(o->text) : NULL;
+
+	n_max = n_max < CATALOG_MAX_ROWS ? n_max : CATALOG_MAX_ROWS;
+	o->catalog.rows = o->rows = calloc(n_max, sizeof(*o->rows));
+	o->catalog.by_sku = o->by_sku = calloc(n_max, sizeof(*o->by_sku));
+	if (o->rows == NULL || o->by_sku == NULL || r.skus == NULL || r.barcodes == NULL)
+		r.result = ERR_FULL;
+	else if (valid != NULL) /* spreadsheets write a byte order mark */
+		read_lines(&r, o->text + (strncmp(o->text, "\ufeff", 3) == 0 ? 3 : 0));
+	if (r.result == 0 && o->catalog.n == 0) {
+		snprintf(err, RULES_ERROR_BYTES, "%.100s: %s", o->file,
+			 valid != NULL ? "has no articles" :
+					 "is no CSV text; in Excel, save it as CSV UTF-8");
+		r.result = ERR_INVALID;
+	}
+	json_decref(valid);
+	json_decref(r.skus);
+	json_decref(r.barcodes);
+	if (r.result < 0)
+		return r.result;
+	for (size_t i = 0; i < o->catalog.n; i++)
+		o->by_sku[i] = &o->rows[i];
+	qsort(o->by_sku, o->catalog.n, sizeof(*o->by_sku), compare_rows);
+	return 0;
+}
+
+/* ---- the key `counter` ---- */
+
+/* Check the labels, and return them as a new JSON text. NULL: memory ran out. */
+static char *read_labels(struct body_scope *counter)
+{
+	static const struct body_text words = { 1, NAME_MAX_BYTES, BODY_ANY };
+	struct body_scope labels, label;
+
+	if (!body_object(counter, "labels", BODY_OPTIONAL, &labels))
+		return strdup("{}");
+	if (json_object_size(labels.value) > LABELS_MAX)
+		compile_fail(counter, "labels", "must have 0 to %d items", LABELS_MAX);
+	for (void *at = json_object_iter(labels.value); at != NULL;
+	     at = json_object_iter_next(labels.value, at)) {
+		struct body_scope fresh = labels; /* a scope remembers only a few names */
+
+		if (!body_object(&fresh, json_object_iter_key(at), BODY_REQUIRED, &label))
+			break;
+		(void)body_text(&label, "zh", BODY_OPTIONAL, &words);
+		(void)body_text(&label, "en", BODY_OPTIONAL, &words);
+		body_end(&label);
+	}
+	return json_dumps(labels.value, JSON_COMPACT);
+}
+
+static int read_settings(struct body_scope *counter, struct owned *o)
+{
+	static const struct body_text file_text = { 1, 100, BODY_ANY },
+				      footer_text = { 0, 2 * NAME_MAX_BYTES, BODY_ANY };
+	const char *file = body_text(counter, "catalog", BODY_OPTIONAL, &file_text);
+	const char *footer = body_text(counter, "footer", BODY_OPTIONAL, &footer_text);
+	int64_t unit = body_int(counter, "cash_unit", BODY_OPTIONAL, INT64_MIN, INT64_MAX, 1);
+
+	if (unit != 1 && unit != 10 && unit != 100)
+		compile_fail(counter, "cash_unit", "must be 1, 10 or 100 fen");
+	if (file != NULL && (strchr(file, '/') != NULL || file[0] == '.'))
+		compile_fail(counter, "catalog", "must be the name of a file in the same folder");
+	o->catalog.cash_unit = unit;
+	o->catalog.labels = o->labels = read_labels(counter);
+	body_end(counter);
+	if (footer != NULL && *footer != '\0' &&
+	    (o->catalog.footer = o->footer = strdup(footer)) == NULL)
+		return ERR_FULL;
+	if (file != NULL && (o->catalog.file = o->file = strdup(file)) == NULL)
+		return ERR_FULL;
+	return o->labels != NULL ? 0 : ERR_FULL;
+}
+
+static void hash(struct owned *o)
+{
+	const char *texts[] = { o->text, o->footer, o->labels };
+	const uint8_t unit = (uint8_t)o->catalog.cash_unit;
+	crypto_generichash_state state;
+
+	crypto_generichash_init(&state, NULL, 0, sizeof(o->catalog.hash));
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		const char *text = texts[i] != NULL ? texts[i] : "";
+
+		crypto_generichash_update(&state, (const uint8_t *)text, strlen(text) + 1);
+	}
+	crypto_generichash_update(&state, &unit, 1);
+	crypto_generichash_final(&state, o->catalog.hash, sizeof(o->catalog.hash));
+}
+
+int catalog_read(struct body_scope *counter, rule_list_reader *read_list, void *data,
+		 struct catalog **ret, char *err)
+{
+	struct owned *o = calloc(1, sizeof(*o));
+	int r = o != NULL ? read_settings(counter, o) : ERR_FULL;
+	size_t len = 0;
+
+	if (r == 0 && o->file != NULL && counter->body->code == CODE_OK &&
+	    (o->text = read_list(data, o->file, &len, err)) == NULL)
+		r = ERR_INVALID;
+	if (r == 0)
+		hash(o); /* before the text is cut into cells */
+	if (r == 0 && o->text != NULL)
+		r = read_file(o, len, err);
+	if (r < 0)
+		catalog_destroy((struct catalog *)o);
+	else
+		*ret = &o->catalog;
+	return r;
+}
+
+void catalog_destroy(struct catalog *c)
+{
+	struct owned *o = (struct owned *)c;
+
+	if (o == NULL)
+		return;
+	free(o->text);
+	free(o->file);
+	free(o->footer);
+	free(o->labels);
+	free(o->rows);
+	free(o->by_sku);
+	free(o);
+}
+
+size_t catalog_bytes(const struct catalog *c)
+{
+	const struct owned *o = (const struct owned *)c;
+
+	return o == NULL ? 0 :
+			   malloc_usable_size(o->text) + malloc_usable_size(o->labels) +
+				   malloc_usable_size(o->rows) + malloc_usable_size(o->by_sku);
+}

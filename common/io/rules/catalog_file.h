@@ -1,0 +1,19 @@
+/* Reads a rule file's key `counter`, with the CSV file of articles that it names. */
+#ifndef TRIB_IO_CATALOG_FILE_H
+#define TRIB_IO_CATALOG_FILE_H
+
+#include "common/core/till/catalog.h"
+#include "common/io/http/json_body.h"
+#include "common/io/rules/rule_file.h"
+
+/* Read the object `counter`. The result is for catalog_destroy(), and borrows nothing. The body keeps a
+ * mistake in the object. ERR_INVALID: the file is missing or has a mistake; err (RULES_ERROR_BYTES) is then
+ * one line, such as "catalog.csv, line 7, column 4 (price_yuan): ...". ERR_FULL. */
+int MUST_CHECK catalog_read(struct body_scope *counter, rule_list_reader *read_list, void *data,
+			    struct catalog **ret, char *err);
+void catalog_destroy(struct catalog *c);
+
+/* About how much memory it takes. */
+size_t catalog_bytes(const struct catalog *c);
+
+#endif

@@ -1,0 +1,40 @@
+/* Explains why the catalog refuses an order (CT7); answer.c calls it. */
+#include "store-agent/io/api/answer_internal.h"
+
+static const struct {
+	const char *param; /* a redemption's field, or that of a sale's line */
+	const char *zh, *en;
+} texts[] = {
+	[ARTICLE_UNKNOWN] = { "sku", "本店的商品目录中没有这件商品。请刷新目录，或请总部添加。",
+			      "This store's catalog has no such article. Reload the catalog, or ask HQ to add it." },
+	[ARTICLE_OFF_SALE] = { "sku", "这件商品已下架，请从单中删除。",
+			       "This article is off sale. Remove it from the order." },
+	[ARTICLE_NO_PRICE] = { "amount", "这件商品没有定价，请输入金额。",
+			       "This article has no price. Enter its amount." },
+	[ARTICLE_PRICE_CHANGED] = { "amount",
+				    "金额与商品目录不符。改价须请有权限的同事输入工号和密码。",
+				    "This amount is not the catalog's. To change a price, ask a colleague who has "
+				    "that right to enter their number and PIN." },
+	[ARTICLE_NO_POINTS] = { "sku", "这件商品不能用积分兑换，请选择其他商品。",
+				"This article cannot be redeemed for points. Choose another." },
+	[ARTICLE_OTHER_POINTS] = { "points", "所需积分与商品目录不符，请刷新目录后重试。",
+				   "These points are not the catalog's. Reload the catalog, and try again." },
+};
+
+void answer_explain_article(const struct agent_answer *x, json_t *error)
+{
+	enum article_refusal why = x->facts.article.why;
+	json_t *param;
+
+	if (why == ARTICLE_NOT_REFUSED)
+		return;
+	if (x->command->verb == AGENT_VERB_REDEMPTION)
+		param = json_string(why == ARTICLE_OTHER_POINTS ? texts[why].param : "item");
+	else if (x->facts.article.sku == NULL)
+		param = json_string(texts[why].param);
+	else
+		param = json_sprintf("lines[%zu].%s", x->facts.article.line, texts[why].param);
+	json_object_set_new(error, "param", param);
+	json_object_set_new(error, "message",
+			    json_pack("{s:s, s:s}", "zh", texts[why].zh, "en", texts[why].en));
+}

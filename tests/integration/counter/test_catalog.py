@@ -1,0 +1,243 @@
+"""The catalog is part of the rules: tribctl checks and compares its file, and each store lists its own articles."""
+
+import base64
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+import urllib.error
+import urllib.request
+
+import pytest
+
+from harness import BUILD, Chain, http, wait_until
+
+BASE = {"name": "counter", "account_types": [{"name": "default"}]}
+HEAD = "sku,name,category,price_yuan,name_en,barcodes,stocked,points,cost_yuan,on_sale,stores\r\n"
+LONG_NAME = "<script>" + "茶" * 32
+CATALOG = (HEAD + "TEA,乌龙茶,tea,12.5,Oolong,6901234567892；20001,是,300,4,,\r\n"
+           f'CUT,{LONG_NAME},hair,,"Cut, ""short""",,,,,,\r\n'
+           ",,,,,,,,,,\r\n"
+           "OLD,旧款,,128,,,,,,否\r\n"
+           "TEA,乌龙茶,tea,15.00,,20001,,,,,0102\r\n"
+           "MAP,地图,gifts,0,,,,,,,0102\r\n")
+
+
+def write_rules(folder, catalog, stem="new", **counter):
+    pathlib.Path(folder, f"{stem}.csv").write_bytes(catalog if isinstance(catalog, bytes) else catalog.encode())
+    path = pathlib.Path(folder, f"{stem}.json")
+    path.write_text(json.dumps({**BASE, "counter": {"catalog": f"{stem}.csv", **counter}}), "utf-8")
+    return str(path)
+
+
+def many_articles(n):
+    return HEAD + "".join(f"A{i},商品名称第{i}号,c{i % 40},{1 + i % 900}.50,Article {i},69{i * 7919:011},yes,,,,\r\n"
+                          for i in range(n))
+
+
+def tribctl(*args, language="C.UTF-8"):
+    """(status, all output) of a command that needs no HQ."""
+    done = subprocess.run([os.path.join(BUILD, "ctl/tribctl"), *args], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          encoding="utf-8", check=False, timeout=60, env={"LC_ALL": language})
+    return done.returncode, done.stdout
+
+
+class Files(unittest.TestCase):
+
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+
+    def assert_refused(self, path, en, zh):
+        for language, words in (("C.UTF-8", en), ("zh_CN.UTF-8", zh)):
+            status, output = tribctl("rules", "check", path, language=language)
+
+            self.assertEqual(status, 1, output)
+            self.assertIn(words, output)
+
+    def test_a_bad_cell_is_named_by_line_and_column(self):
+        for row, column, en, zh in (
+                ("A,b,c,1", 1, "line 2 has this article already", "第 2 行已有此商品"),
+                ("B,b,c,1,,8 77", 6, "line 2 has the barcode 77 already", "第 2 行已有条码 77"),
+                ("B,b,c,1,,6.9E+12", 6, "Excel has rounded this number", "Excel 已把"),
+                ("6.90123E+12,b,c,1", 1, "Excel has rounded this number", "Excel 已把"),
+                ("B,b,c,1,,６９", 6, "must have codes of up to 64 ASCII", "每个编码最多"),
+                ("B,b,c,12.345", 4, "has more than two decimals", "最多两位小数"),
+                ("B,b,c,-1", 4, "must be yuan from 0", "必须是 0 到"),
+                ("B,b,c,6901234567892", 4, "must be yuan from 0", "必须是 0 到"),
+                ("B,b,c", 4, "the line ends before", "这一行缺少此列"),
+                ("B,,c,1", 2, "must not be empty", "不能为空"),
+                (f"B,{'茶' * 67},c,1", 2, "is too long", "过长"),
+                ("B,b,c,1,,,maybe", 7, "must be yes or no", "必须是“是”或“否”"),
+                ("B,b,c,1,,,,0", 8, "must be a whole number from 1", "必须是 1 到"),
+                ("A,b,c,1,,,,,,,0101 0101", 11, "line 3 has this article for the store 0101", "第 3 行已有门店 0101")):
+            heading = HEAD.strip().split(",")[column - 1]
+            with self.subTest(row):
+                self.assert_refused(write_rules(self.folder, f"{HEAD}A,a,c,1,,77\n{row}\n"),
+                                    f"new.csv, line 3, column {column} ({heading}): {en}",
+                                    f"new.csv 第 3 行第 {column} 列（{heading}）：{zh}")
+
+    def test_a_bad_file_has_its_message(self):
+        head = "sku,name,category,price_yuan\n"
+        for text, en, zh in (
+                ("sku,name,category,price\n", "line 1, column 4 (price): must name its unit: write price_yuan",
+                 "第 1 行第 4 列（price）：列名须注明单位"),
+                (head.strip() + ",barcode\n", "did you mean 'barcodes'?", "是否想写“barcodes”"),
+                (head.strip() + ",name\n", "column 5 (name): another column has", "列名重复"),
+                ("sku,name,category\n", "line 1: the column price_yuan is missing", "缺少 price_yuan 列"),
+                (head + "A,a,c,1,280\n", "line 2, column 5: has no heading", "第 2 行第 5 列：这一列没有列名"),
+                (head + 'A,"a\nb",c,1\n', "line 2: has a quote that is not closed", "单元格内有换行"),
+                (head, "new.csv: has no articles", "没有商品"),
+                (head.encode("utf-16"), "save it as CSV UTF-8", "另存为"),
+                (many_articles(20001), "line 20002: a catalog has at most 20000 rows", "最多 20000 行")):
+            with self.subTest(en):
+                self.assert_refused(write_rules(self.folder, text), en, zh)
+
+    def test_bad_settings_have_their_messages(self):
+        labels = {f"rule{i}": {"zh": "满减"} for i in range(100)}
+        for counter, en, zh in (
+                ({"cash_unit": 5}, "counter.cash_unit: must be 1, 10 or 100", "必须是 1、10 或 100"),
+                ({"foter": "x"}, "did you mean 'footer'?", "是否想写“footer”"),
+                ({"labels": {**labels, "m": "text"}}, "counter.labels.m: must be an object", "必须是对象"),
+                ({"labels": {"m": {"fr": "x"}}}, "counter.labels.m.fr: is not known here", "没有这一项")):
+            with self.subTest(en):
+                self.assert_refused(write_rules(self.folder, CATALOG, **counter), en, zh)
+
+    def test_a_check_counts_the_articles(self):
+        status, output = tribctl("-o", "json", "rules", "check", write_rules(self.folder, "\ufeff" + CATALOG))
+
+        self.assertEqual(status, 0, output)
+        self.assertRegex(output, r'"articles": ?5')
+
+    def test_a_diff_lists_each_change_but_not_the_order_or_the_encoding(self):
+        head, *rows = CATALOG.replace("15.00", "16").replace("OLD,旧款,,128,,,,,,否", "NEW,新款,,9").splitlines(True)
+        older = write_rules(self.folder, CATALOG.encode("gb18030"), "old")
+
+        status, output = tribctl("-o", "json", "rules", "diff", older,
+                                 write_rules(self.folder, head + "".join(reversed(rows)), cash_unit=10))
+
+        self.assertEqual(status, 5, output)
+        self.assertEqual([tuple(row.values()) for row in json.loads(output)], [
+            ("counter", None, "changed", "catalog", "old.csv", "new.csv"),
+            ("counter", None, "added", "cash_unit", None, 10),
+            ("catalog", "OLD", "removed", None, None, None),
+            ("catalog", "TEA (0102)", "changed", "price_yuan", "15.00", "16.00"),
+            ("catalog", "NEW", "added", None, None, None),
+            ("catalog", "NEW", "added", "name", None, "新款"),
+            ("catalog", "NEW", "added", "price_yuan", None, "9.00")])
+
+    def test_an_sku_cannot_hide_the_row_of_a_store_from_a_diff(self):
+        newer = CATALOG.replace("15.00", "0.01") + "TEA (0102),乌龙茶,tea,15.00\n"
+
+        _, output = tribctl("-o", "csv", "rules", "diff", write_rules(self.folder, CATALOG, "old"),
+                            write_rules(self.folder, newer))
+
+        self.assertIn("0.01", output)
+
+
+class Stores(unittest.TestCase):
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(Chain(stores=2, regions=1))
+
+    def publish_file(self, path):
+        version = self.chain.tribctl("rules", "publish", path, "--reason", "test")["version"]
+        wait_until(lambda: all(self.chain.health(store)["rules_version"] == version for store in self.chain.stores()))
+        return version
+
+    def publish(self, catalog, **counter):
+        return self.publish_file(write_rules(self.chain.dir, catalog, **counter))
+
+    def ask(self, code, tag=None):
+        """(status, ETag, JSON) of a store's catalog."""
+        store = self.chain.store(code)
+        headers = {"Authorization": f"Bearer {store['token']}", **({"If-None-Match": tag} if tag else {})}
+        try:
+            answer = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                urllib.request.Request(store["url"] + "/v1/catalog", headers=headers), timeout=60)
+        except urllib.error.HTTPError as error:
+            answer = error
+        with answer:
+            return answer.status, answer.headers["ETag"], json.loads(answer.read() or "null")
+
+    def at_hq(self, method, path, body=None):
+        return http(self.chain.hq()["url"] + "/v1/" + path, method, self.chain.hq()["token"], body)[2]
+
+    def test_each_store_lists_its_own_rows_of_a_file_in_gb18030(self):
+        labels = {"tea": {"zh": "茶饮", "en": "Tea"}}
+        cut = {"sku": "CUT", "name": LONG_NAME, "name_en": 'Cut, "short"', "category": "hair"}
+        old = {"sku": "OLD", "name": "旧款", "price": 12800, "on_sale": False}
+        tea = {"sku": "TEA", "name": "乌龙茶", "category": "tea"}
+
+        self.publish(CATALOG.encode("gb18030"), cash_unit=10, footer="欢迎再次光临", labels=labels)
+
+        here, there = self.ask("0101")[2], self.ask("0102")[2]
+        self.assertEqual((here["cash_unit"], here["footer"], here["labels"]), (10, "欢迎再次光临", labels))
+        self.assertEqual(here["articles"], [{**tea, "name_en": "Oolong", "price": 1250, "points": 300, "stocked": True,
+                                             "barcodes": ["6901234567892", "20001"]}, cut, old])
+        self.assertEqual(there["articles"], [{**tea, "price": 1500, "barcodes": ["20001"]}, cut, old,
+                                             {"sku": "MAP", "name": "地图", "category": "gifts", "price": 0}])
+
+    def test_without_a_catalog_there_is_one_article_without_a_price(self):
+        path = pathlib.Path(self.chain.dir, "plain.json")
+        path.write_text(json.dumps(BASE), "ascii")
+
+        self.publish_file(str(path))
+
+        answer = self.ask("0101")[2]
+        self.assertEqual((answer["articles"], answer["cash_unit"], answer["labels"]),
+                         ([{"sku": "item", "name": "商品", "name_en": "Item"}], 1, {}))
+
+    def test_the_etag_changes_only_with_the_answer(self):
+        self.publish(CATALOG)
+        tag = self.ask("0101")[1]
+
+        self.publish(CATALOG)
+        self.assertEqual(self.ask("0101", tag), (304, tag, None))
+        self.assertEqual(self.ask("0102", tag)[0], 200)
+        for catalog, counter in ((CATALOG, {"footer": "再见"}), (CATALOG.replace("12.5", "12.6"), {})):
+            self.publish(catalog, **counter)
+            self.assertEqual(self.ask("0101", tag)[0], 200)
+
+    def test_hq_refuses_a_store_code_that_has_lost_its_zero(self):
+        path = write_rules(self.chain.dir, CATALOG.replace(",0102", ",102"))
+
+        for language, words in (("en", "new.csv, line 6, column 11 (stores): the chain has no store '102'; if Excel"),
+                                ("zh", "没有门店“102”。如果 Excel")):
+            status, output = self.chain.tribctl_status("rules", "publish", path, "--reason", "test", "--lang", language)
+
+            self.assertEqual(status, 1, output)
+            self.assertIn(words, output)
+
+    def test_a_draft_can_send_only_the_changed_pieces(self):
+        version, data = self.publish(CATALOG), CATALOG.encode()
+        at, file = data.index(b"12.5"), pathlib.Path(self.chain.dir, "new.json").read_text("utf-8")
+
+        def draft(*pieces):
+            return self.at_hq("POST", "rule-drafts", {"file": file, "lists": {"new.csv": pieces},
+                                                      "lists_of_version": version})
+
+        for bad in ([0, len(data) + 1], [-1, 4], [5, 4], [0], 7):
+            self.assertIn("its pieces must be", draft(bad)["error"]["detail"])
+        newer = self.at_hq("POST", "rules", {**draft([0, at], "13", [at + 4, len(data)]), "reason": "test"})["version"]
+        source = base64.b64decode(self.at_hq("GET", f"rules/{newer}/source")["source"])
+        self.assertEqual(source.split(b"\0")[2], data.replace(b"12.5", b"13"))
+
+    @pytest.mark.slow(seconds=15)
+    def test_one_changed_price_of_20000_sends_under_64_kb(self):
+        def sent():
+            """To both stores."""
+            return int(self.chain.sql("SELECT sum(length(d.bytes) + coalesce(length(p.bytes), 0)) FROM trib.down_log d"
+                                      " LEFT JOIN trib.rule_part p ON p.hash = d.part")[0][0])
+
+        catalog = many_articles(20000)
+        self.publish(catalog)
+        before = sent()
+
+        self.publish(catalog.replace("A9000,商品名称第9000号,c0,1.50", "A9000,商品名称第9000号,c0,1000"))
+
+        self.assertLess(sent() - before, 2 * 64000)
+        articles = self.ask("0102")[2]["articles"]
+        self.assertEqual((len(articles), articles[9000]["price"]), (20000, 100000))
