@@ -1,8 +1,9 @@
 // Shows the rules of a rule file as sentences, and marks how they differ from the previous version.
-import { html, ref } from '../libraries.js'
+import { computed, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { count, money } from '../format.js'
 import { State } from '../parts/marks.js'
+import { articleChanges, catalogName, tableOf } from './catalog-file.js'
 import { idOf, inWords, labelOf, restOf, rulesOf, sections, statusOf } from './sentences.js'
 
 const SHOWN_MAX = 100 // rules of a section, until the user asks for all
@@ -89,7 +90,20 @@ function listChanges() {
   }
 }
 
-function groupsOf(source, before, changeOfList) {
+const catalogOf = source => source.lists[catalogName(source.file)]
+
+/* An approver must see each changed article. The others are only counted. */
+function catalogRows(text, textBefore) {
+  const n = text === undefined ? 0 : tableOf(text).lines.length - 1
+  const size = {
+    id: t('全部商品', 'All articles'),
+    change: 'same',
+    text: () => t(`${count(n)} 行`, `Rows: ${count(n)}`),
+  }
+  return [...(n > 0 ? [size] : []), ...(text === textBefore ? [] : articleChanges(text, textBefore))]
+}
+
+function groupsOf(source, before, changeOfList, articles) {
   const byId = (file, section) => new Map(rulesOf(file, section).map(rule => [idOf(section, rule), rule]))
   const rest = file => new Map(restOf(file).map(text => [text.split(':')[0], text]))
   const used = rulesOf(source.file, { key: 'prices' }).map(rule => rule.list)
@@ -105,6 +119,7 @@ function groupsOf(source, before, changeOfList) {
         .filter(([name]) => used.includes(name))
         .map(([name, text]) => changeOfList(name, text, before.lists[name])),
     },
+    { title: t('商品目录', 'Catalog'), rows: articles },
     { title: t('其他', 'Other'), rows: compare(rest(source.file), rest(before.file), text => text) },
   ]
 }
@@ -130,9 +145,12 @@ export const Changes = {
   setup(props) {
     const showsAll = ref(false),
       changeOfList = listChanges()
+    const catalog = computed(() => catalogOf(props.source)),
+      catalogBefore = computed(() => catalogOf(props.before ?? props.source))
+    const articles = computed(() => catalogRows(catalog.value, catalogBefore.value))
     return () => {
       const isNews = row => row.change !== 'same'
-      const groups = groupsOf(props.source, props.before ?? props.source, changeOfList)
+      const groups = groupsOf(props.source, props.before ?? props.source, changeOfList, articles.value)
         .map(group => ({ ...group, rows: props.onlyChanges ? group.rows.filter(isNews) : group.rows }))
         .filter(group => group.rows.length > 0)
       const shown = rows =>

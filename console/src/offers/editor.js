@@ -17,6 +17,8 @@ import { openForm } from '../parts/form.js'
 import { notify } from '../parts/notify.js'
 import { go } from '../route.js'
 import { user } from '../session.js'
+import { Catalog, setCatalog } from './catalog.js'
+import { catalogName, isCatalog, piecesOf } from './catalog-file.js'
 import { Changes, RuleStatus } from './changes.js'
 import { Add, Remove, Sentence, field, say } from './fields.js'
 import { describe, idOf, isObject, positionOf, restOf, rulesOf, sections } from './sentences.js'
@@ -211,16 +213,42 @@ const Sentences = {
   },
 }
 
+/* Excel in China saves CSV as GB18030. */
+function decode(bytes) {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    return new TextDecoder('gb18030').decode(bytes)
+  }
+}
+
+/* A rule file comes first, because it says what its catalog is called. */
 async function open({ target }) {
-  for (const file of [...target.files]) {
-    const text = await file.text()
-    if (/\.csv$/i.test(file.name)) draft.value.lists[file.name] = text
-    else setText(fitted(text))
+  const isCsv = file => /\.csv$/i.test(file.name)
+  for (const file of [...target.files].sort((a, b) => isCsv(a) - isCsv(b))) {
+    const text = decode(await file.arrayBuffer())
+    const isPriceList = rulesOf(draft.value.file, { key: 'prices' }).some(rule => rule.list === file.name)
+    if (!isCsv(file)) {
+      setText(fitted(text))
+    } else if (draft.value.file && !isPriceList && isCatalog(text)) {
+      setCatalog(draft.value, text)
+      draft.value.text = write(toRaw(draft.value.file))
+    } else {
+      draft.value.lists[file.name] = text
+    }
   }
   target.value = ''
 }
 
-const bodyOf = ({ text, lists, source }) => ({ file: text, lists, ...source.from })
+/* HQ has the catalog with which the draft began, so only the changed lines are sent. */
+const sentLists = computed(() => {
+  if (!draft.value) return {}
+  const { file, lists, source } = draft.value,
+    name = catalogName(file)
+  return lists[name] && source.lists[name] ? { ...lists, [name]: piecesOf(lists[name], source.lists[name]) } : lists
+})
+
+const bodyOf = ({ text, source }) => ({ file: text, lists: sentLists.value, ...source.from })
 
 const REFUSALS = {
   version: {
@@ -237,7 +265,7 @@ const REFUSALS = {
  * colleague's change without noticing. */
 async function propose(check, reason) {
   const { file, newest, at } = draft.value
-  const hasLists = rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
+  const hasLists = catalogName(file) || rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
   const rules = hasLists ? await post('/rule-drafts', bodyOf(draft.value)) : { rules: toRaw(file) }
   const answer = await post('/rules', {
     ...rules,
@@ -279,7 +307,7 @@ async function discard() {
 export const Editor = {
   setup() {
     const mine = draft.value
-    const showsText = ref(false)
+    const view = ref('form')
     const rules = () => bodyOf(mine)
     const check = keepTrying(rules)
     const parsed = computed(() => parse(mine.text)) // a copy that Vue does not watch, for all that only reads
@@ -294,10 +322,14 @@ export const Editor = {
     return () => {
       const { file, text, lists, source, before } = mine
       const unused = Object.keys(lists).filter(
-        name => !rulesOf(parsed.value, { key: 'prices' }).some(rule => rule.list === name),
+        name =>
+          name !== catalogName(parsed.value) &&
+          !rulesOf(parsed.value, { key: 'prices' }).some(rule => rule.list === name),
       )
       const isSound = !check.isBusy && check.answer && !check.answer.mistake && unused.length === 0
-      const isText = showsText.value || !file
+      const isText = view.value === 'file' || !file
+      const showsCatalog = !isText && view.value === 'catalog'
+      const form = showsCatalog ? html`<${Catalog} draft=${mine} />` : html`<${Sentences} file=${file} />`
       const startLabel = t('生效时间（不填为立即）', 'Starts (empty for now)')
       return html`<section class="page editor">
         <header class="page-head">
@@ -345,7 +377,7 @@ export const Editor = {
             html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`
           }
         </div>
-        <div class="columns">
+        <div class=${showsCatalog ? 'stack' : 'columns'}>
           <section class="card" onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
             <div class="section-head">
               <p class="clauses">
@@ -364,15 +396,16 @@ export const Editor = {
               <${ElRadioGroup}
                 size="small"
                 aria-label=${t('编辑方式', 'Edit as')}
-                modelValue=${isText}
+                modelValue=${isText ? 'file' : view.value}
                 onChange=${value => {
-                  showsText.value = value
+                  view.value = value
                 }}
               >
                 ${{
                   default: () => html`
-                    <${ElRadioButton} value=${false} disabled=${!file} label=${t('表单', 'Form')} />
-                    <${ElRadioButton} value=${true} label=${t('文件', 'File')} />
+                    <${ElRadioButton} value="form" disabled=${!file} label=${t('表单', 'Form')} />
+                    <${ElRadioButton} value="catalog" disabled=${!file} label=${t('商品目录', 'Catalog')} />
+                    <${ElRadioButton} value="file" label=${t('文件', 'File')} />
                   `,
                 }}
               <//>
@@ -384,11 +417,11 @@ export const Editor = {
                     spellcheck="false"
                     value=${text}
                     onInput=${({ target }) => {
-                      showsText.value = true
+                      view.value = 'file'
                       setText(target.value)
                     }}
                   ></textarea>`
-                : html`<${Sentences} file=${file} />`
+                : form
             }
           </section>
           <div class="stack">

@@ -4,6 +4,8 @@ import { t } from '../language.js'
 import { get, load } from '../api.js'
 import { moment } from '../format.js'
 import { Budgets } from '../offers/budgets.js'
+import { saveCatalog } from '../offers/catalog.js'
+import { catalogName } from '../offers/catalog-file.js'
 import { Changes } from '../offers/changes.js'
 import { Editor, Overtaken, beginDraft, draft } from '../offers/editor.js'
 import { save, sourceReader } from '../offers/source.js'
@@ -354,11 +356,18 @@ const One = {
         ${{
           actions({ proposal, source, number }) {
             const waits = proposal?.state === 'waiting'
+            const catalog = source.lists[catalogName(source.file)]
             return html`
               <a href="#/offers">${t('所有版本', 'All versions')}</a>
               <button type="button" class="link" onClick=${() => save(`rules-${number}.json`, source.text)}>
                 ${t('下载文件', 'Download file')}
               </button>
+              ${
+                catalog &&
+                html`<button type="button" class="link" onClick=${() => saveCatalog(catalog)}>
+                  ${t('下载商品目录', 'Download catalog')}
+                </button>`
+              }
               ${
                 may('propose') &&
                 !draft.value &&

@@ -81,6 +81,7 @@ ACTIONS = {
 
     "publish_rules": Action(RULES, "POST rule-trials, POST rule-drafts, POST rules"),
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
+    "download_catalog": Action(RULES, files={"catalog.csv": "sku,name,category,price_yuan"}),
     "withdraw_rules": Action(RULES, "POST proposals/*/reject"),
     "approve_rules": Action(APPROVES, "POST proposals/*/approve"),
     "reject_rules": Action(APPROVES, "POST proposals/*/reject"),
@@ -438,6 +439,16 @@ class Actions(RolesCase):
         self.type("Name", "copied")
         self.click("Download file")
         self.expect_file()
+        self.discard_draft()
+
+    def download_catalog(self):
+        self.begin("/offers", "New version")
+        self.click("Catalog", ".el-radio-button")
+        self.click("Download catalog")
+        self.expect_file()
+        self.discard_draft()
+
+    def discard_draft(self):
         self.click("Discard…")
         self.click("Discard", ".el-message-box button")
         self.page.see(self.words("New version")[0])

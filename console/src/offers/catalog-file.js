@@ -1,0 +1,125 @@
+// Reads and changes the text of a catalog. A change rewrites only its own line, so the rest of the owner's file stays
+// as it is, and stores get little. The server judges the cells.
+import { t } from '../language.js'
+
+export const NEW_CATALOG = 'sku,name,category,price_yuan\n'
+
+export const columns = () => ({
+  sku: t('编码', 'SKU'),
+  name: t('名称', 'Name'),
+  name_en: t('英文名称', 'English name'),
+  category: t('类别', 'Category'),
+  price_yuan: t('售价（元）', 'Price (yuan)'),
+  barcodes: t('条码', 'Barcodes'),
+  points: t('兑换积分', 'Points'),
+  cost_yuan: t('成本（元）', 'Cost (yuan)'),
+  stores: t('仅限门店', 'Only in stores'),
+  stocked: t('管理库存', 'Stocked'),
+  on_sale: t('在售', 'On sale'),
+})
+
+/* The columns that say yes or no, and what an empty cell means. */
+export const FLAGS = { stocked: false, on_sale: true }
+export const isYes = (key, cell) => (cell.trim() === '' ? FLAGS[key] : /^(yes|y|是|1|true)$/i.test(cell.trim()))
+
+/* The name of a rule file's catalog, or undefined. */
+export const catalogName = file => (typeof file?.counter?.catalog === 'string' ? file.counter.catalog : undefined)
+
+const cellsOf = line =>
+  [...(',' + line).matchAll(/,(?:[ \t]*"((?:[^"]|"")*)"[^,]*|([^,]*))/g)].map(
+    ([, quoted, plain]) => plain ?? quoted.replaceAll('""', '"'),
+  )
+const lineOf = cells => cells.map(cell => (/[",]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
+const headingsOf = line => cellsOf(line.replace(/^\ufeff/, '')).map(cell => cell.trim().toLowerCase())
+
+export const isCatalog = text => headingsOf(/^.*/.exec(text)[0]).includes('name')
+
+/* lines[0] has the headings, so the server's line n is lines[n - 1]. */
+export function tableOf(text) {
+  const lines = text.replace(/[\r\n]+$/, '').split(/\r\n|\r|\n/)
+  return { lines, headings: headingsOf(lines[0]), end: /\r\n|\r|\n/.exec(text)?.[0] ?? '\n' }
+}
+
+export const textOf = ({ lines, end }) => lines.join(end) + end
+
+/* Returns a function from a heading to the line's cell. */
+export function rowOf({ lines, headings }, index) {
+  const cells = cellsOf(lines[index])
+  return key => cells[headings.indexOf(key)] ?? ''
+}
+
+/* Returns the new text. A column that the file lacks is added at its end. */
+export function withCell(table, index, key, value) {
+  const lines = [...table.lines],
+    isNew = !table.headings.includes(key)
+  const all = isNew ? [...table.headings, key] : table.headings,
+    cells = cellsOf(lines[index])
+  if (isNew) lines[0] += ',' + key
+  lines[index] = lineOf(
+    Array.from({ length: Math.max(all.length, cells.length) }, (_, i) => (all[i] === key ? value : (cells[i] ?? ''))),
+  )
+  return textOf({ ...table, lines })
+}
+
+/* The text as the pieces that the server joins: new lines, and ranges of the bytes of `base`, which it has. */
+export function piecesOf(text, base) {
+  const linesOf = whole => whole.split(/(?<=\n)/),
+    encoder = new TextEncoder(),
+    ranges = new Map(),
+    pieces = []
+  let at = 0
+  for (const line of linesOf(base)) {
+    const from = at
+    at += encoder.encode(line).length
+    ranges.set(line, [from, at])
+  }
+  for (const line of linesOf(text)) {
+    const range = ranges.get(line),
+      last = pieces.at(-1)
+    if (range && Array.isArray(last) && last[1] === range[0]) last[1] = range[1]
+    else if (!range && typeof last === 'string') pieces[pieces.length - 1] += line
+    else pieces.push(range ? [...range] : line)
+  }
+  return pieces
+}
+
+/* The rows of `table` whose lines `other` lacks, by SKU and stores. Under other headings, all differ. */
+function differingRows(table, other) {
+  const same = new Set(table.headings.join() === other.headings.join() ? other.lines : [])
+  const rows = new Map()
+  for (let i = 1; i < table.lines.length; i++) {
+    if (same.has(table.lines[i])) continue
+    const cell = rowOf(table, i)
+    if (cell('sku')) rows.set(`${cell('sku')}\n${cell('stores')}`, cell) // no other row can have this key, and hide it
+  }
+  return rows
+}
+
+function cellInWords(key, cell) {
+  if (!(key in FLAGS)) return cell.trim()
+  if (isYes(key, cell) === FLAGS[key]) return ''
+  return FLAGS[key] ? t('否', 'no') : t('是', 'yes')
+}
+
+const inWords = cell =>
+  Object.entries(columns())
+    .filter(([key]) => key !== 'sku' && key !== 'stores' && cellInWords(key, cell(key)))
+    .map(([key, title]) => `${title} ${cellInWords(key, cell(key))}`)
+    .join(' · ')
+
+/* One row of the list of changes for each article that differs, as `compare` in changes.js makes them. */
+export function articleChanges(text, textBefore) {
+  const table = tableOf(text ?? NEW_CATALOG),
+    tableBefore = tableOf(textBefore ?? NEW_CATALOG)
+  const now = differingRows(table, tableBefore),
+    before = differingRows(tableBefore, table)
+  const keys = Object.keys(columns())
+  return [...new Set([...before.keys(), ...now.keys()])]
+    .filter(id => !now.has(id) || !before.has(id) || keys.some(key => now.get(id)(key) !== before.get(id)(key)))
+    .map(id => ({
+      id: id.replace(/\n$/, '').replace(/\n(.*)/, ' ($1)'),
+      text: now.has(id) ? () => inWords(now.get(id)) : undefined,
+      was: before.has(id) ? () => inWords(before.get(id)) : undefined,
+      change: (!now.has(id) && 'removed') || (before.has(id) ? 'changed' : 'added'),
+    }))
+}
