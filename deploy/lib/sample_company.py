@@ -80,6 +80,40 @@ def new_name(prng):
     return tr(f"{surname[0]} {given.capitalize()}", surname[1] + given)
 
 
+def barcode(n):
+    """An EAN-13 of the range that stores use for their own articles."""
+    digits = f"200000000{n:03}"
+    return digits + str(-sum(int(digit) * (1, 3)[i % 2] for i, digit in enumerate(digits)) % 10)
+
+
+def catalog_file():
+    """The text of the catalog. Only the station sells mugs, and cakes to order have no price."""
+    def row(name, category, price, code="", points="", stores=""):
+        is_stocked = category == RETAIL
+        yuan, cost = ("", "") if price is None else (f"{price / 100:.2f}", f"{price / 200:.2f}" * is_stocked)
+        return ",".join((tr(*name), name[1], name[0], tr(*category), yuan, code, "yes" * is_stocked, str(points), cost,
+                         stores))
+
+    rows = [row(a.sku, a.category, a.price, barcode(n)) for n, a in enumerate(CATALOGUE, 1)]
+    return "\n".join(("sku,name,name_en,category,price_yuan,barcodes,stocked,points,cost_yuan,stores", *rows,
+                      row(PRIZE, RETAIL, 2900, barcode(len(rows) + 1), PRIZE_POINTS),
+                      row(("Cake to order", "定制蛋糕"), CAKE, None),
+                      row(("Travel mug", "随行杯"), RETAIL, 5900, barcode(len(rows) + 2), stores="0103"), ""))
+
+
+def counter_settings():
+    names = (COFFEE, TEA, BREAD, CAKE, MEALS, RETAIL, ("Silver", "银卡"), ("Gold", "金卡"))
+    labels = {tr(*name): name for name in names}
+    labels.update({tr(*rule): (words, rule[1]) for rule, words in (
+        (("silver-5-percent", "银卡95折"), "Silver: 5% off"), (("gold-12-percent", "金卡88折"), "Gold: 12% off"),
+        (("evening-bread", "晚间面包7折"), "Evening bread: 30% off"), (COUPON, "Coupon: ¥8 off ¥50"),
+        (("second-coffee-half", "咖啡第二杯半价"), "Second coffee at half price"),
+        (("suzhou-weekend-cakes", "苏州周末蛋糕85折"), "Weekend cakes: 15% off"),
+        (("members-week", "会员周满100减20"), "¥20 off ¥100"))})
+    return {"catalog": "catalog.csv", "cash_unit": 10, "footer": tr("See you again", "欢迎再次光临"),
+            "labels": {key: {"zh": zh, "en": en} for key, (en, zh) in labels.items()}}
+
+
 def first_rules(first_day, days):
     """The rule set with which the chain starts. Its opening offers end after a quarter of the days."""
     opening = {"starts_at": str(first_day), "ends_at": str(first_day + datetime.timedelta(days // 4))}
@@ -90,6 +124,7 @@ def first_rules(first_day, days):
         "account_types": [{"name": "default", "idle_days": 365}],
         "tiers": [{"name": silver, "reach": {"top_up": 30000}, "days": 365},
                   {"name": gold, "reach": {"top_up": 100000}, "days": 365}],
+        "counter": counter_settings(),
         "packages": [{"id": tr(*LATTES), "name": tr("Ten lattes", "拿铁 10 杯卡"), "uses": LATTES_USES, "list": 2400,
                       "price": LATTES_PRICE, "valid_days": 730, "sku": tr("Latte", "拿铁")}],
         "memberships": [

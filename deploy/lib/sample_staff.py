@@ -69,7 +69,9 @@ class Staff:
                          reason=("As in the bank's statement", "按银行对账单登记"))
 
     def publish(self, rules, reason):
-        """Publish a rule set; returns when all stores have it."""
+        """Publish a rule set with the catalog, which stays in the chain's folder; returns when all stores have it."""
+        with open(os.path.join(self.chain.dir, "catalog.csv"), "w", encoding="utf-8") as f:
+            f.write(company.catalog_file())
         answer = self.run(AUTHOR, "rules", "publish", "FILE", reason=reason, file=json.dumps(rules).encode())
         wait_for(lambda: all((self.chain.health(store) or {}).get("rules_version") == answer["version"]
                              for store in self.chain.stores()),
