@@ -13,7 +13,15 @@
 	X(MISSING_FIELD, "missing_field", 400)               \
 	X(BAD_VALUE, "bad_value", 400)                       \
 	X(UNAUTHORIZED, "unauthorized", 401)                 \
+	X(SIGN_IN_REQUIRED, "sign_in_required", 401)         \
+	X(CODE_USED, "code_used", 401)                       \
+	X(CODE_EXPIRED, "code_expired", 401)                 \
 	X(FORBIDDEN, "forbidden", 403)                       \
+	X(APPROVAL_REQUIRED, "approval_required", 403)       \
+	X(STAFF_DISABLED, "staff_disabled", 403)             \
+	X(STAFF_PIN_NOT_SET, "staff_pin_not_set", 403)       \
+	X(STAFF_PIN_WRONG, "staff_pin_wrong", 403)           \
+	X(STAFF_PIN_LOCKED, "staff_pin_locked", 403)         \
 	X(UNKNOWN_CARD, "unknown_card", 404)                 \
 	X(UNKNOWN_ACCOUNT, "unknown_account", 404)           \
 	X(UNKNOWN_ORDER, "unknown_order", 404)               \
@@ -24,6 +32,9 @@
 	X(ORDER_CONFLICT, "order_conflict", 409)             \
 	X(ORDER_IN_PROGRESS, "order_in_progress", 409)       \
 	X(ORDER_CANCELLED, "order_cancelled", 409)           \
+	X(DRAFT_CHANGED, "draft_changed", 409)               \
+	X(DRAFT_PAID, "draft_paid", 409)                     \
+	X(TOO_MANY_DRAFTS, "too_many_drafts", 409)           \
 	X(TOO_LARGE, "too_large", 413)                       \
 	X(CARD_BLOCKED, "card_blocked", 422)                 \
 	X(IN_OLD_SYSTEM, "in_old_system", 422)               \

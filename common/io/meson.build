@@ -85,6 +85,7 @@ common_io_sources = files(
   'rules/rules_json_out.c',
   'service.c',
   'sign.c',
+  'staff.c',
   'sqlite/damage.c',
   'sqlite/wal_vfs.c',
   'time_zone.c',

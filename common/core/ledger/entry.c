@@ -283,6 +283,7 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 	if (e->has_trace_id && e->trace_id.len != 16)
 		return "trace id is not 16 bytes";
 	if (!optional_text(e->operator_, OPERATOR_MAX) ||
+	    !optional_text(e->approved_by, OPERATOR_MAX) ||
 	    !optional_text(e->order_no, ORDER_NO_MAX) || !optional_text(e->idempotency_key, 64))
 		return "a text of the header is too long, not UTF-8 or has control characters";
 	if (!is_day(e->business_day) || !is_wall(e->wall_ms))

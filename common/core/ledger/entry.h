@@ -31,6 +31,7 @@
 #define ENTRY_FORMAT_RECEIVED_BY 1u /* Tender.received_by */
 #define ENTRY_FORMAT_ISSUED_LOTS 1u /* RefundTopUp of a lot that HQ issued */
 #define ENTRY_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons and budgets */
+#define ENTRY_FORMAT_COUNTER 2u /* Entry.approved_by */
 #define ENTRY_FORMAT 2u /* of this version */
 
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */

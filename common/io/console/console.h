@@ -1,7 +1,9 @@
-/* Serves the console's static files and handles its session cookie, for both HQ and relays.
+/* Serves the console's static files and handles its session cookie, for both HQ and relays. A
+ * store serves the counter in the same way.
  *
  * Invariants
- *   CS1  The server sends only files of the console's folder, and only files of a known type.
+ *   CS1  The server sends only files of the console's and the counter's folders,
+ *        and only files of a known type.
  *   CS2  A page runs scripts and loads resources only from this server, and no other site can show
  *        it in a frame.
  *   CS3  The server accepts the cookie only together with the header `Trib-Console`. A browser lets
@@ -20,6 +22,10 @@
  * only add the headers that keep browsers from storing its answer, and return false. */
 bool console_serve(const char *dir, struct http_request *req);
 
+/* The same for the counter, whose folder `counter` is beside the console's folder `dir`. Paths below
+ * /console/ and /vendor/ lead to the console's modules, styles and libraries. */
+bool console_serve_counter(const char *dir, struct http_request *req);
+
 /* True if a page of the console has sent the request. */
 bool console_is_caller(const struct http_request *req);
 
@@ -32,5 +38,8 @@ const char *console_token(const struct http_request *req, char ret[CONSOLE_TOKEN
 
 /* Let the answer to come set the cookie. With NULL it removes the cookie. */
 void console_set_token(struct http_request *req, const char *token);
+
+/* The same with a cookie that the browser keeps after it is closed: for 400 days, the most that it allows. */
+void console_keep_token(struct http_request *req, const char *token);
 
 #endif

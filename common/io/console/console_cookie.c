@@ -37,12 +37,21 @@ const char *console_token(const struct http_request *req, char ret[CONSOLE_TOKEN
 	return memcpy(ret, value, CONSOLE_TOKEN_BYTES);
 }
 
-void console_set_token(struct http_request *req, const char *token)
+static void set_cookie(struct http_request *req, const char *token, const char *lifetime)
 {
 	char name[NAME_BYTES], cookie[NAME_BYTES + CONSOLE_TOKEN_BYTES + 80];
 
 	snprintf(cookie, sizeof(cookie), "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s",
-		 cookie_name(req, name), token != NULL ? token : "",
-		 http_is_encrypted(req) ? "; Secure" : "", token != NULL ? "" : "; Max-Age=0");
+		 cookie_name(req, name), token, http_is_encrypted(req) ? "; Secure" : "", lifetime);
 	http_reply_header(req, "Set-Cookie", cookie);
+}
+
+void console_set_token(struct http_request *req, const char *token)
+{
+	set_cookie(req, token != NULL ? token : "", token != NULL ? "" : "; Max-Age=0");
+}
+
+void console_keep_token(struct http_request *req, const char *token)
+{
+	set_cookie(req, token, "; Max-Age=34560000");
 }

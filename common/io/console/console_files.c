@@ -13,6 +13,7 @@
 #define FILE_MAX_BYTES (8 << 20)
 #define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-./"
 #define VENDOR "/vendor/" /* its files have their versions in their names, so they never change */
+#define SHARED "/console/" /* where the counter finds the console's files */
 #define HTML "text/html; charset=utf-8"
 
 /* The library that writes spreadsheets packs a large one in a worker, which it makes of its own text. */
@@ -119,10 +120,10 @@ static bool has_libraries(const char *dir)
 	return access(path, X_OK) == 0;
 }
 
-bool console_serve(const char *dir, struct http_request *req)
+/* Answer with the file `path` of dir. The libraries are in console_dir. */
+static bool serve_site(const char *console_dir, const char *dir, const char *path,
+		       struct http_request *req)
 {
-	const char *path = http_path(req);
-
 	http_reply_header(req, "X-Content-Type-Options", "nosniff");
 	if (strcmp(http_method(req), "GET") != 0 || strncmp(path, "/v1/", 4) == 0) {
 		http_reply_header(req, "Cache-Control", "no-store");
@@ -133,7 +134,7 @@ bool console_serve(const char *dir, struct http_request *req)
 	http_reply_header(req, "Referrer-Policy", "same-origin");
 	if (strcmp(path, "/") != 0) {
 		serve(dir, path, req);
-	} else if (has_libraries(dir)) {
+	} else if (has_libraries(console_dir)) {
 		serve(dir, "/index.html", req);
 	} else {
 		http_reply_header(req, "Content-Type", HTML);
@@ -141,4 +142,23 @@ bool console_serve(const char *dir, struct http_request *req)
 		http_reply(req, 503, unbuilt_page, sizeof(unbuilt_page) - 1);
 	}
 	return true;
+}
+
+bool console_serve(const char *dir, struct http_request *req)
+{
+	return serve_site(dir, dir, http_path(req), req);
+}
+
+bool console_serve_counter(const char *dir, struct http_request *req)
+{
+	const char *path = http_path(req);
+	char counter_dir[PATH_MAX];
+
+	if (strncmp(path, VENDOR, strlen(VENDOR)) == 0)
+		return serve_site(dir, dir, path, req);
+	if (strncmp(path, SHARED "src/", strlen(SHARED "src/")) == 0 ||
+	    strcmp(path, SHARED "styles.css") == 0)
+		return serve_site(dir, dir, path + strlen(SHARED) - 1, req);
+	snprintf(counter_dir, sizeof(counter_dir), "%s/../counter", dir);
+	return serve_site(dir, counter_dir, path, req);
 }

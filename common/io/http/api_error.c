@@ -46,6 +46,49 @@ static struct text text_of(enum code c)
 	case CODE_FORBIDDEN:
 		return (struct text){ AUTHENTICATION, "当前令牌无权执行此操作。",
 				      "This token may not do this.", false };
+	case CODE_SIGN_IN_REQUIRED:
+		return (struct text){ AUTHENTICATION, "请先用工号和密码登录。",
+				      "Sign in with your staff number and PIN.", false };
+	case CODE_CODE_USED:
+		return (struct text){ AUTHENTICATION, "这个店长码已经用过。请总部重新生成。",
+				      "This manager's code has been used. Ask HQ for a new one.",
+				      false };
+	case CODE_CODE_EXPIRED:
+		return (struct text){ AUTHENTICATION, "这个店长码已过期。请总部重新生成。",
+				      "This manager's code has expired. Ask HQ for a new one.",
+				      false };
+	case CODE_APPROVAL_REQUIRED:
+		return (struct text){
+			AUTHENTICATION, "此操作须经授权。请有权限的同事输入工号和密码。",
+			"This needs approval. "
+			"Ask a colleague who has the right to enter their number and PIN.",
+			false
+		};
+	case CODE_STAFF_DISABLED:
+		return (struct text){
+			AUTHENTICATION,
+			"本店没有这个工号，或该员工已停用。请核对工号，或联系总部。",
+			"This employee is disabled, or not on the staff of this store. "
+			"Check the number, or ask HQ.",
+			false
+		};
+	case CODE_STAFF_PIN_NOT_SET:
+		return (struct text){
+			AUTHENTICATION,
+			"该员工还没有密码。请店长协助设置；店长本人请向总部索取店长码。",
+			"This employee has no PIN yet. "
+			"A manager lets them choose one; a manager needs a code from HQ.",
+			false
+		};
+	case CODE_STAFF_PIN_WRONG:
+		return (struct text){ AUTHENTICATION, "员工密码不正确，请重新输入。",
+				      "The employee's PIN is wrong. Enter it again.", false };
+	case CODE_STAFF_PIN_LOCKED:
+		return (struct text){ AUTHENTICATION,
+				      "员工密码输错次数过多，已锁定。请 30 分钟后再试，或重设密码。",
+				      "The employee's PIN is locked after too many wrong tries. "
+				      "Wait 30 minutes, or have a new PIN set.",
+				      false };
 	case CODE_UNKNOWN_CARD:
 		return (struct text){ NOT_FOUND, "没有找到这张卡。", "There is no such card.",
 				      false };
@@ -81,6 +124,21 @@ static struct text text_of(enum code c)
 	case CODE_ORDER_CANCELLED:
 		return (struct text){ CONFLICT, "该订单已取消。", "This order was cancelled.",
 				      false };
+	case CODE_DRAFT_CHANGED:
+		return (struct text){ CONFLICT, "这张单已在别处修改或删除，请重新载入。",
+				      "This draft was changed or deleted elsewhere. Load it again.",
+				      false };
+	case CODE_DRAFT_PAID:
+		return (struct text){
+			CONFLICT, "这张单已经成交，不能作废。请查看结果。",
+			"This order has succeeded, so it cannot be discarded. Look at its result.",
+			false
+		};
+	case CODE_TOO_MANY_DRAFTS:
+		return (struct text){
+			CONFLICT, "本店未完成的单已达 200 张。请先结清或作废一些挂单。",
+			"The store has 200 drafts. Finish or discard some held orders first.", false
+		};
 	case CODE_TOO_LARGE:
 		return (struct text){ INVALID_REQUEST, "请求内容过大。",
 				      "The request is too large.", false };
@@ -239,7 +297,7 @@ void api_reply_error(struct http_request *req, enum code c, const char *param, j
 	json_t *error = api_error_json(c, param, facts, http_trace_id(req));
 
 	json_decref(facts);
-	if (c == CODE_UNAUTHORIZED)
+	if (code_status(c) == 401)
 		http_reply_header(req, "WWW-Authenticate", "Bearer");
 	if (c == CODE_RATE_LIMITED)
 		http_reply_header(req, "Retry-After", "1");
