@@ -217,7 +217,8 @@ CREATE OR REPLACE VIEW book.receipt_line AS
 	SELECT e.store, e.incarnation, e.seq, e.at, e.business_day, e.kind, e.account, e.order_no,
 		(l.x ->> 0)::integer AS line, sold.x ->> 3 AS sku, sold.x ->> 4 AS category, (l.x ->> 1)::bigint AS qty,
 		(l.x ->> 5)::bigint AS list_amount, (l.x ->> 6)::bigint AS selling, (l.x ->> 7)::bigint AS discount,
-		(l.x ->> 2)::bigint AS net, (l.x ->> 8)::bigint AS catalog_amount
+		(l.x ->> 2)::bigint AS net, (l.x ->> 8)::bigint AS catalog_amount,
+		e.prices ->> 'approved_by' AS approved_by
 	FROM trib.priced_entry e
 	CROSS JOIN LATERAL jsonb_array_elements(e.prices -> 'lines') AS l(x)
 	CROSS JOIN LATERAL (

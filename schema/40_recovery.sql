@@ -220,6 +220,9 @@ BEGIN
 			PERFORM trib.take_fence(b.store, b.life, b.seq);
 		WHEN 'settings' THEN
 			PERFORM trib.take_settings(b);
+			IF b.staff IS NOT NULL THEN
+				PERFORM trib.take_staff(b.store, b.life, b.staff);
+			END IF;
 		WHEN 'rules' THEN
 			PERFORM trib.take_rules(b);
 		WHEN 'tier' THEN

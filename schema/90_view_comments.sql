@@ -276,6 +276,8 @@ COMMENT ON COLUMN book.receipt_line.qty IS 'The quantity, in thousandths. 数量
 COMMENT ON COLUMN book.receipt_line.list_amount IS 'The line at the shelf price, in fen. 按标价计的金额（分）。';
 COMMENT ON COLUMN book.receipt_line.selling IS 'The line at the member''s price, in fen. 按会员价计的金额（分）。';
 COMMENT ON COLUMN book.receipt_line.discount IS 'What promotions took off, in fen. 促销优惠（分）。';
+COMMENT ON COLUMN book.receipt_line.approved_by IS
+	'The employee who approved the order at a counter. 在收银端授权的员工工号。';
 COMMENT ON COLUMN book.receipt_line.net IS
 	'What money paid, in fen; points paid the rest. 实付金额（分），其余由积分抵扣。';
 COMMENT ON COLUMN book.receipt_line.catalog_amount IS

@@ -1,4 +1,6 @@
 /* `tribctl lane`: lists, pairs and revokes a store's lanes. It calls the store, not HQ. */
+#include <string.h>
+
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -17,7 +19,8 @@ static void add_commands(json_t *answer, const struct service *s)
 	const char *https = json_string_value(json_object_get(answer, "https"));
 	const char *pin = json_string_value(json_object_get(answer, "tls_pin"));
 
-	if (code == NULL)
+	if (code == NULL ||
+	    strcmp(answer_text(answer, "for"), "counter") == 0) /* typed into its page */
 		return;
 	(void)json_object_set_new(answer, "command",
 				  json_sprintf(CURL_JSON "%s/v1/pair", code, s->url));
@@ -40,8 +43,9 @@ static int lane_pair(struct ctl *ctl, const struct args *args)
 	r = service_find(ctl, TARGET_STORE, &s);
 	if (r == EXIT_OK)
 		r = client_call(&s, "POST", "/v1/lanes/pair",
-				json_pack("{s:I, s:s*, s:s*, s:s*, s:o*}", "lane", (json_int_t)lane,
-					  "label", args_value(args, "label"), "numbers",
+				json_pack("{s:I, s:s*, s:s*, s:s*, s:s*, s:o*}", "lane",
+					  (json_int_t)lane, "for", args_value(args, "for"), "label",
+					  args_value(args, "label"), "numbers",
 					  args_value(args, "numbers"), "prices",
 					  args_value(args, "prices"), "manager",
 					  args_has(args, "manager") ? json_true() : NULL),
@@ -86,6 +90,9 @@ const struct command lane_commands[] = {
 	{ .verb = { "pair", lane_pair },
 	  .options = { { "lane", "N", true, "the lane's number", "收银台编号" },
 		       { "label", "TEXT", false, "a name for it", "收银台名称" },
+		       { "for", "till|counter", false,
+			 "counter: a browser, whose rights are its employee's",
+			 "设为 counter 时配对的是浏览器，权限取决于登录的员工" },
 		       { "numbers", "unique|daily", false,
 			 "daily: the till's order numbers start anew each business day",
 			 "设为 daily 时，该收银台的订单号每个营业日重新开始" },

@@ -217,6 +217,8 @@ static const struct {
 	{ "action", "accept_host", "认可主机" },
 	{ "action", "enroll_relay", "中继入网" },
 	{ "action", "replace_relay", "更换中继" },
+	{ "subject.kind", "staff", "门店员工" },
+	{ "action", "staff_code", "生成店长码" },
 	{ "subject.kind", "user", "用户" },
 	{ "action", "add", "添加" },
 	{ "action", "role", "更改角色" },

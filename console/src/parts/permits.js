@@ -61,6 +61,25 @@ function showCode({ store, region, command, expires_at: ends }) {
   })
 }
 
+function showStaffCode({ name, code, expires_at: ends }) {
+  showResult({
+    title: () => t(`${name} 的店长码`, `Manager’s code for ${name}`),
+    content: () => html`<p class="note warning">
+        ${t(
+          '店长码只显示这一次。拿到它的人就能以店长身份登录收银端，请只交给本人。',
+          'The code is shown only now. Whoever has it can become this manager, so give it to them alone.',
+        )}
+      </p>
+      <${Secret} text=${code} />
+      <p>
+        ${t(
+          `请本人在 ${moment(ends)} 之前在门店的收银端输入。店长码只能使用一次。`,
+          `The manager enters it at the store’s counter before ${moment(ends)}. It works once.`,
+        )}
+      </p>`,
+  })
+}
+
 /* For the dialog of a change that needs a permit. */
 export const whenPermitted = (needsPermit = user.value.rules_need_approval) =>
   needsPermit
@@ -75,6 +94,7 @@ export async function submitChange(path, body, reload) {
   const answer = await post(path, body).finally(reload)
   if (answer.invitation) showInvitation(answer)
   else if (answer.command) showCode(answer)
+  else if (answer.staff && answer.code) showStaffCode(answer)
   else if (answer.state === 'stored') notifyWarning(said(answer.message))
   else if (answer.subject) notify(t('申请已提交，等待审批。', 'Submitted for approval.'))
   else notify(t('已保存。', 'Saved.'))
@@ -97,6 +117,7 @@ const CALLS = {
   'host accept_host': (p, code) => [`/stores/${code}/accept`, { ['box']: p.host }],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
+  'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],
 }
 
 const callOf = p => CALLS[`${p.subject.kind} ${p.action}`]?.(p, p.subject.id)

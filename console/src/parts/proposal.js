@@ -152,6 +152,13 @@ const KINDS = {
     '/stores?store=' + id,
   ],
   host: (p, id) => HOST_ACTIONS[p.action]?.(p, id),
+  staff: p => [
+    t(
+      `为${storeName(p.store)}的 ${p.name}（工号 ${p.staff}）生成店长码`,
+      `Issue a manager’s code for ${p.name} (number ${p.staff}) of ${storeName(p.store)}`,
+    ),
+    '/stores?store=' + p.store,
+  ],
   relay: (p, id) => [
     p.action === 'replace_relay'
       ? t(`更换${regionName(id)}的中继`, `Replace the relay of ${regionName(id)}`)
@@ -271,10 +278,10 @@ function allowedVerbs(p) {
   return p.by === user.value.name && (may('propose') || isAdmin()) ? ['withdraw'] : []
 }
 
-/* What an approver should check, because the proposal admits a machine that can issue value. */
+/* What an approver should check, because the proposal admits a machine or a manager that can issue value. */
 const advice = p =>
   p.state === 'waiting' &&
-  ['host', 'relay'].includes(p.subject.kind) &&
+  ['host', 'relay', 'staff'].includes(p.subject.kind) &&
   t(
     `批准前请核实申请属实。批准后，${p.by} 须在一天内完成操作。`,
     `Verify this request before you approve it. ${p.by} then has a day to finish it.`,

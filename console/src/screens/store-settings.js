@@ -13,6 +13,7 @@ import { Proposals } from '../parts/proposal.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
+import { Staff } from './staff.js'
 import {
   STORE_ACTIONS,
   addRegion,
@@ -103,6 +104,7 @@ const Details = ({ store, chain }) => html`<div class="details">
   </div>
   <a href=${'#/quotas?store=' + store.store}>${t('该店的限额', 'This store’s quotas')}</a>
   ${store.state !== 'new' && html`<${Hosts} key=${store.store} store=${store} chain=${chain} />`}
+  <${Staff} key=${'staff ' + store.store} store=${store} onChange=${chain.reload} />
 </div>`
 
 const storeColumns = () => [
@@ -147,7 +149,7 @@ async function read(options) {
   const [stores, regions, proposals] = await Promise.all([
     get('/stores', options),
     get('/regions', options),
-    unfinishedProposals(['host', 'relay', 'store'], options),
+    unfinishedProposals(['host', 'relay', 'store', 'staff'], options),
   ])
   return { as_of: stores.as_of, stores: stores.items, regions: regions.items, proposals }
 }

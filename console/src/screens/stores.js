@@ -10,6 +10,7 @@ import { entityName, regionName } from '../parts/names.js'
 import { Page, relayOutage } from '../parts/page.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
+import { Staff } from './staff.js'
 
 const NO_STORES = () =>
   t(
@@ -219,6 +220,7 @@ const Health = ({ store, now }) => html`<div class="details">
     <dd>${store.owed === null ? unknown() : money(store.owed)}</dd>
   </dl>
   ${may('approve') && html`<a href=${'#/store-settings?store=' + store.store}>${t('门店设置', 'Store settings')}</a>`}
+  ${store.days_late !== null && html`<${Staff} key=${store.store} store=${store} />`}
   ${
     store.days_late === null &&
     html`<p class="hint">

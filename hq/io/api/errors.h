@@ -201,6 +201,22 @@ struct http_request;
 	  "该区域的门店数已达上限，请将该门店放入其他区域。", \
 	  "This region has no room for another store; put it into another region.") \
 	/* Stores */ \
+	X(HQ_ERROR_STAFF_EXISTS, 409, "staff_exists", \
+	  "本店已有这个工号。请换一个工号；如需修改该员工，请用 tribctl staff set。", \
+	  "This store has an employee with that number. Take another number, or use tribctl staff set.") \
+	X(HQ_ERROR_STAFF_FULL, 409, "staff_full", \
+	  "每家门店最多 150 名在职员工。请先停用已离职的员工。", \
+	  "A store has at most 150 employees. First disable those who have left.") \
+	X(HQ_ERROR_NO_SUCH_STAFF, 409, "no_such_staff", \
+	  "本店没有这个工号。请用 tribctl staff list 查看。", \
+	  "This store has no employee with that number. See tribctl staff list.") \
+	X(HQ_ERROR_STAFF_IS_DISABLED, 409, "staff_disabled", \
+	  "该员工已停用。如需恢复，请用同一工号重新添加。", \
+	  "This employee is disabled. To enable them, add them again with the same number.") \
+	X(HQ_ERROR_STAFF_IS_NO_MANAGER, 409, "not_a_manager", \
+	  "只有具备店长权限（manage）的员工才能获得店长码。其他员工的密码请店长在收银端设置。", \
+	  "Only an employee with the right manage gets a code. A manager lets the others choose their PINs " \
+	  "at the counter.") \
 	X(HQ_ERROR_STORE_ENROLLED, 409, "already_enrolled", \
 	  "该门店已有设备入网。更换主机请用 tribctl store replace。", \
 	  "This store has its host already. To put a new host in its place, use tribctl store replace.") \

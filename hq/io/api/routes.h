@@ -69,6 +69,11 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/stores/{}/settings", api_set_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/stores/{}/move", api_move_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/stores/{}/remove", api_remove_store, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/stores/{}/staff", api_list_staff, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("POST", "/v1/stores/{}/staff", api_add_staff, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/staff/{}/settings", api_set_staff, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/stores/{}/staff/{}/disable", api_disable_staff, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/stores/{}/staff/{}/code", api_issue_staff_code, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("GET", "/v1/stores/{}/limit", api_show_limits, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("POST", "/v1/stores/{}/limit", api_set_limit, RIGHT_STORES | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/limits", api_show_limits, RIGHT_STORES, ROUTE_REGIONAL) \

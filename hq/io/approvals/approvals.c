@@ -204,6 +204,13 @@ const struct proposal_kind relay_proposals = {
 	.carry_out = permits_grant,
 };
 
+const struct proposal_kind staff_proposals = {
+	.name = "staff",
+	.rights = RIGHT_STORES,
+	.actions = (const char *const[]){ "staff_code", NULL },
+	.carry_out = permits_grant,
+};
+
 /* ---- users ---- */
 
 const struct proposal_kind user_proposals = {

@@ -33,6 +33,9 @@ extern const struct proposal_kind import_proposals, way_back_proposals;
  * "accept_host": that too, and the next host's name and `sign_key`. */
 extern const struct proposal_kind host_proposals, relay_proposals;
 
+/* Permits a manager's code (IC12). The subject is "STORE.NUMBER", and the terms are `store`, `staff` and `name`. */
+extern const struct proposal_kind staff_proposals;
+
 /* The subject is a user's name. Terms: the `role`, with its `regions`; and `enables`, if the user is
  * disabled. */
 extern const struct proposal_kind user_proposals;

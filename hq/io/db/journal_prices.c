@@ -158,6 +158,12 @@ void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
 		put_refund(b, e, r);
 	else
 		return;
+	if (e->approved_by != NULL) {
+		b->len--; /* the closing brace */
+		put(b, ",\"approved_by\"");
+		put_name(b, ':', e->approved_by);
+		put(b, "}");
+	}
 	len = htobe32((uint32_t)(b->len - from - sizeof(len)));
 	memcpy(b->data + from, &len, sizeof(len));
 }

@@ -8,7 +8,7 @@
  *    "lines": [[line, qty, net, sku, category, list amount, selling, discount], ...]}
  *
  * A refund's numbers are negative. Its lines end after the net, and "of" names its sale as [node,
- * incarnation, seq]. */
+ * incarnation, seq]. An entry that was approved at a counter also has "approved_by". */
 #ifndef TRIB_HQ_JOURNAL_PRICES_H
 #define TRIB_HQ_JOURNAL_PRICES_H
 

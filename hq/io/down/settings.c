@@ -1,17 +1,20 @@
 #include "hq/io/down/settings.h"
 
 #include <assert.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/staff.h"
 #include "hq/io/down/endpoints.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
 #include "hq/io/down/settings.sql.h"
 
 #define RETRY_S 5.0
+#define EMPLOYEES_MAX 200 /* as in trib.staff_of_host() */
 
 struct announcement {
 	struct hqd *h;
@@ -94,17 +97,76 @@ static void end_run(struct announcement *a, bool is_failed)
 		worker_done(&worker, is_any_due(a->h) ? RETRY_S : WORKER_UNTIL_WOKEN);
 }
 
+/* A StoreStaff with the memory that it points to. Its texts belong to the JSON that it was read from. */
+struct staff_message {
+	Trib__V1__StoreStaff list;
+	Trib__V1__Employee *pointers[EMPLOYEES_MAX], employees[EMPLOYEES_MAX];
+	uint8_t code_hashes[EMPLOYEES_MAX][STAFF_CODE_HASH_BYTES];
+};
+
+static char *text_of(const json_t *object, const char *name)
+{
+	return (char *)(uintptr_t)json_string_value(json_object_get(object, name));
+}
+
+static void read_employee(const json_t *row, Trib__V1__Employee *ret, uint8_t *ret_code_hash)
+{
+	const char *hex = text_of(row, "code_hash");
+
+	trib__v1__employee__init(ret);
+	ret->staff = text_of(row, "staff");
+	ret->name = text_of(row, "name");
+	ret->rights = staff_rights_of_json(json_object_get(row, "rights"));
+	ret->is_disabled = json_is_true(json_object_get(row, "is_disabled"));
+	ret->pin_no = json_integer_value(json_object_get(row, "pin_no"));
+	ret->changed_ms = json_integer_value(json_object_get(row, "changed_ms"));
+	if (hex == NULL || sodium_hex2bin(ret_code_hash, STAFF_CODE_HASH_BYTES, hex, strlen(hex),
+					  NULL, &ret->code_hash.len, NULL) != 0)
+		return;
+	ret->has_code_hash = ret->has_code_expires_ms = 1;
+	ret->code_hash.data = ret_code_hash;
+	ret->code_expires_ms = json_integer_value(json_object_get(row, "code_expires_ms"));
+}
+
+/* Read what trib.staff_of_host() has returned. The result is valid until the next call. */
+static Trib__V1__StoreStaff *read_staff(const json_t *staff)
+{
+	static struct staff_message m;
+	const json_t *rows = json_object_get(staff, "employees");
+
+	trib__v1__store_staff__init(&m.list);
+	m.list.name = text_of(staff, "name");
+	m.list.name_en = text_of(staff, "name_en");
+	m.list.phone = text_of(staff, "phone");
+	m.list.employees = m.pointers;
+	for (size_t i = 0; i < json_array_size(rows) && i < EMPLOYEES_MAX; i++) {
+		read_employee(json_array_get(rows, i), &m.employees[i], m.code_hashes[i]);
+		m.pointers[m.list.n_employees++] = &m.employees[i];
+	}
+	return &m.list;
+}
+
 static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *r, int row)
 {
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__StoreSettings body;
+	json_t *staff = NULL;
+	int ret;
 
 	settings_init(&body, s->code, pg_text(r, row, DUE_ENTITY), pg_text(r, row, DUE_TIME_ZONE),
 		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN), pg_int(r, row, DUE_MISSES_LIMIT));
 	settings_set_region(announcement.h, &body, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
-	return down_op_add(op, s, &m);
+	if (!pg_null(r, row, DUE_STAFF)) {
+		staff = json_loads(pg_text(r, row, DUE_STAFF), 0, NULL);
+		if (staff == NULL)
+			abort(); /* out of memory */
+		m.staff = read_staff(staff);
+	}
+	ret = down_op_add(op, s, &m);
+	json_decref(staff);
+	return ret;
 }
 
 /* Also record what the stores are sent. If a record already has our kinds, somebody else has sent
@@ -114,10 +176,10 @@ static int fill(void *ctx, struct down_op *op)
 {
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
-	struct sqltext misses = { 0 };
+	struct sqltext misses = { 0 }, staff = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 6,
+		.n_params = 7,
 	};
 	int ret = 0;
 
@@ -135,6 +197,7 @@ static int fill(void *ctx, struct down_op *op)
 				   strlen(pg_text(a->rows, i, DUE_TIME_ZONE)));
 		sqltext_item_int(&cutoffs, pg_int(a->rows, i, DUE_CUTOFF_MIN));
 		sqltext_item_int(&misses, pg_int(a->rows, i, DUE_MISSES_LIMIT));
+		sqltext_item_int(&staff, pg_int(a->rows, i, DUE_STAFF_HASH));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
@@ -142,12 +205,14 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_array_end(&zones);
 	sqltext_array_end(&cutoffs);
 	sqltext_array_end(&misses);
+	sqltext_array_end(&staff);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
 	record.values[3] = zones.data;
 	record.values[4] = cutoffs.data;
 	record.values[5] = misses.data;
+	record.values[6] = staff.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
@@ -155,6 +220,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&zones);
 	sqltext_finish(&cutoffs);
 	sqltext_finish(&misses);
+	sqltext_finish(&staff);
 	return ret;
 }
 

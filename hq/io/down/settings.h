@@ -8,6 +8,8 @@
  *                                 and the new announced_kinds
  *   a store's settings change ──> announced_kinds becomes null, so the same follows
  *
+ * The message also has the store's staff. The one of an enrolment has not, so a second one follows it.
+ *
  * HQ writes the message and the record in one transaction, so each store gets each change once. */
 #ifndef TRIB_HQ_SETTINGS_H
 #define TRIB_HQ_SETTINGS_H

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "common/io/config/config.h"
+#include "common/io/staff.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/db/sqljson.h"
 
@@ -99,10 +100,31 @@ static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 
 /* ---- settings and rules ---- */
 
-static json_t *settings_of(const Trib__V1__StoreSettings *s)
+static json_t *staff_of(const Trib__V1__StoreStaff *list)
 {
-	return json_pack("{s:s, s:s, s:i, s:o}", "entity", s->entity, "time_zone", s->time_zone,
-			 "cutoff_min", s->cutoff_min, "region",
+	json_t *employees = json_array();
+
+	for (size_t i = 0; i < list->n_employees; i++) {
+		const Trib__V1__Employee *e = list->employees[i];
+
+		sqljson_append(employees,
+			       json_pack("{s:s, s:s, s:o, s:b, s:I, s:I, s:o, s:I}", "staff",
+					 e->staff, "name", e->name, "rights",
+					 staff_rights_json(e->rights), "is_disabled",
+					 e->is_disabled, "pin_no", (json_int_t)e->pin_no,
+					 "changed_ms", (json_int_t)e->changed_ms, "code_hash",
+					 bytea(e->code_hash), "code_expires_ms",
+					 (json_int_t)e->code_expires_ms));
+	}
+	return need(json_pack("{s:s?, s:s?, s:s?, s:o}", "name", list->name, "name_en",
+			      list->name_en, "phone", list->phone, "employees", employees));
+}
+
+static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__StoreStaff *staff)
+{
+	return json_pack("{s:o*, s:s, s:s, s:i, s:o}", "staff",
+			 staff != NULL ? staff_of(staff) : NULL, "entity", s->entity, "time_zone",
+			 s->time_zone, "cutoff_min", s->cutoff_min, "region",
 			 s->has_region ? json_integer(s->region) : json_null());
 }
 
@@ -168,7 +190,8 @@ bool recovery_job_add_message(json_t *items, const Trib__V1__DownMessage *m)
 {
 	switch ((int)m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS:
-		add(items, "settings", m->node, m->incarnation, settings_of(m->store_settings));
+		add(items, "settings", m->node, m->incarnation,
+		    settings_of(m->store_settings, m->staff));
 		return true;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET:
 	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET_IN_PARTS: /* the same bytes of the union */

@@ -30,6 +30,7 @@ struct enroll_op {
 	uint8_t *certificate; /* packed Signed; owned */
 	size_t certificate_len;
 	uint32_t incarnation; /* of a store */
+	bool are_settings_due; /* it has staff, which its first messages lack */
 	struct position booked, down_end;
 	uint64_t roster_version, rules_sent;
 	struct rules_used rules_used;
@@ -329,7 +330,7 @@ static void store_enrolled(struct enroll_op *e)
 		.incarnation = e->incarnation,
 		.region = s->region,
 		.is_active = true,
-		.has_kinds = true,
+		.has_kinds = !e->are_settings_due,
 		.certificate = e->certificate,
 		.certificate_len = e->certificate_len,
 		.down_end = e->down_end,
@@ -353,6 +354,8 @@ static void store_enrolled(struct enroll_op *e)
 	relays_roster_changed(h, s->region);
 	relays_down_extended(h, stream, NULL);
 	rules_deliver(h, stream);
+	if (e->are_settings_due)
+		settings_announce_due(h);
 	if (s->branch_of == 0)
 		facts_send_due(h); /* they have waited for this host */
 }
@@ -372,6 +375,14 @@ static void finish(struct enroll_op *e)
 	free(e->certificate);
 	sodium_memzero(e->memory, sizeof(e->memory));
 	free(e);
+}
+
+static void on_rows(struct book_op *op, const PGresult *rows)
+{
+	struct enroll_op *e = op->ctx;
+
+	if (PQfnumber(rows, "are_settings_due") == 0 && PQntuples(rows) == 1)
+		e->are_settings_due = pg_text(rows, 0, 0)[0] == 't';
 }
 
 static void on_done(struct book_op *op, int err, const char *message)
@@ -405,6 +416,7 @@ void enroll_grant(struct hqd *h, const struct enroll_subject *s,
 	e->done = done;
 	e->ctx = ctx;
 	e->op.prepare = on_prepare;
+	e->op.on_rows = on_rows;
 	e->op.done = on_done;
 	e->op.ctx = e;
 	rules_ensure_base(h); /* before this op, so that the store's first messages have rules */

@@ -111,6 +111,23 @@ def _(case):
             ("POST regions/2/settings", {"name": "West", **WHY})]
 
 
+@action("List a store's staff", "查看门店员工")
+def _(_case):
+    return ["GET stores/0101/staff"]
+
+
+@action("Add, change or disable an employee", "添加、修改或停用员工")
+def _(_case):
+    return [("POST stores/0101/staff", {"staff": "7", "name": "Li", "rights": ["sell"], **WHY}),
+            ("POST stores/0101/staff/7/settings", {"rights": [], **WHY}), ("POST stores/0101/staff/7/disable", WHY)]
+
+
+@action("Make a manager's code", "生成店长码")
+def _(case):
+    case.ask("boss", "POST stores/0101/staff", {"staff": "8", "name": "Wu", "rights": ["manage"], **WHY})
+    return [("POST stores/0101/staff/8/code", WHY)]
+
+
 @action("Revoke a host, close a store", "吊销主机、闭店")
 def _(case):
     code = case.store("boss")

@@ -1,0 +1,128 @@
+-- The stores' staff, for the counter. docs/internals/counter.md has the design.
+
+-- Returns an employee as HQ's API shows them.
+CREATE OR REPLACE FUNCTION trib.staff_json(e trib.staff) RETURNS json LANGUAGE sql STABLE AS $$
+	SELECT json_build_object(
+		'store', s.code,
+		'staff', e.staff,
+		'name', e.name,
+		'rights', e.rights,
+		'state', CASE WHEN e.is_disabled THEN 'disabled' ELSE 'enabled' END
+	)
+	FROM trib.store s
+	WHERE s.store = e.store
+$$;
+
+-- Returns what a host gets as its StoreStaff, or null if the store has no staff. Disabled employees are in it so that
+-- recovery finds them, but only the latest: a down message has room for 200 employees.
+CREATE OR REPLACE FUNCTION trib.staff_of_host(node integer, host integer) RETURNS text LANGUAGE sql STABLE AS $$
+	WITH sent AS (
+		SELECT staff, name, rights, is_disabled, pin_no, changed_ms, code_expires_ms,
+			CASE WHEN code_incarnation = host THEN encode(code_hash, 'hex') END AS code_hash
+		FROM trib.staff
+		WHERE store = node
+		ORDER BY is_disabled, changed_ms DESC, staff
+		LIMIT 200
+	)
+	SELECT jsonb_build_object(
+		'name', n.zh,
+		'name_en', n.en,
+		'phone', s.phone,
+		'employees', (SELECT jsonb_agg(sent ORDER BY length(staff), staff) FROM sent)
+	)::text
+	FROM trib.store s
+	LEFT JOIN trib.store_name n ON n.store = s.store
+	WHERE s.store = node AND EXISTS (SELECT FROM sent)
+$$;
+
+-- Returns the name of the error that forbids an action (add, set, disable or code) on an employee, or null.
+CREATE OR REPLACE FUNCTION trib.staff_obstacle(node integer, number text, action text)
+RETURNS text
+LANGUAGE sql STABLE AS $$
+	SELECT CASE
+		WHEN action = 'add' AND NOT e.is_disabled THEN 'staff_exists'
+		WHEN action = 'add' THEN (
+			SELECT 'staff_full' FROM trib.staff WHERE store = node AND NOT is_disabled OFFSET 149 LIMIT 1
+		)
+		WHEN e.staff IS NULL THEN 'no_such_staff'
+		WHEN action <> 'disable' AND e.is_disabled THEN 'staff_is_disabled'
+		WHEN action = 'code' AND 'manage' <> ALL (e.rights) THEN 'staff_is_no_manager'
+	END
+	FROM (SELECT) one
+	LEFT JOIN trib.staff e ON e.store = node AND e.staff = number
+$$;
+
+-- Carries out an action that trib.staff_obstacle() allows, and makes the store's settings due. `terms` has the name,
+-- the rights, or the code's hash and expiry; `now_ms` is by HQ's clock. Returns the employee, or the name of an error.
+--
+-- A new employee, and one who gains `manage`, gets a new pin_no. So that right is of no use until the employee has
+-- redeemed a code, which needs approval (CT13).
+CREATE OR REPLACE FUNCTION trib.change_staff(
+	node integer, number text, action text, terms jsonb, now_ms bigint, OUT employee json, OUT error text
+) LANGUAGE plpgsql AS $$
+DECLARE
+	e trib.staff;
+	was_manager boolean;
+BEGIN
+	error := trib.staff_obstacle(node, number, action);
+	IF error IS NOT NULL THEN
+		RETURN;
+	END IF;
+
+	DELETE FROM trib.staff WHERE store = node AND staff = number RETURNING * INTO e;
+	was_manager := 'manage' = ANY (e.rights);
+	e.store := node;
+	e.staff := number;
+	e.name := coalesce(terms->>'name', e.name);
+	e.is_disabled := action = 'disable';
+	e.changed_ms := greatest(e.changed_ms + 1, now_ms);
+	IF terms ? 'rights' THEN
+		e.rights := ARRAY(SELECT jsonb_array_elements_text(terms->'rights'));
+	END IF;
+	IF action = 'add' OR 'manage' = ANY (e.rights) AND NOT was_manager THEN
+		e.pin_no := e.changed_ms;
+	END IF;
+	IF action = 'code' THEN
+		e.code_hash := (terms->>'code_hash')::bytea;
+		e.code_expires_ms := terms->>'code_expires_ms';
+		SELECT coalesce(max(incarnation) FILTER (WHERE state = 'active'), max(incarnation) + 1, 1)
+		INTO e.code_incarnation
+		FROM trib.incarnation
+		WHERE store = node;
+	ELSIF e.is_disabled OR 'manage' <> ALL (e.rights) THEN
+		e.code_hash := NULL;
+	END IF;
+	INSERT INTO trib.staff SELECT e.*;
+
+	UPDATE trib.incarnation SET announced_kinds = NULL WHERE store = node AND state = 'active';
+	employee := trib.staff_json(e);
+END
+$$;
+
+-- Recovers the StoreStaff that a host was sent, as recovery_items.c writes it. A row that is newer stays, so an
+-- employee who was disabled after the restore remains so.
+CREATE OR REPLACE FUNCTION trib.take_staff(node integer, host integer, sent jsonb) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.staff AS kept (
+		store, staff, name, rights, is_disabled, pin_no, changed_ms, code_hash, code_expires_ms,
+		code_incarnation
+	)
+	SELECT node, staff, name, rights, is_disabled, pin_no, changed_ms, code_hash, code_expires_ms, host
+	FROM jsonb_populate_recordset(NULL::trib.staff, sent->'employees')
+	ON CONFLICT (store, staff) DO UPDATE
+	SET name = excluded.name, rights = excluded.rights, is_disabled = excluded.is_disabled,
+		pin_no = excluded.pin_no, changed_ms = excluded.changed_ms, code_hash = excluded.code_hash,
+		code_expires_ms = excluded.code_expires_ms, code_incarnation = excluded.code_incarnation
+	WHERE kept.changed_ms < excluded.changed_ms;
+
+	WITH s AS (
+		UPDATE trib.store
+		SET phone = sent->>'phone'
+		WHERE store = node AND host = (SELECT max(incarnation) FROM trib.incarnation WHERE store = node)
+		RETURNING store
+	)
+	INSERT INTO trib.store_name (store, zh, en)
+	SELECT store, sent->>'name', sent->>'name_en'
+	FROM s
+	ON CONFLICT (store) DO UPDATE
+	SET zh = excluded.zh, en = excluded.en
+$$;
