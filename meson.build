@@ -41,7 +41,7 @@ console_args = '-DTRIB_CONSOLE_DIR="@0@"'.format(get_option('prefix') / console_
 
 subdir('proto')
 subdir('common/core')
-foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'deploy', 'examples',
-  'tests']
+foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'counter', 'deploy',
+  'examples', 'tests']
   subdir(folder)
 endforeach

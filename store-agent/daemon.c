@@ -287,6 +287,8 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 		r = uplink_open(s, settings->relay, err);
 	if (r == 0 && (r = pin_worker_create(loop, &d->api.pins)) < 0)
 		snprintf(err, STORE_ERROR_BYTES, "cannot start a thread");
+	if (r == 0 && (r = counter_init(s, settings)) < 0)
+		snprintf(err, STORE_ERROR_BYTES, "cannot start a thread");
 	if (r == 0) {
 		daemon_metrics_init(d);
 		r = open_listeners(d, settings, err);
@@ -322,6 +324,7 @@ void daemon_close(struct daemon *d)
 	day_close_finish(s);
 	unanswered_finish(s);
 	pin_worker_destroy(d->api.pins);
+	counter_finish(&d->api.counter);
 	ev_prepare_stop(s->loop, &d->prepare);
 	ev_timer_stop(s->loop, &d->tick);
 	disk_stop(s);

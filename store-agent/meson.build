@@ -61,6 +61,8 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/answer_verbs.c',
     'io/api/clock_text.c',
     'io/api/command_reader.c',
+    'io/api/counter.c',
+    'io/api/counter_pins.c',
     'io/api/day_close.c',
     'io/api/day_run.c',
     'io/api/doctor.c',
@@ -73,6 +75,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/cards.c',
     'io/api/handlers/catalog.c',
     'io/api/handlers/close.c',
+    'io/api/handlers/drafts.c',
     'io/api/handlers/health.c',
     'io/api/handlers/journal.c',
     'io/api/handlers/lanes.c',
@@ -83,6 +86,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/refunds.c',
     'io/api/handlers/sales.c',
     'io/api/handlers/search.c',
+    'io/api/handlers/session.c',
     'io/api/handlers/top_ups.c',
     'io/api/lanes.c',
     'io/api/look_up.c',
@@ -98,6 +102,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/journal/journal_budgets.c',
     'io/journal/journal_cards.c',
     'io/journal/journal_command.c',
+    'io/journal/journal_counter.c',
     'io/journal/journal_day.c',
     'io/journal/journal_history.c',
     'io/journal/journal_history_load.c',
@@ -141,7 +146,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/uplink/uplink_want.c',
     'routes.c',
   ),
-  dependencies: [agent_core, common_io, dependency('threads')])
+  c_args: console_args, dependencies: [agent_core, common_io, dependency('threads')])
 store_io = declare_dependency(link_with: store_io_lib, dependencies: [agent_core, common_io])
 
 trib_store = executable('trib-store', 'main.c', dependencies: store_io, install: true)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/console/console.h"
 #include "common/io/time_zone.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
@@ -49,20 +50,65 @@ static void answer_no_route(struct store *s, struct http_request *req)
 	answer_error(s, req, len > 0 ? CODE_METHOD_NOT_ALLOWED : CODE_NOT_FOUND, NULL, NULL);
 }
 
+enum caller_kind {
+	BY_ADMIN = 1 << 0,
+	BY_TILL = 1 << 1,
+	BY_COUNTER = 1 << 2, /* with or without an employee */
+	BY_EMPLOYEE = 1 << 3,
+};
+
+/* For each `enum who`, the callers that may make the call, and the right that an employee needs. */
+static const struct {
+	unsigned callers, right;
+} admitted[] = {
+	[WHO_ANY] = { BY_ADMIN | BY_TILL | BY_COUNTER, 0 },
+	[WHO_LANE] = { BY_TILL | BY_EMPLOYEE, STAFF_SELL },
+	[WHO_TOP_UP] = { BY_TILL | BY_EMPLOYEE, STAFF_TOP_UP },
+	[WHO_REFUND] = { BY_TILL | BY_EMPLOYEE, STAFF_REFUND },
+	[WHO_CANCEL] = { BY_TILL | BY_EMPLOYEE, 0 },
+	[WHO_CLOSE] = { BY_TILL | BY_EMPLOYEE, STAFF_MANAGE },
+	[WHO_MANAGER] = { BY_TILL | BY_EMPLOYEE, STAFF_MANAGE },
+	[WHO_ADMIN] = { BY_ADMIN, 0 },
+	[WHO_PAIRER] = { BY_ADMIN | BY_EMPLOYEE, STAFF_MANAGE },
+	[WHO_READER] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE, 0 },
+	[WHO_PAIRED] = { BY_ADMIN | BY_TILL | BY_COUNTER, 0 },
+	[WHO_COUNTER] = { BY_COUNTER, 0 },
+	[WHO_EMPLOYEE] = { BY_EMPLOYEE, 0 },
+};
+
 static bool may_call(const struct route *r, bool has_token, const struct caller *who)
 {
-	switch (r->who) {
-	case WHO_ANY:
-		return true;
-	case WHO_LANE:
-	case WHO_MANAGER:
-		return has_token && !who->is_admin;
-	case WHO_ADMIN:
-		return has_token && who->is_admin;
-	case WHO_READER:
-		return has_token;
-	}
-	return false;
+	unsigned callers = admitted[r->who].callers;
+
+	if (!has_token)
+		return r->who == WHO_ANY;
+	if (who->is_counter)
+		return (callers & (BY_COUNTER | BY_EMPLOYEE)) != 0;
+	return (callers & (who->is_admin ? BY_ADMIN : BY_TILL)) != 0;
+}
+
+/* CT11. False: the request has no valid token, and *ret is unchanged. */
+static bool find_caller(struct store *s, const struct http_request *req, struct caller *ret)
+{
+	const char *bearer = http_bearer(req);
+	bool is_browser = bearer == NULL && s->api->counter.is_on;
+	char cookie[CONSOLE_TOKEN_BYTES];
+	struct caller who;
+
+	if (!lanes_find(&s->api->lanes, is_browser ? console_token(req, cookie) : bearer, &who) ||
+	    who.is_counter != is_browser)
+		return false;
+	*ret = who;
+	return true;
+}
+
+/* Answer a browser's request for one of the counter's files, and return true. The answers to a till's
+ * requests get no further headers. */
+static bool serve_file(struct store *s, struct http_request *req)
+{
+	const struct counter *c = &s->api->counter;
+
+	return c->is_on && http_bearer(req) == NULL && console_serve_counter(c->console_dir, req);
 }
 
 /* Only a day's close may have a large body, because it lists orders. It needs a valid token, so
@@ -74,8 +120,7 @@ bool routes_may_be_large(void *ctx, const struct http_request *req)
 	const struct route *r = find_route(http_method(req), http_path(req), &match);
 	struct caller who;
 
-	return r != NULL && r->handle == handle_close_day &&
-	       lanes_find(&s->api->lanes, http_bearer(req), &who);
+	return r != NULL && r->handle == handle_close_day && find_caller(s, req, &who);
 }
 
 void routes_on_request(void *ctx, struct http_request *req)
@@ -84,10 +129,10 @@ void routes_on_request(void *ctx, struct http_request *req)
 	const struct route *r;
 	bool has_token;
 
-	if (monitor_on_request(&call.store->api->monitor, req))
+	if (monitor_on_request(&call.store->api->monitor, req) || serve_file(call.store, req))
 		return;
 	r = find_route(http_method(req), http_path(req), &call.match);
-	has_token = lanes_find(&call.store->api->lanes, http_bearer(req), &call.who);
+	has_token = find_caller(call.store, req, &call.who);
 	http_set_known(req, has_token);
 	if (time_zone_name() != NULL)
 		http_reply_header(req, TIME_ZONE_HEADER, time_zone_name());
@@ -103,7 +148,9 @@ void routes_on_request(void *ctx, struct http_request *req)
 		answer_error(call.store, req, CODE_UNAUTHORIZED, NULL, NULL);
 		return;
 	}
-	if (r->who == WHO_MANAGER && !call.who.is_manager)
+	if (call.who.is_counter && (admitted[r->who].callers & BY_EMPLOYEE) != 0)
+		counter_admit(&call, admitted[r->who].right, r->handle);
+	else if (r->who == WHO_MANAGER && !call.who.is_manager)
 		answer_error_detail(call.store, req, CODE_FORBIDDEN, NULL,
 				    "only a manager's lane may do this");
 	else

@@ -326,6 +326,7 @@ struct agent_answer {
 	const char *param; /* or NULL */
 	const char *detail; /* or NULL; static English */
 	enum agent_payout payout;
+	enum staff_right right; /* APPROVAL_REQUIRED: the one that is missing */
 	struct till_facts facts;
 	/* The store that holds the receipt, or money of a card that is not known here; or NULL.
 	 * Valid until the next LOADED. */

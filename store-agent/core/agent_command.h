@@ -12,6 +12,7 @@
 
 #include "common/core/ledger/account.h"
 #include "common/core/chain.h"
+#include "common/core/staff.h"
 #include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
 #include "store-agent/core/history.h"
@@ -88,7 +89,9 @@ struct agent_command {
 	int64_t wall_ms;
 	int32_t utc_offset_min;
 	uint32_t lane;
-	bool is_manager; /* the lane is a manager's */
+	bool is_manager; /* the lane is a manager's, or its employee or approver has STAFF_MANAGE */
+	unsigned lacked_rights; /* enum staff_right: what neither of these has; 0 on a till's lane */
+	const char *approved_by; /* or NULL */
 	const char *operator_name; /* or NULL */
 	const char *order_no; /* the order's name (order_name.h); NULL: OPEN_CARD, CLOSE_DAY */
 	bool is_of_other_day; /* the till counts it for a day on which no new order can be made */

@@ -59,6 +59,10 @@ enum code agent_judge_top_up_refund(const struct agent_case *x);
 /* After the refund or cancel of a sale was decided in x->e (IC1, IC2): */
 enum code agent_judge_sale_refund(const struct agent_case *x);
 
+/* CT6 CODE_OK if the command's lane is a till's, or its employee or approver has the right. Otherwise
+ * refuse the command with CODE_APPROVAL_REQUIRED. */
+enum code agent_judge_right(const struct agent_case *x, enum staff_right right);
+
 /* Before an order that succeeded is cancelled, and before its entry is reversed (IC3): */
 enum code agent_judge_cancelling_lane(const struct agent_case *x);
 enum code agent_judge_cancelled_value(const struct agent_case *x);

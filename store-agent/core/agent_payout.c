@@ -9,6 +9,7 @@
  *       if its store credit was cancelled        IC1   a manager's lane
  *   cancel of a top-up                           IC3   its own lane for ten minutes, or a manager's
  *   cancel that takes stored value               IC3   an account with a card that is not blocked
+ *   cancel of an order that succeeded          CT6   on a counter's lane, also the right `refund`
  *
  * A refusal writes no entry, except for a wrong PIN. So the order can be sent again, and an order
  * whose cancel was refused stands. */
@@ -105,8 +106,20 @@ static bool is_own_and_recent(const struct agent_case *x)
 	       of->wall_ms <= x->t->wall_ms + AGENT_CLOCK_TOLERANCE_MS;
 }
 
+enum code agent_judge_right(const struct agent_case *x, enum staff_right right)
+{
+	if ((x->c->lacked_rights & right) == 0)
+		return CODE_OK;
+	agent_refuse(x->out, x->c, CODE_APPROVAL_REQUIRED)->right = right;
+	return CODE_APPROVAL_REQUIRED;
+}
+
 enum code agent_judge_cancelling_lane(const struct agent_case *x)
 {
+	enum code code = agent_judge_right(x, STAFF_REFUND);
+
+	if (code != CODE_OK)
+		return code;
 	if (x->c->cancel != AGENT_VERB_TOP_UP || x->c->is_manager || is_own_and_recent(x))
 		return CODE_OK;
 	return refuse_lane(x->c, AGENT_PAYOUT_CANCEL, x->out);

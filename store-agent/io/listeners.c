@@ -132,7 +132,8 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 					      .request_timeout_ms = o->request_timeout_ms,
 					      .idle_timeout_ms = o->idle_timeout_ms,
 					      .allowed_hosts = o->allowed_hosts,
-					      .allowed_origins = o->allowed_origins };
+					      .allowed_origins = o->allowed_origins,
+					      .has_pages = o->has_pages };
 	struct http_server_options http = common, socket = common;
 	int r = 0;
 

@@ -32,6 +32,7 @@ struct listeners_options {
 	unsigned request_timeout_ms, idle_timeout_ms;
 	const char *allowed_hosts[LISTENERS_NAMES_MAX + 1]; /* NULL-ended */
 	const char *allowed_origins[LISTENERS_NAMES_MAX + 1];
+	bool has_pages; /* they serve the counter */
 };
 
 struct listeners_site { /* borrowed for the call */

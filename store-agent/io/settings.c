@@ -98,6 +98,23 @@ static const struct config_key keys[] = {
 	  .key = "allowed_origins",
 	  .type = CONFIG_STRING,
 	  .help = "web pages that may call from a browser, separated by commas: https://pos.example" },
+	{ .section = SECTION,
+	  .key = "counter",
+	  .type = CONFIG_BOOL,
+	  .fallback = "no",
+	  .help = "serve the counter, the web app for cashiers, at http_listen and lan_listen" },
+	{ .section = SECTION,
+	  .key = "counter_idle_s",
+	  .type = CONFIG_INT,
+	  .fallback = "900",
+	  .min = 1,
+	  .max = 86400,
+	  .help = "after so many seconds without an action, the counter signs its employee out" },
+	{ .section = SECTION,
+	  .key = "console_dir",
+	  .type = CONFIG_PATH,
+	  .fallback = TRIB_CONSOLE_DIR,
+	  .help = "folder of the modules that the counter shares; its own folder is beside it" },
 };
 #define N_KEYS (sizeof(keys) / sizeof(keys[0]))
 
@@ -199,6 +216,9 @@ int settings_read(const char *path, struct settings *ret, char *err)
 	s.lane_rate = read_unsigned(&s, "lane_rate");
 	s.disk_reserve_bytes = (uint64_t)config_int(s.config, SECTION, "disk_reserve_mib") * MIB;
 	s.online_wait_ms = read_unsigned(&s, "online_wait_ms");
+	s.listen.has_pages = config_bool(s.config, SECTION, "counter");
+	s.counter_idle_s = read_unsigned(&s, "counter_idle_s");
+	s.console_dir = config_string(s.config, SECTION, "console_dir");
 	s.listen.connections_max = read_unsigned(&s, "connections_max");
 	s.listen.request_timeout_ms = read_unsigned(&s, "request_timeout_ms");
 	s.listen.idle_timeout_ms = read_unsigned(&s, "idle_timeout_ms");

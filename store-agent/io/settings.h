@@ -12,6 +12,8 @@ struct settings {
 	unsigned lane_rate; /* requests a second; 0: no limit */
 	uint64_t disk_reserve_bytes;
 	uint32_t online_wait_ms; /* 0: tills never wait for HQ */
+	const char *console_dir;
+	unsigned counter_idle_s;
 	struct listeners_options listen;
 	char *hosts, *origins; /* owned; the lists in `listen` point into them */
 };

@@ -283,6 +283,9 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		set_int(o, "points_held", f->points_held);
 		set_int(o, "points_wanted", f->points_wanted);
 		break;
+	case CODE_APPROVAL_REQUIRED:
+		json_object_update_new(o, counter_right_facts(x->right));
+		break;
 	case CODE_ORDER_CONFLICT:
 	case CODE_KEY_REUSED:
 		set_met(s, o, x->met_seq);

@@ -35,6 +35,9 @@ void answer_of_history(struct store *s, uint64_t ref, struct json_writer *w);
 /* Write the list of what was done under an order's name into w (cleared first). False: nothing. */
 bool answer_of_orders(struct store *s, const char *name, struct json_writer *w);
 
+/* Write the answer to a draft's deletion into w (cleared first). */
+void answer_of_deleted_draft(const char *order_no, struct json_writer *w);
+
 /* Name an entry of this incarnation or of an earlier one (history.h). */
 void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 

@@ -55,3 +55,12 @@ bool answer_of_orders(struct store *s, const char *name, struct json_writer *w)
 	writer_raw(w, "]}");
 	return true;
 }
+
+void answer_of_deleted_draft(const char *order_no, struct json_writer *w)
+{
+	writer_clear(w);
+	writer_raw(w, "{");
+	writer_key_string(w, "order_no", order_no);
+	writer_key_bool(w, "deleted", true);
+	writer_raw(w, "}");
+}

@@ -5,6 +5,7 @@
 #define TRIB_STORE_API_H
 
 #include "common/io/doctor/monitor.h"
+#include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/lanes.h"
 #include "store-agent/io/api/quotes.h"
@@ -19,6 +20,7 @@
 struct api {
 	struct listeners listeners;
 	struct lanes lanes;
+	struct counter counter;
 	struct requests requests;
 	struct quotes quotes;
 	struct day_close day_close;

@@ -75,31 +75,70 @@ static void read_headers(struct command_reader *r)
 	c->trace_id = read_trace(r);
 }
 
+void call_open_body(const struct call *call, struct json_body *ret)
+{
+	size_t len;
+	const char *text = http_body(call->http, &len);
+
+	body_init(ret, text, len);
+	if (call->who.staff[0] != '\0')
+		(void)body_has(&ret->top, "approval"); /* counter_admit() has checked it */
+}
+
+const char *call_operator(const struct call *call, struct body_scope *top)
+{
+	static const struct body_text bounds = { 1, OPERATOR_MAX, BODY_ANY };
+	const char *text = body_text(top, "operator", BODY_OPTIONAL, &bounds);
+
+	return call->who.is_counter ? call->who.staff : text;
+}
+
+void call_check_order_no(struct body_scope *top, const char *text)
+{
+	if (!is_printable(text, ORDER_NO_MAX) || strchr(text, ' ') != NULL)
+		body_fail(top, "order_no", CODE_BAD_VALUE,
+			  "must be 1 to 64 printable ASCII characters");
+}
+
+enum agent_verb call_order_verb(struct body_scope *top)
+{
+	const char *words[AGENT_VERBS + 1] = { NULL };
+	enum agent_verb verbs[AGENT_VERBS];
+	size_t n = 0;
+	int word;
+
+	for (int v = 0; v < AGENT_VERBS; v++) {
+		if (agent_verb_has_orders((enum agent_verb)v)) {
+			words[n] = agent_verb_name((enum agent_verb)v);
+			verbs[n++] = (enum agent_verb)v;
+		}
+	}
+	word = body_word(top, "verb", BODY_REQUIRED, words);
+	return word >= 0 ? verbs[word] : AGENT_VERB_SALE;
+}
+
 struct command_reader *command_begin(struct call *call, enum agent_verb verb, answer_writer answer)
 {
-	static const struct body_text operator_name = { 1, OPERATOR_MAX, BODY_ANY };
 	struct command_reader *r = calloc(1, sizeof(*r));
 	struct agent_command *c;
-	const char *text;
-	size_t len;
 
 	if (r == NULL)
 		abort();
 	r->call = *call;
 	r->answer = answer;
 	c = &r->command;
-	text = http_body(call->http, &len);
-	body_init(&r->body, text, len);
+	call_open_body(call, &r->body);
 	fingerprint_init(&r->print, verb);
 	c->verb = verb;
 	c->wall_ms = store_time_ms(call->store);
 	c->utc_offset_min = time_zone_offset_min(c->wall_ms);
 	c->lane = call->who.lane;
 	c->is_manager = call->who.is_manager;
+	c->lacked_rights = call->who.lacked_rights;
+	c->approved_by = call->who.approver[0] != '\0' ? r->call.who.approver : NULL;
 	read_headers(r);
-	if (verb != AGENT_VERB_OPEN_CARD)
-		c->operator_name =
-			body_text(&r->body.top, "operator", BODY_OPTIONAL, &operator_name);
+	if (verb != AGENT_VERB_OPEN_CARD || call->who.is_counter)
+		c->operator_name = call_operator(&r->call, &r->body.top);
 	return r;
 }
 
@@ -294,7 +333,12 @@ void command_finish(struct command_reader *r)
 
 bool call_commit(struct call *call)
 {
-	if (turn_commit(call->store) == 0)
+	return call_commit_write(call, 0);
+}
+
+bool call_commit_write(struct call *call, int result)
+{
+	if (result == 0 && turn_commit(call->store) == 0)
 		return true;
 	journal_rollback(call->store->journal);
 	answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);

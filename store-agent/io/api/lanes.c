@@ -12,19 +12,23 @@
 #define ADMIN_TOKEN_MAX 128
 #define REPORT_REFUSED_MS 60000
 #define TOKEN_RANDOM_BYTES 32
+#define LAST_NUMBER "last_counter" /* journal's meta: the number that was chosen last */
 
 static void hash(const char *text, uint8_t ret[JOURNAL_HASH_BYTES])
 {
 	crypto_generichash(ret, JOURNAL_HASH_BYTES, (const uint8_t *)text, strlen(text), NULL, 0);
 }
 
-static void token_create(char ret_token[LANE_TOKEN_BYTES])
+static void token_create(bool is_counter, char ret_token[LANE_TOKEN_BYTES])
 {
 	uint8_t random[TOKEN_RANDOM_BYTES];
 
 	randombytes_buf(random, sizeof(random));
-	sodium_bin2base64(ret_token, LANE_TOKEN_BYTES, random, sizeof(random),
-			  sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+	if (is_counter)
+		sodium_bin2hex(ret_token, LANE_TOKEN_BYTES, random, sizeof(random));
+	else
+		sodium_bin2base64(ret_token, LANE_TOKEN_BYTES, random, sizeof(random),
+				  sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 	sodium_memzero(random, sizeof(random));
 }
 
@@ -53,6 +57,9 @@ static void add_lane(void *ctx, const struct journal_lane *kept,
 	lane->is_manager = kept->is_manager;
 	lane->has_daily_numbers = kept->has_daily_numbers;
 	lane->has_chain_prices = kept->has_chain_prices;
+	lane->is_counter = kept->is_counter;
+	if (memcmp(lane->token_hash, token_hash, JOURNAL_HASH_BYTES) != 0) /* another browser */
+		lane->session.staff[0] = '\0';
 	memcpy(lane->token_hash, token_hash, JOURNAL_HASH_BYTES);
 }
 
@@ -68,7 +75,7 @@ void lanes_load(struct lanes *l, struct journal *j)
 
 static int create_admin_token(const char *path, char *token, char *err)
 {
-	token_create(token);
+	token_create(false, token);
 	strcat(token, "\n");
 	return key_file_write(path, token, strlen(token), err);
 }
@@ -122,6 +129,7 @@ bool lanes_find(const struct lanes *l, const char *token, struct caller *ret)
 				.is_manager = l->list[i].is_manager,
 				.has_daily_numbers = l->list[i].has_daily_numbers,
 				.has_chain_prices = l->list[i].has_chain_prices,
+				.is_counter = l->list[i].is_counter,
 			};
 			found = true;
 		}
@@ -154,13 +162,44 @@ bool lanes_take(struct lanes *l, const struct caller *who, uint64_t now_ms)
 	return false;
 }
 
-static bool has_room(const struct lanes *l, uint32_t lane)
+struct lane *lanes_get(struct lanes *l, uint32_t number)
 {
 	for (size_t i = 0; i < l->n; i++) {
-		if (l->list[i].number == lane)
-			return true;
+		if (l->list[i].number == number)
+			return &l->list[i];
 	}
-	return l->n < LANES_MAX;
+	return NULL;
+}
+
+static bool has_room(struct lanes *l, uint32_t lane)
+{
+	return l->n < LANES_MAX || lanes_get(l, lane) != NULL;
+}
+
+int lanes_next_number(struct lanes *l, struct journal *j, uint32_t *ret)
+{
+	uint32_t number = (uint32_t)journal_get_int(j, LAST_NUMBER, LANE_MAX);
+	int r;
+
+	do
+		number = number < LANE_MAX ? number + 1 : LANE_FIRST_COUNTER;
+	while (lanes_get(l, number) != NULL);
+	r = journal_put_int(j, LAST_NUMBER, number);
+	if (r == 0)
+		*ret = number;
+	return r;
+}
+
+int lanes_put(struct lanes *l, struct journal *j, const struct journal_lane *lane,
+	      char ret_token[LANE_TOKEN_BYTES])
+{
+	uint8_t h[JOURNAL_HASH_BYTES];
+
+	if (!has_room(l, lane->number))
+		return ERR_INVALID;
+	token_create(lane->is_counter, ret_token);
+	hash(ret_token, h);
+	return journal_put_lane(j, lane, h);
 }
 
 int lanes_create_code(struct lanes *l, struct journal *j, const struct journal_lane *lane,
@@ -177,7 +216,7 @@ int lanes_create_code(struct lanes *l, struct journal *j, const struct journal_l
 }
 
 int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *peer,
-	       int64_t wall_ms, uint64_t now_ms, uint32_t *ret_lane,
+	       int64_t wall_ms, uint64_t now_ms, struct journal_lane *ret_lane,
 	       char ret_token[LANE_TOKEN_BYTES])
 {
 	char upper[PAIRING_CODE_BYTES];
@@ -196,10 +235,8 @@ int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char 
 		guessers_count(&l->guessers, peer, now_ms);
 	if (r < 0)
 		return r;
-	token_create(ret_token);
-	hash(ret_token, h);
-	r = journal_put_lane(j, &lane, h);
+	r = lanes_put(l, j, &lane, ret_token);
 	if (r == 0)
-		*ret_lane = lane.number;
+		*ret_lane = lane;
 	return r;
 }

@@ -2,7 +2,9 @@
  *
  * Each lane has a bearer token, of which the journal keeps only a hash. The administrator's token
  * is in a file. After each change of a token, the agent reads the lanes from the journal again. So
- * the change applies to the next request on any listener. */
+ * the change applies to the next request on any listener.
+ *
+ * A counter's lane sends its token in a cookie, and only there: see counter.h. */
 #ifndef TRIB_STORE_LANES_H
 #define TRIB_STORE_LANES_H
 
@@ -11,6 +13,7 @@
 #include <stdint.h>
 
 #include "common/core/err.h"
+#include "common/core/staff.h"
 #include "common/io/config/daemon_paths.h"
 #include "store-agent/io/api/guessers.h"
 #include "store-agent/io/journal/journal.h"
@@ -18,13 +21,23 @@
 
 #define LANES_MAX 256
 #define LANE_MAX 9999
-#define LANE_TOKEN_BYTES 44 /* 43 characters of base64url and NUL */
+#define LANE_TOKEN_BYTES 65 /* a till's has 43 characters of base64url, a counter's 64 hex digits */
+#define LANE_FIRST_COUNTER 101 /* numbers that the agent chooses begin here */
 #define PAIRING_CODE_BYTES 9 /* 8 characters and NUL */
 #define PAIRING_TTL_MS (10 * 60 * 1000)
 
+/* Who is signed in at a counter. It is kept only in memory. */
+struct lane_session {
+	char staff[STAFF_NO_MAX + 1]; /* "": nobody */
+	int64_t pin_no; /* of the employee at the sign-in */
+	uint64_t active_ms; /* monotonic; of the last action */
+};
+
 struct lane {
 	uint32_t number;
-	bool is_manager, has_daily_numbers, has_chain_prices; /* as in struct journal_lane */
+	bool is_manager, has_daily_numbers, has_chain_prices,
+		is_counter; /* as in struct journal_lane */
+	struct lane_session session;
 	uint8_t token_hash[JOURNAL_HASH_BYTES];
 	struct rate_bucket bucket; /* of requests */
 	struct rate_bucket misses; /* see misses.h */
@@ -46,7 +59,11 @@ struct caller {
 	bool is_admin;
 	uint32_t lane; /* where not the administrator */
 	size_t index; /* of the lane in the table */
-	bool is_manager, has_daily_numbers, has_chain_prices; /* as in struct journal_lane */
+	bool is_manager, has_daily_numbers, has_chain_prices,
+		is_counter; /* as in struct journal_lane */
+	/* counter_admit() sets the rest, and is_manager, for a counter's lane. */
+	char staff[STAFF_NO_MAX + 1], approver[STAFF_NO_MAX + 1]; /* "": there is none */
+	unsigned lacked_rights; /* enum staff_right: what neither of them has */
 };
 
 /* Read the lanes, and make the administrator's token at the first start. ERR_DENIED (its file is
@@ -60,6 +77,18 @@ void lanes_load(struct lanes *l, struct journal *j);
 /* Find out whose token it is; false: nobody's. Compares in constant time. */
 bool lanes_find(const struct lanes *l, const char *token, struct caller *ret);
 
+/* The lane with that number, until the next lanes_load(); NULL: it has no token. */
+struct lane *lanes_get(struct lanes *l, uint32_t number);
+
+/* Choose the number of a new counter's lane, and write that it is taken; the caller commits. A revoked
+ * lane's number is not chosen again before all others were. ERR_FULL. */
+int MUST_CHECK lanes_next_number(struct lanes *l, struct journal *j, uint32_t *ret);
+
+/* Write the lane with a new token. The caller commits, and then calls lanes_load. Errors as of
+ * lanes_create_code(). */
+int MUST_CHECK lanes_put(struct lanes *l, struct journal *j, const struct journal_lane *lane,
+			 char ret_token[LANE_TOKEN_BYTES]);
+
 /* Count a caller's request; false: it exceeds the lane's rate. The administrator has no limit. */
 bool lanes_take(struct lanes *l, const struct caller *who, uint64_t now_ms);
 
@@ -71,9 +100,9 @@ int MUST_CHECK lanes_create_code(struct lanes *l, struct journal *j,
 
 /* Turn a pairing code, which `peer` sent, into the lane's new token. The caller commits, and then
  * calls lanes_load. ERR_NOT_FOUND: the code is wrong, used or expired. ERR_AGAIN: this peer sent too
- * many wrong codes. ERR_FULL. */
+ * many wrong codes. Other errors as of lanes_put(). */
 int MUST_CHECK lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *peer,
-			  int64_t wall_ms, uint64_t now_ms, uint32_t *ret_lane,
+			  int64_t wall_ms, uint64_t now_ms, struct journal_lane *ret_lane,
 			  char ret_token[LANE_TOKEN_BYTES]);
 
 #endif

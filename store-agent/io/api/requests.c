@@ -225,6 +225,18 @@ static int keep_new_account(struct store *s, const struct agent_append *x)
 	return err;
 }
 
+/* CT4: the entry has barred the order of a draft, which goes in the same transaction. */
+static void discard_draft(struct store *s, const struct agent_command *c, struct request *q)
+{
+	struct json_writer *w = &s->api->text;
+
+	if (journal_drop_draft(s->journal, c->order_no) < 0)
+		s->is_turn_broken = true;
+	answer_of_deleted_draft(c->order_no, w);
+	keep_answer(q, w->data, w->len);
+	q->status = 200;
+}
+
 void requests_append(struct store *s, const struct agent_append *x)
 {
 	struct json_writer *w = &s->api->text;
@@ -242,6 +254,10 @@ void requests_append(struct store *s, const struct agent_append *x)
 	}
 	if (x->keeps == AGENT_KEEPS_NOTHING)
 		return;
+	if (command_reader_of(x->command)->discards_draft) {
+		discard_draft(s, x->command, q);
+		return;
+	}
 	keep_answer(q, w->data, w->len);
 	if (x->is_new_account)
 		keep_account(q, x->account->id);
@@ -314,11 +330,27 @@ static void look_up(struct store *s, const struct agent_answer *x, struct reques
 	keep_answer(q, w->data, w->len);
 }
 
+/* CT6: where a till is sent to the manager's lane, a counter is asked for a manager's approval. Returns
+ * x, or `other` with that refusal. */
+static const struct agent_answer *ask_for_manager(const struct agent_answer *x,
+						  struct agent_answer *other)
+{
+	if (x->code != CODE_FORBIDDEN || x->facts.is_overfull ||
+	    (x->command->lacked_rights & STAFF_MANAGE) == 0)
+		return x;
+	*other = (struct agent_answer){ .command = x->command,
+					.outcome = x->outcome,
+					.code = CODE_APPROVAL_REQUIRED,
+					.right = STAFF_MANAGE };
+	return other;
+}
+
 void requests_answer(struct store *s, const struct agent_answer *x)
 {
 	struct json_writer *w = &s->api->text;
 	struct request *q = &s->api->requests.list[x->command->request];
 	const struct agent_loaded *l = &s->api->requests.loaded->core;
+	struct agent_answer approval;
 
 	misses_count_answer(s, x);
 	if (x->command->verb == AGENT_VERB_LOOK_UP) {
@@ -342,6 +374,7 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 		answer_replay(s, x, q);
 		return;
 	}
+	x = ask_for_manager(x, &approval);
 	answer_of_refusal(s, x, l->has_account ? l->account : NULL, http_trace_id(q->http), w);
 	keep_answer(q, w->data, w->len);
 	q->status = code_status(x->code);

@@ -60,6 +60,7 @@ struct command_reader {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* if the request names no card */
 	char card_no[CARD_NO_MAX + 1];
 	bool is_search; /* a look-up that is answered as a search */
+	bool discards_draft; /* a cancel, with whose entry the order's draft is deleted */
 	page_writer write_page; /* of a look-up that is answered by a list; or NULL */
 	size_t page_limit;
 	json_t *member; /* of a new card; owned, or NULL */
@@ -133,6 +134,21 @@ void command_finish(struct command_reader *r);
  * answered. */
 bool call_commit(struct call *call);
 
+/* The same after a write with this result. If that has failed, roll back and answer. */
+bool call_commit_write(struct call *call, int result);
+
+/* Begin to read the request's body. On a counter's lane, its "approval" counts as read. */
+void call_open_body(const struct call *call, struct json_body *ret);
+
+/* Read "operator". On a counter's lane it is the employee's number instead, which `call` owns. */
+const char *call_operator(const struct call *call, struct body_scope *top);
+
+/* Fail the body unless the text, which is from the path, is an order number. */
+void call_check_order_no(struct body_scope *top, const char *text);
+
+/* Read "verb", which must be one that has orders. After an error it is AGENT_VERB_SALE. */
+enum agent_verb call_order_verb(struct body_scope *top);
+
 /* Answer with the body's error. False: it has none. */
 bool call_body_failed(struct call *call, struct json_body *b);
 
@@ -142,19 +158,28 @@ int64_t call_query_int(struct call *call, const char *name, int64_t min, int64_t
 		       int64_t fallback);
 void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t max);
 
+/* Who may make a call. What a counter's lane needs is after the semicolon. */
 enum who {
 	WHO_ANY,
-	WHO_LANE,
-	WHO_MANAGER, /* a manager's lane */
+	WHO_LANE, /* any lane; the right `sell` */
+	WHO_TOP_UP, /* any lane; `top_up` */
+	WHO_REFUND, /* any lane; `refund` */
+	WHO_CANCEL, /* any lane; an employee, whose rights the core judges */
+	WHO_CLOSE, /* any lane; `manage` */
+	WHO_MANAGER, /* a manager's lane; `manage` */
 	WHO_ADMIN,
-	WHO_READER /* lane or administrator */
+	WHO_PAIRER, /* the administrator; `manage` */
+	WHO_READER, /* lane or administrator; an employee */
+	WHO_PAIRED, /* lane or administrator; nothing */
+	WHO_COUNTER, /* only a counter's lane; nothing */
+	WHO_EMPLOYEE, /* only a counter's lane; an employee */
 };
 
 /* Every call of the API: method, path, who may call it, and its handler. */
 #define ROUTES(X)                                                             \
 	X("POST", "/v1/sales", WHO_LANE, handle_sales)                        \
-	X("POST", "/v1/top-ups", WHO_LANE, handle_top_ups)                    \
-	X("POST", "/v1/refunds", WHO_LANE, handle_refunds)                    \
+	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                  \
+	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
 	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \
 	X("POST", "/v1/cards", WHO_LANE, handle_cards)                        \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
@@ -165,19 +190,26 @@ enum who {
 	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)          \
 	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)              \
 	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)     \
-	X("POST", "/v1/orders/{}/cancel", WHO_LANE, handle_cancel)            \
-	X("POST", "/v1/days/{}/close", WHO_LANE, handle_close_day)            \
+	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)          \
+	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)           \
 	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)               \
 	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities) \
 	X("GET", "/v1/catalog", WHO_READER, handle_catalog)                   \
 	X("GET", "/v1/orders/{}", WHO_READER, handle_order)                   \
-	X("GET", "/v1/health", WHO_READER, handle_health)                     \
+	X("GET", "/v1/health", WHO_PAIRED, handle_health)                     \
 	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                      \
 	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                 \
 	X("POST", "/v1/pair", WHO_ANY, handle_pair)                           \
-	X("POST", "/v1/lanes/pair", WHO_ADMIN, handle_lanes_pair)             \
-	X("GET", "/v1/lanes", WHO_ADMIN, handle_lanes_list)                   \
-	X("DELETE", "/v1/lanes/{}", WHO_ADMIN, handle_lanes_revoke)           \
+	X("POST", "/v1/lanes/pair", WHO_PAIRER, handle_lanes_pair)            \
+	X("GET", "/v1/lanes", WHO_PAIRER, handle_lanes_list)                  \
+	X("DELETE", "/v1/lanes/{}", WHO_PAIRER, handle_lanes_revoke)          \
+	X("GET", "/v1/session", WHO_COUNTER, handle_session)                  \
+	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                 \
+	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)              \
+	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)          \
+	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                   \
+	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)            \
+	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)       \
 	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                    \
 	X("POST", "/v1/journal/verify", WHO_ADMIN, handle_journal_verify)
 

@@ -376,6 +376,7 @@ struct journal_lane {
 	bool is_manager; /* it may close a day early, and refund more onto a card than a top-up */
 	bool has_chain_prices; /* rules price its sales even if they have no lines */
 	bool has_daily_numbers; /* its order numbers start anew each business day */
+	bool is_counter; /* a browser, whose rights are those of its employee */
 };
 
 void journal_each_lane(struct journal *j,

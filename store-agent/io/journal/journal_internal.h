@@ -295,20 +295,31 @@
 	X(RULES_ALL, "SELECT payload, effective_ms FROM rule_set ORDER BY version DESC")           \
 	X(RULE_PART_PUT, "INSERT OR IGNORE INTO rule_part (hash, down_seq) VALUES (?1, ?2)")       \
 	X(RULE_PART_GET, "SELECT down_seq FROM rule_part WHERE hash = ?1")                         \
-	X(LANE_ALL, "SELECT lane, label, is_manager, numbers, token_hash, prices "                 \
+	X(LANE_ALL, "SELECT lane, label, is_manager, numbers, token_hash, prices, is_counter "     \
 		    "FROM lane ORDER BY lane")                                                     \
-	X(LANE_PUT, "INSERT INTO lane (lane, label, is_manager, numbers, token_hash, prices) "     \
-		    "VALUES (?1, ?2, ?3, ?4, ?5, ?7) ON CONFLICT (lane) DO UPDATE SET "            \
+	X(LANE_PUT, "INSERT INTO lane (lane, label, is_manager, numbers, token_hash, prices, "     \
+		    "is_counter) VALUES (?1, ?2, ?3, ?4, ?5, ?7, ?8) "                             \
+		    "ON CONFLICT (lane) DO UPDATE SET is_counter = ?8, "                           \
 		    "label = excluded.label, is_manager = excluded.is_manager, "                   \
 		    "numbers = excluded.numbers, token_hash = excluded.token_hash, prices = ?7")   \
 	X(LANE_DROP, "DELETE FROM lane WHERE lane = ?1")                                           \
 	X(PAIRING_PUT, "INSERT INTO pairing (lane, label, is_manager, numbers, code_hash, "        \
-		       "expires_ms, prices) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")                  \
+		       "expires_ms, prices, is_counter) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")  \
 	X(PAIRING_DROP_LANE, "DELETE FROM pairing WHERE lane = ?1 OR expires_ms < ?2")             \
 	X(PAIRING_DROP_PENDING, "DELETE FROM pairing WHERE lane = ?1 AND expires_ms >= ?2")        \
-	X(PAIRING_GET, "SELECT lane, label, is_manager, numbers, expires_ms, prices FROM pairing " \
-		       "WHERE code_hash = ?1")                                                     \
+	X(PAIRING_GET, "SELECT lane, label, is_manager, numbers, expires_ms, prices, is_counter "  \
+		       "FROM pairing WHERE code_hash = ?1")                                        \
 	X(PAIRING_DROP, "DELETE FROM pairing WHERE code_hash = ?1")                                \
+	X(STAFF_PIN_GET, "SELECT pin_no, verifier, failures, locked_until_ms, used_code "          \
+			 "FROM staff_pin WHERE staff = ?1")                                        \
+	X(STAFF_PIN_PUT, "INSERT OR REPLACE INTO staff_pin (staff, pin_no, verifier, failures, "   \
+			 "locked_until_ms, used_code) VALUES (?1, ?2, ?3, ?4, ?5, ?6)")            \
+	X(DRAFT_GET, "SELECT order_no, rev, verb, lane, staff, is_sent, is_held, saved_ms, data "  \
+		     "FROM draft WHERE ?1 IS NULL OR order_no = ?1 ORDER BY rowid")                \
+	X(DRAFT_COUNT, "SELECT count(*) FROM draft")                                               \
+	X(DRAFT_PUT, "INSERT OR REPLACE INTO draft (order_no, rev, verb, lane, staff, is_sent, "   \
+		     "is_held, saved_ms, data) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")       \
+	X(DRAFT_DROP, "DELETE FROM draft WHERE order_no = ?1")                                     \
 	X(META_PUT, "INSERT INTO meta (name, value) VALUES (?1, ?2) "                              \
 		    "ON CONFLICT (name) DO UPDATE SET value = excluded.value")                     \
 	X(META_GET, "SELECT value FROM meta WHERE name = ?1")

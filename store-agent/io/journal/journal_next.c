@@ -13,6 +13,7 @@ static const struct table {
 	const char *name, *columns, *where;
 } tables[] = {
 	{ "lane", "*", "" },
+	{ "staff_pin", "*", "" },
 	{ "branch", "*", "" },
 	{ "account",
 	  "account, type, tier, status, 0 AS points_owed, home_store, pin_verifier, has_member",

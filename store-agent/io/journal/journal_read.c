@@ -143,7 +143,8 @@ void journal_lane_read(sqlite3_stmt *st, struct journal_lane *ret)
 	*ret = (struct journal_lane){ .number = (uint32_t)sqlite3_column_int64(st, 0),
 				      .is_manager = sqlite3_column_int(st, 2) != 0,
 				      .has_daily_numbers = sqlite3_column_int(st, 3) != 0,
-				      .has_chain_prices = sqlite3_column_int(st, 5) != 0 };
+				      .has_chain_prices = sqlite3_column_int(st, 5) != 0,
+				      .is_counter = sqlite3_column_int(st, 6) != 0 };
 	snprintf(ret->label, sizeof(ret->label), "%s", (const char *)sqlite3_column_text(st, 1));
 }
 

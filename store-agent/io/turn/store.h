@@ -33,6 +33,9 @@
 /* A key in the same table. Its value is the time for agent_clock_verified(). */
 #define STORE_VERIFIED_MS "verified_ms"
 
+/* A key in the same table. Its value is the seq of the newest down message with StoreSettings. */
+#define STORE_SETTINGS_SEQ "settings_seq"
+
 #define STORE_REFUSED_LANES_MAX 16 /* as many as a Health may list */
 
 /* The quota `misses`: api/misses.c enforces it, and the uplink reports its refusals. */

@@ -39,6 +39,8 @@ static int apply_settings(struct store *s, uint64_t seq, const Trib__V1__StoreSe
 		return keep_unread(seq, "settings_too_large");
 	trib__v1__store_settings__pack(m, packed);
 	*ret_settings = true;
+	if (journal_put_int(s->journal, STORE_SETTINGS_SEQ, (int64_t)seq) < 0)
+		return ERR_FULL;
 	return journal_put(s->journal, "settings", packed, len);
 }
 

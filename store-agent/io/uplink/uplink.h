@@ -57,6 +57,7 @@ struct uplink {
 	uint64_t clocks_at_ms; /* when that was, by our monotonic clock */
 	/* The state of the relay's link to HQ, as it last reported; static. NULL: it has not. */
 	const char *hq_state;
+	int64_t hq_offline_ms; /* when it first reported that link as down; 0: it is not */
 };
 
 /* Start connecting to the relay; `configured` is the setting `relay`, or "".

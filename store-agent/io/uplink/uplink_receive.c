@@ -72,6 +72,10 @@ static enum agent_clock_check take_clocks(struct store *s, int64_t clock_ms, boo
 static void take_hq_state(struct store *s, bool is_reported, bool is_linked)
 {
 	s->uplink->hq_state = !is_reported ? NULL : is_linked ? "online" : "offline";
+	if (!is_reported || is_linked)
+		s->uplink->hq_offline_ms = 0;
+	else if (s->uplink->hq_offline_ms == 0)
+		s->uplink->hq_offline_ms = store_time_ms(s);
 }
 
 /* If the relay's time has overruled the verified time (K6), that must not come back with the next

@@ -19,6 +19,7 @@ ENROL = os.path.join(BUILD, "tests/unit/store/make-enrolment")
 JOURNAL_TO_VERSION_3 = """
     ALTER TABLE receipt DROP COLUMN returned; ALTER TABLE foreign_receipt DROP COLUMN returned;
     ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;
+    ALTER TABLE lane DROP COLUMN is_counter; ALTER TABLE pairing DROP COLUMN is_counter;
     ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;
     ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;
     CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;

@@ -25,7 +25,8 @@ class Calls(Case):
 
     def test_every_operation_has_a_test(self):
         tests = {n[5:] for n in dir(self) if n.startswith("test_")}
-        self.assertEqual(tests - {"every_operation_has_a_test"}, set(CONTRACT.operations))
+        self.assertEqual(tests - {"every_operation_has_a_test"},  # test_counter_staff.py has the counter's
+                         {name for name, op in CONTRACT.operations.items() if op.spec["tags"] != ["Counter"]})
 
     def test_getHealth(self):
         self.expect(200, None, "GET", "/v1/health")

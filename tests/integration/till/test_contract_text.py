@@ -143,7 +143,7 @@ class Guide(Case):
                 rows = re.findall(r"^\| `(\w+ /v1/\S+)` \|", f.read(), re.M)
             self.assertEqual(sorted(rows), sorted(
                 f"{method.upper()} {target}" for target, item in CONTRACT.doc["paths"].items()
-                for method in item if method in ("get", "post", "delete")))
+                for method in item if method in ("get", "post", "put", "delete")))
 
     def test_its_calls_are_in_the_contract(self):
         for path, _, _ in self.TEXTS:

@@ -44,6 +44,7 @@ struct fixture_answer {
 	"ALTER TABLE receipt DROP COLUMN returned;"                                                  \
 	"ALTER TABLE foreign_receipt DROP COLUMN returned;"                                          \
 	"ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;"               \
+	"ALTER TABLE lane DROP COLUMN is_counter; ALTER TABLE pairing DROP COLUMN is_counter;"       \
 	"ALTER TABLE slice DROP COLUMN principal_expires;"                                           \
 	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"         \
 	"ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;" \

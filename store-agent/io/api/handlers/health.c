@@ -60,13 +60,26 @@ static const char *hq_state(const struct store *s)
 	return s->uplink->hq_state != NULL ? s->uplink->hq_state : "unknown";
 }
 
+/* Append the nearest node that the store cannot reach, if there is one, and since when. */
+static void put_unreachable(const struct store *s, struct json_writer *w)
+{
+	bool is_linked = agent_is_online(s->agent, clock_monotonic_ms());
+	int64_t since = is_linked ? s->uplink->hq_offline_ms :
+				    store_since_ms(s, &s->agent->uplink_since);
+
+	if (is_linked && since == 0)
+		return;
+	writer_key_string(w, "unreachable", is_linked ? "hq" : "relay");
+	writer_key_time(w, "unreachable_since", since, time_zone_offset_min(since));
+}
+
 void handle_health(struct call *call)
 {
 	struct store *s = call->store;
 	const struct agent *a = s->agent;
 	const Trib__V1__RuleSet *rules = agent_rules_at(a, store_time_ms(s));
 	struct json_writer *w = &s->api->text;
-	int64_t offset_ms;
+	int64_t offset_ms, now = store_time_ms(s);
 
 	turn_end(s); /* so that "stored" is up to date */
 	writer_clear(w);
@@ -74,6 +87,8 @@ void handle_health(struct call *call)
 	writer_key_string(w, "store", a->id.store);
 	answer_put_uplink(s, w);
 	writer_key_string(w, "hq", hq_state(s));
+	put_unreachable(s, w);
+	writer_key_day(w, "business_day", agent_entry_day(a, now, time_zone_offset_min(now)));
 	put_mode(w, a);
 	writer_key_int(w, "incarnation", a->id.incarnation);
 	if (backfill_state(s) != NULL)

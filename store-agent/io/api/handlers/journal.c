@@ -52,6 +52,8 @@ static bool put_entry(void *ctx, const struct position *at, const uint8_t *bytes
 	writer_key_string(w, "account", account[0] != '\0' ? account : NULL);
 	writer_key_int(w, "amount", entry_amount(e));
 	writer_key_string(w, "operator", e->operator_);
+	if (e->approved_by != NULL)
+		writer_key_string(w, "approved_by", e->approved_by);
 	writer_key_int(w, "lane", e->lane);
 	writer_key_int(w, "rules_version", (int64_t)e->rules_version);
 	writer_key_int(w, "down_seq", (int64_t)e->down_seq);

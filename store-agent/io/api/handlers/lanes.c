@@ -1,4 +1,5 @@
-/* /v1/lanes: the administrator pairs tills, lists lanes and revokes tokens; routes.c calls it. */
+/* /v1/lanes: the administrator pairs tills, lists lanes and revokes tokens. A manager at a counter does the
+ * same, but only for counters. routes.c calls it. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,6 +42,9 @@ static const char *const number_words[] = { "unique", "daily", NULL };
 /* Who prices a sale that has only an amount. */
 static const char *const price_words[] = { "till", "chain", NULL };
 
+/* What a lane is for. */
+static const char *const use_words[] = { "till", "counter", NULL };
+
 static void keep_lane(void *ctx, const struct journal_lane *lane,
 		      const uint8_t token_hash[JOURNAL_HASH_BYTES])
 {
@@ -51,9 +55,27 @@ static void keep_lane(void *ctx, const struct journal_lane *lane,
 		*ret = *lane;
 }
 
+/* Read "for", and refuse terms that a counter's lane cannot have. */
+static void read_use(struct call *call, struct body_scope *top, struct journal_lane *lane)
+{
+	const struct lane *old = lanes_get(&call->store->api->lanes, lane->number);
+	int use = body_word(top, "for", BODY_OPTIONAL, use_words);
+
+	lane->is_counter = use >= 0 ? use == 1 : lane->is_counter || call->who.is_counter;
+	if (call->who.is_counter && (!lane->is_counter || (old != NULL && !old->is_counter)))
+		body_fail(top, "for", CODE_BAD_VALUE, "only the administrator pairs a till's lane");
+	else if (lane->is_counter && !call->store->api->counter.is_on)
+		body_fail(top, "for", CODE_BAD_VALUE,
+			  "needs counter = yes in the store's configuration");
+	else if (lane->is_counter && (lane->is_manager || lane->has_daily_numbers))
+		body_fail(
+			top, "for", CODE_BAD_VALUE,
+			"a counter's lane is no manager's and has unique numbers: take another lane");
+}
+
 /* Read which lane is to be paired, and what it may do. A lane that is paired already keeps what the
  * request does not name: a till that only needs a new token must not lose what its numbers mean.
- * False: answered already. */
+ * A counter may leave the number out, which is then 0. False: answered already. */
 static bool read_lane(struct call *call, struct journal_lane *ret)
 {
 	static const struct body_text label = { 1, LANE_LABEL_MAX, BODY_ANY };
@@ -61,12 +83,12 @@ static bool read_lane(struct call *call, struct journal_lane *ret)
 	struct json_body b;
 	bool failed;
 	int numbers, prices;
-	size_t len;
 
 	*ret = (struct journal_lane){ 0 };
-	text = http_body(call->http, &len);
-	body_init(&b, text, len);
-	ret->number = (uint32_t)body_int(&b.top, "lane", BODY_REQUIRED, 1, LANE_MAX, 1);
+	call_open_body(call, &b);
+	ret->number = (uint32_t)body_int(&b.top, "lane",
+					 call->who.is_counter ? BODY_OPTIONAL : BODY_REQUIRED, 1,
+					 LANE_MAX, 0);
 	journal_each_lane(call->store->journal, keep_lane, ret);
 	text = body_text(&b.top, "label", BODY_OPTIONAL, &label);
 	if (text != NULL)
@@ -78,6 +100,7 @@ static bool read_lane(struct call *call, struct journal_lane *ret)
 	if (prices >= 0)
 		ret->has_chain_prices = prices == 1;
 	ret->is_manager = body_bool(&b.top, "manager", BODY_OPTIONAL, ret->is_manager);
+	read_use(call, &b.top, ret);
 	failed = call_body_failed(call, &b);
 	body_finish(&b);
 	return !failed;
@@ -89,6 +112,8 @@ static void put_terms(struct json_writer *w, const struct journal_lane *lane)
 	writer_key_string(w, "numbers", number_words[lane->has_daily_numbers]);
 	writer_key_bool(w, "manager", lane->is_manager);
 	writer_key_string(w, "prices", price_words[lane->has_chain_prices]);
+	if (lane->is_counter)
+		writer_key_string(w, "for", use_words[1]);
 }
 
 void handle_lanes_pair(struct call *call)
@@ -103,7 +128,9 @@ void handle_lanes_pair(struct call *call)
 	if (!read_lane(call, &lane))
 		return;
 	turn_end(s);
-	r = lanes_create_code(&s->api->lanes, s->journal, &lane, now, code);
+	r = lane.number == 0 ? lanes_next_number(&s->api->lanes, s->journal, &lane.number) : 0;
+	if (r == 0)
+		r = lanes_create_code(&s->api->lanes, s->journal, &lane, now, code);
 	if (r < 0) {
 		answer_failed(call, r);
 		return;
@@ -154,13 +181,8 @@ static bool read_reason(struct call *call, struct log_value *ret)
 	struct json_body b;
 	const char *text;
 	bool failed;
-	size_t len;
 
-	log_quote(ret, NULL);
-	text = http_body(call->http, &len);
-	if (len == 0)
-		return true;
-	body_init(&b, text, len);
+	call_open_body(call, &b);
 	text = body_text(&b.top, "reason", BODY_OPTIONAL, &bounds);
 	failed = call_body_failed(call, &b);
 	if (!failed)
@@ -183,11 +205,16 @@ void handle_lanes_revoke(struct call *call)
 	struct store *s = call->store;
 	struct json_writer *w = &s->api->text;
 	uint32_t lane = lane_of(call->match.arg[0]);
+	const struct lane *old = lanes_get(&s->api->lanes, lane);
 	struct log_value reason;
 	int r;
 
 	if (!read_reason(call, &reason))
 		return;
+	if (call->who.is_counter && (old == NULL || !old->is_counter)) {
+		answer_error(s, call->http, CODE_NOT_FOUND, NULL, NULL);
+		return;
+	}
 	turn_end(s); /* first its till gets the answers that it still waits for */
 	r = lane != 0 ? journal_drop_lane(s->journal, lane, store_time_ms(s)) : ERR_NOT_FOUND;
 	if (r < 0) {

@@ -1,6 +1,11 @@
-/* POST /v1/pair: a till turns its pairing code into a token; routes.c calls it. */
+/* POST /v1/pair: a till turns its pairing code into a token, and a browser turns a pairing code or a
+ * manager's code into a cookie; routes.c calls it. */
+#include <ctype.h>
+#include <sodium.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "common/io/console/console.h"
 #include "common/io/log.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
@@ -16,48 +21,159 @@ static void answer_failed(struct call *call, int r)
 				    "the pairing code is unknown, used or expired");
 	else if (r == ERR_AGAIN)
 		answer_error(call->store, call->http, CODE_RATE_LIMITED, NULL, NULL);
+	else if (r == ERR_INVALID)
+		answer_error_detail(call->store, call->http, CODE_BAD_VALUE, "code",
+				    "no more lanes can be paired; revoke one first");
 	else
 		answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);
 }
 
-void handle_pair(struct call *call)
+/* Commit the pairing, and give the caller its token. `manager` is signed in; it may be NULL. */
+static void finish(struct call *call, const struct journal_lane *lane, const char *token,
+		   const Trib__V1__Employee *manager)
 {
-	static const struct body_text bounds = { 1, PAIRING_CODE_BYTES - 1, BODY_PRINTABLE };
 	struct store *s = call->store;
 	struct json_writer *w = &s->api->text;
-	char token[LANE_TOKEN_BYTES], code[PAIRING_CODE_BYTES] = "";
-	const char *text;
-	struct json_body b;
-	uint32_t lane;
-	size_t len;
-	int r;
 
-	text = http_body(call->http, &len);
-	body_init(&b, text, len);
-	text = body_text(&b.top, "code", BODY_REQUIRED, &bounds);
-	if (text != NULL)
-		snprintf(code, sizeof(code), "%s", text);
-	if (call_body_failed(call, &b)) {
-		body_finish(&b);
-		return;
-	}
-	body_finish(&b);
-	turn_end(s);
-	r = lanes_pair(&s->api->lanes, s->journal, code, http_peer(call->http), store_time_ms(s),
-		       clock_monotonic_ms(), &lane, token);
-	if (r < 0) {
-		answer_failed(call, r);
-		return;
-	}
 	if (!call_commit(call))
 		return;
 	lanes_load(&s->api->lanes, s->journal);
-	log_event(LOG_LEVEL_NOTICE, "lane_paired", "lane=%u peer=%s", (unsigned)lane,
+	log_event(LOG_LEVEL_NOTICE, "lane_paired", "lane=%u peer=%s", (unsigned)lane->number,
 		  http_peer(call->http));
+	counter_sign_in(s, lane->number, manager);
 	writer_clear(w);
 	writer_raw(w, "{");
-	writer_key_int(w, "lane", lane);
-	writer_key_string(w, "token", token);
+	writer_key_int(w, "lane", lane->number);
+	if (lane->is_counter)
+		console_keep_token(call->http, token); /* CS4 */
+	else
+		writer_key_string(w, "token", token);
 	writer_raw(w, "}");
 	answer_text(s, call->http, 201, w);
+}
+
+static void pair_lane(struct call *call, const char *code)
+{
+	struct store *s = call->store;
+	char token[LANE_TOKEN_BYTES];
+	struct journal_lane lane;
+	int r = lanes_pair(&s->api->lanes, s->journal, code, http_peer(call->http),
+			   store_time_ms(s), clock_monotonic_ms(), &lane, token);
+
+	if (r < 0) {
+		answer_failed(call, r);
+	} else if (!lane.is_counter && console_is_caller(call->http)) {
+		journal_rollback(s->journal);
+		answer_error_detail(s, call->http, CODE_BAD_VALUE, "code",
+				    "this code is for a till; pair the lane with --for counter");
+	} else {
+		finish(call, &lane, token, NULL);
+	}
+}
+
+static bool is_code_used(struct store *s, const Trib__V1__Employee *e, const uint8_t *code_hash)
+{
+	struct journal_staff_pin pin;
+
+	journal_staff_pin(s->journal, e->staff, &pin);
+	return memcmp(pin.used_code, code_hash, STAFF_CODE_HASH_BYTES) == 0;
+}
+
+/* A browser that is paired already keeps its lane, as when a manager has forgotten the PIN. */
+static void on_pin_hashed(struct counter_job *job, const Trib__V1__Employee *manager)
+{
+	struct call *call = &job->call;
+	struct store *s = call->store;
+	struct journal_lane lane = { .is_counter = true };
+	char token[LANE_TOKEN_BYTES];
+	struct caller who;
+	int r;
+
+	if (is_code_used(s, manager, job->code_hash)) { /* by a request that was faster */
+		answer_error(s, call->http, CODE_CODE_USED, "code", NULL);
+		return;
+	}
+	memcpy(lane.label, job->text, sizeof(lane.label));
+	r = counter_set_pin(job, true);
+	if (lanes_find(&s->api->lanes, console_token(call->http, token), &who) && who.is_counter)
+		lane.number = who.lane;
+	else if (r == 0 && (r = lanes_next_number(&s->api->lanes, s->journal, &lane.number)) == 0)
+		r = lanes_put(&s->api->lanes, s->journal, &lane, token);
+	if (r < 0)
+		answer_failed(call, r);
+	else
+		finish(call, &lane, token, manager);
+}
+
+/* The manager whose code it is, with its hash; NULL: it is nobody's. */
+static const Trib__V1__Employee *find_manager(struct store *s, const char *code,
+					      uint8_t ret_hash[STAFF_CODE_HASH_BYTES])
+{
+	const Trib__V1__StoreStaff *list = counter_staff(s);
+	char upper[STAFF_CODE_CHARACTERS + 1] = "";
+
+	for (size_t i = 0; i < STAFF_CODE_CHARACTERS; i++)
+		upper[i] = (char)toupper((unsigned char)code[i]);
+	for (size_t i = 0; i < list->n_employees; i++) {
+		const Trib__V1__Employee *e = list->employees[i];
+
+		if (e->is_disabled || e->code_hash.len != STAFF_CODE_HASH_BYTES)
+			continue;
+		staff_code_hash(s->agent->id.account_key, s->agent->id.store, e->staff, upper,
+				ret_hash);
+		if (sodium_memcmp(ret_hash, e->code_hash.data, STAFF_CODE_HASH_BYTES) == 0)
+			return e;
+	}
+	return NULL;
+}
+
+static void pair_manager(struct call *call, const char *code, const char *pin, const char *label)
+{
+	struct store *s = call->store;
+	struct guessers *guessers = &s->api->lanes.guessers;
+	struct counter_job job = { .call = *call, .done = on_pin_hashed };
+	const Trib__V1__Employee *e;
+
+	if (guessers_is_stopped(guessers, http_peer(call->http), clock_monotonic_ms())) {
+		answer_failed(call, ERR_AGAIN);
+		return;
+	}
+	e = find_manager(s, code, job.code_hash);
+	if (e == NULL) {
+		guessers_count(guessers, http_peer(call->http), clock_monotonic_ms());
+		answer_error_detail(
+			s, call->http, CODE_UNAUTHORIZED, "code",
+			"the code is wrong or replaced, or has not reached this host from HQ");
+	} else if (is_code_used(s, e, job.code_hash)) {
+		answer_error(s, call->http, CODE_CODE_USED, "code", NULL);
+	} else if (store_time_ms(s) > e->code_expires_ms) {
+		answer_error(s, call->http, CODE_CODE_EXPIRED, "code", NULL);
+	} else if (pin == NULL) {
+		answer_error_detail(s, call->http, CODE_MISSING_FIELD, "pin",
+				    "a manager's code also sets the manager's PIN");
+	} else {
+		snprintf(job.text, sizeof(job.text), "%s", label != NULL ? label : "");
+		counter_hash_pin(&job, e, pin);
+	}
+}
+
+void handle_pair(struct call *call)
+{
+	const char *code, *pin, *label;
+	struct json_body b;
+
+	call_open_body(call, &b);
+	code = body_text(&b.top, "code", BODY_REQUIRED,
+			 &(struct body_text){ 1, STAFF_CODE_CHARACTERS, BODY_PRINTABLE });
+	pin = counter_read_pin(&b.top, "pin", BODY_OPTIONAL);
+	label = body_text(&b.top, "label", BODY_OPTIONAL,
+			  &(struct body_text){ 1, LANE_LABEL_MAX, BODY_ANY });
+	if (!call_body_failed(call, &b)) {
+		turn_end(call->store);
+		if (call->store->api->counter.is_on && strlen(code) == STAFF_CODE_CHARACTERS)
+			pair_manager(call, code, pin, label);
+		else
+			pair_lane(call, code);
+	}
+	body_finish(&b);
 }

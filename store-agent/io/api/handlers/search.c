@@ -158,13 +158,10 @@ void handle_search(struct call *call)
 	struct store *s = call->store;
 	struct json_body b;
 	struct member_search x;
-	const char *text, *operator_name;
-	size_t len;
+	const char *operator_name;
 
-	text = http_body(call->http, &len);
-	body_init(&b, text, len);
-	operator_name = body_text(&b.top, "operator", BODY_OPTIONAL,
-				  &(struct body_text){ 1, OPERATOR_MAX, BODY_ANY });
+	call_open_body(call, &b);
+	operator_name = call_operator(call, &b.top);
 	member_read_search(&b, &x);
 	if (call_body_failed(call, &b))
 		;

@@ -1,0 +1,192 @@
+#include "store-agent/io/api/counter.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/io/console/console.h"
+#include "common/io/log.h"
+#include "store-agent/io/api/api.h"
+#include "store-agent/io/clock.h"
+#include "store-agent/io/turn/store.h"
+
+int counter_init(struct store *s, const struct settings *settings)
+{
+	struct counter *c = &s->api->counter;
+
+	c->is_on = settings->listen.has_pages;
+	if (!c->is_on)
+		return 0;
+	snprintf(c->console_dir, sizeof(c->console_dir), "%s", settings->console_dir);
+	c->idle_ms = (uint64_t)settings->counter_idle_s * 1000;
+	return pin_worker_create(s->loop, &c->pins);
+}
+
+void counter_finish(struct counter *c)
+{
+	pin_worker_destroy(c->pins);
+	trib__v1__down_message__free_unpacked(c->settings, NULL);
+	memset(c, 0, sizeof(*c));
+}
+
+/* Find the newest settings in a down log that an older program has applied, which did not note their seq. */
+static Trib__V1__DownMessage *search_settings(struct journal *j)
+{
+	struct position end;
+
+	journal_down_end(j, &end);
+	for (uint64_t seq = end.seq; seq > 0; seq--) {
+		Trib__V1__DownMessage *m = journal_down_message(j, seq);
+
+		if (m != NULL && m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS)
+			return m;
+		trib__v1__down_message__free_unpacked(m, NULL);
+	}
+	return NULL;
+}
+
+const Trib__V1__StoreStaff *counter_staff(struct store *s)
+{
+	static const Trib__V1__StoreStaff nobody = TRIB__V1__STORE_STAFF__INIT;
+	struct counter *c = &s->api->counter;
+	int64_t seq = journal_get_int(s->journal, STORE_SETTINGS_SEQ, 0);
+
+	if (!c->has_read || seq != c->settings_seq) {
+		trib__v1__down_message__free_unpacked(c->settings, NULL);
+		c->settings = seq > 0 ? journal_down_message(s->journal, (uint64_t)seq) :
+					search_settings(s->journal);
+		c->settings_seq = seq;
+		c->has_read = true;
+	}
+	return c->settings != NULL && c->settings->staff != NULL ? c->settings->staff : &nobody;
+}
+
+const Trib__V1__Employee *counter_employee(struct store *s, const char *staff)
+{
+	const Trib__V1__StoreStaff *list = counter_staff(s);
+
+	for (size_t i = 0; i < list->n_employees; i++) {
+		if (!list->employees[i]->is_disabled &&
+		    strcmp(list->employees[i]->staff, staff) == 0)
+			return list->employees[i];
+	}
+	return NULL;
+}
+
+const Trib__V1__Employee *counter_signed_in(struct store *s, uint32_t lane, enum code *ret_why)
+{
+	const struct lane *l = lanes_get(&s->api->lanes, lane);
+	const Trib__V1__Employee *e;
+
+	*ret_why = CODE_SIGN_IN_REQUIRED;
+	if (l == NULL || l->session.staff[0] == '\0' ||
+	    clock_monotonic_ms() - l->session.active_ms >= s->api->counter.idle_ms)
+		return NULL;
+	e = counter_employee(s, l->session.staff);
+	if (e == NULL)
+		*ret_why = CODE_STAFF_DISABLED;
+	return e != NULL && e->pin_no == l->session.pin_no ? e : NULL;
+}
+
+void counter_sign_in(struct store *s, uint32_t lane, const Trib__V1__Employee *e)
+{
+	struct lane *l = lanes_get(&s->api->lanes, lane);
+
+	if (l == NULL)
+		return;
+	l->session = (struct lane_session){ .active_ms = clock_monotonic_ms() };
+	if (e == NULL)
+		return;
+	snprintf(l->session.staff, sizeof(l->session.staff), "%s", e->staff);
+	l->session.pin_no = e->pin_no;
+	log_event(LOG_LEVEL_INFO, "staff_signed_in", "lane=%u staff=%s", (unsigned)lane,
+		  l->session.staff);
+}
+
+json_t *counter_right_facts(unsigned right)
+{
+	return json_pack("{s:s}", "right", staff_right_name((unsigned)__builtin_ctz(right)));
+}
+
+bool counter_check_right(struct call *call, unsigned right)
+{
+	if ((call->who.lacked_rights & right) == 0)
+		return true;
+	answer_error(call->store, call->http, CODE_APPROVAL_REQUIRED,
+		     call->who.approver[0] != '\0' ? "approval.staff" : NULL,
+		     counter_right_facts(right));
+	return false;
+}
+
+/* Give the call the rights of its lane's employee. False: there is none, and the call is answered. */
+static bool take_employee(struct call *call)
+{
+	enum code why;
+	const Trib__V1__Employee *e = counter_signed_in(call->store, call->who.lane, &why);
+
+	if (e == NULL) {
+		answer_error(call->store, call->http, why, NULL, NULL);
+		return false;
+	}
+	if (console_is_active(call->http))
+		lanes_get(&call->store->api->lanes, call->who.lane)->session.active_ms =
+			clock_monotonic_ms();
+	snprintf(call->who.staff, sizeof(call->who.staff), "%s", e->staff);
+	call->who.lacked_rights = ~e->rights;
+	return true;
+}
+
+static void enter(struct call *call, unsigned right, void (*handle)(struct call *call))
+{
+	call->who.is_manager = (call->who.lacked_rights & STAFF_MANAGE) == 0;
+	if (counter_check_right(call, right))
+		handle(call);
+}
+
+/* The lane may have been revoked, or its employee disabled, while the PIN was checked. */
+static void on_approved(struct counter_job *job, const Trib__V1__Employee *approver)
+{
+	struct call *call = &job->call;
+	unsigned rights = approver->rights;
+
+	if (!take_employee(call))
+		return;
+	if (strcmp(job->staff, call->who.staff) != 0) {
+		memcpy(call->who.approver, job->staff, sizeof(job->staff));
+		call->who.lacked_rights &= ~rights;
+		log_event(LOG_LEVEL_INFO, "staff_approved",
+			  "lane=%u staff=%s approver=%s trace_id=%s", (unsigned)call->who.lane,
+			  call->who.staff, job->staff, http_trace_id(call->http));
+	}
+	enter(call, job->right, job->handle);
+}
+
+void counter_admit(struct call *call, unsigned right, void (*handle)(struct call *call))
+{
+	const struct counter_job job = { .call = *call,
+					 .param = "approval",
+					 .done = on_approved,
+					 .handle = handle,
+					 .right = right };
+	const char *text, *staff = NULL, *pin = NULL;
+	struct body_scope approval;
+	struct json_body b;
+	size_t len;
+
+	if (!take_employee(call))
+		return;
+	text = http_body(call->http, &len);
+	body_init(&b, text, len);
+	if (body_object(&b.top, "approval", BODY_OPTIONAL, &approval)) {
+		staff = counter_read_staff(&approval);
+		pin = counter_read_pin(&approval, "pin", BODY_REQUIRED);
+		body_end(&approval);
+	}
+	if (b.code != CODE_OK) /* the handler reads the other fields */
+		answer_error(call->store, call->http, b.code, b.param[0] != '\0' ? b.param : NULL,
+			     body_facts(&b));
+	else if (staff != NULL && pin != NULL)
+		counter_check_pin(&job, staff, pin);
+	else
+		enter(call, right, handle);
+	body_finish(&b);
+}

@@ -1,0 +1,97 @@
+#include "store-agent/io/journal/journal_counter.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "store-agent/io/journal/journal_internal.h"
+
+static const char *text_at(sqlite3_stmt *st, int column)
+{
+	return (const char *)sqlite3_column_text(st, column);
+}
+
+void journal_staff_pin(struct journal *j, const char *staff, struct journal_staff_pin *ret)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_STAFF_PIN_GET);
+
+	memset(ret, 0, sizeof(*ret));
+	journal_bind_text(st, 1, staff);
+	if (!journal_row(j, st))
+		return;
+	ret->pin_no = sqlite3_column_int64(st, 0);
+	snprintf(ret->verifier, sizeof(ret->verifier), "%s", text_at(st, 1));
+	ret->failures = (uint32_t)sqlite3_column_int64(st, 2);
+	ret->locked_until_ms = sqlite3_column_int64(st, 3);
+	if (sqlite3_column_bytes(st, 4) == STAFF_CODE_HASH_BYTES)
+		memcpy(ret->used_code, sqlite3_column_blob(st, 4), STAFF_CODE_HASH_BYTES);
+	journal_reset(st);
+}
+
+int journal_put_staff_pin(struct journal *j, const char *staff, const struct journal_staff_pin *pin)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_STAFF_PIN_PUT);
+
+	journal_bind_text(st, 1, staff);
+	journal_bind_int(st, 2, pin->pin_no);
+	journal_bind_text(st, 3, pin->verifier);
+	journal_bind_int(st, 4, pin->failures);
+	journal_bind_int(st, 5, pin->locked_until_ms);
+	journal_bind_blob(st, 6, pin->used_code, STAFF_CODE_HASH_BYTES);
+	return journal_write(j, st);
+}
+
+void journal_each_draft(struct journal *j, const char *order_no,
+			void (*each)(void *ctx, const struct journal_draft *d), void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DRAFT_GET);
+
+	journal_bind_text(st, 1, order_no);
+	while (journal_row(j, st)) {
+		const struct journal_draft d = {
+			.order_no = text_at(st, 0),
+			.rev = sqlite3_column_int64(st, 1),
+			.verb = (enum agent_verb)sqlite3_column_int(st, 2),
+			.lane = (uint32_t)sqlite3_column_int64(st, 3),
+			.staff = text_at(st, 4),
+			.is_sent = sqlite3_column_int(st, 5) != 0,
+			.is_held = sqlite3_column_int(st, 6) != 0,
+			.saved_ms = sqlite3_column_int64(st, 7),
+			.data = text_at(st, 8),
+		};
+
+		each(ctx, &d);
+	}
+}
+
+int64_t journal_count_drafts(struct journal *j)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DRAFT_COUNT);
+	int64_t n = journal_row(j, st) ? sqlite3_column_int64(st, 0) : 0;
+
+	journal_reset(st);
+	return n;
+}
+
+int journal_put_draft(struct journal *j, const struct journal_draft *d)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DRAFT_PUT);
+
+	journal_bind_text(st, 1, d->order_no);
+	journal_bind_int(st, 2, d->rev);
+	journal_bind_int(st, 3, d->verb);
+	journal_bind_int(st, 4, d->lane);
+	journal_bind_text(st, 5, d->staff);
+	journal_bind_int(st, 6, d->is_sent);
+	journal_bind_int(st, 7, d->is_held);
+	journal_bind_int(st, 8, d->saved_ms);
+	journal_bind_text(st, 9, d->data);
+	return journal_write(j, st);
+}
+
+int journal_drop_draft(struct journal *j, const char *order_no)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_DRAFT_DROP);
+
+	journal_bind_text(st, 1, order_no);
+	return journal_write(j, st);
+}

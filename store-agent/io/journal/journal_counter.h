@@ -1,0 +1,44 @@
+/* Keeps what only the counter needs, and what never leaves the host: the staff's PINs, and drafts.
+ *
+ * Writes fail with ERR_FULL if the disk is full. The caller commits. */
+#ifndef TRIB_STORE_JOURNAL_COUNTER_H
+#define TRIB_STORE_JOURNAL_COUNTER_H
+
+#include "common/io/pin.h"
+#include "common/io/staff.h"
+#include "store-agent/io/journal/journal.h"
+
+struct journal_staff_pin {
+	int64_t pin_no; /* that of the Employee when the PIN was chosen */
+	char verifier[PIN_VERIFIER_BYTES];
+	uint32_t failures; /* in a row */
+	int64_t locked_until_ms; /* wall */
+	uint8_t used_code[STAFF_CODE_HASH_BYTES]; /* hash of the employee's last code that was used */
+};
+
+/* Read an employee's row; all zero if there is none. */
+void journal_staff_pin(struct journal *j, const char *staff, struct journal_staff_pin *ret);
+int MUST_CHECK journal_put_staff_pin(struct journal *j, const char *staff,
+				     const struct journal_staff_pin *pin);
+
+struct journal_draft {
+	const char *order_no;
+	int64_t rev; /* 1 for a new draft; rises with each save */
+	enum agent_verb verb;
+	uint32_t lane; /* that saved it last */
+	const char *staff; /* the same */
+	bool is_sent; /* the page may have submitted the order */
+	bool is_held; /* it waits for any lane to resume it */
+	int64_t saved_ms;
+	const char *data; /* the page's JSON */
+};
+
+/* Call `each` for the draft with that number or, if order_no is NULL, for all drafts in the order of
+ * their last saves. The draft is borrowed for the call. */
+void journal_each_draft(struct journal *j, const char *order_no,
+			void (*each)(void *ctx, const struct journal_draft *d), void *ctx);
+int64_t journal_count_drafts(struct journal *j);
+int MUST_CHECK journal_put_draft(struct journal *j, const struct journal_draft *d);
+int MUST_CHECK journal_drop_draft(struct journal *j, const char *order_no);
+
+#endif
