@@ -10,6 +10,7 @@ import signal
 import sys
 
 import console
+import counter
 import sample
 from cluster import MAX_REGIONS, MAX_STORES_PER_REGION, Chain, build
 from text import ChainError, say, tr, width_of
@@ -251,6 +252,7 @@ def run(args):
     if args.verb == "env":  # if it fails, no older values stay set
         print(f"unset {' '.join(VARIABLES)}", flush=True)
     chain = Chain(args.dir)
+    chain.has_counter = True
     if args.verb == "up":
         if args.rules is not None and not os.path.isfile(args.rules):
             raise ChainError(tr(f"there is no file {args.rules}", f"找不到文件 {args.rules}"))
@@ -270,6 +272,8 @@ def run(args):
         pages = console.open_to_users(chain)
         for words in (console.words(pages), *console.region_words(pages)):
             say(*words)
+        if counter.open_to_manager(chain):
+            say(*counter.words(chain.state["counter"]))
         if "sample" in chain.state:
             say(*sample.words(chain))
     elif args.verb == "down":

@@ -64,6 +64,7 @@ class Chain:
     """The chain in a folder. The methods may be called from one thread at a time."""
 
     address = "127.0.0.1"  # where all daemons listen
+    has_counter = False  # whether new hosts serve the counter
 
     def __init__(self, directory):
         self.dir = os.path.abspath(directory)
@@ -469,6 +470,8 @@ class Chain:
         # Here one lane does the work of all of the store's tills, so its rate is not limited.
         store["settings"] = {"http_listen": self._listen(), "lane_rate": 0,
                              **self.store_settings}
+        if self.has_counter:
+            store["settings"].update(counter="yes", console_dir=os.path.join(self.programs, "console"))
         self._start_link(store, relay)
         self._enroll(store, enrol, "relay", relay)
         self._start_node(store)
@@ -564,6 +567,21 @@ class Chain:
         """Write the console's address and its users into chain.json."""
         self.state["console"] = console
         self._save()
+
+    def note_counter(self, counter):
+        """Write the counter's address and a manager's code into chain.json."""
+        self.state["counter"] = counter
+        self._save()
+
+    def wait_settings(self, code):
+        """Wait until the store has applied its newest settings and staff. Returns whether it has."""
+        def has_applied():
+            sent = self.sql("SELECT down_seq FROM trib.incarnation i JOIN trib.store s USING (store)"
+                            f" WHERE code = '{code}' AND i.state = 'active' AND announced_kinds IS NOT NULL")
+            health = self.health(self.store(code))
+            return sent and health is not None and health["down_seq"] >= int(sent[0][0])
+
+        return bool(wait_until(has_applied, ONLINE_SECONDS))
 
     def sql(self, query):
         """Rows of a query at HQ's database, as lists of texts."""

@@ -30,6 +30,8 @@ REFUSALS_MAX = 20
 class SampleChain(FakeTimeChain):
     """up() makes the history on fake clocks, and starts the chain again on the true one."""
 
+    has_counter = True
+
     def __init__(self, directory, days=DAYS, members=MEMBERS, seed=SEED):
         super().__init__(directory)
         self.days, self.members, self.seed = days, members, seed
@@ -113,6 +115,7 @@ class SampleChain(FakeTimeChain):
         console.open_to_users(self)
         staff.sign_in()
         staff.set_up()
+        staff.add_employees()
         staff.publish(company.first_rules(self.first_day, self.days), ("The first offers", "首批优惠规则"))
         staff.import_cards()
         agenda, day = events.agenda(), self.first_day

@@ -47,6 +47,13 @@ class Staff:
                                       *(("--reason", tr(*reason)) if reason else ()),
                                       token=self.tokens.get(user), statuses=(0, OPEN_ITEMS, PROPOSED))
 
+    def add_employees(self):
+        """Each store's first cashier is its manager, the second may also refund, and the third only sells."""
+        for store in STORES:
+            for number, (name, rights) in enumerate(zip(store.cashiers, ("all", "sell,top_up,refund", "sell")), 1):
+                self.run(APPROVER, "staff", "add", store.code, str(number), "--name", tr(*name), "--rights", rights,
+                         reason=("Joined the store", "入职"))
+
     def set_up(self):
         """Register the merchant numbers, and each legal entity's VAT and the custody that the law requires of it."""
         day = self.trade.first_day - datetime.timedelta(92)
