@@ -135,6 +135,8 @@ ACTIONS = {
     "move_store": Action(APPROVES, "POST stores/*/move"),
     "remove_store": Action(APPROVES, "POST stores/*/remove"),
     "close_store": Action(APPROVES, "POST stores/*/close"),
+    "keep_staff": Action(APPROVES, "POST stores/*/staff, POST stores/*/staff/*/settings, POST stores/*/staff/*/code, "
+                                   "POST stores/*/staff/*/disable"),
     "replace_host": Action(APPROVES, "POST stores/*/replace"),
     "accept_host": Action(APPROVES, "POST stores/*/accept"),
     "revoke_host": Action(APPROVES, "POST stores/*/revoke"),
@@ -749,6 +751,22 @@ class Actions(RolesCase):
 
     def close_store(self):
         self.assertEqual(self.change_store("Close store", home="0101", code=self.start_store())["state"], "closed")
+
+    def keep_staff(self):
+        def change(button, **values):
+            self.page.move(f"/store-settings?store={self.store}")
+            self.click(button, ".staff button")
+            self.submit(**values)
+
+        self.register_store()
+        self.change_store("Add employee", staff=12, name="李娜")
+        self.post(f"stores/{self.store}/staff/12/settings", self.user, rights=["manage"])
+        change("Change", name="王芳")
+        change("Code")
+        self.assertRegex(self.finish("/store-settings"), "^[A-Z2-7]{12}$")
+        change("Disable")
+        employee, = self.get(f"stores/{self.store}/staff")["items"]
+        self.assertEqual((employee["name"], employee["rights"], employee["state"]), ("王芳", ["manage"], "disabled"))
 
     def revoke_host(self):
         store = self.change_store("Revoke host", code=self.start_store())
