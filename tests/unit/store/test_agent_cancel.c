@@ -424,7 +424,9 @@ static void a_receipt_that_fits_no_entry_is_reported(void **state)
 
 	fixture_fill(s, "4001", 1000);
 	for (size_t i = 0; i < SALE_MAX_LINES; i++)
-		lines[i] = (struct sale_line){ name, name, INT64_C(1000000000), 1, 0 };
+		lines[i] = (struct sale_line){
+			.sku = name, .category = name, .qty_milli = INT64_C(1000000000), .amount = 1
+		};
 	c = fixture_sale(s, "o1", "4001", SALE_MAX_LINES);
 	c.sale.n_lines = SALE_MAX_LINES;
 	c.sale.lines = lines;
