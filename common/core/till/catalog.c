@@ -132,7 +132,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 		return CODE_INTERNAL;
 	/* An amount without lines would otherwise be a way to sell anything at any price. */
 	if (cmd->n_lines == 0 && has_rows(t->catalog) && !cmd->may_change_price)
-		return refuse(facts, CODE_FORBIDDEN, ARTICLE_PRICE_CHANGED);
+		return refuse(facts, CODE_APPROVAL_REQUIRED, ARTICLE_PRICE_CHANGED);
 	for (size_t i = 0; i < cmd->n_lines; i++) {
 		enum code c;
 
@@ -156,7 +156,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 		    !cmd->may_change_price) {
 			facts->article.line = i;
 			facts->article.sku = l->sku;
-			return refuse(facts, CODE_FORBIDDEN, ARTICLE_PRICE_CHANGED);
+			return refuse(facts, CODE_APPROVAL_REQUIRED, ARTICLE_PRICE_CHANGED);
 		}
 		l->has_catalog_amount &= t->entry_format >= ENTRY_FORMAT_ENTITLEMENTS;
 	}

@@ -47,7 +47,7 @@ const struct article *catalog_next(const struct catalog *c, const char *store, s
 /* CT7 Make *ret the sale `cmd` with the amounts and categories of t->catalog; its lines are in the arena. A
  * line may have ARTICLE_NO_AMOUNT, and cmd->amount counts only without lines. A refusal sets facts->article:
  * CODE_NO_RULE for an article that is unknown or off sale, CODE_MISSING_FIELD if neither the line nor the
- * article has a price, and CODE_FORBIDDEN for another amount without cmd->may_change_price. */
+ * article has a price, and CODE_APPROVAL_REQUIRED for another amount without cmd->may_change_price. */
 enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
 			    struct arena *a, struct sale_command *ret, struct till_facts *facts);
 

@@ -284,7 +284,10 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		set_int(o, "points_wanted", f->points_wanted);
 		break;
 	case CODE_APPROVAL_REQUIRED:
-		json_object_update_new(o, counter_right_facts(x->right));
+		json_object_update_new(o,
+				       counter_right_facts(f->article.why == ARTICLE_PRICE_CHANGED ?
+								   STAFF_CHANGE_PRICE :
+								   x->right));
 		break;
 	case CODE_ORDER_CONFLICT:
 	case CODE_KEY_REUSED:

@@ -11,10 +11,7 @@ static const struct {
 			       "This article is off sale. Remove it from the order." },
 	[ARTICLE_NO_PRICE] = { "amount", "这件商品没有定价，请输入金额。",
 			       "This article has no price. Enter its amount." },
-	[ARTICLE_PRICE_CHANGED] = { "amount",
-				    "金额与商品目录不符。改价须请有权限的同事输入工号和密码。",
-				    "This amount is not the catalog's. To change a price, ask a colleague who has "
-				    "that right to enter their number and PIN." },
+	[ARTICLE_PRICE_CHANGED] = { "amount", NULL, NULL }, /* the code's own message says it */
 	[ARTICLE_NO_POINTS] = { "sku", "这件商品不能用积分兑换，请选择其他商品。",
 				"This article cannot be redeemed for points. Choose another." },
 	[ARTICLE_OTHER_POINTS] = { "points", "所需积分与商品目录不符，请刷新目录后重试。",
@@ -35,6 +32,8 @@ void answer_explain_article(const struct agent_answer *x, json_t *error)
 	else
 		param = json_sprintf("lines[%zu].%s", x->facts.article.line, texts[why].param);
 	json_object_set_new(error, "param", param);
-	json_object_set_new(error, "message",
-			    json_pack("{s:s, s:s}", "zh", texts[why].zh, "en", texts[why].en));
+	if (texts[why].zh != NULL)
+		json_object_set_new(error, "message",
+				    json_pack("{s:s, s:s}", "zh", texts[why].zh, "en",
+					      texts[why].en));
 }

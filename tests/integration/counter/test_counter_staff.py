@@ -92,7 +92,7 @@ class Counter(CounterCase):
 
     def test_an_approval_counts_once_and_is_booked(self):
         card, (staff, device) = self.card(), self.employee("sell")
-        lines = [{"sku": "tea", "qty": 1000, "amount": 900}]
+        lines = [{"sku": "item", "qty": 1000, "amount": 900}]
         sale = device.expect(201, "POST sales", {"order_no": f"S{card}", "card_no": card, "lines": lines,
                                                  "operator": "somebody else"})
         refund = {"order_no": f"R{card}", "of": {"txn": sale["txn"]}}

@@ -60,7 +60,7 @@ static void another_amount_needs_the_right_and_both_are_recorded(void **state)
 {
 	struct store *s = open_store(state);
 
-	assert_int_equal(sell(s, "tea", 2000, 2000, false), CODE_FORBIDDEN);
+	assert_int_equal(sell(s, "tea", 2000, 2000, false), CODE_APPROVAL_REQUIRED);
 	assert_int_equal(s->facts.article.why, ARTICLE_PRICE_CHANGED);
 	assert_int_equal(s->facts.article.line, 1);
 	assert_int_equal(sell(s, "tea", 2000, 2000, true), CODE_OK);
@@ -97,7 +97,7 @@ static void an_amount_without_lines_is_a_change_of_price(void **state)
 	struct store *s = open_store(state);
 	const struct sale_command bare = { .amount = 100, .is_by_catalog = true };
 
-	assert_int_equal(store_sell_command(s, &bare), CODE_FORBIDDEN);
+	assert_int_equal(store_sell_command(s, &bare), CODE_APPROVAL_REQUIRED);
 	s->t.catalog = NULL;
 	assert_int_equal(store_sell_command(s, &bare), CODE_OK);
 	assert_int_equal(catalog_find(NULL, "0107", "item")->price, NONE);

@@ -11,8 +11,10 @@ void handle_redemptions(struct call *call)
 
 	command_order_no(r, BODY_REQUIRED);
 	command_card(r);
+	r->command.redemption.is_by_catalog = call->who.is_counter;
 	r->command.redemption.points =
-		command_int(r, top, "points", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
+		command_int(r, top, "points", call->who.is_counter ? BODY_OPTIONAL : BODY_REQUIRED,
+			    1, AMOUNT_MAX, 0);
 	r->command.redemption.item = command_text(r, top, "item", BODY_REQUIRED, &item);
 	command_pin(r);
 	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;

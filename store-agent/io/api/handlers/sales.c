@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
+#include "common/core/till/catalog.h"
 #include "common/core/till/package.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
@@ -20,11 +21,11 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 	static const struct body_text sku = { 1, 64, BODY_ANY };
 	static const struct body_text category = { 1, 64, BODY_ANY };
 
-	(void)r;
 	ret->sku = body_text(s, "sku", BODY_REQUIRED, &sku);
 	ret->category = body_text(s, "category", BODY_OPTIONAL, &category);
 	ret->qty_milli = body_int(s, "qty", BODY_REQUIRED, 1, QTY_MAX, 1);
-	ret->amount = body_int(s, "amount", BODY_REQUIRED, 0, AMOUNT_MAX, 0);
+	ret->amount = body_int(s, "amount", r->call.who.is_counter ? BODY_OPTIONAL : BODY_REQUIRED,
+			       0, AMOUNT_MAX, ARTICLE_NO_AMOUNT);
 	ret->min_price = body_int(s, "min_price", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 	fingerprint_int(print, NULL, "min_price", ret->min_price, 0);
 	fingerprint_text(print, NULL, "sku", ret->sku, NULL);
@@ -33,7 +34,8 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 	fingerprint_int(print, NULL, "amount", ret->amount, 0);
 }
 
-/* Read "lines". The sum of their amounts is the sale's list amount. */
+/* Read "lines". The sum of their amounts is the sale's list amount. On a counter's lane the core
+ * finds that sum (CT7), and this one is only of the amounts that were sent. */
 static void read_lines(struct command_reader *r, struct sale_command *c)
 {
 	struct body_scope lines, line;
@@ -52,11 +54,11 @@ static void read_lines(struct command_reader *r, struct sale_command *c)
 		fingerprint_init(&print, AGENT_VERB_SALE);
 		read_line(r, &line, &print, &r->lines[i]);
 		fingerprint_array_add(&prints, &print);
-		sum += r->lines[i].amount;
+		sum += r->lines[i].amount > 0 ? r->lines[i].amount : 0;
 		body_end(&line);
 	}
 	fingerprint_array_final(&prints, &r->print, "lines");
-	if (sum < 1 || sum > SALE_SUM_MAX)
+	if ((sum < 1 && !c->is_by_catalog) || sum > SALE_SUM_MAX)
 		body_fail(&r->body.top, "lines", CODE_BAD_VALUE,
 			  "their amounts must add up to a sum from 1 to 9999999999");
 	c->n_lines = n;
@@ -195,6 +197,10 @@ static void read_sale(struct command_reader *r)
 	int64_t amount;
 
 	command_card(r);
+	c->is_by_catalog = r->call.who.is_counter;
+	/* An approval lasts for one request, so a quote, which changes nothing, needs none. */
+	c->may_change_price = r->command.is_quote ||
+			      (r->command.lacked_rights & STAFF_CHANGE_PRICE) == 0;
 	read_package(r, c);
 	read_lines(r, c);
 	amount =
@@ -205,6 +211,9 @@ static void read_sale(struct command_reader *r)
 			    1, SALE_SUM_MAX, 0);
 	if (c->n_lines == 0)
 		c->amount = amount;
+	else if (amount != 0 && c->is_by_catalog)
+		body_fail(top, "amount", CODE_BAD_VALUE,
+			  "does not go with lines at a counter: send expected_payable");
 	else if (amount != 0 && amount != c->amount)
 		body_fail(top, "amount", CODE_BAD_VALUE, "must be the sum of the lines");
 	c->prices_amount = r->call.who.has_chain_prices;
