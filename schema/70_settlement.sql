@@ -129,10 +129,27 @@ LANGUAGE sql STABLE AS $$
 	WHERE whole > 0
 $$;
 
--- Returns the shares of the refunds of top-ups (kind 38) that post from `first` to the day before `before`. `store`
--- owes them to `creditor`. A reversal (kind 51) takes back the shares of the refund that its fields 1 and 2 name.
+-- Returns one entry's debts, which have one debtor. `undoes` is null for the refund of a top-up. For a reversal it
+-- is the body, and the reversal takes back the shares of the refund that the body's fields 1 and 2 name.
+-- trib.saved_charge keeps these results. If they change, a migration must set its column `creditors` to null.
+CREATE OR REPLACE FUNCTION trib.charge_debts(store integer, incarnation integer, seq bigint, undoes bytea)
+RETURNS TABLE (debtor integer, creditor integer, fen bigint)
+LANGUAGE sql STABLE AS $$
+	SELECT $1, s.party, CASE WHEN $4 IS NULL THEN s.fen ELSE -s.fen END
+	FROM trib.gift_shares(
+		$1,
+		CASE WHEN $4 IS NULL THEN $2 ELSE trib.int_of($4, 1) END::integer,
+		CASE WHEN $4 IS NULL THEN $3 ELSE trib.int_of($4, 2) END
+	) s
+	WHERE s.party <> $1 AND s.fen <> 0
+$$;
+
+-- Returns the shares of the refunds of top-ups (kind 38) and of their reversals (kind 51) that post from `first` to the
+-- day before `before`. `debtor` owes them to `creditor`.
 CREATE OR REPLACE FUNCTION trib.gift_charges(first date, before date)
-RETURNS TABLE (store integer, incarnation integer, seq bigint, posting_day date, creditor integer, fen bigint)
+RETURNS TABLE (
+	store integer, incarnation integer, seq bigint, posting_day date, debtor integer, creditor integer, fen bigint
+)
 LANGUAGE sql STABLE AS $$
 	WITH j AS MATERIALIZED (
 		SELECT j.store, j.incarnation, j.first_seq, j.business_day, j.kind, j.bytes
@@ -162,14 +179,9 @@ LANGUAGE sql STABLE AS $$
 		FROM j, unnest(array_positions(kind, 38::smallint) || array_positions(kind, 51::smallint)) p
 		WHERE trib.is_booked(store, incarnation, first_seq + p - 1)
 	)
-	SELECT e.store, e.incarnation, e.seq, e.day, s.party, CASE WHEN undoes IS NULL THEN s.fen ELSE -s.fen END
-	FROM e,
-		trib.gift_shares(
-			e.store,
-			CASE WHEN undoes IS NULL THEN e.incarnation ELSE trib.int_of(undoes, 1) END::integer,
-			CASE WHEN undoes IS NULL THEN e.seq ELSE trib.int_of(undoes, 2) END
-		) s
-	WHERE e.day >= $1 AND e.day < $2 AND s.party <> e.store AND s.fen <> 0
+	SELECT e.store, e.incarnation, e.seq, e.day, d.debtor, d.creditor, d.fen
+	FROM e, trib.charge_debts(e.store, e.incarnation, e.seq, e.undoes) d
+	WHERE e.day >= $1 AND e.day < $2
 $$;
 
 -- Returns the debts between stores, by month, for the postings from `first` to the day before `before`. Promotion cost
@@ -188,7 +200,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 		FROM trib.posting
 		WHERE unit = 1 AND business_day >= $1 AND business_day < $2 -- unit 1 money
 		UNION ALL
-		SELECT posting_day, store, creditor, 0, fen
+		SELECT posting_day, debtor, creditor, 0, fen
 		FROM trib.gift_charges($1, $2)
 	) d(day, debtor, creditor, principal, bonus)
 	WHERE debtor <> creditor

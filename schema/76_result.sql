@@ -1,12 +1,128 @@
 -- The accounts of each legal entity: the vouchers for its accounting program, and its result. Both separate the output
 -- VAT, which no entry posts. docs/guides/reports.md says what is taxable.
 --
---   trib.posting ────────┬──> trib.entity_postings() ──┬──> trib.vouchers()
---   trib.gift_charges() ─┘       trib.vat_rates_in() ──┴──> trib.month_results() <── trib.bill_sum
+--   trib.posting ─────────┬──> trib.entity_postings() ──┬──> trib.vouchers()
+--   trib.saved_charges() ─┘       trib.vat_rates_in() ──┴──> trib.month_results() <── trib.bill_sum
 --
 -- Invariants
 --   B142 In each ledger account, an entity's vouchers for a month add up to its result, also if they are daily.
 --        The vouchers' `revenue` is the result's revenue less its deferred revenue.
+--   B143 trib.saved_charges() returns the same rows as trib.gift_charges(), however far the reports' worker is behind.
+
+-- Returns the charges that a range of one journal adds or may change, without their shares. A charge may come several
+-- times. Its shares depend on the entries of its account up to the end of the refund's month (B121), and on merges.
+-- OFFSET 0 makes the planner look up each entry's accounts by index.
+CREATE OR REPLACE FUNCTION trib.charges_changed_by(store integer, incarnation integer, from_seq bigint, to_seq bigint)
+RETURNS SETOF trib.saved_charge
+LANGUAGE sql STABLE AS $$
+	WITH e AS MATERIALIZED (
+		SELECT j.first_seq + x.n - 1 AS seq, j.business_day, x.kind, x.account
+		FROM trib.journal j, unnest(j.kind, j.account) WITH ORDINALITY x(kind, account, n)
+		WHERE j.store = $1 AND j.incarnation = $2
+			AND j.first_seq BETWEEN $3 - 511 AND $4 AND j.last_seq >= $3
+			AND j.first_seq + x.n - 1 BETWEEN $3 AND $4
+			-- 36 sale, 37 refund, 38 refund_top_up, 51 reversal, 120 card_changed
+			AND x.kind IN (36, 37, 38, 51, 120)
+	)
+	SELECT $1, $2, e.seq, trib.posting_day($1, $2, e.seq, e.business_day), e.account, e.kind = 51,
+		NULL::integer, NULL::integer[], NULL::bigint[]
+	FROM e
+	WHERE e.kind IN (38, 51) AND trib.is_booked($1, $2, e.seq)
+	UNION ALL
+	SELECT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal, NULL, NULL, NULL
+	FROM e,
+		LATERAL (
+			SELECT coalesce((SELECT merged_into FROM trib.account WHERE account = e.account), e.account)
+			OFFSET 0
+		) r(root),
+		LATERAL (SELECT root UNION ALL SELECT account FROM trib.account WHERE merged_into = root) k(account),
+		LATERAL (SELECT * FROM trib.saved_charge c WHERE c.account = k.account OFFSET 0) c
+	WHERE EXISTS (SELECT FROM trib.saved_charge) -- otherwise no account is looked up
+		AND (
+			e.kind = 120 OR c.is_reversal
+			OR trib.posting_day($1, $2, e.seq, e.business_day) < trib.month_after(c.posting_day)
+		)
+$$;
+
+-- Returns the shares of a charge from the journal, in the form in which they are saved. It is in PL/pgSQL so that its
+-- plan is kept, and is made only when a charge needs it.
+CREATE OR REPLACE FUNCTION trib.shares_of(
+	c trib.saved_charge, OUT debtor integer, OUT creditors integer[], OUT fen bigint[]
+)
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+DECLARE
+	undoes bytea;
+BEGIN
+	IF c.is_reversal THEN
+		undoes := (SELECT trib.field_of(bytes, 51) FROM trib.entry_at(c.store, c.incarnation, c.seq));
+	END IF;
+	SELECT min(d.debtor), coalesce(array_agg(d.creditor), '{}'), coalesce(array_agg(d.fen), '{}')
+	INTO debtor, creditors, fen
+	FROM trib.charge_debts(c.store, c.incarnation, c.seq, undoes) d;
+END
+$$;
+
+-- Brings trib.saved_charge up to the entries that trib.pass_entries() has passed in this transaction. Each share costs
+-- an account's history, so a step computes only the newest 100 charges that lack theirs.
+CREATE OR REPLACE FUNCTION trib.save_charges(positions jsonb) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO trib.saved_charge (store, incarnation, seq, posting_day, account, is_reversal)
+	SELECT DISTINCT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal
+	FROM (
+		SELECT store, incarnation, CASE state WHEN 'repaired' THEN seq ELSE after + 1 END, max(seq)
+		FROM jsonb_to_recordset(positions) p(store int, incarnation int, seq bigint, after bigint, state text)
+		GROUP BY 1, 2, 3
+	) r(store, incarnation, from_seq, to_seq),
+		trib.charges_changed_by(r.store, r.incarnation, r.from_seq, r.to_seq) c
+	ON CONFLICT (store, incarnation, seq) DO UPDATE
+	SET debtor = NULL, creditors = NULL, fen = NULL;
+
+	UPDATE trib.saved_charge c
+	SET (debtor, creditors, fen) = (SELECT * FROM trib.shares_of(c))
+	FROM (SELECT * FROM trib.saved_charge WHERE creditors IS NULL ORDER BY posting_day DESC LIMIT 100) due
+	WHERE (c.store, c.incarnation, c.seq) = (due.store, due.incarnation, due.seq);
+END
+$$;
+
+-- Returns what trib.gift_charges() returns (B143). It reads an account's history only for a charge that has no saved
+-- shares, or that the worker's backlog may change. A long backlog would cost more to search than it can save.
+CREATE OR REPLACE FUNCTION trib.saved_charges(first date, before date)
+RETURNS TABLE (
+	store integer, incarnation integer, seq bigint, posting_day date, debtor integer, creditor integer, fen bigint
+)
+LANGUAGE plpgsql STABLE SET jit = off AS $$
+BEGIN
+	IF (SELECT sum(to_seq - from_seq + 1) FROM trib.report_backlog) > 200000 THEN
+		RETURN QUERY SELECT * FROM trib.gift_charges(first, before);
+		RETURN;
+	END IF;
+
+	RETURN QUERY
+	WITH due AS MATERIALIZED (
+		SELECT c.*
+		FROM trib.report_backlog b, trib.charges_changed_by(b.store, b.incarnation, b.from_seq, b.to_seq) c
+		UNION
+		SELECT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal, NULL, NULL, NULL
+		FROM trib.saved_charge c
+		WHERE c.creditors IS NULL
+	),
+	charges AS (
+		SELECT c.store, c.incarnation, c.seq, c.posting_day, s.debtor, s.creditors, s.fen
+		FROM due c, trib.shares_of(ROW(c.*)::trib.saved_charge) s
+		WHERE c.posting_day >= first AND c.posting_day < before
+		UNION ALL
+		SELECT c.store, c.incarnation, c.seq, c.posting_day, c.debtor, c.creditors, c.fen
+		FROM trib.saved_charge c
+		WHERE c.posting_day >= first AND c.posting_day < before
+			AND NOT EXISTS (
+				SELECT FROM due d
+				WHERE (d.store, d.incarnation, d.seq) = (c.store, c.incarnation, c.seq)
+			)
+	)
+	SELECT c.store, c.incarnation, c.seq, c.posting_day, c.debtor, unnest(c.creditors), unnest(c.fen)
+	FROM charges c;
+END
+$$;
 
 -- Returns the postings of money from `first` to the day before `before`, each with the party that it belongs to and
 -- that party's entity. As in trib.debts(), HQ bears the chain's loss, and a charge for a bonus goes to the parties that
@@ -35,9 +151,9 @@ LANGUAGE sql STABLE AS $$
 		FROM trib.posting
 		WHERE unit = 1 AND business_day >= $1 AND business_day < $2 -- unit 1 money
 		UNION ALL
-		SELECT c.store, c.posting_day, 8::smallint, x.party, 0, greatest(x.fen, 0), greatest(-x.fen, 0), true
-		FROM trib.gift_charges($1, $2) c,
-			LATERAL (VALUES (c.store, c.fen), (c.creditor, -c.fen)) x(party, fen)
+		SELECT c.debtor, c.posting_day, 8::smallint, x.party, 0, greatest(x.fen, 0), greatest(-x.fen, 0), true
+		FROM trib.saved_charges($1, $2) c,
+			LATERAL (VALUES (c.debtor, c.fen), (c.creditor, -c.fen)) x(party, fen)
 	) p(store, day, account, party, tender, debit, credit, is_charge)
 	JOIN trib.store s ON s.store = p.store
 	JOIN trib.store o ON o.store = p.party

@@ -5,6 +5,7 @@
 --                                                                                        trib.account_busy_day
 --                                                                                        trib.account_opening
 --                                                                                        trib.order_key
+--                                                                                        trib.saved_charge
 --
 -- trib-hq plans these statements once, with nested loops only. So none of them joins two large CTEs.
 --
@@ -325,6 +326,7 @@ DECLARE
 	of_accounts trib.report_row[];
 BEGIN
 	PERFORM trib.pass_entries(positions);
+	PERFORM trib.save_charges(positions);
 
 	-- One statement finds all roots, so that they agree even if a merge commits meanwhile. A merge concerns all
 	-- accounts that have the same root.

@@ -9,11 +9,13 @@ import pytest
 
 from console_case import open_browser, yuan
 from harness import http, wait_until
+from incarnations_case import REASON
 from months_case import DECEMBER, ENTITIES, RULES, MonthsCase
 from settlement_reference import assert_settled, from_books
 
 A, B, C, D = "0101", "0201", "0202", "0102"
 HUPAN = ENTITIES[B]
+CHARGES = "SELECT * FROM trib.{}_charges('2025-12-01', '2026-01-01') ORDER BY 1, 2, 3, 6"
 
 
 class Settlement(MonthsCase):
@@ -35,6 +37,13 @@ class Settlement(MonthsCase):
             for line in self.lin("settlement", "statement", DECEMBER, "--shop", store):
                 found[line["store"], line["other_store"]] += line["amount"]
         self.assertEqual(found, expected)
+        self.assertEqual(self.chain.sql(CHARGES.format("saved")), self.chain.sql(CHARGES.format("gift")))
+
+    def wait_summed(self):
+        """A request for a report starts the reports' worker."""
+        self.chain.wait_booked()
+        self.get("reports/sales")
+        wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"), what="the sums")
 
     def cost(self):
         """What B has borne of bonuses."""
@@ -142,6 +151,40 @@ class Settlement(MonthsCase):
         self.owes({**sold, (A, B): (10000, 1340), (A, C): (5000, 670), (A, "HQ"): (0, 990)})
         self.call(self.a, "orders/undone/cancel", 200, verb="refund")
         self.owes(sold)
+
+    def test_the_result_reads_a_saved_charge_until_an_entry_of_its_account_may_change_it(self):
+        """Saved shares that are 1 fen too high show whether the result reads them."""
+        def cost():
+            return self.get(f"reports/result?from={DECEMBER}&to={DECEMBER}&entity=Nanxi")["total"]["promotion_cost"]
+
+        def falsify():
+            self.chain.sql("UPDATE trib.saved_charge SET fen[1] = fen[1] + 1"
+                           f" WHERE trib.format_account(account) = '{account}'")
+
+        card, top_up = self.bonus_card(self.a, "seller")
+        self.sell(self.b, card, 20000)
+        self.wait_for(self.b)
+        self.refund(self.a, top_up, card_no=card)
+        stays = self.call(self.a, "cards", card_no="stays", account_type="seller")["account"]
+        account = self.call(self.a, "cards/search", 200, card_no=card)["accounts"][0]["account"]
+        self.wait_summed()
+        true_cost = cost()
+
+        falsify()
+        self.assertEqual(cost(), true_cost + 1)
+        unsaved = "UPDATE trib.saved_charge SET creditors = NULL"
+        rewound = "UPDATE trib.report_cursor SET seq = 0"
+        for behind in (rewound, unsaved, f"{rewound}; {unsaved}"):
+            self.assertEqual(self.chain.sql(f"BEGIN; {behind}; {CHARGES.format('saved')}; ROLLBACK"),
+                             self.chain.sql(CHARGES.format("gift")))
+
+        for change in (lambda: self.chain.tribctl("card", "merge", account, "--into", stays, *REASON),
+                       lambda: self.sell(self.a, "stays", 100, tenders=[{"type": "cash", "amount": 100}])):
+            falsify()
+            change()
+            self.wait_summed()
+            self.assertEqual((cost(), self.chain.sql("SELECT 1 FROM trib.saved_charge WHERE creditors IS NULL")),
+                             (true_cost, []))
 
     def test_who_refunds_a_channel_s_payment_owes_it_to_the_store_that_received_it(self):
         card = self.card(self.a, 100)
