@@ -202,7 +202,7 @@ static int add_refund(struct refold *r, const Trib__V1__Entry *e,
 	return 0;
 }
 
-static int32_t posting_day(struct refold *r, const Trib__V1__Entry *e)
+int32_t refold_posting_day(struct refold *r, const Trib__V1__Entry *e)
 {
 	struct refold_position key = refold_position(e->node, e->incarnation, e->seq);
 	const struct refold_redated *x = growing_find(&r->redated, &key);
@@ -227,7 +227,7 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 		refold_granted(r, e, booking);
 		return 0;
 	}
-	day = posting_day(r, e);
+	day = refold_posting_day(r, e);
 	for (size_t i = 0; i < r->fold.n_postings; i++)
 		add_posting(r, e, &r->fold.postings[i], day);
 	for (size_t i = 0; i < r->fold.n_totals; i++)

@@ -297,6 +297,9 @@ int MUST_CHECK refold_entry(struct refold *r, const Trib__V1__Entry *e,
 int MUST_CHECK refold_written_off(struct refold *r, Trib__V1__Entry *e, const Trib__V1__WriteOff *w,
 				  const struct refold_booking *booking, const char **ret_why);
 
+/* The day on which the entry posts, by what HQ's journal has said so far (B120). */
+int32_t refold_posting_day(struct refold *r, const Trib__V1__Entry *e);
+
 /* Add the grants that the entry covers to the store's holdings (X4). Call it before refold_entry(),
  * and also for entries in quarantine. */
 void refold_cover(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *booking);

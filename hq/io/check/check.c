@@ -259,6 +259,7 @@ static void compare_all(struct check_run *c)
 		c->n_to_fold +=
 			c->incarnations[i].booked.seq - c->incarnations[i].proven.journal.seq;
 	check_load_accounts(c);
+	check_memberships_load(c);
 	check_items_load(c);
 	check_bookings_open(c);
 	check_holdings_open(c);
@@ -274,6 +275,7 @@ static void compare_all(struct check_run *c)
 	check_bookings_end(c);
 	check_moves(c);
 	check_holdings_end(c);
+	check_memberships_end(c);
 	check_items_end(c);
 	check_chain_tables(c);
 	check_cards(c);
@@ -366,6 +368,7 @@ static void finish(struct check_run *c)
 {
 	PQfinish(c->conn);
 	check_repairs_finish(c);
+	check_memberships_finish(c);
 	if (c->has_items)
 		growing_finish(&c->items);
 	c->has_items = false;

@@ -14,6 +14,7 @@ SELECT {DIGEST(holding)},
 	{DIGEST(day_total)},
 	{DIGEST(posting_run)},
 	{DIGEST(day_seal)},
+	{DIGEST(membership)} # {DIGEST(membership_refund)},
 	{DIGEST(lot_terms)}
 
 -- name: books(proven_booking_no %lld)

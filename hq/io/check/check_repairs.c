@@ -151,7 +151,11 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 	    (w != NULL ? refold_written_off(&c->refold, e, w, &x->booking, &why) :
 			 refold_entry(&c->refold, e, &x->booking, &why)) < 0) {
 		differ(c, &x->key, "a valid entry", why);
-	} else if (w == NULL) {
+		return;
+	}
+	if (w == NULL || !w->has_refunded) /* or else the refund counts for no receipt */
+		check_memberships(c, e);
+	if (w == NULL) {
 		check_price(c, i, e);
 		check_items(c, e);
 	} else if (!w->is_void && e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {

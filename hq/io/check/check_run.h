@@ -75,6 +75,7 @@ enum check_table {
 	TABLE_TOTAL,
 	TABLE_RUN,
 	TABLE_SEAL,
+	TABLE_MEMBERSHIP, /* trib.membership and trib.membership_refund */
 	TABLE_TERMS,
 	CHECK_TABLES
 };
@@ -123,6 +124,8 @@ struct check_run {
 	struct action_position last_action; /* as noted before the snapshot was taken */
 	struct refold refold;
 	struct check_repairs repairs;
+	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
+	bool has_memberships; /* false: they were not read, and are not checked */
 	struct growing items; /* the rows of trib.lot_terms */
 	bool has_items; /* false: they were not read, and are not checked */
 	struct rule_sets rule_sets; /* those that entries have named so far */
@@ -225,6 +228,13 @@ void check_price(struct check_run *c, const struct check_incarnation *i, const T
 void check_items_load(struct check_run *c);
 void check_items(struct check_run *c, const Trib__V1__Entry *e);
 void check_items_end(struct check_run *c);
+
+/* check_memberships.c: load the memberships and their refunds before the first entry, compare each booked
+ * entry with its row, and report the rows without an entry. */
+void check_memberships_load(struct check_run *c);
+void check_memberships(struct check_run *c, const Trib__V1__Entry *e);
+void check_memberships_end(struct check_run *c);
+void check_memberships_finish(struct check_run *c);
 
 /* check_down.c: check one store's down logs. */
 void check_down(struct check_run *c, const struct check_store *s);

@@ -2,6 +2,7 @@
 
 import datetime
 import functools
+import json
 import time
 import unittest
 
@@ -218,8 +219,51 @@ class OneDay(MembershipsCase):
         self.change(self.a, "replace", "support_needed", account=self.account(large), new_card_no=self.number())
 
 
-@pytest.mark.slow(seconds=28)
+@pytest.mark.slow(seconds=38)
 class Failures(MembershipsCase):
+    def differences(self):
+        """The checks that the daily proof fails."""
+        status, output = self.chain.tribctl_status("-o", "json", "books", "check")
+        found = {x["check"] for x in json.loads(output[output.index("{"):output.rindex("}") + 1])["differences"]}
+        self.assertEqual(status != 0, bool(found), output)
+        return found
+
+    def test_the_daily_proof_finds_each_change_of_a_memberships_rows(self):
+        card = self.new_card()
+        refund = self.refund(self.a, self.buy(self.a, card))
+        self.call(self.a, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
+        self.chain.wait_booked()
+        tables = ("membership", "membership_refund")
+        self.chain.sql("; ".join(f"CREATE TABLE trib.saved_{x} AS TABLE trib.{x}" for x in tables))
+        self.addCleanup(self.chain.sql, "DROP TABLE trib.saved_membership, trib.saved_membership_refund")
+
+        for change in ("UPDATE trib.membership SET last_day = last_day + 365",
+                       "UPDATE trib.membership SET posting_day = posting_day - 31",
+                       "UPDATE trib.membership SET seq = seq + 1000",
+                       "DELETE FROM trib.membership",
+                       "UPDATE trib.membership_refund SET amount = 1 WHERE amount > 0",
+                       "DELETE FROM trib.membership_refund WHERE amount < 0",
+                       "INSERT INTO trib.membership_refund SELECT store, incarnation, seq + 1000, business_day,"
+                       " posting_day, store, incarnation, seq, paid, incarnation, seq + 1000 FROM trib.membership"):
+            self.assertEqual(self.differences(), set())
+            self.chain.sql(change)
+            found = self.differences()
+            self.chain.sql("; ".join(f"DELETE FROM trib.{x}; INSERT INTO trib.{x} TABLE trib.saved_{x}"
+                                     for x in tables))
+
+            self.assertEqual(found, {"membership"}, change)
+
+    def test_the_daily_proof_reads_only_the_refund_of_an_old_membership(self):
+        sale = self.buy(self.a, self.new_card())
+        self.chain.wait_booked()
+        self.chain.tribctl("books", "check")
+        self.refund(self.b, sale)
+        self.chain.wait_booked()
+
+        proof = self.chain.tribctl("books", "check")
+
+        self.assertEqual((proof["differences"], proof.get("full_because")), ([], None))
+
     def test_a_restore_loses_neither_a_membership_nor_its_refund(self):
         card = self.new_card()
         dump = self.chain.dump()

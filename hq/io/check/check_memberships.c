@@ -1,0 +1,151 @@
+/* Compares trib.membership and trib.membership_refund with the entries. Called by check.c, and for
+ * each entry by check_journal.c and check_repairs.c.
+ *
+ * A refund does not prove that its sale was a membership, and that sale may be in a journal that is
+ * read later, or not at all. So each proof reads the keys of all rows first. Each of these rows is
+ * proven by its own entry, in this proof or by the digest of an earlier one. */
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/ledger/entry.h"
+#include "hq/io/check/check_memberships.sql.h"
+#include "hq/io/check/check_run.h"
+
+#define TEXT_BYTES 400
+
+struct membership_row {
+	struct refold_position key; /* of its entry */
+	char *text; /* owned; NULL: the last proof has seen the row */
+	uint64_t hash;
+	bool is_sale, is_seen;
+};
+
+static void differ(struct check_run *c, const struct refold_position *k, const char *expected,
+		   const char *found)
+{
+	check_differ(c, "membership", expected, found, "store %s, incarnation %u, entry %" PRIu64,
+		     check_code(c, k->store), k->incarnation, k->seq);
+}
+
+static void keep_row(struct check_run *c, const struct pgcursor *row)
+{
+	const struct refold_position key = { (int32_t)pgc_int(row, MEMBERSHIPS_STORE),
+					     (uint32_t)pgc_int(row, MEMBERSHIPS_INCARNATION),
+					     (uint64_t)pgc_int(row, MEMBERSHIPS_SEQ) };
+	struct membership_row *x;
+
+	if (growing_find(&c->memberships, &key) != NULL) {
+		differ(c, &key, "one row", "two");
+		return;
+	}
+	x = growing_at(&c->memberships, &key);
+	x->is_sale = pgc_int(row, MEMBERSHIPS_IS_SALE) != 0;
+	x->hash = (uint64_t)pgc_int(row, MEMBERSHIPS_HASH);
+	if (pgc_null(row, MEMBERSHIPS_TEXT))
+		return;
+	x->text = strdup(pgc_text(row, MEMBERSHIPS_TEXT));
+	if (x->text == NULL)
+		pg_die(NULL, "memory");
+}
+
+void check_memberships_load(struct check_run *c)
+{
+	struct pgcursor rows;
+
+	growing_init(&c->memberships, c->refold.grower, sizeof(struct membership_row),
+		     sizeof(struct refold_position));
+	c->has_memberships = true;
+	pgcursor_open(&rows, c->conn, "memberships", memberships_sql, c->changed, c->changed);
+	while (pgcursor_next(&rows))
+		keep_row(c, &rows);
+	pgcursor_close(&rows);
+}
+
+static void describe_sale(struct check_run *c, const Trib__V1__Entry *e, char ret[TEXT_BYTES])
+{
+	const Trib__V1__Membership *m = e->sale->membership;
+	const Trib__V1__PointsRate *rate = e->sale->points_rate;
+	char days[4][16], account[2 * ACCOUNT_ID_BYTES + 1];
+
+	snprintf(ret, TEXT_BYTES,
+		 "%s for %" PRId64 " on %s, posted %s: %s from %s to %s, at once: %d, "
+		 "points: %" PRId64 "/%" PRId64 ", account %s",
+		 m->plan, e->sale->payable, check_day_text(e->business_day, days[0]),
+		 check_day_text(refold_posting_day(&c->refold, e), days[1]), m->tier,
+		 check_day_text(m->first_day, days[2]), check_day_text(m->last_day, days[3]),
+		 m->gives_tier != 0, rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1,
+		 sodium_bin2hex(account, sizeof(account), e->account.data, ACCOUNT_ID_BYTES));
+}
+
+/* False: the entry neither refunds a membership, nor undoes such a refund. */
+static bool describe_refund(struct check_run *c, const Trib__V1__Entry *e, char ret[TEXT_BYTES])
+{
+	const Trib__V1__Refund *b = entry_refund(e);
+	bool is_undo = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+	const struct membership_row *sale;
+	struct refold_position of;
+	char days[2][16];
+
+	if (b == NULL)
+		return false;
+	of = (struct refold_position){ b->has_of_node ? b->of_node : e->node, b->of_incarnation,
+				       b->of_seq };
+	sale = growing_find(&c->memberships, &of);
+	if (sale == NULL || !sale->is_sale)
+		return false;
+	snprintf(ret, TEXT_BYTES,
+		 "%" PRId64 " back on %s, posted %s, of sale %d-%u-%" PRIu64
+		 ", by refund %u-%" PRIu64,
+		 is_undo ? -b->amount : b->amount, check_day_text(e->business_day, days[0]),
+		 check_day_text(refold_posting_day(&c->refold, e), days[1]), of.store,
+		 of.incarnation, of.seq, is_undo ? e->reversal->of_incarnation : e->incarnation,
+		 is_undo ? e->reversal->of_seq : e->seq);
+	return true;
+}
+
+void check_memberships(struct check_run *c, const Trib__V1__Entry *e)
+{
+	const struct refold_position key = { e->node, e->incarnation, e->seq };
+	char expected[TEXT_BYTES];
+	struct membership_row *x;
+
+	if (!c->has_memberships)
+		return;
+	if (entry_membership(e) != NULL)
+		describe_sale(c, e, expected);
+	else if (!describe_refund(c, e, expected))
+		return;
+	x = growing_find(&c->memberships, &key);
+	if (x == NULL) {
+		differ(c, &key, expected, "nothing");
+		return;
+	}
+	x->is_seen = true;
+	c->proof.digests[TABLE_MEMBERSHIP] ^= x->hash;
+	if (x->text == NULL)
+		c->full_proof_reason = "rows_changed";
+	else if (strcmp(expected, x->text) != 0)
+		differ(c, &key, expected, x->text);
+}
+
+void check_memberships_end(struct check_run *c)
+{
+	for (size_t i = 0; !c->goes_on && i < growing_n(&c->memberships); i++) {
+		const struct membership_row *x = growing_row(&c->memberships, i);
+
+		if (!x->is_seen)
+			differ(c, &x->key, "nothing", x->text);
+	}
+}
+
+void check_memberships_finish(struct check_run *c)
+{
+	if (!c->has_memberships)
+		return;
+	for (size_t i = 0; i < growing_n(&c->memberships); i++)
+		free(((struct membership_row *)growing_row(&c->memberships, i))->text);
+	growing_finish(&c->memberships);
+}

@@ -1,0 +1,25 @@
+-- include: hq/io/check/check_run.sql
+
+-- fragment: DAYS
+'on ' || to_char(business_day, 'YYYY-MM-DD') || ', posted ' || to_char(posting_day, 'YYYY-MM-DD')
+
+-- name: memberships(sale_changed %s, refund_changed %s)
+-- columns: store, incarnation, seq, is_sale, text, hash
+-- The rows of both tables, by the entries that they stand for. `text` is as in describe_sale() and describe_refund().
+-- It is null if the last proof has seen the row.
+SELECT store, incarnation, seq, true,
+	CASE WHEN @sale_changed THEN concat(
+		plan, ' for ', paid, ' ', {DAYS}, ': ', tier, ' from ', to_char(first_day, 'YYYY-MM-DD'),
+		' to ', to_char(last_day, 'YYYY-MM-DD'), ', at once: ', gives_tier::integer,
+		', points: ', rate_num, '/', rate_den, ', account ', encode(uuid_send(account), 'hex')
+	) END,
+	{ROW_HASH(m)}
+FROM trib.membership m
+UNION ALL
+SELECT store, incarnation, seq, false,
+	CASE WHEN @refund_changed THEN concat(
+		amount, ' back ', {DAYS}, ', of sale ', of_store, '-', of_incarnation, '-', of_seq,
+		', by refund ', refund_incarnation, '-', refund_seq
+	) END,
+	{ROW_HASH(r)}
+FROM trib.membership_refund r
