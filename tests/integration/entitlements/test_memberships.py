@@ -8,6 +8,7 @@ import unittest
 
 import pytest
 
+from approvers import Approvers
 from cards_case import Cards
 from clock_chain import ClockChain
 from clock_host import CHINA, HAS_FAKETIME
@@ -112,6 +113,32 @@ class MembershipsCase(Cards, IncarnationsCase):
 
     def tea(self, host, card):
         return self.call(host, "quotes", 200, card_no=card, lines=TEA)["payable"]
+
+    def turn_to(self, day, clock="12:00", business_day=None, offline=()):
+        """Daemons that start learn at once that all clocks agree. The cancel of an order that never arrived shows a
+        host's business day."""
+        for host in (self.a, self.b):
+            self.wait_for(host)
+        nodes = [self.chain.hq(), self.chain.relay(1), self.a, self.b, *offline]
+        for node in nodes:
+            self.chain.kill(node)
+        self.chain.set_time(day, clock)
+        for node in nodes:
+            self.chain.start(node)
+        wait_until(lambda: self.chain.is_online(self.a) and self.chain.is_online(self.b))
+        for host, expected in ((self.a, day), (self.b, business_day or day)):
+            cancel = functools.partial(self.ask, host, "POST", body={"verb": "sale"})
+            wait_until(lambda c=cancel, e=expected:
+                       c(f"orders/x{next(self.numbers)}/cancel")[1].get("business_day") == e)
+
+    def entity_figures(self, month="2027-01"):
+        """(result, {account: credit less debit in the vouchers}) of the entity of store a."""
+        (entity,), = self.chain.sql("SELECT entity FROM trib.store WHERE code = '0101'")
+        result, = self.at_hq("GET", f"reports/result?from={month}&to={month}&entity={entity}")["groups"]
+        sums = {}
+        for line in self.chain.tribctl("voucher", "list", month, entity):
+            sums[line["book_account"]] = sums.get(line["book_account"], 0) + line["credit"] - line["debit"]
+        return result, sums
 
     def publish(self, rules):
         """HQ's refusal of these rules."""
@@ -306,22 +333,6 @@ class Calendar(MembershipsCase):
             type(self).saw = {}
             self.play(self.saw)
 
-    def turn_to(self, day, clock="12:00", business_day=None):
-        """Daemons that start learn at once that all clocks agree. The cancel of an order that never arrived shows a
-        host's business day."""
-        self.chain.wait_booked()
-        nodes = [self.chain.hq(), self.chain.relay(1), self.a, self.b]
-        for node in nodes:
-            self.chain.kill(node)
-        self.chain.set_time(day, clock)
-        for node in nodes:
-            self.chain.start(node)
-        wait_until(lambda: self.chain.is_online(self.a) and self.chain.is_online(self.b))
-        for host, expected in ((self.a, day), (self.b, business_day or day)):
-            cancel = functools.partial(self.ask, host, "POST", body={"verb": "sale"})
-            wait_until(lambda c=cancel, e=expected:
-                       c(f"orders/x{next(self.numbers)}/cancel")[1].get("business_day") == e)
-
     def play(self, saw):
         a, b = self.a, self.b
         self.chain.tribctl("store", "set", "0102", "--cutoff", "02:00", *REASON)
@@ -384,15 +395,6 @@ class Calendar(MembershipsCase):
     def visit(self, *cards):
         """Each card buys something; returns the last sale."""
         return [self.sell(self.a, card, 100, tenders=[{"type": "cash", "amount": 100}]) for card in cards][-1]
-
-    def entity_figures(self, month="2027-01"):
-        """(result, {account: credit less debit in the vouchers}) of the entity of store a."""
-        (entity,), = self.chain.sql("SELECT entity FROM trib.store WHERE code = '0101'")
-        result, = self.at_hq("GET", f"reports/result?from={month}&to={month}&entity={entity}")["groups"]
-        sums = {}
-        for line in self.chain.tribctl("voucher", "list", month, entity):
-            sums[line["book_account"]] = sums.get(line["book_account"], 0) + line["credit"] - line["debit"]
-        return result, sums
 
     def test_c4_a_year_that_ends_after_100_days_pays_the_other_265_rounded_up(self):
         self.assertEqual(self.saw["c4"]["amount"], 87124)
@@ -460,6 +462,51 @@ class Calendar(MembershipsCase):
         group, = wait_until(groups)
 
         self.assertEqual((group["category"], group["net"]), ("membership", -87124))
+
+
+@pytest.mark.slow(seconds=12)
+class ClosedMonth(MembershipsCase):
+    def march(self):
+        return (self.entity_figures("2027-03"), self.chain.tribctl("liability", "memberships", "2027-03"),
+                self.chain.sql("SELECT * FROM book.membership WHERE period = '2027-03' ORDER BY txn"))
+
+    def test_late_and_repaired_sales_and_refunds_count_in_the_open_month(self):
+        approvers = Approvers(self.chain)
+        away, lost = self.chain.add_store("9001", 1), self.chain.add_store("9002", 1)
+        cards = [self.number() for _ in range(2)]
+        for host, card in zip((away, lost), cards):
+            self.call(host, "cards", card_no=card)
+            wait_until(lambda h=host: self.ask(h, "GET", "catalog")[1]["memberships"])
+        early = self.buy(away, cards[0], "gold-year")
+        self.cut(away)
+        self.cut(lost)
+        self.refund(away, early)
+        late = [self.buy(away, cards[0]), self.buy(lost, cards[1], "gold-year")]
+        self.chain.sql("ALTER TABLE trib.membership ADD CONSTRAINT planted CHECK (paid <> 7000)")
+        late.append(self.buy(self.a, self.new_card(), "gold-quarter"))
+        exception, = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'"))[0]
+        self.chain.sql("ALTER TABLE trib.membership DROP CONSTRAINT planted")
+        self.turn_to("2027-04-03", offline=(away, lost))
+        proposal = approvers.run("lin", "period", "close", "2027-03", *REASON)[1]
+        self.assertEqual(approvers.run("zhao", "proposal", "approve", proposal["id"])[1]["outcome"],
+                         {"period": "2027-03"})
+        closed = self.march()
+
+        approvers.decide(exception, "judge_anew")
+        self.chain.replace("9002")
+        for host in (away, lost):
+            self.chain.heal(host)
+        self.wait_for(away)
+        wait_until(lambda: self.chain.sql("SELECT count(*) FROM trib.membership") == [["4"]])
+
+        self.assertEqual(self.march(), closed)
+        self.assertEqual(closed[1][0]["unearned"], 112787)  # 344 of 366 days
+        self.assertEqual(  # 0 of 31, 314 of 366, and 40 of 92 days
+            dict(self.chain.sql("SELECT txn, unearned FROM book.membership WHERE period = '2027-04'")),
+            {early["txn"]: "0", late[0]["txn"]: "0", late[1]["txn"]: "102951", late[2]["txn"]: "3044"})
+        april = self.at_hq("GET", "reports/result?from=2027-04&to=2027-04")["total"]
+        self.assertEqual((april["revenue"], april["deferred_revenue"]),
+                         (2500 + 120000 + 7000 - 119673, 102951 + 3044 - 112787))
 
 
 class LyingHost(HostileCase):
