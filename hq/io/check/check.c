@@ -260,6 +260,7 @@ static void compare_all(struct check_run *c)
 			c->incarnations[i].booked.seq - c->incarnations[i].proven.journal.seq;
 	check_load_accounts(c);
 	check_memberships_load(c);
+	check_budgets_load(c);
 	check_items_load(c);
 	check_bookings_open(c);
 	check_holdings_open(c);
@@ -267,6 +268,7 @@ static void compare_all(struct check_run *c)
 		check_daily_begin_store(c, c->stores[i].store);
 		check_journal(c, &c->stores[i]);
 		check_store_tables(c, &c->stores[i]);
+		check_budgets_of_store(c, &c->stores[i]);
 		check_down(c, &c->stores[i]);
 		check_daily_end_store(c);
 		if (c->full_proof_reason != NULL)
@@ -276,6 +278,7 @@ static void compare_all(struct check_run *c)
 	check_moves(c);
 	check_holdings_end(c);
 	check_memberships_end(c);
+	check_budgets_end(c);
 	check_items_end(c);
 	check_chain_tables(c);
 	check_cards(c);
@@ -369,6 +372,7 @@ static void finish(struct check_run *c)
 	PQfinish(c->conn);
 	check_repairs_finish(c);
 	check_memberships_finish(c);
+	check_budgets_finish(c);
 	if (c->has_items)
 		growing_finish(&c->items);
 	c->has_items = false;

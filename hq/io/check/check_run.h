@@ -64,6 +64,12 @@ struct check_repairs {
 	struct growing moments; /* by the position after which it was booked */
 };
 
+struct check_budgets {
+	bool is_checked; /* false: the tables below do not exist */
+	struct growing unsummed; /* the entries that the reports' sums lack */
+	struct growing uses; /* of the store at hand */
+};
+
 /* The tables of the books that are too large to be read each day. */
 enum check_table {
 	TABLE_HOLDING,
@@ -124,6 +130,7 @@ struct check_run {
 	struct action_position last_action; /* as noted before the snapshot was taken */
 	struct refold refold;
 	struct check_repairs repairs;
+	struct check_budgets budgets;
 	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
 	struct growing items; /* the rows of trib.lot_terms */
@@ -235,6 +242,14 @@ void check_memberships_load(struct check_run *c);
 void check_memberships(struct check_run *c, const Trib__V1__Entry *e);
 void check_memberships_end(struct check_run *c);
 void check_memberships_finish(struct check_run *c);
+
+/* check_budgets.c: add up the booked discounts that count against budgets, and compare them with the reports'
+ * sums after each store's journal. In the end, compare trib.rule_budget with the rule files. */
+void check_budgets_load(struct check_run *c);
+void check_budgets(struct check_run *c, const Trib__V1__Entry *e);
+void check_budgets_of_store(struct check_run *c, const struct check_store *s);
+void check_budgets_end(struct check_run *c);
+void check_budgets_finish(struct check_run *c);
 
 /* check_down.c: check one store's down logs. */
 void check_down(struct check_run *c, const struct check_store *s);

@@ -221,6 +221,27 @@ class OneHost(BudgetsCase):
             " ORDER BY 1") == [[str(today), "t", "1"], [str(today + datetime.timedelta(1)), "f", "1"]])
         self.prove()
 
+    @pytest.mark.slow(seconds=4)
+    def test_the_full_proof_finds_a_changed_budget_or_use(self):
+        self.publish(*daily(41000))
+        self.payables(self.host, 2)
+        self.wait_used(("m100", 4000, 2, False))
+        budget = "UPDATE trib.rule_budget SET amount = amount {} 1"
+        use = "UPDATE trib.report_sum SET {0} = {0} {{}} 1 WHERE topic = 'budget' AND period = '{1}'".format
+
+        for change, check in ((budget, "budget"), (use("n2", "day"), "budget_use"), (use("n1", "month"), "budget_use"),
+                              (use("store", "day").replace(" 1 ", " 5000 "), "budget_use")):
+            self.chain.sql(change.format("+"))
+            status, output = self.chain.tribctl_status("-o", "json", "books", "check", "--full")
+            self.chain.sql(change.format("-"))
+
+            self.assertNotEqual(status, 0, change)
+            self.assertRegex(output, f'"check": ?"{check}"')
+        with self.chain.locked("trib.account_sum"):  # so the next sale is booked, but not summed
+            self.buy(self.host)
+            self.wait_for(self.host)
+            self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
+
     @pytest.mark.slow(seconds=3)
     def test_a_trial_ignores_budgets_and_says_so(self):
         self.publish(*daily(2000))
@@ -298,6 +319,7 @@ class RestoredDatabase(BudgetsCase):
         self.chain.wait_books()
 
         self.wait_used(("m100", 4000, 2, False))
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
 
 
 @pytest.mark.slow(seconds=5)
