@@ -9,6 +9,7 @@ import pytest
 from approvers import Approvers
 from clones_case import ClonesCase
 from harness import http, wait_until
+from tier_rules import RULES, TEA, publish
 
 
 class RestoredCase(ClonesCase):
@@ -112,6 +113,41 @@ class Restored(RestoredCase):
         self.chain.heal(self.host)
         self.accept(self.wait_stopped(self.host))
         self.wait_incarnation(self.host, 2)
+        self.prove("journal_copied")
+
+
+@pytest.mark.slow(seconds=14)
+class Entitlements(RestoredCase):
+
+    def discounted(self):
+        """Buy tea; returns whether it cost less."""
+        cart = {"card_no": self.old, "lines": TEA}
+        payable = self.call(self.host, "quotes", 200, **cart, tenders=[{"type": "cash"}])["payable"]
+        return self.order(self.host, "sales", **cart, tenders=[{"type": "cash", "amount": payable}])["payable"] < 10000
+
+    def test_the_discounts_and_memberships_of_both_branches_count(self):
+        publish(self.chain, {**RULES, "prices": [],
+                             "promotions": [{"id": "off", "type": "fixed", "value": 100, "budget": {"count": 5}}],
+                             "memberships": [{"id": "month", "tier": "gold", "months": 1, "price": 10}]})
+        given = [self.discounted()]
+        self.yesterday = self.live_image()
+        given.append(self.discounted())
+        self.restore_without_line()
+        given += [self.discounted(), self.discounted()]
+        kept, gone = (self.order(self.host, "sales", card_no=self.old, membership="month") for _ in range(2))
+        self.refund(self.host, gone)
+        self.refund(self.host, kept, amount=10, order_no="undone")
+        self.call(self.host, "orders/undone/cancel", 200, verb="refund")
+
+        self.chain.heal(self.host)
+        self.wait_incarnation(self.host, 3)
+        self.chain.tribctl("rules", "budgets")  # which sums the entries at once
+        wait_until(self.discounted)
+
+        self.assertEqual((given, self.discounted()), ([True] * 4, False))
+        wait_until(lambda: self.call(self.host, "cards/search", 200, card_no=self.old)["accounts"][0]["paid_until"]
+                   == {"gold": kept["membership"]["last_day"]})
+        wait_until(lambda: self.chain.tribctl("rules", "budgets", "--store", self.code)[0]["used_count"] == 5)
         self.prove("journal_copied")
 
 
