@@ -289,6 +289,10 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 		return CODE_INTERNAL;
 	sum = lots_take(acc, t->today, rules_account_type(t->rules, acc->type)->consumption, wanted,
 			taken, &n);
+	if (sum < wanted && allow_partial && s->body->membership != NULL) {
+		allow_partial = false;
+		facts->detail = "a membership is paid in one order: name all tenders";
+	}
 	if (sum < wanted && allow_partial && !sale_may_be_partial(t, s->body)) {
 		allow_partial = false;
 		facts->detail = "the price depends on how the rest is paid: name all tenders";

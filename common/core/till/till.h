@@ -116,8 +116,8 @@ struct sale_command {
 	bool has_expected_payable;
 	int64_t expected_payable;
 	const char *staff; /* who sold; or NULL */
-	/* The id of a plan, or NULL. With it the command has no amount, lines, coupons or points, and
-	 * is not partial. */
+	/* The id of a plan, or NULL. With it the command has no amount, lines or points. No coupon
+	 * applies, and the sale is never partial. */
 	const char *membership;
 };
 

@@ -26,7 +26,8 @@ RULES = {
               {"name": "platinum"}],
     "points": [{"id": "points", "points": 1, "per": 100}],
     "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}],
-    "promotions": [{"id": "all", "type": "fixed", "value": 100}],
+    "promotions": [{"id": "all", "type": "fixed", "value": 100},
+                   {"id": "five", "group": "coupon", "type": "fixed", "value": 500}],
     "memberships": [
         *({"id": plan, "tier": plan.split("-")[0], "months": months, "price": PRICES[plan]}
           for plan, months in zip(PRICES, (1, 3, 12, 1))),
@@ -186,6 +187,19 @@ class OneDay(MembershipsCase):
         status, output = self.chain.tribctl_status("account", "show", self.account(card))
         self.assertRegex(output, r"gold-month.*2027-04-09.*24\.20", status)
 
+    def test_neither_a_coupon_nor_allow_partial_lowers_the_price(self):
+        card = self.new_card()
+        self.top_up(self.a, card, 3000)
+        order = {"card_no": card, "membership": "gold-month", "coupons": ["five"], "allow_partial": True}
+
+        sale = self.order(self.a, "sales", **order)
+        with self.chain.offline(self.a):
+            status, short = self.ask(self.a, "POST", "sales", {"order_no": "short", **order})
+
+        self.assertEqual((sale["payable"], sale["discounts"], sale["paid_from"]["principal"]), (2500, [], 2500))
+        self.assertEqual(status, 422)
+        self.assertIn("name all tenders", short["error"]["detail"])
+
     def test_a_cancelled_sale_gives_everything_back_and_leaves_no_period(self):
         card = self.new_card()
         sale = self.buy(self.a, card)
@@ -204,7 +218,7 @@ class OneDay(MembershipsCase):
         self.assertEqual(catalogs[1][-1], {"id": "only-b", "name": "二店专享", "tier": "gold", "months": 1, "price": 100})
         for plan in ("only-b", "over", "none"):
             self.order(self.a, "sales", "no_rule", card_no=card, membership=plan)
-        for more in ({"amount": 2500}, {"lines": TEA}, {"use_points": 1}, {"coupons": ["x"]}, {"allow_partial": True},
+        for more in ({"amount": 2500}, {"lines": TEA}, {"use_points": 1},
                      {"tenders": [{"type": "cash", "amount": 2400}]}):
             self.order(self.a, "sales", "bad_value", card_no=card, membership="gold-month", **more)
         self.assertEqual(self.seen(self.a, card)["memberships"], [])

@@ -134,7 +134,7 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 	c->tenders = r->tenders;
 }
 
-/* The plan says what a membership costs, so the fields that make or lower a price are refused. */
+/* The plan says what a membership costs, and no refund by days left could return points that paid. */
 static void read_membership(struct command_reader *r, struct sale_command *c)
 {
 	static const struct body_text id = { 1, RULE_ID_MAX, BODY_ANY };
@@ -144,10 +144,9 @@ static void read_membership(struct command_reader *r, struct sale_command *c)
 	if (c->membership != NULL && (body_has(top, "amount") || body_has(top, "lines")))
 		body_fail(top, "membership", CODE_BAD_VALUE,
 			  "stands in place of amount and lines: sell goods in another order");
-	else if (c->membership != NULL &&
-		 (c->n_coupons > 0 || c->use_points > 0 || c->allow_partial))
+	else if (c->membership != NULL && c->use_points > 0)
 		body_fail(top, "membership", CODE_BAD_VALUE,
-			  "costs its whole price: remove coupons, use_points and allow_partial");
+			  "is paid by tenders alone: remove use_points");
 }
 
 /* A lot's number is a string, because numbers above 2^53 lose digits in some tills. */
