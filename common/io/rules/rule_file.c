@@ -149,14 +149,21 @@ static void read_steps(struct file_reader *f, struct body_scope *s, struct rule_
 	def->n_steps = n;
 }
 
+/* An older program refuses a key that it does not know, even if its value is null or empty. */
+static void note_new_key(struct file_reader *f, const struct body_scope *s, const char *name)
+{
+	if (json_object_get(s->value, name) != NULL)
+		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+}
+
 static void read_budget(struct file_reader *f, struct body_scope *rule, struct rule_budget *ret)
 {
 	struct body_scope s;
 	int word;
 
+	note_new_key(f, rule, "budget");
 	if (!body_object(rule, "budget", BODY_OPTIONAL, &s))
 		return;
-	f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 	ret->amount = body_int(&s, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
 	ret->count = body_int(&s, "count", BODY_OPTIONAL, 1, BUDGET_COUNT_MAX, 0);
 	word = body_word(&s, "every", BODY_OPTIONAL, every_words);
@@ -358,8 +365,7 @@ static void read_memberships(struct file_reader *f, struct body_scope *list, siz
 		body_end(&s);
 		c->set->memberships[c->set->n_memberships++] = p;
 	}
-	if (list->value != NULL)
-		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+	note_new_key(f, &c->body.top, "memberships");
 }
 
 static void read_package(struct file_reader *f, struct body_scope *s, Trib__V1__Package *p,
@@ -403,17 +409,16 @@ static void read_packages(struct file_reader *f, struct body_scope *list, size_t
 		body_end(&s);
 		c->set->packages[c->set->n_packages++] = &all[i];
 	}
-	if (list->value != NULL)
-		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+	note_new_key(f, &c->body.top, "packages");
 }
 
 static void read_counter(struct file_reader *f, struct body_scope *top)
 {
 	struct body_scope s;
 
+	note_new_key(f, top, "counter");
 	if (!body_object(top, "counter", BODY_OPTIONAL, &s) || *f->err != '\0')
 		return;
-	f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 	if (catalog_read(&s, f->read_list, f->data, &f->owned->file.catalog, f->err) == ERR_FULL)
 		f->r.compile.full = true;
 }
