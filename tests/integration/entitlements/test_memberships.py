@@ -223,6 +223,9 @@ class OneDay(MembershipsCase):
             self.order(self.a, "sales", "bad_value", card_no=card, membership="gold-month", **more)
         self.assertEqual(self.seen(self.a, card)["memberships"], [])
 
+    def test_the_list_of_tiers_has_a_chinese_title_for_purchase_days(self):
+        self.assertIn("升级消费天数", self.chain.tribctl_status("tier", "list", "--lang", "zh")[1])
+
     def test_rules_must_have_the_tiers_of_their_plans_and_of_paid_members(self):
         self.buy(self.a, self.new_card())
         self.wait_for(self.a)
