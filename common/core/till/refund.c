@@ -142,7 +142,7 @@ static Trib__V1__Refund *make_body(const struct till_context *t, const struct re
 }
 
 /* What other nodes may know better. Points come first. Then what became of the sale's lots: another
- * store may have refunded their top-up. */
+ * store may have refunded their top-up, and HQ may have cancelled a package. */
 static struct till_need need_of(const struct till_context *t, const struct receipt *of,
 				const struct till_facts *facts, bool takes_less)
 {
@@ -153,7 +153,8 @@ static struct till_need need_of(const struct till_context *t, const struct recei
 		const struct lot_record *r = lot_records_find(of->lots, of->n_lots, f->lot);
 
 		if (f->unit == TRIB__V1__UNIT__UNIT_VALUE &&
-		    (lot_issuer(f->lot) != t->node || (r != NULL && r->refunds > 0)))
+		    (lot_issuer(f->lot) != t->node || effect_has_item(f) ||
+		     (r != NULL && r->refunds > 0)))
 			need = (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
 						   .lot = f->lot,
 						   .takes_less = true };
