@@ -26,3 +26,8 @@ CREATE OR REPLACE FUNCTION trib.package_value(accounts uuid[]) RETURNS bigint LA
 	FROM unnest(accounts) k(account),
 		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND unit = 1 OFFSET 0) s
 $$;
+
+-- Returns the code of the store that can pay a package out: its issuer. Null if that is closed, or is HQ.
+CREATE OR REPLACE FUNCTION trib.payout_store(lot bigint) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT code FROM trib.store WHERE store = trib.lot_issuer(lot) AND store <> 0 AND state <> 'closed'
+$$;

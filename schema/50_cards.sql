@@ -864,6 +864,7 @@ BEGIN
 			PERFORM CASE i.what
 				WHEN 'debt' THEN trib.move_debt(i)
 				WHEN 'adjust' THEN trib.adjust(i)
+				WHEN 'cancel_package' THEN trib.adjust(i)
 				ELSE trib.change_card(i)
 			END;
 		END CASE;
@@ -893,7 +894,7 @@ CREATE OR REPLACE VIEW book.card_change AS
 	FROM trib.card_decision d
 	LEFT JOIN trib.card_state c ON c.card = d.card
 	LEFT JOIN trib.account a ON a.account = d.card
-	WHERE d.action NOT IN ('debt', 'adjust') AND trib.sees_store(coalesce(d.store, 0));
+	WHERE d.action NOT IN ('debt', 'adjust', 'cancel_package') AND trib.sees_store(coalesce(d.store, 0));
 SELECT trib.publish_view('card_change', 'tributary_report');
 
 -- Returns what the account of a proposal to adjust a balance has: a row for each slice, the newest lot first, and at
@@ -932,14 +933,15 @@ LANGUAGE sql STABLE AS $$
 	ORDER BY h.issued_at DESC, h.lot
 $$;
 
--- Applies an adjustment. Its `slices` are what leaves the pool, so they are negative where the pool gets a new lot.
+-- Applies an adjustment, or the cancellation of a package. Its `slices` are what leaves the pool, so they are negative
+-- where the pool gets a new lot, or something of a credit lot (bit 62).
 -- Raises TB002 if the pool has less than was read.
 CREATE OR REPLACE FUNCTION trib.adjust(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	s bigint[];
 BEGIN
 	FOREACH s SLICE 1 IN ARRAY i.slices LOOP
-		IF s[1] > 0 AND s[2] + s[3] < 0 THEN
+		IF s[1] > 0 AND s[1] >> 62 = 0 AND s[2] + s[3] < 0 THEN
 			INSERT INTO trib.holding (
 				node, account, lot, unit, principal, bonus, issuer, issued_at, issued_principal,
 				issued_bonus

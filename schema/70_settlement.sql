@@ -95,8 +95,9 @@ $$;
 -- Returns how the charge in the refund of a top-up is shared: in proportion to what each party has borne, and never
 -- more than that. The charge is the principal that the refund takes (its effects, field 15), less what it pays out
 -- (field 3 of its body). The body's fields of_node (40), of_incarnation (1) and of_seq (2) give the lot.
+-- `payer` has received the charge, as top_up_payer() says by the type (1) of the body's tender (5).
 CREATE OR REPLACE FUNCTION trib.gift_shares(store integer, incarnation integer, seq bigint)
-RETURNS TABLE (party integer, fen bigint)
+RETURNS TABLE (party integer, fen bigint, payer integer)
 LANGUAGE sql STABLE AS $$
 	WITH r AS MATERIALIZED (
 		SELECT e.account,
@@ -105,8 +106,12 @@ LANGUAGE sql STABLE AS $$
 			(
 				SELECT -sum(trib.sint_of(x, 3))
 				FROM trib.fields_of(e.bytes, 15) x
-				WHERE trib.int_of(x, 2) = 1
-			) - trib.int_of(body, 3) AS charge
+				WHERE trib.int_of(x, 2) = 1 AND trib.sint_of(x, 3) < 0
+			) - trib.int_of(body, 3) AS charge,
+			CASE trib.field_of(trib.field_of(body, 5), 1)
+				WHEN 'stored_value' THEN issuer
+				ELSE $1
+			END AS payer
 		FROM trib.entry_at($1, $2, $3) e, trib.field_of(e.bytes, 38) body,
 			coalesce(
 				CASE WHEN $1 = 0 OR trib.int_of(body, 1) = 0
@@ -117,14 +122,14 @@ LANGUAGE sql STABLE AS $$
 		WHERE e.kind = 38 -- 38 refund_top_up
 	),
 	b AS (
-		SELECT party, fen,
+		SELECT party, fen, payer,
 			least(charge, sum(fen) OVER ()) AS shared,
 			sum(fen) OVER () AS whole,
 			sum(fen) OVER (ORDER BY party) AS so_far
 		FROM r, trib.gift_borne(account, lot, before)
 		WHERE charge > 0
 	)
-	SELECT party, (div(shared * so_far, whole) - div(shared * (so_far - fen), whole))::bigint
+	SELECT party, (div(shared * so_far, whole) - div(shared * (so_far - fen), whole))::bigint, payer::integer
 	FROM b
 	WHERE whole > 0
 $$;
@@ -135,13 +140,13 @@ $$;
 CREATE OR REPLACE FUNCTION trib.charge_debts(store integer, incarnation integer, seq bigint, undoes bytea)
 RETURNS TABLE (debtor integer, creditor integer, fen bigint)
 LANGUAGE sql STABLE AS $$
-	SELECT $1, s.party, CASE WHEN $4 IS NULL THEN s.fen ELSE -s.fen END
+	SELECT s.payer, s.party, CASE WHEN $4 IS NULL THEN s.fen ELSE -s.fen END
 	FROM trib.gift_shares(
 		$1,
 		CASE WHEN $4 IS NULL THEN $2 ELSE trib.int_of($4, 1) END::integer,
 		CASE WHEN $4 IS NULL THEN $3 ELSE trib.int_of($4, 2) END
 	) s
-	WHERE s.party <> $1 AND s.fen <> 0
+	WHERE s.party <> s.payer AND s.fen <> 0
 $$;
 
 -- Returns the shares of the refunds of top-ups (kind 38) and of their reversals (kind 51) that post from `first` to the

@@ -129,7 +129,8 @@ $$;
 -- bore the bonus, as promotion cost.
 --
 -- `taxable` is what the posting adds to the entity's sales with VAT. Promotion cost lowers them only if the entity
--- that sold bears it: what another entity bears, that entity pays to the seller.
+-- that sold bears it: what another entity bears, that entity pays to the seller. If HQ cancels a package onto the
+-- card, its promotion cost has the tender stored value (1), and counts as if the issuer had posted it.
 CREATE OR REPLACE FUNCTION trib.entity_postings(first date, before date)
 RETURNS TABLE (
 	day date, store text, store_entity text, account smallint, party text, entity text, tender integer,
@@ -140,6 +141,7 @@ LANGUAGE sql STABLE AS $$
 		CASE
 			WHEN p.account = 7 THEN p.credit - p.debit -- 7 revenue
 			WHEN p.account <> 8 THEN 0 -- 8 promotion_cost
+			WHEN p.tender = 1 AND p.party > 0 THEN p.credit - p.debit
 			WHEN p.is_charge AND p.party > 0 OR NOT p.is_charge AND p.store > 0 AND s.entity = o.entity
 				THEN p.credit - p.debit
 			ELSE 0

@@ -6,15 +6,10 @@
 #include "common/core/till/package.h"
 #include "common/io/date.h"
 
-/* The txn of the top-up that sold the lot; null if we do not know the code of its store. */
-static json_t *txn_json(const struct item_sum *x, const struct package_reader *by)
+json_t *package_txn(int64_t lot, const char *store)
 {
-	const char *store = x->other != NULL ? x->other->issuer_store : "";
-	int64_t lot = x->terms->lot;
 	char txn[TXN_TEXT_BYTES];
 
-	if (x->terms->issuer == by->node)
-		store = by->store;
 	if (lot_is_issued(lot))
 		issued_lot_txn(lot, txn);
 	else if (store[0] != '\0')
@@ -23,6 +18,13 @@ static json_t *txn_json(const struct item_sum *x, const struct package_reader *b
 	else
 		return json_null();
 	return json_string(txn);
+}
+
+static json_t *txn_json(const struct item_sum *x, const struct package_reader *by)
+{
+	const char *store = x->other != NULL ? x->other->issuer_store : "";
+
+	return package_txn(x->terms->lot, x->terms->issuer == by->node ? by->store : store);
 }
 
 static json_t *day_json(int32_t day)

@@ -19,4 +19,8 @@ struct package_reader {
  * ITEMS_LISTED. */
 json_t *packages_json(const struct account *a, const struct package_reader *by);
 
+/* The txn by which a till refunds the lot, as a new string. `store` is the code of its issuer. Null if
+ * that is needed, and is "". */
+json_t *package_txn(int64_t lot, const char *store);
+
 #endif

@@ -97,8 +97,10 @@ bool receipt_change_of(const Trib__V1__Entry *e, struct receipt_change *ret)
 	const Trib__V1__RefundTopUp *top_up = entry_refund_top_up(e);
 
 	memset(ret, 0, sizeof(*ret));
-	if (top_up != NULL && top_up->of_incarnation == 0)
-		return false; /* an issued lot has no receipt; its slices bound its refunds */
+	/* An issued lot has no receipt, and HQ cancels a package without one. The slices bound both. */
+	if (top_up != NULL &&
+	    (top_up->of_incarnation == 0 || (e->node == 0 && e->decision != NULL)))
+		return false;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER) {
 		handed_change(e, e->receipt_handed_over, ret);
 		return true;

@@ -10,6 +10,7 @@
 struct taken {
 	const Trib__V1__SliceEffect *lot, *credit; /* or NULL */
 	int64_t principal; /* of both */
+	int64_t credited; /* what HQ puts into the credit lot */
 };
 
 static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
@@ -45,6 +46,10 @@ static int find_taken(struct folding *f, const Trib__V1__RefundTopUp *b, struct 
 
 		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE)
 			continue;
+		if (x->lot == lot_credit(lot) && x->bonus == 0 && top_up_is_credited(e, b)) {
+			ret->credited = x->principal;
+			continue;
+		}
 		if (x->lot == lot)
 			ret->lot = x;
 		else if (x->lot == lot_credit(lot) && b->has_cause)
@@ -103,16 +108,21 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
  * left, the difference is for the bonus that was used; if more, the store pays for a part of it. */
 static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, int64_t principal)
 {
-	int32_t store = f->e->node, issuer = top_up_store(f->e, b);
+	int32_t store = top_up_payer(f->e, b), issuer = top_up_store(f->e, b);
+	bool is_credited = top_up_is_credited(f->e, b);
+	/* party2 tells this cost from a write-off's, which is no part of the store's taxable sales. */
+	int32_t mark = is_credited ? TENDER_KIND_STORED_VALUE : TENDER_NONE;
 	int r = fold_debit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, principal);
 
-	if (r == 0)
+	if (r == 0 && is_credited)
+		r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, b->amount);
+	else if (r == 0)
 		r = fold_tender_out(f, b->paid_out);
 	if (r == 0 && principal > b->amount)
-		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, 0,
+		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark,
 				principal - b->amount);
 	else if (r == 0)
-		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, 0,
+		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark,
 			       b->amount - principal);
 	if (r == 0)
 		r = fold_debit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
@@ -133,8 +143,9 @@ static int fold(struct folding *f)
 		r = check_amount(f, b, &t);
 	if (r < 0)
 		return r;
-	if (tender == TENDER_NONE || tender == TENDER_KIND_STORED_VALUE ||
-	    b->paid_out->amount != b->amount)
+	if (tender == TENDER_NONE || b->paid_out->amount != b->amount ||
+	    (tender == TENDER_KIND_STORED_VALUE &&
+	     (!top_up_is_credited(f->e, b) || t.credited != b->amount)))
 		return fold_refuse(f, "the tender does not match the refund's amount");
 	r = fold_money(f, b, t.principal);
 	if (r == 0)

@@ -1,6 +1,7 @@
 #include "common/core/ledger/lot_records.h"
 
 #include "common/core/ids.h"
+#include "common/core/ledger/fold.h"
 #include "common/core/money.h"
 
 static int64_t clamp(int64_t x, int64_t low, int64_t high)
@@ -96,6 +97,11 @@ int lot_records_merge(struct lot_record *list, size_t cap, size_t *n, const stru
 	return 0;
 }
 
+bool top_up_is_credited(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
+{
+	return e->node == 0 && tender_parse(b->paid_out->type) == TENDER_KIND_STORED_VALUE;
+}
+
 /* ---- what entries change ---- */
 
 struct adding {
@@ -156,7 +162,7 @@ static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		int64_t taken = -x->sign * (f->principal + f->bonus);
 
-		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
+		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE || taken < 0) /* HQ credits the amount */
 			continue;
 		if (f->lot != one.lot)
 			one.given -= taken; /* the credit lot's: it had been given before */

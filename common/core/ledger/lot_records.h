@@ -84,8 +84,8 @@ bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 /* The record of the lot, or NULL. */
 const struct lot_record *lot_records_find(const struct lot_record *list, size_t n, int64_t lot);
 
-/* The store whose top-up e refunds: its own, unless HQ does it for a closed one. If e refunds an
- * issued lot, this is the lot's issuer. */
+/* The store whose top-up e refunds: its own, unless HQ does it for that store. If e refunds an issued
+ * lot, this is the lot's issuer. */
 static inline int32_t top_up_store(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
 {
 	return b->has_of_node && (e->node == 0 || b->of_incarnation == 0) ? b->of_node : e->node;
@@ -95,6 +95,16 @@ static inline int32_t top_up_store(const Trib__V1__Entry *e, const Trib__V1__Ref
 static inline int64_t top_up_lot(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
 {
 	return lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq);
+}
+
+/* True if HQ pays nothing out by e, but puts the amount into the lot's credit lot. */
+bool top_up_is_credited(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b);
+
+/* The node that bears the difference between the principal that e takes and its amount. That is e's
+ * own node if it pays out, and else the lot's issuer, which still has the money. */
+static inline int32_t top_up_payer(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
+{
+	return top_up_is_credited(e, b) ? top_up_store(e, b) : e->node;
 }
 
 #endif

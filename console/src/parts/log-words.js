@@ -34,6 +34,7 @@ const CALLS = {
   'POST accounts/*/member/export': ['导出会员资料', 'Export the member'],
   'POST accounts/*/member/forget': ['删除会员资料', 'Erase the member'],
   'POST accounts/*/merge': ['并户', 'Merge accounts'],
+  'POST accounts/*/packages/*/cancel': ['退次卡', 'Cancel a package'],
   'POST accounts/*/revive': ['恢复过期余额', 'Revive expired value'],
   'POST accounts/*/tier': ['人工授予等级', 'Award a tier'],
   'POST cards/search': ['查找会员', 'Search'],

@@ -27,6 +27,7 @@ const QUOTAS = {
   loss_cancel_minutes: ['防损：充值后多少分钟撤销', 'Loss prevention: minutes until a top-up is cancelled', 'minutes'],
   loss_account_sales: ['防损：同一账户的消费笔数', 'Loss prevention: one account’s sales', 'count'],
   revived: ['恢复的到期本金', 'Expired principal revived', 'fen'],
+  cancelled_packages: ['退掉的次卡（按单次原价）', 'Packages cancelled, at list prices', 'fen'],
   awards: ['人工授予等级的账户数', 'Accounts given a tier by hand', 'count'],
   member_records: ['导出、删除或改手机号的会员数', 'Members exported, erased or given another phone', 'count'],
   member_lookups: ['按手机号查询和查看会员资料的次数', 'Phone searches and member profile views', 'count'],

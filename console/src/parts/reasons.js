@@ -20,6 +20,8 @@ const CHINESE = {
   'another box was stopped meanwhile': '期间又有主机被停用',
   'a part of the top-up is stranded, or lies in another shop': '这笔充值有一部分还在已停用的主机中，或在其他门店',
   'nothing of the top-up is left': '这笔充值已没有余额',
+  'some uses are stranded: release them, and propose it again': '部分次数冻结在已停用的主机中，请先释放，再重新申请',
+  'an offline store holds some uses: propose it again later': '部分次数在离线的门店，请稍后重新申请',
   'the lot has changed meanwhile: propose it again': '这笔充值的余额刚有变动，请重新申请',
   'it takes more than the shop holds, or does not fit the terms of its lot':
     '扣款超过了该店持有的余额，或与所用批次的条件不符',

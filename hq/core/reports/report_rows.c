@@ -352,9 +352,10 @@ static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)
 	const Trib__V1__Entry *e = a->e, *of = receipt_of(a->x, TRIB__V1__ENTRY__BODY_TOP_UP);
 	char position[TXN_TEXT_BYTES];
 
-	add(a, top_up, b->paid_out->type,
-	    a->is_cancel ? NUMBERS(-1, -b->amount, -b->bonus) :
-			   NUMBERS(0, 0, 0, a->sign * b->amount));
+	if (!top_up_is_credited(e, b)) /* it counts when a store pays it out */
+		add(a, top_up, b->paid_out->type,
+		    a->is_cancel ? NUMBERS(-1, -b->amount, -b->bonus) :
+				   NUMBERS(0, 0, 0, a->sign * b->amount));
 	if (of == NULL)
 		return;
 	add_bonuses(a, of, a->is_cancel ? -1 : 0, -a->sign, b->bonus);

@@ -277,6 +277,29 @@ struct http_request;
 	X(HQ_ERROR_ALREADY_DONE, 409, "already_done", \
 	  "本周已做过完全相同的调整。如确需再调整一次，请写明不同的原因。", \
 	  "You have made this very adjustment within a week. If you mean a second one, give another reason.") \
+	X(HQ_ERROR_UNKNOWN_PACKAGE, 409, "unknown_package", \
+	  "该账户没有这个批次的次卡。请查看账户的次卡列表；刚售出的次卡须等入账后才能办理。", \
+	  "This account has no package with that lot. Look at its packages; one that was just sold must be " \
+	  "booked first.") \
+	X(HQ_ERROR_NO_USES_LEFT, 409, "no_uses_left", \
+	  "这张次卡已用完或已退卡，没有可退的次数。请查看账户的交易明细。", \
+	  "This package is used up or cancelled already. Look at the account's transactions.") \
+	X(HQ_ERROR_STORE_PAYS_OUT, 409, "store_pays_out", \
+	  "售出这张次卡的门店 {} 仍在营业，总部不能代为付款。请退到卡内余额，再由该店退还。", \
+	  "Store {} sold this package and is open, so HQ does not pay. Cancel it onto the card, and let that " \
+	  "store pay it out.") \
+	X(HQ_ERROR_PACKAGE_STRANDED, 409, "package_stranded", \
+	  "这张次卡有部分次数冻结在门店 {} 已停用的主机中。请运营人员先执行 tribctl store release {}，再重试。", \
+	  "Some uses are stranded in a former host of store {}. Ask operations to run tribctl store release {}, " \
+	  "and then try again.") \
+	X(HQ_ERROR_PACKAGE_OFFLINE, 409, "package_offline", \
+	  "门店 {} 持有这张次卡的部分次数，但目前离线、没有回应，或该卡在该店有流水被隔离。请待其恢复后重试。", \
+	  "Store {} holds some uses, but is offline, does not answer, or has an entry of this card in quarantine. " \
+	  "Try again when that is over.") \
+	X(HQ_ERROR_AMOUNT_DIFFERS, 409, "amount_differs", \
+	  "可退金额与所确认的金额不符，次卡可能刚被使用过。请重新查看账户，并与顾客确认新的金额。", \
+	  "The refund is not the expected amount; the package may just have been used. Look at the account " \
+	  "again, and confirm the new amount with the customer.") \
 	X(HQ_ERROR_NOTHING_EXPIRED, 409, "nothing_lapsed", \
 	  "该账户没有已作废而可恢复的本金。", \
 	  "No principal of this account has expired that could be brought back.") \

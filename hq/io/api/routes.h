@@ -107,6 +107,7 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/accounts/{}/activities", api_list_activities, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/accounts/{}/revive", api_revive_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/accounts/{}/adjust", api_adjust_account, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/accounts/{}/packages/{}/cancel", api_cancel_package, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/accounts/{}/tier", api_set_tier, RIGHT_CARDS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/cards/search", api_search_members, RIGHT_CARDS, ROUTE_READS | ROUTE_LOGGED | ROUTE_PRIVATE) \
 	X("GET", "/v1/members", api_list_members, RIGHT_CARDS, ROUTE_LOGGED | ROUTE_SUMMED) \

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "hq/io/sealing.h"
@@ -157,4 +158,70 @@ const struct proposal_kind pin_proposals = {
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "pin", NULL },
 	.carry_out = set_pin,
+};
+
+/* ---- packages ---- */
+
+json_t *package_proposal_terms(const struct cancel_result *r)
+{
+	const struct cancel_terms *t = &r->request->terms;
+
+	return json_pack("{s:s, s:o, s:I, s:s, s:I, s:s}", "package", r->package, "lot",
+			 json_sprintf("%lld", (long long)t->lot), "uses_cancelled",
+			 (json_int_t)r->uses, "cause", t->is_by_merchant ? "merchant" : "customer",
+			 "amount", (json_int_t)t->amount, "to", tender_name(t->to));
+}
+
+static void on_cancelled(void *ctx, const struct cancel_result *r)
+{
+	const struct cancel_terms *t = &r->request->terms;
+	const char *why = "the lot has changed meanwhile: propose it again";
+	char account[ACCOUNT_TEXT_BYTES];
+
+	if (r->err != 0 && r->err != ERR_INVALID) {
+		proposals_carried_out(ctx, r->err, NULL, r->message);
+		return;
+	}
+	if (r->err == 0 && (r->verdict == CANCEL_READY || r->verdict == CANCEL_REPEATED)) {
+		account_format(r->account, account);
+		proposals_end(json_pack(
+			"{s:s, s:o*}", "account", account, "amount",
+			t->to != TENDER_KIND_STORED_VALUE ? json_integer(t->amount) : NULL));
+		return;
+	}
+	if (r->verdict == CANCEL_NOTHING_LEFT)
+		why = "nothing of the top-up is left";
+	else if (r->verdict == CANCEL_STRANDED)
+		why = "some uses are stranded: release them, and propose it again";
+	else if (r->verdict == CANCEL_OFFLINE)
+		why = "an offline store holds some uses: propose it again later";
+	proposals_end(json_pack("{s:s}", "why", why));
+}
+
+static void cancel_package(const struct proposal *p)
+{
+	struct cancel_request r = { .done = on_cancelled };
+	const char *lot, *cause, *to;
+	json_int_t amount;
+
+	if (account_parse(p->subject, r.account) < 0 ||
+	    json_unpack(p->terms, "{s:s, s:s, s:I, s:s}", "lot", &lot, "cause", &cause, "amount",
+			&amount, "to", &to) != 0) {
+		proposals_end(json_pack("{s:s}", "why", "this version cannot read the proposal"));
+		return;
+	}
+	r.terms = (struct cancel_terms){ .lot = strtoll(lot, NULL, 10),
+					 .amount = amount,
+					 .is_by_merchant = strcmp(cause, "merchant") == 0,
+					 .to = tender_parse(to) };
+	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);
+	snprintf(r.reason, sizeof(r.reason), "%s", p->reason);
+	cards_cancel_package(p->h, &r);
+}
+
+const struct proposal_kind package_proposals = {
+	.name = "package",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "cancel_package", NULL },
+	.carry_out = cancel_package,
 };

@@ -1,5 +1,5 @@
 /* Defines the kinds of proposal that change cards: to merge an account into another one, to
- * unblock or replace a card, and to give an account a second card or a new PIN.
+ * unblock or replace a card, to give an account a second card or a new PIN, and to cancel a package.
  *
  * A proposal waits in the database for its approval, so a card number or PIN in its terms is
  * encrypted. */
@@ -7,6 +7,7 @@
 #define TRIB_HQ_CARD_PROPOSALS_H
 
 #include "hq/io/approvals/proposals.h"
+#include "hq/io/cards/cancel.h"
 #include "hq/io/cards/cards.h"
 
 /* The subject is the account that ends. Terms: `into`. */
@@ -19,5 +20,12 @@ extern const struct proposal_kind unblock_proposals, replace_proposals, link_pro
 /* Build the terms of one of these four kinds. `card` is the hash of the card that is unblocked or
  * replaced. The request's new card number or PIN is encrypted. Returns a new reference. */
 json_t *card_proposal_terms(const struct hqd *h, const struct card_request *r, const uint8_t *card);
+
+/* The subject is the account. Terms: as package_proposal_terms() builds them. */
+extern const struct proposal_kind package_proposals;
+
+/* Describe a cancellation that is done or needs approval: `package`, `lot`, `uses_cancelled`, `cause`,
+ * `amount` and `to`. Returns a new reference. */
+json_t *package_proposal_terms(const struct cancel_result *r);
 
 #endif

@@ -1,8 +1,6 @@
 #include "hq/io/cards/adjust.h"
 
-#include "common/core/money.h"
 #include "hq/io/cards/cards_private.h"
-#include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
 #define ROUND_MS 100
@@ -45,18 +43,8 @@ static bool is_repeated(const PGresult *rows, int row)
 /* A recall cannot name principal or bonus, so we ask for all. False: no holder could answer. */
 static bool recall(const PGresult *rows, const struct adjustment *a, struct card_batch *b)
 {
-	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
-	Trib__V1__Recall r = TRIB__V1__RECALL__INIT;
 	bool is_asked = false;
 
-	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
-	m.recall = &r;
-	r.account = a->e->account;
-	r.amount = AMOUNT_MAX;
-	r.has_ttl_ms = r.has_asked_ms = 1;
-	r.ttl_ms = (MAX_ROUNDS - now.round) * ROUND_MS;
-	r.asked_ms = hq_steady_ms();
-	r.until_ms = hq_wall_ms() + r.ttl_ms;
 	for (int i = 0; i < PQntuples(rows) && b->err == 0; i++) {
 		int32_t holder = (int32_t)pg_int(rows, i, HOLDER);
 		struct hq_stream *s =
@@ -68,9 +56,11 @@ static bool recall(const PGresult *rows, const struct adjustment *a, struct card
 		    (is_value ? a->lacking.principal + a->lacking.bonus : a->lacking.points) == 0)
 			continue;
 		is_asked = true;
-		r.unit = is_value ? TRIB__V1__UNIT__UNIT_VALUE : TRIB__V1__UNIT__UNIT_POINTS;
 		if (now.round % ROUNDS_OF_A_RECALL == 0)
-			b->err = down_op_add(b->op, s, &m);
+			cards_recall(b, s, a->e->account.data,
+				     is_value ? TRIB__V1__UNIT__UNIT_VALUE :
+						TRIB__V1__UNIT__UNIT_POINTS,
+				     0, (MAX_ROUNDS - now.round) * ROUND_MS);
 	}
 	return is_asked;
 }

@@ -60,6 +60,11 @@ void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib_
 /* Add the entry. Returns its item, borrowed. If it cannot be folded, the whole job fails. */
 json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e);
 
+/* Ask the store to return all that it holds of the account's unit or, unless that is 0, of its lot. An
+ * answer after ttl_ms is of no use. If the message cannot be added, the whole job fails. */
+void cards_recall(struct card_batch *b, struct hq_stream *s, const uint8_t *account,
+		  Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms);
+
 static inline void cards_set_id(protobuf_c_boolean *has, ProtobufCBinaryData *to, const uint8_t *id)
 {
 	*has = 1;

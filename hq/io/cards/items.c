@@ -43,6 +43,8 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 				    "slices", slices));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
 		sqljson_set(item, json_pack("{s:s}", "what", "adjust"));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
+		sqljson_set(item, json_pack("{s:s}", "what", "cancel_package"));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
 		sqljson_set(item,
 			    json_pack("{s:o, s:I, s:i}", "into_account", id_of(e->moved->into),

@@ -2,6 +2,7 @@
  * group of ingest. */
 #include <stdlib.h>
 
+#include "common/core/money.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
@@ -58,6 +59,27 @@ json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 			  e->card_changed->has_into;
 	sqljson_append(b->items, item);
 	return item;
+}
+
+void cards_recall(struct card_batch *b, struct hq_stream *s, const uint8_t *account,
+		  Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__Recall r = TRIB__V1__RECALL__INIT;
+
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
+	m.recall = &r;
+	r.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)account };
+	r.unit = unit;
+	r.amount = AMOUNT_MAX;
+	r.has_lot = lot != 0;
+	r.lot = lot;
+	r.has_ttl_ms = r.has_asked_ms = 1;
+	r.ttl_ms = ttl_ms;
+	r.asked_ms = hq_steady_ms();
+	r.until_ms = hq_wall_ms() + ttl_ms;
+	if (b->err == 0)
+		b->err = down_op_add(b->op, s, &m);
 }
 
 static int fill(void *ctx, struct down_op *op)

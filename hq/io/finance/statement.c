@@ -6,6 +6,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/lot_records.h"
 #include "common/io/date.h"
 #include "common/io/http/api_error.h"
 #include "hq/core/debts.h"
@@ -35,19 +36,20 @@ static struct side side_of(const struct page *p, int32_t node)
 	return s;
 }
 
-/* Add the line of a debt to the entry's node, if just one of the two is of the party. */
-static int add_line(struct page *p, int row, const Trib__V1__Entry *e, const struct debt *d)
+/* Add the line of a debt to `node`, if just one of the two is of the party. */
+static int add_line(struct page *p, int row, const Trib__V1__Entry *e, int32_t node,
+		    const struct debt *d)
 {
-	struct side writer = side_of(p, e->node), debtor = side_of(p, d->debtor);
-	const struct side *own = writer.is_own ? &writer : &debtor,
-			  *other = writer.is_own ? &debtor : &writer;
-	const char *order = writer.is_own && e->order_no != NULL ? e->order_no : "";
-	json_int_t sign = writer.is_own ? -1 : 1;
+	struct side creditor = side_of(p, node), debtor = side_of(p, d->debtor);
+	const struct side *own = creditor.is_own ? &creditor : &debtor,
+			  *other = creditor.is_own ? &debtor : &creditor;
+	const char *order = creditor.is_own && e->order_no != NULL ? e->order_no : "";
+	json_int_t sign = creditor.is_own ? -1 : 1;
 	char txn[TXN_TEXT_BYTES], day[DATE_TEXT_BYTES];
 
-	if (writer.is_own == debtor.is_own)
+	if (creditor.is_own == debtor.is_own)
 		return 0;
-	txn_format(writer.code, e->incarnation, e->seq, txn);
+	txn_format(side_of(p, e->node).code, e->incarnation, e->seq, txn);
 	date_format(e->business_day, day);
 	return json_array_append_new(
 		p->lines,
@@ -69,6 +71,7 @@ static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
 	const PGresult *r = p->rows;
 	Trib__V1__Entry *e;
 	const char *why;
+	int32_t node;
 	size_t n = 1;
 
 	arena_reset(&p->arena);
@@ -78,14 +81,17 @@ static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
 			 &why) < 0 ||
 	    fold_entry(e, &fold, &why) < 0)
 		return ERR_INVALID;
-	if (pg_null(r, row, STATEMENT_CHARGES_CREDITOR))
-		n = debts_of(&fold, e->node, debts);
-	else
+	if (pg_null(r, row, STATEMENT_CHARGES_CREDITOR)) {
+		node = e->node;
+		n = debts_of(&fold, node, debts);
+	} else {
+		node = top_up_payer(e, entry_refund_top_up(e));
 		debts[0] = (struct debt){ .debtor = (int32_t)pg_int(r, row,
 								    STATEMENT_CHARGES_CREDITOR),
 					  .bonus = -pg_int(r, row, STATEMENT_CHARGES_FEN) };
+	}
 	for (size_t i = 0; i < n; i++) {
-		if (add_line(p, row, e, &debts[i]) < 0)
+		if (add_line(p, row, e, node, &debts[i]) < 0)
 			return ERR_INVALID;
 	}
 	return 0;

@@ -37,7 +37,8 @@ DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 # A test does in seconds what a store does in days, and an alert may open long after its cause. So a test chain lifts
 # these quotas, unless it has `default_quotas`. The others stay in force.
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
-                 "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses")
+                 "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
+                 "cancelled_packages")
 
 
 def program(name):

@@ -239,6 +239,12 @@ def _(case):
             ("POST refund-claims", {"txn": case.old_txn, **WHY})]
 
 
+@action("Cancel a package onto the card", "把次卡退到卡内余额")
+def _(case):
+    return [(f"POST accounts/{case.account}/packages/1/cancel", {"cause": "customer", "expected_amount": 0, **WHY},
+             "unknown_package")]
+
+
 @action("Block, unblock or replace a card, set a PIN", "挂失、解除挂失、补卡、重置密码")
 def _(case):
     card = case.card()[0]

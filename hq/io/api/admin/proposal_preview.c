@@ -26,6 +26,8 @@ static const struct {
 	  "A closed month is never reopened. Late entries post in a later month." },
 	{ "merge", "merge", "合并后的账户不能再拆分。", "Merged accounts cannot be separated." },
 	{ "replace", "replace", "旧卡将永久作废。", "The old card can never be used again." },
+	{ "package", "cancel_package", "次卡的剩余次数将全部作废。",
+	  "All uses that are left of the package are gone." },
 	{ "store", "release", "旧主机如果已用掉其中的余额，损失由连锁承担。",
 	  "If the old host has spent some of this value, the chain bears the loss." },
 	{ "host", "replace_host", "现有主机将永久停用。",

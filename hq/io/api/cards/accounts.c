@@ -99,7 +99,22 @@ static json_t *with_limit(const struct hqd *h, json_t *account, const PGresult *
 struct shown {
 	struct api_call call;
 	json_t *account; /* owned */
+	json_t *payout_stores; /* owned; by lot */
 };
+
+static void set_payout_stores(const struct shown *x)
+{
+	json_t *p;
+	size_t i;
+
+	json_array_foreach(json_object_get(x->account, "packages"), i, p)
+	{
+		const char *lot = json_string_value(json_object_get(p, "lot"));
+
+		sqljson_set(p, json_pack("{s:O?}", "payout_store",
+					 json_object_get(x->payout_stores, lot)));
+	}
+}
 
 static json_t *packages_of(const struct account_view *v)
 {
@@ -131,8 +146,10 @@ static void on_packages(void *ctx, int err, const PGresult *rows, const char *me
 	} else {
 		if (account_view_at(x->call.h, rows, 0, hq_today(), &at, &view))
 			sqljson_set(x->account, json_pack("{s:o}", "packages", packages_of(&view)));
+		set_payout_stores(x);
 		api_reply(x->call.req, 200, x->account);
 	}
+	json_decref(x->payout_stores);
 	free(x);
 }
 
@@ -154,7 +171,8 @@ static void reply(const struct api_call *c, json_t *account, const PGresult *row
 	x = malloc(sizeof(*x));
 	if (x == NULL)
 		abort();
-	*x = (struct shown){ *c, account };
+	*x = (struct shown){ *c, account,
+			     json_loads(pg_text(rows, 0, ACCOUNT_PAYOUT_STORES), 0, NULL) };
 	account_views_read(c->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])id, &reader, 1, true,
 			   on_packages, x);
 }

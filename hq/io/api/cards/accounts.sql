@@ -3,7 +3,7 @@
 -- name: account(account)
 -- columns: account, account_type, tier, status, home_code, card_no_masked, points_owed, opened, holder_code, lot, unit,
 --   principal, bonus, issuer_code, expires, is_under_way, n_slices, held_principal, held_bonuses, held_points,
---   held_uses, in_transit, merged_into, old_system, may_have_member, memberships, has_items, cards_json
+--   held_uses, in_transit, merged_into, old_system, may_have_member, memberships, has_items, payout_stores, cards_json
 -- An account, with a row for each slice that is held or in transit to a store. Only the largest 1000 slices are
 -- listed. The sums are the same in each row, and include all slices. Packages are left out (EN1).
 -- Units: 1 is value, 2 is points, 3 is uses. Node 0 is HQ's pool.
@@ -14,6 +14,11 @@ SELECT a.account, a.account_type, a.tier, trib.status_of(@account::uuid), s.code
 	a.merged_into, trib.party_name(a.old_system), {MAY_HAVE_MEMBER},
 	(SELECT trib.memberships_of(@account::uuid)) AS memberships,
 	(SELECT EXISTS (SELECT FROM trib.lot_terms WHERE account = ANY (trib.kin(@account::uuid)))),
+	(
+		SELECT jsonb_object_agg(lot, trib.payout_store(lot))
+		FROM trib.lot_terms
+		WHERE account = ANY (trib.kin(@account::uuid))
+	),
 	(SELECT jsonb_strip_nulls(jsonb_build_object(
 		-- This includes what is still to come from merged accounts.
 		'held', trib.held_json(trib.kin(@account::uuid)),

@@ -174,6 +174,8 @@ static const char *reason_of(const struct transaction_row *x)
 
 	if (x->card == NULL)
 		return NULL;
+	if (e->node == 0 && e->decision != NULL)
+		return e->decision->reason;
 	if (entry_refund(e) != NULL)
 		return entry_refund(e)->reason;
 	if (entry_refund_top_up(e) != NULL)

@@ -1,0 +1,148 @@
+#include "hq/core/package_cancel.h"
+
+#include "common/core/ledger/draft.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
+#include "common/core/till/issued_lot.h"
+
+static int64_t at_most(int64_t x, int64_t most)
+{
+	return x < most ? x : most;
+}
+
+/* After a loss, the holders may have more than was issued (B23). No entry can take that much. */
+void package_cancel_add_slice(struct cancel_case *c, enum cancel_reach where, int64_t principal,
+			      int64_t bonus)
+{
+	c->left.principal = at_most(c->left.principal + principal, c->left.issued_principal);
+	c->left.bonus = at_most(c->left.bonus + bonus, c->left.issued_bonus);
+	if (where > c->farthest)
+		c->farthest = where;
+}
+
+static bool is_same(const struct cancel_terms *asked, const Trib__V1__Entry *e)
+{
+	const Trib__V1__RefundTopUp *b = entry_refund_top_up(e);
+
+	return b != NULL && e->node == 0 && e->decision != NULL && top_up_lot(e, b) == asked->lot &&
+	       b->amount == asked->amount && tender_parse(b->paid_out->type) == asked->to &&
+	       (b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT) == asked->is_by_merchant;
+}
+
+void package_cancel_add_entry(struct cancel_case *c, const Trib__V1__Entry *e)
+{
+	size_t n = 1;
+
+	c->record.lot = c->asked.lot;
+	(void)!lot_records_add(&c->record, 1, &n,
+			       e); /* the list is full, so other lots are left out */
+	if (is_same(&c->asked, e)) {
+		struct slice_live change = entry_package_change(e);
+
+		c->taken_before = -change.principal - change.bonus;
+	}
+}
+
+enum cancel_verdict package_cancel_judge(const struct cancel_case *c)
+{
+	const struct slice *s = &c->left;
+	int64_t left = s->principal + s->bonus;
+	bool is_credited = c->asked.to == TENDER_KIND_STORED_VALUE;
+	bool is_expected = lot_due_now(&c->record, s->issued_principal, s->issued_bonus, left,
+				       c->asked.is_by_merchant) == c->asked.amount;
+
+	/* An offline store may have put a use back since, which can be cancelled in its turn. */
+	if (c->taken_before > 0 && (left == 0 || !is_expected))
+		return CANCEL_REPEATED;
+	if (left == 0)
+		return CANCEL_NOTHING_LEFT;
+	if (!is_credited && c->has_payout_store)
+		return CANCEL_STORE_PAYS;
+	if (c->farthest == CANCEL_IN_FENCED_HOST)
+		return CANCEL_STRANDED;
+	if (c->farthest == CANCEL_IN_OFFLINE_STORE)
+		return CANCEL_OFFLINE;
+	if (!is_expected)
+		return CANCEL_AMOUNT_DIFFERS;
+	if (c->needs_approval && !is_credited)
+		return CANCEL_NEEDS_APPROVAL;
+	if (c->needs_approval && !c->is_counted)
+		return CANCEL_NEEDS_QUOTA;
+	return c->farthest == CANCEL_IN_POOL ? CANCEL_READY : CANCEL_RECALL;
+}
+
+/* Decide the refund as the issuer would, if it held all that is left. */
+static int refund(const struct cancel_case *c, const struct account *pool, struct arena *a,
+		  Trib__V1__Entry *e)
+{
+	const struct slice *s = &c->left;
+	const struct issued_lot lot = { .lot = s->lot,
+					.issue = { .principal = s->issued_principal,
+						   .bonus = s->issued_bonus } };
+	const Trib__V1__Entry *built = issued_lot_as_top_up(&lot, pool->id, a);
+	Trib__V1__Entry top_up;
+	const struct receipt of = { .entry = &top_up,
+				    .refunded = at_most(c->record.given, s->issued_principal),
+				    .n_lots = 1,
+				    .lots = &c->record };
+	const struct till_context t = { .node = lot_issuer(s->lot) };
+	const struct refund_command how = { .has_amount = c->asked.amount > 0,
+					    .amount = c->asked.amount,
+					    .is_by_merchant = c->asked.is_by_merchant };
+	struct till_facts facts;
+
+	if (built == NULL)
+		return ERR_FULL;
+	top_up = *built;
+	if (!lot_is_issued(s->lot))
+		top_up.incarnation = holder_incarnation(lot_holder(s->lot));
+	if (top_up_refund_decide(&t, pool, &of, &how, a, e, &facts) != CODE_OK ||
+	    e->refund_top_up->amount != c->asked.amount)
+		return ERR_INVALID;
+	e->refund_top_up->has_of_node = 1;
+	e->refund_top_up->of_node = t.node;
+	e->refund_top_up->paid_out =
+		draft_tender(a, tender_name(c->asked.to), c->asked.amount, NULL);
+	return e->refund_top_up->paid_out != NULL ? 0 : ERR_FULL;
+}
+
+/* Add the effect that puts the amount into the credit lot. */
+static int credit(const struct cancel_case *c, struct arena *a, Trib__V1__Entry *e)
+{
+	const struct slice *s = &c->left;
+	const struct slice lot = { .lot = lot_credit(s->lot),
+				   .unit = TRIB__V1__UNIT__UNIT_VALUE,
+				   .issuer = s->issuer,
+				   .expires = LOT_NEVER,
+				   .principal_expires = LOT_NEVER,
+				   .issued_ms = s->issued_ms,
+				   .issued_principal = s->issued_principal + s->issued_bonus };
+	Trib__V1__LotTerms *terms;
+	struct draft d;
+
+	if (draft_init(&d, a, 2) < 0 || (terms = draft_terms(&d, &lot)) == NULL)
+		return ERR_FULL;
+	d.effects[d.n++] = e->effects[0];
+	if (draft_add(&d, TRIB__V1__UNIT__UNIT_VALUE, lot.lot, c->asked.amount, 0, terms) < 0)
+		return ERR_FULL;
+	e->effects = d.effects;
+	e->n_effects = d.n;
+	return 0;
+}
+
+int package_cancel_write(const struct cancel_case *c, struct account *pool, struct arena *a,
+			 Trib__V1__Entry *ret_entry)
+{
+	Trib__V1__Entry e = *ret_entry;
+	int r;
+
+	account_init(pool, e.account.data, "default");
+	r = account_put(pool, &c->left);
+	if (r == 0)
+		r = refund(c, pool, a, &e);
+	if (r == 0 && c->asked.to == TENDER_KIND_STORED_VALUE && c->asked.amount > 0)
+		r = credit(c, a, &e);
+	if (r == 0)
+		*ret_entry = e;
+	return r;
+}
