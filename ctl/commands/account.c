@@ -123,21 +123,6 @@ static int account_list(struct ctl *ctl, const struct args *args)
 	return print_pages(ctl, args, query);
 }
 
-/* Fetch an account or, if it was merged, the remaining one. */
-static int ask_remaining(const struct ctl *ctl, const char *id, json_t **ret)
-{
-	char path[PATH_BYTES];
-	int r = client_ask(ctl, TARGET_HQ, "GET", client_path("/v1/accounts", id, "", path), NULL,
-			   ret);
-
-	if (r != EXIT_OK || answer_text(*ret, "merged_into")[0] == '\0')
-		return r;
-	client_path("/v1/accounts", answer_text(*ret, "merged_into"), "", path);
-	json_decref(*ret);
-	*ret = NULL;
-	return client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
-}
-
 /* Without a second approver, an adjustment takes effect at once, and HQ's warning would come too
  * late. So refuse to add `fen` then, if that takes the balance above its maximum. */
 static int check_balance_max(const struct ctl *ctl, const char *id, long long fen)

@@ -94,6 +94,20 @@ int find_account(const struct ctl *ctl, const struct args *args, char ret[ACCOUN
 	return r;
 }
 
+int ask_remaining(const struct ctl *ctl, const char *id, json_t **ret)
+{
+	char path[PATH_BYTES];
+	int r = client_ask(ctl, TARGET_HQ, "GET", client_path("/v1/accounts", id, "", path), NULL,
+			   ret);
+
+	if (r != EXIT_OK || answer_text(*ret, "merged_into")[0] == '\0')
+		return r;
+	client_path("/v1/accounts", answer_text(*ret, "merged_into"), "", path);
+	json_decref(*ret);
+	*ret = NULL;
+	return client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
+}
+
 int post_to_account_id(const struct ctl *ctl, const char *id, const char *what, json_t *body)
 {
 	char path[PATH_BYTES], segment[PATH_BYTES / 2];

@@ -1,4 +1,4 @@
-/* The calls that the nouns `account`, `tier`, `card` and `log` share. Their commands name an
+/* The calls that the nouns `account`, `tier`, `card`, `package` and `log` share. Their commands name an
  * account either by ACCOUNT, the first positional argument, or by `--card-file`. */
 #ifndef TRIB_CTL_ACCOUNT_CALLS_H
 #define TRIB_CTL_ACCOUNT_CALLS_H
@@ -41,6 +41,9 @@ int ask_card(const struct ctl *ctl, enum target t, const char *card_file, json_t
 /* Write the id of the account that the arguments name; HQ is asked for a card's. Returns an enum
  * exit_code. */
 int find_account(const struct ctl *ctl, const struct args *args, char ret[ACCOUNT_TEXT_BYTES]);
+
+/* Fetch an account from HQ or, if it was merged, the remaining one. Returns an enum exit_code. */
+int ask_remaining(const struct ctl *ctl, const char *id, json_t **ret);
 
 /* Post the body to /v1/accounts/`id`/`what`, and print the answer. Takes body. */
 int post_to_account_id(const struct ctl *ctl, const char *id, const char *what, json_t *body);

@@ -12,7 +12,8 @@
 static const char *const coded[] = { "about.kind", "state",      "status",         "mode",
 				     "trouble",    "kind",       "verb",           "unit",
 				     "tender",     "sync_state", "uplink.state",   "change",
-				     "section",    "entry.kind", "cancelled_kind", NULL };
+				     "section",    "entry.kind", "cancelled_kind", "to",
+				     NULL };
 
 static const struct {
 	const char *code, *zh;
@@ -176,6 +177,10 @@ static const struct {
 	{ "subject.kind", "replace", "补卡" },
 	{ "subject.kind", "link", "绑卡" },
 	{ "subject.kind", "pin", "支付密码" },
+	{ "subject.kind", "package", "次卡" },
+	{ "action", "cancel_package", "退次卡" },
+	{ "cause", "customer", "顾客原因" },
+	{ "cause", "merchant", "商家原因" },
 	{ "status", "replaced", "已补卡" },
 	{ "action", "block", "挂失" },
 	{ "action", "unblock", "解除挂失" },
