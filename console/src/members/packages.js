@@ -1,8 +1,96 @@
-// An account's packages on its page: the uses that are left, and what a refund would pay.
+// An account's packages on its page: the uses that are left, what a refund would pay, and the dialog that cancels one.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
+import { post } from '../api.js'
+import { money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
+import { openForm } from '../parts/form.js'
+import { storeName } from '../parts/names.js'
+import { notify } from '../parts/notify.js'
+import { notifyProposed } from '../parts/proposal.js'
+import { actionsColumn } from '../parts/row-actions.js'
+import { allTenders, tenderName } from '../parts/tenders.js'
 import { go } from '../route.js'
+import { may } from '../session.js'
+
+function destination({ payout_store: store }) {
+  if (!store)
+    return t(
+      '没有营业中的售出门店。可退到卡内余额，或经审批后由总部支付。',
+      'No open store sold it. Onto the card, or HQ pays after approval.',
+    )
+  return t(
+    `卡内余额。会员可以继续消费，也可以到${storeName(store)}领取。`,
+    `Onto the card. The member can spend it, or have ${storeName(store)} pay it out.`,
+  )
+}
+
+const Facts = ({ of: row }) => html`<dl class="proposal-facts">
+  <dt>${t('已用次数', 'Uses taken')}</dt>
+  <dd>${row.uses - row.uses_left} / ${row.uses}</dd>
+  <dt>${t('顾客原因可退', 'Customer’s wish')}</dt>
+  <dd>${money(row.refund.customer)}${t('（已用次数按单次原价计）', ' (uses count at their list price)')}</dd>
+  <dt>${t('商家原因可退', 'Our cause')}</dt>
+  <dd>${money(row.refund.merchant)}${t('（已用次数按实付单价计）', ' (uses count at the price paid)')}</dd>
+  <dt>${t('退款去向', 'The money goes')}</dt>
+  <dd>${destination(row)}</dd>
+  <dt>${t('积分', 'Points')}</dt>
+  <dd>${t('已获得的积分全部保留。', 'The member keeps all points.')}</dd>
+</dl>`
+
+const targetName = tender =>
+  tender === 'stored_value'
+    ? t('卡内余额', 'The card')
+    : t(`总部支付：${tenderName(tender)}`, `HQ pays: ${tenderName(tender)}`)
+
+/* HQ refuses if the amount is not the one that was shown. The page is then loaded again, and has the new one. */
+function cancel(account, row, reload) {
+  const cause = {
+    name: 'cause',
+    label: () => t('退卡原因', 'Cause'),
+    options: [
+      ['customer', () => t('顾客原因：', 'Customer’s wish: ') + money(row.refund.customer)],
+      ['merchant', () => t('商家原因：', 'Our cause: ') + money(row.refund.merchant)],
+    ],
+  }
+  const to = {
+    name: 'to',
+    label: () => t('退到', 'Refund to'),
+    options: allTenders().map(tender => [tender, () => targetName(tender)]),
+  }
+  openForm({
+    title: () => t(`退次卡：${row.name}`, `Cancel the package ${row.name}`),
+    effect: () =>
+      t(
+        `剩余的 ${row.uses_left} 次全部作废，不能撤销。超出您的每日限额时，须经另一人批准。`,
+        `All uses that are left (${row.uses_left}) end, and this cannot be undone. ` +
+          'Beyond your daily quota, another user must approve.',
+      ),
+    details: () => html`<${Facts} of=${row} />`,
+    fields: row.payout_store ? [cause] : [cause, to],
+    async submit(values) {
+      const body = { ...values, expected_amount: row.refund[values.cause] }
+      const answer = await post(`/accounts/${account}/packages/${row.lot}/cancel`, body).finally(reload)
+      if (answer.subject) notifyProposed(answer)
+      else notify(t('已退卡。', 'Cancelled. ') + targetName(answer.to) + ' ' + money(answer.amount))
+    },
+  })
+}
+
+/* A click on the row itself opens its receipt. */
+const cancelColumn = (account, reload) =>
+  actionsColumn(
+    row => row.name,
+    row => [
+      [
+        t('退次卡', 'Cancel package'),
+        event => {
+          event.stopPropagation()
+          cancel(account, row, reload)
+        },
+      ],
+    ],
+  )
 
 const columns = () => [
   { title: t('次卡', 'Package'), kind: 'text', value: row => row.name },
@@ -17,14 +105,14 @@ const columns = () => [
   { title: t('商家原因可退', 'Refund, our cause'), kind: 'money', minor: true, value: row => row.refund.merchant },
 ]
 
-export const Packages = ({ data: { account, packages } }) =>
+export const Packages = ({ data: { account, packages }, reload }) =>
   packages.length > 0 &&
   html`<section class="card packages">
     <h2>${t('次卡', 'Packages')}</h2>
     <${DataTable}
       id=${row => row.lot}
       rows=${packages}
-      columns=${columns()}
+      columns=${may('propose') ? [...columns(), cancelColumn(account, reload)] : columns()}
       open=${row => go('/transactions', { account, txn: row.txn })}
     />
     <p class="hint">

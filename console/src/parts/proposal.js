@@ -12,6 +12,7 @@ import { ProposalFacts } from './proposal-facts.js'
 import { describeQuotaChange } from './quota-words.js'
 import { reasonInWords } from './reasons.js'
 import { roleInWords } from './roles.js'
+import { tenderName } from './tenders.js'
 
 /* The ledger accounts that may bear a difference. */
 export const BEARERS = {
@@ -118,6 +119,19 @@ function userChange(p, name) {
   return t(`把 ${name} 的角色改为${role}`, `Change the role of ${name} to ${role}`)
 }
 
+function packageCancellation(p) {
+  const cause = p.cause === 'merchant' ? t('商家原因', 'our cause') : t('顾客原因', 'the customer’s wish')
+  const [amount, tender] = [money(p.amount), tenderName(p.to)]
+  const target =
+    p.to === 'stored_value'
+      ? t(`${amount} 退到卡内余额`, `${amount} onto the card`)
+      : t(`总部以${tender}支付 ${amount}`, `HQ pays ${amount} (${tender})`)
+  return t(
+    `退次卡 ${p.package}（剩余 ${p.uses_cancelled} 次，${cause}）：${target}`,
+    `Cancel package ${p.package} (uses left: ${p.uses_cancelled}, ${cause}): ${target}`,
+  )
+}
+
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
@@ -139,6 +153,7 @@ const KINDS = {
     card(id),
   ],
   pin: (p, id) => [t('重设卡密码', 'Reset PIN') + ofAccount(id), card(id)],
+  package: (p, id) => [packageCancellation(p) + ofAccount(id), card(id)],
   user: (p, id) => [userChange(p, id)],
   period: (p, id) => [t(`${id} 月结`, `Close month ${id}`), '/settlements?period=' + id],
   rules: (p, id) => [

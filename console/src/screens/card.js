@@ -44,6 +44,7 @@ const KINDS = {
   replace: ['补卡', 'Replaced'],
   link: ['绑定副卡', 'Linked'],
   adjust: ['余额调整', 'Adjusted'],
+  cancel_package: ['退次卡', 'Package cancelled'],
   merge: ['并户', 'Merged'],
   pin: ['重设密码', 'PIN reset'],
 }
@@ -284,7 +285,7 @@ export const Card = {
     }
 
     const waiting = options =>
-      waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin'], props.account, options)
+      waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin', 'package'], props.account, options)
     const ids = proposals => proposals.map(p => p.id).join()
 
     /* HQ logs each read of an account, and counts the read of its member against a quota. So the automatic reload
@@ -379,7 +380,7 @@ export const Card = {
                 />
               </dl>
               <${AccountChanges} data=${data} reload=${state.reload} />
-              <${Packages} data=${data} />
+              <${Packages} data=${data} reload=${state.reload} />
               <${Memberships} data=${data} />
               <div class="columns even">
                 <div class="stack">

@@ -55,6 +55,7 @@ ACTIONS = {
     "export_member": Action(CARDS, "POST accounts/*/member/export", files={"member-": r'"phone": "138\d{8}"'}),
     "adjust_balance": Action(VALUE, "POST accounts/*/adjust"),
     "award_tier": Action(VALUE, "POST accounts/*/tier"),
+    "cancel_package": Action(VALUE, "POST accounts/*/packages/*/cancel"),
     "years_later_revive": Action(VALUE, "POST accounts/*/revive"),
     "export_members": Action(SEES_CARDS, page="/cards", files={"members": BOTH}),
     "export_card_history": Action(SEES_CARDS, page="/cards?account={regular}", files={"activities": "-119"}),
@@ -164,6 +165,7 @@ ACTIONS = {
 # No page sends these, although the last word of their path is in the console's source.
 NOT_SENT = ["POST accounts/search", "POST imports", "POST imports/*/back", "POST stores/*/limit"]
 FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
+               "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
                "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],
                "promotions": [{"id": "one-off", "type": "fixed", "steps": [{"min": 10000, "value": 100}],
                                "budget": {"amount": 100000}}]}
@@ -389,6 +391,18 @@ class Actions(RolesCase):
         self.begin(self.open_account(), "Award a tier")
         self.submit(until="2099-01-31")
         self.assertEqual((self.view()["tier"], self.view()["tier_until"]), ("gold", "2099-01-31"))
+
+    def cancel_package(self):
+        address = self.open_account()
+        self.till("0101", "top-ups", order_no=f"P{self.card}", card_no=self.card, paid=25000, tender="cash",
+                  package="wash")
+        self.till("0101", "sales", order_no=f"U{self.card}", card_no=self.card, package="wash", uses=1)
+        wait_until(lambda: [p["uses_left"] for p in self.view()["packages"]] == [9])
+        self.begin(address, "Cancel package")
+        for text in ("1 / 10", "¥220.00", "¥225.00"):
+            self.page.see(text, ".change-form")
+        self.submit(cause="merchant")
+        self.assertEqual((self.balance(), self.view()["packages"]), (82500, []))
 
     def years_later_revive(self):
         """Its name makes it the last test, because the clocks stay ahead."""
