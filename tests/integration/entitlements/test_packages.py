@@ -111,7 +111,8 @@ class Packages(PackagesCase):
             "package": "massage", "name": "按摩 12 次卡", "lot": sold["lot"], "txn": sold["txn"], "uses": 12,
             "uses_left": 12, "available_here": 12, "list": 8000, "last_day": sold["last_day"],
             "refund": {"customer": 79900, "merchant": 79900}}])
-        self.assertEqual(account["packages"], [{**here["packages"][0], "available_here": 0, "holder": "0101"}])
+        self.assertEqual(account["packages"], [{**here["packages"][0], "available_here": 0, "holder": "0101",
+                                                "payout_store": "0101"}])
         self.assertEqual((self.of_card(card), account["held"], account["holdings"], here["lots"]), (0, [], [], []))
         self.assertEqual(self.chain.sql(
             f"SELECT package, uses_sold, uses_left, principal, last_day - issued_on >= 364, holder FROM book.package"
@@ -309,6 +310,9 @@ class Years(PackagesCase):
         card, sold = self.bought()
         self.use(self.a, card)
         self.assertEqual(sold["last_day"], "2028-03-09")
+        others = [self.bought() for _ in range(2)]
+        for other, _ in others:
+            self.use(self.b, other)
         self.chain.wait_booked()
 
         self.chain.set_time("2028-03-10")
@@ -320,6 +324,8 @@ class Years(PackagesCase):
                          [["73241", "massage"]])
         self.assertEqual(self.seen(self.a, card)["packages"][0]["refund"], {"customer": 71900, "merchant": 73242})
         self.assertEqual(self.use(self.a, card)["uses_left"], 10)
+        self.assertEqual([self.refund(self.a, its, card_no=other, cause=cause)["amount"]
+                          for (other, its), cause in zip(others, ("merchant", "customer"))], [73242, 71900])
 
 
 class LyingHost(HostileCase):
