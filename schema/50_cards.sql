@@ -118,6 +118,20 @@ CREATE OR REPLACE FUNCTION trib.held_json(accounts uuid[]) RETURNS jsonb LANGUAG
 	FROM trib.held_by($1)
 $$;
 
+-- Returns what has yet to go back to the old system from these accounts: the rows of trib.held_json(), and one for each
+-- store and package. Unit 1 is value.
+CREATE OR REPLACE FUNCTION trib.still_held(accounts uuid[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT trib.held_json(accounts) || coalesce(jsonb_agg(to_jsonb(p) ORDER BY p.store, p.package), '[]')
+	FROM (
+		SELECT trib.party_name(trib.store_of(s.holder)) AS store, s.item AS package,
+			sum((s.principal + s.bonus) / s.per_use) AS uses, sum(s.principal + s.bonus) AS amount,
+			sum(s.principal) AS principal, sum(s.bonus) AS bonus, 0 AS points
+		FROM unnest(accounts) k(account),
+			LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND unit = 1 OFFSET 0) s
+		GROUP BY 1, 2
+	) p
+$$;
+
 -- Queues a notification of a store about an account.
 CREATE OR REPLACE FUNCTION trib.tell(node integer, of uuid) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
@@ -290,8 +304,7 @@ END
 $$;
 
 -- Returns whether an account can be sent back to the old system. It must consist of just this one card from that
--- system, and the card must be active: a lost card would pay there again. It must not have a package, whose uses the
--- old system would get as money.
+-- system, and the card must be active: a lost card would pay there again.
 CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
 	SELECT EXISTS (
 		SELECT FROM trib.taken t
@@ -299,7 +312,6 @@ CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sq
 		WHERE t.card = of AND t.account = of AND NOT t.is_waiting AND NOT a.is_sent_back
 	)
 		AND cardinality(trib.kin(of)) = 1
-		AND trib.package_value(ARRAY[of]) = 0
 		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
 $$;
@@ -333,11 +345,13 @@ END
 $$;
 
 -- Returns up to `most` rows of trib.card_due, with what trib-hq needs to decide them. Blocks are taken first. `what`
--- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each.
+-- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
+-- back to the old system by an entry of its own, and the last five columns are then its terms.
 CREATE OR REPLACE FUNCTION trib.next_card_dues(most integer)
 RETURNS TABLE (
 	id bigint, what text, account uuid, root uuid, holder integer, points bigint, request text, by text,
-	reason text, pin bytea, slices text
+	reason text, pin bytea, slices text, item text, per_use bigint, last_day integer, issued_principal bigint,
+	issued_bonus bigint
 )
 LANGUAGE sql STABLE AS $$
 	SELECT d.id,
@@ -376,19 +390,29 @@ LANGUAGE sql STABLE AS $$
 					AND h.account = d.account
 					AND node = 0
 					AND (principal | bonus) > 0
-					AND (
-						NOT a.is_sent_back
-						OR NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
-					)
+					AND CASE
+						WHEN p.lot IS NOT NULL THEN h.lot = p.lot
+						ELSE NOT a.is_sent_back
+							OR NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
+					END
 				LIMIT 64
 			) s
-		)
+		),
+		p.item, p.per_use, p.last_day - date '1970-01-01', p.issued_principal, p.issued_bonus
 	FROM (
 		SELECT *, row_number() OVER (PARTITION BY what, account, request) AS n
 		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', id LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
 	LEFT JOIN trib.account r ON r.account = trib.account_of(d.account)
+	LEFT JOIN LATERAL (
+		SELECT h.lot, h.issued_principal, h.issued_bonus, i.item, i.per_use, i.last_day
+		FROM trib.holding h
+		JOIN trib.lot_terms i USING (lot)
+		WHERE d.what = 'sweep' AND a.is_sent_back AND h.account = d.account
+			AND h.node = 0 AND h.unit = 1 AND (h.principal | h.bonus) > 0 -- unit 1 value
+		LIMIT 1
+	) p ON true
 	ORDER BY d.id
 $$;
 
@@ -409,7 +433,7 @@ RETURNS TABLE (
 LANGUAGE sql STABLE AS $$
 	SELECT x.store, x.card, a.account, a.has_pin, a.tier, t.is_waiting, a.is_sent_back, t.store, t.principal,
 		t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points,
-		CASE WHEN a.is_sent_back THEN trib.held_json(ARRAY[a.account]) END,
+		CASE WHEN a.is_sent_back THEN trib.still_held(ARRAY[a.account]) END,
 		CASE
 			WHEN a.is_sent_back
 				THEN a.account IN (
@@ -476,6 +500,65 @@ LANGUAGE sql STABLE AS $$
 	LEFT JOIN trib.account a ON a.account = coalesce(f.merged_into, f.account)
 	CROSS JOIN LATERAL (SELECT (t.is_waiting OR a.is_sent_back) AND a.account = x.card AS was_exported) e
 	ORDER BY x.n
+$$;
+
+-- Returns what the books know of each row of the old system's packages, in the order of the rows. `store` is that of
+-- the card, or the one that the row's `code` names. The last four columns are null unless the package was imported.
+CREATE OR REPLACE FUNCTION trib.find_taken_packages(rows jsonb)
+RETURNS TABLE (
+	store integer, code text, card uuid, account uuid, is_waiting boolean, is_sent_back boolean, is_phone boolean,
+	item text, uses bigint, principal bigint, last_day integer
+)
+LANGUAGE sql STABLE AS $$
+	SELECT s.store, s.code, t.card, a.account, t.is_waiting, a.is_sent_back, t.old_key IS NOT NULL,
+		p.item, p.uses, p.principal, p.last_day
+	FROM (
+		SELECT r.n, r.ref, r.code,
+			coalesce((SELECT k.card FROM trib.taken k WHERE k.old_key = r.key LIMIT 1), r.card) AS card
+		FROM jsonb_to_recordset(rows) AS r(n integer, card uuid, key uuid, ref text, code text)
+		OFFSET 0
+	) x
+	LEFT JOIN LATERAL (SELECT * FROM trib.taken WHERE card = x.card OFFSET 0) t ON true
+	LEFT JOIN LATERAL (SELECT * FROM trib.account WHERE account = trib.root(t.account) OFFSET 0) a ON true
+	LEFT JOIN trib.store s ON CASE WHEN x.code IS NULL THEN s.store = t.store ELSE s.code = x.code END
+	LEFT JOIN LATERAL (
+		SELECT i.item, (h.issued_principal + h.issued_bonus) / i.per_use AS uses,
+			h.issued_principal AS principal, i.last_day - date '1970-01-01' AS last_day
+		FROM trib.taken_package k
+		JOIN trib.lot_terms i USING (lot)
+		JOIN trib.holding h ON (h.account, h.lot, h.node, h.unit) = (i.account, i.lot, 0, 1)
+		WHERE k.card = x.card AND k.ref = x.ref AND x.code IS NULL
+		OFFSET 0 -- a lookup by index for each row, as above
+	) p ON true
+	ORDER BY x.n
+$$;
+
+-- Returns the packages of an account that was sent back, as a JSON array: those that were taken over, and those that
+-- were sold here and had uses left. Unit 1 is value.
+CREATE OR REPLACE FUNCTION trib.packages_back(of uuid) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT coalesce(
+		jsonb_agg(
+			jsonb_build_object(
+				'ref', k.ref,
+				'package', i.item,
+				'uses', (k.ref IS NOT NULL)::integer * (h.issued_principal + h.issued_bonus)
+					/ i.per_use,
+				'uses_left', coalesce(b.principal + b.bonus, 0) / i.per_use,
+				'principal', coalesce(b.principal, 0),
+				'last_day', i.last_day,
+				'uses_held', coalesce(s.held, 0) / i.per_use
+			) ORDER BY h.issued_at, i.lot
+		),
+		'[]'
+	)
+	FROM trib.lot_terms i
+	JOIN trib.holding h ON (h.account, h.lot, h.node, h.unit) = (of, i.lot, trib.lot_holder(i.lot), 1)
+	LEFT JOIN trib.taken_package k ON k.card = of AND k.lot = i.lot
+	LEFT JOIN trib.package_back b ON b.account = of AND b.lot = i.lot
+	CROSS JOIN LATERAL (
+		SELECT sum(principal + bonus)::bigint AS held FROM trib.item_slice WHERE account = of AND lot = i.lot
+	) s
+	WHERE i.account = of AND num_nonnulls(k.lot, b.lot, s.held) > 0
 $$;
 
 -- Sets a card's state by the decision `i`. A decision with a lower number does not override a later one, and a
@@ -661,11 +744,21 @@ BEGIN
 			PERFORM trib.refuse('the pool has less than was read');
 		END IF;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
+		CONTINUE WHEN i.into_account IS NOT NULL;
+
+		INSERT INTO trib.package_back AS b (account, lot, principal, bonus)
+		SELECT i.account, lot, s[2], s[3]
+		FROM trib.lot_terms
+		WHERE lot = s[1]
+		ON CONFLICT (account, lot) DO UPDATE
+		SET principal = b.principal + s[2], bonus = b.bonus + s[3];
+		CONTINUE WHEN FOUND;
+
 		UPDATE trib.taken
 		SET back_principal = back_principal + s[2] * (s[1] > 0)::integer,
 			back_bonus = back_bonus + s[3],
 			back_points = back_points + s[2] * (s[1] < 0)::integer
-		WHERE card = i.account AND i.into_account IS NULL;
+		WHERE card = i.account;
 	END LOOP;
 
 	-- There may be more to sweep, or the other account may have been merged too.
@@ -725,6 +818,9 @@ BEGIN
 		UPDATE trib.account
 		SET has_pin = true, pin_sealed = k.pin, pin_no = k.no
 		WHERE account = k.account AND k.pin IS NOT NULL AND coalesce(pin_no, 0) < k.no;
+		-- A card that comes again brings its packages anew. A lot's last 32 bits are its decision's number.
+		DELETE FROM trib.taken_package WHERE card = k.card AND (lot & 4294967295) < k.no;
+		DELETE FROM trib.package_back WHERE account = k.account;
 		PERFORM trib.tell_holders(k.account);
 	END LOOP;
 
@@ -826,10 +922,66 @@ BEGIN
 END
 $$;
 
--- Records that the value of these accounts has been granted to a store. A card may have been blocked since the facts
+-- Books packages that are taken over from the old system, and queues their grants to their cards' stores. `written` is
+-- as for trib.apply_cards(). The items' `request` is the old system's id, and their `taken_terms` has the lot's item.
+CREATE OR REPLACE FUNCTION trib.issue_packages(written jsonb)
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	i record;
+BEGIN
+	FOR i IN
+		SELECT x.*, t.*, coalesce(s.heir, s.store) AS place
+		FROM jsonb_to_recordset(written) AS x(
+			what text, at_ms bigint, account uuid, card uuid, request text, store integer, lot bigint,
+			principal bigint, bonus bigint, taken_terms jsonb
+		)
+		CROSS JOIN jsonb_to_record(x.taken_terms) AS t(item text, per_use bigint, last_day integer)
+		JOIN trib.store s USING (store)
+		WHERE x.what = 'taken_package'
+	LOOP
+		INSERT INTO trib.holding (
+			node, account, lot, unit, principal, bonus, issuer, issued_at, issued_principal, issued_bonus
+		)
+		VALUES (
+			0, i.account, i.lot, 1, i.principal, i.bonus, i.store, to_timestamp(i.at_ms / 1000.0),
+			i.principal, i.bonus
+		);
+		INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day)
+		VALUES (i.lot, i.account, i.item, i.per_use, date '1970-01-01' + i.last_day);
+
+		-- A second one can only be a note that came back late after a restore, as in trib.issue().
+		INSERT INTO trib.taken_package (card, ref, lot)
+		VALUES (i.card, i.request, i.lot)
+		ON CONFLICT DO NOTHING;
+		IF NOT FOUND THEN
+			INSERT INTO trib.exception (kind, store, account, evidence)
+			VALUES (
+				'taken_over_twice', i.store, i.account,
+				jsonb_build_object('package', i.item, 'principal', i.principal, 'bonus', i.bonus)
+			);
+		END IF;
+
+		INSERT INTO trib.place_due (store, account, lot) SELECT i.place, i.account, i.lot WHERE i.place <> 0;
+		-- The grant has the facts, so mostly no store needs a message of its own.
+		PERFORM trib.tell_holders(i.account)
+		FROM trib.account a
+		WHERE a.account = i.account
+			AND (
+				a.home_store <> i.place OR EXISTS (
+					SELECT FROM trib.holding h
+					WHERE h.account = i.account AND trib.store_of(h.node) NOT IN (0, i.place)
+				)
+			);
+	END LOOP;
+END
+$$;
+
+-- Records that these rows of trib.place_due have been granted to a store. A card may have been blocked since the facts
 -- for its grant were read, so the store is notified again.
-CREATE OR REPLACE FUNCTION trib.placed(node integer, accounts uuid[]) RETURNS void LANGUAGE sql AS $$
-	DELETE FROM trib.place_due WHERE store = node AND account = ANY (accounts);
+CREATE OR REPLACE FUNCTION trib.placed(node integer, accounts uuid[], lots bigint[]) RETURNS void LANGUAGE sql AS $$
+	DELETE FROM trib.place_due
+	WHERE store = node AND account = ANY (accounts) AND (account, lot) IN (SELECT * FROM unnest(accounts, lots));
 
 	SELECT trib.tell(node, card) FROM trib.card_state WHERE card = ANY (accounts)
 $$;
@@ -846,8 +998,9 @@ DECLARE
 BEGIN
 	DELETE FROM trib.card_redo WHERE no = ANY (ARRAY(SELECT x.no FROM unnest(items) x WHERE is_again));
 	PERFORM trib.issue(issued) WHERE cardinality(issued) > 0;
+	PERFORM trib.issue_packages(written) WHERE EXISTS (SELECT FROM unnest(items) WHERE what = 'taken_package');
 
-	FOR i IN SELECT * FROM unnest(items) WHERE what <> 'issued' LOOP
+	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package') LOOP
 		CASE i.what
 		WHEN 'done' THEN
 			DELETE FROM trib.card_due WHERE id = i.no;

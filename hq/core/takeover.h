@@ -11,6 +11,7 @@
 #define TRIB_HQ_TAKEOVER_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 enum takeover_state {
 	TAKEOVER_NEW,
@@ -34,6 +35,24 @@ struct takeover_step {
 };
 
 struct takeover_step takeover_decide(const struct takeover_case *c);
+
+struct takeover_package { /* a row of the old system's packages */
+	enum takeover_state card;
+	bool is_taken; /* since its card's money came last */
+	bool is_due, is_same; /* as of a card */
+	bool has_uses;
+};
+
+/* A package comes only while its card's money is here, and only once. */
+struct takeover_step takeover_decide_package(const struct takeover_package *p);
+
+struct takeover_lot {
+	int64_t principal, bonus, per_use;
+};
+
+/* The lot for what is left of a package: 1 <= uses_left <= uses <= PACKAGE_MAX_USES, and the others are amounts. The
+ * principal is rounded up, in the customer's favour. A use is worth `list`, or more if the customer paid more. */
+struct takeover_lot takeover_remainder(int64_t paid, int64_t uses, int64_t uses_left, int64_t list);
 
 /* Whether a card's number is a phone number, which must stand in no journal. `phone` is its member's, or "". */
 bool takeover_is_phone(const char *card_no, const char *phone);

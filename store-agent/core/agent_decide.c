@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/issued_lot.h"
 #include "common/core/till/refund_to_card.h"
@@ -95,6 +96,16 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 	return CODE_FORBIDDEN;
 }
 
+/* Whether other nodes hold some of that package; for any other lot, some of the balance. */
+static bool has_some_elsewhere(const struct account *acc, int64_t lot)
+{
+	struct item_sum x;
+
+	if (items_find(acc, TRIB__V1__UNIT__UNIT_VALUE, lot, &x))
+		return x.left > x.here;
+	return acc->elsewhere.principal > 0;
+}
+
 /* Judge what is special about the refund of an issued lot, whose receipt io has built. */
 static enum code refund_issued_lot(const struct agent_case *x)
 {
@@ -118,7 +129,7 @@ static enum code refund_issued_lot(const struct agent_case *x)
 		return code;
 	/* The lot begins in the pool, so an offline store often has none of it. */
 	if (code == CODE_REFUND_EXCEEDS_SALE && x->facts->rest == 0 && !x->t->is_total_known &&
-	    l->account->elsewhere.principal > 0)
+	    has_some_elsewhere(l->account, x->facts->need.lot))
 		return CODE_INSUFFICIENT_HERE;
 	/* What is not here counts as spent, but it may just be waiting for its release. */
 	return l->has_stranded && (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE) ?

@@ -87,6 +87,13 @@ const importChanges = p =>
     p.unblocked && t(`${count(p.unblocked)} 张已停用的卡恢复使用`, `unblocked cards: ${count(p.unblocked)}`),
     p.new_phones && t(`${count(p.new_phones)} 位会员更换手机号`, `replaced phone numbers: ${count(p.new_phones)}`),
   ])
+const packageBounds = x =>
+  t(
+    `；${storeName(x.store)}的次卡 ${x.package}：${count(x.count)} 张，共 ${count(x.uses)} 次，` +
+      `本金 ${money(x.principal)}，单张不超过 ${money(x.largest)}`,
+    `; package ${x.package} of ${storeName(x.store)}: ${count(x.count)} with ${count(x.uses)} uses and ` +
+      `${money(x.principal)} of principal, none with more than ${money(x.largest)}`,
+  )
 const card = id => '/cards?account=' + id
 
 function aside(parts) {
@@ -186,7 +193,8 @@ const KINDS = {
       `Import the old system’s cards for ${storeOrAll(id)}, up to ${money(p.amount)} and ${count(p.points)} points`,
     ) +
       importBounds(p) +
-      importChanges(p),
+      importChanges(p) +
+      (p.packages ?? []).map(packageBounds).join(''),
   ],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),

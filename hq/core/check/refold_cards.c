@@ -1,6 +1,7 @@
 /* Follows what HQ decided about cards, merged accounts and the old system. Called by refold.c and hq/io/check. */
 #include <string.h>
 
+#include "common/core/ledger/items.h"
 #include "hq/core/check/refold_private.h"
 
 static struct refold_decided *decided_at(struct refold *r, const uint8_t *id)
@@ -169,10 +170,11 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 		take_change(r, e, b);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
 		take_move(r, e);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && entry_package(e) == NULL)
 		take_issue(r, e, b);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED ||
+		 e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
 		issue_lots(r, e);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT)
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL)
 		add_amounts(e, -1, decided_at(r, e->account.data)->returned);
 }

@@ -98,28 +98,71 @@ void permits_give_back(json_t *permit)
 	(void)approval_file_save();
 }
 
-bool permits_cover(const struct permit_name *name, json_t *needs)
+static bool has_texts_of(const json_t *terms, json_t *named)
 {
-	const json_t *terms = json_object_get(find(name), "terms"), *needed;
+	const json_t *value;
+	const char *field;
+
+	json_object_foreach(named, field, value)
+	{
+		if (json_is_string(value) && !json_equal(value, json_object_get(terms, field)))
+			return false;
+	}
+	return true;
+}
+
+/* The object in the list of that term which has the same texts as `named`; or NULL. */
+static json_t *find_in_list(const json_t *terms, const char *term, json_t *named)
+{
+	json_t *item;
+	size_t i;
+
+	json_array_foreach(json_object_get(terms, term), i, item)
+	{
+		if (has_texts_of(item, named))
+			return item;
+	}
+	return NULL;
+}
+
+static bool covers(const json_t *terms, json_t *needs)
+{
+	json_t *needed, *item;
 	const char *term;
+	size_t i;
 
 	json_object_foreach(needs, term, needed)
 	{
+		json_array_foreach(needed, i, item)
+		{
+			if (!covers(find_in_list(terms, term, item), item))
+				return false;
+		}
 		if (json_integer_value(needed) > json_integer_value(json_object_get(terms, term)))
 			return false;
 	}
 	return terms != NULL;
 }
 
+bool permits_cover(const struct permit_name *name, json_t *needs)
+{
+	return covers(json_object_get(find(name), "terms"), needs);
+}
+
 static void add_amounts(json_t *terms, json_t *amounts, int sign)
 {
-	const json_t *amount;
+	json_t *amount, *item;
 	const char *term;
+	size_t i;
 
 	json_object_foreach(amounts, term, amount)
 	{
 		json_t *left = json_object_get(terms, term);
 
+		json_array_foreach(amount, i, item)
+		{
+			add_amounts(find_in_list(terms, term, item), item, sign);
+		}
 		(void)json_integer_set(left, json_integer_value(left) +
 						     sign * json_integer_value(amount));
 	}

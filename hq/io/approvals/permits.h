@@ -29,11 +29,12 @@ int MUST_CHECK permits_take(const struct permit_name *name, const char *action, 
 /* Undo permits_take(), because the permitted call has failed. Takes the permit. */
 void permits_give_back(json_t *permit);
 
-/* Whether the permit exists, and each number in the object `needs` is at most the term of that name. */
+/* Whether the permit exists, and each number in the object `needs` is at most the term of that name. A
+ * list in `needs` has such objects, and each is compared with the one in the term's list that has the same texts. */
 bool permits_cover(const struct permit_name *name, json_t *needs);
 
-/* Add each number in the object `amounts`, times `sign`, to the term of that name. Returns false if the file cannot be
- * written; nothing has changed then. */
+/* Add each number in the object `amounts`, times `sign`, to the term of that name; lists as above. Returns false if
+ * the file cannot be written; nothing has changed then. */
 bool permits_add(const struct permit_name *name, json_t *amounts, int sign);
 
 /* Remove the permits that have expired, or whose users are disabled (IC15). */

@@ -1,5 +1,5 @@
 /* Carries out HQ's decisions about cards: blocks, new cards, PINs, merges, and the import of cards
- * from an old system or their return to it.
+ * and packages from an old system or their return to it.
  *
  *   a user ────────> change.c ──┐
  *   a lane ──> ask.c ──┘        │              ┌──> entries of HQ's journal

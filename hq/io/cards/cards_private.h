@@ -86,6 +86,12 @@ int MUST_CHECK cards_add_notes(struct card_batch *b);
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
 		    int column, Trib__V1__CardChanged *c, uint8_t ret[PIN_SEALED_BYTES]);
 
+/* ---- import.c ---- */
+
+/* The keyed hash by which HQ recognises a card of the old system, even if its number was a phone number. All
+ * ways to write a mobile number have the same. */
+void cards_old_key(const struct hqd *h, const char *card_no, uint8_t ret[ACCOUNT_ID_BYTES]);
+
 /* ---- prefunding.c ---- */
 
 /* Prefund some of the accounts that are due. Then done() runs, with ERR_NOT_FOUND if none could be

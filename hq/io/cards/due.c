@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/items.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/db/db.h"
@@ -36,7 +37,12 @@ enum {
 	BY,
 	REASON,
 	PIN,
-	SLICES
+	SLICES,
+	ITEM,
+	PER_USE,
+	LAST_DAY,
+	ISSUED_PRINCIPAL,
+	ISSUED_BONUS
 };
 
 struct row {
@@ -100,16 +106,37 @@ static void take_slices(char *text, Trib__V1__Entry *e)
 	}
 }
 
+/* Give the effect the terms of the package that goes back, so that reports can recognise it. It borrows t. */
+static void name_package(const struct row *r, Trib__V1__SliceEffect *s, Trib__V1__LotTerms *t)
+{
+	const struct lot_item item = { .per_use = pg_int(r->rows, r->at, PER_USE),
+				       .last_day =
+					       text_of(r, LAST_DAY) != NULL ?
+						       (int32_t)pg_int(r->rows, r->at, LAST_DAY) :
+						       LOT_NEVER };
+
+	trib__v1__lot_terms__init(t);
+	t->issuer = lot_issuer(s->lot);
+	t->principal = pg_int(r->rows, r->at, ISSUED_PRINCIPAL);
+	t->bonus = pg_int(r->rows, r->at, ISSUED_BONUS);
+	t->has_bonus = t->bonus != 0;
+	item_put(t, text_of(r, ITEM), &item);
+	s->terms = t;
+}
+
 /* Slices or a debt leave the account. */
 static void add_leaving(const struct row *r, struct card_batch *b)
 {
 	Trib__V1__BookedOut out = TRIB__V1__BOOKED_OUT__INIT;
 	Trib__V1__Moved moved = TRIB__V1__MOVED__INIT;
+	Trib__V1__LotTerms terms;
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
 
 	begin(r, b, &d, &e);
 	take_slices(PQgetvalue(r->rows, r->at, SLICES), &e);
+	if (text_of(r, ITEM) != NULL)
+		name_package(r, e.effects[0], &terms);
 	moved.into = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)r->root };
 	moved.points_owed = pg_int(r->rows, r->at, POINTS);
 	moved.has_points_owed = moved.has_holder = moved.points_owed != 0;

@@ -57,7 +57,8 @@ enum { /* the columns of trib.find_taken() */
 	TIER_GIVEN_BY,
 	HAS_OLD_MEMBER,
 	HAS_NEW_PHONE,
-	HAS_NEW_TYPE
+	HAS_NEW_TYPE,
+	PACKAGES_BACK /* the job's statement adds this one */
 };
 
 /* ---- a card's entry ---- */
@@ -284,7 +285,8 @@ static void put_earlier_state(json_t *answer, enum takeover_state state, const P
 	set_amounts(answer, "returned", pg_int(r, i, RETURNED), pg_int(r, i, RETURNED + 1),
 		    pg_int(r, i, RETURNED + 2));
 	sqljson_set(answer,
-		    json_pack("{s:o}", "held_by", json_loads(pg_text(r, i, HELD_BY), 0, NULL)));
+		    json_pack("{s:o, s:o}", "held_by", json_loads(pg_text(r, i, HELD_BY), 0, NULL),
+			      "packages", json_loads(pg_text(r, i, PACKAGES_BACK), 0, NULL)));
 }
 
 /* If the card needs a first PIN, say who can set it without proof, and what that counts (IC8). A
@@ -387,8 +389,20 @@ static void on_done(void *ctx, int err, const char *message)
 	free(m);
 }
 
-/* Returns the card's row for trib.find_taken(). All ways to write a mobile number are one card. */
-static json_t *name_card(const struct hqd *h, const uint8_t *key, struct card *c, int n)
+void cards_old_key(const struct hqd *h, const char *card_no, uint8_t ret[ACCOUNT_ID_BYTES])
+{
+	char plain[MEMBER_PHONE_MAX + 1];
+	uint8_t key[ACCOUNT_KEY_BYTES];
+
+	if (member_phone_parse(card_no, plain) >= 0 && takeover_is_phone(plain, ""))
+		card_no = plain;
+	sealing_key(&h->keys, "trib.old-card.v1", key);
+	account_id(key, card_no, strlen(card_no), ret);
+	sodium_memzero(key, sizeof(key));
+}
+
+/* Returns the card's row for trib.find_taken(). */
+static json_t *name_card(const struct hqd *h, struct card *c, int n)
 {
 	const char *number = c->row->card_no, *phone = member_text(c->row->member, "phone");
 	char plain[MEMBER_PHONE_MAX + 1], phone_hash[MEMBER_HASH_TEXT_BYTES];
@@ -397,8 +411,7 @@ static json_t *name_card(const struct hqd *h, const uint8_t *key, struct card *c
 	if (member_phone_parse(number, plain) < 0)
 		plain[0] = '\0';
 	c->is_phone = takeover_is_phone(number, phone) || takeover_is_phone(plain, phone);
-	number = takeover_is_phone(plain, "") ? plain : number;
-	account_id(key, number, strlen(number), c->old_key);
+	cards_old_key(h, number, c->old_key);
 	if (phone[0] != '\0')
 		member_vault_hash(h, phone, phone_hash);
 	return json_pack("{s:i, s:o, s:o, s:s, s:s*, s:s}", "n", n, "card", sqljson_uuid(c->id),
@@ -410,24 +423,24 @@ static json_t *name_card(const struct hqd *h, const uint8_t *key, struct card *c
 
 void import_page(struct hqd *h, struct import_page *p)
 {
+	static const char sql[] =
+		"SELECT t.*, CASE WHEN t.is_sent_back THEN trib.packages_back(t.account) END"
+		" FROM trib.find_taken($1::jsonb) t";
 	struct import *m = calloc(1, sizeof(*m));
-	uint8_t key[ACCOUNT_KEY_BYTES];
 
 	if (m == NULL)
 		abort();
 	m->page = p;
 	m->answers = json_array();
-	m->job = (struct card_job){ .sql = "SELECT * FROM trib.find_taken($1::jsonb)",
+	m->job = (struct card_job){ .sql = sql,
 				    .param = json_array(),
 				    .decide = decide,
 				    .is_bulk = true,
 				    .done = on_done,
 				    .ctx = m };
-	sealing_key(&h->keys, "trib.old-card.v1", key);
 	for (size_t i = 0; i < p->n; i++) {
 		m->cards[i].row = &p->rows[i];
-		sqljson_append(m->job.param, name_card(h, key, &m->cards[i], (int)i));
+		sqljson_append(m->job.param, name_card(h, &m->cards[i], (int)i));
 	}
-	sodium_memzero(key, sizeof(key));
 	cards_submit(h, &m->job);
 }

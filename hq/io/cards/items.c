@@ -2,6 +2,7 @@
  * has come back after a restore is booked as it was the first time. Called by jobs.c. */
 #include <stdio.h>
 
+#include "common/core/ledger/items.h"
 #include "hq/io/cards/cards_private.h"
 
 static json_t *id_of(ProtobufCBinaryData id)
@@ -84,6 +85,18 @@ static void set_issued(json_t *item, const Trib__V1__Entry *e)
 	sqljson_set(item, json_pack("{s:s}", "account_type", x->opened->account_type));
 }
 
+static void set_taken_package(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__SliceEffect *s = entry_package(e);
+
+	sqljson_set(item, lot_of(s));
+	sqljson_set(item,
+		    json_pack("{s:s, s:i, s:{s:s, s:I, s:o*}}", "what", "taken_package", "store",
+			      e->issued->store, "taken_terms", "item", s->terms->item, "per_use",
+			      (json_int_t)s->terms->per_use, "last_day",
+			      s->terms->has_last_day ? json_integer(s->terms->last_day) : NULL));
+}
+
 json_t *cards_item_of(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Decision *d = e->decision;
@@ -100,6 +113,8 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		sqljson_set(item, json_pack("{s:I}", "lane", (json_int_t)e->lane));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)
 		set_changed(item, e->card_changed);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && entry_package(e) != NULL)
+		set_taken_package(item, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
 		set_issued(item, e);
 	else

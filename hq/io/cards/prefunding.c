@@ -1,5 +1,6 @@
 /* Prefunds imported cards: grants their value to their store without a want, so that the cards work
- * on the first morning even if the store is offline. Called by due.c.
+ * on the first morning even if the store is offline. An imported package is granted as a whole, by a
+ * grant of its own. Called by due.c.
  *
  *   trib.place_due of one store ──> the accounts ──one op──> grants, and a recall of nothing
  *
@@ -12,6 +13,7 @@
 #include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/wants_rows.h"
+#include "hq/io/cards/prefunding.sql.h"
 
 #define AT_ONCE 100
 #define SLICES_OF_CARD 4
@@ -23,15 +25,19 @@ static struct {
 	struct hq_stream *stream;
 	size_t n, n_granted;
 	uint8_t ids[AT_ONCE][ACCOUNT_ID_BYTES];
+	int64_t lots[AT_ONCE]; /* of a package; 0: a part of the balance */
 	PGresult *views; /* owned */
 	struct wants_write granted[AT_ONCE];
 	struct card_bulk bulk;
 } prefunding; /* a process has one HQ */
 
-static const char due_sql[] =
-	"SELECT store, account FROM trib.place_due WHERE store = (SELECT s FROM unnest($1::int4[]) s"
-	" WHERE EXISTS (SELECT FROM trib.place_due WHERE store = s OFFSET 0) LIMIT 1) LIMIT 100";
-_Static_assert(AT_ONCE == 100, "as in the statement above");
+_Static_assert(AT_ONCE == 100, "as in the statement `due`");
+
+/* An older program would spend a package as money, so the store must have reported its formats. */
+static bool takes_packages(const struct hq_stream *s)
+{
+	return s->rules.has_format && account_items_are_known(s);
+}
 
 static bool has_room(const struct hqd *h, const struct hq_stream *s)
 {
@@ -41,7 +47,8 @@ static bool has_room(const struct hqd *h, const struct hq_stream *s)
 }
 
 /* Returns how many moves there are. They borrow from memory that the next call uses again. */
-static size_t choose(const struct account_view *v, const uint8_t *id, struct holdings_move *ret)
+static size_t choose(const struct account_view *v, const uint8_t *id, int64_t lot,
+		     struct holdings_move *ret)
 {
 	static struct account pool;
 	struct holdings_need need = { .unit = TRIB__V1__UNIT__UNIT_VALUE, .today = v->today };
@@ -49,6 +56,15 @@ static size_t choose(const struct account_view *v, const uint8_t *id, struct hol
 	size_t n = 0;
 
 	account_view_wanted(v, id, &pool, &a);
+	if (lot !=
+	    0) { /* also of a blocked card, as if the store had sold it: the facts have the block */
+		need.lot = lot;
+		need.amount = HELD_MAX;
+		need.is_part = true;
+		if (takes_packages(prefunding.stream) && account_view_serves(v, id, NULL))
+			(void)holdings_choose(&pool, &need, ret, &n);
+		return n;
+	}
 	need.amount = rules_account_type(tier_review_rules(v->h), pool.type)->offline_keep;
 	for (size_t i = 0; i < a.n_holders; i++) { /* it may have been prefunded before a restore */
 		if (a.holders[i].stream == prefunding.stream->index)
@@ -59,7 +75,7 @@ static size_t choose(const struct account_view *v, const uint8_t *id, struct hol
 	return n < SLICES_OF_CARD ? n : SLICES_OF_CARD;
 }
 
-static int add_grant(const struct account_view *v, uint8_t *id, struct wants_rows *t,
+static int add_grant(const struct account_view *v, uint8_t *id, int64_t lot, struct wants_rows *t,
 		     struct down_op *op)
 {
 	static _Alignas(16) uint8_t memory[GRANT_ARENA_BYTES];
@@ -68,7 +84,7 @@ static int add_grant(const struct account_view *v, uint8_t *id, struct wants_row
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	struct holdings_move moves[HOLDINGS_MAX_MOVES];
 	Trib__V1__Grant g = TRIB__V1__GRANT__INIT;
-	size_t n = choose(v, id, moves);
+	size_t n = choose(v, id, lot, moves);
 	struct arena a;
 	int r;
 
@@ -108,18 +124,23 @@ static int add_recall(struct down_op *op)
 
 static void state_prefunded(struct down_op *op)
 {
-	struct sqltext store = { 0 }, accounts = { 0 };
+	struct sqltext store = { 0 }, accounts = { 0 }, lots = { 0 };
 
 	sqltext_addf(&store, "%d", prefunding.stream->node);
-	for (size_t i = 0; i < prefunding.n; i++)
+	for (size_t i = 0; i < prefunding.n; i++) {
 		sqltext_item_uuid(&accounts, prefunding.ids[i]);
+		sqltext_item_int(&lots, prefunding.lots[i]);
+	}
 	sqltext_array_end(&accounts);
-	down_op_statement(op, &(struct book_statement){ .sql = "SELECT trib.placed($1, $2)",
-							.n_params = 2,
-							.values = { store.data, accounts.data },
-							.want_rows = 1 });
+	sqltext_array_end(&lots);
+	down_op_statement(
+		op, &(struct book_statement){ .sql = "SELECT trib.placed($1, $2, $3)",
+					      .n_params = 3,
+					      .values = { store.data, accounts.data, lots.data },
+					      .want_rows = 1 });
 	sqltext_finish(&store);
 	sqltext_finish(&accounts);
+	sqltext_finish(&lots);
 }
 
 static int fill(void *ctx, struct down_op *op)
@@ -133,7 +154,7 @@ static int fill(void *ctx, struct down_op *op)
 	for (size_t i = 0; i < prefunding.n && r == 0; i++) {
 		if (account_view_at(prefunding.h, prefunding.views, i,
 				    account_view_day(prefunding.h, 0), &at, &view))
-			r = add_grant(&view, prefunding.ids[i], &t, op);
+			r = add_grant(&view, prefunding.ids[i], prefunding.lots[i], &t, op);
 	}
 	wants_rows_state(&t, op);
 	wants_rows_finish(&t);
@@ -180,12 +201,15 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 		prefunding.done(ctx, err != 0 ? err : ERR_NOT_FOUND, message);
 		return;
 	}
-	prefunding.stream = prefunding.h->by_node[pg_int(rows, 0, 0)];
+	prefunding.stream = prefunding.h->by_node[pg_int(rows, 0, DUE_STORE)];
 	prefunding.n = (size_t)PQntuples(rows);
 	for (int i = 0; i < PQntuples(rows); i++) {
-		(void)!pg_uuid(rows, i, 1, prefunding.ids[i]); /* the column has that type */
+		(void)!pg_uuid(rows, i, DUE_ACCOUNT,
+			       prefunding.ids[i]); /* the column has that type */
+		prefunding.lots[i] = pg_int(rows, i, DUE_LOT);
 		readers[i] = (struct account_reader){ .store = prefunding.stream->node,
 						      .unit = TRIB__V1__UNIT__UNIT_VALUE,
+						      .lot = prefunding.lots[i],
 						      .today = account_view_day(prefunding.h, 0) };
 	}
 	account_views_read(prefunding.h, (const uint8_t(*)[ACCOUNT_ID_BYTES])prefunding.ids,
@@ -194,15 +218,20 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 
 void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message))
 {
-	struct sqltext stores = { 0 };
+	struct sqltext stores = { 0 }, takers = { 0 };
 
 	prefunding.h = h;
 	prefunding.done = done;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (has_room(h, h->streams[i]))
-			sqltext_item_int(&stores, h->streams[i]->node);
+		if (!has_room(h, h->streams[i]))
+			continue;
+		sqltext_item_int(&stores, h->streams[i]->node);
+		sqltext_item_int(&takers, takes_packages(h->streams[i])); /* 1 is true */
 	}
 	sqltext_array_end(&stores);
-	db_query(h->db, due_sql, 1, (const char *const[]){ stores.data }, on_due, NULL);
+	sqltext_array_end(&takers);
+	db_query(h->db, due_sql, 2, (const char *const[]){ stores.data, takers.data }, on_due,
+		 NULL);
+	sqltext_finish(&takers);
 	sqltext_finish(&stores);
 }

@@ -279,6 +279,8 @@ static void on_health(struct hqd *h, struct hq_region *r, const Trib__V1__Signed
 	s->relayed_seq = p->relayed_seq;
 	s->rules_version = p->rules_version;
 	s->is_immovable = !p->follows_assignment;
+	if (!s->rules.has_format || s->rules.format < p->rules_format)
+		h->up->cards_due(h); /* imported packages may wait for this program */
 	s->rules.has_format = true;
 	s->rules.format = p->rules_format < INT32_MAX ? p->rules_format : INT32_MAX;
 	s->rules.ready = p->rules_ready;

@@ -237,6 +237,10 @@ static void load_stranded(struct journal *j, const Trib__V1__Entry *receipt)
 	struct agent_loaded *l = &j->loaded.core;
 	struct item_sum x;
 
+	/* The receipt of an issued lot has no terms. */
+	if (receipt->incarnation == 0 && l->has_account &&
+	    items_find(&j->account, TRIB__V1__UNIT__UNIT_VALUE, receipt->effects[0]->lot, &x))
+		f = receipt->effects[0];
 	if (f == NULL)
 		journal_each_holder(j, receipt->account.data, note_stranded, &l->has_stranded);
 	else if (l->has_account && items_find(&j->account, (int32_t)f->unit, f->lot, &x))

@@ -37,7 +37,8 @@ class ApprovalPages(ConsoleCase):
         self.propose("approver1", "regions/2/enroll", name="West")
         self.propose("approver1", "regions/1/replace")
         self.propose("approver1", "import-permits", amount=5900, points=7, cards=2, largest=5000, blocked=1,
-                     unblocked=3, new_phones=2)
+                     unblocked=3, new_phones=2, packages=[
+                         {"store": "0101", "package": "wash", "count": 2, "uses": 9, "principal": 700, "largest": 400}])
         self.propose("admin", "users", name="wu", role="regional_manager", regions=[1])
         self.propose("admin", "users/author1/role", role="operations")
         self.propose("admin", "users/finance1/reset")
@@ -57,7 +58,8 @@ class ApprovalPages(ConsoleCase):
             "Replace the relay of Region 1",
             "Import the old system’s cards for all stores, up to ¥59.00 and 7 points; "
             "at most 2 cards, none with more than ¥50.00 "
-            "(blocked cards: 1, unblocked cards: 3, replaced phone numbers: 2)",
+            "(blocked cards: 1, unblocked cards: 3, replaced phone numbers: 2)"
+            "; package wash of 0101: 2 with 9 uses and ¥7.00 of principal, none with more than ¥4.00",
             "Add user wu: regional manager (Region 1). The administrator gets their invitation",
             "Change the role of author1 to operations (may approve)",
             "Reset the sign-in of finance1: finance. The administrator gets their invitation",

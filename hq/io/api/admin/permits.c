@@ -5,6 +5,8 @@
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/approvals.h"
 
+#define MAX_PACKAGE_SUMS 5000 /* one for each store and package */
+
 bool api_use_permit(struct http_request *req, const struct proposal_kind *kind, const char *action,
 		    const char *subject, json_t *terms, const char *reason)
 {
@@ -39,6 +41,25 @@ bool api_check_permit(struct http_request *req, const struct proposal_kind *kind
 	return is_permitted;
 }
 
+static void read_package_sums(struct body_scope *top, json_t *needs)
+{
+	static const char *const bounds[] = { "count", "uses", "principal", "largest" };
+	struct body_scope list, s;
+	size_t n = body_array(top, "packages", BODY_OPTIONAL, 0, MAX_PACKAGE_SUMS, &list);
+
+	for (size_t i = 0; i < n && body_item(&list, i, &s); i++) {
+		(void)body_text(&s, "store", BODY_REQUIRED,
+				&(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
+		(void)body_text(&s, "package", BODY_REQUIRED,
+				&(struct body_text){ 1, LOT_ITEM_MAX, BODY_ANY });
+		for (size_t k = 0; k < sizeof(bounds) / sizeof(bounds[0]); k++)
+			(void)body_int(&s, bounds[k], BODY_REQUIRED, 0, HELD_MAX, 0);
+		body_end(&s);
+	}
+	if (n > 0)
+		(void)json_object_set(needs, "packages", list.value);
+}
+
 void api_permit_import(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	static const char *const bounds[] = { "amount", "points", "cards", "largest" };
@@ -64,6 +85,7 @@ void api_permit_import(struct hqd *h, struct http_request *req, const struct htt
 		if (most > 0)
 			(void)json_object_set_new(needs, rare_bounds[i], json_integer(most));
 	}
+	read_package_sums(&b.top, needs);
 	if (api_check_body(req, &b) &&
 	    api_check_permit(req, &import_proposals, store != NULL ? store : "", json_incref(needs),
 			     reason))

@@ -1,9 +1,10 @@
-/* Admin API: takes cards over from the old system, and sends a store's cards back. Called by
+/* Admin API: takes cards and packages over from the old system, and sends a store's cards back. Called by
  * gate.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "common/core/money.h"
+#include "common/core/till/package.h"
 #include "common/io/date.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/cards/cards.h"
@@ -63,6 +64,25 @@ static void read_row(struct body_scope *s, struct import_row *r)
 	body_end(s);
 }
 
+static void read_package(struct body_scope *s, bool is_dry_run, struct import_package *r)
+{
+	static const struct body_text name = { 1, IMPORT_REF_MAX, BODY_ANY };
+
+	r->card_no = body_text(s, "card_no", BODY_REQUIRED,
+			       &(struct body_text){ 1, CARD_NO_MAX, BODY_PRINTABLE });
+	r->package = body_text(s, "package", BODY_REQUIRED, &name);
+	r->ref = body_text(s, "ref", BODY_OPTIONAL, &name);
+	r->ref = r->ref != NULL ? r->ref : r->package;
+	r->uses = body_int(s, "uses", BODY_REQUIRED, 0, PACKAGE_MAX_USES, 0);
+	r->uses_left = body_int(s, "uses_left", BODY_REQUIRED, 0, PACKAGE_MAX_USES, 0);
+	r->paid = body_int(s, "paid", BODY_REQUIRED, 0, AMOUNT_MAX / 2, 0);
+	r->last_day = read_day(s, "last_day");
+	r->store = body_text(s, "store", BODY_OPTIONAL, &store_text);
+	if (r->store != NULL && !is_dry_run)
+		body_fail(s, "store", CODE_BAD_VALUE, "is only for a dry run");
+	body_end(s);
+}
+
 static void destroy(struct import_call *c)
 {
 	for (size_t i = 0; i < c->page.n; i++)
@@ -83,6 +103,10 @@ static int use_permit(struct import_page *p, const struct import_sums *sums)
 			  (json_int_t)sums->unblocked, "new_phones", (json_int_t)sums->new_phones);
 	json_t *largest = json_pack("{s:I}", "largest", (json_int_t)sums->largest);
 
+	if (sums->packages != NULL) {
+		(void)json_object_set(amounts, "packages", sums->packages);
+		(void)json_object_set(largest, "packages", sums->largest_packages);
+	}
 	c->permit =
 		(struct permit_name){ p->by, &import_proposals, p->store != NULL ? p->store : "" };
 	if (!permits_cover(&c->permit, amounts) || !permits_cover(&c->permit, largest))
@@ -118,6 +142,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	struct import_call *c = calloc(1, sizeof(*c));
 	struct body_scope rows, row;
 	struct import_page *p;
+	bool has_packages;
 
 	(void)m;
 	if (c == NULL)
@@ -133,9 +158,15 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 	p->store = body_text(&c->body.top, "store", BODY_OPTIONAL, &store_text);
 	p->is_dry_run = body_bool(&c->body.top, "dry_run", BODY_OPTIONAL, false);
 	p->is_again = body_bool(&c->body.top, "again", BODY_OPTIONAL, false);
-	p->n = body_array(&c->body.top, "rows", BODY_REQUIRED, 1, IMPORT_PAGE, &rows);
-	for (size_t i = 0; i < p->n && body_item(&rows, i, &row); i++)
-		read_row(&row, &p->rows[i]);
+	has_packages = body_has(&c->body.top, "packages");
+	p->n = body_array(&c->body.top, has_packages ? "packages" : "rows", BODY_REQUIRED, 1,
+			  IMPORT_PAGE, &rows);
+	for (size_t i = 0; i < p->n && body_item(&rows, i, &row); i++) {
+		if (has_packages)
+			read_package(&row, p->is_dry_run, &p->packages[i]);
+		else
+			read_row(&row, &p->rows[i]);
+	}
 	if (!api_check_body(req, &c->body)) {
 		destroy(c);
 	} else if (recovery_is_restored(
@@ -143,7 +174,7 @@ void api_import(struct hqd *h, struct http_request *req, const struct http_match
 		api_put_off(h, req);
 		destroy(c);
 	} else {
-		import_page(h, p);
+		(has_packages ? import_packages : import_page)(h, p);
 	}
 }
 

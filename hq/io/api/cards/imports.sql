@@ -7,7 +7,14 @@ SELECT jsonb_build_object(
 	'store', s.code,
 	'cards', t.n, 'waiting', t.waiting, 'back', t.back,
 	'taken', t.n - t.waiting - t.back,
-	'held_by', trib.held_json(t.gone),
+	'held_by', trib.still_held(t.gone),
+	'packages', (
+		SELECT count(*)
+		FROM trib.taken x
+		JOIN trib.account a USING (account)
+		JOIN trib.taken_package p ON p.card = x.card
+		WHERE x.store = s.store AND a.is_sent_back IS NOT TRUE
+	),
 	'to_place', (SELECT count(*) FROM trib.place_due p WHERE p.store = s.store),
 	'small_changes', (trib.quota_in_force('small_changes', 'store', s.code, 'infinity')).most,
 	'card_changes', (trib.quota_in_force('card_changes', 'store', s.code, 'infinity')).most,
