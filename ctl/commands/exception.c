@@ -83,6 +83,7 @@ static void tidy_exception(const struct ctl *ctl, json_t *e)
 		answer_retitle(ctl, json_array_get(proposals, i), "subject", NULL);
 		answer_retitle(ctl, json_array_get(proposals, i), "about", NULL);
 		answer_retitle(ctl, json_array_get(proposals, i), "lacks", NULL);
+		answer_retitle(ctl, json_array_get(proposals, i), "packages", NULL);
 		answer_tidy_proposal(ctl, json_array_get(proposals, i));
 	}
 }

@@ -72,6 +72,7 @@ static int proposal_list(struct ctl *ctl, const struct args *args)
 		if (ctl->format != FORMAT_JSON) {
 			count_member_changes(json_array_get(all, i));
 			count_open_items(json_array_get(all, i));
+			answer_retitle(ctl, json_array_get(all, i), "packages", NULL);
 		}
 		if (is_brief)
 			(void)json_array_set_new(all, i,

@@ -13,11 +13,16 @@
 #define POLLS_A_SECOND 4
 #define HQ_PATIENCE_S 120
 
+struct new_file { /* it gets its name only when it is whole */
+	char path[PATH_MAX], part[PATH_MAX + 8];
+	FILE *f;
+};
+
 struct going {
 	struct import x;
 	json_t *state; /* of the store's cards at HQ; owned */
-	FILE *out;
-	long long n_cards, n_staying, was, now;
+	struct new_file cards, packages;
+	long long n_cards, n_staying, was, now, n_packages, uses;
 };
 
 static void on_found(void *ctx, struct old_card *c, const json_t *item)
@@ -37,7 +42,7 @@ static int check_export(struct going *g)
 	for (size_t i = 0; i < g->x.old.n_cards; i++)
 		g->x.old.cards[i]->is_due = import_is_of_store(&g->x, g->x.old.cards[i]);
 	if (r == EXIT_OK)
-		r = import_send(&g->x, NULL, on_found, g);
+		r = import_send(&g->x, &g->x.old, NULL, on_found, g);
 	if (r == EXIT_OK)
 		r = import_check_problems(&g->x);
 	if (r == EXIT_OK)
@@ -82,31 +87,58 @@ static void put_yuan(FILE *f, const char *before, long long fen)
 	fprintf(f, "%s%s", before, text_yuan(fen, yuan));
 }
 
+static void put_package(struct going *g, const struct old_card *c, const json_t *p)
+{
+	long long then = answer_number(p, "uses"), now = answer_number(p, "uses_left");
+	FILE *f = g->packages.f;
+
+	g->n_packages++;
+	g->uses += now;
+	csv_put(f, old_card_text(c, FIELD_CARD_NO));
+	fputc(',', f);
+	csv_put(f, answer_text(p, "ref"));
+	fputc(',', f);
+	csv_put(f, mapping_theirs(&g->x.old.mapping, FIELD_PACKAGE, answer_text(p, "package")));
+	fprintf(f, ",%lld,%lld,%lld", then, now, now - then);
+	put_yuan(f, ",", answer_number(p, "principal"));
+	fprintf(f, ",%s,", answer_text(p, "last_day"));
+	if (answer_number(p, "uses_held") > 0)
+		fprintf(f, "%lld", answer_number(p, "uses_held"));
+	fputs("\r\n", f);
+}
+
 static void put_card(void *ctx, struct old_card *c, const json_t *item)
 {
 	const json_t *returned = json_object_get(item, "returned"),
 		     *holders = json_object_get(item, "held_by");
 	int64_t was = import_item_value(item, "taken"), now = import_item_value(item, "returned");
+	const json_t *packages = json_object_get(item, "packages");
+	const char *blank = "";
 	struct going *g = ctx;
 
+	for (size_t i = 0; i < json_array_size(packages); i++)
+		put_package(g, c, json_array_get(packages, i));
 	g->was += was;
 	g->now += now;
 	g->n_staying += returned == NULL;
-	csv_put(g->out, old_card_text(c, FIELD_CARD_NO));
-	put_yuan(g->out, ",", was);
-	put_yuan(g->out, ",", now);
-	put_yuan(g->out, ",", now - was);
-	put_yuan(g->out, ",", answer_number(returned, "principal"));
-	put_yuan(g->out, ",", answer_number(returned, "bonus"));
-	fprintf(g->out, ",%lld,%lld,", answer_number(returned, "points"),
+	csv_put(g->cards.f, old_card_text(c, FIELD_CARD_NO));
+	put_yuan(g->cards.f, ",", was);
+	put_yuan(g->cards.f, ",", now);
+	put_yuan(g->cards.f, ",", now - was);
+	put_yuan(g->cards.f, ",", answer_number(returned, "principal"));
+	put_yuan(g->cards.f, ",", answer_number(returned, "bonus"));
+	fprintf(g->cards.f, ",%lld,%lld,", answer_number(returned, "points"),
 		answer_number(returned, "points") -
 			answer_number(json_object_get(item, "taken"), "points"));
 	for (size_t i = 0; i < json_array_size(holders); i++) {
-		fprintf(g->out, "%s%s", i > 0 ? " " : "",
+		if (json_object_get(json_array_get(holders, i), "package") != NULL)
+			continue;
+		fprintf(g->cards.f, "%s%s", blank,
 			answer_text(json_array_get(holders, i), "store"));
-		put_yuan(g->out, "=", answer_number(json_array_get(holders, i), "amount"));
+		blank = " ";
+		put_yuan(g->cards.f, "=", answer_number(json_array_get(holders, i), "amount"));
 	}
-	fprintf(g->out, "%s\r\n", returned == NULL ? T("all", "全部") : "");
+	fprintf(g->cards.f, "%s\r\n", returned == NULL ? T("all", "全部") : "");
 }
 
 static int send_back(struct going *g, const char *reason, int64_t patience_s)
@@ -117,35 +149,65 @@ static int send_back(struct going *g, const char *reason, int64_t patience_s)
 
 	if (r == EXIT_OK)
 		r = await_stores(g, patience_s);
-	fprintf(g->out, "\ufeff%s\r\n",
+	fprintf(g->cards.f, "\ufeff%s\r\n",
 		T("card_no,then,now,difference,principal,bonus,points,points_difference,still_here",
 		  "卡号,导入时余额,现余额,差额,本金,赠送金,积分,积分差额,尚未交回"));
+	fprintf(g->packages.f, "\ufeff%s\r\n",
+		T("card_no,ref,package,then,now,difference,principal,last_day,still_here",
+		  "卡号,卡项编号,卡项名称,导入时次数,剩余次数,次数差额,剩余本金,有效期,尚未交回"));
 	if (r == EXIT_OK)
-		r = import_send(&g->x, NULL, put_card, g);
+		r = import_send(&g->x, &g->x.old, NULL, put_card, g);
 	return r == EXIT_OK ? import_check_problems(&g->x) : r;
 }
 
-/* The file gets its name only when it is whole. An earlier one says what was loaded already, so it stays. */
-static int write_file(struct going *g, const char *path, const char *reason, int64_t patience_s)
+/* An earlier file says what was loaded already, so it stays. */
+static int open_file(struct new_file *x)
 {
-	char part[PATH_MAX];
-	int fd, r;
+	int fd;
 
-	if (access(path, F_OK) == 0)
+	if (access(x->path, F_OK) == 0)
 		return say_failed(T("%s is there already; name a new file with --out",
 				    "%s 已存在，请用 --out 指定新的文件"),
-				  path);
-	snprintf(part, sizeof(part), "%s.XXXXXX", path);
-	fd = mkostemp(part, O_CLOEXEC);
-	if (fd < 0 || (g->out = fdopen(fd, "w")) == NULL)
-		return say_failed("%s: %s", path, strerror(errno));
-	r = send_back(g, reason, patience_s);
-	if (r == EXIT_OK &&
-	    (fflush(g->out) != 0 || ferror(g->out) || fsync(fd) != 0 || rename(part, path) != 0))
-		r = say_failed("%s: %s", path, strerror(errno));
-	fclose(g->out);
+				  x->path);
+	snprintf(x->part, sizeof(x->part), "%s.XXXXXX", x->path);
+	fd = mkostemp(x->part, O_CLOEXEC);
+	if (fd < 0 || (x->f = fdopen(fd, "w")) == NULL)
+		return say_failed("%s: %s", x->path, strerror(errno));
+	return EXIT_OK;
+}
+
+/* Keep the file if it is wanted and r is EXIT_OK; else delete it. Returns r, or its own error. */
+static int close_file(struct new_file *x, bool is_wanted, int r)
+{
+	if (x->f == NULL)
+		return r;
+	if (r == EXIT_OK && is_wanted &&
+	    (fflush(x->f) != 0 || ferror(x->f) || fsync(fileno(x->f)) != 0 ||
+	     rename(x->part, x->path) != 0))
+		r = say_failed("%s: %s", x->path, strerror(errno));
+	fclose(x->f);
+	if (r != EXIT_OK || !is_wanted)
+		(void)unlink(x->part);
+	return r;
+}
+
+/* The packages of back.csv go to back-packages.csv. */
+static int write_files(struct going *g, const char *path, const char *reason, int64_t patience_s)
+{
+	size_t len = strlen(path);
+	int r;
+
+	if (len > 4 && strcasecmp(path + len - 4, ".csv") == 0)
+		len -= 4;
+	snprintf(g->cards.path, sizeof(g->cards.path), "%s", path);
+	snprintf(g->packages.path, sizeof(g->packages.path), "%.*s-packages.csv", (int)len, path);
+	r = open_file(&g->cards);
+	if (r == EXIT_OK)
+		r = open_file(&g->packages);
 	if (r != EXIT_OK)
-		(void)unlink(part);
+		return close_file(&g->cards, false, r);
+	r = send_back(g, reason, patience_s);
+	r = close_file(&g->cards, true, close_file(&g->packages, g->n_packages > 0, r));
 	if (r != EXIT_OK && r != EXIT_PARTLY)
 		say(T("no file was written. Run the same command again",
 		      "未生成文件，请重新执行同一命令"));
@@ -159,11 +221,16 @@ int back_run(const struct import *x, const char *out, const char *reason, int64_
 	json_t *sums;
 
 	if (r == EXIT_OK)
-		r = write_file(&g, out, reason, patience_s);
+		r = write_files(&g, out, reason, patience_s);
 	sums = json_pack("{s:s, s:o?, s:I, s:I, s:I, s:I, s:I, s:O}", "store", g.x.store, "file",
 			 json_string(out), "rows", g.n_cards, "staying", g.n_staying, "was", g.was,
 			 "now", g.now, "difference", g.now - g.was, "held_by",
 			 json_object_get(g.state, "held_by"));
+	if (g.n_packages > 0)
+		(void)json_object_update_new(sums,
+					     json_pack("{s:o?, s:I, s:I}", "packages_file",
+						       json_string(g.packages.path), "packages",
+						       g.n_packages, "uses", g.uses));
 	answer_retitle(x->ctl, sums, "difference", "day_difference");
 	r = answer_finish(x->ctl, r, sums);
 	if (r == EXIT_OK && is_held(&g)) {
@@ -173,6 +240,6 @@ int back_run(const struct import *x, const char *out, const char *reason, int64_
 		r = EXIT_PARTLY;
 	}
 	json_decref(g.state);
-	export_finish(&g.x.old);
+	import_finish(&g.x);
 	return r;
 }

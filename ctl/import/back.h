@@ -8,8 +8,9 @@
 
 #include "ctl/import/import.h"
 
-/* Return the cards of x->store, and write their balances to the new CSV file `out`. Stops waiting for
- * offline stores after patience_s without progress. Returns an enum exit_code. */
+/* Return the cards of x->store, and write their balances to the new CSV file `out`. Their packages, if
+ * they have any, go to a second file beside it. Stops waiting for offline stores after patience_s without
+ * progress. Returns an enum exit_code. */
 int MUST_CHECK back_run(const struct import *x, const char *out, const char *reason,
 			int64_t patience_s);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/account.h"
+#include "common/core/till/package.h"
 #include "common/io/formats/cell.h"
 #include "common/io/member/member_record.h"
 #include "ctl/text.h"
@@ -72,9 +73,16 @@ static const char *find_store(const struct old_export *x, const char *name)
 	return n == 1 ? found : NULL;
 }
 
+static size_t max_bytes_of(enum field f)
+{
+	if (f == FIELD_PACKAGE || f == FIELD_REF)
+		return EXPORT_NAME_MAX;
+	return f == FIELD_NAME ? MEMBER_NAME_MAX : OUR_NAME_MAX;
+}
+
 static const char *read_name(struct old_export *x, enum field f, const char *theirs, char *ret)
 {
-	const char *ours = f == FIELD_NAME ? theirs : mapping_name(&x->mapping, f, theirs);
+	const char *ours = f >= FIELD_NAME ? theirs : mapping_name(&x->mapping, f, theirs);
 
 	if (f == FIELD_STORE && x->mapping.columns[f] >= 0 && ours == theirs && ours[0] == '\0')
 		return T(
@@ -85,8 +93,9 @@ static const char *read_name(struct old_export *x, enum field f, const char *the
 			"there is no such store, or several have this name. Enrol it, or give its code "
 			"under \"names\" in the mapping",
 			"没有这家门店，或有多家门店同名。请先入网，或在映射文件的 names 中写明门店代码");
-	if (strlen(ours) > (f == FIELD_NAME ? MEMBER_NAME_MAX : OUR_NAME_MAX) ||
-	    !text_is_tame(ours))
+	if (f == FIELD_PACKAGE && x->mapping.is_of_packages && theirs[0] == '\0')
+		return T("the package's name is missing", "缺少卡项名称");
+	if (strlen(ours) > max_bytes_of(f) || !text_is_tame(ours))
 		return T("the name is too long, or has a line break", "名称过长，或含有换行");
 	strcpy(ret, ours);
 	return NULL;
@@ -115,6 +124,20 @@ static const char *read_birthday(struct old_export *x, char *ret)
 	return why;
 }
 
+static const char *read_ref(struct old_export *x, char *ret)
+{
+	const struct cell *c = cell_of(x, FIELD_REF);
+
+	/* Another export may have it right, and the package would then come twice. */
+	if ((c->is_number && strlen(c->text) > EXCEL_DIGITS) ||
+	    (strstr(c->text, "E+") != NULL && c->text[strspn(c->text, "0123456789.E+")] == '\0'))
+		return T(
+			"Excel has rounded this id. Export again, and do not save the file in Excel",
+			"编号已被 Excel 截断。请重新导出，且不要用 Excel 保存");
+	return read_name(x, FIELD_REF, cell_is_empty(c) ? cell_of(x, FIELD_PACKAGE)->text : c->text,
+			 ret);
+}
+
 /* As the readers of cell.h; ret has SHEET_CELL_BYTES. */
 static const char *read_text(struct old_export *x, enum field f, char *ret)
 {
@@ -128,6 +151,8 @@ static const char *read_text(struct old_export *x, enum field f, char *ret)
 		return read_name(x, f, c->text, ret); /* unlike NaN and nil, these are names */
 	if (f <= FIELD_NAME)
 		return read_name(x, f, cell_is_empty(c) ? "" : c->text, ret);
+	if (f == FIELD_REF)
+		return read_ref(x, ret);
 	if (f == FIELD_PHONE)
 		return cell_phone(c, ret);
 	if (f == FIELD_BIRTHDAY)
@@ -187,7 +212,7 @@ static void read_amounts(struct old_export *x, struct old_card *c)
 	int64_t balance;
 
 	for (enum field f = FIELD_BALANCE; f <= FIELD_POINTS; f++)
-		read_number(x, f, &row);
+		read_number(x, f, &row); /* a package's fields have no column, and are 0 */
 	totals_add_card(&x->totals, &row);
 	balance = row.of[NUMBER(FIELD_BALANCE)];
 	c->principal = m->is_undecided ? balance : row.of[NUMBER(FIELD_PRINCIPAL)];
@@ -207,9 +232,58 @@ static void read_amounts(struct old_export *x, struct old_card *c)
 		      T("the balance is not principal plus bonus", "余额不等于本金加赠送金"));
 }
 
-static bool is_blocked(const char *ours)
+/* A number of uses, such as 12 or 12次. */
+static const char *read_uses(const struct cell *c, int64_t *ret)
 {
-	return ours != NULL && strcmp(ours, "blocked") == 0;
+	struct cell plain = *c;
+	char *unit = strstr(plain.text, "次");
+	bool is_rounded;
+
+	if (unit != NULL && strcmp(unit, "次") == 0)
+		*unit = '\0';
+	if (!cell_is_empty(&plain) && cell_points(&plain, ret, &is_rounded) == NULL &&
+	    !is_rounded && *ret >= 0 && *ret <= PACKAGE_MAX_USES)
+		return NULL;
+	return T(
+		"this is no number of uses from 0 to 10,000. Import an unlimited card as a tier, and map "
+		"its name to \"\" to skip it here",
+		"不是 0 到 10,000 之间的整数次数。不限次的卡请作为等级导入，"
+		"并在映射文件中把它的名称对应为 \"\" 以跳过");
+}
+
+/* A row that the mapping skips counts for the file's totals, but may have anything in its cells. */
+static void read_package_amounts(struct old_export *x, bool is_skipped, struct old_card *c)
+{
+	struct sums row = { .n_cards = 1 };
+	int64_t *uses = &row.of[NUMBER(FIELD_USES)], *left = &row.of[NUMBER(FIELD_USES_LEFT)];
+	const char *why_uses = read_uses(cell_of(x, FIELD_USES), uses);
+	const char *why_left = read_uses(cell_of(x, FIELD_USES_LEFT), left);
+
+	if (is_skipped) {
+		(void)cell_amount(cell_of(x, FIELD_PAID), x->mapping.is_in_fen ? 1 : 100,
+				  &row.of[NUMBER(FIELD_PAID)]);
+		export_warn(x, -1, T("the mapping skips this package", "按映射文件跳过这张次卡"));
+	} else {
+		read_number(x, FIELD_PAID, &row);
+		check(x, FIELD_USES, why_uses);
+		check(x, FIELD_USES_LEFT, why_left);
+	}
+	totals_add_card(&x->totals, &row);
+	if (is_skipped || why_uses != NULL || why_left != NULL)
+		return;
+	if (*left > *uses)
+		check(x, FIELD_USES_LEFT,
+		      T("more uses are left than the package had. The column for uses must include free ones",
+			"剩余次数大于总次数。总次数应包含赠送的次数"));
+	c->principal = row.of[NUMBER(FIELD_PAID)];
+	c->uses = (int16_t)*uses;
+	c->uses_left = (int16_t)*left;
+}
+
+/* A card is blocked where a package is skipped. */
+static bool is_blocked(const struct mapping *m, const char *ours)
+{
+	return ours != NULL && strcmp(ours, m->is_of_packages ? "skipped" : "blocked") == 0;
 }
 
 static bool is_active(const char *ours)
@@ -231,8 +305,9 @@ static const char *status_at(struct old_export *x, int column)
 		return "active";
 	ours = mapping_find(m, FIELD_STATUS, c->text);
 	/* A 1 or 是 that means "active" in the main column may mean "lost" in another. */
-	if (is_blocked(ours) || (is_active(ours) && (is_main || !(cell_is_yes(c) || cell_is_no(c) ||
-								  cell_digits(c->text) > 0))))
+	if (is_blocked(m, ours) ||
+	    (is_active(ours) &&
+	     (is_main || !(cell_is_yes(c) || cell_is_no(c) || cell_digits(c->text) > 0))))
 		return ours;
 	if (!is_mark)
 		return "active";
@@ -246,7 +321,7 @@ static void read_status(struct old_export *x, struct old_card *c)
 	for (int16_t i = 0; mapping_heading(&x->mapping, i) != NULL && !c->is_blocked; i++) {
 		const char *ours = status_at(x, i);
 
-		c->is_blocked = is_blocked(ours);
+		c->is_blocked = is_blocked(&x->mapping, ours);
 		if (c->is_blocked)
 			c->marked_column = -1;
 		else if (c->marked_column < 0 && !is_active(ours))
@@ -272,6 +347,14 @@ static bool shows_active(const struct old_export *x)
 	return has_status;
 }
 
+static bool is_name_skipped(const struct old_export *x)
+{
+	const char *ours =
+		mapping_find(&x->mapping, FIELD_PACKAGE, cell_of(x, FIELD_PACKAGE)->text);
+
+	return ours != NULL && ours[0] == '\0';
+}
+
 static void read_card(struct old_export *x)
 {
 	const struct cell *password = cell_of(x, FIELD_PASSWORD);
@@ -283,8 +366,11 @@ static void read_card(struct old_export *x)
 		take_text(x, f, texts + len);
 		len += strlen(texts + len) + 1;
 	}
-	read_amounts(x, &card);
 	read_status(x, &card);
+	if (x->mapping.is_of_packages)
+		read_package_amounts(x, card.is_blocked || is_name_skipped(x), &card);
+	else
+		read_amounts(x, &card);
 	card.is_active = shows_active(x);
 	card.had_password = !cell_is_empty(password) && !cell_is_no(password) &&
 			    !cell_word(password->text, "未设置|未启用");
@@ -375,6 +461,54 @@ static void find_twice(struct old_export *x, enum field f)
 	}
 }
 
+static int compare_refs(const struct old_card *a, const struct old_card *b)
+{
+	int r = strcmp(old_card_text(a, FIELD_CARD_NO), old_card_text(b, FIELD_CARD_NO));
+
+	return r != 0 ? r : strcmp(old_card_text(a, FIELD_REF), old_card_text(b, FIELD_REF));
+}
+
+/* By card and ref; then those with uses left, by line. */
+static int compare_packages(const void *left, const void *right)
+{
+	const struct old_card *a = *(struct old_card *const *)left,
+			      *b = *(struct old_card *const *)right;
+	int r = compare_refs(a, b);
+
+	if (r == 0)
+		r = (a->uses_left == 0) - (b->uses_left == 0);
+	return r != 0 ? r : compare(left, right, NULL);
+}
+
+/* Without a column for refs, a customer's earlier packages have the ref of the present one. They are
+ * used up, so they are dropped. */
+static void find_refs_twice(struct old_export *x)
+{
+	size_t n = 1;
+
+	qsort(x->cards, x->n_cards, sizeof(*x->cards), compare_packages);
+	for (size_t i = 1; i < x->n_cards; i++) {
+		struct old_card *c = x->cards[i];
+		char why[256];
+
+		if (compare_refs(x->cards[n - 1], c) != 0) {
+			x->cards[n++] = c;
+			continue;
+		}
+		snprintf(
+			why, sizeof(why),
+			T("line %u has the same card and ref. Give each package an id of its own, "
+			  "in a column for ref",
+			  "卡号和卡项编号（ref）与第 %u 行相同。请用“卡项编号”列给每张次卡一个不同的编号"),
+			x->cards[n - 1]->line);
+		if (c->uses_left > 0)
+			export_refuse(x, c->line, FIELD_REF, why);
+		x->n_dropped += c->uses_left == 0;
+		free(c);
+	}
+	x->n_cards = n;
+}
+
 /* Once Excel has rounded card numbers, they may have been turned into text again. */
 static void find_rounded(struct old_export *x)
 {
@@ -417,8 +551,12 @@ bool export_read(struct old_export *x, FILE *f)
 		totals_check(x);
 	if (x->n_cards > 0) {
 		find_rounded(x);
-		find_twice(x, FIELD_CARD_NO);
-		find_twice(x, FIELD_PHONE);
+		if (x->mapping.is_of_packages) {
+			find_refs_twice(x);
+		} else {
+			find_twice(x, FIELD_CARD_NO);
+			find_twice(x, FIELD_PHONE);
+		}
 		qsort_r(x->cards, x->n_cards, sizeof(*x->cards), compare, NULL);
 	} else if (x->n_problems == 0) {
 		export_refuse(x, x->mapping.heading_line, N_FIELDS,
@@ -472,4 +610,16 @@ json_t *old_card_json(const struct old_card *c)
 		(void)json_object_set(row, "member", member);
 	json_decref(member);
 	return row;
+}
+
+json_t *old_package_json(const struct old_card *c)
+{
+	const char *package = old_card_text(c, FIELD_PACKAGE), *ref = old_card_text(c, FIELD_REF);
+	const char *last_day = old_card_text(c, FIELD_LAST_DAY);
+
+	return json_pack("{s:s, s:s, s:s, s:i, s:i, s:I, s:s*}", "card_no",
+			 old_card_text(c, FIELD_CARD_NO), "ref", ref, "package",
+			 package[0] != '\0' ? package : ref, "uses", c->uses, "uses_left",
+			 c->uses_left, "paid", (json_int_t)c->principal, "last_day",
+			 last_day[0] != '\0' ? last_day : NULL);
 }

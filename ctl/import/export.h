@@ -1,4 +1,4 @@
-/* Reads the cards from the file that an old stored-value system has exported.
+/* Reads the cards, or the packages, from a file that an old stored-value system has exported.
  *
  * tribctl reads and checks the whole file before it sends anything to HQ. It keeps the cards in
  * memory, about 120 bytes each, so that it sends exactly what it has checked. It aborts if memory
@@ -12,14 +12,20 @@
 #define EXPORT_MAX_CARDS 4000000
 #define EXPORT_MAX_LISTED 10000 /* of each list, such as the problems; more are only counted */
 
-struct old_card {
-	int64_t principal, bonus, points;
+#define EXPORT_NAME_MAX 128 /* bytes of a package's name or ref */
+
+struct old_card { /* or one package of a card */
+	int64_t principal, bonus,
+		points; /* of a package, `principal` is what was paid for all uses */
+	const char
+		*new_store; /* of a package, for the caller: its card comes first, for this store */
 	uint32_t line;
+	int16_t uses, uses_left; /* 0 for a row that the mapping skips */
 	int16_t marked_column; /* has a mark that the mapping does not explain; or -1 */
 	bool had_password;
 	bool is_blocked; /* the mapping says so of its status */
 	bool is_active; /* it has a status, and no word or flag says that it is stopped */
-	bool is_due; /* for the caller */
+	bool is_due, is_coming; /* for the caller */
 	char texts[]; /* N_TEXT_FIELDS of them, each with its NUL */
 };
 
@@ -33,6 +39,7 @@ struct old_export { /* zero is empty; it owns all */
 	size_t n_problems;
 	json_t *warnings; /* [{line, column, warning}]: what was not read as it is written */
 	size_t n_warnings;
+	size_t n_dropped; /* packages without uses, whose card and ref another row has too */
 	size_t n_nulls; /* cells of money that have a word such as "null", and are read as 0 */
 	size_t n_below_bonus; /* rows whose balance cannot include their bonus */
 	struct totals totals;
@@ -55,7 +62,8 @@ void export_warn(struct old_export *x, int column, const char *text);
 /* "" if it has none. */
 const char *old_card_text(const struct old_card *c, enum field f);
 
-/* As a row of POST /v1/imports. */
+/* As one of the `rows` of POST /v1/imports, or one of its `packages`. */
 json_t *old_card_json(const struct old_card *c);
+json_t *old_package_json(const struct old_card *c);
 
 #endif

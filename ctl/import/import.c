@@ -57,19 +57,53 @@ static int read_stores(struct import *x)
 	return say_failed(T("there is no store %s", "没有门店 %s"), x->store);
 }
 
-static bool read_file(struct import *x)
+/* `map` may be NULL. */
+static bool read_file(struct old_export *old, const char *path, const char *map)
 {
-	const struct sheet *s = &x->old.sheet;
-	FILE *f = fopen(x->path, "re");
-	bool is_read = f != NULL && export_read(&x->old, f);
+	const struct sheet *s = &old->sheet;
+	bool is_read;
+	FILE *f;
 
+	if (map != NULL && !mapping_read(&old->mapping, map))
+		return false;
+	f = fopen(path, "re");
+	is_read = f != NULL && export_read(old, f);
+	for (size_t i = 0; i < old->n_cards; i++)
+		old->cards[i]->is_due = true;
 	if (!is_read && s->line > 0)
-		say(T("%s, line %u: %s", "%s 第 %u 行：%s"), x->path, s->line, s->why);
+		say(T("%s, line %u: %s", "%s 第 %u 行：%s"), path, s->line, s->why);
 	else if (!is_read)
-		say(T("%s: %s", "%s：%s"), x->path, f != NULL ? s->why : strerror(errno));
+		say(T("%s: %s", "%s：%s"), path, f != NULL ? s->why : strerror(errno));
 	if (f != NULL)
 		fclose(f);
 	return is_read;
+}
+
+static void move_notes(json_t *from, const char *path, json_t *to)
+{
+	json_t *note;
+	size_t i;
+
+	json_array_foreach(from, i, note)
+	{
+		(void)json_object_set_new(note, "file", json_string(path));
+		(void)json_array_append(to, note);
+	}
+	(void)json_array_clear(from);
+}
+
+/* Move the packages' problems and warnings to those of the cards. */
+static void gather_notes(struct import *x)
+{
+	if (x->path == NULL && x->old.problems == NULL) {
+		x->old.problems = json_array();
+		x->old.warnings = json_array();
+	}
+	move_notes(x->packages.problems, x->packages_path, x->old.problems);
+	move_notes(x->packages.warnings, x->packages_path, x->old.warnings);
+	x->old.n_problems += x->packages.n_problems;
+	x->old.n_warnings += x->packages.n_warnings;
+	x->packages.n_problems = x->packages.n_warnings = 0;
 }
 
 bool import_is_of_store(const struct import *x, const struct old_card *c)
@@ -102,29 +136,40 @@ static bool is_clear(const struct old_export *old, bool is_map_new)
 int import_read(struct import *x)
 {
 	bool is_map_new = x->is_plan && x->map != NULL && access(x->map, F_OK) != 0,
-	     has_cards = false, may_go_on;
+	     has_cards = x->path == NULL, may_go_on;
+	const char *map = is_map_new ? NULL : x->map;
 	struct old_export *old = &x->old;
 	int r = read_stores(x);
 
 	if (r != EXIT_OK)
 		return r;
-	if ((x->map != NULL && !is_map_new && !mapping_read(&old->mapping, x->map)) ||
-	    !read_file(x) || (is_map_new && !mapping_write(&old->mapping, x->map)))
+	x->packages.mapping.is_of_packages = true;
+	if ((x->path != NULL && !read_file(old, x->path, map)) ||
+	    (x->packages_path != NULL && !read_file(&x->packages, x->packages_path, map)) ||
+	    (is_map_new &&
+	     !mapping_write(x->path != NULL ? &old->mapping : NULL,
+			    x->packages_path != NULL ? &x->packages.mapping : NULL, x->map)))
 		return EXIT_FAILED;
-	may_go_on = is_clear(old, is_map_new) || x->is_plan;
+	may_go_on = x->path == NULL || is_clear(old, is_map_new);
+	may_go_on &= x->packages_path == NULL || is_clear(&x->packages, is_map_new);
 	if (is_map_new)
 		say(T("%s is written: check it, and give it to the next commands",
 		      "已生成 %s：请核对，并在后续命令中使用"),
 		    x->map);
-	for (size_t i = 0; i < old->n_cards; i++) {
-		old->cards[i]->is_due = true;
+	for (size_t i = 0; i < old->n_cards; i++)
 		has_cards |= import_is_of_store(x, old->cards[i]);
-	}
 	if (!has_cards && old->n_problems == 0)
 		export_refuse(old, old->mapping.heading_line, FIELD_STORE,
 			      T("no row is of the store that you have named",
 				"没有任何一行属于所指定的门店"));
-	return may_go_on || old->n_problems > 0 ? EXIT_OK : EXIT_FAILED;
+	gather_notes(x);
+	return may_go_on || x->is_plan || old->n_problems > 0 ? EXIT_OK : EXIT_FAILED;
+}
+
+void import_finish(struct import *x)
+{
+	export_finish(&x->old);
+	export_finish(&x->packages);
 }
 
 int import_check_problems(const struct import *x)
@@ -153,7 +198,7 @@ int64_t import_item_value(const json_t *item, const char *field)
 	return answer_number(amounts, "principal") + answer_number(amounts, "bonus");
 }
 
-static void refuse(struct import *x, const struct old_card *c, const char *code)
+static void refuse(struct old_export *old, const struct old_card *c, const char *code)
 {
 	const struct {
 		const char *code;
@@ -178,53 +223,78 @@ static void refuse(struct import *x, const struct old_card *c, const char *code)
 		{ "unsettled", N_FIELDS,
 		  T("money was paid in here after the card went back. Settle its exception paid_in_after_back first",
 		    "这张卡退回之后又在本系统充过值，请先处理对应的 paid_in_after_back 异常") },
+		{ "unknown_package", FIELD_PACKAGE,
+		  T("the rules have no such package. Publish it, or give its id under \"names\" "
+		    "and \"package\" in the mapping",
+		    "规则中没有这种次卡。请先发布，或在映射文件 names 的 package 中写明对应的编号") },
+		{ "unknown_card", FIELD_CARD_NO,
+		  T("this card was not imported. Add it to the export of cards, with a balance of 0 if it has none",
+		    "这张卡尚未导入。请把它加入会员卡的导出文件，没有余额则填 0") },
+		{ "store_too_old", N_FIELDS,
+		  T("the program of this card's store is too old for packages. Upgrade it first",
+		    "这张卡所属门店的程序版本过旧，不支持次卡，请先升级") },
+		{ "ref_has_phone", FIELD_REF,
+		  T("the id contains the card's phone number, which the books must not keep. "
+		    "Name another column, or null, as ref in the mapping",
+		    "编号中含有用作卡号的手机号，不能记入账目。请在映射文件中为 ref 另选一列，或填 null") },
 		{ code, N_FIELDS, code },
 	};
 	size_t i = 0;
 
 	while (strcmp(reasons[i].code, code) != 0)
 		i++;
-	export_refuse(&x->old, c->line, reasons[i].field, reasons[i].why);
+	export_refuse(old, c->line, reasons[i].field, reasons[i].why);
 }
 
-static int send_page(struct import *x, const char *reason, struct old_card *const *cards, size_t n,
-		     json_t **ret)
+static json_t *row_of(const struct old_export *old, const struct old_card *c, bool is_dry_run)
+{
+	json_t *row = old->mapping.is_of_packages ? old_package_json(c) : old_card_json(c);
+
+	if (is_dry_run && c->new_store != NULL)
+		(void)json_object_set_new(row, "store", json_string(c->new_store));
+	return row;
+}
+
+static int send_page(struct import *x, const struct old_export *old, const char *reason,
+		     struct old_card *const *cards, size_t n, json_t **ret)
 {
 	json_t *rows = json_array();
 	int r;
 
 	for (size_t i = 0; i < n; i++)
-		(void)json_array_append_new(rows, old_card_json(cards[i]));
+		(void)json_array_append_new(rows, row_of(old, cards[i], reason == NULL));
 	r = client_call(&x->hq, "POST", "/v1/imports",
 			json_pack("{s:s, s:b, s:b, s:s*, s:o}", "reason",
 				  reason != NULL ? reason : "a dry run", "dry_run", reason == NULL,
-				  "again", x->is_again, "store", x->store, "rows", rows),
+				  "again", x->is_again, "store", x->store,
+				  old->mapping.is_of_packages ? "packages" : "rows", rows),
 			ret);
 	if (r != EXIT_OK || json_array_size(output_items(*ret)) == n)
 		return r;
 	return say_failed(T("the answer does not fit the rows", "返回的内容与发送的行数不符"));
 }
 
-int import_send(struct import *x, const char *reason, import_answered *on_item, void *ctx)
+int import_send(struct import *x, struct old_export *old, const char *reason,
+		import_answered *on_item, void *ctx)
 {
 	time_t reported_at = time(NULL);
 	int r = EXIT_OK;
 
-	for (size_t at = 0; at < x->old.n_cards && r == EXIT_OK;) {
+	for (size_t at = 0; at < old->n_cards && r == EXIT_OK;) {
 		struct old_card *page[PAGE];
 		json_t *answer = NULL;
 		size_t n = 0;
 
-		for (; at < x->old.n_cards && n < PAGE; at++) {
-			if (x->old.cards[at]->is_due)
-				page[n++] = x->old.cards[at];
+		for (; at < old->n_cards && n < PAGE; at++) {
+			if (old->cards[at]->is_due)
+				page[n++] = old->cards[at];
 		}
-		r = n > 0 ? send_page(x, reason, page, n, &answer) : EXIT_OK;
+		r = n > 0 ? send_page(x, old, reason, page, n, &answer) : EXIT_OK;
 		for (size_t i = 0; i < n && r == EXIT_OK; i++) {
 			const json_t *item = json_array_get(output_items(answer), i);
 
 			if (import_item_is(item, "refused"))
-				refuse(x, page[i], answer_text(item, "why"));
+				refuse(old, page[i], answer_text(item, "why"));
 			else
 				on_item(ctx, page[i], item);
 		}
@@ -233,9 +303,10 @@ int import_send(struct import *x, const char *reason, import_answered *on_item, 
 			reported_at = time(NULL);
 			say("%s %zu / %zu",
 			    reason != NULL ? T("taken over:", "已导入") : T("compared:", "已比对"),
-			    at, x->old.n_cards);
+			    at, old->n_cards);
 		}
 	}
+	gather_notes(x);
 	return r;
 }
 

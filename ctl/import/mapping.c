@@ -44,8 +44,33 @@ static const struct {
 	[FIELD_POINTS] = { "points", "points|可用积分|积分余额|剩余积分|当前积分|积分" },
 	[FIELD_PASSWORD] = { "password",
 			     "password|是否有密码|有密码|密码|支付密码|消费密码|haspassword|hadpassword|pin" },
-	[FIELD_STATUS] = { "status", STATUS_HEADINGS },
+	[FIELD_STATUS] = { "status", STATUS_HEADINGS "|卡项状态|次卡状态|套餐状态" },
+	[FIELD_PACKAGE] = { "package", "package|卡项名称|次卡名称|计次卡名称|套餐名称|疗程名称|"
+				       "卡项|次卡|套餐|卡名称|项目名称|服务项目|packagename" },
+	[FIELD_REF] = { "ref", "ref|卡项编号|卡项id|次卡编号|次卡卡号|次卡id|购买单号|"
+			       "订单编号|订单号|单号|packageid" },
+	[FIELD_LAST_DAY] = { "last_day", "lastday|有效期|有效期至|到期日|到期日期|到期时间|"
+					 "截止日期|过期时间|expires|validuntil" },
+	[FIELD_PAID] = { "paid", "paid|实付金额|实付|实收金额|实收|支付金额|购买金额|amountpaid" },
+	[FIELD_USES] = { "uses", "uses|总次数|购买次数|次数|totaluses" },
+	[FIELD_USES_LEFT] = { "uses_left", "usesleft|剩余次数|可用次数|余次|剩余|remaining" },
 };
+
+/* Whether this kind of export has the field. */
+static bool has_field(const struct mapping *m, enum field f)
+{
+	bool is_of_packages = f == FIELD_PACKAGE || f == FIELD_REF || f == FIELD_LAST_DAY ||
+			      f == FIELD_PAID || f == FIELD_USES || f == FIELD_USES_LEFT;
+
+	return f == FIELD_CARD_NO || f == FIELD_PHONE || f == FIELD_STATUS ||
+	       is_of_packages == m->is_of_packages;
+}
+
+/* The field's key under `names`. */
+static const char *names_key(const struct mapping *m, enum field f)
+{
+	return m->is_of_packages && f == FIELD_STATUS ? "package_status" : fields[f].name;
+}
 
 const char *field_name(enum field f)
 {
@@ -82,13 +107,15 @@ bool mapping_has_two_readings(const struct mapping *m)
 
 static void check_names(struct body_scope *names)
 {
-	for (enum field f = FIELD_STORE; f < N_FIELDS; f++) {
+	static const char *const keys[] = { "store",  "account_type", "tier",
+					    "status", "package",      "package_status" };
+
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		struct body_scope s;
 		const char *theirs;
 		json_t *ours;
 
-		if ((f > FIELD_TIER && f != FIELD_STATUS) ||
-		    !body_object(names, fields[f].name, BODY_OPTIONAL, &s))
+		if (!body_object(names, keys[i], BODY_OPTIONAL, &s))
 			continue;
 		json_object_foreach(s.value, theirs, ours)
 		{
@@ -104,8 +131,10 @@ static void read_columns(struct mapping *m, struct body_scope *columns)
 	json_t *undecided = json_object_get(columns->value, UNDECIDED);
 
 	m->wanted = json_copy(columns->value);
-	for (enum field f = 0; f < N_FIELDS; f++)
-		(void)body_raw(columns, fields[f].name, BODY_OPTIONAL);
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		if (has_field(m, f))
+			(void)body_raw(columns, fields[f].name, BODY_OPTIONAL);
+	}
 	(void)body_raw(columns, UNDECIDED, BODY_OPTIONAL);
 	body_end(columns);
 	m->is_undecided = json_is_string(undecided) && wanted_for(m, FIELD_BALANCE) == NULL &&
@@ -129,7 +158,11 @@ bool mapping_read(struct mapping *m, const char *path)
 	body_init(&b, text + mark, len - mark);
 	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
 	m->bonus_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
-	if (body_object(&b.top, "columns", BODY_REQUIRED, &s))
+	if (body_raw(&b.top, "package_amounts", BODY_OPTIONAL) != NULL && m->is_of_packages)
+		m->is_in_fen = body_word(&b.top, "package_amounts", BODY_OPTIONAL, units) == 1;
+	(void)body_raw(&b.top, m->is_of_packages ? "columns" : "package_columns", BODY_OPTIONAL);
+	if (m->is_of_packages ? body_object(&b.top, "package_columns", BODY_OPTIONAL, &s) :
+				body_object(&b.top, "columns", BODY_REQUIRED, &s))
 		read_columns(m, &s);
 	if (body_object(&b.top, "names", BODY_OPTIONAL, &s)) {
 		m->names = json_incref(s.value);
@@ -143,25 +176,44 @@ bool mapping_read(struct mapping *m, const char *path)
 	return is_right;
 }
 
-bool mapping_write(const struct mapping *m, const char *path)
+/* Add the mapping's keys to the file's object, and its names to those. */
+static void put_mapping(const struct mapping *m, json_t *all, json_t *names)
 {
 	json_t *columns = json_object();
-	json_t *all = json_pack("{s:o, s:s, s:I, s:O*}", "columns", columns, "amounts",
-				m->is_in_fen ? "fen" : "yuan", "gift_percent",
-				(json_int_t)m->bonus_percent, "names", m->names);
-	FILE *file = fopen(path, "wxe");
-	bool is_written = file != NULL;
+	const char *unit = m->is_in_fen ? "fen" : "yuan";
 
 	for (enum field f = 0; f < N_FIELDS; f++) {
 		const char *key = m->is_undecided && f == FIELD_BALANCE ? UNDECIDED :
 									  fields[f].name;
 
-		if (!m->is_undecided || f != FIELD_PRINCIPAL)
+		if (has_field(m, f) && (!m->is_undecided || f != FIELD_PRINCIPAL))
 			(void)json_object_set_new(
 				columns, key, json_pack("s?", mapping_heading(m, m->columns[f])));
 	}
 	if (m->columns[FIELD_STATUS] < 0) /* null would ignore that of a later export */
 		(void)json_object_del(columns, "status");
+	(void)json_object_update_new(all, m->is_of_packages ?
+						  json_pack("{s:o, s:s}", "package_columns",
+							    columns, "package_amounts", unit) :
+						  json_pack("{s:o, s:s, s:I}", "columns", columns,
+							    "amounts", unit, "gift_percent",
+							    (json_int_t)m->bonus_percent));
+	(void)json_object_update(names, m->names);
+}
+
+bool mapping_write(const struct mapping *cards, const struct mapping *packages, const char *path)
+{
+	json_t *all = json_object(), *names = json_object();
+	FILE *file = fopen(path, "wxe");
+	bool is_written = file != NULL;
+
+	if (cards != NULL)
+		put_mapping(cards, all, names);
+	if (packages != NULL)
+		put_mapping(packages, all, names);
+	if (json_object_size(names) > 0)
+		(void)json_object_set(all, "names", names);
+	json_decref(names);
 	if (file != NULL) {
 		is_written = json_dumpf(all, file, JSON_INDENT(2)) == 0 && fputc('\n', file) != EOF;
 		is_written &= fclose(file) == 0;
@@ -187,6 +239,8 @@ static int rank(const struct mapping *m, enum field f, const char *heading)
 {
 	char plain[SHEET_CELL_BYTES];
 
+	if (!has_field(m, f))
+		return 0;
 	/* A status is ignored only if the file says so. */
 	if (m->wanted != NULL &&
 	    (f != FIELD_STATUS || json_object_get(m->wanted, "status") != NULL))
@@ -264,6 +318,9 @@ static bool may_matter(const struct fitting *x, int i)
 {
 	const char *heading = mapping_heading(x->m, i);
 
+	if (x->m->is_of_packages)
+		return field_at(x->m, i) == NULL &&
+		       cell_contains(heading, "赠|送|到期|有效期|gift|bonus|free|expir");
 	return field_at(x->m, i) == NULL && status_column_of(heading) == STATUS_REMARK &&
 	       (x->n_like[i][FIELD_BALANCE] > 0 ||
 		cell_contains(heading,
@@ -300,10 +357,12 @@ static void propose_the_rest(const struct fitting *x)
 	struct mapping *m = x->m;
 	bool has_principal = m->columns[FIELD_PRINCIPAL] >= 0;
 
-	propose_bonus(m);
+	if (!m->is_of_packages)
+		propose_bonus(m);
 	for (enum field f = 0; f < (has_principal ? FIELD_BALANCE : N_FIELDS); f++) {
 		for (int i = 0; m->columns[f] < 0 && mapping_heading(m, i) != NULL; i++) {
-			if (field_at(m, i) == NULL && 2 * x->n_like[i][f] > x->n_filled[i]) {
+			if (has_field(m, f) && field_at(m, i) == NULL &&
+			    2 * x->n_like[i][f] > x->n_filled[i]) {
 				m->columns[f] = i;
 				m->is_ambiguous = true;
 			}
@@ -394,6 +453,21 @@ json_t *mapping_unit_fault(const struct mapping *m, const char *heading)
 	return NULL;
 }
 
+static json_t *packages_fault(const struct mapping *m)
+{
+	static const enum field needed[] = { FIELD_CARD_NO, FIELD_PACKAGE, FIELD_USES,
+					     FIELD_USES_LEFT, FIELD_PAID };
+
+	for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
+		if (m->columns[needed[i]] < 0)
+			return json_sprintf(
+				T("a column for %s is missing. Name it under package_columns in a mapping (--map)",
+				  "缺少 %s 列。请在映射文件（--map）的 package_columns 中指定"),
+				fields[needed[i]].name);
+	}
+	return mapping_unit_fault(m, mapping_heading(m, m->columns[FIELD_PAID]));
+}
+
 json_t *mapping_fault(const struct mapping *m)
 {
 	for (enum field f = 0; f < N_FIELDS; f++) {
@@ -412,6 +486,8 @@ json_t *mapping_fault(const struct mapping *m)
 						    heading);
 		}
 	}
+	if (m->is_of_packages)
+		return packages_fault(m);
 	if (m->columns[FIELD_CARD_NO] < 0)
 		return json_string(
 			T("a column with card numbers is missing. Name it as card_no in a mapping "
@@ -437,12 +513,25 @@ json_t *mapping_fault(const struct mapping *m)
 const char *mapping_find(const struct mapping *m, enum field f, const char *theirs)
 {
 	return json_string_value(
-		json_object_get(json_object_get(m->names, fields[f].name), theirs));
+		json_object_get(json_object_get(m->names, names_key(m, f)), theirs));
+}
+
+const char *mapping_theirs(const struct mapping *m, enum field f, const char *ours)
+{
+	const char *theirs;
+	json_t *name;
+
+	json_object_foreach(json_object_get(m->names, names_key(m, f)), theirs, name)
+	{
+		if (strcmp(json_string_value(name), ours) == 0)
+			return theirs;
+	}
+	return ours;
 }
 
 const char *mapping_name(struct mapping *m, enum field f, const char *theirs)
 {
-	json_t *names = json_object_get(m->names, fields[f].name);
+	json_t *names = json_object_get(m->names, names_key(m, f));
 	const char *ours = mapping_find(m, f, theirs);
 
 	if (ours != NULL)
@@ -452,7 +541,7 @@ const char *mapping_name(struct mapping *m, enum field f, const char *theirs)
 	if (m->names == NULL)
 		m->names = json_object();
 	if (names == NULL)
-		(void)json_object_set_new(m->names, fields[f].name, names = json_object());
+		(void)json_object_set_new(m->names, names_key(m, f), names = json_object());
 	(void)json_object_set_new(names, theirs, json_string(f == FIELD_STATUS ? "?" : theirs));
 	return theirs;
 }
@@ -476,6 +565,9 @@ void mapping_warn(const struct mapping *m)
 			      "“%s”列不会导入。如果这是会员的钱，请在映射文件中指定该列"),
 			    heading);
 	}
+	if (m->is_of_packages && m->columns[FIELD_LAST_DAY] < 0)
+		say(T("the packages have no column for last_day, so they can be used for ever",
+		      "次卡文件没有有效期（last_day）列，导入后永久有效"));
 	if (m->is_undecided)
 		say(T("\"%s\" may or may not include the bonus. Write a mapping with import plan "
 		      "--map, and rename its key " UNDECIDED ": to balance if the column includes "

@@ -2,7 +2,10 @@
  * headings and the cells, and the user can correct the mapping in a JSON file:
  *
  *   {"columns": {"card_no": "卡号", "balance": "余额", "points": null}, "amounts": "yuan", "gift_percent": 0,
- *    "names": {"store": {"西湖店": "0107"}, "tier": {"普通会员": ""}, "status": {"挂失": "blocked"}}} */
+ *    "names": {"store": {"西湖店": "0107"}, "tier": {"普通会员": ""}, "status": {"挂失": "blocked"}}}
+ *
+ * The old system's packages are a second export. The same file maps it, by "package_columns" and
+ * "package_amounts", and under "names" by "package" and "package_status". */
 #ifndef TRIB_CTL_MAPPING_H
 #define TRIB_CTL_MAPPING_H
 
@@ -11,20 +14,26 @@
 #include "common/io/formats/sheet.h"
 #include "ctl/import/status.h"
 
-enum field { /* texts first, then numbers */
+enum field { /* texts first, then money, then other numbers */
 	FIELD_CARD_NO,
 	FIELD_STORE,
 	FIELD_ACCOUNT_TYPE,
 	FIELD_TIER,
+	FIELD_PACKAGE,
 	FIELD_NAME,
 	FIELD_PHONE,
 	FIELD_BIRTHDAY,
 	FIELD_BONUS_EXPIRES,
 	FIELD_TIER_UNTIL,
 	FIELD_LAST_USED,
+	FIELD_LAST_DAY,
+	FIELD_REF,
 	FIELD_BALANCE,
 	FIELD_PRINCIPAL,
+	FIELD_PAID,
 	FIELD_BONUS,
+	FIELD_USES,
+	FIELD_USES_LEFT,
 	FIELD_POINTS,
 	FIELD_PASSWORD,
 	FIELD_STATUS,
@@ -33,6 +42,7 @@ enum field { /* texts first, then numbers */
 #define N_TEXT_FIELDS FIELD_BALANCE
 
 struct mapping { /* zero is empty */
+	bool is_of_packages; /* the caller sets it first */
 	json_t *wanted; /* the file's columns; NULL: there is no file */
 	json_t *names; /* by field: our name for each of the old system's */
 	bool is_in_fen;
@@ -49,9 +59,10 @@ struct mapping { /* zero is empty */
 
 const char *field_name(enum field f);
 
-/* Both return false after an error message. No file is overwritten. */
+/* Both return false after an error message. No file is overwritten. One of the two mappings that
+ * are written may be NULL. */
 bool mapping_read(struct mapping *m, const char *path);
-bool mapping_write(const struct mapping *m, const char *path);
+bool mapping_write(const struct mapping *cards, const struct mapping *packages, const char *path);
 
 /* Find the headings and the columns in the first rows of f. The keys of stores name stores. False: s->why. */
 bool mapping_fit(struct mapping *m, struct sheet *s, FILE *f, const json_t *stores);
@@ -71,8 +82,11 @@ const char *mapping_heading(const struct mapping *m, int column);
 /* The name that the mapping gives to one of the old system, borrowed; or NULL. */
 const char *mapping_find(const struct mapping *m, enum field f, const char *theirs);
 
-/* Our name for a store, tier, account type or status of the old system. A new one stays as it is,
- * and is noted for the file; a status is noted as "?". */
+/* The old system's name for one of ours, borrowed; ours if the mapping has none. */
+const char *mapping_theirs(const struct mapping *m, enum field f, const char *ours);
+
+/* Our name for a store, tier, account type, package or status of the old system. A new one stays as
+ * it is, and is noted for the file; a status is noted as "?". */
 const char *mapping_name(struct mapping *m, enum field f, const char *theirs);
 
 /* Warn the user about assumptions and ignored columns that they may not expect. */

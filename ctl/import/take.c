@@ -6,6 +6,7 @@
 
 #include "common/io/date.h"
 #include "common/io/time_zone.h"
+#include "ctl/import/packages.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
@@ -14,6 +15,7 @@
 
 struct taking {
 	struct import x;
+	struct package_sums packages;
 	json_t *stores; /* by code: the file's sums, and how many cards are in which state */
 	json_t *changed; /* rows that differ from what was taken over */
 	json_t *till_pins; /* by code: what the first PINs that tills can set use of each quota */
@@ -124,6 +126,7 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	if (is_meant && is_changed && !t->x.old.mapping.is_undecided)
 		note_changed(t, c, item);
 	c->is_due = !is_here;
+	c->is_coming = is_new || import_item_is(item, "known");
 	t->n_new += is_new;
 }
 
@@ -135,7 +138,9 @@ static int compare(struct taking *t)
 	t->changed = json_array();
 	t->till_pins = json_object();
 	r = import_read(&t->x);
-	return r == EXIT_OK ? import_send(&t->x, NULL, on_compared, t) : r;
+	if (r == EXIT_OK)
+		r = import_send(&t->x, &t->x.old, NULL, on_compared, t);
+	return r == EXIT_OK ? packages_compare(&t->packages, &t->x, t->is_check) : r;
 }
 
 /* The file's sums if its balance includes the bonus, and if it does not. */
@@ -154,15 +159,18 @@ static json_t *readings_of(const struct old_export *old)
 static int report(const struct taking *t)
 {
 	const struct old_export *old = &t->x.old;
-	bool has_readings = t->x.is_plan && mapping_has_two_readings(&old->mapping);
+	bool has_readings = t->x.is_plan && t->x.path != NULL &&
+			    mapping_has_two_readings(&old->mapping);
 	json_t *stores = json_array(), *store;
-	json_t *all = json_pack(
-		"{s:o?, s:s, s:o*, s:o*, s:o, s:O, s:O*, s:O, s:O}", "file", json_string(t->x.path),
-		"format", old->sheet.format, "columns",
-		t->x.is_plan || t->x.map == NULL ? mapping_columns(&old->mapping) : NULL,
-		"readings", has_readings ? readings_of(old) : NULL, "by_store", stores, "changed",
-		t->changed, "duplicates", t->x.is_plan ? old->duplicates : NULL, "warnings",
-		old->warnings, "problems", old->problems);
+	json_t *all = json_pack("{s:o*, s:s*, s:o*, s:o*, s:o, s:O, s:O*, s:O, s:O}", "file",
+				json_string(t->x.path), "format", old->sheet.format, "columns",
+				t->x.path != NULL && (t->x.is_plan || t->x.map == NULL) ?
+					mapping_columns(&old->mapping) :
+					NULL,
+				"readings", has_readings ? readings_of(old) : NULL, "by_store",
+				stores, "changed", t->changed, "duplicates",
+				t->x.is_plan ? old->duplicates : NULL, "warnings", old->warnings,
+				"problems", old->problems);
 	const char *code;
 
 	json_object_foreach(t->stores, code, store)
@@ -182,6 +190,7 @@ static int report(const struct taking *t)
 	}
 	if (old->mapping.is_undecided)
 		(void)json_object_del(all, "principal");
+	packages_report(&t->packages, t->has_sent, all);
 	return answer_finish(t->x.ctl, EXIT_OK, all);
 }
 
@@ -190,7 +199,8 @@ static int finish(struct taking *t, int r)
 	json_decref(t->stores);
 	json_decref(t->changed);
 	json_decref(t->till_pins);
-	export_finish(&t->x.old);
+	packages_finish(&t->packages);
+	import_finish(&t->x);
 	return r;
 }
 
@@ -208,8 +218,17 @@ static int judge(const struct taking *t, int if_changed)
 		      "which needs dual approval",
 		      "有 %zu 张卡导入后又在旧系统中发生了变化。如文件无误，可由两人用 tribctl account adjust 逐一调整"),
 		    t->n_changed);
+	if (t->packages.n_changed > 0)
+		say(T("packages that have changed in the old system since they were taken over: %zu. "
+		      "If this is the right file, have the store book the missing uses at its till",
+		      "有 %zu 张次卡导入后又在旧系统中发生了变化。如文件无误，请门店在收银机上补做核销"),
+		    t->packages.n_changed);
+	if (t->packages.n_staying > 0)
+		say(T("packages that stay in the old system, because their cards' money is there: %zu",
+		      "有 %zu 张次卡留在旧系统，因为所属会员卡的余额还在那里"),
+		    t->packages.n_staying);
 	if (t->x.old.n_problems == 0)
-		return r == EXIT_OK && t->n_changed > 0 ? if_changed : r;
+		return r == EXIT_OK && t->n_changed + t->packages.n_changed > 0 ? if_changed : r;
 	return say_failed(T("problems: %zu. The sums lack these rows",
 			    "共有 %zu 处问题，合计中不含这些行"),
 			  t->x.old.n_problems);
@@ -320,6 +339,11 @@ int take_check(const struct import *x)
 			r = found != EXIT_OK ? found : r;
 		}
 	}
+	if (r == EXIT_OK || r == EXIT_DIFFERENCE) {
+		int found = packages_check_counts(&t.packages);
+
+		r = found != EXIT_OK ? found : r;
+	}
 	return finish(&t, r);
 }
 
@@ -360,9 +384,11 @@ static void choose(struct taking *t)
 
 static int take(struct taking *t, const char *reason)
 {
-	int r = import_send(&t->x, reason, on_taken, t);
+	int r = import_send(&t->x, &t->x.old, reason, on_taken, t);
 
 	t->has_sent = true;
+	if (r == EXIT_OK)
+		r = packages_take(&t->packages, reason);
 	if (r == EXIT_OK)
 		r = add_undelivered(t);
 	if (r == EXIT_OK)
@@ -379,19 +405,21 @@ int take_run(const struct import *x, const char *reason, bool skips_changed)
 
 	if (r == EXIT_OK)
 		r = import_check_problems(&t.x);
-	if (r == EXIT_OK && t.n_changed > 0 && !skips_changed) {
+	if (r == EXIT_OK && t.n_changed + t.packages.n_changed > 0 && !skips_changed) {
 		r = judge(&t, EXIT_FAILED);
 		say(T("--skip-changed takes over the other cards",
 		      "加 --skip-changed 可导入其余的卡"));
 	}
 	if (r == EXIT_OK)
 		r = import_ask(&t.x, "/v1/import-permits",
-			       json_pack("{s:s, s:s*, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "reason",
-					 reason, "store", t.x.store, "amount", t.new_fen, "points",
-					 t.new_points, "cards", (json_int_t)t.n_new, "largest",
-					 t.new_largest, "blocked", (json_int_t)t.n_blocked,
-					 "unblocked", (json_int_t)t.n_unblocked, "new_phones",
-					 (json_int_t)t.n_new_phones));
+			       json_pack("{s:s, s:s*, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o*}",
+					 "reason", reason, "store", t.x.store, "amount", t.new_fen,
+					 "points", t.new_points, "cards", (json_int_t)t.n_new,
+					 "largest", t.new_largest, "blocked",
+					 (json_int_t)t.n_blocked, "unblocked",
+					 (json_int_t)t.n_unblocked, "new_phones",
+					 (json_int_t)t.n_new_phones, "packages",
+					 packages_bounds(&t.packages)));
 	if (r != EXIT_OK) {
 		say(T("nothing was taken over", "未导入任何数据"));
 		return finish(&t, r);

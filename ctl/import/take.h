@@ -1,4 +1,4 @@
-/* Imports the cards of an old system's export.
+/* Imports the cards and packages of an old system's exports.
  *
  *   read all ──> compare all, by dry runs ──> (run, if nothing is wrong) send what is missing ──> report
  *

@@ -128,7 +128,7 @@ static void read_stated(struct old_export *x, struct total *t)
 		const struct cell *c = sheet_cell(&x->sheet, column);
 		int64_t *stated = &t->stated.of[NUMBER(f)];
 		bool is_rounded;
-		const char *why = f == FIELD_POINTS ?
+		const char *why = f > FIELD_BONUS ?
 					  cell_points(c, stated, &is_rounded) :
 					  cell_amount(c, x->mapping.is_in_fen ? 1 : 100, stated);
 
@@ -298,7 +298,7 @@ static void refuse_unclear(struct old_export *x, const struct total *t)
 
 static const char *number_text(enum field f, int64_t n, char ret[TEXT_YUAN_BYTES])
 {
-	if (f != FIELD_POINTS)
+	if (f <= FIELD_BONUS)
 		return text_yuan(n, ret);
 	snprintf(ret, TEXT_YUAN_BYTES, "%lld", (long long)n);
 	return ret;

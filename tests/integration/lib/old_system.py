@@ -62,3 +62,29 @@ def balances_in(path):
     """The same in a file of members()."""
     return {r["会员卡号"]: (int(r["本金余额"].replace(".", "")), int(r["赠送余额"].replace(".", "")), int(r["积分"]))
             for r in read_csv(path)}
+
+
+PACKAGE_HEADINGS = "会员卡号", "卡项编号", "卡项名称", "总次数", "剩余次数", "实付金额", "有效期"
+
+
+def packages(n, of_a_card, names):
+    """The rows of an export of n packages, for the cards of members(). Each has uses left."""
+    yield PACKAGE_HEADINGS
+    for i in range(n):
+        uses = 5 + i % 16
+        yield (f"6225{i // of_a_card:012d}", f"K{i}", names[i % len(names)], uses, 1 + i * 7 % uses,
+               yuan(i * 7919 % 200000), "2099/12/31")
+
+
+def remainders_in(path):
+    """{(card number, ref): (package, uses left, principal)} in a file of packages()."""
+    return {(r["会员卡号"], r["卡项编号"]): (
+        r["卡项名称"], int(r["剩余次数"]), -(-int(r["实付金额"].replace(".", "")) * int(r["剩余次数"]) // int(r["总次数"])))
+            for r in read_csv(path)}
+
+
+def remainders(chain):
+    """The same in the books. A package that came twice would have no ref, and fail this."""
+    return {(card, ref): (package, int(uses), int(principal)) for card, ref, package, uses, principal in chain.sql(
+        "SELECT c.card_no, k.ref, p.package, p.uses_left, p.principal FROM book.package p"
+        " JOIN trib.card c USING (account) LEFT JOIN trib.taken_package k USING (lot) WHERE c.card_no LIKE '6225%'")}
