@@ -85,7 +85,7 @@ class Staff:
                  "not all stores have the new rules", "仍有门店未收到新规则")
 
     def import_cards(self):
-        """Import the old system's cards. Its export stays in the chain's folder."""
+        """Import the old system's cards, and the packages of some. Its exports stay in the chain's folder."""
         path = os.path.join(self.chain.dir, "old-system.csv")
         with open(path, "w", encoding="utf-8", newline="") as f:
             rows = csv.writer(f)
@@ -95,10 +95,17 @@ class Staff:
                 rows.writerow((*(member[name] for name in ("card_no", "home", "name", "phone", "birthday")),
                                bill_files.yuan(member["balance"] - bonus), bill_files.yuan(bonus), member["points"],
                                self.trade.first_day - datetime.timedelta(1 + int(20 / member["frequency"]))))
+        packages = os.path.join(self.chain.dir, "old-system-packages.csv")
+        with open(packages, "w", encoding="utf-8", newline="") as f:
+            rows = csv.writer(f)
+            rows.writerow(("会员卡号", "卡项名称", "总次数", "剩余次数", "实付金额"))
+            for n, member in enumerate([m for m in self.trade.members if m["joins"] < 0][-3:]):
+                rows.writerow((member["card_no"], tr(*company.LATTES), company.LATTES_USES, 3 + n,
+                               bill_files.yuan(company.LATTES_PRICE)))
         with tempfile.TemporaryDirectory(dir=self.chain.dir) as folder:
-            mapping = ("--map", os.path.join(folder, "map.json"))
-            self.chain.tribctl("import", "plan", path, *mapping)
-            self.chain.tribctl("import", "run", path, *mapping, "--reason", tr("Changeover", "旧系统切换"))
+            options = ("--packages", packages, "--map", os.path.join(folder, "map.json"))
+            self.chain.tribctl("import", "plan", path, *options)
+            self.chain.tribctl("import", "run", path, *options, "--reason", tr("Changeover", "旧系统切换"))
 
     def _lines_without_card(self, day):
         """[channel, *line] of some customers who are no members. So each merchant has a bill for each day."""
