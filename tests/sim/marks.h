@@ -91,6 +91,29 @@
 	X(CANCELLED_EARLY, "an order was cancelled that never arrived")                         \
 	X(POINTS_MOVED, "points were granted")                                                  \
 	X(POINTS_OWED, "points became a debt")                                                  \
+	/* packages */                                                                          \
+	X(USED_AT_HOME, "the store that sold a package served a use")                           \
+	X(USED_AWAY, "another store served a use")                                              \
+	X(USED_OFFLINE, "an offline store served a use")                                        \
+	X(USED_LATE, "a replaced host served a use")                                            \
+	X(USED_ON_BRANCH, "a host that was restored served a use")                              \
+	X(USED_TWICE, "a use was served that the books did not have")                           \
+	X(USED_AFTER_LAST_DAY, "a manager served a use after the last day")                     \
+	X(USED_AT_ONCE, "uses with nothing in their way came from another store")               \
+	X(USED_UP_AT_REST, "at rest, one store served all uses of a package")                   \
+	X(USES_SHORT, "a use was refused: no package has enough")                               \
+	X(USES_ELSEWHERE, "a use was refused: the package is elsewhere")                        \
+	X(USES_EXPIRED, "a use was refused: the last day is over")                              \
+	X(USES_GRANTED, "a part of a package was granted")                                      \
+	X(USES_AGAIN, "a grant of uses was booked again")                                       \
+	X(USES_RELEASED, "stranded uses were released")                                         \
+	X(USE_REFUNDED, "a use was refunded")                                                   \
+	X(USE_REFUND_UNDONE, "that refund was undone")                                          \
+	X(USE_PART_REFUSED, "a refund of a part of a use was refused")                          \
+	X(PACKAGE_GATHERED, "all that was left of a package was granted")                       \
+	X(PACKAGE_CANCELLED, "a package was cancelled")                                         \
+	X(USED_PACKAGE_CANCELLED, "a package was cancelled after some uses")                    \
+	X(PACKAGE_CANCEL_UNDONE, "the cancellation of a package was undone")                    \
 	/* wants */                                                                             \
 	X(WANT_MET, "an order was served by a grant")                                           \
 	X(WANT_AGAIN, "a want's grant was not enough, and the order asked again")               \

@@ -48,6 +48,8 @@
 	X(UNCHALLENGED, "unchallenged",                                                          \
 	  "a duplicate connection gets a link that another host has")                            \
 	X(RUN_EACH_START, "run-each-start", "a run is drawn though the last was not welcomed")   \
+	X(PACKAGE_SPENT, "package-spent", "an ordinary sale takes a package lot")                \
+	X(USE_SPLIT, "use-split", "a grant splits a use")                                        \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum mutant {

@@ -41,6 +41,7 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot)
 		t->left[t->n] = t->twice[t->n] = (struct sum){ 0 };
 		memset(t->phantom[t->n], 0, sizeof(t->phantom[t->n]));
 		t->expires[t->n] = LOT_NEVER;
+		t->items[t->n] = NULL;
 		t->slots[i] = (uint16_t)++t->n;
 	}
 	return t->slots[i] - 1u;
@@ -74,7 +75,7 @@ int64_t oracle_total(const struct world *w, size_t member)
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < t->n; i++) {
-		if (t->lots[i] > 0)
+		if (t->lots[i] > 0 && t->items[i] == NULL)
 			sum += t->left[i].principal +
 			       (t->expires[i] >= world_today(w) ? t->left[i].bonus : 0);
 	}
@@ -229,6 +230,7 @@ static void see_entry(struct world *w, struct host *b, const Trib__V1__Entry *e)
 	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
 		world_fail(w, "%s writes an entry after its last one", b->line.name); /* I14 */
 	see_receipt(w, e);
+	oracle_see_items(w, b, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		see_reversal(w, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)

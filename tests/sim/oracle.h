@@ -46,6 +46,10 @@
  *   I22 A clone that runs beside the original host never gets the store's link, and so receives no
  *       message from HQ. The relay detects that a host started from an old disk image as soon as
  *       the original host has claimed one more run number.
+ *   I24 A package pays only for its uses (EN1). No other sale takes from its lot, and a sale of uses
+ *       takes exactly these from one lot. After the last day it needs a manager (EN3). Stores and
+ *       grants move whole uses; only the refund of the package itself takes all that is there. A
+ *       package leaves a node only for a want that names its lot (EN2).
  *
  * Invariants that hold at rest, when faults and orders have stopped (rest.h)
  *   I10 HQ has booked every entry that a reachable host or relay has. No want or recall is open, no
@@ -81,7 +85,10 @@ void oracle_on_stop(const struct host *b);
 void oracle_on_duplicate(const struct host *b, const struct message *hello, const struct run *known,
 			 enum clones_verdict verdict);
 
-/* Check I1 to I6 and I8; fails the chain where one does not hold. */
+/* Call this when HQ writes a grant. Checks I24. */
+void oracle_on_grant(struct world *w, const struct wants_asked *asked, const Trib__V1__Grant *g);
+
+/* Check I1 to I6, I8 and I24; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
 
 /* Record that an operator has confirmed the release of the incarnation's value. */
@@ -107,5 +114,9 @@ void oracle_say(const struct world *w);
 /* What the member has at all nodes together and can spend today: principal plus bonus; points. */
 int64_t oracle_total(const struct world *w, size_t member);
 int64_t oracle_points(const struct world *w, size_t member);
+
+/* The most uses that one of the member's lots could serve for the command. 0 also if stores cannot
+ * know that yet: an entry is not booked, or the member has more lots than facts list. */
+int64_t oracle_uses(const struct world *w, size_t member, const struct package_command *cmd);
 
 #endif

@@ -21,6 +21,7 @@ struct truth { /* what is left of an account's lots, by the journals of all stor
 	struct sum phantom[HQ_MAX_LOTS][WORLD_MAX_HOSTS];
 	uint64_t n_releases[WORLD_MAX_HOSTS];
 	int32_t expires[HQ_MAX_LOTS];
+	const Trib__V1__LotTerms *items[HQ_MAX_LOTS]; /* as it was issued; NULL: it has no item */
 	uint16_t slots[SLOTS]; /* hash table by lot: index + 1, or 0 */
 };
 
@@ -64,6 +65,9 @@ size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 
 /* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
+
+/* oracle_items.c: I24 of a store's new entry. */
+void oracle_see_items(struct world *w, const struct host *b, const Trib__V1__Entry *e);
 
 /* oracle_clones.c */
 void oracle_check_branches(struct world *w);

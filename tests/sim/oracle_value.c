@@ -178,6 +178,8 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 		if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 			continue;
 		sum_add(&t->twice[lot], lack.principal, lack.bonus);
+		if (t->items[lot] != NULL && lack.principal + lack.bonus > 0)
+			world_mark(w, MARK_USED_TWICE);
 		if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED)
 			lost += lack.principal + lack.bonus;
 	}

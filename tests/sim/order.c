@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/package.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/tills.h"
@@ -30,6 +31,21 @@ struct order *order_create(struct world *w, struct host *b, enum agent_verb verb
 	order_new_key(w, o);
 	t->orders[t->n++] = o;
 	return o;
+}
+
+struct order *order_create_use(struct world *w, struct host *b, size_t member,
+			       const struct package_command *cmd)
+{
+	struct order *o = order_create(w, b, AGENT_VERB_SALE, member,
+				       cmd->uses * package_find(w->rules, cmd->id)->list);
+
+	o->package = *cmd;
+	return o;
+}
+
+static bool is_use(const struct order *o)
+{
+	return o->verb == AGENT_VERB_SALE && o->package.id != NULL;
 }
 
 void order_new_key(struct world *w, struct order *o)
@@ -85,10 +101,13 @@ void order_command(const struct order *o, struct agent_command *ret)
 		c.open.has_member = o->number % 2 != 0;
 		break;
 	case AGENT_VERB_TOP_UP:
-		c.top_up = (struct top_up_command){ .paid = o->amount, .tender = "cash" };
+		c.top_up = (struct top_up_command){ .paid = o->amount,
+						    .tender = "cash",
+						    .package = o->package.id };
 		break;
 	case AGENT_VERB_SALE:
-		c.sale = (struct sale_command){ .amount = o->amount,
+		c.sale = (struct sale_command){ .amount = is_use(o) ? 0 : o->amount,
+						.package = o->package,
 						.allow_partial = o->allow_partial,
 						.n_tenders = o->cash > 0 ? 2 : 0,
 						.tenders = o->tenders };
@@ -130,6 +149,7 @@ static void look_around(struct world *w, struct order *o)
 	o->sent_ms = w->now_ms;
 	o->total = oracle_total(w, o->member);
 	o->points = oracle_points(w, o->member);
+	o->uses = is_use(o) ? oracle_uses(w, o->member, &o->package) : 0;
 	o->is_alone = is_calm(w);
 	for (size_t i = 0; i < t->n; i++) {
 		struct order *other = t->orders[i];
@@ -180,6 +200,9 @@ static bool is_refused_wrongly(const struct order *o, enum code c)
 {
 	bool is_short = c == CODE_INSUFFICIENT_HERE || c == CODE_INSUFFICIENT_BALANCE;
 
+	if (is_use(o))
+		return (is_short || c == CODE_USES_SHORT || c == CODE_PACKAGE_EXPIRED) &&
+		       o->package.uses <= o->uses;
 	if (o->verb == AGENT_VERB_SALE)
 		return is_short && o->amount - o->cash <= o->total;
 	if (o->verb == AGENT_VERB_REDEMPTION)
@@ -199,11 +222,17 @@ static bool may_be_overfull(const struct world *w, const struct order *o)
 	return w->members[o->member].is_unverified;
 }
 
+static bool is_part_of_use(const struct world *w, const struct order *o)
+{
+	return o->verb == AGENT_VERB_REFUND && is_use(o->of) &&
+	       o->amount % package_find(w->rules, o->of->package.id)->list != 0;
+}
+
 static void check_answer(struct world *w, const struct order *o, const struct host_answer *a)
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
 
-	if (is_own_error(a->code) &&
+	if (is_own_error(a->code) && !(a->code == CODE_BAD_VALUE && is_part_of_use(w, o)) &&
 	    !(a->code == CODE_JOURNAL_ROLLED_BACK &&
 	      (o->host->clone != NULL || o->host->id.is_branch)) &&
 	    !(a->code == CODE_STORE_FENCED &&
@@ -236,7 +265,7 @@ static void mark_sale(struct world *w, const struct order *o, const struct host_
 			continue;
 		world_mark(w, MARK_SOLD_ELSEWHERE);
 		if (is_certain(w, o))
-			world_mark(w, MARK_SERVED_AT_ONCE);
+			world_mark(w, o->uses > 0 ? MARK_USED_AT_ONCE : MARK_SERVED_AT_ONCE);
 	}
 }
 
@@ -271,7 +300,13 @@ static void mark_answer(struct world *w, const struct order *o, const struct hos
 	else if (a->code == CODE_ORDER_IN_PROGRESS)
 		world_mark(w, MARK_IN_PROGRESS);
 	else if (a->code == CODE_INSUFFICIENT_HERE)
-		world_mark(w, MARK_REFUSED_HERE);
+		world_mark(w, is_use(o) ? MARK_USES_ELSEWHERE : MARK_REFUSED_HERE);
+	else if (a->code == CODE_USES_SHORT)
+		world_mark(w, MARK_USES_SHORT);
+	else if (a->code == CODE_PACKAGE_EXPIRED)
+		world_mark(w, MARK_USES_EXPIRED);
+	else if (a->facts.package_refusal == PACKAGE_PART)
+		world_mark(w, MARK_USE_PART_REFUSED);
 	else if (a->code == CODE_INSUFFICIENT_BALANCE)
 		world_mark(w, MARK_REFUSED_IN_ALL);
 	else if (a->code == CODE_STORE_FENCED)

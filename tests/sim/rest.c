@@ -157,7 +157,7 @@ static int64_t spendable(struct world *w, size_t member)
 		const struct slice *terms = &a->rows[i].terms;
 		struct hq_cell all = hq_all_of(w->hq, &a->rows[i]);
 
-		if (a->lots[i] < 0)
+		if (a->lots[i] < 0 || slice_has_item(terms))
 			continue;
 		if (terms->expires < world_today(w))
 			world_mark(w, MARK_EXPIRED);
@@ -197,6 +197,42 @@ static void spend_all(struct world *w)
 		must_succeed(w, order_create(w, b, AGENT_VERB_SALE, i, sum),
 			     "a sale of all there is");
 		world_mark(w, MARK_SOLD_OUT_AT_REST);
+	}
+}
+
+/* The whole uses that are left of a package. A loss may have left parts of one at several nodes. */
+static int64_t uses_left(const struct world *w, const struct lot_row *row)
+{
+	int64_t sum = 0;
+
+	for (size_t cell = 0; cell < HQ_CELLS; cell++) {
+		struct hq_cell held = hq_held(w->hq, row, cell);
+
+		sum += (held.principal + held.bonus) / row->terms.item.per_use;
+	}
+	return sum;
+}
+
+/* Serve all that is left of the member's oldest package, in one order. */
+static void use_up(struct world *w, size_t member)
+{
+	const struct hq_account *a = &w->hq->t->accounts[member];
+
+	for (const struct lot_row *row = a->rows; row < a->rows + a->n_lots; row++) {
+		struct package_command cmd = { .id = row->terms.item.id,
+					       .lot = row->terms.lot,
+					       .is_manager = true };
+		struct host *b;
+
+		if (!slice_has_item(&row->terms) || row->excess > 0)
+			continue;
+		cmd.uses = uses_left(w, row);
+		if (cmd.uses == 0 || is_miscounted(w, member) || oracle_uses(w, member, &cmd) == 0)
+			continue;
+		b = open_store(w, (size_t)prng_between(&w->prng, 0, WORLD_MAX_STORES));
+		must_succeed(w, order_create_use(w, b, member, &cmd), "a sale of all uses");
+		world_mark(w, MARK_USED_UP_AT_REST);
+		return;
 	}
 }
 
@@ -242,6 +278,7 @@ void rest(struct world *w)
 			fault_release(w, w->hosts[i]);
 	}
 	wait_for_rest(w);
+	use_up(w, (size_t)(w->how.seed % w->n_members));
 	spend_all(w);
 	refund_one(w);
 	wait_for_rest(w);

@@ -48,6 +48,25 @@ struct order *scene_order(size_t store, enum agent_verb verb, int64_t amount)
 	return o;
 }
 
+struct order *scene_sell_package(size_t store)
+{
+	const Trib__V1__Package *p = scene.rules->packages[0];
+	struct order *o = order_create(&scene, scene.stores[store], AGENT_VERB_TOP_UP, 0, p->price);
+
+	o->package.id = p->id;
+	scene_again(o);
+	return o;
+}
+
+struct order *scene_use(size_t store, int64_t uses)
+{
+	const struct package_command cmd = { .id = scene.rules->packages[0]->id, .uses = uses };
+	struct order *o = order_create_use(&scene, scene.stores[store], 0, &cmd);
+
+	scene_again(o);
+	return o;
+}
+
 void scene_again(struct order *o)
 {
 	scene_send(o);

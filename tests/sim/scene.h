@@ -41,6 +41,10 @@ void scene_keep_away(int64_t amount);
 /* Send a new order, and return when its till has the answer. */
 struct order *scene_order(size_t store, enum agent_verb verb, int64_t amount);
 
+/* The same for the package "massage", whose 3 uses of 800 cost 2000: sell it; serve uses of it. */
+struct order *scene_sell_package(size_t store);
+struct order *scene_use(size_t store, int64_t uses);
+
 /* The same order again, under the same key. */
 void scene_again(struct order *o);
 

@@ -4,10 +4,17 @@
 #include <string.h>
 
 #include "common/core/money.h"
+#include "common/core/pricing/pricing.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
+
+/* Of each CYCLE seeds, one has an older entry format, and WITH_ITEMS have packages. The others keep
+ * money busy enough for its rare cases. CYCLE shares no divisor with the cycles of fault_begin(). */
+#define CYCLE 7
+#define WITH_ITEMS 4
+#define N_PACKAGES 2
 
 const uint8_t setup_account_key[ACCOUNT_KEY_BYTES] = "a simulated chain's own account";
 
@@ -77,6 +84,57 @@ static Trib__V1__AccountType *account_type(struct world *w)
 	return t;
 }
 
+/* Few uses, so that they often run out. The price seldom divides by them. */
+static Trib__V1__Package *package(struct world *w, const char *id)
+{
+	Trib__V1__Package *p = heap_alloc(&w->heap, sizeof(*p));
+
+	trib__v1__package__init(p);
+	p->id = p->name = text(w, id);
+	if (w->how.is_scene) {
+		p->uses = 3;
+		p->list = 800;
+		p->price = p->min_price = 2000;
+		return p;
+	}
+	p->uses = prng_between(&w->prng, 1, 12);
+	p->list = prng_between(&w->prng, 2, 900);
+	p->price = prng_between(&w->prng, p->uses * p->list / 2, p->uses * p->list);
+	p->min_price = prng_between(&w->prng, 1, p->price);
+	p->has_valid_days = prng_chance(&w->prng, 600);
+	p->valid_days = (int32_t)prng_between(&w->prng, 1, 2);
+	return p;
+}
+
+static void add_items(struct world *w, Trib__V1__RuleSet *r)
+{
+	static const char *const ids[N_PACKAGES] = { "massage", "wash" };
+
+	r->packages = heap_room(&w->heap, N_PACKAGES * sizeof(Trib__V1__Package *));
+	for (size_t i = 0; i < N_PACKAGES; i++)
+		r->packages[r->n_packages++] = package(w, ids[i]);
+}
+
+static struct rule_def rule_of(const char *id, enum rule_kind kind)
+{
+	return (struct rule_def){ .id = id, .kind = kind, .ends_s = PRICING_ALWAYS };
+}
+
+/* Compile the rules, in the order of rule_file_book(). */
+static const struct rule_book *make_book(struct world *w, const Trib__V1__RuleSet *r)
+{
+	struct rule_def defs[2 + N_PACKAGES] = { rule_of(r->points[0]->id, RULE_RATE) };
+	size_t n = 1;
+
+	defs[0].num = r->points[0]->points;
+	defs[0].den = r->points[0]->per;
+	for (size_t i = 0; i < r->n_top_ups; i++)
+		defs[n++] = rule_of(r->top_ups[i]->id, RULE_TOP_UP);
+	for (size_t i = 0; i < r->n_packages; i++)
+		defs[n++] = rule_of(r->packages[i]->id, RULE_TOP_UP);
+	return rule_book_build(defs, n, r->version, heap_alloc(&w->heap, rule_book_bytes(defs, n)));
+}
+
 static void make_rules(struct world *w)
 {
 	Trib__V1__RuleSet *r = heap_alloc(&w->heap, sizeof(*r));
@@ -92,6 +150,10 @@ static void make_rules(struct world *w)
 	r->n_top_ups = w->how.is_scene ? 0 : 1;
 	r->n_points = r->n_account_types = 1;
 	w->rules = r;
+	if (w->how.seed % CYCLE == 0 || w->how.seed % CYCLE > WITH_ITEMS)
+		return;
+	add_items(w, r);
+	w->book = make_book(w, r);
 }
 
 static void make_members(struct world *w)
@@ -120,6 +182,8 @@ static void make_weather(struct world *w)
 
 void setup_chain(struct world *w)
 {
+	w->entry_format = w->how.seed % CYCLE != 0 ? ENTRY_FORMAT :
+						     (uint32_t)(w->how.seed / CYCLE % ENTRY_FORMAT);
 	make_rules(w);
 	make_members(w);
 	make_weather(w);

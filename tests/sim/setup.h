@@ -1,6 +1,7 @@
 /* Creates a simulated chain from its seed.
  *
- * The seed decides the chain's rules, members and stores, and how unreliable its links are. */
+ * The seed decides the chain's rules, members and stores, and how unreliable its links are. It also
+ * decides which entry format HQ announces, and whether the rules have items. */
 #ifndef TRIB_SIM_SETUP_H
 #define TRIB_SIM_SETUP_H
 

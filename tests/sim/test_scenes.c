@@ -354,6 +354,25 @@ static void a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund(void *
 	assert_int_equal(scene_books(HQ_POOL) + scene_books(HQ_INCARNATION(STORE_A)), 1000);
 }
 
+static void a_package_stays_with_its_seller_and_another_store_fetches_one_use(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	scene_begin(2, 0);
+	assert_int_equal(scene_sell_package(STORE_A)->answer.code, CODE_OK);
+	scene_settle();
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 1)->answer.code,
+			 CODE_INSUFFICIENT_BALANCE);
+	assert_int_equal(scene_use(STORE_B, 1)->answer.code, CODE_OK);
+	scene_settle();
+	assert_int_equal(scene_books(HQ_INCARNATION(STORE_A)), 1600);
+	scene_cut(STORE_A);
+	assert_int_equal(scene_use(STORE_B, 1)->answer.code, CODE_INSUFFICIENT_HERE);
+	assert_int_equal(scene_use(STORE_A, 2)->answer.code, CODE_OK);
+	scene_heal(STORE_A);
+	assert_int_equal(scene_use(STORE_B, 1)->answer.code, CODE_USES_SHORT);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -374,6 +393,7 @@ int main(void)
 		cmocka_unit_test(a_refund_that_overfills_a_lot_is_refused_until_there_is_room),
 		cmocka_unit_test(a_new_host_cancels_an_old_sale_of_which_nothing_is_left),
 		cmocka_unit_test(a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund),
+		cmocka_unit_test(a_package_stays_with_its_seller_and_another_store_fetches_one_use),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

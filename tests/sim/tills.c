@@ -81,10 +81,66 @@ static struct order *sale(struct world *w)
 	return o;
 }
 
-/* A refund at any store, of a receipt of any store. */
-static struct order *refund(struct world *w)
+static struct order *sell_package(struct world *w)
 {
-	const struct order *of = some_order(w);
+	const Trib__V1__Package *p =
+		w->rules->packages[roll(w, 0, (int64_t)w->rules->n_packages - 1)];
+	struct order *o = some_new(w, AGENT_VERB_TOP_UP, roll(w, p->min_price, p->price));
+
+	o->package.id = p->id;
+	return o;
+}
+
+/* A recent order that sells a package, or NULL. It may have been refused. */
+static const struct order *some_package(struct world *w)
+{
+	int64_t n_skipped = roll(w, 0, 2);
+	const struct order *found = NULL;
+
+	for (size_t i = w->tills->n; i > 0 && n_skipped >= 0; i--) {
+		const struct order *o = w->tills->orders[i - 1];
+
+		if (o->verb == AGENT_VERB_TOP_UP && o->package.id != NULL) {
+			found = o;
+			n_skipped--;
+		}
+	}
+	return found;
+}
+
+/* Uses of a package, at the store that sold it or at any other. Some tills name the lot. */
+static struct order *use_package(struct world *w, const struct order *sold)
+{
+	struct package_command cmd = { .id = sold->package.id };
+	struct host *b = chance(w, 400) ? host_of(w, sold->host->store) : some_host(w);
+
+	if (sold->host->is_given_up && chance(w, 300))
+		b = sold->host->put_back != NULL ? b : sold->host;
+	cmd.uses = chance(w, 700) ? 1 : roll(w, 2, 4);
+	cmd.is_manager = chance(w, 500);
+	if (sold->is_done && chance(w, 200))
+		cmd.lot = lot_id(sold->host->id.node, sold->host->id.incarnation, sold->seq);
+	return order_create_use(w, b, sold->member, &cmd);
+}
+
+static struct order *package_order(struct world *w)
+{
+	const struct order *sold = some_package(w);
+
+	return sold == NULL || chance(w, 250) ? sell_package(w) : use_package(w, sold);
+}
+
+/* A part of the sale. Of uses, it is mostly whole ones. */
+static int64_t part_of(struct world *w, const struct order *sale)
+{
+	if (sale->package.id == NULL || chance(w, 100))
+		return roll(w, 1, sale->amount);
+	return roll(w, 1, sale->package.uses) * (sale->amount / sale->package.uses);
+}
+
+/* A refund at any store, of a receipt of any store. */
+static struct order *refund(struct world *w, const struct order *of)
+{
 	bool is_sale = of != NULL && of->verb == AGENT_VERB_SALE;
 	struct order *o;
 	struct host *b;
@@ -96,7 +152,7 @@ static struct order *refund(struct world *w)
 	if (of->host->is_given_up && chance(w, 400))
 		b = of->host;
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member,
-			 !is_sale || chance(w, 400) ? 0 : roll(w, 1, of->amount));
+			 !is_sale || chance(w, 400) ? 0 : part_of(w, of));
 	o->of = of;
 	o->to_card = is_sale && of->cash > 0 && chance(w, 500);
 	o->is_by_number = chance(w, 500) || of->to_card; /* no order number names a refund */
@@ -183,14 +239,18 @@ static struct order *choose(struct world *w)
 	    host_of(w, old->host->store)->clone == NULL &&
 	    !host_of(w, old->host->store)->t->has_history)
 		return at_new_host(w, old);
+	if (old != NULL && old->to_card && what <= 50) /* which few orders are */
+		return refund(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
+	if (what <= 62 && w->book != NULL && chance(w, 300))
+		return package_order(w);
 	if (what <= 24)
 		return top_up(w);
 	if (what <= 62)
 		return sale(w);
 	if (what <= 75)
-		return refund(w);
+		return refund(w, some_order(w));
 	if (what <= 79)
 		return some_new(w, AGENT_VERB_REDEMPTION, roll(w, 1, 60));
 	if (what <= 80)
@@ -214,10 +274,11 @@ static void next_order(struct world *w, void *subject, uint64_t n)
 	o = choose(w);
 	if (o == NULL)
 		return;
-	world_say(w, "%s.%u is asked for %s %s of %lld on %s%s%s", o->host->id.store,
+	world_say(w, "%s.%u is asked for %s %s of %lld on %s%s%s%s%s", o->host->id.store,
 		  o->host->id.incarnation, agent_verb_name(o->verb), o->order_no,
-		  (long long)o->amount, w->members[o->member].card_no, o->of != NULL ? " of " : "",
-		  o->of != NULL ? o->of->order_no : "");
+		  (long long)o->amount, w->members[o->member].card_no,
+		  o->package.id != NULL ? " for " : "", o->package.id != NULL ? o->package.id : "",
+		  o->of != NULL ? " of " : "", o->of != NULL ? o->of->order_no : "");
 	if (order_send(o))
 		host_settle(o->host);
 }

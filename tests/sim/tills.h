@@ -11,7 +11,7 @@
  *   J4  No answer reports an internal error of the store.
  *   J5  Every store can spend an account's whole balance, if nothing is in the way. That means that
  *       all links work, no fault has occurred since the order was sent, and no other order uses the
- *       account.
+ *       account. The same holds for the uses of a package, once all entries are booked.
  *   J6  Refunded value always fits into its lot, unless a host has counted value that the books did
  *       not have. */
 #ifndef TRIB_SIM_TILLS_H
@@ -28,6 +28,8 @@ struct order {
 	enum agent_verb verb, cancel;
 	size_t member;
 	int64_t amount; /* 0: a refund of all that is left */
+	/* `id` is the package that a top-up sells, or whose uses a sale takes; NULL: none */
+	struct package_command package;
 	bool allow_partial;
 	int64_t cash; /* part of a sale's amount */
 	struct tender tenders[2];
@@ -37,7 +39,7 @@ struct order {
 	bool is_under_way;
 	bool is_alone; /* nothing is in its way (J5) */
 	uint64_t sent_ms;
-	int64_t total, points; /* of the account, when it was sent */
+	int64_t total, points, uses; /* of the account, when it was sent */
 	bool is_done; /* a till has received its success */
 	bool is_cancelled; /* a cancel of it was sent */
 	uint64_t seq; /* of its entry */
@@ -62,6 +64,10 @@ bool tills_are_done(const struct world *w);
 /* A new order for b, not sent yet. */
 struct order *order_create(struct world *w, struct host *b, enum agent_verb verb, size_t member,
 			   int64_t amount);
+
+/* The same for uses of a package, with the amount that they cost. */
+struct order *order_create_use(struct world *w, struct host *b, size_t member,
+			       const struct package_command *cmd);
 void order_new_key(struct world *w, struct order *o);
 
 /* Send the order. False: the store takes no orders now. */

@@ -46,6 +46,7 @@
 struct host;
 struct hq;
 struct oracle;
+struct rule_book;
 struct tills;
 
 struct world_options {
@@ -86,7 +87,9 @@ struct world {
 	uint64_t order;
 	struct event *events; /* the earliest first, as a binary heap */
 
+	uint32_t entry_format; /* that HQ has announced */
 	const Trib__V1__RuleSet *rules;
+	const struct rule_book *book; /* of the same rules; NULL: they are plain, and have no items */
 	size_t n_members, n_stores, n_hosts, n_relays;
 	struct member members[WORLD_MAX_ACCOUNTS];
 	struct host *stores[WORLD_MAX_STORES]; /* each store's present host */

@@ -62,7 +62,10 @@ static struct ingest_rules find_rules(void *ctx, uint32_t stream, uint64_t versi
 
 	return (struct ingest_rules){
 		.state = is_sent ? RULES_AT_HAND : RULES_NOT_SENT,
-		.by = { .rules = h->w->rules, .store = b->id.store, .region = b->id.region },
+		.by = { .rules = h->w->rules,
+			.book = h->w->book,
+			.store = b->id.store,
+			.region = b->id.region },
 	};
 }
 

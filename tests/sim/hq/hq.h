@@ -223,6 +223,22 @@ void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
 Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader);
 const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream);
 
+/* The same file: a new fact that names the holder of the cell, and has no amounts yet. */
+Trib__V1__HolderFact *hq_holder_of(struct hq *h, size_t cell);
+
+/* hq_items.c: what a cell has of a lot, with what is under way to it. */
+struct hq_cell hq_held(const struct hq *h, const struct lot_row *row, size_t cell);
+
+/* The same file: true if another holder than the stream has some of a lot with that item. */
+bool hq_has_item(const struct hq *h, size_t member, uint32_t stream, const char *item);
+
+/* The same file: add the account's lots with an item to its facts. */
+void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f);
+
+/* The same file: refuse the change if its entries name another item than the lot has. If the lot has
+ * one, facts become due to all stores that know the account. */
+void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding_delta *d);
+
 /* hq_wants.c: step the wants core and run its effects; report to the core how an op ended. */
 void hq_want(struct hq *h, struct wants_event *ev);
 void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done);

@@ -9,13 +9,44 @@
 
 #define MAX_LOTS 256
 
-static Trib__V1__HolderFact *add_holder(struct hq *h, Trib__V1__AccountFacts *f, const char *store)
+static Trib__V1__HolderFact *new_holder(struct hq *h, const char *store)
 {
 	Trib__V1__HolderFact *x = heap_alloc(&h->w->heap, sizeof(*x));
 
 	trib__v1__holder_fact__init(x);
 	x->store = (char *)(uintptr_t)store;
 	x->has_bonus = x->has_points = 1;
+	return x;
+}
+
+static Trib__V1__HolderFact *new_stranded(struct hq *h)
+{
+	Trib__V1__HolderFact *x = new_holder(h, HOLDINGS_STRANDED);
+
+	x->has_offline_since_ms = 1;
+	x->offline_since_ms = world_wall_ms(h->w);
+	return x;
+}
+
+Trib__V1__HolderFact *hq_holder_of(struct hq *h, size_t cell)
+{
+	uint32_t stream = (uint32_t)(cell - HQ_INCARNATION(0));
+	Trib__V1__HolderFact *x;
+
+	if (cell == HQ_POOL)
+		return new_holder(h, HOLDINGS_HQ);
+	if (hq_is_fenced(h, stream))
+		return new_stranded(h);
+	x = new_holder(h, h->t->streams[stream].host->id.store);
+	x->has_offline_since_ms = !hq_is_reachable(h, stream);
+	if (x->has_offline_since_ms)
+		x->offline_since_ms =
+			world_wall_ms(h->w) - (int64_t)(h->w->now_ms - h->links[stream].heard_ms);
+	return x;
+}
+
+static Trib__V1__HolderFact *add_holder(Trib__V1__AccountFacts *f, Trib__V1__HolderFact *x)
+{
 	f->holders[f->n_holders++] = x;
 	return x;
 }
@@ -39,39 +70,39 @@ static void count(Trib__V1__AccountFacts *f, Trib__V1__HolderFact *x, int32_t un
 static void count_cells(const struct hq_account *a, size_t cell, Trib__V1__AccountFacts *f,
 			Trib__V1__HolderFact *x)
 {
-	for (size_t i = 0; i < a->n_lots; i++)
-		count(f, x, a->rows[i].terms.unit, a->rows[i].cells[cell].principal,
-		      a->rows[i].cells[cell].bonus);
+	for (size_t i = 0; i < a->n_lots; i++) {
+		const struct lot_row *row = &a->rows[i];
+
+		if (!slice_has_item(&row->terms))
+			count(f, x, row->terms.unit, row->cells[cell].principal,
+			      row->cells[cell].bonus);
+	}
 }
 
 static void count_store(struct hq *h, size_t member, size_t store, Trib__V1__AccountFacts *f)
 {
 	const struct host *b = h->w->stores[store];
-	Trib__V1__HolderFact *x = add_holder(h, f, b->id.store);
+	Trib__V1__HolderFact *x = add_holder(f, hq_holder_of(h, HQ_INCARNATION(b->stream)));
+	struct hq_account *a = &h->t->accounts[member];
 
-	count_cells(&h->t->accounts[member], HQ_INCARNATION(b->stream), f, x);
+	count_cells(a, HQ_INCARNATION(b->stream), f, x);
 	for (size_t i = 0; i < h->t->n_transits; i++) {
 		const struct transit_row *row = &h->t->transits[i];
 
-		if (row->stream == b->stream && world_member(h->w, row->t.account) == member)
+		if (row->stream == b->stream && world_member(h->w, row->t.account) == member &&
+		    !slice_has_item(&hq_find_lot(a, row->t.lot)->terms))
 			count(f, x, row->t.unit, row->t.principal, row->t.bonus);
 	}
-	x->has_offline_since_ms = !hq_is_reachable(h, b->stream);
-	if (x->has_offline_since_ms)
-		x->offline_since_ms = world_wall_ms(h->w) -
-				      (int64_t)(h->w->now_ms - h->links[b->stream].heard_ms);
 }
 
 static void count_stranded(struct hq *h, const struct hq_account *a, Trib__V1__AccountFacts *f)
 {
-	Trib__V1__HolderFact *x = add_holder(h, f, HOLDINGS_STRANDED);
+	Trib__V1__HolderFact *x = add_holder(f, new_stranded(h));
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		if (hq_is_fenced(h, i))
 			count_cells(a, HQ_INCARNATION(i), f, x);
 	}
-	x->has_offline_since_ms = 1;
-	x->offline_since_ms = world_wall_ms(h->w);
 	f->n_holders -= x->principal + x->bonus + x->points == 0;
 }
 
@@ -130,7 +161,7 @@ Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 	f->has_member = a->has_member;
 	f->holders =
 		heap_room(&h->w->heap, (WORLD_MAX_STORES + 2) * sizeof(Trib__V1__HolderFact *));
-	count_cells(a, HQ_POOL, f, add_holder(h, f, HOLDINGS_HQ));
+	count_cells(a, HQ_POOL, f, add_holder(f, hq_holder_of(h, HQ_POOL)));
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		if (!host_is_replaced(h->w->stores[i]))
 			count_store(h, member, i, f);
@@ -138,6 +169,9 @@ Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 	count_stranded(h, a, f);
 	f->points_passed = hq_debt_of(a, host_holder(h->t->streams[reader].host))->passed;
 	f->has_points_passed = f->points_passed > 0;
+	f->has_booked_seq = 1;
+	f->booked_seq = h->t->streams[reader].t->n_entries;
+	hq_list_items(h, member, f);
 	send_lots(h, h->w->members[member].id, reader, f);
 	return f;
 }
@@ -148,6 +182,6 @@ const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream)
 
 	trib__v1__account_facts__init(f);
 	f->holders = heap_room(&h->w->heap, sizeof(Trib__V1__HolderFact *));
-	add_holder(h, f, h->t->streams[stream].host->id.store);
+	add_holder(f, new_holder(h, h->t->streams[stream].host->id.store));
 	return f;
 }

@@ -1,6 +1,7 @@
 /* Changes holdings, and what is under way to them, as a booked group says. Called by hq_group.c. */
 #include <string.h>
 
+#include "common/core/ledger/items.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
 #include "tests/sim/store/host.h"
@@ -63,6 +64,8 @@ static struct lot_row *add_lot(struct hq *h, struct hq_account *a, const struct 
 					    .issued_bonus = d->issued_bonus } };
 	if (d->key.unit == TRIB__V1__UNIT__UNIT_POINTS)
 		row->terms.expires = row->terms.principal_expires = LOT_NEVER;
+	if (d->is_issue && d->item_terms != NULL)
+		row->terms.item = item_of_terms(d->item_terms);
 	a->lots[a->n_lots] = d->key.lot;
 	DISK_SET(&h->disk, a->n_lots, a->n_lots + 1);
 	return row;
@@ -134,6 +137,7 @@ static void change_holding(struct hq *h, const struct holding_delta *d)
 			  d->key.node);
 	if (row == NULL)
 		row = add_lot(h, a, d);
+	hq_check_item(h, row, d);
 	why = fault_of(row, d, cell);
 	if (why != NULL)
 		hq_refuse(h, why, d->key.account, d->key.lot, d->key.node);

@@ -26,6 +26,8 @@ static bool move_all(struct hq *h, struct hq_account *a, size_t from, size_t to)
 		hq_add_slice(h, &a->rows[i], to, held);
 		a->rows[i].released[from].principal += held.principal;
 		a->rows[i].released[from].bonus += held.bonus;
+		if (slice_has_item(&a->rows[i].terms))
+			world_mark(h->w, MARK_USES_RELEASED);
 		has_any = true;
 	}
 	return has_any;

@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/holdings.h"
 #include "tests/sim/hq/hq.h"
+#include "tests/sim/oracle.h"
 #include "tests/sim/setup.h"
 #include "tests/sim/store/host.h"
 
@@ -171,6 +172,7 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 	g.account = e.account;
 	g.facts = hq_facts(h, member, op->stream);
 	set_slices(h, &d, &g);
+	oracle_on_grant(h->w, &op->asked, &g);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
 	m.grant = &g;
 	hq_put_message(h, op, &m);

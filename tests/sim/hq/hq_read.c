@@ -52,12 +52,13 @@ static void read_pool(struct hq *h, const struct hq_account *a, uint32_t stream,
 	}
 }
 
-/* How much of that the want can use. What has expired counts only if the want names the lot. */
+/* How much of that the want can use. What has expired, or has an item, counts only if the want
+ * names the lot. */
 static int64_t usable(const struct wants_asked *asked, const struct slice *terms, int64_t principal,
 		      int64_t bonus)
 {
 	if (terms->unit != asked->unit ||
-	    (asked->lot != 0 && !holdings_is_of_lot(terms->lot, asked->lot)))
+	    (asked->lot != 0 ? !holdings_is_of_lot(terms->lot, asked->lot) : slice_has_item(terms)))
 		return 0;
 	return asked->lot != 0 ? principal + bonus : hq_live(terms, principal, bonus, asked->today);
 }
@@ -161,6 +162,9 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 	r->account.is_known = a->is_known;
 	r->account.is_active = a->is_known &&
 			       !hq_is_blocked(h, e->asked->stream, e->asked->account);
+	r->account.has_item = e->asked->item[0] != '\0' &&
+			      hq_has_item(h, member, e->asked->stream, e->asked->item);
+	r->account.booked_seq = h->t->streams[e->asked->stream].t->n_entries;
 	read_pool(h, a, e->asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		const struct host *b = h->w->stores[i];

@@ -78,13 +78,7 @@ static bool has_room(const struct hq *h, struct hq_account *a, uint32_t stream,
 
 	if (row == NULL)
 		return of != NULL;
-	sum = row->cells[HQ_INCARNATION(stream)];
-	for (const struct transit_row *x = h->t->transits; x < h->t->transits + h->t->n_transits;
-	     x++) {
-		if (x->stream == stream && x->t.lot == s->lot)
-			sum = (struct hq_cell){ sum.principal + x->t.principal,
-						sum.bonus + x->t.bonus };
-	}
+	sum = hq_held(h, row, HQ_INCARNATION(stream));
 	return sum.principal + s->principal <= row->terms.issued_principal + row->excess &&
 	       sum.bonus + s->bonus <= row->terms.issued_bonus + row->excess;
 }
@@ -111,6 +105,8 @@ static bool grant_value(struct hq *h, uint32_t stream, const Trib__V1__DownMessa
 		memcpy(t.account, g->account.data, ACCOUNT_ID_BYTES);
 		hq_add_slice(h, row, HQ_POOL, (struct hq_cell){ -t.principal, -t.bonus });
 		row->moved += t.principal + t.bonus;
+		if (slice_has_item(&row->terms))
+			world_mark(h->w, MARK_USES_AGAIN);
 		if (row->cells[HQ_POOL].principal < 0)
 			world_mark(h->w, MARK_POOL_BELOW);
 		if (hq_is_fenced(h, stream))

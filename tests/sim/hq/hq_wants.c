@@ -22,6 +22,9 @@ static void submit(struct hq *h, enum op_kind kind, const struct wants_effect *e
 	for (size_t i = 0; i < op->n_moves; i++)
 		op->moves[i].slice =
 			heap_copy(&h->w->heap, e->moves[i].slice, sizeof(struct slice));
+	if (world_has_mutant(h->w, MUTANT_USE_SPLIT) && op->asked.is_part && op->n_moves > 0 &&
+	    op->moves[0].principal > 1)
+		op->moves[0].principal--;
 	hq_submit(h, op);
 }
 

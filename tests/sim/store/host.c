@@ -102,11 +102,12 @@ bool host_is_replaced(const struct host *b)
 void host_load_settings(struct host *b)
 {
 	const Trib__V1__DownMessage *last = b->t->down[b->t->n_down].message;
-	struct agent_event ev = { .kind = AGENT_EV_SETTINGS, .settings.is_fenced = true };
+	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
 
-	if (last == NULL || last->body_case != TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
-		return;
-	b->has_questions = true;
+	ev.settings.entry_format = b->w->entry_format;
+	ev.settings.is_fenced = last != NULL &&
+				last->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+	b->has_questions |= ev.settings.is_fenced;
 	(void)host_step(b, &ev);
 }
 
@@ -129,6 +130,7 @@ static void start(struct host *b)
 	tills_check(b);
 	ev.rules.n = 1;
 	ev.rules.sets = &b->w->rules;
+	ev.rules.books = &b->w->book;
 	(void)host_step(b, &ev);
 	host_load_settings(b);
 	host_report_history(b);

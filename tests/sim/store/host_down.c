@@ -28,6 +28,20 @@ static bool has_stranded(const Trib__V1__AccountFacts *f)
 	return false;
 }
 
+/* HQ's facts include our entries up to booked_seq. Add what we have returned since. */
+static void add_returned(struct host *b, uint64_t booked_seq)
+{
+	for (uint64_t seq = booked_seq + 1; seq <= b->t->n_entries; seq++) {
+		const Trib__V1__Entry *e = b->t->entries[seq].entry;
+
+		if (e->body_case != TRIB__V1__ENTRY__BODY_SLICES_RETURNED ||
+		    memcmp(e->account.data, b->account.id, ACCOUNT_ID_BYTES) != 0)
+			continue;
+		holdings_add_returned(&b->account.elsewhere, e);
+		items_add_returned(&b->account, e);
+	}
+}
+
 /* Load the account into b->account, and add HQ's facts. False: the store does not know the account,
  * and the facts are not enough to create it. */
 static bool learn(struct host *b, const Trib__V1__AccountFacts *f)
@@ -48,8 +62,11 @@ static bool learn(struct host *b, const Trib__V1__AccountFacts *f)
 		host_put_account(b, &b->account);
 	}
 	DISK_SET(&b->disk, row->has_stranded, has_stranded(f));
-	if (holdings_learn(&b->account, f, b->id.store) && f->n_lots > 0)
+	if (!holdings_learn(&b->account, f, b->id.store))
+		return true;
+	if (f->n_lots > 0)
 		DISK_SET(&b->disk, row->lots_reported, f);
+	add_returned(b, f->booked_seq);
 	return true;
 }
 
@@ -187,7 +204,7 @@ static void mark_want(const struct host *b, uint64_t want)
 		if (x->state != AGENT_WANT_ASKED || x->id != want)
 			continue;
 		world_mark(b->w, MARK_WANT_MET);
-		if (x->need.lot != 0)
+		if (x->need.lot != 0 && !x->need.is_part)
 			world_mark(b->w, MARK_LOT_GATHERED);
 		return;
 	}

@@ -183,10 +183,14 @@ void host_send_want(struct host *b, const struct agent_want *want)
 				   .unit = want->need.unit,
 				   .shortfall = want->need.amount,
 				   .lot = want->need.lot,
+				   .is_part = want->need.is_part,
+				   .after_seq = want->need.lot != 0 ? b->agent->head.seq : 0,
 				   .today = want->today,
 				   .takes_less = want->need.takes_less,
 				   .is_pin_open = want->is_pin_open };
 	memcpy(x->account, want->account, ACCOUNT_ID_BYTES);
+	if (want->need.item != NULL)
+		strncpy(x->item, want->need.item, sizeof(x->item) - 1);
 	if (x->is_receipt) {
 		strncpy(x->receipt.store, want->receipt.store, sizeof(x->receipt.store) - 1);
 		if (want->receipt.node != 0)

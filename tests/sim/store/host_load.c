@@ -156,6 +156,18 @@ static void load_refund_of_foreign(struct host *b, const Trib__V1__Entry *e,
 				    l->receipt_refunded == amount - e->refund_top_up->rest;
 }
 
+/* True if a fenced host holds some of the loaded account, or of the receipt's package. */
+static bool has_stranded(const struct host *b, const Trib__V1__Entry *receipt)
+{
+	const Trib__V1__SliceEffect *f = entry_package(receipt);
+	struct item_sum x;
+
+	if (f == NULL)
+		return b->t->accounts[world_member(b->w, receipt->account.data)].has_stranded;
+	return b->loaded.has_account && items_find(&b->account, (int32_t)f->unit, f->lot, &x) &&
+	       x.other != NULL && x.other->is_stranded;
+}
+
 static void load_history(struct host *b, uint64_t ref)
 {
 	const Trib__V1__Entry *e =
@@ -166,7 +178,7 @@ static void load_history(struct host *b, uint64_t ref)
 		return;
 	l->receipt = e;
 	l->has_account = load_account(b, e->account.data);
-	l->has_stranded = b->t->accounts[world_member(b->w, e->account.data)].has_stranded;
+	l->has_stranded = has_stranded(b, e);
 	l->is_receipt_cancelled = is_cancelled(b, e);
 	load_lots(b, e);
 }
@@ -272,6 +284,9 @@ static void load_card(struct host *b, const struct agent_command *c)
 	account_id(b->id.account_key, c->card_no, strlen(c->card_no), id);
 	b->loaded.has_account = load_account(b, id);
 	b->loaded.has_card = b->loaded.has_account;
+	if (world_has_mutant(b->w, MUTANT_PACKAGE_SPENT) && c->verb == AGENT_VERB_SALE &&
+	    c->sale.package.id == NULL && b->account.slices[0].unit == TRIB__V1__UNIT__UNIT_VALUE)
+		b->account.slices[0].item = (struct lot_item){ 0 };
 }
 
 void host_load(struct host *b, const struct agent_command *c)

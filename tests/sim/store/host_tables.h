@@ -110,7 +110,7 @@ struct host_tables *host_tables_copy(struct world *w, const struct host_tables *
 /* Head 0 of the stream that goes in that direction. */
 void host_seed(int direction, int32_t node, uint32_t incarnation, uint8_t ret_head[HEAD_BYTES]);
 
-/* Copy an account. Only the slices in use are copied, because the array is large. */
+/* Copy an account. Only the slices and item lots in use are copied, because the arrays are large. */
 void account_copy(struct account *to, const struct account *from);
 
 /* The position after entry seq, and after down message seq. */

@@ -10,6 +10,7 @@
 void account_copy(struct account *to, const struct account *from)
 {
 	memcpy(to, from, offsetof(struct account, slices) + from->n_slices * sizeof(struct slice));
+	memcpy(to->item_lots, from->item_lots, from->n_item_lots * sizeof(struct item_lot));
 }
 
 void host_put_account(struct host *b, const struct account *a)
@@ -18,6 +19,9 @@ void host_put_account(struct host *b, const struct account *a)
 
 	disk_touch(&b->disk, &row->account,
 		   offsetof(struct account, slices) + row->account.n_slices * sizeof(struct slice));
+	if (row->account.n_item_lots > 0)
+		disk_touch(&b->disk, row->account.item_lots,
+			   row->account.n_item_lots * sizeof(struct item_lot));
 	account_copy(&row->account, a);
 	if (!row->is_known)
 		DISK_SET(&b->disk, row->is_known, true);
