@@ -65,7 +65,11 @@
  *       go into it again.
  *   G19 A top-up pays in at most the `top_up_max` that its rules give a member with its account
  *       type (IC4). If another type has a lower limit, the account must have the type that the
- *       entry names. A top-up that HQ had booked before a restore is not judged again. */
+ *       entry names. A top-up that HQ had booked before a restore is not judged again.
+ *   G20 A store takes principal and bonus of a package in the proportion in which they were issued,
+ *       apart from rounding. A part's skew is the bonus that it has beyond that proportion. A sale or
+ *       a return may have more skew only if the store's slice had as much, as after a loss. So a
+ *       store cannot earn the principal of several uses with one. */
 #ifndef TRIB_HQ_INGEST_H
 #define TRIB_HQ_INGEST_H
 
@@ -153,6 +157,9 @@ struct holding_delta {
 	const Trib__V1__LotTerms *item_terms; /* in the group's arena; NULL: none names an item */
 	bool is_plain; /* one names no item */
 	bool is_item_disputed; /* two name different ones */
+	/* If a sale or a return is not pro rata (G20): by how many fen, and the skew of what the group had
+	 * added to the slice before. Else `skew` is 0. */
+	int64_t skew, skew_before;
 	bool may_be_new; /* the slice may be missing in the books: it came from another node */
 	bool is_issue; /* the lot is issued in this group; the terms below hold */
 	int32_t issuer;

@@ -266,7 +266,42 @@ static void note_item(struct holding_delta *d, const Trib__V1__SliceEffect *s)
 	now = item_of_terms(s->terms);
 	was = d->item_terms != NULL ? item_of_terms(d->item_terms) : now;
 	d->is_item_disputed |= !item_is_same(&was, &now);
+	d->is_item_disputed |= d->item_terms != NULL &&
+			       (d->item_terms->principal != s->terms->principal ||
+				d->item_terms->bonus != s->terms->bonus);
 	d->item_terms = s->terms;
+}
+
+/* See G20. Terms that have no value give 0; the database refuses them. */
+static int64_t skew_of(const Trib__V1__LotTerms *t, int64_t principal, int64_t bonus)
+{
+	int64_t sum = principal + bonus, share;
+
+	if (money_mul_div(sum < 0 ? -sum : sum, t->bonus, t->principal + t->bonus, &share) < 0)
+		return 0;
+	return bonus - (sum < 0 ? -share : share);
+}
+
+/* Note what the database needs for G20. `d` includes the effect already. Rounding may leave a fen of each
+ * use for the last one. The database checks only one skewed effect of a slice, so a second one makes it
+ * refuse the group, which is then split. */
+static void note_skew(struct holding_delta *d, const Trib__V1__Entry *e,
+		      const Trib__V1__SliceEffect *s)
+{
+	const Trib__V1__LotTerms *t = s->terms;
+	int64_t skew;
+
+	if (!effect_has_item(s) || t->per_use < 1 ||
+	    (e->body_case != TRIB__V1__ENTRY__BODY_SALE &&
+	     e->body_case != TRIB__V1__ENTRY__BODY_SLICES_RETURNED))
+		return;
+	skew = skew_of(t, s->principal, s->bonus);
+	skew = (skew < 0 ? -skew : skew) - (t->principal + t->bonus) / t->per_use - 2;
+	if (skew <= 0)
+		return;
+	d->is_item_disputed |= d->skew > 0;
+	d->skew = skew;
+	d->skew_before = skew_of(t, d->principal - s->principal, d->bonus - s->bonus);
 }
 
 static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int32_t spent_on)
@@ -280,6 +315,9 @@ static void add_holdings(struct ingest_group *out, const Trib__V1__Entry *e, int
 
 		note_taken(d, e, s, spent_on);
 		note_item(d, s);
+		/* Of a late entry, `s` is only the part that was still there. */
+		if (out->late == NULL)
+			note_skew(d, e, s);
 		if (s->unit == TRIB__V1__UNIT__UNIT_POINTS && s->principal > 0)
 			note_earned(d);
 		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && !is_same_incarnation(s->lot, own_lot))

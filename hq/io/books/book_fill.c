@@ -139,7 +139,7 @@ bool book_fill_arrivals(const struct ingest_group *g, struct pg_params *p)
 bool book_fill_items(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *holders, *accounts, *lots, *items, *per_uses, *last_days;
-	struct pg_buffer *is_issue, *is_disputed;
+	struct pg_buffer *is_issue, *is_disputed, *principals, *bonuses, *skews, *skews_before;
 	const struct holding_delta *all = (const void *)g->holdings.rows;
 	size_t n = 0;
 
@@ -155,6 +155,10 @@ bool book_fill_items(const struct ingest_group *g, struct pg_params *p)
 	last_days = pg_array(p, PG_DATE, n);
 	is_issue = pg_array(p, PG_BOOL, n);
 	is_disputed = pg_array(p, PG_BOOL, n);
+	principals = pg_array(p, PG_INT8, n);
+	bonuses = pg_array(p, PG_INT8, n);
+	skews = pg_array(p, PG_INT8, n);
+	skews_before = pg_array(p, PG_INT8, n);
 	for (const struct holding_delta *d = all; d < all + g->holdings.n; d++) {
 		const Trib__V1__LotTerms *t = d->item_terms;
 
@@ -171,6 +175,10 @@ bool book_fill_items(const struct ingest_group *g, struct pg_params *p)
 			pg_field_null(last_days);
 		pg_field_bool(is_issue, d->is_issue);
 		pg_field_bool(is_disputed, d->is_item_disputed || d->is_plain);
+		pg_field_i64(principals, t->principal);
+		pg_field_i64(bonuses, t->bonus);
+		pg_field_i64(skews, d->skew);
+		pg_field_i64(skews_before, d->skew_before);
 	}
 	return true;
 }

@@ -188,20 +188,36 @@ AND {KEEPS_ITEM}
 -- If the group itself opens the account, no lookup is needed.
 (d.is_opened OR EXISTS (SELECT FROM trib.account a WHERE a.account = d.account OFFSET 0))
 
--- name: lot_terms(holders, accounts, lots, items, per_uses, last_days, is_issue, is_disputed)
+-- name: lot_terms(holders, accounts, lots, items, per_uses, last_days, is_issue, is_disputed, principals, bonuses,
+--   skews, skews_before)
 -- For slices whose entries name an item: saves the terms of new lots, and checks those of the others (EN1). All
--- stores that know the account are notified, because their tills show how many uses are left.
+-- stores that know the account are notified, because their tills show how many uses are left. `principal` and
+-- `bonus` are what the entries say was issued; the skews are those of G20.
 WITH d AS (
 	SELECT *
 	FROM unnest(@holders::int4[], @accounts::uuid[], @lots::int8[], @items::text[], @per_uses::int8[],
-		@last_days::date[], @is_issue::bool[], @is_disputed::bool[])
-		AS d(holder, account, lot, item, per_use, last_day, is_issue, is_disputed)
+		@last_days::date[], @is_issue::bool[], @is_disputed::bool[], @principals::int8[], @bonuses::int8[],
+		@skews::int8[], @skews_before::int8[])
+		AS d(holder, account, lot, item, per_use, last_day, is_issue, is_disputed, principal, bonus, skew,
+			skew_before)
 ), i AS (
 	INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day)
 	SELECT lot, account, item, per_use, last_day FROM d WHERE is_issue
 	RETURNING *
 )
 SELECT CASE
+	WHEN EXISTS (
+		SELECT
+		FROM trib.holding t
+		WHERE t.account = d.account AND t.lot = d.lot AND t.node = trib.lot_holder(d.lot)
+			AND (t.issued_principal, t.issued_bonus) <> (d.principal, d.bonus)
+		OFFSET 0
+	) THEN trib.refuse('the lot was not issued as the entry says')
+	WHEN d.skew > 0 AND d.skew > abs(d.skew_before + coalesce((
+		SELECT h.bonus - (h.principal + h.bonus)::numeric * d.bonus / (d.principal + d.bonus)
+		FROM trib.holding h
+		WHERE h.account = d.account AND h.lot = d.lot AND h.node = d.holder AND h.unit = 1
+	), 0)) THEN trib.refuse('the entry does not take the package pro rata')
 	WHEN NOT d.is_disputed AND EXISTS (
 		SELECT
 		FROM (SELECT * FROM trib.lot_terms WHERE lot = d.lot UNION ALL SELECT * FROM i WHERE lot = d.lot) t

@@ -13,7 +13,8 @@ from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from test_memberships import DatedChain
 from tier_rules import publish
-from wire import entries
+from wants_case import WantsCase
+from wire import entries, envelope, messages
 
 MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
 RULES = {
@@ -353,7 +354,8 @@ class LyingHost(HostileCase):
         def use(card, amount, claimed):
             lot = buy(card)
             store.book(store.log.end - 1)
-            store.write(card, [m.SliceEffect(lot=lot, unit=1, principal=-amount, terms=claimed)],
+            store.write(card, [m.SliceEffect(lot=lot, unit=1, principal=amount * 16100 // 96000 - amount,
+                                             bonus=-(amount * 16100 // 96000), terms=claimed)],
                         sale=m.Sale(list_amount=amount, payable=amount,
                                     tenders=[m.Tender(type="stored_value", amount=amount)]))
             store.book(store.log.end)
@@ -368,3 +370,70 @@ class LyingHost(HostileCase):
         self.assertEqual(self.quarantined(store), [2, 4, 6, 12, 15, 18])
         self.assertEqual(self.chain.sql("SELECT uses_left FROM book.package ORDER BY lot"), [["11"]] + [["12"]] * 3)
         self.prove()
+
+
+@pytest.mark.slow(seconds=5)
+class OtherHosts(WantsCase):
+    """The test plays the stores, and so chooses their programs and their entries."""
+
+    @classmethod
+    def prepare(cls):
+        cls.version = publish(cls.chain, {**RULES, "points": [], "packages": [MASSAGE]})
+
+    def tearDown(self):
+        self.prove()
+
+    def buy(self, card):
+        """Store a sells a package; returns its lot."""
+        m, lot = entries(), self.a.lot(self.a.open(card) + 1)
+        for store in self.stores:
+            store.header = {"rules_version": self.version}
+        self.a.terms[lot] = m.LotTerms(issuer=self.a.node, principal=79900, bonus=16100, issued_ms=NOW_MS,
+                                       item="massage", per_use=8000, last_day=DAY + 365)
+        self.a.write(card, [self.a.effect(lot, 79900, 16100)],
+                     top_up=m.TopUp(paid=79900, tender="cash", package="massage", account_type="default",
+                                    gives=[m.RuleGive(rule="massage", bonus=16100)]))
+        self.a.sync()
+        return lot
+
+    @staticmethod
+    def use(store, card, lot, principal, amount=8000):
+        return store.write(card, [store.effect(lot, -principal, principal - amount)], sale=entries().Sale(
+            list_amount=amount, payable=amount, tenders=[entries().Tender(type="stored_value", amount=amount)]))
+
+    def report_program(self, store, rules_format):
+        """The store's heartbeat names the newest format of rules that its program reads."""
+        health = messages().Health.FromString(store.health().payload)
+        health.rules_format = rules_format
+        self.relay.hq.send(envelope(heartbeat=messages().Heartbeat(
+            clock_ms=health.clock_ms, health=[store.sign_key.sign("trib.health.v1", health)])))
+
+    def test_a_store_cannot_choose_how_principal_and_bonus_are_split(self):
+        lots = {card: self.buy(card) for card in ("7301", "7302", "7303", "7304")}
+
+        self.use(self.a, "7301", lots["7301"], 6658)
+        lies = [self.use(self.a, "7302", lots["7302"], 8000), self.a.give_back("7303", lots["7303"], 0, 16000)]
+        self.a.terms[lots["7304"]].MergeFrom(entries().LotTerms(principal=96000, bonus=0))
+        lies.append(self.use(self.a, "7304", lots["7304"], 8000))
+        self.a.sync()
+
+        self.assertEqual(self.quarantined(self.a), lies)
+
+    def test_a_store_may_serve_uses_that_it_got_out_of_proportion(self):
+        m, lot = entries(), self.buy("7305")
+        sale = self.use(self.a, "7305", lot, 13317, 16000)
+        self.a.write("7305", [self.a.effect(lot, 8000)], refund=m.Refund(
+            of_incarnation=1, of_seq=sale, amount=8000, rest=8000,
+            back=[m.SliceBack(lot=lot, principal=8000, issuer=self.a.node)]))
+        self.a.give_back("7305", lot, 74583, 13417)
+        self.a.sync()
+        self.report_program(self.c, 2)
+        self.c.granted(self.c.want("7305", 88000, lot=lot, is_part=True))
+        self.c.apply()
+
+        self.use(self.c, "7305", lot, 6781)
+        self.use(self.c, "7305", lot, 6781)
+        lie = self.use(self.c, "7305", lot, 16000, 16000)
+        self.c.sync()
+
+        self.assertEqual(self.quarantined(self.c), [lie])
