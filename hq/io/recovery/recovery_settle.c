@@ -3,6 +3,7 @@
  * the chain's loss, never a member's. Called by recovery_job.c. */
 #include <stdlib.h>
 
+#include "common/core/ledger/items.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/recovery/recovery_settle.sql.h"
 
@@ -17,6 +18,25 @@ enum {
 	N_COLUMNS
 };
 
+/* The terms of the row's lot, in *ret. Reports and card histories need them to keep a package apart from the
+ * balance (EN1). NULL: the lot has no item. */
+static Trib__V1__LotTerms *terms_of(const PGresult *r, int row, Trib__V1__LotTerms *ret)
+{
+	if (pg_null(r, row, SHORT_ITEM))
+		return NULL;
+	trib__v1__lot_terms__init(ret);
+	ret->issuer = lot_issuer(pg_int(r, row, SHORT_LOT));
+	ret->principal = pg_int(r, row, SHORT_ISSUED_PRINCIPAL);
+	ret->bonus = pg_int(r, row, SHORT_ISSUED_BONUS);
+	ret->has_bonus = ret->bonus != 0;
+	item_put(ret, PQgetvalue(r, row, SHORT_ITEM),
+		 &(struct lot_item){ .per_use = pg_int(r, row, SHORT_PER_USE),
+				     .last_day = pg_null(r, row, SHORT_LAST_DAY) ?
+							 LOT_NEVER :
+							 (int32_t)pg_int(r, row, SHORT_LAST_DAY) });
+	return ret;
+}
+
 static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_t *account)
 {
 	Trib__V1__SliceEffect slice = TRIB__V1__SLICE_EFFECT__INIT, *list = &slice;
@@ -24,6 +44,7 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	Trib__V1__Released released = TRIB__V1__RELEASED__INIT;
 	int32_t holder = (int32_t)pg_int(r, row, HOLDER);
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	Trib__V1__LotTerms terms;
 	const char *why;
 
 	slice.lot = pg_int(r, row, LOT);
@@ -36,6 +57,7 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	e.n_effects = slice.lot != 0;
 	e.effects = &list;
 	if (holder == 0) {
+		slice.terms = terms_of(r, row, &terms);
 		e.body_case = TRIB__V1__ENTRY__BODY_MADE_GOOD;
 		e.made_good = &made_good;
 		return own_entries_post(own, &e, &why);
@@ -94,8 +116,4 @@ const struct recovery_job_task recovery_job_pass_debts = {
 	.query = "SELECT * FROM trib.stranded_debt LIMIT 256",
 	.fill = fill
 };
-const struct recovery_job_task recovery_job_settle = {
-	.query =
-		"SELECT * FROM trib.pool_short WHERE NOT EXISTS (SELECT FROM trib.card_redo_ready) LIMIT 256",
-	.fill = fill
-};
+const struct recovery_job_task recovery_job_settle = { .query = short_sql, .fill = fill };

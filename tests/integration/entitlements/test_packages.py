@@ -11,6 +11,7 @@ from clock_host import HAS_FAKETIME
 from harness import Chain, http, wait_until
 from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
+from restore_case import BackedUpChain
 from test_memberships import DatedChain
 from tier_rules import publish
 from wants_case import WantsCase
@@ -327,6 +328,37 @@ class Years(PackagesCase):
         self.assertEqual(self.use(self.a, card)["uses_left"], 10)
         self.assertEqual([self.refund(self.a, its, card_no=other, cause=cause)["amount"]
                           for (other, its), cause in zip(others, ("merchant", "customer"))], [73242, 71900])
+
+
+@pytest.mark.slow(seconds=15)
+class RestoredLoss(PackagesCase):
+    @staticmethod
+    def new_chain():
+        return BackedUpChain(stores=2, regions=1, online_wait_ms=5000)
+
+    def test_a_use_that_hq_makes_good_counts_as_a_package(self):
+        card, _ = self.bought()
+        self.chain.wait_in_books()
+        dump = self.chain.dump()
+        self.cut(self.a)
+        self.use(self.a, card)
+        self.chain.tribctl("store", "close", "0101", "--yes", "--release", "--home", "0102", "--reason", "a test")
+        self.chain.forget(self.a)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM book.package WHERE holder = 'HQ'"))
+        self.use(self.b, card, uses=12)
+        self.chain.heal(self.a)
+        wait_until(lambda: self.chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
+
+        self.chain.restore(dump)
+        self.chain.wait_books()
+        self.chain.wait_in_books()
+
+        self.assertEqual(self.chain.sql("SELECT evidence->>'value' FROM book.exception WHERE kind = 'granted_twice'"),
+                         [["8000"]])
+        total = wait_until(lambda: not (report := self.at_hq("GET", "reports/stored-value"))["unsummed_count"] and
+                           report["total"])
+        self.assertEqual((total["package_principal"], total["package_bonus"]), (total["principal"], total["bonus"]))
+        self.assertEqual((total["package_principal"]["adjustments"], total["package_principal"]["closing"]), (6659, 0))
 
 
 class LyingHost(HostileCase):
