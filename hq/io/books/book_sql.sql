@@ -173,8 +173,13 @@ CASE WHEN t.lot = d.lot THEN t.issued_bonus ELSE 0 END
 (d.min_p = 0 OR h.principal + d.min_p >= 0)
 
 -- fragment: KEEPS_ITEM
--- No entry has treated a lot with an item as money (EN1).
-NOT (d.is_plain AND EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = d.lot OFFSET 0))
+-- No entry has treated a lot with an item as money (EN1). The first subquery runs once for the statement, so a chain
+-- without such lots makes no lookup for each slice.
+CASE
+	WHEN d.is_plain AND (SELECT min(lot) FROM trib.lot_terms) IS NOT NULL
+		THEN NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = d.lot OFFSET 0)
+	ELSE true
+END
 
 -- fragment: IS_WITHIN_LOT
 h.principal + d.max_p <= h.issued_principal + coalesce(h.excess, 0)
