@@ -14,8 +14,8 @@ from incarnations_case import IncarnationsCase
 from restore_case import BackedUpChain
 from test_memberships import DatedChain
 from tier_rules import publish
-from wants_case import WantsCase
-from wire import entries, envelope, messages
+from wants_case import ANSWERED, BUSY, SHORT, WantsCase
+from wire import downs, entries, envelope, messages
 
 MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
 RULES = {
@@ -165,6 +165,30 @@ class Packages(PackagesCase):
         receipt = self.at_hq("GET", f"transactions/{sale['txn']}")
         self.assertEqual((receipt["package"], receipt["uses"], receipt["change"]["principal"]), ("massage", -1, 0))
 
+    def test_k2_a_use_counts_against_the_limit_and_in_the_days_stored_value(self):
+        host = self.chain.add_store("9002", 1)
+        self.chain.set_quota("fetched", 1000000, store="9002")
+        card, _ = self.bought()
+
+        day = self.use(host, card)["business_day"]
+        self.wait_for(host)
+
+        self.assertEqual(self.chain.sql("SELECT trib.quota_used('fetched', 'store', code, store) FROM trib.store"
+                                        " WHERE code = '9002'"), [["8000"]])
+        seal = self.call(host, f"days/{day}/close", early=True, pos={"stored_value": 8000, "count": 1})
+        self.assertEqual(seal["state"], "sealed")
+
+    def test_rules_diff_names_a_changed_package(self):
+        paths = [os.path.join(self.chain.dir, name) for name in ("older.json", "newer.json")]
+        for path, price in zip(paths, (79900, 69900)):
+            with open(path, "w", encoding="ascii") as f:
+                json.dump({**RULES, "packages": [{**MASSAGE, "price": price}]}, f)
+
+        _, output = self.chain.tribctl_status("-o", "csv", "rules", "diff", *paths)
+
+        self.assertEqual([set(line.split(",")) for line in output.splitlines()[1:]],
+                         [{"packages", "massage", "changed", "price", "79900", "69900"}])
+
     def test_the_catalog_has_what_is_on_sale_in_the_store(self):
         here, there = (self.ask(host, "GET", "catalog")[1]["packages"] for host in (self.a, self.b))
 
@@ -278,6 +302,29 @@ class OfflineAndBooks(PackagesCase):
 
         self.assertNotEqual(status, 0)
         self.assertIn("packages[0].price: must be at most uses times list, 96000", output)
+
+    def test_the_relay_counts_a_package_as_owed_but_not_as_balance(self):
+        def owed():
+            self.wait_for(self.a)
+            rows = http(relay["url"] + "/v1/region", "GET", relay["token"])[2]["items"]
+            return next(row["liability"] for row in rows if row["store"] == "0101")
+        relay = self.chain.relay(1)
+        before = owed()
+        card, _ = self.bought()
+        self.top_up(self.a, card, 5000)
+        self.use(self.a, card)
+        after = owed()
+
+        self.chain.cut(relay, "reset")
+        self.addCleanup(wait_until, lambda: all(self.chain.health(h)["hq"] != "offline" for h in (self.a, self.b)))
+        try:
+            wait_until(lambda: self.chain.health(self.b)["hq"] == "offline")
+            refusal = self.sell(self.b, card, 100, "insufficient_here")["error"]
+        finally:
+            self.chain.heal(relay)
+
+        self.assertEqual(after - before, 93000)
+        self.assertEqual([(h["store"], h["amount"]) for h in refusal["held_elsewhere"]], [("0101", 5000)])
 
     def test_the_sale_of_a_package_waits_for_an_hq_that_books_it(self):
         host = self.chain.add_store("9017", 1)
@@ -404,7 +451,7 @@ class LyingHost(HostileCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow(seconds=8)
 class OtherHosts(WantsCase):
     """The test plays the stores, and so chooses their programs and their entries."""
 
@@ -469,3 +516,29 @@ class OtherHosts(WantsCase):
         self.c.sync()
 
         self.assertEqual(self.quarantined(self.c), [lie])
+
+    def test_an_old_program_gets_neither_a_package_nor_the_receipt_of_a_use(self):
+        lot = self.buy("7306")
+        sale = self.use(self.a, "7306", lot, 6659)
+        self.a.give_back("7306", lot, 73241, 14759)
+        self.a.sync()
+        name = downs().ReceiptName(store="0101", incarnation=1, seq=sale)
+        self.report_program(self.b, 1)
+
+        money, whole = (self.b.verdict(self.b.want("7306", 8000, 500, **more)) for more in ({}, {"lot": lot}))
+        want = self.b.want(receipt=name, ttl=2000)
+        recall = self.a.next_message("receipt_recall")
+        self.a.apply()
+        self.a.write("7306", receipt_handed_over=entries().ReceiptHandedOver(
+            of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
+        self.a.sync()
+        self.b.verdict(want)
+        receipt = self.b.verdict(self.b.want(receipt=name, ttl=500))
+
+        self.assertEqual((money.code, whole.code, receipt.code), (SHORT, ANSWERED, BUSY))
+        self.assertEqual((money.facts.principal, money.facts.bonus), (0, 0))
+        self.assertEqual([m for m in self.b.messages if m.HasField("grant") or m.HasField("receipt_grant")], [])
+        self.report_program(self.b, 2)  # it was upgraded
+        self.b.granted(self.b.want("7306", 8000, lot=lot))
+        self.b.want(receipt=name)
+        self.b.next_message("receipt_grant")
