@@ -91,12 +91,12 @@ static bool may_call(const struct route *r, bool has_token, const struct caller 
 static bool find_caller(struct store *s, const struct http_request *req, struct caller *ret)
 {
 	const char *bearer = http_bearer(req);
-	bool is_browser = bearer == NULL && s->api->counter.is_on;
-	char cookie[CONSOLE_TOKEN_BYTES];
+	char token[LANE_TOKEN_BYTES];
 	struct caller who;
 
-	if (!lanes_find(&s->api->lanes, is_browser ? console_token(req, cookie) : bearer, &who) ||
-	    who.is_counter != is_browser)
+	if (bearer == NULL && s->api->counter.is_on)
+		return counter_find_caller(s, req, ret, token);
+	if (!lanes_find(&s->api->lanes, bearer, &who) || who.is_counter)
 		return false;
 	*ret = who;
 	return true;

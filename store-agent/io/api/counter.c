@@ -1,5 +1,6 @@
 #include "store-agent/io/api/counter.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -8,6 +9,8 @@
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
+
+_Static_assert(CONSOLE_TOKEN_BYTES == 2 * LANE_KEY_DIGITS + 1, "the cookie has a token and a key");
 
 int counter_init(struct store *s, const struct settings *settings)
 {
@@ -72,13 +75,32 @@ const Trib__V1__Employee *counter_employee(struct store *s, const char *staff)
 	return NULL;
 }
 
-const Trib__V1__Employee *counter_signed_in(struct store *s, uint32_t lane, enum code *ret_why)
+bool counter_find_caller(struct store *s, const struct http_request *req, struct caller *ret,
+			 char ret_token[LANE_TOKEN_BYTES])
 {
-	const struct lane *l = lanes_get(&s->api->lanes, lane);
+	char cookie[CONSOLE_TOKEN_BYTES], token[LANE_KEY_DIGITS + 1] = "";
+	struct caller who;
+
+	if (console_token(req, cookie) == NULL)
+		return false;
+	memcpy(token, cookie, LANE_KEY_DIGITS);
+	if (!lanes_find(&s->api->lanes, token, &who) || !who.is_counter)
+		return false;
+	memcpy(who.session_key, cookie + LANE_KEY_DIGITS, sizeof(who.session_key));
+	memcpy(ret_token, token, sizeof(token));
+	*ret = who;
+	return true;
+}
+
+const Trib__V1__Employee *counter_signed_in(const struct call *call, enum code *ret_why)
+{
+	struct store *s = call->store;
+	const struct lane *l = lanes_get(&s->api->lanes, call->who.lane);
 	const Trib__V1__Employee *e;
 
 	*ret_why = CODE_SIGN_IN_REQUIRED;
 	if (l == NULL || l->session.staff[0] == '\0' ||
+	    sodium_memcmp(l->session.key, call->who.session_key, LANE_KEY_DIGITS) != 0 ||
 	    clock_monotonic_ms() - l->session.active_ms >= s->api->counter.idle_ms)
 		return NULL;
 	e = counter_employee(s, l->session.staff);
@@ -87,19 +109,36 @@ const Trib__V1__Employee *counter_signed_in(struct store *s, uint32_t lane, enum
 	return e != NULL && e->pin_no == l->session.pin_no ? e : NULL;
 }
 
-void counter_sign_in(struct store *s, uint32_t lane, const Trib__V1__Employee *e)
+void counter_sign_in(struct call *call, uint32_t lane, const char *token,
+		     const Trib__V1__Employee *e)
 {
-	struct lane *l = lanes_get(&s->api->lanes, lane);
+	struct lane *l = lanes_get(&call->store->api->lanes, lane);
+	uint8_t random[LANE_KEY_DIGITS / 2];
+	char cookie[CONSOLE_TOKEN_BYTES];
 
 	if (l == NULL)
 		return;
 	l->session = (struct lane_session){ .active_ms = clock_monotonic_ms() };
+	randombytes_buf(random, sizeof(random));
+	sodium_bin2hex(l->session.key, sizeof(l->session.key), random, sizeof(random));
+	memcpy(call->who.session_key, l->session.key, sizeof(l->session.key));
+	memcpy(cookie, token, LANE_KEY_DIGITS);
+	memcpy(cookie + LANE_KEY_DIGITS, l->session.key, sizeof(l->session.key));
+	console_keep_token(call->http, cookie);
 	if (e == NULL)
 		return;
 	snprintf(l->session.staff, sizeof(l->session.staff), "%s", e->staff);
 	l->session.pin_no = e->pin_no;
 	log_event(LOG_LEVEL_INFO, "staff_signed_in", "lane=%u staff=%s", (unsigned)lane,
 		  l->session.staff);
+}
+
+void counter_sign_out(struct store *s, uint32_t lane)
+{
+	struct lane *l = lanes_get(&s->api->lanes, lane);
+
+	if (l != NULL)
+		l->session.staff[0] = '\0';
 }
 
 json_t *counter_right_facts(unsigned right)
@@ -121,7 +160,7 @@ bool counter_check_right(struct call *call, unsigned right)
 static bool take_employee(struct call *call)
 {
 	enum code why;
-	const Trib__V1__Employee *e = counter_signed_in(call->store, call->who.lane, &why);
+	const Trib__V1__Employee *e = counter_signed_in(call, &why);
 
 	if (e == NULL) {
 		answer_error(call->store, call->http, why, NULL, NULL);
@@ -142,7 +181,7 @@ static void enter(struct call *call, unsigned right, void (*handle)(struct call 
 		handle(call);
 }
 
-/* The lane may have been revoked, or its employee disabled, while the PIN was checked. */
+/* The lane may have been revoked, or its employee disabled or replaced, while the PIN was checked. */
 static void on_approved(struct counter_job *job, const Trib__V1__Employee *approver)
 {
 	struct call *call = &job->call;

@@ -8,7 +8,9 @@
  *        the approver whose number and PIN it carries. An approval lasts for that request only.
  *   CT11 A counter's token is accepted only in the cookie (CS3), and a till's only as a bearer token.
  *   CT12 Each request finds its employees in HQ's newest list, so a change applies at once.
- *   CT13 Only a code from HQ, or the present PIN, sets the PIN of an employee who has STAFF_MANAGE. */
+ *   CT13 Only a code from HQ, or the present PIN, sets the PIN of an employee who has STAFF_MANAGE.
+ *   CT14 The cookie is the lane's token, followed by a key that each sign-in chooses anew. So a copy of
+ *        the cookie never has the rights of an employee who signs in later. */
 #ifndef TRIB_STORE_COUNTER_H
 #define TRIB_STORE_COUNTER_H
 
@@ -39,11 +41,19 @@ const Trib__V1__StoreStaff *counter_staff(struct store *s);
 /* The employee with that number; NULL: there is none, or they are disabled. */
 const Trib__V1__Employee *counter_employee(struct store *s, const char *staff);
 
-/* Who is signed in at the lane. If that is nobody, return NULL, and set *ret_why to the refusal. */
-const Trib__V1__Employee *counter_signed_in(struct store *s, uint32_t lane, enum code *ret_why);
+/* Find the counter's lane whose token is in the request's cookie. False: there is none. */
+bool counter_find_caller(struct store *s, const struct http_request *req, struct caller *ret,
+			 char ret_token[LANE_TOKEN_BYTES]);
 
-/* Sign the employee in at the lane, in place of whoever was. NULL signs out. */
-void counter_sign_in(struct store *s, uint32_t lane, const Trib__V1__Employee *e);
+/* Who is signed in at the caller's browser. If that is nobody, return NULL, and set *ret_why to the refusal. */
+const Trib__V1__Employee *counter_signed_in(const struct call *call, enum code *ret_why);
+
+/* Let the call's answer set the cookie of the lane, which has that token. The employee, who may be NULL, is
+ * then signed in at the caller's browser, in place of whoever was at the lane. */
+void counter_sign_in(struct call *call, uint32_t lane, const char *token,
+		     const Trib__V1__Employee *e);
+
+void counter_sign_out(struct store *s, uint32_t lane);
 
 /* Call `handle` for a request of a counter's lane, if an employee is signed in and the request has the
  * right, which may be 0. Otherwise answer it. With an approval, either happens later. */

@@ -215,7 +215,7 @@ int counter_set_pin(const struct counter_job *job, bool uses_code)
 		memcpy(pin.used_code, job->code_hash, sizeof(pin.used_code));
 	for (struct lane *l = lanes->list; l < lanes->list + lanes->n; l++) {
 		if (l->number != job->call.who.lane && strcmp(l->session.staff, job->staff) == 0)
-			counter_sign_in(s, l->number, NULL);
+			counter_sign_out(s, l->number);
 	}
 	return journal_put_staff_pin(s->journal, job->staff, &pin);
 }

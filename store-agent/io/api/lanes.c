@@ -25,7 +25,7 @@ static void token_create(bool is_counter, char ret_token[LANE_TOKEN_BYTES])
 
 	randombytes_buf(random, sizeof(random));
 	if (is_counter)
-		sodium_bin2hex(ret_token, LANE_TOKEN_BYTES, random, sizeof(random));
+		sodium_bin2hex(ret_token, LANE_TOKEN_BYTES, random, LANE_KEY_DIGITS / 2);
 	else
 		sodium_bin2base64(ret_token, LANE_TOKEN_BYTES, random, sizeof(random),
 				  sodium_base64_VARIANT_URLSAFE_NO_PADDING);

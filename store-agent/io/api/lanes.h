@@ -21,7 +21,8 @@
 
 #define LANES_MAX 256
 #define LANE_MAX 9999
-#define LANE_TOKEN_BYTES 65 /* a till's has 43 characters of base64url, a counter's 64 hex digits */
+#define LANE_TOKEN_BYTES 44 /* a till's has 43 characters of base64url */
+#define LANE_KEY_DIGITS 32 /* hex digits of a counter's token, and of a session's key */
 #define LANE_FIRST_COUNTER 101 /* numbers that the agent chooses begin here */
 #define PAIRING_CODE_BYTES 9 /* 8 characters and NUL */
 #define PAIRING_TTL_MS (10 * 60 * 1000)
@@ -29,6 +30,7 @@
 /* Who is signed in at a counter. It is kept only in memory. */
 struct lane_session {
 	char staff[STAFF_NO_MAX + 1]; /* "": nobody */
+	char key[LANE_KEY_DIGITS + 1]; /* CT14 */
 	int64_t pin_no; /* of the employee at the sign-in */
 	uint64_t active_ms; /* monotonic; of the last action */
 };
@@ -61,6 +63,7 @@ struct caller {
 	size_t index; /* of the lane in the table */
 	bool is_manager, has_daily_numbers, has_chain_prices,
 		is_counter; /* as in struct journal_lane */
+	char session_key[LANE_KEY_DIGITS + 1]; /* as a counter's cookie has it */
 	/* counter_admit() sets the rest, and is_manager, for a counter's lane. */
 	char staff[STAFF_NO_MAX + 1], approver[STAFF_NO_MAX + 1]; /* "": there is none */
 	unsigned lacked_rights; /* enum staff_right: what neither of them has */

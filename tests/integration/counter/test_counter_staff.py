@@ -48,9 +48,22 @@ class Counter(CounterCase):
         self.manager.expect("unauthorized", "GET drafts", Trib_Console=None)
         self.manager.expect("unauthorized", "GET drafts", Origin="http://evil.example")
         self.manager.expect("unauthorized", "GET drafts", Host="evil.example", Origin="http://evil.example")
-        self.manager.expect("unauthorized", "GET health", Authorization=f"Bearer {token}")
+        for bearer in token, token[:32]:
+            self.manager.expect("unauthorized", "GET health", Authorization=f"Bearer {bearer}")
         self.manager.expect("unauthorized", "GET health", Cookie=f"{name}={self.host['token']}")
         self.assertEqual(self.chain.till("0101", "GET", "/v1/drafts")[0], 401)
+
+    def test_a_copy_of_the_cookie_gets_no_rights_from_a_later_sign_in(self):
+        (staff, device), copy = self.employee("sell"), Device(self.host)
+        copy.cookie = device.cookie
+
+        device.sign_in(MANAGER, MANAGER_PIN)
+
+        device.expect(200, "GET lanes")
+        copy.expect("sign_in_required", "GET lanes")
+        self.assertIsNone(copy.expect(200, "GET session")["employee"])
+        copy.sign_in(staff)  # as a browser does that has lost the answer to a sign-in
+        device.expect("sign_in_required", "GET drafts")
 
     def test_a_manager_pairs_and_revokes_only_counters(self):
         device = self.device()

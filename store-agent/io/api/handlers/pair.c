@@ -40,12 +40,11 @@ static void finish(struct call *call, const struct journal_lane *lane, const cha
 	lanes_load(&s->api->lanes, s->journal);
 	log_event(LOG_LEVEL_NOTICE, "lane_paired", "lane=%u peer=%s", (unsigned)lane->number,
 		  http_peer(call->http));
-	counter_sign_in(s, lane->number, manager);
 	writer_clear(w);
 	writer_raw(w, "{");
 	writer_key_int(w, "lane", lane->number);
 	if (lane->is_counter)
-		console_keep_token(call->http, token); /* CS4 */
+		counter_sign_in(call, lane->number, token, manager); /* CS4 */
 	else
 		writer_key_string(w, "token", token);
 	writer_raw(w, "}");
@@ -95,7 +94,7 @@ static void on_pin_hashed(struct counter_job *job, const Trib__V1__Employee *man
 	}
 	memcpy(lane.label, job->text, sizeof(lane.label));
 	r = counter_set_pin(job, true);
-	if (lanes_find(&s->api->lanes, console_token(call->http, token), &who) && who.is_counter)
+	if (counter_find_caller(s, call->http, &who, token))
 		lane.number = who.lane;
 	else if (r == 0 && (r = lanes_next_number(&s->api->lanes, s->journal, &lane.number)) == 0)
 		r = lanes_put(&s->api->lanes, s->journal, &lane, token);

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/io/console/console.h"
 #include "common/io/http/api_error.h"
 #include "common/io/log.h"
 #include "store-agent/io/api/api.h"
@@ -33,7 +32,7 @@ static void answer_session(struct call *call, int status)
 	struct store *s = call->store;
 	const Trib__V1__StoreStaff *list = counter_staff(s);
 	enum code why;
-	const Trib__V1__Employee *e = counter_signed_in(s, call->who.lane, &why);
+	const Trib__V1__Employee *e = counter_signed_in(call, &why);
 	json_t *staff = json_array();
 
 	for (size_t i = 0; i < list->n_employees; i++) {
@@ -58,15 +57,14 @@ void handle_session(struct call *call)
 static void on_signed_in(struct counter_job *job, const Trib__V1__Employee *e)
 {
 	struct call *call = &job->call;
-	char token[CONSOLE_TOKEN_BYTES];
+	char token[LANE_TOKEN_BYTES];
 
-	if (!lanes_find(&call->store->api->lanes, console_token(call->http, token), &call->who)) {
+	if (!counter_find_caller(call->store, call->http, &call->who, token)) {
 		answer_error(call->store, call->http, CODE_UNAUTHORIZED, NULL,
 			     NULL); /* revoked meanwhile */
 		return;
 	}
-	counter_sign_in(call->store, call->who.lane, e);
-	console_keep_token(call->http, token);
+	counter_sign_in(call, call->who.lane, token, e);
 	answer_session(call, 201);
 }
 
@@ -86,7 +84,7 @@ void handle_sign_in(struct call *call)
 
 void handle_sign_out(struct call *call)
 {
-	counter_sign_in(call->store, call->who.lane, NULL);
+	counter_sign_out(call->store, call->who.lane);
 	answer_session(call, 200);
 }
 
