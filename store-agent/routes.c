@@ -103,12 +103,14 @@ static bool find_caller(struct store *s, const struct http_request *req, struct 
 }
 
 /* Answer a browser's request for one of the counter's files, and return true. The answers to a till's
- * requests get no further headers. */
+ * requests get no further headers. Neither does the catalog, which a browser may store: `no-store`
+ * would make it fetch all articles each time. */
 static bool serve_file(struct store *s, struct http_request *req)
 {
 	const struct counter *c = &s->api->counter;
 
-	return c->is_on && http_bearer(req) == NULL && console_serve_counter(c->console_dir, req);
+	return c->is_on && http_bearer(req) == NULL && strcmp(http_path(req), "/v1/catalog") != 0 &&
+	       console_serve_counter(c->console_dir, req);
 }
 
 /* Only a day's close may have a large body, because it lists orders. It needs a valid token, so

@@ -205,6 +205,14 @@ class Counter(CounterCase):
         self.assertEqual((shown["state"], shown["txn"]), ("done", sale["txn"]))
         self.assertEqual(self.manager.expect(200, f"GET orders/{paid}")["orders"][0]["state"], "done")
 
+    def test_a_browser_may_store_only_the_catalog(self):
+        for path, expected in (("catalog", "private, no-cache"), ("drafts", "no-store")):
+            request = urllib.request.Request(f"{self.host['url']}/v1/{path}",
+                                             headers={"Trib-Console": "1", "Cookie": self.manager.cookie})
+
+            with urllib.request.urlopen(request) as answer:
+                self.assertEqual(answer.headers.get_all("Cache-Control"), [expected])
+
     def test_the_store_serves_the_counter_and_the_shared_modules(self):
         if subprocess.run([os.path.join(TOP, "deploy/console.sh"), BUILD], check=False).returncode != 0:
             self.skipTest("the console's libraries cannot be fetched")
