@@ -1,13 +1,21 @@
 #include "store-agent/core/agent_verbs.h"
 
 #include "common/core/till/catalog.h"
+#include "common/core/till/package.h"
 #include "store-agent/core/agent_internal.h"
 
 /* ---- top-up ---- */
 
 static enum code top_up(const struct agent_case *x)
 {
-	return top_up_decide(x->t, x->l->account, &x->c->top_up, &x->a->arena, x->e, x->facts);
+	const struct top_up_command *cmd = &x->c->top_up;
+	enum code code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
+
+	/* CT6 This comes last, so that nobody approves a price that is then refused. */
+	if (code == CODE_OK && cmd->package != NULL &&
+	    cmd->paid < package_find(x->t->rules, cmd->package)->price)
+		return agent_judge_right(x, STAFF_CHANGE_PRICE);
+	return code;
 }
 
 /* ---- sale ---- */

@@ -15,6 +15,7 @@ OLD,旧款,cups,10,5,no,
 """
 RULES = {"name": "counter", "account_types": [{"name": "default"}], "counter": {"catalog": "catalog.csv"},
          "points": [{"id": "points", "points": 1, "per": 100}],
+         "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000, "min_price": 30000}],
          "promotions": [{"id": "tea", "type": "percentage", "value": 10, "categories": ["tea"]}]}
 
 
@@ -67,6 +68,20 @@ class Sales(CounterCase):
         self.assertEqual(rows, [["CUP", "cups", "5000", "5000", "5000", MANAGER],
                                 ["TEA", "tea", "1000", "2000", "900", MANAGER]])
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
+
+    def test_a_package_below_its_price_needs_the_right(self):
+        card, (_, cashier) = self.card(), self.employee("top_up")
+        whole, cheaper, too_cheap, at_till = (self.order(card, package="cuts", paid=paid, tender="cash")
+                                              for paid in (40000, 39999, 29999, 30000))
+        before = self.stored()
+
+        error = cashier.expect("approval_required", "POST top-ups", cheaper)
+        cashier.expect("bad_value", "POST top-ups", too_cheap)
+
+        self.assertEqual((error["right"], self.stored()), ("change_price", before))
+        cashier.expect(201, "POST top-ups", whole)
+        cashier.expect(201, "POST top-ups", {**cheaper, **self.approval})
+        self.assertEqual(self.chain.till("0101", "POST", "/v1/top-ups", at_till)[0], 201)
 
     def test_a_bad_line_has_its_message_and_changes_nothing(self):
         card = self.card()
