@@ -1,5 +1,6 @@
 #include "ctl/output/table.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,6 +14,21 @@
 #define LEAST_WIDTH 14
 #define BOLD "\033[1m"
 #define PLAIN "\033[0m"
+
+/* Names, such as an employee's rights, with commas between them; a new string, or NULL. */
+static char *names_text(const char *field, const json_t *names)
+{
+	char text[OUTPUT_VALUE_BYTES] = "", word[OUTPUT_VALUE_BYTES];
+	size_t len = 0;
+
+	for (size_t i = 0; json_is_string(json_array_get(names, i)) && len < sizeof(text); i++) {
+		const char *name = json_string_value(json_array_get(names, i));
+
+		len += (size_t)snprintf(text + len, sizeof(text) - len, "%s%s",
+					i > 0 ? T(",", "、") : "", output_value(field, name, word));
+	}
+	return strdup(text);
+}
 
 /* Text of one value of the object, a new string; NULL when memory ran out. */
 static char *cell_text(const json_t *object, const char *field, const json_t *v, bool for_humans)
@@ -29,6 +45,8 @@ static char *cell_text(const json_t *object, const char *field, const json_t *v,
 		return strdup(json_string_value(v));
 	if (for_humans && json_is_boolean(v) && text_lang() == LANG_ZH)
 		return strdup(json_is_true(v) ? "是" : "否");
+	if (for_humans && json_is_array(v) && strcmp(field, "rights") == 0)
+		return names_text(field, v);
 	if (json_is_null(v))
 		return strdup("");
 	return json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(12));

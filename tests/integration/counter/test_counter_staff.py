@@ -35,6 +35,16 @@ class Counter(CounterCase):
         self.assertEqual(device.expect(201, "POST pair", again), paired)
         device.sign_in(staff, "135790")
 
+    def test_tribctl_lists_rights_as_words(self):
+        hq = self.chain.hq()
+
+        for locale, words in (("C.UTF-8", "sell,top_up,refund,change_price,stock,manage"),
+                              ("zh_CN.UTF-8", "收银、充值、退款、改价、库存、店长")):
+            table = subprocess.check_output([self.chain.program("tribctl"), "--hq", hq["url"], "staff", "list", "0101"],
+                                            env={"TRIB_TOKEN": hq["token"], "LC_ALL": locale}, encoding="utf-8")
+
+            self.assertIn(words, table.split())
+
     def test_a_code_expires(self):
         staff, code = self.new_manager()
         self.chain.sql(f"UPDATE trib.staff SET code_expires_ms = code_expires_ms - 604860000 WHERE staff = '{staff}'")
