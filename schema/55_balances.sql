@@ -5,10 +5,11 @@
 --   B11  Each slice in the pool that may expire has a row in trib.pool_expiry until it has expired.
 
 -- Fills trib.pool_expiry once (B11). A trib-hq from before migration 0007 added no rows there, and may have run after
--- that migration. The table trib.pool_expiry_gap marks that the work is still to do; this function locks and drops it.
+-- that migration. A row of trib.upgrade_due marks that the work is still to do.
 CREATE OR REPLACE FUNCTION trib.close_pool_expiry_gap() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-	IF to_regclass('trib.pool_expiry_gap') IS NULL THEN
+	DELETE FROM trib.upgrade_due WHERE step = 'pool_expiry';
+	IF NOT FOUND THEN
 		RETURN;
 	END IF;
 
@@ -24,8 +25,6 @@ BEGIN
 	) h
 	WHERE next IS NOT NULL
 	ON CONFLICT DO NOTHING;
-
-	DROP TABLE trib.pool_expiry_gap;
 END
 $$;
 

@@ -274,8 +274,6 @@ class Failures(CounterCase):
 
     def test_the_staff_outlasts_a_restore_and_a_new_host_needs_a_new_code(self):
         self.chain.staff("add", "0101", "2", "--name", "李娜", "--rights", "sell")
-        # A new HQ drops this table, which would make a dump at that moment fail.
-        wait_until(lambda: self.chain.sql("SELECT 1 WHERE to_regclass('trib.pool_expiry_gap') IS NULL"))
         dump = self.chain.dump()
         self.chain.tribctl("store", "set", "0101", "--name", "西湖店", *WHY)
         self.chain.staff("disable", "0101", "2")

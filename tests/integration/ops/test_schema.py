@@ -182,6 +182,15 @@ class Migrated(unittest.TestCase):
         self.assertEqual(self.sql(database, "SELECT trib.match_again() FROM generate_series(1, 2)"), ["t", "f"])
         self.assertEqual(self.sql(database, "SELECT amount, fee FROM trib.bill_sum"), ["700|4"])
 
+    def test_the_pool_s_expiries_are_filled_without_a_change_that_would_fail_a_dump(self):
+        database = self.copy_database("new")
+        self.sql(database, "INSERT INTO trib.upgrade_due VALUES ('pool_expiry')")
+
+        self.sql(database, "SELECT trib.close_pool_expiry_gap()")
+
+        self.assertEqual(self.dump(database), self.dump("new"))
+        self.assertEqual(self.sql(database, "SELECT count(*) FROM trib.upgrade_due"), ["0"])
+
     def test_a_revoked_right_stays_revoked(self):
         database = self.copy_database("old")
         self.sql(database, "REVOKE SELECT ON book.day FROM tributary_report")

@@ -128,7 +128,8 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(self.chain.sql("select card_no, has_pin from trib.account join trib.card"
                                         " using (account) order by 1"),
                          [[CARD, "f"], [GUARDED, "t"]])
-        self.assertEqual(self.chain.sql("select step from trib.upgrade_due order by 1"), [["entry_format"], ["merges"]])
+        self.assertEqual(self.chain.sql("select step from trib.upgrade_due order by 1"),
+                         [["entry_format"], ["merges"], ["pool_expiry"]])
         self.chain.start(hq)
         for store in ("0101", "0102"):
             wait_until(lambda: len(self.settings_messages(store)) == 2 and self.applied(store),
