@@ -50,6 +50,7 @@ class Events:
               for n in range(12)),
             (ago(2, "12:25"), self.lose_payment),
             (ago(2, "11:05"), self.refund_membership),
+            (ago(2, "11:40"), self.cancel_package),
             (ago(1, "13:35"), functools.partial(self.lose_order, "0201", self.overcharged)),
             (ago(1, "18:20"), self.use_blocked_card),
         ]
@@ -91,6 +92,26 @@ class Events:
         self.tills["0101"].top_up(self.regular, company.LATTES_PRICE, "cash", package=tr(*company.LATTES))
         for code in ("0101", "0102"):
             self.tills[code].use_package(self.regular, company.LATTES)
+
+    def cancel_package(self):
+        """A member who moves away has had one of ten lattes. Support puts the rest onto the card."""
+        member, till = self.traveller, self.tills["0102"]
+        account = self.staff.run(SUPPORT, "account", "show", "--card-file", "FILE",
+                                 file=member["card_no"].encode())["account"]
+
+        def packages():
+            return self.staff.run(SUPPORT, "account", "show", account)["packages"]
+        older = {p["lot"]: p["uses_left"] for p in packages()}
+        till.top_up(member, company.LATTES_PRICE, "cash", package=tr(*company.LATTES))
+        till.use_package(member, company.LATTES)
+        wait_for(lambda: sum(p["uses_left"] for p in packages()) == sum(older.values()) + company.LATTES_USES - 1,
+                 "HQ has not booked the package", "总部仍未收到次卡的流水")
+        package = next(p for p in packages() if p["lot"] not in older)
+        done = self.staff.run(SUPPORT, "package", "cancel", account, "--lot", package["lot"], "--cause",
+                              "customer", "--expected-amount", f"{package['refund']['customer']}fen",
+                              reason=("Moves away", "会员迁居外地"))
+        member["uses"] -= done["uses_cancelled"]
+        member["balance"] += done["amount"]
 
     def refund_membership(self):
         self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))
