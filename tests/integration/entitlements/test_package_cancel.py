@@ -132,7 +132,7 @@ class AtTheSeller(CancelCase):
         self.assertEqual((self.state(card), self.uses(self.a, card)), ((0, [11]), [(11, 11)]))
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow(seconds=24)
 class AtHq(CancelCase):
     def test_k9_a_use_in_an_offline_store_is_refunded_when_that_is_back(self):
         for is_at_hq in (False, True):
@@ -177,6 +177,30 @@ class AtHq(CancelCase):
         self.refund(self.a, use)
 
         self.assertEqual(self.state(card), (79900, []))
+
+    def test_an_offline_seller_refunds_a_use_and_serves_it_again(self):
+        card, _ = self.bought()
+        use = self.use(self.a, card)
+
+        with self.chain.offline(self.a):
+            self.refund(self.a, use)
+            self.use(self.a, card, uses=12)
+
+        self.assertEqual(self.state(card), (0, []))
+
+    def test_a_use_that_the_offline_seller_refunds_after_hqs_cancellation_is_cancelled_in_its_turn(self):
+        card, sold = self.bought()
+        use = self.use(self.a, card)
+        self.chain.wait_booked()
+        self.cancel(card, sold, 71900)
+
+        with self.chain.offline(self.a):
+            self.refund(self.a, use)
+        back = self.state(card)
+        self.cancel(card, sold, 8000)
+
+        self.assertEqual((back, self.state(card)), ((71900, [1]), (79900, [])))
+        self.assertEqual(self.refund(self.a, sold, card_no=card)["amount"], 79900)
 
     def test_calls_at_the_same_moment_cancel_once(self):
         card, sold, _ = self.after_k2()
