@@ -1,4 +1,4 @@
--- schema: a1f63a87216ec2e128a4e6d8bad6edcf1994764002ceb23c562ffa4e20f777c4
+-- schema: a2ba8fbf216a31c6357784c431da815a261af4777c30f59b70d4afaae9c9a7ab
 -- The packages that were taken over with a card of trib.taken. `ref` is the old system's id. The amounts are the lot's
 -- terms.
 CREATE TABLE trib.taken_package (

@@ -31,6 +31,7 @@ static struct {
 	PGresult *rows; /* owned */
 	bool has_entries; /* the job's transaction adds entries to HQ's journal */
 	bool has_merge; /* one of them merges accounts */
+	bool has_refund; /* one of them cancels a package, which may end a tier */
 } jobs; /* a process has one HQ */
 
 void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib__V1__Decision *d,
@@ -57,6 +58,7 @@ json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 	}
 	jobs.has_merge |= e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
 			  e->card_changed->has_into;
+	jobs.has_refund |= e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 	sqljson_append(b->items, item);
 	return item;
 }
@@ -119,11 +121,12 @@ static void on_written(void *ctx, int err, const char *message)
 		facts_send_due(h);
 		h->up->pool_grew();
 	}
-	if (jobs.has_merge) { /* also after an error: only the commit's answer may be lost */
+	/* Both also after an error: only the commit's answer may be lost. */
+	if (jobs.has_merge || jobs.has_refund)
 		tier_review_start(h);
+	if (jobs.has_merge)
 		member_news_send(h);
-	}
-	jobs.has_merge = false;
+	jobs.has_merge = jobs.has_refund = false;
 	PQclear(jobs.rows);
 	jobs.rows = NULL;
 	free(jobs.param);

@@ -15,7 +15,8 @@
 #include "hq/core/tiers.h"
 #include "hq/io/hqd.h"
 
-/* Start or wake the worker. Called whenever the books can be written again, and after a merge. */
+/* Start or wake the worker. Called whenever the books can be written again, and after a merge or
+ * the cancellation of a package. */
 void tier_review_start(struct hqd *h);
 
 /* Group g is in the books. */

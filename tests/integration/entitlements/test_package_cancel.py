@@ -313,7 +313,8 @@ class Controls(HqCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.ask_and_approve("zhao", "POST rules", {"rules": {**RULES, "packages": RULES["packages"][:1]}, **WHY})
+        cls.ask_and_approve("zhao", "POST rules", {"rules": {
+            **RULES, "packages": RULES["packages"][:1], "tiers": [{"name": "vip", "reach": {"top_up": 50000}}]}, **WHY})
 
     def bought(self, store):
         """(account, the call that cancels its new package)."""
@@ -350,10 +351,12 @@ class Controls(HqCase):
         self.assertEqual(self.expect(200, "bai", second, body)["uses_cancelled"], 12)
 
     def test_hq_pays_for_a_closed_store_after_approval(self):
-        account, call = self.bought("0201")
+        (account, call), (credited, onto_card) = self.bought("0201"), self.bought("0201")
         self.tribctl("zhao", "store", "close", "0201", "--yes", "--home", "0101", *REASON)
-        wait_until(lambda: self.shown(account)["packages"][0]["holder"] == "HQ")
+        wait_until(lambda: all((x["packages"][0]["holder"], x["tier"]) == ("HQ", "vip")
+                               for x in map(self.shown, (account, credited))))
         body = {"cause": "merchant", "expected_amount": 79900, "to": "bank_card", **WHY}
+        self.expect(200, "an", onto_card, {**body, "to": "stored_value"})
 
         proposal = self.expect(202, "an", call, body)
 
@@ -363,6 +366,8 @@ class Controls(HqCase):
         self.assertEqual(self.expect(200, "an", call, body)["to"], "bank_card")
         self.assertEqual(self.chain.sql("SELECT debtor, creditor, net FROM book.settlement WHERE debtor = '0201'"),
                          [["0201", "HQ", "79900"]])
+        wait_until(lambda: not self.shown(account)["tier"], 30, "the package no longer gives its tier, which")
+        self.assertEqual(self.shown(credited)["tier"], "vip")
 
 
 class TwoEntities(DatedChain):
