@@ -1,4 +1,4 @@
--- schema: a2ba8fbf216a31c6357784c431da815a261af4777c30f59b70d4afaae9c9a7ab
+-- schema: aa312f2612ec827e7a1b031b8a38c5c85d63db71021502254bf4c8f5c1ed298c
 -- The packages that were taken over with a card of trib.taken. `ref` is the old system's id. The amounts are the lot's
 -- terms.
 CREATE TABLE trib.taken_package (

@@ -1,4 +1,4 @@
--- schema: 23f3bac68c5216cc1cae7dab12121fa34a79b1dd3e0dfed2381ed9eb9b9ece0a
+-- schema: aacc27a41c393cd2d72b4546900d400495410b51ec784014b6f314fff1748dc1
 -- A row replaces the table that marked trib.pool_expiry as still to be filled. trib-hq dropped that table soon after
 -- its first start, and a pg_dump that ran at that moment failed.
 INSERT INTO trib.upgrade_due (step)

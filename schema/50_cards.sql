@@ -304,9 +304,11 @@ END
 $$;
 
 -- Returns whether an account can be sent back to the old system. It must consist of just this one card from that
--- system, and the card must be active: a lost card would pay there again.
-CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT EXISTS (
+-- system, and the card must be active: a lost card would pay there again. It must not have a refundable membership,
+-- which the old system would not get.
+CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN EXISTS (
 		SELECT FROM trib.taken t
 		JOIN trib.account a USING (account)
 		WHERE t.card = of AND t.account = of AND NOT t.is_waiting AND NOT a.is_sent_back
@@ -314,6 +316,8 @@ CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE sq
 		AND cardinality(trib.kin(of)) = 1
 		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
+		AND trib.refundable_memberships(of) = 0;
+END
 $$;
 
 -- The recovered entries about cards that can be booked again now. The entries of one account keep their order, and

@@ -17,6 +17,7 @@ from hq_case import WHY, HqCase
 from old_system import PACKAGE_HEADINGS, REASON, read_csv, write_csv
 from test_memberships import DatedChain
 from test_packages import MASSAGE, RULES, PackagesCase, parts
+from tier_rules import publish
 
 
 class ImportCase(PackagesCase):
@@ -224,6 +225,27 @@ class Changeover(ImportCase):
         report = wait_until(lambda: (got := self.at_hq("GET", "reports/stored-value"))["unsummed_count"] == 0 and got)
         section = report["total"]["package_principal"]
         self.assertEqual((section["imports"], section["closing"]), (33292 - 26633 - 120000 + 19975, 19975))
+
+
+@pytest.mark.slow(seconds=4)
+class PaidMember(ImportCase):
+    def test_a_card_goes_back_only_when_its_membership_is_refunded(self):
+        publish(self.chain, {**RULES, "tiers": [{"name": "gold"}],
+                             "memberships": [{"id": "year", "tier": "gold", "months": 12, "price": 120000}]})
+        card = self.number()
+        cards = self.cards(card)
+        self.do("run", cards)
+        self.reported(self.a)
+        sale = self.order(self.a, "sales", card_no=card, membership="year",
+                          tenders=[{"type": "cash", "amount": 120000}])
+        self.chain.wait_booked()
+
+        running = self.do("back", "0101", cards, "--out", self.path("back.csv"))
+        self.refund(self.a, sale)
+        self.chain.wait_booked()
+        refunded = self.do("back", "0101", cards, "--out", self.path("back.csv"))
+
+        self.assertEqual([(x["staying"], x["now"]) for x in (running, refunded)], [(1, 0), (0, 100)])
 
 
 class Permits(HqCase):
