@@ -5,6 +5,9 @@
 
 -- Each slice of such a lot that has something left, with the lot's terms. A slice in transit counts for the holder
 -- that gets it; its other terms are in the pool's row.
+--
+-- Read it by account. OFFSET 0 keeps the terms a lookup by index: after an import the tables have no statistics yet,
+-- and the planner would scan all of trib.lot_terms for each account.
 CREATE OR REPLACE VIEW trib.item_slice AS
 	SELECT s.*, t.item, t.per_use, t.last_day
 	FROM (
@@ -17,7 +20,7 @@ CREATE OR REPLACE VIEW trib.item_slice AS
 		FROM trib.transit w
 		JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (w.account, w.lot, 0, w.unit)
 	) s
-	JOIN trib.lot_terms t USING (lot)
+	CROSS JOIN LATERAL (SELECT * FROM trib.lot_terms WHERE lot = s.lot OFFSET 0) t
 	WHERE (s.principal | s.bonus) > 0;
 
 -- Returns what the packages of these accounts are worth at their list prices. Unit 1 is value.

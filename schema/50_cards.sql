@@ -985,7 +985,11 @@ $$;
 -- for its grant were read, so the store is notified again.
 CREATE OR REPLACE FUNCTION trib.placed(node integer, accounts uuid[], lots bigint[]) RETURNS void LANGUAGE sql AS $$
 	DELETE FROM trib.place_due
-	WHERE store = node AND account = ANY (accounts) AND (account, lot) IN (SELECT * FROM unnest(accounts, lots));
+	WHERE ctid = ANY (ARRAY(
+		-- One lookup for each row. Without statistics, a join would scan all rows of the store.
+		SELECT (SELECT ctid FROM trib.place_due WHERE (store, account, lot) = (node, k.account, k.lot))
+		FROM unnest(accounts, lots) k(account, lot)
+	));
 
 	SELECT trib.tell(node, card) FROM trib.card_state WHERE card = ANY (accounts)
 $$;
