@@ -261,6 +261,7 @@ static void compare_all(struct check_run *c)
 	check_load_accounts(c);
 	check_memberships_load(c);
 	check_budgets_load(c);
+	check_imports_load(c);
 	check_items_load(c);
 	check_bookings_open(c);
 	check_holdings_open(c);
@@ -279,6 +280,7 @@ static void compare_all(struct check_run *c)
 	check_holdings_end(c);
 	check_memberships_end(c);
 	check_budgets_end(c);
+	check_imports_end(c);
 	check_items_end(c);
 	check_chain_tables(c);
 	check_cards(c);
@@ -373,6 +375,7 @@ static void finish(struct check_run *c)
 	check_repairs_finish(c);
 	check_memberships_finish(c);
 	check_budgets_finish(c);
+	check_imports_finish(c);
 	if (c->has_items)
 		growing_finish(&c->items);
 	c->has_items = false;

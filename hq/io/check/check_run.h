@@ -70,6 +70,12 @@ struct check_budgets {
 	struct growing uses; /* of the store at hand */
 };
 
+struct check_imports {
+	bool is_checked; /* false: the tables below do not exist */
+	struct growing taken, back; /* the rows of TABLE_IMPORTS */
+	struct growing owners;
+};
+
 /* The tables of the books that are too large to be read each day. */
 enum check_table {
 	TABLE_HOLDING,
@@ -82,6 +88,7 @@ enum check_table {
 	TABLE_RUN,
 	TABLE_SEAL,
 	TABLE_MEMBERSHIP, /* trib.membership and trib.membership_refund */
+	TABLE_IMPORTS, /* trib.taken_package and trib.package_back */
 	TABLE_TERMS,
 	CHECK_TABLES
 };
@@ -131,6 +138,7 @@ struct check_run {
 	struct refold refold;
 	struct check_repairs repairs;
 	struct check_budgets budgets;
+	struct check_imports imports;
 	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
 	struct growing items; /* the rows of trib.lot_terms */
@@ -235,6 +243,12 @@ void check_price(struct check_run *c, const struct check_incarnation *i, const T
 void check_items_load(struct check_run *c);
 void check_items(struct check_run *c, const Trib__V1__Entry *e);
 void check_items_end(struct check_run *c);
+
+/* check_imports.c: the same for the packages that came from an old system, or went back to it. */
+void check_imports_load(struct check_run *c);
+void check_imports(struct check_run *c, const Trib__V1__Entry *e);
+void check_imports_end(struct check_run *c);
+void check_imports_finish(struct check_run *c);
 
 /* check_memberships.c: load the memberships and their refunds before the first entry, compare each booked
  * entry with its row, and report the rows without an entry. */

@@ -1,0 +1,205 @@
+/* Compares trib.taken_package and trib.package_back with HQ's entries. Called by check.c, and for each entry
+ * by check_journal.c.
+ *
+ * A row of trib.taken_package counts for the digest when the entry that issues its lot is folded. Packages
+ * seldom go back, so only a full proof compares trib.package_back. The digest verifies it until the next one. */
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/core/ledger/items.h"
+#include "hq/io/check/check_imports.sql.h"
+#include "hq/io/check/check_run.h"
+
+#define KEY_BYTES 16
+
+struct taken_row {
+	uint8_t key[KEY_BYTES]; /* the hash of card and ref */
+	int64_t lot;
+	uint64_t hash;
+	bool is_issued; /* by an entry of this proof */
+};
+
+struct back_key {
+	uint8_t account[ACCOUNT_ID_BYTES];
+	int64_t lot;
+};
+
+struct back_row {
+	struct back_key key;
+	int64_t expected[2], found[2]; /* principal and bonus */
+	uint64_t n_imports; /* of its account, when `expected` was last added to */
+};
+
+/* A card or an account. When it is imported again, the books delete its rows of both tables. */
+struct owner {
+	uint8_t id[ACCOUNT_ID_BYTES];
+	uint64_t n_imports; /* since this row was made */
+	uint64_t missing_no; /* the last decision whose package has no row; or 0 */
+	int64_t missing_lot;
+};
+
+static const uint8_t *key_of(const uint8_t *card, const char *ref, uint8_t ret[KEY_BYTES])
+{
+	crypto_generichash(ret, KEY_BYTES, (const uint8_t *)ref, strlen(ref), card,
+			   ACCOUNT_ID_BYTES);
+	return ret;
+}
+
+static struct back_row *back_at(struct check_imports *x, const uint8_t *account, int64_t lot)
+{
+	struct back_key key = { .lot = lot };
+
+	memcpy(key.account, account, ACCOUNT_ID_BYTES);
+	return growing_at(&x->back, &key);
+}
+
+void check_imports_load(struct check_run *c)
+{
+	struct check_imports *x = &c->imports;
+	uint8_t key[KEY_BYTES];
+	struct pgcursor rows;
+	size_t len;
+
+	growing_init(&x->taken, c->refold.grower, sizeof(struct taken_row), KEY_BYTES);
+	growing_init(&x->back, c->refold.grower, sizeof(struct back_row), sizeof(struct back_key));
+	growing_init(&x->owners, c->refold.grower, sizeof(struct owner), ACCOUNT_ID_BYTES);
+	x->is_checked = true;
+	pgcursor_open(&rows, c->conn, "taken_package", taken_sql);
+	while (pgcursor_next(&rows)) {
+		struct taken_row *row =
+			growing_at(&x->taken, key_of(pgc_bytes(&rows, TAKEN_CARD, &len),
+						     pgc_text(&rows, TAKEN_REF), key));
+
+		row->lot = pgc_int(&rows, TAKEN_LOT);
+		row->hash = (uint64_t)pgc_int(&rows, TAKEN_HASH);
+	}
+	pgcursor_close(&rows);
+	if (c->goes_on)
+		return;
+	pgcursor_open(&rows, c->conn, "package_back", back_sql);
+	while (pgcursor_next(&rows)) {
+		struct back_row *row =
+			back_at(x, pgc_bytes(&rows, BACK_ACCOUNT, &len), pgc_int(&rows, BACK_LOT));
+
+		row->found[0] = pgc_int(&rows, BACK_PRINCIPAL);
+		row->found[1] = pgc_int(&rows, BACK_BONUS);
+		c->proof.digests[TABLE_IMPORTS] ^= (uint64_t)pgc_int(&rows, BACK_HASH);
+	}
+	pgcursor_close(&rows);
+}
+
+/* The row may name another lot: the package came twice after a restore, or again with its card. That lot's own
+ * entry then proves the row. */
+static void take_package(struct check_run *c, const Trib__V1__Entry *e, int64_t lot)
+{
+	const char *ref = e->decision->request != NULL ? e->decision->request : "";
+	uint8_t key[KEY_BYTES];
+	struct taken_row *row = growing_find(&c->imports.taken, key_of(e->card.data, ref, key));
+	struct owner *card;
+
+	if (row != NULL && row->lot == lot) {
+		row->is_issued = true;
+		c->proof.digests[TABLE_IMPORTS] ^= row->hash;
+	}
+	if (row != NULL)
+		return;
+	card = growing_at(&c->imports.owners, e->card.data);
+	if (card->missing_no < e->decision->no) {
+		card->missing_no = e->decision->no;
+		card->missing_lot = lot;
+	}
+}
+
+static void take_card(struct check_imports *x, const Trib__V1__Entry *e)
+{
+	struct owner *card = growing_find(&x->owners, e->card.data);
+	struct owner *account = growing_find(&x->owners, e->account.data);
+
+	if (card != NULL && card->missing_no < e->decision->no)
+		card->missing_no = 0;
+	if (account != NULL)
+		account->n_imports++;
+}
+
+/* Forget what went back before the account was last imported. */
+static void catch_up(struct check_imports *x, struct back_row *row)
+{
+	const struct owner *account = growing_at(&x->owners, row->key.account);
+
+	if (row->n_imports != account->n_imports)
+		memset(row->expected, 0, sizeof(row->expected));
+	row->n_imports = account->n_imports;
+}
+
+static void send_back(struct check_imports *x, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		struct back_row *row = back_at(x, e->account.data, e->effects[i]->lot);
+
+		catch_up(x, row);
+		row->expected[0] -= e->effects[i]->principal;
+		row->expected[1] -= e->effects[i]->bonus;
+	}
+}
+
+void check_imports(struct check_run *c, const Trib__V1__Entry *e)
+{
+	if (!c->imports.is_checked || e->node != 0 || e->decision == NULL)
+		return;
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED) {
+		if (entry_package(e) != NULL)
+			take_package(c, e, entry_package(e)->lot);
+		else
+			take_card(&c->imports, e);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) != NULL) {
+		if (c->goes_on)
+			c->full_proof_reason = "rows_changed";
+		else
+			send_back(&c->imports, e);
+	}
+}
+
+static void compare_back(struct check_run *c, struct back_row *row)
+{
+	char expected[48], found[48];
+
+	catch_up(&c->imports, row);
+	snprintf(expected, sizeof(expected), "%" PRId64 "/%" PRId64, row->expected[0],
+		 row->expected[1]);
+	snprintf(found, sizeof(found), "%" PRId64 "/%" PRId64, row->found[0], row->found[1]);
+	if (strcmp(expected, found) != 0)
+		check_differ(c, "package_back", expected, found, "lot %" PRId64, row->key.lot);
+}
+
+void check_imports_end(struct check_run *c)
+{
+	struct check_imports *x = &c->imports;
+
+	for (size_t i = 0; i < growing_n(&x->owners); i++) {
+		const struct owner *card = growing_row(&x->owners, i);
+
+		if (card->missing_no != 0)
+			check_differ(c, "taken_package", "a row with its card and ref", "nothing",
+				     "lot %" PRId64, card->missing_lot);
+	}
+	for (size_t i = 0; !c->goes_on && i < growing_n(&x->taken); i++) {
+		const struct taken_row *row = growing_row(&x->taken, i);
+
+		if (!row->is_issued)
+			check_differ(c, "taken_package", "nothing",
+				     "a row that no entry has issued", "lot %" PRId64, row->lot);
+	}
+	for (size_t i = 0; i < growing_n(&x->back); i++)
+		compare_back(c, growing_row(&x->back, i));
+}
+
+void check_imports_finish(struct check_run *c)
+{
+	if (!c->imports.is_checked)
+		return;
+	growing_finish(&c->imports.taken);
+	growing_finish(&c->imports.back);
+	growing_finish(&c->imports.owners);
+}
