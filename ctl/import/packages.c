@@ -226,31 +226,36 @@ static int check_store(const struct package_sums *s, const char *code)
 		    code, n_new);
 	if (n_gone > 0)
 		say(T("packages of %s that are no longer in the export: %lld. Compare it with the "
-		      "first one: were they used up or refunded?",
-		      "%s 有 %lld 张已导入的次卡不在此文件中。请与首次导出的文件比对，确认是否已用完或已退"),
+		      "first one: were they used up or refunded? If the file is of one store, "
+		      "name that with --store",
+		      "%s 有 %lld 张已导入的次卡不在此文件中。请与首次导出的文件比对，确认是否已用完或已退。"
+		      "如果文件只含一家门店，请用 --store 指定"),
 		    code, n_gone);
 	return n_new > 0 || n_gone > 0 ? EXIT_DIFFERENCE : EXIT_OK;
 }
 
+/* A store may have no row left in the file, so this asks about each. */
 int packages_check_counts(const struct package_sums *s)
 {
-	json_t *list = list_of(s->all), *group;
-	const char *last = "";
-	int r = EXIT_OK;
-	size_t i;
+	const struct import *x = s->x;
+	const char *name;
+	json_t *code;
+	int r;
 
-	json_array_foreach(list, i, group)
+	if (x->packages_path == NULL)
+		return EXIT_OK;
+	if (x->store != NULL)
+		return check_store(s, x->store);
+	r = check_store(s, HOLDINGS_HQ);
+	json_object_foreach(x->old.stores, name, code)
 	{
-		const char *code = answer_text(group, "store");
-		int found = EXIT_OK;
+		if ((r == EXIT_OK || r == EXIT_DIFFERENCE) && json_is_string(code) &&
+		    strcmp(name, json_string_value(code)) == 0 && strcmp(name, HOLDINGS_HQ) != 0) {
+			int found = check_store(s, name);
 
-		if (strcmp(code, last) != 0 && (r == EXIT_OK || r == EXIT_DIFFERENCE) &&
-		    (s->x->store == NULL || strcmp(code, s->x->store) == 0))
-			found = check_store(s, code);
-		r = found != EXIT_OK ? found : r;
-		last = code;
+			r = found != EXIT_OK ? found : r;
+		}
 	}
-	json_decref(list);
 	return r;
 }
 
