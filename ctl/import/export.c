@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "common/core/ledger/account.h"
 #include "common/core/till/package.h"
 #include "common/io/formats/cell.h"
 #include "common/io/member/member_record.h"
+#include "common/io/time_zone.h"
 #include "ctl/text.h"
 
 #define OUR_NAME_MAX (ACCOUNT_TYPE_MAX - 1) /* bytes of a tier or an account type */
@@ -159,7 +161,7 @@ static const char *read_text(struct old_export *x, enum field f, char *ret)
 		return read_birthday(x, ret);
 	if (f != FIELD_LAST_USED && cell_is_zero_date(c))
 		return NULL;
-	why = cell_date(c, x->sheet.is_1904, ret);
+	why = (f == FIELD_LAST_USED ? cell_date : cell_end_date)(c, x->sheet.is_1904, ret);
 	if (strcmp(ret, "1970-01-02") < 0)
 		ret[0] = '\0'; /* so databases write "none" */
 	return why;
@@ -251,7 +253,7 @@ static const char *read_uses(const struct cell *c, int64_t *ret)
 		"并在映射文件中把它的名称对应为 \"\" 以跳过");
 }
 
-/* A row that the mapping skips counts for the file's totals, but may have anything in its cells. */
+/* A row that the mapping skips counts for the file's totals, but may have anything as its numbers and day. */
 static void read_package_amounts(struct old_export *x, bool is_skipped, struct old_card *c)
 {
 	struct sums row = { .n_cards = 1 };
@@ -355,20 +357,36 @@ static bool is_name_skipped(const struct old_export *x)
 	return ours != NULL && ours[0] == '\0';
 }
 
+static void warn_if_ended(struct old_export *x, const char *last_day)
+{
+	char today[DATE_TEXT_BYTES];
+
+	date_format(time_zone_day((int64_t)time(NULL) * 1000), today);
+	if (last_day[0] != '\0' && strcmp(last_day, today) < 0)
+		export_warn(
+			x, x->mapping.columns[FIELD_LAST_DAY],
+			T("its last day has passed. It is imported, but only a manager's till serves it",
+			  "已过有效期。仍会导入，但只能在店长收银机上核销"));
+}
+
 static void read_card(struct old_export *x)
 {
 	const struct cell *password = cell_of(x, FIELD_PASSWORD);
 	struct old_card card = { .line = x->sheet.line }, *kept;
 	char texts[N_TEXT_FIELDS * SHEET_CELL_BYTES];
 	size_t len = 0, n_before = x->n_problems;
+	bool is_skipped;
 
+	read_status(x, &card);
+	is_skipped = x->mapping.is_of_packages && (card.is_blocked || is_name_skipped(x));
 	for (enum field f = 0; f < N_TEXT_FIELDS; f++) {
-		take_text(x, f, texts + len);
+		texts[len] = '\0';
+		if (f != FIELD_LAST_DAY || !is_skipped)
+			take_text(x, f, texts + len);
 		len += strlen(texts + len) + 1;
 	}
-	read_status(x, &card);
 	if (x->mapping.is_of_packages)
-		read_package_amounts(x, card.is_blocked || is_name_skipped(x), &card);
+		read_package_amounts(x, is_skipped, &card);
 	else
 		read_amounts(x, &card);
 	card.is_active = shows_active(x);
@@ -386,6 +404,8 @@ static void read_card(struct old_export *x)
 	*kept = card;
 	memcpy(kept->texts, texts, len);
 	x->cards[x->n_cards++] = kept;
+	if (kept->uses_left > 0)
+		warn_if_ended(x, old_card_text(kept, FIELD_LAST_DAY));
 }
 
 /* A title may name the unit of all columns, as in 单位：万元. */

@@ -223,6 +223,9 @@ static void refuse(struct old_export *old, const struct old_card *c, const char 
 		{ "unsettled", N_FIELDS,
 		  T("money was paid in here after the card went back. Settle its exception paid_in_after_back first",
 		    "这张卡退回之后又在本系统充过值，请先处理对应的 paid_in_after_back 异常") },
+		{ "twice", FIELD_CARD_NO,
+		  T("an earlier line has the same card, or the same package of it. Keep one row",
+		    "前面已有同一张卡，或该卡的同一张次卡，请只保留一行") },
 		{ "unknown_package", FIELD_PACKAGE,
 		  T("the rules have no such package. Publish it, or give its id under \"names\" "
 		    "and \"package\" in the mapping",

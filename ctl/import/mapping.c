@@ -564,6 +564,11 @@ void mapping_warn(const struct mapping *m)
 			      "column in the mapping",
 			      "“%s”列不会导入。如果这是会员的钱，请在映射文件中指定该列"),
 			    heading);
+		else if (!m->is_of_packages && cell_contains(heading, "剩余次数|可用次数|余次"))
+			say(T("the column \"%s\" is ignored, because this file is read as cards and their "
+			      "money. Give a file of packages with --packages",
+			      "“%s”列不会导入：这个文件是按会员卡及其余额读取的。次卡文件请用 --packages 指定"),
+			    heading);
 	}
 	if (m->is_of_packages && m->columns[FIELD_LAST_DAY] < 0)
 		say(T("the packages have no column for last_day, so they can be used for ever",

@@ -18,6 +18,7 @@
 #define EXCEL_1904 1462
 #define EXCEL_FIRST_DAY 3000 /* a lower number is rather a year */
 #define EXCEL_LAST_DAY 2958465
+#define NO_END "永久|永久有效|长期|长期有效|不限|不限期|无限期|无限制|永不过期|终身|never|unlimited"
 #define OTHER_UNITS /* a word stands before those with which it begins */                            \
 	"十|百|佰|千|仟|万|萬|亿|億|角|毛|厘|毫|次|0元|01元|thousands|thousand|millions|million|"    \
 	"'000s|'000|(000s|(000|(k|0k|(w|jiao|美元|美金|港元|港币|港幣|澳门元|澳门币|台币|欧元|日元|" \
@@ -373,9 +374,7 @@ const char *cell_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT_BYT
 	struct tm day = { 0 };
 
 	ret[0] = '\0';
-	if (cell_is_empty(c) ||
-	    cell_word(c->text,
-		      "0|0000-00-00|0000-00-00 00:00:00|永久|永久有效|长期|长期有效|never"))
+	if (cell_is_empty(c) || cell_word(c->text, "0|0000-00-00|0000-00-00 00:00:00|" NO_END))
 		return NULL;
 	cell_narrow(c->text, "", text);
 	if ((read_written(text, &day) || read_counted(text, is_1904, &day)) &&
@@ -383,4 +382,21 @@ const char *cell_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT_BYT
 		return NULL;
 	ret[0] = '\0';
 	return T("this is no date such as 2026-12-31", "不是有效的日期，应形如 2026-12-31");
+}
+
+const char *cell_end_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT_BYTES])
+{
+	char text[SHEET_CELL_BYTES];
+	struct cell end = *c;
+	struct tm day;
+
+	cell_narrow(c->text, "", text);
+	if (strspn(text, DIGITS) < 4)
+		return cell_date(c, is_1904, ret);
+	for (const char *p = text + 1; *p != '\0'; p++) {
+		if (strchr(DIGITS ".", p[-1]) == NULL &&
+		    (read_written(p, &day) || cell_word(p, NO_END)))
+			strcpy(end.text, p);
+	}
+	return cell_date(&end, is_1904, ret);
 }

@@ -69,4 +69,7 @@ const char *cell_points(const struct cell *c, int64_t *ret, bool *ret_is_rounded
 /* As yyyy-mm-dd; "" for none. A time behind the date is left out. */
 const char *cell_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT_BYTES]);
 
+/* The same, but the cell may have a period, such as 2026-01-01 至 2026-12-31. Its end is read then. */
+const char *cell_end_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT_BYTES]);
+
 #endif
