@@ -147,6 +147,37 @@ class Imported(ImportCase):
         self.assertEqual([[row["new"] for row in r["by_package"]] for r in (waiting, rest)], [[0, 0, 0], [0, 0, 1]])
         self.assertEqual([len(self.lots(card)) for card in (here, there)], [2, 1])
 
+    def test_packages_that_are_given_as_cards_get_a_hint(self):
+        _, path = self.packages((self.number(), "K1", "massage", 12, 5, "799.00", ""))
+
+        self.assertIn("with --packages", self.do("plan", path)["said"])
+
+    def test_the_last_day_is_read_as_old_systems_write_it(self):
+        card, mapping = self.number(), pathlib.Path(self.path("map.json"))
+        days = {"永久": None, "不限": None, "": None, "2020/1/2": "2020-01-02", "72687": "2099-01-02",
+                "2099-01-03 23:59:59": "2099-01-03", "2025-01-01 至 2099-01-04": "2099-01-04",
+                "2025年1月1日-2099年1月5日": "2099-01-05", "2025.01.01 08:00 ～ 2099.01.06 08:00": "2099-01-06",
+                "2025-01-01 ~ 永久": None, "9999-12-31": None}
+        rows = [(card, f"K{i}", "wash", "10次", f"{10 - i % 10}次", "¥1,200.00", day) for i, day in enumerate(days)]
+        mapping.write_text(json.dumps({"names": {"package": {"年卡": ""}}}), "ascii")
+        self.do("run", self.cards(card))
+
+        done = self.do("run", *self.packages(*rows, (card, "Y", "年卡", "不限", "不限", 1, "开卡后一年"), encoding="gb18030"),
+                       "--map", str(mapping))
+
+        self.assertEqual([day for day, in self.chain.sql(
+            "SELECT coalesce(t.last_day::text, 'none') FROM trib.lot_terms t JOIN trib.card USING (account)"
+            f" WHERE card_no = '{card}' ORDER BY lot")], [day or "none" for day in days.values()])
+        self.assertEqual([w["line"] for w in done["warnings"] if "has passed" in w["warning"]], [5])
+
+    def test_the_check_finds_a_store_whose_packages_have_all_left_the_export(self):
+        (_, files), _ = self.imported(), self.imported(store="0102")
+
+        for options in ((), ("--store", "0102")):
+            said = self.do("check", *files[1:], *options, status=5)["said"]
+
+            self.assertIn("packages of 0102 that are no longer", said)
+
     def test_the_check_finds_what_was_used_in_the_old_system(self):
         card, _ = self.imported()
 
@@ -200,6 +231,25 @@ class Changeover(ImportCase):
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.incarnation WHERE rules_format > 1")[1:])
         self.do("plan", *files)
 
+    def assert_noticed(self, table, change, undo):
+        """A books check that continues the last one finds the change."""
+        self.chain.wait_booked()
+        self.chain.tribctl("books", "check")
+        self.chain.sql(change)
+        status, output = self.chain.tribctl_status("books", "check")
+        self.chain.sql(undo)
+        self.assertEqual((status, table in output), (5, True), output)
+
+    def test_the_books_check_finds_a_package_that_could_be_imported_again(self):
+        card, _ = self.imported()
+        row, = self.chain.sql("SELECT format('%L, %L, %s', card, ref, lot), lot FROM trib.taken_package"
+                              f" WHERE card = (SELECT account FROM trib.card WHERE card_no = '{card}')")
+
+        self.assert_noticed("taken_package", f"DELETE FROM trib.taken_package WHERE lot = {row[1]}",
+                            f"INSERT INTO trib.taken_package VALUES ({row[0]})")
+        self.assert_noticed("taken_package", "UPDATE trib.taken_package SET lot = lot + 1000",
+                            "UPDATE trib.taken_package SET lot = lot - 1000")
+
     def test_packages_go_back_in_uses_and_can_come_again(self):
         card, files = self.imported()
         self.top_up(self.b, card, 120000, package="wash")
@@ -217,6 +267,8 @@ class Changeover(ImportCase):
             [card, "", "wash", "0", "10", "10", "1200.00", "", ""]])
         self.assertEqual([r["now"] for r in read_csv(second + ".csv")], ["1.00"])
         self.assertEqual(sums(self.do("run", *files[1:]), "staying"), [("0101", "massage", 1)])
+        self.assert_noticed("package_back", "UPDATE trib.package_back SET bonus = bonus + 8000",
+                            "UPDATE trib.package_back SET bonus = bonus - 8000")
 
         self.do("run", files[0], *self.packages((card, "K1", "massage", 12, 3, 799, "")), "--again")
         self.reported(self.a)
