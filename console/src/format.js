@@ -1,20 +1,15 @@
 // Formats amounts, counts and times. Amounts are whole fen. Times are shown in the chain's time zone, never in the
 // browser's.
 import { language, t } from './language.js'
+import { MINUS, count, money } from './numbers.js'
 import { user } from './session.js'
 
-const yuan = new Intl.NumberFormat('en', { minimumFractionDigits: 2, maximumFractionDigits: 2 })
-const whole = new Intl.NumberFormat('en')
-const MINUS = '\u2212' // as wide as a digit
-
-export const money = fen => (fen == null ? '—' : (fen < 0 ? MINUS : '') + '¥' + yuan.format(Math.abs(fen) / 100))
+export { count, money }
 
 export const signed = fen => (fen > 0 ? '+' : '') + money(fen)
 
 /* For an amount that may still grow, such as the sales of an offline store. */
 export const atLeast = fen => (fen > 0 ? '≥ ' + money(fen) : t('未知', 'Unknown'))
-
-export const count = n => (n == null ? '—' : whole.format(n))
 
 export const percent = share => (share == null ? '—' : (100 * share).toFixed(1) + '%')
 

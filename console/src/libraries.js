@@ -20,7 +20,7 @@ export const {
   ElSelect,
   ElStep,
   ElSteps,
-} = window.ElementPlus
+} = window.ElementPlus ?? {} // the counter does not load it
 
 /* Markup as tagged templates: html`<p>${text}</p>`. Nothing is compiled by eval(). */
 export const html = htm.bind((type, props, ...children) =>

@@ -7,15 +7,7 @@ import { Part } from '../parts/part.js'
 import { submitChange, whenPermitted } from '../parts/permits.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { may } from '../session.js'
-
-const RIGHTS = {
-  sell: () => t('收银', 'Sell'),
-  top_up: () => t('充值', 'Top up'),
-  refund: () => t('退款', 'Refund'),
-  change_price: () => t('改价', 'Change prices'),
-  stock: () => t('库存', 'Stock'),
-  manage: () => t('店长', 'Manage'),
-}
+import { RIGHTS } from '../parts/staff-rights.js'
 
 const nameOf = employee => `${employee.staff} ${employee.name}`
 const pathOf = (employee, verb) => `/stores/${employee.store}/staff/${employee.staff}/${verb}`
